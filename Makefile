@@ -31,6 +31,12 @@ RACE := -race -gcflags=modernc.org/...=-race=false
 # share two processors with those of others.
 TEST_TIMEOUT := 30m
 
+# -trimpath lets tests share the build cache with the program. make lint runs vet.
+TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
+
+# The released commit that every later version stays compatible with.
+RELEASE := c61a278
+
 BUILD_PACKAGES := gcc libc6-dev pkg-config libgl1-mesa-dev libx11-dev libxcursor-dev \
 	libxi-dev libxinerama-dev libxrandr-dev libxxf86vm-dev
 # Beside those: a Python that can make environments and the tools that look at
@@ -104,7 +110,16 @@ test: build ## Install what tests need and run all of them
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
-		go test $(RACE) -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS) ./...
+		go test $(RACE) $(TEST_FLAGS) ./...
+
+.PHONY: check
+check: ## Run the quick tests; needs no display and no root
+	go test -short $(TEST_FLAGS) ./...
+
+.PHONY: compat
+compat: ## Check the Go API, stored data and JSON output against the release
+	@scripts/go-tool.sh golang.org/x/exp golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
+	scripts/compat.sh .cache/bin/apidiff $(RELEASE) $(TEST_TAGS)
 
 .PHONY: schemas
 schemas: ## Make the JSON Schemas and the OpenAPI document of reflexr.v1 anew

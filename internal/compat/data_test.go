@@ -1,0 +1,83 @@
+package compat
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"filippo.io/age"
+)
+
+func TestReleasedData(t *testing.T) {
+	released, _ := programs(t)
+	released.populate(t)
+
+	dir := t.TempDir()
+	export, keyFile := filepath.Join(dir, "streams.hearth"), filepath.Join(dir, "key.txt")
+	released.run(t, "export", "notes,house", export)
+	key, err := age.GenerateX25519Identity()
+	check(t, err)
+	check(t, os.WriteFile(keyFile, []byte(key.String()), 0o600))
+	plain := backUp(t, released)
+	encrypted := backUp(t, released, "--recipient", key.Recipient().String())
+	folder := t.TempDir()
+	check(t, os.CopyFS(folder, os.DirFS(released.data)))
+	released.serve(t)
+
+	for _, test := range []struct {
+		name        string
+		load        []string // nil opens the data folder
+		automations bool
+		secrets     bool
+	}{
+		{"data folder", nil, true, true},
+		{"backup", []string{"restore", plain}, true, false},
+		{"encrypted backup", []string{"restore", "--identity", keyFile, encrypted}, true, true},
+		{"export", []string{"import", export}, false, false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			_, current := programs(t)
+			if test.load == nil {
+				current.data = folder
+			} else {
+				current.run(t, test.load...)
+			}
+			current.run(t, "verify")
+			current.serve(t)
+			for _, path := range []string{"/v1/streams/notes/entries", "/v1/streams/house/entries"} {
+				if current.get(t, path) != released.get(t, path) {
+					t.Errorf("GET %s differs from the release", path)
+				}
+			}
+			if test.secrets {
+				for _, name := range []string{"identity.pem", "settings.json"} {
+					if readFile(t, current.data, name) != readFile(t, released.data, name) {
+						t.Errorf("%s differs from the release", name)
+					}
+				}
+			}
+			if !test.automations {
+				return
+			}
+			for _, path := range []string{"rules", "schedules", "types", "streams/house/dead-letters"} {
+				path = "/reflex/v1/" + path
+				compareJSON(t, path, released.get(t, path), current.get(t, path))
+			}
+			// The release counted one of the two events that fire the rule for this door.
+			current.run(t, "publish", "house", `{"type":"door.opened","door":"back"}`)
+			current.await(t, `"fired_seq"`, 2, "runs", "list", "--json")
+		})
+	}
+}
+
+// backUp makes a backup in a new folder and returns the path of its file.
+func backUp(t *testing.T, p *program, flags ...string) string {
+	t.Helper()
+	dir := t.TempDir()
+	p.run(t, append([]string{"backup", dir}, flags...)...)
+	files, err := filepath.Glob(filepath.Join(dir, "*.backup*"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("got backups %q (%v), want one", files, err)
+	}
+	return files[0]
+}
