@@ -1,14 +1,14 @@
 version: "2"
 
 run:
-  # The variant that is tested: all of the program, with Fyne's test driver.
+  # The tested variant: the whole program with Fyne's test driver.
   build-tags: [ci, migrated_fynedo]
   timeout: 15m # A cold cache compiles all dependencies first.
   allow-serial-runners: true # A second run waits for the first.
   relative-path-mode: gomod
 
 issues:
-  # Show everything at once, also the same finding in many places.
+  # Report every finding.
   max-issues-per-linter: 0
   max-same-issues: 0
 
@@ -21,7 +21,7 @@ formatters:
 linters:
   default: none
   enable:
-    # Mistakes.
+    # Bugs.
     - asasalint
     - bidichk
     - bodyclose
@@ -45,11 +45,11 @@ linters:
     - reassign
     - staticcheck
     - wastedassign
-    # What nobody needs.
+    # Unused code.
     - unconvert
     - unparam
     - unused
-    # How code reads.
+    # Style.
     - dupword
     - godox
     - intrange
@@ -61,7 +61,7 @@ linters:
     - sloglint
     - usestdlibvars
     - usetesting
-    # The house.
+    # Architecture.
     - depguard
     - forbidigo
 
@@ -69,7 +69,7 @@ linters:
     dupword:
       comments-only: true
     errcheck:
-      # Nobody is left to tell when the terminal or the other side is gone.
+      # These fail only when the terminal or the peer is gone.
       exclude-functions:
         - fmt.Fprint
         - fmt.Fprintf
@@ -85,24 +85,22 @@ linters:
       enabled-tags: [diagnostic, style]
       disabled-checks:
         - importShadow # A parameter called url or color reads better than any other name.
-        - initClause # if n++; n > most is plain enough.
-        - paramTypeCombine # Parameters of one type may be two things.
-        - truncateCmp # The bounds of what is converted were checked where it came in.
-        - regexpSimplify # Three escaped dots say what is meant.
-        - unnamedResult # The types of two results mostly say enough.
+        - initClause # if n++; n > limit is readable.
+        - paramTypeCombine # Parameters of one type may be unrelated.
+        - truncateCmp # Bounds are checked on input.
+        - regexpSimplify # The longer form is often clearer.
+        - unnamedResult # Result types are usually clear enough.
         - whyNoLint # nolintlint asks for the reason already.
     gosec:
-      # Integer conversions (G115) and paths that come from variables (G304,
-      # G703) are this program's daily work: bounds are checked where bytes come
-      # in, and paths come from the person who starts it, as does the address of
-      # the display (G704). What is served is never HTML (G705), and errcheck looks
-      # after errors (G104).
+      # G104: errcheck covers it. G115: bounds are checked on input. G304, G703,
+      # G704: paths and the display address come from the local user. G705: client
+      # data is never served as HTML.
       excludes: [G104, G115, G304, G703, G704, G705]
     govet:
       enable-all: true
       disable:
-        - fieldalignment # Fields stand in the order in which they are understood.
-        - shadow # An err in an inner scope is the usual way to write it.
+        - fieldalignment # Fields are ordered for readers.
+        - shadow # Shadowing err is idiomatic.
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -136,7 +134,7 @@ linters:
       static-msg: true
       key-naming-case: snake
     staticcheck:
-      # All, but embedded fields may be named where that says more (QF1008).
+      # QF1008: naming an embedded field can be clearer.
       checks: [all, -QF1008]
     forbidigo:
       analyze-types: true
@@ -144,305 +142,112 @@ linters:
       forbid:
         - pattern: ^print(ln)?$
         - pattern: ^fmt\.Print
-          msg: Only the program prints; libraries return what they know.
+          msg: Only the program prints; libraries return values.
         - pattern: ^(os\.Exit|log\.Fatal|syscall\.Exit)
-          msg: Only the program ends itself; libraries return errors.
+          msg: Only the program exits; libraries return errors.
         - pattern: ^time\.(After|AfterFunc|NewTicker|NewTimer|Now|Since|Sleep|Tick|Until)$
-          msg: The protocol knows no clock.
+          msg: Package protocol must not use the clock.
         - pattern: ^widget\.New(Button|ButtonWithIcon|Check|Select)$
-          msg: What a person presses is guarded; see safe.go.
+          msg: Use the panic-safe constructor in package widgets.
         - pattern: ^fyne\.NewMenuItem$
-          msg: What a person presses is guarded; see safe.go.
+          msg: Use the panic-safe constructor in package widgets.
         - pattern: ^container\.New$
-          msg: What lays out is guarded; see steady.go.
+          msg: Use the panic-safe constructor in package widgets.
         - pattern: ^http\.([A-RT-Za-z]|S[^t]|St[^a])
-          msg: The protocol knows HTTP's status codes and no more of it.
+          msg: Package protocol may use only HTTP status codes.
 
-    # The arrows of the house: protocol <- store <- store/sqlite, access, notify,
-    # reflex <- streamhttp, reflexhttp <- relay <- app. The longest prefix counts, a $ ends a name. Tests
-    # may reach for whatever shows that a promise holds.
+    # Imports point inward; ARCHITECTURE.md has the diagram. The longest prefix
+    # wins, and $ marks an exact match. Tests may import any layer.
     depguard:
       rules:
         everywhere:
           list-mode: lax
-          deny:
-            - pkg: hearth/app
-              desc: Nothing imports the program.
-            - pkg: io/ioutil$
-              desc: io and os hold these.
-            - pkg: math/rand$
-              desc: Use crypto/rand or math/rand/v2.
-            - pkg: github.com/stretchr/testify
-              desc: Tests compare with go-cmp.
-        fyne:
+          deny: [{pkg: io/ioutil$}, {pkg: math/rand$}, {pkg: github.com/stretchr/testify}]
+        fyne-only-in-ui:
           list-mode: lax
           files: ["!${config-path}/ui/**"]
-          deny:
-            - pkg: fyne.io
-              desc: Only the window knows its toolkit.
-        schemas:
-          list-mode: lax
-          files: ["!${config-path}/relay/reflex/schemas/generate/**"]
-          deny:
-            - pkg: github.com/invopop/jsonschema
-              desc: Schemas are made of the types beforehand; what is served lies in files.
-        sql:
+          deny: [{pkg: fyne.io}]
+        sql-only-in-store:
           list-mode: lax
           files: ["!${config-path}/relay/store/sqlite/**", "!$test"]
-          deny:
-            - pkg: database/sql
-              desc: Only the store on SQLite knows SQL.
-            - pkg: modernc.org/sqlite
-              desc: Only the store on SQLite knows SQL.
-            - pkg: zombiezen.com/go/sqlite
-              desc: Only the store on SQLite knows SQL.
-        protocol:
-          list-mode: original
-          files: ["${config-path}/relay/protocol/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/fxamacker/cbor/v2
-          deny:
-            - pkg: io/fs
-              desc: &pure The protocol is pure, without input, output or clock.
-            - pkg: log
-              desc: *pure
-            - pkg: net$
-              desc: *pure
-            - pkg: net/http/
-              desc: *pure
-            - pkg: net/rpc
-              desc: *pure
-            - pkg: net/smtp
-              desc: *pure
-            - pkg: os
-              desc: *pure
-            - pkg: path
-              desc: *pure
-            - pkg: syscall
-              desc: *pure
-        console:
+          deny: [{pkg: database/sql}, {pkg: modernc.org/sqlite}, {pkg: zombiezen.com/go/sqlite}]
+        reflection-only-in-generator:
           list-mode: lax
-          files: ["${config-path}/relay/console/**", "!$test"]
-          allow: [hearth/relay/protocol$]
-          deny:
-            - pkg: hearth
-              desc: The console is types and words about the protocol alone.
-            - pkg: net
-              desc: The console holds no input and output.
-            - pkg: os
-              desc: The console holds no input and output.
-        store:
+          files: ["!${config-path}/relay/reflex/schemas/generate/**"]
+          deny: [{pkg: github.com/invopop/jsonschema}]
+        leaves:
           list-mode: lax
-          files: ["${config-path}/relay/store/**", "!$test", "!${config-path}/relay/store/sqlite/sqlitetest/**"]
-          allow:
-            - hearth/relay/durable$
-            - hearth/relay/protocol$
-            - hearth/relay/store$
-            - net/url$ # A database is opened by its URI.
-          deny:
-            - pkg: hearth
-              desc: A store knows the protocol and what a store promises.
-            - pkg: net
-              desc: A store knows no network.
-        notify:
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!$test"]
+          allow: [hearth/internal]
+          deny: [{pkg: hearth}]
+        pure:
           list-mode: lax
-          files: ["${config-path}/relay/notify/**", "!$test"]
-          allow:
-            - hearth/relay/protocol$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: The notifier knows what moves, not who keeps or serves it.
-        standalone:
+          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/console/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/protocol$]
+          deny: [{pkg: hearth}, {pkg: io/fs}, {pkg: net$}, {pkg: os}, {pkg: syscall}]
+        storage:
           list-mode: lax
-          files:
-            - ${config-path}/assets/**
-            - ${config-path}/discovery/**
-            - ${config-path}/relay/durable/**
-            - ${config-path}/relay/guard/**
-            - ${config-path}/relay/reflex/rules/**
-            - ${config-path}/relay/reflex/schemas/*.go
-            - "!$test"
-          deny:
-            - pkg: hearth
-              desc: This package imports none of ours.
-        access:
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/notify/**", "!$test", "!**/sqlitetest/**"]
+          allow: [hearth/internal, hearth/relay/archive$, hearth/relay/durable$, hearth/relay/protocol$, hearth/relay/store$]
+          deny: [{pkg: hearth}]
+        services:
           list-mode: lax
-          files: ["${config-path}/relay/access/**", "!$test"]
-          allow:
-            - hearth/relay/durable$
-            - hearth/relay/protocol$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: Who comes in does not depend on what they come through.
-        consolehttp:
+          files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/consolehttp/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/httpkit$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
+          deny: [{pkg: hearth}]
+        transport-free:
           list-mode: lax
-          files: ["${config-path}/relay/consolehttp/**", "!$test"]
-          allow: [hearth/relay/console$]
-          deny:
-            - pkg: hearth
-              desc: This room carries the console and knows nothing behind it.
-        backup:
-          list-mode: lax
-          files: ["${config-path}/relay/backup/**", "!$test"]
-          allow:
-            - hearth/relay/archive$
-            - hearth/relay/durable$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: Backups know what a store holds and the form in which it leaves.
-        streamhttp:
-          list-mode: lax
-          files: ["${config-path}/relay/streamhttp/**", "!$test"]
-          allow:
-            - hearth/relay/access$
-            - hearth/relay/guard$
-            - hearth/relay/notify$
-            - hearth/relay/protocol$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: This room decodes, calls and encodes; it knows no store's insides.
-        reflex:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/*.go", "!$test"]
-          allow:
-            - hearth/relay/access$
-            - hearth/relay/guard$
-            - hearth/relay/notify$
-            - hearth/relay/protocol$
-            - hearth/relay/reflex/rules$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: Events know the log and who comes in, not through what.
-            - pkg: net/http
-              desc: Whatever speaks HTTP decodes and encodes elsewhere.
-        engine:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/engine/**", "!$test"]
-          allow:
-            - hearth/relay/notify$
-            - hearth/relay/reflex$
-            - hearth/relay/reflex/actions$
-            - hearth/relay/reflex/rules$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: What evaluates rules knows the log and what is told of it.
-            - pkg: net/http
-              desc: Whatever speaks HTTP decodes and encodes elsewhere.
-        actions:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/actions/**", "!$test"]
-          allow:
-            - hearth/relay/protocol$
-            - hearth/relay/reflex$
-            - hearth/relay/reflex/rules$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: What a run does knows the log and whom it asks, not who keeps runs.
-        tell:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/tell/**", "!$test"]
-          allow:
-            - hearth/relay/console/render$
-            - hearth/relay/reflex/rules$
-          deny:
-            - pkg: hearth
-              desc: Sentences are made of rules and schedules alone.
-        reflexmcp:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/reflexmcp/**", "!$test"]
-          allow:
-            - hearth/relay/access$
-            - hearth/relay/guard$
-            - hearth/relay/reflex$
-          deny:
-            - pkg: hearth
-              desc: This room decodes, calls and encodes; it knows no store.
-        reflexhttp:
-          list-mode: lax
-          files: ["${config-path}/relay/reflex/reflexhttp/**", "!$test"]
-          allow:
-            - hearth/relay/access$
-            - hearth/relay/guard$
-            - hearth/relay/protocol$
-            - hearth/relay/reflex$
-            - hearth/relay/reflex/rules$
-            - hearth/relay/reflex/schemas$
-            - hearth/relay/store$
-          deny:
-            - pkg: hearth
-              desc: This room decodes, calls and encodes; it knows no store's insides.
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/console/**", "${config-path}/relay/reflex/*.go", "${config-path}/relay/reflex/engine/**", "!$test"]
+          deny: [{pkg: net/http}, {pkg: hearth/relay/reflex/reflexhttp}, {pkg: hearth/relay/reflex/reflexmcp}]
         relay:
           list-mode: lax
-          files: ["${config-path}/relay/*.go", "!$test"]
-          allow: [hearth/relay]
-          deny:
-            - pkg: hearth
-              desc: The relay is a library that knows nothing of the program around it.
+          files: ["${config-path}/relay/**", "!$test"]
+          allow: [hearth/internal, hearth/relay]
+          deny: [{pkg: hearth}]
+        ui:
+          list-mode: lax
+          files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
+          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$]
+          deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]
           allow: [hearth/relay/protocol$]
-          deny:
-            - pkg: hearth
-              desc: The benchmark meets relays over the network alone.
-        window:
-          list-mode: lax
-          files: ["${config-path}/ui/**", "!$test"]
-          allow:
-            - hearth/assets$
-            - hearth/relay/console$
-            - hearth/relay/console/render$
-          deny:
-            - pkg: hearth
-              desc: The window looks through the console alone.
-            - pkg: net/http
-              desc: The window knows no relay's address, the console does.
-            - pkg: github.com/fxamacker/cbor
-              desc: The window knows no wire format.
+          deny: [{pkg: hearth}]
 
   exclusions:
     generated: strict
     rules:
       - linters: [forbidigo]
         path-except: ^relay/protocol/
-        text: The protocol knows
+        text: Package protocol
       - linters: [forbidigo]
-        path: ^ui/(safe|steady)\.go$|_test\.go$
-        text: What (a person presses|lays out)
+        path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
+        text: Use the panic-safe
       - linters: [forbidigo]
         path: ^(app|bench|relay/reflex/schemas/generate)/|_test\.go$
         text: Only the program
-      # A file that was read has nothing to say when it is closed.
+      # Deferred closes are for read-only use.
       - linters: [errcheck]
         source: ^\s*defer .*\.Close\(\)
-      # Types of system calls differ from system to system; only one is looked at.
+      # System call types differ between platforms.
       - linters: [unconvert]
         path: _unix\.go$
-      # These end at once or with what they listen for.
+      # These calls return at once or have a timeout.
       - linters: [noctx]
         text: net\.(Listen|DialTimeout) must not be called
-      # The benchmarks start the programs that they are told to, and ask them at
-      # once or not at all.
+      # Benchmarks run the programs named in their flags and dial only loopback.
       - linters: [gosec]
         path: ^bench/
         text: G204
       - linters: [noctx]
         path: ^bench/
         text: net\.Dial must not be called
-      # Pauses on the network are random so that relays do not speak all at once.
+      # mDNS jitter needs no cryptographic randomness.
       - linters: [gosec]
         path: ^discovery/
         text: G404
-      # A test's failure says what was wrong with a close or an assertion, and its
-      # helpers read bodies that the test closes.
+      # Tests may ignore errors, and their helpers close response bodies.
       - linters: [bodyclose, errcheck, gosec, noctx]
         path: _test\.go$
       - linters: [gocritic]

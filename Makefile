@@ -1,34 +1,30 @@
-# Hearth's chores; `make help` lists them.
+# `make help` lists the targets.
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
-# What the program says about itself. The date is the commit's, so that the same
-# commit always gives the same bytes.
+# Version stamps. The date is the commit date, so that builds are reproducible.
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 COMMIT := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 DATE := $(shell git log -1 --format=%cI 2>/dev/null || echo unknown)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DATE)
 
-# x11: Fyne needs Wayland's headers as well without it. migrated_fynedo: all calls
-# into Fyne from other goroutines go through fyne.Do. VCS stamps are off, for the
-# variables above say the same, and git refuses to tell in a clone that belongs
-# to another user. A change of these flags compiles Fyne anew: minutes.
+# x11: without it, Fyne also needs the Wayland headers. migrated_fynedo: other
+# goroutines call Fyne only through fyne.Do. VCS stamping is off because it fails
+# in a clone that another user owns. Changing these flags recompiles Fyne, which
+# takes minutes.
 BUILD_FLAGS = -trimpath -buildvcs=false -ldflags '$(LDFLAGS)'
 WINDOW_TAGS := x11,migrated_fynedo
 
-# The race detector compiles every package once more. With the tag ci, Fyne
-# leaves out its OpenGL drivers, whose C alone takes most of a build's minutes,
-# and gives its test driver instead. So all packages are tested in this one
-# variant, and tests of the real window run bin/hearth, which is built anyway.
+# The ci tag replaces Fyne's OpenGL driver, which is slow to compile, with its
+# test driver. Tests of the real window run bin/hearth instead.
 TEST_TAGS := ci,migrated_fynedo
 
-# The race detector looks at all code but SQLite, which it makes ten times slower: that is
-# translated from C, and each connection belongs to one goroutine at a time.
+# SQLite is excluded from the race detector, which slows it tenfold. It is
+# translated from C, and only one goroutine uses a connection at a time.
 RACE := -race -gcflags=modernc.org/...=-race=false
 
-# How long the tests of one package may take: several times what they do, for they
-# share two processors with those of others.
+# Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m
 
 # -trimpath lets tests share the build cache with the program. make lint runs vet.
@@ -39,16 +35,14 @@ RELEASE := c61a278
 
 BUILD_PACKAGES := gcc libc6-dev pkg-config libgl1-mesa-dev libx11-dev libxcursor-dev \
 	libxi-dev libxinerama-dev libxrandr-dev libxxf86vm-dev
-# Beside those: a Python that can make environments and the tools that look at
-# the program from outside: namespaces, system calls, mDNS, a display with
-# a window manager, a browser.
+# Tests also need Python, namespaces, strace, mDNS, a display and a browser.
 TEST_PACKAGES := $(BUILD_PACKAGES) python3 python3-venv iproute2 strace xvfb openbox \
 	xdotool wmctrl imagemagick libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
 
-# A clean Debian, and what looks at the program in it from outside.
+# Tools to create a clean Debian system and to drive Hearth in it.
 PACKAGE_TEST_PACKAGES := debootstrap iproute2 xvfb openbox xdotool imagemagick curl
 
 HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
@@ -66,15 +60,15 @@ FUZZTIME ?= 20s
 PEER_VERSION := 0.9.0
 BENCH ?=
 
-# How often a relay dies in the soak: five minutes' worth on two cores.
+# Number of kills in the soak test; 1,000 take five minutes on two cores.
 SOAK_KILLS ?= 1000
 
 .PHONY: help
-help: ## List what can be made
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help: ## List the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: run
-run: build ## Install what building needs, build, and start Hearth
+run: build ## Install build dependencies, build and start Hearth
 	@scripts/start.sh bin/hearth
 
 .PHONY: build
@@ -83,17 +77,17 @@ build: ## Build bin/hearth
 	go build $(BUILD_FLAGS) -tags $(WINDOW_TAGS) -o bin/hearth ./app
 
 .PHONY: headless
-headless: $(HEADLESS:%=headless/%) ## Build the program without its window for other machines
+headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
 
-# One pattern for all, so that the first failure names its system.
+# One target per platform, so that a failure names it.
 .PHONY: $(HEADLESS:%=headless/%)
 $(HEADLESS:%=headless/%): headless/%:
 	CGO_ENABLED=0 GOOS=$(*D) GOARCH=$(*F) go build $(BUILD_FLAGS) -tags headless \
 		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
 
 .PHONY: package
-package: LDFLAGS += -s -w # What only debuggers need stays here; panics still name their lines.
-package: build headless ## Pack the program into dist: for Debian, other Linux, macOS, Windows
+package: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
+package: build headless ## Build packages for Linux, macOS and Windows in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
 
@@ -106,7 +100,7 @@ package-test: package ## Install the Debian package in a clean Debian, use it, r
 		.cache/clean-debian.tar .cache/package-test
 
 .PHONY: test
-test: build ## Install what tests need and run all of them
+test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
@@ -122,11 +116,11 @@ compat: ## Check the Go API, stored data and JSON output against the release
 	scripts/compat.sh .cache/bin/apidiff $(RELEASE) $(TEST_TAGS)
 
 .PHONY: schemas
-schemas: ## Make the JSON Schemas and the OpenAPI document of reflexr.v1 anew
+schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
 	go generate ./relay/reflex/schemas
 
 .PHONY: bench
-bench: ## Measure Hearth beside the published relay, and rules by themselves; BENCH=-quick takes a minute
+bench: ## Benchmark Hearth against efema-server; BENCH=-quick takes a minute
 	@scripts/bench-peer.sh efema-server $(PEER_VERSION) .cache/bench
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/bench ./bench
@@ -134,19 +128,20 @@ bench: ## Measure Hearth beside the published relay, and rules by themselves; BE
 		-data .cache/bench $(BENCH)
 	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/reflex/rules ./relay/reflex/engine/runs
 
-.PHONY: bench-rooms
-bench-rooms: ## Measure the rooms of the relay one by one
+.PHONY: bench-packages bench-rooms
+bench-rooms: bench-packages # released name
+bench-packages: ## Run the Go benchmarks of the relay's packages
 	go test -run '^$$' -bench . -benchmem ./relay/...
 
 .PHONY: bench-window
-bench-window: build ## Measure what the window costs, on a display of its own; takes a quarter of an hour
+bench-window: build ## Benchmark the window on a virtual display (15 minutes)
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
 	@mkdir -p .cache/bench/bin
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/window ./bench/window
 	@.cache/bench/bin/window bin/hearth
 
 .PHONY: soak
-soak: ## Kill a relay that is written to SOAK_KILLS times and see that nothing is lost
+soak: ## Kill a busy relay SOAK_KILLS times and check for data loss
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay
 
 .PHONY: fuzz
@@ -158,7 +153,7 @@ interop: build ## Run real clients from the folder INTEROP against the program
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
 
 .PHONY: screenshots
-screenshots: build ## Take pictures of the window's screens into bin/screenshots
+screenshots: build ## Save screenshots of the window in bin/screenshots
 	@scripts/apt-install.sh xvfb openbox xdotool imagemagick curl fonts-dejavu-core
 	scripts/screenshots.sh bin/hearth bin/screenshots
 	cp bin/screenshots/streams.png docs/window.png
@@ -171,11 +166,11 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/go-tool.sh golang.org/x/vuln golang.org/x/vuln/cmd/govulncheck v1.9.0
 	shellcheck scripts/*.sh packaging/p* .ci/run
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
-		{ echo "Not formatted as gofumpt does:" $$unformatted; exit 1; }
+		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
 	.cache/bin/golangci-lint run
 	.cache/bin/golangci-lint run --build-tags headless ./app/...
 	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
 
 .PHONY: clean
-clean: ## Remove what was built, tools included
+clean: ## Remove build output and cached tools
 	rm -rf bin dist .cache

@@ -1,9 +1,9 @@
-// Package assets holds what the program shows and is not code.
+// Package assets embeds the application icon.
 package assets
 
 import _ "embed"
 
-// Icon is the program's mark, a house with a fire in it, as SVG.
+// Icon is the application icon as SVG.
 //
 //go:embed icon.svg
 var Icon []byte

@@ -1,23 +1,22 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <component type="desktop-application">
-  <!-- An id begins with a domain. home.arpa is the one of every home (RFC 8375). -->
+  <!-- IDs start with a reversed domain. RFC 8375 reserves home.arpa for home networks. -->
   <id>arpa.home.hearth</id>
   <name>Hearth</name>
-  <summary>A relay for your home</summary>
+  <summary>Sync apps through your own computer</summary>
   <metadata_license>MIT</metadata_license>
   <project_license>MIT</project_license>
   <developer_name>The Hearth authors</developer_name>
   <description>
     <p>
-      Hearth runs on a computer at home and gives your devices one place where they leave their changes for each
-      other: notes, calendars, whatever an app syncs. What they leave is sealed before it gets there. Hearth keeps it
-      in order and hands it out, and cannot read it.
+      Hearth runs on a computer at home. It stores end-to-end encrypted changes from local-first apps and delivers them
+      in order to your other devices. It also runs automations on JSON events.
     </p>
     <p>Its window shows:</p>
     <ul>
-      <li>which streams there are, and what was written to them</li>
-      <li>whom Hearth turned away, why, and what to do about it</li>
-      <li>how other devices on the network reach it, if you let them in</li>
+      <li>streams and their entries</li>
+      <li>refused requests, with the cause and the fix</li>
+      <li>rules, backups and network status</li>
     </ul>
   </description>
   <launchable type="desktop-id">hearth.desktop</launchable>

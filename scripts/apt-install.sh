@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
 # Usage: apt-install.sh PACKAGE...
-# Installs those of the Debian packages that are missing; asks apt for nothing
-# when none is.
+# Installs the missing Debian packages. Does not call apt if all are installed.
 set -euo pipefail
 
 if ! command -v dpkg-query >/dev/null; then
-	echo "This is not a Debian system. If the build fails, install what these Debian packages hold: $*" >&2
+	echo "This is not a Debian system. If the build fails, install the equivalents of these Debian packages: $*" >&2
 	exit 0
 fi
 
 missing=()
 for package in "$@"; do
-	# A removed package that left its configuration is known, yet not installed.
+	# dpkg also lists removed packages whose configuration remains.
 	state=$(dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null || true)
 	[[ $state == installed ]] || missing+=("$package")
 done
@@ -26,8 +25,7 @@ if ((EUID != 0)); then
 	as_root=(sudo)
 fi
 
-# Nobody may be there to answer questions. sudo clears the environment, so it
-# has to be set behind it.
+# Never prompt. sudo clears the environment, so env must come after it.
 as_root+=(env DEBIAN_FRONTEND=noninteractive)
 
 echo "Installing: ${missing[*]}"

@@ -1,23 +1,21 @@
 #!/usr/bin/env bash
 # Usage: confine.sh COMMAND...
-# Runs the command as root of a user namespace, with mounts, processes, control
-# groups and a network of its own: what it mounts and starts ends with it, and
-# nothing that it does reaches the machine around, but files.
+# Runs the command as root in new user, mount, PID, cgroup and network namespaces.
+# Its mounts and processes end with it. Only file changes affect the host.
 set -euo pipefail
-umask 022 # others than root may have to look into the control group
+umask 022 # other users must be able to read the cgroup
 
 if ((EUID != 0)); then
 	exec sudo "$0" "$@"
 fi
 
-# A control group that the command may divide further.
+# A cgroup delegated to the command.
 hierarchy=$(findmnt --first-only --noheadings --output TARGET --types cgroup2)
 group=$hierarchy$(sed -n 's/^0:://p' /proc/self/cgroup)/confined-$$
 mkdir "$group"
 
-# The user namespace has the machine's own users, but belongs to one whom nothing
-# else belongs to: whatever the machine counts and limits by user (such as those
-# who watch files) is then not used up by others.
+# The namespace maps the host's user IDs but is owned by an unused one, so that
+# other processes cannot exhaust its per-user limits, such as inotify instances.
 owner=64000
 exec 3< <(exec setpriv --reuid=$owner --regid=$owner --clear-groups unshare --user sh -c 'echo; exec sleep infinity')
 holder=$!

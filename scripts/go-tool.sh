@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Usage: go-tool.sh MODULE PACKAGE VERSION
-# Builds a Go program into .cache/bin unless it is there in just this version.
-# Such tools stay out of go.mod, where they would choose the versions of what
-# the program itself depends on.
+# Installs VERSION of a Go tool in .cache/bin unless it is already installed.
+# Tools stay out of go.mod, where they would affect the program's dependencies.
 set -euo pipefail
 
 module=$1 package=$2 version=$3

@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
 # Usage: interop.sh HEARTH CLIENTS NAME...
 # Builds the client programs NAME... from the folder CLIENTS and runs each
-# against a relay of its own, started from the program HEARTH. Passes, and says
-# so, where cargo or the folder is missing; fails when a client does.
+# against a fresh relay, started from the program HEARTH. If cargo or the folder
+# is missing, prints a note and succeeds.
 set -euo pipefail
 
 hearth=$1 clients=$2
 shift 2
 
 if ! command -v cargo >/dev/null; then
-	echo "No real clients were run: there is no cargo here to build them with."
+	echo "Skipping the interop clients: cargo not found."
 	exit 0
 fi
 if [[ ! -d $clients ]]; then
-	echo "No real clients were run: there is no folder $clients (INTEROP= names another)."
+	echo "Skipping the interop clients: $clients not found (set INTEROP)."
 	exit 0
 fi
 
@@ -28,13 +28,13 @@ stop() {
 }
 trap 'stop; rm -rf "$scratch"' EXIT
 
-# start starts a relay in a fresh folder and leaves its address in url.
+# start starts a relay in a fresh folder and sets url to its address.
 start() {
 	local log=$scratch/$1.log
-	: >"$log" # there to be read before the relay has come to write it
+	: >"$log" # must exist before the loop below reads it
 	"$hearth" serve --data "$scratch/$1" --listen 127.0.0.1:0 >"$log" 2>&1 </dev/null &
 	relay=$!
-	# A tenth of a second 300 times: a loaded machine may take long to start it.
+	# Wait up to 30 s, for loaded machines.
 	for _ in {1..300}; do
 		url=$(sed -n 's/^listening on \(http:[^ ]*\)$/\1/p' "$log")
 		[[ -z $url ]] || return 0
@@ -46,7 +46,7 @@ start() {
 	return 1
 }
 
-# cargo writes a lock file beside the sources, which may not be writable.
+# cargo writes a lock file next to the sources, which may not be writable.
 sources=$PWD/.cache/interop
 mkdir -p "$sources"
 cp -R "$clients/." "$sources"
@@ -61,7 +61,7 @@ for name in "$@"; do
 	if "$CARGO_TARGET_DIR/release/$name" --relay "$url"; then
 		echo "ok    $name"
 	else
-		echo "FAIL  $name; what the relay said:"
+		echo "FAIL  $name; relay log:"
 		cat "$scratch/$name.log"
 		failed=1
 	fi

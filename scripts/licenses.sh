@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Usage: licenses.sh ARGUMENT...
-# Prints the licenses of everything that the Go packages which the arguments of
-# `go list` name are built from: they ask to go along with the program.
+# Prints the licenses of Go and of all dependencies, which must ship with the
+# program. The arguments are passed to `go list`.
 set -euo pipefail
 
-# show NAME FOLDER prints what lies in the folder of a module, or of Go.
+# show NAME FOLDER prints the license files in FOLDER.
 show() {
 	local file
 	while IFS= read -r file; do

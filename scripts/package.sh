@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# Usage: package.sh VERSION SYSTEM/PROCESSOR...
-# Packs what was built in bin for those who have no compiler, into dist: the
-# program with its window for this machine's kind, as an archive and for Debian,
-# and the program without it for each SYSTEM/PROCESSOR. The same commit always
-# makes the same bytes.
+# Usage: package.sh VERSION OS/ARCH...
+# Packages the programs in bin into dist: the desktop program as an archive and a
+# Debian package, and the headless program for each OS/ARCH. The output is
+# reproducible.
 set -euo pipefail
 
 version=${1#v}
@@ -11,7 +10,7 @@ shift
 architecture=$(go env GOARCH)
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) # dpkg-deb reads it as well
 day=$(date --utc --date=@"$SOURCE_DATE_EPOCH" +%Y-%m-%d)
-export SOURCE_DATE_EPOCH DPKG_DEB_THREADS_MAX=1 TZ=UTC # more threads cut compressed data in other places
+export SOURCE_DATE_EPOCH DPKG_DEB_THREADS_MAX=1 TZ=UTC # compressed output depends on the thread count
 
 dist=$PWD/dist
 rm -rf "$dist"
@@ -19,32 +18,32 @@ mkdir "$dist"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-# place MODE FILE TARGET copies a file with its folders.
-place() { install -D --mode="$1" "$2" "$3"; }
+# copy MODE FILE TARGET copies a file and creates missing folders.
+copy() { install -D --mode="$1" "$2" "$3"; }
 
-# papers FOLDER puts there what goes along with every copy of the program.
-papers() {
-	place 644 README.md "$1/README.md"
-	place 644 LICENSE "$1/LICENSE"
-	place 644 "$scratch/licenses" "$1/THIRD-PARTY-LICENSES"
+# add_docs FOLDER adds the README and the licenses.
+add_docs() {
+	copy 644 README.md "$1/README.md"
+	copy 644 LICENSE "$1/LICENSE"
+	copy 644 "$scratch/licenses" "$1/THIRD-PARTY-LICENSES"
 }
 
-# desktop PREFIX puts the program with its window under a prefix such as /usr,
-# and what a desktop and systemd have to know of it.
+# desktop PREFIX installs the program, desktop entry, icons and systemd units
+# under a prefix such as /usr.
 desktop() {
 	local share=$1/share size icon
-	place 755 bin/hearth "$1/bin/hearth"
-	place 644 assets/systemd/system/hearth.service "$1/lib/systemd/system/hearth.service"
-	place 644 assets/systemd/user/hearth.service "$1/lib/systemd/user/hearth.service"
+	copy 755 bin/hearth "$1/bin/hearth"
+	copy 644 assets/systemd/system/hearth.service "$1/lib/systemd/system/hearth.service"
+	copy 644 assets/systemd/user/hearth.service "$1/lib/systemd/user/hearth.service"
 
-	place 644 assets/hearth.desktop "$share/applications/hearth.desktop"
+	copy 644 assets/hearth.desktop "$share/applications/hearth.desktop"
 	desktop-file-validate "$share/applications/hearth.desktop"
 
-	place 644 assets/hearth.metainfo.xml "$share/metainfo/hearth.metainfo.xml"
+	copy 644 assets/hearth.metainfo.xml "$share/metainfo/hearth.metainfo.xml"
 	sed -i "s/@VERSION@/$version/; s/@DATE@/$day/" "$share/metainfo/hearth.metainfo.xml"
 	appstreamcli validate --no-net "$share/metainfo/hearth.metainfo.xml"
 
-	place 644 assets/icon.svg "$share/icons/hicolor/scalable/apps/hearth.svg"
+	copy 644 assets/icon.svg "$share/icons/hicolor/scalable/apps/hearth.svg"
 	for size in 16 22 24 32 48 64 128 256 512; do
 		icon=$share/icons/hicolor/${size}x$size/apps/hearth.png
 		mkdir -p "${icon%/*}"
@@ -52,7 +51,7 @@ desktop() {
 	done
 }
 
-# archive FOLDER ENDING packs a folder of the scratch one.
+# archive FOLDER EXTENSION archives a subfolder of $scratch.
 archive() {
 	local target=$dist/$1.$2
 	# shellcheck disable=SC2054 # the comma belongs to the mode
@@ -68,8 +67,8 @@ archive() {
 	esac
 }
 
-# debian_version says the version so that Debian orders it: a commit without a
-# tag before all versions, a candidate before its release, what came later after.
+# debian_version prints the version in a form that dpkg sorts correctly: untagged
+# commits before all versions, and prereleases before their release.
 debian_version() {
 	case $version in
 	*[0-9].*[0-9]*) sed -E 's/-(alpha|beta|rc)/~\1/; s/-/+/g' <<<"$version" ;;
@@ -80,20 +79,20 @@ debian_version() {
 # debian FOLDER makes a package of the folder, which holds usr.
 debian() {
 	local root=$1 doc=$1/usr/share/doc/hearth libc script
-	place 644 LICENSE "$doc/copyright"
-	place 644 README.md "$doc/README.md"
-	place 644 CHANGELOG.md "$doc/changelog"
-	place 644 "$scratch/licenses" "$doc/THIRD-PARTY-LICENSES"
+	copy 644 LICENSE "$doc/copyright"
+	copy 644 README.md "$doc/README.md"
+	copy 644 CHANGELOG.md "$doc/changelog"
+	copy 644 "$scratch/licenses" "$doc/THIRD-PARTY-LICENSES"
 	gzip --no-name -9 "$doc/changelog" "$doc/THIRD-PARTY-LICENSES"
 
 	mkdir "$root/DEBIAN"
 	(cd "$root" && find usr -type f | LC_ALL=C sort | xargs md5sum >DEBIAN/md5sums)
-	# The C library of the machine that builds is the oldest that is known to do.
+	# Require the newest glibc symbol version that the program uses.
 	libc=$(objdump --dynamic-syms bin/hearth | grep --only-matching 'GLIBC_[0-9.]*' | sort --version-sort --unique | tail -1)
 	sed "s/@VERSION@/$(debian_version)/; s/@ARCHITECTURE@/$architecture/; s/@LIBC@/${libc#GLIBC_}/
 		s/@MAINTAINER@/$(git log -1 --format='%an <%ae>')/; s/@SIZE@/$(du --summarize --apparent-size "$root/usr" | cut -f1)/" \
 		packaging/control >"$root/DEBIAN/control"
-	for script in postinst prerm postrm; do place 755 "packaging/$script" "$root/DEBIAN/$script"; done
+	for script in postinst prerm postrm; do copy 755 "packaging/$script" "$root/DEBIAN/$script"; done
 	chmod -R go=rX,u+rw "$root"
 	dpkg-deb --root-owner-group --build "$root" "$dist" >/dev/null
 }
@@ -102,22 +101,22 @@ scripts/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
 
 name=hearth-$version-linux-$architecture
 desktop "$scratch/$name"
-papers "$scratch/$name"
+add_docs "$scratch/$name"
 archive "$name" tar.xz
 mkdir "$scratch/deb"
 desktop "$scratch/deb/usr"
 debian "$scratch/deb"
 
 for target; do
-	system=${target%/*} processor=${target#*/} ending=tar.gz exe=''
-	name=hearth-$version-headless-$system-$processor
+	system=${target%/*} arch=${target#*/} extension=tar.gz exe=''
+	name=hearth-$version-headless-$system-$arch
 	case $system in
-	windows) ending=zip exe=.exe ;;
-	linux) place 644 assets/systemd/system/hearth.service "$scratch/$name/hearth.service" ;;
+	windows) extension=zip exe=.exe ;;
+	linux) copy 644 assets/systemd/system/hearth.service "$scratch/$name/hearth.service" ;;
 	esac
-	place 755 "bin/hearth-$system-$processor$exe" "$scratch/$name/hearth$exe"
-	papers "$scratch/$name"
-	archive "$name" "$ending"
+	copy 755 "bin/hearth-$system-$arch$exe" "$scratch/$name/hearth$exe"
+	add_docs "$scratch/$name"
+	archive "$name" "$extension"
 done
 
 cd "$dist"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: python-venv.sh DIRECTORY REQUIREMENT...
-# Leaves a Python with just these packages in DIRECTORY, made anew when the
-# list of them changes.
+# Creates a virtual environment with these packages in DIRECTORY. It is recreated
+# when the list changes.
 set -euo pipefail
 
 directory=$1
@@ -11,9 +11,9 @@ stamp=$directory/requirements
 if [[ -x $directory/bin/python && -f $stamp && $(<"$stamp") == "$*" ]]; then
 	exit 0
 fi
-echo "Making a Python with: $*"
+echo "Creating a Python environment with: $*"
 
-# The system's own Python is the one whose venv module apt installs.
+# apt installs the venv module for the system Python only.
 python=/usr/bin/python3
 [[ -x $python ]] || python=python3
 "$python" -m venv --clear "$directory"

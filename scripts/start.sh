@@ -6,5 +6,5 @@ set -euo pipefail
 if [[ -n ${DISPLAY:-}${WAYLAND_DISPLAY:-} || $OSTYPE == darwin* ]]; then
 	exec "$1"
 fi
-echo "There is no display here, so Hearth runs without its window: $1 serve"
+echo "No display found; starting without the window: $1 serve"
 exec "$1" serve

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: vulncheck.sh GOVULNCHECK ARGUMENT...
-# Runs govulncheck. Where the database of vulnerabilities cannot be reached, it
-# says so and passes; whatever else goes wrong, and any finding, fails.
+# Runs govulncheck. If the vulnerability database is unreachable, prints a note
+# and succeeds. Any finding or other error fails.
 set -euo pipefail
 
 status=0
@@ -9,7 +9,7 @@ output=$("$@" 2>&1) || status=$?
 echo "$output"
 
 if ((status == 1)) && [[ $output == "govulncheck: fetching vulnerabilities:"* ]]; then
-	echo "Not checked for known vulnerabilities: their database cannot be reached from here."
+	echo "Skipping the vulnerability check: the database is unreachable."
 	exit 0
 fi
 exit "$status"

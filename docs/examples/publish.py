@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
-"""Publishes events that come in as lines of JSON.
+"""Publish JSON lines from standard input as events.
 
     sensors | publish.py http://127.0.0.1:2451 kitchen
 
-Each line is an event: an object with a "type". It gets an id before it is sent
-for the first time, and is sent with it until the relay answers. If an answer
-was lost, the relay knows the id, writes nothing again, and says "duplicate".
-So every event is in the stream once, in the order of the lines, however often
-the relay or the network goes away in between.
+Each line is an event: an object with a "type". Each event gets an id and is
+retried with that id until the relay responds. The relay ignores duplicate ids,
+so every event is stored once and in order, even across outages.
 """
 
 import http.client
@@ -18,26 +16,26 @@ import urllib.error
 import urllib.request
 import uuid
 
-LONGEST_PAUSE = 5.0  # seconds between attempts
+MAX_BACKOFF = 5.0  # seconds between attempts
 
 
 def publish(url: str, event: dict, event_id: str) -> dict:
-    """Publishes one event, as often as it takes, and returns the relay's word."""
+    """Publish one event, with retries, and return the result."""
     body = json.dumps({"id": event_id, "event": event}).encode()
     request = urllib.request.Request(url, body, {"Content-Type": "application/json"})
     pause = 0.1
     while True:
         try:
-            with urllib.request.urlopen(request, timeout=30) as answer:
-                return json.load(answer)[0]
+            with urllib.request.urlopen(request, timeout=30) as response:
+                return json.load(response)[0]
         except urllib.error.HTTPError as refused:
-            # 429 and what begins with 5 pass; the relay says no to the rest.
+            # Only 429 and 5xx are temporary.
             if refused.code != 429 and refused.code < 500:
                 sys.exit(f"refused: {refused.read().decode()}")
         except (OSError, json.JSONDecodeError, http.client.HTTPException):
-            pass  # not there, or gone before its answer was complete
+            pass  # unreachable, or the response was cut off
         time.sleep(pause)
-        pause = min(2 * pause, LONGEST_PAUSE)
+        pause = min(2 * pause, MAX_BACKOFF)
 
 
 def main() -> None:

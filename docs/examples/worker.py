@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Does the runs of rules whose action is "worker".
+"""Process the runs of rules whose action is "worker".
 
     worker.py http://127.0.0.1:2451 kitchen
 
-It waits for a run, does it step by step, and says what came of it. While it works
-it is heard of every few seconds. Should it die, the relay notices, and the next
-worker goes on behind the last step that was saved. Start as many as you like:
-each run is one worker's at a time.
+The worker claims a run, sends heartbeats while it works, and reports the result.
+If it dies, another worker resumes from the last checkpoint. Start any number of
+workers: only one holds a run at a time.
 """
 
 import http.client
@@ -16,18 +15,18 @@ import threading
 import time
 import urllib.error
 import urllib.request
+from collections.abc import Callable
 
-LEASE = 30.0  # seconds without a word after which the relay gives a worker up
-LONGEST_PAUSE = 5.0  # seconds between attempts to reach the relay
+LEASE = 30.0  # seconds until the relay abandons a silent worker
+MAX_BACKOFF = 5.0  # seconds between attempts to reach the relay
 
 
-def do(work: dict, save) -> dict:
-    """Does a run and returns its output: put here what your worker is for.
+def process(work: dict, save: Callable[[str, object], None]) -> dict:
+    """Process a run and return its output. Put your own work here.
 
-    This one takes a note of each event that the rule has found. What is saved is
-    what another attempt needs to go on. A step may happen twice, if its worker
-    died before it was saved; work["idempotency_key"] tells whoever you ask that
-    it is the same.
+    This example notes each matched event and saves a checkpoint. A step repeats
+    if the worker dies before the checkpoint; pass work["idempotency_key"] to
+    other services so that they can detect that.
     """
     notes = work["checkpoint"] or []
     for event in work["events"][len(notes) :]:
@@ -37,65 +36,65 @@ def do(work: dict, save) -> dict:
 
 
 class Refused(Exception):
-    """The relay says no, and would again: as a rule, the run is somebody else's now."""
+    """A permanent refusal, usually because the lease was lost."""
 
 
 class Relay:
     def __init__(self, url: str, stream: str) -> None:
         self.stream = f"{url}/reflex/v1/streams/{stream}"
 
-    def tell(self, path: str, **what) -> dict | None:
-        """Tells the relay something, as often as it takes, and returns its answer."""
+    def post(self, path: str, **body: object) -> dict | None:
+        """Send a request, with retries, and return the response."""
         request = urllib.request.Request(
             f"{self.stream}/{path}",
-            json.dumps(what).encode(),
+            json.dumps(body).encode(),
             {"Content-Type": "application/json"},
         )
         pause = 0.1
         while True:
             try:
-                with urllib.request.urlopen(request, timeout=90) as answer:
-                    return json.load(answer) if answer.status == 200 else None
+                with urllib.request.urlopen(request, timeout=90) as response:
+                    return json.load(response) if response.status == 200 else None
             except urllib.error.HTTPError as refused:
-                # 429 and what begins with 5 pass.
+                # Only 429 and 5xx are temporary.
                 if refused.code != 429 and refused.code < 500:
                     raise Refused(refused.read().decode()) from None
             except (OSError, ValueError, http.client.HTTPException):
-                pass  # not there, or gone before its answer was complete
+                pass  # unreachable, or the response was cut off
             time.sleep(pause)
-            pause = min(2 * pause, LONGEST_PAUSE)
+            pause = min(2 * pause, MAX_BACKOFF)
 
 
 def serve(relay: Relay, work: dict) -> None:
-    """Does a run, and tells the relay how it goes."""
+    """Process a run and report its progress and result."""
     run, epoch = f"runs/{work['run']['id']}", work["epoch"]
-    over = threading.Event()
+    done = threading.Event()
 
     def beat() -> None:
-        while not over.wait(LEASE / 3):
+        while not done.wait(LEASE / 3):
             try:
-                relay.tell(f"{run}/heartbeat", epoch=epoch)
+                relay.post(f"{run}/heartbeat", epoch=epoch)
             except Refused:
-                return  # so will be what is saved next
+                return  # the next checkpoint fails too
 
-    def save(step: str, state) -> None:
-        relay.tell(f"{run}/checkpoint", epoch=epoch, step=step, state=state)
+    def save(step: str, state: object) -> None:
+        relay.post(f"{run}/checkpoint", epoch=epoch, step=step, state=state)
 
     threading.Thread(target=beat, daemon=True).start()
     try:
         try:
-            output = do(work, save)
+            output = process(work, save)
         except Refused:
             raise
-        except Exception as error:  # the rule says when the run is tried again
-            relay.tell(f"{run}/fail", epoch=epoch, error=f"{error!r:.1000}")
+        except Exception as error:  # the rule's retry policy applies
+            relay.post(f"{run}/fail", epoch=epoch, error=f"{error!r:.1000}")
         else:
-            relay.tell(f"{run}/complete", epoch=epoch, output=output)
+            relay.post(f"{run}/complete", epoch=epoch, output=output)
         print(run, flush=True)
-    except Refused as why:
-        print(f"{run} is let go: {why}", file=sys.stderr)
+    except Refused as error:
+        print(f"{run} abandoned: {error}", file=sys.stderr)
     finally:
-        over.set()
+        done.set()
 
 
 def main() -> None:
@@ -104,9 +103,9 @@ def main() -> None:
     relay = Relay(*sys.argv[1:])
     while True:
         try:
-            work = relay.tell("claims", worker="worker.py", wait=50, lease=LEASE)
-        except Refused as why:
-            sys.exit(f"refused: {why}")
+            work = relay.post("claims", worker="worker.py", wait=50, lease=LEASE)
+        except Refused as error:
+            sys.exit(f"refused: {error}")
         if work:
             serve(relay, work)
 

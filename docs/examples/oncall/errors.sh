@@ -1,6 +1,5 @@
 #!/bin/sh
-# Publishes what a service says that gets into trouble: it is alive, and then fails three
-# times.
+# Publishes a heartbeat and three errors for a service.
 #
 #     errors.sh [SERVICE]
 set -eu

@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Receives pages for whoever is on call, and prints them.
+"""Receive on-call pages and print them.
 
     receiver.py [PORT [FAILURES]]
 
-It answers the first two with an error, or as many as it is told, as others do when
-they are just being restarted. The relay tries again until it gets a good answer. If
-that gets lost, it sends the page once more, with the same Idempotency-Key: so a page
-is taken once for each key.
+The first FAILURES requests (default 2) get a 503, to demonstrate retries. The
+relay also retries when a response is lost, so the receiver deduplicates pages
+by their Idempotency-Key.
 """
 
 import json
@@ -16,7 +15,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 class Receiver(BaseHTTPRequestHandler):
     failures = 2
-    taken: set[str] = set()
+    seen: set[str] = set()
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -24,20 +23,20 @@ class Receiver(BaseHTTPRequestHandler):
         if Receiver.failures > 0:
             Receiver.failures -= 1
             print("refused", key, flush=True)
-            return self.answer(503, "being restarted")
-        if key not in Receiver.taken:
-            Receiver.taken.add(key)
+            return self.respond(503, "restarting")
+        if key not in Receiver.seen:
+            Receiver.seen.add(key)
             print("page", key, json.loads(body)["text"], flush=True)
-        self.answer(200, "somebody is on the way")
+        self.respond(200, "paged")
 
-    def answer(self, status: int, text: str) -> None:
+    def respond(self, status: int, text: str) -> None:
         self.send_response(status)
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
         self.wfile.write(text.encode())
 
     def log_message(self, *_: object) -> None:
-        pass  # what matters is printed above
+        pass  # do_POST prints its own log
 
 
 def main() -> None:
@@ -45,7 +44,7 @@ def main() -> None:
     if len(sys.argv) > 2:
         Receiver.failures = int(sys.argv[2])
     server = ThreadingHTTPServer(("127.0.0.1", port), Receiver)
-    print("listening at port", server.server_port, flush=True)
+    print("listening on port", server.server_port, flush=True)
     server.serve_forever()
 
 

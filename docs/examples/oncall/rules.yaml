@@ -1,4 +1,4 @@
-# Whoever is on call hears of a service in trouble, and of one that says nothing more.
+# Alert the on-call person when a service fails or stops sending heartbeats.
 name: service in trouble
 description: Three severe errors of one service within a minute.
 streams: [oncall]
@@ -21,7 +21,7 @@ then:
 retry: {max_attempts: 5, backoff: PT1S}
 ---
 name: service is silent
-description: A service that was alive has not said so for half a minute.
+description: A service sent no heartbeat for 30 seconds.
 streams: [oncall]
 when:
   filter: {kind: on, types: [service.alive]}
@@ -31,10 +31,10 @@ then:
   action: notify
   params:
     title: "{{ scope.service }} is silent"
-    text: It has not said for half a minute that it is alive.
+    text: No heartbeat for 30 seconds.
 ---
 name: nobody was reached
-description: A page that failed for good.
+description: A page failed permanently.
 streams: [oncall]
 when:
   filter:
@@ -46,4 +46,4 @@ then:
   action: notify
   params:
     title: Nobody was reached
-    text: "{{ event.error }}. Once that is mended: hearth runs retry {{ event.run_id }}"
+    text: "{{ event.error }}. After fixing the cause, run: hearth runs retry {{ event.run_id }}"
