@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -55,43 +54,6 @@ func (s *surroundings) Log(context.Context) ([]console.LogLine, error) { return 
 type surrounded struct {
 	console.Relay
 	*surroundings
-}
-
-// fill puts something else than nothing into every field of a value, so that one
-// which is not carried over shows.
-func fill(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
-		fill(v.Elem())
-	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[time.Time]() {
-			v.Set(reflect.ValueOf(time.Date(2026, 1, 2, 3, 4, 5, 6, time.UTC)))
-			return
-		}
-		for _, field := range v.Fields() {
-			fill(field)
-		}
-	case reflect.Slice:
-		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
-		fill(v.Index(0))
-		fill(v.Index(1))
-	case reflect.String:
-		v.SetString("“a\n\x01<b>”")
-	case reflect.Bool:
-		v.SetBool(true)
-	case reflect.Int, reflect.Int64:
-		v.SetInt(5) // as a level it is one between two names
-	case reflect.Uint32, reflect.Uint64:
-		v.SetUint(1<<32 - 1)
-	default:
-		panic(v.Type())
-	}
-}
-
-func filled[T any]() (value T) {
-	fill(reflect.ValueOf(&value).Elem())
-	return value
 }
 
 // The network, the settings and the log come over HTTP to the last field, and so

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
-	"reflect"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -36,8 +35,7 @@ func serveVerifying(t *testing.T, v verifying) *consolehttp.Client {
 
 // A check's progress and all that it came to are told, field by field.
 func TestVerifyTells(t *testing.T) {
-	var want console.Verification
-	fill(reflect.ValueOf(&want).Elem())
+	want := filled[console.Verification]()
 	heard := make(chan struct{})
 	c := serveVerifying(t, verifying{verify: func(_ context.Context, progress func(done, total uint64)) (console.Verification, error) {
 		progress(3, 9)

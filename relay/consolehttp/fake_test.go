@@ -1,0 +1,233 @@
+package consolehttp_test
+
+import (
+	"context"
+	"hash/crc32"
+	"io"
+	"reflect"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// A sampler generates deterministic values. Strings and numbers depend on the
+// field name, so that swapped fields show.
+type sampler struct {
+	empty bool // leave strings, numbers, booleans, times and pointers zero
+	depth int  // slices nested up to this depth get two elements; deeper ones stay nil
+}
+
+var full = sampler{depth: 3}
+
+func (s sampler) fill(v reflect.Value, name string) {
+	n := crc32.ChecksumIEEE([]byte(name))%1000 + 1
+	isTime := v.Type() == reflect.TypeFor[time.Time]()
+	switch {
+	case v.Kind() == reflect.Struct && !isTime:
+		for field, value := range v.Fields() {
+			s.fill(value, field.Name)
+		}
+	case v.Kind() == reflect.Slice:
+		if s.depth--; s.depth >= 0 {
+			v.Set(reflect.MakeSlice(v.Type(), 2, 2))
+			s.fill(v.Index(0), name)
+			s.fill(v.Index(1), name)
+		}
+	case s.empty:
+	case isTime:
+		v.Set(reflect.ValueOf(time.Date(2026, 1, 2, 3, 4, int(n), 6, time.UTC)))
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		s.fill(v.Elem(), name)
+	case v.Kind() == reflect.Array:
+		s.fill(v.Index(0), name)
+	case v.Kind() == reflect.String:
+		v.SetString(name + "“\n\x01<")
+	case v.Kind() == reflect.Bool:
+		v.SetBool(true)
+	case v.CanInt():
+		v.SetInt(int64(n))
+	default:
+		v.SetUint(1<<32 - uint64(n))
+	}
+}
+
+func sample[T any](s sampler) (value T) {
+	s.fill(reflect.ValueOf(&value).Elem(), "")
+	return value
+}
+
+// filled returns a T in which no field is zero.
+func filled[T any]() T { return sample[T](full) }
+
+// fakeConsole implements every console interface with sample values.
+type fakeConsole struct {
+	sampler
+	err  error // returned by every method
+	args []any // of the last call
+}
+
+type progress = func(done, total uint64)
+
+func (f *fakeConsole) record(args ...any) error {
+	f.args = args
+	return f.err
+}
+
+func (*fakeConsole) Changes() (<-chan struct{}, func()) { return nil, func() {} }
+
+func (f *fakeConsole) EntryData(_ context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
+	return []byte("entry"), f.record(ref, position)
+}
+
+func (f *fakeConsole) Export(_ context.Context, w io.Writer, streams []console.StreamRef) error {
+	if err := f.record(streams); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, "archive")
+	return err
+}
+
+func (f *fakeConsole) Overview(context.Context) (console.Overview, error) {
+	return sample[console.Overview](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Streams(_ context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+	return sample[[]console.Stream](f.sampler), f.record(after, limit)
+}
+
+func (f *fakeConsole) Stream(_ context.Context, ref console.StreamRef) (console.Stream, error) {
+	return sample[console.Stream](f.sampler), f.record(ref)
+}
+
+func (f *fakeConsole) Entries(_ context.Context, ref console.StreamRef, before uint64, limit int) ([]console.Entry, error) {
+	return sample[[]console.Entry](f.sampler), f.record(ref, before, limit)
+}
+
+func (f *fakeConsole) Epochs(_ context.Context, ref console.StreamRef, limit int) ([]console.EpochStart, error) {
+	return sample[[]console.EpochStart](f.sampler), f.record(ref, limit)
+}
+
+func (f *fakeConsole) Check(_ context.Context, ref console.StreamRef, cursor string) (console.Verdict, error) {
+	return sample[console.Verdict](f.sampler), f.record(ref, cursor)
+}
+
+func (f *fakeConsole) Events(_ context.Context, ref console.StreamRef, q console.EventQuery) (console.EventList, error) {
+	return sample[console.EventList](f.sampler), f.record(ref, q)
+}
+
+func (f *fakeConsole) Chain(_ context.Context, ref console.StreamRef, position uint64, scan int) (console.Chain, error) {
+	return sample[console.Chain](f.sampler), f.record(ref, position, scan)
+}
+
+func (f *fakeConsole) Verify(_ context.Context, ref console.StreamRef, _ progress) (console.Verification, error) {
+	return sample[console.Verification](f.sampler), f.record(ref)
+}
+
+func (f *fakeConsole) Backups(context.Context) (console.Backups, error) {
+	return sample[console.Backups](f.sampler), f.record()
+}
+
+func (f *fakeConsole) BackUp(_ context.Context, folder string, _ progress) (console.Backup, error) {
+	return sample[console.Backup](f.sampler), f.record(folder)
+}
+
+func (f *fakeConsole) Activity(context.Context) (console.Activity, error) {
+	return sample[console.Activity](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Refusals(context.Context) ([]console.Refusal, error) {
+	return sample[[]console.Refusal](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+	return sample[console.Neighbourhood](f.sampler), f.record()
+}
+
+func (f *fakeConsole) SelfTest(context.Context) ([]console.Check, error) {
+	return sample[[]console.Check](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Ask(_ context.Context, address string) (console.Check, error) {
+	return sample[console.Check](f.sampler), f.record(address)
+}
+
+func (f *fakeConsole) Settings(context.Context) (console.Values, error) {
+	return sample[console.Values](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Change(_ context.Context, change console.Change) (string, error) {
+	return sample[string](f.sampler), f.record(change)
+}
+
+func (f *fakeConsole) Log(context.Context) ([]console.LogLine, error) {
+	return sample[[]console.LogLine](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Import(_ context.Context, _ io.Reader) ([]console.Imported, error) {
+	return sample[[]console.Imported](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Rules(context.Context) ([]console.Rule, error) {
+	return sample[[]console.Rule](f.sampler), f.record()
+}
+
+func (f *fakeConsole) Rule(_ context.Context, ref console.RuleRef) (console.Rule, error) {
+	return sample[console.Rule](f.sampler), f.record(ref)
+}
+
+func (f *fakeConsole) PutRule(_ context.Context, in console.StreamRef, text string) (console.Rule, error) {
+	return sample[console.Rule](f.sampler), f.record(in, text)
+}
+
+func (f *fakeConsole) TryRule(_ context.Context, in console.StreamRef, text string) (console.Trial, error) {
+	return sample[console.Trial](f.sampler), f.record(in, text)
+}
+
+func (f *fakeConsole) SwitchRule(_ context.Context, ref console.RuleRef, on bool) error {
+	return f.record(ref, on)
+}
+
+func (f *fakeConsole) ArchiveRule(_ context.Context, ref console.RuleRef) error {
+	return f.record(ref)
+}
+
+func (f *fakeConsole) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
+	return sample[console.RunList](f.sampler), f.record(q)
+}
+
+func (f *fakeConsole) RuleRun(_ context.Context, ref console.RunRef) (console.Run, error) {
+	return sample[console.Run](f.sampler), f.record(ref)
+}
+
+func (f *fakeConsole) OperateRun(_ context.Context, ref console.RunRef, op console.RunOperation) error {
+	return f.record(ref, op)
+}
+
+func (f *fakeConsole) DeadLetters(_ context.Context, before uint64, limit int) ([]console.DeadLetter, error) {
+	return sample[[]console.DeadLetter](f.sampler), f.record(before, limit)
+}
+
+func (f *fakeConsole) Acknowledge(_ context.Context, in console.StreamRef, number uint64) error {
+	return f.record(in, number)
+}
+
+func (f *fakeConsole) Schedules(context.Context) ([]console.Schedule, error) {
+	return sample[[]console.Schedule](f.sampler), f.record()
+}
+
+func (f *fakeConsole) PutSchedule(_ context.Context, in console.StreamRef, text string) (console.Schedule, error) {
+	return sample[console.Schedule](f.sampler), f.record(in, text)
+}
+
+func (f *fakeConsole) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
+	return sample[[]time.Time](f.sampler), f.record(text)
+}
+
+func (f *fakeConsole) DropSchedule(_ context.Context, space string, name string) error {
+	return f.record(space, name)
+}
+
+func (f *fakeConsole) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
+	return sample[[]console.Notice](f.sampler), f.record(after)
+}
