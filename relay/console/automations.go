@@ -6,69 +6,65 @@ import (
 	"time"
 )
 
-// Automations shows what happens by itself on a relay, and lets its owner have a hand in
-// it. Every method answers from a short snapshot and may be called from any goroutine.
-// The error is ErrNotFound for what is not there.
+// Automations inspects and manages rules, runs and schedules. Its methods read from short
+// snapshots, are safe for concurrent use, and return ErrNotFound for missing items.
 type Automations interface {
-	// Rules lists the rules of all spaces that are in use, in the order of space and name,
-	// without their texts.
+	// Rules lists the unarchived rules of all spaces, sorted by space and name. Rule.Text
+	// is omitted.
 	Rules(ctx context.Context) ([]Rule, error)
 
 	// Rule returns a rule with its text.
 	Rule(ctx context.Context, rule RuleRef) (Rule, error)
 
-	// PutRule puts a rule that is written as JSON or YAML, or a new version of it. A rule
-	// that names no streams looks at the one that is given. The error is a *TextError if
-	// something is wrong with the text.
+	// PutRule creates or updates a rule from JSON or YAML. A rule that names no streams
+	// applies to the given stream. Invalid text yields a *TextError.
 	PutRule(ctx context.Context, in StreamRef, text string) (Rule, error)
 
-	// TryRule says what a rule would have made of what is in a stream, without putting it.
-	// The errors are those of PutRule.
+	// TryRule dry-runs a rule against a stream's events without saving it. It returns the
+	// same errors as PutRule.
 	TryRule(ctx context.Context, in StreamRef, text string) (Trial, error)
 
-	// SwitchRule turns a rule on or off: one that is off looks at nothing, and its runs
-	// wait.
+	// SwitchRule enables or disables a rule. A disabled rule is not evaluated, and its
+	// runs are paused.
 	SwitchRule(ctx context.Context, rule RuleRef, on bool) error
 
-	// ArchiveRule takes a rule out of use, and calls its unfinished runs off.
+	// ArchiveRule archives a rule and cancels its unfinished runs.
 	ArchiveRule(ctx context.Context, rule RuleRef) error
 
-	// RuleRuns lists runs of rules, newest first, with one line of their errors and up to a
-	// hundred of the events that they are about.
+	// RuleRuns lists runs, newest first. Errors are shortened to one line, and
+	// Run.Matched to 100 positions.
 	RuleRuns(ctx context.Context, q RunQuery) (RunList, error)
 
 	// RuleRun returns a run with its attempts.
 	RuleRun(ctx context.Context, run RunRef) (Run, error)
 
-	// OperateRun has a run tried again, skipped or cancelled. The error is a sentence if
-	// it is not in a state for that.
+	// OperateRun retries, skips or cancels a run. It returns a user-facing error if the
+	// run's status does not allow the operation.
 	OperateRun(ctx context.Context, run RunRef, do RunOperation) error
 
-	// DeadLetters lists what went wrong in all streams and waits for somebody, newest
-	// first: those with numbers before one, or all for 0, and so many at the most.
+	// DeadLetters lists at most limit unresolved dead letters of all streams, newest
+	// first. If before is not 0, only lower numbers are listed.
 	DeadLetters(ctx context.Context, before uint64, limit int) ([]DeadLetter, error)
 
-	// Acknowledge has a dead letter dealt with that is of an event, not of a run.
+	// Acknowledge resolves the dead letter of an event. For a run, use OperateRun.
 	Acknowledge(ctx context.Context, in StreamRef, number uint64) error
 
-	// Schedules lists the schedules of all spaces, in the order of space and name.
+	// Schedules lists the schedules of all spaces, sorted by space and name.
 	Schedules(ctx context.Context) ([]Schedule, error)
 
-	// PutSchedule puts a schedule that is written as JSON or YAML, or changes it. One that
-	// names no streams ticks into the one that is given. The error is a *TextError if
-	// something is wrong with the text.
+	// PutSchedule creates or updates a schedule from JSON or YAML. A schedule that names
+	// no streams ticks in the given stream. Invalid text yields a *TextError.
 	PutSchedule(ctx context.Context, in StreamRef, text string) (Schedule, error)
 
-	// TrySchedule says when a schedule would tick if it was put now, without putting it: the
-	// first TriedTicks times, or fewer if no more come. The error is a *TextError if
-	// something is wrong with the text.
+	// TrySchedule returns a schedule's next ticks, at most TriedTicks, without saving it.
+	// Invalid text yields a *TextError.
 	TrySchedule(ctx context.Context, text string) ([]time.Time, error)
 
-	// DropSchedule takes a schedule away.
+	// DropSchedule deletes a schedule.
 	DropSchedule(ctx context.Context, space, name string) error
 
-	// Notices lists what rules have told the owner since the relay started, those behind
-	// a number, the oldest first; a hundred at the most.
+	// Notices lists at most 100 notifications sent since the relay started, oldest first,
+	// beginning after the given number.
 	Notices(ctx context.Context, after uint64) ([]Notice, error)
 }
 
@@ -78,60 +74,60 @@ type RuleRef struct {
 	Name  string
 }
 
-// Rule is a rule with how it stands in each stream at which it looks.
+// Rule is a rule with its status in each of its streams.
 type Rule struct {
 	RuleRef
 	Description string
 	Version     uint64
 	On          bool
-	Action      string // what it has done
-	Text        string // the rule itself: JSON with line breaks; lists leave it out
-	Told        string // the same in a sentence
+	Action      string // action name
+	Text        string // indented JSON; omitted from lists
+	Told        string // one-sentence summary
 	ChangedAt   time.Time
 	Streams     []RuleInStream
 }
 
-// RuleInStream is how a rule stands in a stream.
+// RuleInStream is the status of a rule in one stream.
 type RuleInStream struct {
-	Stream  string    // its name; the space is the rule's
-	Behind  uint64    // events that the rule has not looked at yet
-	Scopes  int       // in which it remembers something
+	Stream  string    // stream name, in the rule's space
+	Behind  uint64    // events not yet evaluated
+	Scopes  int       // scopes that have state
 	Letters int       // dead letters
-	Waiting int       // runs that are to be run, or run again
-	Running int       // runs
-	FiredAt time.Time // when it fired last; zero if it never did
-	Due     time.Time // when it fires by itself if nothing comes; zero if it does not
+	Waiting int       // pending and retrying runs
+	Running int       // running runs
+	FiredAt time.Time // last firing; zero if none
+	Due     time.Time // next absence deadline; zero if none
 
-	// Trouble says why the rule cannot be evaluated there; empty if it can.
+	// Trouble is the error that blocks evaluation in this stream, if any.
 	Trouble string
 }
 
-// Trial is what a rule would have made of what is in a stream.
+// Trial is the result of a rule's dry run.
 type Trial struct {
 	Stream StreamRef
-	Events uint64    // how many were looked at
-	Since  time.Time // when the first of them came
-	Fired  int       // how many times the rule would have fired
-	Latest time.Time // when it would have last; zero if never
-	Errors int       // at how many events it could not be evaluated
-	Error  string    // why not at the first of these
+	Events uint64    // number of events evaluated
+	Since  time.Time // time of the first event
+	Fired  int       // number of firings
+	Latest time.Time // time of the last firing; zero if none
+	Errors int       // number of evaluation errors
+	Error  string    // first evaluation error
 }
 
-// TextError says what is wrong with a text that a person wrote, and where.
+// TextError lists the validation errors in the text of a rule or schedule.
 type TextError struct {
 	Mistakes []Mistake
 }
 
-// Mistake is one thing that is wrong with a text.
+// Mistake is one validation error.
 type Mistake struct {
-	Line   int    // from 1 on; 0 if it is not known
-	Place  string // which member it is about, with dots between names; empty for the whole
+	Line   int    // 1-based; 0 if unknown
+	Place  string // dotted field path; empty for the whole document
 	Reason string
 }
 
 func (e *TextError) Error() string {
 	if len(e.Mistakes) == 0 {
-		return "something is wrong with the text"
+		return "invalid text"
 	}
 	m := e.Mistakes[0]
 	text := m.Reason
@@ -144,10 +140,10 @@ func (e *TextError) Error() string {
 	return text
 }
 
-// RunStatus is where a run stands.
+// RunStatus is the status of a run.
 type RunStatus string
 
-// The statuses of runs, as reflexr.v1 spells them.
+// Run statuses, as defined by reflexr.v1.
 const (
 	RunPending      RunStatus = "pending"
 	RunRunning      RunStatus = "running"
@@ -158,20 +154,20 @@ const (
 	RunCancelled    RunStatus = "cancelled"
 )
 
-// RunQuery says which runs are listed.
+// RunQuery selects runs.
 type RunQuery struct {
-	In     StreamRef   // of this stream; of all if it is zero
-	Rule   string      // of this rule; of all if it is empty
-	Status []RunStatus // in one of these; in any if there are none
-	Held   bool        // only those that are held after a restore
-	Before uint64      // where to go on: RunList.Next
-	Limit  int         // how many at the most
+	In     StreamRef   // zero matches all streams
+	Rule   string      // empty matches all rules
+	Status []RunStatus // empty matches all statuses
+	Held   bool        // only runs held after a restore
+	Before uint64      // RunList.Next of the previous page
+	Limit  int         // maximum number of runs
 }
 
-// RunList is runs.
+// RunList is a page of runs.
 type RunList struct {
 	Runs []Run
-	Next uint64 // where to go on; 0 if there are no more
+	Next uint64 // RunQuery.Before for the next page; 0 on the last page
 }
 
 // RunRef names a run.
@@ -180,87 +176,87 @@ type RunRef struct {
 	ID string
 }
 
-// Run is what a rule has set off.
+// Run is the execution of a rule's action for one firing.
 type Run struct {
 	RunRef
-	Number      uint64 // the order in which they came to be
+	Number      uint64 // creation order
 	Rule        string
-	Scope       string // the values that tell it from others, for people; empty if there are none
+	Scope       string // scope values, formatted for display; may be empty
 	Status      RunStatus
-	Held        bool      // it came with a backup, and waits until somebody has it retried or skipped
-	Tried       int       // how many attempts have begun
-	MaxAttempts int       // how many there are at the most; 0 if the rule is gone
-	NextAt      time.Time // of one that waits for its next attempt
+	Held        bool      // restored from a backup and paused until retried or skipped
+	Tried       int       // attempts started
+	MaxAttempts int       // 0 if the rule no longer exists
+	NextAt      time.Time // time of the next attempt, if the run is waiting
 	CreatedAt   time.Time
 	UpdatedAt   time.Time
 	Error       string
-	Step        string   // the one that was completed last
-	FiredAt     uint64   // the position at which the rule fired
-	Matched     []uint64 // the positions of the events that it found
+	Step        string   // last completed step
+	FiredAt     uint64   // position at which the rule fired
+	Matched     []uint64 // positions of the matched events
 
-	Attempts []Attempt // the oldest first; lists leave them out
+	Attempts []Attempt // oldest first; omitted from lists
 }
 
-// Attempt is one time that a run was tried.
+// Attempt is one attempt of a run.
 type Attempt struct {
 	Number  int
 	Started time.Time
-	Ended   time.Time // zero if it has not
+	Ended   time.Time // zero while running
 	Error   string
 	Reason  string
 }
 
-// RunOperation is what can be done about a run.
+// RunOperation is a manual operation on a run.
 type RunOperation string
 
-// What can be done about a run.
+// Run operations.
 const (
 	RetryRun  RunOperation = "retry"
 	SkipRun   RunOperation = "skip"
 	CancelRun RunOperation = "cancel"
 )
 
-// DeadLetter is what went wrong and waits for somebody.
+// DeadLetter is a failed run or evaluation that needs the owner's attention.
 type DeadLetter struct {
 	StreamRef
 	Number   uint64
 	Rule     string
-	Position uint64 // of the event that could not be evaluated, or at which the run fired
-	Run      string // its id; empty if it is an event
+	Position uint64 // position of the failed event, or of the run's firing
+	Run      string // run ID; empty for an evaluation error
 	Error    string
 	At       time.Time
 }
 
-// RunValues are the settings of how long runs that are over are kept. The log has all of them
-// for ever.
+// RunValues holds the retention settings for finished runs. Their events stay in the
+// stream forever.
 type RunValues struct {
-	RunsKeepDays Value[int] // 0 keeps them for ever
-	RunsKeep     Value[int] // how many of the newest; 0 keeps all
+	RunsKeepDays Value[int] // 0 keeps runs forever
+	RunsKeep     Value[int] // number of newest runs to keep; 0 keeps all
 }
 
-// RunChange holds new values of those; nil leaves a setting as it is.
+// RunChange updates RunValues. Nil fields are left unchanged.
 type RunChange struct {
 	RunsKeepDays *int
 	RunsKeep     *int
 }
 
-// Schedule is when ticks come.
+// Schedule is a schedule with its status.
 type Schedule struct {
 	Space   string
 	Name    string
-	Text    string // the schedule itself: JSON with line breaks
-	Told    string // the same in a sentence
+	Text    string // indented JSON
+	Told    string // one-sentence summary
 	Streams []string
-	Next    time.Time // zero if none comes any more
-	Last    time.Time // zero if none came yet
+	Next    time.Time // zero if there are no more ticks
+	Last    time.Time // zero before the first tick
 }
 
-// TriedTicks is how many ticks tell when a schedule ticks.
+// TriedTicks is the maximum number of ticks that TrySchedule returns.
 const TriedTicks = 3
 
-// Notice is what a rule has told the owner.
+// Notice is a notification from a rule to the owner.
 type Notice struct {
-	Number uint64 // they rise by one
+	Number uint64 // consecutive
 	At     time.Time
 	Title  string
 	Text   string

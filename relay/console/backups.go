@@ -2,60 +2,58 @@ package console
 
 import "time"
 
-// Backups is what there is of backups: what is planned, what is under way, and
-// what lies in the folder.
+// Backups describes the backup plan, the running backup and the existing backups.
 type Backups struct {
-	Folder    string        // where they go
-	Every     time.Duration // between two of them; 0 makes none by itself
-	Keep      int           // how many are kept
-	Recipient string        // whom they are encrypted to, an age recipient; empty if they are not
+	Folder    string        // destination
+	Every     time.Duration // interval; 0 disables automatic backups
+	Keep      int           // number of backups to keep
+	Recipient string        // age public key; empty disables encryption
 
-	// Next is when the next one begins; zero if none does by itself. After a
-	// failure it is when it is tried again.
+	// Next is the time of the next automatic backup or retry; zero if none is scheduled.
 	Next time.Time
 
-	// Last is when the newest one of those in the folder was made; zero if there is
-	// none, or the folder cannot be looked into.
+	// Last is the time of the newest backup; zero if there is none or the folder is
+	// unreadable.
 	Last time.Time
 
-	// Failed says in a sentence why there is no new backup, or what is not in it,
-	// and what to do; empty while all is well.
+	// Failed explains why the last backup failed or is incomplete, and what to do. It is
+	// empty otherwise.
 	Failed string
 
-	// Running says that one is being made: Done of Total bytes.
+	// Running reports whether a backup is in progress. Done and Total are in bytes.
 	Running     bool
 	Done, Total uint64
 
-	// Kept lists those in the folder, the newest first.
+	// Kept lists the backups in the folder, newest first.
 	Kept []Backup
 }
 
-// Backup is one that was read back and found whole when it was made.
+// Backup is a backup that was read back and verified after it was written.
 type Backup struct {
-	Name      string // of the file in the folder
+	Name      string // file name in the backup folder
 	Made      time.Time
-	Bytes     uint64 // of the file
+	Bytes     uint64 // file size
 	Streams   int
 	Entries   uint64
 	Encrypted bool
 
-	// Lacking lists the streams that are not in it, since they were damaged.
+	// Lacking lists the streams that were omitted because they are corrupt.
 	Lacking []StreamRef
 }
 
-// BackupValues are the settings of backups.
+// BackupValues holds the backup settings.
 type BackupValues struct {
-	// BackupFolder is where they go. A folder that is chosen has to be there, but
-	// for the one in the data folder, which is the default.
+	// BackupFolder is the destination. It must exist, unless it is the default folder
+	// inside the data folder.
 	BackupFolder Value[string]
 
-	BackupEvery     Value[time.Duration] // 0 makes none by itself
-	BackupKeep      Value[int]           // how many are kept, from 1 on
-	BackupRecipient Value[string]        // such as age1…; empty leaves them readable
+	BackupEvery     Value[time.Duration] // 0 disables automatic backups
+	BackupKeep      Value[int]           // number of backups to keep, at least 1
+	BackupRecipient Value[string]        // age public key (age1…); empty disables encryption
 }
 
-// BackupChange holds new values of those; nil leaves a setting as it is. An empty
-// folder is the default one.
+// BackupChange updates BackupValues. Nil fields are left unchanged. An empty folder
+// selects the default.
 type BackupChange struct {
 	BackupFolder    *string
 	BackupEvery     *time.Duration

@@ -6,14 +6,14 @@ import (
 	"hearth/relay/protocol"
 )
 
-// ErrNotFound says that there is no such stream or entry.
+// ErrNotFound is returned when the requested item does not exist.
 var ErrNotFound = errors.New("not found")
 
-// ErrNoEvents says that a stream holds something else than events.
-var ErrNoEvents = errors.New("the stream holds no events")
+// ErrNoEvents is returned when a stream holds opaque entries instead of events.
+var ErrNoEvents = errors.New("not an event stream")
 
-// ErrCursor says that a text is no cursor.
+// ErrCursor is returned for a malformed cursor.
 var ErrCursor = protocol.ErrCursor
 
-// ErrBackingUp says that a backup is being made already.
-var ErrBackingUp = errors.New("a backup is being made already: wait until it is done")
+// ErrBackingUp is returned while another backup is running.
+var ErrBackingUp = errors.New("another backup is running; wait until it finishes")

@@ -5,116 +5,112 @@ import (
 	"time"
 )
 
-// EventLog looks into streams of events (KindEvents). Of a stream that holds
-// something else the error is ErrNoEvents.
+// EventLog inspects event streams (KindEvents). Its methods return ErrNoEvents for other
+// streams.
 type EventLog interface {
-	// Events lists events of a stream, newest first. It looks at a bounded number
-	// of them, and says how far it came.
+	// Events lists a stream's events, newest first. It scans a bounded number of events
+	// and reports where it stopped.
 	Events(ctx context.Context, ref StreamRef, q EventQuery) (EventList, error)
 
-	// Chain says what one event has to do with others of its stream. It looks at
-	// the given number of events before and behind it at the most. The error is
-	// ErrNotFound if the stream has no such position.
+	// Chain traces the causes and effects of an event within its stream. It reads at most
+	// scan events in each direction. It returns ErrNotFound if the position does not
+	// exist.
 	Chain(ctx context.Context, ref StreamRef, position uint64, scan int) (Chain, error)
 }
 
-// MaxScan is how many events one call looks at, at the most: some tenths of a
-// second of work, and few enough that who has lost interest is soon heard.
+// MaxScan is the maximum number of events that one call scans. That takes a few tenths of
+// a second, so an abandoned search ends quickly.
 const MaxScan = 50_000
 
-// RelayStream is the stream of events of each space on which the relay tells what
-// happens on it.
+// RelayStream is the name of the stream that holds a space's system events.
 const RelayStream = "_relay"
 
-// EventQuery says which events are looked for. The zero value lets all through.
+// EventQuery selects events. Zero filter fields match everything.
 type EventQuery struct {
-	Before uint64   // the position before which to begin (exclusive); 0 means from the head
-	Limit  int      // how many events are listed at the most; 0 lists none, and tells only what was seen
-	Scan   int      // how many may be looked at; 0, and more than MaxScan, means MaxScan
-	Types  []string // an event is of one of these; none means of any
-	Actor  string   // an event comes from this one, as Actor.Participant says; empty means from anyone
-	Text   string   // an event says this somewhere, or has it in its id, in whatever case
+	Before uint64   // exclusive upper bound; 0 starts at the head
+	Limit  int      // maximum number of events; 0 collects only types and actors
+	Scan   int      // maximum number of events to scan; defaults to and is capped at MaxScan
+	Types  []string // event types
+	Actor  string   // an Actor.Participant value
+	Text   string   // case-insensitive substring of the event or its ID
 }
 
-// EventList is events of a stream.
+// EventList is a page of events.
 type EventList struct {
 	Events []Event // newest first
 
-	// Down is the oldest position that was looked at: those that are older may hold
-	// more, and 1 means that none is. To go on, ask for what is before it.
+	// Down is the lowest position scanned; 1 means that the scan is complete. Pass it as
+	// EventQuery.Before to continue.
 	Down uint64
 
-	// Types and Actors are those of all events that were looked at, whether they
-	// are listed or not, in no order; a few hundred at the most.
+	// Types and Actors are collected from all scanned events, matching or not. They are
+	// unordered and limited to a few hundred.
 	Types  []string
 	Actors []Actor
 }
 
-// Event is one event in short.
+// Event summarizes an event.
 type Event struct {
 	Position uint64
 	At       time.Time
 	ID       string
 	Type     string
 	Actor    Actor
-	Size     int    // bytes of its envelope
-	Summary  string // what it says, in one line that can be shown as it is
+	Size     int    // envelope size in bytes
+	Summary  string // one line, safe to display
 
-	// Broken says why the event cannot be read; empty for one that can. Then nothing
-	// but Position and Size is known.
+	// Broken explains why the event cannot be decoded. If it is set, only Position and
+	// Size are valid.
 	Broken string
 }
 
-// Actor is who an event comes from.
+// Actor is the publisher of an event.
 type Actor struct {
 	Kind string // user, agent, external_agent, system or source
-	ID   string // what tells it from others of its kind
-	Name string // what it is called; may be empty
+	ID   string // unique within its kind
+	Name string // display name; may be empty
 }
 
-// Participant is what tells an actor from all others.
+// Participant returns a string that uniquely identifies the actor.
 func (a Actor) Participant() string { return a.Kind + ":" + a.ID }
 
-// Chain is what an event has to do with others: those of its chain, which have
-// its correlation_id, and what its causation names.
+// Chain lists the events related to an event by its correlation_id or causation.
 type Chain struct {
-	Began string // the id of the event that began the chain; empty if this one did
+	Began string // ID of the chain's first event; empty if it is this event
 
-	// Firing and Run are the ids in the event's causation; empty if it has none.
+	// Firing and Run are the IDs in the event's causation, if any.
 	Firing string
 	Run    string
 
-	Causes  []Related // what came before it, the oldest first
-	Effects []Related // what came after it, the oldest first
+	Causes  []Related // earlier events, oldest first
+	Effects []Related // later events, oldest first
 
-	// From and To say between which positions all events were looked at, and Head
-	// is where the stream ended then.
+	// From and To delimit the scanned positions. Head is the stream's head at that time.
 	From, To, Head uint64
 
-	// MoreCauses and MoreEffects say that there are more between From and To than
-	// are listed.
+	// MoreCauses and MoreEffects report whether the lists were truncated.
 	MoreCauses, MoreEffects bool
 }
 
-// Related is an event to which another one leads.
+// Related is an event in a Chain.
 type Related struct {
 	Event
 	Relation Relation
 }
 
-// Relation is what a linked event has to do with the one that leads to it.
+// Relation describes how an event relates to the traced event.
 type Relation string
 
-// The relations.
+// Relations.
 const (
-	RelationBegan   Relation = "began"   // it began the chain
-	RelationMatched Relation = "matched" // the rule that fired was looking for it
-	RelationFired   Relation = "fired"   // it is the firing: of a rule that matched, or that the event comes from
-	RelationRan     Relation = "ran"     // it belongs to the run that the event comes from
-	RelationChain   Relation = "chain"   // it is of the same chain
+	RelationBegan   Relation = "began"   // first event of the chain
+	RelationMatched Relation = "matched" // matched by the rule that fired
+	RelationFired   Relation = "fired"   // a firing that matched or caused the traced event
+	RelationRan     Relation = "ran"     // part of the run that published the traced event
+	RelationChain   Relation = "chain"   // same correlation_id
 )
 
-// Has says whether one of the links has a relation.
+// Has reports whether any of the links has relation r.
 func Has(links []Related, r Relation) bool {
 	for _, l := range links {
 		if l.Relation == r {

@@ -9,8 +9,8 @@ import (
 	"hearth/relay/reflex"
 )
 
-// Every code of both protocols is told in words of its own, in whole sentences,
-// with and without the figures that come with it.
+// Every code of both protocols has its own explanation in complete sentences, with and
+// without details.
 func TestEveryCodeIsExplained(t *testing.T) {
 	unknown := console.Explain(console.Refusal{Code: "no_such_code"})
 	var codes []string
@@ -25,20 +25,20 @@ func TestEveryCodeIsExplained(t *testing.T) {
 			for _, r := range []console.Refusal{
 				{Code: code},
 				{
-					Code: code, Stream: "notes", Action: console.ActionRead, Message: "it said so",
+					Code: code, Stream: "notes", Action: console.ActionRead, Message: "some reason",
 					Position: 18_502, Head: 18_430, Epoch: 2, Limit: 16 << 20,
 				},
 			} {
 				e := console.Explain(r)
 				if e.Title == unknown.Title {
-					t.Fatalf("%+v is told as an unknown code", r)
+					t.Fatalf("%+v is explained as an unknown code", r)
 				}
 				for _, sentence := range []string{e.Title, e.What, e.Todo} {
-					if !strings.HasSuffix(sentence, ".") {
+					if !strings.HasSuffix(sentence, ".") || strings.Contains(sentence, "{") {
 						t.Errorf("%q is not a sentence", sentence)
 					}
 					if strings.Contains(sentence, code) && strings.Contains(code, "_") {
-						t.Errorf("%q names the code, which stands beside it as a label", sentence)
+						t.Errorf("%q repeats the code, which is shown separately", sentence)
 					}
 				}
 			}
@@ -46,9 +46,7 @@ func TestEveryCodeIsExplained(t *testing.T) {
 	}
 }
 
-// The figures of a refusal are in what is told, also those that no sound
-// client would send.
-func TestExplanationsUseTheFigures(t *testing.T) {
+func TestExplanationsIncludeDetails(t *testing.T) {
 	for _, test := range []struct {
 		refusal console.Refusal
 		want    []string
@@ -66,19 +64,19 @@ func TestExplanationsUseTheFigures(t *testing.T) {
 		{console.Refusal{Code: "invalid_state", Message: "the stream holds entries"}, []string{"holds entries"}},
 		{console.Refusal{Code: "validation_failed", Message: "the event has no type"}, []string{"has no type"}},
 		{console.Refusal{Code: "from_tomorrow", Message: "not on Sundays"}, []string{"from_tomorrow", "not on Sundays"}},
+		{console.Refusal{Code: "bad_request", Message: "{head}"}, []string{"Reason: {head}."}},
 		{console.Refusal{}, []string{"(none)"}},
 	} {
 		e := console.Explain(test.refusal)
-		told := strings.Join([]string{e.Title, e.What, e.Todo}, " ")
+		got := strings.Join([]string{e.Title, e.What, e.Todo}, " ")
 		for _, want := range test.want {
-			if !strings.Contains(told, want) {
-				t.Errorf("%+v is told as %q, without %q", test.refusal, told, want)
+			if !strings.Contains(got, want) {
+				t.Errorf("Explain(%+v) = %q, want it to contain %q", test.refusal, got, want)
 			}
 		}
 	}
 }
 
-// What a client was at reads on from "it wanted to".
 func TestDoing(t *testing.T) {
 	for _, test := range []struct {
 		refusal console.Refusal

@@ -2,10 +2,10 @@ package console
 
 import "time"
 
-// Action is what a client was doing when it was seen, or refused.
+// Action is the kind of request that a client made.
 type Action string
 
-// The actions.
+// Actions.
 const (
 	ActionWrite  Action = "write"
 	ActionRead   Action = "read"
@@ -13,27 +13,27 @@ const (
 	ActionFollow Action = "follow"
 	ActionOther  Action = "other"
 
-	ActionRefused Action = "refused" // of a Device: whatever it was, it was refused
+	ActionRefused Action = "refused" // Device only: the last request was refused
 )
 
-// Refusal is one kind of refusal of one client, with how often it came. Fields
-// that its code does not have are zero.
+// Refusal aggregates identical refusals of one client. Fields that do not apply to its
+// code are zero.
 type Refusal struct {
 	Code    string
-	Status  int    // the HTTP status
-	Message string // what the client was told
+	Status  int    // HTTP status
+	Message string // message sent to the client
 	Action  Action
-	Space   string // where the client was let in; empty if it was not
-	Stream  string // the stream's name; empty if it was about none
-	Client  string // the address it came from, without the port
-	Key     string // the id of the key it used; empty if none
+	Space   string // empty if the client was not authenticated
+	Stream  string // stream name, if any
+	Client  string // address without the port
+	Key     string // key ID, if any
 
-	Position uint64 // the position of the cursor that it showed
-	Head     uint64 // where the stream ends
+	Position uint64 // position of the client's cursor
+	Head     uint64 // the stream's head
 	Epoch    uint32 // the stream's epoch
-	Limit    uint64 // the limit that it passed, in bytes
+	Limit    uint64 // the exceeded limit, in bytes
 
-	First time.Time // when it was refused like this for the first time
-	Last  time.Time // and for the last
-	Times int       // how often
+	First time.Time // first occurrence
+	Last  time.Time // last occurrence
+	Times int       // number of occurrences
 }

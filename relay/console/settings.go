@@ -5,31 +5,29 @@ import (
 	"time"
 )
 
-// Theme is how the window looks.
+// Theme is the window's color theme.
 type Theme string
 
-// The themes.
+// Themes.
 const (
-	ThemeSystem Theme = "system" // as the desktop looks
+	ThemeSystem Theme = "system" // follow the desktop
 	ThemeLight  Theme = "light"
 	ThemeDark   Theme = "dark"
 )
 
-// Desktop are the settings of how the program lives on the desktop. They take
-// effect at once.
+// Desktop holds the desktop settings. They take effect immediately.
 type Desktop struct {
-	// Login says whether the program starts when its owner logs in.
+	// Login starts the program at login.
 	Login Value[bool]
 
-	// Tray says whether the program goes on in the tray when its window is
-	// closed.
+	// Tray keeps the program running in the tray when the window is closed.
 	Tray Value[bool]
 
 	Theme    Value[Theme]
-	LogLevel Value[slog.Level] // the least that is logged
+	LogLevel Value[slog.Level] // minimum level to log
 }
 
-// DesktopChange holds new values of those; nil leaves a setting as it is.
+// DesktopChange updates Desktop. Nil fields are left unchanged.
 type DesktopChange struct {
 	Login    *bool
 	Tray     *bool
@@ -39,8 +37,68 @@ type DesktopChange struct {
 
 // LogLine is one line of the program's log.
 type LogLine struct {
-	Number uint64 // counts all lines of this run, from 1
+	Number uint64 // 1-based, counted since the program started
 	Time   time.Time
 	Level  slog.Level
 	Text   string
+}
+
+// Origin is the source of a setting's value.
+type Origin string
+
+// Origins, highest precedence first.
+const (
+	OriginFlag        Origin = "flag"
+	OriginEnvironment Origin = "environment"
+	OriginFile        Origin = "file"
+	OriginDefault     Origin = "default"
+)
+
+// Values holds all settings. Folder cannot be changed while the relay runs.
+type Values struct {
+	Name   Value[string] // the relay's name
+	Port   Value[int]    // 0 lets the system pick one
+	Open   Value[bool]   // accept network clients without keys
+	Folder Value[string] // the data folder
+
+	// Interfaces lists the interfaces to announce on; a leading "!" excludes one. Empty
+	// means every interface on a shared network.
+	Interfaces Value[[]string]
+
+	// Advertise lists addresses to announce instead of the machine's own.
+	Advertise Value[[]string]
+
+	// Untold lists the kinds of system events that are not published to _relay.
+	Untold Value[[]Happening]
+
+	RunValues
+	BackupValues
+	Desktop
+}
+
+// Value is a setting's value with its origin. A value that comes from a flag
+// or the environment cannot be changed in the window.
+type Value[T any] struct {
+	Value  T
+	Origin Origin
+}
+
+// Fixed reports whether the value comes from a flag or the environment.
+func (v Value[T]) Fixed() bool {
+	return v.Origin == OriginFlag || v.Origin == OriginEnvironment
+}
+
+// Change updates Values. Nil fields are left unchanged.
+type Change struct {
+	Name *string
+	Port *int
+	Open *bool
+
+	Interfaces *[]string
+	Advertise  *[]string
+	Untold     *[]Happening
+
+	RunChange
+	BackupChange
+	DesktopChange
 }

@@ -2,25 +2,24 @@ package console
 
 import "time"
 
-// Verification is what a check of what a relay holds came to.
+// Verification is the result of verifying stored data.
 type Verification struct {
 	Streams int
 	Entries uint64
-	Bytes   uint64 // of entries
+	Bytes   uint64 // total size of the entries
 	Took    time.Duration
 
-	// Whole says that the database's file was checked too, down to its pages. That
-	// of a relay that runs is only while it is small, since writers would have to
-	// wait: that of a stopped one and that of a backup always are.
+	// Whole reports whether the database pages were checked too. They always are for a
+	// stopped relay or a backup. A running relay checks them only in a small database,
+	// because the check delays writers.
 	Whole bool
 
-	// Damaged lists the damaged streams, each with the first position that is
-	// known to be damaged.
+	// Damaged lists the corrupt streams.
 	Damaged []Damage
 
-	// Faults lists what is wrong beside the streams, in whole sentences.
+	// Faults describes problems outside the streams, in complete sentences.
 	Faults []string
 }
 
-// Sound says that nothing is wrong.
+// Sound reports whether no problem was found.
 func (v Verification) Sound() bool { return len(v.Damaged) == 0 && len(v.Faults) == 0 }

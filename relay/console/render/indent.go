@@ -9,38 +9,37 @@ import (
 	"unicode/utf8"
 )
 
-// indentMost is how many levels are told by indentation; what is nested deeper
-// stands below each other, so that nesting alone cannot blow up a view.
-const indentMost = 16
+// maxIndent limits the indentation depth, so that deep nesting cannot inflate a view.
+const maxIndent = 16
 
-// indented puts JSON or diagnostic notation, which are punctuated alike, on a
-// line for each element. Letters that were escaped are shown as they are, and
-// those that cannot be shown are escaped. cut says that it was too much.
-func indented(s string) (text string, cut bool) {
+// indent formats JSON or CBOR diagnostic notation with one element per line. It decodes
+// escaped printable characters and escapes unprintable ones. cut reports whether the
+// output was truncated.
+func indent(s string) (text string, cut bool) {
 	w := indenter{in: s}
 	for w.in != "" {
-		if len(w.out) >= shownMost {
+		if len(w.out) >= maxViewSize {
 			return string(w.out), true
 		}
 		if w.quote != 0 {
 			w.inString()
 		} else {
-			w.between()
+			w.outsideString()
 		}
 	}
 	return string(w.out), false
 }
 
-// indenter reads a notation and writes it anew.
+// indenter holds the state of indent.
 type indenter struct {
-	in    string // what is still to be read
+	in    string // remaining input
 	out   []byte
 	depth int
-	quote byte // ends the string that is being read; 0 outside of one
+	quote byte // closing quote of the current string; 0 outside strings
 }
 
-// between takes what stands outside of strings, a byte at a time: it is ASCII.
-func (w *indenter) between() {
+// outsideString consumes one byte. Outside strings, the input is ASCII.
+func (w *indenter) outsideString() {
 	c := w.in[0]
 	w.in = w.in[1:]
 	switch c {
@@ -52,14 +51,14 @@ func (w *indenter) between() {
 		w.open(c)
 	case '}', ']':
 		w.depth--
-		w.line()
+		w.newline()
 		w.out = append(w.out, c)
 	case ',':
 		w.out = append(w.out, c)
-		w.line()
+		w.newline()
 	case ':':
 		w.out = append(w.out, ": "...)
-	case '_': // of indefinite length: (_ "a", "b")
+	case '_': // indefinite length: (_ "a", "b")
 		w.out = append(w.out, c)
 		if strings.HasPrefix(w.in, " ") {
 			w.out = append(w.out, ' ')
@@ -69,7 +68,7 @@ func (w *indenter) between() {
 	}
 }
 
-// open begins an array or a map. One without elements stays on its line.
+// open starts an array or map. An empty one stays on one line.
 func (w *indenter) open(c byte) {
 	w.out = append(w.out, c)
 	w.in = strings.TrimLeft(w.in, " \t\r\n")
@@ -83,20 +82,20 @@ func (w *indenter) open(c byte) {
 		return
 	}
 	w.depth++
-	w.line()
+	w.newline()
 }
 
-func (w *indenter) line() {
+func (w *indenter) newline() {
 	w.out = append(w.out, '\n')
-	for range min(w.depth, indentMost) {
+	for range min(w.depth, maxIndent) {
 		w.out = append(w.out, "  "...)
 	}
 }
 
-// inString takes the next letter of a string.
+// inString consumes one character of a string.
 func (w *indenter) inString() {
 	if w.in[0] == '\\' && len(w.in) > 1 {
-		if r, length := unescaped(w.in); length > 0 && unicode.IsGraphic(r) && r > unicode.MaxASCII {
+		if r, length := decodeEscape(w.in); length > 0 && unicode.IsGraphic(r) && r > unicode.MaxASCII {
 			w.out = utf8.AppendRune(w.out, r)
 			w.in = w.in[length:]
 			return
@@ -113,27 +112,26 @@ func (w *indenter) inString() {
 	w.in = w.in[length:]
 }
 
-// unescaped reads \uXXXX, or two of them for one letter; length is 0 if there is
-// no letter.
-func unescaped(s string) (r rune, length int) {
-	high, ok := unit(s)
+// decodeEscape decodes a leading \uXXXX or surrogate pair. length is 0 if it is invalid.
+func decodeEscape(s string) (r rune, length int) {
+	high, ok := codeUnit(s)
 	if !ok {
 		return 0, 0
 	}
 	if !utf16.IsSurrogate(high) {
 		return high, escapeLength
 	}
-	low, ok := unit(s[escapeLength:])
+	low, ok := codeUnit(s[escapeLength:])
 	if r := utf16.DecodeRune(high, low); ok && r != utf8.RuneError {
 		return r, 2 * escapeLength
 	}
 	return 0, 0
 }
 
-// escapeLength is that of \uXXXX.
+// escapeLength is the length of \uXXXX.
 const escapeLength = 6
 
-func unit(s string) (rune, bool) {
+func codeUnit(s string) (rune, bool) {
 	if len(s) < escapeLength || s[:2] != `\u` {
 		return 0, false
 	}
@@ -141,8 +139,7 @@ func unit(s string) (rune, bool) {
 	return rune(n), err == nil
 }
 
-// appendVisible appends a letter; one that shows nothing, or changes how others
-// show, is escaped.
+// appendVisible appends r, escaped if it is invisible or a control character.
 func appendVisible(out []byte, r rune) []byte {
 	if unicode.IsGraphic(r) {
 		return utf8.AppendRune(out, r)

@@ -5,20 +5,20 @@ import (
 	"unicode/utf8"
 )
 
-// Line makes of a text one line of at most so many letters, none of which acts
-// upon a screen: where lines or other blanks are in it stands one space.
-func Line(text string, most int) string {
-	line := make([]byte, 0, min(len(text), utf8.UTFMax*most))
+// Line formats text as one line, truncated with an ellipsis after limit characters. It
+// collapses white space and escapes control characters.
+func Line(text string, limit int) string {
+	line := make([]byte, 0, min(len(text), utf8.UTFMax*limit))
 	blank := false
 	for _, r := range text {
 		if unicode.IsSpace(r) {
 			blank = len(line) > 0
 			continue
 		}
-		if most--; blank {
-			most--
+		if limit--; blank {
+			limit--
 		}
-		if most < 0 {
+		if limit < 0 {
 			return string(append(line, "…"...))
 		}
 		if blank {

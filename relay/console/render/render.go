@@ -1,6 +1,5 @@
-// Package render makes the bytes of an entry readable, where they are something
-// that a person can read. It trusts nothing in them: whatever they are, what
-// comes out is bounded and holds no character that acts upon a screen.
+// Package render formats untrusted entry data for display. Its output is bounded in size
+// and safe to show in a terminal or window.
 package render
 
 import (
@@ -12,69 +11,66 @@ import (
 )
 
 const (
-	// readMost is how many bytes of JSON or CBOR are taken apart: both make sense
-	// as a whole only, and no person reads more. Longer JSON shows its beginning
-	// as text.
-	readMost = 256 << 10
+	// maxParseSize is the size of the largest JSON or CBOR that is parsed, in bytes.
+	// Neither can be parsed in part, so larger JSON is shown as truncated text.
+	maxParseSize = 256 << 10
 
-	// shownMost is how many bytes a view has at the most, but for the last
-	// letter: some thousand lines.
-	shownMost = 64 << 10
+	// maxViewSize limits a view to a few thousand lines. The last character may exceed
+	// it.
+	maxViewSize = 64 << 10
 )
 
-// Kind is a way of reading bytes.
+// Kind is the format of a view.
 type Kind string
 
-// The kinds of views.
+// View kinds.
 const (
 	KindJSON Kind = "JSON" // RFC 8259, indented
 	KindCBOR Kind = "CBOR" // the diagnostic notation of RFC 8949, section 8, indented
-	KindText Kind = "Text" // UTF-8 as it is
+	KindText Kind = "Text" // plain UTF-8
 )
 
-// View is what bytes say when they are read in one way.
+// View is data rendered in one format.
 type View struct {
 	Kind Kind
 	Text string // lines of printable characters
-	Cut  bool   // whether there is more than Text has
+	Cut  bool   // whether Text is truncated
 }
 
-// Views returns the ways in which bytes make sense, the likeliest first; there is
-// none if they are sealed, empty or of a kind that is not known. JSON is an
-// object or an array: other values read better as text. CBOR is exactly one
-// well-formed item.
+// Views renders data in each format that fits, most likely first. It returns nil for
+// sealed, empty or unrecognized data. JSON must be an object or array, since other values
+// read better as text. CBOR must be exactly one well-formed item.
 func Views(data []byte) []View {
 	var views []View
-	if text, cut, ok := text(data); ok {
+	if text, cut, ok := asText(data); ok {
 		views = append(views, View{KindText, text, cut})
 	}
-	if len(data) > readMost {
+	if len(data) > maxParseSize {
 		return views
 	}
 	if isJSON(data) {
-		text, cut := indented(string(data))
+		text, cut := indent(string(data))
 		return []View{{KindJSON, text, cut}}
 	}
-	// The library stops at 32 levels and 131,072 elements a level.
+	// The library allows 32 levels and 131,072 elements per level.
 	if notation, err := cbor.Diagnose(data); err == nil {
-		text, cut := indented(notation)
+		text, cut := indent(notation)
 		views = append(views, View{KindCBOR, text, cut})
 	}
 	return views
 }
 
-// isJSON tells JSON's objects and arrays.
+// isJSON reports whether data is a JSON object or array.
 func isJSON(data []byte) bool {
 	start := bytes.TrimLeft(data, " \t\r\n")
 	return len(start) > 0 && (start[0] == '{' || start[0] == '[') && utf8.Valid(data) && json.Valid(data)
 }
 
-// text returns bytes as text if they are nothing else than that, or the
-// beginning of it.
-func text(data []byte) (shown string, cut, ok bool) {
-	if len(data) > shownMost {
-		data, cut = data[:shownMost], true
-		data = data[:len(data)-broken(data)]
+// asText renders the start of data as text. ok is false for binary data.
+func asText(data []byte) (shown string, cut, ok bool) {
+	if len(data) > maxViewSize {
+		data, cut = data[:maxViewSize], true
+		data = data[:len(data)-partialRuneLen(data)]
 	}
 	if len(data) == 0 || !utf8.Valid(data) {
 		return "", false, false
@@ -82,7 +78,7 @@ func text(data []byte) (shown string, cut, ok bool) {
 	var out []byte
 	for _, r := range string(data) {
 		switch {
-		case r == '\r': // lines end with \n here, whatever they did there
+		case r == '\r': // normalize line endings
 		case r == '\n' || r == '\t':
 			out = append(out, byte(r))
 		case r < ' ' || r == 0x7f:
@@ -91,15 +87,15 @@ func text(data []byte) (shown string, cut, ok bool) {
 			out = appendVisible(out, r)
 		}
 	}
-	if len(out) > shownMost { // what was escaped is longer
-		out, cut = out[:shownMost], true
-		out = out[:len(out)-broken(out)]
+	if len(out) > maxViewSize { // escaping made it longer
+		out, cut = out[:maxViewSize], true
+		out = out[:len(out)-partialRuneLen(out)]
 	}
 	return string(out), cut, true
 }
 
-// broken counts the bytes of a letter that was cut short at the end.
-func broken(data []byte) int {
+// partialRuneLen returns the length of an incomplete UTF-8 sequence at the end of data.
+func partialRuneLen(data []byte) int {
 	for n := 1; n < utf8.UTFMax && n <= len(data); n++ {
 		if rest := data[len(data)-n:]; utf8.RuneStart(rest[0]) {
 			if utf8.FullRune(rest) {

@@ -9,65 +9,62 @@ import (
 )
 
 const (
-	// summaryRead is how many bytes of an event are read for its summary: what tells
-	// something stands in front of what is large, or is large itself.
-	summaryRead = 8 << 10
+	// maxSummaryInput is the number of bytes read from an event. The useful fields
+	// usually come before large ones, or are the large ones.
+	maxSummaryInput = 8 << 10
 
-	// summaryMost is how many letters a summary has: more than a row of any window
-	// has room for.
-	summaryMost = 240
+	// maxSummaryLen is in characters, and exceeds the width of any list row.
+	maxSummaryLen = 240
 
-	// summaryValue is how many letters of one value are in it, if it is not the one
-	// that tells most, and summaryName how many of what that is called.
-	summaryValue = 60
-	summaryName  = 40
+	// maxValueLen and maxNameLen limit each field except the headline, in characters.
+	maxValueLen = 60
+	maxNameLen  = 40
 )
 
-// telling are the members that say what an event is about, the best first. Their
-// values need no name.
-var telling = []string{"message", "title", "summary", "text", "subject", "description", "name", "error", "reason"}
+// headlineFields lists the fields that describe an event, best first. The headline is
+// shown without its field name.
+var headlineFields = []string{"message", "title", "summary", "text", "subject", "description", "name", "error", "reason"}
 
-// member is one of an event's members, as it is shown.
+// member is an event field, formatted for display.
 type member struct {
 	name, value string
-	plain       bool // a string, number or boolean
+	scalar      bool // a string, number or boolean
 }
 
-// Summary says in one line what an event is about, which is a JSON object with its
-// type first: the value that tells most, and then the others that are short. What
-// is no event has no summary.
+// Summary summarizes a JSON event in one line: the most descriptive value, then the other
+// fields, shortened. It returns "" if event is not an object.
 func Summary(event []byte) string {
-	members := membersOf(event)
-	lead := -1
-	for _, name := range telling {
-		if lead = slices.IndexFunc(members, func(m member) bool { return m.name == name && m.plain }); lead >= 0 {
+	members := parseMembers(event)
+	headline := -1
+	for _, name := range headlineFields {
+		if headline = slices.IndexFunc(members, func(m member) bool { return m.name == name && m.scalar }); headline >= 0 {
 			break
 		}
 	}
-	var parts, names, nested []string
-	if lead >= 0 {
-		parts = append(parts, members[lead].value)
+	var parts, ids, nested []string
+	if headline >= 0 {
+		parts = append(parts, members[headline].value)
 	}
 	for i, m := range members {
 		switch {
-		case i == lead:
-		case !m.plain:
-			nested = append(nested, Line(m.name, summaryName))
-		case m.name == "id" || strings.HasSuffix(m.name, "_id"): // which tell machines more than people
-			names = append(names, m.shown())
+		case i == headline:
+		case !m.scalar:
+			nested = append(nested, Line(m.name, maxNameLen))
+		case m.name == "id" || strings.HasSuffix(m.name, "_id"): // IDs are of little use to readers
+			ids = append(ids, m.format())
 		default:
-			parts = append(parts, m.shown())
+			parts = append(parts, m.format())
 		}
 	}
-	return Line(strings.Join(slices.Concat(parts, names, nested), " · "), summaryMost)
+	return Line(strings.Join(slices.Concat(parts, ids, nested), " · "), maxSummaryLen)
 }
 
-func (m member) shown() string { return Line(m.name, summaryName) + " " + Line(m.value, summaryValue) }
+func (m member) format() string { return Line(m.name, maxNameLen) + " " + Line(m.value, maxValueLen) }
 
-// membersOf reads the members behind the type, as far as summaryRead goes. What says
-// nothing, null and empty, is left out.
-func membersOf(event []byte) (members []member) {
-	event = event[:min(len(event), summaryRead)]
+// parseMembers returns the members in the first maxSummaryInput bytes, except the type,
+// nulls and empty strings.
+func parseMembers(event []byte) (members []member) {
+	event = event[:min(len(event), maxSummaryInput)]
 	d := jsontext.NewDecoder(bytes.NewReader(event), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != jsontext.KindBeginObject {
 		return nil
@@ -87,9 +84,9 @@ func membersOf(event []byte) (members []member) {
 		}
 		at := d.InputOffset()
 		value, err := d.ReadToken()
-		m.value, m.plain = value.String(), true
-		if err != nil || d.InputOffset() == int64(len(event)) { // a number may have been cut, as no object ends with one
-			m.value = begun(event[at:])
+		m.value, m.scalar = value.String(), true
+		if err != nil || d.InputOffset() == int64(len(event)) { // a number at the end of the input was truncated
+			m.value = partialString(event[at:])
 		}
 		if value.Kind() != jsontext.KindNull && m.value != "" && m.name != "type" {
 			members = append(members, m)
@@ -101,12 +98,11 @@ func membersOf(event []byte) (members []member) {
 	return members
 }
 
-// begun is what a string says that does not end, behind the colon; of other values
-// it is nothing.
-func begun(rest []byte) string {
+// partialString decodes a truncated string value. It returns "" for other values.
+func partialString(rest []byte) string {
 	_, rest, ok := bytes.Cut(rest, []byte(`"`))
 	if !ok {
 		return ""
 	}
-	return string(plain(rest[:len(rest)-broken(rest)]))
+	return string(unescape(rest[:len(rest)-partialRuneLen(rest)]))
 }

@@ -8,15 +8,14 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// events is what a filter lets through.
-type events struct {
-	types      []string // of one of these; of any if there are none
+// selection describes the events that a filter matches.
+type selection struct {
+	types      []string // empty means any type
 	conditions []string
 }
 
-// read takes a filter apart: into the types of events, and what else they have to be
-// like.
-func read(f rules.Filter) (e events) {
+// splitFilter splits a filter into event types and other conditions.
+func splitFilter(f rules.Filter) (e selection) {
 	parts := []rules.Filter{f}
 	if all, ok := f.(rules.All); ok {
 		parts = all.Of
@@ -31,8 +30,7 @@ func read(f rules.Filter) (e events) {
 	return e
 }
 
-// typesOf returns the types of the events that a filter lets through, if it says
-// nothing else.
+// typesOf returns the event types that f matches, or nil if f tests anything else.
 func typesOf(f rules.Filter) (types []string) {
 	switch f := f.(type) {
 	case rules.On:
@@ -53,46 +51,46 @@ func typesOf(f rules.Filter) (types []string) {
 	return types
 }
 
-// phrase names the events; called is what they are if they may be of any type.
-func (e events) phrase(called string) string {
+// phrase describes the events. It uses noun if they can have any type.
+func (e selection) phrase(noun string) string {
 	if len(e.types) > 0 {
-		called = listed(names(e.types), "or")
+		noun = joinList(displayNames(e.types), "or")
 	}
-	return called + e.with()
+	return noun + e.with()
 }
 
-func (e events) with() string {
+func (e selection) with() string {
 	if len(e.conditions) == 0 {
 		return ""
 	}
-	return " with " + render.Line(strings.Join(e.conditions, " and "), mostConditions)
+	return " with " + render.Line(strings.Join(e.conditions, " and "), maxConditionLen)
 }
 
-// condition tells a filter as something that an event has. One among others is put into
-// brackets if it is ambiguous without them.
-func condition(f rules.Filter, among bool) string {
+// condition describes a filter as a property of an event. If nested is set, compound
+// conditions are parenthesized.
+func condition(f rules.Filter, nested bool) string {
 	switch f := f.(type) {
 	case rules.On:
-		return "type " + listed(names(f.Types), "or")
+		return "type " + joinList(displayNames(f.Types), "or")
 	case rules.Where:
 		return where(f)
 	case rules.All:
-		return joined(f.Of, " and ", among)
+		return joinConditions(f.Of, " and ", nested)
 	case rules.Any:
-		return joined(f.Of, " or ", among)
+		return joinConditions(f.Of, " or ", nested)
 	case rules.Not:
-		return opposite(f.Filter)
+		return negation(f.Filter)
 	case rules.CEL:
 		return "“" + f.Expression + "”"
 	}
 	return ""
 }
 
-// opposite tells what a filter does not let through.
-func opposite(f rules.Filter) string {
+// negation describes the events that f rejects.
+func negation(f rules.Filter) string {
 	switch f := f.(type) {
 	case rules.On:
-		return "a type other than " + listed(names(f.Types), "or")
+		return "a type other than " + joinList(displayNames(f.Types), "or")
 	case rules.Where:
 		switch f.Op {
 		case "exists":
@@ -106,29 +104,29 @@ func opposite(f rules.Filter) string {
 	return "not " + condition(f, true)
 }
 
-func joined(filters []rules.Filter, word string, among bool) string {
+func joinConditions(filters []rules.Filter, conjunction string, nested bool) string {
 	if len(filters) == 1 {
-		return condition(filters[0], among)
+		return condition(filters[0], nested)
 	}
 	var parts []string
 	for _, f := range filters {
 		parts = append(parts, condition(f, true))
 	}
-	text := strings.Join(parts, word)
-	if among {
+	text := strings.Join(parts, conjunction)
+	if nested {
 		return "(" + text + ")"
 	}
 	return text
 }
 
-// comparisons are the words for what a field is asked for, but for exists and in.
+// comparisons maps operators other than exists and in to words.
 var comparisons = map[string]string{
 	"eq": "", "ne": "not ", "lt": "below ", "le": "at most ", "gt": "above ", "ge": "at least ",
 	"contains": "containing ", "matches": "matching ",
 }
 
 func where(w rules.Where) string {
-	field := render.Line(w.Field, mostName)
+	field := render.Line(w.Field, maxNameLen)
 	switch w.Op {
 	case "exists":
 		if w.Value == true {
@@ -141,16 +139,16 @@ func where(w rules.Where) string {
 		for _, v := range list {
 			values = append(values, value(v))
 		}
-		return field + " " + listed(values, "or")
+		return field + " " + joinList(values, "or")
 	}
 	return field + " " + comparisons[w.Op] + value(w.Value)
 }
 
-// value tells a value: texts in quotes, all else as JSON has it.
+// value formats a string in quotes and anything else as JSON.
 func value(v any) string {
 	if text, ok := v.(string); ok {
-		return "“" + render.Line(text, mostName) + "”"
+		return "“" + render.Line(text, maxNameLen) + "”"
 	}
-	text, _ := json.Marshal(v) // what was read as JSON can be written so
-	return render.Line(string(text), mostName)
+	text, _ := json.Marshal(v) // v was decoded from JSON
+	return render.Line(string(text), maxNameLen)
 }

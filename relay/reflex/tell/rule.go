@@ -1,8 +1,9 @@
-// Package tell says in a sentence of plain English what a rule or a schedule does.
+// Package tell summarizes a rule or schedule in one English sentence.
 package tell
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 
 	"hearth/relay/console/render"
@@ -10,60 +11,59 @@ import (
 )
 
 const (
-	// mostConditions is how many letters a sentence has about what an event has to be
-	// like: one line. The rule itself says all.
-	mostConditions = 160
+	// maxConditionLen limits a filter's conditions to about one line, in characters.
+	maxConditionLen = 160
 
-	// mostName is how many letters of a name are told.
-	mostName = 60
+	// maxNameLen limits a name, in characters.
+	maxNameLen = 60
 
-	// mostListed is how many of several things are named.
-	mostListed = 3
+	// maxListed is the number of items shown from a long list.
+	maxListed = 3
 
-	// mostSteps is how many steps of a sequence are.
-	mostSteps = 4
+	// maxSteps is the number of steps shown from a sequence.
+	maxSteps = 4
 )
 
-// Rule tells a rule in a sentence of one line.
+// Rule returns a one-line summary of r.
 func Rule(r rules.Rule) string {
-	return "When " + happening(r) + ", then " + action(r.Then) + throttle(r) + dedupe(r.When.Dedupe) + "."
+	return "When " + trigger(r) + ", then " + action(r.Then) + throttle(r) + dedupe(r.When.Dedupe) + "."
 }
 
-// happening tells for what a rule waits.
-func happening(r rules.Rule) string {
-	what := read(r.When.Filter)
-	of := scope(r.Scope.Fields)
+// trigger describes when r fires.
+func trigger(r rules.Rule) string {
+	selected := splitFilter(r.When.Filter)
+	grouping := scope(r.Scope.Fields)
 	switch p := r.When.Pattern.(type) {
 	case rules.Count:
 		if p.AtLeast > 1 {
-			return fmt.Sprintf("%d %s%s arrive within %s", p.AtLeast, what.phrase("events"), of, span(p.Within))
+			return fmt.Sprintf("%d %s%s arrive within %s", p.AtLeast, selected.phrase("events"), grouping, formatDuration(p.Within))
 		}
 	case rules.Sequence:
 		var steps []string
 		for i, step := range p.Steps {
-			if i == mostSteps {
+			if i == maxSteps {
 				steps = append(steps, fmt.Sprintf("%d more", len(p.Steps)-i))
 				break
 			}
-			steps = append(steps, read(step).phrase("an event"))
+			steps = append(steps, splitFilter(step).phrase("an event"))
 		}
 		among := ""
-		if len(what.conditions) > 0 {
-			among = "among events" + what.with() + " "
+		if len(selected.conditions) > 0 {
+			among = "among events" + selected.with() + " "
 		}
-		return among + strings.Join(steps, " and then ") + of + " arrive within " + span(p.Within)
+		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + formatDuration(p.Within)
 	case rules.Absence:
-		return fmt.Sprintf("no %s%s arrives for %s after the last one", what.phrase("event"), of, span(p.Within))
+		return fmt.Sprintf("no %s%s arrives for %s after the last one", selected.phrase("event"), grouping, formatDuration(p.Within))
 	}
-	return what.phrase("an event") + " arrives"
+	return selected.phrase("an event") + " arrives"
 }
 
-// scope tells by what events are told apart.
+// scope describes the fields that events are grouped by.
 func scope(fields []string) string {
 	if len(fields) == 0 {
 		return ""
 	}
-	return " of one " + listed(names(fields), "and")
+	return " for the same " + joinList(displayNames(fields), "and")
 }
 
 func throttle(r rules.Rule) string {
@@ -71,22 +71,22 @@ func throttle(r rules.Rule) string {
 	if t == nil {
 		return ""
 	}
-	often := fmt.Sprintf("%d times", t.AtMost)
+	frequency := fmt.Sprintf("%d times", t.AtMost)
 	switch t.AtMost {
 	case 1:
-		often = "once"
+		frequency = "once"
 	case 2:
-		often = "twice"
+		frequency = "twice"
 	}
 	each := ""
-	if single(r.When.Pattern) && len(r.Scope.Fields) > 0 { // else the scope was told before
-		each = " for each " + listed(names(r.Scope.Fields), "and")
+	if isSingleEvent(r.When.Pattern) && len(r.Scope.Fields) > 0 { // otherwise trigger has described the scope
+		each = " for each " + joinList(displayNames(r.Scope.Fields), "and")
 	}
-	return fmt.Sprintf(", at most %s in %s%s", often, span(t.Per), each)
+	return fmt.Sprintf(", at most %s in %s%s", frequency, formatDuration(t.Per), each)
 }
 
-// single says whether one event is enough for a pattern.
-func single(p rules.Pattern) bool {
+// isSingleEvent reports whether one event completes p.
+func isSingleEvent(p rules.Pattern) bool {
 	count, counts := p.(rules.Count)
 	_, each := p.(rules.Each)
 	return each || counts && count.AtLeast == 1
@@ -96,42 +96,55 @@ func dedupe(d *rules.Dedupe) string {
 	if d == nil {
 		return ""
 	}
-	return fmt.Sprintf("; of those with the same %s only the first counts within %s", listed(names(d.Key), "and"), span(d.Within))
+	return fmt.Sprintf("; ignore duplicates with the same %s for %s", joinList(displayNames(d.Key), "and"), formatDuration(d.Within))
 }
 
-// action tells what is done. That of steps is what these do.
+// action describes an action, or each step of a steps action.
 func action(a rules.Action) string {
 	steps, _ := a.Params["steps"].(rules.List)
 	if a.Name != "steps" || len(steps) == 0 {
-		return render.Line(a.Name, mostName)
+		return actionPhrase(a.Name, a.Params)
 	}
-	var each []string
+	var phrases []string
 	for _, s := range steps {
 		step, _ := s.(rules.Object)
 		name, _ := step["action"].(string)
-		each = append(each, render.Line(name, mostName))
+		params, _ := step["params"].(rules.Object)
+		phrases = append(phrases, actionPhrase(name, params))
 	}
-	return listed(each, "and")
+	return joinList(phrases, "and")
 }
 
-// names returns names that can be shown as they are.
-func names(of []string) []string {
-	shown := make([]string, len(of))
-	for i, name := range of {
-		shown[i] = render.Line(name, mostName)
+// actionPhrase describes one action as a verb phrase. It shows only the host of a
+// webhook, because the rest of the URL may contain a token.
+func actionPhrase(name string, params rules.Object) string {
+	if name != "webhook" {
+		return render.Line(name, maxNameLen)
+	}
+	target, _ := params["url"].(string)
+	if u, err := url.Parse(target); err == nil && u.Hostname() != "" {
+		return "call " + render.Line(u.Hostname(), maxNameLen)
+	}
+	return "call a webhook"
+}
+
+// displayNames shortens and escapes names.
+func displayNames(raw []string) []string {
+	shown := make([]string, len(raw))
+	for i, name := range raw {
+		shown[i] = render.Line(name, maxNameLen)
 	}
 	return shown
 }
 
-// listed joins things with commas and a word before the last one; of many it names the
-// first.
-func listed(things []string, word string) string {
-	if more := len(things) - mostListed; more > 1 {
-		things = append(things[:mostListed:mostListed], fmt.Sprintf("%d more", more))
+// joinList joins items with commas and a final conjunction. It truncates long lists.
+func joinList(items []string, conjunction string) string {
+	if more := len(items) - maxListed; more > 1 {
+		items = append(items[:maxListed:maxListed], fmt.Sprintf("%d more", more))
 	}
-	last := len(things) - 1
+	last := len(items) - 1
 	if last < 1 {
-		return strings.Join(things, "")
+		return strings.Join(items, "")
 	}
-	return strings.Join(things[:last], ", ") + " " + word + " " + things[last]
+	return strings.Join(items[:last], ", ") + " " + conjunction + " " + items[last]
 }

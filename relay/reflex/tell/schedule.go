@@ -9,10 +9,10 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// Schedule tells a schedule in a sentence of one line.
+// Schedule returns a one-line summary of s.
 func Schedule(s rules.Schedule) string {
 	if s.Cron == nil {
-		every := span(s.Every)
+		every := formatDuration(s.Every)
 		if one, ok := strings.CutPrefix(every, "1 "); ok && !strings.Contains(one, " ") {
 			every = one
 		}
@@ -21,8 +21,8 @@ func Schedule(s rules.Schedule) string {
 	return cron(s.Cron.String()) + ", " + s.Zone.String() + "."
 }
 
-// span tells a duration: "1 day 12 hours".
-func span(d rules.Duration) string {
+// formatDuration spells out d, as in "1 day 12 hours".
+func formatDuration(d rules.Duration) string {
 	var parts []string
 	part := func(n, unit string) {
 		if n != "1" {
@@ -45,15 +45,15 @@ func span(d rules.Duration) string {
 	return strings.Join(parts, " ")
 }
 
-// cron tells what people mostly write; all else is told as it is written.
+// cron describes common cron expressions in words and quotes the others.
 func cron(text string) string {
 	fields := strings.Fields(strings.ToLower(text))
 	minute, hour := fields[0], fields[1]
 	if on, ok := days(fields[2], fields[3], fields[4]); ok {
-		if at, ok := times(minute, hour); ok {
+		if at, ok := clockTimes(minute, hour); ok {
 			return on + " at " + at
 		}
-		if every, ok := often(minute, hour); ok {
+		if every, ok := interval(minute, hour); ok {
 			if on == everyDay {
 				return every
 			}
@@ -63,8 +63,8 @@ func cron(text string) string {
 	return fmt.Sprintf("At “%s” (minute, hour, day, month, weekday)", strings.Join(fields, " "))
 }
 
-// times tells times on a clock: "04:00", "06:30 and 18:30".
-func times(minute, hour string) (string, bool) {
+// clockTimes describes fixed times, as in "06:30 and 18:30".
+func clockTimes(minute, hour string) (string, bool) {
 	m, err := strconv.Atoi(minute)
 	if err != nil {
 		return "", false
@@ -77,13 +77,13 @@ func times(minute, hour string) (string, bool) {
 		}
 		list = append(list, fmt.Sprintf("%02d:%02d", h, m))
 	}
-	return listed(list, "and"), len(list) <= mostListed+1
+	return joinList(list, "and"), len(list) <= maxListed+1
 }
 
-// often tells what comes by the minute or the hour.
-func often(minute, hour string) (string, bool) {
+// interval describes a repetition in minutes or hours.
+func interval(minute, hour string) (string, bool) {
 	hours := "hour"
-	if n, ok := step(hour, 24); ok {
+	if n, ok := parseStep(hour, 24); ok {
 		hours = fmt.Sprintf("%d hours", n)
 	} else if hour != "*" {
 		return "", false
@@ -94,22 +94,22 @@ func often(minute, hour string) (string, bool) {
 		}
 		return fmt.Sprintf("Every %s at %d past", hours, m), true
 	}
-	if n, ok := step(minute, 60); ok && hour == "*" {
+	if n, ok := parseStep(minute, 60); ok && hour == "*" {
 		return fmt.Sprintf("Every %d minutes", n), true
 	}
 	return "Every minute", minute == "*" && hour == "*"
 }
 
-// step reads a step that fits evenly into what is counted.
-func step(field string, most int) (int, bool) {
+// parseStep parses "*/n", where n divides period.
+func parseStep(field string, period int) (int, bool) {
 	text, ok := strings.CutPrefix(field, "*/")
 	n, err := strconv.Atoi(text)
-	return n, ok && err == nil && n > 1 && most%n == 0
+	return n, ok && err == nil && n > 1 && period%n == 0
 }
 
 const everyDay = "Every day"
 
-// days tells on which days something comes.
+// days describes the day, month and weekday fields.
 func days(day, month, weekday string) (string, bool) {
 	switch {
 	case month != "*":
@@ -133,8 +133,8 @@ func days(day, month, weekday string) (string, bool) {
 	}
 	if from, to, ok := strings.Cut(weekday, "-"); ok {
 		first, ok := dayOfWeek(from)
-		last, also := dayOfWeek(to)
-		return fmt.Sprintf("From %s to %s", first, last), ok && also
+		last, lastOK := dayOfWeek(to)
+		return fmt.Sprintf("From %s to %s", first, last), ok && lastOK
 	}
 	var list []string
 	for text := range strings.SplitSeq(weekday, ",") {
@@ -144,10 +144,11 @@ func days(day, month, weekday string) (string, bool) {
 		}
 		list = append(list, name)
 	}
-	return "Every " + listed(list, "and"), len(list) <= mostListed+1
+	return "Every " + joinList(list, "and"), len(list) <= maxListed+1
 }
 
-// dayOfWeek returns the name of a weekday, which is a number or its first three letters.
+// dayOfWeek returns the name of a weekday given as a number or a three-letter
+// abbreviation.
 func dayOfWeek(text string) (string, bool) {
 	for day := time.Sunday; day <= time.Saturday; day++ {
 		if text == strings.ToLower(day.String()[:3]) {

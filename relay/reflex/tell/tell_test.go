@@ -8,13 +8,12 @@ import (
 	"hearth/relay/reflex/tell"
 )
 
-// A person who reads the sentence knows what the rule does.
 func TestRule(t *testing.T) {
 	for _, test := range []struct{ when, scope, then, want string }{
 		{
 			`{"filter":{"kind":"on","types":["service.error"]},"pattern":{"kind":"count","at_least":3,"within":"PT5M"},"throttle":{"at_most":1,"per":"PT10M"}}`,
 			`["service"]`, `{"action":"webhook"}`,
-			"When 3 service.error of one service arrive within 5 minutes, then webhook, at most once in 10 minutes.",
+			"When 3 service.error for the same service arrive within 5 minutes, then call a webhook, at most once in 10 minutes.",
 		},
 		{
 			`{"filter":{"kind":"on","types":["door.opened"]}}`, `[]`, `{"action":"notify"}`,
@@ -26,12 +25,12 @@ func TestRule(t *testing.T) {
 		},
 		{
 			`{"filter":{"kind":"on","types":["backup.done"]},"pattern":{"kind":"absence","within":"P1D"}}`, `["host"]`, `{"action":"notify"}`,
-			"When no backup.done of one host arrives for 1 day after the last one, then notify.",
+			"When no backup.done for the same host arrives for 1 day after the last one, then notify.",
 		},
 		{
 			`{"filter":{"kind":"on","types":["a","b"]},"pattern":{"kind":"sequence","steps":[{"kind":"on","types":["a"]},{"kind":"on","types":["b"]}],"within":0.5}}`,
-			`[]`, `{"action":"steps","params":{"steps":[{"action":"publish"},{"action":"webhook"},{"action":"notify"}]}}`,
-			"When a and then b arrive within 0.5 seconds, then publish, webhook and notify.",
+			`[]`, `{"action":"steps","params":{"steps":[{"action":"publish"},{"action":"webhook","params":{"url":"http://nas.local:8080/{{ event.id }}"}},{"action":"notify"}]}}`,
+			"When a and then b arrive within 0.5 seconds, then publish, call nas.local and notify.",
 		},
 		{
 			`{"filter":{"kind":"all","of":[{"kind":"on","types":["a","b","c","d","e","f"]},{"kind":"where","field":"level","op":"ge","value":5},
@@ -41,7 +40,7 @@ func TestRule(t *testing.T) {
 		},
 		{
 			`{"filter":{"kind":"cel","expression":"event.size > 5"},"dedupe":{"key":["id"],"within":"PT1H"}}`, `[]`, `{"action":"notify"}`,
-			"When an event with “event.size > 5” arrives, then notify; of those with the same id only the first counts within 1 hour.",
+			"When an event with “event.size > 5” arrives, then notify; ignore duplicates with the same id for 1 hour.",
 		},
 		{
 			`{"filter":{"kind":"not","filter":{"kind":"on","types":["a\nb"]}},"pattern":{"kind":"count","at_least":2,"within":61}}`, `[]`, `{"action":"notify"}`,
@@ -53,12 +52,11 @@ func TestRule(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := tell.Rule(rule); got != test.want {
-			t.Errorf("it says\n%s, not\n%s", got, test.want)
+			t.Errorf("got  %s\nwant %s", got, test.want)
 		}
 	}
 }
 
-// However large a rule is, it is told in a few lines.
 func TestRuleIsShort(t *testing.T) {
 	long := strings.Repeat("x", 250)
 	filter := `{"kind":"where","field":"` + long + `","op":"contains","value":"` + long + `"}`
@@ -69,12 +67,10 @@ func TestRuleIsShort(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := tell.Rule(rule); len(got) > 2000 {
-		t.Errorf("%d bytes: %s", len(got), got)
+		t.Errorf("got %d bytes, want at most 2000: %s", len(got), got)
 	}
 }
 
-// A person who reads the sentence knows when ticks come; what is seldom is told as it
-// is written.
 func TestSchedule(t *testing.T) {
 	for _, test := range []struct{ when, want string }{
 		{`"every":"PT5M"`, "Every 5 minutes."},
@@ -103,7 +99,7 @@ func TestSchedule(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := tell.Schedule(schedule); got != test.want {
-			t.Errorf("%s: %s, not %s", test.when, got, test.want)
+			t.Errorf("%s: got %q, want %q", test.when, got, test.want)
 		}
 	}
 }

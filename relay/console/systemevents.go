@@ -1,20 +1,20 @@
 package console
 
-// Happening is a kind of what happens on a relay. It tells of it, as events on the
-// stream _relay of each space, unless its owner would rather not have it told.
+// Happening is a kind of system event. The relay publishes system events to the _relay
+// stream of each space, except for kinds that the owner has disabled.
 type Happening string
 
-// The kinds of happenings.
+// System event kinds.
 const (
 	HappeningCreated  Happening = "streams_created"
 	HappeningMoved    Happening = "streams_moved"
-	HappeningRefusals Happening = "refusals" // of known devices
+	HappeningRefusals Happening = "refusals" // refusals of authenticated clients
 	HappeningBackups  Happening = "backups"
 	HappeningChecks   Happening = "checks"
-	HappeningDisk     Happening = "disk" // that it is nearly full, or not any more
+	HappeningDisk     Happening = "disk" // disk space is low, or has recovered
 )
 
-// Happenings lists the kinds.
+// Happenings lists all system event kinds.
 func Happenings() []Happening {
 	return []Happening{
 		HappeningCreated, HappeningMoved, HappeningRefusals, HappeningBackups, HappeningChecks, HappeningDisk,
