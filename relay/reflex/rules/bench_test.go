@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// mixed are ten rules as people write them: of each pattern and kind of filter.
-var mixed = []string{
+// sampleRules are ten typical rules that cover every pattern and most filter kinds.
+var sampleRules = []string{
 	`{"name":"each","when":{"filter":{"kind":"on","types":["door.opened"]}},"then":{"action":"notify"}}`,
 	`{"name":"hot","when":{"filter":{"kind":"all","of":[{"kind":"on","types":["reading"]},{"kind":"where","field":"celsius","op":"gt","value":30.5}]},"throttle":{"at_most":1,"per":"PT10M"}},"scope":{"fields":["room"]},"then":{"action":"notify"}}`,
 	`{"name":"errors","when":{"filter":{"kind":"all","of":[{"kind":"on","types":["log"]},{"kind":"where","field":"level","op":"in","value":["error","fatal"]}]},"pattern":{"kind":"count","at_least":5,"within":"PT1M"}},"scope":{"fields":["service"]},"then":{"action":"webhook"}}`,
@@ -19,7 +19,7 @@ var mixed = []string{
 	`{"name":"not","when":{"filter":{"kind":"all","of":[{"kind":"not","filter":{"kind":"on","types":["log","reading"]}},{"kind":"where","field":"meta.source","op":"exists","value":true}]},"throttle":{"at_most":10,"per":"PT1M"}},"then":{"action":"notify"}}`,
 }
 
-// events are the events of a house in which something goes on.
+// houseEvent returns the nth event of a simulated home.
 func houseEvent(n int) (eventType string, text []byte) {
 	switch n % 5 {
 	case 0, 1:
@@ -34,33 +34,33 @@ func houseEvent(n int) (eventType string, text []byte) {
 	}
 }
 
-// BenchmarkEvaluate lets ten mixed rules look at an event, which is read once. As in an
-// engine those are left out that can take no notice of it.
+// BenchmarkEvaluate evaluates ten rules against an event that is parsed once. Like the
+// engine, it skips rules that cannot match the event's type.
 func BenchmarkEvaluate(b *testing.B) {
-	var list []*watcher
-	for _, text := range mixed {
+	var list []*testEvaluator
+	for _, text := range sampleRules {
 		rule, err := Parse([]byte(text))
 		if err != nil {
 			b.Fatal(err)
 		}
-		list = append(list, &watcher{rule: rule, progress: rule.Begin(0)})
+		list = append(list, &testEvaluator{rule: rule, progress: rule.Begin(0)})
 	}
-	const many = 1000
-	var texts [many][]byte
-	var types [many]string
-	for n := range many {
+	const numEvents = 1000
+	var texts [numEvents][]byte
+	var types [numEvents]string
+	for n := range numEvents {
 		types[n], texts[n] = houseEvent(n)
 	}
 	b.ReportAllocs()
 	fired := 0
 	for n := 0; b.Loop(); n++ {
-		event, err := ReadEvent(texts[n%many])
+		event, err := ReadEvent(texts[n%numEvents])
 		if err != nil {
 			b.Fatal(err)
 		}
-		e := &Envelope{Seq: uint64(n) + 1, TS: int64(n) * int64(Second), Type: types[n%many], Event: event, Chain: "evt_0123456789ab_1"}
+		e := &Envelope{Seq: uint64(n) + 1, TS: int64(n) * int64(Second), Type: types[n%numEvents], Event: event, Chain: "evt_0123456789ab_1"}
 		for _, w := range list {
-			if !w.rule.concerns(e.Type) && !w.rule.Waits() {
+			if !w.rule.matchesType(e.Type) && !w.rule.Waits() {
 				continue
 			}
 			o, err := w.rule.Evaluate(&w.progress, &w.memory, e, 8)

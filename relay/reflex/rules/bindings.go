@@ -15,38 +15,39 @@ import (
 	"cel.dev/cel-go/interpreter"
 )
 
-// maxMade is how much what expressions give may be together: bytes of texts, and one for
-// each value. Ten letters can say a list of a hundred times all there is.
-const maxMade = 4 << 20
+// maxOutput limits the total size of expression results, counted as string bytes plus one
+// per value. A short expression can repeat its input many times.
+const maxOutput = 4 << 20
 
-// Bindings are values for words of a [Language]. All that come from the same first ones
-// share what expressions may cost and give. They are not for several goroutines at once.
+// Bindings holds values for the variables of a [Language]. Bindings derived from the same
+// call to [Bind] share one cost and output budget. They are not safe for concurrent use.
 type Bindings struct {
-	values map[string]any // as CEL takes them
-	spent  *spent
+	values map[string]any // converted for CEL
+	usage  *usage
 }
 
-// spent is what expressions have cost and given so far.
-type spent struct {
-	cost uint64
-	made int
+// usage is the cost and output size of the expressions evaluated so far.
+type usage struct {
+	cost   uint64
+	output int
 }
 
-// Bind begins bindings, without any yet.
-func Bind() Bindings { return Bindings{spent: new(spent)} }
+// Bind returns empty bindings with a new budget.
+func Bind() Bindings { return Bindings{usage: new(usage)} }
 
-// With returns the bindings with one more, or another one. The value is a text, a time, or
-// what JSON holds.
-func (b Bindings) With(word string, value any) Bindings {
+// With returns a copy of b with a variable added or replaced. The value is a [time.Time]
+// or a JSON value.
+func (b Bindings) With(variable string, value any) Bindings {
 	values := make(map[string]any, len(b.values)+1)
 	maps.Copy(values, b.values)
-	values[word] = native(value)
-	return Bindings{values, b.spent}
+	values[variable] = native(value)
+	return Bindings{values, b.usage}
 }
 
-// Value returns what an expression gives: what JSON holds, times and durations as texts.
+// Value evaluates the expression and returns a JSON value. Timestamps and durations
+// become strings.
 func (x *Expression) Value(b Bindings) (any, error) {
-	if b.spent.cost > maxCost {
+	if b.usage.cost > maxCost {
 		return nil, errCost
 	}
 	values := b.values
@@ -55,7 +56,7 @@ func (x *Expression) Value(b Bindings) (any, error) {
 	}
 	v, details, err := x.program.Eval(values)
 	if cost := details.ActualCost(); cost != nil {
-		b.spent.cost += *cost
+		b.usage.cost += *cost
 	}
 	if _, ok := errors.AsType[interpreter.EvalCancelledError](err); ok {
 		return nil, errCost
@@ -63,26 +64,26 @@ func (x *Expression) Value(b Bindings) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.spent.value(v, 0)
+	return b.usage.value(v, 0)
 }
 
 var (
-	errMade    = fmt.Errorf("what the expressions give is larger than %d bytes", maxMade)
-	errNumber  = errors.New("it gives a number that is none, or without end")
-	errNoNames = errors.New("it gives an object with names that are no texts")
+	errOutputSize = fmt.Errorf("expression results exceed %d bytes", maxOutput)
+	errNotFinite  = errors.New("result is NaN or infinite")
+	errKeyType    = errors.New("result is a map with non-string keys")
 )
 
-// value returns a value of CEL as JSON has it.
-func (s *spent) value(v ref.Val, depth int) (any, error) {
+// value converts a CEL value to a JSON value and counts its size.
+func (s *usage) value(v ref.Val, depth int) (any, error) {
 	if depth > maxDepth {
-		return nil, errDeep
+		return nil, errTooDeep
 	}
-	s.made++
+	s.output++
 	if text, ok := v.(types.String); ok {
-		s.made += len(text)
+		s.output += len(text)
 	}
-	if s.made > maxMade {
-		return nil, errMade
+	if s.output > maxOutput {
+		return nil, errOutputSize
 	}
 	switch v := v.(type) {
 	case types.Null:
@@ -94,14 +95,14 @@ func (s *spent) value(v ref.Val, depth int) (any, error) {
 	case types.Int:
 		return Int(int64(v)), nil
 	case types.Uint:
-		return number(new(big.Int).SetUint64(uint64(v)).String()), nil
+		return parseNumber(new(big.Int).SetUint64(uint64(v)).String()), nil
 	case types.Double:
 		if math.IsNaN(float64(v)) || math.IsInf(float64(v), 0) {
-			return nil, errNumber
+			return nil, errNotFinite
 		}
-		return Number{fraction: true, float: float64(v)}, nil
+		return Number{isFloat: true, float: float64(v)}, nil
 	case types.Bytes:
-		s.made += 2 * len(v)
+		s.output += 2 * len(v)
 		return base64.StdEncoding.EncodeToString(v), nil
 	case types.Timestamp:
 		return v.UTC().Format(time.RFC3339Nano), nil
@@ -112,20 +113,20 @@ func (s *spent) value(v ref.Val, depth int) (any, error) {
 	case traits.Lister:
 		return s.list(v, depth)
 	}
-	return nil, fmt.Errorf("it gives a %s, which is nothing that JSON holds", v.Type().TypeName())
+	return nil, fmt.Errorf("result of type %s cannot be represented in JSON", v.Type().TypeName())
 }
 
-func (s *spent) object(m traits.Mapper, depth int) (any, error) {
+func (s *usage) object(m traits.Mapper, depth int) (any, error) {
 	object := Object{}
 	for names := m.Iterator(); names.HasNext() == types.True; {
 		key := names.Next()
 		name, ok := key.(types.String)
 		if !ok {
-			return nil, errNoNames
+			return nil, errKeyType
 		}
 		var err error
-		if s.made += len(name); s.made > maxMade {
-			return nil, errMade
+		if s.output += len(name); s.output > maxOutput {
+			return nil, errOutputSize
 		}
 		if object[string(name)], err = s.value(m.Get(key), depth+1); err != nil {
 			return nil, err
@@ -134,7 +135,7 @@ func (s *spent) object(m traits.Mapper, depth int) (any, error) {
 	return object, nil
 }
 
-func (s *spent) list(l traits.Lister, depth int) (any, error) {
+func (s *usage) list(l traits.Lister, depth int) (any, error) {
 	list := List{}
 	for elements := l.Iterator(); elements.HasNext() == types.True; {
 		v, err := s.value(elements.Next(), depth+1)

@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-// testCase is a promise about one rule, written by hand. The rule is whole, or a
-// condition, or just a filter, whichever is enough.
+// testCase specifies the behavior of one rule, given as a full rule, a condition or just
+// a filter.
 type testCase struct {
 	Name   string
 	Rule   json.RawMessage
@@ -25,18 +25,18 @@ type testCase struct {
 
 	MaxDepth *int `json:"max_depth"`
 	testStep
-	Steps []testStep // if there is more than one
+	Steps []testStep // replaces testStep in cases with several steps
 }
 
-// testStep is something that happens to a rule, with what comes of it.
+// testStep is one step of a case and its expected results.
 type testStep struct {
 	Log    []testEnvelope
-	Unseen bool            // the rule does not look at these yet
-	Rule   json.RawMessage // is changed to this one
+	Unseen bool            // do not evaluate in this step
+	Rule   json.RawMessage // replaces the rule
 	Replay string          // rebuild or refire
 	From   uint64
 
-	Stages []Stage // of each envelope that is looked at
+	Stages []Stage // one per evaluated envelope
 	Fires  []testFiring
 	Errors []testFailure
 	Resets bool // the condition has changed
@@ -56,7 +56,7 @@ func (e *testEnvelope) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, &[]any{&e.TS, &e.Event, &e.More})
 }
 
-// testFiring is what a firing has to be like in what is said of it.
+// testFiring is an expected firing. Nil optional fields are not checked.
 type testFiring struct {
 	At      uint64
 	Matched []uint64
@@ -67,12 +67,12 @@ type testFiring struct {
 }
 
 type testFailure struct {
-	Seq  uint64
-	Says string // among other things
+	Seq    uint64
+	Reason string // substring of the reason
 }
 
-// readCases reads the cases of a family, and refuses members that it does not know:
-// what is mistyped would promise nothing.
+// readCases reads the case files that match pattern. It rejects unknown fields so that a
+// typo cannot disable a check.
 func readCases[T any](t *testing.T, pattern string) (cases map[string][]T) {
 	t.Helper()
 	paths, err := filepath.Glob("testdata/cases/" + pattern)
@@ -97,7 +97,6 @@ func readCases[T any](t *testing.T, pattern string) (cases map[string][]T) {
 	return cases
 }
 
-// TestCases holds rules to what is promised of them.
 func TestCases(t *testing.T) {
 	for family, cases := range readCases[testCase](t, "log-*.json") {
 		for _, c := range cases {
@@ -106,8 +105,8 @@ func TestCases(t *testing.T) {
 	}
 }
 
-// whole returns the text of the rule.
-func (c testCase) whole(t *testing.T) []byte {
+// ruleJSON returns the full rule.
+func (c testCase) ruleJSON(t *testing.T) []byte {
 	t.Helper()
 	if c.Rule != nil {
 		return c.Rule
@@ -124,11 +123,11 @@ func (c testCase) whole(t *testing.T) []byte {
 }
 
 func (c testCase) run(t *testing.T) {
-	rule, err := Parse(c.whole(t))
+	rule, err := Parse(c.ruleJSON(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &watcher{rule: rule, progress: rule.Begin(0), maxDepth: NoDepth}
+	w := &testEvaluator{rule: rule, progress: rule.Begin(0), maxDepth: NoDepth}
 	if c.MaxDepth != nil {
 		w.maxDepth = *c.MaxDepth
 	}
@@ -148,19 +147,19 @@ func (c testCase) run(t *testing.T) {
 				t.Fatal(err)
 			}
 		case s.Replay == "rebuild":
-			w.progress, w.memory = w.rule.Rebuild(w.progress, s.From, head), Recall{}
+			w.progress, w.memory = w.rule.Rebuild(w.progress, s.From, head), MapMemory{}
 		case s.Replay == "refire":
-			w.progress, w.memory = w.rule.Refire(w.progress, s.From), Recall{}
+			w.progress, w.memory = w.rule.Refire(w.progress, s.From), MapMemory{}
 		}
 		if s.Unseen {
 			continue
 		}
 		changed := w.rule.Changed(w.progress)
 		if changed {
-			w.progress, w.memory = w.rule.Reset(w.progress, head), Recall{}
+			w.progress, w.memory = w.rule.Reset(w.progress, head), MapMemory{}
 		}
 		if changed != s.Resets {
-			t.Errorf("step %d: the rule starts anew: %v", i, changed)
+			t.Errorf("step %d: Changed = %v, want the opposite", i, changed)
 		}
 		s.compare(t, w, log[w.progress.Cursor:])
 	}
@@ -177,8 +176,8 @@ func (e testEnvelope) envelope(t *testing.T, seq uint64) *Envelope {
 	return read
 }
 
-// compare evaluates envelopes and compares what comes of them.
-func (s testStep) compare(t *testing.T, w *watcher, log []*Envelope) {
+// compare evaluates log and checks the results.
+func (s testStep) compare(t *testing.T, w *testEvaluator, log []*Envelope) {
 	t.Helper()
 	var stages []Stage
 	var fires []testFiring
@@ -188,25 +187,25 @@ func (s testStep) compare(t *testing.T, w *watcher, log []*Envelope) {
 		stages = append(stages, o.Stage)
 		for _, f := range o.Firings {
 			got := testFiring{At: f.Seq, Matched: f.Matched}
-			if len(fires) < len(s.Fires) { // what is not said may be anything
+			if len(fires) < len(s.Fires) { // omitted fields match anything
 				switch want := s.Fires[len(fires)]; {
 				case want.Scope != nil:
 					scope, err := Decode(want.Scope)
 					if err != nil || !equal(scope, f.Scope) {
-						t.Errorf("at %d the scope is %s, not %s", f.Seq, Text(f.Scope), want.Scope)
+						t.Errorf("seq %d: scope = %s, want %s", f.Seq, Text(f.Scope), want.Scope)
 					}
 					got.Scope = want.Scope
 					fallthrough
 				default:
-					got.Key, got.Depth, got.Chain = said(want.Key, f.ScopeKey), said(want.Depth, f.Depth), said(want.Chain, f.Chain)
+					got.Key, got.Depth, got.Chain = ifExpected(want.Key, f.ScopeKey), ifExpected(want.Depth, f.Depth), ifExpected(want.Chain, f.Chain)
 				}
 			}
 			fires = append(fires, got)
 		}
 		for _, f := range o.Failures {
-			failure := testFailure{Seq: f.Seq, Says: f.Reason}
-			if n := len(failures); n < len(s.Errors) && s.Errors[n].Says != "" && strings.Contains(f.Reason, s.Errors[n].Says) {
-				failure.Says = s.Errors[n].Says
+			failure := testFailure{Seq: f.Seq, Reason: f.Reason}
+			if n := len(failures); n < len(s.Errors) && s.Errors[n].Reason != "" && strings.Contains(f.Reason, s.Errors[n].Reason) {
+				failure.Reason = s.Errors[n].Reason
 			}
 			failures = append(failures, failure)
 		}
@@ -215,26 +214,26 @@ func (s testStep) compare(t *testing.T, w *watcher, log []*Envelope) {
 		"stages": {s.Stages, stages}, "firings": {s.Fires, fires}, "errors": {s.Errors, failures},
 	} {
 		if diff := cmp.Diff(pair[0], pair[1], cmpopts.EquateEmpty()); diff != "" {
-			t.Errorf("the %s (-want +got):\n%s", what, diff)
+			t.Errorf("%s mismatch (-want +got):\n%s", what, diff)
 		}
 	}
 }
 
-// said returns what there is, if something is said of it.
-func said[T any](want *T, got T) *T {
+// ifExpected returns &got, or nil if want is nil.
+func ifExpected[T any](want *T, got T) *T {
 	if want == nil {
 		return nil
 	}
 	return &got
 }
 
-// TestWhere holds each operator to what it passes, for each kind of value.
+// TestWhere checks every operator with every kind of value.
 func TestWhere(t *testing.T) {
 	type operator struct {
 		Name   string
 		Op     string
 		Value  json.RawMessage
-		Passes []json.RawMessage // events' fields x
+		Passes []json.RawMessage // values of the event field x
 		Drops  []json.RawMessage
 		Absent bool // whether an event without the field passes
 	}
@@ -242,15 +241,15 @@ func TestWhere(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			rule, err := Parse(testCase{
 				Filter: fmt.Appendf(nil, `{"kind":"where","field":"x","op":%q,"value":%s}`, c.Op, c.Value),
-			}.whole(t))
+			}.ruleJSON(t))
 			if err != nil {
 				t.Fatal(err)
 			}
 			check := func(event string, want bool) {
 				e := &Envelope{Seq: 1, Type: "t", Event: readEvent(t, []byte(event))}
-				o, err := rule.Evaluate(new(rule.Begin(0)), new(Recall), e, NoDepth)
+				o, err := rule.Evaluate(new(rule.Begin(0)), new(MapMemory), e, NoDepth)
 				if err != nil || (o.Stage == Fired) != want || (o.Stage == Filtered) == want {
-					t.Errorf("%s %s of %s: %s, %v", c.Op, c.Value, event, o.Stage, err)
+					t.Errorf("%s %s on %s: unexpected result %s, %v", c.Op, c.Value, event, o.Stage, err)
 				}
 			}
 			for _, x := range c.Passes {
@@ -264,15 +263,14 @@ func TestWhere(t *testing.T) {
 	}
 }
 
-// TestInvalid holds what is no rule or schedule to all its mistakes, each with its
-// place and sentence.
+// TestInvalid checks the location, type and message of every validation error.
 func TestInvalid(t *testing.T) {
 	type invalid struct {
 		Name     string
 		Rule     json.RawMessage
 		When     json.RawMessage
 		Schedule json.RawMessage
-		Text     *string // what is not even JSON
+		Text     *string // raw input, which need not be JSON
 		Errors   [][3]string
 	}
 	for family, cases := range readCases[invalid](t, "invalid-*.json") {
@@ -285,28 +283,28 @@ func TestInvalid(t *testing.T) {
 				case c.Text != nil:
 					_, err = Parse([]byte(*c.Text))
 				default:
-					_, err = Parse(testCase{Rule: c.Rule, When: c.When}.whole(t))
+					_, err = Parse(testCase{Rule: c.Rule, When: c.When}.ruleJSON(t))
 				}
 				var got [][3]string
-				for _, e := range mistakes(t, err) {
+				for _, e := range fieldErrors(t, err) {
 					got = append(got, [3]string{strings.Join(e.Loc, "."), e.Type, e.Msg})
 				}
 				if diff := cmp.Diff(c.Errors, got); diff != "" {
-					t.Errorf("the mistakes (-want +got):\n%s", diff)
+					t.Errorf("errors mismatch (-want +got):\n%s", diff)
 				}
 			})
 		}
 	}
 }
 
-func mistakes(t *testing.T, err error) []FieldError {
+func fieldErrors(t *testing.T, err error) []FieldError {
 	t.Helper()
 	if err == nil {
 		return nil
 	}
 	invalid, ok := errors.AsType[*InvalidError](err)
 	if !ok || invalid.What == "" || len(invalid.Errors) == 0 {
-		t.Fatalf("the error %v", err)
+		t.Fatalf("got %v, want a non-empty *InvalidError", err)
 	}
 	return invalid.Errors
 }

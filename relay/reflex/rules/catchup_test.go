@@ -9,13 +9,13 @@ import (
 	"pgregory.net/rapid"
 )
 
-// What is made up for are the latest of the ticks that came one after the other,
-// over every change of a clock.
-func TestDueAreTheLatest(t *testing.T) {
+// Due returns the latest ticks that repeated calls to Next would, across time zone
+// transitions.
+func TestDueReturnsLatestTicks(t *testing.T) {
 	zones := []string{"UTC", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Asia/Beirut", "Pacific/Apia", "America/Scoresbysund", "Africa/Cairo"}
 	begins := times("2011-12-28T00:00:00Z", "2026-03-06T12:00:00Z", "2026-03-27T12:00:00Z", "2026-04-03T00:00:00Z", "2026-10-02T00:00:00Z", "2026-10-23T20:00:00Z", "2026-10-30T20:00:00Z")
 	rapid.Check(t, func(r *rapid.T) {
-		s := Schedule{CatchUp: CatchUpAll, MaxCatchUp: rapid.IntRange(1, 300).Draw(r, "most")}
+		s := Schedule{CatchUp: CatchUpAll, MaxCatchUp: rapid.IntRange(1, 300).Draw(r, "limit")}
 		var err error
 		if s.Zone, err = time.LoadLocation(rapid.SampledFrom(zones).Draw(r, "zone")); err != nil {
 			t.Fatal(err)
@@ -32,13 +32,13 @@ func TestDueAreTheLatest(t *testing.T) {
 		}
 		want = want[max(0, len(want)-s.MaxCatchUp):]
 		if diff := cmp.Diff(want, s.Due(last, now), cmp.Comparer(time.Time.Equal), cmpopts.EquateEmpty()); diff != "" {
-			t.Fatalf("%s in %s (-one by one +at once):\n%s", text, s.Zone, diff)
+			t.Fatalf("%s in %s (-Next +Due):\n%s", text, s.Zone, diff)
 		}
 	})
 }
 
-// A relay that was away for years makes up for the latest minutes without counting
-// all of them.
+// After years of downtime, Due finds the latest ticks without enumerating all missed
+// ones.
 func TestDueAfterYears(t *testing.T) {
 	last := time.Date(1996, 1, 1, 0, 0, 0, 0, time.UTC)
 	now := time.Date(2026, 11, 30, 12, 0, 30, 0, time.UTC)

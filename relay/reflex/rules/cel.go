@@ -10,59 +10,58 @@ import (
 	"cel.dev/cel-go/interpreter"
 )
 
-// maxCost is how much an expression may cost for one event, in CEL's own measure, in
-// which a comparison is one: some ten milliseconds. All expressions of a rule together
-// may cost twice as much. An event is what others send, so that its size is not the
-// rule's to choose.
+// maxCost limits the cost of one expression for one event, because clients control the
+// size of events. The unit is CEL's, where a comparison costs 1; the limit amounts to
+// tens of milliseconds. All expressions of a rule together can cost at most twice as
+// much.
 const maxCost = 100_000
 
-// CEL passes events for which an expression of the Common Expression Language is
-// true. It knows the variables event, type and ts, and the standard functions. A
-// field that is missing makes it false, as for [Where].
+// CEL matches events for which a Common Expression Language expression is true. The
+// variables event, type and ts and the standard functions are available. As with [Where],
+// a missing field does not match.
 type CEL struct {
 	Expression string
 
 	program cel.Program
 }
 
-// maxExpressionDepth is how deep the parts of an expression may lie in each other.
-// What a list of lists of lists holds takes its reader more than the square of their
-// depth to find out: hours, at two hundred.
+// maxExpressionDepth limits expression nesting. Type-checking nested lists is worse than
+// quadratic in their depth and takes hours at depth 200.
 const maxExpressionDepth = 30
 
-// conditions is the language of filters.
-var conditions = NewLanguage(map[string]any{"event": Object{}, "type": "", "ts": time.Time{}})
+// filterLanguage is the environment of CEL filters.
+var filterLanguage = NewLanguage(map[string]any{"event": Object{}, "type": "", "ts": time.Time{}})
 
-func (p place) cel() Filter {
-	of, ok := p.object("kind", "expression")
+func (p node) cel() Filter {
+	get, ok := p.object("kind", "expression")
 	if !ok {
 		return All{}
 	}
-	if p.r.expressions++; p.r.expressions > MaxExpressions {
-		p.fail("too_long", "the rule has more than %d expressions of CEL", MaxExpressions)
+	if p.v.expressions++; p.v.expressions > MaxExpressions {
+		p.fail("too_long", "the rule has more than %d CEL expressions", MaxExpressions)
 		return All{}
 	}
-	m := of("expression")
+	m := get("expression")
 	f := CEL{Expression: m.text(MaxExpression)}
-	if letters(f.Expression) > MaxExpression || m.value == nil {
+	if runeCount(f.Expression) > MaxExpression || m.value == nil {
 		return f
 	}
 	var err error
-	if f.program, err = compile(f.Expression); err != nil {
-		m.fail("expression", "it is no expression of CEL that is true or false: %v", err)
+	if f.program, err = compileFilter(f.Expression); err != nil {
+		m.fail("expression", "invalid CEL condition: %v", err)
 	}
 	return f
 }
 
-func compile(expression string) (cel.Program, error) {
-	tree, err := conditions.read(expression)
+func compileFilter(expression string) (cel.Program, error) {
+	tree, err := filterLanguage.compile(expression)
 	if err != nil {
 		return nil, err
 	}
 	if kind := tree.OutputType(); !kind.IsEquivalentType(cel.BoolType) && !kind.IsEquivalentType(cel.DynType) {
-		return nil, fmt.Errorf("it is of the type %s", kind)
+		return nil, fmt.Errorf("result type is %s, not bool", kind)
 	}
-	return conditions.program(tree)
+	return filterLanguage.program(tree)
 }
 
 func (f CEL) matches(e *Envelope) (bool, error) {
@@ -85,12 +84,12 @@ func (f CEL) matches(e *Envelope) (bool, error) {
 	if long, ok := errors.AsType[*tooLongError](err); ok {
 		return false, long
 	}
-	return false, nil // a field is missing, or of another type
+	return false, nil // false, a missing field or a type mismatch
 }
 
-var errCost = errors.New("the expression costs too much for this event")
+var errCost = errors.New("expression exceeds the cost limit for this event")
 
-// activation is an envelope as an expression sees it.
+// activation exposes an envelope to CEL.
 type activation struct{ *Envelope }
 
 // ResolveName implements [cel.Activation].
@@ -109,7 +108,7 @@ func (a activation) ResolveName(name string) (any, bool) {
 // Parent implements [cel.Activation].
 func (activation) Parent() cel.Activation { return nil }
 
-// makeNative reads all of an event as CEL takes it, if that was not done.
+// makeNative converts the whole event for CEL and caches the result.
 func (e *Event) makeNative() error {
 	if e.native != nil {
 		return nil
@@ -120,7 +119,7 @@ func (e *Event) makeNative() error {
 		m := &e.members[i]
 		m.decode()
 		if values += m.values; m.err == nil && values > maxValues {
-			return errMany
+			return errTooManyValues
 		}
 		if m.err != nil {
 			return m.err
@@ -131,13 +130,13 @@ func (e *Event) makeNative() error {
 	return e.err
 }
 
-// native returns a value as CEL takes it: a whole number that fits as an int, any
-// other one as a double.
+// native converts a JSON value for CEL. Integers that fit become int64, other numbers
+// float64.
 func native(v any) any {
 	switch v := v.(type) {
 	case Number:
-		if v.small() {
-			return v.whole
+		if v.isInt64() {
+			return v.integer
 		}
 		return v.Float64()
 	case List:

@@ -9,51 +9,51 @@ import (
 	"time"
 )
 
-// Cron is times in the five fields of cron: minute, hour, day, month, day of the
-// week. Beyond lists, ranges, steps and names a day may be L, the last one of the
-// month, or LW, its last one from Monday to Friday; and a weekday 5#2, the second
-// Friday, or 5L, the last.
+// Cron is a five-field cron expression: minute, hour, day, month, weekday. It supports
+// lists, ranges, steps and names. The day may also be L (last day of the month) or LW
+// (last Monday to Friday), and the weekday 5#2 (second Friday) or 5L (last Friday).
 //
-// If a day field begins with *, a day has to match both, otherwise either.
+// If the day or the weekday field starts with *, a date must match both; otherwise it
+// must match either.
 type Cron struct {
 	text                 string
-	minutes, hours, days set
-	months, weekdays     set
+	minutes, hours, days bitSet
+	months, weekdays     bitSet
 	lastDay, lastWorkday bool     // L and LW
-	nth                  [8][]int // by weekday, which ones of the month; -1 is the last
-	both                 bool
-	fixed                bool // neither minute nor hour begins with *: it is a time on a clock
+	nth                  [8][]int // occurrences in the month, by weekday; -1 is the last
+	dayAndWeekday        bool
+	fixed                bool // neither minute nor hour starts with *
 }
 
-// set is numbers below 64.
-type set uint64
+// bitSet is a set of integers below 64.
+type bitSet uint64
 
-func (s set) has(n int) bool { return s>>n&1 == 1 }
+func (s bitSet) has(n int) bool { return s>>n&1 == 1 }
 
-// unit is what a field counts.
-type unit struct {
-	name        string
-	least, most int
-	names       []string // of the numbers from least on
+// cronField describes the valid values of a field.
+type cronField struct {
+	name   string
+	lo, hi int
+	names  []string // names of the values, starting at lo
 }
 
 var (
-	minuteUnit  = unit{name: "minute", most: 59}
-	hourUnit    = unit{name: "hour", most: 23}
-	dayUnit     = unit{name: "day", least: 1, most: 31}
-	monthUnit   = unit{name: "month", least: 1, most: 12, names: strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec")}
-	weekdayUnit = unit{name: "weekday", most: 7, names: strings.Fields("sun mon tue wed thu fri sat")} // 7 is Sunday, too
+	minuteField  = cronField{name: "minute", hi: 59}
+	hourField    = cronField{name: "hour", hi: 23}
+	dayField     = cronField{name: "day", lo: 1, hi: 31}
+	monthField   = cronField{name: "month", lo: 1, hi: 12, names: strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec")}
+	weekdayField = cronField{name: "weekday", hi: 7, names: strings.Fields("sun mon tue wed thu fri sat")} // 7 is also Sunday
 )
 
-// ParseCron reads the five fields. The error is a sentence for who wrote them.
+// ParseCron parses a cron expression. Its errors can be shown to users.
 func ParseCron(text string) (*Cron, error) {
 	fields := strings.Fields(strings.ToLower(text))
 	if len(fields) != 5 {
-		return nil, fmt.Errorf("it has %d fields, not the five minute, hour, day, month and weekday", len(fields))
+		return nil, fmt.Errorf("has %d fields, expected 5: minute, hour, day, month and weekday", len(fields))
 	}
 	c := &Cron{text: text}
 	for i, read := range []func(item string) error{
-		c.plain(&c.minutes, minuteUnit), c.plain(&c.hours, hourUnit), c.day, c.plain(&c.months, monthUnit), c.weekday,
+		c.itemParser(&c.minutes, minuteField), c.itemParser(&c.hours, hourField), c.parseDay, c.itemParser(&c.months, monthField), c.parseWeekday,
 	} {
 		for item := range strings.SplitSeq(fields[i], ",") {
 			if err := read(item); err != nil {
@@ -62,30 +62,30 @@ func ParseCron(text string) (*Cron, error) {
 		}
 	}
 	star := func(i int) bool { return strings.HasPrefix(fields[i], "*") }
-	c.both = star(2) || star(4)
+	c.dayAndWeekday = star(2) || star(4)
 	c.fixed = !star(0) && !star(1)
 	if c.weekdays.has(7) {
 		c.weekdays |= 1
 	}
-	if !c.comes() {
-		return nil, errors.New("such a day never comes")
+	if !c.satisfiable() {
+		return nil, errors.New("does not match any date")
 	}
 	return c, nil
 }
 
-// String returns the fields as they were written.
+// String returns the source text.
 func (c *Cron) String() string { return c.text }
 
-// plain returns what reads an item of a field into a set.
-func (c *Cron) plain(into *set, u unit) func(string) error {
+// itemParser returns a function that parses one list item and adds it to a set.
+func (c *Cron) itemParser(dst *bitSet, u cronField) func(string) error {
 	return func(item string) error {
-		s, err := u.read(item)
-		*into |= s
+		s, err := u.parse(item)
+		*dst |= s
 		return err
 	}
 }
 
-func (c *Cron) day(item string) error {
+func (c *Cron) parseDay(item string) error {
 	switch item {
 	case "l":
 		c.lastDay = true
@@ -94,25 +94,25 @@ func (c *Cron) day(item string) error {
 		c.lastWorkday = true
 		return nil
 	}
-	return c.plain(&c.days, dayUnit)(item)
+	return c.itemParser(&c.days, dayField)(item)
 }
 
-func (c *Cron) weekday(item string) error {
+func (c *Cron) parseWeekday(item string) error {
 	name, which, numbered := strings.Cut(item, "#")
 	before, last := strings.CutSuffix(item, "l")
 	if !numbered && (!last || before == "") {
-		return c.plain(&c.weekdays, weekdayUnit)(item)
+		return c.itemParser(&c.weekdays, weekdayField)(item)
 	}
 	k := -1
 	if numbered {
 		var err error
 		if k, err = strconv.Atoi(which); err != nil || k < 1 || k > 5 {
-			return fmt.Errorf("%.20q is no weekday of a month: write one like 5#2, up to the fifth", item)
+			return fmt.Errorf("invalid weekday occurrence %.20q: use #1 to #5, as in 5#2", item)
 		}
 	} else {
 		name = before
 	}
-	day, err := weekdayUnit.number(name)
+	day, err := weekdayField.number(name)
 	if err != nil {
 		return err
 	}
@@ -120,17 +120,17 @@ func (c *Cron) weekday(item string) error {
 	return nil
 }
 
-// read reads an item: a number, a range or all, with a step or without.
-func (u unit) read(item string) (set, error) {
+// parse parses a number, a range or *, with an optional step.
+func (u cronField) parse(item string) (bitSet, error) {
 	span, step, stepped := strings.Cut(item, "/")
 	by := 1
 	if stepped {
 		var err error
 		if by, err = strconv.Atoi(step); err != nil || by < 1 {
-			return 0, fmt.Errorf("%.20q is no step for the %s", item, u.name)
+			return 0, fmt.Errorf("invalid step %.20q in the %s field", item, u.name)
 		}
 	}
-	from, to := u.least, u.most
+	from, to := u.lo, u.hi
 	if span != "*" {
 		first, last, ranged := strings.Cut(span, "-")
 		var err error
@@ -146,28 +146,28 @@ func (u unit) read(item string) (set, error) {
 			to = from
 		}
 		if to < from {
-			return 0, fmt.Errorf("%.20q goes backwards", item)
+			return 0, fmt.Errorf("range %.20q ends before it starts", item)
 		}
 	}
-	var s set
+	var s bitSet
 	for n := from; n <= to; n += by {
 		s |= 1 << n
 	}
 	return s, nil
 }
 
-func (u unit) number(text string) (int, error) {
+func (u cronField) number(text string) (int, error) {
 	if at := slices.Index(u.names, text); at >= 0 {
-		return u.least + at, nil
+		return u.lo + at, nil
 	}
 	n, err := strconv.Atoi(text)
-	if err != nil || n < u.least || n > u.most || strings.HasPrefix(text, "+") {
-		return 0, fmt.Errorf("%.20q is no %s: those go from %d to %d", text, u.name, u.least, u.most)
+	if err != nil || n < u.lo || n > u.hi || strings.HasPrefix(text, "+") {
+		return 0, fmt.Errorf("%.20q is not a valid %s: must be between %d and %d", text, u.name, u.lo, u.hi)
 	}
 	return n, nil
 }
 
-// matches says whether there are times on a day.
+// matches reports whether the expression matches the date.
 func (c *Cron) matches(d date) bool {
 	if !c.months.has(d.month) {
 		return false
@@ -180,19 +180,18 @@ func (c *Cron) matches(d date) bool {
 		}
 		return (d.day-1)/7+1 == k
 	})
-	if c.both {
+	if c.dayAndWeekday {
 		return inMonth && inWeek
 	}
 	return inMonth || inWeek
 }
 
-// horizon is how many days ahead the next time is looked for: forty years, after
-// which a 29 February has fallen on each day of the week, also where a century
-// has none.
+// horizon is the number of days to search ahead. Within 40 years, February 29 falls on
+// every weekday, even across a century that skips a leap year.
 const horizon = 40*366 + 1
 
-// comes says whether there is a day that matches at all.
-func (c *Cron) comes() bool {
+// satisfiable reports whether any date matches.
+func (c *Cron) satisfiable() bool {
 	d := date{2000, 1, 1}
 	for range horizon {
 		if c.matches(d) {
@@ -203,19 +202,19 @@ func (c *Cron) comes() bool {
 	return false
 }
 
-// Next returns the first time after t in a zone; zero if there is none within
-// forty years.
+// Next returns the first matching time after t in zone, or the zero time if there is none
+// within 40 years.
 //
-// A fixed time is one on a clock: where the clock leaps over it, it comes when it
-// lands, and where the clock shows it twice, it comes the first time. Anything else
-// comes as time goes by: not at times that the clock leaps over, and twice at those
-// that it shows twice.
+// If neither minute nor hour starts with *, a time that a clock change skips occurs at
+// the end of the gap, and a repeated time occurs only once. Other expressions omit
+// skipped times and match repeated times twice.
 func (c *Cron) Next(t time.Time, zone *time.Location) time.Time {
-	// The day before, for times that a clock leaps over may lie on the day after.
+	// Start a day early: a skipped time can move to the next day.
 	d := dateOf(t.In(zone)).previous()
 	for range horizon {
 		if at := c.first(d, t, zone); !at.IsZero() {
-			// Where a clock goes back over midnight the next day may come before.
+			// If the clock is set back across midnight, the next day can have an earlier
+			// time.
 			if sooner := c.first(d.next(), t, zone); !sooner.IsZero() && sooner.Before(at) {
 				return sooner
 			}
@@ -226,9 +225,9 @@ func (c *Cron) Next(t time.Time, zone *time.Location) time.Time {
 	return time.Time{}
 }
 
-// first returns the first time after t of those that belong to a day.
+// first returns the first matching time on d that is after t.
 func (c *Cron) first(d date, t time.Time, zone *time.Location) time.Time {
-	for _, at := range c.on(d, zone) {
+	for _, at := range c.timesOn(d, zone) {
 		if at.After(t) {
 			return at
 		}
@@ -236,28 +235,27 @@ func (c *Cron) first(d date, t time.Time, zone *time.Location) time.Time {
 	return time.Time{}
 }
 
-// Last returns the last times, so many at most, that are after one moment and not
-// after another, oldest first.
-func (c *Cron) Last(most int, after, until time.Time, zone *time.Location) (last []time.Time) {
-	// A day's times may lie among those of the days beside it, as in Next; so two
-	// days more are looked at than give enough.
+// Last returns the latest matching times in (after, until], at most limit of them, oldest
+// first.
+func (c *Cron) Last(limit int, after, until time.Time, zone *time.Location) (last []time.Time) {
+	// Times of adjacent days can interleave, as in Next, so scan two extra days.
 	begin := dateOf(after.In(zone)).previous()
 	for d, more := dateOf(until.In(zone)).next(), 2; more >= 0 && !d.before(begin); d = d.previous() {
-		for _, at := range c.on(d, zone) {
+		for _, at := range c.timesOn(d, zone) {
 			if at.After(after) && !at.After(until) {
 				last = append(last, at)
 			}
 		}
-		if len(last) >= most {
+		if len(last) >= limit {
 			more--
 		}
 	}
-	last = inOrder(last)
-	return last[max(0, len(last)-most):]
+	last = sortUnique(last)
+	return last[max(0, len(last)-limit):]
 }
 
-// on returns the times that belong to a day, in their order.
-func (c *Cron) on(d date, zone *time.Location) (times []time.Time) {
+// timesOn returns the matching times on d in order.
+func (c *Cron) timesOn(d date, zone *time.Location) (times []time.Time) {
 	if !c.matches(d) {
 		return nil
 	}
@@ -272,11 +270,11 @@ func (c *Cron) on(d date, zone *time.Location) (times []time.Time) {
 			}
 		}
 	}
-	return inOrder(times)
+	return sortUnique(times)
 }
 
-// inOrder sorts times, and leaves one of those that are the same.
-func inOrder(times []time.Time) []time.Time {
+// sortUnique sorts times and removes duplicates.
+func sortUnique(times []time.Time) []time.Time {
 	slices.SortFunc(times, time.Time.Compare)
 	return slices.CompactFunc(times, time.Time.Equal)
 }

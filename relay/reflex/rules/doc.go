@@ -1,14 +1,13 @@
-// Package rules is the core of automations: what rules are, and what they make of
-// the events of a stream. It is pure: a rule, its state and an envelope give the
-// next state and what fired. Time is the envelopes' own; nothing here has a clock,
-// does input or output, or knows anything else of ours.
+// Package rules parses and evaluates automation rules and schedules. It is pure: a rule,
+// its state and an envelope determine the next state and the firings. Time comes from the
+// envelopes; the package reads no clock and imports no other Hearth package.
 //
-// The model is that of reflexr.v1. An envelope passes filter, dedupe, pattern and
-// throttle, in the state of its scope: [Rule.Evaluate]. Windows are half-open: what is
-// exactly their length ago is outside. What rules consist of has bounds, and so has
-// what an event may cost them; whatever is beyond is an error of the rule at that event.
+// The model follows reflexr.v1. [Rule.Evaluate] passes an envelope through filter,
+// dedupe, pattern and throttle, using the state of its scope. Windows are half-open: an
+// event exactly one window old is outside. The size of a rule and its cost per event are
+// limited. Exceeding the cost fails that rule for that event.
 //
-// [Parse] reads a rule from JSON, [FromYAML] turns YAML into that, and marshalling
-// writes it with everything in it. [Schedule] is when ticks come, over all changes of
-// clocks.
+// [Parse] reads a rule from JSON, [FromYAML] converts YAML to JSON, and
+// [Rule.MarshalJSON] writes a rule with all defaults. [Schedule] computes tick times,
+// including across daylight saving changes.
 package rules

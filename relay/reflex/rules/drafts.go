@@ -13,25 +13,25 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// MaxText is how large a text with many rules may be, in bytes: it is read as a whole,
-// and holds thousands as people write them.
+// MaxText is the maximum input size of [Drafts] in bytes. The input is parsed in memory;
+// the limit fits thousands of typical rules.
 const MaxText = 4 << 20
 
-// Draft is a rule or a schedule in a text that a person wrote, not yet read.
+// Draft is an unvalidated rule or schedule from a source file.
 type Draft struct {
-	JSON     []byte // what Parse or ParseSchedule takes
-	Schedule bool   // it says when ticks come, or stands among schedules
+	JSON     []byte // input for Parse or ParseSchedule
+	Schedule bool   // it has a cron or every field, or is listed under schedules
 
-	from written
+	source sourceValue
 }
 
-// Line returns the line of the text, from 1 on, in which a part stands, or if it is not
-// there what it would be part of. loc leads there, as that of a [FieldError] does.
-func (d *Draft) Line(loc ...string) int { return d.from.line(loc) }
+// Line returns the 1-based source line of the value at loc, a path as in [FieldError]. If
+// the value is missing, it returns the line of the nearest ancestor.
+func (d *Draft) Line(loc ...string) int { return d.source.line(loc) }
 
-// TextError says that a text cannot be read, and where.
+// TextError reports malformed source text.
 type TextError struct {
-	Line int // from 1 on; 0 if it is about all of it
+	Line int // 1-based; 0 if the error applies to the whole text
 	Msg  string
 }
 
@@ -42,13 +42,13 @@ func (e *TextError) Error() string {
 	return fmt.Sprintf("line %d: %s", e.Line, e.Msg)
 }
 
-// Drafts finds the rules and schedules in a text, in their order. It holds one, a list of
-// them, or an object with lists of them under rules and schedules; or several of these,
-// as documents of YAML or JSON values behind each other. YAML is read as [FromYAML] reads
-// it. The error is a *TextError.
+// Drafts returns the rules and schedules in text, in order. The text is a sequence of
+// YAML documents or JSON values. Each is one definition, a list, or an object with lists
+// under "rules" and "schedules". YAML is interpreted as by [FromYAML]. The error is a
+// *TextError.
 func Drafts(text []byte) ([]Draft, error) {
 	if len(text) > MaxText {
-		return nil, &TextError{Msg: fmt.Sprintf("it is larger than %d bytes", MaxText)}
+		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxText)}
 	}
 	values, ok := jsonValues(text)
 	if !ok {
@@ -60,41 +60,41 @@ func Drafts(text []byte) ([]Draft, error) {
 	var drafts []Draft
 	for _, w := range values {
 		var err error
-		if drafts, err = gather(drafts, w); err != nil {
+		if drafts, err = collectDrafts(drafts, w); err != nil {
 			return nil, err
 		}
 	}
 	if len(drafts) == 0 {
-		return nil, errNothing
+		return nil, errEmpty
 	}
 	return drafts, nil
 }
 
-var errNothing = &TextError{Msg: "there is nothing in it"}
+var errEmpty = &TextError{Msg: "input is empty"}
 
-// written is a value as a person wrote it.
-type written interface {
-	list() (elements []written, ok bool)
-	members() (names []string, values []written)
+// sourceValue is a JSON or YAML value with its source position.
+type sourceValue interface {
+	list() (elements []sourceValue, ok bool)
+	members() (names []string, values []sourceValue)
 	json() ([]byte, error) // the error is a *TextError
 	line(loc []string) int
 }
 
-// The members of an object that holds others.
+// Keys of an object that bundles definitions.
 const (
-	manyRules     = "rules"
-	manySchedules = "schedules"
+	rulesKey     = "rules"
+	schedulesKey = "schedules"
 )
 
-// gather adds the drafts that a value holds.
-func gather(drafts []Draft, w written) ([]Draft, error) {
+// collectDrafts appends the drafts in w.
+func collectDrafts(drafts []Draft, w sourceValue) ([]Draft, error) {
 	elements, ok := w.list()
 	if !ok {
-		elements = []written{w}
+		elements = []sourceValue{w}
 	}
 	for _, w := range elements {
 		names, values := w.members()
-		if !slices.Contains(names, manyRules) && !slices.Contains(names, manySchedules) {
+		if !slices.Contains(names, rulesKey) && !slices.Contains(names, schedulesKey) {
 			var err error
 			if drafts, err = appendDraft(drafts, w, slices.Contains(names, "cron") || slices.Contains(names, "every")); err != nil {
 				return nil, err
@@ -102,16 +102,16 @@ func gather(drafts []Draft, w written) ([]Draft, error) {
 			continue
 		}
 		for i, name := range names {
-			if name != manyRules && name != manySchedules {
-				return nil, &TextError{w.line([]string{name}), fmt.Sprintf("beside %s and %s there is no %.100q", manyRules, manySchedules, name)}
+			if name != rulesKey && name != schedulesKey {
+				return nil, &TextError{w.line([]string{name}), fmt.Sprintf("only %s and %s are allowed here, found %.100q", rulesKey, schedulesKey, name)}
 			}
 			all, ok := values[i].list()
 			if !ok {
-				return nil, &TextError{w.line([]string{name}), fmt.Sprintf("%s is not a list", name)}
+				return nil, &TextError{w.line([]string{name}), fmt.Sprintf("%s must be a list", name)}
 			}
 			for _, one := range all {
 				var err error
-				if drafts, err = appendDraft(drafts, one, name == manySchedules); err != nil {
+				if drafts, err = appendDraft(drafts, one, name == schedulesKey); err != nil {
 					return nil, err
 				}
 			}
@@ -120,19 +120,19 @@ func gather(drafts []Draft, w written) ([]Draft, error) {
 	return drafts, nil
 }
 
-func appendDraft(drafts []Draft, w written, schedule bool) ([]Draft, error) {
+func appendDraft(drafts []Draft, w sourceValue, schedule bool) ([]Draft, error) {
 	text, err := w.json()
-	return append(drafts, Draft{JSON: text, Schedule: schedule, from: w}), err
+	return append(drafts, Draft{JSON: text, Schedule: schedule, source: w}), err
 }
 
-// jsonValue is a value in a text of JSON.
+// jsonValue is a sourceValue in JSON text.
 type jsonValue struct {
-	text     []byte // all of it
+	text     []byte // the whole input
 	from, to int
 }
 
-// jsonValues returns the values of a text that is JSON, and whether it is.
-func jsonValues(text []byte) (values []written, ok bool) {
+// jsonValues returns the top-level values of text and reports whether it is valid JSON.
+func jsonValues(text []byte) (values []sourceValue, ok bool) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(text))
 	for {
 		v, err := d.ReadValue()
@@ -149,23 +149,23 @@ func jsonValues(text []byte) (values []written, ok bool) {
 
 func (v jsonValue) json() ([]byte, error) { return v.text[v.from:v.to], nil }
 
-func (v jsonValue) list() (elements []written, ok bool) {
+func (v jsonValue) list() (elements []sourceValue, ok bool) {
 	if v.text[v.from] != '[' {
 		return nil, false
 	}
-	_, elements = v.parts()
+	_, elements = v.children()
 	return elements, true
 }
 
-func (v jsonValue) members() (names []string, values []written) {
+func (v jsonValue) members() (names []string, values []sourceValue) {
 	if v.text[v.from] != '{' {
 		return nil, nil
 	}
-	return v.parts()
+	return v.children()
 }
 
-// parts returns what an array or an object consists of. That it is valid is known.
-func (v jsonValue) parts() (names []string, values []written) {
+// children returns the elements of a valid array or the members of a valid object.
+func (v jsonValue) children() (names []string, values []sourceValue) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(v.text[v.from:v.to]))
 	begin, _ := d.ReadToken()
 	for d.PeekKind() != ']' && d.PeekKind() != '}' {
@@ -201,19 +201,19 @@ func (v jsonValue) line(loc []string) int {
 	return 1 + bytes.Count(v.text[:at], []byte("\n"))
 }
 
-// yamlValue is a value in a text of YAML.
+// yamlValue is a sourceValue in YAML text.
 type yamlValue struct{ *yaml.Node }
 
-// yamlValues returns the documents of a text of YAML that hold something.
-func yamlValues(text []byte) (values []written, err error) {
-	from := yaml.NewDecoder(bytes.NewReader(text))
+// yamlValues returns the non-empty documents of text.
+func yamlValues(text []byte) (values []sourceValue, err error) {
+	dec := yaml.NewDecoder(bytes.NewReader(text))
 	for {
 		var document yaml.Node
-		switch err := from.Decode(&document); {
+		switch err := dec.Decode(&document); {
 		case errors.Is(err, io.EOF):
 			return values, nil
 		case err != nil:
-			return nil, unread(err)
+			return nil, fromYAMLError(err)
 		}
 		if root := document.Content[0]; root.ShortTag() != "!!null" {
 			values = append(values, yamlValue{root})
@@ -221,8 +221,8 @@ func yamlValues(text []byte) (values []written, err error) {
 	}
 }
 
-// unread returns an error of the library that reads YAML as one of ours.
-func unread(err error) *TextError {
+// fromYAMLError converts an error of the YAML library.
+func fromYAMLError(err error) *TextError {
 	text := strings.TrimPrefix(err.Error(), "yaml: ")
 	if rest, ok := strings.CutPrefix(text, "line "); ok {
 		number, rest, _ := strings.Cut(rest, ": ")
@@ -235,9 +235,9 @@ func unread(err error) *TextError {
 
 func (v yamlValue) json() ([]byte, error) { return appendYAML(nil, v.Node, 0) }
 
-func (v yamlValue) list() (elements []written, ok bool) {
+func (v yamlValue) list() (elements []sourceValue, ok bool) {
 	if v.Kind != yaml.SequenceNode {
-		return nil, v.ShortTag() == "!!null" // a name with nothing behind it
+		return nil, v.ShortTag() == "!!null" // a key without a value
 	}
 	for _, n := range v.Content {
 		elements = append(elements, yamlValue{n})
@@ -245,7 +245,7 @@ func (v yamlValue) list() (elements []written, ok bool) {
 	return elements, true
 }
 
-func (v yamlValue) members() (names []string, values []written) {
+func (v yamlValue) members() (names []string, values []sourceValue) {
 	if v.Kind != yaml.MappingNode {
 		return nil, nil
 	}

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// A text holds as many rules and schedules as its writer likes, in each of the forms,
-// and each knows where its parts stand.
+// Drafts accepts every supported layout and reports source lines.
 func TestDrafts(t *testing.T) {
 	for name, text := range map[string]string{
 		"documents": "# Two of them.\nname: a\nwhen: {filter: 1}\n---\n---\n\nevery: PT1M\nname: b\n...\n",
@@ -20,39 +19,39 @@ func TestDrafts(t *testing.T) {
 	} {
 		drafts, err := Drafts([]byte(text))
 		if err != nil || len(drafts) != 2 {
-			t.Errorf("%s: %d drafts, %v", name, len(drafts), err)
+			t.Errorf("%s: got %d drafts, %v, want 2", name, len(drafts), err)
 			continue
 		}
 		a, b := drafts[0], drafts[1]
 		if text := strings.ReplaceAll(string(a.JSON), "\n", ""); text != `{"name":"a","when":{"filter":1}}` {
-			t.Errorf("%s: the first is %s", name, text)
+			t.Errorf("%s: unexpected first draft %s", name, text)
 		}
 		if a.Schedule || !b.Schedule {
-			t.Errorf("%s: what is a schedule is not known", name)
+			t.Errorf("%s: want a rule followed by a schedule", name)
 		}
 		lines := fmt.Sprint(a.Line("when"), a.Line("when", "filter", "kind"), a.Line("then")-a.Line(), b.Line(), b.Line("name"))
 		if want := "3 3 0 7 8"; lines != want {
-			t.Errorf("%s: the parts are in the lines %s, not %s", name, lines, want)
+			t.Errorf("%s: lines = %s, want %s", name, lines, want)
 		}
 	}
 }
 
-// What is no text with rules is refused with the line that is to blame.
-func TestRefusedDrafts(t *testing.T) {
+// Errors name the offending line.
+func TestDraftsErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                  "there is nothing in it",
-		"[]":                                "there is nothing in it",
-		"---\n---\n":                        "there is nothing in it",
-		"rules:\nschedules: []":             "there is nothing in it",
-		"rules:\n- {}\nothers: []":          `line 3: beside rules and schedules there is no "others"`,
-		"{\"rules\":\n{}}":                  "line 1: rules is not a list",
-		"name: a\n---\nname: a\nname: b":    `line 4: the name "name" comes twice`,
-		"{\"name\":\"a\",\n\"name\":\"b\"}": `line 2: the name "name" comes twice`,
-		strings.Repeat(" ", MaxText+1):      "it is larger than 4194304 bytes",
+		"":                                  "input is empty",
+		"[]":                                "input is empty",
+		"---\n---\n":                        "input is empty",
+		"rules:\nschedules: []":             "input is empty",
+		"rules:\n- {}\nothers: []":          `line 3: only rules and schedules are allowed here, found "others"`,
+		"{\"rules\":\n{}}":                  "line 1: rules must be a list",
+		"name: a\n---\nname: a\nname: b":    `line 4: duplicate key "name"`,
+		"{\"name\":\"a\",\n\"name\":\"b\"}": `line 2: duplicate key "name"`,
+		strings.Repeat(" ", MaxText+1):      "input exceeds 4194304 bytes",
 	} {
 		drafts, err := Drafts([]byte(text))
-		if wrong, ok := errors.AsType[*TextError](err); !ok || wrong.Error() != want {
-			t.Errorf("%.40q is read as %v, %v; want %q", text, drafts, err, want)
+		if textErr, ok := errors.AsType[*TextError](err); !ok || textErr.Error() != want {
+			t.Errorf("Drafts(%.40q) = %v, %v, want %q", text, drafts, err, want)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Duration is a time span to the microsecond, in JSON as ISO 8601 has it (a year
-// is 365 days, a month 30) or as a number of seconds.
+// Duration is a time span in microseconds. In JSON it is a number of seconds or an ISO
+// 8601 duration, where a year is 365 days and a month 30.
 type Duration int64
 
 // The units of a Duration.
@@ -25,68 +25,68 @@ const (
 	year                 = 365 * Day
 )
 
-// maxDuration is how many letters a duration may have: all its parts, each exact.
-const maxDuration = 200
+// maxDurationLen limits the length of a duration string. It fits all components at full
+// precision.
+const maxDurationLen = 200
 
-// part begins a number with its unit.
-const part = `(?:([+-]?\d+(?:[.,]\d+)?)`
+// isoComponent opens the group for one number; the unit letter follows.
+const isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
 
 const (
-	// isoPattern is the form of ISO 8601, section 5.5.2, with a sign before all of it
-	// or before a part. That something follows P and T is checked apart.
-	isoPattern = `^([+-])?P` + part + `Y)?` + part + `M)?` + part + `W)?` + part + `D)?` +
-		`(?:T` + part + `H)?` + part + `M)?` + part + `S)?)?$`
+	// isoPattern matches ISO 8601, section 5.5.2, with optional signs on the duration and
+	// its components. ParseDuration rejects a trailing P or T.
+	isoPattern = `^([+-])?P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
+		`(?:T` + isoComponent + `H)?` + isoComponent + `M)?` + isoComponent + `S)?)?$`
 
-	// clockPattern is what a clock shows, behind a number of days if there is one.
+	// clockPattern matches hh:mm[:ss], optionally preceded by a number of days.
 	clockPattern = `^([+-])?(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?$`
 
-	// DurationPattern is what the text of a duration is like that does not end in P or
-	// T.
+	// DurationPattern matches duration strings. In addition, a valid one does not end in
+	// P or T.
 	DurationPattern = isoPattern + "|" + clockPattern
 )
 
 var (
-	iso   = regexp.MustCompile(isoPattern)
-	clock = regexp.MustCompile(clockPattern)
+	isoRegexp   = regexp.MustCompile(isoPattern)
+	clockRegexp = regexp.MustCompile(clockPattern)
 )
 
-// durationOf reads a duration from a value.
+// durationOf converts a JSON value to a duration.
 func durationOf(v any) (Duration, error) {
 	switch v := v.(type) {
 	case Number:
 		if v.infinite() {
-			return 0, errTooLong
+			return 0, errDurationRange
 		}
 		seconds, _ := v.exact().Rat(nil)
-		return rounded(seconds)
+		return roundSeconds(seconds)
 	case string:
 		return ParseDuration(v)
 	}
-	return 0, errNoDuration
+	return 0, errInvalidDuration
 }
 
 var (
-	errNoDuration = fmt.Errorf("it is no duration: write one like PT5M, or a number of seconds")
-	errTooLong    = fmt.Errorf("it is too long")
+	errInvalidDuration = fmt.Errorf("must be a duration such as PT5M, or a number of seconds")
+	errDurationRange   = fmt.Errorf("duration is too long")
 )
 
-// ParseDuration reads a duration in the form of ISO 8601, or hours, minutes and
-// seconds with colons between them.
+// ParseDuration parses an ISO 8601 duration or hh:mm[:ss].
 func ParseDuration(text string) (Duration, error) {
-	if len(text) > maxDuration {
-		return 0, errNoDuration
+	if len(text) > maxDurationLen {
+		return 0, errInvalidDuration
 	}
-	if m := iso.FindStringSubmatch(text); m != nil && !strings.HasSuffix(text, "P") && !strings.HasSuffix(text, "T") {
-		return sum(m[1], m[2:], year, month, 7*Day, Day, Hour, Minute, Second)
+	if m := isoRegexp.FindStringSubmatch(text); m != nil && !strings.HasSuffix(text, "P") && !strings.HasSuffix(text, "T") {
+		return sumComponents(m[1], m[2:], year, month, 7*Day, Day, Hour, Minute, Second)
 	}
-	if m := clock.FindStringSubmatch(text); m != nil {
-		return sum(m[1], m[2:], Day, Hour, Minute, Second)
+	if m := clockRegexp.FindStringSubmatch(text); m != nil {
+		return sumComponents(m[1], m[2:], Day, Hour, Minute, Second)
 	}
-	return 0, errNoDuration
+	return 0, errInvalidDuration
 }
 
-// sum adds up parts, each in its unit.
-func sum(sign string, parts []string, units ...Duration) (Duration, error) {
+// sumComponents adds up parts, each multiplied by its unit.
+func sumComponents(sign string, parts []string, units ...Duration) (Duration, error) {
 	total := new(big.Rat)
 	for i, part := range parts {
 		if part == "" {
@@ -94,24 +94,23 @@ func sum(sign string, parts []string, units ...Duration) (Duration, error) {
 		}
 		n, ok := new(big.Rat).SetString(strings.Replace(part, ",", ".", 1))
 		if !ok {
-			return 0, errNoDuration
+			return 0, errInvalidDuration
 		}
 		total.Add(total, n.Mul(n, big.NewRat(int64(units[i]), int64(Second))))
 	}
 	if sign == "-" {
 		total.Neg(total)
 	}
-	return rounded(total)
+	return roundSeconds(total)
 }
 
-// rounded returns a number of seconds to the nearest microsecond, half away from
-// zero.
-func rounded(seconds *big.Rat) (Duration, error) {
+// roundSeconds rounds to the nearest microsecond, half away from zero.
+func roundSeconds(seconds *big.Rat) (Duration, error) {
 	micro := new(big.Rat).Mul(seconds, big.NewRat(int64(Second), 1))
 	text := micro.FloatString(0)
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || time.Duration(n) > math.MaxInt64/1000 || time.Duration(n) < math.MinInt64/1000 {
-		return 0, errTooLong
+		return 0, errDurationRange
 	}
 	return Duration(n), nil
 }
@@ -154,5 +153,5 @@ func (d Duration) String() string {
 // MarshalText implements [encoding.TextMarshaler].
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// Time returns the duration as Go has it.
+// Time converts d to a [time.Duration].
 func (d Duration) Time() time.Duration { return time.Duration(d) * time.Microsecond }

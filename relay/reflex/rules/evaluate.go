@@ -5,37 +5,37 @@ import (
 	"time"
 )
 
-// Envelope is what rules see of an event.
+// Envelope is an event with the metadata that rules need.
 type Envelope struct {
 	Seq   uint64
-	TS    int64 // microseconds since 1970; never before that of the envelope before
+	TS    int64 // Unix microseconds; never decreases within a stream
 	Type  string
 	Event *Event
-	Depth int    // of causation: 0 if no run published it
-	Chain string // its correlation id
+	Depth int    // causation depth; 0 unless a run published the event
+	Chain string // correlation ID
 
-	// What a rule has spent on it so far.
+	// Budget used by the current rule.
 	searched int    // see maxSearch
 	cost     uint64 // see maxCost
 }
 
-// Progress is how far a rule has come in a stream.
+// Progress is a rule's position in a stream.
 type Progress struct {
-	Cursor        uint64 `json:"cursor"`     // the last position that was evaluated
-	Generation    int    `json:"generation"` // how often it has started anew
-	Definition    string `json:"definition"` // that of its condition; see [Rule.Definition]
+	Cursor        uint64 `json:"cursor"`     // last evaluated position
+	Generation    int    `json:"generation"` // number of resets
+	Definition    string `json:"definition"` // see [Rule.Definition]
 	SilentThrough uint64 `json:"silent_through"`
 }
 
-// Firing is a rule that fired.
+// Firing is one complete match of a rule.
 type Firing struct {
 	ID       string
-	Seq      uint64 // of the envelope at which it fired
+	Seq      uint64 // position at which the rule fired
 	Scope    Object
 	ScopeKey string
-	Matched  []uint64 // the positions of the members
-	Depth    int      // of the deepest member
-	Chain    string   // of the latest one
+	Matched  []uint64 // positions of the matched events
+	Depth    int      // highest causation depth among them
+	Chain    string   // correlation ID of the last one
 }
 
 // Failure is an envelope that could not be evaluated.
@@ -44,47 +44,46 @@ type Failure struct {
 	Reason string
 }
 
-// Stage is how far an envelope came.
+// Stage is the point at which the evaluation of an envelope ended.
 type Stage string
 
-// The stages.
+// Evaluation stages.
 const (
-	Own       Stage = "own"       // it is the rule's own doing, or that of clocks: it never looks at that
-	Filtered  Stage = "filtered"  // the filter does not pass it
-	Failed    Stage = "failed"    // it could not be evaluated
-	Deduped   Stage = "deduped"   // its key was seen before
-	Held      Stage = "held"      // it counts, or fits no step; the pattern is not complete
-	Throttled Stage = "throttled" // the rule would have fired, but has too often
-	Silent    Stage = "silent"    // the rule would have fired, but is being rebuilt
+	Own       Stage = "own"       // ignored: rule_due, or an event about the rule itself
+	Filtered  Stage = "filtered"  // the filter did not match
+	Failed    Stage = "failed"    // evaluation failed
+	Deduped   Stage = "deduped"   // dropped as a duplicate
+	Held      Stage = "held"      // the pattern is not complete yet
+	Throttled Stage = "throttled" // the throttle suppressed the firing
+	Silent    Stage = "silent"    // a rebuild suppressed the firing
 	Fired     Stage = "fired"
 )
 
-// Outcome is what a rule made of an envelope.
+// Outcome is the result of evaluating one envelope.
 type Outcome struct {
-	Stage    Stage // of the envelope itself
+	Stage    Stage // refers to the envelope, not to absences that it made due
 	Firings  []Firing
 	Failures []Failure
 }
 
-// NoDepth is a limit of causation that nothing exceeds.
+// NoDepth disables the causation depth limit.
 const NoDepth = -1
 
-// Evaluate lets a rule look at the next envelope. What it remembers goes into the
-// memory and the progress, whose cursor it moves. The same rule makes the same of the
-// same envelopes, always; those of which it takes no notice may be left out, see
-// [Rule.EventTypes]. An error is the memory's.
+// Evaluate applies the rule to the next envelope, updates the state in m and advances p.
+// It is deterministic. Callers may skip irrelevant envelopes; see [Rule.EventTypes]. It
+// returns an error only if m fails or holds invalid state.
 func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outcome, error) {
 	v := evaluation{rule: r, progress: p, memory: m, envelope: e, maxDepth: maxDepth}
 	p.Cursor = e.Seq
 	e.searched, e.cost = 0, 0
-	if err := v.moveClock(); err != nil {
+	if err := v.fireDue(); err != nil {
 		return Outcome{}, err
 	}
-	err := v.look()
+	err := v.match()
 	return v.outcome, err
 }
 
-// evaluation is a rule at an envelope.
+// evaluation is the state of one call to Evaluate.
 type evaluation struct {
 	rule     *Rule
 	progress *Progress
@@ -94,8 +93,8 @@ type evaluation struct {
 	outcome  Outcome
 }
 
-// moveClock fires the absences that are due at the envelope's time.
-func (v *evaluation) moveClock() error {
+// fireDue fires the absences that are due at the envelope's time.
+func (v *evaluation) fireDue() error {
 	if !v.rule.Waits() {
 		return nil
 	}
@@ -104,12 +103,12 @@ func (v *evaluation) moveClock() error {
 		if err != nil || key == "" {
 			return err
 		}
-		s, err := v.recall(key)
+		s, err := v.load(key)
 		if err != nil {
 			return err
 		}
 		if s == nil || s.Deadline == 0 {
-			return fmt.Errorf("the scope %.100s of the rule %.100q is due, but has no deadline", key, v.rule.Name)
+			return fmt.Errorf("scope %.100s of rule %.100q is due but has no deadline", key, v.rule.Name)
 		}
 		members, chain := s.Members, s.Chain
 		s.Members, s.Deadline, s.Chain = nil, 0, ""
@@ -120,18 +119,18 @@ func (v *evaluation) moveClock() error {
 	}
 }
 
-// look considers the envelope itself.
-func (v *evaluation) look() error {
+// match filters the envelope and applies it to its scope.
+func (v *evaluation) match() error {
 	e, when := v.envelope, &v.rule.When
-	if e.Type == ruleDue || isFact(e.Type) && e.Event.is("rule", v.rule.Name) {
+	if e.Type == ruleDue || isAboutRule(e.Type) && e.Event.fieldEquals("rule", v.rule.Name) {
 		v.outcome.Stage = Own
 		return nil
 	}
-	ok := v.rule.concerns(e.Type)
+	ok := v.rule.matchesType(e.Type)
 	if ok {
 		var err error
 		if ok, err = when.Filter.matches(e); err != nil {
-			v.fail("the filter: %v", err)
+			v.fail("filter: %v", err)
 			return nil
 		}
 	}
@@ -144,27 +143,27 @@ func (v *evaluation) look() error {
 		v.fail("%v", err)
 		return nil
 	}
-	s, err := v.recall(key)
+	s, err := v.load(key)
 	if err != nil {
 		return err
 	}
 	if s == nil {
 		s = &State{Scope: v.rule.scopeOf(e)}
 	}
-	if err := v.consider(key, s); err != nil {
+	if err := v.matchInScope(key, s); err != nil {
 		v.fail("%v", err)
 	}
 	return v.save(key, s)
 }
 
-// consider lets dedupe and the pattern have the envelope, in its scope.
-func (v *evaluation) consider(key string, s *State) error {
+// matchInScope runs the dedupe and pattern stages.
+func (v *evaluation) matchInScope(key string, s *State) error {
 	if d := v.rule.When.Dedupe; d != nil {
-		repeats, err := d.drops(s, v.envelope)
+		duplicate, err := d.drops(s, v.envelope)
 		if err != nil {
 			return err
 		}
-		if repeats {
+		if duplicate {
 			v.outcome.Stage = Deduped
 			return nil
 		}
@@ -172,7 +171,7 @@ func (v *evaluation) consider(key string, s *State) error {
 	v.outcome.Stage = Held
 	members, complete, err := v.advance(s)
 	if err != nil {
-		return fmt.Errorf("a step: %w", err)
+		return fmt.Errorf("sequence step: %w", err)
 	}
 	if complete {
 		v.outcome.Stage = v.fire(key, s, members, v.envelope.Chain)
@@ -180,28 +179,28 @@ func (v *evaluation) consider(key string, s *State) error {
 	return nil
 }
 
-// advance lets the pattern take the envelope, and returns the members of what is
-// complete with it.
+// advance feeds the envelope to the pattern. If the pattern is complete, it returns the
+// matched events.
 func (v *evaluation) advance(s *State) (members []Member, complete bool, err error) {
 	e := v.envelope
-	this := Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth}
+	current := Member{Seq: e.Seq, TS: e.TS, Depth: e.Depth}
 	switch p := v.rule.When.Pattern.(type) {
 	case Count:
-		s.Members = s.Members[expired(s.Members, Member.time, e.TS, p.Within):]
-		s.Members = append(s.Members, this)
+		s.Members = s.Members[countExpired(s.Members, Member.time, e.TS, p.Within):]
+		s.Members = append(s.Members, current)
 		complete = len(s.Members) >= p.AtLeast
 	case Sequence:
 		if len(s.Members) > 0 && e.TS-s.Members[0].TS >= int64(p.Within) {
 			s.Members = nil
 		}
-		if err := v.step(p, s, this); err != nil {
+		if err := v.step(p, s, current); err != nil {
 			return nil, false, err
 		}
 		complete = len(s.Members) == len(p.Steps)
 	case Absence:
-		s.Members, s.Deadline, s.Chain = []Member{this}, e.TS+int64(p.Within), e.Chain
+		s.Members, s.Deadline, s.Chain = []Member{current}, e.TS+int64(p.Within), e.Chain
 	default:
-		return []Member{this}, true, nil
+		return []Member{current}, true, nil
 	}
 	if complete {
 		members, s.Members = s.Members, nil
@@ -209,28 +208,28 @@ func (v *evaluation) advance(s *State) (members []Member, complete bool, err err
 	return members, complete, nil
 }
 
-// step lets a sequence go on with the step that it waits for, or else begin anew
-// with its first one. An envelope that fits neither changes nothing.
-func (v *evaluation) step(p Sequence, s *State, this Member) error {
+// step advances a sequence if the envelope matches the next step, or else restarts it if
+// the envelope matches the first.
+func (v *evaluation) step(p Sequence, s *State, current Member) error {
 	ok, err := p.Steps[len(s.Members)].matches(v.envelope)
 	if err != nil {
 		return err
 	}
 	if ok {
-		s.Members = append(s.Members, this)
+		s.Members = append(s.Members, current)
 		return nil
 	}
 	if len(s.Members) == 0 {
 		return nil
 	}
 	if ok, err = p.Steps[0].matches(v.envelope); ok {
-		s.Members = []Member{this}
+		s.Members = []Member{current}
 	}
 	return err
 }
 
-// fire makes a firing of members, the latest of which is in a chain, unless that
-// would be too long, the rule has fired too often, or it is silent.
+// fire records a firing unless the depth limit, the throttle or a rebuild suppresses it.
+// chain is the correlation ID of the last member.
 func (v *evaluation) fire(key string, s *State, members []Member, chain string) Stage {
 	e := v.envelope
 	f := Firing{Seq: e.Seq, Scope: s.Scope, ScopeKey: key, Matched: make([]uint64, len(members)), Chain: chain}
@@ -243,7 +242,7 @@ func (v *evaluation) fire(key string, s *State, members []Member, chain string) 
 		if silent {
 			return Silent
 		}
-		v.fail("the chain of causes would be longer than %d: rules set each other off", v.maxDepth)
+		v.fail("causation depth would exceed %d: rules are triggering each other", v.maxDepth)
 		return Failed
 	}
 	if t := v.rule.When.Throttle; t != nil && t.drops(s, e.TS) {

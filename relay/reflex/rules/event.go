@@ -8,74 +8,73 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Event is what a publisher published. Most of it no rule ever asks for, and an
-// event may be large, so that each member is read when it is asked for first. It is
-// not for several goroutines at once.
+// Event is a published JSON object. Members are decoded on first use, because events can
+// be large and rules read few fields. It is not safe for concurrent use.
 type Event struct {
 	members []eventMember
-	err     error          // that it has too many
-	native  map[string]any // all of it as CEL takes it, once it was asked for
+	err     error          // set if there are too many members
+	native  map[string]any // cached by makeNative
 }
 
-// eventMember is a member of an event, and what it was read as once it was.
+// eventMember is a lazily decoded top-level member.
 type eventMember struct {
-	name   []byte
-	text   []byte
-	read   bool
-	value  any
-	values int   // of how many values it is made
-	err    error // that it is more than a rule may look at
+	name    []byte
+	text    []byte
+	decoded bool
+	value   any
+	values  int   // number of JSON values in it
+	err     error // set if it exceeds a limit
 }
 
-// usualMembers is how many members most events have at most.
-const usualMembers = 8
+// typicalMembers is enough capacity for most events.
+const typicalMembers = 8
 
-// ReadEvent finds the members of an event. It keeps the text. The error says what is
-// no JSON object in it.
+// ReadEvent indexes the members of an event. It retains text and fails if text is not a
+// JSON object.
 func ReadEvent(text []byte) (*Event, error) {
-	e := &Event{members: make([]eventMember, 0, usualMembers)}
-	d := borrow(text)
-	defer giveBack(d)
+	e := &Event{members: make([]eventMember, 0, typicalMembers)}
+	d := getTokenReader(text)
+	defer putTokenReader(d)
 	switch token, err := d.ReadToken(); {
 	case err != nil:
 		return nil, err
 	case token.Kind() != '{':
-		return nil, errNoObject
+		return nil, errNotObject
 	}
 	for d.PeekKind() != '}' {
-		name, err := next(d, text)
+		name, err := nextRaw(d, text)
 		if err != nil {
 			return nil, err
 		}
-		value, err := next(d, text)
+		value, err := nextRaw(d, text)
 		if err != nil {
 			return nil, err
 		}
 		if len(e.members) == maxValues {
-			e.err = fmt.Errorf("the event: %w", errMany)
+			e.err = fmt.Errorf("event: %w", errTooManyValues)
 			return e, nil
 		}
-		e.members = append(e.members, eventMember{name: unquoted(name), text: value})
+		e.members = append(e.members, eventMember{name: unquote(name), text: value})
 	}
 	if _, err := d.ReadToken(); err != nil {
 		return nil, err
 	}
 	if len(bytes.TrimRight(text[d.InputOffset():], " \t\r\n")) > 0 {
-		return nil, errBehind
+		return nil, errTrailingData
 	}
 	return e, nil
 }
 
-// next reads the next name or value, and returns where it stands in the text: what
-// the reader returns is not ours to keep.
-func next(d *reading, text []byte) ([]byte, error) {
+// nextRaw returns the next name or value as a slice of text. The slice that the decoder
+// returns must not be retained.
+func nextRaw(d *tokenReader, text []byte) ([]byte, error) {
 	value, err := d.ReadValue()
 	end := int(d.InputOffset())
 	return text[end-len(value) : end], err
 }
 
-// field returns what a path leads to. It leads into objects only.
-func (e *Event) field(path string) (v any, there bool, err error) {
+// field returns the value at a dotted path. Paths do not index lists.
+func (e *Event) field(path string) (v any, found bool, err error) {
 	name, rest, deeper := strings.Cut(path, ".")
 	m := e.member(name)
 	if m == nil {
@@ -85,11 +84,11 @@ func (e *Event) field(path string) (v any, there bool, err error) {
 		return m.value, m.err == nil, m.err
 	}
 	o, _ := m.value.(Object)
-	v, there = o.field(rest)
-	return v, there, nil
+	v, found = o.field(rest)
+	return v, found, nil
 }
 
-// member returns the member of a name, nil if there is none.
+// member returns the named member, or nil.
 func (e *Event) member(name string) *eventMember {
 	for i := range e.members {
 		if string(e.members[i].name) == name {
@@ -99,52 +98,52 @@ func (e *Event) member(name string) *eventMember {
 	return nil
 }
 
-// decode reads a member, if that was not done.
+// decode decodes the member once.
 func (m *eventMember) decode() {
-	if m.read {
+	if m.decoded {
 		return
 	}
-	m.read, m.values = true, 1
+	m.decoded, m.values = true, 1
 	switch first := m.text[0]; {
 	case first == 'n':
 	case first == 't', first == 'f':
 		m.value = first == 't'
 	case first == '"':
-		m.value = string(unquoted(m.text))
+		m.value = string(unquote(m.text))
 	case first != '{' && first != '[':
-		m.value = number(string(m.text))
+		m.value = parseNumber(string(m.text))
 	default:
 		if m.value, m.values, m.err = decode(m.text); m.err != nil {
-			m.err = fmt.Errorf("the event's %.100q: %w", m.name, m.err)
+			m.err = fmt.Errorf("event field %.100q: %w", m.name, m.err)
 		}
 	}
 }
 
-// unquoted returns what a string of JSON says, mostly without copying it.
-func unquoted(text []byte) []byte {
+// unquote decodes a JSON string. It copies only if there are escapes.
+func unquote(text []byte) []byte {
 	if bytes.IndexByte(text, '\\') < 0 {
 		return text[1 : len(text)-1]
 	}
-	plain, _ := jsontext.AppendUnquote(nil, text) // it was read as a value before
+	plain, _ := jsontext.AppendUnquote(nil, text) // already validated
 	return plain
 }
 
-func (o Object) field(path string) (v any, there bool) {
+func (o Object) field(path string) (v any, found bool) {
 	for {
 		name, rest, deeper := strings.Cut(path, ".")
-		v, there = o[name]
-		if !there || !deeper {
-			return v, there
+		v, found = o[name]
+		if !found || !deeper {
+			return v, found
 		}
-		if o, there = v.(Object); !there {
+		if o, found = v.(Object); !found {
 			return nil, false
 		}
 		path = rest
 	}
 }
 
-// is says whether a member is a text.
-func (e *Event) is(name, text string) bool {
+// fieldEquals reports whether the named field is the given string.
+func (e *Event) fieldEquals(name, text string) bool {
 	v, _, _ := e.field(name)
 	return v == text
 }

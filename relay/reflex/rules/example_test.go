@@ -22,7 +22,7 @@ func Example() {
 		return
 	}
 	progress := rule.Begin(0)
-	var memory rules.Recall
+	var memory rules.MapMemory
 	for i, door := range []string{"front", "front", "back", "front"} {
 		event, err := rules.ReadEvent(fmt.Appendf(nil, `{"type":"door.opened","door":%q}`, door))
 		if err != nil {

@@ -6,44 +6,42 @@ import (
 )
 
 type (
-	// On passes events of some types.
+	// On matches events of the given types.
 	On struct {
 		Types []string
 	}
 
-	// Where passes events with a field that is as it says. A field that is missing
-	// passes none but one that must not be there.
+	// Where matches events by the value of a field. A missing field matches only the
+	// operator exists with the value false.
 	Where struct {
-		Field string // dots lead into objects
-		Op    string // one of ops
+		Field string // dotted path
+		Op    string // see Ops
 		Value any
 
-		pattern *pattern // of matches
+		pattern *limitedRegexp // set if Op is "matches"
 	}
 
-	// All passes what all of several filters do.
+	// All matches if every filter matches.
 	All struct {
 		Of []Filter
 	}
 
-	// Any passes what any of several filters does.
+	// Any matches if at least one filter matches.
 	Any struct {
 		Of []Filter
 	}
 
-	// Not passes what a filter does not.
+	// Not negates a filter.
 	Not struct {
 		Filter Filter
 	}
 )
 
-// ops are what a field may be asked for: to be equal or not, to come before or
-// after (a number among numbers, a text among texts, by code point), to be one of
-// a list, to be a list or a text that contains something, to be a text in which an
-// expression of RE2 is found, to be there or not.
+// ops lists the operators of Where. Ordering applies to two numbers or two strings,
+// contains to lists and strings, and matches searches a string with an RE2 expression.
 var ops = []string{"eq", "ne", "lt", "le", "gt", "ge", "in", "contains", "matches", "exists"}
 
-// Ops lists what the field of a [Where] may be asked for.
+// Ops returns the operators of [Where].
 func Ops() []string { return slices.Clone(ops) }
 
 func (f On) matches(e *Envelope) (bool, error) { return slices.Contains(f.Types, e.Type), nil }
@@ -72,13 +70,13 @@ func (f Not) matches(e *Envelope) (bool, error) {
 }
 
 func (f Where) matches(e *Envelope) (bool, error) {
-	v, there, err := e.Event.field(f.Field)
+	v, found, err := e.Event.field(f.Field)
 	switch {
 	case err != nil:
 		return false, err
 	case f.Op == "exists":
-		return there == (f.Value == true), nil
-	case !there:
+		return found == (f.Value == true), nil
+	case !found:
 		return false, nil
 	case f.Op == "matches":
 		text, ok := v.(string)
@@ -90,7 +88,7 @@ func (f Where) matches(e *Envelope) (bool, error) {
 	return f.passes(v), nil
 }
 
-// passes says whether a value is as it is asked to be.
+// passes applies the operator to v.
 func (f Where) passes(v any) bool {
 	switch f.Op {
 	case "eq":
@@ -130,8 +128,7 @@ func contains(list List, v any) bool {
 	return slices.ContainsFunc(list, func(element any) bool { return equal(element, v) })
 }
 
-// compare orders two numbers, or two texts by code point; anything else has no
-// order.
+// compare orders two numbers, or two strings by code point. Other values are unordered.
 func compare(a, b any) (order int, ok bool) {
 	switch a := a.(type) {
 	case Number:
@@ -146,12 +143,12 @@ func compare(a, b any) (order int, ok bool) {
 	return 0, false
 }
 
-func (f On) canonical() record { return record{{"kind", "on"}, {"types", texts(f.Types)}} }
+func (f On) canonical() record { return record{{"kind", "on"}, {"types", stringList(f.Types)}} }
 
 func (f Where) canonical() record {
 	return record{{"kind", "where"}, {"field", f.Field}, {"op", f.Op}, {"value", f.Value}}
 }
 
-func (f All) canonical() record { return record{{"kind", "all"}, {"of", canonicals(f.Of)}} }
-func (f Any) canonical() record { return record{{"kind", "any"}, {"of", canonicals(f.Of)}} }
+func (f All) canonical() record { return record{{"kind", "all"}, {"of", filterList(f.Of)}} }
+func (f Any) canonical() record { return record{{"kind", "any"}, {"of", filterList(f.Of)}} }
 func (f Not) canonical() record { return record{{"kind", "not"}, {"filter", f.Filter.canonical()}} }

@@ -7,22 +7,22 @@ import (
 	"time"
 )
 
-// Whatever is read as a rule is written as the same rule, and looks at an event
-// without an error of its own; whatever is not is told so with all that is wrong.
+// A valid rule survives a round trip and evaluates without error. An invalid one yields
+// complete field errors.
 func FuzzParse(f *testing.F) {
 	for _, v := range readVectors(f).Rules {
 		f.Add([]byte(v.Rule))
 	}
-	for _, text := range mixed {
+	for _, text := range sampleRules {
 		f.Add([]byte(text))
 	}
 	_, text := houseEvent(2)
 	f.Fuzz(func(t *testing.T, rule []byte) {
 		r, err := Parse(rule)
 		if err != nil {
-			for _, e := range mistakes(t, err) {
+			for _, e := range fieldErrors(t, err) {
 				if e.Msg == "" || e.Type == "" {
-					t.Errorf("a mistake without words: %+v", e)
+					t.Errorf("field error without message or type: %+v", e)
 				}
 			}
 			return
@@ -36,17 +36,16 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("%v: %s", err, written)
 		}
 		if twice, _ := json.Marshal(again); !bytes.Equal(written, twice) || r.Definition() != again.Definition() {
-			t.Errorf("written as %s, and then as %s", written, twice)
+			t.Errorf("round trip changed %s to %s", written, twice)
 		}
 		e := &Envelope{Seq: 1, TS: 1, Type: "log", Event: readEvent(t, text)}
-		if _, err := r.Evaluate(new(r.Begin(0)), new(Recall), e, 8); err != nil {
+		if _, err := r.Evaluate(new(r.Begin(0)), new(MapMemory), e, 8); err != nil {
 			t.Error(err)
 		}
 	})
 }
 
-// Whatever is read as a schedule is written as the same one, and its ticks come one
-// after the other.
+// A valid schedule survives a round trip, and its tick times increase.
 func FuzzParseSchedule(f *testing.F) {
 	for _, text := range []string{
 		`{"name":"a","every":"PT1H"}`, `{"name":"b","cron":"30 2 * * *","timezone":"America/New_York","catch_up":"all","max_catch_up":7}`,
@@ -57,7 +56,7 @@ func FuzzParseSchedule(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		s, err := ParseSchedule(text)
 		if err != nil {
-			mistakes(t, err)
+			fieldErrors(t, err)
 			return
 		}
 		written, err := json.Marshal(s)
@@ -69,7 +68,7 @@ func FuzzParseSchedule(f *testing.F) {
 			t.Fatalf("%v: %s", err, written)
 		}
 		if twice, _ := json.Marshal(again); !bytes.Equal(written, twice) {
-			t.Errorf("written as %s, and then as %s", written, twice)
+			t.Errorf("round trip changed %s to %s", written, twice)
 		}
 		at := time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 		for range 3 {
@@ -78,14 +77,14 @@ func FuzzParseSchedule(f *testing.F) {
 				break
 			}
 			if !next.After(at) {
-				t.Fatalf("after %s comes %s", at, next)
+				t.Fatalf("Next(%s) = %s, want a later time", at, next)
 			}
 			at = next
 		}
 	})
 }
 
-// Whatever is read as five fields has a time that comes, and matches them.
+// A valid expression has a next time, which matches its fields.
 func FuzzParseCron(f *testing.F) {
 	for _, text := range []string{"* * * * *", "30 2 * * *", "*/15 9-17 * * mon-fri", "0 0 L * *", "0 0 LW 2 5#5,1L", "59 23 31 12 7", "0 0 29 2 *"} {
 		f.Add(text)
@@ -98,13 +97,12 @@ func FuzzParseCron(f *testing.F) {
 		at := time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 		next := c.Next(at, time.UTC)
 		if !next.After(at) || next.Second() != 0 || !c.matches(dateOf(next)) || !c.hours.has(next.Hour()) || !c.minutes.has(next.Minute()) {
-			t.Errorf("%q comes at %s", text, next)
+			t.Errorf("%q: Next = %s, want a matching future time", text, next)
 		}
 	})
 }
 
-// What is read as a value is written as one that is read as the same; what is read
-// as an event has the same members.
+// A decoded value survives a round trip, and ReadEvent agrees with Decode.
 func FuzzDecode(f *testing.F) {
 	for _, text := range []string{
 		`null`, `[1,1.0,-0,1e3,12345678901234567890]`, `{"a":{"b":["x","\ud83d\ude00"]},"":true}`, `{"a":1,"a":2}`, `1e999`, `"\u0000"`, ` 7 `,
@@ -115,7 +113,7 @@ func FuzzDecode(f *testing.F) {
 		kept := bytes.Clone(text)
 		v, err := Decode(text)
 		if !bytes.Equal(text, kept) {
-			t.Fatal("what was read was written to")
+			t.Fatal("Decode modified its input")
 		}
 		e, eventErr := ReadEvent(text)
 		if err != nil {
@@ -123,19 +121,19 @@ func FuzzDecode(f *testing.F) {
 		}
 		again, err := Decode([]byte(Text(v)))
 		if err != nil || Text(again) != Text(v) || !equal(v, again) {
-			t.Errorf("%s is read as %s, and then as %s, %v", text, Text(v), Text(again), err)
+			t.Errorf("%s: round trip changed %s to %s, %v", text, Text(v), Text(again), err)
 		}
 		o, ok := v.(Object)
 		if ok != (eventErr == nil) {
-			t.Fatalf("%s: as an event %v", text, eventErr)
+			t.Fatalf("%s: ReadEvent disagrees with Decode: %v", text, eventErr)
 		}
 		for name, member := range o {
 			m := e.member(name)
 			if m == nil {
-				t.Fatalf("%s has no %q", text, name)
+				t.Fatalf("%s: member %q is missing", text, name)
 			}
 			if m.decode(); m.err != nil || !equal(m.value, member) {
-				t.Errorf("%s has %q: %s, %v", text, name, Text(m.value), m.err)
+				t.Errorf("%s: member %q differs: %s, %v", text, name, Text(m.value), m.err)
 			}
 		}
 	})

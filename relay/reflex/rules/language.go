@@ -14,20 +14,20 @@ import (
 	"cel.dev/cel-go/common/types"
 )
 
-// Language is the Common Expression Language with its standard functions and some words
-// that stand for values. What its expressions cost is bounded.
+// Language is a Common Expression Language environment with the standard functions, a set
+// of variables and a cost limit.
 type Language struct {
-	words       map[string]any
+	variables   map[string]any
 	environment func() (*cel.Env, error)
 }
 
-// NewLanguage returns a language with words, each of them given with a value of the type
-// that it has: a text, a time, an [Object] or a [List].
-func NewLanguage(words map[string]any) *Language {
-	return &Language{words, sync.OnceValues(func() (*cel.Env, error) { // making it takes long
+// NewLanguage returns a language with the given variables. Each has a sample value that
+// sets its type: a string, a [time.Time], an [Object] or a [List].
+func NewLanguage(variables map[string]any) *Language {
+	return &Language{variables, sync.OnceValues(func() (*cel.Env, error) { // slow, so built on first use
 		options := []cel.EnvOption{cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth)}
-		for word, example := range words {
-			options = append(options, cel.Variable(word, typeOf(example)))
+		for variable, example := range variables {
+			options = append(options, cel.Variable(variable, typeOf(example)))
 		}
 		return cel.NewEnv(options...)
 	})}
@@ -47,8 +47,9 @@ func typeOf(example any) *cel.Type {
 	return cel.DynType
 }
 
-// read reads an expression. The error says what is wrong with it, and where.
-func (l *Language) read(expression string) (*cel.Ast, error) {
+// compile parses and type-checks an expression. The error describes the first problem and
+// its position.
+func (l *Language) compile(expression string) (*cel.Ast, error) {
 	env, err := l.environment()
 	if err != nil {
 		return nil, err
@@ -58,39 +59,39 @@ func (l *Language) read(expression string) (*cel.Ast, error) {
 		return tree, nil
 	}
 	first := issues.Errors()[0]
-	if first.Location.Line() < 1 { // it is about all of it
+	if first.Location.Line() < 1 { // no position
 		return nil, errors.New(first.Message)
 	}
-	return nil, fmt.Errorf("line %d, letter %d: %s", first.Location.Line(), first.Location.Column()+1, first.Message)
+	return nil, fmt.Errorf("line %d, column %d: %s", first.Location.Line(), first.Location.Column()+1, first.Message)
 }
 
-// program makes what evaluates an expression that was read.
+// program builds a cost-limited program from a checked expression.
 func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
-	if searchesForUnknown(tree) {
-		return nil, errUnknownPattern
+	if hasDynamicRegexp(tree) {
+		return nil, errDynamicRegexp
 	}
 	env, err := l.environment()
 	if err != nil {
 		return nil, err
 	}
-	return env.Program(tree, append(make(bounds).options(), cel.EvalOptions(cel.OptOptimize))...)
+	return env.Program(tree, append(make(costEstimator).options(), cel.EvalOptions(cel.OptOptimize))...)
 }
 
-// Expression is an expression that gives a value. It may be used by several goroutines.
+// Expression is a compiled expression. It is safe for concurrent use.
 type Expression struct {
-	// Uses has the words that stand in the expression, each with the members that are
-	// asked of it by their names; one of them is empty if the word also stands alone.
+	// Uses maps each referenced variable to the fields that are selected from it by name.
+	// An empty name means that the variable is also used as a whole.
 	Uses map[string][]string
 
 	program cel.Program
 }
 
-// Expression reads an expression. The error is a sentence for who wrote it.
+// Expression compiles an expression. Its errors can be shown to users.
 func (l *Language) Expression(text string) (*Expression, error) {
-	if letters(text) > MaxExpression {
-		return nil, fmt.Errorf("it is longer than %d letters", MaxExpression)
+	if runeCount(text) > MaxExpression {
+		return nil, fmt.Errorf("expression exceeds %d characters", MaxExpression)
 	}
-	tree, err := l.read(text)
+	tree, err := l.compile(text)
 	if err != nil {
 		return nil, err
 	}
@@ -99,19 +100,19 @@ func (l *Language) Expression(text string) (*Expression, error) {
 	return x, err
 }
 
-// uses finds the words in an expression.
+// uses computes Expression.Uses.
 func (l *Language) uses(tree *cel.Ast) map[string][]string {
 	uses := make(map[string][]string)
-	asked := make(map[int64]bool) // the words of which members were found
+	visited := make(map[int64]bool) // identifier nodes that are already recorded
 	find := func(e ast.Expr, member string) {
-		if e.Kind() != ast.IdentKind || asked[e.ID()] {
+		if e.Kind() != ast.IdentKind || visited[e.ID()] {
 			return
 		}
-		word := strings.TrimPrefix(e.AsIdent(), ".")
-		if _, known := l.words[word]; known && !slices.Contains(uses[word], member) {
-			uses[word] = append(uses[word], member)
+		variable := strings.TrimPrefix(e.AsIdent(), ".")
+		if _, known := l.variables[variable]; known && !slices.Contains(uses[variable], member) {
+			uses[variable] = append(uses[variable], member)
 		}
-		asked[e.ID()] = true
+		visited[e.ID()] = true
 	}
 	ast.PreOrderVisit(tree.NativeRep().Expr(), ast.NewExprVisitor(func(e ast.Expr) {
 		switch e.Kind() {

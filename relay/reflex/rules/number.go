@@ -9,108 +9,104 @@ import (
 	"strings"
 )
 
-// Number is a number: a whole one, exact as far as anybody counts, or a float.
+// Number is a JSON number: an exact integer of up to 1,000 digits, or a float.
 type Number struct {
-	fraction bool // it is a float, else whole
-	float    float64
-	whole    int64
-	large    *big.Int // instead of whole, of one that is beyond it
+	isFloat bool
+	float   float64
+	integer int64
+	large   *big.Int // replaces integer if that would overflow
 }
 
-// Int returns a whole number.
-func Int(n int64) Number { return Number{whole: n} }
+// Int returns n as a Number.
+func Int(n int64) Number { return Number{integer: n} }
 
-// maxDigits is how many letters a whole number may have to be exact. What is longer
-// is a float, and mostly infinite: reading digits exactly takes time with the square
-// of their number, and nobody means them.
+// maxDigits is the maximum length of an exact integer, because exact parsing takes
+// quadratic time. Longer ones are parsed as floats and overflow.
 const maxDigits = 1000
 
-// number reads a number as it stands in JSON: whole if it has neither a fraction
-// nor an exponent.
-func number(text string) Number {
+// parseNumber parses a valid JSON number. It is an integer if it has no fraction or
+// exponent.
+func parseNumber(text string) Number {
 	if !strings.ContainsAny(text, ".eE") {
 		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
-			return Number{whole: n}
+			return Number{integer: n}
 		}
 		if len(text) <= maxDigits {
 			large, _ := new(big.Int).SetString(text, 10)
 			return Number{large: large}
 		}
 	}
-	// Out of range it is infinite, which compares as it should.
+	// Overflow yields an infinity, which compares correctly.
 	float, _ := strconv.ParseFloat(text, 64)
-	return Number{fraction: true, float: float}
+	return Number{isFloat: true, float: float}
 }
 
-// exactInFloat is up to where every whole number is a float, too.
-const exactInFloat = 1 << 53
+// maxSafeInt bounds the range in which float64 represents every integer.
+const maxSafeInt = 1 << 53
 
-// compare compares two numbers exactly, also a whole one with a float.
+// compare compares two numbers exactly, even an integer with a float.
 func (n Number) compare(m Number) int {
 	switch {
-	case n.small() && m.small():
-		return cmp.Compare(n.whole, m.whole)
-	case n.plain() && m.plain():
+	case n.isInt64() && m.isInt64():
+		return cmp.Compare(n.integer, m.integer)
+	case n.fitsFloat() && m.fitsFloat():
 		return cmp.Compare(n.Float64(), m.Float64())
 	}
 	return n.exact().Cmp(m.exact())
 }
 
-func (n Number) small() bool { return !n.fraction && n.large == nil }
+func (n Number) isInt64() bool { return !n.isFloat && n.large == nil }
 
-// plain says whether the number is exactly its float.
-func (n Number) plain() bool {
-	return n.fraction || n.large == nil && -exactInFloat <= n.whole && n.whole <= exactInFloat
+// fitsFloat reports whether Float64 is exact.
+func (n Number) fitsFloat() bool {
+	return n.isFloat || n.large == nil && -maxSafeInt <= n.integer && n.integer <= maxSafeInt
 }
 
 func (n Number) exact() *big.Float {
 	switch {
-	case n.fraction:
+	case n.isFloat:
 		return big.NewFloat(n.float)
 	case n.large != nil:
 		return new(big.Float).SetInt(n.large)
 	}
-	return new(big.Float).SetInt64(n.whole)
+	return new(big.Float).SetInt64(n.integer)
 }
 
-// Float64 returns the float that is nearest, which is infinite for what is beyond
-// all floats.
+// Float64 returns the nearest float64, or an infinity on overflow.
 func (n Number) Float64() float64 {
 	switch {
-	case n.fraction:
+	case n.isFloat:
 		return n.float
 	case n.large != nil:
 		f, _ := n.exact().Float64()
 		return f
 	}
-	return float64(n.whole)
+	return float64(n.integer)
 }
 
-// infinite says whether it is beyond what a float holds, so that what it was is
-// lost.
-func (n Number) infinite() bool { return n.fraction && math.IsInf(n.float, 0) }
+// infinite reports whether the number overflowed when it was parsed.
+func (n Number) infinite() bool { return n.isFloat && math.IsInf(n.float, 0) }
 
-// plainDigits is from how many digits before the point on a float is written with
-// an exponent, and plainZeros how many zeros behind it a small one begins with at
-// most: the shortest that reads back as the same, as in Python.
+// As in Python, a float is written in the shortest form that round-trips, and without an
+// exponent if that is in [-plainZeros, plainDigits).
 const (
 	plainDigits = 16
 	plainZeros  = 4
 )
 
-// appendText writes a float with a point or an exponent, so that it is read as one
-// again.
+// appendText formats n. A float always has a point or an exponent, so that it parses as a
+// float.
 func (n Number) appendText(dst []byte) []byte {
 	switch {
-	case n.small():
-		return strconv.AppendInt(dst, n.whole, 10)
+	case n.isInt64():
+		return strconv.AppendInt(dst, n.integer, 10)
 	case n.large != nil:
 		return n.large.Append(dst, 10)
 	case n.infinite():
 		if n.float < 0 {
 			dst = append(dst, '-')
 		}
-		return append(dst, "1e999"...) // what is read as it again
+		return append(dst, "1e999"...) // parses as an infinity
 	}
 	short := strconv.FormatFloat(n.float, 'e', -1, 64)
 	at := strings.IndexByte(short, 'e')

@@ -5,46 +5,46 @@ import (
 	"strings"
 )
 
-// The bounds of a rule. They leave room for more than people write, and none for
-// one rule to take the memory or the time of all others.
+// Rule limits. They are generous for typical rules but keep one rule from exhausting
+// memory or CPU.
 const (
-	// MaxRule is the largest rule, and the largest schedule, in bytes of JSON.
+	// MaxRule is the maximum size of a rule or schedule in bytes of JSON.
 	MaxRule = 64 << 10
 
-	MaxName        = 100    // letters of a rule's or an action's name, as known implementations have it
-	MaxDescription = 4000   // letters: a page
-	MaxField       = 256    // letters of the path of a field
-	MaxFields      = 16     // of a scope or a key
-	MaxTypes       = 200    // of an on
-	MaxType        = 128    // letters of a type, as events may have
-	MaxFilters     = 200    // in a rule, those in others counted, too
-	MaxExpressions = 20     // of CEL in a rule: reading one may take a tenth of a second
-	MaxSteps       = 32     // of a sequence
-	MaxExpression  = 1000   // letters of a regular expression, of CEL, or of cron
-	MaxMembers     = 10_000 // envelopes that a count waits for, and firings that a throttle counts: the state holds each
-	MaxAttempts    = 1000   // of a run
-	MaxMultiplier  = 100    // of the backoff
+	MaxName        = 100    // characters in a rule or action name, as in other implementations
+	MaxDescription = 4000   // characters
+	MaxField       = 256    // characters in a field path
+	MaxFields      = 16     // fields in a scope or dedupe key
+	MaxTypes       = 200    // types in an On filter
+	MaxType        = 128    // characters in an event type
+	MaxFilters     = 200    // filters per rule, including nested ones
+	MaxExpressions = 20     // CEL expressions per rule; compiling one can take 100 ms
+	MaxSteps       = 32     // steps in a sequence
+	MaxExpression  = 1000   // characters in a regular, CEL or cron expression
+	MaxMembers     = 10_000 // events in a count or firings in a throttle; the state stores each
+	MaxAttempts    = 1000   // attempts per run
+	MaxMultiplier  = 100    // backoff multiplier
 )
 
-// Parse reads a rule. The error is an *InvalidError.
+// Parse parses and validates a rule. The error is an *InvalidError.
 func Parse(text []byte) (Rule, error) {
-	rule, err := parse("rule", text, place.rule)
+	rule, err := parse("rule", text, node.rule)
 	if err == nil {
-		rule.types = rule.possible()
+		rule.types = rule.relevantTypes()
 	}
 	return rule, err
 }
 
-// parse reads what a text says.
-func parse[T any](what string, text []byte, read func(place) T) (result T, err error) {
-	r := new(reader)
-	root := place{r: r, known: true}
+// parse decodes text, converts it with read and collects the validation errors.
+func parse[T any](what string, text []byte, read func(node) T) (result T, err error) {
+	r := new(validator)
+	root := node{v: r, present: true}
 	if len(text) > MaxRule {
-		root.fail("too_long", "it is larger than %d bytes", MaxRule)
+		root.fail("too_long", "input exceeds %d bytes", MaxRule)
 	} else if root.value, err = Decode(text); err != nil {
-		root.fail("json", "it cannot be read as JSON: %s", strings.TrimPrefix(err.Error(), "jsontext: "))
+		root.fail("json", "invalid JSON: %s", strings.TrimPrefix(err.Error(), "jsontext: "))
 	} else {
-		root.finite()
+		root.checkFinite()
 		result = read(root)
 	}
 	if len(r.errors) > 0 {
@@ -54,7 +54,7 @@ func parse[T any](what string, text []byte, read func(place) T) (result T, err e
 	return result, nil
 }
 
-func (p place) rule() Rule {
+func (p node) rule() Rule {
 	rule := defaults()
 	member, ok := p.object("name", "description", "streams", "when", "scope", "then", "retry", "ordering", "on_dead_letter",
 		"start", "timeout", "enabled")
@@ -62,47 +62,47 @@ func (p place) rule() Rule {
 		return rule
 	}
 	rule.Name = member("name").name()
-	if m := member("description"); m.known {
+	if m := member("description"); m.present {
 		rule.Description = m.text(MaxDescription)
 	}
 	rule.Streams = member("streams").streams()
 	rule.When = member("when").when()
-	if m := member("scope"); m.known {
-		if of, ok := m.object("fields"); ok {
-			rule.Scope.Fields = of("fields").texts(0, MaxFields, MaxField)
+	if m := member("scope"); m.present {
+		if get, ok := m.object("fields"); ok {
+			rule.Scope.Fields = get("fields").stringList(0, MaxFields, MaxField)
 		}
 	}
 	rule.Then = member("then").action()
-	if m := member("retry"); m.known {
+	if m := member("retry"); m.present {
 		rule.Retry = m.retry(rule.Retry)
 	}
-	if m := member("ordering"); m.known {
+	if m := member("ordering"); m.present {
 		rule.Ordering = m.oneOf(OrderScope, OrderNone)
 	}
-	if m := member("on_dead_letter"); m.known {
+	if m := member("on_dead_letter"); m.present {
 		rule.OnDeadLetter = m.oneOf(Continue, Block)
 	}
-	if m := member("start"); m.known {
+	if m := member("start"); m.present {
 		rule.Start = m.oneOf(StartNow, StartBeginning)
 	}
 	if m := member("timeout"); m.value != nil {
 		rule.Timeout = new(m.duration())
 	}
-	if m := member("enabled"); m.known {
-		rule.Enabled = m.flag()
+	if m := member("enabled"); m.present {
+		rule.Enabled = m.boolean()
 	}
 	return rule
 }
 
-// streams reads names of streams; nil if there are none.
-func (p place) streams() []string {
+// streams returns a list of stream names, or nil if it is absent.
+func (p node) streams() []string {
 	if p.value == nil {
 		return nil
 	}
-	return p.texts(1, MaxStreams, MaxStreamName)
+	return p.stringList(1, MaxStreams, MaxStreamName)
 }
 
-func (p place) when() When {
+func (p node) when() When {
 	w := When{Pattern: Each{}}
 	member, ok := p.object("filter", "dedupe", "pattern", "throttle")
 	if !ok {
@@ -110,38 +110,38 @@ func (p place) when() When {
 	}
 	w.Filter = member("filter").filter()
 	if m := member("dedupe"); m.value != nil {
-		if of, ok := m.object("key", "within"); ok {
-			w.Dedupe = &Dedupe{Key: of("key").texts(1, MaxFields, MaxField), Within: of("within").duration()}
+		if get, ok := m.object("key", "within"); ok {
+			w.Dedupe = &Dedupe{Key: get("key").stringList(1, MaxFields, MaxField), Within: get("within").duration()}
 		}
 	}
-	if m := member("pattern"); m.known {
+	if m := member("pattern"); m.present {
 		w.Pattern = m.pattern()
 	}
 	if m := member("throttle"); m.value != nil {
-		if of, ok := m.object("at_most", "per"); ok {
-			w.Throttle = &Throttle{AtMost: of("at_most").count(MaxMembers), Per: of("per").duration()}
+		if get, ok := m.object("at_most", "per"); ok {
+			w.Throttle = &Throttle{AtMost: get("at_most").count(MaxMembers), Per: get("per").duration()}
 		}
 	}
 	return w
 }
 
-func (p place) pattern() Pattern {
+func (p node) pattern() Pattern {
 	switch p.kind("each", "count", "sequence", "absence") {
 	case "count":
-		if of, ok := p.object("kind", "at_least", "within"); ok {
-			return Count{AtLeast: of("at_least").count(MaxMembers), Within: of("within").duration()}
+		if get, ok := p.object("kind", "at_least", "within"); ok {
+			return Count{AtLeast: get("at_least").count(MaxMembers), Within: get("within").duration()}
 		}
 	case "sequence":
-		if of, ok := p.object("kind", "steps", "within"); ok {
-			s := Sequence{Within: of("within").duration()}
-			for _, step := range of("steps").list(2, MaxSteps) {
+		if get, ok := p.object("kind", "steps", "within"); ok {
+			s := Sequence{Within: get("within").duration()}
+			for _, step := range get("steps").list(2, MaxSteps) {
 				s.Steps = append(s.Steps, step.filter())
 			}
 			return s
 		}
 	case "absence":
-		if of, ok := p.object("kind", "within"); ok {
-			return Absence{Within: of("within").duration()}
+		if get, ok := p.object("kind", "within"); ok {
+			return Absence{Within: get("within").duration()}
 		}
 	case "each":
 		p.object("kind")
@@ -149,31 +149,31 @@ func (p place) pattern() Pattern {
 	return Each{}
 }
 
-// kind reads what an object says it is; "" if that is none of the kinds.
-func (p place) kind(kinds ...string) string {
+// kind returns the kind field of an object, or "" if it is not one of kinds.
+func (p node) kind(kinds ...string) string {
 	o, ok := p.value.(Object)
 	if !ok {
-		p.wrong("an object whose kind is one of " + strings.Join(kinds, ", "))
+		p.failType("an object whose kind is one of " + strings.Join(kinds, ", "))
 		return ""
 	}
-	v, known := o["kind"]
-	before := len(p.r.errors)
-	kind := p.at("kind", v, known).oneOf(kinds...)
-	if len(p.r.errors) > before {
+	v, present := o["kind"]
+	before := len(p.v.errors)
+	kind := p.child("kind", v, present).oneOf(kinds...)
+	if len(p.v.errors) > before {
 		return ""
 	}
 	return kind
 }
 
-func (p place) filter() Filter {
-	if p.r.nodes++; p.r.nodes > MaxFilters {
+func (p node) filter() Filter {
+	if p.v.nodes++; p.v.nodes > MaxFilters {
 		p.fail("too_long", "the rule has more than %d filters", MaxFilters)
 		return All{}
 	}
 	switch p.kind("on", "where", "all", "any", "not", "cel") {
 	case "on":
-		if of, ok := p.object("kind", "types"); ok {
-			return On{Types: of("types").texts(1, MaxTypes, MaxType)}
+		if get, ok := p.object("kind", "types"); ok {
+			return On{Types: get("types").stringList(1, MaxTypes, MaxType)}
 		}
 	case "where":
 		return p.where()
@@ -182,8 +182,8 @@ func (p place) filter() Filter {
 	case "any":
 		return Any{Of: p.filters()}
 	case "not":
-		if of, ok := p.object("kind", "filter"); ok {
-			return Not{Filter: of("filter").filter()}
+		if get, ok := p.object("kind", "filter"); ok {
+			return Not{Filter: get("filter").filter()}
 		}
 	case "cel":
 		return p.cel()
@@ -191,90 +191,90 @@ func (p place) filter() Filter {
 	return All{}
 }
 
-func (p place) filters() []Filter {
-	of, ok := p.object("kind", "of")
+func (p node) filters() []Filter {
+	get, ok := p.object("kind", "of")
 	if !ok {
 		return nil
 	}
 	var filters []Filter
-	for _, f := range of("of").list(1, MaxFilters) {
+	for _, f := range get("of").list(1, MaxFilters) {
 		filters = append(filters, f.filter())
 	}
 	return filters
 }
 
-// FieldPattern is what the field of a filter is: names with dots between them.
+// FieldPattern matches the dotted field path of a [Where] filter.
 const FieldPattern = `^[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*$`
 
-var path = regexp.MustCompile(FieldPattern)
+var fieldRegexp = regexp.MustCompile(FieldPattern)
 
-func (p place) where() Filter {
-	of, ok := p.object("kind", "field", "op", "value")
+func (p node) where() Filter {
+	get, ok := p.object("kind", "field", "op", "value")
 	if !ok {
 		return All{}
 	}
-	field := of("field")
-	w := Where{Field: field.text(MaxField), Value: of("value").value}
-	if text, ok := field.value.(string); ok && !path.MatchString(text) {
-		field.fail("field", "it is no field: write names of letters, digits and _, with dots between them")
+	field := get("field")
+	w := Where{Field: field.text(MaxField), Value: get("value").value}
+	if text, ok := field.value.(string); ok && !fieldRegexp.MatchString(text) {
+		field.fail("field", "must be a field path: names of letters, digits and _, separated by dots")
 	}
-	w.Op = of("op").oneOf(ops...)
-	switch value := of("value"); w.Op {
+	w.Op = get("op").oneOf(ops...)
+	switch value := get("value"); w.Op {
 	case "in":
 		value.list(0, MaxMembers)
 	case "exists":
-		value.flag()
+		value.boolean()
 	case "matches":
 		text := value.text(MaxExpression)
-		if letters(text) > MaxExpression {
+		if runeCount(text) > MaxExpression {
 			break
 		}
 		var err error
-		if w.pattern, err = compilePattern(text); err != nil {
+		if w.pattern, err = compileRegexp(text); err != nil {
 			value.fail("pattern", "%v", err)
 		}
 	}
 	return w
 }
 
-func (p place) action() Action {
+func (p node) action() Action {
 	a := Action{Params: Object{}}
-	of, ok := p.object("action", "params")
+	get, ok := p.object("action", "params")
 	if !ok {
 		return a
 	}
-	a.Name = of("action").name()
-	if m := of("params"); m.known {
+	a.Name = get("action").name()
+	if m := get("params"); m.present {
 		if a.Params, ok = m.value.(Object); !ok {
-			m.wrong("an object")
+			m.failType("an object")
 		}
 	}
 	return a
 }
 
-func (p place) retry(r Retry) Retry {
-	of, ok := p.object("max_attempts", "backoff", "multiplier", "max_backoff")
+func (p node) retry(r Retry) Retry {
+	get, ok := p.object("max_attempts", "backoff", "multiplier", "max_backoff")
 	if !ok {
 		return r
 	}
-	if m := of("max_attempts"); m.known {
+	if m := get("max_attempts"); m.present {
 		r.MaxAttempts = m.count(MaxAttempts)
 	}
-	if m := of("backoff"); m.known {
+	if m := get("backoff"); m.present {
 		r.Backoff = m.duration()
 	}
-	if m := of("max_backoff"); m.known {
+	if m := get("max_backoff"); m.present {
 		r.MaxBackoff = m.duration()
 	}
-	if m := of("multiplier"); m.known {
+	if m := get("multiplier"); m.present {
 		n, ok := m.value.(Number)
 		if !ok {
-			m.wrong("a number")
+			m.failType("a number")
 			return r
 		}
 		r.Multiplier = n.Float64()
 		if r.Multiplier < 1 || r.Multiplier > MaxMultiplier {
-			m.fail("range", "it is not between 1 and %d", MaxMultiplier)
+			m.fail("range", "must be between 1 and %d", MaxMultiplier)
 		}
 	}
 	return r

@@ -1,11 +1,11 @@
 package rules
 
-// Rule is what a person asks for: when something happens in a stream, then do
-// something. [Parse] reads one, with every default filled in.
+// Rule runs an action when events in a stream meet a condition. [Parse] returns one with
+// all defaults applied.
 type Rule struct {
 	Name         string
 	Description  string
-	Streams      []string // at which it looks; nil is the one through which it was given
+	Streams      []string // streams to evaluate; nil means the stream it was installed through
 	When         When
 	Scope        Scope
 	Then         Action
@@ -13,54 +13,54 @@ type Rule struct {
 	Ordering     string    // OrderScope or OrderNone
 	OnDeadLetter string    // Continue or Block
 	Start        string    // StartNow or StartBeginning
-	Timeout      *Duration // of an attempt; nil if there is none of the rule's own
+	Timeout      *Duration // per attempt; nil selects the default
 	Enabled      bool
 
-	types typeSet // what it can match, see EventTypes
+	types typeSet // see EventTypes
 }
 
-// How runs of a rule follow each other.
+// Values of Rule.Ordering.
 const (
-	OrderScope = "scope" // one after the other in each scope, as they fired
-	OrderNone  = "none"  // as they come
+	OrderScope = "scope" // runs of a scope execute one at a time, in firing order
+	OrderNone  = "none"  // runs execute in any order
 )
 
-// What becomes of the later runs of a scope when one is a dead letter.
+// Values of Rule.OnDeadLetter, which decides whether a dead letter blocks later runs in
+// its scope.
 const (
 	Continue = "continue"
 	Block    = "block"
 )
 
-// From where on a rule looks at a stream that is there already.
+// Values of Rule.Start, which decides where a new rule starts in an existing stream.
 const (
 	StartNow       = "now"
 	StartBeginning = "beginning"
 )
 
-// When is the condition of a rule: what an envelope has to pass, in this order.
+// When is the condition of a rule. Its stages apply in field order.
 type When struct {
 	Filter   Filter
-	Dedupe   *Dedupe // nil if repeats count
+	Dedupe   *Dedupe // optional
 	Pattern  Pattern
-	Throttle *Throttle // nil if it may fire however often
+	Throttle *Throttle // optional
 }
 
-// Filter says which envelopes are looked at. It is one of [On], [Where], [All],
-// [Any], [Not] and [CEL].
+// Filter selects envelopes. It is one of [On], [Where], [All], [Any], [Not] and [CEL].
 type Filter interface {
 	matches(e *Envelope) (bool, error)
-	types() typeSet // what it passes at most
+	types() typeSet // a superset of the types that can match
 	canonical() record
 }
 
-// Dedupe drops an envelope whose key was seen before, for as long as that lasts.
+// Dedupe drops an envelope whose key was first seen within the window.
 type Dedupe struct {
-	Key    []string // fields; one that is missing counts as null
+	Key    []string // field paths; a missing field counts as null
 	Within Duration
 }
 
-// Pattern says how many of the envelopes that pass make the rule fire. It is one
-// of [Each], [Count], [Sequence] and [Absence].
+// Pattern decides when matching envelopes fire the rule. It is one of [Each], [Count],
+// [Sequence] and [Absence].
 type Pattern interface {
 	canonical() record
 }
@@ -69,46 +69,45 @@ type (
 	// Each fires for each envelope.
 	Each struct{}
 
-	// Count fires when so many have come within a time, and starts over.
+	// Count fires when AtLeast envelopes arrive within the window, then starts over.
 	Count struct {
 		AtLeast int
 		Within  Duration
 	}
 
-	// Sequence fires when its steps have come in their order, all within a time
-	// from the first.
+	// Sequence fires when its steps match in order, within a window that starts at the
+	// first step.
 	Sequence struct {
 		Steps  []Filter
 		Within Duration
 	}
 
-	// Absence fires when none has come for a time after one has.
+	// Absence fires when a match is not followed by another within the window.
 	Absence struct {
 		Within Duration
 	}
 )
 
-// Throttle drops what fires more often than so many times in any time of a length.
+// Throttle allows AtMost firings in any window of length Per and drops the rest.
 type Throttle struct {
 	AtMost int
 	Per    Duration
 }
 
-// Scope lists the fields by whose values envelopes are told apart: each
-// combination has a state of its own.
+// Scope lists the fields that partition envelopes. Each combination of values has
+// separate state.
 type Scope struct {
 	Fields []string
 }
 
-// Action names what is to be done, and with what. Its parameters are the action's
-// own concern.
+// Action names the action to run. The action validates its own parameters.
 type Action struct {
 	Name   string
 	Params Object
 }
 
-// Retry says how often a run is tried, and how long it waits in between: Backoff
-// after the first attempt, each time Multiplier times as long, MaxBackoff at most.
+// Retry is the retry policy of a run. The delay starts at Backoff and grows by the factor
+// Multiplier, up to MaxBackoff.
 type Retry struct {
 	MaxAttempts int
 	Backoff     Duration
@@ -116,7 +115,7 @@ type Retry struct {
 	MaxBackoff  Duration
 }
 
-// defaults returns a rule with everything that may be left out.
+// defaults returns a rule with the default for every optional field.
 func defaults() Rule {
 	return Rule{
 		When:     When{Pattern: Each{}},

@@ -2,43 +2,43 @@ package rules
 
 import (
 	"time"
-	_ "time/tzdata" // zones are known also where the machine has none
+	_ "time/tzdata" // for hosts without a time zone database
 )
 
-// Schedule says when ticks come. [ParseSchedule] reads one.
+// Schedule defines when ticks are published. See [ParseSchedule].
 type Schedule struct {
 	Name       string
-	Every      Duration // between two ticks; 0 if Cron says when
+	Every      Duration // tick interval; 0 if Cron is set
 	Cron       *Cron
-	Zone       *time.Location // in which Cron is meant
+	Zone       *time.Location // time zone of Cron
 	CatchUp    string         // CatchUpSkip or CatchUpAll
-	MaxCatchUp int            // how many ticks are made up for at most
-	Streams    []string       // into which the ticks go; nil is the one through which it was given
+	MaxCatchUp int            // maximum number of missed ticks to publish
+	Streams    []string       // target streams; nil means the stream it was installed through
 }
 
-// What becomes of the ticks that were missed while nobody looked at the clock.
+// Values of Schedule.CatchUp, the policy for missed ticks.
 const (
-	CatchUpSkip = "skip" // only the latest comes
-	CatchUpAll  = "all"  // all come, MaxCatchUp at most
+	CatchUpSkip = "skip" // publish only the latest
+	CatchUpAll  = "all"  // publish up to MaxCatchUp
 )
 
-// The bounds of a schedule.
+// Schedule limits.
 const (
-	MinEvery      = Second / 10 // the shortest time between ticks: each is kept for ever
+	MinEvery      = Second / 10 // shortest interval; every tick is stored permanently
 	MaxCatchUp    = 10_000
 	MaxStreams    = 100
 	MaxStreamName = 64
-	MaxZone       = 64 // letters of the name of a time zone
+	MaxZone       = 64 // characters in a time zone name
 
 	defaultCatchUp = 100
 )
 
-// ParseSchedule reads a schedule. The error is an *InvalidError.
+// ParseSchedule parses and validates a schedule. The error is an *InvalidError.
 func ParseSchedule(text []byte) (Schedule, error) {
-	return parse("schedule", text, place.schedule)
+	return parse("schedule", text, node.schedule)
 }
 
-func (p place) schedule() Schedule {
+func (p node) schedule() Schedule {
 	s := Schedule{Zone: time.UTC, CatchUp: CatchUpSkip, MaxCatchUp: defaultCatchUp}
 	member, ok := p.object("name", "every", "cron", "timezone", "catch_up", "max_catch_up", "streams")
 	if !ok {
@@ -48,30 +48,30 @@ func (p place) schedule() Schedule {
 	every, cron := member("every"), member("cron")
 	switch {
 	case (every.value == nil) == (cron.value == nil):
-		p.fail("every_or_cron", "it needs either every or cron")
+		p.fail("every_or_cron", "exactly one of every and cron is required")
 	case every.value != nil:
 		if s.Every = every.duration(); s.Every > 0 && s.Every < MinEvery {
-			every.fail("duration", "it is shorter than %s", MinEvery)
+			every.fail("duration", "must be at least %s", MinEvery)
 		}
 	default:
 		s.Cron = cron.cron()
 	}
-	if m := member("timezone"); m.known {
+	if m := member("timezone"); m.present {
 		s.Zone = m.zone()
 	}
-	if m := member("catch_up"); m.known {
+	if m := member("catch_up"); m.present {
 		s.CatchUp = m.oneOf(CatchUpSkip, CatchUpAll)
 	}
-	if m := member("max_catch_up"); m.known {
+	if m := member("max_catch_up"); m.present {
 		s.MaxCatchUp = m.count(MaxCatchUp)
 	}
 	s.Streams = member("streams").streams()
 	return s
 }
 
-func (p place) cron() *Cron {
+func (p node) cron() *Cron {
 	text := p.text(MaxExpression)
-	if _, ok := p.value.(string); !ok || letters(text) > MaxExpression {
+	if _, ok := p.value.(string); !ok || runeCount(text) > MaxExpression {
 		return nil
 	}
 	c, err := ParseCron(text)
@@ -81,18 +81,18 @@ func (p place) cron() *Cron {
 	return c
 }
 
-// zone reads the name of a zone in the tz database.
-func (p place) zone() *time.Location {
+// zone loads a time zone by its IANA name.
+func (p node) zone() *time.Location {
 	name := p.text(MaxZone)
 	zone, err := time.LoadLocation(name)
-	if err != nil || name == "" || name == "Local" { // which is wherever the relay happens to be
-		p.fail("timezone", "there is no such time zone: write one like Europe/Berlin")
+	if err != nil || name == "" || name == "Local" { // Local depends on the host
+		p.fail("timezone", "unknown time zone; use a name such as Europe/Berlin")
 		return time.UTC
 	}
 	return zone
 }
 
-// Next returns the first tick after the last one; zero if there is none any more.
+// Next returns the first tick after last, or the zero time if there is none.
 func (s *Schedule) Next(last time.Time) time.Time {
 	if s.Cron != nil {
 		return s.Cron.Next(last, s.Zone)
@@ -100,30 +100,29 @@ func (s *Schedule) Next(last time.Time) time.Time {
 	return last.Add(s.Every.Time())
 }
 
-// Due returns the ticks after the last one that have come by now, oldest first, of
-// those that were missed as many as are made up for.
+// Due returns the ticks in (last, now] that the catch-up policy keeps, oldest first.
 func (s *Schedule) Due(last, now time.Time) []time.Time {
-	most := 1
+	limit := 1
 	if s.CatchUp == CatchUpAll {
-		most = s.MaxCatchUp
+		limit = s.MaxCatchUp
 	}
 	if s.Cron != nil {
-		return s.Cron.Last(most, last, now, s.Zone)
+		return s.Cron.Last(limit, last, now, s.Zone)
 	}
-	// What was missed may be more than anybody counts up.
-	if skipped := int64(now.Sub(last)/s.Every.Time()) - int64(most); skipped > 0 {
+	// Skip ahead: there can be too many missed ticks to enumerate.
+	if skipped := int64(now.Sub(last)/s.Every.Time()) - int64(limit); skipped > 0 {
 		last = last.Add(time.Duration(skipped) * s.Every.Time())
 	}
 	var due []time.Time
 	for t := s.Next(last); !t.IsZero() && !t.After(now); t = s.Next(t) {
-		if due = append(due, t); len(due) > most {
+		if due = append(due, t); len(due) > limit {
 			due = due[1:]
 		}
 	}
 	return due
 }
 
-// TickID returns the id of a tick's event: the same however often it is published.
+// TickID returns the deterministic event ID of a tick.
 func TickID(schedule string, at time.Time) string {
 	layout := "2006-01-02T15:04:05+00:00"
 	if at.Nanosecond() >= int(time.Microsecond) {

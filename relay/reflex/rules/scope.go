@@ -8,12 +8,12 @@ import (
 	"strconv"
 )
 
-// maxScope is how large the text of a scope may be. It is a key in a database, and
-// stands in each firing, while what is in it is for others to choose.
+// maxScope limits a scope key in bytes. Clients control its content, and it is a database
+// key and part of every firing.
 const maxScope = 4 << 10
 
-// scopeKey returns the text of an event's scope: the values of the rule's fields in
-// their order, of which one that comes twice counts once.
+// scopeKey returns the values of the scope fields as a canonical JSON array. Repeated
+// fields appear once.
 func (r *Rule) scopeKey(e *Envelope) (string, error) {
 	fields := r.Scope.Fields
 	if len(fields) == 0 {
@@ -29,10 +29,10 @@ func (r *Rule) scopeKey(e *Envelope) (string, error) {
 		case err != nil:
 			return "", err
 		case !ok:
-			return "", fmt.Errorf("the event has no field %.100q, by which the rule's scopes are told apart", name)
+			return "", fmt.Errorf("the event has no field %.100q, which the rule's scope requires", name)
 		}
 		if s, ok := v.(string); ok && len(s) > maxScope {
-			return "", errScope // before it is written down
+			return "", errScope // avoid encoding a huge string
 		}
 		text = canonical.append(append(text, ','), v)
 		if len(text) > maxScope {
@@ -43,7 +43,7 @@ func (r *Rule) scopeKey(e *Envelope) (string, error) {
 	return string(append(text, ']')), nil
 }
 
-// scopeOf returns the fields that make the scope of an event which has one.
+// scopeOf returns the scope fields of an event that scopeKey accepted.
 func (r *Rule) scopeOf(e *Envelope) Object {
 	scope := make(Object, len(r.Scope.Fields))
 	for _, name := range r.Scope.Fields {
@@ -52,13 +52,13 @@ func (r *Rule) scopeOf(e *Envelope) Object {
 	return scope
 }
 
-var errScope = fmt.Errorf("the fields by which the rule's scopes are told apart are larger than %d bytes", maxScope)
+var errScope = fmt.Errorf("scope values exceed %d bytes", maxScope)
 
-// idDigits is how many hexadecimal digits of a SHA-256 make an id.
+// idDigits is the number of SHA-256 hex digits in an ID.
 const idDigits = 16
 
-// firingID returns the id of a firing, which is that of its run: the same whenever
-// the same log is evaluated again in the same generation.
+// firingID returns the ID of a firing and its run. It is stable when a log is evaluated
+// again in the same generation.
 func firingID(rule string, generation int, scope string, seq uint64) string {
 	return "fir_" + digest(rule+"\x00"+strconv.Itoa(generation)+"\x00"+scope+"\x00"+strconv.FormatUint(seq, 10))
 }
@@ -70,10 +70,10 @@ func fullDigest(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Definition names what the rule's state depends on: its condition and its scope,
-// as they are written. When it changes, the rule starts anew.
+// Definition returns a digest of the condition and scope, on which the rule's state
+// depends. The rule is reset when it changes.
 func (r *Rule) Definition() string { return digest(r.condition()) }
 
 func (r *Rule) condition() string {
-	return Text(record{{"scope", texts(r.Scope.Fields)}, {"when", r.When.canonical()}})
+	return Text(record{{"scope", stringList(r.Scope.Fields)}, {"when", r.When.canonical()}})
 }

@@ -13,101 +13,101 @@ type Member struct {
 	Depth int    `json:"depth,omitempty"`
 }
 
-// State is what a rule remembers in one scope.
+// State is the state of a rule in one scope.
 type State struct {
-	Scope    Object     `json:"scope"`              // the fields with their values
-	Members  []Member   `json:"members,omitempty"`  // of what has begun
-	Deadline int64      `json:"deadline,omitempty"` // when an absence fires, in microseconds since 1970; 0 if not at all
-	Chain    string     `json:"chain,omitempty"`    // of the member that an absence waits behind
-	Seen     []Sighting `json:"seen,omitempty"`     // keys that repeats are dropped of, oldest first
-	Fired    []int64    `json:"fired,omitempty"`    // the recent firings that a throttle counts, oldest first
+	Scope    Object     `json:"scope"`              // scope fields and their values
+	Members  []Member   `json:"members,omitempty"`  // the partial match
+	Deadline int64      `json:"deadline,omitempty"` // when an absence fires, in Unix microseconds; 0 if none
+	Chain    string     `json:"chain,omitempty"`    // correlation ID of the event that set Deadline
+	Seen     []Sighting `json:"seen,omitempty"`     // dedupe keys, oldest first
+	Fired    []int64    `json:"fired,omitempty"`    // firing times in the throttle window, oldest first
 
-	seen map[string]bool // the keys in Seen, once it was asked for
+	seen map[string]bool // index of Seen, built on first use
 }
 
-// Sighting is a key that was seen.
+// Sighting is a dedupe key and the time it was first seen.
 type Sighting struct {
 	Key string `json:"key"`
-	At  int64  `json:"at"` // first
+	At  int64  `json:"at"` // Unix microseconds
 }
 
 func (m Member) time() int64   { return m.TS }
 func (s Sighting) time() int64 { return s.At }
-func moment(at int64) int64    { return at }
+func identity(at int64) int64  { return at }
 
 func (s *State) empty() bool {
 	return len(s.Members) == 0 && s.Deadline == 0 && len(s.Seen) == 0 && len(s.Fired) == 0
 }
 
-// Memory holds the states of a rule in a stream, by the text of their scopes.
+// Memory stores the states of one rule in one stream, by scope key.
 type Memory interface {
-	// Load returns a state, nil if there is none. It is the caller's until Save.
+	// Load returns a state, or nil if there is none. The caller owns it until Save.
 	Load(scope string) (*State, error)
 
-	// Save keeps a state; nil if there is none any more.
+	// Save stores a state. A nil state deletes it.
 	Save(scope string, s *State) error
 
-	// Due returns the scope with the earliest deadline that is not after a time, the
-	// first one by its text if there are several; "" if there is none.
+	// Due returns the scope with the earliest deadline at or before at, or "" if there is
+	// none. Ties are broken by scope key.
 	Due(at int64) (scope string, err error)
 }
 
-// recall returns the state of a scope, nil if there is none. One that this pattern
-// never leaves behind is an error, for it would lead anywhere.
-func (v *evaluation) recall(scope string) (*State, error) {
+// load returns the state of a scope, or nil. It rejects a state that the pattern cannot
+// have produced.
+func (v *evaluation) load(scope string) (*State, error) {
 	s, err := v.memory.Load(scope)
 	if s == nil || err != nil {
 		return nil, err
 	}
-	var fits bool
+	var valid bool
 	switch p := v.rule.When.Pattern.(type) {
 	case Count:
-		fits = s.Deadline == 0 && len(s.Members) < p.AtLeast
+		valid = s.Deadline == 0 && len(s.Members) < p.AtLeast
 	case Sequence:
-		fits = s.Deadline == 0 && len(s.Members) < len(p.Steps)
+		valid = s.Deadline == 0 && len(s.Members) < len(p.Steps)
 	case Absence:
-		fits = s.Deadline == 0 && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
+		valid = s.Deadline == 0 && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
 	default:
-		fits = s.Deadline == 0 && len(s.Members) == 0
+		valid = s.Deadline == 0 && len(s.Members) == 0
 	}
-	if !fits {
-		return nil, fmt.Errorf("the state of the rule %.100q in the scope %.100s is none that it can have", v.rule.Name, scope)
+	if !valid {
+		return nil, fmt.Errorf("rule %.100q has corrupt state in scope %.100s", v.rule.Name, scope)
 	}
 	return s, nil
 }
 
-// Expires returns from when on a state means nothing any more, if nothing comes that
-// changes it: who forgets it then forgets nothing. One with a deadline never does.
+// Expires returns the time from which s, if unchanged, has no effect and can be deleted.
+// A state with a deadline never expires.
 func (r *Rule) Expires(s *State) (at int64) {
 	if s.Deadline != 0 {
 		return math.MaxInt64
 	}
 	switch p := r.When.Pattern.(type) {
 	case Count:
-		at = after(s.Members, Member.time, p.Within)
+		at = expiry(s.Members, Member.time, p.Within)
 	case Sequence:
-		at = after(s.Members[:min(1, len(s.Members))], Member.time, p.Within)
+		at = expiry(s.Members[:min(1, len(s.Members))], Member.time, p.Within)
 	}
 	if d := r.When.Dedupe; d != nil {
-		at = max(at, after(s.Seen, Sighting.time, d.Within))
+		at = max(at, expiry(s.Seen, Sighting.time, d.Within))
 	}
 	if t := r.When.Throttle; t != nil {
-		at = max(at, after(s.Fired, moment, t.Per))
+		at = max(at, expiry(s.Fired, identity, t.Per))
 	}
 	return at
 }
 
-// after returns when the last in a list is out of a window; 0 if there is none.
-func after[T any](list []T, at func(T) int64, window Duration) int64 {
+// expiry returns the time at which the last item leaves the window, or 0 if list is
+// empty.
+func expiry[T any](list []T, at func(T) int64, window Duration) int64 {
 	if len(list) == 0 {
 		return 0
 	}
 	return at(list[len(list)-1]) + int64(window)
 }
 
-// expired returns how many of the oldest in a list are before a window that ends
-// now.
-func expired[T any](list []T, at func(T) int64, now int64, window Duration) int {
+// countExpired returns the number of leading items outside the window that ends at now.
+func countExpired[T any](list []T, at func(T) int64, now int64, window Duration) int {
 	n := slices.IndexFunc(list, func(of T) bool { return now-at(of) < int64(window) })
 	if n < 0 {
 		return len(list)
@@ -116,16 +116,16 @@ func expired[T any](list []T, at func(T) int64, now int64, window Duration) int 
 }
 
 const (
-	// maxSeen is how many keys a scope remembers: the state is written with each
-	// envelope. When there are more within the time, the oldest are forgotten.
+	// maxSeen limits the dedupe keys per scope, because every envelope rewrites the
+	// state. The oldest keys are evicted first.
 	maxSeen = 10_000
 
-	// maxKey is from how many letters on a key is remembered by its digest.
+	// maxKey is the length in bytes above which a dedupe key is stored as a digest.
 	maxKey = 100
 )
 
-// drops says whether an envelope's key was seen a short while before. A repeat does
-// not make that last longer.
+// drops reports whether the envelope's key was seen within the window, and records it if
+// not. A duplicate does not extend the window.
 func (d *Dedupe) drops(s *State, e *Envelope) (bool, error) {
 	values := make(List, len(d.Key))
 	for i, name := range d.Key {
@@ -136,7 +136,7 @@ func (d *Dedupe) drops(s *State, e *Envelope) (bool, error) {
 	}
 	key := Text(values)
 	if len(key) > maxKey {
-		key = fullDigest(key) // never the text of a list
+		key = fullDigest(key) // cannot collide with a JSON array
 	}
 	if s.seen == nil {
 		s.seen = make(map[string]bool, len(s.Seen))
@@ -144,27 +144,26 @@ func (d *Dedupe) drops(s *State, e *Envelope) (bool, error) {
 			s.seen[sighting.Key] = true
 		}
 	}
-	s.forget(expired(s.Seen, Sighting.time, e.TS, d.Within))
+	s.evictKeys(countExpired(s.Seen, Sighting.time, e.TS, d.Within))
 	if s.seen[key] {
 		return true, nil
 	}
-	s.forget(len(s.Seen) - maxSeen + 1)
+	s.evictKeys(len(s.Seen) - maxSeen + 1)
 	s.Seen, s.seen[key] = append(s.Seen, Sighting{key, e.TS}), true
 	return false, nil
 }
 
-// forget forgets the oldest keys.
-func (s *State) forget(many int) {
-	for ; many > 0; many-- {
+// evictKeys removes the n oldest dedupe keys.
+func (s *State) evictKeys(n int) {
+	for ; n > 0; n-- {
 		delete(s.seen, s.Seen[0].Key)
 		s.Seen = s.Seen[1:]
 	}
 }
 
-// drops says whether the rule has fired too often to fire once more, and if not,
-// counts that.
+// drops reports whether a firing would exceed the limit, and counts it if not.
 func (t *Throttle) drops(s *State, at int64) bool {
-	s.Fired = s.Fired[expired(s.Fired, moment, at, t.Per):]
+	s.Fired = s.Fired[countExpired(s.Fired, identity, at, t.Per):]
 	if len(s.Fired) >= t.AtMost {
 		return true
 	}

@@ -14,13 +14,12 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// A value is what JSON holds: nil, a bool, a Number, a string, a List or an
-// Object.
+// A JSON value is nil, a bool, a Number, a string, a List or an Object.
 type (
-	// List is an array.
+	// List is a JSON array.
 	List []any
 
-	// Object is an object.
+	// Object is a JSON object.
 	Object map[string]any
 )
 
@@ -30,83 +29,81 @@ var (
 )
 
 const (
-	// maxDepth is how deep arrays and objects may lie in each other: as deep as
-	// anybody writes them, and no deeper than the stack of whoever walks them takes
-	// lightly.
+	// maxDepth limits the nesting of arrays and objects, to bound recursion.
 	maxDepth = 64
 
-	// maxValues is how many values one may be made of. Each takes some fifty bytes
-	// of memory, and an event of 16 MiB may hold eight million.
+	// maxValues limits the number of values decoded at once. Each takes about 50 bytes of
+	// memory, and a 16 MiB event can hold eight million.
 	maxValues = 100_000
 )
 
 var (
-	errDeep   = errors.New("it is nested too deeply")
-	errMany   = fmt.Errorf("it is made of more than %d values", maxValues)
-	errBehind = errors.New("something follows the value")
+	errTooDeep       = errors.New("value is nested too deeply")
+	errTooManyValues = fmt.Errorf("contains more than %d values", maxValues)
+	errTrailingData  = errors.New("unexpected data after the value")
 )
 
-// Decode reads a value. The error says what is no JSON in it, a name that comes
-// twice in an object included, or that it is nested too deeply or too much of it.
+// Decode parses a JSON value. It rejects duplicate member names and values that are too
+// large or too deeply nested.
 func Decode(text []byte) (any, error) {
 	v, _, err := decode(text)
 	return v, err
 }
 
-// decode reads a value, and says of how many it is made.
+// decode is like Decode but also returns the number of values.
 func decode(text []byte) (v any, values int, err error) {
-	d := decoder{from: borrow(text)}
-	defer giveBack(d.from)
+	d := decoder{tokens: getTokenReader(text)}
+	defer putTokenReader(d.tokens)
 	if v, err = d.value(); err != nil {
 		return nil, d.values, err
 	}
-	if _, err := d.from.ReadToken(); !errors.Is(err, io.EOF) {
-		return nil, d.values, errBehind
+	if _, err := d.tokens.ReadToken(); !errors.Is(err, io.EOF) {
+		return nil, d.values, errTrailingData
 	}
 	return v, d.values, nil
 }
 
-// decoders are those that rest: each event is read by one or more.
-var decoders = sync.Pool{New: func() any { return new(reading) }}
+// tokenReaders pools readers, because every event needs at least one.
+var tokenReaders = sync.Pool{New: func() any { return new(tokenReader) }}
 
-// reading reads a text, which is not copied from a [bytes.Buffer].
-type reading struct {
+// tokenReader decodes from a [bytes.Buffer], which jsontext reads without copying.
+type tokenReader struct {
 	jsontext.Decoder
-	from bytes.Buffer
+	buf bytes.Buffer
 }
 
-func borrow(text []byte) *reading {
-	d := decoders.Get().(*reading)
-	d.from = *bytes.NewBuffer(text)
-	d.Reset(&d.from)
+func getTokenReader(text []byte) *tokenReader {
+	d := tokenReaders.Get().(*tokenReader)
+	d.buf = *bytes.NewBuffer(text)
+	d.Reset(&d.buf)
 	return d
 }
 
-func giveBack(d *reading) {
-	d.Reset(eof{}) // what it read is not its own
-	d.from = bytes.Buffer{}
-	decoders.Put(d)
+func putTokenReader(d *tokenReader) {
+	d.Reset(eof{}) // drop the reference to the caller's input
+	d.buf = bytes.Buffer{}
+	tokenReaders.Put(d)
 }
 
-// eof has nothing to be read.
+// eof is an empty reader.
 type eof struct{}
 
 func (eof) Read([]byte) (int, error) { return 0, io.EOF }
 
-// decoder reads a value with all that is in it.
+// decoder builds a value from tokens and enforces the limits.
 type decoder struct {
-	from   *reading
-	values int // so far
+	tokens *tokenReader
+	values int // number decoded so far
 }
 
 func (d *decoder) value() (any, error) {
-	if d.from.StackDepth() > maxDepth {
-		return nil, errDeep
+	if d.tokens.StackDepth() > maxDepth {
+		return nil, errTooDeep
 	}
 	if d.values++; d.values > maxValues {
-		return nil, errMany
+		return nil, errTooManyValues
 	}
-	token, err := d.from.ReadToken()
+	token, err := d.tokens.ReadToken()
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +115,7 @@ func (d *decoder) value() (any, error) {
 	case '"':
 		return token.String(), nil
 	case '0':
-		return number(token.String()), nil
+		return parseNumber(token.String()), nil
 	case '[':
 		return d.list()
 	default:
@@ -128,21 +125,21 @@ func (d *decoder) value() (any, error) {
 
 func (d *decoder) list() (any, error) {
 	list := List{}
-	for d.from.PeekKind() != ']' {
+	for d.tokens.PeekKind() != ']' {
 		v, err := d.value()
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, v)
 	}
-	_, err := d.from.ReadToken()
+	_, err := d.tokens.ReadToken()
 	return list, err
 }
 
 func (d *decoder) object() (any, error) {
 	object := Object{}
-	for d.from.PeekKind() != '}' {
-		token, err := d.from.ReadToken()
+	for d.tokens.PeekKind() != '}' {
+		token, err := d.tokens.ReadToken()
 		if err != nil {
 			return nil, err
 		}
@@ -151,12 +148,11 @@ func (d *decoder) object() (any, error) {
 			return nil, err
 		}
 	}
-	_, err := d.from.ReadToken()
+	_, err := d.tokens.ReadToken()
 	return object, err
 }
 
-// equal says whether two values are the same. Numbers are what they are worth, 1
-// like 1.0; but true is no number.
+// equal reports whether two values are deeply equal. 1 equals 1.0 but not true.
 func equal(a, b any) bool {
 	switch a := a.(type) {
 	case nil:
@@ -188,13 +184,12 @@ func (o *Object) UnmarshalJSON(text []byte) error {
 	}
 	object, ok := v.(Object)
 	if !ok {
-		return errNoObject
+		return errNotObject
 	}
 	*o = object
 	return nil
 }
 
-var errNoObject = errors.New("it is no object")
+var errNotObject = errors.New("not a JSON object")
 
-// letters returns the number of code points in a text.
-func letters(s string) int { return utf8.RuneCountInString(s) }
+func runeCount(s string) int { return utf8.RuneCountInString(s) }

@@ -11,8 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// vectors are what another implementation made of rules and logs. Those that are
-// marked do what few expect; see ours.
+// vectors holds results recorded from another implementation.
 type vectors struct {
 	Cases       []vectorCase
 	Histories   []history
@@ -92,40 +91,38 @@ func readVectors(t testing.TB) (v vectors) {
 	return v
 }
 
-// decided are the vectors that we do not follow: see ARCHITECTURE.md, "Decided".
-var decided = []string{
-	// True is no number: neither 1 nor 1.0 is equal to it.
+// deviations lists the vectors that Hearth deliberately does not follow.
+var deviations = []string{
+	// Booleans are not numbers: true equals neither 1 nor 1.0.
 	"operators/eq-bool-true", "operators/eq-bool-false", "operators/eq-int-0", "operators/eq-int-1",
 	"operators/eq-list-1", "operators/eq-dict-a-1", "operators/in-list-1", "operators/in-list-0", "operators/in-list-1x",
 	"operators/in-list-true-a-true", "operators/contains-int-1", "operators/contains-bool-true", "operators/contains-float-1-0",
 
-	// Regular expressions are RE2's: $ is the end of the text, \Z is not known, and
-	// there is nothing in them that takes time without end.
+	// Regular expressions are RE2: $ is the end of the input, and \Z and backtracking
+	// features are unsupported.
 	"regex/08-line", "regex/09-line-Z", "regex/15-foo-1",
 	"definition/regex/09-line-Z", "definition/regex/15-foo-1", "definition/regex/17-x-x-3",
 
-	// A count is a number, and a flag is true or false.
+	// Counts must be numbers and flags must be booleans.
 	"rule/count-bool", "rule/enabled-text",
 }
 
-// differs makes of a test of a vector that we do not follow one that we indeed do
-// not.
-func differs(t *testing.T, name string, follows bool) {
+// checkDeviation checks that a vector is followed if and only if it is not in deviations.
+func checkDeviation(t *testing.T, name string, follows bool) {
 	t.Helper()
-	if decided := slices.Contains(decided, name); decided == follows {
-		t.Errorf("%s: followed: %v, decided not to: %v", name, follows, decided)
+	if listed := slices.Contains(deviations, name); listed == follows {
+		t.Errorf("%s: matches vector = %v, listed as deviation = %v", name, follows, listed)
 	}
 }
 
-// TestVectors holds the rules to what users of such rules know: the same firings,
-// errors and deadlines, whatever the batches in which a log comes and however often
-// the state is put away in between.
+// TestVectors checks firings, errors and deadlines with several batch sizes, serializing
+// the state between batches.
 func TestVectors(t *testing.T) {
 	for _, c := range readVectors(t).Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			rule, err := Parse(c.Rule)
-			if slices.Contains(decided, c.Name) {
-				differs(t, c.Name, err == nil && c.follows(t, rule))
+			if slices.Contains(deviations, c.Name) {
+				checkDeviation(t, c.Name, err == nil && c.follows(t, rule))
 				return
 			}
 			if err != nil {
@@ -137,7 +134,7 @@ func TestVectors(t *testing.T) {
 				maxDepth = *c.MaxDepth
 			}
 			for _, batch := range []int{len(log) + 1, 3, 1} {
-				w := &watcher{rule: rule, maxDepth: maxDepth}
+				w := &testEvaluator{rule: rule, maxDepth: maxDepth}
 				got := w.evaluate(t, log, batch)
 				c.Expect.compare(t, got)
 				deadlines := make(map[string]int64)
@@ -145,7 +142,7 @@ func TestVectors(t *testing.T) {
 					deadlines[key] = at.UnixMicro()
 				}
 				if diff := cmp.Diff(deadlines, w.memory.Deadlines()); diff != "" {
-					t.Errorf("the deadlines: %s", diff)
+					t.Errorf("deadlines mismatch (-want +got): %s", diff)
 				}
 				for _, tick := range c.Expect.Clock {
 					later := w.copy(t)
@@ -166,23 +163,23 @@ func (c vectorCase) log(t *testing.T) []*Envelope {
 	return log
 }
 
-// follows says whether a rule fires where the vector has it.
+// follows reports whether the rule produces the vector's firings.
 func (c vectorCase) follows(t *testing.T, rule Rule) bool {
 	t.Helper()
-	got := (&watcher{rule: rule, maxDepth: NoDepth}).evaluate(t, c.log(t), 1)
+	got := (&testEvaluator{rule: rule, maxDepth: NoDepth}).evaluate(t, c.log(t), 1)
 	return slices.EqualFunc(c.Expect.Firings, got.Firings, func(want vectorFiring, got Firing) bool { return want.ID == got.ID })
 }
 
-// watcher is a rule with its progress and memory.
-type watcher struct {
+// testEvaluator is a rule with its progress and state.
+type testEvaluator struct {
 	rule     Rule
 	progress Progress
-	memory   Recall
+	memory   MapMemory
 	maxDepth int
 }
 
-// evaluate evaluates envelopes, and puts the state away as JSON after each batch.
-func (w *watcher) evaluate(t *testing.T, log []*Envelope, batch int) (all Outcome) {
+// evaluate evaluates log and round-trips the state through JSON after each batch.
+func (w *testEvaluator) evaluate(t *testing.T, log []*Envelope, batch int) (all Outcome) {
 	t.Helper()
 	for part := range slices.Chunk(log, batch) {
 		for _, e := range part {
@@ -199,24 +196,24 @@ func (w *watcher) evaluate(t *testing.T, log []*Envelope, batch int) (all Outcom
 	return all
 }
 
-func (w *watcher) copy(t *testing.T) *watcher {
+func (w *testEvaluator) copy(t *testing.T) *testEvaluator {
 	t.Helper()
-	c := &watcher{rule: w.rule, maxDepth: w.maxDepth}
-	thaw(t, w.progress, &c.progress)
+	c := &testEvaluator{rule: w.rule, maxDepth: w.maxDepth}
+	copyViaJSON(t, w.progress, &c.progress)
 	for scope, s := range w.memory.states {
 		var kept State
-		thaw(t, s, &kept)
+		copyViaJSON(t, s, &kept)
 		_ = c.memory.Save(scope, &kept)
 	}
 	return c
 }
 
-// thaw puts something away as JSON and takes it out again.
-func thaw(t *testing.T, what, into any) {
+// copyViaJSON marshals src and unmarshals it into dst.
+func copyViaJSON(t *testing.T, src, dst any) {
 	t.Helper()
-	text, err := json.Marshal(what)
+	text, err := json.Marshal(src)
 	if err == nil {
-		err = json.Unmarshal(text, into)
+		err = json.Unmarshal(text, dst)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -232,7 +229,7 @@ func (x expected) compare(t *testing.T, got Outcome) {
 			t.Fatal(err)
 		}
 		one := Firing{ID: f.ID, Seq: f.AtSeq, Scope: scope.(Object), ScopeKey: f.ScopeKey, Matched: f.Matched}
-		if i < len(got.Firings) { // what is not said may be anything
+		if i < len(got.Firings) { // omitted fields match anything
 			one.Depth, one.Chain = got.Firings[i].Depth, got.Firings[i].Chain
 		}
 		if f.Depth != nil {
@@ -244,7 +241,7 @@ func (x expected) compare(t *testing.T, got Outcome) {
 		want = append(want, one)
 	}
 	if diff := cmp.Diff(want, got.Firings, cmp.Comparer(func(a, b Number) bool { return Text(a) == Text(b) })); diff != "" {
-		t.Errorf("the firings (-want +got): %s", diff)
+		t.Errorf("firings mismatch (-want +got): %s", diff)
 	}
 	var failed, wantFailed []uint64
 	for _, f := range got.Failures {
@@ -254,7 +251,7 @@ func (x expected) compare(t *testing.T, got Outcome) {
 		wantFailed = append(wantFailed, e.Seq)
 	}
 	if diff := cmp.Diff(wantFailed, failed); diff != "" {
-		t.Errorf("the errors (-want +got): %s", diff)
+		t.Errorf("errors mismatch (-want +got): %s", diff)
 	}
 }
 
@@ -281,8 +278,7 @@ type history struct {
 	}
 }
 
-// TestHistories holds changes of a rule, rebuilding and firing once more to the
-// same vectors.
+// TestHistories checks the vectors for rule changes, rebuilds and refires.
 func TestHistories(t *testing.T) {
 	for _, h := range readVectors(t).Histories {
 		t.Run(h.Name, func(t *testing.T) {
@@ -290,7 +286,7 @@ func TestHistories(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			w := &watcher{rule: rule, progress: rule.Begin(0), maxDepth: NoDepth}
+			w := &testEvaluator{rule: rule, progress: rule.Begin(0), maxDepth: NoDepth}
 			var log []*Envelope
 			for _, step := range h.Steps {
 				head := uint64(len(log))
@@ -311,25 +307,25 @@ func TestHistories(t *testing.T) {
 					} else {
 						w.progress = w.rule.Refire(w.progress, step.FromSeq)
 					}
-					w.memory = Recall{}
+					w.memory = MapMemory{}
 				case "evaluate":
 					changed := w.rule.Changed(w.progress)
 					if changed {
-						w.progress, w.memory = w.rule.Reset(w.progress, head), Recall{}
+						w.progress, w.memory = w.rule.Reset(w.progress, head), MapMemory{}
 					}
 					if changed != step.Expect.Changed {
-						t.Errorf("changed: %v", changed)
+						t.Errorf("Changed = %v, want the opposite", changed)
 					}
 					step.Expect.compare(t, w.evaluate(t, log[w.progress.Cursor:], 7))
 				default:
-					t.Fatalf("a step %q", step.Do)
+					t.Fatalf("unknown step %q", step.Do)
 				}
 				want := step.Expect.Progress
 				if got := w.progress; got.Cursor != want.Cursor || got.Generation != want.Generation || got.SilentThrough != want.SilentThrough {
-					t.Errorf("the progress is %+v, not %+v", got, want)
+					t.Errorf("progress = %+v, want %+v", got, want)
 				}
 				if got := w.memory.Deadlines(); len(got) != len(want.Deadlines) {
-					t.Errorf("the deadlines are %v, not %v", got, want.Deadlines)
+					t.Errorf("deadlines = %v, want %v", got, want.Deadlines)
 				}
 			}
 		})
@@ -345,11 +341,11 @@ type idVector struct {
 	ID         string
 }
 
-// Ids are the same as elsewhere, so that whoever moves here keeps them.
+// Firing IDs match the vectors, so they survive a migration to Hearth.
 func TestIDs(t *testing.T) {
 	for _, v := range readVectors(t).IDs {
 		if got := firingID(v.Rule, v.Generation, v.ScopeKey, v.Seq); got != v.ID {
-			t.Errorf("%s: %s, not %s", v.Name, got, v.ID)
+			t.Errorf("%s: got %s, want %s", v.Name, got, v.ID)
 		}
 	}
 }
@@ -361,11 +357,11 @@ type definitionVector struct {
 	Definition string
 }
 
-// A definition is that of what is written, with what is left out filled in.
+// The definition is the digest of the condition with defaults applied.
 func TestDefinitions(t *testing.T) {
 	for _, v := range readVectors(t).Definitions {
 		rule, err := Parse(v.Rule)
-		differs(t, v.Name, err == nil)
+		checkDeviation(t, v.Name, err == nil)
 		if err != nil {
 			continue
 		}
@@ -383,7 +379,7 @@ type durationVector struct {
 	Text         string
 }
 
-// Durations are read to the microsecond, and written in one form.
+// Durations are parsed to the microsecond and formatted canonically.
 func TestDurations(t *testing.T) {
 	for _, v := range readVectors(t).Durations {
 		input, err := Decode(v.Input)
@@ -407,10 +403,10 @@ type ruleVector struct {
 	Valid    bool
 }
 
-// What is a rule elsewhere is one here, and what is none is none.
+// Parse accepts exactly the rules that the vectors mark as valid.
 func TestRules(t *testing.T) {
 	for _, v := range readVectors(t).Rules {
 		_, err := Parse(v.Rule)
-		differs(t, v.Name, (err == nil) == v.Valid)
+		checkDeviation(t, v.Name, (err == nil) == v.Valid)
 	}
 }

@@ -11,30 +11,31 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// FromYAML returns the JSON of a rule or a schedule that is written as YAML; JSON
-// stays as it is. It reads what YAML 1.2 and JSON both have (its section 10.2, "JSON
-// Schema"): what looks like a number is one only as JSON writes it, and reaches Parse
-// letter for letter, while on, off, yes and dates are texts. What has a meaning that
-// readers of YAML differ in is refused, as are aliases, of which a few lines may
-// mean gigabytes. The error is a *TextError.
+// FromYAML converts a rule or schedule from YAML to JSON. JSON input is returned
+// unchanged.
+//
+// It follows the JSON schema of YAML 1.2 (section 10.2): numbers must use JSON syntax and
+// are copied verbatim, while on, off, yes and dates are strings. It rejects constructs on
+// which YAML parsers disagree, and aliases, which can expand a few lines to gigabytes.
+// The error is a *TextError.
 func FromYAML(text []byte) ([]byte, error) {
 	if jsontext.Value(text).IsValid() {
 		return text, nil
 	}
 	if len(text) > MaxRule {
-		return nil, &TextError{Msg: fmt.Sprintf("it is larger than %d bytes", MaxRule)}
+		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxRule)}
 	}
-	// The tree of nodes, and not values, for those have lost how they were written.
-	from := yaml.NewDecoder(bytes.NewReader(text))
+	// Decode nodes rather than values to preserve the source text of scalars.
+	dec := yaml.NewDecoder(bytes.NewReader(text))
 	var document, second yaml.Node
-	switch err := from.Decode(&document); {
+	switch err := dec.Decode(&document); {
 	case errors.Is(err, io.EOF):
-		return nil, errNothing
+		return nil, errEmpty
 	case err != nil:
-		return nil, unread(err)
+		return nil, fromYAMLError(err)
 	}
-	if err := from.Decode(&second); !errors.Is(err, io.EOF) {
-		return nil, &TextError{Msg: "there is more in it than one document"}
+	if err := dec.Decode(&second); !errors.Is(err, io.EOF) {
+		return nil, &TextError{Msg: "input has more than one document"}
 	}
 	return appendYAML(nil, document.Content[0], 0)
 }
@@ -42,9 +43,9 @@ func FromYAML(text []byte) ([]byte, error) {
 func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 	switch {
 	case depth > maxDepth:
-		return nil, misread(n, "it is nested too deeply")
+		return nil, nodeErrorf(n, "value is nested too deeply")
 	case n.Style&yaml.TaggedStyle != 0 && n.ShortTag() != "!!str":
-		return nil, misread(n, "the tag %.100s is not read", n.Tag)
+		return nil, nodeErrorf(n, "unsupported tag %.100s", n.Tag)
 	}
 	var err error
 	switch n.Kind {
@@ -68,9 +69,9 @@ func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 			name := n.Content[i]
 			switch {
 			case name.Kind != yaml.ScalarNode:
-				return nil, misread(name, "a name has to be a text")
+				return nil, nodeErrorf(name, "keys must be strings")
 			case known[name.Value]:
-				return nil, misread(name, "the name %.100q comes twice", name.Value)
+				return nil, nodeErrorf(name, "duplicate key %.100q", name.Value)
 			case i > 0:
 				dst = append(dst, ',')
 			}
@@ -82,11 +83,11 @@ func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 		}
 		return append(dst, '}'), nil
 	default:
-		return nil, misread(n, "aliases are not read: write out what *%.100s stands for", n.Value)
+		return nil, nodeErrorf(n, "aliases are not supported: replace *%.100s with its value", n.Value)
 	}
 }
 
-// jsonNumber is a number as JSON writes it (RFC 8259, section 6).
+// jsonNumber matches a JSON number (RFC 8259, section 6).
 var jsonNumber = regexp.MustCompile(`\A-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?\z`)
 
 const quoted = yaml.DoubleQuotedStyle | yaml.SingleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
@@ -107,23 +108,23 @@ func appendScalar(dst []byte, n *yaml.Node) ([]byte, error) {
 		return append(dst, n.Value...), nil
 	}
 	if tag := n.ShortTag(); tag == "!!int" || tag == "!!float" {
-		return nil, misread(n, "%.100s is a number to some readers only: write it without what JSON does not know, or as a text in quotes", n.Value)
+		return nil, nodeErrorf(n, "%.100s is ambiguous in YAML: write a JSON number or a quoted string", n.Value)
 	}
 	return quote(dst, n.Value), nil
 }
 
-func misread(n *yaml.Node, format string, args ...any) error {
+func nodeErrorf(n *yaml.Node, format string, args ...any) error {
 	return &TextError{n.Line, fmt.Sprintf(format, args...)}
 }
 
-// ToYAML returns a rule or a schedule in JSON as people write it in YAML. [FromYAML]
-// reads it as the same.
+// ToYAML converts a rule or schedule from JSON to block-style YAML. [FromYAML] reverses
+// it.
 func ToYAML(text []byte) ([]byte, error) {
 	var document yaml.Node
 	if err := yaml.Unmarshal(text, &document); err != nil {
-		return nil, unread(err)
+		return nil, fromYAMLError(err)
 	}
-	unfold(&document)
+	resetStyle(&document)
 	var b bytes.Buffer
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
@@ -131,10 +132,10 @@ func ToYAML(text []byte) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// unfold gives each member of an object a line, and takes away quotes that need not be.
-func unfold(n *yaml.Node) {
+// resetStyle selects block style and removes unnecessary quotes.
+func resetStyle(n *yaml.Node) {
 	n.Style = 0
 	for _, part := range n.Content {
-		unfold(part)
+		resetStyle(part)
 	}
 }

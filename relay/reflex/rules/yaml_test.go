@@ -6,11 +6,10 @@ import (
 	"testing"
 )
 
-// YAML is read as the JSON that its writer means: texts as texts, numbers letter for
-// letter.
-func TestYAML(t *testing.T) {
+// Strings stay strings, and numbers are copied verbatim.
+func TestFromYAML(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"a": 1.50, "b": "\ud83d\ude00"}`:         `{"a": 1.50, "b": "\ud83d\ude00"}`, // JSON stays
+		`{"a": 1.50, "b": "\ud83d\ude00"}`:         `{"a": 1.50, "b": "\ud83d\ude00"}`, // JSON is unchanged
 		"kind: on\ntypes: [a, 'b', \"c\"]":         `{"kind":"on","types":["a","b","c"]}`,
 		"a: yes\nb: no\nc: off\nd: y":              `{"a":"yes","b":"no","c":"off","d":"y"}`,
 		"a: 1.50\nb: -0\nc: 1e3\nd: '1'":           `{"a":1.50,"b":-0,"c":1e3,"d":"1"}`,
@@ -28,49 +27,47 @@ func TestYAML(t *testing.T) {
 	} {
 		got, err := FromYAML([]byte(text))
 		if err != nil || string(got) != want {
-			t.Errorf("%q is read as %s, %v", text, got, err)
+			t.Errorf("FromYAML(%q): unexpected result %s, %v", text, got, err)
 		}
 	}
 }
 
-// What readers of YAML differ in, what may grow without bounds, and what is none is
-// refused with its line.
-func TestRefusedYAML(t *testing.T) {
-	for text, says := range map[string]string{
-		"":                             "there is nothing in it",
-		"# nothing":                    "there is nothing in it",
-		"a: 1\n---\nb: 2":              "more in it than one document",
-		"a: &x [1]\nb: *x":             "line 2: aliases are not read",
-		"a: &x {b: 1}\n<<: *x":         "line 2: aliases are not read",
-		"a: &x [*x]":                   "aliases are not read",
-		"a: 1\nb: 2\na: 3":             `line 3: the name "a" comes twice`,
-		"1: a\n'1': b":                 `line 2: the name "1" comes twice`,
-		"a: 010":                       "line 1: 010 is a number to some readers only",
-		"a: 0x1f":                      "is a number to some readers only",
-		"a: 1_000":                     "is a number to some readers only",
-		"a: .5":                        "is a number to some readers only",
-		"a: +1":                        "is a number to some readers only",
-		"a: .inf":                      "is a number to some readers only",
-		"a: !!binary aGk=":             "the tag !!binary is not read",
-		"a: !!int '1'":                 "the tag !!int is not read",
-		"a: !person {}":                "the tag !person is not read",
-		"[a]: 1":                       "line 1: a name has to be a text",
+// Ambiguous, unbounded and malformed YAML is rejected with a line number.
+func TestFromYAMLErrors(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                             "input is empty",
+		"# nothing":                    "input is empty",
+		"a: 1\n---\nb: 2":              "more than one document",
+		"a: &x [1]\nb: *x":             "line 2: aliases are not supported",
+		"a: &x {b: 1}\n<<: *x":         "line 2: aliases are not supported",
+		"a: &x [*x]":                   "aliases are not supported",
+		"a: 1\nb: 2\na: 3":             `line 3: duplicate key "a"`,
+		"1: a\n'1': b":                 `line 2: duplicate key "1"`,
+		"a: 010":                       "line 1: 010 is ambiguous in YAML",
+		"a: 0x1f":                      "is ambiguous in YAML",
+		"a: 1_000":                     "is ambiguous in YAML",
+		"a: .5":                        "is ambiguous in YAML",
+		"a: +1":                        "is ambiguous in YAML",
+		"a: .inf":                      "is ambiguous in YAML",
+		"a: !!binary aGk=":             "unsupported tag !!binary",
+		"a: !!int '1'":                 "unsupported tag !!int",
+		"a: !person {}":                "unsupported tag !person",
+		"[a]: 1":                       "line 1: keys must be strings",
 		"a: [":                         "line 1",
 		"a: b: c":                      "mapping values are not allowed",
 		"\tb: 1":                       "cannot start any token",
 		"a: \xff":                      "UTF-8",
 		strings.Repeat("[", 100):       "line",
-		strings.Repeat("a: 1\n", 14e3): "it is larger than 65536 bytes",
+		strings.Repeat("a: 1\n", 14e3): "input exceeds 65536 bytes",
 		strings.Repeat("[", 70) + strings.Repeat("]", 70) + " #": "nested too deeply",
 	} {
 		got, err := FromYAML([]byte(text))
-		if err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%.40q is read as %s, %v; want %q", text, got, err, says)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("FromYAML(%.40q) = %s, %v, want %q", text, got, err, want)
 		}
 	}
 }
 
-// A rule in YAML is the rule that it is in JSON.
 func TestRuleInYAML(t *testing.T) {
 	text, err := FromYAML([]byte(`
 # Too many errors of one service.
@@ -94,16 +91,15 @@ then:
 	if err != nil {
 		t.Fatal(err)
 	}
-	inJSON, err := Parse([]byte(mixed[2]))
+	inJSON, err := Parse([]byte(sampleRules[2]))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if inYAML.Definition() != inJSON.Definition() || inYAML.Then.Params["url"] != "https://example.com/" {
-		t.Errorf("it is read as %s", text)
+		t.Errorf("YAML rule differs from its JSON form: %s", text)
 	}
 }
 
-// Whatever is read as YAML is JSON.
 func FuzzFromYAML(f *testing.F) {
 	for _, text := range []string{"a: 1\nb: [x, 'y', \"z\"]", "a: &x 1\nb: *x", "- |\n  a\n- >\n  b", "? a\n: b", "%YAML 1.2\n---\na: 1\n..."} {
 		f.Add([]byte(text))
@@ -111,13 +107,13 @@ func FuzzFromYAML(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		got, err := FromYAML(text)
 		if err == nil && !json.Valid(got) {
-			t.Errorf("%q is read as %s", text, got)
+			t.Errorf("FromYAML(%q) = %s, want valid JSON", text, got)
 		}
 	})
 }
 
-// What a rule is in JSON it is as well once it was written as YAML: whatever looks like
-// something else there stays a text.
+// JSON survives a round trip through YAML, including strings that resemble other YAML
+// types.
 func TestToYAML(t *testing.T) {
 	for _, text := range []string{
 		`{"name":"a: b","when":{"filter":{"kind":"on","types":["on","off","yes","~","","null","1","1.0","0x1f","1_000","2026-11-30","12:30:00"]}}}`,
@@ -131,7 +127,7 @@ func TestToYAML(t *testing.T) {
 			continue
 		}
 		if got, err := FromYAML(written); err != nil || string(got) != text {
-			t.Errorf("%s\nis written as\n%s\nand read as\n%s, %v", text, written, got, err)
+			t.Errorf("round trip of %s\nthrough\n%s\nreturned\n%s, %v", text, written, got, err)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package rules
 
-// MarshalJSON returns the rule with everything in it, also what it was read without:
-// the form in which rules are kept and shown. It implements [json.Marshaler].
+// MarshalJSON implements [json.Marshaler]. It includes all defaults; rules are stored and
+// shown in this form.
 func (r Rule) MarshalJSON() ([]byte, error) {
 	var timeout any
 	if r.Timeout != nil {
@@ -12,7 +12,7 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 		{"description", r.Description},
 		{"streams", streams(r.Streams)},
 		{"when", r.When.canonical()},
-		{"scope", record{{"fields", texts(r.Scope.Fields)}}},
+		{"scope", record{{"fields", stringList(r.Scope.Fields)}}},
 		{"then", record{{"action", r.Then.Name}, {"params", r.Then.Params}}},
 		{"retry", r.Retry.canonical()},
 		{"ordering", r.Ordering},
@@ -27,7 +27,7 @@ func (r Retry) canonical() record {
 	return record{
 		{"max_attempts", Int(int64(r.MaxAttempts))},
 		{"backoff", r.Backoff.String()},
-		{"multiplier", Number{fraction: true, float: r.Multiplier}},
+		{"multiplier", Number{isFloat: true, float: r.Multiplier}},
 		{"max_backoff", r.MaxBackoff.String()},
 	}
 }
@@ -35,7 +35,7 @@ func (r Retry) canonical() record {
 func (w When) canonical() record {
 	var dedupe, throttle any
 	if d := w.Dedupe; d != nil {
-		dedupe = record{{"key", texts(d.Key)}, {"within", d.Within.String()}}
+		dedupe = record{{"key", stringList(d.Key)}, {"within", d.Within.String()}}
 	}
 	if t := w.Throttle; t != nil {
 		throttle = record{{"at_most", Int(int64(t.AtMost))}, {"per", t.Per.String()}}
@@ -52,14 +52,14 @@ func (p Count) canonical() record {
 }
 
 func (p Sequence) canonical() record {
-	return record{{"kind", "sequence"}, {"steps", canonicals(p.Steps)}, {"within", p.Within.String()}}
+	return record{{"kind", "sequence"}, {"steps", filterList(p.Steps)}, {"within", p.Within.String()}}
 }
 
 func (p Absence) canonical() record {
 	return record{{"kind", "absence"}, {"within", p.Within.String()}}
 }
 
-func canonicals(filters []Filter) List {
+func filterList(filters []Filter) List {
 	list := make(List, len(filters))
 	for i, f := range filters {
 		list[i] = f.canonical()
@@ -67,16 +67,15 @@ func canonicals(filters []Filter) List {
 	return list
 }
 
-func texts(of []string) List {
-	list := make(List, len(of))
-	for i, s := range of {
+func stringList(values []string) List {
+	list := make(List, len(values))
+	for i, s := range values {
 		list[i] = s
 	}
 	return list
 }
 
-// MarshalJSON returns the schedule with everything in it, also what it was read
-// without. It implements [json.Marshaler].
+// MarshalJSON implements [json.Marshaler]. It includes all defaults.
 func (s Schedule) MarshalJSON() ([]byte, error) {
 	var every, cron any
 	if s.Cron != nil {
@@ -99,5 +98,5 @@ func streams(names []string) any {
 	if names == nil {
 		return nil
 	}
-	return texts(names)
+	return stringList(names)
 }

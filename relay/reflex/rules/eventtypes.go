@@ -5,17 +5,16 @@ import (
 	"slices"
 )
 
-// Waits says whether the rule fires when a time has come rather than at an event:
-// whether its states have deadlines. Such a rule wants to look at each envelope at
-// or behind a deadline, of whatever type.
+// Waits reports whether the rule fires on deadlines rather than on events. Such a rule
+// must evaluate every envelope at or after a deadline, regardless of type.
 func (r *Rule) Waits() bool {
 	_, ok := r.When.Pattern.(Absence)
 	return ok
 }
 
-// EventTypes returns the types of the events that the rule can ever take notice of,
-// sorted; all is true if it may be any. An envelope of another type does nothing but
-// move the rule's clock, which matters only to one that [Rule.Waits].
+// EventTypes returns the sorted event types that the rule can match; all is true if it
+// can match any type. Other envelopes only advance the rule's clock, which matters only
+// if [Rule.Waits] is true.
 func (r *Rule) EventTypes() (types []string, all bool) {
 	if r.types == nil {
 		return nil, true
@@ -23,34 +22,34 @@ func (r *Rule) EventTypes() (types []string, all bool) {
 	return slices.Sorted(maps.Keys(r.types)), false
 }
 
-func (r *Rule) concerns(eventType string) bool { return r.types == nil || r.types[eventType] }
+func (r *Rule) matchesType(eventType string) bool { return r.types == nil || r.types[eventType] }
 
-// typeSet is types of events; nil is all of them.
+// typeSet is a set of event types. Nil means all types.
 type typeSet map[string]bool
 
-func (t typeSet) intersect(with typeSet) typeSet {
+func (t typeSet) intersect(other typeSet) typeSet {
 	if t == nil {
-		return with
+		return other
 	}
 	common := maps.Clone(t)
-	maps.DeleteFunc(common, func(name string, _ bool) bool { return with != nil && !with[name] })
+	maps.DeleteFunc(common, func(name string, _ bool) bool { return other != nil && !other[name] })
 	return common
 }
 
-func (t typeSet) unite(with typeSet) typeSet {
-	if t == nil || with == nil {
+func (t typeSet) union(other typeSet) typeSet {
+	if t == nil || other == nil {
 		return nil
 	}
 	all := maps.Clone(t)
-	maps.Copy(all, with)
+	maps.Copy(all, other)
 	return all
 }
 
-// possible returns what may get past the filter and is of use to the pattern then.
-func (r *Rule) possible() typeSet {
+// relevantTypes returns the types that can pass the filter and affect the rule.
+func (r *Rule) relevantTypes() typeSet {
 	types := r.When.Filter.types()
-	// With a key or in a scope also an event that fits no step leaves something
-	// behind: that its key was seen, or that it is in no scope.
+	// With dedupe or a scope, even an event that matches no step has an effect: its key
+	// is recorded, or it fails for lack of a scope field.
 	if p, ok := r.When.Pattern.(Sequence); ok && r.When.Dedupe == nil && len(r.Scope.Fields) == 0 {
 		types = types.intersect(Any{Of: p.Steps}.types())
 	}
@@ -65,7 +64,7 @@ func (f On) types() typeSet {
 	return types
 }
 
-// types knows those of an event's type itself: it is a field, too.
+// types narrows the set if the filter tests the type field.
 func (f Where) types() typeSet {
 	if f.Field != "type" {
 		return nil
@@ -98,7 +97,7 @@ func (f All) types() (types typeSet) {
 func (f Any) types() typeSet {
 	types := make(typeSet)
 	for _, f := range f.Of {
-		types = types.unite(f.types())
+		types = types.union(f.types())
 	}
 	return types
 }

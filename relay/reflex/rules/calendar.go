@@ -2,7 +2,7 @@ package rules
 
 import "time"
 
-// date is a day on a calendar.
+// date is a calendar date.
 type date struct {
 	year, month, day int
 }
@@ -12,7 +12,7 @@ func dateOf(t time.Time) date {
 	return date{year, int(month), day}
 }
 
-// at returns a time of the day as if the zone were UTC.
+// at returns a wall-clock time on d, expressed in UTC.
 func (d date) at(hour, minute int) time.Time {
 	return time.Date(d.year, time.Month(d.month), d.day, hour, minute, 0, 0, time.UTC)
 }
@@ -39,22 +39,22 @@ func (d date) lastWorkday() int {
 	return last.day
 }
 
-// offsets are those of a zone from UTC in the course of some days.
+// offsets lists the UTC offsets of a time zone over a few days.
 type offsets []offset
 
-// offset is in force from a time on, until the next one is.
+// offset is a UTC offset that applies until the next one starts.
 type offset struct {
 	from time.Time
 	by   time.Duration
 }
 
-// around is how far from UTC a zone may be, and more: a day and a half.
-const around = 36 * time.Hour
+// offsetMargin exceeds the UTC offset of any time zone.
+const offsetMargin = 36 * time.Hour
 
-// offsetsAround returns the offsets that times of a day may have.
+// offsetsAround returns the offsets that can apply on d.
 func offsetsAround(d date, zone *time.Location) (list offsets) {
-	end := d.at(0, 0).Add(24*time.Hour + around)
-	for t := d.at(0, 0).Add(-around).In(zone); ; {
+	end := d.at(0, 0).Add(24*time.Hour + offsetMargin)
+	for t := d.at(0, 0).Add(-offsetMargin).In(zone); ; {
 		_, seconds := t.Zone()
 		list = append(list, offset{t, time.Duration(seconds) * time.Second})
 		_, until := t.ZoneBounds()
@@ -65,15 +65,15 @@ func offsetsAround(d date, zone *time.Location) (list offsets) {
 	}
 }
 
-// instants returns when a clock shows a time, which is given as if the zone were
-// UTC: as often as it does, or, for a fixed time, once, and when the clock leaps
-// over it, when it lands.
-func (o offsets) instants(shown time.Time, fixed bool) (all []time.Time) {
-	for i, this := range o {
-		at := shown.Add(-this.by)
-		if at.Before(this.from) {
-			if i > 0 && fixed && len(all) == 0 && !shown.Add(-o[i-1].by).Before(this.from) {
-				return []time.Time{this.from.UTC()}
+// instants returns every instant at which the local clock shows wall, which is expressed
+// in UTC. If fixed is set, a repeated time yields only its first instant, and a skipped
+// time yields the end of the gap.
+func (o offsets) instants(wall time.Time, fixed bool) (all []time.Time) {
+	for i, current := range o {
+		at := wall.Add(-current.by)
+		if at.Before(current.from) {
+			if i > 0 && fixed && len(all) == 0 && !wall.Add(-o[i-1].by).Before(current.from) {
+				return []time.Time{current.from.UTC()}
 			}
 			continue
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// scheduleVectors are the times of schedules in another implementation.
+// scheduleVectors holds tick times recorded from another implementation.
 type scheduleVectors struct {
 	Cases []struct {
 		Name      string
@@ -32,7 +32,7 @@ type scheduleVectors struct {
 	} `json:"tick_ids"`
 }
 
-// scheduleStep is something that happens to schedules.
+// scheduleStep is one operation of a multi-step vector.
 type scheduleStep struct {
 	Op        string
 	At        time.Time
@@ -47,16 +47,17 @@ type scheduleStep struct {
 	}
 }
 
-// undone are the vectors that we do not follow: see ARCHITECTURE.md, "Decided".
-var undone = map[string][]time.Time{
-	// What is asked for is after the moment that is asked about.
+// scheduleDeviations holds Hearth's results for the vectors that it deliberately does not
+// follow. Nil means that the schedule is rejected.
+var scheduleDeviations = map[string][]time.Time{
+	// Next always returns a time after its argument.
 	"dst/ny-fold-asked-inside": times("2026-11-02T06:30:00Z", "2026-11-03T06:30:00Z"),
 
-	// There are five fields.
+	// Only five-field expressions are supported.
 	"dst/be-six-gap": nil,
 
-	// Changes of half an hour miss nothing: each quarter to an hour comes, those that
-	// the clock shows twice come twice, and those that it leaps over do not.
+	// Half-hour clock changes lose no ticks: repeated times match twice, and only skipped
+	// times are omitted.
 	"dst/lh-45-hourly-fold": times("2026-04-04T12:45:00Z", "2026-04-04T13:45:00Z", "2026-04-04T14:45:00Z",
 		"2026-04-04T15:15:00Z", "2026-04-04T16:15:00Z", "2026-04-04T17:15:00Z"),
 	"dst/lh-45-hourly-gap": times("2026-10-03T14:15:00Z", "2026-10-03T15:15:00Z", "2026-10-03T15:45:00Z",
@@ -75,21 +76,20 @@ func times(texts ...string) (list []time.Time) {
 	return list
 }
 
-// TestSchedules holds schedules to the same times as elsewhere, over changes of
-// clocks in many zones.
+// TestSchedules checks the vectors, which cover clock changes in many time zones.
 func TestSchedules(t *testing.T) {
 	for _, c := range readSchedules(t).Cases {
 		t.Run(c.Name, func(t *testing.T) {
 			if c.Kind == "checks" {
-				check(t, c.Schedules, c.Ops)
+				checkScheduleSteps(t, c.Schedules, c.Ops)
 				return
 			}
 			s, err := ParseSchedule(c.Schedule)
-			own, ours := undone[c.Name]
+			override, deviates := scheduleDeviations[c.Name]
 			switch {
-			case ours && own == nil || c.Kind == "valid" && !c.Valid:
+			case deviates && override == nil || c.Kind == "valid" && !c.Valid:
 				if err == nil {
-					t.Error("it is taken for a schedule")
+					t.Error("ParseSchedule succeeded, want an error")
 				}
 				return
 			case err != nil:
@@ -98,39 +98,39 @@ func TestSchedules(t *testing.T) {
 			switch c.Kind {
 			case "next":
 				want := c.Next
-				if ours {
-					want = own
+				if deviates {
+					want = override
 				}
 				var got []time.Time
 				for at := s.Next(c.After); len(got) < len(want); at = s.Next(at) {
 					got = append(got, at.UTC())
 				}
 				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("the next ones (-want +got): %s", diff)
+					t.Errorf("Next mismatch (-want +got): %s", diff)
 				}
-				if ours && slices.EqualFunc(c.Next[:min(len(want), len(c.Next))], got, time.Time.Equal) {
-					t.Error("it does follow the vector")
+				if deviates && slices.EqualFunc(c.Next[:min(len(want), len(c.Next))], got, time.Time.Equal) {
+					t.Error("result matches the vector but is listed as a deviation")
 				}
 			case "due":
 				if diff := cmp.Diff(c.Due, s.Due(c.Last, c.Now), cmp.Comparer(time.Time.Equal), cmp.Transformer("list", func(l []time.Time) []time.Time {
 					return append([]time.Time{}, l...)
 				})); diff != "" {
-					t.Errorf("the due ones (-want +got): %s", diff)
+					t.Errorf("Due mismatch (-want +got): %s", diff)
 				}
 			}
 		})
 	}
 }
 
-// check lets schedules look at the clock again and again. The first look starts the
-// timetable; there is none before the stream is there.
-func check(t *testing.T, schedules []json.RawMessage, steps []scheduleStep) {
+// checkScheduleSteps polls the schedules at each step. A schedule starts at the first
+// poll after the stream was created.
+func checkScheduleSteps(t *testing.T, schedules []json.RawMessage, steps []scheduleStep) {
 	t.Helper()
 	last := make(map[string]time.Time)
-	begun := false
+	streamExists := false
 	for _, step := range steps {
 		if step.Op == "publish" {
-			begun = true
+			streamExists = true
 			continue
 		}
 		if step.Schedules != nil {
@@ -142,7 +142,7 @@ func check(t *testing.T, schedules []json.RawMessage, steps []scheduleStep) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !begun {
+			if !streamExists {
 				continue
 			}
 			if _, known := last[s.Name]; !known {
@@ -159,19 +159,18 @@ func check(t *testing.T, schedules []json.RawMessage, steps []scheduleStep) {
 			want = append(want, tick.ID)
 		}
 		if diff := cmp.Diff(want, ids); diff != "" {
-			t.Errorf("at %s the ticks (-want +got): %s", step.At, diff)
+			t.Errorf("at %s: ticks mismatch (-want +got): %s", step.At, diff)
 		}
 		if diff := cmp.Diff(step.Expect.Last, last, cmp.Comparer(time.Time.Equal)); diff != "" {
-			t.Errorf("at %s the last ones (-want +got): %s", step.At, diff)
+			t.Errorf("at %s: last ticks mismatch (-want +got): %s", step.At, diff)
 		}
 	}
 }
 
-// The id of a tick is the same as elsewhere.
 func TestTickIDs(t *testing.T) {
 	for _, v := range readSchedules(t).TickIDs {
 		if got := TickID(v.Schedule, v.At); got != v.ID {
-			t.Errorf("%s: %s", v.Name, got)
+			t.Errorf("%s: unexpected ID %s", v.Name, got)
 		}
 	}
 }

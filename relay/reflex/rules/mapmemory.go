@@ -2,19 +2,19 @@ package rules
 
 import "container/heap"
 
-// Recall is a memory for a rule that is tried out: it lasts as long as the
-// program. The zero value is ready to use.
-type Recall struct {
+// MapMemory is a [Memory] that is not persisted, for dry runs. The zero value is ready to
+// use.
+type MapMemory struct {
 	states map[string]*State
-	queue  queue // of scopes that wait, each once, by deadlines that they had at least
+	queue  deadlineHeap // one item per waiting scope
 	queued map[string]bool
 }
 
 // Load implements [Memory].
-func (r *Recall) Load(scope string) (*State, error) { return r.states[scope], nil }
+func (r *MapMemory) Load(scope string) (*State, error) { return r.states[scope], nil }
 
 // Save implements [Memory].
-func (r *Recall) Save(scope string, s *State) error {
+func (r *MapMemory) Save(scope string, s *State) error {
 	if s == nil {
 		delete(r.states, scope)
 		return nil
@@ -25,14 +25,14 @@ func (r *Recall) Save(scope string, s *State) error {
 	r.states[scope] = s
 	if s.Deadline != 0 && !r.queued[scope] {
 		r.queued[scope] = true
-		heap.Push(&r.queue, waiting{s.Deadline, scope})
+		heap.Push(&r.queue, deadlineItem{s.Deadline, scope})
 	}
 	return nil
 }
 
-// Due implements [Memory]. A deadline moves back with each event, so that a scope
-// takes its new place only when its turn at the old one comes.
-func (r *Recall) Due(at int64) (string, error) {
+// Due implements [Memory]. Every matching event postpones a deadline, so a heap item is
+// updated only when it reaches the top.
+func (r *MapMemory) Due(at int64) (string, error) {
 	for len(r.queue) > 0 && r.queue[0].deadline <= at {
 		first := &r.queue[0]
 		s := r.states[first.scope]
@@ -50,8 +50,8 @@ func (r *Recall) Due(at int64) (string, error) {
 	return "", nil
 }
 
-// Deadlines returns when absences fire that are waited for, by scope.
-func (r *Recall) Deadlines() map[string]int64 {
+// Deadlines returns the pending absence deadlines by scope.
+func (r *MapMemory) Deadlines() map[string]int64 {
 	deadlines := make(map[string]int64)
 	for scope, s := range r.states {
 		if s.Deadline != 0 {
@@ -61,22 +61,22 @@ func (r *Recall) Deadlines() map[string]int64 {
 	return deadlines
 }
 
-// waiting is a scope with the time at which it is due, or one before.
-type waiting struct {
+// deadlineItem is a scope and a lower bound on its deadline.
+type deadlineItem struct {
 	deadline int64
 	scope    string
 }
 
-// queue implements [heap.Interface].
-type queue []waiting
+// deadlineHeap implements [heap.Interface].
+type deadlineHeap []deadlineItem
 
-func (q queue) Len() int { return len(q) }
-func (q queue) Less(i, j int) bool {
+func (q deadlineHeap) Len() int { return len(q) }
+func (q deadlineHeap) Less(i, j int) bool {
 	return q[i].deadline < q[j].deadline || q[i].deadline == q[j].deadline && q[i].scope < q[j].scope
 }
-func (q queue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *queue) Push(x any)   { *q = append(*q, x.(waiting)) }
-func (q *queue) Pop() any {
+func (q deadlineHeap) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
+func (q *deadlineHeap) Push(x any)   { *q = append(*q, x.(deadlineItem)) }
+func (q *deadlineHeap) Pop() any {
 	last := (*q)[len(*q)-1]
 	*q = (*q)[:len(*q)-1]
 	return last

@@ -10,7 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// record is an object whose members have an order for people.
+// record is a JSON object with ordered members.
 type record []member
 
 type member struct {
@@ -18,23 +18,22 @@ type member struct {
 	value any
 }
 
-// form is how values are written.
-type form struct {
-	sorted bool // members of records by their names, else as they stand
+// encoder writes values as JSON.
+type encoder struct {
+	sorted bool // sort record members by name
 	quote  func(dst []byte, s string) []byte
 }
 
 var (
-	// canonical is one form only: everything beyond ASCII escaped.
-	canonical = form{sorted: true, quote: quoteASCII}
+	// canonical sorts members and escapes non-ASCII characters.
+	canonical = encoder{sorted: true, quote: quoteASCII}
 
-	// readable is for people: texts as they are.
-	readable = form{quote: quote}
+	// readable keeps record order and non-ASCII characters.
+	readable = encoder{quote: quote}
 )
 
-// Text returns a value as JSON in one form only: without blanks, the members of
-// objects in the order of their names, everything beyond ASCII escaped, numbers
-// with their kind. Scopes are told apart by it.
+// Text returns the canonical JSON of v, as used in scope keys: no whitespace, sorted
+// members, non-ASCII characters escaped, and integers distinct from floats.
 func Text(v any) string { return string(canonical.append(nil, v)) }
 
 // MarshalJSON implements [json.Marshaler].
@@ -46,7 +45,7 @@ func (l List) MarshalJSON() ([]byte, error) { return readable.append(nil, l), ni
 // MarshalJSON implements [json.Marshaler].
 func (n Number) MarshalJSON() ([]byte, error) { return n.appendText(nil), nil }
 
-func (f form) append(dst []byte, v any) []byte {
+func (f encoder) append(dst []byte, v any) []byte {
 	switch v := v.(type) {
 	case bool:
 		return strconv.AppendBool(dst, v)
@@ -82,7 +81,7 @@ func (f form) append(dst []byte, v any) []byte {
 	return append(dst, "null"...)
 }
 
-func (f form) appendMember(dst []byte, i int, m member) []byte {
+func (f encoder) appendMember(dst []byte, i int, m member) []byte {
 	if i > 0 {
 		dst = append(dst, ',')
 	}
@@ -90,9 +89,9 @@ func (f form) appendMember(dst []byte, i int, m member) []byte {
 	return f.append(dst, m.value)
 }
 
-// quote writes a text as the shortest JSON that it has.
+// quote appends s as a JSON string with minimal escaping.
 func quote(dst []byte, s string) []byte {
-	dst, _ = jsontext.AppendQuote(dst, s) // what is no UTF-8 is replaced
+	dst, _ = jsontext.AppendQuote(dst, s) // invalid UTF-8 is replaced
 	return dst
 }
 

@@ -1,0 +1,102 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// Refusal explains to a user why the filter rejects an envelope. It returns "" if the
+// filter matches or fails.
+func (r *Rule) Refusal(e *Envelope) string {
+	e.searched, e.cost = 0, 0
+	if reason := mismatch(r.When.Filter, e); reason != "" || r.matchesType(e.Type) {
+		return reason
+	}
+	return fmt.Sprintf("no step matches type %s", formatValue(e.Type))
+}
+
+// mismatch explains why f rejects an envelope. For All it explains the first rejection.
+func mismatch(f Filter, e *Envelope) string {
+	if ok, err := f.matches(e); ok || err != nil {
+		return ""
+	}
+	switch f := f.(type) {
+	case On:
+		return fmt.Sprintf("type is %s, expected %s", formatValue(e.Type), formatAlternatives(stringList(f.Types)))
+	case Where:
+		return f.mismatch(e)
+	case All:
+		for _, part := range f.Of {
+			if reason := mismatch(part, e); reason != "" {
+				return reason
+			}
+		}
+	case Any:
+		var all []string
+		for _, part := range f.Of {
+			if reason := mismatch(part, e); reason != "" && len(all) < maxAlternatives {
+				all = append(all, reason)
+			}
+		}
+		return strings.Join(all, "; ")
+	case Not:
+		return "the event is excluded by a not filter"
+	case CEL:
+		return fmt.Sprintf("expression %s is not true", truncate(f.Expression))
+	}
+	return ""
+}
+
+// opPhrases describes the value that each operator expects.
+var opPhrases = map[string]string{
+	"eq": "", "ne": "anything but ", "lt": "less than ", "le": "at most ", "gt": "more than ", "ge": "at least ",
+	"in": "", "contains": "a value containing ", "matches": "a string matching ",
+}
+
+func (f Where) mismatch(e *Envelope) string {
+	v, found, _ := e.Event.field(f.Field)
+	switch {
+	case !found:
+		return fmt.Sprintf("field %s is missing", formatValue(f.Field))
+	case f.Op == "exists":
+		return fmt.Sprintf("field %s is present", formatValue(f.Field))
+	}
+	wanted := formatValue(f.Value)
+	if list, ok := f.Value.(List); ok && f.Op == "in" {
+		wanted = formatAlternatives(list)
+	}
+	return fmt.Sprintf("%s is %s, expected %s%s", formatValue(f.Field), formatValue(v), opPhrases[f.Op], wanted)
+}
+
+const (
+	// maxAlternatives limits the alternatives listed in an explanation.
+	maxAlternatives = 5
+
+	// maxValueLen limits the bytes of a value quoted in an explanation.
+	maxValueLen = 80
+)
+
+func formatAlternatives(values List) string {
+	var all []string
+	for _, v := range values[:min(len(values), maxAlternatives)] {
+		all = append(all, formatValue(v))
+	}
+	if more := len(values) - len(all); more > 0 {
+		all = append(all, fmt.Sprintf("one of %d others", more))
+	}
+	return strings.Join(all, " or ")
+}
+
+func formatValue(v any) string { return truncate(string(readable.append(nil, v))) }
+
+func truncate(text string) string {
+	if len(text) <= maxValueLen {
+		return text
+	}
+	end := maxValueLen
+	for !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return text[:end] + "…"
+}
