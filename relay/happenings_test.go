@@ -240,7 +240,7 @@ func TestRefusalsAreTold(t *testing.T) {
 		h.append(t, "default", "notes")
 		local := access.Visitor{Space: "default", Loopback: true}
 		h.news.refused(local, "epoch_behind", "write", "notes")
-		time.Sleep(2 * time.Second)
+		time.Sleep(roundEvery / 2)
 		for range 5 {
 			h.news.refused(local, "epoch_behind", "write", "tasks")
 			h.news.refused(access.Visitor{Space: "default", Key: "k1"}, "too_large", "write", "notes")
@@ -268,7 +268,7 @@ func TestDiskIsTold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHouse(t, reflex.DiskRoom, reflex.StreamsMoved, reflex.StreamsCreated)
 		h.room.Store(scarce - 1)
-		time.Sleep(time.Hour) // there is nobody to tell
+		time.Sleep(time.Hour + diskEvery/2) // there is nobody to tell
 		h.append(t, "default", "notes")
 		time.Sleep(2 * time.Second)
 		want := toldIn(t, h.Store, "default")
