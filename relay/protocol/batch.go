@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// The keys of a batch.
+// CBOR map keys of a batch.
 const (
 	batchEpoch   = 0
 	batchEntries = 1
@@ -16,24 +16,24 @@ const (
 	batchFirst   = 3
 )
 
-// Batch is what a writer sends ("batch").
+// Batch is the body of an append request.
 type Batch struct {
 	Epoch   uint32
 	Entries Entries
-	Stream  *Identity // the incarnation that the writer means, if it says
-	First   *uint64   // the position that the first entry has to get, if it says
+	Stream  *Identity // expected stream identity; optional
+	First   *uint64   // required position of the first entry; optional
 }
 
-// Entries are the entries of a batch, in the encoding in which they came. They
-// are not spread into a slice of slices: a body may hold millions of entries
-// of no bytes, whose slice headers would take two dozen times its own size.
+// Entries holds the entries of a batch in wire encoding. It is not a [][]byte because a
+// body can hold millions of empty entries, whose slice headers would take 24 times the
+// size of the body.
 type Entries struct {
-	items []byte // byte strings of known length, one after the other
+	items []byte // concatenated definite-length byte strings
 	count int
 	bytes int
 }
 
-// NewEntries returns entries with the given bytes.
+// NewEntries returns a list with one entry per argument.
 func NewEntries(data ...[]byte) Entries {
 	var e Entries
 	for _, d := range data {
@@ -44,8 +44,8 @@ func NewEntries(data ...[]byte) Entries {
 	return e
 }
 
-// Add returns e with an entry behind it. Both share memory as with append: only
-// one of those that an e was added to may be used.
+// Add appends an entry. As with append, the result may share memory with e, so do not
+// call Add twice on the same value.
 func (e Entries) Add(data []byte) Entries {
 	e.items = slices.Grow(e.items, headSize(uint64(len(data)))+len(data))
 	e.items = append(appendHead(e.items, majorBytes, uint64(len(data))), data...)
@@ -54,14 +54,13 @@ func (e Entries) Add(data []byte) Entries {
 	return e
 }
 
-// Len returns how many entries there are.
+// Len returns the number of entries.
 func (e Entries) Len() int { return e.count }
 
-// Bytes returns how many bytes the entries have together.
+// Bytes returns the total size of the entry data.
 func (e Entries) Bytes() int { return e.bytes }
 
-// All goes through the entries in their order. Their bytes are the batch's own:
-// they must not be changed.
+// All iterates over the entries in order. The caller must not modify the data.
 func (e Entries) All() iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for rest := e; rest.count > 0; {
@@ -73,17 +72,17 @@ func (e Entries) All() iter.Seq[[]byte] {
 	}
 }
 
-// Next returns the first entry and those behind it. There must be one.
+// Next returns the first entry and the remaining ones. e must not be empty.
 func (e Entries) Next() (data []byte, rest Entries) {
 	s := scanner{body: e.items}
 	data, err := s.bytes()
 	if err != nil {
-		return nil, Entries{} // the items were checked when they were taken in
+		return nil, Entries{} // items were validated on construction
 	}
-	return data, Entries{items: e.items[s.at:], count: e.count - 1, bytes: e.bytes - len(data)}
+	return data, Entries{items: e.items[s.pos:], count: e.count - 1, bytes: e.bytes - len(data)}
 }
 
-// Sealed says whether every entry is sealed.
+// Sealed reports whether e is non-empty and every entry is sealed.
 func (e Entries) Sealed() bool {
 	for data := range e.All() {
 		if !Sealed(data) {
@@ -93,21 +92,21 @@ func (e Entries) Sealed() bool {
 	return e.count > 0
 }
 
-// Sealed says whether an entry starts like a sealed blob ('S', version 1) or a
-// lock ('L', version 1). Both begin with random bytes soon after, so that the
-// same bytes in a second batch can only be a repeat of the first.
+// Sealed reports whether data starts like a sealed blob ('S', version 1) or a lock ('L',
+// version 1). Both contain a random nonce, so a second batch with the same bytes can only
+// be a retry.
 func Sealed(data []byte) bool {
 	return len(data) >= 2 && (data[0] == 'S' || data[0] == 'L') && data[1] == 1
 }
 
-// batchKeyTag starts the hash that names a batch by its content.
+// batchKeyTag is the domain separator of the batch key hash.
 const batchKeyTag = "efema/batch/v1"
 
-// Key returns what names the batch by its content.
+// Key returns the content hash of the batch; see [BatchKey].
 func (b Batch) Key() [32]byte { return BatchKey(b.Epoch, b.Entries.Len(), b.Entries.All()) }
 
-// BatchKey returns what names a batch of so many entries by its content: the
-// SHA-256 of its epoch and its entries.
+// BatchKey returns the content hash of a batch with count entries: a SHA-256 over its
+// epoch and entries.
 func BatchKey(epoch uint32, count int, entries iter.Seq[[]byte]) [32]byte {
 	h := sha256.New()
 	head := binary.BigEndian.AppendUint32([]byte(batchKeyTag), epoch)
@@ -145,11 +144,12 @@ func (b Batch) Append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeBatch reads a body that is one batch. It is as strict as the known
-// relays: known fields only in their plain form, keys only integers that fit 64
-// bits with a sign, and nothing behind the map. Unknown keys are passed over,
-// and of a key that comes twice the last one holds. A batch without entries
-// decodes. Its entries share the body's memory. The error is a *DecodeError.
+// DecodeBatch decodes a request body. Like the reference relay, it requires known fields
+// to be untagged and of definite length, keys to fit an int64, and no trailing bytes.
+// Unknown keys are skipped, the last of duplicate keys wins, and an empty batch is
+// accepted.
+//
+// The entries alias body. Errors are of type [*DecodeError].
 func DecodeBatch(body []byte) (Batch, error) {
 	s := scanner{body: body}
 	h, err := s.next()
@@ -161,24 +161,24 @@ func DecodeBatch(body []byte) (Batch, error) {
 	}
 	var d batchDecoder
 	for i := uint64(0); h.info == indefinite || i < h.arg; i++ {
-		if h.info == indefinite && s.has(breakCode) {
+		if h.info == indefinite && s.accept(breakCode) {
 			break
 		}
 		if err := d.field(&s); err != nil {
 			return Batch{}, err
 		}
 	}
-	if s.left() > 0 {
-		return Batch{}, s.fail("bytes after the message")
+	if s.remaining() > 0 {
+		return Batch{}, s.fail("trailing data")
 	}
 	if !d.hasEpoch || !d.hasEntries {
-		return Batch{}, s.fail("the epoch or the entries are missing")
+		return Batch{}, s.fail("missing epoch or entries")
 	}
 	return d.batch, nil
 }
 
-// batchDecoder holds what the batch points to, so that a key that comes a
-// million times is not allocated as often.
+// batchDecoder owns the values that the batch points to, so that repeated keys do not
+// allocate.
 type batchDecoder struct {
 	batch                Batch
 	stream               Identity
@@ -186,16 +186,16 @@ type batchDecoder struct {
 	hasEpoch, hasEntries bool
 }
 
-// field reads one key with its value.
+// field reads one key-value pair.
 func (d *batchDecoder) field(s *scanner) error {
-	start := s.at
+	start := s.pos
 	key, err := s.next()
 	if err != nil {
 		return err
 	}
 	if key.major != majorUint && key.major != majorNegint || key.arg > math.MaxInt64 {
-		s.at = start
-		return s.fail("a key that is not an integer of 64 bits")
+		s.pos = start
+		return s.fail("map key is not a 64-bit integer")
 	}
 	if key.major == majorNegint {
 		return s.skip()
@@ -211,7 +211,7 @@ func (d *batchDecoder) field(s *scanner) error {
 		return err
 	case batchStream:
 		d.batch.Stream = nil
-		if s.has(nullCode) {
+		if s.accept(nullCode) {
 			return nil
 		}
 		d.stream, err = s.identity()
@@ -219,7 +219,7 @@ func (d *batchDecoder) field(s *scanner) error {
 		return err
 	case batchFirst:
 		d.batch.First = nil
-		if s.has(nullCode) {
+		if s.accept(nullCode) {
 			return nil
 		}
 		d.first, err = s.uint(math.MaxUint64)
@@ -230,21 +230,21 @@ func (d *batchDecoder) field(s *scanner) error {
 	}
 }
 
-// entries reads an array of known length of byte strings.
+// entries reads a definite-length array of byte strings.
 func (s *scanner) entries() (Entries, error) {
-	start := s.at
+	start := s.pos
 	h, err := s.next()
 	if err != nil {
 		return Entries{}, err
 	}
 	if h.major != majorArray || h.info == indefinite {
-		s.at = start
-		return Entries{}, s.fail("expected an array of known length")
+		s.pos = start
+		return Entries{}, s.fail("expected a definite-length array")
 	}
-	if h.arg > uint64(s.left()) {
-		return Entries{}, s.fail("the body ends too early")
+	if h.arg > uint64(s.remaining()) {
+		return Entries{}, s.fail("unexpected end of body")
 	}
-	start = s.at
+	start = s.pos
 	e := Entries{count: int(h.arg)}
 	for range e.count {
 		data, err := s.bytes()
@@ -253,20 +253,19 @@ func (s *scanner) entries() (Entries, error) {
 		}
 		e.bytes += len(data)
 	}
-	e.items = s.body[start:s.at]
+	e.items = s.body[start:s.pos]
 	return e, nil
 }
 
-// identity reads an identity.
 func (s *scanner) identity() (Identity, error) {
-	start := s.at
+	start := s.pos
 	b, err := s.bytes()
 	if err != nil {
 		return Identity{}, err
 	}
 	if len(b) != len(Identity{}) {
-		s.at = start
-		return Identity{}, s.fail("an identity of %d bytes", len(b))
+		s.pos = start
+		return Identity{}, s.fail("invalid identity length %d", len(b))
 	}
 	return Identity(b), nil
 }

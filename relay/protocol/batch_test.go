@@ -13,7 +13,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// plainBatch is a batch as another encoder sees it.
+// plainBatch is a batch in a form that the cbor library can encode.
 type plainBatch struct {
 	Epoch   uint32             `cbor:"0,keyasint"`
 	Entries [][]byte           `cbor:"1,keyasint"`
@@ -29,28 +29,27 @@ func plain(b protocol.Batch) plainBatch {
 	return plainBatch{b.Epoch, entries, b.Stream, b.First}
 }
 
-// whole compares byte strings at once: to look for the difference in long ones
-// takes longer than all else.
-var whole = cmp.Comparer(bytes.Equal)
+// equateBytes compares byte slices directly. Diffing long ones would dominate the test
+// time.
+var equateBytes = cmp.Comparer(bytes.Equal)
 
-var batch = rapid.Custom(func(t *rapid.T) plainBatch {
+var genBatch = rapid.Custom(func(t *rapid.T) plainBatch {
 	p := plainBatch{
-		Epoch:   uint32(number.Draw(t, "epoch")),
-		Entries: rapid.SliceOfN(data, 0, 10).Draw(t, "entries"),
+		Epoch:   uint32(genNumber.Draw(t, "epoch")),
+		Entries: rapid.SliceOfN(genData, 0, 10).Draw(t, "entries"),
 	}
-	if rapid.Bool().Draw(t, "names a stream") {
-		id := identity.Draw(t, "stream")
+	if rapid.Bool().Draw(t, "has stream") {
+		id := genIdentity.Draw(t, "stream")
 		p.Stream = &id
 	}
-	if rapid.Bool().Draw(t, "names a position") {
-		first := number.Draw(t, "first")
+	if rapid.Bool().Draw(t, "has first") {
+		first := genNumber.Draw(t, "first")
 		p.First = &first
 	}
 	return p
 })
 
-// Batches are written byte for byte as the known client writes them, named by
-// the same keys, and read back whole.
+// Encoding and keys match the reference client, and decoding round-trips.
 func TestBatchVectors(t *testing.T) {
 	v := readVectors(t)
 	for _, v := range slices.Concat(v.Batch, v.Stream.Batches) {
@@ -72,8 +71,7 @@ func TestBatchVectors(t *testing.T) {
 	}
 }
 
-// A batch's key is that of the contract's additions, and takes no notice of the
-// stream and position that the batch names.
+// The key matches the vectors and ignores Stream and First.
 func TestBatchKeyVectors(t *testing.T) {
 	for _, v := range readVectors(t).BatchKey {
 		b := v.batch()
@@ -82,12 +80,12 @@ func TestBatchKeyVectors(t *testing.T) {
 		}
 		b.Stream, b.First = new(protocol.Identity{1}), new(uint64(7))
 		if key := b.Key(); !bytes.Equal(key[:], v.Key) {
-			t.Errorf("Key of epoch %d, %x with a place = %x, want %x", v.Epoch, v.Entries, key, v.Key)
+			t.Errorf("Key of epoch %d, %x with Stream and First = %x, want %x", v.Epoch, v.Entries, key, v.Key)
 		}
 	}
 }
 
-// Just those bodies decode that the known relay takes, to what it reads in them.
+// DecodeBatch accepts the same bodies as the reference relay, with the same results.
 func TestDecodeBatchVectors(t *testing.T) {
 	for _, v := range readVectors(t).Decode {
 		t.Run(v.Why, func(t *testing.T) {
@@ -108,27 +106,27 @@ func TestDecodeBatchVectors(t *testing.T) {
 	}
 }
 
-// A refusal says what is wrong and where, so that whoever wrote the body finds it.
-func TestDecodeBatchSaysWhere(t *testing.T) {
+// Errors state the reason and the offset.
+func TestDecodeBatchErrors(t *testing.T) {
 	tests := []struct {
 		body []byte
 		want string
 	}{
-		{nil, "the body ends too early at byte 0"},
+		{nil, "unexpected end of body at byte 0"},
 		{[]byte{0x80}, "expected a map at byte 0"},
 		{[]byte{0xa2, 0x00, 0xf6}, "expected an unsigned integer of at most 4294967295 at byte 2"},
-		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x9f, 0xff}, "expected an array of known length at byte 4"},
-		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x81, 0x60}, "expected a byte string of known length at byte 5"},
-		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x02, 0x41, 0x00}, "an identity of 1 bytes at byte 6"},
+		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x9f, 0xff}, "expected a definite-length array at byte 4"},
+		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x81, 0x60}, "expected a definite-length byte string at byte 5"},
+		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x02, 0x41, 0x00}, "invalid identity length 1 at byte 6"},
 		{
 			append([]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x02, 0x51}, make([]byte, 17)...),
-			"an identity of 17 bytes at byte 6",
+			"invalid identity length 17 at byte 6",
 		},
-		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x61, 'a', 0x00}, "a key that is not an integer of 64 bits at byte 5"},
-		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0xff}, "a key that is not an integer of 64 bits at byte 5"},
-		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x18, 99, 0xff}, "a break out of place at byte 7"},
-		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x80, 0x00}, "bytes after the message at byte 5"},
-		{[]byte{0xa1, 0x00, 0x01}, "the epoch or the entries are missing at byte 3"},
+		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x61, 'a', 0x00}, "map key is not a 64-bit integer at byte 5"},
+		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0xff}, "map key is not a 64-bit integer at byte 5"},
+		{[]byte{0xa3, 0x00, 0x01, 0x01, 0x80, 0x18, 99, 0xff}, "unexpected break code at byte 7"},
+		{[]byte{0xa2, 0x00, 0x01, 0x01, 0x80, 0x00}, "trailing data at byte 5"},
+		{[]byte{0xa1, 0x00, 0x01}, "missing epoch or entries at byte 3"},
 	}
 	for _, test := range tests {
 		if _, err := protocol.DecodeBatch(test.body); err == nil || err.Error() != test.want {
@@ -137,11 +135,10 @@ func TestDecodeBatchSaysWhere(t *testing.T) {
 	}
 }
 
-// Append writes what an independent encoder writes, and DecodeBatch reads it
-// back as it was.
+// Append matches an independent encoder, and DecodeBatch inverts it.
 func TestBatchRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p := batch.Draw(t, "batch")
+		p := genBatch.Draw(t, "batch")
 		want, err := cbor.Marshal(p)
 		if err != nil {
 			t.Fatal(err)
@@ -152,27 +149,26 @@ func TestBatchRoundTrip(t *testing.T) {
 		if got := b.Append([]byte("before")); !bytes.Equal(got, append([]byte("before"), want...)) {
 			t.Fatalf("Append = %x, want %x", got, want)
 		}
-		again, err := protocol.DecodeBatch(want)
+		decoded, err := protocol.DecodeBatch(want)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(p, plain(again), whole); diff != "" {
+		if diff := cmp.Diff(p, plain(decoded), equateBytes); diff != "" {
 			t.Fatalf("read back (-want +got):\n%s", diff)
 		}
 		size := len(slices.Concat(p.Entries...))
-		for _, e := range []protocol.Entries{b.Entries, again.Entries} {
+		for _, e := range []protocol.Entries{b.Entries, decoded.Entries} {
 			if e.Len() != len(p.Entries) || e.Bytes() != size {
 				t.Fatalf("%d entries of %d bytes, want %d of %d", e.Len(), e.Bytes(), len(p.Entries), size)
 			}
 		}
-		if b.Key() != again.Key() {
-			t.Fatal("read back, the batch has another key")
+		if b.Key() != decoded.Key() {
+			t.Fatal("key changed in the round trip")
 		}
 	})
 }
 
-// All goes through the entries as often as it is asked to, and stops when its
-// reader does.
+// The iterator is reusable and supports early exit.
 func TestEntriesAll(t *testing.T) {
 	all := protocol.NewEntries([]byte("a"), []byte("b"), []byte("c")).All()
 	for range 2 {
@@ -188,11 +184,10 @@ func TestEntriesAll(t *testing.T) {
 	}
 }
 
-// Next takes one entry after the other from the front, and always knows how much
-// is left.
+// Next yields entries in order and updates Len and Bytes.
 func TestEntriesNext(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := rapid.SliceOfN(data, 0, 10).Draw(t, "entries")
+		want := rapid.SliceOfN(genData, 0, 10).Draw(t, "entries")
 		rest := protocol.NewEntries(want...)
 		for i := range want {
 			if left := len(slices.Concat(want[i:]...)); rest.Len() != len(want)-i || rest.Bytes() != left {
@@ -209,7 +204,7 @@ func TestEntriesNext(t *testing.T) {
 	})
 }
 
-// Growing one entry's bytes leaves its neighbours in the body as they are.
+// Appending to one entry does not overwrite the next.
 func TestEntriesDoNotOverlap(t *testing.T) {
 	body := protocol.Batch{Entries: protocol.NewEntries([]byte("a"), []byte("b"))}.Append(nil)
 	b, err := protocol.DecodeBatch(body)
@@ -224,13 +219,11 @@ func TestEntriesDoNotOverlap(t *testing.T) {
 	}
 }
 
-// Only batches whose every entry begins as sealed blobs and locks do count as
-// sealed.
 func TestSealed(t *testing.T) {
 	v := readVectors(t)
 	for i, b := range v.Stream.Batches {
 		if !b.batch().Entries.Sealed() {
-			t.Errorf("the client's batch %d does not count as sealed", i)
+			t.Errorf("reference batch %d: Sealed = false, want true", i)
 		}
 	}
 	tests := []struct {
@@ -242,11 +235,11 @@ func TestSealed(t *testing.T) {
 		{"sealed", []string{"S\x01…"}, true},
 		{"lock", []string{"L\x01…"}, true},
 		{"both", []string{"L\x01", "S\x01"}, true},
-		{"another version", []string{"S\x02…"}, false},
-		{"a letter alone", []string{"S"}, false},
+		{"unknown version", []string{"S\x02…"}, false},
+		{"missing version", []string{"S"}, false},
 		{"empty", []string{""}, false},
-		{"something else", []string{"hello"}, false},
-		{"something else at the end", []string{"S\x01…", "hello"}, false},
+		{"plain text", []string{"hello"}, false},
+		{"last entry unsealed", []string{"S\x01…", "hello"}, false},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

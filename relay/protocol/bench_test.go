@@ -59,7 +59,7 @@ func BenchmarkEntryAppend(b *testing.B) {
 	}
 }
 
-// BenchmarkDecodeEntry goes through a page of 10,000 entries.
+// BenchmarkDecodeEntry decodes a page of 10,000 entries.
 func BenchmarkDecodeEntry(b *testing.B) {
 	var page []byte
 	for seq := range uint64(protocol.MaxPageEntries) {

@@ -6,7 +6,7 @@ import (
 	"hash"
 )
 
-// genesisTag starts the hash that every chain begins with ("The chain").
+// genesisTag is the domain separator of the genesis hash.
 const genesisTag = "efema/chain/v1/genesis"
 
 // Genesis returns the link at position 0 of a stream.
@@ -14,34 +14,33 @@ func Genesis(stream Identity) Link {
 	return sha256.Sum256(append([]byte(genesisTag), stream[:]...))
 }
 
-// linkHead is the length of what is hashed before an entry's bytes: the link
-// before it, its position, its epoch and its length.
-const linkHead = len(Link{}) + 8 + 4 + 8
+// linkPrefixLen is the number of bytes hashed before an entry's data: previous link,
+// position, epoch and length.
+const linkPrefixLen = len(Link{}) + 8 + 4 + 8
 
-// Chain computes the links of consecutive entries ("The chain"). It is not
-// safe for use by several goroutines.
+// Chain computes the links of consecutive entries. It is not safe for concurrent use.
 type Chain struct {
 	seq  uint64
 	link Link
 	hash hash.Hash
-	head [linkHead]byte
+	head [linkPrefixLen]byte
 }
 
-// NewChain returns a chain that stands at a position with its link.
+// NewChain returns a chain whose current position is seq, with the given link.
 func NewChain(seq uint64, link Link) *Chain {
 	return &Chain{seq: seq, link: link, hash: sha256.New()}
 }
 
-// Move puts the chain to another position with its link.
+// Move resets the chain to the given position and link.
 func (c *Chain) Move(seq uint64, link Link) { c.seq, c.link = seq, link }
 
-// Seq returns the position that the chain stands at.
+// Seq returns the current position.
 func (c *Chain) Seq() uint64 { return c.seq }
 
-// Link returns the link at that position.
+// Link returns the link at the current position.
 func (c *Chain) Link() Link { return c.link }
 
-// Next moves on by one entry and returns its link.
+// Next advances the chain by one entry and returns that entry's link.
 func (c *Chain) Next(epoch uint32, data []byte) Link {
 	c.seq++
 	copy(c.head[:], c.link[:])

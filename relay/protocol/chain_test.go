@@ -12,7 +12,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Chains begin as the known relay's do.
 func TestGenesisVectors(t *testing.T) {
 	for _, v := range readVectors(t).Genesis {
 		if got := protocol.Genesis(protocol.Identity(v.Stream)); !bytes.Equal(got[:], v.Link) {
@@ -21,7 +20,7 @@ func TestGenesisVectors(t *testing.T) {
 	}
 }
 
-// Links are those of the known relay, up to the last position there is.
+// Links match the reference relay, up to the maximum position.
 func TestLinkVectors(t *testing.T) {
 	v := readVectors(t)
 	for _, l := range v.Link {
@@ -37,14 +36,14 @@ func TestLinkVectors(t *testing.T) {
 			t.Errorf("link of entry %d (%d bytes) = %s, want %x", l.Seq, len(data), got, l.Link)
 		}
 		if chain.Seq() != l.Seq || chain.Link() != protocol.Link(l.Link) {
-			t.Errorf("after entry %d the chain stands at %d with %s", l.Seq, chain.Seq(), chain.Link())
+			t.Errorf("after entry %d: Seq = %d, Link = %s", l.Seq, chain.Seq(), chain.Link())
 		}
 	}
 }
 
-// A chain gives every entry the link that the contract's formula gives,
-// whatever lengths follow each other.
-func TestChainIsTheFormula(t *testing.T) {
+// Chain matches a direct implementation of the link formula for any sequence of entry
+// sizes.
+func TestChainMatchesFormula(t *testing.T) {
 	formula := func(previous protocol.Link, seq uint64, epoch uint32, data []byte) protocol.Link {
 		var b bytes.Buffer
 		b.Write(previous[:])
@@ -55,15 +54,15 @@ func TestChainIsTheFormula(t *testing.T) {
 		return sha256.Sum256(b.Bytes())
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		stream := identity.Draw(t, "stream")
+		stream := genIdentity.Draw(t, "stream")
 		want := protocol.Link(sha256.Sum256(append([]byte("efema/chain/v1/genesis"), stream[:]...)))
 		if got := protocol.Genesis(stream); got != want {
 			t.Fatalf("Genesis = %s, want %s", got, want)
 		}
-		seq := number.Draw(t, "seq")
+		seq := genNumber.Draw(t, "seq")
 		chain := protocol.NewChain(seq, want)
 		for range rapid.IntRange(1, 20).Draw(t, "entries") {
-			epoch, data := uint32(number.Draw(t, "epoch")), data.Draw(t, "data")
+			epoch, data := uint32(genNumber.Draw(t, "epoch")), genData.Draw(t, "data")
 			seq++
 			want = formula(want, seq, epoch, data)
 			if got := chain.Next(epoch, data); got != want || chain.Link() != want || chain.Seq() != seq {
@@ -73,18 +72,18 @@ func TestChainIsTheFormula(t *testing.T) {
 	})
 }
 
-// A chain that was moved goes on as one that began there.
+// Move is equivalent to NewChain.
 func TestChainMove(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		seq, previous := number.Draw(t, "seq"), link.Draw(t, "link")
-		epoch, data := uint32(number.Draw(t, "epoch")), data.Draw(t, "data")
+		seq, previous := genNumber.Draw(t, "seq"), genLink.Draw(t, "link")
+		epoch, data := uint32(genNumber.Draw(t, "epoch")), genData.Draw(t, "data")
 		moved := protocol.NewChain(1, protocol.Link{})
 		moved.Next(2, []byte("elsewhere"))
 		moved.Move(seq, previous)
-		began := protocol.NewChain(seq, previous)
-		if moved.Next(epoch, data) != began.Next(epoch, data) || moved.Seq() != began.Seq() || moved.Link() != began.Link() {
-			t.Fatalf("moved, the chain stands at %d with %s, want %d with %s",
-				moved.Seq(), moved.Link(), began.Seq(), began.Link())
+		fresh := protocol.NewChain(seq, previous)
+		if moved.Next(epoch, data) != fresh.Next(epoch, data) || moved.Seq() != fresh.Seq() || moved.Link() != fresh.Link() {
+			t.Fatalf("after Move: got position %d, link %s; want %d, %s",
+				moved.Seq(), moved.Link(), fresh.Seq(), fresh.Link())
 		}
 	})
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// Code is the reason of a refusal, for programs ("Refusals").
+// Code is the machine-readable reason for a refusal.
 type Code string
 
-// The codes of the contract.
+// Codes defined by the v1 contract.
 const (
 	BadRequest           Code = "bad_request"
 	StreamNotFound       Code = "stream_not_found"
@@ -24,23 +24,21 @@ const (
 	Internal             Code = "internal"
 )
 
-// The codes that later relays and this one add. A client keeps those that it
-// does not know.
+// Extension codes. Clients preserve codes that they do not recognize.
 const (
-	HostRefused   Code = "host_refused"   // a Host that is not this relay
-	OriginRefused Code = "origin_refused" // a web page from elsewhere
-	Forbidden     Code = "forbidden"      // known, but not allowed this
-	HTTPSRequired Code = "https_required" // not over a plain connection
-	Unauthorized  Code = "unauthorized"   // no key, or one that is not known
-	WrongKind     Code = "wrong_kind"     // entries for a stream of events
-	OutOfPlace    Code = "out_of_place"   // a batch meant for another position
+	HostRefused   Code = "host_refused"   // Host does not name this relay
+	OriginRefused Code = "origin_refused" // cross-origin browser request
+	Forbidden     Code = "forbidden"      // the client lacks permission
+	HTTPSRequired Code = "https_required" // plain HTTP is not allowed
+	Unauthorized  Code = "unauthorized"   // missing or unknown key
+	WrongKind     Code = "wrong_kind"     // opaque entries sent to an event stream
+	OutOfPlace    Code = "out_of_place"   // Batch.First is not the next position
 	RateLimited   Code = "rate_limited"   // too many requests
-	Busy          Code = "busy"           // no room for it just now
-	StorageFull   Code = "storage_full"   // no room on the disk
-	QuotaExceeded Code = "quota_exceeded" // no room in the space
+	Busy          Code = "busy"           // the relay is temporarily overloaded
+	StorageFull   Code = "storage_full"   // the disk is full
+	QuotaExceeded Code = "quota_exceeded" // the space is over its quota
 )
 
-// statuses holds every code with its HTTP status.
 var statuses = map[Code]int{
 	BadRequest:           http.StatusBadRequest,
 	Unauthorized:         http.StatusUnauthorized,
@@ -66,8 +64,7 @@ var statuses = map[Code]int{
 	QuotaExceeded:        http.StatusInsufficientStorage,
 }
 
-// Status returns the HTTP status of a refusal with this code; 500 for a code
-// that is not known.
+// Status returns the HTTP status for c, or 500 if c is unknown.
 func (c Code) Status() int {
 	if status, ok := statuses[c]; ok {
 		return status

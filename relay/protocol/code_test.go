@@ -8,7 +8,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Every code has its status: the contract's, and those that were added to it.
 func TestCodeStatus(t *testing.T) {
 	want := map[protocol.Code]int{
 		"bad_request": 400, "stream_not_found": 404, "not_found": 404, "method_not_allowed": 405,
@@ -26,14 +25,14 @@ func TestCodeStatus(t *testing.T) {
 	}
 	codes := protocol.Codes()
 	if len(codes) != len(want) || !slices.IsSorted(codes) {
-		t.Errorf("Codes = %q, want the %d of them sorted", codes, len(want))
+		t.Errorf("Codes = %q, want %d sorted codes", codes, len(want))
 	}
 	if got := protocol.Code("unheard_of").Status(); got != http.StatusInternalServerError {
 		t.Errorf("Status of an unknown code = %d, want 500", got)
 	}
 	for _, v := range readVectors(t).Problem {
 		if !slices.Contains(codes, protocol.Code(v.Code)) {
-			t.Errorf("the known relay's code %q is missing", v.Code)
+			t.Errorf("Codes lacks reference code %q", v.Code)
 		}
 	}
 }

@@ -7,19 +7,19 @@ import (
 	"strings"
 )
 
-// Cursor is where a reader stands: the stream, the position of the last entry
-// that it has, and the link there ("Cursors").
+// Cursor identifies the last entry that a client has read, by stream identity, position
+// and link.
 type Cursor struct {
 	Stream Identity
 	Seq    uint64
 	Link   Link
 }
 
-// ErrCursor says that a text is no cursor.
-var ErrCursor = errors.New("a cursor is <seq>.<stream>.<hash>: a decimal number without leading zeros, " +
-	"32 and 64 lowercase hexadecimal digits")
+// ErrCursor is returned for a malformed cursor.
+var ErrCursor = errors.New("invalid cursor: expected <seq>.<stream>.<hash>, a decimal number without leading zeros " +
+	"followed by 32 and 64 lowercase hexadecimal digits")
 
-// String returns the cursor's one spelling.
+// String returns the canonical text form of the cursor.
 func (c Cursor) String() string {
 	b := strconv.AppendUint(make([]byte, 0, 20+1+32+1+64), c.Seq, 10)
 	b = append(b, '.')
@@ -28,24 +28,23 @@ func (c Cursor) String() string {
 	return string(hex.AppendEncode(b, c.Link[:]))
 }
 
-// ParseCursor reads a cursor, which has exactly one spelling. The error is
-// ErrCursor.
+// ParseCursor parses the canonical text form. It returns [ErrCursor] for any other input.
 func ParseCursor(text string) (Cursor, error) {
 	seq, rest, _ := strings.Cut(text, ".")
 	stream, link, _ := strings.Cut(rest, ".")
 	var c Cursor
 	n, err := strconv.ParseUint(seq, 10, 64)
 	if err != nil || strconv.FormatUint(n, 10) != seq ||
-		!lowerHex(c.Stream[:], stream) || !lowerHex(c.Link[:], link) {
+		!decodeLowerHex(c.Stream[:], stream) || !decodeLowerHex(c.Link[:], link) {
 		return Cursor{}, ErrCursor
 	}
 	c.Seq = n
 	return c, nil
 }
 
-// lowerHex fills dst with the bytes that text spells, if it spells just as many
-// in lowercase.
-func lowerHex(dst []byte, text string) bool {
+// decodeLowerHex decodes text into dst and reports whether it is lowercase hex of exactly
+// that length.
+func decodeLowerHex(dst []byte, text string) bool {
 	if len(text) != 2*len(dst) || strings.ContainsAny(text, "ABCDEF") {
 		return false
 	}
@@ -53,14 +52,14 @@ func lowerHex(dst []byte, text string) bool {
 	return err == nil
 }
 
-// Watch is a stream that a waiter watches and where it stands in it ("Waiting").
+// Watch is a stream in a long poll, with the client's cursor.
 type Watch struct {
 	Stream Name
-	Cursor *Cursor // nil if the waiter knows nothing of the stream
+	Cursor *Cursor // nil if the client has not read the stream
 }
 
-// ParseWatch reads <name> or <name>:<cursor>. The error is a *NameError or
-// ErrCursor.
+// ParseWatch parses <name> or <name>:<cursor>. The error is a [*NameError] or
+// [ErrCursor].
 func ParseWatch(text string) (Watch, error) {
 	name, cursor, has := strings.Cut(text, ":")
 	n, err := ParseName(name)

@@ -11,7 +11,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Cursors are spelled as the known relay spells them.
 func TestCursorVectors(t *testing.T) {
 	v := readVectors(t)
 	for _, v := range v.Cursor {
@@ -20,7 +19,7 @@ func TestCursorVectors(t *testing.T) {
 			t.Errorf("String = %q, want %q", got, v.Text)
 		}
 		if got := fmt.Sprintf("%d.%s.%s", want.Seq, want.Stream, want.Link); got != v.Text {
-			t.Errorf("its parts are %q, want %q", got, v.Text)
+			t.Errorf("joined fields = %q, want %q", got, v.Text)
 		}
 		if got, err := protocol.ParseCursor(v.Text); err != nil || got != want {
 			t.Errorf("ParseCursor(%q) = %v, %v, want %v", v.Text, got, err, want)
@@ -33,22 +32,21 @@ func TestCursorVectors(t *testing.T) {
 	}
 }
 
-// A cursor is read back from its spelling, and no other spelling of it is taken.
-func TestCursorHasOneSpelling(t *testing.T) {
+// Cursors round-trip, and only the canonical form parses.
+func TestCursorIsCanonical(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c := cursor.Draw(t, "cursor")
+		c := genCursor.Draw(t, "cursor")
 		text := []byte(c.String())
 		if got, err := protocol.ParseCursor(string(text)); err != nil || got != c {
 			t.Fatalf("ParseCursor(%q) = %v, %v, want %v", text, got, err, c)
 		}
 		text[rapid.IntRange(0, len(text)-1).Draw(t, "at")] = rapid.Byte().Draw(t, "byte")
 		if got, err := protocol.ParseCursor(string(text)); err == nil && got.String() != string(text) {
-			t.Fatalf("ParseCursor took %q for %q", text, got)
+			t.Fatalf("ParseCursor accepted %q, a non-canonical form of %q", text, got)
 		}
 	})
 }
 
-// Watches are read as the known relay reads them.
 func TestWatchVectors(t *testing.T) {
 	v := readVectors(t)
 	for _, v := range v.Watch {
@@ -75,13 +73,12 @@ func TestWatchVectors(t *testing.T) {
 	}
 }
 
-// A name, with or without a cursor behind it, is a watch.
 func TestWatchRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		text := spelled.Draw(t, "name")
+		text := genName.Draw(t, "name")
 		want := protocol.Watch{Stream: protocol.Name(text)}
 		if rapid.Bool().Draw(t, "knows") {
-			c := cursor.Draw(t, "cursor")
+			c := genCursor.Draw(t, "cursor")
 			want.Cursor = &c
 			text += ":" + c.String()
 		}

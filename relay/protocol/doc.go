@@ -1,7 +1,4 @@
-// Package protocol is what a client and a relay say to each other in relay
-// protocol v1: names, identities, cursors, the chain, the messages in CBOR, the
-// refusals and the limits. It is pure: bytes in, values out. It opens nothing,
-// asks no clock and draws no random number.
-//
-// Section names in the comments are those of the protocol's contract.
+// Package protocol implements the wire format of relay protocol v1: names, identities,
+// cursors, the hash chain, CBOR messages, refusal codes and limits. It uses no I/O, clock
+// or randomness.
 package protocol

@@ -2,7 +2,7 @@ package protocol
 
 import "math"
 
-// The keys of an entry.
+// CBOR map keys of an entry.
 const (
 	entrySeq       = 0
 	entryEpoch     = 1
@@ -11,20 +11,19 @@ const (
 	entryEndsBatch = 4
 )
 
-// Entry is an entry as a page carries it ("entry").
+// Entry is one entry of a page.
 type Entry struct {
 	Seq   uint64
 	Epoch uint32
 	Link  Link
 	Data  []byte
 
-	// EndsBatch says that the entry is the last of the batch that it was
-	// written in.
+	// EndsBatch marks the last entry of a batch.
 	EndsBatch bool
 }
 
-// Append appends the entry's encoding to dst: keys ascending, heads as short as
-// they can be, ends_batch only where it is true.
+// Append appends the canonical encoding to dst: ascending keys, shortest heads, and
+// ends_batch only if true.
 func (e Entry) Append(dst []byte) []byte {
 	keys := uint64(4)
 	if e.EndsBatch {
@@ -41,10 +40,9 @@ func (e Entry) Append(dst []byte) []byte {
 	return dst
 }
 
-// Size returns how many bytes Append appends.
+// Size returns the encoded size in bytes.
 func (e Entry) Size() int {
-	// The map's head, the five one-byte keys' first four, the link with its
-	// head of two bytes.
+	// Map head, four one-byte keys, and the link with its two-byte head.
 	size := 1 + 4 + 2 + len(e.Link) + headSize(e.Seq) + headSize(uint64(e.Epoch)) +
 		headSize(uint64(len(e.Data))) + len(e.Data)
 	if e.EndsBatch {
@@ -53,9 +51,9 @@ func (e Entry) Size() int {
 	return size
 }
 
-// DecodeEntry reads the entry that b starts with, in just the form that Append
-// gives it, and returns what follows it. The data shares b's memory. The error
-// is a *DecodeError.
+// DecodeEntry decodes the entry at the start of b and returns the remaining bytes. It
+// accepts only the canonical encoding. e.Data aliases b. Errors are of type
+// [*DecodeError].
 func DecodeEntry(b []byte) (e Entry, rest []byte, err error) {
 	s := scanner{body: b}
 	h, err := s.next()
@@ -78,27 +76,27 @@ func DecodeEntry(b []byte) (e Entry, rest []byte, err error) {
 		return Entry{}, nil, err
 	}
 	if len(link) != len(e.Link) {
-		return Entry{}, nil, s.fail("a link of %d bytes", len(link))
+		return Entry{}, nil, s.fail("invalid link length %d", len(link))
 	}
 	e.Link = Link(link)
 	if e.Data, err = s.keyedBytes(entryData); err != nil {
 		return Entry{}, nil, err
 	}
 	if h.arg == 5 {
-		if !s.has(entryEndsBatch) || !s.has(trueCode) {
+		if !s.accept(entryEndsBatch) || !s.accept(trueCode) {
 			return Entry{}, nil, s.fail("expected ends_batch")
 		}
 		e.EndsBatch = true
 	}
-	// One size for one content: any other head was not written by Append.
-	if s.at != e.Size() {
-		return Entry{}, nil, &DecodeError{Reason: "an entry with heads longer than needed"}
+	// Any non-canonical head makes the encoding longer than Size.
+	if s.pos != e.Size() {
+		return Entry{}, nil, &DecodeError{Reason: "non-canonical entry encoding"}
 	}
-	return e, b[s.at:], nil
+	return e, b[s.pos:], nil
 }
 
 func (s *scanner) key(key byte) error {
-	if !s.has(key) {
+	if !s.accept(key) {
 		return s.fail("expected key %d", key)
 	}
 	return nil

@@ -12,8 +12,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Append writes what an independent encoder writes, Size foretells its length,
-// and DecodeEntry reads it back and returns what follows.
+// Append matches an independent encoder and Size, and DecodeEntry inverts it.
 func TestEntryRoundTrip(t *testing.T) {
 	type plain struct {
 		Seq       uint64        `cbor:"0,keyasint"`
@@ -23,7 +22,7 @@ func TestEntryRoundTrip(t *testing.T) {
 		EndsBatch bool          `cbor:"4,keyasint,omitempty"`
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		e := entry.Draw(t, "entry")
+		e := genEntry.Draw(t, "entry")
 		want, err := cbor.Marshal(plain{e.Seq, e.Epoch, e.Link, e.Data, e.EndsBatch})
 		if err != nil {
 			t.Fatal(err)
@@ -34,32 +33,30 @@ func TestEntryRoundTrip(t *testing.T) {
 		if e.Size() != len(want) {
 			t.Fatalf("Size = %d, want %d", e.Size(), len(want))
 		}
-		follows := rapid.SliceOf(rapid.Byte()).Draw(t, "follows")
-		again, rest, err := protocol.DecodeEntry(append(want, follows...))
+		trailing := rapid.SliceOf(rapid.Byte()).Draw(t, "follows")
+		decoded, rest, err := protocol.DecodeEntry(append(want, trailing...))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(e, again, whole); diff != "" {
+		if diff := cmp.Diff(e, decoded, equateBytes); diff != "" {
 			t.Fatalf("read back (-want +got):\n%s", diff)
 		}
-		if !bytes.Equal(rest, follows) {
-			t.Fatalf("rest = %x, want %x", rest, follows)
+		if !bytes.Equal(rest, trailing) {
+			t.Fatalf("rest = %x, want %x", rest, trailing)
 		}
 	})
 }
 
-// DecodeEntry takes only what Append writes: an entry whose bytes were changed
-// is refused, or is just what Append gives for what was read.
-func TestDecodeEntryIsExact(t *testing.T) {
+func TestDecodeEntryMutated(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := entry.Draw(t, "entry").Append(nil)
+		b := genEntry.Draw(t, "entry").Append(nil)
 		at := rapid.IntRange(0, min(60, len(b)-1)).Draw(t, "at")
 		b[at] = rapid.Byte().Draw(t, "byte")
 		checkEntry(t, b)
 	})
 }
 
-// checkEntry holds DecodeEntry to its promise about any bytes.
+// checkEntry checks that b is either rejected or re-encodes to itself.
 func checkEntry(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
@@ -74,13 +71,12 @@ func checkEntry(t interface {
 		return
 	}
 	if got := append(e.Append(nil), rest...); !bytes.Equal(got, b) {
-		t.Fatalf("DecodeEntry took %x, of which Append makes %x", b, got)
+		t.Fatalf("DecodeEntry accepted %x, which re-encodes to %x", b, got)
 	}
 }
 
-// What is an entry to a lenient reader, but not spelled as Append does, is
-// damage.
-func TestDecodeEntryRefuses(t *testing.T) {
+// Non-canonical encodings are rejected even if a lenient decoder could read them.
+func TestDecodeEntryInvalid(t *testing.T) {
 	link := append([]byte{0x58, 32}, make([]byte, 32)...)
 	join := bytes.Join
 	tests := []struct {
@@ -88,7 +84,7 @@ func TestDecodeEntryRefuses(t *testing.T) {
 		body []byte
 	}{
 		{"nothing", nil},
-		{"an array", []byte{0x84, 1, 1, 1, 1}},
+		{"array", []byte{0x84, 1, 1, 1, 1}},
 		{"three fields", join([][]byte{{0xa3, 0, 1, 1, 1, 2}, link}, nil)},
 		{"six fields", join([][]byte{{0xa6, 0, 1, 1, 1, 2}, link, {3, 0x40, 4, 0xf5, 5, 0}}, nil)},
 		{"indefinite map", join([][]byte{{0xbf, 0, 1, 1, 1, 2}, link, {3, 0x40, 0xff}}, nil)},
@@ -96,13 +92,13 @@ func TestDecodeEntryRefuses(t *testing.T) {
 		{"long seq", join([][]byte{{0xa4, 0, 0x18, 1, 1, 1, 2}, link, {3, 0x40}}, nil)},
 		{"long epoch", join([][]byte{{0xa4, 0, 1, 1, 0x19, 0, 1, 2}, link, {3, 0x40}}, nil)},
 		{"epoch 2^32", join([][]byte{{0xa4, 0, 1, 1, 0x1b, 0, 0, 0, 1, 0, 0, 0, 0, 2}, link, {3, 0x40}}, nil)},
-		{"long head of the link", join([][]byte{{0xa4, 0, 1, 1, 1, 2, 0x59, 0}, link[1:], {3, 0x40}}, nil)},
-		{"long head of the data", join([][]byte{{0xa4, 0, 1, 1, 1, 2}, link, {3, 0x58, 0}}, nil)},
+		{"long link head", join([][]byte{{0xa4, 0, 1, 1, 1, 2, 0x59, 0}, link[1:], {3, 0x40}}, nil)},
+		{"long data head", join([][]byte{{0xa4, 0, 1, 1, 1, 2}, link, {3, 0x58, 0}}, nil)},
 		{"indefinite data", join([][]byte{{0xa4, 0, 1, 1, 1, 2}, link, {3, 0x5f, 0xff}}, nil)},
 		{"data as text", join([][]byte{{0xa4, 0, 1, 1, 1, 2}, link, {3, 0x60}}, nil)},
 		{"short link", join([][]byte{{0xa4, 0, 1, 1, 1, 2, 0x58, 31}, link[3:], {3, 0x40}}, nil)},
 		{"long link", join([][]byte{{0xa4, 0, 1, 1, 1, 2, 0x58, 33}, link[2:], {0, 3, 0x40}}, nil)},
-		{"other order", join([][]byte{{0xa4, 1, 1, 0, 1, 2}, link, {3, 0x40}}, nil)},
+		{"keys out of order", join([][]byte{{0xa4, 1, 1, 0, 1, 2}, link, {3, 0x40}}, nil)},
 		{"ends_batch false", join([][]byte{{0xa5, 0, 1, 1, 1, 2}, link, {3, 0x40, 4, 0xf4}}, nil)},
 		{"ends_batch missing", join([][]byte{{0xa5, 0, 1, 1, 1, 2}, link, {3, 0x40}}, nil)},
 		{"tagged", join([][]byte{{0xc1, 0xa4, 0, 1, 1, 1, 2}, link, {3, 0x40}}, nil)},
@@ -117,12 +113,11 @@ func TestDecodeEntryRefuses(t *testing.T) {
 	}
 }
 
-// An entry that was cut short anywhere is refused.
 func TestDecodeEntryTruncated(t *testing.T) {
 	b := protocol.Entry{Seq: 300, Epoch: 70000, Data: []byte("data"), EndsBatch: true}.Append(nil)
 	for n := range b {
 		if e, _, err := protocol.DecodeEntry(b[:n]); err == nil {
-			t.Errorf("DecodeEntry took the first %d of %d bytes as %+v", n, len(b), e)
+			t.Errorf("DecodeEntry accepted the first %d of %d bytes as %+v", n, len(b), e)
 		}
 	}
 }

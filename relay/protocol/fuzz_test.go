@@ -11,8 +11,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-// FuzzDecodeBatch: no body makes DecodeBatch panic or allocate more than in
-// proportion to its size, and what decodes is read again from what it encodes to.
+// FuzzDecodeBatch checks that allocation is linear in the body size and that accepted
+// batches round-trip.
 func FuzzDecodeBatch(f *testing.F) {
 	v := readVectors(f)
 	for _, v := range v.Decode {
@@ -24,9 +24,8 @@ func FuzzDecodeBatch(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		var b protocol.Batch
 		var err error
-		// A place on the stack of open items takes 24 bytes for a byte of the
-		// body, and the stacks that it outgrew a few times that. The rest is
-		// the fuzzer's own.
+		// One input byte can push a 24-byte stack element, and slice growth multiplies
+		// that. The constant covers the fuzzer's own allocations.
 		if used := allocated(func() { b, err = protocol.DecodeBatch(body) }); used > uint64(256*len(body)+1<<20) {
 			t.Fatalf("DecodeBatch allocated %d bytes for %d", used, len(body))
 		}
@@ -37,20 +36,20 @@ func FuzzDecodeBatch(f *testing.F) {
 			return
 		}
 		encoded := b.Append(nil)
-		again, err := protocol.DecodeBatch(encoded)
+		decoded, err := protocol.DecodeBatch(encoded)
 		if err != nil {
 			t.Fatalf("%x encodes to %x, which does not decode: %v", body, encoded, err)
 		}
-		if diff := cmp.Diff(plain(b), plain(again), whole); diff != "" {
-			t.Fatalf("%x read again (-first +again):\n%s", body, diff)
+		if diff := cmp.Diff(plain(b), plain(decoded), equateBytes); diff != "" {
+			t.Fatalf("round trip of %x (-want +got):\n%s", body, diff)
 		}
-		if !bytes.Equal(again.Append(nil), encoded) || again.Key() != b.Key() {
-			t.Fatalf("%x encodes to %x, and again to %x", body, encoded, again.Append(nil))
+		if !bytes.Equal(decoded.Append(nil), encoded) || decoded.Key() != b.Key() {
+			t.Fatalf("%x encodes to %x, and again to %x", body, encoded, decoded.Append(nil))
 		}
 	})
 }
 
-// FuzzDecodeEntry: whatever DecodeEntry takes is just what Append writes.
+// FuzzDecodeEntry checks that only canonical entries are accepted.
 func FuzzDecodeEntry(f *testing.F) {
 	v := readVectors(f)
 	for _, page := range v.Page {
@@ -63,7 +62,7 @@ func FuzzDecodeEntry(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) { checkEntry(t, b) })
 }
 
-// FuzzParseCursor: whatever ParseCursor takes is the spelling of what it read.
+// FuzzParseCursor checks that only canonical cursors are accepted.
 func FuzzParseCursor(f *testing.F) {
 	v := readVectors(f)
 	for _, v := range v.Cursor {
@@ -80,8 +79,7 @@ func FuzzParseCursor(f *testing.F) {
 	})
 }
 
-// FuzzParseWatch: whatever ParseWatch takes is spelled by what it read, and its
-// name follows the grammar.
+// FuzzParseWatch checks that accepted watches are canonical and have valid names.
 func FuzzParseWatch(f *testing.F) {
 	v := readVectors(f)
 	for _, v := range v.Watch {
@@ -95,17 +93,17 @@ func FuzzParseWatch(f *testing.F) {
 		if err != nil {
 			return
 		}
-		spelling := string(w.Stream)
+		formatted := string(w.Stream)
 		if w.Cursor != nil {
-			spelling += ":" + w.Cursor.String()
+			formatted += ":" + w.Cursor.String()
 		}
-		if spelling != text || !grammar.MatchString(string(w.Stream)) {
-			t.Fatalf("ParseWatch took %q for %q", text, spelling)
+		if formatted != text || !grammar.MatchString(string(w.Stream)) {
+			t.Fatalf("ParseWatch accepted %q as %q", text, formatted)
 		}
 	})
 }
 
-// FuzzParseName: ParseName follows the grammar.
+// FuzzParseName compares ParseName with the grammar.
 func FuzzParseName(f *testing.F) {
 	v := readVectors(f)
 	for _, text := range slices.Concat(v.Name, v.NameRefused) {

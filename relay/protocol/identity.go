@@ -2,14 +2,14 @@ package protocol
 
 import "encoding/hex"
 
-// Identity is what makes a stream the same one under its name: 16 random bytes,
-// drawn when its first batch arrives.
+// Identity distinguishes streams that have had the same name. It is generated randomly
+// when a stream is created.
 type Identity [16]byte
 
 // String returns the identity in lowercase hexadecimal.
 func (i Identity) String() string { return hex.EncodeToString(i[:]) }
 
-// Link is an entry's place in its stream's chain, a SHA-256.
+// Link is the SHA-256 hash that chains an entry to its predecessors.
 type Link [32]byte
 
 // String returns the link in lowercase hexadecimal.

@@ -2,39 +2,36 @@ package protocol
 
 import "time"
 
-// The limits of v1 (contract, "Limits"). They are part of the contract: a
-// client may count on every relay having just these.
+// Limits fixed by the v1 contract. Clients rely on these exact values.
 const (
 	// MaxBody is the largest request body, in bytes.
 	MaxBody = 16 << 20
 
-	// DefaultPageEntries is how many entries a page holds if the reader does
-	// not say.
+	// DefaultPageEntries is the default number of entries per page.
 	DefaultPageEntries = 1000
 
-	// MaxPageEntries is how many entries a reader may ask for.
+	// MaxPageEntries is the maximum number of entries per page.
 	MaxPageEntries = 10_000
 
-	// MaxPageData is how many bytes of entries a page holds, unless its only
-	// entry is larger.
+	// MaxPageData is the maximum entry data per page, in bytes. A page with a single
+	// entry may exceed it.
 	MaxPageData = 8 << 20
 
-	// DefaultWait is how long a wait lasts if the waiter does not say.
+	// DefaultWait is the default long poll timeout.
 	DefaultWait = 30 * time.Second
 
-	// MaxWait is how long a waiter may ask to wait.
+	// MaxWait is the maximum long poll timeout.
 	MaxWait = 60 * time.Second
 
-	// MaxWatches is how many streams one wait may watch.
+	// MaxWatches is the maximum number of streams per long poll.
 	MaxWatches = 64
 
-	// MaxName is the length of the longest stream name, in characters.
+	// MaxName is the maximum length of a stream name.
 	MaxName = 64
 )
 
-// MaxEntry is the largest entry that fits a body whatever else its batch says, in
-// bytes: what is left of MaxBody behind the map's head, the four keys, an epoch
-// of five bytes, the heads of the array and of the entry, an identity and a
-// first position of nine. It is announced, not enforced: a batch that says less
-// has room for a few bytes more.
+// MaxEntry is the size in bytes of the largest entry that always fits in a body: MaxBody
+// minus the map head, four keys, epoch, array head, entry head, identity and first
+// position. It is advertised but not enforced; a batch without the optional fields can
+// hold a few more bytes.
 const MaxEntry = MaxBody - (1 + 4 + 5 + 1 + 5 + 17 + 9)

@@ -7,8 +7,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// The largest entry fits a body that names its stream and its place, in any
-// epoch; one more byte does not.
+// MaxEntry is exact for a batch with the largest possible header.
 func TestMaxEntryFitsABody(t *testing.T) {
 	size := func(entry int) int {
 		b := protocol.Batch{
@@ -18,9 +17,9 @@ func TestMaxEntryFitsABody(t *testing.T) {
 		return len(b.Append(nil))
 	}
 	if got := size(protocol.MaxEntry); got > protocol.MaxBody {
-		t.Errorf("an entry of MaxEntry makes a body of %d bytes, over %d", got, protocol.MaxBody)
+		t.Errorf("body size for MaxEntry = %d, want at most %d", got, protocol.MaxBody)
 	}
 	if got := size(protocol.MaxEntry + 1); got <= protocol.MaxBody {
-		t.Errorf("an entry of MaxEntry+1 makes a body of %d bytes, within %d", got, protocol.MaxBody)
+		t.Errorf("body size for MaxEntry+1 = %d, want more than %d", got, protocol.MaxBody)
 	}
 }

@@ -6,38 +6,38 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// MediaType is the type of every body of v1 (RFC 8949, section 9.5).
+// MediaType is the content type of all v1 bodies (RFC 8949, section 9.5).
 const MediaType = "application/cbor"
 
-// Written is the answer to a batch ("written").
+// Written is the response to an append.
 type Written struct {
 	Stream   Identity `cbor:"0,keyasint"`
 	Epoch    uint32   `cbor:"1,keyasint"`
 	First    uint64   `cbor:"2,keyasint"`
 	Last     uint64   `cbor:"3,keyasint"`
-	Repeated bool     `cbor:"4,keyasint,omitempty"` // the batch was there already
+	Repeated bool     `cbor:"4,keyasint,omitempty"` // the batch was already stored
 }
 
-// Heads is the answer to a wait ("heads").
+// Heads is the response to a long poll.
 type Heads struct {
 	Heads []Head `cbor:"0,keyasint"`
 }
 
-// Head is a watched stream that differs from what its waiter knows ("head").
+// Head describes a watched stream whose state differs from the client's cursor.
 type Head struct {
 	Stream Name      `cbor:"0,keyasint"`
-	ID     *Identity `cbor:"1,keyasint,omitempty"` // nil if no stream has the name
+	ID     *Identity `cbor:"1,keyasint,omitempty"` // nil if the stream does not exist
 	Head   uint64    `cbor:"2,keyasint"`
 }
 
-// Limits says what the relay takes from the one who asks.
+// Limits describes the limits that apply to a client.
 type Limits struct {
 	Write          bool    `cbor:"0,keyasint"`
 	Body           uint64  `cbor:"1,keyasint"` // bytes
 	Entry          uint64  `cbor:"2,keyasint"` // bytes
 	Quota          *uint64 `cbor:"3,keyasint,omitempty"`
 	Used           *uint64 `cbor:"4,keyasint,omitempty"`
-	Rate           *uint64 `cbor:"5,keyasint,omitempty"` // requests a minute
+	Rate           *uint64 `cbor:"5,keyasint,omitempty"` // requests per minute
 	PageEntries    uint64  `cbor:"6,keyasint"`
 	PageEntriesMax uint64  `cbor:"7,keyasint"`
 	PageBytes      uint64  `cbor:"8,keyasint"`
@@ -45,8 +45,7 @@ type Limits struct {
 	Watches        uint64  `cbor:"10,keyasint"`
 }
 
-// Problem is the body of a refusal ("problem"). Programs act on its code; the
-// message is for people.
+// Problem is the body of a refusal. Code is machine-readable; Message is for display.
 type Problem struct {
 	Code    Code    `cbor:"0,keyasint"`
 	Message string  `cbor:"1,keyasint"`
@@ -56,13 +55,12 @@ type Problem struct {
 	Retry   *uint64 `cbor:"5,keyasint,omitempty"` // with rate_limited and busy, in seconds
 }
 
-// encoding writes definite lengths, shortest heads and the fields in the order
-// of the structs, which is that of their keys. What is empty is an empty array,
-// for the contract knows no null.
+// encoding uses definite lengths, shortest heads and struct field order, which is also
+// key order. Nil slices encode as empty arrays because the protocol does not allow null.
 var encoding = func() cbor.EncMode {
 	mode, err := cbor.EncOptions{NilContainers: cbor.NilContainerAsEmpty}.EncMode()
 	if err != nil {
-		panic(fmt.Sprintf("protocol: the options of the encoding: %v", err)) // they are constant
+		panic(fmt.Sprintf("protocol: invalid CBOR options: %v", err)) // the options are constant
 	}
 	return mode
 }()
@@ -76,7 +74,7 @@ func Encode[M Written | Heads | Limits | Problem](message M) []byte {
 	return b
 }
 
-// The keys of a page.
+// CBOR map keys of a page.
 const (
 	pageStream  = 0
 	pageEpoch   = 1
@@ -84,8 +82,8 @@ const (
 	pageEntries = 3
 )
 
-// AppendPage appends the start of a page to dst ("page"): all of it but the
-// entries, of which count have to follow, each as Entry.Append gives it.
+// AppendPage appends a page header to dst. The caller must follow it with count entries
+// encoded by [Entry.Append].
 func AppendPage(dst []byte, stream Identity, epoch uint32, head uint64, count int) []byte {
 	dst = appendHead(dst, majorMap, 4)
 	dst = append(appendHead(append(dst, pageStream), majorBytes, uint64(len(stream))), stream[:]...)

@@ -9,7 +9,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Answers to a batch are written byte for byte as the known relay writes them.
 func TestWrittenVectors(t *testing.T) {
 	for _, v := range readVectors(t).Written {
 		got := protocol.Encode(protocol.Written{
@@ -21,7 +20,6 @@ func TestWrittenVectors(t *testing.T) {
 	}
 }
 
-// Answers to a wait are, too.
 func TestHeadsVectors(t *testing.T) {
 	for _, v := range readVectors(t).Heads {
 		heads := protocol.Heads{Heads: []protocol.Head{}}
@@ -39,14 +37,12 @@ func TestHeadsVectors(t *testing.T) {
 	}
 }
 
-// An answer to a wait holds an array, also if nobody made one.
 func TestHeadsAreNeverNull(t *testing.T) {
 	if got, want := protocol.Encode(protocol.Heads{}), []byte{0xa1, 0x00, 0x80}; !bytes.Equal(got, want) {
 		t.Errorf("Encode(Heads{}) = %x, want %x", got, want)
 	}
 }
 
-// Refusals are, too, and their codes are all known here.
 func TestProblemVectors(t *testing.T) {
 	for _, v := range readVectors(t).Problem {
 		got := protocol.Encode(protocol.Problem{
@@ -58,7 +54,7 @@ func TestProblemVectors(t *testing.T) {
 	}
 }
 
-// Limits are, too, and ours are those of the known relay.
+// Both the encoding and the limit constants match the reference relay.
 func TestLimitsVectors(t *testing.T) {
 	for _, v := range readVectors(t).Limits {
 		got := protocol.Encode(protocol.Limits{
@@ -72,7 +68,6 @@ func TestLimitsVectors(t *testing.T) {
 	}
 }
 
-// Pages are, too, and their entries are read back.
 func TestPageVectors(t *testing.T) {
 	for _, v := range readVectors(t).Page {
 		page := protocol.AppendPage(nil, protocol.Identity(v.Stream), v.Epoch, v.Head, len(v.Entries))
@@ -87,14 +82,13 @@ func TestPageVectors(t *testing.T) {
 		if !bytes.Equal(page, v.CBOR) {
 			t.Errorf("page = %x, want %x", page, v.CBOR)
 		}
-		if diff := cmp.Diff(want, walk(t, v.CBOR[start:])); diff != "" {
+		if diff := cmp.Diff(want, decodeEntries(t, v.CBOR[start:])); diff != "" {
 			t.Errorf("entries of %x (-want +got):\n%s", v.CBOR, diff)
 		}
 	}
 }
 
-// A stream that a known client wrote gets the links and the page that the known
-// relay gave it.
+// Batches from the reference client produce the reference relay's links and page.
 func TestStreamVector(t *testing.T) {
 	v := readVectors(t).Stream
 	stream := protocol.Identity(v.Stream)
@@ -126,13 +120,13 @@ func TestStreamVector(t *testing.T) {
 	if !bytes.Equal(page, v.Page) {
 		t.Errorf("page = %x, want %x", page, v.Page)
 	}
-	if diff := cmp.Diff(entries, walk(t, v.Page[start:])); diff != "" {
+	if diff := cmp.Diff(entries, decodeEntries(t, v.Page[start:])); diff != "" {
 		t.Errorf("entries (-want +got):\n%s", diff)
 	}
 }
 
-// walk returns the entries that stand one after the other in b.
-func walk(t *testing.T, b []byte) []protocol.Entry {
+// decodeEntries decodes the concatenated entries in b.
+func decodeEntries(t *testing.T, b []byte) []protocol.Entry {
 	t.Helper()
 	var entries []protocol.Entry
 	for len(b) > 0 {

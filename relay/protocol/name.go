@@ -2,21 +2,21 @@ package protocol
 
 import "fmt"
 
-// Name is a stream's name as the contract spells it ("Streams"): one to 64
-// characters of a-z, 0-9, '-', '_' and '.', the first one a letter or a digit.
+// Name is a valid stream name; see [ParseName].
 type Name string
 
-// NameError says why a text is no stream name.
+// NameError reports an invalid stream name.
 type NameError struct {
 	Text string
 }
 
 func (e *NameError) Error() string {
-	return fmt.Sprintf("%.80q is not a stream name: it takes 1 to %d of a-z, 0-9, '-', '_' and '.', starting with a letter or a digit",
+	return fmt.Sprintf("%.80q is not a stream name: use 1 to %d characters from a-z, 0-9, '-', '_' and '.', starting with a letter or digit",
 		e.Text, MaxName)
 }
 
-// ParseName checks a stream's name. The error is a *NameError.
+// ParseName checks that text matches [a-z0-9][a-z0-9_.-]{0,63}. Errors are of type
+// [*NameError].
 func ParseName(text string) (Name, error) {
 	if text == "" || len(text) > MaxName || !letterOrDigit(text[0]) {
 		return "", &NameError{text}

@@ -12,10 +12,10 @@ import (
 	"hearth/relay/protocol"
 )
 
-// grammar is the contract's sentence about names.
+// grammar matches valid stream names.
 var grammar = regexp.MustCompile(`\A[a-z0-9][a-z0-9_.-]{0,63}\z`)
 
-// checkName holds ParseName to the grammar.
+// checkName compares ParseName with the grammar.
 func checkName(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
@@ -34,7 +34,6 @@ func checkName(t interface {
 	}
 }
 
-// Just the names of the known relay are names.
 func TestNameVectors(t *testing.T) {
 	v := readVectors(t)
 	for _, text := range v.Name {
@@ -44,20 +43,19 @@ func TestNameVectors(t *testing.T) {
 	}
 	for _, text := range v.NameRefused {
 		if name, err := protocol.ParseName(text); err == nil {
-			t.Errorf("ParseName took %q as %q", text, name)
+			t.Errorf("ParseName(%q) = %q, want error", text, name)
 		}
 	}
 }
 
-// Names follow the grammar, whatever text comes.
 func TestNameGrammar(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		checkName(t, rapid.OneOf(spelled, rapid.String(), rapid.StringN(1, 70, -1),
+		checkName(t, rapid.OneOf(genName, rapid.String(), rapid.StringN(1, 70, -1),
 			rapid.StringMatching(`[a-zA-Z0-9_.-]{60,70}`)).Draw(t, "text"))
 	})
 }
 
-// The message of a refused name is readable text of bounded length.
+// The error message is short and printable for any input.
 func TestNameErrorIsBounded(t *testing.T) {
 	for _, text := range []string{strings.Repeat("\xff", 1<<20), strings.Repeat("é", 1<<20), "\x00\n\x1b[31m"} {
 		_, err := protocol.ParseName(text)

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// The major types of CBOR (RFC 8949, section 3.1).
+// CBOR major types (RFC 8949, section 3.1).
 const (
 	majorUint   = 0
 	majorNegint = 1
@@ -18,7 +18,7 @@ const (
 	majorSimple = 7
 )
 
-// The items that are told by their one byte.
+// Single-byte items.
 const (
 	trueCode  = majorSimple<<5 | 21
 	nullCode  = majorSimple<<5 | 22
@@ -26,17 +26,16 @@ const (
 )
 
 const (
-	// indefinite is the additional information that opens an item of
-	// indefinite length, or with major type 7 the break that ends one.
+	// indefinite is the additional information that starts an indefinite-length item.
+	// With major type 7 it is the break code.
 	indefinite = 31
 
-	// maxOpen is how many items of indefinite length may stand open inside each
-	// other in a value that is skipped. Those of a known length cost no memory,
-	// so it is only here that a hostile body could make it grow.
-	maxOpen = 1 << 16
+	// maxIndefiniteDepth limits the nesting of indefinite-length items in a skipped
+	// value. Definite-length items need no limit because they use no memory.
+	maxIndefiniteDepth = 1 << 16
 )
 
-// DecodeError says where and why a body is not the expected CBOR.
+// DecodeError reports malformed or unexpected CBOR.
 type DecodeError struct {
 	Offset int // in bytes from the start of the body
 	Reason string
@@ -46,15 +45,13 @@ func (e *DecodeError) Error() string {
 	return fmt.Sprintf("%s at byte %d", e.Reason, e.Offset)
 }
 
-// scanner reads CBOR from front to back, one item's head at a time. It does not
-// recurse and copies nothing.
+// scanner reads CBOR one item head at a time, without recursion or copying.
 type scanner struct {
 	body []byte
-	at   int
+	pos  int
 }
 
-// head is the start of an item: its major type, its additional information and
-// the number that follows from it.
+// head is a CBOR item head: major type, additional information and argument.
 type head struct {
 	major byte
 	info  byte
@@ -63,29 +60,29 @@ type head struct {
 
 func (h head) isBreak() bool { return h.major == majorSimple && h.info == indefinite }
 
-func (s *scanner) left() int { return len(s.body) - s.at }
+func (s *scanner) remaining() int { return len(s.body) - s.pos }
 
 func (s *scanner) fail(format string, args ...any) error {
-	return &DecodeError{Offset: s.at, Reason: fmt.Sprintf(format, args...)}
+	return &DecodeError{Offset: s.pos, Reason: fmt.Sprintf(format, args...)}
 }
 
 // next reads an item's head.
 func (s *scanner) next() (head, error) {
-	if s.left() == 0 {
-		return head{}, s.fail("the body ends too early")
+	if s.remaining() == 0 {
+		return head{}, s.fail("unexpected end of body")
 	}
-	first := s.body[s.at]
+	first := s.body[s.pos]
 	h := head{major: first >> 5, info: first & 0x1f}
 	switch {
 	case h.info < 24:
 		h.arg = uint64(h.info)
-		s.at++
+		s.pos++
 	case h.info < 28:
 		size := 1 << (h.info - 24)
-		if s.left() < 1+size {
-			return head{}, s.fail("the body ends too early")
+		if s.remaining() < 1+size {
+			return head{}, s.fail("unexpected end of body")
 		}
-		arg := s.body[s.at+1 : s.at+1+size]
+		arg := s.body[s.pos+1 : s.pos+1+size]
 		switch size {
 		case 1:
 			h.arg = uint64(arg[0])
@@ -96,133 +93,133 @@ func (s *scanner) next() (head, error) {
 		case 8:
 			h.arg = binary.BigEndian.Uint64(arg)
 		}
-		s.at += 1 + size
+		s.pos += 1 + size
 	case h.info == indefinite && h.major != majorUint && h.major != majorNegint && h.major != majorTag:
-		s.at++
+		s.pos++
 	default:
-		return head{}, s.fail("a reserved length")
+		return head{}, s.fail("reserved length encoding")
 	}
 	return h, nil
 }
 
-// take returns the next n bytes, without room to grow into those behind them.
+// take returns the next n bytes, with the capacity clipped to n.
 func (s *scanner) take(n uint64) ([]byte, error) {
-	if n > uint64(s.left()) {
-		return nil, s.fail("the body ends too early")
+	if n > uint64(s.remaining()) {
+		return nil, s.fail("unexpected end of body")
 	}
-	end := s.at + int(n)
-	b := s.body[s.at:end:end]
-	s.at = end
+	end := s.pos + int(n)
+	b := s.body[s.pos:end:end]
+	s.pos = end
 	return b, nil
 }
 
-// bytes reads a byte string of known length.
+// bytes reads a definite-length byte string.
 func (s *scanner) bytes() ([]byte, error) {
-	start := s.at
+	start := s.pos
 	h, err := s.next()
 	if err != nil {
 		return nil, err
 	}
 	if h.major != majorBytes || h.info == indefinite {
-		s.at = start
-		return nil, s.fail("expected a byte string of known length")
+		s.pos = start
+		return nil, s.fail("expected a definite-length byte string")
 	}
 	return s.take(h.arg)
 }
 
 // uint reads an unsigned integer of at most limit.
 func (s *scanner) uint(limit uint64) (uint64, error) {
-	start := s.at
+	start := s.pos
 	h, err := s.next()
 	if err != nil {
 		return 0, err
 	}
 	if h.major != majorUint || h.arg > limit {
-		s.at = start
+		s.pos = start
 		return 0, s.fail("expected an unsigned integer of at most %d", limit)
 	}
 	return h.arg, nil
 }
 
-// has passes over a byte if it is the next one, and says whether it was.
-func (s *scanner) has(b byte) bool {
-	if s.left() == 0 || s.body[s.at] != b {
+// accept consumes the next byte if it equals b and reports whether it did.
+func (s *scanner) accept(b byte) bool {
+	if s.remaining() == 0 || s.body[s.pos] != b {
 		return false
 	}
-	s.at++
+	s.pos++
 	return true
 }
 
-// opened is an item of indefinite length that has not ended yet.
-type opened struct {
-	isMap bool
-	items uint64 // those of its own that have begun
-	owed  uint64 // items that are still to come inside the last of them
+// container is an unterminated indefinite-length array or map.
+type container struct {
+	isMap     bool
+	items     uint64 // direct children started so far
+	remaining uint64 // nested items still expected in the last child
 }
 
-// skip passes over one item, whatever it holds, and checks that it is
-// well-formed (RFC 8949, section 5.3.1) with text in UTF-8.
+// skip consumes one item of any type. It checks that the item is well-formed and that
+// text is valid UTF-8 (RFC 8949, section 5.3.1).
 func (s *scanner) skip() error {
-	// Items of known length only add to what is owed, so that they may nest as
-	// deep as they like; only the indefinite ones need a place on the stack.
-	top := opened{owed: 1}
-	var stack []opened
+	// Definite-length items only increase the remaining count, so they can nest to any
+	// depth. Only indefinite-length items use the stack.
+	top := container{remaining: 1}
+	var stack []container
 	for {
-		if top.owed == 0 && len(stack) == 0 {
+		if top.remaining == 0 && len(stack) == 0 {
 			return nil
 		}
-		start := s.at
+		start := s.pos
 		h, err := s.next()
 		if err != nil {
 			return err
 		}
-		own := top.owed == 0
+		direct := top.remaining == 0
 		if h.isBreak() {
-			if !own || top.isMap && top.items%2 != 0 {
-				s.at = start
-				return s.fail("a break out of place")
+			if !direct || top.isMap && top.items%2 != 0 {
+				s.pos = start
+				return s.fail("unexpected break code")
 			}
 			top, stack = stack[len(stack)-1], stack[:len(stack)-1]
 			continue
 		}
-		if own {
+		if direct {
 			top.items++
 		} else {
-			top.owed--
+			top.remaining--
 		}
-		more, opens, err := s.inside(h)
+		more, opens, err := s.skipContent(h)
 		if err != nil {
 			return err
 		}
 		if opens {
-			if len(stack) == maxOpen {
-				return s.fail("more than %d items of indefinite length inside each other", maxOpen)
+			if len(stack) == maxIndefiniteDepth {
+				return s.fail("indefinite-length items nested more than %d deep", maxIndefiniteDepth)
 			}
 			stack = append(stack, top)
-			top = opened{isMap: h.major == majorMap}
+			top = container{isMap: h.major == majorMap}
 			continue
 		}
-		top.owed += more
+		top.remaining += more
 	}
 }
 
-// inside passes over what belongs to a head, but for the items that it holds:
-// it returns how many are to come, or that they come until a break.
-func (s *scanner) inside(h head) (more uint64, opens bool, err error) {
+// skipContent consumes the payload of h, excluding nested items. It returns the number of
+// nested items, or opens = true if a break code terminates them.
+func (s *scanner) skipContent(h head) (more uint64, opens bool, err error) {
 	switch h.major {
 	case majorBytes, majorText:
 		if h.info == indefinite {
-			return 0, false, s.chunks(h.major)
+			return 0, false, s.skipChunks(h.major)
 		}
-		return 0, false, s.str(h)
+		return 0, false, s.skipString(h)
 	case majorArray, majorMap:
 		if h.info == indefinite {
 			return 0, true, nil
 		}
-		// Each item takes a byte at least; more cannot be there. This bounds
-		// the count, so that sums of it do not overflow.
-		if h.arg > uint64(s.left()) {
-			return 0, false, s.fail("the body ends too early")
+		// Each item takes at least one byte. This check also keeps sums of counts from
+		// overflowing.
+		if h.arg > uint64(s.remaining()) {
+			return 0, false, s.fail("unexpected end of body")
 		}
 		if h.major == majorMap {
 			return 2 * h.arg, false, nil
@@ -232,26 +229,26 @@ func (s *scanner) inside(h head) (more uint64, opens bool, err error) {
 		return 1, false, nil
 	case majorSimple:
 		if h.info == 24 && h.arg < 32 {
-			return 0, false, s.fail("an ill-formed simple value")
+			return 0, false, s.fail("malformed simple value")
 		}
 	}
 	return 0, false, nil
 }
 
-// str passes over the content of a string of known length.
-func (s *scanner) str(h head) error {
+// skipString consumes the content of a definite-length string.
+func (s *scanner) skipString(h head) error {
 	b, err := s.take(h.arg)
 	if err != nil {
 		return err
 	}
 	if h.major == majorText && !utf8.Valid(b) {
-		return s.fail("a text that is not UTF-8")
+		return s.fail("invalid UTF-8 in text string")
 	}
 	return nil
 }
 
-// chunks passes over the chunks of a string of indefinite length.
-func (s *scanner) chunks(major byte) error {
+// skipChunks consumes the chunks of an indefinite-length string.
+func (s *scanner) skipChunks(major byte) error {
 	for {
 		h, err := s.next()
 		if err != nil {
@@ -261,9 +258,9 @@ func (s *scanner) chunks(major byte) error {
 			return nil
 		}
 		if h.major != major || h.info == indefinite {
-			return s.fail("a string's chunk of another kind")
+			return s.fail("invalid string chunk type")
 		}
-		if err := s.str(h); err != nil {
+		if err := s.skipString(h); err != nil {
 			return err
 		}
 	}

@@ -11,12 +11,12 @@ import (
 	"pgregory.net/rapid"
 )
 
-// notUTF8 is the one reason to refuse what another decoder finds well-formed:
-// that one looks at texts only when it decodes them (RFC 8949, section 5.3.1,
-// counts their UTF-8 to validity, not to being well-formed).
-const notUTF8 = "a text that is not UTF-8"
+// notUTF8 is the only reason for which skip rejects input that the cbor library considers
+// well-formed. RFC 8949, section 5.3.1, treats UTF-8 as a matter of validity, so the
+// library checks it only when decoding.
+const notUTF8 = "invalid UTF-8 in text string"
 
-// lenient finds well-formed what the format allows, without its own limits.
+// lenient is the cbor library's decoder with its limits at their maximum.
 var lenient = func() cbor.DecMode {
 	mode, err := cbor.DecOptions{
 		MaxNestedLevels: 65535, MaxArrayElements: math.MaxInt32, MaxMapPairs: math.MaxInt32,
@@ -27,7 +27,7 @@ var lenient = func() cbor.DecMode {
 	return mode
 }()
 
-// checkSkip holds skip to what another decoder says of the same bytes.
+// checkSkip compares skip with the cbor library.
 func checkSkip(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
@@ -36,24 +36,24 @@ func checkSkip(t interface {
 	t.Helper()
 	s := scanner{body: b}
 	if err := s.skip(); err == nil {
-		if err := lenient.Wellformed(b[:s.at]); err != nil {
-			t.Fatalf("skip passed over %x: %v", b[:s.at], err)
+		if err := lenient.Wellformed(b[:s.pos]); err != nil {
+			t.Fatalf("skip accepted malformed %x: %v", b[:s.pos], err)
 		}
 		return
 	} else if e, ok := errors.AsType[*DecodeError](err); !ok || e.Offset < 0 || e.Offset > len(b) {
-		t.Fatalf("skip refused %x: %v", b, err)
+		t.Fatalf("skip(%x) = %v, want a *DecodeError within the input", b, err)
 	} else if e.Reason == notUTF8 {
 		return
 	}
 	err := lenient.Wellformed(b)
 	if _, more := errors.AsType[*cbor.ExtraneousDataError](err); err == nil || more {
-		t.Fatalf("skip refused %x, which is well-formed", b)
+		t.Fatalf("skip rejected well-formed %x", b)
 	}
 }
 
-// item draws one well-formed item of CBOR in any of its spellings: heads longer
-// than needed, tags, floats, indefinite lengths.
-func item(t *rapid.T, depth int) []byte {
+// drawItem generates a well-formed CBOR item, including overlong heads, tags, floats and
+// indefinite lengths.
+func drawItem(t *rapid.T, depth int) []byte {
 	kinds := 9
 	if depth == 0 {
 		kinds = 5
@@ -61,7 +61,7 @@ func item(t *rapid.T, depth int) []byte {
 	inner := func(label string, unit int) (n int, items []byte) {
 		n = rapid.IntRange(0, 4).Draw(t, label)
 		for range n * unit {
-			items = append(items, item(t, depth-1)...)
+			items = append(items, drawItem(t, depth-1)...)
 		}
 		return n, items
 	}
@@ -90,7 +90,7 @@ func item(t *rapid.T, depth int) []byte {
 		n, items := inner("pairs", 2)
 		return append(drawHead(t, majorMap, uint64(n)), items...)
 	case 7:
-		return append(drawHead(t, majorTag, rapid.Uint64().Draw(t, "tag")), item(t, depth-1)...)
+		return append(drawHead(t, majorTag, rapid.Uint64().Draw(t, "tag")), drawItem(t, depth-1)...)
 	default: // an array or map of indefinite length
 		opening, unit := byte(0x9f), 1
 		if rapid.Bool().Draw(t, "map") {
@@ -101,7 +101,7 @@ func item(t *rapid.T, depth int) []byte {
 	}
 }
 
-// drawHead draws a head that is as long as needed, or longer.
+// drawHead generates a head, possibly overlong.
 func drawHead(t *rapid.T, major byte, arg uint64) []byte {
 	least := map[int]int{1: 0, 2: 1, 3: 2, 5: 3, 9: 4}[headSize(arg)]
 	switch m := major << 5; rapid.IntRange(least, 4).Draw(t, "width") {
@@ -118,7 +118,7 @@ func drawHead(t *rapid.T, major byte, arg uint64) []byte {
 	}
 }
 
-// drawString draws a string in one piece or in chunks.
+// drawString generates a string, possibly chunked.
 func drawString(t *rapid.T, major byte) []byte {
 	piece := func() []byte {
 		var b []byte
@@ -139,24 +139,21 @@ func drawString(t *rapid.T, major byte) []byte {
 	return append(s, 0xff)
 }
 
-// Every well-formed item is passed over, just to its end, and nothing shorter is
-// taken for one.
-func TestSkipPassesOverItems(t *testing.T) {
+// skip consumes exactly one item and rejects truncated ones.
+func TestSkipWellFormed(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := item(t, 4)
+		b := drawItem(t, 4)
 		s := scanner{body: append(bytes.Clone(b), 0x00)}
-		if err := s.skip(); err != nil || s.at != len(b) {
-			t.Fatalf("skip over %x stands at %d of %d: %v", b, s.at, len(b), err)
+		if err := s.skip(); err != nil || s.pos != len(b) {
+			t.Fatalf("skip(%x) stopped at %d, want %d; error %v", b, s.pos, len(b), err)
 		}
 		checkSkip(t, b[:rapid.IntRange(0, len(b)-1).Draw(t, "cut")])
 	})
 }
 
-// Of bytes that were changed, skip says what another decoder says, but for texts
-// that are not UTF-8.
-func TestSkipAgreesWithAnotherDecoder(t *testing.T) {
+func TestSkipMatchesLibrary(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b := item(t, 4)
+		b := drawItem(t, 4)
 		for range rapid.IntRange(1, 3).Draw(t, "changes") {
 			b[rapid.IntRange(0, len(b)-1).Draw(t, "at")] = rapid.OneOf(
 				rapid.SampledFrom([]byte{0x1c, 0x1f, 0x5f, 0x7f, 0x9f, 0xbf, 0xc1, 0xdf, 0xf8, 0xff}),
@@ -166,8 +163,8 @@ func TestSkipAgreesWithAnotherDecoder(t *testing.T) {
 	})
 }
 
-// Strings have to be UTF-8 chunk by chunk (RFC 8949, section 3.2.3), but only
-// those that are text.
+// Each chunk of a text string must be valid UTF-8 (RFC 8949, section 3.2.3). Byte strings
+// are not checked.
 func TestSkipChecksText(t *testing.T) {
 	tests := []struct {
 		name string
@@ -177,13 +174,13 @@ func TestSkipChecksText(t *testing.T) {
 		{"bytes", []byte{0x41, 0xff}, ""},
 		{"text", []byte{0x62, 0xc3, 0xa9}, ""},
 		{"bad text", []byte{0x61, 0xff}, notUTF8},
-		{"a surrogate", []byte{0x63, 0xed, 0xa0, 0x80}, notUTF8},
-		{"bad text as a map's key", []byte{0xa1, 0x61, 0xff, 0x00}, notUTF8},
-		{"bad text behind a tag", []byte{0xc0, 0x61, 0xff}, notUTF8},
+		{"surrogate", []byte{0x63, 0xed, 0xa0, 0x80}, notUTF8},
+		{"bad text in map key", []byte{0xa1, 0x61, 0xff, 0x00}, notUTF8},
+		{"bad tagged text", []byte{0xc0, 0x61, 0xff}, notUTF8},
 		{"chunks", []byte{0x7f, 0x61, 'a', 0x62, 0xc3, 0xa9, 0xff}, ""},
-		{"a character over two chunks", []byte{0x7f, 0x61, 0xc3, 0x61, 0xa9, 0xff}, notUTF8},
-		{"a chunk of bytes in a text", []byte{0x7f, 0x41, 'a', 0xff}, "a string's chunk of another kind"},
-		{"an indefinite chunk", []byte{0x5f, 0x5f, 0xff, 0xff}, "a string's chunk of another kind"},
+		{"character split across chunks", []byte{0x7f, 0x61, 0xc3, 0x61, 0xa9, 0xff}, notUTF8},
+		{"byte chunk in text", []byte{0x7f, 0x41, 'a', 0xff}, "invalid string chunk type"},
+		{"indefinite chunk", []byte{0x5f, 0x5f, 0xff, 0xff}, "invalid string chunk type"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -192,16 +189,15 @@ func TestSkipChecksText(t *testing.T) {
 			if e, ok := errors.AsType[*DecodeError](err); test.want != "" && (!ok || e.Reason != test.want) {
 				t.Errorf("skip over %x: %v, want %q", test.body, err, test.want)
 			}
-			if test.want == "" && (err != nil || s.left() > 0) {
-				t.Errorf("skip over %x stands at %d: %v", test.body, s.at, err)
+			if test.want == "" && (err != nil || s.remaining() > 0) {
+				t.Errorf("skip(%x) stopped at %d: %v", test.body, s.pos, err)
 			}
 		})
 	}
 }
 
-// Items of known length and tags nest without limit, those of indefinite length
-// as deep as maxOpen says, and all of them end.
-func TestSkipNests(t *testing.T) {
+// Only indefinite-length items have a depth limit. All items must be complete.
+func TestSkipNesting(t *testing.T) {
 	nested := func(opening []byte, n int, rest ...byte) []byte {
 		return append(bytes.Repeat(opening, n), rest...)
 	}
@@ -213,16 +209,16 @@ func TestSkipNests(t *testing.T) {
 		{"a million arrays", nested([]byte{0x81}, 1_000_000, 0xf6), true},
 		{"a million tags", nested([]byte{0xc1}, 1_000_000, 0xf6), true},
 		{"a million maps", nested([]byte{0xa1, 0x00}, 1_000_000, 0xf6), true},
-		{"as many open arrays as may be", append(nested([]byte{0x9f}, maxOpen), nested([]byte{0xff}, maxOpen)...), true},
-		{"one more", append(nested([]byte{0x9f}, maxOpen+1), nested([]byte{0xff}, maxOpen+1)...), false},
-		{"arrays that never end", nested([]byte{0x9f}, maxOpen), false},
-		{"a map that ends behind a key", []byte{0xbf, 0x00, 0xff}, false},
-		// Counts that would be none if they were doubled or summed up in 64 bits.
+		{"at depth limit", append(nested([]byte{0x9f}, maxIndefiniteDepth), nested([]byte{0xff}, maxIndefiniteDepth)...), true},
+		{"over depth limit", append(nested([]byte{0x9f}, maxIndefiniteDepth+1), nested([]byte{0xff}, maxIndefiniteDepth+1)...), false},
+		{"unterminated arrays", nested([]byte{0x9f}, maxIndefiniteDepth), false},
+		{"map key without value", []byte{0xbf, 0x00, 0xff}, false},
+		// These counts wrap to zero when doubled or summed in 64 bits.
 		{"a map of 2^63 pairs", []byte{0xbb, 0x80, 0, 0, 0, 0, 0, 0, 0}, false},
-		{"one item of two, which has 2^64-1", []byte{0x82, 0x9b, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}, false},
-		{"a break in an array of known length", []byte{0x81, 0xff}, false},
-		{"a break behind a tag", []byte{0x9f, 0xc1, 0xff}, false},
-		{"a break alone", []byte{0xff}, false},
+		{"nested array of 2^64-1 items", []byte{0x82, 0x9b, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}, false},
+		{"break in definite-length array", []byte{0x81, 0xff}, false},
+		{"break after tag", []byte{0x9f, 0xc1, 0xff}, false},
+		{"lone break", []byte{0xff}, false},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -234,8 +230,7 @@ func TestSkipNests(t *testing.T) {
 	}
 }
 
-// appendHead writes the shortest head there is, headSize foretells its length,
-// and next reads it back.
+// appendHead writes the shortest form and agrees with headSize and next.
 func TestHeads(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		limit := rapid.SampledFrom([]uint64{24, 1 << 8, 1 << 16, 1 << 32}).Draw(t, "limit")
@@ -253,13 +248,13 @@ func TestHeads(t *testing.T) {
 			t.Fatalf("head of %d = %x (size %d), want %x", arg, b, headSize(arg), want)
 		}
 		s := scanner{body: b}
-		if h, err := s.next(); err != nil || h.major != major || h.arg != arg || s.left() > 0 {
+		if h, err := s.next(); err != nil || h.major != major || h.arg != arg || s.remaining() > 0 {
 			t.Fatalf("next on %x = %+v, %v", b, h, err)
 		}
 	})
 }
 
-// FuzzSkip holds skip to what another decoder says of any bytes.
+// FuzzSkip compares skip with the cbor library.
 func FuzzSkip(f *testing.F) {
 	for _, seed := range []string{
 		"\x00", "\x38\x64", "\x5f\x41a\xff", "\x7f\x61a\xff", "\x61\xff", "\x9f\x01\x82\x02\x03\x9f\x04\xff\xff",

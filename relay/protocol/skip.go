@@ -2,90 +2,88 @@ package protocol
 
 import "encoding/binary"
 
-// Passed is an entry that was passed over: what a page has to know of it.
-type Passed struct {
+// EntryInfo holds the position and size of an encoded entry.
+type EntryInfo struct {
 	Seq  uint64
-	Data int // bytes of its data
-	Size int // bytes of all of it
+	Data int // data size in bytes
+	Size int // encoded size in bytes
 }
 
-// longestHeads is how many bytes of an entry precede its data at the most: the
-// map's head, four keys, the largest position, epoch and length, and the link
-// with its head.
-const longestHeads = 1 + 4 + 9 + 5 + 9 + 2 + len(Link{})
+// maxEntryHeader is the maximum number of bytes before an entry's data: map head, four
+// keys, position, epoch, length, and the link with its head.
+const maxEntryHeader = 1 + 4 + 9 + 5 + 9 + 2 + len(Link{})
 
-// SkipEntry passes over the entry that b starts with. It takes and refuses just
-// what DecodeEntry does, in a fraction of the time.
-func SkipEntry(b []byte) (Passed, error) {
-	if len(b) >= longestHeads {
+// SkipEntry measures the entry at the start of b. It accepts the same input as
+// [DecodeEntry] but is faster.
+func SkipEntry(b []byte) (EntryInfo, error) {
+	if len(b) >= maxEntryHeader {
 		if p := skipEntry(b); p.Size > 0 {
 			return p, nil
 		}
 	}
-	// It is short, or something is wrong with it.
+	// Slow path for short or invalid input.
 	e, rest, err := DecodeEntry(b)
 	if err != nil {
-		return Passed{}, err
+		return EntryInfo{}, err
 	}
-	return Passed{Seq: e.Seq, Data: len(e.Data), Size: len(b) - len(rest)}, nil
+	return EntryInfo{Seq: e.Seq, Data: len(e.Data), Size: len(b) - len(rest)}, nil
 }
 
-// skipEntry is SkipEntry where there are bytes enough for the longest heads. Its
-// answer is zero where it did not find an entry.
-func skipEntry(b []byte) Passed {
+// skipEntry is the fast path of SkipEntry. It requires len(b) >= maxEntryHeader and
+// returns the zero value for invalid input.
+func skipEntry(b []byte) EntryInfo {
 	const four, five = majorMap<<5 | 4, majorMap<<5 | 5
 	if b[0] != four && b[0] != five || b[1] != entrySeq {
-		return Passed{}
+		return EntryInfo{}
 	}
-	seq, at := shortest(b, 2, majorUint)
-	if at == 0 || b[at] != entryEpoch {
-		return Passed{}
+	seq, pos := readCanonicalHead(b, 2, majorUint)
+	if pos == 0 || b[pos] != entryEpoch {
+		return EntryInfo{}
 	}
-	epoch, at := shortest(b, at+1, majorUint)
-	if at == 0 || epoch>>32 != 0 || b[at] != entryHash || b[at+1] != majorBytes<<5|24 || int(b[at+2]) != len(Link{}) {
-		return Passed{}
+	epoch, pos := readCanonicalHead(b, pos+1, majorUint)
+	if pos == 0 || epoch>>32 != 0 || b[pos] != entryHash || b[pos+1] != majorBytes<<5|24 || int(b[pos+2]) != len(Link{}) {
+		return EntryInfo{}
 	}
-	if at += 3 + len(Link{}); b[at] != entryData {
-		return Passed{}
+	if pos += 3 + len(Link{}); b[pos] != entryData {
+		return EntryInfo{}
 	}
-	data, at := shortest(b, at+1, majorBytes)
-	if at == 0 || data > uint64(len(b)-at) {
-		return Passed{}
+	data, pos := readCanonicalHead(b, pos+1, majorBytes)
+	if pos == 0 || data > uint64(len(b)-pos) {
+		return EntryInfo{}
 	}
-	at += int(data)
+	pos += int(data)
 	if b[0] == five {
-		if len(b)-at < 2 || b[at] != entryEndsBatch || b[at+1] != trueCode {
-			return Passed{}
+		if len(b)-pos < 2 || b[pos] != entryEndsBatch || b[pos+1] != trueCode {
+			return EntryInfo{}
 		}
-		at += 2
+		pos += 2
 	}
-	return Passed{Seq: seq, Data: int(data), Size: at}
+	return EntryInfo{Seq: seq, Data: int(data), Size: pos}
 }
 
-// shortest reads the head of an item of a major type, in its shortest form, and
-// returns the number in it and the place behind it; the place is 0 if there is
-// no such head. At most 9 bytes are read.
-func shortest(b []byte, at int, major byte) (arg uint64, next int) {
-	switch b[at] - major<<5 {
+// readCanonicalHead reads a shortest-form head of the given major type, at most 9 bytes.
+// It returns the argument and the next offset, which is 0 on failure.
+func readCanonicalHead(b []byte, pos int, major byte) (arg uint64, next int) {
+	switch b[pos] - major<<5 {
 	case 24:
-		if arg = uint64(b[at+1]); arg >= 24 {
-			return arg, at + 2
+		if arg = uint64(b[pos+1]); arg >= 24 {
+			return arg, pos + 2
 		}
 	case 25:
-		if arg = uint64(binary.BigEndian.Uint16(b[at+1:])); arg >= 1<<8 {
-			return arg, at + 3
+		if arg = uint64(binary.BigEndian.Uint16(b[pos+1:])); arg >= 1<<8 {
+			return arg, pos + 3
 		}
 	case 26:
-		if arg = uint64(binary.BigEndian.Uint32(b[at+1:])); arg >= 1<<16 {
-			return arg, at + 5
+		if arg = uint64(binary.BigEndian.Uint32(b[pos+1:])); arg >= 1<<16 {
+			return arg, pos + 5
 		}
 	case 27:
-		if arg = binary.BigEndian.Uint64(b[at+1:]); arg >= 1<<32 {
-			return arg, at + 9
+		if arg = binary.BigEndian.Uint64(b[pos+1:]); arg >= 1<<32 {
+			return arg, pos + 9
 		}
 	default:
-		if arg = uint64(b[at] - major<<5); arg < 24 {
-			return arg, at + 1
+		if arg = uint64(b[pos] - major<<5); arg < 24 {
+			return arg, pos + 1
 		}
 	}
 	return 0, 0

@@ -8,9 +8,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Whatever bytes there are, an entry is passed over just where it can be read,
-// and by as many bytes.
-func TestSkipEntryLikeDecodeEntry(t *testing.T) {
+func TestSkipEntryMatchesDecodeEntry(t *testing.T) {
 	numbers := rapid.SampledFrom([]uint64{0, 1, 23, 24, 255, 256, 65535, 65536, 1<<32 - 1, 1 << 32, 1<<64 - 1})
 	rapid.Check(t, func(t *rapid.T) {
 		e := protocol.Entry{
@@ -33,13 +31,13 @@ func TestSkipEntryLikeDecodeEntry(t *testing.T) {
 		want, rest, wantErr := protocol.DecodeEntry(b)
 		got, err := protocol.SkipEntry(b)
 		if (err == nil) != (wantErr == nil) {
-			t.Fatalf("passed over with %v, read with %v", err, wantErr)
+			t.Fatalf("SkipEntry error = %v, DecodeEntry error = %v", err, wantErr)
 		}
 		if err != nil {
 			return
 		}
-		if expected := (protocol.Passed{Seq: want.Seq, Data: len(want.Data), Size: len(b) - len(rest)}); got != expected {
-			t.Fatalf("passed over %+v, read %+v", got, expected)
+		if expected := (protocol.EntryInfo{Seq: want.Seq, Data: len(want.Data), Size: len(b) - len(rest)}); got != expected {
+			t.Fatalf("SkipEntry = %+v, want %+v", got, expected)
 		}
 	})
 }

@@ -9,21 +9,21 @@ import (
 	"hearth/relay/protocol"
 )
 
-// vectors are what the published relay and client of the protocol (efema 0.9.0)
-// encode, hash, take and refuse. An absent field is an absent option, or false.
+// vectors holds golden data from the reference relay and client, efema 0.9.0. A missing
+// field means an absent option or false.
 type vectors struct {
-	Genesis []struct{ Stream, Link octets }
-	Long    octets // the data of those links whose data reads "long"
+	Genesis []struct{ Stream, Link hexBytes }
+	Long    hexBytes // input for Link vectors whose Data is "long"
 	Link    []struct {
-		Previous octets
+		Previous hexBytes
 		Seq      uint64
 		Epoch    uint32
 		Data     string
-		Link     octets
+		Link     hexBytes
 	}
 	Cursor []struct {
 		Seq          uint64
-		Stream, Hash octets
+		Stream, Hash hexBytes
 		Text         string
 	}
 	CursorRefused []string `json:"cursor_refused"`
@@ -37,37 +37,37 @@ type vectors struct {
 	BatchKey     []batchVector `json:"batch_key"`
 	Batch        []batchVector `json:"cbor_batch"`
 	Written      []struct {
-		Stream      octets
+		Stream      hexBytes
 		Epoch       uint32
 		First, Last uint64
 		Repeated    bool
-		CBOR        octets
+		CBOR        hexBytes
 	} `json:"cbor_written"`
 	Page []struct {
-		Stream  octets
+		Stream  hexBytes
 		Epoch   uint32
 		Head    uint64
 		Entries []struct {
 			Seq        uint64
 			Epoch      uint32
-			Hash, Data octets
+			Hash, Data hexBytes
 			EndsBatch  bool `json:"ends_batch"`
 		}
-		CBOR octets
+		CBOR hexBytes
 	} `json:"cbor_page"`
 	Heads []struct {
 		Heads []struct {
 			Stream string
-			ID     octets
+			ID     hexBytes
 			Head   uint64
 		}
-		CBOR octets
+		CBOR hexBytes
 	} `json:"cbor_heads"`
 	Problem []struct {
 		Code, Message      string
 		Head, Limit, Retry *uint64
 		Epoch              *uint32
-		CBOR               octets
+		CBOR               hexBytes
 	} `json:"cbor_problem"`
 	Limits []struct {
 		Write             bool
@@ -78,28 +78,28 @@ type vectors struct {
 		PageBytes         uint64 `json:"page_bytes"`
 		WaitMax           uint64 `json:"wait_max"`
 		Watches           uint64
-		CBOR              octets
+		CBOR              hexBytes
 	} `json:"cbor_limits"`
 	Decode []struct {
 		Why             string
-		CBOR, Reencoded octets
+		CBOR, Reencoded hexBytes
 		Decodes         bool
 	} `json:"cbor_batch_decode"`
 	Stream struct {
-		Stream  octets
+		Stream  hexBytes
 		Batches []batchVector
-		Links   []octets
-		Page    octets
+		Links   []hexBytes
+		Page    hexBytes
 	}
 }
 
 type batchVector struct {
 	Epoch   uint32
-	Entries []octets
-	Stream  octets
+	Entries []hexBytes
+	Stream  hexBytes
 	First   *uint64
-	CBOR    octets
-	Key     octets
+	CBOR    hexBytes
+	Key     hexBytes
 }
 
 // batch returns the batch that the vector describes.
@@ -116,10 +116,10 @@ func (v batchVector) batch() protocol.Batch {
 	return b
 }
 
-// octets are spelled in hexadecimal.
-type octets []byte
+// hexBytes is a byte slice that unmarshals from hexadecimal.
+type hexBytes []byte
 
-func (o *octets) UnmarshalText(text []byte) (err error) {
+func (o *hexBytes) UnmarshalText(text []byte) (err error) {
 	*o, err = hex.AppendDecode([]byte{}, text)
 	return err
 }

@@ -11,9 +11,9 @@ import (
 	"hearth/relay/protocol"
 )
 
-// little is how many bytes may be allocated for an error or a batch without its
-// entries, with what the runtime does by the way.
-const little = 16 << 10
+// smallAlloc is the allocation limit in bytes for an error or a batch header, with slack
+// for the runtime.
+const smallAlloc = 16 << 10
 
 // allocated returns how many bytes f allocates.
 func allocated(f func()) uint64 {
@@ -24,20 +24,19 @@ func allocated(f func()) uint64 {
 	return after.TotalAlloc - before.TotalAlloc
 }
 
-// fill returns start, and behind it the pattern as often as a body has room for.
+// fill repeats pattern after start, up to MaxBody.
 func fill(start []byte, pattern ...byte) []byte {
 	return append(start, bytes.Repeat(pattern, (protocol.MaxBody-len(start))/len(pattern))...)
 }
 
-// claim returns start and behind it a head that claims just short of 2^64.
-func claim(start []byte, major byte) []byte {
+// appendHugeHead appends a head that declares a length of 2^64-1.
+func appendHugeHead(start []byte, major byte) []byte {
 	return append(start, major<<5|27, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff)
 }
 
-// The largest bodies made to be expensive are refused, or read, in one pass
-// without memory in proportion to what they claim, or to their own size.
-func TestDecodeBatchHostile(t *testing.T) {
-	// A whole batch, and behind it an unknown key for whose value the body stays.
+// Worst-case bodies do not allocate in proportion to their actual or declared size.
+func TestDecodeBatchAllocationLimit(t *testing.T) {
+	// A complete batch followed by an unknown key. Each case supplies its value.
 	unknown := func() []byte { return []byte{0xa3, 0x00, 0x01, 0x01, 0x81, 0x41, 'x', 0x18, 99} }
 	open := func() []byte { return []byte{0xbf, 0x00, 0x01, 0x01, 0x81, 0x41, 'x'} }
 
@@ -47,43 +46,43 @@ func TestDecodeBatchHostile(t *testing.T) {
 		ok    bool
 		limit uint64
 	}{
-		{"entries without end", claim([]byte{0xa2, 0x00, 0x01, 0x01}, 4), false, little},
-		{"an entry without end", claim([]byte{0xa2, 0x00, 0x01, 0x01, 0x81}, 2), false, little},
-		{"fields without end", claim(nil, 5), false, little},
-		{"an identity without end", claim(append(open(), 0x02), 2), false, little},
-		{"unknown bytes without end", claim(unknown(), 2), false, little},
-		{"unknown text without end", claim(unknown(), 3), false, little},
-		{"an unknown array without end", claim(unknown(), 4), false, little},
-		{"an unknown map without end", claim(unknown(), 5), false, little},
-		{"a chunk without end", claim(append(unknown(), 0x5f), 2), false, little},
+		{"huge entry count", appendHugeHead([]byte{0xa2, 0x00, 0x01, 0x01}, 4), false, smallAlloc},
+		{"huge entry", appendHugeHead([]byte{0xa2, 0x00, 0x01, 0x01, 0x81}, 2), false, smallAlloc},
+		{"huge field count", appendHugeHead(nil, 5), false, smallAlloc},
+		{"huge identity", appendHugeHead(append(open(), 0x02), 2), false, smallAlloc},
+		{"huge unknown bytes", appendHugeHead(unknown(), 2), false, smallAlloc},
+		{"huge unknown text", appendHugeHead(unknown(), 3), false, smallAlloc},
+		{"huge unknown array", appendHugeHead(unknown(), 4), false, smallAlloc},
+		{"huge unknown map", appendHugeHead(unknown(), 5), false, smallAlloc},
+		{"huge chunk", appendHugeHead(append(unknown(), 0x5f), 2), false, smallAlloc},
 
-		{"arrays in arrays", fill(unknown(), 0x81), false, little},
-		{"maps in maps", fill(unknown(), 0xa1), false, little},
-		{"open byte strings", fill(unknown(), 0x5f), false, little},
-		{"open texts", fill(unknown(), 0x7f), false, little},
-		{"tags on tags", fill(unknown(), 0xc0), false, little},
-		{"large arrays in large arrays", fill(unknown(), 0x99, 0xff, 0xff), false, little},
-		{"large maps in large maps", fill(unknown(), 0xb9, 0xff, 0xff), false, little},
-		// The places on the stack, and the smaller stacks before it.
-		{"open arrays", fill(unknown(), 0x9f), false, 16 << 20},
-		{"open maps", fill(unknown(), 0xbf), false, 16 << 20},
-		{"open arrays with tags between", fill(unknown(), 0x9f, 0xc0), false, 16 << 20},
+		{"nested arrays", fill(unknown(), 0x81), false, smallAlloc},
+		{"nested maps", fill(unknown(), 0xa1), false, smallAlloc},
+		{"unterminated byte strings", fill(unknown(), 0x5f), false, smallAlloc},
+		{"unterminated text strings", fill(unknown(), 0x7f), false, smallAlloc},
+		{"nested tags", fill(unknown(), 0xc0), false, smallAlloc},
+		{"nested large arrays", fill(unknown(), 0x99, 0xff, 0xff), false, smallAlloc},
+		{"nested large maps", fill(unknown(), 0xb9, 0xff, 0xff), false, smallAlloc},
+		// These grow the container stack to its limit.
+		{"unterminated arrays", fill(unknown(), 0x9f), false, 16 << 20},
+		{"unterminated maps", fill(unknown(), 0xbf), false, 16 << 20},
+		{"unterminated tagged arrays", fill(unknown(), 0x9f, 0xc0), false, 16 << 20},
 
-		{"empty chunks", append(fill(append(unknown(), 0x5f), 0x40)[:protocol.MaxBody-1], 0xff), true, little},
-		{"an unknown string", append(binary.BigEndian.AppendUint32(append(unknown(), 0x5a), protocol.MaxBody/2),
-			make([]byte, protocol.MaxBody/2)...), true, little},
-		{"unknown keys", append(fill(open(), 0x17, 0xf6), 0xff), true, little},
-		{"the epoch again and again", append(fill(open(), 0x00, 0x01), 0xff), true, little},
-		{"the position again and again", append(fill(open(), 0x03, 0x01), 0xff), true, little},
-		{"the entries again and again", append(fill(open(), 0x01, 0x81, 0x40), 0xff), true, little},
-		{"the stream again and again", append(fill(open(), append([]byte{0x02, 0x50}, make([]byte, 16)...)...), 0xff), true, little},
+		{"empty chunks", append(fill(append(unknown(), 0x5f), 0x40)[:protocol.MaxBody-1], 0xff), true, smallAlloc},
+		{"unknown string", append(binary.BigEndian.AppendUint32(append(unknown(), 0x5a), protocol.MaxBody/2),
+			make([]byte, protocol.MaxBody/2)...), true, smallAlloc},
+		{"unknown keys", append(fill(open(), 0x17, 0xf6), 0xff), true, smallAlloc},
+		{"repeated epoch", append(fill(open(), 0x00, 0x01), 0xff), true, smallAlloc},
+		{"repeated position", append(fill(open(), 0x03, 0x01), 0xff), true, smallAlloc},
+		{"repeated entries", append(fill(open(), 0x01, 0x81, 0x40), 0xff), true, smallAlloc},
+		{"repeated stream", append(fill(open(), append([]byte{0x02, 0x50}, make([]byte, 16)...)...), 0xff), true, smallAlloc},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var err error
 			used := allocated(func() { _, err = protocol.DecodeBatch(test.body) })
 			if _, typed := errors.AsType[*protocol.DecodeError](err); test.ok && err != nil || !test.ok && !typed {
-				t.Errorf("DecodeBatch: %v, want it to decode: %t", err, test.ok)
+				t.Errorf("DecodeBatch: error %v, want success = %t", err, test.ok)
 			}
 			if used > test.limit {
 				t.Errorf("DecodeBatch allocated %d bytes, want at most %d", used, test.limit)
@@ -92,8 +91,7 @@ func TestDecodeBatchHostile(t *testing.T) {
 	}
 }
 
-// A body full of entries without bytes decodes into as little memory as one
-// entry does.
+// Allocation does not depend on the number of entries.
 func TestDecodeBatchOfEmptyEntries(t *testing.T) {
 	const count = protocol.MaxBody - 9
 	body := append([]byte{0xa2, 0x00, 0x01, 0x01}, binary.BigEndian.AppendUint32([]byte{0x9a}, count)...)
@@ -104,20 +102,18 @@ func TestDecodeBatchOfEmptyEntries(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if used > little {
+	if used > smallAlloc {
 		t.Errorf("DecodeBatch allocated %d bytes", used)
 	}
 	if b.Entries.Len() != count || b.Entries.Bytes() != 0 {
-		t.Errorf("%d entries of %d bytes, want %d of none", b.Entries.Len(), b.Entries.Bytes(), count)
+		t.Errorf("got %d entries, %d bytes; want %d entries, 0 bytes", b.Entries.Len(), b.Entries.Bytes(), count)
 	}
 }
 
-// A body that was cut short anywhere is refused, and so is one with anything
-// behind it.
-func TestDecodeBatchCutOrLong(t *testing.T) {
+func TestDecodeBatchTruncatedOrTrailing(t *testing.T) {
 	v := readVectors(t)
 	bodies := [][]byte{
-		// All fields, an unknown one, and every kind of value in it.
+		// All known fields, plus an unknown one that contains every CBOR type.
 		append([]byte{0xbf, 0x00, 0x18, 0x18, 0x01, 0x82, 0x42, 'h', 'i', 0x40, 0x02, 0x50}, append(make([]byte, 16),
 			0x03, 0x19, 0x01, 0x2c, 0x18, 99, 0x86, 0x9f, 0x20, 0xff, 0xbf, 0x00, 0x01, 0xff, 0x5f, 0x41, 'a', 0xff,
 			0x61, 'a', 0xc1, 0xfb, 0, 0, 0, 0, 0, 0, 0, 0, 0xa1, 0x00, 0xf8, 0x20, 0xff)...),
@@ -137,14 +133,13 @@ func TestDecodeBatchCutOrLong(t *testing.T) {
 		}
 		for more := range 256 {
 			if _, err := protocol.DecodeBatch(append(bytes.Clone(body), byte(more))); err == nil {
-				t.Errorf("DecodeBatch took %x with %x behind it", body, more)
+				t.Errorf("DecodeBatch accepted %x with trailing byte %x", body, more)
 			}
 		}
 	}
 }
 
-// Of a key that comes twice the last one holds, also if it takes back what the
-// first one said; a bad first one is refused all the same.
+// The last value wins, even null, but every value must be valid.
 func TestDecodeBatchDuplicateKeys(t *testing.T) {
 	id := append([]byte{0x50}, bytes.Repeat([]byte{7}, 16)...)
 	other := append([]byte{0x50}, bytes.Repeat([]byte{8}, 16)...)
@@ -175,15 +170,15 @@ func TestDecodeBatchDuplicateKeys(t *testing.T) {
 		{"first", join(start, []byte{0x03, 0x01, 0x03, 0x09, 0xff}), &protocol.Batch{Epoch: 1, Entries: x, First: &first}},
 		{"first, then null", join(start, []byte{0x03, 0x01, 0x03, 0xf6, 0xff}), &protocol.Batch{Epoch: 1, Entries: x}},
 		{"unknown", join(start, []byte{0x04, 0x01, 0x04, 0x80, 0xff}), &protocol.Batch{Epoch: 1, Entries: x}},
-		{"a bad epoch first", []byte{0xa3, 0x00, 0xf6, 0x00, 0x01, 0x01, 0x80}, nil},
-		{"a bad stream last", join(start, []byte{0x02}, id, []byte{0x02, 0x41, 0x00, 0xff}), nil},
+		{"invalid first epoch", []byte{0xa3, 0x00, 0xf6, 0x00, 0x01, 0x01, 0x80}, nil},
+		{"invalid last stream", join(start, []byte{0x02}, id, []byte{0x02, 0x41, 0x00, 0xff}), nil},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			got, err := protocol.DecodeBatch(test.body)
 			if test.want == nil {
 				if err == nil {
-					t.Errorf("DecodeBatch took %x", test.body)
+					t.Errorf("DecodeBatch(%x) succeeded, want error", test.body)
 				}
 				return
 			}

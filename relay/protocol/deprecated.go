@@ -1,0 +1,6 @@
+package protocol
+
+// Passed is the former name of [EntryInfo].
+//
+// Deprecated: Use EntryInfo.
+type Passed = EntryInfo
