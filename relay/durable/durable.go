@@ -1,5 +1,4 @@
-// Package durable makes what is written to a folder last, whenever the machine
-// stops.
+// Package durable provides file operations that survive a crash or power loss.
 package durable
 
 import (
@@ -10,9 +9,8 @@ import (
 	"runtime"
 )
 
-// WriteFile puts data into a file that only its owner may read. Whenever the
-// machine stops there is the old file or the new one, and the new one once
-// WriteFile has returned.
+// WriteFile atomically replaces path with a file of mode 0600. A crash leaves either the
+// old or the new file. The new file is on disk when WriteFile returns.
 func WriteFile(path string, data []byte) error {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*") // with mode 0600
 	if err != nil {
@@ -31,14 +29,13 @@ func WriteFile(path string, data []byte) error {
 	return SyncFolder(filepath.Dir(path))
 }
 
-// MakeFolder makes a folder that only its owner may look into, with those above it
-// that are missing. They last once it has returned. One that is there stays as it
-// is.
+// MakeFolder is like [os.MkdirAll] with mode 0700, but syncs each new directory entry. An
+// existing path is left unchanged.
 func MakeFolder(path string) error {
 	err := os.Mkdir(path, 0o700)
-	// A drive that is missing has nothing above it.
-	if above := filepath.Dir(path); errors.Is(err, fs.ErrNotExist) && above != path {
-		if err = MakeFolder(above); err == nil {
+	// The root of a missing Windows drive is its own parent.
+	if parent := filepath.Dir(path); errors.Is(err, fs.ErrNotExist) && parent != path {
+		if err = MakeFolder(parent); err == nil {
 			err = os.Mkdir(path, 0o700)
 		}
 	}
@@ -52,10 +49,10 @@ func MakeFolder(path string) error {
 	}
 }
 
-// SyncFolder makes the names in a folder last.
+// SyncFolder flushes the entries of a directory to disk.
 func SyncFolder(path string) error {
 	if runtime.GOOS == "windows" {
-		return nil // it has no such call for folders, and NTFS keeps a journal of names
+		return nil // Windows cannot sync directories; NTFS journals their entries
 	}
 	f, err := os.Open(path)
 	if err != nil {

@@ -8,11 +8,11 @@ import (
 	"hearth/relay/durable"
 )
 
-// A folder is made with those above it, for its owner alone; one that is there
-// stays as it is, and where a file is in the way nothing is made.
+// MakeFolder creates parents with mode 0700, keeps existing modes, and fails below a
+// file.
 func TestMakeFolder(t *testing.T) {
-	above := t.TempDir()
-	path := filepath.Join(above, "a", "b", "c")
+	parent := t.TempDir()
+	path := filepath.Join(parent, "a", "b", "c")
 	for range 2 {
 		if err := durable.MakeFolder(path); err != nil {
 			t.Fatal(err)
@@ -20,7 +20,7 @@ func TestMakeFolder(t *testing.T) {
 	}
 	for _, p := range []string{path, filepath.Dir(path)} {
 		if info, err := os.Stat(p); err != nil || !info.IsDir() || info.Mode().Perm() != 0o700 {
-			t.Errorf("%s is %v, %v", p, info, err)
+			t.Errorf("Stat(%s) = %v, %v; want a directory with mode 0700", p, info, err)
 		}
 	}
 	if err := os.Chmod(path, 0o755); err != nil {
@@ -30,18 +30,18 @@ func TestMakeFolder(t *testing.T) {
 		t.Error(err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o755 {
-		t.Errorf("the mode of a folder that was there is %v, %v", info.Mode(), err)
+		t.Errorf("mode of existing folder = %v, %v; want 0755", info.Mode(), err)
 	}
-	file := filepath.Join(above, "file")
+	file := filepath.Join(parent, "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := durable.MakeFolder(filepath.Join(file, "folder")); err == nil {
-		t.Error("a folder was made in a file")
+		t.Error("MakeFolder below a file succeeded, want error")
 	}
 }
 
-// A file is replaced whole, is its owner's alone, and nothing is left beside it.
+// WriteFile replaces the content, sets mode 0600 and leaves no temporary file.
 func TestWriteFile(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, "file")
@@ -51,17 +51,17 @@ func TestWriteFile(t *testing.T) {
 		}
 		got, err := os.ReadFile(path)
 		if err != nil || string(got) != content {
-			t.Errorf("the file holds %q, %v", got, err)
+			t.Errorf("unexpected content %q, error %v", got, err)
 		}
 	}
 	info, err := os.Stat(path)
 	if err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("the file's mode is %v, %v", info.Mode(), err)
+		t.Errorf("mode = %v, %v; want 0600", info.Mode(), err)
 	}
-	wantAlone(t, folder)
+	checkOneEntry(t, folder)
 }
 
-// A file that cannot be replaced stays as it is, and nothing is left beside it.
+// A failed write leaves no temporary file.
 func TestWriteFileFails(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, "file")
@@ -69,18 +69,18 @@ func TestWriteFileFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := durable.WriteFile(path, nil); err == nil {
-		t.Error("a folder was replaced by a file")
+		t.Error("WriteFile over a folder succeeded, want error")
 	}
-	wantAlone(t, folder)
+	checkOneEntry(t, folder)
 	if err := durable.WriteFile(filepath.Join(folder, "none", "file"), nil); err == nil {
-		t.Error("a file was written to a folder that is not there")
+		t.Error("WriteFile in a missing folder succeeded, want error")
 	}
 }
 
-func wantAlone(t *testing.T, folder string) {
+func checkOneEntry(t *testing.T, folder string) {
 	t.Helper()
 	list, err := os.ReadDir(folder)
 	if err != nil || len(list) != 1 {
-		t.Errorf("the folder holds %v, %v", list, err)
+		t.Errorf("ReadDir = %v, %v; want one entry", list, err)
 	}
 }
