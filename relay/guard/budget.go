@@ -10,124 +10,120 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// ErrBusy says that there is no room in memory for a request just now.
-var ErrBusy = errors.New("the relay has no room for this just now: try again in a moment")
+// ErrBusy is returned when a request times out waiting for the memory budget.
+var ErrBusy = errors.New("the relay is busy: try again in a moment")
 
-// roomTime is how long a request waits for room in memory. Bodies and pages
-// come and go in milliseconds on a quick network; where others take longer than
-// this, trying again later serves the client better.
-const roomTime = 10 * time.Second
+// reserveTimeout limits the wait for memory. Transfers on a fast network take
+// milliseconds, so after this long the client is better off retrying later.
+const reserveTimeout = 10 * time.Second
 
-// little is up to how many bytes a request needs little room: it holds what
-// people write, and a thousand of them fit where one large body does.
-const little = 64 << 10
+// smallSize is the largest reservation, in bytes, that uses the small budget. It covers
+// typical writes.
+const smallSize = 64 << 10
 
-// Lanes are two budgets side by side: one for those who need little room, who so
-// never stand behind those who need much.
+// Lanes is a tiered memory budget. Reservations of up to 64 KiB have a separate [Budget],
+// so they never queue behind large ones.
 type Lanes struct {
-	little, much *Budget
+	small, large *Budget
 }
 
-// NewLanes returns two budgets of so many bytes.
-func NewLanes(little, much int64) *Lanes {
-	return &Lanes{little: NewBudget(little), much: NewBudget(much)}
+// NewLanes returns a tiered budget with the given sizes in bytes.
+func NewLanes(small, large int64) *Lanes {
+	return &Lanes{small: NewBudget(small), large: NewBudget(large)}
 }
 
-// Share returns the room that the client who asks has a share in: that of the
-// budget of their size.
+// Share returns the requesting client's share of both tiers.
 func (l *Lanes) Share(r *http.Request) Room {
 	c := clientOf(r)
-	return lanes{share{l.little, c}, share{l.much, c}}
+	return tiers{share{l.small, c}, share{l.large, c}}
 }
 
-// Reserve takes n bytes out of the budget of their size; see [Budget.Reserve].
+// Reserve reserves n bytes from the matching tier; see [Budget.Reserve].
 func (l *Lanes) Reserve(ctx context.Context, n int64) (*Reservation, error) {
-	return lanes{l.little, l.much}.Reserve(ctx, n)
+	return tiers{l.small, l.large}.Reserve(ctx, n)
 }
 
-// lanes are where little and where much room is reserved.
-type lanes struct {
-	little, much Room
+// tiers routes reservations by size.
+type tiers struct {
+	small, large Room
 }
 
-func (l lanes) of(n int64) Room {
-	if n <= little {
-		return l.little
+func (l tiers) forSize(n int64) Room {
+	if n <= smallSize {
+		return l.small
 	}
-	return l.much
+	return l.large
 }
 
-func (l lanes) Reserve(ctx context.Context, n int64) (*Reservation, error) {
-	return l.of(n).Reserve(ctx, n)
+func (l tiers) Reserve(ctx context.Context, n int64) (*Reservation, error) {
+	return l.forSize(n).Reserve(ctx, n)
 }
 
-func (l lanes) TryReserve(n int64) (*Reservation, bool) { return l.of(n).TryReserve(n) }
+func (l tiers) TryReserve(n int64) (*Reservation, bool) { return l.forSize(n).TryReserve(n) }
 
-// Budget bounds the memory of what is on its way in or out. It may be used by
-// any goroutine.
+// Budget limits the memory used by requests and responses in flight. It is safe for
+// concurrent use.
 type Budget struct {
 	size int64
-	room *semaphore.Weighted
+	sem  *semaphore.Weighted
 
 	mu      sync.Mutex
-	clients map[client]*holding // those who hold room or wait for it
+	clients map[client]*clientUsage // clients that hold or await a reservation
 }
 
 // NewBudget returns a budget of size bytes.
 func NewBudget(size int64) *Budget {
-	return &Budget{size: size, room: semaphore.NewWeighted(size), clients: make(map[client]*holding)}
+	return &Budget{size: size, sem: semaphore.NewWeighted(size), clients: make(map[client]*clientUsage)}
 }
 
-// Reserve takes n bytes out of the budget, in the order in which it is asked.
-// More than all of it counts as all. The error is ErrBusy if no room came free
-// in time, or the context's.
+// Reserve reserves n bytes, capped at the size of the budget. Callers are served in FIFO
+// order. It returns [ErrBusy] after 10 seconds, or the context's error.
 func (b *Budget) Reserve(ctx context.Context, n int64) (*Reservation, error) {
 	if r, ok := b.TryReserve(n); ok {
 		return r, nil
 	}
 	n = min(n, b.size)
-	waiting, stop := context.WithTimeoutCause(ctx, roomTime, ErrBusy)
+	waitCtx, stop := context.WithTimeoutCause(ctx, reserveTimeout, ErrBusy)
 	defer stop()
-	if err := b.room.Acquire(waiting, n); err != nil {
-		return nil, context.Cause(waiting)
+	if err := b.sem.Acquire(waitCtx, n); err != nil {
+		return nil, context.Cause(waitCtx)
 	}
 	return &Reservation{budget: b, held: n}, nil
 }
 
-// TryReserve takes n bytes out of the budget if they are there and nobody waits
-// for them. More than all of it counts as all.
+// TryReserve is like Reserve but does not block. It fails if other callers are waiting.
 func (b *Budget) TryReserve(n int64) (_ *Reservation, ok bool) {
 	n = min(n, b.size)
-	if !b.room.TryAcquire(n) {
+	if !b.sem.TryAcquire(n) {
 		return nil, false
 	}
 	return &Reservation{budget: b, held: n}, true
 }
 
-// Reservation is a part of a budget.
+// Reservation is memory reserved from a [Budget].
 type Reservation struct {
 	budget *Budget
-	of     *holding // whose share it is part of; nil if nobody's
+	usage  *clientUsage // nil unless reserved through a client's share
 	mu     sync.Mutex
 	held   int64
 }
 
-// Shrink gives back what is held beyond n bytes.
+// Shrink releases all but n bytes.
 func (r *Reservation) Shrink(n int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if n >= r.held {
 		return
 	}
-	r.budget.room.Release(r.held - n)
-	if r.of != nil {
-		r.of.room.Release(r.held - n)
+	r.budget.sem.Release(r.held - n)
+	if r.usage != nil {
+		r.usage.sem.Release(r.held - n)
 		if n <= 0 {
-			r.budget.leave(r.of)
+			r.budget.unref(r.usage)
 		}
 	}
 	r.held = n
 }
 
-// Release gives back all that is still held.
+// Release releases the reservation. It is idempotent.
 func (r *Reservation) Release() { r.Shrink(0) }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// withLocalAddr is the context of a request that came in at an address.
+// withLocalAddr returns r's context with the server address set to addr.
 func withLocalAddr(r *http.Request, addr string) context.Context {
 	tcp, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil {
@@ -19,12 +19,11 @@ func withLocalAddr(r *http.Request, addr string) context.Context {
 	return context.WithValue(r.Context(), http.LocalAddrContextKey, net.Addr(tcp))
 }
 
-// Nobody gets more than there is; who waits gets it when it comes free, and is
-// told to come again when it does not.
+// Reserve blocks until memory is released or the timeout expires.
 func TestBudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBudget(100)
-		all, err := b.Reserve(t.Context(), 1000) // more than all is all
+		all, err := b.Reserve(t.Context(), 1000) // capped at the budget size
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,8 +31,8 @@ func TestBudget(t *testing.T) {
 		if _, err := b.Reserve(t.Context(), 1); !errors.Is(err, ErrBusy) {
 			t.Errorf("error %v, want ErrBusy", err)
 		}
-		if waited := time.Since(start); waited != roomTime {
-			t.Errorf("waited %v, want %v", waited, roomTime)
+		if waited := time.Since(start); waited != reserveTimeout {
+			t.Errorf("waited %v, want %v", waited, reserveTimeout)
 		}
 
 		got := make(chan error)
@@ -47,7 +46,7 @@ func TestBudget(t *testing.T) {
 		synctest.Wait()
 		all.Shrink(40)
 		if err := <-got; err != nil {
-			t.Errorf("after room came free: %v", err)
+			t.Errorf("Reserve after Shrink: %v", err)
 		}
 		all.Shrink(70) // does not grow
 		all.Release()
@@ -60,7 +59,6 @@ func TestBudget(t *testing.T) {
 	})
 }
 
-// A client that goes away while it waits for room leaves the queue.
 func TestBudgetCancelled(t *testing.T) {
 	b := NewBudget(1)
 	all, err := b.Reserve(t.Context(), 1)
@@ -75,27 +73,27 @@ func TestBudgetCancelled(t *testing.T) {
 	}
 }
 
-// Who needs little room gets it also while those who need much wait for theirs.
+// Small reservations succeed while large ones are blocked.
 func TestLanes(t *testing.T) {
-	lanes := NewLanes(little, 10*little)
-	all, err := lanes.Reserve(t.Context(), 10*little)
+	lanes := NewLanes(smallSize, 10*smallSize)
+	all, err := lanes.Reserve(t.Context(), 10*smallSize)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer all.Release()
-	waiting, leave := context.WithCancel(t.Context())
-	gone := make(chan error)
+	waitCtx, cancel := context.WithCancel(t.Context())
+	errc := make(chan error)
 	go func() {
-		_, err := lanes.Reserve(waiting, little+1)
-		gone <- err
+		_, err := lanes.Reserve(waitCtx, smallSize+1)
+		errc <- err
 	}()
-	few, err := lanes.Reserve(t.Context(), little)
+	small, err := lanes.Reserve(t.Context(), smallSize)
 	if err != nil {
-		t.Fatalf("little room: %v", err)
+		t.Fatalf("small reservation: %v", err)
 	}
-	few.Release()
-	leave()
-	if err := <-gone; !errors.Is(err, context.Canceled) {
-		t.Errorf("much room: %v, want none", err)
+	small.Release()
+	cancel()
+	if err := <-errc; !errors.Is(err, context.Canceled) {
+		t.Errorf("large reservation: got %v, want context.Canceled", err)
 	}
 }

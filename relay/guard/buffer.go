@@ -5,52 +5,50 @@ import (
 	"sync"
 )
 
-// Bodies of usual sizes are read into memory that was a body before: to clear new
-// memory and to collect the old takes a third of the time of a batch of 100 entries.
+// Body buffers are pooled. Otherwise zeroing and garbage collection take a third of the
+// time of a 100-entry append.
 const (
-	smallestBuffer = 10 // 1 KiB: below that, new memory costs as little
-	largestBuffer  = 21 // 2 MiB: larger ones are rare, and not to lie about
+	minSizeClass = 10 // 1 KiB; smaller allocations are cheap
+	maxSizeClass = 21 // 2 MiB; larger bodies are too rare to retain memory for
 )
 
-// buffers are those that nobody uses, by the power of two that their size is. What
-// is not used again soon is collected.
-var buffers [largestBuffer + 1]sync.Pool
+// bufferPools is indexed by size class.
+var bufferPools [maxSizeClass + 1]sync.Pool
 
-// buffer is memory for one body.
+// buffer is pooled memory for one body.
 type buffer struct {
 	memory []byte
-	size   int // its place in buffers
+	class  int // index in bufferPools
 }
 
-// power returns the power of two that holds n bytes, and whether there are buffers
-// of that size.
-func power(n int64) (p int, ok bool) {
+// sizeClass returns log2(n), rounded up, and whether that size is pooled.
+func sizeClass(n int64) (p int, ok bool) {
 	p = bits.Len64(uint64(n - 1))
-	return p, n > 1<<smallestBuffer && p <= largestBuffer
+	return p, n > 1<<minSizeClass && p <= maxSizeClass
 }
 
 // bufferSize returns how much memory a body of n bytes takes.
 func bufferSize(n int64) int64 {
-	if p, ok := power(n); ok {
+	if p, ok := sizeClass(n); ok {
 		return 1 << p
 	}
 	return n
 }
 
-// newBuffer returns a buffer for a body of n bytes; nil if there are none of that
-// size, or it is not known.
+// newBuffer returns a pooled buffer for n bytes, or nil if n is negative or not a pooled
+// size.
 func newBuffer(n int64) *buffer {
-	p, ok := power(n)
+	p, ok := sizeClass(n)
 	if !ok {
 		return nil
 	}
-	if b, ok := buffers[p].Get().(*buffer); ok {
+	if b, ok := bufferPools[p].Get().(*buffer); ok {
 		return b
 	}
-	return &buffer{memory: make([]byte, 1<<p), size: p}
+	return &buffer{memory: make([]byte, 1<<p), class: p}
 }
 
-// bytes returns room for n bytes, and none beyond: new room if b is nil.
+// bytes returns an empty slice with capacity n. It allocates if b is nil.
 func (b *buffer) bytes(n int64) []byte {
 	if b == nil {
 		return make([]byte, 0, max(n, 0))
@@ -58,9 +56,9 @@ func (b *buffer) bytes(n int64) []byte {
 	return b.memory[:0:n]
 }
 
-// free lets others have the buffer.
+// free returns the buffer to its pool.
 func (b *buffer) free() {
 	if b != nil {
-		buffers[b.size].Put(b)
+		bufferPools[b.class].Put(b)
 	}
 }

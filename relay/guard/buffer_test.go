@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-// A body's memory is nobody else's until it is released, and then one's only, also
-// if it was released twice.
-func TestBodiesShareNothing(t *testing.T) {
+// Live bodies never share a buffer, even after a double Release.
+func TestBodyBuffersDoNotAlias(t *testing.T) {
 	t.Parallel()
 	budget := NewBudget(1 << 30)
 	read := func(b byte, size int) *Body {
@@ -22,11 +21,11 @@ func TestBodiesShareNothing(t *testing.T) {
 		}
 		return body
 	}
-	var reading sync.WaitGroup
+	var wg sync.WaitGroup
 	for worker := range 8 {
-		reading.Go(func() {
+		wg.Go(func() {
 			for i := range 5 {
-				// On both sides of each bound.
+				// Sizes on both sides of each boundary.
 				for _, size := range []int{0, 1 << 10, 1<<10 + 1, 60_000, 1 << 16, 1<<16 + 1, 2 << 20, 2<<20 + 1} {
 					mark := byte(worker + 8*i)
 					held := []*Body{read(mark, size), read(mark+100, size)}
@@ -35,7 +34,7 @@ func TestBodiesShareNothing(t *testing.T) {
 							return
 						}
 						if want := bytes.Repeat([]byte{mark + byte(100*k)}, size); !bytes.Equal(body.Bytes, want) {
-							t.Errorf("a body of %d bytes is another's", size)
+							t.Errorf("body of %d bytes was overwritten", size)
 						}
 					}
 					held[0].Release()
@@ -45,8 +44,8 @@ func TestBodiesShareNothing(t *testing.T) {
 			}
 		})
 	}
-	reading.Wait()
+	wg.Wait()
 	if _, ok := budget.TryReserve(1 << 30); !ok {
-		t.Error("not all of the budget is free again")
+		t.Error("reservation leaked")
 	}
 }

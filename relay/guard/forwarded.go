@@ -7,13 +7,12 @@ import (
 	"strings"
 )
 
-// unwrap looks at what proxies say about a request. It returns the request with
-// the client's own address, and whether the client's connection is encrypted.
+// resolveClient applies the forwarding headers of a trusted proxy. It returns the request
+// with the client's address, and whether the client uses TLS.
 //
-// A proxy on this machine makes everybody look like a visitor from this machine.
-// One that says that it is there, but is not trusted, is therefore refused,
-// whatever it says. Via counts too: some proxies send nothing else.
-func (g *Guard) unwrap(r *http.Request) (passed *http.Request, secure bool, why *RefusedError) {
+// A local proxy makes every client look like loopback, so any forwarding header from an
+// untrusted peer is refused. That includes Via, the only header that some proxies send.
+func (g *Guard) resolveClient(r *http.Request) (resolved *http.Request, secure bool, refusal *RefusedError) {
 	secure = r.TLS != nil
 	name := forwardingHeader(r.Header)
 	if name == "" {
@@ -21,25 +20,25 @@ func (g *Guard) unwrap(r *http.Request) (passed *http.Request, secure bool, why 
 	}
 	peer := addrOf(r.RemoteAddr)
 	if !g.trusts(peer) {
-		return nil, false, refused(Forbidden, "the request comes through a proxy (%.40s): if it should, name its address in trusted_proxies in the relay's settings.json", name)
+		return nil, false, refused(Forbidden, "request came through an untrusted proxy (%.40s): to allow it, add its address to trusted_proxies in the relay's settings.json", name)
 	}
 	client, ok := g.client(r.Header.Values("X-Forwarded-For"))
 	if !ok {
-		return nil, false, refused(Forbidden, "the proxy has to say in X-Forwarded-For whom it asks for")
+		return nil, false, refused(Forbidden, "the proxy must send the client's address in X-Forwarded-For")
 	}
 	if r.Header.Get("X-Forwarded-Proto") == "https" {
 		secure = true
 	}
 	if client.IsLoopback() {
-		// The proxy's own machine, which is this one only if the proxy is here.
+		// The client is on the proxy's host, so keep the proxy's address.
 		return r, secure, nil
 	}
-	passed = r.Clone(r.Context())
-	passed.RemoteAddr = netip.AddrPortFrom(client, 0).String()
-	return passed, secure, nil
+	resolved = r.Clone(r.Context())
+	resolved.RemoteAddr = netip.AddrPortFrom(client, 0).String()
+	return resolved, secure, nil
 }
 
-// forwardingHeader returns the name of a header that only proxies send.
+// forwardingHeader returns the name of a proxy header in h, or "".
 func forwardingHeader(h http.Header) string {
 	for name := range h {
 		switch {
@@ -50,8 +49,8 @@ func forwardingHeader(h http.Header) string {
 	return ""
 }
 
-// client returns the last hop that is no trusted proxy: what stands before it
-// anyone could have written. If there is none, it is the first hop.
+// client returns the last hop that is not a trusted proxy, since earlier hops can be
+// forged. If all hops are trusted, it returns the first.
 func (g *Guard) client(forwardedFor []string) (client netip.Addr, ok bool) {
 	hops := strings.Split(strings.Join(forwardedFor, ","), ",")
 	for _, hop := range slices.Backward(hops) {

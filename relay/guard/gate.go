@@ -5,51 +5,51 @@ import (
 	"sync"
 )
 
-// Gate counts those who are being served, so that a stop can wait for them. Nobody passes
-// it any more once it closes.
+// Gate tracks active requests so that shutdown can reject new ones and wait for the rest.
 type Gate struct {
-	life context.Context // ends when the gate closes
-	end  context.CancelFunc
+	ctx    context.Context // canceled by Close
+	cancel context.CancelFunc
 
-	mu     sync.Mutex // held while somebody passes, so that none is behind Close's back
-	inside sync.WaitGroup
+	mu     sync.Mutex // orders Enter against Close
+	active sync.WaitGroup
 }
 
 // NewGate returns an open gate. Close it when done.
 func NewGate() *Gate {
 	g := &Gate{}
-	g.life, g.end = context.WithCancel(context.Background())
+	g.ctx, g.cancel = context.WithCancel(context.Background())
 	return g
 }
 
-// Life returns a context that ends when the gate closes.
-func (g *Gate) Life() context.Context { return g.life }
+// Life returns a context that is canceled when the gate closes.
+func (g *Gate) Life() context.Context { return g.ctx }
 
-// Enter lets somebody in, until Leave is called. It says no when the gate is closed.
+// Enter registers a request, which must later call Leave. It returns false if the gate is
+// closed.
 func (g *Gate) Enter() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.life.Err() != nil {
+	if g.ctx.Err() != nil {
 		return false
 	}
-	g.inside.Add(1)
+	g.active.Add(1)
 	return true
 }
 
-// Leave lets somebody out who was let in.
-func (g *Gate) Leave() { g.inside.Done() }
+// Leave ends a request registered by Enter.
+func (g *Gate) Leave() { g.active.Done() }
 
-// Close closes the gate, and does what is left to do once everybody has left. It returns
-// after that, or when ctx ends.
-func (g *Gate) Close(ctx context.Context, last func()) {
+// Close closes the gate and calls cleanup after all active requests have left. It returns
+// when cleanup finishes or ctx is done.
+func (g *Gate) Close(ctx context.Context, cleanup func()) {
 	g.mu.Lock()
-	g.end()
+	g.cancel()
 	g.mu.Unlock()
 	closed := make(chan struct{})
 	go func() {
 		defer close(closed)
-		g.inside.Wait()
-		last()
+		g.active.Wait()
+		cleanup()
 	}()
 	select {
 	case <-closed:

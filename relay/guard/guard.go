@@ -1,6 +1,6 @@
-// Package guard is what every connection and every request passes first: may
-// this reach the relay at all, and can it be held in memory. It knows addresses,
-// headers, bytes and deadlines, and nothing of keys, spaces or streams.
+// Package guard provides HTTP admission control: Host, Origin and proxy checks,
+// connection limits, memory budgets and transfer deadlines. It runs before
+// authentication.
 package guard
 
 import (
@@ -10,38 +10,34 @@ import (
 	"time"
 )
 
-// Rules say which requests may pass besides those that are plainly meant for
-// this machine.
+// Rules extends the default policy, which accepts only direct, same-origin requests for
+// this machine's names and addresses.
 type Rules struct {
-	// Hosts are further names and addresses, without a port, under which the
-	// relay may be asked.
+	// Hosts lists additional allowed host names and addresses, without ports.
 	Hosts []string
 
-	// HostNames returns the names and addresses under which the relay is
-	// announced at the moment; nil if there are none. It is called for each
-	// request whose Host is not known otherwise.
+	// HostNames, if not nil, returns the names and addresses that the relay currently
+	// announces. It is called for each request whose Host is otherwise unknown.
 	HostNames func() []string
 
-	// Origins are the web origins whose pages may ask the relay, as browsers
-	// spell them: scheme://host or scheme://host:port.
+	// Origins lists allowed web origins as scheme://host[:port].
 	Origins []string
 
-	// TrustedProxies are the addresses of proxies whose X-Forwarded-For is
-	// believed. From anyone else forwarding headers are refused.
+	// TrustedProxies lists the peers whose X-Forwarded-For is honored. Requests with
+	// forwarding headers from other peers are refused.
 	TrustedProxies []netip.Prefix
 }
 
-// Guard lets requests pass or refuses them. It may be used by any goroutine.
+// Guard checks requests against [Rules]. It is safe for concurrent use.
 type Guard struct {
 	hosts     map[string]struct{}
 	hostNames func() []string
 	origins   map[origin]struct{}
 	trusted   []netip.Prefix
-	machine   machine
+	local     localNames
 }
 
-// New returns a guard with the given rules, or says which of them makes no
-// sense.
+// New returns a guard, or an error if a host or origin is invalid.
 func New(rules Rules) (*Guard, error) {
 	g := &Guard{
 		hosts:     make(map[string]struct{}),
@@ -50,87 +46,84 @@ func New(rules Rules) (*Guard, error) {
 		trusted:   rules.TrustedProxies,
 	}
 	for _, text := range rules.Hosts {
-		name, ok := hostName(text)
+		name, ok := canonicalHost(text)
 		if !ok {
-			return nil, fmt.Errorf("%q is not the name or address of a host", text)
+			return nil, fmt.Errorf("%q is not a valid host name or address", text)
 		}
 		g.hosts[name] = struct{}{}
 	}
 	for _, text := range rules.Origins {
 		o, ok := parseOrigin(text)
 		if !ok {
-			return nil, fmt.Errorf("%q is not a web origin: write it like https://notes.example", text)
+			return nil, fmt.Errorf("%q is not a web origin: use the form https://notes.example", text)
 		}
 		g.origins[o] = struct{}{}
 	}
 	return g, nil
 }
 
-// Refuser answers a request that may not pass.
-type Refuser func(w http.ResponseWriter, r *http.Request, why error)
+// Refuser writes the response to a refused request.
+type Refuser func(w http.ResponseWriter, r *http.Request, refusal error)
 
 const (
-	// answerTime is how long a request may take until its answer is out, unless
-	// whoever answers says otherwise: the longest wait of the protocol, a minute,
-	// and as much again for a slow reader of a short answer.
-	answerTime = 2 * time.Minute
+	// responseTimeout is the default write deadline: one minute for the longest long
+	// poll, and another for a slow client to read a short response.
+	responseTimeout = 2 * time.Minute
 
-	// preflightAge is how many seconds a browser may remember what an allowed
-	// origin may send: short enough that a changed setting is felt soon.
-	preflightAge = "600"
+	// preflightMaxAge is the CORS preflight cache time in seconds. It is short so that
+	// settings changes apply soon.
+	preflightMaxAge = "600"
 
-	// crossMethods and crossHeaders are what pages of allowed origins may send: what the
-	// relay's two protocols and that of agents take (MCP, Streamable HTTP).
-	crossMethods = "GET, HEAD, POST, DELETE"
-	crossHeaders = "Authorization, Content-Type, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID"
+	// corsMethods and corsHeaders cover v1, reflexr.v1 and MCP Streamable HTTP.
+	corsMethods = "GET, HEAD, POST, DELETE"
+	corsHeaders = "Authorization, Content-Type, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID"
 )
 
-// Handler passes on to next what the rules let in, and to refuse, with a
-// *RefusedError, what they do not. A request that came through a trusted proxy
-// is passed on with its client's address as RemoteAddr. Each request gets
-// deadlines, so that no client holds a connection by standing still.
+// Handler passes allowed requests to next and calls refuse with a [*RefusedError] for the
+// rest. Behind a trusted proxy, RemoteAddr is set to the client's address. Every request
+// gets deadlines, so a stalled client cannot hold a connection.
 func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		setDeadlines(w, r)
 		header := w.Header()
 		header.Set("X-Content-Type-Options", "nosniff")
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
-		if why := g.checkHost(r); why != nil {
-			refuse(w, r, why)
+		if refusal := g.checkHost(r); refusal != nil {
+			refuse(w, r, refusal)
 			return
 		}
-		passed, secure, why := g.unwrap(r)
-		if why != nil {
-			refuse(w, r, why)
+		resolved, secure, refusal := g.resolveClient(r)
+		if refusal != nil {
+			refuse(w, r, refusal)
 			return
 		}
-		allowed, why := g.checkOrigin(r, secure)
-		if why != nil {
-			refuse(w, r, why)
+		allowed, refusal := g.checkOrigin(r, secure)
+		if refusal != nil {
+			refuse(w, r, refusal)
 			return
 		}
 		if allowed != "" {
 			header.Set("Access-Control-Allow-Origin", allowed)
 			header.Add("Vary", "Origin")
 			if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
-				header.Set("Access-Control-Allow-Methods", crossMethods)
-				header.Set("Access-Control-Allow-Headers", crossHeaders)
-				header.Set("Access-Control-Max-Age", preflightAge)
+				header.Set("Access-Control-Allow-Methods", corsMethods)
+				header.Set("Access-Control-Allow-Headers", corsHeaders)
+				header.Set("Access-Control-Max-Age", preflightMaxAge)
 				w.WriteHeader(http.StatusNoContent)
 				return
 			}
 		}
-		next.ServeHTTP(w, passed)
+		next.ServeHTTP(w, resolved)
 	})
 }
 
-// setDeadlines bounds the request until somebody who knows better sets others.
+// setDeadlines sets default deadlines, which handlers may override.
 func setDeadlines(w http.ResponseWriter, r *http.Request) {
 	now := time.Now()
 	control := http.NewResponseController(w)
-	// Where a writer has no deadlines there is no connection to be held.
-	_ = control.SetWriteDeadline(now.Add(answerTime))
+	// A writer without deadline support has no connection to protect.
+	_ = control.SetWriteDeadline(now.Add(responseTimeout))
 	if r.ContentLength != 0 {
-		_ = control.SetReadDeadline(now.Add(drainTime))
+		_ = control.SetReadDeadline(now.Add(drainTimeout))
 	}
 }

@@ -15,9 +15,9 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// ask sends a request from peer through a guard and says with which code it was
-// refused, and how it arrived if it was not.
-func ask(t *testing.T, g *Guard, peer string, change func(*http.Request)) (code string, arrived *http.Request, answer *http.Response) {
+// serve sends a request from peer through g. It returns the refusal code, or the request
+// that reached the next handler.
+func serve(t *testing.T, g *Guard, peer string, change func(*http.Request)) (code string, arrived *http.Request, resp *http.Response) {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodGet, "/v1/wait", http.NoBody)
 	r.RemoteAddr = peer
@@ -26,10 +26,10 @@ func ask(t *testing.T, g *Guard, peer string, change func(*http.Request)) (code 
 	w := httptest.NewRecorder()
 	g.Handler(
 		http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { arrived = r }),
-		func(_ http.ResponseWriter, _ *http.Request, why error) {
-			refused, ok := errors.AsType[*RefusedError](why)
+		func(_ http.ResponseWriter, _ *http.Request, refusal error) {
+			refused, ok := errors.AsType[*RefusedError](refusal)
 			if !ok || refused.Message == "" {
-				t.Errorf("refused with %#v", why)
+				t.Errorf("refused with %#v", refusal)
 				return
 			}
 			code = refused.Code
@@ -47,8 +47,7 @@ func newGuard(t *testing.T, rules Rules) *Guard {
 	return g
 }
 
-// A request passes under the machine's own names and addresses, in any spelling,
-// and under no other.
+// Only local and configured hosts are accepted, in any equivalent form.
 func TestHosts(t *testing.T) {
 	hostname, err := os.Hostname()
 	if err != nil {
@@ -77,7 +76,7 @@ func TestHosts(t *testing.T) {
 		{"NOTES.example.", ""},
 		{"203.0.113.7:80", ""},
 		{"hearth-12ab.local:2451", ""},
-		{"198.51.100.4:2451", ""}, // the address that the request came in at
+		{"198.51.100.4:2451", ""}, // the connection's local address
 
 		{"", HostRefused},
 		{".", HostRefused},
@@ -93,22 +92,22 @@ func TestHosts(t *testing.T) {
 		{"2130706433", HostRefused}, // 127.0.0.1 as a number: no browser sends it
 	} {
 		t.Run(tt.host, func(t *testing.T) {
-			code, _, answer := ask(t, g, "198.51.100.9:5000", func(r *http.Request) {
+			code, _, resp := serve(t, g, "198.51.100.9:5000", func(r *http.Request) {
 				r.Host = tt.host
 				*r = *r.WithContext(withLocalAddr(r, "198.51.100.4:2451"))
 			})
 			if code != tt.want {
 				t.Errorf("refused with %q, want %q", code, tt.want)
 			}
-			if answer.Header.Get("X-Content-Type-Options") != "nosniff" ||
-				answer.Header.Get("Cross-Origin-Resource-Policy") != "same-origin" {
-				t.Errorf("headers %v", answer.Header)
+			if resp.Header.Get("X-Content-Type-Options") != "nosniff" ||
+				resp.Header.Get("Cross-Origin-Resource-Policy") != "same-origin" {
+				t.Errorf("headers %v", resp.Header)
 			}
 		})
 	}
 }
 
-// Every address of the machine's interfaces is a name of the relay.
+// All interface addresses are accepted as Host.
 func TestInterfaceAddresses(t *testing.T) {
 	addrs, err := net.InterfaceAddrs()
 	if err != nil {
@@ -117,7 +116,7 @@ func TestInterfaceAddresses(t *testing.T) {
 	g := newGuard(t, Rules{})
 	for _, a := range addrs {
 		addr := netip.MustParsePrefix(a.String()).Addr().Unmap()
-		code, _, _ := ask(t, g, "198.51.100.9:5000", func(r *http.Request) {
+		code, _, _ := serve(t, g, "198.51.100.9:5000", func(r *http.Request) {
 			r.Host = netip.AddrPortFrom(addr, 2451).String()
 		})
 		if code != "" {
@@ -126,7 +125,7 @@ func TestInterfaceAddresses(t *testing.T) {
 	}
 }
 
-// Pages of other sites do not reach the relay, unless the owner named them.
+// Cross-origin requests are refused unless the origin is configured.
 func TestOrigins(t *testing.T) {
 	g := newGuard(t, Rules{Origins: []string{"https://Notes.example", "http://app.example:8080"}})
 	for name, tt := range map[string]struct {
@@ -135,7 +134,7 @@ func TestOrigins(t *testing.T) {
 		cors   string
 	}{
 		"no browser":                {http.Header{}, "", ""},
-		"own page":                  {http.Header{"Origin": {"http://localhost:2451"}, "Sec-Fetch-Site": {"same-origin"}}, "", ""},
+		"same origin":               {http.Header{"Origin": {"http://localhost:2451"}, "Sec-Fetch-Site": {"same-origin"}}, "", ""},
 		"typed address":             {http.Header{"Sec-Fetch-Site": {"none"}}, "", ""},
 		"allowed":                   {http.Header{"Origin": {"https://notes.example"}, "Sec-Fetch-Site": {"cross-site"}}, "", "https://notes.example"},
 		"allowed with default port": {http.Header{"Origin": {"https://notes.example:443"}}, "", "https://notes.example:443"},
@@ -155,19 +154,19 @@ func TestOrigins(t *testing.T) {
 		"fetch site twice":          {http.Header{"Sec-Fetch-Site": {"none", "cross-site"}}, OriginRefused, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, _, answer := ask(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Header = tt.header })
+			code, _, resp := serve(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Header = tt.header })
 			if code != tt.want {
 				t.Errorf("refused with %q, want %q", code, tt.want)
 			}
-			if got := answer.Header.Get("Access-Control-Allow-Origin"); got != tt.cors {
+			if got := resp.Header.Get("Access-Control-Allow-Origin"); got != tt.cors {
 				t.Errorf("Access-Control-Allow-Origin %q, want %q", got, tt.cors)
 			}
 		})
 	}
 }
 
-// A browser's question before a request is answered for allowed origins only;
-// any other OPTIONS goes on.
+// CORS preflights succeed only for allowed origins. Other OPTIONS requests reach the next
+// handler.
 func TestPreflight(t *testing.T) {
 	g := newGuard(t, Rules{Origins: []string{"https://notes.example"}})
 	preflight := func(origin string) func(*http.Request) {
@@ -176,21 +175,21 @@ func TestPreflight(t *testing.T) {
 			r.Header = http.Header{"Origin": {origin}, "Access-Control-Request-Method": {"POST"}}
 		}
 	}
-	code, arrived, answer := ask(t, g, "127.0.0.1:5000", preflight("https://notes.example"))
-	if code != "" || arrived != nil || answer.StatusCode != http.StatusNoContent ||
-		answer.Header.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST, DELETE" {
-		t.Errorf("an allowed origin: code %q, status %d, headers %v", code, answer.StatusCode, answer.Header)
+	code, arrived, resp := serve(t, g, "127.0.0.1:5000", preflight("https://notes.example"))
+	if code != "" || arrived != nil || resp.StatusCode != http.StatusNoContent ||
+		resp.Header.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST, DELETE" {
+		t.Errorf("allowed origin: code %q, status %d, headers %v", code, resp.StatusCode, resp.Header)
 	}
-	if code, _, _ := ask(t, g, "127.0.0.1:5000", preflight("https://evil.example")); code != OriginRefused {
-		t.Errorf("another origin: code %q", code)
+	if code, _, _ := serve(t, g, "127.0.0.1:5000", preflight("https://evil.example")); code != OriginRefused {
+		t.Errorf("foreign origin: code = %q, want origin_refused", code)
 	}
-	if _, arrived, _ := ask(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Method = http.MethodOptions }); arrived == nil {
-		t.Error("an OPTIONS without an origin does not pass")
+	if _, arrived, _ := serve(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Method = http.MethodOptions }); arrived == nil {
+		t.Error("OPTIONS without Origin did not reach the handler")
 	}
 }
 
-// What proxies say is believed from trusted ones, refused from all others, and
-// never makes a client look like one on this machine.
+// Only trusted proxies may send forwarding headers, and these never make a remote client
+// look like loopback.
 func TestForwarding(t *testing.T) {
 	g := newGuard(t, Rules{TrustedProxies: []netip.Prefix{
 		netip.MustParsePrefix("127.0.0.1/32"),
@@ -199,29 +198,29 @@ func TestForwarding(t *testing.T) {
 	for name, tt := range map[string]struct {
 		peer   string
 		header http.Header
-		want   string // the code
+		want   string // refusal code
 		client string // RemoteAddr
 	}{
-		"no proxy":            {"198.51.100.9:5000", http.Header{}, "", "198.51.100.9:5000"},
-		"stranger":            {"198.51.100.9:5000", http.Header{"X-Forwarded-For": {"127.0.0.1"}}, Forbidden, ""},
-		"stranger, Forwarded": {"198.51.100.9:5000", http.Header{"Forwarded": {"for=127.0.0.1"}}, Forbidden, ""},
-		"stranger, real IP":   {"198.51.100.9:5000", http.Header{"X-Real-Ip": {"127.0.0.1"}}, Forbidden, ""},
-		"stranger, Via":       {"198.51.100.9:5000", http.Header{"Via": {"1.1 proxy"}}, Forbidden, ""},
-		"stranger, proto":     {"198.51.100.9:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
-		"trusted":             {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
-		"forged first hop":    {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"127.0.0.1, 198.51.100.7"}}, "", "198.51.100.7:0"},
-		"two headers":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"10.9.9.9", "198.51.100.7"}}, "", "198.51.100.7:0"},
-		"two proxies":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, 192.0.2.1"}}, "", "198.51.100.7:0"},
-		"with port":           {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"[2001:db8::7]:99"}}, "", "[2001:db8::7]:0"},
-		"IPv6":                {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"2001:db8::7"}}, "", "[2001:db8::7]:0"},
-		"only proxies":        {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"192.0.2.8"}}, "", "192.0.2.8:0"},
-		"proxy's own machine": {"192.0.2.1:5000", http.Header{"X-Forwarded-For": {"::1"}}, "", "192.0.2.1:5000"},
-		"nobody":              {"127.0.0.1:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
-		"garbage":             {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"unknown"}}, Forbidden, ""},
-		"garbage last":        {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, "}}, Forbidden, ""},
+		"no proxy":             {"198.51.100.9:5000", http.Header{}, "", "198.51.100.9:5000"},
+		"untrusted":            {"198.51.100.9:5000", http.Header{"X-Forwarded-For": {"127.0.0.1"}}, Forbidden, ""},
+		"untrusted, Forwarded": {"198.51.100.9:5000", http.Header{"Forwarded": {"for=127.0.0.1"}}, Forbidden, ""},
+		"untrusted, real IP":   {"198.51.100.9:5000", http.Header{"X-Real-Ip": {"127.0.0.1"}}, Forbidden, ""},
+		"untrusted, Via":       {"198.51.100.9:5000", http.Header{"Via": {"1.1 proxy"}}, Forbidden, ""},
+		"untrusted, proto":     {"198.51.100.9:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
+		"trusted":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
+		"forged first hop":     {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"127.0.0.1, 198.51.100.7"}}, "", "198.51.100.7:0"},
+		"two headers":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"10.9.9.9", "198.51.100.7"}}, "", "198.51.100.7:0"},
+		"two proxies":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, 192.0.2.1"}}, "", "198.51.100.7:0"},
+		"with port":            {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"[2001:db8::7]:99"}}, "", "[2001:db8::7]:0"},
+		"IPv6":                 {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"2001:db8::7"}}, "", "[2001:db8::7]:0"},
+		"only proxies":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"192.0.2.8"}}, "", "192.0.2.8:0"},
+		"client on proxy host": {"192.0.2.1:5000", http.Header{"X-Forwarded-For": {"::1"}}, "", "192.0.2.1:5000"},
+		"no client":            {"127.0.0.1:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
+		"garbage":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"unknown"}}, Forbidden, ""},
+		"garbage last":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, "}}, Forbidden, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, arrived, _ := ask(t, g, tt.peer, func(r *http.Request) { r.Header = tt.header })
+			code, arrived, _ := serve(t, g, tt.peer, func(r *http.Request) { r.Header = tt.header })
 			client := ""
 			if arrived != nil {
 				client = arrived.RemoteAddr
@@ -233,13 +232,13 @@ func TestForwarding(t *testing.T) {
 	}
 }
 
-// Behind a trusted proxy that speaks TLS the relay's own origin is an https one.
+// Behind a trusted TLS proxy, the relay's own origin uses https.
 func TestOriginBehindProxy(t *testing.T) {
 	g := newGuard(t, Rules{
 		Hosts:          []string{"relay.example"},
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")},
 	})
-	code, _, _ := ask(t, g, "127.0.0.1:5000", func(r *http.Request) {
+	code, _, _ := serve(t, g, "127.0.0.1:5000", func(r *http.Request) {
 		r.Host = "relay.example"
 		r.Header = http.Header{
 			"X-Forwarded-For":   {"198.51.100.7"},
@@ -252,8 +251,7 @@ func TestOriginBehindProxy(t *testing.T) {
 	}
 }
 
-// Rules that mean nothing are an error at once, not a door that never opens.
-func TestRulesWithoutSense(t *testing.T) {
+func TestInvalidRules(t *testing.T) {
 	for _, rules := range []Rules{
 		{Hosts: []string{""}},
 		{Hosts: []string{"http://notes.example"}},
@@ -264,7 +262,7 @@ func TestRulesWithoutSense(t *testing.T) {
 		{Origins: []string{"https://notes.example/"}},
 	} {
 		if _, err := New(rules); err == nil {
-			t.Errorf("%+v is taken", rules)
+			t.Errorf("New(%+v) succeeded, want error", rules)
 		}
 	}
 }

@@ -7,39 +7,38 @@ import (
 	"strings"
 )
 
-// checkHost refuses a request that was meant for another host (RFC 9110,
-// section 7.2). Without this a web page could reach the relay under its own
-// name, by letting that name point to this machine once the page is loaded
-// (DNS rebinding).
+// checkHost refuses requests addressed to another host (RFC 9110, section 7.2). This
+// prevents DNS rebinding, in which a web page points its own host name at this machine
+// after loading.
 func (g *Guard) checkHost(r *http.Request) *RefusedError {
 	host := r.Host
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name
 	}
-	name, ok := hostName(host)
+	name, ok := canonicalHost(host)
 	if !ok {
-		return refused(HostRefused, "the request does not say which host it is meant for")
+		return refused(HostRefused, "missing or invalid Host header")
 	}
-	if g.knowsHost(r, name) {
+	if g.allowsHost(r, name) {
 		return nil
 	}
-	return refused(HostRefused, "%.80q is not a name or address of this relay: ask it by one of its own, or add the name to hosts in its settings.json", name)
+	return refused(HostRefused, "%.80q is not a name or address of this relay: use one that is, or add it to hosts in the relay's settings.json", name)
 }
 
-func (g *Guard) knowsHost(r *http.Request, name string) bool {
+func (g *Guard) allowsHost(r *http.Request, name string) bool {
 	if _, ok := g.hosts[name]; ok || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true
 	}
 	if addr, err := netip.ParseAddr(name); err == nil {
-		if addr.IsLoopback() || addr == localAddr(r) || g.machine.hasAddr(addr) {
+		if addr.IsLoopback() || addr == localAddr(r) || g.local.hasAddr(addr) {
 			return true
 		}
-	} else if g.machine.hasName(name) {
+	} else if g.local.hasName(name) {
 		return true
 	}
 	if g.hostNames != nil {
 		for _, own := range g.hostNames() {
-			if own, ok := hostName(own); ok && own == name {
+			if own, ok := canonicalHost(own); ok && own == name {
 				return true
 			}
 		}
@@ -47,10 +46,9 @@ func (g *Guard) knowsHost(r *http.Request, name string) bool {
 	return false
 }
 
-// hostName returns the one spelling of a host without a port: lowercase, without
-// the dot that ends a full name; an address without brackets and zone, and an
-// IPv4 address always as such.
-func hostName(text string) (name string, ok bool) {
+// canonicalHost normalizes a host without a port. Names are lowercased and lose the
+// trailing dot. Addresses lose brackets and zone, and IPv4-mapped addresses are unmapped.
+func canonicalHost(text string) (name string, ok bool) {
 	name = strings.TrimSuffix(strings.ToLower(text), ".")
 	bare := name
 	if inner, found := strings.CutPrefix(name, "["); found {
@@ -64,7 +62,7 @@ func hostName(text string) (name string, ok bool) {
 	return name, name != "" && !strings.ContainsAny(name, "[]:/@ ")
 }
 
-// localAddr returns the address of this machine that the request came in at.
+// localAddr returns the local address of the request's connection.
 func localAddr(r *http.Request) netip.Addr {
 	local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
 	if !ok {
@@ -73,8 +71,7 @@ func localAddr(r *http.Request) netip.Addr {
 	return addrOf(local.String())
 }
 
-// addrOf returns the address in host:port, in its one spelling; the zero Addr
-// if there is none.
+// addrOf returns the normalized address in hostPort, or the zero Addr if it is invalid.
 func addrOf(hostPort string) netip.Addr {
 	ap, err := netip.ParseAddrPort(hostPort)
 	if err != nil {

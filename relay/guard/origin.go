@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// origin is a web origin (RFC 6454): who a page in a browser belongs to.
+// origin is a web origin (RFC 6454).
 type origin struct {
 	scheme, host, port string
 }
 
-// parseOrigin reads an origin as browsers spell it. "null" is none.
+// parseOrigin parses a serialized origin. It rejects "null".
 func parseOrigin(text string) (origin, bool) {
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || u.User != nil || u.Path != "" || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
@@ -20,11 +20,10 @@ func parseOrigin(text string) (origin, bool) {
 	return originOf(u.Scheme, u.Host)
 }
 
-// originOf returns the origin of what lies under a scheme and a host with or
-// without a port.
+// originOf returns the normalized origin for a scheme and host[:port].
 func originOf(scheme, hostPort string) (origin, bool) {
 	u := url.URL{Host: hostPort}
-	host, ok := hostName(u.Hostname())
+	host, ok := canonicalHost(u.Hostname())
 	if !ok {
 		return origin{}, false
 	}
@@ -40,14 +39,13 @@ func originOf(scheme, hostPort string) (origin, bool) {
 	return o, true
 }
 
-// checkOrigin refuses requests that pages of other sites make in a browser on
-// this machine. It returns the origin as it was sent if it is one of those that
-// are allowed besides the relay's own.
-func (g *Guard) checkOrigin(r *http.Request, secure bool) (allowed string, why *RefusedError) {
+// checkOrigin refuses cross-site browser requests. For an origin in Rules.Origins, it
+// returns the Origin header as sent.
+func (g *Guard) checkOrigin(r *http.Request, secure bool) (allowed string, refusal *RefusedError) {
 	if sent := r.Header.Values("Origin"); len(sent) > 0 {
 		o, ok := parseOrigin(sent[0])
 		if !ok || len(sent) > 1 {
-			return "", refused(OriginRefused, "a page without an origin may not ask this relay")
+			return "", refused(OriginRefused, "null or invalid Origin header")
 		}
 		if _, ok := g.origins[o]; ok {
 			return sent[0], nil
@@ -57,12 +55,12 @@ func (g *Guard) checkOrigin(r *http.Request, secure bool) (allowed string, why *
 			scheme = "https"
 		}
 		if own, ok := originOf(scheme, r.Host); !ok || o != own {
-			return "", refused(OriginRefused, "pages of %.120q may not ask this relay: if they should, add that origin to allowed_origins in its settings.json", sent[0])
+			return "", refused(OriginRefused, "origin %.120q is not allowed: to allow it, add it to allowed_origins in the relay's settings.json", sent[0])
 		}
 	}
 	for _, site := range r.Header.Values("Sec-Fetch-Site") {
 		if site != "same-origin" && site != "none" {
-			return "", refused(OriginRefused, "a page of another site may not ask this relay")
+			return "", refused(OriginRefused, "cross-site requests are not allowed")
 		}
 	}
 	return "", nil

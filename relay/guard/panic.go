@@ -6,23 +6,23 @@ import (
 	"runtime/debug"
 )
 
-// PanicError is a mistake in the program that came up during a request.
+// PanicError is a recovered panic.
 type PanicError struct {
 	Value any
 	Stack []byte
 }
 
-// Panicked returns the error for what was recovered, with the stack of whoever
-// calls it: it is for the deferred function that recovers.
+// Panicked wraps a recovered value with the current stack. Call it from the deferred
+// function that recovers.
 func Panicked(value any) *PanicError { return &PanicError{value, debug.Stack()} }
 
-// Recovered returns the error for what was recovered in a request, as Panicked does; nil if
-// nothing was. A request that was broken off on purpose stays so.
+// Recovered is like [Panicked] for HTTP handlers. It returns nil if value is nil and
+// panics again on [http.ErrAbortHandler].
 func Recovered(value any) *PanicError {
 	switch value {
 	case nil:
 		return nil
-	case http.ErrAbortHandler: // which net/http compares like this
+	case http.ErrAbortHandler: // net/http also compares by identity
 		panic(value)
 	}
 	return Panicked(value)

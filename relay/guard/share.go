@@ -8,27 +8,27 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// shares is how many clients it takes to hold all of a budget. One that sends or
-// takes little by little holds its room for minutes; it is not to be everybody's.
-const shares = 4
+// numShares limits each client to 1/numShares of a budget, because a slow client can hold
+// its reservations for minutes.
+const numShares = 4
 
-// sameNetwork is how many bits of an IPv6 address tell clients apart: the rest
-// are the client's own to choose (RFC 4291, section 2.5.4).
-const sameNetwork = 64
+// ipv6PrefixLen is the prefix length that identifies an IPv6 client. A host can choose
+// the remaining bits freely (RFC 4291, section 2.5.4).
+const ipv6PrefixLen = 64
 
-// client tells apart who asks, by where they are.
+// client identifies a client by its IPv4 address or IPv6 prefix.
 type client netip.Prefix
 
-// clientOf returns who asks. A request whose sender is not known is nobody's, and
-// all of those share one share.
+// clientOf returns the sender of r. All requests without a valid remote address count as
+// one client.
 func clientOf(r *http.Request) client { return clientAt(r.RemoteAddr) }
 
-// clientAt returns the client at a remote address, with or without a port.
+// clientAt returns the client for a host:port address.
 func clientAt(remote string) client {
 	addr := addrOf(remote)
 	bits := addr.BitLen()
 	if addr.Is6() {
-		bits = sameNetwork
+		bits = ipv6PrefixLen
 	}
 	prefix, err := addr.Prefix(bits)
 	if err != nil {
@@ -37,14 +37,14 @@ func clientAt(remote string) client {
 	return client(prefix)
 }
 
-// holding is a client's share in a budget, while somebody needs it.
-type holding struct {
+// clientUsage tracks a client's share of a budget while it is in use.
+type clientUsage struct {
 	client client
-	room   *semaphore.Weighted
-	users  int // who hold a part of it or wait for one
+	sem    *semaphore.Weighted
+	refs   int // held and pending reservations
 }
 
-// Share returns the room that the client who asks has a share in.
+// Share returns the requesting client's share, a quarter of the budget.
 func (b *Budget) Share(r *http.Request) Room { return share{b, clientOf(r)} }
 
 // share is a client's part of a budget.
@@ -53,69 +53,68 @@ type share struct {
 	client client
 }
 
-func (s share) size() int64 { return s.budget.size / shares }
+func (s share) size() int64 { return s.budget.size / numShares }
 
-// Reserve takes n bytes out of the share, of which more than all counts as all;
-// see [Budget.Reserve]. Who waits for his own to come free is in nobody's way.
+// Reserve is like [Budget.Reserve], with n capped at the size of the share. A client that
+// waits for its own share does not block others.
 func (s share) Reserve(ctx context.Context, n int64) (*Reservation, error) {
 	if r, ok := s.TryReserve(n); ok {
 		return r, nil
 	}
 	n = min(n, s.size())
-	waiting, stop := context.WithTimeoutCause(ctx, roomTime, ErrBusy)
+	waitCtx, stop := context.WithTimeoutCause(ctx, reserveTimeout, ErrBusy)
 	defer stop()
-	h := s.budget.enter(s.client)
-	if err := h.room.Acquire(waiting, n); err != nil {
-		s.budget.leave(h)
-		return nil, context.Cause(waiting)
+	u := s.budget.ref(s.client)
+	if err := u.sem.Acquire(waitCtx, n); err != nil {
+		s.budget.unref(u)
+		return nil, context.Cause(waitCtx)
 	}
-	if err := s.budget.room.Acquire(waiting, n); err != nil {
-		h.room.Release(n)
-		s.budget.leave(h)
-		return nil, context.Cause(waiting)
+	if err := s.budget.sem.Acquire(waitCtx, n); err != nil {
+		u.sem.Release(n)
+		s.budget.unref(u)
+		return nil, context.Cause(waitCtx)
 	}
-	return &Reservation{budget: s.budget, of: h, held: n}, nil
+	return &Reservation{budget: s.budget, usage: u, held: n}, nil
 }
 
-// TryReserve takes n bytes out of the share if they are there and nobody waits
-// for them.
+// TryReserve is like Reserve but does not block.
 func (s share) TryReserve(n int64) (_ *Reservation, ok bool) {
 	n = min(n, s.size())
 	if n <= 0 {
 		return new(Reservation), true
 	}
-	h := s.budget.enter(s.client)
-	if !h.room.TryAcquire(n) {
-		s.budget.leave(h)
+	u := s.budget.ref(s.client)
+	if !u.sem.TryAcquire(n) {
+		s.budget.unref(u)
 		return nil, false
 	}
-	if !s.budget.room.TryAcquire(n) {
-		h.room.Release(n)
-		s.budget.leave(h)
+	if !s.budget.sem.TryAcquire(n) {
+		u.sem.Release(n)
+		s.budget.unref(u)
 		return nil, false
 	}
-	return &Reservation{budget: s.budget, of: h, held: n}, true
+	return &Reservation{budget: s.budget, usage: u, held: n}, true
 }
 
-// enter finds a client's share or makes it.
-func (b *Budget) enter(c client) *holding {
+// ref returns the usage record of c, creating it if needed, and adds a reference.
+func (b *Budget) ref(c client) *clientUsage {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	h, ok := b.clients[c]
+	u, ok := b.clients[c]
 	if !ok {
-		h = &holding{client: c, room: semaphore.NewWeighted(b.size / shares)}
-		b.clients[c] = h
+		u = &clientUsage{client: c, sem: semaphore.NewWeighted(b.size / numShares)}
+		b.clients[c] = u
 	}
-	h.users++
-	return h
+	u.refs++
+	return u
 }
 
-// leave forgets a client's share once nobody needs it.
-func (b *Budget) leave(h *holding) {
+// unref drops a reference and deletes the record when none remain.
+func (b *Budget) unref(u *clientUsage) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	h.users--
-	if h.users == 0 {
-		delete(b.clients, h.client)
+	u.refs--
+	if u.refs == 0 {
+		delete(b.clients, u.client)
 	}
 }

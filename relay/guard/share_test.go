@@ -9,15 +9,13 @@ import (
 	"testing/synctest"
 )
 
-// from is a request of a client at an address.
-func from(addr string) *http.Request {
+func requestFrom(addr string) *http.Request {
 	r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 	r.RemoteAddr = addr
 	return r
 }
 
-// Clients are told apart by their addresses, and by no part of one that they may
-// choose themselves.
+// Client identity ignores the parts of an address that a client can choose.
 func TestClients(t *testing.T) {
 	for name, tt := range map[string]struct {
 		one, other string
@@ -32,19 +30,18 @@ func TestClients(t *testing.T) {
 		"unknown":                {"@", "", true},
 		"unknown and known":      {"@", "192.0.2.1:1", false},
 	} {
-		if same := clientOf(from(tt.one)) == clientOf(from(tt.other)); same != tt.same {
-			t.Errorf("%s: the same is %v", name, same)
+		if same := clientOf(requestFrom(tt.one)) == clientOf(requestFrom(tt.other)); same != tt.same {
+			t.Errorf("%s: unexpected same client = %v", name, same)
 		}
 	}
 }
 
-// A client that holds room for long holds no more than a share: it waits for its
-// own, in nobody's way, while others have theirs.
+// A client that has exhausted its share waits without blocking others.
 func TestShares(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBudget(400)
-		slow, other := b.Share(from("192.0.2.1:1")), b.Share(from("192.0.2.2:1"))
-		if _, err := slow.Reserve(t.Context(), 0); err != nil { // takes nothing
+		slow, other := b.Share(requestFrom("192.0.2.1:1")), b.Share(requestFrom("192.0.2.2:1"))
+		if _, err := slow.Reserve(t.Context(), 0); err != nil { // reserves nothing
 			t.Fatal(err)
 		}
 		first, err := slow.Reserve(t.Context(), 60)
@@ -52,18 +49,18 @@ func TestShares(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, ok := slow.TryReserve(41); ok {
-			t.Error("a client has more than its share")
+			t.Error("client exceeded its share")
 		}
 		got := make(chan error)
 		go func() {
-			r, err := slow.Reserve(t.Context(), 1000) // more than a share is a share
+			r, err := slow.Reserve(t.Context(), 1000) // capped at the share size
 			if err == nil {
 				r.Release()
 			}
 			got <- err
 		}()
 		synctest.Wait()
-		for range 3 { // one after the other, all of its share each time
+		for range 3 { // a full share each time
 			r, err := other.Reserve(t.Context(), 100)
 			if err != nil {
 				t.Fatal(err)
@@ -74,62 +71,62 @@ func TestShares(t *testing.T) {
 		}
 		first.Release()
 		if err := <-got; err != nil {
-			t.Errorf("after room came free: %v", err)
+			t.Errorf("Reserve after Release: %v", err)
 		}
 		if len(b.clients) != 0 {
-			t.Errorf("%d clients are remembered that hold nothing", len(b.clients))
+			t.Errorf("%d idle clients are still tracked, want 0", len(b.clients))
 		}
 	})
 }
 
-// Who finds no room in time, in his share or in all of it, is told to come again,
-// and leaves nothing behind.
+// A timeout or cancellation leaks nothing, whether the share or the whole budget is
+// exhausted.
 func TestSharesBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := NewBudget(400)
-		mine := b.Share(from("192.0.2.1:1"))
+		clientShare := b.Share(requestFrom("192.0.2.1:1"))
 		check := func(hold Room, n int64) {
 			t.Helper()
 			held, err := hold.Reserve(t.Context(), n)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := mine.Reserve(t.Context(), 100); !errors.Is(err, ErrBusy) {
+			if _, err := clientShare.Reserve(t.Context(), 100); !errors.Is(err, ErrBusy) {
 				t.Errorf("error %v, want ErrBusy", err)
 			}
-			gone, cancel := context.WithCancel(t.Context())
+			canceled, cancel := context.WithCancel(t.Context())
 			cancel()
-			if _, err := mine.Reserve(gone, 100); !errors.Is(err, context.Canceled) {
+			if _, err := clientShare.Reserve(canceled, 100); !errors.Is(err, context.Canceled) {
 				t.Errorf("error %v, want context.Canceled", err)
 			}
 			held.Release()
-			if len(b.clients) != 0 || !b.room.TryAcquire(400) {
-				t.Error("room is lost")
+			if len(b.clients) != 0 || !b.sem.TryAcquire(400) {
+				t.Error("reservation leaked")
 			}
-			b.room.Release(400)
+			b.sem.Release(400)
 		}
-		check(mine, 1)
+		check(clientShare, 1)
 		check(b, 400)
 	})
 }
 
-// Each lane has its shares.
+// Shares apply to each tier separately.
 func TestLanesShare(t *testing.T) {
-	lanes := NewLanes(shares*little, shares*10*little)
-	mine := lanes.Share(from("192.0.2.1:1"))
-	for _, n := range []int64{little, 10 * little} {
-		r, err := mine.Reserve(t.Context(), n)
+	lanes := NewLanes(numShares*smallSize, numShares*10*smallSize)
+	clientShare := lanes.Share(requestFrom("192.0.2.1:1"))
+	for _, n := range []int64{smallSize, 10 * smallSize} {
+		r, err := clientShare.Reserve(t.Context(), n)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer r.Release()
-		if _, ok := mine.TryReserve(n); ok {
-			t.Errorf("a client has more than its share of those who need %d", n)
+		if _, ok := clientShare.TryReserve(n); ok {
+			t.Errorf("size %d: client exceeded its share", n)
 		}
-		if r, ok := lanes.Share(from("192.0.2.2:1")).TryReserve(n); ok {
+		if r, ok := lanes.Share(requestFrom("192.0.2.2:1")).TryReserve(n); ok {
 			defer r.Release()
 		} else {
-			t.Errorf("another client has no share of those who need %d", n)
+			t.Errorf("size %d: TryReserve failed for a second client", n)
 		}
 	}
 }

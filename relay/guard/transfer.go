@@ -10,80 +10,79 @@ import (
 )
 
 const (
-	// patience is how long a client may take for its next bytes, or to take the
-	// next ones: Wi-Fi that drops out is back in less.
-	patience = 30 * time.Second
+	// stallTimeout is how long a transfer may make no progress. It outlasts a typical
+	// Wi-Fi dropout.
+	stallTimeout = 30 * time.Second
 
-	// drainTime is how long a body may still come that nobody wants: net/http
-	// reads the rest of a short one before it answers. It has to be well below
-	// patience, under which the answer is sent.
-	drainTime = 10 * time.Second
+	// drainTimeout limits the time spent discarding an unread body, which net/http does
+	// before it responds. It must be well below stallTimeout, the deadline for that
+	// response.
+	drainTimeout = 10 * time.Second
 
-	// pace is how many bytes a second a client has to move on the whole, after a
-	// first stretch of patience. It lets the largest body take half an hour, but
-	// not for ever.
-	pace = 8 << 10
+	// minBytesPerSecond is the minimum average rate after an initial stallTimeout. The
+	// largest body may take about half an hour.
+	minBytesPerSecond = 8 << 10
 
-	// readStep is how much room is made for a body whose length is not known.
+	// readStep is the initial buffer size for a body of unknown length.
 	readStep = 64 << 10
 
-	// sendStep is how much is written under one deadline: what takes just as long
-	// as the patience lasts at the slowest pace, but for a little.
+	// sendStep is the number of bytes written per deadline, slightly less than the
+	// minimum rate transfers in stallTimeout.
 	sendStep = 224 << 10
 )
 
-// TooLargeError says that a body is over the limit.
+// TooLargeError reports a body that exceeds the limit.
 type TooLargeError struct {
 	Limit int64 // in bytes
 }
 
 func (e *TooLargeError) Error() string {
-	return fmt.Sprintf("the body is longer than %d bytes", e.Limit)
+	return fmt.Sprintf("body exceeds %d bytes", e.Limit)
 }
 
-// BodyError says that a body did not arrive.
+// BodyError reports a failure to read a body.
 type BodyError struct {
 	Err error
 }
 
-func (e *BodyError) Error() string { return fmt.Sprintf("the body did not arrive whole: %v", e.Err) }
+func (e *BodyError) Error() string { return fmt.Sprintf("incomplete body: %v", e.Err) }
 
 func (e *BodyError) Unwrap() error { return e.Err }
 
-// Body is a request's body in memory, and its part of the budget.
+// Body is a buffered request body and its memory reservation.
 type Body struct {
 	*Reservation
 	Bytes  []byte
-	buffer *buffer // where the bytes are, if others may have it later
+	buffer *buffer // backs Bytes; nil if not pooled
 }
 
-// Release gives back the bytes and their part of the budget. Neither they nor what
-// shares their memory may be used any more.
+// Release frees the buffer and the reservation. Bytes, and any slice of it, must not be
+// used afterwards.
 func (b *Body) Release() {
 	b.Reservation.Release()
 	b.buffer.free()
-	b.buffer = nil // a second time it may be somebody else's
+	b.buffer = nil // prevent a double free
 }
 
-// Room is where memory is reserved: a [Budget] or [Lanes].
+// Room is a source of memory reservations, such as a [Budget] or a client's share of one.
 type Room interface {
 	Reserve(ctx context.Context, n int64) (*Reservation, error)
 	TryReserve(n int64) (_ *Reservation, ok bool)
 }
 
-// ReadBody reads the body of a request, of at most limit bytes. It reserves room
-// first; the caller must Release it once the bytes are no longer
-// used. A body that says to be too long is not read at all. The errors:
-// *TooLargeError, *BodyError, ErrBusy, the context's.
-func ReadBody(w http.ResponseWriter, r *http.Request, in Room, limit int64) (*Body, error) {
+// ReadBody reserves memory and reads a request body of at most limit bytes. The caller
+// must Release the result. If Content-Length exceeds limit, nothing is read.
+//
+// The error is a [*TooLargeError], a [*BodyError], [ErrBusy] or the context's error.
+func ReadBody(w http.ResponseWriter, r *http.Request, budget Room, limit int64) (*Body, error) {
 	if r.ContentLength > limit {
 		return nil, &TooLargeError{limit}
 	}
-	room := limit
+	size := limit
 	if r.ContentLength >= 0 {
-		room = bufferSize(r.ContentLength)
+		size = bufferSize(r.ContentLength)
 	}
-	reservation, err := in.Reserve(r.Context(), room)
+	reservation, err := budget.Reserve(r.Context(), size)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +92,7 @@ func ReadBody(w http.ResponseWriter, r *http.Request, in Room, limit int64) (*Bo
 	if err != nil {
 		buffer.free()
 		reservation.Release()
-		_ = control.SetReadDeadline(time.Now().Add(drainTime))
+		_ = control.SetReadDeadline(time.Now().Add(drainTimeout))
 		return nil, err
 	}
 	_ = control.SetReadDeadline(time.Time{})
@@ -103,26 +102,25 @@ func ReadBody(w http.ResponseWriter, r *http.Request, in Room, limit int64) (*Bo
 	return &Body{Reservation: reservation, Bytes: b, buffer: buffer}, nil
 }
 
-// ReadMessage reads a message of at most limit bytes that comes over a connection,
-// on which it sets deadlines for reading and leaves none. Most are short, so little
-// room is reserved at first. The caller must Release the message. The errors are
-// those of ReadBody.
-func ReadMessage(ctx context.Context, conn ReadDeadliner, from io.Reader, in Room, limit int64) (*Body, error) {
+// ReadMessage is like [ReadBody] for a message of unknown length. It sets read deadlines
+// on conn and clears them before returning. Most messages are short, so it starts with a
+// small reservation.
+func ReadMessage(ctx context.Context, conn ReadDeadliner, src io.Reader, budget Room, limit int64) (*Body, error) {
 	defer func() { _ = conn.SetReadDeadline(time.Time{}) }()
-	reservation, err := in.Reserve(ctx, little)
+	reservation, err := budget.Reserve(ctx, smallSize)
 	if err != nil {
 		return nil, err
 	}
-	buffer := newBuffer(little)
-	b, err := readBody(conn, from, -1, buffer.bytes(little), min(little, limit))
-	if _, long := errors.AsType[*TooLargeError](err); long && limit > little {
-		buffer.free() // what was read is not in it any more
+	buffer := newBuffer(smallSize)
+	b, err := readBody(conn, src, -1, buffer.bytes(smallSize), min(smallSize, limit))
+	if _, long := errors.AsType[*TooLargeError](err); long && limit > smallSize {
+		buffer.free() // b has outgrown the buffer
 		buffer = nil
 		reservation.Release()
-		if reservation, err = in.Reserve(ctx, limit); err != nil {
+		if reservation, err = budget.Reserve(ctx, limit); err != nil {
 			return nil, err
 		}
-		b, err = readBody(conn, from, -1, b, limit)
+		b, err = readBody(conn, src, -1, b, limit)
 	}
 	if err != nil {
 		buffer.free()
@@ -135,25 +133,25 @@ func ReadMessage(ctx context.Context, conn ReadDeadliner, from io.Reader, in Roo
 	return &Body{Reservation: reservation, Bytes: b, buffer: buffer}, nil
 }
 
-// ReadDeadliner is where a deadline for reading is set; see [net.Conn].
+// ReadDeadliner is the read deadline method of [net.Conn].
 type ReadDeadliner interface {
 	SetReadDeadline(t time.Time) error
 }
 
-// readBody reads a body into b, which has room for all of it if its length is
-// known, and not negative. If it is too long, what was read of it comes back too.
-func readBody(conn ReadDeadliner, from io.Reader, length int64, b []byte, limit int64) ([]byte, error) {
+// readBody appends src to b. If length is not negative, b must have that capacity. With a
+// *TooLargeError it also returns the bytes read so far.
+func readBody(conn ReadDeadliner, src io.Reader, length int64, b []byte, limit int64) ([]byte, error) {
 	due := newDeadline()
 	for {
 		if length >= 0 && int64(len(b)) == length {
 			return b, nil
 		}
 		if len(b) == cap(b) {
-			// One byte over the limit is enough to know.
+			// One extra byte detects an oversized body.
 			b = grow(b, int(limit)+1)
 		}
 		_ = conn.SetReadDeadline(due.after(len(b)))
-		n, err := from.Read(b[len(b):cap(b)])
+		n, err := src.Read(b[len(b):cap(b)])
 		b = b[:len(b)+n]
 		switch {
 		case int64(len(b)) > limit:
@@ -166,15 +164,13 @@ func readBody(conn ReadDeadliner, from io.Reader, length int64, b []byte, limit 
 	}
 }
 
-// grow returns b with more room: four times as much, so that what is left behind
-// stays small, but at most limit in all.
+// grow quadruples the capacity of b, up to limit. The large factor reduces garbage.
 func grow(b []byte, limit int) []byte {
 	return append(make([]byte, 0, min(max(4*cap(b), readStep), limit)), b...)
 }
 
-// Send writes an answer's body in pieces to a client that keeps taking them. The
-// error, if any, says that the client is gone or stands still; its connection is
-// of no more use then.
+// Send writes pieces to w, enforcing the stall timeout and minimum rate. An error means
+// that the client disconnected or stalled, and the connection is unusable.
 func Send(w http.ResponseWriter, pieces ...[]byte) error {
 	due := newDeadline()
 	control := http.NewResponseController(w)
@@ -194,20 +190,20 @@ func Send(w http.ResponseWriter, pieces ...[]byte) error {
 	return nil
 }
 
-// deadline is by when a transfer has to have moved on.
+// deadline computes the progress deadlines of one transfer.
 type deadline struct {
 	start time.Time
 }
 
 func newDeadline() deadline { return deadline{time.Now()} }
 
-// after returns by when the next bytes have to move if n have until now: soon,
-// and not later than the pace allows on the whole.
+// after returns the next deadline once n bytes are transferred: the earlier of the stall
+// timeout and the limit set by the minimum rate.
 func (d deadline) after(n int) time.Time {
-	next := time.Now().Add(patience)
-	whole := d.start.Add(patience + time.Duration(n)*time.Second/pace)
-	if whole.Before(next) {
-		return whole
+	next := time.Now().Add(stallTimeout)
+	overall := d.start.Add(stallTimeout + time.Duration(n)*time.Second/minBytesPerSecond)
+	if overall.Before(next) {
+		return overall
 	}
 	return next
 }

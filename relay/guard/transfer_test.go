@@ -16,32 +16,32 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// connection is a response writer that keeps the deadlines it is given.
-type connection struct {
+// deadlineRecorder is a ResponseRecorder that also records deadlines.
+type deadlineRecorder struct {
 	*httptest.ResponseRecorder
 	reads, writes []time.Time
-	refuse        error // what Write says, if anything
+	writeErr      error
 }
 
-func (c *connection) SetReadDeadline(t time.Time) error {
+func (c *deadlineRecorder) SetReadDeadline(t time.Time) error {
 	c.reads = append(c.reads, t)
 	return nil
 }
 
-func (c *connection) SetWriteDeadline(t time.Time) error {
+func (c *deadlineRecorder) SetWriteDeadline(t time.Time) error {
 	c.writes = append(c.writes, t)
 	return nil
 }
 
-func (c *connection) Write(b []byte) (int, error) {
-	if c.refuse != nil {
-		return 0, c.refuse
+func (c *deadlineRecorder) Write(b []byte) (int, error) {
+	if c.writeErr != nil {
+		return 0, c.writeErr
 	}
 	return c.ResponseRecorder.Write(b)
 }
 
-// A body comes whole or not at all, up to the limit, whether or not its length
-// is said beforehand, and holds room in the budget until it is released.
+// ReadBody enforces the limit with or without Content-Length and holds a reservation
+// until Release.
 func TestReadBody(t *testing.T) {
 	const limit = 200_000
 	for name, tt := range map[string]struct {
@@ -65,7 +65,7 @@ func TestReadBody(t *testing.T) {
 			source := bytes.NewReader(want)
 			r := httptest.NewRequest(http.MethodPost, "/", struct{ io.Reader }{source})
 			r.ContentLength = tt.declared
-			w := &connection{ResponseRecorder: httptest.NewRecorder()}
+			w := &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
 			budget := NewBudget(limit)
 			body, err := ReadBody(w, r, budget, limit)
 			if tt.wantErr != nil {
@@ -83,27 +83,27 @@ func TestReadBody(t *testing.T) {
 					t.Errorf("got %d bytes, want %d", len(body.Bytes), len(want))
 				}
 				if last := w.reads[len(w.reads)-1]; !last.IsZero() {
-					t.Errorf("the deadline %v is left", last)
+					t.Errorf("read deadline = %v, want none", last)
 				}
-				if tt.size == limit && budget.room.TryAcquire(1) {
-					t.Error("the body holds no room")
+				if tt.size == limit && budget.sem.TryAcquire(1) {
+					t.Error("body holds no reservation")
 				}
 				body.Release()
 			}
-			if !budget.room.TryAcquire(limit) {
-				t.Error("room is lost")
+			if !budget.sem.TryAcquire(limit) {
+				t.Error("reservation leaked")
 			}
 		})
 	}
 }
 
-// stuttering gives some bytes, then fails.
-type stuttering struct {
+// failingReader returns text, then err.
+type failingReader struct {
 	text string
 	err  error
 }
 
-func (s *stuttering) Read(b []byte) (int, error) {
+func (s *failingReader) Read(b []byte) (int, error) {
 	if s.text == "" {
 		return 0, s.err
 	}
@@ -112,23 +112,23 @@ func (s *stuttering) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// A body that breaks off is an error that says why, and gives its room back.
-func TestReadBodyBrokenOff(t *testing.T) {
+// A read error is wrapped and releases the reservation.
+func TestReadBodyInterrupted(t *testing.T) {
 	for _, cause := range []error{io.ErrUnexpectedEOF, os.ErrDeadlineExceeded} {
-		r := httptest.NewRequest(http.MethodPost, "/", &stuttering{"half", cause})
+		r := httptest.NewRequest(http.MethodPost, "/", &failingReader{"half", cause})
 		r.ContentLength = 8
 		budget := NewBudget(8)
 		_, err := ReadBody(httptest.NewRecorder(), r, budget, 8)
 		if _, ok := errors.AsType[*BodyError](err); !ok || !errors.Is(err, cause) {
 			t.Errorf("error %v, want a *BodyError with %v", err, cause)
 		}
-		if !budget.room.TryAcquire(8) {
-			t.Error("room is lost")
+		if !budget.sem.TryAcquire(8) {
+			t.Error("reservation leaked")
 		}
 	}
 }
 
-// A client may pause a while, and may be slow for long, but neither for ever.
+// Deadlines enforce both the stall timeout and the minimum rate.
 func TestDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -136,18 +136,17 @@ func TestDeadline(t *testing.T) {
 		in := func(n int) time.Duration { return due.after(n).Sub(start) }
 		got := []time.Duration{in(0), in(16 << 20)}
 		time.Sleep(20 * time.Second)
-		got = append(got, in(0), in(pace*5), in(16<<20))
-		want := []time.Duration{patience, patience, patience, patience + 5*time.Second, 20*time.Second + patience}
+		got = append(got, in(0), in(minBytesPerSecond*5), in(16<<20))
+		want := []time.Duration{stallTimeout, stallTimeout, stallTimeout, stallTimeout + 5*time.Second, 20*time.Second + stallTimeout}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)
 		}
 	})
 }
 
-// A large piece is sent in steps, each with a deadline of its own, and an error
-// ends it.
+// Send sets a deadline for each step and stops at the first error.
 func TestSend(t *testing.T) {
-	w := &connection{ResponseRecorder: httptest.NewRecorder()}
+	w := &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
 	text := strings.Repeat("x", 2*sendStep+1)
 	if err := Send(w, nil, []byte(text), []byte("y")); err != nil {
 		t.Fatal(err)
@@ -158,30 +157,30 @@ func TestSend(t *testing.T) {
 	if len(w.writes) != 4 {
 		t.Errorf("%d deadlines, want 4", len(w.writes))
 	}
-	w.refuse = os.ErrDeadlineExceeded
+	w.writeErr = os.ErrDeadlineExceeded
 	if err := Send(w, []byte("z")); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("error %v", err)
+		t.Errorf("Send = %v, want os.ErrDeadlineExceeded", err)
 	}
 }
 
-// A message comes whole or not at all, up to the limit; a short one takes little
-// room; and whatever becomes of it, the room is given back and no deadline stays.
+// ReadMessage enforces the limit, keeps reservations for short messages small, and leaks
+// neither memory nor deadlines.
 func TestReadMessage(t *testing.T) {
-	const limit = 4 * little
+	const limit = 4 * smallSize
 	for name, tt := range map[string]struct {
 		size    int
-		err     error // with which the connection breaks behind that
-		held    int64 // the room that the message takes
+		err     error // read error after size bytes
+		held    int64 // expected reservation
 		wantErr any
 	}{
-		"empty":           {size: 0, held: little},
-		"short":           {size: 100, held: little},
-		"just little":     {size: little, held: little},
-		"long":            {size: little + 1, held: limit},
-		"full":            {size: limit, held: limit},
-		"over":            {size: limit + 1, wantErr: new(*TooLargeError)},
-		"broken off":      {size: 100, err: io.ErrUnexpectedEOF, wantErr: new(*BodyError)},
-		"broken off late": {size: little + 100, err: io.ErrUnexpectedEOF, wantErr: new(*BodyError)},
+		"empty":            {size: 0, held: smallSize},
+		"short":            {size: 100, held: smallSize},
+		"largest small":    {size: smallSize, held: smallSize},
+		"long":             {size: smallSize + 1, held: limit},
+		"full":             {size: limit, held: limit},
+		"over":             {size: limit + 1, wantErr: new(*TooLargeError)},
+		"interrupted":      {size: 100, err: io.ErrUnexpectedEOF, wantErr: new(*BodyError)},
+		"interrupted late": {size: smallSize + 100, err: io.ErrUnexpectedEOF, wantErr: new(*BodyError)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			want := bytes.Repeat([]byte("x"), tt.size)
@@ -189,7 +188,7 @@ func TestReadMessage(t *testing.T) {
 			if tt.err != nil {
 				from = io.MultiReader(from, iotest.ErrReader(tt.err))
 			}
-			conn := &connection{ResponseRecorder: httptest.NewRecorder()}
+			conn := &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
 			budget := NewBudget(2 * limit)
 			message, err := ReadMessage(t.Context(), conn, from, budget, limit)
 			if tt.wantErr != nil {
@@ -204,15 +203,15 @@ func TestReadMessage(t *testing.T) {
 					t.Errorf("%d bytes, want %d", len(message.Bytes), len(want))
 				}
 				if _, ok := budget.TryReserve(2*limit - tt.held + 1); ok {
-					t.Errorf("a message of %d bytes takes less room than %d", tt.size, tt.held)
+					t.Errorf("message of %d bytes reserved less than %d", tt.size, tt.held)
 				}
 				message.Release()
 			}
 			if _, ok := budget.TryReserve(2 * limit); !ok {
-				t.Error("room is still held")
+				t.Error("reservation leaked")
 			}
 			if last := conn.reads[len(conn.reads)-1]; !last.IsZero() {
-				t.Errorf("a deadline stays: %v", last)
+				t.Errorf("read deadline = %v, want none", last)
 			}
 		})
 	}

@@ -2,14 +2,14 @@ package guard
 
 import "fmt"
 
-// Why a request may not pass. The codes are those of the relay's refusals.
+// Values of RefusedError.Code. They match the protocol's refusal codes.
 const (
 	HostRefused   = "host_refused"
 	OriginRefused = "origin_refused"
 	Forbidden     = "forbidden"
 )
 
-// RefusedError says why a request may not pass.
+// RefusedError reports why a [Guard] refused a request.
 type RefusedError struct {
 	Code    string
 	Message string
