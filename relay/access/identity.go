@@ -15,29 +15,27 @@ import (
 	"hearth/relay/durable"
 )
 
-// Identity is the key by which a relay is known.
+// Identity is the key pair that identifies a relay.
 type Identity struct {
 	Key ed25519.PrivateKey
 }
 
-// RelayID returns the relay's id: the SHA-256 of its public key's 32 bytes, in
-// lowercase hexadecimal.
+// RelayID returns the SHA-256 of the raw 32-byte public key, in lowercase hexadecimal.
 func (i Identity) RelayID() string {
 	public, ok := i.Key.Public().(ed25519.PublicKey)
 	if !ok {
-		panic("access: an Ed25519 key has an Ed25519 public key")
+		panic("access: unexpected public key type")
 	}
 	sum := sha256.Sum256(public)
 	return hex.EncodeToString(sum[:])
 }
 
-// pemType is the type of a PEM block that holds a key in PKCS #8 (RFC 7468,
-// section 10).
+// pemType is the PEM label of a PKCS #8 key (RFC 7468, section 10).
 const pemType = "PRIVATE KEY"
 
-// OpenIdentity reads the relay's key from a file, or makes a new one if there is
-// no such file. A file that is there is never written to; if it cannot be used,
-// the error is an *IdentityError. Only one process may do this at a time.
+// OpenIdentity loads the key at path, generating it if the file does not exist. It never
+// modifies an existing file and returns an [*IdentityError] if that file is unusable. The
+// caller must exclude other processes.
 func OpenIdentity(path string) (Identity, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -56,7 +54,7 @@ func OpenIdentity(path string) (Identity, error) {
 func decodeKey(text []byte) (ed25519.PrivateKey, error) {
 	block, rest := pem.Decode(text)
 	if block == nil || block.Type != pemType || len(bytes.TrimSpace(rest)) > 0 {
-		return nil, errors.New("it is not one private key in PEM")
+		return nil, errors.New("expected exactly one PEM private key")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
@@ -64,7 +62,7 @@ func decodeKey(text []byte) (ed25519.PrivateKey, error) {
 	}
 	key, ok := parsed.(ed25519.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("it holds a key of another kind (%T) than Ed25519", parsed)
+		return nil, fmt.Errorf("expected an Ed25519 key, found %T", parsed)
 	}
 	return key, nil
 }
@@ -72,14 +70,14 @@ func decodeKey(text []byte) (ed25519.PrivateKey, error) {
 func createIdentity(path string) (Identity, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
-		return Identity{}, fmt.Errorf("drawing the relay's key: %w", err)
+		return Identity{}, fmt.Errorf("generating relay key: %w", err)
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return Identity{}, fmt.Errorf("encoding the relay's key: %w", err)
+		return Identity{}, fmt.Errorf("encoding relay key: %w", err)
 	}
 	if err := durable.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: pemType, Bytes: der})); err != nil {
-		return Identity{}, fmt.Errorf("keeping the relay's key: %w", err)
+		return Identity{}, fmt.Errorf("saving relay key: %w", err)
 	}
 	return Identity{key}, nil
 }

@@ -14,8 +14,8 @@ import (
 	"testing"
 )
 
-// The key is made once, for its owner's eyes only, and is the same ever after.
-func TestIdentityIsKept(t *testing.T) {
+// The key is generated once and stored with mode 0600.
+func TestIdentityPersists(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "identity.pem")
 	first, err := OpenIdentity(path)
@@ -27,23 +27,23 @@ func TestIdentityIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !first.Key.Equal(second.Key) || first.RelayID() != second.RelayID() {
-		t.Error("the second start has another key")
+		t.Error("key changed on reopen")
 	}
 	info, err := os.Stat(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if info.Mode().Perm() != 0o600 {
-		t.Errorf("mode %v", info.Mode())
+		t.Errorf("mode = %v, want 0600", info.Mode())
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
-		t.Errorf("the folder holds %v (%v), want just the key", entries, err)
+		t.Errorf("ReadDir = %v, %v; want only the key file", entries, err)
 	}
 }
 
-// The id is the SHA-256 of the public key's own bytes, not of some encoding.
+// The ID hashes the raw public key, not an encoding of it.
 func TestRelayID(t *testing.T) {
-	// The known public key of an all-zero seed, hashed by another implementation.
+	// Computed by an independent implementation for the all-zero seed.
 	const want = "139e3940e64b5491722088d9a0d741628fc826e09475d341a780acde3c4b8070"
 	id := Identity{ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))}
 	if got := id.RelayID(); got != want {
@@ -51,13 +51,13 @@ func TestRelayID(t *testing.T) {
 	}
 }
 
-// A key that cannot be used is an error that names the file, which stays as it is.
-func TestDamagedIdentity(t *testing.T) {
-	whole := filepath.Join(t.TempDir(), "whole.pem")
-	if _, err := OpenIdentity(whole); err != nil {
+// The error names the file, which is left unchanged.
+func TestCorruptIdentity(t *testing.T) {
+	validPath := filepath.Join(t.TempDir(), "whole.pem")
+	if _, err := OpenIdentity(validPath); err != nil {
 		t.Fatal(err)
 	}
-	good, err := os.ReadFile(whole)
+	good, err := os.ReadFile(validPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,14 +70,14 @@ func TestDamagedIdentity(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, content := range map[string][]byte{
-		"empty":         {},
-		"cut":           good[:len(good)/2],
-		"text":          []byte("not a key"),
-		"twice":         append(append([]byte{}, good...), good...),
-		"garbage below": append(append([]byte{}, good...), "garbage"...),
-		"another kind":  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
-		"another block": pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
-		"not DER":       pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte("x")}),
+		"empty":            {},
+		"cut":              good[:len(good)/2],
+		"text":             []byte("not a key"),
+		"twice":            append(append([]byte{}, good...), good...),
+		"trailing garbage": append(append([]byte{}, good...), "garbage"...),
+		"wrong key type":   pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
+		"wrong block type": pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
+		"not DER":          pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte("x")}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "identity.pem")
@@ -89,17 +89,16 @@ func TestDamagedIdentity(t *testing.T) {
 				t.Errorf("error %v, want an *IdentityError", err)
 			}
 			if left, err := os.ReadFile(path); err != nil || string(left) != string(content) {
-				t.Errorf("the file holds %q now (%v)", left, err)
+				t.Errorf("file changed to %q (error %v)", left, err)
 			}
 		})
 	}
 }
 
-// What cannot be read is not replaced, and a folder that is missing is said.
-func TestUnreachableIdentity(t *testing.T) {
+func TestUnreadableIdentity(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := OpenIdentity(dir); err == nil {
-		t.Error("a folder is taken for a key")
+		t.Error("OpenIdentity on a folder succeeded, want error")
 	}
 	if _, err := OpenIdentity(filepath.Join(dir, "none", "identity.pem")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("error %v, want fs.ErrNotExist", err)

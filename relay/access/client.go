@@ -1,0 +1,47 @@
+// Package access handles authentication: it maps a request to a client and a space, and
+// manages the relay's identity key.
+package access
+
+import (
+	"context"
+	"net/http"
+	"net/netip"
+)
+
+// DefaultSpace is used when a client does not select a space.
+const DefaultSpace = "default"
+
+// Client describes the sender of a request.
+type Client = Visitor
+
+// Visitor describes the sender of a request; new code uses the name [Client].
+type Visitor struct {
+	Space    string     // space that the client works in
+	Key      string     // ID of the client's key; empty if none
+	Remote   netip.Addr // client address
+	Loopback bool       // Remote is a loopback address
+	Owner    bool       // the client sent the owner token
+}
+
+type clientKey struct{}
+
+// NewContext returns a copy of ctx that carries v.
+func NewContext(ctx context.Context, v Client) context.Context {
+	return context.WithValue(ctx, clientKey{}, v)
+}
+
+// FromContext returns the client stored in ctx, if any.
+func FromContext(ctx context.Context) (v Client, ok bool) {
+	v, ok = ctx.Value(clientKey{}).(Client)
+	return v, ok
+}
+
+// Anonymous returns an unauthenticated client with only the address fields set.
+func Anonymous(r *http.Request) Client {
+	remote, err := netip.ParseAddrPort(r.RemoteAddr)
+	if err != nil {
+		return Client{} // not TCP; treat as remote
+	}
+	addr := remote.Addr().Unmap()
+	return Client{Remote: addr, Loopback: addr.IsLoopback()}
+}
