@@ -8,10 +8,9 @@ import (
 	"hearth/relay/store"
 )
 
-// subscribers is how many wait while something is published.
 const subscribers = 10_000
 
-// A move of one stream that everybody waits for, with everybody taking it.
+// All subscribers watch the published stream and drain their updates.
 func BenchmarkPublishToAll(b *testing.B) {
 	var hub notify.Hub
 	waiting := make([]*notify.Subscription, subscribers)
@@ -19,10 +18,10 @@ func BenchmarkPublishToAll(b *testing.B) {
 		waiting[i] = hub.Subscribe(ref("notes"))
 		defer waiting[i].Stop()
 	}
-	moves := []store.Moved{moved("notes", 1)}
+	updates := []store.Moved{update("notes", 1)}
 	b.ReportAllocs()
 	for b.Loop() {
-		hub.Publish(moves)
+		hub.Publish(updates)
 		for _, s := range waiting {
 			<-s.Woken()
 			s.Take()
@@ -30,21 +29,20 @@ func BenchmarkPublishToAll(b *testing.B) {
 	}
 }
 
-// A move of one stream among as many as there are subscribers: the others cost
-// nothing.
+// Each subscriber watches a different stream. Unaffected subscribers should cost nothing.
 func BenchmarkPublishToOne(b *testing.B) {
 	var hub notify.Hub
 	for i := range subscribers {
 		defer hub.Subscribe(ref(fmt.Sprint(i))).Stop()
 	}
-	moves := []store.Moved{moved("7", 1)}
+	updates := []store.Moved{update("7", 1)}
 	b.ReportAllocs()
 	for b.Loop() {
-		hub.Publish(moves)
+		hub.Publish(updates)
 	}
 }
 
-// A wait that comes and goes while all the others stay.
+// One subscription starts and stops among many idle ones.
 func BenchmarkSubscribe(b *testing.B) {
 	var hub notify.Hub
 	for i := range subscribers {

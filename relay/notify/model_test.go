@@ -12,7 +12,7 @@ import (
 	"hearth/relay/store"
 )
 
-// subscriber is what a subscription has to be like.
+// subscriber pairs a subscription with its expected state.
 type subscriber struct {
 	*notify.Subscription
 	all     bool
@@ -22,9 +22,8 @@ type subscriber struct {
 	stopped bool
 }
 
-// In whatever order subscriptions begin, hear, are taken from and stop, each one
-// knows the last state of just the streams that it asked for, and the hub keeps
-// just the streams that somebody waits for.
+// After any sequence of operations, each subscription has the latest state of exactly its
+// streams, and the hub tracks only streams with subscribers.
 func TestHubModel(t *testing.T) {
 	names := rapid.Custom(func(t *rapid.T) store.Ref {
 		return store.Ref{
@@ -43,26 +42,26 @@ func TestHubModel(t *testing.T) {
 		}
 		pick := func(t *rapid.T) *subscriber {
 			if len(subscribers) == 0 {
-				t.Skip("nobody subscribed yet")
+				t.Skip("no subscribers")
 			}
 			return rapid.SampledFrom(subscribers).Draw(t, "subscriber")
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"subscribe": func(t *rapid.T) {
-				refs := rapid.SliceOfN(names, 1, 5).Draw(t, "refs") // also one twice
+				refs := rapid.SliceOfN(names, 1, 5).Draw(t, "refs") // may contain duplicates
 				add(&subscriber{Subscription: hub.Subscribe(refs...), refs: refs})
 			},
 			"subscribe to all": func(*rapid.T) { add(&subscriber{Subscription: hub.SubscribeAll(), all: true}) },
 			"publish": func(t *rapid.T) {
-				var moves []store.Moved
+				var updates []store.Moved
 				for _, ref := range rapid.SliceOfN(names, 1, 4).Draw(t, "moves") {
 					heads++
-					moves = append(moves, store.Moved{Ref: ref, State: state(heads)})
+					updates = append(updates, store.Moved{Ref: ref, State: state(heads)})
 				}
-				hub.Publish(moves)
+				hub.Publish(updates)
 				for _, s := range subscribers {
-					for _, m := range moves {
-						s.hear(m)
+					for _, m := range updates {
+						s.apply(m)
 					}
 				}
 			},
@@ -88,7 +87,7 @@ func TestHubModel(t *testing.T) {
 				s.woken = false
 			},
 			"stop": func(t *rapid.T) {
-				s := pick(t) // also one that was stopped before
+				s := pick(t) // may already be stopped
 				s.Stop()
 				s.stopped = true
 			},
@@ -121,13 +120,13 @@ func TestHubModel(t *testing.T) {
 			s.Stop()
 		}
 		if got := hub.Topics(); got != 0 {
-			t.Fatalf("Topics = %d after everybody stopped", got)
+			t.Fatalf("Topics = %d after all subscriptions stopped, want 0", got)
 		}
 	})
 }
 
-// hear is what a move does to a subscriber.
-func (s *subscriber) hear(m store.Moved) {
+// apply updates the model for a published head.
+func (s *subscriber) apply(m store.Moved) {
 	switch {
 	case s.stopped:
 	case s.all:

@@ -1,7 +1,5 @@
-// Package notify wakes those who wait for streams to move. It is the relay's
-// one notifier: it holds no history and asks no store; whoever subscribes looks
-// for himself first, and hears of everything that is committed after he
-// subscribed.
+// Package notify wakes subscribers when a stream has a new head. It keeps no history: to
+// avoid missing a commit, subscribe first, then read the store, then wait.
 package notify
 
 import (
@@ -10,7 +8,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Hub passes on which streams moved. The zero value is ready to use.
+// Hub delivers new stream heads to subscribers. The zero value is ready to use.
 type Hub struct {
 	mu     sync.Mutex
 	topics map[store.Ref]map[*Subscription]struct{}
@@ -18,31 +16,30 @@ type Hub struct {
 	closed bool
 }
 
-// Subscription hears of some streams. What it was not asked for yet is kept in
-// its last state only, so a slow subscriber costs no more than a quick one.
+// Subscription receives updates for a set of streams. Only the latest state of each is
+// kept, so a slow subscriber uses no extra memory.
 type Subscription struct {
-	hub   *Hub
-	refs  []store.Ref // nil: every stream
-	woken chan struct{}
-	news  func() // called instead, if there is one
+	hub      *Hub
+	refs     []store.Ref // nil: every stream
+	woken    chan struct{}
+	callback func() // if set, replaces the woken channel
 
-	// Guarded by the hub's lock:
-	told  bool // whether news was called since the last Take
-	moved map[store.Ref]store.State
+	// Guarded by hub.mu.
+	signaled bool // callback was called since the last Take
+	pending  map[store.Ref]store.State
 }
 
-// Subscribe starts to hear of the named streams, at least one, and keeps the
-// slice. They need not exist, and cost nothing any more once the subscription is
-// stopped. The caller must call Stop.
+// Subscribe subscribes to one or more streams, which need not exist. It retains refs. The
+// caller must call Stop.
 func (h *Hub) Subscribe(refs ...store.Ref) *Subscription {
 	return h.subscribe(&Subscription{hub: h, refs: refs, woken: make(chan struct{}, 1)})
 }
 
-// SubscribeFunc is Subscribe for whoever waits on no channel: news is called when
-// there is something to Take, once until that is done. It is called while others
-// wait, so it must return at once and call nothing of the hub.
-func (h *Hub) SubscribeFunc(news func(), refs ...store.Ref) *Subscription {
-	return h.subscribe(&Subscription{hub: h, refs: refs, news: news})
+// SubscribeFunc is like Subscribe but signals by calling callback, at most once between
+// calls to Take. The callback runs with the hub locked, so it must not block or call into
+// the hub.
+func (h *Hub) SubscribeFunc(callback func(), refs ...store.Ref) *Subscription {
+	return h.subscribe(&Subscription{hub: h, refs: refs, callback: callback})
 }
 
 func (h *Hub) subscribe(s *Subscription) *Subscription {
@@ -63,8 +60,8 @@ func (h *Hub) subscribe(s *Subscription) *Subscription {
 	return s
 }
 
-// SubscribeAll starts to hear that streams move, but not which: Take returns
-// none. The caller must call Stop.
+// SubscribeAll returns a subscription that wakes for every stream. Its Take returns no
+// states. The caller must call Stop.
 func (h *Hub) SubscribeAll() *Subscription {
 	s := &Subscription{hub: h, woken: make(chan struct{}, 1)}
 	h.mu.Lock()
@@ -79,17 +76,17 @@ func (h *Hub) SubscribeAll() *Subscription {
 	return s
 }
 
-// Publish tells the subscribers of each stream where it stands now. The moves
-// of one stream must be published in the order in which they were committed.
-func (h *Hub) Publish(moves []store.Moved) {
+// Publish delivers new stream states. Updates to one stream must be published in commit
+// order.
+func (h *Hub) Publish(updates []store.Moved) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, m := range moves {
+	for _, m := range updates {
 		for s := range h.topics[m.Ref] {
-			if s.moved == nil {
-				s.moved = make(map[store.Ref]store.State, 1)
+			if s.pending == nil {
+				s.pending = make(map[store.Ref]store.State, 1)
 			}
-			s.moved[m.Ref] = m.State
+			s.pending[m.Ref] = m.State
 			s.wake()
 		}
 	}
@@ -98,7 +95,7 @@ func (h *Hub) Publish(moves []store.Moved) {
 	}
 }
 
-// Nudge wakes those who subscribed to all, for a change that is no stream's.
+// Nudge wakes the SubscribeAll subscriptions, for changes unrelated to a stream.
 func (h *Hub) Nudge() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -107,8 +104,8 @@ func (h *Hub) Nudge() {
 	}
 }
 
-// Close wakes every subscriber: each finds the hub closed, and so does whoever
-// subscribes from now on.
+// Close wakes all current and future subscribers. Take then reports that the hub is
+// closed.
 func (h *Hub) Close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -123,23 +120,23 @@ func (h *Hub) Close() {
 	}
 }
 
-// Topics returns how many streams somebody waits for.
+// Topics returns the number of streams that have subscribers.
 func (h *Hub) Topics() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return len(h.topics)
 }
 
-// Woken returns a channel that gets a value when there is something to Take; nil
-// after SubscribeFunc.
+// Woken returns a channel that signals when to call Take. It is nil for a SubscribeFunc
+// subscription.
 func (s *Subscription) Woken() <-chan struct{} { return s.woken }
 
-// Take returns where the streams stand that moved since the last call, and
-// whether the hub has been closed.
+// Take returns the latest state of each stream that changed since the previous call, and
+// whether the hub is closed.
 func (s *Subscription) Take() (moved map[store.Ref]store.State, closed bool) {
 	s.hub.mu.Lock()
 	defer s.hub.mu.Unlock()
-	moved, s.moved, s.told = s.moved, nil, false
+	moved, s.pending, s.signaled = s.pending, nil, false
 	return moved, s.hub.closed
 }
 
@@ -158,12 +155,12 @@ func (s *Subscription) Stop() {
 	}
 }
 
-// wake never blocks: a value that is there already says the same.
+// wake signals the subscriber without blocking. Pending signals coalesce.
 func (s *Subscription) wake() {
-	if s.news != nil {
-		if !s.told {
-			s.told = true
-			s.news()
+	if s.callback != nil {
+		if !s.signaled {
+			s.signaled = true
+			s.callback()
 		}
 		return
 	}

@@ -21,11 +21,11 @@ func ref(name string) store.Ref { return store.Ref{Space: "default", Name: name}
 
 func state(head uint64) store.State { return store.State{Stream: protocol.Identity{1}, Head: head} }
 
-func moved(name string, head uint64) store.Moved {
+func update(name string, head uint64) store.Moved {
 	return store.Moved{Ref: ref(name), State: state(head)}
 }
 
-// woken says whether a subscription was woken since the last time.
+// woken consumes a pending signal and reports whether there was one.
 func woken(s *notify.Subscription) bool {
 	select {
 	case <-s.Woken():
@@ -35,9 +35,7 @@ func woken(s *notify.Subscription) bool {
 	}
 }
 
-// Only those are woken whose streams move: not those of another stream, nor of
-// the same name in another space.
-func TestWakesOnlyTheConcerned(t *testing.T) {
+func TestWakesOnlyMatchingSubscribers(t *testing.T) {
 	var hub notify.Hub
 	notes := hub.Subscribe(ref("notes"))
 	defer notes.Stop()
@@ -45,12 +43,12 @@ func TestWakesOnlyTheConcerned(t *testing.T) {
 	defer both.Stop()
 	calendar := hub.Subscribe(ref("calendar"))
 	defer calendar.Stop()
-	elsewhere := hub.Subscribe(store.Ref{Space: "other", Name: "notes"})
-	defer elsewhere.Stop()
+	otherSpace := hub.Subscribe(store.Ref{Space: "other", Name: "notes"})
+	defer otherSpace.Stop()
 	all := hub.SubscribeAll()
 	defer all.Stop()
 
-	hub.Publish([]store.Moved{moved("notes", 1), moved("todo", 7)})
+	hub.Publish([]store.Moved{update("notes", 1), update("todo", 7)})
 
 	for _, test := range []struct {
 		name string
@@ -58,10 +56,10 @@ func TestWakesOnlyTheConcerned(t *testing.T) {
 		wakes bool
 		want  map[store.Ref]store.State
 	}{
-		{"the stream", notes, true, map[store.Ref]store.State{ref("notes"): state(1)}},
-		{"it and another", both, true, map[store.Ref]store.State{ref("notes"): state(1)}},
+		{"same stream", notes, true, map[store.Ref]store.State{ref("notes"): state(1)}},
+		{"two streams", both, true, map[store.Ref]store.State{ref("notes"): state(1)}},
 		{"another", calendar, false, nil},
-		{"another space", elsewhere, false, nil},
+		{"another space", otherSpace, false, nil},
 		{"every stream", all, true, nil},
 	} {
 		if got := woken(test.Subscription); got != test.wakes {
@@ -74,9 +72,8 @@ func TestWakesOnlyTheConcerned(t *testing.T) {
 	}
 }
 
-// Who is called for news is called once until he takes it, and again for what
-// comes after; also when the hub closes, or was closed before.
-func TestCallsForNews(t *testing.T) {
+// The callback fires once per Take, and also when the hub is closed.
+func TestSubscribeFunc(t *testing.T) {
 	var hub notify.Hub
 	calls := 0
 	s := hub.SubscribeFunc(func() { calls++ }, ref("notes"))
@@ -87,16 +84,16 @@ func TestCallsForNews(t *testing.T) {
 			t.Fatalf("called %d times, want %d", calls, n)
 		}
 	}
-	hub.Publish([]store.Moved{moved("calendar", 1)})
+	hub.Publish([]store.Moved{update("calendar", 1)})
 	want(0)
-	hub.Publish([]store.Moved{moved("notes", 1)})
-	hub.Publish([]store.Moved{moved("notes", 2)})
+	hub.Publish([]store.Moved{update("notes", 1)})
+	hub.Publish([]store.Moved{update("notes", 2)})
 	want(1)
 	got, closed := s.Take()
 	if diff := cmp.Diff(map[store.Ref]store.State{ref("notes"): state(2)}, got); diff != "" || closed {
 		t.Errorf("closed %t, moved (-want +got):\n%s", closed, diff)
 	}
-	hub.Publish([]store.Moved{moved("notes", 3)})
+	hub.Publish([]store.Moved{update("notes", 3)})
 	want(2)
 	s.Take()
 	hub.Close()
@@ -105,21 +102,20 @@ func TestCallsForNews(t *testing.T) {
 	defer late.Stop()
 	want(4)
 	if _, closed := late.Take(); !closed {
-		t.Error("the hub is closed, and does not say so")
+		t.Error("Take: closed = false, want true")
 	}
 }
 
-// Who does not ask for long finds the last state of each stream, once, however
-// many moves he missed.
-func TestKeepsTheLastState(t *testing.T) {
+// A slow subscriber gets the latest state of each stream, once.
+func TestUpdatesCoalesce(t *testing.T) {
 	var hub notify.Hub
 	s := hub.Subscribe(ref("notes"), ref("calendar"))
 	defer s.Stop()
 	for head := range uint64(1000) {
-		hub.Publish([]store.Moved{moved("notes", head+1), moved("calendar", 2*head)})
+		hub.Publish([]store.Moved{update("notes", head+1), update("calendar", 2*head)})
 	}
 	if !woken(s) || woken(s) {
-		t.Error("a thousand moves do not wake just once")
+		t.Error("want exactly one signal for 1000 updates")
 	}
 	want := map[store.Ref]store.State{ref("notes"): state(1000), ref("calendar"): state(1998)}
 	got, _ := s.Take()
@@ -127,31 +123,29 @@ func TestKeepsTheLastState(t *testing.T) {
 		t.Errorf("moved (-want +got):\n%s", diff)
 	}
 	if again, _ := s.Take(); len(again) > 0 {
-		t.Errorf("taken twice: %v", again)
+		t.Errorf("second Take = %v, want none", again)
 	}
 }
 
-// Whoever subscribes, looks, and then waits hears of everything that is
-// committed afterwards, however the publishers race with him: nobody is left
-// asleep. The bubble fails as soon as all that still run wait for each other.
-func TestLosesNoMove(t *testing.T) {
+// Subscribing, reading and then waiting never misses a concurrent commit. A lost wakeup
+// shows up as a synctest deadlock.
+func TestNoLostWakeups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const streams, last, waiters = 8, 200, 32
 		var hub notify.Hub
-		var committed [streams]atomic.Uint64 // what a waiter sees when he looks
+		var committed [streams]atomic.Uint64 // stands in for the store
 		var wg sync.WaitGroup
 		for i := range streams {
 			wg.Go(func() {
 				for head := range uint64(last) {
 					committed[i].Store(head + 1)
-					hub.Publish([]store.Moved{moved(fmt.Sprint(i), head+1)})
+					hub.Publish([]store.Moved{update(fmt.Sprint(i), head+1)})
 				}
 			})
 		}
 		for w := range waiters {
 			wg.Go(func() {
-				// Each one waits anew, with a new subscription, until he has
-				// seen the last entry of both of his streams.
+				// Subscribe again for every wait, until both streams are complete.
 				for _, i := range []int{w % streams, (w + 3) % streams} {
 					for seen := uint64(0); seen < last; {
 						s := hub.Subscribe(ref(fmt.Sprint(i)))
@@ -169,7 +163,7 @@ func TestLosesNoMove(t *testing.T) {
 				}
 			})
 			wg.Go(func() {
-				// Each of these keeps one subscription all the time.
+				// Use one subscription throughout.
 				i := w % streams
 				s := hub.Subscribe(ref(fmt.Sprint(i)))
 				defer s.Stop()
@@ -178,7 +172,7 @@ func TestLosesNoMove(t *testing.T) {
 					states, _ := s.Take()
 					head, ok := states[ref(fmt.Sprint(i))]
 					if ok && head.Head < seen {
-						t.Errorf("heard of entry %d after %d", head.Head, seen)
+						t.Errorf("head went back to %d from %d", head.Head, seen)
 						return
 					}
 					seen = max(seen, head.Head)
@@ -202,13 +196,12 @@ func TestLosesNoMove(t *testing.T) {
 		})
 		wg.Wait()
 		if n := hub.Topics(); n != 0 {
-			t.Errorf("%d streams are waited for, though nobody is left", n)
+			t.Errorf("Topics = %d, want 0", n)
 		}
 	})
 }
 
-// Closing wakes everybody, also those who come later, and each finds the
-// hub closed, with what had moved before.
+// Close wakes current and later subscribers and preserves pending updates.
 func TestCloseWakesAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var hub notify.Hub
@@ -225,13 +218,13 @@ func TestCloseWakesAll(t *testing.T) {
 				s.Stop()
 			})
 		}
-		synctest.Wait() // All of them wait.
+		synctest.Wait() // until all are blocked
 		busy := hub.Subscribe(ref("todo"))
-		hub.Publish([]store.Moved{moved("todo", 3)})
+		hub.Publish([]store.Moved{update("todo", 3)})
 		hub.Close()
 		wg.Wait()
 		if got, closed := busy.Take(); !closed || got[ref("todo")] != state(3) {
-			t.Errorf("Take = %v, %t, want the last move and closed", got, closed)
+			t.Errorf("Take = %v, %t; want the last update and true", got, closed)
 		}
 		busy.Stop()
 
@@ -244,12 +237,11 @@ func TestCloseWakesAll(t *testing.T) {
 		}
 		hub.Close()
 		if n := hub.Topics(); n != 0 {
-			t.Errorf("%d streams are waited for after Close", n)
+			t.Errorf("Topics = %d after Close, want 0", n)
 		}
 	})
 }
 
-// Closing while others subscribe leaves nobody asleep.
 func TestCloseRacesWithSubscribe(t *testing.T) {
 	for range 50 {
 		synctest.Test(t, func(*testing.T) {
