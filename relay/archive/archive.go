@@ -1,5 +1,5 @@
-// Package archive is the form in which streams leave a relay and come back: a
-// file that can be written and read in one go, and that proves itself.
+// Package archive reads and writes the streaming, self-verifying file format of exports
+// and backups. The format is specified in docs/archive-format.md.
 package archive
 
 import (
@@ -13,48 +13,48 @@ import (
 	"hearth/relay/store"
 )
 
-// magic is how an archive begins; the number is its format's.
+// magic starts an archive. The byte before the newline is the format version.
 const magic = "HEARTH-ARCHIVE\x02\n"
 
-// earlierMagic is that of the format before, which has neither types nor commands.
-const earlierMagic = "HEARTH-ARCHIVE\x01\n"
+// magicV1 starts a version 1 archive, which has no type, command or automation records.
+const magicV1 = "HEARTH-ARCHIVE\x01\n"
 
-// The kinds of records.
+// Record kinds.
 const (
-	kindManifest = 'M'
-	kindFile     = 'F'
-	kindType     = 'T'
-	kindCommand  = 'C'
-	kindStream   = 'S'
-	kindRun      = 'R'
-	kindCarried  = 'A'
-	kindEnd      = 'E'
+	kindManifest   = 'M'
+	kindFile       = 'F'
+	kindType       = 'T'
+	kindCommand    = 'C'
+	kindStream     = 'S'
+	kindSegment    = 'R'
+	kindAutomation = 'A'
+	kindEnd        = 'E'
 )
 
-// maxRecord bounds a record, in bytes: the largest is a run with one entry that
-// just fits a body.
+// maxRecord is the record size limit in bytes. It fits a segment with the largest
+// possible entry.
 const maxRecord = protocol.MaxBody + 64<<10
 
-// recordHead is the length of a record's kind and size.
-const recordHead = 1 + 4
+// recordHeaderLen is the length of a record's kind and size.
+const recordHeaderLen = 1 + 4
 
-// Manifest says where an archive is from.
+// Manifest describes the origin of an archive.
 type Manifest struct {
 	Made    time.Time `json:"made"`
-	Relay   string    `json:"relay,omitempty"` // the id of the relay
+	Relay   string    `json:"relay,omitempty"` // relay ID
 	Version string    `json:"version,omitempty"`
 
-	// Lacking lists the streams that are left out, since they were damaged.
+	// Lacking lists the streams that were omitted because they are corrupt.
 	Lacking []string `json:"lacking,omitempty"`
 }
 
-// File is a small file that belongs to a relay beside its streams.
+// File is a small file from the relay's data folder.
 type File struct {
 	Name string
 	Data []byte
 }
 
-// streamRecord is a stream in JSON.
+// streamRecord is the JSON form of a stream.
 type streamRecord struct {
 	Space     string    `json:"space"`
 	Name      string    `json:"name"`
@@ -76,41 +76,40 @@ func recordOf(s store.Stream) streamRecord {
 	}
 }
 
-// stream returns the stream of a record that is all that a stream can be.
+// stream validates the record and converts it.
 func (r streamRecord) stream() (store.Stream, error) {
 	s := store.Stream{
 		Ref: store.Ref{Space: r.Space, Name: r.Name}, Epoch: r.Epoch, Head: r.Head, Bytes: r.Bytes,
 		CreatedAt: r.CreatedAt, WrittenAt: r.WrittenAt,
 	}
 	if _, err := protocol.ParseName(r.Space); err != nil {
-		return s, fmt.Errorf("%.80q is no name of a space", r.Space)
+		return s, fmt.Errorf("invalid space name %.80q", r.Space)
 	}
-	if _, err := protocol.ParseName(r.Name); err != nil && r.Name != happenings {
-		return s, fmt.Errorf("%.80q is no name of a stream", r.Name)
+	if _, err := protocol.ParseName(r.Name); err != nil && r.Name != systemStream {
+		return s, fmt.Errorf("invalid stream name %.80q", r.Name)
 	}
-	if !known(r.CreatedAt) || !known(r.WrittenAt) {
-		return s, fmt.Errorf("the stream %q is of a time that no clock shows", r.Name)
+	if !validTime(r.CreatedAt) || !validTime(r.WrittenAt) {
+		return s, fmt.Errorf("stream %q has an invalid timestamp", r.Name)
 	}
 	switch r.Kind {
 	case kindNames[store.Entries]:
 	case kindNames[store.Events]:
 		s.Kind = store.Events
 	default:
-		return s, fmt.Errorf("the stream %q is of the kind %.20q, which this program does not know", r.Name, r.Kind)
+		return s, fmt.Errorf("stream %q has unknown kind %.20q", r.Name, r.Kind)
 	}
 	if !unhex(s.Identity[:], r.Identity) || !unhex(s.Link[:], r.Link) || r.Head == 0 {
-		return s, fmt.Errorf("the stream %q has no proper identity, link or head", r.Name)
+		return s, fmt.Errorf("stream %q has an invalid identity, link or head", r.Name)
 	}
 	return s, nil
 }
 
-// happenings is the one name of a stream that v1 does not spell: that of what
-// happens on a relay.
-const happenings = "_relay"
+// systemStream holds system events. It is the only stream whose name is not valid in v1.
+const systemStream = "_relay"
 
-// known says whether a time is one that can be: from 1970 on, and of a year with
-// four digits, as JSON needs it (RFC 3339, section 1).
-func known(t time.Time) bool { return t.Unix() >= 0 && t.UTC().Year() <= 9999 }
+// validTime reports whether t is in the years 1970 to 9999. JSON timestamps need a
+// four-digit year (RFC 3339, section 1).
+func validTime(t time.Time) bool { return t.Unix() >= 0 && t.UTC().Year() <= 9999 }
 
 func unhex(dst []byte, text string) bool {
 	if len(text) != hex.EncodedLen(len(dst)) {
@@ -120,15 +119,14 @@ func unhex(dst []byte, text string) bool {
 	return err == nil
 }
 
-// runHead is the length of what precedes a run's writer and entries: first
-// position, number of entries, bytes of them, milliseconds since 1970, and the
-// length of the writer's id.
-const runHead = 8 + 8 + 8 + 8 + 1
+// segmentHeaderLen covers a segment's first position, entry count, data size, Unix
+// milliseconds and writer ID length.
+const segmentHeaderLen = 8 + 8 + 8 + 8 + 1
 
-// maxWriter is the length of the longest id of a key.
-const maxWriter = 255
+// maxFileName is the longest name that fits the one-byte length prefix.
+const maxFileName = 255
 
-func appendRun(dst []byte, r store.Run) []byte {
+func appendSegment(dst []byte, r store.Run) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, r.First)
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Count))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Bytes))
@@ -137,19 +135,19 @@ func appendRun(dst []byte, r store.Run) []byte {
 	return append(dst, r.Wire...)
 }
 
-// parseRun reads a run, which shares b's memory.
-func parseRun(b []byte) (store.Run, bool) {
-	if len(b) < runHead || len(b) < runHead+int(b[runHead-1]) {
+// parseSegment decodes a segment record. The result aliases b.
+func parseSegment(b []byte) (store.Run, bool) {
+	if len(b) < segmentHeaderLen || len(b) < segmentHeaderLen+int(b[segmentHeaderLen-1]) {
 		return store.Run{}, false
 	}
-	wire := runHead + int(b[runHead-1])
+	wire := segmentHeaderLen + int(b[segmentHeaderLen-1])
 	r := store.Run{
 		First:     binary.BigEndian.Uint64(b),
 		Count:     int(binary.BigEndian.Uint64(b[8:])),
 		Bytes:     int(binary.BigEndian.Uint64(b[16:])),
 		WrittenAt: time.UnixMilli(int64(binary.BigEndian.Uint64(b[24:]))).UTC(),
-		Writer:    string(b[runHead:wire]),
+		Writer:    string(b[segmentHeaderLen:wire]),
 		Wire:      b[wire:],
 	}
-	return r, r.Count > 0 && r.Bytes >= 0 && known(r.WrittenAt) && utf8.ValidString(r.Writer)
+	return r, r.Count > 0 && r.Bytes >= 0 && validTime(r.WrittenAt) && utf8.ValidString(r.Writer)
 }

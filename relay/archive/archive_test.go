@@ -19,22 +19,22 @@ import (
 	"hearth/relay/store"
 )
 
-// made is what an archive is made of.
-type made struct {
+// contents is a decoded archive.
+type contents struct {
 	Manifest archive.Manifest
 	Files    []archive.File
 	Types    []store.Type
 	Commands []store.Remembered
 	Streams  []store.Stream
-	Runs     [][]store.Run // of each stream
+	Segments [][]store.Run // per stream
 	Carried  [][]store.Carried
 	Spaces   []store.Carried
-	Keyed    []uint64 // where sealed batches and events with given ids are
+	Keyed    []uint64 // positions of sealed batches and of events with client-supplied IDs
 }
 
-// draw makes something to archive.
-func draw(t *rapid.T) made {
-	m := made{Manifest: archive.Manifest{
+// drawContents generates valid archive contents.
+func drawContents(t *rapid.T) contents {
+	m := contents{Manifest: archive.Manifest{
 		Made: time.UnixMilli(rapid.Int64Range(0, 1<<40).Draw(t, "made")).UTC(), Relay: rapid.String().Draw(t, "relay"),
 	}}
 	for range rapid.IntRange(0, 2).Draw(t, "files") {
@@ -53,15 +53,15 @@ func draw(t *rapid.T) made {
 		})
 	}
 	for _, name := range rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z]{1,64}`), 0, 3, rapid.ID).Draw(t, "names") {
-		stream, runs, keyed := drawStream(t, name)
-		m.Streams, m.Runs, m.Keyed = append(m.Streams, stream), append(m.Runs, runs), append(m.Keyed, keyed...)
-		m.Carried = append(m.Carried, drawCarried(t, stream))
+		stream, segments, keyed := drawStream(t, name)
+		m.Streams, m.Segments, m.Keyed = append(m.Streams, stream), append(m.Segments, segments), append(m.Keyed, keyed...)
+		m.Carried = append(m.Carried, drawAutomation(t, stream))
 	}
 	m.Spaces = drawSpaces(t)
 	return m
 }
 
-func drawStream(t *rapid.T, name string) (s store.Stream, runs []store.Run, keyed []uint64) {
+func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Run, keyed []uint64) {
 	s = store.Stream{
 		Ref: store.Ref{Space: "default", Name: name}, Kind: store.Kind(rapid.IntRange(0, 1).Draw(t, "kind")),
 		Identity:  protocol.Identity(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "identity")),
@@ -70,7 +70,7 @@ func drawStream(t *rapid.T, name string) (s store.Stream, runs []store.Run, keye
 	chain := protocol.NewChain(0, protocol.Genesis(s.Identity))
 	for range rapid.IntRange(1, 4).Draw(t, "batches") {
 		count := rapid.IntRange(1, 5).Draw(t, "entries")
-		seal := rapid.Bool().Draw(t, "sealed or given")
+		seal := rapid.Bool().Draw(t, "keyed")
 		if s.Kind == store.Entries {
 			s.Epoch += rapid.Uint32Range(0, 2).Draw(t, "epoch")
 			if seal {
@@ -90,32 +90,32 @@ func drawStream(t *rapid.T, name string) (s store.Stream, runs []store.Run, keye
 			case seal:
 				data = append([]byte("S\x01"), data...)
 			}
-			if len(runs) == 0 || rapid.Bool().Draw(t, "a new run") {
-				runs = append(runs, store.Run{
+			if len(segments) == 0 || rapid.Bool().Draw(t, "new segment") {
+				segments = append(segments, store.Run{
 					First: chain.Seq() + 1, WrittenAt: time.UnixMilli(7).UTC(), Writer: rapid.StringMatching("[0-9a-f]{0,8}").Draw(t, "writer"),
 				})
 			}
 			e := protocol.Entry{Epoch: s.Epoch, Data: data, EndsBatch: i == count-1}
 			e.Link = chain.Next(e.Epoch, data)
 			e.Seq = chain.Seq()
-			r := &runs[len(runs)-1]
+			r := &segments[len(segments)-1]
 			r.Count, r.Bytes, r.Wire = r.Count+1, r.Bytes+len(data), e.Append(r.Wire)
 			s.Bytes += uint64(len(data))
 		}
 	}
 	s.Head, s.Link = chain.Seq(), chain.Link()
-	return s, runs, keyed
+	return s, segments, keyed
 }
 
-// event is the envelope of an event.
+// event returns an encoded event envelope.
 func event(stream string, seq uint64, id string, ts time.Time, event string) []byte {
 	origin := fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"user","id":"local"},"causation":null`, stream)
 	quoted := store.AppendID(nil, id)
 	return store.AppendEnvelope(nil, seq, quoted, store.AppendTime(nil, ts), origin, quoted, []byte(event))
 }
 
-// write makes the archive.
-func (m made) write(t fataler) []byte {
+// write encodes the archive.
+func (m contents) write(t fataler) []byte {
 	var out bytes.Buffer
 	w, err := archive.NewWriter(&out, m.Manifest)
 	for _, f := range m.Files {
@@ -129,7 +129,7 @@ func (m made) write(t fataler) []byte {
 	}
 	for i, s := range m.Streams {
 		err = errors.Join(err, w.Stream(s))
-		for _, r := range m.Runs[i] {
+		for _, r := range m.Segments[i] {
 			err = errors.Join(err, w.Run(r))
 		}
 		for _, c := range m.Carried[i] {
@@ -147,8 +147,8 @@ func (m made) write(t fataler) []byte {
 
 type fataler interface{ Fatal(args ...any) }
 
-// read takes an archive apart.
-func read(in io.Reader) (m made, err error) {
+// read decodes an archive.
+func read(in io.Reader) (m contents, err error) {
 	r, err := archive.NewReader(in)
 	if err != nil {
 		return m, err
@@ -168,7 +168,7 @@ func read(in io.Reader) (m made, err error) {
 		case record.Command != nil:
 			m.Commands = append(m.Commands, *record.Command)
 		case record.Stream != nil:
-			m.Streams, m.Runs, m.Carried = append(m.Streams, *record.Stream), append(m.Runs, nil), append(m.Carried, nil)
+			m.Streams, m.Segments, m.Carried = append(m.Streams, *record.Stream), append(m.Segments, nil), append(m.Carried, nil)
 		case record.Carried != nil && (record.Carried.Rule != nil || record.Carried.Schedule != nil):
 			m.Spaces = append(m.Spaces, *record.Carried)
 		case record.Carried != nil:
@@ -176,8 +176,8 @@ func read(in io.Reader) (m made, err error) {
 		default:
 			run := *record.Run
 			run.Wire = bytes.Clone(run.Wire)
-			last := len(m.Runs) - 1
-			m.Runs[last] = append(m.Runs[last], run)
+			last := len(m.Segments) - 1
+			m.Segments[last] = append(m.Segments[last], run)
 			for _, b := range record.Keyed {
 				m.Keyed = append(m.Keyed, b.First)
 			}
@@ -185,10 +185,9 @@ func read(in io.Reader) (m made, err error) {
 	}
 }
 
-// What goes into an archive comes out of it, to the last byte.
-func TestThereAndBack(t *testing.T) {
+func TestRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := draw(t)
+		want := drawContents(t)
 		got, err := read(bytes.NewReader(want.write(t)))
 		if err != nil {
 			t.Fatal(err)
@@ -199,11 +198,11 @@ func TestThereAndBack(t *testing.T) {
 	})
 }
 
-// An archive of the first version of the format is read for ever; types, commands and
-// what rules have left have no place in one.
-func TestEarlierFormat(t *testing.T) {
+// Version 1 archives stay readable but must not contain type, command or automation
+// records.
+func TestVersion1(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		want := draw(t)
+		want := drawContents(t)
 		data := want.write(t)
 		data[14] = 1 // the version
 		sum := sha256.Sum256(data[:len(data)-sha256.Size])
@@ -211,7 +210,7 @@ func TestEarlierFormat(t *testing.T) {
 		got, err := read(bytes.NewReader(data))
 		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Carried...)) > 0 {
 			if err == nil {
-				t.Fatal("it holds what it cannot hold")
+				t.Fatal("accepted version 2 records in a version 1 archive")
 			}
 			return
 		}
@@ -224,42 +223,41 @@ func TestEarlierFormat(t *testing.T) {
 	})
 }
 
-// Whatever happens to an archive on its way shows: a bit that turns over, an end
-// that is missing, and something behind it.
-func TestDamage(t *testing.T) {
+// Bit flips, truncation and trailing data are detected.
+func TestCorruption(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		whole := draw(t).write(t)
-		hurt := bytes.Clone(whole)
-		at := rapid.IntRange(0, len(whole)-1).Draw(t, "where")
+		valid := drawContents(t).write(t)
+		corrupt := bytes.Clone(valid)
+		at := rapid.IntRange(0, len(valid)-1).Draw(t, "where")
 		switch rapid.IntRange(0, 2).Draw(t, "how") {
 		case 0:
-			hurt[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
+			corrupt[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 		case 1:
-			hurt = hurt[:at]
+			corrupt = corrupt[:at]
 		case 2:
-			hurt = append(hurt, hurt[:at+1]...)
+			corrupt = append(corrupt, corrupt[:at+1]...)
 		}
-		_, err := read(bytes.NewReader(hurt))
+		_, err := read(bytes.NewReader(corrupt))
 		if _, ok := errors.AsType[*archive.DamagedError](err); !ok {
-			t.Fatalf("damage at %d of %d: %v", at, len(whole), err)
+			t.Fatalf("corruption at %d of %d: got %v, want a *DamagedError", at, len(valid), err)
 		}
 	})
 }
 
-// The error of a disk is not taken for damage.
+// I/O errors are not reported as corruption.
 func TestReadError(t *testing.T) {
-	why := errors.New("the disk is gone")
-	if _, err := read(io.MultiReader(bytes.NewReader(made{}.write(t)[:20]), failing{why})); !errors.Is(err, why) {
-		t.Errorf("the error is %v", err)
+	ioErr := errors.New("disk failure")
+	if _, err := read(io.MultiReader(bytes.NewReader(contents{}.write(t)[:20]), errReader{ioErr})); !errors.Is(err, ioErr) {
+		t.Errorf("got %v, want the I/O error", err)
 	}
 }
 
-type failing struct{ err error }
+type errReader struct{ err error }
 
-func (f failing) Read([]byte) (int, error) { return 0, f.err }
+func (f errReader) Read([]byte) (int, error) { return 0, f.err }
 
 func FuzzReader(f *testing.F) {
-	f.Add(made{}.write(f))
+	f.Add(contents{}.write(f))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := read(bytes.NewReader(data))
 		if _, damaged := errors.AsType[*archive.DamagedError](err); err != nil && !damaged {

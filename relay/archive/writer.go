@@ -12,8 +12,8 @@ import (
 	"hearth/relay/store"
 )
 
-// Writer writes an archive: files, types and commands, then streams, each followed
-// by its runs.
+// Writer writes an archive. Write files, types and commands first, then each stream
+// followed by its segments.
 type Writer struct {
 	out     *bufio.Writer
 	sum     hash.Hash
@@ -21,62 +21,62 @@ type Writer struct {
 	buffer  []byte
 }
 
-// NewWriter begins an archive.
+// NewWriter writes the archive header and manifest to out.
 func NewWriter(out io.Writer, m Manifest) (*Writer, error) {
 	w := &Writer{sum: sha256.New()}
 	w.out = bufio.NewWriterSize(io.MultiWriter(out, w.sum), 256<<10)
 	if _, err := w.out.WriteString(magic); err != nil {
 		return nil, err
 	}
-	if err := w.json(kindManifest, m); err != nil {
+	if err := w.writeJSON(kindManifest, m); err != nil {
 		return nil, err
 	}
 	return w, nil
 }
 
-// File writes a file.
+// File writes a file record.
 func (w *Writer) File(f File) error {
-	if len(f.Name) > maxWriter {
-		return fmt.Errorf("the file name %.40q is too long", f.Name)
+	if len(f.Name) > maxFileName {
+		return fmt.Errorf("file name %.40q is too long", f.Name)
 	}
 	w.buffer = append(append(append(w.buffer[:0], byte(len(f.Name))), f.Name...), f.Data...)
-	return w.record(kindFile, w.buffer)
+	return w.writeRecord(kindFile, w.buffer)
 }
 
-// Type writes what events of a type have to be like.
+// Type writes an event type and its schema.
 func (w *Writer) Type(t store.Type) error {
-	return w.json(kindType, typeRecord{t.Space, t.Name, string(t.Schema), t.ChangedAt})
+	return w.writeJSON(kindType, typeRecord{t.Space, t.Name, string(t.Schema), t.ChangedAt})
 }
 
-// Command writes a command that is remembered. They come in their order.
+// Command writes a stored command result. Commands must be written in order.
 func (w *Writer) Command(c store.Remembered) error {
 	w.buffer = appendCommand(w.buffer[:0], c)
-	return w.record(kindCommand, w.buffer)
+	return w.writeRecord(kindCommand, w.buffer)
 }
 
-// Stream begins a stream as it is to be once all of its runs are written.
-func (w *Writer) Stream(s store.Stream) error { return w.json(kindStream, recordOf(s)) }
+// Stream starts a stream. s is its state after the last segment.
+func (w *Writer) Stream(s store.Stream) error { return w.writeJSON(kindStream, recordOf(s)) }
 
-// Run writes a run of the stream that was begun last.
+// Run writes a segment of the current stream.
 func (w *Writer) Run(r store.Run) error {
-	w.buffer = appendRun(w.buffer[:0], r)
-	return w.record(kindRun, w.buffer)
+	w.buffer = appendSegment(w.buffer[:0], r)
+	return w.writeRecord(kindSegment, w.buffer)
 }
 
-// Carried writes what automations had left: of a stream behind its runs, in the order
-// in which the store has it; of spaces behind all streams.
-func (w *Writer) Carried(c store.Carried) error { return w.json(kindCarried, c) }
+// Carried writes an automation record. Per-stream records follow the stream's segments,
+// in store order. Rules and schedules follow all streams.
+func (w *Writer) Carried(c store.Carried) error { return w.writeJSON(kindAutomation, c) }
 
-// Close ends the archive; without it none is there.
+// Close writes the end record and flushes. The archive is invalid without it.
 func (w *Writer) Close() error {
 	end := binary.BigEndian.AppendUint64(nil, w.records)
-	if err := w.head(kindEnd, len(end)+sha256.Size); err != nil {
+	if err := w.writeHeader(kindEnd, len(end)+sha256.Size); err != nil {
 		return err
 	}
 	if _, err := w.out.Write(end); err != nil {
 		return err
 	}
-	if err := w.out.Flush(); err != nil { // so that all before is summed up
+	if err := w.out.Flush(); err != nil { // feeds the buffered bytes to the checksum
 		return err
 	}
 	if _, err := w.out.Write(w.sum.Sum(nil)); err != nil {
@@ -85,19 +85,19 @@ func (w *Writer) Close() error {
 	return w.out.Flush()
 }
 
-func (w *Writer) json(kind byte, v any) error {
+func (w *Writer) writeJSON(kind byte, v any) error {
 	body, err := json.Marshal(v)
 	if err != nil {
 		return err
 	}
-	return w.record(kind, body)
+	return w.writeRecord(kind, body)
 }
 
-func (w *Writer) record(kind byte, body []byte) error {
+func (w *Writer) writeRecord(kind byte, body []byte) error {
 	if len(body) > maxRecord {
-		return fmt.Errorf("a record of %d bytes does not fit into an archive", len(body))
+		return fmt.Errorf("archive record of %d bytes is too large", len(body))
 	}
-	if err := w.head(kind, len(body)); err != nil {
+	if err := w.writeHeader(kind, len(body)); err != nil {
 		return err
 	}
 	w.records++
@@ -105,7 +105,7 @@ func (w *Writer) record(kind byte, body []byte) error {
 	return err
 }
 
-func (w *Writer) head(kind byte, size int) error {
+func (w *Writer) writeHeader(kind byte, size int) error {
 	_, err := w.out.Write(binary.BigEndian.AppendUint32([]byte{kind}, uint32(size)))
 	return err
 }

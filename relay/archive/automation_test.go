@@ -13,9 +13,9 @@ import (
 	"hearth/relay/store"
 )
 
-// drawCarried makes what automations have left in a stream: some of all that there can
-// be, in the order of the store.
-func drawCarried(t *rapid.T, s store.Stream) (list []store.Carried) {
+// drawAutomation generates a random subset of a stream's automation records, in store
+// order.
+func drawAutomation(t *rapid.T, s store.Stream) (list []store.Carried) {
 	if s.Kind != store.Events {
 		return nil
 	}
@@ -39,7 +39,7 @@ func drawCarried(t *rapid.T, s store.Stream) (list []store.Carried) {
 	return list
 }
 
-// drawSpaces makes rules and schedules.
+// drawSpaces generates rules and schedules.
 func drawSpaces(t *rapid.T) (list []store.Carried) {
 	at := time.UnixMicro(rapid.Int64Range(1, 1<<50).Draw(t, "at")).UTC()
 	for version := range rapid.Uint64Range(0, 2).Draw(t, "versions") {
@@ -56,23 +56,22 @@ func drawSpaces(t *rapid.T) (list []store.Carried) {
 	return list
 }
 
-// What a relay could not have left is not taken, nor is what is in the wrong place.
-func TestHostileCarried(t *testing.T) {
-	s, r := one()
+func TestInvalidAutomationRecords(t *testing.T) {
+	s, r := oneEntryStream()
 	at := time.UnixMilli(5)
 	rule := store.Rule{Space: "default", Name: "a", Version: 1, Spec: []byte("{}"), At: at}
 	run := store.RuleRun{Number: 1, ID: "a", Rule: "a", ScopeKey: "[]", FiredSeq: 1, Epoch: 1, CreatedAt: at, UpdatedAt: at}
-	with := func(change func(*store.RuleRun)) store.Carried {
+	withRun := func(change func(*store.RuleRun)) store.Carried {
 		n := run
 		change(&n)
 		return store.Carried{Run: &n}
 	}
-	ruled := func(change func(*store.Rule)) store.Carried {
+	withRule := func(change func(*store.Rule)) store.Carried {
 		v := rule
 		change(&v)
 		return store.Carried{Rule: &v}
 	}
-	taken := func(parts ...store.Carried) error {
+	roundTrip := func(parts ...store.Carried) error {
 		var out bytes.Buffer
 		w, err := archive.NewWriter(&out, archive.Manifest{})
 		if err = errors.Join(err, w.Stream(s), w.Run(r)); err != nil {
@@ -89,31 +88,31 @@ func TestHostileCarried(t *testing.T) {
 		_, err = read(&out)
 		return err
 	}
-	if err := taken(store.Carried{Evaluated: &store.Evaluated{Cursor: 1}}, store.Carried{Run: &run}, store.Carried{Rule: &rule}); err != nil {
+	if err := roundTrip(store.Carried{Evaluated: &store.Evaluated{Cursor: 1}}, store.Carried{Run: &run}, store.Carried{Rule: &rule}); err != nil {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]store.Carried{
-		"nothing":                {},
-		"two at once":            {Rule: &rule, Schedule: &store.Schedule{Space: "default", Name: "a", Spec: []byte("{}"), ChangedAt: at}},
-		"a stream that is ahead": {Evaluated: &store.Evaluated{Cursor: 2}},
-		"a rule that is ahead":   {Progress: &store.CarriedProgress{Rule: "a", Progress: store.Progress{Cursor: 2}}},
-		"a state of nothing":     {State: &store.CarriedState{Rule: "a", ScopeState: store.ScopeState{Scope: "[]"}}},
-		"a run without an id":    with(func(n *store.RuleRun) { n.ID = "" }),
-		"a run that is over":     with(func(n *store.RuleRun) { n.Status = store.Succeeded }),
-		"a run of no status":     with(func(n *store.RuleRun) { n.Status = 200 }),
-		"an attempt left out":    with(func(n *store.RuleRun) { n.Attempts = []store.Attempt{{Number: 2, Started: at}} }),
-		"a letter of no event":   {Letter: &store.Letter{Number: 1, Rule: "a", At: at}},
-		"a version left out":     ruled(func(v *store.Rule) { v.Version = 2 }),
-		"a rule of no space":     ruled(func(v *store.Rule) { v.Space = "/" }),
-		"a rule that is no JSON": ruled(func(v *store.Rule) { v.Spec = []byte("{") }),
-		"a long name":            ruled(func(v *store.Rule) { v.Name = strings.Repeat("a", store.MaxRuleName+1) }),
-		"a schedule of no time":  {Schedule: &store.Schedule{Space: "default", Name: "a", Spec: []byte("{}")}},
+		"nothing":                    {},
+		"two fields set":             {Rule: &rule, Schedule: &store.Schedule{Space: "default", Name: "a", Spec: []byte("{}"), ChangedAt: at}},
+		"stream cursor past head":    {Evaluated: &store.Evaluated{Cursor: 2}},
+		"rule cursor past head":      {Progress: &store.CarriedProgress{Rule: "a", Progress: store.Progress{Cursor: 2}}},
+		"empty state":                {State: &store.CarriedState{Rule: "a", ScopeState: store.ScopeState{Scope: "[]"}}},
+		"run without ID":             withRun(func(n *store.RuleRun) { n.ID = "" }),
+		"finished run":               withRun(func(n *store.RuleRun) { n.Status = store.Succeeded }),
+		"unknown run status":         withRun(func(n *store.RuleRun) { n.Status = 200 }),
+		"gap in attempts":            withRun(func(n *store.RuleRun) { n.Attempts = []store.Attempt{{Number: 2, Started: at}} }),
+		"dead letter without event":  {Letter: &store.Letter{Number: 1, Rule: "a", At: at}},
+		"gap in versions":            withRule(func(v *store.Rule) { v.Version = 2 }),
+		"invalid rule space":         withRule(func(v *store.Rule) { v.Space = "/" }),
+		"invalid rule JSON":          withRule(func(v *store.Rule) { v.Spec = []byte("{") }),
+		"long rule name":             withRule(func(v *store.Rule) { v.Name = strings.Repeat("a", store.MaxRuleName+1) }),
+		"schedule without timestamp": {Schedule: &store.Schedule{Space: "default", Name: "a", Spec: []byte("{}")}},
 	} {
-		if taken(c) == nil {
-			t.Errorf("%s is taken", name)
+		if roundTrip(c) == nil {
+			t.Errorf("%s: accepted, want error", name)
 		}
 	}
-	if taken(store.Carried{Rule: &rule}, store.Carried{Run: &run}) == nil {
-		t.Error("a run behind a rule is taken")
+	if roundTrip(store.Carried{Rule: &rule}, store.Carried{Run: &run}) == nil {
+		t.Error("run after rule: accepted, want error")
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// typeRecord is a type in JSON.
+// typeRecord is the JSON form of an event type.
 type typeRecord struct {
 	Space     string    `json:"space"`
 	Name      string    `json:"name"`
@@ -24,52 +24,51 @@ type typeRecord struct {
 	ChangedAt time.Time `json:"changed_at"`
 }
 
-// typ returns the type of a record that is all that a type can be.
+// typ validates the record and converts it.
 func (r typeRecord) typ() (store.Type, error) {
 	t := store.Type{Space: r.Space, Name: r.Name, Schema: []byte(r.Schema), ChangedAt: r.ChangedAt}
 	if _, err := protocol.ParseName(r.Space); err != nil {
-		return t, fmt.Errorf("%.80q is no name of a space", r.Space)
+		return t, fmt.Errorf("invalid space name %.80q", r.Space)
 	}
 	switch {
 	case r.Name == "", len(r.Name) > store.MaxTypeName, !utf8.ValidString(r.Name), strings.ContainsFunc(r.Name, unicode.IsControl):
-		return t, fmt.Errorf("%.80q is no name of a type", r.Name)
+		return t, fmt.Errorf("invalid type name %.80q", r.Name)
 	case len(r.Schema) > store.MaxSchema || !jsontext.Value(r.Schema).IsValid():
-		return t, fmt.Errorf("the type %q has no proper schema", r.Name)
-	case !known(r.ChangedAt):
-		return t, fmt.Errorf("the type %q is of a time that no clock shows", r.Name)
+		return t, fmt.Errorf("type %q has an invalid schema", r.Name)
+	case !validTime(r.ChangedAt):
+		return t, fmt.Errorf("type %q has an invalid timestamp", r.Name)
 	}
 	return t, nil
 }
 
-// commandHead is the length of what precedes a command's result: its key, and
-// milliseconds since 1970.
-const commandHead = 16 + 8
+// commandHeaderLen covers a command's key and Unix milliseconds.
+const commandHeaderLen = 16 + 8
 
 func appendCommand(dst []byte, c store.Remembered) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, c.Key[:]...), uint64(c.At.UnixMilli()))
 	return append(dst, c.Result...)
 }
 
-// parseCommand reads a command.
+// parseCommand decodes and validates a command record.
 func parseCommand(b []byte) (c store.Remembered, ok bool) {
-	if len(b) <= commandHead || len(b) > commandHead+store.MaxResult {
+	if len(b) <= commandHeaderLen || len(b) > commandHeaderLen+store.MaxResult {
 		return c, false
 	}
 	copy(c.Key[:], b)
 	c.At = time.UnixMilli(int64(binary.BigEndian.Uint64(b[16:]))).UTC()
-	c.Result = bytes.Clone(b[commandHead:])
+	c.Result = bytes.Clone(b[commandHeaderLen:])
 	result := jsontext.Value(c.Result)
-	return c, known(c.At) && result.Kind() == '{' && result.IsValid()
+	return c, validTime(c.At) && result.Kind() == '{' && result.IsValid()
 }
 
-func (r *Reader) typed(body []byte) (Record, error) {
+func (r *Reader) readType(body []byte) (Record, error) {
 	var record typeRecord
-	if err := json.Unmarshal(body, &record); err != nil || r.walk != nil || r.earlier {
-		return Record{}, r.damaged(err, "a type cannot be read, or is where none belongs")
+	if err := json.Unmarshal(body, &record); err != nil || r.walk != nil || r.isV1 {
+		return Record{}, r.corrupt(err, "malformed or misplaced type record")
 	}
 	t, err := record.typ()
 	if err != nil {
-		return Record{}, r.damaged(err, "a type is not as it should be")
+		return Record{}, r.corrupt(err, "invalid type record")
 	}
 	seen := r.types[t.Space]
 	if seen == nil {
@@ -77,16 +76,16 @@ func (r *Reader) typed(body []byte) (Record, error) {
 		r.types[t.Space] = seen
 	}
 	if seen[t.Name] || len(seen) == store.MaxTypes {
-		return Record{}, r.damaged(nil, "it holds the type %q twice, or too many", t.Name)
+		return Record{}, r.corrupt(nil, "type %q is a duplicate or exceeds the type limit", t.Name)
 	}
 	seen[t.Name] = true
 	return Record{Type: &t}, nil
 }
 
-func (r *Reader) command(body []byte) (Record, error) {
+func (r *Reader) readCommand(body []byte) (Record, error) {
 	c, ok := parseCommand(body)
-	if !ok || r.walk != nil || r.earlier {
-		return Record{}, r.damaged(nil, "a command is not as it should be, or is where none belongs")
+	if !ok || r.walk != nil || r.isV1 {
+		return Record{}, r.corrupt(nil, "invalid or misplaced command record")
 	}
 	r.commands++
 	c.Seq = r.commands

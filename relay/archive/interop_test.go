@@ -13,50 +13,49 @@ import (
 	"pgregory.net/rapid"
 )
 
-// judged is how many archives are shown to the reader in another language.
-const judged = 60
+// interopArchives is the number of archives generated for the Python reader.
+const interopArchives = 60
 
-// verdict is what that reader says of an archive.
-type verdict struct {
+// readResult is the Python reader's output for one archive.
+type readResult struct {
 	Streams [][3]any
 	Bad     string
 }
 
-// A reader that was written after docs/archive-format.md, in another language and
-// without a line of Hearth's, takes the same archives for whole, finds the same
-// streams in them, and refuses the same ones.
+// A Python reader that implements docs/archive-format.md accepts and rejects the same
+// archives and finds the same streams.
 func TestFormatAsDocumented(t *testing.T) {
 	python := os.Getenv("HEARTH_PYTHON")
-	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python; make test does")
+	if testing.Short() || python == "" {
+		t.Skip("needs HEARTH_PYTHON (set by make test) and no -short")
 	}
 	folder := t.TempDir()
 	var files []string
-	var want []verdict
-	add := func(data []byte, v verdict) {
+	var want []readResult
+	add := func(data []byte, v readResult) {
 		path := filepath.Join(folder, fmt.Sprint(len(files)))
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		files, want = append(files, path), append(want, v)
 	}
-	archives := rapid.Custom(draw)
-	for seed := range judged {
+	archives := rapid.Custom(drawContents)
+	for seed := range interopArchives {
 		m := archives.Example(seed)
-		whole := m.write(t)
-		v := verdict{Streams: [][3]any{}}
+		valid := m.write(t)
+		v := readResult{Streams: [][3]any{}}
 		for _, s := range m.Streams {
 			v.Streams = append(v.Streams, [3]any{s.Name, float64(s.Head), s.Link.String()})
 		}
-		add(whole, v)
-		at := (seed * 7919) % len(whole)
-		hurt := bytes.Clone(whole)
-		hurt[at] ^= 1
-		for _, bad := range [][]byte{hurt, whole[:at], append(bytes.Clone(whole), 0)} {
+		add(valid, v)
+		at := (seed * 7919) % len(valid)
+		corrupt := bytes.Clone(valid)
+		corrupt[at] ^= 1
+		for _, bad := range [][]byte{corrupt, valid[:at], append(bytes.Clone(valid), 0)} {
 			if _, err := read(bytes.NewReader(bad)); err == nil {
-				t.Fatal("damage was not noticed here")
+				t.Fatal("Go reader accepted a corrupt archive")
 			}
-			add(bad, verdict{Bad: "damaged"})
+			add(bad, readResult{Bad: "damaged"})
 		}
 	}
 	out, err := exec.CommandContext(t.Context(), python, append([]string{"testdata/read.py"}, files...)...).Output()
@@ -65,12 +64,12 @@ func TestFormatAsDocumented(t *testing.T) {
 	}
 	lines := json.NewDecoder(bytes.NewReader(out))
 	for n := range want {
-		var got verdict
+		var got readResult
 		if err := lines.Decode(&got); err != nil {
 			t.Fatal(err)
 		}
 		if got.Bad != "" {
-			got.Bad = "damaged" // each reader has its words
+			got.Bad = "damaged" // the wording differs between readers
 		}
 		if diff := cmp.Diff(want[n], got); diff != "" {
 			t.Errorf("archive %d (-want +got):\n%s", n, diff)
