@@ -7,88 +7,86 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// ErrRunning says that a backup is being made already.
-var ErrRunning = errors.New("a backup is being made already")
+// ErrRunning is returned when another backup is in progress.
+var ErrRunning = errors.New("a backup is already running")
 
-// MissingError says that a folder for backups is not there, or is not the one that
-// was chosen: the share that lies there is not mounted.
+// MissingError reports that the configured folder or its marker file is missing, usually
+// because a network share is not mounted.
 type MissingError struct {
 	Folder string
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("the folder for backups, %s, is not there: mount the share that it lies on, or choose a folder anew", e.Folder)
+	return fmt.Sprintf("backup folder %s is not available: mount its share, or choose the folder again", e.Folder)
 }
 
-// NoFolderError says that a folder that was chosen for backups does not exist.
+// NoFolderError reports that a newly selected folder does not exist.
 type NoFolderError struct {
 	Folder string
 }
 
 func (e *NoFolderError) Error() string {
-	return fmt.Sprintf("there is no folder %s to put backups into: make it first, or mount the share that it lies on", e.Folder)
+	return fmt.Sprintf("backup folder %s does not exist: create it or mount its share", e.Folder)
 }
 
-// AccessError says that the system does not let a folder be written to.
+// AccessError reports that a folder is not writable.
 type AccessError struct {
 	Folder string
 	Err    error
 }
 
 func (e *AccessError) Error() string {
-	return fmt.Sprintf("%s cannot be written to (%v): let Hearth's user write there; a service of systemd also needs ReadWritePaths=%s in its unit",
+	return fmt.Sprintf("cannot write to %s (%v): give the user that runs Hearth write access; a systemd service also needs ReadWritePaths=%s in its unit",
 		e.Folder, e.Err, e.Folder)
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }
 
-// OthersError says that a folder holds the backups of another relay, which this one
-// would come to prune.
-type OthersError struct {
+// ForeignFolderError reports that a folder belongs to another relay. Using it would
+// eventually prune that relay's backups.
+type ForeignFolderError struct {
 	Folder string
-	Relay  string // its id
+	Relay  string // ID of the other relay
 }
 
-func (e *OthersError) Error() string {
-	return fmt.Sprintf("the folder %s holds the backups of another relay (%.8s…): choose another folder", e.Folder, e.Relay)
+func (e *ForeignFolderError) Error() string {
+	return fmt.Sprintf("folder %s contains the backups of another relay (%.8s…): choose a different folder", e.Folder, e.Relay)
 }
 
-// RoomError says that there is no room for a backup.
-type RoomError struct {
+// NoSpaceError reports insufficient disk space for a backup.
+type NoSpaceError struct {
 	Folder     string
 	Need, Free uint64 // bytes
 }
 
-func (e *RoomError) Error() string {
-	return fmt.Sprintf("a backup takes about %s, and %s has %s left: free some space, or keep fewer backups",
+func (e *NoSpaceError) Error() string {
+	return fmt.Sprintf("a backup needs about %s, but %s has only %s free: free some space, or keep fewer backups",
 		humanize.Bytes(e.Need), e.Folder, humanize.Bytes(e.Free))
 }
 
-// UnreadableError says that a backup was not to be read back as it was written:
-// it does not count, and is not there any more.
+// UnreadableError reports that a new backup failed verification and was deleted.
 type UnreadableError struct {
 	Folder string
 	Err    error
 }
 
 func (e *UnreadableError) Error() string {
-	return fmt.Sprintf("the new backup in %s was read back and is not as it was written, so it was thrown away: %v; check that disk", e.Folder, e.Err)
+	return fmt.Sprintf("the new backup in %s failed verification and was deleted: %v; check the disk", e.Folder, e.Err)
 }
 
 func (e *UnreadableError) Unwrap() error { return e.Err }
 
-// LockedError says that a backup is encrypted, and cannot be opened with the keys
-// that are at hand.
-type LockedError struct {
+// DecryptError reports that no supplied key decrypts a backup.
+type DecryptError struct {
 	Path string
-	Err  error // what is behind it; nil if there is no key
+	Err  error // underlying error; nil if no key was supplied
 }
 
-func (e *LockedError) Error() string {
+func (e *DecryptError) Error() string {
 	if e.Err == nil {
-		return fmt.Sprintf("%s is encrypted: it takes the secret key that belongs to the recipient", e.Path)
+		return fmt.Sprintf("%s is encrypted: the recipient's secret key is required", e.Path)
 	}
 	return fmt.Sprintf("%s is encrypted to another key: %v", e.Path, e.Err)
 }
 
-func (e *LockedError) Unwrap() error { return e.Err }
+func (e *DecryptError) Unwrap() error { return e.Err }

@@ -18,55 +18,54 @@ import (
 )
 
 const (
-	// markerName is the file that makes a folder one for backups. Where a share is
-	// not mounted, its empty mount point lacks it.
+	// markerName is the file that marks a backup folder and lists its backups. It
+	// distinguishes a mounted share from an empty mount point.
 	markerName = "hearth-backups.json"
 
-	// maxMarker bounds what is read of it, in bytes. A thousand backups take some
-	// 200 kB; anything much larger is another file under its name.
-	maxMarker = 8 << 20
+	// maxMarkerSize is the read limit in bytes. A thousand backups take about 200 kB.
+	maxMarkerSize = 8 << 20
 
-	// partPattern is what files are called while they are being written.
+	// partPattern matches backups that are still being written.
 	partPattern = ".hearth-backup-*.part"
 
-	// markerPattern is what the marker is called until then, as durable.WriteFile has it.
+	// markerPattern matches the temporary files that durable.WriteFile creates for the
+	// marker.
 	markerPattern = "." + markerName + ".*"
 
-	namePrefix, nameSuffix, lockedSuffix = "hearth-", ".backup", ".age"
+	namePrefix, nameSuffix, encryptedSuffix = "hearth-", ".backup", ".age"
 
-	// nameTime is how a time stands in a name, in UTC and without colons, which some
-	// file systems do not take.
-	nameTime = "20060102T150405Z"
+	// nameTimeLayout formats UTC times without colons, which some file systems reject.
+	nameTimeLayout = "20060102T150405Z"
 )
 
-// note tells whoever opens the marker what it is for.
-const note = "Hearth puts its backups where this file is. Leave it here: without it Hearth takes the folder for a share that is not mounted."
+// markerNote explains the marker to users who open it.
+const markerNote = "This file marks a Hearth backup folder. Do not delete it: without it, Hearth treats the folder as an unmounted share."
 
-// folder is a folder with backups of a relay.
+// folder is one relay's backup folder.
 type folder struct {
 	path  string
-	relay string // its id
+	relay string // relay ID
 }
 
-// marker is what its file holds: whose backups these are, and those that count, the
-// oldest first.
+// marker is the content of the marker file: the relay ID and its verified backups, oldest
+// first.
 type marker struct {
 	Note    string `json:"note"`
 	Relay   string `json:"relay"`
 	Backups []Kept `json:"backups"`
 }
 
-// access names the error of a folder that cannot be written to.
-func (f folder) access(err error) error {
+// wrapAccess wraps permission and read-only errors in an *AccessError.
+func (f folder) wrapAccess(err error) error {
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {
 		return &AccessError{Folder: f.path, Err: err}
 	}
 	return err
 }
 
-// choose makes the folder one for backups. The errors: *NoFolderError,
-// *OthersError, *AccessError, those of the system.
-func (f folder) choose(own bool) error { return f.access(f.claim(own)) }
+// prepare writes the marker if it is missing, and creates the folder if own is set. The
+// error is a *NoFolderError, *ForeignFolderError, *AccessError or an I/O error.
+func (f folder) prepare(own bool) error { return f.wrapAccess(f.claim(own)) }
 
 func (f folder) claim(own bool) error {
 	info, err := os.Stat(f.path)
@@ -76,21 +75,21 @@ func (f folder) claim(own bool) error {
 	case errors.Is(err, fs.ErrNotExist):
 		err = &NoFolderError{f.path}
 	case err == nil && !info.IsDir():
-		err = fmt.Errorf("%s is no folder", f.path)
+		err = fmt.Errorf("%s is not a folder", f.path)
 	}
 	if err != nil {
 		return err
 	}
-	m, err := f.read()
+	m, err := f.readMarker()
 	if _, missing := errors.AsType[*MissingError](err); missing {
-		return f.write(m)
+		return f.writeMarker(m)
 	}
 	return err
 }
 
-// read reads the marker. The errors: *MissingError, *OthersError, those of the
-// system.
-func (f folder) read() (marker, error) {
+// readMarker loads the marker. The error is a *MissingError, *ForeignFolderError, or an
+// I/O or parse error.
+func (f folder) readMarker() (marker, error) {
 	m := marker{Relay: f.relay}
 	path := filepath.Join(f.path, markerName)
 	file, err := os.Open(path)
@@ -101,31 +100,31 @@ func (f folder) read() (marker, error) {
 		return m, err
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxMarker+1))
+	data, err := io.ReadAll(io.LimitReader(file, maxMarkerSize+1))
 	if err != nil {
 		return m, err
 	}
-	if len(data) > maxMarker {
-		err = fmt.Errorf("it is larger than %d bytes", maxMarker)
+	if len(data) > maxMarkerSize {
+		err = fmt.Errorf("larger than %d bytes", maxMarkerSize)
 	} else {
 		err = json.Unmarshal(data, &m)
 	}
 	switch {
 	case err != nil:
-		return m, fmt.Errorf("%s is damaged: %w; move it away and choose the folder anew", path, err)
+		return m, fmt.Errorf("%s is corrupt: %w; move it away and choose the folder again", path, err)
 	case m.Relay != f.relay:
-		return m, &OthersError{Folder: f.path, Relay: m.Relay}
+		return m, &ForeignFolderError{Folder: f.path, Relay: m.Relay}
 	}
-	// A file that is gone, or another one now, is no backup any more.
+	// Drop backups whose files were deleted or replaced.
 	m.Backups = slices.DeleteFunc(m.Backups, func(k Kept) bool {
 		info, err := os.Lstat(filepath.Join(f.path, k.Name))
-		return !ours(k.Name) || err != nil || !info.Mode().IsRegular() || info.Size() != k.Bytes
+		return !isBackupName(k.Name) || err != nil || !info.Mode().IsRegular() || info.Size() != k.Bytes
 	})
 	return m, nil
 }
 
-func (f folder) write(m marker) error {
-	m.Note = note
+func (f folder) writeMarker(m marker) error {
+	m.Note = markerNote
 	data, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return err
@@ -133,27 +132,27 @@ func (f folder) write(m marker) error {
 	return durable.WriteFile(filepath.Join(f.path, markerName), append(data, '\n'))
 }
 
-// ours says whether a file is called as backups are: then it lies in the folder
-// itself, too.
-func ours(name string) bool {
-	middle, begins := strings.CutPrefix(name, namePrefix)
-	middle = strings.TrimSuffix(middle, lockedSuffix)
-	middle, ends := strings.CutSuffix(middle, nameSuffix)
+// isBackupName reports whether name has the form of a backup file name. Such a name
+// cannot point outside the folder.
+func isBackupName(name string) bool {
+	middle, hasPrefix := strings.CutPrefix(name, namePrefix)
+	middle = strings.TrimSuffix(middle, encryptedSuffix)
+	middle, hasSuffix := strings.CutSuffix(middle, nameSuffix)
 	stamp, number, numbered := strings.Cut(middle, "-")
-	_, err := time.Parse(nameTime, stamp)
-	return begins && ends && err == nil && (!numbered || strings.Trim(number, "0123456789") == "")
+	_, err := time.Parse(nameTimeLayout, stamp)
+	return hasPrefix && hasSuffix && err == nil && (!numbered || strings.Trim(number, "0123456789") == "")
 }
 
-// name returns a name for a backup that no file has yet.
-func (f folder) name(made time.Time, locked bool) (string, error) {
+// unusedName returns a backup file name that does not exist yet.
+func (f folder) unusedName(made time.Time, encrypted bool) (string, error) {
 	for n := 1; ; n++ {
-		name := namePrefix + made.UTC().Format(nameTime)
-		if n > 1 { // somebody set the clock back
+		name := namePrefix + made.UTC().Format(nameTimeLayout)
+		if n > 1 { // same second, or the clock was set back
 			name += fmt.Sprintf("-%d", n)
 		}
 		name += nameSuffix
-		if locked {
-			name += lockedSuffix
+		if encrypted {
+			name += encryptedSuffix
 		}
 		_, err := os.Lstat(filepath.Join(f.path, name))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -165,19 +164,19 @@ func (f folder) name(made time.Time, locked bool) (string, error) {
 	}
 }
 
-// take makes a file that was proven the newest backup.
-func (f folder) take(part string, k *Kept) error {
-	m, err := f.read()
+// commit installs a verified temporary file as the newest backup.
+func (f folder) commit(part string, k *Kept) error {
+	m, err := f.readMarker()
 	if err != nil {
 		return err
 	}
-	if k.Name, err = f.name(k.Made, k.Encrypted); err != nil {
+	if k.Name, err = f.unusedName(k.Made, k.Encrypted); err != nil {
 		return err
 	}
-	// It is listed before it is there: should that be all that happens, it counts as
-	// gone. The other way round nothing would ever prune it.
+	// Update the marker first. After a crash, a listed but missing file is ignored,
+	// whereas an unlisted file would never be pruned.
 	m.Backups = append(m.Backups, *k)
-	if err := f.write(m); err != nil {
+	if err := f.writeMarker(m); err != nil {
 		return err
 	}
 	if err := os.Rename(part, filepath.Join(f.path, k.Name)); err != nil {
@@ -186,28 +185,28 @@ func (f folder) take(part string, k *Kept) error {
 	return durable.SyncFolder(f.path)
 }
 
-// prune removes the oldest backups beyond those that are to be kept.
+// prune removes all but the newest keep backups.
 func (f folder) prune(keep int) error {
-	m, err := f.read()
+	m, err := f.readMarker()
 	if err != nil || len(m.Backups) <= max(keep, 1) {
 		return err
 	}
-	over := len(m.Backups) - max(keep, 1)
-	for _, old := range m.Backups[:over] {
+	excess := len(m.Backups) - max(keep, 1)
+	for _, old := range m.Backups[:excess] {
 		err = cmp.Or(err, os.Remove(filepath.Join(f.path, old.Name)))
 	}
 	if err != nil {
-		return err // what could not be removed stays in the list, for the next time
+		return err // remaining files stay listed for the next attempt
 	}
-	m.Backups = m.Backups[over:]
-	return f.write(m)
+	m.Backups = m.Backups[excess:]
+	return f.writeMarker(m)
 }
 
-// sweep removes what a backup that broke off has left.
-func (f folder) sweep() error {
+// removeTempFiles cleans up after an interrupted backup.
+func (f folder) removeTempFiles() error {
 	list, err := os.ReadDir(f.path)
 	for _, entry := range list {
-		part, _ := filepath.Match(partPattern, entry.Name()) // the patterns are good ones
+		part, _ := filepath.Match(partPattern, entry.Name()) // both patterns are valid
 		marker, _ := filepath.Match(markerPattern, entry.Name())
 		if part || marker {
 			err = cmp.Or(err, os.Remove(filepath.Join(f.path, entry.Name())))

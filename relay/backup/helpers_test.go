@@ -24,11 +24,10 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// relayID is the id of the relay that is backed up.
 const relayID = "6e6f2e2e2e"
 
-// fill opens a store with a few streams, among them a large one and one of events.
-func fill(t testing.TB) *sqlite.Store {
+// newStore opens a store with streams of empty, small and large entries.
+func newStore(t testing.TB) *sqlite.Store {
 	t.Helper()
 	s := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{})
 	write(t, s, "empty", 1, 0)
@@ -37,7 +36,7 @@ func fill(t testing.TB) *sqlite.Store {
 	return s
 }
 
-// write appends entries of so many random bytes to a stream, each a batch.
+// write appends random entries of the given size, one per batch.
 func write(t testing.TB, s *sqlite.Store, name string, entries, size int) {
 	t.Helper()
 	for range entries {
@@ -50,13 +49,13 @@ func write(t testing.TB, s *sqlite.Store, name string, entries, size int) {
 	}
 }
 
-// keeper returns one who keeps backups of a store.
-func keeper(t testing.TB, s backup.Source, p backup.Plan) *backup.Keeper {
+// newManager returns a manager that backs up s.
+func newManager(t testing.TB, s backup.Source, p backup.Plan) *backup.Manager {
 	t.Helper()
 	if err := p.Check(); err != nil {
 		t.Fatal(err)
 	}
-	return backup.NewKeeper(backup.Maker{
+	return backup.NewManager(backup.Maker{
 		Source: s, Relay: relayID, Version: "1.2.3",
 		Files: func(encrypted bool) ([]archive.File, error) {
 			return []archive.File{{Name: "encrypted", Data: fmt.Append(nil, encrypted)}}, nil
@@ -66,29 +65,29 @@ func keeper(t testing.TB, s backup.Source, p backup.Plan) *backup.Keeper {
 
 func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
-// choose makes the folder of a keeper's plan one for backups.
-func choose(t testing.TB, k *backup.Keeper) {
+// prepareFolder marks the plan's folder as a backup folder.
+func prepareFolder(t testing.TB, mgr *backup.Manager) {
 	t.Helper()
-	if err := k.Change(k.State().Plan, true); err != nil {
+	if err := mgr.Change(mgr.State().Plan, true); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// backUp makes a backup that has to come about, in a folder that is chosen with it, or
-// in that of the plan.
-func backUp(t testing.TB, k *backup.Keeper, folder string) backup.Kept {
+// backUp backs up to folder, preparing it first, or to the plan's folder if folder is
+// empty. It fails the test on error.
+func backUp(t testing.TB, mgr *backup.Manager, folder string) backup.Kept {
 	t.Helper()
-	if folder != "" && folder == k.State().Folder {
-		choose(t, k)
+	if folder != "" && folder == mgr.State().Folder {
+		prepareFolder(t, mgr)
 	}
-	made, err := k.BackUp(t.Context(), folder, nil)
+	made, err := mgr.BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return made
 }
 
-// contents proves a backup.
+// contents verifies a backup and returns its contents.
 func contents(t testing.TB, path string, identities []byte) backup.Contents {
 	t.Helper()
 	r, err := backup.Open(path, identities)
@@ -113,7 +112,7 @@ func streamsOf(t testing.TB, s *sqlite.Store) []store.Stream {
 	return list
 }
 
-// names lists what lies in a folder.
+// names returns the sorted file names in folder.
 func names(t testing.TB, folder string) (list []string) {
 	t.Helper()
 	entries, err := os.ReadDir(folder)
@@ -127,17 +126,16 @@ func names(t testing.TB, folder string) (list []string) {
 	return list
 }
 
-func is[E error](t testing.TB, err error) E {
+func wantError[E error](t testing.TB, err error) E {
 	t.Helper()
 	e, ok := errors.AsType[E](err)
 	if !ok {
-		t.Errorf("the error is %T: %v", err, err)
+		t.Errorf("unexpected error %T: %v", err, err)
 	}
 	return e
 }
 
-// copyTo writes what a file holds into another one.
-func copyTo(t testing.TB, from, to string) {
+func copyFile(t testing.TB, from, to string) {
 	t.Helper()
 	data, err := os.ReadFile(from)
 	if err == nil {
@@ -148,8 +146,8 @@ func copyTo(t testing.TB, from, to string) {
 	}
 }
 
-// later makes the backups that a marker lists ones of a year from now.
-func later(marker []byte) []byte {
+// postdate moves the backup times in a marker one year ahead.
+func postdate(marker []byte) []byte {
 	year := time.Now().UTC().Year()
 	return bytes.ReplaceAll(marker, fmt.Appendf(nil, `"made": "%d-`, year), fmt.Appendf(nil, `"made": "%d-`, year+1))
 }

@@ -16,21 +16,21 @@ import (
 )
 
 const (
-	// streamsAtOnce is how many streams are listed in one snapshot.
-	streamsAtOnce = 256
+	// streamPageSize is the number of streams listed per snapshot.
+	streamPageSize = 256
 
-	// commandsAtOnce is how many commands are, each of some 150 bytes.
-	commandsAtOnce = 1000
+	// commandPageSize is the number of commands, about 150 bytes each, read per snapshot.
+	commandPageSize = 1000
 
-	// wireHead is about how many bytes an entry takes beside its own.
-	wireHead = 48
+	// entryOverhead is the approximate encoding overhead per entry, in bytes.
+	entryOverhead = 48
 
-	// maxLacking is how many of the streams that a backup lacks are listed: who has
-	// more damage than this looks at the relay.
-	maxLacking = 100
+	// maxOmitted limits the corrupt streams listed in the marker. The relay has the full
+	// list.
+	maxOmitted = 100
 )
 
-// Source is what a backup is made of: the store, or one who reads it.
+// Source is the read-only part of a store that a backup needs.
 type Source interface {
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
@@ -45,91 +45,90 @@ type Source interface {
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
 }
 
-// Maker makes backups of a relay.
+// Maker configures how backups are written.
 type Maker struct {
 	Source  Source
-	Relay   string // its id
-	Version string // the program's
+	Relay   string // relay ID
+	Version string // Hearth version
 
-	// Files returns the small files that belong to the relay. Those in a backup that
-	// is not encrypted can be read by whoever comes by it. May be nil.
+	// Files, if not nil, returns the data folder files to include. Unless encrypted is
+	// true, anyone with the backup can read them.
 	Files func(encrypted bool) ([]archive.File, error)
 
-	// Free returns how many bytes are free where a folder lies, and 0 if that is not
-	// known. May be nil.
+	// Free, if not nil, returns the free bytes on the folder's disk, or 0 if unknown.
 	Free func(folder string) uint64
 
-	// Rest is how many times as long as it works making one rests, every few
-	// milliseconds, so that others hardly feel it.
+	// Rest is the ratio of sleep time to work time. A backup pauses every few
+	// milliseconds to limit its effect on clients.
 	Rest int
 }
 
-// Progress hears how many bytes are done, of how many. It may be nil.
+// Progress receives the completed and total bytes. It may be nil.
 type Progress func(done, total uint64)
 
-// part is a backup that is being made.
-type part struct {
+// job is a backup in progress.
+type job struct {
 	Maker
-	pace     pace
-	made     time.Time
-	to       []age.Recipient
-	progress Progress
-	done     uint64 // bytes of entries, written and read back
-	total    uint64
+	throttle   throttle
+	createdAt  time.Time
+	recipients []age.Recipient
+	progress   Progress
+	done       uint64 // entry bytes written plus entry bytes verified
+	total      uint64
 
 	streams int
 	entries uint64
-	lacking []Lacking
+	omitted []Lacking
 }
 
-// into makes a backup in a folder, where it counts once this returns.
-func (m Maker) into(ctx context.Context, f folder, p Plan, progress Progress) (Kept, error) {
-	if _, err := f.read(); err != nil {
+// backUp writes, verifies and commits a backup in f.
+func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) (Kept, error) {
+	if _, err := f.readMarker(); err != nil {
 		return Kept{}, err
 	}
-	if err := f.sweep(); err != nil {
+	if err := f.removeTempFiles(); err != nil {
 		return Kept{}, err
 	}
-	to, err := p.recipients()
+	recipients, err := p.recipients()
 	if err != nil {
 		return Kept{}, err
 	}
 	for {
-		k, err := m.attempt(ctx, f, to, progress)
-		if err == nil || ctx.Err() != nil || !m.foundDamage(ctx, err) {
+		k, err := m.attempt(ctx, f, recipients, progress)
+		if err == nil || ctx.Err() != nil || !m.foundCorruptStream(ctx, err) {
 			return k, err
 		}
-		// A stream was found damaged on the way: once more, without it.
+		// Retry without the stream that turned out to be corrupt.
 	}
 }
 
-// foundDamage says whether an attempt failed since a stream is damaged that nobody
-// knew of. It answers nothing more from then on, and is left out.
-func (m Maker) foundDamage(ctx context.Context, err error) bool {
+// foundCorruptStream reports whether err was caused by newly detected corruption in the
+// source. The store then lists the stream as corrupt, so a retry omits it.
+func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
 	damaged, ok := errors.AsType[*store.DamagedError](err)
 	if !ok {
 		return false
 	}
 	if _, readBack := errors.AsType[*UnreadableError](err); !readBack {
-		return true // it was the store that said so
+		return true // reported by the store itself
 	}
 	v, err := m.Source.Verify(ctx, store.Verify{Only: damaged.Ref, Rest: m.Rest})
 	return err == nil && !v.Sound()
 }
 
-// attempt makes a backup of the streams that are not known to be damaged.
-func (m Maker) attempt(ctx context.Context, f folder, to []age.Recipient, progress Progress) (k Kept, err error) {
+// attempt backs up all streams that are not known to be corrupt.
+func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient, progress Progress) (k Kept, err error) {
 	totals, err := m.Source.Totals(ctx)
 	if err != nil {
 		return Kept{}, err
 	}
 	if m.Free != nil {
-		if need, free := totals.Bytes+wireHead*totals.Entries, m.Free(f.path); free > 0 && free < need {
-			return Kept{}, &RoomError{Folder: f.path, Need: need, Free: free}
+		if need, free := totals.Bytes+entryOverhead*totals.Entries, m.Free(f.path); free > 0 && free < need {
+			return Kept{}, &NoSpaceError{Folder: f.path, Need: need, Free: free}
 		}
 	}
-	a := &part{
-		Maker: m, pace: newPace(m.Rest), made: time.Now().UTC().Truncate(time.Second), to: to,
+	j := &job{
+		Maker: m, throttle: newThrottle(m.Rest), createdAt: time.Now().UTC().Truncate(time.Second), recipients: recipients,
 		progress: progress, total: 2 * totals.Bytes,
 	}
 	file, err := os.CreateTemp(f.path, partPattern) // with mode 0600
@@ -141,7 +140,7 @@ func (m Maker) attempt(ctx context.Context, f folder, to []age.Recipient, progre
 			err = errors.Join(err, os.Remove(file.Name()))
 		}
 	}()
-	identity, err := a.write(ctx, &synced{File: file})
+	identity, err := j.write(ctx, &syncingFile{File: file})
 	if err := errors.Join(err, file.Close()); err != nil {
 		return Kept{}, err
 	}
@@ -149,56 +148,56 @@ func (m Maker) attempt(ctx context.Context, f folder, to []age.Recipient, progre
 	if err != nil {
 		return Kept{}, err
 	}
-	if err := a.readBack(ctx, file.Name(), identity); err != nil {
+	if err := j.verify(ctx, file.Name(), identity); err != nil {
 		if ctx.Err() == nil {
 			err = &UnreadableError{Folder: f.path, Err: err}
 		}
 		return Kept{}, err
 	}
 	k = Kept{
-		Made: a.made, Bytes: info.Size(), Streams: a.streams, Entries: a.entries, Encrypted: len(to) > 0, Lacking: a.lacking,
+		Made: j.createdAt, Bytes: info.Size(), Streams: j.streams, Entries: j.entries, Encrypted: len(recipients) > 0, Lacking: j.omitted,
 	}
-	err = f.take(file.Name(), &k)
+	err = f.commit(file.Name(), &k)
 	return k, err
 }
 
-// write writes the backup. If it is encrypted then also to a key that is forgotten
-// with the backup: the relay does not hold the owner's, and is to read it back.
-func (a *part) write(ctx context.Context, out *synced) (identity age.Identity, err error) {
-	if len(a.to) == 0 {
-		return nil, errors.Join(a.archive(ctx, out), out.end())
+// write writes the backup file. The relay does not have the owner's secret key, so an
+// encrypted backup also gets an ephemeral recipient, whose identity is returned for
+// verification.
+func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identity, err error) {
+	if len(j.recipients) == 0 {
+		return nil, errors.Join(j.writeArchive(ctx, out), out.flush())
 	}
-	once, err := age.GenerateX25519Identity()
+	ephemeral, err := age.GenerateX25519Identity()
 	if err != nil {
-		return nil, fmt.Errorf("drawing a key: %w", err)
+		return nil, fmt.Errorf("generating ephemeral key: %w", err)
 	}
-	locked, err := age.Encrypt(out, append(slices.Clip(a.to), once.Recipient())...)
+	encrypted, err := age.Encrypt(out, append(slices.Clip(j.recipients), ephemeral.Recipient())...)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.archive(ctx, locked); err != nil {
+	if err := j.writeArchive(ctx, encrypted); err != nil {
 		return nil, err
 	}
-	return once, errors.Join(locked.Close(), out.end())
+	return ephemeral, errors.Join(encrypted.Close(), out.flush())
 }
 
-// archive writes what is backed up.
-func (a *part) archive(ctx context.Context, out io.Writer) error {
-	manifest := archive.Manifest{Made: a.made, Relay: a.Relay, Version: a.Version}
-	lacking := make(map[store.Ref]bool)
-	for _, d := range a.Source.Damaged() {
-		lacking[d.Ref] = true
+func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
+	manifest := archive.Manifest{Made: j.createdAt, Relay: j.Relay, Version: j.Version}
+	omitted := make(map[store.Ref]bool)
+	for _, d := range j.Source.Damaged() {
+		omitted[d.Ref] = true
 		manifest.Lacking = append(manifest.Lacking, d.Name)
-		if len(a.lacking) < maxLacking {
-			a.lacking = append(a.lacking, Lacking{d.Space, d.Name})
+		if len(j.omitted) < maxOmitted {
+			j.omitted = append(j.omitted, Lacking{d.Space, d.Name})
 		}
 	}
 	w, err := archive.NewWriter(out, manifest)
 	if err != nil {
 		return err
 	}
-	if a.Files != nil {
-		files, err := a.Files(len(a.to) > 0)
+	if j.Files != nil {
+		files, err := j.Files(len(j.recipients) > 0)
 		if err != nil {
 			return err
 		}
@@ -208,41 +207,41 @@ func (a *part) archive(ctx context.Context, out io.Writer) error {
 			}
 		}
 	}
-	if err := a.beside(ctx, w); err != nil {
+	if err := j.writeTypesAndCommands(ctx, w); err != nil {
 		return err
 	}
 	for after := (store.Ref{}); ; {
-		streams, err := a.Source.Streams(ctx, after, streamsAtOnce)
+		streams, err := j.Source.Streams(ctx, after, streamPageSize)
 		if err != nil {
 			return err
 		}
 		for _, s := range streams {
 			after = s.Ref
-			if lacking[s.Ref] {
+			if omitted[s.Ref] {
 				continue
 			}
 			if s.Damage != nil {
-				return s.Damage // found since this began
+				return s.Damage // detected during this attempt
 			}
-			if err := a.stream(ctx, w, s.Ref); err != nil {
+			if err := j.writeStream(ctx, w, s.Ref); err != nil {
 				return err
 			}
 		}
-		if len(streams) == streamsAtOnce {
+		if len(streams) == streamPageSize {
 			continue
 		}
-		if err := a.spaces(ctx, w); err != nil {
+		if err := j.writeRulesAndSchedules(ctx, w); err != nil {
 			return err
 		}
 		return w.Close()
 	}
 }
 
-// beside writes what belongs to the relay beside its streams: types, and the
-// commands that are remembered. Those come first: one that is not in the backup
-// while its event is may run twice, but nobody is told of an event that is not there.
-func (a *part) beside(ctx context.Context, w *archive.Writer) error {
-	types, err := a.Source.Types(ctx, "")
+// writeTypesAndCommands writes event types and stored command results. They are read
+// before the streams: after a restore, a command may then run twice, but no result refers
+// to a missing event.
+func (j *job) writeTypesAndCommands(ctx context.Context, w *archive.Writer) error {
+	types, err := j.Source.Types(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -252,7 +251,7 @@ func (a *part) beside(ctx context.Context, w *archive.Writer) error {
 		}
 	}
 	for after := uint64(0); ; {
-		commands, err := a.Source.Commands(ctx, after, commandsAtOnce)
+		commands, err := j.Source.Commands(ctx, after, commandPageSize)
 		if err != nil {
 			return err
 		}
@@ -262,24 +261,24 @@ func (a *part) beside(ctx context.Context, w *archive.Writer) error {
 				return err
 			}
 		}
-		if len(commands) < commandsAtOnce {
+		if len(commands) < commandPageSize {
 			return nil
 		}
-		if err := a.pace.rest(ctx); err != nil {
+		if err := j.throttle.pause(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// spaces writes the rules and schedules of all spaces. They come last, so that all
-// rules are there of which a stream has something.
-func (a *part) spaces(ctx context.Context, w *archive.Writer) error {
-	rules, _, err := a.Source.Rules(ctx, "")
+// writeRulesAndSchedules runs last, so that the backup has every rule that a stream's
+// automation state refers to.
+func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) error {
+	rules, _, err := j.Source.Rules(ctx, "")
 	if err != nil {
 		return err
 	}
 	for _, rule := range rules {
-		versions, err := a.Source.RuleHistory(ctx, rule.Space, rule.Name, rule.Version+1, int(rule.Version))
+		versions, err := j.Source.RuleHistory(ctx, rule.Space, rule.Name, rule.Version+1, int(rule.Version))
 		if err != nil {
 			return err
 		}
@@ -288,11 +287,11 @@ func (a *part) spaces(ctx context.Context, w *archive.Writer) error {
 				return err
 			}
 		}
-		if err := a.pace.rest(ctx); err != nil {
+		if err := j.throttle.pause(ctx); err != nil {
 			return err
 		}
 	}
-	schedules, err := a.Source.Schedules(ctx, "")
+	schedules, err := j.Source.Schedules(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -304,10 +303,10 @@ func (a *part) spaces(ctx context.Context, w *archive.Writer) error {
 	return nil
 }
 
-// stream writes a stream as it is now, and what rules have left in it at that moment;
-// what is written to it meanwhile is not in this backup.
-func (a *part) stream(ctx context.Context, w *archive.Writer, ref store.Ref) error {
-	s, carried, err := a.Source.Carry(ctx, ref)
+// writeStream writes a snapshot of a stream and its automation state. Concurrent appends
+// are not included.
+func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref) error {
+	s, automation, err := j.Source.Carry(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -315,55 +314,55 @@ func (a *part) stream(ctx context.Context, w *archive.Writer, ref store.Ref) err
 		return err
 	}
 	for after := uint64(0); after < s.Head; {
-		runs, err := a.Source.Runs(ctx, s.Ref, after, s.Head)
+		segments, err := j.Source.Runs(ctx, s.Ref, after, s.Head)
 		if err != nil {
 			return err
 		}
-		for _, r := range runs {
+		for _, r := range segments {
 			if err := w.Run(r); err != nil {
 				return err
 			}
 			after = r.Last()
-			if err := a.step(ctx, r); err != nil {
+			if err := j.step(ctx, r); err != nil {
 				return err
 			}
 		}
 	}
-	for _, c := range carried {
+	for _, c := range automation {
 		if err := w.Carried(c); err != nil {
 			return err
 		}
 	}
-	a.streams++
-	a.entries += s.Head
-	return a.pace.rest(ctx)
+	j.streams++
+	j.entries += s.Head
+	return j.throttle.pause(ctx)
 }
 
-// step tells of a run that is done, and rests.
-func (a *part) step(ctx context.Context, r store.Run) error {
-	a.done += uint64(r.Bytes)
-	if a.progress != nil {
-		a.progress(min(a.done, a.total), a.total)
+// step reports progress for one segment and throttles.
+func (j *job) step(ctx context.Context, r store.Run) error {
+	j.done += uint64(r.Bytes)
+	if j.progress != nil {
+		j.progress(min(j.done, j.total), j.total)
 	}
-	return a.pace.rest(ctx)
+	return j.throttle.pause(ctx)
 }
 
-// readBack proves the backup from what lies on the disk.
-func (a *part) readBack(ctx context.Context, path string, identity age.Identity) error {
+// verify reads the backup back from disk and checks it.
+func (j *job) verify(ctx context.Context, path string, identity age.Identity) error {
 	r, err := open(path, identity)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
-	forget(r.file) // lest it comes from memory
+	dropPageCache(r.file)
 	c, err := r.Prove(ctx, func(record archive.Record) error {
 		if record.Run == nil {
 			return nil
 		}
-		return a.step(ctx, *record.Run)
+		return j.step(ctx, *record.Run)
 	})
-	if err == nil && (len(c.Streams) != a.streams || c.Entries() != a.entries) {
-		err = fmt.Errorf("it holds %d entries, and %d were written", c.Entries(), a.entries)
+	if err == nil && (len(c.Streams) != j.streams || c.Entries() != j.entries) {
+		err = fmt.Errorf("read %d entries, but wrote %d", c.Entries(), j.entries)
 	}
 	return err
 }

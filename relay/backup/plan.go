@@ -1,6 +1,6 @@
-// Package backup keeps generations of backups of a relay in a folder, which may be
-// a share that comes and goes. A backup is one file; it counts once it has been read
-// back and found whole.
+// Package backup keeps scheduled backups of a relay in a folder, which may be on an
+// intermittently mounted share. Each backup is one archive file and is listed only after
+// it has been read back and verified.
 package backup
 
 import (
@@ -12,69 +12,69 @@ import (
 )
 
 const (
-	// DefaultKeep is how many backups are kept: a week of those made daily.
+	// DefaultKeep is the default number of backups to keep: one week of daily backups.
 	DefaultKeep = 7
 
-	// minEvery and maxEvery bound the time between two backups. More often than that
-	// a relay would do little else, and more seldom nobody remembers it.
-	minEvery = time.Minute
-	maxEvery = 366 * 24 * time.Hour
+	// minInterval and maxInterval bound Plan.Every. With a shorter interval the relay
+	// would be backing up constantly; a longer one is of no practical use.
+	minInterval = time.Minute
+	maxInterval = 366 * 24 * time.Hour
 
-	// maxKeep is how many may be kept, so that a list of them stays small.
+	// maxKeep bounds Plan.Keep so that the marker stays small.
 	maxKeep = 1000
 )
 
-// Plan says where backups go, how often, and in which form.
+// Plan configures the destination, schedule, retention and encryption of backups.
 type Plan struct {
 	Folder string
 
-	// Own says that the folder is a part of the data folder: it is made when it is
-	// missing, since no share is to be mounted there.
+	// Own means that Folder is inside the data folder. It is not a mount point, so it is
+	// created if missing.
 	Own bool
 
-	Every     time.Duration // 0: only when somebody asks for one
-	Keep      int           // how many
+	Every     time.Duration // interval; 0 disables scheduled backups
+	Keep      int           // number of backups to keep
 	Recipient string        // an age recipient (age1…) to encrypt to; empty for none
 }
 
-// Check says in a sentence what is wrong with a plan.
+// Check validates the plan. The error is suitable for display.
 func (p Plan) Check() error {
-	if p.Every != 0 && (p.Every < minEvery || p.Every > maxEvery) {
-		return errors.New("backups are made every minute at the most and once a year at the least; 0 makes none by itself")
+	if p.Every != 0 && (p.Every < minInterval || p.Every > maxInterval) {
+		return errors.New("backup interval must be between one minute and one year, or 0 to disable scheduled backups")
 	}
 	if p.Keep < 1 || p.Keep > maxKeep {
-		return fmt.Errorf("of backups at least one is kept, and %d at the most", maxKeep)
+		return fmt.Errorf("number of backups to keep must be between 1 and %d", maxKeep)
 	}
 	_, err := p.recipients()
 	return err
 }
 
-// recipients returns whom backups are encrypted to; nobody leaves them readable.
+// recipients returns the age recipients, or nil for unencrypted backups.
 func (p Plan) recipients() ([]age.Recipient, error) {
 	if p.Recipient == "" {
 		return nil, nil
 	}
 	to, err := age.ParseX25519Recipient(p.Recipient)
 	if err != nil {
-		return nil, fmt.Errorf("backups are encrypted to the public half of a key of age's, which begins with age1: %w", err)
+		return nil, fmt.Errorf("backup recipient must be an age public key, which begins with age1: %w", err)
 	}
 	return []age.Recipient{to}, nil
 }
 
-// Kept is a backup that was found whole when it was made.
+// Kept describes a backup that was verified when it was created.
 type Kept struct {
-	Name      string    `json:"name"` // of the file
+	Name      string    `json:"name"` // file name
 	Made      time.Time `json:"made"`
-	Bytes     int64     `json:"bytes"` // of the file
+	Bytes     int64     `json:"bytes"` // file size
 	Streams   int       `json:"streams"`
 	Entries   uint64    `json:"entries"`
 	Encrypted bool      `json:"encrypted"`
 
-	// Lacking lists streams that are not in it, since they were damaged.
+	// Lacking lists streams that were omitted because they are corrupt.
 	Lacking []Lacking `json:"lacking,omitempty"`
 }
 
-// Lacking is a stream that a backup lacks.
+// Lacking identifies a stream that is missing from a backup.
 type Lacking struct {
 	Space string `json:"space"`
 	Name  string `json:"name"`

@@ -16,8 +16,8 @@ import (
 	"hearth/relay/store"
 )
 
-// lockedMagic is how a file begins that age encrypted (age-encryption.org/v1).
-const lockedMagic = "age-encryption.org/"
+// ageMagic starts a file encrypted with age.
+const ageMagic = "age-encryption.org/"
 
 // Reader reads a backup.
 type Reader struct {
@@ -26,14 +26,14 @@ type Reader struct {
 	file      *os.File
 }
 
-// Contents is what a backup holds beside its entries.
+// Contents holds the metadata and files of a backup.
 type Contents struct {
 	archive.Manifest
 	Files   []archive.File
 	Streams []store.Stream
 }
 
-// Entries returns how many entries the streams have.
+// Entries returns the total number of entries.
 func (c Contents) Entries() (n uint64) {
 	for _, s := range c.Streams {
 		n += s.Head
@@ -41,7 +41,7 @@ func (c Contents) Entries() (n uint64) {
 	return n
 }
 
-// Bytes returns how many bytes they have.
+// Bytes returns the total size of the entry data.
 func (c Contents) Bytes() (n uint64) {
 	for _, s := range c.Streams {
 		n += s.Bytes
@@ -49,16 +49,16 @@ func (c Contents) Bytes() (n uint64) {
 	return n
 }
 
-// Open opens a backup, with the identities of a file of age's if it is encrypted.
-// The errors: *LockedError, *archive.DamagedError, those of the system. Close it
-// after use.
+// Open opens a backup. For an encrypted one, identities is the content of an age identity
+// file. The caller must close the reader. An unusable backup yields a [*DecryptError], an
+// [*archive.DamagedError] or an I/O error.
 func Open(path string, identities []byte) (*Reader, error) {
 	if len(identities) == 0 {
 		return open(path, nil)
 	}
 	keys, err := age.ParseIdentities(bytes.NewReader(identities))
 	if err != nil {
-		return nil, fmt.Errorf("the file with the secret key cannot be used: %w", err)
+		return nil, fmt.Errorf("invalid secret key file: %w", err)
 	}
 	return open(path, keys...)
 }
@@ -75,16 +75,16 @@ func open(path string, identities ...age.Identity) (_ *Reader, err error) {
 		}
 	}()
 	buffered := bufio.NewReaderSize(file, 256<<10)
-	begins, err := buffered.Peek(len(lockedMagic))
+	header, err := buffered.Peek(len(ageMagic))
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	var in io.Reader = buffered
-	if r.Encrypted = string(begins) == lockedMagic; r.Encrypted {
+	if r.Encrypted = string(header) == ageMagic; r.Encrypted {
 		if len(identities) == 0 || identities[0] == nil {
-			return nil, &LockedError{Path: path}
+			return nil, &DecryptError{Path: path}
 		}
-		if in, err = unlock(path, buffered, identities); err != nil {
+		if in, err = decrypt(path, buffered, identities); err != nil {
 			return nil, err
 		}
 	}
@@ -95,18 +95,18 @@ func open(path string, identities ...age.Identity) (_ *Reader, err error) {
 // Close closes the file.
 func (r *Reader) Close() error { return r.file.Close() }
 
-// Prove reads all of the backup and says what it holds. Each record goes through
-// each, which may be nil. The errors: *archive.DamagedError, those of each and of
-// the system, the context's.
-func (r *Reader) Prove(ctx context.Context, each func(archive.Record) error) (Contents, error) {
+// Prove verifies the whole backup and returns its contents. If visit is not nil, it is
+// called for every record. The error is an [*archive.DamagedError], an I/O error, or
+// comes from visit or ctx.
+func (r *Reader) Prove(ctx context.Context, visit func(archive.Record) error) (Contents, error) {
 	c := Contents{Manifest: r.Manifest()}
 	for {
 		record, err := r.Next()
 		if errors.Is(err, io.EOF) {
 			return c, nil
 		}
-		if err == nil && each != nil {
-			err = each(record)
+		if err == nil && visit != nil {
+			err = visit(record)
 		}
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return Contents{}, err
@@ -120,37 +120,36 @@ func (r *Reader) Prove(ctx context.Context, each func(archive.Record) error) (Co
 	}
 }
 
-// unlock decrypts.
-func unlock(path string, in io.Reader, identities []age.Identity) (io.Reader, error) {
+func decrypt(path string, in io.Reader, identities []age.Identity) (io.Reader, error) {
 	text, err := age.Decrypt(in, identities...)
 	if none, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
-		return nil, &LockedError{Path: path, Err: none}
+		return nil, &DecryptError{Path: path, Err: none}
 	}
 	if err != nil {
-		return nil, damagedLock(0, err)
+		return nil, wrapAgeError(0, err)
 	}
-	return &unlocked{in: text}, nil
+	return &decryptReader{in: text}, nil
 }
 
-// unlocked is what was encrypted.
-type unlocked struct {
-	in io.Reader
-	at uint64
+// decryptReader adds the plaintext offset to decryption errors.
+type decryptReader struct {
+	in     io.Reader
+	offset uint64
 }
 
-func (u *unlocked) Read(p []byte) (int, error) {
+func (u *decryptReader) Read(p []byte) (int, error) {
 	n, err := u.in.Read(p)
-	u.at += uint64(n)
+	u.offset += uint64(n)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = damagedLock(u.at, err)
+		err = wrapAgeError(u.offset, err)
 	}
 	return n, err
 }
 
-// damagedLock makes damage of an error of age's that is none of the disk's.
-func damagedLock(at uint64, err error) error {
+// wrapAgeError reports age errors as corruption and passes I/O errors through.
+func wrapAgeError(at uint64, err error) error {
 	if _, disk := errors.AsType[*fs.PathError](err); disk {
 		return err
 	}
-	return &archive.DamagedError{Reason: fmt.Sprintf("it cannot be decrypted behind byte %d of what it holds", at), Err: err}
+	return &archive.DamagedError{Reason: fmt.Sprintf("decryption failed after byte %d of the plaintext", at), Err: err}
 }

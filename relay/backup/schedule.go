@@ -6,129 +6,128 @@ import (
 )
 
 const (
-	// restTime is for how long after its start a relay makes no backup: it leaves the
-	// machine to those who connect, and shares the time to be mounted.
-	restTime = 2 * time.Minute
+	// startupDelay postpones backups after startup, while clients reconnect and shares
+	// are mounted.
+	startupDelay = 2 * time.Minute
 
-	// retryPause is after how long a backup that failed is tried again: a share that
-	// was away comes back when it does.
-	retryPause = 10 * time.Minute
+	// retryDelay is the wait after a failed backup or a missing share.
+	retryDelay = 10 * time.Minute
 
-	// askTime is for how long after the plan was changed none is made by itself: whoever
-	// changes it may ask for one.
-	askTime = 10 * time.Second
+	// planChangeDelay postpones scheduled backups after a plan change, because the user
+	// may start one manually.
+	planChangeDelay = 10 * time.Second
 
-	// chooseTime is how long a folder that is chosen may take to answer: a disk that
-	// slept takes most of that to wake up.
-	chooseTime = 10 * time.Second
+	// prepareTimeout limits access to a newly selected folder. A sleeping disk needs most
+	// of it to spin up.
+	prepareTimeout = 10 * time.Second
 
-	// lookEvery is how often the clock on the wall is looked at: it may have been
-	// set, and the machine may have slept, which no timer counts.
-	lookEvery = time.Minute
+	// clockCheckInterval is how often Run rereads the wall clock. Timers do not account
+	// for clock changes or suspend.
+	clockCheckInterval = time.Minute
 
-	// leaveTime is how long a stop waits for a backup to break off. Only a share that
-	// hangs takes longer, and that is not waited for.
-	leaveTime = time.Second
+	// stopTimeout is how long shutdown waits for a canceled backup. Only a hung share
+	// takes longer.
+	stopTimeout = time.Second
 )
 
-// Run makes backups when it is time to, until ctx ends. A time that was missed, or
-// several, is made up for once.
-func (k *Keeper) Run(ctx context.Context) {
-	rested := time.Now().Add(restTime)
-	look := rested // when to look for the folder, though no backup is due; zero for not
-	if !aside(ctx, k.Look) {
+// Run performs scheduled backups until ctx is done. Any number of missed backups results
+// in a single one.
+func (mgr *Manager) Run(ctx context.Context) {
+	earliest := time.Now().Add(startupDelay)
+	nextCheck := earliest // next availability check of the folder; zero if none
+	if !runDetached(ctx, mgr.Look) {
 		return
 	}
-	k.changed()
+	mgr.changed()
 	for {
 		now := time.Now()
-		next := k.schedule(now, rested)
+		next := mgr.schedule(now, earliest)
 		wait := time.Duration(-1)
 		if !next.IsZero() {
-			wait = min(max(0, time.Until(next)), lookEvery)
+			wait = min(max(0, time.Until(next)), clockCheckInterval)
 		}
 		switch {
 		case wait == 0:
 			begin := func() {
-				k.Look() // the share may have come back, with newer ones than are known
-				if next := k.schedule(time.Now(), rested); !next.IsZero() && !next.After(time.Now()) {
-					_, _ = k.BackUp(ctx, "", nil) // it tells why it failed
+				mgr.Look() // a remounted share may have newer backups
+				if next := mgr.schedule(time.Now(), earliest); !next.IsZero() && !next.After(time.Now()) {
+					_, _ = mgr.BackUp(ctx, "", nil) // BackUp logs and records its error
 				}
 			}
-			if !aside(ctx, begin) {
+			if !runDetached(ctx, begin) {
 				return
 			}
-		case wait > 0 && !look.IsZero() && !now.Before(look):
-			// A share that is away is told before it is needed, and its return as well. One
-			// that is there is left alone: its disks may sleep.
-			var away bool
-			if !aside(ctx, func() { away = k.look(true) }) {
+		case wait > 0 && !nextCheck.IsZero() && !now.Before(nextCheck):
+			// Report a missing share before a backup is due, and poll until it returns.
+			// Do not poll an available share, so that its disks can sleep.
+			var missing bool
+			if !runDetached(ctx, func() { missing = mgr.refresh(true) }) {
 				return
 			}
-			k.changed()
-			if look = (time.Time{}); away {
-				look = now.Add(retryPause)
+			mgr.changed()
+			if nextCheck = (time.Time{}); missing {
+				nextCheck = now.Add(retryDelay)
 			}
-		case !k.sleep(ctx, wait):
+		case !mgr.sleep(ctx, wait):
 			return
 		}
 	}
 }
 
-// schedule settles when the next backup is to begin, and returns it; zero if none
-// is, or one is being made.
-func (k *Keeper) schedule(now, rested time.Time) time.Time {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.next = time.Time{}
-	if k.plan.Every == 0 {
-		return k.next
+// schedule updates and returns the time of the next backup. It returns zero if scheduling
+// is disabled or a backup is running.
+func (mgr *Manager) schedule(now, earliest time.Time) time.Time {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	mgr.next = time.Time{}
+	if mgr.plan.Every == 0 {
+		return mgr.next
 	}
 	var last time.Time
-	if len(k.kept) > 0 {
-		last = k.kept[len(k.kept)-1].Made
+	if len(mgr.kept) > 0 {
+		last = mgr.kept[len(mgr.kept)-1].Made
 	}
-	k.next = due(last, k.plan.Every, now)
-	for _, not := range []time.Time{rested, k.again} {
-		if k.next.Before(not) {
-			k.next = not
+	mgr.next = due(last, mgr.plan.Every, now)
+	for _, bound := range []time.Time{earliest, mgr.notBefore} {
+		if mgr.next.Before(bound) {
+			mgr.next = bound
 		}
 	}
-	if k.running {
+	if mgr.running {
 		return time.Time{}
 	}
-	return k.next
+	return mgr.next
 }
 
-// due returns when a backup is due that comes every so often, after the last one.
+// due returns when the backup after last is due.
 func due(last time.Time, every time.Duration, now time.Time) time.Time {
-	if last.IsZero() || last.After(now.Add(every)) { // or the clock was set back
+	if last.IsZero() || last.After(now.Add(every)) { // first backup, or the clock was set back
 		return now
 	}
 	return last.Add(every)
 }
 
-// sleep waits for a time, without end if it is negative, or until there is
-// something new. It says false once ctx has ended.
-func (k *Keeper) sleep(ctx context.Context, wait time.Duration) bool {
-	var over <-chan time.Time
+// sleep blocks until wait elapses or reschedule is called. A negative wait has no
+// timeout. It returns false if ctx is done.
+func (mgr *Manager) sleep(ctx context.Context, wait time.Duration) bool {
+	var timeout <-chan time.Time
 	if wait >= 0 {
 		timer := time.NewTimer(wait)
 		defer timer.Stop()
-		over = timer.C
+		timeout = timer.C
 	}
 	select {
 	case <-ctx.Done():
 		return false
-	case <-k.replan:
-	case <-over:
+	case <-mgr.replan:
+	case <-timeout:
 	}
 	return true
 }
 
-// aside does something that may hang on a share, and says whether it is to go on:
-// once ctx has ended it waits only a little.
-func aside(ctx context.Context, do func()) bool {
+// runDetached runs a function that may hang on a share. Once ctx is done, it waits at
+// most stopTimeout and returns false.
+func runDetached(ctx context.Context, do func()) bool {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -141,7 +140,7 @@ func aside(ctx context.Context, do func()) bool {
 	}
 	select {
 	case <-done:
-	case <-time.After(leaveTime):
+	case <-time.After(stopTimeout):
 	}
 	return false
 }

@@ -11,156 +11,154 @@ import (
 	"hearth/relay/backup"
 )
 
-// running runs a keeper within a bubble of time, until the function is called that it
-// returns.
-func running(t *testing.T, k *backup.Keeper) (stop func()) {
+// start runs the manager in the background until stop is called.
+func start(t *testing.T, mgr *backup.Manager) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		k.Run(ctx)
+		mgr.Run(ctx)
 	}()
 	return func() { cancel(); <-ended }
 }
 
-// after lets a time pass, and what is due in it happen.
-func after(k *backup.Keeper, d time.Duration) int {
+// advance advances the synctest clock, waits for due backups and returns the number of
+// backups.
+func advance(mgr *backup.Manager, d time.Duration) int {
 	time.Sleep(d)
 	synctest.Wait()
-	return len(k.State().Kept)
+	return len(mgr.State().Kept)
 }
 
-// Backups are made as often as is planned, the first once the relay has rested after
-// its start; times that were missed while it did not run are made up for once.
+// Backups follow the interval after the startup delay. Missed backups are caught up once.
 func TestSchedule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, plan := fill(t), backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100}
-		k := keeper(t, s, plan)
-		stop := running(t, k)
-		if n := after(k, 90*time.Second); n != 0 {
-			t.Errorf("%d backups at once after the start", n)
+		s, plan := newStore(t), backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100}
+		mgr := newManager(t, s, plan)
+		stop := start(t, mgr)
+		if n := advance(mgr, 90*time.Second); n != 0 {
+			t.Errorf("during startup delay: got %d backups, want 0", n)
 		}
-		if next := time.Until(k.State().Next); next <= 0 || next > time.Minute {
-			t.Errorf("the first is to begin in %v", next)
+		if next := time.Until(mgr.State().Next); next <= 0 || next > time.Minute {
+			t.Errorf("first backup in %v, want within a minute", next)
 		}
-		if n := after(k, time.Minute); n != 1 {
-			t.Errorf("%d backups once it has rested", n)
+		if n := advance(mgr, time.Minute); n != 1 {
+			t.Errorf("after startup delay: got %d backups, want 1", n)
 		}
-		if n := after(k, 23*time.Hour); n != 1 {
-			t.Errorf("%d backups before the next one is due", n)
+		if n := advance(mgr, 23*time.Hour); n != 1 {
+			t.Errorf("before the next is due: got %d backups, want 1", n)
 		}
-		if n := after(k, 9*24*time.Hour+2*time.Hour); n != 11 {
-			t.Errorf("%d backups in ten days", n)
+		if n := advance(mgr, 9*24*time.Hour+2*time.Hour); n != 11 {
+			t.Errorf("after ten days: got %d backups, want 11", n)
 		}
 		stop()
 		time.Sleep(5*24*time.Hour + time.Hour)
 
-		k = keeper(t, s, plan)
-		stop = running(t, k)
+		mgr = newManager(t, s, plan)
+		stop = start(t, mgr)
 		defer stop()
-		if n := after(k, time.Hour); n != 12 {
-			t.Errorf("%d backups after five days of rest, not one more than 11", n)
+		if n := advance(mgr, time.Hour); n != 12 {
+			t.Errorf("after five days of downtime: got %d backups, want 12", n)
 		}
-		if n := after(k, 22*time.Hour); n != 12 {
-			t.Errorf("%d backups within a day of the last one", n)
+		if n := advance(mgr, 22*time.Hour); n != 12 {
+			t.Errorf("before the next is due: got %d backups, want 12", n)
 		}
-		if n := after(k, 2*time.Hour); n != 13 {
-			t.Errorf("%d backups after it", n)
+		if n := advance(mgr, 2*time.Hour); n != 13 {
+			t.Errorf("a day after restart: got %d backups, want 13", n)
 		}
 
-		// Another plan counts at once, and none makes none.
+		// A new interval applies immediately, and 0 disables the schedule.
 		plan.Every = time.Hour
-		if err := k.Change(plan, false); err != nil {
+		if err := mgr.Change(plan, false); err != nil {
 			t.Fatal(err)
 		}
-		if n := after(k, 3*time.Hour+time.Minute); n != 16 {
-			t.Errorf("%d backups three hours later", n)
+		if n := advance(mgr, 3*time.Hour+time.Minute); n != 16 {
+			t.Errorf("after three hours: got %d backups, want 16", n)
 		}
 		plan.Every = 0
-		if err := k.Change(plan, false); err != nil {
+		if err := mgr.Change(plan, false); err != nil {
 			t.Fatal(err)
 		}
-		if n := after(k, 1000*time.Hour); n != 16 || !k.State().Next.IsZero() {
-			t.Errorf("%d backups without a plan", n)
+		if n := advance(mgr, 1000*time.Hour); n != 16 || !mgr.State().Next.IsZero() {
+			t.Errorf("schedule disabled: got %d backups, want 16 and none scheduled", n)
 		}
 	})
 }
 
-// What failed is told and tried again, until it works. A share that comes back with
-// a backup that is not old yet needs no other one.
+// Failures are reported and retried. A share that returns with a recent backup does not
+// trigger a new one.
 func TestRetry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, share := fill(t), filepath.Join(t.TempDir(), "share")
+		s, share := newStore(t), filepath.Join(t.TempDir(), "share")
 		if err := os.Mkdir(share, 0o700); err != nil {
 			t.Fatal(err)
 		}
 		plan := backup.Plan{Folder: share, Every: 24 * time.Hour, Keep: 100}
-		k := keeper(t, s, backup.Plan{Keep: 1})
-		if err := k.Change(plan, false); err != nil {
+		mgr := newManager(t, s, backup.Plan{Keep: 1})
+		if err := mgr.Change(plan, false); err != nil {
 			t.Fatal(err)
 		}
-		away := func() {
+		unmount := func() {
 			if err := os.Rename(share, share+".away"); err != nil {
 				t.Fatal(err)
 			}
 		}
-		back := func() {
+		remount := func() {
 			if err := os.Rename(share+".away", share); err != nil {
 				t.Fatal(err)
 			}
 		}
-		away()
-		stop := running(t, k)
-		if n := after(k, time.Hour); n != 0 {
-			t.Errorf("%d backups on no share", n)
+		unmount()
+		stop := start(t, mgr)
+		if n := advance(mgr, time.Hour); n != 0 {
+			t.Errorf("while unmounted: got %d backups, want 0", n)
 		}
-		is[*backup.MissingError](t, k.State().Failed)
-		back()
-		if n := after(k, 11*time.Minute); n != 1 || k.State().Failed != nil {
-			t.Errorf("%d backups once it is back, %v", n, k.State().Failed)
+		wantError[*backup.MissingError](t, mgr.State().Failed)
+		remount()
+		if n := advance(mgr, 11*time.Minute); n != 1 || mgr.State().Failed != nil {
+			t.Errorf("after remount: got %d backups, error %v; want 1, nil", n, mgr.State().Failed)
 		}
 		stop()
 
-		away()
-		k = keeper(t, s, plan)
-		stop = running(t, k)
+		unmount()
+		mgr = newManager(t, s, plan)
+		stop = start(t, mgr)
 		defer stop()
-		if after(k, time.Minute); k.State().Failed != nil {
-			t.Errorf("a share that is on its way perhaps: %v", k.State().Failed)
+		if advance(mgr, time.Minute); mgr.State().Failed != nil {
+			t.Errorf("during startup delay: Failed = %v, want nil", mgr.State().Failed)
 		}
-		after(k, 2*time.Minute) // long before one is due
-		is[*backup.MissingError](t, k.State().Failed)
-		back()
-		if n := after(k, time.Hour); n != 1 || k.State().Failed != nil {
-			t.Errorf("%d backups, and one is new enough: %v", n, k.State().Failed)
+		advance(mgr, 2*time.Minute) // long before a backup is due
+		wantError[*backup.MissingError](t, mgr.State().Failed)
+		remount()
+		if n := advance(mgr, time.Hour); n != 1 || mgr.State().Failed != nil {
+			t.Errorf("after second remount: got %d backups, error %v; want 1, nil", n, mgr.State().Failed)
 		}
 	})
 }
 
-// A clock that was set back far does not keep the next backup away until it has
-// caught up.
+// A backup dated far in the future does not postpone the next one.
 func TestClockSetBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, plan := fill(t), backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100}
-		k := keeper(t, s, plan)
-		backUp(t, k, "")
+		s, plan := newStore(t), backup.Plan{Folder: filepath.Join(t.TempDir(), "own"), Own: true, Every: 24 * time.Hour, Keep: 100}
+		mgr := newManager(t, s, plan)
+		backUp(t, mgr, "")
 		marker := filepath.Join(plan.Folder, "hearth-backups.json")
 		data, err := os.ReadFile(marker)
 		if err == nil {
-			err = os.WriteFile(marker, later(data), 0o600)
+			err = os.WriteFile(marker, postdate(data), 0o600)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		k = keeper(t, s, plan)
-		stop := running(t, k)
+		mgr = newManager(t, s, plan)
+		stop := start(t, mgr)
 		defer stop()
-		if n := after(k, time.Hour); n != 2 {
-			t.Errorf("%d backups an hour after the start", n)
+		if n := advance(mgr, time.Hour); n != 2 {
+			t.Errorf("after an hour: got %d backups, want 2", n)
 		}
-		if n := after(k, 24*time.Hour); n != 3 {
-			t.Errorf("%d backups a day later", n)
+		if n := advance(mgr, 24*time.Hour); n != 3 {
+			t.Errorf("after a day: got %d backups, want 3", n)
 		}
 	})
 }

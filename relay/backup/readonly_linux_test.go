@@ -9,10 +9,10 @@ import (
 	"hearth/relay/backup"
 )
 
-// A folder that may not be written to is said to be one, with what to do.
+// A read-only folder yields an AccessError.
 func TestReadOnlyFolder(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root may mount the small disk that this makes read-only")
+	if testing.Short() || os.Geteuid() != 0 {
+		t.Skip("mounts a tmpfs: needs root and no -short")
 	}
 	disk := t.TempDir()
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=4m"); err != nil {
@@ -28,17 +28,17 @@ func TestReadOnlyFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s := fill(t)
-	k := keeper(t, s, backup.Plan{Folder: disk, Keep: 5})
+	s := newStore(t)
+	mgr := newManager(t, s, backup.Plan{Folder: disk, Keep: 5})
 	remount(syscall.MS_RDONLY)
-	is[*backup.AccessError](t, k.Change(backup.Plan{Folder: disk, Keep: 5}, true))
+	wantError[*backup.AccessError](t, mgr.Change(backup.Plan{Folder: disk, Keep: 5}, true))
 	remount(0)
-	backUp(t, k, disk)
+	backUp(t, mgr, disk)
 	remount(syscall.MS_RDONLY)
-	_, err := k.BackUp(t.Context(), "", nil)
-	if is[*backup.AccessError](t, err); !errors.Is(err, syscall.EROFS) {
+	_, err := mgr.BackUp(t.Context(), "", nil)
+	if wantError[*backup.AccessError](t, err); !errors.Is(err, syscall.EROFS) {
 		t.Error(err)
 	}
 	remount(0)
-	backUp(t, k, "")
+	backUp(t, mgr, "")
 }
