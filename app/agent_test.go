@@ -10,10 +10,10 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// serveData starts the program as a relay on a data folder, until it is killed.
-func serveData(t *testing.T, data string) (kill func()) {
+// startRelay runs "hearth serve" on a data folder until kill is called.
+func startRelay(t *testing.T, data string) (kill func()) {
 	t.Helper()
-	relay := exec.CommandContext(t.Context(), filepath.Join(programs, programName), "serve", "--data", data, "--listen", "127.0.0.1:0")
+	relay := exec.CommandContext(t.Context(), filepath.Join(binDir, binName), "serve", "--data", data, "--listen", "127.0.0.1:0")
 	relay.Stderr = os.Stderr
 	if err := relay.Start(); err != nil {
 		t.Fatal(err)
@@ -23,13 +23,13 @@ func serveData(t *testing.T, data string) (kill func()) {
 		return err == nil && run != nil && run.PID == relay.Process.Pid
 	})
 	return func() {
-		_ = relay.Process.Kill() // it may have ended by now
+		_ = relay.Process.Kill() // it may have exited
 		_ = relay.Wait()
 	}
 }
 
-// startAgent has an agent start the program, as desktop programs do. It hears of resources that
-// it has subscribed to.
+// startAgent connects an MCP client to "hearth mcp". updated receives resource
+// notifications.
 func startAgent(
 	t *testing.T, program, data string, updated func(context.Context, *mcp.ResourceUpdatedNotificationRequest),
 ) *mcp.ClientSession {

@@ -6,28 +6,27 @@ import (
 	"io/fs"
 )
 
-const announcedName = "announced.json"
+const announcedFileName = "announced.json"
 
-// announcedFile remembers the name under which the network knows the relay
-// where others have its own one too, so that "Home (2)" stays the same relay
-// when both are started anew.
+// announcedFile stores the instance name chosen after a name conflict, so that "Home (2)"
+// still refers to the same relay after both relays restart.
 type announcedFile struct {
 	Instance string `json:"instance"`
 }
 
-// readAnnounced returns an empty one if there is none.
+// readAnnounced returns the zero value if the file does not exist.
 func readAnnounced(folder string) (announcedFile, error) {
 	var a announcedFile
-	err := readJSONFile(folder, announcedName, &a)
+	err := readJSON(folder, announcedFileName, &a)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return announcedFile{}, fmt.Errorf("the name that the network knows cannot be read: %w", err)
+		return announcedFile{}, fmt.Errorf("read the announced name: %w", err)
 	}
 	return a, nil
 }
 
 func (a announcedFile) write(folder string) error {
-	if err := writeJSONFile(folder, announcedName, a); err != nil {
-		return fmt.Errorf("the name that the network knows cannot be kept: %w", err)
+	if err := writeJSON(folder, announcedFileName, a); err != nil {
+		return fmt.Errorf("save the announced name: %w", err)
 	}
 	return nil
 }

@@ -6,29 +6,28 @@ import (
 	"testing"
 )
 
-// The name that the network knows is remembered; a file that says nothing is
-// like none, and only a damaged one is worth a word.
+// The instance name round-trips. A missing file is not an error; a corrupt one is.
 func TestAnnouncedFile(t *testing.T) {
 	folder := t.TempDir()
 	if a, err := readAnnounced(folder); a != (announcedFile{}) || err != nil {
-		t.Errorf("without a file: %+v, %v", a, err)
+		t.Errorf("missing file: got %+v, %v, want the zero value", a, err)
 	}
 	want := announcedFile{Instance: "Küche (2)"}
 	if err := want.write(folder); err != nil {
 		t.Fatal(err)
 	}
 	if a, err := readAnnounced(folder); a != want || err != nil {
-		t.Errorf("read again: %+v, %v", a, err)
+		t.Errorf("got %+v, %v, want the saved name", a, err)
 	}
-	if err := os.WriteFile(filepath.Join(folder, announcedName), []byte("{"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(folder, announcedFileName), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if a, err := readAnnounced(folder); a != (announcedFile{}) || err == nil {
-		t.Errorf("damaged: %+v, %v", a, err)
+		t.Errorf("corrupt file: got %+v, %v, want an error", a, err)
 	}
-	n := newNetwork("0123456789abcdef", folder, discard())
+	n := newNode("0123456789abcdef", folder, discardLogger())
 	defer n.close()
-	if got := n.known("Küche"); got != "Küche" {
-		t.Errorf("not announced, it is known as %q", got)
+	if got := n.displayName("Küche"); got != "Küche" {
+		t.Errorf("display name = %q, want Küche", got)
 	}
 }

@@ -13,48 +13,47 @@ import (
 )
 
 const (
-	// maxInterfaces bounds how many interfaces may be named. A machine at home
-	// has a handful.
+	// maxInterfaces limits the interface list. A home machine has only a few.
 	maxInterfaces = 32
 
-	// maxInterfaceName is the longest name of an interface, in bytes, on any
-	// system that Hearth runs on: that of Windows.
+	// maxInterfaceName is the longest interface name, in bytes, on any supported system
+	// (Windows).
 	maxInterfaceName = 256
 
-	// maxAdvertised is how many addresses fit into one announcement.
+	// maxAdvertised is the number of addresses that fit in one announcement.
 	maxAdvertised = 8
 
-	// exceptMark stands before the name of an interface that is left out.
-	exceptMark = "!"
+	// excludePrefix marks an interface name as excluded.
+	excludePrefix = "!"
 )
 
-// announcing is what to announce of the relay, and where.
-type announcing struct {
+// announcement describes what to announce and on which interfaces.
+type announcement_ struct {
 	name       string
-	before     string // the name under which the network knew it, if it had to be another
-	place      place  // where it listens
+	instance   string // instance name chosen after an earlier conflict, if any
+	listen     listenAddr
 	interfaces []string
 	advertise  []string
 }
 
-// service is the relay with an id as the network is told of it.
-func (a announcing) service(id string) discovery.Service {
+// service returns the DNS-SD service for the relay with the given ID.
+func (a announcement_) service(id string) discovery.Service {
 	s := discovery.Service{
-		Type: serviceType, Name: a.name, Instance: a.before, ID: id, Port: int(a.place.port), At: a.place.addr,
-		TXT: []string{"v=1", txtID + "=" + id, txtName + "=" + a.name, txtKey + "=" + txtNoKey},
+		Type: serviceType, Name: a.name, Instance: a.instance, ID: id, Port: int(a.listen.port), At: a.listen.addr,
+		TXT: []string{"v=1", txtID + "=" + id, txtName + "=" + a.name, txtKey + "=" + txtKeyOptional},
 	}
 	for _, text := range a.advertise {
-		if addr, err := netip.ParseAddr(text); err == nil { // it was checked
+		if addr, err := netip.ParseAddr(text); err == nil { // validated with the settings
 			s.Addresses = append(s.Addresses, addr)
 		}
 	}
 	return s
 }
 
-// optionsFor says where to announce and to look, as the owner named interfaces.
-func optionsFor(interfaces []string) (o discovery.Options) {
+// discoveryOptions converts the interfaces setting to include and exclude lists.
+func discoveryOptions(interfaces []string) (o discovery.Options) {
 	for _, name := range interfaces {
-		if except, ok := strings.CutPrefix(name, exceptMark); ok {
+		if except, ok := strings.CutPrefix(name, excludePrefix); ok {
 			o.Except = append(o.Except, except)
 		} else {
 			o.Interfaces = append(o.Interfaces, name)
@@ -63,8 +62,8 @@ func optionsFor(interfaces []string) (o discovery.Options) {
 	return o
 }
 
-// trimmed returns what a person listed without blanks around and repeats.
-func trimmed(texts []string) []string {
+// cleanList trims each element and removes duplicates.
+func cleanList(texts []string) []string {
 	list := make([]string, 0, len(texts))
 	for _, text := range texts {
 		if text = strings.TrimSpace(text); !slices.Contains(list, text) {
@@ -76,15 +75,15 @@ func trimmed(texts []string) []string {
 
 func checkInterfaces(names []string) error {
 	if len(names) > maxInterfaces {
-		return fmt.Errorf("more than %d interfaces cannot be named", maxInterfaces)
+		return fmt.Errorf("too many interfaces: the limit is %d", maxInterfaces)
 	}
 	for _, name := range names {
-		name = strings.TrimPrefix(name, exceptMark)
+		name = strings.TrimPrefix(name, excludePrefix)
 		switch {
 		case name == "":
-			return errors.New("an interface has a name")
+			return errors.New("the interface name is empty")
 		case len(name) > maxInterfaceName, !utf8.ValidString(name), strings.ContainsFunc(name, unicode.IsControl):
-			return fmt.Errorf("%.20q is not the name of an interface", name)
+			return fmt.Errorf("invalid interface name %.20q", name)
 		}
 	}
 	return nil
@@ -98,7 +97,7 @@ func checkAdvertised(texts []string) error {
 		addr, err := netip.ParseAddr(text)
 		switch {
 		case err != nil:
-			return fmt.Errorf("%.60q is not an address: it takes an IP address, such as 192.168.1.5", text)
+			return fmt.Errorf("invalid address %.60q: use an IP address such as 192.168.1.5", text)
 		case addr.IsUnspecified(), addr.IsMulticast(), addr.Zone() != "":
 			return fmt.Errorf("%s is not an address that other machines can reach", text)
 		}

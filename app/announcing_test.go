@@ -13,8 +13,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Interfaces and addresses that cannot be are refused.
-func TestCheckAnnouncing(t *testing.T) {
+func TestCheckInterfacesAndAddresses(t *testing.T) {
 	for text, ok := range map[string]bool{
 		"eth0": true, "!eth0": true, "Ethernet 2": true, "vEthernet (Küche)": true,
 		"": false, "!": false, "a\nb": false, "\xff": false, strings.Repeat("x", maxInterfaceName+1): false,
@@ -32,15 +31,15 @@ func TestCheckAnnouncing(t *testing.T) {
 		}
 	}
 	if checkInterfaces(make([]string, maxInterfaces+1)) == nil || checkAdvertised(make([]string, maxAdvertised+1)) == nil {
-		t.Error("there is no bound")
+		t.Error("oversized list accepted")
 	}
 }
 
-// The network is told the name, where the relay listens, and the addresses that
-// the owner gave; interfaces are allowed or left out.
-func TestAnnouncing(t *testing.T) {
-	got := announcing{
-		name: "Home", place: place{netip.MustParseAddr("10.0.0.1"), 2451}, advertise: []string{"192.0.2.1", "2001:db8::1"},
+// The service carries the name, listen address and advertised addresses. Interfaces can
+// be included or excluded.
+func TestAnnouncementService(t *testing.T) {
+	got := announcement_{
+		name: "Home", listen: listenAddr{netip.MustParseAddr("10.0.0.1"), 2451}, advertise: []string{"192.0.2.1", "2001:db8::1"},
 	}.service("0123456789")
 	want := discovery.Service{
 		Type: serviceType, Name: "Home", ID: "0123456789", Port: 2451, TXT: []string{"v=1", "id=0123456789", "name=Home", "key=0"},
@@ -49,16 +48,16 @@ func TestAnnouncing(t *testing.T) {
 	if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b netip.Addr) bool { return a == b })); diff != "" {
 		t.Error(diff)
 	}
-	o := optionsFor([]string{"eth0", "!eth1", "wlan0"})
+	o := discoveryOptions([]string{"eth0", "!eth1", "wlan0"})
 	if diff := cmp.Diff([][]string{{"eth0", "wlan0"}, {"eth1"}}, [][]string{o.Interfaces, o.Except}); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// Interfaces and addresses come from the strongest of their sources, are kept
-// when the owner changes them, and cannot be changed when they were given.
-func TestAnnouncingSettings(t *testing.T) {
-	s := settings{kept: keptSettings{Interfaces: &[]string{"eth0"}}}
+// Interface and address lists follow the settings precedence and can be changed unless
+// they are overridden.
+func TestAnnounceSettings(t *testing.T) {
+	s := settings{saved: file_{Interfaces: &[]string{"eth0"}}}
 	if v := s.values().Interfaces; v.Origin != console.OriginFile || !cmp.Equal(v.Value, []string{"eth0"}) {
 		t.Errorf("from the file: %+v", v)
 	}
@@ -70,43 +69,42 @@ func TestAnnouncingSettings(t *testing.T) {
 		t.Error(diff)
 	}
 	if s.values().Advertise.Value != nil || s.values().Interfaces.Value[0] != "eth0" {
-		t.Error("the settings of before changed too")
+		t.Error("With modified its receiver")
 	}
 	for name, change := range map[string]console.Change{
 		"interface": {Interfaces: &[]string{""}},
 		"address":   {Advertise: &[]string{"elsewhere"}},
 	} {
 		if _, err := s.with(change); err == nil {
-			t.Errorf("%s: taken", name)
+			t.Errorf("invalid %s accepted", name)
 		}
 	}
-	s.faces = several([]string{"wlan0"}, console.OriginEnvironment)
+	s.interfaces = listOverride([]string{"wlan0"}, console.OriginEnvironment)
 	if v := s.values().Interfaces; v.Origin != console.OriginEnvironment || !cmp.Equal(v.Value, []string{"wlan0"}) {
 		t.Errorf("from the environment: %+v", v)
 	}
 	if _, err := s.with(console.Change{Interfaces: &[]string{"eth0"}}); err == nil || !strings.Contains(err.Error(), "the environment") {
-		t.Errorf("changed for this run: %v", err)
+		t.Errorf("changing an override: got %v, want an error naming the environment", err)
 	}
 }
 
-// Interfaces that the owner names while the relay runs are used at once, and
-// the network shows what became of them.
+// Interface changes apply immediately and appear in the network status.
 func TestChangeInterfaces(t *testing.T) {
-	h := open(t, keptSettings{Port: new(0), Open: new(true)})
+	srv := startServer(t, file_{Port: new(0), Open: new(true)})
 	missing := console.UnusedInterface{Interface: "hearth-none", Reason: "this machine has no interface of that name"}
 	for _, names := range [][]string{{missing.Interface}, {}} {
-		change(t, h, console.Change{Interfaces: &names})
-		for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
-			around, err := h.Neighbourhood(t.Context())
+		mustChange(t, srv, console.Change{Interfaces: &names})
+		for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
+			status, err := srv.Neighbourhood(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
 			named := len(names) > 0
-			if len(around.Unused) > 0 && slices.Contains(around.Unused, missing) == named && strings.Contains(around.Quiet, missing.Interface) == named {
+			if len(status.Unused) > 0 && slices.Contains(status.Unused, missing) == named && strings.Contains(status.Quiet, missing.Interface) == named {
 				break
 			}
 			if time.Now().After(deadline) {
-				t.Fatalf("with %q the network shows %+v", names, around)
+				t.Fatalf("interfaces %q: unexpected status %+v", names, status)
 			}
 		}
 	}

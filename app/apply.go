@@ -10,73 +10,74 @@ import (
 	"hearth/relay/console"
 )
 
-// apply puts settings into effect and says what happened. After an error the
-// relay listens where it did before. h.mu is held.
-func (h *home) apply(ctx context.Context, after settings) (string, error) {
-	before := h.settings
-	was, is := before.values(), after.values()
-	if to := after.place(); to != before.place() {
-		if to.port == 0 && was.Port == is.Port && len(h.listeners) > 0 {
-			to.port = placeOf(h.listeners[0]).port // apps know this one by now
+// applyNetwork applies the name and network settings and returns a summary. On error the
+// relay keeps its previous address. The caller must hold srv.mu.
+func (srv *server_) applyNetwork(ctx context.Context, after settings) (string, error) {
+	before := srv.settings
+	prev, next := before.values(), after.values()
+	if to := after.listenAddr(); to != before.listenAddr() {
+		if to.port == 0 && prev.Port == next.Port && len(srv.listeners) > 0 {
+			to.port = listenerAddr(srv.listeners[0]).port // keep the port that clients already use
 		}
-		// The network is let in only while the relay was and will be open to it.
-		h.relay.SetOpen(was.Open.Value && is.Open.Value)
-		if err := h.move(ctx, to); err != nil {
-			h.relay.SetOpen(was.Open.Value)
+		// While rebinding, accept remote clients only if both the old and the new
+		// settings allow them.
+		srv.relay.SetOpen(prev.Open.Value && next.Open.Value)
+		if err := srv.rebind(ctx, to); err != nil {
+			srv.relay.SetOpen(prev.Open.Value)
 			return "", err
 		}
 	}
-	h.settings = after
-	h.relay.SetOpen(is.Open.Value)
-	if err := h.tell(); err != nil {
-		// The change itself is done; only the owner's commands miss it.
-		h.log.Warn("the running relay is told wrongly", "error", err)
+	srv.settings = after
+	srv.relay.SetOpen(next.Open.Value)
+	if err := srv.publishState(); err != nil {
+		// The change succeeded; only the command line sees stale data.
+		srv.log.Warn("cannot update the run file", "error", err)
 	}
-	return h.summary(was, is), nil
+	return srv.networkSummary(prev, next), nil
 }
 
-// move makes the relay listen at another place. h.mu is held.
-func (h *home) move(ctx context.Context, to place) error {
-	old := placesOf(h.listeners)
+// rebind moves the listeners to another address. The caller must hold srv.mu.
+func (srv *server_) rebind(ctx context.Context, to listenAddr) error {
+	old := listenerAddrs(srv.listeners)
 	listeners, err := listen(ctx, to)
 	if err == nil {
-		h.serve(listeners)
+		srv.serve(listeners)
 		return nil
 	}
-	if !overlaps(old, to) {
+	if !usesPort(old, to) {
 		return err
 	}
-	// The same port at more or fewer addresses: the system gives it only once
-	// the old one is closed. Requests that are under way come to their end.
-	closeAll(h.listeners)
+	// The port is the same, so the old listeners must be closed before the new address
+	// can be bound. In-flight requests still complete.
+	closeAll(srv.listeners)
 	if listeners, err = listen(ctx, to); err == nil {
-		h.serve(listeners)
+		srv.serve(listeners)
 		return nil
 	}
-	again, back := reopen(ctx, old)
-	h.serve(again)
-	if back != nil {
-		h.fail(fmt.Errorf("the relay could not get back to where it listened: %w", back))
+	restored, restoreErr := reopen(ctx, old)
+	srv.serve(restored)
+	if restoreErr != nil {
+		srv.fail(fmt.Errorf("cannot listen on the previous address again: %w", restoreErr))
 	}
 	return err
 }
 
-// overlaps says whether a place takes a port that the relay itself holds.
-func overlaps(held []place, wanted place) bool {
-	for _, p := range held {
-		if p.port == wanted.port {
+// usesPort reports whether one of the current addresses has the port of target.
+func usesPort(current []listenAddr, target listenAddr) bool {
+	for _, p := range current {
+		if p.port == target.port {
 			return true
 		}
 	}
 	return false
 }
 
-// reopen listens at places once more.
-func reopen(ctx context.Context, places []place) (listeners []net.Listener, err error) {
-	for _, p := range places {
-		l, failed := listenAt(ctx, p)
-		if failed != nil {
-			err = errors.Join(err, failed)
+// reopen listens on as many of addrs as possible.
+func reopen(ctx context.Context, addrs []listenAddr) (listeners []net.Listener, err error) {
+	for _, p := range addrs {
+		l, listenErr := listenAt(ctx, p)
+		if listenErr != nil {
+			err = errors.Join(err, listenErr)
 			continue
 		}
 		listeners = append(listeners, l)
@@ -84,24 +85,24 @@ func reopen(ctx context.Context, places []place) (listeners []net.Listener, err 
 	return listeners, err
 }
 
-// summary says what a change changed.
-func (h *home) summary(was, is console.Values) string {
-	url := h.run.URL
-	if len(h.run.URLs) > 0 {
-		url = h.run.URLs[0]
+// networkSummary describes a change of the name or network settings.
+func (srv *server_) networkSummary(prev, next console.Values) string {
+	url := srv.run.URL
+	if len(srv.run.URLs) > 0 {
+		url = srv.run.URLs[0]
 	}
 	switch {
-	case is.Open.Value && !was.Open.Value:
-		return "Everyone on this network can reach the relay now, at " + url + "."
-	case was.Open.Value && !is.Open.Value:
-		return "Only this machine can reach the relay now, at " + url + "."
-	case is.Port != was.Port:
-		return "The relay listens at " + url + " now."
-	case is.Name != was.Name:
-		return fmt.Sprintf("The relay is called %q now.", is.Name.Value)
-	case !slices.Equal(is.Interfaces.Value, was.Interfaces.Value) || !slices.Equal(is.Advertise.Value, was.Advertise.Value):
-		return "The relay is announced as you said now."
+	case next.Open.Value && !prev.Open.Value:
+		return "Everyone on this network can now reach the relay at " + url + "."
+	case prev.Open.Value && !next.Open.Value:
+		return "Only this machine can now reach the relay, at " + url + "."
+	case next.Port != prev.Port:
+		return "The relay now listens on " + url + "."
+	case next.Name != prev.Name:
+		return fmt.Sprintf("Relay renamed to %q.", next.Name.Value)
+	case !slices.Equal(next.Interfaces.Value, prev.Interfaces.Value) || !slices.Equal(next.Advertise.Value, prev.Advertise.Value):
+		return "Announcement settings updated."
 	default:
-		return "Everything is as it was."
+		return "No changes."
 	}
 }

@@ -17,61 +17,60 @@ import (
 )
 
 const (
-	// reachWithin is how long the way to a relay may take. Through a router and back
-	// it takes some milliseconds.
-	reachWithin = 2 * time.Second
+	// probeTimeout limits a health check. A LAN round trip takes a few milliseconds.
+	probeTimeout = 2 * time.Second
 
-	// maxTyped bounds an address that a person types, in bytes: the longest name of
-	// a host (RFC 1035, section 2.3.4) with what may stand around it.
-	maxTyped = 300
+	// maxAddressBytes limits a typed address: the longest host name (RFC 1035, section
+	// 2.3.4) plus scheme and port.
+	maxAddressBytes = 300
 
-	// healthy is what a relay says that is up, and unhealthy how one begins that does not do
-	// all that it has to.
+	// healthy is the /health response of a working relay. unhealthy is the prefix of the
+	// response of a degraded one.
 	healthy   = "ok"
 	unhealthy = "not ok"
 )
 
-// Ask goes to a relay at an address that a person typed.
-func (h *home) Ask(ctx context.Context, address string) (console.Check, error) {
-	at, err := typedURL(address)
+// Ask checks whether a relay responds at an address that the user typed.
+func (srv *server_) Ask(ctx context.Context, address string) (console.Check, error) {
+	baseURL, err := parseAddress(address)
 	if err != nil {
 		return console.Check{
-			Title: "No address", Outcome: console.OutcomeBad, Detail: sentence(err),
-			Todo: fmt.Sprintf("Type it as the other relay shows it, such as 192.168.1.5:%d.", defaultPort),
+			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: sentence(err),
+			Todo: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", defaultPort),
 		}, nil
 	}
-	failed := reach(ctx, at)
+	probeErr := checkHealth(ctx, baseURL)
 	if ctx.Err() != nil {
 		return console.Check{}, ctx.Err()
 	}
-	if failed != nil {
+	if probeErr != nil {
 		return console.Check{
-			Title: at, Outcome: console.OutcomeBad, Detail: sentence(failed),
-			Todo: "See that Hearth runs there and is open to its network, that both machines are on one network, and that no firewall is between them.",
+			Title: baseURL, Outcome: console.OutcomeBad, Detail: sentence(probeErr),
+			Todo: "Check that Hearth is running there and open to the network, that both machines are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}
 	return console.Check{
-		Title: at, Outcome: console.OutcomeGood,
-		Detail: "A relay answers there. Apps reach it at this address, also where the network does not tell of it.",
+		Title: baseURL, Outcome: console.OutcomeGood,
+		Detail: "A relay responded. Apps can use this address even if discovery does not find it.",
 	}, nil
 }
 
-// typedURL makes the URL of a relay of what a person typed.
-func typedURL(typed string) (string, error) {
-	typed = strings.TrimSpace(typed)
-	wrong := fmt.Errorf("%.60q is no address of a relay", typed)
-	if len(typed) > maxTyped {
-		return "", wrong
+// parseAddress converts a typed address to a relay URL. Scheme and port are optional.
+func parseAddress(address string) (string, error) {
+	address = strings.TrimSpace(address)
+	invalid := fmt.Errorf("invalid relay address %.60q", address)
+	if len(address) > maxAddressBytes {
+		return "", invalid
 	}
-	if addr, err := netip.ParseAddr(typed); err == nil {
-		return urlOf(place{addr, defaultPort}), nil
+	if addr, err := netip.ParseAddr(address); err == nil {
+		return urlOf(listenAddr{addr, defaultPort}), nil
 	}
-	if !strings.Contains(typed, "://") {
-		typed = "http://" + typed
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
 	}
-	u, err := url.Parse(typed)
+	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "http" || u.User != nil || u.Hostname() == "" {
-		return "", wrong
+		return "", invalid
 	}
 	if u.Port() == "" {
 		return urlPrefix + net.JoinHostPort(u.Hostname(), strconv.Itoa(defaultPort)), nil
@@ -79,35 +78,35 @@ func typedURL(typed string) (string, error) {
 	return urlPrefix + u.Host, nil
 }
 
-// reach asks the relay at a URL how it is.
-func reach(ctx context.Context, at string) error {
-	ctx, cancel := context.WithTimeout(ctx, reachWithin)
+// checkHealth returns nil if a relay responds at baseURL.
+func checkHealth(ctx context.Context, baseURL string) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/health", http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+"/health", http.NoBody)
 	if err != nil {
 		return err
 	}
 	client := &http.Client{
-		Transport:     &http.Transport{DisableKeepAlives: true}, // and no proxy
+		Transport:     &http.Transport{DisableKeepAlives: true}, // no proxy
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	response, err := client.Do(request)
 	if unknown, ok := errors.AsType[*net.DNSError](err); ok && unknown.IsNotFound {
-		return fmt.Errorf("this machine knows none by the name %s", unknown.Name)
+		return fmt.Errorf("unknown host %s", unknown.Name)
 	}
 	if err != nil {
-		return fmt.Errorf("nothing answers there: %w", errors.Unwrap(err))
+		return fmt.Errorf("no response: %w", errors.Unwrap(err))
 	}
 	defer response.Body.Close()
-	said, err := io.ReadAll(io.LimitReader(response.Body, int64(len(unhealthy)))) // it may end the line
-	if err == nil && string(said) == unhealthy {
-		return nil // whatever is wrong there, the way to it is good
+	body, err := io.ReadAll(io.LimitReader(response.Body, int64(len(unhealthy)))) // long enough for "ok" and a newline
+	if err == nil && string(body) == unhealthy {
+		return nil // degraded, but reachable
 	}
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("something else answers there, with %s", response.Status)
+		return fmt.Errorf("another server responded with %s", response.Status)
 	}
-	if err != nil || strings.TrimSpace(string(said)) != healthy {
-		return errors.New("something else answers there, which is no relay")
+	if err != nil || strings.TrimSpace(string(body)) != healthy {
+		return errors.New("the server at this address is not a relay")
 	}
 	return nil
 }

@@ -12,10 +12,10 @@ import (
 	"hearth/relay/console"
 )
 
-// A relay at an address that was typed is found; what is none, or where nobody or
-// somebody else answers, is told with what to do.
+// Ask recognizes a relay. For an invalid address, a closed port or another server it
+// suggests a fix.
 func TestAsk(t *testing.T) {
-	h := open(t, keptSettings{})
+	srv := startServer(t, file_{})
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/health" || r.Host == "" {
 			http.NotFound(w, r)
@@ -24,44 +24,43 @@ func TestAsk(t *testing.T) {
 		fmt.Fprintln(w, "okay, more or less")
 	}))
 	defer other.Close()
-	elsewhere := httptest.NewServer(http.RedirectHandler(h.running().URL+"/health", http.StatusFound))
-	defer elsewhere.Close()
-	standing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "not ok: rules stand still", http.StatusServiceUnavailable)
+	redirect := httptest.NewServer(http.RedirectHandler(srv.state().URL+"/health", http.StatusFound))
+	defer redirect.Close()
+	degraded := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "not ok: rules are stalled", http.StatusServiceUnavailable)
 	}))
-	defer standing.Close()
-	for typed, want := range map[string]struct {
+	defer degraded.Close()
+	for address, want := range map[string]struct {
 		outcome console.Outcome
-		says    string
+		message string
 	}{
-		h.running().URL:                                {console.OutcomeGood, "A relay answers there."},
-		" " + h.running().URL + "/ ":                   {console.OutcomeGood, "A relay answers there."},
-		strings.TrimPrefix(h.running().URL, "http://"): {console.OutcomeGood, "A relay answers there."},
-		fmt.Sprintf("127.0.0.1:%d", freePort(t)):       {console.OutcomeBad, "Nothing answers there: "},
-		standing.URL:                                   {console.OutcomeGood, "A relay answers there."},
-		other.URL:                                      {console.OutcomeBad, "no relay"},
-		elsewhere.URL:                                  {console.OutcomeBad, "302 Found"},
+		srv.state().URL:                                {console.OutcomeGood, "A relay responded."},
+		" " + srv.state().URL + "/ ":                   {console.OutcomeGood, "A relay responded."},
+		strings.TrimPrefix(srv.state().URL, "http://"): {console.OutcomeGood, "A relay responded."},
+		fmt.Sprintf("127.0.0.1:%d", freePort(t)):       {console.OutcomeBad, "No response: "},
+		degraded.URL:                                   {console.OutcomeGood, "A relay responded."},
+		other.URL:                                      {console.OutcomeBad, "not a relay"},
+		redirect.URL:                                   {console.OutcomeBad, "302 Found"},
 		"nobody.invalid":                               {console.OutcomeBad, "nobody.invalid"},
-		"":                                             {console.OutcomeBad, "no address"},
-		"two words":                                    {console.OutcomeBad, "no address"},
-		"ftp://127.0.0.1":                              {console.OutcomeBad, "no address"},
-		"http://me:too@127.0.0.1":                      {console.OutcomeBad, "no address"},
-		"127.0.0.1:port":                               {console.OutcomeBad, "no address"},
-		strings.Repeat("a", maxTyped+1):                {console.OutcomeBad, "no address"},
+		"":                                             {console.OutcomeBad, "Invalid relay address"},
+		"two words":                                    {console.OutcomeBad, "Invalid relay address"},
+		"ftp://127.0.0.1":                              {console.OutcomeBad, "Invalid relay address"},
+		"http://me:too@127.0.0.1":                      {console.OutcomeBad, "Invalid relay address"},
+		"127.0.0.1:port":                               {console.OutcomeBad, "Invalid relay address"},
+		strings.Repeat("a", maxAddressBytes+1):         {console.OutcomeBad, "Invalid relay address"},
 	} {
-		check, err := h.Ask(t.Context(), typed)
-		if err != nil || check.Outcome != want.outcome || !strings.Contains(check.Detail, want.says) {
-			t.Errorf("%.60q: %+v, %v", typed, check, err)
+		check, err := srv.Ask(t.Context(), address)
+		if err != nil || check.Outcome != want.outcome || !strings.Contains(check.Detail, want.message) {
+			t.Errorf("%.60q: %+v, %v", address, check, err)
 		}
 		if (check.Todo == "") != (check.Outcome == console.OutcomeGood) {
-			t.Errorf("%.60q: what to do is %q", typed, check.Todo)
+			t.Errorf("%.60q: Todo = %q, want advice exactly on failure", address, check.Todo)
 		}
 	}
 }
 
-// What a person types is taken with and without what usually stands around it.
-func TestTypedURL(t *testing.T) {
-	for typed, want := range map[string]string{
+func TestParseAddress(t *testing.T) {
+	for address, want := range map[string]string{
 		"nas.local":           "http://nas.local:2451",
 		"nas.local:80":        "http://nas.local:80",
 		"http://nas.local/":   "http://nas.local:2451",
@@ -71,8 +70,8 @@ func TestTypedURL(t *testing.T) {
 		"[2001:db8::5]:24510": "http://[2001:db8::5]:24510",
 		"fe80::1%eth0":        "http://[fe80::1%25eth0]:2451",
 	} {
-		if got, err := typedURL(typed); got != want || err != nil {
-			t.Errorf("%s becomes %s, %v", typed, got, err)
+		if got, err := parseAddress(address); got != want || err != nil {
+			t.Errorf("parseAddress(%s) = %s, %v", address, got, err)
 		}
 	}
 }

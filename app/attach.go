@@ -13,11 +13,11 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// probePatience is how long a running relay may take to say that it is there.
-const probePatience = 3 * time.Second
+// attachTimeout limits the request that checks whether a relay is running.
+const attachTimeout = 3 * time.Second
 
-// looker is what the owner's commands need of a relay.
-type looker interface {
+// reader is the part of the console that both running and stopped relays provide.
+type reader interface {
 	io.Closer
 	Overview(ctx context.Context) (console.Overview, error)
 	Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error)
@@ -29,19 +29,19 @@ type looker interface {
 	Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error
 }
 
-// look looks at the relay that runs on the data folder, or if none does, at its data.
-func (f folderFlag) look(ctx context.Context) (looker, error) {
+// openReader calls [Attach] with the data folder that f selects.
+func (f folderFlag) look(ctx context.Context) (reader, error) {
 	folder, err := f.path()
 	if err != nil {
 		return nil, err
 	}
-	l, _, err := attach(ctx, folder)
-	return l, err
+	r, _, err := attach(ctx, folder)
+	return r, err
 }
 
-// attach looks at the relay that runs on a data folder, or if none does, at
-// its data. run is nil if none does.
-func attach(ctx context.Context, folder string) (l looker, run *runFile, err error) {
+// attach connects to the relay running on a data folder. If none is running, it opens the
+// data directly and run is nil.
+func attach(ctx context.Context, folder string) (r reader, run *runFile, err error) {
 	client, run, err := attachRunning(ctx, folder)
 	if err != nil {
 		return nil, nil, err
@@ -51,9 +51,9 @@ func attach(ctx context.Context, folder string) (l looker, run *runFile, err err
 	}
 	data, err := relay.Look(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, &hintedError{
-			fmt.Errorf("no relay has run on %s yet", folder),
-			`"hearth serve" starts one; --data names another data folder`,
+		return nil, nil, &hintError{
+			fmt.Errorf("no relay data in %s", folder),
+			`start a relay with "hearth serve", or choose another data folder with --data`,
 		}
 	}
 	if err != nil {
@@ -62,16 +62,16 @@ func attach(ctx context.Context, folder string) (l looker, run *runFile, err err
 	return data, nil, nil
 }
 
-// attachRunning returns a client of the relay that runs on a data folder, or
-// nil if none does. A relay that died without a goodbye has left its run file;
-// whoever has its port now does not take its token.
+// attachRunning returns a client for the relay running on a data folder, or nil if there
+// is none. A stale run file counts as none: any process that has taken over the port
+// rejects the token.
 func attachRunning(ctx context.Context, folder string) (*consolehttp.Client, *runFile, error) {
 	run, err := readRunFile(folder)
 	if err != nil || run == nil {
 		return nil, nil, err
 	}
 	client := consolehttp.NewClient(consolehttp.At(run.URL, run.Token))
-	probe, cancel := context.WithTimeout(ctx, probePatience)
+	probe, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()
 	if _, err := client.Overview(probe); err != nil {
 		return nil, nil, client.Close()

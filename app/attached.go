@@ -15,26 +15,25 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// errNoService says that the relay that a window is attached to has gone.
-var errNoService = errors.New("its service does not run")
+// errNoService reports that the service behind an attached window has stopped.
+var errNoService = errors.New("the service is not running")
 
-// attached is the console of a relay that runs on a data folder as a service of
-// its own, followed through its stops and starts. All is the relay's, but the
-// start at login: that is this desktop's.
-type attached struct {
+// remoteConsole is the console of a relay that runs as a separate service. It reconnects
+// after restarts. Only the start-at-login setting is handled locally.
+type remoteConsole struct {
 	*consolehttp.Client
-	login *autostart
+	login *manager_
 }
 
 var (
-	_ console.Console     = (*attached)(nil)
-	_ console.Automations = (*attached)(nil)
+	_ console.Console     = (*remoteConsole)(nil)
+	_ console.Automations = (*remoteConsole)(nil)
 )
 
-// newAttached returns the console of the relay on a data folder. Close it after
-// use.
-func newAttached(folder string, login *autostart) *attached {
-	return &attached{consolehttp.NewClient(func() (url, token string, err error) {
+// newRemoteConsole returns the console of the relay on a data folder. The caller must
+// close it.
+func newRemoteConsole(folder string, login *manager_) *remoteConsole {
+	return &remoteConsole{consolehttp.NewClient(func() (url, token string, err error) {
 		run, err := readRunFile(folder)
 		if err == nil && run == nil {
 			err = errNoService
@@ -46,49 +45,49 @@ func newAttached(folder string, login *autostart) *attached {
 	}), login}
 }
 
-// Settings returns the relay's settings with this desktop's.
-func (a *attached) Settings(ctx context.Context) (console.Values, error) {
-	v, err := a.Client.Settings(ctx)
-	v.Login = a.login.value()
+// Settings returns the relay's settings and the local start-at-login setting.
+func (c *remoteConsole) Settings(ctx context.Context) (console.Values, error) {
+	v, err := c.Client.Settings(ctx)
+	v.Login = c.login.value()
 	return v, err
 }
 
-// Change changes the relay's settings, or this desktop's.
-func (a *attached) Change(ctx context.Context, change console.Change) (string, error) {
+// Change applies the start-at-login setting locally and sends the rest to the relay.
+func (c *remoteConsole) Change(ctx context.Context, change console.Change) (string, error) {
 	login := change.Login
 	change.Login = nil
 	if login != nil {
-		before := a.login.value().Value
-		if err := a.login.set(*login); err != nil {
+		before := c.login.value().Value
+		if err := c.login.set(*login); err != nil {
 			return "", err
 		}
 		if change == (console.Change{}) {
 			return desktopSummary(console.DesktopChange{Login: login}), nil
 		}
-		said, err := a.Client.Change(ctx, change)
+		summary, err := c.Client.Change(ctx, change)
 		if err != nil {
-			err = errors.Join(err, a.login.set(before))
+			err = errors.Join(err, c.login.set(before))
 		}
-		return said, err
+		return summary, err
 	}
-	said, err := a.Client.Change(ctx, change)
+	summary, err := c.Client.Change(ctx, change)
 	if tray := change.Tray; err == nil && tray != nil && !*tray {
-		said = "The window ends when it is closed; the relay goes on."
+		summary = "Closing the window now quits it; the relay keeps running."
 	}
-	return said, err
+	return summary, err
 }
 
-// serviceGone is what to do when the service does not answer.
-func serviceGone() string {
-	const begin, end = "Start it again", ", and this window finds it by itself. Or quit this window and start Hearth anew, with the relay in it."
+// serviceDownHint returns the advice shown when the service does not respond.
+func serviceDownHint() string {
+	const begin, end = "Restart the service", " and this window will reconnect. Or quit and start Hearth again to run the relay in the window."
 	if runtime.GOOS == "linux" {
-		return begin + " (“systemctl --user start hearth”, if systemd runs it)" + end
+		return begin + " (with systemd: “systemctl --user start hearth”)" + end
 	}
 	return begin + end
 }
 
-// withoutEffect returns an error if flags were given that only whoever starts the
-// relay can give: they would be passed over without a word.
+// rejectUnusedFlags returns an error for flags that only apply when starting a relay, so
+// that they are not silently ignored.
 func (f relayFlags) withoutEffect(command *kong.Context, run *runFile) error {
 	var given []string
 	for _, p := range command.Path {
@@ -103,8 +102,8 @@ func (f relayFlags) withoutEffect(command *kong.Context, run *runFile) error {
 	if len(given) == 0 {
 		return nil
 	}
-	return &hintedError{
-		fmt.Errorf("%s would have no effect: the relay runs already, as a service of its own at %s", strings.Join(given, " "), run.URL),
-		`"hearth" without that shows it; most of it can be changed in its settings`,
+	return &hintError{
+		fmt.Errorf("%s would have no effect: the relay is already running as a service at %s", strings.Join(given, " "), run.URL),
+		`run "hearth" without these flags; most of them can be changed in Settings`,
 	}
 }

@@ -16,16 +16,15 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// What a window that is attached shows is what the relay's own would show, but
-// for the start at login, which is the matter of its desktop.
-func TestAttachedSame(t *testing.T) {
-	h := openHeard(t, keptSettings{Name: new("Shelf"), Port: new(0), Interfaces: new([]string{"!none0"})})
-	login := &memoryEntry{}
-	a := newAttached(h.settings.folder.Value, &autostart{login, []string{"hearth", "--minimized"}})
+// The remote console returns the same data as the in-process one.
+func TestRemoteConsoleMatchesLocal(t *testing.T) {
+	srv := startLoggingServer(t, file_{Name: new("Shelf"), Port: new(0), Interfaces: new([]string{"!none0"})})
+	login := &loginEntry_{}
+	a := newRemoteConsole(srv.settings.folder.Value, &manager_{login, []string{"hearth", "--minimized"}})
 	defer a.Close()
 	ctx := t.Context()
-	h.log.Warn("first", "n", 1)
-	for name, ask := range map[string]func(console.Console) (any, error){
+	srv.log.Warn("first", "n", 1)
+	for name, call := range map[string]func(console.Console) (any, error){
 		"Overview":      func(c console.Console) (any, error) { return c.Overview(ctx) },
 		"Activity":      func(c console.Console) (any, error) { return c.Activity(ctx) },
 		"Neighbourhood": func(c console.Console) (any, error) { return c.Neighbourhood(ctx) },
@@ -33,148 +32,148 @@ func TestAttachedSame(t *testing.T) {
 		"Settings":      func(c console.Console) (any, error) { return c.Settings(ctx) },
 		"Log":           func(c console.Console) (any, error) { return c.Log(ctx) },
 	} {
-		want, err := ask(h)
+		want, err := call(srv)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := ask(a)
+		got, err := call(a)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApproxTime(0),
-			cmpopts.IgnoreFields(console.Overview{}, "DiskFree", "DiskUsed"), // others write to this disk
-			cmpopts.IgnoreFields(console.Neighbourhood{}, "Found"),           // others come and go
+			cmpopts.IgnoreFields(console.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk
+			cmpopts.IgnoreFields(console.Neighbourhood{}, "Found"),           // depends on the network
 		); diff != "" {
-			t.Errorf("%s (-here +attached):\n%s", name, diff)
+			t.Errorf("%s (-local +remote):\n%s", name, diff)
 		}
 	}
 }
 
-// A change made in an attached window is kept and put into effect by the relay,
-// also if that moves away under the window; a refusal has the same words.
-func TestAttachedChange(t *testing.T) {
-	h := openHeard(t, keptSettings{Port: new(0)})
-	login := &memoryEntry{}
-	a := newAttached(h.settings.folder.Value, &autostart{login, []string{"hearth", "--minimized"}})
+// Remote changes are saved and applied, even if they move the relay to another port.
+// Errors match the in-process ones.
+func TestRemoteConsoleChange(t *testing.T) {
+	srv := startLoggingServer(t, file_{Port: new(0)})
+	login := &loginEntry_{}
+	a := newRemoteConsole(srv.settings.folder.Value, &manager_{login, []string{"hearth", "--minimized"}})
 	defer a.Close()
 	changed, stop := a.Changes()
 	defer stop()
-	wantPulse(t, changed)
+	wantSignal(t, changed)
 
 	theme, port := console.ThemeDark, freePort(t)
 	for _, c := range []console.Change{
 		{Name: new("Küche")}, {DesktopChange: console.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
 	} {
-		if said, err := a.Change(t.Context(), c); err != nil || said == "" {
-			t.Fatalf("%+v: %q, %v", c, said, err)
+		if summary, err := a.Change(t.Context(), c); err != nil || summary == "" {
+			t.Fatalf("%+v: %q, %v", c, summary, err)
 		}
-		wantPulse(t, changed)
+		wantSignal(t, changed)
 	}
-	if kept := readKept(t, h); *kept.Name != "Küche" || *kept.Theme != theme || *kept.Port != port || *kept.Open {
-		t.Errorf("kept %+v", kept)
+	if saved := readSaved(t, srv); *saved.Name != "Küche" || *saved.Theme != theme || *saved.Port != port || *saved.Open {
+		t.Errorf("unexpected saved settings: %+v", saved)
 	}
-	wantReach(t, fmt.Sprintf("http://127.0.0.1:%d", port), true)
-	_, here := h.Change(t.Context(), console.Change{Name: new(" ")})
-	_, there := a.Change(t.Context(), console.Change{Name: new(" ")})
-	if here == nil || there == nil || here.Error() != there.Error() {
-		t.Errorf("here %v, attached %v", here, there)
+	wantReachable(t, fmt.Sprintf("http://127.0.0.1:%d", port), true)
+	_, localErr := srv.Change(t.Context(), console.Change{Name: new(" ")})
+	_, remoteErr := a.Change(t.Context(), console.Change{Name: new(" ")})
+	if localErr == nil || remoteErr == nil || localErr.Error() != remoteErr.Error() {
+		t.Errorf("local error %v, remote error %v, want equal errors", localErr, remoteErr)
 	}
 
-	said, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(true)}})
-	if err != nil || !strings.Contains(said, "when you log in") || login.command == nil {
-		t.Errorf("it says %q, %v; the entry is %q", said, err, login.command)
+	summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(true)}})
+	if err != nil || !strings.Contains(summary, "when you log in") || login.command == nil {
+		t.Errorf("enabling start at login: got %q, %v, entry %q", summary, err, login.command)
 	}
 	if v, err := a.Settings(t.Context()); err != nil || !v.Login.Value {
-		t.Errorf("the settings are %+v, %v", v, err)
+		t.Errorf("got %+v, %v, want Login set", v, err)
 	}
-	if said, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(said, "the relay goes on") {
-		t.Errorf("it says %q, %v", said, err)
+	if summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(summary, "the relay keeps running") {
+		t.Errorf("disabling the tray: got %q, %v", summary, err)
 	}
 }
 
-// A relay stops well though windows are attached, whatever they ask just then.
-// They say so, and find it again when it is back.
-func TestAttachedRestart(t *testing.T) {
+// The relay stops cleanly during remote requests. The console reports the outage and
+// reconnects after a restart.
+func TestRemoteConsoleReconnects(t *testing.T) {
 	folder := t.TempDir()
-	begin := func() *home {
-		h, err := openHome(t.Context(), testSettings(folder, keptSettings{Port: new(0)}), homeOptions{Logger: discard()})
+	begin := func() *server_ {
+		srv, err := start_(t.Context(), settings_(folder, file_{Port: new(0)}), options_{Logger: discardLogger()})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return h
+		return srv
 	}
-	h := begin()
-	a := newAttached(folder, &autostart{&memoryEntry{}, []string{"hearth"}})
+	srv := begin()
+	a := newRemoteConsole(folder, &manager_{&loginEntry_{}, []string{"hearth"}})
 	defer a.Close()
 	changed, stop := a.Changes()
 	defer stop()
 	for range 3 {
-		wantPulse(t, changed)
-		asked, asking := make(chan struct{}), make(chan struct{})
-		go func() { // as the window does, again and again
-			defer close(asked)
+		wantSignal(t, changed)
+		done, quit := make(chan struct{}), make(chan struct{})
+		go func() { // poll like the window
+			defer close(done)
 			for {
 				select {
-				case <-asking:
+				case <-quit:
 					return
 				default:
 					_, _ = a.Overview(context.Background())
 				}
 			}
 		}()
-		if err := h.Close(); err != nil {
+		if err := srv.Close(); err != nil {
 			t.Error(err)
 		}
-		close(asking)
-		<-asked
+		close(quit)
+		<-done
 		if _, err := a.Overview(t.Context()); !errors.Is(err, errNoService) {
-			t.Errorf("the relay has stopped, and the error is %v", err)
+			t.Errorf("after stopping: got %v, want errNoService", err)
 		}
-		h = begin()
-		eventually(t, "the relay is found again", func() bool { _, err := a.Overview(t.Context()); return err == nil })
+		srv = begin()
+		eventually(t, "the console reconnects", func() bool { _, err := a.Overview(t.Context()); return err == nil })
 	}
-	if err := h.Close(); err != nil {
+	if err := srv.Close(); err != nil {
 		t.Error(err)
 	}
 }
 
-// A service whose process died leaves its address behind: nobody answers there.
-func TestAttachedDied(t *testing.T) {
+// A crashed service leaves a run file with an unreachable address.
+func TestRemoteConsoleAfterCrash(t *testing.T) {
 	folder := t.TempDir()
 	if err := (runFile{URL: fmt.Sprintf("http://127.0.0.1:%d", freePort(t)), Token: "x"}).write(folder); err != nil {
 		t.Fatal(err)
 	}
-	a := newAttached(folder, &autostart{&memoryEntry{}, []string{"hearth"}})
+	a := newRemoteConsole(folder, &manager_{&loginEntry_{}, []string{"hearth"}})
 	defer a.Close()
 	_, err := a.Overview(t.Context())
 	if _, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got %v, want an UnreachableError", err)
 	}
-	if run, err := service(t.Context(), folder); run != nil || err != nil {
-		t.Errorf("it is taken for a service: %+v, %v", run, err)
+	if run, err := findService(t.Context(), folder); run != nil || err != nil {
+		t.Errorf("findService = %+v, %v, want nil", run, err)
 	}
 }
 
-// openHeard opens a relay, with a log that is kept.
-func openHeard(t *testing.T, kept keptSettings) *home {
+// startLoggingServer starts a server with a log buffer.
+func startLoggingServer(t *testing.T, saved file_) *server_ {
 	t.Helper()
 	folder := t.TempDir()
-	if err := kept.write(folder); err != nil {
+	if err := saved.write(folder); err != nil {
 		t.Fatal(err)
 	}
-	s, err := loadSettings(testSettings(folder, kept).givens)
+	s, err := load(settings_(folder, saved).overrides)
 	if err != nil {
 		t.Fatal(err)
 	}
-	book := newLogbook(0)
-	h, err := openHome(t.Context(), s, homeOptions{Logger: book.logger(t.Output()), Book: book})
+	logs := newLogBuffer(0)
+	srv, err := start_(t.Context(), s, options_{Logger: logs.logger(t.Output()), Logs: logs})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := h.Close(); err != nil {
+		if err := srv.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return h
+	return srv
 }

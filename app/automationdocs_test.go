@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Every rule, schedule and setting that docs/automations.md shows can be copied as it is.
+// Every rule, schedule and setting in docs/automations.md is valid.
 func TestAutomationDocs(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "docs", "automations.md"))
 	if err != nil {
@@ -19,8 +19,8 @@ func TestAutomationDocs(t *testing.T) {
 	for _, block := range regexp.MustCompile("(?s)```(yaml|json|sh)\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
 		kind, text := block[1], block[2]
 		if kind == "json" {
-			kept, err := parseSettings([]byte(text))
-			if err != nil || kept.Automations == nil || len(kept.Automations.unknown) > 0 || kept.Automations.check() != nil {
+			saved, err := parseFile([]byte(text))
+			if err != nil || saved.Automations == nil || len(saved.Automations.unknown) > 0 || saved.Automations.check() != nil {
 				t.Errorf("%s\n%v", text, err)
 			}
 			found++
@@ -37,12 +37,12 @@ func TestAutomationDocs(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := readSheets([]string{file}, "house", newChecker(nil)); err != nil {
+		if _, err := readDefinitions([]string{file}, "house", newChecker(nil)); err != nil {
 			t.Errorf("%s\n%v", text, err)
 		}
 		found++
 	}
 	if found < 4 {
-		t.Errorf("the page shows only %d", found)
+		t.Errorf("found %d examples, want at least 4", found)
 	}
 }

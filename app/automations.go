@@ -14,51 +14,52 @@ import (
 	"hearth/relay/reflex"
 )
 
-// automationFlags are those of the commands about rules, schedules and runs.
+// automationFlags adds a stream filter to clientFlags.
 type automationFlags struct {
-	eventFlags
-	Stream string `help:"The stream (default: all at which rules look or have looked)." placeholder:"STREAM"`
+	flags_
+	Stream string `help:"Stream name (default: all streams that rules watch or have watched)." placeholder:"STREAM"`
 }
 
-// with does something with the running relay. What that refuses, it says as a person reads it.
-func (f eventFlags) with(ctx context.Context, do func(relay *eventRelay) error) error {
-	relay, err := f.reach(ctx)
+// withClient calls do with a client for the running relay and formats rejections for the
+// user.
+func (f flags_) with(ctx context.Context, do func(relay *client_) error) error {
+	relay, err := f.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer relay.close()
-	return automationRefusal(do(relay))
+	return automationError(do(relay))
 }
 
-// get asks the relay for something and reads the answer into a value.
-func (r *eventRelay) get(ctx context.Context, path string, into any) (http.Header, error) {
-	answer, header, err := r.ask(ctx, http.MethodGet, path, nil)
+// get sends a GET request and decodes the JSON response.
+func (r *client_) get(ctx context.Context, path string, into any) (http.Header, error) {
+	data, header, err := r.do(ctx, http.MethodGet, path, nil)
 	if err != nil {
 		return nil, err
 	}
-	return header, readAnswer(answer, into)
+	return header, decodeResponse(data, into)
 }
 
-func readAnswer(answer []byte, into any) error {
-	if err := json.Unmarshal(answer, into); err != nil {
-		return fmt.Errorf("the relay's answer cannot be read: %w", err)
+func decodeResponse(data []byte, into any) error {
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("invalid response from the relay: %w", err)
 	}
 	return nil
 }
 
-// listAll returns the first so many elements of a list, over all its pages: each has as many
-// as all lists may have.
-func listAll[T any](ctx context.Context, r *eventRelay, path string, q url.Values, most int) ([]T, error) {
+// listAll returns up to limit elements of a paginated list. It uses a page size that
+// every list endpoint accepts.
+func listAll[T any](ctx context.Context, r *client_, path string, q url.Values, limit int) ([]T, error) {
 	var all []T
-	for len(all) < most {
-		q.Set("limit", strconv.Itoa(min(most-len(all), reflex.DefaultRuns)))
+	for len(all) < limit {
+		q.Set("limit", strconv.Itoa(min(limit-len(all), reflex.DefaultRuns)))
 		var page []T
 		header, err := r.get(ctx, path+"?"+q.Encode(), &page)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, page...)
-		before := linked(header, "next", "before")
+		before := linkParam(header, "next", "before")
 		if before == "" {
 			break
 		}
@@ -67,9 +68,9 @@ func listAll[T any](ctx context.Context, r *eventRelay, path string, q url.Value
 	return all, nil
 }
 
-// order has a command carried out in a stream, once however often it takes to ask, and
-// reads its outcome.
-func (r *eventRelay) order(ctx context.Context, stream string, command, outcome any) error {
+// sendCommand runs a command in a stream and decodes its outcome. Retries reuse the
+// command ID, so the command runs only once.
+func (r *client_) order(ctx context.Context, stream string, command, outcome any) error {
 	frame, err := reflex.PlainJSON(struct {
 		Type      string `json:"type"`
 		CommandID string `json:"command_id"`
@@ -79,29 +80,29 @@ func (r *eventRelay) order(ctx context.Context, stream string, command, outcome 
 		return err
 	}
 	var result reflex.CommandResult
-	err = r.persist(ctx, func() error {
-		answer, _, err := r.ask(ctx, http.MethodPost, streamPath(stream, "commands"), frame)
+	err = r.retry(ctx, func() error {
+		data, _, err := r.do(ctx, http.MethodPost, streamPath(stream, "commands"), frame)
 		if err != nil {
 			return err
 		}
-		return readAnswer(answer, &result)
+		return decodeResponse(data, &result)
 	})
 	if err != nil {
 		return err
 	}
-	return readAnswer(result.Outcome, outcome)
+	return decodeResponse(result.Outcome, outcome)
 }
 
-// nothing says that there is nothing of a kind.
-func (f automationFlags) nothing(kind string) string {
+// emptyMessage returns the text for an empty list of the given kind.
+func (f automationFlags) emptyMessage(kind string) string {
 	where := ""
 	if f.Stream != "" {
-		where = " in the stream " + f.Stream
+		where = " in stream " + f.Stream
 	}
-	return fmt.Sprintf("There are no %s%s.", kind, where)
+	return fmt.Sprintf("No %s%s.", kind, where)
 }
 
-// ruleHead is what these commands need to know of a rule.
+// ruleHead holds the rule fields that the commands need.
 type ruleHead struct {
 	Name        string   `json:"name"`
 	Description string   `json:"description"`
@@ -109,9 +110,9 @@ type ruleHead struct {
 	Enabled     bool     `json:"enabled"`
 }
 
-// streams returns the one stream that was named, or all at which rules look or have
-// looked, in the order of their names: what they left stays when they look elsewhere.
-func (f automationFlags) streams(ctx context.Context, r *eventRelay) ([]string, error) {
+// streams returns the --stream value, or else all streams that rules watch or have
+// watched, sorted by name. Runs and dead letters remain after a rule leaves a stream.
+func (f automationFlags) streams(ctx context.Context, r *client_) ([]string, error) {
 	if f.Stream != "" {
 		return []string{f.Stream}, nil
 	}
@@ -120,56 +121,56 @@ func (f automationFlags) streams(ctx context.Context, r *eventRelay) ([]string, 
 	return streams, err
 }
 
-// one returns the stream that was named, or the only one at which a rule looks.
-func (f automationFlags) one(ctx context.Context, r *eventRelay, rule string) (string, error) {
+// singleStream returns the --stream value, or else the only stream the rule watches.
+func (f automationFlags) singleStream(ctx context.Context, r *client_, rule string) (string, error) {
 	if f.Stream != "" {
 		return f.Stream, nil
 	}
-	is, err := r.rule(ctx, rule)
+	latest, err := r.rule(ctx, rule)
 	if err != nil {
 		return "", err
 	}
-	if len(is.head.Streams) != 1 {
-		return "", &hintedError{
-			fmt.Errorf("the rule %q looks at several streams", rule),
-			"name one with --stream: " + strings.Join(is.head.Streams, ", "),
+	if len(latest.head.Streams) != 1 {
+		return "", &hintError{
+			fmt.Errorf("rule %q watches several streams", rule),
+			"choose one with --stream: " + strings.Join(latest.head.Streams, ", "),
 		}
 	}
-	return is.head.Streams[0], nil
+	return latest.head.Streams[0], nil
 }
 
-// ruleVersion is a version of a rule with what is needed of it.
+// ruleVersion is a rule version with its decoded head.
 type ruleVersion struct {
 	reflex.RuleVersion
 	head ruleHead
 }
 
-// rule returns the newest version of a rule.
-func (r *eventRelay) rule(ctx context.Context, name string) (is ruleVersion, err error) {
-	if _, err := r.get(ctx, rulePath(name), &is.RuleVersion); err != nil {
-		return is, err
+// rule returns the latest version of a rule.
+func (r *client_) rule(ctx context.Context, name string) (latest ruleVersion, err error) {
+	if _, err := r.get(ctx, rulePath(name), &latest.RuleVersion); err != nil {
+		return latest, err
 	}
-	return is, readAnswer(is.Rule, &is.head)
+	return latest, decodeResponse(latest.Rule, &latest.head)
 }
 
 func rulePath(name string) string { return "/rules/" + url.PathEscape(name) }
 
-// listing is what lists those that there are, for whoever names one that is not there.
-var listing = map[string]string{
-	"rule": "hearth rules list", "schedule": "hearth schedules list", "run": "hearth runs list", "dead letter": "hearth rules letters",
+// listCommands maps an entity to the command suggested after a not-found error.
+var listCommands = map[string]string{
+	"rule": "hearth rules list", "schedule": "hearth schedules list", "run": "hearth runs list", "dead letter": "hearth rules dead-letters",
 }
 
-// automationRefusal makes of a rejection what a person reads, and what to do.
-func automationRefusal(err error) error {
-	refused, ok := errors.AsType[*reflex.Rejection](err)
+// automationError converts a rejection to a user-facing error with a hint.
+func automationError(err error) error {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		return err
 	}
-	switch list := listing[refused.Entity]; {
-	case refused.Type == reflex.NotFound && list != "":
-		return &hintedError{errors.New(refused.Message), fmt.Sprintf("%q lists those that there are", list)}
-	case refused.Type == reflex.InvalidState:
-		return errors.New(refused.Message)
+	switch list := listCommands[rejection.Entity]; {
+	case rejection.Type == reflex.NotFound && list != "":
+		return &hintError{errors.New(rejection.Message), fmt.Sprintf("run %q to see what exists", list)}
+	case rejection.Type == reflex.InvalidState:
+		return errors.New(rejection.Message)
 	}
-	return refusal(err)
+	return userError(err)
 }

@@ -18,50 +18,48 @@ import (
 )
 
 const (
-	// usualKeepDays and usualKeep are how long runs that are over are told with all that is
-	// known of them, and how many: a month's, or a hundred thousand, which take some 100 MB.
-	// The log has all of them for ever.
-	usualKeepDays = 30
-	usualKeep     = 100_000
+	// defaultKeepDays and defaultKeepRuns limit how long and how many finished runs are
+	// kept in full. 100,000 runs take about 100 MB. Their events stay in the log forever.
+	defaultKeepDays = 30
+	defaultKeepRuns = 100_000
 
-	// maxKeepDays is a time that nobody lives to see, and that can be reckoned with.
+	// maxKeepDays is a century, which still fits in a time.Duration.
 	maxKeepDays = 36_500
 
 	day = 24 * time.Hour
 )
 
-// keptAutomations are the settings of automations. How long runs are kept can be changed in the
-// window; all else is set in the file alone: what rules may reach is not for a window to
-// change, nor are secrets for it to show.
-type keptAutomations struct {
+// automations is the "automations" object of the settings file. The window can change
+// only run retention: it must not widen what rules can access or show secrets.
+type automations_ struct {
 	automationValues
-	text    json.RawMessage // as it stands in the file, where it stays so
-	unknown []string        // names that mean nothing here
+	text    json.RawMessage // original JSON, written back unchanged
+	unknown []string        // unrecognized keys
 }
 
 type automationValues struct {
 	actions.Settings
-	RunsKeepDays *int `json:"runs_keep_days"` // 0 keeps them for ever
-	RunsKeep     *int `json:"runs_keep"`      // 0 keeps all
+	RunsKeepDays *int `json:"runs_keep_days"` // 0 means no limit
+	RunsKeep     *int `json:"runs_keep"`      // 0 means no limit
 }
 
-// automationKeys are the members that are known.
+// automationKeys lists the recognized keys.
 var automationKeys = []string{"webhooks", "programs", "secrets", "runs_keep_days", "runs_keep"}
 
 // MarshalJSON implements [json.Marshaler].
-func (k *keptAutomations) MarshalJSON() ([]byte, error) { return k.text.MarshalJSON() }
+func (a *automations_) MarshalJSON() ([]byte, error) { return a.text.MarshalJSON() }
 
-// UnmarshalJSON implements [json.Unmarshaler]. Its errors repeat nothing of what it reads,
-// which may be secrets.
-func (k *keptAutomations) UnmarshalJSON(text []byte) error {
+// UnmarshalJSON implements [json.Unmarshaler]. Its errors never quote the input, which
+// may contain secrets.
+func (a *automations_) UnmarshalJSON(text []byte) error {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(text, &members) != nil {
-		return errors.New("it is no object")
+		return errors.New("must be an object")
 	}
-	k.text = slices.Clone(text)
+	a.text = slices.Clone(text)
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		if !slices.Contains(automationKeys, name) {
-			k.unknown = append(k.unknown, name)
+			a.unknown = append(a.unknown, name)
 			delete(members, name)
 		}
 	}
@@ -69,41 +67,40 @@ func (k *keptAutomations) UnmarshalJSON(text []byte) error {
 	if err != nil {
 		return err
 	}
-	err = json.Unmarshal(known, &k.automationValues)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return fmt.Errorf("%s has to be %s", wrong.Field, cmp.Or(kinds[wrong.Type.Kind()], "something else"))
+	err = json.Unmarshal(known, &a.automationValues)
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("%s must be %s", typeErr.Field, cmp.Or(jsonTypeNames[typeErr.Type.Kind()], "of another type"))
 	}
 	return err
 }
 
-// kinds are what JSON has for kinds of values.
-var kinds = map[reflect.Kind]string{
+// jsonTypeNames names JSON types in error messages.
+var jsonTypeNames = map[reflect.Kind]string{
 	reflect.String: "text", reflect.Int: "a whole number", reflect.Slice: "a list", reflect.Map: "an object", reflect.Struct: "an object",
 }
 
-// check says what is wrong with the settings; nil if nothing is.
-func (k *keptAutomations) check() error {
-	if k == nil {
+// check validates the settings. A nil receiver is valid.
+func (a *automations_) check() error {
+	if a == nil {
 		return nil
 	}
-	if days := k.RunsKeepDays; days != nil && (*days < 0 || *days > maxKeepDays) {
-		return fmt.Errorf("runs are kept for 1 to %d days, or with 0 for ever (runs_keep_days)", maxKeepDays)
+	if days := a.RunsKeepDays; days != nil && (*days < 0 || *days > maxKeepDays) {
+		return fmt.Errorf("runs_keep_days must be between 1 and %d, or 0 to keep runs forever", maxKeepDays)
 	}
-	if many := k.RunsKeep; many != nil && *many < 0 {
-		return errors.New("there is no such number of runs: write 0 to keep all (runs_keep)")
+	if n := a.RunsKeep; n != nil && *n < 0 {
+		return errors.New("runs_keep must not be negative: use 0 to keep all runs")
 	}
-	return k.Check()
+	return a.Check()
 }
 
-// with returns the settings with a change kept in them. Whatever else stands in the file stays
-// as it was written.
-func (k *keptAutomations) with(change console.RunChange) (*keptAutomations, error) {
+// with returns a copy with the change applied. All other JSON is preserved as written.
+func (a *automations_) with(change console.RunChange) (*automations_, error) {
 	if change == (console.RunChange{}) {
-		return k, nil
+		return a, nil
 	}
 	text := []byte("{}")
-	if k != nil {
-		text = k.text
+	if a != nil {
+		text = a.text
 	}
 	for _, c := range []struct {
 		name  string
@@ -113,83 +110,82 @@ func (k *keptAutomations) with(change console.RunChange) (*keptAutomations, erro
 			continue
 		}
 		var err error
-		if text, err = withMember(text, c.name, *c.value); err != nil {
-			return k, err
+		if text, err = setMember(text, c.name, *c.value); err != nil {
+			return a, err
 		}
 	}
-	after := new(keptAutomations)
+	after := new(automations_)
 	if err := after.UnmarshalJSON(text); err != nil {
-		return k, err
+		return a, err
 	}
 	if err := after.check(); err != nil {
-		return k, err
+		return a, err
 	}
 	return after, nil
 }
 
-// withMember returns the text of a JSON object in which a member has a value, and every other
-// byte stays.
-func withMember(object []byte, name string, value int) ([]byte, error) {
+// setMember sets a member of a JSON object and leaves all other bytes unchanged.
+func setMember(object []byte, name string, value int) ([]byte, error) {
 	d := json.NewDecoder(bytes.NewReader(object))
 	if _, err := d.Token(); err != nil {
 		return nil, err
 	}
 	from, to := d.InputOffset(), d.InputOffset()
-	put, there := fmt.Sprintf("%q: %d", name, value), false
+	replacement, found := fmt.Sprintf("%q: %d", name, value), false
 	for first := true; d.More(); first = false {
 		key, err := d.Token()
 		if err != nil {
 			return nil, err
 		}
-		var was json.RawMessage
-		if err := d.Decode(&was); err != nil {
+		var old json.RawMessage
+		if err := d.Decode(&old); err != nil {
 			return nil, err
 		}
 		end := d.InputOffset()
 		switch {
-		case key == name: // of several the last one counts
-			from, to = end-int64(len(was)), end
-			put, there = strconv.Itoa(value), true
-		case !there:
+		case key == name: // the last duplicate wins
+			from, to = end-int64(len(old)), end
+			replacement, found = strconv.Itoa(value), true
+		case !found:
 			from, to = end, end
 			if first {
-				put = ", " + put
+				replacement = ", " + replacement
 			}
 		}
 	}
-	return slices.Concat(object[:from], []byte(put), object[to:]), nil
+	return slices.Concat(object[:from], []byte(replacement), object[to:]), nil
 }
 
-// runValues returns how long runs are kept, with where that comes from.
-func (k *keptAutomations) runValues() console.RunValues {
-	if k == nil {
-		k = new(keptAutomations)
+// runValues returns the run retention settings with their origins.
+func (a *automations_) runValues() console.RunValues {
+	if a == nil {
+		a = new(automations_)
 	}
 	return console.RunValues{
-		RunsKeepDays: pick(given[int]{}, k.RunsKeepDays, usualKeepDays),
-		RunsKeep:     pick(given[int]{}, k.RunsKeep, usualKeep),
+		RunsKeepDays: resolve(override[int]{}, a.RunsKeepDays, defaultKeepDays),
+		RunsKeep:     resolve(override[int]{}, a.RunsKeep, defaultKeepRuns),
 	}
 }
 
-// options returns what the relay is told of the settings.
-func (k *keptAutomations) options() relay.AutomationOptions {
-	v := k.runValues()
+// options converts the settings to relay options. A nil receiver yields the defaults.
+func (a *automations_) options() relay.AutomationOptions {
+	v := a.runValues()
 	o := relay.AutomationOptions{Runs: relay.KeptRuns{For: time.Duration(v.RunsKeepDays.Value) * day, Most: uint64(v.RunsKeep.Value)}}
-	if k != nil {
-		o.Actions = k.Settings
+	if a != nil {
+		o.Actions = a.Settings
 	}
 	return o
 }
 
-// runSummary says what a change changed.
+// runSummary describes the run retention settings.
 func runSummary(v console.RunValues) string {
-	days, most := v.RunsKeepDays.Value, v.RunsKeep.Value
-	said := "Runs that are over are kept for ever"
+	days, limit := v.RunsKeepDays.Value, v.RunsKeep.Value
+	summary := "Finished runs are kept forever"
 	if days > 0 {
-		said = fmt.Sprintf("Runs that are over are kept for %d days", days)
+		summary = fmt.Sprintf("Finished runs are kept for %d days", days)
 	}
-	if most > 0 {
-		said += fmt.Sprintf(", the newest %d at the most", most)
+	if limit > 0 {
+		summary += fmt.Sprintf(", up to the latest %d", limit)
 	}
-	return said + "."
+	return summary + "."
 }

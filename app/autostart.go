@@ -9,61 +9,60 @@ import (
 	"hearth/relay/console"
 )
 
-// loginEntry is the one place, of a fixed name, in which the desktop finds what
-// it starts when its owner logs in.
-type loginEntry interface {
-	// read returns the program with its arguments, nil if the entry is not
-	// there, or is but starts nothing.
+// entry is the platform's record of the command to run at login. Its name is fixed, so
+// each user has at most one.
+type entry_ interface {
+	// read returns the program and its arguments, or nil if the entry is missing or
+	// disabled.
 	read() (command []string, err error)
 
-	// write makes the entry, or makes it anew.
+	// write creates or replaces the entry.
 	write(command []string) error
 
-	// remove removes the entry. It is no error if it is not there.
+	// remove deletes the entry. A missing entry is not an error.
 	remove() error
 }
 
-// autostart lets the program start, in the tray, when its owner logs in.
-type autostart struct {
-	entry   loginEntry
+// manager controls whether Hearth starts minimized at login.
+type manager_ struct {
+	entry   entry_
 	command []string
 }
 
-// newAutostart starts this program on a data folder; usual says that the folder
-// is the one that it takes by itself.
-func newAutostart(folder string, usual bool) (*autostart, error) {
+// New returns a Manager that starts this executable on a data folder. If isDefault is
+// set, the command omits --data.
+func new_(folder string, isDefault bool) (*manager_, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("the program does not know where it lies: %w", err)
+		return nil, fmt.Errorf("locate the executable: %w", err)
 	}
 	command := []string{program, "--minimized"}
-	if !usual {
+	if !isDefault {
 		if folder, err = filepath.Abs(folder); err != nil {
 			return nil, err
 		}
 		command = append(command, "--data", folder)
 	}
-	return &autostart{systemLoginEntry(), command}, nil
+	return &manager_{systemLoginEntry(), command}, nil
 }
 
-// value says whether the program starts at login. The entry itself is the
-// setting, so that what other tools do to it holds.
-func (a *autostart) value() console.Value[bool] {
+// value reports whether Hearth starts at login. The entry is the only record of the
+// setting, so changes made by other tools are respected.
+func (a *manager_) value() console.Value[bool] {
 	command, err := a.entry.read()
-	if err != nil || !a.ours(command) {
+	if err != nil || !a.matches(command) {
 		return console.Value[bool]{Origin: console.OriginDefault}
 	}
 	return console.Value[bool]{Value: true, Origin: console.OriginFile}
 }
 
-// ours says that a command starts this relay: another data folder is another
-// relay's.
-func (a *autostart) ours(command []string) bool {
+// matches reports whether command starts a relay on the same data folder.
+func (a *manager_) matches(command []string) bool {
 	return len(command) > 0 && slices.Equal(command[1:], a.command[1:])
 }
 
-// set makes the entry or removes it.
-func (a *autostart) set(on bool) error {
+// set creates or removes the entry.
+func (a *manager_) set(on bool) error {
 	var err error
 	if on {
 		err = a.entry.write(a.command)
@@ -71,15 +70,15 @@ func (a *autostart) set(on bool) error {
 		err = a.entry.remove()
 	}
 	if err != nil {
-		return fmt.Errorf("the start at login cannot be changed: %w", err)
+		return fmt.Errorf("cannot change start at login: %w", err)
 	}
 	return nil
 }
 
-// repair puts the program's present place into the entry, should it have moved.
-func (a *autostart) repair() error {
+// repair updates the entry if the executable has moved.
+func (a *manager_) repair() error {
 	command, err := a.entry.read()
-	if err != nil || !a.ours(command) || slices.Equal(command, a.command) {
+	if err != nil || !a.matches(command) || slices.Equal(command, a.command) {
 		return err
 	}
 	return a.set(true)

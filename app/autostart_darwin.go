@@ -14,13 +14,13 @@ import (
 	"hearth/relay/durable"
 )
 
-// agentLabel names the launch agent, and its file.
+// agentLabel names the launch agent and its file.
 const agentLabel = "hearth"
 
-// launchAgent is a file that macOS starts when its user logs in (launchd.plist(5)).
+// launchAgent is a macOS login item; see launchd.plist(5).
 type launchAgent struct{ path string }
 
-func systemLoginEntry() loginEntry {
+func systemLoginEntry() entry_ {
 	return launchAgent{filepath.Join(xdg.Home, "Library", "LaunchAgents", agentLabel+".plist")}
 }
 
@@ -32,7 +32,7 @@ func (a launchAgent) read() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The only array in what write makes is the command.
+	// The command is the only array in the file that Write creates.
 	var command []string
 	inArray := false
 	for d := xml.NewDecoder(bytes.NewReader(data)); ; {
@@ -91,4 +91,4 @@ func (a launchAgent) write(command []string) error {
 	return durable.WriteFile(a.path, b.Bytes())
 }
 
-func (a launchAgent) remove() error { return removeFile(a.path) }
+func (a launchAgent) remove() error { return remove_(a.path) }

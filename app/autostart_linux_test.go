@@ -15,22 +15,21 @@ import (
 	"hearth/relay/console"
 )
 
-// testAutostart is the start at login of a program in a place of its own.
-func testAutostart(t *testing.T, program string, args ...string) *autostart {
+// newTestManager returns a Manager whose entry is in a temporary directory.
+func newTestManager(t *testing.T, program string, args ...string) *manager_ {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "autostart", "hearth.desktop")
-	return &autostart{desktopEntry{path}, append([]string{program, "--minimized"}, args...)}
+	return &manager_{desktopEntry{path}, append([]string{program, "--minimized"}, args...)}
 }
 
-// There is one entry; it follows the program when that moves, and goes when it
-// is switched off.
+// There is a single entry. It follows a moved executable and is removed when disabled.
 func TestAutostart(t *testing.T) {
-	a := testAutostart(t, "/opt/hearth")
+	a := newTestManager(t, "/opt/hearth")
 	path := a.entry.(desktopEntry).path
 	want := func(on bool, command ...string) {
 		t.Helper()
 		if got := a.value(); got.Value != on || (got.Origin == console.OriginFile) != on {
-			t.Errorf("it says %+v", got)
+			t.Errorf("unexpected value %+v", got)
 		}
 		got, err := a.entry.read()
 		if err != nil {
@@ -41,7 +40,7 @@ func TestAutostart(t *testing.T) {
 		}
 		entries, err := os.ReadDir(filepath.Dir(path))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) || len(entries) > 1 {
-			t.Errorf("the folder has %v, %v", entries, err)
+			t.Errorf("got files %v, %v, want at most one", entries, err)
 		}
 	}
 	do := func(err error) {
@@ -62,7 +61,7 @@ func TestAutostart(t *testing.T) {
 	do(a.repair())
 	want(true, a.command...)
 
-	// What the desktop's own tools switch off stays off.
+	// An entry disabled by the desktop's tools stays disabled.
 	data, err := os.ReadFile(path)
 	do(err)
 	do(os.WriteFile(path, append(data, "X-GNOME-Autostart-enabled=false\n"...), 0o600))
@@ -71,33 +70,33 @@ func TestAutostart(t *testing.T) {
 	do(a.set(true))
 	want(true, a.command...)
 
-	// The entry of a relay on other data is not ours to repair.
-	other := &autostart{a.entry, []string{"/opt/hearth", "--minimized", "--data", "/srv/hearth"}}
+	// An entry for another data folder is not repaired.
+	other := &manager_{a.entry, []string{"/opt/hearth", "--minimized", "--data", "/srv/hearth"}}
 	do(other.repair())
 	want(true, a.command...)
 	if other.value().Value {
-		t.Error("the relay on other data says that it starts at login")
+		t.Error("start at login is enabled for another data folder")
 	}
 	do(a.set(false))
 	want(false)
 }
 
-// The entry is where desktops look for it, and starts this program hidden, on
-// the data that it runs on.
-func TestAutostartPlace(t *testing.T) {
+// The entry is in the XDG autostart directory and starts this executable minimized on the
+// same data folder.
+func TestEntryLocation(t *testing.T) {
 	config := t.TempDir()
-	t.Cleanup(xdg.Reload) // once the variable is as it was
+	t.Cleanup(xdg.Reload) // runs after the variable is restored
 	t.Setenv("XDG_CONFIG_HOME", config)
 	xdg.Reload()
 	program, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for usual, want := range map[bool][]string{
+	for isDefault, want := range map[bool][]string{
 		true:  {program, "--minimized"},
 		false: {program, "--minimized", "--data", "/srv/hearth"},
 	} {
-		a, err := newAutostart("/srv/hearth", usual)
+		a, err := new_("/srv/hearth", isDefault)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,13 +113,13 @@ func TestAutostartPlace(t *testing.T) {
 	}
 }
 
-// A command comes back from the entry as it went in.
+// splitExec reverses joinExec.
 func TestExecKey(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		command := rapid.SliceOfN(rapid.StringMatching("[a-z \\\\\"`$%=/\\n\\t]{1,12}"), 1, 4).Draw(t, "command")
 		line := joinExec(command)
 		if strings.ContainsAny(line, "\n\t\r") {
-			t.Fatalf("%q is more than a line", line)
+			t.Fatalf("%q contains a line break or tab", line)
 		}
 		if diff := cmp.Diff(command, splitExec(line)); diff != "" {
 			t.Fatal(line, diff)

@@ -16,11 +16,11 @@ import (
 	"hearth/relay/durable"
 )
 
-// desktopEntry is a file that desktops start at login (freedesktop.org: Desktop
-// Application Autostart Specification).
+// desktopEntry is a file as defined by the freedesktop.org Desktop Application Autostart
+// Specification.
 type desktopEntry struct{ path string }
 
-func systemLoginEntry() loginEntry {
+func systemLoginEntry() entry_ {
 	return desktopEntry{filepath.Join(xdg.ConfigHome, "autostart", "hearth.desktop")}
 }
 
@@ -37,7 +37,7 @@ func (e desktopEntry) read() ([]string, error) {
 		key, value, _ := strings.Cut(lines.Text(), "=")
 		values[strings.TrimSpace(key)] = strings.TrimSpace(value)
 	}
-	// This is how desktops' own tools switch an entry off.
+	// Desktop settings tools disable an entry with these keys.
 	if values["Hidden"] == "true" || values["X-GNOME-Autostart-enabled"] == "false" {
 		return nil, nil
 	}
@@ -58,19 +58,17 @@ Terminal=false
 `))
 }
 
-func (e desktopEntry) remove() error { return removeFile(e.path) }
+func (e desktopEntry) remove() error { return remove_(e.path) }
 
-// execQuoted are the characters that have to be escaped within quotes, and
-// percent signs, which stand for something else unless they are doubled
-// (freedesktop.org: Desktop Entry Specification, "The Exec key"). The
-// backslashes of the quoting are escaped once more, as in every string of a
-// desktop entry.
+// execQuoted and execUnquoted implement the escaping in "The Exec key" of the Desktop
+// Entry Specification. Percent signs are doubled. Quoting backslashes are escaped a
+// second time, as in any desktop entry string.
 var (
 	execQuoted   = strings.NewReplacer(`\`, `\\\\`, `"`, `\\"`, "`", "\\\\`", `$`, `\\$`, `%`, `%%`, "\n", `\n`, "\t", `\t`, "\r", `\r`)
 	execUnquoted = strings.NewReplacer(`\\\\`, `\`, `\\"`, `"`, "\\\\`", "`", `\\$`, `$`, `%%`, `%`, `\n`, "\n", `\t`, "\t", `\r`, "\r")
 )
 
-// joinExec writes a command as the Exec key has it, each word in quotes.
+// joinExec formats a command for the Exec key, quoting every argument.
 func joinExec(command []string) string {
 	words := make([]string, 0, len(command))
 	for _, word := range command {
@@ -79,8 +77,7 @@ func joinExec(command []string) string {
 	return strings.Join(words, " ")
 }
 
-// splitExec reads what joinExec writes; words without quotes, as others write
-// them, as well.
+// splitExec reverses joinExec. It also accepts unquoted arguments.
 func splitExec(line string) []string {
 	var command []string
 	for line = strings.TrimSpace(line); line != ""; line = strings.TrimSpace(line) {
@@ -92,7 +89,7 @@ func splitExec(line string) []string {
 		end := 1
 		for end < len(line) && line[end] != '"' {
 			if line[end] == '\\' && strings.HasPrefix(line[end:], `\\`) {
-				end += 2 // two of the file are one of the quoting: what follows is escaped
+				end += 2 // two backslashes in the file escape the next character
 				if strings.HasPrefix(line[end:], `\\`) {
 					end++
 				}

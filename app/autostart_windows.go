@@ -8,20 +8,19 @@ import (
 )
 
 const (
-	// runKey lists what Windows starts when its user logs in.
+	// runKey lists the programs that Windows starts at login.
 	runKey = `Software\Microsoft\Windows\CurrentVersion\Run`
 
-	// approvedKey says of each of those whether the task manager has switched
-	// it off: then its first byte is odd.
+	// approvedKey holds their Task Manager state. An odd first byte means disabled.
 	approvedKey = `Software\Microsoft\Windows\CurrentVersion\Explorer\StartupApproved\Run`
 
 	runValue = "Hearth"
 )
 
-// registryEntry is a value in the user's part of the registry.
+// registryEntry is a value under HKEY_CURRENT_USER.
 type registryEntry struct{}
 
-func systemLoginEntry() loginEntry { return registryEntry{} }
+func systemLoginEntry() entry_ { return registryEntry{} }
 
 func (registryEntry) read() ([]string, error) {
 	approved, err := registry.OpenKey(registry.CURRENT_USER, approvedKey, registry.QUERY_VALUE)
@@ -63,7 +62,7 @@ func (registryEntry) write(command []string) error {
 
 func (registryEntry) remove() error { return deleteValue(runKey) }
 
-// deleteValue deletes the program's value of a key, if both are there.
+// deleteValue deletes Hearth's value from a key. A missing key or value is not an error.
 func deleteValue(path string) error {
 	key, err := registry.OpenKey(registry.CURRENT_USER, path, registry.SET_VALUE)
 	if err == nil {

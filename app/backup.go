@@ -17,18 +17,20 @@ import (
 
 type backupCommand struct {
 	folderFlag
-	Folder    string         `arg:"" optional:"" name:"folder" help:"Where to; without one, where the settings say: to backups in the data folder at first."`
-	Every     *time.Duration `help:"From now on make one this often, such as 24h, while the relay runs; 0 stops that." placeholder:"TIME"`
-	Keep      *int           `help:"From now on keep so many, and remove older ones." placeholder:"NUMBER"`
-	Recipient *string        `help:"From now on encrypt to this public key of age's; an empty one stops that." placeholder:"age1…"`
+	Folder    string         `arg:"" optional:"" name:"folder" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
+	Every     *time.Duration `help:"Schedule backups at this interval, such as 24h, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
+	Keep      *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
+	Recipient *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
 	JSON      bool           `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (backupCommand) Help() string {
-	return `Makes a backup now: one file, named by its time. It is read back and checked, link by link, before it counts, and only then older ones are removed. A running relay makes it beside serving; the data of a stopped one is read directly.
+	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly.
 
-With --every, --keep or --recipient the folder and these are kept as settings. The folder has to be there; a file that Hearth puts into it tells a share that is mounted from one that is not. Named together with one of these it is chosen anew, as after its disk was replaced. Without --recipient whoever has the file can read it, and the relay's key and the secrets in its settings are left out: restored elsewhere, the relay gets a new key.
+--every, --keep and --recipient are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+
+Without --recipient anyone who has the file can read it, so it omits the relay's key and the secrets in its settings. A relay restored from it elsewhere gets a new key.
 
 Examples:
 
@@ -37,7 +39,7 @@ Examples:
   hearth backup --every 24h --keep 14 --recipient age1… /mnt/nas/hearth`
 }
 
-// Run makes a backup, and keeps what was said of those to come.
+// Run saves any backup settings given as flags and creates a backup.
 func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	folder, err := c.path()
 	if err != nil {
@@ -49,13 +51,13 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 			return err
 		}
 	}
-	l, _, err := attach(ctx, folder)
+	r, _, err := attach(ctx, folder)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.Close()) }()
-	if data, ok := l.(*relay.Stopped); ok {
-		s, err := loadSettings(givens{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
+	defer func() { err = errors.Join(err, r.Close()) }()
+	if data, ok := r.(*relay.Stopped); ok {
+		s, err := load(overrides{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
 		if err == nil {
 			err = data.AssumeBackups(s.backupPlan())
 		}
@@ -68,36 +70,36 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		if to != "" {
 			change.BackupFolder = &to
 		}
-		if err := changeBackups(ctx, l, folder, change); err != nil {
+		if err := changeBackups(ctx, r, folder, change); err != nil {
 			return err
 		}
 		if c.Every != nil && *c.Every == 0 {
-			return c.told(ctx, out, l, to, nil)
+			return c.printResult(ctx, out, r, to, nil)
 		}
 		to = ""
 	}
 	bar := newProgressBar(os.Stderr)
-	b, err := l.BackUp(ctx, to, bar.show)
+	b, err := r.BackUp(ctx, to, bar.show)
 	bar.clear()
 	if err != nil {
 		return err
 	}
-	return c.told(ctx, out, l, to, &b)
+	return c.printResult(ctx, out, r, to, &b)
 }
 
-// changeBackups keeps settings of backups: by way of the relay if one runs, else in
-// the file.
-func changeBackups(ctx context.Context, l looker, folder string, change console.BackupChange) error {
-	data, stopped := l.(*relay.Stopped)
+// changeBackups saves backup settings through the running relay, or directly to the
+// settings file if the relay is stopped.
+func changeBackups(ctx context.Context, r reader, folder string, change console.BackupChange) error {
+	data, stopped := r.(*relay.Stopped)
 	if !stopped {
-		running, ok := l.(console.Settings)
+		running, ok := r.(console.Settings)
 		if !ok {
-			return errors.New("the relay does not show its settings")
+			return errors.New("the relay does not provide its settings")
 		}
 		_, err := running.Change(ctx, console.Change{BackupChange: change})
 		return err
 	}
-	s, err := loadSettings(givens{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
+	s, err := load(overrides{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
 	if err != nil {
 		return err
 	}
@@ -107,19 +109,19 @@ func changeBackups(ctx context.Context, l looker, folder string, change console.
 	if err := data.PlanBackups(s.backupPlan(), change.BackupFolder != nil); err != nil {
 		return err
 	}
-	return s.kept.write(folder)
+	return s.saved.write(folder)
 }
 
-// backedUp is what was made, and what is planned, in JSON.
-type backedUp struct {
+// backupJSON is the --json output: the new backup and the schedule.
+type backupJSON struct {
 	Made *consolehttp.Backup `json:"made,omitempty"`
 	consolehttp.Backups
 }
 
-// told tells of a backup that was made in a folder, if one was, and of those to come.
-// An empty folder is that of the settings.
-func (c backupCommand) told(ctx context.Context, out io.Writer, l looker, folder string, made *console.Backup) error {
-	all, err := l.Backups(ctx)
+// printResult prints the new backup, if any, and the schedule. An empty folder means the
+// configured one.
+func (c backupCommand) printResult(ctx context.Context, out io.Writer, r reader, folder string, created *console.Backup) error {
+	all, err := r.Backups(ctx)
 	if err != nil {
 		return err
 	}
@@ -127,34 +129,34 @@ func (c backupCommand) told(ctx context.Context, out io.Writer, l looker, folder
 		folder = all.Folder
 	}
 	if c.JSON {
-		shown := backedUp{Backups: consolehttp.BackupsOf(all)}
-		if made != nil {
-			shown.Made = new(consolehttp.BackupOf(*made))
+		result := backupJSON{Backups: consolehttp.BackupsOf(all)}
+		if created != nil {
+			result.Made = new(consolehttp.BackupOf(*created))
 		}
-		return printJSON(out, shown)
+		return printJSON(out, result)
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	if made != nil {
-		printBackup(t, folder, *made)
+	if created != nil {
+		printBackup(t, folder, *created)
 	}
 	if all.Every > 0 {
-		fmt.Fprintf(t, "from now on\tevery %v to %s, the last %d are kept\n", interval(all.Every), printable(all.Folder), all.Keep)
+		fmt.Fprintf(t, "schedule\tevery %v to %s, keeping the last %d\n", interval(all.Every), printable(all.Folder), all.Keep)
 	} else {
-		fmt.Fprintln(t, "from now on\tonly when you ask for one: --every 24h makes one daily")
+		fmt.Fprintln(t, "schedule\tnone; use --every 24h for daily backups")
 	}
 	return t.Flush()
 }
 
 func printBackup(t io.Writer, folder string, b console.Backup) {
 	fmt.Fprintf(t, "backed up\t%s\n", printable(filepath.Join(folder, b.Name)))
-	fmt.Fprintf(t, "holds\t%s, %s; %s, read back and proven\n", count(uint64(b.Streams), "stream", "streams"),
-		count(b.Entries, "entry", "entries"), size(b.Bytes))
-	for _, l := range b.Lacking {
-		fmt.Fprintf(t, "LACKS\t%s, which is damaged; older backups are all kept\n", printable(l.Name))
+	fmt.Fprintf(t, "contents\t%s, %s; %s, verified\n", plural(uint64(b.Streams), "stream", "streams"),
+		plural(b.Entries, "entry", "entries"), formatSize(b.Bytes))
+	for _, stream := range b.Lacking {
+		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", printable(stream.Name))
 	}
 	if b.Encrypted {
-		fmt.Fprintln(t, "encrypted\tyes, with the relay's key in it; only your secret key opens it")
+		fmt.Fprintln(t, "encrypted\tyes; includes the relay's key; restoring needs your secret key")
 	} else {
-		fmt.Fprintln(t, "encrypted\tno: whoever has the file can read it; the relay's key and the secrets in its settings are left out")
+		fmt.Fprintln(t, "encrypted\tno: anyone with the file can read it; the relay's key and secrets are omitted")
 	}
 }

@@ -12,10 +12,10 @@ import (
 	"hearth/relay/console"
 )
 
-// interval is a time between backups, in the settings file as text such as 24h.
+// interval is the time between backups, stored as text such as "24h".
 type interval time.Duration
 
-// String returns the text.
+// String formats the interval without trailing zero units.
 func (i interval) String() string {
 	text := time.Duration(i).String()
 	if strings.HasSuffix(text, "m0s") {
@@ -37,25 +37,25 @@ func (i *interval) UnmarshalText(text []byte) error {
 	return err
 }
 
-// keptBackups are the settings of backups in the settings file.
-type keptBackups struct {
+// backupSettings holds the backup keys of the settings file.
+type backupSettings struct {
 	BackupFolder    *string
 	BackupEvery     *interval
 	BackupKeep      *int
 	BackupRecipient *string
 }
 
-// backupValues returns the settings of backups with where they come from.
+// backupValues returns the backup settings with their origins.
 func (s settings) backupValues() console.BackupValues {
 	return console.BackupValues{
-		BackupFolder:    pick(given[string]{}, s.kept.BackupFolder, relay.BackupFolder(s.folder.Value)),
-		BackupEvery:     pick(given[time.Duration]{}, (*time.Duration)(s.kept.BackupEvery), 0),
-		BackupKeep:      pick(given[int]{}, s.kept.BackupKeep, backup.DefaultKeep),
-		BackupRecipient: pick(given[string]{}, s.kept.BackupRecipient, ""),
+		BackupFolder:    resolve(override[string]{}, s.saved.BackupFolder, relay.BackupFolder(s.folder.Value)),
+		BackupEvery:     resolve(override[time.Duration]{}, (*time.Duration)(s.saved.BackupEvery), 0),
+		BackupKeep:      resolve(override[int]{}, s.saved.BackupKeep, backup.DefaultKeep),
+		BackupRecipient: resolve(override[string]{}, s.saved.BackupRecipient, ""),
 	}
 }
 
-// backupPlan returns what is planned of backups.
+// backupPlan returns the configured backup plan.
 func (s settings) backupPlan() backup.Plan {
 	v := s.backupValues()
 	return backup.Plan{
@@ -63,37 +63,37 @@ func (s settings) backupPlan() backup.Plan {
 	}
 }
 
-// with returns the settings with a change kept in them.
-func (k keptBackups) with(change console.BackupChange) (keptBackups, error) {
+// with returns a copy with the change applied.
+func (b backupSettings) with(change console.BackupChange) (backupSettings, error) {
 	if change.BackupFolder != nil {
-		k.BackupFolder = nil
+		b.BackupFolder = nil
 		if folder := *change.BackupFolder; folder != "" {
 			if !filepath.IsAbs(folder) {
-				return k, fmt.Errorf("the folder for backups is named with its whole path, and %q is not", folder)
+				return b, fmt.Errorf("the backup folder %q is not an absolute path", folder)
 			}
-			k.BackupFolder = new(filepath.Clean(folder))
+			b.BackupFolder = new(filepath.Clean(folder))
 		}
 	}
 	if change.BackupEvery != nil {
-		k.BackupEvery = new(interval(*change.BackupEvery))
+		b.BackupEvery = new(interval(*change.BackupEvery))
 	}
 	if change.BackupKeep != nil {
-		k.BackupKeep = new(*change.BackupKeep)
+		b.BackupKeep = new(*change.BackupKeep)
 	}
 	if change.BackupRecipient != nil {
-		k.BackupRecipient = new(strings.TrimSpace(*change.BackupRecipient))
+		b.BackupRecipient = new(strings.TrimSpace(*change.BackupRecipient))
 	}
-	return k, nil
+	return b, nil
 }
 
-// backupSummary says what a change changed.
+// backupSummary describes a backup plan.
 func backupSummary(p backup.Plan) string {
 	if p.Every == 0 {
-		return "No backups are made by themselves; one that you ask for goes to " + p.Folder + "."
+		return "Scheduled backups are off. Manual backups are saved in " + p.Folder + "."
 	}
-	said := fmt.Sprintf("A backup is made every %v in %s, and the last %d are kept", interval(p.Every), p.Folder, p.Keep)
+	summary := fmt.Sprintf("Backing up every %v to %s, keeping the last %d", interval(p.Every), p.Folder, p.Keep)
 	if p.Recipient == "" {
-		return said + "; they are not encrypted."
+		return summary + ", unencrypted."
 	}
-	return said + ", encrypted."
+	return summary + ", encrypted."
 }

@@ -17,87 +17,86 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// bridge serves an agent with what the relay has for it.
-type bridge struct {
-	relay  *eventRelay
-	server *mcp.Server // for the agent
+// proxy forwards an agent's MCP requests to the relay.
+type proxy struct {
+	relay  *client_
+	server *mcp.Server // serves the agent
 
-	mu      sync.Mutex
-	session *mcp.ClientSession // with the relay; nil if there is none
-	watched []string           // the URIs of which the agent wants to hear
+	mu            sync.Mutex
+	session       *mcp.ClientSession // nil when not connected to the relay
+	subscriptions []string           // URIs the agent has subscribed to
 }
 
-func newBridge(relay *eventRelay) *bridge {
-	b := &bridge{relay: relay}
-	b.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: version}, &mcp.ServerOptions{
+func newProxy(relay *client_) *proxy {
+	p := &proxy{relay: relay}
+	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: version}, &mcp.ServerOptions{
 		Instructions:              reflexmcp.Instructions,
-		SupportedProtocolVersions: versions(),
+		SupportedProtocolVersions: protocolVersions(),
 		Capabilities:              &mcp.ServerCapabilities{Tools: new(mcp.ToolCapabilities), Resources: &mcp.ResourceCapabilities{Subscribe: true}},
-		SubscribeHandler:          b.subscribe,
-		UnsubscribeHandler:        b.unsubscribe,
+		SubscribeHandler:          p.subscribe,
+		UnsubscribeHandler:        p.unsubscribe,
 	})
-	b.server.AddReceivingMiddleware(b.receive)
-	return b
+	p.server.AddReceivingMiddleware(p.receive)
+	return p
 }
 
-// versions lists the versions of the protocol that the relay speaks, too: those that know
-// sessions.
-func versions() []string {
-	const withoutSessions = "2026-07-28" // the first of them: they are dates
+// protocolVersions returns the session-based MCP versions, which the relay supports.
+func protocolVersions() []string {
+	const withoutSessions = "2026-07-28" // versions are dates, so they sort as strings
 	return slices.DeleteFunc(mcp.SupportedProtocolVersions(), func(v string) bool { return v >= withoutSessions })
 }
 
 // close ends the session with the relay.
-func (b *bridge) close() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.session != nil {
-		_ = b.session.Close() // the relay forgets it by itself, too
+func (p *proxy) close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session != nil {
+		_ = p.session.Close() // the relay also expires sessions
 	}
 }
 
-// receive is a [mcp.Middleware] that hands on to the relay what is for it.
-func (b *bridge) receive(next mcp.MethodHandler) mcp.MethodHandler {
+// receive is an [mcp.Middleware] that forwards tool and resource requests.
+func (p *proxy) receive(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 		switch r := request.(type) {
 		case *mcp.ListToolsRequest:
-			return handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListTools(ctx, nil) })
+			return forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListTools(ctx, nil) })
 		case *mcp.CallToolRequest:
-			asked := &mcp.CallToolParams{Name: r.Params.Name, Arguments: r.Params.Arguments}
-			return handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.CallTool(ctx, asked) })
+			params := &mcp.CallToolParams{Name: r.Params.Name, Arguments: r.Params.Arguments}
+			return forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.CallTool(ctx, params) })
 		case *mcp.ListResourceTemplatesRequest:
-			return handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListResourceTemplates(ctx, nil) })
+			return forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListResourceTemplates(ctx, nil) })
 		case *mcp.ReadResourceRequest:
-			asked := &mcp.ReadResourceParams{URI: r.Params.URI}
-			return handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ReadResource(ctx, asked) })
+			params := &mcp.ReadResourceParams{URI: r.Params.URI}
+			return forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ReadResource(ctx, params) })
 		}
 		return next(ctx, method, request)
 	}
 }
 
-func (b *bridge) subscribe(ctx context.Context, r *mcp.SubscribeRequest) error {
-	_, err := handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (any, error) {
+func (p *proxy) subscribe(ctx context.Context, r *mcp.SubscribeRequest) error {
+	_, err := forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (any, error) {
 		return nil, s.Subscribe(ctx, &mcp.SubscribeParams{URI: r.Params.URI})
 	})
 	if err == nil {
-		b.mu.Lock()
-		b.watched = append(b.watched, r.Params.URI)
-		b.mu.Unlock()
+		p.mu.Lock()
+		p.subscriptions = append(p.subscriptions, r.Params.URI)
+		p.mu.Unlock()
 	}
 	return err
 }
 
-func (b *bridge) unsubscribe(ctx context.Context, r *mcp.UnsubscribeRequest) error {
-	b.mu.Lock()
-	b.watched = slices.DeleteFunc(b.watched, func(uri string) bool { return uri == r.Params.URI })
-	b.mu.Unlock()
-	_, err := handOn(ctx, b, clientOf(r), func(s *mcp.ClientSession) (any, error) {
+func (p *proxy) unsubscribe(ctx context.Context, r *mcp.UnsubscribeRequest) error {
+	p.mu.Lock()
+	p.subscriptions = slices.DeleteFunc(p.subscriptions, func(uri string) bool { return uri == r.Params.URI })
+	p.mu.Unlock()
+	_, err := forward(ctx, p, clientOf(r), func(s *mcp.ClientSession) (any, error) {
 		return nil, s.Unsubscribe(ctx, &mcp.UnsubscribeParams{URI: r.Params.URI})
 	})
 	return err
 }
 
-// clientOf returns who the agent says that it is.
+// clientInfo returns the agent's self-reported name and version.
 func clientOf(r interface{ ClientInfo() *mcp.Implementation }) *mcp.Implementation {
 	if info := r.ClientInfo(); info != nil {
 		return info
@@ -105,120 +104,121 @@ func clientOf(r interface{ ClientInfo() *mcp.Implementation }) *mcp.Implementati
 	return &mcp.Implementation{Name: "agent", Version: version}
 }
 
-// handOn asks the relay for something. If it has started anew since it was asked last, it has
-// not taken what came over the old session, and is asked again over a new one.
-func handOn[T any](ctx context.Context, b *bridge, client *mcp.Implementation, ask func(*mcp.ClientSession) (T, error)) (T, error) {
-	for again := false; ; again = true {
-		var none T
-		s, err := b.connected(ctx, client)
+// forward runs call on the relay session. A restarted relay rejects the old session
+// without running the request, so forward retries once on a new session.
+func forward[T any](ctx context.Context, p *proxy, client *mcp.Implementation, call func(*mcp.ClientSession) (T, error)) (T, error) {
+	for retried := false; ; retried = true {
+		var zero T
+		s, err := p.connect(ctx, client)
 		if err != nil {
-			return none, fmt.Errorf("the relay cannot be reached: %w", err)
+			return zero, fmt.Errorf("cannot reach the relay: %w", err)
 		}
-		answer, err := ask(s)
+		result, err := call(s)
 		if err == nil {
-			return answer, nil
+			return result, nil
 		}
-		if again || !errors.Is(err, mcp.ErrSessionMissing) && !errors.Is(err, mcp.ErrConnectionClosed) {
-			return none, err
+		if retried || !errors.Is(err, mcp.ErrSessionMissing) && !errors.Is(err, mcp.ErrConnectionClosed) {
+			return zero, err
 		}
-		b.drop(s)
+		p.drop(s)
 	}
 }
 
-// connected returns the session with the relay, which begins if there is none.
-func (b *bridge) connected(ctx context.Context, client *mcp.Implementation) (*mcp.ClientSession, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.session != nil {
-		return b.session, nil
+// connect returns the relay session, opening one if necessary.
+func (p *proxy) connect(ctx context.Context, client *mcp.Implementation) (*mcp.ClientSession, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session != nil {
+		return p.session, nil
 	}
 	c := mcp.NewClient(client, &mcp.ClientOptions{
 		ResourceUpdatedHandler: func(ctx context.Context, r *mcp.ResourceUpdatedNotificationRequest) {
-			_ = b.server.ResourceUpdated(ctx, r.Params) // an agent that is gone needs nothing
+			_ = p.server.ResourceUpdated(ctx, r.Params) // the agent may have disconnected
 		},
 	})
-	s, err := c.Connect(ctx, &mcp.StreamableClientTransport{Endpoint: placeholder, HTTPClient: &http.Client{Transport: b}}, nil)
+	s, err := c.Connect(ctx, &mcp.StreamableClientTransport{Endpoint: placeholderURL, HTTPClient: &http.Client{Transport: p}}, nil)
 	if err != nil {
 		return nil, err
 	}
-	for _, uri := range b.watched {
-		// What it would have heard of meanwhile it hears now; a run that is gone it does not.
+	for _, uri := range p.subscriptions {
+		// Report updates that the agent may have missed, unless the run no longer exists.
 		if s.Subscribe(ctx, &mcp.SubscribeParams{URI: uri}) == nil {
-			_ = b.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri})
+			_ = p.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri})
 		}
 	}
-	b.session = s
+	p.session = s
 	return s, nil
 }
 
-// drop forgets a session that the relay does not know any more.
-func (b *bridge) drop(s *mcp.ClientSession) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.session == s {
-		b.session = nil
+// drop discards a session that the relay no longer knows.
+func (p *proxy) drop(s *mcp.ClientSession) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session == s {
+		p.session = nil
 		_ = s.Close()
 	}
 }
 
 const (
-	// placeholder stands for the relay's address, which is looked up for each request.
-	placeholder = "http://relay" + reflexmcp.Path
+	// placeholderURL is replaced with the relay's current address in each request.
+	placeholderURL = "http://relay" + reflexmcp.Path
 
-	// awayTime is for how long a request waits for a relay that is away: a restart takes a
-	// second, and an agent wants to hear that nobody answers.
-	awayTime = 10 * time.Second
+	// reconnectTimeout is how long a request waits for an unavailable relay. A restart
+	// takes about a second; after a longer outage the agent should get an error.
+	reconnectTimeout = 10 * time.Second
 )
 
-// RoundTrip implements [http.RoundTripper]: it sends a request to where the relay is now. One
-// that has not reached it is sent again for a while.
-func (b *bridge) RoundTrip(r *http.Request) (*http.Response, error) {
+// RoundTrip implements [http.RoundTripper]. It sends r to the relay's current address and
+// retries undelivered requests for up to reconnectTimeout.
+func (p *proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
 		defer r.Body.Close()
 	}
-	for until := time.Now().Add(awayTime); ; {
-		response, err := b.send(r)
-		_, away := errors.AsType[*awayError](err)
-		if !away || r.Method == http.MethodDelete || time.Now().After(until) { // nobody waits to say goodbye
+	for until := time.Now().Add(reconnectTimeout); ; {
+		response, err := p.send(r)
+		_, unavailable := errors.AsType[*unavailableError](err)
+		if !unavailable || r.Method == http.MethodDelete || time.Now().After(until) { // closing a session is not retried
 			return response, err
 		}
 		select {
 		case <-r.Context().Done():
 			return nil, r.Context().Err()
-		case <-time.After(soonAgain):
+		case <-time.After(minBackoff):
 		}
 	}
 }
 
-// send sends a request once. The error is an *awayError if it has not reached the relay.
-func (b *bridge) send(r *http.Request) (*http.Response, error) {
-	run, err := readRunFile(b.relay.folder)
+// send makes one attempt. It returns a [*remote.UnavailableError] if the request did not
+// reach the relay.
+func (p *proxy) send(r *http.Request) (*http.Response, error) {
+	run, err := readRunFile(p.relay.folder)
 	if err != nil {
 		return nil, err
 	}
 	if run == nil {
-		return nil, &awayError{errNotRunning}
+		return nil, &unavailableError{errNotRunning}
 	}
-	at, err := url.Parse(run.URL + reflexmcp.Path)
+	target, err := url.Parse(run.URL + reflexmcp.Path)
 	if err != nil {
 		return nil, err
 	}
 	sent := r.Clone(r.Context())
-	sent.URL, sent.Host = at, at.Host
+	sent.URL, sent.Host = target, target.Host
 	sent.Header.Set("Authorization", "Bearer "+run.Token)
-	sent.Header.Set(access.SpaceHeader, b.relay.space)
+	sent.Header.Set(access.SpaceHeader, p.relay.space)
 	if r.GetBody != nil {
 		if sent.Body, err = r.GetBody(); err != nil {
 			return nil, err
 		}
 	}
-	response, err := b.relay.http.Transport.RoundTrip(sent)
-	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
-		return nil, &awayError{err}
+	response, err := p.relay.HTTP.Transport.RoundTrip(sent)
+	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
+		return nil, &unavailableError{err}
 	}
-	if err == nil && response.StatusCode == http.StatusUnauthorized { // it has started anew since it was looked up
+	if err == nil && response.StatusCode == http.StatusUnauthorized { // the relay restarted after the lookup
 		_ = response.Body.Close()
-		return nil, &awayError{errors.New("it does not take the token in " + runName)}
+		return nil, &unavailableError{errors.New("it rejects the token in " + runFileName)}
 	}
 	return response, err
 }

@@ -6,8 +6,7 @@ import (
 	"hearth/relay/console"
 )
 
-// broadcast passes on to everyone who subscribed that something changed. What a
-// subscriber did not hear of yet is one change to it.
+// broadcast sends change signals to subscribers. Pending signals are coalesced.
 type broadcast struct {
 	quit chan struct{}
 	done sync.WaitGroup
@@ -16,14 +15,13 @@ type broadcast struct {
 	subs map[chan struct{}]struct{}
 }
 
-// newBroadcast passes on the changes of a relay, of the network and, if it has
-// one, of the log.
-func newBroadcast(r console.Relay, n *network, book *logbook) *broadcast {
+// newBroadcast merges the change signals of the relay, mDNS and logs, which may be nil.
+func newBroadcast(r console.Relay, n *node, logs *logBuffer) *broadcast {
 	b := &broadcast{quit: make(chan struct{}), subs: make(map[chan struct{}]struct{})}
 	changed, stop := r.Changes()
 	var logged <-chan struct{}
-	if book != nil {
-		logged = book.changed
+	if logs != nil {
+		logged = logs.changed
 	}
 	b.done.Go(func() {
 		defer stop()
@@ -45,7 +43,7 @@ func (b *broadcast) send() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for sub := range b.subs {
-		pulse(sub)
+		send_(sub)
 	}
 }
 
@@ -66,8 +64,8 @@ func (b *broadcast) close() {
 	b.done.Wait()
 }
 
-// pulse sends a value unless one waits already.
-func pulse(c chan struct{}) {
+// Send signals c without blocking. It does nothing if a signal is already pending.
+func send_(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

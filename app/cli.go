@@ -13,107 +13,106 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// The program's exit codes.
+// Exit codes.
 const (
 	exitOK    = 0
-	exitError = 1 // what was asked for did not work
-	exitUsage = 2 // it was asked for in a way that is not understood
+	exitError = 1 // the command failed
+	exitUsage = 2 // invalid arguments
 )
 
-const about = `A relay for a home: apps on its people's devices sync through it.
+const description = `Hearth is a home relay that apps on your devices sync through.
 
-Without a command, Hearth opens its window with the relay in it. A machine without a display runs "hearth serve".
+Without a command, Hearth runs the relay and opens its window. On a machine without a display, use "hearth serve".
 
-Settings come from, the first that has one: the flags, the environment, settings.json in the data folder, the defaults.
+Settings are taken from flags, then the environment, then settings.json in the data folder, then the defaults.
 
 Examples:
 
-  hearth                  the window, with the relay in it
-  hearth serve            the relay alone, for the apps on this machine
-  hearth serve --open     the relay alone, for everyone on the network
-  hearth streams notes    what is in the stream "notes"
-  hearth find             the relays on the network`
+  hearth                  run the relay with its window
+  hearth serve            run the relay for this machine only
+  hearth serve --open     run the relay for everyone on the network
+  hearth streams notes    show the stream "notes"
+  hearth find             list relays on the network`
 
-// commandLine is what a person can say to the program, one field a command.
+// commandLine is the command-line grammar, with one field per command.
 type commandLine struct {
-	Window    windowCommand    `cmd:"" default:"withargs" help:"Open the window with the relay in it (the default)."`
-	Serve     serveCommand     `cmd:"" help:"Run the relay without a window."`
-	Streams   streamsCommand   `cmd:"" help:"List the streams, or the entries of one."`
-	Publish   publishCommand   `cmd:"" help:"Publish events to a stream."`
-	Follow    followCommand    `cmd:"" help:"Print the events of a stream as they come."`
-	Types     typesCommand     `cmd:"" help:"Look after the schemas of types of events."`
-	Rules     rulesCommand     `cmd:"" help:"Look after rules: when this happens, do that."`
-	Runs      runsCommand      `cmd:"" help:"Look after what rules have set off."`
-	Schedules schedulesCommand `cmd:"" help:"Look after schedules, which publish ticks."`
-	MCP       mcpCommand       `cmd:"" name:"mcp" help:"Serve an agent on this machine by the Model Context Protocol."`
-	Status    statusCommand    `cmd:"" help:"Say how the relay is."`
-	Verify    verifyCommand    `cmd:"" help:"Check everything that is kept, link by link."`
-	Backup    backupCommand    `cmd:"" help:"Back up everything, now and from now on."`
-	Restore   restoreCommand   `cmd:"" help:"Bring back a backup."`
-	Export    exportCommand    `cmd:"" help:"Write streams into a file that proves itself."`
-	Import    importCommand    `cmd:"" help:"Take in the streams of such a file."`
-	Find      findCommand      `cmd:"" help:"Find the relays on the network."`
-	Version   versionCommand   `cmd:"" help:"Say which version this is."`
+	Window    windowCommand  `cmd:"" default:"withargs" help:"Run the relay and open its window (default)."`
+	Serve     serveCommand   `cmd:"" help:"Run the relay without a window."`
+	Streams   streamsCommand `cmd:"" help:"List the streams, or the entries of one."`
+	Publish   Publish        `cmd:"" help:"Publish events to a stream."`
+	Follow    Follow         `cmd:"" help:"Print the events of a stream as they arrive."`
+	Types     Types          `cmd:"" help:"Manage event type schemas."`
+	Rules     Rules          `cmd:"" help:"Manage automation rules."`
+	Runs      Runs           `cmd:"" help:"Manage automation runs."`
+	Schedules Schedules      `cmd:"" help:"Manage schedules."`
+	MCP       mcpCommand     `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
+	Status    statusCommand  `cmd:"" help:"Show the relay's status."`
+	Verify    verifyCommand  `cmd:"" help:"Verify the integrity of stored data."`
+	Backup    backupCommand  `cmd:"" help:"Create or schedule backups."`
+	Restore   restoreCommand `cmd:"" help:"Restore a backup."`
+	Export    exportCommand  `cmd:"" help:"Export streams to a self-verifying file."`
+	Import    importCommand  `cmd:"" help:"Import streams from an exported file."`
+	Find      findCommand    `cmd:"" help:"Find relays on the network."`
+	Version   versionCommand `cmd:"" help:"Print the version."`
 }
 
-// run does what the arguments say and returns the program's exit code.
+// run executes the command line and returns the exit code.
 func run(args []string, out, errs io.Writer) int {
-	forgetEmpty()
+	unsetEmptyEnv()
 	exited := false
 	parser, err := kong.New(&commandLine{},
 		kong.Name("hearth"),
-		kong.Description(about),
+		kong.Description(description),
 		kong.Writers(out, errs),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
-		kong.Exit(func(int) { exited = true }), // only --help exits, and then Parse goes on
+		kong.Exit(func(int) { exited = true }), // called only for --help; Parse then continues
 		kong.BindTo(out, (*io.Writer)(nil)),
 		kong.Vars{"port": fmt.Sprint(defaultPort), "folder": defaultFolder(), "suffix": archiveSuffix},
 	)
 	if err != nil {
-		return report(errs, err)
+		return printError(errs, err)
 	}
 	command, err := parser.Parse(args)
 	if exited {
 		return exitOK
 	}
 	if err != nil {
-		report(errs, &hintedError{err, `"hearth --help" lists what there is`})
+		printError(errs, &hintError{err, `run "hearth --help" for usage`})
 		return exitUsage
 	}
 
-	// The first signal asks to stop; from then on the next one ends the program
-	// at once, as if none had ever been caught, by the window's toolkit neither.
+	// The first signal starts a graceful shutdown and resets all handlers, including the
+	// GUI toolkit's, so that a second signal kills the process.
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it ignored
-		signals = append(signals, syscall.SIGHUP) // the terminal or the session has gone
+	if !signal.Ignored(syscall.SIGHUP) { // respect nohup
+		signals = append(signals, syscall.SIGHUP) // the terminal or session closed
 	}
-	ctx, forget := signal.NotifyContext(context.Background(), signals...)
-	defer forget()
-	// Not so SIGHUP: a shell that goes and its terminal send one each.
+	ctx, stop := signal.NotifyContext(context.Background(), signals...)
+	defer stop()
+	// SIGHUP stays handled, because an exiting shell and its terminal each send one.
 	context.AfterFunc(ctx, func() { signal.Reset(os.Interrupt, syscall.SIGTERM) })
 
 	command.BindTo(ctx, (*context.Context)(nil))
 	err = command.Run()
-	_, told := errors.AsType[*toldError](err)
+	_, printed := errors.AsType[*printedError](err)
 	switch {
 	case err == nil:
 		return exitOK
-	case told:
+	case printed:
 		return exitError
 	case ctx.Err() != nil && errors.Is(err, context.Canceled):
-		return exitError // whoever interrupted it knows why
+		return exitError // interrupted; no message needed
 	default:
-		return report(errs, err)
+		return printError(errs, err)
 	}
 }
 
-// forgetEmpty takes an empty variable of the environment for none, as those who
-// write service files do.
-func forgetEmpty() {
+// unsetEmptyEnv treats empty HEARTH_ variables as unset, as service files expect.
+func unsetEmptyEnv() {
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
 		if strings.HasPrefix(name, "HEARTH_") && value == "" {
-			_ = os.Unsetenv(name) // fails for names that no variable can have
+			_ = os.Unsetenv(name) // fails only for invalid names
 		}
 	}
 }

@@ -11,20 +11,20 @@ import (
 	"testing"
 )
 
-// nobody is a user that owns nothing (Debian Policy, section 9.2.2).
-const nobody = 65534
+// nobodyUID is a user that owns no files (Debian Policy, section 9.2.2).
+const nobodyUID = 65534
 
-// asOther prepares the program as it is run by somebody who may not read the data
-// in a folder, whoever runs the test.
-func asOther(t *testing.T, folder string, args ...string) *exec.Cmd {
+// unprivilegedCommand returns a hearth command that cannot read folder, whether or not
+// the test runs as root.
+func unprivilegedCommand(t *testing.T, folder string, args ...string) *exec.Cmd {
 	t.Helper()
-	c := exec.CommandContext(t.Context(), filepath.Join(programs, programName), args...)
+	c := exec.CommandContext(t.Context(), filepath.Join(binDir, binName), args...)
 	c.Dir = "/"
 	if os.Geteuid() == 0 {
-		if err := os.Chmod(programs, 0o755); err != nil {
+		if err := os.Chmod(binDir, 0o755); err != nil {
 			t.Fatal(err)
 		}
-		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
+		c.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobodyUID, Gid: nobodyUID}}
 		return c
 	}
 	if err := os.Chmod(folder, 0); err != nil {
@@ -34,28 +34,28 @@ func asOther(t *testing.T, folder string, args ...string) *exec.Cmd {
 	return c
 }
 
-// Who asks for the relay of another user is told so, and what to do.
-func TestDenied(t *testing.T) {
+// Using another user's data folder fails with a hint.
+func TestPermissionDenied(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "data")
 	if err := os.Mkdir(folder, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	h, err := openHome(t.Context(), testSettings(folder, keptSettings{Port: new(0)}), homeOptions{Logger: discard()})
+	srv, err := start_(t.Context(), settings_(folder, file_{Port: new(0)}), options_{Logger: discardLogger()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer h.Close()
+	defer srv.Close()
 	for command, want := range map[string][2]string{
-		"status": {"is another user's", "as that user"},
-		"serve":  {"permission denied", "run Hearth as the user whose data that is"},
+		"status": {"belongs to another user", "as that user"},
+		"serve":  {"permission denied", "run Hearth as the user who owns the data"},
 	} {
-		c := asOther(t, folder, command, "--data", folder)
-		var said bytes.Buffer
-		c.Stderr = &said
+		c := unprivilegedCommand(t, folder, command, "--data", folder)
+		var stderr bytes.Buffer
+		c.Stderr = &stderr
 		err := c.Run()
 		if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != exitError ||
-			!strings.Contains(said.String(), want[0]) || !strings.Contains(said.String(), want[1]) {
-			t.Errorf("%s ends with %v, and says:\n%s", command, err, &said)
+			!strings.Contains(stderr.String(), want[0]) || !strings.Contains(stderr.String(), want[1]) {
+			t.Errorf("%s: got %v, want exit code 1 and a hint; stderr:\n%s", command, err, &stderr)
 		}
 	}
 }

@@ -7,36 +7,36 @@ import (
 	"hearth/relay/console"
 )
 
-// Log returns the latest lines of the log.
-func (h *home) Log(context.Context) ([]console.LogLine, error) {
-	if h.book == nil {
+// Log returns the most recent log lines.
+func (srv *server_) Log(context.Context) ([]console.LogLine, error) {
+	if srv.logs == nil {
 		return nil, nil
 	}
-	return h.book.recent(), nil
+	return srv.logs.recent(), nil
 }
 
-// desktopValues fills in what is not in the settings file.
-func (h *home) desktopValues(v console.Values) console.Values {
+// desktopValues adds the start-at-login setting, which is not in the settings file.
+func (srv *server_) desktopValues(v console.Values) console.Values {
 	v.Login = console.Value[bool]{Origin: console.OriginDefault}
-	if h.login != nil {
-		v.Login = h.login.value()
+	if srv.login != nil {
+		v.Login = srv.login.value()
 	}
 	return v
 }
 
-// changeDesktop puts into effect what the program itself has to do for a
-// change, and says what it changed; the window does the rest.
-func (h *home) changeDesktop(change console.DesktopChange) (string, error) {
+// changeDesktop applies the start-at-login and log level settings and returns a summary.
+// The window applies the other desktop settings.
+func (srv *server_) changeDesktop(change console.DesktopChange) (string, error) {
 	if change.Login != nil {
-		if h.login == nil {
-			return "", errors.New("only the program with its window is started at login")
+		if srv.login == nil {
+			return "", errors.New("start at login is only available in the window")
 		}
-		if err := h.login.set(*change.Login); err != nil {
+		if err := srv.login.set(*change.Login); err != nil {
 			return "", err
 		}
 	}
-	if change.LogLevel != nil && h.book != nil {
-		h.book.level.Set(*change.LogLevel)
+	if change.LogLevel != nil && srv.logs != nil {
+		srv.logs.level.Set(*change.LogLevel)
 	}
 	return desktopSummary(change), nil
 }
@@ -44,16 +44,16 @@ func (h *home) changeDesktop(change console.DesktopChange) (string, error) {
 func desktopSummary(change console.DesktopChange) string {
 	switch {
 	case change.Login != nil && *change.Login:
-		return "Hearth starts in the tray when you log in."
+		return "Hearth now starts in the tray when you log in."
 	case change.Login != nil:
 		return "Hearth no longer starts when you log in."
 	case change.Tray != nil && *change.Tray:
-		return "Hearth goes on in the tray when its window is closed."
+		return "Hearth now keeps running in the tray when you close the window."
 	case change.Tray != nil:
-		return "Hearth ends when its window is closed."
+		return "Hearth now quits when you close the window."
 	case change.LogLevel != nil:
-		return "The log has everything from level " + change.LogLevel.String() + " up from now on."
+		return "Log level set to " + change.LogLevel.String() + "."
 	default:
-		return "The window has changed its looks."
+		return "Theme changed."
 	}
 }

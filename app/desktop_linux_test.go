@@ -22,42 +22,42 @@ import (
 	"hearth/relay/protocol"
 )
 
-// windowProgram names the program with its window, which `make test` builds
-// before: to compile it here once more would take minutes.
-const windowProgram = "HEARTH_BIN"
+// guiBinaryEnv holds the path of the GUI binary. `make test` builds it in advance,
+// because compiling it here would take minutes.
+const guiBinaryEnv = "HEARTH_BIN"
 
-// builtProgram returns the path of that program.
-func builtProgram(t *testing.T) string {
+// guiBinary returns the path of the GUI binary or skips the test.
+func guiBinary(t *testing.T) string {
 	t.Helper()
-	program := os.Getenv(windowProgram)
+	program := os.Getenv(guiBinaryEnv)
 	if program == "" {
-		t.Skip("the program with its window is not built; `make test` builds it and sets " + windowProgram)
+		t.Skip("needs the GUI binary; `make test` builds it and sets " + guiBinaryEnv)
 	}
 	return program
 }
 
-// desktop is an X server of its own with a window manager.
-type desktop struct {
+// xServer is a private X server with a window manager.
+type xServer struct {
 	display string
 	server  *os.Process
 }
 
-// newDesktop starts one. It ends with the test.
-func newDesktop(t *testing.T) desktop {
+// startXServer starts an X server for the duration of the test.
+func startXServer(t *testing.T) xServer {
 	t.Helper()
 	for _, tool := range []string{"Xvfb", "openbox", "xdotool", "wmctrl", "import"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("there is no %s here; `make test` installs it", tool)
+			t.Skipf("needs %s; `make test` installs it", tool)
 		}
 	}
-	ready, told, err := os.Pipe()
+	ready, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer ready.Close()
 	x := exec.CommandContext(t.Context(), "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", "1280x800x24", "+extension", "GLX", "-nolisten", "tcp")
-	x.ExtraFiles = []*os.File{told}
-	if err := errors.Join(x.Start(), told.Close()); err != nil {
+	x.ExtraFiles = []*os.File{w}
+	if err := errors.Join(x.Start(), w.Close()); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -66,9 +66,9 @@ func newDesktop(t *testing.T) desktop {
 	})
 	number, err := bufio.NewReader(ready).ReadString('\n')
 	if err != nil {
-		t.Fatalf("the X server does not say its number: %v", err)
+		t.Fatalf("read display number: %v", err)
 	}
-	d := desktop{":" + strings.TrimSpace(number), x.Process}
+	d := xServer{":" + strings.TrimSpace(number), x.Process}
 	manager := d.command(t, "openbox")
 	if err := manager.Start(); err != nil {
 		t.Fatal(err)
@@ -80,15 +80,15 @@ func newDesktop(t *testing.T) desktop {
 	return d
 }
 
-// command prepares a program that shows itself on the desktop.
-func (d desktop) command(t *testing.T, name string, args ...string) *exec.Cmd {
+// command returns a command that uses this display.
+func (d xServer) command(t *testing.T, name string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(t.Context(), name, args...)
 	c.Env = append(os.Environ(), "DISPLAY="+d.display, "WAYLAND_DISPLAY=", "FYNE_THEME=light")
 	return c
 }
 
-// run runs a tool and returns what it prints.
-func (d desktop) run(t *testing.T, name string, args ...string) string {
+// run runs a tool and returns its output.
+func (d xServer) run(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	out, err := d.command(t, name, args...).Output()
 	if err != nil {
@@ -97,15 +97,15 @@ func (d desktop) run(t *testing.T, name string, args ...string) string {
 	return string(out)
 }
 
-// closeWindow has the window manager ask a window to close, as its button does: a
-// key would get lost before the window has the focus.
-func (d desktop) closeWindow(t *testing.T, id string) {
+// closeWindow closes a window through the window manager. A keystroke would be lost if
+// the window had no focus yet.
+func (d xServer) closeWindow(t *testing.T, id string) {
 	t.Helper()
 	d.run(t, "wmctrl", "-i", "-c", id)
 }
 
-// picture takes a screenshot.
-func (d desktop) picture(t *testing.T) image.Image {
+// screenshot captures the whole display.
+func (d xServer) screenshot(t *testing.T) image.Image {
 	t.Helper()
 	shot, _, err := image.Decode(bytes.NewReader([]byte(d.run(t, "import", "-window", "root", "png:-"))))
 	if err != nil {
@@ -114,8 +114,8 @@ func (d desktop) picture(t *testing.T) image.Image {
 	return shot
 }
 
-// differ counts the points in which two screenshots differ.
-func differ(a, b image.Image) (n int) {
+// diffPixels counts the pixels that differ between two screenshots.
+func diffPixels(a, b image.Image) (n int) {
 	bounds := a.Bounds()
 	for y := bounds.Min.Y; y < bounds.Max.Y; y++ {
 		for x := bounds.Min.X; x < bounds.Max.X; x++ {
@@ -127,16 +127,15 @@ func differ(a, b image.Image) (n int) {
 	return n
 }
 
-// TestDesktop starts the program as a person does, on a real display: its window
-// shows, what a client writes shows in it, a second start raises it, and closing
-// it ends the program with everything in one file.
+// On a real display the window opens and shows a client's write. A second start activates
+// it. Closing it exits and checkpoints the database.
 func TestDesktop(t *testing.T) {
-	program := builtProgram(t)
-	d, data := newDesktop(t), filepath.Join(t.TempDir(), "data")
+	program := guiBinary(t)
+	d, data := startXServer(t), filepath.Join(t.TempDir(), "data")
 	args := []string{"--data", data, "--listen", "127.0.0.1:0"}
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 	window := d.command(t, program, args...)
-	window.Stderr = &said
+	window.Stderr = &stderr
 	if err := window.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -144,23 +143,23 @@ func TestDesktop(t *testing.T) {
 		if window.ProcessState == nil {
 			_ = window.Process.Kill()
 			_ = window.Wait()
-			t.Logf("the program said:\n%s", &said)
+			t.Logf("stderr:\n%s", &stderr)
 		}
 	})
 	id := strings.TrimSpace(d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"))
 	id, _, _ = strings.Cut(id, "\n")
 	var run *runFile
-	eventually(t, "the relay says how it is reached", func() bool {
+	eventually(t, "the run file exists", func() bool {
 		var err error
 		run, err = readRunFile(data)
 		return err == nil && run != nil
 	})
-	// What the empty window looks like once it has come to rest.
-	before := d.picture(t)
-	eventually(t, "the window is drawn and rests", func() bool {
+	// Capture the empty window as a baseline.
+	before := d.screenshot(t)
+	eventually(t, "the window has finished drawing", func() bool {
 		last := before
-		before = d.picture(t)
-		return differ(last, before) == 0 && differ(before, image.NewRGBA(before.Bounds())) > 0
+		before = d.screenshot(t)
+		return diffPixels(last, before) == 0 && diffPixels(before, image.NewRGBA(before.Bounds())) > 0
 	})
 
 	body := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("hello"))}.Append(nil)
@@ -170,10 +169,10 @@ func TestDesktop(t *testing.T) {
 	}
 	response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		t.Fatalf("status %d", response.StatusCode)
+		t.Fatalf("status %d, want 200", response.StatusCode)
 	}
-	// A row with a name, figures and a time takes more points than a cursor.
-	eventually(t, "the stream shows", func() bool { return differ(before, d.picture(t)) > 500 })
+	// A stream row changes more pixels than a blinking cursor.
+	eventually(t, "the stream shows", func() bool { return diffPixels(before, d.screenshot(t)) > 500 })
 
 	d.run(t, "xdotool", "windowminimize", "--sync", id)
 	if out, err := d.command(t, program, args...).CombinedOutput(); err != nil {
@@ -183,20 +182,19 @@ func TestDesktop(t *testing.T) {
 
 	d.closeWindow(t, id)
 	if err := window.Wait(); err != nil {
-		t.Fatalf("the program ended with %v\n%s", err, &said)
+		t.Fatalf("hearth failed: %v\n%s", err, &stderr)
 	}
 	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", "run.json"} {
 		if _, err := os.Stat(filepath.Join(data, name)); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s is left: %v", name, err)
+			t.Errorf("%s still exists: %v", name, err)
 		}
 	}
 }
 
-// A display that goes, as at the end of a session, takes the relay down as it
-// should go: with everything in one file.
-func TestDisplayGoes(t *testing.T) {
-	program := builtProgram(t)
-	d, data := newDesktop(t), filepath.Join(t.TempDir(), "data")
+// Losing the display, as at logout, still shuts the relay down cleanly.
+func TestDisplayLost(t *testing.T) {
+	program := guiBinary(t)
+	d, data := startXServer(t), filepath.Join(t.TempDir(), "data")
 	window := d.command(t, program, "--data", data, "--listen", "127.0.0.1:0")
 	if err := window.Start(); err != nil {
 		t.Fatal(err)
@@ -206,18 +204,18 @@ func TestDisplayGoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := window.Wait(); err == nil {
-		t.Error("the program says that all went well")
+		t.Error("got exit code 0, want failure")
 	}
-	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", runName, raiseName} {
+	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", runFileName, socketName} {
 		if _, err := os.Stat(filepath.Join(data, name)); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s is left: %v", name, err)
+			t.Errorf("%s still exists: %v", name, err)
 		}
 	}
 }
 
-// Without a display the program says so, and how to do without one.
+// Without a display the error suggests "hearth serve".
 func TestNoDisplay(t *testing.T) {
-	program := builtProgram(t)
+	program := guiBinary(t)
 	for _, display := range []string{"", ":9999"} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
@@ -230,9 +228,9 @@ func TestNoDisplay(t *testing.T) {
 	}
 }
 
-// The program with a window in it serves without a display as well.
+// The GUI binary can serve without a display.
 func TestServeNeedsNoDisplay(t *testing.T) {
-	program := builtProgram(t)
+	program := guiBinary(t)
 	c := exec.CommandContext(t.Context(), program, "serve", "--data", filepath.Join(t.TempDir(), "data"), "--listen", "127.0.0.1:0")
 	c.Env = append(os.Environ(), "DISPLAY=", "WAYLAND_DISPLAY=")
 	out, err := c.StdoutPipe()
@@ -244,9 +242,9 @@ func TestServeNeedsNoDisplay(t *testing.T) {
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "listening on http://127.0.0.1:") {
-		t.Errorf("it said %q, %v", line, err)
+		t.Errorf("got %q, %v, want the listening line", line, err)
 	}
 	if err := errors.Join(c.Process.Signal(os.Interrupt), c.Wait()); err != nil {
-		t.Error(fmt.Errorf("ending: %w", err))
+		t.Error(fmt.Errorf("shutdown: %w", err))
 	}
 }

@@ -20,28 +20,28 @@ import (
 )
 
 const (
-	// eventsTimeout is how long the relay may take to answer. A body of 16 MiB is
-	// written in a second, behind whatever else is being written.
-	eventsTimeout = time.Minute
+	// requestTimeout limits one request. A 16 MiB body commits in about a second, but may
+	// queue behind other writes.
+	requestTimeout = time.Minute
 
-	// maxEventsAnswer bounds what is read of an answer, in bytes: a page has 8 MiB,
-	// or one event, which is not larger than 16 MiB.
-	maxEventsAnswer = 32 << 20
+	// maxResponseBytes limits a response. A page holds up to 8 MiB, or a single event of
+	// up to 16 MiB.
+	maxResponseBytes = 32 << 20
 
-	// While the relay is away it is looked for again and again, first after the one
-	// and then after up to the other: a restart takes a second.
-	soonAgain  = 100 * time.Millisecond
-	againEvery = 2 * time.Second
+	// minBackoff and maxBackoff bound the delay between retries. A relay restart takes
+	// about a second.
+	minBackoff = 100 * time.Millisecond
+	maxBackoff = 2 * time.Second
 )
 
-// eventFlags are those of the commands about events.
-type eventFlags struct {
+// flags selects the relay and space that a command uses.
+type flags_ struct {
 	folderFlag
-	Space string `help:"The space." default:"default" placeholder:"SPACE"`
+	Space string `help:"Space name." default:"default" placeholder:"SPACE"`
 }
 
-// reach returns the relay that runs on the data folder.
-func (f eventFlags) reach(ctx context.Context) (*eventRelay, error) {
+// connect returns a client for the relay on the data folder. It fails if none is running.
+func (f flags_) connect(ctx context.Context) (*client_, error) {
 	folder, err := f.path()
 	if err != nil {
 		return nil, err
@@ -51,186 +51,187 @@ func (f eventFlags) reach(ctx context.Context) (*eventRelay, error) {
 		return nil, err
 	}
 	if client == nil {
-		return nil, &hintedError{
-			fmt.Errorf("no relay runs on %s", folder),
-			`"hearth serve" starts one; --data names another data folder`,
+		return nil, &hintError{
+			fmt.Errorf("no relay is running on %s", folder),
+			`start a relay with "hearth serve", or choose another data folder with --data`,
 		}
 	}
-	return &eventRelay{
+	return &client_{
 		folder: folder, space: f.Space,
-		http: http.Client{
-			// Neither a proxy nor whoever a redirect names may see the token.
+		HTTP: http.Client{
+			// Never send the owner token to a proxy or a redirect target.
 			Transport:     new(http.Transport),
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
-		told: os.Stderr,
+		stderr: os.Stderr,
 	}, client.Close()
 }
 
-// eventRelay is the relay that runs on a data folder, as who publishes and follows
-// events meets it. It may stop and start meanwhile.
-type eventRelay struct {
+// client calls the events API of the relay on a data folder as its owner. It reads the
+// run file for each request, so it survives relay restarts.
+type client_ struct {
 	folder, space string
-	run           string // for which it is asked, as the relay named it to a program; empty if for none
-	http          http.Client
-	told          io.Writer // who hears that the relay is away
+	run           string // the automation run that causes the requests, if any
+	HTTP          http.Client
+	stderr        io.Writer // receives connection notices
 }
 
-// close frees the connections.
-func (r *eventRelay) close() { r.http.CloseIdleConnections() }
+// close closes idle connections.
+func (c *client_) close() { c.HTTP.CloseIdleConnections() }
 
-// awayError says that the relay does not answer.
-type awayError struct{ err error }
+// unavailableError reports that the relay cannot be reached.
+type unavailableError struct{ err error }
 
-func (e *awayError) Error() string { return fmt.Sprintf("the relay does not answer: %v", e.err) }
-func (e *awayError) Unwrap() error { return e.err }
+func (e *unavailableError) Error() string { return fmt.Sprintf("the relay is unavailable: %v", e.err) }
+func (e *unavailableError) Unwrap() error { return e.err }
 
-// find returns where the relay is now, and what shows that its owner asks. The error
-// is an *awayError, or says what keeps it from being looked up.
-func (r *eventRelay) find() (at string, header http.Header, err error) {
-	run, err := readRunFile(r.folder)
+// endpoint returns the current base URL of the events API and the headers that
+// authenticate the owner. It returns an [*UnavailableError] if no relay is running.
+func (c *client_) endpoint() (baseURL string, header http.Header, err error) {
+	run, err := readRunFile(c.folder)
 	if err != nil {
 		return "", nil, err
 	}
 	if run == nil {
-		return "", nil, &awayError{errNotRunning}
+		return "", nil, &unavailableError{errNotRunning}
 	}
-	header = http.Header{"Authorization": {"Bearer " + run.Token}, access.SpaceHeader: {r.space}}
-	if r.run != "" {
-		header.Set(reflexhttp.RunHeader, r.run)
+	header = http.Header{"Authorization": {"Bearer " + run.Token}, access.SpaceHeader: {c.space}}
+	if c.run != "" {
+		header.Set(reflexhttp.RunHeader, c.run)
 	}
 	return run.URL + reflexhttp.Prefix, header, nil
 }
 
-var errNotRunning = errors.New("it does not run")
+var errNotRunning = errors.New("not running")
 
-// ask makes a request and returns the answer. The error is an *awayError, or the
-// relay's *reflex.Rejection, or says what is wrong with the answer.
-func (r *eventRelay) ask(ctx context.Context, method, path string, body []byte) (answer []byte, header http.Header, err error) {
-	ctx, cancel := context.WithTimeout(ctx, eventsTimeout)
+// do sends one request and returns the response body. It returns an [*UnavailableError]
+// if the relay cannot be reached and a [*reflex.Rejection] if the relay rejects the
+// request.
+func (c *client_) do(ctx context.Context, method, path string, body []byte) (data []byte, header http.Header, err error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	at, shown, err := r.find()
+	baseURL, auth, err := c.endpoint()
 	if err != nil {
 		return nil, nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, method, at+path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method, baseURL+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, nil, err
 	}
-	request.Header = shown
+	request.Header = auth
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	response, err := r.http.Do(request)
+	response, err := c.HTTP.Do(request)
 	if err != nil {
-		return nil, nil, &awayError{plainly(err)}
+		return nil, nil, &unavailableError{unwrapURLError(err)}
 	}
 	defer response.Body.Close()
-	answer, err = io.ReadAll(io.LimitReader(response.Body, maxEventsAnswer+1))
+	data, err = io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
 	switch {
 	case err != nil:
-		return nil, nil, &awayError{err}
-	case len(answer) > maxEventsAnswer:
-		return nil, nil, errors.New("the relay's answer is larger than any that is known")
+		return nil, nil, &unavailableError{err}
+	case len(data) > maxResponseBytes:
+		return nil, nil, errors.New("the relay's response is too large")
 	case response.StatusCode/100 != 2:
-		return nil, nil, rejectionIn(response.Status, answer)
+		return nil, nil, responseError(response.Status, data)
 	}
-	return answer, response.Header, nil
+	return data, response.Header, nil
 }
 
-// plainly leaves out what a request's error says of the request.
-func plainly(err error) error {
+// unwrapURLError strips the method and URL from a request error.
+func unwrapURLError(err error) error {
 	if e, ok := errors.AsType[*url.Error](err); ok {
 		return e.Err
 	}
 	return err
 }
 
-// rejectionIn returns the rejection in an answer, or in the result of a command. Who has the
-// port of a relay that died answers something else.
-func rejectionIn(status string, answer []byte) error {
-	var refused struct {
+// responseError returns the rejection in an error response or command result. Any other
+// body means that another server has taken over the relay's port.
+func responseError(status string, data []byte) error {
+	var body struct {
 		Detail    *reflex.Rejection `json:"detail"`
 		Rejection *reflex.Rejection `json:"rejection"`
 	}
-	err := json.Unmarshal(answer, &refused)
-	if r := cmp.Or(refused.Detail, refused.Rejection); err == nil && r != nil {
-		return r
+	err := json.Unmarshal(data, &body)
+	if rejection := cmp.Or(body.Detail, body.Rejection); err == nil && rejection != nil {
+		return rejection
 	}
-	return &awayError{fmt.Errorf("something else answers there, with %s", status)}
+	return &unavailableError{fmt.Errorf("another server responded with %s", status)}
 }
 
-// passes says whether an error may have gone when the same is asked again.
-func passes(err error) bool {
-	if _, away := errors.AsType[*awayError](err); away {
+// isRetryable reports whether repeating the request may succeed.
+func isRetryable(err error) bool {
+	if _, unavailable := errors.AsType[*unavailableError](err); unavailable {
 		return true
 	}
-	refused, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		return false
 	}
-	switch refused.Type {
+	switch rejection.Type {
 	case reflex.Busy, reflex.RateLimited:
 		return true
-	case reflex.Unauthorized: // it has started anew since it was looked for
+	case reflex.Unauthorized: // the relay restarted and has a new token
 		return true
 	default:
 		return false
 	}
 }
 
-// persist does something again and again until it works, fails for good, or ctx ends.
-// That the relay is away is told once, and so is that it is back.
-func (r *eventRelay) persist(ctx context.Context, do func() error) error {
-	told := false
-	for pause := soonAgain; ; pause = min(2*pause, againEvery) {
+// retry calls do with exponential backoff until it succeeds, fails permanently, or ctx is
+// canceled. It reports an outage and the recovery once each.
+func (c *client_) retry(ctx context.Context, do func() error) error {
+	reported := false
+	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
 		err := do()
 		switch {
-		case err == nil || !passes(err):
-			if told && err == nil {
-				fmt.Fprintln(r.told, "hearth: the relay is back")
+		case err == nil || !isRetryable(err):
+			if reported && err == nil {
+				fmt.Fprintln(c.stderr, "hearth: reconnected to the relay")
 			}
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !told && pause > soonAgain: // else it may be back before anybody has read it
-			told = true
-			fmt.Fprintf(r.told, "hearth: %v; trying again until it does\n", err)
+		case !reported && backoff > minBackoff: // do not report a single failure
+			reported = true
+			fmt.Fprintf(c.stderr, "hearth: %v; retrying\n", err)
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(backoff):
 		}
 	}
 }
 
-// streamPath returns the path of something about a stream.
-func streamPath(stream, what string) string {
-	return "/streams/" + url.PathEscape(stream) + "/" + what
+// streamPath returns the API path of a resource of a stream.
+func streamPath(stream, resource string) string {
+	return "/streams/" + url.PathEscape(stream) + "/" + resource
 }
 
-// refusal makes of a rejection what a person reads: every place that something is wrong
-// with, or else its message, and what to do.
-func refusal(err error) error {
-	refused, ok := errors.AsType[*reflex.Rejection](err)
+// userError converts a rejection to a user-facing error: its validation errors or its
+// message, with a hint if there is one. Other errors are returned unchanged.
+func userError(err error) error {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		return err
 	}
-	text := refused.Message
-	if len(refused.Errors) > 0 {
-		var places []string
-		for _, wrong := range refused.Errors {
-			places = append(places, wrong.Error())
+	text := rejection.Message
+	if len(rejection.Errors) > 0 {
+		var details []string
+		for _, detail := range rejection.Errors {
+			details = append(details, detail.Error())
 		}
-		text = strings.Join(places, "\n        ")
+		text = strings.Join(details, "\n        ")
 	}
 	err = errors.New(text)
-	switch refused.Type {
+	switch rejection.Type {
 	case reflex.InvalidState:
-		return &hintedError{err, `"hearth streams" lists the streams; publish to another one`}
+		return &hintError{err, `publish to another stream; "hearth streams" lists them`}
 	case reflex.StorageFull:
-		return &hintedError{err, `free some room on the relay's disk; "hearth status" says how much there is`}
+		return &hintError{err, `free up disk space on the relay; "hearth status" shows how much is left`}
 	default:
 		return err
 	}

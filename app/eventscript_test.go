@@ -13,19 +13,19 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// runsKey is under what the programs are kept that a script lets run.
-type runsKey struct{}
+// jobsKey is the key of a script's background jobs.
+type jobsKey struct{}
 
-// running is the program beside a script. Its output goes to files.
-type running struct {
+// job is a hearth process that runs in the background and writes its output to files.
+type job struct {
 	cmd      *exec.Cmd
 	in       io.WriteCloser
 	out, err *os.File
 }
 
-// end waits until it has ended. Its error is the program's.
-func (r *running) end() error {
-	guard := time.AfterFunc(patience, func() { _ = r.cmd.Process.Kill() }) // it may have ended
+// wait waits for the process to exit and kills it after a timeout.
+func (r *job) wait() error {
+	guard := time.AfterFunc(timeout, func() { _ = r.cmd.Process.Kill() }) // it may have exited
 	defer guard.Stop()
 	err := r.cmd.Wait()
 	r.out.Close()
@@ -33,15 +33,15 @@ func (r *running) end() error {
 	return err
 }
 
-func runs(ts *testscript.TestScript) map[string]*running {
-	return ts.Value(runsKey{}).(map[string]*running)
+func jobs(ts *testscript.TestScript) map[string]*job {
+	return ts.Value(jobsKey{}).(map[string]*job)
 }
 
 func cmdStart(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: start NAME ARG...")
 	}
-	r := &running{cmd: exec.Command(filepath.Join(programs, programName), args[1:]...)}
+	r := &job{cmd: exec.Command(filepath.Join(binDir, binName), args[1:]...)}
 	r.cmd.Dir = ts.Getenv("WORK")
 	r.cmd.Env = environment(ts)
 	var err error
@@ -55,27 +55,27 @@ func cmdStart(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(r.cmd.Start())
 	ts.Defer(func() {
 		if r.cmd.ProcessState == nil {
-			_ = r.cmd.Process.Kill() // it may have ended by now
-			_ = r.end()
+			_ = r.cmd.Process.Kill() // it may have exited
+			_ = r.wait()
 		}
 	})
-	runs(ts)[args[0]] = r
+	jobs(ts)[args[0]] = r
 }
 
-// runOf returns a program that a script lets run.
-func runOf(ts *testscript.TestScript, name string) *running {
-	r := runs(ts)[name]
+// findJob returns the named job or fails the script.
+func findJob(ts *testscript.TestScript, name string) *job {
+	r := jobs(ts)[name]
 	if r == nil {
-		ts.Fatalf("no program is called %q", name)
+		ts.Fatalf("unknown job %q", name)
 	}
 	return r
 }
 
-func cmdSay(ts *testscript.TestScript, neg bool, args []string) {
+func cmdSend(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
-		ts.Fatalf("usage: say NAME TEXT")
+		ts.Fatalf("usage: send NAME TEXT")
 	}
-	_, err := io.WriteString(runOf(ts, args[0]).in, args[1]+"\n")
+	_, err := io.WriteString(findJob(ts, args[0]).in, args[1]+"\n")
 	ts.Check(err)
 }
 
@@ -85,7 +85,7 @@ func cmdLines(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	want, err := strconv.Atoi(args[1])
 	ts.Check(err)
-	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
 		data, err := os.ReadFile(ts.MkAbs(args[0]))
 		ts.Check(err)
 		have := bytes.Count(data, []byte("\n"))
@@ -93,25 +93,25 @@ func cmdLines(ts *testscript.TestScript, neg bool, args []string) {
 		case have == want:
 			return
 		case have > want || time.Now().After(deadline):
-			ts.Fatalf("%s has %d lines, not %d:\n%s", args[0], have, want, data)
+			ts.Fatalf("%s has %d lines, want %d:\n%s", args[0], have, want, data)
 		}
 	}
 }
 
-func cmdHear(ts *testscript.TestScript, neg bool, args []string) {
+func cmdEOF(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
-		ts.Fatalf("usage: hear NAME")
+		ts.Fatalf("usage: eof NAME")
 	}
-	r := runOf(ts, args[0])
+	r := findJob(ts, args[0])
 	ts.Check(r.in.Close())
-	ts.Check(r.end())
+	ts.Check(r.wait())
 }
 
 func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: interrupt NAME")
 	}
-	r := runOf(ts, args[0])
+	r := findJob(ts, args[0])
 	ts.Check(r.cmd.Process.Signal(syscall.SIGINT))
-	ts.Check(r.end())
+	ts.Check(r.wait())
 }

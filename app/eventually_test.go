@@ -5,13 +5,12 @@ import (
 	"time"
 )
 
-// eventually waits until something holds; the test's own time limit is the end of
-// patience.
-func eventually(t *testing.T, what string, holds func() bool) {
+// eventually polls cond until it is true and fails the test after a minute.
+func eventually(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !cond(); time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within a minute: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }

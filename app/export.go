@@ -16,22 +16,22 @@ import (
 	"hearth/relay/durable"
 )
 
-// standardStream stands for standard input or output in place of a file.
-const standardStream = "-"
+// stdio is the file argument that means standard input or output.
+const stdio = "-"
 
-// archiveSuffix is how the name of an archive ends unless someone says otherwise.
+// archiveSuffix is the default file extension of an export.
 const archiveSuffix = ".hearth"
 
 type exportCommand struct {
 	folderFlag
-	Streams string `arg:"" name:"stream" help:"The stream to export; several with commas between them."`
-	File    string `arg:"" optional:"" help:"The file to write, - for standard output (default: the stream's name with ${suffix})."`
-	Space   string `help:"The streams' space." default:"default" placeholder:"SPACE"`
+	Streams string `arg:"" name:"stream" help:"Streams to export, separated by commas."`
+	File    string `arg:"" optional:"" help:"Output file, or - for standard output (default: the stream name plus ${suffix})."`
+	Space   string `help:"Space of the streams." default:"default" placeholder:"SPACE"`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (exportCommand) Help() string {
-	return `Writes streams into one file that proves itself: with their identities, links, times and writers, as they are at the moment. The file is read back and checked to its last link before it counts; "hearth import" takes it in elsewhere. Entries that are sealed stay sealed.
+	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps and writers. The file is read back and verified. Use "hearth import" to load it into another relay. Sealed entries stay sealed.
 
 Examples:
 
@@ -40,37 +40,37 @@ Examples:
   hearth export notes - | ssh attic hearth import -`
 }
 
-// Run writes streams into a file.
+// Run exports the streams.
 func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	file, err := c.file()
+	file, err := c.outputPath()
 	if err != nil {
 		return err
 	}
-	l, err := c.look(ctx)
+	r, err := c.look(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.Close()) }()
+	defer func() { err = errors.Join(err, r.Close()) }()
 	var refs []console.StreamRef
-	var all uint64
+	var total uint64
 	for name := range strings.SplitSeq(c.Streams, ",") {
 		ref := console.StreamRef{Space: c.Space, Name: name}
-		s, err := l.Stream(ctx, ref)
+		s, err := r.Stream(ctx, ref)
 		if errors.Is(err, console.ErrNotFound) {
-			return noStream(ref)
+			return streamNotFound(ref)
 		}
 		if err != nil {
 			return err
 		}
-		refs, all = append(refs, ref), all+s.Bytes
+		refs, total = append(refs, ref), total+s.Bytes
 	}
-	if file == standardStream {
-		return l.Export(ctx, out, refs)
+	if file == stdio {
+		return r.Export(ctx, out, refs)
 	}
 	bar := newProgressBar(os.Stderr)
 	defer bar.clear()
 	size, err := writeArchive(file, func(to io.Writer) error {
-		return l.Export(ctx, &counting{to: to, show: func(n uint64) { bar.show(min(n, all), all) }}, refs)
+		return r.Export(ctx, &progressWriter{to: to, show: func(n uint64) { bar.show(min(n, total), total) }}, refs)
 	})
 	if err != nil {
 		return err
@@ -79,27 +79,27 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	return printExported(out, file, size, refs)
 }
 
-// file returns the file to write.
-func (c exportCommand) file() (string, error) {
+// outputPath returns the file to write. It must not exist yet.
+func (c exportCommand) outputPath() (string, error) {
 	file := c.File
 	switch {
-	case file == standardStream:
+	case file == stdio:
 		return file, nil
 	case file == "" && strings.Contains(c.Streams, ","):
-		return "", &hintedError{errors.New("several streams need the name of a file"), "hearth export " + c.Streams + " FILE"}
+		return "", &hintError{errors.New("exporting several streams requires a file name"), "hearth export " + c.Streams + " FILE"}
 	case file == "":
 		file = filepath.Base(c.Streams) + archiveSuffix
 	}
 	if _, err := os.Lstat(file); err == nil {
-		return "", &hintedError{fmt.Errorf("there is %s already", file), "name another file, or move that one away"}
+		return "", &hintError{fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file"}
 	}
 	return file, nil
 }
 
-// writeArchive makes a file that is there once it is whole and was read back. It
-// returns its size.
+// writeArchive writes a temporary file, verifies it, renames it to file and returns its
+// size.
 func writeArchive(file string, export func(io.Writer) error) (size uint64, err error) {
-	f, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*") // with mode 0600
+	f, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*") // mode 0600
 	if err != nil {
 		return 0, err
 	}
@@ -112,15 +112,15 @@ func writeArchive(file string, export func(io.Writer) error) (size uint64, err e
 		err = f.Sync()
 	}
 	if err == nil {
-		size, err = proven(f)
+		size, err = verifyArchive(f)
 	}
 	err = errors.Join(err, f.Close())
 	if err != nil {
 		return 0, err
 	}
-	// Not over what has come to be there meanwhile.
+	// Do not overwrite a file that appeared during the export.
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
-		return 0, errors.Join(fmt.Errorf("there is %s now", file), err)
+		return 0, errors.Join(fmt.Errorf("%s was created during the export", file), err)
 	}
 	if err := os.Rename(f.Name(), file); err != nil {
 		return 0, err
@@ -128,8 +128,8 @@ func writeArchive(file string, export func(io.Writer) error) (size uint64, err e
 	return size, durable.SyncFolder(filepath.Dir(file))
 }
 
-// proven reads an archive from its start to its end and returns its size.
-func proven(f *os.File) (size uint64, err error) {
+// verifyArchive reads the whole archive and returns its size.
+func verifyArchive(f *os.File) (size uint64, err error) {
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return 0, err
 	}
@@ -141,7 +141,7 @@ func proven(f *os.File) (size uint64, err error) {
 		_, err = r.Next()
 	}
 	if !errors.Is(err, io.EOF) {
-		return 0, fmt.Errorf("what was written is not what was to be: %w", err)
+		return 0, fmt.Errorf("the exported file failed verification: %w", err)
 	}
 	info, err := f.Stat()
 	if err != nil {
@@ -152,18 +152,18 @@ func proven(f *os.File) (size uint64, err error) {
 
 func printExported(out io.Writer, file string, bytes uint64, refs []console.StreamRef) error {
 	w := bufio.NewWriter(out)
-	fmt.Fprintf(w, "%s in %s, %s: read back and sound\n", count(uint64(len(refs)), "stream", "streams"), file, size(bytes))
+	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", plural(uint64(len(refs)), "stream", "streams"), file, formatSize(bytes))
 	return w.Flush()
 }
 
-// counting tells how many bytes went through it.
-type counting struct {
+// progressWriter reports the running total of bytes written.
+type progressWriter struct {
 	to   io.Writer
 	n    uint64
 	show func(n uint64)
 }
 
-func (c *counting) Write(p []byte) (int, error) {
+func (c *progressWriter) Write(p []byte) (int, error) {
 	n, err := c.to.Write(p)
 	c.n += uint64(n)
 	c.show(c.n)

@@ -15,13 +15,13 @@ import (
 )
 
 type findCommand struct {
-	Timeout time.Duration `help:"How long to look." default:"3s"`
+	Timeout time.Duration `help:"How long to search." default:"3s"`
 	JSON    bool          `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (findCommand) Help() string {
-	return `Lists the relays that answer on the local network, with the addresses under which apps reach them.
+	return `Lists the relays on the local network and the addresses that apps can use.
 
 Examples:
 
@@ -29,13 +29,13 @@ Examples:
   hearth find --timeout 10s --json`
 }
 
-// foundJSON is console.FoundRelay in JSON.
+// foundJSON is the --json form of a console.FoundRelay.
 type foundJSON struct {
 	Name     string    `json:"name"`
 	ID       string    `json:"id,omitempty"`
 	Host     string    `json:"host"`
 	URLs     []string  `json:"urls"`
-	NeedsKey *bool     `json:"needs_key"` // null if it does not say
+	NeedsKey *bool     `json:"needs_key"` // null if unknown
 	SeenAt   time.Time `json:"seen_at"`
 	Stale    bool      `json:"stale"`
 }
@@ -48,16 +48,16 @@ func foundJSONOf(r console.FoundRelay) foundJSON {
 	return f
 }
 
-// Run looks around on the network.
+// Run searches the network for relays.
 func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 	found, err := discovery.Find(ctx, serviceType, c.Timeout, discovery.Options{})
 	if errors.Is(err, discovery.ErrNoNetwork) {
-		return &hintedError{err, "connect this machine to a network, or give it more time with --timeout"}
+		return &hintError{err, "connect this machine to a network, or increase --timeout"}
 	}
 	if err != nil {
-		return fmt.Errorf("relays cannot be looked for: %w", err)
+		return fmt.Errorf("cannot search for relays: %w", err)
 	}
-	relays := relaysOf(found, "")
+	relays := toRelays(found, "")
 	if c.JSON {
 		list := make([]foundJSON, 0, len(relays))
 		for _, r := range relays {
@@ -66,7 +66,7 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 		return printJSON(out, list)
 	}
 	if len(relays) == 0 {
-		_, err := fmt.Fprintln(out, `No relay answered. One that is open to the network does: "hearth serve --open".`)
+		_, err := fmt.Fprintln(out, `No relays found. A relay is discoverable when it is open to the network: "hearth serve --open".`)
 		return err
 	}
 	return printFound(out, relays)
@@ -78,18 +78,18 @@ func printFound(out io.Writer, relays []console.FoundRelay) error {
 	for _, r := range relays {
 		key := string(r.Key)
 		if r.Key == console.KeyNotTold {
-			key = "not told"
+			key = "unknown"
 		}
 		name := r.Name
 		if r.Stale {
-			name += " (does not answer any more)"
+			name += " (not responding)"
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%.12s\n", name, strings.Join(r.URLs, " "), key, r.ID)
 	}
 	return t.Flush()
 }
 
-// printJSON prints a value for programs.
+// printJSON prints value as indented JSON.
 func printJSON(out io.Writer, value any) error {
 	e := json.NewEncoder(out)
 	e.SetIndent("", "  ")

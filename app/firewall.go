@@ -7,31 +7,31 @@ import (
 	"strings"
 )
 
-// letIn is what there is to do where one command does it.
-const letIn = "If devices do not reach the relay, let it in."
+// allowHint accompanies a command that opens the firewall.
+const allowHint = "If devices cannot reach the relay, allow it through the firewall."
 
-// mdnsPort is where machines ask for each other (RFC 6762, section 3).
+// mdnsPort is the mDNS port (RFC 6762, section 3).
 const mdnsPort = 5353
 
-// firewall is a program that may keep other machines from this one.
+// firewall describes how to detect and configure a host firewall.
 type firewall struct {
 	name string
-	// active says whether it runs, from the files of the system; nil for one
-	// that cannot be seen, but is there on every machine of its kind.
+	// active reports whether the firewall is enabled, based on system files. It is nil
+	// for built-in firewalls whose state cannot be read.
 	active func(root fs.FS) bool
-	// rule tells how to let the relay's port and mDNS in: in words, by a command
-	// for a terminal, or in words what to do before it.
+	// rule returns instructions and an optional shell command that allow the relay's port
+	// and mDNS.
 	rule func(port uint16) (todo, command string)
 }
 
-// firewalls has those of each system, the ones that manage others first.
+// firewalls lists the known firewalls by GOOS, front ends first.
 var firewalls = map[string][]firewall{
 	"linux": {
 		{
 			name:   "ufw",
 			active: func(root fs.FS) bool { return hasLine(root, "etc/ufw/ufw.conf", "ENABLED=yes") },
 			rule: func(port uint16) (todo, command string) {
-				return letIn, fmt.Sprintf("sudo ufw allow %d/tcp && sudo ufw allow %d/udp", port, mdnsPort)
+				return allowHint, fmt.Sprintf("sudo ufw allow %d/tcp && sudo ufw allow %d/udp", port, mdnsPort)
 			},
 		},
 		{
@@ -41,7 +41,7 @@ var firewalls = map[string][]firewall{
 					exists(root, "sys/fs/cgroup/systemd/system.slice/firewalld.service")
 			},
 			rule: func(port uint16) (todo, command string) {
-				return letIn, fmt.Sprintf("sudo firewall-cmd --permanent --add-port=%d/tcp --add-service=mdns && sudo firewall-cmd --reload", port)
+				return allowHint, fmt.Sprintf("sudo firewall-cmd --permanent --add-port=%d/tcp --add-service=mdns && sudo firewall-cmd --reload", port)
 			},
 		},
 		{
@@ -52,27 +52,27 @@ var firewalls = map[string][]firewall{
 					exists(root, "etc/runlevels/default/nftables")
 			},
 			rule: func(port uint16) (todo, command string) {
-				return fmt.Sprintf("Add to the chain of incoming packets in /etc/nftables.conf: “tcp dport %d accept” and “udp dport %d accept”. Then load it.", port, mdnsPort), "sudo nft -f /etc/nftables.conf"
+				return fmt.Sprintf("Add “tcp dport %d accept” and “udp dport %d accept” to the input chain in /etc/nftables.conf, then reload it.", port, mdnsPort), "sudo nft -f /etc/nftables.conf"
 			},
 		},
 	},
 	"windows": {{
 		name: "the Windows firewall",
 		rule: func(port uint16) (todo, command string) {
-			return "Set the network to “private” in the Windows settings, and allow Hearth when Windows asks. If it does not ask any more, let the relay in from a command prompt opened as administrator.",
+			return "Set the network to “private” in Windows Settings and allow Hearth when prompted. If Windows does not ask, run this command as administrator.",
 				fmt.Sprintf(`netsh advfirewall firewall add rule name="Hearth" dir=in action=allow protocol=TCP localport=%d profile=private && netsh advfirewall firewall add rule name="Hearth (finding)" dir=in action=allow protocol=UDP localport=%d profile=private`, port, mdnsPort)
 		},
 	}},
 	"darwin": {{
 		name: "the macOS firewall",
 		rule: func(uint16) (todo, command string) {
-			return "Open the System Settings. Under Network, Firewall, Options, allow incoming connections for Hearth; under Privacy & Security, Local Network, switch Hearth on.", ""
+			return "Open System Settings. Under Network > Firewall > Options, allow incoming connections for Hearth. Under Privacy & Security > Local Network, turn on Hearth.", ""
 		},
 	}},
 }
 
-// firewallOf returns the firewall that is active on a system with these files.
-func firewallOf(system string, root fs.FS) (f firewall, ok bool) {
+// detectFirewall returns the active firewall of the system whose file system is root.
+func detectFirewall(system string, root fs.FS) (f firewall, ok bool) {
 	for _, f := range firewalls[system] {
 		if f.active == nil || f.active(root) {
 			return f, true
@@ -86,7 +86,7 @@ func exists(root fs.FS, path string) bool {
 	return err == nil
 }
 
-// hasLine says whether a file has a line, whatever the case and blanks around.
+// hasLine reports whether a file contains line, ignoring case and surrounding space.
 func hasLine(root fs.FS, path, line string) bool {
 	f, err := root.Open(path)
 	if err != nil {

@@ -7,9 +7,8 @@ import (
 	"testing/fstest"
 )
 
-// The firewall that is active is told from the system's files, and each one's
-// rule names the port.
-func TestFirewallOf(t *testing.T) {
+// The active firewall is detected from system files, and its rule names the port.
+func TestDetectFirewall(t *testing.T) {
 	const ufw, nft = "etc/ufw/ufw.conf", "etc/systemd/system/sysinit.target.wants/nftables.service"
 	for name, test := range map[string]struct {
 		system string
@@ -29,9 +28,9 @@ func TestFirewallOf(t *testing.T) {
 		"macOS":   {"darwin", nil, "the macOS firewall", "Local Network"},
 		"other":   {system: "plan9"},
 	} {
-		f, ok := firewallOf(test.system, test.files)
+		f, ok := detectFirewall(test.system, test.files)
 		if ok != (test.want != "") || f.name != test.want {
-			t.Errorf("%s: it is %q", name, f.name)
+			t.Errorf("%s: unexpected firewall %q", name, f.name)
 			continue
 		}
 		if !ok {
@@ -39,7 +38,7 @@ func TestFirewallOf(t *testing.T) {
 		}
 		todo, command := f.rule(2451)
 		if !strings.Contains(todo+"\n"+command, test.rule) {
-			t.Errorf("%s: the rule is %q, %q", name, todo, command)
+			t.Errorf("%s: unexpected rule %q, %q", name, todo, command)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/adrg/xdg"
 )
 
-// folderFlag says where a relay's data lies.
+// folderFlag selects the data folder.
 type folderFlag struct {
 	Data string `help:"The data folder (default: ${folder})." placeholder:"DIR" env:"HEARTH_DATA"`
 }
@@ -19,12 +19,12 @@ func (f folderFlag) path() (string, error) {
 	}
 	path, err := filepath.Abs(f.Data)
 	if err != nil {
-		return "", fmt.Errorf("the data folder %s cannot be found: %w", f.Data, err)
+		return "", fmt.Errorf("resolve data folder %s: %w", f.Data, err)
 	}
 	return path, nil
 }
 
-// defaultFolder is where the platform keeps a person's data.
+// defaultFolder returns Hearth's folder in the platform's user data directory.
 func defaultFolder() string {
 	return filepath.Join(xdg.DataHome, "hearth")
 }

@@ -5,50 +5,48 @@ import (
 	"time"
 )
 
-// followEvery is how often the relay looks how it is reached: addresses come and
-// go with the machine's networks, and have to show within five seconds. A look
-// costs well below a millisecond.
-const followEvery = 2 * time.Second
+// addressPollInterval is short enough for an address change to show within five seconds.
+// A poll takes well under a millisecond.
+const addressPollInterval = 2 * time.Second
 
-// follow keeps what the owner is told in line with the machine's networks.
-func (h *home) follow() {
-	tick := time.NewTicker(followEvery)
+// watchAddresses tracks changes to the machine's addresses until the server stops.
+func (srv *server_) watchAddresses() {
+	tick := time.NewTicker(addressPollInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.C:
-			h.retell()
-		case <-h.quit:
+			srv.refreshState()
+		case <-srv.quit:
 			return
 		}
 	}
 }
 
-// retell tells the owner's commands and the window how the relay is reached, if
-// that has changed.
-func (h *home) retell() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	is := h.reached()
-	if is.Name == h.run.Name && slices.Equal(is.URLs, h.run.URLs) {
+// refreshState updates the run file and the window if the name or URLs have changed.
+func (srv *server_) refreshState() {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	state := srv.currentState()
+	if state.Name == srv.run.Name && slices.Equal(state.URLs, srv.run.URLs) {
 		return
 	}
-	h.run = is
-	h.log.Info("reached elsewhere, or by another name", "urls", is.URLs, "name", is.Name)
-	if err := is.write(h.settings.folder.Value); err != nil {
-		h.log.Warn("the running relay is told wrongly", "error", err)
+	srv.run = state
+	srv.log.Info("address or name changed", "urls", state.URLs, "name", state.Name)
+	if err := state.write(srv.settings.folder.Value); err != nil {
+		srv.log.Warn("cannot update the run file", "error", err)
 	}
-	h.changes.send()
+	srv.changes.send()
 }
 
-// reached says how the relay is reached now: by the name that the network knows,
-// at the addresses that this machine has. h.mu is held, or h is not shared yet.
-func (h *home) reached() runFile {
-	places, values := placesOf(h.listeners), h.settings.values()
-	r := h.run
-	r.Name = h.network.known(values.Name.Value)
-	r.Open = values.Open.Value && reachable(places)
-	r.URLs = urls(places, values.Advertise.Value, optionsFor(values.Interfaces.Value))
+// currentState returns the run file contents for the announced name and the machine's
+// current addresses. The caller must hold srv.mu once srv is shared.
+func (srv *server_) currentState() runFile {
+	addrs, values := listenerAddrs(srv.listeners), srv.settings.values()
+	r := srv.run
+	r.Name = srv.node.displayName(values.Name.Value)
+	r.Open = values.Open.Value && reachable(addrs)
+	r.URLs = clientURLs(addrs, values.Advertise.Value, discoveryOptions(values.Interfaces.Value))
 	if n := len(r.URLs); n > 0 {
 		r.URL = r.URLs[n-1]
 	}

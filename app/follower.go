@@ -17,63 +17,62 @@ import (
 )
 
 const (
-	// maxFrame is the largest frame from the relay, in bytes: that of an opaque entry
-	// of 16 MiB, in base64.
+	// maxFrame limits a frame, in bytes. It fits a 16 MiB opaque entry in base64.
 	maxFrame = 32 << 20
 
-	// The close codes after which nothing gets better by itself (contract, "Close
-	// codes").
+	// Close codes for permanent failures (contract, "Close codes").
 	closedBadHello  = 4400
 	closedForbidden = 4403
 
-	// welcomeTimeout is how long a relay may take to welcome somebody.
+	// welcomeTimeout limits connecting and the handshake.
 	welcomeTimeout = 30 * time.Second
 )
 
 // follower follows a stream and prints its events.
 type follower struct {
-	relay       *eventRelay
+	relay       *client_
 	stream      string
-	types       []string // none: all
-	once        bool     // whether it stops behind what there is
+	types       []string // empty means all
+	once        bool     // stop after the existing events
 	withoutData bool
 	out         *bufio.Writer
 
-	after   uint64 // the position behind which it goes on
-	cursor  string // proves the history that it has seen; empty if it knows none
-	waiting bool   // whether it was told that there is nothing yet
-	live    bool   // whether events come as they are published
+	after    uint64 // position to resume after
+	cursor   string // identifies the history seen so far; empty if unknown
+	welcomed bool   // the first welcome has arrived
+	live     bool   // the replay is complete
 }
 
-// follow follows the stream until ctx ends, or once it has printed what there is.
+// follow prints events and reconnects until ctx is canceled or, if f.once is set, the
+// replay is complete.
 func (f *follower) follow(ctx context.Context) error {
 	for {
 		var conn *websocket.Conn
-		err := f.relay.persist(ctx, func() (err error) {
+		err := f.relay.retry(ctx, func() (err error) {
 			conn, err = f.connect(ctx)
 			return err
 		})
 		if err != nil {
 			return err
 		}
-		done, err := f.listen(ctx, conn)
-		_ = conn.Close(websocket.StatusNormalClosure, "") // the other side may be gone
-		if err = errors.Join(err, f.out.Flush()); done || (err != nil && !passes(err)) {
+		done, err := f.readFrames(ctx, conn)
+		_ = conn.Close(websocket.StatusNormalClosure, "") // the peer may have disconnected
+		if err = errors.Join(err, f.out.Flush()); done || (err != nil && !isRetryable(err)) {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(soonAgain):
+		case <-time.After(minBackoff):
 		}
 	}
 }
 
-// connect opens a live socket and gets its welcome.
+// connect opens a WebSocket and completes the handshake.
 func (f *follower) connect(ctx context.Context) (conn *websocket.Conn, err error) {
 	ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
 	defer cancel()
-	at, shown, err := f.relay.find()
+	baseURL, auth, err := f.relay.endpoint()
 	if err != nil {
 		return nil, err
 	}
@@ -81,35 +80,35 @@ func (f *follower) connect(ctx context.Context) (conn *websocket.Conn, err error
 	if f.withoutData {
 		path += "?data=none"
 	}
-	conn, response, err := websocket.Dial(ctx, at+path, &websocket.DialOptions{
-		HTTPClient: &f.relay.http, HTTPHeader: shown, Subprotocols: []string{reflex.Protocol},
+	conn, response, err := websocket.Dial(ctx, baseURL+path, &websocket.DialOptions{
+		HTTPClient: &f.relay.HTTP, HTTPHeader: auth, Subprotocols: []string{reflex.Protocol},
 	})
 	if err != nil {
-		return nil, notOpened(response, err)
+		return nil, dialError(response, err)
 	}
 	conn.SetReadLimit(maxFrame)
-	if err := f.greet(ctx, conn); err != nil {
-		_ = conn.CloseNow() // the error says it all
+	if err := f.handshake(ctx, conn); err != nil {
+		_ = conn.CloseNow() // err is the cause
 		return nil, err
 	}
 	return conn, nil
 }
 
-// notOpened says why a live socket was not opened.
-func notOpened(response *http.Response, err error) error {
+// dialError classifies a failed WebSocket upgrade.
+func dialError(response *http.Response, err error) error {
 	if response == nil || response.Body == nil {
-		return &awayError{plainly(err)}
+		return &unavailableError{unwrapURLError(err)}
 	}
 	defer response.Body.Close()
-	said, err := io.ReadAll(response.Body) // of which there are a thousand bytes at the most
+	body, err := io.ReadAll(response.Body) // the library limits it to about 1 kB
 	if err != nil {
-		return &awayError{err}
+		return &unavailableError{err}
 	}
-	return rejectionIn(response.Status, said)
+	return responseError(response.Status, body)
 }
 
-// greet says hello, and takes in the welcome.
-func (f *follower) greet(ctx context.Context, conn *websocket.Conn) error {
+// handshake sends hello and handles the welcome.
+func (f *follower) handshake(ctx context.Context, conn *websocket.Conn) error {
 	hello := reflex.Hello{Type: "hello", Protocol: reflex.Protocol, ResumeAfterSeq: &f.after, ResumeCursor: f.cursor}
 	if len(f.types) > 0 {
 		hello.Types = &f.types
@@ -119,43 +118,43 @@ func (f *follower) greet(ctx context.Context, conn *websocket.Conn) error {
 		return err
 	}
 	if err := conn.Write(ctx, websocket.MessageText, text); err != nil {
-		return lost(err)
+		return closeError(err)
 	}
 	_, text, err = conn.Read(ctx)
 	if err != nil {
-		return lost(err)
+		return closeError(err)
 	}
-	_, err = f.take(text)
+	_, err = f.handleFrame(text)
 	return err
 }
 
-// listen takes in frames until the connection ends, and says whether that is all. When
-// ctx ends the relay is told so, and nothing more is taken in.
-func (f *follower) listen(ctx context.Context, conn *websocket.Conn) (done bool, err error) {
-	defer context.AfterFunc(ctx, func() { _ = conn.Close(websocket.StatusNormalClosure, "") })() // it may be gone by now
+// readFrames handles frames until the connection closes or the follower is done. When ctx
+// is canceled, it closes the connection cleanly and discards further frames.
+func (f *follower) readFrames(ctx context.Context, conn *websocket.Conn) (done bool, err error) {
+	defer context.AfterFunc(ctx, func() { _ = conn.Close(websocket.StatusNormalClosure, "") })() // the peer may have disconnected
 	for !done && err == nil {
-		// A read whose context ends breaks the connection off.
-		_, text, lack := conn.Read(context.WithoutCancel(ctx))
+		// Canceling a read would abort the connection without a close frame.
+		_, text, readErr := conn.Read(context.WithoutCancel(ctx))
 		switch {
-		case lack != nil:
-			return false, lost(lack)
+		case readErr != nil:
+			return false, closeError(readErr)
 		case ctx.Err() == nil:
-			done, err = f.take(text)
+			done, err = f.handleFrame(text)
 		}
 	}
 	return done, err
 }
 
-// lost says what the end of a connection means (contract, "Close codes").
-func lost(err error) error {
+// closeError classifies a lost connection as permanent or retryable.
+func closeError(err error) error {
 	closed, ok := errors.AsType[websocket.CloseError](err)
 	if ok && (closed.Code == closedBadHello || closed.Code == closedForbidden) {
-		return fmt.Errorf("the relay does not let this stream be followed: %s", closed.Reason)
+		return fmt.Errorf("cannot follow the stream: %s", closed.Reason)
 	}
-	return &awayError{err}
+	return &unavailableError{err}
 }
 
-// frame is what is looked at of a frame from the relay.
+// frame holds the frame fields that the follower uses.
 type frame struct {
 	Type    string `json:"type"`
 	Seq     uint64 `json:"seq"`
@@ -167,28 +166,28 @@ type frame struct {
 	Message string `json:"message"`
 }
 
-// take takes a frame in, and says whether everything is printed that is to be.
-func (f *follower) take(text []byte) (done bool, err error) {
-	var is frame
-	if err := json.Unmarshal(text, &is); err != nil {
-		return false, fmt.Errorf("the relay sent what is no frame: %w", err)
+// handleFrame processes one frame and reports whether the follower is done.
+func (f *follower) handleFrame(text []byte) (done bool, err error) {
+	var msg frame
+	if err := json.Unmarshal(text, &msg); err != nil {
+		return false, fmt.Errorf("invalid frame from the relay: %w", err)
 	}
-	switch is.Type {
+	switch msg.Type {
 	case "welcome":
-		f.welcomed(is)
+		f.handleWelcome(msg)
 	case "event":
-		if err := f.print(text, is.Cursor); err != nil {
+		if err := f.print(text, msg.Cursor); err != nil {
 			return false, err
 		}
-		f.after = is.Seq
+		f.after = msg.Seq
 	case "replay_complete":
-		f.after = max(f.after, is.UpToSeq)
+		f.after = max(f.after, msg.UpToSeq)
 		f.live = true
 	case "error":
-		return false, fmt.Errorf("the relay does not understand this program: %s", is.Message)
+		return false, fmt.Errorf("the relay reported a protocol error: %s", msg.Message)
 	}
-	if is.Cursor != "" {
-		f.cursor = is.Cursor
+	if msg.Cursor != "" {
+		f.cursor = msg.Cursor
 	}
 	if f.live {
 		err = f.out.Flush()
@@ -196,28 +195,28 @@ func (f *follower) take(text []byte) (done bool, err error) {
 	return f.live && f.once, err
 }
 
-// welcomed takes in the welcome: the stream may be another one than before.
-func (f *follower) welcomed(is frame) {
+// handleWelcome restarts from position 0 if the stream's history has changed.
+func (f *follower) handleWelcome(msg frame) {
 	f.live = false
 	switch {
-	case is.Reset:
-		fmt.Fprintf(f.relay.told, "hearth: %s; it is followed from its start (%s)\n", f.parted(is), is.Reason)
+	case msg.Reset:
+		fmt.Fprintf(f.relay.stderr, "hearth: %s; following from the start (%s)\n", f.resetReason(msg), msg.Reason)
 		f.after, f.cursor = 0, ""
-	case is.HeadSeq == 0 && !f.once && !f.waiting:
-		fmt.Fprintf(f.relay.told, "hearth: the stream %q is not there yet; waiting for its first event\n", f.stream)
+	case msg.HeadSeq == 0 && !f.once && !f.welcomed:
+		fmt.Fprintf(f.relay.stderr, "hearth: stream %q does not exist yet; waiting for its first event\n", f.stream)
 	}
-	f.waiting = true
+	f.welcomed = true
 }
 
-// parted says in what the stream is another one than it was known for.
-func (f *follower) parted(is frame) string {
+// resetReason explains why the follower has to start over.
+func (f *follower) resetReason(msg frame) string {
 	if f.cursor == "" {
-		return fmt.Sprintf("the stream %q ends at %d, before position %d", f.stream, is.HeadSeq, f.after)
+		return fmt.Sprintf("stream %q ends at %d, before position %d", f.stream, msg.HeadSeq, f.after)
 	}
-	return fmt.Sprintf("the stream %q is another one than before, as after the restore of a backup", f.stream)
+	return fmt.Sprintf("the history of stream %q has changed, possibly by a restore", f.stream)
 }
 
-// print prints an event's frame as a line: its envelope, without what makes it a frame.
+// print writes an event's envelope as one line, without the frame's own fields.
 func (f *follower) print(text []byte, cursor string) error {
 	envelope, ok := bytes.CutPrefix(text, []byte(`{"type":"event",`))
 	if cursor != "" {
@@ -226,7 +225,7 @@ func (f *follower) print(text []byte, cursor string) error {
 		envelope = bytes.TrimSuffix(envelope, []byte("}"))
 	}
 	if !ok {
-		return errors.New("the relay sent an event in another form than this program knows")
+		return errors.New("the relay sent an event in an unexpected format")
 	}
 	for _, part := range [][]byte{{'{'}, envelope, []byte("}\n")} {
 		if _, err := f.out.Write(part); err != nil {

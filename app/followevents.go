@@ -20,23 +20,25 @@ import (
 	"hearth/relay/reflex"
 )
 
-type followCommand struct {
-	eventFlags
-	Stream string   `arg:"" name:"stream" help:"The stream to follow. It need not be there yet."`
-	Type   []string `help:"Events of this type alone; repeat it for more." placeholder:"TYPE" sep:"none"`
-	After  uint64   `help:"Begin behind this position (default: at the stream's start)." placeholder:"SEQ" xor:"begin"`
-	Last   *uint    `help:"Begin with the last so many events." placeholder:"N" xor:"begin"`
-	Once   bool     `help:"Stop behind what there is now."`
-	NoData bool     `help:"Leave out the bytes of opaque entries."`
+type Follow struct {
+	flags_
+	Stream string   `arg:"" name:"stream" help:"Stream to follow. It does not have to exist yet."`
+	Type   []string `help:"Print only events of this type; repeatable." placeholder:"TYPE" sep:"none"`
+	After  uint64   `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ" xor:"begin"`
+	Last   *uint    `help:"Start with the last N events." placeholder:"N" xor:"begin"`
+	Once   bool     `help:"Exit after printing the existing events."`
+	NoData bool     `help:"Omit the data of opaque entries."`
 }
 
-// Help is what --help says beyond the flags.
-func (followCommand) Help() string {
-	return `Prints the events of a stream as they come, each as a line of JSON: its position, id, time, actor and what caused it, and the event itself. First comes what is there already. A stream of opaque entries shows as events of the type "entry".
+// Help returns the detailed help text.
+func (Follow) Help() string {
+	return `Prints the existing events of a stream, then new ones as they arrive. Each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry".
 
-If the relay goes away it is waited for, and the stream is followed on from where it was: no event is missed, and none comes twice. Where the stream is another one afterwards, as it can be once a backup was restored, that is told on standard error, and it is followed from its start. An interrupt ends it, and so does whoever reads its output and stops.
+If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
 
-What happens on the relay itself is on the stream _relay.
+The command exits when it is interrupted or its output is closed.
+
+System events are published to the stream _relay.
 
 Examples:
 
@@ -46,68 +48,68 @@ Examples:
   hearth follow _relay --type stream_moved`
 }
 
-// Run follows a stream until ctx ends, or nobody reads any more what it prints.
-func (c followCommand) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.reach(ctx)
+// Run follows a stream until ctx is canceled or standard output is closed.
+func (c Follow) Run(ctx context.Context, out io.Writer) error {
+	relay, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer relay.close()
-	// Whoever read what is printed may go: that is a good end.
+	// A closed output pipe is a normal way to exit.
 	signal.Ignore(syscall.SIGPIPE)
-	ctx, gone := context.WithCancel(ctx)
-	defer gone()
-	defer whenUnread(os.Stdout, gone)()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer onReaderClosed(os.Stdout, cancel)()
 
 	f := &follower{
 		relay: relay, stream: c.Stream, types: c.Type, once: c.Once, withoutData: c.NoData, after: c.After,
-		out: bufio.NewWriterSize(out, 64<<10), // a hundred events of a replay a write
+		out: bufio.NewWriterSize(out, 64<<10), // about 100 replayed events per write
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- f.run(ctx, c.Last) }()
 	select {
 	case err = <-ended:
 	case <-ctx.Done():
-		// Who reads this may stand still, and the follower with him.
+		// The follower may be blocked writing to a stalled reader.
 		select {
 		case err = <-ended:
-		case <-time.After(goodbyeTime):
+		case <-time.After(closeTimeout):
 		}
 	}
 	if ctx.Err() != nil || errors.Is(err, syscall.EPIPE) {
 		return nil
 	}
-	return refusal(err)
+	return userError(err)
 }
 
-// goodbyeTime is how long whoever interrupts this waits at the most for the relay to
-// hear of it, and for what is being printed.
-const goodbyeTime = 2 * time.Second
+// closeTimeout limits the wait for the close handshake and pending output after an
+// interrupt.
+const closeTimeout = 2 * time.Second
 
-// run follows the stream, from the last so many events on unless last is nil.
+// run follows the stream. If last is not nil, it starts with the last *last events.
 func (f *follower) run(ctx context.Context, last *uint) error {
 	if last != nil {
-		if err := f.relay.persist(ctx, func() error { return f.beginAtLast(ctx, *last) }); err != nil {
+		if err := f.relay.retry(ctx, func() error { return f.startAtLast(ctx, *last) }); err != nil {
 			return err
 		}
 	}
 	return f.follow(ctx)
 }
 
-// cursorHeader is in which a page says where it ends.
+// cursorHeader carries the cursor at the end of a page.
 const cursorHeader = "Hearth-Cursor"
 
-// beginAtLast finds the position behind which there are so many events.
-func (f *follower) beginAtLast(ctx context.Context, many uint) error {
-	if len(f.types) == 0 || many == 0 {
+// startAtLast sets f.after so that the last n matching events are printed.
+func (f *follower) startAtLast(ctx context.Context, n uint) error {
+	if len(f.types) == 0 || n == 0 {
 		_, header, err := f.page(ctx, url.Values{"last": {"1"}})
 		if head, err := protocol.ParseCursor(header.Get(cursorHeader)); err == nil {
-			f.after = head.Seq - min(head.Seq, uint64(many))
+			f.after = head.Seq - min(head.Seq, uint64(n))
 		}
 		return err
 	}
-	for before := ""; many > 0; {
-		q := url.Values{"last": {strconv.FormatUint(uint64(min(many, reflex.MaxLimit)), 10)}}
+	for before := ""; n > 0; {
+		q := url.Values{"last": {strconv.FormatUint(uint64(min(n, reflex.MaxLimit)), 10)}}
 		if before != "" {
 			q.Set("before_seq", before)
 		}
@@ -118,9 +120,9 @@ func (f *follower) beginAtLast(ctx context.Context, many uint) error {
 		if len(seqs) > 0 {
 			f.after = seqs[0] - 1
 		}
-		many -= uint(len(seqs))
-		if before = linked(header, "prev", "before_seq"); before == "" {
-			if many > 0 {
+		n -= uint(len(seqs))
+		if before = linkParam(header, "prev", "before_seq"); before == "" {
+			if n > 0 {
 				f.after = 0
 			}
 			return nil
@@ -129,19 +131,19 @@ func (f *follower) beginAtLast(ctx context.Context, many uint) error {
 	return nil
 }
 
-// page asks for a page and returns the positions of its events.
+// page fetches a page and returns the positions of its events.
 func (f *follower) page(ctx context.Context, q url.Values) (seqs []uint64, header http.Header, err error) {
 	q["type"] = f.types
 	q.Set("data", "none")
-	answer, header, err := f.relay.ask(ctx, http.MethodGet, streamPath(f.stream, "events?")+q.Encode(), nil)
+	data, header, err := f.relay.do(ctx, http.MethodGet, streamPath(f.stream, "events?")+q.Encode(), nil)
 	if err != nil {
 		return nil, nil, err
 	}
 	var list []struct {
 		Seq uint64 `json:"seq"`
 	}
-	if err := json.Unmarshal(answer, &list); err != nil {
-		return nil, nil, fmt.Errorf("the relay's answer cannot be read: %w", err)
+	if err := json.Unmarshal(data, &list); err != nil {
+		return nil, nil, fmt.Errorf("invalid response from the relay: %w", err)
 	}
 	for _, e := range list {
 		seqs = append(seqs, e.Seq)
@@ -149,12 +151,12 @@ func (f *follower) page(ctx context.Context, q url.Values) (seqs []uint64, heade
 	return seqs, header, nil
 }
 
-// linked returns a parameter of the address to which a list goes on, as the header Link
-// has it (RFC 8288); empty if it does not.
-func linked(header http.Header, relation, parameter string) string {
+// linkParam returns a query parameter of the Link header (RFC 8288) with the given
+// relation, or "" if there is none.
+func linkParam(header http.Header, relation, parameter string) string {
 	for _, link := range header.Values("Link") {
-		target, said, _ := strings.Cut(link, ">")
-		if strings.Contains(said, `rel="`+relation+`"`) {
+		target, params, _ := strings.Cut(link, ">")
+		if strings.Contains(params, `rel="`+relation+`"`) {
 			if u, err := url.Parse(strings.TrimPrefix(target, "<")); err == nil {
 				return u.Query().Get(parameter)
 			}

@@ -9,22 +9,22 @@ import (
 	"hearth/relay/console"
 )
 
-// serviceType is the name of the protocol in DNS-SD (RFC 6763, section 7), so
-// that every client of the protocol can find every relay.
+// serviceType is the DNS-SD service name (RFC 6763, section 7). It names the protocol, so
+// that any client can find any implementation.
 const serviceType = "_efema._tcp"
 
-// What a relay says of itself beside its address.
+// TXT record keys and values.
 const (
-	txtID    = "id"   // its id
-	txtName  = "name" // its name
-	txtKey   = "key"  // whether it takes visitors with a key only
-	txtNoKey = "0"    // it takes everyone
-	txtAKey  = "1"
+	txtID          = "id"
+	txtName        = "name"
+	txtKey         = "key" // whether clients need a key
+	txtKeyOptional = "0"
+	txtKeyRequired = "1"
 )
 
-// relaysOf tells the services found on the network as relays; self is the id of
-// the one that asks, if it is one.
-func relaysOf(found []discovery.Found, self string) []console.FoundRelay {
+// toRelays converts discovered services to relays. self is the local relay's ID, or
+// empty.
+func toRelays(found []discovery.Found, self string) []console.FoundRelay {
 	names := make(map[string]int)
 	relays := make([]console.FoundRelay, 0, len(found))
 	for _, f := range found {
@@ -43,48 +43,46 @@ func relaysOf(found []discovery.Found, self string) []console.FoundRelay {
 	}
 	for i, r := range relays {
 		if names[r.Name] > 1 {
-			relays[i].Name = printable(found[i].Instance) // which no other on its network has
+			relays[i].Name = printable(found[i].Instance) // unique on its network
 		}
 	}
 	return relays
 }
 
-// nameOf is what a relay calls itself, with the number that it has on the
-// network where others do so too.
+// nameOf returns a relay's name, including the number added after a name conflict.
 func nameOf(f discovery.Found) string {
 	name, instance := printable(f.TXT[txtName]), printable(f.Instance)
-	if strings.HasPrefix(instance, name) { // also where it does not say
+	if strings.HasPrefix(instance, name) { // also true if the TXT record has no name
 		return instance
 	}
 	return name
 }
 
-// keyOf is what a relay says of keys.
+// keyOf returns whether a relay says that it requires a key.
 func keyOf(f discovery.Found) console.KeyNeed {
 	switch f.TXT[txtKey] {
-	case txtNoKey:
+	case txtKeyOptional:
 		return console.KeyNotNeeded
-	case txtAKey:
+	case txtKeyRequired:
 		return console.KeyNeeded
 	default:
 		return console.KeyNotTold
 	}
 }
 
-// urlsOf says how a service is reached: under those of its addresses that work
-// on every machine, or, where there are none, under those that work on this one.
+// urlsOf returns a service's routable URLs, or its link-local ones if it has no others.
 func urlsOf(f discovery.Found) []string {
-	urls := []string{} // in JSON none are [], not null
+	urls := []string{} // encodes as [], not null
 	addrs := f.Addresses
-	if slices.ContainsFunc(addrs, usable) {
-		addrs = slices.DeleteFunc(slices.Clone(addrs), func(a netip.Addr) bool { return !usable(a) })
+	if slices.ContainsFunc(addrs, isRoutable) {
+		addrs = slices.DeleteFunc(slices.Clone(addrs), func(a netip.Addr) bool { return !isRoutable(a) })
 	}
 	for _, a := range addrs {
-		urls = append(urls, urlOf(place{a, uint16(f.Port)}))
+		urls = append(urls, urlOf(listenAddr{a, uint16(f.Port)}))
 	}
 	return urls
 }
 
-// usable says whether an address makes a URL that works on every machine: a
-// link-local one of IPv6 would need the zone, which is another one on each.
-func usable(a netip.Addr) bool { return a.Is4() || !a.IsLinkLocalUnicast() }
+// isRoutable reports whether a works without a zone. IPv6 link-local addresses need one,
+// and it differs between machines.
+func isRoutable(a netip.Addr) bool { return a.Is4() || !a.IsLinkLocalUnicast() }

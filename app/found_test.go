@@ -10,11 +10,9 @@ import (
 	"hearth/relay/console"
 )
 
-// What the network says is told so that it cannot steer a terminal, with the
-// addresses that work from any machine, with this relay known as itself, and
-// relays of one name told apart by the number that they have on the network.
-// One that says nothing of keys is not told to need one.
-func TestRelaysOf(t *testing.T) {
+// ToRelays removes control characters, prefers routable addresses, marks the local relay
+// and disambiguates equal names. A missing key record means unknown.
+func TestToRelays(t *testing.T) {
 	found := []discovery.Found{
 		{
 			Instance: "Hearth (2)", Host: "hearth-01.local", Port: 2451,
@@ -47,12 +45,12 @@ func TestRelaysOf(t *testing.T) {
 		{Name: "c [47]", Host: "d.local", URLs: []string{}},
 		{Name: "d [48]", Host: "e.local", URLs: []string{}},
 	}
-	if diff := cmp.Diff(want, relaysOf(found, "0123")); diff != "" {
+	if diff := cmp.Diff(want, toRelays(found, "0123")); diff != "" {
 		t.Error(diff)
 	}
-	for _, r := range relaysOf(found, "") {
+	for _, r := range toRelays(found, "") {
 		if r.Self {
-			t.Errorf("%s is taken for oneself by nobody", r.Name)
+			t.Errorf("%s has Self set without a local ID", r.Name)
 		}
 	}
 }

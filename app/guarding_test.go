@@ -5,22 +5,21 @@ import (
 	"testing"
 )
 
-// Names, web origins and proxies that the settings file names are let in, and no
-// others.
+// Hosts, origins and proxies are accepted only if the settings file lists them.
 func TestGuardFollowsSettings(t *testing.T) {
-	kept, err := parseSettings([]byte(`{"port": 0, "hosts": ["nas.example"],
+	saved, err := parseFile([]byte(`{"port": 0, "hosts": ["nas.example"],
 		"allowed_origins": ["https://notes.example"], "trusted_proxies": ["127.0.0.0/8"]}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	trusting, plain := open(t, kept), open(t, keptSettings{Port: new(0)})
+	trusting, plain := startServer(t, saved), startServer(t, file_{Port: new(0)})
 	for name, set := range map[string]func(*http.Request){
 		"host":   func(r *http.Request) { r.Host = "nas.example" },
 		"origin": func(r *http.Request) { r.Header.Set("Origin", "https://notes.example") },
 		"proxy":  func(r *http.Request) { r.Header.Set("X-Forwarded-For", "127.0.0.1") },
 	} {
-		for h, want := range map[*home]int{trusting: http.StatusOK, plain: http.StatusForbidden} {
-			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, h.running().URL+"/health", http.NoBody)
+		for srv, want := range map[*server_]int{trusting: http.StatusOK, plain: http.StatusForbidden} {
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, srv.state().URL+"/health", http.NoBody)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -37,11 +36,10 @@ func TestGuardFollowsSettings(t *testing.T) {
 	}
 }
 
-// What cannot be meant is told with its name.
 func TestGuardSettingsAreChecked(t *testing.T) {
 	for _, text := range []string{`{"hosts": "nas.example"}`, `{"trusted_proxies": ["proxy.example"]}`} {
-		if _, err := parseSettings([]byte(text)); err == nil {
-			t.Errorf("%s was taken", text)
+		if _, err := parseFile([]byte(text)); err == nil {
+			t.Errorf("%s accepted, want an error", text)
 		}
 	}
 }

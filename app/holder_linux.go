@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// portHolder says which program listens at a port, or nothing: only root sees
-// the sockets of other users' programs.
-func portHolder(port uint16) string {
+// portOwner describes the process listening on port, or returns "" if it is unknown. Only
+// root can see other users' sockets.
+func portOwner(port uint16) string {
 	sockets := make(map[string]bool)
 	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
 		addListening(sockets, table, port)
@@ -38,15 +38,15 @@ func portHolder(port uint16) string {
 	return ""
 }
 
-// addListening adds the sockets that listen at a port, as the links to them in
-// /proc name them (proc_net_tcp in the kernel's documentation).
+// addListening adds the sockets listening on port, named like their links in /proc. See
+// proc_net_tcp in the kernel documentation.
 func addListening(sockets map[string]bool, table string, port uint16) {
-	// The columns of a line.
+	// Column indexes.
 	const (
 		local  = 1 // address:port in hexadecimal
 		state  = 3
 		inode  = 9
-		listen = "0A" // the state of a socket that listens
+		listen = "0A" // the TCP_LISTEN state
 	)
 	f, err := os.Open(table)
 	if err != nil {

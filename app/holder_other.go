@@ -2,6 +2,5 @@
 
 package main
 
-// portHolder says which program listens at a port, or nothing where the system
-// is not asked for it.
-func portHolder(uint16) string { return "" }
+// portOwner returns "": the lookup is implemented only on Linux.
+func portOwner(uint16) string { return "" }

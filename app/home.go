@@ -16,192 +16,190 @@ import (
 	"hearth/relay/console"
 )
 
-// stopPatience is how long a stop may take before what still goes on is cut
-// off. Whoever asked for it has been promised 5 s.
-const stopPatience = 4 * time.Second
+// stopTimeout limits a graceful shutdown, so that the process exits within 5 s.
+const stopTimeout = 4 * time.Second
 
-// home is a relay at home on this machine: with the places where it listens,
-// its announcement on the network, and the owner's settings. It is the
-// console.Console that the window shows.
-type home struct {
-	console.Relay // what the relay knows of itself; home adds the rest
+// server is a running relay with its listeners, mDNS announcement and settings. It
+// implements [console.Console].
+type server_ struct {
+	console.Relay // Server adds the network and settings methods
 	console.Archives
 	console.Automations
 
-	relay   *relay.Relay
-	log     *slog.Logger
-	book    *logbook
-	login   *autostart
-	network *network
-	changes *broadcast
-	serves  sync.WaitGroup
-	follows sync.WaitGroup // the machine's networks
-	quit    chan struct{}  // closed on the way to the end
-	failed  chan error
-	close   func() error
+	relay      *relay.Relay
+	log        *slog.Logger
+	logs       *logBuffer
+	login      *manager_
+	node       *node
+	changes    *broadcast
+	serveGroup sync.WaitGroup
+	watchGroup sync.WaitGroup
+	quit       chan struct{} // closed when shutdown starts
+	failed     chan error
+	close      func() error
 
-	mu        sync.Mutex // one change at a time
+	mu        sync.Mutex // serializes changes
 	settings  settings
 	listeners []net.Listener
 	run       runFile
-	stopping  bool // nothing is changed any more
+	stopping  bool // rejects further changes
 }
 
-var _ console.Console = (*home)(nil)
+var _ console.Console = (*server_)(nil)
 
-// homeOptions are what a home needs beside its settings.
-type homeOptions struct {
+// options configures [Start].
+type options_ struct {
 	Logger *slog.Logger
-	Book   *logbook   // what the logger keeps; nil keeps nothing
-	Window bool       // whether it is shown in a window
-	Login  *autostart // the start at login; nil for none
+	Logs   *logBuffer // the buffer behind Logger; may be nil
+	Window bool       // whether this process shows a window
+	Login  *manager_  // may be nil
 }
 
-// openHome opens the relay on its data, listens, and tells the owner's commands
-// and the network. Close it after use.
-func openHome(ctx context.Context, s settings, o homeOptions) (*home, error) {
-	// Whoever read the log may go: that is no reason to end.
+// start opens the relay, listens, writes the run file and announces the relay if it is
+// open to the network. The caller must close the server.
+func start_(ctx context.Context, s settings, o options_) (*server_, error) {
+	// Keep running if the reader of the log exits.
 	signal.Ignore(syscall.SIGPIPE)
 	values := s.values()
-	var n *network // asked once the relay serves, and known by then
+	var n *node // set before the relay serves requests
 	r, err := relay.Open(ctx, s.folder.Value, relay.Options{
 		Name: values.Name.Value, Version: version, Logger: o.Logger,
 		HostNames: func() []string { return n.hosts() },
-		Hosts:     s.kept.Hosts, Origins: s.kept.AllowedOrigins, TrustedProxies: s.kept.TrustedProxies,
-		Backups: s.backupPlan(), Happenings: s.happenings(), Automations: s.kept.Automations.options(),
+		Hosts:     s.saved.Hosts, Origins: s.saved.AllowedOrigins, TrustedProxies: s.saved.TrustedProxies,
+		Backups: s.backupPlan(), Happenings: s.systemEvents(), Automations: s.saved.Automations.options(),
 	})
 	if err != nil {
 		return nil, err
 	}
-	n = newNetwork(r.ID(), s.folder.Value, o.Logger)
-	h := &home{
+	n = newNode(r.ID(), s.folder.Value, o.Logger)
+	srv := &server_{
 		Relay:       r.Console(),
 		Archives:    r.Archives(),
 		Automations: r.Automations(),
 		relay:       r,
 		log:         o.Logger,
-		book:        o.Book,
+		logs:        o.Logs,
 		login:       o.Login,
-		network:     n,
-		changes:     newBroadcast(r.Console(), n, o.Book),
+		node:        n,
+		changes:     newBroadcast(r.Console(), n, o.Logs),
 		quit:        make(chan struct{}),
 		failed:      make(chan error, 1),
 		settings:    s,
 		run:         runFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
 	}
-	h.close = sync.OnceValue(h.shut)
-	// One that is there was left behind by a relay that died.
+	srv.close = sync.OnceValue(srv.stop)
+	// An existing run file was left by a crash.
 	if err := removeRunFile(s.folder.Value); err != nil {
-		return nil, errors.Join(err, h.Close())
+		return nil, errors.Join(err, srv.Close())
 	}
-	listeners, err := listen(ctx, s.place())
+	listeners, err := listen(ctx, s.listenAddr())
 	if err != nil {
-		return nil, errors.Join(err, h.Close())
+		return nil, errors.Join(err, srv.Close())
 	}
 	r.SetOpen(values.Open.Value)
-	r.ShowOwner(h)
-	h.serve(listeners)
-	if err := h.tell(); err != nil {
-		return nil, errors.Join(err, h.Close())
+	r.ShowOwner(srv)
+	srv.serve(listeners)
+	if err := srv.publishState(); err != nil {
+		return nil, errors.Join(err, srv.Close())
 	}
-	h.follows.Go(h.follow)
-	return h, nil
+	srv.watchGroup.Go(srv.watchAddresses)
+	return srv, nil
 }
 
-// Failed gets an error when the relay cannot go on.
-func (h *home) Failed() <-chan error { return h.failed }
+// Failed returns a channel that receives an error if the server cannot continue.
+func (srv *server_) Failed() <-chan error { return srv.failed }
 
-// Close stops the relay: no new visitors, goodbye on the network, an answer for
-// whoever waits, everything in one file. Whoever calls it once more, as the
-// window and those who give it up may, waits for the same end.
-func (h *home) Close() error { return h.close() }
+// Close stops the relay: it refuses new connections, withdraws the mDNS announcement,
+// answers pending long polls and checkpoints the database. Further calls wait for the
+// first one and return its result.
+func (srv *server_) Close() error { return srv.close() }
 
-func (h *home) shut() error {
-	close(h.quit)
-	h.follows.Wait()
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), stopPatience)
+func (srv *server_) stop() error {
+	close(srv.quit)
+	srv.watchGroup.Wait()
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	err := removeRunFile(h.settings.folder.Value)
-	var goodbye sync.WaitGroup
-	goodbye.Go(func() { h.network.close() })
-	err = errors.Join(err, h.relay.Shutdown(ctx))
-	goodbye.Wait()
-	h.serves.Wait()
-	h.changes.close()
+	err := removeRunFile(srv.settings.folder.Value)
+	var withdrawal sync.WaitGroup
+	withdrawal.Go(func() { srv.node.close() })
+	err = errors.Join(err, srv.relay.Shutdown(ctx))
+	withdrawal.Wait()
+	srv.serveGroup.Wait()
+	srv.changes.close()
 	return err
 }
 
-// running says how the relay is reached.
-func (h *home) running() runFile {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.run
+// state returns the current contents of the run file.
+func (srv *server_) state() runFile {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	return srv.run
 }
 
-// serve lets the relay serve what comes through the listeners from now on, and
-// nothing any more through those before. h.mu is held, or h is not shared yet.
-func (h *home) serve(listeners []net.Listener) {
-	before := h.listeners
-	h.listeners = listeners
+// serve starts serving on listeners and closes the previous ones. The caller must hold
+// srv.mu once srv is shared.
+func (srv *server_) serve(listeners []net.Listener) {
+	before := srv.listeners
+	srv.listeners = listeners
 	for _, l := range listeners {
-		h.serves.Go(func() {
-			if err := h.relay.Serve(l); err != nil {
-				h.fail(fmt.Errorf("the relay cannot listen at %s any more: %w", placeOf(l), err))
+		srv.serveGroup.Go(func() {
+			if err := srv.relay.Serve(l); err != nil {
+				srv.fail(fmt.Errorf("stopped listening on %s: %w", listenerAddr(l), err))
 			}
 		})
 	}
 	closeAll(before)
 }
 
-// fail says that the relay cannot go on.
-func (h *home) fail(err error) {
+// fail reports a fatal error.
+func (srv *server_) fail(err error) {
 	select {
-	case h.failed <- err:
-	default: // one failure ends it as well as two
+	case srv.failed <- err:
+	default: // one error is enough to stop the server
 	}
 }
 
-// tell tells the owner's commands and the network how the relay is reached now.
-// h.mu is held, or h is not shared yet.
-func (h *home) tell() error {
-	places := placesOf(h.listeners)
-	values := h.settings.values()
+// publishState updates the mDNS announcement and the run file. The caller must hold
+// srv.mu once srv is shared.
+func (srv *server_) publishState() error {
+	addrs := listenerAddrs(srv.listeners)
+	values := srv.settings.values()
 	switch {
 	case !values.Open.Value:
-		h.network.quiet("The relay is for this machine only.")
-	case !reachable(places):
-		h.network.quiet("The relay listens at an address of this machine only.")
+		srv.node.withdraw("The relay is for this machine only.")
+	case !reachable(addrs):
+		srv.node.withdraw("The relay listens on a loopback address only.")
 	default:
-		h.network.announce(announcing{
-			name: values.Name.Value, place: places[0], interfaces: values.Interfaces.Value, advertise: values.Advertise.Value,
+		srv.node.announce(announcement_{
+			name: values.Name.Value, listen: addrs[0], interfaces: values.Interfaces.Value, advertise: values.Advertise.Value,
 		})
 	}
-	h.run = h.reached()
-	h.log.Info("listening", "urls", h.run.URLs, "open", h.run.Open)
-	return h.run.write(h.settings.folder.Value)
+	srv.run = srv.currentState()
+	srv.log.Info("listening", "urls", srv.run.URLs, "open", srv.run.Open)
+	return srv.run.write(srv.settings.folder.Value)
 }
 
-// reachable says whether other machines reach any of the places.
-func reachable(places []place) bool {
-	for _, p := range places {
-		if !p.private() {
+// reachable reports whether other machines can reach any of addrs.
+func reachable(addrs []listenAddr) bool {
+	for _, p := range addrs {
+		if !p.isLoopback() {
 			return true
 		}
 	}
 	return false
 }
 
-func placesOf(listeners []net.Listener) []place {
-	places := make([]place, 0, len(listeners))
+func listenerAddrs(listeners []net.Listener) []listenAddr {
+	addrs := make([]listenAddr, 0, len(listeners))
 	for _, l := range listeners {
-		places = append(places, placeOf(l))
+		addrs = append(addrs, listenerAddr(l))
 	}
-	return places
+	return addrs
 }
 
-// closeAll closes listeners. One that cannot be closed is closed already.
+// closeAll closes listeners. An error means that a listener is already closed.
 func closeAll(listeners []net.Listener) {
 	for _, l := range listeners {
 		_ = l.Close()

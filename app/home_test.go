@@ -23,195 +23,192 @@ import (
 	"hearth/relay/console"
 )
 
-// A new port is listened at before the old one is given up, is kept, and is
-// told to the owner's commands.
+// A port change moves the listener and updates the settings and the run file.
 func TestChangePort(t *testing.T) {
-	h := open(t, keptSettings{Port: new(freePort(t))})
-	old, port := h.running().URL, freePort(t)
-	said := change(t, h, console.Change{Port: &port})
+	srv := startServer(t, file_{Port: new(freePort(t))})
+	old, port := srv.state().URL, freePort(t)
+	summary := mustChange(t, srv, console.Change{Port: &port})
 	url := fmt.Sprintf("http://127.0.0.1:%d", port)
-	if !strings.Contains(said, url) {
-		t.Errorf("it says %q", said)
+	if !strings.Contains(summary, url) {
+		t.Errorf("unexpected summary %q", summary)
 	}
-	wantReach(t, url, true)
-	wantReach(t, old, false)
-	if run := readRun(t, h); run.URL != url || !slices.Equal(run.URLs, []string{url}) {
-		t.Errorf("the owner's commands are told %+v", run)
+	wantReachable(t, url, true)
+	wantReachable(t, old, false)
+	if run := readRun(t, srv); run.URL != url || !slices.Equal(run.URLs, []string{url}) {
+		t.Errorf("unexpected run file: %+v", run)
 	}
-	if kept := readKept(t, h); kept.Port == nil || *kept.Port != port {
-		t.Errorf("kept %+v", kept)
+	if saved := readSaved(t, srv); saved.Port == nil || *saved.Port != port {
+		t.Errorf("unexpected saved settings: %+v", saved)
 	}
-	wantOrigin(t, h, func(v console.Values) console.Origin { return v.Port.Origin }, console.OriginFile)
+	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Port.Origin }, console.OriginFile)
 }
 
-// A port that is taken changes nothing, and is named.
-func TestChangePortTaken(t *testing.T) {
-	h := open(t, keptSettings{Port: new(freePort(t))})
-	before := h.running()
+// A port that is in use is reported and changes nothing.
+func TestChangePortInUse(t *testing.T) {
+	srv := startServer(t, file_{Port: new(freePort(t))})
+	before := srv.state()
 	other, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	port := int(placeOf(other).port)
-	_, err = h.Change(t.Context(), console.Change{Port: &port, Name: new("New")})
+	port := int(listenerAddr(other).port)
+	_, err = srv.Change(t.Context(), console.Change{Port: &port, Name: new("New")})
 	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is in use", port)) {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got %v, want a port-in-use error", err)
 	}
-	wantSame(t, h, before)
+	wantUnchanged(t, srv, before)
 }
 
-// Opening and closing the relay keeps its port. While it is closed, the network
-// does not even get a connection.
+// Opening and closing the relay keeps its port. A closed relay refuses connections from
+// the network.
 func TestChangeOpen(t *testing.T) {
-	h := open(t, keptSettings{Port: new(0)})
-	url := h.running().URL
-	far := farURLs(t, url)
+	srv := startServer(t, file_{Port: new(0)})
+	url := srv.state().URL
+	external := networkURLs(t, url)
 	for _, isOpen := range []bool{true, false, true, false} {
-		said := change(t, h, console.Change{Open: &isOpen})
-		if want := "Only this machine"; strings.HasPrefix(said, want) == isOpen {
-			t.Errorf("open %t: it says %q", isOpen, said)
+		summary := mustChange(t, srv, console.Change{Open: &isOpen})
+		if want := "Only this machine"; strings.HasPrefix(summary, want) == isOpen {
+			t.Errorf("open %t: unexpected summary %q", isOpen, summary)
 		}
-		o, err := h.Overview(t.Context())
+		o, err := srv.Overview(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o.Open != isOpen || o.URLs[len(o.URLs)-1] != url || (len(o.URLs) > 1) != (isOpen && len(far) > 0) {
-			t.Errorf("open %t: the overview says %t at %v", isOpen, o.Open, o.URLs)
+		if o.Open != isOpen || o.URLs[len(o.URLs)-1] != url || (len(o.URLs) > 1) != (isOpen && len(external) > 0) {
+			t.Errorf("open %t: overview has Open %t, URLs %v", isOpen, o.Open, o.URLs)
 		}
-		wantReach(t, url, true)
-		for _, u := range far {
-			wantReach(t, u, isOpen)
+		wantReachable(t, url, true)
+		for _, u := range external {
+			wantReachable(t, u, isOpen)
 		}
-		around, err := h.Neighbourhood(t.Context())
+		status, err := srv.Neighbourhood(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if quiet := "The relay is for this machine only."; (around.Quiet == quiet) == isOpen {
-			t.Errorf("open %t: the network is told %+v", isOpen, around)
+		if quiet := "The relay is for this machine only."; (status.Quiet == quiet) == isOpen {
+			t.Errorf("open %t: unexpected network status %+v", isOpen, status)
 		}
-		if kept := readKept(t, h); kept.Open == nil || *kept.Open != isOpen {
-			t.Errorf("open %t: kept %+v", isOpen, kept)
+		if saved := readSaved(t, srv); saved.Open == nil || *saved.Open != isOpen {
+			t.Errorf("open %t: unexpected saved settings %+v", isOpen, saved)
 		}
 	}
 }
 
-// Where another program holds the port at an address of the network, the relay
-// goes back to where it was.
-func TestChangeOpenTaken(t *testing.T) {
-	h := open(t, keptSettings{Port: new(0)})
-	before := h.running()
-	far := farURLs(t, before.URL)
-	if len(far) == 0 {
-		t.Skip("this machine is on no network")
+// If the port is in use on a network address, the relay returns to its old address.
+func TestChangeOpenPortInUse(t *testing.T) {
+	srv := startServer(t, file_{Port: new(0)})
+	before := srv.state()
+	external := networkURLs(t, before.URL)
+	if len(external) == 0 {
+		t.Skip("needs a network interface")
 	}
-	other, err := net.Listen("tcp", strings.TrimPrefix(far[0], "http://"))
+	other, err := net.Listen("tcp", strings.TrimPrefix(external[0], "http://"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	if said, err := h.Change(t.Context(), console.Change{Open: new(true)}); err == nil {
-		t.Errorf("it says %q", said)
+	if summary, err := srv.Change(t.Context(), console.Change{Open: new(true)}); err == nil {
+		t.Errorf("got %q, want an error", summary)
 	}
-	wantSame(t, h, before)
+	wantUnchanged(t, srv, before)
 	select {
-	case err := <-h.Failed():
+	case err := <-srv.Failed():
 		t.Error(err)
 	default:
 	}
 }
 
-// A new name is everywhere at once.
+// A new name applies immediately.
 func TestChangeName(t *testing.T) {
-	h := open(t, keptSettings{})
-	changed, stop := h.Changes()
+	srv := startServer(t, file_{})
+	changed, stop := srv.Changes()
 	defer stop()
-	said := change(t, h, console.Change{Name: new("  Küche ")})
-	if !strings.Contains(said, `"Küche"`) {
-		t.Errorf("it says %q", said)
+	summary := mustChange(t, srv, console.Change{Name: new("  Küche ")})
+	if !strings.Contains(summary, `"Küche"`) {
+		t.Errorf("unexpected summary %q", summary)
 	}
-	wantPulse(t, changed)
-	if o, err := h.Overview(t.Context()); err != nil || o.Name != "Küche" {
-		t.Errorf("the overview says %q, %v", o.Name, err)
+	wantSignal(t, changed)
+	if o, err := srv.Overview(t.Context()); err != nil || o.Name != "Küche" {
+		t.Errorf("overview name = %q, %v, want Küche", o.Name, err)
 	}
-	if run := readRun(t, h); run.Name != "Küche" {
-		t.Errorf("the owner's commands are told %q", run.Name)
+	if run := readRun(t, srv); run.Name != "Küche" {
+		t.Errorf("run file name = %q, want Küche", run.Name)
 	}
 	for _, name := range []string{"", "\t", "a\x00", strings.Repeat("x", maxNameBytes+1)} {
-		before := h.running()
-		if said, err := h.Change(t.Context(), console.Change{Name: &name}); err == nil {
-			t.Errorf("%q: it says %q", name, said)
+		before := srv.state()
+		if summary, err := srv.Change(t.Context(), console.Change{Name: &name}); err == nil {
+			t.Errorf("%q: got %q, want an error", name, summary)
 		}
-		wantSame(t, h, before)
+		wantUnchanged(t, srv, before)
 	}
 }
 
-// What was given for this run is not changed in it.
-func TestChangeFixed(t *testing.T) {
+// Settings from flags or the environment cannot be changed.
+func TestChangeOverridden(t *testing.T) {
 	folder := t.TempDir()
-	h := openWith(t, givens{
-		name:   given[string]{new("Given"), console.OriginFlag},
-		place:  given[place]{&place{addr: loopback}, console.OriginEnvironment},
+	srv := startServerWith(t, overrides{
+		name:   override[string]{new("Given"), console.OriginFlag},
+		listen: override[listenAddr]{&listenAddr{addr: loopback}, console.OriginEnvironment},
 		folder: console.Value[string]{Value: folder, Origin: console.OriginFlag},
-	}, keptSettings{Name: new("Kept"), Open: new(true)})
-	before := h.running()
+	}, file_{Name: new("Kept"), Open: new(true)})
+	before := srv.state()
 	for name, c := range map[string]console.Change{
 		"name": {Name: new("New")}, "port": {Port: new(1)}, "open": {Open: new(true)},
 	} {
-		if said, err := h.Change(t.Context(), c); err == nil || !strings.Contains(err.Error(), "for this run") {
-			t.Errorf("%s: it says %q, %v", name, said, err)
+		if summary, err := srv.Change(t.Context(), c); err == nil || !strings.Contains(err.Error(), "is set by") {
+			t.Errorf("%s: got %q, %v, want an override error", name, summary, err)
 		}
-		wantSame(t, h, before)
+		wantUnchanged(t, srv, before)
 	}
 }
 
-// Whoever watches the relay hears of writes, and no more once he has stopped.
+// Subscribers are signaled until they unsubscribe.
 func TestChanges(t *testing.T) {
-	h := open(t, keptSettings{Port: new(0)})
-	first, stopFirst := h.Changes()
-	second, stopSecond := h.Changes()
+	srv := startServer(t, file_{Port: new(0)})
+	first, stopFirst := srv.Changes()
+	second, stopSecond := srv.Changes()
 	defer stopSecond()
-	h.changes.send()
-	wantPulse(t, first)
-	wantPulse(t, second)
+	srv.changes.send()
+	wantSignal(t, first)
+	wantSignal(t, second)
 	stopFirst()
-	h.changes.send()
-	wantPulse(t, second)
+	srv.changes.send()
+	wantSignal(t, second)
 	select {
 	case <-first:
-		t.Error("one who has stopped still hears")
+		t.Error("got a signal after unsubscribing")
 	default:
 	}
 }
 
-// What concerns the desktop alone is kept and in effect at once; where the relay
-// listens is not touched by it.
+// Desktop settings are saved and applied without touching the listeners.
 func TestChangeDesktop(t *testing.T) {
-	book := newLogbook(slog.LevelInfo)
+	logs := newLogBuffer(slog.LevelInfo)
 	var out bytes.Buffer
-	login := &memoryEntry{}
-	h, err := openHome(t.Context(), testSettings(t.TempDir(), keptSettings{Port: new(0)}), homeOptions{
-		Logger: book.logger(&out), Book: book, Login: &autostart{login, []string{"/opt/hearth", "--minimized"}},
+	login := &loginEntry_{}
+	srv, err := start_(t.Context(), settings_(t.TempDir(), file_{Port: new(0)}), options_{
+		Logger: logs.logger(&out), Logs: logs, Login: &manager_{login, []string{"/opt/hearth", "--minimized"}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer h.Close()
-	before, written := h.running(), len(book.recent())
+	defer srv.Close()
+	before, written := srv.state(), len(logs.recent())
 	theme, level := console.ThemeDark, slog.LevelWarn
-	said := []string{
-		change(t, h, console.Change{DesktopChange: console.DesktopChange{Login: new(true)}}),
-		change(t, h, console.Change{DesktopChange: console.DesktopChange{Tray: new(true)}}),
-		change(t, h, console.Change{DesktopChange: console.DesktopChange{Theme: &theme}}),
-		change(t, h, console.Change{DesktopChange: console.DesktopChange{LogLevel: &level}}),
+	summary := []string{
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Login: new(true)}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Tray: new(true)}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Theme: &theme}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{LogLevel: &level}}),
 	}
-	want := []string{"starts in the tray", "goes on in the tray", "looks", "level WARN"}
+	want := []string{"starts in the tray", "keeps running in the tray", "Theme changed", "level set to WARN"}
 	for i := range want {
-		if !strings.Contains(said[i], want[i]) {
-			t.Errorf("it says %q", said[i])
+		if !strings.Contains(summary[i], want[i]) {
+			t.Errorf("unexpected summary %q", summary[i])
 		}
 	}
-	v, err := h.Settings(t.Context())
+	v, err := srv.Settings(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -223,70 +220,69 @@ func TestChangeDesktop(t *testing.T) {
 	}, v.Desktop); diff != "" {
 		t.Error(diff)
 	}
-	kept := readKept(t, h)
-	if *kept.Theme != theme || *kept.LogLevel != level || !*kept.Tray {
-		t.Errorf("kept %+v", kept)
+	saved := readSaved(t, srv)
+	if *saved.Theme != theme || *saved.LogLevel != level || !*saved.Tray {
+		t.Errorf("unexpected saved settings: %+v", saved)
 	}
-	wantSame(t, h, before)
-	if lines, err := h.Log(t.Context()); err != nil || len(lines) != written {
-		t.Errorf("a change on the desktop is logged as one of the relay: %v, %v", lines, err)
+	wantUnchanged(t, srv, before)
+	if lines, err := srv.Log(t.Context()); err != nil || len(lines) != written {
+		t.Errorf("got log %v, %v, want no new lines", lines, err)
 	}
 
-	login.err = errors.New("not here")
-	if _, err := h.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(false)}}); !errors.Is(err, login.err) {
-		t.Errorf("the error is %v", err)
+	login.err = errors.New("entry is read-only")
+	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(false)}}); !errors.Is(err, login.err) {
+		t.Errorf("got %v, want the entry's error", err)
 	}
 	odd := console.Theme("pink")
-	if _, err := h.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Theme: &odd}}); err == nil {
-		t.Error("there is a pink theme")
+	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Theme: &odd}}); err == nil {
+		t.Error("invalid theme accepted")
 	}
 }
 
-// memoryEntry is a login entry of a desktop that has none.
-type memoryEntry struct {
+// loginEntry is an in-memory autostart entry.
+type loginEntry_ struct {
 	command []string
 	err     error
 }
 
-func (e *memoryEntry) read() ([]string, error) { return e.command, e.err }
+func (e *loginEntry_) read() ([]string, error) { return e.command, e.err }
 
-func (e *memoryEntry) write(command []string) error { e.command = command; return e.err }
+func (e *loginEntry_) write(command []string) error { e.command = command; return e.err }
 
-func (e *memoryEntry) remove() error { e.command = nil; return e.err }
+func (e *loginEntry_) remove() error { e.command = nil; return e.err }
 
-// A relay that is closed has left no sign of running, and can be opened again.
-func TestOpenAgain(t *testing.T) {
+// Close removes the run file, and the server can be started again.
+func TestRestart(t *testing.T) {
 	folder := t.TempDir()
-	// A relay that died has left this behind.
+	// Simulate a run file left by a crash.
 	if err := (runFile{URL: "http://127.0.0.1:1", PID: 1}).write(folder); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
-		h, err := openHome(t.Context(), testSettings(folder, keptSettings{Port: new(0)}), homeOptions{Logger: discard()})
+		srv, err := start_(t.Context(), settings_(folder, file_{Port: new(0)}), options_{Logger: discardLogger()})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if run := readRun(t, h); run.PID != os.Getpid() {
-			t.Errorf("the owner's commands are told of process %d", run.PID)
+		if run := readRun(t, srv); run.PID != os.Getpid() {
+			t.Errorf("run file PID = %d, want this process", run.PID)
 		}
-		url := h.running().URL
-		if err := h.Close(); err != nil {
+		url := srv.state().URL
+		if err := srv.Close(); err != nil {
 			t.Fatal(err)
 		}
-		wantReach(t, url, false)
+		wantReachable(t, url, false)
 		if run, err := readRunFile(folder); run != nil || err != nil {
-			t.Errorf("it says that it runs: %+v, %v", run, err)
+			t.Errorf("run file after Close: %+v, %v, want none", run, err)
 		}
 	}
 }
 
-// A relay may be stopped from two sides at once, by its window and by whoever
-// gives that up: both get to hear how it ended.
+// The window and its watchdog may call Close concurrently; both get the result.
 func TestCloseTwice(t *testing.T) {
-	h := open(t, keptSettings{})
+	srv := startServer(t, file_{})
 	ends := make(chan error, 2)
 	for range cap(ends) {
-		go func() { ends <- h.Close() }()
+		go func() { ends <- srv.Close() }()
 	}
 	for range cap(ends) {
 		if err := <-ends; err != nil {
@@ -295,52 +291,52 @@ func TestCloseTwice(t *testing.T) {
 	}
 }
 
-// open opens a relay with settings from its file.
-func open(t *testing.T, kept keptSettings) *home {
+// startServer starts a server with the given settings file.
+func startServer(t *testing.T, saved file_) *server_ {
 	t.Helper()
-	return openWith(t, testSettings(t.TempDir(), kept).givens, kept)
+	return startServerWith(t, settings_(t.TempDir(), saved).overrides, saved)
 }
 
-func testSettings(folder string, kept keptSettings) settings {
-	return settings{givens{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}}, kept}
+func settings_(folder string, saved file_) settings {
+	return settings{overrides{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}}, saved}
 }
 
-func openWith(t *testing.T, g givens, kept keptSettings) *home {
+func startServerWith(t *testing.T, o overrides, saved file_) *server_ {
 	t.Helper()
-	if kept.Port == nil && g.place.value == nil {
-		kept.Port = new(freePort(t)) // the default one may be in use here
+	if saved.Port == nil && o.listen.value == nil {
+		saved.Port = new(freePort(t)) // the default port may be in use
 	}
-	if err := kept.write(g.folder.Value); err != nil {
+	if err := saved.write(o.folder.Value); err != nil {
 		t.Fatal(err)
 	}
-	s, err := loadSettings(g)
+	s, err := load(o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := openHome(t.Context(), s, homeOptions{Logger: discard()})
+	srv, err := start_(t.Context(), s, options_{Logger: discardLogger()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := h.Close(); err != nil {
+		if err := srv.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return h
+	return srv
 }
 
-func discard() *slog.Logger { return slog.New(slog.DiscardHandler) }
+func discardLogger() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
-func change(t *testing.T, h *home, c console.Change) string {
+func mustChange(t *testing.T, srv *server_, c console.Change) string {
 	t.Helper()
-	said, err := h.Change(t.Context(), c)
+	summary, err := srv.Change(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return said
+	return summary
 }
 
-// freePort returns a port that is free now.
+// freePort returns a loopback port that is currently unused.
 func freePort(t *testing.T) int {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -348,26 +344,26 @@ func freePort(t *testing.T) int {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	return int(placeOf(l).port)
+	return int(listenerAddr(l).port)
 }
 
-// farURLs returns where other machines would reach what listens everywhere at
-// the port of a URL.
-func farURLs(t *testing.T, url string) []string {
+// networkURLs returns the non-loopback URLs of a wildcard listener on url's port.
+func networkURLs(t *testing.T, url string) []string {
 	t.Helper()
-	var p place
+	var p listenAddr
 	if err := p.UnmarshalText([]byte(strings.TrimPrefix(url, "http://"))); err != nil {
 		t.Fatal(err)
 	}
-	all := urls([]place{{port: p.port}}, nil, discovery.Options{})
+	all := clientURLs([]listenAddr{{port: p.port}}, nil, discovery.Options{})
 	return all[:len(all)-1]
 }
 
-// wantReach checks that a relay answers at a URL, or that nobody listens there.
-func wantReach(t *testing.T, url string, want bool) {
+// wantReachable checks that a relay responds at url or, if want is false, that the
+// connection is refused.
+func wantReachable(t *testing.T, url string, want bool) {
 	t.Helper()
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/v1/limits", http.NoBody)
 	if err != nil {
@@ -385,55 +381,54 @@ func wantReach(t *testing.T, url string, want bool) {
 		t.Error(err)
 	}
 	if !want || response.StatusCode != http.StatusOK {
-		t.Errorf("%s answers %s", url, response.Status)
+		t.Errorf("%s: unexpected response %s", url, response.Status)
 	}
 }
 
-func wantPulse(t *testing.T, changed <-chan struct{}) {
+func wantSignal(t *testing.T, changed <-chan struct{}) {
 	t.Helper()
 	select {
 	case <-changed:
-	case <-time.After(patience):
-		t.Error("nothing is heard of a change")
+	case <-time.After(timeout):
+		t.Error("timed out waiting for a change signal")
 	}
 }
 
-func wantOrigin(t *testing.T, h *home, of func(console.Values) console.Origin, want console.Origin) {
+func wantOrigin(t *testing.T, srv *server_, of func(console.Values) console.Origin, want console.Origin) {
 	t.Helper()
-	v, err := h.Settings(t.Context())
+	v, err := srv.Settings(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := of(v); got != want {
-		t.Errorf("it is from the %s, not the %s", got, want)
+		t.Errorf("origin = %s, want %s", got, want)
 	}
 }
 
-// wantSame checks that a relay listens and is told as it was before, and that
-// its settings were not touched.
-func wantSame(t *testing.T, h *home, before runFile) {
+// wantUnchanged checks that the listener, run file and settings file are unchanged.
+func wantUnchanged(t *testing.T, srv *server_, before runFile) {
 	t.Helper()
-	wantReach(t, before.URL, true)
-	if run := readRun(t, h); run.URL != before.URL || run.Name != before.Name || run.Open != before.Open {
-		t.Errorf("the owner's commands are told %+v, not %+v", run, before)
+	wantReachable(t, before.URL, true)
+	if run := readRun(t, srv); run.URL != before.URL || run.Name != before.Name || run.Open != before.Open {
+		t.Errorf("run file = %+v, want %+v", run, before)
 	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	data, err := os.ReadFile(filepath.Join(h.settings.folder.Value, settingsName))
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	data, err := os.ReadFile(filepath.Join(srv.settings.folder.Value, fileName))
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept, err := parseSettings(data)
+	saved, err := parseFile(data)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := fmt.Sprint(pointed(kept)), fmt.Sprint(pointed(h.settings.kept)); got != want {
-		t.Errorf("kept %s, not %s", got, want)
+	if got, want := fmt.Sprint(networkFields(saved)), fmt.Sprint(networkFields(srv.settings.saved)); got != want {
+		t.Errorf("saved settings = %s, want %s", got, want)
 	}
 }
 
-// pointed returns the settings themselves.
-func pointed(k keptSettings) []any {
+// networkFields dereferences the name, port and open settings for comparison.
+func networkFields(k file_) []any {
 	var all []any
 	if k.Name != nil {
 		all = append(all, "name", *k.Name)
@@ -447,20 +442,20 @@ func pointed(k keptSettings) []any {
 	return all
 }
 
-func readRun(t *testing.T, h *home) runFile {
+func readRun(t *testing.T, srv *server_) runFile {
 	t.Helper()
-	run, err := readRunFile(h.settings.folder.Value)
+	run, err := readRunFile(srv.settings.folder.Value)
 	if err != nil || run == nil {
-		t.Fatalf("it does not say that it runs: %v", err)
+		t.Fatalf("no run file: %v", err)
 	}
 	return *run
 }
 
-func readKept(t *testing.T, h *home) keptSettings {
+func readSaved(t *testing.T, srv *server_) file_ {
 	t.Helper()
-	kept, err := readSettings(h.settings.folder.Value)
+	saved, err := readFile(srv.settings.folder.Value)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return kept
+	return saved
 }

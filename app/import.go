@@ -14,14 +14,14 @@ import (
 
 type importCommand struct {
 	folderFlag
-	File string `arg:"" help:"The file to read, - for standard input."`
+	File string `arg:"" help:"File to import, or - for standard input."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (importCommand) Help() string {
-	return `Takes in the streams of a file that "hearth export" has made, with their identities, links, times and writers, so that devices go on with the cursors that they have. A stream that is here already goes on where it stands, if the file agrees with it so far. One that has another identity or another history is left as it is, and then nothing of the file is taken.
+	return `Imports a file written by "hearth export". Identities, links, timestamps and writers are preserved, so existing cursors stay valid. An existing stream is extended if its history matches the file. If any stream has a different identity or history, nothing is imported.
 
-The file is proven to its end before anything is changed. Each stream comes whole or not at all; after an interruption the same command goes on. It works beside a running relay and on the data of a stopped one, which is made if there is none.
+The whole file is verified before anything is changed. Each stream is imported atomically; after an interruption, run the command again to continue. The relay may be running or stopped. A missing data folder is created.
 
 Examples:
 
@@ -30,14 +30,14 @@ Examples:
   ssh attic hearth export notes - | hearth import -`
 }
 
-// Run takes in the streams of a file.
+// Run imports the streams in a file.
 func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	folder, err := c.path()
 	if err != nil {
 		return err
 	}
-	from, all := io.Reader(os.Stdin), uint64(0)
-	if c.File != standardStream {
+	from, total := io.Reader(os.Stdin), uint64(0)
+	if c.File != stdio {
 		f, err := os.Open(c.File)
 		if err != nil {
 			return err
@@ -47,14 +47,14 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		if err != nil {
 			return err
 		}
-		from, all = f, uint64(info.Size())
+		from, total = f, uint64(info.Size())
 	}
-	if all > 0 {
+	if total > 0 {
 		bar := newProgressBar(os.Stderr)
 		defer bar.clear()
-		from = io.TeeReader(from, &counting{to: io.Discard, show: func(n uint64) { bar.show(min(n, all), all) }})
+		from = io.TeeReader(from, &progressWriter{to: io.Discard, show: func(n uint64) { bar.show(min(n, total), total) }})
 	}
-	into, stop, err := importInto(ctx, folder)
+	into, stop, err := openImporter(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -66,9 +66,9 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	return printImported(out, streams)
 }
 
-// importInto returns the relay that runs on a data folder, or if none does, one
-// that listens to nobody, and what lets it go.
-func importInto(ctx context.Context, folder string) (into console.Archives, stop func() error, err error) {
+// openImporter connects to the running relay, or else opens one without listeners. The
+// caller must call stop.
+func openImporter(ctx context.Context, folder string) (into console.Archives, stop func() error, err error) {
 	client, _, err := attachRunning(ctx, folder)
 	if err != nil {
 		return nil, nil, err
@@ -90,21 +90,21 @@ func printImported(out io.Writer, streams []console.Imported) error {
 		if s.Space != defaultSpace {
 			name += " in " + s.Space
 		}
-		fmt.Fprintf(t, "%s\t%s\n", printable(name), fate(s))
+		fmt.Fprintf(t, "%s\t%s\n", printable(name), importResult(s))
 	}
 	return t.Flush()
 }
 
-// fate says what became of a stream of an archive.
-func fate(s console.Imported) string {
+// importResult describes how an import affected a stream.
+func importResult(s console.Imported) string {
 	switch {
 	case s.Before == 0:
-		return "new here, with " + count(s.Head, "entry", "entries")
+		return "created with " + plural(s.Head, "entry", "entries")
 	case s.Before < s.Archived:
-		return fmt.Sprintf("goes on from %d to %d", s.Before, s.Head)
+		return fmt.Sprintf("extended from %d to %d", s.Before, s.Head)
 	case s.Before == s.Archived:
-		return fmt.Sprintf("is here already, to its head %d", s.Head)
+		return fmt.Sprintf("up to date at %d", s.Head)
 	default:
-		return fmt.Sprintf("is here already, and further: to %d, the file to %d", s.Head, s.Archived)
+		return fmt.Sprintf("ahead of the file: head %d, file %d", s.Head, s.Archived)
 	}
 }

@@ -7,19 +7,19 @@ import (
 	"hearth/relay"
 )
 
-// alreadyRunning says instead of the error of opening a relay whose data is in
-// use how the relay that uses it is reached, if that says so.
+// alreadyRunning replaces a [*relay.InUseError] with an error that gives the running
+// relay's address, if the run file has it. Other errors are returned unchanged.
 func alreadyRunning(folder string, err error) error {
 	if _, ok := errors.AsType[*relay.InUseError](err); !ok {
 		return err
 	}
-	run, failed := readRunFile(folder)
-	if failed != nil || run == nil {
+	run, readErr := readRunFile(folder)
+	if readErr != nil || run == nil {
 		return err
 	}
-	hint := "stop that one first, or name another data folder with --data"
+	hint := "stop it first, or choose another data folder with --data"
 	if run.Window {
-		hint = "it is the one in Hearth's window: quit that first, or name another data folder with --data"
+		hint = "quit the Hearth window first, or choose another data folder with --data"
 	}
-	return &hintedError{fmt.Errorf("a relay runs on %s already, at %s (process %d)", folder, run.URL, run.PID), hint}
+	return &hintError{fmt.Errorf("a relay is already running on %s at %s (process %d)", folder, run.URL, run.PID), hint}
 }

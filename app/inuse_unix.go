@@ -4,5 +4,5 @@ package main
 
 import "syscall"
 
-// addressInUse is the system's error for an address that is taken.
-const addressInUse = syscall.EADDRINUSE
+// errAddrInUse is the platform's "address already in use" error.
+const errAddrInUse = syscall.EADDRINUSE

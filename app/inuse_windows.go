@@ -2,5 +2,5 @@ package main
 
 import "golang.org/x/sys/windows"
 
-// addressInUse is the system's error for an address that is taken.
-const addressInUse = windows.WSAEADDRINUSE
+// errAddrInUse is the platform's "address already in use" error.
+const errAddrInUse = windows.WSAEADDRINUSE

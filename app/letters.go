@@ -12,126 +12,126 @@ import (
 	"hearth/relay/reflex"
 )
 
-// letterFilter says which dead letters a command is about.
-type letterFilter struct {
+// deadLetterFilter holds the flags that select dead letters.
+type deadLetterFilter struct {
 	automationFlags
-	Rule string `help:"Dead letters of this rule." placeholder:"RULE"`
+	Rule string `help:"Only dead letters of this rule." placeholder:"RULE"`
 }
 
-// letterInStream is a dead letter with its stream, in JSON.
-type letterInStream struct {
+// streamDeadLetter is the --json form of a dead letter.
+type streamDeadLetter struct {
 	Stream string `json:"stream_id"`
 	reflex.DeadLetter
 }
 
-// find returns the newest dead letters that there are, so many at the most.
-func (f letterFilter) find(ctx context.Context, r *eventRelay, most int) ([]letterInStream, error) {
+// find returns up to limit matching dead letters, newest first.
+func (f deadLetterFilter) find(ctx context.Context, r *client_, limit int) ([]streamDeadLetter, error) {
 	streams, err := f.streams(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	all := []letterInStream{}
+	all := []streamDeadLetter{}
 	for _, stream := range streams {
 		q := url.Values{}
 		if f.Rule != "" {
 			q.Set("rule", f.Rule)
 		}
-		list, err := listAll[reflex.DeadLetter](ctx, r, streamPath(stream, "dead-letters"), q, most)
+		list, err := listAll[reflex.DeadLetter](ctx, r, streamPath(stream, "dead-letters"), q, limit)
 		if err != nil {
 			return nil, err
 		}
 		for _, l := range list {
-			all = append(all, letterInStream{stream, l})
+			all = append(all, streamDeadLetter{stream, l})
 		}
 	}
-	slices.SortFunc(all, func(a, b letterInStream) int { return cmp.Compare(b.Number, a.Number) })
-	return all[:min(len(all), most)], nil
+	slices.SortFunc(all, func(a, b streamDeadLetter) int { return cmp.Compare(b.Number, a.Number) })
+	return all[:min(len(all), limit)], nil
 }
 
-type rulesLettersCommand struct {
-	letterFilter
-	Limit uint `help:"How many to list." default:"20"`
+type rulesDeadLettersCommand struct {
+	deadLetterFilter
+	Limit uint `help:"Maximum number to list." default:"20"`
 	JSON  bool `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
-func (rulesLettersCommand) Help() string {
-	return `A dead letter is an event that a rule could not evaluate, or a run that failed for good. That of a run goes once it is retried, skipped or cancelled; that of an event once it is acknowledged.`
+// Help returns the detailed help text.
+func (rulesDeadLettersCommand) Help() string {
+	return `A dead letter is a run that failed permanently or an event that a rule could not evaluate. To clear it, retry, skip or cancel the run, or acknowledge the failed evaluation.`
 }
 
 // Run lists dead letters.
-func (c rulesLettersCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+func (c rulesDeadLettersCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.with(ctx, func(relay *client_) error {
 		list, err := c.find(ctx, relay, int(c.Limit))
 		if err != nil {
 			return err
 		}
 		const head = "NUMBER\tSINCE\tRULE\tSTREAM\tEVENT\tRUN\tERROR"
-		return printList(out, c.JSON, list, c.nothing("dead letters"), head, func(t io.Writer, l letterInStream) {
+		return printList(out, c.JSON, list, c.emptyMessage("dead letters"), head, func(t io.Writer, l streamDeadLetter) {
 			run := cmp.Or(l.RunID, new("-"))
-			fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%s\t%s\n", l.Number, moment(l.At), printable(l.Rule), l.Stream, l.Seq, printable(*run), short(&l.Error))
+			fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%s\t%s\n", l.Number, formatTime(l.At), printable(l.Rule), l.Stream, l.Seq, printable(*run), truncateError(&l.Error))
 		})
 	})
 }
 
 type rulesAcknowledgeCommand struct {
-	letterFilter
-	All     bool     `help:"All of events."`
-	Numbers []uint64 `arg:"" optional:"" name:"number" help:"Their numbers, unless --all or --rule say which."`
+	deadLetterFilter
+	All     bool     `help:"Acknowledge all failed evaluations."`
+	Numbers []uint64 `arg:"" optional:"" name:"number" help:"Dead letter numbers; omit with --all or --rule."`
 }
 
-// chosen returns the dead letters that are named, and notes those that are not there; or all of
-// events, since those of runs go with what is done with the runs.
-func (c rulesAcknowledgeCommand) chosen(ctx context.Context, r *eventRelay, t *tally) ([]letterInStream, error) {
-	list, err := c.find(ctx, r, maxChosen)
+// selected returns the dead letters given by number and records missing ones in result.
+// Without numbers it returns all failed evaluations; the run commands clear failed runs.
+func (c rulesAcknowledgeCommand) selected(ctx context.Context, r *client_, result *bulkResult) ([]streamDeadLetter, error) {
+	list, err := c.find(ctx, r, maxSelected)
 	if err != nil {
 		return nil, err
 	}
 	if len(c.Numbers) == 0 {
-		return slices.DeleteFunc(list, func(l letterInStream) bool { return l.RunID != nil }), nil
+		return slices.DeleteFunc(list, func(l streamDeadLetter) bool { return l.RunID != nil }), nil
 	}
-	list = slices.DeleteFunc(list, func(l letterInStream) bool { return !slices.Contains(c.Numbers, l.Number) })
+	list = slices.DeleteFunc(list, func(l streamDeadLetter) bool { return !slices.Contains(c.Numbers, l.Number) })
 	for _, n := range c.Numbers {
-		if !slices.ContainsFunc(list, func(l letterInStream) bool { return l.Number == n }) {
-			t.refused = append(t.refused, automationRefusal(&reflex.Rejection{
-				Type: reflex.NotFound, Entity: "dead letter", Message: fmt.Sprintf("there is no dead letter %d", n),
+		if !slices.ContainsFunc(list, func(l streamDeadLetter) bool { return l.Number == n }) {
+			result.rejected = append(result.rejected, automationError(&reflex.Rejection{
+				Type: reflex.NotFound, Entity: "dead letter", Message: fmt.Sprintf("dead letter %d not found", n),
 			}))
 		}
 	}
 	return list, nil
 }
 
-// Run has dead letters dealt with, and goes on where the relay refuses it.
+// Run acknowledges dead letters. A rejection does not stop the remaining ones.
 func (c rulesAcknowledgeCommand) Run(ctx context.Context, out io.Writer) error {
 	switch {
 	case c.All && len(c.Numbers) > 0:
-		return errors.New("name dead letters, or say --all: not both")
+		return errors.New("specify dead letter numbers or --all, not both")
 	case len(c.Numbers) == 0 && !c.All && c.Rule == "":
-		return &hintedError{
-			errors.New("no dead letters are named"),
-			`"hearth rules letters" lists them with their numbers; --all names all, and --rule those of a rule`,
+		return &hintError{
+			errors.New("no dead letters specified"),
+			`pass numbers from "hearth rules dead-letters", or use --all or --rule`,
 		}
 	}
-	return c.with(ctx, func(relay *eventRelay) error {
-		t := tally{one: "dead letter was", many: "dead letters were"}
-		list, err := c.chosen(ctx, relay, &t)
+	return c.with(ctx, func(relay *client_) error {
+		t := bulkResult{singular: "dead letter", plural: "dead letters"}
+		list, err := c.selected(ctx, relay, &t)
 		if err != nil {
 			return err
 		}
 		if len(list)+len(c.Numbers) == 0 {
-			_, err := fmt.Fprintln(out, c.nothing("such dead letters"))
+			_, err := fmt.Fprintln(out, c.emptyMessage("matching dead letters"))
 			return err
 		}
 		for _, l := range list {
-			done := reflex.AcknowledgeDeadLetter{Type: "acknowledge_dead_letter", Number: l.Number}
-			err := relay.order(ctx, l.Stream, done, new(reflex.DeadLetterOutcome))
+			ack := reflex.AcknowledgeDeadLetter{Type: "acknowledge_dead_letter", Number: l.Number}
+			err := relay.order(ctx, l.Stream, ack, new(reflex.DeadLetterOutcome))
 			if err == nil {
-				fmt.Fprintf(out, "%d is dealt with\n", l.Number)
+				fmt.Fprintf(out, "%d acknowledged\n", l.Number)
 			}
-			if err := t.note(fmt.Sprint(l.Number), err); err != nil {
-				return t.end(out, err)
+			if err := t.record(fmt.Sprint(l.Number), err); err != nil {
+				return t.finish(out, err)
 			}
 		}
-		return t.end(out, nil)
+		return t.finish(out, nil)
 	})
 }

@@ -13,127 +13,124 @@ import (
 	"hearth/relay/console"
 )
 
-// listen opens a place, and beside an address of the network the loopback at
-// the same port too: from there the owner's commands come, and the machine's
-// own apps. Either all of it opens or nothing.
-func listen(ctx context.Context, p place) ([]net.Listener, error) {
+// listen listens on p. For a specific network address it also listens on loopback at the
+// same port, for the command line and local apps. On error nothing stays open.
+func listen(ctx context.Context, p listenAddr) ([]net.Listener, error) {
 	first, err := listenAt(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	if p.private() || p.everywhere() {
+	if p.isLoopback() || p.isWildcard() {
 		return []net.Listener{first}, nil
 	}
-	second, err := listenAt(ctx, place{loopback, placeOf(first).port})
+	second, err := listenAt(ctx, listenAddr{loopback, listenerAddr(first).port})
 	if err != nil {
 		return nil, errors.Join(err, first.Close())
 	}
 	return []net.Listener{first, second}, nil
 }
 
-func listenAt(ctx context.Context, p place) (net.Listener, error) {
+func listenAt(ctx context.Context, p listenAddr) (net.Listener, error) {
 	var config net.ListenConfig
 	l, err := config.Listen(ctx, "tcp", p.String())
-	if errors.Is(err, addressInUse) {
-		return nil, &portInUseError{place: p, holder: portHolder(p.port), err: err}
+	if errors.Is(err, errAddrInUse) {
+		return nil, &portInUseError{addr: p, owner: portOwner(p.port), err: err}
 	}
 	if err != nil {
-		return nil, &hintedError{
-			fmt.Errorf("%s cannot be listened at: %w", p, err),
-			"give an address that this machine has, and a port above 1023, with --listen HOST:PORT",
+		return nil, &hintError{
+			fmt.Errorf("cannot listen on %s: %w", p, err),
+			"use --listen HOST:PORT with an address of this machine and a port above 1023",
 		}
 	}
 	return l, nil
 }
 
-// placeOf returns where a listener listens.
-func placeOf(l net.Listener) place {
+// listenerAddr returns the address of a TCP listener.
+func listenerAddr(l net.Listener) listenAddr {
 	a := l.Addr().(*net.TCPAddr).AddrPort()
-	return place{a.Addr().Unmap(), a.Port()}
+	return listenAddr{a.Addr().Unmap(), a.Port()}
 }
 
-// portInUseError says that another program listens at a place already.
+// portInUseError reports that another process is listening on the port.
 type portInUseError struct {
-	place  place
-	holder string // the other program, "name (process 12)"; empty if not known
-	err    error
+	addr  listenAddr
+	owner string // "name (process 12)", or empty if unknown
+	err   error
 }
 
 func (e *portInUseError) Error() string {
-	if e.holder == "" {
-		return fmt.Sprintf("port %d is in use by another program", e.place.port)
+	if e.owner == "" {
+		return fmt.Sprintf("port %d is in use by another program", e.addr.port)
 	}
-	return fmt.Sprintf("port %d is in use by %s", e.place.port, e.holder)
+	return fmt.Sprintf("port %d is in use by %s", e.addr.port, e.owner)
 }
 
 func (e *portInUseError) Unwrap() error { return e.err }
 
-// Hint says what to do.
+// Hint suggests a fix.
 func (e *portInUseError) Hint() string {
-	return "stop that program, or let the relay listen at another port with --port PORT; port 0 takes a free one"
+	return "stop that program, or choose another port with --port PORT; port 0 picks a free one"
 }
 
-// checkPlace refuses to listen where other machines reach the relay unless it
-// is open to them.
-func checkPlace(p place, open bool) error {
-	if p.private() || open {
+// checkListenAddr rejects a non-loopback address unless the relay is open to the network.
+func checkListenAddr(p listenAddr, open bool) error {
+	if p.isLoopback() || open {
 		return nil
 	}
-	return &hintedError{
-		fmt.Errorf("%s can be reached from the network, where the relay is not open", p),
-		"add --open to let everyone on the network read and write, or listen at " + place{loopback, p.port}.String(),
+	return &hintError{
+		fmt.Errorf("%s is reachable from the network, but the relay is not open", p),
+		"add --open to let everyone on the network read and write, or listen on " + listenAddr{loopback, p.port}.String(),
 	}
 }
 
-// usualPlace is where the relay listens if no place was given for this run.
-func usualPlace(v console.Values) place {
-	p := place{port: uint16(v.Port.Value)}
+// defaultListenAddr returns the address to use without --listen.
+func defaultListenAddr(v console.Values) listenAddr {
+	p := listenAddr{port: uint16(v.Port.Value)}
 	if !v.Open.Value {
 		p.addr = loopback
 	}
 	return p
 }
 
-// urls says how clients reach what listens at the places: from other machines
-// first, from this one last. It is at the addresses that are announced: those
-// that are advertised, else those of the networks that the options mean, however
-// the machine is connected just now.
-func urls(places []place, advertised []string, o discovery.Options) []string {
-	var far, near []string
-	for _, p := range places {
-		if p.private() {
-			near = append(near, urlOf(p))
+// clientURLs returns the URLs that reach addrs, with loopback last. They match the
+// announcement: the advertised addresses if set, or else the current addresses of the
+// interfaces that o selects.
+func clientURLs(addrs []listenAddr, advertised []string, o discovery.Options) []string {
+	var external, local []string
+	for _, p := range addrs {
+		if p.isLoopback() {
+			local = append(local, urlOf(p))
 			continue
 		}
-		for _, addr := range addrsOf(p, advertised, o) {
-			far = append(far, urlOf(place{addr, p.port}))
+		for _, addr := range externalAddrs(p, advertised, o) {
+			external = append(external, urlOf(listenAddr{addr, p.port}))
 		}
-		if p.everywhere() {
-			near = append(near, urlOf(place{loopback, p.port}))
+		if p.isWildcard() {
+			local = append(local, urlOf(listenAddr{loopback, p.port}))
 		}
 	}
-	return append(far, near...)
+	return append(external, local...)
 }
 
-// addrsOf lists the addresses at which other machines reach a place.
-func addrsOf(p place, advertised []string, o discovery.Options) (addrs []netip.Addr) {
+// externalAddrs returns the addresses at which other machines reach p.
+func externalAddrs(p listenAddr, advertised []string, o discovery.Options) (addrs []netip.Addr) {
 	for _, text := range advertised {
-		if addr, err := netip.ParseAddr(text); err == nil { // it was checked
+		if addr, err := netip.ParseAddr(text); err == nil { // validated with the settings
 			addrs = append(addrs, addr)
 		}
 	}
 	switch {
 	case len(addrs) > 0:
 		return addrs
-	case !p.everywhere():
+	case !p.isWildcard():
 		return []netip.Addr{p.addr}
 	default:
 		return slices.DeleteFunc(discovery.Addresses(o), func(a netip.Addr) bool { return p.addr.Is4() && !a.Is4() })
 	}
 }
 
-// urlPrefix is what the URLs of relays begin with.
+// urlPrefix is the scheme prefix of relay URLs.
 const urlPrefix = "http://"
 
-// urlOf is the URL of a place. A zone's mark is escaped in one (RFC 6874).
-func urlOf(p place) string { return urlPrefix + strings.Replace(p.String(), "%", "%25", 1) }
+// URL returns the HTTP URL of the address, with an IPv6 zone escaped (RFC 6874).
+func urlOf(p listenAddr) string { return urlPrefix + strings.Replace(p.String(), "%", "%25", 1) }

@@ -13,112 +13,111 @@ import (
 )
 
 const (
-	// logLines is how many lines of the log the window can show: hours of a
-	// relay that is well, and the story of one that is not.
-	logLines = 1000
+	// maxLogLines is the number of lines kept for the window: hours of normal operation,
+	// or enough context for a failure.
+	maxLogLines = 1000
 
-	// maxLogLine bounds one of them, in bytes: the longest are the stacks of
-	// faults, whose ends say least.
-	maxLogLine = 8 << 10
+	// maxLogLineBytes limits one line. The longest lines are stack traces, whose ends
+	// matter least.
+	maxLogLineBytes = 8 << 10
 )
 
-// logbook keeps the latest lines of the log beside writing all of them, and
-// decides which are written at all.
-type logbook struct {
+// logBuffer keeps the most recent log lines and holds the current log level.
+type logBuffer struct {
 	level   slog.LevelVar
-	changed chan struct{} // a pulse after a line was kept
+	changed chan struct{} // signaled after a line is added
 
 	mu    sync.Mutex
-	lines []console.LogLine // a ring once it is full; the oldest is at next
+	lines []console.LogLine // ring buffer; when full, the oldest line is at next
 	next  int
 	count uint64
 }
 
-func newLogbook(level slog.Level) *logbook {
-	b := &logbook{changed: make(chan struct{}, 1)}
+func newLogBuffer(level slog.Level) *logBuffer {
+	b := &logBuffer{changed: make(chan struct{}, 1)}
 	b.level.Set(level)
 	return b
 }
 
-// logger logs to out, one line a record, and into the book.
-func (b *logbook) logger(out io.Writer) *slog.Logger {
+// logger returns a logger that writes to both out and the buffer.
+func (b *logBuffer) logger(out io.Writer) *slog.Logger {
 	text := new(bytes.Buffer)
-	return slog.New(&bookHandler{
-		book: b, mu: new(sync.Mutex), text: text,
-		written: slog.NewTextHandler(out, &slog.HandlerOptions{Level: &b.level}),
-		kept:    slog.NewTextHandler(text, &slog.HandlerOptions{Level: &b.level, ReplaceAttr: attrsOnly}),
+	return slog.New(&teeHandler{
+		logs: b, mu: new(sync.Mutex), text: text,
+		output:    slog.NewTextHandler(out, &slog.HandlerOptions{Level: &b.level}),
+		formatter: slog.NewTextHandler(text, &slog.HandlerOptions{Level: &b.level, ReplaceAttr: attrsOnly}),
 	})
 }
 
-// recent returns what is kept, the oldest line first.
-func (b *logbook) recent() []console.LogLine {
+// recent returns the buffered lines, oldest first.
+func (b *logBuffer) recent() []console.LogLine {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Concat(b.lines[b.next:], b.lines[:b.next])
 }
 
-func (b *logbook) keep(line console.LogLine) {
+func (b *logBuffer) add(line console.LogLine) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.count++
 	line.Number = b.count
-	if len(b.lines) < logLines {
+	if len(b.lines) < maxLogLines {
 		b.lines = append(b.lines, line)
 	} else {
 		b.lines[b.next] = line
-		b.next = (b.next + 1) % logLines
+		b.next = (b.next + 1) % maxLogLines
 	}
-	pulse(b.changed)
+	send_(b.changed)
 }
 
-// bookHandler writes records and keeps them in the book.
-type bookHandler struct {
-	book          *logbook
-	written, kept slog.Handler
+// teeHandler sends records to an output handler and a LogBuffer.
+type teeHandler struct {
+	logs              *logBuffer
+	output, formatter slog.Handler
 
-	mu   *sync.Mutex // guards text, as do all handlers that share it
+	mu   *sync.Mutex // guards text; shared with derived handlers
 	text *bytes.Buffer
 }
 
 // Enabled implements [slog.Handler].
-func (h *bookHandler) Enabled(_ context.Context, level slog.Level) bool {
-	return level >= h.book.level.Level()
+func (h *teeHandler) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= h.logs.level.Level()
 }
 
 // Handle implements [slog.Handler].
-func (h *bookHandler) Handle(ctx context.Context, r slog.Record) error {
-	h.book.keep(console.LogLine{Time: r.Time, Level: r.Level, Text: h.format(ctx, r)})
-	return h.written.Handle(ctx, r)
+func (h *teeHandler) Handle(ctx context.Context, r slog.Record) error {
+	h.logs.add(console.LogLine{Time: r.Time, Level: r.Level, Text: h.format(ctx, r)})
+	return h.output.Handle(ctx, r)
 }
 
-// format makes of a record what is left of it beside its time and level.
-func (h *bookHandler) format(ctx context.Context, r slog.Record) string {
+// format renders a record without its time and level.
+func (h *teeHandler) format(ctx context.Context, r slog.Record) string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.text.Reset()
-	_ = h.kept.Handle(ctx, r) // a buffer takes everything
+	_ = h.formatter.Handle(ctx, r) // writing to a bytes.Buffer cannot fail
 	line := strings.TrimSpace(r.Message + " " + strings.TrimSpace(h.text.String()))
-	if len(line) > maxLogLine {
-		line = strings.ToValidUTF8(line[:maxLogLine], "") + "…"
+	if len(line) > maxLogLineBytes {
+		line = strings.ToValidUTF8(line[:maxLogLineBytes], "") + "…"
 	}
 	return strings.ToValidUTF8(line, "\uFFFD")
 }
 
 // WithAttrs implements [slog.Handler].
-func (h *bookHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	with := *h
-	with.written, with.kept = h.written.WithAttrs(attrs), h.kept.WithAttrs(attrs)
-	return &with
+func (h *teeHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	clone := *h
+	clone.output, clone.formatter = h.output.WithAttrs(attrs), h.formatter.WithAttrs(attrs)
+	return &clone
 }
 
 // WithGroup implements [slog.Handler].
-func (h *bookHandler) WithGroup(name string) slog.Handler {
-	with := *h
-	with.written, with.kept = h.written.WithGroup(name), h.kept.WithGroup(name)
-	return &with
+func (h *teeHandler) WithGroup(name string) slog.Handler {
+	clone := *h
+	clone.output, clone.formatter = h.output.WithGroup(name), h.formatter.WithGroup(name)
+	return &clone
 }
 
-// attrsOnly leaves a record's own attributes alone.
+// attrsOnly drops the built-in time, level and message attributes.
 func attrsOnly(groups []string, a slog.Attr) slog.Attr {
 	if len(groups) == 0 && (a.Key == slog.TimeKey || a.Key == slog.LevelKey || a.Key == slog.MessageKey) {
 		return slog.Attr{}

@@ -13,48 +13,48 @@ import (
 	"hearth/relay/console"
 )
 
-// What is logged is kept as well, with what belongs to it, and the level holds
-// for both from the moment it is set.
-func TestLogbook(t *testing.T) {
+// Records are buffered with their attributes. A level change applies immediately to the
+// buffer and the output.
+func TestLogBuffer(t *testing.T) {
 	var out bytes.Buffer
-	book := newLogbook(slog.LevelInfo)
-	log := book.logger(&out)
-	log.Debug("unheard")
+	logs := newLogBuffer(slog.LevelInfo)
+	log := logs.logger(&out)
+	log.Debug("dropped")
 	log.Info("listening", "url", "http://127.0.0.1:1")
-	wantPulse(t, book.changed)
+	wantSignal(t, logs.changed)
 	log.With("stream", "a b").WithGroup("client").Warn("refused", "address", "10.0.0.1")
-	book.level.Set(slog.LevelDebug)
-	log.Debug("heard\x00\xff")
-	book.level.Set(slog.LevelError)
-	log.Warn("unheard")
+	logs.level.Set(slog.LevelDebug)
+	log.Debug("logged\x00\xff")
+	logs.level.Set(slog.LevelError)
+	log.Warn("dropped")
 
 	want := []console.LogLine{
 		{Number: 1, Level: slog.LevelInfo, Text: "listening url=http://127.0.0.1:1"},
 		{Number: 2, Level: slog.LevelWarn, Text: `refused stream="a b" client.address=10.0.0.1`},
-		{Number: 3, Level: slog.LevelDebug, Text: "heard\x00\uFFFD"},
+		{Number: 3, Level: slog.LevelDebug, Text: "logged\x00\uFFFD"},
 	}
-	if diff := cmp.Diff(want, book.recent(), cmpopts.IgnoreFields(console.LogLine{}, "Time")); diff != "" {
+	if diff := cmp.Diff(want, logs.recent(), cmpopts.IgnoreFields(console.LogLine{}, "Time")); diff != "" {
 		t.Error(diff)
 	}
-	if got := strings.Count(out.String(), "\n"); got != len(want) || strings.Contains(out.String(), "unheard") {
-		t.Errorf("written:\n%s", &out)
+	if got := strings.Count(out.String(), "\n"); got != len(want) || strings.Contains(out.String(), "dropped") {
+		t.Errorf("unexpected output:\n%s", &out)
 	}
 }
 
-// The book holds the latest lines, none of them without an end.
-func TestLogbookBounds(t *testing.T) {
-	book := newLogbook(slog.LevelInfo)
-	log := book.logger(new(bytes.Buffer))
-	for i := range logLines + 10 {
+// The buffer keeps the latest lines and truncates long ones.
+func TestLogBufferLimits(t *testing.T) {
+	logs := newLogBuffer(slog.LevelInfo)
+	log := logs.logger(new(bytes.Buffer))
+	for i := range maxLogLines + 10 {
 		log.Info("line", "number", i+1)
 	}
-	lines := book.recent()
-	if len(lines) != logLines || lines[0].Text != "line number=11" || lines[0].Number != 11 || lines[logLines-1].Text != fmt.Sprint("line number=", logLines+10) {
-		t.Errorf("%d lines from %q to %q", len(lines), lines[0].Text, lines[len(lines)-1].Text)
+	lines := logs.recent()
+	if len(lines) != maxLogLines || lines[0].Text != "line number=11" || lines[0].Number != 11 || lines[maxLogLines-1].Text != fmt.Sprint("line number=", maxLogLines+10) {
+		t.Errorf("got %d lines from %q to %q, want the latest lines", len(lines), lines[0].Text, lines[len(lines)-1].Text)
 	}
-	log.Info("long", "text", strings.Repeat("ä", maxLogLine))
-	lines = book.recent()
-	if got := lines[len(lines)-1].Text; len(got) > maxLogLine+len("…") || !strings.HasSuffix(got, "ä…") {
-		t.Errorf("a line of %d bytes ends in %q", len(got), got[len(got)-8:])
+	log.Info("long", "text", strings.Repeat("ä", maxLogLineBytes))
+	lines = logs.recent()
+	if got := lines[len(lines)-1].Text; len(got) > maxLogLineBytes+len("…") || !strings.HasSuffix(got, "ä…") {
+		t.Errorf("got %d bytes ending in %q, want a truncated line", len(got), got[len(got)-8:])
 	}
 }

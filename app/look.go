@@ -8,99 +8,99 @@ import (
 	"hearth/relay/console"
 )
 
-// Overview is the relay's, with how it is reached.
-func (h *home) Overview(ctx context.Context) (console.Overview, error) {
-	o, err := h.Relay.Overview(ctx)
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	o.Name, o.Open = h.run.Name, h.run.Open
-	o.URLs = slices.Clone(h.run.URLs)
+// Overview returns the relay's overview with its current name and URLs.
+func (srv *server_) Overview(ctx context.Context) (console.Overview, error) {
+	o, err := srv.Relay.Overview(ctx)
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	o.Name, o.Open = srv.run.Name, srv.run.Open
+	o.URLs = slices.Clone(srv.run.URLs)
 	return o, err
 }
 
-// Neighbourhood is what the network shows.
-func (h *home) Neighbourhood(context.Context) (console.Neighbourhood, error) {
-	return h.network.neighbourhood(), nil
+// Neighbourhood returns the announcement status and the discovered relays.
+func (srv *server_) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+	return srv.node.status(), nil
 }
 
-// Changes tells of changes in the relay, on the network and of the settings.
-func (h *home) Changes() (changed <-chan struct{}, stop func()) {
-	return h.changes.subscribe()
+// Changes subscribes to changes in the relay, the network and the settings.
+func (srv *server_) Changes() (changed <-chan struct{}, stop func()) {
+	return srv.changes.subscribe()
 }
 
-// Settings returns the settings of this run.
-func (h *home) Settings(context.Context) (console.Values, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.desktopValues(h.settings.values()), nil
+// Settings returns the effective settings.
+func (srv *server_) Settings(context.Context) (console.Values, error) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	return srv.desktopValues(srv.settings.values()), nil
 }
 
-// Change keeps new settings and puts them into effect at once. If that fails
-// everything is as it was.
-func (h *home) Change(ctx context.Context, change console.Change) (string, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.stopping {
-		return "", errors.New("the relay is stopping: nothing can be changed any more")
+// Change saves and applies new settings. On error it restores the previous ones.
+func (srv *server_) Change(ctx context.Context, change console.Change) (string, error) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	if srv.stopping {
+		return "", errors.New("cannot change settings while the relay is stopping")
 	}
-	before := h.settings
+	before := srv.settings
 	after, err := before.with(change)
 	if err != nil {
 		return "", err
 	}
-	if err := after.kept.write(after.folder.Value); err != nil {
+	if err := after.saved.write(after.folder.Value); err != nil {
 		return "", err
 	}
-	said, err := h.effect(ctx, change, after)
+	summary, err := srv.applyChange(ctx, change, after)
 	if err != nil {
-		h.relay.TellHappenings(before.happenings())
-		h.relay.KeepRuns(before.kept.Automations.options().Runs)
+		srv.relay.TellHappenings(before.systemEvents())
+		srv.relay.KeepRuns(before.saved.Automations.options().Runs)
 		if change.BackupChange != (console.BackupChange{}) {
-			err = errors.Join(err, h.relay.PlanBackups(before.backupPlan(), false))
+			err = errors.Join(err, srv.relay.PlanBackups(before.backupPlan(), false))
 		}
-		return "", errors.Join(err, before.kept.write(before.folder.Value))
+		return "", errors.Join(err, before.saved.write(before.folder.Value))
 	}
-	h.changes.send()
-	return said, nil
+	srv.changes.send()
+	return summary, nil
 }
 
-// effect puts a change into effect, which after has already. h.mu is held.
-func (h *home) effect(ctx context.Context, change console.Change, after settings) (string, error) {
+// applyChange applies change, which after already includes, and returns a summary. The
+// caller must hold srv.mu.
+func (srv *server_) applyChange(ctx context.Context, change console.Change, after settings) (string, error) {
 	if change.BackupChange != (console.BackupChange{}) {
 		plan := after.backupPlan()
-		if err := h.relay.PlanBackups(plan, change.BackupFolder != nil); err != nil {
+		if err := srv.relay.PlanBackups(plan, change.BackupFolder != nil); err != nil {
 			return "", err
 		}
 		change.BackupChange = console.BackupChange{}
 		if change == (console.Change{}) {
-			h.settings = after
+			srv.settings = after
 			return backupSummary(plan), nil
 		}
 	}
 	if change.Untold != nil {
-		h.relay.TellHappenings(after.happenings())
+		srv.relay.TellHappenings(after.systemEvents())
 		change.Untold = nil
 		if change == (console.Change{}) {
-			h.settings = after
-			return untoldSummary(after.values().Untold.Value), nil
+			srv.settings = after
+			return mutedEventsSummary(after.values().Untold.Value), nil
 		}
 	}
 	if change.RunChange != (console.RunChange{}) {
-		h.relay.KeepRuns(after.kept.Automations.options().Runs)
+		srv.relay.KeepRuns(after.saved.Automations.options().Runs)
 		change.RunChange = console.RunChange{}
 		if change == (console.Change{}) {
-			h.settings = after
+			srv.settings = after
 			return runSummary(after.values().RunValues), nil
 		}
 	}
 	desktop := change.DesktopChange
 	change.DesktopChange = console.DesktopChange{}
 	if change != (console.Change{}) {
-		said, err := h.apply(ctx, after)
+		summary, err := srv.applyNetwork(ctx, after)
 		if err != nil || desktop == (console.DesktopChange{}) {
-			return said, err
+			return summary, err
 		}
 	}
-	h.settings = after
-	return h.changeDesktop(desktop)
+	srv.settings = after
+	return srv.changeDesktop(desktop)
 }

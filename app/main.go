@@ -1,9 +1,9 @@
-// Hearth is a relay for a home: the apps of its people sync through it.
+// Hearth is a home relay that apps sync through. This package defines its command line.
 package main
 
 import "os"
 
-// Set when the program is built.
+// Set at build time with -ldflags -X.
 var (
 	version = "dev"
 	commit  = "unknown"

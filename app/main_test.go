@@ -11,39 +11,37 @@ import (
 	"go.uber.org/goleak"
 )
 
-// programs is the folder with the program as it is built for machines without a
-// display: what the scripts run is the program itself.
-var programs string
+// binDir is the temporary directory for the headless binary.
+var binDir string
 
-// selfTestIn is the variable by which the tests' own program is asked to be a
-// relay on a data folder that tests itself.
-const selfTestIn = "HEARTH_TEST_SELFTEST"
+// selfTestEnv makes the test binary call runSelfTestRelay on the given data folder.
+const selfTestEnv = "HEARTH_TEST_SELFTEST"
 
-// The variables by which the tests' own program is asked to send one request,
-// from wherever it is run, and to print the answer's status.
+// These variables make the test binary call printHTTPStatus, so that tests can send a
+// request from another network namespace.
 const (
-	getURL  = "HEARTH_TEST_URL"
-	getHost = "HEARTH_TEST_HOST"
-	getAuth = "HEARTH_TEST_AUTH"
+	urlEnv  = "HEARTH_TEST_URL"
+	hostEnv = "HEARTH_TEST_HOST"
+	authEnv = "HEARTH_TEST_AUTH"
 )
 
 func TestMain(m *testing.M) {
-	if url := os.Getenv(getURL); url != "" {
-		get(url)
+	if url := os.Getenv(urlEnv); url != "" {
+		printHTTPStatus(url)
 		return
 	}
-	if folder := os.Getenv(selfTestIn); folder != "" {
-		selfTest(folder)
+	if folder := os.Getenv(selfTestEnv); folder != "" {
+		runSelfTestRelay(folder)
 		return
 	}
 	folder, err := os.MkdirTemp("", "hearth-program-")
 	if err != nil {
 		panic(err)
 	}
-	programs = folder
+	binDir = folder
 	build := exec.Command("go", "build", "-tags", "headless", "-buildvcs=false",
 		"-ldflags", "-X main.version=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z",
-		"-o", filepath.Join(folder, programName), ".")
+		"-o", filepath.Join(folder, binName), ".")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		panic(fmt.Sprintf("the program does not build: %v\n%s", err, out))
@@ -56,14 +54,14 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-// get sends one request and prints the answer's status.
-func get(url string) {
+// printHTTPStatus sends a GET request and prints the status code.
+func printHTTPStatus(url string) {
 	request, err := http.NewRequest(http.MethodGet, url, http.NoBody)
 	if err != nil {
 		panic(err)
 	}
-	request.Host = os.Getenv(getHost)
-	if auth := os.Getenv(getAuth); auth != "" {
+	request.Host = os.Getenv(hostEnv)
+	if auth := os.Getenv(authEnv); auth != "" {
 		request.Header.Set("Authorization", auth)
 	}
 	response, err := http.DefaultClient.Do(request)

@@ -9,35 +9,35 @@ import (
 )
 
 type mcpCommand struct {
-	eventFlags
+	flags_
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (mcpCommand) Help() string {
-	return `Desktop programs with an agent in them start this by themselves: it speaks the Model Context Protocol on its input and output, and hands on what is said to the relay that runs on this machine, as its owner. Tell such a program the command "hearth" with the argument "mcp".
+	return `Speaks the Model Context Protocol on standard input and output and forwards requests to the local relay as its owner. Configure your MCP client to run the command "hearth" with the argument "mcp".
 
-If the relay starts anew meanwhile, the next call finds it again.
+If the relay restarts, the next call reconnects.
 
-Agents that speak HTTP need no such help: they connect to the relay's address with /mcp behind it.`
+Clients that support HTTP can connect directly to /mcp on the relay.`
 }
 
-// Run serves the agent that started the program, until it goes or ctx ends.
+// Run serves the agent until it disconnects or ctx is canceled.
 func (c mcpCommand) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.reach(ctx)
+	relay, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer relay.close()
-	b := newBridge(relay)
+	b := newProxy(relay)
 	defer b.close()
-	err = b.server.Run(ctx, &mcp.IOTransport{Reader: os.Stdin, Writer: unclosed{out}})
+	err = b.server.Run(ctx, &mcp.IOTransport{Reader: os.Stdin, Writer: nopCloser{out}})
 	if ctx.Err() != nil {
-		return nil // it was asked to end
+		return nil // interrupted
 	}
 	return err
 }
 
-// unclosed is an output that somebody else closes.
-type unclosed struct{ io.Writer }
+// nopCloser adds a no-op Close to a writer.
+type nopCloser struct{ io.Writer }
 
-func (unclosed) Close() error { return nil }
+func (nopCloser) Close() error { return nil }

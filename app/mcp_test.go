@@ -8,13 +8,12 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// TestMCP: an agent that starts the program finds the tools of the relay that runs here, and
-// finds them again once that has started anew.
+// "hearth mcp" forwards tool calls to the relay and reconnects after a restart.
 func TestMCP(t *testing.T) {
 	data := t.TempDir()
-	stop := serveData(t, data)
-	t.Cleanup(func() { stop() }) // whichever runs then
-	session := startAgent(t, filepath.Join(programs, programName), data, nil)
+	stop := startRelay(t, data)
+	t.Cleanup(func() { stop() }) // stop is reassigned below
+	session := startAgent(t, filepath.Join(binDir, binName), data, nil)
 	publish := func(number string) {
 		t.Helper()
 		result, err := session.CallTool(t.Context(), &mcp.CallToolParams{
@@ -29,14 +28,14 @@ func TestMCP(t *testing.T) {
 	}
 	publish("1")
 	stop()
-	stop = serveData(t, data)
+	stop = startRelay(t, data)
 	publish("2")
 	read, err := session.CallTool(t.Context(), &mcp.CallToolParams{Name: "read_events", Arguments: map[string]any{"stream_id": "home"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if text := read.Content[0].(*mcp.TextContent).Text; strings.Count(text, `"name":"tester","on_behalf_of":{"kind":"user","id":"owner"}`) != 2 {
-		t.Errorf("it is not the owner's agent: %s", text)
+		t.Errorf("got %s, want two events on behalf of the owner", text)
 	}
 	if err := session.Close(); err != nil {
 		t.Error(err)

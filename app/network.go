@@ -12,92 +12,90 @@ import (
 	"hearth/relay/console"
 )
 
-// network announces the relay on the local network and looks for others there.
-type network struct {
-	id      string // the relay's
-	folder  string // where what is remembered lies
-	log     *slog.Logger
-	changed chan struct{} // a pulse after anything changed
-	ctx     context.Context
-	stop    context.CancelFunc
-	passing sync.WaitGroup
-	names   atomic.Pointer[[]string] // under which the relay may be asked
+// node announces the relay on the local network and browses for other relays.
+type node struct {
+	id         string // relay ID
+	folder     string // data folder
+	log        *slog.Logger
+	changed    chan struct{} // signaled after any change
+	ctx        context.Context
+	stop       context.CancelFunc
+	forwarders sync.WaitGroup
+	names      atomic.Pointer[[]string] // announced host names and addresses
 
-	mu         sync.Mutex
-	interfaces []string // as the owner named them
-	why        string   // why nothing is announced, while there is no announcer
-	announcer  *discovery.Announcer
-	forget     context.CancelFunc // stops listening to the announcer
-	past       past
-	last       announcedFile
-	browser    *discovery.Browser // nil until someone looks
-	unlook     context.CancelFunc // ends the browser
-	trouble    string
+	mu           sync.Mutex
+	interfaces   []string // the interfaces setting
+	reason       string   // why announcer is nil
+	announcer    *discovery.Announcer
+	stopWatching context.CancelFunc // stops forwarding the announcer's changes
+	history      addressHistory
+	last         announcedFile
+	browser      *discovery.Browser // nil until Status is called
+	stopBrowsing context.CancelFunc
+	browseError  string
 }
 
-// newNetwork is the network as a relay with an id sees it, with what it
-// remembers in its data folder.
-func newNetwork(id, folder string, log *slog.Logger) *network {
+// newNode returns an idle Node for the relay with the given ID and data folder. The
+// caller must close it.
+func newNode(id, folder string, log *slog.Logger) *node {
 	ctx, stop := context.WithCancel(context.Background())
-	n := &network{
+	n := &node{
 		id: id, folder: folder, log: log, changed: make(chan struct{}, 1), ctx: ctx, stop: stop,
-		why: "The relay does not listen yet.",
+		reason: "The relay is not listening yet.",
 	}
 	var err error
 	if n.last, err = readAnnounced(folder); err != nil {
-		log.Warn("the relay may get another name on the network than before", "error", err)
+		log.Warn("the relay's network name may change", "error", err)
 	}
 	n.names.Store(&[]string{discovery.HostName(id)})
 	return n
 }
 
-// hosts are the names and addresses under which the relay is announced, beside
-// the machine's own.
-func (n *network) hosts() []string { return *n.names.Load() }
+// hosts returns the announced host name and the advertised addresses.
+func (n *node) hosts() []string { return *n.names.Load() }
 
-// announce announces the relay, or tells what changed of it.
-func (n *network) announce(a announcing) {
+// announce starts or updates the announcement.
+func (n *node) announce(a announcement_) {
 	n.names.Store(new(append([]string{discovery.HostName(n.id)}, a.advertise...)))
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if !slices.Equal(a.interfaces, n.interfaces) {
-		n.silence()
+		n.stopAnnouncing()
 		if n.browser != nil {
-			n.unlook()
-			n.browser = nil // it begins anew when someone looks
+			n.stopBrowsing()
+			n.browser = nil // restarted on demand
 		}
 		n.interfaces = slices.Clone(a.interfaces)
 	}
-	a.before = n.last.Instance
+	a.instance = n.last.Instance
 	if n.announcer != nil {
 		n.announcer.Update(a.service(n.id))
 		return
 	}
 	n.announcer = discovery.Announce(a.service(n.id), n.options())
-	ctx, forget := context.WithCancel(n.ctx)
-	n.forget = forget
-	n.pass(ctx, n.announcer.Changes(), n.note)
+	ctx, cancel := context.WithCancel(n.ctx)
+	n.stopWatching = cancel
+	n.forwardChanges(ctx, n.announcer.Changes(), n.recordAnnouncement)
 }
 
-// note keeps in mind which addresses were announced before, and under which
-// name.
-func (n *network) note() {
+// recordAnnouncement updates the address history and saves the instance name.
+func (n *node) recordAnnouncement() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.past.note(n.announced().Announced, time.Now())
-	name, instance := n.standing()
+	n.history.record(n.announced().Announced, time.Now())
+	name, instance := n.announcedName()
 	if instance == "" || instance == n.last.Instance || n.last.Instance == "" && instance == name {
-		return // the file says so, or would say nothing
+		return // already saved, or nothing to save
 	}
 	n.last.Instance = instance
 	if err := n.last.write(n.folder); err != nil {
-		n.log.Warn("the relay may get another name on the network once it is started anew", "error", err)
+		n.log.Warn("the relay's network name may change after a restart", "error", err)
 	}
 }
 
-// standing returns the relay's name that is announced, and the one under which
-// the network knows it; both are empty while it is not announced. n.mu is held.
-func (n *network) standing() (name, instance string) {
+// announcedName returns the configured and the instance name of the announcement, or
+// empty strings if there is none. The caller must hold n.mu.
+func (n *node) announcedName() (name, instance string) {
 	if n.announcer == nil {
 		return "", ""
 	}
@@ -107,120 +105,120 @@ func (n *network) standing() (name, instance string) {
 	return "", ""
 }
 
-// known returns the name under which the network knows the relay of a name: that
-// one, if no other relay has it.
-func (n *network) known(name string) string {
+// displayName returns the instance name announced for name. The two differ only after a
+// name conflict.
+func (n *node) displayName(name string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if announced, instance := n.standing(); announced == name {
+	if announced, instance := n.announcedName(); announced == name {
 		return instance
 	}
 	return name
 }
 
-// options say where to announce and to look. n.mu is held.
-func (n *network) options() discovery.Options {
-	o := optionsFor(n.interfaces)
+// options returns the discovery options. The caller must hold n.mu.
+func (n *node) options() discovery.Options {
+	o := discoveryOptions(n.interfaces)
 	o.Logger = n.log
 	return o
 }
 
-// quiet says goodbye on the network; why is told to whoever asks.
-func (n *network) quiet(why string) {
+// withdraw stops announcing. Status reports the given reason.
+func (n *node) withdraw(reason string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.why = why
-	n.past = past{} // nobody was told of this
-	n.silence()
+	n.reason = reason
+	n.history = addressHistory{} // old addresses no longer matter
+	n.stopAnnouncing()
 }
 
-// silence says goodbye, if anything is announced. n.mu is held.
-func (n *network) silence() {
+// stopAnnouncing sends goodbye packets if the relay is announced. The caller must hold
+// n.mu.
+func (n *node) stopAnnouncing() {
 	if n.announcer == nil {
 		return
 	}
-	n.forget()
+	n.stopWatching()
 	if err := n.announcer.Close(); err != nil {
-		n.log.Warn("the network was not told that the relay left it", "error", err)
+		n.log.Warn("cannot withdraw the mDNS announcement", "error", err)
 	}
 	n.announcer = nil
-	pulse(n.changed)
+	send_(n.changed)
 }
 
-// neighbourhood says how the relay is announced and who else is there. It
-// begins to look around when it is called for the first time: a relay that
-// nobody looks through sends nothing.
-func (n *network) neighbourhood() console.Neighbourhood {
+// status returns the announcement status and the discovered relays. Browsing starts on
+// the first call, so a relay sends no queries until they are needed.
+func (n *node) status() console.Neighbourhood {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	around := n.announced()
-	n.look()
-	around.Trouble = n.trouble
+	status := n.announced()
+	n.startBrowsing()
+	status.Trouble = n.browseError
 	if n.browser != nil {
-		around.Found = relaysOf(n.browser.Found(), n.id)
+		status.Found = toRelays(n.browser.Found(), n.id)
 	}
-	return around
+	return status
 }
 
-// networkState is what the self-test starts from.
-type networkState struct {
-	around  console.Neighbourhood // without relays
-	past    []string              // addresses of before, the last first
-	options discovery.Options
+// snapshot is the state that the network self-test uses.
+type snapshot struct {
+	status   console.Neighbourhood // without discovered relays
+	oldAddrs []string              // most recent first
+	options  discovery.Options
 }
 
-func (n *network) state() networkState {
+func (n *node) snapshot() snapshot {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return networkState{n.announced(), n.past.addresses(), n.options()}
+	return snapshot{n.announced(), n.history.addresses(), n.options()}
 }
 
-// announced says how the relay is announced. n.mu is held.
-func (n *network) announced() console.Neighbourhood {
-	around := console.Neighbourhood{Quiet: n.why}
+// announced returns the announcement status. The caller must hold n.mu.
+func (n *node) announced() console.Neighbourhood {
+	result := console.Neighbourhood{Quiet: n.reason}
 	if n.announcer == nil {
-		return around
+		return result
 	}
 	status := n.announcer.Status()
-	around.Quiet = status.Quiet
+	result.Quiet = status.Quiet
 	for _, a := range status.Announced {
 		announcement := console.Announcement{Interface: a.Interface, Instance: a.Instance}
 		for _, addr := range a.Addresses {
 			announcement.Addresses = append(announcement.Addresses, addr.String())
 		}
-		around.Announced = append(around.Announced, announcement)
+		result.Announced = append(result.Announced, announcement)
 	}
 	for _, u := range status.Unused {
-		around.Unused = append(around.Unused, console.UnusedInterface(u))
+		result.Unused = append(result.Unused, console.UnusedInterface(u))
 	}
-	return around
+	return result
 }
 
-// look begins to look for relays, if it has not. n.mu is held.
-func (n *network) look() {
+// startBrowsing starts the browser unless it is running. The caller must hold n.mu.
+func (n *node) startBrowsing() {
 	if n.browser != nil || n.ctx.Err() != nil {
 		return
 	}
-	ctx, unlook := context.WithCancel(n.ctx)
+	ctx, cancel := context.WithCancel(n.ctx)
 	browser, err := discovery.Browse(ctx, serviceType, n.options())
 	if err != nil {
-		unlook()
-		n.trouble = "Other relays cannot be looked for: " + err.Error() + "."
+		cancel()
+		n.browseError = "Cannot search for other relays: " + err.Error() + "."
 		return
 	}
-	n.browser, n.unlook, n.trouble = browser, unlook, ""
-	n.pass(ctx, browser.Changes(), func() {})
+	n.browser, n.stopBrowsing, n.browseError = browser, cancel, ""
+	n.forwardChanges(ctx, browser.Changes(), func() {})
 }
 
-// pass passes on pulses until ctx ends, after it has done what else there is to
-// do about each.
-func (n *network) pass(ctx context.Context, from <-chan struct{}, do func()) {
-	n.passing.Go(func() {
+// forwardChanges calls do and signals n.Changed for each signal received, until ctx is
+// canceled.
+func (n *node) forwardChanges(ctx context.Context, from <-chan struct{}, do func()) {
+	n.forwarders.Go(func() {
 		for {
 			select {
 			case <-from:
 				do()
-				pulse(n.changed)
+				send_(n.changed)
 			case <-ctx.Done():
 				return
 			}
@@ -228,11 +226,11 @@ func (n *network) pass(ctx context.Context, from <-chan struct{}, do func()) {
 	})
 }
 
-// close says goodbye and stops looking.
-func (n *network) close() {
-	n.quiet("The relay has stopped.")
+// close withdraws the announcement and stops browsing.
+func (n *node) close() {
+	n.withdraw("The relay has stopped.")
 	n.stop()
-	n.passing.Wait()
+	n.forwarders.Wait()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.browser != nil {

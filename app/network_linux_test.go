@@ -18,14 +18,13 @@ import (
 	"hearth/discovery"
 )
 
-// Another machine on the network finds a relay that is open to it under its
-// name, addresses and host name, comes in through them without a key, and gets
-// nowhere that is the owner's; once the relay has stopped it is not found.
-func TestFoundAcrossNetwork(t *testing.T) {
-	home, guest := machines(t)
+// Another machine discovers an open relay and can use its addresses and host name without
+// a key, but not the owner's routes. A stopped relay is not discovered.
+func TestFindAcrossNetwork(t *testing.T) {
+	home, guest := newNamespaces(t)
 	folder := t.TempDir()
-	serve := inside(home, filepath.Join(programs, programName), "serve",
-		"--data", folder, "--open", "--listen", ":0", "--name", "Küche", "--interface", card,
+	serve := commandIn(home, filepath.Join(binDir, binName), "serve",
+		"--data", folder, "--open", "--listen", ":0", "--name", "Küche", "--interface", lanInterface,
 		"--advertise-address", homeAddr, "--advertise-address", otherAddr)
 	stdout, err := serve.StdoutPipe()
 	if err != nil {
@@ -36,35 +35,35 @@ func TestFoundAcrossNetwork(t *testing.T) {
 	}
 	t.Cleanup(func() {
 		if serve.ProcessState == nil {
-			_ = serve.Process.Kill() // it may have ended by now
+			_ = serve.Process.Kill() // it may have exited
 			_ = serve.Wait()
 		}
 	})
 	var port string
 	lines := bufio.NewScanner(stdout)
 	for lines.Scan() {
-		if _, far, ok := strings.Cut(lines.Text(), "http://"+homeAddr+":"); ok {
-			port = far
+		if _, external, ok := strings.Cut(lines.Text(), "http://"+homeAddr+":"); ok {
+			port = external
 			break
 		}
 	}
 	url := "http://" + homeAddr + ":" + port
 
-	found := find(t, guest, 1)
+	found := findRelays(t, guest, 1)
 	if len(found) != 1 {
-		t.Fatalf("found %+v", found)
+		t.Fatalf("found %+v, want one relay", found)
 	}
 	relay := found[0]
 	if urls := []string{url, "http://" + otherAddr + ":" + port}; relay.Name != "Küche" || relay.NeedsKey == nil || *relay.NeedsKey || !slices.Equal(relay.URLs, urls) {
-		t.Errorf("found %+v, not at %v", relay, urls)
+		t.Errorf("found %+v, want Küche at %v", relay, urls)
 	}
 	if relay.Host != discovery.HostName(relay.ID) {
-		t.Errorf("the host is %s, and the relay would answer to %s", relay.Host, discovery.HostName(relay.ID))
+		t.Errorf("host = %s, want %s", relay.Host, discovery.HostName(relay.ID))
 	}
 
 	run, err := readRunFile(folder)
 	if err != nil || run == nil {
-		t.Fatalf("it does not say that it runs: %v", err)
+		t.Fatalf("no run file: %v", err)
 	}
 	for _, test := range []struct {
 		path, host, auth string
@@ -79,8 +78,8 @@ func TestFoundAcrossNetwork(t *testing.T) {
 		{path: "/admin/overview", want: http.StatusUnauthorized},
 		{path: "/admin/overview", auth: "Bearer " + run.Token, want: http.StatusUnauthorized},
 	} {
-		if got := getInside(t, guest, url+test.path, test.host, test.auth); got != test.want {
-			t.Errorf("%+v answers %d", test, got)
+		if got := httpStatusIn(t, guest, url+test.path, test.host, test.auth); got != test.want {
+			t.Errorf("%+v: got status %d", test, got)
 		}
 	}
 
@@ -88,31 +87,31 @@ func TestFoundAcrossNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	for lines.Scan() {
-		continue // until it has ended
+		continue // drain until it exits
 	}
 	if err := serve.Wait(); err != nil {
 		t.Error(err)
 	}
-	if found := find(t, guest, 0); len(found) > 0 {
-		t.Errorf("found after its end: %+v", found)
+	if found := findRelays(t, guest, 0); len(found) > 0 {
+		t.Errorf("found %+v after shutdown, want none", found)
 	}
 }
 
 const (
-	card = "lan0" // of each machine
+	lanInterface = "lan0" // in each namespace
 
-	// homeAddr is where the relay's machine is on the network of machines.
+	// homeAddr is the relay's address on the test network.
 	homeAddr = "10.78.0.1"
 
-	// otherAddr is one that it does not have, as a router in front of it may.
+	// otherAddr is an address that the relay's machine does not have, such as a router's.
 	otherAddr = "192.0.2.7"
 )
 
-var machineNumber atomic.Int64
+var namespaceCount atomic.Int64
 
-// machines makes two machines, as far as the network sees, with a cable between
-// them, and returns their names.
-func machines(t *testing.T) (home, guest string) {
+// newNamespaces creates two network namespaces joined by a veth pair and returns their
+// names.
+func newNamespaces(t *testing.T) (home, guest string) {
 	t.Helper()
 	if os.Getuid() != 0 {
 		t.Skip("network namespaces need root")
@@ -120,28 +119,28 @@ func machines(t *testing.T) (home, guest string) {
 	if _, err := exec.LookPath("ip"); err != nil {
 		t.Skip("network namespaces need iproute2: ", err)
 	}
-	n := machineNumber.Add(1)
+	n := namespaceCount.Add(1)
 	home, guest = fmt.Sprintf("app-home-%d-%d", os.Getpid(), n), fmt.Sprintf("app-guest-%d-%d", os.Getpid(), n)
-	for _, machine := range []string{home, guest} {
-		if out, err := exec.Command("ip", "netns", "add", machine).CombinedOutput(); err != nil {
+	for _, namespace := range []string{home, guest} {
+		if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
 			if strings.Contains(string(out), "not permitted") {
-				t.Skip("this root may not make network namespaces, as in most containers")
+				t.Skip("creating network namespaces is not permitted, as in most containers")
 			}
 			t.Fatalf("%v: %s", err, out)
 		}
-		t.Cleanup(func() { ip(t, "netns", "del", machine) })
-		ip(t, "-n", machine, "link", "set", "lo", "up")
+		t.Cleanup(func() { ip(t, "netns", "del", namespace) })
+		ip(t, "-n", namespace, "link", "set", "lo", "up")
 	}
-	ip(t, "link", "add", card, "netns", home, "type", "veth", "peer", "name", card, "netns", guest)
-	ip(t, "-n", home, "address", "add", homeAddr+"/24", "dev", card)
-	ip(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", card)
-	ip(t, "-n", home, "link", "set", card, "up")
-	ip(t, "-n", guest, "link", "set", card, "up")
-	for _, machine := range []string{home, guest} {
-		// The kernel says so at its leisure, up to a second later.
-		for deadline := time.Now().Add(patience); !strings.Contains(ip(t, "-n", machine, "link", "show", card), "state UP"); {
+	ip(t, "link", "add", lanInterface, "netns", home, "type", "veth", "peer", "name", lanInterface, "netns", guest)
+	ip(t, "-n", home, "address", "add", homeAddr+"/24", "dev", lanInterface)
+	ip(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", lanInterface)
+	ip(t, "-n", home, "link", "set", lanInterface, "up")
+	ip(t, "-n", guest, "link", "set", lanInterface, "up")
+	for _, namespace := range []string{home, guest} {
+		// The kernel can take up to a second to report the link state.
+		for deadline := time.Now().Add(timeout); !strings.Contains(ip(t, "-n", namespace, "link", "show", lanInterface), "state UP"); {
 			if time.Now().After(deadline) {
-				t.Fatal("the cable does not carry anything")
+				t.Fatal("timed out waiting for the link")
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
@@ -158,20 +157,19 @@ func ip(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// inside returns a command that runs on one of the machines.
-func inside(machine string, args ...string) *exec.Cmd {
-	return exec.Command("ip", append([]string{"netns", "exec", machine}, args...)...)
+// commandIn returns a command that runs in a network namespace.
+func commandIn(namespace string, args ...string) *exec.Cmd {
+	return exec.Command("ip", append([]string{"netns", "exec", namespace}, args...)...)
 }
 
-// find looks for relays from a machine until it finds as many as wanted, or has
-// had its patience.
-func find(t *testing.T, machine string, want int) []foundJSON {
+// findRelays repeats "hearth find" until it finds want relays or times out.
+func findRelays(t *testing.T, namespace string, want int) []foundJSON {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; {
-		look := inside(machine, filepath.Join(programs, programName), "find", "--json", "--timeout", "2s")
+	for deadline := time.Now().Add(timeout); ; {
+		cmd := commandIn(namespace, filepath.Join(binDir, binName), "find", "--json", "--timeout", "2s")
 		var errs strings.Builder
-		look.Stderr = &errs
-		out, err := look.Output()
+		cmd.Stderr = &errs
+		out, err := cmd.Output()
 		if err != nil {
 			t.Fatalf("%v: %s", err, errs.String())
 		}
@@ -185,15 +183,15 @@ func find(t *testing.T, machine string, want int) []foundJSON {
 	}
 }
 
-// getInside asks a relay from a machine and returns the status of its answer.
-func getInside(t *testing.T, machine, url, host, auth string) int {
+// httpStatusIn sends a GET request from a network namespace and returns the status code.
+func httpStatusIn(t *testing.T, namespace, url, host, auth string) int {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	get := inside(machine, self)
-	get.Env = append(os.Environ(), getURL+"="+url, getHost+"="+host, getAuth+"="+auth)
+	get := commandIn(namespace, self)
+	get.Env = append(os.Environ(), urlEnv+"="+url, hostEnv+"="+host, authEnv+"="+auth)
 	out, err := get.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v: %s", url, err, out)

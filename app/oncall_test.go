@@ -19,15 +19,15 @@ import (
 	"hearth/relay/console"
 )
 
-// pages is what a receiver of webhooks got, by the key that says which belong together.
-type pages struct {
+// pager is a webhook receiver that counts requests by idempotency key.
+type pager struct {
 	mu       sync.Mutex
 	up       bool
 	refused  map[string]int
 	received map[string]int
 }
 
-func (p *pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (p *pager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	key := r.Header.Get("Idempotency-Key")
@@ -39,40 +39,40 @@ func (p *pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.received[key]++
 }
 
-func (p *pages) recover() {
+func (p *pager) recover() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.up = true
 }
 
-// TestOnCall plays the example of docs/examples/oncall through, with the program itself: errors
-// of a service fire a rule, whose webhook fails until the run is a dead letter. The relay is
-// killed. The dead letter is there in a window afterwards, is tried again from it, and comes
-// through, once. A service that falls silent is told of. An agent follows all of this.
+// TestOnCall runs docs/examples/oncall end to end. Service errors fire a rule whose
+// webhook fails until the run is dead-lettered. The dead letter survives a kill, is
+// retried from the console and is delivered once. A silent service raises a notice. An
+// MCP agent observes each step.
 func TestOnCall(t *testing.T) {
 	data := t.TempDir()
-	receiver := &pages{refused: make(map[string]int), received: make(map[string]int)}
+	receiver := &pager{refused: make(map[string]int), received: make(map[string]int)}
 	server := httptest.NewServer(receiver)
 	defer server.Close()
 	address := server.Listener.Addr().String()
 	prepareOnCall(t, data, strings.NewReplacer(
 		"127.0.0.1:18099", address, "max_attempts: 5, backoff: PT1S", "max_attempts: 2, backoff: PT0.1S", "PT30S", "PT1S",
 	))
-	program := filepath.Join(programs, programName)
+	program := filepath.Join(binDir, binName)
 	hearth := func(args ...string) {
 		t.Helper()
 		if out, err := exec.CommandContext(t.Context(), program, append(args, "--data", data)...).CombinedOutput(); err != nil {
 			t.Fatalf("hearth %s: %v\n%s", strings.Join(args, " "), err, out)
 		}
 	}
-	kill := serveData(t, data)
-	defer func() { kill() }() //nolint:gocritic // it is another one by then
+	kill := startRelay(t, data)
+	defer func() { kill() }() //nolint:gocritic // kill is reassigned below
 	hearth("rules", "apply", filepath.Join(data, "rules.yaml"))
 	for i, kind := range []string{"service.alive", "service.error", "service.error", "service.error"} {
 		hearth("publish", "oncall", fmt.Sprintf(`{"type":%q,"service":"auth","severity":8,"message":"no database"}`, kind), "--id", fmt.Sprint("e", i))
 	}
 
-	window := newAttached(data, &autostart{&memoryEntry{}, []string{"hearth"}})
+	window := newRemoteConsole(data, &manager_{&loginEntry_{}, []string{"hearth"}})
 	defer window.Close()
 	var letter console.DeadLetter
 	dead := func() bool {
@@ -85,13 +85,13 @@ func TestOnCall(t *testing.T) {
 	}
 	eventually(t, "the page is a dead letter", dead)
 	kill()
-	kill = serveData(t, data)
-	eventually(t, "the dead letter is there after a kill", dead)
+	kill = startRelay(t, data)
+	eventually(t, "the dead letter is listed after a kill", dead)
 
-	told := make(chan struct{}, 1)
+	updates := make(chan struct{}, 1)
 	agent := startAgent(t, program, data, func(context.Context, *mcp.ResourceUpdatedNotificationRequest) {
 		select {
-		case told <- struct{}{}:
+		case updates <- struct{}{}:
 		default:
 		}
 	})
@@ -102,21 +102,21 @@ func TestOnCall(t *testing.T) {
 		return callTool(t, agent, "get_run", map[string]any{"stream_id": "oncall", "run_id": letter.Run})
 	}
 	if got := run(); !strings.Contains(got, `"status":"dead_lettered"`) {
-		t.Errorf("an agent sees %s", got)
+		t.Errorf("get_run = %s, want dead_lettered", got)
 	}
 	receiver.recover()
 	ref := console.RunRef{StreamRef: letter.StreamRef, ID: letter.Run}
 	if err := window.OperateRun(t.Context(), ref, console.RetryRun); err != nil {
 		t.Fatal(err)
 	}
-	<-told
+	<-updates
 	eventually(t, "the run has succeeded", func() bool { return strings.Contains(run(), `"status":"succeeded"`) })
 	if len(receiver.received) != 1 || receiver.received[letter.Run] != 1 || receiver.refused[letter.Run] != 2 {
-		t.Errorf("pages came %v, and were refused %v", receiver.received, receiver.refused)
+		t.Errorf("received %v, refused %v, want 1 and 2 for the run", receiver.received, receiver.refused)
 	}
-	eventually(t, "the owner is told of the silence, and that nobody was reached", func() bool {
-		told := callTool(t, agent, "read_events", map[string]any{"stream_id": "_relay", "types": []string{"noticed"}})
-		return strings.Count(told, "auth is silent") == 1 && strings.Count(told, "Nobody was reached") == 1
+	eventually(t, "the silence and the failed page have raised notices", func() bool {
+		updates := callTool(t, agent, "read_events", map[string]any{"stream_id": "_relay", "types": []string{"noticed"}})
+		return strings.Count(updates, "auth is silent") == 1 && strings.Count(updates, "Nobody was reached") == 1
 	})
 	if list, err := window.DeadLetters(t.Context(), 0, 10); err != nil || len(list) != 0 {
 		t.Errorf("dead letters: %+v, %v", list, err)
@@ -126,10 +126,10 @@ func TestOnCall(t *testing.T) {
 	}
 }
 
-// prepareOnCall puts the example into a data folder, with some of its texts replaced.
+// prepareOnCall copies the example to a data folder, applying the replacements.
 func prepareOnCall(t *testing.T, data string, change *strings.Replacer) {
 	t.Helper()
-	for _, name := range []string{"rules.yaml", settingsName} {
+	for _, name := range []string{"rules.yaml", fileName} {
 		text, err := os.ReadFile(filepath.Join("..", "docs", "examples", "oncall", name))
 		if err != nil {
 			t.Fatal(err)
@@ -140,7 +140,7 @@ func prepareOnCall(t *testing.T, data string, change *strings.Replacer) {
 	}
 }
 
-// callTool calls a tool that has to work, and returns what it says.
+// callTool returns the text result of a tool call that must succeed.
 func callTool(t *testing.T, agent *mcp.ClientSession, name string, arguments map[string]any) string {
 	t.Helper()
 	result, err := agent.CallTool(t.Context(), &mcp.CallToolParams{Name: name, Arguments: arguments})

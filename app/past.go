@@ -8,43 +8,42 @@ import (
 	"hearth/relay/console"
 )
 
-// maxPast bounds how many earlier addresses are remembered. Who moves a laptop
-// all day long has the oldest forgotten.
-const maxPast = 16
+// maxOldAddrs limits the history, which would otherwise keep growing on a laptop. The
+// oldest addresses are dropped.
+const maxOldAddrs = 16
 
-// past remembers at which addresses the relay was announced before: devices
-// that were given one of them look for it there.
-type past struct {
-	now  []string
-	gone map[string]time.Time // since when
+// addressHistory tracks previously announced addresses, which devices may still be using.
+type addressHistory struct {
+	current  []string
+	lastUsed map[string]time.Time
 }
 
-// note compares what is announced now with before. That nothing is announced,
-// as while the network is away, says nothing about addresses.
-func (p *past) note(announced []console.Announcement, now time.Time) {
-	var is []string
+// record updates the history. It ignores an empty announcement, such as during a network
+// outage.
+func (h *addressHistory) record(announced []console.Announcement, now time.Time) {
+	var addrs []string
 	for _, a := range announced {
-		is = append(is, a.Addresses...)
+		addrs = append(addrs, a.Addresses...)
 	}
-	if len(is) == 0 {
+	if len(addrs) == 0 {
 		return
 	}
-	if p.gone == nil {
-		p.gone = make(map[string]time.Time)
+	if h.lastUsed == nil {
+		h.lastUsed = make(map[string]time.Time)
 	}
-	for _, addr := range p.now {
-		p.gone[addr] = now
+	for _, addr := range h.current {
+		h.lastUsed[addr] = now
 	}
-	for _, addr := range is {
-		delete(p.gone, addr)
+	for _, addr := range addrs {
+		delete(h.lastUsed, addr)
 	}
-	for _, addr := range p.addresses()[min(len(p.gone), maxPast):] {
-		delete(p.gone, addr)
+	for _, addr := range h.addresses()[min(len(h.lastUsed), maxOldAddrs):] {
+		delete(h.lastUsed, addr)
 	}
-	p.now = is
+	h.current = addrs
 }
 
-// addresses are those of before, the last first.
-func (p *past) addresses() []string {
-	return slices.SortedFunc(maps.Keys(p.gone), func(a, b string) int { return p.gone[b].Compare(p.gone[a]) })
+// addresses returns the previous addresses, most recent first.
+func (h *addressHistory) addresses() []string {
+	return slices.SortedFunc(maps.Keys(h.lastUsed), func(a, b string) int { return h.lastUsed[b].Compare(h.lastUsed[a]) })
 }

@@ -10,14 +10,14 @@ import (
 	"hearth/relay/console"
 )
 
-// Addresses that the relay had before are remembered, the last first, until it
-// has them again; that it is announced nowhere for a while is no change.
-func TestPast(t *testing.T) {
-	var p past
+// Old addresses are listed, most recent first, until they are used again. An empty
+// announcement changes nothing.
+func TestAddressHistory(t *testing.T) {
+	var p addressHistory
 	beginning := time.Now()
 	for i, step := range []struct {
-		is   []string
-		want []string
+		addrs []string
+		want  []string
 	}{
 		{[]string{"10.0.0.1", "fd00::1"}, nil},
 		{nil, nil},
@@ -27,18 +27,18 @@ func TestPast(t *testing.T) {
 		{[]string{"10.0.0.1", "fd00::1"}, []string{"10.0.0.3", "10.0.0.2"}},
 	} {
 		var announced []console.Announcement
-		for _, addr := range step.is {
+		for _, addr := range step.addrs {
 			announced = append(announced, console.Announcement{Addresses: []string{addr}})
 		}
-		p.note(announced, beginning.Add(time.Duration(i)*time.Minute))
+		p.record(announced, beginning.Add(time.Duration(i)*time.Minute))
 		if diff := cmp.Diff(step.want, p.addresses()); diff != "" {
-			t.Errorf("after %d: %s", i, diff)
+			t.Errorf("step %d: %s", i, diff)
 		}
 	}
-	for i := range 3 * maxPast {
-		p.note([]console.Announcement{{Addresses: []string{fmt.Sprintf("10.1.0.%d", i)}}}, beginning.Add(time.Hour+time.Duration(i)*time.Minute))
+	for i := range 3 * maxOldAddrs {
+		p.record([]console.Announcement{{Addresses: []string{fmt.Sprintf("10.1.0.%d", i)}}}, beginning.Add(time.Hour+time.Duration(i)*time.Minute))
 	}
-	if all := p.addresses(); len(all) != maxPast || all[0] != fmt.Sprintf("10.1.0.%d", 3*maxPast-2) {
-		t.Errorf("remembered %v", all)
+	if all := p.addresses(); len(all) != maxOldAddrs || all[0] != fmt.Sprintf("10.1.0.%d", 3*maxOldAddrs-2) {
+		t.Errorf("got %v, want only the most recent addresses", all)
 	}
 }

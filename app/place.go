@@ -7,29 +7,28 @@ import (
 	"strconv"
 )
 
-// defaultPort is the relay's port unless someone says otherwise.
+// defaultPort is the relay's default TCP port.
 const defaultPort = 2451
 
-// place is an address to listen at, as --listen says it.
-type place struct {
-	addr netip.Addr // the zero Addr: every address of the machine
-	port uint16     // 0: any free one
+// listenAddr is an address to listen on, as given to --listen.
+type listenAddr struct {
+	addr netip.Addr // the zero value means all addresses
+	port uint16     // 0 means any free port
 }
 
-// loopback is this machine's own address, which no other machine reaches.
+// loopback is the IPv4 loopback address.
 var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
-// UnmarshalText reads HOST:PORT. The host is an IP address, localhost, or empty
-// for every address. Other names are refused: which addresses they have may
-// change with the network.
-func (p *place) UnmarshalText(text []byte) error {
+// UnmarshalText parses HOST:PORT. The host is an IP address, localhost, or empty for all
+// addresses. Other names are rejected because their addresses can change.
+func (p *listenAddr) UnmarshalText(text []byte) error {
 	host, port, err := net.SplitHostPort(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is no address to listen at: it takes HOST:PORT, such as 127.0.0.1:%d", text, defaultPort)
+		return fmt.Errorf("invalid listen address %q: use HOST:PORT, such as 127.0.0.1:%d", text, defaultPort)
 	}
 	n, err := strconv.ParseUint(port, 10, 16)
 	if err != nil {
-		return fmt.Errorf("%q is no port: it takes a number from 0 to 65535", port)
+		return fmt.Errorf("invalid port %q: use a number from 0 to 65535", port)
 	}
 	var addr netip.Addr
 	switch host {
@@ -39,15 +38,15 @@ func (p *place) UnmarshalText(text []byte) error {
 	default:
 		addr, err = netip.ParseAddr(host)
 		if err != nil {
-			return fmt.Errorf("%q is no address to listen at: it takes an IP address of this machine, localhost, or nothing for all of them", host)
+			return fmt.Errorf("invalid listen address %q: use an IP address of this machine, localhost, or an empty host for all addresses", host)
 		}
 		addr = addr.Unmap()
 	}
-	*p = place{addr, uint16(n)}
+	*p = listenAddr{addr, uint16(n)}
 	return nil
 }
 
-func (p place) String() string {
+func (p listenAddr) String() string {
 	host := ""
 	if p.addr.IsValid() {
 		host = p.addr.String()
@@ -55,8 +54,8 @@ func (p place) String() string {
 	return net.JoinHostPort(host, strconv.Itoa(int(p.port)))
 }
 
-// private says that no other machine reaches the place.
-func (p place) private() bool { return p.addr.IsLoopback() }
+// isLoopback reports whether only this machine can reach the address.
+func (p listenAddr) isLoopback() bool { return p.addr.IsLoopback() }
 
-// everywhere says that the place is every address of the machine.
-func (p place) everywhere() bool { return !p.addr.IsValid() || p.addr.IsUnspecified() }
+// isWildcard reports whether the address matches all local addresses.
+func (p listenAddr) isWildcard() bool { return !p.addr.IsValid() || p.addr.IsUnspecified() }

@@ -7,23 +7,21 @@ import (
 	"hearth/discovery"
 )
 
-// --listen takes addresses of this machine, and says of everything else what it
-// takes. Only loopback addresses are private.
-func TestPlace(t *testing.T) {
+func TestParseListenAddr(t *testing.T) {
 	tests := []struct {
-		text       string
-		want       string // as it is spelled; empty if it is refused
-		private    bool
-		everywhere bool
+		text     string
+		want     string // canonical form; empty if invalid
+		loopback bool
+		wildcard bool
 	}{
-		{text: "127.0.0.1:2451", want: "127.0.0.1:2451", private: true},
-		{text: "127.9.9.9:0", want: "127.9.9.9:0", private: true},
-		{text: "localhost:80", want: "127.0.0.1:80", private: true},
-		{text: "[::1]:80", want: "[::1]:80", private: true},
-		{text: "[::ffff:127.0.0.1]:80", want: "127.0.0.1:80", private: true},
-		{text: ":2451", want: ":2451", everywhere: true},
-		{text: "0.0.0.0:2451", want: "0.0.0.0:2451", everywhere: true},
-		{text: "[::]:65535", want: "[::]:65535", everywhere: true},
+		{text: "127.0.0.1:2451", want: "127.0.0.1:2451", loopback: true},
+		{text: "127.9.9.9:0", want: "127.9.9.9:0", loopback: true},
+		{text: "localhost:80", want: "127.0.0.1:80", loopback: true},
+		{text: "[::1]:80", want: "[::1]:80", loopback: true},
+		{text: "[::ffff:127.0.0.1]:80", want: "127.0.0.1:80", loopback: true},
+		{text: ":2451", want: ":2451", wildcard: true},
+		{text: "0.0.0.0:2451", want: "0.0.0.0:2451", wildcard: true},
+		{text: "[::]:65535", want: "[::]:65535", wildcard: true},
 		{text: "192.0.2.1:2451", want: "192.0.2.1:2451"},
 		{text: "[fe80::1%eth0]:2451", want: "[fe80::1%eth0]:2451"},
 		{text: ""},
@@ -41,39 +39,38 @@ func TestPlace(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.text, func(t *testing.T) {
-			var p place
+			var p listenAddr
 			err := p.UnmarshalText([]byte(test.text))
 			if (err == nil) != (test.want != "") {
-				t.Fatalf("the error is %v", err)
+				t.Fatalf("unexpected result: error %v", err)
 			}
 			if err != nil {
 				return
 			}
-			if p.String() != test.want || p.private() != test.private || p.everywhere() != test.everywhere {
-				t.Errorf("got %v, private %t, everywhere %t", p, p.private(), p.everywhere())
+			if p.String() != test.want || p.isLoopback() != test.loopback || p.isWildcard() != test.wildcard {
+				t.Errorf("got %v, loopback %t, wildcard %t", p, p.isLoopback(), p.isWildcard())
 			}
 		})
 	}
 }
 
-// An address of the network never stands alone: the owner's commands come over
-// the loopback, at the same port.
-func TestListenBeside(t *testing.T) {
+// Listening on a network address also listens on loopback, for the command line.
+func TestListenAddsLoopback(t *testing.T) {
 	addrs := discovery.Addresses(discovery.Options{})
 	if len(addrs) == 0 {
-		t.Skip("this machine is on no network")
+		t.Skip("needs a network interface")
 	}
-	listeners, err := listen(t.Context(), place{addr: addrs[0]})
+	listeners, err := listen(t.Context(), listenAddr{addr: addrs[0]})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer closeAll(listeners)
-	places := placesOf(listeners)
-	want := []place{{addrs[0], places[0].port}, {loopback, places[0].port}}
-	if !slices.Equal(places, want) {
-		t.Errorf("listening at %v, not %v", places, want)
+	bound := listenerAddrs(listeners)
+	want := []listenAddr{{addrs[0], bound[0].port}, {loopback, bound[0].port}}
+	if !slices.Equal(bound, want) {
+		t.Errorf("listening on %v, want %v", bound, want)
 	}
-	if got, want := urls(places, nil, discovery.Options{}), []string{urlOf(want[0]), urlOf(want[1])}; !slices.Equal(got, want) {
-		t.Errorf("reached at %v, not %v", got, want)
+	if got, want := clientURLs(bound, nil, discovery.Options{}), []string{urlOf(want[0]), urlOf(want[1])}; !slices.Equal(got, want) {
+		t.Errorf("URLs = %v, want %v", got, want)
 	}
 }

@@ -11,27 +11,28 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// columnGap is how many blanks stand between the columns of a table.
+// columnGap is the number of spaces between table columns.
 const columnGap = 2
 
-// printList prints a list as JSON or as a table, with a row for each; or that there is none.
-func printList[T any](out io.Writer, asJSON bool, list []T, none, head string, row func(t io.Writer, one T)) error {
+// printList prints list as JSON or as a table. Instead of an empty table it prints empty.
+func printList[T any](out io.Writer, asJSON bool, list []T, empty, header string, row func(t io.Writer, item T)) error {
 	if asJSON {
 		return printJSON(out, list)
 	}
 	if len(list) == 0 {
-		_, err := fmt.Fprintln(out, none)
+		_, err := fmt.Fprintln(out, empty)
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintln(t, head)
-	for _, one := range list {
-		row(t, one)
+	fmt.Fprintln(t, header)
+	for _, item := range list {
+		row(t, item)
 	}
 	return t.Flush()
 }
 
-// printable returns a text from elsewhere without what could steer a terminal.
+// printable removes non-printable characters, so that untrusted text cannot control the
+// terminal.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
@@ -41,19 +42,19 @@ func printable(text string) string {
 	}, text)
 }
 
-// size says a number of bytes for people.
-func size(bytes uint64) string { return humanize.Bytes(bytes) }
+// formatSize formats a byte count in SI units.
+func formatSize(bytes uint64) string { return humanize.Bytes(bytes) }
 
-// moment says a time for people; one that is not known is a dash.
-func moment(t time.Time) string {
+// formatTime formats t in local time, or returns "-" for the zero time.
+func formatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return t.Local().Format(time.DateTime)
 }
 
-// count says how many of something there are.
-func count(n uint64, one, many string) string {
+// plural formats n with the singular or plural noun.
+func plural(n uint64, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}

@@ -7,14 +7,13 @@ import (
 	"time"
 )
 
-// barEvery is how often a terminal is told how far something has come.
-const barEvery = 100 * time.Millisecond
+// redrawInterval is the minimum time between progress updates.
+const redrawInterval = 100 * time.Millisecond
 
-// progressBar tells a terminal, in one line, how far something has come. Where
-// there is none it tells nobody.
+// progressBar shows progress on one terminal line.
 type progressBar struct {
-	out   io.Writer
-	shown time.Time
+	out      io.Writer
+	lastDraw time.Time
 }
 
 func newProgressBar(f *os.File) *progressBar {
@@ -24,22 +23,22 @@ func newProgressBar(f *os.File) *progressBar {
 	return &progressBar{out: f}
 }
 
-// show tells that so many bytes of all are done.
+// show displays done out of total bytes.
 func (b *progressBar) show(done, total uint64) {
-	if b.out == nil || time.Since(b.shown) < barEvery {
+	if b.out == nil || time.Since(b.lastDraw) < redrawInterval {
 		return
 	}
-	b.shown = time.Now()
+	b.lastDraw = time.Now()
 	percent := 100.0
 	if total > 0 {
 		percent = 100 * float64(done) / float64(total)
 	}
-	fmt.Fprintf(b.out, "\r%3.0f %%  %s of %s  ", percent, size(done), size(total))
+	fmt.Fprintf(b.out, "\r%3.0f %%  %s of %s  ", percent, formatSize(done), formatSize(total))
 }
 
-// clear takes the line away.
+// clear erases the line.
 func (b *progressBar) clear() {
-	if b.out != nil && !b.shown.IsZero() {
+	if b.out != nil && !b.lastDraw.IsZero() {
 		fmt.Fprint(b.out, "\r\x1b[K")
 	}
 }

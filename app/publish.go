@@ -17,30 +17,31 @@ import (
 )
 
 const (
-	// maxTogether and maxTogetherBytes are how many events, and how many bytes of
-	// them, one request carries: what makes a commit is shared by many then, and
-	// the first ones need not wait for the last.
-	maxTogether      = 1000
-	maxTogetherBytes = 1 << 20
+	// maxBatchEvents and maxBatchBytes limit one request. Batching shares the cost of a
+	// commit; the limits keep the first events from waiting for too many later ones.
+	maxBatchEvents = 1000
+	maxBatchBytes  = 1 << 20
 )
 
-type publishCommand struct {
-	eventFlags
-	Stream string `arg:"" name:"stream" help:"The stream to publish to. The first event makes it."`
+type Publish struct {
+	flags_
+	Stream string `arg:"" name:"stream" help:"Stream to publish to. The first event creates it."`
 	Event  string `arg:"" name:"json" help:"The event as JSON, or - to read events from standard input."`
-	ID     string `help:"The event's id: an event with an id that is in the stream already is not published again." placeholder:"ID"`
-	JSON   bool   `help:"Print JSON, a line an event."`
+	ID     string `help:"Event ID. The event is not published again if the stream already has this ID." placeholder:"ID"`
+	JSON   bool   `help:"Print JSON, one line per event."`
 }
 
-// Help is what --help says beyond the flags.
-func (publishCommand) Help() string {
-	return `Publishes events through the relay that runs on the data folder. An event is a JSON object with a type; {"event": …, "id": …} gives it an id as well, and {"events": [{"event": …}, …]} is several that are published together or not at all.
+// Help returns the detailed help text.
+func (Publish) Help() string {
+	return `Publishes events through the relay running on the data folder. An event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, or {"events": [{"event": …}, …]} to publish several events atomically.
 
-Standard input holds any number of those, one behind the other, with line breaks between them or without. They are published in their order and as they come. If the relay goes away meanwhile, it is waited for; no event is published twice. The first one that is refused ends it: what stands before it is published, and nothing behind it.
+Standard input may hold any number of these, with or without line breaks between them. They are published in order as they arrive. The first rejected event stops the command; events before it are published.
 
-Each event is answered with a line when it is safe on the disk: its position, its id, and "duplicate" if an event with that id was there before. The exit code is 0 if all are published.
+Publishing resumes after a relay outage; no event is published twice.
 
-In a program that a rule runs, the variable HEARTH_RUN names the run: it is the cause of what is published, so that rules which set each other off come to an end.
+Once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed. The exit code is 0 if all events were published.
+
+In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
 
 Examples:
 
@@ -49,20 +50,20 @@ Examples:
   sensors --ndjson | hearth publish climate -`
 }
 
-// Run publishes.
-func (c publishCommand) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.reach(ctx)
+// Run publishes the event argument or the events on standard input.
+func (c Publish) Run(ctx context.Context, out io.Writer) error {
+	relay, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer relay.close()
 	relay.run = os.Getenv("HEARTH_RUN")
 	p := &publisher{relay: relay, stream: c.Stream, out: bufio.NewWriter(out), json: c.JSON}
-	if c.Event == standardStream {
+	if c.Event == stdio {
 		if c.ID != "" {
-			return &hintedError{
-				errors.New("--id is for one event, not for all that standard input holds"),
-				`give each its own there: {"event": …, "id": …}`,
+			return &hintError{
+				errors.New("--id cannot be used with standard input"),
+				`set an ID on each event instead: {"event": …, "id": …}`,
 			}
 		}
 		ctx, cancel := context.WithCancel(ctx)
@@ -71,97 +72,97 @@ func (c publishCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	v, err := c.value()
 	if err != nil {
-		return &hintedError{refusal(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`}
+		return &hintError{userError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`}
 	}
 	return p.publish(ctx, []inputValue{v})
 }
 
-// value returns what the command line says is to be published.
-func (c publishCommand) value() (inputValue, error) {
-	v, err := new(idSource).valueOf([]byte(c.Event))
+// value parses the event argument and applies --id.
+func (c Publish) value() (inputValue, error) {
+	v, err := new(idSource).parseValue([]byte(c.Event))
 	if err != nil || c.ID == "" {
 		return v, err
 	}
 	if len(v.events) != 1 {
-		return v, errors.New("--id is for one event")
+		return v, errors.New("--id requires exactly one event")
 	}
 	v.events[0].id = c.ID
 	return v, nil
 }
 
-// publisher publishes to a stream and prints what came of it.
+// publisher publishes to a stream and prints the results.
 type publisher struct {
-	relay  *eventRelay
+	relay  *client_
 	stream string
 	out    *bufio.Writer
 	json   bool
-	count  uint64 // of events that are published
+	count  uint64 // events published so far
 }
 
-// publishAll publishes what an input holds: what is there at the moment together.
+// publishAll publishes the whole input, batching values that are already available.
 func (p *publisher) publishAll(ctx context.Context, in *input) error {
-	var next *inputValue // taken from the input, but not part of what went before
+	var next *inputValue // received, but not part of the previous batch
 	for {
-		var together []inputValue
+		var batch []inputValue
 		switch {
 		case next != nil:
-			together, next = []inputValue{*next}, nil
+			batch, next = []inputValue{*next}, nil
 		default:
 			select {
 			case v, ok := <-in.values:
 				if !ok {
 					return ctx.Err()
 				}
-				together = []inputValue{v}
+				batch = []inputValue{v}
 			case <-ctx.Done():
 				return ctx.Err()
 			}
 		}
-		if err := together[0].err; err != nil {
-			return p.wrong(together[0], err)
+		if err := batch[0].err; err != nil {
+			return p.inputError(batch[0], err)
 		}
-		if together[0].joins() {
-			together, next = gather(in, together)
+		if batch[0].batchable() {
+			batch, next = collectBatch(in, batch)
 		}
-		if err := p.publish(ctx, together); err != nil {
+		if err := p.publish(ctx, batch); err != nil {
 			return err
 		}
-		for _, v := range together {
+		for _, v := range batch {
 			in.release(v)
 		}
 	}
 }
 
-// gather adds to a value what is there already and can go with it. next is what was
-// taken, but cannot.
-func gather(in *input, together []inputValue) (_ []inputValue, next *inputValue) {
-	size := together[0].size
-	for len(together) < maxTogether {
+// collectBatch extends batch with available values without blocking. next is a value that
+// was received but does not fit.
+func collectBatch(in *input, batch []inputValue) (_ []inputValue, next *inputValue) {
+	size := batch[0].size
+	for len(batch) < maxBatchEvents {
 		select {
 		case v, ok := <-in.values:
 			if !ok {
-				return together, nil
+				return batch, nil
 			}
-			if size += v.size; v.err != nil || !v.joins() || size > maxTogetherBytes {
-				return together, &v
+			if size += v.size; v.err != nil || !v.batchable() || size > maxBatchBytes {
+				return batch, &v
 			}
-			together = append(together, v)
+			batch = append(batch, v)
 		default:
-			return together, nil
+			return batch, nil
 		}
 	}
-	return together, nil
+	return batch, nil
 }
 
-// publish publishes values in one request. If that is refused, the first one that is
-// to blame is found, and what stands before it is published.
+// publish sends values in one request. If it is rejected, publish bisects to find the
+// first invalid value and publishes the values before it.
 func (p *publisher) publish(ctx context.Context, values []inputValue) error {
-	var answer []byte
-	err := p.relay.persist(ctx, func() (err error) {
-		answer, _, err = p.relay.ask(ctx, http.MethodPost, streamPath(p.stream, "events"), body(values))
+	var data []byte
+	err := p.relay.retry(ctx, func() (err error) {
+		data, _, err = p.relay.do(ctx, http.MethodPost, streamPath(p.stream, "events"), requestBody(values))
 		return err
 	})
-	if _, refused := errors.AsType[*reflex.Rejection](err); refused && len(values) > 1 {
+	if _, rejected := errors.AsType[*reflex.Rejection](err); rejected && len(values) > 1 {
 		half := len(values) / 2
 		if err := p.publish(ctx, values[:half]); err != nil {
 			return err
@@ -169,13 +170,13 @@ func (p *publisher) publish(ctx context.Context, values []inputValue) error {
 		return p.publish(ctx, values[half:])
 	}
 	if err != nil {
-		return p.wrong(values[0], err)
+		return p.inputError(values[0], err)
 	}
-	return p.print(answer)
+	return p.print(data)
 }
 
-// body renders the body of a request that publishes values.
-func body(values []inputValue) []byte {
+// requestBody encodes a publish request.
+func requestBody(values []inputValue) []byte {
 	b := []byte(`{"events":[`)
 	for _, v := range values {
 		for _, e := range v.events {
@@ -184,59 +185,59 @@ func body(values []inputValue) []byte {
 		}
 	}
 	b = append(bytes.TrimSuffix(b, []byte(",")), ']')
-	if chain := values[0].chain; chain != "" {
+	if chain := values[0].correlationID; chain != "" {
 		b = store.AppendID(append(b, `,"correlation_id":`...), chain)
 	}
 	return append(b, '}')
 }
 
-// wrong says what is wrong with a value, and what became of those before it.
-func (p *publisher) wrong(v inputValue, err error) error {
-	if refused, ok := errors.AsType[*reflex.Rejection](err); ok && v.err == nil && v.joins() {
-		unwrap(refused)
+// inputError adds v's line number and the number of published events to err.
+func (p *publisher) inputError(v inputValue, err error) error {
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && v.err == nil && v.batchable() {
+		trimLocations(rejection)
 	}
 	if v.line == 0 {
-		return refusal(err)
+		return userError(err)
 	}
-	if _, refused := errors.AsType[*reflex.Rejection](err); !refused && v.err == nil {
+	if _, rejection := errors.AsType[*reflex.Rejection](err); !rejection && v.err == nil {
 		return err
 	}
-	said := refusal(err)
-	err = fmt.Errorf("line %d: %w", v.line, said)
-	hint := "nothing was published before it"
+	cause := userError(err)
+	err = fmt.Errorf("line %d: %w", v.line, cause)
+	hint := "no events were published"
 	if p.count > 0 {
-		hint = count(p.count, "event before it is published", "events before it are published") + "; what stands behind it is not"
+		hint = plural(p.count, "earlier event was published", "earlier events were published") + "; the rest was not"
 	}
-	if todo := hintOf(said); todo != "" {
+	if todo := hint_(cause); todo != "" {
 		hint += "\n        " + todo
 	}
-	return &hintedError{err, hint}
+	return &hintError{err, hint}
 }
 
-// unwrap takes away what leads from the body of a request to its only event: that is
-// ours, not the person's.
-func unwrap(refused *reflex.Rejection) {
-	for i, wrong := range refused.Errors {
-		if len(wrong.Loc) >= 3 && wrong.Loc[0] == "events" && wrong.Loc[2] == "event" {
-			refused.Errors[i].Loc = wrong.Loc[3:]
+// trimLocations removes the request wrapper, which the user did not write, from the error
+// locations of a single event.
+func trimLocations(rejection *reflex.Rejection) {
+	for i, detail := range rejection.Errors {
+		if len(detail.Loc) >= 3 && detail.Loc[0] == "events" && detail.Loc[2] == "event" {
+			rejection.Errors[i].Loc = detail.Loc[3:]
 		}
 	}
 }
 
-// print prints what came of events.
-func (p *publisher) print(answer []byte) error {
+// print prints the result of each event in a response.
+func (p *publisher) print(data []byte) error {
 	var list []json.RawMessage
-	if err := json.Unmarshal(answer, &list); err != nil {
-		return fmt.Errorf("the relay's answer cannot be read: %w", err)
+	if err := json.Unmarshal(data, &list); err != nil {
+		return fmt.Errorf("invalid response from the relay: %w", err)
 	}
-	for _, one := range list {
+	for _, raw := range list {
 		if p.json {
-			fmt.Fprintf(p.out, "%s\n", one)
+			fmt.Fprintf(p.out, "%s\n", raw)
 			continue
 		}
 		var event reflex.Published
-		if err := json.Unmarshal(one, &event); err != nil {
-			return fmt.Errorf("the relay's answer cannot be read: %w", err)
+		if err := json.Unmarshal(raw, &event); err != nil {
+			return fmt.Errorf("invalid response from the relay: %w", err)
 		}
 		var note string
 		if event.Duplicate {

@@ -17,53 +17,52 @@ import (
 )
 
 const (
-	// waitingInput and waitingBytes are how many values, and how many bytes of them,
-	// are read ahead while others are being published: a few requests' worth.
-	waitingInput = 4 * maxTogether
-	waitingBytes = 4 * maxTogetherBytes
+	// readAheadValues and readAheadBytes limit buffered input to a few requests' worth.
+	readAheadValues = 4 * maxBatchEvents
+	readAheadBytes  = 4 * maxBatchBytes
 )
 
-// inputValue is a value of the input: an event, or several that belong together.
+// inputValue is one JSON value of the input: an event or an atomic group of events.
 type inputValue struct {
-	line   int // where it ends, from 1 on; 0 if it was given on the command line
-	events []inputEvent
-	chain  string // the id of the event that began the chain; empty if each begins its own
-	size   int    // in bytes
-	err    error  // why it is none; the input is over then
+	line          int // 1-based line where the value ends; 0 for an argument
+	events        []inputEvent
+	correlationID string // empty if each event starts its own chain
+	size          int    // in bytes
+	err           error  // set for an invalid value, which ends the input
 }
 
-// inputEvent is an event with its id.
+// inputEvent is an event and its ID.
 type inputEvent struct {
 	json []byte
 	id   string
 }
 
-// joins says whether a value may be published together with others: it concerns one
-// event alone.
-func (v inputValue) joins() bool { return len(v.events) == 1 && v.chain == "" }
+// batchable reports whether v can share a request with other values.
+func (v inputValue) batchable() bool { return len(v.events) == 1 && v.correlationID == "" }
 
-// idSource draws ids of events: an event that is published again, since the answer got
-// lost, has the same one, and is not written twice. The zero value is ready to use.
+// idSource generates event IDs on the client, so that a retry after a lost response is
+// deduplicated. The zero value is ready to use.
 type idSource struct {
-	run  string
-	last int
+	prefix string
+	last   int
 }
 
 func (s *idSource) next() string {
-	if s.run == "" {
-		s.run = rand.Text()
+	if s.prefix == "" {
+		s.prefix = rand.Text()
 	}
 	s.last++
-	return fmt.Sprintf("%s.%d", s.run, s.last)
+	return fmt.Sprintf("%s.%d", s.prefix, s.last)
 }
 
-// valueOf reads a value of the input. The error is a *reflex.Rejection.
-func (s *idSource) valueOf(text []byte) (v inputValue, err error) {
+// parseValue parses an input value and assigns missing IDs. The error is a
+// *reflex.Rejection.
+func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
 	p, err := reflex.DecodePublication(slices.Clone(text))
 	if err != nil {
 		return inputValue{}, err
 	}
-	v = inputValue{chain: p.CorrelationID, size: len(text)}
+	v = inputValue{correlationID: p.CorrelationID, size: len(text)}
 	for _, e := range p.Events {
 		if e.ID == "" {
 			e.ID = s.next()
@@ -73,48 +72,48 @@ func (s *idSource) valueOf(text []byte) (v inputValue, err error) {
 	return v, nil
 }
 
-// input is where values come from.
+// input is a bounded queue of parsed values.
 type input struct {
-	values chan inputValue // closed behind the last
-	room   *semaphore.Weighted
+	values chan inputValue // closed after the last value
+	budget *semaphore.Weighted
 }
 
-// release says that a value is done with.
-func (in *input) release(v inputValue) { in.room.Release(v.takes()) }
+// release returns v's share of the read-ahead budget.
+func (in *input) release(v inputValue) { in.budget.Release(v.cost()) }
 
-// takes is how much of the room for values that wait a value takes.
-func (v inputValue) takes() int64 { return int64(min(v.size, waitingBytes)) }
+// cost returns v's share of the read-ahead budget.
+func (v inputValue) cost() int64 { return int64(min(v.size, readAheadBytes)) }
 
-// readInput reads the values of an input, one behind the other with or without line
-// breaks, for as long as there are any, ctx has not ended and none is wrong.
+// readInput parses concatenated JSON values in the background until EOF, the first
+// invalid value, or the cancellation of ctx.
 func readInput(ctx context.Context, from io.Reader) *input {
-	in := &input{values: make(chan inputValue, waitingInput), room: semaphore.NewWeighted(waitingBytes)}
+	in := &input{values: make(chan inputValue, readAheadValues), budget: semaphore.NewWeighted(readAheadBytes)}
 	go func() {
 		defer close(in.values)
 		var ids idSource
 		lines := &lineCounter{from: from}
 		d := jsontext.NewDecoder(lines)
 		for {
-			lines.most = d.InputOffset() + protocol.MaxBody
+			lines.limit = d.InputOffset() + protocol.MaxBody
 			text, err := d.ReadValue()
 			if errors.Is(err, io.EOF) {
 				return
 			}
 			at := d.InputOffset()
-			if wrong, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-				at, err = wrong.ByteOffset, fmt.Errorf("this is no JSON: %w", wrong.Err)
-			} else if errors.Is(err, errEndless) {
-				err = errEndless
+			if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+				at, err = syntaxErr.ByteOffset, fmt.Errorf("invalid JSON: %w", syntaxErr.Err)
+			} else if errors.Is(err, errTooLarge) {
+				err = errTooLarge
 			}
 			var v inputValue
 			if err == nil {
-				v, err = ids.valueOf(text)
+				v, err = ids.parseValue(text)
 			}
 			if err != nil {
 				v = inputValue{err: err}
 			}
-			v.line = lines.upTo(at)
-			if in.room.Acquire(ctx, v.takes()) != nil {
+			v.line = lines.lineAt(at)
+			if in.budget.Acquire(ctx, v.cost()) != nil {
 				return
 			}
 			select {
@@ -130,22 +129,22 @@ func readInput(ctx context.Context, from io.Reader) *input {
 	return in
 }
 
-// errEndless says that a value of the input is longer than any that the relay takes.
-var errEndless = fmt.Errorf("what begins behind this does not end within %d bytes, which is the most that can be published together", protocol.MaxBody)
+// errTooLarge reports a value that exceeds the relay's body limit.
+var errTooLarge = fmt.Errorf("the next value exceeds the limit of %d bytes", protocol.MaxBody)
 
-// lineCounter knows at which line something stands of what was read through it. It
-// reads no further than to what would have to be kept for a value without end.
+// lineCounter is a reader that maps offsets to line numbers. It stops at limit, so that
+// an unterminated value cannot exhaust memory.
 type lineCounter struct {
 	from  io.Reader
-	most  int64   // bytes that are read until the next value is there
-	read  int64   // bytes
-	ends  []int64 // where lines end that upTo has not passed
-	lines int     // that it has
+	limit int64   // offset by which the current value must end
+	read  int64   // bytes read
+	ends  []int64 // offsets of line ends that lineAt has not passed
+	lines int     // line ends that lineAt has passed
 }
 
 func (c *lineCounter) Read(p []byte) (int, error) {
-	if c.read >= c.most {
-		return 0, errEndless
+	if c.read >= c.limit {
+		return 0, errTooLarge
 	}
 	n, err := c.from.Read(p)
 	for at, rest := c.read, p[:n]; ; {
@@ -160,8 +159,8 @@ func (c *lineCounter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// upTo returns the line at an offset, from 1 on. Offsets only rise.
-func (c *lineCounter) upTo(offset int64) int {
+// lineAt returns the 1-based line at offset. Offsets must not decrease between calls.
+func (c *lineCounter) lineAt(offset int64) int {
 	passed := 0
 	for passed < len(c.ends) && c.ends[passed] <= offset {
 		passed++

@@ -15,8 +15,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-// However an input is laid out and however it arrives, the same values come of it, in
-// their order and each with its line; and what is wrong is found where it stands.
+// Values and errors are reported in order with the right line numbers, regardless of
+// whitespace and read boundaries.
 func TestInput(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -32,20 +32,20 @@ func TestInput(t *testing.T) {
 		}
 		for i := range rapid.IntRange(0, 20).Draw(t, "values") {
 			gap(true)
-			value, ids := fmt.Sprintf(`{"type":"t%d"}`, i), "drawn"
+			value, ids := fmt.Sprintf(`{"type":"t%d"}`, i), "generated"
 			switch rapid.IntRange(0, 3).Draw(t, "form") {
 			case 1:
 				value, ids = fmt.Sprintf("{\"event\":\n{\"type\":\"t%d\"},\"id\":\"i%d\"}", i, i), fmt.Sprint("i", i)
 			case 2:
-				value, ids = fmt.Sprintf("{\"events\":[{\"event\":{\"type\":\"t%d\"}},\n\n{\"event\":{\"type\":\"t\"},\"id\":\"j\"}]}", i), "drawn j"
+				value, ids = fmt.Sprintf("{\"events\":[{\"event\":{\"type\":\"t%d\"}},\n\n{\"event\":{\"type\":\"t\"},\"id\":\"j\"}]}", i), "generated j"
 			}
 			text.WriteString(value)
 			line += strings.Count(value, "\n")
 			want = append(want, fmt.Sprintf("%d: %s", line, ids))
 		}
-		if wrong := rapid.SampledFrom([]string{"", "}", `{"type":`, `{"type":7}`, "null", `{"a":1,"a":2}`, "{\"type\":\"\xff\"}"}).Draw(t, "wrong"); wrong != "" {
+		if invalid := rapid.SampledFrom([]string{"", "}", `{"type":`, `{"type":7}`, "null", `{"a":1,"a":2}`, "{\"type\":\"\xff\"}"}).Draw(t, "wrong"); invalid != "" {
 			gap(true)
-			text.WriteString(wrong)
+			text.WriteString(invalid)
 			want = append(want, fmt.Sprintf("%d: wrong", line))
 		} else {
 			gap(false)
@@ -63,27 +63,26 @@ func TestInput(t *testing.T) {
 			var ids []string
 			for _, e := range v.events {
 				if seen[e.id] && e.id != "j" {
-					t.Fatalf("the id %s is drawn twice", e.id)
+					t.Fatalf("ID %s generated twice", e.id)
 				}
 				seen[e.id] = true
 				if strings.Contains(e.id, ".") {
-					e.id = "drawn"
+					e.id = "generated"
 				}
 				ids = append(ids, e.id)
 			}
 			got = append(got, fmt.Sprintf("%d: %s", v.line, strings.Join(ids, " ")))
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Fatalf("of %q (-want +got):\n%s", text.String(), diff)
+			t.Fatalf("input %q (-want +got):\n%s", text.String(), diff)
 		}
 	})
 }
 
-// Of a value without end no more is read than could be published, and what stands before
-// it is good.
-func TestEndlessInput(t *testing.T) {
+// An unterminated value is read only up to the body limit. Earlier values are delivered.
+func TestUnterminatedInput(t *testing.T) {
 	t.Parallel()
-	for name, begin := range map[string]string{"a text": `"`, "a list": "[", "an event": `{"type":"a","x":"`, "nothing": ""} {
+	for name, begin := range map[string]string{"string": `"`, "array": "[", "event": `{"type":"a","x":"`, "whitespace": ""} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			more := "1"
@@ -93,36 +92,35 @@ func TestEndlessInput(t *testing.T) {
 			case "":
 				more = " \n"
 			}
-			const most = protocol.MaxBody + 1<<20
+			const limit = protocol.MaxBody + 1<<20
 			text := strings.NewReader(`{"type":"good"}` + "\n" + begin + strings.Repeat(more, 2*protocol.MaxBody/len(more)))
-			in := readInput(t.Context(), io.LimitReader(text, most))
+			in := readInput(t.Context(), io.LimitReader(text, limit))
 			var got []inputValue
 			for v := range in.values {
 				in.release(v)
 				got = append(got, v)
 			}
-			if len(got) != 2 || got[0].err != nil || !errors.Is(got[1].err, errEndless) {
-				t.Errorf("%d values, the last with %v", len(got), got[len(got)-1].err)
+			if len(got) != 2 || got[0].err != nil || !errors.Is(got[1].err, errTooLarge) {
+				t.Errorf("got %d values ending in %v, want 2 ending in errTooLarge", len(got), got[len(got)-1].err)
 			}
 		})
 	}
 }
 
-// What is there is published together as far as it may be, in its order, and nothing of
-// it is lost on the way.
-func TestGather(t *testing.T) {
+// Batches are as large as the limits allow, and no value is lost.
+func TestCollectBatch(t *testing.T) {
 	t.Parallel()
 	lines := slices.Concat(
-		slices.Repeat([]string{`{"type":"small"}`}, maxTogether+1),
+		slices.Repeat([]string{`{"type":"small"}`}, maxBatchEvents+1),
 		[]string{`{"events":[{"event":{"type":"a"}},{"event":{"type":"b"}}]}`},
-		slices.Repeat([]string{`{"type":"large","x":"` + strings.Repeat("x", maxTogetherBytes/2) + `"}`}, 3),
+		slices.Repeat([]string{`{"type":"large","x":"` + strings.Repeat("x", maxBatchBytes/2) + `"}`}, 3),
 		[]string{`{"events":[{"event":{"type":"a"}}],"correlation_id":"c"}`, `{"type":"last"}`},
 	)
-	want := []int{maxTogether, 1, 1, 1, 1, 1, 1, 1}
+	want := []int{maxBatchEvents, 1, 1, 1, 1, 1, 1, 1}
 	in := &input{values: make(chan inputValue, len(lines))}
 	var ids idSource
 	for _, line := range lines {
-		v, err := ids.valueOf([]byte(line))
+		v, err := ids.parseValue([]byte(line))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,19 +131,19 @@ func TestGather(t *testing.T) {
 	seen := 0
 	var next *inputValue
 	for {
-		var together []inputValue
+		var batch []inputValue
 		if next != nil {
-			together, next = []inputValue{*next}, nil
+			batch, next = []inputValue{*next}, nil
 		} else if v, ok := <-in.values; ok {
-			together = []inputValue{v}
+			batch = []inputValue{v}
 		} else {
 			break
 		}
-		if together[0].joins() {
-			together, next = gather(in, together)
+		if batch[0].batchable() {
+			batch, next = collectBatch(in, batch)
 		}
-		got = append(got, len(together))
-		seen += len(together)
+		got = append(got, len(batch))
+		seen += len(batch)
 	}
 	if diff := cmp.Diff(want, got); diff != "" || seen != len(lines) {
 		t.Errorf("%d of %d values (-want +got):\n%s", seen, len(lines), diff)

@@ -17,35 +17,35 @@ import (
 )
 
 const (
-	raiseLock = "window.lock"
-	raiseWord = "show\n"
-	raiseDone = "shown\n"
+	lockName        = "window.lock"
+	activateRequest = "show\n"
+	activateReply   = "shown\n"
 
-	// raisePatience is how long either side waits for the other's word. Both
-	// are on one machine and have nothing else to do.
-	raisePatience = 2 * time.Second
+	// activateTimeout limits the exchange between the two local processes.
+	activateTimeout = 2 * time.Second
 )
 
-// errWindowOpen says that a window is open on a data folder already.
-var errWindowOpen = errors.New("another window of Hearth is open on this data")
+// errWindowOpen reports that a data folder already has a window.
+var errWindowOpen = errors.New("another Hearth window is open on this data folder")
 
-// raiser is the one window of a data folder, and hears of second starts.
-type raiser struct {
-	lock     *flock.Flock
-	socket   *raiseSocket
-	listener net.Listener
-	raised   chan struct{}
-	done     chan struct{}
+// instance holds the window lock of a data folder and listens for activation requests
+// from later starts.
+type instance struct {
+	lock      *flock.Flock
+	socket    *instanceSocket
+	listener  net.Listener
+	activated chan struct{}
+	done      chan struct{}
 }
 
-// hearRaises makes this process the one with the window of a data folder, which
-// it makes if there is none, and begins to hear of second starts. The errors:
-// errWindowOpen, *relay.FolderError, that of listening.
-func hearRaises(folder string) (_ *raiser, err error) {
+// acquireInstance creates the data folder if needed, takes its window lock and starts
+// listening. It returns errWindowOpen if the lock is held and a *relay.FolderError if the
+// folder is unusable.
+func acquireInstance(folder string) (_ *instance, err error) {
 	if err := durable.MakeFolder(folder); err != nil {
 		return nil, &relay.FolderError{Dir: folder, Err: err}
 	}
-	lock := flock.New(filepath.Join(folder, raiseLock), flock.SetPermissions(0o600))
+	lock := flock.New(filepath.Join(folder, lockName), flock.SetPermissions(0o600))
 	locked, err := lock.TryLock()
 	if err != nil {
 		return nil, &relay.FolderError{Dir: folder, Err: err}
@@ -55,10 +55,10 @@ func hearRaises(folder string) (_ *raiser, err error) {
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(fmt.Errorf("a second start cannot be heard: %w", err), lock.Close())
+			err = errors.Join(fmt.Errorf("cannot create the single-instance socket: %w", err), lock.Close())
 		}
 	}()
-	socket, err := newRaiseSocket(folder)
+	socket, err := newInstanceSocket(folder)
 	if err != nil {
 		return nil, err
 	}
@@ -66,75 +66,75 @@ func hearRaises(folder string) (_ *raiser, err error) {
 	if err != nil {
 		return nil, errors.Join(err, socket.remove())
 	}
-	r := &raiser{lock, socket, l, make(chan struct{}, 1), make(chan struct{})}
-	go r.run()
-	return r, nil
+	inst := &instance{lock, socket, l, make(chan struct{}, 1), make(chan struct{})}
+	go inst.run()
+	return inst, nil
 }
 
-// Raised gets a value for one or more second starts.
-func (r *raiser) Raised() <-chan struct{} { return r.raised }
+// Activated returns a channel that is signaled after one or more activation requests.
+func (inst *instance) Activated() <-chan struct{} { return inst.activated }
 
-// Close ends the hearing and removes the socket.
-func (r *raiser) Close() error {
-	err := r.listener.Close()
-	<-r.done
-	return errors.Join(err, r.socket.remove(), r.lock.Close())
+// Close removes the socket and releases the lock.
+func (inst *instance) Close() error {
+	err := inst.listener.Close()
+	<-inst.done
+	return errors.Join(err, inst.socket.remove(), inst.lock.Close())
 }
 
-func (r *raiser) run() {
-	defer close(r.done)
+func (inst *instance) run() {
+	defer close(inst.done)
 	for {
-		conn, err := r.listener.Accept()
+		conn, err := inst.listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err != nil {
-			// Out of file descriptors, most likely: that passes.
-			time.Sleep(raisePatience)
+			// Most likely out of file descriptors, which is temporary.
+			time.Sleep(activateTimeout)
 			continue
 		}
-		r.hear(conn)
+		inst.handle(conn)
 	}
 }
 
-// hear takes one word. One caller at a time: they are quick or cut off.
-func (r *raiser) hear(conn net.Conn) {
+// handle serves one request. The deadline makes it safe to serve clients sequentially.
+func (inst *instance) handle(conn net.Conn) {
 	defer conn.Close()
-	if conn.SetDeadline(time.Now().Add(raisePatience)) != nil {
+	if conn.SetDeadline(time.Now().Add(activateTimeout)) != nil {
 		return
 	}
-	word := make([]byte, len(raiseWord))
-	if _, err := io.ReadFull(conn, word); err != nil || string(word) != raiseWord {
+	request := make([]byte, len(activateRequest))
+	if _, err := io.ReadFull(conn, request); err != nil || string(request) != activateRequest {
 		return
 	}
-	pulse(r.raised)
-	// Should the caller be gone, the window is raised all the same.
-	_, _ = io.WriteString(conn, raiseDone)
+	send_(inst.activated)
+	// The window is activated even if the client has disconnected.
+	_, _ = io.WriteString(conn, activateReply)
 }
 
-// raise asks the window that runs on a data folder to show itself.
-func raise(folder string) error {
-	path, err := raisePath(folder)
+// activate asks the window of a data folder to show itself.
+func activate(folder string) error {
+	path, err := socketPath(folder)
 	if err != nil {
 		return err
 	}
-	conn, err := net.DialTimeout("unix", path, raisePatience)
+	conn, err := net.DialTimeout("unix", path, activateTimeout)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(raisePatience)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(activateTimeout)); err != nil {
 		return err
 	}
-	if _, err := io.WriteString(conn, raiseWord); err != nil {
+	if _, err := io.WriteString(conn, activateRequest); err != nil {
 		return err
 	}
-	answer, err := bufio.NewReader(io.LimitReader(conn, int64(len(raiseDone)))).ReadString('\n')
+	reply, err := bufio.NewReader(io.LimitReader(conn, int64(len(activateReply)))).ReadString('\n')
 	if err != nil {
 		return err
 	}
-	if answer != raiseDone {
-		return fmt.Errorf("the window answered %q", strings.TrimSpace(answer))
+	if reply != activateReply {
+		return fmt.Errorf("unexpected reply from the window: %q", strings.TrimSpace(reply))
 	}
 	return nil
 }

@@ -11,57 +11,55 @@ import (
 	"testing"
 )
 
-// A second start reaches the first window, also through a socket of a folder that
-// is too deep for one, and where a window died before. Nothing is left behind
-// but the lock.
-func TestRaise(t *testing.T) {
+// A second start activates the window, also with a long data folder path and after a
+// crash. Only the lock file remains afterwards.
+func TestActivate(t *testing.T) {
 	for name, folder := range map[string]string{"shallow": t.TempDir(), "deep": deepFolder(t)} {
 		t.Run(name, func(t *testing.T) {
-			if err := raise(folder); err == nil {
-				t.Fatal("a window answers where there is none")
+			if err := activate(folder); err == nil {
+				t.Fatal("activate succeeded without a window")
 			}
-			left := dieWithWindow(t, folder)
-			if err := raise(folder); err == nil {
-				t.Fatal("a window answers that has died")
+			stale := leaveStaleSocket(t, folder)
+			if err := activate(folder); err == nil {
+				t.Fatal("activate succeeded on a stale socket")
 			}
-			r, err := hearRaises(folder)
+			inst, err := acquireInstance(folder)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for range 3 {
-				if err := raise(folder); err != nil {
+				if err := activate(folder); err != nil {
 					t.Error(err)
 				}
 			}
-			wantPulse(t, r.Raised())
-			if _, err := hearRaises(folder); !errors.Is(err, errWindowOpen) {
-				t.Errorf("a second window: %v", err)
+			wantSignal(t, inst.Activated())
+			if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
+				t.Errorf("second instance: got %v, want errWindowOpen", err)
 			}
-			path := r.socket.path
-			if err := r.Close(); err != nil {
+			path := inst.socket.path
+			if err := inst.Close(); err != nil {
 				t.Error(err)
 			}
-			for _, p := range []string{left, path, filepath.Join(folder, raisePlace)} {
+			for _, p := range []string{stale, path, filepath.Join(folder, pathFileName)} {
 				if _, err := os.Lstat(p); !errors.Is(err, fs.ErrNotExist) {
-					t.Errorf("%s is left behind: %v", p, err)
+					t.Errorf("%s still exists: %v", p, err)
 				}
 			}
 		})
 	}
 }
 
-// A socket that does not fit into its data folder lies where nobody else gets,
-// under a name that nobody can take beforehand; whoever takes that of the last
-// time is not listened to.
-func TestRaiseSquatted(t *testing.T) {
+// A socket outside the data folder is in a private directory with a fresh name. Another
+// listener on the previous path is ignored.
+func TestSocketPathNotReused(t *testing.T) {
 	folder := deepFolder(t)
-	first, err := hearRaises(folder)
+	first, err := acquireInstance(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before := first.socket.own
+	before := first.socket.privateDir
 	if info, err := os.Stat(before); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o700 {
-		t.Errorf("the socket's folder: %v, %v", info, err)
+		t.Errorf("socket directory: %v, %v, want mode 0700", info, err)
 	}
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
@@ -70,29 +68,29 @@ func TestRaiseSquatted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer os.RemoveAll(before)
-	squatter, err := net.Listen("unix", filepath.Join(before, raiseName))
+	squatter, err := net.Listen("unix", filepath.Join(before, socketName))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer squatter.Close()
-	if err := raise(folder); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("without a window: %v", err)
+	if err := activate(folder); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("without a window: got %v, want fs.ErrNotExist", err)
 	}
-	second, err := hearRaises(folder)
+	second, err := acquireInstance(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer second.Close()
-	if second.socket.own == before {
-		t.Error("the name can be known before")
+	if second.socket.privateDir == before {
+		t.Error("the directory name was reused")
 	}
-	if err := raise(folder); err != nil {
+	if err := activate(folder); err != nil {
 		t.Error(err)
 	}
-	wantPulse(t, second.Raised())
+	wantSignal(t, second.Activated())
 }
 
-// deepFolder makes a folder that is too deep for a socket.
+// deepFolder creates a folder whose path is too long for a socket.
 func deepFolder(t *testing.T) string {
 	t.Helper()
 	deep := filepath.Join(t.TempDir(), strings.Repeat("deep/", 30))
@@ -102,16 +100,16 @@ func deepFolder(t *testing.T) string {
 	return deep
 }
 
-// Whatever else is said to the window raises nothing, and keeps nobody out.
-func TestRaiseStranger(t *testing.T) {
+// Invalid requests neither activate the window nor block later requests.
+func TestInvalidActivationRequest(t *testing.T) {
 	folder := t.TempDir()
-	r, err := hearRaises(folder)
+	inst, err := acquireInstance(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer r.Close()
+	defer inst.Close()
 	for _, word := range []string{"hide\n", "shower\n"} {
-		conn, err := net.Dial("unix", r.socket.path)
+		conn, err := net.Dial("unix", inst.socket.path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,25 +117,24 @@ func TestRaiseStranger(t *testing.T) {
 			t.Error(err)
 		}
 		if n, err := conn.Read(make([]byte, 1)); n != 0 || err == nil {
-			t.Errorf("%q is answered", word)
+			t.Errorf("%q got a reply, want none", word)
 		}
 		conn.Close()
 	}
 	select {
-	case <-r.Raised():
-		t.Error("the window was raised")
+	case <-inst.Activated():
+		t.Error("an invalid request activated the window")
 	default:
 	}
-	if err := raise(folder); err != nil {
+	if err := activate(folder); err != nil {
 		t.Error(err)
 	}
 }
 
-// dieWithWindow leaves a window's socket behind, to which nobody listens, and
-// returns where.
-func dieWithWindow(t *testing.T, folder string) string {
+// leaveStaleSocket creates a socket without a listener and returns its path.
+func leaveStaleSocket(t *testing.T, folder string) string {
 	t.Helper()
-	s, err := newRaiseSocket(folder)
+	s, err := newInstanceSocket(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

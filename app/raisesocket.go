@@ -14,81 +14,80 @@ import (
 )
 
 const (
-	raiseName  = "window.sock"
-	raisePlace = "window.path" // says where the socket lies if not beside it
+	socketName   = "window.sock"
+	pathFileName = "window.path" // holds the path of a socket outside the data folder
 
-	// maxSocketPath is the longest path of a socket that every system takes:
-	// macOS has room for 104 bytes with the final zero, others for 108.
+	// maxSocketPath is the longest portable socket path. Including the final NUL, macOS
+	// allows 104 bytes and other systems 108.
 	maxSocketPath = 103
 )
 
-// raiseSocket is where the window of a data folder hears of a second start: in
-// the folder, where only its owner gets. If that lies too deep for a socket, it is
-// in a new folder of its own, under a name that nobody can guess and take
-// before; a file in the data folder says where.
-type raiseSocket struct {
-	path string
-	own  string // the folder of its own; empty if there is none
-	note string // the file that says where; empty if there is none
+// instanceSocket is the location of the activation socket, normally in the owner-only
+// data folder. If that path is too long, the socket goes in a private directory with an
+// unpredictable name, and a file in the data folder points to it.
+type instanceSocket struct {
+	path       string
+	privateDir string // empty if the socket is in the data folder
+	pathFile   string // empty if the socket is in the data folder
 }
 
-// newRaiseSocket returns a free place for the socket. Whoever calls it is the one
-// window of the data folder, so what is there already was left behind.
-func newRaiseSocket(folder string) (*raiseSocket, error) {
-	if left, err := raisePath(folder); err == nil {
-		if err := removeFile(left); err != nil {
+// newInstanceSocket prepares a location for the socket. The caller holds the window lock,
+// so any existing socket is stale.
+func newInstanceSocket(folder string) (*instanceSocket, error) {
+	if stale, err := socketPath(folder); err == nil {
+		if err := remove_(stale); err != nil {
 			return nil, err
 		}
-		if filepath.Dir(left) != folder {
-			_ = os.Remove(filepath.Dir(left)) // it is gone as well, or not ours
+		if filepath.Dir(stale) != folder {
+			_ = os.Remove(filepath.Dir(stale)) // may be missing or belong to another user
 		}
 	}
-	beside := filepath.Join(folder, raiseName)
-	if len(beside) <= maxSocketPath {
-		return &raiseSocket{path: beside}, nil
+	inFolder := filepath.Join(folder, socketName)
+	if len(inFolder) <= maxSocketPath {
+		return &instanceSocket{path: inFolder}, nil
 	}
-	var failed error
+	var errs error
 	for _, shared := range []string{xdg.RuntimeDir, os.TempDir()} {
-		own, err := os.MkdirTemp(shared, "hearth-") // with mode 0700
+		dir, err := os.MkdirTemp(shared, "hearth-") // mode 0700
 		if err != nil {
-			failed = errors.Join(failed, err)
+			errs = errors.Join(errs, err)
 			continue
 		}
-		s := &raiseSocket{filepath.Join(own, raiseName), own, filepath.Join(folder, raisePlace)}
+		s := &instanceSocket{filepath.Join(dir, socketName), dir, filepath.Join(folder, pathFileName)}
 		if len(s.path) > maxSocketPath {
-			failed = errors.Join(failed, fmt.Errorf("%s lies too deep for a socket", shared), os.Remove(own))
+			errs = errors.Join(errs, fmt.Errorf("the path %s is too long for a socket", shared), os.Remove(dir))
 			continue
 		}
-		if err := durable.WriteFile(s.note, []byte(s.path+"\n")); err != nil {
-			return nil, errors.Join(err, os.Remove(own))
+		if err := durable.WriteFile(s.pathFile, []byte(s.path+"\n")); err != nil {
+			return nil, errors.Join(err, os.Remove(dir))
 		}
 		return s, nil
 	}
-	return nil, failed
+	return nil, errs
 }
 
-// remove removes the socket with what belongs to it.
-func (s *raiseSocket) remove() error {
-	err := removeFile(s.path)
-	if s.own != "" {
-		err = errors.Join(err, removeFile(s.note), os.Remove(s.own))
+// remove deletes the socket and any private directory and path file.
+func (s *instanceSocket) remove() error {
+	err := remove_(s.path)
+	if s.privateDir != "" {
+		err = errors.Join(err, remove_(s.pathFile), os.Remove(s.privateDir))
 	}
 	return err
 }
 
-// raisePath returns where the window of a data folder hears of a second start.
-func raisePath(folder string) (string, error) {
-	beside := filepath.Join(folder, raiseName)
-	if len(beside) <= maxSocketPath {
-		return beside, nil
+// socketPath returns the path of a data folder's activation socket.
+func socketPath(folder string) (string, error) {
+	inFolder := filepath.Join(folder, socketName)
+	if len(inFolder) <= maxSocketPath {
+		return inFolder, nil
 	}
-	note, err := os.ReadFile(filepath.Join(folder, raisePlace))
+	data, err := os.ReadFile(filepath.Join(folder, pathFileName))
 	if err != nil {
 		return "", err
 	}
-	path := strings.TrimSpace(string(note))
-	if filepath.Base(path) != raiseName || !filepath.IsAbs(path) {
-		return "", fmt.Errorf("%q is no place for a socket: %w", path, fs.ErrInvalid)
+	path := strings.TrimSpace(string(data))
+	if filepath.Base(path) != socketName || !filepath.IsAbs(path) {
+		return "", fmt.Errorf("invalid socket path %q: %w", path, fs.ErrInvalid)
 	}
 	return path, nil
 }

@@ -15,91 +15,90 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The relay is told to be where other machines reach it and nowhere else: not on
-// networks of containers or through tunnels, unless its owner names them, and,
-// however its machine's addresses change, never where it was before.
-func TestReachedAt(t *testing.T) {
+// The reported URLs follow address changes. They omit container and tunnel interfaces
+// unless these are configured.
+func TestReportedURLs(t *testing.T) {
 	t.Parallel()
-	home, _ := machines(t)
-	ip(t, "-n", home, "address", "add", "fd78::1/64", "dev", card, "nodad")
-	for i, unreal := range []string{"docker0", "tun0"} {
-		ip(t, "-n", home, "link", "add", unreal, "type", "veth", "peer", "name", "veth-"+unreal)
-		ip(t, "-n", home, "link", "set", "veth-"+unreal, "up")
-		ip(t, "-n", home, "address", "add", fmt.Sprintf("172.17.%d.1/24", i), "dev", unreal)
-		ip(t, "-n", home, "link", "set", unreal, "addrgenmode", "none", "up")
+	home, _ := newNamespaces(t)
+	ip(t, "-n", home, "address", "add", "fd78::1/64", "dev", lanInterface, "nodad")
+	for i, virtual := range []string{"docker0", "tun0"} {
+		ip(t, "-n", home, "link", "add", virtual, "type", "veth", "peer", "name", "veth-"+virtual)
+		ip(t, "-n", home, "link", "set", "veth-"+virtual, "up")
+		ip(t, "-n", home, "address", "add", fmt.Sprintf("172.17.%d.1/24", i), "dev", virtual)
+		ip(t, "-n", home, "link", "set", virtual, "addrgenmode", "none", "up")
 	}
 	folder := t.TempDir()
-	relay := serve(t, home, folder, "--open", "--listen", ":0")
-	relay.isAt(t, homeAddr, "[fd78::1]", "127.0.0.1")
+	relay := serveIn(t, home, folder, "--open", "--listen", ":0")
+	relay.waitForHosts(t, homeAddr, "[fd78::1]", "127.0.0.1")
 
-	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", card)
-	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", card)
-	ip(t, "-n", home, "address", "del", "fd78::1/64", "dev", card)
-	relay.isAt(t, "10.78.0.9", "127.0.0.1")
-	if told := status(t, home, folder); !strings.Contains(told, "http://10.78.0.9:") || strings.Contains(told, homeAddr) || strings.Contains(told, "172.17.") {
-		t.Errorf("the status is %s", told)
+	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", lanInterface)
+	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", lanInterface)
+	ip(t, "-n", home, "address", "del", "fd78::1/64", "dev", lanInterface)
+	relay.waitForHosts(t, "10.78.0.9", "127.0.0.1")
+	if got := statusIn(t, home, folder); !strings.Contains(got, "http://10.78.0.9:") || strings.Contains(got, homeAddr) || strings.Contains(got, "172.17.") {
+		t.Errorf("unexpected status: %s", got)
 	}
-	ip(t, "-n", home, "link", "set", card, "down")
-	relay.isAt(t, "127.0.0.1")
-	ip(t, "-n", home, "link", "set", card, "up")
-	relay.isAt(t, "10.78.0.9", "127.0.0.1")
+	ip(t, "-n", home, "link", "set", lanInterface, "down")
+	relay.waitForHosts(t, "127.0.0.1")
+	ip(t, "-n", home, "link", "set", lanInterface, "up")
+	relay.waitForHosts(t, "10.78.0.9", "127.0.0.1")
 	relay.stop(t)
 
-	relay = serve(t, home, folder, "--open", "--listen", ":0", "--interface", "docker0")
-	relay.isAt(t, "172.17.0.1", "127.0.0.1")
+	relay = serveIn(t, home, folder, "--open", "--listen", ":0", "--interface", "docker0")
+	relay.waitForHosts(t, "172.17.0.1", "127.0.0.1")
 	relay.stop(t)
-	relay = serve(t, home, folder, "--open", "--listen", ":0", "--advertise-address", otherAddr)
-	relay.isAt(t, otherAddr, "127.0.0.1")
+	relay = serveIn(t, home, folder, "--open", "--listen", ":0", "--advertise-address", otherAddr)
+	relay.waitForHosts(t, otherAddr, "127.0.0.1")
 	relay.stop(t)
 }
 
-// Two relays of one name show as two, each by the name that it had before
-// however they are started anew, until its owner gives it another one.
-func TestOneNameTwice(t *testing.T) {
+// Two relays with the same name get distinct instance names and keep them across restarts
+// until one is renamed.
+func TestNameConflict(t *testing.T) {
 	t.Parallel()
-	home, guest := machines(t)
+	home, guest := newNamespaces(t)
 	first, second := t.TempDir(), t.TempDir()
-	start := func(machine, folder, name string) *served {
-		return serve(t, machine, folder, "--open", "--listen", ":0", "--name", name)
+	start := func(namespace, folder, name string) *namespaceRelay {
+		return serveIn(t, namespace, folder, "--open", "--listen", ":0", "--name", name)
 	}
 	one := start(home, first, "Küche")
-	one.isFound(t, "Küche")
+	one.waitForRelays(t, "Küche")
 	two := start(guest, second, "Küche")
-	one.isFound(t, "Küche", "Küche (2)")
-	if told := status(t, guest, second); !strings.Contains(told, "Küche (2)") {
-		t.Errorf("the status is %s", told)
+	one.waitForRelays(t, "Küche", "Küche (2)")
+	if got := statusIn(t, guest, second); !strings.Contains(got, "Küche (2)") {
+		t.Errorf("unexpected status: %s", got)
 	}
-	if told := status(t, home, first); strings.Contains(told, "(2)") {
-		t.Errorf("the status of the other one is %s", told)
+	if got := statusIn(t, home, first); strings.Contains(got, "(2)") {
+		t.Errorf("unexpected status of the first relay: %s", got)
 	}
 	one.stop(t)
-	one.isFound(t, "Küche (2)")
+	one.waitForRelays(t, "Küche (2)")
 	two.stop(t)
-	one.isFound(t)
+	one.waitForRelays(t)
 
 	two = start(guest, second, "Küche")
-	one.isFound(t, "Küche (2)")
+	one.waitForRelays(t, "Küche (2)")
 	one = start(home, first, "Küche")
-	one.isFound(t, "Küche", "Küche (2)")
+	one.waitForRelays(t, "Küche", "Küche (2)")
 	two.stop(t)
 	two = start(guest, second, "Flur")
-	one.isFound(t, "Flur", "Küche")
+	one.waitForRelays(t, "Flur", "Küche")
 	two.stop(t)
 	one.stop(t)
-	one.isFound(t)
+	one.waitForRelays(t)
 }
 
-// A relay of another maker is found whatever its name is made of; that it says
-// nothing of keys is told as that.
-func TestFoundOfAnotherMaker(t *testing.T) {
+// Another implementation is discovered even with special characters in its name. Its
+// missing key record is shown as unknown.
+func TestFindOtherImplementation(t *testing.T) {
 	t.Parallel()
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python with the package zeroconf; make test does")
+		t.Skip("needs HEARTH_PYTHON with the zeroconf package; make test sets it")
 	}
-	home, guest := machines(t)
+	home, guest := newNamespaces(t)
 	const name = `Oma's "Küche" \ 2`
-	other := inside(home, python, "../discovery/testdata/judge.py", "announce", homeAddr, serviceType+".local.", name, "120")
+	other := commandIn(home, python, "../discovery/testdata/judge.py", "announce", homeAddr, serviceType+".local.", name, "120")
 	end, err := other.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -107,13 +106,13 @@ func TestFoundOfAnotherMaker(t *testing.T) {
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
 	}
-	found := find(t, guest, 1)
+	found := findRelays(t, guest, 1)
 	if len(found) != 1 || found[0].Name != name || found[0].NeedsKey != nil || !slices.Equal(found[0].URLs, []string{"http://" + homeAddr + ":2451"}) {
 		t.Errorf("found %+v", found)
 	}
-	out, err := inside(guest, filepath.Join(programs, programName), "find").Output()
-	if err != nil || !strings.Contains(string(out), name) || !strings.Contains(string(out), "not told") {
-		t.Errorf("find prints %s, %v", out, err)
+	out, err := commandIn(guest, filepath.Join(binDir, binName), "find").Output()
+	if err != nil || !strings.Contains(string(out), name) || !strings.Contains(string(out), "unknown") {
+		t.Errorf("unexpected find output: %s, %v", out, err)
 	}
 	if err := end.Close(); err != nil {
 		t.Error(err)
@@ -121,21 +120,21 @@ func TestFoundOfAnotherMaker(t *testing.T) {
 	if err := other.Wait(); err != nil {
 		t.Error(err)
 	}
-	if found := find(t, guest, 0); len(found) > 0 {
-		t.Errorf("found after its goodbye: %+v", found)
+	if found := findRelays(t, guest, 0); len(found) > 0 {
+		t.Errorf("found %+v after shutdown, want none", found)
 	}
 }
 
-// served is "hearth serve" on a machine.
-type served struct {
-	machine, folder string
-	command         *exec.Cmd
+// namespaceRelay is a "hearth serve" process in a network namespace.
+type namespaceRelay struct {
+	namespace, folder string
+	command           *exec.Cmd
 }
 
-// serve starts a relay and waits until it serves.
-func serve(t *testing.T, machine, folder string, args ...string) *served {
+// serveIn starts a relay in a network namespace and waits until it listens.
+func serveIn(t *testing.T, namespace, folder string, args ...string) *namespaceRelay {
 	t.Helper()
-	s := &served{machine, folder, inside(machine, append([]string{filepath.Join(programs, programName), "serve", "--data", folder}, args...)...)}
+	s := &namespaceRelay{namespace, folder, commandIn(namespace, append([]string{filepath.Join(binDir, binName), "serve", "--data", folder}, args...)...)}
 	stdout, err := s.command.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -145,17 +144,17 @@ func serve(t *testing.T, machine, folder string, args ...string) *served {
 	}
 	t.Cleanup(func() {
 		if s.command.ProcessState == nil {
-			_ = s.command.Process.Kill() // it may have ended by now
+			_ = s.command.Process.Kill() // it may have exited
 			_ = s.command.Wait()
 		}
 	})
 	if !bufio.NewScanner(stdout).Scan() {
-		t.Fatal("it says nothing")
+		t.Fatal("serve exited without output")
 	}
 	return s
 }
 
-func (s *served) stop(t *testing.T) {
+func (s *namespaceRelay) stop(t *testing.T) {
 	t.Helper()
 	if err := s.command.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -165,13 +164,13 @@ func (s *served) stop(t *testing.T) {
 	}
 }
 
-// isAt waits until the owner's commands are told these hosts and no others.
-func (s *served) isAt(t *testing.T, hosts ...string) {
+// waitForHosts waits until the run file lists exactly these hosts.
+func (s *namespaceRelay) waitForHosts(t *testing.T, hosts ...string) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(50 * time.Millisecond) {
 		run, err := readRunFile(s.folder)
 		if err != nil || run == nil {
-			t.Fatalf("it does not say that it runs: %v", err)
+			t.Fatalf("no run file: %v", err)
 		}
 		_, port, _ := strings.Cut(strings.TrimPrefix(run.URL, "http://"), ":")
 		want := make([]string, 0, len(hosts))
@@ -182,32 +181,32 @@ func (s *served) isAt(t *testing.T, hosts ...string) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("reached at %v, not %v", run.URLs, want)
+			t.Fatalf("URLs = %v, want %v", run.URLs, want)
 		}
 	}
 }
 
-// isFound waits until a look around from the relay's machine finds just these.
-func (s *served) isFound(t *testing.T, names ...string) {
+// waitForRelays waits until "hearth find" in the relay's namespace lists exactly names.
+func (s *namespaceRelay) waitForRelays(t *testing.T, names ...string) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; {
-		var is []string
-		for _, f := range find(t, s.machine, len(names)) {
-			is = append(is, f.Name)
+	for deadline := time.Now().Add(timeout); ; {
+		var got []string
+		for _, f := range findRelays(t, s.namespace, len(names)) {
+			got = append(got, f.Name)
 		}
-		if cmp.Equal(is, names) {
+		if cmp.Equal(got, names) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("found %q, not %q", is, names)
+			t.Fatalf("found %q, want %q", got, names)
 		}
 	}
 }
 
-// status is what "hearth status" prints on a machine.
-func status(t *testing.T, machine, folder string) string {
+// statusIn returns the output of "hearth status" in a network namespace.
+func statusIn(t *testing.T, namespace, folder string) string {
 	t.Helper()
-	out, err := inside(machine, filepath.Join(programs, programName), "status", "--data", folder).CombinedOutput()
+	out, err := commandIn(namespace, filepath.Join(binDir, binName), "status", "--data", folder).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

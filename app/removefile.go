@@ -6,8 +6,8 @@ import (
 	"os"
 )
 
-// removeFile removes a file that may not be there.
-func removeFile(path string) error {
+// remove deletes a file. A missing file is not an error.
+func remove_(path string) error {
 	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

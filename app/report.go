@@ -6,30 +6,29 @@ import (
 	"io"
 )
 
-// hintedError is an error together with what the person can do about it.
-type hintedError struct {
+// hintError is an error with a suggested fix.
+type hintError struct {
 	err  error
 	hint string
 }
 
-func (e *hintedError) Error() string { return e.err.Error() }
-func (e *hintedError) Unwrap() error { return e.err }
+func (e *hintError) Error() string { return e.err.Error() }
+func (e *hintError) Unwrap() error { return e.err }
 
-// Hint says what to do.
-func (e *hintedError) Hint() string { return e.hint }
+// Hint returns the suggested fix.
+func (e *hintError) Hint() string { return e.hint }
 
-// report tells the person an error, with its hint if it has one, and returns
-// the exit code that goes with it.
-func report(errs io.Writer, err error) int {
+// printError prints err and its hint, if any.
+func printError(errs io.Writer, err error) int {
 	fmt.Fprintf(errs, "hearth: %v\n", err)
-	if hint := hintOf(err); hint != "" {
+	if hint := hint_(err); hint != "" {
 		fmt.Fprintf(errs, "        %s\n", hint)
 	}
 	return exitError
 }
 
-// hintOf returns what the person can do about an error; empty if nobody knows.
-func hintOf(err error) string {
+// hint returns the result of the first Hint method in err's tree, or "".
+func hint_(err error) string {
 	if hinted, ok := errors.AsType[interface {
 		error
 		Hint() string
@@ -39,8 +38,8 @@ func hintOf(err error) string {
 	return ""
 }
 
-// toldError is an error that the person has been told of already.
-type toldError struct{ err error }
+// printedError wraps an error that has already been shown to the user.
+type printedError struct{ err error }
 
-func (e *toldError) Error() string { return e.err.Error() }
-func (e *toldError) Unwrap() error { return e.err }
+func (e *printedError) Error() string { return e.err.Error() }
+func (e *printedError) Unwrap() error { return e.err }

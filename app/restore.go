@@ -15,24 +15,24 @@ import (
 
 type restoreCommand struct {
 	folderFlag
-	File     string `arg:"" help:"The backup." type:"path"`
-	Identity string `help:"The file with the secret key that opens an encrypted one, as age-keygen makes it." placeholder:"FILE" type:"path"`
-	Force    bool   `help:"Replace data that holds what the backup does not. It is moved aside."`
+	File     string `arg:"" help:"Backup file." type:"path"`
+	Identity string `help:"Secret key file (from age-keygen) for an encrypted backup." placeholder:"FILE" type:"path"`
+	Force    bool   `help:"Restore even if the current data has entries that the backup lacks. The current data is moved aside."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (restoreCommand) Help() string {
-	return `Brings back a backup, after all of it was proven, on data that no relay runs on. What lies there is moved to a folder before-restore-TIME in the data folder, and never removed.
+	return `Verifies a backup and restores it. The relay must be stopped.
 
-Where that holds anything newer or other than the backup, it is left as it is without --force, and the streams are listed. Each stream is said to be, with what its readers will notice:
+Existing data is never removed: it is moved to before-restore-TIME in the data folder. If it is newer than the backup or differs from it, the restore requires --force. Each stream is listed with one of these results:
 
-  same       ends where it did: nothing
-  forward    the backup has more of it: nothing
-  new        it was not there
-  back       ends earlier: who has read on is told so, and reads anew
-  diverged   went on in another way: the same
-  replaced   the name is another stream's now: the same
-  gone       the backup does not have it: it is not found
+  same       unchanged; readers are unaffected
+  forward    the backup has more entries; readers are unaffected
+  new        did not exist before
+  back       ends earlier; readers past that point must resync
+  diverged   history differs; readers must resync
+  replaced   another stream has this name now; readers must resync
+  gone       not in the backup; readers get "not found"
 
 Examples:
 
@@ -40,7 +40,7 @@ Examples:
   hearth restore --identity key.txt --data /srv/hearth hearth-20261130T081500Z.backup.age`
 }
 
-// maxIdentity bounds the file with the secret key, in bytes. It takes some hundred.
+// maxIdentity limits the secret key file, in bytes. A typical one has a few hundred.
 const maxIdentity = 64 << 10
 
 // Run restores a backup.
@@ -56,77 +56,78 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
-	done, err := r.Run(ctx, folder)
+	result, err := r.Run(ctx, folder)
 	bar.clear()
 	if err != nil {
-		return c.explained(out, folder, err)
+		return c.explainError(out, folder, err)
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintf(t, "restored\t%s, made %s\n", printable(filepath.Base(c.File)), moment(done.Made))
+	fmt.Fprintf(t, "restored\t%s, created %s\n", printable(filepath.Base(c.File)), formatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
-	if done.Aside != "" {
-		fmt.Fprintf(t, "the old data\tis in %s\n", done.Aside)
+	if result.Aside != "" {
+		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
 	}
 	switch {
-	case done.ID == "":
-		fmt.Fprintln(t, "relay\tgets a new key and id with its next start: the backup has none, since it is not encrypted")
-	case done.ID != done.OldID:
-		fmt.Fprintf(t, "relay\thas the id %s again\n", done.ID)
+	case result.ID == "":
+		fmt.Fprintln(t, "relay\tgets a new key and ID on its next start; unencrypted backups omit the key")
+	case result.ID != result.OldID:
+		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
 	}
-	for _, name := range done.Lacking {
-		fmt.Fprintf(t, "LACKS\t%s, which was damaged when the backup was made\n", printable(name))
+	for _, name := range result.Lacking {
+		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", printable(name))
 	}
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	return printFates(out, done.Streams)
+	return printStreamChanges(out, result.Streams)
 }
 
-// explained adds to an error what the person can do.
-func (c restoreCommand) explained(out io.Writer, folder string, err error) error {
+// explainError adds a hint to err. If the data is newer than the backup, it also lists
+// the streams.
+func (c restoreCommand) explainError(out io.Writer, folder string, err error) error {
 	if newer, ok := errors.AsType[*relay.NewerError](err); ok {
-		if err := printFates(out, newer.Streams); err != nil {
+		if err := printStreamChanges(out, newer.Streams); err != nil {
 			return err
 		}
-		return &hintedError{err, "--force restores all the same, and moves what is there aside; another folder is named with --data"}
+		return &hintError{err, "use --force to move the current data aside and restore, or choose another folder with --data"}
 	}
 	if _, ok := errors.AsType[*backup.LockedError](err); ok {
-		return &hintedError{err, "name the file with the secret key with --identity"}
+		return &hintError{err, "pass the secret key file with --identity"}
 	}
 	return alreadyRunning(folder, err)
 }
 
-// printFates lists what becomes of each stream.
-func printFates(out io.Writer, streams []relay.RestoredStream) error {
+// printStreamChanges lists how the restore affects each stream.
+func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
 	if len(streams) == 0 {
 		return nil
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintln(t, "STREAM\tBEFORE\tAFTER\tFATE\tREADERS")
+	fmt.Fprintln(t, "STREAM\tBEFORE\tAFTER\tRESULT\tREADERS")
 	for _, s := range streams {
 		name := printable(s.Name)
 		if s.Space != defaultSpace {
 			name += " in " + printable(s.Space)
 		}
-		notice := "notice nothing"
+		readers := "unaffected"
 		if s.Fate.Noticed() {
-			notice = "will notice"
+			readers = "affected"
 		}
-		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", name, s.Before, s.Head, s.Fate, notice)
+		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", name, s.Before, s.Head, s.Fate, readers)
 	}
 	return t.Flush()
 }
 
-// readBounded reads a file that is not larger than so many bytes.
-func readBounded(path string, most int64) ([]byte, error) {
+// readBounded reads a file of at most limit bytes.
+func readBounded(path string, limit int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, most+1))
-	if err == nil && int64(len(data)) > most {
-		err = fmt.Errorf("%s is larger than %d bytes", path, most)
+	data, err := io.ReadAll(io.LimitReader(f, limit+1))
+	if err == nil && int64(len(data)) > limit {
+		err = fmt.Errorf("%s is larger than %d bytes", path, limit)
 	}
 	return data, err
 }

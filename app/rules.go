@@ -12,24 +12,29 @@ import (
 	"hearth/relay/reflex/tell"
 )
 
-// rulesCommand looks after rules.
-type rulesCommand struct {
-	Apply       rulesApplyCommand       `cmd:"" help:"Put rules and schedules from files, or change them."`
-	List        rulesListCommand        `cmd:"" help:"List the rules and how they stand in their streams."`
-	Show        rulesShowCommand        `cmd:"" help:"Print a rule, as a file has it."`
-	Test        rulesTestCommand        `cmd:"" help:"Say what the rules in a file would have made of what is in a stream."`
-	Explain     rulesExplainCommand     `cmd:"" help:"Say what a rule made of an event."`
-	On          rulesOnCommand          `cmd:"" help:"Turn rules on: they go on where they were, and fire for what came meanwhile."`
-	Off         rulesOffCommand         `cmd:"" help:"Turn rules off: they look at nothing, and their runs wait, until they are on again and make up for it."`
-	Archive     rulesArchiveCommand     `cmd:"" help:"Take rules out of use, and call their unfinished runs off."`
-	Replay      rulesReplayCommand      `cmd:"" help:"Have a rule look once more at a stream."`
-	Letters     rulesLettersCommand     `cmd:"" help:"List what went wrong and waits for somebody: dead letters."`
-	Acknowledge rulesAcknowledgeCommand `cmd:"" help:"Have dead letters of events dealt with."`
+// Rules is the "hearth rules" command group.
+type Rules struct {
+	Apply       rulesApplyCommand       `cmd:"" help:"Create or update rules and schedules from files."`
+	List        rulesListCommand        `cmd:"" help:"List rules and their status in each stream."`
+	Show        rulesShowCommand        `cmd:"" help:"Print a rule's definition."`
+	Test        rulesTestCommand        `cmd:"" help:"Dry-run the rules in a file against existing events."`
+	Explain     rulesExplainCommand     `cmd:"" help:"Explain how a rule evaluated an event."`
+	Enable      rulesEnableCommand      `cmd:"" help:"Enable rules and evaluate the events they missed."`
+	Disable     rulesDisableCommand     `cmd:"" help:"Disable rules and pause their runs. Missed events are evaluated when the rules are enabled again."`
+	Archive     rulesArchiveCommand     `cmd:"" help:"Archive rules and cancel their unfinished runs."`
+	Replay      rulesReplayCommand      `cmd:"" help:"Re-evaluate a stream with a rule."`
+	DeadLetters rulesDeadLettersCommand `cmd:"" help:"List failed runs and failed evaluations."`
+	Acknowledge rulesAcknowledgeCommand `cmd:"" help:"Acknowledge failed evaluations."`
+
+	// Former names, kept for compatibility. Kong would list real aliases in the help.
+	On      rulesEnableCommand      `cmd:"" hidden:"" help:"Alias for enable."`
+	Off     rulesDisableCommand     `cmd:"" hidden:"" help:"Alias for disable."`
+	Letters rulesDeadLettersCommand `cmd:"" hidden:"" help:"Alias for dead-letters."`
 }
 
-// Help is what --help says beyond the flags.
-func (rulesCommand) Help() string {
-	return `A rule says: when this happens in a stream, do that. Rules are written as YAML or JSON, kept by the relay, and need no restart. docs/automations.md has all that they can say.
+// Help returns the detailed help text.
+func (Rules) Help() string {
+	return `A rule runs an action when events in a stream match a condition. Rules are written in YAML or JSON, stored by the relay, and take effect without a restart. See docs/automations.md for the reference.
 
 Examples:
 
@@ -44,37 +49,37 @@ type rulesListCommand struct {
 	JSON bool `help:"Print JSON."`
 }
 
-// statusInStream is how a rule stands in a stream, in JSON.
-type statusInStream struct {
+// streamRuleStatus is the --json form of a rule's status in one stream.
+type streamRuleStatus struct {
 	Stream string `json:"stream_id"`
 	reflex.RuleStatus
 }
 
 // Run lists the rules.
 func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+	return c.with(ctx, func(relay *client_) error {
 		streams, err := c.streams(ctx, relay)
 		if err != nil {
 			return err
 		}
-		all := []statusInStream{}
+		all := []streamRuleStatus{}
 		for _, stream := range streams {
 			var list []reflex.RuleStatus
 			if _, err := relay.get(ctx, streamPath(stream, "rules"), &list); err != nil {
 				return err
 			}
-			for _, is := range list {
-				all = append(all, statusInStream{stream, is})
+			for _, status := range list {
+				all = append(all, streamRuleStatus{stream, status})
 			}
 		}
-		const none, head = `There are no rules: "hearth rules apply" puts them.`, "RULE\tSTREAM\tIS\tBEHIND\tRUNS\tDEAD LETTERS\tLAST FIRED"
-		return printList(out, c.JSON, all, none, head, func(t io.Writer, is statusInStream) {
+		const empty, head = `No rules. Create them with "hearth rules apply".`, "RULE\tSTREAM\tSTATUS\tLAG\tRUNS\tDEAD LETTERS\tLAST FIRED"
+		return printList(out, c.JSON, all, empty, head, func(t io.Writer, status streamRuleStatus) {
 			fired := "never"
-			if is.LastFiredAt != nil {
-				fired = moment(*is.LastFiredAt)
+			if status.LastFiredAt != nil {
+				fired = formatTime(*status.LastFiredAt)
 			}
-			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", printable(is.Rule), is.Stream, onOff(is.Enabled), is.Lag,
-				unfinished(is.Waiting, is.Running), is.DeadLetters, fired)
+			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", printable(status.Rule), status.Stream, onOff(status.Enabled), status.Lag,
+				formatUnfinished(status.Waiting, status.Running), status.DeadLetters, fired)
 		})
 	})
 }
@@ -86,8 +91,8 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// unfinished says how many runs there are that will be run, or are.
-func unfinished(waiting, running int) string {
+// formatUnfinished formats the numbers of running and waiting runs.
+func formatUnfinished(waiting, running int) string {
 	var parts []string
 	if running > 0 {
 		parts = append(parts, fmt.Sprintf("%d running", running))
@@ -102,15 +107,15 @@ func unfinished(waiting, running int) string {
 }
 
 type rulesShowCommand struct {
-	eventFlags
-	Name    string `arg:"" help:"The rule."`
-	History bool   `help:"Print all its versions, the newest first, each as a document of its own."`
-	JSON    bool   `help:"Print JSON, with version, time and who put it."`
+	flags_
+	Name    string `arg:"" help:"Rule name."`
+	History bool   `help:"Print all versions as separate documents, newest first."`
+	JSON    bool   `help:"Print JSON, including version, time and author."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (rulesShowCommand) Help() string {
-	return `Prints the rule with everything in it, also what it was put without. What is printed can be changed and put again.
+	return `Prints the complete rule, including defaults. You can edit the output and apply it again.
 
 Examples:
 
@@ -118,13 +123,12 @@ Examples:
   hearth rules show "restless door" | sed 's/PT10M/PT5M/' | hearth rules apply -`
 }
 
-// maxHistory is how many versions of a rule are printed at the most: more than anybody
-// looks through.
+// maxHistory limits the number of versions printed, far above what a user reads.
 const maxHistory = 10_000
 
 // Run prints a rule.
 func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+	return c.with(ctx, func(relay *client_) error {
 		var versions []reflex.RuleVersion
 		var err error
 		if c.History {
@@ -149,7 +153,7 @@ func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
 			if i > 0 {
 				fmt.Fprintln(out, "---")
 			}
-			fmt.Fprintf(out, "# Version %d%s, %s.\n", v.Version, archived(v), moment(v.At))
+			fmt.Fprintf(out, "# Version %d%s, %s.\n", v.Version, archivedSuffix(v), formatTime(v.At))
 			if rule, err := rules.Parse(v.Rule); err == nil {
 				fmt.Fprintf(out, "# %s\n", printable(tell.Rule(rule)))
 			}
@@ -161,8 +165,8 @@ func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// archived says whether a version took the rule out of use, and why.
-func archived(v reflex.RuleVersion) string {
+// archivedSuffix returns the note for an archived version, or "".
+func archivedSuffix(v reflex.RuleVersion) string {
 	switch {
 	case !v.Archived:
 		return ""

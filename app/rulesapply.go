@@ -16,24 +16,24 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// applyFlags are those of the commands that put what files hold.
+// applyFlags implements both "rules apply" and "schedules apply".
 type applyFlags struct {
-	eventFlags
-	Files  []string `arg:"" name:"file" help:"The files, - for standard input."`
-	Stream string   `help:"The stream of those that name none." placeholder:"STREAM"`
-	DryRun bool     `help:"Only say what would change."`
+	flags_
+	Files  []string `arg:"" name:"file" help:"Files to apply, or - for standard input."`
+	Stream string   `help:"Stream for definitions that do not specify one." placeholder:"STREAM"`
+	DryRun bool     `help:"Show the changes without applying them."`
 	JSON   bool     `help:"Print JSON."`
 }
 
 type rulesApplyCommand struct{ applyFlags }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (rulesApplyCommand) Help() string {
-	return `Puts the rules and schedules that files hold: those that are new are installed, those that changed are updated, and those that are as they were are left alone. What is not in the files stays as it is; "hearth rules archive" takes it away.
+	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
 
-A file is YAML or JSON. It holds one rule or schedule, a list of them, several documents, or an object with lists of them under "rules" and "schedules". All of it is checked first: nothing is put if there is a mistake.
+A file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists. All files are validated first, and nothing is applied if one is invalid.
 
-A rule whose condition or scope changed begins anew at the end of its streams.
+A rule whose condition or scope changed restarts at the end of its streams.
 
 Examples:
 
@@ -42,79 +42,79 @@ Examples:
   hearth rules show "restless door" | sed 's/PT10M/PT5M/' | hearth rules apply -`
 }
 
-// What apply does with a rule or a schedule.
+// Values of planStep.Action.
 const (
 	installed = "installed"
 	updated   = "updated"
 	unchanged = "unchanged"
 )
 
-// applied is what became of a rule or a schedule, or would.
-type applied struct {
+// planStep is the planned or applied change to one rule or schedule.
+type planStep struct {
 	Kind    string   `json:"kind"`
 	Name    string   `json:"name"`
-	Did     string   `json:"did"`
-	Changed []string `json:"changed,omitempty"` // the members that are others than before
-	Anew    bool     `json:"anew,omitempty"`    // the rule begins anew
-	Version uint64   `json:"version,omitempty"` // of a rule
+	Action  string   `json:"did"`
+	Changed []string `json:"changed,omitempty"` // top-level fields that differ
+	Reset   bool     `json:"anew,omitempty"`    // the rule's state is reset
+	Version uint64   `json:"version,omitempty"` // rules only
 
-	put func(ctx context.Context, r *eventRelay) error
+	apply func(ctx context.Context, r *client_) error
 }
 
-// Run puts what files hold.
+// Run applies the definitions in the files.
 func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	all, err := c.sheets(c.Files, c.Stream)
-	if _, wrong := errors.AsType[errorList](err); wrong {
-		return &hintedError{err, "nothing was changed"}
+	if _, invalid := errors.AsType[errorList](err); invalid {
+		return &hintError{err, "nothing was changed"}
 	}
 	if err != nil {
 		return err
 	}
-	return c.with(ctx, func(relay *eventRelay) error {
+	return c.with(ctx, func(relay *client_) error {
 		plan, err := relay.plan(ctx, all)
 		if err != nil {
 			return err
 		}
 		if !c.DryRun {
 			for i, a := range plan {
-				if a.put == nil {
+				if a.apply == nil {
 					continue
 				}
-				if err := a.put(ctx, relay); err != nil {
-					return errors.Join(c.told(out, plan[:i]), all[i].refused(err))
+				if err := a.apply(ctx, relay); err != nil {
+					return errors.Join(c.printPlan(out, plan[:i]), all[i].rejectionError(err))
 				}
 			}
 		}
-		return c.told(out, plan)
+		return c.printPlan(out, plan)
 	})
 }
 
-// plan says what is to be done with what files hold, by what there is.
-func (r *eventRelay) plan(ctx context.Context, all sheets) ([]*applied, error) {
+// plan compares the definitions with those on the relay and returns a step for each.
+func (r *client_) plan(ctx context.Context, all definitions) ([]*planStep, error) {
 	known, err := r.known(ctx)
 	if err != nil {
 		return nil, err
 	}
-	plan := make([]*applied, len(all))
-	var wrong errorList
-	for i, w := range all {
-		before := known[w.kind()+" "+w.name]
-		if err := w.settle(before); err != nil {
-			wrong = append(wrong, w.wrong([]string{"streams"}, err))
+	plan := make([]*planStep, len(all))
+	var errs errorList
+	for i, def := range all {
+		before := known[def.kind()+" "+def.name]
+		if err := def.resolveStreams(before); err != nil {
+			errs = append(errs, def.errorAt([]string{"streams"}, err))
 			continue
 		}
-		if plan[i], err = w.compare(before); err != nil {
+		if plan[i], err = def.compare(before); err != nil {
 			return nil, err
 		}
 	}
-	if len(wrong) > 0 {
-		return nil, &hintedError{wrong, "nothing was changed"}
+	if len(errs) > 0 {
+		return nil, &hintError{errs, "nothing was changed"}
 	}
 	return plan, nil
 }
 
-// known returns the rules and schedules that there are, by kind and name.
-func (r *eventRelay) known(ctx context.Context) (map[string]json.RawMessage, error) {
+// existing returns the relay's rules and schedules, keyed by "kind name".
+func (r *client_) known(ctx context.Context) (map[string]json.RawMessage, error) {
 	var list []json.RawMessage
 	if _, err := r.get(ctx, "/rules", &list); err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func (r *eventRelay) known(ctx context.Context) (map[string]json.RawMessage, err
 	known := make(map[string]json.RawMessage, len(list)+len(schedules))
 	add := func(kind string, text json.RawMessage) error {
 		var head ruleHead
-		err := readAnswer(text, &head)
+		err := decodeResponse(text, &head)
 		known[kind+" "+head.Name] = text
 		return err
 	}
@@ -143,11 +143,11 @@ func (r *eventRelay) known(ctx context.Context) (map[string]json.RawMessage, err
 	return known, nil
 }
 
-// settle finds out the streams of one that names none: those that it has already.
-func (w *writtenRule) settle(before json.RawMessage) error {
-	streams := &w.rule.Streams
-	if w.Schedule {
-		streams = &w.schedule.Streams
+// resolveStreams defaults the streams to those of the existing definition.
+func (def *definition) resolveStreams(before json.RawMessage) error {
+	streams := &def.rule.Streams
+	if def.Schedule {
+		streams = &def.schedule.Streams
 	}
 	if *streams != nil {
 		return nil
@@ -161,60 +161,60 @@ func (w *writtenRule) settle(before json.RawMessage) error {
 	return err
 }
 
-// compare says what is to be done with it, by what it was before.
-func (w *writtenRule) compare(before json.RawMessage) (*applied, error) {
-	a := &applied{Kind: w.kind(), Name: w.name, Did: unchanged}
-	text, err := w.text()
+// compare returns the step that replaces before, which is nil for a new definition.
+func (def *definition) compare(before json.RawMessage) (*planStep, error) {
+	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged}
+	text, err := def.marshal()
 	if err != nil || bytes.Equal(text, before) {
-		return a, err
+		return step, err
 	}
 	if before == nil {
-		a.Did = installed
+		step.Action = installed
 	} else {
-		a.Did = updated
-		if a.Changed, err = differences(before, text); err != nil {
+		step.Action = updated
+		if step.Changed, err = changedFields(before, text); err != nil {
 			return nil, err
 		}
 	}
-	if w.Schedule {
-		a.put = func(ctx context.Context, r *eventRelay) error {
+	if def.Schedule {
+		step.apply = func(ctx context.Context, r *client_) error {
 			put := reflex.PutSchedule{Type: "put_schedule", Schedule: text}
-			return r.order(ctx, w.schedule.Streams[0], put, new(reflex.ScheduleOutcome))
+			return r.order(ctx, def.schedule.Streams[0], put, new(reflex.ScheduleOutcome))
 		}
-		return a, nil
+		return step, nil
 	}
 	if before == nil {
-		a.put = func(ctx context.Context, r *eventRelay) error {
-			var is reflex.RuleVersionOutcome
-			err := r.order(ctx, w.rule.Streams[0], reflex.InstallRule{Type: "install_rule", Rule: text}, &is)
-			a.Version = is.Version
+		step.apply = func(ctx context.Context, r *client_) error {
+			var result reflex.RuleVersionOutcome
+			err := r.order(ctx, def.rule.Streams[0], reflex.InstallRule{Type: "install_rule", Rule: text}, &result)
+			step.Version = result.Version
 			return err
 		}
-		return a, nil
+		return step, nil
 	}
-	was, err := rules.Parse(before)
+	old, err := rules.Parse(before)
 	if err != nil {
 		return nil, err
 	}
-	a.Anew = was.Definition() != w.rule.Definition()
-	a.put = func(ctx context.Context, r *eventRelay) error {
-		is, err := r.update(ctx, w.rule, 0)
-		a.Version = is.Version
+	step.Reset = old.Definition() != def.rule.Definition()
+	step.apply = func(ctx context.Context, r *client_) error {
+		result, err := r.update(ctx, def.rule, 0)
+		step.Version = result.Version
 		return err
 	}
-	return a, nil
+	return step, nil
 }
 
-// text returns it with everything in it, as the relay keeps it.
-func (w *writtenRule) text() ([]byte, error) {
-	if w.Schedule {
-		return w.schedule.MarshalJSON()
+// marshal returns the definition with its defaults, as the relay stores it.
+func (def *definition) marshal() ([]byte, error) {
+	if def.Schedule {
+		return def.schedule.MarshalJSON()
 	}
-	return w.rule.MarshalJSON()
+	return def.rule.MarshalJSON()
 }
 
-// differences names the members in which two objects differ.
-func differences(a, b []byte) (names []string, err error) {
+// changedFields returns the names of the members of b that differ from those of a.
+func changedFields(a, b []byte) (names []string, err error) {
 	var before, after map[string]json.RawMessage
 	if err := errors.Join(json.Unmarshal(a, &before), json.Unmarshal(b, &after)); err != nil {
 		return nil, err
@@ -227,25 +227,25 @@ func differences(a, b []byte) (names []string, err error) {
 	return names, nil
 }
 
-// told prints what became of rules and schedules, or would.
-func (c applyFlags) told(out io.Writer, plan []*applied) error {
+// printPlan prints the applied steps or, in a dry run, the planned ones.
+func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 	if c.JSON {
 		return printJSON(out, plan)
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
 	for _, a := range plan {
-		did := a.Did
-		if c.DryRun && did != unchanged {
-			did = "would be " + did
+		action := a.Action
+		if c.DryRun && action != unchanged {
+			action = "would be " + action
 		}
 		var notes []string
 		if len(a.Changed) > 0 {
 			notes = append(notes, "changes "+strings.Join(a.Changed, ", "))
 		}
-		if a.Anew {
-			notes = append(notes, "begins anew")
+		if a.Reset {
+			notes = append(notes, "resets state")
 		}
-		line := strings.Join([]string{did, a.Kind, printable(a.Name), strings.Join(notes, "; ")}, "\t")
+		line := strings.Join([]string{action, a.Kind, printable(a.Name), strings.Join(notes, "; ")}, "\t")
 		fmt.Fprintln(t, strings.TrimSuffix(line, "\t"))
 	}
 	return t.Flush()

@@ -10,15 +10,15 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// ruleNames are the rules that a command is about.
+// ruleNames holds the arguments of commands that act on several rules.
 type ruleNames struct {
-	eventFlags
-	Names []string `arg:"" name:"name" help:"The rules."`
+	flags_
+	Names []string `arg:"" name:"name" help:"Rule names."`
 }
 
-// each does something with each rule.
-func (c ruleNames) each(ctx context.Context, do func(r *eventRelay, name string) error) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+// each calls do for each rule and stops at the first error.
+func (c ruleNames) each(ctx context.Context, do func(r *client_, name string) error) error {
+	return c.with(ctx, func(relay *client_) error {
 		for _, name := range c.Names {
 			if err := do(relay, name); err != nil {
 				return err
@@ -28,20 +28,20 @@ func (c ruleNames) each(ctx context.Context, do func(r *eventRelay, name string)
 	})
 }
 
-// turn turns rules on or off.
-func (c ruleNames) turn(ctx context.Context, out io.Writer, on bool) error {
-	return c.each(ctx, func(r *eventRelay, name string) error {
-		is, err := r.inUse(ctx, name)
+// setEnabled enables or disables the rules.
+func (c ruleNames) setEnabled(ctx context.Context, out io.Writer, on bool) error {
+	return c.each(ctx, func(r *client_, name string) error {
+		latest, err := r.inUse(ctx, name)
 		if err != nil {
 			return err
 		}
-		if is.head.Enabled != on {
-			rule, err := rules.Parse(is.Rule)
+		if latest.head.Enabled != on {
+			rule, err := rules.Parse(latest.Rule)
 			if err != nil {
 				return err
 			}
 			rule.Enabled = on
-			if _, err := r.update(ctx, rule, is.Version); err != nil {
+			if _, err := r.update(ctx, rule, latest.Version); err != nil {
 				return err
 			}
 		}
@@ -50,51 +50,53 @@ func (c ruleNames) turn(ctx context.Context, out io.Writer, on bool) error {
 	})
 }
 
-// inUse returns the newest version of a rule, which is not archived.
-func (r *eventRelay) inUse(ctx context.Context, name string) (ruleVersion, error) {
-	is, err := r.rule(ctx, name)
-	if err == nil && is.Archived {
-		err = &hintedError{fmt.Errorf("the rule %q is archived", name), `"hearth rules show" prints it, and "hearth rules apply" puts it again`}
+// activeRule returns the latest version of a rule, or an error if it is archived.
+func (r *client_) inUse(ctx context.Context, name string) (ruleVersion, error) {
+	latest, err := r.rule(ctx, name)
+	if err == nil && latest.Archived {
+		err = &hintError{fmt.Errorf("rule %q is archived", name), `print it with "hearth rules show" and reinstall it with "hearth rules apply"`}
 	}
-	return is, err
+	return latest, err
 }
 
-// update puts a new version of a rule if the one that is changed is still the newest.
-func (r *eventRelay) update(ctx context.Context, rule rules.Rule, version uint64) (is reflex.RuleVersionOutcome, err error) {
+// update stores a new version of a rule. A nonzero version must still be the latest.
+func (r *client_) update(ctx context.Context, rule rules.Rule, version uint64) (result reflex.RuleVersionOutcome, err error) {
 	text, err := json.Marshal(rule)
 	if err != nil {
-		return is, err
+		return result, err
 	}
-	err = r.order(ctx, rule.Streams[0], reflex.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &is)
-	return is, err
+	err = r.order(ctx, rule.Streams[0], reflex.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &result)
+	return result, err
 }
 
-type rulesOnCommand struct{ ruleNames }
+type rulesEnableCommand struct{ ruleNames }
 
-// Run turns rules on.
-func (c rulesOnCommand) Run(ctx context.Context, out io.Writer) error { return c.turn(ctx, out, true) }
+// Run enables the rules.
+func (c rulesEnableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.setEnabled(ctx, out, true)
+}
 
-type rulesOffCommand struct{ ruleNames }
+type rulesDisableCommand struct{ ruleNames }
 
-// Run turns rules off.
-func (c rulesOffCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.turn(ctx, out, false)
+// Run disables the rules.
+func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.setEnabled(ctx, out, false)
 }
 
 type rulesArchiveCommand struct {
 	ruleNames
-	Reason string `help:"Why, for those who look at its history." placeholder:"TEXT"`
+	Reason string `help:"Reason to record in the rule's history." placeholder:"TEXT"`
 }
 
 // Run archives rules.
 func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.each(ctx, func(r *eventRelay, name string) error {
-		is, err := r.inUse(ctx, name)
+	return c.each(ctx, func(r *client_, name string) error {
+		result, err := r.inUse(ctx, name)
 		if err != nil {
 			return err
 		}
-		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: is.Version, Reason: c.Reason}
-		if err := r.order(ctx, is.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
+		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
+		if err := r.order(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(out, "%s is archived\n", printable(name))
@@ -104,14 +106,14 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 
 type rulesReplayCommand struct {
 	automationFlags
-	Name   string `arg:"" help:"The rule."`
-	From   uint64 `help:"The position behind which it begins (default: at the stream's start)." placeholder:"SEQ"`
-	Refire bool   `help:"Have all that it finds fire, and run, once more."`
+	Name   string `arg:"" help:"Rule name."`
+	From   uint64 `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ"`
+	Refire bool   `help:"Fire again for every match and rerun the actions."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (rulesReplayCommand) Help() string {
-	return `The rule forgets what it remembers of the stream and looks at its events again. Nothing fires meanwhile: it is only what it remembers that is made anew. With --refire what it finds fires again, and is run again.
+	return `Re-evaluates the stream to rebuild the rule's state without firing. With --refire, every match fires and its action runs again.
 
 Examples:
 
@@ -119,10 +121,10 @@ Examples:
   hearth rules replay "restless door" --stream house --from 1200 --refire`
 }
 
-// Run has a rule look at a stream once more.
+// Run replays a stream through a rule.
 func (c rulesReplayCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
-		stream, err := c.one(ctx, relay, c.Name)
+	return c.with(ctx, func(relay *client_) error {
+		stream, err := c.singleStream(ctx, relay, c.Name)
 		if err != nil {
 			return err
 		}
@@ -130,15 +132,15 @@ func (c rulesReplayCommand) Run(ctx context.Context, out io.Writer) error {
 		if c.Refire {
 			replay.Mode = reflex.Refire
 		}
-		var is reflex.RuleOutcome
-		if err := relay.order(ctx, stream, replay, &is); err != nil {
+		var result reflex.RuleOutcome
+		if err := relay.order(ctx, stream, replay, &result); err != nil {
 			return err
 		}
-		what := fmt.Sprintf("nothing fires up to %d", is.Progress.SilentThrough)
+		what := fmt.Sprintf("nothing fires up to %d", result.Progress.SilentThrough)
 		if c.Refire {
-			what = "what it finds fires again"
+			what = "matches fire again"
 		}
-		_, err = fmt.Fprintf(out, "%s looks at %s again, from behind %d on; %s\n", printable(c.Name), stream, is.Progress.Cursor, what)
+		_, err = fmt.Fprintf(out, "%s is replaying %s after position %d; %s\n", printable(c.Name), stream, result.Progress.Cursor, what)
 		return err
 	})
 }

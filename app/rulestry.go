@@ -17,14 +17,14 @@ import (
 
 type rulesTestCommand struct {
 	automationFlags
-	File string `arg:"" help:"The file with rules, - for standard input."`
-	From uint64 `help:"The position behind which to begin (default: as far back as is looked at)." placeholder:"SEQ"`
-	JSON bool   `help:"Print JSON, a line a rule and stream."`
+	File string `arg:"" help:"Rule file, or - for standard input."`
+	From uint64 `help:"Start after this position (default: as far back as the scan limit allows)." placeholder:"SEQ"`
+	JSON bool   `help:"Print JSON, one line per rule and stream."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (rulesTestCommand) Help() string {
-	return `Looks at what is in a stream already, without putting the rules, changing anything or running anything: how many times each would have fired, and at which events.
+	return `Shows how often and on which existing events each rule would have fired. Nothing is installed, changed or run.
 
 Examples:
 
@@ -32,37 +32,37 @@ Examples:
   hearth rules test door.yaml --stream house --from 1200`
 }
 
-// rehearsalInStream is what a rule would have made of a stream, in JSON.
-type rehearsalInStream struct {
+// dryRunResult is the --json form of a dry run of one rule on one stream.
+type dryRunResult struct {
 	Rule   string `json:"rule"`
 	Stream string `json:"stream_id"`
 	reflex.Rehearsal
 }
 
-// Run says what rules would have made of what is in streams.
+// Run dry-runs each rule in the file.
 func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
-		sheets, err := c.sheets([]string{c.File}, c.Stream)
+	return c.with(ctx, func(relay *client_) error {
+		defs, err := c.sheets([]string{c.File}, c.Stream)
 		if err != nil {
 			return err
 		}
-		for _, w := range sheets.rules() {
-			streams := w.rule.Streams
+		for _, def := range defs.rules() {
+			streams := def.rule.Streams
 			if c.Stream != "" {
 				streams = []string{c.Stream}
 			}
 			if streams == nil {
-				return w.wrong([]string{"streams"}, errNoStreams)
+				return def.errorAt([]string{"streams"}, errNoStreams)
 			}
 			for _, stream := range streams {
-				is, err := c.rehearse(ctx, relay, stream, w)
+				result, err := c.dryRun(ctx, relay, stream, def)
 				if err != nil {
 					return err
 				}
 				if c.JSON {
-					err = json.NewEncoder(out).Encode(is)
+					err = json.NewEncoder(out).Encode(result)
 				} else {
-					err = printRehearsal(out, is)
+					err = printDryRun(out, result)
 				}
 				if err != nil {
 					return err
@@ -73,57 +73,57 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// rehearse asks the relay what a rule would have made of a stream.
-func (c rulesTestCommand) rehearse(ctx context.Context, relay *eventRelay, stream string, w *writtenRule) (is rehearsalInStream, err error) {
-	body, err := reflex.PlainJSON(reflex.Rehearse{Rule: w.JSON, FromSeq: c.From})
+// dryRun evaluates a rule against the existing events of a stream.
+func (c rulesTestCommand) dryRun(ctx context.Context, relay *client_, stream string, def *definition) (result dryRunResult, err error) {
+	body, err := reflex.PlainJSON(reflex.Rehearse{Rule: def.JSON, FromSeq: c.From})
 	if err != nil {
-		return is, err
+		return result, err
 	}
-	is.Rule, is.Stream = w.name, stream
-	answer, _, err := relay.ask(ctx, http.MethodPost, streamPath(stream, "rules/test"), body)
+	result.Rule, result.Stream = def.name, stream
+	data, _, err := relay.do(ctx, http.MethodPost, streamPath(stream, "rules/test"), body)
 	if err != nil {
-		return is, w.refused(err)
+		return result, def.rejectionError(err)
 	}
-	return is, readAnswer(answer, &is.Rehearsal)
+	return result, decodeResponse(data, &result.Rehearsal)
 }
 
-func printRehearsal(out io.Writer, is rehearsalInStream) error {
-	fmt.Fprintf(out, "%s would have fired %s at %s of %s%s\n", printable(is.Rule), count(uint64(is.Fired), "time", "times"),
-		count(is.Events, "event", "events"), is.Stream, since(is.Since))
-	if is.Errors > 0 {
-		fmt.Fprintf(out, "it could not be evaluated at %s: %s\n", count(uint64(is.Errors), "of these", "of these"), printable(is.Error))
+func printDryRun(out io.Writer, result dryRunResult) error {
+	fmt.Fprintf(out, "%s would have fired %s on %s in %s%s\n", printable(result.Rule), plural(uint64(result.Fired), "time", "times"),
+		plural(result.Events, "event", "events"), result.Stream, sinceSuffix(result.Since))
+	if result.Errors > 0 {
+		fmt.Fprintf(out, "evaluation failed for %s: %s\n", plural(uint64(result.Errors), "event", "events"), printable(result.Error))
 	}
-	if is.Due != nil {
-		fmt.Fprintf(out, "it fires next at %s, if nothing comes that changes it\n", moment(*is.Due))
+	if result.Due != nil {
+		fmt.Fprintf(out, "next firing at %s, unless new events change it\n", formatTime(*result.Due))
 	}
-	if more := is.Fired - len(is.Firings); more > 0 {
-		fmt.Fprintf(out, "the newest %d:\n", len(is.Firings))
+	if more := result.Fired - len(result.Firings); more > 0 {
+		fmt.Fprintf(out, "latest %d:\n", len(result.Firings))
 	}
-	return printFirings(out, is.Firings)
+	return printFirings(out, result.Firings)
 }
 
-func since(t time.Time) string {
+func sinceSuffix(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return " since " + moment(t)
+	return " since " + formatTime(t)
 }
 
-// printFirings lists firings.
+// printFirings prints firings as a table.
 func printFirings(out io.Writer, firings []reflex.Firing) error {
 	if len(firings) == 0 {
 		return nil
 	}
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintln(t, "  AT\tEVENT\tSCOPE\tFOUND")
+	fmt.Fprintln(t, "  TIME\tEVENT\tSCOPE\tMATCHED")
 	for _, f := range firings {
-		fmt.Fprintf(t, "  %s\t%d\t%s\t%s\n", moment(f.At), f.Seq, scopeText(f.ScopeKey), positions(f.Matched))
+		fmt.Fprintf(t, "  %s\t%d\t%s\t%s\n", formatTime(f.At), f.Seq, formatScope(f.ScopeKey), formatPositions(f.Matched))
 	}
 	return t.Flush()
 }
 
-// scopeText says in which scope something is, for people: its values.
-func scopeText(key string) string {
+// formatScope formats a scope key as a comma-separated list of values.
+func formatScope(key string) string {
 	var values []json.RawMessage
 	if json.Unmarshal([]byte(key), &values) != nil {
 		return printable(key)
@@ -140,14 +140,14 @@ func scopeText(key string) string {
 	return printable(strings.Join(texts, ", "))
 }
 
-// maxPositions is how many positions a line has room for.
+// maxPositions is the number of positions that fit on a line.
 const maxPositions = 8
 
-// positions lists positions of events, the newest of them if there are many.
-func positions(list []uint64) string {
+// formatPositions formats the last maxPositions event positions.
+func formatPositions(list []uint64) string {
 	texts := make([]string, 0, maxPositions+1)
 	if more := len(list) - maxPositions; more > 0 {
-		texts = append(texts, fmt.Sprintf("%d before", more))
+		texts = append(texts, fmt.Sprintf("%d earlier", more))
 		list = list[more:]
 	}
 	for _, seq := range list {
@@ -158,41 +158,41 @@ func positions(list []uint64) string {
 
 type rulesExplainCommand struct {
 	automationFlags
-	Name string `arg:"" help:"The rule."`
+	Name string `arg:"" help:"Rule name."`
 	Seq  uint64 `arg:"" help:"The position of the event in its stream."`
 	JSON bool   `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (rulesExplainCommand) Help() string {
-	return `Says how far an event came in a rule: whether its filter let it through, it was taken for a repeat, the pattern still waits for more, it fired too often, or it fired.
+	return `Shows how a rule handled an event: filtered out, dropped as a duplicate, waiting for more events, throttled, or fired.
 
 Example:
 
   hearth rules explain "restless door" 17 --stream house`
 }
 
-// Run says what a rule made of an event.
+// Run explains how a rule evaluated an event.
 func (c rulesExplainCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
-		stream, err := c.one(ctx, relay, c.Name)
+	return c.with(ctx, func(relay *client_) error {
+		stream, err := c.singleStream(ctx, relay, c.Name)
 		if err != nil {
 			return err
 		}
-		var is reflex.Explanation
+		var result reflex.Explanation
 		path := streamPath(stream, strings.TrimPrefix(rulePath(c.Name), "/")+"/explain?seq="+strconv.FormatUint(c.Seq, 10))
-		if _, err := relay.get(ctx, path, &is); err != nil {
+		if _, err := relay.get(ctx, path, &result); err != nil {
 			return err
 		}
 		if c.JSON {
-			return printJSON(out, is)
+			return printJSON(out, result)
 		}
-		fmt.Fprintf(out, "event %d of %s: %s\n", is.Seq, stream, printable(is.Detail))
-		if is.Partial {
-			fmt.Fprintf(out, "what lies before %d was not looked at, and may have mattered, too\n", is.FromSeq+1)
+		fmt.Fprintf(out, "event %d of %s: %s\n", result.Seq, stream, printable(result.Detail))
+		if result.Partial {
+			fmt.Fprintf(out, "events before %d were not evaluated and may have affected the result\n", result.FromSeq+1)
 		}
-		return printFirings(out, is.Firings)
+		return printFirings(out, result.Firings)
 	})
 }
 
-var errNoStreams = errors.New("it names no streams: name them here, or one with --stream")
+var errNoStreams = errors.New("no streams specified: list them here or use --stream")

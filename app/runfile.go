@@ -8,47 +8,46 @@ import (
 	"time"
 )
 
-const runName = "run.json"
+const runFileName = "run.json"
 
-// runFile tells the owner's commands how to reach the relay that runs on a data
-// folder. One that was left behind by a relay that died shows in its address
-// not answering, or not taking its token.
+// runFile tells commands how to reach the relay running on a data folder. After a crash
+// it is stale: its address does not respond or rejects the token.
 type runFile struct {
-	Name    string    `json:"name"` // the relay's
-	Open    bool      `json:"open"` // to the whole network
-	URL     string    `json:"url"`  // for this machine
-	URLs    []string  `json:"urls"` // all of them
+	Name    string    `json:"name"`
+	Open    bool      `json:"open"` // open to the network
+	URL     string    `json:"url"`  // loopback URL
+	URLs    []string  `json:"urls"` // all URLs
 	PID     int       `json:"pid"`
-	Token   string    `json:"token"` // the owner's, for this run
+	Token   string    `json:"token"` // owner token, valid until the relay stops
 	Started time.Time `json:"started"`
-	Window  bool      `json:"window"` // whether it is shown in a window
+	Window  bool      `json:"window"` // whether the process shows a window
 }
 
-// readRunFile returns nil if no relay says that it runs.
+// readRunFile reads a data folder's run file. It returns nil if there is none.
 func readRunFile(folder string) (*runFile, error) {
 	var r runFile
-	err := readJSONFile(folder, runName, &r)
+	err := readJSON(folder, runFileName, &r)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case errors.Is(err, fs.ErrPermission):
-		return nil, &hintedError{
-			fmt.Errorf("the relay on %s is another user's: %w", folder, err),
-			"ask for it as that user (or with sudo), or name another data folder with --data",
+		return nil, &hintError{
+			fmt.Errorf("the relay on %s belongs to another user: %w", folder, err),
+			"run the command as that user (or with sudo), or choose another data folder with --data",
 		}
 	case err != nil:
-		return nil, fmt.Errorf("the running relay cannot be looked up: %w", err)
+		return nil, fmt.Errorf("read the run file: %w", err)
 	}
 	return &r, nil
 }
 
 func (r runFile) write(folder string) error {
-	if err := writeJSONFile(folder, runName, r); err != nil {
-		return fmt.Errorf("the owner's commands cannot be told of the relay: %w", err)
+	if err := writeJSON(folder, runFileName, r); err != nil {
+		return fmt.Errorf("write the run file: %w", err)
 	}
 	return nil
 }
 
 func removeRunFile(folder string) error {
-	return removeFile(filepath.Join(folder, runName))
+	return remove_(filepath.Join(folder, runFileName))
 }

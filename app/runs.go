@@ -13,18 +13,18 @@ import (
 	"hearth/relay/reflex"
 )
 
-// runsCommand looks after what rules have set off.
-type runsCommand struct {
-	List   runsListCommand   `cmd:"" help:"List runs, the newest first."`
+// Runs is the "hearth runs" command group.
+type Runs struct {
+	List   runsListCommand   `cmd:"" help:"List runs, newest first."`
 	Show   runsShowCommand   `cmd:"" help:"Print a run with its attempts."`
-	Retry  runsRetryCommand  `cmd:"" help:"Have runs tried again now."`
-	Skip   runsSkipCommand   `cmd:"" help:"Pass over runs, so that the next of their scopes go on."`
-	Cancel runsCancelCommand `cmd:"" help:"Call runs off, also while they are running."`
+	Retry  runsRetryCommand  `cmd:"" help:"Retry runs now."`
+	Skip   runsSkipCommand   `cmd:"" help:"Skip runs, unblocking later runs in the same scope."`
+	Cancel runsCancelCommand `cmd:"" help:"Cancel waiting or running runs."`
 }
 
-// Help is what --help says beyond the flags.
-func (runsCommand) Help() string {
-	return `When a rule fires, what it asks for is a run: tried until it succeeds, or for good fails and is a dead letter.
+// Help returns the detailed help text.
+func (Runs) Help() string {
+	return `Each time a rule fires, it starts a run. The run is retried until it succeeds, or until it fails permanently and becomes a dead letter.
 
 Examples:
 
@@ -35,23 +35,23 @@ Examples:
   hearth runs retry --held                   # after a restore`
 }
 
-// runFilter says which runs a command is about.
+// runFilter holds the flags that select runs.
 type runFilter struct {
 	automationFlags
-	Rule   string   `help:"Runs of this rule." placeholder:"RULE"`
-	Scope  string   `help:"Runs of this scope: the value by which the rule tells events apart." placeholder:"VALUE"`
-	Status []string `help:"Runs that are pending, running, retrying, succeeded, dead_lettered, skipped or cancelled; repeat it for more." placeholder:"STATUS"`
-	Held   bool     `help:"Runs that came back with a backup, and wait until somebody has them retried or skipped."`
+	Rule   string   `help:"Only runs of this rule." placeholder:"RULE"`
+	Scope  string   `help:"Only runs in this scope (the value the rule groups events by)." placeholder:"VALUE"`
+	Status []string `help:"Only runs with this status: pending, running, retrying, succeeded, dead_lettered, skipped or cancelled; repeatable." placeholder:"STATUS"`
+	Held   bool     `help:"Only runs held after a restore, which wait to be retried or skipped."`
 }
 
-// runInStream is a run with its stream, in JSON.
-type runInStream struct {
+// streamRun is the --json form of a run.
+type streamRun struct {
 	Stream string `json:"stream_id"`
 	reflex.Run
 }
 
-// find returns the newest runs that there are, so many at the most.
-func (f runFilter) find(ctx context.Context, r *eventRelay, most int) ([]runInStream, error) {
+// find returns up to limit matching runs, newest first.
+func (f runFilter) find(ctx context.Context, r *client_, limit int) ([]streamRun, error) {
 	streams, err := f.streams(ctx, r)
 	if err != nil {
 		return nil, err
@@ -66,92 +66,92 @@ func (f runFilter) find(ctx context.Context, r *eventRelay, most int) ([]runInSt
 	if f.Held {
 		q.Set("held", "true")
 	}
-	all := []runInStream{}
+	all := []streamRun{}
 	for _, stream := range streams {
 		q.Del("before")
-		list, err := listAll[reflex.Run](ctx, r, streamPath(stream, "runs"), q, most)
+		list, err := listAll[reflex.Run](ctx, r, streamPath(stream, "runs"), q, limit)
 		if err != nil {
 			return nil, err
 		}
 		for _, run := range list {
-			all = append(all, runInStream{stream, run})
+			all = append(all, streamRun{stream, run})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b runInStream) int { return b.CreatedAt.Compare(a.CreatedAt) })
-	return all[:min(len(all), most)], nil
+	slices.SortStableFunc(all, func(a, b streamRun) int { return b.CreatedAt.Compare(a.CreatedAt) })
+	return all[:min(len(all), limit)], nil
 }
 
 type runsListCommand struct {
 	runFilter
-	Limit uint `help:"How many to list." default:"20"`
+	Limit uint `help:"Maximum number to list." default:"20"`
 	JSON  bool `help:"Print JSON."`
 }
 
 // Run lists runs.
 func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+	return c.with(ctx, func(relay *client_) error {
 		list, err := c.find(ctx, relay, int(c.Limit))
 		if err != nil {
 			return err
 		}
-		const head = "RUN\tRULE\tSTREAM\tSCOPE\tFIRED\tIS\tTRIED\tERROR"
-		return printList(out, c.JSON, list, c.nothing("such runs"), head, func(t io.Writer, run runInStream) {
-			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n", printable(run.ID), printable(run.Rule), run.Stream, scopeText(run.ScopeKey),
-				moment(run.CreatedAt), standing(run.Run), run.AttemptCount, short(run.Error))
+		const head = "RUN\tRULE\tSTREAM\tSCOPE\tFIRED\tSTATUS\tATTEMPTS\tERROR"
+		return printList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run streamRun) {
+			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n", printable(run.ID), printable(run.Rule), run.Stream, formatScope(run.ScopeKey),
+				formatTime(run.CreatedAt), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))
 		})
 	})
 }
 
-// standing says where a run stands.
-func standing(run reflex.Run) string {
+// formatStatus returns a run's status and whether it is held.
+func formatStatus(run reflex.Run) string {
 	if run.Held {
 		return run.Status + ", held"
 	}
 	return run.Status
 }
 
-// maxError is how many letters of an error a table has room for.
-const maxError = 80
+// maxErrorRunes limits the error column of a table.
+const maxErrorRunes = 80
 
-// short returns a text as it fits into a table; empty if there is none.
-func short(text *string) string {
+// truncateError shortens an optional error message for a table.
+func truncateError(text *string) string {
 	if text == nil {
 		return ""
 	}
-	letters := []rune(printable(*text))
-	if len(letters) > maxError {
-		return string(letters[:maxError]) + "…"
+	runes := []rune(printable(*text))
+	if len(runes) > maxErrorRunes {
+		return string(runes[:maxErrorRunes]) + "…"
 	}
-	return string(letters)
+	return string(runes)
 }
 
-// where returns the stream in which a run is.
-func (f automationFlags) where(ctx context.Context, r *eventRelay, id string) (stream string, run reflex.Run, err error) {
+// findRun looks up a run by ID in the selected streams.
+func (f automationFlags) findRun(ctx context.Context, r *client_, id string) (stream string, run reflex.Run, err error) {
 	streams, err := f.streams(ctx, r)
 	if err != nil {
 		return "", run, err
 	}
 	for _, stream := range streams {
 		_, err := r.get(ctx, streamPath(stream, "runs/"+url.PathEscape(id)), &run)
-		if refused, ok := errors.AsType[*reflex.Rejection](err); ok && refused.Type == reflex.NotFound && len(streams) > 1 {
+		if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.NotFound && len(streams) > 1 {
 			continue
 		}
 		return stream, run, err
 	}
-	return "", run, &reflex.Rejection{Type: reflex.NotFound, Entity: "run", Message: fmt.Sprintf("there is no run %q", id)}
+	return "", run, &reflex.Rejection{Type: reflex.NotFound, Entity: "run", Message: fmt.Sprintf("run %q not found", id)}
 }
 
 type runsShowCommand struct {
 	automationFlags
-	ID         string `arg:"" help:"The run."`
-	Checkpoint bool   `help:"Print what it has saved last, and nothing else."`
+	ID         string `arg:"" help:"Run ID."`
+	Checkpoint bool   `help:"Print only the latest checkpoint."`
 	JSON       bool   `help:"Print JSON."`
 }
 
 // Run prints a run.
 func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
-		stream, run, err := c.where(ctx, relay, c.ID)
+	return c.with(ctx, func(relay *client_) error {
+		stream, run, err := c.findRun(ctx, relay, c.ID)
 		if err != nil {
 			return err
 		}
@@ -160,12 +160,12 @@ func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
 				return err
 			}
 			if run.Checkpoint == nil {
-				return fmt.Errorf("the run %s has saved nothing", c.ID)
+				return fmt.Errorf("run %s has no checkpoint", c.ID)
 			}
 			return printJSON(out, run.Checkpoint.State)
 		}
 		if c.JSON {
-			return printJSON(out, runInStream{stream, run})
+			return printJSON(out, streamRun{stream, run})
 		}
 		return printRun(out, stream, run)
 	})
@@ -176,12 +176,12 @@ func printRun(out io.Writer, stream string, run reflex.Run) error {
 	fmt.Fprintf(t, "run\t%s\n", printable(run.ID))
 	fmt.Fprintf(t, "rule\t%s\n", printable(run.Rule))
 	fmt.Fprintf(t, "stream\t%s\n", stream)
-	fmt.Fprintf(t, "scope\t%s\n", scopeText(run.ScopeKey))
-	fmt.Fprintf(t, "fired\t%s at %d\n", moment(run.CreatedAt), run.FiredSeq)
-	fmt.Fprintf(t, "found\t%s\n", positions(run.Matched))
-	fmt.Fprintf(t, "is\t%s\n", standing(run))
+	fmt.Fprintf(t, "scope\t%s\n", formatScope(run.ScopeKey))
+	fmt.Fprintf(t, "fired\t%s at %d\n", formatTime(run.CreatedAt), run.FiredSeq)
+	fmt.Fprintf(t, "matched\t%s\n", formatPositions(run.Matched))
+	fmt.Fprintf(t, "status\t%s\n", formatStatus(run))
 	if run.NextAttemptAt != nil {
-		fmt.Fprintf(t, "next attempt\t%s\n", moment(*run.NextAttemptAt))
+		fmt.Fprintf(t, "next attempt\t%s\n", formatTime(*run.NextAttemptAt))
 	}
 	if run.Step != nil {
 		fmt.Fprintf(t, "last step\t%s\n", printable(*run.Step))
@@ -190,7 +190,7 @@ func printRun(out io.Writer, stream string, run reflex.Run) error {
 		fmt.Fprintf(t, "reason\t%s\n", printable(*run.Reason))
 	}
 	if run.Checkpoint != nil {
-		fmt.Fprintf(t, "checkpoint\t%s: %s\n", size(uint64(run.Checkpoint.Size)), printable(run.Checkpoint.Summary))
+		fmt.Fprintf(t, "checkpoint\t%s: %s\n", formatSize(uint64(run.Checkpoint.Size)), printable(run.Checkpoint.Summary))
 	}
 	if output := string(run.Output); output != "" && output != "null" {
 		fmt.Fprintf(t, "output\t%s\n", printable(output))
@@ -198,14 +198,14 @@ func printRun(out io.Writer, stream string, run reflex.Run) error {
 	if err := t.Flush(); err != nil || len(run.Attempts) == 0 {
 		return err
 	}
-	fmt.Fprintln(t, "\nATTEMPT\tBEGAN\tENDED\tERROR")
+	fmt.Fprintln(t, "\nATTEMPT\tSTARTED\tENDED\tERROR")
 	for _, a := range run.Attempts {
 		ended := "-"
 		if a.EndedAt != nil {
-			ended = moment(*a.EndedAt)
+			ended = formatTime(*a.EndedAt)
 		}
-		said := cmp.Or(a.Error, a.Reason, new(string))
-		fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", a.Attempt, moment(a.StartedAt), ended, printable(*said))
+		message := cmp.Or(a.Error, a.Reason, new(string))
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", a.Attempt, formatTime(a.StartedAt), ended, printable(*message))
 	}
 	return t.Flush()
 }

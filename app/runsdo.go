@@ -11,39 +11,38 @@ import (
 	"hearth/relay/store"
 )
 
-// chosenRuns are the runs with which a command does something.
-type chosenRuns struct {
+// runSelection holds the arguments of commands that act on several runs.
+type runSelection struct {
 	runFilter
-	All bool     `help:"All that failed for good; to cancel, those that wait or run as well."`
-	IDs []string `arg:"" optional:"" name:"id" help:"The runs, unless --all, --status or --held say which."`
+	All bool     `help:"Select all dead-lettered runs; for cancel, also waiting and running ones."`
+	IDs []string `arg:"" optional:"" name:"id" help:"Run IDs; omit with --all, --status or --held."`
 }
 
-// maxChosen is how many runs are dealt with at once: more than ever wait for somebody,
-// unless nobody has looked for long.
-const maxChosen = 100_000
+// maxSelected limits one bulk command. Only a long-neglected backlog is larger.
+const maxSelected = 100_000
 
-// check says whether it is clear which runs are meant.
-func (c chosenRuns) check() error {
+// check rejects an empty or ambiguous selection.
+func (c runSelection) check() error {
 	switch {
 	case c.All && len(c.IDs) > 0:
-		return errors.New("name runs, or say --all: not both")
+		return errors.New("specify run IDs or --all, not both")
 	case len(c.IDs) == 0 && !c.All && len(c.Status) == 0 && !c.Held:
-		return &hintedError{
-			errors.New("no runs are named"),
-			`name them as "hearth runs list" does, or all that stand alike: --all, --status dead_lettered, --held`,
+		return &hintError{
+			errors.New("no runs specified"),
+			`pass IDs from "hearth runs list", or use --all, --status or --held`,
 		}
 	}
 	return nil
 }
 
-// chosen returns the runs that are named, and notes those that are not there; or all that stand
-// as the flags say, in the order in which a command takes them.
-func (c chosenRuns) chosen(ctx context.Context, r *eventRelay, command any, t *tally) (runs []runInStream, err error) {
+// selected returns the runs given by ID and records missing ones in result. Without IDs
+// it returns the runs that match the flags, in processing order.
+func (c runSelection) selected(ctx context.Context, r *client_, command any, result *bulkResult) (runs []streamRun, err error) {
 	for _, id := range c.IDs {
-		stream, run, err := c.where(ctx, r, id)
+		stream, run, err := c.findRun(ctx, r, id)
 		if err == nil {
-			runs = append(runs, runInStream{stream, run})
-		} else if err := t.note(id, err); err != nil {
+			runs = append(runs, streamRun{stream, run})
+		} else if err := result.record(id, err); err != nil {
 			return nil, err
 		}
 	}
@@ -56,65 +55,65 @@ func (c chosenRuns) chosen(ctx context.Context, r *eventRelay, command any, t *t
 			c.Status = append(c.Status, store.Pending.String(), store.Running.String(), store.Retrying.String())
 		}
 	}
-	runs, err = c.find(ctx, r, maxChosen)
+	runs, err = c.find(ctx, r, maxSelected)
 	if _, retry := command.(reflex.RetryRun); retry {
-		slices.Reverse(runs) // as they fired; what is taken away goes backwards, so that none begins meanwhile
+		slices.Reverse(runs) // oldest first; skip and cancel go newest first, so that no blocked run starts
 	}
 	return runs, err
 }
 
-// each does something with each run, and goes on where the relay refuses it.
-func (c chosenRuns) each(ctx context.Context, out io.Writer, command func(id string) any) error {
+// each sends a command for each run. A rejection does not stop the remaining ones.
+func (c runSelection) each(ctx context.Context, out io.Writer, command func(id string) any) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	return c.with(ctx, func(relay *eventRelay) error {
-		t := tally{one: "run was", many: "runs were"}
-		runs, err := c.chosen(ctx, relay, command(""), &t)
+	return c.with(ctx, func(relay *client_) error {
+		result := bulkResult{singular: "run", plural: "runs"}
+		runs, err := c.selected(ctx, relay, command(""), &result)
 		if err != nil {
 			return err
 		}
 		if len(runs)+len(c.IDs) == 0 {
-			_, err := fmt.Fprintln(out, c.nothing("such runs"))
+			_, err := fmt.Fprintln(out, c.emptyMessage("matching runs"))
 			return err
 		}
 		for _, run := range runs {
-			var is reflex.RunOutcome
-			err := relay.order(ctx, run.Stream, command(run.ID), &is)
+			var outcome reflex.RunOutcome
+			err := relay.order(ctx, run.Stream, command(run.ID), &outcome)
 			if err == nil {
-				fmt.Fprintf(out, "%s %s is %s\n", printable(run.ID), printable(run.Rule), is.Run.Status)
+				fmt.Fprintf(out, "%s %s is %s\n", printable(run.ID), printable(run.Rule), outcome.Run.Status)
 			}
-			if err := t.note(run.ID, err); err != nil {
-				return t.end(out, err)
+			if err := result.record(run.ID, err); err != nil {
+				return result.finish(out, err)
 			}
 		}
-		return t.end(out, nil)
+		return result.finish(out, nil)
 	})
 }
 
-type runsRetryCommand struct{ chosenRuns }
+type runsRetryCommand struct{ runSelection }
 
-// Run has runs tried again.
+// Run retries the selected runs.
 func (c runsRetryCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.each(ctx, out, func(id string) any { return reflex.RetryRun{Type: "retry_run", RunID: id} })
 }
 
 type runsSkipCommand struct {
-	chosenRuns
-	Reason string `help:"Why, for those who look at them later." placeholder:"TEXT"`
+	runSelection
+	Reason string `help:"Reason to record with the runs." placeholder:"TEXT"`
 }
 
-// Run passes over runs.
+// Run skips the selected runs.
 func (c runsSkipCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.each(ctx, out, func(id string) any { return reflex.SkipRun{Type: "skip_run", RunID: id, Reason: c.Reason} })
 }
 
 type runsCancelCommand struct {
-	chosenRuns
-	Reason string `help:"Why, for those who look at them later." placeholder:"TEXT"`
+	runSelection
+	Reason string `help:"Reason to record with the runs." placeholder:"TEXT"`
 }
 
-// Run calls runs off.
+// Run cancels the selected runs.
 func (c runsCancelCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.each(ctx, out, func(id string) any { return reflex.CancelRun{Type: "cancel_run", RunID: id, Reason: c.Reason} })
 }

@@ -11,16 +11,19 @@ import (
 	"hearth/relay/reflex"
 )
 
-// schedulesCommand looks after schedules.
-type schedulesCommand struct {
-	Apply schedulesApplyCommand `cmd:"" help:"Put schedules and rules from files, or change them."`
-	List  schedulesListCommand  `cmd:"" help:"List the schedules with their next ticks."`
-	Drop  schedulesDropCommand  `cmd:"" help:"Take schedules away."`
+// Schedules is the "hearth schedules" command group.
+type Schedules struct {
+	Apply  schedulesApplyCommand  `cmd:"" help:"Create or update schedules and rules from files."`
+	List   schedulesListCommand   `cmd:"" help:"List the schedules with their next ticks."`
+	Delete schedulesDeleteCommand `cmd:"" help:"Delete schedules."`
+
+	// Former name, kept for compatibility.
+	Drop schedulesDeleteCommand `cmd:"" hidden:"" help:"Alias for delete."`
 }
 
-// Help is what --help says beyond the flags.
-func (schedulesCommand) Help() string {
-	return `A schedule publishes an event of the type "tick" into its streams, every so often or at the times of a cron expression in a time zone. A rule that looks for {type: tick, schedule: NAME} does something then.
+// Help returns the detailed help text.
+func (Schedules) Help() string {
+	return `A schedule publishes a "tick" event to its streams, at a fixed interval or by a cron expression in a time zone. To act on it, write a rule that matches {type: tick, schedule: NAME}.
 
 Examples:
 
@@ -30,17 +33,17 @@ Examples:
 
 type schedulesApplyCommand struct{ applyFlags }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (schedulesApplyCommand) Help() string { return rulesApplyCommand{}.Help() }
 
 type schedulesListCommand struct {
-	eventFlags
+	flags_
 	JSON bool `help:"Print JSON."`
 }
 
 // Run lists the schedules.
 func (c schedulesListCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+	return c.with(ctx, func(relay *client_) error {
 		list := []reflex.ScheduleStatus{}
 		if _, err := relay.get(ctx, "/schedules", &list); err != nil {
 			return err
@@ -49,27 +52,27 @@ func (c schedulesListCommand) Run(ctx context.Context, out io.Writer) error {
 			return printJSON(out, list)
 		}
 		if len(list) == 0 {
-			_, err := fmt.Fprintln(out, `There are no schedules: "hearth schedules apply" puts them.`)
+			_, err := fmt.Fprintln(out, `No schedules. Create them with "hearth schedules apply".`)
 			return err
 		}
 		t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
 		fmt.Fprintln(t, "SCHEDULE\tTICKS\tSTREAMS\tNEXT")
-		for _, is := range list {
+		for _, result := range list {
 			var s scheduleHead
-			if err := readAnswer(is.Schedule, &s); err != nil {
+			if err := decodeResponse(result.Schedule, &s); err != nil {
 				return err
 			}
 			var next time.Time
-			if is.NextTick != nil {
-				next = *is.NextTick
+			if result.NextTick != nil {
+				next = *result.NextTick
 			}
-			fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", printable(s.Name), printable(s.times()), strings.Join(s.Streams, " "), moment(next))
+			fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", printable(s.Name), printable(s.timing()), strings.Join(s.Streams, " "), formatTime(next))
 		}
 		return t.Flush()
 	})
 }
 
-// scheduleHead is what is told of a schedule.
+// scheduleHead holds the schedule fields that the commands need.
 type scheduleHead struct {
 	Name     string   `json:"name"`
 	Every    *string  `json:"every"`
@@ -78,8 +81,8 @@ type scheduleHead struct {
 	Streams  []string `json:"streams"`
 }
 
-// times says when it ticks.
-func (s scheduleHead) times() string {
+// timing formats the cron expression or interval.
+func (s scheduleHead) timing() string {
 	if s.Cron != nil {
 		return *s.Cron + " " + s.Timezone
 	}
@@ -89,14 +92,14 @@ func (s scheduleHead) times() string {
 	return "-"
 }
 
-type schedulesDropCommand struct {
-	eventFlags
-	Names []string `arg:"" name:"name" help:"The schedules."`
+type schedulesDeleteCommand struct {
+	flags_
+	Names []string `arg:"" name:"name" help:"Schedule names."`
 }
 
-// Run takes schedules away.
-func (c schedulesDropCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.with(ctx, func(relay *eventRelay) error {
+// Run deletes the schedules.
+func (c schedulesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.with(ctx, func(relay *client_) error {
 		known, err := relay.known(ctx)
 		if err != nil {
 			return err
@@ -106,17 +109,17 @@ func (c schedulesDropCommand) Run(ctx context.Context, out io.Writer) error {
 			text := known["schedule "+name]
 			if text == nil {
 				return &reflex.Rejection{
-					Type: reflex.NotFound, Entity: "schedule", Message: fmt.Sprintf("there is no schedule %q", name),
+					Type: reflex.NotFound, Entity: "schedule", Message: fmt.Sprintf("schedule %q not found", name),
 				}
 			}
-			if err := readAnswer(text, &s); err != nil {
+			if err := decodeResponse(text, &s); err != nil {
 				return err
 			}
 			drop := reflex.DropSchedule{Type: "drop_schedule", Schedule: name}
 			if err := relay.order(ctx, s.Streams[0], drop, new(reflex.ScheduleOutcome)); err != nil {
 				return err
 			}
-			fmt.Fprintf(out, "%s ticks no more\n", printable(name))
+			fmt.Fprintf(out, "%s deleted\n", printable(name))
 		}
 		return nil
 	})

@@ -23,41 +23,36 @@ import (
 	"hearth/relay/console"
 )
 
-var programName = map[bool]string{true: "hearth.exe", false: "hearth"}[runtime.GOOS == "windows"]
+var binName = map[bool]string{true: "hearth.exe", false: "hearth"}[runtime.GOOS == "windows"]
 
-// patience is how long a program under test may take for anything. Only a
-// program that hangs takes as long.
-const patience = time.Minute
+// timeout limits any wait in a test. Only a hang takes this long.
+const timeout = time.Minute
 
-// The promises of the command line, each a script in testdata/script that runs
-// the built program, with $EXAMPLES for docs/examples. Beside testscript's own commands
-// there are:
+// TestScripts runs the scripts in testdata/script against the built binary. $EXAMPLES is
+// docs/examples. These commands extend testscript:
 //
-//	serve NAME ARG...        starts "hearth serve", waits until it listens, and
-//	                         puts its URL into $NAME and its port into $NAME_port
-//	quiet FOLDER             makes a data folder whose relay tells nothing on _relay,
-//	                         which would count among the streams
-//	finish NAME              asks it to stop and expects success; its output is
-//	                         then in NAME.out and NAME.err
-//	hurry NAME               asks it to stop again and again, and expects that it
-//	                         did not end by itself
-//	crash NAME               kills it
-//	write URL STREAM TEXT... appends a batch
-//	stall URL STREAM         begins to write, and goes silent
-//	poke FILE OFFSET HEX     overwrites bytes
-//	replace FILE OLD NEW     replaces a text by one of the same length, wherever it is
-//	newest FOLDER NAME       puts the path of the newest backup in a folder into $NAME
-//	hold NAME                listens at a port, which it puts into $NAME_port
-//	start NAME ARG...        starts the program, with its output in NAME.out and NAME.err
-//	say NAME TEXT            gives a program that was started a line to read
-//	lines FILE COUNT         waits until a file has so many lines
-//	hear NAME                lets a program read its input's end, and expects success
-//	interrupt NAME           interrupts a program, and expects success
+//	serve NAME ARG...        start "hearth serve"; set $NAME to its URL and $NAME_port
+//	mute FOLDER              create a data folder without system events, so that
+//	                         _relay is not counted as a stream
+//	shutdown NAME            stop a relay gracefully; write NAME.out and NAME.err
+//	forcestop NAME           send SIGTERM repeatedly; expect death by that signal
+//	crash NAME               kill a relay
+//	write URL STREAM TEXT... append a batch
+//	stall URL STREAM         start a write and never send its body
+//	poke FILE OFFSET HEX     overwrite bytes
+//	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
+//	newest FOLDER NAME       set $NAME to the newest backup in a folder
+//	occupy NAME              listen on a free port and set $NAME_port
+//	start NAME ARG...        start hearth as a job that writes NAME.out and NAME.err
+//	send NAME TEXT           write a line to a job's standard input
+//	lines FILE COUNT         wait until a file has COUNT lines
+//	eof NAME                 close a job's standard input; expect success
+//	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "script"),
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("PATH", programs+string(filepath.ListSeparator)+env.Getenv("PATH"))
+			env.Setenv("PATH", binDir+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("XDG_DATA_HOME", filepath.Join(env.WorkDir, "share"))
 			env.Setenv("NO_PROXY", "*")
 			examples, err := filepath.Abs(filepath.Join("..", "docs", "examples"))
@@ -66,33 +61,33 @@ func TestScripts(t *testing.T) {
 			}
 			env.Setenv("EXAMPLES", examples)
 			env.Values[relaysKey{}] = make(map[string]*process)
-			env.Values[runsKey{}] = make(map[string]*running)
+			env.Values[jobsKey{}] = make(map[string]*job)
 			return backupKeys(env)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"serve": cmdServe, "finish": cmdFinish, "hurry": cmdHurry, "crash": cmdCrash,
-			"quiet": cmdQuiet, "write": cmdWrite, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "hold": cmdHold,
+			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
+			"mute": cmdMute, "write": cmdWrite, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"newest": cmdNewest,
-			"start":  cmdStart, "say": cmdSay, "lines": cmdLines, "hear": cmdHear, "interrupt": cmdInterrupt,
+			"start":  cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
 	})
 }
 
-// relaysKey is under what a script's relays are kept.
+// relaysKey is the key of a script's relays.
 type relaysKey struct{}
 
 // process is a relay that a script has started.
 type process struct {
 	cmd      *exec.Cmd
 	out, err bytes.Buffer
-	read     chan struct{} // closed when its standard output has ended
+	read     chan struct{} // closed at the end of standard output
 }
 
 func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: serve NAME ARG...")
 	}
-	p := &process{cmd: exec.Command(filepath.Join(programs, programName), append([]string{"serve"}, args[1:]...)...)}
+	p := &process{cmd: exec.Command(filepath.Join(binDir, binName), append([]string{"serve"}, args[1:]...)...)}
 	p.cmd.Dir = ts.Getenv("WORK")
 	p.cmd.Env = environment(ts)
 	p.cmd.Stderr = &p.err
@@ -101,7 +96,7 @@ func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(p.cmd.Start())
 	ts.Defer(func() {
 		if p.cmd.ProcessState == nil {
-			_ = p.cmd.Process.Kill() // it may have ended by now
+			_ = p.cmd.Process.Kill() // it may have exited
 			_ = p.wait()
 		}
 	})
@@ -123,26 +118,26 @@ func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 		url, ok := strings.CutPrefix(line, "listening on ")
 		if !ok {
 			_ = p.wait()
-			ts.Fatalf("serve said %q\n%s", line, p.err.String())
+			ts.Fatalf("got %q, want the listening line\n%s", line, p.err.String())
 		}
 		ts.Setenv(args[0], url)
 		ts.Setenv(args[0]+"_port", url[strings.LastIndexByte(url, ':')+1:])
-	case <-time.After(patience):
-		ts.Fatalf("serve does not say that it listens")
+	case <-time.After(timeout):
+		ts.Fatalf("timed out waiting for the listening line")
 	}
 	relays(ts)[args[0]] = p
 }
 
-func cmdQuiet(ts *testscript.TestScript, neg bool, args []string) {
+func cmdMute(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
-		ts.Fatalf("usage: quiet FOLDER")
+		ts.Fatalf("usage: mute FOLDER")
 	}
 	folder := ts.MkAbs(args[0])
 	ts.Check(os.MkdirAll(folder, 0o700))
-	ts.Check(keptSettings{Untold: new(console.Happenings())}.write(folder))
+	ts.Check(file_{MutedEvents: new(console.Happenings())}.write(folder))
 }
 
-// environment returns a script's variables.
+// environment returns the process environment with the script's overrides.
 func environment(ts *testscript.TestScript) []string {
 	env := os.Environ()
 	for _, name := range []string{
@@ -160,47 +155,47 @@ func relays(ts *testscript.TestScript) map[string]*process {
 	return ts.Value(relaysKey{}).(map[string]*process)
 }
 
-// take returns a relay that a script has started, for the last time.
-func take(ts *testscript.TestScript, neg bool, args []string) *process {
+// takeRelay removes the named relay from the script and returns it.
+func takeRelay(ts *testscript.TestScript, neg bool, args []string) *process {
 	if neg || len(args) != 1 || relays(ts)[args[0]] == nil {
-		ts.Fatalf("there is no relay %q", args)
+		ts.Fatalf("unknown relay %q", args)
 	}
 	p := relays(ts)[args[0]]
 	delete(relays(ts), args[0])
 	return p
 }
 
-// wait waits until the process has ended and its output is read.
+// wait waits until the process has exited and its output has been read.
 func (p *process) wait() error {
 	<-p.read
 	return p.cmd.Wait()
 }
 
-func cmdFinish(ts *testscript.TestScript, neg bool, args []string) {
-	p := take(ts, neg, args)
+func cmdShutdown(ts *testscript.TestScript, neg bool, args []string) {
+	p := takeRelay(ts, neg, args)
 	ts.Check(p.cmd.Process.Signal(syscall.SIGTERM))
-	guard := time.AfterFunc(patience, func() { _ = p.cmd.Process.Kill() })
+	guard := time.AfterFunc(timeout, func() { _ = p.cmd.Process.Kill() })
 	defer guard.Stop()
 	err := p.wait()
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]+".out"), p.out.Bytes(), 0o600))
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]+".err"), p.err.Bytes(), 0o600))
 	if err != nil {
-		ts.Fatalf("the relay ended with %v\n%s", err, p.err.String())
+		ts.Fatalf("relay failed: %v\n%s", err, p.err.String())
 	}
 }
 
-func cmdHurry(ts *testscript.TestScript, neg bool, args []string) {
-	p := take(ts, neg, args)
+func cmdForceStop(ts *testscript.TestScript, neg bool, args []string) {
+	p := takeRelay(ts, neg, args)
 	ended := make(chan error, 1)
 	go func() { ended <- p.wait() }()
 	for {
-		// It fails once the process is gone, which shows below.
+		// Signal fails once the process has exited, which is handled below.
 		_ = p.cmd.Process.Signal(syscall.SIGTERM)
 		select {
 		case <-ended:
 			status := p.cmd.ProcessState.Sys().(syscall.WaitStatus)
 			if !status.Signaled() || status.Signal() != syscall.SIGTERM {
-				ts.Fatalf("the relay ended with %v, not at once", p.cmd.ProcessState)
+				ts.Fatalf("got %v, want death by SIGTERM", p.cmd.ProcessState)
 			}
 			return
 		case <-time.After(20 * time.Millisecond):
@@ -209,9 +204,9 @@ func cmdHurry(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 func cmdCrash(ts *testscript.TestScript, neg bool, args []string) {
-	p := take(ts, neg, args)
+	p := takeRelay(ts, neg, args)
 	ts.Check(p.cmd.Process.Kill())
-	_ = p.wait() // killed, it says
+	_ = p.wait() // reports the kill
 }
 
 func cmdWrite(ts *testscript.TestScript, neg bool, args []string) {
@@ -229,7 +224,7 @@ func cmdWrite(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	ts.Check(response.Body.Close())
 	if response.StatusCode != http.StatusOK {
-		ts.Fatalf("the relay answered %s", response.Status)
+		ts.Fatalf("status %s, want 200", response.Status)
 	}
 }
 
@@ -244,11 +239,11 @@ func cmdStall(ts *testscript.TestScript, neg bool, args []string) {
 	_, err = fmt.Fprintf(conn, "POST /v1/streams/%s/entries HTTP/1.1\r\nHost: %s\r\nContent-Type: application/cbor\r\n"+
 		"Content-Length: 100\r\nExpect: 100-continue\r\n\r\n", args[1], address)
 	ts.Check(err)
-	// The relay reads the body once it says so.
+	// "100 Continue" means that the relay is reading the body.
 	line, err := bufio.NewReader(conn).ReadString('\n')
 	ts.Check(err)
 	if !strings.Contains(line, "100") {
-		ts.Fatalf("the relay answered %q", line)
+		ts.Fatalf("got %q, want 100 Continue", line)
 	}
 }
 
@@ -275,17 +270,17 @@ func cmdReplace(ts *testscript.TestScript, neg bool, args []string) {
 	data, err := os.ReadFile(path)
 	ts.Check(err)
 	if !bytes.Contains(data, []byte(args[1])) {
-		ts.Fatalf("%s does not hold %q", args[0], args[1])
+		ts.Fatalf("%s does not contain %q", args[0], args[1])
 	}
 	ts.Check(os.WriteFile(path, bytes.ReplaceAll(data, []byte(args[1]), []byte(args[2])), 0o600))
 }
 
-func cmdHold(ts *testscript.TestScript, neg bool, args []string) {
+func cmdOccupy(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
-		ts.Fatalf("usage: hold NAME")
+		ts.Fatalf("usage: occupy NAME")
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	ts.Check(err)
 	ts.Defer(func() { _ = l.Close() })
-	ts.Setenv(args[0]+"_port", strconv.Itoa(int(placeOf(l).port)))
+	ts.Setenv(args[0]+"_port", strconv.Itoa(int(listenerAddr(l).port)))
 }

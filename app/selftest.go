@@ -18,65 +18,65 @@ import (
 )
 
 const (
-	// listenFor is how long others get to answer: one that is asleep to save
-	// power wakes up a second late.
-	listenFor = 3 * time.Second
+	// multicastWait is how long to wait for responses. Devices in power-saving mode
+	// respond about a second late.
+	multicastWait = 3 * time.Second
 )
 
-// SelfTest finds out what keeps other machines from finding and reaching the
-// relay. While it is for this machine only that alone is said.
-func (h *home) SelfTest(ctx context.Context) ([]console.Check, error) {
-	h.mu.Lock()
-	isOpen, places := h.run.Open, placesOf(h.listeners)
-	h.mu.Unlock()
-	state := h.network.state()
+// SelfTest checks whether other machines can discover and reach the relay. If the relay
+// is closed to the network, that is the only result.
+func (srv *server_) SelfTest(ctx context.Context) ([]console.Check, error) {
+	srv.mu.Lock()
+	isOpen, addrs := srv.run.Open, listenerAddrs(srv.listeners)
+	srv.mu.Unlock()
+	state := srv.node.snapshot()
 	if !isOpen {
 		return []console.Check{{
-			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.around.Quiet,
+			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.status.Quiet,
 			Todo: "Open the relay to the network in the settings, or start it with --open.",
 		}}, nil
 	}
-	port := places[0].port
-	trials, failed := discovery.Try(ctx, listenFor, state.options)
+	port := addrs[0].port
+	trials, probeErr := discovery.Try(ctx, multicastWait, state.options)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	state = h.network.state() // by now whatever was under way has come to its end
-	checks := multicastChecks(trials, failed)
-	checks = append(checks, announcedCheck(state.around))
-	checks = append(checks, reachAll(ctx, state.around.Announced, port)...)
-	if len(state.past) > 0 {
-		checks = append(checks, movedCheck(state.past))
+	state = srv.node.snapshot() // pending announcements have finished by now
+	checks := multicastChecks(trials, probeErr)
+	checks = append(checks, announcedCheck(state.status))
+	checks = append(checks, probeAnnounced(ctx, state.status.Announced, port)...)
+	if len(state.oldAddrs) > 0 {
+		checks = append(checks, addressChangeCheck(state.oldAddrs))
 	}
-	visitor := h.visitor(ctx, state)
+	client := srv.remoteClient(ctx, state)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return append(checks, firewallCheck(runtime.GOOS, port, visitor)), nil
+	return append(checks, firewallCheck(runtime.GOOS, port, client)), nil
 }
 
-// visitor returns the address of another machine on the network that has come to
-// the relay since it was started; empty if none has.
-func (h *home) visitor(ctx context.Context, state networkState) string {
-	activity, err := h.Activity(ctx)
+// remoteClient returns the address of another machine on the LAN that has connected since
+// the relay started, or "".
+func (srv *server_) remoteClient(ctx context.Context, state snapshot) string {
+	activity, err := srv.Activity(ctx)
 	if err != nil {
-		return "" // then none is known
+		return "" // treat as unknown
 	}
 	for _, d := range activity.Devices {
 		addr, err := netip.ParseAddr(d.Client)
-		if err == nil && discovery.Neighbour(addr, state.options) && !slices.Contains(state.past, d.Client) {
+		if err == nil && discovery.Neighbour(addr, state.options) && !slices.Contains(state.oldAddrs, d.Client) {
 			return d.Client
 		}
 	}
 	return ""
 }
 
-// multicastChecks say whether the machine can speak to its networks, and
-// whether anyone answers.
-func multicastChecks(trials []discovery.Trial, failed error) (checks []console.Check) {
-	if failed != nil {
+// multicastChecks reports whether multicast works on each interface and whether other
+// devices respond.
+func multicastChecks(trials []discovery.Trial, probeErr error) (checks []console.Check) {
+	if probeErr != nil {
 		return []console.Check{{
-			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(failed),
+			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),
 			Todo: "Connect this machine to the network that the other devices are on.",
 		}}
 	}
@@ -85,123 +85,123 @@ func multicastChecks(trials []discovery.Trial, failed error) (checks []console.C
 		check := console.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
 		switch {
 		case errors.Is(t.Err, discovery.ErrPortTaken):
-			check.Detail = "Another program keeps the port to itself by which machines find each other (UDP 5353)."
-			check.Todo = "Stop that program, or let it share the port. Until then type the relay's address into the apps."
+			check.Detail = "Another program has exclusive use of the discovery port (UDP 5353)."
+			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
 			check.Detail = sentence(t.Err)
-			check.Todo = "A firewall or a VPN on this machine may forbid it: switch it off for a try. Until then type the relay's address into the apps."
+			check.Todo = "A firewall or VPN on this machine may block multicast. Try turning it off. Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
-			check.Detail = "This machine may speak to the whole network there."
+			check.Detail = "Multicast works on this interface."
 		}
 		checks = append(checks, check)
 	}
 	switch {
-	case !works: // then nobody can answer
+	case !works: // no query was sent
 	case others > 0:
 		checks = append(checks, console.Check{
-			Title: "Other devices answer", Outcome: console.OutcomeGood,
-			Detail: "Other devices on the network were heard, at " + count(uint64(others), "address", "addresses") + ".",
+			Title: "Other devices respond", Outcome: console.OutcomeGood,
+			Detail: "Received responses from " + plural(uint64(others), "address", "addresses") + ".",
 		})
 	default:
 		checks = append(checks, console.Check{
-			Title: "Other devices answer", Outcome: console.OutcomeUnknown,
-			Detail: "None did. Either there is none that would, or the network keeps its devices apart, as guest Wi-Fi does.",
-			Todo:   "If a device does not find the relay: take both to the same Wi-Fi, not the guests' one, and switch off “client isolation” in the router. Or type the relay's address into the apps.",
+			Title: "Other devices respond", Outcome: console.OutcomeUnknown,
+			Detail: "No responses. Either no other device uses mDNS, or the network isolates its devices, as guest Wi-Fi does.",
+			Todo:   "If a device cannot find the relay, connect both to the same non-guest Wi-Fi and turn off “client isolation” in the router. Or enter the relay's address in your apps.",
 		})
 	}
 	return checks
 }
 
-// announcedCheck says where the relay is announced.
-func announcedCheck(around console.Neighbourhood) console.Check {
-	check := console.Check{Title: "Announced on the network", Outcome: outcome(len(around.Announced) > 0)}
-	if len(around.Announced) == 0 {
-		check.Detail = around.Quiet
-		check.Todo = "Look at the interfaces that are not used, and why; --interface NAME makes the relay use one all the same."
+// announcedCheck reports where the relay is announced.
+func announcedCheck(status console.Neighbourhood) console.Check {
+	check := console.Check{Title: "Announced on the network", Outcome: outcome(len(status.Announced) > 0)}
+	if len(status.Announced) == 0 {
+		check.Detail = status.Quiet
+		check.Todo = "Check the list of unused interfaces. Use --interface NAME to announce on one anyway."
 		return check
 	}
 	var where []string
-	for _, a := range around.Announced {
+	for _, a := range status.Announced {
 		where = append(where, fmt.Sprintf("on %s as “%s” at %s", a.Interface, a.Instance, strings.Join(a.Addresses, ", ")))
 	}
-	check.Detail = "It is " + strings.Join(where, "; ") + "."
+	check.Detail = "Announced " + strings.Join(where, "; ") + "."
 	return check
 }
 
-// reachAll goes to the relay over each address that is announced.
-func reachAll(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
-	var places []place
+// probeAnnounced runs a health check against each announced address.
+func probeAnnounced(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
+	var addrs []listenAddr
 	for _, a := range announced {
 		for _, text := range a.Addresses {
 			addr, err := netip.ParseAddr(text)
 			if err != nil {
-				continue // it is one that was announced
+				continue // announced addresses are always valid
 			}
-			if !usable(addr) {
+			if !isRoutable(addr) {
 				addr = addr.WithZone(a.Interface)
 			}
-			if p := (place{addr, port}); !slices.Contains(places, p) {
-				places = append(places, p)
+			if p := (listenAddr{addr, port}); !slices.Contains(addrs, p) {
+				addrs = append(addrs, p)
 			}
 		}
 	}
-	own, err := net.InterfaceAddrs()
-	isOwn := func(addr netip.Addr) bool {
-		return err == nil && slices.ContainsFunc(own, func(a net.Addr) bool {
+	local, err := net.InterfaceAddrs()
+	isLocal := func(addr netip.Addr) bool {
+		return err == nil && slices.ContainsFunc(local, func(a net.Addr) bool {
 			prefix, err := netip.ParsePrefix(a.String())
 			return err == nil && prefix.Addr() == addr.WithZone("")
 		})
 	}
-	checks := make([]console.Check, len(places))
-	var asking sync.WaitGroup
-	for i, p := range places {
-		asking.Go(func() { checks[i] = reachCheck(p, isOwn(p.addr), reach(ctx, urlOf(p))) })
+	checks := make([]console.Check, len(addrs))
+	var wg sync.WaitGroup
+	for i, p := range addrs {
+		wg.Go(func() { checks[i] = reachabilityCheck(p, isLocal(p.addr), checkHealth(ctx, urlOf(p))) })
 	}
-	asking.Wait()
+	wg.Wait()
 	return checks
 }
 
-// reachCheck says what came of going to the relay at a place, be that this
-// machine's own or a router's.
-func reachCheck(p place, own bool, failed error) console.Check {
-	check := console.Check{Title: "Reached at " + p.String()}
+// reachabilityCheck reports the result of probing p. local is false if the address
+// belongs to another machine, such as a router.
+func reachabilityCheck(p listenAddr, local bool, probeErr error) console.Check {
+	check := console.Check{Title: "Reachable at " + p.String()}
 	switch {
-	case failed == nil:
-		check.Outcome, check.Detail = console.OutcomeGood, "The relay answers there, asked from this machine."
-	case own:
-		check.Outcome, check.Detail = console.OutcomeBad, sentence(failed)
-		check.Todo = "The address is this machine's own, so a firewall on it is in the way. Let the relay's port pass."
-	default: // many routers do not let a machine go around through them
-		check.Outcome, check.Detail = console.OutcomeUnknown, sentence(failed)+" From another device it may be different."
-		check.Todo = "The address is not this machine's. Let the router or the container's host that has it pass the port on to this machine."
+	case probeErr == nil:
+		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this machine."
+	case local:
+		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
+		check.Todo = "This is a local address, so a firewall on this machine is blocking it. Allow the relay's port."
+	default: // many routers do not support NAT loopback
+		check.Outcome, check.Detail = console.OutcomeUnknown, sentence(probeErr)+" It may still work from another device."
+		check.Todo = "This address belongs to another machine. Forward the port from that router or container host to this machine."
 	}
 	return check
 }
 
-// movedCheck says that the relay was at other addresses before.
-func movedCheck(before []string) console.Check {
+// addressChangeCheck reports that the relay's address has changed.
+func addressChangeCheck(before []string) console.Check {
 	return console.Check{
-		Title: "Still at the same addresses", Outcome: console.OutcomeBad,
-		Detail: "This machine's address has changed. It was at " + strings.Join(before, ", ") + " before.",
-		Todo:   "Devices that were given the old address need the new one. Let the router give this machine the same address always.",
+		Title: "Address unchanged", Outcome: console.OutcomeBad,
+		Detail: "This machine's address has changed. Previously: " + strings.Join(before, ", ") + ".",
+		Todo:   "Update devices that use the old address. Reserve a fixed address for this machine in your router.",
 	}
 }
 
-// firewallCheck says whether a firewall is in the way. Its owner alone can see
-// that, but who has come in, at the visitor's address, was not kept out.
-func firewallCheck(system string, port uint16, visitor string) console.Check {
+// firewallCheck reports whether a firewall may block clients. Reading its rules takes
+// privileges, so only a connection from a remote client proves that it does not.
+func firewallCheck(system string, port uint16, client string) console.Check {
 	check := console.Check{Title: "Firewall", Outcome: console.OutcomeUnknown}
-	f, ok := firewallOf(system, os.DirFS("/"))
+	f, ok := detectFirewall(system, os.DirFS("/"))
 	switch {
-	case visitor != "":
-		check.Outcome, check.Detail = console.OutcomeGood, "Other devices get in: one did from "+visitor+" since the relay was started."
+	case client != "":
+		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
 	case ok:
-		check.Detail = "This machine has " + f.name + ". Whether it lets other machines in cannot be seen from here."
+		check.Detail = "This machine uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 		check.Todo, check.Command = f.rule(port)
 	default:
-		check.Detail = "No firewall was found on this machine, but no other device has come in yet either."
-		check.Todo = "To be sure, open one of the relay's addresses with /health behind it in the browser of another device: it has to say “ok”."
+		check.Detail = "No firewall was found on this machine, but no other device has connected yet."
+		check.Todo = "To check, open the relay's address followed by /health in a browser on another device. It should show “ok”."
 	}
 	return check
 }
@@ -213,7 +213,7 @@ func outcome(good bool) console.Outcome {
 	return console.OutcomeBad
 }
 
-// sentence makes an error one.
+// sentence formats an error as a capitalized sentence.
 func sentence(err error) string {
 	text := strings.ReplaceAll(err.Error(), "\n", "; ")
 	return strings.ToUpper(text[:1]) + strings.TrimSuffix(text[1:], ".") + "."

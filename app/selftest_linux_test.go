@@ -12,48 +12,47 @@ import (
 	"hearth/relay/console"
 )
 
-// A relay that can be reached finds nothing wrong; one whose address changed, or
-// that is given an address where nobody answers, or is for its machine only,
-// says so.
+// The self-test passes for a reachable relay. It reports a remote client, a changed
+// address and a relay that is closed to the network.
 func TestSelfTest(t *testing.T) {
 	t.Parallel()
-	home, guest := machines(t)
+	home, guest := newNamespaces(t)
 	folder := t.TempDir()
-	kept := keptSettings{Port: new(0), Open: new(true)}
-	if err := kept.write(folder); err != nil {
+	saved := file_{Port: new(0), Open: new(true)}
+	if err := saved.write(folder); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	relay := inside(home, self)
-	relay.Env = append(os.Environ(), selfTestIn+"="+folder)
+	relay := commandIn(home, self)
+	relay.Env = append(os.Environ(), selfTestEnv+"="+folder)
 	relay.Stderr = t.Output()
-	ask, err := relay.StdinPipe()
+	stdin, err := relay.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	answers, err := relay.StdoutPipe()
+	stdout, err := relay.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := relay.Start(); err != nil {
 		t.Fatal(err)
 	}
-	other := inside(guest, filepath.Join(programs, programName), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
+	other := commandIn(guest, filepath.Join(binDir, binName), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = other.Process.Kill() // it has nothing to lose
+		_ = other.Process.Kill() // its data is temporary
 		_ = other.Wait()
 	})
-	checked := json.NewDecoder(answers)
-	until := func(what, line string, so func(map[string]console.Check) bool) {
+	checked := json.NewDecoder(stdout)
+	until := func(what, line string, cond func(map[string]console.Check) bool) {
 		t.Helper()
-		for deadline := time.Now().Add(patience); ; {
-			if _, err := fmt.Fprintln(ask, line); err != nil {
+		for deadline := time.Now().Add(timeout); ; {
+			if _, err := fmt.Fprintln(stdin, line); err != nil {
 				t.Fatal(err)
 			}
 			var checks []console.Check
@@ -64,41 +63,41 @@ func TestSelfTest(t *testing.T) {
 			for _, c := range checks {
 				byTitle[c.Title] = c
 			}
-			if so(byTitle) {
+			if cond(byTitle) {
 				return
 			}
 			if time.Now().After(deadline) {
-				t.Fatalf("not %s: %+v", what, checks)
+				t.Fatalf("timed out waiting for state %s: %+v", what, checks)
 			}
 		}
 	}
 	reached := func(addr string, checks map[string]console.Check) bool {
 		for title, c := range checks {
-			if strings.HasPrefix(title, "Reached at "+addr+":") {
+			if strings.HasPrefix(title, "Reachable at "+addr+":") {
 				return c.Outcome == console.OutcomeGood
 			}
 		}
 		return false
 	}
-	until("well", "", func(checks map[string]console.Check) bool {
-		_, moved := checks["Still at the same addresses"]
-		return checks["Multicast on "+card].Outcome == console.OutcomeGood && checks["Other devices answer"].Outcome == console.OutcomeGood && checks["Announced on the network"].Outcome == console.OutcomeGood &&
+	until("healthy", "", func(checks map[string]console.Check) bool {
+		_, moved := checks["Address unchanged"]
+		return checks["Multicast on "+lanInterface].Outcome == console.OutcomeGood && checks["Other devices respond"].Outcome == console.OutcomeGood && checks["Announced on the network"].Outcome == console.OutcomeGood &&
 			reached(homeAddr, checks) && checks["Firewall"].Outcome == console.OutcomeUnknown && !moved
 	})
-	enter(t, guest, folder)
+	connectFrom(t, guest, folder)
 	until("visited", "", func(checks map[string]console.Check) bool {
 		return checks["Firewall"].Outcome == console.OutcomeGood && strings.Contains(checks["Firewall"].Detail, "10.78.0.2")
 	})
-	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", card)
-	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", card)
+	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", lanInterface)
+	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", lanInterface)
 	until("moved", "", func(checks map[string]console.Check) bool {
-		moved, ok := checks["Still at the same addresses"]
+		moved, ok := checks["Address unchanged"]
 		return ok && moved.Outcome == console.OutcomeBad && strings.Contains(moved.Detail, homeAddr) && reached("10.78.0.9", checks)
 	})
 	until("closed", "close", func(checks map[string]console.Check) bool {
 		return len(checks) == 1 && checks["Open to the network"].Outcome == console.OutcomeBad
 	})
-	if err := ask.Close(); err != nil {
+	if err := stdin.Close(); err != nil {
 		t.Error(err)
 	}
 	if err := relay.Wait(); err != nil {
@@ -106,13 +105,13 @@ func TestSelfTest(t *testing.T) {
 	}
 }
 
-// enter lets another machine ask for a stream of the relay on a data folder. That
-// there is none makes it no stranger.
-func enter(t *testing.T, machine, folder string) {
+// connectFrom reads a stream from another namespace. The client is recorded even though
+// the stream does not exist.
+func connectFrom(t *testing.T, namespace, folder string) {
 	t.Helper()
 	run, err := readRunFile(folder)
 	if err != nil || run == nil {
-		t.Fatalf("it does not say that it runs: %v", err)
+		t.Fatalf("no run file: %v", err)
 	}
-	getInside(t, machine, run.URLs[0]+"/v1/streams/pantry/entries", "", "")
+	httpStatusIn(t, namespace, run.URLs[0]+"/v1/streams/pantry/entries", "", "")
 }

@@ -15,54 +15,52 @@ import (
 	"hearth/relay/console"
 )
 
-// selfTest is a relay that is open to the network. For each line that it reads
-// it tests itself, once it is closed to the network if the line says so, and
-// prints what it found.
-func selfTest(folder string) {
+// runSelfTestRelay runs a relay and prints a self-test result as JSON for each input
+// line. The line "close" first closes the relay to the network.
+func runSelfTestRelay(folder string) {
 	check := func(err error) {
 		if err != nil {
 			panic(err)
 		}
 	}
-	s, err := loadSettings(testSettings(folder, keptSettings{}).givens)
+	s, err := load(settings_(folder, file_{}).overrides)
 	check(err)
-	h, err := openHome(context.Background(), s, homeOptions{Logger: discard()})
+	srv, err := start_(context.Background(), s, options_{Logger: discardLogger()})
 	check(err)
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		if lines.Text() == "close" {
-			_, err := h.Change(context.Background(), console.Change{Open: new(false)})
+			_, err := srv.Change(context.Background(), console.Change{Open: new(false)})
 			check(err)
 		}
-		checks, err := h.SelfTest(context.Background())
+		checks, err := srv.SelfTest(context.Background())
 		check(err)
 		check(json.NewEncoder(os.Stdout).Encode(checks))
 	}
-	check(h.Close())
+	check(srv.Close())
 }
 
-// What came of trying multicast is told for each interface, and whether anyone
-// answers only where something went out.
+// Each interface gets a check. Responses are checked only if a query was sent.
 func TestMulticastChecks(t *testing.T) {
 	for name, test := range map[string]struct {
 		trials []discovery.Trial
 		failed error
 		want   map[string]console.Outcome
 	}{
-		"nowhere": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
-		"taken": {
+		"no network": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
+		"port in use": {
 			trials: []discovery.Trial{{Interface: "eth0", Err: discovery.ErrPortTaken}},
 			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
 		},
 		"one of two": {
-			trials: []discovery.Trial{{Interface: "eth0", Err: errors.New("it is forbidden")}, {Interface: "wlan0"}},
-			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices answer": console.OutcomeUnknown},
+			trials: []discovery.Trial{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
+			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
 		},
 	} {
 		got := make(map[string]console.Outcome)
 		for _, c := range multicastChecks(test.trials, test.failed) {
 			got[c.Title] = c.Outcome
 			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
-				t.Errorf("%s: %+v says too little or too much", name, c)
+				t.Errorf("%s: got %+v, want a detail, and advice only on failure", name, c)
 			}
 		}
 		if diff := cmp.Diff(test.want, got); diff != "" {
@@ -71,42 +69,41 @@ func TestMulticastChecks(t *testing.T) {
 	}
 }
 
-// Going to the relay over an address of its own machine has to work; over a
-// router's it may fail from here alone.
-func TestReachCheck(t *testing.T) {
-	failed := errors.New("nothing answers there")
+// A failed probe is an error for a local address and inconclusive for a router's.
+func TestReachabilityCheck(t *testing.T) {
+	failed := errors.New("no response")
 	for name, test := range map[string]struct {
-		own    bool
+		local  bool
 		failed error
 		want   console.Outcome
 	}{
-		"own":              {true, nil, console.OutcomeGood},
-		"own, shut":        {true, failed, console.OutcomeBad},
-		"a router's":       {false, nil, console.OutcomeGood},
-		"a router's, shut": {false, failed, console.OutcomeUnknown},
+		"local":           {true, nil, console.OutcomeGood},
+		"local, blocked":  {true, failed, console.OutcomeBad},
+		"router":          {false, nil, console.OutcomeGood},
+		"router, blocked": {false, failed, console.OutcomeUnknown},
 	} {
-		c := reachCheck(place{loopback, 2451}, test.own, test.failed)
+		c := reachabilityCheck(listenAddr{loopback, 2451}, test.local, test.failed)
 		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Todo == "") {
-			t.Errorf("%s: %+v", name, c)
+			t.Errorf("%s: unexpected check %+v", name, c)
 		}
 	}
 }
 
-// Whether a firewall is in the way is known only once another device came in.
+// The firewall check is inconclusive until another device connects.
 func TestFirewallCheck(t *testing.T) {
 	for name, test := range map[string]struct {
-		system, visitor string
-		want            console.Outcome
-		told            string
+		system, client string
+		want           console.Outcome
+		detail         string
 	}{
-		"there is one":      {"windows", "", console.OutcomeUnknown, "the Windows firewall"},
-		"none is known":     {"plan9", "", console.OutcomeUnknown, "No firewall was found"},
-		"somebody came in":  {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
-		"in without a wall": {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
+		"firewall":            {"windows", "", console.OutcomeUnknown, "the Windows firewall"},
+		"no firewall":         {"plan9", "", console.OutcomeUnknown, "No firewall was found"},
+		"firewall and client": {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
+		"client only":         {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
 	} {
-		c := firewallCheck(test.system, 2451, test.visitor)
-		if c.Outcome != test.want || !strings.Contains(c.Detail, test.told) || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
-			t.Errorf("%s: %+v", name, c)
+		c := firewallCheck(test.system, 2451, test.client)
+		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
+			t.Errorf("%s: unexpected check %+v", name, c)
 		}
 	}
 }

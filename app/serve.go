@@ -14,47 +14,46 @@ type serveCommand struct {
 	relayFlags
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (serveCommand) Help() string {
-	return `When the relay is ready it prints "listening on URL", a line for each of its addresses, the one for this machine first. An interrupt or a termination signal stops it; a second one stops it at once.
+	return `When the relay is ready, it prints "listening on URL" for each address, starting with the local one. An interrupt or termination signal stops it gracefully; a second signal stops it immediately.
 
 Examples:
 
-  hearth serve                               for the apps on this machine
+  hearth serve                               for apps on this machine
   hearth serve --open                        for everyone on the network
   hearth serve --data /srv/hearth --listen 127.0.0.1:0`
 }
 
-// Run runs a relay until ctx ends.
+// Run runs a relay until ctx is canceled.
 func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Writer) error {
 	s, err := c.settings(command)
 	if err != nil {
 		return err
 	}
-	book := newLogbook(s.values().LogLevel.Value)
-	log := book.logger(os.Stderr)
-	s.warn(log)
-	h, err := openHome(ctx, s, homeOptions{Logger: log, Book: book})
+	logs := newLogBuffer(s.values().LogLevel.Value)
+	log := logs.logger(os.Stderr)
+	s.warnUnknownKeys(log)
+	srv, err := start_(ctx, s, options_{Logger: log, Logs: logs})
 	if err != nil {
 		return alreadyRunning(s.folder.Value, err)
 	}
-	if err := greet(out, h); err != nil {
-		return errors.Join(err, h.Close())
+	if err := printListening(out, srv); err != nil {
+		return errors.Join(err, srv.Close())
 	}
 	select {
 	case <-ctx.Done():
-	case err = <-h.Failed():
+	case err = <-srv.Failed():
 	}
-	return errors.Join(err, h.Close())
+	return errors.Join(err, srv.Close())
 }
 
-// greet says where the relay listens: this machine's own address comes first,
-// for scripts that read one line. That the network may come in is said whatever
-// is logged.
-func greet(out io.Writer, h *home) error {
-	run := h.running()
+// printListening prints the relay's URLs, loopback first for scripts that read one line.
+// The warning about an open relay is printed at every log level.
+func printListening(out io.Writer, srv *server_) error {
+	run := srv.state()
 	if run.Open {
-		fmt.Fprintln(os.Stderr, "hearth: OPEN TO THE NETWORK: everyone on it may read and write every stream, without a key")
+		fmt.Fprintln(os.Stderr, "hearth: OPEN TO THE NETWORK: anyone on it can read and write every stream without a key")
 	}
 	if _, err := fmt.Fprintf(out, "listening on %s\n", run.URL); err != nil {
 		return err

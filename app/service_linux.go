@@ -12,13 +12,13 @@ import (
 	"github.com/adrg/xdg"
 )
 
-// userService is the relay as a person's own service, as systemd knows it.
+// userService is the name of the systemd user unit.
 const userService = "hearth.service"
 
-// wakeService starts that service if the person has enabled it, and says whether
-// it did. At login the desktop starts the window just then: were the window's
-// relay the first, the service could not start for as long as it is open.
-func wakeService(ctx context.Context) bool {
+// startUserService starts the unit if it is enabled and reports whether it did. At login
+// the window and the service start together; if the window opened the relay first, the
+// service could not start until the window quit.
+func startUserService(ctx context.Context) bool {
 	enabled := slices.ContainsFunc([]string{xdg.ConfigHome, "/etc"}, func(config string) bool {
 		_, err := os.Lstat(filepath.Join(config, "systemd", "user", "default.target.wants", userService))
 		return err == nil
@@ -26,7 +26,7 @@ func wakeService(ctx context.Context) bool {
 	if !enabled {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, comePatience)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	return exec.CommandContext(ctx, "systemctl", "--user", "start", userService).Run() == nil
 }

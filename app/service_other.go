@@ -4,5 +4,5 @@ package main
 
 import "context"
 
-// wakeService starts no service: Hearth comes with one for Linux alone.
-func wakeService(context.Context) bool { return false }
+// startUserService returns false: Hearth ships a service only for Linux.
+func startUserService(context.Context) bool { return false }

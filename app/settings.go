@@ -12,85 +12,84 @@ import (
 	"hearth/relay/console"
 )
 
-// maxNameBytes bounds the relay's name: together with a number that tells it
-// from others of the same name it has to fit into the 63 bytes of a DNS label.
+// maxNameBytes limits the relay name, so that it fits in a 63-byte DNS label together
+// with a conflict suffix.
 const maxNameBytes = 48
 
-// given is a value that a flag or the environment gave for this run, if one did.
-type given[T any] struct {
+// override is an optional value from a flag or the environment.
+type override[T any] struct {
 	value  *T
 	origin console.Origin
 }
 
-// givens are the settings that were given for this run.
-type givens struct {
-	name   given[string]
-	place  given[place]
-	port   given[int] // only without a place
-	open   given[bool]
-	faces  given[[]string] // interfaces
-	addrs  given[[]string] // to advertise
-	level  given[slog.Level]
-	folder console.Value[string]
+// overrides holds the data folder and the settings from flags and the environment.
+type overrides struct {
+	name       override[string]
+	listen     override[listenAddr]
+	port       override[int] // not combined with a listen address
+	open       override[bool]
+	interfaces override[[]string]
+	advertise  override[[]string]
+	level      override[slog.Level]
+	folder     console.Value[string]
 }
 
-// settings are what was given for this run over what was kept for every one.
+// settings combines the overrides with the settings file.
 type settings struct {
-	givens
-	kept keptSettings
+	overrides
+	saved file_
 }
 
-// loadSettings reads the settings of a data folder and checks them.
-func loadSettings(g givens) (settings, error) {
-	kept, err := readSettings(g.folder.Value)
+// load reads the settings file, applies the overrides and validates the result.
+func load(o overrides) (settings, error) {
+	saved, err := readFile(o.folder.Value)
 	if err != nil {
 		return settings{}, err
 	}
-	s := settings{g, kept}
+	s := settings{o, saved}
 	values := s.values()
 	if err := checkName(values.Name.Value); err != nil {
-		return settings{}, wrongValue("the relay's name", values.Name.Origin, g.folder.Value, err)
+		return settings{}, invalidSetting("relay name", values.Name.Origin, o.folder.Value, err)
 	}
 	if err := checkInterfaces(values.Interfaces.Value); err != nil {
-		return settings{}, wrongValue("the interfaces", values.Interfaces.Origin, g.folder.Value, err)
+		return settings{}, invalidSetting("interfaces", values.Interfaces.Origin, o.folder.Value, err)
 	}
 	if err := checkAdvertised(values.Advertise.Value); err != nil {
-		return settings{}, wrongValue("the addresses to announce", values.Advertise.Origin, g.folder.Value, err)
+		return settings{}, invalidSetting("advertised addresses", values.Advertise.Origin, o.folder.Value, err)
 	}
 	if err := s.backupPlan().Check(); err != nil {
-		return settings{}, wrongValue("the backups", console.OriginFile, g.folder.Value, err)
+		return settings{}, invalidSetting("backup settings", console.OriginFile, o.folder.Value, err)
 	}
-	if err := s.kept.Automations.check(); err != nil {
-		return settings{}, wrongValue("the automations", console.OriginFile, g.folder.Value, err)
+	if err := s.saved.Automations.check(); err != nil {
+		return settings{}, invalidSetting("automation settings", console.OriginFile, o.folder.Value, err)
 	}
-	return s, checkPlace(s.place(), values.Open.Value)
+	return s, checkListenAddr(s.listenAddr(), values.Open.Value)
 }
 
-// values returns every setting with where it comes from. A place that was given
-// settles the port, and whether the network may come in as well: what listens
-// there cannot become less or more reachable in this run.
+// values returns every setting with its origin. A listen address fixes both the port and
+// network access for the life of the process.
 func (s settings) values() console.Values {
 	v := console.Values{
-		Name:   pick(s.name, s.kept.Name, defaultName()),
-		Port:   pick(s.port, s.kept.Port, defaultPort),
-		Open:   pick(s.open, s.kept.Open, false),
+		Name:   resolve(s.name, s.saved.Name, defaultName()),
+		Port:   resolve(s.port, s.saved.Port, defaultPort),
+		Open:   resolve(s.open, s.saved.Open, false),
 		Folder: s.folder,
 
-		Interfaces: pick(s.faces, s.kept.Interfaces, nil),
-		Advertise:  pick(s.addrs, s.kept.Advertise, nil),
-		Untold:     pick(given[[]console.Happening]{}, s.kept.Untold, nil),
+		Interfaces: resolve(s.interfaces, s.saved.Interfaces, nil),
+		Advertise:  resolve(s.advertise, s.saved.Advertise, nil),
+		Untold:     resolve(override[[]console.Happening]{}, s.saved.MutedEvents, nil),
 
-		RunValues:    s.kept.Automations.runValues(),
+		RunValues:    s.saved.Automations.runValues(),
 		BackupValues: s.backupValues(),
 		Desktop: console.Desktop{
-			Tray:     pick(given[bool]{}, s.kept.Tray, false),
-			Theme:    pick(given[console.Theme]{}, s.kept.Theme, console.ThemeSystem),
-			LogLevel: pick(s.level, s.kept.LogLevel, slog.LevelInfo),
+			Tray:     resolve(override[bool]{}, s.saved.Tray, false),
+			Theme:    resolve(override[console.Theme]{}, s.saved.Theme, console.ThemeSystem),
+			LogLevel: resolve(s.level, s.saved.LogLevel, slog.LevelInfo),
 		},
 	}
-	if p := s.givens.place; p.value != nil {
+	if p := s.overrides.listen; p.value != nil {
 		v.Port = console.Value[int]{Value: int(p.value.port), Origin: p.origin}
-		v.Open.Value = v.Open.Value && !p.value.private()
+		v.Open.Value = v.Open.Value && !p.value.isLoopback()
 		if !v.Open.Fixed() {
 			v.Open.Origin = p.origin
 		}
@@ -98,130 +97,130 @@ func (s settings) values() console.Values {
 	return v
 }
 
-// place returns where to listen.
-func (s settings) place() place {
-	if p := s.givens.place.value; p != nil {
+// listenAddr returns the address to listen on.
+func (s settings) listenAddr() listenAddr {
+	if p := s.overrides.listen.value; p != nil {
 		return *p
 	}
-	return usualPlace(s.values())
+	return defaultListenAddr(s.values())
 }
 
-// pick returns the strongest of a setting's values.
-func pick[T any](g given[T], kept *T, usual T) console.Value[T] {
+// resolve returns the override, the saved value or the default, in that order.
+func resolve[T any](o override[T], saved *T, fallback T) console.Value[T] {
 	switch {
-	case g.value != nil:
-		return console.Value[T]{Value: *g.value, Origin: g.origin}
-	case kept != nil:
-		return console.Value[T]{Value: *kept, Origin: console.OriginFile}
+	case o.value != nil:
+		return console.Value[T]{Value: *o.value, Origin: o.origin}
+	case saved != nil:
+		return console.Value[T]{Value: *saved, Origin: console.OriginFile}
 	default:
-		return console.Value[T]{Value: usual, Origin: console.OriginDefault}
+		return console.Value[T]{Value: fallback, Origin: console.OriginDefault}
 	}
 }
 
-// with returns the settings with a change kept in them.
+// with validates a change and returns a copy with it applied. It does not write the file.
 func (s settings) with(change console.Change) (settings, error) {
 	v := s.values()
 	switch {
 	case change.Name != nil && v.Name.Fixed():
-		return s, fixedError("name", v.Name.Origin)
+		return s, overriddenError("name", v.Name.Origin)
 	case change.Port != nil && v.Port.Fixed():
-		return s, fixedError("port", v.Port.Origin)
+		return s, overriddenError("port", v.Port.Origin)
 	case change.Open != nil && v.Open.Fixed():
-		return s, fixedError("openness to the network", v.Open.Origin)
+		return s, overriddenError("network access", v.Open.Origin)
 	case change.Interfaces != nil && v.Interfaces.Fixed():
-		return s, fixedError("choice of interfaces", v.Interfaces.Origin)
+		return s, overriddenError("interface list", v.Interfaces.Origin)
 	case change.Advertise != nil && v.Advertise.Fixed():
-		return s, fixedError("choice of addresses", v.Advertise.Origin)
+		return s, overriddenError("advertised address list", v.Advertise.Origin)
 	case change.LogLevel != nil && v.LogLevel.Fixed():
-		return s, fixedError("log level", v.LogLevel.Origin)
+		return s, overriddenError("log level", v.LogLevel.Origin)
 	}
 	if change.Name != nil {
 		name := strings.TrimSpace(*change.Name)
 		if err := checkName(name); err != nil {
 			return s, err
 		}
-		s.kept.Name = &name
+		s.saved.Name = &name
 	}
 	if change.Port != nil {
 		if err := checkPort(*change.Port); err != nil {
 			return s, err
 		}
-		s.kept.Port = new(*change.Port)
+		s.saved.Port = new(*change.Port)
 	}
 	if change.Open != nil {
-		s.kept.Open = new(*change.Open)
+		s.saved.Open = new(*change.Open)
 	}
 	if change.Interfaces != nil {
-		names := trimmed(*change.Interfaces)
+		names := cleanList(*change.Interfaces)
 		if err := checkInterfaces(names); err != nil {
 			return s, err
 		}
-		s.kept.Interfaces = &names
+		s.saved.Interfaces = &names
 	}
 	if change.Advertise != nil {
-		addrs := trimmed(*change.Advertise)
+		addrs := cleanList(*change.Advertise)
 		if err := checkAdvertised(addrs); err != nil {
 			return s, err
 		}
-		s.kept.Advertise = &addrs
+		s.saved.Advertise = &addrs
 	}
 	if change.Untold != nil {
-		if err := checkUntold(*change.Untold); err != nil {
+		if err := checkMutedEvents(*change.Untold); err != nil {
 			return s, err
 		}
-		s.kept.Untold = new(*change.Untold)
+		s.saved.MutedEvents = new(*change.Untold)
 	}
-	automations, err := s.kept.Automations.with(change.RunChange)
+	automations, err := s.saved.Automations.with(change.RunChange)
 	if err != nil {
 		return s, err
 	}
-	s.kept.Automations = automations
-	backups, err := s.kept.keptBackups.with(change.BackupChange)
+	s.saved.Automations = automations
+	backups, err := s.saved.backupSettings.with(change.BackupChange)
 	if err != nil {
 		return s, err
 	}
-	s.kept.keptBackups = backups
+	s.saved.backupSettings = backups
 	if err := s.backupPlan().Check(); err != nil {
 		return s, err
 	}
 	if change.Tray != nil {
-		s.kept.Tray = new(*change.Tray)
+		s.saved.Tray = new(*change.Tray)
 	}
 	if change.Theme != nil {
 		if err := checkTheme(*change.Theme); err != nil {
 			return s, err
 		}
-		s.kept.Theme = new(*change.Theme)
+		s.saved.Theme = new(*change.Theme)
 	}
 	if change.LogLevel != nil {
-		s.kept.LogLevel = new(*change.LogLevel)
+		s.saved.LogLevel = new(*change.LogLevel)
 	}
 	return s, nil
 }
 
-func fixedError(what string, origin console.Origin) error {
+func overriddenError(what string, origin console.Origin) error {
 	by := "a flag"
 	if origin == console.OriginEnvironment {
 		by = "the environment"
 	}
-	return fmt.Errorf("the relay's %s was given by %s for this run: start it without that to change it here", what, by)
+	return fmt.Errorf("the relay's %s is set by %s: restart without that override to change it here", what, by)
 }
 
 func checkName(name string) error {
 	switch {
 	case strings.TrimSpace(name) == "":
-		return errors.New("a relay needs a name")
+		return errors.New("the name must not be empty")
 	case len(name) > maxNameBytes:
-		return fmt.Errorf("the name is too long: it takes at most %d bytes", maxNameBytes)
+		return fmt.Errorf("the name is too long: the limit is %d bytes", maxNameBytes)
 	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
-		return errors.New("the name holds characters that cannot be shown")
+		return errors.New("the name contains non-printable characters")
 	}
 	return nil
 }
 
 func checkPort(port int) error {
 	if port < 0 || port > 65535 {
-		return errors.New("a port is a number from 1 to 65535, or 0 for any free one")
+		return errors.New("the port must be between 1 and 65535, or 0 for any free port")
 	}
 	return nil
 }
@@ -231,11 +230,11 @@ func checkTheme(theme console.Theme) error {
 	case console.ThemeSystem, console.ThemeLight, console.ThemeDark:
 		return nil
 	default:
-		return fmt.Errorf("a theme is %q, %q or %q", console.ThemeSystem, console.ThemeLight, console.ThemeDark)
+		return fmt.Errorf("the theme must be %q, %q or %q", console.ThemeSystem, console.ThemeLight, console.ThemeDark)
 	}
 }
 
-// defaultName names the relay after its machine.
+// defaultName derives the relay name from the host name.
 func defaultName() string {
 	host, err := os.Hostname()
 	host, _, _ = strings.Cut(host, ".")

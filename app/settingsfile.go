@@ -19,16 +19,15 @@ import (
 )
 
 const (
-	settingsName = "settings.json"
+	fileName = "settings.json"
 
-	// maxSettings bounds what is read of the settings, in bytes. They take some
-	// hundred; anything much larger is another file under their name.
-	maxSettings = 64 << 10
+	// maxFileBytes limits the settings file. A typical one has a few hundred bytes.
+	maxFileBytes = 64 << 10
 )
 
-// keptSettings are those in the settings file; nil ones are not in it. Keys
-// that this version does not know stay in the file.
-type keptSettings struct {
+// file holds the contents of the settings file. Nil fields are absent. Unknown keys are
+// preserved.
+type file_ struct {
 	Name     *string
 	Port     *int
 	Open     *bool
@@ -36,107 +35,105 @@ type keptSettings struct {
 	Theme    *console.Theme
 	LogLevel *slog.Level
 
-	Interfaces *[]string
-	Advertise  *[]string
-	Untold     *[]console.Happening
+	Interfaces  *[]string
+	Advertise   *[]string
+	MutedEvents *[]console.Happening
 
-	keptBackups
+	backupSettings
 
-	// Whom the guard lets in beside those who are plainly meant: what few need
-	// is set in the file alone.
+	// Advanced settings that can be set only in the file.
 	Hosts          []string
 	AllowedOrigins []string
 	TrustedProxies []netip.Prefix
-	Automations    *keptAutomations
+	Automations    *automations_
 
-	others map[string]json.RawMessage
+	unknown map[string]json.RawMessage
 }
 
-// readSettings reads the settings file of a data folder. Without one there
-// are no settings.
-func readSettings(folder string) (keptSettings, error) {
-	path := filepath.Join(folder, settingsName)
-	var kept keptSettings
+// readFile reads the settings file of a data folder. A missing file yields the zero File.
+func readFile(folder string) (file_, error) {
+	path := filepath.Join(folder, fileName)
+	var saved file_
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return kept, nil // whether the folder itself will do is the relay's to say
+		return saved, nil // relay.Open reports an unusable folder
 	}
 	if err != nil {
-		return kept, unreadable(err)
+		return saved, readError(err)
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxSettings+1))
+	data, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
 	if err != nil {
-		return kept, unreadable(err)
+		return saved, readError(err)
 	}
-	if len(data) > maxSettings {
-		err = fmt.Errorf("it is larger than %d bytes", maxSettings)
+	if len(data) > maxFileBytes {
+		err = fmt.Errorf("it is larger than %d bytes", maxFileBytes)
 	} else {
-		kept, err = parseSettings(data)
+		saved, err = parseFile(data)
 	}
 	if err != nil {
-		return kept, &hintedError{
-			fmt.Errorf("the settings file %s is damaged: %w", path, err),
-			"mend it, or move it away to start with the defaults",
+		return saved, &hintError{
+			fmt.Errorf("invalid settings file %s: %w", path, err),
+			"fix the file, or move it away to start with the defaults",
 		}
 	}
-	return kept, nil
+	return saved, nil
 }
 
-// unreadable says that the settings file cannot be read, and what to do.
-func unreadable(err error) error {
-	hint := "move what is there away to start with the defaults"
+// readError adds a hint to an error from reading the settings file.
+func readError(err error) error {
+	hint := "move it away to start with the defaults"
 	if errors.Is(err, fs.ErrPermission) {
-		hint = "run Hearth as the user whose data that is, make it readable for you, or name another data folder with --data"
+		hint = "run Hearth as the user who owns the data, fix the permissions, or choose another data folder with --data"
 	}
-	return &hintedError{fmt.Errorf("the settings cannot be read: %w", err), hint}
+	return &hintError{fmt.Errorf("cannot read settings: %w", err), hint}
 }
 
-// byteOrderMark is what editors on Windows begin a text with. JSON has none (RFC
-// 8259, section 8.1), but may be read with it.
+// byteOrderMark is written by some Windows editors. JSON parsers may ignore it (RFC 8259,
+// section 8.1).
 var byteOrderMark = []byte("\xef\xbb\xbf")
 
-func parseSettings(data []byte) (keptSettings, error) {
-	var kept keptSettings
-	if err := json.Unmarshal(bytes.TrimPrefix(data, byteOrderMark), &kept.others); err != nil {
-		return keptSettings{}, err
+func parseFile(data []byte) (file_, error) {
+	var saved file_
+	if err := json.Unmarshal(bytes.TrimPrefix(data, byteOrderMark), &saved.unknown); err != nil {
+		return file_{}, err
 	}
-	for key, setting := range kept.fields() {
-		value, ok := kept.others[key]
+	for key, setting := range saved.fields() {
+		value, ok := saved.unknown[key]
 		if !ok {
 			continue
 		}
 		if err := json.Unmarshal(value, setting); err != nil {
-			return keptSettings{}, fmt.Errorf("the value of %q: %w", key, err)
+			return file_{}, fmt.Errorf("key %q: %w", key, err)
 		}
-		delete(kept.others, key)
+		delete(saved.unknown, key)
 	}
-	if kept.Port != nil {
-		if err := checkPort(*kept.Port); err != nil {
-			return keptSettings{}, fmt.Errorf("the value of %q: %w", "port", err)
-		}
-	}
-	if kept.Theme != nil {
-		if err := checkTheme(*kept.Theme); err != nil {
-			return keptSettings{}, fmt.Errorf("the value of %q: %w", "theme", err)
+	if saved.Port != nil {
+		if err := checkPort(*saved.Port); err != nil {
+			return file_{}, fmt.Errorf("key %q: %w", "port", err)
 		}
 	}
-	if kept.Untold != nil {
-		if err := checkUntold(*kept.Untold); err != nil {
-			return keptSettings{}, fmt.Errorf("the value of %q: %w", "untold", err)
+	if saved.Theme != nil {
+		if err := checkTheme(*saved.Theme); err != nil {
+			return file_{}, fmt.Errorf("key %q: %w", "theme", err)
 		}
 	}
-	return kept, nil
+	if saved.MutedEvents != nil {
+		if err := checkMutedEvents(*saved.MutedEvents); err != nil {
+			return file_{}, fmt.Errorf("key %q: %w", "untold", err)
+		}
+	}
+	return saved, nil
 }
 
-// write puts the settings into the file of a data folder.
-func (k keptSettings) write(folder string) error {
-	all := maps.Clone(k.others)
+// write atomically replaces the settings file of a data folder.
+func (f file_) write(folder string) error {
+	all := maps.Clone(f.unknown)
 	if all == nil {
 		all = make(map[string]json.RawMessage)
 	}
-	for key, setting := range k.fields() {
-		value, err := plainJSON(setting, "")
+	for key, setting := range f.fields() {
+		value, err := marshalUnescaped(setting, "")
 		if err != nil {
 			return err
 		}
@@ -144,19 +141,19 @@ func (k keptSettings) write(folder string) error {
 			all[key] = value
 		}
 	}
-	data, err := plainJSON(all, "  ")
+	data, err := marshalUnescaped(all, "  ")
 	if err != nil {
 		return err
 	}
-	if err := durable.WriteFile(filepath.Join(folder, settingsName), data); err != nil {
-		return fmt.Errorf("the settings cannot be kept: %w", err)
+	if err := durable.WriteFile(filepath.Join(folder, fileName), data); err != nil {
+		return fmt.Errorf("cannot save settings: %w", err)
 	}
 	return nil
 }
 
-// plainJSON returns a value as a JSON text with a line break behind it. It leaves <, > and & as
-// they are: they are common in secrets, and nobody puts the file into a page.
-func plainJSON(value any, indent string) ([]byte, error) {
+// marshalUnescaped encodes value with a trailing newline. It does not escape <, > and &,
+// which are common in secrets; the file is never embedded in HTML.
+func marshalUnescaped(value any, indent string) ([]byte, error) {
 	var text bytes.Buffer
 	e := json.NewEncoder(&text)
 	e.SetEscapeHTML(false)
@@ -165,15 +162,15 @@ func plainJSON(value any, indent string) ([]byte, error) {
 	return text.Bytes(), err
 }
 
-// fields returns where each known key of the file is held.
-func (k *keptSettings) fields() map[string]any {
+// fields maps each known key to a pointer to its field.
+func (f *file_) fields() map[string]any {
 	return map[string]any{
-		"name": &k.Name, "port": &k.Port, "open": &k.Open,
-		"interfaces": &k.Interfaces, "advertise_addresses": &k.Advertise,
-		"hosts": &k.Hosts, "allowed_origins": &k.AllowedOrigins, "trusted_proxies": &k.TrustedProxies,
-		"automations":   &k.Automations,
-		"backup_folder": &k.BackupFolder, "backup_every": &k.BackupEvery,
-		"backup_keep": &k.BackupKeep, "backup_recipient": &k.BackupRecipient,
-		"untold": &k.Untold, "tray": &k.Tray, "theme": &k.Theme, "log_level": &k.LogLevel,
+		"name": &f.Name, "port": &f.Port, "open": &f.Open,
+		"interfaces": &f.Interfaces, "advertise_addresses": &f.Advertise,
+		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
+		"automations":   &f.Automations,
+		"backup_folder": &f.BackupFolder, "backup_every": &f.BackupEvery,
+		"backup_keep": &f.BackupKeep, "backup_recipient": &f.BackupRecipient,
+		"untold": &f.MutedEvents, "tray": &f.Tray, "theme": &f.Theme, "log_level": &f.LogLevel,
 	}
 }

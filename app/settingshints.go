@@ -11,56 +11,53 @@ import (
 	"hearth/relay/console"
 )
 
-// wrongValue says what is wrong with a setting, where it comes from, and what to
-// do.
-func wrongValue(what string, origin console.Origin, folder string, err error) error {
+// invalidSetting adds a setting's name, its origin and a hint to err.
+func invalidSetting(what string, origin console.Origin, folder string, err error) error {
 	hint := "start Hearth with another value"
 	switch origin {
 	case console.OriginEnvironment:
-		hint = "change or unset the variable HEARTH_… that says so"
+		hint = "change or unset the corresponding HEARTH_ variable"
 	case console.OriginFile:
-		hint = "change it in " + filepath.Join(folder, settingsName)
+		hint = "change it in " + filepath.Join(folder, fileName)
 	}
-	return &hintedError{fmt.Errorf("%s, from the %s: %w", what, origin, err), hint}
+	return &hintError{fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint}
 }
 
-// warn tells of keys in the settings file that are not known: they may belong to
-// a newer version, or be slips of the pen that one would wonder about for long.
-func (s settings) warn(log *slog.Logger) {
-	warnOf(log, slices.Sorted(maps.Keys(s.kept.others)), slices.Sorted(maps.Keys(s.kept.fields())))
-	if k := s.kept.Automations; k != nil {
-		warnOf(log.With("in", "automations"), k.unknown, automationKeys)
+// warnUnknownKeys logs unknown keys in the settings file. They may be typos or belong to
+// a newer version.
+func (s settings) warnUnknownKeys(log *slog.Logger) {
+	warnKeys(log, slices.Sorted(maps.Keys(s.saved.unknown)), slices.Sorted(maps.Keys(s.saved.fields())))
+	if k := s.saved.Automations; k != nil {
+		warnKeys(log.With("in", "automations"), k.unknown, automationKeys)
 	}
 }
 
-func warnOf(log *slog.Logger, unknown, known []string) {
+func warnKeys(log *slog.Logger, unknown, known []string) {
 	for _, key := range unknown {
-		if near := nearest(key, known); near != "" {
-			log.Warn("the settings file has a key that is not known here", "key", key, "meant", near)
+		if suggestion := nearest(key, known); suggestion != "" {
+			log.Warn("unknown key in the settings file", "key", key, "meant", suggestion)
 			continue
 		}
-		log.Warn("the settings file has a key that is not known here", "key", key)
+		log.Warn("unknown key in the settings file", "key", key)
 	}
 }
 
-// nearest returns the one of the known words that is most like a word; empty if
-// none is.
+// nearest returns the known word most similar to word, or "" if none is close.
 func nearest(word string, known []string) string {
-	best, least := "", max(2, len(word)/3)+1 // every third letter may be wrong
+	best, bestDistance := "", max(2, len(word)/3)+1 // allow one edit per three letters
 	if len(word) > 2*maxNameBytes {
-		return "" // no slip of the pen makes it as long
+		return "" // too long to be a typo
 	}
 	for _, k := range known {
-		if d := distance(strings.ToLower(word), k); d < least {
-			best, least = k, d
+		if d := editDistance(strings.ToLower(word), k); d < bestDistance {
+			best, bestDistance = k, d
 		}
 	}
 	return best
 }
 
-// distance counts how many letters have to be put in, left out or replaced to
-// make b of a (Levenshtein's distance).
-func distance(a, b string) int {
+// editDistance returns the Levenshtein distance between a and b.
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

@@ -12,89 +12,87 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// writtenRule is a rule or a schedule as it stands in a file.
-type writtenRule struct {
+// definition is a rule or schedule parsed from a file.
+type definition struct {
 	rules.Draft
 	file     string
 	name     string
-	rule     rules.Rule     // unless it is a schedule
-	schedule rules.Schedule // if it is one
+	rule     rules.Rule     // valid unless Schedule is set
+	schedule rules.Schedule // valid if Schedule is set
 }
 
-// kind says what it is.
-func (w *writtenRule) kind() string {
-	if w.Schedule {
+// kind returns "rule" or "schedule".
+func (def *definition) kind() string {
+	if def.Schedule {
 		return "schedule"
 	}
 	return "rule"
 }
 
-// sheets are the rules and schedules of files, in their order.
-type sheets []*writtenRule
+// definitions lists rules and schedules in file order.
+type definitions []*definition
 
-// rules returns those that are no schedules.
-func (s sheets) rules() (list []*writtenRule) {
-	for _, w := range s {
-		if !w.Schedule {
-			list = append(list, w)
+// rules returns the definitions that are rules.
+func (s definitions) rules() (list []*definition) {
+	for _, def := range s {
+		if !def.Schedule {
+			list = append(list, def)
 		}
 	}
 	return list
 }
 
-// newChecker returns what says what is wrong with what rules ask for, by settings; nil are
-// none.
-func newChecker(k *keptAutomations) *actions.Set {
+// newChecker returns a validator for rule actions under the given settings, which may be
+// nil.
+func newChecker(k *automations_) *actions.Set {
 	return actions.New(actions.Options{Settings: func() actions.Settings { return k.options().Actions }})
 }
 
-// sheets reads the rules and schedules of files, as [readSheets] does, by the settings of
-// the relay.
-func (f folderFlag) sheets(files []string, stream string) (sheets, error) {
+// loadDefinitions calls readDefinitions with the relay's automation settings.
+func (f folderFlag) sheets(files []string, stream string) (definitions, error) {
 	folder, err := f.path()
 	if err != nil {
 		return nil, err
 	}
-	kept, err := readSettings(folder)
+	saved, err := readFile(folder)
 	if err != nil {
 		return nil, err
 	}
-	return readSheets(files, stream, newChecker(kept.Automations))
+	return readDefinitions(files, stream, newChecker(saved.Automations))
 }
 
-// readSheets reads the rules and schedules of files, and checks them. Those that name no
-// streams get the one that is given, if one is. The error has all that is wrong.
-func readSheets(files []string, stream string, checker *actions.Set) (all sheets, err error) {
-	var wrong errorList
+// readDefinitions parses and validates files. stream, if set, is the default for
+// definitions without streams. All validation errors are returned together.
+func readDefinitions(files []string, stream string, checker *actions.Set) (all definitions, err error) {
+	var errs errorList
 	for _, file := range files {
-		text, err := readSheet(file)
+		text, err := readInput_(file)
 		if err != nil {
 			return nil, err
 		}
-		if file == standardStream {
+		if file == stdio {
 			file = "standard input"
 		}
 		drafts, err := rules.Drafts(text)
 		if bad, ok := errors.AsType[*rules.TextError](err); ok {
-			wrong = append(wrong, mistake{file, bad.Line, errors.New(bad.Msg)})
+			errs = append(errs, fileError{file, bad.Line, errors.New(bad.Msg)})
 		}
 		for _, d := range drafts {
-			w := &writtenRule{Draft: d, file: file}
-			wrong = append(wrong, w.read(stream, checker)...)
-			all = append(all, w)
+			def := &definition{Draft: d, file: file}
+			errs = append(errs, def.parse(stream, checker)...)
+			all = append(all, def)
 		}
 	}
-	wrong = append(wrong, all.twice()...)
-	if len(wrong) > 0 {
-		return nil, wrong
+	errs = append(errs, all.duplicates()...)
+	if len(errs) > 0 {
+		return nil, errs
 	}
 	return all, nil
 }
 
-// readSheet reads a file, or standard input.
-func readSheet(file string) ([]byte, error) {
+func readInput_(file string) ([]byte, error) {
 	from := io.Reader(os.Stdin)
-	if file != standardStream {
+	if file != stdio {
 		f, err := os.Open(file)
 		if err != nil {
 			return nil, err
@@ -105,106 +103,106 @@ func readSheet(file string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(from, rules.MaxText+1))
 }
 
-// read reads what it says.
-func (w *writtenRule) read(stream string, checker *actions.Set) errorList {
+// parse decodes and validates the definition.
+func (def *definition) parse(stream string, checker *actions.Set) errorList {
 	var err error
 	var streams *[]string
-	if w.Schedule {
-		w.schedule, err = rules.ParseSchedule(w.JSON)
-		w.name, streams = w.schedule.Name, &w.schedule.Streams
+	if def.Schedule {
+		def.schedule, err = rules.ParseSchedule(def.JSON)
+		def.name, streams = def.schedule.Name, &def.schedule.Streams
 	} else {
-		w.rule, err = rules.Parse(w.JSON)
-		w.name, streams = w.rule.Name, &w.rule.Streams
+		def.rule, err = rules.Parse(def.JSON)
+		def.name, streams = def.rule.Name, &def.rule.Streams
 		if err == nil {
-			err = checker.Check(w.rule.Then)
+			err = checker.Check(def.rule.Then)
 		}
 	}
 	if *streams == nil && stream != "" {
 		*streams = []string{stream}
 	}
-	return w.mistakes(err)
+	return def.validationErrors(err)
 }
 
-// twice finds those whose name another one before has.
-func (s sheets) twice() (wrong errorList) {
-	known := make(map[string]*writtenRule)
-	for _, w := range s {
-		key := w.kind() + " " + w.name
-		if before := known[key]; before != nil && w.name != "" {
-			where := mistake{before.file, before.Line(), nil}.where()
-			wrong = append(wrong, mistake{w.file, w.Line("name"), fmt.Errorf("the %s %q stands at %s, too", w.kind(), w.name, where)})
+// duplicates returns an error for each name that is defined again.
+func (s definitions) duplicates() (errs errorList) {
+	known := make(map[string]*definition)
+	for _, def := range s {
+		key := def.kind() + " " + def.name
+		if before := known[key]; before != nil && def.name != "" {
+			where := fileError{before.file, before.Line(), nil}.position()
+			errs = append(errs, fileError{def.file, def.Line("name"), fmt.Errorf("%s %q is already defined at %s", def.kind(), def.name, where)})
 		}
-		known[key] = w
+		known[key] = def
 	}
-	return wrong
+	return errs
 }
 
-// mistakes returns what is wrong with it, with lines.
-func (w *writtenRule) mistakes(err error) errorList {
+// validationErrors splits err into errors with line numbers.
+func (def *definition) validationErrors(err error) errorList {
 	invalid, ok := errors.AsType[*rules.InvalidError](err)
 	if !ok {
 		if err == nil {
 			return nil
 		}
-		return errorList{w.wrong([]string{"then", "action"}, err)}
+		return errorList{def.errorAt([]string{"then", "action"}, err)}
 	}
 	var list errorList
 	for _, e := range invalid.Errors {
-		list = append(list, w.wrong(e.Loc, errors.New(e.Msg)))
+		list = append(list, def.errorAt(e.Loc, errors.New(e.Msg)))
 	}
 	return list
 }
 
-// wrong says what is wrong with a part of it.
-func (w *writtenRule) wrong(loc []string, err error) mistake {
+// errorAt attaches the path and line of the field at loc to err.
+func (def *definition) errorAt(loc []string, err error) fileError {
 	if len(loc) > 0 {
 		err = fmt.Errorf("%s: %w", strings.Join(loc, "."), err)
 	}
-	return mistake{w.file, w.Line(loc...), err}
+	return fileError{def.file, def.Line(loc...), err}
 }
 
-// refused returns the relay's refusal of it, with the lines of what is wrong.
-func (w *writtenRule) refused(err error) error {
-	refused, ok := errors.AsType[*reflex.Rejection](err)
+// rejectionError maps the relay's rejection of the definition to lines in its file.
+func (def *definition) rejectionError(err error) error {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		return err
 	}
-	if len(refused.Errors) == 0 {
-		return w.wrong(nil, automationRefusal(err))
+	if len(rejection.Errors) == 0 {
+		return def.errorAt(nil, automationError(err))
 	}
 	var list errorList
-	for _, e := range refused.Errors {
+	for _, e := range rejection.Errors {
 		loc := e.Loc
-		for len(loc) > 0 && (loc[0] == "command" || loc[0] == w.kind()) { // which lead to it
+		for len(loc) > 0 && (loc[0] == "command" || loc[0] == def.kind()) { // strip the request wrapper
 			loc = loc[1:]
 		}
-		list = append(list, w.wrong(loc, errors.New(e.Msg)))
+		list = append(list, def.errorAt(loc, errors.New(e.Msg)))
 	}
 	return list
 }
 
-// mistake is something wrong in a file.
-type mistake struct {
+// fileError is an error at a position in a file.
+type fileError struct {
 	file string
-	line int // 0 if it is about all of it
+	line int // 0 for the whole file
 	err  error
 }
 
-func (m mistake) Error() string { return m.where() + ": " + m.err.Error() }
-func (m mistake) Unwrap() error { return m.err }
+func (e fileError) Error() string { return e.position() + ": " + e.err.Error() }
+func (e fileError) Unwrap() error { return e.err }
 
-// where says where it is, as editors take it.
-func (m mistake) where() string {
-	if m.line == 0 {
-		return m.file
+// position returns "file:line".
+func (e fileError) position() string {
+	if e.line == 0 {
+		return e.file
 	}
-	return fmt.Sprintf("%s:%d", m.file, m.line)
+	return fmt.Sprintf("%s:%d", e.file, e.line)
 }
 
-// errorList is errors, at least one, that a person reads a line each.
+// errorList is a non-empty list of errors, printed one per line.
 type errorList []error
 
-// maxErrors is how many are told at once: more nobody mends at once.
+// maxErrors limits the errors printed to what a user can fix in one pass.
 const maxErrors = 20
 
 func (l errorList) Error() string {

@@ -17,9 +17,9 @@ type statusCommand struct {
 	JSON bool `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (statusCommand) Help() string {
-	return `Says whether a relay runs on the data folder, how to reach it, and what it holds. A stopped relay's data is only read.
+	return `Shows whether a relay is running on the data folder, its addresses and how much it stores. The data of a stopped relay is not modified.
 
 Examples:
 
@@ -27,30 +27,30 @@ Examples:
   hearth status --json --data /srv/hearth`
 }
 
-// statusJSON is a relay's state in JSON.
+// statusJSON is the --json output.
 type statusJSON struct {
 	Running bool   `json:"running"`
 	Folder  string `json:"folder"`
 	PID     int    `json:"pid,omitempty"`
-	Held    int    `json:"held_runs,omitempty"` // since a restore, up to heldMost
+	Held    int    `json:"held_runs,omitempty"` // up to maxHeldRuns
 	consolehttp.Overview
 }
 
-// heldMost is up to how many held runs are counted: more are dealt with alike.
-const heldMost = 1000
+// maxHeldRuns caps the count of held runs; the advice is the same for any number.
+const maxHeldRuns = 1000
 
-// Run says how the relay is.
+// Run prints the relay's status.
 func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	folder, err := c.path()
 	if err != nil {
 		return err
 	}
-	l, run, err := attach(ctx, folder)
+	r, run, err := attach(ctx, folder)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.Close()) }()
-	o, err := l.Overview(ctx)
+	defer func() { err = errors.Join(err, r.Close()) }()
+	o, err := r.Overview(ctx)
 	if err != nil {
 		return err
 	}
@@ -58,8 +58,8 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if run != nil {
 		state.Running, state.PID = true, run.PID
 	}
-	if rules, ok := l.(console.Automations); ok {
-		held, err := rules.RuleRuns(ctx, console.RunQuery{Held: true, Limit: heldMost})
+	if rules, ok := r.(console.Automations); ok {
+		held, err := rules.RuleRuns(ctx, console.RunQuery{Held: true, Limit: maxHeldRuns})
 		if err != nil {
 			return err
 		}
@@ -78,32 +78,32 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 		fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...))
 	}
 	if state.Running {
-		line("relay", "%s, running since %s (process %d)", printable(o.Name), moment(o.Started), state.PID)
-		line("reached at", "%s", strings.Join(o.URLs, " "))
+		line("relay", "%s, running since %s (process %d)", printable(o.Name), formatTime(o.Started), state.PID)
+		line("addresses", "%s", strings.Join(o.URLs, " "))
 		if o.Open {
-			line("network", "OPEN: everyone on it may read and write")
+			line("network", "OPEN: anyone on it can read and write")
 		} else {
 			line("network", "closed: this machine only")
 		}
 		line("waiting", "%d", o.Waiting)
-		line("refused", "%d since the start", o.Refused)
+		line("refused", "%d since start", o.Refused)
 	} else {
 		line("relay", "not running")
 	}
 	if o.Problem != "" {
 		line("problem", "%s", printable(o.Problem))
 	}
-	line("holds", "%s, %s, %s", count(uint64(o.Streams), "stream", "streams"),
-		count(o.Entries, "entry", "entries"), size(o.Bytes))
-	line("disk", "%s used, %s free", size(o.DiskUsed), size(o.DiskFree))
+	line("contents", "%s, %s, %s", plural(uint64(o.Streams), "stream", "streams"),
+		plural(o.Entries, "entry", "entries"), formatSize(o.Bytes))
+	line("disk", "%s used, %s free", formatSize(o.DiskUsed), formatSize(o.DiskFree))
 	if state.Held > 0 {
-		line("held", "%s since a restore: hearth runs retry --held has them go on, hearth runs skip --held passes them over", count(uint64(state.Held), "run", "runs"))
+		line("held", "%s since a restore: use hearth runs retry --held or hearth runs skip --held", plural(uint64(state.Held), "run", "runs"))
 	}
 	if o.BackupFailed != "" {
 		line("backup", "%s", printable(o.BackupFailed))
 	}
 	if !o.BackedUp.IsZero() {
-		line("backed up", "%s", moment(o.BackedUp))
+		line("backed up", "%s", formatTime(o.BackedUp))
 	}
 	line("data", "%s", state.Folder)
 	line("id", "%s", o.ID)

@@ -11,24 +11,23 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// defaultSpace is where a stream lies unless someone says otherwise.
+// defaultSpace is the space used without --space.
 const defaultSpace = "default"
 
-// streamsAtOnce is how many streams are asked for at a time: as many as a
-// running relay gives.
-const streamsAtOnce = 1000
+// pageSize is the largest page that a running relay returns.
+const pageSize = 1000
 
 type streamsCommand struct {
 	folderFlag
-	Stream string `arg:"" optional:"" name:"name" help:"The stream to look into; without one, all are listed."`
-	Space  string `help:"The space (default: all of them in a list, \"default\" for one stream)." placeholder:"SPACE"`
-	Limit  uint   `help:"How many entries to list." default:"20"`
+	Stream string `arg:"" optional:"" name:"name" help:"Stream to show (default: list all streams)."`
+	Space  string `help:"Space name (default: all spaces when listing, \"default\" for one stream)." placeholder:"SPACE"`
+	Limit  uint   `help:"Maximum number of entries to list." default:"20"`
 	JSON   bool   `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (streamsCommand) Help() string {
-	return `Asks the relay that runs on the data folder, or reads the data of a stopped one without changing it. Of a stream it tells the identity, head and cursor, and its entries, the newest first.
+	return `Lists streams, or shows the identity, head, cursor and newest entries of one. The relay may be running or stopped; its data is not modified.
 
 Examples:
 
@@ -39,21 +38,21 @@ Examples:
 
 // Run lists streams, or the entries of one.
 func (c streamsCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	l, err := c.look(ctx)
+	r, err := c.look(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.Close()) }()
+	defer func() { err = errors.Join(err, r.Close()) }()
 	if c.Stream == "" {
-		return c.list(ctx, l, out)
+		return c.list(ctx, r, out)
 	}
-	return c.one(ctx, l, out)
+	return c.show(ctx, r, out)
 }
 
-// list prints all streams, or those of the space that was asked for.
-func (c streamsCommand) list(ctx context.Context, l looker, out io.Writer) error {
-	streams := []console.Stream{} // in JSON none are [], not null
-	for s, err := range allStreams(ctx, l) {
+// list prints the streams of the selected space, or of all spaces.
+func (c streamsCommand) list(ctx context.Context, r reader, out io.Writer) error {
+	streams := []console.Stream{} // encodes as [], not null
+	for s, err := range allStreams(ctx, r) {
 		if err != nil {
 			return err
 		}
@@ -71,12 +70,12 @@ func (c streamsCommand) list(ctx context.Context, l looker, out io.Writer) error
 	return printJSON(out, list)
 }
 
-// allStreams goes through the streams of a relay. An error comes last.
-func allStreams(ctx context.Context, l looker) iter.Seq2[console.Stream, error] {
+// allStreams iterates over a relay's streams. It stops after yielding an error.
+func allStreams(ctx context.Context, r reader) iter.Seq2[console.Stream, error] {
 	return func(yield func(console.Stream, error) bool) {
 		var after console.StreamRef
 		for {
-			streams, err := l.Streams(ctx, after, streamsAtOnce)
+			streams, err := r.Streams(ctx, after, pageSize)
 			if err != nil {
 				yield(console.Stream{}, err)
 				return
@@ -86,7 +85,7 @@ func allStreams(ctx context.Context, l looker) iter.Seq2[console.Stream, error] 
 					return
 				}
 			}
-			if len(streams) < streamsAtOnce {
+			if len(streams) < pageSize {
 				return
 			}
 			after = streams[len(streams)-1].StreamRef
@@ -94,55 +93,54 @@ func allStreams(ctx context.Context, l looker) iter.Seq2[console.Stream, error] 
 	}
 }
 
-// streamJSON is a stream with its newest entries in JSON.
+// streamJSON is the --json output for one stream.
 type streamJSON struct {
 	consolehttp.Stream
 	Cursor string              `json:"cursor"`
 	Latest []consolehttp.Entry `json:"latest"`
 }
 
-// one prints one stream.
-func (c streamsCommand) one(ctx context.Context, l looker, out io.Writer) error {
+// show prints one stream.
+func (c streamsCommand) show(ctx context.Context, r reader, out io.Writer) error {
 	ref := console.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
 		ref.Space = defaultSpace
 	}
-	s, err := l.Stream(ctx, ref)
+	s, err := r.Stream(ctx, ref)
 	if errors.Is(err, console.ErrNotFound) {
-		return noStream(ref)
+		return streamNotFound(ref)
 	}
 	if err != nil {
 		return err
 	}
-	entries, err := latest(ctx, l, s, uint64(c.Limit))
+	entries, err := latestEntries(ctx, r, s, uint64(c.Limit))
 	if err != nil {
 		return err
 	}
 	if !c.JSON {
 		return printStream(out, s, entries)
 	}
-	one := streamJSON{streamOf(s), cursorOf(s), make([]consolehttp.Entry, 0, len(entries))}
+	result := streamJSON{streamOf(s), cursorOf(s), make([]consolehttp.Entry, 0, len(entries))}
 	for _, e := range entries {
-		one.Latest = append(one.Latest, consolehttp.EntryOf(e))
+		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
 	}
-	return printJSON(out, one)
+	return printJSON(out, result)
 }
 
-// noStream says that there is no such stream.
-func noStream(ref console.StreamRef) error {
-	return &hintedError{
-		fmt.Errorf("there is no stream %q in the space %q", ref.Name, ref.Space),
-		`"hearth streams" lists those that there are`,
+func streamNotFound(ref console.StreamRef) error {
+	return &hintError{
+		fmt.Errorf("stream %q not found in space %q", ref.Name, ref.Space),
+		`run "hearth streams" to list streams`,
 	}
 }
 
-// latest reads the newest entries of a stream up to its head as s has it, so
-// that both fit together while others write.
-func latest(ctx context.Context, l looker, s console.Stream, limit uint64) ([]console.Entry, error) {
+// latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
+// the result matches s despite concurrent writes.
+func latestEntries(ctx context.Context, r reader, s console.Stream, limit uint64) ([]console.Entry, error) {
 	var entries []console.Entry
 	before := s.Head + 1
 	for before > 1 && uint64(len(entries)) < limit {
-		page, err := l.Entries(ctx, s.StreamRef, before, int(min(limit-uint64(len(entries)), streamsAtOnce)))
+		page, err := r.Entries(ctx, s.StreamRef, before, int(min(limit-uint64(len(entries)), pageSize)))
 		if err != nil {
 			return nil, err
 		}
@@ -155,13 +153,13 @@ func latest(ctx context.Context, l looker, s console.Stream, limit uint64) ([]co
 	return entries, nil
 }
 
-// cursorOf returns the cursor at a stream's head as the contract spells it.
+// cursorOf returns the text form of the cursor at a stream's head.
 func cursorOf(s console.Stream) string {
 	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }
 
-// streamOf puts a stream into its JSON form, the same whether the relay runs or
-// not: its last hour is for windows, which look again and again.
+// streamOf returns a stream's JSON form. It clears the last hour's activity, which only
+// the window uses, so that running and stopped relays print the same.
 func streamOf(s console.Stream) consolehttp.Stream {
 	s.Hour = console.Hour{}
 	return consolehttp.StreamOf(s)

@@ -8,48 +8,48 @@ import (
 	"hearth/relay/reflex"
 )
 
-// tally is what comes of something that is done with several things, one after the other.
-type tally struct {
-	one, many string // what they are called, with "was" and "were"
-	done      uint64
-	refused   errorList
+// bulkResult collects the results of a command applied to several items.
+type bulkResult struct {
+	singular, plural string // nouns for the summary
+	done             uint64
+	rejected         errorList
 }
 
-// note notes what came of one of them. What the relay refuses concerns that one alone; any
-// other error is returned, and the rest is left as it is.
-func (t *tally) note(name string, err error) error {
-	refused, ok := errors.AsType[*reflex.Rejection](err)
+// record counts the result for one item. It collects rejections and returns any other
+// error, which aborts the command.
+func (b *bulkResult) record(name string, err error) error {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok {
 		if err == nil {
-			t.done++
+			b.done++
 		}
 		return err
 	}
-	err = automationRefusal(err)
-	if refused.Type != reflex.NotFound { // which says what is not there
+	err = automationError(err)
+	if rejection.Type != reflex.NotFound { // a not-found message already names the item
 		err = fmt.Errorf("%s: %w", printable(name), err)
 	}
-	t.refused = append(t.refused, err)
+	b.rejected = append(b.rejected, err)
 	return nil
 }
 
-// end tells how many it was done with, if there were several. It returns the error that ended
-// it before its time, or what was refused.
-func (t *tally) end(out io.Writer, err error) error {
-	if refused := uint64(len(t.refused)); t.done+refused > 1 {
-		fmt.Fprintf(out, "%s dealt with", count(t.done, t.one, t.many))
-		if refused > 0 {
-			fmt.Fprintf(out, ", %s not", count(refused, "was", "were"))
+// finish prints a summary if there were several items. It returns err, or else the
+// collected rejections.
+func (b *bulkResult) finish(out io.Writer, err error) error {
+	if failed := uint64(len(b.rejected)); b.done+failed > 1 {
+		fmt.Fprintf(out, "%s processed", plural(b.done, b.singular, b.plural))
+		if failed > 0 {
+			fmt.Fprintf(out, ", %d failed", failed)
 		}
 		fmt.Fprintln(out)
 	}
 	switch {
 	case err != nil:
 		return err
-	case len(t.refused) == 1:
-		return t.refused[0] // with its hint
-	case len(t.refused) > 1:
-		return t.refused
+	case len(b.rejected) == 1:
+		return b.rejected[0] // keeps its hint
+	case len(b.rejected) > 1:
+		return b.rejected
 	}
 	return nil
 }

@@ -15,17 +15,20 @@ import (
 	"hearth/relay/reflex/reflexhttp"
 )
 
-// typesCommand looks after the schemas of types of events.
-type typesCommand struct {
-	List typesListCommand `cmd:"" help:"List the types that have a schema."`
-	Show typesShowCommand `cmd:"" help:"Print the schema of a type."`
-	Add  typesAddCommand  `cmd:"" help:"Give a type a schema, or another one."`
-	Drop typesDropCommand `cmd:"" help:"Take the schema of a type away."`
+// Types is the "hearth types" command group.
+type Types struct {
+	List   typesListCommand   `cmd:"" help:"List the types that have a schema."`
+	Show   typesShowCommand   `cmd:"" help:"Print the schema of a type."`
+	Add    typesAddCommand    `cmd:"" help:"Add or replace the schema of a type."`
+	Delete typesDeleteCommand `cmd:"" help:"Delete the schema of a type."`
+
+	// Former name, kept for compatibility.
+	Drop typesDeleteCommand `cmd:"" hidden:"" help:"Alias for delete."`
 }
 
-// Help is what --help says beyond the flags.
-func (typesCommand) Help() string {
-	return `An event whose type has a JSON Schema (draft 2020-12) is refused unless it is as that says; all others may be anything. A schema holds for what is published from then on, in one space.
+// Help returns the detailed help text.
+func (Types) Help() string {
+	return `If an event type has a JSON Schema (draft 2020-12), events that do not match it are rejected. Other types are not validated. A schema applies to new events in one space.
 
 Examples:
 
@@ -35,7 +38,7 @@ Examples:
 }
 
 type typesListCommand struct {
-	eventFlags
+	flags_
 	JSON bool `help:"Print JSON."`
 }
 
@@ -45,36 +48,36 @@ func (c typesListCommand) Run(ctx context.Context, out io.Writer) error {
 	if err := c.exchange(ctx, http.MethodGet, "", nil, &list); err != nil {
 		return err
 	}
-	const none = `No type has a schema: events may be anything. "hearth types add" gives one.`
-	return printList(out, c.JSON, list, none, "TYPE\tCHANGED", func(t io.Writer, one reflexhttp.TypeInfo) {
-		fmt.Fprintf(t, "%s\t%s\n", printable(one.Name), moment(one.ChangedAt))
+	const empty = `No type has a schema. Add one with "hearth types add".`
+	return printList(out, c.JSON, list, empty, "TYPE\tCHANGED", func(t io.Writer, info reflexhttp.TypeInfo) {
+		fmt.Fprintf(t, "%s\t%s\n", printable(info.Name), formatTime(info.ChangedAt))
 	})
 }
 
 type typesShowCommand struct {
-	eventFlags
-	Name string `arg:"" help:"The type."`
+	flags_
+	Name string `arg:"" help:"Event type."`
 }
 
 // Run prints the schema of a type.
 func (c typesShowCommand) Run(ctx context.Context, out io.Writer) error {
-	var is reflex.EventType
-	if err := c.exchange(ctx, http.MethodGet, c.Name, nil, &is); err != nil {
+	var result reflex.EventType
+	if err := c.exchange(ctx, http.MethodGet, c.Name, nil, &result); err != nil {
 		return err
 	}
-	return printJSON(out, is.Schema)
+	return printJSON(out, result.Schema)
 }
 
 type typesAddCommand struct {
-	eventFlags
-	Name string `arg:"" help:"The type."`
-	File string `arg:"" help:"The file with its JSON Schema, - for standard input."`
+	flags_
+	Name string `arg:"" help:"Event type."`
+	File string `arg:"" help:"JSON Schema file, or - for standard input."`
 }
 
-// Run gives a type a schema.
+// Run sets the schema of a type.
 func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 	from := io.Reader(os.Stdin)
-	if c.File != standardStream {
+	if c.File != stdio {
 		f, err := os.Open(c.File)
 		if err != nil {
 			return err
@@ -87,32 +90,33 @@ func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if len(bytes.TrimSpace(schema)) == 0 {
-		return &hintedError{errors.New("there is no schema in it"), `one that takes anything is {}`}
+		return &hintError{errors.New("the schema is empty"), `use {} to accept any event`}
 	}
 	if err := c.exchange(ctx, http.MethodPut, c.Name, schema, new(reflex.EventType)); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "events of the type %s are checked from now on\n", printable(c.Name))
+	_, err = fmt.Fprintf(out, "events of type %s are now validated\n", printable(c.Name))
 	return err
 }
 
-type typesDropCommand struct {
-	eventFlags
-	Name string `arg:"" help:"The type."`
+type typesDeleteCommand struct {
+	flags_
+	Name string `arg:"" help:"Event type."`
 }
 
-// Run takes the schema of a type away.
-func (c typesDropCommand) Run(ctx context.Context, out io.Writer) error {
+// Run deletes the schema of a type.
+func (c typesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 	if err := c.exchange(ctx, http.MethodDelete, c.Name, nil, new(reflexhttp.DroppedType)); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "events of the type %s may be anything from now on\n", printable(c.Name))
+	_, err := fmt.Fprintf(out, "events of type %s are no longer validated\n", printable(c.Name))
 	return err
 }
 
-// exchange asks the relay about a type, or about all if none is named.
-func (f eventFlags) exchange(ctx context.Context, method, name string, body []byte, into any) error {
-	relay, err := f.reach(ctx)
+// typeRequest sends a request for the named type, or for the list of types if name is
+// empty, and decodes the response.
+func (f flags_) exchange(ctx context.Context, method, name string, body []byte, into any) error {
+	relay, err := f.connect(ctx)
 	if err != nil {
 		return err
 	}
@@ -121,18 +125,18 @@ func (f eventFlags) exchange(ctx context.Context, method, name string, body []by
 	if name != "" {
 		path += "/" + url.PathEscape(name)
 	}
-	answer, _, err := relay.ask(ctx, method, path, body)
-	if refused, ok := errors.AsType[*reflex.Rejection](err); ok && refused.Type == reflex.NotFound {
-		return &hintedError{
-			fmt.Errorf("the type %q has no schema in the space %q", name, f.Space),
-			`"hearth types list" lists those that have one`,
+	data, _, err := relay.do(ctx, method, path, body)
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.NotFound {
+		return &hintError{
+			fmt.Errorf("type %q has no schema in space %q", name, f.Space),
+			`run "hearth types list" to see the types with a schema`,
 		}
 	}
 	if err != nil {
-		return refusal(err)
+		return userError(err)
 	}
-	if err := json.Unmarshal(answer, into); err != nil {
-		return fmt.Errorf("the relay's answer cannot be read: %w", err)
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("invalid response from the relay: %w", err)
 	}
 	return nil
 }

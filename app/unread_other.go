@@ -4,5 +4,5 @@ package main
 
 import "os"
 
-// whenUnread does nothing here: the next write notices that nobody reads any more.
-func whenUnread(*os.File, func()) (stop func()) { return func() {} }
+// onReaderClosed does nothing on this platform; the next write detects a closed pipe.
+func onReaderClosed(*os.File, func()) (stop func()) { return func() {} }

@@ -10,18 +10,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// whenUnread has gone called once nobody is left who reads what is written to f, if
-// that is a pipe: without this, who only writes now and then would notice late. Call
-// stop after use.
-func whenUnread(f *os.File, gone func()) (stop func()) {
+// onReaderClosed calls fn when f is a pipe and its last reader closes it. Otherwise an
+// idle writer would notice only on its next write. The caller must call stop.
+func onReaderClosed(f *os.File, fn func()) (stop func()) {
 	stopped, stopping, err := os.Pipe()
 	if err != nil {
-		return func() {} // the next write notices as well
+		return func() {} // the next write still detects it
 	}
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		defer stopped.Close()
-		// Only errors are waited for: that the reader of a pipe has gone is one.
+		// With no events requested, poll reports only errors and hangups.
 		fds := []unix.PollFd{{Fd: int32(f.Fd())}, {Fd: int32(stopped.Fd())}}
 		for {
 			_, err := unix.Poll(fds, -1)
@@ -29,13 +28,13 @@ func whenUnread(f *os.File, gone func()) (stop func()) {
 				continue
 			}
 			if fds[0].Revents != 0 {
-				gone()
+				fn()
 			}
 			return
 		}
 	})
 	return sync.OnceFunc(func() {
-		_ = stopping.Close() // which is what stops it
+		_ = stopping.Close() // wakes the poll
 		watching.Wait()
 	})
 }

@@ -9,40 +9,41 @@ import (
 	"hearth/relay/reflex"
 )
 
-// checkUntold checks the kinds of happenings that are not to be told on _relay.
-func checkUntold(kinds []console.Happening) error {
+// checkMutedEvents validates the "untold" setting: the kinds of system events that are
+// not published to _relay.
+func checkMutedEvents(kinds []console.Happening) error {
 	for _, kind := range kinds {
 		if !slices.Contains(console.Happenings(), kind) {
-			return fmt.Errorf("no kind of happenings is called %.40q; there are %s", kind, listed(console.Happenings()))
+			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.Happenings()))
 		}
 	}
 	return nil
 }
 
-// happenings returns the kinds of happenings that are told.
-func (s settings) happenings() (told []reflex.HappeningKind) {
+// systemEvents returns the kinds of system events to publish.
+func (s settings) systemEvents() (kinds []reflex.HappeningKind) {
 	for _, kind := range reflex.HappeningKinds() {
 		if !slices.Contains(s.values().Untold.Value, console.Happening(kind)) {
-			told = append(told, kind)
+			kinds = append(kinds, kind)
 		}
 	}
-	return told
+	return kinds
 }
 
-// untoldSummary says what a change changed.
-func untoldSummary(kinds []console.Happening) string {
+// mutedEventsSummary describes which system events are published.
+func mutedEventsSummary(kinds []console.Happening) string {
 	switch len(kinds) {
 	case 0:
-		return "Everything that happens on the relay is told on _relay."
+		return "All system events are published to _relay."
 	case len(console.Happenings()):
-		return "Nothing is told on _relay any more."
+		return "No system events are published to _relay."
 	default:
-		return "On _relay all is told but " + listed(kinds) + "."
+		return "System events are published to _relay, except " + joinNames(kinds) + "."
 	}
 }
 
-// listed puts commas between names.
-func listed[T ~string](names []T) string {
+// joinNames joins names with commas.
+func joinNames[T ~string](names []T) string {
 	texts := make([]string, 0, len(names))
 	for _, name := range names {
 		texts = append(texts, string(name))

@@ -12,30 +12,29 @@ import (
 	"hearth/relay/reflex"
 )
 
-// What the owner can turn off is just what relays tell.
-func TestHappeningsAreTheSame(t *testing.T) {
+// The console and the relay list the same kinds of system events.
+func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
-	var told []console.Happening
+	var got []console.Happening
 	for _, kind := range reflex.HappeningKinds() {
-		told = append(told, console.Happening(kind))
+		got = append(got, console.Happening(kind))
 	}
-	if diff := cmp.Diff(told, console.Happenings()); diff != "" {
+	if diff := cmp.Diff(got, console.Happenings()); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// A kind that is turned off is not told from that moment on, and what is turned on again
-// is; one that does not exist changes nothing.
-func TestChangeUntold(t *testing.T) {
-	h := open(t, keptSettings{Port: new(0), Untold: new(console.Happenings())})
-	told := func() []string {
-		entries, err := h.Entries(t.Context(), console.StreamRef{Space: defaultSpace, Name: reflex.RelayStream}, 0, 100)
+// Muting and unmuting apply immediately. An unknown kind changes nothing.
+func TestChangeMutedEvents(t *testing.T) {
+	srv := startServer(t, file_{Port: new(0), MutedEvents: new(console.Happenings())})
+	published := func() []string {
+		entries, err := srv.Entries(t.Context(), console.StreamRef{Space: defaultSpace, Name: reflex.RelayStream}, 0, 100)
 		if err != nil {
-			return nil // there is none yet
+			return nil // _relay does not exist yet
 		}
 		var types []string
 		for _, e := range entries {
-			data, err := h.EntryData(t.Context(), console.StreamRef{Space: defaultSpace, Name: reflex.RelayStream}, e.Position)
+			data, err := srv.EntryData(t.Context(), console.StreamRef{Space: defaultSpace, Name: reflex.RelayStream}, e.Position)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -48,10 +47,10 @@ func TestChangeUntold(t *testing.T) {
 	}
 	publish := func(stream string) {
 		t.Helper()
-		r := &eventRelay{folder: h.settings.folder.Value, space: defaultSpace, told: t.Output()}
+		r := &client_{folder: srv.settings.folder.Value, space: defaultSpace, stderr: t.Output()}
 		defer r.close()
-		err := r.persist(t.Context(), func() error {
-			_, _, err := r.ask(t.Context(), "POST", streamPath(stream, "events"), []byte(`{"type":"a"}`))
+		err := r.retry(t.Context(), func() error {
+			_, _, err := r.do(t.Context(), "POST", streamPath(stream, "events"), []byte(`{"type":"a"}`))
 			return err
 		})
 		if err != nil {
@@ -59,28 +58,28 @@ func TestChangeUntold(t *testing.T) {
 		}
 	}
 	publish("first")
-	said := change(t, h, console.Change{Untold: &[]console.Happening{console.HappeningMoved, console.HappeningChecks}})
-	if said != "On _relay all is told but streams_moved, checks." {
-		t.Errorf("it says %q", said)
+	summary := mustChange(t, srv, console.Change{Untold: &[]console.Happening{console.HappeningMoved, console.HappeningChecks}})
+	if summary != "System events are published to _relay, except streams_moved, checks." {
+		t.Errorf("unexpected summary %q", summary)
 	}
-	if kept := readKept(t, h); kept.Untold == nil || len(*kept.Untold) != 2 {
-		t.Errorf("kept %+v", kept)
+	if saved := readSaved(t, srv); saved.MutedEvents == nil || len(*saved.MutedEvents) != 2 {
+		t.Errorf("saved %+v, want two muted kinds", saved)
 	}
-	wantOrigin(t, h, func(v console.Values) console.Origin { return v.Untold.Origin }, console.OriginFile)
+	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Untold.Origin }, console.OriginFile)
 	publish("first")
 	publish("second")
-	eventually(t, "the second stream is told", func() bool { return slices.Equal(told(), []string{"stream_created"}) })
+	eventually(t, "stream_created is published", func() bool { return slices.Equal(published(), []string{"stream_created"}) })
 
-	if _, err := h.Change(context.Background(), console.Change{Untold: &[]console.Happening{"gossip"}, Name: new("New")}); err == nil {
-		t.Error("a kind that does not exist is taken")
+	if _, err := srv.Change(context.Background(), console.Change{Untold: &[]console.Happening{"gossip"}, Name: new("New")}); err == nil {
+		t.Error("unknown kind accepted")
 	}
-	if v, err := h.Settings(t.Context()); err != nil || len(v.Untold.Value) != 2 || v.Name.Value == "New" {
-		t.Errorf("then %+v, %v", v, err)
+	if v, err := srv.Settings(t.Context()); err != nil || len(v.Untold.Value) != 2 || v.Name.Value == "New" {
+		t.Errorf("got %+v, %v, want unchanged settings", v, err)
 	}
-	said = change(t, h, console.Change{Untold: &[]console.Happening{console.HappeningChecks}, Name: new("New")})
-	if !strings.Contains(said, `"New"`) {
-		t.Errorf("it says %q", said)
+	summary = mustChange(t, srv, console.Change{Untold: &[]console.Happening{console.HappeningChecks}, Name: new("New")})
+	if !strings.Contains(summary, `"New"`) {
+		t.Errorf("unexpected summary %q", summary)
 	}
 	publish("second")
-	eventually(t, "a move is told", func() bool { return slices.Equal(told(), []string{"stream_created", "stream_moved"}) })
+	eventually(t, "stream_moved is published", func() bool { return slices.Equal(published(), []string{"stream_created", "stream_moved"}) })
 }

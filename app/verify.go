@@ -15,16 +15,18 @@ import (
 
 type verifyCommand struct {
 	folderFlag
-	Stream string `arg:"" optional:"" name:"name" help:"The stream to check; without one, everything is."`
+	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
 	Space  string `help:"The stream's space." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (verifyCommand) Help() string {
-	return `Reads everything: walks each stream from its first entry, computes each link of its chain anew, and compares what the database promises with what it holds. Nothing is repaired or changed. The exit code is 0 if everything is sound, and 1 if anything is damaged; each damaged stream is named with the first position that is.
+	return `Recomputes the hash chain of each stream from its first entry and checks the database for consistency. Nothing is repaired or changed.
 
-A running relay checks itself, beside serving; a stream that it finds damaged answers nothing more, the others go on. The data of a stopped one is read directly.
+The exit code is 0 if all data is intact and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
+
+A running relay verifies while it serves. It stops serving corrupt streams; the others keep working. The data of a stopped relay is read directly.
 
 Examples:
 
@@ -33,26 +35,26 @@ Examples:
   hearth verify --json --data /srv/hearth`
 }
 
-// errDamaged is the end of a check that found damage.
-var errDamaged = errors.New("there is damage")
+// errCorrupt reports that verification found corrupt data.
+var errCorrupt = errors.New("the data is corrupt")
 
-// Run checks what a relay holds.
+// Run verifies the stored data.
 func (c verifyCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	l, err := c.look(ctx)
+	r, err := c.look(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.Close()) }()
+	defer func() { err = errors.Join(err, r.Close()) }()
 	var only console.StreamRef
 	if c.Stream != "" {
 		only = console.StreamRef{Space: c.Space, Name: c.Stream}
 	}
 	bar := newProgressBar(os.Stderr)
-	v, err := l.Verify(ctx, only, bar.show)
+	v, err := r.Verify(ctx, only, bar.show)
 	bar.clear()
 	switch {
 	case errors.Is(err, console.ErrNotFound):
-		return noStream(only)
+		return streamNotFound(only)
 	case err != nil:
 		return err
 	case c.JSON:
@@ -61,45 +63,45 @@ func (c verifyCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		err = printVerification(out, v, only)
 	}
 	if err == nil && !v.Sound() {
-		err = &toldError{errDamaged}
+		err = &printedError{errCorrupt}
 	}
 	return err
 }
 
 func printVerification(out io.Writer, v console.Verification, only console.StreamRef) error {
 	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintf(t, "checked\t%s\n", amount(v))
+	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {
 	case only != (console.StreamRef{}):
 	case v.Whole:
-		fmt.Fprintln(t, "file\tchecked too, page by page")
+		fmt.Fprintln(t, "file\tall database pages checked")
 	default:
-		fmt.Fprintln(t, "file\tnot checked page by page while the relay runs; its backups are")
+		fmt.Fprintln(t, "file\tdatabase pages not checked while the relay runs; backups are verified in full")
 	}
 	for _, d := range v.Damaged {
 		name := d.Name
 		if d.Space != defaultSpace {
 			name += " in " + printable(d.Space)
 		}
-		fmt.Fprintf(t, "DAMAGED\t%s at position %d: %s\n", printable(name), d.Position, printable(d.Reason))
+		fmt.Fprintf(t, "CORRUPT\t%s at position %d: %s\n", printable(name), d.Position, printable(d.Reason))
 	}
 	for _, f := range v.Faults {
-		fmt.Fprintf(t, "DAMAGED\t%s\n", printable(f))
+		fmt.Fprintf(t, "CORRUPT\t%s\n", printable(f))
 	}
 	if v.Sound() {
-		fmt.Fprintln(t, "result\tsound: each link follows from its chain's start, and nothing is missing")
+		fmt.Fprintln(t, "result\tintact: all hash chains are valid and complete")
 	} else {
-		fmt.Fprintln(t, "result\tdamage: nothing was changed; restore a backup from before it, or copy the sound streams")
+		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; restore an earlier backup, or export the intact streams")
 	}
 	return t.Flush()
 }
 
-// amount says how much was checked, and how fast.
-func amount(v console.Verification) string {
-	text := fmt.Sprintf("%s, %s, %s in %v", count(uint64(v.Streams), "stream", "streams"),
-		count(v.Entries, "entry", "entries"), size(v.Bytes), v.Took.Round(time.Millisecond))
-	if v.Took >= time.Second { // below that the figure says nothing
-		text += fmt.Sprintf(" (%s a second)", size(uint64(float64(v.Bytes)/v.Took.Seconds())))
+// verifyStats formats the amount of data verified and the throughput.
+func verifyStats(v console.Verification) string {
+	text := fmt.Sprintf("%s, %s, %s in %v", plural(uint64(v.Streams), "stream", "streams"),
+		plural(v.Entries, "entry", "entries"), formatSize(v.Bytes), v.Took.Round(time.Millisecond))
+	if v.Took >= time.Second { // shorter runs give no meaningful rate
+		text += fmt.Sprintf(" (%s/s)", formatSize(uint64(float64(v.Bytes)/v.Took.Seconds())))
 	}
 	return text
 }

@@ -8,7 +8,7 @@ import (
 
 type versionCommand struct{}
 
-// Run prints the version, and what it was built from and for.
+// Run prints the version and build information.
 func (versionCommand) Run(out io.Writer) error {
 	_, err := fmt.Fprintf(out, "hearth %s\ncommit %s of %s\n%s %s/%s\n",
 		version, commit, date, runtime.Version(), runtime.GOOS, runtime.GOARCH)

@@ -1,14 +1,14 @@
 package main
 
-// windowCommand opens the window with the relay in it.
+// windowCommand runs the relay and opens its window.
 type windowCommand struct {
 	relayFlags
-	Minimized bool `help:"Start in the tray, without showing the window, if there is a tray."`
+	Minimized bool `help:"Start hidden in the system tray, if there is one."`
 }
 
-// Help is what --help says beyond the flags.
+// Help returns the detailed help text.
 func (windowCommand) Help() string {
-	return `A second start on the same data shows the window that is open already. If a relay runs on the data as a service ("hearth serve"), the window shows that one, and closing the window leaves it running.
+	return `A second start on the same data folder shows the existing window. If the relay is running as a service ("hearth serve"), the window connects to it, and closing the window leaves it running.
 
 Examples:
 

@@ -4,10 +4,10 @@ package main
 
 import "errors"
 
-// Run says that there is no window.
+// Run fails, because headless builds have no window.
 func (windowCommand) Run() error {
-	return &hintedError{
+	return &hintError{
 		errors.New("this build of Hearth has no window"),
-		`"hearth serve" runs the relay without one`,
+		`use "hearth serve" to run the relay`,
 	}
 }

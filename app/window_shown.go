@@ -13,62 +13,60 @@ import (
 	"hearth/ui"
 )
 
-// Run shows the window until the person ends it or ctx ends. Why it cannot
-// start is told in a small window as well: who starts it with a click sees
-// nothing of what it prints.
-func (c windowCommand) Run(ctx context.Context, command *kong.Context) error {
+// Run shows the window until the user quits or ctx is canceled. Startup errors also
+// appear in a dialog, because a program started from a launcher has no terminal.
+func (l windowCommand) Run(ctx context.Context, command *kong.Context) error {
 	if err := ui.HasDisplay(); err != nil {
 		return err
 	}
-	v, err := c.open(ctx, command)
+	sess, err := l.open(ctx, command)
 	if err != nil && ctx.Err() == nil {
-		report(os.Stderr, err)
-		ui.Tell(ctx, err.Error(), hintOf(err), version)
-		return &toldError{err}
+		printError(os.Stderr, err)
+		ui.Tell(ctx, err.Error(), hint_(err), version)
+		return &printedError{err}
 	}
-	if v == nil {
-		return err // it is open already, or was asked to stop
+	if sess == nil {
+		return err // another window is open, or ctx was canceled
 	}
-	return v.show(ctx, c.Minimized)
+	return sess.show(ctx, l.Minimized)
 }
 
-// show shows the window of a relay.
-func (v *shown) show(ctx context.Context, hidden bool) error {
-	gone := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() { v.endWithout(gone) })
+// show runs the window and then closes the session.
+func (sess *session_) show(ctx context.Context, hidden bool) error {
+	closed := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() { sess.forceExit(closed) })
 	defer stop()
-	err := ui.Run(ctx, v.console, ui.Options{
-		Version: version, Folder: v.folder, Hidden: hidden, Service: v.service,
-		Raise: v.raiser.Raised(), Failed: v.failed,
+	err := ui.Run(ctx, sess.console, ui.Options{
+		Version: version, Folder: sess.folder, Hidden: hidden, Service: sess.downHint,
+		Raise: sess.instance.Activated(), Failed: sess.failed,
 		Lost: func() {
-			v.log.Warn("the display has gone: the program ends")
-			if err := errors.Join(v.raiser.Close(), v.close()); err != nil {
-				v.log.Error("the program did not end as it should", "error", err)
+			sess.log.Warn("display connection lost; exiting")
+			if err := errors.Join(sess.instance.Close(), sess.close()); err != nil {
+				sess.log.Error("shutdown failed", "error", err)
 			}
 		},
 	})
-	close(gone)
-	return errors.Join(err, v.raiser.Close(), v.close())
+	close(closed)
+	return errors.Join(err, sess.instance.Close(), sess.close())
 }
 
-// endWithout ends the program without its window, should that not go when it is
-// asked to: a toolkit or a display that hangs must not keep the relay from
-// stopping as it should.
-func (v *shown) endWithout(gone <-chan struct{}) {
-	const patience = 3 * time.Second // it takes a tenth of that on a slow machine
+// forceExit stops the relay and kills the process if the window does not close in time. A
+// hung toolkit or display must not prevent a clean relay shutdown.
+func (sess *session_) forceExit(closed <-chan struct{}) {
+	const closeTimeout = 3 * time.Second // ten times what a slow machine needs
 	select {
-	case <-gone:
+	case <-closed:
 		return
-	case <-time.After(patience):
+	case <-time.After(closeTimeout):
 	}
-	err := v.close()
+	err := sess.close()
 	select {
-	case <-gone:
+	case <-closed:
 		return
 	default:
 	}
-	v.log.Error("the window does not close: the program ends without", "relay", err)
+	sess.log.Error("the window did not close; forcing exit", "relay", err)
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
-		_ = self.Kill() // nothing else ends a program whose main thread hangs
+		_ = self.Kill() // the only way to exit with a hung main thread
 	}
 }

@@ -17,114 +17,113 @@ import (
 )
 
 const (
-	// comePatience is how long a start waits for another one that is on its way: a
-	// slow machine's time to open a relay.
-	comePatience = 5 * time.Second
+	// startTimeout is how long to wait for another process that is still starting. It
+	// covers opening a relay on a slow machine.
+	startTimeout = 5 * time.Second
 
-	// comePause is the time between two looks for it.
-	comePause = 50 * time.Millisecond
+	// pollInterval is the delay between checks during that wait.
+	pollInterval = 50 * time.Millisecond
 )
 
-// shown is a relay that is to be shown in the window of this process.
-type shown struct {
-	console console.Console
-	log     *slog.Logger
-	failed  <-chan error // nil if the relay runs in another process
-	service string       // what to do if that does not answer; empty if it runs in this one
-	folder  string
-	raiser  *raiser
-	close   func() error // may be called again, and waits for the same end
+// session is the relay, local or remote, that the window shows.
+type session_ struct {
+	console  console.Console
+	log      *slog.Logger
+	failed   <-chan error // nil if the relay runs in another process
+	downHint string       // shown when the service is down; empty for a local relay
+	folder   string
+	instance *instance
+	close    func() error // idempotent; waits for the shutdown
 }
 
-// open opens the relay for the window, or attaches to the one that runs on the
-// data already. It returns none if there is a window on the data: then that is
-// shown, unless this start was to be a hidden one.
-func (c windowCommand) open(ctx context.Context, command *kong.Context) (_ *shown, err error) {
-	s, err := c.settings(command)
+// open starts the relay or attaches to a running service. If the data folder already has
+// a window, open activates it (unless starting minimized) and returns nil.
+func (l windowCommand) open(ctx context.Context, command *kong.Context) (_ *session_, err error) {
+	s, err := l.settings(command)
 	if err != nil {
 		return nil, err
 	}
 	folder := s.folder.Value
-	book := newLogbook(s.values().LogLevel.Value)
-	log := book.logger(os.Stderr)
-	slog.SetDefault(log)                   // the toolkit's log is part of this one;
-	slog.SetLogLoggerLevel(slog.LevelWarn) // it says nothing unless something fails
-	s.warn(log)
-	r, err := hearRaises(folder)
+	logs := newLogBuffer(s.values().LogLevel.Value)
+	log := logs.logger(os.Stderr)
+	slog.SetDefault(log)                   // capture the toolkit's log,
+	slog.SetLogLoggerLevel(slog.LevelWarn) // which only reports failures
+	s.warnUnknownKeys(log)
+	inst, err := acquireInstance(folder)
 	if errors.Is(err, errWindowOpen) {
-		return nil, c.showOther(ctx, folder)
+		return nil, l.showOther(ctx, folder)
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, r.Close())
+			err = errors.Join(err, inst.Close())
 		}
 	}()
-	login, err := newAutostart(folder, folder == defaultFolder())
+	login, err := new_(folder, folder == defaultFolder())
 	if err != nil {
 		return nil, err
 	}
 	if err := login.repair(); err != nil {
-		log.Warn("the start at login cannot be repaired", "error", err)
+		log.Warn("cannot repair the start-at-login entry", "error", err)
 	}
-	v := &shown{log: log, folder: folder, raiser: r}
-	run, err := service(ctx, folder)
+	sess := &session_{log: log, folder: folder, instance: inst}
+	run, err := findService(ctx, folder)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, err
 	}
-	if run == nil && c.Minimized && folder == defaultFolder() && wakeService(ctx) {
-		run = coming(ctx, folder)
+	if run == nil && l.Minimized && folder == defaultFolder() && startUserService(ctx) {
+		run = waitForService(ctx, folder)
 	}
 	if run == nil {
-		var h *home
-		h, err = openHome(ctx, s, homeOptions{Logger: log, Book: book, Window: true, Login: login})
+		var srv *server_
+		srv, err = start_(ctx, s, options_{Logger: log, Logs: logs, Window: true, Login: login})
 		if err == nil {
-			v.console, v.failed, v.close = h, h.Failed(), h.Close
-			return v, nil
+			sess.console, sess.failed, sess.close = srv, srv.Failed(), srv.Close
+			return sess, nil
 		}
 		if _, inUse := errors.AsType[*relay.InUseError](err); inUse {
-			run = coming(ctx, folder)
+			run = waitForService(ctx, folder)
 			err = alreadyRunning(folder, err)
 		}
 	}
 	if run == nil {
 		return nil, err
 	}
-	if err := c.withoutEffect(command, run); err != nil {
+	if err := l.withoutEffect(command, run); err != nil {
 		return nil, err
 	}
-	log.Info("showing the relay that runs as a service", "url", run.URL, "process", run.PID)
-	if g := s.givens; g.name.value != nil || g.place.value != nil || g.port.value != nil || g.open.value != nil || g.faces.value != nil || g.addrs.value != nil {
-		log.Warn("what the environment says of the relay has no effect: its service was started without this window")
+	log.Info("attached to the relay service", "url", run.URL, "process", run.PID)
+	if g := s.overrides; g.name.value != nil || g.listen.value != nil || g.port.value != nil || g.open.value != nil || g.interfaces.value != nil || g.advertise.value != nil {
+		log.Warn("ignoring relay settings from the environment: the service is already running")
 	}
-	a := newAttached(folder, login)
-	v.console, v.service, v.close = a, serviceGone(), a.Close
-	return v, nil
+	a := newRemoteConsole(folder, login)
+	sess.console, sess.downHint, sess.close = a, serviceDownHint(), a.Close
+	return sess, nil
 }
 
-// showOther shows the window that is open on a data folder. It may be on its way
-// still.
-func (c windowCommand) showOther(ctx context.Context, folder string) error {
-	if c.Minimized {
+// activateExisting shows the existing window of a data folder, which may still be
+// starting.
+func (l windowCommand) showOther(ctx context.Context, folder string) error {
+	if l.Minimized {
 		return nil
 	}
 	var err error
-	for end := time.Now().Add(comePatience); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(comePause) {
-		if err = raise(folder); err == nil {
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
+		if err = activate(folder); err == nil {
 			return nil
 		}
 	}
-	return &hintedError{
+	return &hintError{
 		errors.Join(errWindowOpen, err),
-		"it does not answer: end that program, or name another data folder with --data",
+		"it is not responding: quit it, or choose another data folder with --data",
 	}
 }
 
-// service returns how the relay is reached that runs on a data folder without a
-// window, nil if none answers there.
-func service(ctx context.Context, folder string) (*runFile, error) {
+// findService returns the run file of a windowless relay that responds on the data
+// folder, or nil.
+func findService(ctx context.Context, folder string) (*runFile, error) {
 	client, run, err := attachRunning(ctx, folder)
 	if err != nil || client == nil {
 		return nil, err
@@ -135,11 +134,11 @@ func service(ctx context.Context, folder string) (*runFile, error) {
 	return run, nil
 }
 
-// coming is service for a relay that may be on its way still: then it holds the
-// data, but does not say yet how it is reached.
-func coming(ctx context.Context, folder string) *runFile {
-	for end := time.Now().Add(comePatience); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(comePause) {
-		if run, err := service(ctx, folder); run != nil || err != nil {
+// waitForService polls findService. A starting relay locks the data folder before it
+// writes the run file.
+func waitForService(ctx context.Context, folder string) *runFile {
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
+		if run, err := findService(ctx, folder); run != nil || err != nil {
 			return run
 		}
 	}
