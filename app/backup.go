@@ -7,16 +7,18 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 	"time"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
 
 type backupCommand struct {
-	folderFlag
+	config.FolderFlag
 	Folder    string         `arg:"" optional:"" name:"folder" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
 	Every     *time.Duration `help:"Schedule backups at this interval, such as 24h, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
 	Keep      *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
@@ -41,7 +43,7 @@ Examples:
 
 // Run saves any backup settings given as flags and creates a backup.
 func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	folder, err := c.path()
+	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
@@ -51,15 +53,15 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 			return err
 		}
 	}
-	r, _, err := attach(ctx, folder)
+	r, _, err := remote.Attach(ctx, folder)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
 	if data, ok := r.(*relay.Stopped); ok {
-		s, err := load(overrides{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
+		s, err := config.Load(config.ForFolder(folder))
 		if err == nil {
-			err = data.AssumeBackups(s.backupPlan())
+			err = data.AssumeBackups(s.BackupPlan())
 		}
 		if err != nil {
 			return err
@@ -78,9 +80,9 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		}
 		to = ""
 	}
-	bar := newProgressBar(os.Stderr)
-	b, err := r.BackUp(ctx, to, bar.show)
-	bar.clear()
+	bar := terminal.NewProgressBar(os.Stderr)
+	b, err := r.BackUp(ctx, to, bar.Show)
+	bar.Clear()
 	if err != nil {
 		return err
 	}
@@ -89,7 +91,7 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 
 // changeBackups saves backup settings through the running relay, or directly to the
 // settings file if the relay is stopped.
-func changeBackups(ctx context.Context, r reader, folder string, change console.BackupChange) error {
+func changeBackups(ctx context.Context, r remote.Reader, folder string, change console.BackupChange) error {
 	data, stopped := r.(*relay.Stopped)
 	if !stopped {
 		running, ok := r.(console.Settings)
@@ -99,17 +101,17 @@ func changeBackups(ctx context.Context, r reader, folder string, change console.
 		_, err := running.Change(ctx, console.Change{BackupChange: change})
 		return err
 	}
-	s, err := load(overrides{folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}})
+	s, err := config.Load(config.ForFolder(folder))
 	if err != nil {
 		return err
 	}
-	if s, err = s.with(console.Change{BackupChange: change}); err != nil {
+	if s, err = s.With(console.Change{BackupChange: change}); err != nil {
 		return err
 	}
-	if err := data.PlanBackups(s.backupPlan(), change.BackupFolder != nil); err != nil {
+	if err := data.PlanBackups(s.BackupPlan(), change.BackupFolder != nil); err != nil {
 		return err
 	}
-	return s.saved.write(folder)
+	return s.Saved.Write(folder)
 }
 
 // backupJSON is the --json output: the new backup and the schedule.
@@ -120,7 +122,7 @@ type backupJSON struct {
 
 // printResult prints the new backup, if any, and the schedule. An empty folder means the
 // configured one.
-func (c backupCommand) printResult(ctx context.Context, out io.Writer, r reader, folder string, created *console.Backup) error {
+func (c backupCommand) printResult(ctx context.Context, out io.Writer, r remote.Reader, folder string, created *console.Backup) error {
 	all, err := r.Backups(ctx)
 	if err != nil {
 		return err
@@ -133,14 +135,14 @@ func (c backupCommand) printResult(ctx context.Context, out io.Writer, r reader,
 		if created != nil {
 			result.Made = new(consolehttp.BackupOf(*created))
 		}
-		return printJSON(out, result)
+		return terminal.PrintJSON(out, result)
 	}
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
+	t := terminal.NewTable(out)
 	if created != nil {
 		printBackup(t, folder, *created)
 	}
 	if all.Every > 0 {
-		fmt.Fprintf(t, "schedule\tevery %v to %s, keeping the last %d\n", interval(all.Every), printable(all.Folder), all.Keep)
+		fmt.Fprintf(t, "schedule\tevery %v to %s, keeping the last %d\n", config.Interval(all.Every), terminal.Printable(all.Folder), all.Keep)
 	} else {
 		fmt.Fprintln(t, "schedule\tnone; use --every 24h for daily backups")
 	}
@@ -148,11 +150,11 @@ func (c backupCommand) printResult(ctx context.Context, out io.Writer, r reader,
 }
 
 func printBackup(t io.Writer, folder string, b console.Backup) {
-	fmt.Fprintf(t, "backed up\t%s\n", printable(filepath.Join(folder, b.Name)))
-	fmt.Fprintf(t, "contents\t%s, %s; %s, verified\n", plural(uint64(b.Streams), "stream", "streams"),
-		plural(b.Entries, "entry", "entries"), formatSize(b.Bytes))
+	fmt.Fprintf(t, "backed up\t%s\n", terminal.Printable(filepath.Join(folder, b.Name)))
+	fmt.Fprintf(t, "contents\t%s, %s; %s, verified\n", terminal.Plural(uint64(b.Streams), "stream", "streams"),
+		terminal.Plural(b.Entries, "entry", "entries"), terminal.FormatSize(b.Bytes))
 	for _, stream := range b.Lacking {
-		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", printable(stream.Name))
+		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
 	}
 	if b.Encrypted {
 		fmt.Fprintln(t, "encrypted\tyes; includes the relay's key; restoring needs your secret key")

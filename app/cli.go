@@ -11,6 +11,11 @@ import (
 	"syscall"
 
 	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/eventscmd"
+	"hearth/app/internal/rulescmd"
+	"hearth/app/internal/terminal"
 )
 
 // Exit codes.
@@ -36,24 +41,24 @@ Examples:
 
 // commandLine is the command-line grammar, with one field per command.
 type commandLine struct {
-	Window    windowCommand  `cmd:"" default:"withargs" help:"Run the relay and open its window (default)."`
-	Serve     serveCommand   `cmd:"" help:"Run the relay without a window."`
-	Streams   streamsCommand `cmd:"" help:"List the streams, or the entries of one."`
-	Publish   Publish        `cmd:"" help:"Publish events to a stream."`
-	Follow    Follow         `cmd:"" help:"Print the events of a stream as they arrive."`
-	Types     Types          `cmd:"" help:"Manage event type schemas."`
-	Rules     Rules          `cmd:"" help:"Manage automation rules."`
-	Runs      Runs           `cmd:"" help:"Manage automation runs."`
-	Schedules Schedules      `cmd:"" help:"Manage schedules."`
-	MCP       mcpCommand     `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
-	Status    statusCommand  `cmd:"" help:"Show the relay's status."`
-	Verify    verifyCommand  `cmd:"" help:"Verify the integrity of stored data."`
-	Backup    backupCommand  `cmd:"" help:"Create or schedule backups."`
-	Restore   restoreCommand `cmd:"" help:"Restore a backup."`
-	Export    exportCommand  `cmd:"" help:"Export streams to a self-verifying file."`
-	Import    importCommand  `cmd:"" help:"Import streams from an exported file."`
-	Find      findCommand    `cmd:"" help:"Find relays on the network."`
-	Version   versionCommand `cmd:"" help:"Print the version."`
+	Window    windowCommand      `cmd:"" default:"withargs" help:"Run the relay and open its window (default)."`
+	Serve     serveCommand       `cmd:"" help:"Run the relay without a window."`
+	Streams   streamsCommand     `cmd:"" help:"List the streams, or the entries of one."`
+	Publish   eventscmd.Publish  `cmd:"" help:"Publish events to a stream."`
+	Follow    eventscmd.Follow   `cmd:"" help:"Print the events of a stream as they arrive."`
+	Types     eventscmd.Types    `cmd:"" help:"Manage event type schemas."`
+	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
+	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
+	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`
+	MCP       mcpCommand         `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
+	Status    statusCommand      `cmd:"" help:"Show the relay's status."`
+	Verify    verifyCommand      `cmd:"" help:"Verify the integrity of stored data."`
+	Backup    backupCommand      `cmd:"" help:"Create or schedule backups."`
+	Restore   restoreCommand     `cmd:"" help:"Restore a backup."`
+	Export    exportCommand      `cmd:"" help:"Export streams to a self-verifying file."`
+	Import    importCommand      `cmd:"" help:"Import streams from an exported file."`
+	Find      findCommand        `cmd:"" help:"Find relays on the network."`
+	Version   versionCommand     `cmd:"" help:"Print the version."`
 }
 
 // run executes the command line and returns the exit code.
@@ -67,17 +72,18 @@ func run(args []string, out, errs io.Writer) int {
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(int) { exited = true }), // called only for --help; Parse then continues
 		kong.BindTo(out, (*io.Writer)(nil)),
-		kong.Vars{"port": fmt.Sprint(defaultPort), "folder": defaultFolder(), "suffix": archiveSuffix},
+		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": archiveSuffix},
 	)
 	if err != nil {
-		return printError(errs, err)
+		terminal.PrintError(errs, err)
+		return exitError
 	}
 	command, err := parser.Parse(args)
 	if exited {
 		return exitOK
 	}
 	if err != nil {
-		printError(errs, &hintError{err, `run "hearth --help" for usage`})
+		terminal.PrintError(errs, terminal.WithHint(err, `run "hearth --help" for usage`))
 		return exitUsage
 	}
 
@@ -94,7 +100,7 @@ func run(args []string, out, errs io.Writer) int {
 
 	command.BindTo(ctx, (*context.Context)(nil))
 	err = command.Run()
-	_, printed := errors.AsType[*printedError](err)
+	_, printed := errors.AsType[*terminal.PrintedError](err)
 	switch {
 	case err == nil:
 		return exitOK
@@ -103,7 +109,8 @@ func run(args []string, out, errs io.Writer) int {
 	case ctx.Err() != nil && errors.Is(err, context.Canceled):
 		return exitError // interrupted; no message needed
 	default:
-		return printError(errs, err)
+		terminal.PrintError(errs, err)
+		return exitError
 	}
 }
 

@@ -11,19 +11,19 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay/archive"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
-// stdio is the file argument that means standard input or output.
-const stdio = "-"
-
 // archiveSuffix is the default file extension of an export.
 const archiveSuffix = ".hearth"
 
 type exportCommand struct {
-	folderFlag
+	config.FolderFlag
 	Streams string `arg:"" name:"stream" help:"Streams to export, separated by commas."`
 	File    string `arg:"" optional:"" help:"Output file, or - for standard output (default: the stream name plus ${suffix})."`
 	Space   string `help:"Space of the streams." default:"default" placeholder:"SPACE"`
@@ -46,7 +46,7 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if err != nil {
 		return err
 	}
-	r, err := c.look(ctx)
+	r, err := remote.OpenReader(ctx, c.FolderFlag)
 	if err != nil {
 		return err
 	}
@@ -64,18 +64,18 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		}
 		refs, total = append(refs, ref), total+s.Bytes
 	}
-	if file == stdio {
+	if file == terminal.Stdio {
 		return r.Export(ctx, out, refs)
 	}
-	bar := newProgressBar(os.Stderr)
-	defer bar.clear()
+	bar := terminal.NewProgressBar(os.Stderr)
+	defer bar.Clear()
 	size, err := writeArchive(file, func(to io.Writer) error {
-		return r.Export(ctx, &progressWriter{to: to, show: func(n uint64) { bar.show(min(n, total), total) }}, refs)
+		return r.Export(ctx, &terminal.ProgressWriter{To: to, Show: func(n uint64) { bar.Show(min(n, total), total) }}, refs)
 	})
 	if err != nil {
 		return err
 	}
-	bar.clear()
+	bar.Clear()
 	return printExported(out, file, size, refs)
 }
 
@@ -83,15 +83,15 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
 func (c exportCommand) outputPath() (string, error) {
 	file := c.File
 	switch {
-	case file == stdio:
+	case file == terminal.Stdio:
 		return file, nil
 	case file == "" && strings.Contains(c.Streams, ","):
-		return "", &hintError{errors.New("exporting several streams requires a file name"), "hearth export " + c.Streams + " FILE"}
+		return "", terminal.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
 	case file == "":
 		file = filepath.Base(c.Streams) + archiveSuffix
 	}
 	if _, err := os.Lstat(file); err == nil {
-		return "", &hintError{fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file"}
+		return "", terminal.WithHint(fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file")
 	}
 	return file, nil
 }
@@ -152,20 +152,6 @@ func verifyArchive(f *os.File) (size uint64, err error) {
 
 func printExported(out io.Writer, file string, bytes uint64, refs []console.StreamRef) error {
 	w := bufio.NewWriter(out)
-	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", plural(uint64(len(refs)), "stream", "streams"), file, formatSize(bytes))
+	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", terminal.Plural(uint64(len(refs)), "stream", "streams"), file, terminal.FormatSize(bytes))
 	return w.Flush()
-}
-
-// progressWriter reports the running total of bytes written.
-type progressWriter struct {
-	to   io.Writer
-	n    uint64
-	show func(n uint64)
-}
-
-func (c *progressWriter) Write(p []byte) (int, error) {
-	n, err := c.to.Write(p)
-	c.n += uint64(n)
-	c.show(c.n)
-	return n, err
 }

@@ -2,14 +2,14 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 	"time"
 
+	"hearth/app/internal/mdns"
+	"hearth/app/internal/terminal"
 	"hearth/discovery"
 	"hearth/relay/console"
 )
@@ -38,60 +38,41 @@ type foundJSON struct {
 	NeedsKey *bool     `json:"needs_key"` // null if unknown
 	SeenAt   time.Time `json:"seen_at"`
 	Stale    bool      `json:"stale"`
+
+	keyLabel string // NeedsKey as shown in the table
 }
 
 func foundJSONOf(r console.FoundRelay) foundJSON {
-	f := foundJSON{Name: r.Name, ID: r.ID, Host: r.Host, URLs: r.URLs, SeenAt: r.SeenAt, Stale: r.Stale}
+	f := foundJSON{Name: r.Name, ID: r.ID, Host: r.Host, URLs: r.URLs, SeenAt: r.SeenAt, Stale: r.Stale, keyLabel: "unknown"}
 	if r.Key != console.KeyNotTold {
 		f.NeedsKey = new(r.Key == console.KeyNeeded)
+		f.keyLabel = string(r.Key)
 	}
 	return f
 }
 
 // Run searches the network for relays.
 func (c findCommand) Run(ctx context.Context, out io.Writer) error {
-	found, err := discovery.Find(ctx, serviceType, c.Timeout, discovery.Options{})
+	found, err := discovery.Find(ctx, mdns.ServiceType, c.Timeout, discovery.Options{})
 	if errors.Is(err, discovery.ErrNoNetwork) {
-		return &hintError{err, "connect this machine to a network, or increase --timeout"}
+		return terminal.WithHint(err, "connect this machine to a network, or increase --timeout")
 	}
 	if err != nil {
 		return fmt.Errorf("cannot search for relays: %w", err)
 	}
-	relays := toRelays(found, "")
-	if c.JSON {
-		list := make([]foundJSON, 0, len(relays))
-		for _, r := range relays {
-			list = append(list, foundJSONOf(r))
-		}
-		return printJSON(out, list)
-	}
-	if len(relays) == 0 {
-		_, err := fmt.Fprintln(out, `No relays found. A relay is discoverable when it is open to the network: "hearth serve --open".`)
-		return err
-	}
-	return printFound(out, relays)
-}
-
-func printFound(out io.Writer, relays []console.FoundRelay) error {
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintln(t, "NAME\tADDRESS\tKEY\tID")
+	relays := mdns.ToRelays(found, "")
+	list := make([]foundJSON, 0, len(relays))
 	for _, r := range relays {
-		key := string(r.Key)
-		if r.Key == console.KeyNotTold {
-			key = "unknown"
-		}
-		name := r.Name
-		if r.Stale {
-			name += " (not responding)"
-		}
-		fmt.Fprintf(t, "%s\t%s\t%s\t%.12s\n", name, strings.Join(r.URLs, " "), key, r.ID)
+		list = append(list, foundJSONOf(r))
 	}
-	return t.Flush()
+	const empty = `No relays found. A relay is discoverable when it is open to the network: "hearth serve --open".`
+	return terminal.PrintList(out, c.JSON, list, empty, "NAME\tADDRESS\tKEY\tID", printFound)
 }
 
-// printJSON prints value as indented JSON.
-func printJSON(out io.Writer, value any) error {
-	e := json.NewEncoder(out)
-	e.SetIndent("", "  ")
-	return e.Encode(value)
+func printFound(t io.Writer, r foundJSON) {
+	name := r.Name
+	if r.Stale {
+		name += " (not responding)"
+	}
+	fmt.Fprintf(t, "%s\t%s\t%s\t%.12s\n", name, strings.Join(r.URLs, " "), r.keyLabel, r.ID)
 }

@@ -6,14 +6,16 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"text/tabwriter"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/console"
 )
 
 type importCommand struct {
-	folderFlag
+	config.FolderFlag
 	File string `arg:"" help:"File to import, or - for standard input."`
 }
 
@@ -32,12 +34,12 @@ Examples:
 
 // Run imports the streams in a file.
 func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	folder, err := c.path()
+	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
 	from, total := io.Reader(os.Stdin), uint64(0)
-	if c.File != stdio {
+	if c.File != terminal.Stdio {
 		f, err := os.Open(c.File)
 		if err != nil {
 			return err
@@ -50,9 +52,9 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		from, total = f, uint64(info.Size())
 	}
 	if total > 0 {
-		bar := newProgressBar(os.Stderr)
-		defer bar.clear()
-		from = io.TeeReader(from, &progressWriter{to: io.Discard, show: func(n uint64) { bar.show(min(n, total), total) }})
+		bar := terminal.NewProgressBar(os.Stderr)
+		defer bar.Clear()
+		from = io.TeeReader(from, &terminal.ProgressWriter{To: io.Discard, Show: func(n uint64) { bar.Show(min(n, total), total) }})
 	}
 	into, stop, err := openImporter(ctx, folder)
 	if err != nil {
@@ -69,7 +71,7 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 // openImporter connects to the running relay, or else opens one without listeners. The
 // caller must call stop.
 func openImporter(ctx context.Context, folder string) (into console.Archives, stop func() error, err error) {
-	client, _, err := attachRunning(ctx, folder)
+	client, _, err := remote.AttachRunning(ctx, folder)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -84,13 +86,13 @@ func openImporter(ctx context.Context, folder string) (into console.Archives, st
 }
 
 func printImported(out io.Writer, streams []console.Imported) error {
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
+	t := terminal.NewTable(out)
 	for _, s := range streams {
 		name := s.Name
 		if s.Space != defaultSpace {
 			name += " in " + s.Space
 		}
-		fmt.Fprintf(t, "%s\t%s\n", printable(name), importResult(s))
+		fmt.Fprintf(t, "%s\t%s\n", terminal.Printable(name), importResult(s))
 	}
 	return t.Flush()
 }
@@ -99,7 +101,7 @@ func printImported(out io.Writer, streams []console.Imported) error {
 func importResult(s console.Imported) string {
 	switch {
 	case s.Before == 0:
-		return "created with " + plural(s.Head, "entry", "entries")
+		return "created with " + terminal.Plural(s.Head, "entry", "entries")
 	case s.Before < s.Archived:
 		return fmt.Sprintf("extended from %d to %d", s.Before, s.Head)
 	case s.Before == s.Archived:

@@ -1,14 +1,24 @@
 package main
 
 import (
+	"bufio"
+	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"sync"
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/server"
+	"hearth/relay/console"
 )
 
 // binDir is the temporary directory for the headless binary.
@@ -39,19 +49,29 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	binDir = folder
-	build := exec.Command("go", "build", "-tags", "headless", "-buildvcs=false",
-		"-ldflags", "-X main.version=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z",
-		"-o", filepath.Join(folder, binName), ".")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		panic(fmt.Sprintf("the program does not build: %v\n%s", err, out))
-	}
 	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
 		if err := os.RemoveAll(folder); err != nil {
 			panic(err)
 		}
 		os.Exit(code)
 	}))
+}
+
+// buildBinary builds the headless binary on first use. It passes -trimpath and inherits
+// the cgo setting, so that it shares the build cache with the tests.
+var buildBinary = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "build", "-trimpath", "-tags", "headless", "-buildvcs=false",
+		"-ldflags", "-s -X main.version=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z",
+		"-o", filepath.Join(binDir, binName), ".").CombinedOutput()
+})
+
+// headlessBinary returns the path of the headless binary, building it if necessary.
+func headlessBinary(t *testing.T) string {
+	t.Helper()
+	if out, err := buildBinary(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, out)
+	}
+	return filepath.Join(binDir, binName)
 }
 
 // printHTTPStatus sends a GET request and prints the status code.
@@ -70,4 +90,30 @@ func printHTTPStatus(url string) {
 	}
 	defer response.Body.Close()
 	fmt.Println(response.StatusCode)
+}
+
+var binName = map[bool]string{true: "hearth.exe", false: "hearth"}[runtime.GOOS == "windows"]
+
+// runSelfTestRelay runs a relay and prints a self-test result as JSON for each input
+// line. The line "close" first closes the relay to the network.
+func runSelfTestRelay(folder string) {
+	check := func(err error) {
+		if err != nil {
+			panic(err)
+		}
+	}
+	s, err := config.Load(config.ForFolder(folder))
+	check(err)
+	srv, err := server.Start(context.Background(), s, server.Options{Logger: apptest.DiscardLogger()})
+	check(err)
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		if lines.Text() == "close" {
+			_, err := srv.Change(context.Background(), console.Change{Open: new(false)})
+			check(err)
+		}
+		checks, err := srv.SelfTest(context.Background())
+		check(err)
+		check(json.NewEncoder(os.Stdout).Encode(checks))
+	}
+	check(srv.Close())
 }

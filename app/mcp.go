@@ -5,11 +5,12 @@ import (
 	"io"
 	"os"
 
-	"github.com/modelcontextprotocol/go-sdk/mcp"
+	"hearth/app/internal/mcpproxy"
+	"hearth/app/internal/remote"
 )
 
 type mcpCommand struct {
-	flags_
+	remote.Flags
 }
 
 // Help returns the detailed help text.
@@ -23,21 +24,14 @@ Clients that support HTTP can connect directly to /mcp on the relay.`
 
 // Run serves the agent until it disconnects or ctx is canceled.
 func (c mcpCommand) Run(ctx context.Context, out io.Writer) error {
-	relay, err := c.connect(ctx)
+	relay, err := c.Connect(ctx)
 	if err != nil {
 		return err
 	}
-	defer relay.close()
-	b := newProxy(relay)
-	defer b.close()
-	err = b.server.Run(ctx, &mcp.IOTransport{Reader: os.Stdin, Writer: nopCloser{out}})
+	defer relay.Close()
+	err = mcpproxy.Serve(ctx, relay, version, os.Stdin, out)
 	if ctx.Err() != nil {
 		return nil // interrupted
 	}
 	return err
 }
-
-// nopCloser adds a no-op Close to a writer.
-type nopCloser struct{ io.Writer }
-
-func (nopCloser) Close() error { return nil }

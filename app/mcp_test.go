@@ -1,11 +1,16 @@
 package main
 
 import (
-	"path/filepath"
+	"context"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
 )
 
 // "hearth mcp" forwards tool calls to the relay and reconnects after a restart.
@@ -13,7 +18,7 @@ func TestMCP(t *testing.T) {
 	data := t.TempDir()
 	stop := startRelay(t, data)
 	t.Cleanup(func() { stop() }) // stop is reassigned below
-	session := startAgent(t, filepath.Join(binDir, binName), data, nil)
+	session := startAgent(t, headlessBinary(t), data, nil)
 	publish := func(number string) {
 		t.Helper()
 		result, err := session.CallTool(t.Context(), &mcp.CallToolParams{
@@ -40,4 +45,38 @@ func TestMCP(t *testing.T) {
 	if err := session.Close(); err != nil {
 		t.Error(err)
 	}
+}
+
+// startRelay runs "hearth serve" on a data folder until kill is called.
+func startRelay(t *testing.T, data string) (kill func()) {
+	t.Helper()
+	relay := exec.CommandContext(t.Context(), headlessBinary(t), "serve", "--data", data, "--listen", "127.0.0.1:0")
+	relay.Stderr = os.Stderr
+	if err := relay.Start(); err != nil {
+		t.Fatal(err)
+	}
+	apptest.Eventually(t, "the relay runs", func() bool {
+		run, err := remote.ReadRunFile(data)
+		return err == nil && run != nil && run.PID == relay.Process.Pid
+	})
+	return func() {
+		_ = relay.Process.Kill() // it may have exited
+		_ = relay.Wait()
+	}
+}
+
+// startAgent connects an MCP client to "hearth mcp". updated receives resource
+// notifications.
+func startAgent(
+	t *testing.T, program, data string, updated func(context.Context, *mcp.ResourceUpdatedNotificationRequest),
+) *mcp.ClientSession {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, "mcp", "--data", data)
+	command.Stderr = os.Stderr
+	session, err := mcp.NewClient(&mcp.Implementation{Name: "tester", Version: "1"}, &mcp.ClientOptions{ResourceUpdatedHandler: updated}).
+		Connect(t.Context(), &mcp.CommandTransport{Command: command}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return session
 }

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -15,15 +14,18 @@ import (
 	"testing"
 	"time"
 
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
 	"hearth/discovery"
 )
 
 // Another machine discovers an open relay and can use its addresses and host name without
 // a key, but not the owner's routes. A stopped relay is not discovered.
 func TestFindAcrossNetwork(t *testing.T) {
+	t.Parallel()
 	home, guest := newNamespaces(t)
 	folder := t.TempDir()
-	serve := commandIn(home, filepath.Join(binDir, binName), "serve",
+	serve := commandIn(home, headlessBinary(t), "serve",
 		"--data", folder, "--open", "--listen", ":0", "--name", "Küche", "--interface", lanInterface,
 		"--advertise-address", homeAddr, "--advertise-address", otherAddr)
 	stdout, err := serve.StdoutPipe()
@@ -61,7 +63,7 @@ func TestFindAcrossNetwork(t *testing.T) {
 		t.Errorf("host = %s, want %s", relay.Host, discovery.HostName(relay.ID))
 	}
 
-	run, err := readRunFile(folder)
+	run, err := remote.ReadRunFile(folder)
 	if err != nil || run == nil {
 		t.Fatalf("no run file: %v", err)
 	}
@@ -113,6 +115,9 @@ var namespaceCount atomic.Int64
 // names.
 func newNamespaces(t *testing.T) (home, guest string) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("skipping network namespaces in short mode")
+	}
 	if os.Getuid() != 0 {
 		t.Skip("network namespaces need root")
 	}
@@ -138,7 +143,7 @@ func newNamespaces(t *testing.T) (home, guest string) {
 	ip(t, "-n", guest, "link", "set", lanInterface, "up")
 	for _, namespace := range []string{home, guest} {
 		// The kernel can take up to a second to report the link state.
-		for deadline := time.Now().Add(timeout); !strings.Contains(ip(t, "-n", namespace, "link", "show", lanInterface), "state UP"); {
+		for deadline := time.Now().Add(apptest.Timeout); !strings.Contains(ip(t, "-n", namespace, "link", "show", lanInterface), "state UP"); {
 			if time.Now().After(deadline) {
 				t.Fatal("timed out waiting for the link")
 			}
@@ -165,8 +170,8 @@ func commandIn(namespace string, args ...string) *exec.Cmd {
 // findRelays repeats "hearth find" until it finds want relays or times out.
 func findRelays(t *testing.T, namespace string, want int) []foundJSON {
 	t.Helper()
-	for deadline := time.Now().Add(timeout); ; {
-		cmd := commandIn(namespace, filepath.Join(binDir, binName), "find", "--json", "--timeout", "2s")
+	for deadline := time.Now().Add(apptest.Timeout); ; {
+		cmd := commandIn(namespace, headlessBinary(t), "find", "--json", "--timeout", "2s")
 		var errs strings.Builder
 		cmd.Stderr = &errs
 		out, err := cmd.Output()

@@ -1,5 +1,3 @@
-//go:build !headless
-
 package main
 
 import (
@@ -16,7 +14,11 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/relay/console"
+	"hearth/relay/consolehttp"
 )
 
 // pager is a webhook receiver that counts requests by idempotency key.
@@ -52,13 +54,13 @@ func (p *pager) recover() {
 func TestOnCall(t *testing.T) {
 	data := t.TempDir()
 	receiver := &pager{refused: make(map[string]int), received: make(map[string]int)}
-	server := httptest.NewServer(receiver)
-	defer server.Close()
-	address := server.Listener.Addr().String()
+	hook := httptest.NewServer(receiver)
+	defer hook.Close()
+	address := hook.Listener.Addr().String()
 	prepareOnCall(t, data, strings.NewReplacer(
 		"127.0.0.1:18099", address, "max_attempts: 5, backoff: PT1S", "max_attempts: 2, backoff: PT0.1S", "PT30S", "PT1S",
 	))
-	program := filepath.Join(binDir, binName)
+	program := headlessBinary(t)
 	hearth := func(args ...string) {
 		t.Helper()
 		if out, err := exec.CommandContext(t.Context(), program, append(args, "--data", data)...).CombinedOutput(); err != nil {
@@ -72,7 +74,16 @@ func TestOnCall(t *testing.T) {
 		hearth("publish", "oncall", fmt.Sprintf(`{"type":%q,"service":"auth","severity":8,"message":"no database"}`, kind), "--id", fmt.Sprint("e", i))
 	}
 
-	window := newRemoteConsole(data, &manager_{&loginEntry_{}, []string{"hearth"}})
+	window := consolehttp.NewClient(func() (url, token string, err error) {
+		run, err := remote.ReadRunFile(data) // changes with each start
+		if err != nil {
+			return "", "", err
+		}
+		if run == nil {
+			return "", "", remote.ErrNotRunning
+		}
+		return run.URL, run.Token, nil
+	})
 	defer window.Close()
 	var letter console.DeadLetter
 	dead := func() bool {
@@ -83,10 +94,10 @@ func TestOnCall(t *testing.T) {
 		letter = list[0]
 		return true
 	}
-	eventually(t, "the page is a dead letter", dead)
+	apptest.Eventually(t, "the page is a dead letter", dead)
 	kill()
 	kill = startRelay(t, data)
-	eventually(t, "the dead letter is listed after a kill", dead)
+	apptest.Eventually(t, "the dead letter is listed after a kill", dead)
 
 	updates := make(chan struct{}, 1)
 	agent := startAgent(t, program, data, func(context.Context, *mcp.ResourceUpdatedNotificationRequest) {
@@ -110,11 +121,11 @@ func TestOnCall(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-updates
-	eventually(t, "the run has succeeded", func() bool { return strings.Contains(run(), `"status":"succeeded"`) })
+	apptest.Eventually(t, "the run has succeeded", func() bool { return strings.Contains(run(), `"status":"succeeded"`) })
 	if len(receiver.received) != 1 || receiver.received[letter.Run] != 1 || receiver.refused[letter.Run] != 2 {
 		t.Errorf("received %v, refused %v, want 1 and 2 for the run", receiver.received, receiver.refused)
 	}
-	eventually(t, "the silence and the failed page have raised notices", func() bool {
+	apptest.Eventually(t, "the silence and the failed page have raised notices", func() bool {
 		updates := callTool(t, agent, "read_events", map[string]any{"stream_id": "_relay", "types": []string{"noticed"}})
 		return strings.Count(updates, "auth is silent") == 1 && strings.Count(updates, "Nobody was reached") == 1
 	})
@@ -129,7 +140,7 @@ func TestOnCall(t *testing.T) {
 // prepareOnCall copies the example to a data folder, applying the replacements.
 func prepareOnCall(t *testing.T, data string, change *strings.Replacer) {
 	t.Helper()
-	for _, name := range []string{"rules.yaml", fileName} {
+	for _, name := range []string{"rules.yaml", config.FileName} {
 		text, err := os.ReadFile(filepath.Join("..", "docs", "examples", "oncall", name))
 		if err != nil {
 			t.Fatal(err)

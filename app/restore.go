@@ -7,14 +7,16 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"text/tabwriter"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/backup"
 )
 
 type restoreCommand struct {
-	folderFlag
+	config.FolderFlag
 	File     string `arg:"" help:"Backup file." type:"path"`
 	Identity string `help:"Secret key file (from age-keygen) for an encrypted backup." placeholder:"FILE" type:"path"`
 	Force    bool   `help:"Restore even if the current data has entries that the backup lacks. The current data is moved aside."`
@@ -45,24 +47,24 @@ const maxIdentity = 64 << 10
 
 // Run restores a backup.
 func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
-	folder, err := c.path()
+	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
-	bar := newProgressBar(os.Stderr)
-	r := relay.Restore{File: c.File, Force: c.Force, Progress: bar.show}
+	bar := terminal.NewProgressBar(os.Stderr)
+	r := relay.Restore{File: c.File, Force: c.Force, Progress: bar.Show}
 	if c.Identity != "" {
 		if r.Identities, err = readBounded(c.Identity, maxIdentity); err != nil {
 			return err
 		}
 	}
 	result, err := r.Run(ctx, folder)
-	bar.clear()
+	bar.Clear()
 	if err != nil {
 		return c.explainError(out, folder, err)
 	}
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
-	fmt.Fprintf(t, "restored\t%s, created %s\n", printable(filepath.Base(c.File)), formatTime(result.Made))
+	t := terminal.NewTable(out)
+	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(filepath.Base(c.File)), terminal.FormatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
 	if result.Aside != "" {
 		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
@@ -74,7 +76,7 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
 	}
 	for _, name := range result.Lacking {
-		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", printable(name))
+		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -89,12 +91,12 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 		if err := printStreamChanges(out, newer.Streams); err != nil {
 			return err
 		}
-		return &hintError{err, "use --force to move the current data aside and restore, or choose another folder with --data"}
+		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
 	}
 	if _, ok := errors.AsType[*backup.LockedError](err); ok {
-		return &hintError{err, "pass the secret key file with --identity"}
+		return terminal.WithHint(err, "pass the secret key file with --identity")
 	}
-	return alreadyRunning(folder, err)
+	return remote.AlreadyRunning(folder, err)
 }
 
 // printStreamChanges lists how the restore affects each stream.
@@ -102,12 +104,12 @@ func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
 	if len(streams) == 0 {
 		return nil
 	}
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
+	t := terminal.NewTable(out)
 	fmt.Fprintln(t, "STREAM\tBEFORE\tAFTER\tRESULT\tREADERS")
 	for _, s := range streams {
-		name := printable(s.Name)
+		name := terminal.Printable(s.Name)
 		if s.Space != defaultSpace {
-			name += " in " + printable(s.Space)
+			name += " in " + terminal.Printable(s.Space)
 		}
 		readers := "unaffected"
 		if s.Fate.Noticed() {

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"net"
@@ -10,23 +11,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/fxamacker/cbor/v2"
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
 	"hearth/relay/console"
 )
-
-var binName = map[bool]string{true: "hearth.exe", false: "hearth"}[runtime.GOOS == "windows"]
-
-// timeout limits any wait in a test. Only a hang takes this long.
-const timeout = time.Minute
 
 // TestScripts runs the scripts in testdata/script against the built binary. $EXAMPLES is
 // docs/examples. These commands extend testscript:
@@ -49,10 +48,11 @@ const timeout = time.Minute
 //	eof NAME                 close a job's standard input; expect success
 //	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
+	dir := filepath.Dir(headlessBinary(t))
 	testscript.Run(t, testscript.Params{
 		Dir: filepath.Join("testdata", "script"),
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("PATH", binDir+string(filepath.ListSeparator)+env.Getenv("PATH"))
+			env.Setenv("PATH", dir+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("XDG_DATA_HOME", filepath.Join(env.WorkDir, "share"))
 			env.Setenv("NO_PROXY", "*")
 			examples, err := filepath.Abs(filepath.Join("..", "docs", "examples"))
@@ -122,7 +122,7 @@ func cmdServe(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		ts.Setenv(args[0], url)
 		ts.Setenv(args[0]+"_port", url[strings.LastIndexByte(url, ':')+1:])
-	case <-time.After(timeout):
+	case <-time.After(apptest.Timeout):
 		ts.Fatalf("timed out waiting for the listening line")
 	}
 	relays(ts)[args[0]] = p
@@ -134,7 +134,7 @@ func cmdMute(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	folder := ts.MkAbs(args[0])
 	ts.Check(os.MkdirAll(folder, 0o700))
-	ts.Check(file_{MutedEvents: new(console.Happenings())}.write(folder))
+	ts.Check(config.File{MutedEvents: new(console.Happenings())}.Write(folder))
 }
 
 // environment returns the process environment with the script's overrides.
@@ -174,7 +174,7 @@ func (p *process) wait() error {
 func cmdShutdown(ts *testscript.TestScript, neg bool, args []string) {
 	p := takeRelay(ts, neg, args)
 	ts.Check(p.cmd.Process.Signal(syscall.SIGTERM))
-	guard := time.AfterFunc(timeout, func() { _ = p.cmd.Process.Kill() })
+	guard := time.AfterFunc(apptest.Timeout, func() { _ = p.cmd.Process.Kill() })
 	defer guard.Stop()
 	err := p.wait()
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]+".out"), p.out.Bytes(), 0o600))
@@ -282,5 +282,35 @@ func cmdOccupy(ts *testscript.TestScript, neg bool, args []string) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	ts.Check(err)
 	ts.Defer(func() { _ = l.Close() })
-	ts.Setenv(args[0]+"_port", strconv.Itoa(int(listenerAddr(l).port)))
+	ts.Setenv(args[0]+"_port", strconv.Itoa(int(config.ListenerAddr(l).Port)))
+}
+
+// backupKeys writes two secret keys to key.txt and other.txt and sets $RECIPIENT to the
+// public key of the first.
+func backupKeys(env *testscript.Env) error {
+	for _, name := range []string{"other.txt", "key.txt"} {
+		key, err := age.GenerateX25519Identity()
+		if err != nil {
+			return err
+		}
+		env.Setenv("RECIPIENT", key.Recipient().String())
+		if err := os.WriteFile(filepath.Join(env.WorkDir, name), []byte(key.String()+"\n"), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cmdNewest sets a variable to the path of the newest backup in a folder.
+func cmdNewest(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: newest FOLDER NAME")
+	}
+	list, err := filepath.Glob(filepath.Join(ts.MkAbs(args[0]), "hearth-*.backup*"))
+	ts.Check(err)
+	if len(list) == 0 {
+		ts.Fatalf("no backup in %s", args[0])
+	}
+	slices.SortFunc(list, func(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b)) })
+	ts.Setenv(args[1], list[len(list)-1])
 }

@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 	"hearth/relay/console"
 )
 
@@ -18,8 +20,8 @@ func TestSelfTest(t *testing.T) {
 	t.Parallel()
 	home, guest := newNamespaces(t)
 	folder := t.TempDir()
-	saved := file_{Port: new(0), Open: new(true)}
-	if err := saved.write(folder); err != nil {
+	saved := config.File{Port: new(0), Open: new(true)}
+	if err := saved.Write(folder); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
@@ -40,7 +42,7 @@ func TestSelfTest(t *testing.T) {
 	if err := relay.Start(); err != nil {
 		t.Fatal(err)
 	}
-	other := commandIn(guest, filepath.Join(binDir, binName), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
+	other := commandIn(guest, headlessBinary(t), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +53,7 @@ func TestSelfTest(t *testing.T) {
 	checked := json.NewDecoder(stdout)
 	until := func(what, line string, cond func(map[string]console.Check) bool) {
 		t.Helper()
-		for deadline := time.Now().Add(timeout); ; {
+		for deadline := time.Now().Add(apptest.Timeout); ; {
 			if _, err := fmt.Fprintln(stdin, line); err != nil {
 				t.Fatal(err)
 			}
@@ -109,7 +111,7 @@ func TestSelfTest(t *testing.T) {
 // the stream does not exist.
 func connectFrom(t *testing.T, namespace, folder string) {
 	t.Helper()
-	run, err := readRunFile(folder)
+	run, err := remote.ReadRunFile(folder)
 	if err != nil || run == nil {
 		t.Fatalf("no run file: %v", err)
 	}

@@ -8,10 +8,14 @@ import (
 	"os"
 
 	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 )
 
 type serveCommand struct {
-	relayFlags
+	config.RelayFlags
 }
 
 // Help returns the detailed help text.
@@ -27,16 +31,16 @@ Examples:
 
 // Run runs a relay until ctx is canceled.
 func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Writer) error {
-	s, err := c.settings(command)
+	s, err := c.Settings(command)
 	if err != nil {
 		return err
 	}
-	logs := newLogBuffer(s.values().LogLevel.Value)
-	log := logs.logger(os.Stderr)
-	s.warnUnknownKeys(log)
-	srv, err := start_(ctx, s, options_{Logger: log, Logs: logs})
+	logs := server.NewLogBuffer(s.Values().LogLevel.Value)
+	log := logs.Logger(os.Stderr)
+	s.WarnUnknownKeys(log)
+	srv, err := server.Start(ctx, s, server.Options{Version: version, Logger: log, Logs: logs})
 	if err != nil {
-		return alreadyRunning(s.folder.Value, err)
+		return remote.AlreadyRunning(s.Folder.Value, err)
 	}
 	if err := printListening(out, srv); err != nil {
 		return errors.Join(err, srv.Close())
@@ -50,8 +54,8 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 
 // printListening prints the relay's URLs, loopback first for scripts that read one line.
 // The warning about an open relay is printed at every log level.
-func printListening(out io.Writer, srv *server_) error {
-	run := srv.state()
+func printListening(out io.Writer, srv *server.Server) error {
+	run := srv.State()
 	if run.Open {
 		fmt.Fprintln(os.Stderr, "hearth: OPEN TO THE NETWORK: anyone on it can read and write every stream without a key")
 	}

@@ -6,14 +6,16 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
 
 type statusCommand struct {
-	folderFlag
+	config.FolderFlag
 	JSON bool `help:"Print JSON."`
 }
 
@@ -41,11 +43,11 @@ const maxHeldRuns = 1000
 
 // Run prints the relay's status.
 func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	folder, err := c.path()
+	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
-	r, run, err := attach(ctx, folder)
+	r, run, err := remote.Attach(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -67,18 +69,18 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	}
 	if c.JSON {
 		state.Overview = consolehttp.OverviewOf(o)
-		return printJSON(out, state)
+		return terminal.PrintJSON(out, state)
 	}
 	return printStatus(out, state, o)
 }
 
 func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
+	t := terminal.NewTable(out)
 	line := func(name, format string, args ...any) {
 		fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...))
 	}
 	if state.Running {
-		line("relay", "%s, running since %s (process %d)", printable(o.Name), formatTime(o.Started), state.PID)
+		line("relay", "%s, running since %s (process %d)", terminal.Printable(o.Name), terminal.FormatTime(o.Started), state.PID)
 		line("addresses", "%s", strings.Join(o.URLs, " "))
 		if o.Open {
 			line("network", "OPEN: anyone on it can read and write")
@@ -91,19 +93,19 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 		line("relay", "not running")
 	}
 	if o.Problem != "" {
-		line("problem", "%s", printable(o.Problem))
+		line("problem", "%s", terminal.Printable(o.Problem))
 	}
-	line("contents", "%s, %s, %s", plural(uint64(o.Streams), "stream", "streams"),
-		plural(o.Entries, "entry", "entries"), formatSize(o.Bytes))
-	line("disk", "%s used, %s free", formatSize(o.DiskUsed), formatSize(o.DiskFree))
+	line("contents", "%s, %s, %s", terminal.Plural(uint64(o.Streams), "stream", "streams"),
+		terminal.Plural(o.Entries, "entry", "entries"), terminal.FormatSize(o.Bytes))
+	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed), terminal.FormatSize(o.DiskFree))
 	if state.Held > 0 {
-		line("held", "%s since a restore: use hearth runs retry --held or hearth runs skip --held", plural(uint64(state.Held), "run", "runs"))
+		line("held", "%s since a restore: use hearth runs retry --held or hearth runs skip --held", terminal.Plural(uint64(state.Held), "run", "runs"))
 	}
 	if o.BackupFailed != "" {
-		line("backup", "%s", printable(o.BackupFailed))
+		line("backup", "%s", terminal.Printable(o.BackupFailed))
 	}
 	if !o.BackedUp.IsZero() {
-		line("backed up", "%s", formatTime(o.BackedUp))
+		line("backed up", "%s", terminal.FormatTime(o.BackedUp))
 	}
 	line("data", "%s", state.Folder)
 	line("id", "%s", o.ID)

@@ -6,7 +6,11 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"text/tabwriter"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -18,7 +22,7 @@ const defaultSpace = "default"
 const pageSize = 1000
 
 type streamsCommand struct {
-	folderFlag
+	config.FolderFlag
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to show (default: list all streams)."`
 	Space  string `help:"Space name (default: all spaces when listing, \"default\" for one stream)." placeholder:"SPACE"`
 	Limit  uint   `help:"Maximum number of entries to list." default:"20"`
@@ -38,7 +42,7 @@ Examples:
 
 // Run lists streams, or the entries of one.
 func (c streamsCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	r, err := c.look(ctx)
+	r, err := remote.OpenReader(ctx, c.FolderFlag)
 	if err != nil {
 		return err
 	}
@@ -50,7 +54,7 @@ func (c streamsCommand) Run(ctx context.Context, out io.Writer) (err error) {
 }
 
 // list prints the streams of the selected space, or of all spaces.
-func (c streamsCommand) list(ctx context.Context, r reader, out io.Writer) error {
+func (c streamsCommand) list(ctx context.Context, r remote.Reader, out io.Writer) error {
 	streams := []console.Stream{} // encodes as [], not null
 	for s, err := range allStreams(ctx, r) {
 		if err != nil {
@@ -67,11 +71,11 @@ func (c streamsCommand) list(ctx context.Context, r reader, out io.Writer) error
 	for _, s := range streams {
 		list = append(list, streamOf(s))
 	}
-	return printJSON(out, list)
+	return terminal.PrintJSON(out, list)
 }
 
 // allStreams iterates over a relay's streams. It stops after yielding an error.
-func allStreams(ctx context.Context, r reader) iter.Seq2[console.Stream, error] {
+func allStreams(ctx context.Context, r remote.Reader) iter.Seq2[console.Stream, error] {
 	return func(yield func(console.Stream, error) bool) {
 		var after console.StreamRef
 		for {
@@ -101,7 +105,7 @@ type streamJSON struct {
 }
 
 // show prints one stream.
-func (c streamsCommand) show(ctx context.Context, r reader, out io.Writer) error {
+func (c streamsCommand) show(ctx context.Context, r remote.Reader, out io.Writer) error {
 	ref := console.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
 		ref.Space = defaultSpace
@@ -124,19 +128,19 @@ func (c streamsCommand) show(ctx context.Context, r reader, out io.Writer) error
 	for _, e := range entries {
 		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
 	}
-	return printJSON(out, result)
+	return terminal.PrintJSON(out, result)
 }
 
 func streamNotFound(ref console.StreamRef) error {
-	return &hintError{
+	return terminal.WithHint(
 		fmt.Errorf("stream %q not found in space %q", ref.Name, ref.Space),
 		`run "hearth streams" to list streams`,
-	}
+	)
 }
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
 // the result matches s despite concurrent writes.
-func latestEntries(ctx context.Context, r reader, s console.Stream, limit uint64) ([]console.Entry, error) {
+func latestEntries(ctx context.Context, r remote.Reader, s console.Stream, limit uint64) ([]console.Entry, error) {
 	var entries []console.Entry
 	before := s.Head + 1
 	for before > 1 && uint64(len(entries)) < limit {
@@ -163,4 +167,66 @@ func cursorOf(s console.Stream) string {
 func streamOf(s console.Stream) consolehttp.Stream {
 	s.Hour = console.Hour{}
 	return consolehttp.StreamOf(s)
+}
+
+// printStreams prints streams as a table.
+func printStreams(out io.Writer, streams []console.Stream) error {
+	if len(streams) == 0 {
+		_, err := fmt.Fprintln(out, "No streams yet. The first write to a stream creates it.")
+		return err
+	}
+	t := tabwriter.NewWriter(out, 0, 0, terminal.ColumnGap, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(t, "ENTRIES\tEPOCH\tSIZE\tLAST WRITE\t  NAME")
+	for _, s := range streams {
+		name := s.Name
+		if s.Space != defaultSpace {
+			name += " in " + s.Space
+		}
+		if s.Damage != "" {
+			name += " (corrupt)"
+		}
+		fmt.Fprintf(t, "%d\t%d\t%s\t%s\t  %s\n", s.Head, s.Epoch, terminal.FormatSize(s.Bytes), terminal.FormatTime(s.WrittenAt), name)
+	}
+	return t.Flush()
+}
+
+// printStream prints a stream's details and the given entries.
+func printStream(out io.Writer, s console.Stream, entries []console.Entry) error {
+	t := terminal.NewTable(out)
+	fmt.Fprintf(t, "stream\t%s in space %s\n", s.Name, s.Space)
+	fmt.Fprintf(t, "identity\t%s\n", s.Identity)
+	fmt.Fprintf(t, "head\t%d\n", s.Head)
+	fmt.Fprintf(t, "epoch\t%d\n", s.Epoch)
+	fmt.Fprintf(t, "link\t%s\n", s.Link)
+	fmt.Fprintf(t, "cursor\t%s\n", cursorOf(s))
+	fmt.Fprintf(t, "size\t%s\n", terminal.FormatSize(s.Bytes))
+	fmt.Fprintf(t, "created\t%s\n", terminal.FormatTime(s.CreatedAt))
+	fmt.Fprintf(t, "last write\t%s\n", terminal.FormatTime(s.WrittenAt))
+	if s.Damage != "" {
+		fmt.Fprintf(t, "corrupt\t%s\n", s.Damage)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	return printEntries(out, entries)
+}
+
+// printEntries prints entries as a table, followed by the number of older entries.
+func printEntries(out io.Writer, entries []console.Entry) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	t := tabwriter.NewWriter(out, 0, 0, terminal.ColumnGap, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(t, "\nPOSITION\tEPOCH\tBYTES\tWRITTEN\t  LINK")
+	for _, e := range entries {
+		fmt.Fprintf(t, "%d\t%d\t%d\t%s\t  %s\n", e.Position, e.Epoch, e.Size, terminal.FormatTime(e.WrittenAt), e.Link)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	if older := entries[len(entries)-1].Position - 1; older > 0 {
+		_, err := fmt.Fprintf(out, "and %s; use --limit to list more\n", terminal.Plural(older, "older entry", "older entries"))
+		return err
+	}
+	return nil
 }

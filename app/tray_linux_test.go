@@ -19,6 +19,10 @@ import (
 
 	"github.com/godbus/dbus/v5"
 	"github.com/godbus/dbus/v5/prop"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
 )
 
 const (
@@ -152,7 +156,7 @@ func (i *trayItem) menu() (ids map[string]int32, disabled []string) {
 // click waits for a menu entry and activates it.
 func (i *trayItem) click(label string) {
 	i.t.Helper()
-	eventually(i.t, "the menu has "+label, func() bool { ids, _ := i.menu(); return ids[label] != 0 })
+	apptest.Eventually(i.t, "the menu has "+label, func() bool { ids, _ := i.menu(); return ids[label] != 0 })
 	ids, _ := i.menu()
 	call := i.conn.Object(i.sender, "/StatusNotifierItem/menu").Call(menuName+".Event", 0, ids[label], "clicked", dbus.MakeVariant(0), uint32(0))
 	if call.Err != nil {
@@ -172,7 +176,7 @@ type guiSession struct {
 func newGUISession(t *testing.T, settings string) guiSession {
 	t.Helper()
 	p := guiSession{guiBinary(t), startXServer(t), newBus(t), t.TempDir(), t.TempDir()}
-	if err := os.WriteFile(filepath.Join(p.data, fileName), []byte(settings), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(p.data, config.FileName), []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return p
@@ -217,7 +221,7 @@ func (p guiSession) visible(t *testing.T) bool {
 
 func (p guiSession) wantVisible(t *testing.T, want bool, when string) {
 	t.Helper()
-	eventually(t, when, func() bool { return p.visible(t) == want })
+	apptest.Eventually(t, when, func() bool { return p.visible(t) == want })
 }
 
 // closeWindow closes the window through the window manager.
@@ -234,25 +238,25 @@ func TestTray(t *testing.T) {
 	panel := newTrayHost(t, p.bus)
 	wait := p.start(t, "--minimized")
 	item := panel.item()
-	eventually(t, "the menu shows the status", func() bool {
+	apptest.Eventually(t, "the menu shows the status", func() bool {
 		ids, disabled := item.menu()
 		return slices.Contains(disabled, "Shelf: open to this network") && ids["Open Hearth"] != 0 && ids["Quit Hearth"] != 0
 	})
 	if p.visible(t) {
 		t.Error("the window is visible despite --minimized")
 	}
-	eventually(t, "the tray's title is the program's name", func() bool { return item.property("Title") == "Hearth" })
+	apptest.Eventually(t, "the tray's title is the program's name", func() bool { return item.property("Title") == "Hearth" })
 
 	// Closing the relay to the network applies immediately and changes the icon.
 	var opened []byte
-	eventually(t, "the tray has an icon", func() bool { opened = item.icon(); return opened != nil })
+	apptest.Eventually(t, "the tray has an icon", func() bool { opened = item.icon(); return opened != nil })
 	item.click("Close to this network")
-	eventually(t, "the relay is for this machine only", func() bool {
-		run, err := readRunFile(p.data)
+	apptest.Eventually(t, "the relay is for this machine only", func() bool {
+		run, err := remote.ReadRunFile(p.data)
 		ids, _ := item.menu()
 		return err == nil && run != nil && !run.Open && ids["Shelf: running for this machine only"] != 0
 	})
-	eventually(t, "the icon changes", func() bool { now := item.icon(); return now != nil && !bytes.Equal(now, opened) })
+	apptest.Eventually(t, "the icon changes", func() bool { now := item.icon(); return now != nil && !bytes.Equal(now, opened) })
 
 	// A second start shows the window, unless it uses --minimized.
 	if out, err := p.command(t, "--minimized").CombinedOutput(); err != nil {
@@ -282,8 +286,8 @@ func TestTray(t *testing.T) {
 func TestTrayStartsLate(t *testing.T) {
 	p := newGUISession(t, `{"port": 0, "tray": true}`)
 	wait := p.start(t, "--minimized")
-	eventually(t, "the relay runs", func() bool {
-		run, err := readRunFile(p.data)
+	apptest.Eventually(t, "the relay runs", func() bool {
+		run, err := remote.ReadRunFile(p.data)
 		return err == nil && run != nil
 	})
 	panel := newTrayHost(t, p.bus)
@@ -348,14 +352,14 @@ func TestSessionEnds(t *testing.T) {
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "the relay runs", func() bool {
-			run, err := readRunFile(p.data)
+		apptest.Eventually(t, "the relay runs", func() bool {
+			run, err := remote.ReadRunFile(p.data)
 			return err == nil && run != nil
 		})
 		if err := errors.Join(c.Process.Signal(sent), c.Wait()); err != nil {
 			t.Errorf("%v: %v", sent, err)
 		}
-		for _, name := range []string{"hearth.db-wal", runFileName} {
+		for _, name := range []string{"hearth.db-wal", remote.RunFileName} {
 			if _, err := os.Stat(filepath.Join(p.data, name)); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("%v: %s still exists: %v", sent, name, err)
 			}

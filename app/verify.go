@@ -6,15 +6,17 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"text/tabwriter"
 	"time"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
 
 type verifyCommand struct {
-	folderFlag
+	config.FolderFlag
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
 	Space  string `help:"The stream's space." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
@@ -40,7 +42,7 @@ var errCorrupt = errors.New("the data is corrupt")
 
 // Run verifies the stored data.
 func (c verifyCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	r, err := c.look(ctx)
+	r, err := remote.OpenReader(ctx, c.FolderFlag)
 	if err != nil {
 		return err
 	}
@@ -49,27 +51,27 @@ func (c verifyCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if c.Stream != "" {
 		only = console.StreamRef{Space: c.Space, Name: c.Stream}
 	}
-	bar := newProgressBar(os.Stderr)
-	v, err := r.Verify(ctx, only, bar.show)
-	bar.clear()
+	bar := terminal.NewProgressBar(os.Stderr)
+	v, err := r.Verify(ctx, only, bar.Show)
+	bar.Clear()
 	switch {
 	case errors.Is(err, console.ErrNotFound):
 		return streamNotFound(only)
 	case err != nil:
 		return err
 	case c.JSON:
-		err = printJSON(out, consolehttp.VerificationOf(v))
+		err = terminal.PrintJSON(out, consolehttp.VerificationOf(v))
 	default:
 		err = printVerification(out, v, only)
 	}
 	if err == nil && !v.Sound() {
-		err = &printedError{errCorrupt}
+		err = &terminal.PrintedError{Err: errCorrupt}
 	}
 	return err
 }
 
 func printVerification(out io.Writer, v console.Verification, only console.StreamRef) error {
-	t := tabwriter.NewWriter(out, 0, 0, columnGap, ' ', 0)
+	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {
 	case only != (console.StreamRef{}):
@@ -81,12 +83,12 @@ func printVerification(out io.Writer, v console.Verification, only console.Strea
 	for _, d := range v.Damaged {
 		name := d.Name
 		if d.Space != defaultSpace {
-			name += " in " + printable(d.Space)
+			name += " in " + terminal.Printable(d.Space)
 		}
-		fmt.Fprintf(t, "CORRUPT\t%s at position %d: %s\n", printable(name), d.Position, printable(d.Reason))
+		fmt.Fprintf(t, "CORRUPT\t%s at position %d: %s\n", terminal.Printable(name), d.Position, terminal.Printable(d.Reason))
 	}
 	for _, f := range v.Faults {
-		fmt.Fprintf(t, "CORRUPT\t%s\n", printable(f))
+		fmt.Fprintf(t, "CORRUPT\t%s\n", terminal.Printable(f))
 	}
 	if v.Sound() {
 		fmt.Fprintln(t, "result\tintact: all hash chains are valid and complete")
@@ -98,10 +100,10 @@ func printVerification(out io.Writer, v console.Verification, only console.Strea
 
 // verifyStats formats the amount of data verified and the throughput.
 func verifyStats(v console.Verification) string {
-	text := fmt.Sprintf("%s, %s, %s in %v", plural(uint64(v.Streams), "stream", "streams"),
-		plural(v.Entries, "entry", "entries"), formatSize(v.Bytes), v.Took.Round(time.Millisecond))
+	text := fmt.Sprintf("%s, %s, %s in %v", terminal.Plural(uint64(v.Streams), "stream", "streams"),
+		terminal.Plural(v.Entries, "entry", "entries"), terminal.FormatSize(v.Bytes), v.Took.Round(time.Millisecond))
 	if v.Took >= time.Second { // shorter runs give no meaningful rate
-		text += fmt.Sprintf(" (%s/s)", formatSize(uint64(float64(v.Bytes)/v.Took.Seconds())))
+		text += fmt.Sprintf(" (%s/s)", terminal.FormatSize(uint64(float64(v.Bytes)/v.Took.Seconds())))
 	}
 	return text
 }

@@ -1,8 +1,10 @@
 package main
 
+import "hearth/app/internal/config"
+
 // windowCommand runs the relay and opens its window.
 type windowCommand struct {
-	relayFlags
+	config.RelayFlags
 	Minimized bool `help:"Start hidden in the system tray, if there is one."`
 }
 

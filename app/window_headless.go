@@ -2,12 +2,16 @@
 
 package main
 
-import "errors"
+import (
+	"errors"
+
+	"hearth/app/internal/terminal"
+)
 
 // Run fails, because headless builds have no window.
 func (windowCommand) Run() error {
-	return &hintError{
+	return terminal.WithHint(
 		errors.New("this build of Hearth has no window"),
 		`use "hearth serve" to run the relay`,
-	}
+	)
 }

@@ -1,6 +1,0 @@
-//go:build !linux
-
-package main
-
-// portOwner returns "": the lookup is implemented only on Linux.
-func portOwner(uint16) string { return "" }

@@ -1,0 +1,31 @@
+// Package apptest provides helpers for the tests of the app packages.
+package apptest
+
+import (
+	"log/slog"
+
+	"hearth/app/internal/config"
+)
+
+// LoginEntry is an in-memory autostart entry.
+type LoginEntry struct {
+	Command []string
+	Err     error
+}
+
+// Read returns the stored command.
+func (e *LoginEntry) Read() ([]string, error) { return e.Command, e.Err }
+
+// Write stores command.
+func (e *LoginEntry) Write(command []string) error { e.Command = command; return e.Err }
+
+// Remove clears the stored command.
+func (e *LoginEntry) Remove() error { e.Command = nil; return e.Err }
+
+// Settings returns settings for a data folder without reading or writing its file.
+func Settings(folder string, saved config.File) config.Settings {
+	return config.Settings{Overrides: config.ForFolder(folder), Saved: saved}
+}
+
+// DiscardLogger returns a logger that drops all records.
+func DiscardLogger() *slog.Logger { return slog.New(slog.DiscardHandler) }

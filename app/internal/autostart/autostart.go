@@ -1,0 +1,86 @@
+// Package autostart starts Hearth at login.
+package autostart
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"hearth/relay/console"
+)
+
+// Entry is the platform's record of the command to run at login. Its name is fixed, so
+// each user has at most one.
+type Entry interface {
+	// Read returns the program and its arguments, or nil if the entry is missing or
+	// disabled.
+	Read() (command []string, err error)
+
+	// Write creates or replaces the entry.
+	Write(command []string) error
+
+	// Remove deletes the entry. A missing entry is not an error.
+	Remove() error
+}
+
+// Manager controls whether Hearth starts minimized at login.
+type Manager struct {
+	Entry   Entry
+	Command []string
+}
+
+// New returns a Manager that starts this executable on a data folder. If isDefault is
+// set, the command omits --data.
+func New(folder string, isDefault bool) (*Manager, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("locate the executable: %w", err)
+	}
+	command := []string{program, "--minimized"}
+	if !isDefault {
+		if folder, err = filepath.Abs(folder); err != nil {
+			return nil, err
+		}
+		command = append(command, "--data", folder)
+	}
+	return &Manager{systemLoginEntry(), command}, nil
+}
+
+// Value reports whether Hearth starts at login. The entry is the only record of the
+// setting, so changes made by other tools are respected.
+func (a *Manager) Value() console.Value[bool] {
+	command, err := a.Entry.Read()
+	if err != nil || !a.matches(command) {
+		return console.Value[bool]{Origin: console.OriginDefault}
+	}
+	return console.Value[bool]{Value: true, Origin: console.OriginFile}
+}
+
+// matches reports whether command starts a relay on the same data folder.
+func (a *Manager) matches(command []string) bool {
+	return len(command) > 0 && slices.Equal(command[1:], a.Command[1:])
+}
+
+// Set creates or removes the entry.
+func (a *Manager) Set(on bool) error {
+	var err error
+	if on {
+		err = a.Entry.Write(a.Command)
+	} else {
+		err = a.Entry.Remove()
+	}
+	if err != nil {
+		return fmt.Errorf("cannot change start at login: %w", err)
+	}
+	return nil
+}
+
+// Repair updates the entry if the executable has moved.
+func (a *Manager) Repair() error {
+	command, err := a.Entry.Read()
+	if err != nil || !a.matches(command) || slices.Equal(command, a.Command) {
+		return err
+	}
+	return a.Set(true)
+}

@@ -1,0 +1,191 @@
+package config
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/reflex/actions"
+)
+
+const (
+	// defaultKeepDays and defaultKeepRuns limit how long and how many finished runs are
+	// kept in full. 100,000 runs take about 100 MB. Their events stay in the log forever.
+	defaultKeepDays = 30
+	defaultKeepRuns = 100_000
+
+	// maxKeepDays is a century, which still fits in a time.Duration.
+	maxKeepDays = 36_500
+
+	day = 24 * time.Hour
+)
+
+// Automations is the "automations" object of the settings file. The window can change
+// only run retention: it must not widen what rules can access or show secrets.
+type Automations struct {
+	automationValues
+	text    json.RawMessage // original JSON, written back unchanged
+	Unknown []string        // unrecognized keys
+}
+
+type automationValues struct {
+	actions.Settings
+	RunsKeepDays *int `json:"runs_keep_days"` // 0 means no limit
+	RunsKeep     *int `json:"runs_keep"`      // 0 means no limit
+}
+
+// automationKeys lists the recognized keys.
+var automationKeys = []string{"webhooks", "programs", "secrets", "runs_keep_days", "runs_keep"}
+
+// MarshalJSON implements [json.Marshaler].
+func (a *Automations) MarshalJSON() ([]byte, error) { return a.text.MarshalJSON() }
+
+// UnmarshalJSON implements [json.Unmarshaler]. Its errors never quote the input, which
+// may contain secrets.
+func (a *Automations) UnmarshalJSON(text []byte) error {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(text, &members) != nil {
+		return errors.New("must be an object")
+	}
+	a.text = slices.Clone(text)
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		if !slices.Contains(automationKeys, name) {
+			a.Unknown = append(a.Unknown, name)
+			delete(members, name)
+		}
+	}
+	known, err := json.Marshal(members)
+	if err != nil {
+		return err
+	}
+	err = json.Unmarshal(known, &a.automationValues)
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf("%s must be %s", typeErr.Field, cmp.Or(jsonTypeNames[typeErr.Type.Kind()], "of another type"))
+	}
+	return err
+}
+
+// jsonTypeNames names JSON types in error messages.
+var jsonTypeNames = map[reflect.Kind]string{
+	reflect.String: "text", reflect.Int: "a whole number", reflect.Slice: "a list", reflect.Map: "an object", reflect.Struct: "an object",
+}
+
+// Validate checks the settings. A nil receiver is valid.
+func (a *Automations) Validate() error {
+	if a == nil {
+		return nil
+	}
+	if days := a.RunsKeepDays; days != nil && (*days < 0 || *days > maxKeepDays) {
+		return fmt.Errorf("runs_keep_days must be between 1 and %d, or 0 to keep runs forever", maxKeepDays)
+	}
+	if n := a.RunsKeep; n != nil && *n < 0 {
+		return errors.New("runs_keep must not be negative: use 0 to keep all runs")
+	}
+	return a.Check()
+}
+
+// with returns a copy with the change applied. All other JSON is preserved as written.
+func (a *Automations) with(change console.RunChange) (*Automations, error) {
+	if change == (console.RunChange{}) {
+		return a, nil
+	}
+	text := []byte("{}")
+	if a != nil {
+		text = a.text
+	}
+	for _, c := range []struct {
+		name  string
+		value *int
+	}{{"runs_keep_days", change.RunsKeepDays}, {"runs_keep", change.RunsKeep}} {
+		if c.value == nil {
+			continue
+		}
+		var err error
+		if text, err = setMember(text, c.name, *c.value); err != nil {
+			return a, err
+		}
+	}
+	after := new(Automations)
+	if err := after.UnmarshalJSON(text); err != nil {
+		return a, err
+	}
+	if err := after.Validate(); err != nil {
+		return a, err
+	}
+	return after, nil
+}
+
+// setMember sets a member of a JSON object and leaves all other bytes unchanged.
+func setMember(object []byte, name string, value int) ([]byte, error) {
+	d := json.NewDecoder(bytes.NewReader(object))
+	if _, err := d.Token(); err != nil {
+		return nil, err
+	}
+	from, to := d.InputOffset(), d.InputOffset()
+	replacement, found := fmt.Sprintf("%q: %d", name, value), false
+	for first := true; d.More(); first = false {
+		key, err := d.Token()
+		if err != nil {
+			return nil, err
+		}
+		var old json.RawMessage
+		if err := d.Decode(&old); err != nil {
+			return nil, err
+		}
+		end := d.InputOffset()
+		switch {
+		case key == name: // the last duplicate wins
+			from, to = end-int64(len(old)), end
+			replacement, found = strconv.Itoa(value), true
+		case !found:
+			from, to = end, end
+			if first {
+				replacement = ", " + replacement
+			}
+		}
+	}
+	return slices.Concat(object[:from], []byte(replacement), object[to:]), nil
+}
+
+// runValues returns the run retention settings with their origins.
+func (a *Automations) runValues() console.RunValues {
+	if a == nil {
+		a = new(Automations)
+	}
+	return console.RunValues{
+		RunsKeepDays: resolve(Override[int]{}, a.RunsKeepDays, defaultKeepDays),
+		RunsKeep:     resolve(Override[int]{}, a.RunsKeep, defaultKeepRuns),
+	}
+}
+
+// Options converts the settings to relay options. A nil receiver yields the defaults.
+func (a *Automations) Options() relay.AutomationOptions {
+	v := a.runValues()
+	o := relay.AutomationOptions{Runs: relay.KeptRuns{For: time.Duration(v.RunsKeepDays.Value) * day, Most: uint64(v.RunsKeep.Value)}}
+	if a != nil {
+		o.Actions = a.Settings
+	}
+	return o
+}
+
+// RunSummary describes the run retention settings.
+func RunSummary(v console.RunValues) string {
+	days, limit := v.RunsKeepDays.Value, v.RunsKeep.Value
+	summary := "Finished runs are kept forever"
+	if days > 0 {
+		summary = fmt.Sprintf("Finished runs are kept for %d days", days)
+	}
+	if limit > 0 {
+		summary += fmt.Sprintf(", up to the latest %d", limit)
+	}
+	return summary + "."
+}

@@ -1,0 +1,78 @@
+package config
+
+import (
+	"fmt"
+	"log/slog"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+)
+
+// RelayFlags holds the flags of the commands that run a relay. A nil field was set
+// neither by a flag nor by the environment.
+type RelayFlags struct {
+	FolderFlag
+	Listen           *ListenAddr `help:"Address to listen on (default: 127.0.0.1:${port}, with --open :${port})." placeholder:"HOST:PORT" env:"HEARTH_LISTEN"`
+	Port             *uint16     `help:"Port to listen on (default: ${port}). Port 0 picks a free one." placeholder:"PORT" env:"HEARTH_PORT"`
+	Open             *bool       `help:"Let everyone on the network read and write without a key." negatable:"" env:"HEARTH_OPEN"`
+	Name             *string     `help:"Relay name shown on the network." placeholder:"NAME" env:"HEARTH_NAME"`
+	Interface        []string    `help:"Announce only on this interface, or exclude it with !NAME; repeatable (default: LAN interfaces)." placeholder:"NAME" env:"HEARTH_INTERFACES"`
+	AdvertiseAddress []string    `help:"Announce this address instead of the machine's own; repeatable." placeholder:"ADDR" env:"HEARTH_ADVERTISE_ADDRESSES"`
+	LogLevel         *slog.Level `help:"Minimum log level: debug, info (default), warn or error." placeholder:"LEVEL" env:"HEARTH_LOG_LEVEL"`
+}
+
+// Settings loads the settings file and applies the flags on top.
+func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
+	folder, err := f.Path()
+	if err != nil {
+		return Settings{}, err
+	}
+	if f.Listen != nil && f.Port != nil {
+		return Settings{}, terminal.WithHint(
+			fmt.Errorf("port %d conflicts with listen address %s", *f.Port, *f.Listen),
+			"use either --port (HEARTH_PORT) or --listen (HEARTH_LISTEN)",
+		)
+	}
+	data := console.Value[string]{Value: folder, Origin: console.OriginDefault}
+	if f.Data != "" {
+		data.Origin = originOf(command, "data")
+	}
+	return Load(Overrides{
+		Name:       Override[string]{f.Name, originOf(command, "name")},
+		Listen:     Override[ListenAddr]{f.Listen, originOf(command, "listen")},
+		port:       Override[int]{asInt(f.Port), originOf(command, "port")},
+		open:       Override[bool]{f.Open, originOf(command, "open")},
+		interfaces: listOverride(f.Interface, originOf(command, "interface")),
+		advertise:  listOverride(f.AdvertiseAddress, originOf(command, "advertise-address")),
+		level:      Override[slog.Level]{f.LogLevel, originOf(command, "log-level")},
+		Folder:     data,
+	})
+}
+
+// asInt converts an optional port to an optional int.
+func asInt(n *uint16) *int {
+	if n == nil {
+		return nil
+	}
+	return new(int(*n))
+}
+
+// listOverride returns the override for a repeatable flag, unset if texts is empty.
+func listOverride(texts []string, origin console.Origin) Override[[]string] {
+	if len(texts) == 0 {
+		return Override[[]string]{}
+	}
+	return Override[[]string]{new(cleanList(texts)), origin}
+}
+
+// originOf reports whether a set flag came from the command line or the environment.
+func originOf(command *kong.Context, flag string) console.Origin {
+	for _, p := range command.Path {
+		if p.Flag != nil && p.Flag.Name == flag {
+			return console.OriginFlag
+		}
+	}
+	return console.OriginEnvironment
+}

@@ -1,0 +1,79 @@
+package config
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+)
+
+// invalidSetting adds a setting's name, its origin and a hint to err.
+func invalidSetting(what string, origin console.Origin, folder string, err error) error {
+	hint := "start Hearth with another value"
+	switch origin {
+	case console.OriginEnvironment:
+		hint = "change or unset the corresponding HEARTH_ variable"
+	case console.OriginFile:
+		hint = "change it in " + filepath.Join(folder, FileName)
+	}
+	return terminal.WithHint(fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint)
+}
+
+// WarnUnknownKeys logs unknown keys in the settings file. They may be typos or belong to
+// a newer version.
+func (s Settings) WarnUnknownKeys(log *slog.Logger) {
+	warnKeys(log, slices.Sorted(maps.Keys(s.Saved.unknown)), slices.Sorted(maps.Keys(s.Saved.fields())))
+	if k := s.Saved.Automations; k != nil {
+		warnKeys(log.With("in", "automations"), k.Unknown, automationKeys)
+	}
+}
+
+func warnKeys(log *slog.Logger, unknown, known []string) {
+	for _, key := range unknown {
+		if suggestion := nearest(key, known); suggestion != "" {
+			log.Warn("unknown key in the settings file", "key", key, "meant", suggestion)
+			continue
+		}
+		log.Warn("unknown key in the settings file", "key", key)
+	}
+}
+
+// nearest returns the known word most similar to word, or "" if none is close.
+func nearest(word string, known []string) string {
+	best, bestDistance := "", max(2, len(word)/3)+1 // allow one edit per three letters
+	if len(word) > 2*MaxNameBytes {
+		return "" // too long to be a typo
+	}
+	for _, k := range known {
+		if d := editDistance(strings.ToLower(word), k); d < bestDistance {
+			best, bestDistance = k, d
+		}
+	}
+	return best
+}
+
+// editDistance returns the Levenshtein distance between a and b.
+func editDistance(a, b string) int {
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+	for i := range len(a) {
+		before := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			cost := before
+			if a[i] != b[j] {
+				cost++
+			}
+			before = row[j+1]
+			row[j+1] = min(row[j+1]+1, row[j]+1, cost)
+		}
+	}
+	return row[len(b)]
+}

@@ -1,0 +1,83 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"hearth/discovery"
+)
+
+const (
+	// maxInterfaces limits the interface list. A home machine has only a few.
+	maxInterfaces = 32
+
+	// maxInterfaceName is the longest interface name, in bytes, on any supported system
+	// (Windows).
+	maxInterfaceName = 256
+
+	// maxAdvertised is the number of addresses that fit in one announcement.
+	maxAdvertised = 8
+
+	// excludePrefix marks an interface name as excluded.
+	excludePrefix = "!"
+)
+
+// DiscoveryOptions converts the interfaces setting to include and exclude lists.
+func DiscoveryOptions(interfaces []string) (o discovery.Options) {
+	for _, name := range interfaces {
+		if except, ok := strings.CutPrefix(name, excludePrefix); ok {
+			o.Except = append(o.Except, except)
+		} else {
+			o.Interfaces = append(o.Interfaces, name)
+		}
+	}
+	return o
+}
+
+// cleanList trims each element and removes duplicates.
+func cleanList(texts []string) []string {
+	list := make([]string, 0, len(texts))
+	for _, text := range texts {
+		if text = strings.TrimSpace(text); !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return list
+}
+
+func checkInterfaces(names []string) error {
+	if len(names) > maxInterfaces {
+		return fmt.Errorf("too many interfaces: the limit is %d", maxInterfaces)
+	}
+	for _, name := range names {
+		name = strings.TrimPrefix(name, excludePrefix)
+		switch {
+		case name == "":
+			return errors.New("the interface name is empty")
+		case len(name) > maxInterfaceName, !utf8.ValidString(name), strings.ContainsFunc(name, unicode.IsControl):
+			return fmt.Errorf("invalid interface name %.20q", name)
+		}
+	}
+	return nil
+}
+
+func checkAdvertised(texts []string) error {
+	if len(texts) > maxAdvertised {
+		return fmt.Errorf("at most %d addresses can be announced", maxAdvertised)
+	}
+	for _, text := range texts {
+		addr, err := netip.ParseAddr(text)
+		switch {
+		case err != nil:
+			return fmt.Errorf("invalid address %.60q: use an IP address such as 192.168.1.5", text)
+		case addr.IsUnspecified(), addr.IsMulticast(), addr.Zone() != "":
+			return fmt.Errorf("%s is not an address that other machines can reach", text)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package config
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+)
+
+// DefaultPort is the relay's default TCP port.
+const DefaultPort = 2451
+
+// ListenAddr is an address to listen on, as given to --listen.
+type ListenAddr struct {
+	Addr netip.Addr // the zero value means all addresses
+	Port uint16     // 0 means any free port
+}
+
+// Loopback is the IPv4 loopback address.
+var Loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// UnmarshalText parses HOST:PORT. The host is an IP address, localhost, or empty for all
+// addresses. Other names are rejected because their addresses can change.
+func (p *ListenAddr) UnmarshalText(text []byte) error {
+	host, port, err := net.SplitHostPort(string(text))
+	if err != nil {
+		return fmt.Errorf("invalid listen address %q: use HOST:PORT, such as 127.0.0.1:%d", text, DefaultPort)
+	}
+	n, err := strconv.ParseUint(port, 10, 16)
+	if err != nil {
+		return fmt.Errorf("invalid port %q: use a number from 0 to 65535", port)
+	}
+	var addr netip.Addr
+	switch host {
+	case "":
+	case "localhost":
+		addr = Loopback
+	default:
+		addr, err = netip.ParseAddr(host)
+		if err != nil {
+			return fmt.Errorf("invalid listen address %q: use an IP address of this machine, localhost, or an empty host for all addresses", host)
+		}
+		addr = addr.Unmap()
+	}
+	*p = ListenAddr{addr, uint16(n)}
+	return nil
+}
+
+func (p ListenAddr) String() string {
+	host := ""
+	if p.Addr.IsValid() {
+		host = p.Addr.String()
+	}
+	return net.JoinHostPort(host, strconv.Itoa(int(p.Port)))
+}
+
+// IsLoopback reports whether only this machine can reach the address.
+func (p ListenAddr) IsLoopback() bool { return p.Addr.IsLoopback() }
+
+// IsWildcard reports whether the address matches all local addresses.
+func (p ListenAddr) IsWildcard() bool { return !p.Addr.IsValid() || p.Addr.IsUnspecified() }
+
+// ListenerAddr returns the address of a TCP listener.
+func ListenerAddr(l net.Listener) ListenAddr {
+	a := l.Addr().(*net.TCPAddr).AddrPort()
+	return ListenAddr{a.Addr().Unmap(), a.Port()}
+}
+
+// checkListenAddr rejects a non-loopback address unless the relay is open to the network.
+func checkListenAddr(p ListenAddr, open bool) error {
+	if p.IsLoopback() || open {
+		return nil
+	}
+	return terminal.WithHint(
+		fmt.Errorf("%s is reachable from the network, but the relay is not open", p),
+		"add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, p.Port}.String(),
+	)
+}
+
+// defaultListenAddr returns the address to use without --listen.
+func defaultListenAddr(v console.Values) ListenAddr {
+	p := ListenAddr{Port: uint16(v.Port.Value)}
+	if !v.Open.Value {
+		p.Addr = Loopback
+	}
+	return p
+}
+
+// URLPrefix is the scheme prefix of relay URLs.
+const URLPrefix = "http://"
+
+// URL returns the HTTP URL of the address, with an IPv6 zone escaped (RFC 6874).
+func (p ListenAddr) URL() string { return URLPrefix + strings.Replace(p.String(), "%", "%25", 1) }

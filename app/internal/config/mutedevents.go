@@ -1,0 +1,52 @@
+package config
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+)
+
+// checkMutedEvents validates the "untold" setting: the kinds of system events that are
+// not published to _relay.
+func checkMutedEvents(kinds []console.Happening) error {
+	for _, kind := range kinds {
+		if !slices.Contains(console.Happenings(), kind) {
+			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.Happenings()))
+		}
+	}
+	return nil
+}
+
+// SystemEvents returns the kinds of system events to publish.
+func (s Settings) SystemEvents() (kinds []reflex.HappeningKind) {
+	for _, kind := range reflex.HappeningKinds() {
+		if !slices.Contains(s.Values().Untold.Value, console.Happening(kind)) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
+// MutedEventsSummary describes which system events are published.
+func MutedEventsSummary(kinds []console.Happening) string {
+	switch len(kinds) {
+	case 0:
+		return "All system events are published to _relay."
+	case len(console.Happenings()):
+		return "No system events are published to _relay."
+	default:
+		return "System events are published to _relay, except " + joinNames(kinds) + "."
+	}
+}
+
+// joinNames joins names with commas.
+func joinNames[T ~string](names []T) string {
+	texts := make([]string, 0, len(names))
+	for _, name := range names {
+		texts = append(texts, string(name))
+	}
+	return strings.Join(texts, ", ")
+}

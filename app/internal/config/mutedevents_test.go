@@ -1,0 +1,22 @@
+package config
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+)
+
+// The console and the relay list the same kinds of system events.
+func TestSystemEventKindsMatch(t *testing.T) {
+	t.Parallel()
+	var got []console.Happening
+	for _, kind := range reflex.HappeningKinds() {
+		got = append(got, console.Happening(kind))
+	}
+	if diff := cmp.Diff(got, console.Happenings()); diff != "" {
+		t.Error(diff)
+	}
+}

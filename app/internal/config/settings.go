@@ -1,0 +1,258 @@
+// Package config resolves the relay's settings from flags, the environment andn// settings.json.
+package config
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"hearth/relay/console"
+)
+
+// MaxNameBytes limits the relay name, so that it fits in a 63-byte DNS label together
+// with a conflict suffix.
+const MaxNameBytes = 48
+
+// Override is an optional value from a flag or the environment.
+type Override[T any] struct {
+	Value  *T
+	Origin console.Origin
+}
+
+// Overrides holds the data folder and the settings from flags and the environment.
+type Overrides struct {
+	Name       Override[string]
+	Listen     Override[ListenAddr]
+	port       Override[int] // not combined with a listen address
+	open       Override[bool]
+	interfaces Override[[]string]
+	advertise  Override[[]string]
+	level      Override[slog.Level]
+	Folder     console.Value[string]
+}
+
+// ForFolder returns Overrides that select only the data folder.
+func ForFolder(folder string) Overrides {
+	return Overrides{Folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}}
+}
+
+// OverridesNetwork reports whether the name or any network setting is overridden.
+func (o Overrides) OverridesNetwork() bool {
+	return o.Name.Value != nil || o.Listen.Value != nil || o.port.Value != nil ||
+		o.open.Value != nil || o.interfaces.Value != nil || o.advertise.Value != nil
+}
+
+// Settings combines the overrides with the settings file.
+type Settings struct {
+	Overrides
+	Saved File
+}
+
+// Load reads the settings file, applies the overrides and validates the result.
+func Load(o Overrides) (Settings, error) {
+	saved, err := ReadFile(o.Folder.Value)
+	if err != nil {
+		return Settings{}, err
+	}
+	s := Settings{o, saved}
+	values := s.Values()
+	if err := checkName(values.Name.Value); err != nil {
+		return Settings{}, invalidSetting("relay name", values.Name.Origin, o.Folder.Value, err)
+	}
+	if err := checkInterfaces(values.Interfaces.Value); err != nil {
+		return Settings{}, invalidSetting("interfaces", values.Interfaces.Origin, o.Folder.Value, err)
+	}
+	if err := checkAdvertised(values.Advertise.Value); err != nil {
+		return Settings{}, invalidSetting("advertised addresses", values.Advertise.Origin, o.Folder.Value, err)
+	}
+	if err := s.BackupPlan().Check(); err != nil {
+		return Settings{}, invalidSetting("backup settings", console.OriginFile, o.Folder.Value, err)
+	}
+	if err := s.Saved.Automations.Validate(); err != nil {
+		return Settings{}, invalidSetting("automation settings", console.OriginFile, o.Folder.Value, err)
+	}
+	return s, checkListenAddr(s.ListenAddr(), values.Open.Value)
+}
+
+// Values returns every setting with its origin. A listen address fixes both the port and
+// network access for the life of the process.
+func (s Settings) Values() console.Values {
+	v := console.Values{
+		Name:   resolve(s.Name, s.Saved.Name, defaultName()),
+		Port:   resolve(s.port, s.Saved.Port, DefaultPort),
+		Open:   resolve(s.open, s.Saved.Open, false),
+		Folder: s.Folder,
+
+		Interfaces: resolve(s.interfaces, s.Saved.Interfaces, nil),
+		Advertise:  resolve(s.advertise, s.Saved.Advertise, nil),
+		Untold:     resolve(Override[[]console.Happening]{}, s.Saved.MutedEvents, nil),
+
+		RunValues:    s.Saved.Automations.runValues(),
+		BackupValues: s.backupValues(),
+		Desktop: console.Desktop{
+			Tray:     resolve(Override[bool]{}, s.Saved.Tray, false),
+			Theme:    resolve(Override[console.Theme]{}, s.Saved.Theme, console.ThemeSystem),
+			LogLevel: resolve(s.level, s.Saved.LogLevel, slog.LevelInfo),
+		},
+	}
+	if p := s.Overrides.Listen; p.Value != nil {
+		v.Port = console.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
+		v.Open.Value = v.Open.Value && !p.Value.IsLoopback()
+		if !v.Open.Fixed() {
+			v.Open.Origin = p.Origin
+		}
+	}
+	return v
+}
+
+// ListenAddr returns the address to listen on.
+func (s Settings) ListenAddr() ListenAddr {
+	if p := s.Overrides.Listen.Value; p != nil {
+		return *p
+	}
+	return defaultListenAddr(s.Values())
+}
+
+// resolve returns the override, the saved value or the default, in that order.
+func resolve[T any](o Override[T], saved *T, fallback T) console.Value[T] {
+	switch {
+	case o.Value != nil:
+		return console.Value[T]{Value: *o.Value, Origin: o.Origin}
+	case saved != nil:
+		return console.Value[T]{Value: *saved, Origin: console.OriginFile}
+	default:
+		return console.Value[T]{Value: fallback, Origin: console.OriginDefault}
+	}
+}
+
+// With validates a change and returns a copy with it applied. It does not write the file.
+func (s Settings) With(change console.Change) (Settings, error) {
+	v := s.Values()
+	switch {
+	case change.Name != nil && v.Name.Fixed():
+		return s, overriddenError("name", v.Name.Origin)
+	case change.Port != nil && v.Port.Fixed():
+		return s, overriddenError("port", v.Port.Origin)
+	case change.Open != nil && v.Open.Fixed():
+		return s, overriddenError("network access", v.Open.Origin)
+	case change.Interfaces != nil && v.Interfaces.Fixed():
+		return s, overriddenError("interface list", v.Interfaces.Origin)
+	case change.Advertise != nil && v.Advertise.Fixed():
+		return s, overriddenError("advertised address list", v.Advertise.Origin)
+	case change.LogLevel != nil && v.LogLevel.Fixed():
+		return s, overriddenError("log level", v.LogLevel.Origin)
+	}
+	if change.Name != nil {
+		name := strings.TrimSpace(*change.Name)
+		if err := checkName(name); err != nil {
+			return s, err
+		}
+		s.Saved.Name = &name
+	}
+	if change.Port != nil {
+		if err := checkPort(*change.Port); err != nil {
+			return s, err
+		}
+		s.Saved.Port = new(*change.Port)
+	}
+	if change.Open != nil {
+		s.Saved.Open = new(*change.Open)
+	}
+	if change.Interfaces != nil {
+		names := cleanList(*change.Interfaces)
+		if err := checkInterfaces(names); err != nil {
+			return s, err
+		}
+		s.Saved.Interfaces = &names
+	}
+	if change.Advertise != nil {
+		addrs := cleanList(*change.Advertise)
+		if err := checkAdvertised(addrs); err != nil {
+			return s, err
+		}
+		s.Saved.Advertise = &addrs
+	}
+	if change.Untold != nil {
+		if err := checkMutedEvents(*change.Untold); err != nil {
+			return s, err
+		}
+		s.Saved.MutedEvents = new(*change.Untold)
+	}
+	automations, err := s.Saved.Automations.with(change.RunChange)
+	if err != nil {
+		return s, err
+	}
+	s.Saved.Automations = automations
+	backups, err := s.Saved.backupSettings.with(change.BackupChange)
+	if err != nil {
+		return s, err
+	}
+	s.Saved.backupSettings = backups
+	if err := s.BackupPlan().Check(); err != nil {
+		return s, err
+	}
+	if change.Tray != nil {
+		s.Saved.Tray = new(*change.Tray)
+	}
+	if change.Theme != nil {
+		if err := checkTheme(*change.Theme); err != nil {
+			return s, err
+		}
+		s.Saved.Theme = new(*change.Theme)
+	}
+	if change.LogLevel != nil {
+		s.Saved.LogLevel = new(*change.LogLevel)
+	}
+	return s, nil
+}
+
+func overriddenError(what string, origin console.Origin) error {
+	by := "a flag"
+	if origin == console.OriginEnvironment {
+		by = "the environment"
+	}
+	return fmt.Errorf("the relay's %s is set by %s: restart without that override to change it here", what, by)
+}
+
+func checkName(name string) error {
+	switch {
+	case strings.TrimSpace(name) == "":
+		return errors.New("the name must not be empty")
+	case len(name) > MaxNameBytes:
+		return fmt.Errorf("the name is too long: the limit is %d bytes", MaxNameBytes)
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
+		return errors.New("the name contains non-printable characters")
+	}
+	return nil
+}
+
+func checkPort(port int) error {
+	if port < 0 || port > 65535 {
+		return errors.New("the port must be between 1 and 65535, or 0 for any free port")
+	}
+	return nil
+}
+
+func checkTheme(theme console.Theme) error {
+	switch theme {
+	case console.ThemeSystem, console.ThemeLight, console.ThemeDark:
+		return nil
+	default:
+		return fmt.Errorf("the theme must be %q, %q or %q", console.ThemeSystem, console.ThemeLight, console.ThemeDark)
+	}
+}
+
+// defaultName derives the relay name from the host name.
+func defaultName() string {
+	host, err := os.Hostname()
+	host, _, _ = strings.Cut(host, ".")
+	name := "Hearth on " + host
+	if err != nil || host == "" || checkName(name) != nil {
+		return "Hearth"
+	}
+	return name
+}

@@ -1,0 +1,158 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/autostart"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+const (
+	// startTimeout is how long to wait for another process that is still starting. It
+	// covers opening a relay on a slow machine.
+	startTimeout = 5 * time.Second
+
+	// pollInterval is the delay between checks during that wait.
+	pollInterval = 50 * time.Millisecond
+)
+
+// Launcher opens the window.
+type Launcher struct {
+	Flags     config.RelayFlags
+	Minimized bool // start hidden in the tray
+	Version   string
+}
+
+// session is the relay, local or remote, that the window shows.
+type session struct {
+	console  console.Console
+	log      *slog.Logger
+	failed   <-chan error // nil if the relay runs in another process
+	downHint string       // shown when the service is down; empty for a local relay
+	folder   string
+	instance *instance
+	close    func() error // idempotent; waits for the shutdown
+}
+
+// open starts the relay or attaches to a running service. If the data folder already has
+// a window, open activates it (unless starting minimized) and returns nil.
+func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, err error) {
+	s, err := l.Flags.Settings(command)
+	if err != nil {
+		return nil, err
+	}
+	folder := s.Folder.Value
+	logs := server.NewLogBuffer(s.Values().LogLevel.Value)
+	log := logs.Logger(os.Stderr)
+	slog.SetDefault(log)                   // capture the toolkit's log,
+	slog.SetLogLoggerLevel(slog.LevelWarn) // which only reports failures
+	s.WarnUnknownKeys(log)
+	inst, err := acquireInstance(folder)
+	if errors.Is(err, errWindowOpen) {
+		return nil, l.activateExisting(ctx, folder)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, inst.Close())
+		}
+	}()
+	login, err := autostart.New(folder, folder == config.DefaultFolder())
+	if err != nil {
+		return nil, err
+	}
+	if err := login.Repair(); err != nil {
+		log.Warn("cannot repair the start-at-login entry", "error", err)
+	}
+	sess := &session{log: log, folder: folder, instance: inst}
+	run, err := findService(ctx, folder)
+	if errors.Is(err, fs.ErrPermission) {
+		return nil, err
+	}
+	if run == nil && l.Minimized && folder == config.DefaultFolder() && startUserService(ctx) {
+		run = waitForService(ctx, folder)
+	}
+	if run == nil {
+		var srv *server.Server
+		srv, err = server.Start(ctx, s, server.Options{Version: l.Version, Logger: log, Logs: logs, Window: true, Login: login})
+		if err == nil {
+			sess.console, sess.failed, sess.close = srv, srv.Failed(), srv.Close
+			return sess, nil
+		}
+		if _, inUse := errors.AsType[*relay.InUseError](err); inUse {
+			run = waitForService(ctx, folder)
+			err = remote.AlreadyRunning(folder, err)
+		}
+	}
+	if run == nil {
+		return nil, err
+	}
+	if err := rejectUnusedFlags(command, run); err != nil {
+		return nil, err
+	}
+	log.Info("attached to the relay service", "url", run.URL, "process", run.PID)
+	if s.OverridesNetwork() {
+		log.Warn("ignoring relay settings from the environment: the service is already running")
+	}
+	a := newRemoteConsole(folder, login)
+	sess.console, sess.downHint, sess.close = a, serviceDownHint(), a.Close
+	return sess, nil
+}
+
+// activateExisting shows the existing window of a data folder, which may still be
+// starting.
+func (l Launcher) activateExisting(ctx context.Context, folder string) error {
+	if l.Minimized {
+		return nil
+	}
+	var err error
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
+		if err = activate(folder); err == nil {
+			return nil
+		}
+	}
+	return terminal.WithHint(
+		errors.Join(errWindowOpen, err),
+		"it is not responding: quit it, or choose another data folder with --data",
+	)
+}
+
+// findService returns the run file of a windowless relay that responds on the data
+// folder, or nil.
+func findService(ctx context.Context, folder string) (*remote.RunFile, error) {
+	client, run, err := remote.AttachRunning(ctx, folder)
+	if err != nil || client == nil {
+		return nil, err
+	}
+	if err := client.Close(); err != nil || run.Window {
+		return nil, err
+	}
+	return run, nil
+}
+
+// waitForService polls findService. A starting relay locks the data folder before it
+// writes the run file.
+func waitForService(ctx context.Context, folder string) *remote.RunFile {
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
+		if run, err := findService(ctx, folder); run != nil || err != nil {
+			return run
+		}
+	}
+	return nil
+}

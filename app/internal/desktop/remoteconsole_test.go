@@ -1,0 +1,187 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/autostart"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+)
+
+// The remote console returns the same data as the in-process one.
+func TestRemoteConsoleMatchesLocal(t *testing.T) {
+	folder := t.TempDir()
+	srv, log := startLoggingServer(t, folder, config.File{Name: new("Shelf"), Port: new(0), Interfaces: new([]string{"!none0"})})
+	login := &apptest.LoginEntry{}
+	a := newRemoteConsole(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
+	defer a.Close()
+	ctx := t.Context()
+	log.Warn("first", "n", 1)
+	for name, call := range map[string]func(console.Console) (any, error){
+		"Overview":      func(c console.Console) (any, error) { return c.Overview(ctx) },
+		"Activity":      func(c console.Console) (any, error) { return c.Activity(ctx) },
+		"Neighbourhood": func(c console.Console) (any, error) { return c.Neighbourhood(ctx) },
+		"SelfTest":      func(c console.Console) (any, error) { return c.SelfTest(ctx) },
+		"Settings":      func(c console.Console) (any, error) { return c.Settings(ctx) },
+		"Log":           func(c console.Console) (any, error) { return c.Log(ctx) },
+	} {
+		want, err := call(srv)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := call(a)
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApproxTime(0),
+			cmpopts.IgnoreFields(console.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk
+			cmpopts.IgnoreFields(console.Neighbourhood{}, "Found"),           // depends on the network
+		); diff != "" {
+			t.Errorf("%s (-local +remote):\n%s", name, diff)
+		}
+	}
+}
+
+// Remote changes are saved and applied, even if they move the relay to another port.
+// Errors match the in-process ones.
+func TestRemoteConsoleChange(t *testing.T) {
+	folder := t.TempDir()
+	srv, _ := startLoggingServer(t, folder, config.File{Port: new(0)})
+	login := &apptest.LoginEntry{}
+	a := newRemoteConsole(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
+	defer a.Close()
+	changed, stop := a.Changes()
+	defer stop()
+	apptest.WantSignal(t, changed)
+
+	theme, port := console.ThemeDark, apptest.FreePort(t)
+	for _, c := range []console.Change{
+		{Name: new("Küche")}, {DesktopChange: console.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
+	} {
+		if summary, err := a.Change(t.Context(), c); err != nil || summary == "" {
+			t.Fatalf("%+v: %q, %v", c, summary, err)
+		}
+		apptest.WantSignal(t, changed)
+	}
+	if saved, err := config.ReadFile(folder); err != nil || *saved.Name != "Küche" || *saved.Theme != theme || *saved.Port != port || *saved.Open {
+		t.Errorf("unexpected saved settings: %+v, %v", saved, err)
+	}
+	apptest.WantReachable(t, fmt.Sprintf("http://127.0.0.1:%d", port), true)
+	_, localErr := srv.Change(t.Context(), console.Change{Name: new(" ")})
+	_, remoteErr := a.Change(t.Context(), console.Change{Name: new(" ")})
+	if localErr == nil || remoteErr == nil || localErr.Error() != remoteErr.Error() {
+		t.Errorf("local error %v, remote error %v, want equal errors", localErr, remoteErr)
+	}
+
+	summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(true)}})
+	if err != nil || !strings.Contains(summary, "when you log in") || login.Command == nil {
+		t.Errorf("enabling start at login: got %q, %v, entry %q", summary, err, login.Command)
+	}
+	if v, err := a.Settings(t.Context()); err != nil || !v.Login.Value {
+		t.Errorf("got %+v, %v, want Login set", v, err)
+	}
+	if summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(summary, "the relay keeps running") {
+		t.Errorf("disabling the tray: got %q, %v", summary, err)
+	}
+}
+
+// The relay stops cleanly during remote requests. The console reports the outage and
+// reconnects after a restart.
+func TestRemoteConsoleReconnects(t *testing.T) {
+	folder := t.TempDir()
+	begin := func() *server.Server {
+		srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(0)}), server.Options{Logger: apptest.DiscardLogger()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return srv
+	}
+	srv := begin()
+	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
+	defer a.Close()
+	changed, stop := a.Changes()
+	defer stop()
+	for range 3 {
+		apptest.WantSignal(t, changed)
+		done, quit := make(chan struct{}), make(chan struct{})
+		go func() { // poll like the window
+			defer close(done)
+			for {
+				select {
+				case <-quit:
+					return
+				default:
+					_, _ = a.Overview(context.Background())
+				}
+			}
+		}()
+		if err := srv.Close(); err != nil {
+			t.Error(err)
+		}
+		close(quit)
+		<-done
+		if _, err := a.Overview(t.Context()); !errors.Is(err, errNoService) {
+			t.Errorf("after stopping: got %v, want errNoService", err)
+		}
+		srv = begin()
+		apptest.Eventually(t, "the console reconnects", func() bool { _, err := a.Overview(t.Context()); return err == nil })
+	}
+	if err := srv.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
+// A crashed service leaves a run file with an unreachable address.
+func TestRemoteConsoleAfterCrash(t *testing.T) {
+	folder := t.TempDir()
+	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", apptest.FreePort(t)), Token: "x"}).Write(folder); err != nil {
+		t.Fatal(err)
+	}
+	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
+	defer a.Close()
+	_, err := a.Overview(t.Context())
+	if _, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok {
+		t.Errorf("got %v, want an UnreachableError", err)
+	}
+	if run, err := findService(t.Context(), folder); run != nil || err != nil {
+		t.Errorf("findService = %+v, %v, want nil", run, err)
+	}
+}
+
+// startLoggingServer starts a server with a log buffer.
+func startLoggingServer(t *testing.T, folder string, saved config.File) (*server.Server, *slog.Logger) {
+	t.Helper()
+	if err := saved.Write(folder); err != nil {
+		t.Fatal(err)
+	}
+	s, err := config.Load(config.ForFolder(folder))
+	if err != nil {
+		t.Fatal(err)
+	}
+	logs := server.NewLogBuffer(slog.LevelInfo)
+	log := logs.Logger(t.Output())
+	srv, err := server.Start(t.Context(), s, server.Options{Logger: log, Logs: logs})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := srv.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return srv, log
+}

@@ -1,0 +1,151 @@
+package eventscmd
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/signal"
+	"strconv"
+	"syscall"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/relay/protocol"
+	"hearth/relay/reflex"
+)
+
+// Follow is the "hearth follow" command.
+type Follow struct {
+	remote.Flags
+	Stream string   `arg:"" name:"stream" help:"Stream to follow. It does not have to exist yet."`
+	Type   []string `help:"Print only events of this type; repeatable." placeholder:"TYPE" sep:"none"`
+	After  uint64   `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ" xor:"begin"`
+	Last   *uint    `help:"Start with the last N events." placeholder:"N" xor:"begin"`
+	Once   bool     `help:"Exit after printing the existing events."`
+	NoData bool     `help:"Omit the data of opaque entries."`
+}
+
+// Help returns the detailed help text.
+func (Follow) Help() string {
+	return `Prints the existing events of a stream, then new ones as they arrive. Each line is a JSON object with the position, ID, time, actor, cause and event. Opaque entries appear as events of type "entry".
+
+If the relay becomes unreachable, the command waits and resumes without gaps or duplicates. If the stream's history has changed, such as after a restore, it reports this on standard error and starts from the beginning.
+
+The command exits when it is interrupted or its output is closed.
+
+System events are published to the stream _relay.
+
+Examples:
+
+  hearth follow doorbell
+  hearth follow climate --type temperature --type humidity --last 100
+  hearth follow climate --once | jq .event
+  hearth follow _relay --type stream_moved`
+}
+
+// Run follows a stream until ctx is canceled or standard output is closed.
+func (c Follow) Run(ctx context.Context, out io.Writer) error {
+	relay, err := c.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer relay.Close()
+	// A closed output pipe is a normal way to exit.
+	signal.Ignore(syscall.SIGPIPE)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer onReaderClosed(os.Stdout, cancel)()
+
+	f := &follower{
+		relay: relay, stream: c.Stream, types: c.Type, once: c.Once, withoutData: c.NoData, after: c.After,
+		out: bufio.NewWriterSize(out, 64<<10), // about 100 replayed events per write
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- f.run(ctx, c.Last) }()
+	select {
+	case err = <-ended:
+	case <-ctx.Done():
+		// The follower may be blocked writing to a stalled reader.
+		select {
+		case err = <-ended:
+		case <-time.After(closeTimeout):
+		}
+	}
+	if ctx.Err() != nil || errors.Is(err, syscall.EPIPE) {
+		return nil
+	}
+	return remote.UserError(err)
+}
+
+// closeTimeout limits the wait for the close handshake and pending output after an
+// interrupt.
+const closeTimeout = 2 * time.Second
+
+// run follows the stream. If last is not nil, it starts with the last *last events.
+func (f *follower) run(ctx context.Context, last *uint) error {
+	if last != nil {
+		if err := f.relay.Retry(ctx, func() error { return f.startAtLast(ctx, *last) }); err != nil {
+			return err
+		}
+	}
+	return f.follow(ctx)
+}
+
+// cursorHeader carries the cursor at the end of a page.
+const cursorHeader = "Hearth-Cursor"
+
+// startAtLast sets f.after so that the last n matching events are printed.
+func (f *follower) startAtLast(ctx context.Context, n uint) error {
+	if len(f.types) == 0 || n == 0 {
+		_, header, err := f.page(ctx, url.Values{"last": {"1"}})
+		if head, err := protocol.ParseCursor(header.Get(cursorHeader)); err == nil {
+			f.after = head.Seq - min(head.Seq, uint64(n))
+		}
+		return err
+	}
+	for before := ""; n > 0; {
+		q := url.Values{"last": {strconv.FormatUint(uint64(min(n, reflex.MaxLimit)), 10)}}
+		if before != "" {
+			q.Set("before_seq", before)
+		}
+		seqs, header, err := f.page(ctx, q)
+		if err != nil {
+			return err
+		}
+		if len(seqs) > 0 {
+			f.after = seqs[0] - 1
+		}
+		n -= uint(len(seqs))
+		if before = remote.LinkParam(header, "prev", "before_seq"); before == "" {
+			if n > 0 {
+				f.after = 0
+			}
+			return nil
+		}
+	}
+	return nil
+}
+
+// page fetches a page and returns the positions of its events.
+func (f *follower) page(ctx context.Context, q url.Values) (seqs []uint64, header http.Header, err error) {
+	q["type"] = f.types
+	q.Set("data", "none")
+	data, header, err := f.relay.Do(ctx, http.MethodGet, remote.StreamPath(f.stream, "events?")+q.Encode(), nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	var list []struct {
+		Seq uint64 `json:"seq"`
+	}
+	if err := remote.DecodeResponse(data, &list); err != nil {
+		return nil, nil, err
+	}
+	for _, e := range list {
+		seqs = append(seqs, e.Seq)
+	}
+	return seqs, header, nil
+}

@@ -1,0 +1,254 @@
+// Package eventscmd implements the publish, follow and types commands.
+package eventscmd
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+const (
+	// maxBatchEvents and maxBatchBytes limit one request. Batching shares the cost of a
+	// commit; the limits keep the first events from waiting for too many later ones.
+	maxBatchEvents = 1000
+	maxBatchBytes  = 1 << 20
+)
+
+// Publish is the "hearth publish" command.
+type Publish struct {
+	remote.Flags
+	Stream string `arg:"" name:"stream" help:"Stream to publish to. The first event creates it."`
+	Event  string `arg:"" name:"json" help:"The event as JSON, or - to read events from standard input."`
+	ID     string `help:"Event ID. The event is not published again if the stream already has this ID." placeholder:"ID"`
+	JSON   bool   `help:"Print JSON, one line per event."`
+}
+
+// Help returns the detailed help text.
+func (Publish) Help() string {
+	return `Publishes events through the relay running on the data folder. An event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, or {"events": [{"event": …}, …]} to publish several events atomically.
+
+Standard input may hold any number of these, with or without line breaks between them. They are published in order as they arrive. The first rejected event stops the command; events before it are published.
+
+Publishing resumes after a relay outage; no event is published twice.
+
+Once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed. The exit code is 0 if all events were published.
+
+In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
+
+Examples:
+
+  hearth publish doorbell '{"type": "pressed", "door": "front"}'
+  hearth publish doorbell '{"type": "pressed"}' --id press-17
+  sensors --ndjson | hearth publish climate -`
+}
+
+// Run publishes the event argument or the events on standard input.
+func (c Publish) Run(ctx context.Context, out io.Writer) error {
+	relay, err := c.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer relay.Close()
+	relay.Run = os.Getenv("HEARTH_RUN")
+	p := &publisher{relay: relay, stream: c.Stream, out: bufio.NewWriter(out), json: c.JSON}
+	if c.Event == terminal.Stdio {
+		if c.ID != "" {
+			return terminal.WithHint(
+				errors.New("--id cannot be used with standard input"),
+				`set an ID on each event instead: {"event": …, "id": …}`,
+			)
+		}
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		return p.publishAll(ctx, readInput(ctx, os.Stdin))
+	}
+	v, err := c.value()
+	if err != nil {
+		return terminal.WithHint(remote.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
+	}
+	return p.publish(ctx, []inputValue{v})
+}
+
+// value parses the event argument and applies --id.
+func (c Publish) value() (inputValue, error) {
+	v, err := new(idSource).parseValue([]byte(c.Event))
+	if err != nil || c.ID == "" {
+		return v, err
+	}
+	if len(v.events) != 1 {
+		return v, errors.New("--id requires exactly one event")
+	}
+	v.events[0].id = c.ID
+	return v, nil
+}
+
+// publisher publishes to a stream and prints the results.
+type publisher struct {
+	relay  *remote.Client
+	stream string
+	out    *bufio.Writer
+	json   bool
+	count  uint64 // events published so far
+}
+
+// publishAll publishes the whole input, batching values that are already available.
+func (p *publisher) publishAll(ctx context.Context, in *input) error {
+	var next *inputValue // received, but not part of the previous batch
+	for {
+		var batch []inputValue
+		switch {
+		case next != nil:
+			batch, next = []inputValue{*next}, nil
+		default:
+			select {
+			case v, ok := <-in.values:
+				if !ok {
+					return ctx.Err()
+				}
+				batch = []inputValue{v}
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		if err := batch[0].err; err != nil {
+			return p.inputError(batch[0], err)
+		}
+		if batch[0].batchable() {
+			batch, next = collectBatch(in, batch)
+		}
+		if err := p.publish(ctx, batch); err != nil {
+			return err
+		}
+		for _, v := range batch {
+			in.release(v)
+		}
+	}
+}
+
+// collectBatch extends batch with available values without blocking. next is a value that
+// was received but does not fit.
+func collectBatch(in *input, batch []inputValue) (_ []inputValue, next *inputValue) {
+	size := batch[0].size
+	for len(batch) < maxBatchEvents {
+		select {
+		case v, ok := <-in.values:
+			if !ok {
+				return batch, nil
+			}
+			if size += v.size; v.err != nil || !v.batchable() || size > maxBatchBytes {
+				return batch, &v
+			}
+			batch = append(batch, v)
+		default:
+			return batch, nil
+		}
+	}
+	return batch, nil
+}
+
+// publish sends values in one request. If it is rejected, publish bisects to find the
+// first invalid value and publishes the values before it.
+func (p *publisher) publish(ctx context.Context, values []inputValue) error {
+	var data []byte
+	err := p.relay.Retry(ctx, func() (err error) {
+		data, _, err = p.relay.Do(ctx, http.MethodPost, remote.StreamPath(p.stream, "events"), requestBody(values))
+		return err
+	})
+	if _, rejected := errors.AsType[*reflex.Rejection](err); rejected && len(values) > 1 {
+		half := len(values) / 2
+		if err := p.publish(ctx, values[:half]); err != nil {
+			return err
+		}
+		return p.publish(ctx, values[half:])
+	}
+	if err != nil {
+		return p.inputError(values[0], err)
+	}
+	return p.print(data)
+}
+
+// requestBody encodes a publish request.
+func requestBody(values []inputValue) []byte {
+	b := []byte(`{"events":[`)
+	for _, v := range values {
+		for _, e := range v.events {
+			b = append(append(b, `{"event":`...), e.json...)
+			b = append(store.AppendID(append(b, `,"id":`...), e.id), `},`...)
+		}
+	}
+	b = append(bytes.TrimSuffix(b, []byte(",")), ']')
+	if chain := values[0].correlationID; chain != "" {
+		b = store.AppendID(append(b, `,"correlation_id":`...), chain)
+	}
+	return append(b, '}')
+}
+
+// inputError adds v's line number and the number of published events to err.
+func (p *publisher) inputError(v inputValue, err error) error {
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && v.err == nil && v.batchable() {
+		trimLocations(rejection)
+	}
+	if v.line == 0 {
+		return remote.UserError(err)
+	}
+	if _, rejection := errors.AsType[*reflex.Rejection](err); !rejection && v.err == nil {
+		return err
+	}
+	cause := remote.UserError(err)
+	err = fmt.Errorf("line %d: %w", v.line, cause)
+	hint := "no events were published"
+	if p.count > 0 {
+		hint = terminal.Plural(p.count, "earlier event was published", "earlier events were published") + "; the rest was not"
+	}
+	if todo := terminal.Hint(cause); todo != "" {
+		hint += "\n        " + todo
+	}
+	return terminal.WithHint(err, hint)
+}
+
+// trimLocations removes the request wrapper, which the user did not write, from the error
+// locations of a single event.
+func trimLocations(rejection *reflex.Rejection) {
+	for i, detail := range rejection.Errors {
+		if len(detail.Loc) >= 3 && detail.Loc[0] == "events" && detail.Loc[2] == "event" {
+			rejection.Errors[i].Loc = detail.Loc[3:]
+		}
+	}
+}
+
+// print prints the result of each event in a response.
+func (p *publisher) print(data []byte) error {
+	var list []json.RawMessage
+	if err := remote.DecodeResponse(data, &list); err != nil {
+		return err
+	}
+	for _, raw := range list {
+		if p.json {
+			fmt.Fprintf(p.out, "%s\n", raw)
+			continue
+		}
+		var event reflex.Published
+		if err := remote.DecodeResponse(raw, &event); err != nil {
+			return err
+		}
+		var note string
+		if event.Duplicate {
+			note = " duplicate"
+		}
+		fmt.Fprintf(p.out, "%d %s%s\n", event.Seq, terminal.Printable(strings.TrimSpace(event.ID)), note)
+	}
+	p.count += uint64(len(list))
+	return p.out.Flush()
+}

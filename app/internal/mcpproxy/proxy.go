@@ -1,0 +1,241 @@
+// Package mcpproxy forwards the Model Context Protocol from stdio to a running relay.
+package mcpproxy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"hearth/app/internal/remote"
+	"hearth/relay/access"
+	"hearth/relay/reflex/reflexmcp"
+)
+
+// proxy forwards an agent's MCP requests to the relay.
+type proxy struct {
+	relay   *remote.Client
+	version string
+	server  *mcp.Server // serves the agent
+
+	mu            sync.Mutex
+	session       *mcp.ClientSession // nil when not connected to the relay
+	subscriptions []string           // URIs the agent has subscribed to
+}
+
+// Serve speaks MCP on in and out until the agent disconnects or ctx is canceled. It
+// reports version as the server version.
+func Serve(ctx context.Context, relay *remote.Client, version string, in io.ReadCloser, out io.Writer) error {
+	p := newProxy(relay, version)
+	defer p.close()
+	return p.server.Run(ctx, &mcp.IOTransport{Reader: in, Writer: nopCloser{out}})
+}
+
+func newProxy(relay *remote.Client, version string) *proxy {
+	p := &proxy{relay: relay, version: version}
+	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: version}, &mcp.ServerOptions{
+		Instructions:              reflexmcp.Instructions,
+		SupportedProtocolVersions: protocolVersions(),
+		Capabilities:              &mcp.ServerCapabilities{Tools: new(mcp.ToolCapabilities), Resources: &mcp.ResourceCapabilities{Subscribe: true}},
+		SubscribeHandler:          p.subscribe,
+		UnsubscribeHandler:        p.unsubscribe,
+	})
+	p.server.AddReceivingMiddleware(p.receive)
+	return p
+}
+
+// protocolVersions returns the session-based MCP versions, which the relay supports.
+func protocolVersions() []string {
+	const withoutSessions = "2026-07-28" // versions are dates, so they sort as strings
+	return slices.DeleteFunc(mcp.SupportedProtocolVersions(), func(v string) bool { return v >= withoutSessions })
+}
+
+// close ends the session with the relay.
+func (p *proxy) close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session != nil {
+		_ = p.session.Close() // the relay also expires sessions
+	}
+}
+
+// receive is an [mcp.Middleware] that forwards tool and resource requests.
+func (p *proxy) receive(next mcp.MethodHandler) mcp.MethodHandler {
+	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
+		switch r := request.(type) {
+		case *mcp.ListToolsRequest:
+			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListTools(ctx, nil) })
+		case *mcp.CallToolRequest:
+			params := &mcp.CallToolParams{Name: r.Params.Name, Arguments: r.Params.Arguments}
+			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.CallTool(ctx, params) })
+		case *mcp.ListResourceTemplatesRequest:
+			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListResourceTemplates(ctx, nil) })
+		case *mcp.ReadResourceRequest:
+			params := &mcp.ReadResourceParams{URI: r.Params.URI}
+			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ReadResource(ctx, params) })
+		}
+		return next(ctx, method, request)
+	}
+}
+
+func (p *proxy) subscribe(ctx context.Context, r *mcp.SubscribeRequest) error {
+	_, err := forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (any, error) {
+		return nil, s.Subscribe(ctx, &mcp.SubscribeParams{URI: r.Params.URI})
+	})
+	if err == nil {
+		p.mu.Lock()
+		p.subscriptions = append(p.subscriptions, r.Params.URI)
+		p.mu.Unlock()
+	}
+	return err
+}
+
+func (p *proxy) unsubscribe(ctx context.Context, r *mcp.UnsubscribeRequest) error {
+	p.mu.Lock()
+	p.subscriptions = slices.DeleteFunc(p.subscriptions, func(uri string) bool { return uri == r.Params.URI })
+	p.mu.Unlock()
+	_, err := forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (any, error) {
+		return nil, s.Unsubscribe(ctx, &mcp.UnsubscribeParams{URI: r.Params.URI})
+	})
+	return err
+}
+
+// clientInfo returns the agent's self-reported name and version.
+func (p *proxy) clientInfo(r interface{ ClientInfo() *mcp.Implementation }) *mcp.Implementation {
+	if info := r.ClientInfo(); info != nil {
+		return info
+	}
+	return &mcp.Implementation{Name: "agent", Version: p.version}
+}
+
+// forward runs call on the relay session. A restarted relay rejects the old session
+// without running the request, so forward retries once on a new session.
+func forward[T any](ctx context.Context, p *proxy, client *mcp.Implementation, call func(*mcp.ClientSession) (T, error)) (T, error) {
+	for retried := false; ; retried = true {
+		var zero T
+		s, err := p.connect(ctx, client)
+		if err != nil {
+			return zero, fmt.Errorf("cannot reach the relay: %w", err)
+		}
+		result, err := call(s)
+		if err == nil {
+			return result, nil
+		}
+		if retried || !errors.Is(err, mcp.ErrSessionMissing) && !errors.Is(err, mcp.ErrConnectionClosed) {
+			return zero, err
+		}
+		p.drop(s)
+	}
+}
+
+// connect returns the relay session, opening one if necessary.
+func (p *proxy) connect(ctx context.Context, client *mcp.Implementation) (*mcp.ClientSession, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session != nil {
+		return p.session, nil
+	}
+	c := mcp.NewClient(client, &mcp.ClientOptions{
+		ResourceUpdatedHandler: func(ctx context.Context, r *mcp.ResourceUpdatedNotificationRequest) {
+			_ = p.server.ResourceUpdated(ctx, r.Params) // the agent may have disconnected
+		},
+	})
+	s, err := c.Connect(ctx, &mcp.StreamableClientTransport{Endpoint: placeholderURL, HTTPClient: &http.Client{Transport: p}}, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, uri := range p.subscriptions {
+		// Report updates that the agent may have missed, unless the run no longer exists.
+		if s.Subscribe(ctx, &mcp.SubscribeParams{URI: uri}) == nil {
+			_ = p.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri})
+		}
+	}
+	p.session = s
+	return s, nil
+}
+
+// drop discards a session that the relay no longer knows.
+func (p *proxy) drop(s *mcp.ClientSession) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.session == s {
+		p.session = nil
+		_ = s.Close()
+	}
+}
+
+const (
+	// placeholderURL is replaced with the relay's current address in each request.
+	placeholderURL = "http://relay" + reflexmcp.Path
+
+	// reconnectTimeout is how long a request waits for an unavailable relay. A restart
+	// takes about a second; after a longer outage the agent should get an error.
+	reconnectTimeout = 10 * time.Second
+)
+
+// RoundTrip implements [http.RoundTripper]. It sends r to the relay's current address and
+// retries undelivered requests for up to reconnectTimeout.
+func (p *proxy) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Body != nil {
+		defer r.Body.Close()
+	}
+	for until := time.Now().Add(reconnectTimeout); ; {
+		response, err := p.send(r)
+		_, unavailable := errors.AsType[*remote.UnavailableError](err)
+		if !unavailable || r.Method == http.MethodDelete || time.Now().After(until) { // closing a session is not retried
+			return response, err
+		}
+		select {
+		case <-r.Context().Done():
+			return nil, r.Context().Err()
+		case <-time.After(remote.MinBackoff):
+		}
+	}
+}
+
+// send makes one attempt. It returns a [*remote.UnavailableError] if the request did not
+// reach the relay.
+func (p *proxy) send(r *http.Request) (*http.Response, error) {
+	run, err := remote.ReadRunFile(p.relay.Folder)
+	if err != nil {
+		return nil, err
+	}
+	if run == nil {
+		return nil, &remote.UnavailableError{Err: remote.ErrNotRunning}
+	}
+	target, err := url.Parse(run.URL + reflexmcp.Path)
+	if err != nil {
+		return nil, err
+	}
+	sent := r.Clone(r.Context())
+	sent.URL, sent.Host = target, target.Host
+	sent.Header.Set("Authorization", "Bearer "+run.Token)
+	sent.Header.Set(access.SpaceHeader, p.relay.Space)
+	if r.GetBody != nil {
+		if sent.Body, err = r.GetBody(); err != nil {
+			return nil, err
+		}
+	}
+	response, err := p.relay.HTTP.Transport.RoundTrip(sent)
+	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
+		return nil, &remote.UnavailableError{Err: err}
+	}
+	if err == nil && response.StatusCode == http.StatusUnauthorized { // the relay restarted after the lookup
+		_ = response.Body.Close()
+		return nil, &remote.UnavailableError{Err: errors.New("it rejects the token in " + remote.RunFileName)}
+	}
+	return response, err
+}
+
+// nopCloser adds a no-op Close to a writer.
+type nopCloser struct{ io.Writer }
+
+func (nopCloser) Close() error { return nil }

@@ -1,0 +1,90 @@
+package mdns
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/terminal"
+	"hearth/discovery"
+	"hearth/relay/console"
+)
+
+// ServiceType is the DNS-SD service name (RFC 6763, section 7). It names the protocol, so
+// that any client can find any implementation.
+const ServiceType = "_efema._tcp"
+
+// TXT record keys and values.
+const (
+	txtID          = "id"
+	txtName        = "name"
+	txtKey         = "key" // whether clients need a key
+	txtKeyOptional = "0"
+	txtKeyRequired = "1"
+)
+
+// ToRelays converts discovered services to relays. self is the local relay's ID, or
+// empty.
+func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
+	names := make(map[string]int)
+	relays := make([]console.FoundRelay, 0, len(found))
+	for _, f := range found {
+		r := console.FoundRelay{
+			Name:   nameOf(f),
+			ID:     terminal.Printable(f.TXT[txtID]),
+			Host:   f.Host,
+			URLs:   urlsOf(f),
+			Key:    keyOf(f),
+			SeenAt: f.SeenAt,
+			Stale:  f.Stale,
+		}
+		r.Self = self != "" && r.ID == self
+		relays = append(relays, r)
+		names[r.Name]++
+	}
+	for i, r := range relays {
+		if names[r.Name] > 1 {
+			relays[i].Name = terminal.Printable(found[i].Instance) // unique on its network
+		}
+	}
+	return relays
+}
+
+// nameOf returns a relay's name, including the number added after a name conflict.
+func nameOf(f discovery.Found) string {
+	name, instance := terminal.Printable(f.TXT[txtName]), terminal.Printable(f.Instance)
+	if strings.HasPrefix(instance, name) { // also true if the TXT record has no name
+		return instance
+	}
+	return name
+}
+
+// keyOf returns whether a relay says that it requires a key.
+func keyOf(f discovery.Found) console.KeyNeed {
+	switch f.TXT[txtKey] {
+	case txtKeyOptional:
+		return console.KeyNotNeeded
+	case txtKeyRequired:
+		return console.KeyNeeded
+	default:
+		return console.KeyNotTold
+	}
+}
+
+// urlsOf returns a service's routable URLs, or its link-local ones if it has no others.
+func urlsOf(f discovery.Found) []string {
+	urls := []string{} // encodes as [], not null
+	addrs := f.Addresses
+	if slices.ContainsFunc(addrs, IsRoutable) {
+		addrs = slices.DeleteFunc(slices.Clone(addrs), func(a netip.Addr) bool { return !IsRoutable(a) })
+	}
+	for _, a := range addrs {
+		urls = append(urls, config.ListenAddr{Addr: a, Port: uint16(f.Port)}.URL())
+	}
+	return urls
+}
+
+// IsRoutable reports whether a works without a zone. IPv6 link-local addresses need one,
+// and it differs between machines.
+func IsRoutable(a netip.Addr) bool { return a.Is4() || !a.IsLinkLocalUnicast() }

@@ -1,0 +1,26 @@
+package remote
+
+import (
+	"errors"
+	"fmt"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay"
+)
+
+// AlreadyRunning replaces a [*relay.InUseError] with an error that gives the running
+// relay's address, if the run file has it. Other errors are returned unchanged.
+func AlreadyRunning(folder string, err error) error {
+	if _, ok := errors.AsType[*relay.InUseError](err); !ok {
+		return err
+	}
+	run, readErr := ReadRunFile(folder)
+	if readErr != nil || run == nil {
+		return err
+	}
+	hint := "stop it first, or choose another data folder with --data"
+	if run.Window {
+		hint = "quit the Hearth window first, or choose another data folder with --data"
+	}
+	return terminal.WithHint(fmt.Errorf("a relay is already running on %s at %s (process %d)", folder, run.URL, run.PID), hint)
+}

@@ -1,0 +1,264 @@
+// Package remote finds the relay of a data folder and connects to it as its owner.
+package remote
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/terminal"
+	"hearth/relay/access"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/reflexhttp"
+)
+
+const (
+	// requestTimeout limits one request. A 16 MiB body commits in about a second, but may
+	// queue behind other writes.
+	requestTimeout = time.Minute
+
+	// maxResponseBytes limits a response. A page holds up to 8 MiB, or a single event of
+	// up to 16 MiB.
+	maxResponseBytes = 32 << 20
+
+	// MinBackoff and maxBackoff bound the delay between retries. A relay restart takes
+	// about a second.
+	MinBackoff = 100 * time.Millisecond
+	maxBackoff = 2 * time.Second
+)
+
+// Flags selects the relay and space that a command uses.
+type Flags struct {
+	config.FolderFlag
+	Space string `help:"Space name." default:"default" placeholder:"SPACE"`
+}
+
+// Connect returns a client for the relay on the data folder. It fails if none is running.
+func (f Flags) Connect(ctx context.Context) (*Client, error) {
+	folder, err := f.Path()
+	if err != nil {
+		return nil, err
+	}
+	client, _, err := AttachRunning(ctx, folder)
+	if err != nil {
+		return nil, err
+	}
+	if client == nil {
+		return nil, terminal.WithHint(
+			fmt.Errorf("no relay is running on %s", folder),
+			`start a relay with "hearth serve", or choose another data folder with --data`,
+		)
+	}
+	return &Client{
+		Folder: folder, Space: f.Space,
+		HTTP: http.Client{
+			// Never send the owner token to a proxy or a redirect target.
+			Transport:     new(http.Transport),
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		},
+		Stderr: os.Stderr,
+	}, client.Close()
+}
+
+// Client calls the events API of the relay on a data folder as its owner. It reads the
+// run file for each request, so it survives relay restarts.
+type Client struct {
+	Folder, Space string
+	Run           string // the automation run that causes the requests, if any
+	HTTP          http.Client
+	Stderr        io.Writer // receives connection notices
+}
+
+// Close closes idle connections.
+func (c *Client) Close() { c.HTTP.CloseIdleConnections() }
+
+// UnavailableError reports that the relay cannot be reached.
+type UnavailableError struct{ Err error }
+
+func (e *UnavailableError) Error() string { return fmt.Sprintf("the relay is unavailable: %v", e.Err) }
+func (e *UnavailableError) Unwrap() error { return e.Err }
+
+// Endpoint returns the current base URL of the events API and the headers that
+// authenticate the owner. It returns an [*UnavailableError] if no relay is running.
+func (c *Client) Endpoint() (baseURL string, header http.Header, err error) {
+	run, err := ReadRunFile(c.Folder)
+	if err != nil {
+		return "", nil, err
+	}
+	if run == nil {
+		return "", nil, &UnavailableError{ErrNotRunning}
+	}
+	header = http.Header{"Authorization": {"Bearer " + run.Token}, access.SpaceHeader: {c.Space}}
+	if c.Run != "" {
+		header.Set(reflexhttp.RunHeader, c.Run)
+	}
+	return run.URL + reflexhttp.Prefix, header, nil
+}
+
+// ErrNotRunning reports that the data folder has no run file.
+var ErrNotRunning = errors.New("not running")
+
+// Do sends one request and returns the response body. It returns an [*UnavailableError]
+// if the relay cannot be reached and a [*reflex.Rejection] if the relay rejects the
+// request.
+func (c *Client) Do(ctx context.Context, method, path string, body []byte) (data []byte, header http.Header, err error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	baseURL, auth, err := c.Endpoint()
+	if err != nil {
+		return nil, nil, err
+	}
+	request, err := http.NewRequestWithContext(ctx, method, baseURL+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, nil, err
+	}
+	request.Header = auth
+	if body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	response, err := c.HTTP.Do(request)
+	if err != nil {
+		return nil, nil, &UnavailableError{UnwrapURLError(err)}
+	}
+	defer response.Body.Close()
+	data, err = io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
+	switch {
+	case err != nil:
+		return nil, nil, &UnavailableError{err}
+	case len(data) > maxResponseBytes:
+		return nil, nil, errors.New("the relay's response is too large")
+	case response.StatusCode/100 != 2:
+		return nil, nil, ResponseError(response.Status, data)
+	}
+	return data, response.Header, nil
+}
+
+// UnwrapURLError strips the method and URL from a request error.
+func UnwrapURLError(err error) error {
+	if e, ok := errors.AsType[*url.Error](err); ok {
+		return e.Err
+	}
+	return err
+}
+
+// ResponseError returns the rejection in an error response or command result. Any other
+// body means that another server has taken over the relay's port.
+func ResponseError(status string, data []byte) error {
+	var body struct {
+		Detail    *reflex.Rejection `json:"detail"`
+		Rejection *reflex.Rejection `json:"rejection"`
+	}
+	err := json.Unmarshal(data, &body)
+	if rejection := cmp.Or(body.Detail, body.Rejection); err == nil && rejection != nil {
+		return rejection
+	}
+	return &UnavailableError{fmt.Errorf("another server responded with %s", status)}
+}
+
+// IsRetryable reports whether repeating the request may succeed.
+func IsRetryable(err error) bool {
+	if _, unavailable := errors.AsType[*UnavailableError](err); unavailable {
+		return true
+	}
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	if !ok {
+		return false
+	}
+	switch rejection.Type {
+	case reflex.Busy, reflex.RateLimited:
+		return true
+	case reflex.Unauthorized: // the relay restarted and has a new token
+		return true
+	default:
+		return false
+	}
+}
+
+// Retry calls do with exponential backoff until it succeeds, fails permanently, or ctx is
+// canceled. It reports an outage and the recovery once each.
+func (c *Client) Retry(ctx context.Context, do func() error) error {
+	reported := false
+	for backoff := MinBackoff; ; backoff = min(2*backoff, maxBackoff) {
+		err := do()
+		switch {
+		case err == nil || !IsRetryable(err):
+			if reported && err == nil {
+				fmt.Fprintln(c.Stderr, "hearth: reconnected to the relay")
+			}
+			return err
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case !reported && backoff > MinBackoff: // do not report a single failure
+			reported = true
+			fmt.Fprintf(c.Stderr, "hearth: %v; retrying\n", err)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(backoff):
+		}
+	}
+}
+
+// StreamPath returns the API path of a resource of a stream.
+func StreamPath(stream, resource string) string {
+	return "/streams/" + url.PathEscape(stream) + "/" + resource
+}
+
+// UserError converts a rejection to a user-facing error: its validation errors or its
+// message, with a hint if there is one. Other errors are returned unchanged.
+func UserError(err error) error {
+	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	if !ok {
+		return err
+	}
+	text := rejection.Message
+	if len(rejection.Errors) > 0 {
+		var details []string
+		for _, detail := range rejection.Errors {
+			details = append(details, detail.Error())
+		}
+		text = strings.Join(details, "\n        ")
+	}
+	err = errors.New(text)
+	switch rejection.Type {
+	case reflex.InvalidState:
+		return terminal.WithHint(err, `publish to another stream; "hearth streams" lists them`)
+	case reflex.StorageFull:
+		return terminal.WithHint(err, `free up disk space on the relay; "hearth status" shows how much is left`)
+	default:
+		return err
+	}
+}
+
+// DecodeResponse decodes a JSON response body.
+func DecodeResponse(data []byte, into any) error {
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("invalid response from the relay: %w", err)
+	}
+	return nil
+}
+
+// LinkParam returns a query parameter of the Link header (RFC 8288) with the given
+// relation, or "" if there is none.
+func LinkParam(header http.Header, relation, parameter string) string {
+	for _, link := range header.Values("Link") {
+		target, params, _ := strings.Cut(link, ">")
+		if strings.Contains(params, `rel="`+relation+`"`) {
+			if u, err := url.Parse(strings.TrimPrefix(target, "<")); err == nil {
+				return u.Query().Get(parameter)
+			}
+		}
+	}
+	return ""
+}

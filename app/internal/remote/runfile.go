@@ -1,0 +1,59 @@
+package remote
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"hearth/app/internal/fileutil"
+	"hearth/app/internal/terminal"
+)
+
+// RunFileName is the name of the run file in the data folder.
+const RunFileName = "run.json"
+
+// RunFile tells commands how to reach the relay running on a data folder. After a crash
+// it is stale: its address does not respond or rejects the token.
+type RunFile struct {
+	Name    string    `json:"name"`
+	Open    bool      `json:"open"` // open to the network
+	URL     string    `json:"url"`  // loopback URL
+	URLs    []string  `json:"urls"` // all URLs
+	PID     int       `json:"pid"`
+	Token   string    `json:"token"` // owner token, valid until the relay stops
+	Started time.Time `json:"started"`
+	Window  bool      `json:"window"` // whether the process shows a window
+}
+
+// ReadRunFile reads a data folder's run file. It returns nil if there is none.
+func ReadRunFile(folder string) (*RunFile, error) {
+	var r RunFile
+	err := fileutil.ReadJSON(folder, RunFileName, &r)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, nil
+	case errors.Is(err, fs.ErrPermission):
+		return nil, terminal.WithHint(
+			fmt.Errorf("the relay on %s belongs to another user: %w", folder, err),
+			"run the command as that user (or with sudo), or choose another data folder with --data",
+		)
+	case err != nil:
+		return nil, fmt.Errorf("read the run file: %w", err)
+	}
+	return &r, nil
+}
+
+// Write atomically replaces the run file of a data folder.
+func (r RunFile) Write(folder string) error {
+	if err := fileutil.WriteJSON(folder, RunFileName, r); err != nil {
+		return fmt.Errorf("write the run file: %w", err)
+	}
+	return nil
+}
+
+// RemoveRunFile deletes the run file of a data folder, if there is one.
+func RemoveRunFile(folder string) error {
+	return fileutil.Remove(filepath.Join(folder, RunFileName))
+}

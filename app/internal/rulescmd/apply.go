@@ -1,0 +1,253 @@
+package rulescmd
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// applyFlags implements both "rules apply" and "schedules apply".
+type applyFlags struct {
+	clientFlags
+	Files  []string `arg:"" name:"file" help:"Files to apply, or - for standard input."`
+	Stream string   `help:"Stream for definitions that do not specify one." placeholder:"STREAM"`
+	DryRun bool     `help:"Show the changes without applying them."`
+	JSON   bool     `help:"Print JSON."`
+}
+
+type rulesApplyCommand struct{ applyFlags }
+
+// Help returns the detailed help text.
+func (rulesApplyCommand) Help() string {
+	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
+
+A file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists. All files are validated first, and nothing is applied if one is invalid.
+
+A rule whose condition or scope changed restarts at the end of its streams.
+
+Examples:
+
+  hearth rules apply door.yaml --stream house
+  hearth rules apply --dry-run rules/*.yaml
+  hearth rules show "restless door" | sed 's/PT10M/PT5M/' | hearth rules apply -`
+}
+
+// Values of planStep.Action.
+const (
+	installed = "installed"
+	updated   = "updated"
+	unchanged = "unchanged"
+)
+
+// planStep is the planned or applied change to one rule or schedule.
+type planStep struct {
+	Kind    string   `json:"kind"`
+	Name    string   `json:"name"`
+	Action  string   `json:"did"`
+	Changed []string `json:"changed,omitempty"` // top-level fields that differ
+	Reset   bool     `json:"anew,omitempty"`    // the rule's state is reset
+	Version uint64   `json:"version,omitempty"` // rules only
+
+	apply func(ctx context.Context, r *client) error
+}
+
+// Run applies the definitions in the files.
+func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
+	all, err := c.loadDefinitions(c.Files, c.Stream)
+	if _, invalid := errors.AsType[terminal.ErrorList](err); invalid {
+		return terminal.WithHint(err, "nothing was changed")
+	}
+	if err != nil {
+		return err
+	}
+	return c.withClient(ctx, func(relay *client) error {
+		plan, err := relay.plan(ctx, all)
+		if err != nil {
+			return err
+		}
+		if !c.DryRun {
+			for i, a := range plan {
+				if a.apply == nil {
+					continue
+				}
+				if err := a.apply(ctx, relay); err != nil {
+					return errors.Join(c.printPlan(out, plan[:i]), all[i].rejectionError(err))
+				}
+			}
+		}
+		return c.printPlan(out, plan)
+	})
+}
+
+// plan compares the definitions with those on the relay and returns a step for each.
+func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error) {
+	known, err := r.existing(ctx)
+	if err != nil {
+		return nil, err
+	}
+	plan := make([]*planStep, len(all))
+	var errs terminal.ErrorList
+	for i, def := range all {
+		before := known[def.kind()+" "+def.name]
+		if err := def.resolveStreams(before); err != nil {
+			errs = append(errs, def.errorAt([]string{"streams"}, err))
+			continue
+		}
+		if plan[i], err = def.compare(before); err != nil {
+			return nil, err
+		}
+	}
+	if len(errs) > 0 {
+		return nil, terminal.WithHint(errs, "nothing was changed")
+	}
+	return plan, nil
+}
+
+// existing returns the relay's rules and schedules, keyed by "kind name".
+func (r *client) existing(ctx context.Context) (map[string]json.RawMessage, error) {
+	var list []json.RawMessage
+	if _, err := r.get(ctx, "/rules", &list); err != nil {
+		return nil, err
+	}
+	var schedules []reflex.ScheduleStatus
+	if _, err := r.get(ctx, "/schedules", &schedules); err != nil {
+		return nil, err
+	}
+	known := make(map[string]json.RawMessage, len(list)+len(schedules))
+	add := func(kind string, text json.RawMessage) error {
+		var head ruleHead
+		err := remote.DecodeResponse(text, &head)
+		known[kind+" "+head.Name] = text
+		return err
+	}
+	for _, text := range list {
+		if err := add("rule", text); err != nil {
+			return nil, err
+		}
+	}
+	for _, s := range schedules {
+		if err := add("schedule", s.Schedule); err != nil {
+			return nil, err
+		}
+	}
+	return known, nil
+}
+
+// resolveStreams defaults the streams to those of the existing definition.
+func (def *definition) resolveStreams(before json.RawMessage) error {
+	streams := &def.rule.Streams
+	if def.Schedule {
+		streams = &def.schedule.Streams
+	}
+	if *streams != nil {
+		return nil
+	}
+	if before == nil {
+		return errNoStreams
+	}
+	var head ruleHead
+	err := json.Unmarshal(before, &head)
+	*streams = head.Streams
+	return err
+}
+
+// compare returns the step that replaces before, which is nil for a new definition.
+func (def *definition) compare(before json.RawMessage) (*planStep, error) {
+	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged}
+	text, err := def.marshal()
+	if err != nil || bytes.Equal(text, before) {
+		return step, err
+	}
+	if before == nil {
+		step.Action = installed
+	} else {
+		step.Action = updated
+		if step.Changed, err = changedFields(before, text); err != nil {
+			return nil, err
+		}
+	}
+	if def.Schedule {
+		step.apply = func(ctx context.Context, r *client) error {
+			put := reflex.PutSchedule{Type: "put_schedule", Schedule: text}
+			return r.sendCommand(ctx, def.schedule.Streams[0], put, new(reflex.ScheduleOutcome))
+		}
+		return step, nil
+	}
+	if before == nil {
+		step.apply = func(ctx context.Context, r *client) error {
+			var result reflex.RuleVersionOutcome
+			err := r.sendCommand(ctx, def.rule.Streams[0], reflex.InstallRule{Type: "install_rule", Rule: text}, &result)
+			step.Version = result.Version
+			return err
+		}
+		return step, nil
+	}
+	old, err := rules.Parse(before)
+	if err != nil {
+		return nil, err
+	}
+	step.Reset = old.Definition() != def.rule.Definition()
+	step.apply = func(ctx context.Context, r *client) error {
+		result, err := r.update(ctx, def.rule, 0)
+		step.Version = result.Version
+		return err
+	}
+	return step, nil
+}
+
+// marshal returns the definition with its defaults, as the relay stores it.
+func (def *definition) marshal() ([]byte, error) {
+	if def.Schedule {
+		return def.schedule.MarshalJSON()
+	}
+	return def.rule.MarshalJSON()
+}
+
+// changedFields returns the names of the members of b that differ from those of a.
+func changedFields(a, b []byte) (names []string, err error) {
+	var before, after map[string]json.RawMessage
+	if err := errors.Join(json.Unmarshal(a, &before), json.Unmarshal(b, &after)); err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if !bytes.Equal(before[name], after[name]) {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+// printPlan prints the applied steps or, in a dry run, the planned ones.
+func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
+	if c.JSON {
+		return terminal.PrintJSON(out, plan)
+	}
+	t := terminal.NewTable(out)
+	for _, a := range plan {
+		action := a.Action
+		if c.DryRun && action != unchanged {
+			action = "would be " + action
+		}
+		var notes []string
+		if len(a.Changed) > 0 {
+			notes = append(notes, "changes "+strings.Join(a.Changed, ", "))
+		}
+		if a.Reset {
+			notes = append(notes, "resets state")
+		}
+		line := strings.Join([]string{action, a.Kind, terminal.Printable(a.Name), strings.Join(notes, "; ")}, "\t")
+		fmt.Fprintln(t, strings.TrimSuffix(line, "\t"))
+	}
+	return t.Flush()
+}

@@ -1,0 +1,147 @@
+package rulescmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// ruleNames holds the arguments of commands that act on several rules.
+type ruleNames struct {
+	clientFlags
+	Names []string `arg:"" name:"name" help:"Rule names."`
+}
+
+// each calls do for each rule and stops at the first error.
+func (c ruleNames) each(ctx context.Context, do func(r *client, name string) error) error {
+	return c.withClient(ctx, func(relay *client) error {
+		for _, name := range c.Names {
+			if err := do(relay, name); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// setEnabled enables or disables the rules.
+func (c ruleNames) setEnabled(ctx context.Context, out io.Writer, on bool) error {
+	return c.each(ctx, func(r *client, name string) error {
+		latest, err := r.activeRule(ctx, name)
+		if err != nil {
+			return err
+		}
+		if latest.head.Enabled != on {
+			rule, err := rules.Parse(latest.Rule)
+			if err != nil {
+				return err
+			}
+			rule.Enabled = on
+			if _, err := r.update(ctx, rule, latest.Version); err != nil {
+				return err
+			}
+		}
+		_, err = fmt.Fprintf(out, "%s is %s\n", terminal.Printable(name), onOff(on))
+		return err
+	})
+}
+
+// activeRule returns the latest version of a rule, or an error if it is archived.
+func (r *client) activeRule(ctx context.Context, name string) (ruleVersion, error) {
+	latest, err := r.rule(ctx, name)
+	if err == nil && latest.Archived {
+		err = terminal.WithHint(fmt.Errorf("rule %q is archived", name), `print it with "hearth rules show" and reinstall it with "hearth rules apply"`)
+	}
+	return latest, err
+}
+
+// update stores a new version of a rule. A nonzero version must still be the latest.
+func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (result reflex.RuleVersionOutcome, err error) {
+	text, err := json.Marshal(rule)
+	if err != nil {
+		return result, err
+	}
+	err = r.sendCommand(ctx, rule.Streams[0], reflex.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &result)
+	return result, err
+}
+
+type rulesEnableCommand struct{ ruleNames }
+
+// Run enables the rules.
+func (c rulesEnableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.setEnabled(ctx, out, true)
+}
+
+type rulesDisableCommand struct{ ruleNames }
+
+// Run disables the rules.
+func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.setEnabled(ctx, out, false)
+}
+
+type rulesArchiveCommand struct {
+	ruleNames
+	Reason string `help:"Reason to record in the rule's history." placeholder:"TEXT"`
+}
+
+// Run archives rules.
+func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, func(r *client, name string) error {
+		result, err := r.activeRule(ctx, name)
+		if err != nil {
+			return err
+		}
+		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
+		if err := r.sendCommand(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(out, "%s is archived\n", terminal.Printable(name))
+		return err
+	})
+}
+
+type rulesReplayCommand struct {
+	automationFlags
+	Name   string `arg:"" help:"Rule name."`
+	From   uint64 `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ"`
+	Refire bool   `help:"Fire again for every match and rerun the actions."`
+}
+
+// Help returns the detailed help text.
+func (rulesReplayCommand) Help() string {
+	return `Re-evaluates the stream to rebuild the rule's state without firing. With --refire, every match fires and its action runs again.
+
+Examples:
+
+  hearth rules replay "restless door"
+  hearth rules replay "restless door" --stream house --from 1200 --refire`
+}
+
+// Run replays a stream through a rule.
+func (c rulesReplayCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.withClient(ctx, func(relay *client) error {
+		stream, err := c.singleStream(ctx, relay, c.Name)
+		if err != nil {
+			return err
+		}
+		replay := reflex.ReplayRule{Type: "replay_rule", Rule: c.Name, FromSeq: c.From, Mode: reflex.Rebuild}
+		if c.Refire {
+			replay.Mode = reflex.Refire
+		}
+		var result reflex.RuleOutcome
+		if err := relay.sendCommand(ctx, stream, replay, &result); err != nil {
+			return err
+		}
+		what := fmt.Sprintf("nothing fires up to %d", result.Progress.SilentThrough)
+		if c.Refire {
+			what = "matches fire again"
+		}
+		_, err = fmt.Fprintf(out, "%s is replaying %s after position %d; %s\n", terminal.Printable(c.Name), stream, result.Progress.Cursor, what)
+		return err
+	})
+}

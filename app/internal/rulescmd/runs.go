@@ -1,0 +1,213 @@
+package rulescmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+)
+
+// Runs is the "hearth runs" command group.
+type Runs struct {
+	List   runsListCommand   `cmd:"" help:"List runs, newest first."`
+	Show   runsShowCommand   `cmd:"" help:"Print a run with its attempts."`
+	Retry  runsRetryCommand  `cmd:"" help:"Retry runs now."`
+	Skip   runsSkipCommand   `cmd:"" help:"Skip runs, unblocking later runs in the same scope."`
+	Cancel runsCancelCommand `cmd:"" help:"Cancel waiting or running runs."`
+}
+
+// Help returns the detailed help text.
+func (Runs) Help() string {
+	return `Each time a rule fires, it starts a run. The run is retried until it succeeds, or until it fails permanently and becomes a dead letter.
+
+Examples:
+
+  hearth runs list --status dead_lettered
+  hearth runs show fir_0123456789abcdef
+  hearth runs retry fir_0123456789abcdef
+  hearth runs retry --all --rule "restless door"
+  hearth runs retry --held                   # after a restore`
+}
+
+// runFilter holds the flags that select runs.
+type runFilter struct {
+	automationFlags
+	Rule   string   `help:"Only runs of this rule." placeholder:"RULE"`
+	Scope  string   `help:"Only runs in this scope (the value the rule groups events by)." placeholder:"VALUE"`
+	Status []string `help:"Only runs with this status: pending, running, retrying, succeeded, dead_lettered, skipped or cancelled; repeatable." placeholder:"STATUS"`
+	Held   bool     `help:"Only runs held after a restore, which wait to be retried or skipped."`
+}
+
+// streamRun is the --json form of a run.
+type streamRun struct {
+	Stream string `json:"stream_id"`
+	reflex.Run
+}
+
+// find returns up to limit matching runs, newest first.
+func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun, error) {
+	streams, err := f.streams(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	q := url.Values{"status": f.Status}
+	if f.Rule != "" {
+		q.Set("rule", f.Rule)
+	}
+	if f.Scope != "" {
+		q.Set("scope", f.Scope)
+	}
+	if f.Held {
+		q.Set("held", "true")
+	}
+	all := []streamRun{}
+	for _, stream := range streams {
+		q.Del("before")
+		list, err := listAll[reflex.Run](ctx, r, remote.StreamPath(stream, "runs"), q, limit)
+		if err != nil {
+			return nil, err
+		}
+		for _, run := range list {
+			all = append(all, streamRun{stream, run})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b streamRun) int { return b.CreatedAt.Compare(a.CreatedAt) })
+	return all[:min(len(all), limit)], nil
+}
+
+type runsListCommand struct {
+	runFilter
+	Limit uint `help:"Maximum number to list." default:"20"`
+	JSON  bool `help:"Print JSON."`
+}
+
+// Run lists runs.
+func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.withClient(ctx, func(relay *client) error {
+		list, err := c.find(ctx, relay, int(c.Limit))
+		if err != nil {
+			return err
+		}
+		const head = "RUN\tRULE\tSTREAM\tSCOPE\tFIRED\tSTATUS\tATTEMPTS\tERROR"
+		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run streamRun) {
+			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n",
+				terminal.Printable(run.ID), terminal.Printable(run.Rule), run.Stream, formatScope(run.ScopeKey),
+				terminal.FormatTime(run.CreatedAt), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))
+		})
+	})
+}
+
+// formatStatus returns a run's status and whether it is held.
+func formatStatus(run reflex.Run) string {
+	if run.Held {
+		return run.Status + ", held"
+	}
+	return run.Status
+}
+
+// maxErrorRunes limits the error column of a table.
+const maxErrorRunes = 80
+
+// truncateError shortens an optional error message for a table.
+func truncateError(text *string) string {
+	if text == nil {
+		return ""
+	}
+	runes := []rune(terminal.Printable(*text))
+	if len(runes) > maxErrorRunes {
+		return string(runes[:maxErrorRunes]) + "…"
+	}
+	return string(runes)
+}
+
+// findRun looks up a run by ID in the selected streams.
+func (f automationFlags) findRun(ctx context.Context, r *client, id string) (stream string, run reflex.Run, err error) {
+	streams, err := f.streams(ctx, r)
+	if err != nil {
+		return "", run, err
+	}
+	for _, stream := range streams {
+		_, err := r.get(ctx, remote.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
+		if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.NotFound && len(streams) > 1 {
+			continue
+		}
+		return stream, run, err
+	}
+	return "", run, &reflex.Rejection{Type: reflex.NotFound, Entity: "run", Message: fmt.Sprintf("run %q not found", id)}
+}
+
+type runsShowCommand struct {
+	automationFlags
+	ID         string `arg:"" help:"Run ID."`
+	Checkpoint bool   `help:"Print only the latest checkpoint."`
+	JSON       bool   `help:"Print JSON."`
+}
+
+// Run prints a run.
+func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.withClient(ctx, func(relay *client) error {
+		stream, run, err := c.findRun(ctx, relay, c.ID)
+		if err != nil {
+			return err
+		}
+		if c.Checkpoint {
+			if _, err := relay.get(ctx, remote.StreamPath(stream, "runs/"+url.PathEscape(c.ID)+"?checkpoint=whole"), &run); err != nil {
+				return err
+			}
+			if run.Checkpoint == nil {
+				return fmt.Errorf("run %s has no checkpoint", c.ID)
+			}
+			return terminal.PrintJSON(out, run.Checkpoint.State)
+		}
+		if c.JSON {
+			return terminal.PrintJSON(out, streamRun{stream, run})
+		}
+		return printRun(out, stream, run)
+	})
+}
+
+func printRun(out io.Writer, stream string, run reflex.Run) error {
+	t := terminal.NewTable(out)
+	fmt.Fprintf(t, "run\t%s\n", terminal.Printable(run.ID))
+	fmt.Fprintf(t, "rule\t%s\n", terminal.Printable(run.Rule))
+	fmt.Fprintf(t, "stream\t%s\n", stream)
+	fmt.Fprintf(t, "scope\t%s\n", formatScope(run.ScopeKey))
+	fmt.Fprintf(t, "fired\t%s at %d\n", terminal.FormatTime(run.CreatedAt), run.FiredSeq)
+	fmt.Fprintf(t, "matched\t%s\n", formatPositions(run.Matched))
+	fmt.Fprintf(t, "status\t%s\n", formatStatus(run))
+	if run.NextAttemptAt != nil {
+		fmt.Fprintf(t, "next attempt\t%s\n", terminal.FormatTime(*run.NextAttemptAt))
+	}
+	if run.Step != nil {
+		fmt.Fprintf(t, "last step\t%s\n", terminal.Printable(*run.Step))
+	}
+	if run.Reason != nil {
+		fmt.Fprintf(t, "reason\t%s\n", terminal.Printable(*run.Reason))
+	}
+	if run.Checkpoint != nil {
+		fmt.Fprintf(t, "checkpoint\t%s: %s\n", terminal.FormatSize(uint64(run.Checkpoint.Size)), terminal.Printable(run.Checkpoint.Summary))
+	}
+	if output := string(run.Output); output != "" && output != "null" {
+		fmt.Fprintf(t, "output\t%s\n", terminal.Printable(output))
+	}
+	if err := t.Flush(); err != nil || len(run.Attempts) == 0 {
+		return err
+	}
+	fmt.Fprintln(t, "\nATTEMPT\tSTARTED\tENDED\tERROR")
+	for _, a := range run.Attempts {
+		ended := "-"
+		if a.EndedAt != nil {
+			ended = terminal.FormatTime(*a.EndedAt)
+		}
+		message := cmp.Or(a.Error, a.Reason, new(string))
+		fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", a.Attempt, terminal.FormatTime(a.StartedAt), ended, terminal.Printable(*message))
+	}
+	return t.Flush()
+}

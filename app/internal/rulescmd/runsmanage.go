@@ -1,0 +1,120 @@
+package rulescmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+// runSelection holds the arguments of commands that act on several runs.
+type runSelection struct {
+	runFilter
+	All bool     `help:"Select all dead-lettered runs; for cancel, also waiting and running ones."`
+	IDs []string `arg:"" optional:"" name:"id" help:"Run IDs; omit with --all, --status or --held."`
+}
+
+// maxSelected limits one bulk command. Only a long-neglected backlog is larger.
+const maxSelected = 100_000
+
+// check rejects an empty or ambiguous selection.
+func (c runSelection) check() error {
+	switch {
+	case c.All && len(c.IDs) > 0:
+		return errors.New("specify run IDs or --all, not both")
+	case len(c.IDs) == 0 && !c.All && len(c.Status) == 0 && !c.Held:
+		return terminal.WithHint(
+			errors.New("no runs specified"),
+			`pass IDs from "hearth runs list", or use --all, --status or --held`,
+		)
+	}
+	return nil
+}
+
+// selected returns the runs given by ID and records missing ones in result. Without IDs
+// it returns the runs that match the flags, in processing order.
+func (c runSelection) selected(ctx context.Context, r *client, command any, result *bulkResult) (runs []streamRun, err error) {
+	for _, id := range c.IDs {
+		stream, run, err := c.findRun(ctx, r, id)
+		if err == nil {
+			runs = append(runs, streamRun{stream, run})
+		} else if err := result.record(id, err); err != nil {
+			return nil, err
+		}
+	}
+	if len(c.IDs) > 0 {
+		return runs, nil
+	}
+	if c.All && len(c.Status) == 0 && !c.Held {
+		c.Status = []string{store.DeadLettered.String()}
+		if _, cancel := command.(reflex.CancelRun); cancel {
+			c.Status = append(c.Status, store.Pending.String(), store.Running.String(), store.Retrying.String())
+		}
+	}
+	runs, err = c.find(ctx, r, maxSelected)
+	if _, retry := command.(reflex.RetryRun); retry {
+		slices.Reverse(runs) // oldest first; skip and cancel go newest first, so that no blocked run starts
+	}
+	return runs, err
+}
+
+// each sends a command for each run. A rejection does not stop the remaining ones.
+func (c runSelection) each(ctx context.Context, out io.Writer, command func(id string) any) error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	return c.withClient(ctx, func(relay *client) error {
+		result := bulkResult{singular: "run", plural: "runs"}
+		runs, err := c.selected(ctx, relay, command(""), &result)
+		if err != nil {
+			return err
+		}
+		if len(runs)+len(c.IDs) == 0 {
+			_, err := fmt.Fprintln(out, c.emptyMessage("matching runs"))
+			return err
+		}
+		for _, run := range runs {
+			var outcome reflex.RunOutcome
+			err := relay.sendCommand(ctx, run.Stream, command(run.ID), &outcome)
+			if err == nil {
+				fmt.Fprintf(out, "%s %s is %s\n", terminal.Printable(run.ID), terminal.Printable(run.Rule), outcome.Run.Status)
+			}
+			if err := result.record(run.ID, err); err != nil {
+				return result.finish(out, err)
+			}
+		}
+		return result.finish(out, nil)
+	})
+}
+
+type runsRetryCommand struct{ runSelection }
+
+// Run retries the selected runs.
+func (c runsRetryCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, out, func(id string) any { return reflex.RetryRun{Type: "retry_run", RunID: id} })
+}
+
+type runsSkipCommand struct {
+	runSelection
+	Reason string `help:"Reason to record with the runs." placeholder:"TEXT"`
+}
+
+// Run skips the selected runs.
+func (c runsSkipCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, out, func(id string) any { return reflex.SkipRun{Type: "skip_run", RunID: id, Reason: c.Reason} })
+}
+
+type runsCancelCommand struct {
+	runSelection
+	Reason string `help:"Reason to record with the runs." placeholder:"TEXT"`
+}
+
+// Run cancels the selected runs.
+func (c runsCancelCommand) Run(ctx context.Context, out io.Writer) error {
+	return c.each(ctx, out, func(id string) any { return reflex.CancelRun{Type: "cancel_run", RunID: id, Reason: c.Reason} })
+}

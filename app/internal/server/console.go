@@ -1,0 +1,107 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"hearth/app/internal/config"
+	"hearth/relay/console"
+)
+
+// Overview returns the relay's overview with its current name and URLs.
+func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
+	o, err := srv.Relay.Overview(ctx)
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	o.Name, o.Open = srv.run.Name, srv.run.Open
+	o.URLs = slices.Clone(srv.run.URLs)
+	return o, err
+}
+
+// Neighbourhood returns the announcement status and the discovered relays.
+func (srv *Server) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+	return srv.node.Status(), nil
+}
+
+// Changes subscribes to changes in the relay, the network and the settings.
+func (srv *Server) Changes() (changed <-chan struct{}, stop func()) {
+	return srv.changes.subscribe()
+}
+
+// Settings returns the effective settings.
+func (srv *Server) Settings(context.Context) (console.Values, error) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	return srv.desktopValues(srv.settings.Values()), nil
+}
+
+// Change saves and applies new settings. On error it restores the previous ones.
+func (srv *Server) Change(ctx context.Context, change console.Change) (string, error) {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	if srv.stopping {
+		return "", errors.New("cannot change settings while the relay is stopping")
+	}
+	before := srv.settings
+	after, err := before.With(change)
+	if err != nil {
+		return "", err
+	}
+	if err := after.Saved.Write(after.Folder.Value); err != nil {
+		return "", err
+	}
+	summary, err := srv.applyChange(ctx, change, after)
+	if err != nil {
+		srv.relay.TellHappenings(before.SystemEvents())
+		srv.relay.KeepRuns(before.Saved.Automations.Options().Runs)
+		if change.BackupChange != (console.BackupChange{}) {
+			err = errors.Join(err, srv.relay.PlanBackups(before.BackupPlan(), false))
+		}
+		return "", errors.Join(err, before.Saved.Write(before.Folder.Value))
+	}
+	srv.changes.send()
+	return summary, nil
+}
+
+// applyChange applies change, which after already includes, and returns a summary. The
+// caller must hold srv.mu.
+func (srv *Server) applyChange(ctx context.Context, change console.Change, after config.Settings) (string, error) {
+	if change.BackupChange != (console.BackupChange{}) {
+		plan := after.BackupPlan()
+		if err := srv.relay.PlanBackups(plan, change.BackupFolder != nil); err != nil {
+			return "", err
+		}
+		change.BackupChange = console.BackupChange{}
+		if change == (console.Change{}) {
+			srv.settings = after
+			return config.BackupSummary(plan), nil
+		}
+	}
+	if change.Untold != nil {
+		srv.relay.TellHappenings(after.SystemEvents())
+		change.Untold = nil
+		if change == (console.Change{}) {
+			srv.settings = after
+			return config.MutedEventsSummary(after.Values().Untold.Value), nil
+		}
+	}
+	if change.RunChange != (console.RunChange{}) {
+		srv.relay.KeepRuns(after.Saved.Automations.Options().Runs)
+		change.RunChange = console.RunChange{}
+		if change == (console.Change{}) {
+			srv.settings = after
+			return config.RunSummary(after.Values().RunValues), nil
+		}
+	}
+	desktop := change.DesktopChange
+	change.DesktopChange = console.DesktopChange{}
+	if change != (console.Change{}) {
+		summary, err := srv.applyNetwork(ctx, after)
+		if err != nil || desktop == (console.DesktopChange{}) {
+			return summary, err
+		}
+	}
+	srv.settings = after
+	return srv.changeDesktop(desktop)
+}

@@ -1,0 +1,104 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/terminal"
+	"hearth/discovery"
+)
+
+// listen listens on p. For a specific network address it also listens on loopback at the
+// same port, for the command line and local apps. On error nothing stays open.
+func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
+	first, err := listenAt(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	if p.IsLoopback() || p.IsWildcard() {
+		return []net.Listener{first}, nil
+	}
+	second, err := listenAt(ctx, config.ListenAddr{Addr: config.Loopback, Port: config.ListenerAddr(first).Port})
+	if err != nil {
+		return nil, errors.Join(err, first.Close())
+	}
+	return []net.Listener{first, second}, nil
+}
+
+func listenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
+	var config net.ListenConfig
+	l, err := config.Listen(ctx, "tcp", p.String())
+	if errors.Is(err, errAddrInUse) {
+		return nil, &portInUseError{addr: p, owner: portOwner(p.Port), err: err}
+	}
+	if err != nil {
+		return nil, terminal.WithHint(
+			fmt.Errorf("cannot listen on %s: %w", p, err),
+			"use --listen HOST:PORT with an address of this machine and a port above 1023",
+		)
+	}
+	return l, nil
+}
+
+// portInUseError reports that another process is listening on the port.
+type portInUseError struct {
+	addr  config.ListenAddr
+	owner string // "name (process 12)", or empty if unknown
+	err   error
+}
+
+func (e *portInUseError) Error() string {
+	if e.owner == "" {
+		return fmt.Sprintf("port %d is in use by another program", e.addr.Port)
+	}
+	return fmt.Sprintf("port %d is in use by %s", e.addr.Port, e.owner)
+}
+
+func (e *portInUseError) Unwrap() error { return e.err }
+
+// Hint suggests a fix.
+func (e *portInUseError) Hint() string {
+	return "stop that program, or choose another port with --port PORT; port 0 picks a free one"
+}
+
+// clientURLs returns the URLs that reach addrs, with loopback last. They match the
+// announcement: the advertised addresses if set, or else the current addresses of the
+// interfaces that o selects.
+func clientURLs(addrs []config.ListenAddr, advertised []string, o discovery.Options) []string {
+	var external, local []string
+	for _, p := range addrs {
+		if p.IsLoopback() {
+			local = append(local, p.URL())
+			continue
+		}
+		for _, addr := range externalAddrs(p, advertised, o) {
+			external = append(external, config.ListenAddr{Addr: addr, Port: p.Port}.URL())
+		}
+		if p.IsWildcard() {
+			local = append(local, config.ListenAddr{Addr: config.Loopback, Port: p.Port}.URL())
+		}
+	}
+	return append(external, local...)
+}
+
+// externalAddrs returns the addresses at which other machines reach p.
+func externalAddrs(p config.ListenAddr, advertised []string, o discovery.Options) (addrs []netip.Addr) {
+	for _, text := range advertised {
+		if addr, err := netip.ParseAddr(text); err == nil { // validated with the settings
+			addrs = append(addrs, addr)
+		}
+	}
+	switch {
+	case len(addrs) > 0:
+		return addrs
+	case !p.IsWildcard():
+		return []netip.Addr{p.Addr}
+	default:
+		return slices.DeleteFunc(discovery.Addresses(o), func(a netip.Addr) bool { return p.Addr.Is4() && !a.Is4() })
+	}
+}

@@ -1,0 +1,128 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+
+	"hearth/app/internal/wake"
+	"hearth/relay/console"
+)
+
+const (
+	// maxLogLines is the number of lines kept for the window: hours of normal operation,
+	// or enough context for a failure.
+	maxLogLines = 1000
+
+	// maxLogLineBytes limits one line. The longest lines are stack traces, whose ends
+	// matter least.
+	maxLogLineBytes = 8 << 10
+)
+
+// logBuffer keeps the most recent log lines and holds the current log level.
+type logBuffer struct {
+	level   slog.LevelVar
+	changed chan struct{} // signaled after a line is added
+
+	mu    sync.Mutex
+	lines []console.LogLine // ring buffer; when full, the oldest line is at next
+	next  int
+	count uint64
+}
+
+// NewLogBuffer returns an empty buffer with the given log level.
+func NewLogBuffer(level slog.Level) *logBuffer {
+	b := &logBuffer{changed: make(chan struct{}, 1)}
+	b.level.Set(level)
+	return b
+}
+
+// Logger returns a logger that writes to both out and the buffer.
+func (b *logBuffer) Logger(out io.Writer) *slog.Logger {
+	text := new(bytes.Buffer)
+	return slog.New(&teeHandler{
+		logs: b, mu: new(sync.Mutex), text: text,
+		output:    slog.NewTextHandler(out, &slog.HandlerOptions{Level: &b.level}),
+		formatter: slog.NewTextHandler(text, &slog.HandlerOptions{Level: &b.level, ReplaceAttr: attrsOnly}),
+	})
+}
+
+// recent returns the buffered lines, oldest first.
+func (b *logBuffer) recent() []console.LogLine {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Concat(b.lines[b.next:], b.lines[:b.next])
+}
+
+func (b *logBuffer) add(line console.LogLine) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.count++
+	line.Number = b.count
+	if len(b.lines) < maxLogLines {
+		b.lines = append(b.lines, line)
+	} else {
+		b.lines[b.next] = line
+		b.next = (b.next + 1) % maxLogLines
+	}
+	wake.Send(b.changed)
+}
+
+// teeHandler sends records to an output handler and a LogBuffer.
+type teeHandler struct {
+	logs              *logBuffer
+	output, formatter slog.Handler
+
+	mu   *sync.Mutex // guards text; shared with derived handlers
+	text *bytes.Buffer
+}
+
+// Enabled implements [slog.Handler].
+func (h *teeHandler) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= h.logs.level.Level()
+}
+
+// Handle implements [slog.Handler].
+func (h *teeHandler) Handle(ctx context.Context, r slog.Record) error {
+	h.logs.add(console.LogLine{Time: r.Time, Level: r.Level, Text: h.format(ctx, r)})
+	return h.output.Handle(ctx, r)
+}
+
+// format renders a record without its time and level.
+func (h *teeHandler) format(ctx context.Context, r slog.Record) string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.text.Reset()
+	_ = h.formatter.Handle(ctx, r) // writing to a bytes.Buffer cannot fail
+	line := strings.TrimSpace(r.Message + " " + strings.TrimSpace(h.text.String()))
+	if len(line) > maxLogLineBytes {
+		line = strings.ToValidUTF8(line[:maxLogLineBytes], "") + "…"
+	}
+	return strings.ToValidUTF8(line, "\uFFFD")
+}
+
+// WithAttrs implements [slog.Handler].
+func (h *teeHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	clone := *h
+	clone.output, clone.formatter = h.output.WithAttrs(attrs), h.formatter.WithAttrs(attrs)
+	return &clone
+}
+
+// WithGroup implements [slog.Handler].
+func (h *teeHandler) WithGroup(name string) slog.Handler {
+	clone := *h
+	clone.output, clone.formatter = h.output.WithGroup(name), h.formatter.WithGroup(name)
+	return &clone
+}
+
+// attrsOnly drops the built-in time, level and message attributes.
+func attrsOnly(groups []string, a slog.Attr) slog.Attr {
+	if len(groups) == 0 && (a.Key == slog.TimeKey || a.Key == slog.LevelKey || a.Key == slog.MessageKey) {
+		return slog.Attr{}
+	}
+	return a
+}

@@ -1,0 +1,113 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"hearth/app/internal/config"
+	"hearth/relay/console"
+)
+
+const (
+	// probeTimeout limits a health check. A LAN round trip takes a few milliseconds.
+	probeTimeout = 2 * time.Second
+
+	// maxAddressBytes limits a typed address: the longest host name (RFC 1035, section
+	// 2.3.4) plus scheme and port.
+	maxAddressBytes = 300
+
+	// healthy is the /health response of a working relay. unhealthy is the prefix of the
+	// response of a degraded one.
+	healthy   = "ok"
+	unhealthy = "not ok"
+)
+
+// Ask checks whether a relay responds at an address that the user typed.
+func (srv *Server) Ask(ctx context.Context, address string) (console.Check, error) {
+	baseURL, err := parseAddress(address)
+	if err != nil {
+		return console.Check{
+			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: sentence(err),
+			Todo: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
+		}, nil
+	}
+	probeErr := checkHealth(ctx, baseURL)
+	if ctx.Err() != nil {
+		return console.Check{}, ctx.Err()
+	}
+	if probeErr != nil {
+		return console.Check{
+			Title: baseURL, Outcome: console.OutcomeBad, Detail: sentence(probeErr),
+			Todo: "Check that Hearth is running there and open to the network, that both machines are on the same network, and that no firewall blocks the connection.",
+		}, nil
+	}
+	return console.Check{
+		Title: baseURL, Outcome: console.OutcomeGood,
+		Detail: "A relay responded. Apps can use this address even if discovery does not find it.",
+	}, nil
+}
+
+// parseAddress converts a typed address to a relay URL. Scheme and port are optional.
+func parseAddress(address string) (string, error) {
+	address = strings.TrimSpace(address)
+	invalid := fmt.Errorf("invalid relay address %.60q", address)
+	if len(address) > maxAddressBytes {
+		return "", invalid
+	}
+	if addr, err := netip.ParseAddr(address); err == nil {
+		return config.ListenAddr{Addr: addr, Port: config.DefaultPort}.URL(), nil
+	}
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
+	}
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "http" || u.User != nil || u.Hostname() == "" {
+		return "", invalid
+	}
+	if u.Port() == "" {
+		return config.URLPrefix + net.JoinHostPort(u.Hostname(), strconv.Itoa(config.DefaultPort)), nil
+	}
+	return config.URLPrefix + u.Host, nil
+}
+
+// checkHealth returns nil if a relay responds at baseURL.
+func checkHealth(ctx context.Context, baseURL string) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+"/health", http.NoBody)
+	if err != nil {
+		return err
+	}
+	client := &http.Client{
+		Transport:     &http.Transport{DisableKeepAlives: true}, // no proxy
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	response, err := client.Do(request)
+	if unknown, ok := errors.AsType[*net.DNSError](err); ok && unknown.IsNotFound {
+		return fmt.Errorf("unknown host %s", unknown.Name)
+	}
+	if err != nil {
+		return fmt.Errorf("no response: %w", errors.Unwrap(err))
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(response.Body, int64(len(unhealthy)))) // long enough for "ok" and a newline
+	if err == nil && string(body) == unhealthy {
+		return nil // degraded, but reachable
+	}
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("another server responded with %s", response.Status)
+	}
+	if err != nil || strings.TrimSpace(string(body)) != healthy {
+		return errors.New("the server at this address is not a relay")
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+
+	"hearth/app/internal/config"
+	"hearth/relay/console"
+)
+
+// applyNetwork applies the name and network settings and returns a summary. On error the
+// relay keeps its previous address. The caller must hold srv.mu.
+func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (string, error) {
+	before := srv.settings
+	prev, next := before.Values(), after.Values()
+	if to := after.ListenAddr(); to != before.ListenAddr() {
+		if to.Port == 0 && prev.Port == next.Port && len(srv.listeners) > 0 {
+			to.Port = config.ListenerAddr(srv.listeners[0]).Port // keep the port that clients already use
+		}
+		// While rebinding, accept remote clients only if both the old and the new
+		// settings allow them.
+		srv.relay.SetOpen(prev.Open.Value && next.Open.Value)
+		if err := srv.rebind(ctx, to); err != nil {
+			srv.relay.SetOpen(prev.Open.Value)
+			return "", err
+		}
+	}
+	srv.settings = after
+	srv.relay.SetOpen(next.Open.Value)
+	if err := srv.publishState(); err != nil {
+		// The change succeeded; only the command line sees stale data.
+		srv.log.Warn("cannot update the run file", "error", err)
+	}
+	return srv.networkSummary(prev, next), nil
+}
+
+// rebind moves the listeners to another address. The caller must hold srv.mu.
+func (srv *Server) rebind(ctx context.Context, to config.ListenAddr) error {
+	old := listenerAddrs(srv.listeners)
+	listeners, err := listen(ctx, to)
+	if err == nil {
+		srv.serve(listeners)
+		return nil
+	}
+	if !usesPort(old, to) {
+		return err
+	}
+	// The port is the same, so the old listeners must be closed before the new address
+	// can be bound. In-flight requests still complete.
+	closeAll(srv.listeners)
+	if listeners, err = listen(ctx, to); err == nil {
+		srv.serve(listeners)
+		return nil
+	}
+	restored, restoreErr := reopen(ctx, old)
+	srv.serve(restored)
+	if restoreErr != nil {
+		srv.fail(fmt.Errorf("cannot listen on the previous address again: %w", restoreErr))
+	}
+	return err
+}
+
+// usesPort reports whether one of the current addresses has the port of target.
+func usesPort(current []config.ListenAddr, target config.ListenAddr) bool {
+	for _, p := range current {
+		if p.Port == target.Port {
+			return true
+		}
+	}
+	return false
+}
+
+// reopen listens on as many of addrs as possible.
+func reopen(ctx context.Context, addrs []config.ListenAddr) (listeners []net.Listener, err error) {
+	for _, p := range addrs {
+		l, listenErr := listenAt(ctx, p)
+		if listenErr != nil {
+			err = errors.Join(err, listenErr)
+			continue
+		}
+		listeners = append(listeners, l)
+	}
+	return listeners, err
+}
+
+// networkSummary describes a change of the name or network settings.
+func (srv *Server) networkSummary(prev, next console.Values) string {
+	url := srv.run.URL
+	if len(srv.run.URLs) > 0 {
+		url = srv.run.URLs[0]
+	}
+	switch {
+	case next.Open.Value && !prev.Open.Value:
+		return "Everyone on this network can now reach the relay at " + url + "."
+	case prev.Open.Value && !next.Open.Value:
+		return "Only this machine can now reach the relay, at " + url + "."
+	case next.Port != prev.Port:
+		return "The relay now listens on " + url + "."
+	case next.Name != prev.Name:
+		return fmt.Sprintf("Relay renamed to %q.", next.Name.Value)
+	case !slices.Equal(next.Interfaces.Value, prev.Interfaces.Value) || !slices.Equal(next.Advertise.Value, prev.Advertise.Value):
+		return "Announcement settings updated."
+	default:
+		return "No changes."
+	}
+}

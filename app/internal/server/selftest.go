@@ -1,0 +1,223 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/mdns"
+	"hearth/app/internal/terminal"
+	"hearth/discovery"
+	"hearth/relay/console"
+)
+
+const (
+	// multicastWait is how long to wait for responses. Devices in power-saving mode
+	// respond about a second late.
+	multicastWait = 3 * time.Second
+)
+
+// SelfTest checks whether other machines can discover and reach the relay. If the relay
+// is closed to the network, that is the only result.
+func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
+	srv.mu.Lock()
+	isOpen, addrs := srv.run.Open, listenerAddrs(srv.listeners)
+	srv.mu.Unlock()
+	state := srv.node.Snapshot()
+	if !isOpen {
+		return []console.Check{{
+			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.Status.Quiet,
+			Todo: "Open the relay to the network in the settings, or start it with --open.",
+		}}, nil
+	}
+	port := addrs[0].Port
+	trials, probeErr := discovery.Try(ctx, multicastWait, state.Options)
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	state = srv.node.Snapshot() // pending announcements have finished by now
+	checks := multicastChecks(trials, probeErr)
+	checks = append(checks, announcedCheck(state.Status))
+	checks = append(checks, probeAnnounced(ctx, state.Status.Announced, port)...)
+	if len(state.OldAddrs) > 0 {
+		checks = append(checks, addressChangeCheck(state.OldAddrs))
+	}
+	client := srv.remoteClient(ctx, state)
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	return append(checks, firewallCheck(runtime.GOOS, port, client)), nil
+}
+
+// remoteClient returns the address of another machine on the LAN that has connected since
+// the relay started, or "".
+func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string {
+	activity, err := srv.Activity(ctx)
+	if err != nil {
+		return "" // treat as unknown
+	}
+	for _, d := range activity.Devices {
+		addr, err := netip.ParseAddr(d.Client)
+		if err == nil && discovery.Neighbour(addr, state.Options) && !slices.Contains(state.OldAddrs, d.Client) {
+			return d.Client
+		}
+	}
+	return ""
+}
+
+// multicastChecks reports whether multicast works on each interface and whether other
+// devices respond.
+func multicastChecks(trials []discovery.Trial, probeErr error) (checks []console.Check) {
+	if probeErr != nil {
+		return []console.Check{{
+			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),
+			Todo: "Connect this machine to the network that the other devices are on.",
+		}}
+	}
+	works, others := false, 0
+	for _, t := range trials {
+		check := console.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
+		switch {
+		case errors.Is(t.Err, discovery.ErrPortTaken):
+			check.Detail = "Another program has exclusive use of the discovery port (UDP 5353)."
+			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
+		case t.Err != nil:
+			check.Detail = sentence(t.Err)
+			check.Todo = "A firewall or VPN on this machine may block multicast. Try turning it off. Until then, enter the relay's address in your apps."
+		default:
+			works, others = true, others+len(t.Others)
+			check.Detail = "Multicast works on this interface."
+		}
+		checks = append(checks, check)
+	}
+	switch {
+	case !works: // no query was sent
+	case others > 0:
+		checks = append(checks, console.Check{
+			Title: "Other devices respond", Outcome: console.OutcomeGood,
+			Detail: "Received responses from " + terminal.Plural(uint64(others), "address", "addresses") + ".",
+		})
+	default:
+		checks = append(checks, console.Check{
+			Title: "Other devices respond", Outcome: console.OutcomeUnknown,
+			Detail: "No responses. Either no other device uses mDNS, or the network isolates its devices, as guest Wi-Fi does.",
+			Todo:   "If a device cannot find the relay, connect both to the same non-guest Wi-Fi and turn off “client isolation” in the router. Or enter the relay's address in your apps.",
+		})
+	}
+	return checks
+}
+
+// announcedCheck reports where the relay is announced.
+func announcedCheck(status console.Neighbourhood) console.Check {
+	check := console.Check{Title: "Announced on the network", Outcome: outcome(len(status.Announced) > 0)}
+	if len(status.Announced) == 0 {
+		check.Detail = status.Quiet
+		check.Todo = "Check the list of unused interfaces. Use --interface NAME to announce on one anyway."
+		return check
+	}
+	var where []string
+	for _, a := range status.Announced {
+		where = append(where, fmt.Sprintf("on %s as “%s” at %s", a.Interface, a.Instance, strings.Join(a.Addresses, ", ")))
+	}
+	check.Detail = "Announced " + strings.Join(where, "; ") + "."
+	return check
+}
+
+// probeAnnounced runs a health check against each announced address.
+func probeAnnounced(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
+	var addrs []config.ListenAddr
+	for _, a := range announced {
+		for _, text := range a.Addresses {
+			addr, err := netip.ParseAddr(text)
+			if err != nil {
+				continue // announced addresses are always valid
+			}
+			if !mdns.IsRoutable(addr) {
+				addr = addr.WithZone(a.Interface)
+			}
+			if p := (config.ListenAddr{Addr: addr, Port: port}); !slices.Contains(addrs, p) {
+				addrs = append(addrs, p)
+			}
+		}
+	}
+	local, err := net.InterfaceAddrs()
+	isLocal := func(addr netip.Addr) bool {
+		return err == nil && slices.ContainsFunc(local, func(a net.Addr) bool {
+			prefix, err := netip.ParsePrefix(a.String())
+			return err == nil && prefix.Addr() == addr.WithZone("")
+		})
+	}
+	checks := make([]console.Check, len(addrs))
+	var wg sync.WaitGroup
+	for i, p := range addrs {
+		wg.Go(func() { checks[i] = reachabilityCheck(p, isLocal(p.Addr), checkHealth(ctx, p.URL())) })
+	}
+	wg.Wait()
+	return checks
+}
+
+// reachabilityCheck reports the result of probing p. local is false if the address
+// belongs to another machine, such as a router.
+func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.Check {
+	check := console.Check{Title: "Reachable at " + p.String()}
+	switch {
+	case probeErr == nil:
+		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this machine."
+	case local:
+		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
+		check.Todo = "This is a local address, so a firewall on this machine is blocking it. Allow the relay's port."
+	default: // many routers do not support NAT loopback
+		check.Outcome, check.Detail = console.OutcomeUnknown, sentence(probeErr)+" It may still work from another device."
+		check.Todo = "This address belongs to another machine. Forward the port from that router or container host to this machine."
+	}
+	return check
+}
+
+// addressChangeCheck reports that the relay's address has changed.
+func addressChangeCheck(before []string) console.Check {
+	return console.Check{
+		Title: "Address unchanged", Outcome: console.OutcomeBad,
+		Detail: "This machine's address has changed. Previously: " + strings.Join(before, ", ") + ".",
+		Todo:   "Update devices that use the old address. Reserve a fixed address for this machine in your router.",
+	}
+}
+
+// firewallCheck reports whether a firewall may block clients. Reading its rules takes
+// privileges, so only a connection from a remote client proves that it does not.
+func firewallCheck(system string, port uint16, client string) console.Check {
+	check := console.Check{Title: "Firewall", Outcome: console.OutcomeUnknown}
+	f, ok := detectFirewall(system, os.DirFS("/"))
+	switch {
+	case client != "":
+		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
+	case ok:
+		check.Detail = "This machine uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
+		check.Todo, check.Command = f.rule(port)
+	default:
+		check.Detail = "No firewall was found on this machine, but no other device has connected yet."
+		check.Todo = "To check, open the relay's address followed by /health in a browser on another device. It should show “ok”."
+	}
+	return check
+}
+
+func outcome(good bool) console.Outcome {
+	if good {
+		return console.OutcomeGood
+	}
+	return console.OutcomeBad
+}
+
+// sentence formats an error as a capitalized sentence.
+func sentence(err error) string {
+	text := strings.ReplaceAll(err.Error(), "\n", "; ")
+	return strings.ToUpper(text[:1]) + strings.TrimSuffix(text[1:], ".") + "."
+}

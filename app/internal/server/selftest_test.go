@@ -1,0 +1,82 @@
+package server
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/app/internal/config"
+	"hearth/discovery"
+	"hearth/relay/console"
+)
+
+// Each interface gets a check. Responses are checked only if a query was sent.
+func TestMulticastChecks(t *testing.T) {
+	for name, test := range map[string]struct {
+		trials []discovery.Trial
+		failed error
+		want   map[string]console.Outcome
+	}{
+		"no network": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
+		"port in use": {
+			trials: []discovery.Trial{{Interface: "eth0", Err: discovery.ErrPortTaken}},
+			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
+		},
+		"one of two": {
+			trials: []discovery.Trial{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
+			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
+		},
+	} {
+		got := make(map[string]console.Outcome)
+		for _, c := range multicastChecks(test.trials, test.failed) {
+			got[c.Title] = c.Outcome
+			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
+				t.Errorf("%s: got %+v, want a detail, and advice only on failure", name, c)
+			}
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
+
+// A failed probe is an error for a local address and inconclusive for a router's.
+func TestReachabilityCheck(t *testing.T) {
+	failed := errors.New("no response")
+	for name, test := range map[string]struct {
+		local  bool
+		failed error
+		want   console.Outcome
+	}{
+		"local":           {true, nil, console.OutcomeGood},
+		"local, blocked":  {true, failed, console.OutcomeBad},
+		"router":          {false, nil, console.OutcomeGood},
+		"router, blocked": {false, failed, console.OutcomeUnknown},
+	} {
+		c := reachabilityCheck(config.ListenAddr{Addr: config.Loopback, Port: 2451}, test.local, test.failed)
+		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Todo == "") {
+			t.Errorf("%s: unexpected check %+v", name, c)
+		}
+	}
+}
+
+// The firewall check is inconclusive until another device connects.
+func TestFirewallCheck(t *testing.T) {
+	for name, test := range map[string]struct {
+		system, client string
+		want           console.Outcome
+		detail         string
+	}{
+		"firewall":            {"windows", "", console.OutcomeUnknown, "the Windows firewall"},
+		"no firewall":         {"plan9", "", console.OutcomeUnknown, "No firewall was found"},
+		"firewall and client": {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
+		"client only":         {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
+	} {
+		c := firewallCheck(test.system, 2451, test.client)
+		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
+			t.Errorf("%s: unexpected check %+v", name, c)
+		}
+	}
+}

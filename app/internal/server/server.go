@@ -1,0 +1,213 @@
+// Package server runs a relay with its listeners, announcement and live settings.
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+
+	"hearth/app/internal/autostart"
+	"hearth/app/internal/config"
+	"hearth/app/internal/mdns"
+	"hearth/app/internal/remote"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+// stopTimeout limits a graceful shutdown, so that the process exits within 5 s.
+const stopTimeout = 4 * time.Second
+
+// Server is a running relay with its listeners, mDNS announcement and settings. It
+// implements [console.Console].
+type Server struct {
+	console.Relay // Server adds the network and settings methods
+	console.Archives
+	console.Automations
+
+	relay      *relay.Relay
+	log        *slog.Logger
+	logs       *logBuffer
+	login      *autostart.Manager
+	node       *mdns.Node
+	changes    *broadcast
+	serveGroup sync.WaitGroup
+	watchGroup sync.WaitGroup
+	quit       chan struct{} // closed when shutdown starts
+	failed     chan error
+	close      func() error
+
+	mu        sync.Mutex // serializes changes
+	settings  config.Settings
+	listeners []net.Listener
+	run       remote.RunFile
+	stopping  bool // rejects further changes
+}
+
+var _ console.Console = (*Server)(nil)
+
+// Options configures [Start].
+type Options struct {
+	Version string
+	Logger  *slog.Logger
+	Logs    *logBuffer         // the buffer behind Logger; may be nil
+	Window  bool               // whether this process shows a window
+	Login   *autostart.Manager // may be nil
+}
+
+// Start opens the relay, listens, writes the run file and announces the relay if it is
+// open to the network. The caller must close the server.
+func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
+	// Keep running if the reader of the log exits.
+	signal.Ignore(syscall.SIGPIPE)
+	values := s.Values()
+	var n *mdns.Node // set before the relay serves requests
+	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
+		Name: values.Name.Value, Version: o.Version, Logger: o.Logger,
+		HostNames: func() []string { return n.Hosts() },
+		Hosts:     s.Saved.Hosts, Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
+		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: s.Saved.Automations.Options(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
+	srv := &Server{
+		Relay:       r.Console(),
+		Archives:    r.Archives(),
+		Automations: r.Automations(),
+		relay:       r,
+		log:         o.Logger,
+		logs:        o.Logs,
+		login:       o.Login,
+		node:        n,
+		changes:     newBroadcast(r.Console(), n, o.Logs),
+		quit:        make(chan struct{}),
+		failed:      make(chan error, 1),
+		settings:    s,
+		run:         remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
+	}
+	srv.close = sync.OnceValue(srv.stop)
+	// An existing run file was left by a crash.
+	if err := remote.RemoveRunFile(s.Folder.Value); err != nil {
+		return nil, errors.Join(err, srv.Close())
+	}
+	listeners, err := listen(ctx, s.ListenAddr())
+	if err != nil {
+		return nil, errors.Join(err, srv.Close())
+	}
+	r.SetOpen(values.Open.Value)
+	r.ShowOwner(srv)
+	srv.serve(listeners)
+	if err := srv.publishState(); err != nil {
+		return nil, errors.Join(err, srv.Close())
+	}
+	srv.watchGroup.Go(srv.watchAddresses)
+	return srv, nil
+}
+
+// Failed returns a channel that receives an error if the server cannot continue.
+func (srv *Server) Failed() <-chan error { return srv.failed }
+
+// Close stops the relay: it refuses new connections, withdraws the mDNS announcement,
+// answers pending long polls and checkpoints the database. Further calls wait for the
+// first one and return its result.
+func (srv *Server) Close() error { return srv.close() }
+
+func (srv *Server) stop() error {
+	close(srv.quit)
+	srv.watchGroup.Wait()
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	err := remote.RemoveRunFile(srv.settings.Folder.Value)
+	var withdrawal sync.WaitGroup
+	withdrawal.Go(func() { srv.node.Close() })
+	err = errors.Join(err, srv.relay.Shutdown(ctx))
+	withdrawal.Wait()
+	srv.serveGroup.Wait()
+	srv.changes.close()
+	return err
+}
+
+// State returns the current contents of the run file.
+func (srv *Server) State() remote.RunFile {
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	return srv.run
+}
+
+// serve starts serving on listeners and closes the previous ones. The caller must hold
+// srv.mu once srv is shared.
+func (srv *Server) serve(listeners []net.Listener) {
+	before := srv.listeners
+	srv.listeners = listeners
+	for _, l := range listeners {
+		srv.serveGroup.Go(func() {
+			if err := srv.relay.Serve(l); err != nil {
+				srv.fail(fmt.Errorf("stopped listening on %s: %w", config.ListenerAddr(l), err))
+			}
+		})
+	}
+	closeAll(before)
+}
+
+// fail reports a fatal error.
+func (srv *Server) fail(err error) {
+	select {
+	case srv.failed <- err:
+	default: // one error is enough to stop the server
+	}
+}
+
+// publishState updates the mDNS announcement and the run file. The caller must hold
+// srv.mu once srv is shared.
+func (srv *Server) publishState() error {
+	addrs := listenerAddrs(srv.listeners)
+	values := srv.settings.Values()
+	switch {
+	case !values.Open.Value:
+		srv.node.Withdraw("The relay is for this machine only.")
+	case !reachable(addrs):
+		srv.node.Withdraw("The relay listens on a loopback address only.")
+	default:
+		srv.node.Announce(mdns.Announcement{
+			Name: values.Name.Value, Listen: addrs[0], Interfaces: values.Interfaces.Value, Advertise: values.Advertise.Value,
+		})
+	}
+	srv.run = srv.currentState()
+	srv.log.Info("listening", "urls", srv.run.URLs, "open", srv.run.Open)
+	return srv.run.Write(srv.settings.Folder.Value)
+}
+
+// reachable reports whether other machines can reach any of addrs.
+func reachable(addrs []config.ListenAddr) bool {
+	for _, p := range addrs {
+		if !p.IsLoopback() {
+			return true
+		}
+	}
+	return false
+}
+
+func listenerAddrs(listeners []net.Listener) []config.ListenAddr {
+	addrs := make([]config.ListenAddr, 0, len(listeners))
+	for _, l := range listeners {
+		addrs = append(addrs, config.ListenerAddr(l))
+	}
+	return addrs
+}
+
+// closeAll closes listeners. An error means that a listener is already closed.
+func closeAll(listeners []net.Listener) {
+	for _, l := range listeners {
+		_ = l.Close()
+	}
+}

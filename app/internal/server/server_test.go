@@ -1,0 +1,395 @@
+package server
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/autostart"
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/discovery"
+	"hearth/relay/console"
+)
+
+// A port change moves the listener and updates the settings and the run file.
+func TestChangePort(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
+	old, port := srv.State().URL, apptest.FreePort(t)
+	summary := mustChange(t, srv, console.Change{Port: &port})
+	url := fmt.Sprintf("http://127.0.0.1:%d", port)
+	if !strings.Contains(summary, url) {
+		t.Errorf("unexpected summary %q", summary)
+	}
+	apptest.WantReachable(t, url, true)
+	apptest.WantReachable(t, old, false)
+	if run := readRun(t, srv); run.URL != url || !slices.Equal(run.URLs, []string{url}) {
+		t.Errorf("unexpected run file: %+v", run)
+	}
+	if saved := readSaved(t, srv); saved.Port == nil || *saved.Port != port {
+		t.Errorf("unexpected saved settings: %+v", saved)
+	}
+	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Port.Origin }, console.OriginFile)
+}
+
+// A port that is in use is reported and changes nothing.
+func TestChangePortInUse(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
+	before := srv.State()
+	other, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	port := int(config.ListenerAddr(other).Port)
+	_, err = srv.Change(t.Context(), console.Change{Port: &port, Name: new("New")})
+	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is in use", port)) {
+		t.Errorf("got %v, want a port-in-use error", err)
+	}
+	wantUnchanged(t, srv, before)
+}
+
+// Opening and closing the relay keeps its port. A closed relay refuses connections from
+// the network.
+func TestChangeOpen(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(0)})
+	url := srv.State().URL
+	external := networkURLs(t, url)
+	for _, isOpen := range []bool{true, false, true, false} {
+		summary := mustChange(t, srv, console.Change{Open: &isOpen})
+		if want := "Only this machine"; strings.HasPrefix(summary, want) == isOpen {
+			t.Errorf("open %t: unexpected summary %q", isOpen, summary)
+		}
+		o, err := srv.Overview(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o.Open != isOpen || o.URLs[len(o.URLs)-1] != url || (len(o.URLs) > 1) != (isOpen && len(external) > 0) {
+			t.Errorf("open %t: overview has Open %t, URLs %v", isOpen, o.Open, o.URLs)
+		}
+		apptest.WantReachable(t, url, true)
+		for _, u := range external {
+			apptest.WantReachable(t, u, isOpen)
+		}
+		status, err := srv.Neighbourhood(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if quiet := "The relay is for this machine only."; (status.Quiet == quiet) == isOpen {
+			t.Errorf("open %t: unexpected network status %+v", isOpen, status)
+		}
+		if saved := readSaved(t, srv); saved.Open == nil || *saved.Open != isOpen {
+			t.Errorf("open %t: unexpected saved settings %+v", isOpen, saved)
+		}
+	}
+}
+
+// If the port is in use on a network address, the relay returns to its old address.
+func TestChangeOpenPortInUse(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(0)})
+	before := srv.State()
+	external := networkURLs(t, before.URL)
+	if len(external) == 0 {
+		t.Skip("needs a network interface")
+	}
+	other, err := net.Listen("tcp", strings.TrimPrefix(external[0], "http://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	if summary, err := srv.Change(t.Context(), console.Change{Open: new(true)}); err == nil {
+		t.Errorf("got %q, want an error", summary)
+	}
+	wantUnchanged(t, srv, before)
+	select {
+	case err := <-srv.Failed():
+		t.Error(err)
+	default:
+	}
+}
+
+// A new name applies immediately.
+func TestChangeName(t *testing.T) {
+	srv := startServer(t, config.File{})
+	changed, stop := srv.Changes()
+	defer stop()
+	summary := mustChange(t, srv, console.Change{Name: new("  Küche ")})
+	if !strings.Contains(summary, `"Küche"`) {
+		t.Errorf("unexpected summary %q", summary)
+	}
+	apptest.WantSignal(t, changed)
+	if o, err := srv.Overview(t.Context()); err != nil || o.Name != "Küche" {
+		t.Errorf("overview name = %q, %v, want Küche", o.Name, err)
+	}
+	if run := readRun(t, srv); run.Name != "Küche" {
+		t.Errorf("run file name = %q, want Küche", run.Name)
+	}
+	for _, name := range []string{"", "\t", "a\x00", strings.Repeat("x", config.MaxNameBytes+1)} {
+		before := srv.State()
+		if summary, err := srv.Change(t.Context(), console.Change{Name: &name}); err == nil {
+			t.Errorf("%q: got %q, want an error", name, summary)
+		}
+		wantUnchanged(t, srv, before)
+	}
+}
+
+// Settings from flags or the environment cannot be changed.
+func TestChangeOverridden(t *testing.T) {
+	folder := t.TempDir()
+	srv := startServerWith(t, config.Overrides{
+		Name:   config.Override[string]{Value: new("Given"), Origin: console.OriginFlag},
+		Listen: config.Override[config.ListenAddr]{Value: &config.ListenAddr{Addr: config.Loopback}, Origin: console.OriginEnvironment},
+		Folder: console.Value[string]{Value: folder, Origin: console.OriginFlag},
+	}, config.File{Name: new("Kept"), Open: new(true)})
+	before := srv.State()
+	for name, c := range map[string]console.Change{
+		"name": {Name: new("New")}, "port": {Port: new(1)}, "open": {Open: new(true)},
+	} {
+		if summary, err := srv.Change(t.Context(), c); err == nil || !strings.Contains(err.Error(), "is set by") {
+			t.Errorf("%s: got %q, %v, want an override error", name, summary, err)
+		}
+		wantUnchanged(t, srv, before)
+	}
+}
+
+// Subscribers are signaled until they unsubscribe.
+func TestChanges(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(0)})
+	first, stopFirst := srv.Changes()
+	second, stopSecond := srv.Changes()
+	defer stopSecond()
+	srv.changes.send()
+	apptest.WantSignal(t, first)
+	apptest.WantSignal(t, second)
+	stopFirst()
+	srv.changes.send()
+	apptest.WantSignal(t, second)
+	select {
+	case <-first:
+		t.Error("got a signal after unsubscribing")
+	default:
+	}
+}
+
+// Desktop settings are saved and applied without touching the listeners.
+func TestChangeDesktop(t *testing.T) {
+	logs := NewLogBuffer(slog.LevelInfo)
+	var out bytes.Buffer
+	login := &apptest.LoginEntry{}
+	srv, err := Start(t.Context(), apptest.Settings(t.TempDir(), config.File{Port: new(0)}), Options{
+		Logger: logs.Logger(&out), Logs: logs, Login: &autostart.Manager{Entry: login, Command: []string{"/opt/hearth", "--minimized"}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer srv.Close()
+	before, written := srv.State(), len(logs.recent())
+	theme, level := console.ThemeDark, slog.LevelWarn
+	summary := []string{
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Login: new(true)}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Tray: new(true)}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Theme: &theme}}),
+		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{LogLevel: &level}}),
+	}
+	want := []string{"starts in the tray", "keeps running in the tray", "Theme changed", "level set to WARN"}
+	for i := range want {
+		if !strings.Contains(summary[i], want[i]) {
+			t.Errorf("unexpected summary %q", summary[i])
+		}
+	}
+	v, err := srv.Settings(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	const file = console.OriginFile
+	if diff := cmp.Diff(console.Desktop{
+		Login: console.Value[bool]{Value: true, Origin: file}, Tray: console.Value[bool]{Value: true, Origin: file},
+		Theme:    console.Value[console.Theme]{Value: theme, Origin: file},
+		LogLevel: console.Value[slog.Level]{Value: level, Origin: file},
+	}, v.Desktop); diff != "" {
+		t.Error(diff)
+	}
+	saved := readSaved(t, srv)
+	if *saved.Theme != theme || *saved.LogLevel != level || !*saved.Tray {
+		t.Errorf("unexpected saved settings: %+v", saved)
+	}
+	wantUnchanged(t, srv, before)
+	if lines, err := srv.Log(t.Context()); err != nil || len(lines) != written {
+		t.Errorf("got log %v, %v, want no new lines", lines, err)
+	}
+
+	login.Err = errors.New("entry is read-only")
+	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(false)}}); !errors.Is(err, login.Err) {
+		t.Errorf("got %v, want the entry's error", err)
+	}
+	odd := console.Theme("pink")
+	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Theme: &odd}}); err == nil {
+		t.Error("invalid theme accepted")
+	}
+}
+
+// Close removes the run file, and the server can be started again.
+func TestRestart(t *testing.T) {
+	folder := t.TempDir()
+	// Simulate a run file left by a crash.
+	if err := (remote.RunFile{URL: "http://127.0.0.1:1", PID: 1}).Write(folder); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		srv, err := Start(t.Context(), apptest.Settings(folder, config.File{Port: new(0)}), Options{Logger: apptest.DiscardLogger()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if run := readRun(t, srv); run.PID != os.Getpid() {
+			t.Errorf("run file PID = %d, want this process", run.PID)
+		}
+		url := srv.State().URL
+		if err := srv.Close(); err != nil {
+			t.Fatal(err)
+		}
+		apptest.WantReachable(t, url, false)
+		if run, err := remote.ReadRunFile(folder); run != nil || err != nil {
+			t.Errorf("run file after Close: %+v, %v, want none", run, err)
+		}
+	}
+}
+
+// The window and its watchdog may call Close concurrently; both get the result.
+func TestCloseTwice(t *testing.T) {
+	srv := startServer(t, config.File{})
+	ends := make(chan error, 2)
+	for range cap(ends) {
+		go func() { ends <- srv.Close() }()
+	}
+	for range cap(ends) {
+		if err := <-ends; err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// startServer starts a server with the given settings file.
+func startServer(t *testing.T, saved config.File) *Server {
+	t.Helper()
+	return startServerWith(t, config.ForFolder(t.TempDir()), saved)
+}
+
+func startServerWith(t *testing.T, o config.Overrides, saved config.File) *Server {
+	t.Helper()
+	if saved.Port == nil && o.Listen.Value == nil {
+		saved.Port = new(apptest.FreePort(t)) // the default port may be in use
+	}
+	if err := saved.Write(o.Folder.Value); err != nil {
+		t.Fatal(err)
+	}
+	s, err := config.Load(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv, err := Start(t.Context(), s, Options{Logger: apptest.DiscardLogger()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := srv.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return srv
+}
+
+func mustChange(t *testing.T, srv *Server, c console.Change) string {
+	t.Helper()
+	summary, err := srv.Change(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return summary
+}
+
+// networkURLs returns the non-loopback URLs of a wildcard listener on url's port.
+func networkURLs(t *testing.T, url string) []string {
+	t.Helper()
+	var p config.ListenAddr
+	if err := p.UnmarshalText([]byte(strings.TrimPrefix(url, "http://"))); err != nil {
+		t.Fatal(err)
+	}
+	all := clientURLs([]config.ListenAddr{{Port: p.Port}}, nil, discovery.Options{})
+	return all[:len(all)-1]
+}
+
+func wantOrigin(t *testing.T, srv *Server, of func(console.Values) console.Origin, want console.Origin) {
+	t.Helper()
+	v, err := srv.Settings(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := of(v); got != want {
+		t.Errorf("origin = %s, want %s", got, want)
+	}
+}
+
+// wantUnchanged checks that the listener, run file and settings file are unchanged.
+func wantUnchanged(t *testing.T, srv *Server, before remote.RunFile) {
+	t.Helper()
+	apptest.WantReachable(t, before.URL, true)
+	if run := readRun(t, srv); run.URL != before.URL || run.Name != before.Name || run.Open != before.Open {
+		t.Errorf("run file = %+v, want %+v", run, before)
+	}
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	data, err := os.ReadFile(filepath.Join(srv.settings.Folder.Value, config.FileName))
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved, err := config.ParseFile(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(networkFields(saved)), fmt.Sprint(networkFields(srv.settings.Saved)); got != want {
+		t.Errorf("saved settings = %s, want %s", got, want)
+	}
+}
+
+// networkFields dereferences the name, port and open settings for comparison.
+func networkFields(k config.File) []any {
+	var all []any
+	if k.Name != nil {
+		all = append(all, "name", *k.Name)
+	}
+	if k.Port != nil {
+		all = append(all, "port", *k.Port)
+	}
+	if k.Open != nil {
+		all = append(all, "open", *k.Open)
+	}
+	return all
+}
+
+func readRun(t *testing.T, srv *Server) remote.RunFile {
+	t.Helper()
+	run, err := remote.ReadRunFile(srv.settings.Folder.Value)
+	if err != nil || run == nil {
+		t.Fatalf("no run file: %v", err)
+	}
+	return *run
+}
+
+func readSaved(t *testing.T, srv *Server) config.File {
+	t.Helper()
+	saved, err := config.ReadFile(srv.settings.Folder.Value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return saved
+}

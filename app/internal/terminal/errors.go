@@ -1,0 +1,65 @@
+package terminal
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+// hintError is an error with a suggested fix.
+type hintError struct {
+	err  error
+	hint string
+}
+
+// WithHint attaches a suggested fix to err.
+func WithHint(err error, hint string) error { return &hintError{err, hint} }
+
+func (e *hintError) Error() string { return e.err.Error() }
+func (e *hintError) Unwrap() error { return e.err }
+
+// Hint returns the suggested fix.
+func (e *hintError) Hint() string { return e.hint }
+
+// PrintError prints err and its hint, if any.
+func PrintError(errs io.Writer, err error) {
+	fmt.Fprintf(errs, "hearth: %v\n", err)
+	if hint := Hint(err); hint != "" {
+		fmt.Fprintf(errs, "        %s\n", hint)
+	}
+}
+
+// Hint returns the result of the first Hint method in err's tree, or "".
+func Hint(err error) string {
+	if hinted, ok := errors.AsType[interface {
+		error
+		Hint() string
+	}](err); ok {
+		return hinted.Hint()
+	}
+	return ""
+}
+
+// PrintedError wraps an error that has already been shown to the user.
+type PrintedError struct{ Err error }
+
+func (e *PrintedError) Error() string { return e.Err.Error() }
+func (e *PrintedError) Unwrap() error { return e.Err }
+
+// ErrorList is a non-empty list of errors, printed one per line.
+type ErrorList []error
+
+// maxErrors limits the errors printed to what a user can fix in one pass.
+const maxErrors = 20
+
+func (l ErrorList) Error() string {
+	var lines []string
+	for _, err := range l[:min(len(l), maxErrors)] {
+		lines = append(lines, err.Error())
+	}
+	if more := len(l) - maxErrors; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(lines, "\n        ")
+}

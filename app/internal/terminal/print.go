@@ -1,0 +1,77 @@
+// Package terminal formats command output, progress and errors for the terminal.
+package terminal
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+	"unicode"
+
+	"github.com/dustin/go-humanize"
+)
+
+// ColumnGap is the number of spaces between table columns.
+const ColumnGap = 2
+
+// NewTable returns a writer for left-aligned, tab-separated columns. The caller must
+// flush it.
+func NewTable(out io.Writer) *tabwriter.Writer {
+	return tabwriter.NewWriter(out, 0, 0, ColumnGap, ' ', 0)
+}
+
+// PrintList prints list as JSON or as a table. Instead of an empty table it prints empty.
+func PrintList[T any](out io.Writer, asJSON bool, list []T, empty, header string, row func(t io.Writer, item T)) error {
+	if asJSON {
+		return PrintJSON(out, list)
+	}
+	if len(list) == 0 {
+		_, err := fmt.Fprintln(out, empty)
+		return err
+	}
+	t := NewTable(out)
+	fmt.Fprintln(t, header)
+	for _, item := range list {
+		row(t, item)
+	}
+	return t.Flush()
+}
+
+// Printable removes non-printable characters, so that untrusted text cannot control the
+// terminal.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, text)
+}
+
+// FormatSize formats a byte count in SI units.
+func FormatSize(bytes uint64) string { return humanize.Bytes(bytes) }
+
+// FormatTime formats t in local time, or returns "-" for the zero time.
+func FormatTime(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return t.Local().Format(time.DateTime)
+}
+
+// Plural formats n with the singular or plural noun.
+func Plural(n uint64, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
+}
+
+// PrintJSON prints value as indented JSON.
+func PrintJSON(out io.Writer, value any) error {
+	e := json.NewEncoder(out)
+	e.SetIndent("", "  ")
+	return e.Encode(value)
+}

@@ -1,8 +1,0 @@
-//go:build !windows
-
-package main
-
-import "syscall"
-
-// errAddrInUse is the platform's "address already in use" error.
-const errAddrInUse = syscall.EADDRINUSE

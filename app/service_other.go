@@ -1,8 +1,0 @@
-//go:build !headless && !linux
-
-package main
-
-import "context"
-
-// startUserService returns false: Hearth ships a service only for Linux.
-func startUserService(context.Context) bool { return false }

@@ -1,0 +1,16 @@
+//go:build !headless
+
+package main
+
+import (
+	"context"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/desktop"
+)
+
+// Run shows the window until the user quits or ctx is canceled.
+func (c windowCommand) Run(ctx context.Context, command *kong.Context) error {
+	return desktop.Launcher{Flags: c.RelayFlags, Minimized: c.Minimized, Version: version}.Run(ctx, command)
+}
