@@ -49,26 +49,26 @@ func New(folder string, isDefault bool) (*Manager, error) {
 
 // Value reports whether Hearth starts at login. The entry is the only record of the
 // setting, so changes made by other tools are respected.
-func (a *Manager) Value() console.Value[bool] {
-	command, err := a.Entry.Read()
-	if err != nil || !a.matches(command) {
+func (m *Manager) Value() console.Value[bool] {
+	command, err := m.Entry.Read()
+	if err != nil || !m.matches(command) {
 		return console.Value[bool]{Origin: console.OriginDefault}
 	}
 	return console.Value[bool]{Value: true, Origin: console.OriginFile}
 }
 
 // matches reports whether command starts a relay on the same data folder.
-func (a *Manager) matches(command []string) bool {
-	return len(command) > 0 && slices.Equal(command[1:], a.Command[1:])
+func (m *Manager) matches(command []string) bool {
+	return len(command) > 0 && slices.Equal(command[1:], m.Command[1:])
 }
 
 // Set creates or removes the entry.
-func (a *Manager) Set(on bool) error {
+func (m *Manager) Set(on bool) error {
 	var err error
 	if on {
-		err = a.Entry.Write(a.Command)
+		err = m.Entry.Write(m.Command)
 	} else {
-		err = a.Entry.Remove()
+		err = m.Entry.Remove()
 	}
 	if err != nil {
 		return fmt.Errorf("cannot change start at login: %w", err)
@@ -77,10 +77,10 @@ func (a *Manager) Set(on bool) error {
 }
 
 // Repair updates the entry if the executable has moved.
-func (a *Manager) Repair() error {
-	command, err := a.Entry.Read()
-	if err != nil || !a.matches(command) || slices.Equal(command, a.Command) {
+func (m *Manager) Repair() error {
+	command, err := m.Entry.Read()
+	if err != nil || !m.matches(command) || slices.Equal(command, m.Command) {
 		return err
 	}
-	return a.Set(true)
+	return m.Set(true)
 }

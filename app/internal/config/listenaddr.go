@@ -25,7 +25,7 @@ var Loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
 // UnmarshalText parses HOST:PORT. The host is an IP address, localhost, or empty for all
 // addresses. Other names are rejected because their addresses can change.
-func (p *ListenAddr) UnmarshalText(text []byte) error {
+func (a *ListenAddr) UnmarshalText(text []byte) error {
 	host, port, err := net.SplitHostPort(string(text))
 	if err != nil {
 		return fmt.Errorf("invalid listen address %q: use HOST:PORT, such as 127.0.0.1:%d", text, DefaultPort)
@@ -46,23 +46,23 @@ func (p *ListenAddr) UnmarshalText(text []byte) error {
 		}
 		addr = addr.Unmap()
 	}
-	*p = ListenAddr{addr, uint16(n)}
+	*a = ListenAddr{addr, uint16(n)}
 	return nil
 }
 
-func (p ListenAddr) String() string {
+func (a ListenAddr) String() string {
 	host := ""
-	if p.Addr.IsValid() {
-		host = p.Addr.String()
+	if a.Addr.IsValid() {
+		host = a.Addr.String()
 	}
-	return net.JoinHostPort(host, strconv.Itoa(int(p.Port)))
+	return net.JoinHostPort(host, strconv.Itoa(int(a.Port)))
 }
 
 // IsLoopback reports whether only this machine can reach the address.
-func (p ListenAddr) IsLoopback() bool { return p.Addr.IsLoopback() }
+func (a ListenAddr) IsLoopback() bool { return a.Addr.IsLoopback() }
 
 // IsWildcard reports whether the address matches all local addresses.
-func (p ListenAddr) IsWildcard() bool { return !p.Addr.IsValid() || p.Addr.IsUnspecified() }
+func (a ListenAddr) IsWildcard() bool { return !a.Addr.IsValid() || a.Addr.IsUnspecified() }
 
 // ListenerAddr returns the address of a TCP listener.
 func ListenerAddr(l net.Listener) ListenAddr {
@@ -71,27 +71,27 @@ func ListenerAddr(l net.Listener) ListenAddr {
 }
 
 // checkListenAddr rejects a non-loopback address unless the relay is open to the network.
-func checkListenAddr(p ListenAddr, open bool) error {
-	if p.IsLoopback() || open {
+func checkListenAddr(a ListenAddr, open bool) error {
+	if a.IsLoopback() || open {
 		return nil
 	}
 	return terminal.WithHint(
-		fmt.Errorf("%s is reachable from the network, but the relay is not open", p),
-		"add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, p.Port}.String(),
+		fmt.Errorf("%s is reachable from the network, but the relay is not open", a),
+		"add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, a.Port}.String(),
 	)
 }
 
 // defaultListenAddr returns the address to use without --listen.
 func defaultListenAddr(v console.Values) ListenAddr {
-	p := ListenAddr{Port: uint16(v.Port.Value)}
+	a := ListenAddr{Port: uint16(v.Port.Value)}
 	if !v.Open.Value {
-		p.Addr = Loopback
+		a.Addr = Loopback
 	}
-	return p
+	return a
 }
 
 // URLPrefix is the scheme prefix of relay URLs.
 const URLPrefix = "http://"
 
 // URL returns the HTTP URL of the address, with an IPv6 zone escaped (RFC 6874).
-func (p ListenAddr) URL() string { return URLPrefix + strings.Replace(p.String(), "%", "%25", 1) }
+func (a ListenAddr) URL() string { return URLPrefix + strings.Replace(a.String(), "%", "%25", 1) }

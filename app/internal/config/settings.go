@@ -1,4 +1,5 @@
-// Package config resolves the relay's settings from flags, the environment andn// settings.json.
+// Package config resolves the relay's settings from flags, the environment and
+// settings.json.
 package config
 
 import (
@@ -99,7 +100,7 @@ func (s Settings) Values() console.Values {
 			LogLevel: resolve(s.level, s.Saved.LogLevel, slog.LevelInfo),
 		},
 	}
-	if p := s.Overrides.Listen; p.Value != nil {
+	if p := s.Listen; p.Value != nil {
 		v.Port = console.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
 		v.Open.Value = v.Open.Value && !p.Value.IsLoopback()
 		if !v.Open.Fixed() {
@@ -111,7 +112,7 @@ func (s Settings) Values() console.Values {
 
 // ListenAddr returns the address to listen on.
 func (s Settings) ListenAddr() ListenAddr {
-	if p := s.Overrides.Listen.Value; p != nil {
+	if p := s.Listen.Value; p != nil {
 		return *p
 	}
 	return defaultListenAddr(s.Values())

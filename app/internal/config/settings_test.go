@@ -187,12 +187,12 @@ func TestInvalidSettingsFile(t *testing.T) {
 // Unreadable files and invalid values get a hint that fits their origin.
 func TestSettingsHints(t *testing.T) {
 	folder := t.TempDir()
-	given := ForFolder(folder)
+	base := ForFolder(folder)
 	path := filepath.Join(folder, FileName)
 	if err := os.Mkdir(path, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Load(given); err == nil || !strings.Contains(terminal.Hint(err), "move it away") {
+	if _, err := Load(base); err == nil || !strings.Contains(terminal.Hint(err), "move it away") {
 		t.Errorf("directory instead of a file: %v, hint %q", err, terminal.Hint(err))
 	}
 	if err := os.Remove(path); err != nil {
@@ -202,7 +202,7 @@ func TestSettingsHints(t *testing.T) {
 	for origin, hint := range map[console.Origin]string{
 		console.OriginFile: "change it in " + path, console.OriginFlag: "another value", console.OriginEnvironment: "HEARTH_",
 	} {
-		g, saved := given, File{Name: &long}
+		g, saved := base, File{Name: &long}
 		if origin != console.OriginFile {
 			g.Name.Value, g.Name.Origin, saved = &long, origin, File{}
 		}

@@ -43,10 +43,10 @@ func TestInput(t *testing.T) {
 			line += strings.Count(value, "\n")
 			want = append(want, fmt.Sprintf("%d: %s", line, ids))
 		}
-		if invalid := rapid.SampledFrom([]string{"", "}", `{"type":`, `{"type":7}`, "null", `{"a":1,"a":2}`, "{\"type\":\"\xff\"}"}).Draw(t, "wrong"); invalid != "" {
+		if invalid := rapid.SampledFrom([]string{"", "}", `{"type":`, `{"type":7}`, "null", `{"a":1,"a":2}`, "{\"type\":\"\xff\"}"}).Draw(t, "invalid"); invalid != "" {
 			gap(true)
 			text.WriteString(invalid)
-			want = append(want, fmt.Sprintf("%d: wrong", line))
+			want = append(want, fmt.Sprintf("%d: invalid", line))
 		} else {
 			gap(false)
 		}
@@ -57,7 +57,7 @@ func TestInput(t *testing.T) {
 		for v := range in.values {
 			in.release(v)
 			if v.err != nil {
-				got = append(got, fmt.Sprintf("%d: wrong", v.line))
+				got = append(got, fmt.Sprintf("%d: invalid", v.line))
 				continue
 			}
 			var ids []string

@@ -170,6 +170,7 @@ type Snapshot struct {
 	Options  discovery.Options
 }
 
+// Snapshot returns the current state without starting to browse.
 func (n *Node) Snapshot() Snapshot {
 	n.mu.Lock()
 	defer n.mu.Unlock()

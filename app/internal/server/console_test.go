@@ -111,7 +111,7 @@ func TestChangeRunRetention(t *testing.T) {
 	for _, test := range []struct {
 		change  console.RunChange
 		message string
-		kept    string
+		json    string
 	}{
 		{console.RunChange{RunsKeep: new(7)}, "for 30 days, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"}}`},
 		{console.RunChange{RunsKeepDays: new(0)}, "forever, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"},"runs_keep_days":0}`},
@@ -121,7 +121,7 @@ func TestChangeRunRetention(t *testing.T) {
 			t.Errorf("summary = %q, want %q", summary, test.message)
 		}
 		data, err := os.ReadFile(filepath.Join(srv.settings.Folder.Value, config.FileName))
-		if plain := strings.Join(strings.Fields(string(data)), ""); err != nil || !strings.Contains(plain, `"automations":{"later":{"a":[2.50,1e3]},`+test.kept) {
+		if plain := strings.Join(strings.Fields(string(data)), ""); err != nil || !strings.Contains(plain, `"automations":{"later":{"a":[2.50,1e3]},`+test.json) {
 			t.Errorf("unexpected file contents: %s, %v", data, err)
 		}
 	}

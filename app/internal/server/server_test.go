@@ -172,6 +172,10 @@ func TestChanges(t *testing.T) {
 	apptest.WantSignal(t, first)
 	apptest.WantSignal(t, second)
 	stopFirst()
+	select {
+	case <-first: // the relay may have signaled before stopFirst
+	default:
+	}
 	srv.changes.send()
 	apptest.WantSignal(t, second)
 	select {

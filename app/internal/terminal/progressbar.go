@@ -51,9 +51,9 @@ type ProgressWriter struct {
 	Show func(n uint64)
 }
 
-func (c *ProgressWriter) Write(p []byte) (int, error) {
-	n, err := c.To.Write(p)
-	c.n += uint64(n)
-	c.Show(c.n)
+func (w *ProgressWriter) Write(p []byte) (int, error) {
+	n, err := w.To.Write(p)
+	w.n += uint64(n)
+	w.Show(w.n)
 	return n, err
 }
