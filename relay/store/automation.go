@@ -7,228 +7,221 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Automation keeps what rules and schedules come to: their versions, how far each
-// rule has evaluated a stream and what it remembers of it, the runs that it set off,
-// what went wrong. A rule and a schedule belong to a space; all else to one stream.
+// Automation stores rules and schedules, each rule's progress and state in a stream, its
+// runs and its dead letters. Rules and schedules belong to a space; everything else
+// belongs to a stream.
 type Automation interface {
-	// React does everything that belongs to one step of rules, runs or schedules, in
-	// one stream: all of it or nothing.
+	// React atomically applies one update of automation state in one stream.
 	//
-	// The errors are those of Append; *StaleError if something has changed since it
-	// was read on which the reaction is based; *UnknownRuleError, *UnknownScheduleError,
-	// *UnknownRunError, *UnknownLetterError for what is not there; *TooManyRulesError
-	// and *TooManySchedulesError. None of them is remembered as a command's result.
+	// In addition to the errors of Append, it returns *StaleError if the state that r is
+	// based on has changed; *UnknownRuleError, *UnknownScheduleError, *UnknownRunError or
+	// *UnknownLetterError; and *TooManyRulesError or *TooManySchedulesError. Errors are
+	// not saved as command results.
 	React(ctx context.Context, r Reaction) (Reacted, error)
 
-	// PruneRuns lets go of the runs that have been over the longest, if they are older
-	// than a retention has it or too many: up to a thousand, so that it is called
-	// again until it returns none. The newest run of each rule in a stream stays, so
-	// that it is known when that fired last. The errors are *FullError, ErrClosed, the
-	// context's.
+	// PruneRuns deletes up to 1,000 finished runs that exceed the retention policy,
+	// oldest first. Call it until it returns 0. It keeps the newest run of each rule in a
+	// stream, which records when the rule last fired. It returns *FullError, ErrClosed or
+	// the context's error.
 	PruneRuns(ctx context.Context, r Retention) (pruned int, err error)
 
-	// Rules lists the newest version of each rule of a space, also of those that are
-	// archived, in the order of their names; of all spaces if it is empty. The revision
-	// rises whenever a rule of one of these changes.
+	// Rules lists the latest version of each rule in a space by name, including archived
+	// rules. An empty space selects all spaces. The revision increases whenever one of
+	// the rules changes.
 	Rules(ctx context.Context, space string) (list []Rule, revision uint64, err error)
 
-	// RuleHistory lists the versions of a rule before one (0: from the newest on),
-	// the newest first; limit says how many at the most. An *UnknownRuleError if there
-	// is no such rule.
+	// RuleHistory lists at most limit versions of a rule below before, newest first. If
+	// before is 0, it starts at the latest. It returns *UnknownRuleError if the rule does
+	// not exist.
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]Rule, error)
 
-	// Standing returns how far the rules have come in a stream; the zero Standing for
-	// a stream that is not there. So do the others: what is not there has no states,
-	// runs and letters.
+	// Standing returns the evaluation status of a stream. Like the other queries, it
+	// treats a missing stream as one without states, runs or dead letters.
 	Standing(ctx context.Context, ref Ref) (Standing, error)
 
-	// Watched lists the streams at which rules have looked, in no order: no others have
-	// anything that rules have left.
+	// Watched lists the streams that rules have evaluated, in no particular order. Only
+	// these streams have automation state.
 	Watched(ctx context.Context) ([]Ref, error)
 
-	// ScopeState returns what a rule remembers in a scope; one without State if that
-	// is nothing.
+	// ScopeState returns a rule's state in a scope. State is empty if there is none.
 	ScopeState(ctx context.Context, ref Ref, rule, scope string) (ScopeState, error)
 
-	// DueStates lists the states of a rule whose deadlines are not after a time, to the
-	// microsecond, in the order of deadline and scope; limit says how many at the most.
+	// DueStates lists at most limit states of a rule whose deadline is not after at,
+	// ordered by deadline and scope. Times are compared to the microsecond.
 	DueStates(ctx context.Context, ref Ref, rule string, at time.Time, limit int) ([]ScopeState, error)
 
-	// Deadlines lists, of each rule in each stream that waits for a time, the earliest
-	// one, in no order.
+	// Deadlines lists the earliest deadline of each rule in each stream, in no particular
+	// order.
 	Deadlines(ctx context.Context) ([]Deadline, error)
 
-	// RuleRun returns a run with all that is known of it, or an *UnknownRunError.
+	// RuleRun returns a run with its attempts and checkpoint, or *UnknownRunError.
 	RuleRun(ctx context.Context, ref Ref, id string) (RuleRun, error)
 
-	// RuleRuns lists runs of a stream, the newest first and without their checkpoints
-	// and attempts: those that a filter passes, at most limit of them, and fewer once
-	// they have as many bytes as a page.
+	// RuleRuns lists the runs of a stream that match f, newest first, without checkpoints
+	// and attempts. It stops at limit runs or at the byte limit of a page.
 	RuleRuns(ctx context.Context, ref Ref, f RunFilter, limit int) ([]RuleRun, error)
 
-	// DueRuns lists the runs that may begin, by rule and stream, and of each those first
-	// that could have begun the longest ago, as RuleRuns does; next is when the
-	// earliest of those may begin that may not yet, zero if there is none.
+	// DueRuns lists the runs that may start, without checkpoints and attempts. They are
+	// grouped by rule and stream, longest overdue first. next is the earliest time at
+	// which another run becomes due, or zero.
 	DueRuns(ctx context.Context, d Due) (list []RuleRun, next time.Time, err error)
 
-	// Leases lists the running runs, be they held or not, whose leases end before a
-	// time, those first that end first, as RuleRuns does; limit says how many at the
-	// most.
+	// Leases lists at most limit running runs, held or not, whose lease expires before
+	// the given time, earliest first and without checkpoints and attempts.
 	Leases(ctx context.Context, before time.Time, limit int) ([]RuleRun, error)
 
-	// UnfinishedRuns counts the runs that will be run, or are, held ones as well: by rule
-	// and stream, in no order.
+	// UnfinishedRuns counts pending, running and retrying runs, including held ones, per
+	// rule and stream, in no particular order.
 	UnfinishedRuns(ctx context.Context) ([]Unfinished, error)
 
-	// Letters lists the dead letters of a stream that nobody has dealt with, the newest
-	// first: those that a filter passes, at most limit of them.
+	// Letters lists at most limit unresolved dead letters of a stream that match f,
+	// newest first.
 	Letters(ctx context.Context, ref Ref, f LetterFilter, limit int) ([]Letter, error)
 
-	// Carry returns a stream as it is, and what automations have left in it at that very
-	// moment, but for runs that are over: the log tells of those. The errors are those
-	// of Page.
+	// Carry returns a consistent snapshot of a stream and its automation state for a
+	// backup. It omits finished runs, which the stream's events record. It returns the
+	// same errors as Page.
 	Carry(ctx context.Context, ref Ref) (Stream, []Carried, error)
 
-	// Schedules lists the schedules of a space in the order of their names; of all
-	// spaces if it is empty.
+	// Schedules lists the schedules of a space by name. An empty space selects all
+	// spaces.
 	Schedules(ctx context.Context, space string) ([]Schedule, error)
 }
 
-// Reaction is one step of what happens by itself in a stream. What is zero is left
-// as it is.
+// Reaction is one atomic update of a stream's automation state. Zero fields change
+// nothing.
 type Reaction struct {
 	Ref
 
-	// Revision is that of the rules of the space by which was evaluated; 0 if they do
-	// not matter.
+	// Revision is the expected revision of the space's rules; 0 skips the check.
 	Revision uint64
 
-	// Stream is how far the stream is evaluated for all rules that are in step.
+	// Stream advances the cursor that all synced rules share.
 	Stream *StreamProgress
 
 	Rules    []RuleProgress
-	NewRuns  []RuleRun // in the order in which they fired; Number, Epoch and CreatedAt are set by the store
+	NewRuns  []RuleRun // in firing order; the store sets Number, Epoch and CreatedAt
 	Runs     []RunChange
-	Letters  []Letter // evaluation errors; Number and At are set by the store
-	Settled  []uint64 // the numbers of letters of events that are dealt with, which go; those of runs go by themselves
+	Letters  []Letter // evaluation errors; the store sets Number and At
+	Settled  []uint64 // numbers of evaluation errors to delete; a run's dead letter follows its status
 	Rule     *Rule    // the next version of a rule
 	Schedule *ScheduleChange
 
-	// Facts are events, appended in their order as one batch. One whose id is there
-	// already is a duplicate, and not written.
+	// Facts are appended in order as one batch. An event whose ID already exists is
+	// skipped as a duplicate.
 	Facts []Fact
 
-	// Command is the command that this is, for this stream; nil if it is none. What it
-	// came to is rendered from what the reaction did, by Result, which is quick and
-	// looks at nothing else. If the command ran before, nothing is done.
+	// Command, if set, makes the update idempotent: nothing is applied if the command has
+	// already run. It must name this stream. Result encodes the command's result; it must
+	// be fast and depend only on its argument.
 	Command *Command
 	Result  func(Reacted) []byte
 }
 
-// StreamProgress moves how far a stream is evaluated.
+// StreamProgress advances the shared evaluation cursor of a stream.
 type StreamProgress struct {
-	Was, Now uint64 // the last position that was evaluated
+	Was, Now uint64 // expected and new value of the last evaluated position
 }
 
-// RuleProgress moves how far one rule has come, and what it remembers.
+// RuleProgress updates one rule's progress and scope states.
 type RuleProgress struct {
 	Rule       string
-	Was, Now   Progress // Was is zero if the rule has not looked at the stream yet
-	DropStates bool     // forget all states, before States are put
+	Was, Now   Progress // expected and new value; Was is zero before the first evaluation
+	DropStates bool     // delete all states before writing States
 	States     []ScopeState
 }
 
-// Progress is how far a rule has come in a stream.
+// Progress is a rule's evaluation progress in a stream.
 type Progress struct {
-	// InStep says that the rule has evaluated the stream as far as the stream's own
-	// progress says, so that a thousand rules cost an event but one row.
+	// InStep reports that the rule is synced: it uses the stream's shared cursor, so an
+	// event updates one row regardless of the number of rules.
 	InStep bool `json:"in_step"`
 
-	// Cursor is the last position that was evaluated. Of a rule in step it is the
-	// stream's, and passed over where it is written.
+	// Cursor is the last evaluated position. For a synced rule, reads return the shared
+	// cursor and writes ignore the field.
 	Cursor uint64 `json:"cursor"`
 
-	Generation    uint64 `json:"generation"`     // how often the rule has started anew: this only rises
-	Definition    string `json:"definition"`     // of the condition by which it looks
-	SilentThrough uint64 `json:"silent_through"` // the position up to which nothing fires
+	Generation    uint64 `json:"generation"`     // number of resets; never decreases
+	Definition    string `json:"definition"`     // identifies the rule's condition
+	SilentThrough uint64 `json:"silent_through"` // the rule does not fire up to this position
 }
 
-// ScopeState is what a rule remembers in a scope.
+// ScopeState is a rule's state in one scope.
 type ScopeState struct {
 	Scope    string    `json:"scope"`
-	Deadline time.Time `json:"deadline,omitzero"` // when something is to happen by itself, to the microsecond; zero if nothing is
-	State    []byte    `json:"state"`             // empty if there is none any more
+	Deadline time.Time `json:"deadline,omitzero"` // next timeout, to the microsecond; zero if none
+	State    []byte    `json:"state"`             // empty deletes the state
 }
 
-// Fact is an event that the relay itself has to tell.
+// Fact is an automation event that the relay appends, such as rule_fired or tick.
 type Fact struct {
-	ID     string // "" if it is to be drawn; one of a tick is given
-	Origin []byte // as that of a Publish
-	Chain  string // the id of the event that began the chain; "" if this one does. It is not looked for
-	JSON   []byte // as that of an Event
+	ID     string // generated if empty; ticks set it
+	Origin []byte // see Publish.Origin
+	Chain  string // ID of the chain's first event, not validated; empty starts a chain
+	JSON   []byte // see Event.JSON
 }
 
-// Reacted says what a reaction came to.
+// Reacted is the result of a Reaction.
 type Reacted struct {
-	At     time.Time         // when what it changed was updated
-	Stream protocol.Identity // zero if the stream is not there
-	First  uint64            // the facts that were appended; 0 if none was
+	At     time.Time         // time of the update
+	Stream protocol.Identity // zero if the stream does not exist
+	First  uint64            // range of the appended events; 0 if none
 	Last   uint64
-	Facts  []Published // each of those of the reaction
-	Runs   []RuleRun   // the new ones, with their numbers and epochs
+	Facts  []Published // one for each of Reaction.Facts
+	Runs   []RuleRun   // the new runs, with Number and Epoch set
 
-	// Earlier is the result of the command, if it ran before: nothing else is set
-	// then, and nothing was done.
+	// Earlier is the saved result if the command had already run. In that case nothing
+	// was applied and the other fields are zero.
 	Earlier []byte
 }
 
-// Deadline is when something is to happen in a stream by itself.
+// Deadline is a rule's next timeout in a stream.
 type Deadline struct {
 	Ref
 	Rule string
 	At   time.Time
 }
 
-// Standing is how far the rules have come in a stream.
+// Standing is the evaluation status of a stream.
 type Standing struct {
-	Cursor uint64 // of the stream, which rules in step share
+	Cursor uint64 // shared by all synced rules
 	Head   uint64
-	Rules  []RuleStanding // those that have looked at it, in the order of their names
+	Rules  []RuleStanding // rules that have evaluated the stream, by name
 }
 
-// RuleStanding is how far a rule has come in a stream, and what it has left there.
+// RuleStanding is the evaluation status of one rule in a stream.
 type RuleStanding struct {
 	Rule string
 	Progress
-	Scopes  int       // in which it remembers something
-	Letters int       // dead letters that nobody has dealt with
-	Waiting int       // runs that are pending or retrying
-	Running int       // runs that are running
-	LastRun time.Time // when it fired last; zero if it never did, or before a restore alone
-	LastSeq uint64    // at which event that was
+	Scopes  int       // scopes that have state
+	Letters int       // unresolved dead letters
+	Waiting int       // pending or retrying runs
+	Running int       // running runs
+	LastRun time.Time // last firing; zero if none, or if a restore dropped its run
+	LastSeq uint64    // position of the event that caused it
 }
 
 // Rule is a version of a rule.
 type Rule struct {
 	Space      string    `json:"space"`
 	Name       string    `json:"name"`
-	Version    uint64    `json:"version"`              // they rise by one, from 1 on
-	Archived   bool      `json:"archived"`             // from this version on the rule is out of use
-	Spec       []byte    `json:"spec"`                 // the rule itself, JSON; of an archived one as it was
-	Provenance []byte    `json:"provenance,omitempty"` // where it comes from, JSON, as whoever put it said; may be empty
-	Actor      []byte    `json:"actor,omitempty"`      // who put it, a JSON object; may be empty
-	Reason     string    `json:"reason,omitempty"`     // why it was archived, as whoever did it gave it
-	At         time.Time `json:"at"`                   // when, to the microsecond; set by the store
+	Version    uint64    `json:"version"`              // consecutive, starting at 1
+	Archived   bool      `json:"archived"`             // this version archives the rule
+	Spec       []byte    `json:"spec"`                 // JSON definition; an archived version repeats the previous one
+	Provenance []byte    `json:"provenance,omitempty"` // optional client-supplied JSON that describes the rule's source
+	Actor      []byte    `json:"actor,omitempty"`      // optional JSON object that identifies the author
+	Reason     string    `json:"reason,omitempty"`     // client-supplied reason for archiving
+	At         time.Time `json:"at"`                   // set by the store, to the microsecond
 }
 
-// ScheduleChange puts or drops a schedule, or says that it ticked.
+// ScheduleChange creates, updates or deletes a schedule, or records a tick.
 type ScheduleChange struct {
 	Name string
-	Spec []byte // the schedule, JSON. With another one than before its ticks start anew
+	Spec []byte // JSON definition; changing it resets the ticks
 	Drop bool
 
-	// Tick says that the schedule ticked last in the stream at this time, or begins
-	// there; Was is what that was before, zero if there was nothing.
+	// Tick is the time of the schedule's latest tick in the stream, or its start time
+	// there. Was is the expected previous value, zero if there is none.
 	Was, Tick time.Time
 }
 
@@ -238,28 +231,28 @@ type Schedule struct {
 	Name      string               `json:"name"`
 	Spec      []byte               `json:"spec"`
 	ChangedAt time.Time            `json:"changed_at"`
-	Ticks     map[string]time.Time `json:"ticks"` // the last one by the name of the stream, to the microsecond
+	Ticks     map[string]time.Time `json:"ticks"` // latest tick by stream name, to the microsecond
 }
 
 const (
-	// MaxRules is how many rules a space has at the most that are in use: an event is
-	// shown to each of them that asks for its type.
+	// MaxRules is the maximum number of unarchived rules in a space. Each event is
+	// evaluated by every rule that matches its type.
 	MaxRules = 10_000
 
-	// MaxSchedules is how many schedules a space has at the most.
+	// MaxSchedules is the maximum number of schedules in a space.
 	MaxSchedules = 1000
 
-	// MaxRuleName is the length of the longest name of a rule or a schedule, in
-	// bytes: a hundred letters of any script.
+	// MaxRuleName is the maximum length of a rule or schedule name in bytes, enough for
+	// 100 characters in any script.
 	MaxRuleName = 400
 
-	// MaxSpec is the largest rule or schedule, in bytes.
+	// MaxSpec is the maximum size of a rule or schedule definition in bytes.
 	MaxSpec = 64 << 10
 
-	// MaxScope is the longest scope, in bytes, and the largest object with its fields.
+	// MaxScope is the maximum size of a scope key, and of its JSON object, in bytes.
 	MaxScope = 16 << 10
 
-	// MaxReaction is how much may be written at once, in bytes: it is done in one
-	// transaction, which others have to wait for.
+	// MaxReaction is the maximum size of a Reaction in bytes. It is written in one
+	// transaction, which blocks other writes.
 	MaxReaction = 8 << 20
 )

@@ -2,73 +2,73 @@ package store
 
 import "fmt"
 
-// StaleError says that something has changed since it was read on which a reaction
-// is based: it is read again, and decided again.
+// StaleError reports that the state a Reaction is based on has changed. The caller should
+// reload the state and retry.
 type StaleError struct {
 	Ref
 	What string // "stream", "rules", "rule", "run", "letter" or "schedule"
-	Name string // which of them: a name, an id or a number; empty if there is but one
+	Name string // name, ID or number of the item; empty for "stream" and "rules"
 }
 
 func (e *StaleError) Error() string {
 	if e.Name == "" {
-		return fmt.Sprintf("what was known of the %s of %q is out of date", e.What, e.Ref.Name)
+		return fmt.Sprintf("concurrent change to the %s of %q", e.What, e.Ref.Name)
 	}
-	return fmt.Sprintf("what was known of the %s %.100q in %q is out of date", e.What, e.Name, e.Ref.Name)
+	return fmt.Sprintf("concurrent change to %s %.100q in stream %q", e.What, e.Name, e.Ref.Name)
 }
 
-// UnknownRuleError says that a space has no such rule.
+// UnknownRuleError reports that a rule does not exist.
 type UnknownRuleError struct {
 	Space string
 	Name  string
 }
 
-func (e *UnknownRuleError) Error() string { return fmt.Sprintf("there is no rule %.100q", e.Name) }
+func (e *UnknownRuleError) Error() string { return fmt.Sprintf("rule %.100q not found", e.Name) }
 
-// UnknownScheduleError says that a space has no such schedule.
+// UnknownScheduleError reports that a schedule does not exist.
 type UnknownScheduleError struct {
 	Space string
 	Name  string
 }
 
 func (e *UnknownScheduleError) Error() string {
-	return fmt.Sprintf("there is no schedule %.100q", e.Name)
+	return fmt.Sprintf("schedule %.100q not found", e.Name)
 }
 
-// UnknownRunError says that a stream has no such run.
+// UnknownRunError reports that a run does not exist.
 type UnknownRunError struct {
 	Ref
 	ID string
 }
 
 func (e *UnknownRunError) Error() string {
-	return fmt.Sprintf("the stream %q has no run %.100q", e.Name, e.ID)
+	return fmt.Sprintf("stream %q has no run %.100q", e.Name, e.ID)
 }
 
-// UnknownLetterError says that a stream has no such dead letter.
+// UnknownLetterError reports that a dead letter does not exist.
 type UnknownLetterError struct {
 	Ref
 	Number uint64
 }
 
 func (e *UnknownLetterError) Error() string {
-	return fmt.Sprintf("the stream %q has no dead letter %d", e.Name, e.Number)
+	return fmt.Sprintf("stream %q has no dead letter %d", e.Name, e.Number)
 }
 
-// TooManyRulesError says that a space has as many rules as it may have.
+// TooManyRulesError reports that a space has reached MaxRules.
 type TooManyRulesError struct {
 	Space string
 }
 
 func (e *TooManyRulesError) Error() string {
-	return fmt.Sprintf("there are %d rules, and no room for more: archive one that is not needed", MaxRules)
+	return fmt.Sprintf("limit of %d rules reached: archive an unused rule", MaxRules)
 }
 
-// TooManySchedulesError says that a space has as many schedules as it may have.
+// TooManySchedulesError reports that a space has reached MaxSchedules.
 type TooManySchedulesError struct {
 	Space string
 }
 
 func (e *TooManySchedulesError) Error() string {
-	return fmt.Sprintf("there are %d schedules, and no room for more: drop one that is not needed", MaxSchedules)
+	return fmt.Sprintf("limit of %d schedules reached: delete an unused schedule", MaxSchedules)
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Envelope is an event as it is stored and served (reflexr.v1, "Server frames"):
-// a JSON object of one form only, without blanks, whose members come in this
-// order. What the publisher said is in it byte for byte.
+// Envelope is an event as it is stored and served (reflexr.v1, "Server frames"). Its
+// canonical form is a JSON object without whitespace, with the members in this order. The
+// publisher's JSON is preserved byte for byte.
 type Envelope struct {
 	Seq           uint64
 	ID            string
@@ -20,13 +20,13 @@ type Envelope struct {
 	Actor         []byte    // a JSON object
 	Causation     []byte    // a JSON object, or null
 	CorrelationID []byte    // a JSON string
-	Event         []byte    // a JSON object, whose first member is its type
-	Type          []byte    // that: a JSON string
+	Event         []byte    // a JSON object whose first member is "type"
+	Type          []byte    // the event's type, a JSON string
 
-	rawID []byte // the id as it is spelled, a JSON string
+	rawID []byte // ID as the original JSON string
 }
 
-// The parts between what varies in an envelope.
+// The fixed text between the values of an envelope.
 const (
 	envelopeSeq         = `{"seq":`
 	envelopeID          = `,"id":`
@@ -40,14 +40,13 @@ const (
 	envelopeType        = `{"type":`
 )
 
-// The two spellings of a time: the fraction is omitted where it is zero.
+// Timestamp layouts. A zero fraction is omitted.
 const (
 	wholeSeconds = "2006-01-02T15:04:05Z"
 	microseconds = "2006-01-02T15:04:05.000000Z"
 )
 
-// AppendTime appends a time as envelopes spell it: RFC 3339 in UTC, to the
-// microsecond.
+// AppendTime appends an envelope timestamp: RFC 3339 in UTC, to the microsecond.
 func AppendTime(dst []byte, ts time.Time) []byte {
 	ts = ts.UTC().Truncate(time.Microsecond)
 	if ts.Nanosecond() == 0 {
@@ -56,15 +55,15 @@ func AppendTime(dst []byte, ts time.Time) []byte {
 	return ts.AppendFormat(dst, microseconds)
 }
 
-// AppendID appends the id of an event as a JSON string.
+// AppendID appends an event ID as a JSON string.
 func AppendID(dst []byte, id string) []byte {
-	dst, _ = jsontext.AppendQuote(dst, id) // the error only says that what is no UTF-8 was replaced
+	dst, _ = jsontext.AppendQuote(dst, id) // the error only reports that invalid UTF-8 was replaced
 	return dst
 }
 
-// AppendEnvelope appends the envelope of an event. The id and the id of the chain
-// are JSON strings, ts is as AppendTime spells it, origin has the members
-// stream_id, actor and causation without braces, and event is as in [Event].
+// AppendEnvelope appends the envelope of an event. id and chain are JSON strings, ts
+// comes from AppendTime, origin holds the members stream_id, actor and causation without
+// braces, and event is as in [Event].
 func AppendEnvelope(dst []byte, seq uint64, id, ts, origin, chain, event []byte) []byte {
 	dst = strconv.AppendUint(append(dst, envelopeSeq...), seq, 10)
 	dst = append(append(dst, envelopeID...), id...)
@@ -75,46 +74,44 @@ func AppendEnvelope(dst []byte, seq uint64, id, ts, origin, chain, event []byte)
 	return append(dst, '}')
 }
 
-// ReadEnvelope reads an envelope, whose memory the result shares. It checks the
-// envelope's form and where the parts end, but what is in them only as far as
-// that takes. The error says what is no envelope.
+// ReadEnvelope parses a trusted envelope. The result aliases data. It checks the
+// structure, but scans the values only to find where they end.
 func ReadEnvelope(data []byte) (e Envelope, err error) {
 	s := envelopeScanner{rest: data}
-	s.skip(envelopeSeq)
+	s.expect(envelopeSeq)
 	e.Seq = s.number()
-	s.skip(envelopeID)
+	s.expect(envelopeID)
 	e.rawID = s.value('"')
-	s.skip(envelopeTS)
+	s.expect(envelopeTS)
 	e.TS = s.time()
-	s.skip(envelopeOrigin)
-	s.skip(envelopeStream)
+	s.expect(envelopeOrigin)
+	s.expect(envelopeStream)
 	e.StreamID = s.value('"')
-	s.skip(envelopeActor)
+	s.expect(envelopeActor)
 	e.Actor = s.value('{')
-	s.skip(envelopeCausation)
-	if e.Causation = []byte("null"); !s.has("null") {
+	s.expect(envelopeCausation)
+	if e.Causation = []byte("null"); !s.accept("null") {
 		e.Causation = s.value('{')
 	}
-	s.skip(envelopeCorrelation)
+	s.expect(envelopeCorrelation)
 	e.CorrelationID = s.value('"')
-	s.skip(envelopeEvent)
+	s.expect(envelopeEvent)
 	if event := s.rest; !s.failed && len(event) > 0 {
 		e.Event = event[:len(event)-1]
 	}
-	s.skip(envelopeType)
+	s.expect(envelopeType)
 	e.Type = s.value('"')
 	if s.failed || !bytes.HasSuffix(s.rest, []byte("}}")) {
-		return Envelope{}, fmt.Errorf("no envelope of an event: %.80q", data)
+		return Envelope{}, fmt.Errorf("invalid event envelope: %.80q", data)
 	}
 	if e.ID, err = Text(e.rawID); err != nil {
-		return Envelope{}, fmt.Errorf("an envelope with the id %.80q: %w", e.rawID, err)
+		return Envelope{}, fmt.Errorf("invalid envelope ID %.80q: %w", e.rawID, err)
 	}
 	return e, nil
 }
 
-// CheckEnvelope reads an envelope that comes from elsewhere, and checks all that
-// is in it: that it is strict JSON without blanks (RFC 7493), an event's and of
-// proper ids.
+// CheckEnvelope parses an untrusted envelope. Unlike ReadEnvelope, it also requires
+// strict JSON (RFC 7493) without whitespace, and valid IDs.
 func CheckEnvelope(data []byte) (Envelope, error) {
 	e, err := ReadEnvelope(data)
 	if err != nil {
@@ -123,15 +120,15 @@ func CheckEnvelope(data []byte) (Envelope, error) {
 	chain, err := Text(e.CorrelationID)
 	switch {
 	case err != nil || !ValidID(chain) || !ValidID(e.ID):
-		return e, fmt.Errorf("an envelope with the id %.80q and the chain %.80s", e.ID, e.CorrelationID)
-	case !jsontext.Value(data).IsValid() || !jsontext.Value(e.Event).IsValid() || blank(data):
-		return e, fmt.Errorf("the envelope with the id %.80q is no JSON, or not as Hearth writes it", e.ID)
+		return e, fmt.Errorf("envelope has an invalid ID %.80q or correlation ID %.80s", e.ID, e.CorrelationID)
+	case !jsontext.Value(data).IsValid() || !jsontext.Value(e.Event).IsValid() || hasWhitespace(data):
+		return e, fmt.Errorf("envelope %.80q is not valid compact JSON", e.ID)
 	}
 	return e, nil
 }
 
-// blank says whether there are blanks in valid JSON, outside of its strings.
-func blank(data []byte) bool {
+// hasWhitespace reports whether valid JSON contains whitespace outside strings.
+func hasWhitespace(data []byte) bool {
 	for at := 0; at < len(data); at++ {
 		switch data[at] {
 		case '"':
@@ -143,23 +140,24 @@ func blank(data []byte) bool {
 	return false
 }
 
-// Text returns what a JSON string says.
+// Text unquotes a JSON string.
 func Text(value []byte) (string, error) {
 	if n := len(value); n >= 2 && value[0] == '"' && value[n-1] == '"' && bytes.IndexByte(value, '\\') < 0 {
-		return string(value[1 : n-1]), nil // spares looking at it twice
+		return string(value[1 : n-1]), nil // fast path: no escapes
 	}
 	text, err := jsontext.AppendUnquote(nil, value)
 	return string(text), err
 }
 
-// envelopeScanner takes an envelope apart. After it has failed it takes nothing.
+// envelopeScanner splits an envelope into its values. It consumes nothing after the first
+// failure.
 type envelopeScanner struct {
 	rest   []byte
 	failed bool
 }
 
-// has takes a text if it is next.
-func (s *envelopeScanner) has(text string) bool {
+// accept consumes text if it comes next.
+func (s *envelopeScanner) accept(text string) bool {
 	if s.failed || len(s.rest) < len(text) || string(s.rest[:len(text)]) != text {
 		return false
 	}
@@ -167,14 +165,14 @@ func (s *envelopeScanner) has(text string) bool {
 	return true
 }
 
-// skip takes a text that has to be next.
-func (s *envelopeScanner) skip(text string) {
-	if !s.has(text) {
+// expect consumes text or fails.
+func (s *envelopeScanner) expect(text string) {
+	if !s.accept(text) {
 		s.failed = true
 	}
 }
 
-// take takes so many bytes, or fails if there are none.
+// take consumes size bytes. It fails if size is not positive or exceeds the input.
 func (s *envelopeScanner) take(size int) []byte {
 	if s.failed || size <= 0 || size > len(s.rest) {
 		s.failed = true
@@ -185,7 +183,7 @@ func (s *envelopeScanner) take(size int) []byte {
 	return taken
 }
 
-// number takes a position.
+// number consumes a position.
 func (s *envelopeScanner) number() uint64 {
 	size := 0
 	for size < len(s.rest) && '0' <= s.rest[size] && s.rest[size] <= '9' {
@@ -199,7 +197,7 @@ func (s *envelopeScanner) number() uint64 {
 	return n
 }
 
-// time takes a time in one of its two spellings.
+// time consumes a timestamp in either layout.
 func (s *envelopeScanner) time() time.Time {
 	text := s.take(bytes.IndexByte(s.rest, '"'))
 	if len(text) != len(wholeSeconds) && len(text) != len(microseconds) {
@@ -208,33 +206,32 @@ func (s *envelopeScanner) time() time.Time {
 	}
 	micro := 0
 	if len(text) == len(microseconds) {
-		micro = digits(text[20:26])
+		micro = parseDigits(text[20:26])
 	}
-	ts := time.Date(digits(text[0:4]), time.Month(digits(text[5:7])), digits(text[8:10]),
-		digits(text[11:13]), digits(text[14:16]), digits(text[17:19]), micro*1000, time.UTC)
-	// What is no time comes out as another text.
+	ts := time.Date(parseDigits(text[0:4]), time.Month(parseDigits(text[5:7])), parseDigits(text[8:10]),
+		parseDigits(text[11:13]), parseDigits(text[14:16]), parseDigits(text[17:19]), micro*1000, time.UTC)
+	// An invalid timestamp does not survive the round trip.
 	if !bytes.Equal(text, AppendTime(make([]byte, 0, len(microseconds)), ts)) {
 		s.failed = true
 	}
 	return ts
 }
 
-// digits returns the number that a few decimal digits spell, and anything for what
-// are none.
-func digits(text []byte) (n int) {
+// parseDigits parses a short decimal number. The result is undefined for other input.
+func parseDigits(text []byte) (n int) {
 	for _, d := range text {
 		n = 10*n + int(d-'0')
 	}
 	return n
 }
 
-// value takes a JSON string or object that begins so.
-func (s *envelopeScanner) value(begins byte) []byte {
-	if s.failed || len(s.rest) == 0 || s.rest[0] != begins {
+// value consumes a JSON string or object that starts with delim.
+func (s *envelopeScanner) value(delim byte) []byte {
+	if s.failed || len(s.rest) == 0 || s.rest[0] != delim {
 		s.failed = true
 		return nil
 	}
-	if begins == '"' {
+	if delim == '"' {
 		return s.take(stringSize(s.rest))
 	}
 	depth := 0
@@ -257,8 +254,8 @@ func (s *envelopeScanner) value(begins byte) []byte {
 	return s.take(0)
 }
 
-// stringSize returns the length of the JSON string that b starts with, and 0 if
-// that does not end.
+// stringSize returns the length of the JSON string at the start of b, or 0 if it is
+// unterminated.
 func stringSize(b []byte) int {
 	for at := 1; ; {
 		next := bytes.IndexByte(b[at:], '"')

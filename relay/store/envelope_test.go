@@ -11,14 +11,12 @@ import (
 	"pgregory.net/rapid"
 )
 
-// origin is a stream, an actor and no causation.
 const origin = `"stream_id":"orders","actor":{"kind":"user","id":"local","name":"}\"{"},"causation":null`
 
 func envelope(seq uint64, id string, ts time.Time, origin, chain, event string) []byte {
 	return AppendEnvelope(nil, seq, AppendID(nil, id), AppendTime(nil, ts), []byte(origin), AppendID(nil, chain), []byte(event))
 }
 
-// An envelope has one form, and everything that was put into it can be read from it.
 func TestEnvelope(t *testing.T) {
 	ts := time.Date(2026, 11, 30, 11, 2, 48, 123456789, time.FixedZone("", 3600))
 	for _, c := range []struct {
@@ -40,7 +38,7 @@ func TestEnvelope(t *testing.T) {
 			},
 		},
 		{
-			name: "whole seconds, a cause, an id to be escaped",
+			name: "whole seconds, causation and escaped ID",
 			data: envelope(1, "\"\\\n☃", ts.Truncate(time.Second),
 				`"stream_id":"a","actor":{"kind":"agent"},"causation":{"firing_id":"f","run_id":"f","depth":1}`, "c", `{"type":"\\\""}`),
 			text: `{"seq":1,"id":"\"\\\n☃","ts":"2026-11-30T10:02:48Z","stream_id":"a","actor":{"kind":"agent"},` +
@@ -54,7 +52,7 @@ func TestEnvelope(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if string(c.data) != c.text {
-				t.Errorf("the envelope is\n%s, not\n%s", c.data, c.text)
+				t.Errorf("got\n%s\nwant\n%s", c.data, c.text)
 			}
 			got, err := ReadEnvelope(c.data)
 			if err != nil {
@@ -67,9 +65,7 @@ func TestEnvelope(t *testing.T) {
 	}
 }
 
-// Whatever the id and the fields are, the envelope is JSON, and is read as it was
-// written.
-func TestEnvelopeAny(t *testing.T) {
+func TestEnvelopeRoundTrip(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		id, chain, text := rapid.String().Draw(rt, "id"), rapid.String().Draw(rt, "chain"), rapid.String().Draw(rt, "text")
 		event := append(AppendID([]byte(`{"type":`), text), '}')
@@ -77,16 +73,16 @@ func TestEnvelopeAny(t *testing.T) {
 		data := envelope(7, id, ts, origin, chain, string(event))
 		e, err := ReadEnvelope(data)
 		if err != nil || !json.Valid(data) {
-			rt.Fatalf("%s is no envelope: %v", data, err)
+			rt.Fatalf("invalid envelope %s: %v", data, err)
 		}
 		typ, err := Text(e.Type)
 		if err != nil || e.ID != id || !e.TS.Equal(ts) || typ != text || string(e.Event) != string(event) {
-			rt.Fatalf("%s was read as %+v", data, e)
+			rt.Fatalf("ReadEnvelope(%s) = %+v, want the original values", data, e)
 		}
 	})
 }
 
-// What differs from that one form in any way is no envelope, wherever it ends.
+// Any deviation from the canonical form is rejected, including every truncation.
 func TestEnvelopeMalformed(t *testing.T) {
 	good := string(envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"a"}`))
 	bad := []string{
@@ -111,7 +107,7 @@ func TestEnvelopeMalformed(t *testing.T) {
 	}
 	for _, text := range bad {
 		if e, err := ReadEnvelope([]byte(text)); err == nil {
-			t.Errorf("%s was read as %+v", text, e)
+			t.Errorf("ReadEnvelope(%s) = %+v, want an error", text, e)
 		}
 	}
 }
@@ -135,8 +131,7 @@ func BenchmarkAppendEnvelope(b *testing.B) {
 	}
 }
 
-// What comes from elsewhere and is taken for an envelope is just what the writer
-// would have rendered from its parts, and JSON.
+// An accepted envelope is valid JSON and encodes back to the same bytes.
 func FuzzCheckEnvelope(f *testing.F) {
 	f.Add(envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"a"}`))
 	f.Add(envelope(1, "\"\\\n☃", time.Unix(1, 0), origin, "é", `{"type":"\\\"","n":[1e400,{"a":null}]}`))
@@ -148,7 +143,7 @@ func FuzzCheckEnvelope(f *testing.F) {
 		from := `"stream_id":` + string(e.StreamID) + `,"actor":` + string(e.Actor) + `,"causation":` + string(e.Causation)
 		again := AppendEnvelope(nil, e.Seq, e.rawID, AppendTime(nil, e.TS), []byte(from), e.CorrelationID, e.Event)
 		if string(again) != string(data) || !json.Valid(data) || !json.Valid(e.Event) || !json.Valid(e.Actor) || !ValidID(e.ID) {
-			t.Errorf("%q was taken for an envelope", data)
+			t.Errorf("accepted invalid envelope %q", data)
 		}
 	})
 }

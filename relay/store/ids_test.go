@@ -7,8 +7,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// An id that is drawn tells its position, in one spelling only.
-func TestLocated(t *testing.T) {
+// Only the canonical form of a generated ID is parsed.
+func TestParseGeneratedID(t *testing.T) {
 	mark := Mark{0, 1, 2, 0xa, 0xb, 0xff}
 	for id, want := range map[string]uint64{
 		"evt_0001020a0bff_1":                    1,
@@ -28,20 +28,20 @@ func TestLocated(t *testing.T) {
 		"order-7":                               0,
 		"":                                      0,
 	} {
-		seq, m, ok := Located(id)
+		seq, m, ok := ParseGeneratedID(id)
 		if ok != (want > 0) || ok && (seq != want || m != mark) {
-			t.Errorf("%q is at %d with %x, %v", id, seq, m, ok)
+			t.Errorf("ParseGeneratedID(%q) = %d, %x, %v", id, seq, m, ok)
 		}
-		if LocatesItself(id, 1) != (want == 1) {
-			t.Errorf("%q does not know whether it is at 1", id)
+		if EncodesPosition(id, 1) != (want == 1) {
+			t.Errorf("wrong result for EncodesPosition(%q, 1)", id)
 		}
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		m := Mark(rapid.SliceOfN(rapid.Byte(), 6, 6).Draw(rt, "mark"))
 		seq := rapid.Uint64Min(1).Draw(rt, "seq")
 		id := string(m.AppendID(nil, seq))
-		if at, of, ok := Located(id); at != seq || of != m || !ok || !ValidID(id) {
-			rt.Fatalf("%s is at %d with %x, %v", id, at, of, ok)
+		if at, of, ok := ParseGeneratedID(id); at != seq || of != m || !ok || !ValidID(id) {
+			rt.Fatalf("ParseGeneratedID(%q) = %d, %x, %v, want the original values", id, at, of, ok)
 		}
 	})
 }

@@ -9,39 +9,38 @@ import (
 	"hearth/relay/protocol"
 )
 
-// MaxResult is the largest result of a command that is remembered, in bytes: a
-// million of them are.
+// MaxResult is the maximum size of a saved command result in bytes. The store keeps up to
+// a million results.
 const MaxResult = 8 << 10
 
-// Event is an event on its way into a stream.
+// Event is an event to publish.
 type Event struct {
-	ID   string // "" if it is to be drawn; else as ValidID has it
-	JSON []byte // an object without blanks, whose first member is its type
+	ID   string // generated if empty; otherwise must satisfy ValidID
+	JSON []byte // a compact object whose first member is "type"
 }
 
-// Publish is events on their way into a stream: all of them or none, in order.
+// Publish is a request to append events atomically and in order.
 type Publish struct {
 	Ref
-	Writer string  // the id of the key that writes; empty if none
+	Writer string  // ID of the client's key; empty if none
 	Origin []byte  // the members stream_id, actor and causation of every envelope, as JSON without braces
-	Chain  string  // the id of the event that began the chain; "" if each event begins its own
+	Chain  string  // ID of the chain's first event; if empty, each event starts a chain
 	Events []Event // at least one
 
-	// Command is the command that this is, for this stream and with just one event;
-	// nil if it is none.
+	// Command, if set, makes the request idempotent. It must name this stream, and Events
+	// must hold exactly one event.
 	Command *Command
 }
 
-// Command names a command: its result is remembered under all of this.
+// Command identifies an idempotent command. All fields are part of its key.
 type Command struct {
 	Space  string
 	Actor  string // the participant, "kind:id"
 	Stream string
-	ID     string // that the client has chosen
+	ID     string // chosen by the client
 }
 
-// Key returns what names the command: as much of the SHA-256 of its parts as
-// makes it certain that no two have the same.
+// Key returns the SHA-256 of the command's fields, truncated to 128 bits.
 func (c Command) Key() [16]byte {
 	h := sha256.New()
 	for _, part := range []string{c.Space, c.Actor, c.Stream, c.ID} {
@@ -50,22 +49,22 @@ func (c Command) Key() [16]byte {
 	return [16]byte(h.Sum(nil))
 }
 
-// Remembered is a command with its result.
+// Remembered is a saved command result.
 type Remembered struct {
-	Seq    uint64 // its place among those that are remembered: they rise
+	Seq    uint64 // increases in the order of saving
 	Key    [16]byte
 	At     time.Time
 	Result []byte // JSON: {"outcome":…} or {"rejection":…}
 }
 
-// Published says where an event is.
+// Published is the result of publishing one event.
 type Published struct {
 	Seq       uint64
 	ID        string
-	Duplicate bool // an event with this id was there already, and this one was not written
+	Duplicate bool // the ID already existed, so the event was not written
 }
 
-// AppendOutcome appends what a publisher is answered, in JSON (reflexr.v1,
+// AppendOutcome appends the JSON outcome that the publisher receives (reflexr.v1,
 // "Commands").
 func (p Published) AppendOutcome(dst []byte) []byte {
 	dst = strconv.AppendUint(append(dst, `{"type":"published","seq":`...), p.Seq, 10)
@@ -74,28 +73,27 @@ func (p Published) AppendOutcome(dst []byte) []byte {
 	return append(dst, '}')
 }
 
-// Outcome returns what AppendOutcome appends.
+// Outcome returns the JSON outcome; see AppendOutcome.
 func (p Published) Outcome() []byte { return p.AppendOutcome(nil) }
 
-// Result returns the result of the command that published this, as it is
-// remembered.
+// Result returns the outcome encoded as a saved command result.
 func (p Published) Result() []byte {
 	return append(p.AppendOutcome([]byte(`{"outcome":`)), '}')
 }
 
-// Publication says what became of events.
+// Publication is the result of a Publish request.
 type Publication struct {
 	Stream protocol.Identity
-	First  uint64 // what was appended; 0 if nothing was
+	First  uint64 // range of the appended events; 0 if none
 	Last   uint64
-	Events []Published // each of those that were published
+	Events []Published // one for each of Publish.Events
 
-	// Earlier is the result of the command, if it ran before: nothing else is set
-	// then, and nothing was done.
+	// Earlier is the saved result if the command had already run. In that case nothing
+	// was written and the other fields are zero.
 	Earlier []byte
 }
 
-// Type is what events of a type have to be like in a space.
+// Type is the schema of an event type in a space.
 type Type struct {
 	Space     string
 	Name      string
@@ -104,54 +102,54 @@ type Type struct {
 }
 
 const (
-	// MaxTypes is how many types a space has at the most: each takes its schema,
-	// compiled, in memory.
+	// MaxTypes is the maximum number of types in a space. Each compiled schema stays in
+	// memory.
 	MaxTypes = 1000
 
-	// MaxTypeName is the length of the longest name of a type, in bytes.
+	// MaxTypeName is the maximum length of a type name in bytes.
 	MaxTypeName = 128
 
-	// MaxSchema is the largest schema of a type, in bytes.
+	// MaxSchema is the maximum size of a schema in bytes.
 	MaxSchema = 64 << 10
 )
 
-// UnknownChainError says that there is no event with the id that a chain is
-// named by.
+// UnknownChainError reports that a correlation ID names no event.
 type UnknownChainError struct {
 	Ref
 	ID string
 }
 
 func (e *UnknownChainError) Error() string {
-	return fmt.Sprintf("the stream %q has no event with the id %.80q that could have begun a chain", e.Name, e.ID)
+	return fmt.Sprintf("unknown chain: stream %q has no event with ID %.80q", e.Name, e.ID)
 }
 
-// NotFirstError says that an event did not begin the chain that it is in.
+// NotFirstError reports that a correlation ID names an event that is not the first of its
+// chain.
 type NotFirstError struct {
 	Ref
 	ID    string
-	Chain string // the id of the one that did
+	Chain string // ID of the chain's first event
 }
 
 func (e *NotFirstError) Error() string {
-	return fmt.Sprintf("the event %.80q did not begin its chain: that was %.80q", e.ID, e.Chain)
+	return fmt.Sprintf("event %.80q is not the first of its chain: use %.80q", e.ID, e.Chain)
 }
 
-// UnknownTypeError says that a space has no such type.
+// UnknownTypeError reports that an event type has no schema.
 type UnknownTypeError struct {
 	Space string
 	Name  string
 }
 
 func (e *UnknownTypeError) Error() string {
-	return fmt.Sprintf("there is no schema for the type %.80q", e.Name)
+	return fmt.Sprintf("no schema for type %.80q", e.Name)
 }
 
-// TooManyTypesError says that a space has as many types as it may have.
+// TooManyTypesError reports that a space has reached MaxTypes.
 type TooManyTypesError struct {
 	Space string
 }
 
 func (e *TooManyTypesError) Error() string {
-	return fmt.Sprintf("there are schemas for %d types, and no room for more: remove one that is not needed", MaxTypes)
+	return fmt.Sprintf("limit of %d types reached: delete an unused schema", MaxTypes)
 }

@@ -1,6 +1,5 @@
-// Package store is what a store of streams promises: its types, its operations
-// and its errors. How it keeps them is another package's concern; what every
-// store must hold to is written down as tests in storetest.
+// Package store defines the operations, types and errors of a stream store. Package
+// sqlite implements them, and package storetest tests implementations.
 package store
 
 import (
@@ -11,113 +10,106 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Store keeps streams. Its methods may be called from any goroutine. An answer
-// to a write is given only after what it tells is safe on the disk.
+// Store is a durable store of streams. It is safe for concurrent use. A write returns
+// only after it is synced to disk.
 type Store interface {
-	// Append writes a batch at the end of a stream, whole or not at all, its
-	// entries at consecutive positions, or finds it there already. A batch that
-	// names no identity creates the stream if there is none.
+	// Append atomically writes a batch at consecutive positions at the end of a stream,
+	// unless it repeats a stored batch. A batch without an identity creates the stream if
+	// needed.
 	//
-	// The errors: *NotFoundError, *ReplacedError, *EpochBehindError,
-	// *OutOfPlaceError, *WrongKindError, *DamagedError, *FullError, ErrClosed,
-	// the context's if it ended before the batch's turn came; any other one is a
-	// failure of the machine. After an error nothing of the batch is there.
+	// It returns *NotFoundError, *ReplacedError, *EpochBehindError, *OutOfPlaceError,
+	// *WrongKindError, *DamagedError, *FullError, ErrClosed, or the context's error if
+	// ctx ends before the write starts. Any other error is a system failure. After an
+	// error, no part of the batch is stored.
 	Append(ctx context.Context, a Append) (Written, error)
 
-	// Restore puts a stream, or what follows the part of it that is there, back as
-	// it was elsewhere: whole or not at all. The errors are those of Append, and
-	// what the runs come to.
+	// Restore atomically imports a stream, or the part after its current head. It returns
+	// the errors of Append and of the iterator.
 	Restore(ctx context.Context, r Restore) error
 
-	// Page reads entries after a cursor. The errors: *NotFoundError,
-	// *ReplacedError, *AheadError, *DivergedError, *DamagedError, ErrClosed,
-	// the context's.
+	// Page reads entries after a cursor. It returns *NotFoundError, *ReplacedError,
+	// *AheadError, *DivergedError, *DamagedError, ErrClosed or the context's error.
 	Page(ctx context.Context, r Read) (Page, error)
 
-	// Heads returns the state of each of the named streams of a space, in
-	// their order, all at one moment; the zero State for a name without a stream.
+	// Heads returns the state of each named stream from one snapshot, in the order of
+	// names. A missing stream has the zero State.
 	Heads(ctx context.Context, space string, names []string) ([]State, error)
 
-	// Streams lists streams in the order of space and name, those after the
-	// given place; limit says how many at the most.
+	// Streams lists at most limit streams that follow after, ordered by space and name.
 	Streams(ctx context.Context, after Ref, limit int) ([]Stream, error)
 
 	// Stream returns one stream, or a *NotFoundError.
 	Stream(ctx context.Context, ref Ref) (Stream, error)
 
-	// Back reads entries before a position (0: from the head on), newest first:
-	// at least one if there is one, at most limit, and fewer once they have as
-	// many bytes as a page. The errors are those of Page.
+	// Back reads entries before a position, newest first. If before is 0, it starts at
+	// the head. It stops at limit entries or at the byte limit of a page, but returns at
+	// least one entry if any exists. It returns the same errors as Page.
 	Back(ctx context.Context, ref Ref, before uint64, limit int) ([]Record, error)
 
-	// Epochs lists where the epochs of a stream begin, the newest first; limit
-	// says how many at the most. The errors are those of Page.
+	// Epochs lists the starts of at most limit epochs, newest first. It returns the same
+	// errors as Page.
 	Epochs(ctx context.Context, ref Ref, limit int) ([]EpochStart, error)
 
-	// Record reads one entry with its bytes; a *NotFoundError if there is none.
+	// Record returns one entry, or a *NotFoundError.
 	Record(ctx context.Context, ref Ref, seq uint64) (Record, error)
 
-	// Runs reads runs of a stream in the order of their positions: those behind one,
-	// at which a run has to end, up to a head that the stream has or had, and about
-	// a megabyte of them; none at that head. The errors are those of Page.
-	Runs(ctx context.Context, ref Ref, after, head uint64) ([]Run, error)
+	// Runs reads about 1 MiB of segments in the range (after, head], in order. after must
+	// be a segment boundary, and head a current or former head. It returns the same
+	// errors as Page.
+	Runs(ctx context.Context, ref Ref, after, head uint64) ([]Segment, error)
 
-	// Totals counts what the store holds.
+	// Totals returns the store's counts and sizes.
 	Totals(ctx context.Context) (Totals, error)
 
-	// Damaged lists the streams in which damage was noticed, in the order of
-	// space and name. They answer nothing but this any more.
+	// Damaged lists the streams known to be corrupt, ordered by space and name. Reads and
+	// writes of these streams fail with the listed error.
 	Damaged() []*DamagedError
 
-	// Verify checks everything: each chain from its start, and what the store
-	// promises of itself. It changes nothing; but a stream that it finds damaged is
-	// one in which damage was noticed. The errors: *NotFoundError for the one stream
-	// that was asked for, ErrClosed, the context's.
+	// Verify checks every hash chain from its start, and the store's invariants. It
+	// writes nothing, but adds corrupt streams to Damaged. It returns *NotFoundError if
+	// v.Only does not exist, ErrClosed or the context's error.
 	Verify(ctx context.Context, v Verify) (Verified, error)
 
-	// Publish writes events at the end of a stream, all of them or none, at
-	// consecutive positions, and makes the stream if there is none. An event whose id
-	// the stream has already is not written; the first one with an id stays. What a
-	// command comes to is remembered with its effect, and if it ran before, nothing
-	// is done.
+	// Publish atomically appends events at consecutive positions, creating the stream if
+	// needed. An event whose ID already exists is skipped. A command's result is saved in
+	// the same transaction, and a repeated command does nothing.
 	//
-	// The errors are those of Append, *UnknownChainError and *NotFirstError. None of
-	// them is remembered.
+	// It returns the errors of Append, *UnknownChainError or *NotFirstError. Errors are
+	// not saved as command results.
 	Publish(ctx context.Context, p Publish) (Publication, error)
 
-	// Settle remembers the result of a command that has no effect, such as a
-	// rejection, and returns it, or the one that the command had before.
+	// Settle saves the result of a command that has no effect, such as a rejection. It
+	// returns the first result saved for the command.
 	Settle(ctx context.Context, c Command, result []byte) (first []byte, err error)
 
-	// Recall returns the result of a command, if it is remembered. Results are for 30
-	// days, the newest million of them.
+	// Recall returns the saved result of a command. The newest million results are kept
+	// for 30 days.
 	Recall(ctx context.Context, c Command) (result []byte, found bool, err error)
 
-	// Find reads the event with an id; a *NotFoundError if there is none. The other
-	// errors are those of Page.
+	// Find returns the event with the given ID, or a *NotFoundError. It also returns the
+	// errors of Page.
 	Find(ctx context.Context, ref Ref, id string) (Record, error)
 
-	// PutType says what events of a type have to be like in a space, from now on. The
-	// errors: *TooManyTypesError, *FullError, ErrClosed, the context's.
+	// PutType creates or replaces the schema of an event type. It returns
+	// *TooManyTypesError, *FullError, ErrClosed or the context's error.
 	PutType(ctx context.Context, t Type) error
 
-	// DropType lets events of a type be as they like again. The errors are those of
-	// PutType, and *UnknownTypeError.
+	// DropType deletes the schema of an event type. It returns the errors of PutType or
+	// *UnknownTypeError.
 	DropType(ctx context.Context, space, name string) error
 
-	// Types lists the types of a space, or of all if it is empty, in the order of
-	// space and name.
+	// Types lists the types of a space, ordered by space and name. An empty space selects
+	// all spaces.
 	Types(ctx context.Context, space string) ([]Type, error)
 
 	Automation
 
-	// Commands lists the commands that are remembered, those behind a place, in their
-	// order; limit says how many at the most.
+	// Commands lists at most limit saved command results with a Seq above after, in
+	// order.
 	Commands(ctx context.Context, after uint64, limit int) ([]Remembered, error)
 
-	// Close lets the commit under way come to its end and leaves everything in
-	// one file. Calls after it, and those still waiting, get ErrClosed: nothing
-	// of their batches is there.
+	// Close waits for the current commit and leaves all data in one file. Later and
+	// queued calls return ErrClosed, and no part of their batches is stored.
 	Close() error
 }
 
@@ -130,84 +122,82 @@ type Ref struct {
 // Kind is what a stream holds, decided by its first write.
 type Kind uint8
 
-// The kinds of streams. Their numbers are stored.
+// Stream kinds. The values are stored.
 const (
 	Entries Kind = 0 // opaque entries, written through v1
 	Events  Kind = 1 // events, written through reflexr.v1
 )
 
-// Append is a batch of opaque entries on its way into a stream.
+// Append is a request to append a batch of opaque entries.
 type Append struct {
 	Ref
 	Batch  protocol.Batch // at least one entry
-	Writer string         // the id of the key that writes; empty if none
+	Writer string         // ID of the client's key; empty if none
 }
 
-// Written says where a batch is.
+// Written is the result of an Append request.
 type Written struct {
 	Stream   protocol.Identity
-	Epoch    uint32 // the stream's, after the write
+	Epoch    uint32 // the stream's epoch after the write
 	First    uint64
 	Last     uint64
-	Repeated bool // the batch was there already, and was not written again
+	Repeated bool // the batch was already stored and was not written again
 }
 
-// Read asks for a page.
+// Read is a request for a page.
 type Read struct {
 	Ref
-	After   *protocol.Cursor // nil: from the start, or behind the position Behind
-	Behind  uint64           // without a cursor: the position behind which to read
-	Entries int              // the most entries
-	Bytes   int              // the most bytes of entries, unless the first is larger
+	After   *protocol.Cursor // if nil, Behind applies
+	Behind  uint64           // read after this position; 0 reads from the start
+	Entries int              // maximum number of entries
+	Bytes   int              // maximum bytes of entry data; the first entry may exceed it
 }
 
-// Page is a run of entries as it goes over the wire.
+// Page holds consecutive entries in wire encoding.
 type Page struct {
 	Kind   Kind
 	Stream protocol.Identity
-	Epoch  uint32        // the stream's
+	Epoch  uint32        // the stream's epoch
 	Head   uint64        // the stream's last position
 	Count  int           // entries in the page
-	Last   uint64        // the position of the last of them; where the reader stood if there is none
-	Link   protocol.Link // the link there
+	Last   uint64        // position of the last entry; the start position if the page is empty
+	Link   protocol.Link // link at Last
 
-	// Wire holds the entries as protocol.Entry.Append gives them, in pieces
-	// that begin and end between two entries.
+	// Wire holds chunks of whole entries, encoded by protocol.Entry.Append.
 	Wire [][]byte
 }
 
-// Cursor returns where the page ends.
+// Cursor returns the cursor at the end of the page.
 func (p Page) Cursor() protocol.Cursor {
 	return protocol.Cursor{Stream: p.Stream, Seq: p.Last, Link: p.Link}
 }
 
-// All goes through the page's entries. Should the wire form be damaged, it
-// yields the error last.
+// All iterates over the page's entries. If Wire is corrupt, it yields an error and stops.
 func (p Page) All() iter.Seq2[protocol.Entry, error] {
 	return func(yield func(protocol.Entry, error) bool) {
-		for _, piece := range p.Wire {
-			for len(piece) > 0 {
-				e, rest, err := protocol.DecodeEntry(piece)
+		for _, chunk := range p.Wire {
+			for len(chunk) > 0 {
+				e, rest, err := protocol.DecodeEntry(chunk)
 				if !yield(e, err) || err != nil {
 					return
 				}
-				piece = rest
+				chunk = rest
 			}
 		}
 	}
 }
 
-// State is what a waiter needs to know of a stream. It is zero if there is none.
+// State is the identity and head of a stream. It is zero for a missing stream.
 type State struct {
 	Stream protocol.Identity
 	Head   uint64
 }
 
-// Exists says whether there is such a stream.
+// Exists reports whether the stream exists.
 func (s State) Exists() bool { return s.Head > 0 }
 
-// Differs says whether the state is another one than a cursor's, or without a
-// cursor, whether there is anything at all (contract, "Waiting").
+// Differs reports whether the identity or head differs from a cursor. For a nil cursor,
+// it reports whether the stream exists (protocol v1, "Waiting").
 func (s State) Differs(from *protocol.Cursor) bool {
 	if from == nil {
 		return s.Exists()
@@ -215,7 +205,7 @@ func (s State) Differs(from *protocol.Cursor) bool {
 	return s.Stream != from.Stream || s.Head != from.Seq
 }
 
-// Stream is a stream as it is now.
+// Stream is the metadata of a stream.
 type Stream struct {
 	Ref
 	Kind      Kind
@@ -223,38 +213,38 @@ type Stream struct {
 	Epoch     uint32
 	Head      uint64
 	Link      protocol.Link // the link at the head
-	Bytes     uint64        // bytes of entries
+	Bytes     uint64        // total size of the entries' data
 	CreatedAt time.Time
 	WrittenAt time.Time
-	Damage    error // a *DamagedError once damage was noticed, else nil
+	Damage    error // a *DamagedError if the stream is known to be corrupt
 }
 
-// Record is an entry with what the store knows of its writing.
+// Record is an entry with the time and author of its write.
 type Record struct {
 	protocol.Entry
 	WrittenAt time.Time
-	Writer    string // the id of the key that wrote it; empty if none
+	Writer    string // ID of the client's key; empty if none
 }
 
-// EpochStart says from which position on entries are in an epoch.
+// EpochStart is the first position of an epoch.
 type EpochStart struct {
 	Epoch uint32
 	Seq   uint64
 }
 
-// Totals counts what a store holds.
+// Totals holds the counts and sizes of a store.
 type Totals struct {
 	Streams int
 	Entries uint64
-	Bytes   uint64 // bytes of entries
-	Disk    uint64 // bytes of the files
-	Log     uint64 // bytes of them that a checkpoint would fold in
+	Bytes   uint64 // total size of the entries' data
+	Disk    uint64 // size of all files in bytes
+	Log     uint64 // size of the WAL in bytes, included in Disk
 }
 
-// Moved says that a stream has a new head.
+// Moved reports that a stream has a new head.
 type Moved struct {
 	Ref
 	State
 	Kind   Kind
-	Before uint64 // the head before; 0 if the stream is new
+	Before uint64 // previous head; 0 for a new stream
 }

@@ -2,42 +2,41 @@ package store
 
 import "time"
 
-// Verify says how everything that a store holds is to be checked.
+// Verify holds the options of Store.Verify.
 type Verify struct {
-	// Only is the one stream to check; all, if it is zero.
+	// Only restricts the check to one stream, if set.
 	Only Ref
 
-	// Workers is how many hash at the same time, beside the one who reads; none
-	// leaves both to one.
+	// Workers is the number of hashing goroutines. If 0, the reading goroutine also
+	// hashes.
 	Workers int
 
-	// Rest is how many times as long as it works the check rests, page by page,
-	// so that others hardly feel it.
+	// Rest throttles the check: it sleeps Rest times as long as it works.
 	Rest int
 
-	// Progress hears now and then how many bytes of entries were read, and of how
-	// many. It is called by one goroutine at a time. May be nil.
+	// Progress, if set, periodically receives the bytes of entry data read and their
+	// total. Calls are not concurrent.
 	Progress func(done, total uint64)
 }
 
-// Verified is what a check came to.
+// Verified is the result of Store.Verify.
 type Verified struct {
 	Streams int
 	Entries uint64
-	Bytes   uint64 // of entries
+	Bytes   uint64 // total size of the entries' data
 	Took    time.Duration
 
-	// Whole says that the file was checked too, down to its pages. While it is
-	// written to that is only done if it does not take long.
+	// Whole reports that the pages of the database file were checked too. This is skipped
+	// for a large file that is open for writing.
 	Whole bool
 
-	// Damaged lists the damaged streams, each with the first position that is
-	// known to be damaged, in the order of space and name.
+	// Damaged lists the corrupt streams with their first corrupt position, ordered by
+	// space and name.
 	Damaged []*DamagedError
 
-	// Faults lists what is wrong beside the streams.
+	// Faults describes problems that are not specific to a stream.
 	Faults []string
 }
 
-// Sound says that nothing is wrong.
+// Sound reports whether no problem was found.
 func (v Verified) Sound() bool { return len(v.Damaged) == 0 && len(v.Faults) == 0 }

@@ -1,14 +1,13 @@
 package store
 
-// Carried is a part of what automations have left, as a backup has it. One of its
-// fields is set. The names in JSON, here and in what it is made of, are those of
-// archives.
+// Carried is one record of automation state in a backup. Exactly one field is set. Its
+// JSON names, including those of nested types, are part of the archive format.
 type Carried struct {
-	// Of a space.
+	// Records of a space.
 	Rule     *Rule     `json:"rule,omitempty"`
 	Schedule *Schedule `json:"schedule,omitempty"`
 
-	// Of a stream, in this order.
+	// Records of a stream, in this order.
 	Evaluated *Evaluated       `json:"evaluated,omitempty"`
 	Progress  *CarriedProgress `json:"progress,omitempty"`
 	State     *CarriedState    `json:"state,omitempty"`
@@ -16,18 +15,18 @@ type Carried struct {
 	Letter    *Letter          `json:"letter,omitempty"`
 }
 
-// Evaluated is how far a stream is evaluated for all rules that are in step.
+// Evaluated is the backup record of a stream's shared evaluation cursor.
 type Evaluated struct {
 	Cursor uint64 `json:"cursor"`
 }
 
-// CarriedProgress is how far a rule has come in a stream.
+// CarriedProgress is the backup record of a rule's progress in a stream.
 type CarriedProgress struct {
 	Rule string `json:"rule"`
 	Progress
 }
 
-// CarriedState is what a rule remembers in a scope.
+// CarriedState is the backup record of a rule's state in a scope.
 type CarriedState struct {
 	Rule string `json:"rule"`
 	ScopeState
