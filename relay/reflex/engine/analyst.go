@@ -12,54 +12,54 @@ import (
 )
 
 const (
-	// maxPast is how many events an analyst looks at for one answer: a year of an event each
-	// three minutes, and some tenths of a second.
-	maxPast = 200_000
+	// maxScanEvents limits the events in one scan. It covers a year at one event every
+	// three minutes and takes a few hundred milliseconds.
+	maxScanEvents = 200_000
 
-	// maxPastBytes is how many bytes of them it reads.
-	maxPastBytes = 256 << 20
+	// maxScanBytes limits the bytes in one scan.
+	maxScanBytes = 256 << 20
 
-	// maxThought is how long it may take to evaluate them, what reading takes not counted.
-	// Only rules that search large texts need as long.
-	maxThought = 3 * time.Second
+	// maxEvalTime limits the evaluation time of one scan, excluding reads. Only rules
+	// that search large strings reach it.
+	maxEvalTime = 3 * time.Second
 )
 
-// past is what an analyst needs of a store: it writes nothing.
-type past interface {
+// historyStore is the read-only subset of Store.
+type historyStore interface {
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
 }
 
-// Analyst tells what rules made, or would have made, of what is in streams, by evaluating
-// them once more at the log. It implements [reflex.Analyst].
+// Analyst explains and dry-runs rules by evaluating them against the log without writing
+// anything. It implements [reflex.Analyst].
 type Analyst struct {
-	chronicle
+	historyReader
 	now      func() time.Time
 	maxDepth int
 
-	// Two answers are looked for at a time, since those who publish need the processors, too: one
-	// for the owner, who so never waits behind thousands of others, and one for these.
-	owners, others chan struct{}
+	// At most two analyses run at once, to leave CPU for publishers. The owner has a
+	// separate slot and never queues behind other clients.
+	ownerSlot, sharedSlot chan struct{}
 }
 
-// NewAnalyst returns an analyst who judges as an engine with these options does. It needs
-// neither the hub nor a logger.
+// NewAnalyst returns an analyst that evaluates rules like an engine with the same
+// options. Hub and Logger are not used.
 func NewAnalyst(o Options) *Analyst {
 	if o.MaxDepth == 0 {
 		o.MaxDepth = reflex.MaxDepth
 	}
 	return &Analyst{
-		chronicle: chronicle{o.Store}, now: o.Now, maxDepth: o.MaxDepth, owners: make(chan struct{}, 1), others: make(chan struct{}, 1),
+		historyReader: historyReader{o.Store}, now: o.Now, maxDepth: o.MaxDepth, ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
 	}
 }
 
-// enter waits until there is room for one more analysis, which ends with leave.
-func (a *Analyst) enter(ctx context.Context, c reflex.Caller) (leave func(), err error) {
-	slot := a.others
+// acquire waits for the caller's slot.
+func (a *Analyst) acquire(ctx context.Context, c reflex.Caller) (release func(), err error) {
+	slot := a.sharedSlot
 	if c.Owner {
-		slot = a.owners
+		slot = a.ownerSlot
 	}
 	select {
 	case slot <- struct{}{}:
@@ -69,33 +69,32 @@ func (a *Analyst) enter(ctx context.Context, c reflex.Caller) (leave func(), err
 	}
 }
 
-// errSpent says that an analysis has taken all that it may take.
-var errSpent = errors.New("this is more than is looked at for one answer")
+// errBudgetExceeded reports that an analysis reached a byte, time or memory limit.
+var errBudgetExceeded = errors.New("analysis limit exceeded")
 
-// errEnough ends a walk whose end does not matter any more.
-var errEnough = errors.New("enough was seen")
+// errStopScan ends a scan early.
+var errStopScan = errors.New("scan stopped")
 
-// walk is a way along a stream.
-type walk struct {
-	past    past
-	ref     store.Ref
-	bytes   int           // of the events that were read
-	thought time.Duration // that it took to look at them
+// scanner reads the events of a stream. All its scans share one byte and time budget.
+type scanner struct {
+	store    historyStore
+	ref      store.Ref
+	bytes    int           // read so far
+	evalTime time.Duration // spent on visiting events
 }
 
-// along shows the events behind a position, up to another one, in their order. An event
-// is lent until the function returns. The errors are errSpent, the function's, and those of
-// the store.
-func (w *walk) along(ctx context.Context, behind, upTo uint64, show func(*envelope) error) error {
-	for behind < upTo {
-		page, err := w.past.Page(ctx, store.Read{Ref: w.ref, Behind: behind, Entries: int(min(maxBatch, upTo-behind)), Bytes: maxRead})
+// scan calls visit for each event in (after, upTo], in order. The event is valid only
+// during the call. The error is errBudgetExceeded, or comes from visit or the store.
+func (s *scanner) scan(ctx context.Context, after, upTo uint64, visit func(*envelope) error) error {
+	for after < upTo {
+		page, err := s.store.Page(ctx, store.Read{Ref: s.ref, Behind: after, Entries: int(min(maxBatch, upTo-after)), Bytes: maxRead})
 		if err != nil {
-			return fmt.Errorf("reading the stream %q: %w", w.ref.Name, err)
+			return fmt.Errorf("reading stream %q: %w", s.ref.Name, err)
 		}
-		began := time.Now()
-		err = w.show(page, show)
-		w.thought += time.Since(began)
-		behind = page.Last
+		start := time.Now()
+		err = s.visitPage(page, visit)
+		s.evalTime += time.Since(start)
+		after = page.Last
 		page.Release()
 		if err != nil || page.Count == 0 {
 			return err
@@ -104,31 +103,31 @@ func (w *walk) along(ctx context.Context, behind, upTo uint64, show func(*envelo
 	return nil
 }
 
-func (w *walk) show(page store.Page, show func(*envelope) error) error {
-	began := time.Now()
+func (s *scanner) visitPage(page store.Page, visit func(*envelope) error) error {
+	start := time.Now()
 	for entry, err := range page.All() {
 		if err != nil {
 			return err
 		}
-		if w.bytes += len(entry.Data); w.bytes > maxPastBytes || w.thought+time.Since(began) > maxThought {
-			return errSpent
+		if s.bytes += len(entry.Data); s.bytes > maxScanBytes || s.evalTime+time.Since(start) > maxEvalTime {
+			return errBudgetExceeded
 		}
 		e, err := readEnvelope(entry.Data)
 		if err != nil {
 			return err
 		}
-		if err := show(e); err != nil {
+		if err := visit(e); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// shown returns a firing as clients see it.
-func shown(f rules.Firing, at time.Time) (reflex.Firing, error) {
+// toFiring converts a firing to its API form.
+func toFiring(f rules.Firing, at time.Time) (reflex.Firing, error) {
 	scope, err := reflex.PlainJSON(f.Scope)
 	if err != nil {
-		return reflex.Firing{}, fmt.Errorf("the scope of a firing: %w", err)
+		return reflex.Firing{}, fmt.Errorf("encoding firing scope: %w", err)
 	}
 	return reflex.Firing{FiringID: f.ID, Seq: f.Seq, At: at, Scope: scope, ScopeKey: f.ScopeKey, Matched: f.Matched}, nil
 }

@@ -10,59 +10,59 @@ import (
 )
 
 const (
-	// maxBatch is how many events are evaluated at a time. Those who publish wait while
-	// what comes of them is written.
+	// maxBatch limits the events per batch, because publishers wait while its results are
+	// committed.
 	maxBatch = 500
 
-	// maxRead is about how many bytes of them are read at a time.
+	// maxRead is the approximate limit on the bytes read per batch.
 	maxRead = 4 << 20
 
-	// enough is from which size on, in bytes, what comes of a batch is written before
-	// more is evaluated.
-	enough = 1 << 20
+	// flushSize is the result size in bytes at which a batch ends early.
+	flushSize = 1 << 20
 
-	// tooMuch is what certainly fits into a reaction. What comes of one envelope in
-	// one rule is never more.
-	tooMuch = store.MaxReaction - 1<<20
+	// maxCommitSize is the largest result that safely fits in a store.Reaction. One rule
+	// never produces more for one envelope.
+	maxCommitSize = store.MaxReaction - 1<<20
 
-	// extra is about how many bytes a fact or a run takes beside what is in it.
-	extra = 400
+	// recordOverhead estimates the fixed bytes per event, run or dead letter.
+	recordOverhead = 400
 )
 
-// batch is what comes of evaluating rules at some envelopes.
+// batch holds the results of evaluating a group of rules against consecutive envelopes.
 type batch struct {
-	group   *group
-	last    uint64 // the position of the last one
-	facts   []store.Fact
-	runs    []store.RuleRun
-	letters []store.Letter
-	size    int // about, in bytes
+	group       *group
+	last        uint64 // last evaluated position
+	events      []store.Fact
+	runs        []store.RuleRun
+	deadLetters []store.Letter
+	size        int // estimated bytes
 }
 
-// errTooMuch says that what comes of a batch is too much to be written at once.
-var errTooMuch = errors.New("too much to be written at once")
+// errBatchTooLarge reports that a batch exceeds maxCommitSize.
+var errBatchTooLarge = errors.New("batch is too large to commit")
 
-// brokenError says that what a rule remembers makes no sense, so that it cannot go on.
-type brokenError struct {
+// corruptStateError reports that a rule cannot continue because its stored state is
+// invalid.
+type corruptStateError struct {
 	rule *version
-	why  error
+	err  error
 }
 
-func (e *brokenError) Error() string { return fmt.Sprintf("the rule %.100q: %v", e.rule.Name, e.why) }
+func (e *corruptStateError) Error() string { return fmt.Sprintf("rule %.100q: %v", e.rule.Name, e.err) }
 
-func (e *brokenError) Unwrap() error { return e.why }
+func (e *corruptStateError) Unwrap() error { return e.err }
 
-// evaluate evaluates rules at the envelopes behind a position, up to another one: all
-// of them, or fewer rules at fewer envelopes if more would come of that than can be
-// written at once. It returns nil if there are no envelopes.
+// evaluate evaluates one batch of the envelopes in (from, upTo]. If the result is too
+// large to commit, it retries with fewer envelopes, then with fewer rules. It returns nil
+// if there are no envelopes.
 func (v *evaluator) evaluate(ctx context.Context, g *group, from, upTo uint64) (*batch, error) {
 	for {
-		b, err := v.attempt(ctx, g, from, upTo)
-		if !errors.Is(err, errTooMuch) {
+		b, err := v.tryBatch(ctx, g, from, upTo)
+		if !errors.Is(err, errBatchTooLarge) {
 			return b, err
 		}
 		for _, m := range g.members {
-			m.memory.forget()
+			m.state.reset()
 		}
 		if b.last > from {
 			upTo = b.last
@@ -73,14 +73,14 @@ func (v *evaluator) evaluate(ctx context.Context, g *group, from, upTo uint64) (
 	}
 }
 
-// attempt evaluates rules. With errTooMuch the batch says at which envelope there was
-// not too much yet.
-func (v *evaluator) attempt(ctx context.Context, g *group, from, upTo uint64) (*batch, error) {
+// tryBatch evaluates one batch. With errBatchTooLarge, the batch's last field is the last
+// position that fit.
+func (v *evaluator) tryBatch(ctx context.Context, g *group, from, upTo uint64) (*batch, error) {
 	page, err := v.engine.store.Page(ctx, store.Read{
 		Ref: v.ref, Behind: from, Entries: int(min(maxBatch, upTo-from)), Bytes: maxRead,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("reading the stream %q: %w", v.ref.Name, err)
+		return nil, fmt.Errorf("reading stream %q: %w", v.ref.Name, err)
 	}
 	defer page.Release()
 	if page.Count == 0 {
@@ -95,81 +95,81 @@ func (v *evaluator) attempt(ctx context.Context, g *group, from, upTo uint64) (*
 		if err != nil {
 			return nil, err
 		}
-		v.hear(e.TS)
-		if err := g.asked(e, func(m *member) error { return v.ask(b, m, e) }); err != nil {
+		v.observeTime(e.TS)
+		if err := g.forEach(e, func(m *activeRule) error { return v.evaluateRule(b, m, e) }); err != nil {
 			return nil, err
 		}
-		if b.size > tooMuch && (b.last > from || len(g.members) > 1) {
-			return b, errTooMuch
+		if b.size > maxCommitSize && (b.last > from || len(g.members) > 1) {
+			return b, errBatchTooLarge
 		}
 		b.last = e.Seq
-		if b.size > enough {
+		if b.size > flushSize {
 			break
 		}
 	}
 	return b, nil
 }
 
-// ask lets a rule look at an envelope, and notes what comes of it.
-func (v *evaluator) ask(b *batch, m *member, e *envelope) error {
-	if err := e.open(); err != nil {
+// evaluateRule evaluates one rule against one envelope and adds the outcome to b.
+func (v *evaluator) evaluateRule(b *batch, m *activeRule, e *envelope) error {
+	if err := e.parseEvent(); err != nil {
 		return err
 	}
-	m.memory.begin()
-	before := m.memory.growth
-	progress := m.progress // which moves once the batch has landed
-	outcome, err := m.spec.Evaluate(&progress, m.memory, &e.Envelope, v.engine.maxDepth)
+	m.state.beginEnvelope()
+	before := m.state.dirtyBytes
+	progress := m.progress // a copy: m advances only on commit
+	outcome, err := m.spec.Evaluate(&progress, m.state, &e.Envelope, v.engine.maxDepth)
 	if err != nil {
-		if m.memory.failed != nil {
-			return m.memory.failed
+		if m.state.storeErr != nil {
+			return m.state.storeErr
 		}
-		return &brokenError{m.version, err}
+		return &corruptStateError{m.version, err}
 	}
-	b.size += m.memory.growth - before
+	b.size += m.state.dirtyBytes - before
 	for _, f := range outcome.Firings {
-		if err := b.fired(v.ref, &m.spec, f); err != nil {
+		if err := b.addFiring(v.ref, &m.spec, f); err != nil {
 			return err
 		}
 	}
 	for _, f := range outcome.Failures {
-		if err := b.failed(v.ref, m.Name, e, f); err != nil {
+		if err := b.addFailure(v.ref, m.Name, e, f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b *batch) fired(ref store.Ref, r *rules.Rule, f rules.Firing) error {
-	told, err := fired(ref.Name, r.Name, f)
+func (b *batch) addFiring(ref store.Ref, r *rules.Rule, f rules.Firing) error {
+	event, err := firedEvent(ref.Name, r.Name, f)
 	if err != nil {
 		return err
 	}
-	n, err := run(ref, r, f)
+	n, err := newRun(ref, r, f)
 	if err != nil {
 		return err
 	}
-	b.tell(told)
+	b.addEvent(event)
 	b.runs = append(b.runs, n)
-	b.size += extra + len(n.ScopeKey) + len(n.Scope) + 8*len(n.Matched)
+	b.size += recordOverhead + len(n.ScopeKey) + len(n.Scope) + 8*len(n.Matched)
 	return nil
 }
 
-// failed notes that an envelope could not be evaluated. If that tells of such a thing
-// itself, it is not told: that might go on for ever.
-func (b *batch) failed(ref store.Ref, rule string, e *envelope, f rules.Failure) error {
-	b.letters = append(b.letters, store.Letter{Rule: rule, Seq: f.Seq, Error: reasonOf(f)})
-	b.size += extra + len(f.Reason)
+// addFailure adds a dead letter and a rule_errored event. It omits the event if the
+// envelope is itself rule_errored, to prevent a loop.
+func (b *batch) addFailure(ref store.Ref, rule string, e *envelope, f rules.Failure) error {
+	b.deadLetters = append(b.deadLetters, store.Letter{Rule: rule, Seq: f.Seq, Error: reasonOf(f)})
+	b.size += recordOverhead + len(f.Reason)
 	if e.Type == ruleErrored {
 		return nil
 	}
-	told, err := errored(ref.Name, rule, e, f)
+	event, err := erroredEvent(ref.Name, rule, e, f)
 	if err == nil {
-		b.tell(told)
+		b.addEvent(event)
 	}
 	return err
 }
 
-func (b *batch) tell(f store.Fact) {
-	b.facts = append(b.facts, f)
-	b.size += extra + len(f.JSON) + len(f.Origin) + len(f.Chain)
+func (b *batch) addEvent(f store.Fact) {
+	b.events = append(b.events, f)
+	b.size += recordOverhead + len(f.JSON) + len(f.Origin) + len(f.Chain)
 }

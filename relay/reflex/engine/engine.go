@@ -13,61 +13,60 @@ import (
 	"hearth/relay/store"
 )
 
-// atOnce is how many streams are evaluated at a time: together they hold a few pages of
-// events in memory, and they share the disk's commits.
-const atOnce = 16
+// maxConcurrentStreams limits the streams evaluated at once. Each holds a page of events
+// in memory, and they share group commits.
+const maxConcurrentStreams = 16
 
-// Options are what an [Engine] works with.
+// Options configures an [Engine].
 type Options struct {
 	Store    Store
 	Hub      Hub
 	Now      func() time.Time // the wall clock
 	Logger   *slog.Logger
-	MaxDepth int // how long chains of causes may be; 0 is reflex.MaxDepth
+	MaxDepth int // causation depth limit; 0 means reflex.MaxDepth
 
-	// Actions checks what rules ask for; nil lets all pass.
+	// Actions validates rule actions. Nil accepts all.
 	Actions Actions
 
-	// Fired is called when new runs are on the disk, and Changed when rules of a space are
-	// known that have changed, or schedules have. Both return at once; either may be nil.
+	// Fired is called after new runs are committed. Changed is called after changed rules
+	// of a space are loaded, or its schedules change. Both are optional and must not
+	// block.
 	Fired   func()
 	Changed func(space string)
 }
 
-// Actions knows what rules may ask for.
+// Actions validates rule actions.
 type Actions interface {
-	// Check says whether there is such an action, and whether it can be done with these
-	// parameters.
+	// Check returns an error if the action is unknown or its parameters are invalid.
 	Check(a rules.Action) error
 }
 
-// Engine evaluates the rules of all spaces, and lets their schedules tick. Its methods may
-// be called from any goroutine.
+// Engine evaluates the rules and schedules of all spaces. It is safe for concurrent use.
 type Engine struct {
-	store    Store
-	hub      Hub
-	now      func() time.Time
-	logger   *slog.Logger
-	maxDepth int
-	actions  Actions
-	fired    func()
-	told     func(space string) // that rules have changed
-	slots    chan struct{}
-	news     chan struct{} // that changed is not empty
-	ticker   *ticker
+	store     Store
+	hub       Hub
+	now       func() time.Time
+	logger    *slog.Logger
+	maxDepth  int
+	actions   Actions
+	onFired   func()
+	onChanged func(space string)
+	slots     chan struct{}
+	wakeup    chan struct{} // wakes Run
+	ticker    *ticker
 
 	mu         sync.Mutex
-	changes    uint64            // how many times rules have changed
-	changed    map[string]uint64 // the spaces whose rules have to be read, with their latest change
+	changeSeq  uint64            // counts rule changes
+	dirty      map[string]uint64 // spaces to reload, with their latest changeSeq
 	sets       map[string]*ruleset
 	evaluators map[store.Ref]*evaluator
 	running    map[store.Ref]bool
-	troubles   map[store.Ref]error
-	broken     map[spot]*brokenError // the rules that cannot go on
-	late       map[store.Ref]error   // why schedules cannot tick
+	evalErrors map[store.Ref]error
+	corrupt    map[ruleStream]*corruptStateError
+	tickErrors map[store.Ref]error
 }
 
-// New returns an engine, which does nothing until it runs.
+// New returns an engine. Call [Engine.Run] to start it.
 func New(o Options) *Engine {
 	if o.MaxDepth == 0 {
 		o.MaxDepth = reflex.MaxDepth
@@ -80,101 +79,100 @@ func New(o Options) *Engine {
 	}
 	e := &Engine{
 		store: o.Store, hub: o.Hub, now: o.Now, logger: o.Logger, maxDepth: o.MaxDepth,
-		actions: o.Actions, fired: o.Fired, told: o.Changed,
-		slots: make(chan struct{}, atOnce), news: make(chan struct{}, 1),
-		changed: make(map[string]uint64), sets: make(map[string]*ruleset), evaluators: make(map[store.Ref]*evaluator),
-		running: make(map[store.Ref]bool), troubles: make(map[store.Ref]error), broken: make(map[spot]*brokenError),
+		actions: o.Actions, onFired: o.Fired, onChanged: o.Changed,
+		slots: make(chan struct{}, maxConcurrentStreams), wakeup: make(chan struct{}, 1),
+		dirty: make(map[string]uint64), sets: make(map[string]*ruleset), evaluators: make(map[store.Ref]*evaluator),
+		running: make(map[store.Ref]bool), evalErrors: make(map[store.Ref]error), corrupt: make(map[ruleStream]*corruptStateError),
 	}
 	e.ticker = newTicker(e)
 	return e
 }
 
-// Run evaluates, and lets schedules tick, until the context ends. It returns when nothing of
-// it is left running, and is called once.
+// Run evaluates rules and publishes ticks until ctx is done, then waits for its
+// goroutines. It must be called only once.
 func (e *Engine) Run(ctx context.Context) {
-	var all sync.WaitGroup
-	defer all.Wait()
-	all.Go(func() { e.ticker.run(ctx) })
-	pause := firstPause
-	for known := false; ; {
-		err := e.readAll(ctx, &known)
-		e.startMissing(ctx, &all)
-		var again <-chan time.Time
-		if pause = min(2*pause, longestPause); err == nil {
-			pause = firstPause
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { e.ticker.run(ctx) })
+	backoff := minBackoff
+	for initialized := false; ; {
+		err := e.reloadDirty(ctx, &initialized)
+		e.startEvaluators(ctx, &wg)
+		var retry <-chan time.Time
+		if backoff = min(2*backoff, maxBackoff); err == nil {
+			backoff = minBackoff
 		} else {
-			e.logger.Error("rules cannot be read", slog.Any("error", err))
-			again = time.After(pause)
+			e.logger.Error("loading rules failed", slog.Any("error", err))
+			retry = time.After(backoff)
 		}
-		e.report(store.Ref{}, err)
+		e.setError(store.Ref{}, err)
 		select {
 		case <-ctx.Done():
 			return
-		case <-e.news:
-		case <-again:
+		case <-e.wakeup:
+		case <-retry:
 		}
 	}
 }
 
-// RulesChanged says that the rules of a space have changed. Whoever changes them says
-// so afterwards.
+// RulesChanged makes the engine reload the rules of a space. Call it after committing a
+// change.
 func (e *Engine) RulesChanged(space string) {
 	e.mu.Lock()
-	e.change(space)
+	e.markDirty(space)
 	e.mu.Unlock()
 	select {
-	case e.news <- struct{}{}:
+	case e.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// change notes that the rules of a space have to be read. The lock is held.
-func (e *Engine) change(space string) {
-	e.changes++
-	e.changed[space] = e.changes
+// markDirty schedules a space for reloading. e.mu must be held.
+func (e *Engine) markDirty(space string) {
+	e.changeSeq++
+	e.dirty[space] = e.changeSeq
 }
 
-// Troubles returns why the rules of streams cannot be evaluated at the moment, or schedules
-// cannot tick there, by the streams; under the zero Ref, why rules or schedules cannot be
-// read. It is empty if all is well.
+// Troubles returns the current evaluation and tick errors by stream. The zero Ref holds
+// errors from loading rules or schedules.
 func (e *Engine) Troubles() map[store.Ref]error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	all := maps.Clone(e.troubles)
-	for ref, err := range e.late {
+	all := maps.Clone(e.evalErrors)
+	for ref, err := range e.tickErrors {
 		all[ref] = errors.Join(all[ref], err)
 	}
 	return all
 }
 
-// report notes how the last attempt of an evaluator went.
-func (e *Engine) report(ref store.Ref, err error) {
+// setError records or clears the evaluation error of a stream.
+func (e *Engine) setError(ref store.Ref, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err == nil {
-		delete(e.troubles, ref)
+		delete(e.evalErrors, ref)
 	} else {
-		e.troubles[ref] = err
+		e.evalErrors[ref] = err
 	}
 }
 
-// readAll reads the rules of the spaces in which they have changed; at first, which
-// spaces have any.
-func (e *Engine) readAll(ctx context.Context, known *bool) error {
-	if !*known {
+// reloadDirty reloads the spaces whose rules changed. The first successful call loads all
+// spaces.
+func (e *Engine) reloadDirty(ctx context.Context, initialized *bool) error {
+	if !*initialized {
 		list, _, err := e.store.Rules(ctx, "")
 		if err != nil {
 			return err
 		}
 		e.mu.Lock()
 		for _, r := range list {
-			e.change(r.Space)
+			e.markDirty(r.Space)
 		}
 		e.mu.Unlock()
-		*known = true
+		*initialized = true
 	}
 	e.mu.Lock()
-	changed := maps.Clone(e.changed)
+	changed := maps.Clone(e.dirty)
 	e.mu.Unlock()
 	for space := range changed {
 		if err := e.reload(ctx, space); err != nil {
@@ -184,31 +182,31 @@ func (e *Engine) readAll(ctx context.Context, known *bool) error {
 	return nil
 }
 
-// reload reads the rules of a space, and makes those look again whom it concerns. Until they
-// are there, nobody takes those that were known before for the newest.
+// reload loads the rules of a space and wakes its evaluators. The space stays dirty until
+// then, so that no caller takes the old rules for current.
 func (e *Engine) reload(ctx context.Context, space string) error {
 	e.mu.Lock()
-	before, change := e.sets[space], e.changed[space]
+	before, change := e.sets[space], e.dirty[space]
 	e.mu.Unlock()
 	set, err := e.readRules(ctx, space, before)
 	if err != nil {
 		return err
 	}
-	if e.adopt(space, set, change) {
-		e.told(space)
+	if e.setRuleset(space, set, change) {
+		e.onChanged(space)
 	}
 	return nil
 }
 
-// adopt takes rules of a space for those that are in force, which were read after a change. It
-// says whether they are: somebody else may have been quicker.
-func (e *Engine) adopt(space string, set *ruleset, change uint64) bool {
+// setRuleset activates a ruleset that was read after the given change. It returns false
+// if that revision or a newer one is already active.
+func (e *Engine) setRuleset(space string, set *ruleset, change uint64) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.changed[space] == change {
-		delete(e.changed, space)
+	if e.dirty[space] == change {
+		delete(e.dirty, space)
 	}
-	if now := e.sets[space]; now != nil && now.revision >= set.revision {
+	if current := e.sets[space]; current != nil && current.revision >= set.revision {
 		return false
 	}
 	e.sets[space] = set
@@ -217,17 +215,17 @@ func (e *Engine) adopt(space string, set *ruleset, change uint64) bool {
 	}
 	for ref, v := range e.evaluators {
 		if ref.Space == space {
-			v.poke()
+			v.wake()
 		}
 	}
 	select {
-	case e.news <- struct{}{}: // there may be streams that nobody evaluates yet
+	case e.wakeup <- struct{}{}: // start new evaluators
 	default:
 	}
 	return true
 }
 
-// evaluator returns the evaluator of a stream. The lock is held.
+// evaluator returns the evaluator of a stream, creating it if needed. e.mu must be held.
 func (e *Engine) evaluator(ref store.Ref) *evaluator {
 	v := e.evaluators[ref]
 	if v == nil {
@@ -237,27 +235,27 @@ func (e *Engine) evaluator(ref store.Ref) *evaluator {
 	return v
 }
 
-// startMissing lets those evaluators run that do not yet.
-func (e *Engine) startMissing(ctx context.Context, all *sync.WaitGroup) {
+// startEvaluators starts the evaluators that are not running yet.
+func (e *Engine) startEvaluators(ctx context.Context, wg *sync.WaitGroup) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for ref, v := range e.evaluators {
 		if !e.running[ref] {
 			e.running[ref] = true
-			all.Go(func() { v.run(ctx) })
+			wg.Go(func() { v.run(ctx) })
 		}
 	}
 }
 
-// rules returns the rules of a space as they were read last, nil if they were not.
+// rules returns the last loaded rules of a space, or nil.
 func (e *Engine) rules(space string) *ruleset {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.sets[space]
 }
 
-// enter waits until there is room for one more evaluator to work; leave makes room.
-func (e *Engine) enter(ctx context.Context) error {
+// acquire waits for an evaluation slot.
+func (e *Engine) acquire(ctx context.Context) error {
 	select {
 	case e.slots <- struct{}{}:
 		return nil
@@ -266,14 +264,13 @@ func (e *Engine) enter(ctx context.Context) error {
 	}
 }
 
-func (e *Engine) leave() { <-e.slots }
+func (e *Engine) release() { <-e.slots }
 
-// until returns how long to wait for a moment, in microseconds since 1970: not longer
-// than it takes until it is looked for again.
+// until returns the time until at, in Unix microseconds, capped at maxSleep.
 func (e *Engine) until(at int64) time.Duration {
 	now := e.now()
-	if at >= now.Add(lookAgain).UnixMicro() {
-		return lookAgain
+	if at >= now.Add(maxSleep).UnixMicro() {
+		return maxSleep
 	}
 	return max(0, time.Duration(at-now.UnixMicro())*time.Microsecond)
 }

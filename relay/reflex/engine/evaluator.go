@@ -15,63 +15,61 @@ import (
 )
 
 const (
-	// lookAgain is how long an evaluator that waits for a moment sleeps at the most: a
-	// machine that sleeps, or whose clock is set, is not more than this behind.
-	lookAgain = 30 * time.Second
+	// maxSleep is the longest wait between deadline checks. It bounds the delay after a
+	// suspend or clock change.
+	maxSleep = 30 * time.Second
 
-	// firstPause and longestPause are how long an evaluator waits before it tries again
-	// what failed, at first and in the end.
-	firstPause   = time.Second
-	longestPause = 30 * time.Second
+	// minBackoff and maxBackoff bound the retry delay after an error.
+	minBackoff = time.Second
+	maxBackoff = 30 * time.Second
 
-	// maxStale is how often in a row something may have changed before that is taken for a
-	// failure. Rules and replays change now and then.
+	// maxStale limits consecutive retries of a stale commit. Rule changes and replays
+	// cause occasional conflicts.
 	maxStale = 20
 
-	// maxKept is about how many bytes of what rules remember are kept in memory for a
-	// stream.
-	maxKept = 8 << 20
+	// maxCachedState is the approximate limit on cached rule state per stream, in bytes.
+	maxCachedState = 8 << 20
 )
 
 // evaluator evaluates the rules of one stream.
 type evaluator struct {
-	engine *Engine
-	ref    store.Ref
-	poked  chan struct{}
-	asked  atomic.Int32 // how many wait to replay a rule
+	engine         *Engine
+	ref            store.Ref
+	wakeup         chan struct{}
+	waitingReplays atomic.Int32
 
-	mu      sync.Mutex      // held while anything is read, decided and written
-	ctx     context.Context // of that: what rules remember is asked for without one
-	missing bool            // whether the stream was not there when it was looked for last
-	next    int64           // the earliest moment for which a rule waits
-	latest  int64           // the time of the stream's newest event, as far as is known
-	heard   time.Time       // when that was read, by the clock that nobody sets
+	mu         sync.Mutex      // held from reading a batch until its commit
+	ctx        context.Context // for rules.Memory, whose methods take no context
+	missing    bool            // the stream did not exist at the last load
+	next       int64           // earliest deadline
+	latest     int64           // timestamp of the newest known event
+	latestSeen time.Time       // when latest was read (monotonic clock)
 
-	// What is known of the stream, once it was read.
-	loaded bool
-	set    *ruleset
-	cursor uint64    // where the rules in step are
-	inStep *group    // these
-	apart  []*member // and those that are elsewhere
+	// Set by load.
+	loaded   bool
+	set      *ruleset
+	cursor   uint64        // the shared cursor
+	synced   *group        // rules at the shared cursor
+	unsynced []*activeRule // rules before or after it
 }
 
 func newEvaluator(e *Engine, ref store.Ref) *evaluator {
-	return &evaluator{engine: e, ref: ref, poked: make(chan struct{}, 1), next: never}
+	return &evaluator{engine: e, ref: ref, wakeup: make(chan struct{}, 1), next: never}
 }
 
-// poke makes the evaluator look again.
-func (v *evaluator) poke() {
+// wake interrupts sleep.
+func (v *evaluator) wake() {
 	select {
-	case v.poked <- struct{}{}:
+	case v.wakeup <- struct{}{}:
 	default:
 	}
 }
 
 // run evaluates until the context ends or the notifier is closed.
 func (v *evaluator) run(ctx context.Context) {
-	news := v.engine.hub.Subscribe(v.ref)
-	defer news.Stop()
-	pause := firstPause
+	sub := v.engine.hub.Subscribe(v.ref)
+	defer sub.Stop()
+	backoff := minBackoff
 	for {
 		next, err := v.work(ctx)
 		wait := v.engine.until(next)
@@ -79,24 +77,23 @@ func (v *evaluator) run(ctx context.Context) {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return
 		case err != nil:
-			v.engine.logger.Error("rules cannot be evaluated", slog.String("space", v.ref.Space), slog.String("stream", v.ref.Name),
-				slog.Any("error", err), slog.Duration("again_in", pause))
-			wait, pause = pause, min(2*pause, longestPause)
+			v.engine.logger.Error("evaluating rules failed", slog.String("space", v.ref.Space), slog.String("stream", v.ref.Name),
+				slog.Any("error", err), slog.Duration("again_in", backoff))
+			wait, backoff = backoff, min(2*backoff, maxBackoff)
 		default:
-			pause = firstPause
+			backoff = minBackoff
 		}
-		v.engine.report(v.ref, err)
-		if !v.sleep(ctx, news.Woken(), wait) {
+		v.engine.setError(v.ref, err)
+		if !v.sleep(ctx, sub.Woken(), wait) {
 			return
 		}
-		if _, closed := news.Take(); closed {
+		if _, closed := sub.Take(); closed {
 			return
 		}
 	}
 }
 
-// sleep waits until there is something to do, or a time has passed. It says whether
-// the evaluator goes on.
+// sleep waits for a wake-up or the timeout. It returns false if ctx is done.
 func (v *evaluator) sleep(ctx context.Context, woken <-chan struct{}, wait time.Duration) bool {
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
@@ -104,32 +101,32 @@ func (v *evaluator) sleep(ctx context.Context, woken <-chan struct{}, wait time.
 	case <-ctx.Done():
 		return false
 	case <-woken:
-	case <-v.poked:
+	case <-v.wakeup:
 	case <-timer.C:
 	}
 	return true
 }
 
-// work evaluates all that is there, and says for which moment a rule waits then.
+// work evaluates all pending events and due deadlines, and returns the next deadline.
 func (v *evaluator) work(ctx context.Context) (next int64, err error) {
-	if err := v.engine.enter(ctx); err != nil {
+	if err := v.engine.acquire(ctx); err != nil {
 		return never, err
 	}
-	defer v.engine.leave()
+	defer v.engine.release()
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	defer func() {
 		if value := recover(); value != nil {
-			v.forget()
+			v.unload()
 			next, err = never, fmt.Errorf("evaluating rules: panic: %v\n%s", value, debug.Stack())
 		}
 	}()
-	err = v.until(ctx, func(ctx context.Context) (bool, error) {
+	err = v.repeat(ctx, func(ctx context.Context) (bool, error) {
 		worked, err := v.step(ctx)
 		if worked || err != nil || !v.loaded {
 			return worked, err
 		}
-		return v.ring(ctx)
+		return v.appendDue(ctx)
 	})
 	if err != nil || !v.loaded {
 		return never, err
@@ -137,16 +134,16 @@ func (v *evaluator) work(ctx context.Context) (next int64, err error) {
 	return v.next, nil
 }
 
-// pass evaluates all that is there, whatever the time is.
-func (v *evaluator) pass(ctx context.Context) error {
+// drain evaluates all pending events without appending rule_due.
+func (v *evaluator) drain(ctx context.Context) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.until(ctx, v.step)
+	return v.repeat(ctx, v.step)
 }
 
-// until takes steps until there is nothing more to do. What has changed since it was
-// read is read again.
-func (v *evaluator) until(ctx context.Context, step func(context.Context) (bool, error)) error {
+// repeat calls step until it reports no work. After a stale commit it reloads and
+// retries.
+func (v *evaluator) repeat(ctx context.Context, step func(context.Context) (bool, error)) error {
 	v.ctx = ctx
 	for stale := 0; ; {
 		worked, err := step(ctx)
@@ -155,21 +152,21 @@ func (v *evaluator) until(ctx context.Context, step func(context.Context) (bool,
 				return nil
 			}
 			stale = 0
-			v.giveWay()
+			v.yieldToReplay()
 			continue
 		}
-		v.forget()
-		if broken, ok := errors.AsType[*brokenError](err); ok {
-			v.engine.broke(v.ref, broken)
-			v.engine.logger.Error("a rule cannot go on: replay or change it", slog.String("space", v.ref.Space),
-				slog.String("stream", v.ref.Name), slog.String("rule", broken.rule.Name), slog.Any("error", broken.why))
+		v.unload()
+		if corrupt, ok := errors.AsType[*corruptStateError](err); ok {
+			v.engine.markCorrupt(v.ref, corrupt)
+			v.engine.logger.Error("rule state is corrupt; replay or update the rule", slog.String("space", v.ref.Space),
+				slog.String("stream", v.ref.Name), slog.String("rule", corrupt.rule.Name), slog.Any("error", corrupt.err))
 			continue
 		}
-		old, ok := errors.AsType[*store.StaleError](err)
+		conflict, ok := errors.AsType[*store.StaleError](err)
 		if stale++; !ok || stale > maxStale {
 			return err
 		}
-		if old.What == "rules" {
+		if conflict.What == "rules" {
 			if err := v.engine.reload(ctx, v.ref.Space); err != nil {
 				return err
 			}
@@ -177,128 +174,129 @@ func (v *evaluator) until(ctx context.Context, step func(context.Context) (bool,
 	}
 }
 
-// giveWay lets those go first who want to replay a rule: to come to the end of a stream may take
+// yieldToReplay hands v.mu to waiting replays, because reaching the head can take
 // minutes.
-func (v *evaluator) giveWay() {
-	for v.asked.Load() > 0 {
+func (v *evaluator) yieldToReplay() {
+	for v.waitingReplays.Load() > 0 {
 		v.mu.Unlock()
 		runtime.Gosched()
 		v.mu.Lock()
 	}
 }
 
-// forget lets go of what is known of the stream.
-func (v *evaluator) forget() {
-	v.loaded, v.set, v.inStep, v.apart = false, nil, nil, nil
+// unload drops the loaded rules and their cached state.
+func (v *evaluator) unload() {
+	v.loaded, v.set, v.synced, v.unsynced = false, nil, nil, nil
 }
 
-// step does some of what there is to do, if there is anything.
+// step evaluates at most one batch for the synced rules and one for lagging rules.
 func (v *evaluator) step(ctx context.Context) (worked bool, err error) {
 	if v.loaded && v.set != v.engine.rules(v.ref.Space) {
-		v.forget()
+		v.unload()
 	}
 	if !v.loaded {
 		if err := v.load(ctx); err != nil || !v.loaded {
 			return false, err
 		}
 	}
-	moved, err := v.forward(ctx)
+	advanced, err := v.advance(ctx)
 	if err != nil {
 		return false, err
 	}
 	caught, err := v.catchUp(ctx)
-	return moved || caught, err
+	return advanced || caught, err
 }
 
-// forward evaluates the rules in step at what comes next.
-func (v *evaluator) forward(ctx context.Context) (worked bool, err error) {
-	if len(v.inStep.members) == 0 {
+// advance evaluates the next batch for the synced rules.
+func (v *evaluator) advance(ctx context.Context) (worked bool, err error) {
+	if len(v.synced.members) == 0 {
 		return false, nil
 	}
 	upTo := uint64(never)
-	for _, m := range v.apart {
+	for _, m := range v.unsynced {
 		if m.progress.Cursor > v.cursor {
 			upTo = min(upTo, m.progress.Cursor)
 		}
 	}
-	b, err := v.evaluate(ctx, v.inStep, v.cursor, upTo)
+	b, err := v.evaluate(ctx, v.synced, v.cursor, upTo)
 	if b == nil || err != nil {
 		return false, err
 	}
-	return true, v.land(ctx, b, len(b.group.members) == len(v.inStep.members))
+	return true, v.commit(ctx, b, len(b.group.members) == len(v.synced.members))
 }
 
-// catchUp evaluates those that are the furthest behind, up to where others are.
+// catchUp evaluates a batch for the rules that lag the most, up to the next rule's
+// cursor.
 func (v *evaluator) catchUp(ctx context.Context) (worked bool, err error) {
 	from, upTo := v.cursor, v.cursor
-	for _, m := range v.apart {
+	for _, m := range v.unsynced {
 		from = min(from, m.progress.Cursor)
 	}
-	var last []*member
-	for _, m := range v.apart {
+	var lagging []*activeRule
+	for _, m := range v.unsynced {
 		switch at := m.progress.Cursor; {
 		case at > from:
 			upTo = min(upTo, at)
 		default:
-			last = append(last, m)
+			lagging = append(lagging, m)
 		}
 	}
 	if from == v.cursor {
 		return false, nil
 	}
-	b, err := v.evaluate(ctx, newGroup(last), from, upTo)
+	b, err := v.evaluate(ctx, newGroup(lagging), from, upTo)
 	if b == nil || err != nil {
 		return false, err
 	}
-	return true, v.land(ctx, b, false)
+	return true, v.commit(ctx, b, false)
 }
 
-// land writes what comes of a batch. If it is of all rules in step, these move on
-// together.
-func (v *evaluator) land(ctx context.Context, b *batch, together bool) error {
+// commit stores the results of a batch. If allSynced is set, the batch covers all synced
+// rules and advances the shared cursor.
+func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error {
 	at := v.cursor
-	if together {
+	if allSynced {
 		at = b.last
 	}
 	r := store.Reaction{
 		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: at},
-		Facts: b.facts, NewRuns: b.runs, Letters: b.letters,
+		Facts: b.events, NewRuns: b.runs, Letters: b.deadLetters,
 	}
-	moved := make(map[*member]bool)
+	advanced := make(map[*activeRule]bool)
 	for _, m := range b.group.members {
-		states, err := m.memory.changes()
+		states, err := m.state.changes()
 		if err != nil {
 			return err
 		}
 		m.progress.Cursor = b.last
-		if now := m.at(at); now.InStep != m.stored.InStep || !now.InStep || len(states) > 0 {
+		if now := m.storedProgress(at); now.InStep != m.stored.InStep || !now.InStep || len(states) > 0 {
 			r.Rules = append(r.Rules, store.RuleProgress{Rule: m.Name, Was: m.stored, Now: now, States: states})
 		}
-		moved[m] = true
+		advanced[m] = true
 	}
-	for _, m := range v.apart {
-		if !moved[m] && m.progress.Cursor == at {
-			r.Rules = append(r.Rules, store.RuleProgress{Rule: m.Name, Was: m.stored, Now: m.at(at)})
+	for _, m := range v.unsynced {
+		if !advanced[m] && m.progress.Cursor == at {
+			r.Rules = append(r.Rules, store.RuleProgress{Rule: m.Name, Was: m.stored, Now: m.storedProgress(at)})
 		}
 	}
 	if _, err := v.engine.store.React(ctx, r); err != nil {
-		return fmt.Errorf("writing what comes of rules: %w", err)
+		return fmt.Errorf("committing rule results: %w", err)
 	}
 	if len(r.NewRuns) > 0 {
-		v.engine.fired()
+		v.engine.onFired()
 	}
 	for _, m := range b.group.members {
-		m.memory.written()
+		m.state.markClean()
 	}
 	v.cursor = at
-	v.arrange()
+	v.regroup()
 	return nil
 }
 
-// at returns the progress as it is stored when the rules in step are at a position.
-func (m *member) at(inStep uint64) store.Progress {
+// storedProgress returns the progress to store, given the shared cursor.
+func (m *activeRule) storedProgress(sharedCursor uint64) store.Progress {
 	return store.Progress{
-		InStep: m.progress.Cursor == inStep, Cursor: m.progress.Cursor, Generation: uint64(m.progress.Generation),
+		InStep: m.progress.Cursor == sharedCursor, Cursor: m.progress.Cursor, Generation: uint64(m.progress.Generation),
 		Definition: m.progress.Definition, SilentThrough: m.progress.SilentThrough,
 	}
 }

@@ -10,181 +10,181 @@ import (
 	"hearth/relay/store"
 )
 
-// unseen is the stage of events at which a rule did not look.
+// unseen is the stage of events that a rule did not evaluate.
 const unseen = "unseen"
 
-// Explain implements [reflex.Analyst]. It tells what the rule made of the event when it
-// looked at it first: by the version that was in use, with what that remembered. Replays
-// that came later do not matter. The errors are those of the store.
+// Explain implements [reflex.Analyst]. It reconstructs the rule's first evaluation of the
+// event, with the version and state of that time. Later replays are ignored. Errors come
+// from the store.
 func (a *Analyst) Explain(ctx context.Context, c reflex.Caller, stream, rule string, seq uint64) (reflex.Explanation, error) {
-	leave, err := a.enter(ctx, c)
+	release, err := a.acquire(ctx, c)
 	if err != nil {
 		return reflex.Explanation{}, err
 	}
-	defer leave()
+	defer release()
 	ref := store.Ref{Space: c.Space, Name: stream}
-	of, err := a.past.Stream(ctx, ref)
+	info, err := a.store.Stream(ctx, ref)
 	switch {
 	case err != nil:
 		return reflex.Explanation{}, err
-	case of.Kind != store.Events:
-		return reflex.Explanation{}, &store.WrongKindError{Ref: ref, Kind: of.Kind}
-	case seq == 0 || seq > of.Head:
+	case info.Kind != store.Events:
+		return reflex.Explanation{}, &store.WrongKindError{Ref: ref, Kind: info.Kind}
+	case seq == 0 || seq > info.Head:
 		return reflex.Explanation{}, &store.NotFoundError{Ref: ref, Seq: max(seq, 1)}
 	}
-	x := explaining{Analyst: a, of: of, Explanation: reflex.Explanation{Rule: rule, Seq: seq, Firings: []reflex.Firing{}, FromSeq: seq - 1}}
-	why, err := x.find(ctx)
+	x := explainer{Analyst: a, stream: info, Explanation: reflex.Explanation{Rule: rule, Seq: seq, Firings: []reflex.Firing{}, FromSeq: seq - 1}}
+	reason, err := x.resolve(ctx)
 	if err != nil {
 		return reflex.Explanation{}, err
 	}
-	if why != "" {
-		x.Stage, x.Detail = unseen, "the rule did not look at the event: "+why
+	if reason != "" {
+		x.Stage, x.Detail = unseen, "the rule did not evaluate the event: "+reason
 		return x.Explanation, nil
 	}
 	err = x.explain(ctx)
 	return x.Explanation, err
 }
 
-// explaining is an explanation that is looked for.
-type explaining struct {
+// explainer builds one explanation.
+type explainer struct {
 	*Analyst
 	reflex.Explanation
-	of   store.Stream
-	life life
-	rule *version
+	stream store.Stream
+	gen    generation
+	rule   *version
 }
 
-// find finds out in which life the rule looked at the event, and by which version. Where it
-// did not it returns why.
-func (x *explaining) find(ctx context.Context) (why string, err error) {
-	list, err := x.editions(ctx, x.of.Ref, x.Rule)
+// resolve finds the generation and version that evaluated the event. If there is none, it
+// returns the reason.
+func (x *explainer) resolve(ctx context.Context) (reason string, err error) {
+	list, err := x.versions(ctx, x.stream.Ref, x.Rule)
 	if err != nil {
 		return "", err
 	}
-	standing, err := x.past.Standing(ctx, x.of.Ref)
+	status, err := x.store.Standing(ctx, x.stream.Ref)
 	if err != nil {
-		return "", fmt.Errorf("reading how far the rules are: %w", err)
+		return "", fmt.Errorf("reading rule progress: %w", err)
 	}
-	var now store.Progress
-	for _, row := range standing.Rules {
+	var progress store.Progress
+	for _, row := range status.Rules {
 		if row.Rule == x.Rule {
-			now = row.Progress
+			progress = row.Progress
 		}
 	}
-	if now.InStep {
-		now.Cursor = standing.Cursor
+	if progress.InStep {
+		progress.Cursor = status.Cursor
 	}
-	life, ok, err := x.born(ctx, list, now.Generation)
+	gen, ok, err := x.findGeneration(ctx, list, progress.Generation)
 	switch {
 	case err != nil:
 		return "", err
 	case !ok:
-		return "it has never been in use in this stream", nil
-	case life.Cursor >= x.Seq:
-		return fmt.Sprintf("it began behind the event %d", life.Cursor), nil
-	case uint64(life.Generation) == now.Generation && now.Cursor < x.Seq:
-		return fmt.Sprintf("it has come to the event %d so far", now.Cursor), nil
+		return "it was never active in this stream", nil
+	case gen.Cursor >= x.Seq:
+		return fmt.Sprintf("it started after event %d", gen.Cursor), nil
+	case uint64(gen.Generation) == progress.Generation && progress.Cursor < x.Seq:
+		return fmt.Sprintf("it has only reached event %d", progress.Cursor), nil
 	}
-	x.life = life
-	return x.choose(ctx, list)
+	x.gen = gen
+	return x.findVersion(ctx, list)
 }
 
-// born returns the life of the rule in which it looked at the event first.
-func (x *explaining) born(ctx context.Context, list []edition, generation uint64) (l life, ok bool, err error) {
-	if generation > 0 {
-		found, far, err := x.before(ctx, x.of.Ref, x.Rule, x.Seq)
+// findGeneration returns the generation that first evaluated the event.
+func (x *explainer) findGeneration(ctx context.Context, list []versionInfo, current uint64) (gen generation, ok bool, err error) {
+	if current > 0 {
+		found, truncated, err := x.resetBefore(ctx, x.stream.Ref, x.Rule, x.Seq)
 		if err != nil {
-			return l, false, err
+			return gen, false, err
 		}
 		if found != nil {
 			return *found, true, nil
 		}
-		if far { // the newest life, as far as is known
-			return life{Progress: rules.Progress{Generation: int(generation)}}, true, nil
+		if truncated { // assume the current generation
+			return generation{Progress: rules.Progress{Generation: int(current)}}, true, nil
 		}
 	}
-	l, ok, err = x.first(ctx, x.of, list)
-	if err != nil || ok && l.Cursor < x.Seq || generation == 0 {
-		return l, ok, err
+	gen, ok, err = x.firstGeneration(ctx, x.stream, list)
+	if err != nil || ok && gen.Cursor < x.Seq || current == 0 {
+		return gen, ok, err
 	}
-	later, err := x.behind(ctx, x.of, x.Rule, x.Seq)
+	later, err := x.replayAfter(ctx, x.stream, x.Rule, x.Seq)
 	if later != nil {
 		return *later, true, err
 	}
-	return l, ok, err
+	return gen, ok, err
 }
 
-// choose finds the version by which the rule looked at the event.
-func (x *explaining) choose(ctx context.Context, list []edition) (why string, err error) {
-	at, err := x.when(ctx, x.of.Ref, x.Seq)
+// findVersion finds the version that evaluated the event.
+func (x *explainer) findVersion(ctx context.Context, list []versionInfo) (reason string, err error) {
+	at, err := x.eventTime(ctx, x.stream.Ref, x.Seq)
 	if err != nil {
 		return "", err
 	}
-	if x.life.at.After(at) {
-		at = x.life.at
+	if x.gen.at.After(at) {
+		at = x.gen.at
 	}
-	chosen := inUse(list, at)
+	chosen := versionAt(list, at)
 	if chosen < 0 {
-		return "it was out of use", nil
+		return "it was inactive", nil
 	}
-	if x.rule, err = x.version(ctx, x.of.Ref, list[chosen]); err != nil || !list[chosen].at.After(at) {
+	if x.rule, err = x.version(ctx, x.stream.Ref, list[chosen]); err != nil || !list[chosen].at.After(at) {
 		return "", err
 	}
-	// It was off when the event came. Had it changed meanwhile, it began anew.
+	// The rule was disabled when the event arrived. A change in the meantime reset it.
 	for i := chosen - 1; i >= 0; i-- {
 		if list[i].active {
-			before, err := x.version(ctx, x.of.Ref, list[i])
+			before, err := x.version(ctx, x.stream.Ref, list[i])
 			if err == nil && before.spec.Definition() != x.rule.spec.Definition() {
-				why = "it was off, and was changed before it looked on"
+				reason = "it was disabled, and changed before it resumed"
 			}
-			return why, err
+			return reason, err
 		}
 	}
 	return "", nil
 }
 
-// windows are how many events before the one that is explained are looked at, too, as long
-// as those may matter that lie further back. Mostly the event itself says enough.
-var windows = []uint64{0, 1000, 20_000, maxPast}
+// lookBackSizes are the numbers of preceding events to try, in order. The event alone is
+// usually enough.
+var lookBackSizes = []uint64{0, 1000, 20_000, maxScanEvents}
 
-// explain evaluates the rule up to the event, from further and further back until what lies
-// before cannot matter.
-func (x *explaining) explain(ctx context.Context) error {
-	way := walk{past: x.past, ref: x.of.Ref}
-	for _, back := range windows {
-		from := max(x.life.Cursor, x.Seq-1-min(x.Seq-1, back))
-		look := lookBack{
-			trial: trial{version: x.rule, progress: x.life.Progress, maxDepth: x.maxDepth},
-			seq:   x.Seq, sure: from == x.life.Cursor,
+// explain evaluates the rule up to the event, starting further back each time until
+// earlier events cannot affect the result.
+func (x *explainer) explain(ctx context.Context) error {
+	sc := scanner{store: x.store, ref: x.stream.Ref}
+	for _, back := range lookBackSizes {
+		from := max(x.gen.Cursor, x.Seq-1-min(x.Seq-1, back))
+		pass := lookBack{
+			sim: simulation{version: x.rule, progress: x.gen.Progress, maxDepth: x.maxDepth},
+			seq: x.Seq, exact: from == x.gen.Cursor,
 		}
 		if !x.rule.spec.Waits() {
-			look.trial.memory.only = x.ScopeKey // which the first look has found
+			pass.sim.memory.onlyScope = x.ScopeKey // found by the first pass
 		}
-		err := way.along(ctx, from, x.Seq, look.show)
-		if errors.Is(err, errSpent) && x.Stage != "" {
-			return nil // what was found before is partial
+		err := sc.scan(ctx, from, x.Seq, pass.visit)
+		if errors.Is(err, errBudgetExceeded) && x.Stage != "" {
+			return nil // keep the previous, partial result
 		}
 		if err != nil {
 			return err
 		}
-		x.FromSeq, x.Partial = from, !look.sure
-		if err := x.tell(&look); err != nil || look.sure {
+		x.FromSeq, x.Partial = from, !pass.exact
+		if err := x.setResult(&pass); err != nil || pass.exact {
 			return err
 		}
 	}
 	return nil
 }
 
-// tell puts what a look has found into words.
-func (x *explaining) tell(look *lookBack) error {
-	x.Stage, x.ScopeKey, x.Firings = string(look.outcome.Stage), look.trial.memory.scope, []reflex.Firing{}
-	for _, f := range look.outcome.Firings {
-		firing, err := shown(f, look.at)
+// setResult copies the result of a pass into the explanation.
+func (x *explainer) setResult(pass *lookBack) error {
+	x.Stage, x.ScopeKey, x.Firings = string(pass.outcome.Stage), pass.sim.memory.scope, []reflex.Firing{}
+	for _, f := range pass.outcome.Firings {
+		firing, err := toFiring(f, pass.at)
 		if err != nil {
 			return err
 		}
 		x.Firings = append(x.Firings, firing)
 	}
-	x.Detail = look.detail
+	x.Detail = pass.detail
 	return nil
 }

@@ -7,63 +7,63 @@ import (
 	"hearth/relay/store"
 )
 
-// member is a rule that is evaluated in a stream.
-type member struct {
+// activeRule is a rule with its progress and state in one stream.
+type activeRule struct {
 	*version
-	stored   store.Progress // as it is in the store; the cursor of one in step is the stream's
+	stored   store.Progress // as last committed; a synced rule uses the stream's cursor
 	progress rules.Progress
-	memory   *memory
+	state    *stateCache
 }
 
-// group is rules that are evaluated at the same envelopes.
+// group is a set of rules at the same cursor, indexed by event type.
 type group struct {
-	members []*member            // in the order in which they are evaluated
-	waiting []*member            // those that fire when a time has come
-	others  map[string][]*member // the rest, by each of the types of which any has named it
-	all     []*member            // those of the rest that take notice of any type
+	members []*activeRule            // in evaluation order
+	timed   []*activeRule            // rules with deadlines
+	byType  map[string][]*activeRule // other rules; each list includes anyType
+	anyType []*activeRule            // other rules that can match any type
 }
 
-func newGroup(members []*member) *group {
+func newGroup(members []*activeRule) *group {
 	g := &group{members: members}
 	rest := 0
 	for rest < len(members) && members[rest].spec.Waits() {
 		rest++
 	}
-	g.waiting, g.others = members[:rest], make(map[string][]*member)
+	g.timed, g.byType = members[:rest], make(map[string][]*activeRule)
 	for _, m := range members[rest:] {
-		if m.all {
-			g.all = append(g.all, m)
-			for name := range g.others {
-				g.others[name] = append(g.others[name], m)
+		if m.anyType {
+			g.anyType = append(g.anyType, m)
+			for name := range g.byType {
+				g.byType[name] = append(g.byType[name], m)
 			}
 			continue
 		}
 		for _, name := range m.types {
-			if _, named := g.others[name]; !named {
-				g.others[name] = slices.Clone(g.all)
+			if _, named := g.byType[name]; !named {
+				g.byType[name] = slices.Clone(g.anyType)
 			}
-			g.others[name] = append(g.others[name], m)
+			g.byType[name] = append(g.byType[name], m)
 		}
 	}
 	return g
 }
 
-// asked calls a function with each rule that has to look at an envelope, in order,
-// until there is an error.
-func (g *group) asked(e *envelope, ask func(*member) error) error {
-	for _, m := range g.waiting {
-		if m.memory.earliest <= e.TS || m.concerns(e.Type) {
-			if err := ask(m); err != nil {
+// forEach calls fn for each rule that must evaluate e, in order, and stops at the first
+// error.
+func (g *group) forEach(e *envelope, fn func(*activeRule) error) error {
+	for _, m := range g.timed {
+		if m.state.earliest <= e.TS || m.matchesType(e.Type) {
+			if err := fn(m); err != nil {
 				return err
 			}
 		}
 	}
-	others, named := g.others[e.Type]
+	others, named := g.byType[e.Type]
 	if !named {
-		others = g.all
+		others = g.anyType
 	}
 	for _, m := range others {
-		if err := ask(m); err != nil {
+		if err := fn(m); err != nil {
 			return err
 		}
 	}

@@ -10,14 +10,12 @@ import (
 	"hearth/relay/store"
 )
 
-// outOfUse stands as the definition of the condition of a rule that is archived, or does
-// not look at the stream any more. None is called so: the rule begins anew should it
-// come back.
-const outOfUse = "out of use"
+// retiredDefinition is stored as the definition of a rule that is archived or no longer
+// lists the stream. It equals no digest, so the rule is reset if it returns.
+const retiredDefinition = "out of use"
 
-// load finds out how far the rules are, and sees to it that each is where it has to be:
-// those that are new, changed, disabled or out of use. If there is no stream of events,
-// nothing is loaded.
+// load reads the stored progress and reconciles it with new, changed, disabled and
+// retired rules. It loads nothing if the stream is missing or opaque.
 func (v *evaluator) load(ctx context.Context) error {
 	set := v.engine.rules(v.ref.Space)
 	stream, err := v.engine.store.Stream(ctx, v.ref)
@@ -26,212 +24,212 @@ func (v *evaluator) load(ctx context.Context) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("looking for the stream %q: %w", v.ref.Name, err)
+		return fmt.Errorf("looking up stream %q: %w", v.ref.Name, err)
 	}
 	if stream.Kind != store.Events || set == nil {
 		return nil
 	}
 	if v.latest == 0 && stream.Head > 0 {
-		at, err := chronicle{v.engine.store}.when(ctx, v.ref, stream.Head)
+		at, err := historyReader{v.engine.store}.eventTime(ctx, v.ref, stream.Head)
 		if err != nil {
 			return err
 		}
-		v.hear(at.UnixMicro())
+		v.observeTime(at.UnixMicro())
 	}
-	standing, err := v.engine.store.Standing(ctx, v.ref)
+	status, err := v.engine.store.Standing(ctx, v.ref)
 	if err != nil {
-		return fmt.Errorf("reading how far the rules are: %w", err)
+		return fmt.Errorf("reading rule progress: %w", err)
 	}
-	p := placing{evaluator: v, set: set, stream: stream, standing: standing}
-	if err := p.place(ctx); err != nil {
+	l := loader{evaluator: v, set: set, stream: stream, status: status}
+	if err := l.reconcile(ctx); err != nil {
 		return err
 	}
-	v.loaded, v.set, v.cursor, v.missing = true, set, p.cursor, false
-	v.inStep, v.apart = newGroup(nil), p.members
-	v.arrange()
+	v.loaded, v.set, v.cursor, v.missing = true, set, l.cursor, false
+	v.synced, v.unsynced = newGroup(nil), l.members
+	v.regroup()
 	return nil
 }
 
-// placing puts rules where they have to be.
-type placing struct {
+// loader reconciles the stored progress of a stream with its ruleset.
+type loader struct {
 	*evaluator
-	set      *ruleset
-	stream   store.Stream
-	standing store.Standing
-	cursor   uint64 // where the rules in step will be
+	set    *ruleset
+	stream store.Stream
+	status store.Standing
+	cursor uint64 // the new shared cursor
 
-	members  []*member // that are evaluated
-	inStep   bool      // whether one of them is in step and stays so
-	moves    []store.RuleProgress
-	reaction store.Reaction
+	members   []*activeRule
+	anySynced bool // at least one member stays synced
+	updates   []store.RuleProgress
+	reaction  store.Reaction
 }
 
-func (p *placing) place(ctx context.Context) error {
-	p.reaction = store.Reaction{Ref: p.ref, Revision: p.set.revision}
-	rows := make(map[string]store.Progress, len(p.standing.Rules))
-	for _, row := range p.standing.Rules {
+func (l *loader) reconcile(ctx context.Context) error {
+	l.reaction = store.Reaction{Ref: l.ref, Revision: l.set.revision}
+	rows := make(map[string]store.Progress, len(l.status.Rules))
+	for _, row := range l.status.Rules {
 		rows[row.Rule] = row.Progress
 	}
-	for _, rule := range p.set.streams[p.ref.Name] {
+	for _, rule := range l.set.streams[l.ref.Name] {
 		row, seen := rows[rule.Name]
 		if rule.Archived {
 			continue
 		}
 		delete(rows, rule.Name)
-		if !rule.active() || p.engine.isBroken(p.ref, rule.Name, rule.Version) != nil {
-			p.hold(rule.Name, row)
-		} else if err := p.admit(ctx, rule, row, seen); err != nil {
+		if !rule.active() || l.engine.corruption(l.ref, rule.Name, rule.Version) != nil {
+			l.pause(rule.Name, row)
+		} else if err := l.activate(ctx, rule, row, seen); err != nil {
 			return err
 		}
 	}
 	for name, row := range rows {
-		if rule := p.set.rules[name]; rule != nil && rule.err != nil {
-			p.hold(name, row) // at which streams it looks is not known
+		if rule := l.set.rules[name]; rule != nil && rule.err != nil {
+			l.pause(name, row) // unparsable, so its streams are unknown
 		} else {
-			p.dismiss(name, row)
+			l.retire(name, row)
 		}
 	}
-	return p.write(ctx)
+	return l.write(ctx)
 }
 
-// hold leaves a rule where it is.
-func (p *placing) hold(rule string, row store.Progress) {
+// pause detaches a rule from the shared cursor.
+func (l *loader) pause(rule string, row store.Progress) {
 	if row.InStep {
 		now := row
 		now.InStep = false
-		p.moves = append(p.moves, store.RuleProgress{Rule: rule, Was: row, Now: now})
+		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now})
 	}
 }
 
-// dismiss forgets what a rule remembers that does not look any more.
-func (p *placing) dismiss(rule string, row store.Progress) {
-	if row.Definition != outOfUse {
-		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: outOfUse}
-		p.moves = append(p.moves, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
+// retire drops the state of a rule that no longer applies to the stream.
+func (l *loader) retire(rule string, row store.Progress) {
+	if row.Definition != retiredDefinition {
+		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: retiredDefinition}
+		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
 	}
 }
 
-// admit lets a rule be evaluated, from where it was, from where it begins, or anew if it
-// has changed.
-func (p *placing) admit(ctx context.Context, rule *version, row store.Progress, seen bool) error {
-	m := &member{version: rule, stored: row, memory: newMemory(p.evaluator, &rule.spec)}
+// activate adds a rule to the members. A new rule gets its start position, and a changed
+// one is reset.
+func (l *loader) activate(ctx context.Context, rule *version, row store.Progress, seen bool) error {
+	m := &activeRule{version: rule, stored: row, state: newStateCache(l.evaluator, &rule.spec)}
 	m.progress = rules.Progress{
 		Cursor: row.Cursor, Generation: int(row.Generation), Definition: row.Definition, SilentThrough: row.SilentThrough,
 	}
-	p.members = append(p.members, m)
-	move := store.RuleProgress{Rule: rule.Name, Was: row}
+	l.members = append(l.members, m)
+	update := store.RuleProgress{Rule: rule.Name, Was: row}
 	switch {
 	case !seen:
-		start, err := p.start(ctx, rule)
+		start, err := l.start(ctx, rule)
 		if err != nil {
 			return err
 		}
 		m.progress = rule.spec.Begin(start.Cursor)
 		m.progress.SilentThrough = start.SilentThrough
 	case rule.spec.Changed(m.progress):
-		m.progress = rule.spec.Reset(m.progress, p.standing.Head)
-		move.DropStates = true
-		told, err := reset(p.ref.Name, reactor, rule.Name, "changed", m.progress)
+		m.progress = rule.spec.Reset(m.progress, l.status.Head)
+		update.DropStates = true
+		event, err := resetEvent(l.ref.Name, reactor, rule.Name, "changed", m.progress)
 		if err != nil {
 			return err
 		}
-		p.reaction.Facts = append(p.reaction.Facts, told)
+		l.reaction.Facts = append(l.reaction.Facts, event)
 	default:
-		p.inStep = p.inStep || row.InStep
+		l.anySynced = l.anySynced || row.InStep
 	}
-	p.moves = append(p.moves, move)
+	l.updates = append(l.updates, update)
 	return nil
 }
 
-// start returns how a rule begins that has not looked at the stream yet: at the start of a
-// stream that came to be after it, otherwise where it says.
-func (p *placing) start(ctx context.Context, rule *version) (begin rules.Progress, err error) {
-	if p.missing {
+// start returns the initial progress of a new rule: the beginning of a stream created
+// after it, or else the position that its start setting selects.
+func (l *loader) start(ctx context.Context, rule *version) (begin rules.Progress, err error) {
+	if l.missing {
 		return begin, nil
 	}
-	past := chronicle{p.engine.store}
-	list, err := past.editions(ctx, p.ref, rule.Name)
+	history := historyReader{l.engine.store}
+	list, err := history.versions(ctx, l.ref, rule.Name)
 	if err != nil {
 		return begin, err
 	}
 	for i, e := range slices.Backward(list) {
-		if e.archived { // those before it never looked
+		if e.archived { // earlier versions never evaluated this stream
 			list = list[i+1:]
 			break
 		}
 	}
-	first, _, err := past.first(ctx, p.stream, list)
+	first, _, err := history.firstGeneration(ctx, l.stream, list)
 	return first.Progress, err
 }
 
-// write writes where the rules are, as far as that is new.
-func (p *placing) write(ctx context.Context) error {
-	p.cursor = p.standing.Cursor
-	if !p.inStep {
-		p.skip()
+// write commits the progress that changed.
+func (l *loader) write(ctx context.Context) error {
+	l.cursor = l.status.Cursor
+	if !l.anySynced {
+		l.fastForward()
 	}
-	of := make(map[string]*member, len(p.members))
-	for _, m := range p.members {
-		of[m.Name] = m
+	byName := make(map[string]*activeRule, len(l.members))
+	for _, m := range l.members {
+		byName[m.Name] = m
 	}
-	for _, move := range p.moves {
-		if m := of[move.Rule]; m != nil {
-			move.Now = m.at(p.cursor)
+	for _, update := range l.updates {
+		if m := byName[update.Rule]; m != nil {
+			update.Now = m.storedProgress(l.cursor)
 		}
-		if move.Now != move.Was || move.DropStates {
-			p.reaction.Rules = append(p.reaction.Rules, move)
+		if update.Now != update.Was || update.DropStates {
+			l.reaction.Rules = append(l.reaction.Rules, update)
 		}
 	}
-	if len(p.reaction.Rules) == 0 && p.cursor == p.standing.Cursor {
+	if len(l.reaction.Rules) == 0 && l.cursor == l.status.Cursor {
 		return nil
 	}
-	p.reaction.Stream = &store.StreamProgress{Was: p.standing.Cursor, Now: p.cursor}
-	if _, err := p.engine.store.React(ctx, p.reaction); err != nil {
-		return fmt.Errorf("putting rules where they have to be: %w", err)
+	l.reaction.Stream = &store.StreamProgress{Was: l.status.Cursor, Now: l.cursor}
+	if _, err := l.engine.store.React(ctx, l.reaction); err != nil {
+		return fmt.Errorf("updating rule progress: %w", err)
 	}
 	return nil
 }
 
-// skip takes the place of those in step, as long as there are none, to the first who
-// is ahead of it: nobody else is waiting for what lies in between.
-func (p *placing) skip() {
+// fastForward moves the shared cursor to the nearest rule ahead of it. It is called if no
+// rule is synced, so none needs the events in between.
+func (l *loader) fastForward() {
 	ahead := uint64(never)
-	for _, m := range p.members {
-		if m.progress.Cursor > p.cursor {
+	for _, m := range l.members {
+		if m.progress.Cursor > l.cursor {
 			ahead = min(ahead, m.progress.Cursor)
 		}
 	}
 	if ahead != never {
-		p.cursor = ahead
+		l.cursor = ahead
 	}
 }
 
-// arrange parts those in step from the others, after what is stored has come to be
-// what is known here.
-func (v *evaluator) arrange() {
+// regroup partitions the rules into synced and unsynced after a commit, and drops their
+// caches if these exceed maxCachedState.
+func (v *evaluator) regroup() {
 	size, changed := 0, false
-	all := slices.Concat(v.inStep.members, v.apart)
-	var inStep, apart []*member
+	all := slices.Concat(v.synced.members, v.unsynced)
+	var synced, unsynced []*activeRule
 	for _, m := range all {
 		was := m.stored.InStep
-		m.stored = m.at(v.cursor)
+		m.stored = m.storedProgress(v.cursor)
 		changed = changed || m.stored.InStep != was
 		if m.stored.InStep {
-			inStep = append(inStep, m)
+			synced = append(synced, m)
 		} else {
-			apart = append(apart, m)
+			unsynced = append(unsynced, m)
 		}
-		size += m.memory.size
+		size += m.state.size
 	}
-	if size > maxKept {
+	if size > maxCachedState {
 		for _, m := range all {
-			m.memory.forget()
+			m.state.reset()
 		}
 	}
-	if changed || len(inStep) != len(v.inStep.members) {
-		slices.SortFunc(inStep, func(a, b *member) int { return inOrder(a.version, b.version) })
-		v.inStep = newGroup(inStep)
+	if changed || len(synced) != len(v.synced.members) {
+		slices.SortFunc(synced, func(a, b *activeRule) int { return compareRules(a.version, b.version) })
+		v.synced = newGroup(synced)
 	}
-	slices.SortFunc(apart, func(a, b *member) int { return inOrder(a.version, b.version) })
-	v.apart = apart
+	slices.SortFunc(unsynced, func(a, b *activeRule) int { return compareRules(a.version, b.version) })
+	v.unsynced = unsynced
 }

@@ -7,47 +7,46 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// lookBack is a trial over the events up to one that is explained.
+// lookBack simulates a rule up to the event being explained.
 type lookBack struct {
-	trial trial
-	seq   uint64 // of that one
+	sim simulation
+	seq uint64 // position of that event
 
-	// sure says that what lies before the events that are looked at does not matter. If
-	// it may at first, it does not any more from the moment clear on: nothing is left by
-	// then of what the rule remembered before.
-	sure  bool
-	clear int64
+	// exact reports that events before the scanned range cannot affect the result. It
+	// becomes true at the time exactAfter, when all earlier state has expired.
+	exact      bool
+	exactAfter int64
 
-	outcome rules.Outcome // of the event that is explained
+	outcome rules.Outcome // for the explained event
 	at      time.Time
 	detail  string
 }
 
-func (l *lookBack) show(e *envelope) (err error) {
-	if l.clear == 0 {
-		l.clear = e.TS + l.horizon()
+func (l *lookBack) visit(e *envelope) (err error) {
+	if l.exactAfter == 0 {
+		l.exactAfter = e.TS + l.horizon()
 	}
 	if e.Seq < l.seq {
-		if _, err = l.trial.take(e); err == nil {
-			l.pass(e.TS)
+		if _, err = l.sim.step(e); err == nil {
+			l.updateExact(e.TS)
 		}
 		return err
 	}
-	if l.outcome, err = l.trial.look(e); err != nil {
+	if l.outcome, err = l.sim.evaluate(e); err != nil {
 		return err
 	}
-	l.at, l.detail = e.Time(), l.trial.detail(e, l.outcome)
-	if !l.trial.spec.Waits() {
-		l.sure = l.sure || l.trial.memory.scope == "" || l.horizon() == 0
-		l.pass(e.TS)
+	l.at, l.detail = e.Time(), l.sim.detail(e, l.outcome)
+	if !l.sim.spec.Waits() {
+		l.exact = l.exact || l.sim.memory.scope == "" || l.horizon() == 0
+		l.updateExact(e.TS)
 	}
 	return nil
 }
 
-// horizon returns for how long an event may matter to the rule, if no other comes: 0 if it
-// remembers nothing.
+// horizon returns the rule's longest window in microseconds, or 0 if the rule is
+// stateless.
 func (l *lookBack) horizon() int64 {
-	when, longest := &l.trial.spec.When, rules.Duration(0)
+	when, longest := &l.sim.spec.When, rules.Duration(0)
 	switch p := when.Pattern.(type) {
 	case rules.Count:
 		longest = p.Within
@@ -65,74 +64,74 @@ func (l *lookBack) horizon() int64 {
 	return int64(longest)
 }
 
-// pass notes what an event says about what was before. If it came into the scope of the
-// one that is explained, what was before may have mattered to it, and so lives on.
-func (l *lookBack) pass(at int64) {
-	when := &l.trial.spec.When
+// updateExact accounts for an event at the given time. An event in the explained scope
+// may depend on earlier state, and so extends its influence.
+func (l *lookBack) updateExact(at int64) {
+	when := &l.sim.spec.When
 	switch {
-	case l.trial.spec.Waits():
-		// Each match forgets the one before, and each deadline passes: unless repeats are
-		// dropped or firings counted, nothing else lives on.
-		l.sure = l.sure || at >= l.clear && when.Dedupe == nil && when.Throttle == nil
-	case l.trial.memory.scope == "" || l.trial.memory.scope != l.trial.memory.only:
-	case at >= l.clear:
-		l.sure = true
+	case l.sim.spec.Waits():
+		// Each match replaces the previous one and every deadline passes. Only dedupe and
+		// throttle carry state further.
+		l.exact = l.exact || at >= l.exactAfter && when.Dedupe == nil && when.Throttle == nil
+	case l.sim.memory.scope == "" || l.sim.memory.scope != l.sim.memory.onlyScope:
+	case at >= l.exactAfter:
+		l.exact = true
 	default:
-		l.clear = at + l.horizon()
+		l.exactAfter = at + l.horizon()
 	}
 }
 
-// detail says for people how far an event came.
-func (t *trial) detail(e *envelope, o rules.Outcome) string {
-	text, own := t.stage(e, o), 0
+// detail describes an outcome to the user.
+func (sim *simulation) detail(e *envelope, o rules.Outcome) string {
+	text, own := sim.describeStage(e, o), 0
 	if o.Stage == rules.Fired {
 		own = 1
 	}
 	if due := len(o.Firings) - own; due > 0 {
-		text += fmt.Sprintf("; absences that were due before it, and fired: %d", due)
+		text += fmt.Sprintf("; overdue absences that fired: %d", due)
 	}
 	return text
 }
 
-func (t *trial) stage(e *envelope, o rules.Outcome) string {
-	when := &t.spec.When
+func (sim *simulation) describeStage(e *envelope, o rules.Outcome) string {
+	when := &sim.spec.When
 	switch o.Stage {
 	case rules.Own:
-		return "the relay tells by it of the rule itself, or of the time: the rule never looks at that"
+		return "rules ignore rule_due and events about themselves"
 	case rules.Filtered:
-		return "the filter does not pass it: " + t.spec.Refusal(&e.Envelope)
+		return "the filter did not match: " + sim.spec.Refusal(&e.Envelope)
 	case rules.Failed:
 		if len(o.Failures) > 0 {
-			return "the rule could not be evaluated: " + reasonOf(o.Failures[len(o.Failures)-1])
+			return "evaluation failed: " + reasonOf(o.Failures[len(o.Failures)-1])
 		}
-		return "the rule could not be evaluated, and was being rebuilt"
+		return "evaluation failed during a rebuild"
 	case rules.Deduped:
-		return fmt.Sprintf("it is a repeat: one with the same key came less than %v before", when.Dedupe.Within)
+		return fmt.Sprintf("duplicate: an event with the same key arrived less than %v earlier", when.Dedupe.Within)
 	case rules.Throttled:
-		return fmt.Sprintf("the rule would have fired, but had done so as often as it may, %d times within %v", when.Throttle.AtMost, when.Throttle.Per)
+		return fmt.Sprintf("the rule matched but had reached its throttle limit of %d per %v", when.Throttle.AtMost, when.Throttle.Per)
 	case rules.Silent:
-		return "the rule would have fired, but was being rebuilt"
+		return "the rule matched but was being rebuilt"
 	case rules.Fired:
 		return "the rule fired"
 	}
-	return t.held(e.Seq)
+	return sim.describePending(e.Seq)
 }
 
-// held says what the rule waits for since an event that counts, or fits no step.
-func (t *trial) held(seq uint64) string {
-	s, _ := t.memory.Recall.Load(t.memory.scope) // nothing in it can fail
+// describePending describes the incomplete pattern after the event at seq.
+func (sim *simulation) describePending(seq uint64) string {
+	s, _ := sim.memory.MapMemory.Load(sim.memory.scope) // MapMemory never fails
 	if s == nil {
 		s = new(rules.State)
 	}
 	counts := len(s.Members) > 0 && s.Members[len(s.Members)-1].Seq == seq
-	switch p := t.spec.When.Pattern.(type) {
+	switch p := sim.spec.When.Pattern.(type) {
 	case rules.Count:
-		return fmt.Sprintf("it counts: %d of %d have come within %v", len(s.Members), p.AtLeast, p.Within)
+		return fmt.Sprintf("counted %d of %d events within %v", len(s.Members), p.AtLeast, p.Within)
 	case rules.Sequence:
 		if counts {
-			return fmt.Sprintf("it is step %d of %d", len(s.Members), len(p.Steps))
+			return fmt.Sprintf("matched step %d of %d", len(s.Members), len(p.Steps))
 		}
-		return fmt.Sprintf("it is not what the rule waits for: step %d of %d", len(s.Members)+1, len(p.Steps))
+		return fmt.Sprintf("no step matched; waiting for step %d of %d", len(s.Members)+1, len(p.Steps))
 	}
-	return fmt.Sprintf("the rule waits for the next one: it fires if none comes by %s", time.UnixMicro(s.Deadline).UTC().Format(time.RFC3339))
+	return fmt.Sprintf("the rule fires unless another matching event arrives by %s", time.UnixMicro(s.Deadline).UTC().Format(time.RFC3339))
 }

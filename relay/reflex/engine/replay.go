@@ -11,124 +11,123 @@ import (
 	"hearth/relay/store"
 )
 
-// Replay lets a rule look once more at what it has seen of a stream.
+// Replay is a request to evaluate a rule again over part of a stream.
 type Replay struct {
 	store.Ref
 	Rule   string
-	From   uint64       // the position behind which it begins
-	Refire bool         // whether it fires anew; otherwise only what it remembers is made anew
-	Actor  reflex.Actor // who wants it
+	From   uint64       // start after this position
+	Refire bool         // fire again; otherwise only rebuild the state
+	Actor  reflex.Actor // recorded in the rule_reset event
 
-	// Command is the command that this is, and Result how its result is rendered; nil if
-	// it is none.
+	// Command, if not nil, makes the replay idempotent. Result then encodes its result.
 	Command *store.Command
 	Result  func(store.Progress) []byte
 }
 
-// BeyondError says that a replay is to begin behind the end of the stream.
-type BeyondError struct {
+// ReplayRangeError reports that a replay would start beyond the head of the stream.
+type ReplayRangeError struct {
 	From uint64
 	Head uint64
 }
 
-func (e *BeyondError) Error() string {
-	return fmt.Sprintf("the stream ends at %d: nothing can be looked at again behind %d", e.Head, e.From)
+func (e *ReplayRangeError) Error() string {
+	return fmt.Sprintf("the stream ends at %d: cannot replay from %d", e.Head, e.From)
 }
 
-// ElsewhereError says that a rule does not look at a stream.
-type ElsewhereError struct {
+// RuleStreamError reports that a rule does not apply to a stream.
+type RuleStreamError struct {
 	store.Ref
 	Rule string
 }
 
-func (e *ElsewhereError) Error() string {
-	return fmt.Sprintf("the rule %.100q does not look at the stream %q", e.Rule, e.Name)
+func (e *RuleStreamError) Error() string {
+	return fmt.Sprintf("rule %.100q does not apply to stream %q", e.Rule, e.Name)
 }
 
-// Replay begins a replay and returns how far the rule is then: what it comes to happens
-// afterwards. If the command ran before, nothing is done, and its result is returned.
+// Replay resets the rule and returns its new progress. Evaluation continues in the
+// background. If the command has already run, Replay only returns its earlier result.
 //
-// The errors are those of React, *BeyondError and *ElsewhereError, and
-// *store.NotFoundError if there is no such stream.
-func (e *Engine) Replay(ctx context.Context, r Replay) (now store.Progress, earlier []byte, err error) {
-	if _, _, err := e.replayed(ctx, r); err != nil {
-		return now, nil, err // before anything is made for a stream at which no rule looks
+// The error is a *ReplayRangeError, a *RuleStreamError, a *store.NotFoundError if the
+// stream does not exist, or an error of React.
+func (e *Engine) Replay(ctx context.Context, r Replay) (progress store.Progress, earlier []byte, err error) {
+	if _, _, err := e.replayTarget(ctx, r); err != nil {
+		return progress, nil, err // avoid creating an evaluator for a stream without rules
 	}
 	e.mu.Lock()
 	v := e.evaluator(r.Ref)
 	e.mu.Unlock()
-	v.asked.Add(1)
+	v.waitingReplays.Add(1)
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.asked.Add(-1)
+	v.waitingReplays.Add(-1)
 	for stale := 0; ; stale++ {
-		now, earlier, err = v.replay(ctx, r)
-		old, ok := errors.AsType[*store.StaleError](err)
+		progress, earlier, err = v.replay(ctx, r)
+		conflict, ok := errors.AsType[*store.StaleError](err)
 		if !ok || stale == maxStale {
-			return now, earlier, err
+			return progress, earlier, err
 		}
-		if old.What == "rules" {
+		if conflict.What == "rules" {
 			if err := e.reload(ctx, r.Space); err != nil {
-				return now, nil, err
+				return progress, nil, err
 			}
 		}
 	}
 }
 
-func (v *evaluator) replay(ctx context.Context, r Replay) (now store.Progress, earlier []byte, err error) {
-	set, rule, err := v.engine.replayed(ctx, r)
+func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progress, earlier []byte, err error) {
+	set, rule, err := v.engine.replayTarget(ctx, r)
 	if err != nil {
-		return now, nil, err
+		return progress, nil, err
 	}
-	standing, err := v.engine.store.Standing(ctx, v.ref)
+	status, err := v.engine.store.Standing(ctx, v.ref)
 	if err != nil {
-		return now, nil, fmt.Errorf("reading how far the rules are: %w", err)
+		return progress, nil, fmt.Errorf("reading rule progress: %w", err)
 	}
 	switch {
-	case standing.Head == 0:
-		return now, nil, &store.NotFoundError{Ref: v.ref}
-	case r.From > standing.Head:
-		return now, nil, &BeyondError{From: r.From, Head: standing.Head}
+	case status.Head == 0:
+		return progress, nil, &store.NotFoundError{Ref: v.ref}
+	case r.From > status.Head:
+		return progress, nil, &ReplayRangeError{From: r.From, Head: status.Head}
 	}
 	var was store.Progress
-	for _, row := range standing.Rules {
+	for _, row := range status.Rules {
 		if row.Rule == r.Rule {
 			was = row.Progress
 		}
 	}
-	m := member{version: rule}
+	m := activeRule{version: rule}
 	before := rules.Progress{Generation: int(was.Generation)}
 	if r.Refire {
 		m.progress = rule.spec.Refire(before, r.From)
 	} else {
-		m.progress = rule.spec.Rebuild(before, r.From, standing.Head)
+		m.progress = rule.spec.Rebuild(before, r.From, status.Head)
 	}
-	told, err := reset(v.ref.Name, r.Actor, r.Rule, "replayed", m.progress)
+	event, err := resetEvent(v.ref.Name, r.Actor, r.Rule, "replayed", m.progress)
 	if err != nil {
-		return now, nil, err
+		return progress, nil, err
 	}
-	now = m.at(standing.Cursor)
-	now.InStep = now.InStep && rule.active()
+	progress = m.storedProgress(status.Cursor)
+	progress.InStep = progress.InStep && rule.active()
 	reaction := store.Reaction{
-		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: standing.Cursor, Now: standing.Cursor},
-		Rules: []store.RuleProgress{{Rule: r.Rule, Was: was, Now: now, DropStates: true}},
-		Facts: []store.Fact{told}, Command: r.Command,
+		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: status.Cursor, Now: status.Cursor},
+		Rules: []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true}},
+		Facts: []store.Fact{event}, Command: r.Command,
 	}
 	if r.Command != nil {
-		reaction.Result = func(store.Reacted) []byte { return r.Result(now) }
+		reaction.Result = func(store.Reacted) []byte { return r.Result(progress) }
 	}
 	done, err := v.engine.store.React(ctx, reaction)
 	if err != nil || done.Earlier != nil {
-		return now, done.Earlier, err
+		return progress, done.Earlier, err
 	}
-	v.engine.mended(v.ref, r.Rule)
-	v.forget()
-	v.poke()
-	return now, nil, nil
+	v.engine.clearCorrupt(v.ref, r.Rule)
+	v.unload()
+	v.wake()
+	return progress, nil, nil
 }
 
-// replayed returns the rule of a replay.
-func (e *Engine) replayed(ctx context.Context, r Replay) (*ruleset, *version, error) {
+// replayTarget returns the rule to replay and checks that it applies to the stream.
+func (e *Engine) replayTarget(ctx context.Context, r Replay) (*ruleset, *version, error) {
 	set, err := e.current(ctx, r.Space)
 	if err != nil {
 		return nil, nil, err
@@ -140,7 +139,7 @@ func (e *Engine) replayed(ctx context.Context, r Replay) (*ruleset, *version, er
 	case rule.err != nil:
 		return nil, nil, rule.err
 	case !slices.Contains(rule.spec.Streams, r.Name):
-		return nil, nil, &ElsewhereError{Ref: r.Ref, Rule: r.Rule}
+		return nil, nil, &RuleStreamError{Ref: r.Ref, Rule: r.Rule}
 	}
 	return set, rule, nil
 }

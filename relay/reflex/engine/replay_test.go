@@ -12,45 +12,44 @@ import (
 	"hearth/relay/store"
 )
 
-// TestReplayRefused: what cannot be replayed is refused, and nothing is done.
-func TestReplayRefused(t *testing.T) {
+// An invalid replay has no side effects.
+func TestReplayErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := found(t, 0)
+		p := newTestEngine(t, 0)
 		p.put(onPing)
 		replay := func(r Replay) error {
-			r.Actor = anna
+			r.Actor = testUser
 			_, _, err := p.Replay(t.Context(), r)
 			return err
 		}
 		if _, ok := errors.AsType[*store.NotFoundError](replay(Replay{Ref: home, Rule: "pong"})); !ok {
-			t.Error("there is no stream")
+			t.Error("missing stream: want NotFoundError")
 		}
 		p.publish(`{"type":"ping"}`)
 		p.evaluate()
 		if _, ok := errors.AsType[*store.UnknownRuleError](replay(Replay{Ref: home, Rule: "none"})); !ok {
-			t.Error("there is no such rule")
+			t.Error("unknown rule: want UnknownRuleError")
 		}
-		if _, ok := errors.AsType[*BeyondError](replay(Replay{Ref: home, Rule: "pong", From: 3})); !ok {
-			t.Error("there is nothing behind the end")
+		if _, ok := errors.AsType[*ReplayRangeError](replay(Replay{Ref: home, Rule: "pong", From: 3})); !ok {
+			t.Error("position beyond the head: want ReplayRangeError")
 		}
-		if _, ok := errors.AsType[*ElsewhereError](replay(Replay{Ref: store.Ref{Space: home.Space, Name: "away"}, Rule: "pong"})); !ok {
-			t.Error("the rule does not look there")
+		if _, ok := errors.AsType[*RuleStreamError](replay(Replay{Ref: store.Ref{Space: home.Space, Name: "away"}, Rule: "pong"})); !ok {
+			t.Error("unlisted stream: want RuleStreamError")
 		}
-		equal(t, "how many streams are evaluated", 1, len(p.evaluators))
-		equal(t, "the log", []string{"ping", "rule_fired"}, p.types())
+		equal(t, "evaluators", 1, len(p.evaluators))
+		equal(t, "log", []string{"ping", "rule_fired"}, p.types())
 	})
 }
 
-// TestReplayOnce: a replay that is a command is done once.
-func TestReplayOnce(t *testing.T) {
+func TestReplayIsIdempotent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := found(t, 0)
+		p := newTestEngine(t, 0)
 		p.put(onPing)
 		p.publish(`{"type":"ping"}`)
 		p.evaluate()
 		r := Replay{
-			Ref: home, Rule: "pong", Refire: true, Actor: anna,
-			Command: &store.Command{Space: home.Space, Actor: anna.Participant(), Stream: home.Name, ID: "once"},
+			Ref: home, Rule: "pong", Refire: true, Actor: testUser,
+			Command: &store.Command{Space: home.Space, Actor: testUser.Participant(), Stream: home.Name, ID: "once"},
 			Result: func(now store.Progress) []byte {
 				return fmt.Appendf(nil, `{"outcome":{"generation":%d}}`, now.Generation)
 			},
@@ -58,33 +57,32 @@ func TestReplayOnce(t *testing.T) {
 		for i := range 2 {
 			_, earlier, err := p.Replay(t.Context(), r)
 			if err != nil || (earlier != nil) != (i == 1) {
-				t.Errorf("time %d: %s, %v", i, earlier, err)
+				t.Errorf("call %d: unexpected earlier result %s, %v", i, earlier, err)
 			}
 			p.evaluate()
 		}
-		equal(t, "the log", []string{"ping", "rule_fired", "rule_reset", "rule_fired"}, p.types())
+		equal(t, "log", []string{"ping", "rule_fired", "rule_reset", "rule_fired"}, p.types())
 	})
 }
 
-// TestReplayMeanwhile: whoever wants a rule replayed does not wait until all that others have
-// published is evaluated.
-func TestReplayMeanwhile(t *testing.T) {
-	p := found(t, 0)
+// A replay does not wait until the backlog is evaluated.
+func TestReplayDuringBacklog(t *testing.T) {
+	p := newTestEngine(t, 0)
 	p.put(onPing)
 	events := slices.Repeat([]string{`{"type":"ping"}`}, 3*maxBatch)
 	p.publish(events...)
 	done := make(chan error, 1)
 	var once sync.Once
-	p.fired = func() {
-		once.Do(func() { // while the first batch is written
+	p.onFired = func() {
+		once.Do(func() { // during the first commit
 			go func() {
-				_, _, err := p.Replay(t.Context(), Replay{Ref: home, Rule: "pong", From: 3 * maxBatch, Actor: anna})
+				_, _, err := p.Replay(t.Context(), Replay{Ref: home, Rule: "pong", From: 3 * maxBatch, Actor: testUser})
 				done <- err
 			}()
 			p.mu.Lock()
 			v := p.evaluator(home)
 			p.mu.Unlock()
-			for v.asked.Load() == 0 {
+			for v.waitingReplays.Load() == 0 {
 				runtime.Gosched()
 			}
 		})
@@ -93,5 +91,5 @@ func TestReplayMeanwhile(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "where the rule began anew", 4*maxBatch, slices.Index(p.types(), ruleReset))
+	equal(t, "index of rule_reset", 4*maxBatch, slices.Index(p.types(), ruleReset))
 }

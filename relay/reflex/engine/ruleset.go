@@ -11,35 +11,34 @@ import (
 	"hearth/relay/store"
 )
 
-// ruleset is the rules of a space as they are in the store. It never changes.
+// ruleset is an immutable snapshot of the rules of a space.
 type ruleset struct {
 	revision uint64
 	rules    map[string]*version
-	streams  map[string][]*version // by the streams that they name, in the order in which they are evaluated
+	streams  map[string][]*version // by stream name, in evaluation order
 }
 
-// version is a version of a rule.
+// version is a stored rule version and its parsed form.
 type version struct {
 	store.Rule
-	spec  rules.Rule
-	types []string // of the events of which it can take notice, unless all is set
-	all   bool
-	err   error // why it cannot be evaluated
+	spec    rules.Rule
+	types   []string // event types that can match, unless anyType is set
+	anyType bool
+	err     error // parse error
 }
 
-// readRules reads the rules of a space. Those whose version has not changed are taken
-// from those that were known before.
+// readRules loads the rules of a space. It reuses the unchanged versions in before.
 func (e *Engine) readRules(ctx context.Context, space string, before *ruleset) (*ruleset, error) {
 	list, revision, err := e.store.Rules(ctx, space)
 	if err != nil {
-		return nil, fmt.Errorf("reading the rules of the space %q: %w", space, err)
+		return nil, fmt.Errorf("reading rules of space %q: %w", space, err)
 	}
 	set := &ruleset{revision: revision, rules: make(map[string]*version, len(list)), streams: make(map[string][]*version)}
 	for _, r := range list {
 		v := before.find(r.Name, r.Version)
 		if v == nil {
 			if v = newVersion(r); v.err != nil {
-				e.logger.Warn("a rule cannot be evaluated", slog.String("space", space), slog.String("rule", r.Name), slog.Any("error", v.err))
+				e.logger.Warn("stored rule is invalid", slog.String("space", space), slog.String("rule", r.Name), slog.Any("error", v.err))
 			}
 		}
 		set.rules[r.Name] = v
@@ -47,16 +46,15 @@ func (e *Engine) readRules(ctx context.Context, space string, before *ruleset) (
 			set.streams[name] = append(set.streams[name], v)
 		}
 	}
-	for _, of := range set.streams {
-		slices.SortFunc(of, inOrder)
+	for _, versions := range set.streams {
+		slices.SortFunc(versions, compareRules)
 	}
 	return set, nil
 }
 
-// Rule returns the newest version of a rule that is known, and whether it is archived. A rule
-// that has not been read, or has changed since, is read first. The errors are
-// *store.UnknownRuleError, *rules.InvalidError for a rule that cannot be used, and those of
-// the store.
+// Rule returns the newest version of a rule and whether it is archived, reloading the
+// space if needed. The error is a *store.UnknownRuleError, a *rules.InvalidError if the
+// stored rule is invalid, or comes from the store.
 func (e *Engine) Rule(ctx context.Context, space, name string) (spec *rules.Rule, archived bool, err error) {
 	set, err := e.current(ctx, space)
 	if err != nil {
@@ -69,13 +67,12 @@ func (e *Engine) Rule(ctx context.Context, space, name string) (spec *rules.Rule
 	return &v.spec, v.Archived, v.err
 }
 
-// current returns the rules of a space, and reads them first if they are not known or have
-// changed.
+// current returns the rules of a space, loading them first if they are missing or dirty.
 func (e *Engine) current(ctx context.Context, space string) (*ruleset, error) {
 	e.mu.Lock()
-	set, old := e.sets[space], e.changed[space] != 0
+	set, dirty := e.sets[space], e.dirty[space] != 0
 	e.mu.Unlock()
-	if set != nil && !old {
+	if set != nil && !dirty {
 		return set, nil
 	}
 	if err := e.reload(ctx, space); err != nil {
@@ -84,16 +81,16 @@ func (e *Engine) current(ctx context.Context, space string) (*ruleset, error) {
 	return e.rules(space), nil
 }
 
-// newVersion reads a version of a rule.
+// newVersion parses a stored rule.
 func newVersion(r store.Rule) *version {
 	v := &version{Rule: r}
 	if v.spec, v.err = rules.Parse(r.Spec); v.err == nil {
-		v.types, v.all = v.spec.EventTypes()
+		v.types, v.anyType = v.spec.EventTypes()
 	}
 	return v
 }
 
-// find returns a version of a rule if it is known.
+// find returns the given rule version, or nil. s may be nil.
 func (s *ruleset) find(name string, number uint64) *version {
 	if s == nil || s.rules[name] == nil || s.rules[name].Version != number {
 		return nil
@@ -101,21 +98,20 @@ func (s *ruleset) find(name string, number uint64) *version {
 	return s.rules[name]
 }
 
-// active says whether the rule is to be evaluated.
+// active reports whether the rule should be evaluated.
 func (v *version) active() bool { return v.err == nil && !v.Archived && v.spec.Enabled }
 
-// concerns says whether the rule can take notice of events of a type.
-func (v *version) concerns(eventType string) bool {
-	if v.all {
+// matchesType reports whether the rule can match events of a type.
+func (v *version) matchesType(eventType string) bool {
+	if v.anyType {
 		return true
 	}
 	_, ok := slices.BinarySearch(v.types, eventType)
 	return ok
 }
 
-// inOrder is the order in which rules are evaluated at an envelope: those first that
-// may have been due before it, then the others, each by their names.
-func inOrder(a, b *version) int {
+// compareRules defines the evaluation order: rules with deadlines first, then by name.
+func compareRules(a, b *version) int {
 	if a.spec.Waits() == b.spec.Waits() {
 		return cmp.Compare(a.Name, b.Name)
 	}

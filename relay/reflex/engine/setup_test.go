@@ -20,50 +20,49 @@ import (
 	"go.uber.org/goleak"
 )
 
-// trials is how often a property is tried: fewer times than the usual hundred, for each
-// makes two stores and commits some dozen times in them. The flag -rapid.checks asks
-// for more.
-const trials = "8"
+// rapidChecks is below the default of 100 because each check creates two stores and
+// commits dozens of times. The -rapid.checks flag overrides it.
+const rapidChecks = "8"
 
-// TestMain sees to it that nothing of an engine is left running.
+// TestMain checks for leaked goroutines.
 func TestMain(m *testing.M) {
-	if err := flag.Set("rapid.checks", trials); err != nil { // before flags are read
+	if err := flag.Set("rapid.checks", rapidChecks); err != nil { // before flags are parsed
 		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
 
 var (
-	home = store.Ref{Space: "default", Name: "home"}
-	anna = reflex.Actor{Kind: reflex.User, ID: "anna"}
+	home     = store.Ref{Space: "default", Name: "home"}
+	testUser = reflex.Actor{Kind: reflex.User, ID: "anna"}
 )
 
-// place is an engine on a real store.
-type place struct {
+// testEngine is an engine on a real store.
+type testEngine struct {
 	*Engine
-	t     testing.TB
-	store *sqlite.Store
-	hub   *notify.Hub
-	known map[string]uint64 // the versions of the rules that were put
+	t        testing.TB
+	store    *sqlite.Store
+	hub      *notify.Hub
+	versions map[string]uint64 // latest version by rule name
 }
 
-// found makes an engine on a new store until the test ends.
-func found(t testing.TB, maxDepth int) *place {
+// newTestEngine returns an engine on a temporary store.
+func newTestEngine(t testing.TB, maxDepth int) *testEngine {
 	t.Helper()
-	return reopen(t, filepath.Join(t.TempDir(), "hearth.db"), maxDepth)
+	return openTestEngine(t, filepath.Join(t.TempDir(), "hearth.db"), maxDepth)
 }
 
-// reopen makes an engine on the store that is there, or a new one.
-func reopen(t testing.TB, path string, maxDepth int) *place {
+// openTestEngine returns an engine on the store at path, which is created if needed.
+func openTestEngine(t testing.TB, path string, maxDepth int) *testEngine {
 	t.Helper()
 	hub := new(notify.Hub)
 	s := sqlitetest.Open(t, path, sqlite.Options{Publish: hub.Publish})
 	e := New(Options{Store: s, Hub: hub, Now: time.Now, Logger: slog.New(slog.DiscardHandler), MaxDepth: maxDepth})
-	return &place{Engine: e, t: t, store: s, hub: hub, known: make(map[string]uint64)}
+	return &testEngine{Engine: e, t: t, store: s, hub: hub, versions: make(map[string]uint64)}
 }
 
 // start runs the engine until the returned function is called.
-func (p *place) start() (stop func()) {
+func (p *testEngine) start() (stop func()) {
 	ctx, cancel := context.WithCancel(p.t.Context())
 	ended := make(chan struct{})
 	go func() {
@@ -76,8 +75,8 @@ func (p *place) start() (stop func()) {
 	}
 }
 
-// put puts a rule that looks at home.
-func (p *place) put(text string) string {
+// put stores a rule for the test stream and returns its name.
+func (p *testEngine) put(text string) string {
 	p.t.Helper()
 	var spec map[string]any
 	if err := json.Unmarshal([]byte(text), &spec); err != nil {
@@ -92,35 +91,34 @@ func (p *place) put(text string) string {
 		p.t.Fatalf("%s: %v", full, err)
 	}
 	name, _ := spec["name"].(string)
-	p.version(store.Rule{Name: name, Spec: full})
+	p.putVersion(store.Rule{Name: name, Spec: full})
 	return name
 }
 
-// version puts the next version of a rule.
-func (p *place) version(r store.Rule) {
+// putVersion stores the next version of a rule.
+func (p *testEngine) putVersion(r store.Rule) {
 	p.t.Helper()
-	p.known[r.Name]++
-	r.Space, r.Version = home.Space, p.known[r.Name]
+	p.versions[r.Name]++
+	r.Space, r.Version = home.Space, p.versions[r.Name]
 	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, Rule: &r}); err != nil {
 		p.t.Fatal(err)
 	}
 	p.RulesChanged(home.Space)
 }
 
-// archive puts a rule out of use.
-func (p *place) archive(name string) {
+func (p *testEngine) archive(name string) {
 	p.t.Helper()
 	list, err := p.store.RuleHistory(p.t.Context(), home.Space, name, 0, 1)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	p.version(store.Rule{Name: name, Spec: list[0].Spec, Archived: true})
+	p.putVersion(store.Rule{Name: name, Spec: list[0].Spec, Archived: true})
 }
 
-// publish publishes events at home.
-func (p *place) publish(events ...string) {
+// publish publishes events to the test stream.
+func (p *testEngine) publish(events ...string) {
 	p.t.Helper()
-	origin, err := reflex.Origin(home.Name, anna, nil)
+	origin, err := reflex.Origin(home.Name, testUser, nil)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -133,8 +131,8 @@ func (p *place) publish(events ...string) {
 	}
 }
 
-// evaluate evaluates all that is at home, whatever the time is.
-func (p *place) evaluate() {
+// evaluate evaluates all pending events without appending rule_due.
+func (p *testEngine) evaluate() {
 	p.t.Helper()
 	if err := p.reload(p.t.Context(), home.Space); err != nil {
 		p.t.Fatal(err)
@@ -142,26 +140,26 @@ func (p *place) evaluate() {
 	p.mu.Lock()
 	v := p.evaluator(home)
 	p.mu.Unlock()
-	if err := v.pass(p.t.Context()); err != nil {
+	if err := v.drain(p.t.Context()); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
-// told is an event in the log.
-type told struct {
+// logEvent is an event in the log.
+type logEvent struct {
 	Seq   uint64          `json:"seq"`
 	TS    time.Time       `json:"ts"`
 	Event json.RawMessage `json:"event"`
 	Depth int             `json:"depth"`
-	Chain string          `json:"chain"` // # and the position of the event that began it
+	Chain string          `json:"chain"` // "#" and the position of the chain's first event
 }
 
 // log reads the whole log.
-func (p *place) log() (list []told) {
+func (p *testEngine) log() (list []logEvent) {
 	p.t.Helper()
 	ids := make(map[string]uint64)
-	for behind := uint64(0); ; {
-		page, err := p.store.Page(p.t.Context(), store.Read{Ref: home, Behind: behind, Entries: 1000, Bytes: 1 << 20})
+	for after := uint64(0); ; {
+		page, err := p.store.Page(p.t.Context(), store.Read{Ref: home, Behind: after, Entries: 1000, Bytes: 1 << 20})
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -181,17 +179,17 @@ func (p *place) log() (list []told) {
 				p.t.Fatal(err)
 			}
 			ids[stored.ID] = e.Seq
-			list = append(list, told{
+			list = append(list, logEvent{
 				Seq: e.Seq, TS: stored.TS, Event: append([]byte(nil), stored.Event...), Depth: e.Depth, Chain: fmt.Sprintf("#%d", ids[e.Chain]),
 			})
-			behind = e.Seq
+			after = e.Seq
 		}
 		page.Release()
 	}
 }
 
-// events returns the events of a log alone.
-func (p *place) events() []string {
+// events returns the JSON of each event in the log.
+func (p *testEngine) events() []string {
 	p.t.Helper()
 	var list []string
 	for _, e := range p.log() {
@@ -201,7 +199,7 @@ func (p *place) events() []string {
 }
 
 // runs returns all runs, the oldest first.
-func (p *place) runs() (list []store.RuleRun) {
+func (p *testEngine) runs() (list []store.RuleRun) {
 	p.t.Helper()
 	newest, err := p.store.RuleRuns(p.t.Context(), home, store.RunFilter{}, 1_000_000)
 	if err != nil {
@@ -213,8 +211,8 @@ func (p *place) runs() (list []store.RuleRun) {
 	return list
 }
 
-// standing returns how far a rule is.
-func (p *place) standing(rule string) (head uint64, s store.RuleStanding) {
+// status returns the head of the stream and the status of a rule.
+func (p *testEngine) status(rule string) (head uint64, s store.RuleStanding) {
 	p.t.Helper()
 	all, err := p.store.Standing(p.t.Context(), home)
 	if err != nil {

@@ -8,8 +8,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Store is what the engine needs of a store; see [store.Store] for what its
-// operations do.
+// Store is the subset of [store.Store] that the engine uses.
 type Store interface {
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
@@ -24,7 +23,7 @@ type Store interface {
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 }
 
-// Hub is what is needed of the notifier; see [notify.Hub].
+// Hub is the subset of [notify.Hub] that the engine uses.
 type Hub interface {
 	Subscribe(refs ...store.Ref) *notify.Subscription
 }

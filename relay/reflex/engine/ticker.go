@@ -13,76 +13,76 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// ticker lets the schedules of all spaces tick.
+// ticker publishes the schedule ticks of all spaces.
 type ticker struct {
 	engine *Engine
-	poked  chan struct{} // that schedules have changed
-	known  bool          // whether the timetables are of the schedules as they are
+	wakeup chan struct{} // signals a schedule change
+	loaded bool          // tables is up to date
 	tables []*timetable
 }
 
-func newTicker(e *Engine) *ticker { return &ticker{engine: e, poked: make(chan struct{}, 1)} }
+func newTicker(e *Engine) *ticker { return &ticker{engine: e, wakeup: make(chan struct{}, 1)} }
 
-// poke has the schedules read again.
-func (t *ticker) poke() {
+// wake makes the ticker reload the schedules.
+func (t *ticker) wake() {
 	select {
-	case t.poked <- struct{}{}:
+	case t.wakeup <- struct{}{}:
 	default:
 	}
 }
 
 // run ticks until the context ends or the store is closed.
 func (t *ticker) run(ctx context.Context) {
-	pause := firstPause
+	backoff := minBackoff
 	for {
 		wait, err := t.work(ctx)
 		switch {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return
 		case err != nil:
-			t.engine.logger.Error("schedules cannot be read", slog.Any("error", err), slog.Duration("again_in", pause))
-			wait, pause = pause, min(2*pause, longestPause)
+			t.engine.logger.Error("loading schedules failed", slog.Any("error", err), slog.Duration("again_in", backoff))
+			wait, backoff = backoff, min(2*backoff, maxBackoff)
 		default:
-			pause = firstPause
+			backoff = minBackoff
 		}
 		t.report(err)
 		timer := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
-		case <-t.poked:
-			t.known = false
+		case <-t.wakeup:
+			t.loaded = false
 		case <-timer.C:
 		}
 		timer.Stop()
 	}
 }
 
-// work has everything tick that is due, and says how long there is nothing to do then. The
-// error says that the schedules could not be read, or that the store is closed.
+// work publishes all due ticks and returns how long to sleep. It fails if the schedules
+// cannot be loaded or the store is closed.
 func (t *ticker) work(ctx context.Context) (wait time.Duration, err error) {
-	if !t.known {
+	if !t.loaded {
 		if err := t.load(ctx); err != nil {
 			return 0, err
 		}
 	}
-	now := t.engine.now().UTC().Truncate(time.Microsecond) // as exact as it is kept
-	var all errgroup.Group
-	all.SetLimit(atOnce)
+	now := t.engine.now().UTC().Truncate(time.Microsecond) // the stored precision
+	var g errgroup.Group
+	g.SetLimit(maxConcurrentStreams)
 	for _, m := range t.tables {
-		if m.asks(now) {
-			all.Go(func() error { return t.attempt(ctx, m, now) })
+		if m.ready(now) {
+			g.Go(func() error { return t.tryTick(ctx, m, now) })
 		}
 	}
-	if err := all.Wait(); err != nil {
+	if err := g.Wait(); err != nil {
 		return 0, err
 	}
-	wait = lookAgain
+	wait = maxSleep
 	for _, m := range t.tables {
 		switch {
-		case m.off:
-		case m.failed != nil:
-			wait = min(wait, max(0, time.Until(m.again)))
-			t.known = t.known && !m.old
+		case m.disabled:
+		case m.err != nil:
+			wait = min(wait, max(0, time.Until(m.retryAt)))
+			t.loaded = t.loaded && !m.stale
 		case !m.next.IsZero():
 			wait = min(wait, t.engine.until(m.next.UnixMicro()))
 		}
@@ -90,68 +90,67 @@ func (t *ticker) work(ctx context.Context) (wait time.Duration, err error) {
 	return wait, nil
 }
 
-// load reads the schedules with what is known of their ticks.
+// load reads the schedules and their last ticks.
 func (t *ticker) load(ctx context.Context) error {
 	list, err := t.engine.store.Schedules(ctx, "")
 	if err != nil {
-		return fmt.Errorf("reading the schedules: %w", err)
+		return fmt.Errorf("reading schedules: %w", err)
 	}
 	t.tables = nil
 	for _, s := range list {
 		spec, err := rules.ParseSchedule(s.Spec)
 		if err != nil {
-			t.engine.logger.Warn("a schedule cannot be used", slog.String("space", s.Space), slog.String("schedule", s.Name), slog.Any("error", err))
+			t.engine.logger.Warn("stored schedule is invalid", slog.String("space", s.Space), slog.String("schedule", s.Name), slog.Any("error", err))
 			continue
 		}
 		for _, stream := range spec.Streams {
-			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, kept: s.Ticks[stream]}
-			if m.last = m.kept; !m.last.IsZero() {
+			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, stored: s.Ticks[stream]}
+			if m.last = m.stored; !m.last.IsZero() {
 				m.next = spec.Next(m.last)
 			}
 			t.tables = append(t.tables, m)
 		}
 	}
-	t.known = true
+	t.loaded = true
 	return nil
 }
 
-// attempt has a schedule tick. The error says that the store is closed or the context has
-// ended; what else is wrong is noted, and tried again after a pause.
-func (t *ticker) attempt(ctx context.Context, m *timetable, now time.Time) error {
+// tryTick publishes the due ticks of one timetable. It returns an error only on shutdown.
+// Other errors are recorded and retried with backoff.
+func (t *ticker) tryTick(ctx context.Context, m *timetable, now time.Time) error {
 	err := m.tick(ctx, t.engine.store, now)
 	if err == nil {
-		m.failed, m.pause = nil, 0
+		m.err, m.backoff = nil, 0
 		return nil
 	}
 	if ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
 		return err
 	}
-	m.failed, m.pause = err, min(max(2*m.pause, firstPause), longestPause)
-	m.again = time.Now().Add(m.pause)
+	m.err, m.backoff = err, min(max(2*m.backoff, minBackoff), maxBackoff)
+	m.retryAt = time.Now().Add(m.backoff)
 	_, stale := errors.AsType[*store.StaleError](err)
 	_, unknown := errors.AsType[*store.UnknownScheduleError](err)
-	if m.old = stale || unknown; m.old {
-		return nil // whoever changed it has the schedules read again, or the next look does
+	if m.stale = stale || unknown; m.stale {
+		return nil // the schedules are reloaded before the retry
 	}
-	_, m.off = errors.AsType[*store.WrongKindError](err)
-	t.engine.logger.Error("a schedule cannot tick", slog.String("space", m.Space), slog.String("stream", m.Name),
+	_, m.disabled = errors.AsType[*store.WrongKindError](err)
+	t.engine.logger.Error("publishing ticks failed", slog.String("space", m.Space), slog.String("stream", m.Name),
 		slog.String("schedule", m.spec.Name), slog.Any("error", err))
 	return nil
 }
 
-// report notes what is wrong with schedules: err if they cannot be read, and what they met in
-// their streams.
+// report makes the load error err and the tick errors available to Engine.Troubles.
 func (t *ticker) report(err error) {
-	late := make(map[store.Ref]error)
+	errs := make(map[store.Ref]error)
 	if err != nil {
-		late[store.Ref{}] = err
+		errs[store.Ref{}] = err
 	}
 	for _, m := range t.tables {
-		if m.failed != nil && !m.off && !m.old {
-			late[m.Ref] = m.failed
+		if m.err != nil && !m.disabled && !m.stale {
+			errs[m.Ref] = m.err
 		}
 	}
 	t.engine.mu.Lock()
 	defer t.engine.mu.Unlock()
-	t.engine.late = late
+	t.engine.tickErrors = errs
 }

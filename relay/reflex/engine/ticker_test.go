@@ -11,9 +11,8 @@ import (
 	"hearth/relay/store"
 )
 
-// ticks returns the moments for which a schedule ticked at home, in the order in which they were
-// told.
-func (p *place) ticks(schedule string) (list []string) {
+// ticks returns the tick times of a schedule in log order.
+func (p *testEngine) ticks(schedule string) (list []string) {
 	p.t.Helper()
 	for _, e := range p.events() {
 		var tick struct {
@@ -23,14 +22,14 @@ func (p *place) ticks(schedule string) (list []string) {
 		if err := json.Unmarshal([]byte(e), &tick); err != nil {
 			p.t.Fatal(err)
 		}
-		if tick.Type == ticked && tick.Schedule == schedule {
+		if tick.Type == tickType && tick.Schedule == schedule {
 			list = append(list, tick.At.Format("02T15:04"))
 		}
 	}
 	return list
 }
 
-// sleepUntil sleeps until a moment in RFC 3339.
+// sleepUntil sleeps until an RFC 3339 time.
 func sleepUntil(t *testing.T, moment string) {
 	t.Helper()
 	at, err := time.Parse(time.RFC3339, moment)
@@ -41,9 +40,9 @@ func sleepUntil(t *testing.T, moment string) {
 	synctest.Wait()
 }
 
-// TestDaylight: where clocks change, a time on a clock ticks once a day, also when it does not
-// exist or comes twice, and what ticks as time goes by misses nothing.
-func TestDaylight(t *testing.T) {
+// A fixed time ticks once a day, even if it is skipped or repeated. A wildcard schedule
+// misses no tick.
+func TestDaylightSaving(t *testing.T) {
 	for _, c := range []struct {
 		cron, from, to string
 		want           []string
@@ -55,30 +54,30 @@ func TestDaylight(t *testing.T) {
 		t.Run(c.cron, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				sleepUntil(t, c.from)
-				p := found(t, 0)
+				p := newTestEngine(t, 0)
 				stop := p.start()
 				defer stop()
 				do(t, p.service(), "1", fmt.Sprintf(`{"type":"put_schedule","schedule":{"name":"s","cron":%q,"timezone":"America/New_York"}}`, c.cron))
 				sleepUntil(t, c.to)
-				equal(t, "the ticks", c.want, p.ticks("s"))
-				equal(t, "what is wrong", 0, len(p.Troubles()))
+				equal(t, "ticks", c.want, p.ticks("s"))
+				equal(t, "errors", 0, len(p.Troubles()))
 			})
 		})
 	}
 }
 
-// TestClockOfSchedules: a clock that is set back makes no tick come twice, and what one that is set
-// forward leaps over is made up for.
-func TestClockOfSchedules(t *testing.T) {
+// Setting the clock back duplicates no tick. Setting it forward applies the catch-up
+// policy.
+func TestTicksWithClockChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sleepUntil(t, "2026-05-01T12:10:00Z")
-		p := found(t, 0)
-		ahead := make(chan time.Duration, 1) // how far the clock is, of which only one look at a time is had
-		ahead <- 0
-		set := func(by time.Duration) { ahead <- by + <-ahead }
+		p := newTestEngine(t, 0)
+		offset := make(chan time.Duration, 1) // holds the clock offset and serializes access to it
+		offset <- 0
+		set := func(by time.Duration) { offset <- by + <-offset }
 		p.Engine = New(Options{Store: p.store, Hub: p.hub, Logger: p.logger, Now: func() time.Time {
-			by := <-ahead
-			ahead <- by
+			by := <-offset
+			offset <- by
 			return time.Now().Add(by)
 		}})
 		stop := p.start()
@@ -91,40 +90,40 @@ func TestClockOfSchedules(t *testing.T) {
 		time.Sleep(time.Hour) // to 13:10
 		synctest.Wait()
 		set(-30 * time.Minute)
-		time.Sleep(90*time.Minute + time.Second) // to 14:10, by way of 13:00
+		time.Sleep(90*time.Minute + time.Second) // to 14:10, passing 13:00 again
 		synctest.Wait()
 		set(3 * time.Hour)
-		time.Sleep(lookAgain)
+		time.Sleep(maxSleep)
 		synctest.Wait()
 		equal(t, "all", []string{"01T13:00", "01T14:00", "01T15:00", "01T16:00", "01T17:00"}, p.ticks("all"))
-		equal(t, "the latest", []string{"01T13:00", "01T14:00", "01T17:00"}, p.ticks("skip"))
-		equal(t, "each hour", []string{"01T13:10", "01T14:10", "01T17:10"}, p.ticks("every"))
+		equal(t, "skip", []string{"01T13:00", "01T14:00", "01T17:00"}, p.ticks("skip"))
+		equal(t, "every", []string{"01T13:10", "01T14:10", "01T17:10"}, p.ticks("every"))
 
-		// A clock that was a year ahead stops nothing for that long.
+		// Ticks resume after a clock that was a year ahead is corrected.
 		set(365 * 24 * time.Hour)
-		time.Sleep(lookAgain)
+		time.Sleep(maxSleep)
 		synctest.Wait()
 		set(-365 * 24 * time.Hour)
-		time.Sleep(time.Hour + lookAgain)
+		time.Sleep(time.Hour + maxSleep)
 		synctest.Wait()
-		equal(t, "after the mistake", "01T18:00", p.ticks("skip")[4])
+		equal(t, "tick after the correction", "01T18:00", p.ticks("skip")[4])
 		list, err := s.Schedules(t.Context(), caller, p.now())
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, s := range list {
 			if wait := s.NextTick.Sub(p.now()); wait > time.Hour {
-				t.Errorf("%s is said to tick in %v", s.Schedule, wait)
+				t.Errorf("%s: next tick in %v, want at most 1h", s.Schedule, wait)
 			}
 		}
 	})
 }
 
-// TestMissedTicks: what was missed while no relay ran is made up for, in batches and in its
-// order; a stream that can have no ticks holds up none.
+// Ticks missed during downtime are published in order, in batches. An opaque stream does
+// not block other streams.
 func TestMissedTicks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := found(t, 0)
+		p := newTestEngine(t, 0)
 		s := p.service()
 		do(t, s, "1", `{"type":"put_schedule","schedule":{"name":"s","every":1,"catch_up":"all","max_catch_up":1200,"streams":["opaque","home"]}}`)
 		batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("x"))}
@@ -134,7 +133,7 @@ func TestMissedTicks(t *testing.T) {
 		stop := p.start()
 		synctest.Wait()
 		if _, err := p.store.Stream(t.Context(), home); err == nil {
-			t.Error("the first look ticks")
+			t.Error("the schedule ticked when it was first loaded")
 		}
 		stop()
 		time.Sleep(time.Hour)
@@ -154,9 +153,9 @@ func TestMissedTicks(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		equal(t, "how many", 1200, len(events))
-		equal(t, "from the first to the last", 1199*time.Second, last.At.Sub(first.At))
-		equal(t, "the last that is known", true, last.At.Equal(list[0].Ticks[home.Name]))
-		equal(t, "what is wrong", 0, len(p.Troubles()))
+		equal(t, "ticks", 1200, len(events))
+		equal(t, "time span", 1199*time.Second, last.At.Sub(first.At))
+		equal(t, "last tick is stored", true, last.At.Equal(list[0].Ticks[home.Name]))
+		equal(t, "errors", 0, len(p.Troubles()))
 	})
 }

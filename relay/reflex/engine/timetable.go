@@ -10,53 +10,53 @@ import (
 	"hearth/relay/store"
 )
 
-// maxTicks is how many ticks are written at a time: as many as events are evaluated.
+// maxTicks limits the ticks per commit.
 const maxTicks = maxBatch
 
-// scheduler is who tells that a moment of a schedule has come.
+// scheduler is the actor of tick events.
 var scheduler = reflex.Actor{Kind: reflex.System, Name: "scheduler"}
 
-// ticked is the type of the fact that tells of that; see [reflex.OwnEvents].
-const ticked = "tick"
+// tickType is the type of tick events; see [reflex.OwnEvents].
+const tickType = "tick"
 
-// timetable is when a schedule ticks in one of its streams.
+// timetable is the state of one schedule in one stream.
 type timetable struct {
 	store.Ref
-	spec *rules.Schedule
-	kept time.Time // the last tick, or the beginning, as it is stored: this only rises; zero if it has not begun
-	last time.Time // from where on ticks are due; that is before if the clock was set back
-	next time.Time // when it ticks next; zero if it never does
+	spec   *rules.Schedule
+	stored time.Time // last tick or start time in the store; never decreases; zero before the start
+	last   time.Time // ticks after this are due; earlier than stored if the clock was set back
+	next   time.Time // next tick; zero if there is none
 
-	failed error         // why the last attempt failed; nil if it did not
-	old    bool          // that was since somebody has changed the schedule
-	off    bool          // or since nothing can tick in the stream
-	again  time.Time     // when it is tried again, by the clock that nobody sets
-	pause  time.Duration // that lies before it
+	err      error         // error of the last attempt
+	stale    bool          // err is due to a schedule change
+	disabled bool          // err is due to an opaque stream
+	retryAt  time.Time     // monotonic clock
+	backoff  time.Duration // current retry delay
 }
 
-// asks says whether there is something to do.
-func (m *timetable) asks(now time.Time) bool {
+// ready reports whether tick has work to do.
+func (m *timetable) ready(now time.Time) bool {
 	switch {
-	case m.off:
+	case m.disabled:
 		return false
-	case m.failed != nil:
-		return time.Until(m.again) <= 0
+	case m.err != nil:
+		return time.Until(m.retryAt) <= 0
 	}
-	return m.kept.IsZero() || m.ahead(now) || !m.next.IsZero() && !m.next.After(now)
+	return m.stored.IsZero() || m.clockSetBack(now) || !m.next.IsZero() && !m.next.After(now)
 }
 
-// ahead says whether the clock was set back so far that a tick would come too late.
-func (m *timetable) ahead(now time.Time) bool { return m.last.Sub(now) > m.spec.Every.Time() }
+// clockSetBack reports whether the clock was set back far enough to delay the next tick.
+func (m *timetable) clockSetBack(now time.Time) bool { return m.last.Sub(now) > m.spec.Every.Time() }
 
-// tick writes the ticks that are due. Moments that had their tick before the clock was set back
-// get no other one, since its id is there.
-func (m *timetable) tick(ctx context.Context, to Store, now time.Time) error {
-	if m.kept.IsZero() {
-		if err := m.write(ctx, to, now, nil); err != nil {
+// tick publishes the due ticks. After the clock is set back, the store drops repeated
+// ticks by their ID.
+func (m *timetable) tick(ctx context.Context, s Store, now time.Time) error {
+	if m.stored.IsZero() {
+		if err := m.write(ctx, s, now, nil); err != nil {
 			return err
 		}
 	}
-	if m.ahead(now) {
+	if m.clockSetBack(now) {
 		m.last = now
 	}
 	for {
@@ -66,33 +66,33 @@ func (m *timetable) tick(ctx context.Context, to Store, now time.Time) error {
 			return nil
 		}
 		due = due[:min(len(due), maxTicks)]
-		if err := m.write(ctx, to, due[len(due)-1], due); err != nil {
+		if err := m.write(ctx, s, due[len(due)-1], due); err != nil {
 			return err
 		}
 	}
 }
 
-// write writes ticks, and how far the timetable is then.
-func (m *timetable) write(ctx context.Context, to Store, last time.Time, ticks []time.Time) error {
-	change := store.ScheduleChange{Name: m.spec.Name} // which has to be there
-	if last.After(m.kept) {
-		change.Was, change.Tick = m.kept, last
+// write commits ticks together with the new last tick time.
+func (m *timetable) write(ctx context.Context, s Store, last time.Time, ticks []time.Time) error {
+	change := store.ScheduleChange{Name: m.spec.Name} // the commit fails if the schedule was deleted
+	if last.After(m.stored) {
+		change.Was, change.Tick = m.stored, last
 	}
 	r := store.Reaction{Ref: m.Ref, Schedule: &change}
 	for _, at := range ticks {
-		fact, err := reflex.Fact(m.Name, scheduler, ticked, reflex.Tick{Schedule: m.spec.Name, At: at.UTC()}, "", nil)
+		fact, err := reflex.Fact(m.Name, scheduler, tickType, reflex.Tick{Schedule: m.spec.Name, At: at.UTC()}, "", nil)
 		if err != nil {
 			return err
 		}
 		fact.ID = rules.TickID(m.spec.Name, at)
 		r.Facts = append(r.Facts, fact)
 	}
-	if _, err := to.React(ctx, r); err != nil {
-		return fmt.Errorf("writing the ticks of the schedule %.100q: %w", m.spec.Name, err)
+	if _, err := s.React(ctx, r); err != nil {
+		return fmt.Errorf("writing ticks of schedule %.100q: %w", m.spec.Name, err)
 	}
 	m.last = last
-	if last.After(m.kept) {
-		m.kept = last
+	if last.After(m.stored) {
+		m.stored = last
 	}
 	return nil
 }

@@ -13,8 +13,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 )
 
-// workspace is what another implementation made of a log with rules, in the times at which
-// it was told to.
+// workspace is a scenario and its results, recorded from another implementation.
 type workspace struct {
 	Name           string            `json:"name"`
 	Rules          []json.RawMessage `json:"rules"`
@@ -22,10 +21,10 @@ type workspace struct {
 	MaxDepth       int               `json:"max_depth"`
 	BatchDependent bool              `json:"batch_dependent"`
 	Expect         struct {
-		Log         []told        `json:"log"`
+		Log         []logEvent    `json:"log"`
 		Runs        []expectedRun `json:"runs"`
-		DeadLetters []struct{}    `json:"dead_letters"` // none has any
-		Rules       []status      `json:"rules"`
+		DeadLetters []struct{}    `json:"dead_letters"` // always empty
+		Rules       []ruleStatus  `json:"rules"`
 	} `json:"expect"`
 }
 
@@ -48,7 +47,7 @@ type expectedRun struct {
 	Depth    int      `json:"depth"`
 }
 
-type status struct {
+type ruleStatus struct {
 	Rule          string `json:"rule"`
 	Enabled       bool   `json:"enabled"`
 	Cursor        uint64 `json:"cursor"`
@@ -58,9 +57,8 @@ type status struct {
 	SilentThrough uint64 `json:"silent_through"`
 }
 
-// TestWorkspaces: what was evaluated in another implementation leaves the same log, runs
-// and progress here. Where the order of facts depends on the size of the batches there,
-// it is that of the events here.
+// The recorded scenarios yield the same log, runs and progress. Where the recorded order
+// depends on batch size, Hearth orders by triggering event.
 func TestWorkspaces(t *testing.T) {
 	text, err := os.ReadFile("testdata/workspaces.json")
 	if err != nil {
@@ -77,37 +75,37 @@ func TestWorkspaces(t *testing.T) {
 
 func (w workspace) check(t *testing.T) {
 	time.Sleep(time.Until(w.Ops[0].At.Add(-time.Hour)))
-	p := found(t, w.MaxDepth)
-	p.keepRules(w.Rules)
+	p := newTestEngine(t, w.MaxDepth)
+	p.replaceRules(w.Rules)
 	for _, op := range w.Ops {
 		time.Sleep(time.Until(op.At))
-		p.operate(op)
+		p.apply(op)
 	}
 	want := w.Expect.Log
 	if w.BatchDependent {
-		want, w.Expect.Runs = inOrderOfEvents(t, want), byFiring(w.Expect.Runs)
+		want, w.Expect.Runs = sortByTrigger(t, want), byFiring(w.Expect.Runs)
 	}
-	if diff := gocmp.Diff(spelled(t, want), spelled(t, p.log())); diff != "" {
-		t.Errorf("the log (-want +got)\n%s", diff)
+	if diff := gocmp.Diff(formatLog(t, want), formatLog(t, p.log())); diff != "" {
+		t.Errorf("log mismatch (-want +got)\n%s", diff)
 	}
 	var runs []expectedRun
 	for _, r := range p.runs() {
 		runs = append(runs, expectedRun{r.ID, r.Rule, r.ScopeKey, r.FiredSeq, r.Matched, r.Depth})
 	}
 	if diff := gocmp.Diff(w.Expect.Runs, runs, gocmp.Transformer("", func(s []expectedRun) string { return fmt.Sprint(s) })); diff != "" {
-		t.Errorf("the runs (-want +got)\n%s", diff)
+		t.Errorf("runs mismatch (-want +got)\n%s", diff)
 	}
 	for _, want := range w.Expect.Rules {
-		head, s := p.standing(want.Rule)
-		got := status{want.Rule, want.Enabled, s.Cursor, head - s.Cursor, s.Generation, s.Letters, s.SilentThrough}
+		head, s := p.status(want.Rule)
+		got := ruleStatus{want.Rule, want.Enabled, s.Cursor, head - s.Cursor, s.Generation, s.Letters, s.SilentThrough}
 		if diff := gocmp.Diff(want, got); diff != "" {
-			t.Errorf("the rule %s (-want +got)\n%s", want.Rule, diff)
+			t.Errorf("rule %s mismatch (-want +got)\n%s", want.Rule, diff)
 		}
 	}
 }
 
-// operate does what was done.
-func (p *place) operate(op operation) {
+// apply performs a recorded operation.
+func (p *testEngine) apply(op operation) {
 	p.t.Helper()
 	switch op.Op {
 	case "publish":
@@ -119,33 +117,33 @@ func (p *place) operate(op operation) {
 	case "evaluate":
 		p.evaluate()
 	case "replay":
-		r := Replay{Ref: home, Rule: op.Rule, From: op.FromSeq, Refire: op.Mode == "refire", Actor: anna}
+		r := Replay{Ref: home, Rule: op.Rule, From: op.FromSeq, Refire: op.Mode == "refire", Actor: testUser}
 		if _, _, err := p.Replay(p.t.Context(), r); err != nil {
 			p.t.Fatal(err)
 		}
 	case "rules":
-		p.keepRules(op.Rules)
+		p.replaceRules(op.Rules)
 	default:
-		p.t.Fatalf("what is %q?", op.Op)
+		p.t.Fatalf("unknown operation %q", op.Op)
 	}
 }
 
-// keepRules puts rules, and archives all others.
-func (p *place) keepRules(list []json.RawMessage) {
+// replaceRules stores the given rules and archives all others.
+func (p *testEngine) replaceRules(list []json.RawMessage) {
 	p.t.Helper()
 	kept := make(map[string]bool)
 	for _, r := range list {
 		kept[p.put(string(r))] = true
 	}
-	for name := range p.known {
+	for name := range p.versions {
 		if !kept[name] {
 			p.archive(name)
 		}
 	}
 }
 
-// spelled returns a log with its events spelled in one way.
-func spelled(t *testing.T, log []told) []string {
+// formatLog returns one canonical line per event.
+func formatLog(t *testing.T, log []logEvent) []string {
 	t.Helper()
 	var list []string
 	for _, e := range log {
@@ -162,11 +160,10 @@ func spelled(t *testing.T, log []told) []string {
 	return list
 }
 
-// inOrderOfEvents puts the facts of each moment in the order of the events that they
-// are about.
-func inOrderOfEvents(t *testing.T, log []told) []told {
+// sortByTrigger sorts events with equal timestamps by the event that triggered them.
+func sortByTrigger(t *testing.T, log []logEvent) []logEvent {
 	t.Helper()
-	about := func(e told) uint64 {
+	trigger := func(e logEvent) uint64 {
 		var f struct {
 			Matched []uint64 `json:"matched"`
 		}
@@ -179,8 +176,8 @@ func inOrderOfEvents(t *testing.T, log []told) []told {
 		return f.Matched[len(f.Matched)-1]
 	}
 	sorted := slices.Clone(log)
-	slices.SortStableFunc(sorted, func(a, b told) int {
-		return cmp.Or(a.TS.Compare(b.TS), cmp.Compare(about(a), about(b)))
+	slices.SortStableFunc(sorted, func(a, b logEvent) int {
+		return cmp.Or(a.TS.Compare(b.TS), cmp.Compare(trigger(a), trigger(b)))
 	})
 	for i := range sorted {
 		sorted[i].Seq = uint64(i + 1)

@@ -16,129 +16,130 @@ import (
 )
 
 const (
-	// patience is how long an attempt may take whose rule does not say. Of what the relay does
-	// itself hardly anything takes minutes, and what hangs holds one of its rule's places.
-	patience = 5 * time.Minute
+	// defaultTimeout applies if the rule sets no timeout. Built-in actions rarely take
+	// minutes, and a hung one occupies a slot of its rule.
+	defaultTimeout = 5 * time.Minute
 
-	// grace is how long an action has to end once it was told to. A relay stops within five
-	// seconds, and has to write down what came of it yet.
-	grace = 2 * time.Second
+	// gracePeriod is the time an action has to return after cancellation. The relay must
+	// shut down within five seconds, including recording the result.
+	gracePeriod = 2 * time.Second
 )
 
 var (
-	// errTimeout is why an attempt that takes too long is told to end.
-	errTimeout = errors.New("the attempt takes too long")
+	// errTimeout is the cancellation cause of an attempt that times out.
+	errTimeout = errors.New("attempt timed out")
 
-	// errOver says that an attempt is not the run's own any more.
-	errOver = errors.New("the attempt is over: somebody has put the run in line again, or called it off")
+	// errSuperseded reports that an attempt is no longer the run's current one.
+	errSuperseded = errors.New("attempt superseded: the run was retried or cancelled")
 )
 
-// attempt is one time that a run is tried in this process.
+// attempt is one execution of a run in this process.
 type attempt struct {
-	pool *Pool
-	line *line
-	rule *rules.Rule // as it was when the attempt began
-	seat seat
-	id   string                  // of the run
-	end  context.CancelCauseFunc // tells the action to end
+	pool   *Pool
+	queue  *ruleQueue
+	rule   *rules.Rule // as of the start of the attempt
+	slot   slotKey
+	id     string                  // run ID
+	cancel context.CancelCauseFunc // cancels the action
 
-	mu   sync.Mutex    // held while the run is changed
-	run  store.RuleRun // as it stands
-	over bool          // whether what the attempt comes to does not count any more
+	mu    sync.Mutex    // held while the run is updated
+	run   store.RuleRun // last committed state
+	ended bool          // further updates are discarded
 }
 
-// result is what an action came to.
+// result holds the return values of an action.
 type result struct {
 	output []byte
 	err    error
 }
 
-// live has the run be tried once.
-func (a *attempt) live(ctx context.Context) {
-	defer a.end(nil)
+// execute starts the attempt, runs the action and records the result.
+func (a *attempt) execute(ctx context.Context) {
+	defer a.cancel(nil)
 	err := a.start(ctx)
 	if err == nil {
-		a.finish(ctx, a.act(ctx))
+		a.finish(ctx, a.runAction(ctx))
 	}
 	a.mu.Lock()
 	next, again := a.run.NextAttemptAt, a.run.Status == store.Pending || a.run.Ordered
 	a.mu.Unlock()
 	if err != nil {
-		// If something else has happened to the run, others may begin; if the stream is damaged,
-		// it is no use to try them now.
-		next, again = time.Time{}, isError[*store.StaleError](err) || errors.Is(err, errOver)
-		a.pool.refused(a.line, again)
+		// After a conflict, other runs can still start. After other errors, such as a
+		// corrupt stream, they would fail too.
+		next, again = time.Time{}, isError[*store.StaleError](err) || errors.Is(err, errSuperseded)
+		a.pool.startFailed(a.queue, again)
 	}
-	a.pool.left(a, next, again)
+	a.pool.attemptDone(a, next, again)
 }
 
-// start writes down that the attempt begins.
+// start commits the start of the attempt.
 func (a *attempt) start(ctx context.Context) error {
 	a.mu.Lock()
 	listed := a.run
 	a.mu.Unlock()
-	if listed.Epoch > 1 { // it has attempts, or somebody had a hand in it
+	if listed.Epoch > 1 { // it was updated before, so load its attempts and checkpoint
 		run, err := a.pool.store.RuleRun(ctx, listed.Ref, listed.ID)
 		if err != nil {
 			return err
 		}
 		a.mu.Lock()
-		run.Epoch = listed.Epoch // or it has changed, and cannot begin
+		run.Epoch = listed.Epoch // a change since the listing makes the commit stale
 		a.run = run
 		a.mu.Unlock()
 	}
-	return a.write(ctx, func(run *store.RuleRun) (store.Fact, error) {
+	return a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
 		return begin(run, a.pool.now(), time.Time{}, "")
 	})
 }
 
-// try changes the run, with the fact that tells of it.
-func (a *attempt) try(change func(*store.RuleRun) (store.Fact, error)) error {
+// tryUpdate commits a transition and its event.
+func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.Fact, error)) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.over {
-		return errOver
+	if a.ended {
+		return errSuperseded
 	}
 	next := a.run
-	told, err := change(&next)
+	event, err := change(&next)
 	if err != nil {
 		return err
 	}
-	// Whoever waits for this has no reason to give up: it is quick or fails.
-	_, err = a.pool.store.React(context.Background(), reaction(&a.run, &next, told))
+	// The commit is quick or fails, and must outlive the action's context.
+	_, err = a.pool.store.React(context.Background(), runUpdate(&a.run, &next, event))
 	if err == nil {
 		next.Epoch++
 		a.run = next
 	}
-	a.over = final(err) || err == nil && next.Status != store.Running
+	a.ended = isPermanent(err) || err == nil && next.Status != store.Running
 	return err
 }
 
-// write changes the run, and tries that again for as long as the disk is full or fails: what
-// was done must not be forgotten.
-func (a *attempt) write(ctx context.Context, change func(*store.RuleRun) (store.Fact, error)) error {
-	err := a.try(change)
-	if err == nil || final(err) {
+// update is like tryUpdate but retries while the disk is full or failing, so that results
+// are not lost.
+func (a *attempt) update(ctx context.Context, change func(*store.RuleRun) (store.Fact, error)) error {
+	err := a.tryUpdate(change)
+	if err == nil || isPermanent(err) {
 		return err
 	}
-	defer a.pool.hinder(a, nil)
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		a.pool.hinder(a, err)
-		a.logger().Error("what a run has come to cannot be written down", slog.Any("error", err), slog.Duration("again_in", pause))
+	defer a.pool.setWriteError(a, nil)
+	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
+		a.pool.setWriteError(a, err)
+		a.logger().Error("saving run state failed", slog.Any("error", err), slog.Duration("again_in", backoff))
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(pause):
+		case <-time.After(backoff):
 		}
-		if err = a.try(change); err == nil || final(err) {
+		if err = a.tryUpdate(change); err == nil || isPermanent(err) {
 			return err
 		}
 	}
 }
 
-// act has the action do what is to be done, and waits until it has, or was given up.
-func (a *attempt) act(ctx context.Context) result {
-	limit := patience
+// runAction runs the action with a timeout. It stops waiting gracePeriod after
+// cancellation.
+func (a *attempt) runAction(ctx context.Context) result {
+	limit := defaultTimeout
 	if a.rule.Timeout != nil {
 		limit = a.rule.Timeout.Time()
 	}
@@ -146,44 +147,44 @@ func (a *attempt) act(ctx context.Context) result {
 	defer cancel()
 	a.mu.Lock()
 	task := &actions.Task{
-		Run: a.run, Action: a.rule.Then, Attempt: attemptOf(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
+		Run: a.run, Action: a.rule.Then, Attempt: lastAttempt(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
 	}
 	a.mu.Unlock()
-	ended := make(chan result, 1)
-	go a.do(ctx, task, ended)
+	done := make(chan result, 1)
+	go a.callAction(ctx, task, done)
 	var r result
 	select {
-	case r = <-ended:
+	case r = <-done:
 	case <-ctx.Done():
-		late := time.NewTimer(grace)
-		defer late.Stop()
+		timer := time.NewTimer(gracePeriod)
+		defer timer.Stop()
 		select {
-		case r = <-ended:
-		case <-late.C:
-			a.logger().Warn("an action does not end though it was told to")
+		case r = <-done:
+		case <-timer.C:
+			a.logger().Warn("action ignores cancellation")
 			r.err = ctx.Err()
 		}
 	}
 	switch {
 	case r.err == nil || ctx.Err() == nil:
 	case errors.Is(context.Cause(ctx), errTimeout):
-		r.err = &actions.Failure{Reason: "timeout", Err: fmt.Errorf("the attempt took longer than %v", limit)}
+		r.err = &actions.Failure{Reason: "timeout", Err: fmt.Errorf("timed out after %v", limit)}
 	default:
 		r.err = errStopped
 	}
 	return r
 }
 
-// do calls the action. Whatever that does, it comes to something.
-func (a *attempt) do(ctx context.Context, task *actions.Task, ended chan<- result) {
-	r := result{err: errors.New("the action has ended without a result")} // unless it returns
+// callAction calls the action and always sends a result, even after a panic.
+func (a *attempt) callAction(ctx context.Context, task *actions.Task, done chan<- result) {
+	r := result{err: errors.New("action exited without a result")} // in case of runtime.Goexit
 	defer func() {
 		if value := recover(); value != nil {
-			a.logger().Error("an action panicked", slog.Any("panic", value), slog.String("stack", string(debug.Stack())))
-			r = result{err: &actions.Failure{Reason: "panic", Err: fmt.Errorf("the action panicked: %v", value)}}
+			a.logger().Error("action panicked", slog.Any("panic", value), slog.String("stack", string(debug.Stack())))
+			r = result{err: &actions.Failure{Reason: "panic", Err: fmt.Errorf("action panicked: %v", value)}}
 		}
-		a.pool.returned(a.line)
-		ended <- r
+		a.pool.actionDone(a.queue)
+		done <- r
 	}()
 	if ctx.Err() != nil {
 		r.err = ctx.Err()
@@ -192,43 +193,43 @@ func (a *attempt) do(ctx context.Context, task *actions.Task, ended chan<- resul
 	r.output, r.err = a.pool.actions.Do(ctx, task)
 }
 
-// save saves how far the attempt has come.
+// save stores a checkpoint.
 func (a *attempt) save(ctx context.Context, step string, state []byte) error {
-	if err := checkState(state); err != nil {
+	if err := validateCheckpoint(state); err != nil {
 		return err
 	}
-	return a.write(ctx, func(run *store.RuleRun) (store.Fact, error) { return progress(run, step, state) })
+	return a.update(ctx, func(run *store.RuleRun) (store.Fact, error) { return checkpoint(run, step, state) })
 }
 
-// finish writes down what the attempt has come to.
+// finish commits the result.
 func (a *attempt) finish(ctx context.Context, r result) {
 	at := a.pool.now()
-	err := a.write(ctx, func(run *store.RuleRun) (store.Fact, error) {
+	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
 		if r.err == nil {
 			return succeed(run, at, r.output)
 		}
 		return a.pool.fail(run, a.rule, at, r.err)
 	})
-	if err != nil && !errors.Is(err, errOver) {
-		a.logger().Warn("what a run has come to is lost, and it will be tried again", slog.Any("error", err))
+	if err != nil && !errors.Is(err, errSuperseded) {
+		a.logger().Warn("run result was not saved; the run will be retried", slog.Any("error", err))
 	}
 }
 
-// logger returns a logger that says which run it is about.
+// logger returns a logger that identifies the run.
 func (a *attempt) logger() *slog.Logger {
 	return a.pool.logger.With(
-		slog.String("space", a.seat.Space), slog.String("stream", a.seat.Name), slog.String("rule", a.seat.rule), slog.String("run", a.id),
+		slog.String("space", a.slot.Space), slog.String("stream", a.slot.Name), slog.String("rule", a.slot.rule), slog.String("run", a.id),
 	)
 }
 
-// reaction changes a run, with a fact that tells of it.
-func reaction(was, next *store.RuleRun, told store.Fact) store.Reaction {
-	change := store.RunChange{RuleRun: *next, Was: was.Epoch}
-	change.Attempts = next.Attempts[max(0, len(next.Attempts)-1):] // the others have ended
-	if next.Checkpoints == was.Checkpoints {
-		change.Checkpoint = nil // it stays as it is
+// runUpdate returns the store update for a transition and its event.
+func runUpdate(prev, next *store.RuleRun, event store.Fact) store.Reaction {
+	change := store.RunChange{RuleRun: *next, Was: prev.Epoch}
+	change.Attempts = next.Attempts[max(0, len(next.Attempts)-1):] // earlier attempts never change
+	if next.Checkpoints == prev.Checkpoints {
+		change.Checkpoint = nil // keep the stored one
 	}
-	return store.Reaction{Ref: was.Ref, Runs: []store.RunChange{change}, Facts: []store.Fact{told}}
+	return store.Reaction{Ref: prev.Ref, Runs: []store.RunChange{change}, Facts: []store.Fact{event}}
 }
 
 var reactor = reflex.Actor{Kind: reflex.System, Name: "reactor"}

@@ -1,37 +1,35 @@
-// Package runs does what rules have set off: each run is tried as often as its rule says, until
-// it succeeds or is a dead letter.
+// Package runs executes automation runs. It retries each run according to its rule until
+// the run succeeds or becomes a dead letter.
 //
-// A [Pool] sleeps until it is woken, or until the next run may begin. Up to 128 runs run at a
-// time and up to 16 of a rule in a stream, each in goroutines of its own: one that hangs
-// takes one place and delays nobody else. Which runs may begin, and in which order those of a
-// scope follow each other, the store knows; what has to happen together, such as the change
-// of a run and the fact that tells of it, lands in one of its reactions.
+// A [Pool] sleeps until it is woken or a run is due. It executes up to 128 runs
+// concurrently, and up to 16 per rule and stream, so a hung action occupies only one
+// slot. The store decides which runs are due and orders the runs of a scope. Each
+// transition commits atomically with the event that reports it.
 //
-// # Where a run stands
+// # Transitions
 //
-//	pending, retrying -> running                        an attempt begins
-//	running           -> succeeded                      its action has done it
-//	running           -> retrying                       it failed, and is tried again after a pause
-//	running           -> dead_lettered                  it failed for good
-//	all but succeeded -> pending                        somebody has it tried again
-//	pending, retrying, dead_lettered -> skipped         somebody has it passed over
-//	pending, running, retrying, dead_lettered -> cancelled    somebody calls it off, or its rule is archived
+//	pending, retrying                -> running        an attempt starts
+//	running                          -> succeeded      the action succeeds
+//	running                          -> retrying       it fails and has attempts left
+//	running                          -> dead_lettered  it fails permanently
+//	any except succeeded             -> pending        retry command
+//	pending, retrying, dead_lettered -> skipped        skip command
+//	those three, or running          -> cancelled      cancel command, or rule archived
 //
-// Each change raises the run's epoch, and is refused if the run has changed since it was
-// read. So what an attempt comes to counts only as long as the attempt is the run's own:
-// whoever retries or cancels a running run has its attempt end at that moment, and tells
-// the action to end.
+// Every transition increments the run's epoch and fails if the run changed after it was
+// read. Only the current attempt can therefore record a result. Retrying or cancelling a
+// running run ends its attempt immediately and cancels the action.
 //
-// # What is left of a relay that was killed
+// # Crash recovery
 //
-// A run that runs in this process has no lease: the data folder belongs to one process, so that
-// those without one that are found at the start are nobody's. Their attempts are recorded as
-// abandoned, and the next ones follow within seconds. A relay that stops in peace
-// tells its actions to end, and records what did not come to an end as interrupted; that
-// attempt does not count. External workers hold leases, which go on while the relay is away.
+// Runs in this process have no lease. Only one process can use a data folder, so a
+// running run without a lease at startup is orphaned. Its attempt is recorded as
+// abandoned, and the next one starts within seconds. A clean shutdown cancels the actions
+// and records unfinished attempts as interrupted; these do not count toward the limit.
+// External workers hold leases, which survive a restart.
 //
-// # Rules that change
+// # Rule changes
 //
-// A run goes by its rule as it is when an attempt begins. Runs of a disabled rule wait. Those of
-// an archived one are cancelled.
+// An attempt uses the rule version that is current when it starts. Runs of a disabled
+// rule wait. Runs of an archived rule are cancelled.
 package runs

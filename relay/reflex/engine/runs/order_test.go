@@ -13,20 +13,20 @@ import (
 	"hearth/relay/store"
 )
 
-// What only one run of a scope may do at a time, it does one after the other, as they fired. One
-// that fails for good is passed over, or waited for until somebody has dealt with it.
-func TestOrderOfAScope(t *testing.T) {
+// Runs of a scope execute one at a time, in firing order. A dead letter is passed over or
+// blocks the scope, as configured.
+func TestScopeOrdering(t *testing.T) {
 	for _, on := range []string{"continue", "block"} {
 		t.Run(on, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var mu sync.Mutex
 				var order []string
 				working := 0
-				h := found(t, acts{"act": func(_ context.Context, task *actions.Task) ([]byte, error) {
+				p := newTestPool(t, testActions{"act": func(_ context.Context, task *actions.Task) ([]byte, error) {
 					mu.Lock()
 					order = append(order, task.Run.ID)
 					if working++; working > 1 {
-						t.Errorf("%s runs beside another one", task.Run.ID)
+						t.Errorf("%s overlaps another run", task.Run.ID)
 					}
 					mu.Unlock()
 					time.Sleep(time.Second)
@@ -37,139 +37,137 @@ func TestOrderOfAScope(t *testing.T) {
 					}
 					return nil, nil
 				}})
-				h.put("act", `,"on_dead_letter":"`+on+`"`)
-				ids := h.fire("act", "door", 4, true)
-				h.becomes(ids[1], store.DeadLettered)
+				p.put("act", `,"on_dead_letter":"`+on+`"`)
+				ids := p.fire("act", "door", 4, true)
+				p.waitStatus(ids[1], store.DeadLettered)
 				if on == "block" {
 					time.Sleep(time.Hour)
-					if run := h.run(ids[2]); run.Status != store.Pending {
-						t.Errorf("behind a dead letter that blocks, the next one is %v", run.Status)
+					if run := p.run(ids[2]); run.Status != store.Pending {
+						t.Errorf("run after a blocking dead letter is %v, want pending", run.Status)
 					}
 				} else {
-					h.becomes(ids[3], store.Succeeded)
+					p.waitStatus(ids[3], store.Succeeded)
 				}
-				if err := h.operate(reflex.SkipRun{RunID: ids[1]}); err != nil {
+				if err := p.operate(reflex.SkipRun{RunID: ids[1]}); err != nil {
 					t.Error(err)
 				}
-				h.becomes(ids[3], store.Succeeded)
+				p.waitStatus(ids[3], store.Succeeded)
 				mu.Lock()
 				defer mu.Unlock()
 				if !slices.Equal(order, ids) {
-					t.Errorf("they ran in the order %v", order)
+					t.Errorf("runs executed out of order: %v", order)
 				}
 			})
 		})
 	}
 }
 
-// Whatever hangs, even if it does not listen, takes the places of its own rule and no others.
-// The relay stops all the same, and what was running then is tried again after it starts, without
-// an attempt less.
-func TestActionsThatHang(t *testing.T) {
+// Hung actions occupy only the slots of their rule, even if they ignore cancellation.
+// They do not block shutdown, and interrupted attempts do not count.
+func TestHungActions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		deaf := make(chan struct{})
+		unblock := make(chan struct{})
 		var mu sync.Mutex
-		begun := 0
-		h := found(t, acts{"works": works, "hangs": hangs, "deaf": func(context.Context, *actions.Task) ([]byte, error) {
+		started := 0
+		p := newTestPool(t, testActions{"works": works, "hangs": hangs, "stuck": func(context.Context, *actions.Task) ([]byte, error) {
 			mu.Lock()
-			begun++
+			started++
 			mu.Unlock()
-			<-deaf
+			<-unblock
 			return nil, nil
 		}})
-		for _, rule := range []string{"works", "hangs", "deaf"} {
-			h.put(rule, `,"timeout":"PT1H","retry":{"max_attempts":1}`)
+		for _, rule := range []string{"works", "hangs", "stuck"} {
+			p.put(rule, `,"timeout":"PT1H","retry":{"max_attempts":1}`)
 		}
-		stuck := append(h.fire("hangs", "a", 1, true), h.fire("deaf", "a", 1, true)...)
-		h.fire("hangs", "b", 100, false)
-		h.fire("deaf", "b", 100, false)
+		stuck := append(p.fire("hangs", "a", 1, true), p.fire("stuck", "a", 1, true)...)
+		p.fire("hangs", "b", 100, false)
+		p.fire("stuck", "b", 100, false)
 		for _, id := range stuck {
-			h.becomes(id, store.Running)
+			p.waitStatus(id, store.Running)
 		}
 		begin := time.Now()
 		for range 3 {
-			id := h.fire("works", "a", 1, true)[0]
-			if run := h.becomes(id, store.Succeeded); run.UpdatedAt.Sub(begin) > time.Second {
-				t.Errorf("it took %v beside others that hang", run.UpdatedAt.Sub(begin))
+			id := p.fire("works", "a", 1, true)[0]
+			if run := p.waitStatus(id, store.Succeeded); run.UpdatedAt.Sub(begin) > time.Second {
+				t.Errorf("unrelated run took %v, want at most 1s", run.UpdatedAt.Sub(begin))
 			}
 		}
-		time.Sleep(2 * time.Hour) // what does not end when it is told to keeps the places of its rule
+		time.Sleep(2*time.Hour + time.Minute) // actions that ignore their timeout keep their slots
 		mu.Lock()
-		if begun != 16 {
-			t.Errorf("%d actions of a rule are stuck, not 16", begun)
+		if started != 16 {
+			t.Errorf("got %d stuck actions, want 16", started)
 		}
 		mu.Unlock()
-		h.becomes(h.fire("works", "a", 1, true)[0], store.Succeeded)
+		p.waitStatus(p.fire("works", "a", 1, true)[0], store.Succeeded)
 		begin = time.Now()
-		h.stop()
+		p.stop()
 		if took := time.Since(begin); took > 4*time.Second {
-			t.Errorf("the stop took %v", took)
+			t.Errorf("shutdown took %v, want at most 4s", took)
 		}
-		close(deaf)
-		again := reopen(t, h.path, acts{"hangs": works, "deaf": works})
+		close(unblock)
+		restarted := openTestPool(t, p.path, testActions{"hangs": works, "stuck": works})
 		var interrupted []store.RuleRun
-		for _, f := range again.told() {
+		for _, f := range restarted.runEvents() {
 			if f.Reason == "interrupted" {
-				interrupted = append(interrupted, again.becomes(f.RunID, store.Succeeded))
+				interrupted = append(interrupted, restarted.waitStatus(f.RunID, store.Succeeded))
 			}
 		}
 		for _, run := range interrupted {
 			if run.Tried != 1 || len(run.Attempts) != 2 {
-				t.Errorf("after a restart, %s was tried %d times: %+v", run.ID, run.Tried, run.Attempts)
+				t.Errorf("%s: Tried = %d with attempts %+v, want 1 counted of 2", run.ID, run.Tried, run.Attempts)
 			}
 		}
 		if len(interrupted) != 16 {
-			t.Errorf("%d runs were interrupted, not 16", len(interrupted))
+			t.Errorf("got %d interrupted runs, want 16", len(interrupted))
 		}
 	})
 }
 
-// After a kill, what was running is recorded as abandoned and goes on within seconds; that
-// attempt counts.
-func TestKilled(t *testing.T) {
+// After a crash, running attempts are recorded as abandoned and count toward the limit.
+// The retry starts within seconds.
+func TestCrashRecovery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := found(t, acts{"act": hangs, "once": hangs})
-		h.put("act", `,"retry":{"backoff":"PT1H","max_backoff":"PT1H"}`)
-		h.put("once", `,"retry":{"max_attempts":1}`)
-		ids := append(h.fire("act", "a", 2, true), h.fire("once", "a", 1, true)...)
-		h.becomes(ids[0], store.Running)
-		h.becomes(ids[2], store.Running)
-		path := h.killed(t)
+		p := newTestPool(t, testActions{"act": hangs, "once": hangs})
+		p.put("act", `,"retry":{"backoff":"PT1H","max_backoff":"PT1H"}`)
+		p.put("once", `,"retry":{"max_attempts":1}`)
+		ids := append(p.fire("act", "a", 2, true), p.fire("once", "a", 1, true)...)
+		p.waitStatus(ids[0], store.Running)
+		p.waitStatus(ids[2], store.Running)
+		path := p.crashCopy(t)
 		begin := time.Now()
-		again := reopen(t, path, acts{"act": works, "once": works})
-		run := again.becomes(ids[0], store.Succeeded)
+		restarted := openTestPool(t, path, testActions{"act": works, "once": works})
+		run := restarted.waitStatus(ids[0], store.Succeeded)
 		if took := run.UpdatedAt.Sub(begin); took > 10*time.Second || run.Tried != 2 || run.Attempts[0].Reason != "abandoned" {
-			t.Errorf("after %v it has come to %+v", took, run)
+			t.Errorf("after %v got %+v, want an abandoned attempt and a retry within 10s", took, run)
 		}
-		again.becomes(ids[1], store.Succeeded)
-		if run := again.becomes(ids[2], store.DeadLettered); run.Reason != "abandoned" {
-			t.Errorf("one without another attempt has come to %+v", run)
+		restarted.waitStatus(ids[1], store.Succeeded)
+		if run := restarted.waitStatus(ids[2], store.DeadLettered); run.Reason != "abandoned" {
+			t.Errorf("got %+v, want reason abandoned", run)
 		}
 	})
 }
 
-// TestOrderChanges: when a rule does not wait for dead letters any more, or its order counts no more,
-// what one held up goes on.
-func TestOrderChanges(t *testing.T) {
+// Blocked runs resume when the rule stops blocking on dead letters or becomes unordered.
+func TestRuleChangeUnblocksScope(t *testing.T) {
 	for name, change := range map[string]string{
-		"goes on behind dead letters": `,"on_dead_letter":"continue"`,
-		"has no order":                `,"on_dead_letter":"block","ordering":"none"`,
+		"continue":  `,"on_dead_letter":"continue"`,
+		"unordered": `,"on_dead_letter":"block","ordering":"none"`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				h := found(t, acts{"act": func(ctx context.Context, task *actions.Task) ([]byte, error) {
+				p := newTestPool(t, testActions{"act": func(ctx context.Context, task *actions.Task) ([]byte, error) {
 					if task.Run.ID == "fir_0001" {
 						return fails(ctx, task)
 					}
 					return works(ctx, task)
 				}})
-				h.put("act", `,"on_dead_letter":"block","retry":{"max_attempts":1}`)
-				ids := h.fire("act", "a", 2, true)
-				h.becomes(ids[0], store.DeadLettered)
+				p.put("act", `,"on_dead_letter":"block","retry":{"max_attempts":1}`)
+				ids := p.fire("act", "a", 2, true)
+				p.waitStatus(ids[0], store.DeadLettered)
 				time.Sleep(time.Hour)
-				h.becomes(ids[1], store.Pending)
-				h.put("act", change)
-				h.becomes(ids[1], store.Succeeded)
+				p.waitStatus(ids[1], store.Pending)
+				p.put("act", change)
+				p.waitStatus(ids[1], store.Succeeded)
 			})
 		})
 	}

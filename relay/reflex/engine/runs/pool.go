@@ -15,25 +15,24 @@ import (
 )
 
 const (
-	// atOnce is how many runs run at a time. Most of them wait for somebody else's answer,
-	// which takes some memory and no processor.
-	atOnce = 128
+	// maxRuns limits concurrent runs. Most wait for a remote response and use memory but
+	// no CPU.
+	maxRuns = 128
 
-	// ofOneRule is how many of them are of one rule in one stream, so that a rule whose
-	// actions hang leaves room for seven like it, and for all others.
-	ofOneRule = 16
+	// maxRunsPerRule limits concurrent runs per rule and stream, so that it takes eight
+	// hung rules to fill the pool.
+	maxRunsPerRule = 16
 
-	// lookAgain is how long the pool sleeps at the most: a machine that sleeps, or whose clock
-	// is set, is not more than this behind.
-	lookAgain = 30 * time.Second
+	// maxSleep is the longest wait between scans. It bounds the delay after a suspend or
+	// clock change.
+	maxSleep = 30 * time.Second
 
-	// firstPause and longestPause are how long it waits before it tries again what failed for
-	// want of a disk, at first and in the end.
-	firstPause   = time.Second
-	longestPause = 30 * time.Second
+	// minBackoff and maxBackoff bound the retry delay after a store error.
+	minBackoff = time.Second
+	maxBackoff = 30 * time.Second
 )
 
-// Options are what a [Pool] works with.
+// Options configures a [Pool].
 type Options struct {
 	Store   Store
 	Rules   Rules
@@ -41,15 +40,15 @@ type Options struct {
 	Now     func() time.Time // the wall clock
 	Logger  *slog.Logger
 
-	// Retention says how long runs that are over are kept, whenever it is asked; nil keeps them
-	// all.
+	// Retention returns the current retention policy for finished runs. Nil keeps all
+	// runs.
 	Retention func() store.Retention
 
-	// Random returns numbers from 0 up to 1, by which pauses differ; nil is chance.
+	// Random returns a number in [0, 1) for retry jitter. Nil means [rand.Float64].
 	Random func() float64
 }
 
-// Pool runs what rules have set off. Its methods may be called from any goroutine.
+// Pool executes runs and leases them to external workers. It is safe for concurrent use.
 type Pool struct {
 	store     Store
 	rules     Rules
@@ -59,23 +58,23 @@ type Pool struct {
 	retention func() store.Retention
 	random    func() float64
 
-	woken   chan struct{}
-	ended   chan struct{}  // closed when nothing more is begun
-	claims  chan struct{}  // of workers who look for a run just now
-	working sync.WaitGroup // on what was begun while the pool runs
+	wakeup  chan struct{}
+	stopped chan struct{}  // closed when Run stops dispatching
+	claims  chan struct{}  // semaphore for worker claims
+	wg      sync.WaitGroup // background goroutines
 
-	mu       sync.Mutex
-	all      bool      // whether runs have come to be that nobody has looked for
-	next     time.Time // when the next run may begin, as far as is known; zero if none waits for a time
-	leases   time.Time // when to look again at what runs: whose lease has ended, whose rule is archived
-	lines    map[place]*line
-	blocking map[place]bool     // whether dead letters hold up others, of the rules with unfinished runs
-	ready    []*line            // that may have runs to begin, in the order of their turns
-	busy     map[seat]*attempt  // what runs here
-	reading  error              // why runs cannot be looked for, or nil
-	offers   map[place]uint64   // the rules with runs for workers, and how often that was noticed
-	noticed  chan struct{}      // closed when it is noticed next
-	writing  map[*attempt]error // why what runs have come to cannot be written down, of each that tries
+	mu             sync.Mutex
+	needScan       bool      // new runs may exist
+	next           time.Time // earliest known start time of a waiting run; zero if none
+	nextLeaseCheck time.Time
+	queues         map[ruleStream]*ruleQueue
+	blocking       map[ruleStream]bool   // applied dead-letter policy of the rules with unfinished runs
+	ready          []*ruleQueue          // queues to dispatch, in FIFO order
+	busy           map[slotKey]*attempt  // attempts in this process
+	dispatchErr    error                 // error of the last dispatch round
+	offers         map[ruleStream]uint64 // rules with runs for workers; the value counts the offers
+	newOffer       chan struct{}         // closed and replaced on each offer
+	writeErrors    map[*attempt]error    // attempts that are retrying a commit
 }
 
 var (
@@ -83,7 +82,7 @@ var (
 	_ reflex.Workshop = (*Pool)(nil)
 )
 
-// New returns a pool, which does nothing until it runs.
+// New returns a pool. Call [Pool.Run] to start it.
 func New(o Options) *Pool {
 	if o.Random == nil {
 		o.Random = rand.Float64
@@ -93,35 +92,36 @@ func New(o Options) *Pool {
 	}
 	return &Pool{
 		store: o.Store, rules: o.Rules, actions: o.Actions, now: o.Now, logger: o.Logger, retention: o.Retention, random: o.Random,
-		woken: make(chan struct{}, 1), ended: make(chan struct{}), claims: make(chan struct{}, claimsAtOnce),
-		all: true, lines: make(map[place]*line), blocking: make(map[place]bool), busy: make(map[seat]*attempt),
-		writing: make(map[*attempt]error), offers: make(map[place]uint64), noticed: make(chan struct{}),
+		wakeup: make(chan struct{}, 1), stopped: make(chan struct{}), claims: make(chan struct{}, maxConcurrentClaims),
+		needScan: true, queues: make(map[ruleStream]*ruleQueue), blocking: make(map[ruleStream]bool), busy: make(map[slotKey]*attempt),
+		writeErrors: make(map[*attempt]error), offers: make(map[ruleStream]uint64), newOffer: make(chan struct{}),
 	}
 }
 
-// Run has runs tried until the context ends, and returns once all attempts have come to an end or
-// were given up; the store is needed until then. It is called once.
+// Run executes runs until ctx is done. It returns when every attempt has finished or
+// exceeded its grace period; the store must stay open until then. It must be called only
+// once.
 func (p *Pool) Run(ctx context.Context) {
-	defer p.working.Wait()
-	defer close(p.ended)
-	p.working.Go(func() { p.prune(ctx) })
-	for pause := firstPause; ; {
-		err := p.round(ctx)
+	defer p.wg.Wait()
+	defer close(p.stopped)
+	p.wg.Go(func() { p.prune(ctx) })
+	for backoff := minBackoff; ; {
+		err := p.dispatchAll(ctx)
 		if ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
 			return
 		}
 		p.mu.Lock()
-		p.reading = err
-		wait := p.leases.Sub(p.now())
+		p.dispatchErr = err
+		wait := p.nextLeaseCheck.Sub(p.now())
 		if !p.next.IsZero() {
 			wait = min(wait, p.next.Sub(p.now()))
 		}
 		p.mu.Unlock()
 		if err == nil {
-			pause = firstPause
+			backoff = minBackoff
 		} else {
-			p.logger.Error("runs cannot be looked for", slog.Any("error", err), slog.Duration("again_in", pause))
-			wait, pause = pause, min(2*pause, longestPause)
+			p.logger.Error("dispatching runs failed", slog.Any("error", err), slog.Duration("again_in", backoff))
+			wait, backoff = backoff, min(2*backoff, maxBackoff)
 		}
 		if !p.sleep(ctx, wait) {
 			return
@@ -129,75 +129,76 @@ func (p *Pool) Run(ctx context.Context) {
 	}
 }
 
-// sleep waits until the pool is woken or a time has passed, and says whether it goes on.
+// sleep waits for a wake-up or the timeout. It returns false if ctx is done.
 func (p *Pool) sleep(ctx context.Context, wait time.Duration) bool {
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 		return false
-	case <-p.woken:
+	case <-p.wakeup:
 	case <-timer.C:
 		p.mu.Lock()
-		p.all = true
+		p.needScan = true
 		p.mu.Unlock()
 	}
 	return true
 }
 
-// Wake says that runs have come to be.
+// Wake notifies the pool of new runs.
 func (p *Pool) Wake() {
 	p.mu.Lock()
-	p.all = true
+	p.needScan = true
 	p.mu.Unlock()
-	p.poke()
+	p.signal()
 }
 
-// RulesChanged says that rules have changed.
+// RulesChanged notifies the pool of changed rules.
 func (p *Pool) RulesChanged() {
 	p.mu.Lock()
-	p.leases = time.Time{}
+	p.nextLeaseCheck = time.Time{}
 	p.mu.Unlock()
 	p.Wake()
 }
 
-// Trouble returns why runs do not go on at the moment, or nil if they do.
+// Trouble returns the error that currently stalls runs, or nil.
 func (p *Pool) Trouble() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, err := range p.writing {
-		return fmt.Errorf("what runs come to cannot be written down: %w", err)
+	for _, err := range p.writeErrors {
+		return fmt.Errorf("saving run state: %w", err)
 	}
-	return p.reading
+	return p.dispatchErr
 }
 
-// poke has the pool take another round.
-func (p *Pool) poke() {
+// signal interrupts sleep.
+func (p *Pool) signal() {
 	select {
-	case p.woken <- struct{}{}:
+	case p.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// round begins all runs that may begin.
-func (p *Pool) round(ctx context.Context) error {
+// dispatchAll checks leases and dispatches all due runs.
+func (p *Pool) dispatchAll(ctx context.Context) error {
 	if err := p.checkLeases(ctx); err != nil {
 		return err
 	}
-	if err := p.look(ctx); err != nil {
+	if err := p.scanIfNeeded(ctx); err != nil {
 		return err
 	}
-	for l := p.turn(); l != nil; l = p.turn() {
-		if err := p.serve(ctx, l); err != nil {
+	for q := p.nextReady(); q != nil; q = p.nextReady() {
+		if err := p.dispatch(ctx, q); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// rule returns a rule; nil if it cannot be used at present. One that is gone is archived.
-func (p *Pool) rule(ctx context.Context, at place) (rule *rules.Rule, archived bool, err error) {
-	rule, archived, err = p.rules.Rule(ctx, at.Space, at.rule)
+// rule returns the current rule, or nil if it is invalid. An unknown rule counts as
+// archived.
+func (p *Pool) rule(ctx context.Context, key ruleStream) (rule *rules.Rule, archived bool, err error) {
+	rule, archived, err = p.rules.Rule(ctx, key.Space, key.rule)
 	if _, gone := errors.AsType[*store.UnknownRuleError](err); gone {
 		return nil, true, nil
 	}
@@ -207,13 +208,13 @@ func (p *Pool) rule(ctx context.Context, at place) (rule *rules.Rule, archived b
 	return rule, archived, err
 }
 
-// final says whether an error of a reaction stays, however often that is tried.
-func final(err error) bool {
-	return errors.Is(err, errOver) || errors.Is(err, store.ErrClosed) || isError[*store.StaleError](err) || isError[*store.UnknownRunError](err) ||
+// isPermanent reports whether a commit error cannot be cured by retrying.
+func isPermanent(err error) bool {
+	return errors.Is(err, errSuperseded) || errors.Is(err, store.ErrClosed) || isError[*store.StaleError](err) || isError[*store.UnknownRunError](err) ||
 		isError[*store.UnknownRuleError](err) || isError[*store.NotFoundError](err) || isError[*store.DamagedError](err)
 }
 
 func isError[E error](err error) bool {
-	_, is := errors.AsType[E](err)
-	return is
+	_, ok := errors.AsType[E](err)
+	return ok
 }

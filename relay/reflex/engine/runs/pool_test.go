@@ -15,109 +15,108 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// failing is an action that fails until an attempt.
-func failing(until int, why error) func(context.Context, *actions.Task) ([]byte, error) {
+// failing returns an action that fails before attempt number until.
+func failing(until int, cause error) func(context.Context, *actions.Task) ([]byte, error) {
 	return func(_ context.Context, task *actions.Task) ([]byte, error) {
 		if task.Attempt < until {
-			return nil, why
+			return nil, cause
 		}
 		return nil, nil
 	}
 }
 
-// returning is an action that returns something.
+// returning returns an action with a fixed output.
 func returning(output string) func(context.Context, *actions.Task) ([]byte, error) {
 	return func(context.Context, *actions.Task) ([]byte, error) { return []byte(output), nil }
 }
 
-// steps is an action that saves a step, fails, and goes on behind it.
-func steps(ctx context.Context, task *actions.Task) ([]byte, error) {
+// resumable is an action that saves a checkpoint, fails, and resumes from it.
+func resumable(ctx context.Context, task *actions.Task) ([]byte, error) {
 	if task.Attempt == 1 {
 		return nil, errors.Join(task.Save(ctx, "one", []byte(`"one"`)), errors.New("busy"))
 	}
 	return fmt.Appendf(nil, `{"after":%s}`, task.Run.Checkpoint), task.Save(ctx, "two", []byte(`"two"`))
 }
 
-// Whatever an action does, its run comes to an end, and the log tells how: when each attempt began, why it
-// failed, and when the next one followed.
-func TestHowRunsEnd(t *testing.T) {
+// Every action behavior ends the run, with the expected events and duration.
+func TestRunOutcomes(t *testing.T) {
 	once := `,"retry":{"max_attempts":1}`
 	gone := &actions.Failure{Reason: "gone", Permanent: true, Err: errors.New("410")}
 	cases := map[string]struct {
-		do    func(context.Context, *actions.Task) ([]byte, error)
-		rule  string
-		took  time.Duration
-		facts string
+		do     func(context.Context, *actions.Task) ([]byte, error)
+		rule   string
+		took   time.Duration
+		events string
 	}{
-		"works":        {works, "", 0, `started 1|succeeded {"ok":true}`},
-		"says nothing": {returning(""), "", 0, `started 1|succeeded`},
-		"says junk":    {returning("\xffoops"), "", 0, `started 1|succeeded "�oops"`},
-		"floods":       {returning(strings.Repeat("x", 10<<20)), "", 0, `started 1|succeeded "xxx…`},
-		"fails once":   {failing(2, errors.New("busy")), "", time.Second, `started 1|retrying 1 busy|started 2|succeeded`},
+		"works":            {works, "", 0, `started 1|succeeded {"ok":true}`},
+		"no output":        {returning(""), "", 0, `started 1|succeeded`},
+		"invalid output":   {returning("\xffoops"), "", 0, `started 1|succeeded "�oops"`},
+		"oversized output": {returning(strings.Repeat("x", 10<<20)), "", 0, `started 1|succeeded "xxx…`},
+		"fails once":       {failing(2, errors.New("busy")), "", time.Second, `started 1|retrying 1 busy|started 2|succeeded`},
 		"fails": {
 			fails, `,"retry":{"max_attempts":3,"backoff":"PT10S","multiplier":100,"max_backoff":"PT60S"}`, 70 * time.Second,
 			`started 1|retrying 1 no answer|started 2|retrying 2 no answer|started 3|dead_lettered no answer`,
 		},
-		"fails for good": {failing(9, gone), "", 0, `started 1|dead_lettered 410 (gone)`},
-		"has us wait": {
+		"permanent failure": {failing(9, gone), "", 0, `started 1|dead_lettered 410 (gone)`},
+		"retry after": {
 			failing(2, &actions.Failure{After: time.Minute, Err: errors.New("429")}), "", time.Minute,
 			`started 1|retrying 1 429|started 2|succeeded`,
 		},
-		"hangs": {hangs, once, 5 * time.Minute, `started 1|dead_lettered the attempt took longer than 5m0s (timeout)`},
-		"may hang": {
-			hangs, once + `,"timeout":"PT1H"`, time.Hour, `started 1|dead_lettered the attempt took longer than 1h0m0s (timeout)`,
+		"hangs": {hangs, once, 5 * time.Minute, `started 1|dead_lettered timed out after 5m0s (timeout)`},
+		"custom timeout": {
+			hangs, once + `,"timeout":"PT1H"`, time.Hour, `started 1|dead_lettered timed out after 1h0m0s (timeout)`,
 		},
 		"panics": {
 			func(context.Context, *actions.Task) ([]byte, error) { panic("help") }, once, 0,
-			`started 1|dead_lettered the action panicked: help (panic)`,
+			`started 1|dead_lettered action panicked: help (panic)`,
 		},
-		"leaves": {func(context.Context, *actions.Task) ([]byte, error) {
+		"goexit": {func(context.Context, *actions.Task) ([]byte, error) {
 			runtime.Goexit()
 			return nil, nil
-		}, once, 0, `started 1|dead_lettered the action has ended without a result`},
-		"goes on": {
-			steps, "", time.Second,
+		}, once, 0, `started 1|dead_lettered action exited without a result`},
+		"resumes": {
+			resumable, "", time.Second,
 			`started 1|progressed one|retrying 1 busy|started 2|progressed two|succeeded {"after":"one"}`,
 		},
 	}
 	synctest.Test(t, func(t *testing.T) {
-		do := make(acts)
+		do := make(testActions)
 		for name, c := range cases {
 			do[name] = c.do
 		}
-		h := found(t, do)
-		names := make(map[string]string) // by the ids of the runs
+		p := newTestPool(t, do)
+		names := make(map[string]string) // by run ID
 		for name, c := range cases {
-			h.put(name, c.rule)
-			names[h.fire(name, "", 1, true)[0]] = name
+			p.put(name, c.rule)
+			names[p.fire(name, "", 1, true)[0]] = name
 		}
 		time.Sleep(2 * time.Hour)
-		facts := make(map[string][]string)
-		for _, f := range h.told() {
-			facts[f.RunID] = append(facts[f.RunID], f.String())
+		events := make(map[string][]string)
+		for _, f := range p.runEvents() {
+			events[f.RunID] = append(events[f.RunID], f.String())
 		}
 		for id, name := range names {
-			c, run := cases[name], h.run(id)
+			c, run := cases[name], p.run(id)
 			if took := run.UpdatedAt.Sub(run.CreatedAt); took < c.took || took > c.took+time.Second/10 {
-				t.Errorf("%s: it took %v, not %v", name, took, c.took)
+				t.Errorf("%s: took %v, want %v", name, took, c.took)
 			}
-			got := strings.Join(facts[id], "|")
-			if i := strings.Index(c.facts, "…"); i >= 0 {
+			got := strings.Join(events[id], "|")
+			if i := strings.Index(c.events, "…"); i >= 0 {
 				got = got[:min(i, len(got))] + "…"
 			}
-			if diff := cmp.Diff(c.facts, got); diff != "" {
-				t.Errorf("%s: what is told (-want +got)\n%s", name, diff)
+			if diff := cmp.Diff(c.events, got); diff != "" {
+				t.Errorf("%s: events mismatch (-want +got)\n%s", name, diff)
 			}
 			for i, a := range run.Attempts {
 				if a.Number != i+1 || a.Ended.Before(a.Started) {
-					t.Errorf("%s: the attempt %d is %+v", name, i+1, a)
+					t.Errorf("%s: invalid attempt %d: %+v", name, i+1, a)
 				}
 			}
 		}
 	})
 }
 
-func (f fact) String() string {
+func (f runEvent) String() string {
 	text := strings.TrimPrefix(f.Type, "run_")
 	if f.Attempt > 0 {
 		text += fmt.Sprint(" ", f.Attempt)

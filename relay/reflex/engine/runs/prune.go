@@ -10,26 +10,26 @@ import (
 )
 
 const (
-	// pruneEvery is how often runs are looked for that are over for longer than they are kept.
-	pruneEvery = time.Hour
+	// pruneInterval is how often the retention policy is applied.
+	pruneInterval = time.Hour
 
-	// pruneRest is how long is waited between a thousand of them and the next: everybody else who
-	// writes waits for those, some 20 ms.
-	pruneRest = 100 * time.Millisecond
+	// pruneBatchDelay is the pause between batches of 1,000 runs. Each blocks other
+	// writers for about 20 ms.
+	pruneBatchDelay = 100 * time.Millisecond
 )
 
-// prune lets go of runs that have been over for long, now and every hour.
+// prune deletes expired runs at startup and then every pruneInterval.
 func (p *Pool) prune(ctx context.Context) {
 	for {
 		pruned, err := p.store.PruneRuns(ctx, p.retention())
 		if ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
 			return
 		}
-		wait := pruneEvery
+		wait := pruneInterval
 		if err != nil {
-			p.logger.Warn("runs that are over cannot be removed", slog.Any("error", err))
+			p.logger.Warn("pruning runs failed", slog.Any("error", err))
 		} else if pruned > 0 {
-			wait = pruneRest
+			wait = pruneBatchDelay
 		}
 		select {
 		case <-ctx.Done():

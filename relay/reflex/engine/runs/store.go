@@ -9,7 +9,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Store is what the pool needs of a store; see [store.Store] for what its operations do.
+// Store is the subset of [store.Store] that the pool uses.
 type Store interface {
 	React(ctx context.Context, r store.Reaction) (store.Reacted, error)
 	PruneRuns(ctx context.Context, r store.Retention) (pruned int, err error)
@@ -22,17 +22,17 @@ type Store interface {
 	Leases(ctx context.Context, before time.Time, limit int) ([]store.RuleRun, error)
 }
 
-// Rules knows the rules; the engine does.
+// Rules looks up rules. The engine implements it.
 type Rules interface {
-	// Rule returns the newest version of a rule, and whether it is archived. The error is a
-	// *store.UnknownRuleError if there is none, and a *rules.InvalidError if it cannot be used.
+	// Rule returns the newest version of a rule and whether it is archived. The error is
+	// a *store.UnknownRuleError if it does not exist, and a *rules.InvalidError if it is
+	// invalid.
 	Rule(ctx context.Context, space, name string) (rule *rules.Rule, archived bool, err error)
 }
 
-// Actions does what rules ask for.
+// Actions executes rule actions.
 type Actions interface {
-	// Do does what a run has to, and returns what came of it: JSON, or nothing. It ends soon
-	// after the context has. The error is an *actions.Failure if there is more to say than
-	// that it failed.
+	// Do executes a task and returns optional JSON output. It must return soon after ctx
+	// is done. An *actions.Failure adds a reason and retry hints to an error.
 	Do(ctx context.Context, task *actions.Task) (output []byte, err error)
 }

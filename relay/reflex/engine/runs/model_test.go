@@ -17,32 +17,32 @@ import (
 	"pgregory.net/rapid"
 )
 
-// story is what the log tells of a run.
-type story struct {
+// runModel is the state of a run as reconstructed from the log.
+type runModel struct {
 	status   store.RunStatus
-	attempts []string // of each that has ended, why it failed; "" if it did not or somebody ended it
+	attempts []string // error of each attempt; "" unless it failed
 	steps    int
 }
 
-// tell continues a story. It returns what cannot be.
-func (s *story) tell(f fact) error {
+// apply applies an event and rejects invalid transitions.
+func (s *runModel) apply(f runEvent) error {
 	running := s.status == store.Running
-	end := func(status store.RunStatus, why string) error {
+	end := func(status store.RunStatus, cause string) error {
 		if !running || f.Attempt > 0 && f.Attempt != len(s.attempts) {
-			return fmt.Errorf("%v, though it is %v in the attempt %d", f, s.status, len(s.attempts))
+			return fmt.Errorf("unexpected %v in status %v, attempt %d", f, s.status, len(s.attempts))
 		}
-		s.status, s.attempts[len(s.attempts)-1] = status, why
+		s.status, s.attempts[len(s.attempts)-1] = status, cause
 		return nil
 	}
 	switch f.Type {
 	case "run_started":
 		if s.status != store.Pending && s.status != store.Retrying || f.Attempt != len(s.attempts)+1 {
-			return fmt.Errorf("%v, though it is %v after %d attempts", f, s.status, len(s.attempts))
+			return fmt.Errorf("unexpected %v in status %v after %d attempts", f, s.status, len(s.attempts))
 		}
 		s.status, s.attempts = store.Running, append(s.attempts, "")
 	case "run_progressed":
 		if s.steps++; !running {
-			return fmt.Errorf("%v, though it is %v", f, s.status)
+			return fmt.Errorf("unexpected %v in status %v", f, s.status)
 		}
 	case "run_succeeded":
 		return end(store.Succeeded, "")
@@ -60,9 +60,9 @@ func (s *story) tell(f fact) error {
 	return nil
 }
 
-// Whatever actions do, whoever has a hand in it and whenever the relay is stopped or killed, the log
-// tells the same of each run as its row, and of every attempt just one beginning and one end.
-func TestLogTellsTheSameAsRuns(t *testing.T) {
+// Under random failures, commands, restarts and crashes, the log agrees with the stored
+// runs, and every attempt starts and ends exactly once.
+func TestLogMatchesRuns(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		type step struct {
 			do  string
@@ -74,16 +74,16 @@ func TestLogTellsTheSameAsRuns(t *testing.T) {
 				rapid.IntRange(0, 5).Draw(rt, "run"),
 			}
 		}), 1, 15).Draw(rt, "steps")
-		comes := rapid.SliceOfN(rapid.IntRange(0, 5), 1, 20).Draw(rt, "comes")
+		behaviors := rapid.SliceOfN(rapid.IntRange(0, 5), 1, 20).Draw(rt, "behaviors")
 		synctest.Test(t, func(t *testing.T) {
 			var mu sync.Mutex
 			at := 0
-			do := acts{"act": func(ctx context.Context, task *actions.Task) ([]byte, error) {
+			do := testActions{"act": func(ctx context.Context, task *actions.Task) ([]byte, error) {
 				mu.Lock()
 				at++
-				what := comes[at%len(comes)]
+				behavior := behaviors[at%len(behaviors)]
 				mu.Unlock()
-				switch what {
+				switch behavior {
 				case 0:
 					return nil, errors.New("no answer")
 				case 1:
@@ -98,72 +98,72 @@ func TestLogTellsTheSameAsRuns(t *testing.T) {
 				}
 				return works(ctx, task)
 			}}
-			h := found(t, do)
-			h.put("act", `,"retry":{"max_attempts":3},"timeout":"PT10S"`)
-			ids := append(h.fire("act", "a", 3, true), h.fire("act", "b", 3, false)...)
+			p := newTestPool(t, do)
+			p.put("act", `,"retry":{"max_attempts":3},"timeout":"PT10S"`)
+			ids := append(p.fire("act", "a", 3, true), p.fire("act", "b", 3, false)...)
 			for _, s := range steps {
 				switch s.do {
 				case "retry":
-					_ = h.operate(reflex.RetryRun{RunID: ids[s.run]}) // which may be refused, as the next ones
+					_ = p.operate(reflex.RetryRun{RunID: ids[s.run]}) // rejections are expected here and below
 				case "skip":
-					_ = h.operate(reflex.SkipRun{RunID: ids[s.run]})
+					_ = p.operate(reflex.SkipRun{RunID: ids[s.run]})
 				case "cancel":
-					_ = h.operate(reflex.CancelRun{RunID: ids[s.run]})
+					_ = p.operate(reflex.CancelRun{RunID: ids[s.run]})
 				case "wait":
 					time.Sleep(50 * time.Millisecond)
 				case "sleep":
 					time.Sleep(5 * time.Second)
 				case "archive":
-					h.version("act", "act", `,"retry":{"max_attempts":3},"timeout":"PT10S"`, s.run%2 == 0)
+					p.putVersion("act", "act", `,"retry":{"max_attempts":3},"timeout":"PT10S"`, s.run%2 == 0)
 				case "fire":
-					ids = append(ids, h.fire("act", "a", 1, true)...)
+					ids = append(ids, p.fire("act", "a", 1, true)...)
 				default:
-					path := h.path
+					path := p.path
 					if s.do == "kill" {
 						synctest.Wait()
-						path = h.killed(t)
+						path = p.crashCopy(t)
 					}
-					h.stop()
-					known, fired := h.known, h.fired
-					h = reopen(t, path, do)
-					h.known, h.fired = known, fired
+					p.stop()
+					known, fired := p.versions, p.lastID
+					p = openTestPool(t, path, do)
+					p.versions, p.lastID = known, fired
 				}
 			}
 			time.Sleep(time.Hour)
-			h.stop()
-			h.compare(ids)
+			p.stop()
+			p.checkLog(ids)
 		})
 	})
 }
 
-// compare compares the log with the rows of runs.
-func (h *house) compare(ids []string) {
-	h.t.Helper()
-	h = reopen(h.t, h.path, acts{})
-	stories := make(map[string]*story)
+// checkLog compares the log with the stored runs.
+func (p *testPool) checkLog(ids []string) {
+	p.t.Helper()
+	p = openTestPool(p.t, p.path, testActions{})
+	models := make(map[string]*runModel)
 	for _, id := range ids {
-		stories[id] = new(story)
+		models[id] = new(runModel)
 	}
-	for _, f := range h.told() {
-		if err := stories[f.RunID].tell(f); err != nil {
-			h.t.Errorf("the log tells of %s: %v", f.RunID, err)
+	for _, f := range p.runEvents() {
+		if err := models[f.RunID].apply(f); err != nil {
+			p.t.Errorf("log of %s: %v", f.RunID, err)
 		}
 	}
-	for id, s := range stories {
-		run := h.run(id)
+	for id, s := range models {
+		run := p.run(id)
 		var attempts []string
 		for _, a := range run.Attempts {
-			why := a.Error
+			cause := a.Error
 			if a.Reason == "superseded" || a.Reason == "cancelled" {
-				why = ""
+				cause = ""
 			}
-			attempts = append(attempts, why)
+			attempts = append(attempts, cause)
 			if a.Ended.IsZero() {
-				h.t.Errorf("an attempt of %s does not end: %+v", id, run.Attempts)
+				p.t.Errorf("%s has an unfinished attempt: %+v", id, run.Attempts)
 			}
 		}
 		if run.Status != s.status || run.Checkpoints != s.steps || !slices.Equal(attempts, s.attempts) || run.Status == store.Running {
-			h.t.Errorf("the run %s is %v after %q and %d steps; the log tells of %+v", id, run.Status, attempts, run.Checkpoints, *s)
+			p.t.Errorf("run %s is %v with attempts %q and %d checkpoints, but the log says %+v", id, run.Status, attempts, run.Checkpoints, *s)
 		}
 	}
 }

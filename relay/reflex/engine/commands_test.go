@@ -20,18 +20,18 @@ import (
 	"hearth/relay/store"
 )
 
-// owner is who may change rules.
+// owner is allowed to change rules.
 var owner = reflex.Caller{Space: home.Space, Actor: reflex.Actor{Kind: reflex.User, ID: "owner"}, Owner: true}
 
-// service returns what hands commands to the engine.
-func (p *place) service() *reflex.Service {
+// service returns a service that routes commands to the engine.
+func (p *testEngine) service() *reflex.Service {
 	s := reflex.New(reflex.Options{Store: p.store, Hub: p.hub, Pages: guard.NewBudget(64 << 20)})
 	s.Automate(reflex.Automations{Rules: p.Engine})
 	return s
 }
 
-// do gives a command of the owner at home, and returns its outcome or the type of the rejection
-// with what is wrong in which places.
+// do runs a command as the owner. It returns the outcome, or the rejection type followed
+// by the error locations.
 func do(t testing.TB, s *reflex.Service, id, command string) string {
 	t.Helper()
 	f, err := reflex.DecodeFrame(fmt.Appendf(nil, `{"command_id":%q,"command":%s}`, id, command))
@@ -42,22 +42,22 @@ func do(t testing.TB, s *reflex.Service, id, command string) string {
 	if result.OK {
 		return string(result.Outcome)
 	}
-	said := string(result.Rejection.Type)
+	summary := string(result.Rejection.Type)
 	for _, e := range result.Rejection.Errors {
-		said += " " + strings.Join(e.Loc, ".")
+		summary += " " + strings.Join(e.Loc, ".")
 	}
-	return said
+	return summary
 }
 
-// onType returns a rule that fires at events of a type.
+// onType returns a rule that fires on one event type.
 func onType(name, eventType, more string) string {
 	return fmt.Sprintf(`{"name":%q,"when":{"filter":{"kind":"on","types":[%q]}},"then":{"action":"note"}%s}`, name, eventType, more)
 }
 
-// TestOperate: rules have versions that follow each other, a change of what somebody does not
-// know is refused, and every command has one result, whatever comes after it.
+// Rule versions are consecutive, conflicting changes are rejected, and a repeated command
+// returns its original result.
 func TestOperate(t *testing.T) {
-	p := found(t, 0)
+	p := newTestEngine(t, 0)
 	s := p.service()
 	version := func(number, seq int, duplicate bool) string {
 		return fmt.Sprintf(`{"type":"rule_version","rule":"a","version":%d,"seq":%d,"duplicate":%t}`, number, seq, duplicate)
@@ -90,10 +90,10 @@ func TestOperate(t *testing.T) {
 		equal(t, step.command, step.want, do(t, s, step.id, step.command))
 	}
 	for _, step := range steps {
-		equal(t, "afterwards, "+step.command, step.want, do(t, s, step.id, step.command))
+		equal(t, "repeated "+step.command, step.want, do(t, s, step.id, step.command))
 	}
-	equal(t, "what is told", []string{"rule_installed", "rule_installed", "rule_reset", "rule_archived", "rule_installed"}, p.types())
-	equal(t, "the last two", []string{
+	equal(t, "log", []string{"rule_installed", "rule_installed", "rule_reset", "rule_archived", "rule_installed"}, p.types())
+	equal(t, "last two events", []string{
 		`{"type":"rule_archived","rule":"a","version":3,"reason":"old","cancelled":0}`,
 		`{"type":"rule_installed","rule":"a","version":4,"spec":`,
 	}, []string{p.events()[3], p.events()[4][:55]})
@@ -101,30 +101,30 @@ func TestOperate(t *testing.T) {
 	if err != nil || archived {
 		t.Fatal(archived, err)
 	}
-	equal(t, "its streams", []string{"home", "_relay"}, spec.Streams)
+	equal(t, "streams", []string{"home", "_relay"}, spec.Streams)
 }
 
-// only knows one action.
-type only string
+// singleAction accepts only the named action.
+type singleAction string
 
-func (o only) Check(a rules.Action) error {
+func (o singleAction) Check(a rules.Action) error {
 	if a.Name != string(o) {
-		return errors.New("there is no such action")
+		return errors.New("unknown action")
 	}
 	return nil
 }
 
-// TestInvalid: all that is wrong with a rule or a schedule is refused with its places, but a rule
-// whose action is no longer there can be turned off.
-func TestInvalid(t *testing.T) {
-	p := found(t, 0)
+// Rejections list every invalid field. A rule whose action is no longer available can
+// still be disabled.
+func TestInvalidCommands(t *testing.T) {
+	p := newTestEngine(t, 0)
 	batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("x"))}
 	if _, err := p.store.Append(t.Context(), store.Append{Ref: store.Ref{Space: home.Space, Name: "opaque"}, Batch: batch}); err != nil {
 		t.Fatal(err)
 	}
 	s := p.service()
 	do(t, s, "first", `{"type":"install_rule","rule":`+onType("a", "x", "")+`}`)
-	p.actions = only("other")
+	p.actions = singleAction("other")
 	for i, step := range []struct{ command, want string }{
 		{`{"type":"install_rule","rule":{"name":"b"}}`, "validation_failed command.rule.when command.rule.then"},
 		{
@@ -140,12 +140,12 @@ func TestInvalid(t *testing.T) {
 	}
 }
 
-// TestInstalled: a rule fires since it was installed, those who run runs hear of it, and what it
-// could not evaluate can be acknowledged once. All its runs are called off with it, also those of
-// streams at which it looks no longer.
-func TestInstalled(t *testing.T) {
+// An installed rule fires and triggers the callbacks, and its dead letter can be
+// acknowledged once. Archiving counts all unfinished runs, even in streams that the rule
+// no longer lists.
+func TestRuleLifecycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := found(t, 0)
+		p := newTestEngine(t, 0)
 		var fired, changed atomic.Int32
 		p.Engine = New(Options{
 			Store: p.store, Hub: p.hub, Now: time.Now, Logger: p.logger,
@@ -160,69 +160,68 @@ func TestInstalled(t *testing.T) {
 		synctest.Wait()
 		p.publish(`{"type":"x"}`)
 		synctest.Wait()
-		equal(t, "the log", []string{"rule_installed", "x", "rule_fired", "x", "rule_errored"}, p.types())
-		equal(t, "how often runs came", int32(1), fired.Load())
-		equal(t, "how often rules changed", int32(1), changed.Load())
-		equal(t, "dealt with", `{"type":"dead_letter","number":1}`, do(t, s, "2", `{"type":"acknowledge_dead_letter","number":1}`))
-		equal(t, "once more", "not_found", do(t, s, "3", `{"type":"acknowledge_dead_letter","number":1}`))
+		equal(t, "log", []string{"rule_installed", "x", "rule_fired", "x", "rule_errored"}, p.types())
+		equal(t, "Fired calls", int32(1), fired.Load())
+		equal(t, "Changed calls", int32(1), changed.Load())
+		equal(t, "acknowledge", `{"type":"dead_letter","number":1}`, do(t, s, "2", `{"type":"acknowledge_dead_letter","number":1}`))
+		equal(t, "second acknowledge", "not_found", do(t, s, "3", `{"type":"acknowledge_dead_letter","number":1}`))
 		do(t, s, "4", `{"type":"update_rule","rule":`+onType("a", "x", `,"streams":["elsewhere"]`)+`}`)
 		synctest.Wait()
 		do(t, s, "5", `{"type":"archive_rule","rule":"a"}`)
 		synctest.Wait()
-		equal(t, "the runs that are called off", `{"type":"rule_archived","rule":"a","version":3,"cancelled":1}`, p.events()[6])
+		equal(t, "rule_archived event", `{"type":"rule_archived","rule":"a","version":3,"cancelled":1}`, p.events()[6])
 		if _, archived, err := p.Rule(t.Context(), home.Space, "a"); !archived || err != nil || changed.Load() != 3 {
-			t.Errorf("archived is %t, %v; changed %d times", archived, err, changed.Load())
+			t.Errorf("got archived = %t, %v, %d Changed calls, want true, nil, 3", archived, err, changed.Load())
 		}
 	})
 }
 
-// TestSeveralChangeRules: however many change the same rules at a time, versions follow each other
-// without a gap, and each is told once, in its place.
-func TestSeveralChangeRules(t *testing.T) {
-	const people, each = 8, 12
-	p := found(t, 0)
+// Concurrent changes yield consecutive versions, each logged once and in order.
+func TestConcurrentRuleChanges(t *testing.T) {
+	const clients, perClient = 8, 12
+	p := newTestEngine(t, 0)
 	s := p.service()
 	var done atomic.Int32
-	var all sync.WaitGroup
-	for person := range people {
-		all.Go(func() {
-			for i := range each {
+	var wg sync.WaitGroup
+	for client := range clients {
+		wg.Go(func() {
+			for i := range perClient {
 				name := string(rune('a' + i%2))
-				rule := onType(name, fmt.Sprintf("x%d-%d", person, i), "")
+				rule := onType(name, fmt.Sprintf("x%d-%d", client, i), "")
 				command := []string{
 					`{"type":"install_rule","rule":` + rule + `}`, `{"type":"update_rule","rule":` + rule + `}`,
 					`{"type":"archive_rule","rule":"` + name + `"}`,
-				}[(person+i/2)%3]
-				if strings.HasSuffix(do(t, s, fmt.Sprint(person, " ", i), command), `"duplicate":false}`) {
+				}[(client+i/2)%3]
+				if strings.HasSuffix(do(t, s, fmt.Sprint(client, " ", i), command), `"duplicate":false}`) {
 					done.Add(1)
 				}
 			}
 		})
 	}
-	all.Wait()
+	wg.Wait()
 	versions := map[string][]string{}
 	for _, e := range p.events() {
-		var told struct {
+		var event struct {
 			Type    string
 			Rule    string
 			Version int
 		}
-		if err := json.Unmarshal([]byte(e), &told); err != nil {
+		if err := json.Unmarshal([]byte(e), &event); err != nil {
 			t.Fatal(err)
 		}
-		versions[told.Rule] = append(versions[told.Rule], fmt.Sprint(told.Version, told.Type == ruleArchived))
+		versions[event.Rule] = append(versions[event.Rule], fmt.Sprint(event.Version, event.Type == ruleArchived))
 	}
-	equal(t, "how many changes are told", int(done.Load()), len(p.events()))
-	for name, told := range versions {
-		list, err := p.store.RuleHistory(t.Context(), home.Space, name, 0, people*each)
+	equal(t, "logged changes", int(done.Load()), len(p.events()))
+	for name, logged := range versions {
+		list, err := p.store.RuleHistory(t.Context(), home.Space, name, 0, clients*perClient)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var kept []string
+		var stored []string
 		for i, r := range slices.Backward(list) {
-			equal(t, "the version", uint64(len(list)-i), r.Version)
-			kept = append(kept, fmt.Sprint(r.Version, r.Archived))
+			equal(t, "version", uint64(len(list)-i), r.Version)
+			stored = append(stored, fmt.Sprint(r.Version, r.Archived))
 		}
-		equal(t, "the versions of "+name, kept, told)
+		equal(t, "versions of "+name, stored, logged)
 	}
 }

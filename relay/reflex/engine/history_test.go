@@ -7,31 +7,31 @@ import (
 	"time"
 )
 
-// TestBeginsWhenPut: a rule looks at whatever is published once it is put, though it is
-// evaluated much later, and at nothing of what was there before; also where the clock stands
-// still, or the rule was put through another stream.
-func TestBeginsWhenPut(t *testing.T) {
+// A rule sees exactly the events published after its installation, even if it is
+// evaluated much later, the clock has not advanced, or it was installed through another
+// stream.
+func TestRuleStartsAtInstallation(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		put  func(p *place)
+		put  func(p *testEngine)
 	}{
-		{"through the stream", func(p *place) {
+		{"same stream", func(p *testEngine) {
 			do(t, p.service(), "1", `{"type":"install_rule","rule":`+onType("a", "x", "")+`}`)
 		}},
-		{"through another one", func(p *place) {
+		{"other stream", func(p *testEngine) {
 			p.put(onType("a", "x", ""))
 			time.Sleep(time.Microsecond)
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := found(t, 0)
+				p := newTestEngine(t, 0)
 				p.publish(slices.Repeat([]string{`{"type":"x"}`}, 30)...)
 				time.Sleep(time.Second)
 				test.put(p)
 				p.publish(`{"type":"x"}`, `{"type":"x"}`)
 				p.evaluate()
-				equal(t, "the runs", 2, len(p.runs()))
+				equal(t, "runs", 2, len(p.runs()))
 			})
 		})
 	}

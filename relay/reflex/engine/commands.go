@@ -1,0 +1,153 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// request is a rule, schedule or dead-letter command in progress.
+type request struct {
+	*Engine
+	store.Ref // the stream that received the command
+	actor     reflex.Actor
+	command   *store.Command
+}
+
+// Operate implements [reflex.Operator] for all commands except those about runs. The
+// caller must have authorized the command.
+func (e *Engine) Operate(ctx context.Context, c reflex.Caller, command store.Command, cmd any) (outcome, earlier []byte, err error) {
+	o := &request{Engine: e, Ref: store.Ref{Space: command.Space, Name: command.Stream}, actor: c.Actor, command: &command}
+	switch cmd := cmd.(type) {
+	case reflex.InstallRule:
+		return o.install(ctx, cmd)
+	case reflex.UpdateRule:
+		return o.update(ctx, cmd)
+	case reflex.ArchiveRule:
+		return o.archive(ctx, cmd)
+	case reflex.ReplayRule:
+		return o.replayRule(ctx, cmd)
+	case reflex.PutSchedule:
+		return o.putSchedule(ctx, cmd)
+	case reflex.DropSchedule:
+		return o.dropSchedule(ctx, cmd)
+	case reflex.AcknowledgeDeadLetter:
+		return o.acknowledge(ctx, cmd)
+	}
+	return nil, nil, fmt.Errorf("unsupported command type %T", cmd)
+}
+
+// commit applies r together with the command's result, which render builds.
+func (o *request) commit(ctx context.Context, r store.Reaction, render func(store.Reacted) any) (outcome, earlier []byte, err error) {
+	r.Ref, r.Command = o.Ref, o.command
+	r.Result = func(done store.Reacted) []byte {
+		_, result := reflex.Outcome(render(done))
+		return result
+	}
+	done, err := o.store.React(ctx, r)
+	if err != nil || done.Earlier != nil {
+		return nil, done.Earlier, err
+	}
+	outcome, _ = reflex.Outcome(render(done))
+	return outcome, nil, nil
+}
+
+func (o *request) replayRule(ctx context.Context, cmd reflex.ReplayRule) (outcome, earlier []byte, err error) {
+	render := func(p store.Progress) any {
+		return reflex.RuleOutcome{Type: "rule", Rule: cmd.Rule, Progress: reflex.RuleProgress{
+			Cursor: p.Cursor, Generation: p.Generation, SilentThrough: p.SilentThrough,
+		}}
+	}
+	progress, earlier, err := o.Replay(ctx, Replay{
+		Ref: o.Ref, Rule: cmd.Rule, From: cmd.FromSeq, Refire: cmd.Mode == reflex.Refire, Actor: o.actor, Command: o.command,
+		Result: func(p store.Progress) []byte {
+			_, result := reflex.Outcome(render(p))
+			return result
+		},
+	})
+	if err != nil || earlier != nil {
+		return nil, earlier, replayRejection(cmd.Rule, err)
+	}
+	outcome, _ = reflex.Outcome(render(progress))
+	return outcome, nil, nil
+}
+
+// replayRejection converts an error of Replay to a rejection where possible.
+func replayRejection(rule string, err error) error {
+	if beyond, ok := errors.AsType[*ReplayRangeError](err); ok {
+		return invalidField("from_seq", "out_of_range", beyond.Error())
+	}
+	if _, ok := errors.AsType[*RuleStreamError](err); ok {
+		return &reflex.Rejection{Type: reflex.InvalidState, Message: err.Error()}
+	}
+	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
+		return invalidState("rule %.100q is no longer valid; update it first: %v", rule, invalid)
+	}
+	return err
+}
+
+// acknowledge dismisses the dead letter of an event.
+func (o *request) acknowledge(ctx context.Context, cmd reflex.AcknowledgeDeadLetter) (outcome, earlier []byte, err error) {
+	outcome, earlier, err = o.commit(ctx, store.Reaction{Settled: []uint64{cmd.Number}}, func(store.Reacted) any {
+		return reflex.DeadLetterOutcome{Type: "dead_letter", Number: cmd.Number}
+	})
+	if _, ofRun := errors.AsType[*store.StaleError](err); ofRun {
+		err = invalidState("dead letter %d belongs to a run: retry, skip or cancel the run", cmd.Number)
+	}
+	return outcome, earlier, err
+}
+
+func invalidState(format string, args ...any) error {
+	return &reflex.Rejection{Type: reflex.InvalidState, Message: fmt.Sprintf(format, args...)}
+}
+
+// invalidField returns a validation rejection for one member of the command.
+func invalidField(member, kind, msg string) error {
+	invalid := reflex.FieldError{Loc: []string{"command", member}, Msg: msg, Type: kind}
+	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: invalid.Error(), Errors: []reflex.FieldError{invalid}}
+}
+
+// invalidSpec returns the rejection for an invalid rule or schedule, with locations
+// relative to the command.
+func invalidSpec(invalid *rules.InvalidError) error {
+	r := reflex.Reject(invalid)
+	for i := range r.Errors {
+		r.Errors[i].Loc = slices.Insert(r.Errors[i].Loc, 0, "command")
+	}
+	r.Message = r.Errors[0].Error()
+	return r
+}
+
+// resolveStreams deduplicates and validates stream names. Nil means the command's stream.
+// If strict is set, existing opaque streams are errors.
+func (o *request) resolveStreams(ctx context.Context, streams []string, strict bool) (unique []string, invalid []rules.FieldError) {
+	if streams == nil {
+		streams = []string{o.Name}
+	}
+	for i, name := range streams {
+		reason := ""
+		if !reflex.ValidStream(name) {
+			reason = "invalid stream name"
+		} else if strict && o.isOpaque(ctx, name) {
+			reason = fmt.Sprintf("stream %q holds opaque entries, not events", name)
+		}
+		if reason != "" {
+			invalid = append(invalid, rules.FieldError{Loc: []string{"streams", fmt.Sprint(i)}, Msg: reason, Type: "stream"})
+		}
+		if !slices.Contains(unique, name) {
+			unique = append(unique, name)
+		}
+	}
+	return unique, invalid
+}
+
+// isOpaque reports whether the stream exists and is not an event stream.
+func (o *request) isOpaque(ctx context.Context, name string) bool {
+	s, err := o.store.Stream(ctx, store.Ref{Space: o.Space, Name: name})
+	return err == nil && s.Kind != store.Events
+}

@@ -1,0 +1,67 @@
+package engine
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// reactor is the actor of the events that evaluation generates.
+var reactor = reflex.Actor{Kind: reflex.System, Name: "reactor"}
+
+// Event types that evaluation generates; see [reflex.OwnEvents].
+const (
+	ruleFired   = "rule_fired"
+	ruleErrored = "rule_errored"
+	ruleReset   = "rule_reset"
+	ruleDue     = "rule_due"
+)
+
+func firedEvent(stream, rule string, f rules.Firing) (store.Fact, error) {
+	event := reflex.RuleFired{Rule: rule, Scope: f.Scope, ScopeKey: f.ScopeKey, FiringID: f.ID, Matched: f.Matched}
+	return reflex.Fact(stream, reactor, ruleFired, event, f.Chain, &reflex.Causation{FiringID: f.ID, RunID: f.ID, Depth: f.Depth + 1})
+}
+
+// newRun returns the pending run for a firing.
+func newRun(ref store.Ref, r *rules.Rule, f rules.Firing) (store.RuleRun, error) {
+	scope, err := reflex.PlainJSON(f.Scope)
+	if err != nil {
+		return store.RuleRun{}, fmt.Errorf("encoding run scope: %w", err)
+	}
+	return store.RuleRun{
+		Ref: ref, ID: f.ID, Rule: r.Name, ScopeKey: f.ScopeKey, Scope: scope, FiredSeq: f.Seq, Matched: f.Matched,
+		Chain: f.Chain, Depth: f.Depth, Status: store.Pending,
+		Ordered: r.Ordering == rules.OrderScope, Blocks: r.OnDeadLetter == rules.Block,
+	}, nil
+}
+
+// erroredEvent returns a rule_errored event that inherits the causation and correlation
+// ID of e.
+func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.Fact, error) {
+	return reflex.Fact(stream, reactor, ruleErrored, reflex.RuleErrored{Rule: rule, Seq: f.Seq, Error: reasonOf(f)}, e.Chain, e.cause)
+}
+
+// reasonOf returns the failure's reason, truncated for storage.
+func reasonOf(f rules.Failure) string {
+	return truncate(f.Reason, store.MaxRunText)
+}
+
+// truncate cuts text to at most limit bytes of valid UTF-8.
+func truncate(text string, limit int) string {
+	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+}
+
+func resetEvent(stream string, actor reflex.Actor, rule, reason string, p rules.Progress) (store.Fact, error) {
+	event := reflex.RuleReset{
+		Rule: rule, Generation: uint64(p.Generation), Reason: reason, FromSeq: p.Cursor, SilentThrough: p.SilentThrough,
+	}
+	return reflex.Fact(stream, actor, ruleReset, event, "", nil)
+}
+
+func dueEvent(stream, rule string, at int64) (store.Fact, error) {
+	return reflex.Fact(stream, reactor, ruleDue, reflex.RuleDue{Rule: rule, At: time.UnixMicro(at).UTC()}, "", nil)
+}

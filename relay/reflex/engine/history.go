@@ -1,0 +1,253 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// versionInfo holds the fields needed to find the active version of a rule.
+type versionInfo struct {
+	rule          string
+	number        uint64
+	at            time.Time
+	archived      bool
+	active        bool // enabled for the stream
+	fromBeginning bool
+}
+
+// historyReader reconstructs the past of rules from the store and the log.
+type historyReader struct{ store historyStore }
+
+// versions lists the versions of a rule, oldest first.
+func (h historyReader) versions(ctx context.Context, ref store.Ref, rule string) (list []versionInfo, err error) {
+	const pageSize = 100 // each version can be 64 KiB
+	for before := uint64(0); before != 1; {
+		page, err := h.store.RuleHistory(ctx, ref.Space, rule, before, pageSize)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range page {
+			spec := struct {
+				Streams []string `json:"streams"`
+				Enabled bool     `json:"enabled"`
+				Start   string   `json:"start"`
+			}{Enabled: true} // the default
+			if err := json.Unmarshal(r.Spec, &spec); err != nil {
+				return nil, fmt.Errorf("decoding version %d of rule %.100q: %w", r.Version, rule, err)
+			}
+			list = append(list, versionInfo{
+				rule: rule, number: r.Version, at: r.At, archived: r.Archived,
+				active: !r.Archived && spec.Enabled && slices.Contains(spec.Streams, ref.Name), fromBeginning: spec.Start == rules.StartBeginning,
+			})
+		}
+		if len(page) < pageSize {
+			break
+		}
+		before = page[len(page)-1].Version
+	}
+	slices.Reverse(list)
+	return list, nil
+}
+
+// version loads and parses a rule version. If parsing fails, it returns both the version
+// and the error.
+func (h historyReader) version(ctx context.Context, ref store.Ref, e versionInfo) (*version, error) {
+	list, err := h.store.RuleHistory(ctx, ref.Space, e.rule, e.number+1, 1)
+	if err != nil {
+		return nil, err
+	}
+	v := newVersion(list[0])
+	return v, v.err
+}
+
+// versionAt returns the index of the version that evaluates events published at the given
+// time: the current one if active, or else the next active one. It returns -1 if there is
+// none.
+func versionAt(list []versionInfo, at time.Time) int {
+	current := 0
+	for i, e := range list {
+		if !e.at.After(at) {
+			current = i
+		}
+	}
+	if list[current].archived {
+		return -1
+	}
+	for i := current; i < len(list) && !list[i].archived; i++ {
+		if list[i].active {
+			return i
+		}
+	}
+	return -1
+}
+
+// generation is the period between two resets of a rule.
+type generation struct {
+	rules.Progress           // initial progress
+	at             time.Time // start time; zero for the first generation
+}
+
+// firstGeneration returns the rule's initial generation in a stream. ok is false if the
+// rule was never active there.
+func (h historyReader) firstGeneration(ctx context.Context, stream store.Stream, list []versionInfo) (gen generation, ok bool, err error) {
+	var installed time.Time
+	for i, e := range list {
+		if i == 0 || list[i-1].archived {
+			installed = e.at
+		}
+		switch {
+		case !e.active:
+			continue
+		case e.fromBeginning, !stream.CreatedAt.Before(installed.Truncate(time.Millisecond)):
+			return gen, true, nil
+		}
+		if gen.Cursor, err = h.installPosition(ctx, stream, e); err == nil {
+			err = h.startAbsence(ctx, stream, e, &gen.Progress)
+		}
+		return gen, true, err
+	}
+	return gen, false, nil
+}
+
+// installPosition returns the position after which a rule starts in an existing stream.
+// That is its rule_installed event or, if it was installed through another stream, the
+// last event published by then. The rule thus sees all later events despite restarts and
+// clock changes.
+func (h historyReader) installPosition(ctx context.Context, stream store.Stream, e versionInfo) (after uint64, err error) {
+	before, err := h.position(ctx, stream, e.at.Add(-time.Microsecond))
+	if err != nil {
+		return 0, err
+	}
+	const searchRange = 1000 // events; rule_installed is the first unless the clock was slow
+	sc := scanner{store: h.store, ref: stream.Ref}
+	err = sc.scan(ctx, before, min(stream.Head, before+searchRange), func(event *envelope) error {
+		if event.Type != ruleInstalled {
+			return nil
+		}
+		var rule reflex.RuleInstalled
+		if err := json.Unmarshal(event.text, &rule); err != nil {
+			return fmt.Errorf("decoding event %d: %w", event.Seq, err)
+		}
+		if rule.Rule == e.rule && rule.Version == e.number {
+			after = event.Seq
+			return errStopScan
+		}
+		return nil
+	})
+	if errors.Is(err, errStopScan) {
+		return after, nil
+	}
+	if err != nil && !errors.Is(err, errBudgetExceeded) {
+		return 0, err
+	}
+	return h.position(ctx, stream, e.at)
+}
+
+// position returns the position of the last event that was published by a time.
+func (h historyReader) position(ctx context.Context, stream store.Stream, at time.Time) (uint64, error) {
+	low, high := uint64(0), stream.Head
+	for low < high {
+		middle := low + (high-low+1)/2
+		ts, err := h.eventTime(ctx, stream.Ref, middle)
+		if err != nil {
+			return 0, err
+		}
+		if ts.After(at) {
+			high = middle - 1
+		} else {
+			low = middle
+		}
+	}
+	return low, nil
+}
+
+// eventTime returns the timestamp of an event.
+func (h historyReader) eventTime(ctx context.Context, ref store.Ref, seq uint64) (at time.Time, err error) {
+	sc := scanner{store: h.store, ref: ref}
+	err = sc.scan(ctx, seq-1, seq, func(e *envelope) error {
+		at = e.Time()
+		return nil
+	})
+	return at, err
+}
+
+// backwardRanges yields the ranges (after, end] that cover the last maxScanEvents
+// positions up to upTo, newest first.
+func backwardRanges(upTo uint64) iter.Seq2[uint64, uint64] {
+	const rangeSize = 10_000 // events
+	return func(yield func(after, end uint64) bool) {
+		for end := upTo; end > 0 && upTo-end < maxScanEvents; end -= min(end, rangeSize) {
+			if !yield(end-min(end, rangeSize), end) {
+				return
+			}
+		}
+	}
+}
+
+// resetBefore returns the generation started by the last reset before seq, or nil.
+// truncated reports that the scan hit a limit before the start of the stream.
+func (h historyReader) resetBefore(ctx context.Context, ref store.Ref, rule string, seq uint64) (found *generation, truncated bool, err error) {
+	sc := scanner{store: h.store, ref: ref}
+	reached := seq - 1
+	for after, end := range backwardRanges(seq - 1) {
+		err = sc.scan(ctx, after, end, func(e *envelope) error {
+			gen, err := parseReset(e, rule)
+			if gen != nil {
+				found = gen
+			}
+			return err
+		})
+		if errors.Is(err, errBudgetExceeded) {
+			return nil, true, nil
+		}
+		if err != nil || found != nil {
+			return found, false, err
+		}
+		reached = after
+	}
+	return nil, reached > 0, nil
+}
+
+// replayAfter returns the first generation that started after seq and replayed it, or nil
+// if there is none within the scan limits.
+func (h historyReader) replayAfter(ctx context.Context, stream store.Stream, rule string, seq uint64) (found *generation, err error) {
+	sc := scanner{store: h.store, ref: stream.Ref}
+	err = sc.scan(ctx, seq, min(stream.Head, seq+maxScanEvents), func(e *envelope) error {
+		gen, err := parseReset(e, rule)
+		if gen != nil && gen.Cursor < seq {
+			found = gen
+			return errStopScan
+		}
+		return err
+	})
+	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
+		err = nil
+	}
+	return found, err
+}
+
+// parseReset returns the generation that e starts, or nil if e is not a reset of the
+// rule.
+func parseReset(e *envelope, rule string) (*generation, error) {
+	if e.Type != ruleReset {
+		return nil, nil
+	}
+	var event reflex.RuleReset
+	if err := json.Unmarshal(e.text, &event); err != nil {
+		return nil, fmt.Errorf("decoding event %d: %w", e.Seq, err)
+	}
+	if event.Rule != rule {
+		return nil, nil
+	}
+	p := rules.Progress{Cursor: event.FromSeq, Generation: int(event.Generation), SilentThrough: event.SilentThrough}
+	return &generation{Progress: p, at: e.Time()}, nil
+}

@@ -1,0 +1,221 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// Event types that record rule versions; see [reflex.OwnEvents].
+const (
+	ruleInstalled = "rule_installed"
+	ruleArchived  = "rule_archived"
+)
+
+// proposal is a validated rule that is ready to be stored.
+type proposal struct {
+	name       string
+	spec       []byte
+	provenance []byte
+	event      reflex.RuleInstalled // without the version
+}
+
+// install adds a new rule or reinstalls an archived one.
+func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome, earlier []byte, err error) {
+	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, true)
+	if err != nil {
+		return nil, nil, err
+	}
+	return o.putVersion(ctx, p.name, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+		switch {
+		case newest.Version == 0 || newest.Archived:
+			return o.nextVersion(p, newest)
+		case bytes.Equal(newest.Spec, p.spec):
+			return nil, store.Fact{}, nil
+		}
+		return nil, store.Fact{}, invalidState("a different rule named %.100q exists: change it with update_rule, or choose another name", p.name)
+	})
+}
+
+// update adds a version to an installed rule.
+func (o *request) update(ctx context.Context, cmd reflex.UpdateRule) (outcome, earlier []byte, err error) {
+	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	return o.putVersion(ctx, p.name, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+		if err := o.checkVersion(p.name, newest, cmd.ExpectedVersion); err != nil {
+			return nil, store.Fact{}, err
+		}
+		switch {
+		case newest.Archived:
+			return nil, store.Fact{}, invalidState("rule %.100q is archived: restore it with install_rule", p.name)
+		case bytes.Equal(newest.Spec, p.spec):
+			return nil, store.Fact{}, nil
+		}
+		return o.nextVersion(p, newest)
+	})
+}
+
+// archive archives a rule. The run pool then cancels its runs.
+func (o *request) archive(ctx context.Context, cmd reflex.ArchiveRule) (outcome, earlier []byte, err error) {
+	return o.putVersion(ctx, cmd.Rule, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+		if err := o.checkVersion(cmd.Rule, newest, cmd.ExpectedVersion); err != nil || newest.Archived {
+			return nil, store.Fact{}, err
+		}
+		unfinished, err := o.countUnfinished(ctx, cmd.Rule)
+		if err != nil {
+			return nil, store.Fact{}, err
+		}
+		event := reflex.RuleArchived{Rule: cmd.Rule, Version: newest.Version + 1, Cancelled: unfinished}
+		if cmd.Reason != "" {
+			event.Reason = &cmd.Reason
+		}
+		fact, err := reflex.Fact(o.Name, o.actor, ruleArchived, event, "", nil)
+		return &store.Rule{Archived: true, Spec: newest.Spec, Provenance: newest.Provenance, Reason: cmd.Reason}, fact, err
+	})
+}
+
+// putVersion stores the version and event that decide derives from the newest version,
+// which is the zero Rule if there is none. decide returns nil if nothing needs to change.
+// Concurrent changes cause a retry.
+func (o *request) putVersion(ctx context.Context, name string, decide func(newest store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+	for stale := 0; ; stale++ {
+		outcome, earlier, err = o.tryPutVersion(ctx, name, decide)
+		if _, conflict := errors.AsType[*store.StaleError](err); !conflict || stale == maxStale {
+			return outcome, earlier, err
+		}
+	}
+}
+
+func (o *request) tryPutVersion(ctx context.Context, name string, decide func(store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+	var newest store.Rule
+	list, err := o.store.RuleHistory(ctx, o.Space, name, 0, 1)
+	if _, none := errors.AsType[*store.UnknownRuleError](err); err != nil && !none {
+		return nil, nil, fmt.Errorf("reading rule %.100q: %w", name, err)
+	}
+	if len(list) > 0 {
+		newest = list[0]
+	}
+	rule, fact, err := decide(newest)
+	if err != nil {
+		return nil, nil, err
+	}
+	result := reflex.RuleVersionOutcome{Type: "rule_version", Rule: name, Version: newest.Version, Duplicate: rule == nil}
+	var r store.Reaction
+	if rule != nil {
+		result.Version++
+		rule.Space, rule.Name, rule.Version = o.Space, name, result.Version
+		if rule.Actor, err = o.actor.MarshalJSON(); err != nil {
+			return nil, nil, err
+		}
+		r.Rule, r.Facts = rule, []store.Fact{fact}
+	}
+	outcome, earlier, err = o.commit(ctx, r, func(done store.Reacted) any {
+		withSeq := result
+		withSeq.Seq = done.First
+		return withSeq
+	})
+	if err == nil && earlier == nil && rule != nil {
+		o.RulesChanged(o.Space)
+	}
+	return outcome, earlier, err
+}
+
+// nextVersion returns the successor of newest and its rule_installed event.
+func (o *request) nextVersion(p *proposal, newest store.Rule) (*store.Rule, store.Fact, error) {
+	event := p.event
+	event.Version = newest.Version + 1
+	fact, err := reflex.Fact(o.Name, o.actor, ruleInstalled, event, "", nil)
+	return &store.Rule{Spec: p.spec, Provenance: p.provenance}, fact, err
+}
+
+// checkVersion checks that the rule exists and, unless version is 0, has that version.
+func (o *request) checkVersion(name string, newest store.Rule, version uint64) error {
+	switch {
+	case newest.Version == 0:
+		return &store.UnknownRuleError{Space: o.Space, Name: name}
+	case version != 0 && version != newest.Version:
+		return invalidState("rule %.100q has changed: it is at version %d, not %d", name, newest.Version, version)
+	}
+	return nil
+}
+
+// countUnfinished counts the rule's unfinished runs, including those in streams that only
+// earlier versions listed.
+func (o *request) countUnfinished(ctx context.Context, rule string) (runs uint64, err error) {
+	list, err := o.store.UnfinishedRuns(ctx)
+	if err != nil {
+		return 0, fmt.Errorf("counting runs of rule %.100q: %w", rule, err)
+	}
+	for _, left := range list {
+		if left.Space == o.Space && left.Rule == rule {
+			runs += left.Runs
+		}
+	}
+	return runs, nil
+}
+
+// parseRule validates a submitted rule. The error is a *reflex.Rejection that lists all
+// problems. An update that disables the rule skips the action and stream kind checks, so
+// that disabling always works.
+func (o *request) parseRule(ctx context.Context, text, provenance []byte, install bool) (*proposal, error) {
+	r, err := rules.Parse(text)
+	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
+		return nil, invalidSpec(invalid)
+	}
+	var invalid []rules.FieldError
+	strict := r.Enabled || install
+	r.Streams, invalid = o.resolveStreams(ctx, r.Streams, strict)
+	if o.actions != nil && strict {
+		if err := o.actions.Check(r.Then); err != nil {
+			invalid = append(invalid, actionErrors(err)...)
+		}
+	}
+	p := &proposal{name: r.Name, provenance: provenance, event: reflex.RuleInstalled{Rule: r.Name}}
+	if p.spec, err = r.MarshalJSON(); err != nil {
+		return nil, err
+	}
+	if len(p.spec) > store.MaxSpec {
+		invalid = append(invalid, rules.FieldError{Msg: fmt.Sprintf("rule exceeds %d bytes with defaults applied", store.MaxSpec), Type: "too_long"})
+	}
+	if len(invalid) > 0 {
+		return nil, invalidSpec(&rules.InvalidError{What: "rule", Errors: invalid})
+	}
+	if p.event.Spec, err = rawMembers(p.spec); err != nil {
+		return nil, err
+	}
+	if len(provenance) > 0 {
+		if p.event.Provenance, err = rawMembers(provenance); err != nil {
+			return nil, invalidField("provenance", "model_type", "must be an object")
+		}
+	}
+	return p, nil
+}
+
+// actionErrors converts an error of Actions.Check to field errors.
+func actionErrors(err error) []rules.FieldError {
+	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
+		return invalid.Errors
+	}
+	return []rules.FieldError{{Loc: []string{"then"}, Msg: err.Error(), Type: "action"}}
+}
+
+// rawMembers returns the members of a JSON object, undecoded.
+func rawMembers(object []byte) (map[string]any, error) {
+	var raw map[string]json.RawMessage
+	if err := json.Unmarshal(object, &raw); err != nil {
+		return nil, fmt.Errorf("decoding object: %w", err)
+	}
+	list := map[string]any{}
+	for name, value := range raw {
+		list[name] = value
+	}
+	return list, nil
+}

@@ -1,0 +1,122 @@
+package runs
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+// Operate implements [reflex.Operator]. It retries, skips or cancels a run.
+func (p *Pool) Operate(ctx context.Context, c reflex.Caller, command store.Command, cmd any) (outcome, earlier []byte, err error) {
+	var id string
+	var transition func(*store.RuleRun) (store.Fact, error)
+	switch cmd := cmd.(type) {
+	case reflex.RetryRun:
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return p.requeue(ctx, c.Actor, run) }
+	case reflex.SkipRun:
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return skip(c.Actor, run, cmd.Reason) }
+	case reflex.CancelRun:
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return cancel(c.Actor, run, p.now(), cmd.Reason) }
+	default:
+		return nil, nil, fmt.Errorf("unsupported run command type %T", cmd)
+	}
+	run, earlier, err := p.update(ctx, store.Ref{Space: command.Space, Name: command.Stream}, id, &command, transition)
+	if err != nil || earlier != nil {
+		return nil, earlier, err
+	}
+	outcome, _ = outcomeOf(run)
+	return outcome, nil, nil
+}
+
+// requeue makes a run pending for an immediate retry.
+func (p *Pool) requeue(ctx context.Context, actor reflex.Actor, run *store.RuleRun) (store.Fact, error) {
+	if run.Status == store.Succeeded {
+		return store.Fact{}, invalidState("the run has succeeded: replay its rule to run it again")
+	}
+	if _, archived, err := p.rule(ctx, ruleStreamOf(run)); err != nil || archived {
+		if err == nil {
+			err = invalidState("rule %.100q is archived: install it again to retry its runs", run.Rule)
+		}
+		return store.Fact{}, err
+	}
+	if run.Status == store.Running {
+		endAttempt(run, p.now(), "the run was retried manually", "superseded")
+	}
+	if run.Status != store.Pending && run.Status != store.Retrying {
+		run.Tried = 0
+	}
+	if run.Status.Over() {
+		run.Reason = "" // the reason for skipping or cancelling
+	}
+	run.Status, run.Held, run.NextAttemptAt = store.Pending, false, time.Time{}
+	return runEvent(run, actor, "run_requeued", reflex.RunRequeued{RunID: run.ID, Rule: run.Rule})
+}
+
+// skip marks a waiting or dead-lettered run as skipped.
+func skip(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, error) {
+	switch run.Status {
+	case store.Pending, store.Retrying, store.DeadLettered:
+	case store.Running:
+		return store.Fact{}, invalidState("the run is running: cancel it instead")
+	default:
+		return store.Fact{}, invalidState("cannot skip a run with status %v", run.Status)
+	}
+	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, truncate(reason)
+	return runEvent(run, actor, "run_skipped", reflex.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
+}
+
+// cancel marks a run as cancelled and ends its attempt.
+func cancel(actor reflex.Actor, run *store.RuleRun, now time.Time, reason string) (store.Fact, error) {
+	if run.Status.Over() {
+		return store.Fact{}, invalidState("cannot cancel a run with status %v", run.Status)
+	}
+	if run.Status == store.Running {
+		endAttempt(run, now, "the run was cancelled", "cancelled")
+	}
+	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Cancelled, false, time.Time{}, truncate(reason)
+	return runEvent(run, actor, "run_cancelled", reflex.RunCancelled{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
+}
+
+func invalidState(format string, args ...any) error {
+	return &reflex.Rejection{Type: reflex.InvalidState, Message: fmt.Sprintf(format, args...)}
+}
+
+const (
+	// Limits on the matched positions and on each string of a run that is too large for a
+	// command result.
+	maxResultMatched = 20
+	maxResultText    = 200
+)
+
+// outcomeOf returns the outcome of a run command and the result to store. It shortens the
+// run until the result fits store.MaxResult.
+func outcomeOf(run store.RuleRun) (outcome, result []byte) {
+	run.Output = nil
+	for _, shorten := range []func(){
+		func() {},
+		func() { run.Matched = run.Matched[max(0, len(run.Matched)-maxResultMatched):] },
+		func() {
+			run.Error, run.Reason, run.Step = abbreviate(run.Error), abbreviate(run.Reason), abbreviate(run.Step)
+		},
+		func() { run.Scope = []byte("{}") },
+		func() { run.ScopeKey = abbreviate(run.ScopeKey) },
+	} {
+		shorten()
+		outcome, result = reflex.Outcome(reflex.RunOutcome{Type: "run", Run: reflex.ShowRun(run)})
+		if len(result) <= store.MaxResult {
+			break
+		}
+	}
+	return outcome, result
+}
+
+func abbreviate(text string) string {
+	if len(text) <= maxResultText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxResultText], "") + "…"
+}

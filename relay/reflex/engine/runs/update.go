@@ -1,0 +1,78 @@
+package runs
+
+import (
+	"context"
+	"errors"
+
+	"hearth/relay/store"
+)
+
+// maxStale limits consecutive retries of a stale update. A worker can cause conflicts by
+// saving checkpoints rapidly.
+const maxStale = 20
+
+// errUnchanged reports that a transition is no longer needed.
+var errUnchanged = errors.New("run was changed concurrently")
+
+// update applies a transition to the current state of a run and retries on conflicts. It
+// cancels the run's attempt in this process, if any. If command is not nil, the result is
+// stored with it, and a repeated command only returns the earlier result.
+func (p *Pool) update(
+	ctx context.Context, ref store.Ref, id string, command *store.Command, transition func(*store.RuleRun) (store.Fact, error),
+) (run store.RuleRun, earlier []byte, err error) {
+	for stale := 0; ; stale++ {
+		run, earlier, err = p.tryUpdate(ctx, ref, id, command, transition)
+		if stale == maxStale || !isError[*store.StaleError](err) {
+			return run, earlier, err
+		}
+	}
+}
+
+func (p *Pool) tryUpdate(
+	ctx context.Context, ref store.Ref, id string, command *store.Command, transition func(*store.RuleRun) (store.Fact, error),
+) (next store.RuleRun, earlier []byte, err error) {
+	run, err := p.store.RuleRun(ctx, ref, id)
+	if err != nil {
+		return run, nil, err
+	}
+	a := p.attempt(&run)
+	if a != nil {
+		a.mu.Lock() // exclude the attempt's own updates
+		defer a.mu.Unlock()
+		if a.ended {
+			a = nil
+		} else {
+			run = a.run
+		}
+	}
+	next = run
+	event, err := transition(&next)
+	if err != nil {
+		return run, nil, err
+	}
+	r := runUpdate(&run, &next, event)
+	next.Epoch++
+	if command != nil {
+		changed := next
+		r.Command, r.Result = command, func(done store.Reacted) []byte {
+			changed.UpdatedAt = done.At
+			_, result := outcomeOf(changed)
+			return result
+		}
+	}
+	done, err := p.store.React(ctx, r)
+	if err != nil || done.Earlier != nil {
+		return run, done.Earlier, err
+	}
+	next.UpdatedAt = done.At
+	if a != nil {
+		a.run, a.ended = next, true
+		a.cancel(errSuperseded)
+	}
+	p.mu.Lock()
+	p.wakeAt(next.NextAttemptAt)
+	p.enqueue(p.queueFor(ruleStreamOf(&next)))
+	p.mu.Unlock()
+	p.signal()
+	return next, nil, nil
+}

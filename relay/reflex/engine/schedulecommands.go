@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// putSchedule creates or updates a schedule.
+func (o *request) putSchedule(ctx context.Context, cmd reflex.PutSchedule) (outcome, earlier []byte, err error) {
+	s, err := rules.ParseSchedule(cmd.Schedule)
+	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
+		return nil, nil, invalidSpec(invalid)
+	}
+	var invalid []rules.FieldError
+	s.Streams, invalid = o.resolveStreams(ctx, s.Streams, true)
+	if i := slices.Index(s.Streams, reflex.RelayStream); i >= 0 {
+		invalid = append(invalid, rules.FieldError{
+			Loc: []string{"streams"}, Msg: fmt.Sprintf("%s is reserved for system events and cannot receive ticks", reflex.RelayStream), Type: "stream",
+		})
+	}
+	spec, err := s.MarshalJSON()
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(spec) > store.MaxSpec {
+		invalid = append(invalid, rules.FieldError{Msg: fmt.Sprintf("schedule exceeds %d bytes", store.MaxSpec), Type: "too_long"})
+	}
+	if len(invalid) > 0 {
+		return nil, nil, invalidSpec(&rules.InvalidError{What: "schedule", Errors: invalid})
+	}
+	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec})
+}
+
+// dropSchedule deletes a schedule.
+func (o *request) dropSchedule(ctx context.Context, cmd reflex.DropSchedule) (outcome, earlier []byte, err error) {
+	return o.changeSchedule(ctx, store.ScheduleChange{Name: cmd.Schedule, Drop: true})
+}
+
+// changeSchedule commits a change and makes the ticker reload.
+func (o *request) changeSchedule(ctx context.Context, c store.ScheduleChange) (outcome, earlier []byte, err error) {
+	outcome, earlier, err = o.commit(ctx, store.Reaction{Schedule: &c}, func(store.Reacted) any {
+		return reflex.ScheduleOutcome{Type: "schedule", Schedule: c.Name}
+	})
+	if err == nil {
+		o.ticker.wake()
+		o.onChanged(o.Space)
+	}
+	return outcome, earlier, err
+}
