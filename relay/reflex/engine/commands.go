@@ -86,7 +86,7 @@ func replayRejection(rule string, err error) error {
 		return &reflex.Rejection{Type: reflex.InvalidState, Message: err.Error()}
 	}
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
-		return invalidState("rule %.100q is no longer valid; update it first: %v", rule, invalid)
+		return invalidState("stored rule %.100q is invalid; update it first: %v", rule, invalid)
 	}
 	return err
 }

@@ -114,7 +114,7 @@ func (o singleAction) Check(a rules.Action) error {
 	return nil
 }
 
-// Rejections list every invalid field. A rule whose action is no longer available can
+// Rejections list every invalid field. A rule whose action has become unavailable can
 // still be disabled.
 func TestInvalidCommands(t *testing.T) {
 	p := newTestEngine(t, 0)

@@ -199,9 +199,10 @@ func TestDepthLimit(t *testing.T) {
 		p.publish(`{"type":"ping"}`)
 		p.evaluate()
 		deepest, errored := 0, 0
+		types := p.types()
 		for i, e := range p.log() {
 			deepest = max(deepest, e.Depth)
-			if p.types()[i] == "rule_errored" {
+			if types[i] == "rule_errored" {
 				errored++
 			}
 		}
@@ -356,6 +357,9 @@ func TestCorruptRuleState(t *testing.T) {
 
 // Results too large for one commit are split, and each rule fires once per event.
 func TestOversizedBatchIsSplit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes many megabytes")
+	}
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
 		const numRules = 450

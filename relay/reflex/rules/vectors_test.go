@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -79,12 +80,18 @@ type vectorCase struct {
 	Expect    expected
 }
 
-func readVectors(t testing.TB) (v vectors) {
-	t.Helper()
+// loadVectors parses the 2 MB vector file once. Tests must not modify the result.
+var loadVectors = sync.OnceValues(func() (v vectors, err error) {
 	text, err := os.ReadFile("testdata/reflexr.json")
 	if err == nil {
 		err = json.Unmarshal(text, &v)
 	}
+	return v, err
+})
+
+func readVectors(t testing.TB) vectors {
+	t.Helper()
+	v, err := loadVectors()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -29,7 +29,7 @@ var (
 	// errTimeout is the cancellation cause of an attempt that times out.
 	errTimeout = errors.New("attempt timed out")
 
-	// errSuperseded reports that an attempt is no longer the run's current one.
+	// errSuperseded reports that an attempt has been replaced or cancelled.
 	errSuperseded = errors.New("attempt superseded: the run was retried or cancelled")
 )
 

@@ -16,6 +16,9 @@ import (
 
 // A result that cannot be committed is retried, and Trouble reports the error until then.
 func TestResultSurvivesWriteErrors(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the SQLite busy timeout")
+	}
 	locked := make(chan struct{})
 	p := newTestPool(t, testActions{"act": func(context.Context, *actions.Task) ([]byte, error) {
 		<-locked
