@@ -10,22 +10,23 @@ import (
 	"time"
 )
 
-// An Announcer keeps one service announced. Its methods may be called from any goroutine.
+// An Announcer advertises one service. It is safe for concurrent use.
 type Announcer struct {
 	updates chan Service
 	quit    chan struct{}
 	done    chan struct{}
 	changes chan struct{}
 	stop    sync.Once
-	err     error // of the goodbyes; read after done
+	err     error // error from sending goodbyes; valid once done is closed
 
 	mu     sync.Mutex
 	status Status
 }
 
-// Announce keeps the service announced until Close, following the machine's networks: it waits for a link where there is none,
-// announces anew within seconds when interfaces or addresses change or the machine slept, and takes another name where a
-// service with another id has it. Where the service itself cannot be announced, Status says why.
+// Announce advertises s until Close is called. It waits for a usable interface, announces
+// again within seconds of a network change or suspend, and renames the instance if a
+// service with a different ID has its name. Status reports any problem, including an
+// invalid service.
 func Announce(s Service, o Options) *Announcer {
 	s.TXT, s.Addresses = slices.Clone(s.TXT), slices.Clone(s.Addresses)
 	a := &Announcer{
@@ -37,25 +38,26 @@ func Announce(s Service, o Options) *Announcer {
 	}
 	go func() {
 		defer close(a.done)
-		r := &responder{network: newNetwork(o), presences: make(map[*conn]*presence), publish: a.publish}
+		r := &responder{monitor: newInterfaceMonitor(o), registrations: make(map[*conn]*registration), publish: a.publish}
 		r.update(s, time.Now())
 		a.err = r.run(a.updates, a.quit)
-		a.publish(Status{Quiet: "Not announced any more."})
+		a.publish(Status{Quiet: "No longer announced."})
 	}()
 	return a
 }
 
-// Status tells what is announced now, or why nothing is.
+// Status returns the current announcements, or the reason why there are none.
 func (a *Announcer) Status() Status {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.status
 }
 
-// Changes has a pulse after the status changed.
+// Changes returns a channel that signals status changes.
 func (a *Announcer) Changes() <-chan struct{} { return a.changes }
 
-// Update announces the service as it is now: what is no longer true is taken back first. After Close it does nothing.
+// Update replaces the service, withdrawing outdated records first. It does nothing after
+// Close.
 func (a *Announcer) Update(s Service) {
 	s.TXT, s.Addresses = slices.Clone(s.TXT), slices.Clone(s.Addresses)
 	select {
@@ -64,8 +66,8 @@ func (a *Announcer) Update(s Service) {
 	}
 }
 
-// Close says goodbye for everything announced and returns when that is sent and nothing of the announcer runs any more. The
-// error is of goodbyes that could not be sent; closing again gives the same one.
+// Close sends goodbye packets and waits for the announcer to stop. It returns any send
+// error. Repeated calls return the same result.
 func (a *Announcer) Close() error {
 	a.stop.Do(func() { close(a.quit) })
 	<-a.done
@@ -80,23 +82,23 @@ func (a *Announcer) publish(s Status) {
 	a.status = s
 	a.mu.Unlock()
 	if !same {
-		pulse(a.changes)
+		notify(a.changes)
 	}
 }
 
-// A responder is what an Announcer runs: everything in it belongs to that one goroutine.
+// A responder holds the state owned by an Announcer's goroutine.
 type responder struct {
-	network   *network
-	presences map[*conn]*presence
-	service   Service
-	label     int   // which of the service's labels it has
-	zone      *zone // nil when the service cannot be announced
-	problem   error // why not
-	publish   func(Status)
+	monitor       *interfaceMonitor
+	registrations map[*conn]*registration
+	service       Service
+	label         int   // index into service.labels()
+	zone          *zone // nil if the service is invalid
+	err           error // validation error
+	publish       func(Status)
 }
 
 func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
-	defer r.network.close()
+	defer r.monitor.close()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -105,19 +107,19 @@ func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
 			return r.goodbye()
 		case s := <-updates:
 			r.update(s, time.Now())
-		case p := <-r.network.in:
-			r.hear(p, time.Now())
+		case p := <-r.monitor.in:
+			r.handlePacket(p, time.Now())
 		case <-timer.C:
 		}
 		now := time.Now()
-		r.follow(now)
-		wake := r.network.next
-		for _, p := range r.presences {
-			if !r.there(p) {
+		r.syncInterfaces(now)
+		wake := r.monitor.next
+		for _, reg := range r.registrations {
+			if !r.hasAddresses(reg) {
 				continue
 			}
-			p.step(r.zone, now)
-			if w := p.wake(); !w.IsZero() && w.Before(wake) {
+			reg.step(r.zone, now)
+			if w := reg.nextWakeup(); !w.IsZero() && w.Before(wake) {
 				wake = w
 			}
 		}
@@ -126,178 +128,181 @@ func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
 	}
 }
 
-// follow gives each link that came a presence, and takes it from each that went. The others announce once more and take back what
-// went: two cards may be in one network, where the addresses heard last count, and those may be the other card's.
-func (r *responder) follow(now time.Time) {
-	changes := r.network.follow(now)
+// syncInterfaces adds and removes registrations as interfaces change. The remaining
+// interfaces announce again and withdraw lost addresses: if two interfaces share a
+// network, peers may have cached only the addresses of the one that went away.
+func (r *responder) syncInterfaces(now time.Time) {
+	changes := r.monitor.poll(now)
 	if len(changes) == 0 {
 		return
 	}
 	var gone []netip.Addr
 	for _, c := range changes {
-		was := r.presences[c.was]
-		delete(r.presences, c.was)
-		if was != nil {
-			gone = append(gone, was.told...)
+		prev := r.registrations[c.before]
+		delete(r.registrations, c.before)
+		if prev != nil {
+			gone = append(gone, prev.announcedAddrs...)
 		}
-		if c.is == nil {
+		if c.after == nil {
 			continue
 		}
-		p := newPresence(c.is, now)
-		if was != nil {
-			p.follow(was)
+		reg := newRegistration(c.after, now)
+		if prev != nil {
+			reg.inherit(prev)
 		}
-		r.presences[c.is] = p
+		r.registrations[c.after] = reg
 	}
 	gone = slices.DeleteFunc(gone, r.owns)
-	for _, p := range r.presences {
-		if p.standing() {
-			p.told = slices.Concat(p.told, gone)
-			p.again(now)
+	for _, reg := range r.registrations {
+		if reg.announced() {
+			reg.announcedAddrs = slices.Concat(reg.announcedAddrs, gone)
+			reg.reannounce(now)
 		}
 	}
 }
 
-// owns tells whether an address is this machine's still.
+// owns reports whether a is an address of an open interface.
 func (r *responder) owns(a netip.Addr) bool {
-	for _, c := range r.network.conns {
-		if c.link.owns(a) {
+	for _, c := range r.monitor.conns {
+		if c.iface.owns(a) {
 			return true
 		}
 	}
 	return false
 }
 
-// update makes the service what is announced. A name given up is taken back.
+// update switches to s and withdraws the previous name if it changed.
 func (r *responder) update(s Service, now time.Time) {
 	old := r.zone
 	if s.Name != r.service.Name || s.ID != r.service.ID || s.Type != r.service.Type {
-		r.label = s.first()
+		r.label = s.firstLabel()
 	}
 	zone, err := s.zone(r.label)
 	if old != nil && (zone == nil || zone.instance != old.instance || zone.host != old.host) {
 		if err := r.goodbye(); err != nil {
-			r.network.log.Debug("name not taken back", "name", old.label, "error", err)
+			r.monitor.log.Debug("withdrawing name failed", "name", old.label, "error", err)
 		}
-		for _, p := range r.presences {
-			p.restart(now)
+		for _, reg := range r.registrations {
+			reg.restart(now)
 		}
 	}
-	r.service, r.zone, r.problem = s, zone, err
-	for _, p := range r.presences {
-		if p.standing() && !r.there(p) {
-			if err := p.goodbye(r.zone); err != nil {
-				r.network.log.Debug("service not taken back", "interface", p.conn.link.name, "error", err)
+	r.service, r.zone, r.err = s, zone, err
+	for _, reg := range r.registrations {
+		if reg.announced() && !r.hasAddresses(reg) {
+			if err := reg.goodbye(r.zone); err != nil {
+				r.monitor.log.Debug("withdrawing service failed", "interface", reg.conn.iface.name, "error", err)
 			}
-			p.restart(now)
+			reg.restart(now)
 		}
-		p.again(now)
+		reg.reannounce(now)
 	}
 }
 
 func (r *responder) goodbye() error {
-	var failed []error
-	for _, p := range r.presences {
-		failed = append(failed, p.goodbye(r.zone))
+	var errs []error
+	for _, reg := range r.registrations {
+		errs = append(errs, reg.goodbye(r.zone))
 	}
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
-// hear answers questions and notices others that have or want the same name.
-func (r *responder) hear(in packet, now time.Time) {
-	p := r.presences[in.conn]
-	if p == nil || !r.there(p) {
-		return // came in before the link changed, or the service is not there
+// handlePacket answers queries and detects name conflicts.
+func (r *responder) handlePacket(in packet, now time.Time) {
+	reg := r.registrations[in.conn]
+	if reg == nil || !r.hasAddresses(reg) {
+		return // the interface changed, or the service has no address on it
 	}
 	if in.msg.Response {
-		if id, found := r.zone.rival(slices.Concat(in.msg.Answer, in.msg.Extra)); found {
-			r.contest(p, id, now)
+		if id, found := r.zone.findConflict(slices.Concat(in.msg.Answer, in.msg.Extra)); found {
+			r.resolveConflict(reg, id, now)
 		}
 		return
 	}
-	// A query with records of its own is a probe by somebody who wants the name.
-	id, probed := r.zone.rival(in.msg.Ns)
-	if probed && !p.standing() && id < r.zone.id {
-		r.rename(now) // both look at the same time: one has to give way (RFC 6762, section 8.2)
+	// A query with authority records for our name is a probe.
+	id, probed := r.zone.findConflict(in.msg.Ns)
+	if probed && !reg.announced() && id < r.zone.id {
+		r.rename(now) // simultaneous probe tiebreak (RFC 6762, section 8.2)
 		return
 	}
-	addresses := r.zone.addresses(in.conn.link)
+	addresses := r.zone.addresses(in.conn.iface)
 	want := r.zone.wanted(in.msg, addresses)
 	if in.from.Port() == port {
-		p.answer(want, probed, now)
-	} else if want != nothing && p.standing() {
+		reg.scheduleResponse(want, probed, now)
+	} else if want != noRecords && reg.announced() {
 		if err := in.conn.reply(legacy(r.zone.response(want, addresses), in.msg), in.from); err != nil {
-			r.network.log.Debug("answer not sent", "to", in.from, "error", err)
+			r.monitor.log.Debug("sending reply failed", "to", in.from, "error", err)
 		}
 	}
 }
 
-// contest settles that another has the same name. Who comes later gives way; of two that both have it already, as when two
-// networks become one, the one with the greater id.
-func (r *responder) contest(p *presence, id string, now time.Time) {
-	if p.standing() && id != "" && id > r.zone.id {
-		p.insist(now)
+// resolveConflict handles a response that claims our name. A service that is still
+// probing yields. If both are announced, as after two networks merge, the greater ID
+// yields.
+func (r *responder) resolveConflict(reg *registration, id string, now time.Time) {
+	if reg.announced() && id != "" && id > r.zone.id {
+		reg.defend(now)
 		return
 	}
 	r.rename(now)
 }
 
-// rename takes the next label. There is no goodbye: it would take the name from the one that keeps it.
+// rename switches to the next label. It sends no goodbye, which would also withdraw the
+// winner's records.
 func (r *responder) rename(now time.Time) {
 	if r.label+1 == len(r.service.labels()) {
-		return // nobody has all of them by chance: whoever does will not be outrun
+		return // conflicts on every label are deliberate; more renaming would not help
 	}
 	r.label++
-	r.network.log.Info("the name is taken on this network", "name", r.zone.label)
-	r.zone, r.problem = r.service.zone(r.label)
-	for _, p := range r.presences {
-		p.restart(now)
+	r.monitor.log.Info("name conflict on the network, renaming", "name", r.zone.label)
+	r.zone, r.err = r.service.zone(r.label)
+	for _, reg := range r.registrations {
+		reg.restart(now)
 	}
 }
 
 func (r *responder) status() Status {
 	if r.zone == nil {
-		return Status{Quiet: sentence(r.problem)}
+		return Status{Quiet: sentence(r.err)}
 	}
-	s := Status{Unused: slices.Clone(r.network.unused)}
+	s := Status{Unused: slices.Clone(r.monitor.unused)}
 	var problem error
-	silent := 0
-	for _, p := range r.presences {
-		problem = cmp.Or(problem, p.problem)
-		switch name := p.conn.link.name; {
-		case !r.there(p):
-			silent++
-			s.Unused = append(s.Unused, Unused{name, "nothing listens at its addresses"})
-		case p.standing():
+	notListening := 0
+	for _, reg := range r.registrations {
+		problem = cmp.Or(problem, reg.err)
+		switch name := reg.conn.iface.name; {
+		case !r.hasAddresses(reg):
+			notListening++
+			s.Unused = append(s.Unused, Unused{name, "the service does not listen on it"})
+		case reg.announced():
 			s.Announced = append(s.Announced, Announcement{
-				Interface: name, Addresses: r.zone.addresses(p.conn.link), Name: r.service.Name, Instance: r.zone.label,
+				Interface: name, Addresses: r.zone.addresses(reg.conn.iface), Name: r.service.Name, Instance: r.zone.label,
 			})
-		case p.problem != nil:
-			s.Unused = append(s.Unused, Unused{name, p.problem.Error()})
+		case reg.err != nil:
+			s.Unused = append(s.Unused, Unused{name, reg.err.Error()})
 		}
 	}
 	slices.SortFunc(s.Announced, func(x, y Announcement) int { return cmp.Compare(x.Interface, y.Interface) })
 	slices.SortStableFunc(s.Unused, func(x, y Unused) int { return cmp.Compare(x.Interface, y.Interface) })
 	switch {
 	case len(s.Announced) > 0:
-	case len(r.presences) == 0 && r.network.problem != nil:
-		s.Quiet = sentence(r.network.problem)
+	case len(r.registrations) == 0 && r.monitor.err != nil:
+		s.Quiet = sentence(r.monitor.err)
 	case problem != nil:
 		s.Quiet = sentence(problem)
-	case silent == len(r.presences):
-		s.Quiet = "The address where the service listens is on none of the networks of this machine."
+	case notListening == len(r.registrations):
+		s.Quiet = "The listen address is not on any of this machine's networks."
 	default:
-		s.Quiet = "Making sure that nobody else has the name."
+		s.Quiet = "Checking that the name is available."
 	}
 	return s
 }
 
-// there tells whether there is something to announce on a link.
-func (r *responder) there(p *presence) bool {
-	return r.zone != nil && len(r.zone.addresses(p.conn.link)) > 0
+// hasAddresses reports whether the service has an address to announce on an interface.
+func (r *responder) hasAddresses(reg *registration) bool {
+	return r.zone != nil && len(r.zone.addresses(reg.conn.iface)) > 0
 }
 
-// sentence makes an error readable in a window.
+// sentence formats err as a sentence for display.
 func sentence(err error) string {
 	text := strings.TrimSpace(err.Error())
 	return strings.ToUpper(text[:1]) + strings.ReplaceAll(text[1:], "\n", "; ") + "."

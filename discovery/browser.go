@@ -13,56 +13,58 @@ import (
 )
 
 const (
-	// The first query waits for a random moment up to this, so that machines woken by one event do not all ask at once (RFC 6762,
-	// section 5.2).
-	firstQuery = 100 * time.Millisecond
-	// The next ones follow after a second and then after twice the time before, up to an hour (section 5.2). While somebody looks
-	// it is never more than watchedPause: a service whose announcements were all lost still appears within that.
-	firstPause   = time.Second
-	lastPause    = time.Hour
-	watchedPause = time.Minute
-	// attention is how long somebody who asked what was found is taken to look on.
-	attention = time.Minute
-	// mostSpread keeps browsers on one network from asking the same in the same moment.
-	mostSpread = 500 * time.Millisecond
+	// maxInitialDelay bounds the random delay of the first query, which keeps hosts from
+	// querying in sync (RFC 6762, section 5.2).
+	maxInitialDelay = 100 * time.Millisecond
+	// The query interval doubles from one second to one hour (section 5.2). An active
+	// browser uses a lower cap, so that it finds a service whose announcements were all
+	// lost.
+	minBackoff       = time.Second
+	maxBackoff       = time.Hour
+	maxActiveBackoff = time.Minute
+	// activeWindow is how long a browser stays active after a call to Found.
+	activeWindow = time.Minute
+	// maxJitter staggers the liveness checks of browsers on the same network.
+	maxJitter = 500 * time.Millisecond
 )
 
-// A Browser knows the services of one type on the machine's networks. Its methods may be called from any goroutine.
+// A Browser tracks the services of one type on the local networks. It is safe for
+// concurrent use.
 type Browser struct {
-	cancel  context.CancelFunc
-	done    chan struct{}
-	changes chan struct{}
-	looks   chan struct{} // a pulse when somebody looks after a while
+	cancel    context.CancelFunc
+	done      chan struct{}
+	changes   chan struct{}
+	activated chan struct{} // signals that an idle browser became active
 
-	mu      sync.Mutex
-	found   []Found
-	problem error     // why there is nowhere to look
-	looked  time.Time // when somebody did
+	mu       sync.Mutex
+	found    []Found
+	err      error     // set if no interface is usable
+	lastRead time.Time // last call to Found
 }
 
-// Browse keeps looking for services of a type, such as "_name._tcp", until the context ends or Close. Without a network it waits
-// for one. The error is of a type that is not one.
+// Browse discovers services of a type such as "_name._tcp" until ctx is done or Close is
+// called. If there is no network, it waits for one. It fails only if typ is invalid.
 func Browse(ctx context.Context, typ string, o Options) (*Browser, error) {
 	if err := checkType(typ); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	b := &Browser{
-		cancel: cancel, done: make(chan struct{}), changes: make(chan struct{}, 1), looks: make(chan struct{}, 1), looked: time.Now(),
+		cancel: cancel, done: make(chan struct{}), changes: make(chan struct{}, 1), activated: make(chan struct{}, 1), lastRead: time.Now(),
 	}
-	w := &watcher{
-		network: newNetwork(o), typ: strings.ToLower(typ) + "." + domain, caches: make(map[string]*cache),
-		looks: b.looks, watched: b.watched, publish: b.publish,
+	loop := &browseLoop{
+		monitor: newInterfaceMonitor(o), typ: strings.ToLower(typ) + "." + domain, caches: make(map[string]*cache),
+		activated: b.activated, active: b.active, publish: b.publish,
 	}
 	go func() {
 		defer close(b.done)
-		w.run(ctx)
+		loop.run(ctx)
 	}()
 	return b, nil
 }
 
-// Find looks once, for the time given, and tells what it found. Where there is no network at the end of it the error
-// wraps ErrNoNetwork.
+// Find browses for the given duration and returns the services found. The error wraps
+// [ErrNoNetwork] if no interface is usable at the end.
 func Find(ctx context.Context, typ string, wait time.Duration, o Options) ([]Found, error) {
 	b, err := Browse(ctx, typ, o)
 	if err != nil {
@@ -76,33 +78,36 @@ func Find(ctx context.Context, typ string, wait time.Duration, o Options) ([]Fou
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.found, b.problem
+	return b.found, b.err
 }
 
-// Found are the services there now, by name. The caller may keep it. While it is called now and then, what does not answer any
-// more shows as stale within fifteen seconds; else it may take minutes.
+// Found returns the current services, sorted by name. The caller may retain the slice. If
+// Found is called at least once a minute, an unresponsive service is marked stale within
+// 15 seconds; otherwise that can take minutes.
 func (b *Browser) Found() []Found {
 	now := time.Now()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if now.Sub(b.looked) > attention {
-		pulse(b.looks)
+	if now.Sub(b.lastRead) > activeWindow {
+		notify(b.activated)
 	}
-	b.looked = now
+	b.lastRead = now
 	return slices.Clone(b.found)
 }
 
-// watched tells whether somebody looks.
-func (b *Browser) watched(now time.Time) bool {
+// active reports whether Found was called recently.
+func (b *Browser) active(now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return now.Sub(b.looked) <= attention
+	return now.Sub(b.lastRead) <= activeWindow
 }
 
-// Changes has a pulse after what Found answers changed in more than when it was heard.
+// Changes returns a channel that signals when the result of Found changes, ignoring
+// SeenAt.
 func (b *Browser) Changes() <-chan struct{} { return b.changes }
 
-// Close ends looking and returns when nothing of the browser runs any more. What was found stays readable.
+// Close stops the browser and waits for it to exit. Found keeps returning the last
+// result.
 func (b *Browser) Close() {
 	b.cancel()
 	<-b.done
@@ -114,140 +119,140 @@ func (b *Browser) publish(found []Found, problem error) {
 		return x.Instance == y.Instance && x.Host == y.Host && x.Port == y.Port && x.Stale == y.Stale &&
 			slices.Equal(x.Addresses, y.Addresses) && maps.Equal(x.TXT, y.TXT)
 	})
-	b.found, b.problem = found, problem
+	b.found, b.err = found, problem
 	b.mu.Unlock()
 	if !same {
-		pulse(b.changes)
+		notify(b.changes)
 	}
 }
 
-// A watcher is what a Browser runs: everything in it belongs to that one goroutine.
-type watcher struct {
-	network *network
-	typ     string            // full
-	caches  map[string]*cache // by the link's name
-	looks   <-chan struct{}
-	watched func(time.Time) bool
-	publish func([]Found, error)
-	next    time.Time     // of the next full query
-	pause   time.Duration // until the one after it
-	last    time.Time     // of the last query of any kind
+// A browseLoop holds the state owned by a Browser's goroutine.
+type browseLoop struct {
+	monitor   *interfaceMonitor
+	typ       string            // fully qualified
+	caches    map[string]*cache // by interface name
+	activated <-chan struct{}
+	active    func(time.Time) bool
+	publish   func([]Found, error)
+	next      time.Time     // time of the next full query
+	backoff   time.Duration // delay between that query and the following one
+	last      time.Time     // time of the last query of any kind
 }
 
-func (w *watcher) run(ctx context.Context) {
-	defer w.network.close()
+func (loop *browseLoop) run(ctx context.Context) {
+	defer loop.monitor.close()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case p := <-w.network.in:
-			w.hear(p, time.Now())
-		case <-w.looks:
-			w.hurry(time.Now())
+		case p := <-loop.monitor.in:
+			loop.handlePacket(p, time.Now())
+		case <-loop.activated:
+			loop.resetBackoff(time.Now())
 		case <-timer.C:
 		}
 		now := time.Now()
-		for _, ch := range w.network.follow(now) {
-			if ch.was != nil {
-				w.cache(ch.was.link.name).question(now)
+		for _, ch := range loop.monitor.poll(now) {
+			if ch.before != nil {
+				loop.cache(ch.before.iface.name).recheckAll(now)
 			}
-			if ch.is != nil {
-				w.cache(ch.is.link.name) // to be asked into
+			if ch.after != nil {
+				loop.cache(ch.after.iface.name) // only interfaces with a cache are queried
 			}
-			w.hurry(now)
+			loop.resetBackoff(now)
 		}
 		var found []Found
-		watched := w.watched(now)
-		for _, c := range w.caches {
-			c.watched = watched
+		active := loop.active(now)
+		for _, c := range loop.caches {
+			c.active = active
 			c.expire(now)
 			found = append(found, c.found(now)...)
 		}
-		w.ask(now, watched)
-		w.publish(merge(found), w.problem())
-		timer.Reset(time.Until(w.wake(now)))
+		loop.sendQueries(now, active)
+		loop.publish(merge(found), loop.problem())
+		timer.Reset(time.Until(loop.nextWakeup(now)))
 	}
 }
 
-// cache is the one of a link.
-func (w *watcher) cache(link string) *cache {
-	if w.caches[link] == nil {
-		w.caches[link] = newCache(w.typ, link)
-		w.caches[link].spread = rand.N(mostSpread)
+// cache returns the cache of an interface, creating it if needed.
+func (loop *browseLoop) cache(ifaceName string) *cache {
+	if loop.caches[ifaceName] == nil {
+		loop.caches[ifaceName] = newCache(loop.typ, ifaceName)
+		loop.caches[ifaceName].jitter = rand.N(maxJitter)
 	}
-	return w.caches[link]
+	return loop.caches[ifaceName]
 }
 
-func (w *watcher) hear(p packet, now time.Time) {
-	c := w.cache(p.conn.link.name)
+func (loop *browseLoop) handlePacket(p packet, now time.Time) {
+	c := loop.cache(p.conn.iface.name)
 	if !p.msg.Response {
-		c.overhear(p.msg, now)
-	} else if c.take(p.msg, now) {
-		w.hurry(now)
+		c.observeQuery(p.msg, now)
+	} else if c.addResponse(p.msg, now) {
+		loop.resetBackoff(now)
 	}
 }
 
-// hurry begins the rhythm of queries anew, though never with a second one within a second.
-func (w *watcher) hurry(now time.Time) {
-	next := now.Add(rand.N(firstQuery))
-	if free := w.last.Add(firstPause); free.After(next) {
-		next = free
+// resetBackoff restarts the query schedule, at least one second after the last query.
+func (loop *browseLoop) resetBackoff(now time.Time) {
+	next := now.Add(rand.N(maxInitialDelay))
+	if earliest := loop.last.Add(minBackoff); earliest.After(next) {
+		next = earliest
 	}
-	if w.next.IsZero() || next.Before(w.next) {
-		w.next, w.pause = next, firstPause
+	if loop.next.IsZero() || next.Before(loop.next) {
+		loop.next, loop.backoff = next, minBackoff
 	}
 }
 
-func (w *watcher) ask(now time.Time, watched bool) {
-	full := !w.next.IsZero() && !now.Before(w.next)
-	for name, cache := range w.caches {
+func (loop *browseLoop) sendQueries(now time.Time, active bool) {
+	full := !loop.next.IsZero() && !now.Before(loop.next)
+	for name, cache := range loop.caches {
 		m := cache.query(full, now)
-		c := w.network.conn(name)
+		c := loop.monitor.conn(name)
 		switch {
 		case c == nil && len(cache.services) == 0:
-			delete(w.caches, name) // the link is gone, and all that was known of it
+			delete(loop.caches, name) // the interface is gone and its records have expired
 		case c != nil && m != nil:
 			if err := c.send(m); err != nil {
-				w.network.log.Debug("query not sent", "error", err)
+				loop.monitor.log.Debug("sending query failed", "error", err)
 			}
-			w.last = now
+			loop.last = now
 		}
 	}
 	if full {
-		most := lastPause
-		if watched {
-			most = watchedPause
+		limit := maxBackoff
+		if active {
+			limit = maxActiveBackoff
 		}
-		w.next = now.Add(w.pause)
-		w.pause = min(2*w.pause, most)
+		loop.next = now.Add(loop.backoff)
+		loop.backoff = min(2*loop.backoff, limit)
 	}
 }
 
-// wake is when there is something to do.
-func (w *watcher) wake(now time.Time) time.Time {
-	wake := w.network.next
+// nextWakeup returns the time of the next scheduled work.
+func (loop *browseLoop) nextWakeup(now time.Time) time.Time {
+	wake := loop.monitor.next
 	soonest := func(at time.Time) {
 		if !at.IsZero() && at.Before(wake) {
 			wake = at
 		}
 	}
-	soonest(w.next)
-	for _, c := range w.caches {
+	soonest(loop.next)
+	for _, c := range loop.caches {
 		soonest(c.next(now))
 	}
 	return wake
 }
 
-// problem is why there is nowhere to look, if so.
-func (w *watcher) problem() error {
+// problem returns an error if no interface is usable.
+func (loop *browseLoop) problem() error {
 	switch {
-	case len(w.network.conns) > 0 || w.network.problem == nil:
+	case len(loop.monitor.conns) > 0 || loop.monitor.err == nil:
 		return nil
-	case errors.Is(w.network.problem, ErrNoNetwork):
-		return w.network.problem
+	case errors.Is(loop.monitor.err, ErrNoNetwork):
+		return loop.monitor.err
 	default:
-		return fmt.Errorf("%w: %w", ErrNoNetwork, w.network.problem)
+		return fmt.Errorf("%w: %w", ErrNoNetwork, loop.monitor.err)
 	}
 }

@@ -12,81 +12,84 @@ import (
 )
 
 const (
-	// mostServices and mostHostAddresses bound what a hostile network can make the cache hold.
-	mostServices      = 256
-	mostHostAddresses = 16
-	// forget is how long something stale is told of since it was last heard: long enough to see that it went, and no longer.
-	forget = 15 * time.Minute
-	// doubt is how long all that is known lives on after the machine's networks changed, unless it is heard again.
-	doubt = 5 * time.Second
+	// These limits bound the cache size on a hostile network.
+	maxServices      = 256
+	maxHostAddresses = 16
+	// staleRetention is how long a stale service stays listed after it was last seen, so
+	// that users notice the loss.
+	staleRetention = 15 * time.Minute
+	// recheckTimeout is how long records survive a network change without being
+	// confirmed.
+	recheckTimeout = 5 * time.Second
 )
 
-// A service is what is known of one instance.
+// A service is the cached state of one instance.
 type service struct {
-	name      string // full, as it was spelled
-	label     string
-	listed    life // PTR
-	where     life // SRV
-	described life // TXT
-	host      string
-	hostKey   string // host, canonical
-	port      int
-	txt       map[string]string
-	seen      time.Time
-	addresses map[netip.Addr]*life
-	wanting   bool // take told that something lacks
+	name       string // fully qualified, in its original case
+	label      string
+	ptr        recordTTL
+	srv        recordTTL
+	text       recordTTL
+	host       string
+	hostKey    string // canonical form of host
+	port       int
+	txt        map[string]string
+	seen       time.Time
+	addresses  map[netip.Addr]*recordTTL
+	incomplete bool // missing records were already reported by addResponse
 }
 
-// fresh tells whether everything is known of the service and nothing is over.
+// fresh reports whether the SRV, TXT and an address record are all unexpired.
 func (s *service) fresh(now time.Time) bool {
-	return s.where.alive(now) && s.described.alive(now) && s.reachable(life.alive, now)
+	return s.srv.alive(now) && s.text.alive(now) && s.anyAddress(recordTTL.alive, now)
 }
 
-// stale tells whether the service does not answer any more.
+// stale reports whether the service has stopped responding.
 func (s *service) stale(now time.Time) bool {
-	answers := func(l life, now time.Time) bool { return !l.silent(now) }
-	return s.where.silent(now) || s.described.silent(now) || !s.reachable(answers, now)
+	answers := func(rec recordTTL, now time.Time) bool { return !rec.stale(now) }
+	return s.srv.stale(now) || s.text.stale(now) || !s.anyAddress(answers, now)
 }
 
-// complete tells whether everything is known of the service, be it of late or not.
+// complete is like fresh but also accepts expired records.
 func (s *service) complete(now time.Time) bool {
-	return s.where.known(now) && s.described.known(now) && s.reachable(life.known, now)
+	return s.srv.known(now) && s.text.known(now) && s.anyAddress(recordTTL.known, now)
 }
 
-// reachable tells whether the service has an address of which that is true.
-func (s *service) reachable(is func(life, time.Time) bool, now time.Time) bool {
-	for _, l := range s.addresses {
-		if is(*l, now) {
+// anyAddress reports whether any address record satisfies match.
+func (s *service) anyAddress(match func(recordTTL, time.Time) bool, now time.Time) bool {
+	for _, rec := range s.addresses {
+		if match(*rec, now) {
 			return true
 		}
 	}
 	return false
 }
 
-// A cache is what was heard on one link of the services of one type: on another link the same name may be another's, and the same
-// host may have other addresses (RFC 6762, section 14). It keeps no clock: the caller says what time it is.
+// A cache holds the services of one type on one interface, since names and addresses are
+// scoped to a link (RFC 6762, section 14). The caller supplies the time.
 type cache struct {
-	typ      string              // full
-	link     string              // its name
-	services map[string]*service // by canonical full name
-	asked    time.Time           // the last query
+	typ       string              // fully qualified
+	iface     string              // interface name
+	services  map[string]*service // by canonical name
+	lastQuery time.Time
 
-	// watched says that somebody looks: then each service is asked every few seconds whether it is there still. Caches on one
-	// network do so at different moments, by their spread: one asks, and all of them hear the answer.
-	watched bool
-	spread  time.Duration
+	// active enables liveness checks every few seconds. jitter staggers them between
+	// hosts, so that one host queries and all see the response.
+	active bool
+	jitter time.Duration
 }
 
-func newCache(typ, link string) *cache {
-	return &cache{typ: typ, link: link, services: make(map[string]*service)}
+func newCache(typ, ifaceName string) *cache {
+	return &cache{typ: typ, iface: ifaceName, services: make(map[string]*service)}
 }
 
-// take learns from a response. It tells, once, when a service is new or otherwise lacks something now.
-func (c *cache) take(m *dns.Msg, now time.Time) (curious bool) {
+// addResponse caches the records of m. It returns true when a service becomes incomplete,
+// once per transition.
+func (c *cache) addResponse(m *dns.Msg, now time.Time) (needsQuery bool) {
 	rrs := slices.Concat(m.Answer, m.Extra)
 	for _, rr := range rrs {
 		if ptr, ok := rr.(*dns.PTR); ok && strings.EqualFold(ptr.Hdr.Name, c.typ) {
-			c.list(ptr, now)
+			c.addPTR(ptr, now)
 		}
 	}
 	for _, rr := range rrs {
@@ -97,19 +100,19 @@ func (c *cache) take(m *dns.Msg, now time.Time) (curious bool) {
 		switch rr := rr.(type) {
 		case *dns.SRV:
 			s.seen = now
-			s.where.renew(rr.Hdr.Ttl, now)
+			s.srv.renew(rr.Hdr.Ttl, now)
 			if rr.Hdr.Ttl > 0 {
 				key := dns.CanonicalName(rr.Target)
 				if s.hostKey != key {
-					s.addresses = make(map[netip.Addr]*life)
+					s.addresses = make(map[netip.Addr]*recordTTL)
 				}
 				s.host, s.hostKey, s.port = rr.Target, key, int(rr.Port)
 			}
 		case *dns.TXT:
 			s.seen = now
-			s.described.renew(rr.Hdr.Ttl, now)
+			s.text.renew(rr.Hdr.Ttl, now)
 			if rr.Hdr.Ttl > 0 {
-				s.txt = pairs(rr.Txt)
+				s.txt = parseTXT(rr.Txt)
 			}
 		}
 	}
@@ -121,32 +124,32 @@ func (c *cache) take(m *dns.Msg, now time.Time) (curious bool) {
 		}
 	}
 	for _, s := range c.services {
-		s.locate(hosts[s.hostKey], now)
-		lacks := s.listed.alive(now) && !s.fresh(now)
-		curious = curious || lacks && !s.wanting
-		s.wanting = lacks
+		s.addAddresses(hosts[s.hostKey], now)
+		incomplete := s.ptr.alive(now) && !s.fresh(now)
+		needsQuery = needsQuery || incomplete && !s.incomplete
+		s.incomplete = incomplete
 	}
-	return curious
+	return needsQuery
 }
 
-// list learns that an instance is there or goes.
-func (c *cache) list(ptr *dns.PTR, now time.Time) {
+// addPTR adds, renews or withdraws an instance.
+func (c *cache) addPTR(ptr *dns.PTR, now time.Time) {
 	key := dns.CanonicalName(ptr.Ptr)
 	s := c.services[key]
 	if s == nil {
 		label, ok := instanceLabel(ptr.Ptr, c.typ)
-		if !ok || ptr.Hdr.Ttl == 0 || len(c.services) == mostServices {
+		if !ok || ptr.Hdr.Ttl == 0 || len(c.services) == maxServices {
 			return
 		}
-		s = &service{name: ptr.Ptr, label: label, addresses: make(map[netip.Addr]*life)}
+		s = &service{name: ptr.Ptr, label: label, addresses: make(map[netip.Addr]*recordTTL)}
 		c.services[key] = s
 	}
 	s.seen = now
-	s.listed.renew(ptr.Hdr.Ttl, now)
+	s.ptr.renew(ptr.Hdr.Ttl, now)
 }
 
-// locate learns from the address records of the service's host.
-func (s *service) locate(rrs []dns.RR, now time.Time) {
+// addAddresses caches the A and AAAA records of the service's host.
+func (s *service) addAddresses(rrs []dns.RR, now time.Time) {
 	flushed4, flushed6 := false, false
 	for _, rr := range rrs {
 		var a netip.Addr
@@ -155,57 +158,58 @@ func (s *service) locate(rrs []dns.RR, now time.Time) {
 		case *dns.A:
 			a, ok = netip.AddrFromSlice(rr.A)
 			a = a.Unmap()
-			flushed4 = flushed4 || rr.Hdr.Class&flush != 0
+			flushed4 = flushed4 || rr.Hdr.Class&cacheFlush != 0
 		case *dns.AAAA:
 			a, ok = netip.AddrFromSlice(rr.AAAA)
-			flushed6 = flushed6 || rr.Hdr.Class&flush != 0
+			flushed6 = flushed6 || rr.Hdr.Class&cacheFlush != 0
 		}
 		if !ok || a.IsUnspecified() || a.IsMulticast() {
 			continue
 		}
-		l := s.addresses[a]
-		if l == nil {
-			if rr.Header().Ttl == 0 || len(s.addresses) == mostHostAddresses {
+		rec := s.addresses[a]
+		if rec == nil {
+			if rr.Header().Ttl == 0 || len(s.addresses) == maxHostAddresses {
 				continue
 			}
-			l = new(life)
-			s.addresses[a] = l
+			rec = new(recordTTL)
+			s.addresses[a] = rec
 		}
-		l.renew(rr.Header().Ttl, now)
+		rec.renew(rr.Header().Ttl, now)
 		s.seen = now
 	}
-	for a, l := range s.addresses {
-		if (a.Is4() && flushed4 || a.Is6() && flushed6) && l.got.Before(now.Add(-grace)) {
-			l.end(now.Add(grace))
+	for a, rec := range s.addresses {
+		if (a.Is4() && flushed4 || a.Is6() && flushed6) && rec.received.Before(now.Add(-goodbyeDelay)) {
+			rec.expireBy(now.Add(goodbyeDelay))
 		}
 	}
 }
 
-// expire forgets what is over.
+// expire removes expired addresses and services.
 func (c *cache) expire(now time.Time) {
 	maps.DeleteFunc(c.services, func(_ string, s *service) bool {
-		fresh := s.reachable(life.alive, now)
-		maps.DeleteFunc(s.addresses, func(_ netip.Addr, l *life) bool { return !l.known(now) || fresh && !l.alive(now) })
-		return !s.listed.alive(now) || s.seen.Before(now.Add(-forget)) && s.stale(now)
+		fresh := s.anyAddress(recordTTL.alive, now)
+		maps.DeleteFunc(s.addresses, func(_ netip.Addr, rec *recordTTL) bool { return !rec.known(now) || fresh && !rec.alive(now) })
+		return !s.ptr.alive(now) || s.seen.Before(now.Add(-staleRetention)) && s.stale(now)
 	})
 }
 
-// question everything: the link changed, and what does not answer again is gone.
-func (c *cache) question(now time.Time) {
-	for l := range c.lives() {
-		l.end(now.Add(doubt))
+// recheckAll makes all records expire soon unless they are confirmed. It is called when
+// the interface changes.
+func (c *cache) recheckAll(now time.Time) {
+	for rec := range c.records() {
+		rec.expireBy(now.Add(recheckTimeout))
 	}
 }
 
-// lives are those of all records.
-func (c *cache) lives() func(yield func(*life) bool) {
-	return func(yield func(*life) bool) {
+// records iterates over the TTL state of all records.
+func (c *cache) records() func(yield func(*recordTTL) bool) {
+	return func(yield func(*recordTTL) bool) {
 		for _, s := range c.services {
-			if !yield(&s.listed) || !yield(&s.where) || !yield(&s.described) {
+			if !yield(&s.ptr) || !yield(&s.srv) || !yield(&s.text) {
 				return
 			}
-			for _, l := range s.addresses {
-				if !yield(l) {
+			for _, rec := range s.addresses {
+				if !yield(rec) {
 					return
 				}
 			}
@@ -213,24 +217,24 @@ func (c *cache) lives() func(yield func(*life) bool) {
 	}
 }
 
-// found are the services of which everything is known, in no order.
+// found returns the complete services in no particular order.
 func (c *cache) found(now time.Time) []Found {
 	var all []Found
 	for _, s := range c.services {
-		if !s.listed.alive(now) || !s.complete(now) {
+		if !s.ptr.alive(now) || !s.complete(now) {
 			continue
 		}
 		f := Found{
-			Instance: s.label, Host: clean(strings.TrimSuffix(unescape(s.host), "."), 255), Port: s.port, TXT: maps.Clone(s.txt), SeenAt: s.seen,
+			Instance: s.label, Host: sanitize(strings.TrimSuffix(unescape(s.host), "."), 255), Port: s.port, TXT: maps.Clone(s.txt), SeenAt: s.seen,
 			Stale: s.stale(now),
 		}
-		fresh := s.reachable(life.alive, now)
-		for a, l := range s.addresses {
-			if !l.known(now) || fresh && !l.alive(now) {
+		fresh := s.anyAddress(recordTTL.alive, now)
+		for a, rec := range s.addresses {
+			if !rec.known(now) || fresh && !rec.alive(now) {
 				continue
 			}
 			if a.Is6() && a.IsLinkLocalUnicast() {
-				a = a.WithZone(c.link)
+				a = a.WithZone(c.iface)
 			}
 			f.Addresses = append(f.Addresses, a)
 		}
@@ -239,7 +243,7 @@ func (c *cache) found(now time.Time) []Found {
 	return all
 }
 
-// merge makes one of what was heard of the same service on several links, and puts all in order.
+// merge combines results for the same service from several interfaces and sorts them.
 func merge(all []Found) []Found {
 	slices.SortFunc(all, func(x, y Found) int {
 		return cmp.Or(cmp.Compare(x.Instance, y.Instance), cmp.Compare(x.Host, y.Host), cmp.Compare(x.Port, y.Port), y.SeenAt.Compare(x.SeenAt))
@@ -247,7 +251,7 @@ func merge(all []Found) []Found {
 	var merged []Found
 	for _, f := range all {
 		if n := len(merged) - 1; n >= 0 && merged[n].Instance == f.Instance && merged[n].Host == f.Host && merged[n].Port == f.Port {
-			if merged[n].Stale == f.Stale { // else one of them knows better
+			if merged[n].Stale == f.Stale { // otherwise the fresh result wins
 				merged[n].Addresses = append(merged[n].Addresses, f.Addresses...)
 			} else if merged[n].Stale {
 				merged[n] = f
@@ -267,20 +271,20 @@ func merge(all []Found) []Found {
 	return merged
 }
 
-// The ranks of addresses: those that work without more knowledge come first.
+// Address sort order, most widely usable first.
 const (
-	oldStyle = iota // IPv4
-	routable        // IPv6
-	linkLocal
+	rankIPv4 = iota
+	rankIPv6
+	rankLinkLocal
 )
 
 func rank(a netip.Addr) int {
 	switch {
 	case a.Is4():
-		return oldStyle
+		return rankIPv4
 	case a.IsLinkLocalUnicast():
-		return linkLocal
+		return rankLinkLocal
 	default:
-		return routable
+		return rankIPv6
 	}
 }

@@ -14,12 +14,13 @@ import (
 )
 
 const (
-	// port is multicast DNS's own (RFC 6762, section 3). A question from another port comes from a simple resolver.
+	// port is the mDNS port (RFC 6762, section 3). Queries from other ports are legacy
+	// unicast queries.
 	port = 5353
-	// hops is what multicast DNS sends with, so that readers may check that nothing was routed (RFC 6762, section 11).
-	hops = 255
-	// longestPacket is what a message may have at most (RFC 6762, section 17).
-	longestPacket = 9000
+	// hopLimit lets receivers check that a packet was not routed (RFC 6762, section 11).
+	hopLimit = 255
+	// maxPacketSize is the message size limit (RFC 6762, section 17).
+	maxPacketSize = 9000
 )
 
 var (
@@ -27,46 +28,48 @@ var (
 	group6 = &net.UDPAddr{IP: net.ParseIP("ff02::fb"), Port: port}
 )
 
-// A packet is one message that came in on a link.
+// A packet is a received message.
 type packet struct {
 	conn *conn
 	from netip.AddrPort
 	msg  *dns.Msg
 }
 
-// A conn speaks multicast DNS on one link, with one socket for each family that the link has addresses of. Each link has
-// sockets of its own because not every platform tells through which interface a packet came or lets one say it per packet.
+// A conn is the mDNS endpoint of one interface, with a socket per address family. Sockets
+// are not shared between interfaces because some platforms cannot get or set the
+// interface per packet.
 type conn struct {
-	link   link
+	iface  iface
 	v4     *ipv4.PacketConn // nil without IPv4
 	v6     *ipv6.PacketConn // nil without IPv6
 	in     chan<- packet
 	closed chan struct{}
-	broken atomic.Bool // a reader ended by itself: open the link anew
+	broken atomic.Bool // a read failed; the conn must be reopened
 	wg     sync.WaitGroup
 }
 
-// open joins the link's groups. What comes in goes to in until close.
-func open(l link, in chan<- packet) (*conn, error) {
-	c := &conn{link: l, in: in, closed: make(chan struct{})}
-	var failed []error
-	if l.any(netip.Addr.Is4) {
-		failed = append(failed, c.open4())
+// open joins the mDNS groups on an interface and delivers packets to in until close.
+func open(ifc iface, in chan<- packet) (*conn, error) {
+	c := &conn{iface: ifc, in: in, closed: make(chan struct{})}
+	var errs []error
+	if ifc.hasAddr(netip.Addr.Is4) {
+		errs = append(errs, c.open4())
 	}
-	if l.any(netip.Addr.Is6) {
-		failed = append(failed, c.open6())
+	if ifc.hasAddr(netip.Addr.Is6) {
+		errs = append(errs, c.open6())
 	}
 	if c.v4 == nil && c.v6 == nil {
-		return nil, fmt.Errorf("multicast does not work on %s: %w", l.name, errors.Join(failed...))
+		return nil, fmt.Errorf("multicast does not work on %s: %w", ifc.name, errors.Join(errs...))
 	}
 	return c, nil
 }
 
-// listen binds to the wildcard. That a multicast address is asked for lets other programs have the same port.
+// listen binds to the wildcard address. Passing a multicast address makes package net
+// share the port with other programs.
 func listen(network string, group *net.UDPAddr) (*net.UDPConn, error) {
 	udp, err := net.ListenUDP(network, group)
 	if errors.Is(err, addressInUse) {
-		return nil, ErrPortTaken // of which the system's own words say no more
+		return nil, ErrPortTaken // the system error adds no detail
 	}
 	return udp, err
 }
@@ -77,16 +80,16 @@ func (c *conn) open4() error {
 		return err
 	}
 	v4 := ipv4.NewPacketConn(udp)
-	i := &net.Interface{Index: c.link.index, Name: c.link.name}
-	if err := errors.Join(v4.JoinGroup(i, group4), v4.SetMulticastInterface(i), v4.SetMulticastTTL(hops), v4.SetMulticastLoopback(true)); err != nil {
+	i := &net.Interface{Index: c.iface.index, Name: c.iface.name}
+	if err := errors.Join(v4.JoinGroup(i, group4), v4.SetMulticastInterface(i), v4.SetMulticastTTL(hopLimit), v4.SetMulticastLoopback(true)); err != nil {
 		udp.Close()
 		return err
 	}
-	// Windows does not have it; accept falls back to the sender's address.
+	// Unsupported on Windows, where accepts falls back to the source address.
 	_ = v4.SetControlMessage(ipv4.FlagInterface|ipv4.FlagDst, true)
 	c.v4 = v4
 	c.wg.Go(func() {
-		c.read(func(b []byte) (n int, m meta, err error) {
+		c.read(func(b []byte) (n int, m packetInfo, err error) {
 			n, cm, from, err := v4.ReadFrom(b)
 			m.from = from
 			if cm != nil {
@@ -104,15 +107,15 @@ func (c *conn) open6() error {
 		return err
 	}
 	v6 := ipv6.NewPacketConn(udp)
-	i := &net.Interface{Index: c.link.index, Name: c.link.name}
-	if err := errors.Join(v6.JoinGroup(i, group6), v6.SetMulticastInterface(i), v6.SetMulticastHopLimit(hops), v6.SetMulticastLoopback(true)); err != nil {
+	i := &net.Interface{Index: c.iface.index, Name: c.iface.name}
+	if err := errors.Join(v6.JoinGroup(i, group6), v6.SetMulticastInterface(i), v6.SetMulticastHopLimit(hopLimit), v6.SetMulticastLoopback(true)); err != nil {
 		udp.Close()
 		return err
 	}
 	_ = v6.SetControlMessage(ipv6.FlagInterface|ipv6.FlagDst, true)
 	c.v6 = v6
 	c.wg.Go(func() {
-		c.read(func(b []byte) (n int, m meta, err error) {
+		c.read(func(b []byte) (n int, m packetInfo, err error) {
 			n, cm, from, err := v6.ReadFrom(b)
 			m.from = from
 			if cm != nil {
@@ -124,16 +127,17 @@ func (c *conn) open6() error {
 	return nil
 }
 
-// meta is how a packet came; index is 0 where the platform does not tell.
-type meta struct {
+// packetInfo is the metadata of a received packet. index is 0 if the interface is
+// unknown.
+type packetInfo struct {
 	from  net.Addr
 	dst   net.IP
 	index int
 }
 
-// read hands on what comes in on the link until the socket is closed or fails.
-func (c *conn) read(receive func([]byte) (int, meta, error)) {
-	b := make([]byte, 1<<16) // all that UDP can carry: a larger packet is an error on some platforms
+// read delivers valid packets until the socket is closed or fails.
+func (c *conn) read(receive func([]byte) (int, packetInfo, error)) {
+	b := make([]byte, 1<<16) // the UDP maximum; some platforms fail reads into a short buffer
 	for {
 		n, m, err := receive(b)
 		if err != nil {
@@ -141,7 +145,7 @@ func (c *conn) read(receive func([]byte) (int, meta, error)) {
 			return
 		}
 		udp, ok := m.from.(*net.UDPAddr)
-		if !ok || n > longestPacket || !c.link.accepts(m, udp.AddrPort()) {
+		if !ok || n > maxPacketSize || !c.iface.accepts(m, udp.AddrPort()) {
 			continue
 		}
 		msg := new(dns.Msg)
@@ -160,45 +164,46 @@ func (c *conn) read(receive func([]byte) (int, meta, error)) {
 	}
 }
 
-// accepts tells whether a packet came through this link: each socket also gets what others of the machine joined, and what is
-// sent to the machine alone, which counts only from the link's own networks (RFC 6762, section 11).
-func (l link) accepts(m meta, from netip.AddrPort) bool {
-	if m.index != 0 && m.index != l.index {
+// accepts reports whether a packet belongs to this interface. A wildcard socket also
+// receives multicast from other interfaces, and unicast, which is valid only from a local
+// subnet (RFC 6762, section 11).
+func (ifc iface) accepts(m packetInfo, from netip.AddrPort) bool {
+	if m.index != 0 && m.index != ifc.index {
 		return false
 	}
-	return m.index != 0 && m.dst.IsMulticast() || l.reaches(from.Addr().Unmap())
+	return m.index != 0 && m.dst.IsMulticast() || ifc.onLink(from.Addr().Unmap())
 }
 
-// send multicasts on the link. It fails if nothing went out in any family.
+// send multicasts m. It fails only if all address families fail.
 func (c *conn) send(m *dns.Msg) error {
 	m.Compress = true
 	b, err := m.Pack()
 	if err != nil {
-		return fmt.Errorf("message for %s: %w", c.link.name, err)
+		return fmt.Errorf("encoding message for %s: %w", c.iface.name, err)
 	}
-	var failed []error
+	var errs []error
 	sent := false
 	if c.v4 != nil {
 		_, err := c.v4.WriteTo(b, nil, group4)
-		failed, sent = append(failed, err), sent || err == nil
+		errs, sent = append(errs, err), sent || err == nil
 	}
 	if c.v6 != nil {
 		to := *group6
-		to.Zone = c.link.name
+		to.Zone = c.iface.name
 		_, err := c.v6.WriteTo(b, nil, &to)
-		failed, sent = append(failed, err), sent || err == nil
+		errs, sent = append(errs, err), sent || err == nil
 	}
 	if !sent {
-		return fmt.Errorf("sending on %s: %w", c.link.name, errors.Join(failed...))
+		return fmt.Errorf("sending on %s: %w", c.iface.name, errors.Join(errs...))
 	}
 	return nil
 }
 
-// reply sends to one asker only.
+// reply sends m by unicast.
 func (c *conn) reply(m *dns.Msg, to netip.AddrPort) error {
 	b, err := m.Pack()
 	if err != nil {
-		return fmt.Errorf("reply on %s: %w", c.link.name, err)
+		return fmt.Errorf("encoding reply for %s: %w", c.iface.name, err)
 	}
 	switch {
 	case to.Addr().Is4() && c.v4 != nil:
@@ -209,7 +214,7 @@ func (c *conn) reply(m *dns.Msg, to netip.AddrPort) error {
 	return err
 }
 
-// close leaves the link and waits for the readers.
+// close closes the sockets and waits for the read loops.
 func (c *conn) close() {
 	close(c.closed)
 	if c.v4 != nil {

@@ -1,9 +1,9 @@
-// Package discovery lets a service be found on the networks that a machine is on, and finds others: DNS-SD (RFC 6763)
-// over multicast DNS (RFC 6762). It knows a name, a port and TXT pairs, and nothing of what is served there.
+// Package discovery announces and browses services on local networks with DNS-SD (RFC
+// 6763) over multicast DNS (RFC 6762).
 //
-// It is a responder of its own on top of miekg/dns and x/net: what matters here, that the machine's networks change under a
-// running program, that each network hears its own addresses only, and that everything announced is taken back, has to be
-// right inside the responder and cannot be put around one.
+// It implements its own responder on miekg/dns and x/net, because three requirements
+// cannot be added around an existing one: following network changes, announcing only each
+// interface's own addresses, and withdrawing every announced record.
 package discovery
 
 import (
@@ -13,40 +13,42 @@ import (
 	"time"
 )
 
-// ErrNoNetwork is wrapped by what Find answers when there was no network to look on.
+// ErrNoNetwork means that no interface is usable.
 var ErrNoNetwork = errors.New("no network")
 
-// ErrPortTaken is wrapped by errors about interfaces on which another program keeps others from multicast DNS's port.
-var ErrPortTaken = errors.New("another program keeps UDP port 5353 to itself")
+// ErrPortTaken means that another program has bound the mDNS port exclusively.
+var ErrPortTaken = errors.New("another program has exclusive use of UDP port 5353")
 
-// Service is what to announce.
+// Service describes a service to announce.
 type Service struct {
 	Type string   // "_name._tcp" or "_name._udp" (RFC 6763, section 7)
-	Name string   // for people; cut to what fits into 63 bytes
-	ID   string   // unique in the world, at least eight letters or digits; tells the service from others of its name
-	Port int      // where it listens
-	TXT  []string // "key=value" pairs; id=ID is added where it is missing
+	Name string   // display name; truncated to 63 bytes
+	ID   string   // globally unique, at least eight letters or digits; used to resolve name conflicts
+	Port int      // listening port
+	TXT  []string // "key=value" pairs; id=ID is added if missing
 
-	// Instance is the name under which it was announced before, if that was another one since others had Name: then it has
-	// that again, however many of the others are there now. It does not count if it was not made from Name.
+	// Instance is the name chosen after an earlier conflict, such as "Home (2)". It is
+	// tried first so that names are stable across restarts. It is ignored unless derived
+	// from Name.
 	Instance string
 
-	// At is the address where it listens: only this one is announced, where an interface has it. The zero Addr and an
-	// unspecified one of IPv6 are every address, an unspecified one of IPv4 is every one of IPv4.
+	// At is the listen address. Only matching interface addresses are announced. The zero
+	// Addr and "::" match all addresses; "0.0.0.0" matches all IPv4 addresses.
 	At netip.Addr
-	// Addresses are announced on each interface in place of its own, for who reaches the service through a router or a
-	// container's host.
+	// Addresses, if set, are announced instead of the interface addresses, for a service
+	// behind NAT or in a container.
 	Addresses []netip.Addr
 }
 
-// Options say where to announce and to look.
+// Options selects the network interfaces to use.
 type Options struct {
-	// Interfaces names the only interfaces to use, whatever their kind. Empty means the real ones: those that are up and
-	// multicast, and not loopback, point-to-point, or made by containers, virtual machines and VPNs.
+	// Interfaces lists the only interfaces to use, regardless of type. The default is all
+	// multicast interfaces that are up, except loopback, point-to-point, container,
+	// virtual machine and VPN interfaces.
 	Interfaces []string
-	// Except names interfaces never to use.
+	// Except lists interfaces to exclude.
 	Except []string
-	// Logger takes what is not worth an error; nil means slog.Default.
+	// Logger receives diagnostics. The default is slog.Default.
 	Logger *slog.Logger
 }
 
@@ -57,43 +59,43 @@ func (o Options) logger() *slog.Logger {
 	return o.Logger
 }
 
-// Status tells what is announced now.
+// Status is the state of an [Announcer].
 type Status struct {
-	Announced []Announcement // by interface
-	Unused    []Unused       // by interface
-	Quiet     string         // why nothing is announced, as a sentence; empty while something is
+	Announced []Announcement // sorted by interface
+	Unused    []Unused       // sorted by interface
+	Quiet     string         // a sentence that explains why Announced is empty; otherwise ""
 }
 
-// Announcement is the service as one network sees it.
+// Announcement describes the service on one interface.
 type Announcement struct {
 	Interface string
 	Addresses []netip.Addr
-	Name      string // the service's
-	Instance  string // the name shown to people; differs from Name where that was taken
+	Name      string // Service.Name
+	Instance  string // announced name; differs from Name after a conflict
 }
 
-// Unused is an interface that is not used.
+// Unused is an interface on which the service is not announced.
 type Unused struct {
 	Interface string
-	Reason    string // reads on from "not used: "
+	Reason    string // a clause to follow "not used: "
 }
 
-// Found is a service that answers on a network.
+// Found is a discovered service.
 type Found struct {
-	Instance  string // for people; valid UTF-8 without control characters
+	Instance  string // display name; valid UTF-8 without control characters
 	Host      string // without the final dot
 	Port      int
 	Addresses []netip.Addr      // IPv4 first, link-local IPv6 last and with its zone
-	TXT       map[string]string // keys in lower case, the first of equal ones; a key without a value has ""
-	SeenAt    time.Time         // when it was last heard of
+	TXT       map[string]string // keys are lowercase; the first duplicate wins; a missing value is ""
+	SeenAt    time.Time         // time of the last response
 
-	// Stale says that it was asked more than once since, and did not answer: it crashed, or left without a word. What is
-	// told of it is what was known last.
+	// Stale means that the service stopped responding without a goodbye. The other fields
+	// hold its last known state.
 	Stale bool
 }
 
-// pulse tells one waiting reader that something changed; a reader who is busy finds one pulse afterwards.
-func pulse(c chan struct{}) {
+// notify signals c without blocking. Pending signals coalesce.
+func notify(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

@@ -16,15 +16,16 @@ import (
 	"golang.org/x/net/ipv4"
 )
 
-// ownType and ownID belong to this process alone: the loopback interface may be shared with another run of these tests.
+// ownType and ownID include the PID because concurrent test runs share the loopback
+// interface.
 var ownType = fmt.Sprintf("_hearth%d._tcp", os.Getpid())
 
-func ownID(four string) string { return fmt.Sprintf("%s%04x", four, os.Getpid()&0xffff) }
+func ownID(prefix string) string { return fmt.Sprintf("%s%04x", prefix, os.Getpid()&0xffff) }
 
-// patience is how long a test waits for what has to happen: long, since a loaded machine only makes it late.
-const patience = 40 * time.Second
+// testTimeout is generous so that tests pass on a loaded machine.
+const testTimeout = 40 * time.Second
 
-// loopback is the one interface that every machine has. Named, it is used although it leads to nobody.
+// loopback returns options that select only the loopback interface.
 func loopback(t *testing.T) Options {
 	t.Helper()
 	o := Options{Logger: slog.New(slog.DiscardHandler)}
@@ -37,27 +38,27 @@ func loopback(t *testing.T) Options {
 			o.Interfaces = []string{i.Name}
 		}
 	}
-	there, _, err := o.links()
+	ifaces, _, err := o.listInterfaces()
 	if err != nil {
-		t.Skip("the loopback interface is not up here: ", err)
+		t.Skip("loopback interface is down: ", err)
 	}
-	c, err := open(there[0], make(chan packet))
+	c, err := open(ifaces[0], make(chan packet))
 	if err != nil {
-		t.Skip("the loopback interface takes no multicast here: ", err)
+		t.Skip("loopback interface does not support multicast: ", err)
 	}
 	c.close()
 	return o
 }
 
-// eventually waits for pulses until what they tell of is so.
-func eventually(t *testing.T, changes <-chan struct{}, what string, so func() bool) {
+// eventually waits until cond is true, checking it after each signal on changes.
+func eventually(t *testing.T, changes <-chan struct{}, what string, cond func() bool) {
 	t.Helper()
-	late := time.After(patience)
-	for !so() {
+	timeout := time.After(testTimeout)
+	for !cond() {
 		select {
 		case <-changes:
-		case <-late:
-			t.Fatalf("not in %v: %s", patience, what)
+		case <-timeout:
+			t.Fatalf("timed out after %v waiting for: %s", testTimeout, what)
 		}
 	}
 }
@@ -87,19 +88,20 @@ func instances(b *Browser) []string {
 	return names
 }
 
-func standsAs(a *Announcer, label string) func() bool {
+func announcedAs(a *Announcer, label string) func() bool {
 	return func() bool {
 		s := a.Status()
 		return len(s.Announced) == 1 && s.Announced[0].Instance == label
 	}
 }
 
-// Promise: what is announced is found with all its data, renamed at once when it is, and gone after Close.
-func TestAnnouncedIsFoundAndTakenBack(t *testing.T) {
+// An announced service is found with all its data, follows updates and disappears after
+// Close.
+func TestAnnounceUpdateClose(t *testing.T) {
 	o := loopback(t)
 	s := Service{Type: ownType, Name: `Käthe's "Küche". 1`, ID: ownID("1111"), Port: 2451, TXT: []string{"v=1", `path=C:\x`, "empty"}}
 	a := announce(t, s, o)
-	eventually(t, a.Changes(), "announced", standsAs(a, s.Name))
+	eventually(t, a.Changes(), "announced", announcedAs(a, s.Name))
 
 	found, err := Find(t.Context(), ownType, 2*time.Second, o)
 	if err != nil || len(found) != 1 {
@@ -107,7 +109,7 @@ func TestAnnouncedIsFoundAndTakenBack(t *testing.T) {
 	}
 	got := found[0]
 	if age := time.Since(got.SeenAt); age < 0 || age > time.Minute {
-		t.Errorf("heard %v ago", age)
+		t.Errorf("SeenAt is %v ago, want within a minute", age)
 	}
 	got.SeenAt = time.Time{}
 	want := Found{
@@ -122,10 +124,10 @@ func TestAnnouncedIsFoundAndTakenBack(t *testing.T) {
 	eventually(t, b.Changes(), "browsed", func() bool { return cmp.Equal(instances(b), []string{s.Name}) })
 	s.Name = "Flur"
 	a.Update(s)
-	eventually(t, b.Changes(), "renamed, and the old name gone", func() bool { return cmp.Equal(instances(b), []string{"Flur"}) })
+	eventually(t, b.Changes(), "renamed", func() bool { return cmp.Equal(instances(b), []string{"Flur"}) })
 	s.Port = 2452
 	a.Update(s)
-	eventually(t, b.Changes(), "the new port", func() bool { return len(b.Found()) == 1 && b.Found()[0].Port == 2452 })
+	eventually(t, b.Changes(), "new port", func() bool { return len(b.Found()) == 1 && b.Found()[0].Port == 2452 })
 	if err := a.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -139,63 +141,63 @@ func TestAnnouncedIsFoundAndTakenBack(t *testing.T) {
 	}
 }
 
-// Promise: of two services with one name and different ids the later one takes another name, and both are found.
-func TestTakenName(t *testing.T) {
+// The later of two services with the same name is renamed, and both are found.
+func TestNameInUse(t *testing.T) {
 	o := loopback(t)
 	first := announce(t, Service{Type: ownType, Name: "Home", ID: ownID("bbbb"), Port: 1001}, o)
-	eventually(t, first.Changes(), "announced", standsAs(first, "Home"))
-	// The id is the lesser one: it still does not take a name that another has.
+	eventually(t, first.Changes(), "announced", announcedAs(first, "Home"))
+	// A lower ID does not win against an established name.
 	second := announce(t, Service{Type: ownType, Name: "Home", ID: ownID("aaaa"), Port: 1002}, o)
-	eventually(t, second.Changes(), "announced by another name", standsAs(second, "Home (2)"))
+	eventually(t, second.Changes(), "renamed", announcedAs(second, "Home (2)"))
 	b := browse(t, o)
 	eventually(t, b.Changes(), "both found", func() bool { return cmp.Equal(instances(b), []string{"Home", "Home (2)"}) })
-	if !standsAs(first, "Home")() {
-		t.Errorf("the first one lost its name: %+v", first.Status())
+	if !announcedAs(first, "Home")() {
+		t.Errorf("first service lost its name: %+v", first.Status())
 	}
 }
 
-// Promise: a name with a number stays a service's own over restarts, whoever has started first, until it gets another name.
-func TestNameIsKept(t *testing.T) {
+// Service.Instance preserves a numbered name across restarts, until Name changes.
+func TestInstanceNamePersists(t *testing.T) {
 	o := loopback(t)
 	s := Service{Type: ownType, Name: "Kept", ID: ownID("7777"), Port: 1001, Instance: "Kept (2)"}
 	a := announce(t, s, o)
-	eventually(t, a.Changes(), "announced by its name of before", standsAs(a, "Kept (2)"))
+	eventually(t, a.Changes(), "previous instance name", announcedAs(a, "Kept (2)"))
 	if got := a.Status().Announced[0].Name; got != s.Name {
-		t.Errorf("the name told is %q", got)
+		t.Errorf("Name = %q, want Kept", got)
 	}
 	other := announce(t, Service{Type: ownType, Name: "Kept", ID: ownID("6666"), Port: 1002}, o)
-	eventually(t, other.Changes(), "the other one has its own", standsAs(other, "Kept"))
+	eventually(t, other.Changes(), "unnumbered name", announcedAs(other, "Kept"))
 	s.Name = "New"
 	a.Update(s)
-	eventually(t, a.Changes(), "announced by its new name", standsAs(a, "New"))
+	eventually(t, a.Changes(), "new name", announcedAs(a, "New"))
 }
 
-// Promise: two that start at the same moment with the same name end up with different ones, whoever hears whom first.
-func TestSameNameAtTheSameTime(t *testing.T) {
+// Simultaneous probes for one name are resolved by ID.
+func TestSimultaneousProbes(t *testing.T) {
 	o := loopback(t)
 	first := announce(t, Service{Type: ownType, Name: "Twin", ID: ownID("cccc"), Port: 1001}, o)
 	second := announce(t, Service{Type: ownType, Name: "Twin", ID: ownID("dddd"), Port: 1002}, o)
-	eventually(t, second.Changes(), "one gives way", standsAs(second, "Twin (2)"))
-	eventually(t, first.Changes(), "the other stays", standsAs(first, "Twin"))
+	eventually(t, second.Changes(), "higher ID renamed", announcedAs(second, "Twin (2)"))
+	eventually(t, first.Changes(), "lower ID announced", announcedAs(first, "Twin"))
 	b := browse(t, o)
 	eventually(t, b.Changes(), "both found", func() bool { return cmp.Equal(instances(b), []string{"Twin", "Twin (2)"}) })
 }
 
-// Promise: the same service heard from elsewhere, as on a second card in one network, is not taken for another.
-func TestNeverRenamedForItself(t *testing.T) {
+// Records with the service's own ID, as from a second interface, are not a conflict.
+func TestNoConflictWithOwnID(t *testing.T) {
 	o := loopback(t)
 	s := Service{Type: ownType, Name: "Echo", ID: ownID("eeee"), Port: 1001}
 	first := announce(t, s, o)
-	eventually(t, first.Changes(), "announced", standsAs(first, "Echo"))
+	eventually(t, first.Changes(), "announced", announcedAs(first, "Echo"))
 	again := announce(t, s, o)
-	eventually(t, again.Changes(), "announced by its name", standsAs(again, "Echo"))
+	eventually(t, again.Changes(), "announced under the same name", announcedAs(again, "Echo"))
 }
 
-// Promise: a simple resolver, which knows nothing of multicast DNS but where to ask, gets an answer of its own.
-func TestSimpleResolver(t *testing.T) {
+// A legacy resolver gets a unicast reply.
+func TestLegacyResolver(t *testing.T) {
 	o := loopback(t)
 	a := announce(t, Service{Type: ownType, Name: "Simple", ID: ownID("9999"), Port: 1001}, o)
-	eventually(t, a.Changes(), "announced", standsAs(a, "Simple"))
+	eventually(t, a.Changes(), "announced", announcedAs(a, "Simple"))
 
 	lo, err := net.InterfaceByName(o.Interfaces[0])
 	if err != nil {
@@ -209,17 +211,17 @@ func TestSimpleResolver(t *testing.T) {
 	if err := ipv4.NewPacketConn(udp).SetMulticastInterface(lo); err != nil {
 		t.Fatal(err)
 	}
-	question, err := asked("hearth-"+ownID("9999")+".local.", dns.TypeA).Pack()
+	question, err := newQuery("hearth-"+ownID("9999")+".local.", dns.TypeA).Pack()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := udp.WriteTo(question, group4); err != nil {
 		t.Fatal(err)
 	}
-	if err := udp.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := udp.SetReadDeadline(time.Now().Add(testTimeout)); err != nil {
 		t.Fatal(err)
 	}
-	b := make([]byte, longestPacket)
+	b := make([]byte, maxPacketSize)
 	n, err := udp.Read(b)
 	if err != nil {
 		t.Fatal(err)
@@ -229,31 +231,31 @@ func TestSimpleResolver(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, ok := answer.Answer[0].(*dns.A); !ok || got.A.String() != "127.0.0.1" {
-		t.Errorf("got %v", answer)
+		t.Errorf("got %v, want A 127.0.0.1", answer)
 	}
 }
 
-// Promise: what cannot be announced is said in a sentence, and comes right with the next Update.
-func TestQuiet(t *testing.T) {
+// Status explains why nothing is announced, and a valid Update recovers.
+func TestStatusExplainsFailure(t *testing.T) {
 	o := loopback(t)
 	good := Service{Type: ownType, Name: "Quiet", ID: ownID("ffff"), Port: 1001}
 	bad := good
 	bad.Port = 0
 	a := announce(t, bad, o)
-	eventually(t, a.Changes(), "why", func() bool { return a.Status().Quiet == "0 is not a port." })
+	eventually(t, a.Changes(), "why", func() bool { return a.Status().Quiet == "Invalid port 0." })
 	a.Update(good)
-	eventually(t, a.Changes(), "announced", standsAs(a, "Quiet"))
+	eventually(t, a.Changes(), "announced", announcedAs(a, "Quiet"))
 	a.Update(bad)
-	eventually(t, a.Changes(), "why", func() bool { return a.Status().Quiet == "0 is not a port." })
+	eventually(t, a.Changes(), "why", func() bool { return a.Status().Quiet == "Invalid port 0." })
 
-	nowhere := Options{Interfaces: []string{"hearth-none"}}
-	n := announce(t, good, nowhere)
+	noNetwork := Options{Interfaces: []string{"hearth-none"}}
+	n := announce(t, good, noNetwork)
 	eventually(t, n.Changes(), "why", func() bool {
-		return n.Status().Quiet == "No network: none of the interfaces named (hearth-none) is up with an address."
+		return n.Status().Quiet == "No network: none of the selected interfaces (hearth-none) is up with an address."
 	})
 }
 
-// Promise: a first look that finds no network says so instead of finding nothing.
+// Without a network, Find returns an error rather than an empty result.
 func TestFindWithoutNetwork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, err := Find(t.Context(), ownType, time.Second, Options{Interfaces: []string{"hearth-none"}})
@@ -262,6 +264,6 @@ func TestFindWithoutNetwork(t *testing.T) {
 		}
 	})
 	if _, err := Browse(t.Context(), "efema", Options{}); err == nil {
-		t.Error("a type without a protocol was taken")
+		t.Error("Browse with an invalid type succeeded, want error")
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"go.uber.org/goleak"
 )
 
-// TestMain fails the tests if any goroutine outlives what started it. In a network namespace the test binary runs again as one of
-// the machines of the network tests.
+// TestMain checks for goroutine leaks. Network tests also re-execute the test binary as a
+// host in a namespace.
 func TestMain(m *testing.M) {
 	if os.Getenv(roleEnv) != "" {
-		os.Exit(play())
+		os.Exit(runRole())
 	}
-	// The tests mostly wait for machines of their own: more of them than processors at a time.
+	// These tests mostly wait, so run more of them in parallel than there are CPUs.
 	flag.Parse()
 	if err := flag.Set("test.parallel", "16"); err != nil {
 		panic(err)

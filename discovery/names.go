@@ -8,24 +8,26 @@ import (
 	"github.com/miekg/dns"
 )
 
-// longestLabel is what DNS allows one label (RFC 1035, section 2.3.4); an instance name is one label.
-const longestLabel = 63
+// maxLabelLen is the DNS label limit (RFC 1035, section 2.3.4). An instance name is one
+// label.
+const maxLabelLen = 63
 
-// hostPiece is how much of an id makes a host name: 32 bits of a hash, which no two machines of a home share.
-const hostPiece = 8
+// hostIDLen is the number of ID characters in a host name. 32 bits of a hash are enough
+// for a home network.
+const hostIDLen = 8
 
-// HostName returns the name under which the host of a service with an id is announced, without the final dot; empty if
-// the id is too short to be unique.
+// HostName returns the announced host name for a service ID, without the trailing dot. It
+// returns "" if id is too short to be unique.
 func HostName(id string) string {
-	letters := notLetters.ReplaceAllString(strings.ToLower(id), "")
-	if len(letters) < hostPiece {
+	letters := nonAlphanumeric.ReplaceAllString(strings.ToLower(id), "")
+	if len(letters) < hostIDLen {
 		return ""
 	}
-	return "hearth-" + letters[:hostPiece] + ".local"
+	return "hearth-" + letters[:hostIDLen] + ".local"
 }
 
-// instanceName joins a name for people and a type into a full name, spelled as the dns package spells names that it reads
-// (dots, blanks and bytes beyond ASCII escaped), so that both can be compared. The label must not be longer than longestLabel.
+// instanceName joins a label of at most maxLabelLen bytes and a service type. The result
+// is escaped like names parsed by package dns, so that they can be compared.
 func instanceName(label, typ string) string {
 	wire := append([]byte{byte(len(label))}, label...)
 	for _, part := range dns.SplitDomainName(typ) {
@@ -36,17 +38,18 @@ func instanceName(label, typ string) string {
 	return name
 }
 
-// instanceLabel is the name for people in a full instance name of that type; not ok if the name is not one.
+// instanceLabel extracts the display name from name. ok is false if name is not an
+// instance of typ.
 func instanceLabel(name, typ string) (label string, ok bool) {
 	end, last := dns.NextLabel(name, 0)
 	if last || !strings.EqualFold(name[end:], typ) {
 		return "", false
 	}
-	label = clean(unescape(name[:end-1]), longestLabel)
+	label = sanitize(unescape(name[:end-1]), maxLabelLen)
 	return label, label != ""
 }
 
-// unescape takes back the escapes \X and \DDD of the dns package's text form (RFC 1035, section 5.1).
+// unescape decodes \X and \DDD escapes (RFC 1035, section 5.1).
 func unescape(s string) string {
 	if !strings.Contains(s, `\`) {
 		return s
@@ -69,8 +72,8 @@ func unescape(s string) string {
 
 func isDigit(b byte) bool { return '0' <= b && b <= '9' }
 
-// clean makes a name safe to show: valid UTF-8, nothing that does not print, no blanks around it, at most so many bytes.
-func clean(s string, most int) string {
+// sanitize returns s as trimmed, printable UTF-8 of at most limit bytes.
+func sanitize(s string, limit int) string {
 	s = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return -1
@@ -78,21 +81,21 @@ func clean(s string, most int) string {
 		return r
 	}, strings.ToValidUTF8(s, ""))
 	s = strings.TrimSpace(s)
-	for len(s) > most {
+	for len(s) > limit {
 		_, last := utf8.DecodeLastRuneInString(s)
 		s = s[:len(s)-last]
 	}
 	return strings.TrimSpace(s)
 }
 
-// pairs reads the strings of a TXT record (RFC 6763, section 6.4), still escaped by the dns package.
-func pairs(txt []string) map[string]string {
-	const most = 64 // nobody announces more; a bound against those who would
+// parseTXT parses the escaped strings of a TXT record (RFC 6763, section 6.4).
+func parseTXT(txt []string) map[string]string {
+	const limit = 64 // bounds hostile input
 	m := make(map[string]string)
 	for _, s := range txt {
 		key, value, _ := strings.Cut(unescape(s), "=")
-		key = strings.ToLower(clean(key, longestLabel))
-		if _, twice := m[key]; key == "" || twice || len(m) == most {
+		key = strings.ToLower(sanitize(key, maxLabelLen))
+		if _, duplicate := m[key]; key == "" || duplicate || len(m) == limit {
 			continue
 		}
 		m[key] = strings.ToValidUTF8(value, "")

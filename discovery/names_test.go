@@ -11,19 +11,19 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Promise: any name for people survives the way through a message: no escapes are ever shown.
+// Any display name survives encoding without visible escapes.
 func TestInstanceNameRoundTrip(t *testing.T) {
 	const typ = testType + "." + domain
 	rapid.Check(t, func(t *rapid.T) {
-		label := clean(rapid.String().Draw(t, "label"), longestLabel)
+		label := sanitize(rapid.String().Draw(t, "label"), maxLabelLen)
 		if label == "" {
-			t.Skip("nothing to name")
+			t.Skip("empty label")
 		}
 		name := instanceName(label, typ)
 		sent := &dns.Msg{Answer: []dns.RR{&dns.PTR{Hdr: dns.RR_Header{Name: typ, Rrtype: dns.TypePTR, Class: dns.ClassINET}, Ptr: name}}}
-		got := overTheWire(t, sent).Answer[0].(*dns.PTR).Ptr
+		got := roundTrip(t, sent).Answer[0].(*dns.PTR).Ptr
 		if got != name {
-			t.Fatalf("sent %q, arrived %q", name, got)
+			t.Fatalf("sent %q, received %q", name, got)
 		}
 		if back, ok := instanceLabel(got, typ); !ok || back != label {
 			t.Fatalf("%q became %q (%v)", label, back, ok)
@@ -31,20 +31,19 @@ func TestInstanceNameRoundTrip(t *testing.T) {
 	})
 }
 
-// Promise: TXT pairs arrive as they were given, whatever text is in them.
-func TestPairsRoundTrip(t *testing.T) {
+func TestTXTRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key := rapid.StringMatching(`[a-z]{1,9}`).Draw(t, "key")
 		value := rapid.StringN(0, 50, 200).Draw(t, "value")
-		txt := &dns.TXT{Hdr: dns.RR_Header{Name: domain, Rrtype: dns.TypeTXT, Class: dns.ClassINET}, Txt: escaped([]string{key + "=" + value})}
-		got := pairs(overTheWire(t, &dns.Msg{Answer: []dns.RR{txt}}).Answer[0].(*dns.TXT).Txt)
+		txt := &dns.TXT{Hdr: dns.RR_Header{Name: domain, Rrtype: dns.TypeTXT, Class: dns.ClassINET}, Txt: escapeTXT([]string{key + "=" + value})}
+		got := parseTXT(roundTrip(t, &dns.Msg{Answer: []dns.RR{txt}}).Answer[0].(*dns.TXT).Txt)
 		if d := cmp.Diff(map[string]string{key: strings.ToValidUTF8(value, "")}, got); d != "" {
 			t.Fatal(d)
 		}
 	})
 }
 
-func overTheWire(t interface{ Fatal(...any) }, m *dns.Msg) *dns.Msg {
+func roundTrip(t interface{ Fatal(...any) }, m *dns.Msg) *dns.Msg {
 	b, err := m.Pack()
 	if err != nil {
 		t.Fatal(err)
@@ -56,18 +55,18 @@ func overTheWire(t interface{ Fatal(...any) }, m *dns.Msg) *dns.Msg {
 	return got
 }
 
-// Promise: a name from the network is safe to show and fits into what DNS allows.
-func TestClean(t *testing.T) {
+// sanitize returns a printable, valid label and is idempotent.
+func TestSanitize(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := string(rapid.SliceOf(rapid.Byte()).Draw(t, "bytes"))
-		got := clean(s, longestLabel)
-		if !utf8.ValidString(got) || len(got) > longestLabel || strings.ContainsFunc(got, unicode.IsControl) || got != clean(got, longestLabel) {
+		got := sanitize(s, maxLabelLen)
+		if !utf8.ValidString(got) || len(got) > maxLabelLen || strings.ContainsFunc(got, unicode.IsControl) || got != sanitize(got, maxLabelLen) {
 			t.Fatalf("%q became %q", s, got)
 		}
 	})
 }
 
-// Promise: only names of one label before the type are instances of it.
+// An instance name is exactly one label followed by the type.
 func TestInstanceLabel(t *testing.T) {
 	const typ = "_efema._tcp.local."
 	for name, want := range map[string]string{

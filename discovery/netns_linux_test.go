@@ -16,23 +16,23 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// card is the real interface, as far as anybody can tell, of each machine.
-const card = "hearth0"
+// nic is the interface name on each host. It does not match any virtual prefix.
+const nic = "hearth0"
 
-// A lan is three machines on one network: network namespaces, each with a cable to a switch that is a namespace with a bridge. The
-// addresses of a machine end in its number; home is 1, attic 2, guest 3.
+// A lan is three network namespaces connected by veth pairs to a bridge in a fourth, the
+// hub. Addresses end in 1 for home, 2 for attic and 3 for guest.
 type lan struct {
 	hub                string
 	home, attic, guest string
-	homeSocket         string // the switch's end of the cable of home
+	homePort           string // bridge port of home
 }
 
 var lans atomic.Int64
 
 func newLAN(t *testing.T) lan {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("network namespaces need root")
+	if testing.Short() || os.Geteuid() != 0 {
+		t.Skip("network namespaces need root and no -short")
 	}
 	if _, err := exec.LookPath("ip"); err != nil {
 		t.Skip("network namespaces need iproute2: ", err)
@@ -40,26 +40,26 @@ func newLAN(t *testing.T) lan {
 	n := lans.Add(1)
 	name := func(what string) string { return fmt.Sprintf("hearth-%s-%d-%d", what, os.Getpid(), n) }
 	l := lan{hub: name("hub"), home: name("home"), attic: name("attic"), guest: name("guest")}
-	newMachine(t, l.hub)
+	newNamespace(t, l.hub)
 	ip(t, "-n", l.hub, "link", "add", "switch", "type", "bridge", "mcast_snooping", "0")
 	ip(t, "-n", l.hub, "link", "set", "switch", "up")
-	for i, machine := range []string{l.home, l.attic, l.guest} {
-		newMachine(t, machine)
-		if socket := l.connect(t, machine, card); machine == l.home {
-			l.homeSocket = socket
+	for i, ns := range []string{l.home, l.attic, l.guest} {
+		newNamespace(t, ns)
+		if bridgePort := l.connect(t, ns, nic); ns == l.home {
+			l.homePort = bridgePort
 		}
-		ip(t, "-n", machine, "address", "add", fmt.Sprintf("10.77.0.%d/24", i+1), "dev", card)
-		ip(t, "-n", machine, "address", "add", fmt.Sprintf("fd77::%d/64", i+1), "dev", card, "nodad")
-		ip(t, "-n", machine, "link", "set", card, "up")
+		ip(t, "-n", ns, "address", "add", fmt.Sprintf("10.77.0.%d/24", i+1), "dev", nic)
+		ip(t, "-n", ns, "address", "add", fmt.Sprintf("fd77::%d/64", i+1), "dev", nic, "nodad")
+		ip(t, "-n", ns, "link", "set", nic, "up")
 	}
 	return l
 }
 
-// newMachine makes a machine without a network.
-func newMachine(t *testing.T, name string) {
+// newNamespace creates a network namespace with only a loopback interface.
+func newNamespace(t *testing.T, name string) {
 	t.Helper()
 	if out, err := exec.Command("ip", "netns", "add", name).CombinedOutput(); strings.Contains(string(out), "not permitted") {
-		t.Skip("this root may not make network namespaces, as in most containers")
+		t.Skip("not permitted to create network namespaces (typical in containers)")
 	} else if err != nil {
 		t.Fatalf("ip netns add: %v: %s", err, out)
 	}
@@ -67,15 +67,16 @@ func newMachine(t *testing.T, name string) {
 	ip(t, "-n", name, "link", "set", "lo", "up")
 }
 
-var sockets atomic.Int64 // of all switches
+var bridgePorts atomic.Int64 // makes bridge port names unique
 
-// connect gives a machine a card with a cable to the switch, and returns the name of the switch's end.
-func (l lan) connect(t *testing.T, machine, card string) (socket string) {
+// connect adds an interface to a namespace, attaches it to the bridge and returns the
+// bridge port.
+func (l lan) connect(t *testing.T, ns, name string) (bridgePort string) {
 	t.Helper()
-	socket = fmt.Sprintf("socket%d", sockets.Add(1))
-	ip(t, "link", "add", socket, "netns", l.hub, "type", "veth", "peer", "name", card, "netns", machine)
-	ip(t, "-n", l.hub, "link", "set", socket, "master", "switch", "up")
-	return socket
+	bridgePort = fmt.Sprintf("socket%d", bridgePorts.Add(1))
+	ip(t, "link", "add", bridgePort, "netns", l.hub, "type", "veth", "peer", "name", name, "netns", ns)
+	ip(t, "-n", l.hub, "link", "set", bridgePort, "master", "switch", "up")
+	return bridgePort
 }
 
 func ip(t *testing.T, args ...string) {
@@ -85,8 +86,8 @@ func ip(t *testing.T, args ...string) {
 	}
 }
 
-// A machine is a program that runs in a namespace and prints what it knows.
-type machine struct {
+// A process runs in a namespace and prints its view of the network as JSON lines.
+type process struct {
 	cmd     *exec.Cmd
 	in      io.WriteCloser
 	changes chan struct{}
@@ -94,91 +95,92 @@ type machine struct {
 	killed  atomic.Bool
 
 	mu    sync.Mutex
-	known []sighting
+	known []serviceView
 }
 
-// start runs a program until the end of the test or its stop: its input is closed, and it has to end well by itself.
-func start(t *testing.T, ns string, env []string, command ...string) *machine {
+// start runs a command until stop is called or the test ends. The command must exit
+// cleanly when its stdin is closed.
+func start(t *testing.T, ns string, env []string, command ...string) *process {
 	t.Helper()
-	m := &machine{changes: make(chan struct{}, 1)}
-	m.cmd = exec.Command("ip", append([]string{"netns", "exec", ns}, command...)...)
-	m.cmd.Env = append(append(os.Environ(), "GORACE=atexit_sleep_ms=0"), env...) // else each end takes a second
-	m.cmd.Stderr = t.Output()
-	m.cmd.WaitDelay = time.Second // should something that it started outlive it
+	p := &process{changes: make(chan struct{}, 1)}
+	p.cmd = exec.Command("ip", append([]string{"netns", "exec", ns}, command...)...)
+	p.cmd.Env = append(append(os.Environ(), "GORACE=atexit_sleep_ms=0"), env...) // the default adds a second to each exit
+	p.cmd.Stderr = t.Output()
+	p.cmd.WaitDelay = time.Second // in case a child outlives the process
 	var err error
-	if m.in, err = m.cmd.StdinPipe(); err != nil {
+	if p.in, err = p.cmd.StdinPipe(); err != nil {
 		t.Fatal(err)
 	}
-	out, err := m.cmd.StdoutPipe()
+	out, err := p.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := m.cmd.Start(); err != nil {
+	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	read := make(chan struct{})
 	go func() {
 		defer close(read)
 		for lines := bufio.NewScanner(out); lines.Scan(); {
-			var known []sighting
+			var known []serviceView
 			if err := json.Unmarshal(lines.Bytes(), &known); err != nil {
 				t.Errorf("%s: %v", lines.Text(), err)
 			}
-			m.mu.Lock()
-			m.known = known
-			m.mu.Unlock()
-			pulse(m.changes)
+			p.mu.Lock()
+			p.known = known
+			p.mu.Unlock()
+			notify(p.changes)
 		}
 	}()
-	m.stop = sync.OnceFunc(func() {
-		m.in.Close()
-		kill := time.AfterFunc(patience, func() { m.cmd.Process.Kill() })
+	p.stop = sync.OnceFunc(func() {
+		p.in.Close()
+		kill := time.AfterFunc(testTimeout, func() { p.cmd.Process.Kill() })
 		defer kill.Stop()
 		<-read
-		if err := m.cmd.Wait(); err != nil && !m.killed.Load() {
+		if err := p.cmd.Wait(); err != nil && !p.killed.Load() {
 			t.Errorf("%s: %v", strings.Join(command, " "), err)
 		}
 	})
-	t.Cleanup(m.stop)
-	return m
+	t.Cleanup(p.stop)
+	return p
 }
 
-// kill ends the machine like a power cut: nothing of it is said any more.
-func (m *machine) kill() {
-	m.killed.Store(true)
-	_ = m.cmd.Process.Kill() // it may have ended by itself
-	m.stop()
+// kill simulates a crash: no goodbye is sent.
+func (p *process) kill() {
+	p.killed.Store(true)
+	_ = p.cmd.Process.Kill() // it may already have exited
+	p.stop()
 }
 
-func (m *machine) sees() []sighting {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.known
+func (p *process) view() []serviceView {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.known
 }
 
-// say gives an announcer its service.
-func (m *machine) say(t *testing.T, s Service) {
+// update sends a service definition to an announcer.
+func (p *process) update(t *testing.T, s Service) {
 	t.Helper()
-	if err := json.NewEncoder(m.in).Encode(s); err != nil {
+	if err := json.NewEncoder(p.in).Encode(s); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// waits until the machine knows just that.
-func (m *machine) waits(t *testing.T, what string, want ...sighting) {
+// waitFor waits until the process reports exactly want.
+func (p *process) waitFor(t *testing.T, what string, want ...serviceView) {
 	t.Helper()
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("%s: last seen %+v", what, m.sees())
+			t.Logf("%s: last seen %+v", what, p.view())
 		}
 	})
 	since := time.Now()
-	eventually(t, m.changes, what, func() bool { return cmp.Equal(want, m.sees()) || len(want)+len(m.sees()) == 0 })
+	eventually(t, p.changes, what, func() bool { return cmp.Equal(want, p.view()) || len(want)+len(p.view()) == 0 })
 	t.Logf("%s after %v", what, time.Since(since).Round(time.Millisecond))
 }
 
-// role runs the test binary as something on a machine.
-func role(t *testing.T, ns, what string, o Options) *machine {
+// startRole runs the test binary in ns with the given role; see runRole.
+func startRole(t *testing.T, ns, what string, o Options) *process {
 	t.Helper()
 	options, err := json.Marshal(o)
 	if err != nil {
@@ -187,14 +189,14 @@ func role(t *testing.T, ns, what string, o Options) *machine {
 	return start(t, ns, []string{roleEnv + "=" + what, optionsEnv + "=" + string(options)}, os.Args[0])
 }
 
-func announcer(t *testing.T, ns string, s Service, o Options) *machine {
+func startAnnouncer(t *testing.T, ns string, s Service, o Options) *process {
 	t.Helper()
-	m := role(t, ns, "announce", o)
-	m.say(t, s)
-	return m
+	p := startRole(t, ns, "announce", o)
+	p.update(t, s)
+	return p
 }
 
-func browser(t *testing.T, ns string) *machine {
+func startBrowser(t *testing.T, ns string) *process {
 	t.Helper()
-	return role(t, ns, "browse", Options{})
+	return startRole(t, ns, "browse", Options{})
 }

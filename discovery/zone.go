@@ -13,151 +13,154 @@ import (
 )
 
 const (
-	// domain is where multicast DNS names live.
+	// domain is the mDNS domain.
 	domain = "local."
-	// everyType is the name under which all types of services are listed (RFC 6763, section 9).
-	everyType = "_services._dns-sd._udp." + domain
-	// hostTTL, in seconds, is for records that name a host or an address, otherTTL for the others (RFC 6762, section 10).
+	// enumerationName lists all service types (RFC 6763, section 9).
+	enumerationName = "_services._dns-sd._udp." + domain
+	// hostTTL applies to records that contain a host name or address, otherTTL to the
+	// rest. Both are in seconds (RFC 6762, section 10).
 	hostTTL, otherTTL = 120, 4500
-	// legacyTTL is the most that a simple resolver may be told (RFC 6762, section 6.7).
+	// legacyTTL is the maximum TTL in legacy unicast responses (RFC 6762, section 6.7).
 	legacyTTL = 10
-	// flush marks, in the class, records that replace all earlier ones of that name and type (RFC 6762, section 10.2).
-	flush = 1 << 15
-	// mostText keeps a whole announcement in one packet of 1,500 bytes.
-	mostText = 900
+	// cacheFlush is the class bit that marks a record as replacing earlier ones (RFC
+	// 6762, section 10.2).
+	cacheFlush = 1 << 15
+	// maxTXTSize keeps an announcement within a 1,500-byte packet.
+	maxTXTSize = 900
 )
 
-// kinds is a set of records of a service.
-type kinds uint8
+// recordSet is a bit set of a service's records.
+type recordSet uint8
 
 const (
-	kindType  kinds = 1 << iota // everyType → the type
-	kindName                    // the type → the instance
-	kindWhere                   // the instance's SRV
-	kindText                    // the instance's TXT
-	kindHost                    // the host's addresses
+	kindType recordSet = 1 << iota // PTR from enumerationName to the type
+	kindPTR                        // PTR from the type to the instance
+	kindSRV
+	kindTXT
+	kindHost // A, AAAA and NSEC
 
-	nothing    kinds = 0
-	ours             = kindName | kindWhere | kindText | kindHost // what a goodbye takes back; the type may have others
-	everything       = kindType | ours
+	noRecords  recordSet = 0
+	ownRecords           = kindPTR | kindSRV | kindTXT | kindHost // withdrawn by a goodbye; the type is shared with other services
+	allRecords           = kindType | ownRecords
 )
 
-// A zone is the names and the data of one announced service. A link's addresses complete it.
+// A zone generates the DNS records of one service. Addresses are supplied per interface.
 type zone struct {
 	id, label           string
-	typ, instance, host string // full names, spelled as the dns package reads them
+	typ, instance, host string // fully qualified and escaped as by package dns
 	port                uint16
 	txt                 []string
-	at                  netip.Addr   // as in Service
-	instead             []netip.Addr // of the links' own addresses
+	listenAddr          netip.Addr   // Service.At
+	overrideAddrs       []netip.Addr // Service.Addresses
 }
 
-// addresses are what the zone says of its host on a link. Where there is none the service is not there.
-func (z *zone) addresses(l link) []netip.Addr {
-	if len(z.instead) > 0 {
-		return z.instead
+// addresses returns the addresses to announce on an interface. If there are none, the
+// service is not announced there.
+func (z *zone) addresses(ifc iface) []netip.Addr {
+	if len(z.overrideAddrs) > 0 {
+		return z.overrideAddrs
 	}
-	return l.addresses(z.listens)
+	return ifc.addresses(z.listens)
 }
 
-// listens tells whether the service is there at an address of this machine.
+// listens reports whether the service accepts connections on local address a.
 func (z *zone) listens(a netip.Addr) bool {
 	switch {
-	case !z.at.IsValid() || z.at == netip.IPv6Unspecified():
+	case !z.listenAddr.IsValid() || z.listenAddr == netip.IPv6Unspecified():
 		return true
-	case z.at == netip.IPv4Unspecified():
+	case z.listenAddr == netip.IPv4Unspecified():
 		return a.Is4()
 	default:
-		return a == z.at.WithZone("")
+		return a == z.listenAddr.WithZone("")
 	}
 }
 
 var (
-	typeForm   = regexp.MustCompile(`^_[A-Za-z0-9](?:-?[A-Za-z0-9])*\._(?:tcp|udp)$`)
-	notLetters = regexp.MustCompile(`[^a-z0-9]`)
+	typePattern     = regexp.MustCompile(`^_[A-Za-z0-9](?:-?[A-Za-z0-9])*\._(?:tcp|udp)$`)
+	nonAlphanumeric = regexp.MustCompile(`[^a-z0-9]`)
 )
 
-// checkType refuses what is not a type of service (RFC 6335, section 5.1, and RFC 6763, section 7).
+// checkType validates a service type (RFC 6335, section 5.1; RFC 6763, section 7).
 func checkType(typ string) error {
 	const longest = len("_") + 15 + len("._tcp")
-	if len(typ) > longest || !typeForm.MatchString(typ) {
-		return fmt.Errorf("%q is not a type of service like _name._tcp", typ)
+	if len(typ) > longest || !typePattern.MatchString(typ) {
+		return fmt.Errorf("invalid service type %q: use the form _name._tcp", typ)
 	}
 	return nil
 }
 
-// mostNumbered is how many names with a number are tried. With the plain one and the last one all are tried in fewer than fifteen
-// conflicts, after which each would have to wait (RFC 6762, section 8.1).
-const mostNumbered = 12
+// maxNumbered is the number of numbered labels to try. It keeps the total below 15
+// conflicts, after which probing would have to slow down (RFC 6762, section 8.1).
+const maxNumbered = 12
 
-// labels are the names to try, in this order, while others hold them: numbered as RFC 6762, section 9, has it, and at last one that
-// is nobody else's by chance.
+// labels returns the instance names to try, in order: the plain name, numbered names (RFC
+// 6762, section 9), and finally one that contains the ID.
 func (s Service) labels() []string {
-	all := []string{clean(s.Name, longestLabel)}
-	with := func(what string) {
-		suffix := " (" + what + ")"
-		all = append(all, clean(s.Name, longestLabel-len(suffix))+suffix)
+	all := []string{sanitize(s.Name, maxLabelLen)}
+	addSuffix := func(tag string) {
+		suffix := " (" + tag + ")"
+		all = append(all, sanitize(s.Name, maxLabelLen-len(suffix))+suffix)
 	}
-	for n := range mostNumbered {
-		with(strconv.Itoa(n + 2))
+	for n := range maxNumbered {
+		addSuffix(strconv.Itoa(n + 2))
 	}
-	id := notLetters.ReplaceAllString(strings.ToLower(s.ID), "")
-	with(id[:min(16, len(id))])
+	id := nonAlphanumeric.ReplaceAllString(strings.ToLower(s.ID), "")
+	addSuffix(id[:min(16, len(id))])
 	return all
 }
 
-// first is which of the labels to begin with.
-func (s Service) first() int { return max(0, slices.Index(s.labels(), s.Instance)) }
+// firstLabel returns the index of the label to try first.
+func (s Service) firstLabel() int { return max(0, slices.Index(s.labels(), s.Instance)) }
 
-// zone checks the service and gives it the n-th of its labels.
+// zone validates s and returns its zone, using label n.
 func (s Service) zone(n int) (*zone, error) {
 	if err := checkType(s.Type); err != nil {
 		return nil, err
 	}
 	host := HostName(s.ID)
 	switch {
-	case clean(s.Name, longestLabel) == "":
-		return nil, errors.New("a service without a name cannot be announced")
+	case sanitize(s.Name, maxLabelLen) == "":
+		return nil, errors.New("service name is empty")
 	case host == "":
-		return nil, fmt.Errorf("the id %q is too short to be unique", s.ID)
+		return nil, fmt.Errorf("service ID %q is too short to be unique", s.ID)
 	case s.Port < 1 || s.Port > 65535:
-		return nil, fmt.Errorf("%d is not a port", s.Port)
+		return nil, fmt.Errorf("invalid port %d", s.Port)
 	}
 	z := &zone{
-		id:    s.ID,
-		label: s.labels()[n],
-		typ:   strings.ToLower(s.Type) + "." + domain,
-		host:  host + ".",
-		port:  uint16(s.Port),
-		at:    s.At.Unmap(),
+		id:         s.ID,
+		label:      s.labels()[n],
+		typ:        strings.ToLower(s.Type) + "." + domain,
+		host:       host + ".",
+		port:       uint16(s.Port),
+		listenAddr: s.At.Unmap(),
 	}
 	for _, a := range s.Addresses {
 		if a = a.Unmap().WithZone(""); !a.IsValid() || a.IsUnspecified() || a.IsMulticast() {
-			return nil, fmt.Errorf("%v is not an address of a host", a)
+			return nil, fmt.Errorf("invalid host address %v", a)
 		}
-		if !slices.Contains(z.instead, a) {
-			z.instead = append(z.instead, a)
+		if !slices.Contains(z.overrideAddrs, a) {
+			z.overrideAddrs = append(z.overrideAddrs, a)
 		}
 	}
-	if len(z.instead) > mostAddresses {
-		return nil, fmt.Errorf("more than %d addresses cannot be announced", mostAddresses)
+	if len(z.overrideAddrs) > maxAddresses {
+		return nil, fmt.Errorf("cannot announce more than %d addresses", maxAddresses)
 	}
 	z.instance = instanceName(z.label, z.typ)
 	text, size := s.TXT, 0
-	if pairs(escaped(text))["id"] != s.ID {
+	if parseTXT(escapeTXT(text))["id"] != s.ID {
 		text = append([]string{"id=" + s.ID}, text...)
 	}
 	for _, pair := range text {
-		if size += len(pair) + 1; len(pair) > 255 || size > mostText {
-			return nil, errors.New("the description is too long to be announced")
+		if size += len(pair) + 1; len(pair) > 255 || size > maxTXTSize {
+			return nil, errors.New("TXT record is too long to announce")
 		}
 	}
-	z.txt = escaped(text)
+	z.txt = escapeTXT(text)
 	return z, nil
 }
 
-// escaped spells strings as the dns package takes them.
-func escaped(txt []string) []string {
+// escapeTXT escapes backslashes for package dns.
+func escapeTXT(txt []string) []string {
 	out := make([]string, len(txt))
 	for i, s := range txt {
 		out[i] = strings.ReplaceAll(s, `\`, `\\`)
@@ -165,23 +168,24 @@ func escaped(txt []string) []string {
 	return out
 }
 
-// records are those of one kind, with full lifetimes.
-func (z *zone) records(k kinds, addresses []netip.Addr) []dns.RR {
+// records returns the records of one kind with their full TTLs.
+func (z *zone) records(k recordSet, addresses []netip.Addr) []dns.RR {
 	head := func(name string, typ uint16, class uint16, ttl uint32) dns.RR_Header {
 		return dns.RR_Header{Name: name, Rrtype: typ, Class: class, Ttl: ttl}
 	}
-	const shared, unique = dns.ClassINET, dns.ClassINET | flush
+	const shared, unique = dns.ClassINET, dns.ClassINET | cacheFlush
 	switch k {
 	case kindType:
-		return []dns.RR{&dns.PTR{Hdr: head(everyType, dns.TypePTR, shared, otherTTL), Ptr: z.typ}}
-	case kindName:
+		return []dns.RR{&dns.PTR{Hdr: head(enumerationName, dns.TypePTR, shared, otherTTL), Ptr: z.typ}}
+	case kindPTR:
 		return []dns.RR{&dns.PTR{Hdr: head(z.typ, dns.TypePTR, shared, otherTTL), Ptr: z.instance}}
-	case kindWhere:
+	case kindSRV:
 		return []dns.RR{&dns.SRV{Hdr: head(z.instance, dns.TypeSRV, unique, hostTTL), Port: z.port, Target: z.host}}
-	case kindText:
+	case kindTXT:
 		return []dns.RR{&dns.TXT{Hdr: head(z.instance, dns.TypeTXT, unique, otherTTL), Txt: z.txt}}
 	}
-	// NSEC says which types there are, so that nobody waits for the others (RFC 6762, section 6.1).
+	// NSEC lists the existing types so that resolvers do not wait for others (RFC 6762,
+	// section 6.1).
 	nsec := &dns.NSEC{Hdr: head(z.host, dns.TypeNSEC, unique, hostTTL), NextDomain: z.host}
 	var all []dns.RR
 	for _, a := range addresses {
@@ -198,7 +202,7 @@ func (z *zone) records(k kinds, addresses []netip.Addr) []dns.RR {
 	return append(all, nsec)
 }
 
-func (z *zone) collect(want kinds, addresses []netip.Addr) (all []dns.RR) {
+func (z *zone) collect(want recordSet, addresses []netip.Addr) (all []dns.RR) {
 	for k := kindType; k <= kindHost; k <<= 1 {
 		if want&k != 0 {
 			all = append(all, z.records(k, addresses)...)
@@ -207,13 +211,14 @@ func (z *zone) collect(want kinds, addresses []netip.Addr) (all []dns.RR) {
 	return all
 }
 
-// response answers with the kinds wanted, and adds what a reader would ask for next (RFC 6763, section 12).
-func (z *zone) response(want kinds, addresses []netip.Addr) *dns.Msg {
-	var next kinds
-	if want&kindName != 0 {
-		next |= kindWhere | kindText | kindHost
+// response builds a response with the wanted records and the recommended additional ones
+// (RFC 6763, section 12).
+func (z *zone) response(want recordSet, addresses []netip.Addr) *dns.Msg {
+	var next recordSet
+	if want&kindPTR != 0 {
+		next |= kindSRV | kindTXT | kindHost
 	}
-	if want&kindWhere != 0 {
+	if want&kindSRV != 0 {
 		next |= kindHost
 	}
 	m := new(dns.Msg)
@@ -223,22 +228,22 @@ func (z *zone) response(want kinds, addresses []netip.Addr) *dns.Msg {
 	return m
 }
 
-// legacy makes a response into one for a simple resolver that asked from a port of its own (RFC 6762, section 6.7).
+// legacy converts m to a legacy unicast response (RFC 6762, section 6.7).
 func legacy(m, question *dns.Msg) *dns.Msg {
 	m.Id, m.Question = question.Id, question.Question
 	for _, rr := range slices.Concat(m.Answer, m.Extra) {
 		h := rr.Header()
-		h.Class &^= flush
+		h.Class &^= cacheFlush
 		h.Ttl = min(h.Ttl, legacyTTL)
 	}
 	return m
 }
 
-// goodbye takes records back (RFC 6762, section 10.1).
-func (z *zone) goodbye(what kinds, addresses []netip.Addr) *dns.Msg {
+// goodbye builds a message that withdraws records (RFC 6762, section 10.1).
+func (z *zone) goodbye(set recordSet, addresses []netip.Addr) *dns.Msg {
 	m := new(dns.Msg)
 	m.Response, m.Authoritative = true, true
-	for _, rr := range z.collect(what, addresses) {
+	for _, rr := range z.collect(set, addresses) {
 		if _, ok := rr.(*dns.NSEC); !ok {
 			rr.Header().Ttl = 0
 			m.Answer = append(m.Answer, rr)
@@ -247,45 +252,47 @@ func (z *zone) goodbye(what kinds, addresses []netip.Addr) *dns.Msg {
 	return m
 }
 
-// probe asks whether anybody has the instance's or the host's name, and says what it is wanted for (RFC 6762, section 8.1).
+// probe builds a probe for the instance and host names, with the proposed records (RFC
+// 6762, section 8.1).
 func (z *zone) probe(addresses []netip.Addr) *dns.Msg {
 	m := new(dns.Msg)
 	m.Question = []dns.Question{
 		{Name: z.instance, Qtype: dns.TypeANY, Qclass: dns.ClassINET},
 		{Name: z.host, Qtype: dns.TypeANY, Qclass: dns.ClassINET},
 	}
-	for _, rr := range z.collect(kindWhere|kindText|kindHost, addresses) {
+	for _, rr := range z.collect(kindSRV|kindTXT|kindHost, addresses) {
 		if _, ok := rr.(*dns.NSEC); !ok {
-			rr.Header().Class &^= flush
+			rr.Header().Class &^= cacheFlush
 			m.Ns = append(m.Ns, rr)
 		}
 	}
 	return m
 }
 
-// wanted is what a query asks of this zone and does not know yet (RFC 6762, section 7.1).
-func (z *zone) wanted(q *dns.Msg, addresses []netip.Addr) (want kinds) {
+// wanted returns the records that q requests, minus its known answers (RFC 6762, section
+// 7.1).
+func (z *zone) wanted(q *dns.Msg, addresses []netip.Addr) (want recordSet) {
 	for _, question := range q.Question {
-		if class := question.Qclass &^ flush; class != dns.ClassINET && class != dns.ClassANY {
+		if class := question.Qclass &^ cacheFlush; class != dns.ClassINET && class != dns.ClassANY {
 			continue
 		}
 		is := func(name string, types ...uint16) bool {
 			return strings.EqualFold(question.Name, name) &&
 				(question.Qtype == dns.TypeANY || len(types) == 0 || slices.Contains(types, question.Qtype))
 		}
-		if is(everyType, dns.TypePTR) {
+		if is(enumerationName, dns.TypePTR) {
 			want |= kindType
 		}
 		if is(z.typ, dns.TypePTR) {
-			want |= kindName
+			want |= kindPTR
 		}
 		if is(z.instance, dns.TypeSRV) {
-			want |= kindWhere
+			want |= kindSRV
 		}
 		if is(z.instance, dns.TypeTXT) {
-			want |= kindText
+			want |= kindTXT
 		}
-		if is(z.host) { // whatever the type: NSEC answers for those that there are not
+		if is(z.host) { // any type: NSEC covers those that do not exist
 			want |= kindHost
 		}
 	}
@@ -293,7 +300,7 @@ func (z *zone) wanted(q *dns.Msg, addresses []netip.Addr) (want kinds) {
 		return want
 	}
 	for k := kindType; k <= kindHost; k <<= 1 {
-		unknown := func(rr dns.RR) bool { return rr.Header().Rrtype != dns.TypeNSEC && !known(rr, q.Answer) }
+		unknown := func(rr dns.RR) bool { return rr.Header().Rrtype != dns.TypeNSEC && !isKnownAnswer(rr, q.Answer) }
 		if want&k != 0 && !slices.ContainsFunc(z.records(k, addresses), unknown) {
 			want &^= k
 		}
@@ -301,22 +308,23 @@ func (z *zone) wanted(q *dns.Msg, addresses []netip.Addr) (want kinds) {
 	return want
 }
 
-// known tells whether an asker has a record for at least half of its lifetime still.
-func known(rr dns.RR, answers []dns.RR) bool {
+// isKnownAnswer reports whether answers contains rr with at least half its TTL.
+func isKnownAnswer(rr dns.RR, answers []dns.RR) bool {
 	own := dns.Copy(rr)
-	own.Header().Class &^= flush
+	own.Header().Class &^= cacheFlush
 	return slices.ContainsFunc(answers, func(answer dns.RR) bool {
 		return answer.Header().Ttl >= own.Header().Ttl/2 && dns.IsDuplicate(own, answer)
 	})
 }
 
-// rival looks for another's TXT of the same instance name and tells that one's id, "" if it has none. By the id a service knows
-// itself, on a second interface in the same network or repeated by a router.
-func (z *zone) rival(rrs []dns.RR) (id string, found bool) {
+// findConflict looks for a TXT record with our instance name and a different ID, and
+// returns that ID, possibly "". Comparing IDs excludes our own records from a second
+// interface or an mDNS reflector.
+func (z *zone) findConflict(rrs []dns.RR) (id string, found bool) {
 	for _, rr := range rrs {
 		txt, ok := rr.(*dns.TXT)
 		if ok && txt.Hdr.Ttl > 0 && strings.EqualFold(txt.Hdr.Name, z.instance) {
-			if id := pairs(txt.Txt)["id"]; id != z.id {
+			if id := parseTXT(txt.Txt)["id"]; id != z.id {
 				return id, true
 			}
 		}

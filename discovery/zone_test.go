@@ -20,62 +20,62 @@ func testZone(t *testing.T) *zone {
 
 var testAddresses = []netip.Addr{netip.MustParseAddr("10.0.0.1")}
 
-func asked(name string, typ uint16) *dns.Msg {
+func newQuery(name string, typ uint16) *dns.Msg {
 	return &dns.Msg{Question: []dns.Question{{Name: name, Qtype: typ, Qclass: dns.ClassINET}}}
 }
 
-// Promise: each question that resolvers ask is answered, and no other.
+// Only questions that match the zone are answered.
 func TestWanted(t *testing.T) {
 	z := testZone(t)
 	for _, c := range []struct {
 		name string
 		typ  uint16
-		want kinds
+		want recordSet
 	}{
 		{"_services._dns-sd._udp.local.", dns.TypePTR, kindType},
-		{"_hearthtest._tcp.local.", dns.TypePTR, kindName},
-		{"_HearthTest._TCP.Local.", dns.TypePTR, kindName},
-		{"_hearthtest._tcp.local.", dns.TypeANY, kindName},
-		{"_hearthtest._tcp.local.", dns.TypeSRV, nothing},
-		{"_http._tcp.local.", dns.TypePTR, nothing},
-		{`My\ Relay._hearthtest._tcp.local.`, dns.TypeSRV, kindWhere},
-		{`my\ relay._hearthtest._tcp.local.`, dns.TypeTXT, kindText},
-		{`My\ Relay._hearthtest._tcp.local.`, dns.TypeANY, kindWhere | kindText},
-		{`Other._hearthtest._tcp.local.`, dns.TypeSRV, nothing},
+		{"_hearthtest._tcp.local.", dns.TypePTR, kindPTR},
+		{"_HearthTest._TCP.Local.", dns.TypePTR, kindPTR},
+		{"_hearthtest._tcp.local.", dns.TypeANY, kindPTR},
+		{"_hearthtest._tcp.local.", dns.TypeSRV, noRecords},
+		{"_http._tcp.local.", dns.TypePTR, noRecords},
+		{`My\ Relay._hearthtest._tcp.local.`, dns.TypeSRV, kindSRV},
+		{`my\ relay._hearthtest._tcp.local.`, dns.TypeTXT, kindTXT},
+		{`My\ Relay._hearthtest._tcp.local.`, dns.TypeANY, kindSRV | kindTXT},
+		{`Other._hearthtest._tcp.local.`, dns.TypeSRV, noRecords},
 		{"hearth-01234567.local.", dns.TypeA, kindHost},
-		{"hearth-01234567.local.", dns.TypeAAAA, kindHost}, // answered by NSEC: there is none
+		{"hearth-01234567.local.", dns.TypeAAAA, kindHost}, // negative answer via NSEC
 		{"hearth-01234567.local.", dns.TypeANY, kindHost},
-		{"hearth-01234568.local.", dns.TypeA, nothing},
+		{"hearth-01234568.local.", dns.TypeA, noRecords},
 	} {
-		if got := z.wanted(asked(c.name, c.typ), testAddresses); got != c.want {
+		if got := z.wanted(newQuery(c.name, c.typ), testAddresses); got != c.want {
 			t.Errorf("%s %s: got %b, want %b", c.name, dns.TypeToString[c.typ], got, c.want)
 		}
 	}
-	unicast := asked("hearth-01234567.local.", dns.TypeA)
-	unicast.Question[0].Qclass |= flush
+	unicast := newQuery("hearth-01234567.local.", dns.TypeA)
+	unicast.Question[0].Qclass |= cacheFlush
 	if z.wanted(unicast, testAddresses) != kindHost {
-		t.Error("a question with the bit for a unicast answer was not understood")
+		t.Error("question with the unicast-response bit was ignored")
 	}
-	chaos := asked("hearth-01234567.local.", dns.TypeA)
+	chaos := newQuery("hearth-01234567.local.", dns.TypeA)
 	chaos.Question[0].Qclass = dns.ClassCHAOS
-	if z.wanted(chaos, testAddresses) != nothing {
-		t.Error("a question of another class was answered")
+	if z.wanted(chaos, testAddresses) != noRecords {
+		t.Error("CHAOS question was answered")
 	}
 }
 
-// Promise: what an asker knows already is not repeated, unless it is about to forget it or knows something else.
+// Known answers are suppressed unless they are outdated or past half their TTL.
 func TestKnownAnswers(t *testing.T) {
 	z := testZone(t)
 	for name, c := range map[string]struct {
 		question *dns.Msg
 		known    string
-		want     kinds
+		want     recordSet
 	}{
-		"known":           {asked(z.typ, dns.TypePTR), z.typ + ` 4000 IN PTR My\ Relay._hearthtest._tcp.local.`, nothing},
-		"fading":          {asked(z.typ, dns.TypePTR), z.typ + ` 2000 IN PTR My\ Relay._hearthtest._tcp.local.`, kindName},
-		"another":         {asked(z.typ, dns.TypePTR), z.typ + ` 4000 IN PTR Other._hearthtest._tcp.local.`, kindName},
-		"address known":   {asked(z.host, dns.TypeA), z.host + " 110 IN A 10.0.0.1", nothing},
-		"address changed": {asked(z.host, dns.TypeA), z.host + " 110 IN A 10.0.0.2", kindHost},
+		"known":           {newQuery(z.typ, dns.TypePTR), z.typ + ` 4000 IN PTR My\ Relay._hearthtest._tcp.local.`, noRecords},
+		"expiring":        {newQuery(z.typ, dns.TypePTR), z.typ + ` 2000 IN PTR My\ Relay._hearthtest._tcp.local.`, kindPTR},
+		"another":         {newQuery(z.typ, dns.TypePTR), z.typ + ` 4000 IN PTR Other._hearthtest._tcp.local.`, kindPTR},
+		"address known":   {newQuery(z.host, dns.TypeA), z.host + " 110 IN A 10.0.0.1", noRecords},
+		"address changed": {newQuery(z.host, dns.TypeA), z.host + " 110 IN A 10.0.0.2", kindHost},
 	} {
 		rr, err := dns.NewRR(c.known)
 		if err != nil {
@@ -88,29 +88,29 @@ func TestKnownAnswers(t *testing.T) {
 	}
 }
 
-// Promise: a simple resolver gets what it can understand: its id and question, short lives, no marks of multicast DNS.
+// A legacy response echoes the ID and question, has short TTLs and no cache-flush bit.
 func TestLegacy(t *testing.T) {
 	z := testZone(t)
-	q := asked(z.typ, dns.TypePTR)
+	q := newQuery(z.typ, dns.TypePTR)
 	q.Id = 4711
-	m := overTheWire(t, legacy(z.response(kindName, testAddresses), q))
+	m := roundTrip(t, legacy(z.response(kindPTR, testAddresses), q))
 	if m.Id != 4711 || !cmp.Equal(m.Question, q.Question) || len(m.Answer) != 1 || len(m.Extra) < 3 {
-		t.Errorf("got %v", m)
+		t.Errorf("unexpected response %v", m)
 	}
 	for _, rr := range append(m.Answer, m.Extra...) {
 		if h := rr.Header(); h.Class != dns.ClassINET || h.Ttl > legacyTTL {
-			t.Errorf("got %v", rr)
+			t.Errorf("got %v, want class IN and a TTL of at most legacyTTL", rr)
 		}
 	}
 }
 
-// Promise: a goodbye takes back everything of ours, and not the type, which others may have too.
+// A goodbye withdraws all records except the shared type enumeration.
 func TestGoodbye(t *testing.T) {
 	z := testZone(t)
 	var types []string
-	for _, rr := range overTheWire(t, z.goodbye(ours, testAddresses)).Answer {
+	for _, rr := range roundTrip(t, z.goodbye(ownRecords, testAddresses)).Answer {
 		if rr.Header().Ttl != 0 {
-			t.Errorf("lives on: %v", rr)
+			t.Errorf("got %v, want TTL 0", rr)
 		}
 		types = append(types, dns.TypeToString[rr.Header().Rrtype])
 	}
@@ -119,13 +119,12 @@ func TestGoodbye(t *testing.T) {
 	}
 }
 
-// Promise: what cannot be announced is refused with a sentence that says why.
-func TestServiceChecked(t *testing.T) {
+func TestInvalidService(t *testing.T) {
 	good := Service{Type: testType, Name: "Relay", ID: "0123-4567", Port: 2451}
 	if _, err := good.zone(0); err != nil {
 		t.Error(err)
 	}
-	for why, spoil := range map[string]func(*Service){
+	for reason, mutate := range map[string]func(*Service){
 		"type":      func(s *Service) { s.Type = "efema" },
 		"long type": func(s *Service) { s.Type = "_sixteen-letters1._tcp" },
 		"name":      func(s *Service) { s.Name = " \n" },
@@ -136,15 +135,15 @@ func TestServiceChecked(t *testing.T) {
 		"pairs":     func(s *Service) { s.TXT = strings.Split(strings.Repeat("x=y ", 300), " ") },
 	} {
 		s := good
-		spoil(&s)
+		mutate(&s)
 		if _, err := s.zone(0); err == nil {
-			t.Errorf("%s: accepted", why)
+			t.Errorf("%s: accepted, want error", reason)
 		}
 	}
 }
 
-// Promise: a name that is taken is tried with numbers, a few times; the one it had before is tried first, if it was made from its
-// name.
+// The list of labels is short, and Service.Instance is tried first if it derives from
+// Name.
 func TestLabels(t *testing.T) {
 	s := Service{Type: testType, Name: "Home", ID: "0123456789abcdef0123"}
 	all := s.labels()
@@ -159,20 +158,20 @@ func TestLabels(t *testing.T) {
 		"Attic (2)": "Home", "Home (99)": "Home", "home (2)": "Home",
 	} {
 		s.Instance = before
-		if got := all[s.first()]; got != want {
-			t.Errorf("after %q: %q", before, got)
+		if got := all[s.firstLabel()]; got != want {
+			t.Errorf("Instance %q: unexpected first label %q", before, got)
 		}
 	}
 }
 
-// Promise: the longest announcement fits into one packet of an ordinary network, and every name to try into a label.
+// The largest announcement fits in one packet, and every label is valid.
 func TestAnnouncementFits(t *testing.T) {
 	s := Service{Type: "_fifteenletters1._tcp", Name: strings.Repeat("ü", 90), ID: strings.Repeat("0123456789abcdef", 4), Port: 2451}
 	for range 6 {
 		s.TXT = append(s.TXT, strings.Repeat("x", 135))
 	}
 	var addresses []netip.Addr
-	for range mostAddresses {
+	for range maxAddresses {
 		addresses = append(addresses, netip.MustParseAddr("fd00::ffff"))
 	}
 	for n, label := range s.labels() {
@@ -180,13 +179,13 @@ func TestAnnouncementFits(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(label) > longestLabel || z.label != label {
-			t.Errorf("label %q", label)
+		if len(label) > maxLabelLen || z.label != label {
+			t.Errorf("invalid label %q", label)
 		}
-		m := z.response(everything, addresses)
+		m := z.response(allRecords, addresses)
 		m.Compress = true
-		if b, err := m.Pack(); err != nil || len(b) > 1452 { // 1,500 less the headers of IPv6 and UDP
-			t.Errorf("%d bytes, %v", len(b), err)
+		if b, err := m.Pack(); err != nil || len(b) > 1452 { // 1,500 minus the IPv6 and UDP headers
+			t.Errorf("Pack = %d bytes, %v; want at most 1452", len(b), err)
 		}
 	}
 }

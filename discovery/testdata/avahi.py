@@ -1,10 +1,11 @@
-"""An independent judge of the announcer: avahi-daemon with avahi-browse, in a network namespace of its own.
+"""Browse with Avahi, for interoperability tests.
 
-avahi.py INTERFACE TYPE    prints, as JSON lines, all that it knows of the services whenever that changes, until its input ends
+Usage: avahi.py INTERFACE TYPE
 
-Of each service it tells the address that avahi prefers, and over which protocols it was heard.
+Prints the known services as a JSON line on every change, until stdin is closed.
+Each service has Avahi's preferred address and the protocols it was seen on.
 
-It runs inside "ip netns exec", which gives it its own view of the file system: what is mounted here is seen by nobody else.
+Run it under "ip netns exec", whose private mount namespace contains the /run mount.
 """
 
 import ctypes
@@ -18,6 +19,8 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
+from typing import Any
 
 BUS = """<!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-Bus Bus Configuration 1.0//EN"
  "http://www.freedesktop.org/standards/dbus/1.0/busconfig.dtd">
@@ -37,7 +40,7 @@ BUS = """<!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-Bus Bus Configuration
 """
 
 DAEMON = """[server]
-host-name=avahi-judge
+host-name=avahi-peer
 use-ipv4=yes
 use-ipv6=yes
 allow-interfaces={interface}
@@ -49,8 +52,8 @@ disable-publishing=yes
 """
 
 
-def unescape(text):
-    """Takes back avahi's escapes: a backslash before three digits or one character."""
+def unescape(text: str) -> str:
+    """Decode Avahi's escapes: a backslash before three digits or one character."""
     raw = re.sub(
         rb"\\(\d{3}|.)",
         lambda m: bytes([int(m[1])]) if len(m[1]) == 3 else m[1],
@@ -59,14 +62,14 @@ def unescape(text):
     return raw.decode()
 
 
-def look(typ):
+def browse(typ: str) -> list[dict[str, Any]] | None:
     known = {}
     try:
         out = subprocess.run(
             ["avahi-browse", "--parsable", "--resolve", "--no-db-lookup", "--terminate", typ],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, timeout=6,
         ).stdout
-    except subprocess.TimeoutExpired:  # it waits for ever for what goes away while it is resolved
+    except subprocess.TimeoutExpired:  # avahi-browse hangs if a service disappears during resolution
         return None
     for line in out.splitlines():
         fields = line.split(";", 9)
@@ -75,7 +78,7 @@ def look(typ):
         over, name, host = fields[2], unescape(fields[3]), fields[6] + "."
         address, port, txt = fields[7], int(fields[8]), fields[9]
         pairs = dict(p.split("=", 1) for p in re.findall(r'"((?:[^"\\]|\\.)*)"', txt) if "=" in p)
-        one = known.setdefault(
+        service = known.setdefault(
             (name, host, port),
             {
                 "instance": name,
@@ -86,32 +89,32 @@ def look(typ):
                 "over": [],
             },
         )
-        one["addresses"] = sorted({*one["addresses"], address})
-        one["over"] = sorted({*one["over"], over})
+        service["addresses"] = sorted({*service["addresses"], address})
+        service["over"] = sorted({*service["over"], over})
     return [known[key] for key in sorted(known)]
 
 
-def ready(what, process, true):
+def wait_ready(name: str, process: subprocess.Popen[bytes], condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + 30
-    while not true():
+    while not condition():
         if process.poll() is not None or time.monotonic() > deadline:
-            sys.exit(f"{what} does not start: {process.poll()}")
+            sys.exit(f"{name} did not start: {process.poll()}")
         time.sleep(0.02)
 
 
-def follow():
-    """Makes a program that is started end with this one, however that ends."""
+def die_with_parent() -> None:
+    """Have the kernel kill the calling process when its parent exits."""
     pr_set_pdeathsig = 1
     ctypes.CDLL(None).prctl(pr_set_pdeathsig, signal.SIGKILL)
 
 
-def listens(path):
-    """Tells whether somebody takes connections there; that there is a socket does not yet say so."""
+def listens(path: str) -> bool:
+    """Report whether the socket accepts connections. Its file appears before it does."""
     with socket.socket(socket.AF_UNIX) as s:
         return s.connect_ex(path) == 0
 
 
-def main():
+def main() -> None:
     interface, typ = sys.argv[1:]
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
     os.mkdir("/run/avahi-daemon")
@@ -120,18 +123,18 @@ def main():
             with open(os.path.join(folder, name), "w") as f:
                 f.write(text.format(folder=folder, interface=interface))
         os.environ["DBUS_SYSTEM_BUS_ADDRESS"] = f"unix:path={folder}/bus"
-        bus = subprocess.Popen(["dbus-daemon", f"--config-file={folder}/bus.conf", "--nofork", "--nopidfile"], stderr=subprocess.DEVNULL, preexec_fn=follow)
+        bus = subprocess.Popen(["dbus-daemon", f"--config-file={folder}/bus.conf", "--nofork", "--nopidfile"], stderr=subprocess.DEVNULL, preexec_fn=die_with_parent)
         try:
-            ready("the bus", bus, lambda: listens(f"{folder}/bus"))
+            wait_ready("the bus", bus, lambda: listens(f"{folder}/bus"))
             daemon = subprocess.Popen(
                 ["avahi-daemon", "-f", f"{folder}/avahi.conf", "--no-drop-root", "--no-chroot", "--no-rlimits", "--no-proc-title"],
-                preexec_fn=follow,
+                preexec_fn=die_with_parent,
             )
             try:
-                ready("avahi", daemon, lambda: subprocess.run(["avahi-browse", "--all", "--terminate"], capture_output=True).returncode == 0)
+                wait_ready("avahi", daemon, lambda: subprocess.run(["avahi-browse", "--all", "--terminate"], capture_output=True).returncode == 0)
                 last = None
                 while not select.select([sys.stdin], [], [], 0.2)[0]:
-                    known = look(typ)
+                    known = browse(typ)
                     if known is not None and known != last:
                         print(json.dumps(known), flush=True)
                         last = known

@@ -1,10 +1,10 @@
-"""An independent judge of the announcer and the browser: python-zeroconf, in a network namespace of its own.
+"""An mDNS peer based on python-zeroconf, for interoperability tests.
 
-judge.py watch ADDRESSES TYPE              prints, as JSON lines, all that it knows of the services whenever that changes
-judge.py announce ADDRESSES TYPE NAME TTL  announces a service until its input ends, then says goodbye
-judge.py resolve ADDRESSES HOST            looks a host name up and prints its addresses
+watch ADDRESSES TYPE              print the known services as a JSON line on every change
+announce ADDRESSES TYPE NAME TTL  announce a service until stdin is closed, then send a goodbye
+resolve ADDRESSES HOST            print the addresses of a host
 
-ADDRESSES are those of this machine to listen at, with commas between them; TTL is in seconds.
+ADDRESSES is a comma-separated list of local addresses. TTL is in seconds.
 """
 
 import json
@@ -15,43 +15,43 @@ import threading
 from zeroconf import AddressResolver, IPVersion, ServiceBrowser, ServiceInfo, Zeroconf
 
 
-def watch(zc, typ):
+def watch(zc: Zeroconf, typ: str) -> None:
     known = {}  # by full name; None until resolved
     changed = set()
-    news = threading.Condition()
+    condition = threading.Condition()
 
-    def tell():
-        resolved = [one for one in known.values() if one]
-        print(json.dumps(sorted(resolved, key=lambda one: one["instance"])), flush=True)
+    def report() -> None:
+        resolved = [s for s in known.values() if s]
+        print(json.dumps(sorted(resolved, key=lambda s: s["instance"])), flush=True)
 
     class Listener:
-        """Takes note only: to resolve what is gone already takes seconds."""
+        """Only records changes, because resolving a removed service blocks for seconds."""
 
-        def add_service(self, zc, typ, name):
-            with news:
+        def add_service(self, zc: Zeroconf, typ: str, name: str) -> None:
+            with condition:
                 known.setdefault(name)
                 changed.add(name)
-                news.notify()
+                condition.notify()
 
         update_service = add_service
 
-        def remove_service(self, zc, typ, name):
-            with news:
+        def remove_service(self, zc: Zeroconf, typ: str, name: str) -> None:
+            with condition:
                 known.pop(name, None)
-                tell()
+                report()
 
-    def resolve_changed():
+    def resolve_changed() -> None:
         while True:
-            with news:
-                # The browser does not tell when of two answers in its cache one goes: that is looked at each second.
-                if not news.wait_for(lambda: changed, timeout=1):
+            with condition:
+                # ServiceBrowser does not report when one of two cached records expires, so poll every second.
+                if not condition.wait_for(lambda: changed, timeout=1):
                     changed.update(known)
                     continue
                 name = changed.pop()
                 if name not in known:
                     continue
             info = zc.get_service_info(typ, name, timeout=1000)
-            with news:
+            with condition:
                 if name not in known:
                     continue
                 if info is None:
@@ -66,22 +66,22 @@ def watch(zc, typ):
                 }
                 if known[name] != now:
                     known[name] = now
-                    tell()
+                    report()
 
-    tell()
+    report()
     threading.Thread(target=resolve_changed, daemon=True).start()
     ServiceBrowser(zc, typ, Listener())
     sys.stdin.read()
 
 
-def announce(zc, typ, addresses, name, ttl):
+def announce(zc: Zeroconf, typ: str, addresses: list[str], name: str, ttl: int) -> None:
     info = ServiceInfo(
         typ,
         f"{name}.{typ}",
         port=2451,
         addresses=[socket.inet_pton(socket.AF_INET6 if ":" in a else socket.AF_INET, a) for a in addresses],
         properties={"v": "1", "name": name},
-        server="judge.local.",
+        server="peer.local.",
         host_ttl=ttl,
     )
     zc.register_service(info)
@@ -89,22 +89,22 @@ def announce(zc, typ, addresses, name, ttl):
     sys.stdin.read()
 
 
-def resolve(zc, host):
+def resolve(zc: Zeroconf, host: str) -> None:
     resolver = AddressResolver(host)
     resolver.request(zc, 5000)
     print(json.dumps([{"host": host, "addresses": sorted(resolver.parsed_addresses())}]), flush=True)
 
 
-def main():
-    what, addresses, *rest = sys.argv[1:]
+def main() -> None:
+    command, addresses, *rest = sys.argv[1:]
     addresses = addresses.split(",")
     families = {":" in a for a in addresses}
     version = IPVersion.All if len(families) > 1 else IPVersion.V6Only if True in families else IPVersion.V4Only
     zc = Zeroconf(interfaces=addresses, ip_version=version)
     try:
-        if what == "watch":
+        if command == "watch":
             watch(zc, rest[0])
-        elif what == "announce":
+        elif command == "announce":
             announce(zc, rest[0], addresses, rest[1], int(rest[2]))
         else:
             resolve(zc, rest[0])

@@ -2,5 +2,5 @@ package discovery
 
 import "golang.org/x/sys/windows"
 
-// addressInUse is the system's error for a port that another program has.
+// addressInUse is the platform's EADDRINUSE.
 const addressInUse = windows.WSAEADDRINUSE

@@ -4,5 +4,5 @@ package discovery
 
 import "syscall"
 
-// addressInUse is the system's error for a port that another program has.
+// addressInUse is the platform's EADDRINUSE.
 const addressInUse = syscall.EADDRINUSE

@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// roleEnv makes the test binary an announcer, a browser or something else on a network instead of a test run; optionsEnv
-	// gives it Options, in JSON.
+	// roleEnv makes the test binary run a role instead of the tests. optionsEnv passes
+	// Options as JSON.
 	roleEnv    = "HEARTH_DISCOVERY_ROLE"
 	optionsEnv = "HEARTH_DISCOVERY_OPTIONS"
 	testType   = "_hearthtest._tcp"
 )
 
-// A sighting is one service as one side sees it.
-type sighting struct {
+// A serviceView is one service as reported by a process.
+type serviceView struct {
 	Instance  string            `json:"instance"`
 	Host      string            `json:"host"`
 	Port      int               `json:"port"`
@@ -30,7 +30,7 @@ type sighting struct {
 	Stale     bool              `json:"stale"`
 }
 
-func texts[T fmt.Stringer](all []T) (out []string) {
+func sortedStrings[T fmt.Stringer](all []T) (out []string) {
 	for _, a := range all {
 		out = append(out, a.String())
 	}
@@ -38,9 +38,9 @@ func texts[T fmt.Stringer](all []T) (out []string) {
 	return out
 }
 
-// play is what the test binary does as a machine in a namespace: each line of its input is a service to announce, and each line of
-// its output what it knows now. It ends with its input.
-func play() int {
+// runRole runs the role named by roleEnv until stdin is closed. It reads services to
+// announce and prints its state, both as JSON lines.
+func runRole() int {
 	var o Options
 	if text := os.Getenv(optionsEnv); text != "" {
 		if err := json.Unmarshal([]byte(text), &o); err != nil {
@@ -63,13 +63,13 @@ func play() int {
 	var err error
 	switch os.Getenv(roleEnv) {
 	case "announce":
-		err = playAnnouncer(lines, o)
+		err = runAnnouncer(lines, o)
 	case "browse":
-		err = playBrowser(lines, o)
-	case "try":
-		err = playTrial(lines, o)
-	case "selfish":
-		err = playSelfish(lines)
+		err = runBrowser(lines, o)
+	case "check":
+		err = runMulticastCheck(lines, o)
+	case "block-port":
+		err = runPortBlocker(lines)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -78,22 +78,22 @@ func play() int {
 	return 0
 }
 
-func tell(known []sighting) { _ = json.NewEncoder(os.Stdout).Encode(known) }
+func printView(known []serviceView) { _ = json.NewEncoder(os.Stdout).Encode(known) }
 
-// playAnnouncer tells where it is announced, and of the interfaces not used why.
-func playAnnouncer(lines <-chan Service, o Options) error {
+// runAnnouncer prints announcements and unused interfaces.
+func runAnnouncer(lines <-chan Service, o Options) error {
 	a := Announce(<-lines, o)
 	for {
-		var known []sighting
+		var known []serviceView
 		for _, n := range a.Status().Announced {
-			known = append(known, sighting{Instance: n.Instance, Host: n.Interface, Addresses: texts(n.Addresses)})
+			known = append(known, serviceView{Instance: n.Instance, Host: n.Interface, Addresses: sortedStrings(n.Addresses)})
 		}
 		for _, u := range a.Status().Unused {
-			if u.Interface != "lo" { // each machine has that one
-				known = append(known, sighting{Host: u.Interface, TXT: map[string]string{"unused": u.Reason}})
+			if u.Interface != "lo" { // present on every host
+				known = append(known, serviceView{Host: u.Interface, TXT: map[string]string{"unused": u.Reason}})
 			}
 		}
-		tell(known)
+		printView(known)
 		select {
 		case <-a.Changes():
 		case s, more := <-lines:
@@ -105,47 +105,47 @@ func playAnnouncer(lines <-chan Service, o Options) error {
 	}
 }
 
-func playBrowser(lines <-chan Service, o Options) error {
+func runBrowser(lines <-chan Service, o Options) error {
 	b, err := Browse(context.Background(), testType, o)
 	if err != nil {
 		return err
 	}
 	defer b.Close()
-	look := time.NewTicker(time.Second)
-	defer look.Stop()
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
 	for {
-		var known []sighting
+		var known []serviceView
 		for _, f := range b.Found() {
-			known = append(known, sighting{
-				Instance: f.Instance, Host: f.Host + ".", Port: f.Port, Addresses: texts(f.Addresses), TXT: f.TXT, Stale: f.Stale,
+			known = append(known, serviceView{
+				Instance: f.Instance, Host: f.Host + ".", Port: f.Port, Addresses: sortedStrings(f.Addresses), TXT: f.TXT, Stale: f.Stale,
 			})
 		}
-		tell(known)
+		printView(known)
 		select {
 		case <-b.Changes():
-		case <-look.C:
+		case <-ticker.C:
 		case <-lines:
 			return nil
 		}
 	}
 }
 
-// playTrial tells what came of a trial, over and over.
-func playTrial(lines <-chan Service, o Options) error {
+// runMulticastCheck prints the result of CheckMulticast in a loop.
+func runMulticastCheck(lines <-chan Service, o Options) error {
 	for {
-		trials, err := Try(context.Background(), time.Second, o)
+		checks, err := CheckMulticast(context.Background(), time.Second, o)
 		if err != nil {
 			return err
 		}
-		var known []sighting
-		for _, t := range trials {
-			s := sighting{Host: t.Interface, Addresses: texts(t.Others)}
+		var known []serviceView
+		for _, t := range checks {
+			s := serviceView{Host: t.Interface, Addresses: sortedStrings(t.Others)}
 			if t.Err != nil {
 				s.TXT = map[string]string{"error": t.Err.Error()}
 			}
 			known = append(known, s)
 		}
-		tell(known)
+		printView(known)
 		select {
 		case <-lines:
 			return nil
@@ -154,16 +154,16 @@ func playTrial(lines <-chan Service, o Options) error {
 	}
 }
 
-// playSelfish keeps the port of multicast DNS from everybody else on the machine.
-func playSelfish(lines <-chan Service) error {
+// runPortBlocker binds the mDNS port exclusively.
+func runPortBlocker(lines <-chan Service) error {
 	for _, network := range []string{"udp4", "udp6"} {
-		taken, err := net.ListenPacket(network, fmt.Sprintf(":%d", port))
+		sock, err := net.ListenPacket(network, fmt.Sprintf(":%d", port))
 		if err != nil {
 			return err
 		}
-		defer taken.Close()
+		defer sock.Close()
 	}
-	tell(nil)
+	printView(nil)
 	<-lines
 	return nil
 }
