@@ -11,26 +11,26 @@ import (
 	"time"
 )
 
-// bench measures targets.
+// bench runs scenarios against targets.
 type bench struct {
-	size     extent
-	folder   string // for all data
+	cfg      config
+	folder   string // parent of all data folders
 	progress io.Writer
 	targets  []*target
 	fixtures map[fixtureKey]*folder
 }
 
-// newBench makes room for data under a folder.
-func newBench(size extent, under string, progress io.Writer) (*bench, error) {
-	under, err := filepath.Abs(under)
+// newBench creates a temporary directory in parent.
+func newBench(cfg config, parent string, progress io.Writer) (*bench, error) {
+	parent, err := filepath.Abs(parent)
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp(under, "bench-")
+	dir, err := os.MkdirTemp(parent, "bench-")
 	if err != nil {
 		return nil, err
 	}
-	return &bench{size: size, folder: dir, progress: progress, fixtures: make(map[fixtureKey]*folder)}, nil
+	return &bench{cfg: cfg, folder: dir, progress: progress, fixtures: make(map[fixtureKey]*folder)}, nil
 }
 
 // close removes all data.
@@ -40,97 +40,96 @@ func (b *bench) close() {
 	}
 }
 
-// result is what a scenario showed of one target, round by round.
+// result holds one sample per round for a scenario and target.
 type result struct {
 	scenario scenario
 	target   *target
-	looks    []seen
+	samples  []sample
 }
 
-// seen is what one look showed.
-type seen struct {
+// sample is the outcome and resource usage of one trial.
+type sample struct {
 	outcome
-	memory            int64         // the server's at the end, in bytes
-	server, generator time.Duration // of processor time
-	took              time.Duration
+	memory            int64         // final server RSS in bytes
+	server, generator time.Duration // CPU time
+	elapsed           time.Duration
 }
 
-// measure does each scenario to each target in turn, round by round.
+// measure runs each scenario, alternating between the targets in every round.
 func (b *bench) measure(ctx context.Context, chosen []scenario) ([]*result, error) {
 	var results []*result
 	for i, s := range chosen {
-		var of []*result
+		var res []*result
 		for _, t := range b.targets {
 			if !slices.Contains(s.skips, t.kind) {
-				of = append(of, &result{scenario: s, target: t})
+				res = append(res, &result{scenario: s, target: t})
 			}
 		}
-		for round := range b.size.rounds {
-			for _, r := range of {
-				look, err := b.look(ctx, s, r.target)
+		for round := range b.cfg.rounds {
+			for _, r := range res {
+				smp, err := b.runTrial(ctx, s, r.target)
 				if err != nil {
 					return nil, fmt.Errorf("%s, %s: %w", s.name, r.target.name, err)
 				}
-				r.looks = append(r.looks, look)
+				r.samples = append(r.samples, smp)
 				fmt.Fprintf(b.progress, "%d/%d %s, round %d: %s: %.*f %s, p99 %s\n", i+1, len(chosen), s.name, round+1,
-					r.target.name, s.unit.decimals, look.value, s.unit.name, look.p99)
+					r.target.name, s.unit.decimals, smp.value, s.unit.name, smp.p99)
 			}
 		}
-		results = append(results, of...)
+		results = append(results, res...)
 	}
 	return results, nil
 }
 
-// look lets a scenario happen once.
-func (b *bench) look(ctx context.Context, s scenario, t *target) (_ seen, err error) {
-	l := &look{bench: b, target: t}
+// runTrial runs a scenario once.
+func (b *bench) runTrial(ctx context.Context, s scenario, t *target) (_ sample, err error) {
+	tr := &trial{bench: b, target: t}
 	if s.data != nil {
-		l.place, err = b.fixture(ctx, s.data, t)
+		tr.dir, err = b.fixture(ctx, s.data, t)
 	} else {
-		l.place, err = b.newFolder(ctx, t)
+		tr.dir, err = b.newFolder(ctx, t)
 	}
 	if err != nil {
-		return seen{}, err
+		return sample{}, err
 	}
 	if s.data == nil {
-		defer func() { err = errors.Join(err, l.place.remove()) }()
+		defer func() { err = errors.Join(err, tr.dir.remove()) }()
 	}
-	l.seen.outcome, err = s.run(ctx, l)
-	return l.seen, err
+	tr.sample.outcome, err = s.run(ctx, tr)
+	return tr.sample, err
 }
 
-// look is a scenario that happens to a target once.
-type look struct {
+// trial is one execution of a scenario against a target.
+type trial struct {
 	bench  *bench
 	target *target
-	place  *folder
-	seen   seen
+	dir    *folder
+	sample sample
 }
 
-// serve runs the target on its folder for as long as use takes, and notes what it
-// costs.
-func (l *look) serve(ctx context.Context, use func(*server) (outcome, error)) (outcome, error) {
-	s, err := start(ctx, l.target, l.place)
+// serve starts the target, calls use, records resource usage and stops the target.
+func (tr *trial) serve(ctx context.Context, use func(*server) (outcome, error)) (outcome, error) {
+	s, err := start(ctx, tr.target, tr.dir)
 	if err != nil {
 		return outcome{}, err
 	}
 	pid, self := s.cmd.Process.Pid, os.Getpid()
-	begun, server, generator := time.Now(), processorTime(pid), processorTime(self)
+	startedAt, server, generator := time.Now(), cpuTime(pid), cpuTime(self)
 	o, err := use(s)
 	if err != nil {
 		s.kill()
 		return outcome{}, fmt.Errorf("%w %s", err, s.stderr.String())
 	}
-	l.seen.took = time.Since(begun)
-	l.seen.server = processorTime(pid) - server
-	l.seen.generator = processorTime(self) - generator
-	l.seen.memory = s.memory()
+	tr.sample.elapsed = time.Since(startedAt)
+	tr.sample.server = cpuTime(pid) - server
+	tr.sample.generator = cpuTime(self) - generator
+	tr.sample.memory = s.memory()
 	return o, s.stop()
 }
 
-// served returns how a scenario happens that needs a running server and no more.
-func served(use func(context.Context, *server, extent) (outcome, error)) func(context.Context, *look) (outcome, error) {
-	return func(ctx context.Context, l *look) (outcome, error) {
-		return l.serve(ctx, func(s *server) (outcome, error) { return use(ctx, s, l.bench.size) })
+// withServer adapts a function that needs only a running server to scenario.run.
+func withServer(use func(context.Context, *server, config) (outcome, error)) func(context.Context, *trial) (outcome, error) {
+	return func(ctx context.Context, tr *trial) (outcome, error) {
+		return tr.serve(ctx, func(s *server) (outcome, error) { return use(ctx, s, tr.bench.cfg) })
 	}
 }

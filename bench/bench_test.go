@@ -12,8 +12,7 @@ import (
 	"time"
 )
 
-// TestMain lets the test's own program be the server that does nothing, as the
-// benchmark's is.
+// TestMain lets the test binary act as the ceiling server.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == ceilingCommand {
 		main()
@@ -22,43 +21,43 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// moment is the least that can be measured.
-var moment = extent{
-	rounds: 1, warm: time.Millisecond, look: 20 * time.Millisecond,
-	entries: 1000, catchUp: 500, streams: 10, waiters: 10, alone: 10,
+// tiny is the smallest usable configuration.
+var tiny = config{
+	rounds: 1, warmup: time.Millisecond, duration: 20 * time.Millisecond,
+	entries: 1000, catchUp: 500, streams: 10, waiters: 10, unbatched: 10,
 }
 
-// All scenarios that the ceiling takes part in happen to it, each with a result.
+// Every scenario that supports the ceiling server produces a result.
 func TestMeasure(t *testing.T) {
-	t.Setenv("GORACE", "atexit_sleep_ms=0") // or each server takes a second to stop
+	t.Setenv("GORACE", "atexit_sleep_ms=0") // the default adds a second to each server exit
 	all := []*target{{kind: ceiling, name: "ceiling", command: func(_, address string) []string {
 		return []string{os.Args[0], ceilingCommand, address}
 	}}}
-	b, err := newBench(moment, t.TempDir(), t.Output())
+	b, err := newBench(tiny, t.TempDir(), t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer b.close()
 	b.targets = all
-	results, err := b.measure(t.Context(), scenarios(moment))
+	results, err := b.measure(t.Context(), scenarios(tiny))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range results {
-		if len(r.looks) != 1 || r.value() < 0 {
-			t.Errorf("%s: %+v", r.scenario.name, r.looks)
+		if len(r.samples) != 1 || r.value() < 0 {
+			t.Errorf("%s: %+v", r.scenario.name, r.samples)
 		}
 	}
 }
 
-// Requests for batches have other content each time, of the same length.
+// Consecutive requests differ in content but not in length.
 func TestAppendRequest(t *testing.T) {
 	s := &server{address: "127.0.0.1:1", key: "k"}
 	r := s.append(stream, 3, smallEntry)
 	first := string(r.next())
 	second := string(r.next())
 	if first == second || len(first) != len(second) {
-		t.Error("the second request is the first one again, or of another length")
+		t.Error("want two different requests of equal length")
 	}
 	for _, line := range []string{"POST /v1/streams/bench/entries HTTP/1.1\r\n", "Authorization: Bearer k\r\n"} {
 		if !strings.Contains(first, line) {
@@ -67,25 +66,24 @@ func TestAppendRequest(t *testing.T) {
 	}
 }
 
-// The ceiling answers a reader with as many entries as asked for, in a true chain.
+// The ceiling server returns the requested number of entries with a valid chain.
 func TestCeilingPage(t *testing.T) {
 	s := &ceilingServer{pages: make(map[string][]byte)}
-	answer := httptest.NewRecorder()
-	s.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/v1/streams/bench/entries?limit=250", http.NoBody))
-	if n, err := (&reader{verify: true}).take(answer.Body.Bytes()); err != nil || n != 250 {
-		t.Errorf("%d entries, %v", n, err)
+	resp := httptest.NewRecorder()
+	s.ServeHTTP(resp, httptest.NewRequest(http.MethodGet, "/v1/streams/bench/entries?limit=250", http.NoBody))
+	if n, err := (&reader{verify: true}).consume(resp.Body.Bytes()); err != nil || n != 250 {
+		t.Errorf("got %d entries, %v; want 250", n, err)
 	}
 }
 
-// A program that is not there is said to be missing, but for the one that is only
-// compared with.
+// The Hearth binary is required; the reference relay is optional.
 func TestTargets(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	if _, err := targets(t.Context(), missing, ""); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("without a program to measure: %v", err)
+		t.Errorf("without Hearth: got %v, want fs.ErrNotExist", err)
 	}
 	all, err := targets(t.Context(), "true", missing)
 	if err != nil || len(all) != 2 {
-		t.Errorf("without one to compare with: %d targets, %v", len(all), err)
+		t.Errorf("without the reference relay: got %d targets, %v; want 2", len(all), err)
 	}
 }

@@ -15,33 +15,31 @@ import (
 	"hearth/relay/protocol"
 )
 
-// fixedEntry is the size of the entries in the fixed pages, in bytes: that of the
-// streams that are read.
+// fixedEntry is the entry size of the canned pages. It matches the fixtures.
 const fixedEntry = smallEntry
 
-// ceilingServer answers what clients of a relay ask, always the same, without
-// looking at it or keeping anything.
+// ceilingServer returns canned responses without parsing or storing requests.
 type ceilingServer struct {
 	written []byte
 	heads   []byte
-	events  []byte // a page of them
+	events  []byte // one page of events
 
-	mu      sync.Mutex
-	pages   map[string][]byte // by the limit that the reader gives
-	waiting int
-	news    chan struct{} // closed at the next write
+	mu       sync.Mutex
+	pages    map[string][]byte // by limit parameter
+	waiting  int
+	appended chan struct{} // closed at the next write
 }
 
-// serveCeiling serves at an address until ctx ends.
+// serveCeiling serves on address until ctx is done.
 func serveCeiling(ctx context.Context, address string) error {
 	s := &ceilingServer{
-		written: protocol.Encode(protocol.Written{Epoch: 1, First: 1, Last: 1}),
-		heads:   protocol.Encode(protocol.Heads{Heads: []protocol.Head{{Stream: "bench", ID: new(protocol.Identity), Head: 1}}}),
-		events:  fixedEvents(),
-		pages:   make(map[string][]byte),
-		news:    make(chan struct{}),
+		written:  protocol.Encode(protocol.Written{Epoch: 1, First: 1, Last: 1}),
+		heads:    protocol.Encode(protocol.Heads{Heads: []protocol.Head{{Stream: "bench", ID: new(protocol.Identity), Head: 1}}}),
+		events:   fixedEvents(),
+		pages:    make(map[string][]byte),
+		appended: make(chan struct{}),
 	}
-	server := &http.Server{Addr: address, Handler: s} //nolint:gosec // timeouts cost time, and only the benchmark asks
+	server := &http.Server{Addr: address, Handler: s} //nolint:gosec // timeouts add overhead, and the benchmark is the only client
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
 		return err
@@ -51,66 +49,64 @@ func serveCeiling(ctx context.Context, address string) error {
 
 // ServeHTTP implements [http.Handler].
 func (s *ceilingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	var answer []byte
+	var resp []byte
 	switch {
 	case r.Method == http.MethodPost:
-		_, _ = io.Copy(io.Discard, r.Body) // a client that breaks off misses its answer
+		_, _ = io.Copy(io.Discard, r.Body) // the client reports its own errors
 		s.wake()
-		answer = s.written
+		resp = s.written
 	case r.URL.Path == "/health":
 	case r.URL.Path == "/v1/wait":
 		s.wait(r.Context().Done())
-		answer = s.heads
+		resp = s.heads
 	case strings.HasPrefix(r.URL.Path, "/reflex/"):
-		answer = s.events
+		resp = s.events
 	default:
 		_, limit, _ := strings.Cut(r.URL.RawQuery, "limit=")
-		answer = s.page(limit)
+		resp = s.page(limit)
 	}
 	header := w.Header()
 	header.Set("Content-Type", protocol.MediaType)
-	header.Set("Content-Length", strconv.Itoa(len(answer)))
-	_, _ = w.Write(answer)
+	header.Set("Content-Length", strconv.Itoa(len(resp)))
+	_, _ = w.Write(resp)
 }
 
-// longestWait is how long a wait lasts at most. One that begins after the write
-// that it is meant for, on a machine that has much else to do, would last for ever;
-// idle ones are looked at for less.
-const longestWait = 20 * time.Second
+// maxWait ends a long poll that, on a loaded machine, arrived after the write meant to
+// wake it. It is longer than the idle scenario.
+const maxWait = 20 * time.Second
 
-// wait returns at the next write, or when the client is gone.
-func (s *ceilingServer) wait(gone <-chan struct{}) {
+// wait blocks until the next write or until the client disconnects.
+func (s *ceilingServer) wait(done <-chan struct{}) {
 	s.mu.Lock()
 	s.waiting++
-	news := s.news
+	appended := s.appended
 	s.mu.Unlock()
 	select {
-	case <-news:
-	case <-gone:
-	case <-time.After(longestWait):
+	case <-appended:
+	case <-done:
+	case <-time.After(maxWait):
 	}
 }
 
-// wake answers all who wait.
+// wake completes all long polls.
 func (s *ceilingServer) wake() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.waiting > 0 {
 		s.waiting = 0
-		close(s.news)
-		s.news = make(chan struct{})
+		close(s.appended)
+		s.appended = make(chan struct{})
 	}
 }
 
-// page returns a page with as many entries as asked for: the first ones of a
-// stream with a true chain.
+// page returns the first limit entries of a stream with a valid chain.
 func (s *ceilingServer) page(limit string) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if page := s.pages[limit]; page != nil {
 		return page
 	}
-	entries, _ := strconv.Atoi(limit) // a page of none shows in the reader
+	entries, _ := strconv.Atoi(limit) // the client detects an empty page
 	var stream protocol.Identity
 	chain := protocol.NewChain(0, protocol.Genesis(stream))
 	data := bytes.Repeat([]byte{'S', 1}, fixedEntry/2)
@@ -125,7 +121,7 @@ func (s *ceilingServer) page(limit string) []byte {
 	return page
 }
 
-// fixedEvents returns a page of events as they are when read.
+// fixedEvents returns a canned page of event envelopes.
 func fixedEvents() []byte {
 	page := []byte("[")
 	for seq := range eventPage {
@@ -134,7 +130,7 @@ func fixedEvents() []byte {
 		}
 		page = fmt.Appendf(page, `%s%d,"id":"evt_0123456789ab_%d","ts":"2026-11-30T12:00:00.000001Z","stream_id":%q,`+
 			`"actor":{"kind":"user","id":"local"},"causation":null,"correlation_id":"evt_0123456789ab_%d","event":%s}`,
-			eventStart, seq+1, seq+1, stream, seq+1, sample)
+			eventStart, seq+1, seq+1, stream, seq+1, sampleEvent)
 	}
 	return append(page, ']')
 }

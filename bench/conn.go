@@ -9,15 +9,14 @@ import (
 	"strconv"
 )
 
-// firstRead is how much a connection is ready to read before it knows how long
-// an answer is, in bytes: small answers whole, in one system call.
-const firstRead = 32 << 10
+// initialBufferSize fits a small response in one read system call.
+const initialBufferSize = 32 << 10
 
-// conn is the least that speaks HTTP/1.1 to a server on this machine: what a
-// general client does besides would be measured with the server.
+// conn is a minimal HTTP/1.1 client. The overhead of net/http's client would distort the
+// results.
 type conn struct {
 	tcp net.Conn
-	buf []byte // grows with the largest answer
+	buf []byte // grows to the largest response
 }
 
 func dial(address string) (*conn, error) {
@@ -30,13 +29,13 @@ func dial(address string) (*conn, error) {
 
 func (c *conn) close() { _ = c.tcp.Close() }
 
-// do sends a request and returns the body of its answer, which is valid until the
-// next one. Any status but 200 is an error.
+// do sends a request and returns the response body, which is valid until the next call.
+// Any status other than 200 is an error.
 func (c *conn) do(request []byte) ([]byte, error) {
 	if err := c.send(request); err != nil {
 		return nil, err
 	}
-	return c.answer()
+	return c.readResponse()
 }
 
 func (c *conn) send(request []byte) error {
@@ -44,15 +43,15 @@ func (c *conn) send(request []byte) error {
 	return err
 }
 
-// answer reads the answer to a request.
-func (c *conn) answer() ([]byte, error) {
+// readResponse reads one response and returns its body.
+func (c *conn) readResponse() ([]byte, error) {
 	if c.buf == nil {
-		c.buf = make([]byte, firstRead)
+		c.buf = make([]byte, initialBufferSize)
 	}
 	n, end := 0, -1
 	for end < 0 {
 		if n == len(c.buf) {
-			return nil, fmt.Errorf("an answer with more than %d bytes of headers", n)
+			return nil, fmt.Errorf("response headers exceed %d bytes", n)
 		}
 		m, err := c.tcp.Read(c.buf[n:])
 		n += m
@@ -83,10 +82,10 @@ func (c *conn) answer() ([]byte, error) {
 func parseHead(head []byte) (status, length int, err error) {
 	line, rest, _ := bytes.Cut(head, []byte("\r\n"))
 	if len(line) < len("HTTP/1.1 200") {
-		return 0, 0, fmt.Errorf("an answer that starts %.20q", line)
+		return 0, 0, fmt.Errorf("malformed status line %.20q", line)
 	}
 	if status, err = strconv.Atoi(string(line[9:12])); err != nil {
-		return 0, 0, fmt.Errorf("an answer that starts %.20q", line)
+		return 0, 0, fmt.Errorf("malformed status line %.20q", line)
 	}
 	for len(rest) > 0 {
 		line, rest, _ = bytes.Cut(rest, []byte("\r\n"))
@@ -96,5 +95,5 @@ func parseHead(head []byte) (status, length int, err error) {
 			return status, length, err
 		}
 	}
-	return 0, 0, fmt.Errorf("an answer without a length: %.200q", head)
+	return 0, 0, fmt.Errorf("response has no Content-Length: %.200q", head)
 }

@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// A connection reads answers of all lengths, small ones and those longer than it
-// is ready for, one after the other, and takes any status but 200 for an error.
+// conn reads consecutive responses of any size and rejects statuses other than 200.
 func TestConn(t *testing.T) {
 	bodies := map[string][]byte{
 		"/empty": {}, "/small": []byte("small"), "/large": bytes.Repeat([]byte("large"), 1<<20),
@@ -18,7 +17,7 @@ func TestConn(t *testing.T) {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, ok := bodies[r.URL.Path]
 		if !ok {
-			http.Error(w, "no such thing", http.StatusNotFound)
+			http.Error(w, "not found", http.StatusNotFound)
 			return
 		}
 		w.Header().Set("Content-Length", strconv.Itoa(len(body))) // as all targets do
@@ -34,10 +33,10 @@ func TestConn(t *testing.T) {
 	for _, path := range []string{"/small", "/large", "/empty", "/large", "/small"} {
 		body, err := c.do(s.get(path))
 		if err != nil || !bytes.Equal(body, bodies[path]) {
-			t.Errorf("%s: %d bytes, %v", path, len(body), err)
+			t.Errorf("%s: wrong body (%d bytes), error %v", path, len(body), err)
 		}
 	}
 	if _, err := c.do(s.get("/nothing")); err == nil {
-		t.Error("a refusal was taken for an answer")
+		t.Error("status 404 returned no error")
 	}
 }

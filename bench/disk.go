@@ -5,54 +5,54 @@ import (
 	"fmt"
 )
 
-// diskScenarios show how much of the disk an entry takes, after a clean stop. What
-// the database of an empty relay takes is not counted.
-func diskScenarios(size extent, history *fixture) []scenario {
+// diskScenarios measure disk usage per entry after a clean shutdown, excluding the size
+// of an empty database.
+func diskScenarios(cfg config, history *fixture) []scenario {
 	return []scenario{{
-		name: "disk-batches", title: "disk an entry of 256 B in batches of 100", unit: bytesEach,
+		name: "disk-batches", title: "disk per 256 B entry, batches of 100", unit: bytesEach,
 		skips: []kind{ceiling}, data: history,
-		run: func(ctx context.Context, l *look) (outcome, error) { return perEntry(ctx, l, size.entries) },
+		run: func(ctx context.Context, tr *trial) (outcome, error) { return perEntry(ctx, tr, cfg.entries) },
 	}, {
-		name: "disk-alone", title: "disk an entry of 256 B alone", unit: bytesEach,
-		skips: []kind{ceiling}, data: aloneFixture(size),
-		run: func(ctx context.Context, l *look) (outcome, error) { return perEntry(ctx, l, size.alone) },
+		name: "disk-alone", title: "disk per 256 B entry, unbatched", unit: bytesEach,
+		skips: []kind{ceiling}, data: unbatchedFixture(cfg),
+		run: func(ctx context.Context, tr *trial) (outcome, error) { return perEntry(ctx, tr, cfg.unbatched) },
 	}}
 }
 
-// aloneWriters is how many write entries alone, each to its own stream: two that
-// are committed together to one stream could share a row.
-const aloneWriters = 64
+// unbatchedWriters is the number of writers. Each has its own stream, because entries
+// committed together to one stream could share a row.
+const unbatchedWriters = 64
 
-// aloneFixture is entries that came one by one.
-func aloneFixture(size extent) *fixture {
+// unbatchedFixture writes one entry per batch.
+func unbatchedFixture(cfg config) *fixture {
 	return &fixture{
-		name: fmt.Sprintf("%s entries, each alone", count(size.alone)),
+		name: fmt.Sprintf("%s unbatched entries", formatInt(cfg.unbatched)),
 		fill: func(ctx context.Context, s *server) error {
-			return writeAll(ctx, s, aloneWriters, size.alone, func(writer, _ int) []byte {
-				return s.append(numbered(writer), 1, smallEntry).next()
+			return writeAll(ctx, s, unbatchedWriters, cfg.unbatched, func(writer, _ int) []byte {
+				return s.append(streamName(writer), 1, smallEntry).next()
 			})
 		},
 	}
 }
 
-// perEntry returns the bytes of the target's database for each of its entries.
-func perEntry(ctx context.Context, l *look, entries int) (outcome, error) {
-	empty, err := l.bench.newFolder(ctx, l.target)
+// perEntry returns the database size per entry in bytes.
+func perEntry(ctx context.Context, tr *trial, entries int) (outcome, error) {
+	empty, err := tr.bench.newFolder(ctx, tr.target)
 	if err != nil {
 		return outcome{}, err
 	}
-	s, err := start(ctx, l.target, empty)
+	s, err := start(ctx, tr.target, empty)
 	if err != nil {
 		return outcome{}, err
 	}
 	if err := s.stop(); err != nil {
 		return outcome{}, err
 	}
-	without, err := l.target.databaseSize(empty.path)
+	without, err := tr.target.databaseSize(empty.path)
 	if err != nil {
 		return outcome{}, err
 	}
-	with, err := l.target.databaseSize(l.place.path)
+	with, err := tr.target.databaseSize(tr.dir.path)
 	if err != nil {
 		return outcome{}, err
 	}

@@ -1,10 +1,9 @@
-// Bench measures relays side by side: Hearth, the published relay
-// efema-server where it is installed, and, as the ceiling of both, a server that
-// does nothing on the HTTP library that Hearth uses. Each runs in a process of
-// its own, with its data on the same disk and its full durability; they take
-// turns, round by round, so that a busy minute of the machine meets all of them.
+// Bench compares Hearth with the reference relay efema-server, if installed, and with a
+// no-op net/http server that shows the performance ceiling. Each runs in its own process,
+// with full durability on the same disk. They alternate in every round so that background
+// load affects them equally.
 //
-// It prints a table in Markdown, and below it which of Hearth's targets are met.
-// Progress goes to standard error. What it knows of processes comes from /proc:
-// elsewhere than on Linux those columns stay empty.
+// Bench prints Markdown tables of the results and of Hearth's performance goals. Progress
+// goes to standard error. Memory and CPU figures come from /proc and are available only
+// on Linux.
 package main

@@ -10,97 +10,96 @@ import (
 	"sync/atomic"
 )
 
-// publishers is how many publish at the same time.
+// publishers is the number of concurrent publishers.
 const publishers = 16
 
-// sample is an event as a service reports it.
-const sample = `{"type":"service.error","service":"auth","severity":8,"message":"token check failed"}`
+// sampleEvent is a typical event.
+const sampleEvent = `{"type":"service.error","service":"auth","severity":8,"message":"token check failed"}`
 
-// eventPage is how many events are read at a time.
+// eventPage is the number of events per read.
 const eventPage = 1000
 
-// eventScenarios publish, follow and read events over reflexr.v1, which the
-// published relay does not speak.
-func eventScenarios(size extent) []scenario {
-	others := []kind{published}
+// eventScenarios publish, subscribe and read over reflexr.v1, which the reference relay
+// does not support.
+func eventScenarios(cfg config) []scenario {
+	others := []kind{reference}
 	return []scenario{{
 		name: "events-publish", title: "publish an event, 16 publishers on one stream",
-		unit: eventRate, skips: others, run: publishing{events: 1}.run(),
+		unit: eventRate, skips: others, run: publishLoad{events: 1}.run(),
 	}, {
 		name: "events-publish-100", title: "publish 100 events at once, 16 publishers on one stream",
-		unit: eventRate, skips: others, run: publishing{events: batchEntries}.run(),
+		unit: eventRate, skips: others, run: publishLoad{events: batchEntries}.run(),
 	}, {
-		name: "events-live", title: "publish → 16 subscribers have the event, p99 at 1,000 events/s",
-		unit: milliseconds, skips: []kind{published, ceiling}, run: served(followLive),
+		name: "events-live", title: "publish → delivery to 16 subscribers, p99 at 1,000 events/s",
+		unit: milliseconds, skips: []kind{reference, ceiling}, run: withServer(measureLive),
 	}, {
-		name: "events-read", title: fmt.Sprintf("read %s events in pages of 1,000", count(size.catchUp)),
-		unit: eventRate, skips: others, data: eventsFixture(size),
-		run: served(func(ctx context.Context, s *server, size extent) (outcome, error) {
-			return load(ctx, s, size, []job{readEvents(s, size.catchUp)})
+		name: "events-read", title: fmt.Sprintf("read %s events in pages of 1,000", formatInt(cfg.catchUp)),
+		unit: eventRate, skips: others, data: eventsFixture(cfg),
+		run: withServer(func(ctx context.Context, s *server, cfg config) (outcome, error) {
+			return load(ctx, s, cfg, []job{readEvents(s, cfg.catchUp)})
 		}),
 	}}
 }
 
 // eventsFixture is one stream of events, written in arrays of 100.
-func eventsFixture(size extent) *fixture {
+func eventsFixture(cfg config) *fixture {
 	return &fixture{
-		name: fmt.Sprintf("a stream of %s events", count(size.catchUp)),
+		name: fmt.Sprintf("a stream of %s events", formatInt(cfg.catchUp)),
 		fill: func(ctx context.Context, s *server) error {
-			request := publishing{events: batchEntries}.request(s)
-			return writeAll(ctx, s, publishers, size.catchUp/batchEntries, func(_, _ int) []byte { return request })
+			request := publishLoad{events: batchEntries}.request(s)
+			return writeAll(ctx, s, publishers, cfg.catchUp/batchEntries, func(_, _ int) []byte { return request })
 		},
 	}
 }
 
-// publishing is how many events are published at once.
-type publishing struct {
+// publishLoad describes a publish workload by its events per request.
+type publishLoad struct {
 	events int
 }
 
-// request returns a request that publishes, the same each time: the relay draws
-// the events' ids.
-func (p publishing) request(s *server) []byte {
+// request returns a publish request. It can be reused because the relay generates the
+// event IDs.
+func (p publishLoad) request(s *server) []byte {
 	if p.events == 1 {
-		return s.publish(`{"event":` + sample + `}`)
+		return s.publish(`{"event":` + sampleEvent + `}`)
 	}
-	one := `{"event":` + sample + `}`
+	one := `{"event":` + sampleEvent + `}`
 	return s.publish(`{"events":[` + one + strings.Repeat(","+one, p.events-1) + `]}`)
 }
 
-// publish returns a request that publishes what a body says.
+// publish returns a publish request with the given body.
 func (s *server) publish(body string) []byte {
 	head := s.request("POST", eventsPath, fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
 	return append(head, body...)
 }
 
-// eventsPath is where the events of the stream are.
 const eventsPath = "/reflex/v1/streams/" + stream + "/events"
 
-// run returns how the scenario happens.
-func (p publishing) run() func(context.Context, *look) (outcome, error) {
-	return served(func(ctx context.Context, s *server, size extent) (outcome, error) {
-		var taken atomic.Int64
+// run returns the scenario's run function.
+func (p publishLoad) run() func(context.Context, *trial) (outcome, error) {
+	return withServer(func(ctx context.Context, s *server, cfg config) (outcome, error) {
+		var acked atomic.Int64
 		request := p.request(s)
 		jobs := make([]job, publishers)
 		for i := range jobs {
 			jobs[i] = func(c *conn) (int, error) {
 				_, err := c.do(request)
 				if err == nil {
-					taken.Add(int64(p.events))
+					acked.Add(int64(p.events))
 				}
 				return p.events, err
 			}
 		}
-		o, err := load(ctx, s, size, jobs)
+		o, err := load(ctx, s, cfg, jobs)
 		if err != nil || s.target.kind == ceiling {
 			return o, err
 		}
-		return o, checkEvents(s, taken.Load())
+		return o, checkEvents(s, acked.Load())
 	})
 }
 
-// checkEvents sees that the server has as many events as it took.
-func checkEvents(s *server, taken int64) error {
+// checkEvents verifies that the server stored every acknowledged event.
+func checkEvents(s *server, acked int64) error {
 	c, err := dial(s.address)
 	if err != nil {
 		return err
@@ -110,8 +109,8 @@ func checkEvents(s *server, taken int64) error {
 	if err != nil {
 		return err
 	}
-	if held, err := lastEvent(page); err != nil || int64(held) != taken {
-		return fmt.Errorf("took %d events and holds %d, %w", taken, held, err)
+	if stored, err := lastEvent(page); err != nil || int64(stored) != acked {
+		return fmt.Errorf("acknowledged %d events but stored %d: %w", acked, stored, err)
 	}
 	return nil
 }
@@ -123,7 +122,7 @@ func readEvents(s *server, total int) job {
 		if at >= total {
 			at = 0
 		}
-		// The ceiling looks for the limit at the end.
+		// The ceiling server expects limit to be the last parameter.
 		page, err := c.do(s.get(fmt.Sprintf("%s?after_seq=%d&limit=%d", eventsPath, at, eventPage)))
 		if err != nil {
 			return 0, err
@@ -134,20 +133,20 @@ func readEvents(s *server, total int) job {
 			return 0, err
 		}
 		if at += n; last != at && s.target.kind != ceiling {
-			return 0, fmt.Errorf("a page of %d events ends at %d, not at %d", n, last, at)
+			return 0, fmt.Errorf("page of %d events ends at %d, want %d", n, last, at)
 		}
 		return n, nil
 	}
 }
 
-// eventStart is how each envelope of a page begins, and nothing within ours does.
+// eventStart begins each envelope and occurs nowhere else in the benchmark's events.
 const eventStart = `{"seq":`
 
 // lastEvent returns the position of a page's last event.
 func lastEvent(page []byte) (int, error) {
 	at := bytes.LastIndex(page, []byte(eventStart))
 	if at < 0 {
-		return 0, errors.New("a page without events")
+		return 0, errors.New("empty page")
 	}
 	number, _, _ := bytes.Cut(page[at+len(eventStart):], []byte(","))
 	return strconv.Atoi(string(number))

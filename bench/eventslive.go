@@ -13,70 +13,69 @@ import (
 )
 
 const (
-	// subscribers is how many follow a stream live.
+	// subscribers is the number of WebSocket subscribers.
 	subscribers = 16
 
-	// liveRate is how many events a second are published meanwhile, evenly by as
-	// many publishers as take turns: one waits for each answer.
+	// liveRate is the total events per second. It is spread over several publishers
+	// because each waits for its response.
 	liveRate       = 1000
 	livePublishers = 4
 )
 
-// sentMember precedes the time at which an event was due, in nanoseconds.
+// sentMember is the JSON key of an event's scheduled time, in Unix nanoseconds.
 const sentMember = `"sent":`
 
-// followLive publishes at a steady rate and returns how long it took until 99 of
-// 100 frames were read, from when their events were due: what a late request costs
-// those behind it counts too.
-func followLive(ctx context.Context, s *server, size extent) (outcome, error) {
+// measureLive publishes at a fixed rate and returns the p99 delivery latency. It measures
+// from the scheduled send time to avoid coordinated omission.
+func measureLive(ctx context.Context, s *server, cfg config) (outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	end := time.Now().Add(size.warm + size.look)
-	var all sync.WaitGroup
+	end := time.Now().Add(cfg.warmup + cfg.duration)
+	var wg sync.WaitGroup
 	tallies := make([][]time.Duration, subscribers)
 	errs := make([]error, subscribers+livePublishers)
 	ready := make(chan struct{}, subscribers)
-	total := int((size.warm + size.look).Seconds() * liveRate)
+	total := int((cfg.warmup + cfg.duration).Seconds() * liveRate)
 	for i := range subscribers {
-		all.Go(func() { tallies[i], errs[i] = follow(ctx, s, total, ready) })
+		wg.Go(func() { tallies[i], errs[i] = subscribe(ctx, s, total, ready) })
 	}
 	for range subscribers {
 		select {
 		case <-ready:
-		case <-time.After(startTime):
-			return outcome{}, errors.New("the subscribers do not get to follow")
+		case <-time.After(startTimeout):
+			return outcome{}, errors.New("timed out waiting for subscribers")
 		}
 	}
-	begun := time.Now()
+	startedAt := time.Now()
 	for i := range livePublishers {
-		all.Go(func() {
-			errs[subscribers+i] = publishSteadily(ctx, s, begun, i, total)
+		wg.Go(func() {
+			errs[subscribers+i] = publishSteadily(ctx, s, startedAt, i, total)
 		})
 	}
-	all.Wait()
-	if err := firstOf(errs); err != nil {
+	wg.Wait()
+	if err := firstError(errs); err != nil {
 		return outcome{}, err
 	}
-	if late := time.Since(end); late > size.look {
-		return outcome{}, fmt.Errorf("the load came %s late", late)
+	if late := time.Since(end); late > cfg.duration {
+		return outcome{}, fmt.Errorf("load finished %s behind schedule", late)
 	}
-	var took []time.Duration
+	var elapsed []time.Duration
 	for _, t := range tallies {
-		took = append(took, t...)
+		elapsed = append(elapsed, t...)
 	}
-	slow := p99(took)
+	slow := p99(elapsed)
 	return outcome{value: slow.Seconds() * 1e3, p99: slow}, nil
 }
 
-// publishSteadily publishes every so manieth of the events, each when it is due.
-func publishSteadily(ctx context.Context, s *server, begun time.Time, first, total int) error {
+// publishSteadily publishes one publisher's share of the events on schedule.
+func publishSteadily(ctx context.Context, s *server, startedAt time.Time, first, total int) error {
 	c, err := dial(s.address)
 	if err != nil {
 		return err
 	}
 	defer c.close()
 	for i := first; i < total && ctx.Err() == nil; i += livePublishers {
-		due := begun.Add(time.Duration(i) * time.Second / liveRate)
+		due := startedAt.Add(time.Duration(i) * time.Second / liveRate)
 		time.Sleep(time.Until(due))
 		event := fmt.Sprintf(`{"event":{"type":"service.error","service":"auth","severity":8,%s%d}}`, sentMember, due.UnixNano())
 		if _, err := c.do(s.publish(event)); err != nil {
@@ -86,10 +85,9 @@ func publishSteadily(ctx context.Context, s *server, begun time.Time, first, tot
 	return ctx.Err()
 }
 
-// follow reads frames of a live stream until it has seen a number of events, and
-// returns how old each was.
-func follow(ctx context.Context, s *server, total int, ready chan<- struct{}) ([]time.Duration, error) {
-	c, _, err := websocket.Dial(ctx, "ws://"+s.address+"/reflex/v1/streams/"+stream+"/live", //nolint:bodyclose // the library's
+// subscribe receives total events and returns the latency of each.
+func subscribe(ctx context.Context, s *server, total int, ready chan<- struct{}) ([]time.Duration, error) {
+	c, _, err := websocket.Dial(ctx, "ws://"+s.address+"/reflex/v1/streams/"+stream+"/live", //nolint:bodyclose // closed by the library
 		&websocket.DialOptions{Subprotocols: []string{"reflexr.v1"}})
 	if err != nil {
 		return nil, err
@@ -98,8 +96,8 @@ func follow(ctx context.Context, s *server, total int, ready chan<- struct{}) ([
 	if err := c.Write(ctx, websocket.MessageText, []byte(`{"type":"hello","protocol":"reflexr.v1"}`)); err != nil {
 		return nil, err
 	}
-	took := make([]time.Duration, 0, total)
-	for len(took) < total {
+	elapsed := make([]time.Duration, 0, total)
+	for len(elapsed) < total {
 		_, frame, err := c.Read(ctx)
 		if err != nil {
 			return nil, err
@@ -111,14 +109,14 @@ func follow(ctx context.Context, s *server, total int, ready chan<- struct{}) ([
 		}
 		_, rest, ok := bytes.Cut(frame, []byte(sentMember))
 		if !ok {
-			continue // the welcome
+			continue // welcome frame
 		}
 		digits, _, _ := bytes.Cut(rest, []byte("}"))
 		sent, err := strconv.ParseInt(string(digits), 10, 64)
 		if err != nil {
-			return nil, fmt.Errorf("a frame of somebody else: %.200q", frame)
+			return nil, fmt.Errorf("unexpected frame: %.200q", frame)
 		}
-		took = append(took, now.Sub(time.Unix(0, sent)))
+		elapsed = append(elapsed, now.Sub(time.Unix(0, sent)))
 	}
-	return took, nil
+	return elapsed, nil
 }

@@ -11,10 +11,10 @@ import (
 // folder is the data folder of one target.
 type folder struct {
 	path string
-	key  string // the access key of clients, "" if they need none
+	key  string // access key; empty if none is needed
 }
 
-// newFolder makes a data folder for a target.
+// newFolder creates a data folder for a target.
 func (b *bench) newFolder(ctx context.Context, t *target) (*folder, error) {
 	path, err := os.MkdirTemp(b.folder, "data-")
 	if err != nil {
@@ -23,7 +23,7 @@ func (b *bench) newFolder(ctx context.Context, t *target) (*folder, error) {
 	f := &folder{path: path}
 	if t.prepare != nil {
 		if f.key, err = t.prepare(ctx, path); err != nil {
-			return nil, fmt.Errorf("a data folder for %s: %w", t.name, err)
+			return nil, fmt.Errorf("preparing data folder for %s: %w", t.name, err)
 		}
 	}
 	return f, nil
@@ -31,32 +31,30 @@ func (b *bench) newFolder(ctx context.Context, t *target) (*folder, error) {
 
 func (f *folder) remove() error { return os.RemoveAll(f.path) }
 
-// fixture is data that is there before a scenario begins.
+// fixture is the initial data of a scenario.
 type fixture struct {
 	name string
 	fill func(ctx context.Context, s *server) error
 }
 
-// fixtureKey names a fixture of a target.
 type fixtureKey struct {
 	name string
 	kind kind
 }
 
-// fixture returns the target's folder with the data, which is written when it is
-// first asked for.
+// fixture returns a data folder of t that contains f, creating it on first use.
 func (b *bench) fixture(ctx context.Context, f *fixture, t *target) (*folder, error) {
 	key := fixtureKey{f.name, t.kind}
-	if place := b.fixtures[key]; place != nil {
-		return place, nil
+	if dir := b.fixtures[key]; dir != nil {
+		return dir, nil
 	}
-	place, err := b.newFolder(ctx, t)
+	dir, err := b.newFolder(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	if t.kind != ceiling { // which keeps nothing
-		fmt.Fprintf(b.progress, "%s writes %s\n", t.name, f.name)
-		s, err := start(ctx, t, place)
+	if t.kind != ceiling { // the ceiling server stores nothing
+		fmt.Fprintf(b.progress, "%s: writing %s\n", t.name, f.name)
+		s, err := start(ctx, t, dir)
 		if err != nil {
 			return nil, err
 		}
@@ -68,16 +66,16 @@ func (b *bench) fixture(ctx context.Context, f *fixture, t *target) (*folder, er
 			return nil, err
 		}
 	}
-	b.fixtures[key] = place
-	return place, nil
+	b.fixtures[key] = dir
+	return dir, nil
 }
 
-// historyFixture is one stream that one writer has written in batches of 100.
-func historyFixture(size extent) *fixture {
+// historyFixture is one stream written sequentially in batches of 100.
+func historyFixture(cfg config) *fixture {
 	return &fixture{
-		name: fmt.Sprintf("a stream of %s entries", count(size.entries)),
+		name: fmt.Sprintf("a stream of %s entries", formatInt(cfg.entries)),
 		fill: func(ctx context.Context, s *server) error {
-			return writeAll(ctx, s, 1, size.entries/batchEntries, func(_, _ int) []byte {
+			return writeAll(ctx, s, 1, cfg.entries/batchEntries, func(_, _ int) []byte {
 				return s.append(stream, batchEntries, smallEntry).next()
 			})
 		},
@@ -85,36 +83,35 @@ func historyFixture(size extent) *fixture {
 }
 
 // streamsFixture is many streams of one entry.
-func streamsFixture(size extent) *fixture {
+func streamsFixture(cfg config) *fixture {
 	return &fixture{
-		name: fmt.Sprintf("%s streams", count(size.streams)),
+		name: fmt.Sprintf("%s streams", formatInt(cfg.streams)),
 		fill: func(ctx context.Context, s *server) error {
-			return writeAll(ctx, s, 64, streamsOf(s.target, size), func(_, i int) []byte {
-				return s.append(numbered(i), 1, smallEntry).next()
+			return writeAll(ctx, s, 64, streamsOf(s.target, cfg), func(_, i int) []byte {
+				return s.append(streamName(i), 1, smallEntry).next()
 			})
 		},
 	}
 }
 
-// publishedStreams is how many times fewer streams the published relay is given:
-// it looks at all of them to write to one, and 100,000 would take it a quarter of
-// an hour to make.
-const publishedStreams = 10
+// referenceStreamDivisor reduces the stream count for the reference relay. It scans all
+// streams on each write and would need 15 minutes to create 100,000.
+const referenceStreamDivisor = 10
 
 // streamsOf returns how many streams the fixture has on a target.
-func streamsOf(t *target, size extent) int {
-	if t.kind == published {
-		return size.streams / publishedStreams
+func streamsOf(t *target, cfg config) int {
+	if t.kind == reference {
+		return cfg.streams / referenceStreamDivisor
 	}
-	return size.streams
+	return cfg.streams
 }
 
-func numbered(i int) string { return fmt.Sprintf("bench-%d", i) }
+func streamName(i int) string { return fmt.Sprintf("bench-%d", i) }
 
-// writeAll writes a number of batches from a number of writers; both are numbered
+// writeAll sends total requests from concurrent writers. Both arguments of request count
 // from 0.
 func writeAll(ctx context.Context, s *server, writers, total int, request func(writer, i int) []byte) error {
-	var taken atomic.Int64
+	var next atomic.Int64
 	errs := make([]error, writers)
 	var clients sync.WaitGroup
 	for w := range writers {
@@ -126,7 +123,7 @@ func writeAll(ctx context.Context, s *server, writers, total int, request func(w
 				}
 				defer c.close()
 				for ctx.Err() == nil {
-					i := int(taken.Add(1)) - 1
+					i := int(next.Add(1)) - 1
 					if i >= total {
 						return nil
 					}
@@ -139,11 +136,12 @@ func writeAll(ctx context.Context, s *server, writers, total int, request func(w
 		})
 	}
 	clients.Wait()
-	return firstOf(errs)
+	return firstError(errs)
 }
 
-// firstOf returns the first error: a server that is gone makes many.
-func firstOf(errs []error) error {
+// firstError returns the first non-nil error. A server failure gives every client the
+// same one.
+func firstError(errs []error) error {
 	for _, err := range errs {
 		if err != nil {
 			return err

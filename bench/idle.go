@@ -5,45 +5,45 @@ import (
 	"time"
 )
 
-// settle is how long a server rests between two looks at its memory, until they
-// show the same to one part in a hundred, at most settleTimes times.
+// Memory is sampled every settleInterval until it changes by at most 1%, up to
+// maxSettleSamples times.
 const (
-	settle      = 250 * time.Millisecond
-	settleTimes = 20
+	settleInterval   = 250 * time.Millisecond
+	maxSettleSamples = 20
 )
 
-// idleScenario shows how much memory a waiter takes in whom nothing moves.
-func idleScenario(size extent) scenario {
+// idleScenario measures memory per idle long poll.
+func idleScenario(cfg config) scenario {
 	return scenario{
 		name:  "idle",
-		title: "memory of each of " + count(size.waiters) + " idle waiters",
+		title: "memory per long poll, " + formatInt(cfg.waiters) + " idle",
 		unit:  kibibytes,
-		run: served(func(_ context.Context, s *server, size extent) (outcome, error) {
-			w, err := newWaitingRoom(s, 0)
+		run: withServer(func(_ context.Context, s *server, cfg config) (outcome, error) {
+			w, err := newPollGroup(s, 0)
 			if err != nil {
 				return outcome{}, err
 			}
 			defer w.close()
 			before := s.memory()
-			if err := w.admit(size.waiters); err != nil {
+			if err := w.addWaiters(cfg.waiters); err != nil {
 				return outcome{}, err
 			}
-			if err := w.enter(); err != nil {
+			if err := w.startPolls(); err != nil {
 				return outcome{}, err
 			}
-			after := settled(s)
-			// They waited indeed if an append still reaches each of them.
+			after := settledMemory(s)
+			// Verify that all long polls were still pending.
 			_, err = w.wake()
-			return outcome{value: float64(after-before) / float64(size.waiters) / 1024}, err
+			return outcome{value: float64(after-before) / float64(cfg.waiters) / 1024}, err
 		}),
 	}
 }
 
-// settled returns the server's memory when that no longer moves.
-func settled(s *server) int64 {
+// settledMemory returns the server's RSS once it is stable.
+func settledMemory(s *server) int64 {
 	last := int64(0)
-	for range settleTimes {
-		time.Sleep(settle)
+	for range maxSettleSamples {
+		time.Sleep(settleInterval)
 		now := s.memory()
 		if max(now-last, last-now) <= now/100 {
 			return now

@@ -8,21 +8,20 @@ import (
 	"time"
 )
 
-// outcome is what a look at a server showed.
+// outcome is the measurement of one trial.
 type outcome struct {
 	value float64       // in the scenario's unit
-	p99   time.Duration // how long 99 of 100 requests took at most; 0 if that was not looked at
+	p99   time.Duration // request latency; 0 if not measured
 }
 
-// job does one thing over a connection and returns how much that counts.
+// job performs one request and returns the units of work done.
 type job func(*conn) (units int, err error)
 
-// load lets a number of clients do their jobs, each the next one when the last
-// one is answered, and watches them for a while once they are warm. The value is
-// in units a second.
-func load(ctx context.Context, s *server, size extent, jobs []job) (outcome, error) {
-	begin := time.Now().Add(size.warm)
-	end := begin.Add(size.look)
+// load runs each job in a closed loop on its own connection and returns the units per
+// second after warm-up.
+func load(ctx context.Context, s *server, cfg config, jobs []job) (outcome, error) {
+	begin := time.Now().Add(cfg.warmup)
+	end := begin.Add(cfg.duration)
 	tallies := make([]tally, len(jobs))
 	errs := make([]error, len(jobs))
 	var clients sync.WaitGroup
@@ -36,18 +35,18 @@ func load(ctx context.Context, s *server, size extent, jobs []job) (outcome, err
 	var all tally
 	for _, t := range tallies {
 		all.units += t.units
-		all.took = append(all.took, t.took...)
+		all.latencies = append(all.latencies, t.latencies...)
 	}
 	return outcome{
-		value: float64(all.units) / size.look.Seconds(),
-		p99:   p99(all.took),
+		value: float64(all.units) / cfg.duration.Seconds(),
+		p99:   p99(all.latencies),
 	}, nil
 }
 
-// tally is what one client got done while it was watched.
+// tally holds the measurements of one client.
 type tally struct {
-	units int
-	took  []time.Duration
+	units     int
+	latencies []time.Duration
 }
 
 func (t *tally) run(ctx context.Context, s *server, begin, end time.Time, job job) error {
@@ -56,8 +55,8 @@ func (t *tally) run(ctx context.Context, s *server, begin, end time.Time, job jo
 		return err
 	}
 	defer c.close()
-	// What the slowest client may do is seen before it starts: growing is not free.
-	t.took = make([]time.Duration, 0, 1<<14)
+	// Preallocate to keep slice growth out of the measurement.
+	t.latencies = make([]time.Duration, 0, 1<<14)
 	for last := time.Now(); ; {
 		units, err := job(c)
 		if err != nil {
@@ -69,22 +68,22 @@ func (t *tally) run(ctx context.Context, s *server, begin, end time.Time, job jo
 		}
 		if now.After(begin) {
 			t.units += units
-			t.took = append(t.took, now.Sub(last))
+			t.latencies = append(t.latencies, now.Sub(last))
 		}
 		last = now
 	}
 }
 
-// p99 returns the time that 99 of 100 did not exceed.
-func p99(took []time.Duration) time.Duration {
-	if len(took) == 0 {
+// p99 sorts its argument and returns the 99th percentile.
+func p99(elapsed []time.Duration) time.Duration {
+	if len(elapsed) == 0 {
 		return 0
 	}
-	slices.Sort(took)
-	return took[(len(took)-1)*99/100]
+	slices.Sort(elapsed)
+	return elapsed[(len(elapsed)-1)*99/100]
 }
 
-// median returns the middle one of values, or the higher of the two; 0 of none.
+// median sorts values and returns the upper median, or 0 if values is empty.
 func median(values []float64) float64 {
 	if len(values) == 0 {
 		return 0

@@ -13,22 +13,21 @@ import (
 	"hearth/relay/protocol"
 )
 
-// machine is what figures depend on, and how far one processor and the disk go by
-// themselves.
+// machine describes the hardware and its raw disk and hash speed.
 type machine struct {
 	day       time.Time
 	processor string
 	cores     int
 	system    string
 	disk      string
-	syncs     float64 // a second, each after 4 KiB were appended to a file
-	links     float64 // of a chain of entries of 256 B, computed a second
+	syncs     float64 // synced 4 KiB appends per second
+	links     float64 // chain links of 256 B entries per second
 }
 
-// floorTime is how long the disk and the processor are each tried by themselves.
-const floorTime = time.Second
+// calibrationTime is the duration of each raw speed test.
+const calibrationTime = time.Second
 
-// inspect looks at the machine and at the disk of a folder.
+// inspect describes this machine and the disk that holds folder.
 func inspect(folder string) (machine, error) {
 	m := machine{
 		day: time.Now(), cores: runtime.NumCPU(), processor: runtime.GOARCH, system: runtime.GOOS,
@@ -58,7 +57,7 @@ func diskOf(folder string) string {
 	}
 	longest, disk := "", "unknown"
 	for line := range strings.Lines(string(mounts)) {
-		fields := strings.Fields(line) // device, place, type: fstab(5)
+		fields := strings.Fields(line) // device, mount point, type; see fstab(5)
 		if len(fields) < 3 || len(fields[1]) < len(longest) {
 			continue
 		}
@@ -69,19 +68,19 @@ func diskOf(folder string) string {
 	return disk
 }
 
-// syncRate returns how often a second the disk of a folder makes an append last:
-// the bound of every relay that syncs by itself for each request.
+// syncRate measures synced appends per second, the limit for a relay without group
+// commit.
 func syncRate(folder string) (rate float64, err error) {
 	f, err := os.CreateTemp(folder, "sync-")
 	if err != nil {
 		return 0, err
 	}
-	defer f.Close() // it goes with the folder
+	defer f.Close() // removed with the folder
 	block := make([]byte, 4<<10)
 	rand.Read(block)
 	n := 0
-	begun := time.Now()
-	for ; time.Since(begun) < floorTime; n++ {
+	startedAt := time.Now()
+	for ; time.Since(startedAt) < calibrationTime; n++ {
 		if _, err := f.Write(block); err != nil {
 			return 0, err
 		}
@@ -89,25 +88,25 @@ func syncRate(folder string) (rate float64, err error) {
 			return 0, err
 		}
 	}
-	return float64(n) / time.Since(begun).Seconds(), nil
+	return float64(n) / time.Since(startedAt).Seconds(), nil
 }
 
-// linkRate returns how many links of small entries one processor computes a
-// second: the bound of a reader that verifies.
+// linkRate measures links hashed per second on one core, the limit for a verifying
+// reader.
 func linkRate() float64 {
 	chain := protocol.NewChain(0, protocol.Link{})
 	data := make([]byte, smallEntry)
-	begun := time.Now()
-	for time.Since(begun) < floorTime {
+	startedAt := time.Now()
+	for time.Since(startedAt) < calibrationTime {
 		for range 1000 {
 			chain.Next(1, data)
 		}
 	}
-	return float64(chain.Seq()) / time.Since(begun).Seconds()
+	return float64(chain.Seq()) / time.Since(startedAt).Seconds()
 }
 
-// String says it in a line.
+// String returns a one-line summary.
 func (m machine) String() string {
-	return fmt.Sprintf("%s. %s, %d cores; %s; %s: %s appends of 4 KiB synced a second; %s links of 256 B hashed a second by one core; %s",
-		m.day.Format(time.DateOnly), m.processor, m.cores, m.system, m.disk, number(m.syncs, 0), number(m.links, 0), runtime.Version())
+	return fmt.Sprintf("%s. %s, %d cores; %s; %s: %s synced 4 KiB appends/s; %s links of 256 B hashed/s on one core; %s",
+		m.day.Format(time.DateOnly), m.processor, m.cores, m.system, m.disk, formatFloat(m.syncs, 0), formatFloat(m.links, 0), runtime.Version())
 }

@@ -12,7 +12,7 @@ import (
 	"syscall"
 )
 
-// ceilingCommand makes this program the server that does nothing.
+// ceilingCommand is the subcommand that runs the no-op server.
 const ceilingCommand = "ceiling"
 
 func main() {
@@ -28,18 +28,18 @@ func main() {
 	}
 }
 
-// run measures what the arguments ask for and prints it.
+// run parses args, runs the selected scenarios and prints the report.
 func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	if len(args) == 2 && args[0] == ceilingCommand {
 		return serveCeiling(ctx, args[1])
 	}
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	flags.SetOutput(progress)
-	program := flags.String("hearth", "bin/hearth", "the `program` to measure")
-	peer := flags.String("published", "", "the `program` efema-server to compare it with; left out if it is not there")
-	data := flags.String("data", ".", "the `folder` under which relays keep their data meanwhile: its disk counts")
-	quick := flags.Bool("quick", false, "take a minute: one round of short looks at less data, for a rough idea")
-	only := flags.String("scenario", "", "measure only the scenarios whose names match the `expression`")
+	program := flags.String("hearth", "bin/hearth", "Hearth `program` to measure")
+	peer := flags.String("published", "", "efema-server `program` to compare with; skipped if missing")
+	data := flags.String("data", ".", "`folder` for temporary data; its disk affects the results")
+	quick := flags.Bool("quick", false, "run one short round with less data (about a minute)")
+	only := flags.String("scenario", "", "run only scenarios whose names match the regular `expression`")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -47,11 +47,11 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("-scenario: %w", err)
 	}
-	size := full
+	cfg := full
 	if *quick {
-		size = short
+		cfg = short
 	}
-	b, err := newBench(size, *data, progress)
+	b, err := newBench(cfg, *data, progress)
 	if err != nil {
 		return err
 	}
@@ -63,8 +63,8 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	r := report{machine: m, targets: b.targets, size: size}
-	if r.results, err = b.measure(ctx, choose(scenarios(size), chosen)); err != nil {
+	r := report{machine: m, targets: b.targets, cfg: cfg}
+	if r.results, err = b.measure(ctx, filterScenarios(scenarios(cfg), chosen)); err != nil {
 		return err
 	}
 	return r.print(out)

@@ -9,10 +9,9 @@ import (
 	"hearth/relay/protocol"
 )
 
-// errPage says that a page is not in the encoding that relays give it.
-var errPage = errors.New("not a page")
+var errPage = errors.New("malformed page")
 
-// page is what a relay answers a reader, before the reader goes through it.
+// page is a read response with its entries still encoded.
 type page struct {
 	stream  protocol.Identity
 	head    uint64
@@ -20,86 +19,86 @@ type page struct {
 	entries []byte
 }
 
-// openPage reads a page up to its entries.
-func openPage(body []byte) (page, error) {
-	w := walker{rest: body}
-	w.head(mapMajor) // of four keys
-	w.key(0)
+// parsePage decodes a page header.
+func parsePage(body []byte) (page, error) {
+	s := scanner{rest: body}
+	s.head(mapMajor) // four keys
+	s.key(0)
 	var p page
-	copy(p.stream[:], w.take(w.head(bytesMajor)))
-	w.key(1)
-	w.head(uintMajor) // the epoch
-	w.key(2)
-	p.head = w.head(uintMajor)
-	w.key(3)
-	p.count = int(w.head(arrayMajor))
-	p.entries = w.rest
-	if w.bad || p.count > len(w.rest) {
+	copy(p.stream[:], s.take(s.head(bytesMajor)))
+	s.key(1)
+	s.head(uintMajor) // the epoch
+	s.key(2)
+	p.head = s.head(uintMajor)
+	s.key(3)
+	p.count = int(s.head(arrayMajor))
+	p.entries = s.rest
+	if s.bad || p.count > len(s.rest) {
 		return page{}, errPage
 	}
 	return p, nil
 }
 
-// page asks for a page and reads it up to its entries.
+// page requests a page and decodes its header.
 func (c *conn) page(request []byte) (page, error) {
 	body, err := c.do(request)
 	if err != nil {
 		return page{}, err
 	}
-	return openPage(body)
+	return parsePage(body)
 }
 
-// reader stands in a stream as a client that reads it does.
+// reader tracks a client's cursor in a stream.
 type reader struct {
-	at     protocol.Cursor
-	chain  *protocol.Chain // nil: links are believed
-	begun  bool
-	verify bool
+	cursor  protocol.Cursor
+	chain   *protocol.Chain // nil unless verify is set
+	started bool
+	verify  bool
 }
 
-// take goes through a page and moves the reader behind it. It builds no values: a
-// reader that does is what bounds the measurement.
-func (r *reader) take(body []byte) (entries int, err error) {
-	p, err := openPage(body)
+// consume advances the reader past a page. It does not allocate per entry, so that the
+// client is not the bottleneck.
+func (r *reader) consume(body []byte) (entries int, err error) {
+	p, err := parsePage(body)
 	if err != nil {
 		return 0, err
 	}
-	if !r.begun {
-		r.begun = true
-		r.at = protocol.Cursor{Stream: p.stream, Link: protocol.Genesis(p.stream)}
+	if !r.started {
+		r.started = true
+		r.cursor = protocol.Cursor{Stream: p.stream, Link: protocol.Genesis(p.stream)}
 		if r.verify {
-			r.chain = protocol.NewChain(0, r.at.Link)
+			r.chain = protocol.NewChain(0, r.cursor.Link)
 		}
 	}
-	w := walker{rest: p.entries}
+	s := scanner{rest: p.entries}
 	var link []byte
 	for range p.count {
-		var e raw
-		e, w = w.entry()
-		if w.bad || e.seq != r.at.Seq+1 {
-			return 0, fmt.Errorf("%w: no entry where that at %d should be", errPage, r.at.Seq+1)
+		var e rawEntry
+		e, s = s.entry()
+		if s.bad || e.seq != r.cursor.Seq+1 {
+			return 0, fmt.Errorf("%w: expected entry %d", errPage, r.cursor.Seq+1)
 		}
-		r.at.Seq, link = e.seq, e.link
+		r.cursor.Seq, link = e.seq, e.link
 		if r.verify && r.chain.Next(uint32(e.epoch), e.data) != protocol.Link(link) {
-			return 0, fmt.Errorf("the chain is broken at %d", e.seq)
+			return 0, fmt.Errorf("broken chain at %d", e.seq)
 		}
 	}
-	if len(w.rest) > 0 {
+	if len(s.rest) > 0 {
 		return 0, errPage
 	}
 	if link != nil {
-		r.at.Link = protocol.Link(link)
+		r.cursor.Link = protocol.Link(link)
 	}
 	return p.count, nil
 }
 
-// raw is an entry where it lies.
-type raw struct {
+// rawEntry is an entry that aliases the page.
+type rawEntry struct {
 	seq, epoch uint64
 	link, data []byte
 }
 
-// The major types of CBOR that pages are made of (RFC 8949, section 3.1).
+// CBOR major types used in pages (RFC 8949, section 3.1).
 const (
 	uintMajor  = 0
 	bytesMajor = 2
@@ -107,90 +106,89 @@ const (
 	mapMajor   = 5
 )
 
-// walker passes over the encoding of a page. What it does not expect makes it
-// bad, and is looked for once an entry.
-type walker struct {
+// scanner decodes a page. Unexpected input sets bad, which callers check once per entry.
+type scanner struct {
 	rest []byte
 	bad  bool
 }
 
-// entry passes over an entry. It works on a copy, which the compiler keeps in
+// entry reads one entry. The value receiver lets the compiler keep the state in
 // registers.
-func (w walker) entry() (e raw, after walker) {
-	keys := w.head(mapMajor)
-	w.key(0)
-	e.seq = w.head(uintMajor)
-	w.key(1)
-	e.epoch = w.head(uintMajor)
-	w.key(2)
-	e.link = w.take(w.head(bytesMajor))
-	w.key(3)
-	e.data = w.take(w.head(bytesMajor))
-	if keys == 5 { // it ends its batch: key 4, true
-		w.take(2)
+func (s scanner) entry() (e rawEntry, after scanner) {
+	keys := s.head(mapMajor)
+	s.key(0)
+	e.seq = s.head(uintMajor)
+	s.key(1)
+	e.epoch = s.head(uintMajor)
+	s.key(2)
+	e.link = s.take(s.head(bytesMajor))
+	s.key(3)
+	e.data = s.take(s.head(bytesMajor))
+	if keys == 5 { // ends_batch: key 4, true
+		s.take(2)
 	}
-	w.bad = w.bad || len(e.link) != len(protocol.Link{})
-	return e, w
+	s.bad = s.bad || len(e.link) != len(protocol.Link{})
+	return e, s
 }
 
-// head passes over an item's head and returns its number.
-func (w *walker) head(major byte) uint64 {
-	if len(w.rest) < 9 { // the longest head; an entry's data lies behind all but the last
-		return w.shortHead(major)
+// head reads an item head and returns its argument.
+func (s *scanner) head(major byte) uint64 {
+	if len(s.rest) < 9 { // shorter than the longest head; only at the end of a page
+		return s.shortHead(major)
 	}
-	first := w.rest[0]
+	first := s.rest[0]
 	if first>>5 != major {
-		w.bad = true
+		s.bad = true
 	}
 	switch info := first & 31; info {
 	case 24:
-		arg := uint64(w.rest[1])
-		w.rest = w.rest[2:]
+		arg := uint64(s.rest[1])
+		s.rest = s.rest[2:]
 		return arg
 	case 25:
-		arg := uint64(binary.BigEndian.Uint16(w.rest[1:]))
-		w.rest = w.rest[3:]
+		arg := uint64(binary.BigEndian.Uint16(s.rest[1:]))
+		s.rest = s.rest[3:]
 		return arg
 	case 26:
-		arg := uint64(binary.BigEndian.Uint32(w.rest[1:]))
-		w.rest = w.rest[5:]
+		arg := uint64(binary.BigEndian.Uint32(s.rest[1:]))
+		s.rest = s.rest[5:]
 		return arg
 	case 27:
-		arg := binary.BigEndian.Uint64(w.rest[1:])
-		w.rest = w.rest[9:]
+		arg := binary.BigEndian.Uint64(s.rest[1:])
+		s.rest = s.rest[9:]
 		return arg
 	default:
-		w.rest = w.rest[1:]
+		s.rest = s.rest[1:]
 		return uint64(info)
 	}
 }
 
-// shortHead is head where fewer bytes are left than the longest one has.
-func (w *walker) shortHead(major byte) uint64 {
-	padded := walker{rest: append(slices.Clip(w.rest), make([]byte, 9)...), bad: w.bad}
+// shortHead is the slow path of head for fewer than 9 remaining bytes.
+func (s *scanner) shortHead(major byte) uint64 {
+	padded := scanner{rest: append(slices.Clip(s.rest), make([]byte, 9)...), bad: s.bad}
 	arg := padded.head(major)
-	used := len(w.rest) + 9 - len(padded.rest)
-	w.bad = padded.bad || used > len(w.rest)
-	w.rest = w.rest[min(used, len(w.rest)):]
+	used := len(s.rest) + 9 - len(padded.rest)
+	s.bad = padded.bad || used > len(s.rest)
+	s.rest = s.rest[min(used, len(s.rest)):]
 	return arg
 }
 
-// key passes over a key of a map.
-func (w *walker) key(key byte) {
-	if len(w.rest) == 0 || w.rest[0] != key {
-		w.bad = true
+// key consumes the expected map key.
+func (s *scanner) key(key byte) {
+	if len(s.rest) == 0 || s.rest[0] != key {
+		s.bad = true
 		return
 	}
-	w.rest = w.rest[1:]
+	s.rest = s.rest[1:]
 }
 
-// take passes over n bytes and returns them.
-func (w *walker) take(n uint64) []byte {
-	if n > uint64(len(w.rest)) {
-		w.bad = true
+// take consumes and returns n bytes.
+func (s *scanner) take(n uint64) []byte {
+	if n > uint64(len(s.rest)) {
+		s.bad = true
 		return nil
 	}
-	b := w.rest[:n]
-	w.rest = w.rest[n:]
+	b := s.rest[:n]
+	s.rest = s.rest[n:]
 	return b
 }

@@ -7,54 +7,51 @@ import (
 	"hearth/relay/protocol"
 )
 
-// pageOf returns a page as relays encode it, with entries of the given sizes from
-// the stream's start.
+// pageOf encodes the first page of a stream with the given entry sizes.
 func pageOf(sizes ...int) []byte {
 	stream := protocol.Identity{1, 2, 3}
 	page := protocol.AppendPage(nil, stream, 7, uint64(len(sizes)), len(sizes))
 	chain := protocol.NewChain(0, protocol.Genesis(stream))
-	for i, size := range sizes {
-		data := make([]byte, size)
+	for i, n := range sizes {
+		data := make([]byte, n)
 		link := chain.Next(7, data)
 		page = protocol.Entry{Seq: chain.Seq(), Epoch: 7, Link: link, Data: data, EndsBatch: i%2 == 1}.Append(page)
 	}
 	return page
 }
 
-// A reader takes pages of entries of all sizes, whichever head their lengths have,
-// and stands behind the last one.
+// The reader handles every length encoding and advances to the last entry.
 func TestReader(t *testing.T) {
 	page := pageOf(0, 1, 23, 24, 255, 256, 65_535, 65_536, 0)
 	for _, verify := range []bool{false, true} {
 		r := reader{verify: verify}
-		n, err := r.take(page)
-		if err != nil || n != 9 || r.at.Seq != 9 {
-			t.Errorf("verify %t: %d entries up to %d, %v", verify, n, r.at.Seq, err)
+		n, err := r.consume(page)
+		if err != nil || n != 9 || r.cursor.Seq != 9 {
+			t.Errorf("verify %t: got %d entries up to %d, %v; want 9", verify, n, r.cursor.Seq, err)
 		}
-		if r.at.Link == (protocol.Link{}) || r.at.Stream != (protocol.Identity{1, 2, 3}) {
-			t.Errorf("verify %t: the reader stands at %v", verify, r.at)
+		if r.cursor.Link == (protocol.Link{}) || r.cursor.Stream != (protocol.Identity{1, 2, 3}) {
+			t.Errorf("verify %t: unexpected cursor %v", verify, r.cursor)
 		}
 	}
 }
 
-// A page that is cut off anywhere, or has more behind it, is none.
-func TestReaderRefuses(t *testing.T) {
+// Truncated pages and trailing data are rejected.
+func TestReaderMalformed(t *testing.T) {
 	page := pageOf(3, 300)
 	for end := range page {
-		if _, err := new(reader).take(page[:end]); !errors.Is(err, errPage) {
-			t.Fatalf("cut off at %d of %d: %v", end, len(page), err)
+		if _, err := new(reader).consume(page[:end]); !errors.Is(err, errPage) {
+			t.Fatalf("truncated at %d of %d: got %v, want errPage", end, len(page), err)
 		}
 	}
-	if _, err := new(reader).take(append(page, 0)); !errors.Is(err, errPage) {
-		t.Errorf("a byte behind it: %v", err)
+	if _, err := new(reader).consume(append(page, 0)); !errors.Is(err, errPage) {
+		t.Errorf("trailing byte: got %v, want errPage", err)
 	}
 }
 
-// A reader that verifies sees that a byte is another.
 func TestReaderVerifies(t *testing.T) {
 	page := pageOf(3, 300)
 	page[len(page)-10] ^= 1
-	if _, err := (&reader{verify: true}).take(page); err == nil {
-		t.Error("a changed entry went unseen")
+	if _, err := (&reader{verify: true}).consume(page); err == nil {
+		t.Error("corrupt entry was not detected")
 	}
 }

@@ -7,143 +7,140 @@ import (
 	"time"
 )
 
-// report is what a run showed.
+// report holds the results of a benchmark run.
 type report struct {
 	machine machine
 	targets []*target
-	size    extent
+	cfg     config
 	results []*result
 }
 
-// print writes it in Markdown.
+// print writes the report as Markdown.
 func (r report) print(out io.Writer) error {
 	var text strings.Builder
 	names := make([]string, len(r.targets))
 	for i, t := range r.targets {
 		names[i] = t.name
 	}
-	fmt.Fprintf(&text, "%s. Medians of %s of %s, in which %s took turns.\n\n",
-		r.machine, people(r.size.rounds, "round"), r.size.look, strings.Join(names, ", "))
-	r.rates(&text)
-	fmt.Fprintf(&text, "\nWhat counts is how many times better Hearth is, round by round: for times and sizes the inverse. "+
-		"Where many streams exist %s has a tenth of them.\n", published)
-	text.WriteString("\nWhat it took: memory at the end, and how many cores the server and the load generator kept busy.\n\n")
-	r.costs(&text)
-	text.WriteString("\nThe targets:\n\n")
-	r.verdicts(&text)
+	fmt.Fprintf(&text, "%s. Medians of %s of %s, alternating between %s.\n\n",
+		r.machine, plural(r.cfg.rounds, "round"), r.cfg.duration, strings.Join(names, ", "))
+	r.writeResults(&text)
+	fmt.Fprintf(&text, "\nRatios are computed per round and inverted for times and sizes, so higher is better for Hearth. "+
+		"In scenarios with many streams, %s has a tenth as many.\n", reference)
+	text.WriteString("\nResource usage: final memory, and cores used by the server and the load generator.\n\n")
+	r.writeUsage(&text)
+	text.WriteString("\nTargets:\n\n")
+	r.writeGoals(&text)
 	_, err := io.WriteString(out, text.String())
 	return err
 }
 
-// row writes a row of a table.
-func row(out *strings.Builder, cells ...string) {
+func writeRow(out *strings.Builder, cells ...string) {
 	out.WriteString("| " + strings.Join(cells, " | ") + " |\n")
 }
 
-// ruler writes the line below a table's head: the first column is words, the
-// others are numbers.
-func ruler(out *strings.Builder, columns int) {
+// writeSeparator ends a table header. All columns but the first are right-aligned.
+func writeSeparator(out *strings.Builder, columns int) {
 	out.WriteString("|---|" + strings.Repeat("---:|", columns-1) + "\n")
 }
 
-// none is what stands for a figure that there is none of.
+// none is the placeholder for a missing value.
 const none = "–"
 
-// rates writes how fast or large everything was.
-func (r report) rates(out *strings.Builder) {
+// writeResults writes the table of measurements.
+func (r report) writeResults(out *strings.Builder) {
 	cells := []string{"work", "unit"}
 	for _, t := range r.targets {
 		cells = append(cells, t.kind.String(), "p99 ms")
 	}
-	cells = append(cells, "against "+published.String(), "of the ceiling")
-	row(out, cells...)
-	ruler(out, len(cells))
+	cells = append(cells, "vs. "+reference.String(), "of the ceiling")
+	writeRow(out, cells...)
+	writeSeparator(out, len(cells))
 	for _, s := range r.scenarios() {
 		cells := []string{s.title, s.unit.name}
 		for _, t := range r.targets {
-			of := r.of(s.name, t.kind)
-			if of == nil {
+			res := r.find(s.name, t.kind)
+			if res == nil {
 				cells = append(cells, none, none)
 				continue
 			}
 			p99 := none
-			if d := of.p99(); d > 0 {
-				p99 = inMilliseconds(d)
+			if d := res.p99(); d > 0 {
+				p99 = formatMillis(d)
 			}
-			cells = append(cells, number(of.value(), s.unit.decimals), p99)
+			cells = append(cells, formatFloat(res.value(), s.unit.decimals), p99)
 		}
 		versus, share := none, none
-		if times := r.ratio(s.name, published); times > 0 {
-			versus = number(times, 2) + " ×"
+		if times := r.ratio(s.name, reference); times > 0 {
+			versus = formatFloat(times, 2) + " ×"
 		}
 		if times := r.ratio(s.name, ceiling); times > 0 {
-			share = number(100*times, 0) + " %"
+			share = formatFloat(100*times, 0) + " %"
 		}
-		row(out, append(cells, versus, share)...)
+		writeRow(out, append(cells, versus, share)...)
 	}
 }
 
-// costs writes what everything took of the machine.
-func (r report) costs(out *strings.Builder) {
+// writeUsage writes the table of memory and CPU usage.
+func (r report) writeUsage(out *strings.Builder) {
 	cells := []string{"work"}
 	for _, t := range r.targets {
 		cells = append(cells, t.kind.String()+" MiB", "cores", "generator")
 	}
-	row(out, cells...)
-	ruler(out, len(cells))
+	writeRow(out, cells...)
+	writeSeparator(out, len(cells))
 	for _, s := range r.scenarios() {
-		if len(r.of(s.name, hearth).served()) == 0 {
+		if len(r.find(s.name, hearth).serverSamples()) == 0 {
 			continue // no server ran
 		}
 		cells := []string{s.title}
 		for _, t := range r.targets {
-			of := r.of(s.name, t.kind)
-			if of == nil {
+			res := r.find(s.name, t.kind)
+			if res == nil {
 				cells = append(cells, none, none, none)
 				continue
 			}
 			cells = append(cells,
-				number(of.middle(func(l seen) float64 { return float64(l.memory) / (1 << 20) }), 0),
-				number(of.middle(func(l seen) float64 { return l.server.Seconds() / l.took.Seconds() }), 2),
-				number(of.middle(func(l seen) float64 { return l.generator.Seconds() / l.took.Seconds() }), 2))
+				formatFloat(res.medianOf(func(s sample) float64 { return float64(s.memory) / (1 << 20) }), 0),
+				formatFloat(res.medianOf(func(s sample) float64 { return s.server.Seconds() / s.elapsed.Seconds() }), 2),
+				formatFloat(res.medianOf(func(s sample) float64 { return s.generator.Seconds() / s.elapsed.Seconds() }), 2))
 		}
-		row(out, cells...)
+		writeRow(out, cells...)
 	}
 }
 
-// scenarios lists those that happened.
+// scenarios returns the scenarios that ran.
 func (r report) scenarios() []scenario {
 	var all []scenario
-	for _, of := range r.results {
-		if of.target.kind == hearth {
-			all = append(all, of.scenario)
+	for _, res := range r.results {
+		if res.target.kind == hearth {
+			all = append(all, res.scenario)
 		}
 	}
 	return all
 }
 
-// of returns the result of a scenario with a kind of target, nil if there is none.
-func (r report) of(scenario string, k kind) *result {
-	for _, of := range r.results {
-		if of.scenario.name == scenario && of.target.kind == k {
-			return of
+// find returns the result for a scenario and target, or nil.
+func (r report) find(scenario string, k kind) *result {
+	for _, res := range r.results {
+		if res.scenario.name == scenario && res.target.kind == k {
+			return res
 		}
 	}
 	return nil
 }
 
-// ratio returns how many times better Hearth is than another at a scenario: the
-// median of the rounds, in each of which they met the same machine. It is 0 if
-// that was not measured.
+// ratio returns Hearth's advantage over another target, or 0 if not measured. It is the
+// median of per-round ratios, which cancels out changes in machine load.
 func (r report) ratio(scenario string, other kind) float64 {
-	mine, theirs := r.of(scenario, hearth), r.of(scenario, other)
+	mine, theirs := r.find(scenario, hearth), r.find(scenario, other)
 	if mine == nil || theirs == nil {
 		return 0
 	}
-	ratios := make([]float64, len(mine.looks))
+	ratios := make([]float64, len(mine.samples))
 	for i := range ratios {
-		ratios[i] = mine.looks[i].value / theirs.looks[i].value
-		if mine.scenario.unit.less {
+		ratios[i] = mine.samples[i].value / theirs.samples[i].value
+		if mine.scenario.unit.lowerIsBetter {
 			ratios[i] = 1 / ratios[i]
 		}
 	}
@@ -151,29 +148,29 @@ func (r report) ratio(scenario string, other kind) float64 {
 }
 
 // value is the median of the rounds.
-func (of *result) value() float64 {
-	return of.middle(func(l seen) float64 { return l.value })
+func (res *result) value() float64 {
+	return res.medianOf(func(s sample) float64 { return s.value })
 }
 
-func (of *result) p99() time.Duration {
-	return time.Duration(of.middle(func(l seen) float64 { return float64(l.p99) }))
+func (res *result) p99() time.Duration {
+	return time.Duration(res.medianOf(func(s sample) float64 { return float64(s.p99) }))
 }
 
-// middle returns the median of what the rounds showed of something.
-func (of *result) middle(figure func(seen) float64) float64 {
-	values := make([]float64, len(of.looks))
-	for i, l := range of.looks {
-		values[i] = figure(l)
+// medianOf returns the median of a metric over all rounds.
+func (res *result) medianOf(metric func(sample) float64) float64 {
+	values := make([]float64, len(res.samples))
+	for i, s := range res.samples {
+		values[i] = metric(s)
 	}
 	return median(values)
 }
 
-// served returns the looks in which a server ran.
-func (of *result) served() []seen {
-	var ran []seen
-	for _, l := range of.looks {
-		if l.took > 0 {
-			ran = append(ran, l)
+// serverSamples returns the samples in which a server ran.
+func (res *result) serverSamples() []sample {
+	var ran []sample
+	for _, s := range res.samples {
+		if s.elapsed > 0 {
+			ran = append(ran, s)
 		}
 	}
 	return ran

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestNumber(t *testing.T) {
+func TestFormatFloat(t *testing.T) {
 	for _, test := range []struct {
 		value    float64
 		decimals int
@@ -21,76 +21,74 @@ func TestNumber(t *testing.T) {
 		{1234.567, 2, "1,234.57"},
 		{0.05, 1, "0.1"},
 	} {
-		if got := number(test.value, test.decimals); got != test.want {
-			t.Errorf("number(%v, %d) is %q, not %q", test.value, test.decimals, got, test.want)
+		if got := formatFloat(test.value, test.decimals); got != test.want {
+			t.Errorf("formatFloat(%v, %d) = %q, want %q", test.value, test.decimals, got, test.want)
 		}
 	}
 }
 
 func TestP99(t *testing.T) {
-	var took []time.Duration
+	var elapsed []time.Duration
 	for i := range 200 {
-		took = append(took, time.Duration(200-i))
+		elapsed = append(elapsed, time.Duration(200-i))
 	}
-	if got := p99(took); got != 198 {
-		t.Errorf("the 99th of 1 to 200 is %d", got)
+	if got := p99(elapsed); got != 198 {
+		t.Errorf("p99(1..200) = %d, want 198", got)
 	}
 	if got := p99(nil); got != 0 {
-		t.Errorf("the 99th of none is %d", got)
+		t.Errorf("p99(nil) = %d, want 0", got)
 	}
 }
 
-// looks returns what rounds showed.
-func looks(values ...float64) []seen {
-	var all []seen
+func samples(values ...float64) []sample {
+	var all []sample
 	for _, v := range values {
-		all = append(all, seen{outcome: outcome{value: v}})
+		all = append(all, sample{outcome: outcome{value: v}})
 	}
 	return all
 }
 
-// Ratios are taken round by round, so that a slow minute does not tell on one side
-// alone, and always say how many times better Hearth is.
+// Ratios are computed per round, and higher always means that Hearth is better.
 func TestRatio(t *testing.T) {
 	speed, memory := scenario{name: "append-large", unit: requestRate}, scenario{name: "idle", unit: kibibytes}
 	r := report{results: []*result{
-		{scenario: speed, target: &target{kind: hearth}, looks: looks(300, 30, 3000)},
-		{scenario: speed, target: &target{kind: published}, looks: looks(100, 10, 1000)},
-		{scenario: memory, target: &target{kind: hearth}, looks: looks(10, 10, 10)},
-		{scenario: memory, target: &target{kind: published}, looks: looks(40, 40, 40)},
+		{scenario: speed, target: &target{kind: hearth}, samples: samples(300, 30, 3000)},
+		{scenario: speed, target: &target{kind: reference}, samples: samples(100, 10, 1000)},
+		{scenario: memory, target: &target{kind: hearth}, samples: samples(10, 10, 10)},
+		{scenario: memory, target: &target{kind: reference}, samples: samples(40, 40, 40)},
 	}}
 	for _, test := range []struct {
 		scenario string
 		other    kind
 		want     float64
 	}{
-		{"append-large", published, 3}, {"idle", published, 4}, {"idle", ceiling, 0}, {"unknown", published, 0},
+		{"append-large", reference, 3}, {"idle", reference, 4}, {"idle", ceiling, 0}, {"unknown", reference, 0},
 	} {
 		if got := r.ratio(test.scenario, test.other); got != test.want {
-			t.Errorf("%s against %s: %v, not %v", test.scenario, test.other, got, test.want)
+			t.Errorf("ratio(%s, %s) = %v, want %v", test.scenario, test.other, got, test.want)
 		}
 	}
 	var text strings.Builder
-	r.verdicts(&text)
+	r.writeGoals(&text)
 	for _, line := range []string{"≥ 2.0 × efema-server | 3.00 × | met", "≤ 20 KiB | 10.0 KiB | met"} {
 		if !strings.Contains(text.String(), line) {
-			t.Errorf("the verdicts do not say %q:\n%s", line, text.String())
+			t.Errorf("goals table lacks %q:\n%s", line, text.String())
 		}
 	}
 }
 
-// Each target is about a scenario that there is.
-func TestPromises(t *testing.T) {
+// Scenario names are unique, and every goal refers to one.
+func TestGoals(t *testing.T) {
 	names := make(map[string]bool)
 	for _, s := range scenarios(short) {
 		if names[s.name] {
-			t.Errorf("two scenarios are called %s", s.name)
+			t.Errorf("duplicate scenario %s", s.name)
 		}
 		names[s.name] = true
 	}
-	for _, p := range promises {
+	for _, p := range goals {
 		if !names[p.scenario] {
-			t.Errorf("there is no scenario %s", p.scenario)
+			t.Errorf("goal refers to unknown scenario %s", p.scenario)
 		}
 	}
 }

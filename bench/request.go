@@ -9,7 +9,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// request returns a request without a body but for what extra adds.
+// request returns a request line and headers, including the header lines in extra.
 func (s *server) request(method, target, extra string) []byte {
 	if s.key != "" {
 		extra = "Authorization: Bearer " + s.key + "\r\n" + extra
@@ -25,20 +25,20 @@ func (s *server) page(stream string, after *protocol.Cursor, limit int) []byte {
 	if after != nil {
 		cursor = "after=" + after.String() + "&"
 	}
-	// The ceiling looks for the limit at the end.
+	// The ceiling server expects limit to be the last parameter.
 	return s.get(fmt.Sprintf("/v1/streams/%s/entries?%slimit=%d", stream, cursor, limit))
 }
 
-// appendRequest is a request that writes a batch, to be sent again and again: each time
-// with other content, or the published relay would take it for a repeat.
+// appendRequest is a reusable append request. Its content changes on every use so that
+// relays do not deduplicate it.
 type appendRequest struct {
 	bytes   []byte
 	counter []byte // the part of the first entry that changes
 	count   uint64
 }
 
-// append returns a request for a batch of random entries. They start like those of
-// real clients, which are sealed: relays look after repeats of such.
+// append returns a request for a batch of random entries. They look sealed, like those of
+// real clients, so relays check them for duplicates.
 func (s *server) append(stream string, entries, entrySize int) *appendRequest {
 	data := make([][]byte, entries)
 	for i := range data {
@@ -51,8 +51,8 @@ func (s *server) append(stream string, entries, entrySize int) *appendRequest {
 		fmt.Sprintf("Content-Type: %s\r\nContent-Length: %d\r\n", protocol.MediaType, len(body)))
 	at := len(head) + bytes.Index(body, data[0])
 	r := &appendRequest{bytes: append(head, body...)}
-	// Behind the two bytes that say what it is, in the place of random ones, so
-	// that no two writers' entries are the same either.
+	// The counter follows the two-byte prefix. It starts at a random value so that
+	// writers do not collide.
 	r.counter = r.bytes[at+2 : at+10]
 	r.count = binary.BigEndian.Uint64(r.counter)
 	return r

@@ -14,51 +14,51 @@ import (
 )
 
 const (
-	// manyRules is how many rules look at the stream, where there are many.
+	// manyRules is the rule count of the rules-1000 scenario.
 	manyRules = 1000
 
-	// firings is how many events a second fire a rule while that is watched: few, since the
-	// relay is to be idle between them.
-	firings = 50
+	// firingRate is the events per second in the latency scenario, low enough that the
+	// relay is idle in between.
+	firingRate = 50
 )
 
-// worse is a rule for which none of the events is bad enough that the scenarios publish.
-const worse = `{"name":"worse","when":{"filter":{"kind":"all","of":[{"kind":"on","types":["service.error"]},` +
+// severityRule evaluates sampleEvent but does not match it.
+const severityRule = `{"name":"worse","when":{"filter":{"kind":"all","of":[{"kind":"on","types":["service.error"]},` +
 	`{"kind":"where","field":"severity","op":"gt","value":9}]}},"start":"beginning","then":{"action":"worker"}}`
 
-// ruleScenarios publish events at which rules look.
-func ruleScenarios(size extent) []scenario {
-	others := []kind{published, ceiling}
+// ruleScenarios measure rule evaluation.
+func ruleScenarios(cfg config) []scenario {
+	others := []kind{reference, ceiling}
 	return []scenario{{
-		name: "rules-1", title: "publish an event, 16 publishers on one stream, 1 rule looks at it",
-		unit: eventRate, skips: others, run: watched(1).run,
+		name: "rules-1", title: "publish an event, 16 publishers on one stream, 1 rule",
+		unit: eventRate, skips: others, run: ruleLoad(1).run,
 	}, {
-		name: "rules-1000", title: "the same with " + count(manyRules) + " rules",
-		unit: eventRate, skips: others, run: watched(manyRules).run,
+		name: "rules-1000", title: "the same with " + formatInt(manyRules) + " rules",
+		unit: eventRate, skips: others, run: ruleLoad(manyRules).run,
 	}, {
-		name: "rule-fired", title: fmt.Sprintf("publish → rule_fired is seen, p99 at %d events/s", firings),
+		name: "rule-fired", title: fmt.Sprintf("publish → rule_fired delivered, p99 at %d events/s", firingRate),
 		unit: milliseconds, skips: others, run: fireRules,
 	}, {
-		name: "rule-backlog", title: fmt.Sprintf("a new rule looks at %s events that are there", count(size.entries)),
-		unit: eventRate, skips: others, run: lookBack,
+		name: "rule-backlog", title: fmt.Sprintf("evaluate a new rule on %s stored events", formatInt(cfg.entries)),
+		unit: eventRate, skips: others, run: evaluateBacklog,
 	}}
 }
 
-// watched is how many rules look at the stream to which is published. One of them looks at the
-// events themselves, the others at other types.
-type watched int
+// ruleLoad is a publish workload with that number of rules. One rule evaluates the
+// events; the others filter on different types.
+type ruleLoad int
 
-func (w watched) run(ctx context.Context, l *look) (outcome, error) {
-	return l.serve(ctx, func(s *server) (outcome, error) {
-		rules := []string{worse}
+func (w ruleLoad) run(ctx context.Context, tr *trial) (outcome, error) {
+	return tr.serve(ctx, func(s *server) (outcome, error) {
+		rules := []string{severityRule}
 		for i := range int(w) - 1 {
 			rules = append(rules, fmt.Sprintf(`{"name":"other-%d","when":{"filter":{"kind":"on","types":["other-%d"]}},"then":{"action":"worker"}}`, i, i))
 		}
-		if err := install(s, l.place, rules); err != nil {
+		if err := install(s, tr.dir, rules); err != nil {
 			return outcome{}, err
 		}
-		size := l.bench.size
-		request := publishing{events: 1}.request(s)
+		cfg := tr.bench.cfg
+		request := publishLoad{events: 1}.request(s)
 		jobs := make([]job, publishers)
 		for i := range jobs {
 			jobs[i] = func(c *conn) (int, error) {
@@ -66,31 +66,31 @@ func (w watched) run(ctx context.Context, l *look) (outcome, error) {
 				return 1, err
 			}
 		}
-		return load(ctx, s, size, jobs)
+		return load(ctx, s, cfg, jobs)
 	})
 }
 
-// ownerToken returns what the relay's owner shows. The relay writes it down a moment after it
-// begins to answer.
-func ownerToken(place *folder) (string, error) {
+// ownerToken reads the owner token from run.json, which appears shortly after the relay
+// starts serving.
+func ownerToken(dir *folder) (string, error) {
 	var run struct {
 		Token string `json:"token"`
 	}
-	for begun := time.Now(); ; time.Sleep(startPoll) {
-		text, err := os.ReadFile(filepath.Join(place.path, "run.json"))
+	for startedAt := time.Now(); ; time.Sleep(startPoll) {
+		text, err := os.ReadFile(filepath.Join(dir.path, "run.json"))
 		switch {
 		case err == nil:
 			err := json.Unmarshal(text, &run)
 			return run.Token, err
-		case !errors.Is(err, fs.ErrNotExist) || time.Since(begun) > startTime:
+		case !errors.Is(err, fs.ErrNotExist) || time.Since(startedAt) > startTimeout:
 			return "", err
 		}
 	}
 }
 
 // install installs rules on the stream, as the relay's owner.
-func install(s *server, place *folder, rules []string) error {
-	token, err := ownerToken(place)
+func install(s *server, dir *folder, rules []string) error {
+	token, err := ownerToken(dir)
 	if err != nil {
 		return err
 	}
@@ -110,32 +110,32 @@ func install(s *server, place *folder, rules []string) error {
 	return nil
 }
 
-// fireRules publishes events that fire a rule each, and returns how long it took until 99 of
-// 100 firings were seen by somebody who follows the stream.
-func fireRules(ctx context.Context, l *look) (outcome, error) {
-	return l.serve(ctx, func(s *server) (outcome, error) {
+// fireRules measures the p99 latency from publishing an event to receiving its
+// rule_fired.
+func fireRules(ctx context.Context, tr *trial) (outcome, error) {
+	return tr.serve(ctx, func(s *server) (outcome, error) {
 		rule := `{"name":"each","when":{"filter":{"kind":"on","types":["service.error"]}},"then":{"action":"worker"}}`
-		if err := install(s, l.place, []string{rule}); err != nil {
+		if err := install(s, tr.dir, []string{rule}); err != nil {
 			return outcome{}, err
 		}
-		feed, err := followFirings(ctx, s)
+		feed, err := subscribeFirings(ctx, s)
 		if err != nil {
 			return outcome{}, err
 		}
 		defer func() { _ = feed.CloseNow() }()
-		return watchFirings(ctx, s, feed, l.bench.size)
+		return watchFirings(ctx, s, feed, tr.bench.cfg)
 	})
 }
 
-// followFirings connects somebody who is told from now on when a rule fires.
-func followFirings(ctx context.Context, s *server) (*websocket.Conn, error) {
-	feed, _, err := websocket.Dial(ctx, "ws://"+s.address+"/reflex/v1/streams/"+stream+"/live", //nolint:bodyclose // the library's
+// subscribeFirings subscribes to new rule_fired events.
+func subscribeFirings(ctx context.Context, s *server) (*websocket.Conn, error) {
+	feed, _, err := websocket.Dial(ctx, "ws://"+s.address+"/reflex/v1/streams/"+stream+"/live", //nolint:bodyclose // closed by the library
 		&websocket.DialOptions{Subprotocols: []string{"reflexr.v1"}})
 	if err != nil {
 		return nil, err
 	}
 	err = feed.Write(ctx, websocket.MessageText, []byte(`{"type":"hello","protocol":"reflexr.v1","from_head":true,"types":["rule_fired"]}`))
-	for range 2 { // the welcome, and the end of a replay without events
+	for range 2 { // welcome and replay_complete
 		if err == nil {
 			_, _, err = feed.Read(ctx)
 		}
@@ -147,16 +147,16 @@ func followFirings(ctx context.Context, s *server) (*websocket.Conn, error) {
 	return feed, nil
 }
 
-// watchFirings publishes an event after the other, and waits for the firing of each.
-func watchFirings(ctx context.Context, s *server, feed *websocket.Conn, size extent) (outcome, error) {
+// watchFirings publishes events one at a time and waits for each firing.
+func watchFirings(ctx context.Context, s *server, feed *websocket.Conn, cfg config) (outcome, error) {
 	c, err := dial(s.address)
 	if err != nil {
 		return outcome{}, err
 	}
 	defer c.close()
-	request := publishing{events: 1}.request(s)
-	var took []time.Duration
-	for begun := time.Now(); time.Since(begun) < size.warm+size.look; {
+	request := publishLoad{events: 1}.request(s)
+	var elapsed []time.Duration
+	for startedAt := time.Now(); time.Since(startedAt) < cfg.warmup+cfg.duration; {
 		due := time.Now()
 		if _, err := c.do(request); err != nil {
 			return outcome{}, err
@@ -164,24 +164,24 @@ func watchFirings(ctx context.Context, s *server, feed *websocket.Conn, size ext
 		if _, _, err := feed.Read(ctx); err != nil {
 			return outcome{}, err
 		}
-		if time.Since(begun) > size.warm {
-			took = append(took, time.Since(due))
+		if time.Since(startedAt) > cfg.warmup {
+			elapsed = append(elapsed, time.Since(due))
 		}
-		time.Sleep(time.Until(due.Add(time.Second / firings)))
+		time.Sleep(time.Until(due.Add(time.Second / firingRate)))
 	}
-	if len(took) == 0 {
-		return outcome{}, errors.New("no rule has fired in time")
+	if len(elapsed) == 0 {
+		return outcome{}, errors.New("no rule fired during the measurement")
 	}
-	slow := p99(took)
+	slow := p99(elapsed)
 	return outcome{value: slow.Seconds() * 1e3, p99: slow}, nil
 }
 
-// lookBack publishes events, the last of which fires a rule, and then installs the rule. It
-// returns at how many of them it looks a second.
-func lookBack(ctx context.Context, l *look) (outcome, error) {
-	return l.serve(ctx, func(s *server) (outcome, error) {
-		events := l.bench.size.entries
-		batch := publishing{events: batchEntries}.request(s)
+// evaluateBacklog installs a rule that matches only the last of many stored events. It
+// returns the events evaluated per second.
+func evaluateBacklog(ctx context.Context, tr *trial) (outcome, error) {
+	return tr.serve(ctx, func(s *server) (outcome, error) {
+		events := tr.bench.cfg.entries
+		batch := publishLoad{events: batchEntries}.request(s)
 		if err := writeAll(ctx, s, publishers, events/batchEntries, func(_, _ int) []byte { return batch }); err != nil {
 			return outcome{}, err
 		}
@@ -189,18 +189,18 @@ func lookBack(ctx context.Context, l *look) (outcome, error) {
 		if err := writeAll(ctx, s, 1, 1, func(_, _ int) []byte { return last }); err != nil {
 			return outcome{}, err
 		}
-		feed, err := followFirings(ctx, s)
+		feed, err := subscribeFirings(ctx, s)
 		if err != nil {
 			return outcome{}, err
 		}
 		defer func() { _ = feed.CloseNow() }()
-		begun := time.Now()
-		if err := install(s, l.place, []string{worse}); err != nil {
+		startedAt := time.Now()
+		if err := install(s, tr.dir, []string{severityRule}); err != nil {
 			return outcome{}, err
 		}
 		if _, _, err := feed.Read(ctx); err != nil {
 			return outcome{}, err
 		}
-		return outcome{value: float64(events) / time.Since(begun).Seconds()}, nil
+		return outcome{value: float64(events) / time.Since(startedAt).Seconds()}, nil
 	})
 }

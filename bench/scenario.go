@@ -7,24 +7,24 @@ import (
 )
 
 const (
-	// smallEntry is the size of what people write most, in bytes.
+	// smallEntry is a typical entry size in bytes.
 	smallEntry = 256
 
-	// largeEntry is that of a picture's preview.
+	// largeEntry is about the size of an image preview.
 	largeEntry = 1 << 20
 
-	// batchEntries is how many entries a batch has, if it has several.
+	// batchEntries is the batch size in batched scenarios.
 	batchEntries = 100
 
-	// stream is the one stream, where there is one.
+	// stream is the stream name in single-stream scenarios.
 	stream = "bench"
 )
 
-// unit is what a scenario's value counts.
+// unit is the unit of a scenario's value.
 type unit struct {
-	name     string
-	decimals int
-	less     bool // whether less is better
+	name          string
+	decimals      int
+	lowerIsBetter bool
 }
 
 var (
@@ -32,46 +32,45 @@ var (
 	batchRate    = unit{name: "batches/s"}
 	entryRate    = unit{name: "entries/s"}
 	eventRate    = unit{name: "events/s"}
-	milliseconds = unit{name: "ms", decimals: 2, less: true}
-	kibibytes    = unit{name: "KiB", decimals: 1, less: true}
-	bytesEach    = unit{name: "B", less: true}
+	milliseconds = unit{name: "ms", decimals: 2, lowerIsBetter: true}
+	kibibytes    = unit{name: "KiB", decimals: 1, lowerIsBetter: true}
+	bytesEach    = unit{name: "B", lowerIsBetter: true}
 	percent      = unit{name: "%", decimals: 1}
 )
 
-// scenario is something that clients do, done to each target.
+// scenario is a workload that runs against each target.
 type scenario struct {
-	name  string // for -scenario and the targets
+	name  string // ID for -scenario and goals
 	title string // for the table
 	unit  unit
 
-	// skips are the kinds of targets that it says nothing about.
+	// skips lists the targets to which the scenario does not apply.
 	skips []kind
 
-	// data is what the folder holds at the start; nil if nothing.
+	// data is the initial data, or nil for an empty folder.
 	data *fixture
 
-	// run does it once.
-	run func(ctx context.Context, l *look) (outcome, error)
+	// run performs one trial.
+	run func(ctx context.Context, tr *trial) (outcome, error)
 }
 
-// scenarios lists them all.
-func scenarios(size extent) []scenario {
-	history := historyFixture(size)
-	many := streamsFixture(size)
+func scenarios(cfg config) []scenario {
+	history := historyFixture(cfg)
+	many := streamsFixture(cfg)
 	return slices.Concat(
 		appendScenarios(),
-		catchUpScenarios(size, history),
-		tailScenarios(size, history),
+		catchUpScenarios(cfg, history),
+		tailScenarios(cfg, history),
 		wakeScenarios(),
-		[]scenario{idleScenario(size), manyStreamsScenario(size, many)},
-		startScenarios(size, history, many),
-		diskScenarios(size, history),
-		eventScenarios(size),
-		ruleScenarios(size),
+		[]scenario{idleScenario(cfg), manyStreamsScenario(cfg, many)},
+		startScenarios(cfg, history, many),
+		diskScenarios(cfg, history),
+		eventScenarios(cfg),
+		ruleScenarios(cfg),
 	)
 }
 
-// choose returns those whose names match.
-func choose(all []scenario, names *regexp.Regexp) []scenario {
+// filterScenarios returns the scenarios whose names match.
+func filterScenarios(all []scenario, names *regexp.Regexp) []scenario {
 	return slices.DeleteFunc(all, func(s scenario) bool { return !names.MatchString(s.name) })
 }

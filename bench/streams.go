@@ -7,39 +7,37 @@ import (
 	"time"
 )
 
-// manyStreamsWriters is how many write while many streams exist.
 const manyStreamsWriters = 8
 
-// manyStreamsScenario compares appends to a relay that has many streams with those
-// to one that has none else. The two take turns within a look, for what is asked
-// for is a difference of a few in a hundred.
-func manyStreamsScenario(size extent, many *fixture) scenario {
+// manyStreamsScenario compares append throughput with many streams and with one. The two
+// relays alternate within a trial because the difference is only a few percent.
+func manyStreamsScenario(cfg config, many *fixture) scenario {
 	return scenario{
 		name: "many-streams",
-		title: fmt.Sprintf("appends while %s streams exist, of those with one (%s)",
-			count(size.streams), people(manyStreamsWriters, "writer")),
+		title: fmt.Sprintf("append rate with %s streams, relative to one stream (%s)",
+			formatInt(cfg.streams), plural(manyStreamsWriters, "writer")),
 		unit:  percent,
 		skips: []kind{ceiling},
 		data:  many,
-		run:   besideOne,
+		run:   compareWithEmpty,
 	}
 }
 
-// turns are the order in which the relay with many streams writes (true) and the
-// one with one, so that a drift of the machine meets both alike.
+// turns is an ABBA order that cancels out drift. True selects the relay with many
+// streams.
 var turns = []bool{true, false, false, true}
 
-// besideOne runs the target on its folder and on an empty one.
-func besideOne(ctx context.Context, l *look) (outcome, error) {
-	empty, err := l.bench.newFolder(ctx, l.target)
+// compareWithEmpty runs the target on the fixture and on an empty folder.
+func compareWithEmpty(ctx context.Context, tr *trial) (outcome, error) {
+	empty, err := tr.bench.newFolder(ctx, tr.target)
 	if err != nil {
 		return outcome{}, err
 	}
-	one, err := start(ctx, l.target, empty)
+	one, err := start(ctx, tr.target, empty)
 	if err != nil {
 		return outcome{}, err
 	}
-	o, err := l.serve(ctx, func(many *server) (outcome, error) {
+	o, err := tr.serve(ctx, func(many *server) (outcome, error) {
 		var withMany, withOne float64
 		var slowest time.Duration
 		for _, turn := range turns {
@@ -47,8 +45,8 @@ func besideOne(ctx context.Context, l *look) (outcome, error) {
 			if turn {
 				s = many
 			}
-			w := writing{writers: manyStreamsWriters, entries: 1, entrySize: smallEntry}
-			o, err := load(ctx, s, l.bench.size, w.jobs(s, new(atomic.Int64)))
+			w := appendLoad{writers: manyStreamsWriters, entries: 1, entrySize: smallEntry}
+			o, err := load(ctx, s, tr.bench.cfg, w.jobs(s, new(atomic.Int64)))
 			if err != nil {
 				return outcome{}, err
 			}

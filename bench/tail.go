@@ -7,8 +7,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-// tailScenarios read what is newest, as a device does that was just woken.
-func tailScenarios(size extent, history *fixture) []scenario {
+// tailScenarios read the newest entries, like a client after a long poll.
+func tailScenarios(cfg config, history *fixture) []scenario {
 	var all []scenario
 	for _, newest := range []int{1, batchEntries} {
 		what := "entry"
@@ -18,11 +18,11 @@ func tailScenarios(size extent, history *fixture) []scenario {
 		for _, readers := range []int{1, 8} {
 			all = append(all, scenario{
 				name:  fmt.Sprintf("tail-%d-%d", newest, readers),
-				title: fmt.Sprintf("read the newest %s of %s, %s", what, count(size.entries), people(readers, "reader")),
+				title: fmt.Sprintf("read the newest %s of %s, %s", what, formatInt(cfg.entries), plural(readers, "reader")),
 				unit:  requestRate,
 				data:  history,
-				run: served(func(ctx context.Context, s *server, size extent) (outcome, error) {
-					at, err := cursorBefore(s, size.entries, newest)
+				run: withServer(func(ctx context.Context, s *server, cfg config) (outcome, error) {
+					at, err := cursorBefore(s, cfg.entries, newest)
 					if err != nil {
 						return outcome{}, err
 					}
@@ -30,7 +30,7 @@ func tailScenarios(size extent, history *fixture) []scenario {
 					for i := range jobs {
 						jobs[i] = readFrom(s, at, newest)
 					}
-					return load(ctx, s, size, jobs)
+					return load(ctx, s, cfg, jobs)
 				}),
 			})
 		}
@@ -38,11 +38,10 @@ func tailScenarios(size extent, history *fixture) []scenario {
 	return all
 }
 
-// cursorBefore returns the cursor of a reader whom the newest entries of a stream
-// are missing.
+// cursorBefore returns the cursor at position entries - newest.
 func cursorBefore(s *server, entries, newest int) (protocol.Cursor, error) {
 	if s.target.kind == ceiling {
-		return protocol.Cursor{}, nil // which answers the same to all
+		return protocol.Cursor{}, nil // the ceiling server ignores cursors
 	}
 	c, err := dial(s.address)
 	if err != nil {
@@ -52,24 +51,23 @@ func cursorBefore(s *server, entries, newest int) (protocol.Cursor, error) {
 	var r reader
 	for left := entries - newest; left > 0; {
 		var after *protocol.Cursor
-		if r.begun {
-			after = &r.at
+		if r.started {
+			after = &r.cursor
 		}
 		body, err := c.do(s.page(stream, after, min(left, protocol.MaxPageEntries)))
 		if err != nil {
 			return protocol.Cursor{}, err
 		}
-		n, err := r.take(body)
+		n, err := r.consume(body)
 		if err != nil {
 			return protocol.Cursor{}, err
 		}
 		left -= n
 	}
-	return r.at, nil
+	return r.cursor, nil
 }
 
-// readFrom returns a job that reads what follows a cursor, which is as many
-// entries as said.
+// readFrom returns a job that reads exactly the given number of entries after a cursor.
 func readFrom(s *server, at protocol.Cursor, entries int) job {
 	request := s.page(stream, &at, entries)
 	return func(c *conn) (int, error) {
@@ -77,10 +75,10 @@ func readFrom(s *server, at protocol.Cursor, entries int) job {
 		if err != nil {
 			return 0, err
 		}
-		r := reader{at: at, begun: true}
-		n, err := r.take(body)
+		r := reader{cursor: at, started: true}
+		n, err := r.consume(body)
 		if err == nil && n != entries {
-			err = fmt.Errorf("%d entries, not %d", n, entries)
+			err = fmt.Errorf("got %d entries, want %d", n, entries)
 		}
 		return 1, err
 	}

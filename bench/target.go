@@ -9,46 +9,44 @@ import (
 	"strings"
 )
 
-// kind tells the servers apart.
+// kind identifies a server implementation.
 type kind int
 
 const (
 	hearth kind = iota
-	published
+	reference
 	ceiling
 )
 
 // target is a server to measure.
 type target struct {
 	kind     kind
-	name     string // as the table calls it
-	database string // the file that its data folder is about
+	name     string // display name
+	database string // database file name in the data folder
 
-	// prepare readies a new data folder and returns the access key that clients
-	// need there, if they do.
+	// prepare initializes a data folder and returns an access key. It may be nil.
 	prepare func(ctx context.Context, folder string) (key string, err error)
 
-	// command is the program with its arguments.
+	// command returns the server's command line.
 	command func(folder, address string) []string
 }
 
-// spaces' quota and rate limit of the published relay, out of the way: as many
-// bytes as no run writes, and the largest rate that it takes.
+// These values effectively disable the reference relay's quota and rate limit.
 const (
-	publishedQuota = "1024GiB"
-	publishedRate  = "4294967295"
+	referenceQuota = "1024GiB"
+	referenceRate  = "4294967295"
 )
 
-// targets returns the servers, in the order in which they take turns. The
-// published relay is left out if there is no program.
-func targets(ctx context.Context, hearthProgram, publishedProgram string) ([]*target, error) {
+// targets returns the servers in measurement order. It omits the reference relay if its
+// binary is missing.
+func targets(ctx context.Context, hearthProgram, referenceProgram string) ([]*target, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 	name, err := firstLine(ctx, hearthProgram, "version")
 	if err != nil {
-		return nil, fmt.Errorf("the program to measure: %w", err)
+		return nil, fmt.Errorf("running Hearth: %w", err)
 	}
 	all := []*target{{
 		kind: hearth, name: name, database: "hearth.db",
@@ -56,29 +54,29 @@ func targets(ctx context.Context, hearthProgram, publishedProgram string) ([]*ta
 			return []string{hearthProgram, "serve", "--data", folder, "--listen", address, "--log-level", "error"}
 		},
 	}}
-	if _, err := os.Stat(publishedProgram); err == nil {
-		name, err := firstLine(ctx, publishedProgram, "--version")
+	if _, err := os.Stat(referenceProgram); err == nil {
+		name, err := firstLine(ctx, referenceProgram, "--version")
 		if err != nil {
-			return nil, fmt.Errorf("the published relay: %w", err)
+			return nil, fmt.Errorf("running the reference relay: %w", err)
 		}
 		all = append(all, &target{
-			kind: published, name: name, database: "relay.sqlite3",
+			kind: reference, name: name, database: "relay.sqlite3",
 			prepare: func(ctx context.Context, folder string) (string, error) {
-				key, err := exec.CommandContext(ctx, publishedProgram, "keys", "add", "bench", "write", "--data", folder).Output()
+				key, err := exec.CommandContext(ctx, referenceProgram, "keys", "add", "bench", "write", "--data", folder).Output()
 				return strings.TrimSpace(string(key)), err
 			},
-			// It syncs each commit by itself (WAL, synchronous=FULL) and cannot be told
-			// otherwise. Unlike Hearth it logs each request unless told not to.
+			// It always uses WAL with synchronous=FULL. Unlike Hearth, it logs every
+			// request by default.
 			command: func(folder, address string) []string {
 				return []string{
-					"env", "EFEMA_LOG=error", publishedProgram, "serve", "--data", folder, "--listen", address,
-					"--rate", publishedRate, "--space-quota", publishedQuota,
+					"env", "EFEMA_LOG=error", referenceProgram, "serve", "--data", folder, "--listen", address,
+					"--rate", referenceRate, "--space-quota", referenceQuota,
 				}
 			},
 		})
 	}
 	return append(all, &target{
-		kind: ceiling, name: "does nothing",
+		kind: ceiling, name: "no-op",
 		command: func(_, address string) []string { return []string{self, ceilingCommand, address} },
 	}), nil
 }
@@ -90,8 +88,8 @@ func firstLine(ctx context.Context, program string, args ...string) (string, err
 	return strings.TrimSpace(line), err
 }
 
-// databaseSize returns how large the target's database in a folder is, in bytes.
-// The log beside it does not count: a stop folds it in but for the last of it.
+// databaseSize returns the size of the database file in bytes. It ignores the WAL, nearly
+// all of which is checkpointed by shutdown.
 func (t *target) databaseSize(folder string) (int64, error) {
 	info, err := os.Stat(filepath.Join(folder, t.database))
 	if err != nil {
@@ -100,7 +98,7 @@ func (t *target) databaseSize(folder string) (int64, error) {
 	return info.Size(), nil
 }
 
-// String returns what the table calls it.
+// String returns the column heading for k.
 func (k kind) String() string {
-	return [...]string{hearth: "Hearth", published: "efema-server", ceiling: "does nothing"}[k]
+	return [...]string{hearth: "Hearth", reference: "efema-server", ceiling: "no-op"}[k]
 }

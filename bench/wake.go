@@ -10,57 +10,57 @@ import (
 )
 
 const (
-	// wakes is how often one waiter is woken in a look, and manyWakes how often
-	// many are.
+	// Wakeups per trial, with one waiter and with many.
 	wakes     = 50
 	manyWakes = 5
 
-	// parkTime and parkTimeEach are how long waiters get until all of them wait.
+	// Time allowed for the server to register the long polls: a base plus an amount per
+	// waiter.
 	parkTime     = 5 * time.Millisecond
 	parkTimeEach = 200 * time.Microsecond
 )
 
-// wakeScenarios take the time from before an append is sent until the last of
-// those who waited for it has read his answer.
+// wakeScenarios measure the time from sending an append until the last long poll response
+// is read.
 func wakeScenarios() []scenario {
-	one, many := waking{waiters: 1, times: wakes}, waking{waiters: 1000, times: manyWakes}
+	one, many := wakeLoad{waiters: 1, times: wakes}, wakeLoad{waiters: 1000, times: manyWakes}
 	return []scenario{{
-		name: "wake-1", title: "append → the waiter is answered", unit: milliseconds, run: served(one.run),
+		name: "wake-1", title: "append → long poll returns", unit: milliseconds, run: withServer(one.run),
 	}, {
-		name: "wake-1000", title: "append → the last of 1,000 waiters is answered", unit: milliseconds, run: served(many.run),
+		name: "wake-1000", title: "append → last of 1,000 long polls returns", unit: milliseconds, run: withServer(many.run),
 	}}
 }
 
-// waking is how many wait, and how often.
-type waking struct {
+// wakeLoad describes a long poll workload.
+type wakeLoad struct {
 	waiters, times int
 }
 
-func (k waking) run(ctx context.Context, s *server, _ extent) (outcome, error) {
-	w, err := newWaitingRoom(s, k.waiters)
+func (wl wakeLoad) run(ctx context.Context, s *server, _ config) (outcome, error) {
+	g, err := newPollGroup(s, wl.waiters)
 	if err != nil {
 		return outcome{}, err
 	}
-	defer w.close()
-	took := make([]time.Duration, 0, k.times)
-	values := make([]float64, 0, k.times)
-	for range k.times {
-		if err := w.enter(); err != nil {
+	defer g.close()
+	elapsed := make([]time.Duration, 0, wl.times)
+	values := make([]float64, 0, wl.times)
+	for range wl.times {
+		if err := g.startPolls(); err != nil {
 			return outcome{}, err
 		}
-		time.Sleep(parkTime + time.Duration(k.waiters)*parkTimeEach)
-		d, err := w.wake()
+		time.Sleep(parkTime + time.Duration(wl.waiters)*parkTimeEach)
+		d, err := g.wake()
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return outcome{}, err
 		}
-		took = append(took, d)
+		elapsed = append(elapsed, d)
 		values = append(values, d.Seconds()*1e3)
 	}
-	return outcome{value: median(values), p99: p99(took)}, nil
+	return outcome{value: median(values), p99: p99(elapsed)}, nil
 }
 
-// waitingRoom is clients who wait for one stream, and one who writes to it.
-type waitingRoom struct {
+// pollGroup is one writer and a set of long-polling clients on the same stream.
+type pollGroup struct {
 	server  *server
 	writer  *conn
 	request *appendRequest
@@ -68,59 +68,59 @@ type waitingRoom struct {
 	waiters []*conn
 }
 
-func newWaitingRoom(s *server, waiters int) (*waitingRoom, error) {
-	w := &waitingRoom{server: s, request: s.append(stream, 1, smallEntry)}
+func newPollGroup(s *server, waiters int) (*pollGroup, error) {
+	g := &pollGroup{server: s, request: s.append(stream, 1, smallEntry)}
 	var err error
-	if w.writer, err = dial(s.address); err != nil {
+	if g.writer, err = dial(s.address); err != nil {
 		return nil, err
 	}
-	if _, err := w.writer.do(w.request.next()); err != nil {
-		w.close()
+	if _, err := g.writer.do(g.request.next()); err != nil {
+		g.close()
 		return nil, err
 	}
-	if err := w.admit(waiters); err != nil {
-		w.close()
+	if err := g.addWaiters(waiters); err != nil {
+		g.close()
 		return nil, err
 	}
-	return w, nil
+	return g, nil
 }
 
-// admit connects more waiters.
-func (w *waitingRoom) admit(waiters int) error {
+// addWaiters opens more connections.
+func (g *pollGroup) addWaiters(waiters int) error {
 	for range waiters {
-		c, err := dial(w.server.address)
+		c, err := dial(g.server.address)
 		if err != nil {
 			return err
 		}
-		w.waiters = append(w.waiters, c)
+		g.waiters = append(g.waiters, c)
 	}
 	return nil
 }
 
-func (w *waitingRoom) close() {
-	w.writer.close()
-	for _, c := range w.waiters {
+func (g *pollGroup) close() {
+	g.writer.close()
+	for _, c := range g.waiters {
 		c.close()
 	}
 }
 
-// enter lets all of them wait for what comes after the newest entry.
-func (w *waitingRoom) enter() error {
+// startPolls starts a long poll from the current head on every waiter.
+func (g *pollGroup) startPolls() error {
 	var after *protocol.Cursor
-	if w.reader.begun && w.server.target.kind != ceiling {
-		after = &w.reader.at
+	if g.reader.started && g.server.target.kind != ceiling {
+		after = &g.reader.cursor
 	} else {
-		w.reader = reader{}
+		g.reader = reader{}
 	}
-	body, err := w.writer.do(w.server.page(stream, after, 1))
+	body, err := g.writer.do(g.server.page(stream, after, 1))
 	if err != nil {
 		return err
 	}
-	if _, err := w.reader.take(body); err != nil {
+	if _, err := g.reader.consume(body); err != nil {
 		return err
 	}
-	wait := w.server.get(fmt.Sprintf("/v1/wait?watch=%s:%s&timeout=60", stream, w.reader.at))
-	for _, c := range w.waiters {
+	wait := g.server.get(fmt.Sprintf("/v1/wait?watch=%s:%s&timeout=60", stream, g.reader.cursor))
+	for _, c := range g.waiters {
 		if err := c.send(wait); err != nil {
 			return err
 		}
@@ -128,32 +128,32 @@ func (w *waitingRoom) enter() error {
 	return nil
 }
 
-// wake writes an entry and returns how long it took until all of them knew. Their
-// answers are read one after the other: the last one counts, and a thousand
-// goroutines that have to be woken first would take longer than some servers.
-func (w *waitingRoom) wake() (time.Duration, error) {
-	begun := time.Now()
-	if err := w.writer.send(w.request.next()); err != nil {
+// wake appends an entry and returns the time until all long polls have returned. It reads
+// them sequentially: only the last matters, and waking 1,000 goroutines would take longer
+// than some servers do.
+func (g *pollGroup) wake() (time.Duration, error) {
+	startedAt := time.Now()
+	if err := g.writer.send(g.request.next()); err != nil {
 		return 0, err
 	}
-	for _, c := range w.waiters {
-		if err := c.woken(); err != nil {
+	for _, c := range g.waiters {
+		if err := c.readPoll(); err != nil {
 			return 0, err
 		}
 	}
-	took := time.Since(begun)
-	_, err := w.writer.answer()
-	return took, err
+	elapsed := time.Since(startedAt)
+	_, err := g.writer.readResponse()
+	return elapsed, err
 }
 
-// noHeads is the answer to a wait whose time is up.
+// noHeads is the response to a long poll that timed out.
 var noHeads = protocol.Encode(protocol.Heads{})
 
-// woken reads the answer to a wait, which has something to tell.
-func (c *conn) woken() error {
-	body, err := c.answer()
+// readPoll reads a long poll response and fails if it is empty.
+func (c *conn) readPoll() error {
+	body, err := c.readResponse()
 	if err == nil && len(body) <= len(noHeads) {
-		err = errors.New("a waiter was answered with nothing")
+		err = errors.New("long poll returned no heads")
 	}
 	return err
 }

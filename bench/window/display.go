@@ -15,18 +15,18 @@ import (
 	"time"
 )
 
-// The display's size holds the window at the size that it has at first.
+// The screen fits the window at its default size.
 const (
 	screenWidth, screenHeight = 1280, 800
 	pixelBytes                = 4
 )
 
-// display is an X server without a screen, with a window manager. Its pixels lie
-// in a file, where they are seen without asking the server.
+// display is an Xvfb server with a window manager. Its framebuffer is memory-mapped, so
+// reading it needs no X requests.
 type display struct {
 	number  string
 	started []*exec.Cmd
-	pixels  []byte // as they are now, row by row
+	pixels  []byte // live framebuffer, in row order
 	mapped  []byte
 }
 
@@ -37,20 +37,20 @@ func newDisplay(ctx context.Context, folder string) (_ *display, err error) {
 			d.close()
 		}
 	}()
-	told, tell, err := os.Pipe()
+	pr, pw, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	defer told.Close()
-	// The server picks a free number, and tells it once it takes clients.
+	defer pr.Close()
+	// Xvfb picks a free display number and writes it to fd 3 when ready.
 	server := exec.CommandContext(ctx, "Xvfb", "-displayfd", "3", "-noreset", "-nolisten", "tcp", "-fbdir", folder,
 		"-screen", "0", fmt.Sprintf("%dx%dx24", screenWidth, screenHeight), "+extension", "GLX")
-	server.ExtraFiles = []*os.File{tell}
-	if err := errors.Join(d.start(server), tell.Close()); err != nil {
+	server.ExtraFiles = []*os.File{pw}
+	if err := errors.Join(d.start(server), pw.Close()); err != nil {
 		return nil, err
 	}
-	if d.number, err = bufio.NewReader(told).ReadString('\n'); err != nil {
-		return nil, fmt.Errorf("the display does not start: %w", err)
+	if d.number, err = bufio.NewReader(pr).ReadString('\n'); err != nil {
+		return nil, fmt.Errorf("starting Xvfb: %w", err)
 	}
 	d.number = ":" + strings.TrimSpace(d.number)
 	manager := exec.CommandContext(ctx, "openbox")
@@ -70,9 +70,8 @@ func (d *display) start(c *exec.Cmd) error {
 	return nil
 }
 
-// open maps the pixels. The file begins as one of xwd does: 32-bit words, the
-// first of which is the length of the header and the twentieth the number of
-// colours, 12 bytes each, that come before the pixels.
+// open maps the framebuffer, an XWD file. Its first 32-bit word is the header length, and
+// its twentieth is the number of 12-byte colormap entries before the pixels.
 func (d *display) open(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -89,33 +88,33 @@ func (d *display) open(path string) error {
 	}
 	const words = 20
 	if len(d.mapped) < 4*words {
-		return errors.New("the display's file has no header")
+		return errors.New("framebuffer file has no header")
 	}
 	begin := int(binary.BigEndian.Uint32(d.mapped)) + 12*int(binary.BigEndian.Uint32(d.mapped[4*(words-1):]))
 	if len(d.mapped) < begin+screenWidth*screenHeight*pixelBytes {
-		return errors.New("the display's file is shorter than its screen")
+		return errors.New("framebuffer file is truncated")
 	}
 	d.pixels = d.mapped[begin:][:screenWidth*screenHeight*pixelBytes]
 	return nil
 }
 
-// environment is what clients of the display are started with.
+// environment returns the environment for X clients.
 func (d *display) environment() []string {
 	return append(os.Environ(), "DISPLAY="+d.number, "WAYLAND_DISPLAY=", "DBUS_SESSION_BUS_ADDRESS=disabled:", "FYNE_THEME=light")
 }
 
-// input does with xdotool what a person would with mouse and keys.
+// input runs an xdotool command line.
 func (d *display) input(ctx context.Context, line string) error {
 	c := exec.CommandContext(ctx, "xdotool", strings.Fields(line)...)
 	c.Env = d.environment()
-	if said, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("xdotool %s: %w: %s", line, err, said)
+	if out, err := c.CombinedOutput(); err != nil {
+		return fmt.Errorf("xdotool %s: %w: %s", line, err, out)
 	}
 	return nil
 }
 
-// window waits for the program's window.
-func (d *display) window(ctx context.Context) error {
+// waitForWindow blocks until Hearth's window is visible.
+func (d *display) waitForWindow(ctx context.Context) error {
 	return d.input(ctx, "search --sync --onlyvisible --name ^Hearth$")
 }
 
@@ -129,25 +128,23 @@ func (d *display) close() {
 	}
 }
 
-// look is how often the pixels are looked at: often enough for frames of 17 ms,
-// seldom enough to leave the processor to the program.
-const look = time.Millisecond
+// sampleInterval resolves 17 ms frames without taking much CPU from Hearth.
+const sampleInterval = time.Millisecond
 
-// rowsSeen is one row of so many that are looked at for a change; letters are higher.
-const rowsSeen = 6
+// rowStep is the distance between sampled pixel rows. It is less than the text height.
+const rowStep = 6
 
-// watch calls changed at first and whenever the pixels have changed, until the
-// context is done.
+// watch calls changed once initially and then on every screen change, until ctx is done.
 func (d *display) watch(ctx context.Context, changed func(at time.Time)) {
 	const stride = screenWidth * pixelBytes
 	seed := maphash.MakeSeed()
 	var last uint64
-	ticks := time.NewTicker(look)
+	ticks := time.NewTicker(sampleInterval)
 	defer ticks.Stop()
 	for first := true; ; first = false {
 		var h maphash.Hash
 		h.SetSeed(seed)
-		for y := 0; y < len(d.pixels); y += rowsSeen * stride {
+		for y := 0; y < len(d.pixels); y += rowStep * stride {
 			_, _ = h.Write(d.pixels[y : y+stride])
 		}
 		sum := h.Sum64()

@@ -14,11 +14,11 @@ import (
 	"hearth/relay/protocol"
 )
 
-// entryBytes is the size of an entry: a sealed change of a few fields.
+// entryBytes is the size of a typical sealed entry.
 const entryBytes = 256
 
-// appends is a request that appends so many entries to a stream in one batch.
-func appends(stream string, entries int) []byte {
+// appendRequest returns a request that appends one batch.
+func appendRequest(stream string, entries int) []byte {
 	data := make([][]byte, entries)
 	for i := range data {
 		data[i] = make([]byte, entryBytes)
@@ -28,7 +28,7 @@ func appends(stream string, entries int) []byte {
 		stream, protocol.MediaType, len(body), body)
 }
 
-// writer sends the same request again and again.
+// writer sends the same request repeatedly.
 type writer struct {
 	conn    net.Conn
 	in      *bufio.Reader
@@ -47,27 +47,27 @@ func (w *writer) write() error {
 	if _, err := w.conn.Write(w.request); err != nil {
 		return err
 	}
-	answer, err := http.ReadResponse(w.in, nil)
+	resp, err := http.ReadResponse(w.in, nil)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("an append was answered with %s", answer.Status)
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("append failed: %s", resp.Status)
 	}
-	_, err = io.Copy(io.Discard, answer.Body)
+	_, err = io.Copy(io.Discard, resp.Body)
 	return err
 }
 
-// flood lets writers append to a stream each, as fast as they are answered, for a
-// time, and returns how many appends a second came of it.
-func flood(ctx context.Context, address string, writers int, during time.Duration) (float64, error) {
+// flood appends as fast as possible, with one stream per writer, and returns the appends
+// per second.
+func flood(ctx context.Context, address string, writers int, duration time.Duration) (float64, error) {
 	counts, errs := make([]int, writers), make([]error, writers)
-	begun := time.Now()
+	start := time.Now()
 	var group sync.WaitGroup
 	for i := range writers {
 		group.Go(func() {
-			counts[i], errs[i] = one(ctx, address, fmt.Sprintf("stream-%d", i), 0, during)
+			counts[i], errs[i] = appendLoop(ctx, address, fmt.Sprintf("stream-%d", i), 0, duration)
 		})
 	}
 	group.Wait()
@@ -75,22 +75,22 @@ func flood(ctx context.Context, address string, writers int, during time.Duratio
 	for _, n := range counts {
 		total += n
 	}
-	return float64(total) / time.Since(begun).Seconds(), errors.Join(errs...)
+	return float64(total) / time.Since(start).Seconds(), errors.Join(errs...)
 }
 
-// one appends entries to a stream for a time, at most one in every period, and
-// returns how many there were.
-func one(ctx context.Context, address, stream string, every, during time.Duration) (count int, err error) {
-	w, err := newWriter(address, appends(stream, 1))
+// appendLoop appends at most one entry per interval for the given duration and returns
+// the count.
+func appendLoop(ctx context.Context, address, stream string, interval, duration time.Duration) (count int, err error) {
+	w, err := newWriter(address, appendRequest(stream, 1))
 	if err != nil {
 		return 0, err
 	}
 	defer w.conn.Close()
-	for begun := time.Now(); time.Since(begun) < during; count++ {
+	for start := time.Now(); time.Since(start) < duration; count++ {
 		if ctx.Err() != nil {
 			return count, ctx.Err()
 		}
-		time.Sleep(time.Until(begun.Add(time.Duration(count) * every)))
+		time.Sleep(time.Until(start.Add(time.Duration(count) * interval)))
 		if err := w.write(); err != nil {
 			return count, err
 		}
@@ -98,10 +98,10 @@ func one(ctx context.Context, address, stream string, every, during time.Duratio
 	return count, nil
 }
 
-// fill writes a stream with so many entries.
+// fill writes the given number of entries to a stream.
 func fill(ctx context.Context, address, stream string, entries int) error {
 	const batch = 1000
-	w, err := newWriter(address, appends(stream, batch))
+	w, err := newWriter(address, appendRequest(stream, batch))
 	if err != nil {
 		return err
 	}

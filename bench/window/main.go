@@ -1,9 +1,7 @@
-// Command window measures what Hearth's window costs a person and the relay: how
-// soon it shows, what it takes while nothing happens, what it takes from
-// the relay, and how smoothly it scrolls. It needs Xvfb, openbox and xdotool.
+// Command window benchmarks Hearth's window: time to first frame, idle CPU use, effect on
+// relay throughput, and frame times while scrolling. It needs Xvfb, openbox and xdotool.
 //
-// It looks at the program from outside, as a person would: at the pixels of a
-// display that lies in a file, and at the time the kernel says was used.
+// It measures an unmodified binary through the Xvfb framebuffer and /proc.
 package main
 
 import (
@@ -18,7 +16,7 @@ import (
 )
 
 func main() {
-	rounds := flag.Int("rounds", 5, "how often each figure is taken; the middle one is told")
+	rounds := flag.Int("rounds", 5, "number of rounds; the median is reported")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(), "Usage: window [--rounds N] HEARTH")
 		flag.PrintDefaults()
@@ -37,7 +35,7 @@ func main() {
 	}
 }
 
-// run takes all figures and prints them.
+// run takes all measurements and prints them.
 func run(ctx context.Context, program string, rounds int) (err error) {
 	program, err = filepath.Abs(program)
 	if err != nil {
@@ -55,7 +53,7 @@ func run(ctx context.Context, program string, rounds int) (err error) {
 	}
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	for _, r := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\n", r.what, r.figure, r.target)
+		fmt.Fprintf(table, "%s\t%s\t%s\n", r.label, r.value, r.target)
 	}
 	return table.Flush()
 }

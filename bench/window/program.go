@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// startTime is how long the program may take until it serves.
-const startTime = time.Minute
+// startTimeout limits the wait for Hearth to start serving.
+const startTimeout = time.Minute
 
-// program is Hearth at work.
+// program is a running Hearth process.
 type program struct {
 	cmd     *exec.Cmd
 	address string
@@ -25,7 +25,7 @@ type program struct {
 
 // launch starts the program without waiting for it.
 func launch(ctx context.Context, path, folder string, environment []string, arguments ...string) (*program, error) {
-	// What an earlier run left would be taken for what this one says.
+	// A stale run.json would give the wrong address.
 	if err := os.RemoveAll(filepath.Join(folder, "run.json")); err != nil {
 		return nil, err
 	}
@@ -34,30 +34,29 @@ func launch(ctx context.Context, path, folder string, environment []string, argu
 	return p, p.cmd.Start()
 }
 
-// serving waits until the program says where it serves.
-func (p *program) serving(ctx context.Context, folder string) error {
-	for begun := time.Now(); time.Since(begun) < startTime; time.Sleep(10 * time.Millisecond) {
+// waitReady waits for run.json and reads the address from it.
+func (p *program) waitReady(ctx context.Context, folder string) error {
+	for start := time.Now(); time.Since(start) < startTimeout; time.Sleep(10 * time.Millisecond) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		var told struct{ URL string }
+		var info struct{ URL string }
 		data, err := os.ReadFile(filepath.Join(folder, "run.json"))
-		if err != nil || json.Unmarshal(data, &told) != nil || told.URL == "" {
+		if err != nil || json.Unmarshal(data, &info) != nil || info.URL == "" {
 			continue
 		}
-		u, err := url.Parse(told.URL)
+		u, err := url.Parse(info.URL)
 		if err != nil {
 			return err
 		}
 		p.address = u.Host
 		return nil
 	}
-	return fmt.Errorf("%s does not serve", p.cmd.Path)
+	return fmt.Errorf("%s did not start serving", p.cmd.Path)
 }
 
-// used is the processor time that the program has taken so far: the kernel counts
-// it in hundredths of a second.
-func (p *program) used() (time.Duration, error) {
+// cpuTime returns the CPU time used so far, with a resolution of 10 ms.
+func (p *program) cpuTime() (time.Duration, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
 	if err != nil {
 		return 0, err
@@ -76,23 +75,23 @@ func (p *program) used() (time.Duration, error) {
 	return time.Duration(ticks) * 10 * time.Millisecond, nil
 }
 
-// share is the part of a core that the program takes during a time.
-func (p *program) share(ctx context.Context, during time.Duration) (float64, error) {
-	before, err := p.used()
+// cpuShare measures the fraction of a core used over the given duration.
+func (p *program) cpuShare(ctx context.Context, duration time.Duration) (float64, error) {
+	before, err := p.cpuTime()
 	if err != nil {
 		return 0, err
 	}
-	begun := time.Now()
+	start := time.Now()
 	select {
 	case <-ctx.Done():
 		return 0, ctx.Err()
-	case <-time.After(during):
+	case <-time.After(duration):
 	}
-	after, err := p.used()
-	return (after - before).Seconds() / time.Since(begun).Seconds(), err
+	after, err := p.cpuTime()
+	return (after - before).Seconds() / time.Since(start).Seconds(), err
 }
 
-// stop ends the program as a logout would, and waits for it.
+// stop sends SIGTERM and waits for the process to exit.
 func (p *program) stop() error {
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		return err

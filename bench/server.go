@@ -14,65 +14,64 @@ import (
 )
 
 const (
-	// startTime is how long a server may take to answer: it may have to recover a
-	// log, on a loaded machine.
-	startTime = time.Minute
+	// startTimeout allows for WAL recovery on a loaded machine.
+	startTimeout = time.Minute
 
-	// stopTime is how long it may take to stop when asked to.
-	stopTime = 10 * time.Second
+	// stopTimeout limits graceful shutdown.
+	stopTimeout = 10 * time.Second
 
-	// startPoll is how often a starting server is asked whether it is there: more
-	// often would take the processor from it.
+	// startPoll is the health check interval during startup. Faster polling would slow
+	// the server down.
 	startPoll = 200 * time.Microsecond
 )
 
-// server is a target at work.
+// server is a running target.
 type server struct {
 	target  *target
 	address string
 	key     string        // the access key, "" if none is needed
-	took    time.Duration // from its start to its first answer
+	startup time.Duration // time to the first response
 
 	cmd    *exec.Cmd
-	ended  chan struct{} // closed when the process has
+	exited chan struct{} // closed when the process exits
 	stderr strings.Builder
 }
 
-// start starts a target on a folder and waits until it answers.
-func start(ctx context.Context, t *target, place *folder) (*server, error) {
+// start starts a target on a data folder and waits until it is healthy.
+func start(ctx context.Context, t *target, dir *folder) (*server, error) {
 	address, err := freeAddress()
 	if err != nil {
 		return nil, err
 	}
-	s := &server{target: t, address: address, key: place.key, ended: make(chan struct{})}
-	line := t.command(place.path, address)
+	s := &server{target: t, address: address, key: dir.key, exited: make(chan struct{})}
+	line := t.command(dir.path, address)
 	s.cmd = exec.CommandContext(ctx, line[0], line[1:]...)
 	s.cmd.Stderr = &s.stderr
-	begun := time.Now()
+	startedAt := time.Now()
 	if err := s.cmd.Start(); err != nil {
 		return nil, err
 	}
 	go func() {
-		_ = s.cmd.Wait() // how it ended shows in what is asked of it
-		close(s.ended)
+		_ = s.cmd.Wait() // a crash shows up as failed requests
+		close(s.exited)
 	}()
-	for time.Since(begun) < startTime {
+	for time.Since(startedAt) < startTimeout {
 		if s.healthy() {
-			s.took = time.Since(begun)
+			s.startup = time.Since(startedAt)
 			return s, nil
 		}
 		select {
-		case <-s.ended:
+		case <-s.exited:
 			return nil, fmt.Errorf("%s did not start: %s", t.name, s.stderr.String())
 		case <-time.After(startPoll):
 		}
 	}
 	s.kill()
-	return nil, fmt.Errorf("%s does not answer within %s", t.name, startTime)
+	return nil, fmt.Errorf("%s did not respond within %s", t.name, startTimeout)
 }
 
-// freeAddress returns an address that nobody listens at. Not all targets say
-// which one they took if left to choose.
+// freeAddress returns an unused loopback address. Not all targets report the port that
+// they chose for port 0.
 func freeAddress() (string, error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -81,7 +80,7 @@ func freeAddress() (string, error) {
 	return l.Addr().String(), l.Close()
 }
 
-// healthy says whether the server answers.
+// healthy reports whether /health responds.
 func (s *server) healthy() bool {
 	c, err := dial(s.address)
 	if err != nil {
@@ -92,27 +91,26 @@ func (s *server) healthy() bool {
 	return err == nil
 }
 
-// stop asks the server to stop and waits until it has.
+// stop sends SIGTERM and waits for the process to exit.
 func (s *server) stop() error {
 	if err := s.cmd.Process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err
 	}
 	select {
-	case <-s.ended:
+	case <-s.exited:
 		return nil
-	case <-time.After(stopTime):
+	case <-time.After(stopTimeout):
 		s.kill()
-		return fmt.Errorf("%s does not stop within %s", s.target.name, stopTime)
+		return fmt.Errorf("%s did not stop within %s", s.target.name, stopTimeout)
 	}
 }
 
 func (s *server) kill() {
 	_ = s.cmd.Process.Kill()
-	<-s.ended
+	<-s.exited
 }
 
-// memory returns how much of the machine's memory the server takes, in bytes; 0
-// if the system does not say.
+// memory returns the server's RSS in bytes, or 0 if unknown.
 func (s *server) memory() int64 {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.cmd.Process.Pid))
 	if err != nil {
@@ -121,26 +119,25 @@ func (s *server) memory() int64 {
 	for line := range strings.Lines(string(status)) {
 		fields := strings.Fields(line)
 		if len(fields) == 3 && fields[0] == "VmRSS:" {
-			kib, _ := strconv.ParseInt(fields[1], 10, 64) // 0 is what is said of the unknown
+			kib, _ := strconv.ParseInt(fields[1], 10, 64) // 0 means unknown
 			return kib << 10
 		}
 	}
 	return 0
 }
 
-// clockTick is the unit of processor time in /proc, which is the same on all
-// machines that Go runs on (proc(5), sysconf(_SC_CLK_TCK)).
+// clockTick is the unit of CPU time in /proc on all architectures that Go supports; see
+// proc(5) and sysconf(_SC_CLK_TCK).
 const clockTick = 10 * time.Millisecond
 
-// processorTime returns how long a process has been computing; 0 if the system
-// does not say.
-func processorTime(pid int) time.Duration {
+// cpuTime returns the CPU time used by a process, or 0 if unknown.
+func cpuTime(pid int) time.Duration {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0
 	}
-	// The name in the second field may hold anything; behind its bracket the
-	// 12th and 13th fields are the times in the program and in the system for it.
+	// The command name may contain spaces. utime and stime are the 12th and 13th fields
+	// after it.
 	_, rest, _ := strings.Cut(string(stat), ") ")
 	fields := strings.Fields(rest)
 	if len(fields) < 13 {
