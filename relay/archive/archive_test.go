@@ -185,6 +185,10 @@ func read(in io.Reader) (m contents, err error) {
 	}
 }
 
+// equateBytes compares non-empty byte slices directly. Diffing them element by
+// element would dominate the test time.
+var equateBytes = cmp.FilterValues(func(a, b []byte) bool { return len(a)+len(b) > 0 }, cmp.Comparer(bytes.Equal))
+
 func TestRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := drawContents(t)
@@ -192,7 +196,7 @@ func TestRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), equateBytes); diff != "" {
 			t.Fatalf("(-in +out):\n%s", diff)
 		}
 	})
@@ -217,7 +221,7 @@ func TestVersion1(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), equateBytes); diff != "" {
 			t.Fatalf("(-in +out):\n%s", diff)
 		}
 	})
