@@ -6,23 +6,23 @@ import (
 	"hearth/relay/console"
 )
 
-// Activity is console.Activity in JSON.
+// Activity is the JSON form of [console.Activity].
 type Activity struct {
 	Minutes []Minute `json:"minutes"`
 	Devices []Device `json:"devices"`
 }
 
-// ActivityOf puts activity into its JSON form.
+// ActivityOf converts a to its JSON form.
 func ActivityOf(a console.Activity) Activity {
-	return Activity{mapped(a.Minutes, MinuteOf), mapped(a.Devices, DeviceOf)}
+	return Activity{mapSlice(a.Minutes, MinuteOf), mapSlice(a.Devices, DeviceOf)}
 }
 
-// Console returns the activity that a is the JSON form of.
+// Console converts a to the console type.
 func (a Activity) Console() console.Activity {
-	return console.Activity{Minutes: listed(a.Minutes, Minute.Console), Devices: listed(a.Devices, Device.Console)}
+	return console.Activity{Minutes: mapSliceOrNil(a.Minutes, Minute.Console), Devices: mapSliceOrNil(a.Devices, Device.Console)}
 }
 
-// Minute is console.Minute in JSON.
+// Minute is the JSON form of [console.Minute].
 type Minute struct {
 	Start   time.Time `json:"start"`
 	Writes  int       `json:"writes"`
@@ -32,13 +32,13 @@ type Minute struct {
 	Refused int       `json:"refused"`
 }
 
-// MinuteOf puts a minute into its JSON form.
+// MinuteOf converts m to its JSON form.
 func MinuteOf(m console.Minute) Minute { return Minute(m) }
 
-// Console returns the minute that m is the JSON form of.
+// Console converts m to the console type.
 func (m Minute) Console() console.Minute { return console.Minute(m) }
 
-// Device is console.Device in JSON.
+// Device is the JSON form of [console.Device].
 type Device struct {
 	Client string         `json:"client"`
 	Key    string         `json:"key,omitempty"`
@@ -49,25 +49,25 @@ type Device struct {
 	Reads  int            `json:"reads"`
 }
 
-// DeviceOf puts a device into its JSON form.
+// DeviceOf converts d to its JSON form.
 func DeviceOf(d console.Device) Device { return Device(d) }
 
-// Console returns the device that d is the JSON form of.
+// Console converts d to the console type.
 func (d Device) Console() console.Device { return console.Device(d) }
 
-// EpochStart is console.EpochStart in JSON.
+// EpochStart is the JSON form of [console.EpochStart].
 type EpochStart struct {
 	Epoch    uint32 `json:"epoch"`
 	Position uint64 `json:"position"`
 }
 
-// EpochStartOf puts the start of an epoch into its JSON form.
+// EpochStartOf converts e to its JSON form.
 func EpochStartOf(e console.EpochStart) EpochStart { return EpochStart(e) }
 
-// Console returns the start that e is the JSON form of.
+// Console converts e to the console type.
 func (e EpochStart) Console() console.EpochStart { return console.EpochStart(e) }
 
-// Verdict is console.Verdict in JSON.
+// Verdict is the JSON form of [console.Verdict].
 type Verdict struct {
 	Answer   console.Answer `json:"answer"`
 	Position uint64         `json:"position"`
@@ -76,8 +76,8 @@ type Verdict struct {
 	Behind   uint64         `json:"behind"`
 }
 
-// VerdictOf puts a verdict into its JSON form.
+// VerdictOf converts v to its JSON form.
 func VerdictOf(v console.Verdict) Verdict { return Verdict(v) }
 
-// Console returns the verdict that v is the JSON form of.
+// Console converts v to the console type.
 func (v Verdict) Console() console.Verdict { return console.Verdict(v) }

@@ -16,8 +16,8 @@ import (
 // archiveType is the media type of an archive.
 const archiveType = "application/octet-stream"
 
-// failureTrailer follows an archive that was not written to its end, and says why
-// in the form of a Refusal (RFC 9110, section 6.5).
+// failureTrailer carries a Refusal when an export fails after its first byte (RFC 9110,
+// section 6.5).
 const failureTrailer = "Hearth-Failure"
 
 // archiveRoutes let streams leave and come back.
@@ -37,16 +37,16 @@ func archiveRoutes(a console.Archives) map[string]route {
 	}
 }
 
-// unhurried takes the deadlines away: the owner may read from a slow disk, or
-// write to one. It ends with the relay or his connection.
-func unhurried(w http.ResponseWriter) {
+// clearDeadlines lets a transfer take as long as the owner's disk needs. It still ends on
+// disconnect or shutdown.
+func clearDeadlines(w http.ResponseWriter) {
 	control := http.NewResponseController(w)
-	// Where there are no deadlines there is none to be taken away.
+	// These fail only if the writer does not support deadlines.
 	_ = control.SetReadDeadline(time.Time{})
 	_ = control.SetWriteDeadline(time.Time{})
 }
 
-// exporter answers with an archive.
+// exporter responds with an archive.
 type exporter struct {
 	console.Archives
 	streams []console.StreamRef
@@ -58,53 +58,53 @@ func (e exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", archiveType)
 		return
 	}
-	unhurried(w)
+	clearDeadlines(w)
 	body := &archiveBody{w: w}
 	err := e.Export(r.Context(), body, e.streams)
 	switch {
 	case err == nil:
-	case body.begun:
-		// Strings always encode, and in the end without a line break.
-		why, _ := json.Marshal(refusalOf(archiveError(err)))
-		w.Header().Set(failureTrailer, string(why))
+	case body.started:
+		// Marshal cannot fail here, and it escapes line breaks.
+		failure, _ := json.Marshal(refusalOf(archiveError(err)))
+		w.Header().Set(failureTrailer, string(failure))
 	default:
 		refuse(w, archiveError(err))
 	}
 }
 
-// archiveBody is the body of an answer that begins with its first byte.
+// archiveBody sets the response headers on the first write.
 type archiveBody struct {
-	w     http.ResponseWriter
-	begun bool
+	w       http.ResponseWriter
+	started bool
 }
 
 func (b *archiveBody) Write(p []byte) (int, error) {
-	if !b.begun {
-		b.begun = true
+	if !b.started {
+		b.started = true
 		b.w.Header().Set("Content-Type", archiveType)
 		b.w.Header().Set("Trailer", failureTrailer)
 	}
 	return b.w.Write(p)
 }
 
-// importer takes in an archive.
+// importer imports the archive in the request body.
 type importer struct{ console.Archives }
 
 // ServeHTTP implements [http.Handler].
 func (i importer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	unhurried(w)
+	clearDeadlines(w)
 	streams, err := i.Import(r.Context(), r.Body)
 	if err != nil {
-		// So that the client hears why, who hears nothing before he has sent it all.
+		// The client reads the response only after it has sent the whole body.
 		_, _ = io.Copy(io.Discard, r.Body)
 		refuse(w, archiveError(err))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(mapped(streams, ImportedOf)) // whoever is gone needs no answer
+	_ = json.NewEncoder(w).Encode(mapSlice(streams, ImportedOf)) // fails only if the client disconnected
 }
 
-// archiveError makes a refusal of what a person can do something about.
+// archiveError converts errors that the user can fix to refusals.
 func archiveError(err error) error {
 	refused, ok := errors.AsType[*console.ImportError](err)
 	switch {
@@ -113,13 +113,13 @@ func archiveError(err error) error {
 	case errors.Is(err, console.ErrImporting):
 		return busy(err.Error())
 	case errors.Is(err, console.ErrNotFound):
-		return noSuchThing
+		return errStreamNotFound
 	default:
 		return err
 	}
 }
 
-// Imported is console.Imported in JSON.
+// Imported is the JSON form of [console.Imported].
 type Imported struct {
 	Space    string `json:"space"`
 	Name     string `json:"name"`
@@ -128,55 +128,55 @@ type Imported struct {
 	Head     uint64 `json:"head"`
 }
 
-// ImportedOf puts what became of a stream into its JSON form.
+// ImportedOf converts i to its JSON form.
 func ImportedOf(i console.Imported) Imported {
 	return Imported{i.Space, i.Name, i.Archived, i.Before, i.Head}
 }
 
-// Console returns what i is the JSON form of.
+// Console converts i to the console type.
 func (i Imported) Console() console.Imported {
 	return console.Imported{
 		StreamRef: console.StreamRef{Space: i.Space, Name: i.Name}, Archived: i.Archived, Before: i.Before, Head: i.Head,
 	}
 }
 
-// Export implements [console.Archives], for streams of one space.
+// Export implements [console.Archives]. All streams must be in one space.
 func (c *Client) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
 	var names []string
 	for _, s := range streams {
 		names = append(names, s.Name)
 		if s.Space != streams[0].Space {
-			return errors.New("streams of several spaces are exported one space after the other")
+			return errors.New("cannot export streams from more than one space at a time")
 		}
 	}
 	if len(names) == 0 {
-		return errors.New("no stream is named")
+		return errors.New("no streams to export")
 	}
-	q := of(console.StreamRef{Space: streams[0].Space})
+	q := streamQuery(console.StreamRef{Space: streams[0].Space})
 	q.Del("name")
 	q.Set("names", strings.Join(names, ","))
-	response, err := c.ask(ctx, http.MethodGet, "export?"+q.Encode(), nil)
+	response, err := c.sendJSON(ctx, http.MethodGet, "export?"+q.Encode(), nil)
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
 	if _, err := io.Copy(to, response.Body); err != nil {
-		return fmt.Errorf("the archive did not come whole: %w", err)
+		return fmt.Errorf("incomplete archive: %w", err)
 	}
-	if why := response.Trailer.Get(failureTrailer); why != "" {
-		return refused(response.StatusCode, []byte(why))
+	if failure := response.Trailer.Get(failureTrailer); failure != "" {
+		return decodeRefusal(response.StatusCode, []byte(failure))
 	}
 	return nil
 }
 
 // Import implements [console.Archives].
 func (c *Client) Import(ctx context.Context, from io.Reader) (streams []console.Imported, err error) {
-	// Who sends the body closes it, if it can be closed: it is the caller's.
+	// Keep net/http from closing the caller's reader.
 	response, err := c.send(ctx, http.MethodPost, "import", io.NopCloser(from), archiveType)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, response.Body.Close()) }()
-	list, err := decoded[[]Imported](read(response.Body))
-	return listed(list, Imported.Console), err
+	list, err := decodeJSON[[]Imported](readLimited(response.Body))
+	return mapSliceOrNil(list, Imported.Console), err
 }

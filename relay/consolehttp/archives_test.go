@@ -16,22 +16,22 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// archiving is a relay whose archives a test steers.
-type archiving struct {
+// fakeArchives is a console with scripted Export and Import.
+type fakeArchives struct {
 	console.Relay
 	export   func(to io.Writer, streams []console.StreamRef) error
 	imported func(from io.Reader) ([]console.Imported, error)
 }
 
-func (a archiving) Export(_ context.Context, to io.Writer, streams []console.StreamRef) error {
+func (a fakeArchives) Export(_ context.Context, to io.Writer, streams []console.StreamRef) error {
 	return a.export(to, streams)
 }
 
-func (a archiving) Import(_ context.Context, from io.Reader) ([]console.Imported, error) {
+func (a fakeArchives) Import(_ context.Context, from io.Reader) ([]console.Imported, error) {
 	return a.imported(from)
 }
 
-func serveArchiving(t *testing.T, a archiving) *consolehttp.Client {
+func serveArchiving(t *testing.T, a fakeArchives) *consolehttp.Client {
 	t.Helper()
 	s := httptest.NewServer(consolehttp.Handler(a, func(*http.Request) error { return nil }))
 	t.Cleanup(s.Close)
@@ -40,9 +40,7 @@ func serveArchiving(t *testing.T, a archiving) *consolehttp.Client {
 	return c
 }
 
-// An archive goes over HTTP both ways as it is, and what became of its streams
-// comes back.
-func TestArchives(t *testing.T) {
+func TestExportImport(t *testing.T) {
 	r, url := start(t)
 	write(t, url, "notes", "one", "two")
 	write(t, url, "tasks", "three")
@@ -59,41 +57,41 @@ func TestArchives(t *testing.T) {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	if err := c.Export(ctx, &file, []console.StreamRef{{Space: "default", Name: "none"}}); !errors.Is(err, console.ErrNotFound) || file.Len() > 0 {
-		t.Errorf("what is not there: %v, %d bytes", err, file.Len())
+		t.Errorf("unknown stream: got %v and %d bytes, want ErrNotFound and 0", err, file.Len())
 	}
 }
 
-// What fails after the first byte of an archive is told all the same.
+// An error after the first byte still reaches the client.
 func TestExportFails(t *testing.T) {
-	c := serveArchiving(t, archiving{export: func(to io.Writer, _ []console.StreamRef) error {
+	c := serveArchiving(t, fakeArchives{export: func(to io.Writer, _ []console.StreamRef) error {
 		_, err := io.Copy(to, strings.NewReader(strings.Repeat("x", 1<<20)))
-		return errors.Join(err, errors.New("the stream “notes”\nis damaged"))
+		return errors.Join(err, errors.New("stream “notes”\nis corrupt"))
 	}})
 	var file bytes.Buffer
 	err := c.Export(t.Context(), &file, []console.StreamRef{{Space: "default", Name: "notes"}})
-	if err == nil || err.Error() != "the stream “notes”\nis damaged" || file.Len() != 1<<20 {
-		t.Errorf("%v, and %d bytes", err, file.Len())
+	if err == nil || err.Error() != "stream “notes”\nis corrupt" || file.Len() != 1<<20 {
+		t.Errorf("got %v and %d bytes, want the export error and 1 MiB", err, file.Len())
 	}
 }
 
-// Why an archive is refused is heard also where much of it was not sent yet, and
-// so is what to do.
+// The client receives the reason and the hint even if the import fails early in a large
+// upload.
 func TestImportRefused(t *testing.T) {
-	why := error(&console.ImportError{Reason: "It is none.", Todo: "Take another one."})
-	c := serveArchiving(t, archiving{imported: func(from io.Reader) ([]console.Imported, error) {
+	cause := error(&console.ImportError{Reason: "Not an archive.", Todo: "Choose another file."})
+	c := serveArchiving(t, fakeArchives{imported: func(from io.Reader) ([]console.Imported, error) {
 		_, err := io.ReadFull(from, make([]byte, 10))
-		return nil, errors.Join(err, why)
+		return nil, errors.Join(err, cause)
 	}})
 	large := func() io.Reader { return io.LimitReader(zeros{}, 64<<20) }
 	_, err := c.Import(t.Context(), large())
 	refusal, ok := errors.AsType[*consolehttp.Refusal](err)
-	if !ok || refusal.Code != "import_refused" || refusal.Message != "It is none." || refusal.Hint() != "Take another one." {
-		t.Errorf("the error is %v", err)
+	if !ok || refusal.Code != "import_refused" || refusal.Message != "Not an archive." || refusal.Hint() != "Choose another file." {
+		t.Errorf("got %v, want import_refused with reason and hint", err)
 	}
-	why = console.ErrImporting
+	cause = console.ErrImporting
 	_, err = c.Import(t.Context(), large())
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Code != "busy" {
-		t.Errorf("a second one: %v", err)
+		t.Errorf("concurrent import: got %v, want busy", err)
 	}
 }
 

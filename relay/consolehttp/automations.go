@@ -8,28 +8,28 @@ import (
 	"hearth/relay/console"
 )
 
-// maxText bounds a rule or a schedule that a person wrote, in bytes: what it says has a
-// sixteenth, and comments and blanks may be more.
+// maxText limits the source of a rule or schedule, in bytes. That is 16 times the limit
+// for a parsed rule, to allow for comments and whitespace.
 const maxText = 1 << 20
 
-// Text is what a person wrote, in JSON or YAML.
+// Text is the JSON or YAML source of a rule or schedule.
 type Text struct {
 	Text string `json:"text"`
 }
 
-// done answers whoever had something done that comes to nothing to tell.
-type done struct{}
+// empty is the body of requests and responses that carry no data.
+type empty struct{}
 
 // automationRoutes look at rules, runs and schedules, and have a hand in them.
 func automationRoutes(c console.Automations) map[string]route {
 	return map[string]route{
 		Prefix + "rules": {answer: func(r *http.Request, _ query) (any, error) {
 			rules, err := c.Rules(r.Context())
-			return mapped(rules, RuleOf), err
+			return mapSlice(rules, RuleOf), err
 		}},
 		Prefix + "rule": {answer: func(r *http.Request, q query) (any, error) {
 			rule, err := c.Rule(r.Context(), q.rule())
-			return RuleOf(rule), declined(err)
+			return RuleOf(rule), toRefusal(err)
 		}, parameters: []string{"space", "name"}},
 		Prefix + "putrule": {answer: func(r *http.Request, q query) (any, error) {
 			text, err := readBody[Text](r, "a rule", maxText)
@@ -37,7 +37,7 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			rule, err := c.PutRule(r.Context(), q.ref(), text.Text)
-			return RuleOf(rule), declined(err)
+			return RuleOf(rule), toRefusal(err)
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "tryrule": {answer: func(r *http.Request, q query) (any, error) {
 			text, err := readBody[Text](r, "a rule", maxText)
@@ -45,17 +45,17 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			trial, err := c.TryRule(r.Context(), q.ref(), text.Text)
-			return TrialOf(trial), declined(err)
+			return TrialOf(trial), toRefusal(err)
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "switchrule": {answer: func(r *http.Request, q query) (any, error) {
 			on, err := q.flag("on")
 			if err != nil {
 				return nil, err
 			}
-			return done{}, declined(c.SwitchRule(r.Context(), q.rule(), on))
+			return empty{}, toRefusal(c.SwitchRule(r.Context(), q.rule(), on))
 		}, parameters: []string{"space", "name", "on"}, posted: true},
 		Prefix + "archiverule": {answer: func(r *http.Request, q query) (any, error) {
-			return done{}, declined(c.ArchiveRule(r.Context(), q.rule()))
+			return empty{}, toRefusal(c.ArchiveRule(r.Context(), q.rule()))
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "runs": {answer: func(r *http.Request, q query) (any, error) {
 			asked, err := q.runs()
@@ -63,14 +63,14 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			list, err := c.RuleRuns(r.Context(), asked)
-			return RunListOf(list), declined(err)
+			return RunListOf(list), toRefusal(err)
 		}, parameters: []string{"space", "name", "rule", "status", "held", "before", "limit"}},
 		Prefix + "run": {answer: func(r *http.Request, q query) (any, error) {
 			run, err := c.RuleRun(r.Context(), q.run())
-			return RunOf(run), declined(err)
+			return RunOf(run), toRefusal(err)
 		}, parameters: []string{"space", "name", "id"}},
 		Prefix + "operaterun": {answer: func(r *http.Request, q query) (any, error) {
-			return done{}, declined(c.OperateRun(r.Context(), q.run(), console.RunOperation(q["do"])))
+			return empty{}, toRefusal(c.OperateRun(r.Context(), q.run(), console.RunOperation(q["do"])))
 		}, parameters: []string{"space", "name", "id", "do"}, posted: true},
 		Prefix + "deadletters": {answer: func(r *http.Request, q query) (any, error) {
 			before, err := q.position("before")
@@ -82,18 +82,18 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			letters, err := c.DeadLetters(r.Context(), before, limit)
-			return mapped(letters, DeadLetterOf), err
+			return mapSlice(letters, DeadLetterOf), err
 		}, parameters: []string{"before", "limit"}},
 		Prefix + "acknowledge": {answer: func(r *http.Request, q query) (any, error) {
 			number, err := q.position("number")
 			if err != nil {
 				return nil, err
 			}
-			return done{}, declined(c.Acknowledge(r.Context(), q.ref(), number))
+			return empty{}, toRefusal(c.Acknowledge(r.Context(), q.ref(), number))
 		}, parameters: []string{"space", "name", "number"}, posted: true},
 		Prefix + "schedules": {answer: func(r *http.Request, _ query) (any, error) {
 			schedules, err := c.Schedules(r.Context())
-			return mapped(schedules, ScheduleOf), err
+			return mapSlice(schedules, ScheduleOf), err
 		}},
 		Prefix + "putschedule": {answer: func(r *http.Request, q query) (any, error) {
 			text, err := readBody[Text](r, "a schedule", maxText)
@@ -101,7 +101,7 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			schedule, err := c.PutSchedule(r.Context(), q.ref(), text.Text)
-			return ScheduleOf(schedule), declined(err)
+			return ScheduleOf(schedule), toRefusal(err)
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "tryschedule": {answer: func(r *http.Request, _ query) (any, error) {
 			text, err := readBody[Text](r, "a schedule", maxText)
@@ -109,10 +109,10 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			ticks, err := c.TrySchedule(r.Context(), text.Text)
-			return ticks, declined(err)
+			return ticks, toRefusal(err)
 		}, posted: true},
 		Prefix + "dropschedule": {answer: func(r *http.Request, q query) (any, error) {
-			return done{}, declined(c.DropSchedule(r.Context(), q["space"], q["name"]))
+			return empty{}, toRefusal(c.DropSchedule(r.Context(), q["space"], q["name"]))
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "notices": {answer: func(r *http.Request, q query) (any, error) {
 			after, err := q.position("after")
@@ -120,7 +120,7 @@ func automationRoutes(c console.Automations) map[string]route {
 				return nil, err
 			}
 			notices, err := c.Notices(r.Context(), after)
-			return mapped(notices, NoticeOf), err
+			return mapSlice(notices, NoticeOf), err
 		}, parameters: []string{"after"}},
 	}
 }
@@ -162,35 +162,34 @@ func (q query) runs() (asked console.RunQuery, err error) {
 	return asked, nil
 }
 
-// The codes of what is not done.
+// Refusal codes of the automation routes.
 const (
-	codeMistaken = "mistaken" // the text that was sent is not as it has to be
-	codeDeclined = "declined" // it makes sense, but not as things stand
+	codeMistaken = "mistaken" // the source text is invalid
+	codeDeclined = "declined" // the operation is not possible in the current state
 )
 
-// noneSuch answers who asks for what rules, runs and schedules there are not.
-var noneSuch = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "it is not there, or no longer"}
+var errAutomationNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "not found"}
 
-// declined makes a refusal of what a person can do something about.
-func declined(err error) error {
+// toRefusal converts an automation error to a *Refusal. It returns nil for nil.
+func toRefusal(err error) error {
 	if err == nil {
 		return nil
 	}
-	if wrong, ok := errors.AsType[*console.TextError](err); ok {
+	if textErr, ok := errors.AsType[*console.TextError](err); ok {
 		return &Refusal{
-			Status: http.StatusUnprocessableEntity, Code: codeMistaken, Message: wrong.Error(), Mistakes: mapped(wrong.Mistakes, MistakeOf),
+			Status: http.StatusUnprocessableEntity, Code: codeMistaken, Message: textErr.Error(), Mistakes: mapSlice(textErr.Mistakes, MistakeOf),
 		}
 	}
 	if errors.Is(err, console.ErrNotFound) {
-		return noneSuch
+		return errAutomationNotFound
 	}
 	return &Refusal{Status: http.StatusConflict, Code: codeDeclined, Message: err.Error()}
 }
 
-// mistaken is the way back, for what is wrong with a text.
-func mistaken(err error) error {
+// restoreTextError converts a refusal of invalid source back to a *console.TextError.
+func restoreTextError(err error) error {
 	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == codeMistaken {
-		return &console.TextError{Mistakes: listed(refusal.Mistakes, Mistake.Console)}
+		return &console.TextError{Mistakes: mapSliceOrNil(refusal.Mistakes, Mistake.Console)}
 	}
 	return err
 }

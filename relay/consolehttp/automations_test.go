@@ -105,15 +105,14 @@ func newAutomated(t *testing.T) (*automated, *consolehttp.Client) {
 	return a, client(t, r, url)
 }
 
-// Rules, runs and schedules come over HTTP to the last field, and so does whatever is
-// asked of them.
-func TestSameAutomations(t *testing.T) {
+// Every argument and result field survives the round trip.
+func TestAutomationsRoundTrip(t *testing.T) {
 	a, c := newAutomated(t)
 	ctx := t.Context()
-	asked := func(want ...any) {
+	wantArgs := func(want ...any) {
 		t.Helper()
 		if diff := cmp.Diff(want, a.asked); diff != "" {
-			t.Errorf("what was asked (-there +here):\n%s", diff)
+			t.Errorf("arguments (-want +got):\n%s", diff)
 		}
 	}
 	in, rule, run := filled[console.StreamRef](), filled[console.RuleRef](), filled[console.RunRef]()
@@ -123,122 +122,120 @@ func TestSameAutomations(t *testing.T) {
 	wantSame(t, a.rules, rules, err)
 	one, err := c.Rule(ctx, rule)
 	wantSame(t, a.rules[0], one, err)
-	asked(rule)
+	wantArgs(rule)
 	one, err = c.PutRule(ctx, in, text)
 	wantSame(t, a.rules[0], one, err)
-	asked(in, text)
+	wantArgs(in, text)
 	trial, err := c.TryRule(ctx, in, text)
 	wantSame(t, a.trial, trial, err)
-	asked(in, text)
+	wantArgs(in, text)
 	for _, on := range []bool{true, false} {
 		wantSame(t, nil, nil, c.SwitchRule(ctx, rule, on))
-		asked(rule, on)
+		wantArgs(rule, on)
 	}
 	wantSame(t, nil, nil, c.ArchiveRule(ctx, rule))
-	asked(rule)
+	wantArgs(rule)
 	for _, q := range []console.RunQuery{
 		{Limit: 1000},
 		{In: in, Rule: "r", Status: []console.RunStatus{console.RunRunning, console.RunDeadLettered}, Held: true, Before: 1 << 63, Limit: 1},
 	} {
 		runs, err := c.RuleRuns(ctx, q)
 		wantSame(t, a.runs, runs, err)
-		asked(q)
+		wantArgs(q)
 	}
 	shown, err := c.RuleRun(ctx, run)
 	wantSame(t, a.runs.Runs[0], shown, err)
-	asked(run)
+	wantArgs(run)
 	wantSame(t, nil, nil, c.OperateRun(ctx, run, console.SkipRun))
-	asked(run, console.SkipRun)
+	wantArgs(run, console.SkipRun)
 	letters, err := c.DeadLetters(ctx, 1<<63, 7)
 	wantSame(t, a.letters, letters, err)
-	asked(uint64(1<<63), 7)
+	wantArgs(uint64(1<<63), 7)
 	wantSame(t, nil, nil, c.Acknowledge(ctx, in, 1<<63))
-	asked(in, uint64(1<<63))
+	wantArgs(in, uint64(1<<63))
 	schedules, err := c.Schedules(ctx)
 	wantSame(t, a.schedules, schedules, err)
 	schedule, err := c.PutSchedule(ctx, in, text)
 	wantSame(t, a.schedules[0], schedule, err)
-	asked(in, text)
+	wantArgs(in, text)
 	ticks, err := c.TrySchedule(ctx, text)
 	wantSame(t, a.ticks, ticks, err)
-	asked(text)
+	wantArgs(text)
 	wantSame(t, nil, nil, c.DropSchedule(ctx, "s", "n"))
-	asked("s", "n")
+	wantArgs("s", "n")
 	notices, err := c.Notices(ctx, 5)
 	wantSame(t, a.notices, notices, err)
-	asked(uint64(5))
+	wantArgs(uint64(5))
 }
 
-// Whoever looks into a relay from another process sees the same rules and schedules as its
-// own window, and puts them as well.
-func TestAutomationsOfRelay(t *testing.T) {
+// The client and the in-process console see the same rules and schedules.
+func TestAutomationsMatchLocal(t *testing.T) {
 	r, url := start(t)
-	here, there, ctx := r.Automations(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Automations(), client(t, r, url), t.Context()
 	home := console.StreamRef{Space: "default", Name: "home"}
-	rule, err := there.PutRule(ctx, home, `{"name": "a", "when": {"filter": {"kind": "on", "types": ["x"]}}, "then": {"action": "notify", "params": {"title": "x"}}}`)
+	rule, err := remote.PutRule(ctx, home, `{"name": "a", "when": {"filter": {"kind": "on", "types": ["x"]}}, "then": {"action": "notify", "params": {"title": "x"}}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, err := here.Rule(ctx, rule.RuleRef)
-	want.Streams, rule.Streams = nil, nil // where it may have looked meanwhile
+	want, err := local.Rule(ctx, rule.RuleRef)
+	want.Streams, rule.Streams = nil, nil // evaluation may have advanced
 	wantSame(t, want, rule, err)
-	_, err = there.PutRule(ctx, home, "name: a\nwhen: 1\nthen: {action: notify}")
-	wrong, ok := errors.AsType[*console.TextError](err)
-	if !ok || len(wrong.Mistakes) == 0 || wrong.Mistakes[0].Line != 2 || wrong.Mistakes[0].Place != "when" {
-		t.Errorf("a rule that is none: %v", err)
+	_, err = remote.PutRule(ctx, home, "name: a\nwhen: 1\nthen: {action: notify}")
+	textErr, ok := errors.AsType[*console.TextError](err)
+	if !ok || len(textErr.Mistakes) == 0 || textErr.Mistakes[0].Line != 2 || textErr.Mistakes[0].Place != "when" {
+		t.Errorf("got %v, want a TextError for when on line 2", err)
 	}
-	schedule, err := there.PutSchedule(ctx, home, "name: s\ncron: 0 4 * * *")
+	schedule, err := remote.PutSchedule(ctx, home, "name: s\ncron: 0 4 * * *")
 	if err != nil {
 		t.Fatal(err)
 	}
-	schedules, err := here.Schedules(ctx)
+	schedules, err := local.Schedules(ctx)
 	wantSame(t, schedules, []console.Schedule{schedule}, err)
-	if err := there.ArchiveRule(ctx, rule.RuleRef); err != nil {
+	if err := remote.ArchiveRule(ctx, rule.RuleRef); err != nil {
 		t.Error(err)
 	}
-	if rules, err := here.Rules(ctx); err != nil || len(rules) > 0 {
-		t.Errorf("%+v is left, %v", rules, err)
+	if rules, err := local.Rules(ctx); err != nil || len(rules) > 0 {
+		t.Errorf("got %+v, %v, want no rules", rules, err)
 	}
-	if _, err := there.Rule(ctx, rule.RuleRef); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("a rule that is gone: %v", err)
+	if _, err := remote.Rule(ctx, rule.RuleRef); !errors.Is(err, console.ErrNotFound) {
+		t.Errorf("archived rule: got %v, want ErrNotFound", err)
 	}
 }
 
-// What is wrong with a text is told with its places, what is not there as that, and what
-// does not go as things stand in the words in which it was refused.
+// Automation errors keep their type, locations and message over HTTP.
 func TestAutomationsRefused(t *testing.T) {
 	a, c := newAutomated(t)
 	ctx := t.Context()
-	wrong := filled[console.TextError]()
-	a.err = &wrong
+	textErr := filled[console.TextError]()
+	a.err = &textErr
 	for name, err := range map[string]error{
-		"a rule":     second(c.PutRule(ctx, console.StreamRef{}, "")),
-		"a trial":    second(c.TryRule(ctx, console.StreamRef{}, "")),
-		"a schedule": second(c.PutSchedule(ctx, console.StreamRef{}, "")),
-		"its ticks":  second(c.TrySchedule(ctx, "")),
+		"PutRule":     second(c.PutRule(ctx, console.StreamRef{}, "")),
+		"TryRule":     second(c.TryRule(ctx, console.StreamRef{}, "")),
+		"PutSchedule": second(c.PutSchedule(ctx, console.StreamRef{}, "")),
+		"TrySchedule": second(c.TrySchedule(ctx, "")),
 	} {
 		got, ok := errors.AsType[*console.TextError](err)
 		if !ok {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want a TextError", name, err)
 			continue
 		}
-		if diff := cmp.Diff(wrong, *got); diff != "" {
-			t.Errorf("%s (-here +there):\n%s", name, diff)
+		if diff := cmp.Diff(textErr, *got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 	a.err = console.ErrNotFound
 	if err := c.ArchiveRule(ctx, console.RuleRef{}); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("a rule that is not there: %v", err)
+		t.Errorf("got %v, want ErrNotFound", err)
 	}
-	a.err = errors.New("the run is over")
+	a.err = errors.New("the run has finished")
 	err := c.OperateRun(ctx, console.RunRef{}, console.RetryRun)
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != a.err.Error() {
-		t.Errorf("a run that is over: %v", err)
+		t.Errorf("got %v, want 409 with the console's message", err)
 	}
 	a.asked, a.err = nil, nil
 	_, err = c.PutRule(ctx, console.StreamRef{}, strings.Repeat("x", 1<<20))
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusRequestEntityTooLarge || a.asked != nil {
-		t.Errorf("a text without end: %v, and %v was asked", err, a.asked)
+		t.Errorf("got %v and call %v, want 413 and no call", err, a.asked)
 	}
 }
 

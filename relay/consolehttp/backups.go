@@ -9,7 +9,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Backups is console.Backups in JSON.
+// Backups is the JSON form of [console.Backups].
 type Backups struct {
 	Folder    string        `json:"folder"`
 	Every     time.Duration `json:"every_ns"`
@@ -24,22 +24,22 @@ type Backups struct {
 	Kept      []Backup      `json:"kept"`
 }
 
-// BackupsOf puts what there is of backups into its JSON form.
+// BackupsOf converts b to its JSON form.
 func BackupsOf(b console.Backups) Backups {
 	return Backups{
-		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapped(b.Kept, BackupOf),
+		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapSlice(b.Kept, BackupOf),
 	}
 }
 
-// Console returns what b is the JSON form of.
+// Console converts b to the console type.
 func (b Backups) Console() console.Backups {
 	return console.Backups{
 		Folder: b.Folder, Every: b.Every, Keep: b.Keep, Recipient: b.Recipient, Next: b.Next, Last: b.Last, Failed: b.Failed,
-		Running: b.Running, Done: b.Done, Total: b.Total, Kept: listed(b.Kept, Backup.Console),
+		Running: b.Running, Done: b.Done, Total: b.Total, Kept: mapSliceOrNil(b.Kept, Backup.Console),
 	}
 }
 
-// Backup is console.Backup in JSON.
+// Backup is the JSON form of [console.Backup].
 type Backup struct {
 	Name      string      `json:"name"`
 	Made      time.Time   `json:"made"`
@@ -50,37 +50,35 @@ type Backup struct {
 	Lacking   []StreamRef `json:"lacking,omitempty"`
 }
 
-// BackupOf puts a backup into its JSON form.
+// BackupOf converts b to its JSON form.
 func BackupOf(b console.Backup) Backup {
 	return Backup{
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
-		listed(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
+		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
 	}
 }
 
-// Console returns the backup that b is the JSON form of.
+// Console converts b to the console type.
 func (b Backup) Console() console.Backup {
 	return console.Backup{
 		Name: b.Name, Made: b.Made, Bytes: b.Bytes, Streams: b.Streams, Entries: b.Entries, Encrypted: b.Encrypted,
-		Lacking: listed(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
+		Lacking: mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
 	}
 }
 
-// StreamRef is console.StreamRef in JSON.
+// StreamRef is the JSON form of [console.StreamRef].
 type StreamRef struct {
 	Space string `json:"space"`
 	Name  string `json:"name"`
 }
 
-// backingUp refuses a backup while another one is being made.
-var backingUp = busy(console.ErrBackingUp.Error())
+var errBackupRunning = busy(console.ErrBackingUp.Error())
 
-// backUp makes a backup as a work.
-func backUp(c console.Relay, folder string) work[Backup] {
+func backupJob(c console.Relay, folder string) job[Backup] {
 	return func(ctx context.Context, progress func(done, total uint64)) (Backup, error) {
 		b, err := c.BackUp(ctx, folder, progress)
 		if errors.Is(err, console.ErrBackingUp) {
-			err = backingUp
+			err = errBackupRunning
 		}
 		return BackupOf(b), err
 	}
@@ -94,8 +92,8 @@ func (c *Client) Backups(ctx context.Context) (console.Backups, error) {
 
 // BackUp implements [console.Relay].
 func (c *Client) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
-	b, err := watch[Backup](ctx, c, "backup?"+url.Values{"folder": {folder}}.Encode(), progress)
-	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == backingUp.Code {
+	b, err := runJob[Backup](ctx, c, "backup?"+url.Values{"folder": {folder}}.Encode(), progress)
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == errBackupRunning.Code {
 		err = console.ErrBackingUp
 	}
 	return b.Console(), err

@@ -13,20 +13,20 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// backing is a relay whose backups a test steers.
-type backing struct {
+// fakeBackups is a console with scripted backups.
+type fakeBackups struct {
 	console.Relay
 	backups console.Backups
 	backUp  func(folder string, progress func(done, total uint64)) (console.Backup, error)
 }
 
-func (b backing) Backups(context.Context) (console.Backups, error) { return b.backups, nil }
+func (b fakeBackups) Backups(context.Context) (console.Backups, error) { return b.backups, nil }
 
-func (b backing) BackUp(_ context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
+func (b fakeBackups) BackUp(_ context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
 	return b.backUp(folder, progress)
 }
 
-func serveBacking(t *testing.T, b backing) *consolehttp.Client {
+func serveBacking(t *testing.T, b fakeBackups) *consolehttp.Client {
 	t.Helper()
 	s := httptest.NewServer(consolehttp.Handler(b, func(*http.Request) error { return nil }))
 	t.Cleanup(s.Close)
@@ -35,17 +35,16 @@ func serveBacking(t *testing.T, b backing) *consolehttp.Client {
 	return c
 }
 
-// What there is of backups is told, field by field, and so are the folder of one
-// that is to be made, how far it has come, and what came of it.
-func TestBackupsTell(t *testing.T) {
+// Backup status, folder, progress and result survive the round trip.
+func TestBackupRoundTrip(t *testing.T) {
 	want, made := filled[console.Backups](), filled[console.Backup]()
-	heard := make(chan struct{})
-	c := serveBacking(t, backing{backups: want, backUp: func(folder string, progress func(done, total uint64)) (console.Backup, error) {
+	received := make(chan struct{})
+	c := serveBacking(t, fakeBackups{backups: want, backUp: func(folder string, progress func(done, total uint64)) (console.Backup, error) {
 		if folder != "/a b/ü" {
-			t.Errorf("it goes to %q", folder)
+			t.Errorf("got folder %q, want /a b/ü", folder)
 		}
 		progress(3, 9)
-		<-heard
+		<-received
 		return made, nil
 	}})
 	got, err := c.Backups(t.Context())
@@ -54,7 +53,7 @@ func TestBackupsTell(t *testing.T) {
 	}
 	b, err := c.BackUp(t.Context(), "/a b/ü", func(done, total uint64) {
 		if done == 3 && total == 9 {
-			close(heard)
+			close(received)
 		}
 	})
 	if diff := cmp.Diff(made, b); diff != "" || err != nil {
@@ -62,16 +61,15 @@ func TestBackupsTell(t *testing.T) {
 	}
 }
 
-// Why there is no backup is told, and that another one is being made.
 func TestBackupFails(t *testing.T) {
 	full := errors.New("the folder is full")
-	for _, why := range []error{full, console.ErrBackingUp} {
-		c := serveBacking(t, backing{backUp: func(string, func(done, total uint64)) (console.Backup, error) {
-			return console.Backup{}, why
+	for _, cause := range []error{full, console.ErrBackingUp} {
+		c := serveBacking(t, fakeBackups{backUp: func(string, func(done, total uint64)) (console.Backup, error) {
+			return console.Backup{}, cause
 		}})
 		_, err := c.BackUp(t.Context(), "", nil)
-		if err == nil || err.Error() != why.Error() || errors.Is(err, console.ErrBackingUp) != errors.Is(why, console.ErrBackingUp) {
-			t.Errorf("%v is told as %v", why, err)
+		if err == nil || err.Error() != cause.Error() || errors.Is(err, console.ErrBackingUp) != errors.Is(cause, console.ErrBackingUp) {
+			t.Errorf("error %v arrived as %v", cause, err)
 		}
 	}
 }

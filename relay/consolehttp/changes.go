@@ -9,44 +9,43 @@ import (
 )
 
 const (
-	// maxFollowers is how many may follow the changes at once: the windows of one
-	// person, and what one may think of beside them.
+	// maxFollowers limits concurrent /admin/changes requests. It is ample for one user's
+	// windows and tools.
 	maxFollowers = 16
 
-	// beat is how often a line is written though nothing changed: it shows either
-	// side that the other one is still there.
-	beat = 15 * time.Second
+	// heartbeatInterval is the time between keep-alive lines, which let both sides detect
+	// a dead peer.
+	heartbeatInterval = 15 * time.Second
 
-	// changePause is how long the changes are gathered after a line: no eye sees
-	// more, and a relay under load has better things to do.
-	changePause = 100 * time.Millisecond
+	// coalesceDelay is the minimum time between updates. Faster updates would be
+	// invisible and add load.
+	coalesceDelay = 100 * time.Millisecond
 )
 
-// The lines of the answer.
+// The lines of the response.
 const (
-	lineChanged = `{"changed":true}` + "\n"
-	lineBeat    = `{"changed":false}` + "\n"
+	lineChanged   = `{"changed":true}` + "\n"
+	lineHeartbeat = `{"changed":false}` + "\n"
 )
 
-// followers tells those who follow that something may have changed: once when
-// they have begun, so that nothing is missed between looking and following, and
-// then after each change.
-type followers struct {
+// changesHandler streams change notifications. It sends the first one immediately, so
+// that a client misses no change between its last read and subscribing.
+type changesHandler struct {
 	console console.Relay
-	room    chan struct{}
+	slots   chan struct{}
 }
 
-func newFollowers(c console.Relay) *followers {
-	return &followers{c, make(chan struct{}, maxFollowers)}
+func newChangesHandler(c console.Relay) *changesHandler {
+	return &changesHandler{c, make(chan struct{}, maxFollowers)}
 }
 
 // ServeHTTP implements [http.Handler].
-func (f *followers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (f *changesHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
-	case f.room <- struct{}{}:
-		defer func() { <-f.room }()
+	case f.slots <- struct{}{}:
+		defer func() { <-f.slots }()
 	default:
-		refuse(w, busy("too many follow the changes already: close a window"))
+		refuse(w, busy("too many clients are watching for changes: close a window"))
 		return
 	}
 	changed, stop := f.console.Changes()
@@ -55,25 +54,25 @@ func (f *followers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodHead {
 		return
 	}
-	beats := time.NewTicker(beat)
-	defer beats.Stop()
+	heartbeat := time.NewTicker(heartbeatInterval)
+	defer heartbeat.Stop()
 	pause := time.NewTimer(0)
 	defer pause.Stop()
 	<-pause.C
-	listened := changed
-	for line := lineChanged; write(w, line) == nil; {
+	active := changed
+	for line := lineChanged; flushLine(w, line) == nil; {
 		if line == lineChanged {
-			listened = nil
-			pause.Reset(changePause)
+			active = nil
+			pause.Reset(coalesceDelay)
 		}
 		for line = ""; line == ""; {
 			select {
-			case <-listened:
+			case <-active:
 				line = lineChanged
 			case <-pause.C:
-				listened = changed
-			case <-beats.C:
-				line = lineBeat
+				active = changed
+			case <-heartbeat.C:
+				line = lineHeartbeat
 			case <-r.Context().Done():
 				return
 			}
@@ -81,11 +80,10 @@ func (f *followers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// write sends a line at once. Whoever does not take it until the next ones are
-// due is gone.
-func write(w http.ResponseWriter, line string) error {
+// flushLine writes and flushes a line. It fails if the client stalls for two heartbeats.
+func flushLine(w http.ResponseWriter, line string) error {
 	control := http.NewResponseController(w)
-	if err := control.SetWriteDeadline(time.Now().Add(2 * beat)); err != nil {
+	if err := control.SetWriteDeadline(time.Now().Add(2 * heartbeatInterval)); err != nil {
 		return err
 	}
 	if _, err := io.WriteString(w, line); err != nil {

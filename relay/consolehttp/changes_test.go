@@ -14,52 +14,52 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// patience is how long anything may take; only what hangs does.
-const patience = time.Minute
+// hangTimeout is long enough that only a hang reaches it.
+const hangTimeout = time.Minute
 
-func heard(t *testing.T, changed <-chan struct{}, what string) {
+func awaitChange(t *testing.T, changed <-chan struct{}, what string) {
 	t.Helper()
 	select {
 	case <-changed:
-	case <-time.After(patience):
-		t.Fatalf("nothing is heard of %s", what)
+	case <-time.After(hangTimeout):
+		t.Fatalf("no notification for %s", what)
 	}
 }
 
-// counted counts who follows the changes of a relay.
-type counted struct {
+// countingConsole counts the active subscriptions to Changes.
+type countingConsole struct {
 	console.Relay
 	following *atomic.Int32
 }
 
-func (c counted) Changes() (<-chan struct{}, func()) {
+func (c countingConsole) Changes() (<-chan struct{}, func()) {
 	changed, stop := c.Relay.Changes()
 	c.following.Add(1)
 	return changed, func() { stop(); c.following.Add(-1) }
 }
 
-// Whoever follows hears of what is written, also of what came before it was
-// there, and leaves nothing behind when it stops.
+// A client is notified on connect and after each write. Stopping it removes the
+// subscription.
 func TestChanges(t *testing.T) {
 	r, url := start(t)
 	following := new(atomic.Int32)
-	r.ShowOwner(counted{r.Console(), following})
+	r.ShowOwner(countingConsole{r.Console(), following})
 	c := client(t, r, url)
 	changed, stop := c.Changes()
-	heard(t, changed, "the beginning")
+	awaitChange(t, changed, "the connection")
 	for range 3 {
 		write(t, url, "notes", "one")
-		heard(t, changed, "a write")
+		awaitChange(t, changed, "a write")
 	}
 	stop()
-	for end := time.Now().Add(patience); following.Load() > 0; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(hangTimeout); following.Load() > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%d still follow", following.Load())
+			t.Fatalf("got %d subscriptions, want 0", following.Load())
 		}
 	}
 }
 
-// There is an end to how many follow, and room again when one leaves.
+// The number of followers is limited, and a disconnect frees a slot.
 func TestChangesBounded(t *testing.T) {
 	r, url := start(t)
 	follow := func() (*http.Response, context.CancelFunc) {
@@ -81,14 +81,14 @@ func TestChangesBounded(t *testing.T) {
 		defer response.Body.Close()
 		defer cancel()
 		if last = cancel; response.StatusCode != http.StatusOK {
-			t.Fatalf("follower %d is answered %s", n, response.Status)
+			t.Fatalf("follower %d: got %s, want 200", n, response.Status)
 		}
 	}
 	response, cancel := follow()
 	response.Body.Close()
 	cancel()
 	if response.StatusCode != http.StatusServiceUnavailable {
-		t.Errorf("one too many is answered %s", response.Status)
+		t.Errorf("over the limit: got %s, want 503", response.Status)
 	}
 	last()
 	for status := 0; status != http.StatusOK; {
@@ -99,11 +99,11 @@ func TestChangesBounded(t *testing.T) {
 	}
 }
 
-// A relay that stops does not wait for those who follow it. They hear of it, and
-// of its coming back in another place with another token.
+// Followers do not block shutdown. They are notified of it, and reconnect to the new
+// address with the new token.
 func TestChangesFollowRestart(t *testing.T) {
 	dir := t.TempDir()
-	var place atomic.Pointer[[2]string]
+	var endpoint atomic.Pointer[[2]string]
 	begin := func() (end func()) {
 		r, err := relay.Open(t.Context(), dir, relay.Options{})
 		if err != nil {
@@ -115,7 +115,7 @@ func TestChangesFollowRestart(t *testing.T) {
 		}
 		served := make(chan error, 1)
 		go func() { served <- r.Serve(l) }()
-		place.Store(&[2]string{"http://" + l.Addr().String(), r.OwnerToken()})
+		endpoint.Store(&[2]string{"http://" + l.Addr().String(), r.OwnerToken()})
 		return func() {
 			if err := errors.Join(r.Shutdown(context.Background()), <-served); err != nil {
 				t.Error(err)
@@ -123,20 +123,20 @@ func TestChangesFollowRestart(t *testing.T) {
 		}
 	}
 	end := begin()
-	c := consolehttp.NewClient(func() (string, string, error) { p := place.Load(); return p[0], p[1], nil })
+	c := consolehttp.NewClient(func() (string, string, error) { p := endpoint.Load(); return p[0], p[1], nil })
 	defer c.Close()
 	changed, stop := c.Changes()
 	defer stop()
-	heard(t, changed, "the beginning")
+	awaitChange(t, changed, "the connection")
 
 	end()
-	heard(t, changed, "the end")
+	awaitChange(t, changed, "the shutdown")
 	_, err := c.Overview(t.Context())
-	if gone, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok || gone.URL != place.Load()[0] {
-		t.Errorf("a relay that has stopped: %v", err)
+	if gone, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok || gone.URL != endpoint.Load()[0] {
+		t.Errorf("got %v, want an UnreachableError", err)
 	}
 	end = begin()
-	heard(t, changed, "the relay's return")
+	awaitChange(t, changed, "the restart")
 	if _, err := c.Overview(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -144,12 +144,11 @@ func TestChangesFollowRestart(t *testing.T) {
 	end()
 }
 
-// A relay that cannot be found is said to be so in the words of whoever looks.
-func TestNotFound(t *testing.T) {
-	lost := errors.New("it does not run")
-	c := consolehttp.NewClient(func() (string, string, error) { return "", "", lost })
+func TestFindError(t *testing.T) {
+	want := errors.New("not running")
+	c := consolehttp.NewClient(func() (string, string, error) { return "", "", want })
 	defer c.Close()
-	if _, err := c.Overview(t.Context()); !errors.Is(err, lost) {
+	if _, err := c.Overview(t.Context()); !errors.Is(err, want) {
 		t.Error(err)
 	}
 }

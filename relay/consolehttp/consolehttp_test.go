@@ -74,12 +74,11 @@ func write(t *testing.T, url, stream string, entries ...string) {
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		t.Fatalf("writing answered %s", response.Status)
+		t.Fatalf("write: got %s, want 200", response.Status)
 	}
 }
 
-// What the client tells is what the console in the relay's own process tells.
-func TestSame(t *testing.T) {
+func TestClientMatchesLocal(t *testing.T) {
 	r, url := start(t)
 	for i := range 3 {
 		write(t, url, fmt.Sprintf("s%d", i), "one", "two")
@@ -91,59 +90,59 @@ func TestSame(t *testing.T) {
 		response.Body.Close()
 	}
 
-	here, there, ctx := r.Console(), client(t, r, url), t.Context()
-	same(t, "Overview", func(c console.Relay) (any, error) {
+	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
+	checkSame(t, "Overview", func(c console.Relay) (any, error) {
 		o, err := c.Overview(ctx)
 		o.Started = o.Started.Round(0).UTC() // JSON keeps neither the monotonic clock nor a zone's name
-		o.DiskFree, o.DiskUsed = 0, 0        // others write to this disk
+		o.DiskFree, o.DiskUsed = 0, 0        // other processes use the disk
 		o.Checked = o.Checked.Round(0).UTC()
 		return o, err
-	}, here, there)
+	}, local, remote)
 	for _, after := range []console.StreamRef{{}, {Space: "default", Name: "s0"}, {Space: "default", Name: "s2"}, {Space: "x"}} {
 		for _, limit := range []int{1, 2, 1000} {
-			same(t, fmt.Sprint("Streams", after, limit), func(c console.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Streams", after, limit), func(c console.Relay) (any, error) {
 				streams, err := c.Streams(ctx, after, limit)
 				for i := range streams {
 					streams[i].CreatedAt, streams[i].WrittenAt = streams[i].CreatedAt.UTC(), streams[i].WrittenAt.UTC()
 				}
 				return streams, err
-			}, here, there)
+			}, local, remote)
 		}
 	}
 	ref := console.StreamRef{Space: "default", Name: "s1"}
 	for _, before := range []uint64{0, 1, 3, 5, 1 << 63} {
-		same(t, fmt.Sprint("Entries", before), func(c console.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("Entries", before), func(c console.Relay) (any, error) {
 			entries, err := c.Entries(ctx, ref, before, 3)
 			for i := range entries {
 				entries[i].WrittenAt = entries[i].WrittenAt.UTC()
 			}
 			return entries, err
-		}, here, there)
+		}, local, remote)
 	}
 	for position := range uint64(6) {
-		same(t, fmt.Sprint("EntryData", position), func(c console.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("EntryData", position), func(c console.Relay) (any, error) {
 			data, err := c.EntryData(ctx, ref, position)
 			return string(data), err
-		}, here, there)
+		}, local, remote)
 	}
-	same(t, "Refusals", func(c console.Relay) (any, error) {
+	checkSame(t, "Refusals", func(c console.Relay) (any, error) {
 		refusals, err := c.Refusals(ctx)
 		for i := range refusals {
 			refusals[i].First, refusals[i].Last = refusals[i].First.Round(0).UTC(), refusals[i].Last.Round(0).UTC()
 		}
 		return refusals, err
-	}, here, there)
+	}, local, remote)
 	for _, limit := range []int{1, 100} {
-		same(t, "Epochs", func(c console.Relay) (any, error) { return c.Epochs(ctx, ref, limit) }, here, there)
+		checkSame(t, "Epochs", func(c console.Relay) (any, error) { return c.Epochs(ctx, ref, limit) }, local, remote)
 	}
 	for _, only := range []console.StreamRef{{}, ref, {Space: "default", Name: "none"}} {
-		same(t, fmt.Sprint("Verify", only), func(c console.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("Verify", only), func(c console.Relay) (any, error) {
 			v, err := c.Verify(ctx, only, nil)
 			v.Took = 0
 			return v, err
-		}, here, there)
+		}, local, remote)
 	}
-	stream, err := here.Stream(ctx, ref)
+	stream, err := local.Stream(ctx, ref)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,9 +150,9 @@ func TestSame(t *testing.T) {
 		fmt.Sprintf("4.%s.%s", stream.Identity, stream.Link), fmt.Sprintf("9.%s.%s", stream.Identity, stream.Link),
 		fmt.Sprintf("3.%s.%s", stream.Identity, stream.Link), fmt.Sprintf("4.%032d.%s", 0, stream.Link), "none", "",
 	} {
-		same(t, "Check "+cursor, func(c console.Relay) (any, error) { return c.Check(ctx, ref, cursor) }, here, there)
+		checkSame(t, "Check "+cursor, func(c console.Relay) (any, error) { return c.Check(ctx, ref, cursor) }, local, remote)
 	}
-	same(t, "Activity", func(c console.Relay) (any, error) {
+	checkSame(t, "Activity", func(c console.Relay) (any, error) {
 		a, err := c.Activity(ctx)
 		for i := range a.Minutes {
 			a.Minutes[i].Start = a.Minutes[i].Start.UTC()
@@ -162,29 +161,28 @@ func TestSame(t *testing.T) {
 			a.Devices[i].Seen = a.Devices[i].Seen.Round(0).UTC()
 		}
 		return a, err
-	}, here, there)
-	same(t, "no such stream", func(c console.Relay) (any, error) {
+	}, local, remote)
+	checkSame(t, "no such stream", func(c console.Relay) (any, error) {
 		return c.Stream(ctx, console.StreamRef{Space: "default", Name: "none"})
-	}, here, there)
+	}, local, remote)
 }
 
-func same(t *testing.T, what string, ask func(console.Relay) (any, error), here, there console.Relay) {
+func checkSame(t *testing.T, what string, call func(console.Relay) (any, error), local, remote console.Relay) {
 	t.Helper()
-	want, wantErr := ask(here)
-	got, gotErr := ask(there)
+	want, wantErr := call(local)
+	got, gotErr := call(remote)
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("%s over HTTP (-here +there):\n%s", what, diff)
+		t.Errorf("%s (-local +remote):\n%s", what, diff)
 	}
 	if (wantErr == nil) != (gotErr == nil) || errors.Is(wantErr, console.ErrNotFound) != errors.Is(gotErr, console.ErrNotFound) {
-		t.Errorf("%s: here %v, there %v", what, wantErr, gotErr)
+		t.Errorf("%s: local error %v, remote error %v", what, wantErr, gotErr)
 	}
 }
 
-// Everything that is not a known path with known parameters, from the owner, is
-// refused in JSON and never cached.
+// Invalid and unauthorized requests get an uncacheable JSON refusal.
 func TestRefusals(t *testing.T) {
 	r, url := start(t)
-	r.ShowOwner(surrounded{r.Console(), &surroundings{}})
+	r.ShowOwner(appConsole{r.Console(), &fakeApp{}})
 	write(t, url, "notes", "one")
 	owner := "Bearer " + r.OwnerToken()
 	tests := []struct {
@@ -202,27 +200,27 @@ func TestRefusals(t *testing.T) {
 		},
 		{name: "no token, no such path", path: "/admin/nothing", status: 401, code: "unauthorized"},
 		{name: "no such path", path: "/admin/nothing", auth: owner, status: 404, code: "not_found"},
-		{name: "slash at the end", path: "/admin/overview/", auth: owner, status: 404, code: "not_found"},
+		{name: "trailing slash", path: "/admin/overview/", auth: owner, status: 404, code: "not_found"},
 		{name: "escaped path", path: "/admin/over%76iew", auth: owner, status: 404, code: "not_found"},
 		{
 			name: "wrong method", method: http.MethodPost, path: "/admin/overview", auth: owner,
 			status: 405, code: "method_not_allowed", header: map[string]string{"Allow": "GET, HEAD"},
 		},
 		{
-			name: "only posted", path: "/admin/change", auth: owner,
+			name: "POST only", path: "/admin/change", auth: owner,
 			status: 405, code: "method_not_allowed", header: map[string]string{"Allow": "POST"},
 		},
-		{name: "change without a type", method: http.MethodPost, path: "/admin/change", auth: owner, status: 400, code: "bad_request"},
-		{name: "no cursor", path: "/admin/check?space=default&name=notes&cursor=1", auth: owner, status: 400, code: "bad_request"},
+		{name: "missing Content-Type", method: http.MethodPost, path: "/admin/change", auth: owner, status: 400, code: "bad_request"},
+		{name: "invalid cursor", path: "/admin/check?space=default&name=notes&cursor=1", auth: owner, status: 400, code: "bad_request"},
 		{name: "unknown parameter", path: "/admin/overview?x=1", auth: owner, status: 400, code: "bad_request"},
 		{name: "parameter of another path", path: "/admin/stream?limit=1", auth: owner, status: 400, code: "bad_request"},
 		{name: "repeated parameter", path: "/admin/streams?limit=1&limit=2", auth: owner, status: 400, code: "bad_request"},
-		{name: "query that is none", path: "/admin/streams?limit=%zz", auth: owner, status: 400, code: "bad_request"},
+		{name: "malformed query", path: "/admin/streams?limit=%zz", auth: owner, status: 400, code: "bad_request"},
 		{name: "limit 0", path: "/admin/streams?limit=0", auth: owner, status: 400, code: "bad_request"},
 		{name: "limit too large", path: "/admin/streams?limit=1001", auth: owner, status: 400, code: "bad_request"},
-		{name: "limit that is no number", path: "/admin/entries?space=default&name=notes&limit=many", auth: owner, status: 400, code: "bad_request"},
-		{name: "position below zero", path: "/admin/entries?space=default&name=notes&before=-1", auth: owner, status: 400, code: "bad_request"},
-		{name: "position that is no number", path: "/admin/entry?space=default&name=notes&position=", auth: owner, status: 400, code: "bad_request"},
+		{name: "non-numeric limit", path: "/admin/entries?space=default&name=notes&limit=many", auth: owner, status: 400, code: "bad_request"},
+		{name: "negative position", path: "/admin/entries?space=default&name=notes&before=-1", auth: owner, status: 400, code: "bad_request"},
+		{name: "empty position", path: "/admin/entry?space=default&name=notes&position=", auth: owner, status: 400, code: "bad_request"},
 		{name: "no such stream", path: "/admin/stream?space=default&name=none", auth: owner, status: 404, code: "not_found"},
 		{name: "stream without a name", path: "/admin/stream", auth: owner, status: 404, code: "not_found"},
 		{name: "no such entry", path: "/admin/entry?space=default&name=notes&position=2", auth: owner, status: 404, code: "not_found"},
@@ -230,35 +228,34 @@ func TestRefusals(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			response, body := ask(t, test.method, url+test.path, test.auth)
+			response, body := doRequest(t, test.method, url+test.path, test.auth)
 			if response.StatusCode != test.status {
-				t.Errorf("status %d, not %d", response.StatusCode, test.status)
+				t.Errorf("got status %d, want %d", response.StatusCode, test.status)
 			}
 			var refusal consolehttp.Refusal
 			if err := json.Unmarshal(body, &refusal); err != nil {
 				t.Fatalf("%v in %q", err, body)
 			}
 			if refusal.Code != test.code || refusal.Message == "" {
-				t.Errorf("got %+v, not the code %s", refusal, test.code)
+				t.Errorf("got %+v, want code %s", refusal, test.code)
 			}
 			for name, want := range test.header {
 				if got := response.Header.Get(name); got != want {
-					t.Errorf("%s: %q, not %q", name, got, want)
+					t.Errorf("%s: got %q, want %q", name, got, want)
 				}
 			}
 			if got := response.Header.Get("Cache-Control"); got != "no-store" {
-				t.Errorf("Cache-Control: %q", got)
+				t.Errorf("Cache-Control: got %q, want no-store", got)
 			}
 		})
 	}
 }
 
-// A token that is not the owner's gets nothing, whatever it is.
 func TestWrongToken(t *testing.T) {
 	r, url := start(t)
 	for _, auth := range []string{"Bearer", "Bearer ", "Bearer x", "Basic " + r.OwnerToken(), "Bearer " + r.OwnerToken() + "0"} {
-		if response, _ := ask(t, "", url+"/admin/overview", auth); response.StatusCode != http.StatusUnauthorized {
-			t.Errorf("%q is answered %s", auth, response.Status)
+		if response, _ := doRequest(t, "", url+"/admin/overview", auth); response.StatusCode != http.StatusUnauthorized {
+			t.Errorf("%q: got %s, want 401", auth, response.Status)
 		}
 	}
 	wrong := consolehttp.NewClient(consolehttp.At(url, "hearth_owner_00"))
@@ -267,34 +264,33 @@ func TestWrongToken(t *testing.T) {
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok && refusal.Status == http.StatusUnauthorized {
 		return
 	}
-	t.Errorf("the client says %v", err)
+	t.Errorf("got %v, want a 401 refusal", err)
 }
 
-// HEAD says what GET would, without the body.
 func TestHead(t *testing.T) {
 	r, url := start(t)
 	write(t, url, "notes", "one")
 	for _, path := range []string{"/admin/streams", "/admin/entry?space=default&name=notes&position=1", "/admin/refusals"} {
-		get, body := ask(t, http.MethodGet, url+path, "Bearer "+r.OwnerToken())
-		head, none := ask(t, http.MethodHead, url+path, "Bearer "+r.OwnerToken())
+		get, body := doRequest(t, http.MethodGet, url+path, "Bearer "+r.OwnerToken())
+		head, none := doRequest(t, http.MethodHead, url+path, "Bearer "+r.OwnerToken())
 		if len(none) > 0 {
 			t.Errorf("%s: HEAD has a body", path)
 		}
 		if head.ContentLength != int64(len(body)) || head.Header.Get("Content-Type") != get.Header.Get("Content-Type") {
-			t.Errorf("%s: HEAD says %d bytes of %s, GET has %d", path, head.ContentLength, head.Header.Get("Content-Type"), len(body))
+			t.Errorf("%s: HEAD reports %d bytes of %s, GET returns %d", path, head.ContentLength, head.Header.Get("Content-Type"), len(body))
 		}
 	}
 }
 
-// The owner's token goes to the relay alone, not to where it redirects.
+// Following a redirect would leak the owner token.
 func TestNoRedirect(t *testing.T) {
-	asked := make(chan *http.Request, 2)
+	requests := make(chan *http.Request, 2)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked <- r
+		requests <- r
 		http.Redirect(w, r, "/elsewhere", http.StatusFound)
 	})}
 	served := make(chan error, 1)
@@ -304,24 +300,24 @@ func TestNoRedirect(t *testing.T) {
 	c := consolehttp.NewClient(consolehttp.At("http://"+l.Addr().String(), "token"))
 	defer c.Close()
 	if _, err := c.Overview(t.Context()); err == nil {
-		t.Error("a redirect is taken for an answer")
+		t.Error("got no error for a redirect")
 	}
-	if n := len(asked); n != 1 {
-		t.Errorf("%d requests were made, not 1", n)
+	if n := len(requests); n != 1 {
+		t.Errorf("got %d requests, want 1", n)
 	}
 }
 
-// The lists of answers are never null, so that programs need not look.
+// Empty lists encode as [], not null.
 func TestEmptyLists(t *testing.T) {
 	r, url := start(t)
 	for _, path := range []string{"/admin/streams", "/admin/refusals"} {
-		if _, body := ask(t, "", url+path, "Bearer "+r.OwnerToken()); !slices.Equal(body, []byte("[]")) {
-			t.Errorf("%s: %s", path, body)
+		if _, body := doRequest(t, "", url+path, "Bearer "+r.OwnerToken()); !slices.Equal(body, []byte("[]")) {
+			t.Errorf("%s: got %s, want []", path, body)
 		}
 	}
 }
 
-func ask(t *testing.T, method, url, auth string) (*http.Response, []byte) {
+func doRequest(t *testing.T, method, url, auth string) (*http.Response, []byte) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, url, http.NoBody)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// publish puts events into a stream the way an app does, as one chain.
+// publish publishes events over REST as one correlation chain.
 func publish(t *testing.T, url, stream string, events ...string) {
 	t.Helper()
 	chain := ""
@@ -26,7 +26,7 @@ func publish(t *testing.T, url, stream string, events ...string) {
 		var published []struct{ ID string }
 		err = errors.Join(json.NewDecoder(response.Body).Decode(&published), response.Body.Close())
 		if err != nil || response.StatusCode != http.StatusOK {
-			t.Fatalf("publishing answered %s, %v", response.Status, err)
+			t.Fatalf("publish: got %s, %v, want 200", response.Status, err)
 		}
 		if chain == "" {
 			chain = fmt.Sprintf(`,"correlation_id":%q`, published[0].ID)
@@ -34,14 +34,12 @@ func publish(t *testing.T, url, stream string, events ...string) {
 	}
 }
 
-// Events and chains come over HTTP as they are told in the relay's own process, and
-// so does which of them are looked for.
-func TestSameEvents(t *testing.T) {
+func TestEventsMatchLocal(t *testing.T) {
 	r, url := start(t)
 	write(t, url, "notes", "one")
 	publish(t, url, "house",
 		`{"type":"a","message":"<first> \u202e"}`, `{"type":"b & c","n":1.50}`, `{"type":"a","text":"third"}`, `{"type":"d"}`)
-	here, there, ctx := r.Console(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
 	house := console.StreamRef{Space: "default", Name: "house"}
 	for _, name := range []string{"house", "notes", "none"} {
 		ref := console.StreamRef{Space: "default", Name: name}
@@ -56,32 +54,32 @@ func TestSameEvents(t *testing.T) {
 			{Limit: 10, Actor: "user:nobody"},
 			{},
 		} {
-			same(t, fmt.Sprint("Events ", name, i), func(c console.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Events ", name, i), func(c console.Relay) (any, error) {
 				list, err := c.Events(ctx, ref, q)
 				slices.Sort(list.Types)
-				return list, withoutText(err)
-			}, here, there)
+				return list, sentinel(err)
+			}, local, remote)
 		}
 		for position := range uint64(6) {
-			same(t, fmt.Sprint("Chain ", name, position), func(c console.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Chain ", name, position), func(c console.Relay) (any, error) {
 				chain, err := c.Chain(ctx, ref, position, 2)
-				return chain, withoutText(err)
-			}, here, there)
+				return chain, sentinel(err)
+			}, local, remote)
 		}
 	}
-	if list, err := there.Events(ctx, house, console.EventQuery{Limit: 10}); err != nil || len(list.Events) != 4 {
-		t.Errorf("%d events, %v", len(list.Events), err)
+	if list, err := remote.Events(ctx, house, console.EventQuery{Limit: 10}); err != nil || len(list.Events) != 4 {
+		t.Errorf("got %d events, %v, want 4", len(list.Events), err)
 	}
-	if chain, err := there.Chain(ctx, house, 2, console.MaxScan); err != nil || len(chain.Causes) != 1 || len(chain.Effects) != 2 {
-		t.Errorf("the chain %+v, %v", chain, err)
+	if chain, err := remote.Chain(ctx, house, 2, console.MaxScan); err != nil || len(chain.Causes) != 1 || len(chain.Effects) != 2 {
+		t.Errorf("got %+v, %v, want 1 cause and 2 effects", chain, err)
 	}
-	if _, err := there.Events(ctx, console.StreamRef{Space: "default", Name: "notes"}, console.EventQuery{Limit: 1}); !errors.Is(err, console.ErrNoEvents) {
-		t.Errorf("events among entries: %v", err)
+	if _, err := remote.Events(ctx, console.StreamRef{Space: "default", Name: "notes"}, console.EventQuery{Limit: 1}); !errors.Is(err, console.ErrNoEvents) {
+		t.Errorf("opaque stream: got %v, want ErrNoEvents", err)
 	}
 }
 
-// withoutText leaves of an error what it is.
-func withoutText(err error) error {
+// sentinel returns the console error that err wraps, or err.
+func sentinel(err error) error {
 	for _, kind := range []error{console.ErrNoEvents, console.ErrNotFound} {
 		if errors.Is(err, kind) {
 			return kind
@@ -90,15 +88,13 @@ func withoutText(err error) error {
 	return err
 }
 
-// Every field of a list of events and of a chain is carried over.
-func TestEventsToTheLastField(t *testing.T) {
+func TestEventsRoundTrip(t *testing.T) {
 	list := filled[console.EventList]()
 	wantSame(t, list, consolehttp.EventListOf(list).Console(), nil)
 	chain := filled[console.Chain]()
 	wantSame(t, chain, consolehttp.ChainOf(chain).Console(), nil)
 }
 
-// What is asked wrongly of events is refused, and so are events of what has none.
 func TestEventsRefused(t *testing.T) {
 	r, url := start(t)
 	write(t, url, "notes", "one")
@@ -120,10 +116,10 @@ func TestEventsRefused(t *testing.T) {
 		"events?space=default&name=notes":                     {409, "wrong_kind"},
 		"chain?space=default&name=notes&position=1":           {409, "wrong_kind"},
 	} {
-		response, body := ask(t, "", url+"/admin/"+path, "Bearer "+r.OwnerToken())
+		response, body := doRequest(t, "", url+"/admin/"+path, "Bearer "+r.OwnerToken())
 		var refusal consolehttp.Refusal
 		if err := json.Unmarshal(body, &refusal); err != nil || response.StatusCode != want.status || refusal.Code != want.code {
-			t.Errorf("%s: %s with %s, %v", path, response.Status, body, err)
+			t.Errorf("%s: unexpected response %s %s, %v", path, response.Status, body, err)
 		}
 	}
 }

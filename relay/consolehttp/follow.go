@@ -8,60 +8,59 @@ import (
 )
 
 const (
-	// silence is how long nothing may come from a relay that is followed before it
-	// is taken for gone: it writes a line in a quarter of that.
-	silence = 4 * beat
+	// idleTimeout is how long a streaming response may be silent before the relay is
+	// considered down.
+	idleTimeout = 4 * heartbeatInterval
 
-	// retryPause is the time between two tries to follow a relay that has gone:
-	// short enough for whoever started it and looks at the window.
-	retryPause = time.Second
+	// reconnectDelay is short, so that the window notices a restarted relay promptly.
+	reconnectDelay = time.Second
 )
 
-// Changes implements [console.Relay]. It follows the relay through its stops and
-// starts, and tells of these as well.
+// Changes implements [console.Relay]. It reconnects automatically and also signals when
+// the relay stops or starts.
 func (c *Client) Changes() (changed <-chan struct{}, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	pulses, done := make(chan struct{}, 1), make(chan struct{})
-	pulse := func() {
+	signals, done := make(chan struct{}, 1), make(chan struct{})
+	notify := func() {
 		select {
-		case pulses <- struct{}{}:
-		default: // one that waits says as much
+		case signals <- struct{}{}:
+		default: // a signal is already pending
 		}
 	}
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {
-			if c.follow(ctx, pulse) {
-				pulse() // it has gone
+			if c.follow(ctx, notify) {
+				notify() // disconnected
 			}
 			select {
 			case <-ctx.Done():
-			case <-time.After(retryPause):
+			case <-time.After(reconnectDelay):
 			}
 		}
 	}()
-	return pulses, func() { cancel(); <-done }
+	return signals, func() { cancel(); <-done }
 }
 
-// follow calls pulse for each change until the relay is gone or ctx done. It says
-// whether the relay was there at all.
-func (c *Client) follow(ctx context.Context, pulse func()) (there bool) {
+// follow calls notify for each change until the connection or ctx ends. It reports
+// whether it connected.
+func (c *Client) follow(ctx context.Context, notify func()) (connected bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	alive := time.AfterFunc(silence, cancel)
-	defer alive.Stop()
-	response, err := c.ask(ctx, http.MethodGet, "changes", nil)
+	watchdog := time.AfterFunc(idleTimeout, cancel)
+	defer watchdog.Stop()
+	response, err := c.sendJSON(ctx, http.MethodGet, "changes", nil)
 	if err != nil {
 		return false
 	}
 	defer response.Body.Close()
-	for lines := bufio.NewReaderSize(response.Body, len(lineBeat)); ; alive.Reset(silence) {
+	for lines := bufio.NewReaderSize(response.Body, len(lineHeartbeat)); ; watchdog.Reset(idleTimeout) {
 		line, err := lines.ReadSlice('\n')
 		if err != nil {
 			return true
 		}
 		if string(line) == lineChanged {
-			pulse()
+			notify()
 		}
 	}
 }

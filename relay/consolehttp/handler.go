@@ -1,6 +1,9 @@
-// Package consolehttp carries a relay's console over HTTP: a handler that shows
-// it, as JSON under /admin, to whoever the relay takes for its owner, and a
-// client for another process, such as the command line or a window.
+// Package consolehttp exposes a relay's console over HTTP. [Handler] serves it to the
+// owner as JSON under /admin, and [Client] uses it from another process, such as the
+// command line or a window.
+//
+// The wire types mirror those of package console, so that the JSON format stays stable
+// when the console changes.
 package consolehttp
 
 import (
@@ -14,20 +17,20 @@ import (
 	"hearth/relay/console"
 )
 
-// Prefix is where the paths of Handler begin.
+// Prefix is the path prefix of all routes.
 const Prefix = "/admin/"
 
-// Authorize decides whether a request comes from the relay's owner. Its error
-// is the answer: a *Refusal as it is, any other one as internal.
+// Authorize returns nil if a request comes from the relay's owner. A *Refusal is sent
+// unchanged; any other error is sent as internal.
 type Authorize func(*http.Request) error
 
-// Handler answers what the owner asks of c: of the relay, and of the network, the
-// settings, archives and automations if c is a console.Network, console.Settings,
-// console.Archives and console.Automations as well. Every answer is JSON, but those of
-// /admin/entry and /admin/export, which are the bytes of the entry and of the archive, that of
-// /admin/changes, which is a line of JSON for each change until the request's
-// context ends, and those of /admin/verify and /admin/backup, which are lines of
-// JSON until these are done; that of a refusal is a Refusal.
+// Handler serves c under Prefix. It adds the routes of console.Network, console.Settings,
+// console.Archives and console.Automations if c implements them. Errors are sent as a
+// [Refusal]. Responses are JSON, except:
+//
+//   - /admin/entry and /admin/export return raw bytes.
+//   - /admin/changes streams a JSON line per change until the request ends.
+//   - /admin/verify and /admin/backup stream [WorkLine] values until they finish.
 func Handler(c console.Relay, authorize Authorize) http.Handler {
 	h := &handler{authorize: authorize, routes: relayRoutes(c)}
 	if n, ok := c.(console.Network); ok {
@@ -60,21 +63,21 @@ type route struct {
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
-	answer, err := h.answer(w, r)
+	result, err := h.answer(w, r)
 	if err != nil {
 		refuse(w, err)
 		return
 	}
-	if own, ok := answer.(http.Handler); ok {
-		own.ServeHTTP(w, r)
+	if streaming, ok := result.(http.Handler); ok {
+		streaming.ServeHTTP(w, r)
 		return
 	}
-	body, raw := answer.([]byte)
+	body, raw := result.([]byte)
 	w.Header().Set("Content-Type", "application/octet-stream")
 	if !raw {
 		w.Header().Set("Content-Type", "application/json")
-		if body, err = json.Marshal(answer); err != nil {
-			refuse(w, fmt.Errorf("encode the answer: %w", err))
+		if body, err = json.Marshal(result); err != nil {
+			refuse(w, fmt.Errorf("encode response: %w", err))
 			return
 		}
 	}
@@ -82,7 +85,6 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodHead {
 		return
 	}
-	// A client that is gone needs no answer.
 	_, _ = w.Write(body)
 }
 
@@ -108,19 +110,18 @@ func (h *handler) answer(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := route.answer(r, q)
+	result, err := route.answer(r, q)
 	if errors.Is(err, console.ErrNotFound) {
-		return nil, noSuchThing
+		return nil, errStreamNotFound
 	}
-	return answer, err
+	return result, err
 }
 
-// noSuchThing answers who asks for what the relay does not hold.
-var noSuchThing = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "there is no such stream or entry"}
+var errStreamNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "stream or entry not found"}
 
-// mapped applies f to each element. Its result is never nil, so that a list
-// without elements is [] in JSON.
-func mapped[From, To any](list []From, f func(From) To) []To {
+// mapSlice applies f to each element. It never returns nil, so that an empty list encodes
+// as [].
+func mapSlice[From, To any](list []From, f func(From) To) []To {
 	to := make([]To, 0, len(list))
 	for _, element := range list {
 		to = append(to, f(element))
@@ -128,10 +129,10 @@ func mapped[From, To any](list []From, f func(From) To) []To {
 	return to
 }
 
-// listed is the way back: nil for a list without elements.
-func listed[From, To any](list []From, f func(From) To) []To {
+// mapSliceOrNil is like mapSlice but returns nil for an empty list.
+func mapSliceOrNil[From, To any](list []From, f func(From) To) []To {
 	if len(list) == 0 {
 		return nil
 	}
-	return mapped(list, f)
+	return mapSlice(list, f)
 }

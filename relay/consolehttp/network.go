@@ -6,7 +6,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Neighbourhood is console.Neighbourhood in JSON.
+// Neighbourhood is the JSON form of [console.Neighbourhood].
 type Neighbourhood struct {
 	Announced []Announcement    `json:"announced"`
 	Unused    []UnusedInterface `json:"unused"`
@@ -15,50 +15,50 @@ type Neighbourhood struct {
 	Trouble   string            `json:"trouble,omitempty"`
 }
 
-// NeighbourhoodOf puts a neighbourhood into its JSON form.
+// NeighbourhoodOf converts n to its JSON form.
 func NeighbourhoodOf(n console.Neighbourhood) Neighbourhood {
 	return Neighbourhood{
-		Announced: mapped(n.Announced, AnnouncementOf), Unused: mapped(n.Unused, UnusedInterfaceOf), Quiet: n.Quiet,
-		Found: mapped(n.Found, FoundRelayOf), Trouble: n.Trouble,
+		Announced: mapSlice(n.Announced, AnnouncementOf), Unused: mapSlice(n.Unused, UnusedInterfaceOf), Quiet: n.Quiet,
+		Found: mapSlice(n.Found, FoundRelayOf), Trouble: n.Trouble,
 	}
 }
 
-// Console returns the neighbourhood that n is the JSON form of.
+// Console converts n to the console type.
 func (n Neighbourhood) Console() console.Neighbourhood {
 	return console.Neighbourhood{
-		Announced: listed(n.Announced, Announcement.Console), Unused: listed(n.Unused, UnusedInterface.Console), Quiet: n.Quiet,
-		Found: listed(n.Found, FoundRelay.Console), Trouble: n.Trouble,
+		Announced: mapSliceOrNil(n.Announced, Announcement.Console), Unused: mapSliceOrNil(n.Unused, UnusedInterface.Console), Quiet: n.Quiet,
+		Found: mapSliceOrNil(n.Found, FoundRelay.Console), Trouble: n.Trouble,
 	}
 }
 
-// Announcement is console.Announcement in JSON.
+// Announcement is the JSON form of [console.Announcement].
 type Announcement struct {
 	Interface string   `json:"interface"`
 	Addresses []string `json:"addresses"`
 	Instance  string   `json:"instance"`
 }
 
-// AnnouncementOf puts an announcement into its JSON form.
+// AnnouncementOf converts a to its JSON form.
 func AnnouncementOf(a console.Announcement) Announcement {
-	return Announcement{a.Interface, texts(a.Addresses), a.Instance}
+	return Announcement{a.Interface, nonNil(a.Addresses), a.Instance}
 }
 
-// Console returns the announcement that a is the JSON form of.
+// Console converts a to the console type.
 func (a Announcement) Console() console.Announcement { return console.Announcement(a) }
 
-// UnusedInterface is console.UnusedInterface in JSON.
+// UnusedInterface is the JSON form of [console.UnusedInterface].
 type UnusedInterface struct {
 	Interface string `json:"interface"`
 	Reason    string `json:"reason"`
 }
 
-// UnusedInterfaceOf puts an interface that is not used into its JSON form.
+// UnusedInterfaceOf converts u to its JSON form.
 func UnusedInterfaceOf(u console.UnusedInterface) UnusedInterface { return UnusedInterface(u) }
 
-// Console returns the interface that u is the JSON form of.
+// Console converts u to the console type.
 func (u UnusedInterface) Console() console.UnusedInterface { return console.UnusedInterface(u) }
 
-// FoundRelay is console.FoundRelay in JSON.
+// FoundRelay is the JSON form of [console.FoundRelay].
 type FoundRelay struct {
 	Name   string          `json:"name"`
 	ID     string          `json:"id,omitempty"`
@@ -70,16 +70,16 @@ type FoundRelay struct {
 	Stale  bool            `json:"stale"`
 }
 
-// FoundRelayOf puts a relay that was found into its JSON form.
+// FoundRelayOf converts f to its JSON form.
 func FoundRelayOf(f console.FoundRelay) FoundRelay {
-	f.URLs = texts(f.URLs)
+	f.URLs = nonNil(f.URLs)
 	return FoundRelay(f)
 }
 
-// Console returns the relay that f is the JSON form of.
+// Console converts f to the console type.
 func (f FoundRelay) Console() console.FoundRelay { return console.FoundRelay(f) }
 
-// Check is console.Check in JSON.
+// Check is the JSON form of [console.Check].
 type Check struct {
 	Title   string          `json:"title"`
 	Outcome console.Outcome `json:"outcome"`
@@ -88,15 +88,14 @@ type Check struct {
 	Command string          `json:"command,omitempty"`
 }
 
-// CheckOf puts a check into its JSON form.
+// CheckOf converts c to its JSON form.
 func CheckOf(c console.Check) Check { return Check(c) }
 
-// Console returns the check that c is the JSON form of.
+// Console converts c to the console type.
 func (c Check) Console() console.Check { return console.Check(c) }
 
-// texts is [] in JSON if there are none: null would be one more case for
-// programs.
-func texts[T ~string](list []T) []T {
+// nonNil makes an empty list encode as [] instead of null.
+func nonNil[T ~string](list []T) []T {
 	if list == nil {
 		return []T{}
 	}

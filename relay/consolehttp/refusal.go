@@ -7,23 +7,23 @@ import (
 	"strconv"
 )
 
-// Refusal is the answer to a request that got nothing else.
+// Refusal is the body of an error response.
 type Refusal struct {
 	Status  int    `json:"-"` // the HTTP status
 	Code    string `json:"code"`
 	Message string `json:"message"`
-	Todo    string `json:"todo,omitempty"` // what the person can do about it
+	Todo    string `json:"todo,omitempty"` // how the user can fix the error
 
-	Mistakes []Mistake `json:"mistakes,omitempty"` // in a text that was sent
+	Mistakes []Mistake `json:"mistakes,omitempty"` // errors in submitted source text
 }
 
 func (r *Refusal) Error() string { return r.Message }
 
-// Hint says what the person can do about it; empty if nobody knows.
+// Hint returns advice for the user, or "" if there is none.
 func (r *Refusal) Hint() string { return r.Todo }
 
-// refuse answers with an error. That of a failure is told as it is, since only
-// the owner, who can do something about it, gets as far as to see one.
+// refuse responds with err. Internal errors keep their text, because only the owner can
+// trigger them.
 func refuse(w http.ResponseWriter, err error) { Refuse(w, refusalOf(err)) }
 
 func refusalOf(err error) *Refusal {
@@ -33,13 +33,13 @@ func refusalOf(err error) *Refusal {
 	return &Refusal{Status: http.StatusInternalServerError, Code: "internal", Message: err.Error()}
 }
 
-// Refuse answers with a refusal.
+// Refuse writes an error response.
 func Refuse(w http.ResponseWriter, refusal *Refusal) {
 	w.Header().Set("Cache-Control", "no-store")
 	if refusal.Status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Bearer realm="hearth"`)
 	}
-	// Strings always encode; net/http leaves the body out of answers to HEAD.
+	// Marshal cannot fail here. net/http omits the body for HEAD.
 	body, _ := json.Marshal(refusal)
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)))

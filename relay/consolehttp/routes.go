@@ -20,7 +20,7 @@ const (
 
 // relayRoutes look into a relay.
 func relayRoutes(c console.Relay) map[string]route {
-	f := newFollowers(c)
+	f := newChangesHandler(c)
 	// Each of them reads everything: one of a kind at a time.
 	verifying, backing := make(chan struct{}, 1), make(chan struct{}, 1)
 	routes := map[string]route{
@@ -35,7 +35,7 @@ func relayRoutes(c console.Relay) map[string]route {
 				return nil, err
 			}
 			streams, err := c.Streams(r.Context(), after, limit)
-			return mapped(streams, StreamOf), err
+			return mapSlice(streams, StreamOf), err
 		}, parameters: []string{"after_space", "after_name", "limit"}},
 		Prefix + "stream": {answer: func(r *http.Request, q query) (any, error) {
 			stream, err := c.Stream(r.Context(), q.ref())
@@ -51,7 +51,7 @@ func relayRoutes(c console.Relay) map[string]route {
 				return nil, err
 			}
 			entries, err := c.Entries(r.Context(), q.ref(), before, limit)
-			return mapped(entries, EntryOf), err
+			return mapSlice(entries, EntryOf), err
 		}, parameters: []string{"space", "name", "before", "limit"}},
 		Prefix + "entry": {answer: func(r *http.Request, q query) (any, error) {
 			position, err := q.position("position")
@@ -66,7 +66,7 @@ func relayRoutes(c console.Relay) map[string]route {
 				return nil, err
 			}
 			starts, err := c.Epochs(r.Context(), q.ref(), limit)
-			return mapped(starts, EpochStartOf), err
+			return mapSlice(starts, EpochStartOf), err
 		}, parameters: []string{"space", "name", "limit"}},
 		Prefix + "check": {answer: func(r *http.Request, q query) (any, error) {
 			verdict, err := c.Check(r.Context(), q.ref(), q["cursor"])
@@ -81,17 +81,17 @@ func relayRoutes(c console.Relay) map[string]route {
 		}},
 		Prefix + "refusals": {answer: func(r *http.Request, _ query) (any, error) {
 			refusals, err := c.Refusals(r.Context())
-			return mapped(refusals, RefusedOf), err
+			return mapSlice(refusals, RefusedOf), err
 		}},
 		Prefix + "verify": {answer: func(_ *http.Request, q query) (any, error) {
-			return worker[Verification]{verify(c, q.ref()), verifying, checking}, nil
+			return jobHandler[Verification]{verifyJob(c, q.ref()), verifying, errVerifyRunning}, nil
 		}, parameters: []string{"space", "name"}, posted: true},
 		Prefix + "backups": {answer: func(r *http.Request, _ query) (any, error) {
 			backups, err := c.Backups(r.Context())
 			return BackupsOf(backups), err
 		}},
 		Prefix + "backup": {answer: func(_ *http.Request, q query) (any, error) {
-			return worker[Backup]{backUp(c, q["folder"]), backing, backingUp}, nil
+			return jobHandler[Backup]{backupJob(c, q["folder"]), backing, errBackupRunning}, nil
 		}, parameters: []string{"folder"}, posted: true},
 		Prefix + "changes": {answer: func(*http.Request, query) (any, error) { return f, nil }},
 	}
@@ -108,8 +108,8 @@ func networkRoutes(c console.Network) map[string]route {
 	tests := make(chan struct{}, maxTests)
 	return map[string]route{
 		Prefix + "neighbourhood": {answer: func(r *http.Request, _ query) (any, error) {
-			around, err := c.Neighbourhood(r.Context())
-			return NeighbourhoodOf(around), err
+			app, err := c.Neighbourhood(r.Context())
+			return NeighbourhoodOf(app), err
 		}},
 		Prefix + "selftest": {answer: func(r *http.Request, _ query) (any, error) {
 			select {
@@ -119,7 +119,7 @@ func networkRoutes(c console.Network) map[string]route {
 				return nil, busy("the network is being tested already: try again in a moment")
 			}
 			checks, err := c.SelfTest(r.Context())
-			return mapped(checks, CheckOf), err
+			return mapSlice(checks, CheckOf), err
 		}, posted: true},
 		Prefix + "ask": {answer: func(r *http.Request, q query) (any, error) {
 			check, err := c.Ask(r.Context(), q["address"])
@@ -140,15 +140,15 @@ func settingsRoutes(c console.Settings) map[string]route {
 			if err != nil {
 				return nil, err
 			}
-			said, err := c.Change(r.Context(), change.Console())
+			message, err := c.Change(r.Context(), change.Console())
 			if err != nil {
 				return nil, &Refusal{Status: http.StatusConflict, Code: "change_refused", Message: err.Error()}
 			}
-			return Changed{said}, nil
+			return Changed{message}, nil
 		}, posted: true},
 		Prefix + "log": {answer: func(r *http.Request, _ query) (any, error) {
 			lines, err := c.Log(r.Context())
-			return mapped(latest(lines), LogLineOf), err
+			return mapSlice(latest(lines), LogLineOf), err
 		}},
 	}
 }

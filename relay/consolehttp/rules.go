@@ -6,7 +6,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Rule is console.Rule in JSON.
+// Rule is the JSON form of [console.Rule].
 type Rule struct {
 	Space       string         `json:"space"`
 	Name        string         `json:"name"`
@@ -20,23 +20,23 @@ type Rule struct {
 	Streams     []RuleInStream `json:"streams"`
 }
 
-// RuleOf puts a rule into its JSON form.
+// RuleOf converts r to its JSON form.
 func RuleOf(r console.Rule) Rule {
 	return Rule{
-		r.Space, r.Name, r.Description, r.Version, r.On, r.Action, r.Text, r.Told, r.ChangedAt, mapped(r.Streams, RuleInStreamOf),
+		r.Space, r.Name, r.Description, r.Version, r.On, r.Action, r.Text, r.Told, r.ChangedAt, mapSlice(r.Streams, RuleInStreamOf),
 	}
 }
 
-// Console returns the rule that r is the JSON form of.
+// Console converts r to the console type.
 func (r Rule) Console() console.Rule {
 	return console.Rule{
 		RuleRef: console.RuleRef{Space: r.Space, Name: r.Name}, Description: r.Description, Version: r.Version, On: r.On,
-		Action: r.Action, Text: r.Text, Told: r.Told, ChangedAt: r.ChangedAt, Streams: listed(r.Streams, RuleInStream.Console),
+		Action: r.Action, Text: r.Text, Told: r.Told, ChangedAt: r.ChangedAt, Streams: mapSliceOrNil(r.Streams, RuleInStream.Console),
 	}
 }
 
-// RuleInStream is console.RuleInStream in JSON. What is nothing is left out: ten thousand
-// rules are one answer.
+// RuleInStream is the JSON form of [console.RuleInStream]. Zero values are omitted,
+// because one response may hold 10,000 rules.
 type RuleInStream struct {
 	Stream  string    `json:"stream"`
 	Behind  uint64    `json:"behind,omitempty"`
@@ -49,13 +49,13 @@ type RuleInStream struct {
 	Trouble string    `json:"trouble,omitempty"`
 }
 
-// RuleInStreamOf puts how a rule stands in a stream into its JSON form.
+// RuleInStreamOf converts r to its JSON form.
 func RuleInStreamOf(r console.RuleInStream) RuleInStream { return RuleInStream(r) }
 
-// Console returns what r is the JSON form of.
+// Console converts r to the console type.
 func (r RuleInStream) Console() console.RuleInStream { return console.RuleInStream(r) }
 
-// Trial is console.Trial in JSON.
+// Trial is the JSON form of [console.Trial].
 type Trial struct {
 	Stream StreamRef `json:"stream"`
 	Events uint64    `json:"events"`
@@ -66,32 +66,32 @@ type Trial struct {
 	Error  string    `json:"error,omitempty"`
 }
 
-// TrialOf puts a trial into its JSON form.
+// TrialOf converts t to its JSON form.
 func TrialOf(t console.Trial) Trial {
 	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error}
 }
 
-// Console returns the trial that t is the JSON form of.
+// Console converts t to the console type.
 func (t Trial) Console() console.Trial {
 	return console.Trial{
 		Stream: console.StreamRef(t.Stream), Events: t.Events, Since: t.Since, Fired: t.Fired, Latest: t.Latest, Errors: t.Errors, Error: t.Error,
 	}
 }
 
-// Mistake is console.Mistake in JSON.
+// Mistake is the JSON form of [console.Mistake].
 type Mistake struct {
 	Line   int    `json:"line,omitempty"`
 	Place  string `json:"place,omitempty"`
 	Reason string `json:"reason"`
 }
 
-// MistakeOf puts a mistake into its JSON form.
+// MistakeOf converts m to its JSON form.
 func MistakeOf(m console.Mistake) Mistake { return Mistake(m) }
 
-// Console returns the mistake that m is the JSON form of.
+// Console converts m to the console type.
 func (m Mistake) Console() console.Mistake { return console.Mistake(m) }
 
-// Schedule is console.Schedule in JSON.
+// Schedule is the JSON form of [console.Schedule].
 type Schedule struct {
 	Space   string    `json:"space"`
 	Name    string    `json:"name"`
@@ -102,19 +102,19 @@ type Schedule struct {
 	Last    time.Time `json:"last,omitzero"`
 }
 
-// ScheduleOf puts a schedule into its JSON form.
+// ScheduleOf converts s to its JSON form.
 func ScheduleOf(s console.Schedule) Schedule {
-	s.Streams = texts(s.Streams)
+	s.Streams = nonNil(s.Streams)
 	return Schedule(s)
 }
 
-// Console returns the schedule that s is the JSON form of.
+// Console converts s to the console type.
 func (s Schedule) Console() console.Schedule {
-	s.Streams = listed(s.Streams, itself)
+	s.Streams = mapSliceOrNil(s.Streams, itself)
 	return console.Schedule(s)
 }
 
-// Notice is console.Notice in JSON.
+// Notice is the JSON form of [console.Notice].
 type Notice struct {
 	Number uint64    `json:"number"`
 	At     time.Time `json:"at"`
@@ -123,8 +123,8 @@ type Notice struct {
 	Rule   string    `json:"rule"`
 }
 
-// NoticeOf puts a notice into its JSON form.
+// NoticeOf converts n to its JSON form.
 func NoticeOf(n console.Notice) Notice { return Notice(n) }
 
-// Console returns the notice that n is the JSON form of.
+// Console converts n to the console type.
 func (n Notice) Console() console.Notice { return console.Notice(n) }

@@ -6,21 +6,21 @@ import (
 	"hearth/relay/console"
 )
 
-// RunList is console.RunList in JSON.
+// RunList is the JSON form of [console.RunList].
 type RunList struct {
 	Runs []Run  `json:"runs"`
 	Next uint64 `json:"next"`
 }
 
-// RunListOf puts a list of runs into its JSON form.
-func RunListOf(l console.RunList) RunList { return RunList{mapped(l.Runs, RunOf), l.Next} }
+// RunListOf converts l to its JSON form.
+func RunListOf(l console.RunList) RunList { return RunList{mapSlice(l.Runs, RunOf), l.Next} }
 
-// Console returns the list that l is the JSON form of.
+// Console converts l to the console type.
 func (l RunList) Console() console.RunList {
-	return console.RunList{Runs: listed(l.Runs, Run.Console), Next: l.Next}
+	return console.RunList{Runs: mapSliceOrNil(l.Runs, Run.Console), Next: l.Next}
 }
 
-// Run is console.Run in JSON.
+// Run is the JSON form of [console.Run].
 type Run struct {
 	Space       string            `json:"space"`
 	Stream      string            `json:"stream"`
@@ -42,27 +42,27 @@ type Run struct {
 	Attempts    []Attempt         `json:"attempts,omitempty"`
 }
 
-// RunOf puts a run into its JSON form.
+// RunOf converts r to its JSON form.
 func RunOf(r console.Run) Run {
 	return Run{
 		r.Space, r.Name, r.ID, r.Number, r.Rule, r.Scope, r.Status, r.Held, r.Tried, r.MaxAttempts, r.NextAt, r.CreatedAt, r.UpdatedAt,
-		r.Error, r.Step, r.FiredAt, mapped(r.Matched, position), mapped(r.Attempts, AttemptOf),
+		r.Error, r.Step, r.FiredAt, mapSlice(r.Matched, position), mapSlice(r.Attempts, AttemptOf),
 	}
 }
 
 func position(at uint64) uint64 { return at }
 
-// Console returns the run that r is the JSON form of.
+// Console converts r to the console type.
 func (r Run) Console() console.Run {
 	return console.Run{
 		RunRef: console.RunRef{StreamRef: console.StreamRef{Space: r.Space, Name: r.Stream}, ID: r.ID},
 		Number: r.Number, Rule: r.Rule, Scope: r.Scope, Status: r.Status, Held: r.Held, Tried: r.Tried, MaxAttempts: r.MaxAttempts,
 		NextAt: r.NextAt, CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredAt,
-		Matched: listed(r.Matched, position), Attempts: listed(r.Attempts, Attempt.Console),
+		Matched: mapSliceOrNil(r.Matched, position), Attempts: mapSliceOrNil(r.Attempts, Attempt.Console),
 	}
 }
 
-// Attempt is console.Attempt in JSON.
+// Attempt is the JSON form of [console.Attempt].
 type Attempt struct {
 	Number  int       `json:"number"`
 	Started time.Time `json:"started"`
@@ -71,13 +71,13 @@ type Attempt struct {
 	Reason  string    `json:"reason,omitempty"`
 }
 
-// AttemptOf puts an attempt into its JSON form.
+// AttemptOf converts a to its JSON form.
 func AttemptOf(a console.Attempt) Attempt { return Attempt(a) }
 
-// Console returns the attempt that a is the JSON form of.
+// Console converts a to the console type.
 func (a Attempt) Console() console.Attempt { return console.Attempt(a) }
 
-// DeadLetter is console.DeadLetter in JSON.
+// DeadLetter is the JSON form of [console.DeadLetter].
 type DeadLetter struct {
 	Space    string    `json:"space"`
 	Stream   string    `json:"stream"`
@@ -89,12 +89,12 @@ type DeadLetter struct {
 	At       time.Time `json:"at"`
 }
 
-// DeadLetterOf puts a dead letter into its JSON form.
+// DeadLetterOf converts l to its JSON form.
 func DeadLetterOf(l console.DeadLetter) DeadLetter {
 	return DeadLetter{l.Space, l.Name, l.Number, l.Rule, l.Position, l.Run, l.Error, l.At}
 }
 
-// Console returns the dead letter that l is the JSON form of.
+// Console converts l to the console type.
 func (l DeadLetter) Console() console.DeadLetter {
 	return console.DeadLetter{
 		StreamRef: console.StreamRef{Space: l.Space, Name: l.Stream}, Number: l.Number, Rule: l.Rule, Position: l.Position, Run: l.Run,

@@ -14,7 +14,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Values is console.Values in JSON.
+// Values is the JSON form of [console.Values].
 type Values struct {
 	Name       Value[string]        `json:"name"`
 	Port       Value[int]           `json:"port"`
@@ -38,15 +38,15 @@ type Values struct {
 	RunsKeep     Value[int] `json:"runs_keep"`
 }
 
-// Value is console.Value in JSON.
+// Value is the JSON form of [console.Value].
 type Value[T any] struct {
 	Value  T              `json:"value"`
 	Origin console.Origin `json:"origin"`
 }
 
-// ValuesOf puts the settings into their JSON form.
+// ValuesOf converts v to its JSON form.
 func ValuesOf(v console.Values) Values {
-	v.Interfaces.Value, v.Advertise.Value, v.Untold.Value = texts(v.Interfaces.Value), texts(v.Advertise.Value), texts(v.Untold.Value)
+	v.Interfaces.Value, v.Advertise.Value, v.Untold.Value = nonNil(v.Interfaces.Value), nonNil(v.Advertise.Value), nonNil(v.Untold.Value)
 	return Values{
 		Name: Value[string](v.Name), Port: Value[int](v.Port), Open: Value[bool](v.Open), Folder: Value[string](v.Folder),
 		Interfaces: Value[[]string](v.Interfaces), Advertise: Value[[]string](v.Advertise),
@@ -59,7 +59,7 @@ func ValuesOf(v console.Values) Values {
 	}
 }
 
-// Console returns the settings that v is the JSON form of.
+// Console converts v to the console type.
 func (v Values) Console() console.Values {
 	return console.Values{
 		Name: console.Value[string](v.Name), Port: console.Value[int](v.Port), Open: console.Value[bool](v.Open),
@@ -78,7 +78,7 @@ func (v Values) Console() console.Values {
 	}
 }
 
-// Change is console.Change in JSON. What is not in it stays as it is.
+// Change is the JSON form of [console.Change]. Omitted settings are unchanged.
 type Change struct {
 	Name       *string        `json:"name,omitempty"`
 	Port       *int           `json:"port,omitempty"`
@@ -101,7 +101,7 @@ type Change struct {
 	RunsKeep     *int `json:"runs_keep,omitempty"`
 }
 
-// ChangeOf puts a change into its JSON form.
+// ChangeOf converts c to its JSON form.
 func ChangeOf(c console.Change) Change {
 	return Change{
 		c.Name, c.Port, c.Open, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
@@ -109,7 +109,7 @@ func ChangeOf(c console.Change) Change {
 	}
 }
 
-// Console returns the change that c is the JSON form of.
+// Console converts c to the console type.
 func (c Change) Console() console.Change {
 	return console.Change{
 		Name: c.Name, Port: c.Port, Open: c.Open, Interfaces: c.Interfaces, Advertise: c.Advertise, Untold: c.Untold,
@@ -121,52 +121,52 @@ func (c Change) Console() console.Change {
 	}
 }
 
-// Changed is the answer to a change.
+// Changed is the response to a Change.
 type Changed struct {
-	Said string `json:"said"` // a sentence for the person
+	Said string `json:"said"` // a confirmation for the user
 }
 
-// maxChange bounds the body of a change, in bytes. It takes some hundred.
+// maxChange limits the body of a change, in bytes. A typical one has a few hundred.
 const maxChange = 64 << 10
 
 // readChange reads a change from the body of a request. The error is a *Refusal.
 func readChange(r *http.Request) (Change, error) { return readBody[Change](r, "a change", maxChange) }
 
-// readBody reads the body of a request, which is what of at most so many bytes. The error
-// is a *Refusal.
-func readBody[T any](r *http.Request, what string, most int64) (into T, err error) {
+// readBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
+// that refers to the body as subject.
+func readBody[T any](r *http.Request, subject string, limit int64) (value T, err error) {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return into, badRequest("%s is sent as application/json", what)
+		return value, badRequest("%s must be sent as application/json", subject)
 	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, most+1))
+	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
 	if err != nil {
-		return into, badRequest("%s did not arrive whole: %v", what, err)
+		return value, badRequest("incomplete %s: %v", subject, err)
 	}
-	if int64(len(body)) > most {
-		return into, &Refusal{
-			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s has at most %d bytes", what, most),
+	if int64(len(body)) > limit {
+		return value, &Refusal{
+			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
 		}
 	}
-	if err := strictly(body, &into); err != nil {
-		return into, badRequest("%s cannot be read: %v", what, err)
+	if err := unmarshalStrict(body, &value); err != nil {
+		return value, badRequest("invalid %s: %v", subject, err)
 	}
-	return into, nil
+	return value, nil
 }
 
-// strictly reads one JSON value in which nothing stands that is not known.
-func strictly(data []byte, into any) error {
+// unmarshalStrict decodes one JSON value and rejects unknown fields.
+func unmarshalStrict(data []byte, value any) error {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
+	if err := d.Decode(value); err != nil {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("something stands after its end")
+		return errors.New("unexpected data after the JSON value")
 	}
 	return nil
 }
 
-// LogLine is console.LogLine in JSON.
+// LogLine is the JSON form of [console.LogLine].
 type LogLine struct {
 	Number uint64     `json:"number"`
 	Time   time.Time  `json:"time"`
@@ -174,8 +174,8 @@ type LogLine struct {
 	Text   string     `json:"text"`
 }
 
-// LogLineOf puts a line of the log into its JSON form.
+// LogLineOf converts l to its JSON form.
 func LogLineOf(l console.LogLine) LogLine { return LogLine(l) }
 
-// Console returns the line that l is the JSON form of.
+// Console converts l to the console type.
 func (l LogLine) Console() console.LogLine { return console.LogLine(l) }

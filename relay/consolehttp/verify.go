@@ -7,7 +7,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Verification is console.Verification in JSON.
+// Verification is the JSON form of [console.Verification].
 type Verification struct {
 	Sound   bool          `json:"sound"`
 	Streams int           `json:"streams"`
@@ -19,29 +19,27 @@ type Verification struct {
 	Faults  []string      `json:"faults"`
 }
 
-// VerificationOf puts a verification into its JSON form.
+// VerificationOf converts v to its JSON form.
 func VerificationOf(v console.Verification) Verification {
 	return Verification{
-		v.Sound(), v.Streams, v.Entries, v.Bytes, v.Took, v.Whole, mapped(v.Damaged, DamageOf), texts(v.Faults),
+		v.Sound(), v.Streams, v.Entries, v.Bytes, v.Took, v.Whole, mapSlice(v.Damaged, DamageOf), nonNil(v.Faults),
 	}
 }
 
-// Console returns the verification that v is the JSON form of.
+// Console converts v to the console type.
 func (v Verification) Console() console.Verification {
 	if len(v.Faults) == 0 {
 		v.Faults = nil
 	}
 	return console.Verification{
 		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
-		Damaged: listed(v.Damaged, Damage.Console), Faults: v.Faults,
+		Damaged: mapSliceOrNil(v.Damaged, Damage.Console), Faults: v.Faults,
 	}
 }
 
-// checking refuses a check while another one goes on: each reads everything.
-var checking = busy("everything is being checked already: try again when that is over")
+var errVerifyRunning = busy("a verification is already running: try again when it has finished")
 
-// verify makes a check as a work.
-func verify(c console.Relay, only console.StreamRef) work[Verification] {
+func verifyJob(c console.Relay, only console.StreamRef) job[Verification] {
 	return func(ctx context.Context, progress func(done, total uint64)) (Verification, error) {
 		v, err := c.Verify(ctx, only, progress)
 		return VerificationOf(v), err
@@ -50,10 +48,10 @@ func verify(c console.Relay, only console.StreamRef) work[Verification] {
 
 // Verify implements [console.Relay].
 func (c *Client) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
-	what := "verify"
+	path := "verify"
 	if only != (console.StreamRef{}) {
-		what += "?" + of(only).Encode()
+		path += "?" + streamQuery(only).Encode()
 	}
-	v, err := watch[Verification](ctx, c, what, progress)
+	v, err := runJob[Verification](ctx, c, path, progress)
 	return v.Console(), err
 }

@@ -13,18 +13,18 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// verifying is a relay whose checks a test steers.
-type verifying struct {
+// fakeVerifier is a console with a scripted Verify.
+type fakeVerifier struct {
 	console.Relay
 	verify func(ctx context.Context, progress func(done, total uint64)) (console.Verification, error)
 }
 
-func (v verifying) Verify(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+func (v fakeVerifier) Verify(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
 	return v.verify(ctx, progress)
 }
 
-// serveVerifying shows a relay to whoever asks.
-func serveVerifying(t *testing.T, v verifying) *consolehttp.Client {
+// serveFake serves a console without authorization and returns a client for it.
+func serveFake(t *testing.T, v fakeVerifier) *consolehttp.Client {
 	t.Helper()
 	s := httptest.NewServer(consolehttp.Handler(v, func(*http.Request) error { return nil }))
 	t.Cleanup(s.Close)
@@ -33,18 +33,18 @@ func serveVerifying(t *testing.T, v verifying) *consolehttp.Client {
 	return c
 }
 
-// A check's progress and all that it came to are told, field by field.
-func TestVerifyTells(t *testing.T) {
+// Progress and every result field reach the client.
+func TestVerifyRoundTrip(t *testing.T) {
 	want := filled[console.Verification]()
-	heard := make(chan struct{})
-	c := serveVerifying(t, verifying{verify: func(_ context.Context, progress func(done, total uint64)) (console.Verification, error) {
+	received := make(chan struct{})
+	c := serveFake(t, fakeVerifier{verify: func(_ context.Context, progress func(done, total uint64)) (console.Verification, error) {
 		progress(3, 9)
-		<-heard
+		<-received
 		return want, nil
 	}})
 	got, err := c.Verify(t.Context(), console.StreamRef{}, func(done, total uint64) {
 		if done == 3 && total == 9 {
-			close(heard)
+			close(received)
 		}
 	})
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -52,22 +52,21 @@ func TestVerifyTells(t *testing.T) {
 	}
 }
 
-// Why a check came to nothing is told.
 func TestVerifyFails(t *testing.T) {
-	why := errors.New("the disk is gone")
-	c := serveVerifying(t, verifying{verify: func(context.Context, func(done, total uint64)) (console.Verification, error) {
-		return console.Verification{}, why
+	cause := errors.New("disk failure")
+	c := serveFake(t, fakeVerifier{verify: func(context.Context, func(done, total uint64)) (console.Verification, error) {
+		return console.Verification{}, cause
 	}})
-	if _, err := c.Verify(t.Context(), console.StreamRef{}, nil); err == nil || err.Error() != why.Error() {
-		t.Errorf("the error is %v", err)
+	if _, err := c.Verify(t.Context(), console.StreamRef{}, nil); err == nil || err.Error() != cause.Error() {
+		t.Errorf("got %v, want the console's error", err)
 	}
 }
 
-// One check goes on at a time, and it ends when the one who asked is gone.
-func TestVerifyOne(t *testing.T) {
-	begun, ended := make(chan struct{}, 1), make(chan struct{})
-	c := serveVerifying(t, verifying{verify: func(ctx context.Context, _ func(done, total uint64)) (console.Verification, error) {
-		begun <- struct{}{}
+// Only one verification runs at a time, and a disconnect cancels it.
+func TestVerifyIsExclusive(t *testing.T) {
+	started, ended := make(chan struct{}, 1), make(chan struct{})
+	c := serveFake(t, fakeVerifier{verify: func(ctx context.Context, _ func(done, total uint64)) (console.Verification, error) {
+		started <- struct{}{}
 		<-ctx.Done()
 		close(ended)
 		return console.Verification{}, ctx.Err()
@@ -78,29 +77,28 @@ func TestVerifyOne(t *testing.T) {
 		defer close(gone)
 		_, _ = c.Verify(ctx, console.StreamRef{}, nil)
 	}()
-	<-begun
+	<-started
 	_, err := c.Verify(t.Context(), console.StreamRef{}, nil)
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Code != "busy" {
-		t.Errorf("a second check: %v", err)
+		t.Errorf("concurrent verification: got %v, want busy", err)
 	}
 	cancel()
 	<-gone
 	<-ended
 }
 
-// Whoever has the result of a check may begin the next one at once, and so may
-// whoever ended one.
-func TestVerifyAgain(t *testing.T) {
-	begun := make(chan struct{}, 1)
-	c := serveVerifying(t, verifying{verify: func(ctx context.Context, _ func(done, total uint64)) (console.Verification, error) {
-		begun <- struct{}{}
+// A verification can start right after the previous one finished or was cancelled.
+func TestVerifyBackToBack(t *testing.T) {
+	started := make(chan struct{}, 1)
+	c := serveFake(t, fakeVerifier{verify: func(ctx context.Context, _ func(done, total uint64)) (console.Verification, error) {
+		started <- struct{}{}
 		return console.Verification{}, ctx.Err()
 	}})
 	for range 500 {
 		if _, err := c.Verify(t.Context(), console.StreamRef{}, nil); err != nil {
 			t.Fatal(err)
 		}
-		<-begun
+		<-started
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error, 1)
 		go func() {
@@ -108,15 +106,15 @@ func TestVerifyAgain(t *testing.T) {
 			ended <- err
 		}()
 		select {
-		case <-begun:
+		case <-started:
 			cancel()
 			<-ended
-		case err := <-ended: // perhaps so soon that nobody could end it
+		case err := <-ended: // finished before it could be cancelled
 			cancel()
 			if err != nil {
-				t.Fatal("the next check did not begin: ", err)
+				t.Fatal("the next verification did not start: ", err)
 			}
-			<-begun
+			<-started
 		}
 	}
 }

@@ -18,24 +18,23 @@ import (
 
 const postHead = "POST /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\n"
 
-// A body counts by its bytes, not by how it is sent: in chunks it may be just as
-// long, and is refused just the same when it is longer.
+// The body size limit also applies to chunked bodies.
 func TestChunkedBodies(t *testing.T) {
 	r := start(t)
 	small := encode(t, batch{Epoch: 1, Entries: [][]byte{[]byte("a")}})
 	c := r.dial(t)
-	c.say(t, postHead+"Transfer-Encoding: chunked\r\n\r\n")
+	c.send(t, postHead+"Transfer-Encoding: chunked\r\n\r\n")
 	for _, b := range small {
-		c.say(t, "1\r\n"+string([]byte{b})+"\r\n") // byte for byte
+		c.send(t, "1\r\n"+string([]byte{b})+"\r\n") // one byte per chunk
 	}
-	c.say(t, "0\r\n\r\n")
-	if a := c.hear(t, http.MethodPost); a.status != http.StatusOK {
-		t.Errorf("status %d", a.status)
+	c.send(t, "0\r\n\r\n")
+	if a := c.receive(t, http.MethodPost); a.status != http.StatusOK {
+		t.Errorf("got status %d, want 200", a.status)
 	}
-	// The head of a long byte string is four bytes longer than that of "a".
+	// The CBOR header of a long byte string is four bytes longer than that of "a".
 	full := encode(t, batch{Epoch: 1, Entries: [][]byte{data(16<<20 - len(small) - 3)}})
 	if len(full) != 16<<20 {
-		t.Fatalf("the body has %d bytes", len(full))
+		t.Fatalf("got a body of %d bytes, want 16 MiB", len(full))
 	}
 	for _, tt := range []struct {
 		size int
@@ -51,33 +50,33 @@ func TestChunkedBodies(t *testing.T) {
 		}
 		if a.status == http.StatusRequestEntityTooLarge {
 			if p := a.problem(t); p.Limit == nil || *p.Limit != 16<<20 {
-				t.Errorf("%+v", p)
+				t.Errorf("got %+v, want a limit of 16 MiB", p)
 			}
 		}
 	}
 	c = r.dial(t)
-	c.say(t, postHead+"Transfer-Encoding: chunked\r\n\r\nxyz\r\n")
-	if p := c.hear(t, http.MethodPost).problem(t); p.Code != "bad_request" {
-		t.Errorf("a malformed chunk: %+v", p)
+	c.send(t, postHead+"Transfer-Encoding: chunked\r\n\r\nxyz\r\n")
+	if p := c.receive(t, http.MethodPost).problem(t); p.Code != "bad_request" {
+		t.Errorf("malformed chunk: got %+v, want bad_request", p)
 	}
 }
 
-// A client that asks first is told to go on only if its body will be read.
+// The server sends 100 Continue only if it will read the body.
 func TestExpectContinue(t *testing.T) {
 	r := start(t)
 	body := string(encode(t, batch{Epoch: 1, Entries: [][]byte{[]byte("a")}}))
 	c := r.dial(t)
-	c.say(t, postHead+"Expect: 100-continue\r\nContent-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
+	c.send(t, postHead+"Expect: 100-continue\r\nContent-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
 	line, err := c.in.ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "HTTP/1.1 100 ") {
-		t.Fatalf("%q, %v", line, err)
+		t.Fatalf("got %q, %v, want 100 Continue", line, err)
 	}
 	if _, err := c.in.ReadString('\n'); err != nil {
 		t.Fatal(err)
 	}
-	c.say(t, body)
-	if a := c.hear(t, http.MethodPost); a.status != http.StatusOK {
-		t.Errorf("status %d", a.status)
+	c.send(t, body)
+	if a := c.receive(t, http.MethodPost); a.status != http.StatusOK {
+		t.Errorf("got status %d, want 200", a.status)
 	}
 	for want, head := range map[int]string{
 		http.StatusRequestEntityTooLarge: postHead + "Content-Length: 16777217\r\n",
@@ -85,18 +84,18 @@ func TestExpectContinue(t *testing.T) {
 		http.StatusForbidden:             strings.Replace(postHead, "localhost", "evil.example", 1) + "Content-Length: 5\r\n",
 	} {
 		c := r.dial(t)
-		c.say(t, head+"Expect: 100-continue\r\n\r\n")
-		if a := c.hear(t, http.MethodPost); a.status != want {
-			t.Errorf("status %d, want %d without any 100 before", a.status, want)
+		c.send(t, head+"Expect: 100-continue\r\n\r\n")
+		if a := c.receive(t, http.MethodPost); a.status != want {
+			t.Errorf("got status %d, want %d without a preceding 100", a.status, want)
 		}
 	}
 }
 
-// A body that breaks off is refused and recorded, and nothing of it is written.
-func TestBodyBreaksOff(t *testing.T) {
+// A truncated body is refused and recorded.
+func TestTruncatedBody(t *testing.T) {
 	r := start(t)
 	c := r.dial(t)
-	c.say(t, postHead+"Content-Length: 100\r\n\r\n\xa2\x00\x01")
+	c.send(t, postHead+"Content-Length: 100\r\n\r\n\xa2\x00\x01")
 	tcp, ok := c.Conn.(*net.TCPConn)
 	if !ok {
 		t.Fatal("not a TCP connection")
@@ -104,61 +103,59 @@ func TestBodyBreaksOff(t *testing.T) {
 	if err := tcp.CloseWrite(); err != nil {
 		t.Fatal(err)
 	}
-	if p := c.hear(t, http.MethodPost).problem(t); p.Code != "bad_request" {
-		t.Errorf("%+v", p)
+	if p := c.receive(t, http.MethodPost).problem(t); p.Code != "bad_request" {
+		t.Errorf("got %+v, want bad_request", p)
 	}
 	if recorded := r.records.takeRefusals(); len(recorded) != 1 || !errors.Is(recorded[0].Err, io.ErrUnexpectedEOF) {
-		t.Errorf("recorded %+v", recorded)
+		t.Errorf("got refusals %+v, want one unexpected EOF", recorded)
 	}
 }
 
-// inMemory is a listener whose connections are pipes, so that a test can let
-// minutes pass in no time.
-type inMemory struct {
-	conns chan net.Conn
-	ended context.Context
-	end   context.CancelFunc
+// pipeListener accepts in-memory connections, which work with synctest's fake clock.
+type pipeListener struct {
+	conns  chan net.Conn
+	ctx    context.Context
+	cancel context.CancelFunc
 }
 
-func (l *inMemory) Accept() (net.Conn, error) {
+func (l *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.conns:
 		return c, nil
-	case <-l.ended.Done():
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-func (l *inMemory) Close() error {
-	l.end()
+func (l *pipeListener) Close() error {
+	l.cancel()
 	return nil
 }
 
-func (l *inMemory) Addr() net.Addr { return loopback{} }
+func (l *pipeListener) Addr() net.Addr { return loopback{} }
 
 type loopback struct{}
 
 func (loopback) Network() string { return "tcp" }
 func (loopback) String() string  { return "127.0.0.1:2451" }
 
-// local is an end of a pipe that looks like a connection from this machine.
-type local struct{ net.Conn }
+// loopbackConn gives a pipe a loopback remote address.
+type loopbackConn struct{ net.Conn }
 
-func (local) RemoteAddr() net.Addr { return loopback{} }
+func (loopbackConn) RemoteAddr() net.Addr { return loopback{} }
 
-// bubble is a relay in a time of its own.
+// bubble is a relay inside a synctest bubble.
 type bubble struct {
 	*relay
 	t        *testing.T
-	listener *inMemory
+	listener *pipeListener
 }
 
-// inBubble runs a test on a relay in a bubble.
 func inBubble(t *testing.T, test func(b *bubble)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
-		b := &bubble{newRelay(t, nil), t, &inMemory{make(chan net.Conn), ctx, end}}
+		b := &bubble{newRelay(t, nil), t, &pipeListener{make(chan net.Conn), ctx, end}}
 		server := &http.Server{Handler: b.handler, ReadHeaderTimeout: time.Minute}
 		served := make(chan error)
 		go func() { served <- server.Serve(b.listener) }()
@@ -178,24 +175,23 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 }
 
 func (b *bubble) dial() *conn {
-	here, there := net.Pipe()
-	b.t.Cleanup(func() { here.Close() })
-	b.listener.conns <- local{there}
-	return &conn{here, bufio.NewReader(here)}
+	client, server := net.Pipe()
+	b.t.Cleanup(func() { client.Close() })
+	b.listener.conns <- loopbackConn{server}
+	return &conn{client, bufio.NewReader(client)}
 }
 
-// allIsFree checks that nothing of the budget is held.
-func (b *bubble) allIsFree() {
+func (b *bubble) checkBudgetReleased() {
 	b.t.Helper()
 	all, err := b.budget.Reserve(b.t.Context(), 64<<20)
 	if err != nil {
-		b.t.Fatalf("memory is lost: %v", err)
+		b.t.Fatalf("memory reservation leaked: %v", err)
 	}
 	all.Release()
 }
 
-// A body that stops coming is given up in bounded time, whoever waits for it: its
-// reader, or net/http after a refusal. Then its memory is free again.
+// A stalled body times out and releases its memory, whether the handler reads it or
+// net/http drains it after a refusal.
 func TestStalledBodies(t *testing.T) {
 	for name, tt := range map[string]struct {
 		head string
@@ -205,74 +201,72 @@ func TestStalledBodies(t *testing.T) {
 		"chunked":       {postHead + "Transfer-Encoding: chunked\r\n\r\n1\r\n\xa2\r\n", "bad_request"},
 		"refused":       {"POST /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nx", "unsupported_media_type"},
 		"refused early": {strings.Replace(postHead, "localhost", "evil.example", 1) + "Content-Length: 5\r\n\r\nx", "host_refused"},
-		"of a read":     {"GET /v2 HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nx", "not_found"},
+		"GET with body": {"GET /v2 HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nx", "not_found"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(b *bubble) {
 				start := time.Now()
 				c := b.dial()
-				c.say(b.t, tt.head)
-				if p := c.hear(b.t, http.MethodPost).problem(b.t); p.Code != tt.want {
+				c.send(b.t, tt.head)
+				if p := c.receive(b.t, http.MethodPost).problem(b.t); p.Code != tt.want {
 					b.t.Errorf("%+v, want %s", p, tt.want)
 				}
 				if _, err := c.in.ReadByte(); !errors.Is(err, io.EOF) {
-					b.t.Errorf("the connection is still of use: %v", err)
+					b.t.Errorf("got %v, want EOF", err)
 				}
 				if took := time.Since(start); took > time.Minute {
-					b.t.Errorf("given up after %v", took)
+					b.t.Errorf("timed out after %v, want at most a minute", took)
 				}
-				b.allIsFree()
+				b.checkBudgetReleased()
 			})
 		})
 	}
 }
 
-// A slow body arrives all the same, even if it takes minutes, and a wait on the
-// same connection afterwards lasts as long as it should.
+// A body that keeps making progress may take minutes. Its deadline does not affect a
+// later long poll on the connection.
 func TestSlowBody(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		body := encode(b.t, batch{Epoch: 1, Entries: [][]byte{data(4 << 20)}})
 		c := b.dial()
-		c.say(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
+		c.send(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
 		start := time.Now()
 		for rest := body; len(rest) > 0; {
 			n := min(len(rest), 256<<10)
-			c.say(b.t, string(rest[:n]))
+			c.send(b.t, string(rest[:n]))
 			rest = rest[n:]
 			time.Sleep(20 * time.Second)
 		}
-		if a := c.hear(b.t, http.MethodPost); a.status != http.StatusOK {
-			b.t.Errorf("after %v: status %d", time.Since(start), a.status)
+		if a := c.receive(b.t, http.MethodPost); a.status != http.StatusOK {
+			b.t.Errorf("after %v: got status %d, want 200", time.Since(start), a.status)
 		}
 		start = time.Now()
-		c.say(b.t, "GET /v1/wait?watch=none&timeout=60 HTTP/1.1\r\nHost: localhost\r\n\r\n")
-		if a := c.hear(b.t, http.MethodGet); a.status != http.StatusOK || time.Since(start) != time.Minute {
-			b.t.Errorf("after %v: status %d", time.Since(start), a.status)
+		c.send(b.t, "GET /v1/wait?watch=none&timeout=60 HTTP/1.1\r\nHost: localhost\r\n\r\n")
+		if a := c.receive(b.t, http.MethodGet); a.status != http.StatusOK || time.Since(start) != time.Minute {
+			b.t.Errorf("after %v: got status %d, want 200 after one minute", time.Since(start), a.status)
 		}
 	})
 }
 
-// A reader that takes nothing of its page is given up, and the page's memory is
-// free again.
+// A client that does not read its page times out, and the memory is released.
 func TestStalledReader(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.dial()
 		body := encode(b.t, batch{Epoch: 1, Entries: [][]byte{data(4 << 20)}})
-		c.say(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"+string(body))
-		if a := c.hear(b.t, http.MethodPost); a.status != http.StatusOK {
-			b.t.Fatalf("status %d", a.status)
+		c.send(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"+string(body))
+		if a := c.receive(b.t, http.MethodPost); a.status != http.StatusOK {
+			b.t.Fatalf("got status %d, want 200", a.status)
 		}
-		c.say(b.t, "GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n")
+		c.send(b.t, "GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n")
 		time.Sleep(time.Minute)
 		if _, err := io.Copy(io.Discard, c.in); err != nil && !errors.Is(err, io.EOF) {
-			b.t.Errorf("the connection: %v", err)
+			b.t.Errorf("drain connection: %v", err)
 		}
-		b.allIsFree()
+		b.checkBudgetReleased()
 	})
 }
 
-// Where there is no room for a body it waits unread; then the client is told to
-// come again.
+// When the budget is exhausted, a request waits for memory and then fails with busy.
 func TestBusy(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		all, err := b.budget.Reserve(b.t.Context(), 64<<20)
@@ -285,18 +279,18 @@ func TestBusy(t *testing.T) {
 			"GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n",
 		} {
 			c := b.dial()
-			c.say(b.t, request)
-			a := c.hear(b.t, http.MethodPost)
+			c.send(b.t, request)
+			a := c.receive(b.t, http.MethodPost)
 			if p := a.problem(b.t); p.Code != "busy" || p.Retry == nil || a.header.Get("Retry-After") != fmt.Sprint(*p.Retry) {
-				b.t.Errorf("%+v, headers %v", p, a.header)
+				b.t.Errorf("got %+v, headers %v, want busy with Retry-After", p, a.header)
 			}
 		}
 		c := b.dial()
-		c.say(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"+body)
+		c.send(b.t, postHead+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"+body)
 		synctest.Wait()
 		all.Release()
-		if a := c.hear(b.t, http.MethodPost); a.status != http.StatusOK {
-			b.t.Errorf("status %d once there is room", a.status)
+		if a := c.receive(b.t, http.MethodPost); a.status != http.StatusOK {
+			b.t.Errorf("got status %d after memory was released, want 200", a.status)
 		}
 	})
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// FuzzHandler holds the handler to one of two answers, whatever is asked: what
-// the path serves, or a problem in CBOR. It never panics.
+// FuzzHandler checks that every request gets a valid response or a CBOR problem, never an
+// internal error.
 func FuzzHandler(f *testing.F) {
 	for _, seed := range []struct {
 		method, target, mediaType string
@@ -36,11 +36,11 @@ func FuzzHandler(f *testing.F) {
 			f.Error(err)
 		}
 	})
-	r.hub.Close() // so that waits do not last
+	r.hub.Close() // long polls return immediately
 	f.Fuzz(func(t *testing.T, method, target, mediaType string, body []byte) {
 		u, err := url.ParseRequestURI(target)
 		if err != nil {
-			return // net/http does not hand such a request over
+			return // net/http rejects such requests
 		}
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", bytes.NewReader(body))
 		req.Method, req.URL, req.RequestURI = method, u, target
@@ -48,9 +48,9 @@ func FuzzHandler(f *testing.F) {
 		req.Header.Set("Content-Type", mediaType)
 		w := httptest.NewRecorder()
 		r.handler.ServeHTTP(w, req)
-		a := answer{w.Code, w.Header(), w.Body.Bytes()}
+		a := response{w.Code, w.Header(), w.Body.Bytes()}
 		if a.check(t, method); a.status == http.StatusInternalServerError {
-			t.Errorf("%+v", a.problem(t))
+			t.Errorf("got %+v, want no internal error", a.problem(t))
 		}
 		if method != http.MethodHead && a.status == http.StatusOK && u.Path != "/health" {
 			decode[any](t, a.body)

@@ -1,7 +1,15 @@
-// Package streamhttp serves relay protocol v1 over HTTP: it turns bytes into a
-// typed message, calls the store, and turns what it says back into bytes. It
-// decides nothing. Section names in the comments are those of the protocol's
+// Package streamhttp serves relay protocol v1 over HTTP: it decodes a request, calls the
+// store and encodes the result. Quoted section names in comments refer to the protocol
 // contract.
+//
+// # Hijacked long polls
+//
+// A relay holds up to 10,000 idle long polls. For each running request, net/http keeps
+// about 10 KiB of buffers and a deep goroutine stack. The handler therefore hijacks the
+// connection of a waiting client, writes the response itself, and returns the connection
+// to the server when the next request arrives. The price is that it must handle
+// keep-alive, pipelined bytes and shutdown for these connections. Only plain HTTP/1.1
+// keep-alive requests are hijacked; all others block in the handler.
 package streamhttp
 
 import (
@@ -16,100 +24,95 @@ import (
 	"hearth/relay/store"
 )
 
-// Store is what is needed of a store; see [store.Store].
+// Store is the part of [store.Store] that the handler uses.
 type Store interface {
 	Append(ctx context.Context, a store.Append) (store.Written, error)
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 }
 
-// Hub is what is needed of the notifier; see [notify.Hub].
+// Hub is the part of [notify.Hub] that the handler uses.
 type Hub interface {
 	Subscribe(refs ...store.Ref) *notify.Subscription
-	SubscribeFunc(news func(), refs ...store.Ref) *notify.Subscription
+	SubscribeFunc(callback func(), refs ...store.Ref) *notify.Subscription
 }
 
-// Shared is room that clients have shares in; see [guard.Budget] and
-// [guard.Lanes].
+// Shared is a memory budget with a share per client, such as [guard.Budget].
 type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options are what a Handler works with. All are needed but Metrics and Trouble.
+// Options configure a Handler. All fields except Metrics and Trouble are required.
 type Options struct {
 	Store    Store
 	Hub      Hub
 	Observer Observer
 
-	// Bodies bounds the memory of all bodies together, Pages that of the pages
-	// being read, and Sending that of those on their way to clients. Each should
-	// hold several of the largest, which take 17 MiB. What depends on how quickly a
-	// client sends or takes is divided into shares.
+	// Memory budgets for request bodies, for pages being read from the store, and for
+	// pages being sent. Each should hold several items of the maximum size, 17 MiB.
+	// Budgets that a slow client can occupy have a share per client.
 	Bodies  Shared
 	Pages   guard.Room
 	Sending Shared
 
-	// Metrics answers /metrics, to visitors from this machine; nil if that is not
-	// served.
+	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.
 	Metrics http.Handler
 
-	// Closing says whether the relay is stopping.
+	// Closing reports whether the relay is shutting down.
 	Closing func() bool
 
-	// Trouble says what keeps the relay from doing what it has to do by itself; nil if
-	// there is nothing that it has to.
+	// Trouble is the health check for background work. If it returns an error, /health
+	// responds with 503.
 	Trouble func() error
 }
 
-// Handler serves the paths of v1, /health and /metrics. It expects requests that
-// passed a guard and a door: each must carry its visitor.
+// Handler serves /v1, /health and /metrics. Requests must be authenticated first; see
+// [access.FromContext].
 type Handler struct {
 	options Options
-	lot     lot
+	waits   waitRegistry
 }
 
-// New returns a handler.
+// New returns a Handler. Call Close after shutting down the server.
 func New(o Options) *Handler { return &Handler{options: o} }
 
-// Close waits for what an http.Server does not know of when it is shut down:
-// answers to waits, which are given as soon as the hub is closed, and connections
-// that rest after them. When ctx ends it breaks off what is left.
-func (h *Handler) Close(ctx context.Context) { h.lot.clear(ctx) }
+// Close drains hijacked long polls, which [http.Server.Shutdown] does not track. Close
+// the hub first, so that pending polls respond. When ctx ends, the remaining connections
+// are closed.
+func (h *Handler) Close(ctx context.Context) { h.waits.drain(ctx) }
 
 // errNoVisitor is a mistake of whoever put the handler together.
 var errNoVisitor = errors.New("the request came in without passing the door")
 
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	x := h.begin(w, r)
+	x := h.newRequest(w, r)
 	defer x.rescue()
 	if err := x.serve(); err != nil {
 		x.refuse(err)
 	}
 }
 
-// Refuse answers a request that a guard or a door turns away, in the form and
-// with the record of every other refusal.
-func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, why error) {
-	x := h.begin(w, r)
+// Refuse records and responds to a request that middleware has rejected.
+func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
+	x := h.newRequest(w, r)
 	defer x.rescue()
-	x.refuse(why)
+	x.refuse(err)
 }
 
-// Record puts a refusal on record that somebody else answers, and returns what
-// the client should be told.
-func (h *Handler) Record(r *http.Request, why error) protocol.Problem {
-	return h.begin(nil, r).record(why)
+// Record reports a refusal to the observer without responding. It returns the problem
+// that the caller should send.
+func (h *Handler) Record(r *http.Request, err error) protocol.Problem {
+	return h.newRequest(nil, r).record(err)
 }
 
-// begin looks at what a request is about.
-func (h *Handler) begin(w http.ResponseWriter, r *http.Request) *exchange {
-	x := &exchange{handler: h, w: w, r: r, action: Other}
+func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	x := &request{handler: h, w: w, r: r, action: Other}
 	var ok bool
-	if x.visitor, ok = access.FromContext(r.Context()); !ok {
-		x.visitor = access.Stranger(r)
+	if x.client, ok = access.FromContext(r.Context()); !ok {
+		x.client = access.Stranger(r)
 	}
-	x.route, x.stream, x.lost = locate(r.URL.EscapedPath())
+	x.route, x.stream, x.routeErr = locate(r.URL.EscapedPath())
 	if x.route != nil {
 		x.action = x.route.action(r.Method)
 	}

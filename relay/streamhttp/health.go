@@ -6,21 +6,21 @@ import (
 	"hearth/relay/store"
 )
 
-// health says that the relay is up, and does what it has to do by itself. What keeps it from
-// that is for those on its own machine.
-func (x *exchange) health() error {
+// health reports whether the relay and its background work are running. Only loopback
+// clients see the cause of a failure.
+func (x *request) health() error {
 	if x.handler.options.Closing() {
 		return store.ErrClosed
 	}
 	status, text := http.StatusOK, "ok"
-	if trouble := x.handler.options.Trouble; trouble != nil {
-		if err := trouble(); err != nil {
+	if check := x.handler.options.Trouble; check != nil {
+		if err := check(); err != nil {
 			status, text = http.StatusServiceUnavailable, "not ok"
-			if x.visitor.Loopback {
+			if x.client.Loopback {
 				text += ": " + err.Error()
 			}
 		}
 	}
-	_ = x.answer(status, "text/plain; charset=utf-8", []byte(text+"\n"))
+	_ = x.sendAs(status, "text/plain; charset=utf-8", []byte(text+"\n"))
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-// limits says what the relay takes. There are no quotas and no rates yet.
-func (x *exchange) limits() error {
+// limits responds with the protocol limits. The relay has no quotas or rate limits.
+func (x *request) limits() error {
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Limits{
 		Write:          true,
 		Body:           protocol.MaxBody,

@@ -4,17 +4,16 @@ import (
 	"hearth/relay/access"
 )
 
-// metrics shows the relay's figures to whoever is on its machine. They tell what
-// a household does and when.
-func (x *exchange) metrics() error {
+// metrics serves loopback clients only, because metrics reveal a household's activity.
+func (x *request) metrics() error {
 	metrics := x.handler.options.Metrics
 	switch {
 	case metrics == nil:
 		return errNotFound
-	case !x.visitor.Loopback:
-		return &access.ForbiddenError{Reason: "the relay's figures are for its own machine only"}
+	case !x.client.Loopback:
+		return &access.ForbiddenError{Reason: "metrics are only available on the relay's own machine"}
 	}
-	x.begun = true
+	x.headerSent = true
 	x.w.Header().Set("Cache-Control", "no-store")
 	metrics.ServeHTTP(x.w, x.r)
 	return nil

@@ -9,33 +9,32 @@ import (
 	"hearth/relay/store"
 )
 
-// Observer hears of everything that is served, for logs, figures and the window.
-// Its methods are called from the goroutines of the requests, before the answer
-// is out, and should return soon.
+// Observer receives request outcomes for logs, metrics and the window. Its methods run on
+// request goroutines and must return quickly.
 type Observer interface {
-	// Wrote says that a batch is written, or was there already. bytes are those
-	// of the body; took is the time from the whole body to the store's answer.
+	// Wrote reports a committed or duplicate batch. bytes is the body size; took is the
+	// time spent decoding and storing it.
 	Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w store.Written, bytes int, took time.Duration)
 
-	// Read says that a page was read. bytes are those of the answer; took is the
-	// store's time; err is why the client did not take all of it, or nil.
+	// Read reports a page. bytes is the response size, took is the time spent in the
+	// store, and err is the error from sending, if any.
 	Read(ctx context.Context, v access.Visitor, ref store.Ref, p store.Page, bytes int, took time.Duration, err error)
 
-	// Waiting says that so many waits have begun, or ended if it is negative.
+	// Waiting reports a change in the number of pending long polls.
 	Waiting(delta int)
 
-	// Waited says that a wait was answered, with how many streams it watched and
-	// how many of them differed.
-	Waited(ctx context.Context, v access.Visitor, watched, differ int, took time.Duration)
+	// Waited reports a completed long poll with the number of watched and changed
+	// streams.
+	Waited(ctx context.Context, v access.Visitor, watched, changed int, took time.Duration)
 
-	// Refused says that a request was refused.
+	// Refused reports a refused request.
 	Refused(ctx context.Context, r Refusal)
 }
 
-// Action is what a client was doing.
+// Action classifies a request.
 type Action string
 
-// The actions.
+// Request classes.
 const (
 	Write Action = "write"
 	Read  Action = "read"
@@ -43,13 +42,13 @@ const (
 	Other Action = "other"
 )
 
-// Refusal is a request that was refused.
+// Refusal describes a refused request.
 type Refusal struct {
-	Visitor  access.Visitor // only Remote and Loopback are set if it was not let in
+	Visitor  access.Visitor // only Remote and Loopback are set if authentication failed
 	Action   Action
-	Stream   string // the name in the path as it came, good or bad; empty if none
-	Position uint64 // the position of the cursor that the reader showed, if any
+	Stream   string // from the path, not validated; may be empty
+	Position uint64 // of the client's cursor, if any
 	Problem  protocol.Problem
 	Status   int   // the HTTP status
-	Err      error // the cause, which with internal ones the client does not see
+	Err      error // the cause; hidden from the client for internal errors
 }

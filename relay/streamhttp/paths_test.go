@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// What HTTP clients other than Go's may send gets a proper answer as well. A
-// request that net/http itself does not take is not the handler's concern.
+// TestRawRequests covers requests that net/http accepts but Go's client does not send.
 func TestRawRequests(t *testing.T) {
 	r := start(t)
 	r.writeEntries(t, "notes", "a")
@@ -25,28 +24,28 @@ func TestRawRequests(t *testing.T) {
 		{"raw bytes", "GET", "GET /v1/streams/\xff/entries HTTP/1.1\r\n" + host + "\r\n", 400, "bad_request"},
 		{"escaped bytes", "GET", "GET /v1/streams/%ff/entries HTTP/1.1\r\n" + host + "\r\n", 400, "bad_request"},
 		{"escaped slash", "GET", "GET /v1/streams/a%2Fb/entries HTTP/1.1\r\n" + host + "\r\n", 400, "bad_request"},
-		{"escaped slash as one", "GET", "GET /v1%2Fwait?watch=notes HTTP/1.1\r\n" + host + "\r\n", 404, "not_found"},
+		{"escaped separator", "GET", "GET /v1%2Fwait?watch=notes HTTP/1.1\r\n" + host + "\r\n", 404, "not_found"},
 		{"escaped letters", "GET", "GET /v1/streams/%6Eotes/entries HTTP/1.1\r\n" + host + "\r\n", 200, ""},
 		{"absolute target", "GET", "GET http://localhost/v1/streams/notes/entries HTTP/1.1\r\n" + host + "\r\n", 200, ""},
-		{"absolute target elsewhere", "GET", "GET http://evil.example/health HTTP/1.1\r\n" + host + "\r\n", 403, "host_refused"},
-		{"options of all", "OPTIONS", "OPTIONS * HTTP/1.1\r\n" + host + "\r\n", 404, "not_found"},
+		{"absolute target with foreign host", "GET", "GET http://evil.example/health HTTP/1.1\r\n" + host + "\r\n", 403, "host_refused"},
+		{"OPTIONS asterisk", "OPTIONS", "OPTIONS * HTTP/1.1\r\n" + host + "\r\n", 404, "not_found"},
 		{"connect", "CONNECT", "CONNECT localhost:80 HTTP/1.1\r\n" + host + "\r\n", 404, "not_found"},
 		{"empty host", "GET", "GET /health HTTP/1.1\r\nHost:\r\n\r\n", 403, "host_refused"},
-		{"old, no host", "GET", "GET /health HTTP/1.0\r\n\r\n", 403, "host_refused"},
+		{"HTTP/1.0 without host", "GET", "GET /health HTTP/1.0\r\n\r\n", 403, "host_refused"},
 		{"old", "GET", "GET /v1/streams/notes/entries HTTP/1.0\r\n" + host + "\r\n", 200, ""},
 		{"head", "HEAD", "HEAD /v1/streams/notes/entries HTTP/1.1\r\n" + host + "\r\n", 200, ""},
-		{"head of health", "HEAD", "HEAD /health HTTP/1.1\r\n" + host + "\r\n", 200, ""},
-		{"head of a wait", "HEAD", "HEAD /v1/wait?watch=notes HTTP/1.1\r\n" + host + "\r\n", 200, ""},
-		{"head of the limits", "HEAD", "HEAD /v1/limits?x=y HTTP/1.1\r\n" + host + "\r\n", 200, ""},
+		{"HEAD health", "HEAD", "HEAD /health HTTP/1.1\r\n" + host + "\r\n", 200, ""},
+		{"HEAD wait", "HEAD", "HEAD /v1/wait?watch=notes HTTP/1.1\r\n" + host + "\r\n", 200, ""},
+		{"HEAD limits", "HEAD", "HEAD /v1/limits?x=y HTTP/1.1\r\n" + host + "\r\n", 200, ""},
 		{"get with a body", "GET", "GET /health HTTP/1.1\r\n" + host + "Content-Length: 5\r\n\r\nhello", 200, ""},
 		{"preflight", "OPTIONS", "OPTIONS /v1/wait HTTP/1.1\r\n" + host + "Origin: https://evil.example\r\nAccess-Control-Request-Method: GET\r\n\r\n", 403, "origin_refused"},
-		{"two spaces named", "GET", "GET /health HTTP/1.1\r\n" + host + "Hearth-Space: a\r\nHearth-Space: b\r\n\r\n", 400, "bad_request"},
-		{"what we do not know", "GET", "GET /v1/streams/notes/entries HTTP/1.1\r\n" + host + "Accept: text/html\r\nRange: bytes=0-1\r\nIf-None-Match: *\r\nAccept-Encoding: gzip\r\n\r\n", 200, ""},
+		{"duplicate space header", "GET", "GET /health HTTP/1.1\r\n" + host + "Hearth-Space: a\r\nHearth-Space: b\r\n\r\n", 400, "bad_request"},
+		{"unsupported headers", "GET", "GET /v1/streams/notes/entries HTTP/1.1\r\n" + host + "Accept: text/html\r\nRange: bytes=0-1\r\nIf-None-Match: *\r\nAccept-Encoding: gzip\r\n\r\n", 200, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c := r.dial(t)
-			c.say(t, tt.request)
-			a := c.hear(t, tt.method)
+			c.send(t, tt.request)
+			a := c.receive(t, tt.method)
 			if a.status != tt.status {
 				t.Errorf("status %d, want %d", a.status, tt.status)
 			}
@@ -57,32 +56,30 @@ func TestRawRequests(t *testing.T) {
 	}
 }
 
-// Requests on one connection are answered one by one in their order, also after
-// a refusal.
+// Pipelined requests get their responses in order, even after a refusal.
 func TestPipelined(t *testing.T) {
 	r := start(t)
 	c := r.dial(t)
-	c.say(t, "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"+
+	c.send(t, "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n"+
 		"GET /v2 HTTP/1.1\r\nHost: localhost\r\n\r\n"+
 		"POST /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\nContent-Length: 6\r\n\r\n\xa2\x00\x01\x01\x81\x40"+
 		"GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	for i, want := range []int{200, 404, 200, 200} {
-		if a := c.hear(t, http.MethodGet); a.status != want {
-			t.Errorf("answer %d: status %d, want %d", i, a.status, want)
+		if a := c.receive(t, http.MethodGet); a.status != want {
+			t.Errorf("response %d: got status %d, want %d", i, a.status, want)
 		}
 	}
 }
 
-// A page of an allowed origin may ask and read the answer.
 func TestAllowedOrigin(t *testing.T) {
 	r := start(t)
 	a := r.do(t, http.MethodGet, "/health", http.Header{"Origin": {"https://notes.example"}, "Sec-Fetch-Site": {"cross-site"}}, nil)
 	if a.status != http.StatusOK || a.header.Get("Access-Control-Allow-Origin") != "https://notes.example" || a.header.Get("Vary") != "Origin" {
-		t.Errorf("status %d, headers %v", a.status, a.header)
+		t.Errorf("got status %d, headers %v, want 200 with CORS headers", a.status, a.header)
 	}
 }
 
-// The limits are those of the contract, and there are no others.
+// The advertised limits match the contract.
 func TestLimits(t *testing.T) {
 	r := start(t)
 	got := decode[limits](t, r.do(t, http.MethodGet, "/v1/limits?x=1", nil, nil).body)
@@ -91,12 +88,12 @@ func TestLimits(t *testing.T) {
 		PageBytes: 8 << 20, WaitMax: 60, Watches: 64,
 	}
 	if got != want {
-		t.Errorf("limits %+v", got)
+		t.Errorf("got %+v, want the contract's limits", got)
 	}
-	// A batch of one entry of that size, with an identity, fits.
+	// A batch with an identity and one entry of the maximum size fits in a body.
 	w := r.writeEntries(t, "notes", "a")
 	body := encode(t, batch{Epoch: 1<<32 - 1, Entries: [][]byte{data(int(got.Entry))}, Stream: w.Stream})
 	if len(body) > 16<<20 {
-		t.Errorf("its batch has %d bytes", len(body))
+		t.Errorf("got a batch of %d bytes, want at most 16 MiB", len(body))
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"hearth/relay/store"
 )
 
-// requestError is what this package itself has to say against a request.
+// requestError is a validation error with its protocol code.
 type requestError struct {
 	code    protocol.Code
 	message string
@@ -24,16 +24,15 @@ func errorf(code protocol.Code, format string, args ...any) error {
 
 var errNotFound = errorf(protocol.NotFound, "the relay does not serve this path")
 
-// busyRetry is after how many seconds to come again when there was no room, or
-// when the relay was stopping: about as long as room takes to come free, or a
-// relay to start anew.
+// busyRetry is the Retry-After value in seconds for an exhausted memory budget or a
+// shutdown. It is roughly the time that a restart takes.
 const busyRetry = 5
 
-// problem returns what a client is told of an error ("Refusals"). What is not
-// listed here is nothing that a client could have caused or could mend.
+// problem maps an error to the problem sent to the client ("Refusals"). Errors without a
+// mapping are internal; their text is hidden.
 func problem(err error) protocol.Problem {
-	for _, row := range table {
-		if p, ok := row(err); ok {
+	for _, mapping := range errorMappings {
+		if p, ok := mapping(err); ok {
 			if p.Message == "" {
 				p.Message = err.Error()
 			}
@@ -42,58 +41,58 @@ func problem(err error) protocol.Problem {
 	}
 	return protocol.Problem{
 		Code:    protocol.Internal,
-		Message: "something failed on the relay's side: its log says what",
+		Message: "internal error; see the relay's log",
 	}
 }
 
-// table holds every error that has a code of its own. The message is the
-// error's, if none is given.
-var table = []func(error) (protocol.Problem, bool){
-	row(func(e *requestError) protocol.Problem { return protocol.Problem{Code: e.code} }),
-	plain[*protocol.NameError](protocol.BadRequest),
-	row(func(e *protocol.DecodeError) protocol.Problem {
-		return protocol.Problem{Code: protocol.BadRequest, Message: "the body is not a batch: " + e.Error()}
+// errorMappings lists the errors that have a code. An empty message defaults to the
+// error's text.
+var errorMappings = []func(error) (protocol.Problem, bool){
+	mapType(func(e *requestError) protocol.Problem { return protocol.Problem{Code: e.code} }),
+	mapCode[*protocol.NameError](protocol.BadRequest),
+	mapType(func(e *protocol.DecodeError) protocol.Problem {
+		return protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch: " + e.Error()}
 	}),
-	row(func(*guard.BodyError) protocol.Problem {
-		return protocol.Problem{Code: protocol.BadRequest, Message: "the body did not arrive whole, or not in time"}
+	mapType(func(*guard.BodyError) protocol.Problem {
+		return protocol.Problem{Code: protocol.BadRequest, Message: "the request body is incomplete or timed out"}
 	}),
-	row(func(e *guard.TooLargeError) protocol.Problem {
+	mapType(func(e *guard.TooLargeError) protocol.Problem {
 		return protocol.Problem{Code: protocol.TooLarge, Limit: new(uint64(e.Limit))}
 	}),
-	row(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: protocol.Code(e.Code)} }),
-	plain[*access.UnauthorizedError](protocol.Unauthorized),
-	plain[*access.ForbiddenError](protocol.Forbidden),
-	plain[*store.NotFoundError](protocol.StreamNotFound),
-	plain[*store.ReplacedError](protocol.StreamReplaced),
-	row(func(e *store.AheadError) protocol.Problem {
+	mapType(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: protocol.Code(e.Code)} }),
+	mapCode[*access.UnauthorizedError](protocol.Unauthorized),
+	mapCode[*access.ForbiddenError](protocol.Forbidden),
+	mapCode[*store.NotFoundError](protocol.StreamNotFound),
+	mapCode[*store.ReplacedError](protocol.StreamReplaced),
+	mapType(func(e *store.AheadError) protocol.Problem {
 		return protocol.Problem{Code: protocol.CursorAhead, Head: &e.Head}
 	}),
-	plain[*store.DivergedError](protocol.CursorDiverged),
-	row(func(e *store.EpochBehindError) protocol.Problem {
+	mapCode[*store.DivergedError](protocol.CursorDiverged),
+	mapType(func(e *store.EpochBehindError) protocol.Problem {
 		return protocol.Problem{Code: protocol.EpochBehind, Epoch: &e.Epoch}
 	}),
-	row(func(e *store.OutOfPlaceError) protocol.Problem {
+	mapType(func(e *store.OutOfPlaceError) protocol.Problem {
 		return protocol.Problem{Code: protocol.OutOfPlace, Head: &e.Head}
 	}),
-	plain[*store.WrongKindError](protocol.WrongKind),
-	row(func(*store.DamagedError) protocol.Problem {
+	mapCode[*store.WrongKindError](protocol.WrongKind),
+	mapType(func(*store.DamagedError) protocol.Problem {
 		return protocol.Problem{
 			Code:    protocol.Internal,
-			Message: "this stream is damaged on the relay: its owner has to restore it, the relay's log says more",
+			Message: "the stream is corrupt and must be restored from a backup; see the relay's log",
 		}
 	}),
-	row(func(*store.FullError) protocol.Problem {
+	mapType(func(*store.FullError) protocol.Problem {
 		return protocol.Problem{
 			Code:    protocol.StorageFull,
-			Message: "the relay has no room left on its disk: its owner has to free some",
+			Message: "the relay's disk is full; its owner must free up space",
 		}
 	}),
-	busy(guard.ErrBusy, ""),
-	busy(store.ErrClosed, "the relay is stopping"),
+	mapBusy(guard.ErrBusy, ""),
+	mapBusy(store.ErrClosed, "the relay is stopping"),
 }
 
-// row is the entry of a type of errors.
-func row[E error](fill func(E) protocol.Problem) func(error) (protocol.Problem, bool) {
+// mapType maps errors of type E with fill.
+func mapType[E error](fill func(E) protocol.Problem) func(error) (protocol.Problem, bool) {
 	return func(err error) (p protocol.Problem, ok bool) {
 		e, ok := errors.AsType[E](err)
 		if ok {
@@ -103,13 +102,13 @@ func row[E error](fill func(E) protocol.Problem) func(error) (protocol.Problem, 
 	}
 }
 
-// plain is the entry of a type of errors whose code says it all.
-func plain[E error](code protocol.Code) func(error) (protocol.Problem, bool) {
-	return row(func(E) protocol.Problem { return protocol.Problem{Code: code} })
+// mapCode maps errors of type E to a code without further fields.
+func mapCode[E error](code protocol.Code) func(error) (protocol.Problem, bool) {
+	return mapType(func(E) protocol.Problem { return protocol.Problem{Code: code} })
 }
 
-// busy is the entry of an error that passes.
-func busy(target error, message string) func(error) (protocol.Problem, bool) {
+// mapBusy maps a temporary sentinel error.
+func mapBusy(target error, message string) func(error) (protocol.Problem, bool) {
 	return func(err error) (protocol.Problem, bool) {
 		return protocol.Problem{Code: protocol.Busy, Message: message, Retry: new(uint64(busyRetry))}, errors.Is(err, target)
 	}

@@ -15,8 +15,8 @@ import (
 	"hearth/relay/store"
 )
 
-// Every error that others may hand over has its code and fields, also wrapped;
-// what only the owner of the relay can mend tells strangers nothing of it.
+// Each error maps to its code and fields, even when wrapped. Server-side details never
+// reach the client.
 func TestProblems(t *testing.T) {
 	ref := store.Ref{Space: "default", Name: "notes"}
 	const secret = "/home/someone/hearth.db"
@@ -48,10 +48,10 @@ func TestProblems(t *testing.T) {
 		{context.DeadlineExceeded, protocol.Problem{Code: protocol.Internal}},
 		{&guard.PanicError{Value: secret}, protocol.Problem{Code: protocol.Internal}},
 	} {
-		for _, err := range []error{tt.err, fmt.Errorf("on the way: %w", tt.err)} {
+		for _, err := range []error{tt.err, fmt.Errorf("wrapped: %w", tt.err)} {
 			got := problem(err)
 			if got.Message == "" || strings.Contains(got.Message, secret) {
-				t.Errorf("%T: message %q", tt.err, got.Message)
+				t.Errorf("%T: message %q is empty or leaks a path", tt.err, got.Message)
 			}
 			got.Message = ""
 			if diff := cmp.Diff(tt.want, got); diff != "" {

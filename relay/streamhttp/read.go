@@ -15,8 +15,8 @@ import (
 // reads around them.
 const pageRoom = protocol.MaxBody + 1<<20
 
-// read answers with a page ("Reading").
-func (x *exchange) read() error {
+// read responds with a page of entries ("Reading").
+func (x *request) read() error {
 	ref, err := x.ref()
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (x *exchange) read() error {
 	}
 	defer s.release()
 	err = x.send(http.StatusOK, s.pieces...)
-	x.handler.options.Observer.Read(ctx, x.visitor, ref, s.page, s.size, s.took, err)
+	x.handler.options.Observer.Read(ctx, x.client, ref, s.page, s.size, s.took, err)
 	return nil
 }
 
@@ -67,7 +67,7 @@ func (s *sheet) release() {
 // let go and read again once there is: room to read is never held by pages that
 // stand behind slow clients, so that a small page goes out whatever large ones
 // wait for.
-func (x *exchange) page(ctx context.Context, ask store.Read) (*sheet, error) {
+func (x *request) page(ctx context.Context, ask store.Read) (*sheet, error) {
 	o := x.handler.options
 	s, err := x.fetch(ctx, ask)
 	if err != nil {
@@ -95,7 +95,7 @@ func (x *exchange) page(ctx context.Context, ask store.Read) (*sheet, error) {
 }
 
 // fetch reads a page, in the room for reading.
-func (x *exchange) fetch(ctx context.Context, ask store.Read) (s *sheet, err error) {
+func (x *request) fetch(ctx context.Context, ask store.Read) (s *sheet, err error) {
 	o := x.handler.options
 	room, err := o.Pages.Reserve(ctx, pageRoom)
 	if err != nil {

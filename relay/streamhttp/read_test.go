@@ -11,7 +11,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// seqs are the positions in a page.
+// seqs returns the positions in a page.
 func (p page) seqs() []uint64 {
 	s := []uint64{}
 	for _, e := range p.Entries {
@@ -20,8 +20,7 @@ func (p page) seqs() []uint64 {
 	return s
 }
 
-// A reader gets what follows its cursor, as many as it asks for; at the head an
-// empty page; at position 0 with the first link everything.
+// A page holds up to limit entries after the cursor.
 func TestPages(t *testing.T) {
 	r := start(t)
 	w := r.writeEntries(t, "notes", "a", "b", "c", "d")
@@ -53,15 +52,14 @@ func TestPages(t *testing.T) {
 		t.Run(tt.query, func(t *testing.T) {
 			p := r.read(t, "notes", tt.query)
 			if diff := cmp.Diff(tt.want, p.seqs()); diff != "" || p.Head != 4 {
-				t.Errorf("head %d, %s", p.Head, diff)
+				t.Errorf("got head %d, want 4; positions (-want +got):\n%s", p.Head, diff)
 			}
 		})
 	}
 }
 
-// A page that the store has in many pieces, small ones and large ones, comes whole
-// and in order.
-func TestPageInPieces(t *testing.T) {
+// A page made of many chunks of different sizes arrives complete and in order.
+func TestMultiChunkPage(t *testing.T) {
 	r := start(t)
 	var want []string
 	for i := range 60 {
@@ -74,12 +72,12 @@ func TestPageInPieces(t *testing.T) {
 		got = append(got, string(e.Data))
 	}
 	if !slices.Equal(want, got) {
-		t.Errorf("%d entries came, other than those that were written", len(got))
+		t.Errorf("got %d entries that differ from those written", len(got))
 	}
 }
 
-// Clients that take large pages slowly keep others from large pages, but nobody
-// from small ones; a page that found no room comes whole once there is some.
+// An exhausted budget for large pages does not block small ones. A blocked page is read
+// again when memory is available.
 func TestSmallPagesPassLargeOnes(t *testing.T) {
 	r := start(t)
 	r.writeEntries(t, "notes", "a", "b")
@@ -89,7 +87,7 @@ func TestSmallPagesPassLargeOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	large := r.dial(t)
-	large.say(t, "GET "+path("films")+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
+	large.send(t, "GET "+path("films")+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	for range 20 {
 		if p := r.read(t, "notes", ""); len(p.Entries) != 2 {
 			t.Errorf("%d entries, want 2", len(p.Entries))
@@ -97,18 +95,17 @@ func TestSmallPagesPassLargeOnes(t *testing.T) {
 	}
 	r.write(t, "films", batch{Entries: [][]byte{data(1 << 20)}})
 	slow.Release()
-	p := decode[page](t, large.hear(t, http.MethodGet).body)
+	p := decode[page](t, large.receive(t, http.MethodGet).body)
 	if p.Head != 2 || len(p.Entries) != 2 {
-		t.Errorf("head %d, %d entries; want what is there once there is room", p.Head, len(p.Entries))
+		t.Errorf("got head %d and %d entries, want 2 and 2", p.Head, len(p.Entries))
 	}
 	all, err := r.sending.Reserve(t.Context(), 32<<20)
 	if err != nil {
-		t.Fatalf("the room of a page that was sent is still held: %v", err)
+		t.Fatalf("memory reservation leaked: %v", err)
 	}
 	all.Release()
 }
 
-// Without a limit a page holds a thousand entries.
 func TestDefaultLimit(t *testing.T) {
 	r := start(t)
 	entries := make([][]byte, 1001)
@@ -117,24 +114,23 @@ func TestDefaultLimit(t *testing.T) {
 	}
 	r.write(t, "notes", batch{Epoch: 1, Entries: entries})
 	if p := r.read(t, "notes", ""); len(p.Entries) != 1000 || p.Head != 1001 {
-		t.Errorf("%d entries of %d", len(p.Entries), p.Head)
+		t.Errorf("got %d of %d entries, want 1000 of 1001", len(p.Entries), p.Head)
 	}
 }
 
-// A page ends before its entries pass 8 MiB, but is never empty while there is
-// an entry, however large.
+// A page holds at most 8 MiB of entries, but always at least one entry.
 func TestPageBytes(t *testing.T) {
 	for name, tt := range map[string]struct {
 		sizes []int
 		want  int // entries in the first page
 	}{
-		"nine of 1 MiB":           {[]int{1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20}, 8},
-		"two of 5 MiB":            {[]int{5 << 20, 5 << 20}, 1},
-		"one of 16 MiB, but":      {[]int{protocol.MaxEntry, 1}, 1},
-		"a small one before":      {[]int{1, protocol.MaxEntry}, 1},
-		"just 8 MiB":              {[]int{8<<20 - 1, 1, 1}, 2},
-		"one byte over":           {[]int{8<<20 + 1, 1}, 1},
-		"empty ones do not count": {[]int{8 << 20, 0, 0}, 3},
+		"nine of 1 MiB":        {[]int{1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20}, 8},
+		"two of 5 MiB":         {[]int{5 << 20, 5 << 20}, 1},
+		"largest entry first":  {[]int{protocol.MaxEntry, 1}, 1},
+		"largest entry second": {[]int{1, protocol.MaxEntry}, 1},
+		"exactly 8 MiB":        {[]int{8<<20 - 1, 1, 1}, 2},
+		"one byte over":        {[]int{8<<20 + 1, 1}, 1},
+		"empty entries":        {[]int{8 << 20, 0, 0}, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := start(t)
@@ -149,7 +145,7 @@ func TestPageBytes(t *testing.T) {
 				}
 				for _, e := range p.Entries {
 					if len(e.Data) != tt.sizes[seen] {
-						t.Errorf("entry %d has %d bytes", seen+1, len(e.Data))
+						t.Errorf("entry %d has the wrong size %d", seen+1, len(e.Data))
 					}
 					seen++
 				}
@@ -159,7 +155,6 @@ func TestPageBytes(t *testing.T) {
 	}
 }
 
-// HEAD answers as GET does, without the page.
 func TestHead(t *testing.T) {
 	r := start(t)
 	r.writeEntries(t, "notes", "a", "b")
@@ -167,6 +162,6 @@ func TestHead(t *testing.T) {
 	head := r.do(t, http.MethodHead, path("notes"), nil, nil)
 	if head.status != http.StatusOK || head.header.Get("Content-Length") != get.header.Get("Content-Length") ||
 		head.header.Get("Content-Type") != "application/cbor" {
-		t.Errorf("status %d, headers %v", head.status, head.header)
+		t.Errorf("got status %d, headers %v, want the same as for GET", head.status, head.header)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"hearth/relay/streamhttp"
 )
 
-// refused is a request that is refused, and how.
-type refused struct {
+// refusalCase is a request and the refusal expected for it.
+type refusalCase struct {
 	name   string
 	method string
 	target string
@@ -22,23 +22,22 @@ type refused struct {
 	action streamhttp.Action
 }
 
-// check sends the request and checks that it is refused with the right status,
-// code and fields, and recorded as what the client was told.
-func (tt refused) check(t *testing.T, r *relay) {
+// check sends the request and checks both the response and the recorded refusal.
+func (tt refusalCase) check(t *testing.T, r *relay) {
 	t.Helper()
 	a := r.do(t, tt.method, tt.target, tt.header, bytes.NewReader(tt.body))
 	if a.status < 400 {
-		t.Fatalf("status %d", a.status)
+		t.Fatalf("got status %d, want a refusal", a.status)
 	}
 	got := a.problem(t)
 	recorded := r.records.takeRefusals()
 	if len(recorded) != 1 {
-		t.Fatalf("%d records", len(recorded))
+		t.Fatalf("got %d recorded refusals, want 1", len(recorded))
 	}
 	rec := recorded[0]
 	if rec.Status != a.status || string(rec.Problem.Code) != got.Code || rec.Problem.Message != got.Message ||
 		rec.Action != tt.action || rec.Err == nil || !rec.Visitor.Remote.IsValid() {
-		t.Errorf("recorded as %+v", rec)
+		t.Errorf("recorded refusal %+v does not match the response", rec)
 	}
 	got.Message = ""
 	if diff := cmp.Diff(tt.want, got); diff != "" {
@@ -52,8 +51,6 @@ func (tt refused) check(t *testing.T, r *relay) {
 	}
 }
 
-// Paths that are not served, methods, names, queries and cursors: every refusal
-// of the table that looking can bring about.
 func TestRefusedReads(t *testing.T) {
 	r := start(t)
 	w := r.write(t, "notes", batch{Epoch: 3, Entries: [][]byte{[]byte("a"), []byte("b")}})
@@ -61,14 +58,14 @@ func TestRefusedReads(t *testing.T) {
 	id, link := w.Stream, p.Entries[1].Hash
 	other := bytes.Repeat([]byte{7}, 16)
 	good := encode(t, batch{Epoch: 3, Entries: [][]byte{[]byte("c")}})
-	for _, tt := range []refused{
+	for _, tt := range []refusalCase{
 		// Paths and methods.
 		{"unknown path", "GET", "/v2/wait", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
 		{"root", "GET", "/", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
 		{"upper case", "GET", "/V1/wait", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
-		{"slash behind", "GET", "/v1/wait/?watch=notes", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
-		{"slash behind entries", "GET", path("notes") + "/", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
-		{"stream alone", "GET", "/v1/streams/notes", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
+		{"trailing slash", "GET", "/v1/wait/?watch=notes", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
+		{"trailing slash after entries", "GET", path("notes") + "/", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
+		{"stream without suffix", "GET", "/v1/streams/notes", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
 		{"no metrics", "GET", "/metrics", nil, nil, problem{Code: "not_found"}, streamhttp.Other},
 		{"delete", "DELETE", path("notes"), nil, nil, problem{Code: "method_not_allowed"}, streamhttp.Other},
 		{"put", "PUT", path("notes"), cborHeader, good, problem{Code: "method_not_allowed"}, streamhttp.Other},
@@ -84,14 +81,14 @@ func TestRefusedReads(t *testing.T) {
 		{"empty name", "GET", path(""), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"long name", "GET", path(strings.Repeat("a", 65)), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"dot first", "GET", path(".notes"), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
-		{"the relay's own", "GET", path("_relay"), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
+		{"reserved name", "GET", path("_relay"), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"slash in name", "GET", path("a%2Fb"), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
-		{"blank in name", "POST", path("a%20b"), cborHeader, good, problem{Code: "bad_request"}, streamhttp.Write},
+		{"space in name", "POST", path("a%20b"), cborHeader, good, problem{Code: "bad_request"}, streamhttp.Write},
 		{"escaped twice", "GET", path("note%2573"), nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"not UTF-8", "GET", path("%FF"), nil, nil, problem{Code: "bad_request"}, streamhttp.Other},
 		{"not UTF-8 elsewhere", "GET", "/%C3", nil, nil, problem{Code: "bad_request"}, streamhttp.Other},
 
-		// Queries of a read.
+		// Query parameters.
 		{"unknown parameter", "GET", path("notes") + "?x=1", nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"parameter of wait", "GET", path("notes") + "?watch=a", nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 		{"empty parameter name", "GET", path("notes") + "?=1", nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
@@ -114,8 +111,8 @@ func TestRefusedReads(t *testing.T) {
 		{"after 2^64", "GET", path("notes") + "?after=1844674407370955161" + "6" + p.after()[1:], nil, nil, problem{Code: "bad_request"}, streamhttp.Read},
 
 		// Cursors.
-		{"no stream", "GET", path("none"), nil, nil, problem{Code: "stream_not_found"}, streamhttp.Read},
-		{"cursor of no stream", "GET", path("none") + "?after=" + p.after(), nil, nil, problem{Code: "stream_not_found"}, streamhttp.Read},
+		{"unknown stream", "GET", path("none"), nil, nil, problem{Code: "stream_not_found"}, streamhttp.Read},
+		{"cursor for unknown stream", "GET", path("none") + "?after=" + p.after(), nil, nil, problem{Code: "stream_not_found"}, streamhttp.Read},
 		{"another stream", "GET", path("notes") + "?after=" + cursor(2, other, link), nil, nil, problem{Code: "stream_replaced"}, streamhttp.Read},
 		{"another stream ahead", "GET", path("notes") + "?after=" + cursor(9, other, link), nil, nil, problem{Code: "stream_replaced"}, streamhttp.Read},
 		{"ahead", "GET", path("notes") + "?after=" + cursor(3, id, link), nil, nil, problem{Code: "cursor_ahead", Head: new(uint64(2))}, streamhttp.Read},
@@ -128,13 +125,12 @@ func TestRefusedReads(t *testing.T) {
 	}
 }
 
-// A refusal of a read is recorded with where the reader stood.
-func TestRefusalTellsPosition(t *testing.T) {
+func TestRefusalRecordsPosition(t *testing.T) {
 	r := start(t)
 	w := r.writeEntries(t, "notes", "a")
 	r.do(t, http.MethodGet, path("notes")+"?after="+cursor(120, w.Stream, data(32)), nil, nil)
 	recorded := r.records.takeRefusals()
 	if len(recorded) != 1 || recorded[0].Position != 120 || recorded[0].Stream != "notes" || *recorded[0].Problem.Head != 1 {
-		t.Errorf("recorded %+v", recorded)
+		t.Errorf("got refusals %+v, want one for notes at position 120 with head 1", recorded)
 	}
 }

@@ -7,34 +7,34 @@ import (
 	"time"
 )
 
-// resume has a server go on with a connection that was hijacked from it, given the
-// first bytes of the next request.
+// resume returns a hijacked connection to the server. early holds the first bytes of the
+// next request.
 func resume(server *http.Server, conn net.Conn, early []byte) {
-	_ = conn.SetDeadline(time.Time{}) // from here on the server sets its own
-	l := &only{conn: &begunConn{Conn: conn, early: early}}
-	_ = server.Serve(l) // ends with what the second Accept says
-	if !l.taken {
+	_ = conn.SetDeadline(time.Time{}) // the server sets its own deadlines
+	l := &singleConnListener{conn: &begunConn{Conn: conn, early: early}}
+	_ = server.Serve(l) // returns at the second Accept
+	if !l.accepted {
 		_ = conn.Close() // the server is shut down
 	}
 }
 
-// only is a listener that accepts one connection.
-type only struct {
-	conn  net.Conn
-	taken bool
+// singleConnListener accepts one connection.
+type singleConnListener struct {
+	conn     net.Conn
+	accepted bool
 }
 
-func (l *only) Accept() (net.Conn, error) {
-	if l.taken {
+func (l *singleConnListener) Accept() (net.Conn, error) {
+	if l.accepted {
 		return nil, io.EOF
 	}
-	l.taken = true
+	l.accepted = true
 	return l.conn, nil
 }
 
-func (*only) Close() error { return nil }
+func (*singleConnListener) Close() error { return nil }
 
-func (l *only) Addr() net.Addr { return l.conn.LocalAddr() }
+func (l *singleConnListener) Addr() net.Addr { return l.conn.LocalAddr() }
 
 // begunConn is a connection of which something was read already.
 type begunConn struct {

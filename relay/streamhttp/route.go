@@ -13,8 +13,8 @@ import (
 // route is a path that is served, and how.
 type route struct {
 	path []string // its segments; anyName stands for a stream's name
-	get  func(*exchange) error
-	post func(*exchange) error // nil if nothing can be sent there
+	get  func(*request) error
+	post func(*request) error // nil if nothing can be sent there
 
 	// What a client does there, for the records.
 	getting, posting Action
@@ -25,11 +25,11 @@ const anyName = "{name}"
 
 // routes are all paths that are served ("Endpoints").
 var routes = []route{
-	{path: []string{"v1", "streams", anyName, "entries"}, get: (*exchange).read, getting: Read, post: (*exchange).write, posting: Write},
-	{path: []string{"v1", "wait"}, get: (*exchange).wait, getting: Wait},
-	{path: []string{"v1", "limits"}, get: (*exchange).limits, getting: Other},
-	{path: []string{"health"}, get: (*exchange).health, getting: Other},
-	{path: []string{"metrics"}, get: (*exchange).metrics, getting: Other},
+	{path: []string{"v1", "streams", anyName, "entries"}, get: (*request).read, getting: Read, post: (*request).write, posting: Write},
+	{path: []string{"v1", "wait"}, get: (*request).wait, getting: Wait},
+	{path: []string{"v1", "limits"}, get: (*request).limits, getting: Other},
+	{path: []string{"health"}, get: (*request).health, getting: Other},
+	{path: []string{"metrics"}, get: (*request).metrics, getting: Other},
 }
 
 // locate finds the route of an escaped path, with the stream's name if there is
@@ -71,7 +71,7 @@ func (r *route) match(segments []string) (name string, ok bool) {
 }
 
 // handle returns what serves a method, or nil.
-func (r *route) handle(method string) func(*exchange) error {
+func (r *route) handle(method string) func(*request) error {
 	switch method {
 	case http.MethodGet, http.MethodHead:
 		return r.get

@@ -33,7 +33,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// The messages, as another implementation would declare them.
+// The wire messages, declared independently of package protocol.
 type (
 	batch struct {
 		Epoch   uint64   `cbor:"0,keyasint"`
@@ -92,7 +92,7 @@ type (
 	}
 )
 
-// strict takes only what the contract allows in an answer.
+// strict accepts only the CBOR that the contract allows in responses.
 var strict = func() cbor.DecMode {
 	mode, err := cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
@@ -125,8 +125,8 @@ func encode(t testing.TB, message any) []byte {
 	return b
 }
 
-// records keeps what an observer hears.
-type records struct {
+// recorder is an Observer that stores its calls.
+type recorder struct {
 	mu       sync.Mutex
 	refusals []streamhttp.Refusal
 	wrote    []store.Written
@@ -135,34 +135,34 @@ type records struct {
 	waiting  atomic.Int64
 }
 
-func (r *records) Wrote(_ context.Context, _ access.Visitor, _ store.Ref, w store.Written, _ int, _ time.Duration) {
+func (r *recorder) Wrote(_ context.Context, _ access.Visitor, _ store.Ref, w store.Written, _ int, _ time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.wrote = append(r.wrote, w)
 }
 
-func (r *records) Read(context.Context, access.Visitor, store.Ref, store.Page, int, time.Duration, error) {
+func (r *recorder) Read(context.Context, access.Visitor, store.Ref, store.Page, int, time.Duration, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.pages++
 }
 
-func (r *records) Waiting(delta int) { r.waiting.Add(int64(delta)) }
+func (r *recorder) Waiting(delta int) { r.waiting.Add(int64(delta)) }
 
-func (r *records) Waited(_ context.Context, _ access.Visitor, _, differ int, _ time.Duration) {
+func (r *recorder) Waited(_ context.Context, _ access.Visitor, _, changed int, _ time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.waited = append(r.waited, differ)
+	r.waited = append(r.waited, changed)
 }
 
-func (r *records) Refused(_ context.Context, refusal streamhttp.Refusal) {
+func (r *recorder) Refused(_ context.Context, refusal streamhttp.Refusal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.refusals = append(r.refusals, refusal)
 }
 
 // takeRefusals returns the refusals since the last call.
-func (r *records) takeRefusals() []streamhttp.Refusal {
+func (r *recorder) takeRefusals() []streamhttp.Refusal {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	taken := r.refusals
@@ -170,16 +170,15 @@ func (r *records) takeRefusals() []streamhttp.Refusal {
 	return taken
 }
 
-// relay is all that a request passes, on a real store, behind a real socket
-// unless a test serves it otherwise.
+// relay is the full request path, from the guard to a real store.
 type relay struct {
 	store   *sqlite.Store
 	hub     notify.Hub
-	records records
-	open    atomic.Bool // the door
+	records recorder
+	open    atomic.Bool // admit remote clients without a key
 	closing atomic.Bool
-	broken  atomic.Bool // whether asking for the relay's health or for heads panics
-	failing atomic.Bool // whether asking whether it stops panics
+	broken  atomic.Bool // Closing and Store.Heads panic
+	failing atomic.Bool // Closing panics
 	budget  *guard.Budget
 	sending *guard.Lanes
 	streams *streamhttp.Handler
@@ -189,20 +188,19 @@ type relay struct {
 	client *http.Client
 }
 
-// fragile is a store in which a mistake can come up.
-type fragile struct {
+// panickingStore panics in Heads while broken is set.
+type panickingStore struct {
 	*sqlite.Store
 	broken *atomic.Bool
 }
 
-func (f fragile) Heads(ctx context.Context, space string, names []string) ([]store.State, error) {
+func (f panickingStore) Heads(ctx context.Context, space string, names []string) ([]store.State, error) {
 	if f.broken.Load() {
 		panic("boom")
 	}
 	return f.Store.Heads(ctx, space, names)
 }
 
-// ownerToken is the owner's token of every relay in these tests.
 var ownerToken = access.NewOwnerToken()
 
 // newRelay returns a relay that is not served yet.
@@ -215,7 +213,7 @@ func newRelay(t testing.TB, metrics http.Handler) *relay {
 		t.Fatal(err)
 	}
 	r.streams = streamhttp.New(streamhttp.Options{
-		Store:    fragile{r.store, &r.broken},
+		Store:    panickingStore{r.store, &r.broken},
 		Hub:      &r.hub,
 		Observer: &r.records,
 		Bodies:   r.budget,
@@ -231,15 +229,14 @@ func newRelay(t testing.TB, metrics http.Handler) *relay {
 	})
 	g, err := guard.New(guard.Rules{
 		Origins: []string{"https://notes.example"},
-		// The tests' own machine is a proxy, so that visitors from elsewhere can
-		// be had.
+		// Trust loopback as a proxy, so that tests can simulate remote clients.
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	door := &access.Door{Open: r.open.Load, OwnerToken: ownerToken}
-	r.handler = g.Handler(door.Handler(r.streams, r.streams.Refuse), r.streams.Refuse)
+	auth := &access.Door{Open: r.open.Load, OwnerToken: ownerToken}
+	r.handler = g.Handler(auth.Handler(r.streams, r.streams.Refuse), r.streams.Refuse)
 	return r
 }
 
@@ -258,7 +255,7 @@ func startWith(t testing.TB, metrics http.Handler) *relay {
 	r.addr = server.Listener.Addr().String()
 	r.client = server.Client()
 	t.Cleanup(func() {
-		r.hub.Close() // lets go of those that wait
+		r.hub.Close() // ends pending long polls
 		server.Close()
 		r.streams.Close(context.Background())
 		if err := r.store.Close(); err != nil {
@@ -268,15 +265,14 @@ func startWith(t testing.TB, metrics http.Handler) *relay {
 	return r
 }
 
-// answer is a whole answer.
-type answer struct {
+type response struct {
 	status int
 	header http.Header
 	body   []byte
 }
 
-// do sends a request and checks what holds for every answer.
-func (r *relay) do(t testing.TB, method, target string, header http.Header, body io.Reader) answer {
+// do sends a request and checks the invariants of the response.
+func (r *relay) do(t testing.TB, method, target string, header http.Header, body io.Reader) response {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+r.addr+target, body)
 	if err != nil {
@@ -292,23 +288,23 @@ func (r *relay) do(t testing.TB, method, target string, header http.Header, body
 	if err != nil {
 		t.Fatal(err)
 	}
-	return take(t, method, resp)
+	return readResponse(t, method, resp)
 }
 
-func take(t testing.TB, method string, resp *http.Response) answer {
+func readResponse(t testing.TB, method string, resp *http.Response) response {
 	t.Helper()
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := answer{resp.StatusCode, resp.Header, body}
+	a := response{resp.StatusCode, resp.Header, body}
 	a.check(t, method)
 	return a
 }
 
-// check checks what the contract and the house promise of every answer.
-func (a answer) check(t testing.TB, method string) {
+// check checks the headers and framing required of every response.
+func (a response) check(t testing.TB, method string) {
 	t.Helper()
 	for name, want := range map[string]string{
 		"Cache-Control":                "no-store",
@@ -328,8 +324,8 @@ func (a answer) check(t testing.TB, method string) {
 	}
 }
 
-// problem decodes a refusal and checks that code and status belong together.
-func (a answer) problem(t testing.TB) problem {
+// problem decodes a refusal and checks that its code matches the status.
+func (a response) problem(t testing.TB) problem {
 	t.Helper()
 	if got := a.header.Get("Content-Type"); got != "application/cbor" {
 		t.Fatalf("status %d with Content-Type %q: %.80q", a.status, got, a.body)
@@ -345,13 +341,13 @@ var cborHeader = http.Header{"Content-Type": {"application/cbor"}}
 
 func path(stream string) string { return "/v1/streams/" + stream + "/entries" }
 
-// post sends a batch, whatever comes of it.
-func (r *relay) post(t testing.TB, stream string, b batch) answer {
+// post sends a batch and returns the response, even a refusal.
+func (r *relay) post(t testing.TB, stream string, b batch) response {
 	t.Helper()
 	return r.do(t, http.MethodPost, path(stream), cborHeader, bytes.NewReader(encode(t, b)))
 }
 
-// write writes a batch that has to be taken.
+// write appends a batch or fails the test.
 func (r *relay) write(t testing.TB, stream string, b batch) written {
 	t.Helper()
 	a := r.post(t, stream, b)
@@ -371,7 +367,7 @@ func (r *relay) writeEntries(t testing.TB, stream string, data ...string) writte
 	return r.write(t, stream, batch{Epoch: 1, Entries: entries})
 }
 
-// read reads a page that has to be there.
+// read returns a page or fails the test.
 func (r *relay) read(t testing.TB, stream, query string) page {
 	t.Helper()
 	a := r.do(t, http.MethodGet, path(stream)+query, nil, nil)
@@ -381,21 +377,20 @@ func (r *relay) read(t testing.TB, stream, query string) page {
 	return decode[page](t, a.body)
 }
 
-// wait waits and returns what is told.
+// wait performs a long poll and returns the changed heads.
 func (r *relay) wait(t testing.TB, query string) []head {
 	t.Helper()
 	a := r.do(t, http.MethodGet, "/v1/wait?"+query, nil, nil)
 	if a.status != http.StatusOK {
 		t.Fatalf("waiting: %+v", a.problem(t))
 	}
-	told := decode[heads](t, a.body).Heads
-	if told == nil {
+	got := decode[heads](t, a.body).Heads
+	if got == nil {
 		t.Fatalf("heads without a list: %x", a.body)
 	}
-	return told
+	return got
 }
 
-// cursor spells a cursor.
 func cursor(seq uint64, stream, hash []byte) string {
 	return fmt.Sprintf("%d.%x.%x", seq, stream, hash)
 }
@@ -406,7 +401,7 @@ func (p page) after() string {
 	return cursor(last.Seq, p.Stream, last.Hash)
 }
 
-// conn is a connection on which a test says just what it likes.
+// conn is a raw client connection.
 type conn struct {
 	net.Conn
 	in *bufio.Reader
@@ -426,29 +421,29 @@ func (r *relay) dial(t testing.TB) *conn {
 	return &conn{c, bufio.NewReader(c)}
 }
 
-func (c *conn) say(t testing.TB, text string) {
+func (c *conn) send(t testing.TB, text string) {
 	t.Helper()
 	if _, err := io.WriteString(c, text); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// hear reads an answer to a request with the given method.
-func (c *conn) hear(t testing.TB, method string) answer {
+// receive reads the response to a request with the given method.
+func (c *conn) receive(t testing.TB, method string) response {
 	t.Helper()
 	resp, err := http.ReadResponse(c.in, &http.Request{Method: method})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return take(t, method, resp)
+	return readResponse(t, method, resp)
 }
 
-// eventually waits for something that another goroutine is about to do.
+// eventually polls done for up to a minute.
 func eventually(t testing.TB, what string, done func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("never happens: %s", what)
+			t.Fatalf("timed out waiting for %s", what)
 		}
 	}
 }

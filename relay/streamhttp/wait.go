@@ -10,39 +10,37 @@ import (
 	"hearth/relay/store"
 )
 
-// waiter is what a wait is for, and how far it has come. There may be ten thousand
-// of them, so it holds no more than it needs. The names of the streams are pieces
-// of the query.
+// waiter is the state of a long poll. It is small because there may be 10,000 of them;
+// stream names share memory with the query string.
 type waiter struct {
-	timeout time.Duration // 0 only looks
+	timeout time.Duration // 0 responds immediately
 	watches []protocol.Watch
-	refs    []store.Ref   // the streams, in the same order
-	states  []store.State // where they stand
+	refs    []store.Ref   // parallel to watches
+	states  []store.State // parallel to watches
 }
 
-// wait answers as soon as a watched stream differs from what the client knows
-// ("Waiting").
-func (x *exchange) wait() error {
-	w, err := parseWait(x.visitor.Space, x.r.URL.RawQuery)
+// wait responds as soon as a watched stream differs from the client's cursor ("Waiting").
+func (x *request) wait() error {
+	w, err := parseWait(x.client.Space, x.r.URL.RawQuery)
 	if err != nil {
 		return err
 	}
-	if server, ok := x.mayPark(); ok {
-		return x.park(w, server)
+	if server, ok := x.canHijack(); ok {
+		return x.hijackWait(w, server)
 	}
 	start := time.Now()
-	heads, err := x.handler.hold(x.r.Context(), w)
+	heads, err := x.handler.blockingWait(x.r.Context(), w)
 	if err != nil {
 		return err
 	}
-	x.tell(w, heads, start)
+	x.sendHeads(w, heads, start)
 	return nil
 }
 
-// tell answers a wait that began at a time.
-func (x *exchange) tell(w *waiter, heads []protocol.Head, start time.Time) {
-	x.handler.options.Observer.Waited(x.r.Context(), x.visitor, len(w.watches), len(heads), time.Since(start))
-	// A client that is gone asks again.
+// sendHeads records and responds to a long poll.
+func (x *request) sendHeads(w *waiter, heads []protocol.Head, start time.Time) {
+	x.handler.options.Observer.Waited(x.r.Context(), x.client, len(w.watches), len(heads), time.Since(start))
+	// A client that misses the response polls again.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Heads{Heads: heads}))
 }
 
@@ -57,7 +55,7 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 	}
 	watches := q.values["watch"]
 	if len(watches) == 0 || len(watches) > protocol.MaxWatches {
-		return nil, errorf(protocol.BadRequest, "a wait watches 1 to %d streams, not %d", protocol.MaxWatches, len(watches))
+		return nil, errorf(protocol.BadRequest, "a wait must watch 1 to %d streams, got %d", protocol.MaxWatches, len(watches))
 	}
 	w := &waiter{
 		timeout: time.Duration(seconds) * time.Second,
@@ -67,34 +65,34 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 	for i, text := range watches {
 		watch, err := protocol.ParseWatch(text)
 		if err != nil {
-			return nil, errorf(protocol.BadRequest, "the watch %.80q: %v", text, err)
+			return nil, errorf(protocol.BadRequest, "invalid watch %.80q: %v", text, err)
 		}
 		ref := store.Ref{Space: space, Name: string(watch.Stream)}
 		if slices.Contains(w.refs[:i], ref) {
-			return nil, errorf(protocol.BadRequest, "the stream %q is watched twice", watch.Stream)
+			return nil, errorf(protocol.BadRequest, "stream %q is watched twice", watch.Stream)
 		}
 		w.watches[i], w.refs[i] = watch, ref
 	}
 	return w, nil
 }
 
-// hold waits, where a wait cannot be parked, until there is something to tell, the
-// time is up or the relay is stopping. The error is the store's, or the context's
-// if the client is gone.
-func (h *Handler) hold(ctx context.Context, w *waiter) ([]protocol.Head, error) {
+// blockingWait serves a long poll that cannot be hijacked. It returns when a stream
+// changes, the timeout expires or the hub closes. The error comes from the store or from
+// ctx.
+func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head, error) {
 	h.options.Observer.Waiting(1)
 	defer h.options.Observer.Waiting(-1)
 
-	// To subscribe first and to look then misses nothing in between.
-	news := h.options.Hub.Subscribe(w.refs...)
-	defer news.Stop()
-	if err := w.look(ctx, h.options.Store); err != nil {
-		if _, closed := news.Take(); closed {
+	// Subscribe before loading, so that no change is missed.
+	sub := h.options.Hub.Subscribe(w.refs...)
+	defer sub.Stop()
+	if err := w.load(ctx, h.options.Store); err != nil {
+		if _, closed := sub.Take(); closed {
 			return []protocol.Head{}, nil
 		}
 		return nil, err
 	}
-	heads := w.differing()
+	heads := w.changed()
 	if len(heads) > 0 || w.timeout == 0 {
 		return heads, nil
 	}
@@ -102,10 +100,10 @@ func (h *Handler) hold(ctx context.Context, w *waiter) ([]protocol.Head, error) 
 	defer timer.Stop()
 	for {
 		select {
-		case <-news.Woken():
-			moved, closed := news.Take()
-			w.merge(moved)
-			if heads := w.differing(); len(heads) > 0 || closed {
+		case <-sub.Woken():
+			updates, closed := sub.Take()
+			w.apply(updates)
+			if heads := w.changed(); len(heads) > 0 || closed {
 				return heads, nil
 			}
 		case <-timer.C:
@@ -116,31 +114,29 @@ func (h *Handler) hold(ctx context.Context, w *waiter) ([]protocol.Head, error) 
 	}
 }
 
-// look asks the store where the streams stand.
-func (w *waiter) look(ctx context.Context, from Store) error {
+// load reads the heads of the watched streams.
+func (w *waiter) load(ctx context.Context, s Store) error {
 	names := make([]string, len(w.refs))
 	for i, ref := range w.refs {
 		names[i] = ref.Name
 	}
 	var err error
-	w.states, err = from.Heads(ctx, w.refs[0].Space, names)
+	w.states, err = s.Heads(ctx, w.refs[0].Space, names)
 	return err
 }
 
-// merge takes in where streams have moved to. The store may have told of a later
-// move already than the one that is heard of now.
-func (w *waiter) merge(moved map[store.Ref]store.State) {
+// apply merges new heads. A notification may be older than the state that load read.
+func (w *waiter) apply(updates map[store.Ref]store.State) {
 	for i, ref := range w.refs {
-		now, ok := moved[ref]
-		if ok && (now.Stream != w.states[i].Stream || now.Head > w.states[i].Head) {
-			w.states[i] = now
+		state, ok := updates[ref]
+		if ok && (state.Stream != w.states[i].Stream || state.Head > w.states[i].Head) {
+			w.states[i] = state
 		}
 	}
 }
 
-// differing lists the streams that differ from what the client knows, in the
-// order in which it named them.
-func (w *waiter) differing() []protocol.Head {
+// changed returns the streams that differ from the client's cursors, in request order.
+func (w *waiter) changed() []protocol.Head {
 	heads := []protocol.Head{}
 	for i, watch := range w.watches {
 		state := w.states[i]

@@ -13,10 +13,9 @@ import (
 	"hearth/relay/protocol"
 )
 
-// A wait only looks with timeout 0, and tells every watched stream that differs,
-// in the order in which they were named: other entries, another identity, fewer
-// entries, a stream that is gone, or without a cursor any entries at all.
-func TestWaitLooks(t *testing.T) {
+// With timeout 0, a poll immediately returns the streams that differ from their cursors,
+// in request order.
+func TestWaitZeroTimeout(t *testing.T) {
 	r := start(t)
 	a := r.writeEntries(t, "a", "1", "2")
 	b := r.writeEntries(t, "b", "1")
@@ -28,7 +27,7 @@ func TestWaitLooks(t *testing.T) {
 		query string
 		want  []head
 	}{
-		{"nothing known", "watch=a", []head{{"a", a.Stream, 2}}},
+		{"no cursor", "watch=a", []head{{"a", a.Stream, 2}}},
 		{"up to date", "watch=a:" + cursor(2, a.Stream, link), []head{}},
 		{"a wrong link at the head", "watch=a:" + cursor(2, a.Stream, genesis[:]), []head{}},
 		{"behind", "watch=a:" + cursor(1, a.Stream, link), []head{{"a", a.Stream, 2}}},
@@ -37,7 +36,7 @@ func TestWaitLooks(t *testing.T) {
 		{"another identity", "watch=a:" + cursor(2, other, link), []head{{"a", a.Stream, 2}}},
 		{"gone", "watch=none:" + cursor(2, other, link), []head{{"none", nil, 0}}},
 		{"gone at 0", "watch=none:" + cursor(0, other, link), []head{{"none", nil, 0}}},
-		{"never there", "watch=none", []head{}},
+		{"unknown stream", "watch=none", []head{}},
 		{
 			"several", "watch=b&watch=none&watch=a:" + cursor(2, a.Stream, link) + "&watch=c:" + cursor(1, other, link),
 			[]head{{"b", b.Stream, 1}, {"c", nil, 0}},
@@ -51,84 +50,81 @@ func TestWaitLooks(t *testing.T) {
 		})
 	}
 	if r.hub.Topics() != 0 || r.records.waiting.Load() != 0 {
-		t.Error("something is left of the waits")
+		t.Error("polls or subscriptions leaked")
 	}
 }
 
-// A wait is answered at once if there is a difference already, and empty when
-// its time is up.
+// A poll returns immediately if a stream differs, and returns no heads on timeout or
+// shutdown.
 func TestWaitEnds(t *testing.T) {
 	r := start(t)
 	w := r.writeEntries(t, "a", "1")
 	if got := r.wait(t, "watch=a"); len(got) != 1 || got[0].Head != w.Last {
-		t.Errorf("told %+v", got)
+		t.Errorf("got %+v, want the head of a", got)
 	}
 	start := time.Now()
 	if got := r.wait(t, "watch=none&timeout=%2B01"); len(got) != 0 {
-		t.Errorf("told %+v", got)
+		t.Errorf("got %+v, want no heads", got)
 	}
 	if waited := time.Since(start); waited < time.Second {
-		t.Errorf("ended after %v", waited)
+		t.Errorf("returned after %v, want at least 1s", waited)
 	}
 	r.hub.Close()
 	if got := r.wait(t, "watch=none&timeout=60"); len(got) != 0 {
-		t.Errorf("told %+v", got)
+		t.Errorf("got %+v, want no heads", got)
 	}
 	if got := r.wait(t, "watch=a&timeout=60"); len(got) != 1 {
-		t.Errorf("a relay that stops does not tell what differs: %+v", got)
+		t.Errorf("during shutdown: got %+v, want the head of a", got)
 	}
 }
 
-// held asks for a wait on a connection of its own.
-func (r *relay) held(t *testing.T, query string) *conn {
+// startWait starts a long poll on a new connection.
+func (r *relay) startWait(t *testing.T, query string) *conn {
 	t.Helper()
 	c := r.dial(t)
-	c.say(t, "GET /v1/wait?timeout=60&"+query+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
+	c.send(t, "GET /v1/wait?timeout=60&"+query+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	return c
 }
 
-// An append wakes those who watch that stream and nobody else, however many
-// wait; each is told all that differs by then. Those whose stream did not move
-// are answered empty when the relay stops.
+// An append wakes only the polls on its stream. The others return no heads at shutdown.
 func TestManyWaiters(t *testing.T) {
 	r := start(t)
 	const each = 1000
-	var moved, still []*conn
+	var moved, idle []*conn
 	for i := range each {
-		moved = append(moved, r.held(t, "watch=a&watch=s"+strconv.Itoa(i)))
-		still = append(still, r.held(t, "watch=b"))
+		moved = append(moved, r.startWait(t, "watch=a&watch=s"+strconv.Itoa(i)))
+		idle = append(idle, r.startWait(t, "watch=b"))
 	}
-	eventually(t, "all wait", func() bool { return r.records.waiting.Load() == 2*each && r.hub.Topics() == each+2 })
+	eventually(t, "all polls to subscribe", func() bool { return r.records.waiting.Load() == 2*each && r.hub.Topics() == each+2 })
 	w := r.writeEntries(t, "a", "1")
 	want := []head{{"a", w.Stream, 1}}
 	for _, c := range moved {
-		if diff := cmp.Diff(want, decode[heads](t, c.hear(t, http.MethodGet).body).Heads); diff != "" {
+		if diff := cmp.Diff(want, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
 			t.Fatal(diff)
 		}
 	}
-	eventually(t, "the woken are gone", func() bool { return r.records.waiting.Load() == each && r.hub.Topics() == 1 })
+	eventually(t, "the woken polls to finish", func() bool { return r.records.waiting.Load() == each && r.hub.Topics() == 1 })
 	r.hub.Close()
-	for _, c := range still {
-		if got := decode[heads](t, c.hear(t, http.MethodGet).body).Heads; len(got) != 0 {
-			t.Fatalf("told %+v", got)
+	for _, c := range idle {
+		if got := decode[heads](t, c.receive(t, http.MethodGet).body).Heads; len(got) != 0 {
+			t.Fatalf("got %+v, want no heads", got)
 		}
 	}
-	eventually(t, "nothing is left", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
+	eventually(t, "all polls to finish", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
 }
 
-// Who watches a name that is not there is told when it comes to be, and who
-// holds a cursor of another stream of that name was told at once.
+// A poll on an unknown stream returns when the stream is created.
 func TestWaitForFirstBatch(t *testing.T) {
 	r := start(t)
-	c := r.held(t, "watch=new")
-	eventually(t, "it waits", func() bool { return r.hub.Topics() == 1 })
+	c := r.startWait(t, "watch=new")
+	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 	w := r.writeEntries(t, "new", "1", "2")
-	if diff := cmp.Diff([]head{{"new", w.Stream, 2}}, decode[heads](t, c.hear(t, http.MethodGet).body).Heads); diff != "" {
+	if diff := cmp.Diff([]head{{"new", w.Stream, 2}}, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// A client that goes away leaves nothing behind, not even the name it watched.
+// A disconnect removes the poll and its subscription.
 func TestWaitCancelled(t *testing.T) {
 	r := start(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -145,28 +141,28 @@ func TestWaitCancelled(t *testing.T) {
 		}
 		done <- err
 	}()
-	eventually(t, "it waits", func() bool { return r.hub.Topics() == 1 })
+	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 	cancel()
 	if err := <-done; err == nil {
-		t.Error("the wait was answered")
+		t.Error("got a response, want a cancellation error")
 	}
-	eventually(t, "nothing is left", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
+	eventually(t, "all polls to finish", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
 	if recorded := r.records.takeRefusals(); len(recorded) != 0 {
-		t.Errorf("recorded as refused: %+v", recorded)
+		t.Errorf("got refusals %+v, want none", recorded)
 	}
 }
 
-// The wake-up of a wait on 64 streams lists the one that moved, whichever it is.
-func TestWaitOnMany(t *testing.T) {
+// A poll on the maximum number of streams returns only the changed stream.
+func TestWaitOnManyStreams(t *testing.T) {
 	r := start(t)
 	query := ""
 	for i := range protocol.MaxWatches {
 		query += "&watch=s" + strconv.Itoa(i)
 	}
-	c := r.held(t, query[1:])
-	eventually(t, "it waits", func() bool { return r.hub.Topics() == protocol.MaxWatches })
+	c := r.startWait(t, query[1:])
+	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == protocol.MaxWatches })
 	w := r.writeEntries(t, "s63", "1")
-	if diff := cmp.Diff([]head{{"s63", w.Stream, 1}}, decode[heads](t, c.hear(t, http.MethodGet).body).Heads); diff != "" {
+	if diff := cmp.Diff([]head{{"s63", w.Stream, 1}}, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -12,17 +12,17 @@ import (
 )
 
 // write appends a batch ("Writing"). Its query is ignored.
-func (x *exchange) write() error {
+func (x *request) write() error {
 	ref, err := x.ref()
 	if err != nil {
 		return err
 	}
 	if !isCBOR(x.r.Header.Get("Content-Type")) {
-		return errorf(protocol.UnsupportedMediaType, "a batch is sent as %s", protocol.MediaType)
+		return errorf(protocol.UnsupportedMediaType, "Content-Type must be %s", protocol.MediaType)
 	}
 	o := x.handler.options
-	// The store needs little memory beside the body, however many entries are in
-	// it: their bytes stay where they are until it writes them.
+	// Reserving the body size is enough: entries point into the body until the store
+	// writes them.
 	body, err := guard.ReadBody(x.w, x.r, o.Bodies.Share(x.r), protocol.MaxBody)
 	if err != nil {
 		return err
@@ -34,17 +34,17 @@ func (x *exchange) write() error {
 		return err
 	}
 	if batch.Entries.Len() == 0 {
-		return errorf(protocol.BadRequest, "a batch has at least one entry")
+		return errorf(protocol.BadRequest, "a batch must have at least one entry")
 	}
 	ctx := x.r.Context()
 	written, err := o.Store.Append(ctx, store.Append{
-		Ref: ref, Batch: batch, Writer: x.visitor.Key,
+		Ref: ref, Batch: batch, Writer: x.client.Key,
 	})
 	if err != nil {
 		return err
 	}
-	o.Observer.Wrote(ctx, x.visitor, ref, written, len(body.Bytes), time.Since(start))
-	// A client that is gone by now finds its batch written all the same.
+	o.Observer.Wrote(ctx, x.client, ref, written, len(body.Bytes), time.Since(start))
+	// The batch is committed even if the client misses the response.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Written{
 		Stream:   written.Stream,
 		Epoch:    written.Epoch,

@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A batch lands whole, at consecutive positions, and is read back as it was
-// sent, empty entries included; the last entry of each batch says so.
+// Batches are stored at consecutive positions and read back unchanged, including empty
+// entries and batch ends.
 func TestWriteAndRead(t *testing.T) {
 	r := start(t)
 	first := r.write(t, "notes", batch{Epoch: 1, Entries: [][]byte{[]byte("a"), {}, data(70_000)}})
@@ -24,7 +24,7 @@ func TestWriteAndRead(t *testing.T) {
 	p := r.read(t, "notes", "")
 	for i := range p.Entries {
 		if len(p.Entries[i].Hash) != 32 {
-			t.Errorf("a link of %d bytes", len(p.Entries[i].Hash))
+			t.Errorf("got a link of %d bytes, want 32", len(p.Entries[i].Hash))
 		}
 		p.Entries[i].Hash = nil
 	}
@@ -38,8 +38,7 @@ func TestWriteAndRead(t *testing.T) {
 	}
 }
 
-// The media type counts whatever its case and parameters; of two headers the
-// first; the query of a write is ignored.
+// Case, media type parameters, a second Content-Type header and the query are ignored.
 func TestMediaTypes(t *testing.T) {
 	r := start(t)
 	body := encode(t, batch{Epoch: 1, Entries: [][]byte{{1}}})
@@ -54,13 +53,12 @@ func TestMediaTypes(t *testing.T) {
 	} {
 		a := r.do(t, http.MethodPost, path("notes")+"?limit=0&x=%zz;", http.Header{"Content-Type": types}, bytes.NewReader(body))
 		if a.status != http.StatusOK {
-			t.Errorf("%q: status %d", types, a.status)
+			t.Errorf("%q: got status %d, want 200", types, a.status)
 		}
 	}
 }
 
-// A sealed batch that comes again is not written again, and says so; any other
-// one is, as often as it comes.
+// Sealed batches are deduplicated; others are not.
 func TestRepeated(t *testing.T) {
 	r := start(t)
 	sealed := batch{Epoch: 1, Entries: [][]byte{append([]byte("S\x01"), data(60)...), append([]byte("L\x01"), data(60)...)}}
@@ -72,29 +70,27 @@ func TestRepeated(t *testing.T) {
 	}
 	for i := range uint64(2) {
 		if w := r.writeEntries(t, "notes", "plain"); w.First != 3+i || w.Repeated {
-			t.Errorf("written as %+v", w)
+			t.Errorf("got %+v, want a new entry", w)
 		}
 	}
 }
 
-// A batch may say which position it is meant for, and with position 1 which
-// identity its stream has to have.
-func TestFirst(t *testing.T) {
+// A batch may require a first position. At position 1 it may also set the stream's
+// identity.
+func TestFirstPosition(t *testing.T) {
 	r := start(t)
 	id := bytes.Repeat([]byte{9}, 16)
 	if w := r.write(t, "copy", batch{Epoch: 2, Entries: [][]byte{{1}, {2}}, Stream: id, First: 1}); !bytes.Equal(w.Stream, id) {
-		t.Errorf("the stream is %x", w.Stream)
+		t.Errorf("got identity %x, want the requested one", w.Stream)
 	}
 	if w := r.write(t, "copy", batch{Epoch: 2, Entries: [][]byte{{3}}, Stream: id, First: 3}); w.Last != 3 {
-		t.Errorf("written as %+v", w)
+		t.Errorf("got %+v, want last position 3", w)
 	}
 	if p := r.post(t, "copy", batch{Epoch: 2, Entries: [][]byte{{3}}, Stream: id, First: 5}).problem(t); p.Code != "out_of_place" || *p.Head != 3 {
-		t.Errorf("%+v", p)
+		t.Errorf("got %+v, want out_of_place with head 3", p)
 	}
 }
 
-// A body may hold very many entries of no bytes; they are all there, and other
-// writers are not kept from theirs.
 func TestManyEmptyEntries(t *testing.T) {
 	r := start(t)
 	const count = 200_000
@@ -103,7 +99,7 @@ func TestManyEmptyEntries(t *testing.T) {
 		entries[i] = []byte{}
 	}
 	if w := r.write(t, "notes", batch{Epoch: 1, Entries: entries}); w.First != 1 || w.Last != count {
-		t.Errorf("written as %+v", w)
+		t.Errorf("got %+v, want all entries from position 1", w)
 	}
 	r.writeEntries(t, "other", "a")
 	seen := 0
@@ -125,7 +121,7 @@ func TestManyEmptyEntries(t *testing.T) {
 	}
 }
 
-// Spaces keep their streams apart: the same name is another stream in each.
+// The same name refers to a different stream in each space.
 func TestSpaces(t *testing.T) {
 	r := start(t)
 	home := r.writeEntries(t, "notes", "a")
@@ -133,27 +129,26 @@ func TestSpaces(t *testing.T) {
 	a := r.do(t, http.MethodPost, path("notes"), http.Header{"Content-Type": {"application/cbor"}, "Hearth-Space": {"family"}}, bytes.NewReader(body))
 	family := decode[written](t, a.body)
 	if bytes.Equal(home.Stream, family.Stream) || family.First != 1 || family.Last != 2 {
-		t.Errorf("written as %+v beside %+v", family, home)
+		t.Errorf("got %+v, want a stream separate from %+v", family, home)
 	}
-	told := decode[heads](t, r.do(t, http.MethodGet, "/v1/wait?watch=notes", http.Header{"Hearth-Space": {"family"}}, nil).body)
-	if diff := cmp.Diff([]head{{"notes", family.Stream, 2}}, told.Heads); diff != "" {
+	got := decode[heads](t, r.do(t, http.MethodGet, "/v1/wait?watch=notes", http.Header{"Hearth-Space": {"family"}}, nil).body)
+	if diff := cmp.Diff([]head{{"notes", family.Stream, 2}}, got.Heads); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// An open relay serves the network, in its default space.
+// An open relay serves its default space to remote clients.
 func TestOpen(t *testing.T) {
 	r := start(t)
 	r.open.Store(true)
 	r.writeEntries(t, "notes", "a")
 	a := r.do(t, http.MethodGet, path("notes"), http.Header{"X-Forwarded-For": {"198.51.100.7"}}, nil)
 	if a.status != http.StatusOK || decode[page](t, a.body).Head != 1 {
-		t.Errorf("status %d", a.status)
+		t.Errorf("got status %d, want 200 with head 1", a.status)
 	}
 }
 
-// Whoever writes at the same time, each batch stays together and every reader
-// sees the same order.
+// Concurrent batches do not interleave, and all reads see the same order.
 func TestRacingWriters(t *testing.T) {
 	r := start(t)
 	const writers, batches = 8, 10
@@ -189,13 +184,13 @@ func TestRacingWriters(t *testing.T) {
 	}
 	all := r.read(t, "notes", "").Entries
 	if len(all) != 3*writers*batches {
-		t.Fatalf("%d entries", len(all))
+		t.Fatalf("got %d entries, want 3 per batch", len(all))
 	}
 	next := make([]byte, writers)
 	for i := 0; i < len(all); i += 3 {
 		d := all[i].Data
 		if !bytes.Equal(d, all[i+1].Data) || !bytes.Equal(d, all[i+2].Data) || d[1] != next[d[0]] {
-			t.Fatalf("at %d: %v", i, all[i:i+3])
+			t.Fatalf("batch at %d is interleaved or out of order: %v", i, all[i:i+3])
 		}
 		next[d[0]]++
 	}

@@ -1,6 +1,6 @@
 package reflexhttp_test
 
-// automationCalls are requests to the relay that automated starts.
+// automationCalls are requests for the fixture of startWithRuns.
 var automationCalls = []call{
 	{"GET", "/rules", "", "", nil, "", 200},
 	{"GET", "/rules/{name}", "alarm", "", nil, "", 200},
@@ -24,9 +24,9 @@ var automationCalls = []call{
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen alarm", "?seq=1", nil, "", 200},
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen none", "?seq=1", nil, "", 404},
 	{"GET", "/streams/{stream_id}/rules/{name}/explain", "kitchen alarm", "", nil, "", 422},
-	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", asJSON, `{"rule":` + countRule + `}`, 200},
-	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", asJSON, `{"rule":{"name":"r"}}`, 422},
+	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", jsonHeader, `{"rule":` + countRule + `}`, 200},
+	{"POST", "/streams/{stream_id}/rules/test", "kitchen", "", jsonHeader, `{"rule":{"name":"r"}}`, 422},
 }
 
-// countRule is a rule that fires at events of the type count.
+// countRule fires on events of type count.
 const countRule = `{"name":"r","when":{"filter":{"kind":"on","types":["count"]}},"then":{"action":"worker"}}`

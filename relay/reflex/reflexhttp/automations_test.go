@@ -17,7 +17,7 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Rules as they are kept. They are not enabled, so that their runs stay as they are.
+// Stored rules. They are disabled, so that their runs do not change.
 const (
 	oldRule   = `{"name":"alarm","streams":["kitchen"],"when":{"filter":{"kind":"on","types":["smoke"]}},"then":{"action":"notify"},"enabled":false}`
 	alarmRule = `{"name":"alarm","streams":["kitchen"],"when":{"filter":{"kind":"on","types":["smoke","fire"]}},"scope":{"fields":["room"]},` +
@@ -25,10 +25,9 @@ const (
 	otherRule = `{"name":"a/b","streams":["hall"],"when":{"filter":{"kind":"on","types":["x"]}},"then":{"action":"worker"},"enabled":false}`
 )
 
-// automated starts a relay in which rules have left something: in the stream kitchen the
-// runs run-1 to run-6, of which those with even numbers are of the scope "b", and two dead
-// letters.
-func automated(t testing.TB) *home {
+// startWithRuns starts a relay whose stream kitchen has two dead letters and the runs
+// run-1 to run-6. Even-numbered runs have scope "b".
+func startWithRuns(t testing.TB) *testRelay {
 	t.Helper()
 	dir := t.TempDir()
 	h := open(t, dir, relay.Options{})
@@ -60,7 +59,7 @@ func automated(t testing.TB) *home {
 	react(store.Reaction{Schedule: &store.ScheduleChange{Name: "leap", Spec: []byte(`{"name":"leap","cron":"0 0 29 2 *","streams":["kitchen"]}`), Tick: time.Now()}})
 	react(store.Reaction{
 		Rules:   []store.RuleProgress{{Rule: "alarm", Now: store.Progress{Cursor: 4, Definition: "d"}}},
-		Letters: []store.Letter{{Rule: "alarm", Seq: 5, Error: "no room"}},
+		Letters: []store.Letter{{Rule: "alarm", Seq: 5, Error: "missing field"}},
 	})
 	for i := range uint64(6) {
 		scope := [...]string{"a", "b"}[i%2]
@@ -94,8 +93,8 @@ func automated(t testing.TB) *home {
 		r.Attempts = []store.Attempt{{Number: 1, Started: time.Now()}}
 	})
 	change("run-2", func(r *store.RuleRun) {
-		r.Status, r.Error, r.Reason, r.Lease = store.DeadLettered, "no answer", "timeout", time.Time{}
-		r.Attempts[0].Ended, r.Attempts[0].Error, r.Attempts[0].Reason = time.Now(), "no answer", "timeout"
+		r.Status, r.Error, r.Reason, r.Lease = store.DeadLettered, "no response", "timeout", time.Time{}
+		r.Attempts[0].Ended, r.Attempts[0].Error, r.Attempts[0].Reason = time.Now(), "no response", "timeout"
 	})
 	change("run-3", func(r *store.RuleRun) { r.Status = store.Skipped })
 	if err := s.Close(); err != nil {
@@ -104,35 +103,34 @@ func automated(t testing.TB) *home {
 	return open(t, dir, relay.Options{})
 }
 
-// get reads JSON that has to be there, in whatever depth a test looks at it.
-func get[M any](t testing.TB, h *home, path string) (m M, header http.Header) {
+// get decodes a successful response into M and ignores unknown fields.
+func get[M any](t testing.TB, h *testRelay, path string) (m M, header http.Header) {
 	t.Helper()
 	a := h.do(t, http.MethodGet, "/reflex/v1"+path, nil, nil)
 	if err := json.Unmarshal(a.body, &m); a.status != http.StatusOK || err != nil {
-		t.Fatalf("%s: %d %s, %v", path, a.status, a.body, err)
+		t.Fatalf("%s: got %d %s, %v, want 200", path, a.status, a.body, err)
 	}
 	return m, a.header
 }
 
-// list returns what the elements of a list have in a member, on all of its pages.
-func list(t *testing.T, h *home, path, member string) (all []any, pages int) {
+// list follows all pages and collects one field of each element.
+func list(t *testing.T, h *testRelay, path, member string) (all []any, pages int) {
 	t.Helper()
 	for path = "/reflex/v1" + path; path != ""; pages++ {
 		page, header := get[[]map[string]any](t, h, strings.TrimPrefix(path, "/reflex/v1"))
 		for _, element := range page {
 			all = append(all, element[member])
 		}
-		if path = next(t, header, "next"); pages > 10 {
-			t.Fatal("the pages do not come to an end")
+		if path = linkTarget(t, header, "next"); pages > 10 {
+			t.Fatal("pagination does not end")
 		}
 	}
 	return all, pages
 }
 
-// Runs are listed the newest first, those that are wanted and page by page; dead letters
-// and versions of rules too.
-func TestListsOfRuns(t *testing.T) {
-	h := automated(t)
+// Runs, dead letters and rule versions are filtered and paginated, newest first.
+func TestAutomationLists(t *testing.T) {
+	h := startWithRuns(t)
 	runs := func(numbers ...int) (ids []any) {
 		for _, n := range numbers {
 			ids = append(ids, fmt.Sprint("run-", n))
@@ -169,10 +167,10 @@ func TestListsOfRuns(t *testing.T) {
 	}
 }
 
-// A run shows how its checkpoint begins, and all of it to who asks for that; a rule its
-// newest version, also when it is archived.
+// A run includes its full checkpoint only on request. A rule returns its newest version,
+// even if archived.
 func TestRunsAndRules(t *testing.T) {
-	h := automated(t)
+	h := startWithRuns(t)
 	type run struct {
 		Status     string
 		Output     json.RawMessage
@@ -186,10 +184,10 @@ func TestRunsAndRules(t *testing.T) {
 	const path = "/streams/kitchen/runs/run-1"
 	if r, _ := get[run](t, h, path); r.Status != "succeeded" || string(r.Output) != `{"ok":true}` || len(r.Attempts) != 1 ||
 		r.Checkpoint.Size != 2009 || len(r.Checkpoint.Summary) > 600 || r.Checkpoint.State != nil {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want a succeeded run with a checkpoint summary", r)
 	}
 	if r, _ := get[run](t, h, path+"?checkpoint=whole"); len(r.Checkpoint.State["at"]) != 2000 {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want the full checkpoint", r)
 	}
 	type version struct {
 		Rule       struct{ Name string }
@@ -199,48 +197,48 @@ func TestRunsAndRules(t *testing.T) {
 		Reason     *string
 	}
 	if v, _ := get[version](t, h, "/rules/alarm"); v.Rule.Name != "alarm" || v.Version != 2 || v.Archived || v.Provenance["by"] != "hand" || v.Reason != nil {
-		t.Errorf("%+v", v)
+		t.Errorf("got %+v, want version 2 of alarm", v)
 	}
 	if v, _ := get[version](t, h, "/rules/gone"); !v.Archived || v.Reason == nil || *v.Reason != "not needed" {
-		t.Errorf("%+v", v)
+		t.Errorf("got %+v, want an archived rule with its reason", v)
 	}
 	if v, _ := get[version](t, h, "/rules/a%2Fb"); v.Rule.Name != "a/b" {
-		t.Errorf("%+v", v)
+		t.Errorf("got %+v, want rule a/b", v)
 	}
 	if streams, _ := get[[]string](t, h, "/watched-streams"); !slices.Equal(streams, []string{"hall", "kitchen"}) {
-		t.Errorf("rules look at %q", streams)
+		t.Errorf("got watched streams %q, want hall and kitchen", streams)
 	}
 	type schedule struct {
 		NextTick  time.Time            `json:"next_tick"`
 		LastTicks map[string]time.Time `json:"last_ticks"`
 	}
 	if s, _ := get[[]schedule](t, h, "/schedules"); len(s) != 2 || len(s[0].LastTicks)+len(s[1].LastTicks) != 0 || time.Until(s[0].NextTick) > time.Hour {
-		t.Errorf("schedules that have not ticked yet: %+v", s)
+		t.Errorf("got %+v, want two schedules without ticks", s)
 	}
 }
 
-// What a command says of a run is what is kept of it, to the microsecond.
-func TestOutcomeIsTheRun(t *testing.T) {
-	h := automated(t)
+// The run in a command's outcome equals the stored run, including its timestamp.
+func TestOutcomeMatchesStoredRun(t *testing.T) {
+	h := startWithRuns(t)
 	type run struct {
 		Status    string
 		UpdatedAt string `json:"updated_at"`
 	}
 	var result struct{ Outcome struct{ Run run } }
-	a := h.do(t, http.MethodPost, commandsOf("kitchen"), asJSON, strings.NewReader(`{"command_id":"skip","command":{"type":"skip_run","run_id":"run-4"}}`))
+	a := h.do(t, http.MethodPost, commandsOf("kitchen"), jsonHeader, strings.NewReader(`{"command_id":"skip","command":{"type":"skip_run","run_id":"run-4"}}`))
 	if err := json.Unmarshal(a.body, &result); a.status != http.StatusOK || err != nil {
-		t.Fatalf("%d %s, %v", a.status, a.body, err)
+		t.Fatalf("got %d %s, %v, want 200", a.status, a.body, err)
 	}
-	if is, _ := get[run](t, h, "/streams/kitchen/runs/run-4"); result.Outcome.Run != is || is.Status != "skipped" {
-		t.Errorf("the command said %+v, and it is %+v", result.Outcome.Run, is)
+	if stored, _ := get[run](t, h, "/streams/kitchen/runs/run-4"); result.Outcome.Run != stored || stored.Status != "skipped" {
+		t.Errorf("got outcome %+v and stored run %+v, want the same skipped run", result.Outcome.Run, stored)
 	}
 }
 
-// What cannot be asked for is refused, and told where the mistake is.
-func TestBadQueriesOfRuns(t *testing.T) {
-	h := automated(t)
+// The rejection of an invalid query names the parameter.
+func TestBadAutomationQueries(t *testing.T) {
+	h := startWithRuns(t)
 	for _, test := range []struct {
-		path, at string // at is the parameter; empty for one of the path
+		path, at string // at is the query parameter; empty for an error in the path
 		reason   string
 	}{
 		{"/streams/kitchen/runs?status=done", "status", "validation_failed"},
@@ -271,7 +269,7 @@ func TestBadQueriesOfRuns(t *testing.T) {
 		a := h.do(t, http.MethodGet, "/reflex/v1"+test.path, nil, nil)
 		r := a.rejection(t)
 		if r.Type != test.reason || test.at != "" && !slices.Equal(r.Errors[0].Loc, []string{"query", test.at}) {
-			t.Errorf("%s: %d %s", test.path, a.status, a.body)
+			t.Errorf("%s: unexpected response %d %s", test.path, a.status, a.body)
 		}
 	}
 }

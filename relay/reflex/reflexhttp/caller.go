@@ -5,13 +5,13 @@ import (
 	"hearth/relay/reflex"
 )
 
-// RunHeader is the header in which whoever publishes or gives a command names the run for which he
-// does: its stream, a slash and its id.
+// RunHeader names the run on whose behalf a client publishes or sends a command, as
+// "stream/run_id".
 const RunHeader = "Hearth-Run"
 
-// caller says as whom the visitor acts who changes something. The error is a refusal.
-func (x *exchange) caller() (reflex.Caller, error) {
-	c := callerOf(x.visitor)
+// caller returns the identity for a write, taking RunHeader into account.
+func (x *request) caller() (reflex.Caller, error) {
+	c := callerOf(x.client)
 	run := x.r.Header.Get(RunHeader)
 	if run == "" {
 		return c, nil
@@ -19,8 +19,8 @@ func (x *exchange) caller() (reflex.Caller, error) {
 	return x.handler.options.Service.ActFor(x.r.Context(), c, x.stream, run)
 }
 
-// callerOf says as whom a visitor acts: the owner and those who show no key are
-// people, each key belongs to a device or a program.
+// callerOf returns a client's identity. The owner and keyless clients are users; a key
+// identifies a device or program.
 func callerOf(v access.Visitor) reflex.Caller {
 	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key}
 	switch {

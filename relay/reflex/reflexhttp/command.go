@@ -8,9 +8,9 @@ import (
 	"hearth/relay/store"
 )
 
-// command carries out a command (contract, "Commands"). From here on all that is
-// answered is its result, with the id of the command once that is known.
-func (x *exchange) command() error {
+// command runs a command (contract, "Commands"). Refusals are also sent as command
+// results, with the command ID if it could be decoded.
+func (x *request) command() error {
 	var frame reflex.Frame
 	x.wrap = func(r *reflex.Rejection) any { return reflex.Refused(frame.CommandID, r) }
 	body, err := x.body(maxBody)
@@ -29,15 +29,15 @@ func (x *exchange) command() error {
 	ctx := x.r.Context()
 	result := x.handler.options.Service.Do(ctx, caller, x.stream, frame)
 	if result.Rejection != nil && ctx.Err() != nil {
-		return ctx.Err() // the client went away before its turn
+		return ctx.Err() // the client disconnected before the command ran
 	}
-	x.handler.options.Observer.Commanded(ctx, x.visitor, x.ref(), result, len(body.Bytes), time.Since(start))
+	x.handler.options.Observer.Commanded(ctx, x.client, x.ref(), result, len(body.Bytes), time.Since(start))
 	if result.Rejection != nil {
 		x.reject(x.record(result.Rejection))
 		return nil
 	}
-	return x.answer(http.StatusOK, result)
+	return x.respond(http.StatusOK, result)
 }
 
-// ref returns the stream that the path names.
-func (x *exchange) ref() store.Ref { return store.Ref{Space: x.visitor.Space, Name: x.stream} }
+// ref returns the stream named in the path.
+func (x *request) ref() store.Ref { return store.Ref{Space: x.client.Space, Name: x.stream} }

@@ -10,40 +10,40 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A command has one result, whoever asks for it again and with whatever in it, and
-// also after a restart.
-func TestCommandIsRemembered(t *testing.T) {
+// A repeated command ID returns the first result, even with a different body or after a
+// restart.
+func TestCommandIsIdempotent(t *testing.T) {
 	dir := t.TempDir()
 	h := open(t, dir, options)
 	first, status := h.command(t, "house", publishFrame("c1", `{"type":"a"}`))
 	if status != http.StatusOK || !first.OK || *first.CommandID != "c1" || first.Outcome.Seq != 1 || first.Outcome.Type != "published" {
-		t.Fatalf("%d %+v", status, first)
+		t.Fatalf("got %d %+v, want c1 published at 1", status, first)
 	}
 	refused, status := h.command(t, "house", publishFrame("c2", `{"type":"tick"}`))
 	if status != http.StatusForbidden || refused.Rejection.Type != "forbidden" || *refused.CommandID != "c2" {
-		t.Fatalf("%d %+v", status, refused)
+		t.Fatalf("got %d %+v, want c2 forbidden", status, refused)
 	}
 	again := func() {
 		t.Helper()
 		if got, status := h.command(t, "house", publishFrame("c1", `{"type":"b"}`)); status != http.StatusOK || !cmp.Equal(got, first) {
-			t.Errorf("%d %s", status, cmp.Diff(first, got))
+			t.Errorf("status %d (-want +got):\n%s", status, cmp.Diff(first, got))
 		}
 		if got, status := h.command(t, "house", publishFrame("c2", `{"type":"b"}`)); status != http.StatusForbidden || !cmp.Equal(got, refused) {
-			t.Errorf("%d %s", status, cmp.Diff(refused, got))
+			t.Errorf("status %d (-want +got):\n%s", status, cmp.Diff(refused, got))
 		}
 	}
 	again()
-	// In another stream, space or by another actor it is another command.
+	// Command IDs are scoped by stream, space and actor.
 	if got, _ := h.command(t, "garden", publishFrame("c1", `{"type":"a"}`)); !got.OK || got.Outcome.Seq != 1 {
-		t.Errorf("in another stream: %+v", got)
+		t.Errorf("other stream: got %+v, want seq 1", got)
 	}
-	a := h.do(t, http.MethodPost, commandsOf("house"), with("Hearth-Space", "other"), strings.NewReader(publishFrame("c1", `{"type":"a"}`)))
+	a := h.do(t, http.MethodPost, commandsOf("house"), jsonHeaderWith("Hearth-Space", "other"), strings.NewReader(publishFrame("c1", `{"type":"a"}`)))
 	if got := decode[result](t, a.body); !got.OK || got.Outcome.Seq != 1 {
-		t.Errorf("in another space: %+v", got)
+		t.Errorf("other space: got %+v, want seq 1", got)
 	}
-	a = h.do(t, http.MethodPost, commandsOf("house"), with("Authorization", "Bearer "+h.OwnerToken()), strings.NewReader(publishFrame("c1", `{"type":"a"}`)))
+	a = h.do(t, http.MethodPost, commandsOf("house"), jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken()), strings.NewReader(publishFrame("c1", `{"type":"a"}`)))
 	if got := decode[result](t, a.body); !got.OK || got.Outcome.Seq != 2 {
-		t.Errorf("by the owner: %+v", got)
+		t.Errorf("other actor: got %+v, want seq 2", got)
 	}
 	h.stop()
 	h = open(t, dir, options)
@@ -58,9 +58,8 @@ func TestCommandIsRemembered(t *testing.T) {
 	}
 }
 
-// Copies of a command that come at the same time run once, and all get its one
-// result.
-func TestCopiesOfACommand(t *testing.T) {
+// Concurrent duplicates run once and all get the same result.
+func TestConcurrentDuplicateCommands(t *testing.T) {
 	h := start(t)
 	const copies, rounds = 16, 20
 	for round := range rounds {
@@ -82,13 +81,12 @@ func TestCopiesOfACommand(t *testing.T) {
 		}
 	}
 	if list, _ := h.page(t, "copies", ""); len(list) != rounds {
-		t.Errorf("%d events of %d commands", len(list), rounds)
+		t.Errorf("got %d events, want %d", len(list), rounds)
 	}
 }
 
-// A result says the same whether the command publishes something new or an event
-// that is there.
-func TestCommandWithAnID(t *testing.T) {
+// A publish command reports duplicate event IDs and unknown chains.
+func TestCommandWithEventID(t *testing.T) {
 	h := start(t)
 	h.publish(t, "house", `{"event":{"type":"a"},"id":"e1"}`)
 	got, _ := h.command(t, "house", `{"command_id":"c1","command":{"type":"publish","event":{"type":"b"},"id":"e1"}}`)
@@ -97,6 +95,6 @@ func TestCommandWithAnID(t *testing.T) {
 	}
 	got, _ = h.command(t, "house", `{"command_id":"c2","command":{"type":"publish","event":{"type":"b"},"correlation_id":"nowhere"}}`)
 	if r := got.Rejection; r == nil || r.Type != "not_found" || r.Entity != "chain" || r.ID != "nowhere" {
-		t.Errorf("%+v", got)
+		t.Errorf("got %+v, want not_found for the chain", got)
 	}
 }

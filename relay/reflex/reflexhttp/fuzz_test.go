@@ -11,9 +11,8 @@ import (
 	"hearth/relay"
 )
 
-// FuzzHandler holds the surface to one of two answers, whatever is asked: what the
-// path serves, or a rejection in the one form, whose type and status belong
-// together. It never panics, and nothing that a client sends is an internal error.
+// FuzzHandler checks that every request gets a valid response or a well-formed rejection,
+// never an internal error.
 func FuzzHandler(f *testing.F) {
 	for _, seed := range []struct {
 		method, target, mediaType, body string
@@ -55,7 +54,7 @@ func FuzzHandler(f *testing.F) {
 	f.Fuzz(func(t *testing.T, method, target, mediaType string, body []byte) {
 		u, err := url.ParseRequestURI("/reflex/" + target)
 		if err != nil {
-			return // net/http does not hand such a request over
+			return // net/http rejects such requests
 		}
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", bytes.NewReader(body))
 		req.Method, req.URL, req.RequestURI = method, u, u.RequestURI()
@@ -64,10 +63,10 @@ func FuzzHandler(f *testing.F) {
 		req.Header.Set("Authorization", "Bearer "+r.OwnerToken())
 		w := httptest.NewRecorder()
 		r.ServeHTTP(w, req)
-		a := answer{w.Code, w.Header(), w.Body.Bytes()}
+		a := response{w.Code, w.Header(), w.Body.Bytes()}
 		a.check(t, method)
 		if a.status == http.StatusInternalServerError {
-			t.Errorf("%s", a.body)
+			t.Errorf("got %s, want no internal error", a.body)
 		}
 		if method != http.MethodHead && a.status != http.StatusOK && a.status != http.StatusNoContent {
 			a.rejection(t)

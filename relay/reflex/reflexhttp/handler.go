@@ -1,6 +1,15 @@
-// Package reflexhttp serves reflexr.v1 over HTTP, under Prefix: it turns bytes
-// into a typed message, calls the service, and turns what that says back into
-// bytes. It decides nothing. All that it answers is JSON.
+// Package reflexhttp serves reflexr.v1 over REST and WebSocket: it decodes a request,
+// calls the service and encodes the result as JSON.
+//
+// # WebSocket writer
+//
+// The WebSocket library performs the handshake and parses incoming frames, but this
+// package writes outgoing frames itself. The library closes the connection when a write
+// times out, and needs the whole message in memory until then. The writer here can stop
+// in the middle of a frame, release its memory and resume later. That lets a replay stall
+// for hours without using the memory budget, and lets a slow live client receive close
+// code 4429 after a complete frame. It also keeps per-connection buffers small and sends
+// many events in one write.
 package reflexhttp
 
 import (
@@ -13,45 +22,41 @@ import (
 	"hearth/relay/reflex"
 )
 
-// Prefix is what the paths of reflexr.v1 begin with: below /v1 all is CBOR.
+// Prefix is the path prefix of reflexr.v1. It is separate from /v1, which uses CBOR.
 const Prefix = "/reflex/v1"
 
-// Shared is room that clients have shares in; see [guard.Budget] and
-// [guard.Lanes].
+// Shared is a memory budget with a share per client, such as [guard.Budget].
 type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options are what a Handler works with. All are needed.
+// Options configure a Handler. All fields are required.
 type Options struct {
 	Service  *reflex.Service
 	Observer Observer
 
-	// Show says who a visitor is once it has shown a key in its hello; see
-	// [access.Door.Show].
+	// Show authenticates a key sent in a WebSocket hello; see [access.Door.Show].
 	Show func(v access.Visitor, key string) (access.Visitor, error)
 
-	// Bodies bounds the memory of all bodies together, Pages that of the pages
-	// being read, and Sending that of those on their way to clients. Each should
-	// hold several of the largest, which take 17 MiB. What depends on how quickly a
-	// client sends or takes is divided into shares.
+	// Memory budgets for request bodies, for pages being read from the store, and for
+	// pages being sent. Each should hold several items of the maximum size, 17 MiB.
+	// Budgets that a slow client can occupy have a share per client.
 	Bodies  Shared
 	Pages   guard.Room
 	Sending Shared
 }
 
-// Handler serves the paths below Prefix. It expects requests that passed a guard
-// and a door: each must carry its visitor.
+// Handler serves the routes under Prefix. Requests must be authenticated first; see
+// [access.FromContext].
 type Handler struct {
 	options Options
-	gate    *guard.Gate // of live sockets, of which an http.Server knows nothing
+	gate    *guard.Gate // tracks WebSockets, which http.Server does not
 }
 
 // New returns a handler. Close it when done.
 func New(o Options) *Handler { return &Handler{options: o, gate: guard.NewGate()} }
 
-// Close tells whoever is live that the relay goes away, and returns when their
-// sockets are closed, or when ctx ends.
+// Close closes all WebSockets with "going away" and waits for them until ctx ends.
 func (h *Handler) Close(ctx context.Context) { h.gate.Close(ctx, func() {}) }
 
 // errNoVisitor is a mistake of whoever put the handler together.
@@ -59,32 +64,30 @@ var errNoVisitor = errors.New("the request came in without passing the door")
 
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	x := h.begin(w, r)
+	x := h.newRequest(w, r)
 	defer x.rescue()
 	if err := x.serve(); err != nil {
 		x.refuse(err)
 	}
 }
 
-// Refuse answers a request that a guard or a door turns away, in the form and
-// with the record of every other refusal.
-func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, why error) {
-	x := h.begin(w, r)
+// Refuse records and responds to a request that middleware has rejected.
+func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
+	x := h.newRequest(w, r)
 	defer x.rescue()
-	if x.route != nil && x.route.turnAway != nil && x.route.turnAway(x, why) {
+	if x.route != nil && x.route.turnAway != nil && x.route.turnAway(x, err) {
 		return
 	}
-	x.refuse(why)
+	x.refuse(err)
 }
 
-// begin looks at what a request is about.
-func (h *Handler) begin(w http.ResponseWriter, r *http.Request) *exchange {
-	x := &exchange{handler: h, w: w, r: r, action: Other}
+func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	x := &request{handler: h, w: w, r: r, action: Other}
 	var ok bool
-	if x.visitor, ok = access.FromContext(r.Context()); !ok {
-		x.visitor = access.Stranger(r)
+	if x.client, ok = access.FromContext(r.Context()); !ok {
+		x.client = access.Stranger(r)
 	}
-	x.route, x.stream, x.name, x.lost = locate(r.URL.EscapedPath())
+	x.route, x.stream, x.name, x.routeErr = locate(r.URL.EscapedPath())
 	if x.route != nil {
 		x.action = x.route.service(r.Method).action
 	}

@@ -11,25 +11,24 @@ import (
 	"hearth/relay/reflex"
 )
 
-// mediaType is that of all messages.
 const mediaType = "application/json"
 
-// maxBody is the largest body, in bytes: that of v1, so that no limit on the way
-// has to be another.
+// maxBody limits a request body, in bytes. It equals the v1 limit, so that proxies need
+// only one setting.
 const maxBody = protocol.MaxBody
 
-// body reads the body of a request, which has to be JSON. The caller must release
-// it. The errors: *reflex.Rejection and those of [guard.ReadBody].
-func (x *exchange) body(limit int64) (*guard.Body, error) {
+// body reads a JSON request body, which the caller must release. Errors are a
+// *reflex.Rejection or come from [guard.ReadBody].
+func (x *request) body(limit int64) (*guard.Body, error) {
 	if !isJSON(x.r.Header.Get("Content-Type")) {
-		return nil, invalid("what is sent here is JSON, with the header Content-Type: "+mediaType, reflex.FieldError{
-			Loc: []string{"header", "Content-Type"}, Msg: "has to be " + mediaType, Type: "media_type",
+		return nil, invalid("Content-Type must be "+mediaType, reflex.FieldError{
+			Loc: []string{"header", "Content-Type"}, Msg: "must be " + mediaType, Type: "media_type",
 		})
 	}
 	return guard.ReadBody(x.w, x.r, x.handler.options.Bodies.Share(x.r), limit)
 }
 
-// invalid is the rejection of a request that is not as it has to be.
+// invalid returns a validation_failed rejection.
 func invalid(message string, errors ...reflex.FieldError) *reflex.Rejection {
 	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: message, Errors: errors}
 }
@@ -40,8 +39,7 @@ func isJSON(contentType string) bool {
 	return (err == nil || errors.Is(err, mime.ErrInvalidMediaParameter)) && t == mediaType
 }
 
-// encode returns a message in JSON that reads as it was written: <, > and & are
-// nothing special outside of HTML.
+// encode marshals a message without escaping <, > and &.
 func encode(message any) ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)

@@ -12,7 +12,7 @@ import (
 	"github.com/coder/websocket"
 )
 
-// The frames, as another implementation would declare them.
+// The wire frames, declared independently of package reflex.
 type (
 	welcome struct {
 		Type     string `json:"type"`
@@ -42,14 +42,14 @@ type (
 
 func liveOf(stream string) string { return "/reflex/v1/streams/" + stream + "/live" }
 
-// live is a client that follows a stream.
-type live struct {
+// liveClient is a WebSocket client.
+type liveClient struct {
 	*websocket.Conn
 	welcome welcome
 }
 
-// dialLive opens a socket, on which nothing is said yet.
-func (h *home) dialLive(t testing.TB, target string, header http.Header) *live {
+// dialLive opens a socket without sending a hello.
+func (h *testRelay) dialLive(t testing.TB, target string, header http.Header) *liveClient {
 	t.Helper()
 	c, resp, err := websocket.Dial(t.Context(), "ws://"+h.address+target, &websocket.DialOptions{
 		HTTPClient: h.client, HTTPHeader: header, Subprotocols: []string{"reflexr.v1"},
@@ -59,31 +59,32 @@ func (h *home) dialLive(t testing.TB, target string, header http.Header) *live {
 	}
 	c.SetReadLimit(-1)
 	t.Cleanup(func() { _ = c.CloseNow() })
-	return &live{Conn: c}
+	return &liveClient{Conn: c}
 }
 
-// follow follows a stream with a hello, given without its protocol.
-func (h *home) follow(t testing.TB, target, hello string) *live {
+// follow opens a socket, sends a hello with the given extra members, and reads the
+// welcome.
+func (h *testRelay) follow(t testing.TB, target, hello string) *liveClient {
 	t.Helper()
 	c := h.dialLive(t, target, nil)
 	c.hello(t, hello)
-	c.welcome = hear[welcome](t, c)
+	c.welcome = receive[welcome](t, c)
 	if c.welcome.Type != "welcome" || c.welcome.Protocol != "reflexr.v1" || c.welcome.Reset != (c.welcome.Reason != "") {
-		t.Errorf("welcomed with %+v", c.welcome)
+		t.Errorf("invalid welcome %+v", c.welcome)
 	}
 	return c
 }
 
-// hello says a hello, given without its protocol.
-func (c *live) hello(t testing.TB, members string) {
+// hello sends a hello with the given extra members.
+func (c *liveClient) hello(t testing.TB, members string) {
 	t.Helper()
 	if members != "" {
 		members = "," + members
 	}
-	c.say(t, `{"type":"hello","protocol":"reflexr.v1"`+members+`}`)
+	c.send(t, `{"type":"hello","protocol":"reflexr.v1"`+members+`}`)
 }
 
-func (c *live) say(t testing.TB, message string) {
+func (c *liveClient) send(t testing.TB, message string) {
 	t.Helper()
 	if err := c.Write(t.Context(), websocket.MessageText, []byte(message)); err != nil {
 		t.Fatal(err)
@@ -91,7 +92,7 @@ func (c *live) say(t testing.TB, message string) {
 }
 
 // next reads the next frame.
-func (c *live) next(t testing.TB) []byte {
+func (c *liveClient) next(t testing.TB) []byte {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -100,13 +101,13 @@ func (c *live) next(t testing.TB) []byte {
 		t.Fatal(err)
 	}
 	if kind != websocket.MessageText {
-		t.Fatalf("a frame of the kind %v", kind)
+		t.Fatalf("got message type %v, want text", kind)
 	}
 	return message
 }
 
-// hear reads a frame that has to be of a type.
-func hear[M any](t testing.TB, c *live) M {
+// receive decodes the next frame as an M.
+func receive[M any](t testing.TB, c *liveClient) M {
 	t.Helper()
 	return decode[M](t, c.next(t))
 }
@@ -123,44 +124,44 @@ func typeOf(t testing.TB, frame []byte) string {
 	return head.Type
 }
 
-// events reads so many events, which have to follow a position.
-func (c *live) events(t testing.TB, after uint64, n int) (list []eventFrame) {
+// events reads n consecutive events after a position.
+func (c *liveClient) events(t testing.TB, after uint64, n int) (list []eventFrame) {
 	t.Helper()
 	for i := range n {
-		e := hear[eventFrame](t, c)
+		e := receive[eventFrame](t, c)
 		if e.Type != "event" || e.Seq != after+uint64(i)+1 {
-			t.Fatalf("a frame %q at %d, want an event at %d", e.Type, e.Seq, after+uint64(i)+1)
+			t.Fatalf("got %q at %d, want an event at %d", e.Type, e.Seq, after+uint64(i)+1)
 		}
 		list = append(list, e)
 	}
 	return list
 }
 
-// complete reads that the replay is over.
-func (c *live) complete(t testing.TB) replayComplete {
+// complete reads the replay_complete frame.
+func (c *liveClient) complete(t testing.TB) replayComplete {
 	t.Helper()
-	r := hear[replayComplete](t, c)
+	r := receive[replayComplete](t, c)
 	if r.Type != "replay_complete" {
-		t.Fatalf("a frame %+v, want the end of the replay", r)
+		t.Fatalf("got %+v, want replay_complete", r)
 	}
 	return r
 }
 
-// closed reads until the socket is closed, and returns how.
-func (c *live) closed(t testing.TB) websocket.CloseError {
+// awaitClose reads until the close frame and returns it.
+func (c *liveClient) awaitClose(t testing.TB) websocket.CloseError {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for {
 		_, _, err := c.Read(ctx)
-		if how, ok := errors.AsType[websocket.CloseError](err); ok {
-			return how
+		if closeErr, ok := errors.AsType[websocket.CloseError](err); ok {
+			return closeErr
 		}
 		if err != nil {
-			t.Fatalf("the connection broke: %v", err)
+			t.Fatalf("got %v, want a close frame", err)
 		}
 	}
 }
 
-// count is an event that counts.
+// count returns an event with counter n.
 func count(n int) string { return fmt.Sprintf(`{"type":"count","n":%d}`, n) }

@@ -13,25 +13,25 @@ import (
 	"hearth/relay"
 )
 
-// A client is welcomed, gets what there was, is told that it has it, and then gets
-// what comes, in order, each once.
+// A client receives the welcome, the replay, replay_complete and live events, in order
+// and once each.
 func TestFollow(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "build", 5)
 	c := h.follow(t, liveOf("build"), `"resume_after_seq":2`)
 	if c.Subprotocol() != "reflexr.v1" {
-		t.Errorf("subprotocol %q", c.Subprotocol())
+		t.Errorf("got subprotocol %q, want reflexr.v1", c.Subprotocol())
 	}
 	if c.welcome.HeadSeq != 5 || c.welcome.StreamID != "build" || c.welcome.Cursor == "" {
-		t.Errorf("welcomed with %+v", c.welcome)
+		t.Errorf("got %+v, want a welcome for build at 5 with a cursor", c.welcome)
 	}
 	for _, e := range c.events(t, 2, 3) {
 		if e.Cursor != "" {
-			t.Errorf("a replayed event with a cursor: %+v", e)
+			t.Errorf("got replayed event %+v, want no cursor", e)
 		}
 	}
 	if got := c.complete(t); got.UpToSeq != 5 || got.Cursor != c.welcome.Cursor {
-		t.Errorf("complete with %+v after %+v", got, c.welcome)
+		t.Errorf("got %+v, want the position of %+v", got, c.welcome)
 	}
 	for i := range 3 {
 		h.publish(t, "build", count(i))
@@ -39,16 +39,15 @@ func TestFollow(t *testing.T) {
 	pages, header := h.page(t, "build", "?after_seq=5")
 	for i, e := range c.events(t, 5, 3) {
 		if string(e.Event) != count(i) || e.ID != pages[i].ID {
-			t.Errorf("event %+v, in the page %+v", e, pages[i])
+			t.Errorf("got event %+v, want %+v", e, pages[i])
 		}
 		if i == 2 && e.Cursor != header.Get("Hearth-Cursor") {
-			t.Errorf("the cursor %s, that of the page %s", e.Cursor, header.Get("Hearth-Cursor"))
+			t.Errorf("got cursor %s, want %s", e.Cursor, header.Get("Hearth-Cursor"))
 		}
 	}
 }
 
-// The end of the replay is told also to those who want none of its events, and
-// then only those come that are wanted.
+// The type filter applies to events but not to replay_complete.
 func TestFilter(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "build", 50)
@@ -66,30 +65,30 @@ func TestFilter(t *testing.T) {
 			h.publishMany(t, stream, 50)
 			c := h.follow(t, liveOf(stream), `"resume_after_seq":50,"types":`+tt.types)
 			if got := c.complete(t); got.UpToSeq != 50 {
-				t.Errorf("complete with %+v", got)
+				t.Errorf("got %+v, want up_to_seq 50", got)
 			}
 			h.publish(t, stream, `{"events":[{"event":{"type":"done"}},{"event":`+count(1)+`},{"event":{"type":"<ü>"}}]}`)
 			for _, want := range tt.want {
-				if e := hear[eventFrame](t, c); string(e.Event) != want {
-					t.Errorf("the event %s, want %s", e.Event, want)
+				if e := receive[eventFrame](t, c); string(e.Event) != want {
+					t.Errorf("got event %s, want %s", e.Event, want)
 				}
 			}
 			// The filter never applies to results.
-			c.say(t, `{"command_id":"last","command":{"type":"publish","event":{"type":"unheard"}}}`)
+			c.send(t, `{"command_id":"last","command":{"type":"publish","event":{"type":"unheard"}}}`)
 			for frame := c.next(t); ; frame = c.next(t) {
 				if typeOf(t, frame) == "command_result" {
 					break
 				}
 				if tt.types != "null" {
-					t.Errorf("an event that nobody wanted: %s", frame)
+					t.Errorf("event was not filtered: %s", frame)
 				}
 			}
 		})
 	}
 }
 
-// Entries that were written through v1 are followed as events, with or without
-// their bytes, and nobody publishes among them.
+// Opaque entries can be followed with or without data. Publishing to their stream is
+// refused.
 func TestFollowEntries(t *testing.T) {
 	h := start(t)
 	h.append(t, "notes", []byte("first"))
@@ -97,10 +96,10 @@ func TestFollowEntries(t *testing.T) {
 	for i, data := range []string{`,"data":"Zmlyc3Q="}`, `,"data":"c2Vjb25k"}`} {
 		want := h.rawPage(t, "notes", fmt.Sprintf("?after_seq=%d", i))
 		if e := with.events(t, uint64(i), 1)[0]; !strings.Contains(want, string(e.Event)) || !strings.HasSuffix(string(e.Event), data) {
-			t.Errorf("%s, in the page %s", e.Event, want)
+			t.Errorf("got %s, want the event in %s", e.Event, want)
 		}
-		if e := without.events(t, uint64(i), 1)[0]; string(e.Event) != strings.Replace(hearWith(want), data, "}", 1) {
-			t.Errorf("%s, in the page %s", e.Event, want)
+		if e := without.events(t, uint64(i), 1)[0]; string(e.Event) != strings.Replace(onlyEvent(want), data, "}", 1) {
+			t.Errorf("got %s, want the event in %s", e.Event, want)
 		}
 		if i == 0 {
 			with.complete(t)
@@ -108,26 +107,25 @@ func TestFollowEntries(t *testing.T) {
 			h.append(t, "notes", []byte("second"))
 		}
 	}
-	with.say(t, `{"command_id":"1","command":{"type":"publish","event":{"type":"a"}}}`)
-	if r := hear[result](t, with); r.Rejection == nil || r.Rejection.Type != "invalid_state" {
-		t.Errorf("published among entries: %+v", r)
+	with.send(t, `{"command_id":"1","command":{"type":"publish","event":{"type":"a"}}}`)
+	if r := receive[result](t, with); r.Rejection == nil || r.Rejection.Type != "invalid_state" {
+		t.Errorf("got %+v, want invalid_state", r)
 	}
 }
 
-// rawPage returns a page as it is.
-func (h *home) rawPage(t testing.TB, stream, query string) string {
+// rawPage returns the undecoded body of a page.
+func (h *testRelay) rawPage(t testing.TB, stream, query string) string {
 	t.Helper()
 	return string(h.do(t, http.MethodGet, eventsOf(stream)+query, nil, nil).body)
 }
 
-// hearWith returns the event of the only envelope of a page.
-func hearWith(page string) string {
+// onlyEvent returns the event of a page with one envelope.
+func onlyEvent(page string) string {
 	_, event, _ := strings.Cut(page, `"event":`)
 	return strings.TrimSuffix(event, "}]")
 }
 
-// What is no hello ends the connection with 4400 and the reason, and so does what
-// the path says wrong.
+// An invalid hello, path or query closes the socket with 4400 and a reason.
 func TestBadHello(t *testing.T) {
 	h := start(t)
 	const good = `{"type":"hello","protocol":"reflexr.v1"}`
@@ -137,28 +135,28 @@ func TestBadHello(t *testing.T) {
 		binary bool
 		reason string
 	}{
-		"no JSON":           {first: "hello", reason: "JSON"},
-		"nothing":           {first: "", reason: "empty"},
-		"no object":         {first: `["hello"]`, reason: "object"},
-		"two":               {first: good + good, reason: "behind"},
-		"no UTF-8":          {first: "{\"type\":\"hello\",\"protocol\":\"reflexr.v1\",\"key\":\"\xff\"}", reason: "UTF-8"},
-		"binary":            {first: good, binary: true, reason: "text"},
-		"a command":         {first: `{"command_id":"1","command":{"type":"publish","event":{"type":"a"}}}`, reason: "member"},
-		"no protocol":       {first: `{"type":"hello"}`, reason: "protocol"},
-		"another protocol":  {first: `{"protocol":"reflexr.v2"}`, reason: "reflexr.v1"},
-		"a negative resume": {first: `{"protocol":"reflexr.v1","resume_after_seq":-1}`, reason: "resume_after_seq"},
-		"a broken resume":   {first: `{"protocol":"reflexr.v1","resume_after_seq":1.5}`, reason: "resume_after_seq"},
-		"a huge resume":     {first: `{"protocol":"reflexr.v1","resume_after_seq":18446744073709551616}`, reason: "resume_after_seq"},
-		"types as text":     {first: `{"protocol":"reflexr.v1","types":"a"}`, reason: "types"},
-		"a type too long":   {first: `{"protocol":"reflexr.v1","types":["` + strings.Repeat("a", 129) + `"]}`, reason: "types"},
-		"head and resume":   {first: `{"protocol":"reflexr.v1","from_head":true,"resume_after_seq":1}`, reason: "head"},
-		"a bad cursor":      {first: `{"protocol":"reflexr.v1","resume_cursor":"1.a.b"}`, reason: "cursor"},
-		"an unknown member": {first: `{"protocol":"reflexr.v1","since":1}`, reason: "since"},
-		"a member twice":    {first: `{"protocol":"reflexr.v1","protocol":"reflexr.v1"}`, reason: "twice"},
-		"too long":          {first: `{"protocol":"reflexr.v1","key":"` + strings.Repeat("a", 1<<20) + `"}`, reason: "longer"},
-		"a bad stream":      {target: liveOf("Build"), first: good, reason: "stream name"},
-		"a bad query":       {target: liveOf("build") + "?data=all", first: good, reason: "query.data"},
-		"an unknown query":  {target: liveOf("build") + "?types=a", first: good, reason: "query.types"},
+		"invalid JSON":        {first: "hello", reason: "JSON"},
+		"nothing":             {first: "", reason: "empty"},
+		"not an object":       {first: `["hello"]`, reason: "object"},
+		"two":                 {first: good + good, reason: "behind"},
+		"invalid UTF-8":       {first: "{\"type\":\"hello\",\"protocol\":\"reflexr.v1\",\"key\":\"\xff\"}", reason: "UTF-8"},
+		"binary":              {first: good, binary: true, reason: "text"},
+		"a command":           {first: `{"command_id":"1","command":{"type":"publish","event":{"type":"a"}}}`, reason: "member"},
+		"no protocol":         {first: `{"type":"hello"}`, reason: "protocol"},
+		"another protocol":    {first: `{"protocol":"reflexr.v2"}`, reason: "reflexr.v1"},
+		"a negative resume":   {first: `{"protocol":"reflexr.v1","resume_after_seq":-1}`, reason: "resume_after_seq"},
+		"a fractional resume": {first: `{"protocol":"reflexr.v1","resume_after_seq":1.5}`, reason: "resume_after_seq"},
+		"a huge resume":       {first: `{"protocol":"reflexr.v1","resume_after_seq":18446744073709551616}`, reason: "resume_after_seq"},
+		"types as text":       {first: `{"protocol":"reflexr.v1","types":"a"}`, reason: "types"},
+		"a type too long":     {first: `{"protocol":"reflexr.v1","types":["` + strings.Repeat("a", 129) + `"]}`, reason: "types"},
+		"head and resume":     {first: `{"protocol":"reflexr.v1","from_head":true,"resume_after_seq":1}`, reason: "head"},
+		"a bad cursor":        {first: `{"protocol":"reflexr.v1","resume_cursor":"1.a.b"}`, reason: "cursor"},
+		"an unknown member":   {first: `{"protocol":"reflexr.v1","since":1}`, reason: "since"},
+		"a duplicate member":  {first: `{"protocol":"reflexr.v1","protocol":"reflexr.v1"}`, reason: "twice"},
+		"too long":            {first: `{"protocol":"reflexr.v1","key":"` + strings.Repeat("a", 1<<20) + `"}`, reason: "longer"},
+		"a bad stream":        {target: liveOf("Build"), first: good, reason: "stream name"},
+		"a bad query":         {target: liveOf("build") + "?data=all", first: good, reason: "query.data"},
+		"an unknown query":    {target: liveOf("build") + "?types=a", first: good, reason: "query.types"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if tt.target == "" {
@@ -169,37 +167,36 @@ func TestBadHello(t *testing.T) {
 			if tt.binary {
 				kind = websocket.MessageBinary
 			}
-			// Where the path is wrong already nobody may be reading any more.
+			// The server may already have closed the socket.
 			_ = c.Write(t.Context(), kind, []byte(tt.first))
-			if how := c.closed(t); how.Code != 4400 || !strings.Contains(how.Reason, tt.reason) {
-				t.Errorf("closed with %d %q, want 4400 and %q", how.Code, how.Reason, tt.reason)
+			if closeErr := c.awaitClose(t); closeErr.Code != 4400 || !strings.Contains(closeErr.Reason, tt.reason) {
+				t.Errorf("closed with %d %q, want 4400 and %q", closeErr.Code, closeErr.Reason, tt.reason)
 			}
 		})
 	}
 }
 
-// Whoever may not come in is told so over the socket, since pages in browsers see
-// nothing else; a key that cannot be set in a header is shown in the hello.
+// Authentication errors arrive as close codes. Browsers send their key in the hello.
 func TestKeys(t *testing.T) {
 	h := open(t, t.TempDir(), relay.Options{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}})
-	afar := http.Header{"X-Forwarded-For": {"198.51.100.7"}}
+	remote := http.Header{"X-Forwarded-For": {"198.51.100.7"}}
 	bearer := func(key string) http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
 	for name, tt := range map[string]struct {
 		header http.Header
 		hello  string
-		code   websocket.StatusCode // 0 if it may come in
+		code   websocket.StatusCode // 0 if admitted
 	}{
-		"nobody in particular":        {nil, ``, 0},
-		"the owner, in the header":    {bearer(h.OwnerToken()), ``, 0},
-		"the owner, in the hello":     {nil, `"key":"` + h.OwnerToken() + `"`, 0},
-		"another key, in the header":  {bearer("efema_1"), ``, 4401},
-		"another key, and the right":  {bearer("efema_1"), `"key":"` + h.OwnerToken() + `"`, 4401},
-		"another key, in the hello":   {nil, `"key":"efema_1"`, 4401},
-		"from afar":                   {afar, ``, 4403},
-		"from afar, with a key":       {afar, `"key":"efema_1"`, 4401},
-		"from afar, with the owner's": {afar, `"key":"` + h.OwnerToken() + `"`, 4401},
-		"no space":                    {http.Header{"Hearth-Space": {"No"}}, ``, 4400},
-		"a space":                     {http.Header{"Hearth-Space": {"family"}}, ``, 0},
+		"anonymous":                                 {nil, ``, 0},
+		"owner token in header":                     {bearer(h.OwnerToken()), ``, 0},
+		"owner token in hello":                      {nil, `"key":"` + h.OwnerToken() + `"`, 0},
+		"wrong key in header":                       {bearer("efema_1"), ``, 4401},
+		"wrong key in header, owner token in hello": {bearer("efema_1"), `"key":"` + h.OwnerToken() + `"`, 4401},
+		"wrong key in hello":                        {nil, `"key":"efema_1"`, 4401},
+		"remote":                                    {remote, ``, 4403},
+		"remote with wrong key":                     {remote, `"key":"efema_1"`, 4401},
+		"remote with owner token":                   {remote, `"key":"` + h.OwnerToken() + `"`, 4401},
+		"invalid space":                             {http.Header{"Hearth-Space": {"No"}}, ``, 4400},
+		"valid space":                               {http.Header{"Hearth-Space": {"family"}}, ``, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := h.dialLive(t, liveOf("build"), tt.header)
@@ -207,24 +204,23 @@ func TestKeys(t *testing.T) {
 			if tt.hello != "" {
 				hello = `{"protocol":"reflexr.v1",` + tt.hello + `}`
 			}
-			_ = c.Write(t.Context(), websocket.MessageText, []byte(hello)) // nobody may be reading any more
+			_ = c.Write(t.Context(), websocket.MessageText, []byte(hello)) // the socket may already be closed
 			if tt.code == 0 {
-				hear[welcome](t, c)
+				receive[welcome](t, c)
 				return
 			}
-			if how := c.closed(t); how.Code != tt.code || how.Reason == "" {
-				t.Errorf("closed with %d %q, want %d", how.Code, how.Reason, tt.code)
+			if closeErr := c.awaitClose(t); closeErr.Code != tt.code || closeErr.Reason == "" {
+				t.Errorf("closed with %d %q, want %d", closeErr.Code, closeErr.Reason, tt.code)
 			}
 		})
 	}
 }
 
-// A page from elsewhere gets no socket, and what does not open one is refused in
-// the form of all of REST.
-func TestNoSocket(t *testing.T) {
+// Foreign origins and invalid handshakes get a REST rejection.
+func TestRefusedHandshake(t *testing.T) {
 	h := start(t)
 	const key = "dGhlIHNhbXBsZSBub25jZQ=="
-	shake := func(pairs ...string) http.Header {
+	upgradeHeader := func(pairs ...string) http.Header {
 		header := http.Header{
 			"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-Websocket-Version": {"13"}, "Sec-Websocket-Key": {key},
 		}
@@ -242,15 +238,15 @@ func TestNoSocket(t *testing.T) {
 		status int
 		kind   string
 	}{
-		"a page from elsewhere": {http.MethodGet, shake("Origin", "https://elsewhere.example"), 403, "forbidden"},
-		"another name":          {http.MethodGet, shake("Host", "elsewhere.example"), 403, "forbidden"},
-		"plain":                 {http.MethodGet, nil, 422, "validation_failed"},
-		"another upgrade":       {http.MethodGet, shake("Upgrade", "h2c"), 422, "validation_failed"},
-		"another version":       {http.MethodGet, shake("Sec-Websocket-Version", "8"), 422, "validation_failed"},
-		"no key":                {http.MethodGet, shake("Sec-Websocket-Key", ""), 422, "validation_failed"},
-		"a bad key":             {http.MethodGet, shake("Sec-Websocket-Key", "abc"), 422, "validation_failed"},
-		"no connection":         {http.MethodGet, shake("Connection", "keep-alive"), 422, "validation_failed"},
-		"another method":        {http.MethodPost, shake(), 405, "method_not_allowed"},
+		"foreign origin":          {http.MethodGet, upgradeHeader("Origin", "https://elsewhere.example"), 403, "forbidden"},
+		"foreign host":            {http.MethodGet, upgradeHeader("Host", "elsewhere.example"), 403, "forbidden"},
+		"plain":                   {http.MethodGet, nil, 422, "validation_failed"},
+		"another upgrade":         {http.MethodGet, upgradeHeader("Upgrade", "h2c"), 422, "validation_failed"},
+		"another version":         {http.MethodGet, upgradeHeader("Sec-Websocket-Version", "8"), 422, "validation_failed"},
+		"no key":                  {http.MethodGet, upgradeHeader("Sec-Websocket-Key", ""), 422, "validation_failed"},
+		"a bad key":               {http.MethodGet, upgradeHeader("Sec-Websocket-Key", "abc"), 422, "validation_failed"},
+		"wrong Connection header": {http.MethodGet, upgradeHeader("Connection", "keep-alive"), 422, "validation_failed"},
+		"another method":          {http.MethodPost, upgradeHeader(), 405, "method_not_allowed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := h.do(t, tt.method, liveOf("build"), tt.header, nil)
@@ -259,9 +255,9 @@ func TestNoSocket(t *testing.T) {
 			}
 		})
 	}
-	// A page of the relay's own is let in, whatever else it offers to speak.
+	// A same-origin request is accepted; unknown subprotocols and extensions are ignored.
 	c := h.dial(t)
-	c.say(t, "GET "+liveOf("build")+" HTTP/1.1\r\nHost: "+h.address+"\r\nConnection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\n"+
+	c.write(t, "GET "+liveOf("build")+" HTTP/1.1\r\nHost: "+h.address+"\r\nConnection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\n"+
 		"Origin: http://"+h.address+"\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: "+key+"\r\nSec-WebSocket-Protocol: other\r\n"+
 		"Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits\r\n\r\n")
 	resp, err := http.ReadResponse(c.in, nil)
@@ -271,7 +267,7 @@ func TestNoSocket(t *testing.T) {
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusSwitchingProtocols || resp.Header.Get("Sec-Websocket-Accept") != "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=" ||
 		resp.Header.Get("Sec-Websocket-Protocol") != "" || resp.Header.Get("Sec-Websocket-Extensions") != "" {
-		t.Errorf("status %d with %v", resp.StatusCode, resp.Header)
+		t.Errorf("got status %d with %v, want 101 without subprotocol or extensions", resp.StatusCode, resp.Header)
 	}
-	_, _ = io.WriteString(c, "\x88\x80\x00\x00\x00\x00") // a close
+	_, _ = io.WriteString(c, "\x88\x80\x00\x00\x00\x00") // close frame
 }

@@ -9,52 +9,49 @@ import (
 	"hearth/relay/store"
 )
 
-// Observer hears of everything that is served, for logs, figures and the window.
-// Its methods are called from the goroutines of the requests, before the answer
-// is out, and should return soon.
+// Observer receives request outcomes for logs, metrics and the window. Its methods run on
+// request goroutines and must return quickly.
 type Observer interface {
-	// Published says that events are in a stream, or were there already, other than
-	// by a command. bytes are those of the body; took is the time from the whole
-	// body to the store's answer.
+	// Published reports new or duplicate events published without a command. bytes is the
+	// body size; took is the time spent decoding and storing it.
 	Published(ctx context.Context, v access.Visitor, ref store.Ref, events []store.Published, bytes int, took time.Duration)
 
-	// Commanded says that a command has its result, be that new or an earlier one.
-	// bytes are those of its frame.
+	// Commanded reports a new or replayed command result. bytes is the frame size.
 	Commanded(ctx context.Context, v access.Visitor, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration)
 
-	// Paged says that a page was read. bytes are those of the answer; took is the
-	// time that reading took; err is why the client did not take all of it, or nil.
+	// Paged reports a page. bytes is the response size, took is the time spent reading,
+	// and err is the error from sending, if any.
 	Paged(ctx context.Context, v access.Visitor, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error)
 
-	// Following says that a live socket is open and its hello taken.
+	// Following reports that a WebSocket's hello was accepted.
 	Following(ctx context.Context, v access.Visitor, ref store.Ref)
 
-	// Followed says that such a socket is closed, how many events went through it,
-	// and with which close code.
+	// Followed reports that such a WebSocket closed, with the number of events sent and
+	// the close code.
 	Followed(ctx context.Context, v access.Visitor, ref store.Ref, events uint64, code int, took time.Duration)
 
-	// Refused says that a request, or a command over a live socket, was refused.
+	// Refused reports a refused request or WebSocket command.
 	Refused(ctx context.Context, r Refusal)
 }
 
-// Action is what a client was doing.
+// Action classifies a request.
 type Action string
 
-// The actions.
+// Request classes.
 const (
 	Publish Action = "publish"
 	Command Action = "command"
 	Read    Action = "read"
 	Follow  Action = "follow"
-	Work    Action = "work" // on a run of a rule
+	Work    Action = "work" // a worker's claim or report
 	Other   Action = "other"
 )
 
-// Refusal is a request that was refused.
+// Refusal describes a refused request.
 type Refusal struct {
-	Visitor   access.Visitor // only Remote and Loopback are set if it was not let in
+	Visitor   access.Visitor // only Remote and Loopback are set if authentication failed
 	Action    Action
-	Stream    string // the name in the path as it came, good or bad; empty if none
+	Stream    string // from the path, not validated; may be empty
 	Rejection *reflex.Rejection
-	Err       error // the cause, which with internal ones the client does not see
+	Err       error // the cause; hidden from the client for internal errors
 }

@@ -7,61 +7,60 @@ import (
 	"hearth/relay/reflex"
 )
 
-// openAPI is the OpenAPI document of what is served here. It is made of
-// [Operations], together with the schemas.
+// openAPI is the OpenAPI document, generated from [Operations] and the schemas.
 //
 //go:embed openapi.json
 var openAPI []byte
 
-// document answers with the OpenAPI document.
-func (x *exchange) document() error {
-	_ = x.send(http.StatusOK, openAPI) // whether the client takes it makes no difference any more
+// document responds with the OpenAPI document.
+func (x *request) document() error {
+	_ = x.send(http.StatusOK, openAPI)
 	return nil
 }
 
-// Operation is what a method does on a path, for those who write clients.
+// Operation describes a route for the OpenAPI generator.
 type Operation struct {
 	Method      string
-	Path        string // below Prefix
-	ID          string // for programs
-	Summary     string // a line
-	Description string // what else there is to know
+	Path        string // relative to Prefix
+	ID          string // the operationId
+	Summary     string // one line
+	Description string // optional details
 
 	Parameters []Parameter
-	Body       []any // one each of the types that are taken; none if there is no body
+	Body       []any // a value of each accepted body type
 	Answer     Answer
-	Nothing    string                 // when the answer is 204, without a body; empty if it never is
-	Refusals   []reflex.RejectionType // beside [CommonRefusals]
-	Refused    any                    // one of the type that they come in, if that is not always Detail
+	Nothing    string                 // describes the 204 response, if there is one
+	Refusals   []reflex.RejectionType // in addition to [CommonRefusals]
+	Refused    any                    // a value of the error body's type, if it is not always Detail
 }
 
-// Parameter is a parameter of a path or of a query.
+// Parameter describes a path or query parameter.
 type Parameter struct {
 	Name        string
-	Path        bool // it is one of the path
-	Required    bool // it is one of the query that has to be there
+	Path        bool // true for a path parameter
+	Required    bool // true for a required query parameter
 	Description string
-	Type        any // one of its type; a list if it may repeat
-	Max         int // the largest number that it takes; 0 if any
-	Default     any // what it is if it is left out; nil: nothing
+	Type        any // a value of its type; a slice if it may repeat
+	Max         int // maximum value; 0 for none
+	Default     any // nil for none
 }
 
-// Answer is how a request is answered that is not refused.
+// Answer describes a successful response.
 type Answer struct {
 	Status      int
 	Description string
-	Body        any // one of the type; nil if there is none
+	Body        any // a value of the body's type; nil for no body
 	Headers     []Header
 }
 
-// Header is a header of an answer.
+// Header describes a response header.
 type Header struct {
 	Name        string
 	Description string
 	Always      bool
 }
 
-// CommonRefusals are the reasons for which any request may be refused.
+// CommonRefusals returns the rejection types that every route can return.
 func CommonRefusals() []reflex.RejectionType {
 	return []reflex.RejectionType{
 		reflex.ValidationFailed, reflex.Unauthorized, reflex.Forbidden, reflex.RateLimited, reflex.Busy, reflex.Internal,

@@ -19,7 +19,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// parseJSON reads JSON as validators want it.
+// parseJSON decodes JSON for the schema validator.
 func parseJSON(t testing.TB, text []byte) any {
 	t.Helper()
 	value, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
@@ -29,8 +29,8 @@ func parseJSON(t testing.TB, text []byte) any {
 	return value
 }
 
-// close refuses members that are not named, so that nothing is sent of which the
-// schemas do not tell. Events alone have members of their publishers' own.
+// closeSchemas forbids additional properties, so that undocumented fields fail
+// validation. Event is exempt because publishers define its fields.
 func closeSchemas(definitions any) {
 	for name, schema := range definitions.(map[string]any) {
 		schema := schema.(map[string]any)
@@ -40,14 +40,14 @@ func closeSchemas(definitions any) {
 	}
 }
 
-// openAPI is the OpenAPI document of a relay, as another implementation reads it.
+// openAPI validates responses against a relay's OpenAPI document.
 type openAPI struct {
 	document map[string]any
 	compiler *jsonschema.Compiler
-	answered map[string]bool // operations with the status, as "GET /types 200"
+	seen     map[string]bool // responses seen, such as "GET /types 200"
 }
 
-func (h *home) openAPI(t testing.TB) *openAPI {
+func (h *testRelay) openAPI(t testing.TB) *openAPI {
 	t.Helper()
 	document := parseJSON(t, h.do(t, http.MethodGet, "/reflex/v1/openapi.json", nil, nil).body).(map[string]any)
 	closeSchemas(document["components"].(map[string]any)["schemas"])
@@ -59,8 +59,7 @@ func (h *home) openAPI(t testing.TB) *openAPI {
 	return &openAPI{document, compiler, make(map[string]bool)}
 }
 
-// The schemas in the document are sound.
-func TestOpenAPISchemasAreSound(t *testing.T) {
+func TestOpenAPISchemasCompile(t *testing.T) {
 	o := start(t).openAPI(t)
 	for name := range o.document["components"].(map[string]any)["schemas"].(map[string]any) {
 		if _, err := o.compiler.Compile("openapi.json#/components/schemas/" + name); err != nil {
@@ -69,22 +68,21 @@ func TestOpenAPISchemasAreSound(t *testing.T) {
 	}
 }
 
-// Who checks documents of OpenAPI against its specification takes the one that a
-// relay serves for one, and not one that says nothing of itself.
-func TestOpenAPIJudged(t *testing.T) {
+// An independent validator accepts the document, and rejects it without its info section.
+func TestOpenAPIValidator(t *testing.T) {
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python with the package openapi-spec-validator; make test does")
+		t.Skip("set HEARTH_PYTHON to a Python with the openapi-spec-validator package, or run make test")
 	}
-	judge := func(document []byte) (string, error) {
+	validate := func(document []byte) (string, error) {
 		c := exec.CommandContext(t.Context(), python, "-m", "openapi_spec_validator", "--schema", "3.1", "--validation-errors", "all", "-")
 		c.Stdin = bytes.NewReader(document)
-		said, err := c.CombinedOutput()
-		return string(said), err
+		output, err := c.CombinedOutput()
+		return string(output), err
 	}
 	served := start(t).do(t, http.MethodGet, "/reflex/v1/openapi.json", nil, nil).body
-	if said, err := judge(served); err != nil {
-		t.Errorf("%v: %s", err, said)
+	if output, err := validate(served); err != nil {
+		t.Errorf("%v: %s", err, output)
 	}
 	document := parseJSON(t, served).(map[string]any)
 	delete(document, "info")
@@ -92,58 +90,58 @@ func TestOpenAPIJudged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if said, err := judge(nameless); err == nil || !strings.Contains(said, "'info' is a required property") {
-		t.Errorf("%v: %s", err, said)
+	if output, err := validate(nameless); err == nil || !strings.Contains(output, "'info' is a required property") {
+		t.Errorf("%v: %s", err, output)
 	}
 }
 
-// at returns what is at a place of the document, and which place that is once
-// references are followed.
-func (o *openAPI) at(place ...string) (value map[string]any, at []string) {
+// resolve follows references and returns the value at a path in the document, with its
+// final path.
+func (o *openAPI) resolve(location ...string) (value map[string]any, at []string) {
 	value = o.document
-	for _, name := range place {
+	for _, name := range location {
 		value, _ = value[name].(map[string]any)
 	}
 	if ref, ok := value["$ref"].(string); ok {
-		return o.at(strings.Split(strings.TrimPrefix(ref, "#/"), "/")...)
+		return o.resolve(strings.Split(strings.TrimPrefix(ref, "#/"), "/")...)
 	}
-	return value, place
+	return value, location
 }
 
-// check holds an answer against what the document says of it.
-func (o *openAPI) check(t testing.TB, method, path string, a answer) {
+// check validates a response against the document.
+func (o *openAPI) check(t testing.TB, method, path string, a response) {
 	t.Helper()
 	status := strconv.Itoa(a.status)
-	response, place := o.at("paths", path, strings.ToLower(method), "responses", status)
+	response, location := o.resolve("paths", path, strings.ToLower(method), "responses", status)
 	if response == nil {
-		t.Errorf("%s %s: the document knows no status %s: %.200s", method, path, status, a.body)
+		t.Errorf("%s %s: undocumented status %s: %.200s", method, path, status, a.body)
 		return
 	}
-	o.answered[method+" "+path+" "+status] = true
+	o.seen[method+" "+path+" "+status] = true
 	headers, _ := response["headers"].(map[string]any)
 	for name, header := range headers {
 		if required, _ := header.(map[string]any)["required"].(bool); required && a.header.Get(name) == "" {
-			t.Errorf("%s %s %s: no header %s", method, path, status, name)
+			t.Errorf("%s %s %s: missing header %s", method, path, status, name)
 		}
 	}
 	for _, name := range []string{"Link", "Hearth-Cursor", "Hearth-Reset", "Retry-After", "Www-Authenticate"} {
-		told := slices.ContainsFunc(slices.Collect(maps.Keys(headers)), func(known string) bool { return strings.EqualFold(known, name) })
-		if a.header.Get(name) != "" && !told {
-			t.Errorf("%s %s %s: the document knows no header %s", method, path, status, name)
+		documented := slices.ContainsFunc(slices.Collect(maps.Keys(headers)), func(known string) bool { return strings.EqualFold(known, name) })
+		if a.header.Get(name) != "" && !documented {
+			t.Errorf("%s %s %s: undocumented header %s", method, path, status, name)
 		}
 	}
 	content, _ := response["content"].(map[string]any)
 	if media := a.header.Get("Content-Type"); len(content) > 0 && content[media] == nil {
-		t.Errorf("%s %s %s: a body of the type %q", method, path, status, media)
+		t.Errorf("%s %s %s: undocumented media type %q", method, path, status, media)
 		return
 	} else if len(content) == 0 {
 		return
 	}
-	place = append(slices.Clone(place), "content", "application/json", "schema")
-	for i, name := range place {
-		place[i] = url.PathEscape(strings.NewReplacer("~", "~0", "/", "~1").Replace(name))
+	location = append(slices.Clone(location), "content", "application/json", "schema")
+	for i, name := range location {
+		location[i] = url.PathEscape(strings.NewReplacer("~", "~0", "/", "~1").Replace(name))
 	}
-	schema, err := o.compiler.Compile("openapi.json#/" + strings.Join(place, "/"))
+	schema, err := o.compiler.Compile("openapi.json#/" + strings.Join(location, "/"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,37 +150,36 @@ func (o *openAPI) check(t testing.TB, method, path string, a answer) {
 	}
 }
 
-// forWorkers are the paths that only workers ask for: TestWork does.
-var forWorkers = regexp.MustCompile(`/claims$|/runs/{run_id}/`)
+// workerPaths matches the paths that TestWork covers.
+var workerPaths = regexp.MustCompile(`/claims$|/runs/{run_id}/`)
 
-// complete sees to it that whatever the document says of some paths was answered, but
-// for refusals.
-func (o *openAPI) complete(t testing.TB, of func(path string) bool) {
+// checkCoverage checks that every documented success response of the matching paths was
+// seen.
+func (o *openAPI) checkCoverage(t testing.TB, match func(path string) bool) {
 	t.Helper()
 	for path, methods := range o.document["paths"].(map[string]any) {
-		if !of(path) {
+		if !match(path) {
 			continue
 		}
 		for method, operation := range methods.(map[string]any) {
 			for status := range operation.(map[string]any)["responses"].(map[string]any) {
-				if done := strings.ToUpper(method) + " " + path + " " + status; status < "300" && !o.answered[done] {
-					t.Errorf("%s: nothing was answered so", done)
+				if done := strings.ToUpper(method) + " " + path + " " + status; status < "300" && !o.seen[done] {
+					t.Errorf("%s: not covered", done)
 				}
 			}
 		}
 	}
 }
 
-// call is a request that is answered with a status.
+// call is a request and its expected status.
 type call struct {
 	method, path  string
-	values, query string // values are those of the path's parameters, with a blank between them
+	values, query string // values holds the path parameters, separated by spaces
 	header        http.Header
 	body          string
 	status        int
 }
 
-// target returns where the request goes.
 func (c call) target() string {
 	values := strings.Fields(c.values)
 	return "/reflex/v1" + regexp.MustCompile(`\{\w+\}`).ReplaceAllStringFunc(c.path, func(string) string {
@@ -192,13 +189,12 @@ func (c call) target() string {
 	}) + c.query
 }
 
-// TestOpenAPI calls every operation, so that it is done and so that it is refused,
-// and holds the answers against the document that the same relay serves: their
-// status, headers and bodies.
+// TestOpenAPI validates the status, headers and body of successful and refused calls
+// against the served document.
 func TestOpenAPI(t *testing.T) {
-	h := automated(t)
+	h := startWithRuns(t)
 	document := h.openAPI(t)
-	owner := with("Authorization", "Bearer "+h.OwnerToken())
+	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
 	entry, err := cbor.Marshal(map[int]any{0: 1, 1: [][]byte{[]byte("opaque")}})
 	if err != nil {
 		t.Fatal(err)
@@ -215,29 +211,29 @@ func TestOpenAPI(t *testing.T) {
 		someCursor                = "1.00112233445566778899aabbccddeeff.000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f"
 	)
 	for _, call := range slices.Concat(automationCalls, []call{
-		{"POST", events, "kitchen", "", asJSON, `{"event":{"type":"kettle.on","watts":2000},"id":"a"}`, 200},
-		{"POST", events, "kitchen", "", asJSON, `{"event":{"type":"kettle.on"},"id":"a"}`, 200},
-		{"POST", events, "kitchen", "", asJSON, `{"events":[{"event":{"type":"kettle.off"}},{"event":{"type":"kettle.on"}}],"correlation_id":"a"}`, 200},
-		{"POST", events, "kitchen", "", asJSON, `{"type":"kettle.off"}`, 200},
-		{"POST", events, "kitchen", "", asJSON, `{"event":{"type":7}}`, 422},
+		{"POST", events, "kitchen", "", jsonHeader, `{"event":{"type":"kettle.on","watts":2000},"id":"a"}`, 200},
+		{"POST", events, "kitchen", "", jsonHeader, `{"event":{"type":"kettle.on"},"id":"a"}`, 200},
+		{"POST", events, "kitchen", "", jsonHeader, `{"events":[{"event":{"type":"kettle.off"}},{"event":{"type":"kettle.on"}}],"correlation_id":"a"}`, 200},
+		{"POST", events, "kitchen", "", jsonHeader, `{"type":"kettle.off"}`, 200},
+		{"POST", events, "kitchen", "", jsonHeader, `{"event":{"type":7}}`, 422},
 		{"POST", events, "kitchen", "", nil, `{"type":"kettle.off"}`, 422},
-		{"POST", events, "Kitchen", "", asJSON, `{"type":"kettle.off"}`, 422},
-		{"POST", events, "kitchen", "", asJSON, `{"type":"tick"}`, 403},
-		{"POST", events, "kitchen", "", asJSON, `{"events":[{"event":{"type":"x"}}],"correlation_id":"none"}`, 404},
-		{"POST", events, "kitchen", "", asJSON, strings.Repeat(" ", 17<<20), 413},
-		{"POST", events, "kitchen", "", with("Authorization", "Bearer wrong"), `{"type":"kettle.off"}`, 401},
-		{"POST", events, "kitchen", "", with("Origin", "https://elsewhere.example"), `{"type":"kettle.off"}`, 403},
-		{"POST", events, "notes", "", asJSON, `{"type":"kettle.off"}`, 409},
+		{"POST", events, "Kitchen", "", jsonHeader, `{"type":"kettle.off"}`, 422},
+		{"POST", events, "kitchen", "", jsonHeader, `{"type":"tick"}`, 403},
+		{"POST", events, "kitchen", "", jsonHeader, `{"events":[{"event":{"type":"x"}}],"correlation_id":"none"}`, 404},
+		{"POST", events, "kitchen", "", jsonHeader, strings.Repeat(" ", 17<<20), 413},
+		{"POST", events, "kitchen", "", jsonHeaderWith("Authorization", "Bearer wrong"), `{"type":"kettle.off"}`, 401},
+		{"POST", events, "kitchen", "", jsonHeaderWith("Origin", "https://elsewhere.example"), `{"type":"kettle.off"}`, 403},
+		{"POST", events, "notes", "", jsonHeader, `{"type":"kettle.off"}`, 409},
 
-		{"POST", commands, "kitchen", "", asJSON, `{"command_id":"1","command":{"type":"publish","event":{"type":"kettle.on"}}}`, 200},
-		{"POST", commands, "kitchen", "", asJSON, `{"command_id":"2","command":{"type":"publish","event":{"type":"tick"}}}`, 403},
-		{"POST", commands, "kitchen", "", asJSON, `{"command_id":"3","command":{"type":"publish","event":{"type":"x"},"correlation_id":"none"}}`, 404},
-		{"POST", commands, "kitchen", "", asJSON, `{"command_id":"4","command":{"type":"publish"}}`, 422},
-		{"POST", commands, "kitchen", "", asJSON, `{`, 422},
-		{"POST", commands, "notes", "", asJSON, `{"command_id":"5","command":{"type":"publish","event":{"type":"x"}}}`, 409},
-		{"POST", commands, "kitchen", "", asJSON, strings.Repeat(" ", 17<<20), 413},
-		{"POST", commands, "kitchen", "", with("Authorization", "Bearer wrong"), `{}`, 401},
-		{"POST", commands, "kitchen", "", with("Origin", "https://elsewhere.example"), `{}`, 403},
+		{"POST", commands, "kitchen", "", jsonHeader, `{"command_id":"1","command":{"type":"publish","event":{"type":"kettle.on"}}}`, 200},
+		{"POST", commands, "kitchen", "", jsonHeader, `{"command_id":"2","command":{"type":"publish","event":{"type":"tick"}}}`, 403},
+		{"POST", commands, "kitchen", "", jsonHeader, `{"command_id":"3","command":{"type":"publish","event":{"type":"x"},"correlation_id":"none"}}`, 404},
+		{"POST", commands, "kitchen", "", jsonHeader, `{"command_id":"4","command":{"type":"publish"}}`, 422},
+		{"POST", commands, "kitchen", "", jsonHeader, `{`, 422},
+		{"POST", commands, "notes", "", jsonHeader, `{"command_id":"5","command":{"type":"publish","event":{"type":"x"}}}`, 409},
+		{"POST", commands, "kitchen", "", jsonHeader, strings.Repeat(" ", 17<<20), 413},
+		{"POST", commands, "kitchen", "", jsonHeaderWith("Authorization", "Bearer wrong"), `{}`, 401},
+		{"POST", commands, "kitchen", "", jsonHeaderWith("Origin", "https://elsewhere.example"), `{}`, 403},
 
 		{"GET", events, "kitchen", "", nil, "", 200},
 		{"GET", events, "kitchen", "?limit=2&after_seq=1&before_seq=100&type=kettle.on&type=kettle.off", nil, "", 200},
@@ -255,9 +251,9 @@ func TestOpenAPI(t *testing.T) {
 
 		{"PUT", types, "kettle.on", "", owner, `{"type":"object","properties":{"watts":{"type":"integer"}}}`, 200},
 		{"PUT", types, "kettle.on", "", owner, `{"type":"nothing"}`, 422},
-		{"PUT", types, "kettle.on", "", asJSON, `{}`, 403},
+		{"PUT", types, "kettle.on", "", jsonHeader, `{}`, 403},
 		{"PUT", types, "kettle.on", "", owner, strings.Repeat(" ", 65<<10), 413},
-		{"POST", events, "kitchen", "", asJSON, `{"type":"kettle.on","watts":"many"}`, 422},
+		{"POST", events, "kitchen", "", jsonHeader, `{"type":"kettle.on","watts":"many"}`, 422},
 		{"GET", eventType, "", "", nil, "", 200},
 		{"GET", types, "kettle.on", "", nil, "", 200},
 		{"GET", types, "kettle.off", "", nil, "", 404},
@@ -277,12 +273,12 @@ func TestOpenAPI(t *testing.T) {
 		}
 		document.check(t, call.method, call.path, a)
 	}
-	socket, shaken, err := websocket.Dial(t.Context(), "ws://"+h.address+"/reflex/v1/streams/kitchen/live", nil)
+	socket, upgraded, err := websocket.Dial(t.Context(), "ws://"+h.address+"/reflex/v1/streams/kitchen/live", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	document.check(t, "GET", live, answer{status: shaken.StatusCode, header: shaken.Header})
+	document.check(t, "GET", live, response{status: upgraded.StatusCode, header: upgraded.Header})
 	_ = socket.CloseNow()
 
-	document.complete(t, func(path string) bool { return !forWorkers.MatchString(path) })
+	document.checkCoverage(t, func(path string) bool { return !workerPaths.MatchString(path) })
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Whatever is served is described, and the other way round.
+// Every route has an operation, and every operation has a route.
 func TestOperationsAreRoutes(t *testing.T) {
 	var served, described []string
 	for _, r := range routes {

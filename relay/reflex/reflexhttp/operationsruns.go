@@ -7,101 +7,98 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// The parameters of what rules do.
+// Parameters shared by the automation operations.
 var (
-	ruleParameter   = Parameter{Name: "name", Path: true, Type: "", Description: "The name of a rule."}
-	runParameter    = Parameter{Name: "run_id", Path: true, Type: "", Description: "The id of a run, which is that of the firing."}
-	ofRuleParameter = Parameter{Name: "rule", Type: "", Description: "Only of this rule."}
-	beforeParameter = Parameter{
-		Name: "before", Type: uint64(0), Description: "Where the list goes on: the address in the header Link has it.",
+	ruleParameter       = Parameter{Name: "name", Path: true, Type: "", Description: "The rule name."}
+	runParameter        = Parameter{Name: "run_id", Path: true, Type: "", Description: "The run ID, which equals the firing ID."}
+	ruleFilterParameter = Parameter{Name: "rule", Type: "", Description: "Filter by rule name."}
+	beforeParameter     = Parameter{
+		Name: "before", Type: uint64(0), Description: "The pagination position, from the Link header.",
 	}
 	limitParameter = Parameter{
-		Name: "limit", Type: 0, Max: reflex.MaxRuns, Default: reflex.DefaultRuns, Description: "How many there are in the answer at the most.",
+		Name: "limit", Type: 0, Max: reflex.MaxRuns, Default: reflex.DefaultRuns, Description: "The maximum number of results.",
 	}
 	versionsParameter = Parameter{
-		Name: "limit", Type: 0, Max: maxVersions, Default: maxVersions, Description: "How many there are in the answer at the most.",
+		Name: "limit", Type: 0, Max: maxVersions, Default: maxVersions, Description: "The maximum number of results.",
 	}
 )
 
-// listHeaders say how a list goes on.
-var listHeaders = []Header{{Name: "Link", Description: `With rel="next": there is more, or there may be, and this is how to go on (RFC 8288).`}}
+var listHeaders = []Header{{Name: "Link", Description: `rel="next" links to the next page, if there may be one (RFC 8288).`}}
 
-// ruleOperations describes what is served of rules and schedules.
 func ruleOperations() []Operation {
 	unknown := []reflex.RejectionType{reflex.NotFound}
-	analysed := []reflex.RejectionType{reflex.NotFound, reflex.InvalidState}
+	inspectRefusals := []reflex.RejectionType{reflex.NotFound, reflex.InvalidState}
 	return []Operation{
 		{
 			Method: http.MethodGet, Path: "/rules", ID: "listRules",
-			Summary: "List the rules that are in use",
-			Answer:  Answer{Status: http.StatusOK, Description: "The rules with everything in them, in the order of their names.", Body: []rules.Rule{}},
+			Summary: "List installed rules",
+			Answer:  Answer{Status: http.StatusOK, Description: "The full rule definitions, sorted by name.", Body: []rules.Rule{}},
 		},
 		{
 			Method: http.MethodGet, Path: "/rules/{name}", ID: "getRule",
 			Summary:     "Get the newest version of a rule",
-			Description: "Also of one that is archived.",
+			Description: "Also returns archived rules.",
 			Parameters:  []Parameter{ruleParameter},
 			Answer:      Answer{Status: http.StatusOK, Description: "The version.", Body: reflex.RuleVersion{}},
 			Refusals:    unknown,
 		},
 		{
 			Method: http.MethodGet, Path: "/rules/{name}/history", ID: "listRuleVersions",
-			Summary:    "List the versions of a rule, the newest first",
+			Summary:    "List the versions of a rule, newest first",
 			Parameters: []Parameter{ruleParameter, beforeParameter, versionsParameter},
 			Answer:     Answer{Status: http.StatusOK, Description: "The versions.", Body: []reflex.RuleVersion{}, Headers: listHeaders},
 			Refusals:   unknown,
 		},
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/rules", ID: "listRuleStatuses",
-			Summary:    "List how the rules that look at a stream stand in it",
+			Summary:    "List the status of the rules that watch a stream",
 			Parameters: []Parameter{streamParameter},
-			Answer:     Answer{Status: http.StatusOK, Description: "A status for each, in the order of their names.", Body: []reflex.RuleStatus{}},
+			Answer:     Answer{Status: http.StatusOK, Description: "One status per rule, sorted by name.", Body: []reflex.RuleStatus{}},
 		},
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/rules/{name}/explain", ID: "explain",
-			Summary: "Explain what a rule made of an event",
+			Summary: "Explain how a rule evaluated an event",
 			Parameters: []Parameter{
 				streamParameter, ruleParameter,
 				{Name: "seq", Type: uint64(0), Required: true, Description: "The position of the event."},
 			},
-			Answer:   Answer{Status: http.StatusOK, Description: "How far the event came, and what fired.", Body: reflex.Explanation{}},
-			Refusals: analysed,
+			Answer:   Answer{Status: http.StatusOK, Description: "The evaluation stage that the event reached, and any firings.", Body: reflex.Explanation{}},
+			Refusals: inspectRefusals,
 		},
 		{
 			Method: http.MethodPost, Path: "/streams/{stream_id}/rules/test", ID: "rehearse",
-			Summary:     "Try out a rule on what is in a stream",
-			Description: "The rule need not be installed. Nothing changes, and no run begins.",
+			Summary:     "Dry-run a rule against a stream",
+			Description: "The rule need not be installed. The dry run changes nothing and starts no runs.",
 			Parameters:  []Parameter{streamParameter},
 			Body:        []any{reflex.Rehearse{}},
-			Answer:      Answer{Status: http.StatusOK, Description: "What the rule would have done.", Body: reflex.Rehearsal{}},
-			Refusals:    append(analysed, reflex.TooLarge),
+			Answer:      Answer{Status: http.StatusOK, Description: "The result of the dry run.", Body: reflex.Rehearsal{}},
+			Refusals:    append(inspectRefusals, reflex.TooLarge),
 		},
 		{
 			Method: http.MethodGet, Path: "/watched-streams", ID: "listWatchedStreams",
-			Summary:     "List the streams at which rules look, or have looked",
-			Description: "No others have runs and dead letters, which stay when a rule is archived or looks elsewhere.",
-			Answer:      Answer{Status: http.StatusOK, Description: "Their names, in order.", Body: []string{}},
+			Summary:     "List the streams that rules watch or have watched",
+			Description: "Only these streams have runs and dead letters. Both remain after a rule is archived or stops watching the stream.",
+			Answer:      Answer{Status: http.StatusOK, Description: "The stream names, sorted.", Body: []string{}},
 		},
 		{
 			Method: http.MethodGet, Path: "/schedules", ID: "listSchedules",
 			Summary: "List the schedules with their next ticks",
-			Answer:  Answer{Status: http.StatusOK, Description: "The schedules, in the order of their names.", Body: []reflex.ScheduleStatus{}},
+			Answer:  Answer{Status: http.StatusOK, Description: "The schedules, sorted by name.", Body: []reflex.ScheduleStatus{}},
 		},
 	}
 }
 
-// runOperations describes what is served of runs to those who watch them.
 func runOperations() []Operation {
 	return []Operation{
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/runs", ID: "listRuns",
-			Summary:     "List runs of a stream, the newest first",
-			Description: "Without their attempts and checkpoints. A list ends early if it becomes large.",
+			Summary:     "List the runs of a stream, newest first",
+			Description: "Omits attempts and checkpoints. A page ends early at the size limit.",
 			Parameters: []Parameter{
-				streamParameter, ofRuleParameter,
-				{Name: "scope", Type: "", Description: "Only of this scope: its scope_key, or the value of the one field that it has."},
-				{Name: "status", Type: []string{}, Description: "Only those that stand so, or in one of these ways."},
-				{Name: "held", Type: "", Description: "With true, only those that were restored from a backup and wait for somebody to have them retried or skipped."},
+				streamParameter, ruleFilterParameter,
+				{Name: "scope", Type: "", Description: "Filter by scope: its scope_key, or its value if it has one field."},
+				{Name: "status", Type: []string{}, Description: "Return only runs with one of these statuses."},
+				{Name: "held", Type: "", Description: "Set to true for held runs only. Runs restored from a backup are held until they are retried or skipped."},
 				beforeParameter, limitParameter,
 			},
 			Answer: Answer{Status: http.StatusOK, Description: "The runs.", Body: []reflex.Run{}, Headers: listHeaders},
@@ -111,58 +108,57 @@ func runOperations() []Operation {
 			Summary: "Get a run with its attempts",
 			Parameters: []Parameter{
 				streamParameter, runParameter,
-				{Name: "checkpoint", Type: "", Description: "With whole, all of the checkpoint comes, rather than how it begins."},
+				{Name: "checkpoint", Type: "", Description: "Set to whole to return the full checkpoint instead of a summary."},
 			},
 			Answer:   Answer{Status: http.StatusOK, Description: "The run.", Body: reflex.Run{}},
 			Refusals: []reflex.RejectionType{reflex.NotFound},
 		},
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/dead-letters", ID: "listDeadLetters",
-			Summary: "List what went wrong and waits for somebody, the newest first",
-			Description: "Events that a rule could not evaluate, and runs that failed for good. They go once the command acknowledge_dead_letter " +
-				"deals with the event, or retry_run, skip_run or cancel_run with the run.",
-			Parameters: []Parameter{streamParameter, ofRuleParameter, beforeParameter, limitParameter},
+			Summary: "List dead letters, newest first",
+			Description: "Dead letters are events that a rule could not evaluate and runs that failed permanently. Resolve an event with acknowledge_dead_letter, " +
+				"and a run with retry_run, skip_run or cancel_run.",
+			Parameters: []Parameter{streamParameter, ruleFilterParameter, beforeParameter, limitParameter},
 			Answer:     Answer{Status: http.StatusOK, Description: "The dead letters.", Body: []reflex.DeadLetter{}, Headers: listHeaders},
 		},
 	}
 }
 
-// workOperations describes what is served to workers.
 func workOperations() []Operation {
 	operations := []Operation{{
 		Method: http.MethodPost, Path: "/streams/{stream_id}/claims", ID: "claim",
-		Summary: "Get a run to do",
-		Description: "Of a rule whose action is worker. The run is the worker's until the lease is over, which each report begins anew; " +
-			"then another attempt begins. With a wait, the answer comes as soon as there is a run.",
+		Summary: "Claim a run",
+		Description: "Leases a run of a rule whose action is worker. Each report renews the lease; if it expires, a new attempt starts. " +
+			"With wait, the request blocks until a run is available.",
 		Parameters: []Parameter{streamParameter},
 		Body:       []any{reflex.Claim{}},
-		Answer:     Answer{Status: http.StatusOK, Description: "A run, and what it takes to do it.", Body: reflex.Work{}},
-		Nothing:    "There was no run to do, nor did one come within the wait.",
+		Answer:     Answer{Status: http.StatusOK, Description: "The run and its inputs.", Body: reflex.Work{}},
+		Nothing:    "No run became available within the wait.",
 		Refusals:   []reflex.RejectionType{reflex.InvalidState, reflex.TooLarge, reflex.StorageFull},
 	}}
 	for _, o := range []Operation{
 		{
 			Path: "heartbeat", ID: "heartbeat", Body: []any{reflex.Heartbeat{}},
-			Summary: "Say that the worker is still at a run",
+			Summary: "Renew the lease of a run",
 		},
 		{
 			Path: "checkpoint", ID: "checkpoint", Body: []any{reflex.Checkpoint{}},
-			Summary:     "Save how far a run has come",
-			Description: "When the answer is there, it is on the disk. Another attempt gets it, to go on from there.",
+			Summary:     "Save the progress of a run",
+			Description: "The checkpoint is on disk when the response arrives. Later attempts receive it and can resume from it.",
 		},
 		{
 			Path: "complete", ID: "complete", Body: []any{reflex.Completion{}},
-			Summary: "Say that a run is done",
+			Summary: "Complete a run",
 		},
 		{
 			Path: "fail", ID: "fail", Body: []any{reflex.Breakdown{}},
-			Summary:     "Say that an attempt failed",
-			Description: "The run is tried again as its rule has it, unless the failure is permanent.",
+			Summary:     "Report a failed attempt",
+			Description: "The run is retried according to its rule, unless the failure is permanent.",
 		},
 	} {
 		o.Method, o.Path = http.MethodPost, "/streams/{stream_id}/runs/{run_id}/"+o.Path
 		o.Parameters = []Parameter{streamParameter, runParameter}
-		o.Answer = Answer{Status: http.StatusOK, Description: "Until when the worker has to be heard of again.", Body: Lease{}}
+		o.Answer = Answer{Status: http.StatusOK, Description: "When the lease expires.", Body: Lease{}}
 		o.Refusals = []reflex.RejectionType{reflex.NotFound, reflex.InvalidState, reflex.TooLarge, reflex.StorageFull}
 		operations = append(operations, o)
 	}

@@ -8,9 +8,8 @@ import (
 	"hearth/relay/reflex"
 )
 
-// publish appends events, all of them or none (contract, "REST"). It answers where
-// each of them is.
-func (x *exchange) publish() error {
+// publish appends events atomically and responds with their positions (contract, "REST").
+func (x *request) publish() error {
 	body, err := x.body(maxBody)
 	if err != nil {
 		return err
@@ -22,14 +21,14 @@ func (x *exchange) publish() error {
 		return err
 	}
 	ctx := x.r.Context()
-	// Room for a long answer has to be there before: once events are appended there
-	// is no refusing any more.
-	if size := answerSize(events); size > shortAnswer {
-		room, err := x.handler.options.Sending.Share(x.r).Reserve(ctx, size)
+	// Reserve memory for a large response first: the request cannot be refused after the
+	// events are committed.
+	if size := maxResponseSize(events); size > smallResponse {
+		reservation, err := x.handler.options.Sending.Share(x.r).Reserve(ctx, size)
 		if err != nil {
 			return err
 		}
-		defer room.Release()
+		defer reservation.Release()
 	}
 	caller, err := x.caller()
 	if err != nil {
@@ -39,8 +38,8 @@ func (x *exchange) publish() error {
 	if err != nil {
 		return err
 	}
-	x.handler.options.Observer.Published(ctx, x.visitor, x.ref(), published, len(body.Bytes), time.Since(start))
-	body.Release() // who takes the answer slowly does not need it for that
+	x.handler.options.Observer.Published(ctx, x.client, x.ref(), published, len(body.Bytes), time.Since(start))
+	body.Release() // do not hold the body while a slow client reads
 	var list bytes.Buffer
 	list.WriteByte('[')
 	for i, p := range published {
@@ -50,21 +49,20 @@ func (x *exchange) publish() error {
 		list.Write(p.AppendOutcome(list.AvailableBuffer()))
 	}
 	list.WriteByte(']')
-	// A publisher that is gone by now finds its events there all the same.
+	// The events are committed even if the client misses the response.
 	_ = x.send(http.StatusOK, list.Bytes())
 	return nil
 }
 
-// shortAnswer is up to how many bytes an answer needs no room: the system takes
-// them at once, and whoever publishes a few events does not wait for those who
-// read.
-const shortAnswer = 64 << 10
+// smallResponse is the largest response, in bytes, that is sent without a reservation. It
+// fits in the socket buffer, and small publishers must not wait for readers.
+const smallResponse = 64 << 10
 
-// answerSize returns how many bytes the answer to events has at the most.
-func answerSize(p reflex.Publication) int64 {
+// maxResponseSize returns an upper bound for the response to p, in bytes.
+func maxResponseSize(p reflex.Publication) int64 {
 	const (
-		outcome = 128 // of one, with an id that is drawn
-		escaped = 6   // a byte of one that is given, at the worst
+		outcome = 128 // one outcome with a generated ID
+		escaped = 6   // worst case per byte of a client's ID
 	)
 	size := len("[]")
 	for _, e := range p.Events {

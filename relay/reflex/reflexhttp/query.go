@@ -11,7 +11,7 @@ import (
 )
 
 // data is the parameter that says whether opaque entries come with their bytes.
-const data = "data"
+const paramData = "data"
 
 // query holds the parameters of a request, and what is wrong with them.
 type query struct {
@@ -96,4 +96,4 @@ func (q *query) cursor(name string) *protocol.Cursor {
 }
 
 // withoutData says whether opaque entries are to come without their bytes.
-func (q *query) withoutData() bool { return q.flag(data, "none") }
+func (q *query) withoutData() bool { return q.flag(paramData, "none") }

@@ -10,18 +10,18 @@ import (
 	"hearth/relay/reflex"
 )
 
-// The parameters of a page.
+// Query parameters of a page.
 const (
-	afterSeq     = "after_seq"
-	beforeSeq    = "before_seq"
-	limit        = "limit"
-	last         = "last"
-	ofType       = "type"
-	resumeCursor = "resume_cursor"
+	paramAfterSeq     = "after_seq"
+	paramBeforeSeq    = "before_seq"
+	paramLimit        = "limit"
+	paramLast         = "last"
+	paramType         = "type"
+	paramResumeCursor = "resume_cursor"
 )
 
-// read answers with a page of events (contract, "REST").
-func (x *exchange) read() error {
+// read responds with a page of events (contract, "REST").
+func (x *request) read() error {
 	q, err := readQuery(x.r.URL.RawQuery)
 	if err != nil {
 		return err
@@ -47,24 +47,24 @@ func (x *exchange) read() error {
 		header.Set("Hearth-Reset", s.page.Reset)
 	}
 	err = x.send(http.StatusOK, s.page.Pieces...)
-	x.handler.options.Observer.Paged(ctx, x.visitor, x.ref(), s.page, s.size, s.took, err)
+	x.handler.options.Observer.Paged(ctx, x.client, x.ref(), s.page, s.size, s.took, err)
 	return nil
 }
 
-// readQuery reads which page is wanted. The error is a *reflex.Rejection.
+// readQuery parses the query of a page request. The error is a *reflex.Rejection.
 func readQuery(raw string) (reflex.Query, error) {
-	q := parseQuery(raw, afterSeq, beforeSeq, limit, last, ofType, resumeCursor, data)
-	ask := reflex.Query{
-		After:  q.number(afterSeq, 0, math.MaxInt64),
-		Before: q.number(beforeSeq, 1, math.MaxInt64),
-		Limit:  q.count(limit),
-		Last:   q.count(last),
-		Types:  q.values[ofType],
-		Cursor: q.cursor(resumeCursor),
+	q := parseQuery(raw, paramAfterSeq, paramBeforeSeq, paramLimit, paramLast, paramType, paramResumeCursor, paramData)
+	filter := reflex.Query{
+		After:  q.number(paramAfterSeq, 0, math.MaxInt64),
+		Before: q.number(paramBeforeSeq, 1, math.MaxInt64),
+		Limit:  q.count(paramLimit),
+		Last:   q.count(paramLast),
+		Types:  q.values[paramType],
+		Cursor: q.cursor(paramResumeCursor),
 
 		WithoutData: q.withoutData(),
 	}
-	return ask, q.err()
+	return filter, q.err()
 }
 
 // count returns a parameter that says how many events are wanted; nil if it is not
@@ -76,35 +76,35 @@ func (q *query) count(name string) *int {
 	return new(int(q.number(name, 0, reflex.MaxLimit)))
 }
 
-// links returns what the header Link says (RFC 8288): where to go on behind the
-// page and, from a page of the last events, before it.
-func links(asked *url.URL, p reflex.Page) (list []string) {
+// links returns the Link header values (RFC 8288): the next page and, for a request with
+// "last", the previous page.
+func links(base *url.URL, p reflex.Page) (list []string) {
 	if p.Next > 0 {
-		list = append(list, link(asked, "next", func(v url.Values) {
-			if most := v.Get(last); most != "" {
-				// Behind the last events are the first of those that came later.
-				v.Set(limit, most)
-				v.Del(last)
-				v.Del(beforeSeq)
+		list = append(list, link(base, "next", func(v url.Values) {
+			if limit := v.Get(paramLast); limit != "" {
+				// Continue forward with the same page size.
+				v.Set(paramLimit, limit)
+				v.Del(paramLast)
+				v.Del(paramBeforeSeq)
 			}
-			v.Del(afterSeq)
-			if v.Has(resumeCursor) { // who proves its history goes on to do so
-				v.Set(resumeCursor, p.Cursor.String())
+			v.Del(paramAfterSeq)
+			if v.Has(paramResumeCursor) { // keep verifying the client's history
+				v.Set(paramResumeCursor, p.Cursor.String())
 			} else {
-				v.Set(afterSeq, strconv.FormatUint(p.Next, 10))
+				v.Set(paramAfterSeq, strconv.FormatUint(p.Next, 10))
 			}
 		}))
 	}
 	if p.Earlier > 0 {
-		list = append(list, link(asked, "prev", func(v url.Values) { v.Set(beforeSeq, strconv.FormatUint(p.Earlier, 10)) }))
+		list = append(list, link(base, "prev", func(v url.Values) { v.Set(paramBeforeSeq, strconv.FormatUint(p.Earlier, 10)) }))
 	}
 	return list
 }
 
-// link returns a link to what was asked for with its parameters changed.
-func link(asked *url.URL, relation string, change func(url.Values)) string {
-	values := asked.Query()
+// link returns a link to base with modified query parameters.
+func link(base *url.URL, relation string, change func(url.Values)) string {
+	values := base.Query()
 	change(values)
-	target := url.URL{Path: asked.Path, RawPath: asked.RawPath, RawQuery: values.Encode()}
+	target := url.URL{Path: base.Path, RawPath: base.RawPath, RawQuery: values.Encode()}
 	return "<" + target.String() + `>; rel="` + relation + `"`
 }

@@ -27,8 +27,8 @@ func span(first, last uint64) []uint64 {
 	return list
 }
 
-// A page is what lies in a window, oldest first: its first or its last so many.
-func TestWindows(t *testing.T) {
+// A page holds the first or last n events of a range, oldest first.
+func TestReadRanges(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "w", 30)
 	for _, test := range []struct {
@@ -69,8 +69,7 @@ func TestWindows(t *testing.T) {
 			t.Errorf("%s: no cursor", test.query)
 		}
 	}
-	// Where there is nothing to show, the page ends where it would begin, and is
-	// not followed or preceded by itself.
+	// An empty page ends where it starts and has no links.
 	for query, end := range map[string]string{
 		"?last=0":                           "30.",
 		"?last=0&before_seq=10":             "9.",
@@ -81,12 +80,12 @@ func TestWindows(t *testing.T) {
 	} {
 		list, header := h.page(t, "w", query)
 		if cursor := header.Get("Hearth-Cursor"); len(list) > 0 || !strings.HasPrefix(cursor, end) || header.Get("Link") != "" {
-			t.Errorf("%s: %d events up to %s, with the links %q", query, len(list), cursor, header.Values("Link"))
+			t.Errorf("%s: got %d events, cursor %s, links %q, want an empty page without links", query, len(list), cursor, header.Values("Link"))
 		}
 	}
 }
 
-// A query that says something else than it can say is refused, and told where.
+// The rejection of an invalid query names the parameter.
 func TestBadQueries(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "w", 1)
@@ -124,17 +123,17 @@ func TestBadQueries(t *testing.T) {
 		a := h.do(t, http.MethodGet, eventsOf("w")+"?"+query, nil, nil)
 		r := a.rejection(t)
 		if r.Type != "validation_failed" || r.Errors[0].Loc[0] != "query" || at != "" && r.Errors[0].Loc[len(r.Errors[0].Loc)-1] != at {
-			t.Errorf("%s: %d %s", query, a.status, a.body)
+			t.Errorf("%s: unexpected response %d %s", query, a.status, a.body)
 		}
 	}
 }
 
-// next takes the address out of the header by which to go on.
-func next(t *testing.T, header http.Header, relation string) string {
+// linkTarget returns the URL of the Link with the given relation, or "".
+func linkTarget(t *testing.T, header http.Header, relation string) string {
 	t.Helper()
 	for _, link := range header.Values("Link") {
 		if parts := regexp.MustCompile(`^<(.+)>; rel="(.+)"$`).FindStringSubmatch(link); parts == nil {
-			t.Errorf("Link: %s", link)
+			t.Errorf("malformed Link %s", link)
 		} else if parts[2] == relation {
 			return parts[1]
 		}
@@ -142,8 +141,8 @@ func next(t *testing.T, header http.Header, relation string) string {
 	return ""
 }
 
-// walk follows a relation from page to page and returns what is on them.
-func (h *home) walk(t *testing.T, target, relation string) (pages [][]envelope) {
+// walk follows a link relation and returns all pages.
+func (h *testRelay) walk(t *testing.T, target, relation string) (pages [][]envelope) {
 	t.Helper()
 	for target != "" {
 		a := h.do(t, http.MethodGet, target, nil, nil)
@@ -151,15 +150,15 @@ func (h *home) walk(t *testing.T, target, relation string) (pages [][]envelope) 
 			t.Fatalf("%s: %s", target, a.body)
 		}
 		pages = append(pages, decode[[]envelope](t, a.body))
-		if target = next(t, a.header, relation); len(pages) > 1000 {
-			t.Fatal("the pages do not come to an end")
+		if target = linkTarget(t, a.header, relation); len(pages) > 1000 {
+			t.Fatal("pagination does not end")
 		}
 	}
 	return pages
 }
 
-// Who follows the links sees every event once, in order, and stops at the end:
-// without a limit, with one, filtered, proving its history, and backwards.
+// Following links yields every event once and in order: with limits, filters and cursors,
+// and backward.
 func TestLinks(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "links", 2500)
@@ -179,7 +178,7 @@ func TestLinks(t *testing.T) {
 			sizes = append(sizes, len(page))
 			for _, e := range page {
 				if seq++; e.Seq != seq {
-					t.Fatalf("%s: %d where %d belongs", test.query, e.Seq, seq)
+					t.Fatalf("%s: got seq %d, want %d", test.query, e.Seq, seq)
 				}
 			}
 		}
@@ -191,31 +190,30 @@ func TestLinks(t *testing.T) {
 	target := eventsOf("links") + "?limit=1000&resume_cursor=" + header.Get("Hearth-Cursor")
 	pages := h.walk(t, target, "next")
 	if len(pages) != 3 || pages[0][0].Seq != 101 || pages[2][len(pages[2])-1].Seq != 2500 {
-		t.Errorf("proving: %d pages", len(pages))
+		t.Errorf("with cursor: got %d pages, want 3 covering 101 to 2500", len(pages))
 	}
 	a := h.do(t, http.MethodGet, target, nil, nil)
-	if link := next(t, a.header, "next"); !strings.Contains(link, "resume_cursor=1100.") || strings.Contains(link, "after_seq") {
-		t.Errorf("the proof is dropped: %s", link)
+	if link := linkTarget(t, a.header, "next"); !strings.Contains(link, "resume_cursor=1100.") || strings.Contains(link, "after_seq") {
+		t.Errorf("got link %s, want resume_cursor instead of after_seq", link)
 	}
 	pages = h.walk(t, eventsOf("links")+"?last=1000", "prev")
 	if len(pages) != 3 || pages[0][0].Seq != 1501 || pages[1][0].Seq != 501 || pages[2][0].Seq != 1 {
-		t.Errorf("backwards: %d pages", len(pages))
+		t.Errorf("backward: got %d pages, want 3 starting at 1501, 501 and 1", len(pages))
 	}
 }
 
-// A stream that is not there has no events, and no cursor.
+// An unknown stream has no events and no cursor.
 func TestUnknownStream(t *testing.T) {
 	h := start(t)
 	a := h.do(t, http.MethodGet, eventsOf("nowhere"), nil, nil)
 	if a.status != http.StatusOK || string(a.body) != "[]" || a.header.Get("Hearth-Cursor") != "" || a.header.Get("Link") != "" {
-		t.Errorf("%d %v %s", a.status, a.header, a.body)
+		t.Errorf("got %d %v %s, want an empty page", a.status, a.header, a.body)
 	}
 	if list, _ := h.page(t, "_relay", "?type=nothing.like.it"); len(list) != 0 {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want no events", list)
 	}
 }
 
-// HEAD tells what GET would, without the events.
 func TestHead(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "head", 5)
@@ -223,7 +221,7 @@ func TestHead(t *testing.T) {
 	head := h.do(t, http.MethodHead, eventsOf("head")+"?limit=2", nil, nil)
 	for _, name := range []string{"Content-Length", "Content-Type", "Link", "Hearth-Cursor"} {
 		if get.header.Get(name) == "" || get.header.Get(name) != head.header.Get(name) {
-			t.Errorf("%s: %q and %q", name, get.header.Get(name), head.header.Get(name))
+			t.Errorf("%s: GET has %q, HEAD has %q", name, get.header.Get(name), head.header.Get(name))
 		}
 	}
 	if a := h.do(t, http.MethodHead, eventsOf("head")+"?limit=x", nil, nil); a.status != http.StatusUnprocessableEntity {
@@ -231,8 +229,7 @@ func TestHead(t *testing.T) {
 	}
 }
 
-// A reader who shows a cursor learns when its history is another than the
-// stream's, and gets everything from the start then.
+// A cursor from a different history resets the reader to the start of the stream.
 func TestResumeCursor(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "mine", 10)
@@ -245,7 +242,7 @@ func TestResumeCursor(t *testing.T) {
 		t.Errorf("%q %s", header.Get("Hearth-Reset"), diff)
 	}
 	if !strings.HasPrefix(header.Get("Hearth-Cursor"), "10."+parts[1]+".") {
-		t.Errorf("the cursor is %s", header.Get("Hearth-Cursor"))
+		t.Errorf("got cursor %s, want position 10", header.Get("Hearth-Cursor"))
 	}
 	for reason, shown := range map[string]string{
 		"cursor_ahead":    "11." + parts[1] + "." + parts[2],
@@ -257,16 +254,15 @@ func TestResumeCursor(t *testing.T) {
 			t.Errorf("%s: %q %s", reason, header.Get("Hearth-Reset"), diff)
 		}
 	}
-	// Without events at the end of its page a reader keeps its place.
+	// The cursor advances past filtered events.
 	_, header = h.page(t, "mine", "?type=none")
 	if !strings.HasPrefix(header.Get("Hearth-Cursor"), "10.") {
-		t.Errorf("the cursor of an empty page is %s", header.Get("Hearth-Cursor"))
+		t.Errorf("got cursor %s, want position 10", header.Get("Hearth-Cursor"))
 	}
 }
 
-// A page ends after some 8 MiB, whatever its limit, and says where to go on; one
-// larger event is a page of its own.
-func TestPagesEndByTheirSize(t *testing.T) {
+// A page ends at about 8 MiB and links to the next. A larger event gets its own page.
+func TestPageSizeLimit(t *testing.T) {
 	h := start(t)
 	large := `{"event":{"type":"large","text":"` + strings.Repeat("x", 3<<20) + `"}}`
 	for range 4 {
@@ -283,8 +279,8 @@ func TestPagesEndByTheirSize(t *testing.T) {
 	}
 }
 
-// Filters see all of a long stream, page by page, though hardly anything in it is
-// wanted: a page that looked at much ends, and says where to go on.
+// A page ends at the scan limit and links to the next, so a selective filter still covers
+// the whole stream.
 func TestSparsePages(t *testing.T) {
 	h := start(t)
 	h.publish(t, "sparse", `{"type":"rare"}`)

@@ -16,8 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The entries of an opaque stream show as envelopes, whoever wrote them, in pages
-// like those of events; their bytes can be left out.
+// Opaque entries are read as envelopes, with or without their data.
 func TestOpaqueEntries(t *testing.T) {
 	h := start(t)
 	for _, entry := range []string{"one", "", "three\x00\xff"} {
@@ -28,34 +27,34 @@ func TestOpaqueEntries(t *testing.T) {
 	list, header := h.page(t, "opaque", "")
 	cursor := strings.Split(header.Get("Hearth-Cursor"), ".")
 	if len(list) != 3 || len(cursor) != 3 || cursor[0] != "3" {
-		t.Fatalf("%+v, %v", list, cursor)
+		t.Fatalf("got %+v with cursor %v, want 3 entries", list, cursor)
 	}
 	for i, data := range [][]byte{[]byte("one"), {}, []byte("three\x00\xff")} {
 		e := list[i]
 		id := fmt.Sprintf("%s.%d", cursor[1], i+1)
 		if e.Seq != uint64(i+1) || e.ID != id || e.CorrelationID != id || e.Causation != nil || e.StreamID != "opaque" || e.TS.IsZero() {
-			t.Errorf("%+v", e)
+			t.Errorf("got %+v, want an envelope for the entry", e)
 		}
 		if diff := cmp.Diff(actor{Kind: "source", Name: "local"}, e.Actor); diff != "" {
 			t.Error(diff)
 		}
 		event := decode[opaqueEvent](t, e.Event)
 		if i == 2 && event.Link != cursor[2] {
-			t.Errorf("the link is %s, not %s", event.Link, cursor[2])
+			t.Errorf("got link %s, want %s", event.Link, cursor[2])
 		}
 		if event.Type != "entry" || event.Epoch != 1 || event.Size != len(data) || !bytes.Equal(event.Data, data) {
-			t.Errorf("%s", e.Event)
+			t.Errorf("got %s, want the entry that was written", e.Event)
 		}
 	}
 	list, _ = h.page(t, "opaque", "?data=none&last=1&type=entry")
 	if len(list) != 1 || strings.Contains(string(list[0].Event), "data") || decode[opaqueEvent](t, list[0].Event).Size != 7 {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want the last entry without data", list)
 	}
 	if list, _ := h.page(t, "opaque", "?type=a"); len(list) != 0 {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want no events", list)
 	}
 	if pages := h.walk(t, eventsOf("opaque")+"?limit=1", "next"); len(pages) != 3 {
-		t.Errorf("%d pages", len(pages))
+		t.Errorf("got %d pages, want 3", len(pages))
 	}
 }
 
@@ -67,8 +66,8 @@ type opaqueEvent struct {
 	Data  []byte `json:"data"`
 }
 
-// A reader who speaks v1 alone can read a stream of events and prove it: each
-// entry is an envelope as it is served here, and the chain covers it.
+// A v1 client can read and verify an event stream: each entry is an envelope, covered by
+// the hash chain.
 func TestReadThroughV1(t *testing.T) {
 	h := start(t)
 	h.publishMany(t, "both", 5)
@@ -102,22 +101,22 @@ func TestReadThroughV1(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(page.Entries) != len(envelopes) || page.Head != 6 || page.Epoch != 0 {
-		t.Fatalf("%d entries, head %d, epoch %d", len(page.Entries), page.Head, page.Epoch)
+		t.Fatalf("got %d entries, head %d, epoch %d, want 6, 6, 0", len(page.Entries), page.Head, page.Epoch)
 	}
 	link := sha256.Sum256(append([]byte("efema/chain/v1/genesis"), page.Stream...))
 	for i, e := range page.Entries {
 		if !bytes.Equal(e.Data, envelopes[i]) || e.Epoch != 0 {
-			t.Errorf("entry %d in epoch %d is %s, not %s", e.Seq, e.Epoch, e.Data, envelopes[i])
+			t.Errorf("entry %d, epoch %d: got %s, want %s", e.Seq, e.Epoch, e.Data, envelopes[i])
 		}
 		head := binary.BigEndian.AppendUint64(bytes.Clone(link[:]), e.Seq)
 		head = binary.BigEndian.AppendUint32(head, e.Epoch)
 		head = binary.BigEndian.AppendUint64(head, uint64(len(e.Data)))
 		if link = sha256.Sum256(append(head, e.Data...)); !bytes.Equal(link[:], e.Hash) {
-			t.Fatalf("another link at %d than the chain's", e.Seq)
+			t.Fatalf("wrong link at %d", e.Seq)
 		}
 	}
 	want := fmt.Sprintf("6.%x.%s", page.Stream, hex.EncodeToString(link[:]))
 	if got := a.header.Get("Hearth-Cursor"); got != want {
-		t.Errorf("the cursor is %s, not %s", got, want)
+		t.Errorf("got cursor %s, want %s", got, want)
 	}
 }

@@ -18,13 +18,13 @@ type route struct {
 
 	// turnAway answers whom a guard or a door turns away, if it does that in
 	// another way than by a refusal over HTTP; nil where there is no other.
-	turnAway func(x *exchange, why error) bool
+	turnAway func(x *request, why error) bool
 }
 
 // service is what serves a method.
 type service struct {
-	serve  func(*exchange) error // the error is a refusal
-	action Action                // what a client does here, for the records
+	serve  func(*request) error // the error is a refusal
+	action Action               // what a client does here, for the records
 }
 
 // Segments that stand for whatever a client puts there, good or bad.
@@ -37,36 +37,36 @@ const (
 // routes are all paths that are served (contract, "REST" and "WebSocket"; what workers
 // ask, the history of rules, types and schemas are this relay's own).
 var routes = []route{
-	{path: []string{"streams", anyStream, "live"}, turnAway: (*exchange).turnAway, methods: map[string]service{
-		http.MethodGet: {(*exchange).live, Follow},
+	{path: []string{"streams", anyStream, "live"}, turnAway: (*request).upgradeUnauthenticated, methods: map[string]service{
+		http.MethodGet: {(*request).live, Follow},
 	}},
 	{path: []string{"streams", anyStream, "commands"}, methods: map[string]service{
-		http.MethodPost: {(*exchange).command, Command},
+		http.MethodPost: {(*request).command, Command},
 	}},
 	{path: []string{"streams", anyStream, "events"}, methods: map[string]service{
-		http.MethodGet:  {(*exchange).read, Read},
-		http.MethodPost: {(*exchange).publish, Publish},
+		http.MethodGet:  {(*request).read, Read},
+		http.MethodPost: {(*request).publish, Publish},
 	}},
 	{path: []string{"streams", anyStream, "rules"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).ruleStatuses, Read},
+		http.MethodGet: {(*request).ruleStatuses, Read},
 	}},
 	{path: []string{"streams", anyStream, "rules", "test"}, methods: map[string]service{
-		http.MethodPost: {(*exchange).rehearse, Read},
+		http.MethodPost: {(*request).dryRun, Read},
 	}},
 	{path: []string{"streams", anyStream, "rules", anyName, "explain"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).explain, Read},
+		http.MethodGet: {(*request).explain, Read},
 	}},
 	{path: []string{"streams", anyStream, "runs"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).runs, Read},
+		http.MethodGet: {(*request).runs, Read},
 	}},
 	{path: []string{"streams", anyStream, "runs", anyRun}, methods: map[string]service{
-		http.MethodGet: {(*exchange).run, Read},
+		http.MethodGet: {(*request).run, Read},
 	}},
 	{path: []string{"streams", anyStream, "dead-letters"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).deadLetters, Read},
+		http.MethodGet: {(*request).deadLetters, Read},
 	}},
 	{path: []string{"streams", anyStream, "claims"}, methods: map[string]service{
-		http.MethodPost: {(*exchange).claim, Work},
+		http.MethodPost: {(*request).claim, Work},
 	}},
 	{path: []string{"streams", anyStream, "runs", anyRun, "heartbeat"}, methods: map[string]service{
 		http.MethodPost: {report(reflex.DecodeHeartbeat), Work},
@@ -81,36 +81,36 @@ var routes = []route{
 		http.MethodPost: {report(reflex.DecodeBreakdown), Work},
 	}},
 	{path: []string{"rules"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).rules, Read},
+		http.MethodGet: {(*request).rules, Read},
 	}},
 	{path: []string{"rules", anyName}, methods: map[string]service{
-		http.MethodGet: {(*exchange).rule, Read},
+		http.MethodGet: {(*request).rule, Read},
 	}},
 	{path: []string{"rules", anyName, "history"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).ruleHistory, Read},
+		http.MethodGet: {(*request).ruleHistory, Read},
 	}},
 	{path: []string{"watched-streams"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).watchedStreams, Read},
+		http.MethodGet: {(*request).watchedStreams, Read},
 	}},
 	{path: []string{"schedules"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).schedules, Read},
+		http.MethodGet: {(*request).schedules, Read},
 	}},
 	{path: []string{"types"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).types, Other},
+		http.MethodGet: {(*request).types, Other},
 	}},
 	{path: []string{"types", anyName}, methods: map[string]service{
-		http.MethodGet:    {(*exchange).getType, Other},
-		http.MethodPut:    {(*exchange).putType, Other},
-		http.MethodDelete: {(*exchange).dropType, Other},
+		http.MethodGet:    {(*request).getType, Other},
+		http.MethodPut:    {(*request).putType, Other},
+		http.MethodDelete: {(*request).dropType, Other},
 	}},
 	{path: []string{"schemas"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).schemas, Other},
+		http.MethodGet: {(*request).schemas, Other},
 	}},
 	{path: []string{"schemas", anyName}, methods: map[string]service{
-		http.MethodGet: {(*exchange).schemaFile, Other},
+		http.MethodGet: {(*request).schemaFile, Other},
 	}},
 	{path: []string{"openapi.json"}, methods: map[string]service{
-		http.MethodGet: {(*exchange).document, Other},
+		http.MethodGet: {(*request).document, Other},
 	}},
 }
 
@@ -142,14 +142,14 @@ func locate(escaped string) (found *route, stream, name string, err error) {
 }
 
 func (r *route) match(segments []string) (stream, name string, ok bool) {
-	ok = slices.EqualFunc(r.path, segments, func(want, have string) bool {
+	ok = slices.EqualFunc(r.path, segments, func(want, got string) bool {
 		switch want {
 		case anyStream:
-			stream = have
+			stream = got
 		case anyName, anyRun:
-			name = have
+			name = got
 		default:
-			return want == have
+			return want == got
 		}
 		return true
 	})

@@ -12,11 +12,10 @@ import (
 	"hearth/relay"
 )
 
-// options are those of most relays in these tests.
 var options = relay.Options{}
 
-// Whatever is asked below the prefix is answered in JSON and with its status: what
-// is not there, what cannot be done there, and paths that are odd.
+// Unknown paths, unusual paths and wrong methods get a JSON response with the right
+// status.
 func TestPaths(t *testing.T) {
 	h := start(t)
 	for _, test := range []struct {
@@ -67,9 +66,8 @@ func TestPaths(t *testing.T) {
 	}
 }
 
-// Who is turned away before anything is looked at is told so in the form of this
-// protocol: foreign names, pages of other sites, unknown keys, other machines.
-func TestTurnedAway(t *testing.T) {
+// Refusals by the guard and by authentication use this protocol's format.
+func TestMiddlewareRefusals(t *testing.T) {
 	h := open(t, t.TempDir(), relay.Options{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}})
 	for _, test := range []struct {
 		name   string
@@ -77,12 +75,12 @@ func TestTurnedAway(t *testing.T) {
 		status int
 		reason string
 	}{
-		{"a foreign name", http.Header{"Host": {"evil.example"}}, 403, "forbidden"},
-		{"a page of another site", http.Header{"Origin": {"https://evil.example"}}, 403, "forbidden"},
-		{"a page without an origin", http.Header{"Origin": {"null"}}, 403, "forbidden"},
-		{"a request of another site", http.Header{"Sec-Fetch-Site": {"cross-site"}}, 403, "forbidden"},
+		{"foreign host", http.Header{"Host": {"evil.example"}}, 403, "forbidden"},
+		{"foreign origin", http.Header{"Origin": {"https://evil.example"}}, 403, "forbidden"},
+		{"null origin", http.Header{"Origin": {"null"}}, 403, "forbidden"},
+		{"cross-site request", http.Header{"Sec-Fetch-Site": {"cross-site"}}, 403, "forbidden"},
 		{"an unknown key", http.Header{"Authorization": {"Bearer nonsense"}}, 401, "unauthorized"},
-		{"another machine", http.Header{"X-Forwarded-For": {"192.0.2.7"}}, 403, "forbidden"},
+		{"remote client", http.Header{"X-Forwarded-For": {"192.0.2.7"}}, 403, "forbidden"},
 		{"a bad space", http.Header{"Hearth-Space": {"Not A Space"}}, 422, "validation_failed"},
 	} {
 		for _, request := range []struct{ method, target string }{
@@ -92,7 +90,7 @@ func TestTurnedAway(t *testing.T) {
 			{http.MethodGet, "/reflex/v1/nowhere"},
 			{http.MethodGet, "/reflex/v1/types"},
 		} {
-			header := with()
+			header := jsonHeaderWith()
 			maps.Copy(header, test.header)
 			a := h.do(t, request.method, request.target, header, strings.NewReader(`{"type":"a"}`))
 			if a.status != test.status || !bytes.HasPrefix(a.body, []byte(`{"detail":`)) || a.rejection(t).Type != test.reason {
@@ -104,23 +102,22 @@ func TestTurnedAway(t *testing.T) {
 		}
 	}
 	if list, _ := h.page(t, "a", ""); len(list) != 0 {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want no events", list)
 	}
 }
 
-// Pages of an allowed origin may publish and read, and see the headers by which
-// they go on.
+// An allowed origin can publish, read, and see the pagination headers.
 func TestAllowedOrigin(t *testing.T) {
 	h := open(t, t.TempDir(), relay.Options{Origins: []string{"https://notes.example"}})
-	origin := with("Origin", "https://notes.example", "Sec-Fetch-Site", "cross-site")
+	origin := jsonHeaderWith("Origin", "https://notes.example", "Sec-Fetch-Site", "cross-site")
 	for range 2 {
 		if a := h.do(t, http.MethodPost, eventsOf("a"), origin, strings.NewReader(`{"type":"a"}`)); a.status != http.StatusOK {
-			t.Fatalf("%s", a.body)
+			t.Fatalf("got %s, want success", a.body)
 		}
 	}
 	a := h.do(t, http.MethodGet, eventsOf("a")+"?limit=1", origin, nil)
 	if a.header.Get("Access-Control-Allow-Origin") != "https://notes.example" || a.header.Get("Link") == "" {
-		t.Errorf("%v", a.header)
+		t.Errorf("got %v, want CORS and Link headers", a.header)
 	}
 	exposed := strings.Split(a.header.Get("Access-Control-Expose-Headers"), ", ")
 	for _, name := range []string{"Link", "Hearth-Cursor", "Hearth-Reset", "Retry-After"} {
@@ -129,13 +126,12 @@ func TestAllowedOrigin(t *testing.T) {
 		}
 	}
 	if a := h.do(t, http.MethodGet, eventsOf("a"), nil, nil); a.header.Get("Access-Control-Expose-Headers") != "" {
-		t.Errorf("%v", a.header)
+		t.Errorf("got %v, want no exposed headers", a.header)
 	}
 }
 
-// What is refused is told in the window, in the words for people and with the
-// stream that it is about.
-func TestRefusalsAreOnRecord(t *testing.T) {
+// Refusals reach the console with their action, stream and client.
+func TestRefusalsAreRecorded(t *testing.T) {
 	h := start(t)
 	h.publish(t, "house", `{"type":"a"}`)
 	h.post(t, "house", `{"type":"tick"}`)
@@ -150,7 +146,7 @@ func TestRefusalsAreOnRecord(t *testing.T) {
 	for _, r := range list {
 		got = append(got, strings.Join([]string{r.Code, string(r.Action), r.Stream, r.Space, r.Client}, " "))
 		if r.Code == "forbidden" && r.Times != 2 {
-			t.Errorf("%+v", r)
+			t.Errorf("got %+v, want a count of 2", r)
 		}
 	}
 	want := []string{
@@ -159,13 +155,13 @@ func TestRefusalsAreOnRecord(t *testing.T) {
 		"forbidden write house default 127.0.0.1",
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+		t.Errorf("got %q, want the three refusals, newest first", got)
 	}
 	activity, err := h.Console().Activity(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if m := activity.Minutes[len(activity.Minutes)-1]; m.Writes != 1 || m.Entries != 1 || m.Refused != 4 {
-		t.Errorf("%+v", m)
+		t.Errorf("got %+v, want 1 write, 1 entry and 4 refusals", m)
 	}
 }

@@ -8,18 +8,18 @@ import (
 	"hearth/relay/reflex/schemas"
 )
 
-// schemas answers with the list of JSON Schemas.
-func (x *exchange) schemas() error { return x.answer(http.StatusOK, schemas.List()) }
+// schemas lists the JSON Schemas.
+func (x *request) schemas() error { return x.respond(http.StatusOK, schemas.List()) }
 
-// schemaFile answers with one of them.
-func (x *exchange) schemaFile() error {
+// schemaFile responds with one JSON Schema.
+func (x *request) schemaFile() error {
 	text, ok := schemas.Read(x.name)
 	if !ok {
 		return &reflex.Rejection{
 			Type: reflex.NotFound, Entity: "schema", ID: fmt.Sprintf("%.80s", x.name),
-			Message: "there is no such schema; " + Prefix + "/schemas lists them",
+			Message: "schema not found; see " + Prefix + "/schemas for a list",
 		}
 	}
-	_ = x.send(http.StatusOK, text) // whether the client takes it makes no difference any more
+	_ = x.send(http.StatusOK, text)
 	return nil
 }

@@ -16,10 +16,10 @@ import (
 	"hearth/relay/reflex"
 )
 
-// schemaSet are the schemas that a relay serves, by the names of their files.
+// schemaSet holds the served schemas by file name.
 type schemaSet map[string]*jsonschema.Schema
 
-func (h *home) schemas(t testing.TB) schemaSet {
+func (h *testRelay) schemas(t testing.TB) schemaSet {
 	t.Helper()
 	set := make(schemaSet)
 	list := decode[[]struct{ File, Title string }](t, h.do(t, http.MethodGet, "/reflex/v1/schemas", nil, nil).body)
@@ -40,13 +40,13 @@ func (h *home) schemas(t testing.TB) schemaSet {
 	return set
 }
 
-// check holds a message of the relay against a schema, and sees that it would not
-// do without any of its members but the optional ones.
+// check validates a message, and checks that the schema requires all its members except
+// the optional ones.
 func (s schemaSet) check(t testing.TB, file string, message []byte, optional ...string) {
 	t.Helper()
 	schema := s[file]
 	if schema == nil {
-		t.Fatalf("there is no %s", file)
+		t.Fatalf("missing schema %s", file)
 	}
 	if err := schema.Validate(parseJSON(t, message)); err != nil {
 		t.Errorf("%.400s: %v", message, err)
@@ -58,24 +58,24 @@ func (s schemaSet) check(t testing.TB, file string, message []byte, optional ...
 	for name := range object {
 		without := maps.Clone(object)
 		delete(without, name)
-		if may := slices.Contains(optional, name); (schema.Validate(without) == nil) != may {
-			t.Errorf("%.400s: whether %s takes it without %s: %t", message, file, name, !may)
+		if isOptional := slices.Contains(optional, name); (schema.Validate(without) == nil) != isOptional {
+			t.Errorf("%.400s: %s accepts it without %s: got %t, want the opposite", message, file, name, !isOptional)
 		}
 	}
 }
 
-// optional are the members of frames that are not always there, by type.
+// optional lists the optional members of each frame type.
 var optional = map[string][]string{
 	"welcome": {"reason", "cursor"}, "event": {"cursor"}, "replay_complete": {"cursor"}, "error": {"command_id"},
 }
 
-// frames checks the next frames, which have to be of these types, and returns them.
-func (s schemaSet) frames(t testing.TB, c *live, types ...string) (frames [][]byte) {
+// frames reads, validates and returns frames of the given types.
+func (s schemaSet) frames(t testing.TB, c *liveClient, types ...string) (frames [][]byte) {
 	t.Helper()
 	for _, want := range types {
 		frame := c.next(t)
-		if have := typeOf(t, frame); have != want {
-			t.Fatalf("a frame of the type %s, not %s: %.400s", have, want, frame)
+		if got := typeOf(t, frame); got != want {
+			t.Fatalf("got frame type %s, want %s: %.400s", got, want, frame)
 		}
 		s.check(t, want+".json", frame, optional[want]...)
 		s.check(t, "server_frame.json", frame, optional[want]...)
@@ -84,9 +84,8 @@ func (s schemaSet) frames(t testing.TB, c *live, types ...string) (frames [][]by
 	return frames
 }
 
-// TestSchemasHoldForFrames: every kind of frame that a relay sends is as the
-// schemas say that it serves, with nothing more and nothing less.
-func TestSchemasHoldForFrames(t *testing.T) {
+// Every server frame matches its schema exactly.
+func TestFrameSchemas(t *testing.T) {
 	h := start(t)
 	s := h.schemas(t)
 	h.publishMany(t, "kitchen", 3)
@@ -96,14 +95,14 @@ func TestSchemasHoldForFrames(t *testing.T) {
 	s.frames(t, c, "welcome", "event", "event", "event", "replay_complete")
 	h.publishMany(t, "kitchen", 1)
 	s.frames(t, c, "event")
-	c.say(t, `{"type":"command","command_id":"1","command":{"type":"publish","event":{"type":"tick"}}}`)
+	c.send(t, `{"type":"command","command_id":"1","command":{"type":"publish","event":{"type":"tick"}}}`)
 	s.frames(t, c, "command_result") // a refusal
-	c.say(t, `{"type":"command","command_id":"2","command":{"type":"publish","event":{"type":7}}}`)
-	s.frames(t, c, "command_result") // one with errors
-	c.say(t, `{"type":"ping"}`)
+	c.send(t, `{"type":"command","command_id":"2","command":{"type":"publish","event":{"type":7}}}`)
+	s.frames(t, c, "command_result") // a refusal with field errors
+	c.send(t, `{"type":"ping"}`)
 	s.frames(t, c, "error")
-	c.say(t, `{"type":"command","command_id":"3","command":{"type":"publish","event":{"type":"count"}}}`)
-	first, second := c.next(t), c.next(t) // the result and the event, whichever is first
+	c.send(t, `{"type":"command","command_id":"3","command":{"type":"publish","event":{"type":"count"}}}`)
+	first, second := c.next(t), c.next(t) // the result and the event, in either order
 	for _, frame := range [][]byte{first, second} {
 		s.check(t, typeOf(t, frame)+".json", frame, optional[typeOf(t, frame)]...)
 	}
@@ -116,8 +115,7 @@ func TestSchemasHoldForFrames(t *testing.T) {
 	s.frames(t, c, "welcome", "replay_complete") // without a cursor
 }
 
-// TestSchemasHoldForEntries: what opaque entries show as is as its schema says.
-func TestSchemasHoldForEntries(t *testing.T) {
+func TestOpaqueEntrySchemas(t *testing.T) {
 	h := start(t)
 	s := h.schemas(t)
 	batch, err := cbor.Marshal(map[int]any{0: 1, 1: [][]byte{[]byte("opaque")}})
@@ -140,9 +138,7 @@ func TestSchemasHoldForEntries(t *testing.T) {
 	}
 }
 
-// TestSchemasHoldForHappenings: what the relay tells on its own stream is as the
-// schema says.
-func TestSchemasHoldForHappenings(t *testing.T) {
+func TestSystemEventSchemas(t *testing.T) {
 	h := open(t, t.TempDir(), relay.Options{Happenings: []reflex.HappeningKind{
 		reflex.StreamsCreated, reflex.StreamsMoved, reflex.Refusals, reflex.Backups, reflex.Checks,
 	}})
@@ -150,26 +146,26 @@ func TestSchemasHoldForHappenings(t *testing.T) {
 	c := h.dialLive(t, liveOf("_relay"), nil)
 	c.hello(t, "")
 	s.frames(t, c, "welcome", "replay_complete")
-	told := func(want string) {
+	expectEvent := func(want string) {
 		t.Helper()
 		event := decode[eventFrame](t, s.frames(t, c, "event")[0]).Event
 		s.check(t, "relay_event.json", event)
-		if have := typeOf(t, event); have != want {
-			t.Fatalf("%s is told, not %s", have, want)
+		if got := typeOf(t, event); got != want {
+			t.Fatalf("got event %s, want %s", got, want)
 		}
 	}
 	h.publishMany(t, "kitchen", 3)
-	told("stream_created")
+	expectEvent("stream_created")
 	h.publishMany(t, "kitchen", 3)
-	told("stream_moved")
+	expectEvent("stream_moved")
 	h.post(t, "kitchen", `{"type":"tick"}`)
-	told("device_refused")
-	for _, happening := range reflex.Happenings() { // those that take longer to come about
-		text, err := reflex.HappeningJSON(happening)
+	expectEvent("device_refused")
+	for _, event := range reflex.Happenings() { // includes events that are slow to trigger
+		text, err := reflex.HappeningJSON(event)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if h, failed := happening.(reflex.BackupFailed); failed {
+		if h, failed := event.(reflex.BackupFailed); failed {
 			h.Reason = reflex.FolderMissing
 			text, err = reflex.HappeningJSON(h)
 		}
@@ -180,21 +176,19 @@ func TestSchemasHoldForHappenings(t *testing.T) {
 	}
 }
 
-// TestSchemasHoldForBodies: what REST answers is as the schemas say.
-func TestSchemasHoldForBodies(t *testing.T) {
+func TestResponseSchemas(t *testing.T) {
 	h := start(t)
 	s := h.schemas(t)
 	s.check(t, "published.json", h.post(t, "kitchen", `{"events":[{"event":{"type":"x"}},{"event":{"type":"y"},"id":"a"}]}`).body)
 	s.check(t, "page.json", h.do(t, http.MethodGet, eventsOf("kitchen"), nil, nil).body)
 	s.check(t, "refusal.json", h.post(t, "kitchen", `{"type":7}`).body)
 	for _, frame := range []string{`{"command_id":"1","command":{"type":"publish","event":{"type":"x"}}}`, `{"command_id":"2"}`, `[]`} {
-		s.check(t, "command_result.json", h.do(t, http.MethodPost, commandsOf("kitchen"), asJSON, strings.NewReader(frame)).body)
+		s.check(t, "command_result.json", h.do(t, http.MethodPost, commandsOf("kitchen"), jsonHeader, strings.NewReader(frame)).body)
 	}
 }
 
-// TestSchemasOfOwnEvents: the events of rules, runs and schedules have the fields
-// of the contract, all of them but those that it calls optional.
-func TestSchemasOfOwnEvents(t *testing.T) {
+// The schemas of rule, run and schedule events require the same fields as the contract.
+func TestReservedEventSchemas(t *testing.T) {
 	s := start(t).schemas(t)
 	for text, optional := range map[string][]string{
 		`{"type":"rule_fired","rule":"r","scope":{"service":"auth"},"firing_id":"f","matched":[1,2]}`:                        nil,
@@ -220,11 +214,11 @@ func TestSchemasOfOwnEvents(t *testing.T) {
 		s.check(t, "page.json", []byte(envelope))
 		broken := strings.Replace(envelope, `"kind":"`, `"kind":"other_`, 1)
 		if s["page.json"].Validate(parseJSON(t, []byte(broken))) == nil {
-			t.Errorf("%s: taken", broken)
+			t.Errorf("%s: got valid, want invalid", broken)
 		}
 	}
 	var unknown json.RawMessage = []byte(`{"type":"rule_exploded"}`)
 	if s["own_event.json"].Validate(parseJSON(t, unknown)) == nil {
-		t.Errorf("%s: taken", unknown)
+		t.Errorf("%s: got valid, want invalid", unknown)
 	}
 }

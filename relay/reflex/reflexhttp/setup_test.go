@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// The messages, as another implementation would declare them.
+// The wire messages, declared independently of package reflex.
 type (
 	envelope struct {
 		Seq           uint64          `json:"seq"`
@@ -77,14 +77,15 @@ type (
 	}
 )
 
-// statuses are those of rejections (contract, "REST", and what this relay adds).
+// statuses maps rejection types to HTTP statuses (contract, "REST", and Hearth's
+// extensions).
 var statuses = map[string]int{
 	"not_found": 404, "invalid_state": 409, "validation_failed": 422, "depth_exceeded": 422, "forbidden": 403,
 	"unsupported_protocol": 400, "unauthorized": 401, "method_not_allowed": 405, "too_large": 413,
 	"rate_limited": 429, "internal": 500, "busy": 503, "storage_full": 507,
 }
 
-// decode reads a message in which nothing may be that it does not know.
+// decode decodes a message and rejects unknown fields.
 func decode[M any](t testing.TB, body []byte) M {
 	t.Helper()
 	var m M
@@ -94,21 +95,21 @@ func decode[M any](t testing.TB, body []byte) M {
 		t.Fatalf("%T: %v in %.200s", m, err, body)
 	}
 	if rest, err := io.ReadAll(d.Buffered()); err != nil || len(bytes.TrimSpace(rest)) > 0 {
-		t.Fatalf("%T: %q follows, %v", m, rest, err)
+		t.Fatalf("%T: trailing data %q, %v", m, rest, err)
 	}
 	return m
 }
 
-// home is a relay on a real socket.
-type home struct {
+// testRelay is a relay on a real socket.
+type testRelay struct {
 	*relay.Relay
 	address string
 	client  *http.Client
-	stop    func() // stops the relay, if it was not stopped yet
+	stop    func() // idempotent
 }
 
 // open starts a relay on a folder until the test ends.
-func open(t testing.TB, dir string, o relay.Options) *home {
+func open(t testing.TB, dir string, o relay.Options) *testRelay {
 	t.Helper()
 	r, err := relay.Open(t.Context(), dir, o)
 	if err != nil {
@@ -121,7 +122,7 @@ func open(t testing.TB, dir string, o relay.Options) *home {
 	served := make(chan error, 1)
 	go func() { served <- r.Serve(l) }()
 	transport := &http.Transport{}
-	h := &home{Relay: r, address: l.Addr().String(), client: &http.Client{Transport: transport}}
+	h := &testRelay{Relay: r, address: l.Addr().String(), client: &http.Client{Transport: transport}}
 	h.stop = sync.OnceFunc(func() {
 		transport.CloseIdleConnections()
 		if err := r.Shutdown(context.Background()); err != nil {
@@ -136,20 +137,19 @@ func open(t testing.TB, dir string, o relay.Options) *home {
 }
 
 // start starts a relay on a new folder.
-func start(t testing.TB) *home {
+func start(t testing.TB) *testRelay {
 	t.Helper()
 	return open(t, t.TempDir(), relay.Options{})
 }
 
-// answer is a whole answer.
-type answer struct {
+type response struct {
 	status int
 	header http.Header
 	body   []byte
 }
 
-// do sends a request and checks what holds for every answer.
-func (h *home) do(t testing.TB, method, target string, header http.Header, body io.Reader) answer {
+// do sends a request and checks the invariants of the response.
+func (h *testRelay) do(t testing.TB, method, target string, header http.Header, body io.Reader) response {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+h.address+target, body)
 	if err != nil {
@@ -165,27 +165,27 @@ func (h *home) do(t testing.TB, method, target string, header http.Header, body 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return take(t, method, resp)
+	return readResponse(t, method, resp)
 }
 
-func take(t testing.TB, method string, resp *http.Response) answer {
+func readResponse(t testing.TB, method string, resp *http.Response) response {
 	t.Helper()
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := answer{resp.StatusCode, resp.Header, body}
+	a := response{resp.StatusCode, resp.Header, body}
 	a.check(t, method)
 	return a
 }
 
-// check checks what is promised of every answer.
-func (a answer) check(t testing.TB, method string) {
+// check checks the headers and framing required of every response.
+func (a response) check(t testing.TB, method string) {
 	t.Helper()
 	if a.status == http.StatusNoContent {
 		if a.header.Get("Cache-Control") != "no-store" || len(a.body) > 0 {
-			t.Errorf("nothing is answered with %v and %q", a.header, a.body)
+			t.Errorf("got 204 with %v and %q, want no-store and no body", a.header, a.body)
 		}
 		return
 	}
@@ -204,13 +204,12 @@ func (a answer) check(t testing.TB, method string) {
 		t.Errorf("%d bytes of body with Content-Length %q", len(a.body), a.header.Get("Content-Length"))
 	}
 	if method != http.MethodHead && !json.Valid(a.body) {
-		t.Errorf("no JSON: %.200q", a.body)
+		t.Errorf("invalid JSON: %.200q", a.body)
 	}
 }
 
-// rejection decodes a refusal and checks that its type and the status belong
-// together.
-func (a answer) rejection(t testing.TB) rejection {
+// rejection decodes a refusal and checks that its type matches the status.
+func (a response) rejection(t testing.TB) rejection {
 	t.Helper()
 	var r *rejection
 	if bytes.HasPrefix(a.body, []byte(`{"detail":`)) {
@@ -225,17 +224,16 @@ func (a answer) rejection(t testing.TB) rejection {
 		t.Errorf("status %d with %+v", a.status, *r)
 	}
 	if (r.Type == "validation_failed") != (len(r.Errors) > 0) {
-		t.Errorf("a %s with the errors %v", r.Type, r.Errors)
+		t.Errorf("got %s with errors %v, want errors for validation_failed only", r.Type, r.Errors)
 	}
 	return *r
 }
 
-// asJSON says what a body is.
-var asJSON = http.Header{"Content-Type": {"application/json"}}
+var jsonHeader = http.Header{"Content-Type": {"application/json"}}
 
-// with returns the headers of asJSON and more, given as name and value in turn.
-func with(pairs ...string) http.Header {
-	h := asJSON.Clone()
+// jsonHeaderWith returns jsonHeader plus the given name and value pairs.
+func jsonHeaderWith(pairs ...string) http.Header {
+	h := jsonHeader.Clone()
 	for pair := range slices.Chunk(pairs, 2) {
 		h.Set(pair[0], pair[1])
 	}
@@ -245,14 +243,14 @@ func with(pairs ...string) http.Header {
 func eventsOf(stream string) string   { return "/reflex/v1/streams/" + stream + "/events" }
 func commandsOf(stream string) string { return "/reflex/v1/streams/" + stream + "/commands" }
 
-// post sends events, whatever comes of it.
-func (h *home) post(t testing.TB, stream, body string) answer {
+// post sends events and returns the response, even a refusal.
+func (h *testRelay) post(t testing.TB, stream, body string) response {
 	t.Helper()
-	return h.do(t, http.MethodPost, eventsOf(stream), asJSON, strings.NewReader(body))
+	return h.do(t, http.MethodPost, eventsOf(stream), jsonHeader, strings.NewReader(body))
 }
 
-// publish sends events that have to be taken.
-func (h *home) publish(t testing.TB, stream, body string) []published {
+// publish publishes events or fails the test.
+func (h *testRelay) publish(t testing.TB, stream, body string) []published {
 	t.Helper()
 	a := h.post(t, stream, body)
 	if a.status != http.StatusOK {
@@ -262,7 +260,7 @@ func (h *home) publish(t testing.TB, stream, body string) []published {
 }
 
 // publishMany sends n events, {"type":"count","n":1} and so on.
-func (h *home) publishMany(t testing.TB, stream string, n int) {
+func (h *testRelay) publishMany(t testing.TB, stream string, n int) {
 	t.Helper()
 	var b strings.Builder
 	b.WriteString(`{"events":[`)
@@ -276,10 +274,10 @@ func (h *home) publishMany(t testing.TB, stream string, n int) {
 	h.publish(t, stream, b.String())
 }
 
-// command sends a command's frame, whatever comes of it.
-func (h *home) command(t testing.TB, stream, frame string) (result, int) {
+// command sends a command frame and returns the result and the status.
+func (h *testRelay) command(t testing.TB, stream, frame string) (result, int) {
 	t.Helper()
-	a := h.do(t, http.MethodPost, commandsOf(stream), asJSON, strings.NewReader(frame))
+	a := h.do(t, http.MethodPost, commandsOf(stream), jsonHeader, strings.NewReader(frame))
 	r := decode[result](t, a.body)
 	if r.Type != "command_result" || r.OK != (r.Rejection == nil) || r.OK != (a.status == http.StatusOK) {
 		t.Errorf("status %d with %s", a.status, a.body)
@@ -287,8 +285,8 @@ func (h *home) command(t testing.TB, stream, frame string) (result, int) {
 	return r, a.status
 }
 
-// page reads a page that has to be there.
-func (h *home) page(t testing.TB, stream, query string) ([]envelope, http.Header) {
+// page returns a page or fails the test.
+func (h *testRelay) page(t testing.TB, stream, query string) ([]envelope, http.Header) {
 	t.Helper()
 	a := h.do(t, http.MethodGet, eventsOf(stream)+query, nil, nil)
 	if a.status != http.StatusOK {
@@ -297,13 +295,13 @@ func (h *home) page(t testing.TB, stream, query string) ([]envelope, http.Header
 	return decode[[]envelope](t, a.body), a.header
 }
 
-// conn is a connection on which a test says just what it likes.
+// conn is a raw client connection.
 type conn struct {
 	net.Conn
 	in *bufio.Reader
 }
 
-func (h *home) dial(t testing.TB) *conn {
+func (h *testRelay) dial(t testing.TB) *conn {
 	t.Helper()
 	c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", h.address)
 	if err != nil {
@@ -313,19 +311,19 @@ func (h *home) dial(t testing.TB) *conn {
 	return &conn{c, bufio.NewReader(c)}
 }
 
-func (c *conn) say(t testing.TB, text string) {
+func (c *conn) write(t testing.TB, text string) {
 	t.Helper()
 	if _, err := io.WriteString(c, text); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// hear reads an answer, other than to HEAD.
-func (c *conn) hear(t testing.TB) answer {
+// receive reads a response with a body.
+func (c *conn) receive(t testing.TB) response {
 	t.Helper()
 	resp, err := http.ReadResponse(c.in, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return take(t, http.MethodGet, resp)
+	return readResponse(t, http.MethodGet, resp)
 }

@@ -35,50 +35,50 @@ type reader func(context.Context, reflex.Caller) (reflex.Page, error)
 // page reads a page and makes room for it to be sent. Where there is none, it is
 // let go and read again once there is: room to read is never held by pages that
 // stand behind slow clients.
-func (x *exchange) page(ctx context.Context, read reader) (*sheet, error) {
+func (x *request) page(ctx context.Context, read reader) (*sheet, error) {
 	s, err := x.fetch(ctx, read)
 	if err != nil {
 		return nil, err
 	}
 	sending := x.handler.options.Sending.Share(x.r)
-	room, ok := sending.TryReserve(int64(s.held))
+	reservation, ok := sending.TryReserve(int64(s.held))
 	if ok {
 		s.room.Release()
-		s.room = room
+		s.room = reservation
 		return s, nil
 	}
 	s.release()
 	// That of the one large entry that there may be takes more in text.
-	if room, err = sending.Reserve(ctx, max(pageRoom, int64(s.held))); err != nil {
+	if reservation, err = sending.Reserve(ctx, max(pageRoom, int64(s.held))); err != nil {
 		return nil, err
 	}
 	if s, err = x.fetch(ctx, read); err != nil {
-		room.Release()
+		reservation.Release()
 		return nil, err
 	}
-	room.Shrink(int64(s.held))
+	reservation.Shrink(int64(s.held))
 	s.room.Release()
-	s.room = room
+	s.room = reservation
 	return s, nil
 }
 
 // fetch reads a page, in the room for reading.
-func (x *exchange) fetch(ctx context.Context, read reader) (s *sheet, err error) {
-	room, err := x.handler.options.Pages.Reserve(ctx, pageRoom)
+func (x *request) fetch(ctx context.Context, read reader) (s *sheet, err error) {
+	reservation, err := x.handler.options.Pages.Reserve(ctx, pageRoom)
 	if err != nil {
 		return nil, err
 	}
 	defer func() {
 		if s == nil {
-			room.Release() // also where something panics
+			reservation.Release() // also where something panics
 		}
 	}()
 	start := time.Now()
-	page, err := read(ctx, callerOf(x.visitor))
+	page, err := read(ctx, callerOf(x.client))
 	if err != nil {
 		return nil, err
 	}
-	s = &sheet{page: page, took: time.Since(start), room: room}
+	s = &sheet{page: page, took: time.Since(start), room: reservation}
 	for _, piece := range page.Pieces {
 		s.size += len(piece)
 		s.held += cap(piece)

@@ -17,102 +17,98 @@ import (
 	"hearth/relay/store"
 )
 
-// The codes with which a socket is closed besides those of RFC 6455 (contract,
-// "Close codes").
+// Application close codes (contract, "Close codes").
 const (
-	badHello     websocket.StatusCode = 4400
-	unauthorized websocket.StatusCode = 4401
-	forbidden    websocket.StatusCode = 4403
-	noHello      websocket.StatusCode = 4408
-	tooSlow      websocket.StatusCode = 4429
+	closeBadHello     websocket.StatusCode = 4400
+	closeUnauthorized websocket.StatusCode = 4401
+	closeForbidden    websocket.StatusCode = 4403
+	closeNoHello      websocket.StatusCode = 4408
+	closeTooSlow      websocket.StatusCode = 4429
 )
 
 const (
-	// helloTime is how long a client may take for its first frame (contract, "Close
-	// codes": 4408).
-	helloTime = 10 * time.Second
+	// helloTimeout bounds the wait for the first frame (close code 4408).
+	helloTimeout = 10 * time.Second
 
-	// lingerTime is how long a client that was told goodbye may take to say it too,
-	// or to read it: to hang up on what it still sends would take back what it was
-	// told.
-	lingerTime = 5 * time.Second
+	// lingerTimeout is how long a client has to read the close frame and reply. Closing
+	// with unread input would reset the connection and could discard that frame.
+	lingerTimeout = 5 * time.Second
 
-	// stopTime is how long that takes at most when the relay stops, which waits a
-	// little longer.
-	stopTime = 2 * time.Second
+	// shutdownTimeout bounds the close handshake at shutdown. The relay waits slightly
+	// longer.
+	shutdownTimeout = 2 * time.Second
 
-	// slowTime is how long a live client that stood still may take to read on, and
-	// with that the reason.
-	slowTime = 2 * time.Minute
+	// slowCloseTimeout is how long a stalled client has to resume reading and receive its
+	// close code.
+	slowCloseTimeout = 2 * time.Minute
 
-	// outboxSize is how many short frames may wait for their turn. Who sends
-	// commands and does not read the results is not read any more.
+	// outboxSize limits queued results and control frames. When the outbox is full, the
+	// socket stops reading commands.
 	outboxSize = 8
 )
 
-// socket is a client that follows a stream live. One goroutine reads, does what it
-// is told, and says the results to another one, which writes.
+// socket is a WebSocket that follows a stream. One goroutine reads and runs commands;
+// another writes results and events.
 type socket struct {
 	handler     *Handler
-	visitor     access.Visitor
-	stream      string // as it is in the path, good or bad
+	client      access.Visitor
+	stream      string // from the path, not validated
 	withoutData bool
-	bodies      guard.Room // the client's shares
+	bodies      guard.Room // the client's shares of the memory budgets
 	sending     guard.Room
-	barred      error // why the client may not come in; nil if it may
-	final       bool  // a key would not help against that
+	refusal     error // why the client is refused; nil if it is admitted
+	final       bool  // a key in the hello cannot resolve the refusal
 
-	conn    net.Conn
-	ear     *ear
-	ws      *websocket.Conn // reads
-	outbox  chan []byte     // frames on their way
-	heard   atomic.Int64    // when the client last gave a sign of life, in nanoseconds since 1970
-	sub     *reflex.Subscription
-	unsent  []byte // what is left of a frame that the client has a part of
-	alive   context.Context
-	kill    context.CancelFunc
-	said    chan struct{} // closed once the last frame is out, or cannot be
-	goodbye *time.Timer   // hangs up; nil before the last frame is out
+	conn      net.Conn
+	reader    *readConn
+	ws        *websocket.Conn // used only for reading
+	outbox    chan []byte     // frames for the write loop
+	lastSeen  atomic.Int64    // last client activity, in Unix nanoseconds
+	sub       *reflex.Subscription
+	unsent    []byte // remainder of a partly written frame
+	ctx       context.Context
+	cancel    context.CancelFunc
+	closeSent chan struct{} // closed once the close frame is sent or has failed
+	linger    *time.Timer   // closes conn; set after the close frame is sent
 
-	mu      sync.Mutex
-	writing bool // somebody writes, who says the last word too
-	over    bool
-	last    []byte // the frame to close with; nil if nobody is there any more
-	code    websocket.StatusCode
+	mu        sync.Mutex
+	writing   bool // the write loop has started and will send the close frame
+	closing   bool
+	lastFrame []byte // the close frame; nil if the client disconnected
+	code      websocket.StatusCode
 }
 
-// serve serves a client until it is gone.
+// serve runs the socket until it closes.
 func (s *socket) serve() {
 	defer s.handler.gate.Leave()
 	defer s.conn.Close()
-	s.outbox, s.said = make(chan []byte, outboxSize), make(chan struct{})
-	s.alive, s.kill = context.WithCancel(access.NewContext(context.Background(), s.visitor))
-	defer s.kill()
+	s.outbox, s.closeSent = make(chan []byte, outboxSize), make(chan struct{})
+	s.ctx, s.cancel = context.WithCancel(access.NewContext(context.Background(), s.client))
+	defer s.cancel()
 	defer context.AfterFunc(s.handler.gate.Life(), s.stop)()
-	defer s.ws.CloseNow() //nolint:errcheck // this only lets the library forget it
-	began := time.Now()
-	s.safely(s.greet)
+	defer s.ws.CloseNow() //nolint:errcheck // only releases the library's resources
+	started := time.Now()
+	s.withRecovery(s.handleHello)
 	if s.sub != nil {
 		o, ref := s.handler.options.Observer, s.ref()
-		o.Following(s.alive, s.visitor, ref)
+		o.Following(s.ctx, s.client, ref)
 		defer func() {
 			s.sub.Stop()
-			o.Followed(s.alive, s.visitor, ref, s.sub.Events(), int(s.code), time.Since(began))
+			o.Followed(s.ctx, s.client, ref, s.sub.Events(), int(s.code), time.Since(started))
 		}()
 	}
-	s.safely(s.listen)
-	s.end(nil)
-	<-s.said
-	if s.goodbye != nil {
-		s.goodbye.Stop()
+	s.withRecovery(s.readLoop)
+	s.closeWith(nil)
+	<-s.closeSent
+	if s.linger != nil {
+		s.linger.Stop()
 	}
 }
 
-// ref returns the stream that is followed.
-func (s *socket) ref() store.Ref { return store.Ref{Space: s.visitor.Space, Name: s.stream} }
+func (s *socket) ref() store.Ref { return store.Ref{Space: s.client.Space, Name: s.stream} }
 
-// safely does a part of the work, and closes the socket should that panic.
-func (s *socket) safely(work func()) {
+// withRecovery calls work and closes the socket if it panics.
+func (s *socket) withRecovery(work func()) {
 	defer func() {
 		if value := recover(); value != nil {
 			s.refuse(guard.Panicked(value))
@@ -121,136 +117,138 @@ func (s *socket) safely(work func()) {
 	work()
 }
 
-// close closes the socket, unless it is closing already.
-func (s *socket) close(code websocket.StatusCode, reason string) { s.end(closing(code, reason)) }
+// close starts the close handshake, unless it has already started.
+func (s *socket) close(code websocket.StatusCode, reason string) {
+	s.closeWith(newCloseFrame(code, reason))
+}
 
-// end has a frame be the last one; nil if there is nobody to read it.
-func (s *socket) end(last []byte) {
+// closeWith starts closing with the given close frame, or without one if it is nil. Only
+// the first call has an effect.
+func (s *socket) closeWith(last []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over {
+	if s.closing {
 		return
 	}
-	s.over, s.last, s.code = true, last, websocket.StatusAbnormalClosure
+	s.closing, s.lastFrame, s.code = true, last, websocket.StatusAbnormalClosure
 	if last != nil {
 		s.code = closeCode(last)
 	}
-	s.kill()
-	_ = s.conn.SetWriteDeadline(time.Now()) // lets go of whoever writes, but for the last word
+	s.cancel()
+	_ = s.conn.SetWriteDeadline(time.Now()) // interrupt a blocked write
 	if !s.writing {
-		go s.sayLast(nil)
+		go s.sendClose(nil)
 	}
 }
 
-// isClosing says whether the last frame is decided on.
-func (s *socket) isClosing() bool { return s.alive.Err() != nil }
+func (s *socket) isClosing() bool { return s.ctx.Err() != nil }
 
-// begin lets somebody write, unless the socket is closing already.
-func (s *socket) begin() bool {
+// startWriting reports whether the write loop may start, and makes it responsible for the
+// close frame.
+func (s *socket) startWriting() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.writing = !s.over
+	s.writing = !s.closing
 	return s.writing
 }
 
-// stop closes the socket because the relay stops, soon whatever the client does.
+// stop closes the socket within shutdownTimeout, even if the client does not cooperate.
 func (s *socket) stop() {
 	s.close(websocket.StatusGoingAway, "the relay is stopping")
-	time.AfterFunc(stopTime, func() { _ = s.conn.Close() })
+	time.AfterFunc(shutdownTimeout, func() { _ = s.conn.Close() })
 }
 
-// refuse closes the socket for a reason that goes on record.
-func (s *socket) refuse(why error) {
-	if errors.Is(why, store.ErrClosed) {
+// refuse records err and closes the socket with the matching code.
+func (s *socket) refuse(err error) {
+	if errors.Is(err, store.ErrClosed) {
 		s.stop()
 		return
 	}
-	r := s.record(Follow, why)
-	s.close(codeOf(r.Type), r.Message)
+	r := s.record(Follow, err)
+	s.close(closeCodeFor(r.Type), r.Message)
 }
 
-// record puts a refusal on record and returns what the client is told. That a socket
-// is closing is none.
-func (s *socket) record(action Action, why error) *reflex.Rejection {
-	r := reflex.Reject(why)
-	if cause := s.alive.Err(); cause == nil || !errors.Is(why, cause) {
-		s.handler.options.Observer.Refused(s.alive, Refusal{
-			Visitor: s.visitor, Action: action, Stream: s.stream, Rejection: r, Err: why,
+// record reports a refusal to the observer and returns the rejection for the client.
+// Cancellation caused by closing is not reported.
+func (s *socket) record(action Action, err error) *reflex.Rejection {
+	r := reflex.Reject(err)
+	if cause := s.ctx.Err(); cause == nil || !errors.Is(err, cause) {
+		s.handler.options.Observer.Refused(s.ctx, Refusal{
+			Visitor: s.client, Action: action, Stream: s.stream, Rejection: r, Err: err,
 		})
 	}
 	return r
 }
 
-// codeOf returns the code with which a socket is closed for a reason.
-func codeOf(t reflex.RejectionType) websocket.StatusCode {
+func closeCodeFor(t reflex.RejectionType) websocket.StatusCode {
 	switch t {
 	case reflex.Unauthorized:
-		return unauthorized
+		return closeUnauthorized
 	case reflex.Forbidden:
-		return forbidden
+		return closeForbidden
 	case reflex.Internal:
 		return websocket.StatusInternalError
 	case reflex.Busy:
 		return websocket.StatusTryAgainLater
 	}
-	return badHello
+	return closeBadHello
 }
 
-// greet waits for the client's hello and answers it.
-func (s *socket) greet() {
-	s.heard.Store(time.Now().UnixNano())
-	if s.barred != nil && s.final {
-		s.refuse(s.barred)
+// handleHello reads the hello, authenticates the client and starts the subscription.
+func (s *socket) handleHello() {
+	s.lastSeen.Store(time.Now().UnixNano())
+	if s.refusal != nil && s.final {
+		s.refuse(s.refusal)
 		return
 	}
-	late := time.AfterFunc(helloTime, func() { s.close(noHello, "no hello came in time") })
-	hello, err := s.hello()
-	late.Stop()
-	switch _, gone := errors.AsType[*guard.BodyError](err); {
-	case gone:
+	timer := time.AfterFunc(helloTimeout, func() { s.close(closeNoHello, "timed out waiting for hello") })
+	hello, err := s.readHello()
+	timer.Stop()
+	switch _, disconnected := errors.AsType[*guard.BodyError](err); {
+	case disconnected:
 		return
 	case err != nil:
 		s.refuse(err)
 		return
 	}
 	if hello.Key != "" {
-		s.visitor, s.barred = s.handler.options.Show(s.visitor, hello.Key)
+		s.client, s.refusal = s.handler.options.Show(s.client, hello.Key)
 	}
-	if s.barred != nil {
-		s.refuse(s.barred)
+	if s.refusal != nil {
+		s.refuse(s.refusal)
 		return
 	}
-	sub, welcome, err := s.handler.options.Service.Follow(s.alive, reflex.Follower{
-		Caller: callerOf(s.visitor), Stream: s.stream, Hello: hello,
-		WithoutData: s.withoutData, Lead: appendText, Room: s.sending,
+	sub, welcome, err := s.handler.options.Service.Follow(s.ctx, reflex.Follower{
+		Caller: callerOf(s.client), Stream: s.stream, Hello: hello,
+		WithoutData: s.withoutData, Lead: appendTextHeader, Room: s.sending,
 	})
 	if err != nil {
 		s.refuse(err)
 		return
 	}
 	s.sub = sub
-	if s.begin() {
-		s.say(welcome)
-		go s.write()
+	if s.startWriting() {
+		s.queueMessage(welcome)
+		go s.writeLoop()
 	}
 }
 
-// maxHello is the largest hello, in bytes: its types are as many as there may be
-// schemas, each as long as it may be, and a little more.
+// maxHello limits a hello, in bytes. It fits the maximum number of type names at their
+// maximum length.
 const maxHello = 256 << 10
 
-// hello reads the first frame. The error is a *guard.BodyError if none comes.
-func (s *socket) hello() (reflex.Hello, error) {
-	kind, from, err := s.ws.Reader(context.Background())
+// readHello reads the first message. The error is a *guard.BodyError if none arrives.
+func (s *socket) readHello() (reflex.Hello, error) {
+	kind, src, err := s.ws.Reader(context.Background())
 	if err != nil {
 		return reflex.Hello{}, &guard.BodyError{Err: err}
 	}
 	if kind != websocket.MessageText {
-		return reflex.Hello{}, invalid("the first frame has to be a hello, in text", reflex.FieldError{
-			Loc: []string{}, Msg: "has to be text", Type: "binary",
+		return reflex.Hello{}, invalid("the first frame must be a text frame with a hello", reflex.FieldError{
+			Loc: []string{}, Msg: "must be text", Type: "binary",
 		})
 	}
-	message, err := s.read(from, maxHello)
+	message, err := s.read(src, maxHello)
 	if err != nil {
 		return reflex.Hello{}, err
 	}
@@ -258,13 +256,14 @@ func (s *socket) hello() (reflex.Hello, error) {
 	return reflex.DecodeHello(message.Bytes)
 }
 
-// ended says whether the connection ended, rather than that what came over it made
-// no sense.
-func ended(err error) bool {
+// isDisconnect reports whether err is a network failure rather than a protocol error.
+func isDisconnect(err error) bool {
 	_, failed := errors.AsType[*net.OpError](err)
 	return failed || errors.Is(err, net.ErrClosed)
 }
 
-// halfClosed says whether the client has said all that it ever will, without a
-// close, but may still read.
-func halfClosed(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
+// isHalfClose reports whether the client shut down its write side without a close frame.
+// It may still be reading.
+func isHalfClose(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+}

@@ -9,44 +9,44 @@ import (
 	"time"
 )
 
-// raw is a socket of which a test writes and reads the very bytes (RFC 6455).
-type raw struct {
+// rawSocket is a WebSocket client that works on raw frames (RFC 6455).
+type rawSocket struct {
 	*conn
 }
 
-// dialRaw opens a socket; more is sent right behind the request.
-func (h *home) dialRaw(t testing.TB, target string, more ...byte) *raw {
+// dialRaw opens a socket and sends more directly after the request.
+func (h *testRelay) dialRaw(t testing.TB, target string, more ...byte) *rawSocket {
 	t.Helper()
-	return h.dial(t).shakeHands(t, h.address, target, more...)
+	return h.dial(t).handshake(t, h.address, target, more...)
 }
 
-// shakeHands opens a socket on a connection.
-func (c *conn) shakeHands(t testing.TB, host, target string, more ...byte) *raw {
+// handshake upgrades the connection.
+func (c *conn) handshake(t testing.TB, host, target string, more ...byte) *rawSocket {
 	t.Helper()
-	c.say(t, "GET "+target+" HTTP/1.1\r\nHost: "+host+"\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
+	c.write(t, "GET "+target+" HTTP/1.1\r\nHost: "+host+"\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"+string(more))
 	resp, err := http.ReadResponse(c.in, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = resp.Body.Close() // it has none
+	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusSwitchingProtocols {
-		t.Fatalf("status %d", resp.StatusCode)
+		t.Fatalf("got status %d, want 101", resp.StatusCode)
 	}
-	return &raw{c}
+	return &rawSocket{c}
 }
 
-// The first bytes of frames.
+// The FIN bit and the opcodes.
 const (
-	fin         = 0x80
-	noMessage   = 0x0 // it goes on
-	textMessage = 0x1
-	closeCode   = 0x8
-	pingCode    = 0x9
-	pongCode    = 0xa
+	fin          = 0x80
+	continuation = 0x0
+	textMessage  = 0x1
+	closeCode    = 0x8
+	pingCode     = 0x9
+	pongCode     = 0xa
 )
 
-// masked returns a client's frame, whose mask changes nothing.
+// masked returns a client frame with an all-zero mask.
 func masked(first byte, payload string) []byte {
 	b := []byte{first}
 	switch n := len(payload); {
@@ -61,7 +61,7 @@ func masked(first byte, payload string) []byte {
 }
 
 // send sends a client's frame.
-func (c *raw) send(t testing.TB, first byte, payload string) {
+func (c *rawSocket) send(t testing.TB, first byte, payload string) {
 	t.Helper()
 	if _, err := c.Write(masked(first, payload)); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func (c *raw) send(t testing.TB, first byte, payload string) {
 }
 
 // frame reads a frame.
-func (c *raw) frame() (first byte, payload []byte, err error) {
+func (c *rawSocket) frame() (first byte, payload []byte, err error) {
 	_ = c.SetReadDeadline(time.Now().Add(time.Minute))
 	var head [2]byte
 	if _, err := io.ReadFull(c.in, head[:]); err != nil {
@@ -87,7 +87,7 @@ func (c *raw) frame() (first byte, payload []byte, err error) {
 		size = binary.BigEndian.Uint64(b[:])
 	}
 	if err != nil || size > 32<<20 {
-		return 0, nil, errors.Join(err, errors.New("no frame of a server's"))
+		return 0, nil, errors.Join(err, errors.New("invalid server frame"))
 	}
 	payload = make([]byte, size)
 	_, err = io.ReadFull(c.in, payload)
@@ -95,37 +95,37 @@ func (c *raw) frame() (first byte, payload []byte, err error) {
 }
 
 // message reads the next message.
-func (c *raw) message(t testing.TB) []byte {
+func (c *rawSocket) message(t testing.TB) []byte {
 	t.Helper()
 	for {
 		switch first, payload, err := c.frame(); {
 		case err != nil || first != fin|textMessage && first != fin|pingCode:
-			t.Fatalf("a frame %x %.200q; %v", first, payload, err)
+			t.Fatalf("got frame %x %.200q, %v, want text or ping", first, payload, err)
 		case first == fin|textMessage:
 			return payload
 		}
 	}
 }
 
-// hear reads a message that has to be of a type.
-func (c *raw) hear(t testing.TB, kind string) []byte {
+// expect reads a message of the given type.
+func (c *rawSocket) expect(t testing.TB, kind string) []byte {
 	t.Helper()
 	payload := c.message(t)
 	if typeOf(t, payload) != kind {
-		t.Fatalf("a message %.200q, want %s", payload, kind)
+		t.Fatalf("got %.200q, want %s", payload, kind)
 	}
 	return payload
 }
 
-// closed reads until a close and returns its code, and how many events came
-// before.
-func (c *raw) closed(t testing.TB) (code int, events int) {
+// awaitClose reads until the close frame. It returns the code and the number of events
+// read.
+func (c *rawSocket) awaitClose(t testing.TB) (code int, events int) {
 	t.Helper()
 	for {
 		first, payload, err := c.frame()
 		switch {
 		case err != nil:
-			t.Fatalf("the connection broke after %d events: %v", events, err)
+			t.Fatalf("after %d events: got %v, want a close frame", events, err)
 		case first == fin|closeCode && len(payload) >= 2:
 			return int(binary.BigEndian.Uint16(payload)), events
 		case first == fin|textMessage && typeOf(t, payload) == "event":
@@ -134,11 +134,11 @@ func (c *raw) closed(t testing.TB) (code int, events int) {
 	}
 }
 
-// ends waits until the relay has hung up.
-func (c *raw) ends(t testing.TB) {
+// awaitEOF waits until the relay closes the connection.
+func (c *rawSocket) awaitEOF(t testing.TB) {
 	t.Helper()
 	_ = c.SetReadDeadline(time.Now().Add(time.Minute))
 	if _, err := io.Copy(io.Discard, c.in); err != nil {
-		t.Errorf("it did not hang up: %v", err)
+		t.Errorf("got %v, want EOF", err)
 	}
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/coder/websocket"
 )
 
-// The first byte of a frame that is a whole message of its kind (RFC 6455, section
-// 5.2).
+// The first byte of an unfragmented frame: FIN and opcode (RFC 6455, section 5.2).
 const (
 	textFrame  = 0x81
 	closeFrame = 0x88
@@ -18,13 +17,12 @@ const (
 	pongFrame  = 0x8a
 )
 
-// maxReason is how many bytes of reason a close has room for (RFC 6455, section
-// 5.5).
+// maxReason limits a close reason, in bytes (RFC 6455, section 5.5).
 const maxReason = 125 - 2
 
-// appendHead appends what goes before a message of so many bytes on its way to a
-// client. A server masks nothing, so that is all that a frame is.
-func appendHead(dst []byte, kind byte, size int) []byte {
+// appendHeader appends the frame header for a payload of size bytes. Server frames are
+// not masked.
+func appendHeader(dst []byte, kind byte, size int) []byte {
 	switch dst = append(dst, kind); {
 	case size <= 125:
 		return append(dst, byte(size))
@@ -35,17 +33,15 @@ func appendHead(dst []byte, kind byte, size int) []byte {
 	}
 }
 
-// appendText appends what goes before a message in JSON.
-func appendText(dst []byte, size int) []byte { return appendHead(dst, textFrame, size) }
+// appendTextHeader appends the header of a text frame.
+func appendTextHeader(dst []byte, size int) []byte { return appendHeader(dst, textFrame, size) }
 
-// framed returns a message of a kind as a frame.
-func framed(kind byte, message []byte) []byte {
-	return append(appendHead(make([]byte, 0, len(message)+10), kind, len(message)), message...)
+func newFrame(kind byte, message []byte) []byte {
+	return append(appendHeader(make([]byte, 0, len(message)+10), kind, len(message)), message...)
 }
 
-// closing returns the frame that closes with a code, and as much of a reason as
-// there is room for.
-func closing(code websocket.StatusCode, reason string) []byte {
+// newCloseFrame returns a close frame. It truncates the reason at a rune boundary.
+func newCloseFrame(code websocket.StatusCode, reason string) []byte {
 	if len(reason) > maxReason {
 		end := maxReason - len("…")
 		for !utf8.RuneStart(reason[end]) {
@@ -53,10 +49,10 @@ func closing(code websocket.StatusCode, reason string) []byte {
 		}
 		reason = strings.TrimSpace(reason[:end]) + "…"
 	}
-	return framed(closeFrame, append(binary.BigEndian.AppendUint16(nil, uint16(code)), reason...))
+	return newFrame(closeFrame, append(binary.BigEndian.AppendUint16(nil, uint16(code)), reason...))
 }
 
-// closeCode returns the code with which a frame closes.
+// closeCode returns the status code of a close frame.
 func closeCode(frame []byte) websocket.StatusCode {
 	if len(frame) < 4 {
 		return websocket.StatusNoStatusRcvd

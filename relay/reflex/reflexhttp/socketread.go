@@ -12,141 +12,135 @@ import (
 	"hearth/relay/reflex"
 )
 
-// listen does what the client says, and lets it say what it likes once the socket
-// is closing, until that is closed.
-func (s *socket) listen() {
+// readLoop handles messages until the connection ends. Once the socket is closing, it
+// discards them.
+func (s *socket) readLoop() {
 	for {
-		kind, from, err := s.ws.Reader(context.Background())
+		kind, src, err := s.ws.Reader(context.Background())
 		if err == nil {
-			s.heard.Store(time.Now().UnixNano())
-			err = s.hear(kind, from)
+			s.lastSeen.Store(time.Now().UnixNano())
+			err = s.handleMessage(kind, src)
 		}
 		if err != nil {
-			s.part(err)
+			s.handleReadError(err)
 			return
 		}
 	}
 }
 
-// part closes the socket, from which nothing more comes that could be understood.
-func (s *socket) part(err error) {
+// handleReadError closes the socket after a failed read.
+func (s *socket) handleReadError(err error) {
 	switch {
 	case websocket.CloseStatus(err) != -1:
-		return // the library has answered, or been answered
-	case ended(err):
-		s.end(nil)
+		return // the library handled the close frame
+	case isDisconnect(err):
+		s.closeWith(nil)
 		return
-	case halfClosed(err):
-		s.close(websocket.StatusProtocolError, "the connection ended without a close")
+	case isHalfClose(err):
+		s.close(websocket.StatusProtocolError, "the connection ended without a close frame")
 	default:
 		s.close(websocket.StatusProtocolError, err.Error())
 	}
-	// The client may be in the midst of sending. If nobody took that, the system
-	// would take back what the client was told last.
+	// Drain the input. Closing with unread data would reset the connection and could
+	// discard the close frame.
 	_, _ = io.Copy(io.Discard, s.conn)
 }
 
-// hear takes one message. The error says that no more come.
-func (s *socket) hear(kind websocket.MessageType, from io.Reader) error {
+// handleMessage handles one message. An error ends the read loop.
+func (s *socket) handleMessage(kind websocket.MessageType, src io.Reader) error {
 	if s.isClosing() {
-		return pass(from)
+		return discard(src)
 	}
 	if kind != websocket.MessageText {
-		s.say(complaint("binary frames are not understood here: send commands as text"))
-		return pass(from)
+		s.queueMessage(newErrorFrame("binary frames are not supported: send commands as text"))
+		return discard(src)
 	}
-	message, err := s.read(from, maxBody)
+	message, err := s.read(src, maxBody)
 	if broken, ok := errors.AsType[*guard.BodyError](err); ok {
 		return broken.Err
 	}
 	if err != nil {
-		s.say(complaint(s.record(Command, err).Message))
-		return pass(from)
+		s.queueMessage(newErrorFrame(s.record(Command, err).Message))
+		return discard(src)
 	}
-	s.queue(s.obey(message)) // where it may wait for long
+	s.queue(s.runCommand(message)) // may block, but the message is already released
 	return nil
 }
 
 // read reads a message of at most limit bytes; see [guard.ReadMessage].
-func (s *socket) read(from io.Reader, limit int64) (*guard.Body, error) {
-	message, err := guard.ReadMessage(s.alive, s.conn, from, s.bodies, limit)
-	// To the library a message is over where its connection is.
-	if err == nil && s.ear.failed != nil {
+func (s *socket) read(src io.Reader, limit int64) (*guard.Body, error) {
+	message, err := guard.ReadMessage(s.ctx, s.conn, src, s.bodies, limit)
+	// The library reports a truncated message as complete.
+	if err == nil && s.reader.err != nil {
 		message.Release()
-		return nil, &guard.BodyError{Err: s.ear.failed}
+		return nil, &guard.BodyError{Err: s.reader.err}
 	}
 	return message, err
 }
 
-// pass passes over a message.
-func pass(from io.Reader) error {
-	_, err := io.Copy(io.Discard, from)
+func discard(src io.Reader) error {
+	_, err := io.Copy(io.Discard, src)
 	return err
 }
 
-// obey runs the command that a message carries, lets go of that, and returns the
-// frame that says what came of it. Commands come one after the other, and so do their
-// results.
-func (s *socket) obey(message *guard.Body) []byte {
+// runCommand runs the command in message, releases message and returns the result frame.
+// A socket's commands run one at a time, so results are in order.
+func (s *socket) runCommand(message *guard.Body) []byte {
 	defer message.Release()
 	size, start := len(message.Bytes), time.Now()
 	frame, err := reflex.DecodeFrame(message.Bytes)
 	if err != nil {
 		r := s.record(Command, err)
 		if frame.CommandID == "" {
-			return s.frame(complaint("not a command frame: " + r.Message))
+			return s.encodeFrame(newErrorFrame("not a command frame: " + r.Message))
 		}
-		return s.frame(reflex.Refused(frame.CommandID, r))
+		return s.encodeFrame(reflex.Refused(frame.CommandID, r))
 	}
-	// A command that has begun is not broken off because its client is gone.
-	ctx := context.WithoutCancel(s.alive)
-	result := s.handler.options.Service.Do(ctx, callerOf(s.visitor), s.stream, frame)
+	// A disconnect does not cancel a started command.
+	ctx := context.WithoutCancel(s.ctx)
+	result := s.handler.options.Service.Do(ctx, callerOf(s.client), s.stream, frame)
 	if result.Rejection != nil {
-		_ = s.record(Command, result.Rejection) // which is the result
+		_ = s.record(Command, result.Rejection) // result already holds the rejection
 	} else {
-		s.handler.options.Observer.Commanded(ctx, s.visitor, s.ref(), result, size, time.Since(start))
+		s.handler.options.Observer.Commanded(ctx, s.client, s.ref(), result, size, time.Since(start))
 	}
-	return s.frame(result)
+	return s.encodeFrame(result)
 }
 
-// complaint says what is wrong with a message that is no command.
-func complaint(message string) reflex.ErrorFrame {
+func newErrorFrame(message string) reflex.ErrorFrame {
 	return reflex.ErrorFrame{Type: "error", Message: message}
 }
 
-// say has a message sent, when its turn comes.
-func (s *socket) say(message any) { s.queue(s.frame(message)) }
+func (s *socket) queueMessage(message any) { s.queue(s.encodeFrame(message)) }
 
-// frame returns a message as a frame; nil if it cannot be encoded, which closes the
-// socket.
-func (s *socket) frame(message any) []byte {
+// encodeFrame encodes a text frame. On failure it closes the socket and returns nil.
+func (s *socket) encodeFrame(message any) []byte {
 	text, err := encode(message)
 	if err != nil {
 		s.refuse(err)
 		return nil
 	}
-	return framed(textFrame, text)
+	return newFrame(textFrame, text)
 }
 
-// queue has a frame sent when its turn comes, which is never once the socket is
-// closing.
+// queue passes a frame to the write loop. It blocks while the outbox is full, unless the
+// socket is closing.
 func (s *socket) queue(frame []byte) {
 	select {
 	case s.outbox <- frame:
-	case <-s.alive.Done():
+	case <-s.ctx.Done():
 	}
 }
 
-// ping answers a client's ping, if there is room for the answer (RFC 6455, section
-// 5.5.3: of several, one may be).
-func (s *socket) ping(_ context.Context, payload []byte) bool {
-	s.heard.Store(time.Now().UnixNano())
+// onPing queues a pong unless the outbox is full. RFC 6455, section 5.5.3, allows one
+// pong for several pings.
+func (s *socket) onPing(_ context.Context, payload []byte) bool {
+	s.lastSeen.Store(time.Now().UnixNano())
 	select {
-	case s.outbox <- framed(pongFrame, payload):
+	case s.outbox <- newFrame(pongFrame, payload):
 	default:
 	}
-	return false // the library need not
+	return false // suppress the library's pong
 }
 
-// pong hears that the client is there.
-func (s *socket) pong(context.Context, []byte) { s.heard.Store(time.Now().UnixNano()) }
+func (s *socket) onPong(context.Context, []byte) { s.lastSeen.Store(time.Now().UnixNano()) }

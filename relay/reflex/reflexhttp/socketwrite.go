@@ -11,57 +11,52 @@ import (
 )
 
 const (
-	// pingTime is how often a client is asked for a sign of life. That keeps the
-	// connection known to whatever is on its way: home routers forget those on which
-	// nothing passes after minutes.
-	pingTime = 30 * time.Second
+	// pingInterval keeps NAT mappings alive; home routers drop idle ones after minutes.
+	pingInterval = 30 * time.Second
 
-	// deadTime is how long a client may give none.
-	deadTime = 4 * pingTime
+	// idleTimeout is how long a client may show no activity.
+	idleTimeout = 4 * pingInterval
 
-	// standTime is how long a live client may take nothing (contract, "Close
-	// codes": 4429).
-	standTime = 10 * time.Second
+	// stallTimeout is how long a live client may read nothing (contract, "Close codes":
+	// 4429).
+	stallTimeout = 10 * time.Second
 
-	// offerTime is how long what is sent holds room at a time, and offerPace how
-	// many bytes have to be taken meanwhile to have it for longer.
-	offerTime = 500 * time.Millisecond
-	offerPace = 4 << 10
+	// A batch of events keeps its memory reservation only while the client reads
+	// minProgress bytes per progressInterval.
+	progressInterval = 500 * time.Millisecond
+	minProgress      = 4 << 10
 )
 
-// errSlow says that a client stands still.
-var errSlow = errors.New("the client does not read")
+var errSlow = errors.New("the client is not reading")
 
-// write writes what there is to write, until the socket is closing, and then the
-// last word.
-func (s *socket) write() {
-	s.safely(func() {
-		if err := s.send(); err != nil {
-			s.end(nil)
+// writeLoop sends frames until the socket is closing, then sends the close frame.
+func (s *socket) writeLoop() {
+	s.withRecovery(func() {
+		if err := s.sendFrames(); err != nil {
+			s.closeWith(nil)
 		}
 	})
-	s.sayLast(s.sub)
+	s.sendClose(s.sub)
 }
 
-// send sends frames. The error says that the client is gone; without one the
-// socket is closing.
-func (s *socket) send() error {
-	pings := time.NewTicker(pingTime)
+// sendFrames returns nil when the socket is closing, or an error if the connection fails.
+func (s *socket) sendFrames() error {
+	pings := time.NewTicker(pingInterval)
 	defer pings.Stop()
 	for {
-		if s.isClosing() { // what is left of a frame is for the last word
+		if s.isClosing() { // sendClose finishes a partial frame
 			return nil
 		}
 		if s.sub.Begun() {
-			if err := s.pour(); err != nil {
+			if err := s.sendEvents(); err != nil {
 				return err
 			}
-			continue // nothing comes into the midst of a frame
+			continue // frames must not interleave
 		}
-		// What is short comes first: a long replay is not to hold up results.
+		// The outbox has priority, so that a long replay does not delay results.
 		select {
 		case frame := <-s.outbox:
-			if err := s.put(frame); err != nil {
+			if err := s.writeAll(frame); err != nil {
 				return err
 			}
 			continue
@@ -69,14 +64,14 @@ func (s *socket) send() error {
 		}
 		var err error
 		select {
-		case <-s.alive.Done():
+		case <-s.ctx.Done():
 			return nil
 		case frame := <-s.outbox:
-			err = s.put(frame)
+			err = s.writeAll(frame)
 		case <-pings.C:
-			err = s.ask()
+			err = s.sendPing()
 		case <-s.sub.News():
-			err = s.pour()
+			err = s.sendEvents()
 		}
 		if err != nil {
 			return err
@@ -84,62 +79,62 @@ func (s *socket) send() error {
 	}
 }
 
-// ask asks the client for a sign of life.
-func (s *socket) ask() error {
-	if time.Since(time.Unix(0, s.heard.Load())) > deadTime {
-		s.close(tooSlow, "the client gave no sign of life")
+// sendPing pings the client, or closes the socket after idleTimeout.
+func (s *socket) sendPing() error {
+	if time.Since(time.Unix(0, s.lastSeen.Load())) > idleTimeout {
+		s.close(closeTooSlow, "ping timeout")
 		return nil
 	}
-	return s.put(framed(pingFrame, nil))
+	return s.writeAll(newFrame(pingFrame, nil))
 }
 
-// pour sends some of what is new.
-func (s *socket) pour() error {
-	frames, err := s.sub.Next(s.alive)
+// sendEvents sends the next batch of events.
+func (s *socket) sendEvents() error {
+	frames, err := s.sub.Next(s.ctx)
 	if err != nil {
-		if !s.isClosing() && !errors.Is(err, guard.ErrBusy) { // which passes
+		if !s.isClosing() && !errors.Is(err, guard.ErrBusy) { // ErrBusy is temporary
 			s.refuse(err)
 		}
 		return nil
 	}
-	n, err := s.offer(frames)
+	n, err := s.writePartial(frames)
 	rest := s.sub.Taken(n)
 	if len(rest) == 0 || err != nil {
 		return err
 	}
-	err = s.put(rest)
-	s.heard.Store(time.Now().UnixNano()) // who takes something, having stood still, is there
+	err = s.writeAll(rest)
+	s.lastSeen.Store(time.Now().UnixNano()) // reading after a stall counts as activity
 	return err
 }
 
-// offer writes b for as long as the client takes it, and returns how much that
-// was. The error says that the client is gone.
-func (s *socket) offer(b []byte) (taken int, err error) {
-	for taken < len(b) {
-		n, err := s.try(b[taken:], offerTime)
-		taken += n
+// writePartial writes b while the client keeps up and returns the number of bytes
+// written.
+func (s *socket) writePartial(b []byte) (written int, err error) {
+	for written < len(b) {
+		n, err := s.writeWithin(b[written:], progressInterval)
+		written += n
 		if err != nil {
-			return taken, err
+			return written, err
 		}
-		if n < offerPace {
+		if n < minProgress {
 			break
 		}
 	}
-	return taken, nil
+	return written, nil
 }
 
-// put writes b when the client takes it, however long that takes unless it is
-// live. If the socket closes meanwhile, what is left becomes unsent. The error says
-// that the client is gone.
-func (s *socket) put(b []byte) error {
+// writeAll writes all of b. It waits indefinitely during a replay, but closes the socket
+// if a live client stalls. If the socket starts closing, the remainder is saved in
+// s.unsent.
+func (s *socket) writeAll(b []byte) error {
 	for len(b) > 0 {
-		n, err := s.try(b, standTime)
+		n, err := s.writeWithin(b, stallTimeout)
 		if err != nil {
 			return err
 		}
 		b = b[n:]
 		if n == 0 && s.sub.Live() && !s.isClosing() {
-			s.close(tooSlow, errSlow.Error())
+			s.close(closeTooSlow, errSlow.Error())
 		}
 		if s.isClosing() {
 			s.unsent = b
@@ -149,12 +144,12 @@ func (s *socket) put(b []byte) error {
 	return nil
 }
 
-// try writes as much of b as the client takes within a time, unless the socket is
-// closing. The error says that the client is gone.
-func (s *socket) try(b []byte, within time.Duration) (n int, err error) {
-	_ = s.conn.SetWriteDeadline(time.Now().Add(within))
+// writeWithin writes as much of b as possible within the timeout, which is not an error.
+// It writes nothing if the socket is closing.
+func (s *socket) writeWithin(b []byte, timeout time.Duration) (n int, err error) {
+	_ = s.conn.SetWriteDeadline(time.Now().Add(timeout))
 	if s.isClosing() {
-		return 0, nil // the deadline of whoever closed it may have come before
+		return 0, nil // the new deadline may have overwritten the one from closeWith
 	}
 	n, err = s.conn.Write(b)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
@@ -163,30 +158,28 @@ func (s *socket) try(b []byte, within time.Duration) (n int, err error) {
 	return n, err
 }
 
-// sayLast sends the last frame, behind what is left of the one before it, and
-// hangs up on a client that does not hang up itself. Without a subscription nothing
-// was begun.
-func (s *socket) sayLast(sub *reflex.Subscription) {
-	defer close(s.said)
+// sendClose sends the close frame and closes the connection after lingerTimeout. sub is
+// nil if the write loop never started.
+func (s *socket) sendClose(sub *reflex.Subscription) {
+	defer close(s.closeSent)
 	s.mu.Lock()
-	last, patience := s.last, lingerTime
-	if s.code == tooSlow {
-		patience = slowTime
+	last, timeout := s.lastFrame, lingerTimeout
+	if s.code == closeTooSlow {
+		timeout = slowCloseTimeout
 	}
 	s.mu.Unlock()
-	if last == nil || s.finish(sub, last, patience) != nil {
+	if last == nil || s.finish(sub, last, timeout) != nil {
 		_ = s.conn.Close()
 		return
 	}
-	s.goodbye = time.AfterFunc(lingerTime, func() { _ = s.conn.Close() })
+	s.linger = time.AfterFunc(lingerTimeout, func() { _ = s.conn.Close() })
 }
 
-// finish writes what is left of the frame that the client has a part of, and a last
-// one.
-func (s *socket) finish(sub *reflex.Subscription, last []byte, patience time.Duration) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.alive), patience)
+// finish completes a partly written frame and then writes last.
+func (s *socket) finish(sub *reflex.Subscription, last []byte, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.ctx), timeout)
 	defer cancel()
-	_ = s.conn.SetWriteDeadline(time.Now().Add(patience))
+	_ = s.conn.SetWriteDeadline(time.Now().Add(timeout))
 	if _, err := s.conn.Write(s.unsent); err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// eventType is a type with a schema; a list leaves the schema out.
+// eventType is an event type on the wire. Lists omit Schema.
 type eventType struct {
 	Name      string          `json:"name"`
 	ChangedAt time.Time       `json:"changed_at"`
@@ -20,12 +20,12 @@ type eventType struct {
 
 const doorSchema = `{"type":"object","required":["door"],"properties":{"type":true,"door":{"enum":["front","back"]},"open":{"type":"boolean"}},"additionalProperties":false}`
 
-// Only the owner says what events of a type have to be like; whoever publishes
-// others is told each mistake and where it is, and nothing of that is appended.
+// Only the owner can set schemas. Events that violate one are refused with the error's
+// location.
 func TestTypes(t *testing.T) {
 	h := start(t)
-	owner := with("Authorization", "Bearer "+h.OwnerToken())
-	put := func(name, schema string) answer {
+	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
+	put := func(name, schema string) response {
 		t.Helper()
 		return h.do(t, http.MethodPut, "/reflex/v1/types/"+name, owner, strings.NewReader(schema))
 	}
@@ -33,33 +33,33 @@ func TestTypes(t *testing.T) {
 		t.Helper()
 		for _, e := range decode[[]eventType](t, h.do(t, http.MethodGet, "/reflex/v1/types", nil, nil).body) {
 			if e.ChangedAt.IsZero() || e.Schema != nil {
-				t.Errorf("%+v", e)
+				t.Errorf("got %+v, want a change time and no schema", e)
 			}
 			names = append(names, e.Name)
 		}
 		return names
 	}
 	if a := h.do(t, http.MethodGet, "/reflex/v1/types", nil, nil); string(a.body) != "[]" {
-		t.Errorf("%s", a.body)
+		t.Errorf("got %s, want []", a.body)
 	}
 	for _, method := range []string{http.MethodPut, http.MethodDelete} {
-		a := h.do(t, method, "/reflex/v1/types/door", asJSON, strings.NewReader(doorSchema))
+		a := h.do(t, method, "/reflex/v1/types/door", jsonHeader, strings.NewReader(doorSchema))
 		if r := a.rejection(t); r.Type != "forbidden" {
-			t.Errorf("%s by anybody: %s", method, a.body)
+			t.Errorf("%s without token: got %s, want forbidden", method, a.body)
 		}
 	}
 	a := put("door", doorSchema)
 	if got := decode[eventType](t, a.body); a.status != http.StatusOK || got.Name != "door" || string(got.Schema) != doorSchema {
-		t.Errorf("%d %s", a.status, a.body)
+		t.Errorf("got %d %s, want 200 with type door", a.status, a.body)
 	}
 	if a := put("a%2Fb", `{}`); a.status != http.StatusOK {
-		t.Errorf("%s", a.body)
+		t.Errorf("got %s, want success", a.body)
 	}
 	if diff := cmp.Diff([]string{"a/b", "door"}, list()); diff != "" {
 		t.Error(diff)
 	}
 	if got := decode[eventType](t, h.do(t, http.MethodGet, "/reflex/v1/types/door", nil, nil).body); string(got.Schema) != doorSchema {
-		t.Errorf("%+v", got)
+		t.Errorf("got %+v, want the door schema", got)
 	}
 
 	h.publish(t, "house", `{"type":"door","door":"front","open":true}`)
@@ -80,26 +80,26 @@ func TestTypes(t *testing.T) {
 	} {
 		r := test.ask()
 		if r.Type != "validation_failed" || !cmp.Equal(r.Errors[0].Loc, test.loc) || r.Errors[0].Msg == "" || r.Errors[0].Type == "" {
-			t.Errorf("%s: %+v", test.what, r)
+			t.Errorf("%s: got %+v, want an error for the invalid field", test.what, r)
 		}
 	}
 	if list, _ := h.page(t, "house", ""); len(list) != 1 {
-		t.Errorf("%+v", list)
+		t.Errorf("got %+v, want one event", list)
 	}
-	// Another space is another house.
-	if a := h.do(t, http.MethodPost, eventsOf("house"), with("Hearth-Space", "other"), strings.NewReader(`{"type":"door"}`)); a.status != http.StatusOK {
-		t.Errorf("%s", a.body)
+	// Schemas are scoped by space.
+	if a := h.do(t, http.MethodPost, eventsOf("house"), jsonHeaderWith("Hearth-Space", "other"), strings.NewReader(`{"type":"door"}`)); a.status != http.StatusOK {
+		t.Errorf("got %s, want success", a.body)
 	}
 
 	a = h.do(t, http.MethodDelete, "/reflex/v1/types/door", owner, nil)
 	if a.status != http.StatusOK || string(a.body) != `{"name":"door"}` {
-		t.Errorf("%d %s", a.status, a.body)
+		t.Errorf("got %d %s, want 200 with type door", a.status, a.body)
 	}
 	h.publish(t, "house", `{"type":"door"}`)
 	for _, method := range []string{http.MethodGet, http.MethodDelete} {
 		a := h.do(t, method, "/reflex/v1/types/door", owner, nil)
 		if r := a.rejection(t); r.Type != "not_found" || r.Entity != "event type" || r.ID != "door" {
-			t.Errorf("%s: %s", method, a.body)
+			t.Errorf("%s: got %s, want not_found", method, a.body)
 		}
 	}
 	if diff := cmp.Diff([]string{"a/b"}, list()); diff != "" {
@@ -107,16 +107,16 @@ func TestTypes(t *testing.T) {
 	}
 }
 
-// What is no schema, or too much of one, is refused, and what was there stays.
+// An invalid or oversized schema is refused, and the previous one remains.
 func TestBadTypes(t *testing.T) {
 	h := start(t)
-	owner := with("Authorization", "Bearer "+h.OwnerToken())
-	put := func(name, schema string) answer {
+	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
+	put := func(name, schema string) response {
 		t.Helper()
 		return h.do(t, http.MethodPut, "/reflex/v1/types/"+name, owner, strings.NewReader(schema))
 	}
 	if a := put("door", doorSchema); a.status != http.StatusOK {
-		t.Fatalf("%s", a.body)
+		t.Fatalf("got %s, want success", a.body)
 	}
 	for _, test := range []struct{ name, schema, reason string }{
 		{"door", ``, "validation_failed"},
@@ -141,26 +141,25 @@ func TestBadTypes(t *testing.T) {
 		t.Errorf("without a media type: %s", a.body)
 	}
 	if got := decode[eventType](t, h.do(t, http.MethodGet, "/reflex/v1/types/door", nil, nil).body); string(got.Schema) != doorSchema {
-		t.Errorf("%+v", got)
+		t.Errorf("got %+v, want the door schema", got)
 	}
 }
 
-// Schemas hold after a restart, and a stream with many types stays quick to
-// publish to: each is looked at only for its own events.
-func TestTypesLast(t *testing.T) {
+// Schemas survive a restart, and each applies only to its own type.
+func TestTypesPersist(t *testing.T) {
 	dir := t.TempDir()
 	h := open(t, dir, options)
-	owner := with("Authorization", "Bearer "+h.OwnerToken())
+	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
 	for i := range 50 {
 		a := h.do(t, http.MethodPut, fmt.Sprintf("/reflex/v1/types/t%d", i), owner, strings.NewReader(fmt.Sprintf(`{"required":["n%d"]}`, i)))
 		if a.status != http.StatusOK {
-			t.Fatalf("%s", a.body)
+			t.Fatalf("got %s, want success", a.body)
 		}
 	}
 	h.stop()
 	h = open(t, dir, options)
 	if r := h.post(t, "a", `{"type":"t7","n8":1}`).rejection(t); r.Type != "validation_failed" {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want validation_failed", r)
 	}
 	h.publish(t, "a", `{"type":"t7","n7":1}`)
 	h.publish(t, "a", `{"type":"t50"}`)

@@ -18,58 +18,57 @@ import (
 )
 
 const (
-	// callHeader carries the mark of a request to where its messages are served: the SDK
-	// hands on no more of a request than its headers.
+	// callHeader links an MCP message to its HTTP request. The SDK passes only the
+	// request's headers to method handlers.
 	callHeader = "Hearth-Call"
 
-	// callTime is how long a call may take: less than the guard gives the request.
-	callTime = time.Minute
+	// callTimeout bounds a call. It is shorter than the guard's request deadline.
+	callTimeout = time.Minute
 
-	// maxClient is how many bytes of a client's name are told.
-	maxClient = 100
+	// maxClientName limits a client's name, in bytes.
+	maxClientName = 100
 )
 
-// call is a request whose messages are being served.
+// call is the HTTP request that carries an MCP message.
 type call struct {
-	ctx     context.Context // ends with the request
-	visitor access.Visitor
-	room    guard.Room // for what is on its way to the client
+	ctx    context.Context // ends with the request
+	client access.Visitor
+	budget guard.Room // the client's memory budget for responses
 }
 
 type callKey struct{}
 
-// begin notes a call under a mark until done.
-func (h *Handler) begin(c *call) (mark string, done func()) {
-	mark = rand.Text()
+// registerCall stores c under a random ID until done is called.
+func (h *Handler) registerCall(c *call) (id string, done func()) {
+	id = rand.Text()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.calls[mark] = c
-	return mark, func() {
+	h.calls[id] = c
+	return id, func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		delete(h.calls, mark)
+		delete(h.calls, id)
 	}
 }
 
-// errGone ends a call whose request is over.
-var errGone = errors.New("the client is gone")
+var errDisconnected = errors.New("client disconnected")
 
 // callOf returns the call that a message belongs to.
 func callOf(ctx context.Context) (*call, error) {
 	if c, _ := ctx.Value(callKey{}).(*call); c != nil {
 		return c, nil
 	}
-	return nil, errGone
+	return nil, errDisconnected
 }
 
-// receive is a [mcp.Middleware] that every message passes: it ends with its request, and a
-// panic ends no more than it.
-func (h *Handler) receive(next mcp.MethodHandler) mcp.MethodHandler {
+// middleware ties each message's context to its HTTP request and turns panics into
+// errors.
+func (h *Handler) middleware(next mcp.MethodHandler) mcp.MethodHandler {
 	return func(ctx context.Context, method string, req mcp.Request) (result mcp.Result, err error) {
 		defer func() {
 			if value := recover(); value != nil {
-				why := guard.Panicked(value)
-				result, err = nil, errors.New(h.told(ctx, Call{Tool: method}, why).Message)
+				cause := guard.Panicked(value)
+				result, err = nil, errors.New(h.recordError(ctx, Call{Tool: method}, cause).Message)
 			}
 		}()
 		var c *call
@@ -78,39 +77,38 @@ func (h *Handler) receive(next mcp.MethodHandler) mcp.MethodHandler {
 			c = h.calls[extra.Header.Get(callHeader)]
 			h.mu.Unlock()
 		}
-		if c == nil { // of a notification, which nobody waits for
+		if c == nil { // a notification, which can outlive its request
 			return next(ctx, method, req)
 		}
-		ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, c), callTime)
+		ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, c), callTimeout)
 		defer cancel()
 		defer context.AfterFunc(c.ctx, cancel)()
 		result, err = next(ctx, method, req)
 		if s, ok := req.GetSession().(*mcp.ServerSession); ok && err == nil && method == "initialize" {
-			h.bind(c.visitor, s)
+			h.bind(c.client, s)
 		}
 		return result, err
 	}
 }
 
-// told puts a call on record that was refused or went wrong, and returns what the agent is
-// told of it.
-func (h *Handler) told(ctx context.Context, done Call, why error) *reflex.Rejection {
-	done.Rejection, done.Err = reflex.Reject(why), why
+// recordError reports a failed call and returns the rejection for the agent.
+func (h *Handler) recordError(ctx context.Context, record Call, cause error) *reflex.Rejection {
+	record.Rejection, record.Err = reflex.Reject(cause), cause
 	var v access.Visitor
 	if c, err := callOf(ctx); err == nil {
-		v = c.visitor
+		v = c.client
 	}
-	h.options.Called(ctx, v, done)
-	return done.Rejection
+	h.options.Called(ctx, v, record)
+	return record.Rejection
 }
 
-// callerOf says as whom an agent acts: by the name that its client gives itself, and for the
-// person who let it in. One with a key is known by that.
+// callerOf returns the agent's identity. An agent with a key is identified by it. Others
+// are identified by their client name and act on behalf of the owner or the local user.
 func callerOf(v access.Visitor, s *mcp.ServerSession) reflex.Caller {
 	name := "agent"
 	if p := s.InitializeParams(); p != nil && p.ClientInfo != nil {
-		if told := oneLine(p.ClientInfo.Name); told != "" {
-			name = told
+		if clean := sanitizeName(p.ClientInfo.Name); clean != "" {
+			name = clean
 		}
 	}
 	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key}
@@ -126,56 +124,56 @@ func callerOf(v access.Visitor, s *mcp.ServerSession) reflex.Caller {
 	return c
 }
 
-// oneLine returns a name as lists and terminals can show it.
-func oneLine(name string) string {
+// sanitizeName strips control characters and truncates name for display.
+func sanitizeName(name string) string {
 	name = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return -1
 		}
 		return r
 	}, name)
-	return strings.TrimSpace(strings.ToValidUTF8(name[:min(len(name), maxClient)], ""))
+	return strings.TrimSpace(strings.ToValidUTF8(name[:min(len(name), maxClientName)], ""))
 }
 
-// ask is what an agent asks a tool for.
-type ask struct {
+// toolRequest is one invocation of a tool.
+type toolRequest struct {
 	*Handler
 	ctx       context.Context
 	caller    reflex.Caller
 	arguments json.RawMessage
-	stream    string // that they name; empty if none
+	stream    string // from the arguments; may be empty
 }
 
-// serve returns what the SDK calls when an agent calls a tool. What is refused is a result as
-// well: the agent reads why, and does better.
-func (h *Handler) serve(t *tool) mcp.ToolHandler {
+// toolHandler adapts t to the SDK. Rejections are tool results rather than protocol
+// errors, so that the agent can read them and correct its call.
+func (h *Handler) toolHandler(t *tool) mcp.ToolHandler {
 	return func(ctx context.Context, req *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
 		c, err := callOf(ctx)
 		if err != nil {
 			return nil, err
 		}
-		a := &ask{Handler: h, ctx: ctx, caller: callerOf(c.visitor, req.Session), arguments: req.Params.Arguments}
+		a := &toolRequest{Handler: h, ctx: ctx, caller: callerOf(c.client, req.Session), arguments: req.Params.Arguments}
 		if len(a.arguments) == 0 || string(a.arguments) == "null" {
 			a.arguments = json.RawMessage("{}")
 		}
-		var about struct {
+		var target struct {
 			StreamID string `json:"stream_id"`
 		}
-		_ = json.Unmarshal(a.arguments, &about) // the tool says what is wrong with them
-		a.stream = about.StreamID
+		_ = json.Unmarshal(a.arguments, &target) // the tool reports invalid arguments
+		a.stream = target.StreamID
 		start := h.options.Now()
-		answer, err := t.serve(a)
+		result, err := t.serve(a)
 		if c.ctx.Err() != nil {
-			return nil, errGone
+			return nil, errDisconnected
 		}
-		done := Call{Tool: t.name, Stream: a.stream, Reads: t.effect.reads, Took: h.options.Now().Sub(start), Result: answer}
+		done := Call{Tool: t.name, Stream: a.stream, Reads: t.effect.readOnly, Took: h.options.Now().Sub(start), Result: result}
 		if err == nil {
-			h.options.Called(ctx, c.visitor, done)
-			return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: string(answer)}}, StructuredContent: answer}, nil
+			h.options.Called(ctx, c.client, done)
+			return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: string(result)}}, StructuredContent: result}, nil
 		}
-		text, err := reflex.PlainJSON(h.told(ctx, done, err))
+		text, err := reflex.PlainJSON(h.recordError(ctx, done, err))
 		if err != nil {
-			return nil, fmt.Errorf("a refusal: %w", err)
+			return nil, fmt.Errorf("encode rejection: %w", err)
 		}
 		return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: string(text)}}, IsError: true}, nil
 	}

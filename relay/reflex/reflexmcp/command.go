@@ -9,10 +9,10 @@ import (
 	"hearth/relay/reflex"
 )
 
-// commands makes a tool of a command: what it takes beside stream_id and command_id is the
-// command, which is read as over REST.
-func commands(kind string) func(*ask) (json.RawMessage, error) {
-	return func(a *ask) (json.RawMessage, error) {
+// commandTool returns a tool that runs a command. All arguments except stream_id and
+// command_id form the command, which is validated as in REST.
+func commandTool(kind string) func(*toolRequest) (json.RawMessage, error) {
+	return func(a *toolRequest) (json.RawMessage, error) {
 		var members map[string]json.RawMessage
 		if err := decode(a.arguments, &members); err != nil {
 			return nil, err
@@ -30,19 +30,19 @@ func commands(kind string) func(*ask) (json.RawMessage, error) {
 		}
 		frame, err := reflex.DecodeFrame(text)
 		if err != nil {
-			return nil, asArgument(err)
+			return nil, toArgumentError(err)
 		}
 		result := a.options.Service.Do(a.ctx, a.caller, a.stream, frame)
 		if result.Rejection != nil {
-			return nil, asArgument(result.Rejection)
+			return nil, toArgumentError(result.Rejection)
 		}
 		return result.Outcome, nil
 	}
 }
 
-// asArgument returns a rejection that calls places as a tool's arguments are called, which
-// are members of a command elsewhere.
-func asArgument(err error) error {
+// toArgumentError removes the "command" prefix from error locations, so that they name
+// the tool's arguments.
+func toArgumentError(err error) error {
 	r := *reflex.Reject(err)
 	r.Message = strings.TrimPrefix(r.Message, "command.")
 	r.Errors = slices.Clone(r.Errors)

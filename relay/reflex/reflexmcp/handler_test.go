@@ -22,11 +22,10 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// TestToolsAreDescribed: an agent learns of each tool what it takes, what it gives and what it
-// does; and each schema is one.
+// Every tool has a description, annotations, valid schemas and an entry in the manual.
 func TestToolsAreDescribed(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	list, err := s.ListTools(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -39,10 +38,10 @@ func TestToolsAreDescribed(t *testing.T) {
 	for _, tool := range list.Tools {
 		names[tool.Name] = tool
 		if tool.Title == "" || tool.Description == "" || tool.Annotations == nil || tool.Annotations.DestructiveHint == nil {
-			t.Errorf("%s says too little: %+v", tool.Name, tool)
+			t.Errorf("%s lacks a title, description or annotation: %+v", tool.Name, tool)
 		}
 		if !strings.Contains(string(page), "`"+tool.Name+"`") {
-			t.Errorf("docs/mcp.md does not tell of %s", tool.Name)
+			t.Errorf("docs/mcp.md does not mention %s", tool.Name)
 		}
 		for _, schema := range []any{tool.InputSchema, tool.OutputSchema} {
 			c := jsonschema.NewCompiler()
@@ -58,16 +57,16 @@ func TestToolsAreDescribed(t *testing.T) {
 		"list_dead_letters",
 	} {
 		if names[name] == nil {
-			t.Errorf("there is no tool %s", name)
+			t.Errorf("missing tool %s", name)
 		}
 	}
 }
 
-// TestEvents: an agent publishes as itself, once however often it says so, and reads what it
-// asks for; what it says wrongly it is told in the words of its arguments.
+// An agent publishes idempotently under its own name and reads pages. Errors name the
+// tool's arguments.
 func TestEvents(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	var first, again reflex.Published
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","n":1.0},"command_id":"1"}`, &first)
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"b"},"command_id":"1"}`, &again)
@@ -80,80 +79,79 @@ func TestEvents(t *testing.T) {
 	var page reflexmcp.Events
 	r.call(s, "read_events", `{"stream_id":"home"}`, &page)
 	if len(page.Events) != 50 || page.Next != 50 || string(page.Events[0].Event.JSON) != `{"type":"a","n":1.0}` {
-		t.Errorf("a page of %d, next %d: %s", len(page.Events), page.Next, page.Events[0].Event.JSON)
+		t.Errorf("got %d events, next %d, first %s; want 50, 50 and the published event", len(page.Events), page.Next, page.Events[0].Event.JSON)
 	}
 	if a := page.Events[0].Actor; a.Kind != reflex.ExternalAgent || a.Name != "tester" || a.OnBehalfOf.ID != "local" {
-		t.Errorf("it was published by %+v", a)
+		t.Errorf("got actor %+v, want agent tester on behalf of local", a)
 	}
 	var last reflexmcp.Events
 	r.call(s, "read_events", `{"stream_id":"home","last":2,"types":["c"]}`, &last)
 	if len(last.Events) != 2 || last.Events[1].Seq != 61 || last.Earlier != 60 {
-		t.Errorf("the last: %+v", last)
+		t.Errorf("got %+v, want events 60 and 61", last)
 	}
-	for arguments, place := range map[string]string{
+	for arguments, loc := range map[string]string{
 		`{"stream_id":"home"}`:                                   "event",
 		`{"stream_id":"home","event":{"type":""}}`:               "event.type",
 		`{"stream_id":"home","event":{"type":"a"},"other":true}`: "other",
 		`{"event":{"type":"a"}}`:                                 "stream_id",
 	} {
 		refused := r.call(s, "publish_event", arguments, nil)
-		if refused == nil || refused.Type != reflex.ValidationFailed || strings.Join(refused.Errors[0].Loc, ".") != place {
-			t.Errorf("%s: %+v", arguments, refused)
+		if refused == nil || refused.Type != reflex.ValidationFailed || strings.Join(refused.Errors[0].Loc, ".") != loc {
+			t.Errorf("%s: got %+v, want an error for the invalid argument", arguments, refused)
 		}
 	}
 	if refused := r.call(s, "read_events", `{"stream_id":"home","limit":"3"}`, nil); refused == nil || refused.Errors[0].Loc[0] != "limit" {
-		t.Errorf("a limit that is no number: %+v", refused)
+		t.Errorf("got %+v, want an error for limit", refused)
 	}
 }
 
-// TestLargeEvents: what an agent reads is bounded, and it can go on behind what is too much.
+// A page ends before an oversized event, which is refused on its own.
 func TestLargeEvents(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	for _, size := range []int{100 << 10, 1 << 20} {
 		r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","text":"`+strings.Repeat("x", size)+`"}}`, nil)
 	}
 	var page reflexmcp.Events
 	r.call(s, "read_events", `{"stream_id":"home"}`, &page)
 	if len(page.Events) != 1 || page.Next != 1 {
-		t.Errorf("%d events, next %d", len(page.Events), page.Next)
+		t.Errorf("got %d events, next %d, want 1 and 1", len(page.Events), page.Next)
 	}
 	if refused := r.call(s, "read_events", `{"stream_id":"home","after_seq":1}`, nil); refused == nil || refused.Type != reflex.TooLarge {
-		t.Errorf("one that is too large: %+v", refused)
+		t.Errorf("got %+v, want too_large", refused)
 	}
 }
 
-// TestRulesAreTheOwners: who does not show the owner's token changes no rules, but may try
-// them out.
-func TestRulesAreTheOwners(t *testing.T) {
+// Installing a rule requires the owner token; a dry run does not.
+func TestRulesRequireOwner(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	const rule = `{"name":"r","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"text":"x"}}}`
 	refused := r.call(s, "install_rule", `{"stream_id":"home","rule":`+rule+`}`, nil)
 	if refused == nil || refused.Type != reflex.Forbidden {
-		t.Errorf("installed by anybody: %+v", refused)
+		t.Errorf("got %+v, want forbidden", refused)
 	}
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
-	var tried reflex.Rehearsal
-	r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, &tried)
-	if tried.Fired != 1 {
-		t.Errorf("tried out: %+v", tried)
+	var dryRun reflex.Rehearsal
+	r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, &dryRun)
+	if dryRun.Fired != 1 {
+		t.Errorf("got %+v, want one firing", dryRun)
 	}
 	if refused := r.call(s, "test_rule", `{"stream_id":"home","rule":{"name":"r"}}`, nil); refused == nil || len(refused.Errors) == 0 {
-		t.Errorf("what is no rule: %+v", refused)
+		t.Errorf("got %+v, want validation errors", refused)
 	}
 }
 
-// TestRunsAreWatched: who watches a run hears when it has gone on, and reads how it stands;
-// nobody in another space can do either.
-func TestRunsAreWatched(t *testing.T) {
+// A subscriber is notified when a run changes. Clients in other spaces can neither
+// subscribe nor read.
+func TestRunSubscription(t *testing.T) {
 	r := start(t)
-	r.call(r.connect(visitor{}, nil), "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
+	r.call(r.connect(credentials{}, nil), "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
 	r.fire("fir_1", "run_started", store.Pending)
 	r.fire("fir_2", "run_started", store.Pending)
-	heard := make(chan string, 10)
-	s := r.connect(visitor{}, &mcp.ClientOptions{ResourceUpdatedHandler: func(_ context.Context, n *mcp.ResourceUpdatedNotificationRequest) {
-		heard <- n.Params.URI
+	updates := make(chan string, 10)
+	s := r.connect(credentials{}, &mcp.ClientOptions{ResourceUpdatedHandler: func(_ context.Context, n *mcp.ResourceUpdatedNotificationRequest) {
+		updates <- n.Params.URI
 	}})
 	const uri = "reflexr://default/home/runs/fir_1"
 	if err := s.Subscribe(t.Context(), &mcp.SubscribeParams{URI: uri}); err != nil {
@@ -161,38 +159,37 @@ func TestRunsAreWatched(t *testing.T) {
 	}
 	r.fire("fir_2", "run_skipped", store.Skipped)
 	r.fire("fir_1", "run_cancelled", store.Cancelled)
-	if told := <-heard; told != uri {
-		t.Errorf("heard of %s", told)
+	if got := <-updates; got != uri {
+		t.Errorf("got a notification for %s, want fir_1", got)
 	}
 	read, err := s.ReadResource(t.Context(), &mcp.ReadResourceParams{URI: uri})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if read.CacheScope != "private" {
-		t.Errorf("it may be kept for others: %q", read.CacheScope)
+		t.Errorf("got cache scope %q, want private", read.CacheScope)
 	}
 	var run reflex.Run
 	if err := json.Unmarshal([]byte(read.Contents[0].Text), &run); err != nil || run.Status != "cancelled" {
-		t.Errorf("it stands so: %+v, %v", run, err)
+		t.Errorf("got %+v, %v, want a cancelled run", run, err)
 	}
-	other := r.connect(visitor{space: "other"}, nil)
+	other := r.connect(credentials{space: "other"}, nil)
 	_, err = other.ReadResource(t.Context(), &mcp.ReadResourceParams{URI: uri})
 	if err == nil || other.Subscribe(t.Context(), &mcp.SubscribeParams{URI: uri}) == nil {
-		t.Error("somebody in another space sees the run")
+		t.Error("the run is visible from another space")
 	}
 	if err := s.Unsubscribe(t.Context(), &mcp.UnsubscribeParams{URI: uri}); err != nil {
 		t.Error(err)
 	}
 }
 
-// TestListsGoOn: an agent hears that there is more than it asked for, and gets that.
-func TestListsGoOn(t *testing.T) {
+func TestPagination(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
 	r.fire("fir_1", "run_started", store.Pending)
-	for _, wrong := range []string{"first", "second"} {
-		letter := store.Letter{Rule: "r", Seq: 1, Error: wrong}
+	for _, message := range []string{"first", "second"} {
+		letter := store.Letter{Rule: "r", Seq: 1, Error: message}
 		ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
 		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, Letters: []store.Letter{letter}}); err != nil {
 			t.Fatal(err)
@@ -210,14 +207,14 @@ func TestListsGoOn(t *testing.T) {
 		}
 	}
 	if !slices.Equal(got, []string{"second", "first"}) {
-		t.Errorf("the dead letters are %q", got)
+		t.Errorf("got dead letters %q, want second, first", got)
 	}
 }
 
-// TestMissingArguments: an agent that leaves out what has to be there is told what that is.
+// The error for a missing argument names it.
 func TestMissingArguments(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	for _, test := range [][3]string{
 		{"read_events", `{}`, "stream_id"},
 		{"get_run", `{"stream_id":"home"}`, "run_id"},
@@ -226,93 +223,92 @@ func TestMissingArguments(t *testing.T) {
 	} {
 		refused := r.call(s, test[0], test[1], nil)
 		if refused == nil || refused.Type != reflex.ValidationFailed || !slices.Equal(refused.Errors[0].Loc, test[2:]) {
-			t.Errorf("%s %s: %+v", test[0], test[1], refused)
+			t.Errorf("%s %s: got %+v, want an error for the missing argument", test[0], test[1], refused)
 		}
 	}
 }
 
-// TestSessionsAreTheirs: a session is of no use to who did not begin it, and gone is gone.
-func TestSessionsAreTheirs(t *testing.T) {
+// Only its creator can use a session, and only until it is closed.
+func TestSessionOwnership(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{token: ownerToken}, nil)
+	s := r.connect(credentials{token: ownerToken}, nil)
 	const list = `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`
 	for _, v := range []struct {
-		visitor
+		credentials
 		status int
 	}{
-		{visitor{token: ownerToken}, http.StatusOK},
-		{visitor{}, http.StatusNotFound},
-		{visitor{token: ownerToken, space: "other"}, http.StatusNotFound},
-		{visitor{token: "wrong"}, http.StatusUnauthorized},
+		{credentials{token: ownerToken}, http.StatusOK},
+		{credentials{}, http.StatusNotFound},
+		{credentials{token: ownerToken, space: "other"}, http.StatusNotFound},
+		{credentials{token: "wrong"}, http.StatusUnauthorized},
 	} {
-		if status, answer := r.post(v.visitor, s.ID(), list); status != v.status {
-			t.Errorf("%+v gets %d: %s", v.visitor, status, answer)
+		if status, result := r.post(v.credentials, s.ID(), list); status != v.status {
+			t.Errorf("%+v: unexpected response %d %s", v.credentials, status, result)
 		}
 	}
 	id := s.ID()
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if status, _ := r.post(visitor{token: ownerToken}, id, list); status != http.StatusNotFound {
-		t.Errorf("a session that has ended answers %d", status)
+	if status, _ := r.post(credentials{token: ownerToken}, id, list); status != http.StatusNotFound {
+		t.Errorf("closed session: got status %d, want 404", status)
 	}
 }
 
-// TestHostileBodies: what is too much or makes no sense is refused, and the relay goes on.
-func TestHostileBodies(t *testing.T) {
+// Oversized and malformed bodies are refused, and the session stays usable.
+func TestInvalidBodies(t *testing.T) {
 	r := start(t)
-	s := r.connect(visitor{}, nil)
+	s := r.connect(credentials{}, nil)
 	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`
 	for name, want := range map[string]struct {
 		body   string
 		status int
 	}{
-		"too large":         {strings.Repeat(" ", 5<<20), http.StatusRequestEntityTooLarge},
-		"a flood":           {"[" + repeat(call, 21) + "]", http.StatusRequestEntityTooLarge},
-		"no JSON":           {`{"jsonrpc"`, http.StatusBadRequest},
-		"a list of nothing": {`[,`, http.StatusBadRequest},
+		"too large":       {strings.Repeat(" ", 5<<20), http.StatusRequestEntityTooLarge},
+		"oversized batch": {"[" + repeat(call, 21) + "]", http.StatusRequestEntityTooLarge},
+		"invalid JSON":    {`{"jsonrpc"`, http.StatusBadRequest},
+		"invalid batch":   {`[,`, http.StatusBadRequest},
 	} {
-		if status, answer := r.post(visitor{}, s.ID(), want.body); status != want.status {
-			t.Errorf("%s: %d %s", name, status, answer)
+		if status, result := r.post(credentials{}, s.ID(), want.body); status != want.status {
+			t.Errorf("%s: unexpected response %d %s", name, status, result)
 		}
 	}
 	if refused := r.call(s, "list_rules", `{}`, nil); refused != nil {
-		t.Errorf("afterwards: %+v", refused)
+		t.Errorf("next call: got %+v, want success", refused)
 	}
 }
 
-// TestPanic: what panics during a call ends that call and nothing else.
+// A panic fails only its own call.
 func TestPanic(t *testing.T) {
 	r := start(t)
-	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{})}) // who has no store
-	s := r.connect(visitor{}, nil)
+	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{})}) // the nil store panics
+	s := r.connect(credentials{}, nil)
 	_, err := s.CallTool(t.Context(), &mcp.CallToolParams{Name: "explain_event", Arguments: json.RawMessage(`{"stream_id":"home","rule":"r","seq":1}`)})
-	if err == nil || !strings.Contains(err.Error(), "relay's side") {
-		t.Errorf("it is told as %v", err)
+	if err == nil || !strings.Contains(err.Error(), reflex.Reject(io.ErrClosedPipe).Message) {
+		t.Errorf("got %v, want the message for internal errors", err)
 	}
 	if refused := r.call(s, "list_rules", `{}`, nil); refused != nil {
-		t.Errorf("afterwards: %+v", refused)
+		t.Errorf("next call: got %+v, want success", refused)
 	}
 }
 
-// TestForgottenSessions: who begins session after session loses those that he has forgotten,
-// and never the relay's room for others.
-func TestForgottenSessions(t *testing.T) {
+// A client at its session limit loses its oldest session.
+func TestSessionEviction(t *testing.T) {
 	r := start(t)
-	first := r.connect(visitor{}, nil)
+	first := r.connect(credentials{}, nil)
 	const initialize = `{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"x","version":"1"}}}`
 	for range 50 {
-		if status, answer := r.post(visitor{}, "", initialize); status != http.StatusOK {
-			t.Fatalf("%d %s", status, answer)
+		if status, result := r.post(credentials{}, "", initialize); status != http.StatusOK {
+			t.Fatalf("got %d %s, want 200", status, result)
 		}
 	}
-	if status, _ := r.post(visitor{}, first.ID(), `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`); status != http.StatusNotFound {
-		t.Errorf("the oldest session answers %d", status)
+	if status, _ := r.post(credentials{}, first.ID(), `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`); status != http.StatusNotFound {
+		t.Errorf("oldest session: got status %d, want 404", status)
 	}
 }
 
-// post posts a body by hand.
-func (r *relay) post(v visitor, session, body string) (status int, answer string) {
+// post sends a raw body without the SDK.
+func (r *relay) post(v credentials, session, body string) (status int, result string) {
 	r.t.Helper()
 	q, err := http.NewRequestWithContext(r.t.Context(), http.MethodPost, r.url, strings.NewReader(body))
 	if err != nil {

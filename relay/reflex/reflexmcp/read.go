@@ -13,29 +13,26 @@ import (
 )
 
 const (
-	// defaultLimit is how many things a tool tells if the agent does not say: what a model
-	// reads costs.
+	// defaultLimit is the default page size. It is small because tokens are expensive.
 	defaultLimit = 50
 
-	// maxLimit is how many may be asked for.
+	// maxLimit is the maximum page size.
 	maxLimit = 500
 
-	// maxAnswer is how many bytes a tool answers at the most: more than models read at once.
-	maxAnswer = 1 << 20
+	// maxResult limits a tool result, in bytes. It is more than a model reads at once.
+	maxResult = 1 << 20
 
-	// pageRoom is how much memory reading a page may take: one event as large as there are,
-	// with what surrounds it.
 	pageRoom = 17 << 20
 )
 
-// reads makes a tool of what it does with its arguments.
-func reads[In any](do func(a *ask, in In) (any, error)) func(*ask) (json.RawMessage, error) {
-	return func(a *ask) (json.RawMessage, error) {
+// readTool returns a tool that decodes its arguments, calls do and encodes the result.
+func readTool[In any](do func(a *toolRequest, in In) (any, error)) func(*toolRequest) (json.RawMessage, error) {
+	return func(a *toolRequest) (json.RawMessage, error) {
 		var in In
 		if err := decode(a.arguments, &in); err != nil {
 			return nil, err
 		}
-		if err := complete(in); err != nil {
+		if err := checkRequired(in); err != nil {
 			return nil, err
 		}
 		out, err := do(a, in)
@@ -54,108 +51,107 @@ func decode(arguments []byte, in any) error {
 	if err == nil {
 		return nil
 	}
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return invalid(wrong.Field, fmt.Sprintf("a %s cannot stand here", wrong.Value))
+	if fieldErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return invalid(fieldErr.Field, fmt.Sprintf("unexpected %s", fieldErr.Value))
 	}
-	return invalid("", "the arguments: "+strings.TrimPrefix(err.Error(), "json: "))
+	return invalid("", "invalid arguments: "+strings.TrimPrefix(err.Error(), "json: "))
 }
 
-// complete checks that all arguments are there but those that may be left out: none of them can be
-// empty or 0. The error is a *reflex.Rejection.
-func complete(in any) error {
-	of := reflect.ValueOf(in)
-	for i := range of.NumField() {
-		name, options, _ := strings.Cut(of.Type().Field(i).Tag.Get("json"), ",")
-		if name != "" && options == "" && of.Field(i).IsZero() {
-			return invalid(name, "has to be there")
+// checkRequired returns a *reflex.Rejection if a field without omitempty is zero.
+func checkRequired(in any) error {
+	v := reflect.ValueOf(in)
+	for i := range v.NumField() {
+		name, options, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
+		if name != "" && options == "" && v.Field(i).IsZero() {
+			return invalid(name, "is required")
 		}
 	}
 	return nil
 }
 
-// invalid is the rejection of an argument.
+// invalid returns the rejection for an invalid argument.
 func invalid(name, msg string) error {
-	wrong := reflex.FieldError{Loc: []string{}, Msg: msg, Type: "value"}
+	fieldErr := reflex.FieldError{Loc: []string{}, Msg: msg, Type: "value"}
 	if name != "" {
-		wrong.Loc = strings.Split(name, ".")
+		fieldErr.Loc = strings.Split(name, ".")
 	}
-	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: wrong.Error(), Errors: []reflex.FieldError{wrong}}
+	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: fieldErr.Error(), Errors: []reflex.FieldError{fieldErr}}
 }
 
-// limitOf returns how many things are told.
-func limitOf(name string, asked int) (int, error) {
+// pageSize validates a requested page size and applies the default.
+func pageSize(name string, requested int) (int, error) {
 	switch {
-	case asked == 0:
+	case requested == 0:
 		return defaultLimit, nil
-	case asked < 0 || asked > maxLimit:
-		return 0, invalid(name, fmt.Sprintf("1 to %d can be had at once", maxLimit))
+	case requested < 0 || requested > maxLimit:
+		return 0, invalid(name, fmt.Sprintf("must be between 1 and %d", maxLimit))
 	}
-	return asked, nil
+	return requested, nil
 }
 
-// fitting lists as many things as an answer has room for: fewer and fewer until they fit.
-func fitting(limit int, list func(limit int) (out any, count int, err error)) (any, error) {
+// fitToLimit halves the page size until the encoded result fits in maxResult.
+func fitToLimit(limit int, list func(limit int) (out any, count int, err error)) (any, error) {
 	for {
 		out, count, err := list(limit)
 		if err != nil {
 			return nil, err
 		}
-		answer, err := reflex.PlainJSON(out)
-		if err != nil || len(answer) <= maxAnswer {
-			return json.RawMessage(answer), err
+		result, err := reflex.PlainJSON(out)
+		if err != nil || len(result) <= maxResult {
+			return json.RawMessage(result), err
 		}
 		if count <= 1 {
 			return nil, &reflex.Rejection{
-				Type: reflex.TooLarge, Limit: maxAnswer,
-				Message: fmt.Sprintf("the next one alone has %d bytes, more than agents are told at once: go on behind it", len(answer)),
+				Type: reflex.TooLarge, Limit: maxResult,
+				Message: fmt.Sprintf("the next item has %d bytes and exceeds the result limit: continue after it", len(result)),
 			}
 		}
 		limit = min(limit, count) / 2
 	}
 }
 
-// part returns the part of a list that is wanted, and the name behind which to go on; empty if
-// there is no more.
-func part[T any](all []T, name func(T) string, after string, limit int) (some []T, next string) {
-	all = slices.DeleteFunc(slices.Clone(all), func(of T) bool { return after != "" && name(of) <= after })
+// paginate returns a page of a list sorted by name, and the name to continue after, which
+// is empty on the last page.
+func paginate[T any](all []T, name func(T) string, after string, limit int) (page []T, next string) {
+	all = slices.DeleteFunc(slices.Clone(all), func(v T) bool { return after != "" && name(v) <= after })
 	if len(all) <= limit {
 		return all, ""
 	}
 	return all[:limit], name(all[limit-1])
 }
 
-// named returns what something in JSON is called.
-func named(spec json.RawMessage) string {
-	var of struct {
+// specName returns the name in a rule or schedule definition.
+func specName(spec json.RawMessage) string {
+	var v struct {
 		Name string `json:"name"`
 	}
-	_ = json.Unmarshal(spec, &of) // it is in the store with its name
-	return of.Name
+	_ = json.Unmarshal(spec, &v) // stored definitions are valid
+	return v.Name
 }
 
-func readEvents(a *ask, in ReadEvents) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func readEvents(a *toolRequest, in ReadEvents) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
 	if in.Last != 0 {
 		if in.Limit != 0 {
-			return nil, invalid("last", "either the first so many or the last so many can be had")
+			return nil, invalid("last", "cannot be combined with limit")
 		}
-		if limit, err = limitOf("last", in.Last); err != nil {
+		if limit, err = pageSize("last", in.Last); err != nil {
 			return nil, err
 		}
 	}
-	return fitting(limit, func(limit int) (any, int, error) {
+	return fitToLimit(limit, func(limit int) (any, int, error) {
 		q := reflex.Query{After: in.AfterSeq, Before: in.BeforeSeq, Types: in.Types, Limit: &limit}
 		if in.Last != 0 {
 			q.Limit, q.Last = nil, &limit
 		}
-		room, err := a.options.Pages.Reserve(a.ctx, pageRoom)
+		reservation, err := a.options.Pages.Reserve(a.ctx, pageRoom)
 		if err != nil {
 			return nil, 0, err
 		}
-		defer room.Release()
+		defer reservation.Release()
 		page, err := a.options.Service.Read(a.ctx, a.caller, in.StreamID, q)
 		if err != nil {
 			return nil, 0, err
@@ -169,8 +165,8 @@ func readEvents(a *ask, in ReadEvents) (any, error) {
 	})
 }
 
-func listRules(a *ask, in ListRules) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func listRules(a *toolRequest, in ListRules) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
@@ -182,14 +178,14 @@ func listRules(a *ask, in ListRules) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fitting(limit, func(limit int) (any, int, error) {
-		some, next := part(all, func(r reflex.RuleVersion) string { return named(r.Rule) }, in.After, limit)
-		return Rules{some, next}, len(some), nil
+	return fitToLimit(limit, func(limit int) (any, int, error) {
+		page, next := paginate(all, func(r reflex.RuleVersion) string { return specName(r.Rule) }, in.After, limit)
+		return Rules{page, next}, len(page), nil
 	})
 }
 
-func ruleStatus(a *ask, in StatusOfRules) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func ruleStatus(a *toolRequest, in StatusOfRules) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
@@ -201,43 +197,43 @@ func ruleStatus(a *ask, in StatusOfRules) (any, error) {
 		all = slices.DeleteFunc(all, func(s reflex.RuleStatus) bool { return s.Rule != in.Rule })
 		if len(all) == 0 {
 			return nil, &reflex.Rejection{
-				Type: reflex.NotFound, Message: fmt.Sprintf("no rule %.100q looks at this stream", in.Rule), Entity: "rule", ID: in.Rule,
+				Type: reflex.NotFound, Message: fmt.Sprintf("no rule %.100q watches this stream", in.Rule), Entity: "rule", ID: in.Rule,
 			}
 		}
 	}
-	some, next := part(all, func(s reflex.RuleStatus) string { return s.Rule }, in.After, limit)
-	return RuleStatuses{some, next}, nil
+	page, next := paginate(all, func(s reflex.RuleStatus) string { return s.Rule }, in.After, limit)
+	return RuleStatuses{page, next}, nil
 }
 
-func listRuns(a *ask, in ListRuns) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func listRuns(a *toolRequest, in ListRuns) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
-	return fitting(limit, func(limit int) (any, int, error) {
+	return fitToLimit(limit, func(limit int) (any, int, error) {
 		q := reflex.RunQuery{Rule: in.Rule, Scope: in.Scope, Status: in.Status, Held: in.Held, Before: in.Before, Limit: limit}
 		page, err := a.options.Service.Runs(a.ctx, a.caller, in.StreamID, q)
 		return Runs{page.Runs, page.Next}, len(page.Runs), err
 	})
 }
 
-func getRun(a *ask, in GetRun) (any, error) {
+func getRun(a *toolRequest, in GetRun) (any, error) {
 	return a.options.Service.Run(a.ctx, a.caller, in.StreamID, in.RunID, in.Checkpoint)
 }
 
-func listDeadLetters(a *ask, in ListDeadLetters) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func listDeadLetters(a *toolRequest, in ListDeadLetters) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
-	return fitting(limit, func(limit int) (any, int, error) {
+	return fitToLimit(limit, func(limit int) (any, int, error) {
 		page, err := a.options.Service.Letters(a.ctx, a.caller, in.StreamID, reflex.LetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
 		return DeadLetters{page.Letters, page.Next}, len(page.Letters), err
 	})
 }
 
-func listSchedules(a *ask, in Names) (any, error) {
-	limit, err := limitOf("limit", in.Limit)
+func listSchedules(a *toolRequest, in Names) (any, error) {
+	limit, err := pageSize("limit", in.Limit)
 	if err != nil {
 		return nil, err
 	}
@@ -245,16 +241,16 @@ func listSchedules(a *ask, in Names) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fitting(limit, func(limit int) (any, int, error) {
-		some, next := part(all, func(s reflex.ScheduleStatus) string { return named(s.Schedule) }, in.After, limit)
-		return Schedules{some, next}, len(some), nil
+	return fitToLimit(limit, func(limit int) (any, int, error) {
+		page, next := paginate(all, func(s reflex.ScheduleStatus) string { return specName(s.Schedule) }, in.After, limit)
+		return Schedules{page, next}, len(page), nil
 	})
 }
 
-func explainEvent(a *ask, in ExplainEvent) (any, error) {
+func explainEvent(a *toolRequest, in ExplainEvent) (any, error) {
 	return a.options.Service.Analyst().Explain(a.ctx, a.caller, in.StreamID, in.Rule, in.Seq)
 }
 
-func testRule(a *ask, in TestRule) (any, error) {
+func testRule(a *toolRequest, in TestRule) (any, error) {
 	return a.options.Service.Analyst().Rehearse(a.ctx, a.caller, in.StreamID, reflex.Rehearse{Rule: in.Rule, FromSeq: in.FromSeq})
 }

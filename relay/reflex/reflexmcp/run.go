@@ -10,27 +10,27 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// runTemplate is where runs are (contract, "MCP").
+// runTemplate describes the run resources (contract, "MCP").
 var runTemplate = &mcp.ResourceTemplate{
-	Name: "run", Title: "A run of a rule", URITemplate: scheme + "{tenant_id}/{stream_id}/runs/{run_id}", MIMEType: "application/json",
-	Description: "A run as it stands: its status, attempts, errors and steps. Subscribe to it to hear whenever it has gone on. " +
-		"The tenant is the space in which you are; get_run and list_runs tell the address of each run.",
+	Name: "run", Title: "Rule run", URITemplate: scheme + "{tenant_id}/{stream_id}/runs/{run_id}", MIMEType: "application/json",
+	Description: "The status, attempts, errors and steps of a run. Subscribe to be notified of changes. " +
+		"tenant_id is your space; list_runs returns run IDs.",
 }
 
 const scheme = "reflexr://"
 
-// runInURI is a run as a URI names it.
-type runInURI struct {
+// runURI is the parsed URI of a run.
+type runURI struct {
 	space, stream, run string
 }
 
-func (r runInURI) String() string {
+func (r runURI) String() string {
 	return scheme + url.PathEscape(r.space) + "/" + url.PathEscape(r.stream) + "/runs/" + url.PathEscape(r.run)
 }
 
-// parseURI returns the run that a URI names, if it is spelled as the relay does: who watches
-// it is told by that.
-func parseURI(uri string) (r runInURI, ok bool) {
+// parseURI accepts only the canonical spelling, because the SDK matches notifications to
+// subscriptions by URI.
+func parseURI(uri string) (r runURI, ok bool) {
 	rest, ok := strings.CutPrefix(uri, scheme)
 	parts := strings.Split(rest, "/")
 	if !ok || len(parts) != 4 || parts[2] != "runs" {
@@ -48,29 +48,29 @@ func parseURI(uri string) (r runInURI, ok bool) {
 	return r, r.String() == uri
 }
 
-// find returns a run for an agent, if it is in his space: all others are not there for him.
-func (h *Handler) find(ctx context.Context, s *mcp.ServerSession, uri string) (*call, runInURI, reflex.Run, error) {
+// findRun returns the run at uri. Runs in other spaces are not found.
+func (h *Handler) findRun(ctx context.Context, s *mcp.ServerSession, uri string) (*call, runURI, reflex.Run, error) {
 	c, err := callOf(ctx)
 	if err != nil {
-		return nil, runInURI{}, reflex.Run{}, err
+		return nil, runURI{}, reflex.Run{}, err
 	}
-	named, ok := parseURI(uri)
-	if !ok || named.space != c.visitor.Space {
-		return nil, named, reflex.Run{}, mcp.ResourceNotFoundError(uri)
+	ref, ok := parseURI(uri)
+	if !ok || ref.space != c.client.Space {
+		return nil, ref, reflex.Run{}, mcp.ResourceNotFoundError(uri)
 	}
-	run, err := h.options.Service.Run(ctx, callerOf(c.visitor, s), named.stream, named.run, false)
+	run, err := h.options.Service.Run(ctx, callerOf(c.client, s), ref.stream, ref.run, false)
 	if err != nil {
 		if r := reflex.Reject(err); r.Type != reflex.NotFound && r.Type != reflex.ValidationFailed {
-			return nil, named, run, h.told(ctx, Call{Tool: "resources/read", Stream: named.stream}, err)
+			return nil, ref, run, h.recordError(ctx, Call{Tool: "resources/read", Stream: ref.stream}, err)
 		}
-		return nil, named, run, mcp.ResourceNotFoundError(uri)
+		return nil, ref, run, mcp.ResourceNotFoundError(uri)
 	}
-	return c, named, run, nil
+	return c, ref, run, nil
 }
 
 // readRun serves a run as a resource.
 func (h *Handler) readRun(ctx context.Context, req *mcp.ReadResourceRequest) (*mcp.ReadResourceResult, error) {
-	_, _, run, err := h.find(ctx, req.Session, req.Params.URI)
+	_, _, run, err := h.findRun(ctx, req.Session, req.Params.URI)
 	if err != nil {
 		return nil, err
 	}
@@ -80,6 +80,6 @@ func (h *Handler) readRun(ctx context.Context, req *mcp.ReadResourceRequest) (*m
 	}
 	return &mcp.ReadResourceResult{
 		Contents:  []*mcp.ResourceContents{{URI: req.Params.URI, Text: string(text)}},
-		Cacheable: mcp.Cacheable{CacheScope: "private"}, // others may be in another space
+		Cacheable: mcp.Cacheable{CacheScope: "private"}, // other clients may be in another space
 	}, nil
 }

@@ -15,23 +15,20 @@ const (
 	// sessionHeader names the session of a request (MCP 2025-11-25, "Session Management").
 	sessionHeader = "Mcp-Session-Id"
 
-	// idleTime is after how long a session ends of which nothing is heard: a conversation
-	// that pauses for longer begins a new one without noticing.
-	idleTime = 30 * time.Minute
+	// sessionTimeout ends idle sessions. Clients start a new one automatically.
+	sessionTimeout = 30 * time.Minute
 
-	// askEvery is how often a client that listens is asked whether it is still there, and
-	// askTime how long it may take to say so.
-	askEvery = idleTime / 3
-	askTime  = 30 * time.Second
+	// pingInterval and pingTimeout apply to clients with an open event stream.
+	pingInterval = sessionTimeout / 3
+	pingTimeout  = 30 * time.Second
 
-	// maxSessions is how many sessions there are at the most, each some 30 KB, and maxOwn
-	// how many of one visitor: as many as a household has agents, with those that they
-	// forgot.
-	maxSessions = 500
-	maxOwn      = 50
+	// A session takes about 30 KB. maxPerClient allows for a household's agents and their
+	// abandoned sessions.
+	maxSessions  = 500
+	maxPerClient = 50
 )
 
-// owner is what all visitors have in common who may use a session.
+// owner identifies the clients that may use a session.
 type owner struct {
 	space, key      string
 	owner, loopback bool
@@ -39,16 +36,16 @@ type owner struct {
 
 func ownerOf(v access.Visitor) owner { return owner{v.Space, v.Key, v.Owner, v.Loopback} }
 
-// session is what is known of a session beside what the SDK keeps.
+// session adds the relay's state to an SDK session.
 type session struct {
 	*mcp.ServerSession
 	owner   owner
-	used    time.Time         // when a request of it came last
-	watched map[runInURI]bool // the runs of which its client wants to hear; nil once it has ended
+	used    time.Time       // time of the last request
+	watched map[runURI]bool // subscribed runs; nil after the session ends
 }
 
-// admit returns the session that a request names, if any, or keeps room for one that it may
-// begin until done is called. The error is a refusal.
+// admit returns the request's session, if any. If the request may create one, admit
+// reserves a slot until done is called.
 func (h *Handler) admit(v access.Visitor, r *http.Request) (s *session, done func(), err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -63,7 +60,7 @@ func (h *Handler) admit(v access.Visitor, r *http.Request) (s *session, done fun
 		return s, func() {}, nil
 	}
 	if len(h.sessions)+h.opening >= maxSessions {
-		return nil, nil, errManySessions
+		return nil, nil, errTooManySessions
 	}
 	h.opening++
 	return nil, func() {
@@ -73,47 +70,46 @@ func (h *Handler) admit(v access.Visitor, r *http.Request) (s *session, done fun
 	}, nil
 }
 
-// retryAfter is after how many seconds to come again when there is no room: about as long as a
-// relay takes to start anew.
+// retryAfter is the Retry-After value in seconds, roughly the time that a restart takes.
 const retryAfter = 5
 
 var (
 	errStopping  = &reflex.Rejection{Type: reflex.Busy, Message: "the relay is stopping", Retry: retryAfter}
 	errNoSession = &reflex.Rejection{
-		Type: reflex.NotFound, Message: "there is no such session any more: begin a new one", Entity: "session",
+		Type: reflex.NotFound, Message: "session not found or expired: start a new session", Entity: "session",
 	}
-	errManySessions = &reflex.Rejection{
-		Type: reflex.Busy, Message: "as many agents are connected as there may be: end a session that is not needed", Retry: retryAfter,
+	errTooManySessions = &reflex.Rejection{
+		Type: reflex.Busy, Message: "too many sessions: close an unused session", Retry: retryAfter,
 	}
 )
 
-// bind notes whose a session is that has just begun. If he has too many, he loses the one that
-// was used the longest ago.
-func (h *Handler) bind(v access.Visitor, of *mcp.ServerSession) {
+// bind registers a new session. If the client is at its limit, its least recently used
+// session is closed.
+func (h *Handler) bind(v access.Visitor, sdkSession *mcp.ServerSession) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	s := &session{ServerSession: of, owner: ownerOf(v), used: h.options.Now(), watched: make(map[runInURI]bool)}
-	own, oldest := 0, (*session)(nil)
+	s := &session{ServerSession: sdkSession, owner: ownerOf(v), used: h.options.Now(), watched: make(map[runURI]bool)}
+	count, oldest := 0, (*session)(nil)
 	for _, other := range h.sessions {
 		if other.owner != s.owner {
 			continue
 		}
-		if own++; oldest == nil || other.used.Before(oldest.used) {
+		if count++; oldest == nil || other.used.Before(oldest.used) {
 			oldest = other
 		}
 	}
-	if own >= maxOwn {
+	if count >= maxPerClient {
 		delete(h.sessions, oldest.ID())
-		h.tasks.Go(func() { _ = oldest.Close() }) // it is gone either way
+		h.tasks.Go(func() { _ = oldest.Close() }) // the session ends even on error
 	}
 	h.sessions[s.ID()] = s
 	h.tasks.Go(func() {
-		_ = s.Wait() // however it ends
+		_ = s.Wait()
 		h.unbind(s)
 	})
 }
 
-// unbind forgets a session that has ended.
+// unbind removes an ended session and its subscriptions.
 func (h *Handler) unbind(s *session) {
 	h.mu.Lock()
 	if h.sessions[s.ID()] == s {
@@ -123,23 +119,22 @@ func (h *Handler) unbind(s *session) {
 	s.watched = nil
 	h.mu.Unlock()
 	for run := range watched {
-		h.watch.leave(run)
+		h.watcher.leave(run)
 	}
 }
 
-// attend asks a client that listens now and then whether it is still there, until ctx ends.
-// Its answer keeps the session.
-func (h *Handler) attend(ctx context.Context, s *session) {
+// keepAlive pings the client until ctx ends. Replies keep the session from expiring.
+func (h *Handler) keepAlive(ctx context.Context, s *session) {
 	h.tasks.Go(func() {
-		again := time.NewTicker(askEvery)
-		defer again.Stop()
+		ticker := time.NewTicker(pingInterval)
+		defer ticker.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-again.C:
-				asking, cancel := context.WithTimeout(ctx, askTime)
-				_ = s.Ping(asking, nil) // if nothing comes, the session ends by itself
+			case <-ticker.C:
+				pingCtx, cancel := context.WithTimeout(ctx, pingTimeout)
+				_ = s.Ping(pingCtx, nil) // without a reply, the session expires
 				cancel()
 			}
 		}

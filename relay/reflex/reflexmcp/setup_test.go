@@ -26,13 +26,11 @@ import (
 	"go.uber.org/goleak"
 )
 
-// TestMain sees to it that nothing of a handler is left running.
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// ownerToken makes who shows it the owner.
 const ownerToken = "hearth_owner_test"
 
-// relay is a handler on a real store, behind a real guard and door, at a real socket.
+// relay is the full request path, from a socket to a real store.
 type relay struct {
 	t       testing.TB
 	store   *sqlite.Store
@@ -44,35 +42,34 @@ type relay struct {
 	calls []reflexmcp.Call
 }
 
-// unseen is a record of refusals that nobody looks at.
-type unseen struct{ reflexhttp.Observer }
+type nopObserver struct{ reflexhttp.Observer }
 
-func (unseen) Refused(context.Context, reflexhttp.Refusal) {}
+func (nopObserver) Refused(context.Context, reflexhttp.Refusal) {}
 
-// start starts one, which is over with the test.
+// start serves a relay until the test ends.
 func start(t testing.TB) *relay {
 	t.Helper()
 	hub := new(notify.Hub)
 	s := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	r := &relay{t: t, store: s}
-	room := guard.NewBudget(1 << 30)
-	r.service = reflex.New(reflex.Options{Store: s, Hub: hub, Pages: room})
+	budget := guard.NewBudget(1 << 30)
+	r.service = reflex.New(reflex.Options{Store: s, Hub: hub, Pages: budget})
 	r.service.Automate(reflex.Automations{Analyst: engine.NewAnalyst(engine.Options{Store: s, Now: time.Now})})
-	refusals := reflexhttp.New(reflexhttp.Options{Observer: unseen{}})
+	refusals := reflexhttp.New(reflexhttp.Options{Observer: nopObserver{}})
 	r.handler = reflexmcp.New(reflexmcp.Options{
-		Service: r.service, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: room, Pages: room, Sending: room,
+		Service: r.service, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,
 		Called: func(_ context.Context, _ access.Visitor, c reflexmcp.Call) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.calls = append(r.calls, c)
 		},
 	})
-	rules, err := guard.New(guard.Rules{Origins: []string{pageOrigin}})
+	rules, err := guard.New(guard.Rules{Origins: []string{allowedOrigin}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	door := access.Door{Open: func() bool { return false }, OwnerToken: ownerToken}
-	server := &http.Server{Handler: rules.Handler(door.Handler(r.handler, refusals.Refuse), refusals.Refuse), ReadHeaderTimeout: time.Minute}
+	auth := access.Door{Open: func() bool { return false }, OwnerToken: ownerToken}
+	server := &http.Server{Handler: rules.Handler(auth.Handler(r.handler, refusals.Refuse), refusals.Refuse), ReadHeaderTimeout: time.Minute}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -94,13 +91,13 @@ func start(t testing.TB) *relay {
 	return r
 }
 
-// visitor is who connects: what he shows, and in which space he is.
-type visitor struct {
+// credentials is a transport that adds a token and a space to each request.
+type credentials struct {
 	token, space string
 }
 
 // RoundTrip implements [http.RoundTripper].
-func (v visitor) RoundTrip(r *http.Request) (*http.Response, error) {
+func (v credentials) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	if v.token != "" {
 		r.Header.Set("Authorization", "Bearer "+v.token)
@@ -112,15 +109,15 @@ func (v visitor) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // connect connects the SDK's client until the test ends.
-func (r *relay) connect(v visitor, o *mcp.ClientOptions) *mcp.ClientSession {
+func (r *relay) connect(v credentials, o *mcp.ClientOptions) *mcp.ClientSession {
 	r.t.Helper()
 	return r.connectOver(v, o)
 }
 
-func (r *relay) connectOver(through http.RoundTripper, o *mcp.ClientOptions) *mcp.ClientSession {
+func (r *relay) connectOver(transport http.RoundTripper, o *mcp.ClientOptions) *mcp.ClientSession {
 	r.t.Helper()
 	client := mcp.NewClient(&mcp.Implementation{Name: "tester", Version: "1"}, o)
-	s, err := client.Connect(r.t.Context(), &mcp.StreamableClientTransport{Endpoint: r.url, HTTPClient: &http.Client{Transport: through}}, nil)
+	s, err := client.Connect(r.t.Context(), &mcp.StreamableClientTransport{Endpoint: r.url, HTTPClient: &http.Client{Transport: transport}}, nil)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -131,8 +128,8 @@ func (r *relay) connectOver(through http.RoundTripper, o *mcp.ClientOptions) *mc
 	return s
 }
 
-// call calls a tool, and reads its result into out unless that is nil. What the tool refuses
-// is returned.
+// call calls a tool and returns its rejection, if any. It decodes the result into out
+// unless out is nil.
 func (r *relay) call(s *mcp.ClientSession, tool, arguments string, out any) *reflex.Rejection {
 	r.t.Helper()
 	result, err := s.CallTool(r.t.Context(), &mcp.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
@@ -155,36 +152,36 @@ func (r *relay) call(s *mcp.ClientSession, tool, arguments string, out any) *ref
 	return nil
 }
 
-// fire publishes a fact of a run, with the run itself if it is new.
-func (r *relay) fire(id, fact string, status store.RunStatus) {
+// fire creates or updates a run and publishes an event about it.
+func (r *relay) fire(id, eventType string, status store.RunStatus) {
 	r.t.Helper()
 	ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
-	told, err := reflex.Fact(ref.Name, reflex.Actor{Kind: reflex.System, Name: "reactor"}, fact, map[string]any{"run_id": id, "rule": "r"}, "", nil)
+	event, err := reflex.Fact(ref.Name, reflex.Actor{Kind: reflex.System, Name: "reactor"}, eventType, map[string]any{"run_id": id, "rule": "r"}, "", nil)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	reaction := store.Reaction{Ref: ref, Facts: []store.Fact{told}}
-	was, err := r.store.RuleRun(r.t.Context(), ref, id)
+	reaction := store.Reaction{Ref: ref, Facts: []store.Fact{event}}
+	old, err := r.store.RuleRun(r.t.Context(), ref, id)
 	if err != nil {
 		rule := store.Rule{
 			Space: ref.Space, Name: "r", Version: 1, Actor: []byte(`{"kind":"user","id":"anna"}`),
 			Spec: []byte(`{"name":"r","streams":["home"],"when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify"}}`),
 		}
 		if _, err := r.store.React(r.t.Context(), store.Reaction{Ref: ref, Rule: &rule}); err != nil {
-			r.t.Log(err) // it is there already
+			r.t.Log(err) // the rule already exists
 		}
 		reaction.NewRuns = []store.RuleRun{{Ref: ref, ID: id, Rule: "r", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "c", Status: status}}
 	} else {
-		now := store.RunChange{RuleRun: was, Was: was.Epoch}
-		now.Status = status
-		reaction.Runs = []store.RunChange{now}
+		change := store.RunChange{RuleRun: old, Was: old.Epoch}
+		change.Status = status
+		reaction.Runs = []store.RunChange{change}
 	}
 	if _, err := r.store.React(r.t.Context(), reaction); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-// repeat returns a text so many times, with commas between.
+// repeat joins copies of text with commas.
 func repeat(text string, times int) string {
 	return strings.TrimSuffix(strings.Repeat(text+",", times), ",")
 }

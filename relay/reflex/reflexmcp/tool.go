@@ -11,44 +11,44 @@ import (
 	_ "embed"
 )
 
-// tool is a tool with what serves it.
+// tool is the definition and implementation of an MCP tool.
 type tool struct {
 	name        string
-	title       string // for people
+	title       string // for users
 	description string // for models
 	effect      effect
-	input       []any // what its arguments are, all of these together
-	output      any   // what its result is
-	serve       func(*ask) (json.RawMessage, error)
+	input       []any // the arguments are the union of these structs' fields
+	output      any   // a value of the result type
+	serve       func(*toolRequest) (json.RawMessage, error)
 }
 
-// effect says what calling a tool does.
+// effect holds a tool's MCP annotations.
 type effect struct {
-	reads    bool // it changes nothing
-	destroys bool // it may change or end what is there, rather than add to it
-	once     bool // calling it again in the same way does nothing more
+	readOnly    bool
+	destructive bool // may modify or delete existing state
+	idempotent  bool
 }
 
-// describe returns what agents are told of the tool.
+// describe returns the tool's entry for tools/list.
 func (t *tool) describe() *mcp.Tool {
-	closed := false // all that a tool knows of is this relay
+	openWorld := false // tools only access this relay
 	return &mcp.Tool{
 		Name: t.name, Title: t.title, Description: t.description,
 		InputSchema: schemas[t.name].Input, OutputSchema: schemas[t.name].Output,
 		Annotations: &mcp.ToolAnnotations{
-			Title: t.title, ReadOnlyHint: t.effect.reads, DestructiveHint: &t.effect.destroys, IdempotentHint: t.effect.once, OpenWorldHint: &closed,
+			Title: t.title, ReadOnlyHint: t.effect.readOnly, DestructiveHint: &t.effect.destructive, IdempotentHint: t.effect.idempotent, OpenWorldHint: &openWorld,
 		},
 	}
 }
 
-// Schemas are those of a tool.
+// Schemas holds a tool's input and output JSON Schemas.
 type Schemas struct {
 	Input  json.RawMessage `json:"input"`
 	Output json.RawMessage `json:"output"`
 }
 
-// SchemasFile is where the schemas of all tools lie, by their names: they are made of the Go
-// types by the program hearth/relay/reflex/schemas/generate.
+// SchemasFile is the file that maps tool names to Schemas.
+// hearth/relay/reflex/schemas/generate creates it from the Go types.
 const SchemasFile = "tools.json"
 
 //go:embed tools.json
@@ -56,15 +56,15 @@ var schemaFile []byte
 
 var schemas = func() (all map[string]Schemas) {
 	if err := json.Unmarshal(schemaFile, &all); err != nil {
-		panic("the schemas of the tools: " + err.Error()) // they are part of the program
+		panic("invalid embedded tool schemas: " + err.Error())
 	}
 	return all
 }()
 
-// Types says of which types schemas are made.
+// Types lists the Go types from which a tool's schemas are generated.
 type Types struct {
 	Tool   string
-	Input  []reflect.Type // the arguments are all of these together
+	Input  []reflect.Type // the arguments are the union of these structs' fields
 	Output reflect.Type
 }
 
@@ -81,121 +81,121 @@ func ToolTypes() []Types {
 }
 
 var (
-	looks   = effect{reads: true, once: true}
-	adds    = effect{}
-	puts    = effect{once: true}
-	changes = effect{destroys: true, once: true}
-	repeats = effect{destroys: true}
+	readOnly          = effect{readOnly: true, idempotent: true}
+	additive          = effect{}
+	idempotent        = effect{idempotent: true}
+	destructive       = effect{destructive: true, idempotent: true}
+	destructiveRepeat = effect{destructive: true}
 )
 
-// tools are all tools (contract, "MCP"), and what this relay has beside them.
+// tools lists the contract's tools ("MCP") and Hearth's extensions.
 var tools = []tool{
 	{
-		name: "publish_event", title: "Publish an event", effect: adds,
-		description: "Append an event to a stream, for all who follow it and for the rules that look at it. An event is a JSON object with a type, " +
-			`as {"type":"door.opened","room":"kitchen"}. Give an id of your own if you may have to send it again: it is published once.`,
-		input: []any{Command{}, reflex.PublishCommand{}}, output: reflex.Published{}, serve: commands("publish"),
+		name: "publish_event", title: "Publish an event", effect: additive,
+		description: "Append an event to a stream, where subscribers and rules receive it. An event is a JSON object with a type, " +
+			`such as {"type":"door.opened","door":"front"}. Set id to make retries safe: each id is published once.`,
+		input: []any{Command{}, reflex.PublishCommand{}}, output: reflex.Published{}, serve: commandTool("publish"),
 	},
 	{
-		name: "read_events", title: "Read events", effect: looks,
-		description: "Read a page of a stream, the oldest event first. Each event has a position, seq. " +
-			"With last you get the most recent events; with types only some kinds. What rules and runs did is told by events, too: rule_fired, run_succeeded, run_dead_lettered, …",
-		input: []any{ReadEvents{}}, output: Events{}, serve: reads(readEvents),
+		name: "read_events", title: "Read events", effect: readOnly,
+		description: "Read a page of events, oldest first. Each event has a position, seq. Use last for the most recent events and types to filter. " +
+			"Rules and runs also record their activity as events, such as rule_fired, run_succeeded and run_dead_lettered.",
+		input: []any{ReadEvents{}}, output: Events{}, serve: readTool(readEvents),
 	},
 	{
-		name: "list_rules", title: "List rules", effect: looks,
-		description: "List the rules that are in use: when something happens in a stream, then do something. Each comes whole, with its version.",
-		input:       []any{ListRules{}}, output: Rules{}, serve: reads(listRules),
+		name: "list_rules", title: "List rules", effect: readOnly,
+		description: "List the installed rules with their full definitions and versions. A rule starts an action when matching events occur.",
+		input:       []any{ListRules{}}, output: Rules{}, serve: readTool(listRules),
 	},
 	{
-		name: "rule_status", title: "See how rules stand", effect: looks,
-		description: "See how the rules stand that look at a stream: whether they are on, how many events they are behind, when they fired last, " +
-			"how many runs wait and how many dead letters there are.",
-		input: []any{StatusOfRules{}}, output: RuleStatuses{}, serve: reads(ruleStatus),
+		name: "rule_status", title: "Get rule status", effect: readOnly,
+		description: "Get the status of the rules that watch a stream: whether they are enabled, their lag in events, when they last fired, " +
+			"and their numbers of waiting runs and dead letters.",
+		input: []any{StatusOfRules{}}, output: RuleStatuses{}, serve: readTool(ruleStatus),
 	},
 	{
-		name: "explain_event", title: "Explain what a rule made of an event", effect: looks,
-		description: "Find out why a rule fired at an event, or why it did not: how far the event came, and in words what it lacked.",
-		input:       []any{ExplainEvent{}}, output: reflex.Explanation{}, serve: reads(explainEvent),
+		name: "explain_event", title: "Explain an event", effect: readOnly,
+		description: "Explain why a rule did or did not fire for an event. Returns the evaluation stage that the event reached and the reason it stopped.",
+		input:       []any{ExplainEvent{}}, output: reflex.Explanation{}, serve: readTool(explainEvent),
 	},
 	{
-		name: "test_rule", title: "Try a rule out", effect: looks,
-		description: "See what a rule would have made of what is in a stream, without installing it: how often it would have fired, and when. " +
-			"Do this before you install or change a rule. The rule is written as install_rule has it.",
-		input: []any{TestRule{}}, output: reflex.Rehearsal{}, serve: reads(testRule),
+		name: "test_rule", title: "Test a rule", effect: readOnly,
+		description: "Dry-run a rule against a stream's history without installing it. Returns how often and when it would have fired. " +
+			"Use it before installing or updating a rule. See install_rule for the syntax.",
+		input: []any{TestRule{}}, output: reflex.Rehearsal{}, serve: readTool(testRule),
 	},
 	{
-		name: "install_rule", title: "Install a rule", effect: puts, description: "Put a new rule. Only the relay's owner may. Try it out by test_rule first.\n\n" + ruleForm,
-		input: []any{Command{}, reflex.InstallRule{}}, output: reflex.RuleVersionOutcome{}, serve: commands("install_rule"),
+		name: "install_rule", title: "Install a rule", effect: idempotent, description: "Install a new rule. Requires the owner token. Check the rule with test_rule first.\n\n" + ruleSyntax,
+		input: []any{Command{}, reflex.InstallRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("install_rule"),
 	},
 	{
-		name: "update_rule", title: "Change a rule", effect: changes,
-		description: "Put a new version of a rule, given whole as list_rules shows it. Only the relay's owner may. " +
-			`To turn a rule off, set "enabled" to false. With another condition than before it begins anew with what comes from now on.`,
-		input: []any{Command{}, reflex.UpdateRule{}}, output: reflex.RuleVersionOutcome{}, serve: commands("update_rule"),
+		name: "update_rule", title: "Update a rule", effect: destructive,
+		description: "Replace a rule with a new version. Send the full definition, as list_rules returns it. Requires the owner token. " +
+			`Set "enabled" to false to disable the rule. Changing the condition resets the rule's state; it then evaluates only new events.`,
+		input: []any{Command{}, reflex.UpdateRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("update_rule"),
 	},
 	{
-		name: "archive_rule", title: "Archive a rule", effect: changes,
-		description: "Take a rule out of use, and call its unfinished runs off. Only the relay's owner may.",
-		input:       []any{Command{}, reflex.ArchiveRule{}}, output: reflex.RuleVersionOutcome{}, serve: commands("archive_rule"),
+		name: "archive_rule", title: "Archive a rule", effect: destructive,
+		description: "Archive a rule and cancel its unfinished runs. Requires the owner token.",
+		input:       []any{Command{}, reflex.ArchiveRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("archive_rule"),
 	},
 	{
-		name: "replay_rule", title: "Have a rule look again", effect: repeats,
-		description: "Have a rule look once more at the events behind a position. In the mode rebuild only what it remembers is made anew, and nothing is done; " +
-			"in the mode refire it fires anew, and everything that it asks for is done again.",
-		input: []any{Command{}, reflex.ReplayRule{}}, output: reflex.RuleOutcome{}, serve: commands("replay_rule"),
+		name: "replay_rule", title: "Replay a rule", effect: destructiveRepeat,
+		description: "Evaluate the events after a position again. Mode rebuild only recomputes the rule's state. " +
+			"Mode refire also fires the rule, which repeats its actions.",
+		input: []any{Command{}, reflex.ReplayRule{}}, output: reflex.RuleOutcome{}, serve: commandTool("replay_rule"),
 	},
 	{
-		name: "list_runs", title: "List runs", effect: looks,
-		description: "List what rules have set off in a stream, the newest first: each run is something to be done once, however often it takes to try.",
-		input:       []any{ListRuns{}}, output: Runs{}, serve: reads(listRuns),
+		name: "list_runs", title: "List runs", effect: readOnly,
+		description: "List the runs in a stream, newest first. A run is one execution of a rule's action and may take several attempts.",
+		input:       []any{ListRuns{}}, output: Runs{}, serve: readTool(listRuns),
 	},
 	{
-		name: "get_run", title: "See a run", effect: looks,
-		description: "See a run with each of its attempts, its errors and how far it has come.",
-		input:       []any{GetRun{}}, output: reflex.Run{}, serve: reads(getRun),
+		name: "get_run", title: "Get a run", effect: readOnly,
+		description: "Get a run with its attempts, errors and progress.",
+		input:       []any{GetRun{}}, output: reflex.Run{}, serve: readTool(getRun),
 	},
 	{
-		name: "retry_run", title: "Try a run again", effect: repeats,
-		description: "Have a run tried again now, whatever its status except succeeded. An attempt that is under way ends.",
-		input:       []any{Command{}, reflex.RetryRun{}}, output: reflex.RunOutcome{}, serve: commands("retry_run"),
+		name: "retry_run", title: "Retry a run", effect: destructiveRepeat,
+		description: "Retry a run now, unless it has succeeded. A running attempt is stopped.",
+		input:       []any{Command{}, reflex.RetryRun{}}, output: reflex.RunOutcome{}, serve: commandTool("retry_run"),
 	},
 	{
-		name: "skip_run", title: "Skip a run", effect: changes,
-		description: "Pass over a run that waits or has failed for good, so that those behind it go on.",
-		input:       []any{Command{}, reflex.SkipRun{}}, output: reflex.RunOutcome{}, serve: commands("skip_run"),
+		name: "skip_run", title: "Skip a run", effect: destructive,
+		description: "Skip a waiting or dead-lettered run, so that later runs can proceed.",
+		input:       []any{Command{}, reflex.SkipRun{}}, output: reflex.RunOutcome{}, serve: commandTool("skip_run"),
 	},
 	{
-		name: "cancel_run", title: "Cancel a run", effect: changes,
-		description: "Call a run off, also while it is running.",
-		input:       []any{Command{}, reflex.CancelRun{}}, output: reflex.RunOutcome{}, serve: commands("cancel_run"),
+		name: "cancel_run", title: "Cancel a run", effect: destructive,
+		description: "Cancel a run, even if it is running.",
+		input:       []any{Command{}, reflex.CancelRun{}}, output: reflex.RunOutcome{}, serve: commandTool("cancel_run"),
 	},
 	{
-		name: "list_dead_letters", title: "List what went wrong", effect: looks,
-		description: "List what went wrong in a stream and waits for somebody: runs that failed for good, to be dealt with by retry_run, skip_run or cancel_run, " +
-			"and events at which a rule could not be evaluated, to be dealt with by acknowledge_dead_letter.",
-		input: []any{ListDeadLetters{}}, output: DeadLetters{}, serve: reads(listDeadLetters),
+		name: "list_dead_letters", title: "List dead letters", effect: readOnly,
+		description: "List the failures in a stream that need attention. Resolve failed runs with retry_run, skip_run or cancel_run. " +
+			"Resolve events that a rule could not evaluate with acknowledge_dead_letter.",
+		input: []any{ListDeadLetters{}}, output: DeadLetters{}, serve: readTool(listDeadLetters),
 	},
 	{
-		name: "acknowledge_dead_letter", title: "Acknowledge a dead letter", effect: changes,
-		description: "Say that the dead letter of an event is dealt with, by its number. That of a run goes by itself once the run is retried, skipped or cancelled.",
-		input:       []any{Command{}, reflex.AcknowledgeDeadLetter{}}, output: reflex.DeadLetterOutcome{}, serve: commands("acknowledge_dead_letter"),
+		name: "acknowledge_dead_letter", title: "Acknowledge a dead letter", effect: destructive,
+		description: "Acknowledge an event's dead letter by its number. A run's dead letter is removed when the run is retried, skipped or cancelled.",
+		input:       []any{Command{}, reflex.AcknowledgeDeadLetter{}}, output: reflex.DeadLetterOutcome{}, serve: commandTool("acknowledge_dead_letter"),
 	},
 	{
-		name: "list_schedules", title: "List schedules", effect: looks,
-		description: "List the schedules, by which events of the type tick come at set times, with the next tick of each.",
-		input:       []any{Names{}}, output: Schedules{}, serve: reads(listSchedules),
+		name: "list_schedules", title: "List schedules", effect: readOnly,
+		description: "List the schedules and their next ticks. A schedule publishes tick events at set times.",
+		input:       []any{Names{}}, output: Schedules{}, serve: readTool(listSchedules),
 	},
 	{
-		name: "put_schedule", title: "Put a schedule", effect: changes,
-		description: "Put a schedule, or change the one of that name. Only the relay's owner may. " +
-			`It is {"name":"mornings","cron":"0 7 * * *","timezone":"Europe/Berlin"} or {"name":"hourly","every":"PT1H"}, ` +
-			`and publishes {"type":"tick","schedule":"mornings","at":…} into the stream each time: a rule that looks for that does something then.`,
-		input: []any{Command{}, reflex.PutSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commands("put_schedule"),
+		name: "put_schedule", title: "Create or update a schedule", effect: destructive,
+		description: "Create a schedule, or update the one with the same name. Requires the owner token. " +
+			`Examples: {"name":"mornings","cron":"0 7 * * *","timezone":"Europe/Berlin"}, {"name":"hourly","every":"PT1H"}. ` +
+			`Each tick publishes {"type":"tick","schedule":"mornings","at":…} to the stream, where a rule can match it.`,
+		input: []any{Command{}, reflex.PutSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commandTool("put_schedule"),
 	},
 	{
-		name: "drop_schedule", title: "Drop a schedule", effect: changes,
-		description: "Take a schedule away. Only the relay's owner may.",
-		input:       []any{Command{}, reflex.DropSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commands("drop_schedule"),
+		name: "drop_schedule", title: "Delete a schedule", effect: destructive,
+		description: "Delete a schedule. Requires the owner token.",
+		input:       []any{Command{}, reflex.DropSchedule{}}, output: reflex.ScheduleOutcome{}, serve: commandTool("drop_schedule"),
 	},
 }

@@ -16,17 +16,16 @@ import (
 )
 
 const (
-	// maxWatched is how many runs a session watches at the most, and maxStreams in how many
-	// streams all of them are: each is followed by a goroutine.
+	// maxWatched limits the subscriptions of one session. maxStreams limits the watched
+	// streams of all sessions; each costs a goroutine.
 	maxWatched = 100
 	maxStreams = 200
 
-	// againAfter is how long it takes until a stream is followed again that could not be
-	// read, or had no room.
-	againAfter = time.Second
+	// retryDelay is the pause after a read error or an exhausted memory budget.
+	retryDelay = time.Second
 )
 
-// runEvents are the types of the events that tell of runs.
+// runEvents lists the event types that report a change to a run.
 var runEvents = func() (types []string) {
 	for name := range reflex.OwnEvents() {
 		if strings.HasPrefix(name, "run_") {
@@ -36,24 +35,25 @@ var runEvents = func() (types []string) {
 	return types
 }()
 
-// subscribe lets a session hear of a run from now on.
+// subscribe handles resources/subscribe.
 func (h *Handler) subscribe(ctx context.Context, req *mcp.SubscribeRequest) error {
-	c, run, _, err := h.find(ctx, req.Session, req.Params.URI)
+	c, run, _, err := h.findRun(ctx, req.Session, req.Params.URI)
 	if err != nil {
 		return err
 	}
-	if err := h.watch.join(ctx, callerOf(c.visitor, req.Session), run, c.room); err != nil {
+	if err := h.watcher.join(ctx, callerOf(c.client, req.Session), run, c.budget); err != nil {
 		return err
 	}
-	kept, err := h.keep(req.Session.ID(), run)
-	if !kept {
-		h.watch.leave(run)
+	added, err := h.addSubscription(req.Session.ID(), run)
+	if !added {
+		h.watcher.leave(run)
 	}
 	return err
 }
 
-// keep notes that a session watches a run, unless it does already or may not.
-func (h *Handler) keep(id string, run runInURI) (kept bool, err error) {
+// addSubscription records that a session watches a run, and reports whether the
+// subscription is new.
+func (h *Handler) addSubscription(id string, run runURI) (added bool, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s := h.sessions[id]
@@ -63,13 +63,13 @@ func (h *Handler) keep(id string, run runInURI) (kept bool, err error) {
 	case s.watched[run]:
 		return false, nil
 	case len(s.watched) == maxWatched:
-		return false, errManyWatched
+		return false, errTooManyRuns
 	}
 	s.watched[run] = true
 	return true, nil
 }
 
-// unsubscribe lets a session hear of a run no longer.
+// unsubscribe handles resources/unsubscribe.
 func (h *Handler) unsubscribe(_ context.Context, req *mcp.UnsubscribeRequest) error {
 	h.mu.Lock()
 	run, _ := parseURI(req.Params.URI)
@@ -80,86 +80,85 @@ func (h *Handler) unsubscribe(_ context.Context, req *mcp.UnsubscribeRequest) er
 	}
 	h.mu.Unlock()
 	if watched {
-		h.watch.leave(run)
+		h.watcher.leave(run)
 	}
 	return nil
 }
 
-// place is a stream of a space.
-type place struct {
+type streamKey struct {
 	space, stream string
 }
 
-// watch follows the streams in which somebody watches runs, each once for all.
-type watch struct {
+// runWatcher follows each stream that has subscribed runs, once for all sessions.
+type runWatcher struct {
 	handler *Handler
 
 	mu      sync.Mutex
-	streams map[place]*watched
+	streams map[streamKey]*watchedStream
 }
 
-// watched is a stream that is followed.
-type watched struct {
-	stop func()
-	runs map[string]int // how many sessions watch each run
-	all  int
+type watchedStream struct {
+	stop  func()
+	runs  map[string]int // how many sessions watch each run
+	total int
 }
 
-func newWatch(h *Handler) *watch { return &watch{handler: h, streams: make(map[place]*watched)} }
+func newRunWatcher(h *Handler) *runWatcher {
+	return &runWatcher{handler: h, streams: make(map[streamKey]*watchedStream)}
+}
 
-var errManyWatched = errors.New("a session watches a hundred runs at the most: unsubscribe from one that is over")
+var errTooManyRuns = errors.New("a session can subscribe to at most 100 runs: unsubscribe from a finished run")
 
-var errManyStreams = errors.New("runs are watched in as many streams as there may be: try again later, or ask get_run now and then")
+var errTooManyStreams = errors.New("too many streams have subscriptions: try again later, or poll with get_run")
 
-// join counts one more session that watches a run, and follows its stream if nobody does.
-func (w *watch) join(ctx context.Context, c reflex.Caller, run runInURI, room guard.Room) error {
+// join adds a subscriber to a run. A stream's first subscriber starts its goroutine.
+func (w *runWatcher) join(ctx context.Context, c reflex.Caller, run runURI, budget guard.Room) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	at := place{run.space, run.stream}
-	of := w.streams[at]
-	if of == nil {
+	key := streamKey{run.space, run.stream}
+	stream := w.streams[key]
+	if stream == nil {
 		if len(w.streams) == maxStreams {
-			return errManyStreams
+			return errTooManyStreams
 		}
 		f := reflex.Follower{
-			Caller: c, Stream: run.stream, Room: room, Lead: func(dst []byte, _ int) []byte { return append(dst, '\n') },
+			Caller: c, Stream: run.stream, Room: budget, Lead: func(dst []byte, _ int) []byte { return append(dst, '\n') },
 			Hello: reflex.Hello{Protocol: reflex.Protocol, FromHead: true, Types: &runEvents},
 		}
 		sub, _, err := w.handler.options.Service.Follow(ctx, f)
 		if err != nil {
 			return err
 		}
-		life, stop := context.WithCancel(w.handler.gate.Life())
-		of = &watched{stop: stop, runs: make(map[string]int)}
-		w.streams[at] = of
+		followCtx, stop := context.WithCancel(w.handler.gate.Life())
+		stream = &watchedStream{stop: stop, runs: make(map[string]int)}
+		w.streams[key] = stream
 		w.handler.tasks.Go(func() {
 			defer sub.Stop()
-			w.follow(life, sub, at)
+			w.follow(followCtx, sub, key)
 		})
 	}
-	of.runs[run.run]++
-	of.all++
+	stream.runs[run.run]++
+	stream.total++
 	return nil
 }
 
-// leave counts one session less, and ends what nobody needs any more.
-func (w *watch) leave(run runInURI) {
+// leave removes a subscriber. A stream's last subscriber stops its goroutine.
+func (w *runWatcher) leave(run runURI) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	at := place{run.space, run.stream}
-	of := w.streams[at]
-	if of.runs[run.run]--; of.runs[run.run] == 0 {
-		delete(of.runs, run.run)
+	key := streamKey{run.space, run.stream}
+	stream := w.streams[key]
+	if stream.runs[run.run]--; stream.runs[run.run] == 0 {
+		delete(stream.runs, run.run)
 	}
-	if of.all--; of.all == 0 {
-		of.stop()
-		delete(w.streams, at)
+	if stream.total--; stream.total == 0 {
+		stream.stop()
+		delete(w.streams, key)
 	}
 }
 
-// follow tells of the runs of a stream that are watched, whenever one has gone on, until ctx
-// ends.
-func (w *watch) follow(ctx context.Context, sub *reflex.Subscription, at place) {
+// follow notifies subscribers of changed runs until ctx ends.
+func (w *runWatcher) follow(ctx context.Context, sub *reflex.Subscription, key streamKey) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -171,29 +170,29 @@ func (w *watch) follow(ctx context.Context, sub *reflex.Subscription, at place) 
 			select {
 			case <-ctx.Done():
 				return
-			case <-time.After(againAfter):
+			case <-time.After(retryDelay):
 			}
 			continue
 		}
 		changed := runsIn(frames)
 		sub.Taken(len(frames))
 		for run := range changed {
-			if w.watches(at, run) {
-				uri := runInURI{at.space, at.stream, run}.String()
-				_ = w.handler.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri}) // who is gone hears nothing
+			if w.watches(key, run) {
+				uri := runURI{key.space, key.stream, run}.String()
+				_ = w.handler.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri}) // best effort
 			}
 		}
 	}
 }
 
-func (w *watch) watches(at place, run string) bool {
+func (w *runWatcher) watches(key streamKey, run string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	of := w.streams[at]
-	return of != nil && of.runs[run] > 0
+	stream := w.streams[key]
+	return stream != nil && stream.runs[run] > 0
 }
 
-// runsIn returns the runs of which frames tell, each in a line.
+// runsIn returns the run IDs in newline-separated frames.
 func runsIn(frames []byte) map[string]bool {
 	runs := make(map[string]bool)
 	for line := range bytes.Lines(frames) {

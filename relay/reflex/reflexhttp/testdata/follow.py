@@ -1,5 +1,4 @@
-"""Follows a stream of a relay at the address that is given, with a client that
-shares no line with the relay, and prints what it saw."""
+"""Follows a stream with an independent WebSocket client and prints a JSON report."""
 
 import asyncio
 import json
@@ -12,16 +11,15 @@ LIVE = f"ws://{sys.argv[1]}/reflex/v1/streams/%s/live"
 HELLO = {"type": "hello", "protocol": "reflexr.v1"}
 
 
-def publish(command_id, n, text=""):
+def publish(command_id: str, n: int, text: str = "") -> str:
     event = {"type": "count", "n": n, "text": text}
     return json.dumps({"type": "command", "command_id": command_id,
                        "command": {"type": "publish", "event": event}})
 
 
-async def until_closed(stream, first, **options):
-    """Returns the code with which a first message is answered, and whether both
-    sides said goodbye."""
-    async with connect(LIVE % stream, subprotocols=["reflexr.v1"], **options) as socket:
+async def until_closed(stream: str, first: str) -> list[object]:
+    """Sends first; returns the close code and whether the close handshake completed."""
+    async with connect(LIVE % stream, subprotocols=["reflexr.v1"]) as socket:
         try:
             await socket.send(first)
             async for _ in socket:
@@ -33,7 +31,7 @@ async def until_closed(stream, first, **options):
         return [socket.close_code, both]
 
 
-async def follow(stream):
+async def follow(stream: str) -> dict[str, object]:
     async with connect(LIVE % stream, subprotocols=["reflexr.v1"], max_size=None) as socket:
         await socket.send(json.dumps(HELLO | {"resume_after_seq": 2}))
         welcome = json.loads(await socket.recv())
@@ -47,7 +45,7 @@ async def follow(stream):
             await socket.send(publish(f"c{n}", n))
         text = "x" * 300_000
         whole = publish("long", 20, text)
-        await socket.send([whole[:1000], whole[1000:200_000], whole[200_000:]])  # in pieces
+        await socket.send([whole[:1000], whole[1000:200_000], whole[200_000:]])  # fragmented
         await socket.send("junk")
         await socket.send(b"\xff junk")
         errors = 0
@@ -72,13 +70,13 @@ async def follow(stream):
         }
 
 
-async def main():
-    seen = await follow("judged")
+async def main() -> None:
+    seen = await follow("python")
     seen["codes"] = {
-        "hello": await until_closed("judged", "hello"),
-        "protocol": await until_closed("judged", json.dumps({"protocol": "reflexr.v0"})),
-        "stream": await until_closed("Judged", json.dumps(HELLO)),
-        "key": await until_closed("judged", json.dumps(HELLO | {"key": "none"})),
+        "hello": await until_closed("python", "hello"),
+        "protocol": await until_closed("python", json.dumps({"protocol": "reflexr.v0"})),
+        "stream": await until_closed("Python", json.dumps(HELLO)),
+        "key": await until_closed("python", json.dumps(HELLO | {"key": "none"})),
     }
     print(json.dumps(seen))
 

@@ -1,7 +1,6 @@
-"""An agent that knows the Model Context Protocol from the people who made it.
+"""Calls the tools listed on stdin with the Python MCP SDK, then watches a run.
 
-It calls tools at the address that it is given, holds each result against the tool's own
-schema, watches a run, and prints what it saw as JSON.
+The SDK validates each result against the tool's schema. Output is JSON lines.
 """
 
 import asyncio
@@ -13,22 +12,22 @@ from mcp import Client
 URI = "reflexr://default/home/runs/fir_1"
 
 
-async def main(url):
-    heard = asyncio.Event()
+async def main(url: str) -> None:
+    updated = asyncio.Event()
 
-    async def hear(message):
+    async def on_message(message: object) -> None:
         if getattr(message, "method", "") == "notifications/resources/updated":
-            heard.set()
+            updated.set()
 
-    async with Client(url, message_handler=hear) as client:
+    async with Client(url, message_handler=on_message) as client:
         tools = (await client.list_tools()).tools
-        saw = {"tools": len(tools), "results": {}}
+        report = {"tools": len(tools), "results": {}}
         for name, arguments in json.load(sys.stdin):
             result = await client.call_tool(name, arguments)
-            saw["results"][name] = not result.is_error
+            report["results"][name] = not result.is_error
         await client.subscribe_resource(URI)
-        print(json.dumps(saw), flush=True)
-        await asyncio.wait_for(heard.wait(), 60)
+        print(json.dumps(report), flush=True)
+        await asyncio.wait_for(updated.wait(), 60)
         run = json.loads((await client.read_resource(URI)).contents[0].text)
         print(json.dumps(run["status"]), flush=True)
 

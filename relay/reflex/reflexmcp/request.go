@@ -15,25 +15,26 @@ import (
 )
 
 const (
-	// maxBody is the largest body, in bytes. What an agent says is written by a model, so
-	// that a thousandth of this is usual.
+	// maxBody limits a request body, in bytes. Typical model output is a thousandth of
+	// this.
 	maxBody = 4 << 20
 
-	// maxBatch is how many messages come in a body at the most: old clients send several,
-	// which are served beside each other.
+	// maxBatch limits the messages in one body. Older clients send batches, which are
+	// served concurrently.
 	maxBatch = 20
 )
 
-// exchange is a request with its answer.
-type exchange struct {
+// request holds the state of one HTTP request.
+type request struct {
 	handler *Handler
 	w       http.ResponseWriter
 	r       *http.Request
-	answer  *answer // once there may be one
+	answer  *responseWriter
 }
 
-// serve has the transport serve the request. The error is a refusal.
-func (x *exchange) serve() error {
+// serve passes the request to the SDK's transport. The caller turns the error into a
+// refusal.
+func (x *request) serve() error {
 	v, ok := access.FromContext(x.r.Context())
 	if !ok {
 		return errNoVisitor
@@ -62,73 +63,73 @@ func (x *exchange) serve() error {
 			return err
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body.Bytes))
-		mark, done := x.handler.begin(&call{ctx: ctx, visitor: v, room: x.handler.options.Sending.Share(r)})
+		id, done := x.handler.registerCall(&call{ctx: ctx, client: v, budget: x.handler.options.Sending.Share(r)})
 		defer done()
 		r.Header = r.Header.Clone()
-		r.Header.Set(callHeader, mark)
+		r.Header.Set(callHeader, id)
 	case http.MethodGet:
 		if s != nil {
-			x.handler.attend(ctx, s)
+			x.handler.keepAlive(ctx, s)
 		}
 	}
 	if x.w.Header().Get("Access-Control-Allow-Origin") != "" {
-		x.w.Header().Set("Access-Control-Expose-Headers", sessionHeader) // or a page never learns its session
+		x.w.Header().Set("Access-Control-Expose-Headers", sessionHeader) // browser clients must read the session ID
 	}
-	x.answer = &answer{ResponseWriter: x.w, gone: cancel}
+	x.answer = &responseWriter{ResponseWriter: x.w, cancel: cancel}
 	x.handler.transport.ServeHTTP(x.answer, r)
 	return nil
 }
 
-// checkBatch refuses a body with too many messages.
+// checkBatch rejects a body with too many messages. It leaves syntax errors to the
+// transport.
 func checkBatch(body []byte) error {
 	if body = bytes.TrimLeft(body, " \t\r\n"); len(body) == 0 || body[0] != '[' {
 		return nil
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	_, _ = d.Token()
-	// What is wrong with a message the transport says.
 	for count := 0; d.More() && d.Decode(new(json.RawMessage)) == nil; count++ {
 		if count == maxBatch {
-			return &reflex.Rejection{Type: reflex.TooLarge, Message: fmt.Sprintf("at most %d messages are taken at once", maxBatch), Limit: maxBatch}
+			return &reflex.Rejection{Type: reflex.TooLarge, Message: fmt.Sprintf("a batch may contain at most %d messages", maxBatch), Limit: maxBatch}
 		}
 	}
 	return nil
 }
 
 // rescue answers a request during which something panicked. Deferred.
-func (x *exchange) rescue() {
-	why := guard.Recovered(recover())
-	if why == nil {
+func (x *request) rescue() {
+	cause := guard.Recovered(recover())
+	if cause == nil {
 		return
 	}
-	if x.answer != nil && x.answer.begun.Load() {
+	if x.answer != nil && x.answer.headerSent.Load() {
 		panic(http.ErrAbortHandler) // half an answer is out: what is left is to break it off visibly
 	}
-	x.handler.options.Refuse(x.w, x.r, why)
+	x.handler.options.Refuse(x.w, x.r, cause)
 }
 
-// answer is where an answer is written, as long as the client takes it.
-type answer struct {
+// responseWriter applies the guard's write deadlines to the SDK's responses.
+type responseWriter struct {
 	http.ResponseWriter
-	begun atomic.Bool
-	gone  func() // ends the request of a client that does not
+	headerSent atomic.Bool
+	cancel     func() // cancels the request when a write fails
 }
 
 // WriteHeader implements [http.ResponseWriter].
-func (a *answer) WriteHeader(status int) {
-	a.begun.Store(true)
-	a.ResponseWriter.WriteHeader(status)
+func (w *responseWriter) WriteHeader(status int) {
+	w.headerSent.Store(true)
+	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements [http.ResponseWriter].
-func (a *answer) Write(p []byte) (int, error) {
-	a.begun.Store(true)
-	if err := guard.Send(a.ResponseWriter, p); err != nil {
-		a.gone()
+func (w *responseWriter) Write(p []byte) (int, error) {
+	w.headerSent.Store(true)
+	if err := guard.Send(w.ResponseWriter, p); err != nil {
+		w.cancel()
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// Unwrap lets an [http.ResponseController] through.
-func (a *answer) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+// Unwrap supports [http.ResponseController].
+func (w *responseWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

@@ -29,25 +29,25 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// room is how much memory for bodies and pages there is in a bubble, in bytes.
-const room = 64 << 20
+// budgetSize is the memory budget of a bubble, in bytes.
+const budgetSize = 64 << 20
 
-// bubble is a relay in a time of its own, so that minutes pass in no time.
+// bubble is a relay for use with synctest's fake clock.
 type bubble struct {
 	t        *testing.T
 	store    *sqlite.Store
 	budget   *guard.Budget
-	broken   atomic.Bool // whether reading panics
+	broken   atomic.Bool // Store.Page panics
 	refusals refusals
 	handler  *reflexhttp.Handler
 	conns    chan net.Conn
 }
 
-// refusals keeps what an observer hears of them.
+// refusals is an Observer that stores refusals.
 type refusals struct {
-	reflexhttp.Observer // nil: nothing else is heard of
-	mu                  sync.Mutex
-	list                []reflexhttp.Refusal
+	reflexhttp.Observer
+	mu   sync.Mutex
+	list []reflexhttp.Refusal
 }
 
 func (r *refusals) Refused(_ context.Context, refusal reflexhttp.Refusal) {
@@ -65,13 +65,13 @@ func (*refusals) Commanded(context.Context, access.Visitor, store.Ref, reflex.Co
 func (*refusals) Paged(context.Context, access.Visitor, store.Ref, reflex.Page, int, time.Duration, error) {
 }
 
-// fragile is a store in which a mistake can come up.
-type fragile struct {
+// panickingStore panics in Page while broken is set.
+type panickingStore struct {
 	*sqlite.Store
 	broken *atomic.Bool
 }
 
-func (f fragile) Page(ctx context.Context, r store.Read) (store.Page, error) {
+func (f panickingStore) Page(ctx context.Context, r store.Read) (store.Page, error) {
 	if f.broken.Load() {
 		panic("boom")
 	}
@@ -81,22 +81,21 @@ func (f fragile) Page(ctx context.Context, r store.Read) (store.Page, error) {
 // newBubble returns a relay that is not served yet.
 func newBubble(t *testing.T) *bubble {
 	t.Helper()
-	b := &bubble{t: t, budget: guard.NewBudget(room), conns: make(chan net.Conn)}
+	b := &bubble{t: t, budget: guard.NewBudget(budgetSize), conns: make(chan net.Conn)}
 	hub := new(notify.Hub)
 	var err error
 	b.store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	if err != nil {
 		t.Fatal(err)
 	}
-	door := access.Door{Open: func() bool { return false }}
+	auth := access.Door{Open: func() bool { return false }}
 	b.handler = reflexhttp.New(reflexhttp.Options{
-		Service:  reflex.New(reflex.Options{Store: fragile{b.store, &b.broken}, Hub: hub, Pages: b.budget}),
-		Observer: &b.refusals, Show: door.Show, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
+		Service:  reflex.New(reflex.Options{Store: panickingStore{b.store, &b.broken}, Hub: hub, Pages: b.budget}),
+		Observer: &b.refusals, Show: auth.Show, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
 	})
 	return b
 }
 
-// close ends it.
 func (b *bubble) close() {
 	b.handler.Close(context.Background())
 	if err := b.store.Close(); err != nil {
@@ -104,7 +103,6 @@ func (b *bubble) close() {
 	}
 }
 
-// inBubble runs a test on a relay in a bubble.
 func inBubble(t *testing.T, test func(b *bubble)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -113,11 +111,11 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		door := access.Door{Open: func() bool { return false }}
-		server := &http.Server{Handler: g.Handler(door.Handler(b.handler, b.handler.Refuse), b.handler.Refuse), ReadHeaderTimeout: time.Minute}
+		auth := access.Door{Open: func() bool { return false }}
+		server := &http.Server{Handler: g.Handler(auth.Handler(b.handler, b.handler.Refuse), b.handler.Refuse), ReadHeaderTimeout: time.Minute}
 		served := make(chan error)
 		ctx, end := context.WithCancel(t.Context())
-		go func() { served <- server.Serve(inMemory{b.conns, ctx, end}) }()
+		go func() { served <- server.Serve(pipeListener{b.conns, ctx, end}) }()
 		defer func() {
 			if err := server.Close(); err != nil {
 				t.Error(err)
@@ -131,112 +129,110 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 	})
 }
 
-// inMemory is a listener whose connections are pipes.
-type inMemory struct {
-	conns chan net.Conn
-	ended context.Context
-	end   context.CancelFunc
+// pipeListener accepts in-memory connections.
+type pipeListener struct {
+	conns  chan net.Conn
+	ctx    context.Context
+	cancel context.CancelFunc
 }
 
-func (l inMemory) Accept() (net.Conn, error) {
+func (l pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.conns:
 		return c, nil
-	case <-l.ended.Done():
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-func (l inMemory) Close() error {
-	l.end()
+func (l pipeListener) Close() error {
+	l.cancel()
 	return nil
 }
 
-func (l inMemory) Addr() net.Addr { return loopback{} }
+func (l pipeListener) Addr() net.Addr { return loopback{} }
 
 type loopback struct{}
 
 func (loopback) Network() string { return "tcp" }
 func (loopback) String() string  { return "127.0.0.1:2451" }
 
-// local is an end of a pipe that looks like a connection from this machine.
-type local struct{ net.Conn }
+// loopbackConn gives a pipe a loopback remote address.
+type loopbackConn struct{ net.Conn }
 
-func (local) RemoteAddr() net.Addr { return loopback{} }
+func (loopbackConn) RemoteAddr() net.Addr { return loopback{} }
 
 func (b *bubble) dial() *conn {
-	here, there := net.Pipe()
-	b.t.Cleanup(func() { here.Close() })
-	b.conns <- local{there}
-	return &conn{here, bufio.NewReader(here)}
+	client, server := net.Pipe()
+	b.t.Cleanup(func() { client.Close() })
+	b.conns <- loopbackConn{server}
+	return &conn{client, bufio.NewReader(client)}
 }
 
-// allIsFree checks that nothing of the budget is held.
-func (b *bubble) allIsFree() {
+func (b *bubble) checkBudgetReleased() {
 	b.t.Helper()
-	all, err := b.budget.Reserve(b.t.Context(), room)
+	all, err := b.budget.Reserve(b.t.Context(), budgetSize)
 	if err != nil {
-		b.t.Fatalf("memory is lost: %v", err)
+		b.t.Fatalf("memory reservation leaked: %v", err)
 	}
 	all.Release()
 }
 
-// postHead begins a request that sends JSON to a path.
+// postHead returns the first header lines of a JSON POST.
 func postHead(path string) string {
 	return "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
 }
 
-// A body that stops coming is given up in bounded time, with a reason, and its
-// memory is free again.
+// A stalled body times out with a rejection and releases its memory.
 func TestStalledBodies(t *testing.T) {
 	for name, head := range map[string]string{
 		"events":          postHead(eventsOf("a")) + "Content-Length: 16777216\r\n\r\n{\"type\":",
 		"events, chunked": postHead(eventsOf("a")) + "Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n",
 		"a command":       postHead(commandsOf("a")) + "Content-Length: 100\r\n\r\n{\"command_id\":\"c1\",",
 		"a type":          strings.Replace(postHead("/reflex/v1/types/a"), "POST", "PUT", 1) + "Content-Length: 100\r\n\r\n{",
-		"of a read":       "GET " + eventsOf("a") + "?limit=x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nx",
+		"GET with body":   "GET " + eventsOf("a") + "?limit=x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nx",
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(b *bubble) {
 				start := time.Now()
 				c := b.dial()
-				c.say(b.t, head)
-				if r := c.hear(b.t).rejection(b.t); r.Type != "validation_failed" {
-					b.t.Errorf("%+v", r)
+				c.write(b.t, head)
+				if r := c.receive(b.t).rejection(b.t); r.Type != "validation_failed" {
+					b.t.Errorf("got %+v, want validation_failed", r)
 				}
 				if _, err := c.in.ReadByte(); !errors.Is(err, io.EOF) {
-					b.t.Errorf("the connection is still of use: %v", err)
+					b.t.Errorf("got %v, want EOF", err)
 				}
 				if took := time.Since(start); took > time.Minute {
-					b.t.Errorf("given up after %v", took)
+					b.t.Errorf("timed out after %v, want at most a minute", took)
 				}
-				b.allIsFree()
+				b.checkBudgetReleased()
 			})
 		})
 	}
 }
 
-// A slow body arrives all the same, even if it takes minutes.
+// A body that keeps making progress may take minutes.
 func TestSlowBody(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		body := `{"type":"slow","text":"` + strings.Repeat("x", 1<<20) + `"}`
 		c := b.dial()
-		c.say(b.t, postHead(eventsOf("a"))+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
+		c.write(b.t, postHead(eventsOf("a"))+"Content-Length: "+strconv.Itoa(len(body))+"\r\n\r\n")
 		for rest := body; rest != ""; {
 			n := min(len(rest), 192<<10)
-			c.say(b.t, rest[:n])
+			c.write(b.t, rest[:n])
 			rest = rest[n:]
 			time.Sleep(20 * time.Second)
 		}
-		if a := c.hear(b.t); a.status != http.StatusOK {
-			b.t.Errorf("status %d", a.status)
+		if a := c.receive(b.t); a.status != http.StatusOK {
+			b.t.Errorf("got status %d, want 200", a.status)
 		}
-		b.allIsFree()
+		b.checkBudgetReleased()
 	})
 }
 
-// A client that takes nothing of a long answer is given up, and the answer's memory
-// is free again; what it published is there.
+// A client that does not read a large response times out and releases its memory. Its
+// events stay published.
 func TestStalledReader(t *testing.T) {
 	large := `{"type":"large","text":"` + strings.Repeat("x", 4<<20) + `"}`
 	many := `{"events":[` + strings.Repeat(`{"event":{"type":"a"}},`, 9_999) + `{"event":{"type":"a"}}]}`
@@ -247,19 +243,19 @@ func TestStalledReader(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(b *bubble) {
 				c := b.dial()
-				c.say(b.t, postHead(eventsOf("a"))+"Content-Length: "+strconv.Itoa(len(large))+"\r\n\r\n"+large)
-				if a := c.hear(b.t); a.status != http.StatusOK {
-					b.t.Fatalf("status %d", a.status)
+				c.write(b.t, postHead(eventsOf("a"))+"Content-Length: "+strconv.Itoa(len(large))+"\r\n\r\n"+large)
+				if a := c.receive(b.t); a.status != http.StatusOK {
+					b.t.Fatalf("got status %d, want 200", a.status)
 				}
-				c.say(b.t, request)
+				c.write(b.t, request)
 				time.Sleep(time.Minute)
 				if _, err := io.Copy(io.Discard, c.in); err != nil && !errors.Is(err, io.EOF) {
-					b.t.Errorf("the connection: %v", err)
+					b.t.Errorf("drain connection: %v", err)
 				}
-				b.allIsFree()
+				b.checkBudgetReleased()
 				if name == "an outcome" {
 					if s, err := b.store.Stream(b.t.Context(), store.Ref{Space: "default", Name: "b"}); err != nil || s.Head != 10_000 {
-						b.t.Errorf("the head is %d, %v", s.Head, err)
+						b.t.Errorf("got head %d, %v, want 10000", s.Head, err)
 					}
 				}
 			})
@@ -267,11 +263,10 @@ func TestStalledReader(t *testing.T) {
 	}
 }
 
-// Where there is no room the client is told to come again, and when; a command's
-// id may be used again then.
+// An exhausted budget returns busy with Retry-After. The command ID stays usable.
 func TestBusy(t *testing.T) {
 	inBubble(t, func(b *bubble) {
-		all, err := b.budget.Reserve(b.t.Context(), room)
+		all, err := b.budget.Reserve(b.t.Context(), budgetSize)
 		if err != nil {
 			b.t.Fatal(err)
 		}
@@ -283,22 +278,22 @@ func TestBusy(t *testing.T) {
 			"GET /reflex/v1/types HTTP/1.1\r\nHost: localhost\r\n\r\n",
 		} {
 			c := b.dial()
-			c.say(b.t, request)
-			a := c.hear(b.t)
+			c.write(b.t, request)
+			a := c.receive(b.t)
 			if r := a.rejection(b.t); r.Type != "busy" || r.Retry == 0 || a.header.Get("Retry-After") != fmt.Sprint(r.Retry) {
-				b.t.Errorf("%+v, headers %v", r, a.header)
+				b.t.Errorf("got %+v, headers %v, want busy with Retry-After", r, a.header)
 			}
 		}
 		all.Release()
 		c := b.dial()
-		c.say(b.t, command)
-		if a := c.hear(b.t); a.status != http.StatusOK {
-			b.t.Errorf("%s", a.body)
+		c.write(b.t, command)
+		if a := c.receive(b.t); a.status != http.StatusOK {
+			b.t.Errorf("got %s, want success", a.body)
 		}
 	})
 }
 
-// A store that is closed means a relay that stops: clients are told to come again.
+// A closed store asks clients to retry.
 func TestStopping(t *testing.T) {
 	h := newBubble(t)
 	h.close()
@@ -308,50 +303,49 @@ func TestStopping(t *testing.T) {
 		{http.MethodPost, commandsOf("a"), publishFrame("c1", `{"type":"a"}`)},
 		{http.MethodGet, "/reflex/v1/types", ""},
 	} {
-		if a := h.ask(request.method, request.target, request.body); a.rejection(t).Type != "busy" || a.header.Get("Retry-After") == "" {
-			t.Errorf("%s %s: %s", request.method, request.target, a.body)
+		if a := h.do(request.method, request.target, request.body); a.rejection(t).Type != "busy" || a.header.Get("Retry-After") == "" {
+			t.Errorf("%s %s: got %s, want busy with Retry-After", request.method, request.target, a.body)
 		}
 	}
 }
 
-// ask puts a request to the handler as the door would.
-func (b *bubble) ask(method, target, body string) answer {
+// do calls the handler directly as an authenticated loopback client.
+func (b *bubble) do(method, target, body string) response {
 	r := httptest.NewRequestWithContext(b.t.Context(), method, target, strings.NewReader(body))
 	r.Header.Set("Content-Type", "application/json")
 	w := httptest.NewRecorder()
 	b.handler.ServeHTTP(w, r.WithContext(access.NewContext(r.Context(), access.Visitor{Space: "default", Loopback: true})))
-	return answer{w.Code, w.Header(), w.Body.Bytes()}
+	return response{w.Code, w.Header(), w.Body.Bytes()}
 }
 
-// A mistake in the program is answered as internal, without a word of it, and
-// recorded with where it happened.
+// A panic is hidden from the client and recorded with its stack.
 func TestPanic(t *testing.T) {
 	b := newBubble(t)
 	defer b.close()
-	b.ask(http.MethodPost, eventsOf("a"), `{"type":"a"}`)
+	b.do(http.MethodPost, eventsOf("a"), `{"type":"a"}`)
 	b.broken.Store(true)
-	a := b.ask(http.MethodGet, eventsOf("a"), "")
+	a := b.do(http.MethodGet, eventsOf("a"), "")
 	if r := a.rejection(t); r.Type != "internal" || strings.Contains(r.Message, "boom") {
-		t.Errorf("%s", a.body)
+		t.Errorf("got %s, want internal without the panic value", a.body)
 	}
 	if len(b.refusals.list) != 1 {
-		t.Fatalf("recorded %+v", b.refusals.list)
+		t.Fatalf("got refusals %+v, want one", b.refusals.list)
 	}
-	why, ok := errors.AsType[*guard.PanicError](b.refusals.list[0].Err)
-	if !ok || why.Value != "boom" || !bytes.Contains(why.Stack, []byte("read.go")) {
-		t.Errorf("the cause is %v", b.refusals.list[0].Err)
+	cause, ok := errors.AsType[*guard.PanicError](b.refusals.list[0].Err)
+	if !ok || cause.Value != "boom" || !bytes.Contains(cause.Stack, []byte("read.go")) {
+		t.Errorf("got %v, want the panic with its stack", b.refusals.list[0].Err)
 	}
-	b.allIsFree()
+	b.checkBudgetReleased()
 }
 
-// A request that did not pass the door is not served, as nobody knows whose it is.
-func TestWithoutDoor(t *testing.T) {
+// A request that bypassed authentication is an internal error.
+func TestMissingAuthentication(t *testing.T) {
 	b := newBubble(t)
 	defer b.close()
 	w := httptest.NewRecorder()
 	b.handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, eventsOf("a"), http.NoBody))
 	var got detail
 	if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != http.StatusInternalServerError || got.Detail.Type != "internal" {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("got %d %s, want 500 internal", w.Code, w.Body)
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"hearth/relay/store"
 )
 
-// TestJudged: a client that others wrote finds its way, and that each result is as the
-// tool's schema says.
-func TestJudged(t *testing.T) {
+// The Python SDK's client calls tools, validates results against their schemas, and
+// subscribes to a run.
+func TestPythonClient(t *testing.T) {
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python with the package mcp; make test does")
+		t.Skip("set HEARTH_PYTHON to a Python with the mcp package, or run make test")
 	}
 	r := start(t)
-	r.call(r.connect(visitor{}, nil), "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
+	r.call(r.connect(credentials{}, nil), "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
 	r.fire("fir_1", "run_started", store.Pending)
 	const rule = `{"name":"r","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"text":"x"}}}`
 	calls := `[["publish_event",{"stream_id":"home","event":{"type":"a"}}],["read_events",{"stream_id":"home"}],["list_rules",{}],
@@ -35,22 +35,22 @@ func TestJudged(t *testing.T) {
 	if err := agent.Start(); err != nil {
 		t.Fatal(err)
 	}
-	var saw struct {
+	var report struct {
 		Tools   int             `json:"tools"`
 		Results map[string]bool `json:"results"`
 	}
 	lines := bufio.NewScanner(out)
-	if lines.Scan(); json.Unmarshal(lines.Bytes(), &saw) != nil || saw.Tools != 20 || len(saw.Results) != 10 {
-		t.Errorf("it saw %q", lines.Text())
+	if lines.Scan(); json.Unmarshal(lines.Bytes(), &report) != nil || report.Tools != 20 || len(report.Results) != 10 {
+		t.Errorf("got %q, want 20 tools and 10 results", lines.Text())
 	}
-	for tool, ok := range saw.Results {
+	for tool, ok := range report.Results {
 		if !ok {
 			t.Errorf("%s was refused", tool)
 		}
 	}
 	r.fire("fir_1", "run_cancelled", store.Cancelled)
 	if lines.Scan(); lines.Text() != `"cancelled"` {
-		t.Errorf("the run stands so for it: %q", lines.Text())
+		t.Errorf("got run status %q, want cancelled", lines.Text())
 	}
 	if err := agent.Wait(); err != nil {
 		t.Error(err)

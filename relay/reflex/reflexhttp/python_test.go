@@ -10,37 +10,36 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// judgement is what testdata/follow.py saw.
-type judgement struct {
+// pythonReport is the output of testdata/follow.py.
+type pythonReport struct {
 	Subprotocol string            `json:"subprotocol"`
 	Welcome     [2]any            `json:"welcome"`
 	Replayed    []uint64          `json:"replayed"`
 	Complete    [3]any            `json:"complete"`
-	Live        [][3]uint64       `json:"live"`    // positions, what was published, and its length
-	Results     [][3]any          `json:"results"` // ids, whether accepted, and positions
+	Live        [][3]uint64       `json:"live"`    // position, counter, text length
+	Results     [][3]any          `json:"results"` // command ID, ok, position
 	Closed      int               `json:"closed"`
-	Codes       map[string][2]any `json:"codes"` // and whether both sides said goodbye
+	Codes       map[string][2]any `json:"codes"` // close code, whether the close handshake completed
 }
 
-// A client in another language, which knows WebSockets better than we do, follows
-// a stream, gives commands in one piece and in several, offers compression, pings,
-// and is closed properly whatever it does wrong.
-func TestFollowJudged(t *testing.T) {
+// An independent WebSocket client follows a stream, sends whole and fragmented commands,
+// offers compression and pings. Its errors end in a clean close.
+func TestPythonWebSocketClient(t *testing.T) {
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python with the package websockets; make test does")
+		t.Skip("set HEARTH_PYTHON to a Python with the websockets package, or run make test")
 	}
 	h := start(t)
-	h.publishMany(t, "judged", 5)
+	h.publishMany(t, "python", 5)
 	out, err := exec.CommandContext(t.Context(), python, "testdata/follow.py", h.address).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	var got judgement
+	var got pythonReport
 	if err := json.Unmarshal(out, &got); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	want := judgement{
+	want := pythonReport{
 		Subprotocol: "reflexr.v1", Welcome: [2]any{5.0, false}, Replayed: []uint64{3, 4, 5},
 		Complete: [3]any{"replay_complete", 5.0, true}, Closed: 1000,
 		Codes: map[string][2]any{

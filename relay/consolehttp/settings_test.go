@@ -14,22 +14,22 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// surroundings is what a console has beside its relay, as plain values.
-type surroundings struct {
+// fakeApp implements console.Network and console.Settings.
+type fakeApp struct {
 	neighbourhood console.Neighbourhood
 	checks        []console.Check
 	values        console.Values
 	changed       console.Change
 	log           []console.LogLine
 	err           error
-	testing       chan struct{} // a test says that it goes on, and waits
+	testing       chan struct{} // if set, SelfTest sends on it and blocks
 }
 
-func (s *surroundings) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+func (s *fakeApp) Neighbourhood(context.Context) (console.Neighbourhood, error) {
 	return s.neighbourhood, s.err
 }
 
-func (s *surroundings) SelfTest(ctx context.Context) ([]console.Check, error) {
+func (s *fakeApp) SelfTest(ctx context.Context) ([]console.Check, error) {
 	if s.testing != nil {
 		s.testing <- struct{}{}
 		<-ctx.Done()
@@ -37,57 +37,56 @@ func (s *surroundings) SelfTest(ctx context.Context) ([]console.Check, error) {
 	return s.checks, s.err
 }
 
-func (s *surroundings) Ask(_ context.Context, address string) (console.Check, error) {
+func (s *fakeApp) Ask(_ context.Context, address string) (console.Check, error) {
 	return console.Check{Title: address, Outcome: console.OutcomeUnknown}, s.err
 }
 
-func (s *surroundings) Settings(context.Context) (console.Values, error) { return s.values, s.err }
+func (s *fakeApp) Settings(context.Context) (console.Values, error) { return s.values, s.err }
 
-func (s *surroundings) Change(_ context.Context, c console.Change) (string, error) {
+func (s *fakeApp) Change(_ context.Context, c console.Change) (string, error) {
 	s.changed = c
-	return "It is done.", s.err
+	return "Saved.", s.err
 }
 
-func (s *surroundings) Log(context.Context) ([]console.LogLine, error) { return s.log, s.err }
+func (s *fakeApp) Log(context.Context) ([]console.LogLine, error) { return s.log, s.err }
 
-// surrounded is a whole console.
-type surrounded struct {
+// appConsole combines a relay with a fakeApp.
+type appConsole struct {
 	console.Relay
-	*surroundings
+	*fakeApp
 }
 
-// The network, the settings and the log come over HTTP to the last field, and so
-// does a change the other way.
-func TestSameAround(t *testing.T) {
+// Every field of the network status, settings, log and a change survives the round trip.
+func TestNetworkAndSettingsRoundTrip(t *testing.T) {
 	r, url := start(t)
-	around := &surroundings{
+	app := &fakeApp{
 		neighbourhood: filled[console.Neighbourhood](), checks: filled[[]console.Check](),
 		values: filled[console.Values](), log: filled[[]console.LogLine](),
 	}
-	r.ShowOwner(surrounded{r.Console(), around})
+	r.ShowOwner(appConsole{r.Console(), app})
 	c, ctx := client(t, r, url), t.Context()
 	for _, empty := range []bool{false, true} {
 		if empty {
-			*around = surroundings{}
+			*app = fakeApp{}
 		}
 		neighbourhood, err := c.Neighbourhood(ctx)
-		wantSame(t, around.neighbourhood, neighbourhood, err)
+		wantSame(t, app.neighbourhood, neighbourhood, err)
 		checks, err := c.SelfTest(ctx)
-		wantSame(t, around.checks, checks, err)
+		wantSame(t, app.checks, checks, err)
 		check, err := c.Ask(ctx, "nas.local:2451")
 		wantSame(t, console.Check{Title: "nas.local:2451", Outcome: console.OutcomeUnknown}, check, err)
 		values, err := c.Settings(ctx)
-		wantSame(t, around.values, values, err)
+		wantSame(t, app.values, values, err)
 		lines, err := c.Log(ctx)
-		wantSame(t, around.log, lines, err)
+		wantSame(t, app.log, lines, err)
 
 		var change console.Change
 		if !empty {
 			change = filled[console.Change]()
 		}
-		said, err := c.Change(ctx, change)
-		wantSame(t, "It is done.", said, err)
-		wantSame(t, change, around.changed, nil)
+		message, err := c.Change(ctx, change)
+		wantSame(t, "Saved.", message, err)
+		wantSame(t, change, app.changed, nil)
 	}
 }
 
@@ -101,24 +100,23 @@ func wantSame(t *testing.T, want, got any, err error) {
 		return reflect.ValueOf(a).Len() == 0 && reflect.ValueOf(b).Len() == 0
 	}, cmp.Ignore()))
 	if diff := cmp.Diff(want, got, empty, lists); diff != "" {
-		t.Errorf("over HTTP (-here +there):\n%s", diff)
+		t.Errorf("round trip (-want +got):\n%s", diff)
 	}
 }
 
-// A change that is not taken is told in the words in which it was refused, and
-// nothing that is no change gets as far as to be one.
+// A refused change keeps its message. A malformed one never reaches the console.
 func TestChangeRefused(t *testing.T) {
 	r, url := start(t)
-	around := &surroundings{err: errors.New("a port is a number from 1 to 65535")}
-	r.ShowOwner(surrounded{r.Console(), around})
+	app := &fakeApp{err: errors.New("port must be between 1 and 65535")}
+	r.ShowOwner(appConsole{r.Console(), app})
 	_, err := client(t, r, url).Change(t.Context(), console.Change{Port: new(70000)})
-	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != around.err.Error() {
-		t.Errorf("the error is %v", err)
+	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != app.err.Error() {
+		t.Errorf("got %v, want 409 with the console's message", err)
 	}
-	*around = surroundings{}
+	*app = fakeApp{}
 	for name, body := range map[string]string{
-		"empty": "", "no object": "[]", "unknown key": `{"naem": "x"}`, "wrong type": `{"port": "1"}`, "two": "{} {}",
-		"cut off": `{"port": 1`, "too large": `{"name": "` + strings.Repeat("x", 70000) + `"}`,
+		"empty": "", "not an object": "[]", "unknown key": `{"naem": "x"}`, "wrong type": `{"port": "1"}`, "two": "{} {}",
+		"truncated": `{"port": 1`, "too large": `{"name": "` + strings.Repeat("x", 70000) + `"}`,
 	} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/admin/change", strings.NewReader(body))
 		if err != nil {
@@ -132,19 +130,19 @@ func TestChangeRefused(t *testing.T) {
 		}
 		response.Body.Close()
 		if response.StatusCode/100 != 4 {
-			t.Errorf("%s: answered %s", name, response.Status)
+			t.Errorf("%s: got %s, want 4xx", name, response.Status)
 		}
 	}
-	if around.changed != (console.Change{}) {
-		t.Errorf("%+v was changed", around.changed)
+	if app.changed != (console.Change{}) {
+		t.Errorf("got change %+v, want none", app.changed)
 	}
 }
 
-// A page of another site changes nothing, even if it had got hold of the token.
-func TestChangeFromAfar(t *testing.T) {
+// A cross-site request is refused even with the owner token.
+func TestCrossSiteChange(t *testing.T) {
 	r, url := start(t)
-	around := new(surroundings)
-	r.ShowOwner(surrounded{r.Console(), around})
+	app := new(fakeApp)
+	r.ShowOwner(appConsole{r.Console(), app})
 	for name, value := range map[string]string{"Origin": "https://elsewhere.example", "Sec-Fetch-Site": "cross-site"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/admin/change", strings.NewReader(`{"open": true}`))
 		if err != nil {
@@ -158,41 +156,41 @@ func TestChangeFromAfar(t *testing.T) {
 			t.Fatal(err)
 		}
 		response.Body.Close()
-		if response.StatusCode != http.StatusForbidden || around.changed.Open != nil {
-			t.Errorf("%s: answered %s, changed %+v", name, response.Status, around.changed)
+		if response.StatusCode != http.StatusForbidden || app.changed.Open != nil {
+			t.Errorf("%s: got %s and change %+v, want 403 and none", name, response.Status, app.changed)
 		}
 	}
 }
 
-// Of a log that is too large for an answer the latest lines are told.
+// An oversized log is cut to its newest lines.
 func TestLargeLog(t *testing.T) {
 	r, url := start(t)
-	around := new(surroundings)
+	app := new(fakeApp)
 	for n := range 1000 {
-		around.log = append(around.log, console.LogLine{Number: uint64(n + 1), Text: strings.Repeat("\x01", 8<<10)})
+		app.log = append(app.log, console.LogLine{Number: uint64(n + 1), Text: strings.Repeat("\x01", 8<<10)})
 	}
-	r.ShowOwner(surrounded{r.Console(), around})
+	r.ShowOwner(appConsole{r.Console(), app})
 	lines, err := client(t, r, url).Log(t.Context())
 	if err != nil || len(lines) < 100 || len(lines) == 1000 || lines[len(lines)-1].Number != 1000 {
-		t.Errorf("%d lines, %v", len(lines), err)
+		t.Errorf("got %d lines, %v, want a tail of 100 to 999 lines", len(lines), err)
 	}
 }
 
-// Self-tests at once are few.
+// At most two self-tests run concurrently.
 func TestSelfTestBusy(t *testing.T) {
 	r, url := start(t)
-	around := &surroundings{testing: make(chan struct{})}
-	r.ShowOwner(surrounded{r.Console(), around})
+	app := &fakeApp{testing: make(chan struct{})}
+	r.ShowOwner(appConsole{r.Console(), app})
 	c := client(t, r, url)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 2)
 	for range 2 {
 		go func() { _, err := c.SelfTest(ctx); ended <- err }()
-		<-around.testing
+		<-app.testing
 	}
 	_, err := c.SelfTest(t.Context())
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Code != "busy" {
-		t.Errorf("the third says %v", err)
+		t.Errorf("third self-test: got %v, want busy", err)
 	}
 	cancel()
 	for range 2 {

@@ -19,28 +19,28 @@ func (*refusals) Following(context.Context, access.Visitor, store.Ref) {}
 
 func (*refusals) Followed(context.Context, access.Visitor, store.Ref, uint64, int, time.Duration) {}
 
-// publish publishes n events of about so many bytes, all to one stream.
+// publish publishes n events of about size bytes to the stream build.
 func (b *bubble) publish(n, size int) {
 	b.t.Helper()
 	event := `{"event":{"type":"a","text":"` + strings.Repeat("x", size) + `"}}`
 	body := `{"events":[` + strings.Repeat(event+",", n-1) + event + `]}`
-	if a := b.ask("POST", eventsOf("build"), body); a.status != 200 {
+	if a := b.do("POST", eventsOf("build"), body); a.status != 200 {
 		b.t.Fatalf("publishing: %s", a.body)
 	}
 }
 
-// follow follows that stream.
-func (b *bubble) follow(members string) *raw {
+// follow follows the stream build.
+func (b *bubble) follow(members string) *rawSocket {
 	b.t.Helper()
-	c := b.dial().shakeHands(b.t, "localhost", liveOf("build"))
+	c := b.dial().handshake(b.t, "localhost", liveOf("build"))
 	c.send(b.t, fin|textMessage, `{"protocol":"reflexr.v1"`+members+`}`)
-	c.hear(b.t, "welcome")
+	c.expect(b.t, "welcome")
 	return c
 }
 
-// replayed reads a replay, in which the events have to follow a position, and
-// returns where it ends.
-func (c *raw) replayed(t testing.TB, after uint64) uint64 {
+// readReplay reads consecutive events until replay_complete and returns the last
+// position.
+func (c *rawSocket) readReplay(t testing.TB, after uint64) uint64 {
 	t.Helper()
 	for {
 		payload := c.message(t)
@@ -49,65 +49,62 @@ func (c *raw) replayed(t testing.TB, after uint64) uint64 {
 		}
 		var e struct{ Seq uint64 }
 		if err := json.Unmarshal(payload, &e); err != nil || e.Seq != after+1 {
-			t.Fatalf("the event %d comes behind %d: %v", e.Seq, after, err)
+			t.Fatalf("got event %d after %d, %v", e.Seq, after, err)
 		}
 		after++
 	}
 }
 
-// Who does not say hello in ten seconds is closed with 4408, also in the midst of
-// it, and holds nothing.
+// Without a complete hello in ten seconds, the socket closes with 4408 and releases its
+// memory.
 func TestNoHello(t *testing.T) {
-	for name, said := range map[string]string{
+	for name, sent := range map[string]string{
 		"nothing": "", "half a frame": string(masked(fin|textMessage, hello)[:9]), "half a message": string(masked(textMessage, hello[:9])),
-		"pings alone": string(masked(fin|pingCode, "")),
+		"only pings": string(masked(fin|pingCode, "")),
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(b *bubble) {
-				c := b.dial().shakeHands(t, "localhost", liveOf("build"))
-				c.say(t, said)
+				c := b.dial().handshake(t, "localhost", liveOf("build"))
+				c.write(t, sent)
 				time.Sleep(9 * time.Second)
 				synctest.Wait()
 				if n := len(b.refusals.list); n > 0 {
-					t.Errorf("refused early: %+v", b.refusals.list)
+					t.Errorf("got refusals %+v, want none", b.refusals.list)
 				}
-				if code, _ := c.closed(t); code != 4408 {
-					t.Errorf("closed with %d", code)
+				if code, _ := c.awaitClose(t); code != 4408 {
+					t.Errorf("got close code %d, want 4408", code)
 				}
-				c.ends(t)
-				b.allIsFree()
+				c.awaitEOF(t)
+				b.checkBudgetReleased()
 			})
 		})
 	}
 }
 
-// A hello that waits for room when its time is up is no refusal, and no mistake on the
-// relay's side.
+// A hello that times out while waiting for memory is not recorded as a refusal.
 func TestLateHello(t *testing.T) {
 	inBubble(t, func(b *bubble) {
-		all, err := b.budget.Reserve(t.Context(), room)
+		all, err := b.budget.Reserve(t.Context(), budgetSize)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := b.dial().shakeHands(t, "localhost", liveOf("build"))
+		c := b.dial().handshake(t, "localhost", liveOf("build"))
 		time.Sleep(time.Second)
 		c.send(t, fin|textMessage, hello)
-		if code, _ := c.closed(t); code != 4408 {
-			t.Errorf("closed with %d", code)
+		if code, _ := c.awaitClose(t); code != 4408 {
+			t.Errorf("got close code %d, want 4408", code)
 		}
-		c.ends(t)
+		c.awaitEOF(t)
 		all.Release()
-		b.allIsFree()
+		b.checkBudgetReleased()
 		if n := len(b.refusals.list); n > 0 {
-			t.Errorf("on record: %+v", b.refusals.list)
+			t.Errorf("got refusals %+v, want none", b.refusals.list)
 		}
 	})
 }
 
-// A replay goes at the client's pace. One that stands still for an hour, again and
-// again and in the midst of frames of any size, gets all of it, and holds no room
-// meanwhile.
-func TestReplayStands(t *testing.T) {
+// A replay can stall mid-frame for hours without holding memory, and still completes.
+func TestStalledReplay(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		const small, large = 3000, 3
 		b.publish(small, 100)
@@ -116,11 +113,11 @@ func TestReplayStands(t *testing.T) {
 		for range 3 {
 			time.Sleep(time.Hour)
 			synctest.Wait()
-			b.allIsFree()
+			b.checkBudgetReleased()
 			after := uint64(0)
 			for range 10 {
 				var e struct{ Seq uint64 }
-				if err := json.Unmarshal(c.hear(t, "event"), &e); err != nil {
+				if err := json.Unmarshal(c.expect(t, "event"), &e); err != nil {
 					t.Fatal(err)
 				}
 				after = e.Seq
@@ -129,21 +126,20 @@ func TestReplayStands(t *testing.T) {
 				t.Error("nothing was replayed")
 			}
 		}
-		if end := c.replayed(t, 30); end != small+large {
-			t.Errorf("the replay ends at %d", end)
+		if end := c.readReplay(t, 30); end != small+large {
+			t.Errorf("the replay ended early at %d", end)
 		}
 	})
 }
 
-// A live client that takes nothing for ten seconds is closed with 4429, which it
-// gets when it reads on, behind whole frames.
+// A live client that stalls for ten seconds gets 4429 after a complete frame.
 func TestSlowLive(t *testing.T) {
 	for name, size := range map[string]int{"small": 10, "large": 300_000} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(b *bubble) {
 				b.publish(3, 10)
 				c := b.follow("")
-				c.replayed(t, 0)
+				c.readReplay(t, 0)
 				b.publish(5, size)
 				_, _, err := c.frame()
 				if err != nil {
@@ -152,26 +148,25 @@ func TestSlowLive(t *testing.T) {
 				time.Sleep(time.Minute)
 				synctest.Wait()
 				if size < 1000 {
-					b.allIsFree()
+					b.checkBudgetReleased()
 				}
-				code, events := c.closed(t)
+				code, events := c.awaitClose(t)
 				if code != 4429 || events > 4 {
-					t.Errorf("closed with %d after %d events", code, events)
+					t.Errorf("got close code %d after %d events, want 4429 after at most 4", code, events)
 				}
 				c.send(t, fin|closeCode, "\x11\x4d")
-				c.ends(t)
-				b.allIsFree()
+				c.awaitEOF(t)
+				b.checkBudgetReleased()
 			})
 		})
 	}
 }
 
-// What else waits for its turn when a live client stands still does not come into the
-// midst of the frame of which that has a part.
+// Queued pongs and results are not written into a partly sent frame.
 func TestSlowLiveWithResults(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.follow("")
-		c.replayed(t, 0)
+		c.readReplay(t, 0)
 		b.publish(1, 10)
 		_ = c.SetReadDeadline(time.Time{})
 		part := make([]byte, 10)
@@ -183,38 +178,38 @@ func TestSlowLiveWithResults(t *testing.T) {
 		c.send(t, fin|textMessage, "junk")
 		time.Sleep(time.Minute)
 		c.in.Reset(io.MultiReader(bytes.NewReader(part[:n]), c.Conn))
-		if code, events := c.closed(t); code != 4429 || events != 1 {
-			t.Errorf("closed with %d after %d events", code, events)
+		if code, events := c.awaitClose(t); code != 4429 || events != 1 {
+			t.Errorf("got close code %d after %d events, want 4429 after 1", code, events)
 		}
 	})
 }
 
-// Whoever sends commands and does not read the results holds no room with either.
-func TestResultsStand(t *testing.T) {
+// A client that does not read its results holds no memory reservation.
+func TestUnreadResults(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		b.publish(3000, 100)
 		c := b.follow("")
 		go func() {
-			for i := range 30 { // more than wait for their turn
+			for i := range 30 { // more than the outbox holds
 				frame := fmt.Sprintf(`{"command_id":"%d","command":{"type":"publish","event":{"type":"a"}}}`, i)
 				if _, err := c.Write(masked(fin|textMessage, frame)); err != nil {
 					return // the test is over
 				}
-				time.Sleep(10 * time.Millisecond) // or no time would pass when the relay stops, and passes over all that comes
+				time.Sleep(10 * time.Millisecond) // lets the fake clock advance while the server discards input
 			}
 		}()
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		b.allIsFree()
+		b.checkBudgetReleased()
 	})
 }
 
-// A live client that takes a little every nine seconds is slow, but reads: it gets
-// whole frames, and its pings and results between them.
+// A live client that reads a little every nine seconds stays connected and gets intact
+// frames.
 func TestSlowReader(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.follow("")
-		c.replayed(t, 0)
+		c.readReplay(t, 0)
 		c.send(t, fin|pingCode, "x")
 		c.send(t, fin|textMessage, "junk")
 		b.publish(1, 4000)
@@ -233,14 +228,14 @@ func TestSlowReader(t *testing.T) {
 		c.in.Reset(io.MultiReader(&got, c.Conn))
 		for range 2 {
 			if e := c.next(t, "event"); !json.Valid(e) {
-				t.Errorf("no JSON: %.200s", e)
+				t.Errorf("invalid JSON: %.200s", e)
 			}
 		}
 	})
 }
 
-// next reads until a message of a type.
-func (c *raw) next(t testing.TB, kind string) []byte {
+// next skips to the next message of the given type.
+func (c *rawSocket) next(t testing.TB, kind string) []byte {
 	t.Helper()
 	for {
 		first, payload, err := c.frame()
@@ -253,33 +248,32 @@ func (c *raw) next(t testing.TB, kind string) []byte {
 	}
 }
 
-// Who stands still for minutes after that is not waited for any longer.
-func TestGone(t *testing.T) {
+// A client that never reads its close frame is disconnected.
+func TestSlowCloseTimeout(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.follow("")
-		c.replayed(t, 0)
+		c.readReplay(t, 0)
 		b.publish(1, 10)
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
-		b.allIsFree()
+		b.checkBudgetReleased()
 		if _, _, err := c.frame(); err == nil {
-			t.Error("the connection is still there")
+			t.Error("the connection is still open")
 		}
 	})
 }
 
-// A client on which nothing passes is asked for a sign of life, keeps its
-// connection with that, and loses it without, with a code that says what to do.
+// An idle client stays connected while it replies to pings, and gets 4429 when it stops.
 func TestPings(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.follow("")
-		c.replayed(t, 0)
+		c.readReplay(t, 0)
 		pings := func(n int, answer bool) {
 			for i := range n {
-				began := time.Now()
+				started := time.Now()
 				first, payload, err := c.frame()
 				if err != nil || first != fin|pingCode {
-					t.Fatalf("after %v %x %q, want ping %d; %v", time.Since(began), first, payload, i, err)
+					t.Fatalf("after %v %x %q, want ping %d; %v", time.Since(started), first, payload, i, err)
 				}
 				if answer {
 					c.send(t, fin|pongCode, string(payload))
@@ -288,37 +282,36 @@ func TestPings(t *testing.T) {
 		}
 		pings(20, true)
 		pings(4, false)
-		if code, _ := c.closed(t); code != 4429 {
-			t.Errorf("closed with %d", code)
+		if code, _ := c.awaitClose(t); code != 4429 {
+			t.Errorf("got close code %d, want 4429", code)
 		}
 	})
 }
 
-// A mistake in the program closes the sockets that it concerns with 1011, and goes
-// on record.
+// A panic is recorded and closes the affected sockets with 1011.
 func TestSocketPanic(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		b.publish(3, 10)
 		c := b.follow(`,"resume_after_seq":3`)
-		c.replayed(t, 3)
+		c.readReplay(t, 3)
 		b.broken.Store(true)
 		slow := b.follow(`,"resume_after_seq":1`)
-		if code, _ := slow.closed(t); code != 1011 {
-			t.Errorf("closed with %d", code)
+		if code, _ := slow.awaitClose(t); code != 1011 {
+			t.Errorf("got close code %d, want 1011", code)
 		}
 		b.broken.Store(false)
 		b.publish(1, 10)
-		if e := c.hear(t, "event"); !strings.Contains(string(e), `"seq":4`) {
-			t.Errorf("the event %s", e)
+		if e := c.expect(t, "event"); !strings.Contains(string(e), `"seq":4`) {
+			t.Errorf("got %s, want seq 4", e)
 		}
-		// So does one that comes up while what is new is read for everybody.
+		// The same applies to a panic in the shared feed.
 		b.broken.Store(true)
 		b.publish(1, 10)
-		if code, _ := c.closed(t); code != 1011 {
-			t.Errorf("closed with %d", code)
+		if code, _ := c.awaitClose(t); code != 1011 {
+			t.Errorf("got close code %d, want 1011", code)
 		}
 		if len(b.refusals.list) != 2 {
-			t.Errorf("%d refusals are on record", len(b.refusals.list))
+			t.Errorf("got %d refusals, want 2", len(b.refusals.list))
 		}
 	})
 }

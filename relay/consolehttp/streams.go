@@ -6,7 +6,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Overview is console.Overview in JSON.
+// Overview is the JSON form of [console.Overview].
 type Overview struct {
 	Problem  string    `json:"problem,omitempty"`
 	Name     string    `json:"name"`
@@ -29,18 +29,18 @@ type Overview struct {
 	BackupFailed string    `json:"backup_failed,omitempty"`
 }
 
-// OverviewOf puts an overview into its JSON form.
+// OverviewOf converts o to its JSON form.
 func OverviewOf(o console.Overview) Overview {
-	o.URLs = texts(o.URLs)
+	o.URLs = nonNil(o.URLs)
 	return Overview{
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
 		Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
-		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapped(o.Damaged, DamageOf), Checked: o.Checked,
+		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
 	}
 }
 
-// Console returns the overview that o is the JSON form of.
+// Console converts o to the console type.
 func (o Overview) Console() console.Overview {
 	if len(o.URLs) == 0 {
 		o.URLs = nil
@@ -48,12 +48,12 @@ func (o Overview) Console() console.Overview {
 	return console.Overview{
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
 		Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
-		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: listed(o.Damaged, Damage.Console), Checked: o.Checked,
+		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
 	}
 }
 
-// Damage is console.Damage in JSON.
+// Damage is the JSON form of [console.Damage].
 type Damage struct {
 	Space    string `json:"space"`
 	Name     string `json:"name"`
@@ -61,17 +61,17 @@ type Damage struct {
 	Reason   string `json:"reason"`
 }
 
-// DamageOf puts damage into its JSON form.
+// DamageOf converts d to its JSON form.
 func DamageOf(d console.Damage) Damage { return Damage{d.Space, d.Name, d.Position, d.Reason} }
 
-// Console returns the damage that d is the JSON form of.
+// Console converts d to the console type.
 func (d Damage) Console() console.Damage {
 	return console.Damage{
 		StreamRef: console.StreamRef{Space: d.Space, Name: d.Name}, Position: d.Position, Reason: d.Reason,
 	}
 }
 
-// Stream is console.Stream in JSON.
+// Stream is the JSON form of [console.Stream].
 type Stream struct {
 	Space     string       `json:"space"`
 	Name      string       `json:"name"`
@@ -87,7 +87,7 @@ type Stream struct {
 	Damage    string       `json:"damage,omitempty"`
 }
 
-// StreamOf puts a stream into its JSON form.
+// StreamOf converts s to its JSON form.
 func StreamOf(s console.Stream) Stream {
 	return Stream{
 		Space: s.Space, Name: s.Name, Kind: s.Kind, Identity: s.Identity, Head: s.Head, Epoch: s.Epoch,
@@ -95,7 +95,7 @@ func StreamOf(s console.Stream) Stream {
 	}
 }
 
-// Console returns the stream that s is the JSON form of.
+// Console converts s to the console type.
 func (s Stream) Console() console.Stream {
 	return console.Stream{
 		StreamRef: console.StreamRef{Space: s.Space, Name: s.Name}, Kind: s.Kind, Identity: s.Identity,
@@ -104,7 +104,7 @@ func (s Stream) Console() console.Stream {
 	}
 }
 
-// Entry is console.Entry in JSON.
+// Entry is the JSON form of [console.Entry].
 type Entry struct {
 	Position  uint64    `json:"position"`
 	Epoch     uint32    `json:"epoch"`
@@ -115,13 +115,13 @@ type Entry struct {
 	Writer    string    `json:"writer,omitempty"`
 }
 
-// EntryOf puts an entry into its JSON form.
+// EntryOf converts e to its JSON form.
 func EntryOf(e console.Entry) Entry { return Entry(e) }
 
-// Console returns the entry that e is the JSON form of.
+// Console converts e to the console type.
 func (e Entry) Console() console.Entry { return console.Entry(e) }
 
-// Refused is console.Refusal in JSON.
+// Refused is the JSON form of [console.Refusal].
 type Refused struct {
 	Code     string         `json:"code"`
 	Status   int            `json:"status"`
@@ -140,8 +140,8 @@ type Refused struct {
 	Times    int            `json:"times"`
 }
 
-// RefusedOf puts a refusal that the console lists into its JSON form.
+// RefusedOf converts r to its JSON form.
 func RefusedOf(r console.Refusal) Refused { return Refused(r) }
 
-// Console returns the refusal that r is the JSON form of.
+// Console converts r to the console type.
 func (r Refused) Console() console.Refusal { return console.Refusal(r) }

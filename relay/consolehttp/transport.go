@@ -1,0 +1,138 @@
+package consolehttp
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+
+	"hearth/relay/console"
+)
+
+// maxResponse limits a response body, in bytes. The largest response is an entry of up to
+// 16 MiB.
+const maxResponse = 16 << 20
+
+// UnreachableError reports that the relay did not respond.
+type UnreachableError struct {
+	URL string
+	Err error
+}
+
+func (e *UnreachableError) Error() string { return "no response from " + e.URL }
+
+func (e *UnreachableError) Unwrap() error { return e.Err }
+
+// get sends a GET request and decodes the JSON response.
+func get[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
+	body, err := c.fetch(ctx, path, q)
+	return decodeJSON[T](body, err)
+}
+
+// post sends payload as JSON and decodes the JSON response.
+func post[T any](ctx context.Context, c *Client, path string, payload any) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, postTimeout)
+	defer cancel()
+	data, err := json.Marshal(payload)
+	if err != nil {
+		return *new(T), err
+	}
+	body, err := c.roundTrip(ctx, http.MethodPost, path, bytes.NewReader(data))
+	return decodeJSON[T](body, err)
+}
+
+func decodeJSON[T any](body []byte, err error) (T, error) {
+	var result T
+	if err != nil {
+		return result, err
+	}
+	if err := json.Unmarshal(body, &result); err != nil {
+		return *new(T), fmt.Errorf("invalid response from the relay: %w", err)
+	}
+	return result, nil
+}
+
+// fetch sends a GET request and returns the response body.
+func (c *Client) fetch(ctx context.Context, path string, q url.Values) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, getTimeout)
+	defer cancel()
+	if len(q) > 0 {
+		path += "?" + q.Encode()
+	}
+	return c.roundTrip(ctx, http.MethodGet, path, nil)
+}
+
+// roundTrip sends a request and returns the response body.
+func (c *Client) roundTrip(ctx context.Context, method, path string, payload io.Reader) (body []byte, err error) {
+	response, err := c.sendJSON(ctx, method, path, payload)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, response.Body.Close()) }()
+	return readLimited(response.Body)
+}
+
+// readLimited reads up to maxResponse bytes and fails on more.
+func readLimited(from io.Reader) ([]byte, error) {
+	body, err := io.ReadAll(io.LimitReader(from, maxResponse+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(body) > maxResponse {
+		return nil, fmt.Errorf("the relay's response exceeds %d bytes", maxResponse)
+	}
+	return body, nil
+}
+
+// sendJSON calls send with a JSON or nil payload.
+func (c *Client) sendJSON(ctx context.Context, method, path string, payload io.Reader) (*http.Response, error) {
+	return c.send(ctx, method, path, payload, "application/json")
+}
+
+// send sends a request and returns refusals as errors. The caller must close the response
+// body.
+func (c *Client) send(ctx context.Context, method, path string, payload io.Reader, mediaType string) (*http.Response, error) {
+	baseURL, token, err := c.find()
+	if err != nil {
+		return nil, err
+	}
+	request, err := http.NewRequestWithContext(ctx, method, baseURL+Prefix+path, payload)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
+	if payload != nil {
+		request.Header.Set("Content-Type", mediaType)
+	}
+	response, err := c.http.Do(request)
+	if err != nil {
+		if ctx.Err() != nil && !errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			return nil, ctx.Err()
+		}
+		return nil, &UnreachableError{baseURL, err}
+	}
+	if response.StatusCode == http.StatusOK {
+		return response, nil
+	}
+	defer response.Body.Close()
+	body, err := readLimited(response.Body)
+	if err != nil {
+		return nil, err
+	}
+	return nil, decodeRefusal(response.StatusCode, body)
+}
+
+func decodeRefusal(status int, body []byte) error {
+	refusal := &Refusal{Status: status}
+	if json.Unmarshal(body, refusal) != nil || refusal.Code == "" {
+		refusal.Code, refusal.Message = "unknown", "the server is not a Hearth relay: "+http.StatusText(status)
+	}
+	if refusal.Code == "not_found" {
+		return fmt.Errorf("%w: %w", console.ErrNotFound, refusal)
+	}
+	return refusal
+}
