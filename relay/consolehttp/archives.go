@@ -20,20 +20,19 @@ const archiveType = "application/octet-stream"
 // section 6.5).
 const failureTrailer = "Hearth-Failure"
 
-// archiveRoutes let streams leave and come back.
 func archiveRoutes(a console.Archives) map[string]route {
 	return map[string]route{
-		Prefix + "export": {answer: func(_ *http.Request, q query) (any, error) {
-			if q["names"] == "" {
-				return nil, badRequest("names lists the streams to export, with commas between them")
+		"GET /export": {params: "space names", serve: func(r *request) (any, error) {
+			if r.query.Get("names") == "" {
+				return nil, badRequest("names must be a comma-separated list of streams")
 			}
 			var streams []console.StreamRef
-			for name := range strings.SplitSeq(q["names"], ",") {
-				streams = append(streams, console.StreamRef{Space: q["space"], Name: name})
+			for name := range strings.SplitSeq(r.query.Get("names"), ",") {
+				streams = append(streams, console.StreamRef{Space: r.query.Get("space"), Name: name})
 			}
 			return exporter{a, streams}, nil
-		}, parameters: []string{"space", "names"}},
-		Prefix + "import": {answer: func(*http.Request, query) (any, error) { return importer{a}, nil }, posted: true},
+		}},
+		"POST /import": {serve: func(*request) (any, error) { return importer{a}, nil }},
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -29,15 +27,6 @@ func (a fakeArchives) Export(_ context.Context, to io.Writer, streams []console.
 
 func (a fakeArchives) Import(_ context.Context, from io.Reader) ([]console.Imported, error) {
 	return a.imported(from)
-}
-
-func serveArchiving(t *testing.T, a fakeArchives) *consolehttp.Client {
-	t.Helper()
-	s := httptest.NewServer(consolehttp.Handler(a, func(*http.Request) error { return nil }))
-	t.Cleanup(s.Close)
-	c := consolehttp.NewClient(consolehttp.At(s.URL, ""))
-	t.Cleanup(func() { _ = c.Close() })
-	return c
 }
 
 func TestExportImport(t *testing.T) {
@@ -63,7 +52,7 @@ func TestExportImport(t *testing.T) {
 
 // An error after the first byte still reaches the client.
 func TestExportFails(t *testing.T) {
-	c := serveArchiving(t, fakeArchives{export: func(to io.Writer, _ []console.StreamRef) error {
+	c := serveFake(t, fakeArchives{export: func(to io.Writer, _ []console.StreamRef) error {
 		_, err := io.Copy(to, strings.NewReader(strings.Repeat("x", 1<<20)))
 		return errors.Join(err, errors.New("stream “notes”\nis corrupt"))
 	}})
@@ -78,7 +67,7 @@ func TestExportFails(t *testing.T) {
 // upload.
 func TestImportRefused(t *testing.T) {
 	cause := error(&console.ImportError{Reason: "Not an archive.", Todo: "Choose another file."})
-	c := serveArchiving(t, fakeArchives{imported: func(from io.Reader) ([]console.Imported, error) {
+	c := serveFake(t, fakeArchives{imported: func(from io.Reader) ([]console.Imported, error) {
 		_, err := io.ReadFull(from, make([]byte, 10))
 		return nil, errors.Join(err, cause)
 	}})

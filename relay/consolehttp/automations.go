@@ -3,7 +3,6 @@ package consolehttp
 import (
 	"errors"
 	"net/http"
-	"strings"
 
 	"hearth/relay/console"
 )
@@ -20,146 +19,87 @@ type Text struct {
 // empty is the body of requests and responses that carry no data.
 type empty struct{}
 
-// automationRoutes look at rules, runs and schedules, and have a hand in them.
 func automationRoutes(c console.Automations) map[string]route {
 	return map[string]route{
-		Prefix + "rules": {answer: func(r *http.Request, _ query) (any, error) {
+		"GET /rules": {serve: func(r *request) (any, error) {
 			rules, err := c.Rules(r.Context())
 			return mapSlice(rules, RuleOf), err
 		}},
-		Prefix + "rule": {answer: func(r *http.Request, q query) (any, error) {
-			rule, err := c.Rule(r.Context(), q.rule())
+		"GET /rule": {params: "space name", serve: func(r *request) (any, error) {
+			rule, err := c.Rule(r.Context(), r.rule())
 			return RuleOf(rule), toRefusal(err)
-		}, parameters: []string{"space", "name"}},
-		Prefix + "putrule": {answer: func(r *http.Request, q query) (any, error) {
-			text, err := readBody[Text](r, "a rule", maxText)
+		}},
+		"POST /putrule": {params: "space name", serve: func(r *request) (any, error) {
+			text, err := readBody[Text](r, "rule", maxText)
 			if err != nil {
 				return nil, err
 			}
-			rule, err := c.PutRule(r.Context(), q.ref(), text.Text)
+			rule, err := c.PutRule(r.Context(), r.ref, text.Text)
 			return RuleOf(rule), toRefusal(err)
-		}, parameters: []string{"space", "name"}, posted: true},
-		Prefix + "tryrule": {answer: func(r *http.Request, q query) (any, error) {
-			text, err := readBody[Text](r, "a rule", maxText)
+		}},
+		"POST /tryrule": {params: "space name", serve: func(r *request) (any, error) {
+			text, err := readBody[Text](r, "rule", maxText)
 			if err != nil {
 				return nil, err
 			}
-			trial, err := c.TryRule(r.Context(), q.ref(), text.Text)
+			trial, err := c.TryRule(r.Context(), r.ref, text.Text)
 			return TrialOf(trial), toRefusal(err)
-		}, parameters: []string{"space", "name"}, posted: true},
-		Prefix + "switchrule": {answer: func(r *http.Request, q query) (any, error) {
-			on, err := q.flag("on")
-			if err != nil {
-				return nil, err
-			}
-			return empty{}, toRefusal(c.SwitchRule(r.Context(), q.rule(), on))
-		}, parameters: []string{"space", "name", "on"}, posted: true},
-		Prefix + "archiverule": {answer: func(r *http.Request, q query) (any, error) {
-			return empty{}, toRefusal(c.ArchiveRule(r.Context(), q.rule()))
-		}, parameters: []string{"space", "name"}, posted: true},
-		Prefix + "runs": {answer: func(r *http.Request, q query) (any, error) {
-			asked, err := q.runs()
-			if err != nil {
-				return nil, err
-			}
-			list, err := c.RuleRuns(r.Context(), asked)
+		}},
+		"POST /switchrule": {params: "space name on", serve: func(r *request) (any, error) {
+			return empty{}, toRefusal(c.SwitchRule(r.Context(), r.rule(), r.on))
+		}},
+		"POST /archiverule": {params: "space name", serve: func(r *request) (any, error) {
+			return empty{}, toRefusal(c.ArchiveRule(r.Context(), r.rule()))
+		}},
+		"GET /runs": {params: "space name rule status held before limit", serve: func(r *request) (any, error) {
+			list, err := c.RuleRuns(r.Context(), console.RunQuery{
+				In: r.ref, Rule: r.query.Get("rule"), Held: r.held, Before: r.before, Limit: r.limit,
+				Status: mapSliceOrNil(r.list("status", ","), func(s string) console.RunStatus { return console.RunStatus(s) }),
+			})
 			return RunListOf(list), toRefusal(err)
-		}, parameters: []string{"space", "name", "rule", "status", "held", "before", "limit"}},
-		Prefix + "run": {answer: func(r *http.Request, q query) (any, error) {
-			run, err := c.RuleRun(r.Context(), q.run())
+		}},
+		"GET /run": {params: "space name id", serve: func(r *request) (any, error) {
+			run, err := c.RuleRun(r.Context(), r.run())
 			return RunOf(run), toRefusal(err)
-		}, parameters: []string{"space", "name", "id"}},
-		Prefix + "operaterun": {answer: func(r *http.Request, q query) (any, error) {
-			return empty{}, toRefusal(c.OperateRun(r.Context(), q.run(), console.RunOperation(q["do"])))
-		}, parameters: []string{"space", "name", "id", "do"}, posted: true},
-		Prefix + "deadletters": {answer: func(r *http.Request, q query) (any, error) {
-			before, err := q.position("before")
-			if err != nil {
-				return nil, err
-			}
-			limit, err := q.limit()
-			if err != nil {
-				return nil, err
-			}
-			letters, err := c.DeadLetters(r.Context(), before, limit)
+		}},
+		"POST /operaterun": {params: "space name id do", serve: func(r *request) (any, error) {
+			return empty{}, toRefusal(c.OperateRun(r.Context(), r.run(), console.RunOperation(r.query.Get("do"))))
+		}},
+		"GET /deadletters": {params: "before limit", serve: func(r *request) (any, error) {
+			letters, err := c.DeadLetters(r.Context(), r.before, r.limit)
 			return mapSlice(letters, DeadLetterOf), err
-		}, parameters: []string{"before", "limit"}},
-		Prefix + "acknowledge": {answer: func(r *http.Request, q query) (any, error) {
-			number, err := q.position("number")
-			if err != nil {
-				return nil, err
-			}
-			return empty{}, toRefusal(c.Acknowledge(r.Context(), q.ref(), number))
-		}, parameters: []string{"space", "name", "number"}, posted: true},
-		Prefix + "schedules": {answer: func(r *http.Request, _ query) (any, error) {
+		}},
+		"POST /acknowledge": {params: "space name number", serve: func(r *request) (any, error) {
+			return empty{}, toRefusal(c.Acknowledge(r.Context(), r.ref, r.number))
+		}},
+		"GET /schedules": {serve: func(r *request) (any, error) {
 			schedules, err := c.Schedules(r.Context())
 			return mapSlice(schedules, ScheduleOf), err
 		}},
-		Prefix + "putschedule": {answer: func(r *http.Request, q query) (any, error) {
-			text, err := readBody[Text](r, "a schedule", maxText)
+		"POST /putschedule": {params: "space name", serve: func(r *request) (any, error) {
+			text, err := readBody[Text](r, "schedule", maxText)
 			if err != nil {
 				return nil, err
 			}
-			schedule, err := c.PutSchedule(r.Context(), q.ref(), text.Text)
+			schedule, err := c.PutSchedule(r.Context(), r.ref, text.Text)
 			return ScheduleOf(schedule), toRefusal(err)
-		}, parameters: []string{"space", "name"}, posted: true},
-		Prefix + "tryschedule": {answer: func(r *http.Request, _ query) (any, error) {
-			text, err := readBody[Text](r, "a schedule", maxText)
+		}},
+		"POST /tryschedule": {serve: func(r *request) (any, error) {
+			text, err := readBody[Text](r, "schedule", maxText)
 			if err != nil {
 				return nil, err
 			}
 			ticks, err := c.TrySchedule(r.Context(), text.Text)
 			return ticks, toRefusal(err)
-		}, posted: true},
-		Prefix + "dropschedule": {answer: func(r *http.Request, q query) (any, error) {
-			return empty{}, toRefusal(c.DropSchedule(r.Context(), q["space"], q["name"]))
-		}, parameters: []string{"space", "name"}, posted: true},
-		Prefix + "notices": {answer: func(r *http.Request, q query) (any, error) {
-			after, err := q.position("after")
-			if err != nil {
-				return nil, err
-			}
-			notices, err := c.Notices(r.Context(), after)
+		}},
+		"POST /dropschedule": {params: "space name", serve: func(r *request) (any, error) {
+			return empty{}, toRefusal(c.DropSchedule(r.Context(), r.query.Get("space"), r.query.Get("name")))
+		}},
+		"GET /notices": {params: "after", serve: func(r *request) (any, error) {
+			notices, err := c.Notices(r.Context(), r.after)
 			return mapSlice(notices, NoticeOf), err
-		}, parameters: []string{"after"}},
+		}},
 	}
-}
-
-// rule returns the rule that the parameters space and name say.
-func (q query) rule() console.RuleRef { return console.RuleRef{Space: q["space"], Name: q["name"]} }
-
-// run returns the run that the parameters space, name and id say.
-func (q query) run() console.RunRef { return console.RunRef{StreamRef: q.ref(), ID: q["id"]} }
-
-// flag reads true or false; without it, false. The error is a *Refusal.
-func (q query) flag(name string) (bool, error) {
-	switch q[name] {
-	case "true":
-		return true, nil
-	case "", "false":
-		return false, nil
-	}
-	return false, badRequest("%s is true or false", name)
-}
-
-// runs reads which runs are listed. The error is a *Refusal.
-func (q query) runs() (asked console.RunQuery, err error) {
-	asked.In, asked.Rule = q.ref(), q["rule"]
-	if asked.Before, err = q.position("before"); err != nil {
-		return asked, err
-	}
-	if asked.Limit, err = q.limit(); err != nil {
-		return asked, err
-	}
-	if asked.Held, err = q.flag("held"); err != nil {
-		return asked, err
-	}
-	if q["status"] != "" {
-		for status := range strings.SplitSeq(q["status"], ",") {
-			asked.Status = append(asked.Status, console.RunStatus(status))
-		}
-	}
-	return asked, nil
 }
 
 // Refusal codes of the automation routes.

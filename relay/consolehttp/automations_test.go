@@ -1,7 +1,6 @@
 package consolehttp_test
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -14,104 +13,21 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// automated is what happens by itself on a relay, as plain values, and what was asked of
-// it last.
-type automated struct {
-	console.Relay
-	rules     []console.Rule
-	trial     console.Trial
-	runs      console.RunList
-	letters   []console.DeadLetter
-	schedules []console.Schedule
-	ticks     []time.Time
-	notices   []console.Notice
-	err       error
-	asked     []any
-}
-
-func (a *automated) ask(what ...any) error {
-	a.asked = what
-	return a.err
-}
-
-func (a *automated) Rules(context.Context) ([]console.Rule, error) { return a.rules, a.ask() }
-
-func (a *automated) Rule(_ context.Context, rule console.RuleRef) (console.Rule, error) {
-	return a.rules[0], a.ask(rule)
-}
-
-func (a *automated) PutRule(_ context.Context, in console.StreamRef, text string) (console.Rule, error) {
-	return a.rules[0], a.ask(in, text)
-}
-
-func (a *automated) TryRule(_ context.Context, in console.StreamRef, text string) (console.Trial, error) {
-	return a.trial, a.ask(in, text)
-}
-
-func (a *automated) SwitchRule(_ context.Context, rule console.RuleRef, on bool) error {
-	return a.ask(rule, on)
-}
-
-func (a *automated) ArchiveRule(_ context.Context, rule console.RuleRef) error { return a.ask(rule) }
-
-func (a *automated) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
-	return a.runs, a.ask(q)
-}
-
-func (a *automated) RuleRun(_ context.Context, run console.RunRef) (console.Run, error) {
-	return a.runs.Runs[0], a.ask(run)
-}
-
-func (a *automated) OperateRun(_ context.Context, run console.RunRef, do console.RunOperation) error {
-	return a.ask(run, do)
-}
-
-func (a *automated) DeadLetters(_ context.Context, before uint64, limit int) ([]console.DeadLetter, error) {
-	return a.letters, a.ask(before, limit)
-}
-
-func (a *automated) Acknowledge(_ context.Context, in console.StreamRef, number uint64) error {
-	return a.ask(in, number)
-}
-
-func (a *automated) Schedules(context.Context) ([]console.Schedule, error) {
-	return a.schedules, a.ask()
-}
-
-func (a *automated) PutSchedule(_ context.Context, in console.StreamRef, text string) (console.Schedule, error) {
-	return a.schedules[0], a.ask(in, text)
-}
-
-func (a *automated) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
-	return a.ticks, a.ask(text)
-}
-
-func (a *automated) DropSchedule(_ context.Context, space, name string) error {
-	return a.ask(space, name)
-}
-
-func (a *automated) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
-	return a.notices, a.ask(after)
-}
-
-func newAutomated(t *testing.T) (*automated, *consolehttp.Client) {
+func startFakeConsole(t *testing.T) (*fakeConsole, *consolehttp.Client) {
 	t.Helper()
 	r, url := start(t)
-	a := &automated{
-		Relay: r.Console(), rules: filled[[]console.Rule](), trial: filled[console.Trial](), runs: filled[console.RunList](),
-		letters: filled[[]console.DeadLetter](), schedules: filled[[]console.Schedule](), ticks: filled[[]time.Time](), notices: filled[[]console.Notice](),
-	}
+	a := &fakeConsole{sampler: full}
 	r.ShowOwner(a)
 	return a, client(t, r, url)
 }
 
 // Every argument and result field survives the round trip.
 func TestAutomationsRoundTrip(t *testing.T) {
-	a, c := newAutomated(t)
+	a, c := startFakeConsole(t)
 	ctx := t.Context()
 	wantArgs := func(want ...any) {
 		t.Helper()
-		if diff := cmp.Diff(want, a.asked); diff != "" {
+		if diff := cmp.Diff(want, a.args); diff != "" {
 			t.Errorf("arguments (-want +got):\n%s", diff)
 		}
 	}
@@ -119,15 +35,15 @@ func TestAutomationsRoundTrip(t *testing.T) {
 	const text = "name: “ü”\n\twhen: <b>\x01"
 
 	rules, err := c.Rules(ctx)
-	wantSame(t, a.rules, rules, err)
+	wantSame(t, filled[[]console.Rule](), rules, err)
 	one, err := c.Rule(ctx, rule)
-	wantSame(t, a.rules[0], one, err)
+	wantSame(t, filled[console.Rule](), one, err)
 	wantArgs(rule)
 	one, err = c.PutRule(ctx, in, text)
-	wantSame(t, a.rules[0], one, err)
+	wantSame(t, filled[console.Rule](), one, err)
 	wantArgs(in, text)
 	trial, err := c.TryRule(ctx, in, text)
-	wantSame(t, a.trial, trial, err)
+	wantSame(t, filled[console.Trial](), trial, err)
 	wantArgs(in, text)
 	for _, on := range []bool{true, false} {
 		wantSame(t, nil, nil, c.SwitchRule(ctx, rule, on))
@@ -140,31 +56,31 @@ func TestAutomationsRoundTrip(t *testing.T) {
 		{In: in, Rule: "r", Status: []console.RunStatus{console.RunRunning, console.RunDeadLettered}, Held: true, Before: 1 << 63, Limit: 1},
 	} {
 		runs, err := c.RuleRuns(ctx, q)
-		wantSame(t, a.runs, runs, err)
+		wantSame(t, filled[console.RunList](), runs, err)
 		wantArgs(q)
 	}
 	shown, err := c.RuleRun(ctx, run)
-	wantSame(t, a.runs.Runs[0], shown, err)
+	wantSame(t, filled[console.Run](), shown, err)
 	wantArgs(run)
 	wantSame(t, nil, nil, c.OperateRun(ctx, run, console.SkipRun))
 	wantArgs(run, console.SkipRun)
 	letters, err := c.DeadLetters(ctx, 1<<63, 7)
-	wantSame(t, a.letters, letters, err)
+	wantSame(t, filled[[]console.DeadLetter](), letters, err)
 	wantArgs(uint64(1<<63), 7)
 	wantSame(t, nil, nil, c.Acknowledge(ctx, in, 1<<63))
 	wantArgs(in, uint64(1<<63))
 	schedules, err := c.Schedules(ctx)
-	wantSame(t, a.schedules, schedules, err)
+	wantSame(t, filled[[]console.Schedule](), schedules, err)
 	schedule, err := c.PutSchedule(ctx, in, text)
-	wantSame(t, a.schedules[0], schedule, err)
+	wantSame(t, filled[console.Schedule](), schedule, err)
 	wantArgs(in, text)
 	ticks, err := c.TrySchedule(ctx, text)
-	wantSame(t, a.ticks, ticks, err)
+	wantSame(t, filled[[]time.Time](), ticks, err)
 	wantArgs(text)
 	wantSame(t, nil, nil, c.DropSchedule(ctx, "s", "n"))
 	wantArgs("s", "n")
 	notices, err := c.Notices(ctx, 5)
-	wantSame(t, a.notices, notices, err)
+	wantSame(t, filled[[]console.Notice](), notices, err)
 	wantArgs(uint64(5))
 }
 
@@ -204,7 +120,7 @@ func TestAutomationsMatchLocal(t *testing.T) {
 
 // Automation errors keep their type, locations and message over HTTP.
 func TestAutomationsRefused(t *testing.T) {
-	a, c := newAutomated(t)
+	a, c := startFakeConsole(t)
 	ctx := t.Context()
 	textErr := filled[console.TextError]()
 	a.err = &textErr
@@ -232,10 +148,10 @@ func TestAutomationsRefused(t *testing.T) {
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != a.err.Error() {
 		t.Errorf("got %v, want 409 with the console's message", err)
 	}
-	a.asked, a.err = nil, nil
+	a.args, a.err = nil, nil
 	_, err = c.PutRule(ctx, console.StreamRef{}, strings.Repeat("x", 1<<20))
-	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusRequestEntityTooLarge || a.asked != nil {
-		t.Errorf("got %v and call %v, want 413 and no call", err, a.asked)
+	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusRequestEntityTooLarge || a.args != nil {
+		t.Errorf("got %v and call %v, want 413 and no call", err, a.args)
 	}
 }
 

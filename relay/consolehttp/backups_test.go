@@ -3,14 +3,11 @@ package consolehttp_test
 import (
 	"context"
 	"errors"
-	"net/http"
-	"net/http/httptest"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/console"
-	"hearth/relay/consolehttp"
 )
 
 // fakeBackups is a console with scripted backups.
@@ -26,20 +23,11 @@ func (b fakeBackups) BackUp(_ context.Context, folder string, progress func(done
 	return b.backUp(folder, progress)
 }
 
-func serveBacking(t *testing.T, b fakeBackups) *consolehttp.Client {
-	t.Helper()
-	s := httptest.NewServer(consolehttp.Handler(b, func(*http.Request) error { return nil }))
-	t.Cleanup(s.Close)
-	c := consolehttp.NewClient(consolehttp.At(s.URL, ""))
-	t.Cleanup(func() { _ = c.Close() })
-	return c
-}
-
 // Backup status, folder, progress and result survive the round trip.
 func TestBackupRoundTrip(t *testing.T) {
 	want, made := filled[console.Backups](), filled[console.Backup]()
 	received := make(chan struct{})
-	c := serveBacking(t, fakeBackups{backups: want, backUp: func(folder string, progress func(done, total uint64)) (console.Backup, error) {
+	c := serveFake(t, fakeBackups{backups: want, backUp: func(folder string, progress func(done, total uint64)) (console.Backup, error) {
 		if folder != "/a b/ü" {
 			t.Errorf("got folder %q, want /a b/ü", folder)
 		}
@@ -64,7 +52,7 @@ func TestBackupRoundTrip(t *testing.T) {
 func TestBackupFails(t *testing.T) {
 	full := errors.New("the folder is full")
 	for _, cause := range []error{full, console.ErrBackingUp} {
-		c := serveBacking(t, fakeBackups{backUp: func(string, func(done, total uint64)) (console.Backup, error) {
+		c := serveFake(t, fakeBackups{backUp: func(string, func(done, total uint64)) (console.Backup, error) {
 			return console.Backup{}, cause
 		}})
 		_, err := c.BackUp(t.Context(), "", nil)

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"testing"
 
@@ -336,4 +337,14 @@ func doRequest(t *testing.T, method, url, auth string) (*http.Response, []byte) 
 		t.Fatal(err)
 	}
 	return response, body
+}
+
+// serveFake serves a console without authorization and returns a client for it.
+func serveFake(t *testing.T, fake console.Relay) *consolehttp.Client {
+	t.Helper()
+	s := httptest.NewServer(consolehttp.Handler(fake, func(*http.Request) error { return nil }))
+	t.Cleanup(s.Close)
+	c := consolehttp.NewClient(consolehttp.At(s.URL, ""))
+	t.Cleanup(func() { _ = c.Close() })
+	return c
 }

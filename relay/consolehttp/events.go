@@ -28,11 +28,9 @@ func EventListOf(l console.EventList) EventList {
 // Console converts l to the console type.
 func (l EventList) Console() console.EventList {
 	return console.EventList{
-		Events: mapSlice(l.Events, Event.Console), Down: l.Down, Types: mapSliceOrNil(l.Types, itself), Actors: mapSliceOrNil(l.Actors, Actor.Console),
+		Events: mapSlice(l.Events, Event.Console), Down: l.Down, Types: nilIfEmpty(l.Types), Actors: mapSliceOrNil(l.Actors, Actor.Console),
 	}
 }
-
-func itself(text string) string { return text }
 
 // Event is the JSON form of [console.Event].
 type Event struct {
@@ -118,29 +116,19 @@ func (c Chain) Console() console.Chain {
 // typeSeparator joins event types in a query. Types contain no control characters.
 const typeSeparator = "\n"
 
-// eventRoutes look into streams of events.
 func eventRoutes(c console.EventLog) map[string]route {
 	return map[string]route{
-		Prefix + "events": {answer: func(r *http.Request, q query) (any, error) {
-			filter, err := q.events()
-			if err != nil {
-				return nil, err
-			}
-			list, err := c.Events(r.Context(), q.ref(), filter)
+		"GET /events": {params: "space name before limit scan types actor text", allowZeroLimit: true, serve: func(r *request) (any, error) {
+			list, err := c.Events(r.Context(), r.ref, console.EventQuery{
+				Before: r.before, Limit: r.limit, Scan: r.scan,
+				Types: r.list("types", typeSeparator), Actor: r.query.Get("actor"), Text: r.query.Get("text"),
+			})
 			return EventListOf(list), eventsError(err)
-		}, parameters: []string{"space", "name", "before", "limit", "scan", "types", "actor", "text"}},
-		Prefix + "chain": {answer: func(r *http.Request, q query) (any, error) {
-			position, err := q.position("position")
-			if err != nil {
-				return nil, err
-			}
-			scan, err := q.scan()
-			if err != nil {
-				return nil, err
-			}
-			chain, err := c.Chain(r.Context(), q.ref(), position, scan)
+		}},
+		"GET /chain": {params: "space name position scan", serve: func(r *request) (any, error) {
+			chain, err := c.Chain(r.Context(), r.ref, r.position, r.scan)
 			return ChainOf(chain), eventsError(err)
-		}, parameters: []string{"space", "name", "position", "scan"}},
+		}},
 	}
 }
 
@@ -151,40 +139,6 @@ func eventsError(err error) error {
 		return errNoEvents
 	}
 	return err
-}
-
-// events reads which events are looked for. The error is a *Refusal.
-func (q query) events() (filter console.EventQuery, err error) {
-	if filter.Before, err = q.position("before"); err != nil {
-		return filter, err
-	}
-	if q["limit"] != "0" {
-		if filter.Limit, err = q.limit(); err != nil {
-			return filter, err
-		}
-	}
-	if filter.Scan, err = q.scan(); err != nil {
-		return filter, err
-	}
-	if q["types"] != "" {
-		filter.Types = strings.Split(q["types"], typeSeparator)
-	}
-	filter.Actor, filter.Text = q["actor"], q["text"]
-	return filter, nil
-}
-
-// scan reads how many events may be looked at; without it, as many as ever are. The
-// error is a *Refusal.
-func (q query) scan() (int, error) {
-	text, ok := q["scan"]
-	if !ok {
-		return console.MaxScan, nil
-	}
-	n, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || n < 1 || n > console.MaxScan {
-		return 0, badRequest("scan is a number from 1 to %d", console.MaxScan)
-	}
-	return int(n), nil
 }
 
 // Events implements [console.EventLog]. It returns at most 1,000 items.

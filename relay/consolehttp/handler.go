@@ -15,6 +15,7 @@ import (
 	"strconv"
 
 	"hearth/relay/console"
+	"hearth/relay/internal/httpkit"
 )
 
 // Prefix is the path prefix of all routes.
@@ -32,38 +33,30 @@ type Authorize func(*http.Request) error
 //   - /admin/changes streams a JSON line per change until the request ends.
 //   - /admin/verify and /admin/backup stream [WorkLine] values until they finish.
 func Handler(c console.Relay, authorize Authorize) http.Handler {
-	h := &handler{authorize: authorize, routes: relayRoutes(c)}
+	routes := relayRoutes(c)
 	if n, ok := c.(console.Network); ok {
-		maps.Copy(h.routes, networkRoutes(n))
+		maps.Copy(routes, networkRoutes(n))
 	}
 	if s, ok := c.(console.Settings); ok {
-		maps.Copy(h.routes, settingsRoutes(s))
+		maps.Copy(routes, settingsRoutes(s))
 	}
 	if a, ok := c.(console.Archives); ok {
-		maps.Copy(h.routes, archiveRoutes(a))
+		maps.Copy(routes, archiveRoutes(a))
 	}
 	if a, ok := c.(console.Automations); ok {
-		maps.Copy(h.routes, automationRoutes(a))
+		maps.Copy(routes, automationRoutes(a))
 	}
-	return h
+	return &handler{authorize, httpkit.NewRouter(Prefix, routes)}
 }
 
 type handler struct {
 	authorize Authorize
-	routes    map[string]route
-}
-
-// route is how a path is answered, and the query parameters that it takes. The
-// answer is an http.Handler, bytes, or what becomes JSON.
-type route struct {
-	answer     func(*http.Request, query) (any, error)
-	parameters []string
-	posted     bool // it does something: POST, not GET
+	router    *httpkit.Router[route]
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
-	result, err := h.answer(w, r)
+	result, err := h.dispatch(w, r)
 	if err != nil {
 		refuse(w, err)
 		return
@@ -88,51 +81,28 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(body)
 }
 
-// answer finds what a request asks for: first who asks, so that nobody else
-// learns even which paths there are.
-func (h *handler) answer(w http.ResponseWriter, r *http.Request) (any, error) {
+// dispatch authorizes first, so that other clients cannot discover the routes.
+func (h *handler) dispatch(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err := h.authorize(r); err != nil {
 		return nil, err
 	}
-	route, ok := h.routes[r.URL.EscapedPath()]
-	if !ok {
-		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "there is nothing under this path"}
+	route, _, err := h.router.Match(r)
+	if r.URL.RawPath != "" { // only the literal spelling of a path is served
+		err = httpkit.ErrNotFound
 	}
-	if route.posted != (r.Method == http.MethodPost) || !route.posted && r.Method != http.MethodGet && r.Method != http.MethodHead {
-		allowed, message := "GET, HEAD", "this is only for looking: GET or HEAD"
-		if route.posted {
-			allowed, message = "POST", "this does something: POST"
-		}
-		w.Header().Set("Allow", allowed)
-		return nil, &Refusal{Status: http.StatusMethodNotAllowed, Code: "method_not_allowed", Message: message}
+	switch {
+	case httpkit.SetAllow(w, err):
+		return nil, &Refusal{Status: http.StatusMethodNotAllowed, Code: "method_not_allowed", Message: err.Error()}
+	case err != nil:
+		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: err.Error()}
 	}
-	q, err := parseQuery(r.URL.RawQuery, route.parameters)
+	req, err := parseRequest(r, route)
 	if err != nil {
 		return nil, err
 	}
-	result, err := route.answer(r, q)
+	result, err := route.serve(req)
 	if errors.Is(err, console.ErrNotFound) {
 		return nil, errStreamNotFound
 	}
 	return result, err
-}
-
-var errStreamNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "stream or entry not found"}
-
-// mapSlice applies f to each element. It never returns nil, so that an empty list encodes
-// as [].
-func mapSlice[From, To any](list []From, f func(From) To) []To {
-	to := make([]To, 0, len(list))
-	for _, element := range list {
-		to = append(to, f(element))
-	}
-	return to
-}
-
-// mapSliceOrNil is like mapSlice but returns nil for an empty list.
-func mapSliceOrNil[From, To any](list []From, f func(From) To) []To {
-	if len(list) == 0 {
-		return nil
-	}
-	return mapSlice(list, f)
 }

@@ -93,11 +93,3 @@ func CheckOf(c console.Check) Check { return Check(c) }
 
 // Console converts c to the console type.
 func (c Check) Console() console.Check { return console.Check(c) }
-
-// nonNil makes an empty list encode as [] instead of null.
-func nonNil[T ~string](list []T) []T {
-	if list == nil {
-		return []T{}
-	}
-	return list
-}

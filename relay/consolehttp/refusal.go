@@ -3,6 +3,7 @@ package consolehttp
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
 )
@@ -46,3 +47,13 @@ func Refuse(w http.ResponseWriter, refusal *Refusal) {
 	w.WriteHeader(refusal.Status)
 	_, _ = w.Write(body)
 }
+
+func badRequest(format string, args ...any) *Refusal {
+	return &Refusal{Status: http.StatusBadRequest, Code: "bad_request", Message: fmt.Sprintf(format, args...)}
+}
+
+func busy(message string) *Refusal {
+	return &Refusal{Status: http.StatusServiceUnavailable, Code: "busy", Message: message}
+}
+
+var errStreamNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "stream or entry not found"}

@@ -110,7 +110,7 @@ func ScheduleOf(s console.Schedule) Schedule {
 
 // Console converts s to the console type.
 func (s Schedule) Console() console.Schedule {
-	s.Streams = mapSliceOrNil(s.Streams, itself)
+	s.Streams = nilIfEmpty(s.Streams)
 	return console.Schedule(s)
 }
 

@@ -46,11 +46,9 @@ type Run struct {
 func RunOf(r console.Run) Run {
 	return Run{
 		r.Space, r.Name, r.ID, r.Number, r.Rule, r.Scope, r.Status, r.Held, r.Tried, r.MaxAttempts, r.NextAt, r.CreatedAt, r.UpdatedAt,
-		r.Error, r.Step, r.FiredAt, mapSlice(r.Matched, position), mapSlice(r.Attempts, AttemptOf),
+		r.Error, r.Step, r.FiredAt, nonNil(r.Matched), mapSlice(r.Attempts, AttemptOf),
 	}
 }
-
-func position(at uint64) uint64 { return at }
 
 // Console converts r to the console type.
 func (r Run) Console() console.Run {
@@ -58,7 +56,7 @@ func (r Run) Console() console.Run {
 		RunRef: console.RunRef{StreamRef: console.StreamRef{Space: r.Space, Name: r.Stream}, ID: r.ID},
 		Number: r.Number, Rule: r.Rule, Scope: r.Scope, Status: r.Status, Held: r.Held, Tried: r.Tried, MaxAttempts: r.MaxAttempts,
 		NextAt: r.NextAt, CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredAt,
-		Matched: mapSliceOrNil(r.Matched, position), Attempts: mapSliceOrNil(r.Attempts, Attempt.Console),
+		Matched: nilIfEmpty(r.Matched), Attempts: mapSliceOrNil(r.Attempts, Attempt.Console),
 	}
 }
 

@@ -1,14 +1,7 @@
 package consolehttp
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"log/slog"
-	"mime"
-	"net/http"
 	"time"
 
 	"hearth/relay/console"
@@ -128,43 +121,6 @@ type Changed struct {
 
 // maxChange limits the body of a change, in bytes. A typical one has a few hundred.
 const maxChange = 64 << 10
-
-// readChange reads a change from the body of a request. The error is a *Refusal.
-func readChange(r *http.Request) (Change, error) { return readBody[Change](r, "a change", maxChange) }
-
-// readBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
-// that refers to the body as subject.
-func readBody[T any](r *http.Request, subject string, limit int64) (value T, err error) {
-	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return value, badRequest("%s must be sent as application/json", subject)
-	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
-	if err != nil {
-		return value, badRequest("incomplete %s: %v", subject, err)
-	}
-	if int64(len(body)) > limit {
-		return value, &Refusal{
-			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
-		}
-	}
-	if err := unmarshalStrict(body, &value); err != nil {
-		return value, badRequest("invalid %s: %v", subject, err)
-	}
-	return value, nil
-}
-
-// unmarshalStrict decodes one JSON value and rejects unknown fields.
-func unmarshalStrict(data []byte, value any) error {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(value); err != nil {
-		return err
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("unexpected data after the JSON value")
-	}
-	return nil
-}
 
 // LogLine is the JSON form of [console.LogLine].
 type LogLine struct {

@@ -42,11 +42,8 @@ func OverviewOf(o console.Overview) Overview {
 
 // Console converts o to the console type.
 func (o Overview) Console() console.Overview {
-	if len(o.URLs) == 0 {
-		o.URLs = nil
-	}
 	return console.Overview{
-		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
+		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: nilIfEmpty(o.URLs), Open: o.Open,
 		Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,

@@ -28,12 +28,9 @@ func VerificationOf(v console.Verification) Verification {
 
 // Console converts v to the console type.
 func (v Verification) Console() console.Verification {
-	if len(v.Faults) == 0 {
-		v.Faults = nil
-	}
 	return console.Verification{
 		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
-		Damaged: mapSliceOrNil(v.Damaged, Damage.Console), Faults: v.Faults,
+		Damaged: mapSliceOrNil(v.Damaged, Damage.Console), Faults: nilIfEmpty(v.Faults),
 	}
 }
 

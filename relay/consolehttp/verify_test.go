@@ -3,8 +3,6 @@ package consolehttp_test
 import (
 	"context"
 	"errors"
-	"net/http"
-	"net/http/httptest"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -21,16 +19,6 @@ type fakeVerifier struct {
 
 func (v fakeVerifier) Verify(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
 	return v.verify(ctx, progress)
-}
-
-// serveFake serves a console without authorization and returns a client for it.
-func serveFake(t *testing.T, v fakeVerifier) *consolehttp.Client {
-	t.Helper()
-	s := httptest.NewServer(consolehttp.Handler(v, func(*http.Request) error { return nil }))
-	t.Cleanup(s.Close)
-	c := consolehttp.NewClient(consolehttp.At(s.URL, ""))
-	t.Cleanup(func() { _ = c.Close() })
-	return c
 }
 
 // Progress and every result field reach the client.

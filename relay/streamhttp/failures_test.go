@@ -82,7 +82,7 @@ func TestMissingAuthentication(t *testing.T) {
 // A panic becomes an internal error and is recorded with its stack.
 func TestPanic(t *testing.T) {
 	for target, file := range map[string]string{
-		"/health":                        "health.go",
+		"/health":                        "status.go",
 		"/v1/wait?watch=notes&timeout=0": "wait.go",
 	} {
 		t.Run(target, func(t *testing.T) {

@@ -14,11 +14,10 @@ package streamhttp
 
 import (
 	"context"
-	"errors"
 	"net/http"
 
-	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -81,14 +80,14 @@ func New(o Options) *Handler { return &Handler{options: o} }
 // are closed.
 func (h *Handler) Close(ctx context.Context) { h.waits.drain(ctx) }
 
-// errNoVisitor is a mistake of whoever put the handler together.
-var errNoVisitor = errors.New("the request came in without passing the door")
-
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := h.newRequest(w, r)
-	defer x.rescue()
-	if err := x.serve(); err != nil {
+	defer httpkit.Recover(x.refuse)
+	if x.err != nil {
+		httpkit.SetAllow(w, x.err)
+		x.refuse(x.err)
+	} else if err := x.serve(x); err != nil {
 		x.refuse(err)
 	}
 }
@@ -96,7 +95,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // Refuse records and responds to a request that middleware has rejected.
 func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 	x := h.newRequest(w, r)
-	defer x.rescue()
+	defer httpkit.Recover(x.refuse)
 	x.refuse(err)
 }
 
@@ -104,17 +103,4 @@ func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 // that the caller should send.
 func (h *Handler) Record(r *http.Request, err error) protocol.Problem {
 	return h.newRequest(nil, r).record(err)
-}
-
-func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	x := &request{handler: h, w: w, r: r, action: Other}
-	var ok bool
-	if x.client, ok = access.FromContext(r.Context()); !ok {
-		x.client = access.Stranger(r)
-	}
-	x.route, x.stream, x.routeErr = locate(r.URL.EscapedPath())
-	if x.route != nil {
-		x.action = x.route.action(r.Method)
-	}
-	return x
 }

@@ -12,6 +12,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/notify"
 	"hearth/relay/protocol"
 )
@@ -76,17 +77,16 @@ func (x *request) hijackWait(w *waiter, server *http.Server) error {
 		return nil
 	}
 	p.header = x.encodeWaitHeader()
-	conn, buffered, err := http.NewResponseController(x.w).Hijack()
+	conn, err := httpkit.Hijack(x.w)
 	if err != nil {
 		return err
 	}
 	x.headerSent = true
-	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered()) // cannot fail
-	p.conn = bare(conn)
+	p.conn = conn.Conn
 	_ = p.conn.SetDeadline(p.started.Add(w.timeout + idleTimeout)) // best effort
 	h.waits.add(p)
 	p.timer = time.AfterFunc(w.timeout, p.expire)
-	go p.awaitNextRequest(bytes.Clone(early))
+	go p.awaitNextRequest(conn.Prefix)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -22,8 +23,6 @@ func errorf(code protocol.Code, format string, args ...any) error {
 	return &requestError{code, fmt.Sprintf(format, args...)}
 }
 
-var errNotFound = errorf(protocol.NotFound, "the relay does not serve this path")
-
 // busyRetry is the Retry-After value in seconds for an exhausted memory budget or a
 // shutdown. It is roughly the time that a restart takes.
 const busyRetry = 5
@@ -35,6 +34,9 @@ func problem(err error) protocol.Problem {
 		if p, ok := mapping(err); ok {
 			if p.Message == "" {
 				p.Message = err.Error()
+			}
+			if p.Code == protocol.Busy {
+				p.Retry = new(uint64(busyRetry))
 			}
 			return p
 		}
@@ -49,6 +51,10 @@ func problem(err error) protocol.Problem {
 // error's text.
 var errorMappings = []func(error) (protocol.Problem, bool){
 	mapType(func(e *requestError) protocol.Problem { return protocol.Problem{Code: e.code} }),
+	mapValue(httpkit.ErrNotFound, protocol.NotFound, ""),
+	mapValue(httpkit.ErrBadPath, protocol.BadRequest, ""),
+	mapCode[*httpkit.MethodError](protocol.MethodNotAllowed),
+	mapCode[*httpkit.ParamError](protocol.BadRequest),
 	mapCode[*protocol.NameError](protocol.BadRequest),
 	mapType(func(e *protocol.DecodeError) protocol.Problem {
 		return protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch: " + e.Error()}
@@ -87,8 +93,8 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 			Message: "the relay's disk is full; its owner must free up space",
 		}
 	}),
-	mapBusy(guard.ErrBusy, ""),
-	mapBusy(store.ErrClosed, "the relay is stopping"),
+	mapValue(guard.ErrBusy, protocol.Busy, ""),
+	mapValue(store.ErrClosed, protocol.Busy, "the relay is stopping"),
 }
 
 // mapType maps errors of type E with fill.
@@ -107,9 +113,9 @@ func mapCode[E error](code protocol.Code) func(error) (protocol.Problem, bool) {
 	return mapType(func(E) protocol.Problem { return protocol.Problem{Code: code} })
 }
 
-// mapBusy maps a temporary sentinel error.
-func mapBusy(target error, message string) func(error) (protocol.Problem, bool) {
+// mapValue maps a sentinel error.
+func mapValue(target error, code protocol.Code, message string) func(error) (protocol.Problem, bool) {
 	return func(err error) (protocol.Problem, bool) {
-		return protocol.Problem{Code: protocol.Busy, Message: message, Retry: new(uint64(busyRetry))}, errors.Is(err, target)
+		return protocol.Problem{Code: code, Message: message}, errors.Is(err, target)
 	}
 }

@@ -1,12 +1,11 @@
 package streamhttp
 
 import (
-	"errors"
 	"net/http"
 	"strconv"
 
 	"hearth/relay/access"
-	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -18,29 +17,24 @@ type request struct {
 	r       *http.Request
 	client  access.Visitor
 
-	route    *route
-	routeErr error // set if no route matches
-	action   Action
+	endpoint
+	err      error  // why the request cannot be served
 	stream   string // from the path, not validated
 	position uint64 // of the cursor in the query
 
 	headerSent bool
 }
 
-// serve calls the route's handler. The caller turns the error into a refusal.
-func (x *request) serve() error {
-	if _, ok := access.FromContext(x.r.Context()); !ok {
-		return errNoVisitor
+func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	client, authErr := httpkit.Client(r)
+	e, params, err := router.Match(r)
+	if err != nil {
+		e.action = Other
 	}
-	if x.routeErr != nil {
-		return x.routeErr
+	if authErr != nil {
+		err = authErr
 	}
-	handle := x.route.handle(x.r.Method)
-	if handle == nil {
-		x.w.Header().Set("Allow", x.route.allow())
-		return errorf(protocol.MethodNotAllowed, "%.20q is not served here, only %s", x.r.Method, x.route.allow())
-	}
-	return handle(x)
+	return &request{handler: h, w: w, r: r, client: client, endpoint: e, err: err, stream: params.Stream}
 }
 
 // ref returns the stream named in the path, or a *protocol.NameError.
@@ -56,28 +50,18 @@ func (x *request) send(status int, chunks ...[]byte) error {
 
 func (x *request) sendAs(status int, mediaType string, chunks ...[]byte) error {
 	x.headerSent = true
-	size := 0
-	for _, piece := range chunks {
-		size += len(piece)
-	}
-	header := x.w.Header()
-	header.Set("Cache-Control", "no-store")
-	header.Set("Content-Type", mediaType)
-	header.Set("Content-Length", strconv.Itoa(size))
-	x.w.WriteHeader(status)
-	if x.r.Method == http.MethodHead {
-		return nil
-	}
-	return guard.Send(x.w, chunks...)
+	return httpkit.Send(x.w, x.r, status, mediaType, chunks...)
 }
 
 // refuse records err and responds with a problem, unless the client has disconnected.
 func (x *request) refuse(err error) {
-	ctx := x.r.Context()
-	if cause := ctx.Err(); cause != nil && errors.Is(err, cause) {
+	if httpkit.Disconnected(x.r, err) {
 		return
 	}
 	p := x.record(err)
+	if x.headerSent {
+		panic(http.ErrAbortHandler) // the client must see the response as truncated
+	}
 	header := x.w.Header()
 	if p.Code == protocol.Unauthorized {
 		header.Set("WWW-Authenticate", access.Challenge)
@@ -101,19 +85,4 @@ func (x *request) record(err error) protocol.Problem {
 		Err:      err,
 	})
 	return p
-}
-
-// rescue answers a request during which something panicked. Deferred.
-func (x *request) rescue() {
-	err := guard.Recovered(recover())
-	if err == nil {
-		return
-	}
-	if !x.headerSent {
-		x.refuse(err)
-		return
-	}
-	// Half an answer is out: what is left is to break it off visibly.
-	x.record(err)
-	panic(http.ErrAbortHandler)
 }

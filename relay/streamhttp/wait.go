@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -45,15 +46,13 @@ func (x *request) sendHeads(w *waiter, heads []protocol.Head, start time.Time) {
 }
 
 func parseWait(space, rawQuery string) (*waiter, error) {
-	q, err := parseQuery(rawQuery, "watch", "timeout")
-	if err != nil {
+	q := httpkit.ParseQuery(rawQuery, "watch", "timeout")
+	q.AllowPlus = true // as in other v1 relays
+	seconds := q.Uint("timeout", uint64(protocol.DefaultWait/time.Second), 0, uint64(protocol.MaxWait/time.Second))
+	if err := q.Err(); err != nil {
 		return nil, err
 	}
-	seconds, err := q.number("timeout", int(protocol.DefaultWait/time.Second), 0, int(protocol.MaxWait/time.Second))
-	if err != nil {
-		return nil, err
-	}
-	watches := q.values["watch"]
+	watches := q.Values["watch"]
 	if len(watches) == 0 || len(watches) > protocol.MaxWatches {
 		return nil, errorf(protocol.BadRequest, "a wait must watch 1 to %d streams, got %d", protocol.MaxWatches, len(watches))
 	}

@@ -1,12 +1,11 @@
 package streamhttp
 
 import (
-	"errors"
-	"mime"
 	"net/http"
 	"time"
 
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -17,7 +16,7 @@ func (x *request) write() error {
 	if err != nil {
 		return err
 	}
-	if !isCBOR(x.r.Header.Get("Content-Type")) {
+	if !httpkit.HasMediaType(x.r, protocol.MediaType) {
 		return errorf(protocol.UnsupportedMediaType, "Content-Type must be %s", protocol.MediaType)
 	}
 	o := x.handler.options
@@ -53,10 +52,4 @@ func (x *request) write() error {
 		Repeated: written.Repeated,
 	}))
 	return nil
-}
-
-// isCBOR says whether a media type is CBOR's, whatever its case and parameters.
-func isCBOR(contentType string) bool {
-	t, _, err := mime.ParseMediaType(contentType)
-	return (err == nil || errors.Is(err, mime.ErrInvalidMediaParameter)) && t == protocol.MediaType
 }

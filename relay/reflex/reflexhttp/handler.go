@@ -14,11 +14,11 @@ package reflexhttp
 
 import (
 	"context"
-	"errors"
 	"net/http"
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -59,14 +59,13 @@ func New(o Options) *Handler { return &Handler{options: o, gate: guard.NewGate()
 // Close closes all WebSockets with "going away" and waits for them until ctx ends.
 func (h *Handler) Close(ctx context.Context) { h.gate.Close(ctx, func() {}) }
 
-// errNoVisitor is a mistake of whoever put the handler together.
-var errNoVisitor = errors.New("the request came in without passing the door")
-
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := h.newRequest(w, r)
-	defer x.rescue()
-	if err := x.serve(); err != nil {
+	defer httpkit.Recover(x.refuse)
+	if x.err != nil {
+		x.refuse(routeRejection(w, x.err))
+	} else if err := x.serve(x); err != nil {
 		x.refuse(err)
 	}
 }
@@ -74,22 +73,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // Refuse records and responds to a request that middleware has rejected.
 func (h *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 	x := h.newRequest(w, r)
-	defer x.rescue()
-	if x.route != nil && x.route.turnAway != nil && x.route.turnAway(x, err) {
+	defer httpkit.Recover(x.refuse)
+	if x.action == Follow && x.upgradeUnauthenticated(err) {
 		return
 	}
 	x.refuse(err)
-}
-
-func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	x := &request{handler: h, w: w, r: r, action: Other}
-	var ok bool
-	if x.client, ok = access.FromContext(r.Context()); !ok {
-		x.client = access.Stranger(r)
-	}
-	x.route, x.stream, x.name, x.routeErr = locate(r.URL.EscapedPath())
-	if x.route != nil {
-		x.action = x.route.service(r.Method).action
-	}
-	return x
 }

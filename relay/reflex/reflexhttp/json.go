@@ -2,11 +2,14 @@ package reflexhttp
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
-	"errors"
-	"mime"
+	"net/http"
+	"net/url"
+	"strconv"
 
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 )
@@ -20,7 +23,7 @@ const maxBody = protocol.MaxBody
 // body reads a JSON request body, which the caller must release. Errors are a
 // *reflex.Rejection or come from [guard.ReadBody].
 func (x *request) body(limit int64) (*guard.Body, error) {
-	if !isJSON(x.r.Header.Get("Content-Type")) {
+	if !httpkit.HasMediaType(x.r, mediaType) {
 		return nil, invalid("Content-Type must be "+mediaType, reflex.FieldError{
 			Loc: []string{"header", "Content-Type"}, Msg: "must be " + mediaType, Type: "media_type",
 		})
@@ -33,12 +36,6 @@ func invalid(message string, errors ...reflex.FieldError) *reflex.Rejection {
 	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: message, Errors: errors}
 }
 
-// isJSON says whether a media type is JSON's, whatever its case and parameters.
-func isJSON(contentType string) bool {
-	t, _, err := mime.ParseMediaType(contentType)
-	return (err == nil || errors.Is(err, mime.ErrInvalidMediaParameter)) && t == mediaType
-}
-
 // encode marshals a message without escaping <, > and &.
 func encode(message any) ([]byte, error) {
 	var b bytes.Buffer
@@ -46,4 +43,41 @@ func encode(message any) ([]byte, error) {
 	e.SetEscapeHTML(false)
 	err := e.Encode(message)
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), err
+}
+
+// respondPage encodes and sends the result of read within the page budgets. If next is
+// not 0, it adds a Link to the next page.
+func (x *request) respondPage(read func(context.Context, reflex.Caller) (message any, next uint64, err error)) error {
+	page, err := x.readPage(func(ctx context.Context, c reflex.Caller) (reflex.Page, error) {
+		message, next, err := read(ctx, c)
+		if err != nil {
+			return reflex.Page{}, err
+		}
+		text, err := encode(message)
+		return reflex.Page{Pieces: [][]byte{text}, Next: next}, err
+	})
+	if err != nil {
+		return err
+	}
+	defer page.Release()
+	if page.Value.Next > 0 {
+		x.w.Header().Set("Link", link(x.r.URL, "next", func(v url.Values) { v.Set(paramBefore, strconv.FormatUint(page.Value.Next, 10)) }))
+	}
+	_ = x.send(http.StatusOK, page.Chunks...)
+	return nil
+}
+
+// respondLarge sends a message within the client's share of the sending budget.
+func (x *request) respondLarge(message any) error {
+	body, err := encode(message)
+	if err != nil {
+		return err
+	}
+	reservation, err := x.handler.options.Sending.Share(x.r).Reserve(x.r.Context(), int64(len(body)))
+	if err != nil {
+		return err
+	}
+	defer reservation.Release()
+	_ = x.send(http.StatusOK, body)
+	return nil
 }

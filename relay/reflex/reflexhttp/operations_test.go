@@ -11,12 +11,8 @@ import (
 
 // Every route has an operation, and every operation has a route.
 func TestOperationsAreRoutes(t *testing.T) {
-	var served, described []string
-	for _, r := range routes {
-		for method := range maps.Keys(r.methods) {
-			served = append(served, method+" /"+strings.Join(r.path, "/"))
-		}
-	}
+	served := slices.Collect(maps.Keys(routes))
+	var described []string
 	ids := make(map[string]bool)
 	for _, o := range Operations() {
 		described = append(described, o.Method+" "+o.Path)

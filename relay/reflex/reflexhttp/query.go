@@ -1,99 +1,64 @@
 package reflexhttp
 
 import (
-	"fmt"
-	"net/url"
-	"slices"
-	"strconv"
+	"math"
 
-	"hearth/relay/protocol"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
-// data is the parameter that says whether opaque entries come with their bytes.
+// paramData selects whether opaque entries include their data.
 const paramData = "data"
 
-// query holds the parameters of a request, and what is wrong with them.
-type query struct {
-	values url.Values
-	wrong  []reflex.FieldError
-}
+// query adds the parameter types and the error format of reflexr.v1.
+type query struct{ httpkit.Query }
 
-// parseQuery reads a query that may hold just the named parameters. Unlike
-// URL.Query it passes over nothing that does not parse.
-func parseQuery(raw string, known ...string) *query {
-	values, err := url.ParseQuery(raw)
-	q := &query{values: values}
-	if err != nil {
-		q.refuse("", "query_parsing", "the query does not parse: %.200v", err)
+func parseQuery(raw string, known ...string) query { return query{httpkit.ParseQuery(raw, known...)} }
+
+// rejection returns a *reflex.Rejection that lists all errors, or nil.
+func (q *query) rejection() error {
+	if len(q.Errors) == 0 {
+		return nil
 	}
-	for name := range values {
-		if !slices.Contains(known, name) {
-			q.refuse(name, "extra_forbidden", "there is no such parameter here")
+	fields := make([]reflex.FieldError, len(q.Errors))
+	for i, e := range q.Errors {
+		fields[i] = reflex.FieldError{Loc: []string{"query"}, Msg: e.Message, Type: e.Kind}
+		if e.Name != "" {
+			fields[i].Loc = append(fields[i].Loc, e.Name)
 		}
 	}
-	slices.SortFunc(q.wrong, func(a, b reflex.FieldError) int { return slices.Compare(a.Loc, b.Loc) })
-	return q
+	return invalid(fields[0].Error(), fields...) // only one error fits in a close frame
 }
 
-// refuse notes what is wrong with a parameter.
-func (q *query) refuse(name, kind, format string, args ...any) {
-	loc := []string{"query"}
-	if name != "" {
-		loc = append(loc, fmt.Sprintf("%.80s", name))
-	}
-	q.wrong = append(q.wrong, reflex.FieldError{Loc: loc, Msg: fmt.Sprintf(format, args...), Type: kind})
-}
-
-// err returns the refusal of a query with which something is wrong.
-func (q *query) err() error {
-	if len(q.wrong) == 0 {
+// count returns a number of events, or nil if the parameter is absent.
+func (q *query) count(name string) *int {
+	if !q.Values.Has(name) {
 		return nil
 	}
-	return invalid(q.wrong[0].Error(), q.wrong...) // all that a socket's close has room for
+	return new(int(q.Uint(name, 0, 0, reflex.MaxLimit)))
 }
 
-// one returns a parameter that may come once.
-func (q *query) one(name string) (value string, given bool) {
-	switch values := q.values[name]; len(values) {
-	case 0:
-		return "", false
-	case 1:
-		return values[0], true
-	default:
-		q.refuse(name, "repeated", "comes more than once")
-		return "", false
-	}
+// pagination returns the parameters of a list sorted newest first; 0 means absent.
+func (q *query) pagination(maxLimit uint64) (before uint64, limit int) {
+	return q.Uint(paramBefore, 0, 1, math.MaxInt64), int(q.Uint(paramLimit, 0, 1, maxLimit))
 }
 
-// number returns a parameter that is a whole number between low and high; 0 if it
-// is not given.
-func (q *query) number(name string, low, high uint64) uint64 {
-	text, given := q.one(name)
-	if !given {
-		return 0
+// text returns an optional parameter that must not be empty if present.
+func (q *query) text(name string) string {
+	text, ok := q.One(name)
+	if ok && text == "" {
+		q.Fail(name, "string_too_short", "must not be empty; omit it to match all")
 	}
-	n, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || n < low || n > high {
-		q.refuse(name, "int_parsing", "takes a whole number from %d to %d, not %.40q", low, high, text)
-		return 0
-	}
-	return n
+	return text
 }
 
-// cursor returns a parameter that is a cursor; nil if it is not given.
-func (q *query) cursor(name string) *protocol.Cursor {
-	text, given := q.one(name)
-	if !given {
-		return nil
+// flag reports whether a parameter with a single valid value is present.
+func (q *query) flag(name, valid string) bool {
+	text, ok := q.One(name)
+	if ok && text != valid {
+		q.Fail(name, "value_error", "must be %s, got %.40q", valid, text)
 	}
-	c, err := protocol.ParseCursor(text)
-	if err != nil {
-		q.refuse(name, "cursor_parsing", "%v", err)
-		return nil
-	}
-	return &c
+	return ok
 }
 
-// withoutData says whether opaque entries are to come without their bytes.
 func (q *query) withoutData() bool { return q.flag(paramData, "none") }

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -27,27 +28,27 @@ func (x *request) read() error {
 		return err
 	}
 	ctx := x.r.Context()
-	s, err := x.page(ctx, func(ctx context.Context, c reflex.Caller) (reflex.Page, error) {
+	page, err := x.readPage(func(ctx context.Context, c reflex.Caller) (reflex.Page, error) {
 		return x.handler.options.Service.Read(ctx, c, x.stream, q)
 	})
 	if err != nil {
 		return err
 	}
-	defer s.release()
+	defer page.Release()
 	header := x.w.Header()
 	if q.Limit == nil || *q.Limit > 0 {
-		for _, link := range links(x.r.URL, s.page) {
+		for _, link := range links(x.r.URL, page.Value) {
 			header.Add("Link", link)
 		}
 	}
-	if c := s.page.Cursor; c != nil {
+	if c := page.Value.Cursor; c != nil {
 		header.Set("Hearth-Cursor", c.String())
 	}
-	if s.page.Reset != "" {
-		header.Set("Hearth-Reset", s.page.Reset)
+	if page.Value.Reset != "" {
+		header.Set("Hearth-Reset", page.Value.Reset)
 	}
-	err = x.send(http.StatusOK, s.page.Pieces...)
-	x.handler.options.Observer.Paged(ctx, x.client, x.ref(), s.page, s.size, s.took, err)
+	err = x.send(http.StatusOK, page.Chunks...)
+	x.handler.options.Observer.Paged(ctx, x.client, x.ref(), page.Value, page.Size, page.Took, err)
 	return nil
 }
 
@@ -55,25 +56,16 @@ func (x *request) read() error {
 func readQuery(raw string) (reflex.Query, error) {
 	q := parseQuery(raw, paramAfterSeq, paramBeforeSeq, paramLimit, paramLast, paramType, paramResumeCursor, paramData)
 	filter := reflex.Query{
-		After:  q.number(paramAfterSeq, 0, math.MaxInt64),
-		Before: q.number(paramBeforeSeq, 1, math.MaxInt64),
+		After:  q.Uint(paramAfterSeq, 0, 0, math.MaxInt64),
+		Before: q.Uint(paramBeforeSeq, 0, 1, math.MaxInt64),
 		Limit:  q.count(paramLimit),
 		Last:   q.count(paramLast),
-		Types:  q.values[paramType],
-		Cursor: q.cursor(paramResumeCursor),
+		Types:  q.Values[paramType],
+		Cursor: q.Cursor(paramResumeCursor),
 
 		WithoutData: q.withoutData(),
 	}
-	return filter, q.err()
-}
-
-// count returns a parameter that says how many events are wanted; nil if it is not
-// given.
-func (q *query) count(name string) *int {
-	if !q.values.Has(name) {
-		return nil
-	}
-	return new(int(q.number(name, 0, reflex.MaxLimit)))
+	return filter, q.rejection()
 }
 
 // links returns the Link header values (RFC 8288): the next page and, for a request with
@@ -107,4 +99,13 @@ func link(base *url.URL, relation string, change func(url.Values)) string {
 	change(values)
 	target := url.URL{Path: base.Path, RawPath: base.RawPath, RawQuery: values.Encode()}
 	return "<" + target.String() + `>; rel="` + relation + `"`
+}
+
+// readPage calls read within the page budgets; see [httpkit.ReadPage].
+func (x *request) readPage(read func(context.Context, reflex.Caller) (reflex.Page, error)) (*httpkit.Page[reflex.Page], error) {
+	ctx, o := x.r.Context(), &x.handler.options
+	return httpkit.ReadPage(ctx, o.Pages, o.Sending.Share(x.r), func() (reflex.Page, [][]byte, error) {
+		page, err := read(ctx, callerOf(x.client))
+		return page, page.Pieces, err
+	}, (*reflex.Page).Release)
 }

@@ -1,13 +1,11 @@
 package reflexhttp
 
 import (
-	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 
 	"hearth/relay/access"
-	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -18,11 +16,10 @@ type request struct {
 	r       *http.Request
 	client  access.Visitor
 
-	route    *route
-	routeErr error // set if no route matches
-	action   Action
-	stream   string // from the path, not validated
-	name     string // the rule, run, type or schema in the path
+	endpoint
+	err    error  // why the request cannot be served
+	stream string // from the path, not validated
+	name   string // the rule, run, type or schema in the path
 
 	// wrap builds the response body for a rejection. If nil, the body is a Detail.
 	wrap func(*reflex.Rejection) any
@@ -30,54 +27,30 @@ type request struct {
 	headerSent bool
 }
 
-// serve calls the route's handler. The caller turns the error into a refusal.
-func (x *request) serve() error {
-	if _, ok := access.FromContext(x.r.Context()); !ok {
-		return errNoVisitor
+func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	client, authErr := httpkit.Client(r)
+	e, params, err := router.Match(r)
+	if err != nil {
+		e.action = Other
 	}
-	if x.routeErr != nil {
-		return x.routeErr
+	if authErr != nil {
+		err = authErr
 	}
-	serve := x.route.service(x.r.Method).serve
-	if serve == nil {
-		x.w.Header().Set("Allow", x.route.allow())
-		return &reflex.Rejection{
-			Type:    reflex.MethodNotAllowed,
-			Message: fmt.Sprintf("%.20q is not served here, only %s", x.r.Method, x.route.allow()),
-		}
-	}
-	return serve(x)
+	return &request{handler: h, w: w, r: r, client: client, endpoint: e, err: err, stream: params.Stream, name: params.Name}
 }
 
 // send writes encoded JSON. It fails if the client does not read it.
 func (x *request) send(status int, chunks ...[]byte) error {
-	size := 0
-	for _, piece := range chunks {
-		size += len(piece)
+	x.headerSent = true
+	if header := x.w.Header(); header.Get("Access-Control-Allow-Origin") != "" {
+		header.Set("Access-Control-Expose-Headers", exposedHeaders)
 	}
-	x.head(status, size)
-	if x.r.Method == http.MethodHead {
-		return nil
-	}
-	return guard.Send(x.w, chunks...)
+	return httpkit.Send(x.w, x.r, status, mediaType, chunks...)
 }
 
 // exposedHeaders are the response headers that allowed origins may read (Fetch, section
 // 3.3.6).
 const exposedHeaders = "Link, Hearth-Cursor, Hearth-Reset, Retry-After"
-
-// head begins an answer with a body of size bytes.
-func (x *request) head(status, size int) {
-	x.headerSent = true
-	header := x.w.Header()
-	if header.Get("Access-Control-Allow-Origin") != "" {
-		header.Set("Access-Control-Expose-Headers", exposedHeaders)
-	}
-	header.Set("Cache-Control", "no-store")
-	header.Set("Content-Type", mediaType)
-	header.Set("Content-Length", strconv.Itoa(size))
-	x.w.WriteHeader(status)
-}
 
 // respond encodes and sends a message. It returns only encoding errors.
 func (x *request) respond(status int, message any) error {
@@ -91,8 +64,7 @@ func (x *request) respond(status int, message any) error {
 
 // refuse records err and responds with a rejection, unless the client has disconnected.
 func (x *request) refuse(err error) {
-	ctx := x.r.Context()
-	if cause := ctx.Err(); cause != nil && errors.Is(err, cause) {
+	if httpkit.Disconnected(x.r, err) {
 		return
 	}
 	x.reject(x.record(err))
@@ -105,6 +77,9 @@ type Detail struct {
 
 // reject sends a rejection that has already been recorded.
 func (x *request) reject(r *reflex.Rejection) {
+	if x.headerSent {
+		panic(http.ErrAbortHandler) // the client must see the response as truncated
+	}
 	header := x.w.Header()
 	if r.Type == reflex.Unauthorized {
 		header.Set("WWW-Authenticate", access.Challenge)
@@ -126,19 +101,4 @@ func (x *request) record(err error) *reflex.Rejection {
 		Visitor: x.client, Action: x.action, Stream: x.stream, Rejection: r, Err: err,
 	})
 	return r
-}
-
-// rescue answers a request during which something panicked. Deferred.
-func (x *request) rescue() {
-	err := guard.Recovered(recover())
-	if err == nil {
-		return
-	}
-	if !x.headerSent {
-		x.refuse(err)
-		return
-	}
-	// Half an answer is out: what is left is to break it off visibly.
-	_ = x.record(err)
-	panic(http.ErrAbortHandler)
 }

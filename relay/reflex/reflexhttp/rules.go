@@ -4,9 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"math"
-	"net/http"
-	"net/url"
-	"strconv"
 	"time"
 
 	"hearth/relay/reflex"
@@ -45,7 +42,7 @@ func (x *request) rule() error {
 func (x *request) ruleHistory() error {
 	q := parseQuery(x.r.URL.RawQuery, paramBefore, paramLimit)
 	from, limit := q.pagination(maxVersions)
-	if err := q.err(); err != nil {
+	if err := q.rejection(); err != nil {
 		return err
 	}
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
@@ -77,11 +74,11 @@ func (x *request) ruleStatuses() error {
 // explain reports how a rule evaluated an event.
 func (x *request) explain() error {
 	q := parseQuery(x.r.URL.RawQuery, "seq")
-	seq := q.number("seq", 1, math.MaxInt64)
-	if !q.values.Has("seq") {
-		q.refuse("seq", "missing", "is required")
+	seq := q.Uint("seq", 0, 1, math.MaxInt64)
+	if !q.Values.Has("seq") {
+		q.Fail("seq", "missing", "is required")
 	}
-	if err := q.err(); err != nil {
+	if err := q.rejection(); err != nil {
 		return err
 	}
 	var e reflex.Explanation
@@ -119,26 +116,4 @@ func (x *request) schedules() error {
 		list, err := x.handler.options.Service.Schedules(ctx, c, time.Now())
 		return list, 0, err
 	})
-}
-
-// respondPage encodes and sends the result of read within the page budgets. If next is
-// not 0, it adds a Link to the next page.
-func (x *request) respondPage(read func(context.Context, reflex.Caller) (message any, next uint64, err error)) error {
-	s, err := x.page(x.r.Context(), func(ctx context.Context, c reflex.Caller) (reflex.Page, error) {
-		message, next, err := read(ctx, c)
-		if err != nil {
-			return reflex.Page{}, err
-		}
-		text, err := encode(message)
-		return reflex.Page{Pieces: [][]byte{text}, Next: next}, err
-	})
-	if err != nil {
-		return err
-	}
-	defer s.release()
-	if s.page.Next > 0 {
-		x.w.Header().Set("Link", link(x.r.URL, "next", func(v url.Values) { v.Set(paramBefore, strconv.FormatUint(s.page.Next, 10)) }))
-	}
-	_ = x.send(http.StatusOK, s.page.Pieces...)
-	return nil
 }

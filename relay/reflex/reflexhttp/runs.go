@@ -2,7 +2,6 @@ package reflexhttp
 
 import (
 	"context"
-	"math"
 
 	"hearth/relay/reflex"
 )
@@ -19,9 +18,9 @@ const (
 // runs lists the runs of a stream, newest first (contract, "REST").
 func (x *request) runs() error {
 	q := parseQuery(x.r.URL.RawQuery, paramRule, paramScope, paramStatus, paramHeld, paramBefore, paramLimit)
-	filter := reflex.RunQuery{Rule: q.text(paramRule), Scope: q.text(paramScope), Status: q.values[paramStatus], Held: q.flag(paramHeld, "true")}
+	filter := reflex.RunQuery{Rule: q.text(paramRule), Scope: q.text(paramScope), Status: q.Values[paramStatus], Held: q.flag(paramHeld, "true")}
 	filter.Before, filter.Limit = q.pagination(reflex.MaxRuns)
-	if err := q.err(); err != nil {
+	if err := q.rejection(); err != nil {
 		return err
 	}
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
@@ -34,7 +33,7 @@ func (x *request) runs() error {
 func (x *request) run() error {
 	q := parseQuery(x.r.URL.RawQuery, paramCheckpoint)
 	whole := q.flag(paramCheckpoint, "whole")
-	if err := q.err(); err != nil {
+	if err := q.rejection(); err != nil {
 		return err
 	}
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
@@ -48,35 +47,11 @@ func (x *request) deadLetters() error {
 	q := parseQuery(x.r.URL.RawQuery, paramRule, paramBefore, paramLimit)
 	filter := reflex.LetterQuery{Rule: q.text(paramRule)}
 	filter.Before, filter.Limit = q.pagination(reflex.MaxRuns)
-	if err := q.err(); err != nil {
+	if err := q.rejection(); err != nil {
 		return err
 	}
 	return x.respondPage(func(ctx context.Context, c reflex.Caller) (any, uint64, error) {
 		page, err := x.handler.options.Service.Letters(ctx, c, x.stream, filter)
 		return page.Letters, page.Next, err
 	})
-}
-
-// stretch returns which part of a list is wanted that has the newest first: what lies
-// before a number, 0 for the newest, and how many of it, 0 if nobody says.
-func (q *query) pagination(limit uint64) (from uint64, wanted int) {
-	return q.number(paramBefore, 1, math.MaxInt64), int(q.number(paramLimit, 1, limit))
-}
-
-// text returns a parameter that says something; empty if it is not given.
-func (q *query) text(name string) string {
-	text, given := q.one(name)
-	if given && text == "" {
-		q.refuse(name, "string_too_short", "says nothing: leave it out for all of them")
-	}
-	return text
-}
-
-// flag says whether a parameter is given that can only say one thing.
-func (q *query) flag(name, only string) bool {
-	text, given := q.one(name)
-	if given && text != only {
-		q.refuse(name, "value_error", "takes only %s, not %.40q", only, text)
-	}
-	return given
 }

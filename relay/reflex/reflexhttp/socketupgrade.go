@@ -13,6 +13,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -55,7 +56,7 @@ func (x *request) upgrade(refusal error) error {
 	q := parseQuery(x.r.URL.RawQuery, paramData)
 	withoutData := q.withoutData()
 	if refusal == nil {
-		refusal = q.err()
+		refusal = q.rejection()
 	}
 	if !x.handler.gate.Enter() {
 		return store.ErrClosed
@@ -63,7 +64,7 @@ func (x *request) upgrade(refusal error) error {
 	s := &socket{
 		handler: x.handler, client: x.client, stream: x.stream, withoutData: withoutData,
 		bodies: x.handler.options.Bodies.Share(x.r), sending: x.handler.options.Sending.Share(x.r),
-		refusal: refusal, final: q.err() != nil || !mayAuthenticateInHello(x.r),
+		refusal: refusal, final: q.rejection() != nil || !mayAuthenticateInHello(x.r),
 	}
 	if s.client.Space == "" {
 		s.client.Space = access.DefaultSpace // not authenticated yet
@@ -131,42 +132,35 @@ const (
 
 // Hijack implements [http.Hijacker]. It gives the library a readConn.
 func (h *upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	conn, buffered, err := http.NewResponseController(h.ResponseWriter).Hijack()
+	conn, err := httpkit.Hijack(h.ResponseWriter)
 	if err != nil {
 		return nil, nil, err
 	}
-	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered()) // cannot fail
-	e := &readConn{Conn: conn, socket: h.socket, early: bytes.Clone(early)}
-	h.socket.conn, h.socket.reader = conn, e
-	return e, bufio.NewReadWriter(bufio.NewReaderSize(e, readBuffer), bufio.NewWriterSize(e, writeBuffer)), nil
+	c := &readConn{PrefixConn: conn, socket: h.socket}
+	h.socket.conn, h.socket.reader = conn.Conn, c
+	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, readBuffer), bufio.NewWriterSize(c, writeBuffer)), nil
 }
 
 // readConn is the connection as given to the WebSocket library, which only reads. Its
 // writes, all close frames, are queued; Close is a no-op.
 type readConn struct {
-	net.Conn
+	httpkit.PrefixConn
 	socket *socket
-	early  []byte
 	err    error // result of the last read
 }
 
 // Read implements [net.Conn].
-func (e *readConn) Read(b []byte) (int, error) {
-	if len(e.early) == 0 {
-		n, err := e.Conn.Read(b)
-		e.err = err
-		return n, err
-	}
-	n := copy(b, e.early)
-	e.early = e.early[n:]
-	return n, nil
+func (c *readConn) Read(b []byte) (int, error) {
+	n, err := c.PrefixConn.Read(b)
+	c.err = err
+	return n, err
 }
 
 // Write implements [net.Conn].
-func (e *readConn) Write(b []byte) (int, error) {
-	e.socket.closeWith(bytes.Clone(b))
+func (c *readConn) Write(b []byte) (int, error) {
+	c.socket.closeWith(bytes.Clone(b))
 	return len(b), nil
 }
 
 // Close implements [net.Conn].
-func (e *readConn) Close() error { return nil }
+func (c *readConn) Close() error { return nil }

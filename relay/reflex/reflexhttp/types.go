@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -46,28 +47,13 @@ func (x *request) getType() error {
 // readTypes calls read within the page budget, because it loads all schemas of the space.
 func readTypes[T any](x *request, read func(context.Context, reflex.Caller) (T, error)) (T, error) {
 	ctx := x.r.Context()
-	reservation, err := x.handler.options.Pages.Reserve(ctx, pageRoom)
+	reservation, err := x.handler.options.Pages.Reserve(ctx, httpkit.PageMemory)
 	if err != nil {
 		var none T
 		return none, err
 	}
 	defer reservation.Release()
 	return read(ctx, callerOf(x.client))
-}
-
-// respondLarge sends a message within the client's share of the sending budget.
-func (x *request) respondLarge(message any) error {
-	body, err := encode(message)
-	if err != nil {
-		return err
-	}
-	reservation, err := x.handler.options.Sending.Share(x.r).Reserve(x.r.Context(), int64(len(body)))
-	if err != nil {
-		return err
-	}
-	defer reservation.Release()
-	_ = x.send(http.StatusOK, body)
-	return nil
 }
 
 // putType sets the schema of an event type.

@@ -8,11 +8,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
-
-	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
 // Path is the URL path of the MCP endpoint.
@@ -108,13 +109,10 @@ func (h *Handler) Close(ctx context.Context) {
 	})
 }
 
-// errNoVisitor is a mistake of whoever put the handler together.
-var errNoVisitor = errors.New("the request came in without passing the door")
-
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &request{handler: h, w: w, r: r}
-	defer x.rescue()
+	defer httpkit.Recover(x.handlePanic)
 	if err := x.serve(); err != nil && !errors.Is(err, context.Canceled) {
 		h.options.Refuse(w, r, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -21,8 +22,6 @@ const (
 
 	// maxResult limits a tool result, in bytes. It is more than a model reads at once.
 	maxResult = 1 << 20
-
-	pageRoom = 17 << 20
 )
 
 // readTool returns a tool that decodes its arguments, calls do and encodes the result.
@@ -147,7 +146,7 @@ func readEvents(a *toolRequest, in ReadEvents) (any, error) {
 		if in.Last != 0 {
 			q.Limit, q.Last = nil, &limit
 		}
-		reservation, err := a.options.Pages.Reserve(a.ctx, pageRoom)
+		reservation, err := a.options.Pages.Reserve(a.ctx, httpkit.PageMemory)
 		if err != nil {
 			return nil, 0, err
 		}

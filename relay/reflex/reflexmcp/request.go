@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -26,18 +26,18 @@ const (
 
 // request holds the state of one HTTP request.
 type request struct {
-	handler *Handler
-	w       http.ResponseWriter
-	r       *http.Request
-	answer  *responseWriter
+	handler  *Handler
+	w        http.ResponseWriter
+	r        *http.Request
+	response *responseWriter
 }
 
 // serve passes the request to the SDK's transport. The caller turns the error into a
 // refusal.
 func (x *request) serve() error {
-	v, ok := access.FromContext(x.r.Context())
-	if !ok {
-		return errNoVisitor
+	v, err := httpkit.Client(x.r)
+	if err != nil {
+		return err
 	}
 	if !x.handler.gate.Enter() {
 		return errStopping
@@ -75,8 +75,8 @@ func (x *request) serve() error {
 	if x.w.Header().Get("Access-Control-Allow-Origin") != "" {
 		x.w.Header().Set("Access-Control-Expose-Headers", sessionHeader) // browser clients must read the session ID
 	}
-	x.answer = &responseWriter{ResponseWriter: x.w, cancel: cancel}
-	x.handler.transport.ServeHTTP(x.answer, r)
+	x.response = &responseWriter{ResponseWriter: x.w, cancel: cancel}
+	x.handler.transport.ServeHTTP(x.response, r)
 	return nil
 }
 
@@ -96,16 +96,11 @@ func checkBatch(body []byte) error {
 	return nil
 }
 
-// rescue answers a request during which something panicked. Deferred.
-func (x *request) rescue() {
-	cause := guard.Recovered(recover())
-	if cause == nil {
-		return
+func (x *request) handlePanic(err error) {
+	if x.response != nil && x.response.headerSent.Load() {
+		panic(http.ErrAbortHandler) // the client must see the response as truncated
 	}
-	if x.answer != nil && x.answer.headerSent.Load() {
-		panic(http.ErrAbortHandler) // half an answer is out: what is left is to break it off visibly
-	}
-	x.handler.options.Refuse(x.w, x.r, cause)
+	x.handler.options.Refuse(x.w, x.r, err)
 }
 
 // responseWriter applies the guard's write deadlines to the SDK's responses.

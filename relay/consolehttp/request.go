@@ -1,0 +1,112 @@
+package consolehttp
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"mime"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/relay/internal/httpkit"
+)
+
+// Page sizes. A page of maxLimit streams is about 300 kB.
+const (
+	defaultLimit = 100
+	maxLimit     = 1000
+)
+
+// request is an HTTP request with its validated query. A parameter has the same type
+// in all routes that accept it.
+type request struct {
+	*http.Request
+	query url.Values
+
+	ref                             console.StreamRef // space and name
+	before, after, position, number uint64
+	limit, scan                     int
+	on, held                        bool
+}
+
+// parseRequest validates the query of r for a route. The error is a *Refusal.
+func parseRequest(r *http.Request, route route) (*request, error) {
+	known := strings.Fields(route.params)
+	q := httpkit.ParseQuery(r.URL.RawQuery, known...)
+	for _, name := range known {
+		q.One(name) // no parameter may repeat
+	}
+	number := func(name string) uint64 { return q.Uint(name, 0, 0, math.MaxUint64) }
+	flag := func(name string) bool {
+		text := q.Values.Get(name)
+		if text != "" && text != "true" && text != "false" {
+			q.Fail(name, "value_error", "must be true or false")
+		}
+		return text == "true"
+	}
+	req := &request{
+		Request: r, query: q.Values, ref: console.StreamRef{Space: q.Values.Get("space"), Name: q.Values.Get("name")},
+		before: number("before"), after: number("after"), position: number("position"), number: number("number"),
+		scan: int(q.Uint("scan", console.MaxScan, 1, console.MaxScan)), on: flag("on"), held: flag("held"),
+	}
+	if !route.allowZeroLimit || q.Values.Get("limit") != "0" {
+		req.limit = int(q.Uint("limit", defaultLimit, 1, maxLimit))
+	}
+	if err := q.Err(); err != nil {
+		return nil, badRequest("%v", err)
+	}
+	return req, nil
+}
+
+func (r *request) rule() console.RuleRef { return console.RuleRef(r.ref) }
+
+func (r *request) run() console.RunRef {
+	return console.RunRef{StreamRef: r.ref, ID: r.query.Get("id")}
+}
+
+// list splits a parameter. It returns nil if the parameter is empty.
+func (r *request) list(name, separator string) []string {
+	if text := r.query.Get(name); text != "" {
+		return strings.Split(text, separator)
+	}
+	return nil
+}
+
+// readBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
+// that refers to the body as subject.
+func readBody[T any](r *request, subject string, limit int64) (value T, err error) {
+	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
+		return value, badRequest("%s must be sent as application/json", subject)
+	}
+	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
+	if err != nil {
+		return value, badRequest("incomplete %s: %v", subject, err)
+	}
+	if int64(len(body)) > limit {
+		return value, &Refusal{
+			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
+		}
+	}
+	if err := unmarshalStrict(body, &value); err != nil {
+		return value, badRequest("invalid %s: %v", subject, err)
+	}
+	return value, nil
+}
+
+// unmarshalStrict decodes one JSON value and rejects unknown fields.
+func unmarshalStrict(data []byte, value any) error {
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.DisallowUnknownFields()
+	if err := d.Decode(value); err != nil {
+		return err
+	}
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return errors.New("unexpected data after the JSON value")
+	}
+	return nil
+}

@@ -1,0 +1,36 @@
+package httpkit
+
+import (
+	"bytes"
+	"net"
+	"net/http"
+)
+
+// Hijack takes the connection from net/http. It copies the bytes that the server has
+// already read, so that the server's buffers can be freed.
+func Hijack(w http.ResponseWriter) (PrefixConn, error) {
+	conn, buffered, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		return PrefixConn{}, err
+	}
+	if c, ok := conn.(*PrefixConn); ok && len(c.Prefix) == 0 {
+		conn = c.Conn // do not nest wrappers on a connection that is hijacked repeatedly
+	}
+	prefix, _ := buffered.Peek(buffered.Reader.Buffered()) // cannot fail
+	return PrefixConn{conn, bytes.Clone(prefix)}, nil
+}
+
+// PrefixConn is a connection whose reads return Prefix first.
+type PrefixConn struct {
+	net.Conn
+	Prefix []byte
+}
+
+func (c *PrefixConn) Read(b []byte) (int, error) {
+	if len(c.Prefix) == 0 {
+		return c.Conn.Read(b)
+	}
+	n := copy(b, c.Prefix)
+	c.Prefix = c.Prefix[n:]
+	return n, nil
+}

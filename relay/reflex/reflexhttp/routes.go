@@ -1,0 +1,60 @@
+package reflexhttp
+
+import (
+	"errors"
+	"net/http"
+
+	"hearth/relay/internal/httpkit"
+	"hearth/relay/reflex"
+)
+
+type endpoint struct {
+	serve  func(*request) error
+	action Action
+}
+
+// routes lists the routes of the contract ("REST", "WebSocket") and Hearth's extensions
+// for workers, rule history, types and schemas.
+var routes = map[string]endpoint{
+	"GET /streams/{stream_id}/live":                      {(*request).live, Follow},
+	"POST /streams/{stream_id}/commands":                 {(*request).command, Command},
+	"GET /streams/{stream_id}/events":                    {(*request).read, Read},
+	"POST /streams/{stream_id}/events":                   {(*request).publish, Publish},
+	"GET /streams/{stream_id}/rules":                     {(*request).ruleStatuses, Read},
+	"POST /streams/{stream_id}/rules/test":               {(*request).dryRun, Read},
+	"GET /streams/{stream_id}/rules/{name}/explain":      {(*request).explain, Read},
+	"GET /streams/{stream_id}/runs":                      {(*request).runs, Read},
+	"GET /streams/{stream_id}/runs/{run_id}":             {(*request).run, Read},
+	"GET /streams/{stream_id}/dead-letters":              {(*request).deadLetters, Read},
+	"POST /streams/{stream_id}/claims":                   {(*request).claim, Work},
+	"POST /streams/{stream_id}/runs/{run_id}/heartbeat":  {report(reflex.DecodeHeartbeat), Work},
+	"POST /streams/{stream_id}/runs/{run_id}/checkpoint": {report(reflex.DecodeCheckpoint), Work},
+	"POST /streams/{stream_id}/runs/{run_id}/complete":   {report(reflex.DecodeCompletion), Work},
+	"POST /streams/{stream_id}/runs/{run_id}/fail":       {report(reflex.DecodeBreakdown), Work},
+
+	"GET /rules":                {(*request).rules, Read},
+	"GET /rules/{name}":         {(*request).rule, Read},
+	"GET /rules/{name}/history": {(*request).ruleHistory, Read},
+	"GET /watched-streams":      {(*request).watchedStreams, Read},
+	"GET /schedules":            {(*request).schedules, Read},
+	"GET /types":                {(*request).types, Other},
+	"GET /types/{name}":         {(*request).getType, Other},
+	"PUT /types/{name}":         {(*request).putType, Other},
+	"DELETE /types/{name}":      {(*request).dropType, Other},
+	"GET /schemas":              {(*request).schemas, Other},
+	"GET /schemas/{name}":       {(*request).schemaFile, Other},
+	"GET /openapi.json":         {(*request).document, Other},
+}
+
+var router = httpkit.NewRouter(Prefix, routes)
+
+// routeRejection converts a routing error to a rejection. Other errors are unchanged.
+func routeRejection(w http.ResponseWriter, err error) error {
+	switch {
+	case httpkit.SetAllow(w, err):
+		return &reflex.Rejection{Type: reflex.MethodNotAllowed, Message: err.Error()}
+	case errors.Is(err, httpkit.ErrNotFound), errors.Is(err, httpkit.ErrBadPath):
+		return &reflex.Rejection{Type: reflex.NotFound, Message: err.Error(), Entity: "path"}
+	}
+	return err
+}

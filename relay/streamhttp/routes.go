@@ -1,0 +1,20 @@
+package streamhttp
+
+import (
+	"hearth/relay/internal/httpkit"
+)
+
+type endpoint struct {
+	serve  func(*request) error
+	action Action
+}
+
+// router serves the routes of the contract ("Endpoints") and /metrics.
+var router = httpkit.NewRouter("", map[string]endpoint{
+	"GET /v1/streams/{stream_id}/entries":  {(*request).read, Read},
+	"POST /v1/streams/{stream_id}/entries": {(*request).write, Write},
+	"GET /v1/wait":                         {(*request).wait, Wait},
+	"GET /v1/limits":                       {(*request).limits, Other},
+	"GET /health":                          {(*request).health, Other},
+	"GET /metrics":                         {(*request).metrics, Other},
+})

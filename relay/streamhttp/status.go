@@ -1,0 +1,60 @@
+package streamhttp
+
+import (
+	"net/http"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/internal/httpkit"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// health reports whether the relay and its background work are running. Only loopback
+// clients see the cause of a failure.
+func (x *request) health() error {
+	if x.handler.options.Closing() {
+		return store.ErrClosed
+	}
+	status, text := http.StatusOK, "ok"
+	if check := x.handler.options.Trouble; check != nil {
+		if err := check(); err != nil {
+			status, text = http.StatusServiceUnavailable, "not ok"
+			if x.client.Loopback {
+				text += ": " + err.Error()
+			}
+		}
+	}
+	_ = x.sendAs(status, "text/plain; charset=utf-8", []byte(text+"\n"))
+	return nil
+}
+
+// limits responds with the protocol limits. The relay has no quotas or rate limits.
+func (x *request) limits() error {
+	_ = x.send(http.StatusOK, protocol.Encode(protocol.Limits{
+		Write:          true,
+		Body:           protocol.MaxBody,
+		Entry:          protocol.MaxEntry,
+		PageEntries:    protocol.DefaultPageEntries,
+		PageEntriesMax: protocol.MaxPageEntries,
+		PageBytes:      protocol.MaxPageData,
+		WaitMax:        uint64(protocol.MaxWait / time.Second),
+		Watches:        protocol.MaxWatches,
+	}))
+	return nil
+}
+
+// metrics serves loopback clients only, because metrics reveal a household's activity.
+func (x *request) metrics() error {
+	metrics := x.handler.options.Metrics
+	switch {
+	case metrics == nil:
+		return httpkit.ErrNotFound
+	case !x.client.Loopback:
+		return &access.ForbiddenError{Reason: "metrics are only available on the relay's own machine"}
+	}
+	x.headerSent = true
+	x.w.Header().Set("Cache-Control", "no-store")
+	metrics.ServeHTTP(x.w, x.r)
+	return nil
+}
