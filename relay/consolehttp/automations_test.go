@@ -59,8 +59,8 @@ func TestAutomationsRoundTrip(t *testing.T) {
 		wantSame(t, filled[console.RunList](), runs, err)
 		wantArgs(q)
 	}
-	shown, err := c.RuleRun(ctx, run)
-	wantSame(t, filled[console.Run](), shown, err)
+	gotRun, err := c.RuleRun(ctx, run)
+	wantSame(t, filled[console.Run](), gotRun, err)
 	wantArgs(run)
 	wantSame(t, nil, nil, c.OperateRun(ctx, run, console.SkipRun))
 	wantArgs(run, console.SkipRun)

@@ -102,6 +102,7 @@ func TestChangesBounded(t *testing.T) {
 // Followers do not block shutdown. They are notified of it, and reconnect to the new
 // address with the new token.
 func TestChangesFollowRestart(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	var endpoint atomic.Pointer[[2]string]
 	begin := func() (end func()) {
@@ -132,7 +133,7 @@ func TestChangesFollowRestart(t *testing.T) {
 	end()
 	awaitChange(t, changed, "the shutdown")
 	_, err := c.Overview(t.Context())
-	if gone, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok || gone.URL != endpoint.Load()[0] {
+	if unreachable, ok := errors.AsType[*consolehttp.UnreachableError](err); !ok || unreachable.URL != endpoint.Load()[0] {
 		t.Errorf("got %v, want an UnreachableError", err)
 	}
 	end = begin()

@@ -52,6 +52,7 @@ func TestVerifyFails(t *testing.T) {
 
 // Only one verification runs at a time, and a disconnect cancels it.
 func TestVerifyIsExclusive(t *testing.T) {
+	t.Parallel()
 	started, ended := make(chan struct{}, 1), make(chan struct{})
 	c := serveFake(t, fakeVerifier{verify: func(ctx context.Context, _ func(done, total uint64)) (console.Verification, error) {
 		started <- struct{}{}
@@ -60,9 +61,9 @@ func TestVerifyIsExclusive(t *testing.T) {
 		return console.Verification{}, ctx.Err()
 	}})
 	ctx, cancel := context.WithCancel(t.Context())
-	gone := make(chan struct{})
+	returned := make(chan struct{})
 	go func() {
-		defer close(gone)
+		defer close(returned)
 		_, _ = c.Verify(ctx, console.StreamRef{}, nil)
 	}()
 	<-started
@@ -71,7 +72,7 @@ func TestVerifyIsExclusive(t *testing.T) {
 		t.Errorf("concurrent verification: got %v, want busy", err)
 	}
 	cancel()
-	<-gone
+	<-returned
 	<-ended
 }
 
@@ -82,7 +83,11 @@ func TestVerifyBackToBack(t *testing.T) {
 		started <- struct{}{}
 		return console.Verification{}, ctx.Err()
 	}})
-	for range 500 {
+	rounds := 500
+	if testing.Short() {
+		rounds = 50
+	}
+	for range rounds {
 		if _, err := c.Verify(t.Context(), console.StreamRef{}, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -259,6 +259,7 @@ func TestStalledReader(t *testing.T) {
 		}
 		c.send(b.t, "GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n")
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		if _, err := io.Copy(io.Discard, c.in); err != nil && !errors.Is(err, io.EOF) {
 			b.t.Errorf("drain connection: %v", err)
 		}

@@ -116,11 +116,11 @@ func TestPanicReleasesMemory(t *testing.T) {
 	if w.Code != http.StatusInternalServerError {
 		t.Errorf("got status %d, want 500", w.Code)
 	}
-	room, ok := pages.TryReserve(size)
+	reservation, ok := pages.TryReserve(size)
 	if !ok {
 		t.Fatal("memory reservation leaked")
 	}
-	room.Release()
+	reservation.Release()
 }
 
 // A panic after the header aborts the response, so that the client sees it as truncated.

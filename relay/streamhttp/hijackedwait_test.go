@@ -80,6 +80,7 @@ func startExpiringWait(t *testing.T, r *relay) *conn {
 
 // Close responds to pending polls and closes idle hijacked connections.
 func TestCloseEndsWaits(t *testing.T) {
+	t.Parallel()
 	r := start(t)
 	waiting, idle := r.startWait(t, "watch=b"), startExpiringWait(t, r)
 	idle.receive(t, http.MethodGet)
@@ -96,10 +97,11 @@ func TestCloseEndsWaits(t *testing.T) {
 
 // A panic in a hijacked poll is recorded and closes only that connection.
 func TestWaitPanics(t *testing.T) {
+	t.Parallel()
 	r := start(t)
 	r.failing.Store(true)
-	if answer, err := io.ReadAll(startExpiringWait(t, r)); len(answer) > 0 || err != nil {
-		t.Errorf("got %q, %v, want EOF", answer, err)
+	if rest, err := io.ReadAll(startExpiringWait(t, r)); len(rest) > 0 || err != nil {
+		t.Errorf("got %q, %v, want EOF", rest, err)
 	}
 	eventually(t, "the refusal to be recorded", func() bool {
 		recorded := r.records.takeRefusals()

@@ -120,6 +120,9 @@ func TestDefaultLimit(t *testing.T) {
 
 // A page holds at most 8 MiB of entries, but always at least one entry.
 func TestPageBytes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("stores 75 MiB")
+	}
 	for name, tt := range map[string]struct {
 		sizes []int
 		want  int // entries in the first page

@@ -48,7 +48,7 @@ func TestRefusedWritesAndWaits(t *testing.T) {
 		{"empty batch", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 3, Entries: [][]byte{}}), problem{Code: "bad_request"}, streamhttp.Write},
 		{"epoch of 33 bits", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 1 << 32, Entries: [][]byte{{1}}}), problem{Code: "bad_request"}, streamhttp.Write},
 		{"short identity", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 3, Entries: [][]byte{{1}}, Stream: id[:15]}), problem{Code: "bad_request"}, streamhttp.Write},
-		{"epoch behind", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 2, Entries: [][]byte{{1}}}), problem{Code: "epoch_behind", Epoch: new(uint64(3))}, streamhttp.Write},
+		{"stale epoch", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 2, Entries: [][]byte{{1}}}), problem{Code: "epoch_behind", Epoch: new(uint64(3))}, streamhttp.Write},
 		{"wrong identity", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 3, Entries: [][]byte{{1}}, Stream: other}), problem{Code: "stream_replaced"}, streamhttp.Write},
 		{"identity of unknown stream", "POST", path("none"), cborHeader, encode(t, batch{Epoch: 3, Entries: [][]byte{{1}}, Stream: id}), problem{Code: "stream_not_found"}, streamhttp.Write},
 		{"out of place", "POST", path("notes"), cborHeader, encode(t, batch{Epoch: 3, Entries: [][]byte{{1}}, First: 2}), problem{Code: "out_of_place", Head: new(uint64(2))}, streamhttp.Write},
@@ -70,8 +70,8 @@ func TestRefusedWritesAndWaits(t *testing.T) {
 		{"parameter of read", "GET", "/v1/wait?watch=notes&limit=1", nil, nil, problem{Code: "bad_request"}, streamhttp.Wait},
 
 		// Guard and authentication.
-		{"other host", "GET", path("notes"), http.Header{"Host": {"evil.example"}}, nil, problem{Code: "host_refused"}, streamhttp.Read},
-		{"other origin", "POST", path("notes"), http.Header{"Origin": {"https://evil.example"}}, good, problem{Code: "origin_refused"}, streamhttp.Write},
+		{"foreign host", "GET", path("notes"), http.Header{"Host": {"evil.example"}}, nil, problem{Code: "host_refused"}, streamhttp.Read},
+		{"foreign origin", "POST", path("notes"), http.Header{"Origin": {"https://evil.example"}}, good, problem{Code: "origin_refused"}, streamhttp.Write},
 		{"cross site", "GET", "/health", http.Header{"Sec-Fetch-Site": {"cross-site"}}, nil, problem{Code: "origin_refused"}, streamhttp.Other},
 		{"proxy", "GET", "/v1/wait?watch=notes", http.Header{"X-Forwarded-For": {"?"}}, nil, problem{Code: "forbidden"}, streamhttp.Wait},
 		{"remote client", "GET", path("notes"), remote(), nil, problem{Code: "forbidden"}, streamhttp.Read},

@@ -13,7 +13,6 @@ import (
 	"net/netip"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -449,4 +448,4 @@ func eventually(t testing.TB, what string, done func() bool) {
 }
 
 // data returns n bytes.
-func data(n int) []byte { return []byte(strings.Repeat("x", n)) }
+func data(n int) []byte { return bytes.Repeat([]byte("x"), n) }

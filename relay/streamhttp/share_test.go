@@ -25,6 +25,9 @@ func TestTricklingBodies(t *testing.T) {
 
 // One client's slow downloads occupy only its share of the budget.
 func TestSlowReaders(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads a 15 MiB page nine times")
+	}
 	r := start(t)
 	r.open.Store(true)
 	r.write(t, "films", batch{Epoch: 1, Entries: [][]byte{data(15 << 20)}})

@@ -34,8 +34,8 @@ func TestWaitZeroTimeout(t *testing.T) {
 		{"at the start", "watch=a:" + cursor(0, a.Stream, genesis[:]), []head{{"a", a.Stream, 2}}},
 		{"ahead", "watch=a:" + cursor(9, a.Stream, link), []head{{"a", a.Stream, 2}}},
 		{"another identity", "watch=a:" + cursor(2, other, link), []head{{"a", a.Stream, 2}}},
-		{"gone", "watch=none:" + cursor(2, other, link), []head{{"none", nil, 0}}},
-		{"gone at 0", "watch=none:" + cursor(0, other, link), []head{{"none", nil, 0}}},
+		{"missing", "watch=none:" + cursor(2, other, link), []head{{"none", nil, 0}}},
+		{"missing at 0", "watch=none:" + cursor(0, other, link), []head{{"none", nil, 0}}},
 		{"unknown stream", "watch=none", []head{}},
 		{
 			"several", "watch=b&watch=none&watch=a:" + cursor(2, a.Stream, link) + "&watch=c:" + cursor(1, other, link),
@@ -57,6 +57,7 @@ func TestWaitZeroTimeout(t *testing.T) {
 // A poll returns immediately if a stream differs, and returns no heads on timeout or
 // shutdown.
 func TestWaitEnds(t *testing.T) {
+	t.Parallel()
 	r := start(t)
 	w := r.writeEntries(t, "a", "1")
 	if got := r.wait(t, "watch=a"); len(got) != 1 || got[0].Head != w.Last {
@@ -89,13 +90,16 @@ func (r *relay) startWait(t *testing.T, query string) *conn {
 // An append wakes only the polls on its stream. The others return no heads at shutdown.
 func TestManyWaiters(t *testing.T) {
 	r := start(t)
-	const each = 1000
+	each := 1000
+	if testing.Short() {
+		each = 100
+	}
 	var moved, idle []*conn
 	for i := range each {
 		moved = append(moved, r.startWait(t, "watch=a&watch=s"+strconv.Itoa(i)))
 		idle = append(idle, r.startWait(t, "watch=b"))
 	}
-	eventually(t, "all polls to subscribe", func() bool { return r.records.waiting.Load() == 2*each && r.hub.Topics() == each+2 })
+	eventually(t, "all polls to subscribe", func() bool { return r.records.waiting.Load() == int64(2*each) && r.hub.Topics() == each+2 })
 	w := r.writeEntries(t, "a", "1")
 	want := []head{{"a", w.Stream, 1}}
 	for _, c := range moved {
@@ -103,7 +107,7 @@ func TestManyWaiters(t *testing.T) {
 			t.Fatal(diff)
 		}
 	}
-	eventually(t, "the woken polls to finish", func() bool { return r.records.waiting.Load() == each && r.hub.Topics() == 1 })
+	eventually(t, "the woken polls to finish", func() bool { return r.records.waiting.Load() == int64(each) && r.hub.Topics() == 1 })
 	r.hub.Close()
 	for _, c := range idle {
 		if got := decode[heads](t, c.receive(t, http.MethodGet).body).Heads; len(got) != 0 {

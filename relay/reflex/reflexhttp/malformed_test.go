@@ -187,6 +187,9 @@ func TestContentType(t *testing.T) {
 
 // An oversized body is refused by its Content-Length, or while reading if it is chunked.
 func TestBodyTooLarge(t *testing.T) {
+	if testing.Short() {
+		t.Skip("uploads 64 MiB")
+	}
 	h := start(t)
 	for _, path := range []string{eventsOf("a"), commandsOf("a")} {
 		c := h.dial(t)

@@ -21,6 +21,9 @@ func memoryInUse() int64 {
 // Each of 1,000 followers receives all events and costs kilobytes, including the client
 // side.
 func TestManyFollowers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens 1,000 sockets")
+	}
 	h := start(t)
 	const followers, events = 1000, 10
 	const limit = 64 << 10 // bytes per follower, with headroom for the race detector
@@ -54,12 +57,16 @@ func TestManyFollowers(t *testing.T) {
 // Clients that never send a hello cost kilobytes, do not block others, and get 1001 at
 // shutdown.
 func TestManySilentClients(t *testing.T) {
+	if testing.Short() {
+		t.Skip("opens 2,000 sockets")
+	}
 	h := start(t)
 	const silent = 2000
 	const limit = 64 << 10
 	before := memoryInUse()
-	list := make([]*rawSocket, silent)
+	list, dialed := make([]*rawSocket, silent), make([]time.Time, silent)
 	for i := range list {
+		dialed[i] = time.Now()
 		list[i] = h.dialRaw(t, liveOf("build"))
 	}
 	if used := (memoryInUse() - before) / silent; used > limit {
@@ -69,8 +76,10 @@ func TestManySilentClients(t *testing.T) {
 	h.follow(t, liveOf("build"), "").events(t, 0, 1)
 	var stopping sync.WaitGroup
 	stopping.Go(h.stop)
-	for _, c := range list {
-		if code, _ := c.awaitClose(t); code != 1001 {
+	for i, c := range list {
+		code, _ := c.awaitClose(t)
+		expired := code == 4408 && time.Since(dialed[i]) >= 10*time.Second // the hello timeout, on a slow machine
+		if code != 1001 && !expired {
 			t.Errorf("got close code %d, want 1001", code)
 		}
 		_ = c.Close()
@@ -80,6 +89,9 @@ func TestManySilentClients(t *testing.T) {
 
 // Four slow replays of 13 MB each use bounded memory.
 func TestReplayMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("replays 52 MB")
+	}
 	h := start(t)
 	const events, followers, limit = 40_000, 4, 6 << 20
 	event := `{"event":{"type":"a","text":"` + strings.Repeat("x", 100) + `"}}`

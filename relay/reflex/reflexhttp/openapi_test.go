@@ -70,6 +70,10 @@ func TestOpenAPISchemasCompile(t *testing.T) {
 
 // An independent validator accepts the document, and rejects it without its info section.
 func TestOpenAPIValidator(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("needs Python")
+	}
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
 		t.Skip("set HEARTH_PYTHON to a Python with the openapi-spec-validator package, or run make test")

@@ -252,12 +252,12 @@ func (h *testRelay) append(t testing.TB, stream string, entry []byte) (status in
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	var answer map[int]any
-	if err := cbor.NewDecoder(resp.Body).Decode(&answer); err != nil {
+	var fields map[int]any
+	if err := cbor.NewDecoder(resp.Body).Decode(&fields); err != nil {
 		t.Fatal(err)
 	}
 	if resp.StatusCode != http.StatusOK {
-		code, _ = answer[0].(string)
+		code, _ = fields[0].(string)
 	}
 	return resp.StatusCode, code
 }

@@ -25,6 +25,10 @@ type pythonReport struct {
 // An independent WebSocket client follows a stream, sends whole and fragmented commands,
 // offers compression and pings. Its errors end in a clean close.
 func TestPythonWebSocketClient(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("needs Python")
+	}
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
 		t.Skip("set HEARTH_PYTHON to a Python with the websockets package, or run make test")

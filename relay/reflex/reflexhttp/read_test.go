@@ -244,12 +244,12 @@ func TestResumeCursor(t *testing.T) {
 	if !strings.HasPrefix(header.Get("Hearth-Cursor"), "10."+parts[1]+".") {
 		t.Errorf("got cursor %s, want position 10", header.Get("Hearth-Cursor"))
 	}
-	for reason, shown := range map[string]string{
+	for reason, stale := range map[string]string{
 		"cursor_ahead":    "11." + parts[1] + "." + parts[2],
 		"cursor_diverged": "5." + parts[1] + "." + parts[2],
 		"stream_replaced": "4." + strings.Repeat("0", 32) + "." + parts[2],
 	} {
-		list, header := h.page(t, "mine", "?after_seq=8&limit=3&resume_cursor="+shown)
+		list, header := h.page(t, "mine", "?after_seq=8&limit=3&resume_cursor="+stale)
 		if diff := cmp.Diff(span(1, 3), seqs(list)); diff != "" || header.Get("Hearth-Reset") != reason {
 			t.Errorf("%s: %q %s", reason, header.Get("Hearth-Reset"), diff)
 		}
@@ -263,6 +263,9 @@ func TestResumeCursor(t *testing.T) {
 
 // A page ends at about 8 MiB and links to the next. A larger event gets its own page.
 func TestPageSizeLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("stores 24 MiB")
+	}
 	h := start(t)
 	large := `{"event":{"type":"large","text":"` + strings.Repeat("x", 3<<20) + `"}}`
 	for range 4 {
@@ -282,6 +285,9 @@ func TestPageSizeLimit(t *testing.T) {
 // A page ends at the scan limit and links to the next, so a selective filter still covers
 // the whole stream.
 func TestSparsePages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("publishes 120,000 events")
+	}
 	h := start(t)
 	h.publish(t, "sparse", `{"type":"rare"}`)
 	for range 3 {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"hearth/relay"
+	"hearth/relay/console"
 )
 
 var options = relay.Options{}
@@ -161,7 +162,13 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if m := activity.Minutes[len(activity.Minutes)-1]; m.Writes != 1 || m.Entries != 1 || m.Refused != 4 {
+	var m console.Minute
+	for _, minute := range activity.Minutes { // the test may span two minutes
+		m.Writes += minute.Writes
+		m.Entries += minute.Entries
+		m.Refused += minute.Refused
+	}
+	if m.Writes != 1 || m.Entries != 1 || m.Refused != 4 {
 		t.Errorf("got %+v, want 1 write, 1 entry and 4 refusals", m)
 	}
 }

@@ -122,11 +122,11 @@ func TestOpaqueEntrySchemas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer, err := h.client.Post("http://"+h.address+"/v1/streams/notes/entries", "application/cbor", bytes.NewReader(batch))
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatal(answer, err)
+	resp, err := h.client.Post("http://"+h.address+"/v1/streams/notes/entries", "application/cbor", bytes.NewReader(batch))
+	if err != nil || resp.StatusCode != http.StatusOK {
+		t.Fatal(resp, err)
 	}
-	answer.Body.Close()
+	resp.Body.Close()
 	for _, query := range []string{"", "?data=none"} {
 		page := h.do(t, http.MethodGet, eventsOf("notes")+query, nil, nil).body
 		s.check(t, "page.json", page)
@@ -139,6 +139,7 @@ func TestOpaqueEntrySchemas(t *testing.T) {
 }
 
 func TestSystemEventSchemas(t *testing.T) {
+	t.Parallel()
 	h := open(t, t.TempDir(), relay.Options{Happenings: []reflex.HappeningKind{
 		reflex.StreamsCreated, reflex.StreamsMoved, reflex.Refusals, reflex.Backups, reflex.Checks,
 	}})

@@ -165,6 +165,7 @@ func TestBrokenFrames(t *testing.T) {
 
 // At shutdown, live, silent and stalled clients all get close code 1001.
 func TestSocketsStop(t *testing.T) {
+	t.Parallel()
 	h := start(t)
 	h.publishMany(t, "build", 10)
 	follows := h.follow(t, liveOf("build"), "")

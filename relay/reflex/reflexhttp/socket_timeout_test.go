@@ -177,6 +177,7 @@ func TestSlowLiveWithResults(t *testing.T) {
 		c.send(t, fin|pingCode, "x")
 		c.send(t, fin|textMessage, "junk")
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		c.in.Reset(io.MultiReader(bytes.NewReader(part[:n]), c.Conn))
 		if code, events := c.awaitClose(t); code != 4429 || events != 1 {
 			t.Errorf("got close code %d after %d events, want 4429 after 1", code, events)
@@ -268,14 +269,14 @@ func TestPings(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		c := b.follow("")
 		c.readReplay(t, 0)
-		pings := func(n int, answer bool) {
+		pings := func(n int, reply bool) {
 			for i := range n {
 				started := time.Now()
 				first, payload, err := c.frame()
 				if err != nil || first != fin|pingCode {
 					t.Fatalf("after %v %x %q, want ping %d; %v", time.Since(started), first, payload, i, err)
 				}
-				if answer {
+				if reply {
 					c.send(t, fin|pongCode, string(payload))
 				}
 			}

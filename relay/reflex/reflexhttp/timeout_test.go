@@ -249,6 +249,7 @@ func TestStalledReader(t *testing.T) {
 				}
 				c.write(b.t, request)
 				time.Sleep(time.Minute)
+				synctest.Wait()
 				if _, err := io.Copy(io.Discard, c.in); err != nil && !errors.Is(err, io.EOF) {
 					b.t.Errorf("drain connection: %v", err)
 				}

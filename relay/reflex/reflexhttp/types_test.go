@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +68,7 @@ func TestTypes(t *testing.T) {
 	h.publish(t, "house", `{"type":"door","door":"front","open":true}`)
 	for _, test := range []struct {
 		what string
-		ask  func() rejection
+		send func() rejection
 		loc  []string
 	}{
 		{"bare", func() rejection { return h.post(t, "house", `{"type":"door","door":1}`).rejection(t) }, []string{"door"}},
@@ -78,7 +81,7 @@ func TestTypes(t *testing.T) {
 			return *got.Rejection
 		}, []string{"command", "event", "door"}},
 	} {
-		r := test.ask()
+		r := test.send()
 		if r.Type != "validation_failed" || !cmp.Equal(r.Errors[0].Loc, test.loc) || r.Errors[0].Msg == "" || r.Errors[0].Type == "" {
 			t.Errorf("%s: got %+v, want an error for the invalid field", test.what, r)
 		}
@@ -109,6 +112,14 @@ func TestTypes(t *testing.T) {
 
 // An invalid or oversized schema is refused, and the previous one remains.
 func TestBadTypes(t *testing.T) {
+	// The external references point to valid schemas, so loading one would succeed.
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer server.Close()
+	file := filepath.Join(t.TempDir(), "door.json")
+	if err := os.WriteFile(file, []byte("{}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	h := start(t)
 	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
 	put := func(name, schema string) response {
@@ -123,8 +134,8 @@ func TestBadTypes(t *testing.T) {
 		{"door", `{`, "validation_failed"},
 		{"door", `true`, "validation_failed"},
 		{"door", `{"type":"objekt"}`, "validation_failed"},
-		{"door", `{"$ref":"https://schemas.example/door.json"}`, "validation_failed"},
-		{"door", `{"$ref":"file:///etc/passwd"}`, "validation_failed"},
+		{"door", `{"$ref":"` + server.URL + `/door.json"}`, "validation_failed"},
+		{"door", `{"$ref":"file://` + filepath.ToSlash(file) + `"}`, "validation_failed"},
 		{"door", `{"$schema":"http://json-schema.org/draft-04/schema#"}`, "validation_failed"},
 		{"door", `{"properties":{"a":{},"a":{}}}`, "validation_failed"},
 		{"door", `{"description":"` + strings.Repeat("x", 64<<10) + `"}`, "too_large"},

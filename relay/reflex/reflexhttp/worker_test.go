@@ -146,6 +146,7 @@ func TestWork(t *testing.T) {
 // Events published for a run inherit its chain and increase the depth, so that loops end,
 // even through stream_moved. Publishing for a finished run is refused.
 func TestPublishForARun(t *testing.T) {
+	t.Parallel()
 	h := startWithWorkerRule(t, reflex.StreamsMoved)
 	h.publish(t, "chores", `{"event":{"type":"chore"},"id":"first"}`)
 	for depth := 1; depth <= 2; depth++ {
@@ -200,6 +201,9 @@ func TestClaimDisconnect(t *testing.T) {
 
 // Waiting claims hold no memory reservation. At shutdown, all get 204.
 func TestClaimsWait(t *testing.T) {
+	if testing.Short() {
+		t.Skip("uploads 48 MiB")
+	}
 	h := startWithWorkerRule(t)
 	body := `{"worker":"w","wait":60` + strings.Repeat(" ", 2<<20-100) + `}`
 	workers := make([]*conn, 24) // a client's share holds 16 of these bodies
@@ -225,6 +229,9 @@ func TestClaimsWait(t *testing.T) {
 
 // The example worker resumes from the checkpoint of a worker whose lease expired.
 func TestWorkerInPython(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs Python")
+	}
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
 		t.Skip("set HEARTH_PYTHON to a Python interpreter, or run make test")

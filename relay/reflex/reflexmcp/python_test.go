@@ -14,6 +14,9 @@ import (
 // The Python SDK's client calls tools, validates results against their schemas, and
 // subscribes to a run.
 func TestPythonClient(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs Python")
+	}
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
 		t.Skip("set HEARTH_PYTHON to a Python with the mcp package, or run make test")
