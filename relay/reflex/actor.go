@@ -7,28 +7,28 @@ import (
 	"hearth/relay/access"
 )
 
-// The kinds of actors (contract, "Server frames").
+// Actor kinds (contract, "Server frames").
 const (
 	User          = "user"           // a person
-	Agent         = "agent"          // an action of a run
-	ExternalAgent = "external_agent" // a client that acts by itself
-	System        = "system"         // a part of the relay
-	Source        = "source"         // a device or a program that reports
+	Agent         = "agent"          // a run's action
+	ExternalAgent = "external_agent" // an autonomous client
+	System        = "system"         // a relay component
+	Source        = "source"         // a device or program that reports events
 )
 
-// Actor is who did something. Which fields it has depends on its kind; Name is
-// optional for users and external agents.
+// Actor identifies the author of an event or command. The fields in use depend on Kind.
+// Name is optional for users and external agents.
 type Actor struct {
 	Kind       string
-	ID         string // a user's
+	ID         string // User only
 	Name       string
-	Rule       string // an agent's
-	RunID      string // an agent's
-	ClientID   string // an external agent's
-	OnBehalfOf *Actor // the user for whom an external agent acts; nil if none
+	Rule       string // Agent only
+	RunID      string // Agent only
+	ClientID   string // ExternalAgent only
+	OnBehalfOf *Actor // ExternalAgent only: the user it acts for, if any
 }
 
-// actorFields are the members of actors in the order in which they are written.
+// actorFields is the JSON form of an Actor, in wire order.
 type actorFields struct {
 	Kind       string  `json:"kind"`
 	ID         *string `json:"id,omitempty"`
@@ -39,8 +39,8 @@ type actorFields struct {
 	OnBehalfOf *Actor  `json:"on_behalf_of,omitempty"`
 }
 
-// Participant returns the actor's kind and what tells it from others of that kind,
-// as "kind:id": commands are remembered by it.
+// Participant returns the actor's unique "kind:id" string. Command results are stored
+// under it.
 func (a Actor) Participant() string {
 	id := a.Name
 	switch a.Kind {
@@ -54,8 +54,8 @@ func (a Actor) Participant() string {
 	return a.Kind + ":" + id
 }
 
-// fields returns the members that an actor of this kind has; ok says that it has
-// all that it must have and none that it must not.
+// fields returns the JSON form of a. ok is false if a required field is missing or a
+// field of another kind is set.
 func (a Actor) fields() (f actorFields, ok bool) {
 	f = actorFields{Kind: a.Kind}
 	rest := a
@@ -63,14 +63,14 @@ func (a Actor) fields() (f actorFields, ok bool) {
 	switch a.Kind {
 	case User:
 		f.ID, rest.ID = &a.ID, ""
-		f.Name = optional(a.Name)
+		f.Name = stringOrNil(a.Name)
 		ok = a.ID != ""
 	case Agent:
 		f.Rule, f.RunID, f.Name = &a.Rule, &a.RunID, &a.Name
 		rest.Rule, rest.RunID = "", ""
 		ok = a.Rule != "" && a.RunID != "" && a.Name != ""
 	case ExternalAgent:
-		f.ClientID, f.Name, f.OnBehalfOf = &a.ClientID, optional(a.Name), a.OnBehalfOf
+		f.ClientID, f.Name, f.OnBehalfOf = &a.ClientID, stringOrNil(a.Name), a.OnBehalfOf
 		rest.ClientID, rest.OnBehalfOf = "", nil
 		ok = a.ClientID != "" && (a.OnBehalfOf == nil || a.OnBehalfOf.Kind == User)
 	case System, Source:
@@ -80,56 +80,55 @@ func (a Actor) fields() (f actorFields, ok bool) {
 	return f, ok && rest == Actor{}
 }
 
-func optional(text string) *string {
+func stringOrNil(text string) *string {
 	if text == "" {
 		return nil
 	}
 	return &text
 }
 
-// MarshalJSON writes the members that the actor's kind has. The error says that
-// one is missing or one too many.
+// MarshalJSON encodes the actor. It fails if the fields do not match the kind.
 func (a Actor) MarshalJSON() ([]byte, error) {
 	f, ok := a.fields()
 	if !ok {
-		return nil, fmt.Errorf("an actor of the kind %q with other fields than it has: %+v", a.Kind, a)
+		return nil, fmt.Errorf("invalid fields for actor kind %q: %+v", a.Kind, a)
 	}
 	return json.Marshal(f)
 }
 
-// UnmarshalJSON reads an actor. Members that are not known are passed over, and
-// kinds kept: within v1 changes are additive.
+// UnmarshalJSON decodes an actor. It ignores unknown fields and keeps unknown kinds,
+// because the protocol may add both.
 func (a *Actor) UnmarshalJSON(data []byte) error {
 	var f actorFields
 	if err := json.Unmarshal(data, &f); err != nil {
-		return fmt.Errorf("an actor: %w", err)
+		return fmt.Errorf("decode actor: %w", err)
 	}
 	*a = Actor{
-		Kind: f.Kind, ID: value(f.ID), Name: value(f.Name), Rule: value(f.Rule), RunID: value(f.RunID),
-		ClientID: value(f.ClientID), OnBehalfOf: f.OnBehalfOf,
+		Kind: f.Kind, ID: stringOrEmpty(f.ID), Name: stringOrEmpty(f.Name), Rule: stringOrEmpty(f.Rule), RunID: stringOrEmpty(f.RunID),
+		ClientID: stringOrEmpty(f.ClientID), OnBehalfOf: f.OnBehalfOf,
 	}
 	return nil
 }
 
-func value(text *string) string {
+func stringOrEmpty(text *string) string {
 	if text == nil {
 		return ""
 	}
 	return *text
 }
 
-// DefaultSpace is the space of all who name none; see [access.DefaultSpace].
+// DefaultSpace is the space of clients that name none; see [access.DefaultSpace].
 const DefaultSpace = access.DefaultSpace
 
-// Caller is who asks a [Service] for something.
+// Caller is the authenticated client of a [Service] call.
 type Caller struct {
-	Space string // where its streams are
-	Actor Actor  // as whom it acts
-	Owner bool   // whether it may change the relay itself
-	Key   string // the id of the key that it showed; empty if none
+	Space string
+	Actor Actor
+	Owner bool   // may change the relay's configuration
+	Key   string // key ID, if any
 
-	// Cause is what made a run publish; nil of all others. Chain is the one to which belongs what
-	// whoever acts for a run publishes; empty if that begins its own.
+	// Cause and Chain are set when the caller acts for a run. Chain is the default
+	// correlation ID of its events; if empty, each starts a new chain.
 	Cause *Causation
 	Chain string
 }

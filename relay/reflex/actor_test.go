@@ -9,9 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Actors of each kind have their own members, and read as what they were written
-// from.
-func TestActors(t *testing.T) {
+func TestActorRoundTrip(t *testing.T) {
 	for _, c := range []struct {
 		actor       reflex.Actor
 		json        string
@@ -33,10 +31,10 @@ func TestActors(t *testing.T) {
 	} {
 		got, err := json.Marshal(c.actor)
 		if err != nil || string(got) != c.json {
-			t.Errorf("%+v is written as %s, %v; want %s", c.actor, got, err, c.json)
+			t.Errorf("Marshal(%+v) = %s, %v; want %s", c.actor, got, err, c.json)
 		}
 		if got := c.actor.Participant(); got != c.participant {
-			t.Errorf("%s takes part as %q", c.json, got)
+			t.Errorf("%s: unexpected participant %q", c.json, got)
 		}
 		var back reflex.Actor
 		if err := json.Unmarshal([]byte(c.json), &back); err != nil {
@@ -48,8 +46,7 @@ func TestActors(t *testing.T) {
 	}
 }
 
-// Nothing is written of an actor that lacks a member, or has one of another kind.
-func TestBadActors(t *testing.T) {
+func TestMarshalInvalidActor(t *testing.T) {
 	for _, a := range []reflex.Actor{
 		{},
 		{Kind: "robot", Name: "r"},
@@ -62,7 +59,7 @@ func TestBadActors(t *testing.T) {
 		{Kind: reflex.Source, Name: "s", ID: "i"},
 	} {
 		if text, err := json.Marshal(a); err == nil {
-			t.Errorf("%+v is written as %s", a, text)
+			t.Errorf("Marshal(%+v) = %s, want an error", a, text)
 		}
 	}
 }

@@ -8,128 +8,125 @@ import (
 	"hearth/relay/store"
 )
 
-// Operator carries out commands: those about rules and schedules, or those about runs.
+// Operator executes commands on rules and schedules, or on runs.
 type Operator interface {
-	// Operate carries out a command, one of the types beside [PublishCommand], in a stream.
-	// What it came to is remembered under the command with its effect. It returns the
-	// outcome, or the result that the command had if it ran before. The errors are
-	// *Rejection and those of the store; [Reject] takes either.
-	Operate(ctx context.Context, c Caller, command store.Command, what any) (outcome, earlier []byte, err error)
+	// Operate executes any command but [PublishCommand] and stores the result atomically
+	// with its effect. It returns the outcome or, if the command ran before, the earlier
+	// result. Use [Reject] to convert its errors.
+	Operate(ctx context.Context, c Caller, command store.Command, payload any) (outcome, earlier []byte, err error)
 }
 
-// Workshop gives runs whose action is "worker" to programs that do what is to be done. Its
-// errors are *Rejection and those of the store.
-type Workshop interface {
-	// Claim gives a worker the next run that may begin, and waits for one as long as
-	// the claim says; nil if none came.
+// WorkQueue hands runs with the "worker" action to external programs. Use [Reject] to
+// convert its errors.
+type WorkQueue interface {
+	// Claim leases the next ready run to a worker. It waits up to claim.Wait and returns
+	// nil if there is none.
 	Claim(ctx context.Context, c Caller, stream string, claim Claim) (*Work, error)
 
-	// Report takes what a worker says of a run: a Heartbeat, a Checkpoint, a Completion
-	// or a Breakdown. It returns until when the worker has to be heard of again; zero
-	// once the run is no longer his.
-	Report(ctx context.Context, c Caller, stream, run string, what any) (lease time.Time, err error)
+	// Report applies a worker's Heartbeat, Checkpoint, Completion or Breakdown. It
+	// returns the lease's new expiry, or zero if the lease has ended.
+	Report(ctx context.Context, c Caller, stream, run string, payload any) (lease time.Time, err error)
 }
 
-// Analyst tells what rules would make of what is in a stream, without changing anything.
-type Analyst interface {
-	// Explain says what a rule made of an event.
+// RuleInspector evaluates rules against stored events without side effects.
+type RuleInspector interface {
+	// Explain reports how a rule handled an event.
 	Explain(ctx context.Context, c Caller, stream, rule string, seq uint64) (Explanation, error)
 
-	// Rehearse says what a rule, which need not be installed, would have made of what is
-	// in a stream.
+	// Rehearse dry-runs a rule, which need not be installed.
 	Rehearse(ctx context.Context, c Caller, stream string, r Rehearse) (Rehearsal, error)
 }
 
-// Automations is what does by itself what rules and schedules ask for.
+// Automations holds the components that execute rules and schedules.
 type Automations struct {
 	Rules    Operator // rules and schedules
 	Runs     Operator
-	Workshop Workshop
-	Analyst  Analyst
+	Workshop WorkQueue
+	Analyst  RuleInspector
 }
 
-// Claim asks for a run to do.
+// Claim is a worker's request for a run.
 type Claim struct {
-	Worker string   `json:"worker" jsonschema:"minLength=1,maxLength=256"`                             // what the program calls itself, for people
-	Rules  []string `json:"rules,omitempty" jsonschema:"nullable,minItems=1,maxItems=100,minLength=1"` // only runs of these rules; of all if left out
-	Wait   float64  `json:"wait,omitempty" jsonschema:"minimum=0,maximum=60"`                          // how many seconds to wait for one if there is none
-	Lease  float64  `json:"lease,omitempty" jsonschema:"minimum=0,maximum=3600"`                       // after how many seconds without a word the attempt is given up; 30 if left out
+	Worker string   `json:"worker" jsonschema:"minLength=1,maxLength=256"`                             // the worker's display name
+	Rules  []string `json:"rules,omitempty" jsonschema:"nullable,minItems=1,maxItems=100,minLength=1"` // only runs of these rules; all rules if omitted
+	Wait   float64  `json:"wait,omitempty" jsonschema:"minimum=0,maximum=60"`                          // seconds to wait if no run is ready
+	Lease  float64  `json:"lease,omitempty" jsonschema:"minimum=0,maximum=3600"`                       // seconds without a report before the attempt is abandoned; default 30
 }
 
-// Work is a run that a worker has to do, and what he needs to know for that.
+// Work is a run leased to a worker, with its input.
 type Work struct {
 	Run         Run             `json:"run"`
 	Params      json.RawMessage `json:"params"`                                   // the parameters of the rule's action
-	Events      []Envelope      `json:"events"`                                   // that matched, the oldest first, up to a hundred of the newest
-	Checkpoint  json.RawMessage `json:"checkpoint"`                               // what an earlier attempt saved last; null if none did
-	Epoch       uint64          `json:"epoch"`                                    // shown with each report: what comes from an attempt that is over is refused
-	LeaseUntil  time.Time       `json:"lease_until"`                              // until when the worker has to be heard of
-	Idempotency string          `json:"idempotency_key" jsonschema:"minLength=1"` // the same for all attempts: for whoever the worker asks in turn
+	Events      []Envelope      `json:"events"`                                   // the newest 100 matched events, oldest first
+	Checkpoint  json.RawMessage `json:"checkpoint"`                               // the last state saved by an earlier attempt, or null
+	Epoch       uint64          `json:"epoch"`                                    // send this with each report; reports from an ended attempt are rejected
+	LeaseUntil  time.Time       `json:"lease_until"`                              // the deadline for the worker's next report
+	Idempotency string          `json:"idempotency_key" jsonschema:"minLength=1"` // the same for all attempts; pass it to downstream services
 }
 
-// Heartbeat says that a worker is still at it.
+// Heartbeat extends a worker's lease.
 type Heartbeat struct {
 	Epoch uint64 `json:"epoch"`
 }
 
-// Checkpoint saves what a worker has done so far: another attempt goes on from there.
+// Checkpoint saves a worker's progress so that a later attempt can resume.
 type Checkpoint struct {
 	Epoch uint64          `json:"epoch"`
-	Step  string          `json:"step" jsonschema:"minLength=1,maxLength=4096"` // what is done, for people
-	State json.RawMessage `json:"state"`                                        // whatever the worker needs to go on, up to 1 MiB
+	Step  string          `json:"step" jsonschema:"minLength=1,maxLength=4096"` // the name of the completed step
+	State json.RawMessage `json:"state"`                                        // any value needed to resume, up to 1 MiB
 }
 
-// Completion says that a worker has done a run.
+// Completion reports that a worker finished a run.
 type Completion struct {
 	Epoch  uint64          `json:"epoch"`
-	Output json.RawMessage `json:"output,omitempty"` // what came of it, up to 64 KiB
+	Output json.RawMessage `json:"output,omitempty"` // the result, up to 64 KiB
 }
 
-// Breakdown says that a worker failed to do a run.
+// Breakdown reports that a worker's attempt failed.
 type Breakdown struct {
 	Epoch     uint64 `json:"epoch"`
 	Error     string `json:"error" jsonschema:"minLength=1,maxLength=4096"`
-	Reason    string `json:"reason,omitempty" jsonschema:"nullable,maxLength=4096"` // for programs
-	Permanent bool   `json:"permanent,omitempty"`                                   // trying again will not help
+	Reason    string `json:"reason,omitempty" jsonschema:"nullable,maxLength=4096"` // a machine-readable error code
+	Permanent bool   `json:"permanent,omitempty"`                                   // if true, the run is not retried
 }
 
-// Explanation says what a rule made of an event.
+// Explanation describes how a rule handled an event.
 type Explanation struct {
 	Rule     string   `json:"rule"`
 	Seq      uint64   `json:"seq"`
-	Stage    string   `json:"stage" jsonschema:"enum=own,enum=filtered,enum=failed,enum=deduped,enum=held,enum=throttled,enum=silent,enum=fired,enum=unseen"` // how far the event came
-	Detail   string   `json:"detail"`                                                                                                                         // for people
-	ScopeKey string   `json:"scope_key,omitempty"`                                                                                                            // the scope in which the event counts
-	Firings  []Firing `json:"firings"`                                                                                                                        // what fired at this event, absences that were due included
-	FromSeq  uint64   `json:"from_seq"`                                                                                                                       // the position behind which the stream was looked at to find out
-	Partial  bool     `json:"partial"`                                                                                                                        // what lies before that may have mattered too
+	Stage    string   `json:"stage" jsonschema:"enum=own,enum=filtered,enum=failed,enum=deduped,enum=held,enum=throttled,enum=silent,enum=fired,enum=unseen"` // the last stage that the event reached
+	Detail   string   `json:"detail"`                                                                                                                         // a human-readable description
+	ScopeKey string   `json:"scope_key,omitempty"`                                                                                                            // the event's scope
+	Firings  []Firing `json:"firings"`                                                                                                                        // the firings at this event, including expired absences
+	FromSeq  uint64   `json:"from_seq"`                                                                                                                       // the position after which events were re-evaluated
+	Partial  bool     `json:"partial"`                                                                                                                        // whether earlier events may also have affected the result
 }
 
-// Firing is a rule that found what it looks for.
+// Firing is one match of a rule's pattern.
 type Firing struct {
-	FiringID string          `json:"firing_id,omitempty"` // the run has the same id; left out in a rehearsal, which sets off none
-	Seq      uint64          `json:"seq"`                 // the event at which it fired; the one before, if an absence fires at its own moment in a rehearsal
+	FiringID string          `json:"firing_id,omitempty"` // also the run ID; omitted in a dry run
+	Seq      uint64          `json:"seq"`                 // the position of the triggering event; for an absence that expires between events in a dry run, the preceding event
 	At       time.Time       `json:"at"`
 	Scope    json.RawMessage `json:"scope"`
 	ScopeKey string          `json:"scope_key"`
 	Matched  []uint64        `json:"matched"`
 }
 
-// Rehearse asks what a rule would have made of what is in a stream.
+// Rehearse requests a dry run of a rule against a stream's events.
 type Rehearse struct {
 	Rule    json.RawMessage `json:"rule"`
-	FromSeq uint64          `json:"from_seq,omitempty"` // the position behind which to begin; if left out, as far back as is looked at
+	FromSeq uint64          `json:"from_seq,omitempty"` // the position to start after; by default, as far back as the scan limit allows
 }
 
-// Rehearsal is what a rule would have made of what is in a stream.
+// Rehearsal is the result of a dry run.
 type Rehearsal struct {
-	FromSeq uint64     `json:"from_seq"` // the position behind which the stream was looked at
+	FromSeq uint64     `json:"from_seq"` // the position after which events were evaluated
 	UpToSeq uint64     `json:"up_to_seq"`
-	Since   time.Time  `json:"since,omitzero"`            // when the first of these events came
-	Events  uint64     `json:"events"`                    // how many were looked at
-	Fired   int        `json:"fired"`                     // how many times the rule would have fired
-	Errors  int        `json:"errors"`                    // at how many events it could not be evaluated
-	Error   string     `json:"error,omitempty"`           // why not at the first of these
-	Firings []Firing   `json:"firings"`                   // the newest twenty, the oldest first
-	Due     *time.Time `json:"due" jsonschema:"nullable"` // when it fires next if nothing comes that changes it; null if it does not
+	Since   time.Time  `json:"since,omitzero"`            // the time of the first evaluated event
+	Events  uint64     `json:"events"`                    // the number of evaluated events
+	Fired   int        `json:"fired"`                     // the number of firings
+	Errors  int        `json:"errors"`                    // the number of evaluation errors
+	Error   string     `json:"error,omitempty"`           // the first evaluation error
+	Firings []Firing   `json:"firings"`                   // the newest 20 firings, oldest first
+	Due     *time.Time `json:"due" jsonschema:"nullable"` // the next absence deadline, or null
 }

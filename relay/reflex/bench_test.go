@@ -11,28 +11,27 @@ import (
 	"hearth/relay/reflex"
 )
 
-// small is an event as machines report them.
-const small = `{"type":"service.error","service":"auth","severity":8,"message":"token check failed","host":"node-17","tags":["a","b"],"ok":true}`
+// smallEvent is a typical machine-generated event.
+const smallEvent = `{"type":"service.error","service":"auth","severity":8,"message":"token check failed","host":"node-17","tags":["a","b"],"ok":true}`
 
-// many returns a body with so many events.
-func many(n int, event string) string {
+// listBody returns a request body with n copies of event.
+func listBody(n int, event string) string {
 	return `{"events":[` + strings.Repeat(`{"event":`+event+`},`, n-1) + `{"event":` + event + `}]}`
 }
 
-// BenchmarkDecode reads bodies of POST events, as they come from clients that
-// write blanks and from those that do not.
+// BenchmarkDecode decodes publish requests with and without white space.
 func BenchmarkDecode(b *testing.B) {
-	spaced := strings.NewReplacer(`":`, `": `, `,"`, `, "`).Replace(small)
+	spaced := strings.NewReplacer(`":`, `": `, `,"`, `, "`).Replace(smallEvent)
 	for _, c := range []struct {
 		name   string
 		body   string
 		events int
 	}{
-		{"bare", small, 1},
+		{"bare", smallEvent, 1},
 		{"bare/spaced", spaced, 1},
-		{"events=100", many(100, small), 100},
-		{"events=100/spaced", many(100, spaced), 100},
-		{"type=last", many(100, small[:1]+small[len(`{"type":"service.error",`):len(small)-1]+`,"type":"service.error"}`), 100},
+		{"events=100", listBody(100, smallEvent), 100},
+		{"events=100/spaced", listBody(100, spaced), 100},
+		{"type=last", listBody(100, smallEvent[:1]+smallEvent[len(`{"type":"service.error",`):len(smallEvent)-1]+`,"type":"service.error"}`), 100},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			b.SetBytes(int64(len(c.body)))
@@ -63,39 +62,39 @@ func BenchmarkPublish(b *testing.B) {
 		{"events=100/publishers=16", 16, 100, false},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			p := found(b)
-			body := many(c.events, small)
+			p := newService(b)
+			body := listBody(c.events, smallEvent)
 			var next atomic.Int64
-			var publishing sync.WaitGroup
+			var wg sync.WaitGroup
 			b.ResetTimer()
 			for range c.publishers {
-				publishing.Go(func() {
+				wg.Go(func() {
 					for {
 						n := next.Add(1)
 						if n > int64(b.N) {
 							return
 						}
-						if err := p.once(n, body, c.command); err != nil {
+						if err := p.publishOnce(n, body, c.command); err != nil {
 							b.Error(err)
 							return
 						}
 					}
 				})
 			}
-			publishing.Wait()
+			wg.Wait()
 			b.ReportMetric(float64(b.N*c.events)/b.Elapsed().Seconds(), "events/s")
 		})
 	}
 }
 
-// once publishes a body once, as events or as the command with a number.
-func (p *place) once(n int64, body string, command bool) error {
+// publishOnce publishes body or, if command is set, one event as command n.
+func (p *testService) publishOnce(n int64, body string, command bool) error {
 	if command {
-		f, err := reflex.DecodeFrame([]byte(wanted(fmt.Sprint(n), small)))
+		f, err := reflex.DecodeFrame([]byte(publishFrame(fmt.Sprint(n), smallEvent)))
 		if err != nil {
 			return err
 		}
-		if result := p.Do(context.Background(), anna, "bench", f); !result.OK {
+		if result := p.Do(context.Background(), user, "bench", f); !result.OK {
 			return result.Rejection
 		}
 		return nil
@@ -104,16 +103,16 @@ func (p *place) once(n int64, body string, command bool) error {
 	if err != nil {
 		return err
 	}
-	_, err = p.Publish(context.Background(), anna, "bench", events)
+	_, err = p.Publish(context.Background(), user, "bench", events)
 	return err
 }
 
 // BenchmarkRead reads a stream of small events, page by page.
 func BenchmarkRead(b *testing.B) {
 	const total = 50_000
-	p := found(b)
+	p := newService(b)
 	for range total / 1000 {
-		p.publish(b, "bench", many(1000, small))
+		p.publish(b, "bench", listBody(1000, smallEvent))
 	}
 	for _, c := range []struct {
 		name  string
@@ -131,7 +130,7 @@ func BenchmarkRead(b *testing.B) {
 			read := uint64(0)
 			after := uint64(0)
 			for b.Loop() {
-				page, err := p.Read(context.Background(), anna, "bench", reflex.Query{After: after, Limit: &c.limit, Types: c.types})
+				page, err := p.Read(context.Background(), user, "bench", reflex.Query{After: after, Limit: &c.limit, Types: c.types})
 				if err != nil {
 					b.Fatal(err)
 				}

@@ -7,69 +7,66 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// maxDepth is how deep an event nests at the most: no reader should need more
-// stack than this, and no publisher known comes near it.
+// MaxDepth limits the nesting of an event, which bounds the stack that its readers need.
+// Real events stay far below it.
 const maxDepth = 64
 
-// compact brings the object that is next, an event, into the form in which it is
-// kept: without blanks, type first. This happens in its own place and changes
-// nothing else: numbers and strings stay byte for byte as they were.
+// CompactEvent rewrites the next object in place into an event's stored form: no white
+// space, and "type" first. Other strings and all numbers are preserved byte for byte.
 //
-// It returns the object and the value of its type; nil if it has none. If the
-// object nests deeper than maxDepth, deep leads to the first place where it does.
-func (s *scanner) compact() (object, kind []byte, deep []string) {
-	s.open()
-	start := s.at - 1
-	end := start + 1 // of what is done
-	moved := false   // whether the type has to be put first
-	for s.more() {
-		name := s.value()
-		s.peek()
-		s.at++
+// It returns the object and the raw value of "type", or nil if there is none. deep
+// locates the first value nested deeper than MaxDepth, if any.
+func (s *scanner) CompactEvent() (object, kind []byte, deep []string) {
+	s.Open()
+	start := s.Offset - 1
+	end := start + 1 // end of the output so far
+	moved := false   // whether "type" must move to the front
+	for s.More() {
+		name := s.Value()
+		s.Peek()
+		s.Offset++
 		isType := string(unquoted(name)) == "type"
-		if isType && (end > start+1 || s.peek() != '"' || escaped(name) || escaped(s.text[s.at:stringEnd(s.text, s.at)])) {
-			kind, moved = slices.Clone(s.value()), true
+		if isType && (end > start+1 || s.Peek() != '"' || hasEscape(name) || hasEscape(s.Text[s.Offset:stringEnd(s.Text, s.Offset)])) {
+			kind, moved = slices.Clone(s.Value()), true
 			continue
 		}
 		if end > start+1 {
-			s.text[end] = ','
+			s.Text[end] = ','
 			end++
 		}
-		end += copy(s.text[end:], name)
-		s.text[end] = ':'
+		end += copy(s.Text[end:], name)
+		s.Text[end] = ':'
 		from := end + 1
 		var at int
-		if end, at = s.pack(from); at > 0 && deep == nil {
-			deep = endOf(s.text[start:at])
+		if end, at = s.Pack(from); at > 0 && deep == nil {
+			deep = endOf(s.Text[start:at])
 		}
 		if isType {
-			kind = s.text[from:end]
+			kind = s.Text[from:end]
 		}
 	}
-	s.text[end] = '}'
-	object = s.text[start : end+1 : s.at]
+	s.Text[end] = '}'
+	object = s.Text[start : end+1 : s.Offset]
 	if moved && kind[0] == '"' {
 		object = withType(object, string(unquoted(kind)))
 	}
 	return object, kind, deep
 }
 
-// escaped says whether a string is spelled in another way than it could be, or
-// has characters that have to be.
-func escaped(value []byte) bool { return bytes.IndexByte(value, '\\') >= 0 }
+// hasEscape reports whether a raw JSON string contains an escape sequence.
+func hasEscape(value []byte) bool { return bytes.IndexByte(value, '\\') >= 0 }
 
-// withType puts the type first into an object, in the one spelling that filters
-// look for. The object grows in its place: it has had the member before.
+// withType prepends "type" in the canonical spelling that filters match. It needs no new
+// memory, because the member was removed from the same buffer.
 func withType(object []byte, kind string) []byte {
-	head, _ := jsontext.AppendQuote([]byte(`{"type":`), kind) // it is sound
+	head, _ := jsontext.AppendQuote([]byte(`{"type":`), kind) // kind is valid UTF-8
 	if len(object) > len(`{}`) {
 		head = append(head, ',')
 	}
 	return slices.Replace(object, 0, 1, head...)
 }
 
-// endOf returns the steps that lead to where a text ends that is the beginning of
-// sound JSON.
+// PointerAtEnd returns the location at the end of text, a prefix of valid JSON.
 func endOf(text []byte) []string {
 	d := jsontext.NewDecoder(bytes.NewReader(text))
 	for {
@@ -79,39 +76,38 @@ func endOf(text []byte) []string {
 	}
 }
 
-// pack moves the next value, without its blanks, down to a place in the text. It
-// returns where the value ends then, and where it is that it first nests too
-// deep; 0 if it does not.
-func (s *scanner) pack(to int) (end, deep int) {
-	s.peek()
-	from := s.at // of what is still to be moved
+// Pack moves the next value back to offset to, removing white space. It returns the
+// value's new end, and the offset where it first exceeds MaxDepth, or 0.
+func (s *scanner) Pack(to int) (end, deep int) {
+	s.Peek()
+	from := s.Offset // start of the input not yet moved
 	for depth := 1; ; {
-		switch c := s.text[s.at]; {
+		switch c := s.Text[s.Offset]; {
 		case c == '"':
-			s.at = stringEnd(s.text, s.at)
+			s.Offset = stringEnd(s.Text, s.Offset)
 		case c == '{' || c == '[':
 			depth++
-			s.at++
+			s.Offset++
 			if depth > maxDepth && deep == 0 {
-				to += copy(s.text[to:], s.text[from:s.at])
-				from, deep = s.at, to
+				to += copy(s.Text[to:], s.Text[from:s.Offset])
+				from, deep = s.Offset, to
 			}
 		case c == '}' || c == ']':
 			depth--
-			s.at++
+			s.Offset++
 		case c <= ' ':
-			to += copy(s.text[to:], s.text[from:s.at])
-			s.peek()
-			from = s.at
+			to += copy(s.Text[to:], s.Text[from:s.Offset])
+			s.Peek()
+			from = s.Offset
 			continue
 		case c == ',' || c == ':':
-			s.at++
+			s.Offset++
 			continue
 		default:
-			s.at = scalarEnd(s.text, s.at)
+			s.Offset = scalarEnd(s.Text, s.Offset)
 		}
 		if depth == 1 {
-			return to + copy(s.text[to:], s.text[from:s.at]), deep
+			return to + copy(s.Text[to:], s.Text[from:s.Offset]), deep
 		}
 	}
 }

@@ -11,164 +11,163 @@ import (
 	"hearth/relay/store"
 )
 
-// commands holds how each command beside publish is read, by its type.
-var commands = map[string]func(r *reading, kind string) any{
-	"retry_run": func(r *reading, kind string) any {
+// commandDecoders maps each command type to its decoder.
+var commandDecoders = map[string]func(r *decoder, kind string) any{
+	"retry_run": func(r *decoder, kind string) any {
 		c := RetryRun{Type: kind}
-		r.members(needed("run_id", name(&c.RunID, maxID)))
+		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)))
 		return c
 	},
-	"skip_run": func(r *reading, kind string) any {
+	"skip_run": func(r *decoder, kind string) any {
 		c := SkipRun{Type: kind}
-		r.members(needed("run_id", name(&c.RunID, maxID)), optionally("reason", text(&c.Reason)))
+		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"cancel_run": func(r *reading, kind string) any {
+	"cancel_run": func(r *decoder, kind string) any {
 		c := CancelRun{Type: kind}
-		r.members(needed("run_id", name(&c.RunID, maxID)), optionally("reason", text(&c.Reason)))
+		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"replay_rule": func(r *reading, kind string) any {
+	"replay_rule": func(r *decoder, kind string) any {
 		c := ReplayRule{Type: kind, Mode: Rebuild}
-		r.members(needed("rule", name(&c.Rule, rules.MaxName)), optionally("from_seq", number(&c.FromSeq, 0)),
-			optionally("mode", word(&c.Mode, Rebuild, Refire)))
+		r.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("from_seq", uintValue(&c.FromSeq, 0)),
+			optionalField("mode", enumValue(&c.Mode, Rebuild, Refire)))
 		return c
 	},
-	"install_rule": func(r *reading, kind string) any {
+	"install_rule": func(r *decoder, kind string) any {
 		c := InstallRule{Type: kind}
-		r.members(needed("rule", object(&c.Rule)), optionally("provenance", object(&c.Provenance)))
+		r.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("provenance", objectValue(&c.Provenance)))
 		return c
 	},
-	"update_rule": func(r *reading, kind string) any {
+	"update_rule": func(r *decoder, kind string) any {
 		c := UpdateRule{Type: kind}
-		r.members(needed("rule", object(&c.Rule)), optionally("expected_version", number(&c.ExpectedVersion, 0)),
-			optionally("provenance", object(&c.Provenance)))
+		r.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
+			optionalField("provenance", objectValue(&c.Provenance)))
 		return c
 	},
-	"archive_rule": func(r *reading, kind string) any {
+	"archive_rule": func(r *decoder, kind string) any {
 		c := ArchiveRule{Type: kind}
-		r.members(needed("rule", name(&c.Rule, rules.MaxName)), optionally("expected_version", number(&c.ExpectedVersion, 0)),
-			optionally("reason", text(&c.Reason)))
+		r.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
+			optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"put_schedule": func(r *reading, kind string) any {
+	"put_schedule": func(r *decoder, kind string) any {
 		c := PutSchedule{Type: kind}
-		r.members(needed("schedule", object(&c.Schedule)))
+		r.commandFields(requiredField("schedule", objectValue(&c.Schedule)))
 		return c
 	},
-	"drop_schedule": func(r *reading, kind string) any {
+	"drop_schedule": func(r *decoder, kind string) any {
 		c := DropSchedule{Type: kind}
-		r.members(needed("schedule", name(&c.Schedule, rules.MaxName)))
+		r.commandFields(requiredField("schedule", nameValue(&c.Schedule, rules.MaxName)))
 		return c
 	},
-	"acknowledge_dead_letter": func(r *reading, kind string) any {
+	"acknowledge_dead_letter": func(r *decoder, kind string) any {
 		c := AcknowledgeDeadLetter{Type: kind}
-		r.members(needed("number", number(&c.Number, 1)))
+		r.commandFields(requiredField("number", uintValue(&c.Number, 1)))
 		return c
 	},
 }
 
-// member is a member that an object may have, or must.
-type member struct {
-	name   string
-	needed bool
-	read   func(r *reading, name string)
+// field describes how to decode one field of an object.
+type field struct {
+	name     string
+	required bool
+	read     func(r *decoder, name string)
 }
 
-func needed(name string, read func(*reading, string)) member { return member{name, true, read} }
+func requiredField(name string, read func(*decoder, string)) field { return field{name, true, read} }
 
-func optionally(name string, read func(*reading, string)) member { return member{name, false, read} }
+func optionalField(name string, read func(*decoder, string)) field { return field{name, false, read} }
 
-// members reads the members of the command that is next, whose type is known.
-func (r *reading) members(list ...member) {
-	r.only(append(list, optionally("type", func(r *reading, _ string) { r.value() }))...)
+// commandFields is like fields, but skips "type", which the caller has read.
+func (r *decoder) commandFields(list ...field) {
+	r.fields(append(list, optionalField("type", func(r *decoder, _ string) { r.Value() }))...)
 }
 
-// only reads the members of the object that is next: those that it may have.
-func (r *reading) only(list ...member) {
-	there := make([]bool, len(list))
-	r.open()
-	for r.more() {
-		found := r.name()
-		i := slices.IndexFunc(list, func(m member) bool { return m.name == string(found) })
+// fields decodes the next object and records unknown and missing fields.
+func (r *decoder) fields(list ...field) {
+	seen := make([]bool, len(list))
+	r.Open()
+	for r.More() {
+		found := r.Name()
+		i := slices.IndexFunc(list, func(m field) bool { return m.name == string(found) })
 		if i < 0 {
 			r.unknown(found)
 			continue
 		}
-		there[i] = true
+		seen[i] = true
 		list[i].read(r, list[i].name)
 	}
 	for i, m := range list {
-		if m.needed && !there[i] {
+		if m.required && !seen[i] {
 			r.missing(m.name)
 		}
 	}
 }
 
-// name reads by what something is called, in so many letters at the most.
-func name(to *string, most int) func(*reading, string) {
-	return func(r *reading, name string) {
-		said, ok := r.str(most*utf8.UTFMax, name)
+// nameValue decodes a non-empty string of at most limit characters.
+func nameValue(to *string, limit int) func(*decoder, string) {
+	return func(r *decoder, name string) {
+		s, ok := r.str(limit*utf8.UTFMax, name)
 		switch {
 		case !ok:
-		case said == "":
-			r.fail(tooShort, "this cannot be empty", name)
-		case utf8.RuneCountInString(said) > most:
-			r.fail(tooLong, fmt.Sprintf("at most %d letters are allowed here", most), name)
-		case strings.IndexByte(said, 0) >= 0:
-			r.fail(badValue, "NUL is not allowed here", name)
+		case s == "":
+			r.fail(tooShort, "must not be empty", name)
+		case utf8.RuneCountInString(s) > limit:
+			r.fail(tooLong, fmt.Sprintf("must be at most %d characters", limit), name)
+		case strings.IndexByte(s, 0) >= 0:
+			r.fail(badValue, "must not contain NUL", name)
 		}
-		*to = said
+		*to = s
 	}
 }
 
-// text reads what is said for people; null is nothing.
-func text(to *string) func(*reading, string) {
-	return func(r *reading, name string) { *to = r.line(name, store.MaxRunText) }
+// textValue decodes free text or null.
+func textValue(to *string) func(*decoder, string) {
+	return func(r *decoder, name string) { *to = r.optionalText(name, store.MaxRunText) }
 }
 
-// number reads a whole number that is not less than another one.
-func number(to *uint64, least uint64) func(*reading, string) {
-	return func(r *reading, name string) {
+// uintValue decodes an integer of at least minimum.
+func uintValue(to *uint64, minimum uint64) func(*decoder, string) {
+	return func(r *decoder, name string) {
 		before := len(r.errs)
-		if *to = r.position(name); *to < least && len(r.errs) == before {
-			r.fail(badRange, fmt.Sprintf("a whole number from %d on is expected here", least), name)
+		if *to = r.unsigned(name); *to < minimum && len(r.errs) == before {
+			r.fail(badRange, fmt.Sprintf("must be at least %d", minimum), name)
 		}
 	}
 }
 
-// word reads one of two words.
-func word(to *string, one, other string) func(*reading, string) {
-	return func(r *reading, name string) {
-		value := r.value()
+// enumValue decodes one of two strings.
+func enumValue(to *string, one, other string) func(*decoder, string) {
+	return func(r *decoder, name string) {
+		value := r.Value()
 		if value[0] == '"' {
-			if said := string(unquoted(value)); said == one || said == other {
-				*to = said
+			if s := string(unquoted(value)); s == one || s == other {
+				*to = s
 				return
 			}
 		}
-		r.fail(badLiteral, fmt.Sprintf("only %q and %q are allowed here", one, other), name)
+		r.fail(badLiteral, fmt.Sprintf("must be %q or %q", one, other), name)
 	}
 }
 
-// object reads an object that is kept as it is, but for its blanks: it may stand in an
-// event.
-func object(to *json.RawMessage) func(*reading, string) {
-	return func(r *reading, name string) {
+// objectValue decodes an object as compact raw JSON that can be embedded in an event.
+func objectValue(to *json.RawMessage) func(*decoder, string) {
+	return func(r *decoder, name string) {
 		r.enter(name, 0)
 		defer r.leave()
-		if !r.isObject() {
+		if !r.expectObject() {
 			return
 		}
-		start := r.at
-		end, deep := r.pack(start)
+		start := r.Offset
+		end, deep := r.Pack(start)
 		switch {
 		case deep > 0:
-			r.fail(badDepth, tooDeep, endOf(r.text[start:deep])...)
+			r.fail(badDepth, tooDeepMessage, endOf(r.Text[start:deep])...)
 		case end-start > store.MaxSpec:
-			r.fail(tooManyItems, fmt.Sprintf("at most %d bytes are allowed here", store.MaxSpec))
+			r.fail(tooManyItems, fmt.Sprintf("must be at most %d bytes", store.MaxSpec))
 		default:
-			*to = r.text[start:end:end]
+			*to = r.Text[start:end:end]
 		}
 	}
 }

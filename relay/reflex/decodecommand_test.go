@@ -11,8 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Every command is read with all that it may say, and what it may leave out.
-func TestCommands(t *testing.T) {
+func TestDecodeCommands(t *testing.T) {
 	for _, c := range []struct {
 		text string
 		want any
@@ -39,7 +38,6 @@ func TestCommands(t *testing.T) {
 	}
 }
 
-// Whatever is wrong with a command is refused, and the refusal names each place.
 func TestBadCommands(t *testing.T) {
 	long := strings.Repeat("x", 257)
 	large := `{"a":"` + strings.Repeat("x", 64<<10) + `"}`
@@ -48,57 +46,57 @@ func TestBadCommands(t *testing.T) {
 		command string
 		want    []string
 	}{
-		{"no run", `{"type":"retry_run"}`, []string{"missing command/run_id"}},
-		{"an empty run", `{"type":"retry_run","run_id":""}`, []string{"string_too_short command/run_id"}},
-		{"a run that is null", `{"type":"skip_run","run_id":null}`, []string{"string_type command/run_id"}},
-		{"a run with NUL", `{"type":"cancel_run","run_id":"\u0000"}`, []string{"value_error command/run_id"}},
-		{"a run that is too long", `{"type":"cancel_run","run_id":"` + long + `"}`, []string{"string_too_long command/run_id"}},
-		{"a reason to retry", `{"type":"retry_run","run_id":"r","reason":"x"}`, []string{"extra_forbidden command/reason"}},
-		{"a reason that is none", `{"type":"skip_run","run_id":"r","reason":[]}`, []string{"string_type command/reason"}},
-		{"a reason that is too long", `{"type":"skip_run","run_id":"r","reason":"` + strings.Repeat("x", 4097) + `"}`, []string{"string_too_long command/reason"}},
-		{"a position before the start", `{"type":"replay_rule","rule":"a","from_seq":-1}`, []string{"int_type command/from_seq"}},
-		{"a position in between", `{"type":"replay_rule","rule":"a","from_seq":1.5}`, []string{"int_type command/from_seq"}},
-		{"an unknown mode", `{"type":"replay_rule","rule":"a","mode":"again"}`, []string{"literal_error command/mode"}},
-		{"a name that is too long", `{"type":"archive_rule","rule":"` + strings.Repeat("ä", 101) + `"}`, []string{"string_too_long command/rule"}},
-		{"no rule", `{"type":"install_rule","provenance":{}}`, []string{"missing command/rule"}},
-		{"a rule that is text", `{"type":"install_rule","rule":"{}"}`, []string{"model_type command/rule"}},
-		{"a rule that is too large", `{"type":"update_rule","rule":` + large + `}`, []string{"too_long command/rule"}},
-		{"a rule that nests too deep", `{"type":"install_rule","rule":` + nested(64) + `}`, []string{"too_deep command/rule/in/" + strings.Repeat("0/", 61) + "0"}},
-		{"a source that is a list", `{"type":"update_rule","rule":{},"provenance":[]}`, []string{"model_type command/provenance"}},
-		{"a source that is too large", `{"type":"update_rule","rule":{},"provenance":` + large + `}`, []string{"too_long command/provenance"}},
-		{"a version that is text", `{"type":"update_rule","rule":{},"expected_version":"3"}`, []string{"int_type command/expected_version"}},
-		{"no schedule", `{"type":"put_schedule","schedule":null}`, []string{"model_type command/schedule"}},
-		{"a schedule to drop that is one", `{"type":"drop_schedule","schedule":{}}`, []string{"string_type command/schedule"}},
-		{"no letter", `{"type":"acknowledge_dead_letter","number":0}`, []string{"out_of_range command/number"}},
-		{"many mistakes", `{"type":"archive_rule","expected_version":-1,"why":"","reason":7}`, []string{
+		{"missing run_id", `{"type":"retry_run"}`, []string{"missing command/run_id"}},
+		{"empty run_id", `{"type":"retry_run","run_id":""}`, []string{"string_too_short command/run_id"}},
+		{"null run_id", `{"type":"skip_run","run_id":null}`, []string{"string_type command/run_id"}},
+		{"run_id with NUL", `{"type":"cancel_run","run_id":"\u0000"}`, []string{"value_error command/run_id"}},
+		{"run_id too long", `{"type":"cancel_run","run_id":"` + long + `"}`, []string{"string_too_long command/run_id"}},
+		{"reason in retry_run", `{"type":"retry_run","run_id":"r","reason":"x"}`, []string{"extra_forbidden command/reason"}},
+		{"reason is a list", `{"type":"skip_run","run_id":"r","reason":[]}`, []string{"string_type command/reason"}},
+		{"reason too long", `{"type":"skip_run","run_id":"r","reason":"` + strings.Repeat("x", 4097) + `"}`, []string{"string_too_long command/reason"}},
+		{"negative position", `{"type":"replay_rule","rule":"a","from_seq":-1}`, []string{"int_type command/from_seq"}},
+		{"fractional position", `{"type":"replay_rule","rule":"a","from_seq":1.5}`, []string{"int_type command/from_seq"}},
+		{"unknown mode", `{"type":"replay_rule","rule":"a","mode":"again"}`, []string{"literal_error command/mode"}},
+		{"name too long", `{"type":"archive_rule","rule":"` + strings.Repeat("ä", 101) + `"}`, []string{"string_too_long command/rule"}},
+		{"missing rule", `{"type":"install_rule","provenance":{}}`, []string{"missing command/rule"}},
+		{"rule is a string", `{"type":"install_rule","rule":"{}"}`, []string{"model_type command/rule"}},
+		{"rule too large", `{"type":"update_rule","rule":` + large + `}`, []string{"too_long command/rule"}},
+		{"rule too deep", `{"type":"install_rule","rule":` + nestedEvent(64) + `}`, []string{"too_deep command/rule/in/" + strings.Repeat("0/", 61) + "0"}},
+		{"provenance is a list", `{"type":"update_rule","rule":{},"provenance":[]}`, []string{"model_type command/provenance"}},
+		{"provenance too large", `{"type":"update_rule","rule":{},"provenance":` + large + `}`, []string{"too_long command/provenance"}},
+		{"version is a string", `{"type":"update_rule","rule":{},"expected_version":"3"}`, []string{"int_type command/expected_version"}},
+		{"null schedule", `{"type":"put_schedule","schedule":null}`, []string{"model_type command/schedule"}},
+		{"schedule name is an object", `{"type":"drop_schedule","schedule":{}}`, []string{"string_type command/schedule"}},
+		{"dead letter number zero", `{"type":"acknowledge_dead_letter","number":0}`, []string{"out_of_range command/number"}},
+		{"multiple errors", `{"type":"archive_rule","expected_version":-1,"why":"","reason":7}`, []string{
 			"int_type command/expected_version", "extra_forbidden command/why", "string_type command/reason", "missing command/rule",
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f, err := reflex.DecodeFrame(fmt.Appendf(nil, `{"command_id":"7","command":%s}`, c.command))
-			if diff := cmp.Diff(c.want, mistakes(t, err)); diff != "" || f.CommandID != "7" {
-				t.Errorf("the mistakes (-want +got):\n%s\n%v", diff, err)
+			if diff := cmp.Diff(c.want, errorCodes(t, err)); diff != "" || f.CommandID != "7" {
+				t.Errorf("field errors (-want +got):\n%s\n%v", diff, err)
 			}
 		})
 	}
 }
 
-// A relay without automations says so, and keeps what is the owner's for the owner.
+// Without automations, commands fail with invalid_state, but the owner check comes first.
 func TestWithoutAutomations(t *testing.T) {
-	p := found(t)
+	p := newService(t)
 	for i, c := range []struct {
 		caller  reflex.Caller
 		command string
 		want    reflex.RejectionType
 	}{
-		{anna, `{"type":"retry_run","run_id":"r"}`, reflex.InvalidState},
-		{anna, `{"type":"replay_rule","rule":"a"}`, reflex.InvalidState},
-		{anna, `{"type":"acknowledge_dead_letter","number":1}`, reflex.InvalidState},
-		{anna, `{"type":"install_rule","rule":{}}`, reflex.Forbidden},
-		{anna, `{"type":"update_rule","rule":{}}`, reflex.Forbidden},
-		{anna, `{"type":"archive_rule","rule":"a"}`, reflex.Forbidden},
-		{anna, `{"type":"put_schedule","schedule":{}}`, reflex.Forbidden},
-		{anna, `{"type":"drop_schedule","schedule":"s"}`, reflex.Forbidden},
+		{user, `{"type":"retry_run","run_id":"r"}`, reflex.InvalidState},
+		{user, `{"type":"replay_rule","rule":"a"}`, reflex.InvalidState},
+		{user, `{"type":"acknowledge_dead_letter","number":1}`, reflex.InvalidState},
+		{user, `{"type":"install_rule","rule":{}}`, reflex.Forbidden},
+		{user, `{"type":"update_rule","rule":{}}`, reflex.Forbidden},
+		{user, `{"type":"archive_rule","rule":"a"}`, reflex.Forbidden},
+		{user, `{"type":"put_schedule","schedule":{}}`, reflex.Forbidden},
+		{user, `{"type":"drop_schedule","schedule":"s"}`, reflex.Forbidden},
 		{owner, `{"type":"install_rule","rule":{}}`, reflex.InvalidState},
 	} {
 		frame := fmt.Sprintf(`{"command_id":"%d","command":%s}`, i, c.command)
@@ -107,7 +105,7 @@ func TestWithoutAutomations(t *testing.T) {
 			t.Fatal(err)
 		}
 		if result.OK || result.Rejection == nil || result.Rejection.Type != c.want {
-			t.Errorf("%s is answered with %+v", c.command, result.Rejection)
+			t.Errorf("%s: unexpected rejection %+v", c.command, result.Rejection)
 		}
 	}
 }

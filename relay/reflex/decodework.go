@@ -10,144 +10,140 @@ import (
 )
 
 const (
-	// MaxWait is how many seconds a worker may wait for a run: as long as whoever waits
-	// for entries may, which is less than most proxies allow.
+	// MaxWait is the longest wait for a run, in seconds. It equals the long poll limit,
+	// which most proxies tolerate.
 	MaxWait = 60
 
-	// MaxLease is after how many seconds a worker has to be heard of at the latest: if it
-	// is gone, nobody else takes its run up for so long.
+	// MaxLease is the longest lease, in seconds. A crashed worker blocks its run for that
+	// long.
 	MaxLease = 3600
 
-	// maxClaimed is how many rules a worker names at the most.
-	maxClaimed = 100
+	// maxClaimRules limits the rules named in a claim.
+	maxClaimRules = 100
 )
 
-// The types of mistakes that only workers make, as clients of this protocol know them.
+// Values of FieldError.Type that only worker messages use.
 const (
 	badFloat    = "float_type"
 	tooFewItems = "too_short"
 )
 
-// DecodeClaim reads what a worker asks for a run with. The body is changed. The error is
-// a *Rejection, as those of all that follow.
+// DecodeClaim decodes a Claim. Like all Decode functions, it modifies body and returns
+// errors as a *Rejection.
 func DecodeClaim(body []byte) (c Claim, err error) {
-	err = decodeObject(body, needed("worker", name(&c.Worker, maxID)), optionally("rules", claimed(&c.Rules)),
-		optionally("wait", seconds(&c.Wait, MaxWait)), optionally("lease", seconds(&c.Lease, MaxLease)))
+	err = decodeObject(body, requiredField("worker", nameValue(&c.Worker, maxID)), optionalField("rules", ruleNamesValue(&c.Rules)),
+		optionalField("wait", secondsValue(&c.Wait, MaxWait)), optionalField("lease", secondsValue(&c.Lease, MaxLease)))
 	return c, err
 }
 
-// DecodeHeartbeat reads that a worker is still at it.
+// DecodeHeartbeat decodes a Heartbeat.
 func DecodeHeartbeat(body []byte) (h Heartbeat, err error) {
-	err = decodeObject(body, needed("epoch", number(&h.Epoch, 0)))
+	err = decodeObject(body, requiredField("epoch", uintValue(&h.Epoch, 0)))
 	return h, err
 }
 
-// DecodeCheckpoint reads how far a worker is. The body is changed, and the checkpoint
-// shares its memory.
+// DecodeCheckpoint decodes a Checkpoint. It modifies body, and the result aliases it.
 func DecodeCheckpoint(body []byte) (c Checkpoint, err error) {
-	err = decodeObject(body, needed("epoch", number(&c.Epoch, 0)), needed("step", name(&c.Step, store.MaxRunText)),
-		needed("state", kept(&c.State, store.MaxCheckpoint)))
+	err = decodeObject(body, requiredField("epoch", uintValue(&c.Epoch, 0)), requiredField("step", nameValue(&c.Step, store.MaxRunText)),
+		requiredField("state", rawValue(&c.State, store.MaxCheckpoint)))
 	return c, err
 }
 
-// DecodeCompletion reads that a worker has done a run. The body is changed, and the
-// completion shares its memory.
+// DecodeCompletion decodes a Completion. It modifies body, and the result aliases it.
 func DecodeCompletion(body []byte) (c Completion, err error) {
-	err = decodeObject(body, needed("epoch", number(&c.Epoch, 0)), optionally("output", kept(&c.Output, store.MaxOutput)))
+	err = decodeObject(body, requiredField("epoch", uintValue(&c.Epoch, 0)), optionalField("output", rawValue(&c.Output, store.MaxOutput)))
 	return c, err
 }
 
-// DecodeBreakdown reads that a worker failed to do a run.
+// DecodeBreakdown decodes a worker's failure report.
 func DecodeBreakdown(body []byte) (b Breakdown, err error) {
-	err = decodeObject(body, needed("epoch", number(&b.Epoch, 0)), needed("error", name(&b.Error, store.MaxRunText)),
-		optionally("reason", text(&b.Reason)),
-		optionally("permanent", func(r *reading, name string) { b.Permanent = r.boolean(name) }))
+	err = decodeObject(body, requiredField("epoch", uintValue(&b.Epoch, 0)), requiredField("error", nameValue(&b.Error, store.MaxRunText)),
+		optionalField("reason", textValue(&b.Reason)),
+		optionalField("permanent", func(r *decoder, name string) { b.Permanent = r.boolean(name) }))
 	return b, err
 }
 
-// DecodeRehearse reads which rule is to be tried out. Whether it is one is not looked at.
-// The body is changed, and what is returned shares its memory.
+// DecodeRehearse decodes a dry run request without validating its rule. It modifies body,
+// and the result aliases it.
 func DecodeRehearse(body []byte) (a Rehearse, err error) {
-	err = decodeObject(body, needed("rule", object(&a.Rule)), optionally("from_seq", number(&a.FromSeq, 0)))
+	err = decodeObject(body, requiredField("rule", objectValue(&a.Rule)), optionalField("from_seq", uintValue(&a.FromSeq, 0)))
 	return a, err
 }
 
-// decodeObject reads a body that is an object with some members and no others. The error
-// is a *Rejection.
-func decodeObject(body []byte, members ...member) error {
-	r, err := read(body)
+// decodeObject decodes an object that has only the given fields.
+func decodeObject(body []byte, fields ...field) error {
+	r, err := newDecoder(body)
 	if err != nil {
 		return err
 	}
-	if r.isObject() {
-		r.only(members...)
+	if r.expectObject() {
+		r.fields(fields...)
 	}
 	return r.rejection()
 }
 
-// claimed reads the names of rules; null for all of them.
-func claimed(to *[]string) func(*reading, string) {
-	return func(r *reading, member string) {
+// ruleNamesValue decodes a list of rule names, or null for all rules.
+func ruleNamesValue(to *[]string) func(*decoder, string) {
+	return func(r *decoder, member string) {
 		r.enter(member, 0)
 		defer r.leave()
-		switch r.peek() {
+		switch r.Peek() {
 		case 'n':
-			r.value()
+			r.Value()
 			return
 		case '[':
 		default:
-			r.value()
-			r.fail(badList, "a list or null is expected here")
+			r.Value()
+			r.fail(badList, "must be a list or null")
 			return
 		}
-		r.open()
-		for r.more() {
-			if len(*to) == maxClaimed {
-				r.fail(tooManyItems, fmt.Sprintf("at most %d rules are named here", maxClaimed))
-				r.rest()
+		r.Open()
+		for r.More() {
+			if len(*to) == maxClaimRules {
+				r.fail(tooManyItems, fmt.Sprintf("must list at most %d rules", maxClaimRules))
+				r.SkipRest()
 				return
 			}
 			var rule string
-			name(&rule, rules.MaxName)(r, strconv.Itoa(len(*to)))
+			nameValue(&rule, rules.MaxName)(r, strconv.Itoa(len(*to)))
 			*to = append(*to, rule)
 		}
 		if len(*to) == 0 {
-			r.fail(tooFewItems, "name a rule, or leave this out for all of them")
+			r.fail(tooFewItems, "must not be empty; omit it to match all rules")
 		}
 	}
 }
 
-// seconds reads a time in seconds, from 0 to most.
-func seconds(to *float64, most float64) func(*reading, string) {
-	return func(r *reading, name string) {
-		value := r.value()
+// secondsValue decodes a duration of 0 to limit seconds.
+func secondsValue(to *float64, limit float64) func(*decoder, string) {
+	return func(r *decoder, name string) {
+		value := r.Value()
 		if c := value[0]; c != '-' && (c < '0' || c > '9') {
-			r.fail(badFloat, "a number is expected here", name)
+			r.fail(badFloat, "must be a number", name)
 			return
 		}
 		n, err := strconv.ParseFloat(string(value), 64)
-		if err != nil || n < 0 || n > most {
-			r.fail(badRange, fmt.Sprintf("0 to %.0f seconds are allowed here", most), name)
+		if err != nil || n < 0 || n > limit {
+			r.fail(badRange, fmt.Sprintf("must be between 0 and %.0f seconds", limit), name)
 			return
 		}
 		*to = n
 	}
 }
 
-// kept reads a value of any kind that is kept as it is, but for its blanks: it may stand
-// in an event.
-func kept(to *json.RawMessage, limit int) func(*reading, string) {
-	return func(r *reading, name string) {
-		r.peek()
-		start := r.at
-		end, deep := r.pack(start)
+// rawValue decodes any value as compact raw JSON that can be embedded in an event.
+func rawValue(to *json.RawMessage, limit int) func(*decoder, string) {
+	return func(r *decoder, name string) {
+		r.Peek()
+		start := r.Offset
+		end, deep := r.Pack(start)
 		switch {
 		case deep > 0:
-			r.fail(badDepth, tooDeep, name)
+			r.fail(badDepth, tooDeepMessage, name)
 		case end-start > limit:
-			r.fail(tooLong, fmt.Sprintf("at most %d bytes are allowed here", limit), name)
+			r.fail(tooLong, fmt.Sprintf("must be at most %d bytes", limit), name)
 		default:
-			*to = r.text[start:end:end]
+			*to = r.Text[start:end:end]
 		}
 	}
 }

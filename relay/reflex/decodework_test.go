@@ -10,8 +10,7 @@ import (
 	"hearth/relay/reflex"
 )
 
-// What workers say is read with all that it may have, and refused with each mistake.
-func TestWorkersMessages(t *testing.T) {
+func TestDecodeWorkerMessages(t *testing.T) {
 	claim := func(body []byte) (any, error) { return reflex.DecodeClaim(body) }
 	heartbeat := func(body []byte) (any, error) { return reflex.DecodeHeartbeat(body) }
 	checkpoint := func(body []byte) (any, error) { return reflex.DecodeCheckpoint(body) }
@@ -22,37 +21,37 @@ func TestWorkersMessages(t *testing.T) {
 		name string
 		read func([]byte) (any, error)
 		text string
-		want any // or the mistakes
+		want any // the message, or its errorCodes
 	}{
-		{"a claim", claim, `{"worker":"w","rules":["a","b"],"wait":1.5,"lease":60}`, reflex.Claim{Worker: "w", Rules: []string{"a", "b"}, Wait: 1.5, Lease: 60}},
-		{"a claim of any rule", claim, `{"worker":"w","rules":null}`, reflex.Claim{Worker: "w"}},
-		{"a claim of nobody", claim, `{"rules":[],"type":"claim"}`, []string{"too_short rules", "extra_forbidden type", "missing worker"}},
-		{"a claim for too long", claim, `{"worker":"w","wait":61,"lease":-1}`, []string{"out_of_range wait", "out_of_range lease"}},
-		{"a claim for a text", claim, `{"worker":"w","wait":"1","rules":["a",7]}`, []string{"float_type wait", "string_type rules/1"}},
-		{"a claim of many rules", claim, `{"worker":"w","rules":["a"` + strings.Repeat(`,"a"`, 100) + `]}`, []string{"too_long rules"}},
-		{"a heartbeat", heartbeat, `{"epoch":7}`, reflex.Heartbeat{Epoch: 7}},
-		{"a heartbeat of no attempt", heartbeat, `{}`, []string{"missing epoch"}},
-		{"a heartbeat that is a list", heartbeat, `[]`, []string{"model_type"}},
+		{"claim", claim, `{"worker":"w","rules":["a","b"],"wait":1.5,"lease":60}`, reflex.Claim{Worker: "w", Rules: []string{"a", "b"}, Wait: 1.5, Lease: 60}},
+		{"claim for all rules", claim, `{"worker":"w","rules":null}`, reflex.Claim{Worker: "w"}},
+		{"claim without worker", claim, `{"rules":[],"type":"claim"}`, []string{"too_short rules", "extra_forbidden type", "missing worker"}},
+		{"claim durations out of range", claim, `{"worker":"w","wait":61,"lease":-1}`, []string{"out_of_range wait", "out_of_range lease"}},
+		{"claim with wrong types", claim, `{"worker":"w","wait":"1","rules":["a",7]}`, []string{"float_type wait", "string_type rules/1"}},
+		{"claim with too many rules", claim, `{"worker":"w","rules":["a"` + strings.Repeat(`,"a"`, 100) + `]}`, []string{"too_long rules"}},
+		{"heartbeat", heartbeat, `{"epoch":7}`, reflex.Heartbeat{Epoch: 7}},
+		{"heartbeat without epoch", heartbeat, `{}`, []string{"missing epoch"}},
+		{"heartbeat is a list", heartbeat, `[]`, []string{"model_type"}},
 		{
-			"a checkpoint", checkpoint, `{"epoch":7,"step":"s","state": [ 1.0, null ] }`,
+			"checkpoint", checkpoint, `{"epoch":7,"step":"s","state": [ 1.0, null ] }`,
 			reflex.Checkpoint{Epoch: 7, Step: "s", State: json.RawMessage(`[1.0,null]`)},
 		},
-		{"a checkpoint of nothing", checkpoint, `{"epoch":7,"step":"","state":null}`, []string{"string_too_short step"}},
-		{"a checkpoint that is too large", checkpoint, `{"epoch":7,"step":"s","state":"` + strings.Repeat("x", 1<<20) + `"}`, []string{"string_too_long state"}},
-		{"a checkpoint that nests too deep", checkpoint, `{"epoch":7,"step":"s","state":` + strings.Repeat("[", 64) + strings.Repeat("]", 64) + `}`, []string{"too_deep state"}},
-		{"a completion", completion, `{"epoch":7}`, reflex.Completion{Epoch: 7}},
-		{"a completion with an output", completion, `{"output":{"a":[ ]},"epoch":7}`, reflex.Completion{Epoch: 7, Output: json.RawMessage(`{"a":[]}`)}},
-		{"a completion that is too large", completion, `{"epoch":7,"output":"` + strings.Repeat("x", 64<<10) + `"}`, []string{"string_too_long output"}},
-		{"a breakdown", breakdown, `{"epoch":7,"error":"e","reason":null,"permanent":true}`, reflex.Breakdown{Epoch: 7, Error: "e", Permanent: true}},
-		{"a breakdown without a word", breakdown, `{"epoch":-7,"permanent":1}`, []string{"int_type epoch", "bool_type permanent", "missing error"}},
-		{"a rehearsal", rehearse, `{"rule":{ },"from_seq":3}`, reflex.Rehearse{Rule: json.RawMessage(`{}`), FromSeq: 3}},
-		{"a rehearsal of nothing", rehearse, `{"rule":null}`, []string{"model_type rule"}},
+		{"checkpoint with empty step", checkpoint, `{"epoch":7,"step":"","state":null}`, []string{"string_too_short step"}},
+		{"checkpoint too large", checkpoint, `{"epoch":7,"step":"s","state":"` + strings.Repeat("x", 1<<20) + `"}`, []string{"string_too_long state"}},
+		{"checkpoint too deep", checkpoint, `{"epoch":7,"step":"s","state":` + strings.Repeat("[", 64) + strings.Repeat("]", 64) + `}`, []string{"too_deep state"}},
+		{"completion", completion, `{"epoch":7}`, reflex.Completion{Epoch: 7}},
+		{"completion with output", completion, `{"output":{"a":[ ]},"epoch":7}`, reflex.Completion{Epoch: 7, Output: json.RawMessage(`{"a":[]}`)}},
+		{"completion too large", completion, `{"epoch":7,"output":"` + strings.Repeat("x", 64<<10) + `"}`, []string{"string_too_long output"}},
+		{"failure report", breakdown, `{"epoch":7,"error":"e","reason":null,"permanent":true}`, reflex.Breakdown{Epoch: 7, Error: "e", Permanent: true}},
+		{"failure report with invalid fields", breakdown, `{"epoch":-7,"permanent":1}`, []string{"int_type epoch", "bool_type permanent", "missing error"}},
+		{"dry run", rehearse, `{"rule":{ },"from_seq":3}`, reflex.Rehearse{Rule: json.RawMessage(`{}`), FromSeq: 3}},
+		{"dry run with null rule", rehearse, `{"rule":null}`, []string{"model_type rule"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := c.read([]byte(c.text))
-			if wrong, ok := c.want.([]string); ok {
-				if diff := cmp.Diff(wrong, mistakes(t, err)); diff != "" {
-					t.Errorf("the mistakes (-want +got):\n%s", diff)
+			if codes, ok := c.want.([]string); ok {
+				if diff := cmp.Diff(codes, errorCodes(t, err)); diff != "" {
+					t.Errorf("field errors (-want +got):\n%s", diff)
 				}
 				return
 			}

@@ -1,7 +1,13 @@
-// Package reflex is reflexr.v1 on the relay's own log: events with their
-// envelopes, commands, pages and subscriptions. REST, WebSocket and whatever comes
-// later decode what they are sent here and hand it to the one [Service], so that
-// they behave alike. It knows neither HTTP nor SQL.
+// Package reflex implements the reflexr.v1 protocol on top of the relay's store: events,
+// commands, pages and subscriptions.
+//
+// The REST, WebSocket and MCP transports parse requests with the Decode functions and
+// pass them to one [Service], so they all behave the same. Service methods return a
+// *[Rejection] or a store error; [Reject] converts either for the client. The package
+// does not depend on HTTP or SQL.
+//
+// The comments on wire types become the descriptions in package schemas. Run go generate
+// there after changing them.
 package reflex
 
 // Protocol is the name of the protocol, and of its WebSocket subprotocol

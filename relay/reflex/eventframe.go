@@ -1,36 +1,35 @@
 package reflex
 
-// The parts of an event's frame around its envelope (contract, "Server frames";
-// the cursor is an addition).
+// Fragments that turn an envelope into an event frame (contract, "Server frames"). The
+// cursor is an extension.
 const (
-	frameBegins  = `{"type":"event",`
-	cursorBegins = `,"cursor":"`
-	cursorEnds   = `"}`
+	framePrefix  = `{"type":"event",`
+	cursorPrefix = `,"cursor":"`
+	cursorSuffix = `"}`
 )
 
-// eventFrame is an entry on its way to those who follow its stream.
+// eventFrame is an entry rendered as a frame for subscribers.
 type eventFrame struct {
-	shown
-	cursor string // where the stream stands behind it, of a live event; else empty
+	renderedEntry
+	cursor string // the entry's cursor; empty during the replay
 }
 
-// size returns how many bytes append appends.
+// size returns the encoded length.
 func (f eventFrame) size() int {
-	size := len(frameBegins) - len("{") + f.shown.size()
+	size := len(framePrefix) - len("{") + f.renderedEntry.size()
 	if f.cursor != "" {
-		size += len(cursorBegins) + len(f.cursor) + len(cursorEnds) - len("}")
+		size += len(cursorPrefix) + len(f.cursor) + len(cursorSuffix) - len("}")
 	}
 	return size
 }
 
-// append appends the frame.
 func (f eventFrame) append(dst []byte) []byte {
-	dst = append(dst, frameBegins...)
+	dst = append(dst, framePrefix...)
 	f.head = f.head[len("{"):]
-	dst = f.shown.append(dst)
+	dst = f.renderedEntry.append(dst)
 	if f.cursor == "" {
 		return dst
 	}
-	dst = append(dst[:len(dst)-len("}")], cursorBegins...)
-	return append(append(dst, f.cursor...), cursorEnds...)
+	dst = append(dst[:len(dst)-len("}")], cursorPrefix...)
+	return append(append(dst, f.cursor...), cursorSuffix...)
 }

@@ -14,32 +14,28 @@ import (
 )
 
 const (
-	// keptFrames and keptBytes are how many of a stream's newest frames are kept
-	// for those who follow it, and of how many bytes: all of what people and
-	// machines write in the moment that a quick client needs to come for it. Who
-	// is slower reads the store.
-	keptFrames = 1000
-	keptBytes  = 1 << 20
+	// maxFeedFrames and maxFeedBytes limit the recent frames that a feed buffers. They
+	// cover the lag of a fast subscriber; slower ones read from the store.
+	maxFeedFrames = 1000
+	maxFeedBytes  = 1 << 20
 
-	// pageRoom is how much memory reading takes at the most: one entry as large as
-	// a body, or half as many bytes in several, with what the store reads around
-	// them.
-	pageRoom = protocol.MaxBody + 1<<20
+	// readReservation is the most memory that one read needs: one entry of the maximum
+	// body size, or half that in several entries, plus store overhead.
+	readReservation = protocol.MaxBody + 1<<20
 )
 
-// Hub is what is needed of the notifier; see [notify.Hub].
+// Hub reports new stream heads; see [notify.Hub].
 type Hub interface {
 	Subscribe(refs ...store.Ref) *notify.Subscription
 }
 
-// feedKey tells feeds apart.
 type feedKey struct {
 	ref         store.Ref
 	withoutData bool
 }
 
-// feeds are the feeds of the streams that somebody follows.
-type feeds struct {
+// feedRegistry holds the feeds that have subscribers.
+type feedRegistry struct {
 	store Store
 	hub   Hub
 	pages guard.Room
@@ -48,65 +44,64 @@ type feeds struct {
 	open map[feedKey]*feed
 }
 
-// feed shows what is new in a stream to all who follow it: each entry is read and
-// rendered once.
+// feed reads and renders each new entry of a stream once, for all its subscribers.
 type feed struct {
-	feeds     *feeds
+	feeds     *feedRegistry
 	key       feedKey
-	followers int // guarded by the lock of feeds
-	end       context.CancelFunc
+	followers int // guarded by feeds.mu
+	cancel    context.CancelFunc
 
-	mu     sync.Mutex
-	head   uint64   // what is up to here is in frames, or to be read in the store
-	frames [][]byte // of the entries up to head, one each
-	bytes  int      // of all frames
-	moved  chan struct{}
-	err    error // why nothing more comes
+	mu      sync.Mutex
+	head    uint64   // entries up to here are in frames or in the store
+	frames  [][]byte // one per entry, ending at head
+	bytes   int      // total size of frames
+	changed chan struct{}
+	err     error // set when the feed has failed
 }
 
-// join returns the feed of a stream, which the caller has to leave.
-func (f *feeds) join(key feedKey) *feed {
+// join returns the feed for key, starting it if necessary. The caller must call leave.
+func (f *feedRegistry) join(key feedKey) *feed {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	d := f.open[key]
 	if d == nil {
-		d = &feed{feeds: f, key: key, moved: make(chan struct{})}
+		d = &feed{feeds: f, key: key, changed: make(chan struct{})}
 		if f.open == nil {
 			f.open = make(map[feedKey]*feed)
 		}
 		f.open[key] = d
 		ctx, cancel := context.WithCancel(context.Background())
-		d.end = cancel
+		d.cancel = cancel
 		go d.run(ctx, f.hub.Subscribe(key.ref))
 	}
 	d.followers++
 	return d
 }
 
-// leave says that the caller follows no more.
+// leave unsubscribes. The last subscriber stops the feed.
 func (d *feed) leave() {
 	d.feeds.mu.Lock()
 	defer d.feeds.mu.Unlock()
 	d.followers--
 	if d.followers == 0 {
-		d.end()
-		d.feeds.forget(d)
+		d.cancel()
+		d.feeds.remove(d)
 	}
 }
 
-// forget makes that who joins from now on gets another feed.
-func (f *feeds) forget(d *feed) {
+// remove unregisters d, so that the next join starts a new feed. f.mu must be held.
+func (f *feedRegistry) remove(d *feed) {
 	if f.open[d.key] == d {
 		delete(f.open, d.key)
 	}
 }
 
-// run follows the stream until nobody follows the feed.
-func (d *feed) run(ctx context.Context, news *notify.Subscription) {
-	defer news.Stop()
+// run follows the stream until ctx is canceled or a read fails.
+func (d *feed) run(ctx context.Context, sub *notify.Subscription) {
+	defer sub.Stop()
 	defer func() {
 		if value := recover(); value != nil {
-			d.fail(fmt.Errorf("following the stream %q: panic: %v\n%s", d.key.ref.Name, value, debug.Stack()))
+			d.fail(fmt.Errorf("follow stream %q: panic: %v\n%s", d.key.ref.Name, value, debug.Stack()))
 		}
 	}()
 	r := &reader{store: d.feeds.store, ref: d.key.ref, withoutData: d.key.withoutData}
@@ -114,12 +109,12 @@ func (d *feed) run(ctx context.Context, news *notify.Subscription) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-news.Woken():
+		case <-sub.Woken():
 		}
-		moved, closed := news.Take()
+		heads, closed := sub.Take()
 		err := store.ErrClosed
 		if !closed {
-			err = d.follow(ctx, r, moved[d.key.ref].Head)
+			err = d.catchUp(ctx, r, heads[d.key.ref].Head)
 		}
 		if err != nil {
 			d.fail(err)
@@ -128,15 +123,15 @@ func (d *feed) run(ctx context.Context, news *notify.Subscription) {
 	}
 }
 
-// follow renders what is new up to a head.
-func (d *feed) follow(ctx context.Context, r *reader, head uint64) error {
-	from := max(d.at(), head-min(head, keptFrames))
+// catchUp buffers the new entries up to head.
+func (d *feed) catchUp(ctx context.Context, r *reader, head uint64) error {
+	from := max(d.currentHead(), head-min(head, maxFeedFrames))
 	if r.at.Seq != from {
 		r.moveTo(from)
 	}
 	for r.at.Seq < head {
 		frames, err := d.render(ctx, r, head)
-		if err != nil && !errors.Is(err, guard.ErrBusy) { // there will be room
+		if err != nil && !errors.Is(err, guard.ErrBusy) { // retry until memory is available
 			return err
 		}
 		d.add(r.at.Seq, frames)
@@ -144,14 +139,14 @@ func (d *feed) follow(ctx context.Context, r *reader, head uint64) error {
 	return nil
 }
 
-// render reads some of what follows and renders it.
+// render reads and renders the next batch of entries.
 func (d *feed) render(ctx context.Context, r *reader, head uint64) (frames [][]byte, err error) {
-	room, err := d.feeds.pages.Reserve(ctx, pageRoom)
+	reservation, err := d.feeds.pages.Reserve(ctx, readReservation)
 	if err != nil {
 		return nil, err
 	}
-	defer room.Release()
-	s, err := r.read(ctx, head, keptFrames, keptBytes)
+	defer reservation.Release()
+	s, err := r.read(ctx, head, maxFeedFrames, maxFeedBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -160,12 +155,12 @@ func (d *feed) render(ctx context.Context, r *reader, head uint64) (frames [][]b
 		if err != nil {
 			return nil, err
 		}
-		r.moveBy(e)
-		frame := eventFrame{shown: e, cursor: r.at.String()}
-		if size := frame.size(); size <= keptBytes {
+		r.advance(e)
+		frame := eventFrame{renderedEntry: e, cursor: r.at.String()}
+		if size := frame.size(); size <= maxFeedBytes {
 			frames = append(frames, frame.append(make([]byte, 0, size)))
 		} else {
-			frames = nil // it is not kept, and what is before it is of no use then
+			frames = nil // too large to buffer, and the buffer must have no gap
 		}
 		if e.seq == head {
 			break
@@ -174,17 +169,17 @@ func (d *feed) render(ctx context.Context, r *reader, head uint64) (frames [][]b
 	return frames, nil
 }
 
-// at returns the position up to which the stream is known.
-func (d *feed) at() uint64 {
+// currentHead returns the highest position known to the feed.
+func (d *feed) currentHead() uint64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.head
 }
 
-// raise says that the stream has a head, of which somebody has heard.
-func (d *feed) raise(head uint64) { d.add(head, nil) }
+// advance raises the head to one that the caller has observed.
+func (d *feed) advance(head uint64) { d.add(head, nil) }
 
-// add adds frames up to a position, and wakes those who wait for it.
+// add buffers frames that end at head and wakes the subscribers.
 func (d *feed) add(head uint64, frames [][]byte) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -194,7 +189,7 @@ func (d *feed) add(head uint64, frames [][]byte) {
 	if first := head - uint64(len(frames)) + 1; first <= d.head {
 		frames = frames[d.head+1-first:]
 	} else if first > d.head+1 {
-		d.frames, d.bytes = nil, 0 // there is a gap before these
+		d.frames, d.bytes = nil, 0 // the new frames do not follow the old ones
 	}
 	d.head = head
 	for _, frame := range frames {
@@ -202,59 +197,58 @@ func (d *feed) add(head uint64, frames [][]byte) {
 	}
 	d.frames = append(d.frames, frames...)
 	drop := 0
-	for len(d.frames)-drop > keptFrames || d.bytes > keptBytes {
+	for len(d.frames)-drop > maxFeedFrames || d.bytes > maxFeedBytes {
 		d.bytes -= len(d.frames[drop])
 		d.frames[drop] = nil
 		drop++
 	}
 	d.frames = d.frames[drop:]
-	close(d.moved)
-	d.moved = make(chan struct{})
+	close(d.changed)
+	d.changed = make(chan struct{})
 }
 
-// fail tells everybody why nothing more comes.
+// fail ends the feed and reports err to its subscribers.
 func (d *feed) fail(err error) {
 	d.feeds.mu.Lock()
-	d.feeds.forget(d)
+	d.feeds.remove(d)
 	d.feeds.mu.Unlock()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.err = err
-	close(d.moved)
+	close(d.changed)
 }
 
-// always is closed: there is something to have.
-var always = func() chan struct{} {
+// closedChan is always ready.
+var closedChan = func() chan struct{} {
 	c := make(chan struct{})
 	close(c)
 	return c
 }()
 
-// news returns a channel that is closed once there is something behind a
-// position.
-func (d *feed) news(position uint64) <-chan struct{} {
+// ready returns a channel that is closed once the head passes position or the feed fails.
+func (d *feed) ready(position uint64) <-chan struct{} {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.head > position || d.err != nil {
-		return always
+		return closedChan
 	}
-	return d.moved
+	return d.changed
 }
 
-// since appends the frames behind a position to dst, up to so many bytes and at
-// least one. If the next is not among those that are kept, there are none; head says
-// up to where to read then. The error is why nothing more comes.
+// since appends the buffered frames after position to dst, up to the byte limit but at
+// least one. If the next frame is not buffered, it appends none, and the caller must read
+// up to head from the store. It returns the feed's error once no entries are left.
 func (d *feed) since(dst [][]byte, position uint64, bytes int) (frames [][]byte, head uint64, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.head <= position {
 		return dst, d.head, d.err
 	}
-	behind := d.head - position
-	if behind > uint64(len(d.frames)) {
+	lag := d.head - position
+	if lag > uint64(len(d.frames)) {
 		return dst, d.head, nil
 	}
-	for i, frame := range d.frames[uint64(len(d.frames))-behind:] {
+	for i, frame := range d.frames[uint64(len(d.frames))-lag:] {
 		if bytes -= len(frame); bytes < 0 && i > 0 {
 			break
 		}

@@ -6,11 +6,10 @@ import (
 	"hearth/relay/store"
 )
 
-// filter holds the types of events that are wanted, as JSON strings; nil wants
-// all, and an empty one none.
+// filter is a set of event types, encoded as JSON strings. A nil filter matches all
+// events, an empty one none.
 type filter map[string]struct{}
 
-// newFilter returns a filter for types; nil for all.
 func newFilter(types []string) filter {
 	if types == nil {
 		return nil
@@ -22,13 +21,12 @@ func newFilter(types []string) filter {
 	return f
 }
 
-// eventMarker is what comes before the type of an event in its envelope: actors
-// have no such member, so the first one is the envelope's own.
+// eventMarker precedes the event type in an envelope. Actors have no "event" field, so
+// the first occurrence is the right one.
 var eventMarker = []byte(`,"event":{"type":`)
 
-// wants says whether an envelope, or a frame with one, is one of those that are
-// wanted.
-func (f filter) wants(envelope []byte) bool {
+// matches reports whether an encoded envelope or event frame passes the filter.
+func (f filter) matches(envelope []byte) bool {
 	if f == nil {
 		return true
 	}

@@ -10,26 +10,26 @@ import (
 	"hearth/relay/store"
 )
 
-// Follower says how somebody follows a stream.
+// Follower holds the parameters of [Service.Follow].
 type Follower struct {
 	Caller Caller
 	Stream string
-	Hello  Hello // as DecodeHello returns it
+	Hello  Hello // from DecodeHello
 
-	WithoutData bool       // opaque entries without their bytes
-	Lead        Lead       // what goes before frames on their way
-	Room        guard.Room // for frames on their way: the client's share
+	WithoutData bool        // omit the data of opaque entries
+	Lead        FrameHeader // writes the transport's frame header
+	Room        guard.Room  // the client's memory budget for outgoing frames
 }
 
-// Follow begins to follow a stream, which need not exist yet, and returns what is
-// told of it first. The caller must Stop the subscription. The errors: *Rejection,
-// *store.DamagedError, store.ErrClosed, guard.ErrBusy, the context's.
+// Follow subscribes to a stream, which need not exist yet, and returns the welcome frame.
+// The caller must Stop the subscription. Errors are *Rejection, *store.DamagedError,
+// store.ErrClosed, guard.ErrBusy or the context's.
 func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ Welcome, err error) {
 	if err := checkStream(f.Stream); err != nil {
 		return nil, Welcome{}, err
 	}
 	ref := store.Ref{Space: f.Caller.Space, Name: f.Stream}
-	// To join first and to look then misses nothing in between.
+	// Join before reading the head, so that no append is missed.
 	feed := s.feeds.join(feedKey{ref, f.WithoutData})
 	defer func() {
 		if err != nil {
@@ -43,8 +43,8 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	if stream.Damage != nil {
 		return nil, Welcome{}, stream.Damage
 	}
-	feed.raise(stream.Head)
-	from, reason, err := s.place(ctx, f.Hello, ref, stream)
+	feed.advance(stream.Head)
+	from, reason, err := s.resumePosition(ctx, f.Hello, ref, stream)
 	if err != nil {
 		return nil, Welcome{}, err
 	}
@@ -58,7 +58,7 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	}
 	sub := &Subscription{
 		reader: reader{store: s.store, ref: ref, withoutData: f.WithoutData},
-		feed:   feed, pages: s.feeds.pages, room: f.Room, lead: f.Lead,
+		feed:   feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
 		upTo: stream.Head, complete: complete,
 	}
 	sub.moveTo(from)
@@ -68,7 +68,7 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	return sub, w, nil
 }
 
-// cursorOf returns where a stream stands; empty if there is none.
+// cursorOf returns the cursor at the head of s, or "" if s does not exist.
 func cursorOf(s store.Stream) string {
 	if s.Head == 0 {
 		return ""
@@ -76,9 +76,9 @@ func cursorOf(s store.Stream) string {
 	return protocol.Cursor{Stream: s.Identity, Seq: s.Head, Link: s.Link}.String()
 }
 
-// place returns from where a client goes on, and if that is the start because it
-// knows another history than there is, the reason.
-func (s *Service) place(ctx context.Context, h Hello, ref store.Ref, now store.Stream) (from uint64, reason string, err error) {
+// resumePosition returns the position after which the replay starts. If the client's
+// history differs from the stream's, it returns 0 and the reset reason.
+func (s *Service) resumePosition(ctx context.Context, h Hello, ref store.Ref, now store.Stream) (from uint64, reason string, err error) {
 	if h.ResumeAfterSeq != nil {
 		from = *h.ResumeAfterSeq
 	}
@@ -87,10 +87,10 @@ func (s *Service) place(ctx context.Context, h Hello, ref store.Ref, now store.S
 		if err != nil {
 			return 0, "", invalid("", fieldError(err.Error(), badValue, "resume_cursor"))
 		}
-		if reason, err := s.parted(ctx, cursor, ref, now); reason != "" || err != nil {
+		if reason, err := s.historyMismatch(ctx, cursor, ref, now); reason != "" || err != nil {
 			return 0, reason, err
 		}
-		if h.ResumeAfterSeq == nil { // one that has a cursor, but no event yet, says 0
+		if h.ResumeAfterSeq == nil { // an explicit 0 means that the client has a cursor but no events
 			from = cursor.Seq
 		}
 	}
@@ -103,20 +103,19 @@ func (s *Service) place(ctx context.Context, h Hello, ref store.Ref, now store.S
 	return from, "", nil
 }
 
-// parted returns the reason why the history up to a cursor is not the stream's;
-// empty if it is.
-func (s *Service) parted(ctx context.Context, c protocol.Cursor, ref store.Ref, now store.Stream) (reason string, err error) {
+// historyMismatch returns the reset reason if c does not match the stream's history.
+func (s *Service) historyMismatch(ctx context.Context, c protocol.Cursor, ref store.Ref, now store.Stream) (reason string, err error) {
 	if now.Head == 0 {
 		return CursorAhead, nil
 	}
-	reading, err := s.feeds.pages.Reserve(ctx, pageRoom)
+	reservation, err := s.feeds.pages.Reserve(ctx, readReservation)
 	if err != nil {
 		return "", err
 	}
-	defer reading.Release()
+	defer reservation.Release()
 	page, err := s.store.Page(ctx, store.Read{Ref: ref, After: &c, Entries: 1, Bytes: readBytes})
 	page.Release()
-	if reason, ok := reasonOf(err); ok {
+	if reason, ok := resetReason(err); ok {
 		return reason, nil
 	}
 	return "", err

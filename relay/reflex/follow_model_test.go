@@ -15,26 +15,26 @@ import (
 	"hearth/relay/store"
 )
 
-// drama is a stream, those who follow it, and what they should get.
-type drama struct {
-	*place
+// followModel tracks a stream's entries and its followers.
+type followModel struct {
+	*testService
 	stream    string
 	opaque    bool
-	types     []string // of each entry, from position 1 on
+	types     []string // the type of each entry, in order
 	bodies    []string
-	followers []*watched
+	followers []*modelFollower
 }
 
-// watched is a follower with what is expected of him.
-type watched struct {
+// modelFollower is a follower with its start position and filter.
+type modelFollower struct {
 	*follower
 	after uint64
 	types *[]string
 }
 
-// write appends entries of some types and sizes.
-func (d *drama) write(t *rapid.T) {
-	// Also more than are kept, and larger ones than are kept, or sent at a time.
+// write appends a random batch.
+func (m *followModel) write(t *rapid.T) {
+	// Some shapes exceed the feed's buffer or the send batch size.
 	shape := rapid.SampledFrom([]struct{ entries, size int }{
 		{1, 0}, {1, 0}, {2, 0}, {3, 0}, {3, 10_000}, {2, 70_000}, {40, 0}, {1, 1_200_000}, {1100, 0},
 	}).Draw(t, "shape")
@@ -43,20 +43,20 @@ func (d *drama) write(t *rapid.T) {
 	data := make([][]byte, n)
 	for i := range n {
 		kind := []string{"one", `tw"o`, "three"}[i*i%3]
-		body := fmt.Sprintf(`{"type":%q,"n":%d,"text":%q}`, kind, len(d.types)+1, strings.Repeat("x", size))
+		body := fmt.Sprintf(`{"type":%q,"n":%d,"text":%q}`, kind, len(m.types)+1, strings.Repeat("x", size))
 		batch[i], data[i] = store.Event{JSON: []byte(body)}, []byte(body)
-		if d.opaque {
+		if m.opaque {
 			kind = "entry"
 		}
-		d.types, d.bodies = append(d.types, kind), append(d.bodies, body)
+		m.types, m.bodies = append(m.types, kind), append(m.bodies, body)
 	}
-	ref := store.Ref{Space: "default", Name: d.stream}
+	ref := store.Ref{Space: "default", Name: m.stream}
 	var err error
-	if d.opaque {
-		_, err = d.store.Append(context.Background(), store.Append{Ref: ref, Batch: protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}})
+	if m.opaque {
+		_, err = m.store.Append(context.Background(), store.Append{Ref: ref, Batch: protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}})
 	} else {
-		_, err = d.store.Publish(context.Background(), store.Publish{
-			Ref: ref, Origin: fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"system","name":"a"},"causation":null`, d.stream), Events: batch,
+		_, err = m.store.Publish(context.Background(), store.Publish{
+			Ref: ref, Origin: fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"system","name":"a"},"causation":null`, m.stream), Events: batch,
 		})
 	}
 	if err != nil {
@@ -64,10 +64,10 @@ func (d *drama) write(t *rapid.T) {
 	}
 }
 
-// join lets somebody follow.
-func (d *drama) join(t *rapid.T) {
-	w := &watched{}
-	head := uint64(len(d.types))
+// join adds a follower with a random position and filter.
+func (m *followModel) join(t *rapid.T) {
+	w := &modelFollower{}
+	head := uint64(len(m.types))
 	hello := reflex.Hello{}
 	switch rapid.IntRange(0, 3).Draw(t, "from") {
 	case 0:
@@ -83,22 +83,22 @@ func (d *drama) join(t *rapid.T) {
 	w.types = rapid.SampledFrom([]*[]string{nil, nil, {}, {"one"}, {`tw"o`, "never"}, {"entry", "three"}}).Draw(t, "types")
 	hello.Types = w.types
 	var err error
-	w.follower, err = d.begin(context.Background(), reflex.Follower{Stream: d.stream, Hello: hello})
+	w.follower, err = m.follow(context.Background(), reflex.Follower{Stream: m.stream, Hello: hello})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if w.welcome.HeadSeq != head || w.welcome.Reset != (hello.ResumeAfterSeq != nil && *hello.ResumeAfterSeq > head) {
-		t.Fatalf("welcomed at %d with %+v", head, w.welcome)
+		t.Fatalf("at head %d: unexpected welcome %+v", head, w.welcome)
 	}
-	d.followers = append(d.followers, w)
+	m.followers = append(m.followers, w)
 }
 
-// take lets somebody take some of what there is for him.
-func (d *drama) take(t *rapid.T) {
-	if len(d.followers) == 0 {
-		t.Skip("nobody is there")
+// take makes a random follower consume some of its pending bytes.
+func (m *followModel) take(t *rapid.T) {
+	if len(m.followers) == 0 {
+		t.Skip("no followers")
 	}
-	w := rapid.SampledFrom(d.followers).Draw(t, "who")
+	w := rapid.SampledFrom(m.followers).Draw(t, "follower")
 	select {
 	case <-w.News():
 	default:
@@ -110,20 +110,20 @@ func (d *drama) take(t *rapid.T) {
 	}
 }
 
-// leave lets somebody leave.
-func (d *drama) leave(t *rapid.T) {
-	if len(d.followers) == 0 {
-		t.Skip("nobody is there")
+// leave finishes and removes a random follower.
+func (m *followModel) leave(t *rapid.T) {
+	if len(m.followers) == 0 {
+		t.Skip("no followers")
 	}
-	i := rapid.IntRange(0, len(d.followers)-1).Draw(t, "who")
-	d.finish(t, d.followers[i])
-	d.followers = slices.Delete(d.followers, i, i+1)
+	i := rapid.IntRange(0, len(m.followers)-1).Draw(t, "follower")
+	m.finish(t, m.followers[i])
+	m.followers = slices.Delete(m.followers, i, i+1)
 }
 
-// finish lets somebody take all that there is, and checks what he got.
-func (d *drama) finish(t *rapid.T, w *watched) {
+// finish drains a follower and checks everything it received.
+func (m *followModel) finish(t *rapid.T, w *modelFollower) {
 	defer w.Stop()
-	head := uint64(len(d.types))
+	head := uint64(len(m.types))
 	wants := func(kind string) bool { return w.types == nil || slices.Contains(*w.types, kind) }
 	var want []uint64 // positions, and 0 for the end of the replay
 	for seq := w.after + 1; ; seq++ {
@@ -133,7 +133,7 @@ func (d *drama) finish(t *rapid.T, w *watched) {
 		if seq > head {
 			break
 		}
-		if wants(d.types[seq-1]) {
+		if wants(m.types[seq-1]) {
 			want = append(want, seq)
 		}
 	}
@@ -148,67 +148,66 @@ func (d *drama) finish(t *rapid.T, w *watched) {
 		t.Fatal(err)
 	}
 	var seqs []uint64
-	stream, err := d.store.Stream(context.Background(), store.Ref{Space: "default", Name: d.stream})
+	stream, err := m.store.Stream(context.Background(), store.Ref{Space: "default", Name: m.stream})
 	if err != nil && head > 0 {
 		t.Fatal(err)
 	}
 	for _, f := range got {
 		seqs = append(seqs, f.seq)
-		d.check(t, w, f, stream)
+		m.check(t, w, f, stream)
 	}
 	if !slices.Equal(seqs, want) {
 		t.Fatalf("got %v, want %v", seqs, want)
 	}
 }
 
-// check checks one frame; now is how the stream stands.
-func (d *drama) check(t *rapid.T, w *watched, f frame, now store.Stream) {
+// check checks one frame against the stream's current state.
+func (m *followModel) check(t *rapid.T, w *modelFollower, f frame, now store.Stream) {
 	if f.kind == "replay_complete" {
 		if f.upTo != w.welcome.HeadSeq || f.cursor != w.welcome.Cursor {
-			t.Fatalf("complete with %+v after %+v", f, w.welcome)
+			t.Fatalf("replay_complete %+v does not match welcome %+v", f, w.welcome)
 		}
 		return
 	}
 	if live := f.seq > w.welcome.HeadSeq; live != strings.HasPrefix(f.cursor, fmt.Sprintf("%d.", f.seq)) {
-		t.Fatalf("the event at %d has the cursor %q", f.seq, f.cursor)
+		t.Fatalf("event %d: unexpected cursor %q", f.seq, f.cursor)
 	} else if live {
 		c, err := protocol.ParseCursor(f.cursor)
 		if err != nil || c.Stream != now.Identity || c.Seq == now.Head && c.Link != now.Link {
-			t.Fatalf("the event at %d has the cursor %q (%v), of the stream %s", f.seq, f.cursor, err, now.Identity)
+			t.Fatalf("event %d: cursor %q (%v) does not match stream %s", f.seq, f.cursor, err, now.Identity)
 		}
 	}
 	body := f.event
-	if d.opaque {
+	if m.opaque {
 		_, data, _ := strings.Cut(string(body), `"data":"`)
 		body, _ = base64.StdEncoding.DecodeString(strings.TrimSuffix(data, `"}`))
 	}
-	if string(body) != d.bodies[f.seq-1] {
-		t.Fatalf("the event at %d is another one: %.100s", f.seq, body)
+	if string(body) != m.bodies[f.seq-1] {
+		t.Fatalf("event %d: unexpected body %.100s", f.seq, body)
 	}
 }
 
-// Whatever comes between, appends, joins, leaves, clients that lag and that take
-// a part of a frame: each follower gets every event behind his position that he
-// wants, once and in order, and between what there was and what came the word that
-// the replay is over, once.
+// Under any interleaving of appends, joins, leaves and partial writes, each follower
+// receives its matching events exactly once and in order, with one replay_complete
+// between replayed and live events.
 func TestFollowModel(t *testing.T) {
-	p := found(t)
+	p := newService(t)
 	streams := 0
 	rapid.Check(t, func(t *rapid.T) {
 		streams++
-		d := &drama{place: p, stream: fmt.Sprintf("s%d", streams), opaque: rapid.Bool().Draw(t, "opaque")}
+		m := &followModel{testService: p, stream: fmt.Sprintf("s%d", streams), opaque: rapid.Bool().Draw(t, "opaque")}
 		defer func() {
-			for _, w := range d.followers {
+			for _, w := range m.followers {
 				w.Stop()
 			}
 		}()
 		t.Repeat(map[string]func(*rapid.T){
-			"write": d.write, "join": d.join, "take": d.take, "take more": d.take, "leave": d.leave,
+			"write": m.write, "join": m.join, "take": m.take, "take more": m.take, "leave": m.leave,
 		})
-		for len(d.followers) > 0 {
-			w := d.followers[0]
-			d.followers = d.followers[1:]
-			d.finish(t, w)
+		for len(m.followers) > 0 {
+			w := m.followers[0]
+			m.followers = m.followers[1:]
+			m.finish(t, w)
 		}
 	})
 }

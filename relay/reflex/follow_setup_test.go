@@ -12,19 +12,20 @@ import (
 	"hearth/relay/reflex"
 )
 
-// follower is somebody who follows a stream and keeps all bytes that he takes.
+// follower is a subscriber that records the bytes it receives.
 type follower struct {
 	*reflex.Subscription
-	welcome reflex.Welcome
-	taken   []byte
+	welcome  reflex.Welcome
+	received []byte
 }
 
-// lead puts the length of a frame before it.
-func lead(dst []byte, size int) []byte { return append(strconv.AppendInt(dst, int64(size), 10), ':') }
+// lengthPrefix is the frame header used in tests.
+func lengthPrefix(dst []byte, size int) []byte {
+	return append(strconv.AppendInt(dst, int64(size), 10), ':')
+}
 
-// begin begins to follow a stream.
-func (p *place) begin(ctx context.Context, f reflex.Follower) (*follower, error) {
-	f.Caller, f.Lead = anna, lead
+func (p *testService) follow(ctx context.Context, f reflex.Follower) (*follower, error) {
+	f.Caller, f.Lead = user, lengthPrefix
 	if f.Room == nil {
 		f.Room = guard.NewBudget(64 << 20)
 	}
@@ -33,23 +34,21 @@ func (p *place) begin(ctx context.Context, f reflex.Follower) (*follower, error)
 	return &follower{Subscription: s, welcome: w}, err
 }
 
-// step takes as much of the next frames as take says, given how many bytes they
-// are.
+// step consumes the next batch. take chooses how many of its bytes to accept.
 func (f *follower) step(ctx context.Context, take func(int) int) error {
 	frames, err := f.Next(ctx)
 	if err != nil {
 		return err
 	}
 	n := take(len(frames))
-	f.taken = append(f.taken, frames[:n]...)
-	f.taken = append(f.taken, f.Taken(n)...)
+	f.received = append(f.received, frames[:n]...)
+	f.received = append(f.received, f.Taken(n)...)
 	return nil
 }
 
-// all takes everything.
-func all(n int) int { return n }
+func takeAll(n int) int { return n }
 
-// until takes all that comes until done says that it is enough.
+// until consumes frames until done returns true.
 func (f *follower) until(ctx context.Context, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -59,31 +58,31 @@ func (f *follower) until(ctx context.Context, done func() bool) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if err := f.step(ctx, all); err != nil {
+		if err := f.step(ctx, takeAll); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// frame is any frame that a subscription gives.
+// frame is a parsed event or replay_complete frame.
 type frame struct {
 	kind   string
-	seq    uint64 // of an event
-	upTo   uint64 // of the end of the replay
+	seq    uint64 // event only
+	upTo   uint64 // replay_complete only
 	cursor string
 	event  []byte
 }
 
-// frames takes apart what was taken, which has to end with a frame.
+// frames parses the received bytes, which must end on a frame boundary.
 func (f *follower) frames() (list []frame, err error) {
-	for rest := f.taken; len(rest) > 0; {
+	for rest := f.received; len(rest) > 0; {
 		digits, body, ok := bytes.Cut(rest, []byte(":"))
 		size, err := strconv.Atoi(string(digits))
 		if !ok || err != nil || size > len(body) {
-			return nil, fmt.Errorf("no frame: %.80q", rest)
+			return nil, fmt.Errorf("invalid frame: %.80q", rest)
 		}
-		one, err := takeApart(body[:size])
+		one, err := parseFrame(body[:size])
 		if err != nil {
 			return nil, err
 		}
@@ -93,8 +92,8 @@ func (f *follower) frames() (list []frame, err error) {
 	return list, nil
 }
 
-// takeApart takes a frame apart, far quicker than what knows all of JSON.
-func takeApart(text []byte) (frame, error) {
+// parseFrame parses a frame much faster than a general JSON decoder.
+func parseFrame(text []byte) (frame, error) {
 	parts := [...]string{`{"type":"event","seq":`, `,"id":`, `,"event":`, `,"cursor":"`}
 	if bytes.HasPrefix(text, []byte(`{"type":"replay_complete"`)) {
 		var f struct {
@@ -109,7 +108,7 @@ func takeApart(text []byte) (frame, error) {
 	_, event, hasEvent := bytes.Cut(rest, []byte(parts[2]))
 	n, err := strconv.ParseUint(string(seq), 10, 64)
 	if !isEvent || !hasID || !hasEvent || err != nil || !bytes.HasSuffix(event, []byte("}")) {
-		return frame{}, fmt.Errorf("no frame: %.200q", text)
+		return frame{}, fmt.Errorf("invalid frame: %.200q", text)
 	}
 	f := frame{kind: "event", seq: n, event: bytes.TrimSuffix(event, []byte("}"))}
 	if at := bytes.LastIndex(event, []byte(parts[3])); at >= 0 {

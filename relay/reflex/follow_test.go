@@ -13,12 +13,11 @@ import (
 	"hearth/relay/store"
 )
 
-// Who comes back gets what follows, unless the history that he knows is not that
-// of the stream: then he begins anew and learns why.
+// A client resumes at its position, or restarts with a reason if its history differs.
 func TestResume(t *testing.T) {
-	p := found(t)
-	p.publish(t, "build", many(5, small))
-	p.publish(t, "other", many(9, small))
+	p := newService(t)
+	p.publish(t, "build", listBody(5, smallEvent))
+	p.publish(t, "other", listBody(9, smallEvent))
 	at := func(stream string, seq uint64) protocol.Cursor {
 		ref := store.Ref{Space: "default", Name: stream}
 		s, err := p.store.Stream(t.Context(), ref)
@@ -56,7 +55,7 @@ func TestResume(t *testing.T) {
 		"cursor":                        {"build", reflex.Hello{ResumeCursor: at("build", 3).String()}, []uint64{4, 5, 0}, ""},
 		"cursor at the start":           {"build", reflex.Hello{ResumeCursor: at("build", 0).String()}, []uint64{1, 2, 3, 4, 5, 0}, ""},
 		"cursor at the head":            {"build", reflex.Hello{ResumeCursor: at("build", 5).String()}, []uint64{0}, ""},
-		"cursor behind the position":    {"build", reflex.Hello{ResumeCursor: at("build", 4).String(), ResumeAfterSeq: new(uint64(2))}, []uint64{3, 4, 5, 0}, ""},
+		"cursor after the position":     {"build", reflex.Hello{ResumeCursor: at("build", 4).String(), ResumeAfterSeq: new(uint64(2))}, []uint64{3, 4, 5, 0}, ""},
 		"cursor before the position":    {"build", reflex.Hello{ResumeCursor: at("build", 2).String(), ResumeAfterSeq: new(uint64(4))}, []uint64{5, 0}, ""},
 		"cursor, but no event yet":      {"build", reflex.Hello{ResumeCursor: at("build", 5).String(), ResumeAfterSeq: new(uint64(0))}, []uint64{1, 2, 3, 4, 5, 0}, ""},
 		"cursor and ahead":              {"build", reflex.Hello{ResumeCursor: at("build", 2).String(), ResumeAfterSeq: new(uint64(9))}, []uint64{1, 2, 3, 4, 5, 0}, reflex.CursorAhead},
@@ -67,19 +66,19 @@ func TestResume(t *testing.T) {
 		"diverged cursor":               {"build", reflex.Hello{ResumeCursor: diverged(at("build", 3))}, []uint64{1, 2, 3, 4, 5, 0}, reflex.CursorDiverged},
 		"diverged cursor, at the head":  {"build", reflex.Hello{ResumeCursor: diverged(at("build", 5)), FromHead: true}, []uint64{1, 2, 3, 4, 5, 0}, reflex.CursorDiverged},
 		"diverged cursor, at the start": {"build", reflex.Hello{ResumeCursor: diverged(at("build", 0))}, []uint64{1, 2, 3, 4, 5, 0}, reflex.CursorDiverged},
-		"nothing there":                 {"none", reflex.Hello{}, []uint64{0}, ""},
-		"nothing there, from the head":  {"none", reflex.Hello{FromHead: true}, []uint64{0}, ""},
-		"nothing there, ahead":          {"none", reflex.Hello{ResumeAfterSeq: new(uint64(1))}, []uint64{0}, reflex.CursorAhead},
-		"nothing there, cursor":         {"none", reflex.Hello{ResumeCursor: at("build", 3).String()}, []uint64{0}, reflex.CursorAhead},
+		"missing stream":                {"none", reflex.Hello{}, []uint64{0}, ""},
+		"missing stream, from the head": {"none", reflex.Hello{FromHead: true}, []uint64{0}, ""},
+		"missing stream, ahead":         {"none", reflex.Hello{ResumeAfterSeq: new(uint64(1))}, []uint64{0}, reflex.CursorAhead},
+		"missing stream, cursor":        {"none", reflex.Hello{ResumeCursor: at("build", 3).String()}, []uint64{0}, reflex.CursorAhead},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f, err := p.begin(t.Context(), reflex.Follower{Stream: tt.stream, Hello: tt.hello})
+			f, err := p.follow(t.Context(), reflex.Follower{Stream: tt.stream, Hello: tt.hello})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer f.Stop()
 			if f.welcome.Reason != tt.reason || f.welcome.Reset != (tt.reason != "") {
-				t.Errorf("welcomed with %+v, want the reason %q", f.welcome, tt.reason)
+				t.Errorf("got welcome %+v, want reason %q", f.welcome, tt.reason)
 			}
 			if err := f.until(t.Context(), f.Live); err != nil {
 				t.Fatal(err)
@@ -89,7 +88,7 @@ func TestResume(t *testing.T) {
 	}
 }
 
-// want checks which frames were taken.
+// want checks the positions of the received frames.
 func (f *follower) want(t testing.TB, want []uint64) {
 	t.Helper()
 	frames, err := f.frames()
@@ -105,21 +104,20 @@ func (f *follower) want(t testing.TB, want []uint64) {
 	}
 }
 
-// A stream can be followed before it exists, whatever it comes to hold.
-func TestFollowBefore(t *testing.T) {
-	p := found(t)
+func TestFollowBeforeCreation(t *testing.T) {
+	p := newService(t)
 	for stream, write := range map[string]func(){
-		"events":  func() { p.publish(t, "events", many(3, small)) },
+		"events":  func() { p.publish(t, "events", listBody(3, smallEvent)) },
 		"entries": func() { p.append(t, "entries", "a", "b", "c") },
 	} {
 		t.Run(stream, func(t *testing.T) {
-			f, err := p.begin(t.Context(), reflex.Follower{Stream: stream})
+			f, err := p.follow(t.Context(), reflex.Follower{Stream: stream})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer f.Stop()
 			if f.welcome.HeadSeq != 0 || f.welcome.Cursor != "" {
-				t.Errorf("welcomed with %+v", f.welcome)
+				t.Errorf("got welcome %+v, want head 0 and no cursor", f.welcome)
 			}
 			if err := f.until(t.Context(), f.Live); err != nil {
 				t.Fatal(err)
@@ -133,18 +131,17 @@ func TestFollowBefore(t *testing.T) {
 	}
 }
 
-// What is appended while many follow is rendered once, and all get the same.
-func TestFollowTogether(t *testing.T) {
-	p := found(t)
-	p.publish(t, "build", many(3, small))
+func TestConcurrentFollowers(t *testing.T) {
+	p := newService(t)
+	p.publish(t, "build", listBody(3, smallEvent))
 	const followers, events = 50, 200
-	var following sync.WaitGroup
+	var wg sync.WaitGroup
 	for range followers {
-		f, err := p.begin(t.Context(), reflex.Follower{Stream: "build", Hello: reflex.Hello{FromHead: true}})
+		f, err := p.follow(t.Context(), reflex.Follower{Stream: "build", Hello: reflex.Hello{FromHead: true}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		following.Go(func() {
+		wg.Go(func() {
 			defer f.Stop()
 			if err := f.until(t.Context(), func() bool { return f.Events() == events }); err != nil {
 				t.Error(err)
@@ -158,34 +155,33 @@ func TestFollowTogether(t *testing.T) {
 		})
 	}
 	for range events {
-		p.publish(t, "build", small)
+		p.publish(t, "build", smallEvent)
 	}
-	following.Wait()
+	wg.Wait()
 }
 
-// A name that is none is refused, a damaged stream says so, and once the relay
-// stops nothing more comes.
+// Follow rejects an invalid name, and subscriptions fail once the hub is closed.
 func TestFollowErrors(t *testing.T) {
-	p := found(t)
-	_, err := p.begin(t.Context(), reflex.Follower{Stream: "Build"})
+	p := newService(t)
+	_, err := p.follow(t.Context(), reflex.Follower{Stream: "Build"})
 	if r, ok := errors.AsType[*reflex.Rejection](err); !ok || r.Type != reflex.ValidationFailed {
-		t.Errorf("error %v", err)
+		t.Errorf("got %v, want validation_failed", err)
 	}
-	f, err := p.begin(t.Context(), reflex.Follower{Stream: "_relay"})
+	f, err := p.follow(t.Context(), reflex.Follower{Stream: "_relay"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Stop()
 	p.hub.Close()
 	if err := f.until(t.Context(), func() bool { return false }); !errors.Is(err, store.ErrClosed) {
-		t.Errorf("error %v", err)
+		t.Errorf("got %v, want ErrClosed", err)
 	}
-	late, err := p.begin(t.Context(), reflex.Follower{Stream: "_relay"})
+	late, err := p.follow(t.Context(), reflex.Follower{Stream: "_relay"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer late.Stop()
 	if err := late.until(t.Context(), func() bool { return false }); !errors.Is(err, store.ErrClosed) {
-		t.Errorf("error %v", err)
+		t.Errorf("got %v, want ErrClosed", err)
 	}
 }

@@ -10,35 +10,34 @@ import (
 )
 
 const (
-	// MaxCommandID is the length of the longest command_id, in bytes: as that of
-	// ids of events.
+	// MaxCommandID is the maximum length of a command_id in bytes, the same as for event
+	// IDs.
 	MaxCommandID = maxID
 
 	maxID = store.MaxID
 )
 
-// Frame is a frame that carries a command, as it was read.
+// Frame is a decoded command frame.
 type Frame struct {
 	CommandID string
-	Command   any // a PublishCommand, RetryRun, SkipRun, …: a value, whose Type is set
+	Command   any // a PublishCommand, RetryRun, SkipRun, … value, with Type set
 }
 
-// DecodeFrame reads a frame that carries a command. The body is changed, and the
-// frame shares its memory. The error is a *Rejection; the frame then has its
-// CommandID nevertheless, if that could be read.
+// DecodeFrame decodes a command frame. It modifies body, and the result aliases it. On
+// error, a *Rejection, the frame still has its CommandID if that was readable.
 func DecodeFrame(body []byte) (Frame, error) {
-	r, err := read(body)
+	r, err := newDecoder(body)
 	if err != nil {
 		return Frame{CommandID: findCommandID(body)}, err
 	}
 	var f Frame
-	if !r.isObject() {
+	if !r.expectObject() {
 		return f, r.rejection()
 	}
 	var hasID, hasCommand bool
-	r.open()
-	for r.more() {
-		switch name := r.name(); string(name) {
+	r.Open()
+	for r.More() {
+		switch name := r.Name(); string(name) {
 		case "type":
 			r.literal("type", commandType)
 		case "command_id":
@@ -65,61 +64,60 @@ func DecodeFrame(body []byte) (Frame, error) {
 	return f, nil
 }
 
-// commandID reads a command_id; empty if it is none.
-func (r *reading) commandID() string {
+// commandID reads a command_id. It returns "" if the ID is invalid.
+func (r *decoder) commandID() string {
 	id, ok := r.str(MaxCommandID, "command_id")
 	switch {
 	case !ok:
 	case id == "":
-		r.fail(tooShort, "a command_id has at least one character", "command_id")
+		r.fail(tooShort, "must not be empty", "command_id")
 	case strings.IndexByte(id, 0) >= 0:
-		r.fail(badValue, "NUL is not allowed here", "command_id")
+		r.fail(badValue, "must not contain NUL", "command_id")
 		return ""
 	}
 	return id
 }
 
 // command reads a command of any type.
-func (r *reading) command() any {
-	if !r.isObject() {
+func (r *decoder) command() any {
+	if !r.expectObject() {
 		return nil
 	}
-	start := r.at
-	kind, has := r.find("type")
-	r.at = start
-	if !has {
+	start := r.Offset
+	kind, hasType := r.find("type")
+	r.Offset = start
+	if !hasType {
 		r.missing("type")
-		r.value()
+		r.Value()
 		return nil
 	}
 	if kind[0] == '"' {
-		said := string(unquoted(kind))
-		if said == publishType {
+		s := string(unquoted(kind))
+		if s == publishType {
 			return r.publishCommand()
 		}
-		if read, ok := commands[said]; ok {
-			return read(r, said)
+		if read, ok := commandDecoders[s]; ok {
+			return read(r, s)
 		}
 	}
-	r.fail(badLiteral, "there is no such command", "type")
-	r.value()
+	r.fail(badLiteral, "unknown command", "type")
+	r.Value()
 	return nil
 }
 
-// find looks for a member of the object that is next, and returns its value.
-func (r *reading) find(name string) (value []byte, ok bool) {
-	r.open()
-	for r.more() {
-		found := string(r.name()) == name
-		if value := r.value(); found {
+// find returns the raw value of a field of the next object.
+func (r *decoder) find(name string) (value []byte, ok bool) {
+	r.Open()
+	for r.More() {
+		found := string(r.Name()) == name
+		if value := r.Value(); found {
 			return value, true
 		}
 	}
 	return nil, false
 }
 
-// findCommandID looks for the command_id of a text that is no sound JSON
-// farther on.
+// findCommandID recovers the command_id from a body with a syntax error elsewhere.
 func findCommandID(body []byte) string {
 	d := jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {

@@ -12,59 +12,57 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// generic reads JSON as another reader would, numbers as they are written.
-func generic(t *testing.T, text []byte) any {
+// referenceDecode decodes text with encoding/json, preserving numbers.
+func referenceDecode(t *testing.T, text []byte) any {
 	t.Helper()
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var v any
 	if err := d.Decode(&v); err != nil {
-		t.Fatalf("accepted is %q: %v", text, err)
+		t.Fatalf("accepted invalid JSON %q: %v", text, err)
 	}
 	return v
 }
 
-// sameEvent checks that an event says what another reader finds in the body, in the
-// form in which it is kept.
-func sameEvent(t *testing.T, e reflex.Event, found any) {
+// checkEvent checks that e equals the reference value and is in stored form.
+func checkEvent(t *testing.T, e reflex.Event, want any) {
 	t.Helper()
-	// Not with go-cmp, which takes twice as long with each level of lists.
-	if !reflect.DeepEqual(found, generic(t, e.JSON)) {
-		t.Errorf("the event is %s, of %v", e.JSON, found)
+	// go-cmp takes exponential time on nested lists.
+	if !reflect.DeepEqual(want, referenceDecode(t, e.JSON)) {
+		t.Errorf("got event %s, want %v", e.JSON, want)
 	}
 	var compact bytes.Buffer
 	if err := json.Compact(&compact, e.JSON); err != nil || !bytes.Equal(compact.Bytes(), e.JSON) {
-		t.Errorf("the event has blanks: %s", e.JSON)
+		t.Errorf("event is not compact: %s", e.JSON)
 	}
-	if !bytes.HasPrefix(e.JSON, []byte(`{"type":"`)) || found.(map[string]any)["type"] != e.Type {
-		t.Errorf("the event of the type %q begins otherwise: %.100s", e.Type, e.JSON)
+	if !bytes.HasPrefix(e.JSON, []byte(`{"type":"`)) || want.(map[string]any)["type"] != e.Type {
+		t.Errorf("event does not start with type %q: %.100s", e.Type, e.JSON)
 	}
 	var read reflex.Event
 	if err := json.Unmarshal(e.JSON, &read); err != nil || read.Type != e.Type {
-		t.Errorf("the event %s reads as one of the type %q, %v", e.JSON, read.Type, err)
+		t.Errorf("Unmarshal(%s): got type %q, %v", e.JSON, read.Type, err)
 	}
 }
 
-// refusal checks that an error is a refusal that says where and what.
-func refusal(t *testing.T, err error) {
+// checkRejection checks that err is a well-formed rejection.
+func checkRejection(t *testing.T, err error) {
 	t.Helper()
 	r, ok := errors.AsType[*reflex.Rejection](err)
 	if !ok || r.Message == "" || r.Type == reflex.ValidationFailed && len(r.Errors) == 0 {
-		t.Fatalf("refused with %#v", err)
+		t.Fatalf("got %#v, want a rejection with details", err)
 	}
 	if _, err := json.Marshal(r); err != nil {
 		t.Error(err)
 	}
 }
 
-// bodies are where fuzzing begins.
-var bodies = []string{
-	small, many(3, small),
+var fuzzSeeds = []string{
+	smallEvent, listBody(3, smallEvent),
 	` { "n" : [ 1e400 , -0.0 , 12345678901234567890.10 ] , "type" : "x" , "s" : "\u00e4\"\\\/" } `,
 	`{"event":{"\u0074ype":"a\"b"},"id":"\u0061"}`,
 	`{"events":[{"event":{"type":"x"},"id":""},{"id":null,"event":{"a":{},"type":"y","b":[]}}],"correlation_id":"c"}`,
-	`{"type":7,"event":{"type":"x"}}`, `{"type":"x","type":"y"}`, `[]`, "{\"type\":\"\xff\"}", nested(64), nested(66),
-	wanted("7", small), ` { "command" : { "event" : { "a" : 1 , "type" : "x" } , "type" : "publish" , "id" : "b" } , "command_id" : "\u0037" } `,
+	`{"type":7,"event":{"type":"x"}}`, `{"type":"x","type":"y"}`, `[]`, "{\"type\":\"\xff\"}", nestedEvent(64), nestedEvent(66),
+	publishFrame("7", smallEvent), ` { "command" : { "event" : { "a" : 1 , "type" : "x" } , "type" : "publish" , "id" : "b" } , "command_id" : "\u0037" } `,
 	`{"command_id":"7","command":{"type":"retry_run","run_id":"r"}}`,
 	` { "command_id" : "7" , "command" : { "reason" : "\u0061\"" , "run_id" : "r" , "type" : "skip_run" } }`,
 	`{"command_id":"7","command":{"type":"cancel_run","run_id":"r","reason":null}}`,
@@ -79,64 +77,64 @@ var bodies = []string{
 }
 
 func FuzzDecodePublication(f *testing.F) {
-	for _, body := range bodies {
+	for _, body := range fuzzSeeds {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		p, err := reflex.DecodePublication(bytes.Clone(body))
 		if err != nil {
-			refusal(t, err)
+			checkRejection(t, err)
 			return
 		}
-		found := generic(t, body).(map[string]any)
-		events, several := found["events"].([]any)
+		want := referenceDecode(t, body).(map[string]any)
+		events, several := want["events"].([]any)
 		switch {
-		case found["type"] != nil:
-			events = []any{map[string]any{"event": found}}
+		case want["type"] != nil:
+			events = []any{map[string]any{"event": want}}
 		case !several:
-			events = []any{found}
+			events = []any{want}
 		}
 		if len(events) != len(p.Events) {
-			t.Fatalf("%d events of %d", len(p.Events), len(events))
+			t.Fatalf("got %d events, want %d", len(p.Events), len(events))
 		}
 		for i, e := range p.Events {
 			in := events[i].(map[string]any)
-			sameEvent(t, e.Event, in["event"])
+			checkEvent(t, e.Event, in["event"])
 			if id, _ := in["id"].(string); id != e.ID {
-				t.Errorf("the id %q of %q", e.ID, id)
+				t.Errorf("got ID %q, want %q", e.ID, id)
 			}
 		}
 	})
 }
 
 func FuzzDecodeFrame(f *testing.F) {
-	for _, body := range bodies {
+	for _, body := range fuzzSeeds {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		frame, err := reflex.DecodeFrame(bytes.Clone(body))
 		if err != nil {
-			refusal(t, err)
+			checkRejection(t, err)
 			return
 		}
-		found := generic(t, body).(map[string]any)
-		command := found["command"].(map[string]any)
+		want := referenceDecode(t, body).(map[string]any)
+		command := want["command"].(map[string]any)
 		got, ok := frame.Command.(reflex.PublishCommand)
 		if !ok {
-			sameCommand(t, frame)
+			checkRoundTrip(t, frame)
 			return
 		}
-		sameEvent(t, got.Event, command["event"])
+		checkEvent(t, got.Event, command["event"])
 		id, _ := command["id"].(string)
 		chain, _ := command["correlation_id"].(string)
-		if frame.CommandID != found["command_id"] || got.ID != id || got.CorrelationID != chain {
-			t.Errorf("%+v of %s", frame, body)
+		if frame.CommandID != want["command_id"] || got.ID != id || got.CorrelationID != chain {
+			t.Errorf("frame %+v does not match body %s", frame, body)
 		}
 	})
 }
 
-// sameCommand checks that a command that was read and is written reads as the same.
-func sameCommand(t *testing.T, f reflex.Frame) {
+// checkRoundTrip checks that f survives encoding and decoding.
+func checkRoundTrip(t *testing.T, f reflex.Frame) {
 	t.Helper()
 	text, err := reflex.PlainJSON(map[string]any{"command_id": f.CommandID, "command": f.Command})
 	if err != nil {
@@ -149,13 +147,13 @@ func sameCommand(t *testing.T, f reflex.Frame) {
 }
 
 func FuzzDecodeHello(f *testing.F) {
-	for _, body := range bodies {
+	for _, body := range fuzzSeeds {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		hello, err := reflex.DecodeHello(bytes.Clone(body))
 		if err != nil {
-			refusal(t, err)
+			checkRejection(t, err)
 			return
 		}
 		text, err := json.Marshal(hello)

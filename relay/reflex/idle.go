@@ -5,26 +5,27 @@ import (
 	"time"
 )
 
-// idle stands for the workshop and the analyst of a service that has none.
-type idle struct{}
+// disabledAutomation is the WorkQueue and RuleInspector of a service without automations.
+type disabledAutomation struct{}
 
-// errIdle turns away who wants what only automations can do.
-var errIdle = &Rejection{Type: InvalidState, Message: "this relay runs no rules"}
+var errAutomationDisabled = &Rejection{Type: InvalidState, Message: "automations are disabled on this relay"}
 
-// Claim implements [Workshop].
-func (idle) Claim(context.Context, Caller, string, Claim) (*Work, error) { return nil, errIdle }
-
-// Report implements [Workshop].
-func (idle) Report(context.Context, Caller, string, string, any) (time.Time, error) {
-	return time.Time{}, errIdle
+// Claim implements [WorkQueue].
+func (disabledAutomation) Claim(context.Context, Caller, string, Claim) (*Work, error) {
+	return nil, errAutomationDisabled
 }
 
-// Explain implements [Analyst].
-func (idle) Explain(context.Context, Caller, string, string, uint64) (Explanation, error) {
-	return Explanation{}, errIdle
+// Report implements [WorkQueue].
+func (disabledAutomation) Report(context.Context, Caller, string, string, any) (time.Time, error) {
+	return time.Time{}, errAutomationDisabled
 }
 
-// Rehearse implements [Analyst].
-func (idle) Rehearse(context.Context, Caller, string, Rehearse) (Rehearsal, error) {
-	return Rehearsal{}, errIdle
+// Explain implements [RuleInspector].
+func (disabledAutomation) Explain(context.Context, Caller, string, string, uint64) (Explanation, error) {
+	return Explanation{}, errAutomationDisabled
+}
+
+// Rehearse implements [RuleInspector].
+func (disabledAutomation) Rehearse(context.Context, Caller, string, Rehearse) (Rehearsal, error) {
+	return Rehearsal{}, errAutomationDisabled
 }

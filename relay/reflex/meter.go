@@ -10,128 +10,122 @@ import (
 )
 
 const (
-	// baseSteps is how many steps the check of any event may take: fifty times
-	// what a schema takes that says something of a hundred members, and well below
-	// a tenth of a second.
+	// baseSteps is the step budget of any event. It is 50 times what a schema with 100
+	// properties needs, and takes well under 100 ms.
 	baseSteps = 100_000
 
-	// maxSteps is how many steps the check of the largest event may take, and that
-	// of all events that are published at once: a few seconds. Each byte of an event
-	// allows for one, of which there may be as many again.
+	// MaxSteps caps an event's budget, which grows by one step per byte. It takes a few
+	// seconds.
 	maxSteps = 4_000_000
 
-	// maxPattern is the length of the longest pattern, in bytes.
-	maxPattern = 1 << 10
+	// maxPatternLen limits a pattern, in bytes.
+	maxPatternLen = 1 << 10
 
-	// maxPatterns is how many instructions all patterns of a schema come to at the
-	// most, some MB: repeated groups make many of few characters.
-	maxPatterns = 50_000
+	// maxInstructions limits the total compiled size of a schema's patterns to a few MB.
+	// Repeated groups turn short patterns into large programs.
+	maxInstructions = 50_000
 
-	// stepSize is how many instructions times characters of a pattern's work count
-	// as a step.
-	stepSize = 128
+	// matchWorkPerStep is the pattern size times input length that counts as one step.
+	matchWorkPerStep = 128
 )
 
-// errTooMuch says that the check of an event takes too long.
-var errTooMuch = errors.New("this event would take too long to check: the schema of its type asks too much of events like it")
+// ErrStepLimit is returned when validation exceeds an event's step budget.
+var errTooMuch = errors.New("the event would take too long to check against its type's schema")
 
-// meter counts the steps that the check of an event takes, and ends it when they
-// are too many. Schemas are small, but they can refer to themselves, so that one
-// of a few lines may ask for more steps than anybody has time for.
-type meter struct {
+// stepLimiter aborts validation after too many steps. A short recursive schema can
+// otherwise take exponential time.
+type stepLimiter struct {
 	left     int
 	patterns map[string]*pattern
-	size     int // of all patterns
+	size     int // total instructions of all patterns
 }
 
-func newMeter() *meter { return &meter{patterns: make(map[string]*pattern)} }
+func newStepLimiter() *stepLimiter { return &stepLimiter{patterns: make(map[string]*pattern)} }
 
-// errTooMany says that the check of many events takes too long.
 var errTooMany = errors.New("these events would take too long to check together: publish fewer of them at once")
 
-// allowed returns how many steps the check of an event of so many bytes may take.
-func allowed(size int) int { return min(baseSteps+size, maxSteps) }
+// stepBudget returns the budget for an event of size bytes.
+func stepBudget(size int) int { return min(baseSteps+size, maxSteps) }
 
-// start allows for the check of an event of so many bytes.
-func (m *meter) start(size int) { m.left = allowed(size) }
+// start resets the budget for an event of size bytes.
+func (l *stepLimiter) start(size int) { l.left = stepBudget(size) }
 
-// taken returns how many steps were taken since.
-func (m *meter) taken(size int) int { return allowed(size) - m.left }
+// used returns the steps taken since start.
+func (l *stepLimiter) used(size int) int { return stepBudget(size) - l.left }
 
-// spent says whether the check was ended.
-func (m *meter) spent() bool { return m.left < 0 }
+func (l *stepLimiter) exhausted() bool { return l.left < 0 }
 
-// take counts steps. The error says that there were too many.
-func (m *meter) take(steps int) error {
-	if m.left >= 0 {
-		m.left -= steps
+// take consumes steps, or returns ErrStepLimit.
+func (l *stepLimiter) take(steps int) error {
+	if l.left >= 0 {
+		l.left -= steps
 	}
-	if m.spent() {
+	if l.exhausted() {
 		return errTooMuch
 	}
 	return nil
 }
 
-// count makes a schema count its steps whenever it is applied to a value: before
-// it goes on to others, which is when its format is looked at.
-func (m *meter) count(s *jsonschema.Schema) {
-	own := 1 + len(s.Required)
+// instrument makes s consume steps whenever it is applied to a value. It uses the format
+// hook, which the validator calls before it descends into subschemas.
+func (l *stepLimiter) instrument(s *jsonschema.Schema) {
+	fixed := 1 + len(s.Required)
 	if s.Enum != nil {
-		own += len(s.Enum.Values)
+		fixed += len(s.Enum.Values)
 	}
 	for _, names := range s.DependentRequired {
-		own += len(names)
+		fixed += len(names)
 	}
 	s.Format = &jsonschema.Format{Name: "steps", Validate: func(v any) error {
-		steps := own
+		steps := fixed
 		switch v := v.(type) {
 		case map[string]any:
 			steps += len(v)
 		case []any:
 			steps += len(v)
 		}
-		return m.take(steps)
+		return l.take(steps)
 	}}
 }
 
 // pattern is a regular expression that counts its steps.
 type pattern struct {
 	*regexp.Regexp
-	meter *meter
-	size  int // in instructions
+	limiter *stepLimiter
+	size    int // in instructions
 }
 
-// compile returns a pattern, the same one for the same text. They are Go's (RE2), which take no more time than the
-// text and the pattern are long. The error says why it is none.
-func (m *meter) compile(text string) (jsonschema.Regexp, error) {
-	if known, ok := m.patterns[text]; ok {
+// compile compiles and caches an RE2 pattern. Matching is linear in both pattern and
+// input size.
+func (l *stepLimiter) compile(text string) (jsonschema.Regexp, error) {
+	if known, ok := l.patterns[text]; ok {
 		return known, nil
 	}
-	if len(text) > maxPattern {
-		return nil, fmt.Errorf("a pattern has at most %d bytes", maxPattern)
+	if len(text) > maxPatternLen {
+		return nil, fmt.Errorf("pattern must be at most %d bytes", maxPatternLen)
 	}
 	parsed, err := syntax.Parse(text, syntax.Perl)
 	if err != nil {
-		return nil, fmt.Errorf("patterns are those of RE2, which this one is not: %w", err)
+		return nil, fmt.Errorf("invalid RE2 pattern: %w", err)
 	}
 	program, err := syntax.Compile(parsed.Simplify())
 	if err != nil {
-		return nil, fmt.Errorf("patterns are those of RE2, which this one is not: %w", err)
+		return nil, fmt.Errorf("invalid RE2 pattern: %w", err)
 	}
-	if m.size += len(program.Inst); m.size > maxPatterns {
-		return nil, errors.New("its patterns are too large, once what they repeat is written out")
+	if l.size += len(program.Inst); l.size > maxInstructions {
+		return nil, errors.New("patterns are too large after expanding repetitions")
 	}
 	compiled, err := regexp.Compile(text)
 	if err != nil {
-		return nil, fmt.Errorf("patterns are those of RE2, which this one is not: %w", err)
+		return nil, fmt.Errorf("invalid RE2 pattern: %w", err)
 	}
-	p := &pattern{Regexp: compiled, meter: m, size: len(program.Inst)}
-	m.patterns[text] = p
+	p := &pattern{Regexp: compiled, limiter: l, size: len(program.Inst)}
+	l.patterns[text] = p
 	return p, nil
 }
 
-// MatchString says whether the pattern matches a text, or false if there were too
-// many steps already.
+// MatchString reports whether p matches text. It returns false once the budget is
+// exhausted.
 func (p *pattern) MatchString(text string) bool {
-	return p.meter.take(1+len(text)*p.size/stepSize) == nil && p.Regexp.MatchString(text)
+	return p.limiter.take(1+len(text)*p.size/matchWorkPerStep) == nil && p.Regexp.MatchString(text)
 }

@@ -7,12 +7,12 @@ import (
 	"hearth/relay/protocol"
 )
 
-// MaxTypeName is the length of the longest type of events, in bytes: twice what
-// the longest name of a stream takes.
+// MaxTypeName is the maximum length of an event type in bytes, twice that of a stream
+// name.
 const MaxTypeName = 128
 
-// owned are the types of the events that only the relay publishes, sorted.
-var owned = []string{
+// reservedTypes lists the event types that only the relay may publish, sorted.
+var reservedTypes = []string{
 	"feedback_given",
 	"rule_archived", "rule_due", "rule_errored", "rule_fired", "rule_installed", "rule_reset",
 	"run_cancelled", "run_dead_lettered", "run_progressed", "run_requeued", "run_retrying",
@@ -20,16 +20,16 @@ var owned = []string{
 	"tick",
 }
 
-// Owned says whether events of a type are published by the relay alone.
-func Owned(name string) bool {
-	_, ok := slices.BinarySearch(owned, name)
+// IsReservedType reports whether only the relay may publish events of this type.
+func IsReservedType(name string) bool {
+	_, ok := slices.BinarySearch(reservedTypes, name)
 	return ok
 }
 
-// ValidStream says whether a stream can have this name, or is the relay's own.
+// ValidStream reports whether name is a valid stream name or [RelayStream].
 func ValidStream(name string) bool { return checkStream(name) == nil }
 
-// checkStream checks the name of a stream. The error is a *Rejection.
+// checkStream returns a *Rejection for an invalid stream name.
 func checkStream(name string) error {
 	if name == RelayStream {
 		return nil
@@ -40,8 +40,8 @@ func checkStream(name string) error {
 	return nil
 }
 
-// validType says whether a text can be the type of events: one of up to
-// MaxTypeName bytes without control characters.
+// validType reports whether name is 1 to MaxTypeName bytes of UTF-8 without control
+// characters.
 func validType(name string) bool {
 	if name == "" || len(name) > MaxTypeName || !utf8.ValidString(name) {
 		return false

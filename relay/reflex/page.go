@@ -7,83 +7,79 @@ import (
 	"hearth/relay/store"
 )
 
-// Page is a page of events. Whoever gets one releases it when its pieces are no
-// longer used.
+// Page is a page of events. The caller must Release it after use.
 type Page struct {
-	// Pieces are a JSON array of envelopes, oldest first, in pieces that a client
-	// takes in one call of the system each.
+	// Pieces holds a JSON array of envelopes, oldest first, in chunks sized for one write
+	// each.
 	Pieces [][]byte
-	Count  int // of envelopes
+	Count  int // number of envelopes
 
-	// Next is the position behind which there are more, or may be; 0 if none are
-	// known to follow.
+	// Next is the position after which more events may follow; 0 on the last page.
 	Next uint64
 
-	// Earlier is the position before which there are more, or may be, of a page of
-	// the last ones; 0 if there are none.
+	// Earlier is the position before which more events may exist; 0 if none. It is set
+	// only for Query.Last.
 	Earlier uint64
 
-	Cursor *protocol.Cursor // where the page ends: the last position that was looked at; nil if there is no stream
-	Reset  string           // why the page begins at the stream's start; empty if it does not
+	Cursor *protocol.Cursor // the last scanned position; nil if the stream does not exist
+	Reset  string           // why reading restarted at the beginning, if it did
 }
 
-// Release gives the page's memory to later pages.
+// Release returns the page's memory to the pool.
 func (p *Page) Release() {
 	wire := store.Page{Wire: p.Pieces}
 	wire.Release()
 	p.Pieces = nil
 }
 
-// MaxPage is how many bytes a page takes at the most while it is made: what it
-// has and what is being read for it, unless a single event is larger.
+// MaxPage is the peak memory needed to build a page, in bytes, including read buffers. A
+// single larger event exceeds it.
 const MaxPage = maxPage + 2*store.PieceSize
 
-// array collects envelopes as a JSON array: each is copied once, from where it was
-// read to where it is sent from.
-type array struct {
+// pageBuilder builds a JSON array of envelopes, copying each only once.
+type pageBuilder struct {
 	pieces [][]byte
 	count  int
 	bytes  int
 }
 
-// full says whether the page has no room for an envelope. It has for the first.
-func (a *array) full(e shown) bool { return a.count > 0 && a.bytes+e.size() > maxPage }
+// full reports whether e would exceed the page size. The first envelope always fits.
+func (b *pageBuilder) full(e renderedEntry) bool { return b.count > 0 && b.bytes+e.size() > maxPage }
 
-// add adds an envelope.
-func (a *array) add(e shown) {
+func (b *pageBuilder) add(e renderedEntry) {
 	size := len("[") + e.size() + len("]")
-	n := len(a.pieces) - 1
-	if n < 0 || cap(a.pieces[n])-len(a.pieces[n]) < size {
+	n := len(b.pieces) - 1
+	if n < 0 || cap(b.pieces[n])-len(b.pieces[n]) < size {
 		var piece []byte
 		if size > store.PieceSize {
 			piece = make([]byte, 0, size)
 		} else {
 			piece = store.NewPiece()
 		}
-		a.pieces = append(a.pieces, piece)
+		b.pieces = append(b.pieces, piece)
 		n++
 	}
-	before := byte(',')
-	if a.count == 0 {
-		before = '['
+	separator := byte(',')
+	if b.count == 0 {
+		separator = '['
 	}
-	a.pieces[n] = e.append(append(a.pieces[n], before))
-	a.count++
-	a.bytes += e.size()
+	b.pieces[n] = e.append(append(b.pieces[n], separator))
+	b.count++
+	b.bytes += e.size()
 }
 
-// end ends the array and returns it. What a small one does not need of its piece is
-// given back: it may wait long for a slow client.
-func (a *array) end() [][]byte {
-	if a.count == 0 {
+// finish closes the array and returns its chunks. It copies a mostly empty last chunk out
+// of the pool, because a slow client may hold it for a long time.
+func (b *pageBuilder) finish() [][]byte {
+	if b.count == 0 {
 		return [][]byte{[]byte("[]")}
 	}
-	n := len(a.pieces) - 1
-	a.pieces[n] = append(a.pieces[n], ']')
-	if len(a.pieces[n]) <= store.PieceSize/4 {
-		large := store.Page{Wire: [][]byte{a.pieces[n]}}
-		a.pieces[n] = bytes.Clone(a.pieces[n])
+	n := len(b.pieces) - 1
+	b.pieces[n] = append(b.pieces[n], ']')
+	if len(b.pieces[n]) <= store.PieceSize/4 {
+		large := store.Page{Wire: [][]byte{b.pieces[n]}}
+		b.pieces[n] = bytes.Clone(b.pieces[n])
 		large.Release()
 	}
-	return a.pieces
+	return b.pieces
 }

@@ -11,18 +11,16 @@ import (
 	"hearth/relay/store"
 )
 
-// MaxEvent is the largest event, in bytes: what is left of the largest entry
-// beside an envelope with an id, a chain, an actor and a stream whose names are as
-// long as they can be and all escaped.
+// MaxEvent is the maximum size of an event in bytes: the maximum entry size, minus space
+// for an envelope whose strings all have maximum length and are fully escaped.
 const MaxEvent = protocol.MaxBody - 8<<10
 
-// MaxDepth is how many runs may lead to an event, one publishing what set off the next:
-// more than people mean, and few enough for a circle to end soon.
+// MaxDepth is the maximum number of runs in an event's causal chain. It allows deliberate
+// chains, but ends accidental loops quickly.
 const MaxDepth = 8
 
-// Publish appends events to a stream, all of them in their order or none, and says
-// where each is. The errors are *Rejection and those of the store; [Reject] takes
-// either.
+// Publish atomically appends events to a stream, in order, and returns their positions
+// and IDs.
 func (s *Service) Publish(ctx context.Context, c Caller, stream string, p Publication) ([]store.Published, error) {
 	if err := checkStream(stream); err != nil {
 		return nil, err
@@ -34,12 +32,12 @@ func (s *Service) Publish(ctx context.Context, c Caller, stream string, p Public
 	return done.Events, err
 }
 
-// publish checks events and hands them to the store, as a command if there is one.
+// publish validates and stores events. command may be nil.
 func (s *Service) publish(ctx context.Context, c Caller, stream string, p Publication, command *store.Command) (store.Publication, error) {
 	if stream == RelayStream {
 		return store.Publication{}, &Rejection{
 			Type:    Forbidden,
-			Message: fmt.Sprintf("the stream %s tells what happens on the relay: nobody else publishes to it", RelayStream),
+			Message: fmt.Sprintf("stream %s is reserved for system events", RelayStream),
 		}
 	}
 	if err := s.check(ctx, c.Space, p); err != nil {
@@ -48,7 +46,7 @@ func (s *Service) publish(ctx context.Context, c Caller, stream string, p Public
 	if c.Cause != nil && c.Cause.Depth > MaxDepth {
 		return store.Publication{}, &Rejection{
 			Type: DepthExceeded, Depth: c.Cause.Depth, Limit: MaxDepth,
-			Message: fmt.Sprintf("%d runs lead to this event, each set off by what the one before published: %d may", c.Cause.Depth, MaxDepth),
+			Message: fmt.Sprintf("this event was caused by a chain of %d runs; the limit is %d", c.Cause.Depth, MaxDepth),
 		}
 	}
 	origin, err := Origin(stream, c.Actor, c.Cause)
@@ -61,7 +59,7 @@ func (s *Service) publish(ctx context.Context, c Caller, stream string, p Public
 	}
 	ref := store.Ref{Space: c.Space, Name: stream}
 	if c.Cause != nil {
-		s.caused(ref, *c.Cause) // before, since others hear at once that the stream has moved
+		s.caused(ref, *c.Cause) // first, because the commit notifies subscribers immediately
 	}
 	return s.store.Publish(ctx, store.Publish{
 		Ref: ref, Writer: c.Key, Origin: origin,
@@ -69,28 +67,27 @@ func (s *Service) publish(ctx context.Context, c Caller, stream string, p Public
 	})
 }
 
-// check checks what is known of events before the store looks at them. The error
-// is a *Rejection, or what the store says of types.
+// check validates the type, size and schema of each event.
 func (s *Service) check(ctx context.Context, space string, p Publication) error {
 	for _, e := range p.Events {
 		switch {
-		case Owned(e.Event.Type):
+		case IsReservedType(e.Event.Type):
 			return &Rejection{
 				Type:    Forbidden,
-				Message: fmt.Sprintf("events of the type %q are published by the relay alone", e.Event.Type),
+				Message: fmt.Sprintf("event type %q is reserved for the relay", e.Event.Type),
 			}
 		case len(e.Event.JSON) > MaxEvent:
 			return &Rejection{
 				Type: TooLarge, Limit: MaxEvent,
-				Message: fmt.Sprintf("an event of %d bytes is longer than %d", len(e.Event.JSON), MaxEvent),
+				Message: fmt.Sprintf("event of %d bytes exceeds the limit of %d", len(e.Event.JSON), MaxEvent),
 			}
 		}
 	}
-	return s.types.check(ctx, space, p)
+	return s.schemas.check(ctx, space, p)
 }
 
-// Origin returns the members stream_id, actor and causation of the envelopes of an
-// actor's events, as JSON without braces. The error says that the actor is none.
+// Origin encodes the envelope fields stream_id, actor and causation as JSON without
+// braces. It fails if the actor is invalid.
 func Origin(stream string, a Actor, c *Causation) ([]byte, error) {
 	origin := append(store.AppendID([]byte(`"stream_id":`), stream), `,"actor":`...)
 	actor, err := a.MarshalJSON()
@@ -99,20 +96,20 @@ func Origin(stream string, a Actor, c *Causation) ([]byte, error) {
 	}
 	causation, err := json.Marshal(c)
 	if err != nil {
-		return nil, fmt.Errorf("the causation of an event: %w", err)
+		return nil, fmt.Errorf("encode causation: %w", err)
 	}
 	origin = append(append(origin, actor...), `,"causation":`...)
 	return append(origin, causation...), nil
 }
 
-// loc returns what leads to an event of the publication, as it was sent.
+// loc returns the path of event i in the original request.
 func (p Publication) loc(i int) []string {
 	switch p.form {
-	case bare:
+	case formBare:
 		return []string{}
-	case single:
+	case formSingle:
 		return []string{"event"}
-	case commanded:
+	case formCommand:
 		return []string{"command", "event"}
 	}
 	return []string{"events", strconv.Itoa(i), "event"}

@@ -13,30 +13,27 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The events of a list are published together, in their order, or none of them is;
-// an id that comes twice is published once.
-func TestListsAreWhole(t *testing.T) {
-	p := found(t)
+// A list is published atomically and in order. A repeated ID is published once.
+func TestPublishIsAtomic(t *testing.T) {
+	p := newService(t)
 	got := p.publish(t, "notes", `{"events":[{"event":{"type":"a"},"id":"1"},{"event":{"type":"b"}},{"event":{"type":"c"},"id":"1"}]}`)
 	want := []store.Published{{Seq: 1, ID: "1"}, {Seq: 2, ID: got[1].ID}, {Seq: 1, ID: "1", Duplicate: true}}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("what was published (-want +got):\n%s", diff)
+		t.Errorf("published (-want +got):\n%s", diff)
 	}
 	if got := p.publish(t, "notes", `{"events":[]}`); got == nil || len(got) > 0 {
-		t.Errorf("nothing comes to %v", got)
+		t.Errorf("got %v, want an empty, non-nil list", got)
 	}
-	if _, err := p.Publish(t.Context(), anna, "notes", decoded(t, `{"events":[{"event":{"type":"a"}},{"event":{"type":"tick"}}]}`)); err == nil {
-		t.Error("a list with a type of the relay's is published")
+	if _, err := p.Publish(t.Context(), user, "notes", mustDecode(t, `{"events":[{"event":{"type":"a"}},{"event":{"type":"tick"}}]}`)); err == nil {
+		t.Error("a list with a reserved type was accepted")
 	}
 	if list, _ := p.read(t, "notes", reflex.Query{}); len(list) != 2 {
-		t.Errorf("there are %d events", len(list))
+		t.Errorf("got %d events, want 2", len(list))
 	}
 }
 
-// The types of the relay's own events are nobody else's, and neither is the stream
-// on which it tells what happens; a stream of opaque entries takes no events.
-func TestWhatPublishersMayNot(t *testing.T) {
-	p := found(t)
+func TestPublishRestrictions(t *testing.T) {
+	p := newService(t)
 	p.append(t, "opaque", "entry")
 	for _, c := range []struct {
 		stream, typ string
@@ -61,7 +58,7 @@ func TestWhatPublishersMayNot(t *testing.T) {
 		{"opaque", "x", reflex.InvalidState},
 		{"Notes", "x", reflex.ValidationFailed},
 	} {
-		_, err := p.Publish(t.Context(), anna, c.stream, decoded(t, fmt.Sprintf(`{"type":%q}`, c.typ)))
+		_, err := p.Publish(t.Context(), user, c.stream, mustDecode(t, fmt.Sprintf(`{"type":%q}`, c.typ)))
 		if err == nil || reflex.Reject(err).Type != c.want {
 			t.Errorf("%s on %s: %v, want %s", c.typ, c.stream, err, c.want)
 		}
@@ -69,10 +66,9 @@ func TestWhatPublishersMayNot(t *testing.T) {
 	p.publish(t, "notes", `{"type":"rule_fired_too"}`)
 }
 
-// An event is as large as an entry can be, with what surrounds it at its longest,
-// and no larger.
+// An event of MaxEvent bytes fits in an entry even with the longest ID and stream name.
 func TestLargestEvent(t *testing.T) {
-	p := found(t)
+	p := newService(t)
 	event := func(size int) reflex.Publication {
 		const around = `{"type":"x","s":""}`
 		return reflex.Publication{Events: []reflex.NewEvent{{
@@ -80,52 +76,50 @@ func TestLargestEvent(t *testing.T) {
 			Event: reflex.Event{Type: "x", JSON: []byte(`{"type":"x","s":"` + strings.Repeat("s", size-len(around)) + `"}`)},
 		}}}
 	}
-	if _, err := p.Publish(t.Context(), anna, strings.Repeat("n", 64), event(reflex.MaxEvent)); err != nil {
+	if _, err := p.Publish(t.Context(), user, strings.Repeat("n", 64), event(reflex.MaxEvent)); err != nil {
 		t.Error(err)
 	}
-	_, err := p.Publish(t.Context(), anna, "notes", event(reflex.MaxEvent+1))
+	_, err := p.Publish(t.Context(), user, "notes", event(reflex.MaxEvent+1))
 	if r := reflex.Reject(err); r.Type != reflex.TooLarge || r.Limit != reflex.MaxEvent {
-		t.Errorf("a larger one: %v", err)
+		t.Errorf("got %v, want too_large", err)
 	}
 }
 
-// A list has so many events at the most.
 func TestLongestList(t *testing.T) {
 	const event = `{"type":"x"}`
-	if p := decoded(t, many(reflex.MaxEvents, event)); len(p.Events) != reflex.MaxEvents {
-		t.Errorf("%d events", len(p.Events))
+	if p := mustDecode(t, listBody(reflex.MaxEvents, event)); len(p.Events) != reflex.MaxEvents {
+		t.Errorf("got %d events, want MaxEvents", len(p.Events))
 	}
-	_, err := reflex.DecodePublication([]byte(many(reflex.MaxEvents+1, event)))
-	if diff := cmp.Diff([]string{"too_long events"}, mistakes(t, err)); diff != "" {
-		t.Errorf("one more (-want +got):\n%s", diff)
+	_, err := reflex.DecodePublication([]byte(listBody(reflex.MaxEvents+1, event)))
+	if diff := cmp.Diff([]string{"too_long events"}, errorCodes(t, err)); diff != "" {
+		t.Errorf("MaxEvents+1 (-want +got):\n%s", diff)
 	}
 }
 
-// A rejection that says more than is remembered says less from the start.
+// A rejection too large to store is truncated in the first response too.
 func TestLongRejections(t *testing.T) {
-	p := found(t)
-	p.put(t, "x", `{"patternProperties":{"^a":{"type":"string"}}}`)
+	p := newService(t)
+	p.putType(t, "x", `{"patternProperties":{"^a":{"type":"string"}}}`)
 	var members []string
 	for i := range 90 {
 		members = append(members, fmt.Sprintf(`"a%d%s":1`, i, strings.Repeat(`\u0001`, 100)))
 	}
-	frame := wanted("1", `{"type":"x",`+strings.Join(members, ",")+`}`)
-	first := p.do(t, anna, "notes", frame)
+	frame := publishFrame("1", `{"type":"x",`+strings.Join(members, ",")+`}`)
+	first := p.do(t, user, "notes", frame)
 	var result reflex.CommandResult
 	if err := json.Unmarshal([]byte(first), &result); err != nil {
 		t.Fatal(err)
 	}
 	if n := len(result.Rejection.Errors); n == 0 || n == 90 || len(first) > store.MaxResult+200 {
-		t.Errorf("%d mistakes in %d bytes", n, len(first))
+		t.Errorf("got %d field errors in %d bytes, want a truncated list", n, len(first))
 	}
-	if again := p.do(t, anna, "notes", frame); again != first {
+	if again := p.do(t, user, "notes", frame); again != first {
 		t.Errorf("first %s, then %s", first, again)
 	}
 }
 
-// An actor of each kind publishes, and its events say so.
 func TestActorsPublish(t *testing.T) {
-	p := found(t)
+	p := newService(t)
 	actors := []reflex.Actor{
 		{Kind: reflex.User, ID: "anna", Name: `A "n" <a>`},
 		{Kind: reflex.Agent, Rule: "r", RunID: "1", Name: "n"},
@@ -135,7 +129,7 @@ func TestActorsPublish(t *testing.T) {
 	}
 	for _, a := range actors {
 		c := reflex.Caller{Space: "default", Actor: a}
-		if _, err := p.Publish(t.Context(), c, "notes", decoded(t, `{"type":"x"}`)); err != nil {
+		if _, err := p.Publish(t.Context(), c, "notes", mustDecode(t, `{"type":"x"}`)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -147,25 +141,24 @@ func TestActorsPublish(t *testing.T) {
 	if diff := cmp.Diff(actors, got); diff != "" {
 		t.Errorf("the actors (-want +got):\n%s", diff)
 	}
-	if _, err := p.Publish(t.Context(), reflex.Caller{Space: "default"}, "notes", decoded(t, `{"type":"x"}`)); reflex.Reject(err).Type != reflex.Internal {
-		t.Errorf("nobody publishes: %v", err)
+	if _, err := p.Publish(t.Context(), reflex.Caller{Space: "default"}, "notes", mustDecode(t, `{"type":"x"}`)); reflex.Reject(err).Type != reflex.Internal {
+		t.Errorf("without an actor: got %v, want an internal error", err)
 	}
 }
 
-// Event is written as it is, and one that is none is not written.
 func TestEventsAsJSON(t *testing.T) {
 	const text = `{"type":"x","n":1.0,"s":"\u00e4"}`
 	var e reflex.Event
 	if err := json.Unmarshal([]byte(text), &e); err != nil || e.Type != "x" {
-		t.Errorf("read is %+v, %v", e, err)
+		t.Errorf("Unmarshal = %+v, %v; want type x", e, err)
 	}
 	if got, err := json.Marshal(e); err != nil || string(got) != text {
-		t.Errorf("written is %s, %v", got, err)
+		t.Errorf("Marshal = %s, %v; want the original text", got, err)
 	}
 	if got, err := json.Marshal(reflex.Event{Type: "x"}); err == nil {
-		t.Errorf("written is %s", got)
+		t.Errorf("Marshal without JSON = %s, want an error", got)
 	}
 	if err := json.Unmarshal([]byte(`{"type":7}`), &e); err == nil {
-		t.Error("an event whose type is a number is read")
+		t.Error("Unmarshal accepted a numeric type")
 	}
 }

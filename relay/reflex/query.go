@@ -7,70 +7,67 @@ import (
 )
 
 const (
-	// DefaultLimit is how many events a page has if the reader does not say.
+	// DefaultLimit is the default number of events in a page.
 	DefaultLimit = 1000
 
-	// MaxLimit is how many events a reader may ask for.
+	// MaxLimit is the maximum number of events in a page.
 	MaxLimit = 10_000
 
-	// maxPage is how many bytes of envelopes a page has about, unless its only one
-	// is larger: as in v1.
+	// maxPage is the approximate size limit of a page in bytes, as in v1. A single
+	// envelope may exceed it.
 	maxPage = protocol.MaxPageData
 
-	// maxScan and maxScanBytes are at how many entries, and at how many bytes of
-	// them, a page looks for those that its reader wants: it takes some tens of
-	// milliseconds.
+	// maxScan and maxScanBytes limit the entries scanned for a filtered page to tens of
+	// milliseconds of work.
 	maxScan      = 100_000
 	maxScanBytes = 64 << 20
 )
 
-// Query says which events of a stream to read.
+// Query selects the events to read.
 type Query struct {
-	After  uint64 // the position behind which to read
-	Before uint64 // the position before which to read; 0: up to the head
-	Limit  *int   // the first so many; nil: DefaultLimit of them
-	Last   *int   // or the last so many
+	After  uint64 // exclusive lower bound
+	Before uint64 // exclusive upper bound; 0 reads to the head
+	Limit  *int   // return the first n events; nil means DefaultLimit
+	Last   *int   // return the last n events instead
 
-	// Types are those of the events that are wanted; nil: all, and none if it is
-	// empty.
+	// Types filters by event type. Nil matches all events, an empty slice none.
 	Types []string
 
-	// Cursor proves which history the reader knows; nil if it does not. Where
-	// that is another than the stream's, After counts for nothing.
+	// Cursor optionally identifies the history that the client knows. If the stream's
+	// history differs, After is ignored.
 	Cursor *protocol.Cursor
 
-	WithoutData bool // opaque entries without their bytes
+	WithoutData bool // omit the data of opaque entries
 }
 
-// The reasons why a reader begins anew (Page.Reset, Welcome.Reason).
+// Reasons for restarting at the beginning of a stream (Page.Reset, Welcome.Reason).
 const (
-	StreamReplaced = "stream_replaced" // the name belongs to another stream now
-	CursorAhead    = "cursor_ahead"    // the stream ends before
-	CursorDiverged = "cursor_diverged" // the stream has another link there
+	StreamReplaced = "stream_replaced" // the stream has a different identity
+	CursorAhead    = "cursor_ahead"    // the stream ends before the cursor
+	CursorDiverged = "cursor_diverged" // the stream has a different link at the cursor
 )
 
-// check refuses a query that makes no sense, or asks for too much. The error is a
-// *Rejection.
+// check returns a *Rejection if q is invalid.
 func (q Query) check() error {
 	var errs []FieldError
 	bad := func(name, kind, msg string) {
 		errs = append(errs, fieldError(msg, kind, "query", name))
 	}
 	if q.Limit != nil && q.Last != nil {
-		bad("last", badValue, "either the first so many or the last so many can be had")
+		bad("last", badValue, "cannot be combined with limit")
 	}
 	if q.Limit != nil && (*q.Limit < 0 || *q.Limit > MaxLimit) {
-		bad("limit", badRange, fmt.Sprintf("a page has 0 to %d events", MaxLimit))
+		bad("limit", badRange, fmt.Sprintf("must be between 0 and %d", MaxLimit))
 	}
 	if q.Last != nil && (*q.Last < 0 || *q.Last > MaxLimit) {
-		bad("last", badRange, fmt.Sprintf("a page has 0 to %d events", MaxLimit))
+		bad("last", badRange, fmt.Sprintf("must be between 0 and %d", MaxLimit))
 	}
-	if len(q.Types) > maxFilter {
-		bad("type", tooManyItems, fmt.Sprintf("at most %d types are told apart", maxFilter))
+	if len(q.Types) > maxFilterTypes {
+		bad("type", tooManyItems, fmt.Sprintf("must list at most %d types", maxFilterTypes))
 	}
 	for _, name := range q.Types {
 		if !validType(name) {
-			bad("type", badValue, fmt.Sprintf("a type has 1 to %d bytes of UTF-8 without control characters", MaxTypeName))
+			bad("type", badValue, fmt.Sprintf("event type must be 1 to %d bytes of UTF-8 without control characters", MaxTypeName))
 			break
 		}
 	}

@@ -10,13 +10,12 @@ import (
 	"hearth/relay/store"
 )
 
-// readBytes is how many bytes are read at a time: with what surrounds them on the
-// wire they mostly fit one piece.
+// readBytes is the size of one store read. With encoding overhead it usually fits one
+// pooled chunk.
 const readBytes = store.PieceSize * 7 / 8
 
-// Read reads a page of a stream of either kind, whose opaque entries show as
-// envelopes. A stream that nobody has written to has an empty one. The errors are
-// *Rejection and those of the store.
+// Read returns a page of a stream. Opaque entries are rendered as envelopes. A stream
+// that does not exist reads as empty.
 func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (Page, error) {
 	if err := checkStream(stream); err != nil {
 		return Page{}, err
@@ -25,7 +24,7 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 		return Page{}, err
 	}
 	ref := store.Ref{Space: c.Space, Name: stream}
-	after, reset, err := s.after(ctx, ref, q)
+	after, reset, err := s.startPosition(ctx, ref, q)
 	if err != nil {
 		return Page{}, err
 	}
@@ -43,30 +42,30 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 	return page, err
 }
 
-// emptyPage returns the page of those who read a stream that does not exist, or
-// behind its end; or the error, if it is another one.
-func (s *Service) emptyPage(ctx context.Context, ref store.Ref, why error) (Page, error) {
-	page := Page{Pieces: new(array).end()}
-	if _, missing := errors.AsType[*store.NotFoundError](why); missing {
+// emptyPage returns an empty page if cause is a missing stream or a read past the head.
+// Otherwise it returns cause.
+func (s *Service) emptyPage(ctx context.Context, ref store.Ref, cause error) (Page, error) {
+	page := Page{Pieces: new(pageBuilder).finish()}
+	if _, missing := errors.AsType[*store.NotFoundError](cause); missing {
 		return page, nil
 	}
-	if _, ahead := errors.AsType[*store.AheadError](why); !ahead {
-		return Page{}, why
+	if _, ahead := errors.AsType[*store.AheadError](cause); !ahead {
+		return Page{}, cause
 	}
 	stream, err := s.store.Stream(ctx, ref)
 	page.Cursor = &protocol.Cursor{Stream: stream.Identity, Seq: stream.Head, Link: stream.Link}
 	return page, err
 }
 
-// after returns the position behind which a query reads, and if that is the start
-// because the reader knows another history than there is, the reason.
-func (s *Service) after(ctx context.Context, ref store.Ref, q Query) (seq uint64, reset string, err error) {
+// startPosition returns the position after which q reads. If the client's history differs
+// from the stream's, it returns 0 and the reset reason.
+func (s *Service) startPosition(ctx context.Context, ref store.Ref, q Query) (seq uint64, reset string, err error) {
 	if q.Cursor == nil {
 		return q.After, "", nil
 	}
 	page, err := s.store.Page(ctx, store.Read{Ref: ref, After: q.Cursor, Entries: 1, Bytes: readBytes})
 	page.Release()
-	if reset, ok := reasonOf(err); ok {
+	if reset, ok := resetReason(err); ok {
 		return 0, reset, nil
 	}
 	if err == nil && q.After == 0 {
@@ -75,9 +74,8 @@ func (s *Service) after(ctx context.Context, ref store.Ref, q Query) (seq uint64
 	return q.After, "", err
 }
 
-// reasonOf returns the reason why a reader begins anew whose cursor the store
-// answers with this error.
-func reasonOf(err error) (reason string, ok bool) {
+// resetReason maps the store's cursor errors to a reset reason.
+func resetReason(err error) (reason string, ok bool) {
 	if _, ok := errors.AsType[*store.ReplacedError](err); ok {
 		return StreamReplaced, true
 	}
@@ -91,8 +89,8 @@ func reasonOf(err error) (reason string, ok bool) {
 	return CursorAhead, ok
 }
 
-// readFirst reads the first events behind a position. What is read for it goes
-// into the page bit by bit, so that nothing is there twice.
+// readFirst reads the first matching events after q.After. It reads in small batches, so
+// that the page is never in memory twice.
 func (s *Service) readFirst(ctx context.Context, ref store.Ref, q Query) (Page, error) {
 	limit := DefaultLimit
 	if q.Limit != nil {
@@ -100,14 +98,14 @@ func (s *Service) readFirst(ctx context.Context, ref store.Ref, q Query) (Page, 
 	}
 	r := reader{store: s.store, ref: ref, withoutData: q.WithoutData}
 	r.moveTo(q.After)
-	a, wanted := new(array), newFilter(q.Types)
-	scanned, seen, full := 0, 0, false
-	room := func() int { // entries that may be looked at yet
+	b, types := new(pageBuilder), newFilter(q.Types)
+	scanned, scannedBytes, full := 0, 0, false
+	remaining := func() int { // entries that may still be scanned
 		n := maxScan - scanned
-		switch left := limit - a.count; {
-		case left == 0, full, seen >= maxScanBytes:
+		switch left := limit - b.count; {
+		case left == 0, full, scannedBytes >= maxScanBytes:
 			return 0
-		case wanted == nil:
+		case types == nil:
 			n = min(n, left)
 		}
 		if q.Before > 0 {
@@ -115,70 +113,69 @@ func (s *Service) readFirst(ctx context.Context, ref store.Ref, q Query) (Page, 
 		}
 		return n
 	}
-	for n := room(); ; n = min(room(), int(min(r.head-r.at.Seq, maxScan))) {
+	for n := remaining(); ; n = min(remaining(), int(min(r.head-r.at.Seq, maxScan))) {
 		if n == 0 && r.linked {
 			break
 		}
 		read, err := r.read(ctx, r.at.Seq+uint64(n), n, readBytes)
 		if err != nil {
-			return Page{Pieces: a.pieces}, err
+			return Page{Pieces: b.pieces}, err
 		}
 		for e, err := range read.all() {
 			if err != nil {
 				read.release()
-				return Page{Pieces: a.pieces}, err
+				return Page{Pieces: b.pieces}, err
 			}
-			if full = a.count == limit || a.full(e); full {
+			if full = b.count == limit || b.full(e); full {
 				break
 			}
-			if wanted.wants(e.head) {
-				a.add(e)
+			if types.matches(e.head) {
+				b.add(e)
 			}
-			r.moveBy(e)
+			r.advance(e)
 			scanned++
-			seen += e.read()
+			scannedBytes += e.scanCost()
 		}
 		read.release()
 	}
-	page := Page{Pieces: a.end(), Count: a.count, Cursor: &r.at}
+	page := Page{Pieces: b.finish(), Count: b.count, Cursor: &r.at}
 	if r.at.Seq < r.head && (q.Before == 0 || r.at.Seq+1 < q.Before) {
 		page.Next = r.at.Seq
 	}
 	return page, nil
 }
 
-// backEntries is how many entries are looked at together where they are read
-// backwards.
-const backEntries = 1000
+// backwardBatch is the number of entries per backward read.
+const backwardBatch = 1000
 
-// readLast reads the last events before a position.
+// readLast reads the last matching events before q.Before.
 func (s *Service) readLast(ctx context.Context, ref store.Ref, q Query) (Page, error) {
 	stream, err := s.store.Stream(ctx, ref)
 	if err != nil {
 		return Page{}, err
 	}
-	last := stream.Head // that may be looked at
+	last := stream.Head // highest position to scan
 	if q.Before > 0 {
 		last = min(last, q.Before-1)
 	}
-	var show func(store.Record) shown
+	var render func(store.Record) renderedEntry
 	if stream.Kind == store.Events {
-		show = func(r store.Record) shown { return showEvent(r.Entry) }
+		render = func(r store.Record) renderedEntry { return renderEvent(r.Entry) }
 	} else {
-		show = newOpaque(ref.Name, stream.Identity, q.WithoutData).show
+		render = newOpaqueRenderer(ref.Name, stream.Identity, q.WithoutData).render
 	}
-	wanted := newFilter(q.Types)
-	if last <= q.After || *q.Last == 0 { // there is nothing to look at but where that is
+	types := newFilter(q.Types)
+	if last <= q.After || *q.Last == 0 { // only the cursor is needed
 		q.After, q.Limit = max(q.After, last), new(0)
 		return s.readFirst(ctx, ref, q)
 	}
 	var cursor protocol.Cursor
-	var found []shown
-	at, full := last+1, false // at: the last one that was looked at
-	scanned, seen, size := 0, 0, 0
-	for len(found) < *q.Last && scanned < maxScan && seen < maxScanBytes && at > q.After+1 && !full {
-		n := backEntries
-		if wanted == nil {
+	var found []renderedEntry
+	at, full := last+1, false // at is the lowest position scanned
+	scanned, scannedBytes, size := 0, 0, 0
+	for len(found) < *q.Last && scanned < maxScan && scannedBytes < maxScanBytes && at > q.After+1 && !full {
+		n := backwardBatch
+		if types == nil {
 			n = min(n, *q.Last-len(found))
 		}
 		records, err := s.store.Back(ctx, ref, at, n)
@@ -186,7 +183,7 @@ func (s *Service) readLast(ctx context.Context, ref store.Ref, q Query) (Page, e
 			return Page{}, err
 		}
 		for _, record := range records {
-			e := show(record)
+			e := render(record)
 			if scanned == 0 {
 				cursor = protocol.Cursor{Stream: stream.Identity, Seq: e.seq, Link: e.link}
 			}
@@ -195,18 +192,18 @@ func (s *Service) readLast(ctx context.Context, ref store.Ref, q Query) (Page, e
 			}
 			at = e.seq
 			scanned++
-			seen += e.read()
-			if wanted.wants(e.head) {
-				found = append(found, e.kept())
+			scannedBytes += e.scanCost()
+			if types.matches(e.head) {
+				found = append(found, e.clone())
 				size += e.size()
 			}
 		}
 	}
-	var a array
+	var b pageBuilder
 	for _, e := range slices.Backward(found) {
-		a.add(e)
+		b.add(e)
 	}
-	page := Page{Pieces: a.end(), Count: a.count, Cursor: &cursor}
+	page := Page{Pieces: b.finish(), Count: b.count, Cursor: &cursor}
 	if at > q.After+1 {
 		page.Earlier = at
 	}
@@ -216,12 +213,11 @@ func (s *Service) readLast(ctx context.Context, ref store.Ref, q Query) (Page, e
 	return page, nil
 }
 
-// read returns of how many bytes it had to be read.
-func (s shown) read() int { return len(s.head) + len(s.data) }
+// scanCost returns the bytes that count against maxScanBytes.
+func (s renderedEntry) scanCost() int { return len(s.head) + len(s.data) }
 
-// kept returns the envelope in memory of its own: what was read with it may be
-// much more.
-func (s shown) kept() shown {
+// clone copies the entry, so that it does not retain the whole read buffer.
+func (s renderedEntry) clone() renderedEntry {
 	s.head, s.data = bytes.Clone(s.head), bytes.Clone(s.data)
 	return s
 }

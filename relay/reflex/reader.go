@@ -9,45 +9,45 @@ import (
 	"hearth/relay/store"
 )
 
-// reader goes along a stream of either kind.
+// reader reads a stream of either kind sequentially.
 type reader struct {
 	store       Store
 	ref         store.Ref
 	withoutData bool
 
-	at     protocol.Cursor // the last entry that was read, or passed over
-	linked bool            // whether more of that is known than its position
-	head   uint64          // the stream's, when it was last looked at
-	opaque *opaque         // once it is known that the entries are opaque
+	at     protocol.Cursor // the last entry read or skipped
+	linked bool            // whether at is a full cursor, not just a position
+	head   uint64          // the stream's head at the last read
+	opaque *opaqueRenderer // set once the stream is known to be opaque
 }
 
-// moveTo puts the reader to a position of which no more is known.
+// moveTo seeks to a position whose link is unknown.
 func (r *reader) moveTo(seq uint64) { r.at, r.linked = protocol.Cursor{Seq: seq}, false }
 
-// moveBy puts the reader to an entry that it has read.
-func (r *reader) moveBy(e shown) { r.at.Seq, r.at.Link, r.linked = e.seq, e.link, true }
+// advance marks e as read.
+func (r *reader) advance(e renderedEntry) { r.at.Seq, r.at.Link, r.linked = e.seq, e.link, true }
 
-// stretch is consecutive entries of a stream.
-type stretch struct {
-	page    store.Page     // of events
-	records []store.Record // or of opaque entries
-	opaque  *opaque
+// entryBatch holds consecutive entries of a stream.
+type entryBatch struct {
+	page    store.Page     // for an event stream
+	records []store.Record // for an opaque stream
+	opaque  *opaqueRenderer
 }
 
-// opaqueStretch is how many opaque entries are read at a time at the most: those
-// of what people write fill a batch about once.
-const opaqueStretch = 64
+// maxOpaqueBatch limits the opaque entries per read. That many typical entries fill about
+// one batch of frames.
+const maxOpaqueBatch = 64
 
-// read reads what follows: at least one entry if there is one, at most so many and
-// up to a position, and about so many bytes. Of opaque entries, once that is what
-// they are known to be, there has to be one. The stretch has to be released.
-func (r *reader) read(ctx context.Context, upTo uint64, entries, bytes int) (*stretch, error) {
+// read reads the next entries within the given position, count and approximate byte
+// limits, and at least one if any exists. Once r.opaque is set, one must exist. The
+// caller must release the batch.
+func (r *reader) read(ctx context.Context, upTo uint64, entries, bytes int) (*entryBatch, error) {
 	if r.opaque == nil {
-		ask := store.Read{Ref: r.ref, Behind: r.at.Seq, Entries: entries, Bytes: bytes}
+		req := store.Read{Ref: r.ref, Behind: r.at.Seq, Entries: entries, Bytes: bytes}
 		if r.linked {
-			ask.After = &r.at
+			req.After = &r.at
 		}
-		page, err := r.store.Page(ctx, ask)
+		page, err := r.store.Page(ctx, req)
 		if err != nil {
 			return nil, err
 		}
@@ -56,22 +56,21 @@ func (r *reader) read(ctx context.Context, upTo uint64, entries, bytes int) (*st
 			r.at, r.linked = page.Cursor(), true
 		}
 		if page.Kind == store.Events || page.Count == 0 {
-			return &stretch{page: page}, nil
+			return &entryBatch{page: page}, nil
 		}
 		page.Release()
 		upTo = min(upTo, page.Head)
-		r.opaque = newOpaque(r.ref.Name, page.Stream, r.withoutData)
+		r.opaque = newOpaqueRenderer(r.ref.Name, page.Stream, r.withoutData)
 	}
 	r.at.Stream = r.opaque.identity
-	records, err := r.readOpaque(ctx, min(uint64(entries), opaqueStretch, upTo-r.at.Seq))
+	records, err := r.readOpaque(ctx, min(uint64(entries), maxOpaqueBatch, upTo-r.at.Seq))
 	if err != nil {
 		return nil, err
 	}
-	return &stretch{records: records, opaque: r.opaque}, nil
+	return &entryBatch{records: records, opaque: r.opaque}, nil
 }
 
-// readOpaque reads up to n of the entries that follow, the first of them in any
-// case.
+// readOpaque reads the next 1 to n entries.
 func (r *reader) readOpaque(ctx context.Context, n uint64) ([]store.Record, error) {
 	for {
 		records, err := r.store.Back(ctx, r.ref, r.at.Seq+n+1, int(n))
@@ -82,27 +81,25 @@ func (r *reader) readOpaque(ctx context.Context, n uint64) ([]store.Record, erro
 			slices.Reverse(records)
 			return records, nil
 		}
-		// What is read backwards was enough before it came to where the reader is.
+		// The backward read hit its size limit before reaching r.at.
 		n = min(n/2, uint64(len(records)))
 	}
 }
 
-// all goes through the entries. Should what is stored be damaged, it yields the
-// error last.
-func (s *stretch) all() iter.Seq2[shown, error] {
-	return func(yield func(shown, error) bool) {
+// all iterates over the entries. It stops with an error at a corrupt entry.
+func (s *entryBatch) all() iter.Seq2[renderedEntry, error] {
+	return func(yield func(renderedEntry, error) bool) {
 		for _, r := range s.records {
-			if !yield(s.opaque.show(r), nil) {
+			if !yield(s.opaque.render(r), nil) {
 				return
 			}
 		}
 		for e, err := range s.page.All() {
-			if !yield(showEvent(e), err) || err != nil {
+			if !yield(renderEvent(e), err) || err != nil {
 				return
 			}
 		}
 	}
 }
 
-// release gives back the memory of the entries.
-func (s *stretch) release() { s.page.Release() }
+func (s *entryBatch) release() { s.page.Release() }

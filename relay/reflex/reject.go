@@ -11,31 +11,29 @@ import (
 	"hearth/relay/store"
 )
 
-// retryAfter is after how many seconds to come again when there was no room, or
-// when the relay was stopping: about as long as room takes to come free, or a
-// relay to start anew.
+// retryAfter is the retry delay in seconds when the relay is busy or stopping. That is
+// about how long it takes to free memory or restart.
 const retryAfter = 5
 
-// Reject returns what a client is told of an error. What is not listed here is
-// nothing that a client could have caused or could mend.
+// Reject converts an error to the rejection that the client receives. Errors that a
+// client cannot cause or fix become [Internal], without details.
 func Reject(err error) *Rejection {
-	for _, row := range table {
-		if r, ok := row(err); ok {
+	for _, convert := range errorMappings {
+		if r, ok := convert(err); ok {
 			if r.Message == "" {
 				r.Message = err.Error()
 			}
 			return &r
 		}
 	}
-	return &Rejection{Type: Internal, Message: "something failed on the relay's side: its log says what"}
+	return &Rejection{Type: Internal, Message: "internal error; see the relay's log"}
 }
 
-// table holds every error that has a reason of its own. The message is the
-// error's, if none is given.
-var table = []func(error) (Rejection, bool){
-	row(func(r *Rejection) Rejection { return *r }),
-	row(func(e *protocol.NameError) Rejection { return *invalid("", fieldError(e.Error(), badValue)) }),
-	row(func(e *store.NotFoundError) Rejection {
+// errorMappings converts known errors. An empty message defaults to the error's text.
+var errorMappings = []func(error) (Rejection, bool){
+	mapError(func(r *Rejection) Rejection { return *r }),
+	mapError(func(e *protocol.NameError) Rejection { return *invalid("", fieldError(e.Error(), badValue)) }),
+	mapError(func(e *store.NotFoundError) Rejection {
 		switch {
 		case e.ID != "":
 			return Rejection{Type: NotFound, Entity: "event", ID: e.ID}
@@ -44,67 +42,67 @@ var table = []func(error) (Rejection, bool){
 		}
 		return Rejection{Type: NotFound, Entity: "stream", ID: e.Name}
 	}),
-	row(func(e *store.UnknownChainError) Rejection {
+	mapError(func(e *store.UnknownChainError) Rejection {
 		return Rejection{Type: NotFound, Entity: "chain", ID: e.ID}
 	}),
-	row(func(e *store.UnknownTypeError) Rejection {
+	mapError(func(e *store.UnknownTypeError) Rejection {
 		return Rejection{Type: NotFound, Entity: "event type", ID: e.Name}
 	}),
-	row(func(e *store.NotFirstError) Rejection {
+	mapError(func(e *store.NotFirstError) Rejection {
 		return *invalid("", fieldError(e.Error(), badValue, "correlation_id"))
 	}),
-	row(func(e *store.UnknownRuleError) Rejection {
+	mapError(func(e *store.UnknownRuleError) Rejection {
 		return Rejection{Type: NotFound, Entity: "rule", ID: e.Name}
 	}),
-	row(func(e *store.UnknownScheduleError) Rejection {
+	mapError(func(e *store.UnknownScheduleError) Rejection {
 		return Rejection{Type: NotFound, Entity: "schedule", ID: e.Name}
 	}),
-	row(func(e *store.UnknownRunError) Rejection { return Rejection{Type: NotFound, Entity: "run", ID: e.ID} }),
-	row(func(e *store.UnknownLetterError) Rejection {
+	mapError(func(e *store.UnknownRunError) Rejection { return Rejection{Type: NotFound, Entity: "run", ID: e.ID} }),
+	mapError(func(e *store.UnknownLetterError) Rejection {
 		return Rejection{Type: NotFound, Entity: "dead letter", ID: fmt.Sprint(e.Number)}
 	}),
-	row(func(e *rules.InvalidError) Rejection {
+	mapError(func(e *rules.InvalidError) Rejection {
 		errs := make([]FieldError, len(e.Errors))
-		for i, wrong := range e.Errors {
-			errs[i] = fieldError(wrong.Msg, wrong.Type, append([]string{e.What}, wrong.Loc...)...)
+		for i, fe := range e.Errors {
+			errs[i] = fieldError(fe.Msg, fe.Type, append([]string{e.What}, fe.Loc...)...)
 		}
 		return *invalid("", errs...)
 	}),
-	row(func(*store.StaleError) Rejection {
-		return Rejection{Type: Busy, Message: "others are changing the same just now: try again", Retry: 1}
+	mapError(func(*store.StaleError) Rejection {
+		return Rejection{Type: Busy, Message: "conflict with a concurrent change; try again", Retry: 1}
 	}),
-	plain[*store.TooManyRulesError](InvalidState),
-	plain[*store.TooManySchedulesError](InvalidState),
-	plain[*store.WrongKindError](InvalidState),
-	plain[*store.TooManyTypesError](InvalidState),
-	plain[*store.ReplacedError](InvalidState),
-	plain[*store.AheadError](InvalidState),
-	plain[*store.DivergedError](InvalidState),
-	row(func(*store.DamagedError) Rejection {
+	mapToType[*store.TooManyRulesError](InvalidState),
+	mapToType[*store.TooManySchedulesError](InvalidState),
+	mapToType[*store.WrongKindError](InvalidState),
+	mapToType[*store.TooManyTypesError](InvalidState),
+	mapToType[*store.ReplacedError](InvalidState),
+	mapToType[*store.AheadError](InvalidState),
+	mapToType[*store.DivergedError](InvalidState),
+	mapError(func(*store.DamagedError) Rejection {
 		return Rejection{
 			Type:    Internal,
-			Message: "this stream is damaged on the relay: its owner has to restore it, the relay's log says more",
+			Message: "the stream is corrupt and the relay's owner must restore it; see the relay's log",
 		}
 	}),
-	row(func(*store.FullError) Rejection {
+	mapError(func(*store.FullError) Rejection {
 		return Rejection{
 			Type:    StorageFull,
-			Message: "the relay has no room left on its disk: its owner has to free some",
+			Message: "the relay's disk is full; its owner must free up space",
 		}
 	}),
-	busy(store.ErrClosed, "the relay is stopping"),
-	busy(guard.ErrBusy, ""),
-	row(func(e *guard.TooLargeError) Rejection { return Rejection{Type: TooLarge, Limit: e.Limit} }),
-	row(func(*guard.BodyError) Rejection {
-		return *invalid("", fieldError("the body did not arrive whole, or not in time", badValue))
+	mapToBusy(store.ErrClosed, "the relay is stopping"),
+	mapToBusy(guard.ErrBusy, ""),
+	mapError(func(e *guard.TooLargeError) Rejection { return Rejection{Type: TooLarge, Limit: e.Limit} }),
+	mapError(func(*guard.BodyError) Rejection {
+		return *invalid("", fieldError("the request body was incomplete or timed out", badValue))
 	}),
-	plain[*guard.RefusedError](Forbidden),
-	plain[*access.UnauthorizedError](Unauthorized),
-	plain[*access.ForbiddenError](Forbidden),
+	mapToType[*guard.RefusedError](Forbidden),
+	mapToType[*access.UnauthorizedError](Unauthorized),
+	mapToType[*access.ForbiddenError](Forbidden),
 }
 
-// row is the entry of a type of errors.
-func row[E error](fill func(E) Rejection) func(error) (Rejection, bool) {
+// mapError maps errors of type E with a function.
+func mapError[E error](fill func(E) Rejection) func(error) (Rejection, bool) {
 	return func(err error) (r Rejection, ok bool) {
 		e, ok := errors.AsType[E](err)
 		if ok {
@@ -114,20 +112,20 @@ func row[E error](fill func(E) Rejection) func(error) (Rejection, bool) {
 	}
 }
 
-// plain is the entry of a type of errors whose reason says it all.
-func plain[E error](reason RejectionType) func(error) (Rejection, bool) {
-	return row(func(E) Rejection { return Rejection{Type: reason} })
+// mapToType maps errors of type E to a rejection without details.
+func mapToType[E error](reason RejectionType) func(error) (Rejection, bool) {
+	return mapError(func(E) Rejection { return Rejection{Type: reason} })
 }
 
-// busy is the entry of an error that passes.
-func busy(target error, message string) func(error) (Rejection, bool) {
+// mapToBusy maps a transient error.
+func mapToBusy(target error, message string) func(error) (Rejection, bool) {
 	return func(err error) (Rejection, bool) {
 		return Rejection{Type: Busy, Message: message, Retry: retryAfter}, errors.Is(err, target)
 	}
 }
 
-// invalid returns a rejection for what is wrong with what was sent. Without a
-// message it has that of the first place.
+// invalid returns a validation_failed rejection. An empty message defaults to the first
+// field error.
 func invalid(message string, errs ...FieldError) *Rejection {
 	if message == "" && len(errs) > 0 {
 		message = errs[0].Error()
@@ -135,10 +133,9 @@ func invalid(message string, errs ...FieldError) *Rejection {
 	return &Rejection{Type: ValidationFailed, Message: message, Errors: errs}
 }
 
-// fieldError returns what is wrong with the place to which loc leads.
 func fieldError(msg, kind string, loc ...string) FieldError {
 	if loc == nil {
-		loc = []string{} // which is a list too
+		loc = []string{} // encode as [], not null
 	}
 	return FieldError{Loc: loc, Msg: msg, Type: kind}
 }

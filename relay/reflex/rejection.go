@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// RejectionType is the reason of a rejection, for programs. The first six are the
-// contract's ("Commands"), the others are additions.
+// RejectionType is the machine-readable reason for a rejection.
 type RejectionType string
 
-// The reasons.
+// Rejection types. The first six are standard (contract, "Commands"); the rest are
+// extensions.
 const (
 	NotFound            RejectionType = "not_found"
 	InvalidState        RejectionType = "invalid_state"
@@ -18,16 +18,16 @@ const (
 	Forbidden           RejectionType = "forbidden"
 	DepthExceeded       RejectionType = "depth_exceeded"
 	UnsupportedProtocol RejectionType = "unsupported_protocol"
-	Unauthorized        RejectionType = "unauthorized"       // no key, or one that is not known
-	TooLarge            RejectionType = "too_large"          // over a limit in bytes
-	RateLimited         RejectionType = "rate_limited"       // too much in too little time
-	Busy                RejectionType = "busy"               // no room for it just now
-	StorageFull         RejectionType = "storage_full"       // no room on the disk
-	MethodNotAllowed    RejectionType = "method_not_allowed" // the path is there, this method is not
-	Internal            RejectionType = "internal"           // nothing that a client did
+	Unauthorized        RejectionType = "unauthorized"       // missing or unknown key
+	TooLarge            RejectionType = "too_large"          // size limit exceeded
+	RateLimited         RejectionType = "rate_limited"       // too many requests
+	Busy                RejectionType = "busy"               // temporarily out of capacity
+	StorageFull         RejectionType = "storage_full"       // the disk is full
+	MethodNotAllowed    RejectionType = "method_not_allowed" // wrong HTTP method
+	Internal            RejectionType = "internal"           // not caused by the client
 )
 
-// statuses holds every reason with its HTTP status (contract, "REST").
+// statuses maps each rejection type to its HTTP status (contract, "REST").
 var statuses = map[RejectionType]int{
 	NotFound:            404,
 	InvalidState:        409,
@@ -44,8 +44,7 @@ var statuses = map[RejectionType]int{
 	Internal:            500,
 }
 
-// Status returns the HTTP status of a rejection for this reason; 500 for one that
-// is not known.
+// Status returns the HTTP status for t, or 500 if t is unknown.
 func (t RejectionType) Status() int {
 	if status, ok := statuses[t]; ok {
 		return status
@@ -53,46 +52,46 @@ func (t RejectionType) Status() int {
 	return statuses[Internal]
 }
 
-// RejectionTypes returns every reason, sorted.
+// RejectionTypes returns all rejection types, sorted.
 func RejectionTypes() []RejectionType { return slices.Sorted(maps.Keys(statuses)) }
 
-// Rejection says why something was not done. What does not apply is left out.
+// Rejection explains why a request was refused. Fields that do not apply are omitted.
 type Rejection struct {
 	Type    RejectionType `json:"type"`
-	Message string        `json:"message"`          // for people
-	Entity  string        `json:"entity,omitempty"` // with not_found: what there is none of
-	ID      string        `json:"id,omitempty"`     // with not_found: which
-	Errors  []FieldError  `json:"errors,omitempty"` // with validation_failed: each place where something is wrong
-	Depth   int           `json:"depth,omitempty"`  // with depth_exceeded
-	Limit   int64         `json:"limit,omitempty"`  // with depth_exceeded and too_large: the most there may be
-	Retry   int           `json:"retry,omitempty"`  // with busy and rate_limited: after how many seconds to come again
+	Message string        `json:"message"`          // a human-readable description
+	Entity  string        `json:"entity,omitempty"` // for not_found: the kind of the missing item
+	ID      string        `json:"id,omitempty"`     // for not_found: the ID of the missing item
+	Errors  []FieldError  `json:"errors,omitempty"` // for validation_failed: the invalid fields
+	Depth   int           `json:"depth,omitempty"`  // for depth_exceeded: the event's depth
+	Limit   int64         `json:"limit,omitempty"`  // for depth_exceeded and too_large: the exceeded limit
+	Retry   int           `json:"retry,omitempty"`  // for busy and rate_limited: seconds to wait before retrying
 }
 
 // Error implements error.
 func (r *Rejection) Error() string { return r.Message }
 
-// FieldError says what is wrong with one place of what was sent.
+// FieldError describes one invalid field of a request.
 type FieldError struct {
-	Loc  []string `json:"loc"`  // the names of members, and indices as text, that lead there
-	Msg  string   `json:"msg"`  // for people
-	Type string   `json:"type"` // for programs
+	Loc  []string `json:"loc"`  // the path to the field, with array indexes as strings
+	Msg  string   `json:"msg"`  // a human-readable description
+	Type string   `json:"type"` // a machine-readable code
 }
 
-// maxPlace is how many bytes of a place its error repeats: Loc has all of it.
-const maxPlace = 100
+// maxQuotedPath limits the path in an error message, in bytes. Loc is not truncated.
+const maxQuotedPath = 100
 
-// Error says where and what.
+// Error returns the path and the message.
 func (e FieldError) Error() string {
 	if len(e.Loc) == 0 {
 		return e.Msg
 	}
-	return cut(strings.Join(e.Loc, "."), maxPlace) + ": " + e.Msg
+	return truncate(strings.Join(e.Loc, "."), maxQuotedPath) + ": " + e.Msg
 }
 
-// cut returns a text that a message may repeat: so many bytes of it.
-func cut(text string, most int) string {
-	if len(text) <= most {
+// truncate shortens text to limit bytes of valid UTF-8 and an ellipsis.
+func truncate(text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most], "") + "…"
+	return strings.ToValidUTF8(text[:limit], "") + "…"
 }

@@ -11,23 +11,22 @@ import (
 )
 
 const (
-	// DefaultRuns is how many runs, or dead letters, a list has if nobody says.
+	// DefaultRuns is the default page size for runs and dead letters.
 	DefaultRuns = 100
 
-	// MaxRuns is how many of them may be asked for.
+	// MaxRuns is the maximum page size for runs and dead letters.
 	MaxRuns = 1000
 
-	// maxSummary is how many bytes of a checkpoint its summary repeats.
+	// maxSummary limits a checkpoint's summary, in bytes.
 	maxSummary = 500
 )
 
-// Runs lists runs of a stream, the newest first. The errors are *Rejection and those of the
-// store.
+// Runs lists a stream's runs, newest first.
 func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery) (RunPage, error) {
 	if err := checkStream(stream); err != nil {
 		return RunPage{}, err
 	}
-	limit, err := limitOf(q.Limit)
+	limit, err := pageLimit(q.Limit)
 	if err != nil {
 		return RunPage{}, err
 	}
@@ -35,7 +34,7 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	for _, text := range q.Status {
 		status, ok := store.ParseRunStatus(text)
 		if !ok {
-			return RunPage{}, invalid("", fieldError(fmt.Sprintf("there is no status %.40q", text), badLiteral, "query", "status"))
+			return RunPage{}, invalid("", fieldError(fmt.Sprintf("unknown status %.40q", text), badLiteral, "query", "status"))
 		}
 		f.Status = append(f.Status, status)
 	}
@@ -49,7 +48,7 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 		page.Next = run.Number
 	}
 	if len(list) < limit && len(list) > 0 {
-		// Large runs fill a page sooner.
+		// Large runs can end a page early, so check whether more follow.
 		f.Before = page.Next
 		if list, err = s.store.RuleRuns(ctx, store.Ref{Space: c.Space, Name: stream}, f, 1); len(list) == 0 {
 			page.Next = 0
@@ -58,9 +57,9 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	return page, err
 }
 
-// Run returns a run with its attempts, and with the whole of its checkpoint or how that
-// begins. The errors are *Rejection and those of the store.
-func (s *Service) Run(ctx context.Context, c Caller, stream, id string, whole bool) (Run, error) {
+// Run returns a run with its attempts and a summary of its checkpoint. If full is set, it
+// includes the checkpoint's state.
+func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full bool) (Run, error) {
 	if err := checkStream(stream); err != nil {
 		return Run{}, err
 	}
@@ -68,43 +67,42 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, whole bo
 	if err != nil {
 		return Run{}, err
 	}
-	shown := ShowRun(run)
-	shown.Attempts = make([]RunAttempt, len(run.Attempts))
+	out := ShowRun(run)
+	out.Attempts = make([]RunAttempt, len(run.Attempts))
 	for i, a := range run.Attempts {
-		shown.Attempts[i] = RunAttempt{
-			Attempt: a.Number, StartedAt: a.Started, EndedAt: timeOf(a.Ended), Error: optional(a.Error), Reason: optional(a.Reason),
+		out.Attempts[i] = RunAttempt{
+			Attempt: a.Number, StartedAt: a.Started, EndedAt: timeOrNil(a.Ended), Error: stringOrNil(a.Error), Reason: stringOrNil(a.Reason),
 		}
 	}
 	if run.Checkpoints > 0 {
-		shown.Checkpoint = &RunCheckpoint{Size: len(run.Checkpoint), Summary: cut(string(run.Checkpoint), maxSummary)}
-		if whole {
-			shown.Checkpoint.State = run.Checkpoint
+		out.Checkpoint = &RunCheckpoint{Size: len(run.Checkpoint), Summary: truncate(string(run.Checkpoint), maxSummary)}
+		if full {
+			out.Checkpoint.State = run.Checkpoint
 		}
 	}
-	return shown, nil
+	return out, nil
 }
 
-// ShowRun returns a run as lists show it.
+// ShowRun converts a stored run to its wire form, without attempts and checkpoint.
 func ShowRun(run store.RuleRun) Run {
-	shown := Run{
+	out := Run{
 		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: run.Matched,
 		CorrelationID: run.Chain, Depth: run.Depth, Status: run.Status.String(), Held: run.Held, AttemptCount: run.Tried,
-		CreatedAt: run.CreatedAt, UpdatedAt: run.UpdatedAt, Error: optional(run.Error), Reason: optional(run.Reason), Step: optional(run.Step),
+		CreatedAt: run.CreatedAt, UpdatedAt: run.UpdatedAt, Error: stringOrNil(run.Error), Reason: stringOrNil(run.Reason), Step: stringOrNil(run.Step),
 		Checkpoints: run.Checkpoints, Output: orNull(run.Output),
 	}
 	if run.Status == store.Pending || run.Status == store.Retrying {
-		shown.NextAttemptAt = timeOf(run.NextAttemptAt)
+		out.NextAttemptAt = timeOrNil(run.NextAttemptAt)
 	}
-	return shown
+	return out
 }
 
-// Letters lists the dead letters of a stream with which nobody has dealt, the newest first.
-// The errors are *Rejection and those of the store.
+// Letters lists a stream's unresolved dead letters, newest first.
 func (s *Service) Letters(ctx context.Context, c Caller, stream string, q LetterQuery) (LetterPage, error) {
 	if err := checkStream(stream); err != nil {
 		return LetterPage{}, err
 	}
-	limit, err := limitOf(q.Limit)
+	limit, err := pageLimit(q.Limit)
 	if err != nil {
 		return LetterPage{}, err
 	}
@@ -115,7 +113,7 @@ func (s *Service) Letters(ctx context.Context, c Caller, stream string, q Letter
 	page := LetterPage{Letters: make([]DeadLetter, len(list))}
 	for i, l := range list {
 		page.Letters[i] = DeadLetter{
-			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: optional(l.RunID), Error: l.Error, Reason: optional(l.Reason), At: l.At,
+			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: l.Error, Reason: stringOrNil(l.Reason), At: l.At,
 		}
 	}
 	if len(list) == limit {
@@ -124,19 +122,19 @@ func (s *Service) Letters(ctx context.Context, c Caller, stream string, q Letter
 	return page, nil
 }
 
-// limitOf returns how many things a list has at the most.
-func limitOf(asked int) (int, error) {
+// pageLimit validates a page size and applies the default.
+func pageLimit(requested int) (int, error) {
 	switch {
-	case asked == 0:
+	case requested == 0:
 		return DefaultRuns, nil
-	case asked < 0 || asked > MaxRuns:
-		return 0, invalid("", fieldError(fmt.Sprintf("a list has 1 to %d of them", MaxRuns), badRange, "query", "limit"))
+	case requested < 0 || requested > MaxRuns:
+		return 0, invalid("", fieldError(fmt.Sprintf("must be between 1 and %d", MaxRuns), badRange, "query", "limit"))
 	}
-	return asked, nil
+	return requested, nil
 }
 
-// scopeKeys returns the keys of the scopes that somebody may mean: that of the text, and if it is
-// JSON, that of the value and the one that it is itself. People see 1 and "1" alike.
+// scopeKeys returns the scope keys that a user's input may mean: as a string, as a JSON
+// value, or as a whole key. Lists display 1 and "1" the same way.
 func scopeKeys(scope string) []string {
 	if scope == "" {
 		return nil
@@ -153,15 +151,15 @@ func scopeKeys(scope string) []string {
 	return keys
 }
 
-// timeOf returns a time, or nil if it is zero.
-func timeOf(t time.Time) *time.Time {
+// timeOrNil returns nil for the zero time.
+func timeOrNil(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}
 	return &t
 }
 
-// orNull returns a JSON value, or null if there is none.
+// orNull returns JSON null for an empty value.
 func orNull(value []byte) json.RawMessage {
 	if len(value) == 0 {
 		return json.RawMessage("null")

@@ -10,12 +10,11 @@ import (
 	"hearth/relay/store"
 )
 
-// Runs are found by their scope as lists show it, whether its value is a text or something
-// else, and by its key.
+// Runs can be selected by a scope's displayed value, of any JSON type, or by its key.
 func TestRunsByScope(t *testing.T) {
-	p := found(t)
+	p := newService(t)
 	p.publish(t, "house", `{"type":"a"}`)
-	ref := store.Ref{Space: anna.Space, Name: "house"}
+	ref := store.Ref{Space: user.Space, Name: "house"}
 	rule := &store.Rule{Space: ref.Space, Name: "r", Version: 1, Spec: []byte("{}"), Actor: []byte("{}")}
 	if _, err := p.store.React(t.Context(), store.Reaction{Ref: ref, Rule: rule}); err != nil {
 		t.Fatal(err)
@@ -32,7 +31,7 @@ func TestRunsByScope(t *testing.T) {
 	for scope, want := range map[string][]string{
 		"1": {"1", "0"}, "true": {"2"}, "back door": {"3"}, "[1]": {"4", "0"}, `["1"]`: {"1"}, `["a", 2]`: {"5"}, "München": {"6"}, "[": nil, "2": nil,
 	} {
-		page, err := p.Runs(t.Context(), anna, "house", reflex.RunQuery{Scope: scope})
+		page, err := p.Runs(t.Context(), user, "house", reflex.RunQuery{Scope: scope})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,90 +6,91 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// scanner goes along a JSON text that is known to be sound, once and from front
-// to back. It allocates nothing and does not recurse.
+// Scanner is a forward cursor over valid JSON. It does not recurse, and allocates only to
+// unescape names.
 type scanner struct {
-	text []byte
-	at   int
+	Text   []byte
+	Offset int
 }
 
-// peek passes over blanks and returns the first byte behind them.
-func (s *scanner) peek() byte {
-	for s.text[s.at] <= ' ' {
-		s.at++
+// Peek skips white space and returns the next byte.
+func (s *scanner) Peek() byte {
+	for s.Text[s.Offset] <= ' ' {
+		s.Offset++
 	}
-	return s.text[s.at]
+	return s.Text[s.Offset]
 }
 
-// open enters the object or array that is next.
-func (s *scanner) open() {
-	s.peek()
-	s.at++
+// Open enters the next object or array.
+func (s *scanner) Open() {
+	s.Peek()
+	s.Offset++
 }
 
-// more says whether the object or array goes on, and leaves it if not.
-func (s *scanner) more() bool {
-	switch s.peek() {
+// More reports whether the current object or array has another element, and leaves it if
+// not.
+func (s *scanner) More() bool {
+	switch s.Peek() {
 	case ',':
-		s.at++
+		s.Offset++
 		return true
 	case '}', ']':
-		s.at++
+		s.Offset++
 		return false
 	}
 	return true
 }
 
-// rest leaves the object or array, in which there is a value that is next.
-func (s *scanner) rest() {
-	for more := true; more; more = s.more() {
-		s.value()
+// SkipRest skips the remaining elements of the current array. There must be at least one.
+func (s *scanner) SkipRest() {
+	for more := true; more; more = s.More() {
+		s.Value()
 	}
 }
 
-// name passes over the name of a member and what parts it from its value.
-func (s *scanner) name() []byte {
-	name := unquoted(s.value())
-	s.peek()
-	s.at++
+// Name consumes a member's name and colon, and returns the unquoted name.
+func (s *scanner) Name() []byte {
+	name := unquoted(s.Value())
+	s.Peek()
+	s.Offset++
 	return name
 }
 
-// value passes over the next value and returns it.
-func (s *scanner) value() []byte {
-	first := s.peek()
-	start := s.at
+// Value consumes the next value and returns its raw text.
+func (s *scanner) Value() []byte {
+	first := s.Peek()
+	start := s.Offset
 	switch first {
 	case '"':
-		s.at = stringEnd(s.text, s.at)
+		s.Offset = stringEnd(s.Text, s.Offset)
 	case '{', '[':
-		s.container()
+		s.skipContainer()
 	default:
-		s.at = scalarEnd(s.text, s.at)
+		s.Offset = scalarEnd(s.Text, s.Offset)
 	}
-	return s.text[start:s.at:s.at]
+	return s.Text[start:s.Offset:s.Offset]
 }
 
-// container passes over the object or array that is next.
-func (s *scanner) container() {
+// skipContainer skips the next object or array.
+func (s *scanner) skipContainer() {
 	for depth := 0; ; {
-		switch s.text[s.at] {
+		switch s.Text[s.Offset] {
 		case '"':
-			s.at = stringEnd(s.text, s.at)
+			s.Offset = stringEnd(s.Text, s.Offset)
 			continue
 		case '{', '[':
 			depth++
 		case '}', ']':
 			depth--
 		}
-		s.at++
+		s.Offset++
 		if depth == 0 {
 			return
 		}
 	}
 }
 
-// stringEnd returns where the JSON string ends that begins at start.
+// StringEnd returns the end offset of the JSON string at start.
 func stringEnd(text []byte, start int) int {
 	for at := start + 1; ; {
 		end := at + bytes.IndexByte(text[at:], '"')
@@ -103,7 +104,7 @@ func stringEnd(text []byte, start int) int {
 	}
 }
 
-// scalarEnd returns where the number or literal ends that begins at start.
+// scalarEnd returns the end offset of the number or literal at start.
 func scalarEnd(text []byte, start int) int {
 	at := start
 	for at < len(text) {
@@ -116,12 +117,11 @@ func scalarEnd(text []byte, start int) int {
 	return at
 }
 
-// unquoted returns what a sound JSON string says. It shares its memory if it
-// can.
+// Unquote decodes a valid JSON string. The result aliases value if it has no escapes.
 func unquoted(value []byte) []byte {
 	if bytes.IndexByte(value, '\\') < 0 {
 		return value[1 : len(value)-1]
 	}
-	text, _ := jsontext.AppendUnquote(nil, value) // the string is sound
+	text, _ := jsontext.AppendUnquote(nil, value) // the string is valid
 	return text
 }

@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// MaxSchema is the largest schema of a type, in bytes: some thousand lines.
+	// MaxSchema is the maximum size of an event type's schema in bytes, a few thousand
+	// lines.
 	MaxSchema = 64 << 10
 
 	// dialect is the only kind of schemas that are taken.
@@ -34,7 +35,7 @@ var english = message.NewPrinter(language.English)
 type schema struct {
 	mu       sync.Mutex
 	compiled *jsonschema.Schema
-	meter    *meter
+	limiter  *stepLimiter
 }
 
 // newSchema compiles a schema. The error is a *Rejection.
@@ -43,22 +44,22 @@ func newSchema(text []byte) (*schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := newMeter()
+	m := newStepLimiter()
 	c := jsonschema.NewCompiler()
 	c.DefaultDraft(jsonschema.Draft2020)
 	c.UseLoader(noLoader{})
 	c.UseRegexpEngine(m.compile)
 	if err := c.AddResource(schemaURL, doc); err != nil {
-		return nil, badSchema(err)
+		return nil, schemaRejection(err)
 	}
 	compiled, err := c.Compile(schemaURL)
 	if err != nil {
-		return nil, badSchema(err)
+		return nil, schemaRejection(err)
 	}
-	if err := m.meterAll(compiled); err != nil {
-		return nil, badSchema(err)
+	if err := m.instrumentAll(compiled); err != nil {
+		return nil, schemaRejection(err)
 	}
-	return &schema{compiled: compiled, meter: m}, nil
+	return &schema{compiled: compiled, limiter: m}, nil
 }
 
 // schemaDocument reads a schema's text as strictly as events are.
@@ -66,37 +67,37 @@ func schemaDocument(text []byte) (any, error) {
 	if len(text) > MaxSchema {
 		return nil, &Rejection{
 			Type: TooLarge, Limit: MaxSchema,
-			Message: fmt.Sprintf("a schema of %d bytes is longer than %d", len(text), MaxSchema),
+			Message: fmt.Sprintf("schema of %d bytes exceeds the limit of %d", len(text), MaxSchema),
 		}
 	}
 	text = bytes.Clone(text)
-	r, err := read(text)
+	r, err := newDecoder(text)
 	if err != nil {
 		return nil, err
 	}
-	if r.peek() != '{' {
-		return nil, badSchema(errors.New("a schema is an object"))
+	if r.Peek() != '{' {
+		return nil, schemaRejection(errors.New("a schema is an object"))
 	}
 	if nestsDeeper(text, maxDepth) {
-		return nil, badSchema(fmt.Errorf("a schema nests at most %d levels deep", maxDepth))
+		return nil, schemaRejection(fmt.Errorf("a schema nests at most %d levels deep", maxDepth))
 	}
-	doc, err := document(text)
+	doc, err := parse(text)
 	if err != nil {
-		return nil, badSchema(err)
+		return nil, schemaRejection(err)
 	}
 	if named, ok := doc.(map[string]any)["$schema"]; ok && named != dialect && named != dialect+"#" {
-		return nil, badSchema(fmt.Errorf("only schemas of the draft 2020-12 are taken: %s", dialect))
+		return nil, schemaRejection(fmt.Errorf("only schemas of the draft 2020-12 are taken: %s", dialect))
 	}
 	for _, part := range doc.(map[string]any) {
 		if hasID(part) {
-			return nil, badSchema(errors.New("only a schema as a whole has an $id: what is in it cannot be another one"))
+			return nil, schemaRejection(errors.New("only a schema as a whole has an $id: what is in it cannot be another one"))
 		}
 	}
 	return doc, nil
 }
 
-// hasID says whether a schema of its own is in a part of one. Where $dynamicRef
-// leads could not be known before an event comes, were there several.
+// hasID reports whether v embeds a schema resource. With several resources, the target of
+// a $dynamicRef would not be known at compile time.
 func hasID(v any) bool {
 	switch v := v.(type) {
 	case []any:
@@ -114,7 +115,7 @@ func hasID(v any) bool {
 	return false
 }
 
-// nestsDeeper says whether sound JSON nests deeper than so many levels.
+// NestsDeeper reports whether valid JSON is nested more than levels deep.
 func nestsDeeper(text []byte, levels int) bool {
 	depth := 0
 	for at := 0; at < len(text); {
@@ -134,46 +135,46 @@ func nestsDeeper(text []byte, levels int) bool {
 	return false
 }
 
-// noLoader is the loader of schemas from elsewhere: there are none.
+// noLoader refuses to load external schemas.
 type noLoader struct{}
 
-var errRemote = errors.New("a schema refers only to itself: put what it needs into its $defs")
+var errRemote = errors.New("external references are not supported; put the definitions in $defs")
 
 func (noLoader) Load(string) (any, error) { return nil, errRemote }
 
-// badSchema returns the rejection of a schema.
-func badSchema(err error) *Rejection {
+// schemaRejection converts a schema compilation error.
+func schemaRejection(err error) *Rejection {
 	if e, ok := errors.AsType[*jsonschema.SchemaValidationError](err); ok {
 		if v, ok := errors.AsType[*jsonschema.ValidationError](e.Err); ok {
 			errs := fieldErrors(nil, v)
-			return invalid("this is no JSON Schema: "+errs[0].Error(), errs...)
+			return invalid("invalid JSON Schema: "+errs[0].Error(), errs...)
 		}
 	}
 	text := err.Error()
-	switch e := err.(type) { //nolint:errorlint // The compiler wraps nothing.
+	switch e := err.(type) { //nolint:errorlint // The compiler does not wrap its errors.
 	case *jsonschema.LoadURLError:
 		text = errRemote.Error()
 	case *jsonschema.InvalidRegexError:
-		text = fmt.Sprintf("the pattern %q: %v", shortened(e.Regex), e.Err)
+		text = fmt.Sprintf("pattern %q: %v", truncateName(e.Regex), e.Err)
 	}
 	text = strings.ReplaceAll(text, schemaURL, "")
-	return invalid("this is no JSON Schema: "+text, fieldError(text, badValue))
+	return invalid("invalid JSON Schema: "+text, fieldError(text, badValue))
 }
 
 // check checks an event and returns what is wrong with it; nothing if it is as
 // the schema has it. What leads to the event is put before what leads on from there.
 // It also says how many steps it took.
 func (s *schema) check(event []byte, loc []string) (errs []FieldError, steps int) {
-	doc, err := document(event)
+	doc, err := parse(event)
 	if err != nil {
 		return []FieldError{fieldError(err.Error(), badNumber, loc...)}, 0
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.meter.start(len(event))
+	s.limiter.start(len(event))
 	err = s.compiled.Validate(doc)
-	steps = s.meter.taken(len(event))
-	if s.meter.spent() {
+	steps = s.limiter.used(len(event))
+	if s.limiter.exhausted() {
 		return []FieldError{fieldError(errTooMuch.Error(), badValue, loc...)}, steps
 	}
 	if v, ok := errors.AsType[*jsonschema.ValidationError](err); ok {
@@ -182,27 +183,27 @@ func (s *schema) check(event []byte, loc []string) (errs []FieldError, steps int
 	return nil, steps
 }
 
-// fieldErrors returns what a validation found, place by place.
+// fieldErrors converts a validation error, prefixing each path with loc.
 func fieldErrors(loc []string, found *jsonschema.ValidationError) (errs []FieldError) {
 	for e := range leaves(found) {
 		at := slices.Clone(loc)
 		for _, step := range e.InstanceLocation {
-			at = append(at, shortened(step))
+			at = append(at, truncateName(step))
 		}
 		add := func(keyword, msg string, more ...string) {
-			errs = append(errs, fieldError(cut(msg, maxMessage), keyword, append(slices.Clip(at), more...)...))
+			errs = append(errs, fieldError(truncate(msg, maxMessage), keyword, append(slices.Clip(at), more...)...))
 		}
 		switch k := e.ErrorKind.(type) {
 		case *kind.Required:
 			for _, name := range k.Missing {
-				add("required", "this member has to be there", shortened(name))
+				add("required", "required field is missing", truncateName(name))
 			}
 		case *kind.AdditionalProperties:
 			for _, name := range k.Properties {
-				add("additionalProperties", "there is no such member here", shortened(name))
+				add("additionalProperties", "unknown field", truncateName(name))
 			}
 		case *kind.Format:
-			add("format", k.Err.Error()) // without the text, which may be long
+			add("format", k.Err.Error()) // omits the value, which may be long
 		default:
 			keyword := badValue
 			if path := k.KeywordPath(); len(path) > 0 {
@@ -215,15 +216,14 @@ func fieldErrors(loc []string, found *jsonschema.ValidationError) (errs []FieldE
 			break
 		}
 	}
-	slices.SortStableFunc(errs, func(a, b FieldError) int { return slices.Compare(a.Loc, b.Loc) }) // the validator goes through members in any order
+	slices.SortStableFunc(errs, func(a, b FieldError) int { return slices.Compare(a.Loc, b.Loc) }) // the validator's order is random
 	return errs
 }
 
-// maxMessage is how many bytes of what a validation says are repeated: it may
-// quote all of a value.
+// maxMessage limits a validator message, which may quote a whole value, in bytes.
 const maxMessage = 300
 
-// leaves goes through what was found wrong first: all else follows from that.
+// leaves iterates over the root causes of e.
 func leaves(e *jsonschema.ValidationError) iter.Seq[*jsonschema.ValidationError] {
 	return func(yield func(*jsonschema.ValidationError) bool) {
 		if len(e.Causes) == 0 {

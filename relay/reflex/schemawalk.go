@@ -9,21 +9,21 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// walk goes through all parts of a compiled schema.
-type walk struct {
-	meter *meter
-	seen  map[*jsonschema.Schema]bool // false: on the way to where the walk is
-	later []*jsonschema.Schema        // those that are applied farther inside an event
+// walker visits every subschema of a compiled schema.
+type walker struct {
+	limiter *stepLimiter
+	seen    map[*jsonschema.Schema]bool // false while on the current path
+	pending []*jsonschema.Schema        // subschemas that apply to nested values
 }
 
-// meterAll makes all parts of a schema count their steps. The error says that one
-// leads to itself without going on into the event, or to another schema.
-func (m *meter) meterAll(s *jsonschema.Schema) error {
-	w := &walk{meter: m, seen: make(map[*jsonschema.Schema]bool), later: []*jsonschema.Schema{s}}
-	for len(w.later) > 0 {
-		last := len(w.later) - 1
-		next := w.later[last]
-		w.later = w.later[:last]
+// instrumentAll instruments every subschema of s. It rejects external references, and
+// cycles that do not descend into the value.
+func (l *stepLimiter) instrumentAll(s *jsonschema.Schema) error {
+	w := &walker{limiter: l, seen: make(map[*jsonschema.Schema]bool), pending: []*jsonschema.Schema{s}}
+	for len(w.pending) > 0 {
+		last := len(w.pending) - 1
+		next := w.pending[last]
+		w.pending = w.pending[:last]
 		if err := w.walk(next); err != nil {
 			return err
 		}
@@ -31,14 +31,14 @@ func (m *meter) meterAll(s *jsonschema.Schema) error {
 	return nil
 }
 
-// walk goes through the parts that are applied to one place of an event.
-func (w *walk) walk(s *jsonschema.Schema) error {
+// walk visits the subschemas that apply to one value.
+func (w *walker) walk(s *jsonschema.Schema) error {
 	if s == nil {
 		return nil
 	}
 	if done, ok := w.seen[s]; ok {
 		if !done {
-			return fmt.Errorf("%s leads back to itself", strings.TrimPrefix(s.Location, schemaURL))
+			return fmt.Errorf("%s refers to itself in a cycle", strings.TrimPrefix(s.Location, schemaURL))
 		}
 		return nil
 	}
@@ -46,20 +46,19 @@ func (w *walk) walk(s *jsonschema.Schema) error {
 		return errRemote
 	}
 	w.seen[s] = false
-	for _, part := range inPlace(s) {
+	for _, part := range inPlaceSchemas(s) {
 		if err := w.walk(part); err != nil {
 			return err
 		}
 	}
 	w.seen[s] = true
-	w.meter.count(s)
-	w.later = append(w.later, inside(s)...)
+	w.limiter.instrument(s)
+	w.pending = append(w.pending, childSchemas(s)...)
 	return nil
 }
 
-// inPlace returns the parts of a schema that are applied to the same value as it
-// is.
-func inPlace(s *jsonschema.Schema) []*jsonschema.Schema {
+// inPlaceSchemas returns the subschemas that apply to the same value as s.
+func inPlaceSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	parts := slices.Concat(s.AllOf, s.AnyOf, s.OneOf, slices.Collect(maps.Values(s.DependentSchemas)))
 	parts = append(parts, s.Ref, s.RecursiveRef, s.Not, s.If, s.Then, s.Else)
 	if s.DynamicRef != nil {
@@ -68,8 +67,8 @@ func inPlace(s *jsonschema.Schema) []*jsonschema.Schema {
 	return parts
 }
 
-// inside returns the parts of a schema that are applied to what is inside a value.
-func inside(s *jsonschema.Schema) []*jsonschema.Schema {
+// childSchemas returns the subschemas that apply to a value's contents.
+func childSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	parts := slices.Concat(
 		s.PrefixItems, slices.Collect(maps.Values(s.Properties)), slices.Collect(maps.Values(s.PatternProperties)))
 	if more, ok := s.AdditionalProperties.(*jsonschema.Schema); ok {

@@ -7,24 +7,23 @@ import (
 	"hearth/relay/store"
 )
 
-// Options are what a [Service] works with.
+// Options configures a [Service].
 type Options struct {
 	Store Store
 	Hub   Hub
-	Pages guard.Room // bounds the memory of what is being read for those who follow
+	Pages guard.Room // memory budget for subscribers' store reads
 
-	// Caused hears which run is about to publish to a stream, by itself or by whoever acts
-	// for it. It must be quick. May be nil.
+	// Caused, if not nil, is called before a run, or a caller acting for it, publishes to
+	// a stream. It must not block.
 	Caused func(ref store.Ref, by Causation)
 }
 
-// Service does what is asked of it over REST, WebSocket and whatever comes later:
-// one handler for all. Its methods may be called from any goroutine.
+// Service handles reflexr.v1 requests for all transports. It is safe for concurrent use.
 type Service struct {
 	store       Store
 	caused      func(store.Ref, Causation)
-	types       *types
-	feeds       *feeds
+	schemas     *schemaCache
+	feeds       *feedRegistry
 	automations Automations
 }
 
@@ -35,18 +34,22 @@ func New(o Options) *Service {
 	}
 	return &Service{
 		store: o.Store, caused: o.Caused,
-		types: &types{store: o.Store, spaces: make(map[string]map[string]*typed)},
-		feeds: &feeds{store: o.Store, hub: o.Hub, pages: o.Pages},
+		schemas: &schemaCache{store: o.Store, spaces: make(map[string]map[string]*schemaEntry)},
+		feeds:   &feedRegistry{store: o.Store, hub: o.Hub, pages: o.Pages},
 	}
 }
 
-// Automate gives the service what does by itself what rules and schedules ask for, which
-// publishes through the service. It is called before the service is used.
+// Automate attaches the automation components. It is separate from New because they
+// publish through the service. Call it before using the service.
 func (s *Service) Automate(a Automations) { s.automations = a }
 
-// Workshop returns who gives runs to workers; one that refuses if nobody does.
-func (s *Service) Workshop() Workshop { return cmp.Or[Workshop](s.automations.Workshop, idle{}) }
+// Workshop returns the work queue. Without automations, the queue rejects every call.
+func (s *Service) Workshop() WorkQueue {
+	return cmp.Or[WorkQueue](s.automations.Workshop, disabledAutomation{})
+}
 
-// Analyst returns who tells what rules would make of events; one that refuses if nobody
-// does.
-func (s *Service) Analyst() Analyst { return cmp.Or[Analyst](s.automations.Analyst, idle{}) }
+// Analyst returns the rule inspector. Without automations, the inspector rejects every
+// call.
+func (s *Service) Analyst() RuleInspector {
+	return cmp.Or[RuleInspector](s.automations.Analyst, disabledAutomation{})
+}

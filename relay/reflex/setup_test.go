@@ -17,49 +17,47 @@ import (
 	"go.uber.org/goleak"
 )
 
-// trials is how often a property is tried: fewer times than the usual hundred, for
-// the models commit some dozen times in each. The flag -rapid.checks asks for more.
-const trials = "25"
+// rapidChecks is below the default of 100, because each check commits dozens of times.
+// Use -rapid.checks for more.
+const rapidChecks = "25"
 
-// TestMain sees to it that nobody who followed leaves a goroutine behind.
 func TestMain(m *testing.M) {
-	if err := flag.Set("rapid.checks", trials); err != nil { // before flags are read
+	if err := flag.Set("rapid.checks", rapidChecks); err != nil { // before flag.Parse, so the command line overrides it
 		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// place is a service on a real store.
-type place struct {
+// testService is a service on a real store.
+type testService struct {
 	*reflex.Service
 	store *sqlite.Store
 	hub   *notify.Hub
 	path  string
 }
 
-// found makes a service on a new store until the test ends.
-func found(t testing.TB) *place {
+// newService returns a service on a new store that is closed when the test ends.
+func newService(t testing.TB) *testService {
 	t.Helper()
-	return reopen(t, filepath.Join(t.TempDir(), "hearth.db"))
+	return openService(t, filepath.Join(t.TempDir(), "hearth.db"))
 }
 
-// reopen makes a service on the store that is there, or a new one.
-func reopen(t testing.TB, path string) *place {
+// openService returns a service on the store at path, creating it if necessary.
+func openService(t testing.TB, path string) *testService {
 	t.Helper()
 	hub := new(notify.Hub)
 	s := sqlitetest.Open(t, path, sqlite.Options{Publish: hub.Publish})
 	service := reflex.New(reflex.Options{Store: s, Hub: hub, Pages: guard.NewBudget(64 << 20)})
-	return &place{service, s, hub, path}
+	return &testService{service, s, hub, path}
 }
 
-// anna is a person, and the owner.
+// Callers without and with owner rights.
 var (
-	anna  = reflex.Caller{Space: "default", Actor: reflex.Actor{Kind: reflex.User, ID: "anna"}}
+	user  = reflex.Caller{Space: "default", Actor: reflex.Actor{Kind: reflex.User, ID: "anna"}}
 	owner = reflex.Caller{Space: "default", Actor: reflex.Actor{Kind: reflex.User, ID: "owner"}, Owner: true}
 )
 
-// decoded returns a publication, which must be one.
-func decoded(t testing.TB, body string) reflex.Publication {
+func mustDecode(t testing.TB, body string) reflex.Publication {
 	t.Helper()
 	p, err := reflex.DecodePublication([]byte(body))
 	if err != nil {
@@ -68,18 +66,17 @@ func decoded(t testing.TB, body string) reflex.Publication {
 	return p
 }
 
-// publish publishes events, which must be taken.
-func (p *place) publish(t testing.TB, stream, body string) []store.Published {
+func (p *testService) publish(t testing.TB, stream, body string) []store.Published {
 	t.Helper()
-	done, err := p.Publish(t.Context(), anna, stream, decoded(t, body))
+	done, err := p.Publish(t.Context(), user, stream, mustDecode(t, body))
 	if err != nil {
 		t.Fatalf("%s: %v", body, err)
 	}
 	return done
 }
 
-// do runs a command and returns its result as it goes over the wire.
-func (p *place) do(t testing.TB, c reflex.Caller, stream, frame string) string {
+// do runs a command and returns its result as JSON.
+func (p *testService) do(t testing.TB, c reflex.Caller, stream, frame string) string {
 	t.Helper()
 	f, err := reflex.DecodeFrame([]byte(frame))
 	if err != nil {
@@ -93,7 +90,7 @@ func (p *place) do(t testing.TB, c reflex.Caller, stream, frame string) string {
 }
 
 // append writes opaque entries as one batch.
-func (p *place) append(t testing.TB, stream string, entries ...string) {
+func (p *testService) append(t testing.TB, stream string, entries ...string) {
 	t.Helper()
 	data := make([][]byte, len(entries))
 	for i, e := range entries {
@@ -105,10 +102,10 @@ func (p *place) append(t testing.TB, stream string, entries ...string) {
 	}
 }
 
-// read reads a page, and takes it apart.
-func (p *place) read(t testing.TB, stream string, q reflex.Query) (list []reflex.Envelope, page reflex.Page) {
+// read reads and decodes a page.
+func (p *testService) read(t testing.TB, stream string, q reflex.Query) (list []reflex.Envelope, page reflex.Page) {
 	t.Helper()
-	page, err := p.Read(t.Context(), anna, stream, q)
+	page, err := p.Read(t.Context(), user, stream, q)
 	if err != nil {
 		t.Fatalf("%+v: %v", q, err)
 	}
@@ -121,11 +118,11 @@ func (p *place) read(t testing.TB, stream string, q reflex.Query) (list []reflex
 		t.Fatalf("%+v: %v in %.200s", q, err, text)
 	}
 	if list == nil || len(list) != page.Count {
-		t.Fatalf("%d envelopes in a page of %d: %.200s", len(list), page.Count, text)
+		t.Fatalf("got %d envelopes, want Count = %d: %.200s", len(list), page.Count, text)
 	}
 	for i, e := range list {
 		if i > 0 && e.Seq <= list[i-1].Seq {
-			t.Errorf("the event %d comes after %d", e.Seq, list[i-1].Seq)
+			t.Errorf("event %d follows event %d", e.Seq, list[i-1].Seq)
 		}
 	}
 	return list, page

@@ -6,8 +6,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Store is what the service needs of a store; see [store.Store] for what its
-// operations do.
+// Store is the part of [store.Store] that a Service uses.
 type Store interface {
 	Publish(ctx context.Context, p store.Publish) (store.Publication, error)
 	Settle(ctx context.Context, c store.Command, result []byte) (first []byte, err error)

@@ -10,137 +10,130 @@ import (
 )
 
 const (
-	// batchSize is how many bytes of frames are sent at a time, unless one is
-	// larger: a few hundred of the usual ones, for which a call of the system costs
-	// little.
+	// batchSize is the number of bytes sent at a time, unless one frame is larger. It
+	// spreads a system call over a few hundred typical frames.
 	batchSize = 64 << 10
 
-	// scanSize is how many bytes of entries are looked at a time for those that a
-	// filter wants.
+	// scanSize is the number of bytes read at a time when a filter is set.
 	scanSize = 4 * batchSize
 
-	// keptRest is how many bytes of a frame are kept for a client that does not take
-	// them for now.
-	keptRest = 1 << 10
+	// maxRetained is the number of unsent bytes kept for a stalled client.
+	maxRetained = 1 << 10
 )
 
-// Lead appends what goes before a frame of so many bytes on its way to a client.
-type Lead func(dst []byte, size int) []byte
+// FrameHeader appends the transport's header for a frame of the given size.
+type FrameHeader func(dst []byte, size int) []byte
 
-// Subscription is somebody who follows a stream: a position in it, from which
-// frames are read at the pace at which they are taken. It is for one goroutine, but
-// for News.
+// Subscription is a client's position in a stream. It produces frames as fast as the
+// client consumes them. Only News may be called concurrently with other methods.
 type Subscription struct {
-	reader // where it is: all up to there was taken, or is in frames
+	reader // entries up to its position are sent or in frames
 	feed   *feed
 	pages  guard.Room
-	room   guard.Room
-	lead   Lead
+	budget guard.Room
+	header FrameHeader
 	filter filter
 
-	upTo     uint64 // the head at the welcome
-	complete []byte // the frame that is sent behind it, until it was taken
+	upTo     uint64 // the head in the welcome frame
+	complete []byte // the replay_complete frame; nil once sent
 
-	// What is being sent: frames, where it was before them, and the room for them.
-	frames []byte
-	from   uint64
-	tray   *tray // nil while nothing is
-	buffer *[batchSize]byte
-	held   *guard.Reservation
+	// The batch in flight: its frames, the position before them, and their memory.
+	frames   []byte
+	from     uint64
+	batch    *frameBatch // nil if no batch is in flight
+	buffer   *[batchSize]byte
+	reserved *guard.Reservation
 
-	out    int // bytes of the first of the frames, or of the next one, that were taken before
+	sent   int // bytes of the first pending frame that were already sent
 	events uint64
 }
 
-// frameEnd is the end of a frame among those that are being sent.
+// frameEnd marks the end of a frame in a batch.
 type frameEnd struct {
-	at       int    // in bytes
-	position uint64 // of what it shows
-	complete bool   // it is the one that says that the replay is over
+	at       int    // byte offset
+	position uint64 // stream position
+	complete bool   // whether the frame is replay_complete
 }
 
-// tray is where frames are put together. Many subscriptions use it in turn, and
-// so they do a buffer.
-type tray struct {
-	ends  []frameEnd
-	fresh [][]byte // what comes from a feed
+// frameBatch is scratch space for assembling frames.
+type frameBatch struct {
+	ends []frameEnd
+	live [][]byte // frames borrowed from the feed
 }
 
-// trays and buffers are those that nobody uses.
+// Pools shared by all subscriptions, so that idle ones hold no buffers.
 var (
-	trays   = sync.Pool{New: func() any { return new(tray) }}
-	buffers = sync.Pool{New: func() any { return new([batchSize]byte) }}
+	batchPool  = sync.Pool{New: func() any { return new(frameBatch) }}
+	bufferPool = sync.Pool{New: func() any { return new([batchSize]byte) }}
 )
 
-// Live says whether the replay is over: the client has taken all that there was at
-// the welcome.
+// Live reports whether the client has received the whole replay.
 func (s *Subscription) Live() bool { return s.complete == nil }
 
-// Events returns how many events the client has taken.
+// Events returns the number of events sent.
 func (s *Subscription) Events() uint64 { return s.events }
 
-// Begun says whether the client has taken a part of a frame, but not the rest.
-func (s *Subscription) Begun() bool { return s.out > 0 }
+// Begun reports whether a frame is partially sent.
+func (s *Subscription) Begun() bool { return s.sent > 0 }
 
-// News returns a channel that is closed when there is something for Next.
+// News returns a channel that is closed when Next has work to do.
 func (s *Subscription) News() <-chan struct{} {
 	if !s.Live() || s.Begun() {
-		return always
+		return closedChan
 	}
-	return s.feed.news(s.at.Seq)
+	return s.feed.ready(s.at.Seq)
 }
 
-// Next returns the next frames, each with its lead, whole or what is left of the
-// one that was begun; none if those that are next are not wanted, or there are none
-// just now. They hold room, for which it may have to wait, until Taken says what
-// has become of them. The errors are those of [store.Store.Page], [guard.ErrBusy]
-// and the context's.
+// Next returns the next frames with their headers, starting with the rest of a partially
+// sent frame. It returns nil if no frames are ready or all were filtered out. It may wait
+// for memory, which stays reserved until Taken. Errors come from [store.Store.Page] or
+// the context, or are [guard.ErrBusy].
 func (s *Subscription) Next(ctx context.Context) ([]byte, error) { return s.next(ctx, math.MaxInt) }
 
-// Rest returns what is left of a frame that was begun, as Next does.
+// Rest is like Next, but returns only the rest of a partially sent frame.
 func (s *Subscription) Rest(ctx context.Context) ([]byte, error) { return s.next(ctx, 1) }
 
-// next returns the next frames, at most so many.
-func (s *Subscription) next(ctx context.Context, most int) ([]byte, error) {
+// next returns at most limit frames.
+func (s *Subscription) next(ctx context.Context, limit int) ([]byte, error) {
 	s.release()
-	s.from, s.tray = s.at.Seq, trays.Get().(*tray)
+	s.from, s.batch = s.at.Seq, batchPool.Get().(*frameBatch)
 	more := true
 	var err error
 	if s.Live() {
-		more, err = s.fillLive(ctx, most)
+		more, err = s.fillLive(ctx, limit)
 	}
 	for need := batchSize; more && need > 0 && err == nil; {
-		if err = s.begin(ctx, need); err != nil {
+		if err = s.allocBuffer(ctx, need); err != nil {
 			break
 		}
 		if s.Live() {
-			need, err = s.fillFrom(ctx, s.feed.at(), most)
+			need, err = s.fillFromStore(ctx, s.feed.currentHead(), limit)
 		} else {
-			need, err = s.fillReplay(ctx, most)
+			need, err = s.fillReplay(ctx, limit)
 		}
 	}
 	switch {
 	case err != nil:
-		s.back(s.from)
+		s.rewind(s.from)
 		s.release()
 		return nil, err
 	case len(s.frames) == 0:
 		s.release()
 		return nil, nil
 	}
-	return s.frames[s.out:], nil
+	return s.frames[s.sent:], nil
 }
 
-// begin makes room for frames of so many bytes.
-func (s *Subscription) begin(ctx context.Context, size int) error {
-	s.clear()
-	held, err := s.room.Reserve(ctx, int64(size))
+// allocBuffer reserves and allocates size bytes for frames.
+func (s *Subscription) allocBuffer(ctx context.Context, size int) error {
+	s.freeBuffer()
+	reserved, err := s.budget.Reserve(ctx, int64(size))
 	if err != nil {
 		return err
 	}
-	s.held = held
+	s.reserved = reserved
 	if size == batchSize {
-		s.buffer = buffers.Get().(*[batchSize]byte)
+		s.buffer = bufferPool.Get().(*[batchSize]byte)
 		s.frames = s.buffer[:0]
 	} else {
 		s.frames = make([]byte, 0, size)
@@ -148,83 +141,83 @@ func (s *Subscription) begin(ctx context.Context, size int) error {
 	return nil
 }
 
-// clear gives back the room for frames.
-func (s *Subscription) clear() {
-	if s.held == nil {
+// freeBuffer undoes allocBuffer.
+func (s *Subscription) freeBuffer() {
+	if s.reserved == nil {
 		return
 	}
 	if s.buffer != nil {
-		buffers.Put(s.buffer)
+		bufferPool.Put(s.buffer)
 	}
-	s.held.Release()
-	s.held, s.buffer, s.frames = nil, nil, nil
+	s.reserved.Release()
+	s.reserved, s.buffer, s.frames = nil, nil, nil
 }
 
-// release gives back all that sending takes.
+// release frees the batch in flight.
 func (s *Subscription) release() {
-	s.clear()
-	if s.tray != nil {
-		s.tray.ends = s.tray.ends[:0]
-		trays.Put(s.tray)
-		s.tray = nil
+	s.freeBuffer()
+	if s.batch != nil {
+		s.batch.ends = s.batch.ends[:0]
+		batchPool.Put(s.batch)
+		s.batch = nil
 	}
 }
 
-// fillLive takes what the feed has kept; more says that it has not kept what is
-// next.
-func (s *Subscription) fillLive(ctx context.Context, most int) (more bool, err error) {
-	frames, head, err := s.feed.since(s.tray.fresh[:0], s.at.Seq, batchSize)
+// fillLive fills the batch from the feed. more reports that the next entry must be read
+// from the store instead.
+func (s *Subscription) fillLive(ctx context.Context, limit int) (more bool, err error) {
+	frames, head, err := s.feed.since(s.batch.live[:0], s.at.Seq, batchSize)
 	if len(frames) == 0 || err != nil {
 		return head > s.at.Seq, err
 	}
-	s.tray.fresh = frames[:0]
+	s.batch.live = frames[:0]
 	defer clear(frames)
 	size := 0
 	for _, frame := range frames {
-		if s.filter.wants(frame) {
-			size += len(frame) + maxLead
+		if s.filter.matches(frame) {
+			size += len(frame) + maxHeaderSize
 		}
 	}
 	if size > 0 {
-		if err := s.begin(ctx, size); err != nil {
+		if err := s.allocBuffer(ctx, size); err != nil {
 			return false, err
 		}
 	}
 	for _, frame := range frames {
-		if s.filter.wants(frame) {
-			s.frames = append(s.lead(s.frames, len(frame)), frame...)
-			s.end(frameEnd{position: s.at.Seq + 1})
+		if s.filter.matches(frame) {
+			s.frames = append(s.header(s.frames, len(frame)), frame...)
+			s.endFrame(frameEnd{position: s.at.Seq + 1})
 		}
 		s.moveTo(s.at.Seq + 1)
-		if len(s.tray.ends) == most {
+		if len(s.batch.ends) == limit {
 			break
 		}
 	}
 	return false, nil
 }
 
-// fillReplay takes what there is up to the head at the welcome, and says so behind
-// it. If there is no room for the first frame, need is how many bytes it takes.
-func (s *Subscription) fillReplay(ctx context.Context, most int) (need int, err error) {
+// fillReplay fills the batch with replayed entries, followed by replay_complete. If the
+// first frame does not fit, need is the buffer size it requires.
+func (s *Subscription) fillReplay(ctx context.Context, limit int) (need int, err error) {
 	if s.at.Seq < s.upTo {
-		if need, err = s.fillFrom(ctx, s.upTo, most); need > 0 || err != nil {
+		if need, err = s.fillFromStore(ctx, s.upTo, limit); need > 0 || err != nil {
 			return need, err
 		}
 	}
-	if s.at.Seq == s.upTo && len(s.tray.ends) < most && s.fits(len(s.complete)) {
-		s.frames = append(s.lead(s.frames, len(s.complete)), s.complete...)
-		s.end(frameEnd{position: s.upTo, complete: true})
+	if s.at.Seq == s.upTo && len(s.batch.ends) < limit && s.fits(len(s.complete)) {
+		s.frames = append(s.header(s.frames, len(s.complete)), s.complete...)
+		s.endFrame(frameEnd{position: s.upTo, complete: true})
 	}
 	return 0, nil
 }
 
-// fillFrom takes what the store has up to a position. See fillReplay.
-func (s *Subscription) fillFrom(ctx context.Context, upTo uint64, most int) (need int, err error) {
-	reading, err := s.pages.Reserve(ctx, pageRoom)
+// fillFromStore fills the batch with stored entries up to upTo. See fillReplay for need.
+func (s *Subscription) fillFromStore(ctx context.Context, upTo uint64, limit int) (need int, err error) {
+	reservation, err := s.pages.Reserve(ctx, readReservation)
 	if err != nil {
 		return 0, err
 	}
-	defer reading.Release()
+	defer reservation.Release()
 	bytes := batchSize
 	if s.filter != nil {
 		bytes = scanSize
@@ -238,8 +231,8 @@ func (s *Subscription) fillFrom(ctx context.Context, upTo uint64, most int) (nee
 		if err != nil {
 			return 0, err
 		}
-		if s.filter.wants(e.head) {
-			frame := eventFrame{shown: e}
+		if s.filter.matches(e.head) {
+			frame := eventFrame{renderedEntry: e}
 			if s.Live() {
 				at := s.at
 				at.Seq, at.Link = e.seq, e.link
@@ -247,63 +240,63 @@ func (s *Subscription) fillFrom(ctx context.Context, upTo uint64, most int) (nee
 			}
 			size := frame.size()
 			if !s.fits(size) {
-				return s.lacks(size), nil
+				return s.sizeNeeded(size), nil
 			}
-			s.frames = frame.append(s.lead(s.frames, size))
-			s.end(frameEnd{position: e.seq})
+			s.frames = frame.append(s.header(s.frames, size))
+			s.endFrame(frameEnd{position: e.seq})
 		}
-		s.moveBy(e)
-		if e.seq == upTo || len(s.tray.ends) == most {
+		s.advance(e)
+		if e.seq == upTo || len(s.batch.ends) == limit {
 			break
 		}
 	}
 	return 0, nil
 }
 
-// end ends a frame.
-func (s *Subscription) end(e frameEnd) {
+// endFrame records the end of the frame just appended.
+func (s *Subscription) endFrame(e frameEnd) {
 	e.at = len(s.frames)
-	s.tray.ends = append(s.tray.ends, e)
+	s.batch.ends = append(s.batch.ends, e)
 }
 
-// maxLead is how many bytes of lead there is room for.
-const maxLead = 16
+// maxHeaderSize is the space reserved for a frame header, in bytes.
+const maxHeaderSize = 16
 
-// fits says whether there is room for one more frame.
+// fits reports whether the buffer can hold another frame.
 func (s *Subscription) fits(size int) bool {
-	return len(s.frames)+size+maxLead <= cap(s.frames)
+	return len(s.frames)+size+maxHeaderSize <= cap(s.frames)
 }
 
-// lacks returns how many bytes it takes to send a frame that does not fit; 0 if
-// others go first.
-func (s *Subscription) lacks(size int) int {
+// sizeNeeded returns the buffer size for a frame that does not fit, or 0 if the batch has
+// other frames to send first.
+func (s *Subscription) sizeNeeded(size int) int {
 	if len(s.frames) > 0 {
 		return 0
 	}
-	return size + maxLead
+	return size + maxHeaderSize
 }
 
-// Taken says how many bytes the client has taken of what Next returned. If that is
-// not all, a piece of what is next is returned, which has to be sent before Next
-// is asked again: who waits for his client holds no room.
+// Taken acknowledges that n bytes from Next were sent, and releases the batch so that a
+// stalled client holds no reserved memory. After a partial write it returns a copy of the
+// next few bytes, which the caller must send before calling Next again.
 func (s *Subscription) Taken(n int) (rest []byte) {
-	if s.tray == nil {
-		return nil // there was nothing
+	if s.batch == nil {
+		return nil // Next returned no frames
 	}
 	defer s.release()
-	n += s.out
-	s.out = 0
+	n += s.sent
+	s.sent = 0
 	done := s.from
-	begins := 0 // where the frame does
-	for _, end := range s.tray.ends {
+	start := 0 // offset of the current frame
+	for _, end := range s.batch.ends {
 		if n < end.at && rest == nil {
-			upTo := min(n+keptRest, end.at)
+			upTo := min(n+maxRetained, end.at)
 			rest = slices.Clone(s.frames[n:upTo])
 			n = upTo
 		}
 		if n < end.at {
-			s.out = n - begins
-			s.back(done)
+			s.sent = n - start
+			s.rewind(done)
 			return rest
 		}
 		if end.complete {
@@ -311,13 +304,13 @@ func (s *Subscription) Taken(n int) (rest []byte) {
 		} else {
 			s.events++
 		}
-		done, begins = end.position, end.at
+		done, start = end.position, end.at
 	}
 	return rest
 }
 
-// back puts the subscription back to a position.
-func (s *Subscription) back(seq uint64) {
+// rewind moves the subscription back to seq.
+func (s *Subscription) rewind(seq uint64) {
 	if s.at.Seq != seq {
 		s.moveTo(seq)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// The types of frames.
+// Frame types.
 const (
 	helloType          = "hello"
 	welcomeType        = "welcome"
@@ -17,135 +17,132 @@ const (
 	publishedType      = "published"
 )
 
-// Hello is the first frame of a live client (contract, "Handshake and resume").
+// Hello is a subscriber's first frame (contract, "Handshake and resume").
 type Hello struct {
-	Type           string    `json:"type,omitempty" jsonschema:"enum=hello"` // "hello", which goes without saying
+	Type           string    `json:"type,omitempty" jsonschema:"enum=hello"`
 	Protocol       string    `json:"protocol" jsonschema:"enum=reflexr.v1"`
-	ResumeAfterSeq *uint64   `json:"resume_after_seq,omitempty"`                                                    // the last position that the client has; what follows it is sent. If left out, that of the cursor, or 0
-	Types          *[]string `json:"types,omitempty" jsonschema:"nullable,maxItems=1000,minLength=1,maxLength=128"` // of the events that are sent; all if null or left out
-	FromHead       bool      `json:"from_head,omitempty"`                                                           // nothing is replayed: what comes from now on is sent
-	Key            string    `json:"key,omitempty" jsonschema:"nullable"`                                           // the key, of a client that cannot set a header
-	// The cursor that came with the last event that the client has, or with the end
-	// of the replay: so that it is told if the stream has another history by now, as
-	// after a restore from a backup.
+	ResumeAfterSeq *uint64   `json:"resume_after_seq,omitempty"`                                                    // the position to resume after; defaults to the position of resume_cursor, or 0
+	Types          *[]string `json:"types,omitempty" jsonschema:"nullable,maxItems=1000,minLength=1,maxLength=128"` // the event types to receive; all if null or omitted
+	FromHead       bool      `json:"from_head,omitempty"`                                                           // skip the replay and receive only new events
+	Key            string    `json:"key,omitempty" jsonschema:"nullable"`                                           // the key, for clients that cannot set a header
+	// The cursor from the last event or replay_complete frame received. It lets the relay
+	// detect that the stream's history has changed, for example after a restore.
 	ResumeCursor string `json:"resume_cursor,omitempty" jsonschema:"nullable,pattern=^((0|[1-9][0-9]*)[.][0-9a-f]{32}[.][0-9a-f]{64})?$"`
 }
 
 // Welcome answers a hello.
 type Welcome struct {
-	Type     string `json:"type" jsonschema:"enum=welcome"` // "welcome"
+	Type     string `json:"type" jsonschema:"enum=welcome"`
 	Protocol string `json:"protocol" jsonschema:"enum=reflexr.v1"`
-	StreamID string `json:"stream_id"` // the stream's name
-	HeadSeq  uint64 `json:"head_seq"`  // the position of its last event; 0 if there is none
-	Reset    bool   `json:"reset"`     // the replay begins at the first event
-	// Reason says why, with a reset.
+	StreamID string `json:"stream_id"` // the stream name
+	HeadSeq  uint64 `json:"head_seq"`  // the position of the last event; 0 if the stream is empty
+	Reset    bool   `json:"reset"`     // true if the client cannot resume and the replay restarts at the first event
+	// The reason for a reset.
 	Reason string `json:"reason,omitempty" jsonschema:"enum=stream_replaced,enum=cursor_ahead,enum=cursor_diverged"`
-	Cursor string `json:"cursor,omitempty"` // where the stream stands; left out if there is none yet
+	Cursor string `json:"cursor,omitempty"` // the cursor at the head; omitted if the stream is empty
 }
 
-// Envelope is an event with what is known of it (contract, "Server frames").
+// Envelope is an event with its metadata (contract, "Server frames").
 type Envelope struct {
-	Seq           uint64     `json:"seq" jsonschema:"minimum=1"`              // the position, from 1 on, without gaps
-	ID            string     `json:"id" jsonschema:"minLength=1"`             // the event's own, which no other of the stream has
-	TS            time.Time  `json:"ts"`                                      // never before that of an earlier event
-	StreamID      string     `json:"stream_id"`                               // the stream's name
-	Actor         Actor      `json:"actor"`                                   // who published it
-	Causation     *Causation `json:"causation" jsonschema:"nullable"`         // of an event that a run emitted; null of all others
-	CorrelationID string     `json:"correlation_id" jsonschema:"minLength=1"` // the id of the event that began the chain
-	Event         Event      `json:"event"`                                   // what was published
+	Seq           uint64     `json:"seq" jsonschema:"minimum=1"`              // the position in the stream, consecutive from 1
+	ID            string     `json:"id" jsonschema:"minLength=1"`             // the event ID, unique within the stream
+	TS            time.Time  `json:"ts"`                                      // the publication time; never decreases within a stream
+	StreamID      string     `json:"stream_id"`                               // the stream name
+	Actor         Actor      `json:"actor"`                                   // the publisher
+	Causation     *Causation `json:"causation" jsonschema:"nullable"`         // null unless a run emitted the event
+	CorrelationID string     `json:"correlation_id" jsonschema:"minLength=1"` // the ID of the first event in the chain
+	Event         Event      `json:"event"`                                   // the published event
 }
 
-// Causation says what made a run emit an event.
+// Causation identifies the run that emitted an event.
 type Causation struct {
-	FiringID string `json:"firing_id"`                    // what the rule fired
+	FiringID string `json:"firing_id"`                    // the firing that created the run
 	RunID    string `json:"run_id"`                       // the run that emitted the event
-	Depth    int    `json:"depth" jsonschema:"minimum=1"` // how many runs lead to the event, one emitting what began the next
+	Depth    int    `json:"depth" jsonschema:"minimum=1"` // the number of runs in the event's causal chain
 }
 
-// EventFrame is an envelope on its way to a live client.
+// EventFrame delivers an envelope to a subscriber.
 type EventFrame struct {
-	Type string `json:"type" jsonschema:"enum=event"` // "event"
+	Type string `json:"type" jsonschema:"enum=event"`
 	Envelope
-	Cursor string `json:"cursor,omitempty"` // where the stream stands behind it; of live events
+	Cursor string `json:"cursor,omitempty"` // the cursor at this event; omitted during the replay
 }
 
-// ReplayComplete says that the client has what there was at the welcome.
+// ReplayComplete separates replayed events from live events.
 type ReplayComplete struct {
-	Type    string `json:"type" jsonschema:"enum=replay_complete"` // "replay_complete"
-	UpToSeq uint64 `json:"up_to_seq"`                              // the welcome's head_seq, even if a filter let nothing through
-	Cursor  string `json:"cursor,omitempty"`                       // where the stream stands there; left out if there is none yet
+	Type    string `json:"type" jsonschema:"enum=replay_complete"`
+	UpToSeq uint64 `json:"up_to_seq"`        // the welcome's head_seq, even if the filter matched no events
+	Cursor  string `json:"cursor,omitempty"` // the cursor at up_to_seq; omitted if the stream is empty
 }
 
-// CommandFrame carries a command, in a body or in a frame of a live client.
+// CommandFrame carries a command in a request body or WebSocket frame.
 type CommandFrame struct {
-	Type      string         `json:"type,omitempty" jsonschema:"enum=command"`          // "command", which goes without saying
-	CommandID string         `json:"command_id" jsonschema:"minLength=1,maxLength=256"` // drawn by the client for each command; one that is sent again keeps it
+	Type      string         `json:"type,omitempty" jsonschema:"enum=command"`
+	CommandID string         `json:"command_id" jsonschema:"minLength=1,maxLength=256"` // a unique ID chosen by the client; reuse it when resending the command
 	Command   PublishCommand `json:"command"`
 }
 
 // PublishCommand publishes one event.
 type PublishCommand struct {
-	Type string `json:"type" jsonschema:"enum=publish"` // "publish"
+	Type string `json:"type" jsonschema:"enum=publish"`
 	NewEvent
-	CorrelationID string `json:"correlation_id,omitempty" jsonschema:"nullable,maxLength=256"` // of the chain that it belongs to; without one it begins its own
+	CorrelationID string `json:"correlation_id,omitempty" jsonschema:"nullable,maxLength=256"` // the chain to join; by default the event starts a new chain
 }
 
-// NewEvent is an event on its way into a stream.
+// NewEvent is an event to publish.
 type NewEvent struct {
 	Event Event  `json:"event"`
-	ID    string `json:"id,omitempty" jsonschema:"nullable,maxLength=256"` // so that what is sent again is published once; drawn if empty
+	ID    string `json:"id,omitempty" jsonschema:"nullable,maxLength=256"` // the event ID, which makes resending safe; generated if empty
 }
 
-// Publication is what POST events takes: all of its events are appended in their
-// order, or none is.
+// Publication is a list of events to append atomically, in order.
 type Publication struct {
 	Events        []NewEvent `json:"events" jsonschema:"maxItems=100000"`
-	CorrelationID string     `json:"correlation_id,omitempty" jsonschema:"nullable,maxLength=256"` // of the chain that they belong to; without one each begins its own
+	CorrelationID string     `json:"correlation_id,omitempty" jsonschema:"nullable,maxLength=256"` // the chain to join; by default each event starts a new chain
 
-	form form // in which it was sent
+	form form
 }
 
-// form is how events were sent: mistakes in them are named accordingly.
+// form is the shape of a publish request. It determines the paths in field errors.
 type form uint8
 
 const (
-	several   form = iota // a list of events
-	single                // an event with its id
-	bare                  // an event as such
-	commanded             // a command
+	formList    form = iota // a list of events
+	formSingle              // one event with an optional ID
+	formBare                // the event object itself
+	formCommand             // a publish command
 )
 
 // Published is the outcome of a publish command, and of each event of a
 // [Publication].
 type Published struct {
-	Type      string `json:"type" jsonschema:"enum=published"` // "published"
-	Seq       uint64 `json:"seq" jsonschema:"minimum=1"`       // where the event is
-	ID        string `json:"id" jsonschema:"minLength=1"`      // the event's
-	Duplicate bool   `json:"duplicate"`                        // the id was in the stream already: nothing was appended
+	Type      string `json:"type" jsonschema:"enum=published"`
+	Seq       uint64 `json:"seq" jsonschema:"minimum=1"`  // the event's position
+	ID        string `json:"id" jsonschema:"minLength=1"` // the event ID
+	Duplicate bool   `json:"duplicate"`                   // true if the ID already existed and nothing was appended
 }
 
 // CommandResult answers a command.
 type CommandResult struct {
-	Type      string          `json:"type" jsonschema:"enum=command_result"` // "command_result"
-	CommandID *string         `json:"command_id" jsonschema:"nullable"`      // that of the command; null if it could not be read
-	OK        bool            `json:"ok"`                                    // whether it was accepted
-	Outcome   json.RawMessage `json:"outcome"`                               // of an accepted command; null if it was refused
-	Rejection *Rejection      `json:"rejection" jsonschema:"nullable"`       // of a refused one; null if it was accepted
+	Type      string          `json:"type" jsonschema:"enum=command_result"`
+	CommandID *string         `json:"command_id" jsonschema:"nullable"` // the command's ID; null if it could not be decoded
+	OK        bool            `json:"ok"`                               // whether the command was accepted
+	Outcome   json.RawMessage `json:"outcome"`                          // null if the command was rejected
+	Rejection *Rejection      `json:"rejection" jsonschema:"nullable"`  // null if the command was accepted
 }
 
-// ErrorFrame answers a frame that is no command. The connection stays.
+// ErrorFrame answers a frame that is not a valid command. The connection stays open.
 type ErrorFrame struct {
-	Type      string `json:"type" jsonschema:"enum=error"` // "error"
-	Message   string `json:"message"`                      // for people
-	CommandID string `json:"command_id,omitempty"`         // if it could be read
+	Type      string `json:"type" jsonschema:"enum=error"`
+	Message   string `json:"message"`              // a human-readable description
+	CommandID string `json:"command_id,omitempty"` // the command's ID, if it could be decoded
 }
 
-// EntryEvent is the event as which an opaque entry shows, one that was written
-// through v1.
+// EntryEvent represents an opaque entry, written through v1, as an event.
 type EntryEvent struct {
-	Type  string `json:"type" jsonschema:"enum=entry"` // "entry"
-	Epoch uint32 `json:"epoch"`                        // that of its batch
-	Size  uint64 `json:"size"`                         // of its data, in bytes
-	Link  string `json:"link"`                         // of the stream's chain at its position, in lowercase hexadecimal
-	Data  []byte `json:"data,omitempty"`               // left out if the reader wants it so
+	Type  string `json:"type" jsonschema:"enum=entry"`
+	Epoch uint32 `json:"epoch"`          // the epoch of the entry's batch
+	Size  uint64 `json:"size"`           // the data size in bytes
+	Link  string `json:"link"`           // the entry's hash chain link, in lowercase hexadecimal
+	Data  []byte `json:"data,omitempty"` // omitted if the client asked for no data
 }

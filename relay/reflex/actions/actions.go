@@ -1,6 +1,5 @@
-// Package actions does what rules ask for: it tells the owner, calls webhooks, publishes
-// events, runs programs, and does several of these one after the other. Who keeps runs,
-// tries them again and writes down what came of them is package runs.
+// Package actions implements the actions of rules: notify, webhook, publish, exec and
+// steps. It executes single attempts; package runs schedules, retries and records them.
 package actions
 
 import (
@@ -13,30 +12,28 @@ import (
 	"hearth/relay/store"
 )
 
-// Worker is the action of runs that programs outside of the relay do; see
-// [reflex.Workshop].
+// Worker is the name of the action that external programs execute; see
+// [reflex.WorkQueue].
 const Worker = "worker"
 
-// Task is one attempt of a run, as its action sees it.
+// Task is the input of one attempt.
 type Task struct {
-	Run     store.RuleRun // as it stands, with what an earlier attempt saved
+	Run     store.RuleRun // includes the checkpoint of an earlier attempt
 	Action  rules.Action
-	Attempt int    // from 1 on
-	Key     string // see Key
+	Attempt int    // 1-based
+	Key     string // idempotency key; see [Key]
 
-	// Save saves how far the attempt has come, so that another one goes on behind the
-	// step. When it returns that is on the disk. An error says that the attempt is over:
-	// it is returned as it is.
+	// Save durably stores a checkpoint, so that a later attempt resumes after step. An
+	// error ends the attempt and must be returned unchanged.
 	Save func(ctx context.Context, step string, state []byte) error
 }
 
-// Key returns what tells whoever is asked by a run that it was asked before: the run's id. Runs
-// of one rule in several streams, or of rules in several spaces, may have the same one, so that
-// those of any stream but the rule's first have its name behind it, and those of any space but the
-// default its name in front.
-func Key(run *store.RuleRun, of *rules.Rule) string {
+// Key returns a run's idempotency key. Run IDs are unique only within a stream, so the ID
+// is prefixed with the space unless it is the default, and suffixed with the stream
+// unless it is the rule's first.
+func Key(run *store.RuleRun, rule *rules.Rule) string {
 	key := run.ID
-	if len(of.Streams) > 1 && run.Name != of.Streams[0] { // who adds a stream changes no key
+	if len(rule.Streams) > 1 && run.Name != rule.Streams[0] { // adding a stream to a rule changes no key
 		key += "/" + run.Name
 	}
 	if run.Space != reflex.DefaultSpace {
@@ -45,31 +42,31 @@ func Key(run *store.RuleRun, of *rules.Rule) string {
 	return key
 }
 
-// Failure is an attempt that failed. Any other error is taken for one that may pass.
+// Failure describes a failed attempt. Errors of other types are treated as transient.
 type Failure struct {
-	Reason    string        // for programs, as "timeout"
-	Permanent bool          // trying again will not help
-	After     time.Duration // how long to wait at the least until it is tried again; 0 leaves that to the rule
-	Err       error         // for people
+	Reason    string        // machine-readable code, such as "timeout"
+	Permanent bool          // do not retry
+	After     time.Duration // minimum delay before a retry; 0 uses the rule's backoff
+	Err       error
 }
 
 func (e *Failure) Error() string { return e.Err.Error() }
 
 func (e *Failure) Unwrap() error { return e.Err }
 
-// Notice is what a rule has to tell the owner.
+// Notice is a notification from a rule to the owner.
 type Notice struct {
-	ID        string // the same however often it is told
-	store.Ref        // where the rule was looking
+	ID        string // the same for all attempts
+	store.Ref        // the stream in which the rule fired
 	Title     string
 	Text      string
 	Actor     reflex.Actor
 	Cause     reflex.Causation
 }
 
-// UnknownError says that there is no such action.
+// UnknownError reports an unknown action name.
 type UnknownError struct {
 	Name string
 }
 
-func (e *UnknownError) Error() string { return fmt.Sprintf("there is no action %.100q", e.Name) }
+func (e *UnknownError) Error() string { return fmt.Sprintf("unknown action %.100q", e.Name) }

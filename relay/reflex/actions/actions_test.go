@@ -17,16 +17,16 @@ import (
 	"hearth/relay/store"
 )
 
-// absolute is an absolute path on this system.
-var absolute = filepath.Join(os.TempDir(), "program")
+// absPath is an absolute path on any platform.
+var absPath = filepath.Join(os.TempDir(), "program")
 
-// contextUntil returns a context that is cancelled once something has happened.
-func contextUntil(t *testing.T, happened <-chan struct{}) (context.Context, context.CancelFunc) {
+// contextUntil returns a context that is canceled when signal is closed.
+func contextUntil(t *testing.T, signal <-chan struct{}) (context.Context, context.CancelFunc) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	go func() {
 		select {
-		case <-happened:
+		case <-signal:
 			cancel()
 		case <-ctx.Done():
 		}
@@ -34,34 +34,34 @@ func contextUntil(t *testing.T, happened <-chan struct{}) (context.Context, cont
 	return ctx, cancel
 }
 
-// What the owner is told has one id for all attempts, one line as its title, and an end.
+// A notice has the same ID in every attempt, a one-line title and no control characters.
 func TestNotify(t *testing.T) {
-	p := found(t, Settings{})
-	run := p.fired(`{"type":"error","text":"a\nb\u001b"}`)
+	p := newFixture(t, Settings{})
+	run := p.newRun(`{"type":"error","text":"a\nb\u001b"}`)
 	for range 2 {
 		if output, err := p.try(&run, "notify", `{"title":"{{event.text}}","text":"{{event.text}}{{ 'x'.size() == 1 ? run.id : '' }}"}`); err != nil || output != "" {
 			t.Fatal(output, err)
 		}
 	}
 	other := run
-	other.Ref.Name = "garden" // where runs have the same ids
+	other.Ref.Name = "garden" // run IDs repeat across streams
 	if _, err := p.try(&other, "notify", `{"text":"a"}`); err != nil {
 		t.Fatal(err)
 	}
 	first, again, elsewhere := p.notices[0], p.notices[1], p.notices[2]
 	if first != again || first.Title != "a b" || first.Text != "a\nb fir_1" || first.Cause.Depth != 1 || first.Actor.Rule != "errors" {
-		t.Errorf("%+v, %+v", first, again)
+		t.Errorf("unexpected notices %+v, %+v", first, again)
 	}
 	if elsewhere.ID == first.ID || elsewhere.Title != "errors" {
-		t.Errorf("%+v", elsewhere)
+		t.Errorf("got %+v, want a new ID and the rule name as title", elsewhere)
 	}
 }
 
-// A run publishes once however often it is tried, in its chain and as its cause, and not at
-// all once too many runs lead there.
+// A run publishes once across retries, with its chain and causation, and fails at the
+// depth limit.
 func TestPublish(t *testing.T) {
-	p := found(t, Settings{})
-	run := p.fired(`{"type":"error","n":12345678901,"deep":{"a":[1,true,null]}}`)
+	p := newFixture(t, Settings{})
+	run := p.newRun(`{"type":"error","n":12345678901,"deep":{"a":[1,true,null]}}`)
 	const params = `{"event":{"n":"{{event.n}}","type":"alarm","deep":"{{event.deep}}","at":"{{ts == timestamp(string(ts))}}"}}`
 	for _, duplicate := range []string{"false", "true"} {
 		output, err := p.try(&run, "publish", params)
@@ -79,7 +79,7 @@ func TestPublish(t *testing.T) {
 	}
 	if string(e.Event.JSON) != `{"type":"alarm","at":true,"deep":{"a":[1,true,null]},"n":12345678901}` || e.CorrelationID != run.Chain ||
 		*e.Causation != (reflex.Causation{FiringID: "fir_1", RunID: "fir_1", Depth: 1}) || e.Actor.Kind != reflex.Agent {
-		t.Errorf("%s", record.Data)
+		t.Errorf("unexpected envelope %s", record.Data)
 	}
 
 	if output, err := p.try(&run, "publish", `{"event":"{{event}}","stream":"copies","id":"copy-{{run.fired_seq}}"}`); err != nil ||
@@ -88,63 +88,63 @@ func TestPublish(t *testing.T) {
 	}
 	run.Depth = reflex.MaxDepth
 	_, err = p.try(&run, "publish", params)
-	fails(t, err, "depth_exceeded", true)
+	wantFailure(t, err, "depth_exceeded", true)
 	_, err = p.try(&run, "publish", `{"event":"{{event.deep}}"}`)
-	fails(t, err, invalidParams, true)
+	wantFailure(t, err, invalidParams, true)
 }
 
-// What expressions cost and give has an end, however little they say.
-func TestBounds(t *testing.T) {
-	p := found(t, Settings{})
-	run := p.fired(`{"type":"error","text":"` + strings.Repeat("x", 500_000) + `"}`)
+// Short expressions cannot produce unbounded output or cost.
+func TestExpressionLimits(t *testing.T) {
+	p := newFixture(t, Settings{})
+	run := p.newRun(`{"type":"error","text":"` + strings.Repeat("x", 500_000) + `"}`)
 	all := strings.TrimSuffix(strings.Repeat("event,", 20), ",")
 	_, err := p.try(&run, "publish", `{"event":{"type":"a","all":"{{[`+all+`]}}"}}`)
-	if f := fails(t, err, invalidParams, true); !strings.Contains(f.Error(), "larger than") {
+	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "larger than") {
 		t.Error(f)
 	}
 	const many = "[1,2,3,4,5,6,7,8,9,0]"
 	_, err = p.try(&run, "notify", `{"text":"{{`+many+`.map(a,`+many+`.map(b,`+many+`.map(c,`+many+`.map(d,`+many+`.map(e,a+b+c+d+e)))))}}"}`)
-	if f := fails(t, err, invalidParams, true); !strings.Contains(f.Error(), "costs too much") {
+	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "costs too much") {
 		t.Error(f)
 	}
 }
 
-// A program gets what the settings and the rule say and nothing else, and is not waited for
-// once it is not wanted any more, with all that it has started.
+// A program receives only the configured arguments and environment. Cancellation kills it
+// and its children.
 func TestExec(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	programs := make(map[string]Program)
-	for _, does := range []string{"tell", "flood", "fail", "nest"} {
-		programs[does] = Program{Path: self, Args: []string{actor, does}}
+	for _, mode := range []string{"echo", "flood", "fail", "nest"} {
+		programs[mode] = Program{Path: self, Args: []string{helperArg, mode}}
 	}
-	programs["gone"] = Program{Path: absolute + "-gone"}
-	p := found(t, Settings{Programs: programs, Secrets: map[string]string{"token": "hunter2"}})
-	t.Setenv("HEARTH_TOKEN", "of the relay alone")
-	run := p.fired(`{"type":"error","text":"$(id) \"; *"}`)
+	programs["gone"] = Program{Path: absPath + "-gone"}
+	p := newFixture(t, Settings{Programs: programs, Secrets: map[string]string{"token": "hunter2"}})
+	t.Setenv("HEARTH_TOKEN", "must not be inherited")
+	run := p.newRun(`{"type":"error","text":"$(id) \"; *"}`)
 
-	output, err := p.try(&run, "exec", `{"program":"tell","args":["{{event.text}}",""],"env":{"TOKEN":"{{secret.token}}!"},"input":{"a":"{{rule}}"}}`)
+	output, err := p.try(&run, "exec", `{"program":"echo","args":["{{event.text}}",""],"env":{"TOKEN":"{{secret.token}}!"},"input":{"a":"{{rule}}"}}`)
 	if err != nil || !strings.HasPrefix(output, `{"args":["$(id) \"; *",""],"env":["HEARTH_RUN=home/fir_1","HEARTH_IDEMPOTENCY_KEY=fir_1","PATH=`) || !strings.Contains(output, `"TOKEN=•••!"`) ||
 		!strings.HasSuffix(output, `"input":"{\"a\":\"errors\"}"}`) || strings.Contains(output, "HEARTH_TOKEN") {
 		t.Error(output, err)
 	}
-	if output, err = p.try(&run, "exec", `{"program":"tell"}`); err != nil || !strings.Contains(output, `"input":"{\"run\":{\"id\":\"fir_1\"`) {
+	if output, err = p.try(&run, "exec", `{"program":"echo"}`); err != nil || !strings.Contains(output, `"input":"{\"run\":{\"id\":\"fir_1\"`) {
 		t.Error(output, err)
 	}
 	if output, err = p.try(&run, "exec", `{"program":"flood"}`); err != nil || !strings.HasSuffix(output, `…"`) {
 		t.Error(len(output), err)
 	}
 	_, err = p.try(&run, "exec", `{"program":"fail","env":{"TOKEN":"{{secret.token}}"}}`)
-	if f := fails(t, err, "exit", false); !strings.HasSuffix(f.Error(), "much before the disk is full, says •••") || len(f.Error()) > 2*maxExcerpt {
+	if f := wantFailure(t, err, "exit", false); !strings.HasSuffix(f.Error(), "earlier output the disk is full, says •••") || len(f.Error()) > 2*maxExcerpt {
 		t.Error(f)
 	}
 	_, err = p.try(&run, "exec", `{"program":"gone"}`)
-	fails(t, err, "not_started", true)
+	wantFailure(t, err, "not_started", true)
 
 	if runtime.GOOS == "windows" {
-		return // where only the program itself is ended
+		return // children are not killed on Windows
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -167,31 +167,30 @@ func TestExec(t *testing.T) {
 	ctx, cancel := contextUntil(t, started)
 	defer cancel()
 	_, err = p.tryUntil(ctx, &run, "exec", `{"program":"nest","args":["`+l.Addr().String()+`"]}`)
-	fails(t, err, "ended", false)
+	wantFailure(t, err, "ended", false)
 	if err, timeout := errors.AsType[net.Error](<-ended); timeout && err.Timeout() {
-		t.Error("what the program has started goes on")
+		t.Error("the program's child is still running")
 	}
 }
 
-// A run that is tried again goes on behind the last step that was completed, with what
-// came of those before.
+// A retry resumes after the last completed step, with the earlier steps' outputs.
 func TestSteps(t *testing.T) {
 	calls := make(map[string]int)
-	p, url := receiver(t, func(w http.ResponseWriter, r *http.Request) {
+	p, url := newReceiver(t, func(w http.ResponseWriter, r *http.Request) {
 		key := r.Header.Get("Idempotency-Key")
 		if calls[key]++; key == "fir_1.second" && calls[key] == 1 {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		_, _ = w.Write([]byte(`{"said":"` + r.URL.Path + token[:7] + `"}`))
 	})
-	run := p.fired(`{"type":"error"}`)
+	run := p.newRun(`{"type":"error"}`)
 	params := `{"steps":[
 		{"name":"first","action":"webhook","params":{"url":"` + url + `/a"}},
 		{"name":"second","action":"webhook","params":{"url":"` + url + `/{{steps.first.status}}"}},
 		{"name":"third","action":"publish","params":{"event":{"type":"done","first":"{{steps.first.body}}","second":"{{steps['second'].body.said}}"}}}
 	]}`
 	_, err := p.try(&run, "steps", params)
-	if f := fails(t, err, "http_503", false); !strings.HasPrefix(f.Error(), "the step second: ") || run.Step != "first" {
+	if f := wantFailure(t, err, "http_503", false); !strings.HasPrefix(f.Error(), "step second: ") || run.Step != "first" {
 		t.Error(run.Step, f)
 	}
 	output, err := p.try(&run, "steps", params)
@@ -203,12 +202,12 @@ func TestSteps(t *testing.T) {
 	}
 	record, err := p.store.Record(t.Context(), home, 2)
 	if err != nil || !strings.Contains(string(record.Data), `{"type":"done","first":{"said":"/ahunter2"},"second":"/200hunter2"}`) {
-		t.Errorf("%s, %v", record.Data, err)
+		t.Errorf("unexpected event %s, %v", record.Data, err)
 	}
 
-	lost := errors.New("another attempt has begun")
+	lost := errors.New("attempt superseded")
 	_, err = p.Do(t.Context(), &Task{
-		Run: store.RuleRun{Ref: home, ID: "fir_2", Matched: run.Matched}, Action: asked(t, "steps", params),
+		Run: store.RuleRun{Ref: home, ID: "fir_2", Matched: run.Matched}, Action: newAction(t, "steps", params),
 		Save: func(context.Context, string, []byte) error { return lost },
 	})
 	if !errors.Is(err, lost) || calls["fir_2.second"] != 0 {

@@ -15,30 +15,31 @@ import (
 	"hearth/relay/store"
 )
 
-// attempt is one attempt of a run, or of a step of it.
+// attempt is one attempt of a run, or of one of its steps.
 type attempt struct {
 	*Set
 	*Task
-	step     string // its name; empty if the run is all there is to do
+	step     string // step name; empty outside a steps action
 	settings Settings
-	secrecy  secrecy
-	known    rules.Bindings // without secrets
+	redactor redactor
+	vars     rules.Bindings // expression variables, excluding secrets
 }
 
-// do does what is asked for, and sees to it that no secret leaves.
-func (a *attempt) do(ctx context.Context, what action) (output []byte, err error) {
-	output, err = what.do(ctx, a)
+// do executes an action and redacts secrets from its output and error.
+func (a *attempt) do(ctx context.Context, act action) (output []byte, err error) {
+	output, err = act.do(ctx, a)
 	if err != nil {
-		return nil, a.secrecy.hideError(err)
+		return nil, a.redactor.redactError(err)
 	}
-	if told := a.secrecy.hide(string(output)); told != string(output) {
-		return outputOf(told, false), nil
+	if clean := a.redactor.redact(string(output)); clean != string(output) {
+		return encodeOutput(clean, false), nil
 	}
 	return output, nil
 }
 
-// once returns what is the same for all attempts at this, and for nothing else.
-func (a *attempt) once(prefix string) string {
+// idempotencyID returns an ID that is unique to this run and step, and stable across
+// attempts.
+func (a *attempt) idempotencyID(prefix string) string {
 	sum := sha256.New()
 	for _, part := range []string{prefix, a.Run.Space, a.Run.Ref.Name, a.Run.ID, a.step} {
 		fmt.Fprintf(sum, "%d:%s", len(part), part)
@@ -46,16 +47,15 @@ func (a *attempt) once(prefix string) string {
 	return prefix + hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// key returns what tells whoever is asked that it was asked before: that of the run, with the
-// name of the step if there is one.
-func (a *attempt) key() string {
+// idempotencyKey returns the run's key, followed by the step name if there is one.
+func (a *attempt) idempotencyKey() string {
 	if a.step == "" {
 		return a.Key
 	}
 	return a.Key + "." + a.step
 }
 
-// caller returns as whom an action does something, and what made it.
+// caller returns the actor and causation for the named action.
 func (a *attempt) caller(name string) reflex.Caller {
 	run := &a.Run
 	return reflex.Caller{
@@ -66,31 +66,29 @@ func (a *attempt) caller(name string) reflex.Caller {
 }
 
 const (
-	// maxMatched is how many events of a run are read at the most, the newest ones.
+	// maxMatched is the number of newest matched events that are loaded.
 	maxMatched = 100
 
-	// maxMatchedBytes is how many bytes they may have together; the latest is read
-	// however large it is.
+	// maxMatchedBytes limits their total size. The newest event is always loaded.
 	maxMatchedBytes = 1 << 20
 )
 
-// Matched reads the events that a run is about, as the envelopes that are served, the
-// oldest first: the newest hundred, or fewer if they are large. The errors are those of the
-// store.
+// Matched returns the envelopes of a run's newest 100 matched events, oldest first. It
+// returns fewer if they are large.
 func Matched(ctx context.Context, log Log, run store.RuleRun) ([]json.RawMessage, error) {
 	return matched(ctx, log, run, maxMatched)
 }
 
-func matched(ctx context.Context, log Log, run store.RuleRun, most int) ([]json.RawMessage, error) {
+func matched(ctx context.Context, log Log, run store.RuleRun, limit int) ([]json.RawMessage, error) {
 	list := []json.RawMessage{}
 	size := 0
 	for _, seq := range slices.Backward(run.Matched) {
-		if len(list) == most {
+		if len(list) == limit {
 			break
 		}
 		record, err := log.Record(ctx, run.Ref, seq)
 		if err != nil {
-			return nil, fmt.Errorf("reading the event %d: %w", seq, err)
+			return nil, fmt.Errorf("read event %d: %w", seq, err)
 		}
 		if size += len(record.Data); size > maxMatchedBytes && len(list) > 0 {
 			break
@@ -101,16 +99,16 @@ func matched(ctx context.Context, log Log, run store.RuleRun, most int) ([]json.
 	return list, nil
 }
 
-// firing is what programs are told of a run unless the rule says something else.
-type firing struct {
-	Run    about             `json:"run"`
+// payload is the default body of a webhook and the default input of a program.
+type payload struct {
+	Run    runInfo           `json:"run"`
 	Rule   string            `json:"rule"`
 	Scope  json.RawMessage   `json:"scope"`
 	Events []json.RawMessage `json:"events"`
 }
 
-// about is what never changes of a run.
-type about struct {
+// runInfo holds the immutable fields of a run.
+type runInfo struct {
 	ID            string    `json:"id"`
 	StreamID      string    `json:"stream_id"`
 	ScopeKey      string    `json:"scope_key"`
@@ -121,21 +119,21 @@ type about struct {
 	CreatedAt     time.Time `json:"created_at"`
 }
 
-func (a *attempt) about() about {
+func (a *attempt) runInfo() runInfo {
 	r := &a.Run
-	return about{
+	return runInfo{
 		ID: r.ID, StreamID: r.Ref.Name, ScopeKey: r.ScopeKey, FiredSeq: r.FiredSeq, Matched: r.Matched, CorrelationID: r.Chain, Depth: r.Depth,
 		CreatedAt: r.CreatedAt,
 	}
 }
 
-// firing returns what programs are told of the run.
-func (a *attempt) firing(ctx context.Context) ([]byte, error) {
-	events, err := Matched(ctx, a.with.Log, a.Run)
+// defaultPayload returns the run's payload as JSON.
+func (a *attempt) defaultPayload(ctx context.Context) ([]byte, error) {
+	events, err := Matched(ctx, a.options.Log, a.Run)
 	if err != nil {
 		return nil, readError(err)
 	}
-	return reflex.PlainJSON(firing{a.about(), a.Run.Rule, a.scope(), events})
+	return reflex.PlainJSON(payload{a.runInfo(), a.Run.Rule, a.scope(), events})
 }
 
 func (a *attempt) scope() json.RawMessage {
@@ -145,40 +143,40 @@ func (a *attempt) scope() json.RawMessage {
 	return a.Run.Scope
 }
 
-// readError returns the failure of an attempt whose events cannot be read.
+// readError makes a missing event a permanent failure.
 func readError(err error) error {
-	if _, gone := errors.AsType[*store.NotFoundError](err); gone {
-		return lasting("not_found", err)
+	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+		return permanent("not_found", err)
 	}
 	return err
 }
 
-// words are what expressions know, each with a value of its type.
-var words = map[string]any{
-	"event":  rules.Object{}, // the latest that matched, with its type and time, as in filters
+// variables declares the variables of expressions, each with a value of its type.
+var variables = map[string]any{
+	"event":  rules.Object{}, // the newest matched event; type and ts refer to it, as in filters
 	"type":   "",
 	"ts":     time.Time{},
-	"events": rules.List{}, // the newest hundred that matched, the oldest first
+	"events": rules.List{}, // the newest 100 matched events, oldest first
 	"scope":  rules.Object{},
-	"rule":   "", // its name
+	"rule":   "", // rule name
 	"run":    rules.Object{},
-	"stream": "", // its name
+	"stream": "", // stream name
 	"secret": rules.Object{},
-	"steps":  rules.Object{}, // what came of those before, by their names
+	"steps":  rules.Object{}, // outputs of earlier steps, by name
 }
 
-var language = rules.NewLanguage(words)
+var language = rules.NewLanguage(variables)
 
-// know finds out what expressions ask for.
-func (a *attempt) know(ctx context.Context, asked map[string]bool) error {
-	a.known = rules.Bind().With("rule", a.Run.Rule).With("stream", a.Run.Ref.Name)
-	if asked["scope"] {
+// bindVariables loads the variables that the action's expressions use.
+func (a *attempt) bindVariables(ctx context.Context, used map[string]bool) error {
+	a.vars = rules.Bind().With("rule", a.Run.Rule).With("stream", a.Run.Ref.Name)
+	if used["scope"] {
 		if err := a.bind("scope", a.scope()); err != nil {
 			return err
 		}
 	}
-	if asked["run"] {
-		text, err := reflex.PlainJSON(a.about())
+	if used["run"] {
+		text, err := reflex.PlainJSON(a.runInfo())
 		if err != nil {
 			return err
 		}
@@ -187,27 +185,27 @@ func (a *attempt) know(ctx context.Context, asked map[string]bool) error {
 		}
 	}
 	switch {
-	case asked["events"]:
-		return a.knowEvents(ctx, maxMatched)
-	case asked["event"], asked["type"], asked["ts"]:
-		return a.knowEvents(ctx, 1)
+	case used["events"]:
+		return a.bindEvents(ctx, maxMatched)
+	case used["event"], used["type"], used["ts"]:
+		return a.bindEvents(ctx, 1)
 	}
 	return nil
 }
 
-// bind gives a word the value that a text in JSON has.
-func (a *attempt) bind(word string, text []byte) error {
+// bind sets a variable from JSON.
+func (a *attempt) bind(name string, text []byte) error {
 	value, err := rules.Decode(text)
 	if err != nil {
-		return lastingf(invalidParams, "the %s: %w", word, err)
+		return permanentf(invalidParams, "decode %s: %w", name, err)
 	}
-	a.known = a.known.With(word, value)
+	a.vars = a.vars.With(name, value)
 	return nil
 }
 
-// knowEvents reads so many of the newest events that matched.
-func (a *attempt) knowEvents(ctx context.Context, most int) error {
-	envelopes, err := matched(ctx, a.with.Log, a.Run, most)
+// bindEvents sets the event variables from at most limit matched events.
+func (a *attempt) bindEvents(ctx context.Context, limit int) error {
+	envelopes, err := matched(ctx, a.options.Log, a.Run, limit)
 	if err != nil {
 		return readError(err)
 	}
@@ -215,10 +213,10 @@ func (a *attempt) knowEvents(ctx context.Context, most int) error {
 	events := make(rules.List, len(envelopes))
 	for i, text := range envelopes {
 		if latest, err = store.ReadEnvelope(text); err != nil {
-			return lasting(invalidParams, err)
+			return permanent(invalidParams, err)
 		}
 		if events[i], err = rules.Decode(latest.Event); err != nil {
-			return lastingf(invalidParams, "the event %d: %w", latest.Seq, err)
+			return permanentf(invalidParams, "decode event %d: %w", latest.Seq, err)
 		}
 	}
 	if len(events) == 0 {
@@ -226,8 +224,8 @@ func (a *attempt) knowEvents(ctx context.Context, most int) error {
 	}
 	name, err := store.Text(latest.Type)
 	if err != nil {
-		return lastingf(invalidParams, "the event %d: %w", latest.Seq, err)
+		return permanentf(invalidParams, "decode event %d: %w", latest.Seq, err)
 	}
-	a.known = a.known.With("event", events[len(events)-1]).With("type", name).With("ts", latest.TS).With("events", events)
+	a.vars = a.vars.With("event", events[len(events)-1]).With("type", name).With("ts", latest.TS).With("events", events)
 	return nil
 }

@@ -10,58 +10,56 @@ import (
 	"time"
 )
 
-// maxDial is how long it may take to connect, and to agree on a key: whoever needs longer
-// is as good as away.
-const maxDial = 15 * time.Second
+// dialTimeout limits connecting and the TLS handshake. A slower host counts as down.
+const dialTimeout = 15 * time.Second
 
-// dialer connects webhooks with their hosts. It looks at the address that is dialled, for a
-// name may mean another one whenever it is asked for.
+// dialer connects to webhook hosts. It checks the resolved address, because a name can
+// resolve differently each time.
 type dialer struct {
 	settings   Settings
-	host, port string // as the rule has them
+	host, port string // as written in the rule
 }
 
 func (d dialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	return (&net.Dialer{Timeout: maxDial, Control: d.control}).DialContext(ctx, network, address)
+	return (&net.Dialer{Timeout: dialTimeout, Control: d.control}).DialContext(ctx, network, address)
 }
 
-// control refuses addresses that are not open to webhooks.
+// control refuses private and local addresses unless the settings allow them.
 func (d dialer) control(_, address string, _ syscall.RawConn) error {
 	to, err := netip.ParseAddrPort(address)
 	if err != nil {
 		return err
 	}
-	if open(to.Addr()) && !ours(to.Addr()) || d.settings.reaches(d.host, d.port) || d.settings.reaches(to.Addr().String(), d.port) {
+	if isPublic(to.Addr()) && !isLocal(to.Addr()) || d.settings.allows(d.host, d.port) || d.settings.allows(to.Addr().String(), d.port) {
 		return nil
 	}
-	return &closedError{to.Addr(), d.host, d.port}
+	return &blockedError{to.Addr(), d.host, d.port}
 }
 
-// closedError says that webhooks may not go to an address.
-type closedError struct {
+// blockedError reports an address that webhooks may not reach.
+type blockedError struct {
 	addr       netip.Addr
 	host, port string
 }
 
-func (e *closedError) Error() string {
-	return fmt.Sprintf("webhooks do not reach %s, which is on this machine or in a private network: "+
-		"if it is meant, allow %s in the relay's settings", e.addr, net.JoinHostPort(e.host, e.port))
+func (e *blockedError) Error() string {
+	return fmt.Sprintf("%s is on this machine or in a private network; to call it, allow %s in the relay's settings", e.addr, net.JoinHostPort(e.host, e.port))
 }
 
-// closed are the networks that are none of the open internet, beside those that
-// [netip.Addr] tells (RFC 6890 and what came after it).
-var closed = prefixes(
+// reservedNets lists the non-public networks that [netip.Addr] does not classify (RFC
+// 6890 and its updates).
+var reservedNets = prefixes(
 	"0.0.0.0/8", "100.64.0.0/10", "192.0.0.0/24", "192.0.2.0/24", "192.88.99.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
 	"240.0.0.0/4",
 	"2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20",
 )
 
 var (
-	// unicast is all of IPv6 that is given to anybody.
-	unicast = netip.MustParsePrefix("2000::/3")
+	// globalUnicast is the allocated IPv6 range.
+	globalUnicast = netip.MustParsePrefix("2000::/3")
 
-	// translated are addresses of IPv4 for those who have none (RFC 6052).
-	translated = netip.MustParsePrefix("64:ff9b::/96")
+	// nat64 maps IPv4 addresses into IPv6 (RFC 6052).
+	nat64 = netip.MustParsePrefix("64:ff9b::/96")
 )
 
 func prefixes(texts ...string) []netip.Prefix {
@@ -72,33 +70,34 @@ func prefixes(texts ...string) []netip.Prefix {
 	return list
 }
 
-// meant returns the address for which one stands.
-func meant(addr netip.Addr) netip.Addr {
+// normalizeAddr removes the zone and extracts an embedded IPv4 address.
+func normalizeAddr(addr netip.Addr) netip.Addr {
 	addr = addr.WithZone("").Unmap()
-	if translated.Contains(addr) {
-		whole := addr.As16()
-		return netip.AddrFrom4([4]byte(whole[12:]))
+	if nat64.Contains(addr) {
+		b := addr.As16()
+		return netip.AddrFrom4([4]byte(b[12:]))
 	}
 	return addr
 }
 
-// open says whether an address is one of the open internet.
-func open(addr netip.Addr) bool {
-	addr = meant(addr)
-	if !addr.IsGlobalUnicast() || addr.IsPrivate() || addr.Is6() && !unicast.Contains(addr) {
+// isPublic reports whether addr is on the public internet.
+func isPublic(addr netip.Addr) bool {
+	addr = normalizeAddr(addr)
+	if !addr.IsGlobalUnicast() || addr.IsPrivate() || addr.Is6() && !globalUnicast.Contains(addr) {
 		return false
 	}
-	return !slices.ContainsFunc(closed, func(p netip.Prefix) bool { return p.Contains(addr) })
+	return !slices.ContainsFunc(reservedNets, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// ours says whether an address is one of this machine's. If they cannot be found out, any is.
-func ours(addr netip.Addr) bool {
+// isLocal reports whether addr belongs to this machine. It returns true if the interfaces
+// cannot be listed.
+func isLocal(addr netip.Addr) bool {
 	own, err := net.InterfaceAddrs()
 	if err != nil {
 		return true
 	}
 	return slices.ContainsFunc(own, func(a net.Addr) bool {
 		p, err := netip.ParsePrefix(a.String())
-		return err == nil && p.Addr().Unmap() == meant(addr)
+		return err == nil && p.Addr().Unmap() == normalizeAddr(addr)
 	})
 }

@@ -18,110 +18,111 @@ import (
 )
 
 const (
-	// maxArgs is how many arguments, and how many variables, a rule may give a program.
+	// maxArgs limits both the arguments and the environment variables of a rule's
+	// program.
 	maxArgs = 100
 
-	// maxLinger is how long a program's output is waited for once it has ended: others
-	// that it has started may hold it open.
-	maxLinger = time.Second
+	// waitDelay limits the wait for output after a program exits. Its children may keep
+	// the pipes open.
+	waitDelay = time.Second
 )
 
-// run runs a program.
-type run struct {
+// execAction runs a program listed in the settings.
+type execAction struct {
 	program string
-	args    []phrase
-	input   template // nil if the rule does not say
-	env     map[string]phrase
+	args    []textTemplate
+	input   template // nil for the default payload
+	env     map[string]textTemplate
 }
 
-func readExec(p place) action {
-	p.members("program", "args", "input", "env")
-	program := p.member("program")
-	r := run{program: program.word(), env: make(map[string]phrase)}
-	if s := p.r.settings; s != nil && s.Programs[r.program].Path == "" && r.program != "" {
+func parseExec(n node) action {
+	n.allowOnly("program", "args", "input", "env")
+	program := n.member("program")
+	r := execAction{program: program.literal(), env: make(map[string]textTemplate)}
+	if s := n.parser.settings; s != nil && s.Programs[r.program].Path == "" && r.program != "" {
 		program.fail("unknown_program", "%v", errNotAllowed(r.program))
 	}
-	for _, arg := range p.member("args").list(maxArgs) {
-		r.args = append(r.args, arg.phrase(false))
+	for _, arg := range n.member("args").list(maxArgs) {
+		r.args = append(r.args, arg.text(false))
 	}
-	if m := p.member("input"); m.known {
+	if m := n.member("input"); m.present {
 		r.input = m.template(false)
 	}
-	for _, variable := range p.member("env").all(maxArgs) {
-		if err := checkVariable(variable.name()); err != nil {
+	for _, variable := range n.member("env").members(maxArgs) {
+		if err := checkEnvName(variable.name()); err != nil {
 			variable.fail("variable", "%v", err)
 		}
-		r.env[variable.name()] = variable.phrase(true)
+		r.env[variable.name()] = variable.text(true)
 	}
 	return r
 }
 
 func errNotAllowed(program string) error {
-	return fmt.Errorf("the relay's settings name no program %.100q: only what they name is run", program)
+	return fmt.Errorf("program %.100q is not listed in the relay's settings", program)
 }
 
-var variable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+var envName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-// commanding are how variables begin by which the system, a shell or the interpreter of a
-// script runs something else than what the settings name.
-var commanding = []string{
+// blockedEnvPrefixes matches variables that can make the loader, a shell or an
+// interpreter run other code.
+var blockedEnvPrefixes = []string{
 	"LD_", "DYLD_", "GLIBC_", "BASH", "SHELLOPTS", "ENV", "IFS", "PS4", "PATH", "PYTHON", "PERL", "RUBY", "NODE_", "JAVA_", "_JAVA", "JDK_", "LUA_",
 }
 
-func checkVariable(name string) error {
+func checkEnvName(name string) error {
 	switch {
-	case !variable.MatchString(name):
-		return fmt.Errorf("%.100q is no name of a variable", name)
-	case slices.ContainsFunc(commanding, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
-		return errors.New("this variable may change what is run, which only the relay's settings do")
+	case !envName.MatchString(name):
+		return fmt.Errorf("invalid environment variable name %.100q", name)
+	case slices.ContainsFunc(blockedEnvPrefixes, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
+		return errors.New("this variable is not allowed because it can change which code runs")
 	}
 	return nil
 }
 
-func (r run) do(ctx context.Context, a *attempt) ([]byte, error) {
+func (r execAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	allowed := a.settings.Programs[r.program]
 	if err := allowed.check(); err != nil {
-		return nil, lasting("not_allowed", errNotAllowed(r.program))
+		return nil, permanent("not_allowed", errNotAllowed(r.program))
 	}
-	command := exec.CommandContext(ctx, allowed.Path, allowed.Args...) //nolint:gosec // the owner has named it
+	command := exec.CommandContext(ctx, allowed.Path, allowed.Args...) //nolint:gosec // The owner configured this program.
 	if err := r.prepare(ctx, a, command); err != nil {
 		return nil, err
 	}
-	out := head{most: maxKept + a.secrecy.longest}
-	complaint := tail{most: maxExcerpt + a.secrecy.longest}
-	command.Stdout, command.Stderr, command.WaitDelay = &out, &complaint, maxLinger
-	err := runAlone(command)
-	if ended := ctx.Err(); err != nil && ended != nil {
-		f := &Failure{Reason: "ended", Err: fmt.Errorf("the program %s was ended: %w", r.program, ended)}
-		if errors.Is(ended, context.DeadlineExceeded) {
+	stdout := headBuffer{limit: maxCapture + a.redactor.longest}
+	stderr := tailBuffer{limit: maxExcerpt + a.redactor.longest}
+	command.Stdout, command.Stderr, command.WaitDelay = &stdout, &stderr, waitDelay
+	err := runProcess(command)
+	if ctxErr := ctx.Err(); err != nil && ctxErr != nil {
+		f := &Failure{Reason: "ended", Err: fmt.Errorf("program %s was stopped: %w", r.program, ctxErr)}
+		if errors.Is(ctxErr, context.DeadlineExceeded) {
 			f.Reason = "timeout"
 		}
 		return nil, f
 	}
 	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-		return nil, r.failure(err, complaint.text(a.secrecy))
+		return nil, r.failure(err, stderr.text(a.redactor))
 	}
-	if out.cut {
-		return outputOf(a.secrecy.hideStart(string(out.kept)), true), nil
+	if stdout.cut {
+		return encodeOutput(a.redactor.redactHead(string(stdout.buf)), true), nil
 	}
-	return outputOf(a.secrecy.hide(string(out.kept)), false), nil
+	return encodeOutput(a.redactor.redact(string(stdout.buf)), false), nil
 }
 
-// passed are the variables that a program has of the relay's own: they say where things
-// are, and hold no secrets.
-var passed = []string{"PATH", "HOME", "USERPROFILE", "TMPDIR", "TEMP", "TMP", "LANG", "TZ"}
+// inheritedEnv lists the variables that programs inherit from the relay. They hold no
+// secrets.
+var inheritedEnv = []string{"PATH", "HOME", "USERPROFILE", "TMPDIR", "TEMP", "TMP", "LANG", "TZ"}
 
-// prepare gives the program what it is to know.
-func (r run) prepare(ctx context.Context, a *attempt, command *exec.Cmd) (err error) {
-	command.Dir = filepath.Dir(command.Path) // wherever the relay was started
-	command.Env = []string{"HEARTH_RUN=" + a.Run.Ref.Name + "/" + a.Run.ID, "HEARTH_IDEMPOTENCY_KEY=" + a.key()}
-	for _, name := range passed {
+// prepare sets the command's directory, arguments, environment and input.
+func (r execAction) prepare(ctx context.Context, a *attempt, command *exec.Cmd) (err error) {
+	command.Dir = filepath.Dir(command.Path) // independent of the relay's working directory
+	command.Env = []string{"HEARTH_RUN=" + a.Run.Ref.Name + "/" + a.Run.ID, "HEARTH_IDEMPOTENCY_KEY=" + a.idempotencyKey()}
+	for _, name := range inheritedEnv {
 		if value, ok := os.LookupEnv(name); ok {
 			command.Env = append(command.Env, name+"="+value)
 		}
 	}
 	for _, arg := range r.args {
-		text, err := arg.join(a.known)
+		text, err := arg.evalString(a.vars)
 		if err != nil {
 			return err
 		}
@@ -132,48 +133,48 @@ func (r run) prepare(ctx context.Context, a *attempt, command *exec.Cmd) (err er
 		return err
 	}
 	command.Stdin = bytes.NewReader(input)
-	known := a.known.With("secret", a.secrets())
+	vars := a.vars.With("secret", a.secrets())
 	for name, value := range r.env {
-		text, err := value.join(known)
+		text, err := value.evalString(vars)
 		if err != nil {
 			return err
 		}
 		command.Env = append(command.Env, name+"="+text)
 	}
 	if slices.ContainsFunc(slices.Concat(command.Args, command.Env), func(s string) bool { return strings.ContainsRune(s, 0) }) {
-		return lastingf(invalidParams, "an argument or a variable of the program %s holds NUL", r.program)
+		return permanentf(invalidParams, "an argument or environment variable of program %s contains NUL", r.program)
 	}
 	return nil
 }
 
-func (r run) stdin(ctx context.Context, a *attempt) ([]byte, error) {
+func (r execAction) stdin(ctx context.Context, a *attempt) ([]byte, error) {
 	if r.input == nil {
-		return a.firing(ctx)
+		return a.defaultPayload(ctx)
 	}
-	value, err := r.input.fill(a.known)
+	value, err := r.input.eval(a.vars)
 	if err != nil {
 		return nil, err
 	}
-	text, err := written(value)
+	text, err := formatValue(value)
 	return []byte(text), err
 }
 
-// failure returns the failure of a program that did not start or did not succeed.
-func (r run) failure(err error, complaint string) error {
-	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
-		text := fmt.Sprintf("the program %s ended with %s", r.program, ended)
-		if complaint != "" {
-			text += ": " + complaint
+// failure converts a start or exit error.
+func (r execAction) failure(err error, stderr string) error {
+	if exitErr, ok := errors.AsType[*exec.ExitError](err); ok {
+		text := fmt.Sprintf("program %s failed with %s", r.program, exitErr)
+		if stderr != "" {
+			text += ": " + stderr
 		}
 		return &Failure{Reason: "exit", Err: errors.New(text)}
 	}
 	return &Failure{
 		Reason: "not_started", Permanent: errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission),
-		Err: fmt.Errorf("the program %s does not start: %w", r.program, err),
+		Err: fmt.Errorf("cannot start program %s: %w", r.program, err),
 	}
 }
 
-// secrets returns the secrets as expressions know them.
+// secrets returns the value of the expression variable "secret".
 func (a *attempt) secrets() rules.Object {
 	secrets := make(rules.Object, len(a.settings.Secrets))
 	for name, secret := range a.settings.Secrets {
@@ -182,39 +183,39 @@ func (a *attempt) secrets() rules.Object {
 	return secrets
 }
 
-// head keeps the start of what is written to it.
-type head struct {
-	most int
-	kept []byte
-	cut  bool
+// headBuffer keeps the first limit bytes written to it.
+type headBuffer struct {
+	limit int
+	buf   []byte
+	cut   bool
 }
 
-func (s *head) Write(b []byte) (int, error) {
-	room := min(len(b), s.most-len(s.kept))
-	s.kept = append(s.kept, b[:room]...)
-	s.cut = s.cut || room < len(b)
+func (s *headBuffer) Write(b []byte) (int, error) {
+	n := min(len(b), s.limit-len(s.buf))
+	s.buf = append(s.buf, b[:n]...)
+	s.cut = s.cut || n < len(b)
 	return len(b), nil
 }
 
-// tail keeps the end of what is written to it.
-type tail struct {
-	most int
-	kept []byte
-	cut  bool
+// tailBuffer keeps the last limit bytes written to it.
+type tailBuffer struct {
+	limit int
+	buf   []byte
+	cut   bool
 }
 
-func (t *tail) Write(b []byte) (int, error) {
-	t.kept = append(t.kept, b[max(0, len(b)-t.most):]...)
-	if more := len(t.kept) - t.most; more > 0 {
-		t.kept, t.cut = append(t.kept[:0], t.kept[more:]...), true
+func (t *tailBuffer) Write(b []byte) (int, error) {
+	t.buf = append(t.buf, b[max(0, len(b)-t.limit):]...)
+	if more := len(t.buf) - t.limit; more > 0 {
+		t.buf, t.cut = append(t.buf[:0], t.buf[more:]...), true
 	}
 	return len(b), nil
 }
 
-// text returns what was kept as one line, without secrets.
-func (t *tail) text(s secrecy) string {
+// text returns the contents as one line, with secrets redacted.
+func (t *tailBuffer) text(s redactor) string {
 	if !t.cut {
-		return line(s.hide(string(t.kept)), len(t.kept)+len(hidden))
+		return oneLine(s.redact(string(t.buf)), len(t.buf)+len(redacted))
 	}
-	return "…" + line(s.hideEnd(string(t.kept)), len(t.kept))
+	return "…" + oneLine(s.redactTail(string(t.buf)), len(t.buf))
 }

@@ -4,5 +4,5 @@ package actions
 
 import "os/exec"
 
-// runAlone runs a program. What it has started is its own concern here.
-func runAlone(command *exec.Cmd) error { return command.Run() }
+// runProcess runs a command. On this platform its children are not killed.
+func runProcess(command *exec.Cmd) error { return command.Run() }

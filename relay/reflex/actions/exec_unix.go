@@ -7,17 +7,17 @@ import (
 	"syscall"
 )
 
-// runAlone runs a program in a group of its own, which ends with it: nothing that it has
-// started goes on without anybody who waits for it.
-func runAlone(command *exec.Cmd) error {
+// runProcess runs a command in its own process group and kills the group afterwards, so
+// that no child outlives it.
+func runProcess(command *exec.Cmd) error {
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	defer tether(command.SysProcAttr)()
-	end := func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
-	command.Cancel = end
+	defer killWithParent(command.SysProcAttr)()
+	kill := func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
+	command.Cancel = kill
 	if err := command.Start(); err != nil {
 		return err
 	}
 	err := command.Wait()
-	_ = end() // mostly there is nobody left
+	_ = kill() // the group is usually empty
 	return err
 }

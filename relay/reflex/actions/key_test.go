@@ -7,9 +7,8 @@ import (
 	"hearth/relay/store"
 )
 
-// TestKey: whoever is asked can tell runs apart, though ids are the same where a rule fires at the
-// same position of two streams, or rules of one name do in two spaces; and a run keeps its key when
-// its rule looks at more streams from then on.
+// Keys distinguish equal run IDs in different streams and spaces, and do not change when
+// a rule gains a stream.
 func TestKey(t *testing.T) {
 	run := func(space, stream string) *store.RuleRun {
 		return &store.RuleRun{Ref: store.Ref{Space: space, Name: stream}, ID: "fir_1"}
@@ -17,7 +16,7 @@ func TestKey(t *testing.T) {
 	one, both := &rules.Rule{Streams: []string{"a"}}, &rules.Rule{Streams: []string{"a", "b"}}
 	for _, test := range []struct {
 		run  *store.RuleRun
-		of   *rules.Rule
+		rule *rules.Rule
 		want string
 	}{
 		{run("default", "a"), one, "fir_1"},
@@ -26,8 +25,8 @@ func TestKey(t *testing.T) {
 		{run("garden", "a"), one, "garden/fir_1"},
 		{run("garden", "b"), both, "garden/fir_1/b"},
 	} {
-		if got := Key(test.run, test.of); got != test.want {
-			t.Errorf("the key of a run in %s is %s, not %s", test.run.Ref, got, test.want)
+		if got := Key(test.run, test.rule); got != test.want {
+			t.Errorf("Key in %s = %s, want %s", test.run.Ref, got, test.want)
 		}
 	}
 }

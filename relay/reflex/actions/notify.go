@@ -2,52 +2,52 @@ package actions
 
 import "context"
 
-// What a desktop shows of a notice, in bytes, and some more.
+// Limits in bytes, somewhat more than a desktop notification shows.
 const (
 	maxTitle = 250
 	maxText  = 4000
 )
 
-// notify tells the owner something.
-type notify struct {
-	title, text phrase
+// notifyAction sends the owner a notification.
+type notifyAction struct {
+	title, text textTemplate
 }
 
-func readNotify(p place) action {
-	p.members("title", "text")
-	n := notify{}
-	if m := p.member("title"); m.known {
-		n.title = m.phrase(false)
+func parseNotify(n node) action {
+	n.allowOnly("title", "text")
+	a := notifyAction{}
+	if m := n.member("title"); m.present {
+		a.title = m.text(false)
 	}
-	if m := p.member("text"); m.known || !p.member("title").known {
-		n.text = m.phrase(false)
+	if m := n.member("text"); m.present || !n.member("title").present {
+		a.text = m.text(false)
 	}
-	return n
+	return a
 }
 
-func (n notify) do(ctx context.Context, a *attempt) ([]byte, error) {
-	title, err := n.title.join(a.known)
+func (n notifyAction) do(ctx context.Context, a *attempt) ([]byte, error) {
+	title, err := n.title.evalString(a.vars)
 	if err != nil {
 		return nil, err
 	}
-	text, err := n.text.join(a.known)
+	text, err := n.text.evalString(a.vars)
 	if err != nil {
 		return nil, err
 	}
-	if title = line(title, maxTitle); title == "" {
+	if title = oneLine(title, maxTitle); title == "" {
 		title = a.Run.Rule
 	}
-	who := a.caller("notify")
-	return nil, a.with.Notify(ctx, Notice{
-		ID: a.once("ntc_"), Ref: a.Run.Ref, Title: title, Text: plain(text, maxText), Actor: who.Actor, Cause: *who.Cause,
+	caller := a.caller("notify")
+	return nil, a.options.Notify(ctx, Notice{
+		ID: a.idempotencyID("ntc_"), Ref: a.Run.Ref, Title: title, Text: cleanText(text, maxText), Actor: caller.Actor, Cause: *caller.Cause,
 	})
 }
 
-// worker is what programs outside of the relay do, which take any parameters.
-type worker struct{}
+// workerAction is executed by an external program, so it accepts any parameters.
+type workerAction struct{}
 
-func readWorker(place) action { return worker{} }
+func parseWorker(node) action { return workerAction{} }
 
-func (worker) do(context.Context, *attempt) ([]byte, error) {
-	return nil, lastingf("unknown_action", "a run of the action %s is done by a worker, not by the relay", Worker)
+func (workerAction) do(context.Context, *attempt) ([]byte, error) {
+	return nil, permanentf("unknown_action", "action %s must be executed by a worker, not by the relay", Worker)
 }

@@ -10,43 +10,43 @@ import (
 )
 
 const (
-	// maxKept is how much is kept of what a program or a webhook answers, in bytes: as a
-	// text in JSON it may take twice as much, and fits into an output all the same.
-	maxKept = 30 << 10
+	// maxCapture limits the captured output of a program or webhook, in bytes. It fits in
+	// store.MaxOutput even if JSON escaping doubles it.
+	maxCapture = 30 << 10
 
-	// maxExcerpt is how much of that an error repeats, in bytes.
+	// maxExcerpt limits the output quoted in an error, in bytes.
 	maxExcerpt = 500
 )
 
-// outputOf returns what somebody answered as an output: JSON as it is, anything else and
-// what is only the start of it as a text; nothing if it is blank.
-func outputOf(said string, cut bool) []byte {
-	said = strings.TrimSpace(said)
-	if said == "" {
+// encodeOutput converts captured output to JSON. Valid JSON is kept; other or truncated
+// output becomes a string. Blank output yields nil.
+func encodeOutput(captured string, cut bool) []byte {
+	captured = strings.TrimSpace(captured)
+	if captured == "" {
 		return nil
 	}
-	if value := jsontext.Value(said); !cut && len(said) <= maxKept && value.Compact() == nil {
+	if value := jsontext.Value(captured); !cut && len(captured) <= maxCapture && value.Compact() == nil {
 		if _, err := rules.Decode(value); err == nil {
 			return value
 		}
 	}
-	text := plain(said, maxKept)
+	text := cleanText(captured, maxCapture)
 	if cut && !strings.HasSuffix(text, "…") {
 		text += "…"
 	}
-	quoted, _ := jsontext.AppendQuote(nil, text) // it is UTF-8
+	quoted, _ := jsontext.AppendQuote(nil, text) // text is valid UTF-8
 	return quoted
 }
 
-// plain returns so many bytes of a text, without what cannot be shown.
-func plain(text string, most int) string { return shortened(shown(text), most) }
+// cleanText replaces control characters and truncates text to limit bytes.
+func cleanText(text string, limit int) string { return truncate(replaceControls(text), limit) }
 
-// line returns so many bytes of a text as one line.
-func line(text string, most int) string {
-	return shortened(strings.Join(strings.Fields(shown(text)), " "), most)
+// oneLine is like cleanText, but also collapses white space.
+func oneLine(text string, limit int) string {
+	return truncate(strings.Join(strings.Fields(replaceControls(text)), " "), limit)
 }
 
-func shown(text string) string {
+func replaceControls(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) && r != '\n' && r != '\t' {
 			return ' '
@@ -55,9 +55,9 @@ func shown(text string) string {
 	}, strings.ToValidUTF8(text, "?"))
 }
 
-func shortened(text string, most int) string {
-	if len(text) <= most {
+func truncate(text string, limit int) string {
+	if len(text) <= limit {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most], "") + "…"
+	return strings.ToValidUTF8(text[:limit], "") + "…"
 }

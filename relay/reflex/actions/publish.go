@@ -10,71 +10,70 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// publish publishes an event.
-type publish struct {
-	stream string   // empty if it is the run's own
-	event  template // an object with a type
-	id     phrase   // empty if it is made of the run
+// publishAction publishes an event.
+type publishAction struct {
+	stream string       // empty for the run's stream
+	event  template     // an object with a type
+	id     textTemplate // empty to derive it from the run
 }
 
-func readPublish(p place) action {
-	p.members("stream", "event", "id")
-	a := publish{}
-	if m := p.member("stream"); m.known {
-		a.stream = m.word()
+func parsePublish(n node) action {
+	n.allowOnly("stream", "event", "id")
+	a := publishAction{}
+	if m := n.member("stream"); m.present {
+		a.stream = m.literal()
 		if _, err := protocol.ParseName(a.stream); err != nil && a.stream != "" {
 			m.fail("stream", "%v", err)
 		}
 	}
-	if m := p.member("id"); m.known {
-		a.id = m.phrase(false)
+	if m := n.member("id"); m.present {
+		a.id = m.text(false)
 	}
-	a.event = p.member("event").event()
+	a.event = n.member("event").event()
 	return a
 }
 
-// event reads the template of an event: an object with a type, or an expression that gives
-// one.
-func (p place) event() template {
-	t := p.template(false)
+// event parses an event template: an object with a type, or a single expression.
+func (n node) event() template {
+	t := n.template(false)
 	switch t := t.(type) {
-	case objectOf:
+	case objectTemplate:
 		switch kind := t["type"].(type) {
 		case constant:
-			p.member("type").eventType(kind.value)
+			n.member("type").checkEventType(kind.value)
 		case nil:
-			p.member("type").wrong("the type of the event")
+			n.member("type").expected("an event type")
 		}
-	case phrase:
+	case textTemplate:
 		if len(t.parts) > 1 {
-			p.wrong("an event: an object with a type")
+			n.expected("an object with a type")
 		}
 	default:
-		p.wrong("an event: an object with a type")
+		n.expected("an object with a type")
 	}
 	return t
 }
 
-// eventType checks a type that is written down.
-func (p place) eventType(name any) {
+// checkEventType validates a literal event type.
+func (n node) checkEventType(name any) {
 	text, ok := name.(string)
 	if !ok {
-		p.wrong("text")
+		n.expected("text")
 		return
 	}
-	if reflex.Owned(text) {
-		p.fail("forbidden", "events of the type %q are published by the relay alone", text)
+	if reflex.IsReservedType(text) {
+		n.fail("forbidden", "event type %q is reserved for the relay", text)
 	}
 	body, err := reflex.PlainJSON(rules.Object{"type": text})
 	if err == nil {
 		_, err = reflex.DecodePublication(body)
 	}
 	if r, ok := errors.AsType[*reflex.Rejection](err); ok && len(r.Errors) > 0 {
-		p.fail("event_type", "%s", r.Errors[0].Msg)
+		n.fail("event_type", "%s", r.Errors[0].Msg)
 	}
 }
 
-func (p publish) do(ctx context.Context, a *attempt) ([]byte, error) {
+func (p publishAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	publication, err := p.publication(a)
 	if err != nil {
 		return nil, err
@@ -84,51 +83,51 @@ func (p publish) do(ctx context.Context, a *attempt) ([]byte, error) {
 	if p.stream == "" || p.stream == stream {
 		publication.CorrelationID = run.Chain
 	} else {
-		stream = p.stream // where nobody knows the chain
+		stream = p.stream // chains do not span streams
 	}
-	done, err := a.with.Publish.Publish(ctx, a.caller("publish"), stream, publication)
+	done, err := a.options.Publish.Publish(ctx, a.caller("publish"), stream, publication)
 	if err != nil {
-		return nil, a.refused(ctx, err)
+		return nil, a.publishFailure(ctx, err)
 	}
 	return done[0].Outcome(), nil
 }
 
-// publication returns what is published, with an id that is the same for all attempts.
-func (p publish) publication(a *attempt) (reflex.Publication, error) {
-	event, err := p.event.fill(a.known)
+// publication evaluates the event. Its ID is the same for all attempts.
+func (p publishAction) publication(a *attempt) (reflex.Publication, error) {
+	event, err := p.event.eval(a.vars)
 	if err != nil {
 		return reflex.Publication{}, err
 	}
-	id, err := p.id.join(a.known)
+	id, err := p.id.evalString(a.vars)
 	if err != nil {
 		return reflex.Publication{}, err
 	}
 	if id == "" {
-		id = a.once("evt_")
+		id = a.idempotencyID("evt_")
 	}
 	body, err := reflex.PlainJSON(rules.Object{"event": event, "id": id})
 	if err != nil {
-		return reflex.Publication{}, lasting(invalidParams, err)
+		return reflex.Publication{}, permanent(invalidParams, err)
 	}
 	publication, err := reflex.DecodePublication(body)
 	if err != nil {
-		return publication, lasting(invalidParams, err)
+		return publication, permanent(invalidParams, err)
 	}
 	return publication, nil
 }
 
-// refused returns the failure of an attempt that published nothing.
-func (a *attempt) refused(ctx context.Context, err error) error {
+// publishFailure converts a Publish error.
+func (a *attempt) publishFailure(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return err
 	}
 	r := reflex.Reject(err)
 	if r.Type == reflex.Internal {
-		a.with.Logger.Error("a run could not publish", "stream", a.Run.Ref.Name, "run", a.Run.ID, "error", err)
+		a.options.Logger.Error("publish action failed", "stream", a.Run.Ref.Name, "run", a.Run.ID, "error", err)
 	}
-	const ofClients = 4 // the statuses of what whoever asks has to mend begin so
+	const clientErrorClass = 4 // 4xx statuses
 	return &Failure{
-		Reason: string(r.Type), Permanent: r.Type.Status()/100 == ofClients && r.Type != reflex.RateLimited,
+		Reason: string(r.Type), Permanent: r.Type.Status()/100 == clientErrorClass && r.Type != reflex.RateLimited,
 		After: time.Duration(r.Retry) * time.Second, Err: r,
 	}
 }

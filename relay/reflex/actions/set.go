@@ -12,7 +12,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Log is what is needed of the store; see [store.Store].
+// Log is the part of [store.Store] that actions use.
 type Log interface {
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 }
@@ -22,102 +22,100 @@ type Publisher interface {
 	Publish(ctx context.Context, c reflex.Caller, stream string, p reflex.Publication) ([]store.Published, error)
 }
 
-// Options are what actions work with. All of them are needed to do anything, and Settings
-// alone to check what rules ask for.
+// Options configures a [Set]. Do needs all fields; Check needs only Settings.
 type Options struct {
 	Log     Log
 	Publish Publisher
 
-	// Notify tells the owner something. When it returns that will not be forgotten. What
-	// has an ID that was told before is not told again, and is no error.
+	// Notify durably records a notification. It ignores an ID that it has already
+	// recorded.
 	Notify func(ctx context.Context, n Notice) error
 
-	// Settings returns what is allowed now. It is asked at each attempt, by several
-	// goroutines, and what it returned is not changed.
+	// Settings returns the current settings. It is called concurrently, once per attempt,
+	// and its result must not be modified afterwards.
 	Settings func() Settings
 
 	Logger  *slog.Logger
-	Version string // of the relay, for those whom webhooks call
+	Version string // relay version, for the User-Agent header
 }
 
-// Set is the actions that there are. Its methods may be called from any goroutine.
+// Set validates and executes the built-in actions. It is safe for concurrent use.
 type Set struct {
-	with Options
+	options Options
 
-	mu   sync.Mutex
-	read map[[sha256.Size]byte]*reading // those that were used before
+	mu    sync.Mutex
+	cache map[[sha256.Size]byte]*parser // parsed actions, by hash of name and parameters
 }
 
-// New returns the actions.
-func New(o Options) *Set { return &Set{with: o, read: make(map[[sha256.Size]byte]*reading)} }
+// New returns a Set.
+func New(o Options) *Set { return &Set{options: o, cache: make(map[[sha256.Size]byte]*parser)} }
 
-// maxRead is how many actions are remembered as they were read, with their programs: more
-// rules than fire at the same time.
-const maxRead = 256
+// maxCached bounds the cache of parsed actions. It exceeds the number of rules that
+// typically fire together.
+const maxCached = 256
 
-// Check says what is wrong with what a rule asks for, as far as that can be known before it
-// fires. The errors are *UnknownError, and *rules.InvalidError with the places of mistakes
-// in the rule.
+// Check validates an action against the current settings without executing it. It returns
+// an *UnknownError, or a *rules.InvalidError with paths into the rule.
 func (s *Set) Check(a rules.Action) error {
-	_, err := read(a, new(s.with.Settings()))
+	_, err := parse(a, new(s.options.Settings()))
 	return err
 }
 
-// Do makes one attempt at a run, until the context ends. It returns what came of it, in JSON of up to
-// [store.MaxOutput] bytes or none at all. What it returns tells no secrets. The errors are
-// *Failure, and others for what may pass, the context's and that of [Task.Save] included.
+// Do executes one attempt. It returns at most [store.MaxOutput] bytes of JSON, or nil.
+// Secrets are redacted from output and errors. An error other than *Failure, such as one
+// from ctx or [Task.Save], is transient.
 func (s *Set) Do(ctx context.Context, t *Task) (output []byte, err error) {
-	r, err := s.prepared(t.Action)
+	p, err := s.parseCached(t.Action)
 	if err != nil {
 		return nil, err
 	}
-	a := &attempt{Set: s, Task: t, settings: s.with.Settings()}
-	a.secrecy = a.settings.secrecy()
-	if err := a.know(ctx, r.words); err != nil {
+	a := &attempt{Set: s, Task: t, settings: s.options.Settings()}
+	a.redactor = a.settings.redactor()
+	if err := a.bindVariables(ctx, p.usedVars); err != nil {
 		return nil, err
 	}
-	return a.do(ctx, r.action)
+	return a.do(ctx, p.action)
 }
 
-// prepared returns an action with its parameters read, which takes long the first time. The
-// error is a *Failure.
-func (s *Set) prepared(a rules.Action) (*reading, error) {
+// parseCached caches the result of parse, because compiling expressions is slow. Its
+// errors are *Failure.
+func (s *Set) parseCached(a rules.Action) (*parser, error) {
 	key := sha256.Sum256([]byte(a.Name + "\x00" + rules.Text(a.Params)))
 	s.mu.Lock()
-	r := s.read[key]
+	p := s.cache[key]
 	s.mu.Unlock()
-	if r != nil {
-		return r, nil
+	if p != nil {
+		return p, nil
 	}
-	r, err := read(a, nil)
-	if _, unknown := err.(*UnknownError); unknown { //nolint:errorlint // it is returned as it is
-		return nil, lasting("unknown_action", err)
+	p, err := parse(a, nil)
+	if _, unknown := err.(*UnknownError); unknown { //nolint:errorlint // parse does not wrap it.
+		return nil, permanent("unknown_action", err)
 	}
 	if err != nil {
-		return nil, lasting(invalidParams, err)
+		return nil, permanent(invalidParams, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for other := range s.read {
-		if len(s.read) < maxRead {
+	for other := range s.cache {
+		if len(s.cache) < maxCached {
 			break
 		}
-		delete(s.read, other) // any will do
+		delete(s.cache, other) // evict an arbitrary entry
 	}
-	s.read[key] = r
-	return r, nil
+	s.cache[key] = p
+	return p, nil
 }
 
-// invalidParams is the reason of attempts that fail for what a rule says, or for what that
-// comes to with its events.
+// invalidParams is the failure reason for parameters that are invalid, or cannot be
+// evaluated for the run's events.
 const invalidParams = "invalid_params"
 
-// lasting returns the failure of an attempt that need not be made again.
-func lasting(reason string, err error) error {
+// permanent returns a Failure that is not retried.
+func permanent(reason string, err error) error {
 	return &Failure{Reason: reason, Permanent: true, Err: err}
 }
 
-// lastingf is lasting with a sentence.
-func lastingf(reason, format string, args ...any) error {
-	return lasting(reason, fmt.Errorf(format, args...))
+// permanentf is like permanent, with a formatted message.
+func permanentf(reason, format string, args ...any) error {
+	return permanent(reason, fmt.Errorf(format, args...))
 }

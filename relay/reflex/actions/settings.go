@@ -14,58 +14,56 @@ import (
 	"unicode/utf8"
 )
 
-// Settings are what the owner of a relay allows rules to reach. Rules alone cannot change
-// them.
+// Settings lists the resources that the owner allows rules to use. Rules cannot change
+// it.
 type Settings struct {
-	// Webhooks lists hosts with their ports, as "192.168.1.5:8080" or "nas.local:443",
-	// that webhooks may reach although they are in a private network, on this machine,
-	// or this relay itself.
+	// Webhooks lists the private or local host:port pairs that webhooks may reach, such
+	// as "192.168.1.5:8080" or "nas.local:443". The relay's own address is not exempt.
 	Webhooks []string `json:"webhooks,omitempty"`
 
-	// Programs are what the action exec may run, by the names that rules call them.
+	// Programs lists the programs that the exec action may run, by name.
 	Programs map[string]Program `json:"programs,omitempty"`
 
-	// Secrets are texts by their names, which rules may send along but which are told
-	// nowhere.
+	// Secrets holds named values that rules can send. They are redacted from all output.
 	Secrets map[string]string `json:"secrets,omitempty"`
 }
 
-// Program is a program that rules may run. They give it further arguments and variables, so
-// that it should be one that does no harm whatever these say.
+// Program is a program that rules may run. Rules add arguments and environment variables,
+// so it should be safe with any.
 type Program struct {
 	Path string   `json:"path"`           // absolute
-	Args []string `json:"args,omitempty"` // before those that rules give
+	Args []string `json:"args,omitempty"` // placed before the rule's arguments
 }
 
-// minSecret is the length of the shortest secret, in bytes: shorter texts stand in many
-// others by chance, and would be cut out of all of them.
-const minSecret = 4
+// minSecretLen is in bytes. Shorter secrets would occur by chance in other text and be
+// redacted there.
+const minSecretLen = 4
 
-// Check says what is wrong with the settings; nil if nothing is.
+// Check validates the settings.
 func (s Settings) Check() error {
 	for _, target := range s.Webhooks {
 		host, port, err := net.SplitHostPort(target)
-		if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
-			return fmt.Errorf("webhooks may reach %.100q: write a host and its port, as 192.168.1.5:8080", target)
+		if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
+			return fmt.Errorf("invalid webhook target %.100q: use host:port, such as 192.168.1.5:8080", target)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Programs)) {
 		if name == "" {
-			return errors.New("a program has no name by which rules could call it")
+			return errors.New("program name must not be empty")
 		}
 		if err := s.Programs[name].check(); err != nil {
-			return fmt.Errorf("the program %.100q: %w", name, err)
+			return fmt.Errorf("program %.100q: %w", name, err)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Secrets)) {
 		secret := s.Secrets[name]
 		switch {
 		case name == "":
-			return errors.New("a secret has no name by which rules could call it")
-		case len(secret) < minSecret:
-			return fmt.Errorf("the secret %.100q is shorter than %d letters", name, minSecret)
+			return errors.New("secret name must not be empty")
+		case len(secret) < minSecretLen:
+			return fmt.Errorf("secret %.100q must be at least %d bytes", name, minSecretLen)
 		case !utf8.ValidString(secret) || strings.ContainsRune(secret, 0):
-			return fmt.Errorf("the secret %.100q is no text", name)
+			return fmt.Errorf("secret %.100q must be UTF-8 text without NUL", name)
 		}
 	}
 	return nil
@@ -74,25 +72,25 @@ func (s Settings) Check() error {
 func (p Program) check() error {
 	switch {
 	case !filepath.IsAbs(p.Path):
-		return fmt.Errorf("%.200q is no absolute path", p.Path)
+		return fmt.Errorf("%.200q is not an absolute path", p.Path)
 	case slices.ContainsFunc(append([]string{p.Path}, p.Args...), func(s string) bool { return strings.ContainsRune(s, 0) }):
-		return errors.New("its path or an argument holds NUL")
+		return errors.New("path and arguments must not contain NUL")
 	case runtime.GOOS == "windows" && slices.Contains([]string{".bat", ".cmd"}, strings.ToLower(filepath.Ext(p.Path))):
-		return errors.New("it is a script that a shell runs, which would take arguments for commands: name a program")
+		return errors.New("batch files are not allowed, because the shell could run their arguments as commands; use an executable")
 	}
 	return nil
 }
 
-// reaches says whether the settings allow a host and a port, wherever they are.
-func (s Settings) reaches(host, port string) bool {
+// allows reports whether Webhooks lists the host and port.
+func (s Settings) allows(host, port string) bool {
 	return slices.ContainsFunc(s.Webhooks, func(target string) bool {
 		h, p, err := net.SplitHostPort(target)
-		return err == nil && p == port && plainHost(h) == plainHost(host)
+		return err == nil && p == port && canonicalHost(h) == canonicalHost(host)
 	})
 }
 
-// plainHost returns a host in the one form in which it is compared.
-func plainHost(host string) string {
+// canonicalHost normalizes a host for comparison.
+func canonicalHost(host string) string {
 	if addr, err := netip.ParseAddr(host); err == nil {
 		return addr.Unmap().String()
 	}

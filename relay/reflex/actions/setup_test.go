@@ -28,39 +28,39 @@ import (
 	"hearth/relay/store/sqlite/sqlitetest"
 )
 
-// actor begins the arguments of the test when it is the program that a rule runs.
-const actor = "act"
+// helperArg, as the first argument, makes the test binary act as a rule's program.
+const helperArg = "act"
 
 func TestMain(m *testing.M) {
-	if len(os.Args) > 2 && os.Args[1] == actor {
-		os.Exit(act(os.Args[2], os.Args[3:]))
+	if len(os.Args) > 2 && os.Args[1] == helperArg {
+		os.Exit(helperMain(os.Args[2], os.Args[3:]))
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// act is what programs do that tests have run.
-func act(what string, args []string) int {
-	switch what {
-	case "tell": // what it was given
+// helperMain implements the programs that the tests run.
+func helperMain(mode string, args []string) int {
+	switch mode {
+	case "echo": // print arguments, environment and input
 		input, _ := io.ReadAll(os.Stdin)
-		told, _ := json.Marshal(map[string]any{"args": args, "env": os.Environ(), "input": string(input)})
-		fmt.Println(string(told))
+		out, _ := json.Marshal(map[string]any{"args": args, "env": os.Environ(), "input": string(input)})
+		fmt.Println(string(out))
 	case "flood":
 		for range 1000 {
 			fmt.Println(strings.Repeat("flood ", 100))
 		}
 	case "fail":
-		fmt.Fprintln(os.Stderr, strings.Repeat("much before\n", 1000), "the disk is full, says", os.Getenv("TOKEN"))
+		fmt.Fprintln(os.Stderr, strings.Repeat("earlier output\n", 1000), "the disk is full, says", os.Getenv("TOKEN"))
 		return 3
-	case "nest": // a program that runs another one, and waits for it
-		if err := exec.Command(os.Args[0], actor, "hold", args[0]).Run(); err != nil {
+	case "nest": // run a child and wait for it
+		if err := exec.Command(os.Args[0], helperArg, "hold", args[0]).Run(); err != nil {
 			return 1
 		}
-	case "run": // as an action does
-		if err := runAlone(exec.CommandContext(context.Background(), os.Args[0], actor, "hold", args[0])); err != nil {
+	case "run": // run a child as the exec action does
+		if err := runProcess(exec.CommandContext(context.Background(), os.Args[0], helperArg, "hold", args[0])); err != nil {
 			return 1
 		}
-	case "hold": // a connection, for as long as it lives
+	case "hold": // keep a connection open until killed
 		conn, err := net.Dial("tcp", args[0])
 		if err != nil {
 			return 1
@@ -72,8 +72,8 @@ func act(what string, args []string) int {
 
 var home = store.Ref{Space: "default", Name: "home"}
 
-// scene is the actions on a real store.
-type scene struct {
+// fixture is a Set on a real store.
+type fixture struct {
 	*Set
 	t        *testing.T
 	store    *sqlite.Store
@@ -83,15 +83,15 @@ type scene struct {
 	notices []Notice
 }
 
-// found makes actions on a new store until the test ends.
-func found(t *testing.T, settings Settings) *scene {
+// newFixture returns a fixture whose store is closed when the test ends.
+func newFixture(t *testing.T, settings Settings) *fixture {
 	t.Helper()
 	if err := settings.Check(); err != nil {
 		t.Fatal(err)
 	}
 	hub := new(notifier.Hub)
 	s := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
-	p := &scene{t: t, store: s, settings: settings}
+	p := &fixture{t: t, store: s, settings: settings}
 	p.Set = New(Options{
 		Log: s, Publish: reflex.New(reflex.Options{Store: s, Hub: hub, Pages: guard.NewBudget(64 << 20)}),
 		Notify: func(_ context.Context, n Notice) error {
@@ -106,15 +106,15 @@ func found(t *testing.T, settings Settings) *scene {
 	return p
 }
 
-// fired publishes events at home and returns the run of a rule that matched all of them.
-func (p *scene) fired(events ...string) store.RuleRun {
+// newRun publishes events and returns a run that matched all of them.
+func (p *fixture) newRun(events ...string) store.RuleRun {
 	p.t.Helper()
-	anna := reflex.Caller{Space: home.Space, Actor: reflex.Actor{Kind: reflex.User, ID: "anna"}}
+	caller := reflex.Caller{Space: home.Space, Actor: reflex.Actor{Kind: reflex.User, ID: "anna"}}
 	publication, err := reflex.DecodePublication([]byte(`{"events":[{"event":` + strings.Join(events, `},{"event":`) + `}]}`))
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	done, err := p.with.Publish.Publish(p.t.Context(), anna, home.Name, publication)
+	done, err := p.options.Publish.Publish(p.t.Context(), caller, home.Name, publication)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -126,8 +126,8 @@ func (p *scene) fired(events ...string) store.RuleRun {
 	return run
 }
 
-// asked reads what a rule asks for.
-func asked(t testing.TB, name, params string) rules.Action {
+// newAction builds an action from JSON parameters.
+func newAction(t testing.TB, name, params string) rules.Action {
 	t.Helper()
 	a := rules.Action{Name: name}
 	if err := json.Unmarshal([]byte(params), &a.Params); err != nil {
@@ -136,18 +136,17 @@ func asked(t testing.TB, name, params string) rules.Action {
 	return a
 }
 
-// try makes an attempt at a run, whose checkpoint is kept in it. What is asked for has to be
-// valid.
-func (p *scene) try(run *store.RuleRun, name, params string) (string, error) {
+// try executes one attempt of a valid action and saves checkpoints in run.
+func (p *fixture) try(run *store.RuleRun, name, params string) (string, error) {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), time.Minute)
 	defer cancel()
 	return p.tryUntil(ctx, run, name, params)
 }
 
-func (p *scene) tryUntil(ctx context.Context, run *store.RuleRun, name, params string) (string, error) {
+func (p *fixture) tryUntil(ctx context.Context, run *store.RuleRun, name, params string) (string, error) {
 	p.t.Helper()
-	a := asked(p.t, name, params)
+	a := newAction(p.t, name, params)
 	if err := p.Check(a); err != nil {
 		p.t.Fatalf("%s: %v", params, err)
 	}
@@ -157,17 +156,17 @@ func (p *scene) tryUntil(ctx context.Context, run *store.RuleRun, name, params s
 		return nil
 	}})
 	if len(output) > 0 && !json.Valid(output) || len(output) > store.MaxOutput {
-		p.t.Errorf("an output of %d bytes: %.200q", len(output), output)
+		p.t.Errorf("output of %d bytes is too large or invalid JSON: %.200q", len(output), output)
 	}
 	return string(output), err
 }
 
-// fails holds an error to a failure for a reason.
-func fails(t testing.TB, err error, reason string, permanent bool) *Failure {
+// wantFailure checks that err is a Failure with the given reason and permanence.
+func wantFailure(t testing.TB, err error, reason string, permanent bool) *Failure {
 	t.Helper()
 	f, ok := errors.AsType[*Failure](err)
 	if !ok || f.Reason != reason || f.Permanent != permanent {
-		t.Fatalf("%+v: want %s, permanent: %t", err, reason, permanent)
+		t.Fatalf("got %+v, want reason %s, permanent %t", err, reason, permanent)
 	}
 	return f
 }

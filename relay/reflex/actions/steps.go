@@ -13,16 +13,15 @@ import (
 	"hearth/relay/store"
 )
 
-// maxSteps is how many steps there may be: what comes of all of them fits into a
-// checkpoint.
+// maxSteps is the number of steps whose outputs fit in one checkpoint.
 const maxSteps = store.MaxCheckpoint/store.MaxOutput - 1
 
-// stepName is how steps are called: so that expressions can name them.
+// stepName matches identifiers, so that expressions can refer to steps.
 var stepName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 type (
-	// steps are several things to do, one after the other.
-	steps []step
+	// stepsAction executes several actions in order.
+	stepsAction []step
 
 	step struct {
 		name string
@@ -30,85 +29,85 @@ type (
 	}
 )
 
-func readSteps(p place) action {
-	p.members("steps")
-	list := p.member("steps")
+func parseSteps(n node) action {
+	n.allowOnly("steps")
+	list := n.member("steps")
 	if elements, _ := list.value.(rules.List); len(elements) == 0 {
-		list.wrong("a list of steps")
-		return steps{}
+		list.expected("a list of steps")
+		return stepsAction{}
 	}
-	var s steps
+	var s stepsAction
 	for _, e := range list.list(maxSteps) {
-		e.members("name", "action", "params")
-		name, does := e.member("name"), e.member("action")
-		one := step{name: name.word()}
+		e.allowOnly("name", "action", "params")
+		name, actionNode := e.member("name"), e.member("action")
+		st := step{name: name.literal()}
 		switch {
-		case one.name != "" && !stepName.MatchString(one.name):
-			name.fail("name", "it is made of letters, digits and _, and begins with no digit")
-		case slices.Contains(p.r.steps, one.name):
-			name.fail("twice", "there is a step %q before", one.name)
+		case st.name != "" && !stepName.MatchString(st.name):
+			name.fail("name", "must contain only letters, digits and _, and not start with a digit")
+		case slices.Contains(n.parser.steps, st.name):
+			name.fail("twice", "duplicate step name %q", st.name)
 		}
 		params := e.member("params")
-		if !params.known {
+		if !params.present {
 			params.value = rules.Object{}
 		}
-		switch what := does.word(); {
-		case what == "steps" || what == Worker:
-			does.fail("unknown_word", "%s is no step: it is all that a run does", what)
-		case readers[what] != nil:
-			one.action = readers[what](params)
-		case what != "":
-			does.fail("unknown_word", "%v", &UnknownError{what})
+		switch actionName := actionNode.literal(); {
+		case actionName == "steps" || actionName == Worker:
+			actionNode.fail("unknown_word", "%s cannot be used as a step", actionName)
+		case parsers[actionName] != nil:
+			st.action = parsers[actionName](params)
+		case actionName != "":
+			actionNode.fail("unknown_word", "%v", &UnknownError{actionName})
 		}
-		p.r.steps = append(p.r.steps, one.name)
-		s = append(s, one)
+		n.parser.steps = append(n.parser.steps, st.name)
+		s = append(s, st)
 	}
 	return s
 }
 
-// done is a step that was completed, as a checkpoint has it.
-type done struct {
+// completedStep is one element of a checkpoint.
+type completedStep struct {
 	Name   string          `json:"name"`
 	Output json.RawMessage `json:"output"`
 }
 
-func (s steps) do(ctx context.Context, a *attempt) ([]byte, error) {
-	before := s.before(a.Run.Checkpoint)
+func (s stepsAction) do(ctx context.Context, a *attempt) ([]byte, error) {
+	completed := s.completed(a.Run.Checkpoint)
 	outputs := rules.Object{}
-	for i, one := range s {
-		if i >= len(before) {
-			output, err := s.step(ctx, a, one, outputs)
+	for i, st := range s {
+		if i >= len(completed) {
+			output, err := s.runStep(ctx, a, st, outputs)
 			if err != nil {
 				return nil, err
 			}
-			before = append(before, done{one.name, output})
-			state, err := reflex.PlainJSON(before)
+			completed = append(completed, completedStep{st.name, output})
+			state, err := reflex.PlainJSON(completed)
 			if err != nil {
 				return nil, err
 			}
-			if err := a.Save(ctx, one.name, state); err != nil {
+			if err := a.Save(ctx, st.name, state); err != nil {
 				return nil, err
 			}
 		}
-		output, err := rules.Decode(before[i].Output)
+		output, err := rules.Decode(completed[i].Output)
 		if err != nil {
-			return nil, lastingf(invalidParams, "what the step %s gave: %w", one.name, err)
+			return nil, permanentf(invalidParams, "decode output of step %s: %w", st.name, err)
 		}
-		outputs[one.name] = output
+		outputs[st.name] = output
 	}
-	return together(before)
+	return mergeOutputs(completed)
 }
 
-// step does one step, as an attempt of its own.
-func (s steps) step(ctx context.Context, a *attempt, one step, outputs rules.Object) (json.RawMessage, error) {
-	own := *a
-	own.step, own.known = one.name, a.known.With("steps", outputs)
-	output, err := own.do(ctx, one.action)
+// runStep executes one step with its own idempotency key.
+func (s stepsAction) runStep(ctx context.Context, a *attempt, st step, outputs rules.Object) (json.RawMessage, error) {
+	sub := *a
+	sub.step, sub.vars = st.name, a.vars.With("steps", outputs)
+	output, err := sub.do(ctx, st.action)
 	if f, ok := errors.AsType[*Failure](err); ok {
-		return nil, &Failure{Reason: f.Reason, Permanent: f.Permanent, After: f.After, Err: fmt.Errorf("the step %s: %w", one.name, f.Err)}
+		return nil, &Failure{Reason: f.Reason, Permanent: f.Permanent, After: f.After, Err: fmt.Errorf("step %s: %w", st.name, f.Err)}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the step %s: %w", one.name, err)
+		return nil, fmt.Errorf("step %s: %w", st.name, err)
 	}
 	if output == nil {
 		output = []byte("null")
@@ -116,12 +115,12 @@ func (s steps) step(ctx context.Context, a *attempt, one step, outputs rules.Obj
 	return output, nil
 }
 
-// before returns the steps that earlier attempts completed. If the rule has other steps by
-// now, those count with which it begins as it did.
-func (s steps) before(checkpoint []byte) []done {
-	var list []done
+// completed returns the steps that earlier attempts finished. If the rule's steps have
+// changed since, only the common prefix counts.
+func (s stepsAction) completed(checkpoint []byte) []completedStep {
+	var list []completedStep
 	if json.Unmarshal(checkpoint, &list) != nil {
-		return nil // it is of another action, which the rule had before
+		return nil // written by an earlier version's different action
 	}
 	for i, d := range list {
 		if i == len(s) || s[i].name != d.Name {
@@ -131,9 +130,9 @@ func (s steps) before(checkpoint []byte) []done {
 	return list
 }
 
-// together returns the outputs of all steps by their names. If they are too large, the
-// earliest are left out.
-func together(list []done) ([]byte, error) {
+// mergeOutputs returns the steps' outputs by name. It drops the earliest until the result
+// fits.
+func mergeOutputs(list []completedStep) ([]byte, error) {
 	for first := range list {
 		outputs := make(map[string]json.RawMessage, len(list))
 		for _, d := range list[first:] {

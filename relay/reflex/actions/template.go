@@ -8,91 +8,91 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// The marks around an expression in a text.
+// Expression delimiters.
 const (
-	opens  = "{{"
-	closes = "}}"
+	openDelim  = "{{"
+	closeDelim = "}}"
 )
 
-// template is a value of a parameter, in whose texts expressions may stand. A text that is
-// just one expression gives what that gives, with its type; otherwise it stays a text.
+// template is a parameter value whose strings may contain expressions. A string that is
+// exactly one expression evaluates to that expression's type; other strings stay strings.
 type template interface {
-	fill(b rules.Bindings) (any, error)
+	eval(b rules.Bindings) (any, error)
 }
 
 type (
-	// constant is what has no expression in it.
+	// constant is a value without expressions.
 	constant struct{ value any }
 
-	// phrase is a text with expressions.
-	phrase struct {
-		place string // where it stands, for people
+	// textTemplate is a string with expressions.
+	textTemplate struct {
+		path  string // location in the rule, for error messages
 		parts []part
 	}
 
-	listOf   []template
-	objectOf map[string]template
+	listTemplate   []template
+	objectTemplate map[string]template
 )
 
-// part is a piece of a text: an expression, or what stands there as it is.
+// part is either literal text or an expression.
 type part struct {
-	plain      string
+	literal    string
 	expression *rules.Expression
 }
 
-// template reads a value, whose expressions may use secrets only where they stay secret.
-func (p place) template(secrets bool) template {
-	switch v := p.value.(type) {
+// template parses a value of any type.
+func (n node) template(allowSecrets bool) template {
+	switch v := n.value.(type) {
 	case string:
-		if t := p.phrase(secrets); t.expressions() {
+		if t := n.text(allowSecrets); t.hasExpressions() {
 			return t
 		}
 	case rules.List:
-		l := make(listOf, len(v))
-		for i, e := range p.list(len(v)) {
-			l[i] = e.template(secrets)
+		l := make(listTemplate, len(v))
+		for i, e := range n.list(len(v)) {
+			l[i] = e.template(allowSecrets)
 		}
 		return l
 	case rules.Object:
-		o := make(objectOf, len(v))
-		for _, m := range p.all(len(v)) {
-			o[m.name()] = m.template(secrets)
+		o := make(objectTemplate, len(v))
+		for _, m := range n.members(len(v)) {
+			o[m.name()] = m.template(allowSecrets)
 		}
 		return o
 	}
-	return constant{p.value}
+	return constant{n.value}
 }
 
-// phrase reads a text, which stays one whatever its expressions give.
-func (p place) phrase(secrets bool) phrase {
-	s, ok := p.value.(string)
+// text parses a string.
+func (n node) text(allowSecrets bool) textTemplate {
+	s, ok := n.value.(string)
 	if !ok {
-		p.wrong("text")
+		n.expected("text")
 	}
-	t := phrase{place: strings.Join(p.loc, ".")}
+	t := textTemplate{path: strings.Join(n.loc, ".")}
 	for s != "" {
-		plain, rest, found := strings.Cut(s, opens)
-		if plain != "" {
-			t.parts = append(t.parts, part{plain: plain})
+		literal, rest, found := strings.Cut(s, openDelim)
+		if literal != "" {
+			t.parts = append(t.parts, part{literal: literal})
 		}
 		if !found {
 			break
 		}
-		end := ending(rest)
+		end := expressionEnd(rest)
 		if end < 0 {
-			p.fail("expression", "an expression begins with %s and does not end with %s", opens, closes)
+			n.fail("expression", "expression opened with %s has no closing %s", openDelim, closeDelim)
 			break
 		}
-		t.parts = append(t.parts, part{expression: p.expression(rest[:end], secrets)})
-		s = rest[end+len(closes):]
+		t.parts = append(t.parts, part{expression: n.expression(rest[:end], allowSecrets)})
+		s = rest[end+len(closeDelim):]
 	}
 	return t
 }
 
-// ending returns where the expression ends with which a text begins: at the first mark that
-// neither stands in quotes nor closes what is open; -1 if there is none.
-func ending(s string) int {
-	open, quote := 0, byte(0)
+// expressionEnd returns the index of the first closing delimiter outside quotes and
+// braces, or -1.
+func expressionEnd(s string) int {
+	depth, quote := 0, byte(0)
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
 		case quote != 0 && c == '\\':
@@ -104,62 +104,64 @@ func ending(s string) int {
 		case c == '"' || c == '\'':
 			quote = c
 		case c == '{':
-			open++
-		case c == '}' && open > 0:
-			open--
-		case strings.HasPrefix(s[i:], closes):
+			depth++
+		case c == '}' && depth > 0:
+			depth--
+		case strings.HasPrefix(s[i:], closeDelim):
 			return i
 		}
 	}
 	return -1
 }
 
-// expressions says whether there are any in the text.
-func (t phrase) expressions() bool {
-	return len(t.parts) > 1 || len(t.parts) == 1 && t.parts[0].plain == ""
+func (t textTemplate) hasExpressions() bool {
+	return len(t.parts) > 1 || len(t.parts) == 1 && t.parts[0].literal == ""
 }
 
-func (c constant) fill(rules.Bindings) (any, error) { return c.value, nil }
+func (c constant) eval(rules.Bindings) (any, error) { return c.value, nil }
 
-func (t phrase) fill(b rules.Bindings) (any, error) {
+func (t textTemplate) eval(b rules.Bindings) (any, error) {
 	if len(t.parts) == 1 && t.parts[0].expression != nil {
-		return t.value(t.parts[0], b)
+		return t.evalPart(t.parts[0], b)
 	}
-	return t.join(b)
+	return t.evalString(b)
 }
 
-// value returns what a part of the text gives.
-func (t phrase) value(p part, b rules.Bindings) (any, error) {
+// evalPart evaluates one part.
+func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 	if p.expression == nil {
-		return p.plain, nil
+		return p.literal, nil
 	}
 	v, err := p.expression.Value(b)
 	if err != nil {
-		return nil, lastingf(invalidParams, "%s: %w", t.place, err)
+		// The most common mistake gets a plain message. CEL has no error type for it.
+		if field, ok := strings.CutPrefix(err.Error(), "no such key: "); ok {
+			return nil, permanentf(invalidParams, `the action's %s uses the field "%s", which does not exist`, strings.TrimPrefix(t.path, "then.params."), field)
+		}
+		return nil, permanentf(invalidParams, "%s: %w", t.path, err)
 	}
 	return v, nil
 }
 
-// join returns the text with what its expressions give in it.
-func (t phrase) join(b rules.Bindings) (string, error) {
+// evalString evaluates the template to a string.
+func (t textTemplate) evalString(b rules.Bindings) (string, error) {
 	var joined strings.Builder
 	for _, p := range t.parts {
-		v, err := t.value(p, b)
+		v, err := t.evalPart(p, b)
 		if err != nil {
 			return "", err
 		}
-		s, err := written(v)
+		s, err := formatValue(v)
 		if err != nil {
-			return "", fmt.Errorf("%s: %w", t.place, err)
+			return "", fmt.Errorf("%s: %w", t.path, err)
 		}
 		joined.WriteString(s)
 	}
 	return joined.String(), nil
 }
 
-// written returns a value as it stands in a text: a text as it is, nothing for null,
-// anything else in JSON.
-func written(v any) (string, error) {
+// formatValue returns a string unchanged, "" for null, and JSON for anything else.
+func formatValue(v any) (string, error) {
 	switch v := v.(type) {
 	case nil:
 		return "", nil
@@ -170,22 +172,22 @@ func written(v any) (string, error) {
 	return string(s), err
 }
 
-func (l listOf) fill(b rules.Bindings) (any, error) {
+func (l listTemplate) eval(b rules.Bindings) (any, error) {
 	filled := make(rules.List, len(l))
 	for i, t := range l {
 		var err error
-		if filled[i], err = t.fill(b); err != nil {
+		if filled[i], err = t.eval(b); err != nil {
 			return nil, err
 		}
 	}
 	return filled, nil
 }
 
-func (o objectOf) fill(b rules.Bindings) (any, error) {
+func (o objectTemplate) eval(b rules.Bindings) (any, error) {
 	filled := make(rules.Object, len(o))
 	for name, t := range o {
 		var err error
-		if filled[name], err = t.fill(b); err != nil {
+		if filled[name], err = t.eval(b); err != nil {
 			return nil, err
 		}
 	}

@@ -19,155 +19,156 @@ import (
 )
 
 const (
-	// maxHeaders is how many headers a rule may set.
+	// maxHeaders limits the headers that a rule may set.
 	maxHeaders = 50
 
-	// maxStatuses is how many statuses a rule may name: about as many as have a meaning.
+	// maxStatuses limits retry_on and fail_on to about the number of defined HTTP
+	// statuses.
 	maxStatuses = 100
 
-	// maxCall is how long a webhook may take, whatever the rule says: later runs of its scope
-	// wait for it. Whoever needs longer answers at once, and publishes what came of it.
-	maxCall = 2 * time.Minute
+	// webhookTimeout applies regardless of the rule's timeout, because later runs in the
+	// scope are waiting. A slower receiver should respond at once and publish its result
+	// later.
+	webhookTimeout = 2 * time.Minute
 
-	// maxAfter is how long whoever is called may ask to wait: nobody watches a run that
-	// waits for a year.
-	maxAfter = 24 * time.Hour
+	// maxRetryAfter caps a server's Retry-After, so that a run cannot be postponed until
+	// it is forgotten.
+	maxRetryAfter = 24 * time.Hour
 
 	idempotencyKey = "Idempotency-Key"
 	contentType    = "Content-Type"
 )
 
-// methods are those that webhooks may use, each with whether it has a body if the rule does
-// not say.
+// methods maps each allowed method to whether it sends the default payload.
 var methods = map[string]bool{
 	http.MethodPost: true, http.MethodPut: true, http.MethodPatch: true, http.MethodDelete: false, http.MethodGet: false, http.MethodHead: false,
 }
 
-// reservedHeaders are those that belong to the connection, or to the relay.
+// reservedHeaders are set by the transport or the relay.
 var reservedHeaders = []string{
 	"Connection", "Content-Length", "Expect", "Host", idempotencyKey, "Keep-Alive", "Proxy-Connection", "Te", "Trailer", "Transfer-Encoding",
 	"Upgrade",
 }
 
-// webhook calls an address.
-type webhook struct {
-	address address
+// webhookAction sends an HTTP request.
+type webhookAction struct {
+	url     urlTemplate
 	method  string
-	headers map[string]phrase
-	body    template // nil if the rule does not say
+	headers map[string]textTemplate
+	body    template // nil for the default payload
 	retryOn []int
 	failOn  []int
 }
 
-func readWebhook(p place) action {
-	p.members("url", "method", "headers", "body", "retry_on", "fail_on")
-	w := webhook{address: p.member("url").address(), method: http.MethodPost, headers: make(map[string]phrase)}
-	if m := p.member("method"); m.known {
-		w.method = m.word()
+func parseWebhook(n node) action {
+	n.allowOnly("url", "method", "headers", "body", "retry_on", "fail_on")
+	w := webhookAction{url: n.member("url").url(), method: http.MethodPost, headers: make(map[string]textTemplate)}
+	if m := n.member("method"); m.present {
+		w.method = m.literal()
 		if _, known := methods[w.method]; !known {
 			m.fail("unknown_word", "%.100q is not one of POST, PUT, PATCH, DELETE, GET, HEAD", w.method)
 		}
 	}
-	for _, m := range p.member("headers").all(maxHeaders) {
+	for _, m := range n.member("headers").members(maxHeaders) {
 		name := http.CanonicalHeaderKey(m.name())
-		switch _, twice := w.headers[name]; {
+		switch _, duplicate := w.headers[name]; {
 		case !httpguts.ValidHeaderFieldName(name):
-			m.fail("header", "%.100q is no name of a header", name)
+			m.fail("header", "invalid header name %.100q", name)
 		case slices.Contains(reservedHeaders, name):
 			m.fail("header", "the relay sets this header itself")
-		case twice:
-			m.fail("header", "this header is there twice")
+		case duplicate:
+			m.fail("header", "duplicate header")
 		}
-		w.headers[name] = m.phrase(true)
+		w.headers[name] = m.text(true)
 	}
-	if m := p.member("body"); m.known {
+	if m := n.member("body"); m.present {
 		w.body = m.template(true)
 	}
 	const first, last = 200, 599
-	w.retryOn = p.member("retry_on").whole(first, last, maxStatuses)
-	w.failOn = p.member("fail_on").whole(first, last, maxStatuses)
+	w.retryOn = n.member("retry_on").integers(first, last, maxStatuses)
+	w.failOn = n.member("fail_on").integers(first, last, maxStatuses)
 	for _, status := range w.failOn {
 		if slices.Contains(w.retryOn, status) {
-			p.member("fail_on").fail("twice", "the status %d also stands in retry_on", status)
+			n.member("fail_on").fail("twice", "status %d is also listed in retry_on", status)
 		}
 	}
 	return w
 }
 
-func (w webhook) do(ctx context.Context, a *attempt) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, maxCall)
+func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, webhookTimeout)
 	defer cancel()
 	request, err := w.request(ctx, a)
 	if err != nil {
 		return nil, err
 	}
-	line := &http.Transport{ // of its own: nothing of it stays, and no proxy stands in its environment
-		DialContext:            dialer{a.settings, w.address.host, w.address.port}.dial,
-		TLSHandshakeTimeout:    maxDial,
-		MaxResponseHeaderBytes: maxKept,
+	transport := &http.Transport{ // no shared connections, and no proxy from the environment
+		DialContext:            dialer{a.settings, w.url.host, w.url.port}.dial,
+		TLSHandshakeTimeout:    dialTimeout,
+		MaxResponseHeaderBytes: maxCapture,
 		DisableKeepAlives:      true,
-		DisableCompression:     true, // what is little on the way may be much behind it
+		DisableCompression:     true, // prevents decompression bombs
 	}
-	answer, err := line.RoundTrip(request) // which follows no redirects
+	response, err := transport.RoundTrip(request) // does not follow redirects
 	if err != nil {
-		return nil, w.unreached(ctx, err)
+		return nil, w.transportFailure(ctx, err)
 	}
-	defer answer.Body.Close()
-	said, cut, err := a.hear(answer.Body)
-	if err != nil && w.judge(answer.StatusCode) == good {
-		return nil, w.unreached(ctx, err)
+	defer response.Body.Close()
+	captured, cut, err := a.readResponse(response.Body)
+	if err != nil && w.classify(response.StatusCode) == outcomeSuccess {
+		return nil, w.transportFailure(ctx, err)
 	}
-	if w.judge(answer.StatusCode) != good {
-		return nil, w.failure(answer, a.secrecy.hide(answer.Header.Get("Location")), said)
+	if w.classify(response.StatusCode) != outcomeSuccess {
+		return nil, w.statusFailure(response, a.redactor.redact(response.Header.Get("Location")), captured)
 	}
-	body := outputOf(said, cut)
+	body := encodeOutput(captured, cut)
 	if body == nil {
 		body = []byte("null")
 	}
-	return fmt.Appendf(nil, `{"status":%d,"body":%s}`, answer.StatusCode, body), nil
+	return fmt.Appendf(nil, `{"status":%d,"body":%s}`, response.StatusCode, body), nil
 }
 
-// request returns what is sent.
-func (w webhook) request(ctx context.Context, a *attempt) (*http.Request, error) {
-	known := a.known.With("secret", a.secrets())
-	address, err := w.address.fill(known)
+// request builds the HTTP request.
+func (w webhookAction) request(ctx context.Context, a *attempt) (*http.Request, error) {
+	vars := a.vars.With("secret", a.secrets())
+	address, err := w.url.eval(vars)
 	if err != nil {
 		return nil, err
 	}
-	body, kind, err := w.content(ctx, a, known)
+	body, mediaType, err := w.content(ctx, a, vars)
 	if err != nil {
 		return nil, err
 	}
 	request, err := http.NewRequestWithContext(ctx, w.method, address, bytes.NewReader(body))
 	if err != nil {
-		return nil, lasting(invalidParams, err)
+		return nil, permanent(invalidParams, err)
 	}
-	request.Header.Set("User-Agent", "Hearth/"+a.with.Version)
-	if kind != "" {
-		request.Header.Set(contentType, kind)
+	request.Header.Set("User-Agent", "Hearth/"+a.options.Version)
+	if mediaType != "" {
+		request.Header.Set(contentType, mediaType)
 	}
 	for name, value := range w.headers {
-		text, err := value.join(known)
+		text, err := value.evalString(vars)
 		if err != nil {
 			return nil, err
 		}
-		request.Header.Set(name, line(text, maxKept)) // an event may hold line breaks, a header may not
+		request.Header.Set(name, oneLine(text, maxCapture)) // event values may contain line breaks
 	}
-	request.Header.Set(idempotencyKey, a.key())
+	request.Header.Set(idempotencyKey, a.idempotencyKey())
 	return request, nil
 }
 
-// content returns the body, and of what type it is.
-func (w webhook) content(ctx context.Context, a *attempt, known rules.Bindings) (body []byte, kind string, err error) {
+// content returns the request body and its media type.
+func (w webhookAction) content(ctx context.Context, a *attempt, vars rules.Bindings) (body []byte, mediaType string, err error) {
 	const isJSON, isText = "application/json", "text/plain; charset=utf-8"
 	if w.body == nil {
 		if !methods[w.method] {
 			return nil, "", nil
 		}
-		body, err = a.firing(ctx)
+		body, err = a.defaultPayload(ctx)
 		return body, isJSON, err
 	}
-	value, err := w.body.fill(known)
+	value, err := w.body.eval(vars)
 	if err != nil {
 		return nil, "", err
 	}
@@ -178,75 +179,76 @@ func (w webhook) content(ctx context.Context, a *attempt, known rules.Bindings) 
 	return body, isJSON, err
 }
 
-// hear reads the start of an answer, without secrets.
-func (a *attempt) hear(from io.Reader) (said string, cut bool, err error) {
-	most := maxKept + a.secrecy.longest
-	text, err := io.ReadAll(io.LimitReader(from, int64(most)+1))
-	if len(text) > most {
-		return a.secrecy.hideStart(string(text)), true, nil
+// readResponse reads and redacts the start of a response body.
+func (a *attempt) readResponse(body io.Reader) (captured string, cut bool, err error) {
+	limit := maxCapture + a.redactor.longest
+	text, err := io.ReadAll(io.LimitReader(body, int64(limit)+1))
+	if len(text) > limit {
+		return a.redactor.redactHead(string(text)), true, nil
 	}
-	return a.secrecy.hide(string(text)), false, err
+	return a.redactor.redact(string(text)), false, err
 }
 
-// verdict is what becomes of an attempt by the status of its answer.
-type verdict int
+// outcome classifies a response status.
+type outcome int
 
 const (
-	good  verdict = iota
-	again         // it may pass
-	never         // it will not
+	outcomeSuccess outcome = iota
+	outcomeRetry
+	outcomeFail
 )
 
-func (w webhook) judge(status int) verdict {
+func (w webhookAction) classify(status int) outcome {
 	switch {
 	case slices.Contains(w.failOn, status):
-		return never
+		return outcomeFail
 	case slices.Contains(w.retryOn, status):
-		return again
+		return outcomeRetry
 	case status/100 == 2:
-		return good
+		return outcomeSuccess
 	case status >= http.StatusInternalServerError, status == http.StatusRequestTimeout, status == http.StatusTooEarly,
 		status == http.StatusTooManyRequests:
-		return again
+		return outcomeRetry
 	}
-	return never
+	return outcomeFail
 }
 
-// failure returns the failure that an answer is.
-func (w webhook) failure(answer *http.Response, location, said string) error {
-	text := fmt.Sprintf("%s answered %d %s", w.address.host, answer.StatusCode, http.StatusText(answer.StatusCode))
+// statusFailure converts an unsuccessful response.
+func (w webhookAction) statusFailure(response *http.Response, location, captured string) error {
+	text := fmt.Sprintf("%s returned %d %s", w.url.host, response.StatusCode, http.StatusText(response.StatusCode))
 	if location != "" {
-		text += ", which is not followed, and leads to " + line(location, maxExcerpt)
+		text += ", not following the redirect to " + oneLine(location, maxExcerpt)
 	}
-	if said = line(said, maxExcerpt); said != "" {
-		text += ": " + said
+	if captured = oneLine(captured, maxExcerpt); captured != "" {
+		text += ": " + captured
 	}
-	f := &Failure{Reason: "http_" + strconv.Itoa(answer.StatusCode), Permanent: w.judge(answer.StatusCode) == never, Err: errors.New(text)}
+	f := &Failure{Reason: "http_" + strconv.Itoa(response.StatusCode), Permanent: w.classify(response.StatusCode) == outcomeFail, Err: errors.New(text)}
 	if !f.Permanent {
-		f.After = retryAfter(answer.Header.Get("Retry-After"), time.Now())
+		f.After = retryAfter(response.Header.Get("Retry-After"), time.Now())
 	}
 	return f
 }
 
-// retryAfter returns how long a server asks to wait, in seconds or until a time.
+// retryAfter parses a Retry-After header, in seconds or as a date. It returns 0 if the
+// value is invalid.
 func retryAfter(text string, now time.Time) time.Duration {
 	text = strings.TrimSpace(text)
 	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
-		return min(time.Duration(seconds)*time.Second, maxAfter)
+		return min(time.Duration(seconds)*time.Second, maxRetryAfter)
 	}
 	at, err := http.ParseTime(text)
 	if err != nil {
 		return 0
 	}
-	return min(max(0, at.Sub(now)), maxAfter)
+	return min(max(0, at.Sub(now)), maxRetryAfter)
 }
 
-// unreached returns the failure of an attempt that got no answer.
-func (w webhook) unreached(ctx context.Context, err error) error {
-	if closed, ok := errors.AsType[*closedError](err); ok {
-		return lasting("address_refused", closed)
+// transportFailure converts an error that prevented a complete response.
+func (w webhookAction) transportFailure(ctx context.Context, err error) error {
+	if blocked, ok := errors.AsType[*blockedError](err); ok {
+		return permanent("address_refused", blocked)
 	}
-	f := &Failure{Reason: "unreachable", Err: fmt.Errorf("%s did not answer: %w", w.address.host, err)}
+	f := &Failure{Reason: "unreachable", Err: fmt.Errorf("%s did not respond: %w", w.url.host, err)}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		f.Reason = "timeout"
 	}

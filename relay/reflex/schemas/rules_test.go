@@ -9,7 +9,7 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// What rules and schedules consist of, each way at least once.
+// Valid rules and schedules that use every feature at least once.
 var (
 	goodRules = []string{
 		`{"name":"r","when":{"filter":{"kind":"on","types":["a","b"]}},"then":{"action":"notify"}}`,
@@ -32,15 +32,13 @@ var (
 	}
 )
 
-// unsaid are the mistakes that no schema can see: what a text means, and spans of
-// time that are none.
-var unsaid = []string{"pattern", "expression", "cron", "timezone", "duration"}
+// semanticErrors lists the error types that a schema cannot detect.
+var semanticErrors = []string{"pattern", "expression", "cron", "timezone", "duration"}
 
-// What is read as a rule or a schedule is one by its schema, too, and what the schema
-// takes and the relay does not has mistakes of its own kind, however a good one is
-// changed in one place.
-func TestSchemasOfRules(t *testing.T) {
-	for _, what := range []struct {
+// The parser and the schema agree on every single mutation of a valid document, except
+// for semantic errors.
+func TestRuleSchemasAgreeWithParser(t *testing.T) {
+	for _, test := range []struct {
 		file string
 		good []string
 		read func([]byte) error
@@ -48,39 +46,37 @@ func TestSchemasOfRules(t *testing.T) {
 		{"rule.json", goodRules, func(text []byte) error { _, err := rules.Parse(text); return err }},
 		{"schedule.json", goodSchedules, func(text []byte) error { _, err := rules.ParseSchedule(text); return err }},
 	} {
-		schema := compile(t, what.file)
-		for _, good := range what.good {
+		schema := compile(t, test.file)
+		for _, good := range test.good {
 			var value any
-			if err := errors.Join(judge(t, schema, []byte(good)), what.read([]byte(good)), json.Unmarshal([]byte(good), &value)); err != nil {
+			if err := errors.Join(validate(t, schema, []byte(good)), test.read([]byte(good)), json.Unmarshal([]byte(good), &value)); err != nil {
 				t.Errorf("%s: %v", good, err)
 			}
-			for changed := range changes(value) {
-				text, err := json.Marshal(changed)
+			for mutated := range mutations(value) {
+				text, err := json.Marshal(mutated)
 				if err != nil {
 					t.Fatal(err)
 				}
-				bySchema, byRelay := judge(t, schema, text), what.read(text)
-				invalid, _ := errors.AsType[*rules.InvalidError](byRelay)
-				if bySchema == nil && byRelay != nil && !slices.ContainsFunc(invalid.Errors, func(e rules.FieldError) bool { return !slices.Contains(unsaid, e.Type) }) {
+				schemaErr, relayErr := validate(t, schema, text), test.read(text)
+				invalid, _ := errors.AsType[*rules.InvalidError](relayErr)
+				if schemaErr == nil && relayErr != nil && !slices.ContainsFunc(invalid.Errors, func(e rules.FieldError) bool { return !slices.Contains(semanticErrors, e.Type) }) {
 					continue
 				}
-				if (bySchema == nil) != (byRelay == nil) {
-					t.Errorf("%s\nby its schema: %v\nby the relay: %v", text, bySchema, byRelay)
+				if (schemaErr == nil) != (relayErr == nil) {
+					t.Errorf("%s\nschema: %v\nrelay: %v", text, schemaErr, relayErr)
 				}
 			}
 		}
 	}
 }
 
-// What a rule and a schedule are written as, with everything in them, their schemas
-// take.
-func TestWrittenRulesFitTheirSchemas(t *testing.T) {
+func TestMarshaledRulesMatchSchemas(t *testing.T) {
 	for _, good := range goodRules {
 		rule, err := rules.Parse([]byte(good))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text, err := json.Marshal(rule); err != nil || judge(t, compile(t, "rule.json"), text) != nil {
+		if text, err := json.Marshal(rule); err != nil || validate(t, compile(t, "rule.json"), text) != nil {
 			t.Errorf("%v: %s", err, text)
 		}
 	}
@@ -89,7 +85,7 @@ func TestWrittenRulesFitTheirSchemas(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text, err := json.Marshal(schedule); err != nil || judge(t, compile(t, "schedule.json"), text) != nil {
+		if text, err := json.Marshal(schedule); err != nil || validate(t, compile(t, "schedule.json"), text) != nil {
 			t.Errorf("%v: %s", err, text)
 		}
 	}

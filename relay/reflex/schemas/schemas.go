@@ -1,6 +1,5 @@
-// Package schemas holds the JSON Schemas (2020-12) of the frames and bodies of
-// reflexr.v1, one a file, as they are made of the Go types by the program in
-// generate.
+// Package schemas embeds the JSON Schemas (draft 2020-12) of reflexr.v1 frames and
+// bodies. They are generated from the Go types.
 package schemas
 
 import (
@@ -16,32 +15,32 @@ import (
 //go:embed *.json
 var files embed.FS
 
-// Schema is what a list of schemas says of one.
+// Schema identifies a schema file.
 type Schema struct {
-	File  string `json:"file"`  // its name
-	Title string `json:"title"` // what it describes
+	File  string `json:"file"`
+	Title string `json:"title"`
 }
 
-// List lists all schemas, sorted by the names of their files.
+// List returns all schemas, sorted by file name.
 func List() []Schema { return list() }
 
 var list = sync.OnceValue(func() (list []Schema) {
 	names, err := fs.Glob(files, "*.json")
 	if err != nil {
-		panic(fmt.Sprintf("listing the schemas: %v", err)) // they are part of the program
+		panic(fmt.Sprintf("list schemas: %v", err)) // the files are embedded
 	}
 	for _, name := range names {
 		s := Schema{File: name}
 		text, _ := Read(name)
 		if err := json.Unmarshal(text, &s); err != nil {
-			panic(fmt.Sprintf("the schema %s: %v", name, err))
+			panic(fmt.Sprintf("decode schema %s: %v", name, err))
 		}
 		list = append(list, s)
 	}
 	return list
 })
 
-// Read returns a schema; false if there is no file of that name.
+// Read returns the contents of a schema file and whether it exists.
 func Read(file string) ([]byte, bool) {
 	text, err := files.ReadFile(file)
 	return text, err == nil

@@ -16,12 +16,12 @@ import (
 	"hearth/relay/reflex/schemas"
 )
 
-// compile returns a schema as another implementation understands it.
+// compile compiles a schema with a library that is independent of the generator.
 func compile(t testing.TB, file string) *jsonschema.Schema {
 	t.Helper()
 	text, ok := schemas.Read(file)
 	if !ok {
-		t.Fatalf("there is no %s", file)
+		t.Fatalf("schema %s not found", file)
 	}
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
@@ -32,28 +32,26 @@ func compile(t testing.TB, file string) *jsonschema.Schema {
 	if err := c.AddResource(file, document); err != nil {
 		t.Fatal(err)
 	}
-	schema, err := c.Compile(file) // which holds it against the schema of schemas
+	schema, err := c.Compile(file) // also validates against the metaschema
 	if err != nil {
 		t.Fatal(err)
 	}
 	return schema
 }
 
-// Every file is a JSON Schema that says what it describes.
 func TestFilesAreSchemas(t *testing.T) {
 	for _, s := range schemas.List() {
 		compile(t, s.File)
 		if s.Title == "" || !strings.HasSuffix(s.File, ".json") {
-			t.Errorf("a schema without a name: %+v", s)
+			t.Errorf("got %+v, want a title and a .json file", s)
 		}
 	}
 }
 
-// message is a kind of messages that clients send: its schema, how the relay reads
-// them, and some that it takes.
+// message is a client message type with its schema, decoder and valid examples.
 type message struct {
 	file  string
-	frame bool // it is a frame
+	frame bool // also covered by client_frame.json
 	read  func([]byte) error
 	good  []string
 }
@@ -128,7 +126,7 @@ var messages = []message{
 	},
 }
 
-// readCommand reads a frame with a command, and the rule or schedule in that.
+// readCommand decodes a command frame and parses its rule or schedule.
 func readCommand(body []byte) error {
 	f, err := reflex.DecodeFrame(body)
 	if err != nil {
@@ -145,35 +143,34 @@ func readCommand(body []byte) error {
 	return err
 }
 
-// The relay takes just those messages that their schemas take, however a good one is
-// changed in one place.
+// The decoder and the schema agree on every single mutation of a valid message.
 func TestSchemasAgreeWithRelay(t *testing.T) {
 	for _, m := range messages {
 		t.Run(m.file, func(t *testing.T) {
 			schema := compile(t, m.file)
 			frame := compile(t, "client_frame.json")
 			for _, good := range m.good {
-				if err := judge(t, schema, []byte(good)); err != nil {
-					t.Errorf("%s: the schema refuses it: %v", good, err)
+				if err := validate(t, schema, []byte(good)); err != nil {
+					t.Errorf("%s: rejected by the schema: %v", good, err)
 				}
 				if err := m.read([]byte(good)); err != nil {
-					t.Errorf("%s: the relay refuses it: %v", good, err)
+					t.Errorf("%s: rejected by the relay: %v", good, err)
 				}
 				var value any
 				if err := json.Unmarshal([]byte(good), &value); err != nil {
 					t.Fatal(err)
 				}
-				for changed := range changes(value) {
-					text, err := json.Marshal(changed)
+				for mutated := range mutations(value) {
+					text, err := json.Marshal(mutated)
 					if err != nil {
 						t.Fatal(err)
 					}
-					bySchema, byRelay := judge(t, schema, text), m.read(slices.Clone(text))
-					if (bySchema == nil) != (byRelay == nil) {
-						t.Errorf("%s\nby its schema: %v\nby the relay: %v", text, bySchema, byRelay)
+					schemaErr, relayErr := validate(t, schema, text), m.read(slices.Clone(text))
+					if (schemaErr == nil) != (relayErr == nil) {
+						t.Errorf("%s\nschema: %v\nrelay: %v", text, schemaErr, relayErr)
 					}
-					if byFrame := judge(t, frame, text); m.frame && (byFrame == nil) != (byRelay == nil) {
-						t.Errorf("%s\nby the schema of frames: %v\nby the relay: %v", text, byFrame, byRelay)
+					if frameErr := validate(t, frame, text); m.frame && (frameErr == nil) != (relayErr == nil) {
+						t.Errorf("%s\nframe schema: %v\nrelay: %v", text, frameErr, relayErr)
 					}
 				}
 			}
@@ -181,8 +178,7 @@ func TestSchemasAgreeWithRelay(t *testing.T) {
 	}
 }
 
-// judge holds a message against a schema.
-func judge(t testing.TB, schema *jsonschema.Schema, message []byte) error {
+func validate(t testing.TB, schema *jsonschema.Schema, message []byte) error {
 	value, err := jsonschema.UnmarshalJSON(bytes.NewReader(message))
 	if err != nil {
 		t.Fatal(err)
@@ -190,14 +186,14 @@ func judge(t testing.TB, schema *jsonschema.Schema, message []byte) error {
 	return schema.Validate(value)
 }
 
-// others are values of all kinds.
-var others = []any{nil, true, false, 0, 1, -1, 1.5, "", "text", []any{}, []any{"text"}, []any{1}, map[string]any{}, map[string]any{"type": "x"}}
+// replacements has values of every JSON type.
+var replacements = []any{nil, true, false, 0, 1, -1, 1.5, "", "text", []any{}, []any{"text"}, []any{1}, map[string]any{}, map[string]any{"type": "x"}}
 
-// changes yields a value changed in one place, in every way: a member away, one too
-// many, or something else in its stead. What it yields is good until the next.
-func changes(value any) iter.Seq[any] {
+// mutations yields value with one field removed, added or replaced, in every way. Each
+// result is valid only until the next.
+func mutations(value any) iter.Seq[any] {
 	return func(yield func(any) bool) {
-		for _, other := range others {
+		for _, other := range replacements {
 			if !yield(other) {
 				return
 			}
@@ -209,14 +205,14 @@ func changes(value any) iter.Seq[any] {
 				if !yield(v) {
 					return
 				}
-				for v[name] = range changes(member) {
+				for v[name] = range mutations(member) {
 					if !yield(v) {
 						return
 					}
 				}
 				v[name] = member
 			}
-			for _, v["new"] = range others {
+			for _, v["new"] = range replacements {
 				if !yield(v) {
 					return
 				}
@@ -224,7 +220,7 @@ func changes(value any) iter.Seq[any] {
 			delete(v, "new")
 		case []any:
 			for i, element := range v {
-				for v[i] = range changes(element) {
+				for v[i] = range mutations(element) {
 					if !yield(v) {
 						return
 					}

@@ -10,19 +10,18 @@ import (
 	"hearth/relay/reflex"
 )
 
-// actorKinds are the kinds of actors, with the names of their definitions.
+// actorKinds lists the actor kinds and their definition names.
 var actorKinds = []struct{ kind, name, description string }{
 	{reflex.User, "User", "A person."},
-	{reflex.Agent, "Agent", "An action of a run."},
-	{reflex.ExternalAgent, "ExternalAgent", "A client that acts by itself, perhaps for a person."},
-	{reflex.System, "System", "A part of the relay."},
-	{reflex.Source, "Source", "A device or a program that reports."},
+	{reflex.Agent, "Agent", "A run's action."},
+	{reflex.ExternalAgent, "ExternalAgent", "An autonomous client, optionally acting for a person."},
+	{reflex.System, "System", "A relay component."},
+	{reflex.Source, "Source", "A device or program that reports events."},
 }
 
-// actorSchema returns the schema of actors: one of the kinds, each with the members
-// that it has.
+// actorSchema returns a union of the actor kinds.
 func actorSchema(r *reflector) *jsonschema.Schema {
-	schema := &jsonschema.Schema{Description: "Who did something."}
+	schema := &jsonschema.Schema{Description: "The author of an event or command."}
 	for _, k := range actorKinds {
 		schema.OneOf = append(schema.OneOf, r.refer(k.name, func() *jsonschema.Schema {
 			required, optional := actorMembers(k.kind)
@@ -44,9 +43,8 @@ func actorSchema(r *reflector) *jsonschema.Schema {
 	return schema
 }
 
-// actorMembers returns the members that actors of a kind must have beside it, and
-// those that they may have. It asks the actors themselves, by rendering one with
-// each selection of fields: those with others than their kind has do not render.
+// actorMembers returns the required and optional fields of an actor kind. It derives them
+// from Actor.MarshalJSON by trying every combination of fields.
 func actorMembers(kind string) (required, optional []string) {
 	user := &reflex.Actor{Kind: reflex.User, ID: "id"}
 	fill := []func(*reflex.Actor){
@@ -57,7 +55,7 @@ func actorMembers(kind string) (required, optional []string) {
 		func(a *reflex.Actor) { a.Name = "name" },
 		func(a *reflex.Actor) { a.OnBehalfOf = user },
 	}
-	rendered, having := 0, make(map[string]int)
+	rendered, counts := 0, make(map[string]int)
 	for selection := range 1 << len(fill) {
 		actor := reflex.Actor{Kind: kind}
 		for i, f := range fill {
@@ -75,12 +73,12 @@ func actorMembers(kind string) (required, optional []string) {
 		}
 		rendered++
 		for name := range members {
-			having[name]++
+			counts[name]++
 		}
 	}
-	delete(having, "kind")
-	for _, name := range slices.Sorted(maps.Keys(having)) {
-		if having[name] == rendered {
+	delete(counts, "kind")
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		if counts[name] == rendered {
 			required = append(required, name)
 		} else {
 			optional = append(optional, name)

@@ -10,22 +10,22 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// commands are all that a client may command.
+// commands lists all command types.
 var commands = typesOf[any](
 	reflex.PublishCommand{}, reflex.RetryRun{}, reflex.SkipRun{}, reflex.CancelRun{}, reflex.ReplayRule{},
 	reflex.InstallRule{}, reflex.UpdateRule{}, reflex.ArchiveRule{}, reflex.PutSchedule{}, reflex.DropSchedule{},
 	reflex.AcknowledgeDeadLetter{},
 )
 
-// outcomes are all that commands may come to.
+// outcomes lists all outcome types.
 var outcomes = typesOf[any](
 	reflex.Published{}, reflex.RunOutcome{}, reflex.RuleOutcome{}, reflex.RuleVersionOutcome{}, reflex.ScheduleOutcome{},
 	reflex.DeadLetterOutcome{},
 )
 
-// specify says what members are of which the Go types do not tell: those that hold one
-// of several messages, or a rule or schedule as it was written.
-func (r *reflector) specify(name string, definition *jsonschema.Schema) {
+// refine sets the schemas of fields whose Go types are too general: unions, and raw rules
+// and schedules.
+func (r *reflector) refine(name string, definition *jsonschema.Schema) {
 	set := func(member string, schema *jsonschema.Schema) {
 		old, _ := definition.Properties.Get(member)
 		schema.Description = old.Description
@@ -57,8 +57,7 @@ func (r *reflector) specify(name string, definition *jsonschema.Schema) {
 	}
 }
 
-// embed returns a reference to what has a document of its own. The definitions in that
-// become those of all.
+// embed adds a standalone schema and its definitions, and returns a reference to it.
 func (r *reflector) embed(name string, document *jsonschema.Schema) *jsonschema.Schema {
 	maps.Copy(r.definitions, document.Definitions)
 	document.Title, document.Definitions = "", nil

@@ -8,15 +8,14 @@ import (
 	"github.com/invopop/jsonschema"
 )
 
-// What speaks to readers of the source only: where in the contract something is
-// said, and the brackets of links.
+// Markup that is removed from descriptions: contract references and doc links.
 var (
 	reference = regexp.MustCompile(` \(contract[^)]*\)`)
 	link      = regexp.MustCompile(`\[(\w+)\]`)
 )
 
-// goComments returns what the sources say of types and their fields. They lie
-// beside the folder of the schemas, in which this program runs.
+// goComments returns the comments on types and fields in the parent of the working
+// directory.
 var goComments = sync.OnceValues(func() (map[string]string, error) {
 	var r jsonschema.Reflector
 	if err := r.AddGoComments("hearth/relay/reflex/schemas", "..", jsonschema.WithFullComment()); err != nil {
@@ -30,7 +29,7 @@ var goComments = sync.OnceValues(func() (map[string]string, error) {
 	return r.CommentMap, nil
 })
 
-// sentence returns a comment at the end of a line as the sentence that it is.
+// sentence capitalizes a trailing comment and adds a period.
 func sentence(text string) string {
 	if text == "" || strings.HasSuffix(text, ".") {
 		return text

@@ -1,6 +1,6 @@
-// Command generate writes the JSON Schemas of reflexr.v1, made of the Go types of
-// its messages and of what their comments say, and the OpenAPI document of what is
-// served. It runs in the folder of the schemas.
+// Command generate writes the reflexr.v1 JSON Schemas, the OpenAPI document and the MCP
+// tool schemas from the Go types and their comments. It must run in the schemas
+// directory.
 package main
 
 import (
@@ -15,7 +15,7 @@ func main() {
 	}
 }
 
-// write writes all files, and removes those that are not made any more.
+// write writes all generated files and removes obsolete schemas.
 func write() error {
 	files, err := generate()
 	if err != nil {

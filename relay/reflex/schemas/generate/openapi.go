@@ -73,22 +73,21 @@ type (
 	}
 )
 
-// mediaType is that of all bodies.
+// mediaType is the content type of every body.
 const mediaType = "application/json"
 
-// openAPIDocument returns the OpenAPI document of all that is served.
+// openAPIDocument describes the REST API.
 func openAPIDocument() (openAPI, error) {
-	w, err := newWriter()
+	b, err := newOpenAPIBuilder()
 	if err != nil {
 		return openAPI{}, err
 	}
 	document := openAPI{
 		OpenAPI: "3.1.0",
 		Info: openInfo{
-			Title: "Hearth: " + reflex.Protocol + " over REST",
-			Description: "Streams of events: publish them, read them, follow them. All bodies are JSON. Paths that take GET take HEAD too. " +
-				"On the relay's own machine no key is needed.",
-			Version: reflex.Protocol,
+			Title:       "Hearth: " + reflex.Protocol + " over REST",
+			Description: "Publish, read and follow event streams. All bodies are JSON. Every GET route also accepts HEAD. Clients on the relay's machine need no key.",
+			Version:     reflex.Protocol,
 		},
 		Servers:  []openServer{{URL: reflexhttp.Prefix}},
 		Security: []map[string][]string{{}, {"key": {}}},
@@ -98,45 +97,44 @@ func openAPIDocument() (openAPI, error) {
 		if document.Paths[o.Path] == nil {
 			document.Paths[o.Path] = make(map[string]openOperation)
 		}
-		document.Paths[o.Path][strings.ToLower(o.Method)] = w.operation(o)
+		document.Paths[o.Path][strings.ToLower(o.Method)] = b.operation(o)
 	}
 	document.Components = openComponents{
-		Schemas:         w.definitions(),
-		Responses:       w.refusals,
-		SecuritySchemes: map[string]map[string]any{"key": {"type": "http", "scheme": "bearer", "description": "The key of a device, or the owner's token."}},
+		Schemas:         b.definitions(),
+		Responses:       b.refusals,
+		SecuritySchemes: map[string]map[string]any{"key": {"type": "http", "scheme": "bearer", "description": "A device key or the owner token."}},
 	}
 	return document, nil
 }
 
-// writer writes operations, and keeps what they refer to.
-type writer struct {
-	sent, got *reflector // schemas of what clients send, and of what they get
-	refusals  map[string]openResponse
+// openAPIBuilder converts operations and collects the components they refer to.
+type openAPIBuilder struct {
+	requests, responses *reflector
+	refusals            map[string]openResponse
 }
 
-func newWriter() (*writer, error) {
-	sent, err := newReflector(true)
+func newOpenAPIBuilder() (*openAPIBuilder, error) {
+	requests, err := newReflector(true)
 	if err != nil {
 		return nil, err
 	}
-	got, err := newReflector(false)
-	return &writer{sent, got, make(map[string]openResponse)}, err
+	responses, err := newReflector(false)
+	return &openAPIBuilder{requests, responses, make(map[string]openResponse)}, err
 }
 
-// operation writes an operation.
-func (w *writer) operation(o reflexhttp.Operation) openOperation {
-	written := openOperation{
+func (b *openAPIBuilder) operation(o reflexhttp.Operation) openOperation {
+	out := openOperation{
 		ID: o.ID, Summary: o.Summary, Description: o.Description,
-		Responses: map[string]openResponse{strconv.Itoa(o.Answer.Status): w.answer(o.Answer)},
+		Responses: map[string]openResponse{strconv.Itoa(o.Answer.Status): b.response(o.Answer)},
 	}
 	if o.Nothing != "" {
-		written.Responses[strconv.Itoa(http.StatusNoContent)] = openResponse{Description: o.Nothing}
+		out.Responses[strconv.Itoa(http.StatusNoContent)] = openResponse{Description: o.Nothing}
 	}
 	for _, p := range o.Parameters {
-		written.Parameters = append(written.Parameters, w.parameter(p))
+		out.Parameters = append(out.Parameters, b.parameter(p))
 	}
 	if types := typesOf(o.Body...); types != nil {
-		written.Body = &openBody{Required: true, Content: w.sent.content(types...)}
+		out.Body = &openBody{Required: true, Content: b.requests.content(types...)}
 	}
 	refused := typesOf[any](reflexhttp.Detail{})
 	if o.Refused != nil {
@@ -144,14 +142,14 @@ func (w *writer) operation(o reflexhttp.Operation) openOperation {
 	}
 	for _, reason := range slices.Concat(reflexhttp.CommonRefusals(), o.Refusals) {
 		status := strconv.Itoa(reason.Status())
-		written.Responses[status] = openResponse{Ref: w.refusal(reason.Status(), refused)}
+		out.Responses[status] = openResponse{Ref: b.refusal(reason.Status(), refused)}
 	}
-	return written
+	return out
 }
 
-// refusal returns a reference to what a refusal with a status is, in a message of one
-// of some types.
-func (w *writer) refusal(status int, messages []reflect.Type) string {
+// refusal registers an error response for a status and its body types, and returns a
+// reference to it.
+func (b *openAPIBuilder) refusal(status int, messages []reflect.Type) string {
 	name := strconv.Itoa(status)
 	for _, message := range messages {
 		name = message.Name() + name
@@ -162,30 +160,30 @@ func (w *writer) refusal(status int, messages []reflect.Type) string {
 			reasons = append(reasons, string(reason))
 		}
 	}
-	w.refusals[name] = openResponse{
+	b.refusals[name] = openResponse{
 		Description: "Refused: " + strings.Join(reasons, " or ") + ".",
-		Content:     w.got.content(messages...),
-		Headers:     w.headers(refusalHeaders[status]),
+		Content:     b.responses.content(messages...),
+		Headers:     b.headers(refusalHeaders[status]),
 	}
 	return "#/components/responses/" + name
 }
 
-// refusalHeaders are those that refusals with some statuses have.
+// refusalHeaders lists the headers of error responses by status.
 var refusalHeaders = map[int][]reflexhttp.Header{
-	http.StatusUnauthorized:       {{Name: "WWW-Authenticate", Description: "How to show a key.", Always: true}},
-	http.StatusTooManyRequests:    {{Name: "Retry-After", Description: "After how many seconds to come again.", Always: true}},
-	http.StatusServiceUnavailable: {{Name: "Retry-After", Description: "After how many seconds to come again.", Always: true}},
+	http.StatusUnauthorized:       {{Name: "WWW-Authenticate", Description: "The authentication scheme.", Always: true}},
+	http.StatusTooManyRequests:    {{Name: "Retry-After", Description: "Seconds to wait before retrying.", Always: true}},
+	http.StatusServiceUnavailable: {{Name: "Retry-After", Description: "Seconds to wait before retrying.", Always: true}},
 }
 
-func (w *writer) answer(a reflexhttp.Answer) openResponse {
-	response := openResponse{Description: a.Description, Headers: w.headers(a.Headers)}
+func (b *openAPIBuilder) response(a reflexhttp.Answer) openResponse {
+	response := openResponse{Description: a.Description, Headers: b.headers(a.Headers)}
 	if a.Body != nil {
-		response.Content = w.got.content(reflect.TypeOf(a.Body))
+		response.Content = b.responses.content(reflect.TypeOf(a.Body))
 	}
 	return response
 }
 
-func (w *writer) headers(list []reflexhttp.Header) map[string]openHeader {
+func (b *openAPIBuilder) headers(list []reflexhttp.Header) map[string]openHeader {
 	headers := make(map[string]openHeader)
 	for _, h := range list {
 		headers[h.Name] = openHeader{Description: h.Description, Required: h.Always, Schema: &jsonschema.Schema{Type: "string"}}
@@ -193,8 +191,8 @@ func (w *writer) headers(list []reflexhttp.Header) map[string]openHeader {
 	return headers
 }
 
-func (w *writer) parameter(p reflexhttp.Parameter) openParameter {
-	schema := w.sent.reflect(reflect.TypeOf(p.Type))
+func (b *openAPIBuilder) parameter(p reflexhttp.Parameter) openParameter {
+	schema := b.requests.reflect(reflect.TypeOf(p.Type))
 	schema.Default = p.Default
 	if schema.Type == "integer" {
 		schema.Minimum = "0"
@@ -202,23 +200,23 @@ func (w *writer) parameter(p reflexhttp.Parameter) openParameter {
 	if p.Max > 0 {
 		schema.Maximum = json.Number(strconv.Itoa(p.Max))
 	}
-	written := openParameter{Name: p.Name, In: "query", Required: p.Required, Description: p.Description, Schema: schema}
+	out := openParameter{Name: p.Name, In: "query", Required: p.Required, Description: p.Description, Schema: schema}
 	if p.Path {
-		written.In, written.Required = "path", true
+		out.In, out.Required = "path", true
 	}
-	return written
+	return out
 }
 
-// content returns what a body is: one of some types.
+// content describes a body that has one of the given types.
 func (r *reflector) content(types ...reflect.Type) map[string]openMedia {
 	return map[string]openMedia{mediaType: {Schema: r.oneOf(types)}}
 }
 
-// definitions returns all schemas that were referred to. What both sides send is
-// the same on both.
-func (w *writer) definitions() jsonschema.Definitions {
+// definitions returns all referenced schemas. A type used in both requests and responses
+// has one definition.
+func (b *openAPIBuilder) definitions() jsonschema.Definitions {
 	all := make(jsonschema.Definitions)
-	maps.Copy(all, w.sent.definitions)
-	maps.Copy(all, w.got.definitions)
+	maps.Copy(all, b.requests.definitions)
+	maps.Copy(all, b.responses.definitions)
 	return all
 }

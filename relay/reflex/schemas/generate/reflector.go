@@ -11,38 +11,36 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// reflector makes schemas of Go types.
+// reflector derives schemas from Go types.
 type reflector struct {
-	from        jsonschema.Reflector
-	definitions jsonschema.Definitions // of the types met so far, by their names
+	base        jsonschema.Reflector
+	definitions jsonschema.Definitions // the types seen so far, by name
 }
 
-// newReflector returns one that has met no type. It reads the sources, which lie
-// in the folder above that of the schemas.
+// newReflector returns a reflector. If strict is set, its schemas forbid unknown fields.
 func newReflector(strict bool) (*reflector, error) {
 	r := &reflector{definitions: make(jsonschema.Definitions)}
-	r.from = jsonschema.Reflector{Anonymous: true, AllowAdditionalProperties: !strict, Mapper: r.mapped}
+	r.base = jsonschema.Reflector{Anonymous: true, AllowAdditionalProperties: !strict, Mapper: r.customSchema}
 	comments, err := goComments()
-	r.from.CommentMap = comments
+	r.base.CommentMap = comments
 	return r, err
 }
 
-// reflect returns the schema of a type: if it has a name, a reference to its
-// definition.
+// reflect returns the schema of t, as a reference if t is a named type.
 func (r *reflector) reflect(t reflect.Type) *jsonschema.Schema {
-	schema := r.from.ReflectFromType(t)
+	schema := r.base.ReflectFromType(t)
 	for name, definition := range schema.Definitions {
 		if _, ok := r.definitions[name]; !ok {
-			tidy(definition)
+			simplify(definition)
 			r.definitions[name] = definition
-			r.specify(name, definition)
+			r.refine(name, definition)
 		}
 	}
 	schema.Version, schema.Definitions = "", nil
 	return schema
 }
 
-// oneOf returns the schema of what is one of some types.
+// oneOf returns a union of the types.
 func (r *reflector) oneOf(types []reflect.Type) *jsonschema.Schema {
 	if len(types) == 1 {
 		return r.reflect(types[0])
@@ -54,9 +52,8 @@ func (r *reflector) oneOf(types []reflect.Type) *jsonschema.Schema {
 	return schema
 }
 
-// mapped returns the schemas of types whose JSON is not what their fields say;
-// nil for all others.
-func (r *reflector) mapped(t reflect.Type) *jsonschema.Schema {
+// customSchema returns the schema of a type that reflection gets wrong, or nil.
+func (r *reflector) customSchema(t reflect.Type) *jsonschema.Schema {
 	switch t {
 	case reflect.TypeFor[reflex.Event]():
 		return r.refer("Event", func() *jsonschema.Schema { return eventSchema(r.comment(t)) })
@@ -76,35 +73,34 @@ func (r *reflector) mapped(t reflect.Type) *jsonschema.Schema {
 	return nil
 }
 
-// refer returns a reference to a definition, which is made if it is not there.
+// refer returns a reference to a definition, creating it on first use.
 func (r *reflector) refer(name string, definition func() *jsonschema.Schema) *jsonschema.Schema {
 	if _, ok := r.definitions[name]; !ok {
-		r.definitions[name] = nil // as it may refer to itself
+		r.definitions[name] = nil // the definition may be recursive
 		r.definitions[name] = definition()
 	}
 	return &jsonschema.Schema{Ref: "#/$defs/" + name}
 }
 
-// comment returns what the source says of a type.
+// comment returns the doc comment of t.
 func (r *reflector) comment(t reflect.Type) string {
-	return r.from.CommentMap[t.PkgPath()+"."+t.Name()]
+	return r.base.CommentMap[t.PkgPath()+"."+t.Name()]
 }
 
-// eventSchema returns the schema of what publishers publish: whatever they like
-// beside a type.
+// eventSchema returns the schema of a client's event: a type and any other fields.
 func eventSchema(comment string) *jsonschema.Schema {
-	longest, shortest := uint64(reflex.MaxTypeName), uint64(1)
+	maxLen, minLen := uint64(reflex.MaxTypeName), uint64(1)
 	properties := jsonschema.NewProperties()
 	properties.Set("type", &jsonschema.Schema{
-		Type: "string", MinLength: &shortest, MaxLength: &longest,
-		Description: "What kind of event it is: any name but those of the relay's own events.",
+		Type: "string", MinLength: &minLen, MaxLength: &maxLen,
+		Description: "The event type: any name that is not reserved for the relay.",
 	})
 	return &jsonschema.Schema{Type: "object", Description: comment, Properties: properties, Required: []string{"type"}}
 }
 
-// eventOf returns the schema of what is one of some events. Their types stand
-// before their members.
-func (r *reflector) eventOf(events map[string]any) *jsonschema.Schema {
+// eventUnion returns a union of the events, each with a constant "type" as its first
+// property.
+func (r *reflector) eventUnion(events map[string]any) *jsonschema.Schema {
 	schema := new(jsonschema.Schema)
 	for _, eventType := range slices.Sorted(maps.Keys(events)) {
 		t := reflect.TypeOf(events[eventType])
@@ -120,8 +116,8 @@ func (r *reflector) eventOf(events map[string]any) *jsonschema.Schema {
 	return schema
 }
 
-// either returns the schema of a message that has a value in one member and
-// therefore null in another.
+// either returns a schema in which the field name has the given value and the field null
+// is null.
 func either(name string, value any, null string) *jsonschema.Schema {
 	properties := jsonschema.NewProperties()
 	properties.Set(name, &jsonschema.Schema{Const: value})
@@ -129,7 +125,7 @@ func either(name string, value any, null string) *jsonschema.Schema {
 	return &jsonschema.Schema{Properties: properties}
 }
 
-// enumeration returns the schema of a text that is one of a list.
+// enumeration returns the schema of a string enum.
 func enumeration[T ~string](values []T, comment string) *jsonschema.Schema {
 	schema := &jsonschema.Schema{Type: "string", Description: comment}
 	for _, v := range values {
@@ -138,9 +134,9 @@ func enumeration[T ~string](values []T, comment string) *jsonschema.Schema {
 	return schema
 }
 
-// tidy writes a choice of one as what it is, and puts what a member is said to be
-// beside the choice between it and null rather than into that.
-func tidy(schema *jsonschema.Schema) {
+// simplify turns single-value enums into constants, and moves the description of a
+// nullable property out of its oneOf.
+func simplify(schema *jsonschema.Schema) {
 	if schema.Properties == nil {
 		return
 	}

@@ -9,9 +9,9 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// ruleDocuments are the files of what is read by rules itself rather than into Go
-// types: their bounds are the ones that it holds to. What a regular expression or
-// CEL is, and how many filters a rule has, no schema can say.
+// ruleDocuments returns the rule and schedule schemas. Package rules has its own parser,
+// so they are built from its limits, not by reflection. They cannot check regular
+// expressions, CEL or the total number of filters.
 func ruleDocuments() map[string]*jsonschema.Schema {
 	return map[string]*jsonschema.Schema{
 		"rule":     ruleSchema(),
@@ -20,33 +20,33 @@ func ruleDocuments() map[string]*jsonschema.Schema {
 }
 
 func ruleSchema() *jsonschema.Schema {
-	schema := shape("What is done when something happens in a stream.", "name", "when", "then")(
-		property{"name", nameSchema("What the rule is called.")},
-		property{"description", withDefault("", textSchema("What it is for.", 0, rules.MaxDescription))},
-		property{"streams", streamsSchema("At which streams it looks; null is the one through which it was given.")},
+	schema := object("Runs an action when a stream's events match a pattern.", "name", "when", "then")(
+		property{"name", nameSchema("The rule name.")},
+		property{"description", withDefault("", textSchema("The rule's purpose.", 0, rules.MaxDescription))},
+		property{"streams", streamsSchema("The streams to evaluate; null means the command's stream.")},
 		property{"when", whenSchema()},
-		property{"scope", shape("What tells scopes apart: each has a state of its own.", "fields")(
-			property{"fields", listOf("Fields of the event; one that is missing is an error.", textSchema("", 0, rules.MaxField), 0, rules.MaxFields)},
+		property{"scope", object("Groups events into scopes, each with its own state.", "fields")(
+			property{"fields", listOf("The event fields to group by. A missing field is an error.", textSchema("", 0, rules.MaxField), 0, rules.MaxFields)},
 		)},
-		property{"then", shape("What is done.", "action")(
-			property{"action", nameSchema("The name of the action.")},
-			property{"params", withDefault(map[string]any{}, &jsonschema.Schema{Type: "object", Description: "Its parameters."})},
+		property{"then", object("The action to run.", "action")(
+			property{"action", nameSchema("The action name.")},
+			property{"params", withDefault(map[string]any{}, &jsonschema.Schema{Type: "object", Description: "The action's parameters."})},
 		)},
-		property{"retry", shape("How often a run is tried, and how long it waits in between.")(
+		property{"retry", object("The retry policy for failed attempts.")(
 			property{"max_attempts", withDefault(5, integer("", rules.MaxAttempts))},
-			property{"backoff", withDefault("PT1S", durationSchema("Behind the first attempt."))},
+			property{"backoff", withDefault("PT1S", durationSchema("The delay after the first attempt."))},
 			property{"multiplier", withDefault(2, &jsonschema.Schema{
-				Type: "number", Minimum: "1", Maximum: json.Number(strconv.Itoa(rules.MaxMultiplier)), Description: "By how much it grows each time.",
+				Type: "number", Minimum: "1", Maximum: json.Number(strconv.Itoa(rules.MaxMultiplier)), Description: "The factor by which the delay grows after each attempt.",
 			})},
-			property{"max_backoff", withDefault("PT5M", durationSchema("At most."))},
+			property{"max_backoff", withDefault("PT5M", durationSchema("The maximum delay."))},
 		)},
-		property{"ordering", choice("How runs of a scope follow each other: one after the other, or as they come.", rules.OrderScope, rules.OrderNone)},
-		property{"on_dead_letter", choice("What becomes of the later runs of a scope when one is a dead letter.", rules.Continue, rules.Block)},
-		property{"start", choice("From where on it looks at a stream that is there already.", rules.StartNow, rules.StartBeginning)},
-		property{"timeout", orNull(durationSchema("Of an attempt."))},
+		property{"ordering", choice("Whether the runs of a scope execute in order or concurrently.", rules.OrderScope, rules.OrderNone)},
+		property{"on_dead_letter", choice("Whether a dead-lettered run blocks later runs in its scope.", rules.Continue, rules.Block)},
+		property{"start", choice("Where evaluation starts in an existing stream.", rules.StartNow, rules.StartBeginning)},
+		property{"timeout", orNull(durationSchema("The time limit for one attempt."))},
 		property{"enabled", withDefault(true, &jsonschema.Schema{Type: "boolean"})},
 	)
-	schema.Title = "A rule"
+	schema.Title = "Rule"
 	schema.Definitions = jsonschema.Definitions{
 		"Filter": filterSchema(), "Pattern": patternSchema(), "Duration": durationDefinition(),
 	}
@@ -54,14 +54,14 @@ func ruleSchema() *jsonschema.Schema {
 }
 
 func whenSchema() *jsonschema.Schema {
-	return shape("What an event has to pass, in this order.", "filter")(
+	return object("The stages that an event must pass, in this order.", "filter")(
 		property{"filter", refer("Filter")},
-		property{"dedupe", orNull(shape("Drops an event whose key was seen a short while before.", "key", "within")(
-			property{"key", listOf("Fields; one that is missing counts as null.", textSchema("", 0, rules.MaxField), 1, rules.MaxFields)},
+		property{"dedupe", orNull(object("Drops an event whose key was seen within the time window.", "key", "within")(
+			property{"key", listOf("The event fields that form the key. A missing field counts as null.", textSchema("", 0, rules.MaxField), 1, rules.MaxFields)},
 			property{"within", durationSchema("")},
 		))},
 		property{"pattern", refer("Pattern")},
-		property{"throttle", orNull(shape("Drops what fires more often.", "at_most", "per")(
+		property{"throttle", orNull(object("Drops firings that exceed a rate.", "at_most", "per")(
 			property{"at_most", integer("", rules.MaxMembers)},
 			property{"per", durationSchema("")},
 		))},
@@ -71,16 +71,16 @@ func whenSchema() *jsonschema.Schema {
 func filterSchema() *jsonschema.Schema {
 	filters := listOf("", refer("Filter"), 1, rules.MaxFilters)
 	return &jsonschema.Schema{
-		Description: "Which events are looked at.",
+		Description: "Selects events.",
 		OneOf: []*jsonschema.Schema{
-			kind("on", "Those of some types.", "types")(
+			variant("on", "Matches events of the given types.", "types")(
 				property{"types", listOf("", textSchema("", 0, rules.MaxType), 1, rules.MaxTypes)},
 			),
 			whereSchema(),
-			kind("all", "What all of several filters pass.", "of")(property{"of", filters}),
-			kind("any", "What any of several filters passes.", "of")(property{"of", filters}),
-			kind("not", "What a filter does not pass.", "filter")(property{"filter", refer("Filter")}),
-			kind("cel", "Those for which an expression of the Common Expression Language is true; it knows event, type and ts.", "expression")(
+			variant("all", "Matches if every filter matches.", "of")(property{"of", filters}),
+			variant("any", "Matches if at least one filter matches.", "of")(property{"of", filters}),
+			variant("not", "Matches if the filter does not match.", "filter")(property{"filter", refer("Filter")}),
+			variant("cel", "Matches if a Common Expression Language (CEL) expression is true. Its variables are event, type and ts.", "expression")(
 				property{"expression", textSchema("", 0, rules.MaxExpression)},
 			),
 		},
@@ -88,21 +88,21 @@ func filterSchema() *jsonschema.Schema {
 }
 
 func whereSchema() *jsonschema.Schema {
-	field := textSchema("A field of the event; dots lead into objects.", 0, rules.MaxField)
+	field := textSchema("An event field. Use dots for nested fields.", 0, rules.MaxField)
 	field.Pattern = rules.FieldPattern
-	where := kind("where", "Those with a field that is as it says.", "field", "op")(
+	where := variant("where", "Matches by comparing a field with a value.", "field", "op")(
 		property{"field", field},
-		property{"op", &jsonschema.Schema{Type: "string", Enum: anything(rules.Ops())}},
-		property{"value", &jsonschema.Schema{Description: "What the field is compared with."}},
+		property{"op", &jsonschema.Schema{Type: "string", Enum: toAnySlice(rules.Ops())}},
+		property{"value", &jsonschema.Schema{Description: "The value to compare with."}},
 	)
 	for _, p := range []property{
 		{"in", listOf("", jsonschema.TrueSchema, 0, rules.MaxMembers)},
 		{"exists", &jsonschema.Schema{Type: "boolean"}},
-		{"matches", textSchema("A regular expression as RE2 has it.", 0, rules.MaxExpression)},
+		{"matches", textSchema("A regular expression in RE2 syntax.", 0, rules.MaxExpression)},
 	} {
 		where.AllOf = append(where.AllOf, &jsonschema.Schema{
-			If:   having(&jsonschema.Schema{Required: []string{"op"}}, property{"op", &jsonschema.Schema{Const: p.name}}),
-			Then: having(&jsonschema.Schema{Required: []string{"value"}}, property{"value", p.schema}),
+			If:   withProperties(&jsonschema.Schema{Required: []string{"op"}}, property{"op", &jsonschema.Schema{Const: p.name}}),
+			Then: withProperties(&jsonschema.Schema{Required: []string{"value"}}, property{"value", p.schema}),
 		})
 	}
 	return where
@@ -111,44 +111,44 @@ func whereSchema() *jsonschema.Schema {
 func patternSchema() *jsonschema.Schema {
 	within := property{"within", durationSchema("")}
 	return &jsonschema.Schema{
-		Description: "How many of the events that pass make the rule fire.",
+		Description: "Determines when matching events fire the rule.",
 		OneOf: []*jsonschema.Schema{
-			kind("each", "Each does.")(),
-			kind("count", "So many within a time.", "at_least", "within")(property{"at_least", integer("", rules.MaxMembers)}, within),
-			kind("sequence", "Those that come in an order, all within a time from the first.", "steps", "within")(
+			variant("each", "Fires for every event.")(),
+			variant("count", "Fires when at_least events arrive within the time window.", "at_least", "within")(property{"at_least", integer("", rules.MaxMembers)}, within),
+			variant("sequence", "Fires when events match the steps in order, within the time window from the first.", "steps", "within")(
 				property{"steps", listOf("", refer("Filter"), 2, rules.MaxSteps)}, within,
 			),
-			kind("absence", "None for a time behind one.", "within")(within),
+			variant("absence", "Fires when no further event arrives within the time window.", "within")(within),
 		},
 	}
 }
 
 func scheduleSchema() *jsonschema.Schema {
-	every := durationSchema("The time between two ticks.")
-	schema := shape("When ticks come.", "name")(
-		property{"name", nameSchema("What the schedule is called.")},
+	every := durationSchema("The interval between ticks.")
+	schema := object("Publishes tick events at an interval or on a cron schedule.", "name")(
+		property{"name", nameSchema("The schedule name.")},
 		property{"every", orNull(every)},
 		property{"cron", orNull(textSchema("Five fields: minute, hour, day, month, weekday.", 0, rules.MaxExpression))},
-		property{"timezone", withDefault("UTC", textSchema("In which cron is meant: a name like Europe/Berlin.", 1, rules.MaxZone))},
-		property{"catch_up", choice("What becomes of ticks that were missed: only the latest comes, or all.", rules.CatchUpSkip, rules.CatchUpAll)},
-		property{"max_catch_up", integer("How many are made up for at most.", rules.MaxCatchUp)},
-		property{"streams", streamsSchema("Into which streams ticks go; null is the one through which it was given.")},
+		property{"timezone", withDefault("UTC", textSchema("The time zone for cron, such as Europe/Berlin.", 1, rules.MaxZone))},
+		property{"catch_up", choice("Whether to publish only the latest missed tick, or all of them.", rules.CatchUpSkip, rules.CatchUpAll)},
+		property{"max_catch_up", integer("The maximum number of missed ticks to publish.", rules.MaxCatchUp)},
+		property{"streams", streamsSchema("The streams that receive the ticks; null means the command's stream.")},
 	)
 	for _, one := range [][2]string{{"every", "cron"}, {"cron", "every"}} {
-		schema.OneOf = append(schema.OneOf, having(&jsonschema.Schema{Required: []string{one[0]}},
+		schema.OneOf = append(schema.OneOf, withProperties(&jsonschema.Schema{Required: []string{one[0]}},
 			property{one[0], &jsonschema.Schema{Not: &jsonschema.Schema{Type: "null"}}},
 			property{one[1], &jsonschema.Schema{Type: "null"}},
 		))
 	}
-	schema.Title = "A schedule"
+	schema.Title = "Schedule"
 	schema.Definitions = jsonschema.Definitions{"Duration": durationDefinition()}
 	return schema
 }
 
-// durationDefinition is what rules.ParseDuration reads, and a number of seconds.
+// durationDefinition accepts the formats of rules.ParseDuration, or a number of seconds.
 func durationDefinition() *jsonschema.Schema {
 	return &jsonschema.Schema{
-		Description: "A time span: as ISO 8601 has it, in hours, minutes and seconds with colons, or a number of seconds.",
+		Description: "A duration: ISO 8601 (PT5M), hours:minutes:seconds, or a number of seconds.",
 		OneOf: []*jsonschema.Schema{
 			{Type: "number", ExclusiveMinimum: "0"},
 			{Type: "string", Pattern: rules.DurationPattern, Not: &jsonschema.Schema{Pattern: "[PT]$"}},
@@ -164,14 +164,14 @@ func durationSchema(description string) *jsonschema.Schema {
 
 func refer(name string) *jsonschema.Schema { return &jsonschema.Schema{Ref: "#/$defs/" + name} }
 
-// property is a member that an object may have.
+// property is a named field of an object schema.
 type property struct {
 	name   string
 	schema *jsonschema.Schema
 }
 
-// having returns a schema with properties.
-func having(schema *jsonschema.Schema, list ...property) *jsonschema.Schema {
+// withProperties sets the properties of schema and returns it.
+func withProperties(schema *jsonschema.Schema, list ...property) *jsonschema.Schema {
 	schema.Properties = jsonschema.NewProperties()
 	for _, p := range list {
 		schema.Properties.Set(p.name, p.schema)
@@ -179,28 +179,27 @@ func having(schema *jsonschema.Schema, list ...property) *jsonschema.Schema {
 	return schema
 }
 
-// shape returns the schema of an object that has the properties that it is given,
-// some of which it must have, and no others.
-func shape(description string, required ...string) func(...property) *jsonschema.Schema {
+// object returns a constructor for an object schema that forbids unknown fields.
+func object(description string, required ...string) func(...property) *jsonschema.Schema {
 	return func(list ...property) *jsonschema.Schema {
-		return having(&jsonschema.Schema{
+		return withProperties(&jsonschema.Schema{
 			Type: "object", Description: description, Required: required, AdditionalProperties: jsonschema.FalseSchema,
 		}, list...)
 	}
 }
 
-// kind is a shape that says what it is.
-func kind(name, description string, required ...string) func(...property) *jsonschema.Schema {
-	of := shape(description, append([]string{"kind"}, required...)...)
+// variant is like object, but adds a constant "kind" field.
+func variant(name, description string, required ...string) func(...property) *jsonschema.Schema {
+	build := object(description, append([]string{"kind"}, required...)...)
 	return func(list ...property) *jsonschema.Schema {
-		return of(append([]property{{"kind", &jsonschema.Schema{Const: name}}}, list...)...)
+		return build(append([]property{{"kind", &jsonschema.Schema{Const: name}}}, list...)...)
 	}
 }
 
-func textSchema(description string, shortest, longest uint64) *jsonschema.Schema {
-	schema := &jsonschema.Schema{Type: "string", Description: description, MaxLength: &longest}
-	if shortest > 0 {
-		schema.MinLength = &shortest
+func textSchema(description string, minLen, maxLen uint64) *jsonschema.Schema {
+	schema := &jsonschema.Schema{Type: "string", Description: description, MaxLength: &maxLen}
+	if minLen > 0 {
+		schema.MinLength = &minLen
 	}
 	return schema
 }
@@ -215,26 +214,26 @@ func streamsSchema(description string) *jsonschema.Schema {
 	return orNull(listOf(description, textSchema("", 0, rules.MaxStreamName), 1, rules.MaxStreams))
 }
 
-func listOf(description string, element *jsonschema.Schema, least, most uint64) *jsonschema.Schema {
-	schema := &jsonschema.Schema{Type: "array", Description: description, Items: element, MaxItems: &most}
-	if least > 0 {
-		schema.MinItems = &least
+func listOf(description string, element *jsonschema.Schema, minimum, maximum uint64) *jsonschema.Schema {
+	schema := &jsonschema.Schema{Type: "array", Description: description, Items: element, MaxItems: &maximum}
+	if minimum > 0 {
+		schema.MinItems = &minimum
 	}
 	return schema
 }
 
-func integer(description string, most int) *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "integer", Description: description, Minimum: "1", Maximum: json.Number(strconv.Itoa(most))}
+func integer(description string, maximum int) *jsonschema.Schema {
+	return &jsonschema.Schema{Type: "integer", Description: description, Minimum: "1", Maximum: json.Number(strconv.Itoa(maximum))}
 }
 
-// choice is one of some words; the first is what is meant when nothing is said.
-func choice(description string, words ...string) *jsonschema.Schema {
-	return withDefault(words[0], &jsonschema.Schema{Type: "string", Description: description, Enum: anything(words)})
+// choice returns a string enum whose default is the first value.
+func choice(description string, values ...string) *jsonschema.Schema {
+	return withDefault(values[0], &jsonschema.Schema{Type: "string", Description: description, Enum: toAnySlice(values)})
 }
 
-func anything(words []string) (list []any) {
-	for _, word := range words {
-		list = append(list, word)
+func toAnySlice(values []string) (list []any) {
+	for _, v := range values {
+		list = append(list, v)
 	}
 	return list
 }

@@ -15,15 +15,14 @@ import (
 	"hearth/relay/store"
 )
 
-// Each error comes to a rejection of a stable type, also where it is wrapped, and
-// says no more than a client may know.
+// Each error, wrapped or not, maps to a stable rejection that leaks no internal details.
 func TestReject(t *testing.T) {
 	ref := store.Ref{Space: "default", Name: "notes"}
 	for _, c := range []struct {
-		err    error
-		status int
-		want   string // without the message
-		says   string
+		err     error
+		status  int
+		want    string // without the message
+		message string
 	}{
 		{&store.NotFoundError{Ref: ref}, 404, `{"type":"not_found","entity":"stream","id":"notes"}`, "notes"},
 		{&store.NotFoundError{Ref: ref, Seq: 7}, 404, `{"type":"not_found","entity":"event","id":"7"}`, "7"},
@@ -38,7 +37,7 @@ func TestReject(t *testing.T) {
 		{store.ErrClosed, 503, `{"type":"busy","retry":5}`, "stopping"},
 		{guard.ErrBusy, 503, `{"type":"busy","retry":5}`, "again"},
 		{&guard.TooLargeError{Limit: 16}, 413, `{"type":"too_large","limit":16}`, "16"},
-		{&guard.BodyError{Err: fs.ErrClosed}, 422, `{"type":"validation_failed","errors":[{"loc":[],"type":"value_error"}]}`, "whole"},
+		{&guard.BodyError{Err: fs.ErrClosed}, 422, `{"type":"validation_failed","errors":[{"loc":[],"type":"value_error"}]}`, "incomplete"},
 		{&guard.RefusedError{Code: guard.HostRefused, Message: "elsewhere"}, 403, `{"type":"forbidden"}`, "elsewhere"},
 		{&access.UnauthorizedError{Reason: "no key"}, 401, `{"type":"unauthorized"}`, "no key"},
 		{&access.ForbiddenError{Reason: "not here"}, 403, `{"type":"forbidden"}`, "not here"},
@@ -48,11 +47,11 @@ func TestReject(t *testing.T) {
 	} {
 		for _, err := range []error{c.err, fmt.Errorf("wrapped: %w", c.err)} {
 			r := reflex.Reject(err)
-			if !strings.Contains(r.Message, c.says) || strings.Contains(r.Message, "secret") || strings.Contains(r.Message, "rust") {
-				t.Errorf("%v says %q", err, r.Message)
+			if !strings.Contains(r.Message, c.message) || strings.Contains(r.Message, "secret") || strings.Contains(r.Message, "rust") {
+				t.Errorf("%v: unexpected message %q", err, r.Message)
 			}
 			if got := r.Type.Status(); got != c.status {
-				t.Errorf("%v has the status %d, want %d", err, got, c.status)
+				t.Errorf("%v: got status %d, want %d", err, got, c.status)
 			}
 			r.Message = ""
 			for i := range r.Errors {
@@ -60,21 +59,19 @@ func TestReject(t *testing.T) {
 			}
 			text, _ := json.Marshal(r)
 			if got := strings.NewReplacer(`,"message":""`, "", `,"msg":""`, "").Replace(string(text)); got != c.want {
-				t.Errorf("%v is told as %s, want %s", err, got, c.want)
+				t.Errorf("%v: got %s, want %s", err, got, c.want)
 			}
 		}
 	}
 }
 
-// Each reason has its status, and one that is not known is nothing that a client
-// did.
 func TestStatuses(t *testing.T) {
 	for _, reason := range reflex.RejectionTypes() {
 		if status := reason.Status(); status < 400 || status > 599 {
-			t.Errorf("%s has the status %d", reason, status)
+			t.Errorf("%s: got status %d, want 4xx or 5xx", reason, status)
 		}
 	}
 	if status := reflex.RejectionType("new").Status(); status != 500 {
-		t.Errorf("a new reason has the status %d", status)
+		t.Errorf("unknown type: got status %d, want 500", status)
 	}
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A hello says where its client goes on and what it wants; what is left out has
-// its default, and null is as good as left out.
+// Omitted and null fields get their defaults.
 func TestHello(t *testing.T) {
 	cursor := protocol.Cursor{Seq: 7}.String()
 	for _, c := range []struct {
@@ -39,8 +38,6 @@ func TestHello(t *testing.T) {
 	}
 }
 
-// A first frame that is no hello is refused, place by place, and one for another
-// protocol with its own reason.
 func TestBadHellos(t *testing.T) {
 	for _, c := range []struct {
 		body string
@@ -68,7 +65,7 @@ func TestBadHellos(t *testing.T) {
 		{`{"protocol":"reflexr.v1","resume_cursor":"41"}`, []string{"value_error resume_cursor"}},
 	} {
 		_, err := reflex.DecodeHello([]byte(c.body))
-		if diff := cmp.Diff(c.want, mistakes(t, err)); diff != "" {
+		if diff := cmp.Diff(c.want, errorCodes(t, err)); diff != "" {
 			t.Errorf("%.80s: %v (-want +got):\n%s", c.body, err, diff)
 		}
 	}

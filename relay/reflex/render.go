@@ -10,45 +10,43 @@ import (
 	"hearth/relay/store"
 )
 
-// keyless is who wrote what was written without a key.
-const keyless = "local"
+// keylessWriter is the actor name for entries written without a key.
+const keylessWriter = "local"
 
-// shown is an entry as an envelope. What is large in it is copied no sooner than
-// into the message that it is for.
-type shown struct {
+// renderedEntry is an entry's envelope in parts, so that a large payload is copied only
+// once, into the outgoing message.
+type renderedEntry struct {
 	seq  uint64
 	link protocol.Link
-	head []byte // up to data
-	data []byte // an opaque entry's, which comes in base64; nil if there is none
-	tail string // ends with the envelope's brace
+	head []byte // everything before data
+	data []byte // an opaque entry's data, to be encoded in base64; may be nil
+	tail string // ends with the envelope's closing brace
 }
 
-// showEvent shows an event, which is stored as its envelope.
-func showEvent(e protocol.Entry) shown {
+// renderEvent wraps an event, which is stored as its envelope.
+func renderEvent(e protocol.Entry) renderedEntry {
 	end := len(e.Data) - 1
-	return shown{seq: e.Seq, link: e.Link, head: e.Data[:end], tail: "}"}
+	return renderedEntry{seq: e.Seq, link: e.Link, head: e.Data[:end], tail: "}"}
 }
 
-// opaque shows the opaque entries of a stream: what is known of them, and their
-// bytes, unless those are to be left out.
-type opaque struct {
+// opaqueRenderer renders a stream's opaque entries as envelopes.
+type opaqueRenderer struct {
 	identity    protocol.Identity
 	streamID    []byte // a JSON string
 	withoutData bool
 }
 
-// newOpaque returns how the entries of a stream show.
-func newOpaque(stream string, identity protocol.Identity, withoutData bool) *opaque {
-	return &opaque{identity: identity, streamID: store.AppendID(nil, stream), withoutData: withoutData}
+func newOpaqueRenderer(stream string, identity protocol.Identity, withoutData bool) *opaqueRenderer {
+	return &opaqueRenderer{identity: identity, streamID: store.AppendID(nil, stream), withoutData: withoutData}
 }
 
-// show shows an entry; see [EntryEvent].
-func (o *opaque) show(r store.Record) shown {
+// render renders an entry as an [EntryEvent].
+func (o *opaqueRenderer) render(r store.Record) renderedEntry {
 	id := fmt.Appendf(make([]byte, 0, 64), `"%s.%d"`, o.identity, r.Seq)
 	ts := store.AppendTime(make([]byte, 0, 32), r.WrittenAt)
 	writer := r.Writer
 	if writer == "" {
-		writer = keyless
+		writer = keylessWriter
 	}
 	origin := append(append(make([]byte, 0, 256), `"stream_id":`...), o.streamID...)
 	origin = store.AppendID(append(origin, `,"actor":{"kind":"source","name":`...), writer)
@@ -58,23 +56,22 @@ func (o *opaque) show(r store.Record) shown {
 	event = strconv.AppendInt(append(event, `,"size":`...), int64(len(r.Data)), 10)
 	event = hex.AppendEncode(append(event, `,"link":"`...), r.Link[:])
 
-	s := shown{seq: r.Seq, link: r.Link, tail: `"}}`}
+	s := renderedEntry{seq: r.Seq, link: r.Link, tail: `"}}`}
 	if !o.withoutData {
 		event = append(event, `","data":"`...)
 		s.data = r.Data
 	}
 	s.head = store.AppendEnvelope(make([]byte, 0, 768), r.Seq, id, ts, origin, id, event)
-	s.head = s.head[:len(s.head)-1] // the tail ends it
+	s.head = s.head[:len(s.head)-1] // the closing brace is in tail
 	return s
 }
 
-// size returns how many bytes append appends.
-func (s shown) size() int {
+// size returns the encoded length.
+func (s renderedEntry) size() int {
 	return len(s.head) + base64.StdEncoding.EncodedLen(len(s.data)) + len(s.tail)
 }
 
-// append appends the envelope.
-func (s shown) append(dst []byte) []byte {
+func (s renderedEntry) append(dst []byte) []byte {
 	dst = append(dst, s.head...)
 	if len(s.data) > 0 {
 		dst = base64.StdEncoding.AppendEncode(dst, s.data)
