@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/reflex/internal/jsonscan"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 
 	// maxLoc limits the length of an error's path. It reaches a too deeply nested value
 	// in an event inside a command or list.
-	maxLoc = maxDepth + 4
+	maxLoc = jsonscan.MaxDepth + 4
 
 	// maxQuotedName limits a field name quoted in an error, in bytes.
 	maxQuotedName = 64
@@ -50,11 +52,11 @@ const (
 	tooManyItems = "too_long"
 )
 
-var tooDeepMessage = fmt.Sprintf("nesting exceeds %d levels", maxDepth)
+var tooDeepMessage = fmt.Sprintf("nesting exceeds %d levels", jsonscan.MaxDepth)
 
 // decoder decodes a message from valid JSON and collects field errors.
 type decoder struct {
-	scanner
+	jsonscan.Scanner
 	path []pathElem
 	errs []FieldError
 }
@@ -71,18 +73,18 @@ var syntaxCheckers = sync.Pool{New: func() any { return jsontext.NewDecoder(new(
 // newDecoder checks that body is exactly one JSON value in UTF-8 without duplicate names,
 // or returns a *Rejection. Decoding modifies body, and the results alias it.
 func newDecoder(body []byte) (*decoder, error) {
-	d := syntaxCheckers.Get().(*jsontext.Decoder)
-	d.Reset(bytes.NewBuffer(body))
+	dec := syntaxCheckers.Get().(*jsontext.Decoder)
+	dec.Reset(bytes.NewBuffer(body))
 	defer func() {
 		if len(body) <= maxPooledBody {
-			d.Reset(new(bytes.Buffer)) // do not retain body
-			syntaxCheckers.Put(d)
+			dec.Reset(new(bytes.Buffer)) // do not retain body
+			syntaxCheckers.Put(dec)
 		}
 	}()
-	_, err := d.ReadValue()
+	_, err := dec.ReadValue()
 	if err == nil {
-		if _, err = d.ReadToken(); errors.Is(err, io.EOF) {
-			return &decoder{scanner: scanner{Text: body}}, nil
+		if _, err = dec.ReadToken(); errors.Is(err, io.EOF) {
+			return &decoder{Scanner: jsonscan.Scanner{Text: body}}, nil
 		}
 		if err == nil {
 			return nil, invalid("", fieldError("unexpected data after the end of the message", badJSON))
@@ -123,12 +125,12 @@ func locOf(p jsontext.Pointer) []string {
 func truncateName(name string) string { return truncate(name, maxQuotedName) }
 
 // fail records an error at the current path, extended by more.
-func (r *decoder) fail(kind, msg string, more ...string) {
-	if len(r.errs) == maxErrors {
+func (d *decoder) fail(kind, msg string, more ...string) {
+	if len(d.errs) == maxErrors {
 		return
 	}
-	loc := make([]string, 0, len(r.path)+len(more))
-	for _, s := range r.path {
+	loc := make([]string, 0, len(d.path)+len(more))
+	for _, s := range d.path {
 		if s.name == "" {
 			s.name = strconv.Itoa(s.index)
 		}
@@ -137,102 +139,112 @@ func (r *decoder) fail(kind, msg string, more ...string) {
 	for _, name := range more {
 		loc = append(loc, truncateName(name))
 	}
-	r.errs = append(r.errs, FieldError{Loc: loc, Msg: msg, Type: kind})
+	d.errs = append(d.errs, FieldError{Loc: loc, Msg: msg, Type: kind})
 }
 
 // enter descends into a field, or into an array element if name is empty.
-func (r *decoder) enter(name string, index int) { r.path = append(r.path, pathElem{name, index}) }
+func (d *decoder) enter(name string, index int) { d.path = append(d.path, pathElem{name, index}) }
 
 // leave undoes the last enter.
-func (r *decoder) leave() { r.path = r.path[:len(r.path)-1] }
+func (d *decoder) leave() { d.path = d.path[:len(d.path)-1] }
 
 // rejection returns the recorded errors as a *Rejection, or nil.
-func (r *decoder) rejection() error {
-	if len(r.errs) == 0 {
+func (d *decoder) rejection() error {
+	if len(d.errs) == 0 {
 		return nil
 	}
-	return invalid("", r.errs...)
+	return invalid("", d.errs...)
 }
 
 // expectObject reports whether the next value is an object. If not, it skips the value
 // and records an error.
-func (r *decoder) expectObject() bool {
-	if r.Peek() == '{' {
+func (d *decoder) expectObject() bool {
+	if d.Peek() == '{' {
 		return true
 	}
-	r.Value()
-	r.fail(badObject, "must be an object")
+	d.Value()
+	d.fail(badObject, "must be an object")
 	return false
 }
 
 // unknown records an unknown field and skips its value.
-func (r *decoder) unknown(name []byte) {
-	r.fail(unknownField, "unknown field", string(name))
-	r.Value()
+func (d *decoder) unknown(name []byte) {
+	d.fail(unknownField, "unknown field", string(name))
+	d.Value()
 }
 
 // missing records a missing field.
-func (r *decoder) missing(name string) { r.fail(missingField, "required field is missing", name) }
+func (d *decoder) missing(name string) { d.fail(missingField, "required field is missing", name) }
 
 // str reads a string of at most limit bytes.
-func (r *decoder) str(limit int, loc ...string) (text string, ok bool) {
-	value := r.Value()
+func (d *decoder) str(limit int, loc ...string) (text string, ok bool) {
+	value := d.Value()
 	if value[0] != '"' {
-		r.fail(badString, "must be a string", loc...)
+		d.fail(badString, "must be a string", loc...)
 		return "", false
 	}
-	s := unquoted(value)
+	s := jsonscan.Unquote(value)
 	if len(s) > limit {
-		r.fail(tooLong, fmt.Sprintf("must be at most %d bytes", limit), loc...)
+		d.fail(tooLong, fmt.Sprintf("must be at most %d bytes", limit), loc...)
 		return "", false
 	}
 	return string(s), true
 }
 
 // id reads an optional ID.
-func (r *decoder) id(name string) string { return r.optionalText(name, maxID) }
+func (d *decoder) id(name string) string { return d.optionalText(name, maxID) }
 
 // optionalText is like optionalString, but rejects NUL.
-func (r *decoder) optionalText(name string, limit int) string {
-	text := r.optionalString(name, limit)
+func (d *decoder) optionalText(name string, limit int) string {
+	text := d.optionalString(name, limit)
 	if strings.IndexByte(text, 0) >= 0 {
-		r.fail(badValue, "must not contain NUL", name)
+		d.fail(badValue, "must not contain NUL", name)
 	}
 	return text
 }
 
 // literal reads a string that must equal want.
-func (r *decoder) literal(name, want string) {
-	if value := r.Value(); value[0] != '"' || string(unquoted(value)) != want {
-		r.fail(badLiteral, fmt.Sprintf("must be %q", want), name)
+func (d *decoder) literal(name, want string) {
+	if value := d.Value(); value[0] != '"' || string(jsonscan.Unquote(value)) != want {
+		d.fail(badLiteral, fmt.Sprintf("must be %q", want), name)
 	}
 }
 
-func (r *decoder) boolean(name string) bool {
-	value := r.Value()
+func (d *decoder) boolean(name string) bool {
+	value := d.Value()
 	if value[0] != 't' && value[0] != 'f' {
-		r.fail(badBool, "must be true or false", name)
+		d.fail(badBool, "must be true or false", name)
 	}
 	return value[0] == 't'
 }
 
 // unsigned reads a non-negative integer.
-func (r *decoder) unsigned(name string) uint64 {
-	n, err := strconv.ParseUint(string(r.Value()), 10, 64)
+func (d *decoder) unsigned(name string) uint64 {
+	n, err := strconv.ParseUint(string(d.Value()), 10, 64)
 	if err != nil {
-		r.fail(badNumber, "must be a non-negative integer", name)
+		d.fail(badNumber, "must be a non-negative integer", name)
 	}
 	return n
 }
 
 // checkTypeName records an error if name is not a valid event type.
-func (r *decoder) checkTypeName(name string, loc ...string) {
+func (d *decoder) checkTypeName(name string, loc ...string) {
 	switch {
 	case name == "":
-		r.fail(tooShort, "event type must not be empty", loc...)
+		d.fail(tooShort, "event type must not be empty", loc...)
 	case len(name) > MaxTypeName:
-		r.fail(tooLong, fmt.Sprintf("event type must be at most %d bytes", MaxTypeName), loc...)
+		d.fail(tooLong, fmt.Sprintf("event type must be at most %d bytes", MaxTypeName), loc...)
 	case !validType(name):
-		r.fail(badValue, "event type must not contain control characters", loc...)
+		d.fail(badValue, "event type must not contain control characters", loc...)
 	}
+}
+
+// optionalString reads a string of at most limit bytes. It returns "" for null.
+func (d *decoder) optionalString(name string, limit int) string {
+	if d.Peek() == 'n' {
+		d.Value()
+		return ""
+	}
+	text, _ := d.str(limit, name)
+	return text
 }

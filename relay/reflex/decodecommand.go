@@ -1,173 +1,208 @@
 package reflex
 
 import (
-	"encoding/json"
-	"fmt"
-	"slices"
+	"bytes"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/reflex/internal/jsonscan"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
+const (
+	// MaxCommandID is the maximum length of a command_id in bytes, the same as for event
+	// IDs.
+	MaxCommandID = maxID
+
+	maxID = store.MaxID
+)
+
+// Frame is a decoded command frame.
+type Frame struct {
+	CommandID string
+	Command   any // a PublishCommand, RetryRun, SkipRun, … value, with Type set
+}
+
+// DecodeFrame decodes a command frame. It modifies body, and the result aliases it. On
+// error, a *Rejection, the frame still has its CommandID if that was readable.
+func DecodeFrame(body []byte) (Frame, error) {
+	d, err := newDecoder(body)
+	if err != nil {
+		return Frame{CommandID: findCommandID(body)}, err
+	}
+	var f Frame
+	if !d.expectObject() {
+		return f, d.rejection()
+	}
+	var hasID, hasCommand bool
+	d.Open()
+	for d.More() {
+		switch name := d.Name(); string(name) {
+		case "type":
+			d.literal("type", commandType)
+		case "command_id":
+			hasID = true
+			f.CommandID = d.commandID()
+		case "command":
+			hasCommand = true
+			d.enter("command", 0)
+			f.Command = d.command()
+			d.leave()
+		default:
+			d.unknown(name)
+		}
+	}
+	if !hasID {
+		d.missing("command_id")
+	}
+	if !hasCommand {
+		d.missing("command")
+	}
+	if err := d.rejection(); err != nil {
+		return Frame{CommandID: f.CommandID}, err
+	}
+	return f, nil
+}
+
+// commandID reads a command_id. It returns "" if the ID is invalid.
+func (d *decoder) commandID() string {
+	id, ok := d.str(MaxCommandID, "command_id")
+	switch {
+	case !ok:
+	case id == "":
+		d.fail(tooShort, "must not be empty", "command_id")
+	case strings.IndexByte(id, 0) >= 0:
+		d.fail(badValue, "must not contain NUL", "command_id")
+		return ""
+	}
+	return id
+}
+
+// command reads a command of any type.
+func (d *decoder) command() any {
+	if !d.expectObject() {
+		return nil
+	}
+	start := d.Offset
+	kind, hasType := d.find("type")
+	d.Offset = start
+	if !hasType {
+		d.missing("type")
+		d.Value()
+		return nil
+	}
+	if kind[0] == '"' {
+		s := string(jsonscan.Unquote(kind))
+		if read, ok := commandDecoders[s]; ok {
+			return read(d, s)
+		}
+	}
+	d.fail(badLiteral, "unknown command", "type")
+	d.Value()
+	return nil
+}
+
+// find returns the raw value of a field of the next object.
+func (d *decoder) find(name string) (value []byte, ok bool) {
+	d.Open()
+	for d.More() {
+		found := string(d.Name()) == name
+		if value := d.Value(); found {
+			return value, true
+		}
+	}
+	return nil, false
+}
+
+// findCommandID recovers the command_id from a body with a syntax error elsewhere.
+func findCommandID(body []byte) string {
+	dec := jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	if t, err := dec.ReadToken(); err != nil || t.Kind() != '{' {
+		return ""
+	}
+	for {
+		name, err := dec.ReadToken()
+		if err != nil || name.Kind() != '"' {
+			return ""
+		}
+		if name.String() != "command_id" {
+			if err := dec.SkipValue(); err != nil {
+				return ""
+			}
+			continue
+		}
+		value, err := dec.ReadValue()
+		if err != nil || value.Kind() != '"' {
+			return ""
+		}
+		if id, err := jsontext.AppendUnquote(nil, value); err == nil && len(id) <= MaxCommandID && bytes.IndexByte(id, 0) < 0 {
+			return string(id)
+		}
+		return ""
+	}
+}
+
 // commandDecoders maps each command type to its decoder.
-var commandDecoders = map[string]func(r *decoder, kind string) any{
-	"retry_run": func(r *decoder, kind string) any {
+var commandDecoders = map[string]func(d *decoder, kind string) any{
+	"publish": func(d *decoder, kind string) any {
+		c := PublishCommand{Type: kind}
+		d.commandFields(requiredField("event", eventValue(&c.Event)), optionalField("id", idValue(&c.ID)),
+			optionalField("correlation_id", idValue(&c.CorrelationID)))
+		return c
+	},
+	"retry_run": func(d *decoder, kind string) any {
 		c := RetryRun{Type: kind}
-		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)))
+		d.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)))
 		return c
 	},
-	"skip_run": func(r *decoder, kind string) any {
+	"skip_run": func(d *decoder, kind string) any {
 		c := SkipRun{Type: kind}
-		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
+		d.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"cancel_run": func(r *decoder, kind string) any {
+	"cancel_run": func(d *decoder, kind string) any {
 		c := CancelRun{Type: kind}
-		r.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
+		d.commandFields(requiredField("run_id", nameValue(&c.RunID, maxID)), optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"replay_rule": func(r *decoder, kind string) any {
+	"replay_rule": func(d *decoder, kind string) any {
 		c := ReplayRule{Type: kind, Mode: Rebuild}
-		r.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("from_seq", uintValue(&c.FromSeq, 0)),
+		d.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("from_seq", uintValue(&c.FromSeq, 0)),
 			optionalField("mode", enumValue(&c.Mode, Rebuild, Refire)))
 		return c
 	},
-	"install_rule": func(r *decoder, kind string) any {
+	"install_rule": func(d *decoder, kind string) any {
 		c := InstallRule{Type: kind}
-		r.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("provenance", objectValue(&c.Provenance)))
+		d.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("provenance", objectValue(&c.Provenance)))
 		return c
 	},
-	"update_rule": func(r *decoder, kind string) any {
+	"update_rule": func(d *decoder, kind string) any {
 		c := UpdateRule{Type: kind}
-		r.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
+		d.commandFields(requiredField("rule", objectValue(&c.Rule)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
 			optionalField("provenance", objectValue(&c.Provenance)))
 		return c
 	},
-	"archive_rule": func(r *decoder, kind string) any {
+	"archive_rule": func(d *decoder, kind string) any {
 		c := ArchiveRule{Type: kind}
-		r.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
+		d.commandFields(requiredField("rule", nameValue(&c.Rule, rules.MaxName)), optionalField("expected_version", uintValue(&c.ExpectedVersion, 0)),
 			optionalField("reason", textValue(&c.Reason)))
 		return c
 	},
-	"put_schedule": func(r *decoder, kind string) any {
+	"put_schedule": func(d *decoder, kind string) any {
 		c := PutSchedule{Type: kind}
-		r.commandFields(requiredField("schedule", objectValue(&c.Schedule)))
+		d.commandFields(requiredField("schedule", objectValue(&c.Schedule)))
 		return c
 	},
-	"drop_schedule": func(r *decoder, kind string) any {
+	"drop_schedule": func(d *decoder, kind string) any {
 		c := DropSchedule{Type: kind}
-		r.commandFields(requiredField("schedule", nameValue(&c.Schedule, rules.MaxName)))
+		d.commandFields(requiredField("schedule", nameValue(&c.Schedule, rules.MaxName)))
 		return c
 	},
-	"acknowledge_dead_letter": func(r *decoder, kind string) any {
+	"acknowledge_dead_letter": func(d *decoder, kind string) any {
 		c := AcknowledgeDeadLetter{Type: kind}
-		r.commandFields(requiredField("number", uintValue(&c.Number, 1)))
+		d.commandFields(requiredField("number", uintValue(&c.Number, 1)))
 		return c
 	},
-}
-
-// field describes how to decode one field of an object.
-type field struct {
-	name     string
-	required bool
-	read     func(r *decoder, name string)
-}
-
-func requiredField(name string, read func(*decoder, string)) field { return field{name, true, read} }
-
-func optionalField(name string, read func(*decoder, string)) field { return field{name, false, read} }
-
-// commandFields is like fields, but skips "type", which the caller has read.
-func (r *decoder) commandFields(list ...field) {
-	r.fields(append(list, optionalField("type", func(r *decoder, _ string) { r.Value() }))...)
-}
-
-// fields decodes the next object and records unknown and missing fields.
-func (r *decoder) fields(list ...field) {
-	seen := make([]bool, len(list))
-	r.Open()
-	for r.More() {
-		found := r.Name()
-		i := slices.IndexFunc(list, func(m field) bool { return m.name == string(found) })
-		if i < 0 {
-			r.unknown(found)
-			continue
-		}
-		seen[i] = true
-		list[i].read(r, list[i].name)
-	}
-	for i, m := range list {
-		if m.required && !seen[i] {
-			r.missing(m.name)
-		}
-	}
-}
-
-// nameValue decodes a non-empty string of at most limit characters.
-func nameValue(to *string, limit int) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		s, ok := r.str(limit*utf8.UTFMax, name)
-		switch {
-		case !ok:
-		case s == "":
-			r.fail(tooShort, "must not be empty", name)
-		case utf8.RuneCountInString(s) > limit:
-			r.fail(tooLong, fmt.Sprintf("must be at most %d characters", limit), name)
-		case strings.IndexByte(s, 0) >= 0:
-			r.fail(badValue, "must not contain NUL", name)
-		}
-		*to = s
-	}
-}
-
-// textValue decodes free text or null.
-func textValue(to *string) func(*decoder, string) {
-	return func(r *decoder, name string) { *to = r.optionalText(name, store.MaxRunText) }
-}
-
-// uintValue decodes an integer of at least minimum.
-func uintValue(to *uint64, minimum uint64) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		before := len(r.errs)
-		if *to = r.unsigned(name); *to < minimum && len(r.errs) == before {
-			r.fail(badRange, fmt.Sprintf("must be at least %d", minimum), name)
-		}
-	}
-}
-
-// enumValue decodes one of two strings.
-func enumValue(to *string, one, other string) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		value := r.Value()
-		if value[0] == '"' {
-			if s := string(unquoted(value)); s == one || s == other {
-				*to = s
-				return
-			}
-		}
-		r.fail(badLiteral, fmt.Sprintf("must be %q or %q", one, other), name)
-	}
-}
-
-// objectValue decodes an object as compact raw JSON that can be embedded in an event.
-func objectValue(to *json.RawMessage) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		r.enter(name, 0)
-		defer r.leave()
-		if !r.expectObject() {
-			return
-		}
-		start := r.Offset
-		end, deep := r.Pack(start)
-		switch {
-		case deep > 0:
-			r.fail(badDepth, tooDeepMessage, endOf(r.Text[start:deep])...)
-		case end-start > store.MaxSpec:
-			r.fail(tooManyItems, fmt.Sprintf("must be at most %d bytes", store.MaxSpec))
-		default:
-			*to = r.Text[start:end:end]
-		}
-	}
 }

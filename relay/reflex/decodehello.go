@@ -18,46 +18,46 @@ const (
 // DecodeHello decodes a subscriber's first frame. It modifies body and returns errors as
 // a *Rejection.
 func DecodeHello(body []byte) (Hello, error) {
-	r, err := newDecoder(body)
+	d, err := newDecoder(body)
 	if err != nil {
 		return Hello{}, err
 	}
-	if !r.expectObject() {
-		return Hello{}, r.rejection()
+	if !d.expectObject() {
+		return Hello{}, d.rejection()
 	}
 	h := Hello{Type: helloType}
 	hasProtocol := false
-	r.Open()
-	for r.More() {
-		switch name := r.Name(); string(name) {
+	d.Open()
+	for d.More() {
+		switch name := d.Name(); string(name) {
 		case "type":
-			r.literal("type", helloType)
+			d.literal("type", helloType)
 		case "protocol":
 			hasProtocol = true
-			h.Protocol, _ = r.str(maxKey, "protocol")
+			h.Protocol, _ = d.str(maxKey, "protocol")
 		case "resume_after_seq":
-			h.ResumeAfterSeq = new(r.unsigned("resume_after_seq"))
+			h.ResumeAfterSeq = new(d.unsigned("resume_after_seq"))
 		case "types":
-			r.enter("types", 0)
-			h.Types = r.filter()
-			r.leave()
+			d.enter("types", 0)
+			h.Types = d.filter()
+			d.leave()
 		case "from_head":
-			h.FromHead = r.boolean("from_head")
+			h.FromHead = d.boolean("from_head")
 		case "key":
-			h.Key = r.optionalString("key", maxKey)
+			h.Key = d.optionalString("key", maxKey)
 		case "resume_cursor":
-			h.ResumeCursor = r.cursor("resume_cursor")
+			h.ResumeCursor = d.cursor("resume_cursor")
 		default:
-			r.unknown(name)
+			d.unknown(name)
 		}
 	}
 	if !hasProtocol {
-		r.missing("protocol")
+		d.missing("protocol")
 	}
 	if h.FromHead && h.ResumeAfterSeq != nil && *h.ResumeAfterSeq > 0 {
-		r.fail(badValue, "cannot be combined with resume_after_seq", "from_head")
+		d.fail(badValue, "cannot be combined with resume_after_seq", "from_head")
 	}
-	if err := r.rejection(); err != nil {
+	if err := d.rejection(); err != nil {
 		return Hello{}, err
 	}
 	if h.Protocol != Protocol {
@@ -70,52 +70,42 @@ func DecodeHello(body []byte) (Hello, error) {
 }
 
 // filter reads a list of event types. It returns nil for null, which means all types.
-func (r *decoder) filter() *[]string {
-	switch r.Peek() {
+func (d *decoder) filter() *[]string {
+	switch d.Peek() {
 	case 'n':
-		r.Value()
+		d.Value()
 		return nil
 	case '[':
 	default:
-		r.Value()
-		r.fail(badList, "must be a list or null")
+		d.Value()
+		d.fail(badList, "must be a list or null")
 		return nil
 	}
 	list := []string{}
-	r.Open()
-	for r.More() {
+	d.Open()
+	for d.More() {
 		if len(list) == maxFilterTypes {
-			r.fail(tooManyItems, fmt.Sprintf("must list at most %d types", maxFilterTypes))
-			r.SkipRest()
+			d.fail(tooManyItems, fmt.Sprintf("must list at most %d types", maxFilterTypes))
+			d.SkipRest()
 			break
 		}
-		r.enter("", len(list))
-		name, ok := r.str(len(r.Text))
+		d.enter("", len(list))
+		name, ok := d.str(len(d.Text))
 		if ok {
-			r.checkTypeName(name)
+			d.checkTypeName(name)
 		}
 		list = append(list, name)
-		r.leave()
+		d.leave()
 	}
 	return &list
 }
 
-// optionalString reads a string of at most limit bytes. It returns "" for null.
-func (r *decoder) optionalString(name string, limit int) string {
-	if r.Peek() == 'n' {
-		r.Value()
-		return ""
-	}
-	text, _ := r.str(limit, name)
-	return text
-}
-
 // cursor reads a cursor in canonical form, or null.
-func (r *decoder) cursor(name string) string {
-	text := r.optionalString(name, maxKey)
+func (d *decoder) cursor(name string) string {
+	text := d.optionalString(name, maxKey)
 	if text != "" {
 		if _, err := protocol.ParseCursor(text); err != nil {
-			r.fail(badValue, err.Error(), name)
+			d.fail(badValue, err.Error(), name)
 		}
 	}
 	return text

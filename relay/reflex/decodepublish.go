@@ -1,8 +1,10 @@
 package reflex
 
-import "fmt"
+import (
+	"fmt"
 
-const publishType = "publish"
+	"hearth/relay/reflex/internal/jsonscan"
+)
 
 // MaxEvents is the maximum number of events in a publication: about one full body of
 // small events.
@@ -13,154 +15,126 @@ const MaxEvents = 100_000
 // its type. It modifies body, and the result aliases it. Errors are returned as a
 // *Rejection.
 func DecodePublication(body []byte) (Publication, error) {
-	r, err := newDecoder(body)
+	d, err := newDecoder(body)
 	if err != nil {
 		return Publication{}, err
 	}
-	if !r.expectObject() {
-		return Publication{}, r.rejection()
+	if !d.expectObject() {
+		return Publication{}, d.rejection()
 	}
-	isBare, isMany := r.peekForm()
+	isBare, isMany := d.peekForm()
 	var p Publication
 	switch {
 	case isBare:
-		p = Publication{Events: []NewEvent{{Event: r.event()}}, form: formBare}
+		p = Publication{Events: []NewEvent{{Event: d.event()}}, form: formBare}
 	case isMany:
-		p = r.events()
+		p = d.events()
 	default:
-		p = Publication{Events: []NewEvent{r.newEvent()}, form: formSingle}
+		p = Publication{Events: []NewEvent{d.newEvent()}, form: formSingle}
 	}
-	return p, r.rejection()
+	return p, d.rejection()
 }
 
 // peekForm reports whether the next object is a bare event or a list, without consuming
 // it.
-func (r *decoder) peekForm() (isBare, isMany bool) {
-	defer func(at int) { r.Offset = at }(r.Offset)
-	r.Open()
-	for r.More() {
-		switch name := r.Name(); string(name) {
+func (d *decoder) peekForm() (isBare, isMany bool) {
+	defer func(at int) { d.Offset = at }(d.Offset)
+	d.Open()
+	for d.More() {
+		switch name := d.Name(); string(name) {
 		case "type":
-			if r.Peek() == '"' {
+			if d.Peek() == '"' {
 				return true, false
 			}
 		case "events":
 			isMany = true
 		}
-		r.Value()
+		d.Value()
 	}
 	return false, isMany
 }
 
 // events reads a publication in list form.
-func (r *decoder) events() (p Publication) {
-	r.Open()
-	for r.More() {
-		switch name := r.Name(); string(name) {
+func (d *decoder) events() (p Publication) {
+	d.Open()
+	for d.More() {
+		switch name := d.Name(); string(name) {
 		case "events":
-			r.enter("events", 0)
-			p.Events = r.eventList()
-			r.leave()
+			d.enter("events", 0)
+			p.Events = d.eventList()
+			d.leave()
 		case "correlation_id":
-			p.CorrelationID = r.id("correlation_id")
+			p.CorrelationID = d.id("correlation_id")
 		default:
-			r.unknown(name)
+			d.unknown(name)
 		}
 	}
 	return p
 }
 
-func (r *decoder) eventList() []NewEvent {
-	if r.Peek() != '[' {
-		r.Value()
-		r.fail(badList, "must be a list")
+func (d *decoder) eventList() []NewEvent {
+	if d.Peek() != '[' {
+		d.Value()
+		d.fail(badList, "must be a list")
 		return nil
 	}
 	list := []NewEvent{}
-	r.Open()
-	for r.More() {
+	d.Open()
+	for d.More() {
 		if len(list) == MaxEvents {
-			r.fail(tooManyItems, fmt.Sprintf("must list at most %d events", MaxEvents))
-			r.SkipRest()
+			d.fail(tooManyItems, fmt.Sprintf("must list at most %d events", MaxEvents))
+			d.SkipRest()
 			break
 		}
-		r.enter("", len(list))
+		d.enter("", len(list))
 		var e NewEvent
-		if r.expectObject() {
-			e = r.newEvent()
+		if d.expectObject() {
+			e = d.newEvent()
 		}
 		list = append(list, e)
-		r.leave()
+		d.leave()
 	}
 	return list
 }
 
 // newEvent reads an event with its optional ID.
-func (r *decoder) newEvent() (e NewEvent) {
+func (d *decoder) newEvent() (e NewEvent) {
 	hasEvent := false
-	r.Open()
-	for r.More() {
-		switch name := r.Name(); string(name) {
+	d.Open()
+	for d.More() {
+		switch name := d.Name(); string(name) {
 		case "event":
 			hasEvent = true
-			r.enter("event", 0)
-			e.Event = r.event()
-			r.leave()
+			d.enter("event", 0)
+			e.Event = d.event()
+			d.leave()
 		case "id":
-			e.ID = r.id("id")
+			e.ID = d.id("id")
 		default:
-			r.unknown(name)
+			d.unknown(name)
 		}
 	}
 	if !hasEvent {
-		r.missing("event")
+		d.missing("event")
 	}
 	return e
 }
 
-// publishCommand reads a command that publishes.
-func (r *decoder) publishCommand() PublishCommand {
-	c := PublishCommand{Type: publishType}
-	has := false
-	r.Open()
-	for r.More() {
-		switch name := r.Name(); string(name) {
-		case "type":
-			r.Value() // known
-		case "event":
-			has = true
-			r.enter("event", 0)
-			c.Event = r.event()
-			r.leave()
-		case "id":
-			c.ID = r.id("id")
-		case "correlation_id":
-			c.CorrelationID = r.id("correlation_id")
-		default:
-			r.unknown(name)
-		}
-	}
-	if !has {
-		r.missing("event")
-	}
-	return c
-}
-
-func (r *decoder) event() Event {
-	if !r.expectObject() {
+func (d *decoder) event() Event {
+	if !d.expectObject() {
 		return Event{}
 	}
-	object, kind, deep := r.CompactEvent()
+	object, kind, deep := d.CompactEvent()
 	switch {
-	case deep != nil:
-		r.fail(badDepth, tooDeepMessage, deep...)
+	case deep != "":
+		d.fail(badDepth, tooDeepMessage, locOf(deep)...)
 	case kind == nil:
-		r.missing("type")
+		d.missing("type")
 	case kind[0] != '"':
-		r.fail(badString, "must be a string", "type")
+		d.fail(badString, "must be a string", "type")
 	default:
-		name := string(unquoted(kind))
-		r.checkTypeName(name, "type")
+		name := string(jsonscan.Unquote(kind))
+		d.checkTypeName(name, "type")
 		return Event{Type: name, JSON: object}
 	}
 	return Event{}

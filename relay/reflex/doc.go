@@ -6,6 +6,7 @@
 // *[Rejection] or a store error; [Reject] converts either for the client. The package
 // does not depend on HTTP or SQL.
 //
+// The wire*.go files define the messages, and decode*.go parses them.
 // The comments on wire types become the descriptions in package schemas. Run go generate
 // there after changing them.
 package reflex

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/relay/reflex/internal/eventschema"
 	"hearth/relay/store"
 )
 
@@ -53,7 +54,7 @@ func (s *Service) PutType(ctx context.Context, c Caller, name string, schema []b
 	if err := checkType(name); err != nil {
 		return err
 	}
-	if _, err := newSchema(schema); err != nil {
+	if _, err := compileSchema(schema); err != nil {
 		return err
 	}
 	defer s.schemas.invalidate(c.Space)
@@ -120,12 +121,12 @@ type schemaEntry struct {
 	text []byte
 
 	once   sync.Once
-	schema *schema
+	schema *eventschema.Schema
 	err    error
 }
 
-func (t *schemaEntry) compiled() (*schema, error) {
-	t.once.Do(func() { t.schema, t.err = newSchema(t.text) })
+func (t *schemaEntry) compiled() (*eventschema.Schema, error) {
+	t.once.Do(func() { t.schema, t.err = compileSchema(t.text) })
 	return t.schema, t.err
 }
 
@@ -172,7 +173,7 @@ func (t *schemaCache) check(ctx context.Context, space string, p Publication) er
 		return err
 	}
 	var errs []FieldError
-	left := maxSteps // shared by all events; each byte adds one step
+	left := eventschema.MaxSteps // shared by all events; each byte adds one step
 	for i, e := range p.Events {
 		typ, ok := schemas[e.Event.Type]
 		if !ok || len(errs) >= maxErrors {
@@ -194,7 +195,7 @@ func (t *schemaCache) check(ctx context.Context, space string, p Publication) er
 		found, steps := t.checkOne(s, e.Event.JSON, p.loc(i))
 		errs = append(errs, found...)
 		if left += len(e.Event.JSON) - steps; left < 0 {
-			errs = append(errs, fieldError(errTooMany.Error(), badValue, p.loc(i)...))
+			errs = append(errs, fieldError("these events would take too long to check together; publish fewer at a time", badValue, p.loc(i)...))
 			break
 		}
 	}
@@ -205,10 +206,10 @@ func (t *schemaCache) check(ctx context.Context, space string, p Publication) er
 }
 
 // checkOne validates one event and returns the number of steps used.
-func (t *schemaCache) checkOne(s *schema, event []byte, loc []string) (errs []FieldError, steps int) {
+func (t *schemaCache) checkOne(s *eventschema.Schema, event []byte, loc []string) (errs []FieldError, steps int) {
 	if len(event) > largeEventSize {
 		t.large.Lock()
 		defer t.large.Unlock()
 	}
-	return s.check(event, loc)
+	return validateEvent(s, event, loc)
 }

@@ -1,9 +1,17 @@
 package reflex
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"hearth/relay/access"
+	"hearth/relay/guard"
+	"hearth/relay/protocol"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
 )
 
 // RejectionType is the machine-readable reason for a rejection.
@@ -94,4 +102,133 @@ func truncate(text string, limit int) string {
 		return text
 	}
 	return strings.ToValidUTF8(text[:limit], "") + "…"
+}
+
+// retryAfter is the retry delay in seconds when the relay is busy or stopping. That is
+// about how long it takes to free memory or restart.
+const retryAfter = 5
+
+// Reject converts an error to the rejection that the client receives. Errors that a
+// client cannot cause or fix become [Internal], without details.
+func Reject(err error) *Rejection {
+	for _, convert := range errorMappings {
+		if r, ok := convert(err); ok {
+			if r.Message == "" {
+				r.Message = err.Error()
+			}
+			return &r
+		}
+	}
+	return &Rejection{Type: Internal, Message: "internal error; see the relay's log"}
+}
+
+// errorMappings converts known errors. An empty message defaults to the error's text.
+var errorMappings = []func(error) (Rejection, bool){
+	mapError(func(r *Rejection) Rejection { return *r }),
+	mapError(func(e *protocol.NameError) Rejection { return *invalid("", fieldError(e.Error(), badValue)) }),
+	mapError(func(e *store.NotFoundError) Rejection {
+		switch {
+		case e.ID != "":
+			return Rejection{Type: NotFound, Entity: "event", ID: e.ID}
+		case e.Seq > 0:
+			return Rejection{Type: NotFound, Entity: "event", ID: fmt.Sprint(e.Seq)}
+		}
+		return Rejection{Type: NotFound, Entity: "stream", ID: e.Name}
+	}),
+	mapError(func(e *store.UnknownChainError) Rejection {
+		return Rejection{Type: NotFound, Entity: "chain", ID: e.ID}
+	}),
+	mapError(func(e *store.UnknownTypeError) Rejection {
+		return Rejection{Type: NotFound, Entity: "event type", ID: e.Name}
+	}),
+	mapError(func(e *store.NotFirstError) Rejection {
+		return *invalid("", fieldError(e.Error(), badValue, "correlation_id"))
+	}),
+	mapError(func(e *store.UnknownRuleError) Rejection {
+		return Rejection{Type: NotFound, Entity: "rule", ID: e.Name}
+	}),
+	mapError(func(e *store.UnknownScheduleError) Rejection {
+		return Rejection{Type: NotFound, Entity: "schedule", ID: e.Name}
+	}),
+	mapError(func(e *store.UnknownRunError) Rejection { return Rejection{Type: NotFound, Entity: "run", ID: e.ID} }),
+	mapError(func(e *store.UnknownLetterError) Rejection {
+		return Rejection{Type: NotFound, Entity: "dead letter", ID: fmt.Sprint(e.Number)}
+	}),
+	mapError(func(e *rules.InvalidError) Rejection {
+		errs := make([]FieldError, len(e.Errors))
+		for i, fe := range e.Errors {
+			errs[i] = fieldError(fe.Msg, fe.Type, append([]string{e.What}, fe.Loc...)...)
+		}
+		return *invalid("", errs...)
+	}),
+	mapError(func(*store.StaleError) Rejection {
+		return Rejection{Type: Busy, Message: "conflict with a concurrent change; try again", Retry: 1}
+	}),
+	mapToType[*store.TooManyRulesError](InvalidState),
+	mapToType[*store.TooManySchedulesError](InvalidState),
+	mapToType[*store.WrongKindError](InvalidState),
+	mapToType[*store.TooManyTypesError](InvalidState),
+	mapToType[*store.ReplacedError](InvalidState),
+	mapToType[*store.AheadError](InvalidState),
+	mapToType[*store.DivergedError](InvalidState),
+	mapError(func(*store.DamagedError) Rejection {
+		return Rejection{
+			Type:    Internal,
+			Message: "the stream is corrupt and the relay's owner must restore it; see the relay's log",
+		}
+	}),
+	mapError(func(*store.FullError) Rejection {
+		return Rejection{
+			Type:    StorageFull,
+			Message: "the relay's disk is full; its owner must free up space",
+		}
+	}),
+	mapToBusy(store.ErrClosed, "the relay is stopping"),
+	mapToBusy(guard.ErrBusy, ""),
+	mapError(func(e *guard.TooLargeError) Rejection { return Rejection{Type: TooLarge, Limit: e.Limit} }),
+	mapError(func(*guard.BodyError) Rejection {
+		return *invalid("", fieldError("the request body was incomplete or timed out", badValue))
+	}),
+	mapToType[*guard.RefusedError](Forbidden),
+	mapToType[*access.UnauthorizedError](Unauthorized),
+	mapToType[*access.ForbiddenError](Forbidden),
+}
+
+// mapError maps errors of type E with a function.
+func mapError[E error](fill func(E) Rejection) func(error) (Rejection, bool) {
+	return func(err error) (r Rejection, ok bool) {
+		e, ok := errors.AsType[E](err)
+		if ok {
+			r = fill(e)
+		}
+		return r, ok
+	}
+}
+
+// mapToType maps errors of type E to a rejection without details.
+func mapToType[E error](reason RejectionType) func(error) (Rejection, bool) {
+	return mapError(func(E) Rejection { return Rejection{Type: reason} })
+}
+
+// mapToBusy maps a transient error.
+func mapToBusy(target error, message string) func(error) (Rejection, bool) {
+	return func(err error) (Rejection, bool) {
+		return Rejection{Type: Busy, Message: message, Retry: retryAfter}, errors.Is(err, target)
+	}
+}
+
+// invalid returns a validation_failed rejection. An empty message defaults to the first
+// field error.
+func invalid(message string, errs ...FieldError) *Rejection {
+	if message == "" && len(errs) > 0 {
+		message = errs[0].Error()
+	}
+	return &Rejection{Type: ValidationFailed, Message: message, Errors: errs}
+}
+
+func fieldError(msg, kind string, loc ...string) FieldError {
+	if loc == nil {
+		loc = []string{} // encode as [], not null
+	}
+	return FieldError{Loc: loc, Msg: msg, Type: kind}
 }

@@ -1,6 +1,7 @@
 package reflex
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
@@ -77,4 +78,47 @@ func (s renderedEntry) append(dst []byte) []byte {
 		dst = base64.StdEncoding.AppendEncode(dst, s.data)
 	}
 	return append(dst, s.tail...)
+}
+
+// scanCost returns the bytes that count against maxScanBytes.
+func (s renderedEntry) scanCost() int { return len(s.head) + len(s.data) }
+
+// clone copies the entry, so that it does not retain the whole read buffer.
+func (s renderedEntry) clone() renderedEntry {
+	s.head, s.data = bytes.Clone(s.head), bytes.Clone(s.data)
+	return s
+}
+
+// Fragments that turn an envelope into an event frame (contract, "Server frames"). The
+// cursor is an extension.
+const (
+	framePrefix  = `{"type":"event",`
+	cursorPrefix = `,"cursor":"`
+	cursorSuffix = `"}`
+)
+
+// eventFrame is an entry rendered as a frame for subscribers.
+type eventFrame struct {
+	renderedEntry
+	cursor string // the entry's cursor; empty during the replay
+}
+
+// size returns the encoded length.
+func (f eventFrame) size() int {
+	size := len(framePrefix) - len("{") + f.renderedEntry.size()
+	if f.cursor != "" {
+		size += len(cursorPrefix) + len(f.cursor) + len(cursorSuffix) - len("}")
+	}
+	return size
+}
+
+func (f eventFrame) append(dst []byte) []byte {
+	dst = append(dst, framePrefix...)
+	f.head = f.head[len("{"):]
+	dst = f.renderedEntry.append(dst)
+	if f.cursor == "" {
+		return dst
+	}
+	dst = append(dst[:len(dst)-len("}")], cursorPrefix...)
+	return append(append(dst, f.cursor...), cursorSuffix...)
 }

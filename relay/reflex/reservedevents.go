@@ -1,6 +1,12 @@
 package reflex
 
-import "time"
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"hearth/relay/store"
+)
 
 // RuleFired records that a rule matched and created a run.
 type RuleFired struct {
@@ -147,4 +153,18 @@ func ReservedEvents() map[string]any {
 		"feedback_given":    FeedbackGiven{},
 		"tick":              Tick{},
 	}
+}
+
+// NewReservedEvent encodes one of the [ReservedEvents] for the store. members holds its
+// fields other than the type. chain and cause are optional.
+func NewReservedEvent(stream string, actor Actor, eventType string, members any, chain string, cause *Causation) (store.Fact, error) {
+	origin, err := Origin(stream, actor, cause)
+	if err != nil {
+		return store.Fact{}, err
+	}
+	text, err := PlainJSON(members)
+	if err != nil {
+		return store.Fact{}, fmt.Errorf("encode %s event: %w", eventType, err)
+	}
+	return store.Fact{Origin: origin, Chain: chain, JSON: slices.Concat([]byte(`{"type":"`+eventType+`",`), text[1:])}, nil
 }

@@ -88,37 +88,3 @@ type LetterPage struct {
 	Letters []DeadLetter // newest first
 	Next    uint64       // LetterQuery.Before for the next page; 0 on the last page
 }
-
-// RuleVersion is a version of a rule.
-type RuleVersion struct {
-	Rule       json.RawMessage `json:"rule"` // the rule definition, with defaults filled in
-	Version    uint64          `json:"version" jsonschema:"minimum=1"`
-	Archived   bool            `json:"archived"`                     // true if this version archived the rule
-	Provenance json.RawMessage `json:"provenance"`                   // the rule's origin as given in the command, or null
-	Actor      json.RawMessage `json:"actor"`                        // the author of this version
-	Reason     *string         `json:"reason" jsonschema:"nullable"` // the reason for archiving
-	At         time.Time       `json:"at"`
-}
-
-// RuleStatus is the status of a rule in a stream.
-type RuleStatus struct {
-	Rule        string     `json:"rule"`
-	Version     uint64     `json:"version"`
-	Enabled     bool       `json:"enabled"`
-	Cursor      uint64     `json:"cursor"`       // the last evaluated position
-	Lag         uint64     `json:"lag"`          // the number of events not yet evaluated
-	Generation  uint64     `json:"generation"`   // the number of times the rule was reset
-	Scopes      int        `json:"scopes"`       // the number of scopes that have state
-	DeadLetters int        `json:"dead_letters"` // the number of unresolved dead letters
-	Waiting     int        `json:"waiting"`      // the number of pending and retrying runs
-	Running     int        `json:"running"`      // the number of running runs
-	LastFiredAt *time.Time `json:"last_fired_at" jsonschema:"nullable"`
-	LastFired   uint64     `json:"last_fired_seq"` // the position of the last firing; 0 if none
-}
-
-// ScheduleStatus is a schedule with its ticks.
-type ScheduleStatus struct {
-	Schedule json.RawMessage      `json:"schedule"`                        // the schedule definition, with defaults filled in
-	NextTick *time.Time           `json:"next_tick" jsonschema:"nullable"` // null if there are no more ticks
-	Ticks    map[string]time.Time `json:"last_ticks"`                      // the last tick in each stream that has had one
-}

@@ -1,13 +1,17 @@
-package reflex
+package eventschema
 
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 )
 
-// parse decodes valid JSON for the validator. It returns a *NumberError for a number that
+// ErrNumberLimit is returned for a number with too many digits or too large an exponent.
+var ErrNumberLimit = errors.New("number is too large, too small or too precise to check")
+
+// parse decodes valid JSON for the validator. It returns ErrNumberLimit for a number that
 // is too costly to check.
 func parse(text []byte) (doc any, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
@@ -36,7 +40,7 @@ func checkNumbers(v any) error {
 		_, exponent, _ := strings.Cut(strings.ToLower(text), "e")
 		exponent = strings.TrimLeft(exponent, "+-0")
 		if len(text) > maxDigits || len(exponent) > 3 || len(exponent) == 3 && exponent > fmt.Sprint(maxExponent) {
-			return fmt.Errorf("the number %s is too large, too small or too exact to be checked", truncateName(text))
+			return fmt.Errorf("%w: %.64s", ErrNumberLimit, text)
 		}
 	case []any:
 		for _, element := range v {

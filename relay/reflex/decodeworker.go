@@ -1,7 +1,6 @@
 package reflex
 
 import (
-	"encoding/json"
 	"fmt"
 	"strconv"
 
@@ -59,7 +58,7 @@ func DecodeCompletion(body []byte) (c Completion, err error) {
 func DecodeBreakdown(body []byte) (b Breakdown, err error) {
 	err = decodeObject(body, requiredField("epoch", uintValue(&b.Epoch, 0)), requiredField("error", nameValue(&b.Error, store.MaxRunText)),
 		optionalField("reason", textValue(&b.Reason)),
-		optionalField("permanent", func(r *decoder, name string) { b.Permanent = r.boolean(name) }))
+		optionalField("permanent", func(d *decoder, name string) { b.Permanent = d.boolean(name) }))
 	return b, err
 }
 
@@ -72,78 +71,44 @@ func DecodeRehearse(body []byte) (a Rehearse, err error) {
 
 // decodeObject decodes an object that has only the given fields.
 func decodeObject(body []byte, fields ...field) error {
-	r, err := newDecoder(body)
+	d, err := newDecoder(body)
 	if err != nil {
 		return err
 	}
-	if r.expectObject() {
-		r.fields(fields...)
+	if d.expectObject() {
+		d.fields(fields...)
 	}
-	return r.rejection()
+	return d.rejection()
 }
 
 // ruleNamesValue decodes a list of rule names, or null for all rules.
 func ruleNamesValue(to *[]string) func(*decoder, string) {
-	return func(r *decoder, member string) {
-		r.enter(member, 0)
-		defer r.leave()
-		switch r.Peek() {
+	return func(d *decoder, member string) {
+		d.enter(member, 0)
+		defer d.leave()
+		switch d.Peek() {
 		case 'n':
-			r.Value()
+			d.Value()
 			return
 		case '[':
 		default:
-			r.Value()
-			r.fail(badList, "must be a list or null")
+			d.Value()
+			d.fail(badList, "must be a list or null")
 			return
 		}
-		r.Open()
-		for r.More() {
+		d.Open()
+		for d.More() {
 			if len(*to) == maxClaimRules {
-				r.fail(tooManyItems, fmt.Sprintf("must list at most %d rules", maxClaimRules))
-				r.SkipRest()
+				d.fail(tooManyItems, fmt.Sprintf("must list at most %d rules", maxClaimRules))
+				d.SkipRest()
 				return
 			}
 			var rule string
-			nameValue(&rule, rules.MaxName)(r, strconv.Itoa(len(*to)))
+			nameValue(&rule, rules.MaxName)(d, strconv.Itoa(len(*to)))
 			*to = append(*to, rule)
 		}
 		if len(*to) == 0 {
-			r.fail(tooFewItems, "must not be empty; omit it to match all rules")
-		}
-	}
-}
-
-// secondsValue decodes a duration of 0 to limit seconds.
-func secondsValue(to *float64, limit float64) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		value := r.Value()
-		if c := value[0]; c != '-' && (c < '0' || c > '9') {
-			r.fail(badFloat, "must be a number", name)
-			return
-		}
-		n, err := strconv.ParseFloat(string(value), 64)
-		if err != nil || n < 0 || n > limit {
-			r.fail(badRange, fmt.Sprintf("must be between 0 and %.0f seconds", limit), name)
-			return
-		}
-		*to = n
-	}
-}
-
-// rawValue decodes any value as compact raw JSON that can be embedded in an event.
-func rawValue(to *json.RawMessage, limit int) func(*decoder, string) {
-	return func(r *decoder, name string) {
-		r.Peek()
-		start := r.Offset
-		end, deep := r.Pack(start)
-		switch {
-		case deep > 0:
-			r.fail(badDepth, tooDeepMessage, name)
-		case end-start > limit:
-			r.fail(tooLong, fmt.Sprintf("must be at most %d bytes", limit), name)
-		default:
-			*to = r.Text[start:end:end]
+			d.fail(tooFewItems, "must not be empty; omit it to match all rules")
 		}
 	}
 }

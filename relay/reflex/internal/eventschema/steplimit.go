@@ -1,4 +1,4 @@
-package reflex
+package eventschema
 
 import (
 	"errors"
@@ -16,7 +16,7 @@ const (
 
 	// MaxSteps caps an event's budget, which grows by one step per byte. It takes a few
 	// seconds.
-	maxSteps = 4_000_000
+	MaxSteps = 4_000_000
 
 	// maxPatternLen limits a pattern, in bytes.
 	maxPatternLen = 1 << 10
@@ -30,7 +30,7 @@ const (
 )
 
 // ErrStepLimit is returned when validation exceeds an event's step budget.
-var errTooMuch = errors.New("the event would take too long to check against its type's schema")
+var ErrStepLimit = errors.New("the event would take too long to check against its type's schema")
 
 // stepLimiter aborts validation after too many steps. A short recursive schema can
 // otherwise take exponential time.
@@ -42,10 +42,8 @@ type stepLimiter struct {
 
 func newStepLimiter() *stepLimiter { return &stepLimiter{patterns: make(map[string]*pattern)} }
 
-var errTooMany = errors.New("these events would take too long to check together: publish fewer of them at once")
-
 // stepBudget returns the budget for an event of size bytes.
-func stepBudget(size int) int { return min(baseSteps+size, maxSteps) }
+func stepBudget(size int) int { return min(baseSteps+size, MaxSteps) }
 
 // start resets the budget for an event of size bytes.
 func (l *stepLimiter) start(size int) { l.left = stepBudget(size) }
@@ -61,7 +59,7 @@ func (l *stepLimiter) take(steps int) error {
 		l.left -= steps
 	}
 	if l.exhausted() {
-		return errTooMuch
+		return ErrStepLimit
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-package reflex
+package eventschema
 
 import (
 	"fmt"
@@ -38,11 +38,11 @@ func (w *walker) walk(s *jsonschema.Schema) error {
 	}
 	if done, ok := w.seen[s]; ok {
 		if !done {
-			return fmt.Errorf("%s refers to itself in a cycle", strings.TrimPrefix(s.Location, schemaURL))
+			return fmt.Errorf("%s refers to itself in a cycle", strings.TrimPrefix(s.Location, BaseURL))
 		}
 		return nil
 	}
-	if !strings.HasPrefix(s.Location, schemaURL) {
+	if !strings.HasPrefix(s.Location, BaseURL) {
 		return errRemote
 	}
 	w.seen[s] = false

@@ -1,4 +1,6 @@
-package reflex
+// Package jsonscan walks and compacts JSON in place. Its input must already be
+// known to be valid; it may panic otherwise.
+package jsonscan
 
 import (
 	"bytes"
@@ -8,13 +10,13 @@ import (
 
 // Scanner is a forward cursor over valid JSON. It does not recurse, and allocates only to
 // unescape names.
-type scanner struct {
+type Scanner struct {
 	Text   []byte
-	Offset int
+	Offset int // next byte to read
 }
 
 // Peek skips white space and returns the next byte.
-func (s *scanner) Peek() byte {
+func (s *Scanner) Peek() byte {
 	for s.Text[s.Offset] <= ' ' {
 		s.Offset++
 	}
@@ -22,14 +24,14 @@ func (s *scanner) Peek() byte {
 }
 
 // Open enters the next object or array.
-func (s *scanner) Open() {
+func (s *Scanner) Open() {
 	s.Peek()
 	s.Offset++
 }
 
 // More reports whether the current object or array has another element, and leaves it if
 // not.
-func (s *scanner) More() bool {
+func (s *Scanner) More() bool {
 	switch s.Peek() {
 	case ',':
 		s.Offset++
@@ -42,27 +44,27 @@ func (s *scanner) More() bool {
 }
 
 // SkipRest skips the remaining elements of the current array. There must be at least one.
-func (s *scanner) SkipRest() {
+func (s *Scanner) SkipRest() {
 	for more := true; more; more = s.More() {
 		s.Value()
 	}
 }
 
-// Name consumes a member's name and colon, and returns the unquoted name.
-func (s *scanner) Name() []byte {
-	name := unquoted(s.Value())
+// Name consumes a member's name and colon, and returns the Unquote name.
+func (s *Scanner) Name() []byte {
+	name := Unquote(s.Value())
 	s.Peek()
 	s.Offset++
 	return name
 }
 
 // Value consumes the next value and returns its raw text.
-func (s *scanner) Value() []byte {
+func (s *Scanner) Value() []byte {
 	first := s.Peek()
 	start := s.Offset
 	switch first {
 	case '"':
-		s.Offset = stringEnd(s.Text, s.Offset)
+		s.Offset = StringEnd(s.Text, s.Offset)
 	case '{', '[':
 		s.skipContainer()
 	default:
@@ -72,11 +74,11 @@ func (s *scanner) Value() []byte {
 }
 
 // skipContainer skips the next object or array.
-func (s *scanner) skipContainer() {
+func (s *Scanner) skipContainer() {
 	for depth := 0; ; {
 		switch s.Text[s.Offset] {
 		case '"':
-			s.Offset = stringEnd(s.Text, s.Offset)
+			s.Offset = StringEnd(s.Text, s.Offset)
 			continue
 		case '{', '[':
 			depth++
@@ -91,7 +93,7 @@ func (s *scanner) skipContainer() {
 }
 
 // StringEnd returns the end offset of the JSON string at start.
-func stringEnd(text []byte, start int) int {
+func StringEnd(text []byte, start int) int {
 	for at := start + 1; ; {
 		end := at + bytes.IndexByte(text[at:], '"')
 		escapes := 0
@@ -118,10 +120,30 @@ func scalarEnd(text []byte, start int) int {
 }
 
 // Unquote decodes a valid JSON string. The result aliases value if it has no escapes.
-func unquoted(value []byte) []byte {
+func Unquote(value []byte) []byte {
 	if bytes.IndexByte(value, '\\') < 0 {
 		return value[1 : len(value)-1]
 	}
 	text, _ := jsontext.AppendUnquote(nil, value) // the string is valid
 	return text
+}
+
+// NestsDeeper reports whether valid JSON is nested more than levels deep.
+func NestsDeeper(text []byte, levels int) bool {
+	depth := 0
+	for at := 0; at < len(text); {
+		switch text[at] {
+		case '"':
+			at = StringEnd(text, at)
+			continue
+		case '{', '[':
+			if depth++; depth > levels {
+				return true
+			}
+		case '}', ']':
+			depth--
+		}
+		at++
+	}
+	return false
 }

@@ -1,4 +1,4 @@
-package reflex
+package jsonscan
 
 import (
 	"bytes"
@@ -9,14 +9,14 @@ import (
 
 // MaxDepth limits the nesting of an event, which bounds the stack that its readers need.
 // Real events stay far below it.
-const maxDepth = 64
+const MaxDepth = 64
 
 // CompactEvent rewrites the next object in place into an event's stored form: no white
 // space, and "type" first. Other strings and all numbers are preserved byte for byte.
 //
 // It returns the object and the raw value of "type", or nil if there is none. deep
 // locates the first value nested deeper than MaxDepth, if any.
-func (s *scanner) CompactEvent() (object, kind []byte, deep []string) {
+func (s *Scanner) CompactEvent() (object, kind []byte, deep jsontext.Pointer) {
 	s.Open()
 	start := s.Offset - 1
 	end := start + 1 // end of the output so far
@@ -25,8 +25,8 @@ func (s *scanner) CompactEvent() (object, kind []byte, deep []string) {
 		name := s.Value()
 		s.Peek()
 		s.Offset++
-		isType := string(unquoted(name)) == "type"
-		if isType && (end > start+1 || s.Peek() != '"' || hasEscape(name) || hasEscape(s.Text[s.Offset:stringEnd(s.Text, s.Offset)])) {
+		isType := string(Unquote(name)) == "type"
+		if isType && (end > start+1 || s.Peek() != '"' || hasEscape(name) || hasEscape(s.Text[s.Offset:StringEnd(s.Text, s.Offset)])) {
 			kind, moved = slices.Clone(s.Value()), true
 			continue
 		}
@@ -38,8 +38,8 @@ func (s *scanner) CompactEvent() (object, kind []byte, deep []string) {
 		s.Text[end] = ':'
 		from := end + 1
 		var at int
-		if end, at = s.Pack(from); at > 0 && deep == nil {
-			deep = endOf(s.Text[start:at])
+		if end, at = s.Pack(from); at > 0 && deep == "" {
+			deep = PointerAtEnd(s.Text[start:at])
 		}
 		if isType {
 			kind = s.Text[from:end]
@@ -48,7 +48,7 @@ func (s *scanner) CompactEvent() (object, kind []byte, deep []string) {
 	s.Text[end] = '}'
 	object = s.Text[start : end+1 : s.Offset]
 	if moved && kind[0] == '"' {
-		object = withType(object, string(unquoted(kind)))
+		object = withType(object, string(Unquote(kind)))
 	}
 	return object, kind, deep
 }
@@ -67,28 +67,28 @@ func withType(object []byte, kind string) []byte {
 }
 
 // PointerAtEnd returns the location at the end of text, a prefix of valid JSON.
-func endOf(text []byte) []string {
+func PointerAtEnd(text []byte) jsontext.Pointer {
 	d := jsontext.NewDecoder(bytes.NewReader(text))
 	for {
 		if _, err := d.ReadToken(); err != nil {
-			return locOf(d.StackPointer())
+			return d.StackPointer()
 		}
 	}
 }
 
 // Pack moves the next value back to offset to, removing white space. It returns the
 // value's new end, and the offset where it first exceeds MaxDepth, or 0.
-func (s *scanner) Pack(to int) (end, deep int) {
+func (s *Scanner) Pack(to int) (end, deep int) {
 	s.Peek()
 	from := s.Offset // start of the input not yet moved
 	for depth := 1; ; {
 		switch c := s.Text[s.Offset]; {
 		case c == '"':
-			s.Offset = stringEnd(s.Text, s.Offset)
+			s.Offset = StringEnd(s.Text, s.Offset)
 		case c == '{' || c == '[':
 			depth++
 			s.Offset++
-			if depth > maxDepth && deep == 0 {
+			if depth > MaxDepth && deep == 0 {
 				to += copy(s.Text[to:], s.Text[from:s.Offset])
 				from, deep = s.Offset, to
 			}
