@@ -232,6 +232,9 @@ func TestScanEntryLimit(t *testing.T) {
 }
 
 func TestScanByteLimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes 72 MiB")
+	}
 	p := newService(t)
 	for range 6 {
 		p.repeat(t, "notes", 12, `{"type":"x","s":"`+strings.Repeat("s", 1<<20)+`"}`)

@@ -25,6 +25,12 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("rapid.checks", rapidChecks); err != nil { // before flag.Parse, so the command line overrides it
 		panic(err)
 	}
+	flag.Parse()
+	if checks := flag.Lookup("rapid.checks").Value; testing.Short() && checks.String() == rapidChecks {
+		if err := checks.Set("5"); err != nil {
+			panic(err)
+		}
+	}
 	goleak.VerifyTestMain(m)
 }
 
