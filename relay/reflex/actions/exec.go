@@ -205,6 +205,7 @@ type tailBuffer struct {
 }
 
 func (t *tailBuffer) Write(b []byte) (int, error) {
+	t.cut = t.cut || len(b) > t.limit
 	t.buf = append(t.buf, b[max(0, len(b)-t.limit):]...)
 	if more := len(t.buf) - t.limit; more > 0 {
 		t.buf, t.cut = append(t.buf[:0], t.buf[more:]...), true
