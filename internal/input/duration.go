@@ -1,0 +1,151 @@
+package input
+
+import (
+	"errors"
+	"fmt"
+	"math/big"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Errors returned by [Duration].
+var (
+	ErrDuration      = errors.New("must be a duration such as 90m, 1d, 3 hours or PT5M")
+	ErrDurationRange = errors.New("duration is too long")
+)
+
+const (
+	day   = 24 * time.Hour
+	week  = 7 * day
+	month = 30 * day
+	year  = 365 * day
+
+	// maxDurationLen fits all ISO 8601 components at full precision.
+	maxDurationLen = 200
+
+	// isoComponent opens the group for one number; the unit letter follows.
+	isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
+)
+
+// The patterns match a duration without its sign.
+var (
+	isoRegexp = regexp.MustCompile(`(?i)^P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
+		`(?:T` + isoComponent + `H)?` + isoComponent + `M)?` + isoComponent + `S)?)?$`)
+	clockRegexp = regexp.MustCompile(`^(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?$`)
+
+	// termRegexp matches a number, its unit and a separator. A comma before three digits
+	// may group thousands, so it is not a decimal comma.
+	termRegexp = regexp.MustCompile(`^(\d+,\d{1,2}|\d+(?:\.\d+)?|\.\d+) ?(\pL+)(?:,? (?:and )?)?`)
+)
+
+// Duration parses a duration of up to 292 years, truncated to nanoseconds. It accepts an
+// optional sign, followed by one of:
+//
+//   - numbers with units: 90m, 1d12h, 3 hours, and all that [time.ParseDuration] accepts
+//   - ISO 8601: P1D, PT5M
+//   - hh:mm[:ss], optionally after a number of days: "1 day, 02:30"
+//
+// A day is 24 hours, a month 30 days and a year 365 days. Only 0 needs no unit.
+func Duration(text string) (time.Duration, error) {
+	if d, err := time.ParseDuration(strings.TrimSpace(text)); err == nil {
+		return d, nil
+	}
+	if len(text) > maxDurationLen {
+		return 0, ErrDuration
+	}
+	text, negative := cutSign(text)
+	numbers, units := splitDuration(text)
+	if len(numbers) == 0 {
+		return 0, ErrDuration
+	}
+	total := new(big.Rat)
+	for i, number := range numbers {
+		if n, ok := new(big.Rat).SetString(strings.Replace(number, ",", ".", 1)); ok { // absent components are empty
+			total.Add(total, n.Mul(n, big.NewRat(int64(units[i]), 1)))
+		}
+	}
+	if negative {
+		total.Neg(total)
+	}
+	nanoseconds := new(big.Int).Quo(total.Num(), total.Denom())
+	if !nanoseconds.IsInt64() {
+		return 0, ErrDurationRange
+	}
+	return time.Duration(nanoseconds.Int64()), nil
+}
+
+// DurationWarning describes a valid duration that is probably a mistake: P5M is five
+// months and 05:00 is five hours. It returns "" for all other text. The result has no
+// "warning:" prefix.
+func DurationWarning(text string) string {
+	d, err := Duration(text)
+	if err != nil || d == 0 {
+		return ""
+	}
+	text, _ = cutSign(text)
+	if m := isoRegexp.FindStringSubmatch(text); m != nil && strings.EqualFold(text, "P"+m[2]+"M") {
+		days := d.Abs().Hours() / 24
+		return fmt.Sprintf("%s means %g days, because M without T is months: write PT%sM for minutes, or %gd to confirm", text, days, m[2], days)
+	}
+	if m := clockRegexp.FindStringSubmatch(text); m != nil && m[1] == "" && m[4] == "" {
+		short := FormatDuration(d.Abs())
+		return fmt.Sprintf("%s means %s (hours:minutes), not a time of day or %s: write %s to confirm", text, short, FormatDuration(d.Abs()/60), short)
+	}
+	return ""
+}
+
+// FormatDuration is like [time.Duration.String], without trailing zero units.
+func FormatDuration(d time.Duration) string {
+	text := d.String()
+	if strings.HasSuffix(text, "m0s") {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if strings.HasSuffix(text, "h0m") {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
+}
+
+// cutSign normalizes white space and removes a leading sign.
+func cutSign(text string) (rest string, negative bool) {
+	text = strings.Join(strings.Fields(text), " ")
+	if rest, ok := strings.CutPrefix(text, "-"); ok {
+		return rest, true
+	}
+	return strings.TrimPrefix(text, "+"), false
+}
+
+// splitDuration returns the components of an unsigned duration, or none if it is invalid.
+func splitDuration(text string) (numbers []string, units []time.Duration) {
+	if m := isoRegexp.FindStringSubmatch(text); m != nil && strings.TrimRight(text, "PTpt") == text {
+		return m[1:], []time.Duration{year, month, week, day, time.Hour, time.Minute, time.Second}
+	}
+	if m := clockRegexp.FindStringSubmatch(text); m != nil {
+		return m[1:], []time.Duration{day, time.Hour, time.Minute, time.Second}
+	}
+	for text != "" {
+		m := termRegexp.FindStringSubmatch(text)
+		if m == nil || m[2] == "M" { // months in some programs, minutes in others
+			return nil, nil
+		}
+		unit, ok := unitsByName[strings.ToLower(m[2])]
+		if !ok {
+			return nil, nil
+		}
+		numbers, units, text = append(numbers, m[1]), append(units, unit), text[len(m[0]):]
+	}
+	return numbers, units
+}
+
+var unitsByName = map[string]time.Duration{
+	"ns": time.Nanosecond, "us": time.Microsecond, "µs": time.Microsecond, "μs": time.Microsecond,
+	"ms": time.Millisecond, "millisecond": time.Millisecond, "milliseconds": time.Millisecond,
+	"s": time.Second, "sec": time.Second, "secs": time.Second, "second": time.Second, "seconds": time.Second,
+	"m": time.Minute, "min": time.Minute, "mins": time.Minute, "minute": time.Minute, "minutes": time.Minute,
+	"h": time.Hour, "hr": time.Hour, "hrs": time.Hour, "hour": time.Hour, "hours": time.Hour,
+	"d": day, "day": day, "days": day,
+	"w": week, "week": week, "weeks": week,
+	"month": month, "months": month,
+	"y": year, "year": year, "years": year,
+}

@@ -1,0 +1,27 @@
+package input
+
+import (
+	"fmt"
+	"os"
+	"os/user"
+	"path/filepath"
+)
+
+// Path replaces a leading "~/", or "~" alone, with the home folder. Shells do not expand
+// it in --flag=~/x, quotes or files. Other paths are returned unchanged.
+func Path(path string) (string, error) {
+	if path == "" || path[0] != '~' || len(path) > 1 && !os.IsPathSeparator(path[1]) {
+		return path, nil
+	}
+	home, err := os.UserHomeDir()
+	if err != nil {
+		// Services often run without HOME.
+		if u, err := user.Current(); err == nil {
+			home = u.HomeDir
+		}
+	}
+	if home == "" {
+		return "", fmt.Errorf("cannot expand %q because the home folder is unknown: use the full path", path)
+	}
+	return filepath.Join(home, path[1:]), nil
+}
