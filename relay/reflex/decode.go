@@ -163,7 +163,7 @@ func (d *decoder) expectObject() bool {
 		return true
 	}
 	d.Value()
-	d.fail(badObject, "must be an object")
+	d.fail(badObject, "expected a JSON object")
 	return false
 }
 

@@ -99,12 +99,12 @@ func TestExpressionLimits(t *testing.T) {
 	run := p.newRun(`{"type":"error","text":"` + strings.Repeat("x", 500_000) + `"}`)
 	all := strings.TrimSuffix(strings.Repeat("event,", 20), ",")
 	_, err := p.try(&run, "publish", `{"event":{"type":"a","all":"{{[`+all+`]}}"}}`)
-	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "larger than") {
+	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "results exceed") {
 		t.Error(f)
 	}
 	const many = "[1,2,3,4,5,6,7,8,9,0]"
 	_, err = p.try(&run, "notify", `{"text":"{{`+many+`.map(a,`+many+`.map(b,`+many+`.map(c,`+many+`.map(d,`+many+`.map(e,a+b+c+d+e)))))}}"}`)
-	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "costs too much") {
+	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "cost limit") {
 		t.Error(f)
 	}
 }

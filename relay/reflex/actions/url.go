@@ -35,7 +35,7 @@ func (n node) url() urlTemplate {
 		n.fail("url", "the host cannot contain an expression; add a / after it")
 	case u.User != nil:
 		n.fail("url", "must not contain credentials; send them as a secret in the Authorization header")
-	case slices.ContainsFunc(a.parts, func(n part) bool { return strings.Contains(n.literal, "#") }):
+	case slices.ContainsFunc(a.parts, func(p part) bool { return strings.Contains(p.literal, "#") }):
 		n.fail("url", "must not contain a # fragment, which would not be sent")
 	}
 	a.host, a.port = u.Hostname(), u.Port()
