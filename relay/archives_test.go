@@ -23,21 +23,21 @@ import (
 	"hearth/relay/store"
 )
 
-func inDefault(name string) console.StreamRef {
+func testRef(name string) console.StreamRef {
 	return console.StreamRef{Space: "default", Name: name}
 }
 
-type fataler interface {
+type testT interface {
 	Helper()
 	Fatal(args ...any)
 	Fatalf(format string, args ...any)
 }
 
-func (h *home) exported(t fataler, names ...string) []byte {
+func (h *testServer) Export(t testT, names ...string) []byte {
 	t.Helper()
 	var refs []console.StreamRef
 	for _, name := range names {
-		refs = append(refs, inDefault(name))
+		refs = append(refs, testRef(name))
 	}
 	var out bytes.Buffer
 	if err := h.Archives().Export(context.Background(), &out, refs); err != nil {
@@ -46,7 +46,7 @@ func (h *home) exported(t fataler, names ...string) []byte {
 	return out.Bytes()
 }
 
-func (h *home) imported(t fataler, file []byte) []console.Imported {
+func (h *testServer) Import(t testT, file []byte) []console.Imported {
 	t.Helper()
 	streams, err := h.Archives().Import(context.Background(), bytes.NewReader(file))
 	if err != nil {
@@ -55,165 +55,164 @@ func (h *home) imported(t fataler, file []byte) []console.Imported {
 	return streams
 }
 
-// streamsOf is what of an archive does not depend on where and when it was made.
+// streamsOf strips an archive's manifest and checksum, which vary with the relay and the
+// time.
 func streamsOf(file []byte) []byte {
 	const magic, head, sum = 16, 1 + 4, 32
 	return file[magic+head+int(binary.BigEndian.Uint32(file[magic+1:])) : len(file)-sum]
 }
 
-// drawBatches writes batches of every kind to a stream, in epochs that rise.
-func drawBatches(t *rapid.T, h *home, name string, epoch *uint32) {
+// drawBatches appends random batches of every kind with non-decreasing epochs.
+func drawBatches(t *rapid.T, h *testServer, name string, epoch *uint32) {
 	for range rapid.IntRange(1, 5).Draw(t, "batches") {
 		*epoch += rapid.Uint32Range(0, 2).Draw(t, "epoch")
-		begins := rapid.SampledFrom([]string{"", "S\x01", "L\x01"}).Draw(t, "begins")
+		prefix := rapid.SampledFrom([]string{"", "S\x01", "L\x01"}).Draw(t, "begins")
 		var entries [][]byte
 		for range rapid.IntRange(1, 4).Draw(t, "entries") {
-			data := begins + fmt.Sprint(rapid.Uint64().Draw(t, "data"))
+			data := prefix + fmt.Sprint(rapid.Uint64().Draw(t, "data"))
 			size := rapid.SampledFrom([]int{1, 1, 3, 100_000}).Draw(t, "size")
 			entries = append(entries, []byte(strings.Repeat(data, 1+size/20)))
 		}
-		if begins == "" && rapid.Bool().Draw(t, "empty") {
+		if prefix == "" && rapid.Bool().Draw(t, "empty") {
 			entries = append(entries, []byte{})
 		}
-		body, err := cbor.Marshal(batchMessage{Epoch: *epoch, Entries: entries})
+		body, err := cbor.Marshal(testBatch{Epoch: *epoch, Entries: entries})
 		if err != nil {
 			t.Fatal(err)
 		}
-		var written writtenMessage
-		status, err := ask(h.client, http.MethodPost, h.url+"/v1/streams/"+name+"/entries", body, &written)
+		var written testWritten
+		status, err := testRequest(h.Client, http.MethodPost, h.URL+"/v1/streams/"+name+"/entries", body, &written)
 		if err != nil || status != http.StatusOK {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
 }
 
-// What is exported and imported is the same stream: identity, head, link, times
-// and every cursor; exported again it is the same to the byte. Where a part of it
-// is there already, the rest follows; where all is, nothing happens.
-func TestThereAndBack(t *testing.T) {
-	from, to, parts := open(t, t.TempDir()), open(t, t.TempDir()), open(t, t.TempDir())
+// A round trip preserves identity, head, link, times and cursors, and a second export is
+// byte-identical. An import adds only the missing entries.
+func TestExportImportRoundTrip(t *testing.T) {
+	from, to, parts := testStart(t, t.TempDir()), testStart(t, t.TempDir()), testStart(t, t.TempDir())
 	names := 0
 	rapid.Check(t, func(t *rapid.T) {
 		names++
 		name, epoch := fmt.Sprint("stream-", names), uint32(0)
 		drawBatches(t, from, name, &epoch)
-		early := from.exported(t, name)
+		early := from.Export(t, name)
 		drawBatches(t, from, name, &epoch)
-		late := from.exported(t, name)
-		want := from.stream(t, name)
+		late := from.Export(t, name)
+		want := from.Stream(t, name)
 
-		got := to.imported(t, late)
-		if diff := cmp.Diff([]console.Imported{{StreamRef: inDefault(name), Archived: want.Head, Head: want.Head}}, got); diff != "" {
+		got := to.Import(t, late)
+		if diff := cmp.Diff([]console.Imported{{StreamRef: testRef(name), Archived: want.Head, Head: want.Head}}, got); diff != "" {
 			t.Fatalf("imported (-want +got):\n%s", diff)
 		}
-		if !bytes.Equal(streamsOf(late), streamsOf(to.exported(t, name))) {
-			t.Fatal("exported again it is another file")
+		if !bytes.Equal(streamsOf(late), streamsOf(to.Export(t, name))) {
+			t.Fatal("second export differs from the first")
 		}
-		before := parts.imported(t, early)[0].Head
-		if got := parts.imported(t, late)[0]; got.Before != before || got.Head != want.Head {
-			t.Fatalf("behind %d: %+v", before, got)
+		before := parts.Import(t, early)[0].Head
+		if got := parts.Import(t, late)[0]; got.Before != before || got.Head != want.Head {
+			t.Fatalf("import after position %d = %+v", before, got)
 		}
-		if got := parts.imported(t, early)[0]; got.Before != want.Head || got.Head != want.Head {
-			t.Fatalf("the earlier part again: %+v", got)
+		if got := parts.Import(t, early)[0]; got.Before != want.Head || got.Head != want.Head {
+			t.Fatalf("import of a prefix = %+v, want no change", got)
 		}
-		for _, h := range []*home{to, parts} {
-			got := h.stream(t, name)
+		for _, h := range []*testServer{to, parts} {
+			got := h.Stream(t, name)
 			got.Hour, want.Hour = console.Hour{}, console.Hour{}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Fatalf("the stream (-want +got):\n%s", diff)
+				t.Fatalf("stream (-want +got):\n%s", diff)
 			}
 			seq := rapid.Uint64Range(1, want.Head).Draw(t, "cursor")
-			entries, err := from.Console().Entries(context.Background(), inDefault(name), seq+1, 1)
+			entries, err := from.Console().Entries(context.Background(), testRef(name), seq+1, 1)
 			if err != nil {
 				t.Fatal(err)
 			}
-			verdict, err := h.Console().Check(context.Background(), inDefault(name), fmt.Sprintf("%d.%s.%s", seq, want.Identity, entries[0].Link))
+			verdict, err := h.Console().Check(context.Background(), testRef(name), fmt.Sprintf("%d.%s.%s", seq, want.Identity, entries[0].Link))
 			if err != nil || verdict.Answer != console.AnswerEntries || verdict.Behind != want.Head-seq {
-				t.Fatalf("a cursor at %d: %+v, %v", seq, verdict, err)
+				t.Fatalf("Check at position %d = %+v, %v", seq, verdict, err)
 			}
 		}
 	})
-	for _, h := range []*home{to, parts} {
+	for _, h := range []*testServer{to, parts} {
 		v, err := h.Console().Verify(t.Context(), console.StreamRef{}, nil)
 		if err != nil || !v.Sound() || v.Streams != names {
-			t.Errorf("%+v, %v", v, err)
+			t.Errorf("Verify = %+v, %v", v, err)
 		}
 	}
 }
 
-func (h *home) stream(t fataler, name string) console.Stream {
+func (h *testServer) Stream(t testT, name string) console.Stream {
 	t.Helper()
-	s, err := h.Console().Stream(context.Background(), inDefault(name))
+	s, err := h.Console().Stream(context.Background(), testRef(name))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-// An archive with a stream that is not the one here changes nothing, also not
-// what else is in it, and the owner hears why and what to do.
+// One conflicting stream fails the whole import, with a reason and a hint.
 func TestImportConflict(t *testing.T) {
-	from := open(t, t.TempDir())
-	from.append(t, "notes", 0, []byte("one"), []byte("two"))
-	from.append(t, "others", 0, []byte("one"))
-	early := from.exported(t, "notes")
-	from.append(t, "notes", 0, []byte("here"))
-	file := from.exported(t, "others", "notes")
+	from := testStart(t, t.TempDir())
+	from.Append(t, "notes", 0, []byte("one"), []byte("two"))
+	from.Append(t, "others", 0, []byte("one"))
+	early := from.Export(t, "notes")
+	from.Append(t, "notes", 0, []byte("here"))
+	file := from.Export(t, "others", "notes")
 	for name, test := range map[string]struct {
-		prepare func(*home)
+		prepare func(*testServer)
 		why     string
 	}{
-		"another one": {func(h *home) { h.append(t, "notes", 0, []byte("one"), []byte("two")) }, "another one of that name"},
-		"as far": {func(h *home) {
-			h.imported(t, early)
-			h.append(t, "notes", 0, []byte("there"))
+		"different identity": {func(h *testServer) { h.Append(t, "notes", 0, []byte("one"), []byte("two")) }, "a different stream has that name"},
+		"same length": {func(h *testServer) {
+			h.Import(t, early)
+			h.Append(t, "notes", 0, []byte("there"))
 		}, "differ at position 3 or before"},
-		"further": {func(h *home) {
-			h.imported(t, early)
-			h.append(t, "notes", 0, []byte("there"), []byte("and more"))
+		"further": {func(h *testServer) {
+			h.Import(t, early)
+			h.Append(t, "notes", 0, []byte("there"), []byte("and more"))
 		}, "differ at position 3 or before"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			to := open(t, t.TempDir())
+			to := testStart(t, t.TempDir())
 			test.prepare(to)
-			before := to.exported(t, "notes")
+			before := to.Export(t, "notes")
 			_, err := to.Archives().Import(t.Context(), bytes.NewReader(file))
 			refused, ok := errors.AsType[*console.ImportError](err)
 			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Todo == "" {
-				t.Fatalf("the error is %v", err)
+				t.Fatalf("got %v, want an ImportError with a reason and a hint", err)
 			}
-			if !bytes.Equal(streamsOf(before), streamsOf(to.exported(t, "notes"))) {
+			if !bytes.Equal(streamsOf(before), streamsOf(to.Export(t, "notes"))) {
 				t.Error("the stream changed")
 			}
-			if _, err := to.Console().Stream(t.Context(), inDefault("others")); !errors.Is(err, console.ErrNotFound) {
+			if _, err := to.Console().Stream(t.Context(), testRef("others")); !errors.Is(err, console.ErrNotFound) {
 				t.Errorf("another stream was imported: %v", err)
 			}
 		})
 	}
 }
 
-// A head that lies within a batch of the archive is none that the stream ever had,
-// though no link covers where batches end.
+// A local head in the middle of an archived batch is a conflict, even though links do not
+// cover batch boundaries.
 func TestImportTorn(t *testing.T) {
-	from, to := open(t, t.TempDir()), open(t, t.TempDir())
-	from.append(t, "notes", 0, []byte("one"), []byte("two"))
-	to.imported(t, from.exported(t, "notes"))
-	from.append(t, "notes", 0, []byte("three"))
-	torn := endless(t, from.exported(t, "notes"), 2)
+	from, to := testStart(t, t.TempDir()), testStart(t, t.TempDir())
+	from.Append(t, "notes", 0, []byte("one"), []byte("two"))
+	to.Import(t, from.Export(t, "notes"))
+	from.Append(t, "notes", 0, []byte("three"))
+	torn := withoutBatchEnd(t, from.Export(t, "notes"), 2)
 	if _, err := to.Archives().Import(t.Context(), bytes.NewReader(torn)); !isA[*console.ImportError](err) {
-		t.Errorf("the error is %v", err)
+		t.Errorf("got %v, want an ImportError", err)
 	}
-	if got := to.stream(t, "notes"); got.Head != 2 {
-		t.Errorf("the stream is %+v", got)
+	if got := to.Stream(t, "notes"); got.Head != 2 {
+		t.Errorf("stream = %+v, want head 2", got)
 	}
-	empty := open(t, t.TempDir())
-	if got := empty.imported(t, torn); got[0].Head != 3 { // it can have been written so
-		t.Errorf("where there is none: %+v", got)
+	empty := testStart(t, t.TempDir())
+	if got := empty.Import(t, torn); got[0].Head != 3 { // the archive itself is valid
+		t.Errorf("import into an empty relay = %+v, want head 3", got)
 	}
 }
 
-// endless returns an archive in which no batch ends at a position.
-func endless(t *testing.T, file []byte, seq uint64) []byte {
+// withoutBatchEnd returns a copy of an archive without the batch boundary at seq.
+func withoutBatchEnd(t *testing.T, file []byte, seq uint64) []byte {
 	t.Helper()
 	r, err := archive.NewReader(bytes.NewReader(file))
 	if err != nil {
@@ -244,83 +243,82 @@ func endless(t *testing.T, file []byte, seq uint64) []byte {
 	return out.Bytes()
 }
 
-// A file that is no whole archive changes nothing, is refused with the place of
-// the fault, and leaves nothing in the data folder.
-func TestImportHostile(t *testing.T) {
-	from := open(t, t.TempDir())
+// A corrupt archive is refused with the offset of the error and leaves no trace.
+func TestImportCorrupt(t *testing.T) {
+	from := testStart(t, t.TempDir())
 	for i := range 5 {
-		from.append(t, "notes", uint32(i), []byte("S\x01one"), bytes.Repeat([]byte("two"), 100))
+		from.Append(t, "notes", uint32(i), []byte("S\x01one"), bytes.Repeat([]byte("two"), 100))
 	}
-	file := from.exported(t, "notes")
+	file := from.Export(t, "notes")
 	dir := t.TempDir()
-	to := open(t, dir)
+	to := testStart(t, dir)
 	rapid.Check(t, func(t *rapid.T) {
-		hurt := bytes.Clone(file)
+		corrupt := bytes.Clone(file)
 		at := rapid.IntRange(16, len(file)-1).Draw(t, "at")
 		switch rapid.IntRange(0, 2).Draw(t, "how") {
 		case 0:
-			hurt[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
+			corrupt[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 		case 1:
-			hurt = hurt[:at]
+			corrupt = corrupt[:at]
 		default:
-			hurt = append(hurt, hurt[:at]...)
+			corrupt = append(corrupt, corrupt[:at]...)
 		}
-		_, err := to.Archives().Import(context.Background(), bytes.NewReader(hurt))
+		_, err := to.Archives().Import(context.Background(), bytes.NewReader(corrupt))
 		refused, ok := errors.AsType[*console.ImportError](err)
 		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Todo == "" {
-			t.Fatalf("the error is %v", err)
+			t.Fatalf("got %v, want an ImportError with an offset and a hint", err)
 		}
 	})
-	if _, err := to.Console().Stream(t.Context(), inDefault("notes")); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("the stream: %v", err)
+	if _, err := to.Console().Stream(t.Context(), testRef("notes")); !errors.Is(err, console.ErrNotFound) {
+		t.Errorf("Stream: got %v, want ErrNotFound", err)
 	}
 	left, err := filepath.Glob(filepath.Join(dir, "import*"))
 	if err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v, %v", left, err)
+		t.Errorf("leftover files: %v, %v", left, err)
 	}
-	if got := to.imported(t, file); got[0].Head != 10 {
-		t.Errorf("the whole one: %+v", got)
+	if got := to.Import(t, file); got[0].Head != 10 {
+		t.Errorf("import of the intact archive = %+v, want head 10", got)
 	}
 }
 
-// What is not there is not exported, and neither is anything beside it; the data of
-// a relay that does not run is exported like that of one that does.
+// An export writes nothing if a stream is missing. A stopped relay exports the same data
+// as a running one.
 func TestExport(t *testing.T) {
 	dir := t.TempDir()
 	r, err := relay.Open(t.Context(), dir, relay.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := open(t, t.TempDir())
-	h.append(t, "notes", 0, []byte("one"))
-	file := h.exported(t, "notes")
+	h := testStart(t, t.TempDir())
+	h.Append(t, "notes", 0, []byte("one"))
+	file := h.Export(t, "notes")
 	if _, err := r.Archives().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	both := []console.StreamRef{inDefault("notes"), inDefault("none")}
+	both := []console.StreamRef{testRef("notes"), testRef("none")}
 	if err := r.Archives().Export(t.Context(), &out, both); !errors.Is(err, console.ErrNotFound) || out.Len() > 0 {
-		t.Errorf("%v, and %d bytes", err, out.Len())
+		t.Errorf("got %v and %d bytes, want ErrNotFound and no output", err, out.Len())
 	}
 	if err := r.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	stopped, err := relay.Look(t.Context(), dir)
+	stopped, err := relay.OpenReadOnly(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	err = stopped.Export(t.Context(), &out, both[:1])
 	if err := errors.Join(err, stopped.Close()); err != nil || !bytes.Equal(streamsOf(file), streamsOf(out.Bytes())) {
-		t.Errorf("of a stopped relay: %v, %d bytes", err, out.Len())
+		t.Errorf("read-only export differs: %v, %d bytes", err, out.Len())
 	}
 }
 
-// A backup is an archive of all streams; what else is in it is passed over, and an
-// encrypted one is told as such.
+// Importing a backup imports only its streams. An encrypted backup is refused with a
+// clear error.
 func TestImportBackup(t *testing.T) {
-	from, to, folder := open(t, t.TempDir()), open(t, t.TempDir()), t.TempDir()
-	from.append(t, "notes", 0, []byte("one"))
-	from.append(t, "tasks", 0, []byte("two"), []byte("three"))
+	from, to, folder := testStart(t, t.TempDir()), testStart(t, t.TempDir()), t.TempDir()
+	from.Append(t, "notes", 0, []byte("one"))
+	from.Append(t, "tasks", 0, []byte("two"), []byte("three"))
 	b, err := from.Console().BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -330,13 +328,13 @@ func TestImportBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []console.Imported{
-		{StreamRef: inDefault("notes"), Archived: 1, Head: 1}, {StreamRef: inDefault("tasks"), Archived: 2, Head: 2},
+		{StreamRef: testRef("notes"), Archived: 1, Head: 1}, {StreamRef: testRef("tasks"), Archived: 2, Head: 2},
 	}
-	if diff := cmp.Diff(want, to.imported(t, file)); diff != "" {
+	if diff := cmp.Diff(want, to.Import(t, file)); diff != "" {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
 	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
-	if !isA[*console.ImportError](err) || !strings.Contains(err.Error(), "it is encrypted") {
-		t.Errorf("an encrypted one: %v", err)
+	if !isA[*console.ImportError](err) || !strings.Contains(err.Error(), "encrypted") {
+		t.Errorf("got %v, want an ImportError about encryption", err)
 	}
 }

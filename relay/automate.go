@@ -16,86 +16,86 @@ import (
 	"hearth/relay/store"
 )
 
-// AutomationOptions say what automations may do, and how long what they did is told.
+// AutomationOptions configures rule actions and run retention.
 type AutomationOptions struct {
 	Actions actions.Settings
-	Runs    KeptRuns
+	Runs    RunRetention
 }
 
-// KeptRuns says how long runs that are over are kept, and how many of the newest are; 0 is no
-// bound. The log always tells of all of them.
-type KeptRuns struct {
+// RunRetention limits finished runs by age (For) and count (Most). Zero means no limit.
+// The events about a run stay in its stream regardless.
+type RunRetention struct {
 	For  time.Duration
 	Most uint64
 }
 
-// automation is what the relay does by itself.
+// automation holds the components that evaluate and run rules.
 type automation struct {
-	service *reflex.Service // through which all is asked for, and published
-	engine  *engine.Engine  // evaluates rules, and has schedules tick
-	runs    *runs.Pool      // runs what they set off
-	notices *notices        // what they tell the owner
-	used    atomic.Bool     // whether there are rules, as far as the engine has read them, or were
-	told    telling         // what there is to say of rules
-	kept    atomic.Pointer[KeptRuns]
+	service   *reflex.Service // handles commands and publishing
+	engine    *engine.Engine  // evaluates rules and schedules
+	runs      *runs.Pool      // executes runs
+	notices   *notices
+	hasRules  atomic.Bool // set once the engine has seen a rule
+	told      summaryCache
+	retention atomic.Pointer[RunRetention]
 }
 
-// automate puts together what the relay does by itself, with the room for pages that
-// those have who follow streams.
-func (r *Relay) automate(reading guard.Room) {
+// initAutomation wires the automation components. Subscriptions reserve memory for their
+// pages from pages.
+func (r *Relay) initAutomation(reading guard.Room) {
 	a := &r.automation
-	r.KeepRuns(r.options.Automations.Runs)
-	a.notices = &notices{store: r.store, nudge: r.hub.Nudge}
-	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: reading, Caused: r.news.causes.note})
-	does := actions.New(actions.Options{
-		Log: r.store, Publish: a.service, Notify: a.notices.notify, Settings: func() actions.Settings { return r.options.Automations.Actions },
+	r.SetRunRetention(r.options.Automations.Runs)
+	a.notices = &notices{store: r.store, changed: r.hub.Nudge}
+	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: reading, Caused: r.systemEvents.causes.record})
+	actionSet := actions.New(actions.Options{
+		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: func() actions.Settings { return r.options.Automations.Actions },
 		Logger: r.options.Logger, Version: r.options.Version,
 	})
-	evaluating := engine.Options{
-		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: does,
+	engineOptions := engine.Options{
+		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: actionSet,
 		Fired: func() { a.runs.Wake() },
 		Changed: func(string) {
-			a.used.Store(true)
+			a.hasRules.Store(true)
 			a.runs.RulesChanged()
 		},
 	}
-	a.engine = engine.New(evaluating)
+	a.engine = engine.New(engineOptions)
 	a.runs = runs.New(runs.Options{
-		Store: r.store, Rules: a.engine, Actions: does, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
+		Store: r.store, Rules: a.engine, Actions: actionSet, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
 	})
-	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(evaluating)})
+	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
 }
 
-// KeepRuns changes how long runs that are over are kept. Those that are kept no longer go the
-// next time that the relay looks for them, within the hour.
-func (r *Relay) KeepRuns(k KeptRuns) { r.automation.kept.Store(&k) }
+// SetRunRetention changes the retention of finished runs. Expired runs are deleted within
+// an hour.
+func (r *Relay) SetRunRetention(policy RunRetention) { r.automation.retention.Store(&policy) }
 
-// retention says which runs are let go of now.
+// retention returns the retention limits as of now.
 func (r *Relay) retention() store.Retention {
-	k := r.automation.kept.Load()
-	kept := store.Retention{Most: k.Most}
-	if k.For > 0 {
-		kept.Since = time.Now().Add(-k.For)
+	policy := r.automation.retention.Load()
+	limits := store.Retention{Most: policy.Most}
+	if policy.For > 0 {
+		limits.Since = time.Now().Add(-policy.For)
 	}
-	return kept
+	return limits
 }
 
-// standstill says what keeps automations from going on; nil if they do, or there are none. A
-// stream that is damaged concerns only itself.
-func (a *automation) standstill() error {
-	if err := a.runs.Trouble(); err != nil && a.used.Load() { // without rules there are none
-		return fmt.Errorf("runs of rules stand still: %w", err)
+// healthError returns the error that blocks automations, or nil. It ignores corrupt
+// streams, which do not affect other streams.
+func (a *automation) healthError() error {
+	if err := a.runs.Trouble(); err != nil && a.hasRules.Load() { // no rules, no runs
+		return fmt.Errorf("automation runs are stalled: %w", err)
 	}
-	troubles := a.engine.Troubles()
-	maps.DeleteFunc(troubles, func(_ store.Ref, err error) bool { return isA[*store.DamagedError](err) })
-	if len(troubles) == 0 {
+	failures := a.engine.Troubles()
+	maps.DeleteFunc(failures, func(_ store.Ref, err error) bool { return isA[*store.DamagedError](err) })
+	if len(failures) == 0 {
 		return nil
 	}
-	first := slices.MinFunc(slices.Collect(maps.Keys(troubles)), func(a, b store.Ref) int {
+	first := slices.MinFunc(slices.Collect(maps.Keys(failures)), func(a, b store.Ref) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
 	})
 	if first == (store.Ref{}) {
-		return fmt.Errorf("rules or schedules cannot be read: %w", troubles[first])
+		return fmt.Errorf("cannot read rules or schedules: %w", failures[first])
 	}
-	return fmt.Errorf("rules or schedules stand still in %q, the first of %d such streams: %w", first.Name, len(troubles), troubles[first])
+	return fmt.Errorf("rules or schedules are stalled in stream %q (%d affected in total): %w", first.Name, len(failures), failures[first])
 }

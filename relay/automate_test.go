@@ -8,10 +8,9 @@ import (
 	"hearth/relay/store"
 )
 
-// How long runs are kept holds from the start, and otherwise from the moment at which that is
-// changed, without a restart.
-func TestKeepRuns(t *testing.T) {
-	r, err := Open(t.Context(), t.TempDir(), Options{Automations: AutomationOptions{Runs: KeptRuns{Most: 7}}})
+// The retention comes from the options and can change without a restart.
+func TestSetRunRetention(t *testing.T) {
+	r, err := Open(t.Context(), t.TempDir(), Options{Automations: AutomationOptions{Runs: RunRetention{Most: 7}}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,10 +20,10 @@ func TestKeepRuns(t *testing.T) {
 		}
 	}()
 	if got := r.retention(); got != (store.Retention{Most: 7}) {
-		t.Errorf("at the start it is %+v", got)
+		t.Errorf("initial retention = %+v, want 7 runs", got)
 	}
-	r.KeepRuns(KeptRuns{For: time.Hour})
+	r.SetRunRetention(RunRetention{For: time.Hour})
 	if got := r.retention(); got.Most != 0 || time.Since(got.Since) < time.Hour || time.Since(got.Since) > 2*time.Hour {
-		t.Errorf("after a change it is %+v", got)
+		t.Errorf("retention = %+v, want one hour", got)
 	}
 }

@@ -10,15 +10,15 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// A backup has rules and schedules, how far the rules are and what they remember. A run
-// that was not over is held after a restore: it may have gone on since.
+// A backup includes rules, their state and schedules. Unfinished runs are held after a
+// restore, since they may have continued after the backup.
 func TestAutomationsBackedUp(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
-	h.reflex(t, "POST", "streams/orders/events", `{"event":{"type":"order.placed"},"id":"7"}`)
-	h.stop(t)
+	h := testStart(t, dir)
+	h.Reflex(t, "POST", "streams/orders/events", `{"event":{"type":"order.placed"},"id":"7"}`)
+	h.Stop(t)
 	ref := store.Ref{Space: "default", Name: "orders"}
-	in := func(dir string, f func(s *sqlite.Store)) {
+	withStore := func(dir string, f func(s *sqlite.Store)) {
 		t.Helper()
 		s, err := sqlite.Open(t.Context(), filepath.Join(dir, "hearth.db"), sqlite.Options{})
 		if err != nil {
@@ -29,7 +29,7 @@ func TestAutomationsBackedUp(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	in(dir, func(s *sqlite.Store) {
+	withStore(dir, func(s *sqlite.Store) {
 		for _, r := range []store.Reaction{
 			{Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}},
 			{Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte(`{"a":1}`)}},
@@ -50,29 +50,29 @@ func TestAutomationsBackedUp(t *testing.T) {
 			}
 		}
 	})
-	h = open(t, dir)
-	file := h.backUp(t)
+	h = testStart(t, dir)
+	file := h.BackUp(t)
 	other := t.TempDir()
-	restore(t, relay.Restore{File: file}, other)
-	in(other, func(s *sqlite.Store) {
+	testRestore(t, relay.Restore{File: file}, other)
+	withStore(other, func(s *sqlite.Store) {
 		standing, err := s.Standing(t.Context(), ref)
 		if err != nil || len(standing.Rules) != 1 || standing.Cursor != 1 {
-			t.Fatalf("the rules are at %+v, %v", standing, err)
+			t.Fatalf("Standing = %+v, %v; want one rule at cursor 1", standing, err)
 		}
 		if r := standing.Rules[0]; !r.InStep || r.Scopes != 1 || r.Letters != 1 || r.Waiting != 1 {
-			t.Errorf("the rule has left %+v", r)
+			t.Errorf("rule status = %+v, want synced with one scope, dead letter and waiting run", r)
 		}
 		rules, _, err := s.Rules(t.Context(), "default")
 		if err != nil || len(rules) != 1 || rules[0].Version != 2 {
-			t.Errorf("the rules are %+v, %v", rules, err)
+			t.Errorf("Rules = %+v, %v; want one at version 2", rules, err)
 		}
 		schedules, err := s.Schedules(t.Context(), "default")
 		if err != nil || len(schedules) != 1 || !schedules[0].Ticks["orders"].Equal(time.UnixMicro(7)) {
-			t.Errorf("the schedules are %+v, %v", schedules, err)
+			t.Errorf("Schedules = %+v, %v; want one with its last tick", schedules, err)
 		}
 		run, err := s.RuleRun(t.Context(), ref, "fir_1")
 		if err != nil || !run.Held {
-			t.Errorf("the run is %+v, %v", run, err)
+			t.Errorf("RuleRun = %+v, %v; want a held run", run, err)
 		}
 	})
 }

@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// killRules are what has to survive: runs in two steps that have to follow each other in
-// each room, and absences of which each is due once.
+// killRules has a two-step rule whose runs are ordered per room, and an absence rule that
+// fires once per order.
 var killRules = []string{
 	`{"name":"carry on","streams":["orders"],"when":{"filter":{"kind":"on","types":["order"]}},"scope":{"fields":["room"]},
 		"then":{"action":"steps","params":{"steps":[
@@ -26,14 +26,14 @@ var killRules = []string{
 		"scope":{"fields":["n"]},"then":{"action":"publish","params":{"stream":"done","event":{"type":"missed","n":"{{event.n}}"}}}}`,
 }
 
-// owner is the relay's owner, who speaks with a process.
+// owner sends requests to a relay process with the owner token.
 type owner struct {
 	*process
 	t      *testing.T
 	client *http.Client
 }
 
-// send sends a request and returns the answer. The error says that there was none.
+// send returns an error only if no response arrives.
 func (o owner) send(method, path, body string) (status int, answer []byte, err error) {
 	o.t.Helper()
 	request, err := http.NewRequest(method, "http://"+o.address+"/reflex/v1"+path, bytes.NewReader([]byte(body)))
@@ -51,9 +51,9 @@ func (o owner) send(method, path, body string) (status int, answer []byte, err e
 	return response.StatusCode, answer, err
 }
 
-// ask asks for something that is not refused, and reads the answer. The error says that there
-// was none.
-func (o owner) ask(method, path, body string, answer any) error {
+// call decodes the response to a request that must succeed. It returns an error only if
+// no response arrives.
+func (o owner) call(method, path, body string, result any) error {
 	o.t.Helper()
 	status, text, err := o.send(method, path, body)
 	if err != nil {
@@ -62,21 +62,21 @@ func (o owner) ask(method, path, body string, answer any) error {
 	if status != http.StatusOK {
 		o.t.Fatalf("%s %s: status %d: %s", method, path, status, text)
 	}
-	if err := json.Unmarshal(text, answer); err != nil {
+	if err := json.Unmarshal(text, result); err != nil {
 		o.t.Fatalf("%s %s: %v in %s", method, path, err, text)
 	}
 	return nil
 }
 
-// command gives a command that has to be accepted.
+// command sends a command that must be accepted.
 func (o owner) command(id, command string) {
 	o.t.Helper()
-	if err := o.ask(http.MethodPost, "/streams/orders/commands", fmt.Sprintf(`{"command_id":%q,"command":%s}`, id, command), new(any)); err != nil {
+	if err := o.call(http.MethodPost, "/streams/orders/commands", fmt.Sprintf(`{"command_id":%q,"command":%s}`, id, command), new(any)); err != nil {
 		o.t.Fatal(err)
 	}
 }
 
-// order publishes an order, and returns how that was answered.
+// order publishes order n and returns the HTTP status.
 func (o owner) order(n int) (status int, err error) {
 	o.t.Helper()
 	event := fmt.Sprintf(`{"event":{"type":"order","n":%d,"room":"r%d"},"id":"order-%d"}`, n, n%3, n)
@@ -84,8 +84,8 @@ func (o owner) order(n int) (status int, err error) {
 	return status, err
 }
 
-// automate puts what has to survive.
-func (o owner) automate() {
+// installAutomations installs killRules and a schedule.
+func (o owner) installAutomations() {
 	o.t.Helper()
 	for i, rule := range killRules {
 		o.command(fmt.Sprint("rule-", i), `{"type":"install_rule","rule":`+rule+`}`)
@@ -93,8 +93,7 @@ func (o owner) automate() {
 	o.command("schedule", `{"type":"put_schedule","schedule":{"name":"beat","every":0.1,"catch_up":"all"}}`)
 }
 
-// happened is an event that was read.
-type happened struct {
+type orderEvent struct {
 	Seq   uint64
 	Event struct {
 		Type, Room, Schedule, At string
@@ -103,11 +102,11 @@ type happened struct {
 }
 
 // events reads a whole stream.
-func (o owner) events(stream string) (all []happened) {
+func (o owner) events(stream string) (all []orderEvent) {
 	o.t.Helper()
 	for after := uint64(0); ; {
-		var page []happened
-		if err := o.ask(http.MethodGet, fmt.Sprintf("/streams/%s/events?after_seq=%d", stream, after), "", &page); err != nil {
+		var page []orderEvent
+		if err := o.call(http.MethodGet, fmt.Sprintf("/streams/%s/events?after_seq=%d", stream, after), "", &page); err != nil {
 			o.t.Fatal(err)
 		}
 		if len(page) == 0 {
@@ -118,45 +117,45 @@ func (o owner) events(stream string) (all []happened) {
 	}
 }
 
-// rest waits until nothing more happens by itself but ticks.
-func (o owner) rest() {
+// waitIdle waits until all events are evaluated and all runs have finished.
+func (o owner) waitIdle() {
 	o.t.Helper()
 	sent := len(o.events("orders"))
 	for busy := true; busy; {
 		var statuses []struct{ Cursor, Scopes, Waiting, Running int }
-		if err := o.ask(http.MethodGet, "/streams/orders/rules", "", &statuses); err != nil {
+		if err := o.call(http.MethodGet, "/streams/orders/rules", "", &statuses); err != nil {
 			o.t.Fatal(err)
 		}
 		busy = false
 		for _, s := range statuses {
 			busy = busy || s.Cursor < sent || s.Scopes+s.Waiting+s.Running > 0
 		}
-		time.Sleep(10 * time.Millisecond) // the test's own time limit ends this
+		time.Sleep(10 * time.Millisecond) // bounded by the test timeout
 	}
 }
 
-// TestKillWithAutomations kills a relay again and again while rules fire, runs run and a
-// schedule ticks. In the end all has happened that had to, each thing once and in its order,
-// though no client has said anything again but what got no answer.
+// TestKillWithAutomations repeatedly kills a relay with active rules, runs and a
+// schedule. Every effect must occur exactly once and in order, although the client
+// resends only unanswered requests.
 func TestKillWithAutomations(t *testing.T) {
 	t.Parallel()
-	lives := max(killCount(t)/10, 2)
+	rounds := max(killCount(t)/10, 2)
 	dir, sent := t.TempDir(), 0
-	for life := range lives + 1 {
+	for round := range rounds + 1 {
 		transport := &http.Transport{}
-		o := owner{process: start(t, dir), t: t, client: &http.Client{Transport: transport}}
-		if life == 0 {
-			o.automate()
+		o := owner{process: startProcess(t, dir), t: t, client: &http.Client{Transport: transport}}
+		if round == 0 {
+			o.installAutomations()
 		}
-		if life == lives {
+		if round == rounds {
 			defer transport.CloseIdleConnections()
-			o.rest()
-			checkHappened(t, o, sent)
+			o.waitIdle()
+			checkEffects(t, o, sent)
 			return
 		}
 		died, begun := make(chan struct{}), sent
 		for err := error(nil); err == nil; {
-			if sent == begun+5 { // by then the first runs run, and others wait
+			if sent == begun+5 { // some runs are now active and others queued
 				time.AfterFunc(time.Duration(rand.IntN(500))*time.Millisecond, func() {
 					defer close(died)
 					o.kill()
@@ -165,7 +164,7 @@ func TestKillWithAutomations(t *testing.T) {
 			var status int
 			if status, err = o.order(sent); err == nil {
 				if status != http.StatusOK {
-					t.Fatalf("order %d is answered with %d", sent, status)
+					t.Fatalf("order %d: status %d, want 200", sent, status)
 				}
 				sent++
 			}
@@ -175,8 +174,8 @@ func TestKillWithAutomations(t *testing.T) {
 	}
 }
 
-// checkHappened checks what came of so many orders.
-func checkHappened(t *testing.T, o owner, orders int) {
+// checkEffects checks that each order took effect exactly once and in order.
+func checkEffects(t *testing.T, o owner, orders int) {
 	t.Helper()
 	counts, last := make(map[string]map[int]int), make(map[string]int)
 	for _, e := range o.events("done") {
@@ -185,11 +184,11 @@ func checkHappened(t *testing.T, o owner, orders int) {
 			counts[kind] = make(map[int]int)
 		}
 		counts[kind][e.Event.N]++
-		if line := kind + " " + e.Event.Room; kind != "missed" {
-			if before, ok := last[line]; ok && before >= e.Event.N {
-				t.Errorf("%s of %d came behind %d", line, e.Event.N, before)
+		if key := kind + " " + e.Event.Room; kind != "missed" {
+			if before, ok := last[key]; ok && before >= e.Event.N {
+				t.Errorf("%s: order %d came after order %d", key, e.Event.N, before)
 			}
-			last[line] = e.Event.N
+			last[key] = e.Event.N
 		}
 	}
 	written, ticks := 0, []string{}
@@ -204,15 +203,15 @@ func checkHappened(t *testing.T, o owner, orders int) {
 	for _, kind := range []string{"first", "second", "missed"} {
 		for n := range written {
 			if got := counts[kind][n]; got != 1 {
-				t.Errorf("%s of order %d happened %d times", kind, n, got)
+				t.Errorf("%s of order %d occurred %d times, want 1", kind, n, got)
 			}
 		}
 	}
 	if !slices.IsSorted(ticks) || len(slices.Compact(slices.Clone(ticks))) != len(ticks) || len(ticks) == 0 {
-		t.Errorf("ticks out of order, twice or not at all: %q", ticks)
+		t.Errorf("ticks are unordered, duplicated or missing: %q", ticks)
 	}
 	if written < orders || written == 0 {
-		t.Errorf("%d orders of %d are there", written, orders)
+		t.Errorf("got %d orders, want at least %d", written, orders)
 	}
 	t.Logf("%d orders, %d ticks", written, len(ticks))
 }

@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	// mostRuns is how many runs or dead letters are listed at once.
-	mostRuns = 1000
+	// maxRuns limits the runs or dead letters in one list.
+	maxRuns = 1000
 
-	// mostScope is how many letters of a scope are shown.
-	mostScope = 200
+	// maxScopeLen limits a displayed scope, in characters.
+	maxScopeLen = 200
 
-	// What lists have of a run or a dead letter: letters of its error, and events that
-	// were found. A thousand of them are one answer.
-	mostError   = 1000
-	mostMatched = 100
+	// These limit the error text, in characters, and the matched events of each list
+	// item, since one response holds up to maxRuns items.
+	maxErrorLen = 1000
+	maxMatched  = 100
 )
 
 // RuleRuns implements [console.Automations].
@@ -32,31 +32,31 @@ func (v view) RuleRuns(ctx context.Context, q console.RunQuery) (console.RunList
 	for _, text := range q.Status {
 		status, ok := store.ParseRunStatus(string(text))
 		if !ok {
-			return console.RunList{}, fmt.Errorf("there is no status %.40q", text)
+			return console.RunList{}, fmt.Errorf("unknown run status %.40q", text)
 		}
 		f.Status = append(f.Status, status)
 	}
-	streams, err := v.watched(ctx, q.In)
+	streams, err := v.evaluatedStreams(ctx, q.In)
 	if err != nil {
 		return console.RunList{}, err
 	}
-	runs, more, err := newest(streams, q.Before, min(q.Limit, mostRuns), func(r console.Run) uint64 { return r.Number },
+	runs, more, err := mergeNewest(streams, q.Before, min(q.Limit, maxRuns), func(r console.Run) uint64 { return r.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.Run, error) {
 			f.Before = before
 			runs, err := v.relay.store.RuleRuns(ctx, ref, f, limit)
-			shown := make([]console.Run, len(runs))
+			out := make([]console.Run, len(runs))
 			for i, r := range runs {
-				shown[i] = shownRun(r)
-				shown[i].Error = render.Line(r.Error, mostError)
-				shown[i].Matched = r.Matched[:min(len(r.Matched), mostMatched)]
+				out[i] = toRun(r)
+				out[i].Error = render.Line(r.Error, maxErrorLen)
+				out[i].Matched = r.Matched[:min(len(r.Matched), maxMatched)]
 			}
-			return shown, err
+			return out, err
 		})
 	if err != nil {
 		return console.RunList{}, err
 	}
 	for i := range runs {
-		if runs[i].MaxAttempts, err = v.attempts(ctx, runs[i].Space, runs[i].Rule); err != nil {
+		if runs[i].MaxAttempts, err = v.maxAttempts(ctx, runs[i].Space, runs[i].Rule); err != nil {
 			return console.RunList{}, err
 		}
 	}
@@ -67,9 +67,8 @@ func (v view) RuleRuns(ctx context.Context, q console.RunQuery) (console.RunList
 	return list, nil
 }
 
-// watched returns the streams in which rules may have left something, of those that are
-// asked for.
-func (v view) watched(ctx context.Context, in console.StreamRef) ([]store.Ref, error) {
+// evaluatedStreams returns the streams selected by in that may have runs or dead letters.
+func (v view) evaluatedStreams(ctx context.Context, in console.StreamRef) ([]store.Ref, error) {
 	if in.Name != "" {
 		return []store.Ref{store.Ref(in)}, nil
 	}
@@ -86,8 +85,9 @@ func (v view) watched(ctx context.Context, in console.StreamRef) ([]store.Ref, e
 	return streams, err
 }
 
-// attempts returns how many attempts the runs of a rule have; 0 if it is gone.
-func (v view) attempts(ctx context.Context, space, rule string) (int, error) {
+// maxAttempts returns a rule's attempt limit, or 0 if the rule is archived, unknown or
+// invalid.
+func (v view) maxAttempts(ctx context.Context, space, rule string) (int, error) {
 	spec, archived, err := v.relay.automation.engine.Rule(ctx, space, rule)
 	if archived || isA[*store.UnknownRuleError](err) || isA[*rules.InvalidError](err) {
 		return 0, nil
@@ -102,10 +102,10 @@ func (v view) attempts(ctx context.Context, space, rule string) (int, error) {
 func (v view) RuleRun(ctx context.Context, ref console.RunRef) (console.Run, error) {
 	r, err := v.relay.store.RuleRun(ctx, store.Ref(ref.StreamRef), ref.ID)
 	if err != nil {
-		return console.Run{}, unknown(err)
+		return console.Run{}, mapRejection(err)
 	}
-	run := shownRun(r)
-	if run.MaxAttempts, err = v.attempts(ctx, r.Space, r.Rule); err != nil {
+	run := toRun(r)
+	if run.MaxAttempts, err = v.maxAttempts(ctx, r.Space, r.Rule); err != nil {
 		return console.Run{}, err
 	}
 	for _, a := range r.Attempts {
@@ -114,9 +114,9 @@ func (v view) RuleRun(ctx context.Context, ref console.RunRef) (console.Run, err
 	return run, nil
 }
 
-func shownRun(r store.RuleRun) console.Run {
+func toRun(r store.RuleRun) console.Run {
 	run := console.Run{
-		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: scopeOf(r.ScopeKey),
+		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: formatScope(r.ScopeKey),
 		Status: console.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
 	}
@@ -126,25 +126,25 @@ func shownRun(r store.RuleRun) console.Run {
 	return run
 }
 
-// scopeOf tells the values of a scope, which are a JSON array.
-func scopeOf(key string) string {
+// formatScope formats a scope key, a JSON array, for display.
+func formatScope(key string) string {
 	var values []json.RawMessage
 	if json.Unmarshal([]byte(key), &values) != nil {
-		return render.Line(key, mostScope)
+		return render.Line(key, maxScopeLen)
 	}
-	told := make([]string, len(values))
+	parts := make([]string, len(values))
 	for i, v := range values {
-		if json.Unmarshal(v, &told[i]) != nil {
-			told[i] = string(v)
+		if json.Unmarshal(v, &parts[i]) != nil {
+			parts[i] = string(v)
 		}
 	}
-	return render.Line(strings.Join(told, ", "), mostScope)
+	return render.Line(strings.Join(parts, ", "), maxScopeLen)
 }
 
 // OperateRun implements [console.Automations].
-func (v view) OperateRun(ctx context.Context, run console.RunRef, do console.RunOperation) error {
+func (v view) OperateRun(ctx context.Context, run console.RunRef, op console.RunOperation) error {
 	var command any
-	switch do {
+	switch op {
 	case console.RetryRun:
 		command = reflex.RetryRun{RunID: run.ID}
 	case console.SkipRun:
@@ -152,33 +152,33 @@ func (v view) OperateRun(ctx context.Context, run console.RunRef, do console.Run
 	case console.CancelRun:
 		command = reflex.CancelRun{RunID: run.ID}
 	default:
-		return fmt.Errorf("a run can be retried, skipped or cancelled, not %.40q", do)
+		return fmt.Errorf("unknown run operation %.40q: use retry, skip or cancel", op)
 	}
-	return v.do(ctx, run.StreamRef, command)
+	return v.execute(ctx, run.StreamRef, command)
 }
 
 // DeadLetters implements [console.Automations].
 func (v view) DeadLetters(ctx context.Context, before uint64, limit int) ([]console.DeadLetter, error) {
-	streams, err := v.watched(ctx, console.StreamRef{})
+	streams, err := v.evaluatedStreams(ctx, console.StreamRef{})
 	if err != nil {
 		return nil, err
 	}
-	list, _, err := newest(streams, before, min(limit, mostRuns), func(l console.DeadLetter) uint64 { return l.Number },
+	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l console.DeadLetter) uint64 { return l.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.DeadLetter, error) {
 			letters, err := v.relay.store.Letters(ctx, ref, store.LetterFilter{Before: before}, limit)
-			shown := make([]console.DeadLetter, len(letters))
+			out := make([]console.DeadLetter, len(letters))
 			for i, l := range letters {
-				shown[i] = console.DeadLetter{
+				out[i] = console.DeadLetter{
 					StreamRef: console.StreamRef(ref), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
-					Error: render.Line(l.Error, mostError), At: l.At,
+					Error: render.Line(l.Error, maxErrorLen), At: l.At,
 				}
 			}
-			return shown, err
+			return out, err
 		})
 	return list, err
 }
 
 // Acknowledge implements [console.Automations].
 func (v view) Acknowledge(ctx context.Context, in console.StreamRef, number uint64) error {
-	return v.do(ctx, in, reflex.AcknowledgeDeadLetter{Number: number})
+	return v.execute(ctx, in, reflex.AcknowledgeDeadLetter{Number: number})
 }

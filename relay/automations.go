@@ -16,48 +16,49 @@ import (
 	"hearth/relay/reflex/rules"
 )
 
-// Automations returns what happens by itself on the relay, for its owner.
+// Automations returns the owner's interface to rules, schedules and runs.
 func (r *Relay) Automations() console.Automations { return r.view() }
 
-// asOwner returns the relay's owner as one who asks for something in a space.
+// asOwner returns the caller that represents the owner in a space.
 func asOwner(space string) reflex.Caller {
 	return reflex.Caller{Space: space, Actor: reflex.Actor{Kind: reflex.User, ID: "owner"}, Owner: true}
 }
 
-// do carries out a command in a stream for the owner.
-func (v view) do(ctx context.Context, in console.StreamRef, command any) error {
+// execute runs a command on a stream as the owner.
+func (v view) execute(ctx context.Context, in console.StreamRef, command any) error {
 	result := v.relay.automation.service.Do(ctx, asOwner(in.Space), in.Name, reflex.Frame{CommandID: rand.Text(), Command: command})
 	if result.Rejection != nil {
-		return unknown(result.Rejection)
+		return mapRejection(result.Rejection)
 	}
 	return nil
 }
 
-// unknown makes the console's error of one that says that something is not there.
-func unknown(err error) error {
+// mapRejection wraps a not_found rejection in console.ErrNotFound.
+func mapRejection(err error) error {
 	if err != nil && reflex.Reject(err).Type == reflex.NotFound {
 		return fmt.Errorf("%w: %w", console.ErrNotFound, err)
 	}
 	return err
 }
 
-// draft is the one rule or schedule in a text that a person wrote.
+// draft is a rule or schedule entered by the user.
 type draft struct {
 	rules.Draft
-	spec []byte // its JSON without blanks, so that only what it says counts for its size
+	spec []byte // compact JSON, so that whitespace does not count toward the size limit
 }
 
-// readDraft finds it. The error is a *console.TextError.
-func readDraft(text string) (d draft, err error) {
+// parseDraft parses a text that holds exactly one definition. The error is a
+// *console.TextError.
+func parseDraft(text string) (d draft, err error) {
 	all, err := rules.Drafts([]byte(text))
-	if wrong, ok := errors.AsType[*rules.TextError](err); ok {
-		return d, &console.TextError{Mistakes: []console.Mistake{{Line: wrong.Line, Reason: wrong.Msg}}}
+	if textErr, ok := errors.AsType[*rules.TextError](err); ok {
+		return d, &console.TextError{Mistakes: []console.Mistake{{Line: textErr.Line, Reason: textErr.Msg}}}
 	}
 	if err != nil {
 		return d, err
 	}
 	if len(all) > 1 {
-		return d, &console.TextError{Mistakes: []console.Mistake{{Line: all[1].Line(), Reason: "here begins another one: put them one after the other"}}}
+		return d, &console.TextError{Mistakes: []console.Mistake{{Line: all[1].Line(), Reason: "a second definition starts here: save one at a time"}}}
 	}
 	compact := jsontext.Value(slices.Clone(all[0].JSON))
 	if err := compact.Compact(); err != nil {
@@ -66,26 +67,27 @@ func readDraft(text string) (d draft, err error) {
 	return draft{all[0], compact}, nil
 }
 
-// mistaken says in the text what is wrong with it, if that is what an error is about.
-func (d *draft) mistaken(err error) error {
+// toTextError converts a validation error to a *console.TextError with line numbers.
+// Other errors go through mapRejection.
+func (d *draft) toTextError(err error) error {
 	r := reflex.Reject(err)
 	if r.Type != reflex.ValidationFailed || len(r.Errors) == 0 {
-		return unknown(err)
+		return mapRejection(err)
 	}
-	wrong := new(console.TextError)
+	textErr := new(console.TextError)
 	for _, e := range r.Errors {
 		loc := e.Loc
-		for len(loc) > 0 && slices.Contains([]string{"command", "rule", "schedule"}, loc[0]) { // what it was sent as
+		for len(loc) > 0 && slices.Contains([]string{"command", "rule", "schedule"}, loc[0]) { // strip the command envelope
 			loc = loc[1:]
 		}
-		wrong.Mistakes = append(wrong.Mistakes, console.Mistake{Line: d.Line(loc...), Place: strings.Join(loc, "."), Reason: e.Msg})
+		textErr.Mistakes = append(textErr.Mistakes, console.Mistake{Line: d.Line(loc...), Place: strings.Join(loc, "."), Reason: e.Msg})
 	}
-	return wrong
+	return textErr
 }
 
-// where returns the stream through which a rule or a schedule is put: the first that it
-// names, and otherwise the one that is given. The error is a *console.TextError.
-func (d *draft) where(in console.StreamRef, streams []string) (console.StreamRef, error) {
+// targetStream returns the stream that takes the command to save the draft: the first of
+// streams, or else in. The error is a *console.TextError.
+func (d *draft) targetStream(in console.StreamRef, streams []string) (console.StreamRef, error) {
 	if in.Space == "" {
 		in.Space = access.DefaultSpace
 	}
@@ -94,7 +96,7 @@ func (d *draft) where(in console.StreamRef, streams []string) (console.StreamRef
 	}
 	if in.Name == "" {
 		return in, &console.TextError{Mistakes: []console.Mistake{{
-			Line: d.Line(), Place: "streams", Reason: `it is missing: list the names of streams, as ["home"]`,
+			Line: d.Line(), Place: "streams", Reason: `required: list stream names, such as ["home"]`,
 		}}}
 	}
 	return in, nil

@@ -18,16 +18,16 @@ func (v view) Schedules(ctx context.Context) ([]console.Schedule, error) {
 	if err != nil {
 		return nil, err
 	}
-	shown := make([]console.Schedule, len(list))
+	out := make([]console.Schedule, len(list))
 	for i, s := range list {
-		if shown[i], err = shownSchedule(s, time.Now()); err != nil {
+		if out[i], err = toSchedule(s, time.Now()); err != nil {
 			return nil, err
 		}
 	}
-	return shown, nil
+	return out, nil
 }
 
-func shownSchedule(s store.Schedule, now time.Time) (console.Schedule, error) {
+func toSchedule(s store.Schedule, now time.Time) (console.Schedule, error) {
 	status, err := reflex.ShowSchedule(s, now)
 	if err != nil {
 		return console.Schedule{}, err
@@ -36,49 +36,49 @@ func shownSchedule(s store.Schedule, now time.Time) (console.Schedule, error) {
 	if err != nil {
 		return console.Schedule{}, err
 	}
-	shown := console.Schedule{
-		Space: s.Space, Name: s.Name, Text: lines(s.Spec), Told: render.Line(tell.Schedule(spec), mostTold), Streams: spec.Streams,
+	out := console.Schedule{
+		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Told: render.Line(tell.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
 	}
 	if status.NextTick != nil {
-		shown.Next = *status.NextTick
+		out.Next = *status.NextTick
 	}
 	for _, at := range status.Ticks {
-		if at.After(shown.Last) {
-			shown.Last = at
+		if at.After(out.Last) {
+			out.Last = at
 		}
 	}
-	return shown, nil
+	return out, nil
 }
 
 // PutSchedule implements [console.Automations].
 func (v view) PutSchedule(ctx context.Context, in console.StreamRef, text string) (console.Schedule, error) {
-	d, schedule, err := readSchedule(text)
+	d, schedule, err := parseSchedule(text)
 	if err != nil {
 		return console.Schedule{}, err
 	}
-	if in, err = d.where(in, schedule.Streams); err != nil {
+	if in, err = d.targetStream(in, schedule.Streams); err != nil {
 		return console.Schedule{}, err
 	}
-	if err := v.do(ctx, in, reflex.PutSchedule{Schedule: d.spec}); err != nil {
-		return console.Schedule{}, d.mistaken(err)
+	if err := v.execute(ctx, in, reflex.PutSchedule{Schedule: d.spec}); err != nil {
+		return console.Schedule{}, d.toTextError(err)
 	}
-	return v.schedule(ctx, in.Space, schedule.Name)
+	return v.findSchedule(ctx, in.Space, schedule.Name)
 }
 
-// readSchedule reads a schedule that a person wrote. The error is a *console.TextError.
-func readSchedule(text string) (d draft, schedule rules.Schedule, err error) {
-	if d, err = readDraft(text); err != nil {
+// parseSchedule parses a schedule entered by the user. The error is a *console.TextError.
+func parseSchedule(text string) (d draft, schedule rules.Schedule, err error) {
+	if d, err = parseDraft(text); err != nil {
 		return d, schedule, err
 	}
 	if schedule, err = rules.ParseSchedule(d.spec); err != nil {
-		err = d.mistaken(err)
+		err = d.toTextError(err)
 	}
 	return d, schedule, err
 }
 
 // TrySchedule implements [console.Automations].
 func (v view) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
-	_, schedule, err := readSchedule(text)
+	_, schedule, err := parseSchedule(text)
 	if err != nil {
 		return nil, err
 	}
@@ -91,28 +91,27 @@ func (v view) TrySchedule(_ context.Context, text string) ([]time.Time, error) {
 
 // DropSchedule implements [console.Automations].
 func (v view) DropSchedule(ctx context.Context, space, name string) error {
-	s, err := v.schedule(ctx, space, name)
+	s, err := v.findSchedule(ctx, space, name)
 	if err != nil {
 		return err
 	}
-	return v.do(ctx, through(space, s.Streams), reflex.DropSchedule{Schedule: name})
+	return v.execute(ctx, commandStream(space, s.Streams), reflex.DropSchedule{Schedule: name})
 }
 
-// schedule returns a schedule that is there.
-func (v view) schedule(ctx context.Context, space, name string) (console.Schedule, error) {
+func (v view) findSchedule(ctx context.Context, space, name string) (console.Schedule, error) {
 	list, err := v.relay.store.Schedules(ctx, space)
 	if err != nil {
 		return console.Schedule{}, err
 	}
 	for _, s := range list {
 		if s.Space == space && s.Name == name {
-			return shownSchedule(s, time.Now())
+			return toSchedule(s, time.Now())
 		}
 	}
-	return console.Schedule{}, unknown(&store.UnknownScheduleError{Space: space, Name: name})
+	return console.Schedule{}, mapRejection(&store.UnknownScheduleError{Space: space, Name: name})
 }
 
 // Notices implements [console.Automations].
 func (v view) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
-	return v.relay.automation.notices.behind(after), nil
+	return v.relay.automation.notices.After(after), nil
 }

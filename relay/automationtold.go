@@ -12,76 +12,77 @@ import (
 	"hearth/relay/store"
 )
 
-// mostTold is how many letters the sentence about a rule has at the most.
-const mostTold = 1000
+// maxSummaryLen limits the summary of a rule or schedule, in characters.
+const maxSummaryLen = 1000
 
-// toldRule is what there is to show of a version of a rule without looking at streams.
-type toldRule struct {
-	console.Rule // without its text and its streams
+// ruleSummary is the stream-independent part of a rule version.
+type ruleSummary struct {
+	console.Rule // Text and Streams are unset
 
-	streams   []string
-	fromStart bool   // it looks also at what was there before it
-	waits     bool   // it fires when a time has come
-	trouble   string // why it cannot be evaluated anywhere
+	streams      []string
+	fromStart    bool   // the rule also evaluates events older than itself
+	hasDeadlines bool   // the rule can fire on a deadline
+	parseError   string // set if the stored rule is invalid
 }
 
-// telling remembers what there is to show of rules that are in use, so that each version
-// is read once. Its zero value knows none.
-type telling struct {
+// summaryCache caches the summaries of active rules, so that each version is parsed once.
+// The zero value is ready to use.
+type summaryCache struct {
 	mu    sync.Mutex
-	rules map[console.RuleRef]*toldRule
+	rules map[console.RuleRef]*ruleSummary
 }
 
-// all returns those rules of a list that are in use, and forgets all others.
-func (t *telling) all(list []store.Rule) []*toldRule {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	before := t.rules
-	t.rules = make(map[console.RuleRef]*toldRule, len(list))
-	told := make([]*toldRule, 0, len(list))
+// refresh returns summaries of the active rules in list and evicts all others.
+func (c *summaryCache) refresh(list []store.Rule) []*ruleSummary {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	previous := c.rules
+	c.rules = make(map[console.RuleRef]*ruleSummary, len(list))
+	summaries := make([]*ruleSummary, 0, len(list))
 	for _, r := range list {
 		if !r.Archived {
-			told = append(told, t.remember(before, r))
+			summaries = append(summaries, c.put(previous, r))
 		}
 	}
-	return told
+	return summaries
 }
 
-// one returns a rule that is in use.
-func (t *telling) one(r store.Rule) *toldRule {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.rules == nil {
-		t.rules = make(map[console.RuleRef]*toldRule)
+// get returns the summary of an active rule.
+func (c *summaryCache) get(r store.Rule) *ruleSummary {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.rules == nil {
+		c.rules = make(map[console.RuleRef]*ruleSummary)
 	}
-	return t.remember(t.rules, r)
+	return c.put(c.rules, r)
 }
 
-// remember puts a rule as it was before, unless it has changed. The lock is held.
-func (t *telling) remember(before map[console.RuleRef]*toldRule, r store.Rule) *toldRule {
+// put caches r's summary, reusing the one in previous if r is unchanged. The caller holds
+// c.mu.
+func (c *summaryCache) put(previous map[console.RuleRef]*ruleSummary, r store.Rule) *ruleSummary {
 	ref := console.RuleRef{Space: r.Space, Name: r.Name}
-	told := before[ref]
-	if told == nil || told.Version != r.Version || !told.ChangedAt.Equal(r.At) {
-		told = tellRule(ref, r.Version, r.At, r.Spec)
+	summary := previous[ref]
+	if summary == nil || summary.Version != r.Version || !summary.ChangedAt.Equal(r.At) {
+		summary = summarize(ref, r.Version, r.At, r.Spec)
 	}
-	t.rules[ref] = told
-	return told
+	c.rules[ref] = summary
+	return summary
 }
 
-func tellRule(ref console.RuleRef, version uint64, at time.Time, spec []byte) *toldRule {
-	told := &toldRule{Rule: console.Rule{RuleRef: ref, Version: version, ChangedAt: at}}
+func summarize(ref console.RuleRef, version uint64, at time.Time, spec []byte) *ruleSummary {
+	summary := &ruleSummary{Rule: console.Rule{RuleRef: ref, Version: version, ChangedAt: at}}
 	rule, err := rules.Parse(spec)
-	if err != nil { // another version of the relay had other rules
-		told.trouble = err.Error()
-		var some struct {
+	if err != nil { // stored by a version with a different rule syntax
+		summary.parseError = err.Error()
+		var partial struct {
 			Streams []string `json:"streams"`
 		}
-		_ = json.Unmarshal(spec, &some) // then there is nothing to show it in
-		told.streams = some.Streams
-		return told
+		_ = json.Unmarshal(spec, &partial) // on failure the rule is listed without streams
+		summary.streams = partial.Streams
+		return summary
 	}
-	told.Description, told.On, told.Action = rule.Description, rule.Enabled, rule.Then.Name
-	told.Told = render.Line(tell.Rule(rule), mostTold)
-	told.streams, told.fromStart, told.waits = rule.Streams, rule.Start == rules.StartBeginning, rule.Waits()
-	return told
+	summary.Description, summary.On, summary.Action = rule.Description, rule.Enabled, rule.Then.Name
+	summary.Told = render.Line(tell.Rule(rule), maxSummaryLen)
+	summary.streams, summary.fromStart, summary.hasDeadlines = rule.Streams, rule.Start == rules.StartBeginning, rule.Waits()
+	return summary
 }

@@ -13,10 +13,9 @@ import (
 	"hearth/relay/protocol"
 )
 
-// BenchmarkBackup measures what writers feel of a backup of 256 MiB that is made beside
-// them, on the same disk: four of them write 256 bytes each after the other, in turns
-// with and without one. It tells the 99th percentiles of both, in ms, and their ratio,
-// and how large the log became.
+// BenchmarkBackup measures how a 256 MiB backup to the same disk affects four writers of
+// 256-byte entries. It reports the p99 latency with and without the backup, their ratio
+// and the peak WAL size.
 func BenchmarkBackup(b *testing.B) {
 	dir := b.TempDir()
 	r, err := relay.Open(b.Context(), dir, relay.Options{})
@@ -34,53 +33,53 @@ func BenchmarkBackup(b *testing.B) {
 	for range pieces {
 		batch.Entries = batch.Entries.Add(make([]byte, piece))
 	}
-	c := dial(b, address)
+	c := testDial(b, address)
 	for range 256 << 20 / (pieces * piece) {
-		if status, err := c.do(post("large", batch)); err != nil || status != http.StatusOK {
+		if status, err := c.Do(testAppendRequest("large", batch)); err != nil || status != http.StatusOK {
 			b.Fatalf("status %d, %v", status, err)
 		}
 	}
 	folder := b.TempDir()
-	var quiet, beside []time.Duration
-	var log int64
+	var baseline, during []time.Duration
+	var walSize int64
 	for b.Loop() {
-		over := make(chan struct{})
-		pause := time.AfterFunc(5*time.Second, func() { close(over) })
-		quiet = append(quiet, felt(b, address, over)...)
+		done := make(chan struct{})
+		pause := time.AfterFunc(5*time.Second, func() { close(done) })
+		baseline = append(baseline, writeLatencies(b, address, done)...)
 		pause.Stop()
-		over = make(chan struct{})
+		done = make(chan struct{})
 		go func() {
-			defer close(over)
+			defer close(done)
 			if _, err := r.Console().BackUp(b.Context(), folder, func(uint64, uint64) {
 				if info, err := os.Stat(filepath.Join(dir, "hearth.db-wal")); err == nil {
-					log = max(log, info.Size())
+					walSize = max(walSize, info.Size())
 				}
 			}); err != nil {
 				b.Error(err)
 			}
 		}()
-		beside = append(beside, felt(b, address, over)...)
-		<-over
+		during = append(during, writeLatencies(b, address, done)...)
+		<-done
 	}
-	without, with := percentile(quiet), percentile(beside)
+	without, with := p99(baseline), p99(during)
 	b.ReportMetric(without.Seconds()*1e3, "p99-ms-without")
 	b.ReportMetric(with.Seconds()*1e3, "p99-ms-with")
 	b.ReportMetric(float64(with)/float64(without), "ratio")
-	b.ReportMetric(float64(log)/(1<<20), "log-MiB")
+	b.ReportMetric(float64(walSize)/(1<<20), "log-MiB")
 }
 
-// felt returns how long writes took until it was over.
-func felt(b *testing.B, address string, over <-chan struct{}) (all []time.Duration) {
-	request := post("small", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, 256))})
+// writeLatencies writes until done is closed and returns the latency of each write.
+func writeLatencies(b *testing.B, address string, done <-chan struct{}) (all []time.Duration) {
+	request := testAppendRequest("small", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, 256))})
 	var mu sync.Mutex
 	var writers sync.WaitGroup
 	for range 4 {
-		c := dial(b, address)
+		c := testDial(b, address)
 		writers.Go(func() {
 			var took []time.Duration
 			for {
 				select {
-				case <-over:
+				case <-done:
 					mu.Lock()
 					defer mu.Unlock()
 					all = append(all, took...)
@@ -88,7 +87,7 @@ func felt(b *testing.B, address string, over <-chan struct{}) (all []time.Durati
 				default:
 				}
 				begin := time.Now()
-				if status, err := c.do(request); err != nil || status != http.StatusOK {
+				if status, err := c.Do(request); err != nil || status != http.StatusOK {
 					b.Errorf("status %d, %v", status, err)
 					return
 				}
@@ -100,8 +99,8 @@ func felt(b *testing.B, address string, over <-chan struct{}) (all []time.Durati
 	return all
 }
 
-// percentile returns the 99th of durations.
-func percentile(list []time.Duration) time.Duration {
+// p99 sorts list and returns its 99th percentile.
+func p99(list []time.Duration) time.Duration {
 	slices.Sort(list)
 	return list[len(list)*99/100]
 }

@@ -21,33 +21,33 @@ import (
 	"hearth/relay/console"
 )
 
-// maxKeptFile bounds the small files that come along in a backup, in bytes: each
-// takes some hundred.
-const maxKeptFile = 64 << 10
+// maxBackupFileSize limits each file that is backed up with the database, in bytes. The
+// files are typically a few hundred bytes.
+const maxBackupFileSize = 64 << 10
 
-// BackupFolder returns the folder in a data folder that backups go to unless there
-// is a better one: on the same disk they help against mistakes, not against its end.
+// BackupFolder returns the default backup folder inside the data folder dir. Backups
+// there protect against mistakes, but not against disk failure.
 func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 
-// newKeeper returns who keeps the backups of the data in a folder. Who makes them
-// beside a relay that runs, which is if changed is given, rests as a check does.
-func newKeeper(dir string, source backup.Source, id string, o Options, changed func()) *backup.Keeper {
+// newBackupManager returns the backup manager for a data folder. A non-nil changed means
+// that the relay is running, so backups are throttled like background verification.
+func newBackupManager(dir string, source backup.Source, id string, o Options, changed func()) *backup.Keeper {
 	m := backup.Maker{
-		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return roomIn(dir, folder) },
+		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Files: func(encrypted bool) ([]archive.File, error) { return filesOf(dir, encrypted) },
 	}
 	if changed != nil {
-		m.Rest = checkRest
+		m.Rest = backgroundRest
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	return backup.NewKeeper(m, planIn(dir, o.Backups), o.Logger, changed)
+	return backup.NewKeeper(m, withDefaults(dir, o.Backups), o.Logger, changed)
 }
 
-// roomIn returns how many bytes backups may take in a folder; 0 if that is not known.
-// Those in the data folder leave the relay what it needs itself.
-func roomIn(dir, folder string) uint64 {
+// availableBytes returns the disk space that backups may use in folder, or 0 if it is
+// unknown. In the default folder it leaves a reserve for the relay.
+func availableBytes(dir, folder string) uint64 {
 	free := diskFree(folder)
 	if free > 0 && folder == BackupFolder(dir) {
 		return max(1, free-min(free, scarce))
@@ -55,28 +55,28 @@ func roomIn(dir, folder string) uint64 {
 	return free
 }
 
-// planIn fills in what a plan leaves out.
-func planIn(dir string, p backup.Plan) backup.Plan {
-	own := BackupFolder(dir)
+// withDefaults fills in the unset fields of p.
+func withDefaults(dir string, p backup.Plan) backup.Plan {
+	defaultFolder := BackupFolder(dir)
 	if p.Folder == "" {
-		p.Folder = own
+		p.Folder = defaultFolder
 	}
 	if p.Keep == 0 {
 		p.Keep = backup.DefaultKeep
 	}
-	p.Own = p.Folder == own
+	p.Own = p.Folder == defaultFolder
 	return p
 }
 
-// filesOf returns the small files that belong to the relay in a data folder. Its key and
-// what the settings keep secret go only where nobody else can read them.
+// BackupFiles returns the files to back up with the database. The identity key and the
+// secrets in the settings are included only in encrypted backups.
 func filesOf(dir string, encrypted bool) (list []archive.File, err error) {
 	names := []string{settingsFile}
 	if encrypted {
 		names = append(names, identityFile)
 	}
 	for _, name := range names {
-		data, err := readSmall(filepath.Join(dir, name))
+		data, err := readLimited(filepath.Join(dir, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
@@ -93,10 +93,10 @@ func filesOf(dir string, encrypted bool) (list []archive.File, err error) {
 	return list, nil
 }
 
-// withoutSecrets returns settings without the secrets that rules may send along; nil if
-// they cannot be read, for then these may stand anywhere.
+// withoutSecrets removes the automation secrets from settings. It returns nil for
+// malformed settings, which could hold secrets anywhere.
 func withoutSecrets(settings []byte) []byte {
-	text := jsontext.Value(bytes.TrimPrefix(settings, []byte("\xef\xbb\xbf"))) // as some editors begin
+	text := jsontext.Value(bytes.TrimPrefix(settings, []byte("\xef\xbb\xbf"))) // some editors write a byte order mark
 	var all map[string]json.RawMessage
 	if !text.IsValid() || json.Unmarshal(text, &all) != nil {
 		return nil
@@ -115,7 +115,7 @@ func withoutSecrets(settings []byte) []byte {
 			found = found || secret
 			return secret
 		})
-		all[name], _ = json.Marshal(automations) // what was read can be written
+		all[name], _ = json.Marshal(automations) // cannot fail: the values were just parsed
 	}
 	if !found {
 		return settings
@@ -124,44 +124,46 @@ func withoutSecrets(settings []byte) []byte {
 	return rest
 }
 
-func readSmall(path string) ([]byte, error) {
+func readLimited(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxKeptFile+1))
-	if err == nil && len(data) > maxKeptFile {
-		err = fmt.Errorf("%s is larger than %d bytes", path, maxKeptFile)
+	data, err := io.ReadAll(io.LimitReader(f, maxBackupFileSize+1))
+	if err == nil && len(data) > maxBackupFileSize {
+		err = fmt.Errorf("%s is larger than %d bytes", path, maxBackupFileSize)
 	}
 	return data, err
 }
 
-// PlanBackups puts another plan into effect. If its folder was chosen with it, or is
-// another one than before, it is made one for backups by that, and has to be there, but
-// for the one in the data folder. The error is a sentence, and leaves all as it was.
+// PlanBackups applies a new backup plan. If chosen is set or the folder has changed, the
+// folder is marked as a backup folder; it must exist unless it is the default. On error
+// the previous plan stays in effect.
 func (r *Relay) PlanBackups(p backup.Plan, chosen bool) error {
-	return r.backups.Change(planIn(r.dir, p), chosen)
+	return r.backups.Change(withDefaults(r.dir, p), chosen)
 }
 
-// AssumeBackups tells of the plan that is in effect, which only whoever keeps the
-// settings knows.
-func (s *Stopped) AssumeBackups(p backup.Plan) error { return s.backups.Assume(planIn(s.dir, p)) }
+// AssumeBackups loads the plan that is already in effect. The caller supplies it because
+// the relay does not interpret the settings file.
+func (s *ReadOnlyRelay) AssumeBackups(p backup.Plan) error {
+	return s.backups.Assume(withDefaults(s.dir, p))
+}
 
-// PlanBackups puts another plan into effect, as that of a relay does.
-func (s *Stopped) PlanBackups(p backup.Plan, chosen bool) error {
-	return s.backups.Change(planIn(s.dir, p), chosen)
+// PlanBackups applies a new backup plan, like [Relay.PlanBackups].
+func (s *ReadOnlyRelay) PlanBackups(p backup.Plan, chosen bool) error {
+	return s.backups.Change(withDefaults(s.dir, p), chosen)
 }
 
 // Backups implements [console.Relay].
 func (l look) Backups(context.Context) (console.Backups, error) {
 	s := l.backups.State()
 	b := console.Backups{
-		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupFailure(s),
+		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
 		Running: s.Running, Done: s.Done, Total: s.Total,
 	}
 	for _, k := range s.Kept {
-		b.Kept = append(b.Kept, shownBackup(k))
+		b.Kept = append(b.Kept, toBackup(k))
 	}
 	if len(b.Kept) > 0 {
 		b.Last = b.Kept[0].Made
@@ -170,12 +172,12 @@ func (l look) Backups(context.Context) (console.Backups, error) {
 }
 
 // Backups implements [console.Relay].
-func (s *Stopped) Backups(ctx context.Context) (console.Backups, error) {
+func (s *ReadOnlyRelay) Backups(ctx context.Context) (console.Backups, error) {
 	s.backups.Look()
 	return s.look.Backups(ctx)
 }
 
-func shownBackup(k backup.Kept) console.Backup {
+func toBackup(k backup.Kept) console.Backup {
 	b := console.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 	}
@@ -185,14 +187,14 @@ func shownBackup(k backup.Kept) console.Backup {
 	return b
 }
 
-// backupFailure says what is wrong with backups; empty if nothing is.
-func backupFailure(s backup.State) string {
+// backupProblem describes the current backup problem, or returns "".
+func backupProblem(s backup.State) string {
 	switch {
 	case s.Failed != nil:
 		text := s.Failed.Error()
-		return "No backup could be made: " + strings.TrimSuffix(text, ".") + "."
+		return "Backup failed: " + strings.TrimSuffix(text, ".") + "."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0:
-		return fmt.Sprintf("The newest backup lacks the stream %q, which is damaged, and perhaps others; older backups are all kept meanwhile.",
+		return fmt.Sprintf("The latest backup omits the corrupt stream %q and possibly others. All older backups are being kept.",
 			s.Kept[0].Lacking[0].Name)
 	default:
 		return ""
@@ -202,19 +204,19 @@ func backupFailure(s backup.State) string {
 // BackUp implements [console.Relay].
 func (l look) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
 	if folder != "" && !filepath.IsAbs(folder) {
-		return console.Backup{}, fmt.Errorf("the folder for backups is named with its whole path, and %q is not", folder)
+		return console.Backup{}, fmt.Errorf("backup folder %q is not an absolute path", folder)
 	}
 	k, err := l.backups.BackUp(ctx, folder, progress)
 	if errors.Is(err, backup.ErrRunning) {
 		err = console.ErrBackingUp
 	}
-	return shownBackup(k), err
+	return toBackup(k), err
 }
 
-// BackUp implements [console.Relay]. It breaks off when the relay stops.
+// BackUp implements [console.Relay]. Shutdown cancels the backup.
 func (v view) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(v.relay.life, cancel)()
+	defer context.AfterFunc(v.relay.ctx, cancel)()
 	return v.look.BackUp(ctx, folder, progress)
 }

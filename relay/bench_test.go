@@ -16,14 +16,13 @@ import (
 	"hearth/relay/protocol"
 )
 
-// client is the least that speaks HTTP/1.1, so that a benchmark measures the
-// relay more than its own client.
+// RawClient is a minimal HTTP/1.1 client that keeps client overhead out of benchmarks.
 type client struct {
-	conn net.Conn
+	Conn net.Conn
 	in   *bufio.Reader
 }
 
-func dial(b *testing.B, address string) *client {
+func testDial(b *testing.B, address string) *client {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
 		b.Fatal(err)
@@ -32,9 +31,9 @@ func dial(b *testing.B, address string) *client {
 	return &client{conn, bufio.NewReader(conn)}
 }
 
-// do sends a request, reads the answer and returns its status.
-func (c *client) do(request []byte) (status int, err error) {
-	if _, err := c.conn.Write(request); err != nil {
+// Do sends a request, discards the response body and returns the status.
+func (c *client) Do(request []byte) (status int, err error) {
+	if _, err := c.Conn.Write(request); err != nil {
 		return 0, err
 	}
 	length := 0
@@ -62,14 +61,14 @@ func (c *client) do(request []byte) (status int, err error) {
 	}
 }
 
-// post returns a request that writes a batch.
-func post(stream string, batch protocol.Batch) []byte {
+// AppendRequest returns the HTTP request that appends a batch.
+func testAppendRequest(stream string, batch protocol.Batch) []byte {
 	body := batch.Append(nil)
 	return fmt.Appendf(nil, "POST /v1/streams/%s/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
 		stream, protocol.MediaType, len(body), body)
 }
 
-// listen serves h as the relay is served.
+// listen runs serve on a loopback listener until the benchmark ends.
 func listen(b *testing.B, serve func(net.Listener) error) (address string) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -80,8 +79,8 @@ func listen(b *testing.B, serve func(net.Listener) error) (address string) {
 	return l.Addr().String()
 }
 
-// nothing answers every request with what a written record takes.
-func nothing(l net.Listener) error {
+// serveNoop answers every request with a fixed append response.
+func serveNoop(l net.Listener) error {
 	answer := protocol.Encode(protocol.Written{First: 1, Last: 1})
 	return http.Serve(l, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -89,14 +88,14 @@ func nothing(l net.Listener) error {
 	}))
 }
 
-// BenchmarkAppend writes single entries of 256 bytes from a number of writers,
-// to the relay and, for comparison, to a server that does nothing.
+// BenchmarkAppend measures concurrent appends of one 256-byte entry, with a no-op server
+// as the baseline.
 func BenchmarkAppend(b *testing.B) {
 	entry := make([]byte, 256)
 	for _, target := range []string{"relay", "nothing"} {
 		for _, writers := range []int{1, 8, 64} {
 			b.Run(fmt.Sprintf("to=%s/writers=%d", target, writers), func(b *testing.B) {
-				serve := nothing
+				serve := serveNoop
 				if target == "relay" {
 					r, err := relay.Open(b.Context(), b.TempDir(), relay.Options{})
 					if err != nil {
@@ -110,23 +109,23 @@ func BenchmarkAppend(b *testing.B) {
 					serve = r.Serve
 				}
 				address := listen(b, serve)
-				request := post("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
+				request := testAppendRequest("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
 				load(b, address, writers, request)
 			})
 		}
 	}
 }
 
-// load sends b.N requests from a number of clients.
+// load sends b.N requests from concurrent clients.
 func load(b *testing.B, address string, clients int, request []byte) {
 	var sent atomic.Int64
 	var wg sync.WaitGroup
 	b.ResetTimer()
 	for range clients {
-		c := dial(b, address)
+		c := testDial(b, address)
 		wg.Go(func() {
 			for sent.Add(1) <= int64(b.N) {
-				if status, err := c.do(request); err != nil || status != http.StatusOK {
+				if status, err := c.Do(request); err != nil || status != http.StatusOK {
 					b.Errorf("status %d, %v", status, err)
 					return
 				}

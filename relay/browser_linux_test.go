@@ -20,33 +20,32 @@ import (
 )
 
 const (
-	// followedLives is how often the relay is started while a browser follows it.
-	followedLives = 6
+	// relayStarts is how often the relay starts while the browser follows it.
+	relayStarts = 6
 
-	// eventsALife is how many events the page has to see more in each of them.
-	eventsALife = 25
+	// eventsPerStart is how many new events the page must show after each start.
+	eventsPerStart = 25
 )
 
-// handshakes are what became of the sockets that pages tried to open, told by the
-// browser.
+// handshakes records the WebSocket handshakes that the browser reports.
 type handshakes struct {
 	mu     sync.Mutex
-	opened map[string]int      // how many each page has opened
-	failed map[string][]string // why the others did not open
+	opened map[string]int      // successes per page
+	failed map[string][]string // error messages per page
 }
 
-func (h *handshakes) hear(told devtools) {
+func (h *handshakes) record(msg devtoolsMessage) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	switch told.Method {
+	switch msg.Method {
 	case "Network.webSocketHandshakeResponseReceived":
-		h.opened[told.SessionID]++
+		h.opened[msg.SessionID]++
 	case "Network.webSocketFrameError":
 		var failure struct {
 			Message string `json:"errorMessage"`
 		}
-		if json.Unmarshal(told.Params, &failure) == nil {
-			h.failed[told.SessionID] = append(h.failed[told.SessionID], failure.Message)
+		if json.Unmarshal(msg.Params, &failure) == nil {
+			h.failed[msg.SessionID] = append(h.failed[msg.SessionID], failure.Message)
 		}
 	}
 }
@@ -57,14 +56,13 @@ func (h *handshakes) of(p *tab) (opened int, failed []string) {
 	return h.opened[p.session], slices.Clone(h.failed[p.session])
 }
 
-// TestBrowserFollows has a page in a browser follow a stream to which a program
-// in another language publishes, through a relay that is killed again and again:
-// in the end the page has all events, each once, in order. Both are the examples
-// for developers, as they are. A page of another origin is not let in.
+// TestBrowserFollows runs the documented examples: a Python program publishes and a web
+// page follows while the relay is repeatedly killed. The page must show every event once
+// and in order. A page from another origin must be refused.
 func TestBrowserFollows(t *testing.T) {
 	python := os.Getenv("HEARTH_PYTHON")
 	if python == "" {
-		t.Skip("HEARTH_PYTHON does not name a Python; make test does")
+		t.Skip("HEARTH_PYTHON is not set; make test sets it")
 	}
 	const examples = "../docs/examples"
 	pages := httptest.NewServer(http.FileServer(http.Dir(examples)))
@@ -72,35 +70,35 @@ func TestBrowserFollows(t *testing.T) {
 	foreign := httptest.NewServer(http.FileServer(http.Dir(examples)))
 	defer foreign.Close()
 
-	dir, address := t.TempDir(), quietAddress(t)
-	t.Setenv(serveOn, address)
-	t.Setenv(serveOrigins, pages.URL)
-	p := start(t, dir)
+	dir, address := t.TempDir(), freeAddress(t)
+	t.Setenv(envServeAddr, address)
+	t.Setenv(envServeOrigins, pages.URL)
+	p := startProcess(t, dir)
 
 	seen := &handshakes{opened: make(map[string]int), failed: make(map[string][]string)}
-	browser := startChromium(t, seen.hear)
+	browser := startChromium(t, seen.record)
 	query := "/live.html?" + url.Values{"relay": {"http://" + address}, "stream": {"kitchen"}}.Encode()
 	page, other := browser.open(t, pages.URL+query), browser.open(t, foreign.URL+query)
 
-	var enough atomic.Bool
+	var stop atomic.Bool
 	published := make(chan []string, 1)
 	go func() {
-		published <- publishUntil(t, &enough, python, examples+"/publish.py", "http://"+address, "kitchen")
+		published <- publishUntil(t, &stop, python, examples+"/publish.py", "http://"+address, "kitchen")
 	}()
 	rows := func() (n int) {
 		page.evaluate(`document.querySelectorAll("#events li").length`, &n)
 		return n
 	}
-	for life := range followedLives {
-		if life > 0 {
+	for round := range relayStarts {
+		if round > 0 {
 			p.kill()
-			p = start(t, dir)
+			p = startProcess(t, dir)
 		}
-		more := rows() + eventsALife
-		eventually(t, "the page sees what is published", func() bool { return rows() >= more })
-		time.Sleep(time.Duration(rand.IntN(50)) * time.Millisecond) // so that it dies at another moment of its work
+		more := rows() + eventsPerStart
+		testEventually(t, "the page to show new events", func() bool { return rows() >= more })
+		time.Sleep(time.Duration(rand.IntN(50)) * time.Millisecond) // vary the moment of the kill
 	}
-	enough.Store(true)
+	stop.Store(true)
 	var want [][2]string
 	for i, seq := range <-published {
 		if seq != fmt.Sprint(i+1) {
@@ -108,24 +106,24 @@ func TestBrowserFollows(t *testing.T) {
 		}
 		want = append(want, [2]string{seq, fmt.Sprintf(`{"type":"counted","n":%d}`, i+1)})
 	}
-	eventually(t, "the page has as many events as were published", func() bool { return rows() >= len(want) })
+	testEventually(t, "the page to show all events", func() bool { return rows() >= len(want) })
 	var have [][2]string
 	page.evaluate(`[...document.querySelectorAll("#events li")].map(
 		row => [row.querySelector("span").textContent, row.querySelector("code").textContent])`, &have)
 	if i := firstDifference(want, have); i >= 0 {
-		t.Errorf("published: %d events, shown: %d; from row %d on they differ: want %v, have %v", len(want), len(have), i,
+		t.Errorf("published %d events, page shows %d; from row %d: want %v, got %v", len(want), len(have), i,
 			want[min(i, len(want)):min(i+3, len(want))], have[min(i, len(have)):min(i+3, len(have))])
 	}
-	if opened, _ := seen.of(page); opened < followedLives {
-		t.Errorf("the page opened %d sockets to a relay of %d lives", opened, followedLives)
+	if opened, _ := seen.of(page); opened < relayStarts {
+		t.Errorf("the page opened %d sockets, want at least %d", opened, relayStarts)
 	}
-	t.Logf("%d events through %d lives of the relay", len(have), followedLives)
+	t.Logf("%d events across %d relay starts", len(have), relayStarts)
 	if opened, failed := seen.of(other); opened > 0 || !strings.Contains(strings.Join(failed, "\n"), "Unexpected response code: 403") {
-		t.Errorf("a page of another origin opened %d sockets; the others failed: %q", opened, failed)
+		t.Errorf("foreign origin opened %d sockets with errors %q, want none and a 403", opened, failed)
 	}
 }
 
-// firstDifference returns where two lists differ, or -1.
+// firstDifference returns the first index at which a and b differ, or -1.
 func firstDifference[T comparable](a, b []T) int {
 	for i := range max(len(a), len(b)) {
 		if i >= len(a) || i >= len(b) || a[i] != b[i] {
@@ -135,9 +133,9 @@ func firstDifference[T comparable](a, b []T) int {
 	return -1
 }
 
-// publishUntil has a program publish numbered events until there are enough, the
-// next once the one before is acknowledged, and returns where it was told they are.
-func publishUntil(t *testing.T, enough *atomic.Bool, program ...string) (seqs []string) {
+// publishUntil feeds numbered events to a program, one at a time, until stop is set. It
+// returns the acknowledged positions.
+func publishUntil(t *testing.T, stop *atomic.Bool, program ...string) (seqs []string) {
 	cmd := exec.CommandContext(t.Context(), program[0], program[1:]...)
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
@@ -155,7 +153,7 @@ func publishUntil(t *testing.T, enough *atomic.Bool, program ...string) (seqs []
 		return nil
 	}
 	acknowledged := bufio.NewScanner(out)
-	for n := 1; !enough.Load(); n++ {
+	for n := 1; !stop.Load(); n++ {
 		fmt.Fprintf(in, `{"type":"counted","n":%d}`+"\n", n)
 		if !acknowledged.Scan() {
 			break
@@ -164,15 +162,14 @@ func publishUntil(t *testing.T, enough *atomic.Bool, program ...string) (seqs []
 	}
 	in.Close()
 	if err := cmd.Wait(); err != nil {
-		t.Errorf("the publishing program: %v", err)
+		t.Errorf("publisher: %v", err)
 	}
 	return seqs
 }
 
-// quietAddress returns an address of this machine that nobody listens on, below the
-// ports that systems give to outgoing connections: it must stay free while the relay
-// is away and others knock at it.
-func quietAddress(t *testing.T) string {
+// freeAddress returns an unused loopback address below the ephemeral port range, so that
+// reconnecting clients cannot take it while the relay is down.
+func freeAddress(t *testing.T) string {
 	t.Helper()
 	for range 100 {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20000+rand.IntN(10000)))
@@ -181,6 +178,6 @@ func quietAddress(t *testing.T) string {
 			return l.Addr().String()
 		}
 	}
-	t.Fatal("no address is free")
+	t.Fatal("no free port")
 	return ""
 }

@@ -10,19 +10,19 @@ import (
 )
 
 const (
-	// causeTime is for how long what a run published to a stream is taken for what moves it:
-	// other rules may look at that, and what they do moves the stream once more.
-	causeTime = time.Minute
+	// causeTTL is how long a stream's new heads are attributed to a run that published to
+	// it. It covers follow-up writes by other rules.
+	causeTTL = time.Minute
 
-	// maxCauses is how many streams are remembered to which runs publish.
+	// maxCauses limits the streams in a causeCache.
 	maxCauses = 1024
 )
 
-// causes knows which runs publish to which streams, so that it is told with the streams' moves. A rule
-// that looks at those, and moves the stream by what it does, so comes to an end as any other circle.
-type causes struct {
-	mu sync.Mutex
-	of map[store.Ref]cause
+// causeCache remembers which run last published to each stream, so that stream_moved
+// events carry its causation depth and loops through _relay end at the depth limit.
+type causeCache struct {
+	mu       sync.Mutex
+	byStream map[store.Ref]cause
 }
 
 type cause struct {
@@ -30,36 +30,36 @@ type cause struct {
 	at time.Time
 }
 
-// note notes that a run publishes to a stream. Of several, that with most runs before it counts.
-func (c *causes) note(ref store.Ref, by reflex.Causation) {
+// record notes that a run publishes to a stream. The deepest unexpired causation wins.
+func (c *causeCache) record(ref store.Ref, by reflex.Causation) {
 	now := time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	last, known := c.of[ref]
-	if known && last.Depth > by.Depth && now.Sub(last.at) < causeTime {
+	last, known := c.byStream[ref]
+	if known && last.Depth > by.Depth && now.Sub(last.at) < causeTTL {
 		return
 	}
-	if !known && len(c.of) >= maxCauses {
-		maps.DeleteFunc(c.of, func(_ store.Ref, old cause) bool { return now.Sub(old.at) >= causeTime })
+	if !known && len(c.byStream) >= maxCauses {
+		maps.DeleteFunc(c.byStream, func(_ store.Ref, old cause) bool { return now.Sub(old.at) >= causeTTL })
 	}
-	if c.of == nil {
-		c.of = make(map[store.Ref]cause)
+	if c.byStream == nil {
+		c.byStream = make(map[store.Ref]cause)
 	}
-	if known || len(c.of) < maxCauses {
-		c.of[ref] = cause{by, now}
+	if known || len(c.byStream) < maxCauses {
+		c.byStream[ref] = cause{by, now}
 	}
 }
 
-// behind returns what caused a happening in a space; zero if that was no run, as far as is known.
-func (c *causes) behind(space string, h reflex.Happening) reflex.Causation {
-	moved, is := h.(reflex.StreamMoved)
-	if !is {
+// lookup returns the causation of an event, or zero if no known run caused it.
+func (c *causeCache) lookup(space string, event reflex.Happening) reflex.Causation {
+	moved, ok := event.(reflex.StreamMoved)
+	if !ok {
 		return reflex.Causation{}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	found := c.of[store.Ref{Space: space, Name: moved.Stream}]
-	if time.Since(found.at) >= causeTime {
+	found := c.byStream[store.Ref{Space: space, Name: moved.Stream}]
+	if time.Since(found.at) >= causeTTL {
 		return reflex.Causation{}
 	}
 	return found.Causation

@@ -9,13 +9,12 @@ import (
 	"hearth/relay/store"
 )
 
-// A stream's move is told with the run that caused it, also if others move the stream soon after: a
-// rule that looks at moves and causes some would go on for ever otherwise. What nobody caused has no
-// cause.
-func TestMovesHaveCauses(t *testing.T) {
+// A stream_moved event carries the deepest recent causation, even if other writes follow.
+// Otherwise a rule that reacts to its own writes would loop forever.
+func TestStreamMovedCausation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.StreamsMoved)
+		h := newFixture(t, reflex.StreamsMoved)
 		ref := store.Ref{Space: "default", Name: "notes"}
 		move := func(streams ...string) {
 			for _, name := range streams {
@@ -24,19 +23,19 @@ func TestMovesHaveCauses(t *testing.T) {
 			time.Sleep(10 * time.Second)
 		}
 		move("notes", "lists")
-		h.news.causes.note(ref, reflex.Causation{FiringID: "f", RunID: "deep", Depth: 3})
-		h.news.causes.note(ref, reflex.Causation{FiringID: "f", RunID: "flat", Depth: 1})
+		h.publisher.causes.record(ref, reflex.Causation{FiringID: "f", RunID: "deep", Depth: 3})
+		h.publisher.causes.record(ref, reflex.Causation{FiringID: "f", RunID: "flat", Depth: 1})
 		move("notes", "lists")
 		move("notes")
-		time.Sleep(causeTime)
+		time.Sleep(causeTTL)
 		move("notes")
-		told := map[string]int{}
-		for _, e := range tales(t, h.Store, ref.Space) {
-			told[string(e.Causation)]++
+		counts := map[string]int{}
+		for _, e := range readEnvelopes(t, h.Store, ref.Space) {
+			counts[string(e.Causation)]++
 		}
 		const deep = `{"firing_id":"f","run_id":"deep","depth":3}`
-		if told[deep] != 2 || told["null"] != 4 || len(told) != 2 {
-			t.Errorf("told with causes: %v", told)
+		if counts[deep] != 2 || counts["null"] != 4 || len(counts) != 2 {
+			t.Errorf("events by causation = %v, want 2 deep and 4 null", counts)
 		}
 	})
 }

@@ -13,75 +13,73 @@ import (
 	"hearth/relay/store"
 )
 
-// mostRelated is how many events a chain lists on either side of the one that it is
-// about.
-const mostRelated = 100
+// maxRelated limits the causes and the effects listed in a chain.
+const maxRelated = 100
 
-// Types of events of which a chain makes more than that they belong to it
-// (reflexr.v1, "Server frames").
+// Event types that have a specific role in a chain (reflexr.v1, "Server frames").
 const (
 	ruleFired  = "rule_fired"
 	runStarted = "run_started"
 )
 
 // Chain implements [console.EventLog].
-func (l look) Chain(ctx context.Context, ref console.StreamRef, position uint64, most int) (console.Chain, error) {
-	if err := l.holdsEvents(ctx, ref); err != nil {
+func (l look) Chain(ctx context.Context, ref console.StreamRef, position uint64, limit int) (console.Chain, error) {
+	if err := l.requireEvents(ctx, ref); err != nil {
 		return console.Chain{}, err
 	}
 	r, err := l.store.Record(ctx, store.Ref(ref), position)
 	if err != nil {
-		return console.Chain{}, notFound(err)
+		return console.Chain{}, mapNotFound(err)
 	}
-	c, err := newChainer(r)
+	c, err := newChainBuilder(r)
 	if err != nil {
-		return console.Chain{}, fmt.Errorf("event %d cannot be read: %w", position, err)
+		return console.Chain{}, fmt.Errorf("read event %d: %w", position, err)
 	}
 	c.From, c.To = position, position
-	most = min(max(most, 1), console.MaxScan)
-	if err := l.causes(ctx, store.Ref(ref), c, most); err != nil {
+	limit = min(max(limit, 1), console.MaxScan)
+	if err := l.findCauses(ctx, store.Ref(ref), c, limit); err != nil {
 		return console.Chain{}, err
 	}
-	if err := l.effects(ctx, store.Ref(ref), c, most); err != nil {
+	if err := l.findEffects(ctx, store.Ref(ref), c, limit); err != nil {
 		return console.Chain{}, err
 	}
 	return c.Chain, nil
 }
 
-// chainer puts a chain together.
-type chainer struct {
+// chainBuilder collects the causes and effects of one event, the subject.
+type chainBuilder struct {
 	console.Chain
-	*sieve
-	event   store.Envelope // that the chain is about
-	content told           // what that says
+	*eventFilter
+	subject store.Envelope
+	refs    told // set if the subject is a rule_fired event
 }
 
-// told is what events of the relay's own say of others, and causation.
+// causalRefs holds the references in an automation event or a causation.
 type told struct {
 	FiringID string   `json:"firing_id"`
 	RunID    string   `json:"run_id"`
 	Matched  []uint64 `json:"matched"`
 }
 
-// tells reads what an event, or a causation, says of others. Who publishes events of
-// other types may give these members any meaning, and any form.
-func tells(data []byte) (t told) {
+// parseRefs returns the references in data, or zero if it has a different shape. Other
+// event types may use the same member names freely.
+func parseRefs(data []byte) (t told) {
 	if json.Unmarshal(data, &t) != nil {
 		return told{}
 	}
 	return t
 }
 
-func newChainer(r store.Record) (*chainer, error) {
+func newChainBuilder(r store.Record) (*chainBuilder, error) {
 	e, err := store.ReadEnvelope(r.Data)
 	if err != nil {
 		return nil, err
 	}
-	c := &chainer{event: e, sieve: newSieve(console.EventQuery{})}
-	if c.kind(e) == ruleFired {
-		c.content = tells(e.Event)
+	c := &chainBuilder{subject: e, eventFilter: newEventFilter(console.EventQuery{})}
+	if c.typeOf(e) == ruleFired {
+		c.refs = parseRefs(e.Event)
 	}
-	cause := tells(e.Causation)
+	cause := parseRefs(e.Causation)
 	c.Firing, c.Run = cause.FiringID, cause.RunID
 	began, err := store.Text(e.CorrelationID)
 	if began != e.ID {
@@ -90,59 +88,59 @@ func newChainer(r store.Record) (*chainer, error) {
 	return c, err
 }
 
-// causes looks at what came before the event.
-func (l look) causes(ctx context.Context, ref store.Ref, c *chainer, most int) error {
-	matched := c.content.Matched
-	err := l.back(ctx, scan{ref: ref, before: c.event.Seq, most: most, bytes: scanBytes}, func(r store.Record) bool {
+// findCauses scans up to limit events before the subject.
+func (l look) findCauses(ctx context.Context, ref store.Ref, c *chainBuilder, limit int) error {
+	matched := c.refs.Matched
+	err := l.scanBackward(ctx, scan{ref: ref, before: c.subject.Seq, limit: limit, bytes: scanBytes}, func(r store.Record) bool {
 		c.From = r.Seq
 		e, err := store.ReadEnvelope(r.Data)
 		if err != nil {
 			return true
 		}
-		relation, ok := c.cause(e)
+		relation, ok := c.causeRelation(e)
 		if relation == console.RelationFired {
-			matched = append(matched, tells(e.Event).Matched...)
+			matched = append(matched, parseRefs(e.Event).Matched...)
 		}
 		if ok {
-			c.MoreCauses = !c.caused(relation, e, r) || c.MoreCauses
+			c.MoreCauses = !c.addCause(relation, e, r) || c.MoreCauses
 		}
 		return true
 	})
 	if err != nil {
 		return err
 	}
-	if err := l.matched(ctx, ref, c, matched); err != nil {
+	if err := l.addMatched(ctx, ref, c, matched); err != nil {
 		return err
 	}
-	if err := l.began(ctx, ref, c); err != nil {
+	if err := l.addRoot(ctx, ref, c); err != nil {
 		return err
 	}
 	slices.SortFunc(c.Causes, func(a, b console.Related) int { return cmp.Compare(a.Position, b.Position) })
 	return nil
 }
 
-// cause says what an earlier event has to do with the one that the chain is about.
-func (c *chainer) cause(e store.Envelope) (console.Relation, bool) {
-	kind := c.kind(e)
+// causeRelation returns how an earlier event relates to the subject.
+func (c *chainBuilder) causeRelation(e store.Envelope) (console.Relation, bool) {
+	kind := c.typeOf(e)
 	switch {
-	case e.ID == c.Began: // which is not empty then, as no id is
+	case e.ID == c.Began: // IDs are never empty, so an unset Began cannot match
 		return console.RelationBegan, true
-	case kind == ruleFired && c.Firing != "" && tells(e.Event).FiringID == c.Firing:
+	case kind == ruleFired && c.Firing != "" && parseRefs(e.Event).FiringID == c.Firing:
 		return console.RelationFired, true
-	case kind == runStarted && c.Run != "" && tells(e.Event).RunID == c.Run:
+	case kind == runStarted && c.Run != "" && parseRefs(e.Event).RunID == c.Run:
 		return console.RelationRan, true
-	case bytes.Equal(e.CorrelationID, c.event.CorrelationID):
+	case bytes.Equal(e.CorrelationID, c.subject.CorrelationID):
 		return console.RelationChain, true
 	default:
 		return "", false
 	}
 }
 
-// matched puts what a rule was looking for among the causes, wherever that is.
-func (l look) matched(ctx context.Context, ref store.Ref, c *chainer, positions []uint64) error {
-	for _, seq := range positions[:min(len(positions), mostRelated)] {
-		if seq >= c.event.Seq {
-			continue // nothing comes of what is later
+// addMatched adds the events that a rule matched, even outside the scanned range.
+func (l look) addMatched(ctx context.Context, ref store.Ref, c *chainBuilder, positions []uint64) error {
+	for _, seq := range positions[:min(len(positions), maxRelated)] {
+		if seq >= c.subject.Seq {
+			continue // a later event cannot be a cause
 		}
 		if i := slices.IndexFunc(c.Causes, func(r console.Related) bool { return r.Position == seq }); i >= 0 {
 			if c.Causes[i].Relation == console.RelationChain {
@@ -158,19 +156,19 @@ func (l look) matched(ctx context.Context, ref store.Ref, c *chainer, positions 
 			return err
 		}
 		if e, err := store.ReadEnvelope(r.Data); err == nil {
-			c.caused(console.RelationMatched, e, r)
+			c.addCause(console.RelationMatched, e, r)
 		}
 	}
 	return nil
 }
 
-// began finds the event that began the chain, however far back that is.
-func (l look) began(ctx context.Context, ref store.Ref, c *chainer) error {
+// addRoot adds the event that began the chain, even outside the scanned range.
+func (l look) addRoot(ctx context.Context, ref store.Ref, c *chainBuilder) error {
 	if c.Began == "" || console.Has(c.Causes, console.RelationBegan) {
 		return nil
 	}
 	r, err := l.store.Find(ctx, ref, c.Began)
-	if isA[*store.NotFoundError](err) || err == nil && r.Seq > c.event.Seq {
+	if isA[*store.NotFoundError](err) || err == nil && r.Seq > c.subject.Seq {
 		return nil
 	}
 	if err != nil {
@@ -178,17 +176,17 @@ func (l look) began(ctx context.Context, ref store.Ref, c *chainer) error {
 	}
 	e, err := store.ReadEnvelope(r.Data)
 	if err == nil {
-		c.caused(console.RelationBegan, e, r)
+		c.addCause(console.RelationBegan, e, r)
 	}
 	return nil
 }
 
-// effects looks at what came after the event, a page after the other.
-func (l look) effects(ctx context.Context, ref store.Ref, c *chainer, most int) error {
-	for room := scanBytes; most > 0 && room > 0 && !c.MoreEffects; {
-		page, err := l.store.Page(ctx, store.Read{Ref: ref, Behind: c.To, Entries: min(most, scanStep), Bytes: protocol.MaxPageData})
+// findEffects scans up to limit events after the subject.
+func (l look) findEffects(ctx context.Context, ref store.Ref, c *chainBuilder, limit int) error {
+	for bytesLeft := scanBytes; limit > 0 && bytesLeft > 0 && !c.MoreEffects; {
+		page, err := l.store.Page(ctx, store.Read{Ref: ref, Behind: c.To, Entries: min(limit, scanStep), Bytes: protocol.MaxPageData})
 		if err != nil {
-			return notFound(err)
+			return mapNotFound(err)
 		}
 		c.Head = page.Head
 		for r, err := range page.All() {
@@ -196,18 +194,18 @@ func (l look) effects(ctx context.Context, ref store.Ref, c *chainer, most int) 
 				return err
 			}
 			c.To = r.Seq
-			most--
-			room -= len(r.Data)
+			limit--
+			bytesLeft -= len(r.Data)
 			e, err := store.ReadEnvelope(r.Data)
 			if err != nil {
 				continue
 			}
-			relation, ok := c.effect(e)
-			if c.MoreEffects = ok && len(c.Effects) >= mostRelated; c.MoreEffects {
+			relation, ok := c.effectRelation(e)
+			if c.MoreEffects = ok && len(c.Effects) >= maxRelated; c.MoreEffects {
 				break
 			}
 			if ok {
-				c.Effects = append(c.Effects, console.Related{Event: c.shown(r.Seq, e, len(r.Data)), Relation: relation})
+				c.Effects = append(c.Effects, console.Related{Event: c.toEvent(r.Seq, e, len(r.Data)), Relation: relation})
 			}
 		}
 		page.Release()
@@ -218,23 +216,23 @@ func (l look) effects(ctx context.Context, ref store.Ref, c *chainer, most int) 
 	return nil
 }
 
-// effect says what a later event has to do with the one that the chain is about.
-func (c *chainer) effect(e store.Envelope) (console.Relation, bool) {
-	if c.kind(e) == ruleFired && slices.Contains(tells(e.Event).Matched, c.event.Seq) {
+// effectRelation returns how a later event relates to the subject.
+func (c *chainBuilder) effectRelation(e store.Envelope) (console.Relation, bool) {
+	if c.typeOf(e) == ruleFired && slices.Contains(parseRefs(e.Event).Matched, c.subject.Seq) {
 		return console.RelationFired, true
 	}
-	if c.content.FiringID != "" && tells(e.Causation).FiringID == c.content.FiringID {
+	if c.refs.FiringID != "" && parseRefs(e.Causation).FiringID == c.refs.FiringID {
 		return console.RelationRan, true
 	}
-	return console.RelationChain, bytes.Equal(e.CorrelationID, c.event.CorrelationID)
+	return console.RelationChain, bytes.Equal(e.CorrelationID, c.subject.CorrelationID)
 }
 
-// caused lists a cause, if there is room; what began the chain, and what matched,
-// fired and ran, always has it.
-func (c *chainer) caused(relation console.Relation, e store.Envelope, r store.Record) bool {
-	if relation == console.RelationChain && len(c.Causes) >= mostRelated {
+// addCause adds a cause and reports whether it fit. Only RelationChain is subject to
+// maxRelated.
+func (c *chainBuilder) addCause(relation console.Relation, e store.Envelope, r store.Record) bool {
+	if relation == console.RelationChain && len(c.Causes) >= maxRelated {
 		return false
 	}
-	c.Causes = append(c.Causes, console.Related{Event: c.shown(r.Seq, e, len(r.Data)), Relation: relation})
+	c.Causes = append(c.Causes, console.Related{Event: c.toEvent(r.Seq, e, len(r.Data)), Relation: relation})
 	return true
 }

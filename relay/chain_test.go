@@ -10,7 +10,7 @@ import (
 	"hearth/relay/console"
 )
 
-// related is a link of a chain in short.
+// related formats each event as its position and relation.
 func related(list []console.Related) []string {
 	short := []string{}
 	for _, r := range list {
@@ -19,23 +19,23 @@ func related(list []console.Related) []string {
 	return short
 }
 
-// What caused an event, and what it caused, is found by the chain that they share
-// and by the firing and the run that they name; what is not there is not made up.
+// Causes and effects are found by correlation, firing and run ID. Dangling references are
+// ignored.
 func TestChain(t *testing.T) {
 	dir := t.TempDir()
 	rules := `{"kind":"system","name":"rules"}`
 	ran := `{"firing_id":"f1","run_id":"r1","depth":1}`
-	publish(t, dir,
-		reported{id: "alone", event: `{"type":"door.opened"}`},                                                     // 1
-		reported{id: "other", event: `{"type":"service.error"}`},                                                   // 2: of another chain, and matched
-		reported{id: "root", event: `{"type":"service.error"}`},                                                    // 3
-		reported{id: "noise", event: `{"type":"rule_fired_not","matched":[3]}`},                                    // 4
-		reported{event: `{"type":"rule_fired","firing_id":"f1","matched":[2,3]}`, chain: "root", actor: rules},     // 5
-		reported{event: `{"type":"run_started","run_id":"r1"}`, chain: "root", causation: ran, actor: rules},       // 6
-		reported{id: "sent", event: `{"type":"sent"}`, chain: "root", causation: ran},                              // 7
-		reported{event: `{"type":"lost"}`, chain: "root", causation: `{"firing_id":"f9","run_id":"r9","depth":3}`}, // 8
+	storeEvents(t, dir,
+		rawEvent{id: "alone", event: `{"type":"door.opened"}`},                                                     // 1
+		rawEvent{id: "other", event: `{"type":"service.error"}`},                                                   // 2: matched, but in another chain
+		rawEvent{id: "root", event: `{"type":"service.error"}`},                                                    // 3
+		rawEvent{id: "noise", event: `{"type":"rule_fired_not","matched":[3]}`},                                    // 4
+		rawEvent{event: `{"type":"rule_fired","firing_id":"f1","matched":[2,3]}`, chain: "root", actor: rules},     // 5
+		rawEvent{event: `{"type":"run_started","run_id":"r1"}`, chain: "root", causation: ran, actor: rules},       // 6
+		rawEvent{id: "sent", event: `{"type":"sent"}`, chain: "root", causation: ran},                              // 7
+		rawEvent{event: `{"type":"lost"}`, chain: "root", causation: `{"firing_id":"f9","run_id":"r9","depth":3}`}, // 8
 	)
-	c := stopped(t, dir)
+	c := openReadOnly(t, dir)
 	for position, want := range map[uint64]struct {
 		causes, effects    []string
 		began, firing, run string
@@ -58,42 +58,41 @@ func TestChain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(want.causes, related(got.Causes)); diff != "" {
-			t.Errorf("what caused %d (-want +got):\n%s", position, diff)
+			t.Errorf("causes of %d (-want +got):\n%s", position, diff)
 		}
 		if diff := cmp.Diff(want.effects, related(got.Effects)); diff != "" {
-			t.Errorf("what %d caused (-want +got):\n%s", position, diff)
+			t.Errorf("effects of %d (-want +got):\n%s", position, diff)
 		}
 		if got.Began != want.began || got.Firing != want.firing || got.Run != want.run || got.From != 1 || got.To != 8 || got.Head != 8 {
-			t.Errorf("the chain of %d: %+v", position, got)
+			t.Errorf("Chain(%d) = %+v", position, got)
 		}
 	}
 	if _, err := c.Chain(t.Context(), house, 9, 100); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("the chain of an event that is not there: %v", err)
+		t.Errorf("missing event: got %v, want ErrNotFound", err)
 	}
 }
 
-// A chain is looked for as far as one may look, and says how far that is; what began
-// it is found wherever it lies.
+// Chain honours and reports its scan range, but always finds the root event.
 func TestChainIsBounded(t *testing.T) {
 	dir := t.TempDir()
-	events := []reported{{id: "root", event: `{"type":"begins"}`}}
+	events := []rawEvent{{id: "root", event: `{"type":"begins"}`}}
 	for range 300 {
-		events = append(events, reported{event: `{"type":"goes on"}`, chain: "root"})
+		events = append(events, rawEvent{event: `{"type":"continues"}`, chain: "root"})
 	}
-	publish(t, dir, events...)
-	c := stopped(t, dir)
+	storeEvents(t, dir, events...)
+	c := openReadOnly(t, dir)
 	near, err := c.Chain(t.Context(), house, 150, 10)
 	if err != nil || near.From != 140 || near.To != 160 || near.Head != 301 || near.MoreCauses || near.MoreEffects {
-		t.Errorf("between %d and %d of %d, %v", near.From, near.To, near.Head, err)
+		t.Errorf("scanned %d to %d of %d, %v; want 140 to 160 of 301", near.From, near.To, near.Head, err)
 	}
 	if len(near.Causes) != 11 || near.Causes[0].Relation != console.RelationBegan || near.Causes[0].Position != 1 || len(near.Effects) != 10 {
-		t.Errorf("the causes %v, the effects %v", related(near.Causes), related(near.Effects))
+		t.Errorf("unexpected causes %v or effects %v", related(near.Causes), related(near.Effects))
 	}
 	far, err := c.Chain(t.Context(), house, 150, 1000)
 	if err != nil || !far.MoreCauses || !far.MoreEffects || len(far.Causes) != 101 || len(far.Effects) != 100 {
-		t.Errorf("%d causes, %d effects, %v", len(far.Causes), len(far.Effects), err)
+		t.Errorf("got %d causes and %d effects, %v; want 101 and 100", len(far.Causes), len(far.Effects), err)
 	}
 	if far.Causes[1].Position != 50 || far.Effects[99].Position != 250 {
-		t.Errorf("the causes %v, the effects %v", related(far.Causes), related(far.Effects))
+		t.Errorf("unexpected causes %v or effects %v", related(far.Causes), related(far.Effects))
 	}
 }

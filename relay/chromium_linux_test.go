@@ -13,114 +13,113 @@ import (
 	"time"
 )
 
-// chromium is a browser without a window that is told what to do through two
-// pipes, in the messages of the DevTools protocol: JSON, a NUL behind each.
+// chromium controls a headless browser over two pipes that carry NUL-terminated DevTools
+// JSON messages.
 type chromium struct {
-	orders io.Writer
+	commands io.Writer
 
 	mu      sync.Mutex
-	last    int                     // the id of the newest order
-	waiting map[int]chan<- devtools // who waits for the answer to which
-	hears   func(devtools)          // hears what the browser tells unasked
-	gone    error                   // why it tells nothing any more
+	last    int                            // ID of the latest command
+	waiting map[int]chan<- devtoolsMessage // response channels by command ID
+	onEvent func(devtoolsMessage)
+	exitErr error // set when the browser has exited
 }
 
-// devtools is what the browser tells: the answer to an order, or an event.
-type devtools struct {
+// devtoolsMessage is a command response or an event.
+type devtoolsMessage struct {
 	ID        int             `json:"id"`
-	SessionID string          `json:"sessionId"` // of the page that it is about
+	SessionID string          `json:"sessionId"` // identifies the page
 	Method    string          `json:"method"`
 	Params    json.RawMessage `json:"params"`
 	Result    json.RawMessage `json:"result"`
 	Error     json.RawMessage `json:"error"`
 }
 
-// startChromium starts a browser that ends with the test. The function hears
-// its events, one after the other.
-func startChromium(t *testing.T, hears func(devtools)) *chromium {
+// startChromium starts a browser for the duration of the test. It calls onEvent
+// sequentially.
+func startChromium(t *testing.T, onEvent func(devtoolsMessage)) *chromium {
 	t.Helper()
 	program, err := exec.LookPath("chromium")
 	if err != nil {
-		t.Skip("chromium is not installed, as make test does it: ", err)
+		t.Skip("chromium is not installed; make test installs it: ", err)
 	}
 	folder := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), program,
 		"--headless", "--remote-debugging-pipe",
-		"--no-sandbox",            // which root has none of
-		"--disable-dev-shm-usage", // of which containers have little
+		"--no-sandbox",            // the sandbox does not work as root
+		"--disable-dev-shm-usage", // /dev/shm is small in containers
 		"--disable-gpu", "--no-first-run", "--disable-background-networking",
 		"--user-data-dir="+folder, "about:blank")
 	cmd.Env = append(os.Environ(), "TMPDIR="+folder)
-	theirIn, in, err := os.Pipe()
+	childIn, in, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, theirOut, err := os.Pipe()
+	out, childOut, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd.ExtraFiles = []*os.File{theirIn, theirOut} // its descriptors 3 and 4
-	cmd.Cancel = in.Close                          // which ends it, and in order
+	cmd.ExtraFiles = []*os.File{childIn, childOut} // descriptors 3 and 4
+	cmd.Cancel = in.Close                          // triggers a clean exit
 	cmd.WaitDelay = 10 * time.Second
-	var said bytes.Buffer
-	cmd.Stderr = &said // its processes all write to it: once they are gone, nobody needs the folder
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr // makes Wait outlast all child processes, which use the folder
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	theirIn.Close()
-	theirOut.Close()
-	c := &chromium{orders: in, waiting: make(map[int]chan<- devtools), hears: hears}
+	childIn.Close()
+	childOut.Close()
+	c := &chromium{commands: in, waiting: make(map[int]chan<- devtoolsMessage), onEvent: onEvent}
 	var listening sync.WaitGroup
 	listening.Go(func() { c.listen(out) })
 	t.Cleanup(func() {
-		listening.Wait() // the test's context has ended by now
+		listening.Wait() // the test's context is already cancelled
 		out.Close()
 		_ = cmd.Wait()
 		if t.Failed() {
-			t.Logf("chromium said:\n%s", &said)
+			t.Logf("chromium stderr:\n%s", &stderr)
 		}
 	})
 	return c
 }
 
-// listen hands on what the browser tells until it ends.
+// listen dispatches messages until the browser exits.
 func (c *chromium) listen(out io.Reader) {
 	lines := bufio.NewReader(out)
 	for {
 		line, err := lines.ReadBytes(0)
-		var told devtools
+		var msg devtoolsMessage
 		if err == nil {
-			err = json.Unmarshal(line[:len(line)-1], &told)
+			err = json.Unmarshal(line[:len(line)-1], &msg)
 		}
 		if err != nil {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.gone = fmt.Errorf("chromium is gone: %w", err)
+			c.exitErr = fmt.Errorf("chromium exited: %w", err)
 			for _, answer := range c.waiting {
 				close(answer)
 			}
 			return
 		}
-		if told.Method != "" {
-			c.hears(told)
+		if msg.Method != "" {
+			c.onEvent(msg)
 			continue
 		}
 		c.mu.Lock()
-		answer := c.waiting[told.ID]
-		delete(c.waiting, told.ID)
+		answer := c.waiting[msg.ID]
+		delete(c.waiting, msg.ID)
 		c.mu.Unlock()
-		answer <- told
+		answer <- msg
 	}
 }
 
-// order sends an order, to the page with a session if that is not empty, and
-// decodes the result.
-func (c *chromium) order(session, method string, params, result any) error {
-	answer := make(chan devtools, 1)
+// call sends a command and decodes its result. A non-empty session selects a page.
+func (c *chromium) call(session, method string, params, result any) error {
+	answer := make(chan devtoolsMessage, 1)
 	c.mu.Lock()
-	if c.gone != nil {
+	if c.exitErr != nil {
 		c.mu.Unlock()
-		return c.gone
+		return c.exitErr
 	}
 	c.last++
 	c.waiting[c.last] = answer
@@ -131,28 +130,28 @@ func (c *chromium) order(session, method string, params, result any) error {
 		Params  any    `json:"params"`
 	}{c.last, session, method, params})
 	if err == nil {
-		_, err = c.orders.Write(append(line, 0))
+		_, err = c.commands.Write(append(line, 0))
 	}
 	c.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	told, ok := <-answer
+	msg, ok := <-answer
 	switch {
 	case !ok:
-		return c.gone
-	case told.Error != nil:
-		return fmt.Errorf("%s: %s", method, told.Error)
+		return c.exitErr
+	case msg.Error != nil:
+		return fmt.Errorf("%s: %s", method, msg.Error)
 	}
-	return json.Unmarshal(told.Result, result)
+	return json.Unmarshal(msg.Result, result)
 }
 
-// eventually waits for something that another process is about to do.
-func eventually(t *testing.T, what string, done func() bool) {
+// Eventually polls done and fails the test if it is still false after a minute.
+func testEventually(t *testing.T, what string, done func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("never happens: %s", what)
+			t.Fatalf("timed out waiting for %s", what)
 		}
 	}
 }
@@ -164,7 +163,7 @@ type tab struct {
 	session string
 }
 
-// open opens a page, and has the browser tell what it does on the network.
+// open opens a page with network events enabled.
 func (c *chromium) open(t *testing.T, url string) *tab {
 	t.Helper()
 	type object = map[string]any
@@ -175,15 +174,15 @@ func (c *chromium) open(t *testing.T, url string) *tab {
 		SessionID string `json:"sessionId"`
 	}
 	var none object
-	err := c.order("", "Target.createTarget", object{"url": "about:blank"}, &made)
+	err := c.call("", "Target.createTarget", object{"url": "about:blank"}, &made)
 	if err == nil {
-		err = c.order("", "Target.attachToTarget", object{"targetId": made.TargetID, "flatten": true}, &attached)
+		err = c.call("", "Target.attachToTarget", object{"targetId": made.TargetID, "flatten": true}, &attached)
 	}
 	if err == nil {
-		err = c.order(attached.SessionID, "Network.enable", object{}, &none)
+		err = c.call(attached.SessionID, "Network.enable", object{}, &none)
 	}
 	if err == nil {
-		err = c.order(attached.SessionID, "Page.navigate", object{"url": url}, &none)
+		err = c.call(attached.SessionID, "Page.navigate", object{"url": url}, &none)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -200,7 +199,7 @@ func (p *tab) evaluate(expression string, value any) {
 		} `json:"result"`
 		Exception json.RawMessage `json:"exceptionDetails"`
 	}
-	err := p.browser.order(p.session, "Runtime.evaluate",
+	err := p.browser.call(p.session, "Runtime.evaluate",
 		map[string]any{"expression": expression, "returnByValue": true}, &evaluated)
 	if err == nil && evaluated.Exception != nil {
 		err = fmt.Errorf("the page threw %s", evaluated.Exception)

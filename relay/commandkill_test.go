@@ -17,17 +17,16 @@ import (
 	"time"
 )
 
-// commands knows which commands were sent and what each was answered first.
-type commands struct {
+// commandLog records the first response to each command sent.
+type commandLog struct {
 	mu    sync.Mutex
 	next  int
-	first map[string]string // by command_id; empty if no answer came
+	first map[string]string // by command_id; empty if unanswered
 }
 
-// frame returns the frame of a command. It publishes an event that says whose it
-// is: with an id of its own or one that is drawn, and now and then one that is
-// refused.
-func frame(n int) (id, body string) {
+// commandFrame returns command n, which publishes an event that names the command. Every
+// second event has an explicit ID, and every tenth has a forbidden type.
+func commandFrame(n int) (id, body string) {
 	id = fmt.Sprintf("c%d", n)
 	kind, given := "killed", ""
 	if n%2 == 0 {
@@ -39,10 +38,9 @@ func frame(n int) (id, body string) {
 	return id, fmt.Sprintf(`{"command_id":%q,"command":{"type":"publish","event":{"type":%q,"command":%q}%s}}`, id, kind, id, given)
 }
 
-// send sends a command and notes its answer. One that was answered before has to be
-// answered the same.
-func (c *commands) send(t *testing.T, client *http.Client, base string, n int) error {
-	id, body := frame(n)
+// send sends command n and checks that the response matches any earlier one.
+func (c *commandLog) send(t *testing.T, client *http.Client, base string, n int) error {
+	id, body := commandFrame(n)
 	c.mu.Lock()
 	if _, sent := c.first[id]; !sent {
 		c.first[id] = ""
@@ -64,13 +62,12 @@ func (c *commands) send(t *testing.T, client *http.Client, base string, n int) e
 	case first == "":
 		c.first[id] = answer
 	case first != answer:
-		t.Errorf("%s was answered %s, and then %s", id, first, answer)
+		t.Errorf("%s: response changed from %s to %s", id, first, answer)
 	}
 	return nil
 }
 
-// sendAgain sends every command again.
-func (c *commands) sendAgain(t *testing.T, client *http.Client, base string) {
+func (c *commandLog) resendAll(t *testing.T, client *http.Client, base string) {
 	t.Helper()
 	for n := range c.next {
 		if err := c.send(t, client, base, n+1); err != nil {
@@ -79,24 +76,23 @@ func (c *commands) sendAgain(t *testing.T, client *http.Client, base string) {
 	}
 }
 
-// TestKillWithCommands kills a relay that is being given commands, again and again
-// at random moments. Whoever sends them again gets what he got before, if he got
-// anything, and each has happened once.
+// TestKillWithCommands repeatedly kills a relay that is processing commands. Each command
+// must take effect once and get the same response when resent.
 func TestKillWithCommands(t *testing.T) {
-	lives := max(killCount(t)/5, 2)
+	rounds := max(killCount(t)/5, 2)
 	dir := t.TempDir()
-	c := &commands{first: make(map[string]string)}
-	for range lives {
-		p := start(t, dir)
+	c := &commandLog{first: make(map[string]string)}
+	for range rounds {
+		p := startProcess(t, dir)
 		transport := &http.Transport{MaxIdleConnsPerHost: killWriters}
 		client := &http.Client{Transport: transport}
 		base := "http://" + p.address
-		c.sendAgain(t, client, base)
+		c.resendAll(t, client, base)
 		first := make(chan struct{}, 1)
 		var senders sync.WaitGroup
 		for range killWriters {
 			senders.Go(func() {
-				for err := error(nil); err == nil; { // until it is killed
+				for err := error(nil); err == nil; { // until the relay is killed
 					c.mu.Lock()
 					c.next++
 					n := c.next
@@ -117,13 +113,13 @@ func TestKillWithCommands(t *testing.T) {
 		senders.Wait()
 		transport.CloseIdleConnections()
 	}
-	p := start(t, dir)
+	p := startProcess(t, dir)
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	client, base := &http.Client{Transport: transport}, "http://"+p.address
-	c.sendAgain(t, client, base)
+	c.resendAll(t, client, base)
 
-	where, refused := make(map[string]string), 0
+	acknowledged, refused := make(map[string]string), 0
 	for id, answer := range c.first {
 		var result struct {
 			OK      bool
@@ -146,13 +142,13 @@ func TestKillWithCommands(t *testing.T) {
 			continue
 		}
 		if result.Outcome.Duplicate {
-			t.Errorf("%s happened twice: %s", id, answer)
+			t.Errorf("%s ran twice: %s", id, answer)
 		}
-		where[id] = fmt.Sprint(result.Outcome.Seq, " ", result.Outcome.ID)
+		acknowledged[id] = fmt.Sprint(result.Outcome.Seq, " ", result.Outcome.ID)
 	}
 	found := make(map[string]string)
 	ids := make(map[string]bool)
-	for _, e := range (&follower{stream: "house"}).rest(t, client, base) {
+	for _, e := range (&testFollower{Stream: "house"}).CatchUp(t, client, base) {
 		var envelope struct {
 			Seq   uint64
 			ID    string
@@ -162,21 +158,21 @@ func TestKillWithCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 		if envelope.Seq != e.Seq || ids[envelope.ID] || found[envelope.Event.Command] != "" {
-			t.Errorf("at %d: %s", e.Seq, e.Data)
+			t.Errorf("misplaced or duplicate event at %d: %s", e.Seq, e.Data)
 		}
 		ids[envelope.ID] = true
 		found[envelope.Event.Command] = fmt.Sprint(envelope.Seq, " ", envelope.ID)
 	}
-	if !maps.Equal(where, found) {
-		for _, id := range slices.Sorted(maps.Keys(where)) {
-			if where[id] != found[id] {
-				t.Errorf("%s was said to be at %q and is at %q", id, where[id], found[id])
+	if !maps.Equal(acknowledged, found) {
+		for _, id := range slices.Sorted(maps.Keys(acknowledged)) {
+			if acknowledged[id] != found[id] {
+				t.Errorf("%s was acknowledged at %q but is at %q", id, acknowledged[id], found[id])
 			}
 		}
-		t.Errorf("%d commands, %d events", len(where), len(found))
+		t.Errorf("%d commands, %d events", len(acknowledged), len(found))
 	}
-	if len(found) < lives || refused == 0 {
-		t.Errorf("only %d events and %d refusals in %d lives", len(found), refused, lives)
+	if len(found) < rounds || refused == 0 {
+		t.Errorf("only %d events and %d refusals in %d rounds", len(found), refused, rounds)
 	}
-	t.Logf("%d lives, %d commands, %d of them refused", lives, len(c.first), refused)
+	t.Logf("%d rounds, %d commands, %d refused", rounds, len(c.first), refused)
 }

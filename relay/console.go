@@ -9,7 +9,6 @@ import (
 	"hearth/relay/store"
 )
 
-// view is the relay as the window sees it.
 type view struct {
 	look
 	relay *Relay
@@ -21,13 +20,9 @@ var (
 	_ console.Automations = view{}
 )
 
-// Console returns what a window may know of the relay. How the relay is reached
-// is known only to whoever lets it listen; he adds the addresses.
 func (r *Relay) Console() console.Relay { return r.view() }
 
 func (r *Relay) view() view {
-	// A check takes half of the processors, and leaves the others to those who are
-	// served.
 	return view{look: look{dir: r.dir, store: r.store, workers: runtime.GOMAXPROCS(0)/2 - 1, backups: r.backups}, relay: r}
 }
 
@@ -42,28 +37,26 @@ func (v view) Overview(ctx context.Context) (console.Overview, error) {
 	o.Version = v.relay.options.Version
 	o.Started = v.relay.started
 	o.Open = v.relay.open.Load()
-	o.Waiting = int(v.relay.seen.waiting.Load())
-	o.Refused = v.relay.seen.refusals.count()
+	o.Waiting = int(v.relay.observer.waiting.Load())
+	o.Refused = v.relay.observer.refusals.count()
 	if checked := v.relay.checked.Load(); checked != nil {
 		o.Checked = *checked
 	}
 	state := v.backups.State()
-	o.BackupFailed = backupFailure(state)
+	o.BackupFailed = backupProblem(state)
 	if len(state.Kept) > 0 {
 		o.BackedUp = state.Kept[0].Made
 	}
-	o.Problem = problem(o)
+	o.Problem = diskProblem(o)
 	return o, nil
 }
 
-// scarce is below how many free bytes the owner is told: a few of the largest
-// batches, each of which is written twice, and room to tidy up.
 const scarce = 256 << 20
 
-// problem says what is wrong with a relay that has these figures.
-func problem(o console.Overview) string {
+// diskProblem returns a warning if disk space is low, or "".
+func diskProblem(o console.Overview) string {
 	if o.DiskFree > 0 && o.DiskFree < scarce {
-		return "The disk is nearly full: soon nothing more can be written. Free some space; what is stored stays safe."
+		return "The disk is nearly full, and writes will soon fail. Free some space; stored data is safe."
 	}
 	return ""
 }
@@ -72,7 +65,7 @@ func problem(o console.Overview) string {
 func (v view) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
 	checked, err := v.look.Verify(ctx, only, progress)
 	if err == nil {
-		v.relay.tellChecked(only, checked)
+		v.relay.recordVerification(only, checked)
 	}
 	return checked, err
 }
@@ -82,7 +75,7 @@ func (v view) Streams(ctx context.Context, after console.StreamRef, limit int) (
 	list, err := v.look.Streams(ctx, after, limit)
 	now := time.Now()
 	for i := range list {
-		list[i].Hour = v.relay.seen.activity.hourOf(now, store.Ref(list[i].StreamRef))
+		list[i].Hour = v.relay.observer.activity.streamHour(now, store.Ref(list[i].StreamRef))
 	}
 	return list, err
 }
@@ -90,18 +83,18 @@ func (v view) Streams(ctx context.Context, after console.StreamRef, limit int) (
 // Stream implements [console.Relay].
 func (v view) Stream(ctx context.Context, ref console.StreamRef) (console.Stream, error) {
 	s, err := v.look.Stream(ctx, ref)
-	s.Hour = v.relay.seen.activity.hourOf(time.Now(), store.Ref(ref))
+	s.Hour = v.relay.observer.activity.streamHour(time.Now(), store.Ref(ref))
 	return s, err
 }
 
 // Activity implements [console.Relay].
 func (v view) Activity(context.Context) (console.Activity, error) {
-	return v.relay.seen.activity.recent(time.Now()), nil
+	return v.relay.observer.activity.snapshot(time.Now()), nil
 }
 
 // Refusals implements [console.Relay].
 func (v view) Refusals(context.Context) ([]console.Refusal, error) {
-	return v.relay.seen.refusals.recent(), nil
+	return v.relay.observer.refusals.recent(), nil
 }
 
 // Changes implements [console.Relay].

@@ -17,20 +17,19 @@ import (
 	"hearth/relay/protocol"
 )
 
-// What clients write is what the console shows, to the last field, and it says
-// so soon.
-func TestConsoleShowsWhatWasWritten(t *testing.T) {
-	h := open(t, t.TempDir())
+// The console signals a write and reports every field of it.
+func TestConsoleShowsWrites(t *testing.T) {
+	h := testStart(t, t.TempDir())
 	c := h.Console()
 	changed, stop := c.Changes()
 	defer stop()
 	for _, batch := range [][][]byte{{[]byte("one"), {}}, {[]byte("three")}} {
-		if status := h.append(t, "notes", 7, batch...); status != http.StatusOK {
+		if status := h.Append(t, "notes", 7, batch...); status != http.StatusOK {
 			t.Fatal(status)
 		}
 	}
 	<-changed
-	list := allNotes(t, h.client, h.url)
+	list := testReadNotes(t, h.Client, h.URL)
 	streams, err := c.Streams(t.Context(), console.StreamRef{}, 10)
 	if err != nil || len(streams) != 1 {
 		t.Fatalf("streams %+v, %v", streams, err)
@@ -60,13 +59,13 @@ func TestConsoleShowsWhatWasWritten(t *testing.T) {
 	}
 	data, err := c.EntryData(t.Context(), s.StreamRef, 1)
 	if err != nil || string(data) != "one" {
-		t.Errorf("entry 1 is %q, %v", data, err)
+		t.Errorf("entry 1 = %q, %v; want one", data, err)
 	}
 	if _, err := c.EntryData(t.Context(), s.StreamRef, 4); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("an entry that is not there: %v", err)
+		t.Errorf("missing entry: got %v, want ErrNotFound", err)
 	}
 	if _, err := c.Stream(t.Context(), console.StreamRef{Space: "default", Name: "nope"}); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("a stream that is not there: %v", err)
+		t.Errorf("missing stream: got %v, want ErrNotFound", err)
 	}
 	o, err := c.Overview(t.Context())
 	if err != nil || o.Name != "Test" || o.Version != "1.2.3" || o.ID != h.ID() || o.Streams != 1 || o.Entries != 3 || o.Bytes != 8 || o.DiskUsed == 0 {
@@ -74,53 +73,53 @@ func TestConsoleShowsWhatWasWritten(t *testing.T) {
 	}
 }
 
-// Large entries are listed as small ones are, as many as were asked for.
+// Entries fills the limit even if the entries exceed one page.
 func TestConsoleListsLargeEntries(t *testing.T) {
-	h := open(t, t.TempDir())
+	h := testStart(t, t.TempDir())
 	large := make([]byte, protocol.MaxPageData/2+1)
 	for range 5 {
-		h.append(t, "notes", 1, large)
+		h.Append(t, "notes", 1, large)
 	}
 	for limit := 1; limit <= 6; limit++ {
 		entries, err := h.Console().Entries(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, 0, limit)
 		if err != nil || len(entries) != min(limit, 5) {
-			t.Fatalf("%d of %d entries, %v", len(entries), limit, err)
+			t.Fatalf("got %d entries with limit %d, %v", len(entries), limit, err)
 		}
 		for i, e := range entries {
 			if e.Position != uint64(5-i) || e.Size != len(large) {
-				t.Errorf("%d: %+v", i, e)
+				t.Errorf("unexpected entry %d: %+v", i, e)
 			}
 		}
 	}
 }
 
-// Who has been there and what was done shows, and where epochs begin.
+// The console reports devices, per-minute counts and epoch starts.
 func TestConsoleShowsActivity(t *testing.T) {
-	h := open(t, t.TempDir())
+	h := testStart(t, t.TempDir())
 	for _, epoch := range []uint32{1, 1, 4} {
-		h.append(t, "notes", epoch, []byte("x"), []byte("y"))
+		h.Append(t, "notes", epoch, []byte("x"), []byte("y"))
 	}
-	allNotes(t, h.client, h.url)
+	testReadNotes(t, h.Client, h.URL)
 	c := h.Console()
 	a, err := c.Activity(t.Context())
 	if err != nil || len(a.Minutes) != 60 || len(a.Devices) != 1 {
 		t.Fatalf("activity %+v, %v", a, err)
 	}
-	sum := a.Minutes[58] // the minute may have changed on the way
+	sum := a.Minutes[58] // the test may span two minutes
 	sum.Writes += a.Minutes[59].Writes
 	sum.Entries += a.Minutes[59].Entries
 	sum.Reads += a.Minutes[59].Reads
 	if sum.Writes != 3 || sum.Entries != 6 || sum.Reads != 1 {
-		t.Errorf("the last minutes: %+v", a.Minutes[58:])
+		t.Errorf("last minutes = %+v, want 3 writes, 6 entries and 1 read", a.Minutes[58:])
 	}
 	d := a.Devices[0]
 	if d.Client != "127.0.0.1" || d.Action != console.ActionRead || d.Stream != "notes" || d.Writes != 3 || d.Reads != 1 {
-		t.Errorf("the device is %+v", d)
+		t.Errorf("device = %+v, want 3 writes and 1 read", d)
 	}
 	ref := console.StreamRef{Space: "default", Name: "notes"}
 	s, err := c.Stream(t.Context(), ref)
 	if err != nil || s.Hour[58]+s.Hour[59] != 3 {
-		t.Errorf("the stream's hour is %v, %v", s.Hour, err)
+		t.Errorf("Hour = %v, %v; want 3 writes", s.Hour, err)
 	}
 	epochs, err := c.Epochs(t.Context(), ref, 10)
 	if diff := cmp.Diff([]console.EpochStart{{Epoch: 4, Position: 5}, {Epoch: 1, Position: 1}}, epochs); diff != "" || err != nil {
@@ -128,11 +127,11 @@ func TestConsoleShowsActivity(t *testing.T) {
 	}
 }
 
-// The console says of a cursor what its reader would hear.
+// Check predicts the response that a client with the cursor would get.
 func TestConsoleChecksCursors(t *testing.T) {
-	h := open(t, t.TempDir())
-	h.append(t, "notes", 1, []byte("x"), []byte("y"))
-	list := allNotes(t, h.client, h.url)
+	h := testStart(t, t.TempDir())
+	h.Append(t, "notes", 1, []byte("x"), []byte("y"))
+	list := testReadNotes(t, h.Client, h.URL)
 	ref := console.StreamRef{Space: "default", Name: "notes"}
 	s, err := h.Console().Stream(t.Context(), ref)
 	if err != nil {
@@ -156,25 +155,24 @@ func TestConsoleChecksCursors(t *testing.T) {
 		}
 	}
 	if _, err := h.Console().Check(t.Context(), ref, "no cursor"); err == nil {
-		t.Error("a text that is no cursor was checked")
+		t.Error("Check accepted an invalid cursor")
 	}
 	ref.Name = "none"
 	if _, err := h.Console().Check(t.Context(), ref, "2."+s.Identity+"."+s.Link); !errors.Is(err, console.ErrNotFound) {
-		t.Errorf("a stream that is not there: %v", err)
+		t.Errorf("missing stream: got %v, want ErrNotFound", err)
 	}
 }
 
-// Refusals are shown newest first, with what a person needs to know; those that
-// repeat are counted.
+// Refusals are listed newest first, with repeats counted in one item.
 func TestConsoleShowsRefusals(t *testing.T) {
-	h := open(t, t.TempDir())
-	h.append(t, "notes", 5, []byte{})
+	h := testStart(t, t.TempDir())
+	h.Append(t, "notes", 5, []byte{})
 	for range 3 {
-		if status := h.append(t, "notes", 4, []byte{}); status != http.StatusConflict {
+		if status := h.Append(t, "notes", 4, []byte{}); status != http.StatusConflict {
 			t.Fatalf("status %d", status)
 		}
 	}
-	if status, err := ask(h.client, http.MethodGet, h.url+"/v1/streams/tasks/entries", nil, nil); err != nil || status != http.StatusNotFound {
+	if status, err := testRequest(h.Client, http.MethodGet, h.URL+"/v1/streams/tasks/entries", nil, nil); err != nil || status != http.StatusNotFound {
 		t.Fatalf("status %d, %v", status, err)
 	}
 	got, err := h.Console().Refusals(t.Context())
@@ -192,65 +190,63 @@ func TestConsoleShowsRefusals(t *testing.T) {
 	}
 }
 
-// A flood of refusals of one client neither grows without end nor pushes away
-// what happened to another.
+// Repeated refusals share an item, and the list has a fixed limit.
 func TestRefusalsAreBounded(t *testing.T) {
-	h := open(t, t.TempDir())
+	h := testStart(t, t.TempDir())
 	for i := range 300 {
-		if status, err := ask(h.client, http.MethodGet, fmt.Sprintf("%s/v1/streams/absent-%d/entries", h.url, i%2), nil, nil); err != nil || status != http.StatusNotFound {
+		if status, err := testRequest(h.Client, http.MethodGet, fmt.Sprintf("%s/v1/streams/absent-%d/entries", h.URL, i%2), nil, nil); err != nil || status != http.StatusNotFound {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
 	got, err := h.Console().Refusals(t.Context())
 	if err != nil || len(got) != 2 || got[0].Times+got[1].Times != 300 {
-		t.Fatalf("%d kinds of refusals, %v", len(got), err)
+		t.Fatalf("got %d items, %v; want 2 with 300 refusals", len(got), err)
 	}
 	for i := range 300 {
-		if status, err := ask(h.client, http.MethodGet, fmt.Sprintf("%s/v1/streams/other-%d/entries", h.url, i), nil, nil); err != nil || status != http.StatusNotFound {
+		if status, err := testRequest(h.Client, http.MethodGet, fmt.Sprintf("%s/v1/streams/other-%d/entries", h.URL, i), nil, nil); err != nil || status != http.StatusNotFound {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
 	if got, err = h.Console().Refusals(t.Context()); err != nil || len(got) != 256 {
-		t.Fatalf("%d kinds of refusals, %v", len(got), err)
+		t.Fatalf("got %d items, %v; want 256", len(got), err)
 	}
 }
 
-// A name that is far too long is shown cut, and as text that can be shown.
-func TestRefusedNameIsCut(t *testing.T) {
-	h := open(t, t.TempDir())
+// An overlong stream name is truncated to valid UTF-8.
+func TestRefusedNameIsTruncated(t *testing.T) {
+	h := testStart(t, t.TempDir())
 	for _, shift := range []string{"", "x"} {
 		name := shift + strings.Repeat("ä", 200)
-		if status, err := ask(h.client, http.MethodGet, h.url+"/v1/streams/"+url.PathEscape(name)+"/entries", nil, nil); err != nil || status != http.StatusBadRequest {
+		if status, err := testRequest(h.Client, http.MethodGet, h.URL+"/v1/streams/"+url.PathEscape(name)+"/entries", nil, nil); err != nil || status != http.StatusBadRequest {
 			t.Fatalf("status %d, %v", status, err)
 		}
 		got, err := h.Console().Refusals(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		shown := got[0].Stream
-		if cut, ok := strings.CutSuffix(shown, "…"); !ok || !utf8.ValidString(shown) || len(cut) > protocol.MaxName || !strings.HasPrefix(name, cut) {
-			t.Errorf("%q is shown as %q", name, shown)
+		out := got[0].Stream
+		if cut, ok := strings.CutSuffix(out, "…"); !ok || !utf8.ValidString(out) || len(cut) > protocol.MaxName || !strings.HasPrefix(name, cut) {
+			t.Errorf("%q is shown as %q", name, out)
 		}
 	}
 }
 
-// The console is for the owner alone; who else asks is refused in its form, and
-// that goes on record.
-func TestOwnersConsole(t *testing.T) {
-	h := open(t, t.TempDir())
+// Requests to /admin without the owner token are refused in JSON and recorded.
+func TestAdminRequiresOwnerToken(t *testing.T) {
+	h := testStart(t, t.TempDir())
 	for token, want := range map[string]int{
 		"":                         http.StatusUnauthorized,
 		"Bearer wrong":             http.StatusUnauthorized,
 		"Bearer " + h.OwnerToken(): http.StatusOK,
 	} {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, h.url+"/admin/overview", http.NoBody)
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, h.URL+"/admin/overview", http.NoBody)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if token != "" {
 			r.Header.Set("Authorization", token)
 		}
-		response, err := h.client.Do(r)
+		response, err := h.Client.Do(r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -260,12 +256,12 @@ func TestOwnersConsole(t *testing.T) {
 		}
 	}
 	refused, err := h.Console().Refusals(t.Context())
-	if err != nil || len(refused) != 2 { // one was let in as a visitor, the other was not
-		t.Fatalf("on record is %+v, %v", refused, err)
+	if err != nil || len(refused) != 2 { // separate items: only the keyless client was admitted to a space
+		t.Fatalf("Refusals = %+v, %v; want 2", refused, err)
 	}
 	for _, r := range refused {
 		if r.Code != "unauthorized" || r.Times != 1 {
-			t.Errorf("on record is %+v", r)
+			t.Errorf("refusal = %+v, want unauthorized once", r)
 		}
 	}
 }

@@ -14,55 +14,54 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// call is what a program asks of a disk.
-type call string
+// diskOp is a file operation that can fail.
+type diskOp string
 
 const (
-	reading call = "read"
-	writing call = "write"
-	syncing call = "sync"
+	opRead  diskOp = "read"
+	opWrite diskOp = "write"
+	opSync  diskOp = "sync"
 
-	// rotting is reading with a bit turned over, without an error.
-	rotting call = "rot"
+	// opBitFlip is a read that silently flips a bit.
+	opBitFlip diskOp = "rot"
 
-	// hanging is a write that comes to no end until the disk does something else.
-	hanging call = "hang"
+	// opHang is a write that blocks until the fault is cleared.
+	opHang diskOp = "hang"
 )
 
-// fault is what a disk refuses to do, with which of the system's errors.
+// fault makes an operation fail with errno.
 type fault struct {
-	what   call
-	suffix string // of the files' names
+	op     diskOp
+	suffix string // selects files by name
 	errno  syscall.Errno
 }
 
-// disk is a file system of this process, on which a relay in another one keeps
-// its data. It passes everything on to a folder, but for what it is told to fail.
-type disk struct {
-	place string // where it is mounted
+// faultDisk is a FUSE loopback file system with injectable faults.
+type faultDisk struct {
+	dir string // mount point
 
 	mu     sync.Mutex
 	faults []fault
-	met    atomic.Int64 // how often it has refused something
+	hits   atomic.Int64 // faults triggered since the last call to fail
 }
 
-// mount makes a disk, until the test ends.
-func mount(t *testing.T) *disk {
+// mountFaultDisk mounts a faultDisk for the duration of the test.
+func mountFaultDisk(t *testing.T) *faultDisk {
 	t.Helper()
 	if _, err := os.Stat("/dev/fuse"); err != nil {
-		t.Skipf("this kernel lets no program be a disk: %v", err)
+		t.Skipf("FUSE is unavailable: %v", err)
 	}
-	d := &disk{place: t.TempDir()}
+	d := &faultDisk{dir: t.TempDir()}
 	folder := t.TempDir()
 	root := &fs.LoopbackRoot{Path: folder}
-	//nolint:staticcheck // What stands in for it, NodeWrapChilder, is not told the name.
+	//nolint:staticcheck // The replacement, NodeWrapChilder, does not receive the name.
 	root.NewNode = func(_ *fs.LoopbackRoot, _ *fs.Inode, name string, _ *syscall.Stat_t) fs.InodeEmbedder {
 		return &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d, name: name}
 	}
 	root.RootNode = &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d}
-	server, err := fs.Mount(d.place, root.RootNode, &fs.Options{MountOptions: fuse.MountOptions{DirectMountStrict: true}})
+	server, err := fs.Mount(d.dir, root.RootNode, &fs.Options{MountOptions: fuse.MountOptions{DirectMountStrict: true}})
 	if err != nil {
-		t.Fatalf("a file system of this process could not be mounted at %s: %v", d.place, err)
+		t.Fatalf("mount FUSE at %s: %v", d.dir, err)
 	}
 	t.Cleanup(func() {
 		if err := server.Unmount(); err != nil {
@@ -72,31 +71,31 @@ func mount(t *testing.T) *disk {
 	return d
 }
 
-// fail has the disk refuse from now on what is listed, and do all else again.
-func (d *disk) fail(faults ...fault) {
+// fail replaces the active faults.
+func (d *faultDisk) fail(faults ...fault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.faults = faults
-	d.met.Store(0)
+	d.hits.Store(0)
 }
 
-// refuses returns the error of a call to a file, or 0.
-func (d *disk) refuses(what call, name string) syscall.Errno {
+// inject returns the errno for an operation on a file, or 0.
+func (d *faultDisk) inject(op diskOp, name string) syscall.Errno {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, f := range d.faults {
-		if f.what == what && strings.HasSuffix(name, f.suffix) {
-			d.met.Add(1)
+		if f.op == op && strings.HasSuffix(name, f.suffix) {
+			d.hits.Add(1)
 			return f.errno
 		}
 	}
 	return 0
 }
 
-// diskNode is a file or folder of a disk.
+// diskNode is a file or folder on a faultDisk.
 type diskNode struct {
 	fs.LoopbackNode
-	disk *disk
+	disk *faultDisk
 	name string
 }
 
@@ -105,7 +104,7 @@ func (n *diskNode) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint3
 	if errno != 0 {
 		return nil, 0, errno
 	}
-	return n.opened(f, n.name)
+	return n.wrap(f, n.name)
 }
 
 func (n *diskNode) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
@@ -113,40 +112,39 @@ func (n *diskNode) Create(ctx context.Context, name string, flags, mode uint32, 
 	if errno != 0 {
 		return nil, nil, 0, errno
 	}
-	opened, how, errno := n.opened(f, name)
-	return inode, opened, how, errno
+	opened, openFlags, errno := n.wrap(f, name)
+	return inode, opened, openFlags, errno
 }
 
-// opened puts the disk between a file and who opened it. Nothing is kept by the
-// system in between, so that every call comes here, but for the log's index, which
-// is shared memory and cannot do without.
-func (n *diskNode) opened(f fs.FileHandle, name string) (fs.FileHandle, uint32, syscall.Errno) {
+// wrap adds fault injection to a file. Direct I/O bypasses the page cache, except for the
+// WAL index, which is memory-mapped.
+func (n *diskNode) wrap(f fs.FileHandle, name string) (fs.FileHandle, uint32, syscall.Errno) {
 	file, ok := f.(*fs.LoopbackFile)
 	if !ok {
 		return nil, 0, syscall.EIO
 	}
-	how := uint32(fuse.FOPEN_DIRECT_IO)
+	openFlags := uint32(fuse.FOPEN_DIRECT_IO)
 	if strings.HasSuffix(name, "-shm") {
-		how = 0
+		openFlags = 0
 	}
-	return &diskFile{file, n.disk, name}, how, 0
+	return &diskFile{file, n.disk, name}, openFlags, 0
 }
 
-// diskFile is an open file of a disk.
+// diskFile is an open file on a faultDisk.
 type diskFile struct {
 	*fs.LoopbackFile
-	disk *disk
+	disk *faultDisk
 	name string
 }
 
-// PassthroughFd keeps the system from passing by.
+// PassthroughFd disables kernel passthrough, which would bypass the faults.
 func (*diskFile) PassthroughFd() (int, bool) { return 0, false }
 
 func (f *diskFile) Read(ctx context.Context, buf []byte, off int64) (fuse.ReadResult, syscall.Errno) {
-	if errno := f.disk.refuses(reading, f.name); errno != 0 {
+	if errno := f.disk.inject(opRead, f.name); errno != 0 {
 		return nil, errno
 	}
-	if f.disk.refuses(rotting, f.name) == 0 {
+	if f.disk.inject(opBitFlip, f.name) == 0 {
 		return f.LoopbackFile.Read(ctx, buf, off)
 	}
 	read, errno := f.LoopbackFile.Read(ctx, buf, off)
@@ -161,16 +159,16 @@ func (f *diskFile) Read(ctx context.Context, buf []byte, off int64) (fuse.ReadRe
 }
 
 func (f *diskFile) Write(ctx context.Context, data []byte, off int64) (uint32, syscall.Errno) {
-	for f.disk.refuses(hanging, f.name) != 0 {
+	for f.disk.inject(opHang, f.name) != 0 {
 		time.Sleep(10 * time.Millisecond)
 	}
-	if errno := f.disk.refuses(writing, f.name); errno != 0 {
+	if errno := f.disk.inject(opWrite, f.name); errno != 0 {
 		return 0, errno
 	}
 	return f.LoopbackFile.Write(ctx, data, off)
 }
 
-// Fsync does not reach the real disk: whoever is killed finds what he wrote.
+// Fsync skips the real sync, since written data survives a process kill.
 func (f *diskFile) Fsync(context.Context, uint32) syscall.Errno {
-	return f.disk.refuses(syncing, f.name)
+	return f.disk.inject(opSync, f.name)
 }

@@ -4,8 +4,7 @@ package relay
 
 import "golang.org/x/sys/unix"
 
-// diskFree returns how many bytes this user may still write where a folder lies;
-// 0 if that is not known.
+// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
 func diskFree(dir string) uint64 {
 	var s unix.Statfs_t
 	if unix.Statfs(dir, &s) != nil {

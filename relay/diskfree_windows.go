@@ -2,8 +2,7 @@ package relay
 
 import "golang.org/x/sys/windows"
 
-// diskFree returns how many bytes this user may still write where a folder lies;
-// 0 if that is not known.
+// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
 func diskFree(dir string) uint64 {
 	path, err := windows.UTF16PtrFromString(dir)
 	if err != nil {

@@ -2,48 +2,49 @@ package relay
 
 import "fmt"
 
-// InUseError says that another process has the relay's data open.
+// InUseError reports that another process has locked the data folder.
 type InUseError struct {
 	Dir string
 }
 
 func (e *InUseError) Error() string {
-	return fmt.Sprintf("the data in %s is in use by another Hearth: stop that one first, or choose another data folder", e.Dir)
+	return fmt.Sprintf("the data in %s is in use by another Hearth: stop it, or choose another data folder", e.Dir)
 }
 
-// FolderError says that the data folder cannot be used.
+// FolderError reports that the data folder cannot be used.
 type FolderError struct {
 	Dir string
 	Err error
 }
 
 func (e *FolderError) Error() string {
-	return fmt.Sprintf("the data folder %s cannot be used: %v; choose another one, or make it writable for you", e.Dir, e.Err)
+	return fmt.Sprintf("the data folder %s cannot be used: %v; make it writable, or choose another one", e.Dir, e.Err)
 }
 
 func (e *FolderError) Unwrap() error { return e.Err }
 
-// UnfinishedError says that a restore was cut off when all of it was ready.
+// UnfinishedError reports that a restore was interrupted after staging its data. [Open]
+// completes it.
 type UnfinishedError struct {
 	Dir string
 }
 
 func (e *UnfinishedError) Error() string {
-	return fmt.Sprintf("a restore into %s was cut off on its last steps: start the relay, and they are done first", e.Dir)
+	return fmt.Sprintf("a restore into %s was interrupted: start the relay to complete it", e.Dir)
 }
 
-// NewerError says that data holds what a restore would take away.
+// NewerError reports that a restore would discard data that is not in the backup.
 type NewerError struct {
 	Dir     string
-	Streams []RestoredStream // all of them; see Lost
+	Streams []RestoredStream // all streams; see [RestoredStream.Lost]
 
-	// Unreadable says why the data cannot be compared with the backup; nil if it can.
+	// Unreadable is set if the current data could not be read for comparison.
 	Unreadable error
 }
 
 func (e *NewerError) Error() string {
 	if e.Unreadable != nil {
-		return fmt.Sprintf("what is in %s cannot be compared with the backup: %v", e.Dir, e.Unreadable)
+		return fmt.Sprintf("cannot compare the data in %s with the backup: %v", e.Dir, e.Unreadable)
 	}
 	lost := 0
 	for _, s := range e.Streams {
@@ -51,7 +52,7 @@ func (e *NewerError) Error() string {
 			lost++
 		}
 	}
-	return fmt.Sprintf("%s holds what the backup does not: %d of its streams would go back, become another one or be gone", e.Dir, lost)
+	return fmt.Sprintf("%s has data that is not in the backup: %d of its streams would be truncated, replaced or removed", e.Dir, lost)
 }
 
 func (e *NewerError) Unwrap() error { return e.Unreadable }

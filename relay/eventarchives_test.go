@@ -13,16 +13,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// reflex sends a request of reflexr.v1 as the owner, and returns its answer.
-func (h *home) reflex(t *testing.T, method, path, body string) string {
+// Reflex sends a reflexr.v1 request as the owner and returns the status and the body,
+// separated by a space.
+func (h *testServer) Reflex(t *testing.T, method, path, body string) string {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), method, h.url+"/reflex/v1/"+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(t.Context(), method, h.URL+"/reflex/v1/"+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Authorization", "Bearer "+h.OwnerToken())
-	response, err := h.client.Do(request)
+	response, err := h.Client.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,70 +35,69 @@ func (h *home) reflex(t *testing.T, method, path, body string) string {
 	return fmt.Sprint(response.StatusCode, " ", strings.TrimSpace(string(text)))
 }
 
-// eventful makes a relay with a stream of events, a type and commands, and returns
-// what it answers about them, to which later ones are held.
-func eventful(t *testing.T, h *home) (answers map[string]string, ask func(*home) map[string]string) {
+// seedEvents adds events, a type and commands. It returns the responses to a set of
+// idempotent requests, and a function that repeats them.
+func seedEvents(t *testing.T, h *testServer) (answers map[string]string, query func(*testServer) map[string]string) {
 	t.Helper()
-	h.reflex(t, "PUT", "types/order.paid", `{"type":"object","required":["total"]}`)
+	h.Reflex(t, "PUT", "types/order.paid", `{"type":"object","required":["total"]}`)
 	const events = "streams/orders/events"
-	h.reflex(t, "POST", events, `{"events":[{"event":{"type":"order.placed","n":1e400},"id":"7"},{"event":{"type":"order.placed","n":2}}]}`)
-	h.reflex(t, "POST", events, `{"event":{"type":"order.paid","total":3}}`)
-	ask = func(h *home) map[string]string {
+	h.Reflex(t, "POST", events, `{"events":[{"event":{"type":"order.placed","n":1e400},"id":"7"},{"event":{"type":"order.placed","n":2}}]}`)
+	h.Reflex(t, "POST", events, `{"event":{"type":"order.paid","total":3}}`)
+	query = func(h *testServer) map[string]string {
 		answers := make(map[string]string)
 		for name, request := range map[string][3]string{
-			"a command":                   {"POST", "streams/orders/commands", `{"command_id":"c1","command":{"type":"publish","event":{"type":"a"}}}`},
-			"a command that was rejected": {"POST", "streams/orders/commands", `{"command_id":"c2","command":{"type":"publish","event":{"type":"order.paid"}}}`},
-			"a copy":                      {"POST", events, `{"event":{"type":"b"},"id":"7"}`},
-			"the type":                    {"GET", "types/order.paid", ""},
+			"command":          {"POST", "streams/orders/commands", `{"command_id":"c1","command":{"type":"publish","event":{"type":"a"}}}`},
+			"rejected command": {"POST", "streams/orders/commands", `{"command_id":"c2","command":{"type":"publish","event":{"type":"order.paid"}}}`},
+			"duplicate":        {"POST", events, `{"event":{"type":"b"},"id":"7"}`},
+			"type":             {"GET", "types/order.paid", ""},
 		} {
-			answers[name] = h.reflex(t, request[0], request[1], request[2])
+			answers[name] = h.Reflex(t, request[0], request[1], request[2])
 		}
-		answers["the events"] = h.reflex(t, "GET", events, "")
+		answers["events"] = h.Reflex(t, "GET", events, "")
 		return answers
 	}
-	return ask(h), ask
+	return query(h), query
 }
 
-// A backup has the events with their ids, the types, and what commands came to: who
-// sends one again after a restore is answered as before it.
+// A backup preserves event IDs, types and command results, so resent requests get the
+// same responses after a restore.
 func TestReflexBackedUp(t *testing.T) {
-	h := open(t, t.TempDir())
-	want, ask := eventful(t, h)
-	if got := ask(h); !cmp.Equal(want, got) {
-		t.Fatalf("asked again (-first +second):\n%s", cmp.Diff(want, got))
+	h := testStart(t, t.TempDir())
+	want, query := seedEvents(t, h)
+	if got := query(h); !cmp.Equal(want, got) {
+		t.Fatalf("repeated requests (-first +second):\n%s", cmp.Diff(want, got))
 	}
-	file := h.backUp(t)
+	file := h.BackUp(t)
 	dir := t.TempDir()
-	restore(t, relay.Restore{File: file}, dir)
-	restored := open(t, dir)
-	if diff := cmp.Diff(want, ask(restored)); diff != "" {
+	testRestore(t, relay.Restore{File: file}, dir)
+	restored := testStart(t, dir)
+	if diff := cmp.Diff(want, query(restored)); diff != "" {
 		t.Errorf("after the restore (-before +after):\n%s", diff)
 	}
 	if v, err := restored.Console().Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }
 
-// A stream of events goes into an archive and comes out of it as one, under the same
-// ids; what commands came to stays with the relay that they were for.
+// An export preserves the stream kind and event IDs. It does not include command results.
 func TestReflexExported(t *testing.T) {
-	from, to := open(t, t.TempDir()), open(t, t.TempDir())
-	want, _ := eventful(t, from)
-	file := from.exported(t, "orders")
+	from, to := testStart(t, t.TempDir()), testStart(t, t.TempDir())
+	want, _ := seedEvents(t, from)
+	file := from.Export(t, "orders")
 	for _, before := range []uint64{0, 4} {
-		got := to.imported(t, file)
-		if diff := cmp.Diff([]console.Imported{{StreamRef: inDefault("orders"), Archived: 4, Before: before, Head: 4}}, got); diff != "" {
+		got := to.Import(t, file)
+		if diff := cmp.Diff([]console.Imported{{StreamRef: testRef("orders"), Archived: 4, Before: before, Head: 4}}, got); diff != "" {
 			t.Fatalf("imported (-want +got):\n%s", diff)
 		}
 	}
-	if got := to.reflex(t, "GET", "streams/orders/events", ""); got != want["the events"] {
-		t.Errorf("there it is %s, here %s", want["the events"], got)
+	if got := to.Reflex(t, "GET", "streams/orders/events", ""); got != want["events"] {
+		t.Errorf("events: source has %s, target has %s", want["events"], got)
 	}
-	if got := to.reflex(t, "POST", "streams/orders/events", `{"event":{"type":"b"},"id":"7"}`); got != want["a copy"] {
-		t.Errorf("there a copy is %s, here %s", want["a copy"], got)
+	if got := to.Reflex(t, "POST", "streams/orders/events", `{"event":{"type":"b"},"id":"7"}`); got != want["duplicate"] {
+		t.Errorf("duplicate: source answers %s, target answers %s", want["duplicate"], got)
 	}
-	to.append(t, "notes", 1, []byte("one"))
+	to.Append(t, "notes", 1, []byte("one"))
 	if v, err := to.Console().Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }

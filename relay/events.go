@@ -15,77 +15,77 @@ import (
 )
 
 const (
-	// scanStep is how many entries are read at once while events are looked for.
+	// scanStep is the number of entries that a scan reads at a time.
 	scanStep = 1000
 
-	// scanBytes is how many bytes of them one call looks at, but for the last step:
-	// what MaxScan events of a usual size come to, several times over.
+	// scanBytes limits the bytes that one call scans; the last step may exceed it. It is
+	// several times the size of console.MaxScan typical events.
 	scanBytes = 64 << 20
 
-	// mostSeen is how many types, and how many actors, a list of events names: more
-	// than a person chooses from.
-	mostSeen = 256
+	// maxFacets limits the types and the actors offered as filter choices.
+	maxFacets = 256
 
-	// mostSpelled is how many spellings of actors are kept while events are looked
-	// for, so that they are not read anew: agents have another one each run.
-	mostSpelled = 4096
+	// maxCachedActors limits the parsed actors cached during a scan. An agent's actor
+	// JSON differs for each run.
+	maxCachedActors = 4096
 )
 
 // Events implements [console.EventLog].
 func (l look) Events(ctx context.Context, ref console.StreamRef, q console.EventQuery) (console.EventList, error) {
-	if err := l.holdsEvents(ctx, ref); err != nil {
+	if err := l.requireEvents(ctx, ref); err != nil {
 		return console.EventList{}, err
 	}
-	sieve := newSieve(q)
+	filter := newEventFilter(q)
 	list := console.EventList{Events: []console.Event{}, Down: q.Before}
 	if q.Scan <= 0 || q.Scan > console.MaxScan {
 		q.Scan = console.MaxScan
 	}
-	s := scan{ref: store.Ref(ref), before: q.Before, most: q.Scan, bytes: scanBytes}
-	if !sieve.chooses && q.Limit > 0 {
-		s.most, s.bytes = min(s.most, q.Limit), math.MaxInt // nothing is read in vain
+	s := scan{ref: store.Ref(ref), before: q.Before, limit: q.Scan, bytes: scanBytes}
+	if !filter.selective && q.Limit > 0 {
+		s.limit, s.bytes = min(s.limit, q.Limit), math.MaxInt // every event read is returned
 	}
-	err := l.back(ctx, s, func(r store.Record) bool {
+	err := l.scanBackward(ctx, s, func(r store.Record) bool {
 		if q.Limit > 0 && len(list.Events) >= q.Limit {
 			return false
 		}
 		list.Down = r.Seq
 		if e, err := store.ReadEnvelope(r.Data); err != nil {
-			if !sieve.chooses && q.Limit > 0 {
+			if !filter.selective && q.Limit > 0 {
 				list.Events = append(list.Events, console.Event{Position: r.Seq, Size: len(r.Data), Broken: err.Error()})
 			}
-		} else if sieve.lets(e) && q.Limit > 0 {
-			list.Events = append(list.Events, sieve.shown(r.Seq, e, len(r.Data)))
+		} else if filter.match(e) && q.Limit > 0 {
+			list.Events = append(list.Events, filter.toEvent(r.Seq, e, len(r.Data)))
 		}
 		return true
 	})
-	list.Types, list.Actors = sieve.seen()
+	list.Types, list.Actors = filter.facets()
 	return list, err
 }
 
-// holdsEvents says by its error if a stream does not.
-func (l look) holdsEvents(ctx context.Context, ref console.StreamRef) error {
+// requireEvents returns an error unless ref is an event stream.
+func (l look) requireEvents(ctx context.Context, ref console.StreamRef) error {
 	s, err := l.store.Stream(ctx, store.Ref(ref))
 	if err == nil && s.Kind != store.Events {
 		return console.ErrNoEvents
 	}
-	return notFound(err)
+	return mapNotFound(err)
 }
 
-// scan is how far back in a stream entries are looked at.
+// scan bounds a backward scan.
 type scan struct {
 	ref    store.Ref
-	before uint64 // the position before which to begin; 0 for the head
-	most   int    // entries
-	bytes  int    // of them, but for the last step
+	before uint64 // exclusive start position; 0 starts at the head
+	limit  int    // maximum entries
+	bytes  int    // maximum bytes; the last step may exceed it
 }
 
-// back looks at entries, newest first, until visit has enough.
-func (l look) back(ctx context.Context, s scan, visit func(store.Record) bool) error {
-	for s.most > 0 && s.bytes > 0 && s.before != 1 {
-		list, err := l.store.Back(ctx, s.ref, s.before, min(s.most, scanStep))
+// scanBackward visits entries, newest first, until visit returns false or a limit is
+// reached.
+func (l look) scanBackward(ctx context.Context, s scan, visit func(store.Record) bool) error {
+	for s.limit > 0 && s.bytes > 0 && s.before != 1 {
+		list, err := l.store.Back(ctx, s.ref, s.before, min(s.limit, scanStep))
 		if err != nil {
-			return notFound(err)
+			return mapNotFound(err)
 		}
 		if len(list) == 0 {
 			return nil
@@ -96,94 +96,91 @@ func (l look) back(ctx context.Context, s scan, visit func(store.Record) bool) e
 			}
 			s.bytes -= len(r.Data)
 		}
-		s.most -= len(list)
+		s.limit -= len(list)
 		s.before = list[len(list)-1].Seq
 	}
 	return nil
 }
 
-// sieve lets through the events that are looked for, and notes what goes by.
-type sieve struct {
-	chooses bool // not everything gets through
-	types   []string
-	actor   string
-	text    []byte // in lower case
+// eventFilter matches events against a query and collects the types and actors that it
+// sees.
+type eventFilter struct {
+	selective bool // the query has at least one condition
+	types     []string
+	actor     string
+	text      []byte // in lower case
 
-	kinds   map[string]string        // the types by how they stand in envelopes
-	spelled map[string]console.Actor // the same of actors
-	actors  map[string]console.Actor // and these by who they are
+	typeCache  map[string]string        // keyed by raw JSON
+	actorCache map[string]console.Actor // keyed by raw JSON
+	actors     map[string]console.Actor // keyed by participant
 }
 
-func newSieve(q console.EventQuery) *sieve {
-	return &sieve{
-		chooses: len(q.Types) > 0 || q.Actor != "" || q.Text != "", types: q.Types, actor: q.Actor, text: []byte(strings.ToLower(q.Text)),
-		kinds: make(map[string]string), spelled: make(map[string]console.Actor), actors: make(map[string]console.Actor),
+func newEventFilter(q console.EventQuery) *eventFilter {
+	return &eventFilter{
+		selective: len(q.Types) > 0 || q.Actor != "" || q.Text != "", types: q.Types, actor: q.Actor, text: []byte(strings.ToLower(q.Text)),
+		typeCache: make(map[string]string), actorCache: make(map[string]console.Actor), actors: make(map[string]console.Actor),
 	}
 }
 
-func (s *sieve) lets(e store.Envelope) bool {
-	kind, actor := s.kind(e), s.from(e)
+func (s *eventFilter) match(e store.Envelope) bool {
+	kind, actor := s.typeOf(e), s.actorOf(e)
 	return (len(s.types) == 0 || slices.Contains(s.types, kind)) &&
 		(s.actor == "" || actor.Participant() == s.actor) &&
 		(len(s.text) == 0 || render.Contains(e.Event, s.text) || strings.Contains(strings.ToLower(e.ID), string(s.text)))
 }
 
-// kind returns the type of an event.
-func (s *sieve) kind(e store.Envelope) string {
-	if kind, ok := s.kinds[string(e.Type)]; ok {
+func (s *eventFilter) typeOf(e store.Envelope) string {
+	if kind, ok := s.typeCache[string(e.Type)]; ok {
 		return kind
 	}
 	kind, err := store.Text(e.Type)
 	if err != nil {
 		return string(e.Type)
 	}
-	remember(s.kinds, mostSeen, string(e.Type), kind)
+	putBounded(s.typeCache, maxFacets, string(e.Type), kind)
 	return kind
 }
 
-// from returns the actor of an event.
-func (s *sieve) from(e store.Envelope) console.Actor {
-	if actor, ok := s.spelled[string(e.Actor)]; ok {
+func (s *eventFilter) actorOf(e store.Envelope) console.Actor {
+	if actor, ok := s.actorCache[string(e.Actor)]; ok {
 		return actor
 	}
-	actor := shownActor(e.Actor)
-	remember(s.spelled, mostSpelled, string(e.Actor), actor)
-	remember(s.actors, mostSeen, actor.Participant(), actor)
+	actor := parseActor(e.Actor)
+	putBounded(s.actorCache, maxCachedActors, string(e.Actor), actor)
+	putBounded(s.actors, maxFacets, actor.Participant(), actor)
 	return actor
 }
 
-// remember puts something where it is found again, unless there is too much
-// already.
-func remember[V any](m map[string]V, most int, key string, value V) {
-	if len(m) < most {
+// putBounded sets m[key] unless m already has limit entries.
+func putBounded[V any](m map[string]V, limit int, key string, value V) {
+	if len(m) < limit {
 		m[key] = value
 	}
 }
 
-// seen returns the types and the actors that went by.
-func (s *sieve) seen() ([]string, []console.Actor) {
-	return slices.Collect(maps.Values(s.kinds)), slices.Collect(maps.Values(s.actors))
+// facets returns the types and actors seen so far.
+func (s *eventFilter) facets() ([]string, []console.Actor) {
+	return slices.Collect(maps.Values(s.typeCache)), slices.Collect(maps.Values(s.actors))
 }
 
-func (s *sieve) shown(seq uint64, e store.Envelope, size int) console.Event {
+func (s *eventFilter) toEvent(seq uint64, e store.Envelope, size int) console.Event {
 	return console.Event{
-		Position: seq, At: e.TS, ID: e.ID, Type: s.kind(e), Actor: s.from(e), Size: size, Summary: render.Summary(e.Event),
+		Position: seq, At: e.TS, ID: e.ID, Type: s.typeOf(e), Actor: s.actorOf(e), Size: size, Summary: render.Summary(e.Event),
 	}
 }
 
-// shownActor reads an actor. Actions of one rule are one to a person, whichever run
-// they belong to.
-func shownActor(data []byte) console.Actor {
+// parseActor decodes an actor. All runs of one rule map to the same actor.
+func parseActor(data []byte) console.Actor {
 	var a reflex.Actor
 	if json.Unmarshal(data, &a) != nil {
 		return console.Actor{Kind: "unknown"}
 	}
-	shown := console.Actor{Kind: a.Kind, ID: a.Name, Name: a.Name}
+	out := console.Actor{Kind: a.Kind, ID: a.Name, Name: a.Name}
 	switch a.Kind {
 	case reflex.User:
-		shown.ID = a.ID
+		out.ID = a.ID
 	case reflex.ExternalAgent:
-		shown.ID = a.ClientID
+		out.ID = a.ClientID
 	}
-	return shown
+	return out
 }

@@ -10,7 +10,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Archives returns the way in which streams leave the relay and come back.
+// Archives returns the interface for exporting and importing streams.
 func (r *Relay) Archives() console.Archives { return r.view() }
 
 // Export implements [console.Archives].
@@ -19,15 +19,15 @@ func (v view) Export(ctx context.Context, to io.Writer, streams []console.Stream
 }
 
 // Export writes an archive as [console.Archives] says it.
-func (s *Stopped) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
+func (s *ReadOnlyRelay) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
 	return s.export(ctx, to, streams, archive.Manifest{Relay: s.id})
 }
 
 func (l look) export(ctx context.Context, to io.Writer, refs []console.StreamRef, m archive.Manifest) error {
-	// All of them first: whoever asks for what is not there gets nothing.
+	// Check all streams first, so that nothing is written if one is missing.
 	for _, ref := range refs {
 		if s, err := l.store.Stream(ctx, store.Ref(ref)); err != nil {
-			return notFound(err)
+			return mapNotFound(err)
 		} else if s.Damage != nil {
 			return s.Damage
 		}
@@ -39,13 +39,13 @@ func (l look) export(ctx context.Context, to io.Writer, refs []console.StreamRef
 	}
 	for _, ref := range refs {
 		if err := l.exportStream(ctx, w, store.Ref(ref)); err != nil {
-			return notFound(err)
+			return mapNotFound(err)
 		}
 	}
 	return w.Close()
 }
 
-// exportStream writes a stream up to the head that it has now.
+// exportStream verifies and writes a stream up to its current head.
 func (l look) exportStream(ctx context.Context, w *archive.Writer, ref store.Ref) error {
 	s, err := l.store.Stream(ctx, ref)
 	if err != nil {
@@ -54,24 +54,24 @@ func (l look) exportStream(ctx context.Context, w *archive.Writer, ref store.Ref
 	if err := w.Stream(s); err != nil {
 		return err
 	}
-	walk := store.NewWalk(ref, s.Kind, s.Identity)
-	for walk.Seq() < s.Head {
-		runs, err := l.store.Runs(ctx, ref, walk.Seq(), s.Head)
+	verifier := store.NewWalk(ref, s.Kind, s.Identity)
+	for verifier.Seq() < s.Head {
+		segments, err := l.store.Runs(ctx, ref, verifier.Seq(), s.Head)
 		if err != nil {
 			return err
 		}
-		stretch, err := walk.Take(runs)
+		hashJob, err := verifier.Take(segments)
 		if err == nil {
-			err = stretch.Check()
+			err = hashJob.Check()
 		}
 		if err != nil {
 			return err
 		}
-		for _, r := range runs {
+		for _, r := range segments {
 			if err := w.Run(r); err != nil {
 				return err
 			}
 		}
 	}
-	return walk.End(s)
+	return verifier.End(s)
 }

@@ -19,30 +19,29 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// clockCode tells the time in the system's stead: it asks the system, and adds the
-// seconds behind it to the time of day. The arguments are in edi and rsi.
+// clockCode replaces clock_gettime. It makes the system call and adds an offset in
+// seconds, stored after the code, to the wall clock. The arguments are in edi and rsi.
 var clockCode = []byte{
 	0xb8, 228, 0, 0, 0, // mov eax, clock_gettime
 	0x0f, 0x05, // syscall
-	0x85, 0xff, // test edi, edi: 0 is the time of day
+	0x85, 0xff, // test edi, edi: 0 is CLOCK_REALTIME
 	0x75, 0x0a, // jnz to the end
-	0x48, 0x8b, 0x0d, 6, 0, 0, 0, // mov rcx, the seconds
+	0x48, 0x8b, 0x0d, 6, 0, 0, 0, // mov rcx, offset
 	0x48, 0x01, 0x0e, // add [rsi], rcx
 	0xc3,       // ret
-	0xcc, 0xcc, // so that the seconds are aligned
+	0xcc, 0xcc, // padding to align the offset
 	0, 0, 0, 0, 0, 0, 0, 0,
 }
 
-// clock is the time of day of one process, which can be set.
+// clock controls the wall clock of a child process.
 type clock struct {
-	t       *testing.T
-	memory  *os.File
-	seconds int64 // where they are that it is wrong by
+	t          *testing.T
+	memory     *os.File
+	offsetAddr int64 // address of the offset
 }
 
-// takeClock takes the clock of a process into the test's hands. Programs ask for
-// the time in a page that the system gives each of them.
-func takeClock(t *testing.T, p *process) *clock {
+// patchClock installs clockCode in the vDSO of a child process.
+func patchClock(t *testing.T, p *process) *clock {
 	t.Helper()
 	proc := fmt.Sprintf("/proc/%d", p.cmd.Process.Pid)
 	maps, err := os.ReadFile(filepath.Join(proc, "maps"))
@@ -87,15 +86,14 @@ func takeClock(t *testing.T, p *process) *clock {
 		if err := p.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
 		}
-		c.seconds = at + int64(len(clockCode)) - 8
+		c.offsetAddr = at + int64(len(clockCode)) - 8
 		return c
 	}
-	t.Fatal("the system tells the time in another way")
+	t.Fatal("the vDSO has no clock_gettime")
 	return nil
 }
 
-// pause stops a process at a moment when none of its threads is in a range of its
-// memory.
+// pause stops a process while none of its threads executes in an address range.
 func pause(t *testing.T, p *process, from, to int64) {
 	t.Helper()
 	for {
@@ -108,12 +106,11 @@ func pause(t *testing.T, p *process, from, to int64) {
 		if err := p.cmd.Process.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Millisecond) // the test's own time limit ends this
+		time.Sleep(time.Millisecond) // bounded by the test timeout
 	}
 }
 
-// isOutside says whether all threads of a process stand still, outside a range of
-// its memory.
+// isOutside reports whether all threads are stopped outside an address range.
 func isOutside(t *testing.T, p *process, from, to int64) bool {
 	t.Helper()
 	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/syscall", p.cmd.Process.Pid))
@@ -121,11 +118,11 @@ func isOutside(t *testing.T, p *process, from, to int64) bool {
 		t.Fatal(err)
 	}
 	for _, thread := range threads {
-		said, err := os.ReadFile(thread)
+		state, err := os.ReadFile(thread)
 		if err != nil {
 			return false
 		}
-		fields := strings.Fields(string(said)) // the last one is where it stands
+		fields := strings.Fields(string(state)) // the last field is the program counter
 		var at int64
 		if _, err := fmt.Sscanf(fields[len(fields)-1], "0x%x", &at); err != nil || at >= from && at < to {
 			return false
@@ -134,28 +131,27 @@ func isOutside(t *testing.T, p *process, from, to int64) bool {
 	return len(threads) > 0
 }
 
-// set sets the clock so far from the right time.
-func (c *clock) set(wrong time.Duration) {
+// set sets the clock's offset from real time.
+func (c *clock) set(offset time.Duration) {
 	c.t.Helper()
-	if _, err := c.memory.WriteAt(binary.LittleEndian.AppendUint64(nil, uint64(int64(wrong/time.Second))), c.seconds); err != nil {
+	if _, err := c.memory.WriteAt(binary.LittleEndian.AppendUint64(nil, uint64(int64(offset/time.Second))), c.offsetAddr); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-// TestClockSteps sets the clock of a running relay forward and back. Whatever time
-// it is, batches are taken and served in their order; a wait lasts as long as it
-// was asked to; a request that has begun comes to its end.
+// TestClockSteps steps a running relay's clock forward and back. Batches stay ordered,
+// long polls keep their timeout and active requests complete.
 func TestClockSteps(t *testing.T) {
 	t.Parallel()
-	p := start(t, t.TempDir())
-	c := takeClock(t, p)
-	n := &notebook{t: t, base: "http://" + p.address}
+	p := startProcess(t, t.TempDir())
+	c := patchClock(t, p)
+	n := &notesClient{t: t, base: "http://" + p.address}
 	n.write("")
-	body, err := cbor.Marshal(batchMessage{Epoch: 1, Entries: [][]byte{[]byte("begun before")}})
+	body, err := cbor.Marshal(testBatch{Epoch: 1, Entries: [][]byte{[]byte("begun before")}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The farthest back is in 1970: no system lets its clock stand before that.
+	// The earliest step reaches 1970, the lower limit of system clocks.
 	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
 	for _, step := range []time.Duration{time.Hour, -day, 100 * year, -40 * year, -56 * year, 0} {
 		half, err := net.Dial("tcp", p.address)
@@ -167,24 +163,24 @@ func TestClockSteps(t *testing.T) {
 			t.Fatal(err)
 		}
 		waited := make(chan error, 1)
-		go func() { waited <- waitInVain(n.base) }()
+		go func() { waited <- pollUntilTimeout(n.base) }()
 
 		c.set(step)
-		if told := dateOf(t, n.base); told.Sub(time.Now().Add(step)).Abs() > time.Hour/2 {
-			t.Fatalf("the clock was to be wrong by %v, and tells %v", step, told)
+		if date := dateOf(t, n.base); date.Sub(time.Now().Add(step)).Abs() > time.Hour/2 {
+			t.Fatalf("offset %v had no effect: relay time is %v", step, date)
 		}
 		n.write("")
 		n.check()
-		var heads headsMessage
-		if status, err := ask(http.DefaultClient, http.MethodGet, n.base+"/v1/wait?watch=notes", nil, &heads); err != nil || len(heads.Heads) != 1 {
-			t.Errorf("a wait for what has come: status %d, %v", status, err)
+		var heads testHeads
+		if status, err := testRequest(http.DefaultClient, http.MethodGet, n.base+"/v1/wait?watch=notes", nil, &heads); err != nil || len(heads.Heads) != 1 {
+			t.Errorf("long poll on existing entries: status %d, %v", status, err)
 		}
 		if _, err := half.Write(body); err != nil {
 			t.Fatal(err)
 		}
 		answer, err := http.ReadResponse(bufio.NewReader(half), nil)
 		if err != nil || answer.StatusCode != http.StatusOK {
-			t.Fatalf("a batch that was begun before the step to %v: %+v, %v", step, answer, err)
+			t.Fatalf("append across the step to %v: %+v, %v", step, answer, err)
 		}
 		if _, err := io.Copy(io.Discard, answer.Body); err != nil {
 			t.Error(err)
@@ -193,32 +189,32 @@ func TestClockSteps(t *testing.T) {
 			t.Error(err)
 		}
 		if err := <-waited; err != nil {
-			t.Errorf("a wait over the step to %v: %v", step, err)
+			t.Errorf("long poll across the step to %v: %v", step, err)
 		}
 	}
 	c.set(10 * year)
 	n.write("")
 	p.kill()
-	p = start(t, p.dir) // years before
+	p = startProcess(t, p.dir) // back to real time, ten years earlier
 	n.base = "http://" + p.address
 	n.check()
 	n.write("")
 	n.check()
 }
 
-// waitInVain waits for something that does not come, and checks that it lasts.
-func waitInVain(base string) error {
+// pollUntilTimeout checks that a long poll on an idle stream lasts its full timeout.
+func pollUntilTimeout(base string) error {
 	const seconds = 1
 	begin := time.Now()
-	var heads headsMessage
-	status, err := ask(http.DefaultClient, http.MethodGet, fmt.Sprintf("%s/v1/wait?watch=none&timeout=%d", base, seconds), nil, &heads)
+	var heads testHeads
+	status, err := testRequest(http.DefaultClient, http.MethodGet, fmt.Sprintf("%s/v1/wait?watch=none&timeout=%d", base, seconds), nil, &heads)
 	if took := time.Since(begin); err != nil || status != http.StatusOK || len(heads.Heads) != 0 || took < seconds*time.Second {
 		return fmt.Errorf("status %d after %v, %+v, %w", status, took, heads, err)
 	}
 	return nil
 }
 
-// dateOf returns what time a relay says that it is.
+// dateOf returns the time in a relay's Date header.
 func dateOf(t *testing.T, base string) time.Time {
 	t.Helper()
 	response, err := http.Get(base + "/health")

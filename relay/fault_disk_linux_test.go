@@ -17,34 +17,32 @@ type problemMessage struct {
 	Code string `cbor:"0,keyasint"`
 }
 
-// TestFailingDisk runs a relay on a disk that fails in one way after another.
-// What cannot be written is refused, whole, and is not there afterwards, not even
-// if the relay is killed while the disk still fails; what was acknowledged stays;
-// reads and the relay's health go on where they can, and so does everything once
-// the disk is well again, without a restart.
+// TestFailingDisk injects disk faults. Refused batches must leave no trace, even after a
+// kill during the fault, and acknowledged ones must survive. Reads and health checks
+// continue where possible, and the relay recovers without a restart.
 func TestFailingDisk(t *testing.T) {
-	const log, file = "hearth.db-wal", "hearth.db"
+	const wal, file = "hearth.db-wal", "hearth.db"
 	for name, tt := range map[string]struct {
 		faults  []fault
-		want    string // of a write meanwhile: a code, or empty if it goes through
-		blind   bool   // whether what is not in memory cannot be read meanwhile
-		unasked bool   // whether the disk may not be asked for it before the relay stops
+		want    string // refusal code for writes during the fault; empty for success
+		blind   bool   // uncached reads fail during the fault
+		unasked bool   // the fault may not trigger before shutdown
 	}{
-		"the log cannot be written":               {faults: []fault{{writing, log, syscall.EIO}}, want: "internal"},
-		"the log cannot be synced":                {faults: []fault{{syncing, log, syscall.EIO}}, want: "internal"},
-		"the log finds no room":                   {faults: []fault{{writing, log, syscall.ENOSPC}}, want: "storage_full"},
-		"the log finds no room when it is synced": {faults: []fault{{syncing, log, syscall.ENOSPC}}, want: "internal"},
-		"the log finds no quota":                  {faults: []fault{{writing, log, syscall.EDQUOT}}, want: "internal"},
-		"all has become read-only":                {faults: []fault{{writing, log, syscall.EROFS}, {writing, file, syscall.EROFS}}, want: "internal"},
-		"the file cannot be written":              {faults: []fault{{writing, file, syscall.EIO}}, unasked: true},
-		"the file cannot be synced":               {faults: []fault{{syncing, file, syscall.EIO}}, unasked: true},
-		"nothing can be read":                     {faults: []fault{{reading, "", syscall.EIO}}, blind: true, unasked: true},
+		"WAL write error":        {faults: []fault{{opWrite, wal, syscall.EIO}}, want: "internal"},
+		"WAL sync error":         {faults: []fault{{opSync, wal, syscall.EIO}}, want: "internal"},
+		"disk full on WAL write": {faults: []fault{{opWrite, wal, syscall.ENOSPC}}, want: "storage_full"},
+		"disk full on WAL sync":  {faults: []fault{{opSync, wal, syscall.ENOSPC}}, want: "internal"},
+		"quota exceeded":         {faults: []fault{{opWrite, wal, syscall.EDQUOT}}, want: "internal"},
+		"read-only file system":  {faults: []fault{{opWrite, wal, syscall.EROFS}, {opWrite, file, syscall.EROFS}}, want: "internal"},
+		"database write error":   {faults: []fault{{opWrite, file, syscall.EIO}}, unasked: true},
+		"database sync error":    {faults: []fault{{opSync, file, syscall.EIO}}, unasked: true},
+		"read error":             {faults: []fault{{opRead, "", syscall.EIO}}, blind: true, unasked: true},
 	} {
 		for _, killed := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, killed=%v", name, killed), func(t *testing.T) {
 				t.Parallel()
-				d := mount(t)
-				p := start(t, d.place)
+				d := mountFaultDisk(t)
+				p := startProcess(t, d.dir)
 				c := &http.Client{Transport: &http.Transport{}}
 				defer c.CloseIdleConnections()
 				var want [][]byte
@@ -53,7 +51,7 @@ func TestFailingDisk(t *testing.T) {
 					entry := fmt.Appendf(nil, "%d of %4000d", len(want), 0)
 					got, err := try(c, "http://"+p.address, entry)
 					if err != nil || got != code {
-						t.Errorf("a write is answered with %q, %v, want %q", got, err, code)
+						t.Errorf("append: got code %q, %v; want %q", got, err, code)
 					}
 					if got == "" {
 						want = append(want, entry)
@@ -62,11 +60,11 @@ func TestFailingDisk(t *testing.T) {
 				check := func() {
 					t.Helper()
 					var got [][]byte
-					for _, e := range allNotes(t, c, "http://"+p.address) {
+					for _, e := range testReadNotes(t, c, "http://"+p.address) {
 						got = append(got, e.Data)
 					}
 					if !slices.EqualFunc(got, want, slices.Equal) {
-						t.Errorf("%d entries are there, want %d", len(got), len(want))
+						t.Errorf("entries differ: got %d, want %d", len(got), len(want))
 					}
 				}
 				for range 5 {
@@ -75,20 +73,20 @@ func TestFailingDisk(t *testing.T) {
 				d.fail(tt.faults...)
 				for range 5 {
 					write(tt.want)
-					if status, err := status(c, "http://"+p.address+"/health"); status != http.StatusOK {
+					if status, err := getStatus(c, "http://"+p.address+"/health"); status != http.StatusOK {
 						t.Errorf("health: status %d, %v", status, err)
 					}
 					if !tt.blind {
 						check()
 					}
 				}
-				if d.met.Load() == 0 && !tt.unasked {
-					t.Error("the disk was not asked for what it refuses")
+				if d.hits.Load() == 0 && !tt.unasked {
+					t.Error("the fault never triggered")
 				}
 				if killed {
 					p.kill()
 					d.fail()
-					p = start(t, d.place)
+					p = startProcess(t, d.dir)
 				}
 				d.fail()
 				check()
@@ -98,9 +96,9 @@ func TestFailingDisk(t *testing.T) {
 					t.Fatal(err)
 				}
 				if err := p.cmd.Wait(); err != nil {
-					t.Errorf("the relay ended with %v", err)
+					t.Errorf("relay exited with %v", err)
 				}
-				p = start(t, d.place)
+				p = startProcess(t, d.dir)
 				check()
 				p.kill()
 			})
@@ -111,12 +109,12 @@ func TestFailingDisk(t *testing.T) {
 // try writes an entry to "notes" and returns the code of the refusal, if it is
 // refused.
 func try(c *http.Client, base string, entry []byte) (code string, err error) {
-	return tryTo(c, base, "notes", entry)
+	return tryAppend(c, base, "notes", entry)
 }
 
-// tryTo is try for any stream.
-func tryTo(c *http.Client, base, stream string, entry []byte) (code string, err error) {
-	body, err := cbor.Marshal(batchMessage{Epoch: 1, Entries: [][]byte{entry}})
+// tryAppend appends an entry and returns the refusal code, or "" on success.
+func tryAppend(c *http.Client, base, stream string, entry []byte) (code string, err error) {
+	body, err := cbor.Marshal(testBatch{Epoch: 1, Entries: [][]byte{entry}})
 	if err != nil {
 		return "", err
 	}
@@ -138,12 +136,12 @@ func tryTo(c *http.Client, base, stream string, entry []byte) (code string, err 
 		return "", err
 	}
 	if p.Code == "" {
-		return "", errors.New("a refusal without a code")
+		return "", errors.New("refusal has no code")
 	}
 	return p.Code, nil
 }
 
-func status(c *http.Client, url string) (int, error) {
+func getStatus(c *http.Client, url string) (int, error) {
 	response, err := c.Get(url)
 	if err != nil {
 		return 0, err

@@ -15,15 +15,14 @@ import (
 )
 
 const (
-	// floodClients send bodies as large as they may be, all at once.
+	// floodClients concurrently send bodies of the maximum size.
 	floodClients = 64
 
-	// floodWriters write small batches meanwhile, each one after the other.
+	// floodWriters append small batches during the flood.
 	floodWriters = 4
 )
 
-// floods are the largest bodies that there are, of several kinds: what costs most
-// is another part of the relay for each.
+// floods holds maximum-size bodies that each stress a different part of the relay.
 var floods = map[string]func() protocol.Entries{
 	"one entry": func() protocol.Entries {
 		return protocol.NewEntries(make([]byte, protocol.MaxBody-64))
@@ -36,9 +35,8 @@ var floods = map[string]func() protocol.Entries{
 	},
 }
 
-// BenchmarkFlood measures what small writers feel while the relay is flooded with
-// the largest bodies, what memory it takes and how many are told to come again.
-// For a figure without the flood, see clients=0.
+// BenchmarkFlood measures small-write latency, peak memory and busy refusals during a
+// flood of maximum-size bodies. clients=0 is the baseline.
 func BenchmarkFlood(b *testing.B) {
 	for name, entries := range floods {
 		batch := protocol.Batch{Epoch: 1, Entries: entries()}
@@ -53,19 +51,19 @@ func BenchmarkFlood(b *testing.B) {
 }
 
 func flood(b *testing.B, batch protocol.Batch, clients int) {
-	p := start(b, b.TempDir())
+	p := startProcess(b, b.TempDir())
 	defer p.kill()
 	done := make(chan struct{})
 	var small, large sync.WaitGroup
 	took := make([][]time.Duration, floodWriters)
 	for i := range floodWriters {
-		c := dial(b, p.address)
-		request := post(fmt.Sprintf("small-%d", i), protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, 256))})
+		c := testDial(b, p.address)
+		request := testAppendRequest(fmt.Sprintf("small-%d", i), protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, 256))})
 		small.Go(func() {
 			for {
 				start := time.Now()
-				if status, err := c.do(request); err != nil || status != http.StatusOK {
-					b.Errorf("a small batch: status %d, %v", status, err)
+				if status, err := c.Do(request); err != nil || status != http.StatusOK {
+					b.Errorf("small batch: status %d, %v", status, err)
 					return
 				}
 				took[i] = append(took[i], time.Since(start))
@@ -81,19 +79,19 @@ func flood(b *testing.B, batch protocol.Batch, clients int) {
 	statuses := make([]int, clients)
 	body := batch.Append(nil)
 	for i := range clients {
-		c := dial(b, p.address)
+		c := testDial(b, p.address)
 		large.Go(func() {
-			// Whom there is no room for is told so before he has sent all, so he
-			// listens while he speaks.
+			// A refusal can arrive before the body is sent, so write and read
+			// concurrently.
 			go func() {
 				head := fmt.Appendf(nil, "POST /v1/streams/large-%d/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n",
 					i, protocol.MediaType, len(body))
-				if _, err := c.conn.Write(head); err == nil {
-					_, _ = c.conn.Write(body)
+				if _, err := c.Conn.Write(head); err == nil {
+					_, _ = c.Conn.Write(body)
 				}
 			}()
 			var err error
-			if statuses[i], err = c.do(nil); err != nil {
+			if statuses[i], err = c.Do(nil); err != nil {
 				b.Error(err)
 			}
 		})
@@ -111,7 +109,7 @@ func flood(b *testing.B, batch protocol.Batch, clients int) {
 		if status == http.StatusOK {
 			taken++
 		} else if status != http.StatusServiceUnavailable {
-			b.Errorf("a large batch: status %d", status)
+			b.Errorf("large batch: status %d", status)
 		}
 	}
 	for name, part := range map[string]float64{"p50-ms": 0.5, "p99-ms": 0.99, "worst-ms": 1} {
@@ -121,15 +119,15 @@ func flood(b *testing.B, batch protocol.Batch, clients int) {
 	b.ReportMetric(float64(len(all))/elapsed.Seconds(), "small/s")
 	b.ReportMetric(float64(taken*len(body))/(1<<20)/elapsed.Seconds(), "MiB/s")
 	b.ReportMetric(float64(clients-taken), "busy")
-	memory, err := peak(p.cmd.Process.Pid)
+	memory, err := peakMemory(p.cmd.Process.Pid)
 	if err != nil {
 		b.Error(err)
 	}
 	b.ReportMetric(memory, "MiB-peak")
 }
 
-// peak returns the most memory that a process has had, in MiB.
-func peak(pid int) (mib float64, err error) {
+// peakMemory returns the peak resident memory of a process in MiB.
+func peakMemory(pid int) (mib float64, err error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
@@ -139,5 +137,5 @@ func peak(pid int) (mib float64, err error) {
 			return mib / 1024, nil
 		}
 	}
-	return 0, errors.New("the system does not tell")
+	return 0, errors.New("process status has no VmHWM")
 }

@@ -18,37 +18,36 @@ import (
 )
 
 const (
-	// racers ask at the same time.
+	// racers is the number of concurrent clients.
 	racers = 8
 
-	// races is how often each of them asks.
-	races = 100
+	opsPerRacer = 100
 )
 
-// asked is what a client asks of a stream.
-type asked struct {
-	what   string // "append", "read" or "wait"
+// opInput is a request in the history.
+type opInput struct {
+	op     string // "append", "read" or "wait"
 	stream string
 	entry  string // to append
-	first  uint64 // where it has to land, or 0
-	seq    uint64 // where the client that waits stands
+	first  uint64 // required position of the entry, or 0
+	seq    uint64 // position of the long poll's cursor
 }
 
-// told is what it is answered.
+// opOutput is the response to an opInput.
 type told struct {
-	refused bool   // for the entry would not land where it has to
-	seq     uint64 // where the entry is, or the head
-	entries string // all of them, read from the start
-	news    bool   // whether a wait had something to tell
+	refused bool   // refused with out_of_place
+	seq     uint64 // the entry's position, or the head
+	entries string // all entries of the stream
+	changed bool   // the long poll reported a head
 }
 
-// streamModel is a stream as the contract has it, as far as clients can tell what
-// happened in which order: its state is the entries, one after the other.
+// streamModel is the sequential specification of a stream. Its state is the entries, one
+// per line.
 var streamModel = porcupine.Model{
 	Partition: func(history []porcupine.Operation) (parts [][]porcupine.Operation) {
 		of := make(map[string]int)
 		for _, op := range history {
-			name := op.Input.(asked).stream
+			name := op.Input.(opInput).stream
 			at, ok := of[name]
 			if !ok {
 				at, of[name] = len(parts), len(parts)
@@ -60,9 +59,9 @@ var streamModel = porcupine.Model{
 	},
 	Init: func() any { return "" },
 	Step: func(state, input, output any) (bool, any) {
-		entries, in, out := state.(string), input.(asked), output.(told)
+		entries, in, out := state.(string), input.(opInput), output.(told)
 		head := uint64(strings.Count(entries, "\n"))
-		switch in.what {
+		switch in.op {
 		case "append":
 			if out.refused {
 				return in.first != head+1 && out.seq == head, entries
@@ -71,43 +70,42 @@ var streamModel = porcupine.Model{
 		case "read":
 			return out.seq == head && out.entries == entries, entries
 		default:
-			return out.news == (head != in.seq) && (!out.news || out.seq == head), entries
+			return out.changed == (head != in.seq) && (!out.changed || out.seq == head), entries
 		}
 	},
 	DescribeOperation: func(input, output any) string { return fmt.Sprintf("%+v: %+v", input, output) },
 }
 
-// racer is a client that asks one thing after the other.
+// racer is a client that sends requests sequentially.
 type racer struct {
 	c     *http.Client
 	base  string
 	id    int
-	known map[string]*known // of the streams
+	known map[string]*streamState // by stream name
 }
 
-// known is what a client knows of a stream.
-type known struct {
-	identity []byte // nil until it was read
+// streamState is a client's last known state of a stream.
+type streamState struct {
+	identity []byte // nil until the first read
 	head     uint64
 }
 
-// ask asks something at random, close to what the client knows, which others are
-// changing meanwhile.
-func (r *racer) ask(stream string, n int) (in asked, out told, err error) {
+// randomOp sends a random request based on the client's possibly stale state.
+func (r *racer) randomOp(stream string, n int) (in opInput, out told, err error) {
 	k := r.known[stream]
-	in = asked{stream: stream}
+	in = opInput{stream: stream}
 	switch rand.IntN(5) {
 	case 0, 1:
-		in.what, in.entry = "append", fmt.Sprintf("%d of %d", n, r.id)
+		in.op, in.entry = "append", fmt.Sprintf("%d of %d", n, r.id)
 		if rand.IntN(2) == 0 {
 			in.first = k.head + 1
 		}
 		out, err = r.append(in)
 	case 2, 3:
-		in.what = "read"
+		in.op = "read"
 		out, err = r.read(in)
 	default:
-		in.what = "wait"
+		in.op = "wait"
 		if k.identity != nil {
 			in.seq = k.head
 		}
@@ -117,7 +115,7 @@ func (r *racer) ask(stream string, n int) (in asked, out told, err error) {
 	return in, out, err
 }
 
-func (r *racer) append(in asked) (out told, err error) {
+func (r *racer) append(in opInput) (out told, err error) {
 	message := struct {
 		Epoch   uint32   `cbor:"0,keyasint"`
 		Entries [][]byte `cbor:"1,keyasint"`
@@ -127,7 +125,7 @@ func (r *racer) append(in asked) (out told, err error) {
 	if err != nil {
 		return out, err
 	}
-	var written writtenMessage
+	var written testWritten
 	answer, err := r.send(http.MethodPost, "/v1/streams/"+in.stream+"/entries", body)
 	switch {
 	case err != nil:
@@ -146,7 +144,7 @@ func (r *racer) append(in asked) (out told, err error) {
 	return told{seq: written.First}, err
 }
 
-func (r *racer) read(in asked) (out told, err error) {
+func (r *racer) read(in opInput) (out told, err error) {
 	answer, err := r.send(http.MethodGet, "/v1/streams/"+in.stream+"/entries?limit=10000", nil)
 	switch {
 	case err != nil:
@@ -156,7 +154,7 @@ func (r *racer) read(in asked) (out told, err error) {
 	case answer.status != http.StatusOK:
 		return out, fmt.Errorf("status %d", answer.status)
 	}
-	var page pageMessage
+	var page testPage
 	if err := cbor.Unmarshal(answer.body, &page); err != nil {
 		return out, err
 	}
@@ -168,7 +166,7 @@ func (r *racer) read(in asked) (out told, err error) {
 	return out, nil
 }
 
-func (r *racer) wait(in asked) (out told, err error) {
+func (r *racer) wait(in opInput) (out told, err error) {
 	watch := in.stream
 	if in.seq > 0 {
 		watch += fmt.Sprintf(":%d.%x.%x", in.seq, r.known[in.stream].identity, make([]byte, 32))
@@ -180,23 +178,22 @@ func (r *racer) wait(in asked) (out told, err error) {
 	if answer.status != http.StatusOK {
 		return out, fmt.Errorf("status %d", answer.status)
 	}
-	var heads headsMessage
+	var heads testHeads
 	if err := cbor.Unmarshal(answer.body, &heads); err != nil {
 		return out, err
 	}
 	if len(heads.Heads) > 0 {
-		out = told{news: true, seq: heads.Heads[0].Head}
+		out = told{changed: true, seq: heads.Heads[0].Head}
 	}
 	return out, nil
 }
 
-// answered is a whole answer.
-type answered struct {
+type rawResponse struct {
 	status int
 	body   []byte
 }
 
-func (r *racer) send(method, path string, body []byte) (a answered, err error) {
+func (r *racer) send(method, path string, body []byte) (a rawResponse, err error) {
 	request, err := http.NewRequest(method, r.base+path, bytes.NewReader(body))
 	if err != nil {
 		return a, err
@@ -212,11 +209,9 @@ func (r *racer) send(method, path string, body []byte) (a answered, err error) {
 	return a, err
 }
 
-// TestLinearizable has clients append, read and wait at the same time, and holds
-// what they are told against the contract: there has to be an order of all of it,
-// in which each thing happens at one moment between its question and its answer.
+// TestLinearizable checks that concurrent appends, reads and long polls are linearizable.
 func TestLinearizable(t *testing.T) {
-	p := start(t, t.TempDir())
+	p := startProcess(t, t.TempDir())
 	c := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: racers}}
 	defer c.CloseIdleConnections()
 	streams := []string{"calendar", "notes"}
@@ -225,11 +220,11 @@ func TestLinearizable(t *testing.T) {
 	begin := time.Now()
 	var racing sync.WaitGroup
 	for id := range racers {
-		r := &racer{c: c, base: "http://" + p.address, id: id, known: map[string]*known{streams[0]: {}, streams[1]: {}}}
+		r := &racer{c: c, base: "http://" + p.address, id: id, known: map[string]*streamState{streams[0]: {}, streams[1]: {}}}
 		racing.Go(func() {
-			for n := range races {
+			for n := range opsPerRacer {
 				called := time.Since(begin)
-				in, out, err := r.ask(streams[rand.IntN(len(streams))], n)
+				in, out, err := r.randomOp(streams[rand.IntN(len(streams))], n)
 				if err != nil {
 					t.Errorf("%+v: %v", in, err)
 					return
@@ -244,11 +239,11 @@ func TestLinearizable(t *testing.T) {
 	racing.Wait()
 	counts := make(map[string]int)
 	for _, op := range history {
-		in, out := op.Input.(asked), op.Output.(told)
-		counts[fmt.Sprintf("%s refused=%v news=%v", in.what, out.refused, out.news)]++
+		in, out := op.Input.(opInput), op.Output.(told)
+		counts[fmt.Sprintf("%s refused=%v changed=%v", in.op, out.refused, out.changed)]++
 	}
 	t.Log(counts)
 	if !porcupine.CheckOperations(streamModel, history) {
-		t.Error("there is no order in which all of it can have happened")
+		t.Error("history is not linearizable")
 	}
 }

@@ -16,43 +16,43 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// stopTime is how long a process is stopped: longer than its clients wait.
+// suspendTime is how long the relay is suspended. It exceeds the client timeout.
 const stopTime = 2 * time.Second
 
-// TestStoppedProcess stops a relay that is written to, as a machine that sleeps or
-// has no memory left does. Its clients give up; once it goes on all that was
-// acknowledged is there, no batch in part, and a wait from before is answered.
+// TestStoppedProcess suspends a relay under load until its clients time out, as system
+// sleep or swapping would. Afterwards all acknowledged batches exist, none is partial,
+// and an earlier long poll is answered.
 func TestStoppedProcess(t *testing.T) {
 	t.Parallel()
-	p := start(t, t.TempDir())
+	p := startProcess(t, t.TempDir())
 	base := "http://" + p.address
-	patient := &http.Client{Transport: &http.Transport{}}
-	defer patient.CloseIdleConnections()
+	pollClient := &http.Client{Transport: &http.Transport{}}
+	defer pollClient.CloseIdleConnections()
 	woken := make(chan error, 1)
 	go func() {
-		var heads headsMessage
-		status, err := ask(patient, http.MethodGet, base+"/v1/wait?watch=after&timeout=60", nil, &heads)
+		var heads testHeads
+		status, err := testRequest(pollClient, http.MethodGet, base+"/v1/wait?watch=after&timeout=60", nil, &heads)
 		if err == nil && (status != http.StatusOK || len(heads.Heads) != 1) {
 			err = fmt.Errorf("status %d, %+v", status, heads)
 		}
 		woken <- err
 	}()
 	o := newOracle()
-	hasty := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: killWriters}, Timeout: stopTime / 2}
-	defer hasty.CloseIdleConnections()
+	timeoutClient := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: killWriters}, Timeout: stopTime / 2}
+	defer timeoutClient.CloseIdleConnections()
 	var writing sync.WaitGroup
 	gaveUp := make(chan error, killWriters)
 	for range killWriters {
 		writing.Go(func() {
 			for {
-				if err := o.write(hasty, base); err != nil {
+				if err := o.write(timeoutClient, base); err != nil {
 					gaveUp <- err
 					break
 				}
 			}
-			// What follows is the client's next try, at a relay that may stand still yet.
-			for o.write(hasty, base) != nil {
-				time.Sleep(10 * time.Millisecond) // the test's own time limit ends this
+			// Retry; the relay may still be suspended.
+			for o.write(timeoutClient, base) != nil {
+				time.Sleep(10 * time.Millisecond) // bounded by the test timeout
 			}
 		})
 	}
@@ -62,7 +62,7 @@ func TestStoppedProcess(t *testing.T) {
 		}
 	}
 	for o.acknowledged() <= killWriters {
-		time.Sleep(time.Millisecond) // the test's own time limit ends this
+		time.Sleep(time.Millisecond) // bounded by the test timeout
 	}
 	signal(syscall.SIGSTOP)
 	for range killWriters {
@@ -71,26 +71,26 @@ func TestStoppedProcess(t *testing.T) {
 	time.Sleep(stopTime / 2)
 	signal(syscall.SIGCONT)
 	writing.Wait()
-	o.check(t, patient, base)
-	if code, err := tryTo(patient, base, "after", []byte("x")); code != "" || err != nil {
-		t.Errorf("a write to the stream that is waited for: %s, %v", code, err)
+	o.check(t, pollClient, base)
+	if code, err := tryAppend(pollClient, base, "after", []byte("x")); code != "" || err != nil {
+		t.Errorf("append to the watched stream: %s, %v", code, err)
 	}
 	if err := <-woken; err != nil {
-		t.Errorf("the wait: %v", err)
+		t.Errorf("long poll: %v", err)
 	}
 	p.kill()
-	p = start(t, p.dir)
-	o.startOver()
-	o.check(t, patient, "http://"+p.address)
+	p = startProcess(t, p.dir)
+	o.rewind()
+	o.check(t, pollClient, "http://"+p.address)
 	t.Logf("%d batches sent, %d acknowledged", len(o.sent), o.acknowledged())
 }
 
-// TestFileSizeLimit runs a relay whose files may not grow any more. What finds no
-// room is refused, whole; reads go on, and writes too once they may.
+// At the file size limit, writes are refused atomically and reads continue. Writes resume
+// when the limit is lifted.
 func TestFileSizeLimit(t *testing.T) {
 	t.Parallel()
-	p := start(t, t.TempDir())
-	n := &notebook{t: t, base: "http://" + p.address}
+	p := startProcess(t, t.TempDir())
+	n := &notesClient{t: t, base: "http://" + p.address}
 	limit := func(bytes uint64) {
 		t.Helper()
 		if err := unix.Prlimit(p.cmd.Process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY}, nil); err != nil {
@@ -99,7 +99,7 @@ func TestFileSizeLimit(t *testing.T) {
 	}
 	n.write("")
 	limit(200 << 10)
-	for code := ""; code == ""; { // until the log has grown to its limit
+	for code := ""; code == ""; { // until the WAL reaches the limit
 		code = n.try()
 	}
 	for range 5 {
@@ -109,54 +109,53 @@ func TestFileSizeLimit(t *testing.T) {
 	limit(unix.RLIM_INFINITY)
 	n.write("")
 	n.check()
-	limit(4 << 10) // less than there is already
+	limit(4 << 10) // below the current size
 	n.write("internal")
 	p.kill()
-	p = start(t, p.dir)
+	p = startProcess(t, p.dir)
 	n.base = "http://" + p.address
 	n.check()
 	n.write("")
 	n.check()
 }
 
-// TestDiskTurnsReadOnly runs a relay on a disk in which the system finds a fault,
-// so that it takes no writes any more. What is written is refused, whole; reads and
-// the relay's health go on; on the disk as it is then, everything is there.
+// When ext4 remounts read-only after an error, writes are refused atomically, reads and
+// health checks continue, and no acknowledged entry is lost.
 func TestDiskTurnsReadOnly(t *testing.T) {
 	t.Parallel()
-	device, place := loopDisk(t)
+	device, mountPoint := loopDisk(t)
 	mount := func() {
 		t.Helper()
-		if err := syscall.Mount(device, place, "ext4", 0, "errors=remount-ro"); err != nil {
+		if err := syscall.Mount(device, mountPoint, "ext4", 0, "errors=remount-ro"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	// A disk that is busy would stay as it is, and be mounted as that again.
+	// Retry while busy; otherwise the next mount would still be read-only.
 	unmount := func() {
 		t.Helper()
-		eventually(t, "the disk is let go", func() bool {
-			err := syscall.Unmount(place, 0)
-			return err == nil || errors.Is(err, syscall.EINVAL) // it is not mounted
+		testEventually(t, "the disk to unmount", func() bool {
+			err := syscall.Unmount(mountPoint, 0)
+			return err == nil || errors.Is(err, syscall.EINVAL) // EINVAL: not mounted
 		})
 	}
 	mount()
 	t.Cleanup(unmount)
-	p := start(t, filepath.Join(place, "data"))
-	t.Cleanup(p.kill) // before the disk goes away
-	n := &notebook{t: t, base: "http://" + p.address}
+	p := startProcess(t, filepath.Join(mountPoint, "data"))
+	t.Cleanup(p.kill) // runs before unmount
+	n := &notesClient{t: t, base: "http://" + p.address}
 	for range 5 {
 		n.write("")
 	}
 	if err := os.WriteFile("/sys/fs/ext4/"+filepath.Base(device)+"/trigger_fs_error", []byte("found by a test"), 0); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(place, "more"), nil, 0o600); err == nil {
-		t.Fatal("the disk takes writes still")
+	if err := os.WriteFile(filepath.Join(mountPoint, "more"), nil, 0o600); err == nil {
+		t.Fatal("the disk is still writable")
 	}
 	for range 5 {
 		n.write("internal")
 		n.check()
-		if status, err := status(http.DefaultClient, n.base+"/health"); status != http.StatusOK {
+		if status, err := getStatus(http.DefaultClient, n.base+"/health"); status != http.StatusOK {
 			t.Errorf("health: status %d, %v", status, err)
 		}
 	}
@@ -164,7 +163,7 @@ func TestDiskTurnsReadOnly(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 	unmount()
 	mount()
-	p = start(t, p.dir)
+	p = startProcess(t, p.dir)
 	t.Cleanup(p.kill)
 	n.base = "http://" + p.address
 	n.check()
@@ -172,11 +171,11 @@ func TestDiskTurnsReadOnly(t *testing.T) {
 	n.check()
 }
 
-// loopDisk makes an empty disk in a file, and a place where it can be mounted.
-func loopDisk(t *testing.T) (device, place string) {
+// loopDisk creates an ext4 loop device and a mount point.
+func loopDisk(t *testing.T) (device, mountPoint string) {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("only root may make the disk in which a fault is found")
+		t.Skip("loop devices require root")
 	}
 	image := filepath.Join(t.TempDir(), "disk")
 	if err := os.WriteFile(image, nil, 0o600); err != nil {
@@ -190,7 +189,7 @@ func loopDisk(t *testing.T) (device, place string) {
 	}
 	out, err := exec.CommandContext(t.Context(), "losetup", "--find", "--show", image).Output()
 	if err != nil {
-		t.Skipf("this kernel makes no disk of a file: %v", err)
+		t.Skipf("loop devices are unavailable: %v", err)
 	}
 	device = string(out[:len(out)-1])
 	t.Cleanup(func() {
@@ -201,18 +200,18 @@ func loopDisk(t *testing.T) (device, place string) {
 	return device, t.TempDir()
 }
 
-// notebook is a client that writes to "notes" and knows what has to be there.
-type notebook struct {
+// notesClient appends to the stream "notes" and tracks its expected entries.
+type notesClient struct {
 	t    *testing.T
 	base string
 	want [][]byte
 }
 
-// try writes an entry of 4 KiB, and returns the code if it is refused.
-func (n *notebook) try() (code string) {
+// try appends an entry of about 4 kB and returns the refusal code, if any.
+func (n *notesClient) try() (code string) {
 	n.t.Helper()
 	entry := fmt.Appendf(nil, "%d of %4000d", len(n.want), 0)
-	code, err := tryTo(http.DefaultClient, n.base, "notes", entry)
+	code, err := tryAppend(http.DefaultClient, n.base, "notes", entry)
 	if err != nil {
 		n.t.Fatal(err)
 	}
@@ -222,22 +221,22 @@ func (n *notebook) try() (code string) {
 	return code
 }
 
-// write writes an entry, which has to be refused with a code, or to be taken.
-func (n *notebook) write(code string) {
+// write appends an entry and expects the given refusal code, or success for "".
+func (n *notesClient) write(code string) {
 	n.t.Helper()
 	if got := n.try(); got != code {
-		n.t.Errorf("a write is answered with %q, want %q", got, code)
+		n.t.Errorf("append: got code %q, want %q", got, code)
 	}
 }
 
-// check reads everything.
-func (n *notebook) check() {
+// check compares the stream with the expected entries.
+func (n *notesClient) check() {
 	n.t.Helper()
 	var got [][]byte
-	for _, e := range allNotes(n.t, http.DefaultClient, n.base) {
+	for _, e := range testReadNotes(n.t, http.DefaultClient, n.base) {
 		got = append(got, e.Data)
 	}
 	if !slices.EqualFunc(got, n.want, slices.Equal) {
-		n.t.Errorf("%d entries are there, want %d", len(got), len(n.want))
+		n.t.Errorf("entries differ: got %d, want %d", len(got), len(n.want))
 	}
 }

@@ -9,74 +9,74 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// What TestLinearizable asks of a history is too much for one with a single wrong
-// answer, of whatever kind: else it would hold the relay to nothing.
-func TestWrongAnswersAreRefuted(t *testing.T) {
+// The model must reject any single wrong response, or TestLinearizable would prove
+// nothing.
+func TestModelRejectsWrongResponses(t *testing.T) {
 	const stream = "notes"
-	var sound []porcupine.Operation
-	happen := func(call, end int64, in asked, out told) int {
+	var valid []porcupine.Operation
+	record := func(call, end int64, in opInput, out told) int {
 		in.stream = stream
-		sound = append(sound, porcupine.Operation{ClientId: len(sound), Input: in, Call: call, Output: out, Return: end})
-		return len(sound) - 1
+		valid = append(valid, porcupine.Operation{ClientId: len(valid), Input: in, Call: call, Output: out, Return: end})
+		return len(valid) - 1
 	}
-	// Three appends and a read race; what follows comes one after the other.
-	happen(0, 1, asked{what: "append", entry: "a"}, told{seq: 1})
-	happen(2, 5, asked{what: "append", entry: "b"}, told{seq: 2})
-	third := happen(3, 6, asked{what: "append", entry: "c"}, told{seq: 3})
-	racing := happen(4, 7, asked{what: "read"}, told{seq: 2, entries: "a\nb\n"})
-	early := happen(8, 9, asked{what: "read"}, told{seq: 3, entries: "a\nb\nc\n"})
-	refused := happen(10, 11, asked{what: "append", entry: "x", first: 2}, told{refused: true, seq: 3})
-	placed := happen(12, 13, asked{what: "append", entry: "d", first: 4}, told{seq: 4})
-	news := happen(14, 15, asked{what: "wait", seq: 3}, told{news: true, seq: 4})
-	none := happen(16, 17, asked{what: "wait", seq: 4}, told{})
-	late := happen(18, 19, asked{what: "read"}, told{seq: 4, entries: "a\nb\nc\nd\n"})
-	if !porcupine.CheckOperations(streamModel, sound) {
-		t.Fatal("a history without a fault is refuted")
+	// The first appends overlap with a read; the rest is sequential.
+	record(0, 1, opInput{op: "append", entry: "a"}, told{seq: 1})
+	record(2, 5, opInput{op: "append", entry: "b"}, told{seq: 2})
+	third := record(3, 6, opInput{op: "append", entry: "c"}, told{seq: 3})
+	racing := record(4, 7, opInput{op: "read"}, told{seq: 2, entries: "a\nb\n"})
+	early := record(8, 9, opInput{op: "read"}, told{seq: 3, entries: "a\nb\nc\n"})
+	refused := record(10, 11, opInput{op: "append", entry: "x", first: 2}, told{refused: true, seq: 3})
+	placed := record(12, 13, opInput{op: "append", entry: "d", first: 4}, told{seq: 4})
+	changed := record(14, 15, opInput{op: "wait", seq: 3}, told{changed: true, seq: 4})
+	none := record(16, 17, opInput{op: "wait", seq: 4}, told{})
+	late := record(18, 19, opInput{op: "read"}, told{seq: 4, entries: "a\nb\nc\nd\n"})
+	if !porcupine.CheckOperations(streamModel, valid) {
+		t.Fatal("the model rejected a valid history")
 	}
 	for name, wrong := range map[string]struct {
 		at  int
 		out told
 	}{
-		"an append is lost":                        {late, told{seq: 3, entries: "a\nb\nc\n"}},
-		"an append is lost from the midst":         {late, told{seq: 3, entries: "a\nc\nd\n"}},
-		"two appends are in another order":         {early, told{seq: 3, entries: "a\nc\nb\n"}},
-		"an entry is there twice":                  {late, told{seq: 5, entries: "a\nb\nb\nc\nd\n"}},
-		"an entry that nobody wrote":               {late, told{seq: 5, entries: "a\nb\nc\nd\ne\n"}},
-		"another entry":                            {late, told{seq: 4, entries: "a\nb\nc\ne\n"}},
-		"a refused entry is there":                 {late, told{seq: 5, entries: "a\nb\nc\nx\nd\n"}},
-		"a read of the past":                       {early, told{seq: 1, entries: "a\n"}},
-		"a read of nothing":                        {early, told{}},
-		"a read of the future":                     {racing, told{seq: 4, entries: "a\nb\nc\nd\n"}},
-		"a head without its entry":                 {late, told{seq: 5, entries: "a\nb\nc\nd\n"}},
-		"two appends at one place":                 {third, told{seq: 2}},
-		"an append at another place":               {placed, told{seq: 5}},
-		"an append that fits is refused":           {placed, told{refused: true, seq: 3}},
-		"an append that does not fit is taken":     {refused, told{seq: 4}},
-		"a refusal with another head":              {refused, told{refused: true, seq: 2}},
-		"a wait that misses what has come":         {news, told{}},
-		"a wait with another head":                 {news, told{news: true, seq: 5}},
-		"a wait with a head of the past":           {news, told{news: true, seq: 3}},
-		"a wait that is told of what it knows":     {none, told{news: true, seq: 4}},
-		"a wait that is told of what has not come": {none, told{news: true, seq: 5}},
+		"last append lost":         {late, told{seq: 3, entries: "a\nb\nc\n"}},
+		"middle append lost":       {late, told{seq: 3, entries: "a\nc\nd\n"}},
+		"reordered appends":        {early, told{seq: 3, entries: "a\nc\nb\n"}},
+		"duplicate entry":          {late, told{seq: 5, entries: "a\nb\nb\nc\nd\n"}},
+		"phantom entry":            {late, told{seq: 5, entries: "a\nb\nc\nd\ne\n"}},
+		"wrong entry":              {late, told{seq: 4, entries: "a\nb\nc\ne\n"}},
+		"refused entry stored":     {late, told{seq: 5, entries: "a\nb\nc\nx\nd\n"}},
+		"stale read":               {early, told{seq: 1, entries: "a\n"}},
+		"empty read":               {early, told{}},
+		"future read":              {racing, told{seq: 4, entries: "a\nb\nc\nd\n"}},
+		"head without entry":       {late, told{seq: 5, entries: "a\nb\nc\nd\n"}},
+		"duplicate position":       {third, told{seq: 2}},
+		"wrong position":           {placed, told{seq: 5}},
+		"valid append refused":     {placed, told{refused: true, seq: 3}},
+		"invalid append accepted":  {refused, told{seq: 4}},
+		"refusal with wrong head":  {refused, told{refused: true, seq: 2}},
+		"poll misses a change":     {changed, told{}},
+		"poll with wrong head":     {changed, told{changed: true, seq: 5}},
+		"poll with stale head":     {changed, told{changed: true, seq: 3}},
+		"poll reports known head":  {none, told{changed: true, seq: 4}},
+		"poll reports future head": {none, told{changed: true, seq: 5}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			history := slices.Clone(sound)
+			history := slices.Clone(valid)
 			history[wrong.at].Output = wrong.out
 			if porcupine.CheckOperations(streamModel, history) {
-				t.Error("nothing is found wrong with it")
+				t.Error("the model accepted an invalid history")
 			}
 		})
 	}
-	t.Run("an append to another stream", func(t *testing.T) {
-		history := slices.Clone(sound)
-		in, ok := history[third].Input.(asked)
+	t.Run("wrong stream", func(t *testing.T) {
+		history := slices.Clone(valid)
+		in, ok := history[third].Input.(opInput)
 		if !ok {
-			t.Fatal("no question")
+			t.Fatal("input is not an opInput")
 		}
 		in.stream = "calendar"
 		history[third].Input = in
 		if porcupine.CheckOperations(streamModel, history) {
-			t.Error("nothing is found wrong with it")
+			t.Error("the model accepted an invalid history")
 		}
 	})
 }

@@ -14,32 +14,30 @@ import (
 	"hearth/relay/durable"
 )
 
-// The files in a relay's data folder.
+// Names of the files in a data folder.
 const (
 	databaseFile = "hearth.db"
 	lockFile     = "hearth.lock"
 	identityFile = "identity.pem"
 
-	// settingsFile is the program's; it comes along in backups.
+	// SettingsFile belongs to the program. The relay only backs it up and restores it.
 	settingsFile = "settings.json"
 )
 
 const (
-	// lookTime is how long a relay that starts waits for commands that look at
-	// its folder.
-	lookTime = 2 * time.Second
+	// lockTimeout is how long a starting relay waits for read-only commands to finish.
+	lockTimeout = 2 * time.Second
 
-	// stopTime is how long a command that wants to look waits for a relay that is
-	// stopping: a little longer than that may take.
+	// sharedLockTimeout is how long a read-only command waits for a stopping relay. It is
+	// slightly longer than a shutdown can take.
 	stopTime = 6 * time.Second
 
-	// lockPause is the time between two tries to get a lock.
-	lockPause = 20 * time.Millisecond
+	lockRetryDelay = 20 * time.Millisecond
 )
 
-// openFolder makes the data folder if there is none, and locks it: two relays on
-// one database would each believe to be the only one who writes. The lock goes
-// with the process, however that ends.
+// Lock creates dir if needed and locks it exclusively, because a relay assumes that it is
+// the only writer. The lock is released when the process exits. Lock returns ErrInUse if
+// the folder stays locked.
 func openFolder(ctx context.Context, dir string) (*flock.Flock, error) {
 	if err := durable.MakeFolder(dir); err != nil {
 		return nil, &FolderError{Dir: dir, Err: err}
@@ -49,18 +47,18 @@ func openFolder(ctx context.Context, dir string) (*flock.Flock, error) {
 		return nil, &FolderError{Dir: dir, Err: err}
 	}
 	if !info.IsDir() {
-		return nil, &FolderError{Dir: dir, Err: errors.New("it is not a folder")}
+		return nil, &FolderError{Dir: dir, Err: errors.New("not a folder")}
 	}
 	lock := flock.New(filepath.Join(dir, lockFile), flock.SetPermissions(0o600))
-	ctx, cancel := context.WithTimeoutCause(ctx, lookTime, &InUseError{Dir: dir})
+	ctx, cancel := context.WithTimeoutCause(ctx, lockTimeout, &InUseError{Dir: dir})
 	defer cancel()
-	if _, err := lock.TryLockContext(ctx, lockPause); err != nil {
+	if _, err := lock.TryLockContext(ctx, lockRetryDelay); err != nil {
 		return nil, lockError(ctx, dir, err)
 	}
 	return lock, nil
 }
 
-// lockError returns why there is no lock: the time was up, or what failed.
+// lockError returns the context's cause if it is done, and err otherwise.
 func lockError(ctx context.Context, dir string, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -68,25 +66,25 @@ func lockError(ctx context.Context, dir string, err error) error {
 	return &FolderError{Dir: dir, Err: err}
 }
 
-// watchFolder keeps relays from starting on a folder while somebody looks at it.
-// Where no relay has left its lock, as in a copy, there is none to be kept.
+// LockShared keeps relays from starting on dir. It succeeds without locking if the lock
+// file is missing, as in a copied folder. It returns ErrInUse if a relay is running.
 func watchFolder(ctx context.Context, dir string) (*flock.Flock, error) {
 	lock := flock.New(filepath.Join(dir, lockFile), flock.SetFlag(os.O_RDONLY))
 	ctx, cancel := context.WithTimeoutCause(ctx, stopTime, &InUseError{Dir: dir})
 	defer cancel()
-	_, err := lock.TryRLockContext(ctx, lockPause)
+	_, err := lock.TryRLockContext(ctx, lockRetryDelay)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, lockError(ctx, dir, err)
 	}
 	return lock, nil
 }
 
-// database returns the path of the database in a data folder, or an error that
-// is fs.ErrNotExist if no relay has ever run on that folder.
+// FindDatabase returns the path of the database in dir. The error wraps fs.ErrNotExist if
+// there is none.
 func database(dir string) (string, error) {
 	path := filepath.Join(dir, databaseFile)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("no relay has kept anything in %s yet: %w", dir, fs.ErrNotExist)
+		return "", fmt.Errorf("no relay data in %s: %w", dir, fs.ErrNotExist)
 	}
 	return path, nil
 }

@@ -10,30 +10,30 @@ import (
 	"hearth/relay/store"
 )
 
-// TellHappenings has just these kinds of happenings told on the streams _relay from
-// now on.
-func (r *Relay) TellHappenings(kinds []reflex.HappeningKind) { r.news.tell(kinds) }
+// SetSystemEvents selects the kinds of system events that are published to the _relay
+// streams.
+func (r *Relay) SetSystemEvents(kinds []reflex.HappeningKind) { r.systemEvents.SetKinds(kinds) }
 
-// moved hears of every stream that has moved.
-func (r *Relay) moved(moves []store.Moved) {
+// onCommit receives the new heads of each commit.
+func (r *Relay) onCommit(moves []store.Moved) {
 	r.hub.Publish(moves)
-	r.news.moved(moves)
+	r.systemEvents.ReportHeads(moves)
 }
 
-// tellBackup tells what came of a backup.
+// ReportBackup reports the result of a backup.
 func (r *Relay) tellBackup(made backup.Kept, err error) {
 	if err != nil {
-		r.news.addEverywhere(reflex.BackupFailed{Reason: backupFailureOf(err)})
+		r.systemEvents.broadcast(reflex.BackupFailed{Reason: backupFailureReason(err)})
 		return
 	}
-	r.news.addEverywhere(reflex.BackupDone{
+	r.systemEvents.broadcast(reflex.BackupDone{
 		File: made.Name, Streams: made.Streams, Entries: made.Entries, Bytes: made.Bytes,
 		Encrypted: made.Encrypted, Lacking: len(made.Lacking),
 	})
 }
 
-// backupFailureOf says for programs why no backup could be made.
-func backupFailureOf(err error) reflex.BackupFailure {
+// backupFailureReason maps a backup error to its reason code.
+func backupFailureReason(err error) reflex.BackupFailure {
 	switch {
 	case isA[*backup.MissingError](err), isA[*backup.NoFolderError](err):
 		return reflex.FolderMissing
@@ -50,17 +50,18 @@ func backupFailureOf(err error) reflex.BackupFailure {
 	}
 }
 
-// tellVerified tells what a check of everything, or of one stream, came to.
+// ReportVerification reports the result of verifying one stream, or all streams if only
+// is zero.
 func (r *Relay) tellVerified(only console.StreamRef, v console.Verification) {
-	told := reflex.Verified{
+	event := reflex.Verified{
 		Stream: only.Name, Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Damaged: len(v.Damaged), Faults: len(v.Faults),
 	}
 	for _, d := range v.Damaged {
-		r.news.add(d.Space, reflex.Damaged{Stream: d.Name, Position: d.Position})
+		r.systemEvents.add(d.Space, reflex.Damaged{Stream: d.Name, Position: d.Position})
 	}
 	if only == (console.StreamRef{}) {
-		r.news.addEverywhere(told)
+		r.systemEvents.broadcast(event)
 	} else {
-		r.news.add(only.Space, told)
+		r.systemEvents.add(only.Space, event)
 	}
 }

@@ -15,79 +15,78 @@ import (
 )
 
 const (
-	// roundEvery is how often something is told at the most: a round costs the
-	// writers a place in a commit, and a person does not notice a second.
-	roundEvery = time.Second
+	// flushInterval is the minimum time between flushes, each of which competes with
+	// clients for the writer.
+	flushInterval = time.Second
 
-	// maxSpaces is of how many spaces happenings are told at once. A home has a few;
-	// whoever is on this machine can name as many as he likes.
+	// maxSpaces limits the spaces with pending events. A home has a few, but local
+	// clients can name any number.
 	maxSpaces = 64
 
-	// quietTime is how long nothing is told after the store could not take it: then
-	// the disk is full, or worse, and what room there is belongs to others.
-	quietTime = time.Minute
+	// errorBackoff is the pause after a store error. The disk is probably full, and
+	// clients need the remaining space more.
+	errorBackoff = time.Minute
 
-	// diskEvery is how often the room on the disk is looked at. Who fills 256 MiB in
-	// less time notices by himself.
-	diskEvery = 30 * time.Second
+	// diskCheckInterval is the time between checks of the free disk space.
+	diskCheckInterval = 30 * time.Second
 )
 
-// happenings tells what happens on the relay, as events on the stream _relay of each
-// space that is used. Who reports to it is never held up: it remembers a bounded
-// amount, and a goroutine of its own writes.
+// Publisher publishes system events to the _relay stream of each space in use. Reporting
+// never waits for the store: events are buffered up to a limit and written by
+// [Publisher.Run].
 type happenings struct {
 	store interface {
-		Publish(ctx context.Context, p store.Publish) (store.Publication, error)
+		Publish(ctx context.Context, batch store.Publish) (store.Publication, error)
 		Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	}
-	free func() uint64 // the room on the disk; 0 if that is not known
+	free func() uint64 // free disk space in bytes; 0 if unknown
 	log  *slog.Logger
 
-	causes causes // of streams' moves
+	causes causeCache
 
-	woken    chan struct{}
+	wakeup   chan struct{}
 	stopping chan struct{}
 
-	low   bool      // whether the disk was low when it was last looked at
-	quiet time.Time // nothing is told before then
+	diskLow bool      // result of the last disk check
+	retryAt time.Time // end of the error backoff
 
 	mu         sync.Mutex
-	told       map[reflex.HappeningKind]bool
-	spaces     map[string]*spaceNews
+	enabled    map[reflex.HappeningKind]bool
+	spaces     map[string]*spaceQueue
 	swept      time.Time
-	everywhere []reflex.Happening // for every space that is used
+	broadcasts []reflex.Happening // events for every space in use
 }
 
-// spaceNews is what is to be told in one space.
-type spaceNews struct {
-	news
-	used bool // whether there is a stream in it, as far as is known
+// spaceQueue holds the pending events of one space.
+type spaceQueue struct {
+	pendingEvents
+	used bool // the space is known to have a stream
 }
 
 func newHappenings(kinds []reflex.HappeningKind, free func() uint64, log *slog.Logger) *happenings {
 	h := &happenings{
-		free: free, log: log, woken: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceNews),
+		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
 	}
-	h.tell(kinds)
+	h.SetKinds(kinds)
 	return h
 }
 
-// tell has just these kinds told from now on.
-func (h *happenings) tell(kinds []reflex.HappeningKind) {
-	told := make(map[reflex.HappeningKind]bool, len(kinds))
+// SetKinds selects the kinds of events to publish.
+func (h *happenings) SetKinds(kinds []reflex.HappeningKind) {
+	enabled := make(map[reflex.HappeningKind]bool, len(kinds))
 	for _, k := range kinds {
-		told[k] = true
+		enabled[k] = true
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.told = told
+	h.enabled = enabled
 }
 
-// moved hears of streams that moved, on the way of every write.
-func (h *happenings) moved(moves []store.Moved) {
+// ReportHeads reports new stream heads. It runs on the path of every write.
+func (h *happenings) ReportHeads(moves []store.Moved) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	created, moved := h.told[reflex.StreamsCreated], h.told[reflex.StreamsMoved]
+	created, moved := h.enabled[reflex.StreamsCreated], h.enabled[reflex.StreamsMoved]
 	if !created && !moved {
 		return
 	}
@@ -96,149 +95,148 @@ func (h *happenings) moved(moves []store.Moved) {
 		if m.Name == reflex.RelayStream {
 			continue
 		}
-		if n := h.space(now, m.Space); n != nil {
-			n.used = true
-			n.moved(now, m, created, moved)
+		if q := h.queue(now, m.Space); q != nil {
+			q.used = true
+			q.addHead(now, m, created, moved)
 		}
 	}
 	h.wake()
 }
 
-// refused hears of a refusal. Those of strangers are not told, since they cost
-// nothing, and neither are those on the stream of happenings itself.
-func (h *happenings) refused(v access.Visitor, code, action, stream string) {
+// ReportRefusal reports a refused request. It ignores anonymous network clients, which
+// could cause refusals at no cost, and requests for _relay itself.
+func (h *happenings) ReportRefusal(v access.Visitor, code, action, stream string) {
 	known := v.Space != "" && (v.Key != "" || v.Loopback)
 	if !known || stream == reflex.RelayStream {
 		return
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !h.told[reflex.Refusals] {
+	if !h.enabled[reflex.Refusals] {
 		return
 	}
 	now := time.Now()
-	if n := h.space(now, v.Space); n != nil {
-		n.refuse(now, refusalKind{code, v.Key}, action, stream)
+	if q := h.queue(now, v.Space); q != nil {
+		q.addRefusal(now, refusalKey{code, v.Key}, action, stream)
 		h.wake()
 	}
 }
 
-// add tells something in one space.
-func (h *happenings) add(space string, happening reflex.Happening) {
+// add queues an event for one space.
+func (h *happenings) add(space string, event reflex.Happening) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !h.told[reflex.KindOf(happening)] {
+	if !h.enabled[reflex.KindOf(event)] {
 		return
 	}
-	if n := h.space(time.Now(), space); n != nil {
-		n.add(happening)
+	if q := h.queue(time.Now(), space); q != nil {
+		q.add(event)
 		h.wake()
 	}
 }
 
-// addEverywhere tells something in every space that is used.
-func (h *happenings) addEverywhere(happening reflex.Happening) {
+// broadcast queues an event for every space in use.
+func (h *happenings) broadcast(event reflex.Happening) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.told[reflex.KindOf(happening)] && len(h.everywhere) < maxNews {
-		h.everywhere = append(h.everywhere, happening)
+	if h.enabled[reflex.KindOf(event)] && len(h.broadcasts) < maxPending {
+		h.broadcasts = append(h.broadcasts, event)
 		h.wake()
 	}
 }
 
-// space returns what is to be told in a space; nil if there are too many. h.mu is
-// held.
-func (h *happenings) space(now time.Time, name string) *spaceNews {
-	n := h.spaces[name]
-	if n == nil {
-		if len(h.spaces) >= maxSpaces && now.Sub(h.swept) >= sweepEvery {
+// queue returns a space's queue, or nil if maxSpaces is reached. The caller holds p.mu.
+func (h *happenings) queue(now time.Time, name string) *spaceQueue {
+	q := h.spaces[name]
+	if q == nil {
+		if len(h.spaces) >= maxSpaces && now.Sub(h.swept) >= sweepInterval {
 			h.swept = now
-			maps.DeleteFunc(h.spaces, func(_ string, n *spaceNews) bool { return n.idle(now) })
+			maps.DeleteFunc(h.spaces, func(_ string, q *spaceQueue) bool { return q.idle(now) })
 		}
 		if len(h.spaces) >= maxSpaces {
 			return nil
 		}
-		n = new(spaceNews)
-		h.spaces[name] = n
+		q = new(spaceQueue)
+		h.spaces[name] = q
 	}
-	return n
+	return q
 }
 
-// wake never blocks: a value that is there already says the same.
+// wake requests a flush without blocking.
 func (h *happenings) wake() {
 	select {
-	case h.woken <- struct{}{}:
+	case h.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// run tells what happens, until stop.
-func (h *happenings) run() {
-	disk := time.NewTicker(diskEvery)
+// Run publishes events to s until Stop is called.
+func (h *happenings) Run() {
+	disk := time.NewTicker(diskCheckInterval)
 	defer disk.Stop()
-	h.lookAtDisk()
+	h.checkDisk()
 	for {
 		select {
-		case <-h.woken:
+		case <-h.wakeup:
 		case <-disk.C:
-			h.lookAtDisk()
+			h.checkDisk()
 			continue
 		case <-h.stopping:
-			h.round()
+			h.flush()
 			return
 		}
-		if h.round() {
+		if h.flush() {
 			h.wake()
 		}
 		select {
-		case <-time.After(roundEvery):
+		case <-time.After(flushInterval):
 		case <-h.stopping:
 		}
 	}
 }
 
-// stop has what is still to be told told, and ends it.
-func (h *happenings) stop() { close(h.stopping) }
+// Stop makes Run flush one last time and return.
+func (h *happenings) Stop() { close(h.stopping) }
 
-// round tells what is to be told now, and says whether there is more.
-func (h *happenings) round() (more bool) {
-	if time.Now().Before(h.quiet) {
+// flush publishes the events that are ready and reports whether any remain.
+func (h *happenings) flush() (more bool) {
+	if time.Now().Before(h.retryAt) {
 		return true
 	}
-	if err := h.spread(); err != nil {
-		h.hush(err)
+	if err := h.fanOut(); err != nil {
+		h.backOff(err)
 		return true
 	}
 	h.mu.Lock()
 	names := slices.Sorted(maps.Keys(h.spaces))
 	h.mu.Unlock()
 	for _, name := range names {
-		later, err := h.tellIn(name)
+		remaining, err := h.flushSpace(name)
 		if err != nil {
-			h.hush(err)
+			h.backOff(err)
 			return true
 		}
-		more = more || later
+		more = more || remaining
 	}
 	return more
 }
 
-// hush has nothing told for a while.
-func (h *happenings) hush(err error) {
+// backOff pauses publishing for errorBackoff.
+func (h *happenings) backOff(err error) {
 	if errors.Is(err, store.ErrClosed) {
 		return
 	}
-	h.quiet = time.Now().Add(quietTime)
-	h.log.Debug("what happens on the relay could not be told", "error", err)
+	h.retryAt = time.Now().Add(errorBackoff)
+	h.log.Debug("publishing system events failed", "error", err)
 }
 
-// spread puts what concerns everyone into each space that is used.
-func (h *happenings) spread() error {
+// fanOut copies the broadcast events to the queue of each space in use.
+func (h *happenings) fanOut() error {
 	h.mu.Lock()
-	everywhere := h.everywhere
-	h.everywhere = nil
+	events := h.broadcasts
+	h.broadcasts = nil
 	h.mu.Unlock()
-	if len(everywhere) == 0 {
+	if len(events) == 0 {
 		return nil
 	}
 	names, err := h.usedSpaces()
@@ -249,26 +247,26 @@ func (h *happenings) spread() error {
 	defer h.mu.Unlock()
 	now := time.Now()
 	for _, name := range names {
-		if n := h.space(now, name); n != nil {
-			n.used = true
-			for _, happening := range everywhere {
-				n.add(happening)
+		if q := h.queue(now, name); q != nil {
+			q.used = true
+			for _, event := range events {
+				q.add(event)
 			}
 		}
 	}
 	return nil
 }
 
-// anyUsed says whether any space is used, so that there is somebody to tell.
-func (h *happenings) anyUsed() bool {
+// hasStreams reports whether any space is in use.
+func (h *happenings) hasStreams() bool {
 	first, err := h.store.Streams(context.Background(), store.Ref{}, 1)
 	return err == nil && len(first) > 0
 }
 
-// afterNames comes behind every name of a stream, as names are ordered.
+// afterNames sorts after every stream name.
 const afterNames = "\U0010FFFF"
 
-// usedSpaces lists the spaces that have a stream, at most maxSpaces.
+// usedSpaces returns up to maxSpaces spaces that have a stream.
 func (h *happenings) usedSpaces() (names []string, err error) {
 	var after store.Ref
 	for len(names) < maxSpaces {
@@ -282,16 +280,16 @@ func (h *happenings) usedSpaces() (names []string, err error) {
 	return names, nil
 }
 
-// tellIn tells what is to be told in a space, unless nobody uses it, and says whether
-// there is more. Of a stream that is damaged nothing is made up for.
-func (h *happenings) tellIn(space string) (more bool, err error) {
+// flushSpace publishes a space's ready events and reports whether any remain. Events are
+// discarded if the space is unused or its _relay stream is corrupt.
+func (h *happenings) flushSpace(space string) (more bool, err error) {
 	h.mu.Lock()
-	n := h.spaces[space]
-	if n == nil || !n.pending() {
+	q := h.spaces[space]
+	if q == nil || !q.pending() {
 		h.mu.Unlock()
 		return false, nil
 	}
-	used := n.used
+	used := q.used
 	h.mu.Unlock()
 	if !used {
 		first, err := h.store.Streams(context.Background(), store.Ref{Space: space}, 1)
@@ -300,38 +298,39 @@ func (h *happenings) tellIn(space string) (more bool, err error) {
 		}
 		used = len(first) > 0 && first[0].Space == space
 	}
-	told, more := h.take(space, n, used)
-	if len(told) == 0 {
+	events, more := h.take(space, q, used)
+	if len(events) == 0 {
 		return more, nil
 	}
-	err = h.publish(space, told)
+	err = h.publish(space, events)
 	if _, damaged := errors.AsType[*store.DamagedError](err); damaged {
 		return more, nil
 	}
 	if err != nil {
 		h.mu.Lock()
-		n.leftOut += leftOut(told)
+		q.dropped += countDropped(events)
 		h.mu.Unlock()
 	}
 	return more || err != nil, err
 }
 
-// take takes out what is to be told in a space now.
-func (h *happenings) take(space string, n *spaceNews, used bool) (told []reflex.Happening, more bool) {
+// take removes and returns a space's ready events.
+func (h *happenings) take(space string, q *spaceQueue, used bool) (events []reflex.Happening, more bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	n.used = n.used || used
-	if !n.used {
+	q.used = q.used || used
+	if !q.used {
 		delete(h.spaces, space)
 		return nil, false
 	}
-	return n.take(time.Now())
+	return q.take(time.Now())
 }
 
-// leftOut counts what was not told after all.
-func leftOut(list []reflex.Happening) (count uint64) {
-	for _, happening := range list {
-		if before, ok := happening.(reflex.LeftOut); ok {
+// countDropped returns the number of events lost when list is dropped, including earlier
+// losses that it reports.
+func countDropped(list []reflex.Happening) (count uint64) {
+	for _, event := range list {
+		if before, ok := event.(reflex.LeftOut); ok {
 			count += before.Count
 		} else {
 			count++
@@ -340,55 +339,54 @@ func leftOut(list []reflex.Happening) (count uint64) {
 	return count
 }
 
-// teller is whose the events are.
-var teller = reflex.Actor{Kind: reflex.System, Name: "relay"}
+var systemActor = reflex.Actor{Kind: reflex.System, Name: "relay"}
 
-// publish appends events to the stream of happenings in a space: together, as far as they have
-// the same cause.
+// publish appends events to a space's _relay stream. Consecutive events with the same
+// cause share a batch.
 func (h *happenings) publish(space string, list []reflex.Happening) error {
 	for len(list) > 0 {
-		cause, together := h.causes.behind(space, list[0]), 1
-		for together < len(list) && h.causes.behind(space, list[together]) == cause {
-			together++
+		cause, count := h.causes.lookup(space, list[0]), 1
+		for count < len(list) && h.causes.lookup(space, list[count]) == cause {
+			count++
 		}
-		if err := h.append(space, list[:together], cause); err != nil {
+		if err := h.publishBatch(space, list[:count], cause); err != nil {
 			return err
 		}
-		list = list[together:]
+		list = list[count:]
 	}
 	return nil
 }
 
-// append appends events with a cause; the zero Causation is none.
-func (h *happenings) append(space string, list []reflex.Happening, by reflex.Causation) (err error) {
+// publishBatch appends events with one causation, which may be zero.
+func (h *happenings) publishBatch(space string, list []reflex.Happening, by reflex.Causation) (err error) {
 	var cause *reflex.Causation
 	if by != (reflex.Causation{}) {
 		cause = &by
 	}
-	p := store.Publish{Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Events: make([]store.Event, len(list))}
-	if p.Origin, err = reflex.Origin(reflex.RelayStream, teller, cause); err != nil {
+	batch := store.Publish{Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Events: make([]store.Event, len(list))}
+	if batch.Origin, err = reflex.Origin(reflex.RelayStream, systemActor, cause); err != nil {
 		return err
 	}
-	for i, happening := range list {
-		if p.Events[i].JSON, err = reflex.HappeningJSON(happening); err != nil {
+	for i, event := range list {
+		if batch.Events[i].JSON, err = reflex.HappeningJSON(event); err != nil {
 			return err
 		}
 	}
-	_, err = h.store.Publish(context.Background(), p)
+	_, err = h.store.Publish(context.Background(), batch)
 	return err
 }
 
-// lookAtDisk tells that the room on the disk is scarce, and that it is not any more
-// once it is so by a margin: what goes up and down around a bound is told once.
-func (h *happenings) lookAtDisk() {
+// checkDisk reports when disk space becomes low and when it recovers. Recovery needs a
+// margin of 25%, which prevents flapping.
+func (h *happenings) checkDisk() {
 	free := h.free()
 	switch {
 	case free == 0:
-	case !h.low && free < scarce && h.anyUsed():
-		h.low = true
-		h.addEverywhere(reflex.DiskLow{Free: free})
-	case h.low && free >= scarce+scarce/4:
-		h.low = false
-		h.addEverywhere(reflex.DiskOK{Free: free})
+	case !h.diskLow && free < scarce && h.hasStreams():
+		h.diskLow = true
+		h.broadcast(reflex.DiskLow{Free: free})
+	case h.diskLow && free >= scarce+scarce/4:
+		h.diskLow = false
+		h.broadcast(reflex.DiskOK{Free: free})
 	}
 }

@@ -29,28 +29,28 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// house is a store whose happenings are told, and what goes wrong there.
+// fixture is a store with a running Publisher and a simulated disk.
 type house struct {
 	*sqlite.Store
-	news *happenings
-	room atomic.Uint64
-	full atomic.Bool // whether nothing more can be published
+	publisher *happenings
+	free      atomic.Uint64
+	full      atomic.Bool // makes Publish fail
 }
 
-func newHouse(t *testing.T, kinds ...reflex.HappeningKind) *house {
+func newFixture(t *testing.T, kinds ...reflex.HappeningKind) *house {
 	h := new(house)
-	h.room.Store(10 * scarce)
-	h.news = newHappenings(kinds, h.room.Load, slog.New(slog.DiscardHandler))
+	h.free.Store(10 * scarce)
+	h.publisher = newHappenings(kinds, h.free.Load, slog.New(slog.DiscardHandler))
 	var err error
-	h.Store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: h.news.moved})
+	h.Store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: h.publisher.ReportHeads})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.news.store = h
+	h.publisher.store = h
 	ended := make(chan struct{})
-	go func() { defer close(ended); h.news.run() }()
+	go func() { defer close(ended); h.publisher.Run() }()
 	t.Cleanup(func() {
-		h.news.stop()
+		h.publisher.Stop()
 		<-ended
 		if err := h.Close(); err != nil {
 			t.Error(err)
@@ -59,7 +59,7 @@ func newHouse(t *testing.T, kinds ...reflex.HappeningKind) *house {
 	return h
 }
 
-// Publish is the store's, unless the disk is to be full.
+// Publish fails while the disk is full.
 func (h *house) Publish(ctx context.Context, p store.Publish) (store.Publication, error) {
 	if h.full.Load() {
 		return store.Publication{}, &store.FullError{Err: syscall.ENOSPC}
@@ -78,8 +78,8 @@ func (h *house) append(t *testing.T, space, stream string) {
 	}
 }
 
-// tales returns the envelopes of what is told in a space.
-func tales(t *testing.T, s *sqlite.Store, space string) (list []store.Envelope) {
+// readEnvelopes returns the envelopes in a space's _relay stream.
+func readEnvelopes(t *testing.T, s *sqlite.Store, space string) (list []store.Envelope) {
 	t.Helper()
 	page, err := s.Page(context.Background(), store.Read{
 		Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Entries: 100_000, Bytes: 100 << 20,
@@ -103,12 +103,12 @@ func tales(t *testing.T, s *sqlite.Store, space string) (list []store.Envelope) 
 	return list
 }
 
-// toldIn returns the events that are told in a space, with what is drawn blanked out.
-func toldIn(t *testing.T, s *sqlite.Store, space string) (events []string) {
+// readEvents returns a space's system events with the random identities removed.
+func readEvents(t *testing.T, s *sqlite.Store, space string) (events []string) {
 	t.Helper()
-	for _, e := range tales(t, s, space) {
+	for _, e := range readEnvelopes(t, s, space) {
 		if got := string(slices.Concat(e.StreamID, e.Actor, e.Causation)); got != `"_relay"{"kind":"system","name":"relay"}null` {
-			t.Fatalf("an event of %s", got)
+			t.Fatalf("unexpected event origin %s", got)
 		}
 		event := e.Event
 		if at := bytes.Index(event, []byte(`"identity":"`)); at >= 0 {
@@ -119,19 +119,19 @@ func toldIn(t *testing.T, s *sqlite.Store, space string) (events []string) {
 	return events
 }
 
-func expectTold(t *testing.T, s *sqlite.Store, space string, want ...string) {
+func expectEvents(t *testing.T, s *sqlite.Store, space string, want ...string) {
 	t.Helper()
-	if diff := cmp.Diff(want, toldIn(t, s, space)); diff != "" {
+	if diff := cmp.Diff(want, readEvents(t, s, space)); diff != "" {
 		t.Errorf("in %s (-want +got):\n%s", space, diff)
 	}
 }
 
-// Each space that is used is told what happens in it, its streams' moves once a second
-// and never those of the stream that tells; and nobody is told of what is turned off.
-func TestStreamsAreTold(t *testing.T) {
+// Each space gets coalesced events about its own streams, but none about _relay and none
+// of a disabled kind.
+func TestStreamEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.StreamsCreated, reflex.StreamsMoved)
+		h := newFixture(t, reflex.StreamsCreated, reflex.StreamsMoved)
 		h.append(t, "default", "notes")
 		h.append(t, "attic", "boxes")
 		time.Sleep(time.Minute)
@@ -142,45 +142,44 @@ func TestStreamsAreTold(t *testing.T) {
 		created := func(name string) string {
 			return `{"type":"stream_created","stream":"` + name + `","holds":"entries","identity":"","head":1}`
 		}
-		expectTold(t, h.Store, "attic", created("boxes"))
-		got := toldIn(t, h.Store, "default")
-		// The first of the ten may be told by itself, before the others came.
+		expectEvents(t, h.Store, "attic", created("boxes"))
+		got := readEvents(t, h.Store, "default")
+		// The first of the ten writes may be flushed separately.
 		last := got[len(got)-1]
 		if got[0] != created("notes") || len(got) > 3 || !strings.Contains(last, `"stream":"notes","head":11`) {
-			t.Errorf("told %q", got)
+			t.Errorf("events = %q, want stream_created and at most two updates up to head 11", got)
 		}
 
-		h.news.tell([]reflex.HappeningKind{reflex.StreamsCreated})
+		h.publisher.SetKinds([]reflex.HappeningKind{reflex.StreamsCreated})
 		h.append(t, "default", "notes")
 		h.append(t, "default", "tasks")
 		time.Sleep(time.Hour)
-		expectTold(t, h.Store, "default", append(got, created("tasks"))...)
-		h.news.tell(nil)
+		expectEvents(t, h.Store, "default", append(got, created("tasks"))...)
+		h.publisher.SetKinds(nil)
 		h.append(t, "default", "lists")
 		time.Sleep(time.Hour)
-		expectTold(t, h.Store, "default", append(got, created("tasks"))...)
+		expectEvents(t, h.Store, "default", append(got, created("tasks"))...)
 	})
 }
 
-// Whatever is written, little is told of it; what is left out is counted, and in the end
-// everything that moved last was told.
-func TestFloodIsTold(t *testing.T) {
+// A flood of writes is rate-limited, but every final head is eventually published.
+func TestFloodIsRateLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.StreamsCreated, reflex.StreamsMoved)
+		h := newFixture(t, reflex.StreamsCreated, reflex.StreamsMoved)
 		begun := time.Now()
 		for range 3 {
-			for i := range 4 * newsBurst {
+			for i := range 4 * burst {
 				h.append(t, "default", fmt.Sprint("stream-", i))
 			}
 			time.Sleep(10 * time.Second)
 		}
-		if most := newsBurst + int(time.Since(begun)/newsEvery) + 1; len(toldIn(t, h.Store, "default")) > most {
-			t.Errorf("%d events are told in %v", len(toldIn(t, h.Store, "default")), time.Since(begun))
+		if limit := burst + int(time.Since(begun)/refillInterval) + 1; len(readEvents(t, h.Store, "default")) > limit {
+			t.Errorf("%d events in %v exceed the rate limit", len(readEvents(t, h.Store, "default")), time.Since(begun))
 		}
 		time.Sleep(time.Hour)
 		heads := make(map[string]uint64)
-		for _, event := range toldIn(t, h.Store, "default") {
+		for _, event := range readEvents(t, h.Store, "default") {
 			var e struct {
 				Stream string
 				Head   uint64
@@ -190,66 +189,65 @@ func TestFloodIsTold(t *testing.T) {
 			}
 			heads[e.Stream] = e.Head
 		}
-		for i := range 4 * newsBurst {
+		for i := range 4 * burst {
 			if name := fmt.Sprint("stream-", i); heads[name] != 3 {
-				t.Errorf("%s was told to be at %d", name, heads[name])
+				t.Errorf("%s: published head %d, want 3", name, heads[name])
 			}
 		}
 	})
 }
 
-// However many spaces are named, few are told anything at once, and those that nobody
-// uses nothing, whoever is refused there.
+// The number of queues is bounded, and refusals do not create _relay in an unused space.
 func TestSpacesAreBounded(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.HappeningKinds()...)
+		h := newFixture(t, reflex.HappeningKinds()...)
 		for i := range 3 * maxSpaces {
-			h.news.refused(access.Visitor{Space: fmt.Sprint("space-", i), Loopback: true}, "stream_not_found", "read", "notes")
+			h.publisher.ReportRefusal(access.Visitor{Space: fmt.Sprint("space-", i), Loopback: true}, "stream_not_found", "read", "notes")
 		}
 		time.Sleep(time.Hour)
 		if totals, err := h.Totals(t.Context()); err != nil || totals.Streams != 0 {
-			t.Fatalf("there are %d streams (%v)", totals.Streams, err)
+			t.Fatalf("got %d streams, %v; want 0", totals.Streams, err)
 		}
 		for i := range 2 * maxSpaces {
 			h.append(t, fmt.Sprint("space-", i), "notes")
 		}
-		h.news.addEverywhere(reflex.DiskLow{})
+		h.publisher.broadcast(reflex.DiskLow{})
 		time.Sleep(time.Hour)
 		used := 0
 		for i := range 2 * maxSpaces {
-			if len(toldIn(t, h.Store, fmt.Sprint("space-", i))) > 0 {
+			if len(readEvents(t, h.Store, fmt.Sprint("space-", i))) > 0 {
 				used++
 			}
 		}
 		if used < maxSpaces || used > 2*maxSpaces {
-			t.Errorf("%d spaces are told something", used)
+			t.Errorf("%d spaces have events, want at least maxSpaces", used)
 		}
-		if len(h.news.spaces) > maxSpaces {
-			t.Errorf("%d spaces are remembered", len(h.news.spaces))
+		if len(h.publisher.spaces) > maxSpaces {
+			t.Errorf("got %d queues, want at most maxSpaces", len(h.publisher.spaces))
 		}
 	})
 }
 
-// Known devices' refusals are told once a minute and kind; strangers', and those on the
-// stream that tells, are not.
-func TestRefusalsAreTold(t *testing.T) {
+// Refusals are published once a minute per key and code, except those of anonymous
+// clients and those on _relay.
+func TestRefusalEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.Refusals)
+		h := newFixture(t, reflex.Refusals)
 		h.append(t, "default", "notes")
 		local := access.Visitor{Space: "default", Loopback: true}
-		h.news.refused(local, "epoch_behind", "write", "notes")
-		time.Sleep(roundEvery / 2)
+		h.publisher.ReportRefusal(local, "epoch_behind", "write", "notes")
+		time.Sleep(flushInterval / 2)
 		for range 5 {
-			h.news.refused(local, "epoch_behind", "write", "tasks")
-			h.news.refused(access.Visitor{Space: "default", Key: "k1"}, "too_large", "write", "notes")
-			h.news.refused(access.Visitor{Space: "default"}, "too_large", "write", "notes") // from the network, without a key
-			h.news.refused(access.Visitor{Loopback: true}, "host_refused", "other", "")     // not let in
-			h.news.refused(local, "forbidden", "write", reflex.RelayStream)
+			h.publisher.ReportRefusal(local, "epoch_behind", "write", "tasks")
+			h.publisher.ReportRefusal(access.Visitor{Space: "default", Key: "k1"}, "too_large", "write", "notes")
+			h.publisher.ReportRefusal(access.Visitor{Space: "default"}, "too_large", "write", "notes") // from the network, without a key
+			h.publisher.ReportRefusal(access.Visitor{Loopback: true}, "host_refused", "other", "")     // not admitted
+			h.publisher.ReportRefusal(local, "forbidden", "write", reflex.RelayStream)
 		}
 		time.Sleep(time.Hour)
-		got := toldIn(t, h.Store, "default")
+		got := readEvents(t, h.Store, "default")
 		want := []string{
 			`{"type":"device_refused","code":"epoch_behind","action":"write","stream":"notes","key":"","count":1}`,
 			`{"type":"device_refused","code":"too_large","action":"write","stream":"notes","key":"k1","count":5}`,
@@ -261,49 +259,49 @@ func TestRefusalsAreTold(t *testing.T) {
 	})
 }
 
-// A disk that is nearly full is told once, and once when it is not any more, by a margin;
-// while it is full nothing is told, and afterwards how much was not.
-func TestDiskIsTold(t *testing.T) {
+// Low disk space and its recovery are each reported once. Events lost to a full disk are
+// counted afterwards.
+func TestDiskEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		h := newHouse(t, reflex.DiskRoom, reflex.StreamsMoved, reflex.StreamsCreated)
-		h.room.Store(scarce - 1)
-		time.Sleep(time.Hour + diskEvery/2) // there is nobody to tell
+		h := newFixture(t, reflex.DiskRoom, reflex.StreamsMoved, reflex.StreamsCreated)
+		h.free.Store(scarce - 1)
+		time.Sleep(time.Hour + diskCheckInterval/2) // no space is in use yet; wake between two checks
 		h.append(t, "default", "notes")
 		time.Sleep(2 * time.Second)
-		want := toldIn(t, h.Store, "default")
-		for _, room := range []uint64{scarce - 1, scarce + 1, scarce - 2, 0, scarce + scarce/4, scarce + 1} {
-			h.room.Store(room)
-			time.Sleep(2 * diskEvery)
+		want := readEvents(t, h.Store, "default")
+		for _, free := range []uint64{scarce - 1, scarce + 1, scarce - 2, 0, scarce + scarce/4, scarce + 1} {
+			h.free.Store(free)
+			time.Sleep(2 * diskCheckInterval)
 		}
 		want = append(want, fmt.Sprintf(`{"type":"disk_low","free":%d}`, scarce-1), fmt.Sprintf(`{"type":"disk_ok","free":%d}`, scarce+scarce/4))
-		expectTold(t, h.Store, "default", want...)
+		expectEvents(t, h.Store, "default", want...)
 
 		h.full.Store(true)
 		h.append(t, "default", "notes")
 		time.Sleep(time.Hour)
-		expectTold(t, h.Store, "default", want...)
+		expectEvents(t, h.Store, "default", want...)
 		h.full.Store(false)
 		time.Sleep(time.Hour)
-		got := toldIn(t, h.Store, "default")
+		got := readEvents(t, h.Store, "default")
 		var e struct {
 			Type  string
 			Count uint64
 		}
 		if err := json.Unmarshal([]byte(got[len(got)-1]), &e); err != nil || len(got) != len(want)+1 || e.Type != "left_out" || e.Count != 1 {
-			t.Errorf("afterwards %q (%v)", got, err)
+			t.Errorf("events = %q, %v; want a final left_out with count 1", got, err)
 		}
 	})
 }
 
-// A relay tells of what is asked over HTTP, of backups and of checks; one that is not
-// asked to tells nothing.
-func TestRelayTells(t *testing.T) {
+// A relay publishes events for requests, backups and verifications only if they are
+// enabled.
+func TestSystemEvents(t *testing.T) {
 	t.Parallel()
-	for _, asked := range []bool{true, false} {
+	for _, enabled := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			var kinds []reflex.HappeningKind
-			if asked {
+			if enabled {
 				kinds = reflex.HappeningKinds()
 			}
 			r, err := Open(t.Context(), t.TempDir(), Options{Happenings: kinds})
@@ -316,9 +314,9 @@ func TestRelayTells(t *testing.T) {
 				}
 			}()
 			time.Sleep(time.Minute)
-			expectTold(t, r.store, "default") // nobody uses it yet, though it was checked
+			expectEvents(t, r.store, "default") // verification has run, but the space is unused
 
-			ask := func(from, method, path string, body []byte, want int) {
+			request := func(from, method, path string, body []byte, want int) {
 				t.Helper()
 				q := httptest.NewRequestWithContext(t.Context(), method, "http://127.0.0.1"+path, bytes.NewReader(body))
 				q.RemoteAddr = from
@@ -329,14 +327,14 @@ func TestRelayTells(t *testing.T) {
 					t.Fatalf("%s %s: %d %q", method, path, w.Code, w.Body)
 				}
 			}
-			const here, there = "127.0.0.1:1234", "192.0.2.1:1234"
+			const local, remote = "127.0.0.1:1234", "192.0.2.1:1234"
 			batch := []byte("\xa2\x00\x07\x01\x81\x41a")
-			ask(here, http.MethodPost, "/v1/streams/notes/entries", batch, http.StatusOK)
-			ask(here, http.MethodPost, "/v1/streams/notes/entries", []byte("\xa2\x00\x06\x01\x81\x41a"), http.StatusConflict)
-			ask(there, http.MethodPost, "/v1/streams/guests/entries", batch, http.StatusForbidden)
+			request(local, http.MethodPost, "/v1/streams/notes/entries", batch, http.StatusOK)
+			request(local, http.MethodPost, "/v1/streams/notes/entries", []byte("\xa2\x00\x06\x01\x81\x41a"), http.StatusConflict)
+			request(remote, http.MethodPost, "/v1/streams/guests/entries", batch, http.StatusForbidden)
 			r.SetOpen(true)
-			ask(there, http.MethodPost, "/v1/streams/guests/entries", batch, http.StatusOK)
-			ask(there, http.MethodGet, "/v1/streams/none/entries", nil, http.StatusNotFound)
+			request(remote, http.MethodPost, "/v1/streams/guests/entries", batch, http.StatusOK)
+			request(remote, http.MethodGet, "/v1/streams/none/entries", nil, http.StatusNotFound)
 			time.Sleep(time.Minute)
 
 			if _, err := r.Console().BackUp(t.Context(), "", nil); err != nil {
@@ -356,12 +354,12 @@ func TestRelayTells(t *testing.T) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
-			if !asked {
-				expectTold(t, r.store, "default")
+			if !enabled {
+				expectEvents(t, r.store, "default")
 				return
 			}
 			var types []string
-			for _, event := range toldIn(t, r.store, "default") {
+			for _, event := range readEvents(t, r.store, "default") {
 				var e struct{ Type, Code, Stream, Reason string }
 				if err := json.Unmarshal([]byte(event), &e); err != nil {
 					t.Fatal(err)
@@ -372,7 +370,7 @@ func TestRelayTells(t *testing.T) {
 				"stream_created  notes", "device_refused epoch_behind notes", "stream_created  guests",
 				"backup_done  ", "backup_failed folder_missing ", "verified  notes", "verified  ",
 			}
-			slices.Sort(types[:3]) // which may be told at once
+			slices.Sort(types[:3]) // these may share a flush
 			slices.Sort(want[:3])
 			if diff := cmp.Diff(want, types); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -381,8 +379,7 @@ func TestRelayTells(t *testing.T) {
 	}
 }
 
-// Every failure of a backup has its reason.
-func TestBackupFailures(t *testing.T) {
+func TestBackupFailureReason(t *testing.T) {
 	t.Parallel()
 	for want, err := range map[reflex.BackupFailure]error{
 		reflex.FolderMissing:    &backup.MissingError{},
@@ -392,8 +389,8 @@ func TestBackupFailures(t *testing.T) {
 		reflex.BackupUnreadable: &backup.UnreadableError{},
 		reflex.BackupOther:      errors.New("anything else"),
 	} {
-		if got := backupFailureOf(err); got != want {
-			t.Errorf("%v is %s, not %s", err, got, want)
+		if got := backupFailureReason(err); got != want {
+			t.Errorf("backupFailureReason(%v) = %s, want %s", err, got, want)
 		}
 	}
 }

@@ -12,14 +12,14 @@ import (
 	"hearth/relay/store"
 )
 
-// BenchmarkTold measures what writers feel of it that streams which are made and moved
-// are told: eight of them, each on a stream of its own, or each entry making a new one.
-func BenchmarkTold(b *testing.B) {
-	for _, told := range []bool{false, true} {
+// BenchmarkSystemEvents measures the cost of system events for parallel writers that use
+// one stream each or create a stream per entry.
+func BenchmarkSystemEvents(b *testing.B) {
+	for _, enabled := range []bool{false, true} {
 		for _, fresh := range []bool{false, true} {
-			b.Run(fmt.Sprintf("told=%v/new=%v", told, fresh), func(b *testing.B) {
+			b.Run(fmt.Sprintf("told=%v/new=%v", enabled, fresh), func(b *testing.B) {
 				var kinds []reflex.HappeningKind
-				if told {
+				if enabled {
 					kinds = reflex.HappeningKinds()
 				}
 				r, err := Open(b.Context(), b.TempDir(), Options{Happenings: kinds})
@@ -54,21 +54,20 @@ func BenchmarkTold(b *testing.B) {
 	}
 }
 
-// BenchmarkMoved measures what the writer does more for each stream that a commit moves:
-// the same ones again and again, or always new ones, of which there are more than are
-// remembered.
-func BenchmarkMoved(b *testing.B) {
-	for _, streams := range []int{8, 100 * maxNews} {
+// BenchmarkReportHeads measures the writer's overhead per new head, with few streams and
+// with more than the queue holds.
+func BenchmarkReportHeads(b *testing.B) {
+	for _, streams := range []int{8, 100 * maxPending} {
 		b.Run(fmt.Sprint("streams=", streams), func(b *testing.B) {
 			h := newHappenings(reflex.HappeningKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
 			moves := make([]store.Moved, streams)
 			for i := range moves {
-				moves[i] = move(fmt.Sprint("stream-", i), 0, 1)
+				moves[i] = headChange(fmt.Sprint("stream-", i), 0, 1)
 			}
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
 				at := i % streams
-				h.moved(moves[at : at+1])
+				h.ReportHeads(moves[at : at+1])
 			}
 		})
 	}

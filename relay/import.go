@@ -13,7 +13,9 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Import implements [console.Archives].
+// Import verifies an archive and compares it with the store, then adds the missing
+// entries. Each stream is imported atomically. It returns console.ErrImporting if another
+// import is running.
 func (v view) Import(ctx context.Context, from io.Reader) (_ []console.Imported, err error) {
 	r := v.relay
 	if !r.importing.TryLock() {
@@ -25,40 +27,39 @@ func (v view) Import(ctx context.Context, from io.Reader) (_ []console.Imported,
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, spool.Close()) }()
-	i := importing{store: r.store}
-	if err := i.prove(ctx, io.TeeReader(from, spool)); err != nil {
-		return nil, damagedArchive(err)
+	j := importJob{store: r.store}
+	if err := j.verify(ctx, io.TeeReader(from, spool)); err != nil {
+		return nil, toImportError(err)
 	}
 	if err := spool.rewind(); err != nil {
 		return nil, err
 	}
-	if err := i.apply(ctx, spool); err != nil {
-		return nil, i.brokenOff(err)
+	if err := j.apply(ctx, spool); err != nil {
+		return nil, j.partialError(err)
 	}
-	for _, s := range i.streams {
+	for _, s := range j.streams {
 		r.options.Logger.Info("imported", "space", s.Space, "stream", s.Name, "before", s.before, "head", max(s.before, s.Head))
 	}
-	return i.imported(), nil
+	return j.results(), nil
 }
 
-// importing is an archive that is being imported.
-type importing struct {
+// importJob is the state of one import.
+type importJob struct {
 	store   *sqlite.Store
-	streams []arriving
-	done    int // how many of them are there
+	streams []importedStream
+	done    int // number of streams imported so far
 }
 
-// arriving is a stream of an archive, beside what the relay holds under its name.
-type arriving struct {
-	store.Stream        // as it is in the archive
-	before       uint64 // the head here; 0 if there is no such stream
+// importedStream pairs an archived stream with the local stream of the same name.
+type importedStream struct {
+	store.Stream        // the archived state
+	before       uint64 // the local head; 0 if the stream does not exist
 	link         protocol.Link
-	differs      error // why it cannot be imported
+	conflict     error // set if the stream cannot be imported
 }
 
-// prove reads an archive to its end, and compares its streams with those that are
-// here.
-func (i *importing) prove(ctx context.Context, from io.Reader) error {
+// verify reads the whole archive and checks its streams for conflicts.
+func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 	r, err := archive.NewReader(from)
 	if err != nil {
 		return err
@@ -67,22 +68,22 @@ func (i *importing) prove(ctx context.Context, from io.Reader) error {
 		record, err := r.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			for _, s := range i.streams {
-				if s.differs != nil {
-					return s.differs
+			for _, s := range j.streams {
+				if s.conflict != nil {
+					return s.conflict
 				}
 			}
 			return nil
 		case err != nil:
 			return err
 		case record.Stream != nil:
-			s, err := i.compare(ctx, *record.Stream)
+			s, err := j.compare(ctx, *record.Stream)
 			if err != nil {
 				return err
 			}
-			i.streams = append(i.streams, s)
+			j.streams = append(j.streams, s)
 		case record.Run != nil:
-			i.streams[len(i.streams)-1].meet(*record.Run)
+			j.streams[len(j.streams)-1].checkDivergence(*record.Run)
 		}
 		if err := ctx.Err(); err != nil {
 			return err
@@ -90,131 +91,131 @@ func (i *importing) prove(ctx context.Context, from io.Reader) error {
 	}
 }
 
-// compare looks what the relay holds under a stream's name.
-func (i *importing) compare(ctx context.Context, archived store.Stream) (arriving, error) {
-	s := arriving{Stream: archived}
-	here, err := i.store.Stream(ctx, archived.Ref)
+// compare checks an archived stream against the local stream of the same name.
+func (j *importJob) compare(ctx context.Context, archived store.Stream) (importedStream, error) {
+	s := importedStream{Stream: archived}
+	local, err := j.store.Stream(ctx, archived.Ref)
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
 		return s, nil
 	}
 	if err != nil {
 		return s, err
 	}
-	s.before, s.link = here.Head, here.Link
+	s.before, s.link = local.Head, local.Link
 	switch {
-	case here.Damage != nil:
-		s.differs = here.Damage
-	case here.Identity != archived.Identity:
-		s.differs = conflict(archived.Ref, "this relay holds another one of that name, with the identity %s; that in the archive has %s",
-			here.Identity, archived.Identity)
-	case here.Kind != archived.Kind:
-		s.differs = conflict(archived.Ref, "this relay holds one of that name and of another kind")
-	case here.Head > archived.Head:
-		e, err := i.store.Record(ctx, archived.Ref, archived.Head)
+	case local.Damage != nil:
+		s.conflict = local.Damage
+	case local.Identity != archived.Identity:
+		s.conflict = conflictError(archived.Ref, "a different stream has that name (identity %s here, %s in the archive)",
+			local.Identity, archived.Identity)
+	case local.Kind != archived.Kind:
+		s.conflict = conflictError(archived.Ref, "a stream of a different kind has that name")
+	case local.Head > archived.Head:
+		e, err := j.store.Record(ctx, archived.Ref, archived.Head)
 		if err != nil {
 			return s, err
 		}
 		if e.Link != archived.Link {
-			s.differs = diverged(archived.Ref, archived.Head)
+			s.conflict = divergedError(archived.Ref, archived.Head)
 		}
 	}
 	return s, nil
 }
 
-// meet compares a run of the archive with the head that the stream has here.
-func (s *arriving) meet(r store.Run) {
-	if s.differs != nil || s.before < r.First || s.before > r.Last() {
+// checkDivergence checks the local head against the segment that contains its position.
+func (s *importedStream) checkDivergence(r store.Run) {
+	if s.conflict != nil || s.before < r.First || s.before > r.Last() {
 		return
 	}
 	for e, err := range (store.Page{Wire: [][]byte{r.Wire}}).All() {
 		if err == nil && e.Seq == s.before && (e.Link != s.link || !e.EndsBatch) {
-			s.differs = diverged(s.Ref, s.before)
+			s.conflict = divergedError(s.Ref, s.before)
 		}
 	}
 }
 
-// apply takes in what was proven, stream by stream.
-func (i *importing) apply(ctx context.Context, from io.Reader) error {
+// apply imports a verified archive, one stream at a time.
+func (j *importJob) apply(ctx context.Context, from io.Reader) error {
 	r, err := archive.NewReader(from)
 	if err != nil {
 		return err
 	}
-	u := unpacking{reader: r}
-	for u.next(); u.err == nil; {
-		if u.record.Stream == nil { // what a backup has beside its streams
-			u.next()
+	it := recordIterator{reader: r}
+	for it.next(); it.err == nil; {
+		if it.record.Stream == nil { // backups also hold other records
+			it.next()
 			continue
 		}
-		if err := i.take(ctx, &u, i.streams[i.done]); err != nil {
+		if err := j.importStream(ctx, &it, j.streams[j.done]); err != nil {
 			return err
 		}
-		i.done++
+		j.done++
 	}
-	if !errors.Is(u.err, io.EOF) {
-		return u.err
+	if !errors.Is(it.err, io.EOF) {
+		return it.err
 	}
 	return nil
 }
 
-// take takes in what is missing of a stream.
-func (i *importing) take(ctx context.Context, u *unpacking, s arriving) error {
-	runs := u.runs(s.before)
+// importStream appends the entries that the local stream lacks.
+func (j *importJob) importStream(ctx context.Context, it *recordIterator, s importedStream) error {
+	segments := it.segments(s.before)
 	if s.before >= s.Head {
-		for _, err := range runs { // passes them by
+		for _, err := range segments { // skip the segments
 			if err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	restore := store.Restore{Stream: s.Stream, Runs: runs}
+	restore := store.Restore{Stream: s.Stream, Runs: segments}
 	if s.before > 0 {
 		restore.After = &protocol.Cursor{Stream: s.Identity, Seq: s.before, Link: s.link}
 	}
-	return i.store.Restore(ctx, restore)
+	return j.store.Restore(ctx, restore)
 }
 
-func (i *importing) imported() []console.Imported {
-	list := make([]console.Imported, len(i.streams))
-	for n, s := range i.streams {
+func (j *importJob) results() []console.Imported {
+	list := make([]console.Imported, len(j.streams))
+	for n, s := range j.streams {
 		list[n] = console.Imported{StreamRef: console.StreamRef(s.Ref), Archived: s.Head, Before: s.before, Head: max(s.before, s.Head)}
 	}
 	return list
 }
 
-// brokenOff says how far an import has come that failed on its way.
-func (i *importing) brokenOff(err error) error {
-	return fmt.Errorf("%d of %d streams were imported, the others are as they were: %w; import the archive again to go on",
-		i.done, len(i.streams), err)
+// partialError adds the import's progress to err.
+func (j *importJob) partialError(err error) error {
+	return fmt.Errorf("imported %d of %d streams, the others are unchanged: %w; import the archive again to resume",
+		j.done, len(j.streams), err)
 }
 
-// unpacking goes along an archive that was proven.
-type unpacking struct {
+// recordIterator reads a verified archive with one record of lookahead.
+type recordIterator struct {
 	reader *archive.Reader
 	record archive.Record
 	err    error
 }
 
-func (u *unpacking) next() { u.record, u.err = u.reader.Next() }
+func (it *recordIterator) next() { it.record, it.err = it.reader.Next() }
 
-// runs yields what follows a position of the stream that has begun, and leaves
-// the record behind it to be looked at.
-func (u *unpacking) runs(after uint64) func(yield func(store.Walked, error) bool) {
+// segments yields the current stream's segments after a position. When they are
+// exhausted, it.record is the next record.
+func (it *recordIterator) segments(after uint64) func(yield func(store.Walked, error) bool) {
 	return func(yield func(store.Walked, error) bool) {
-		for u.next(); u.err == nil && u.record.Run != nil; u.next() {
-			w := store.Walked{Run: *u.record.Run, Keyed: u.record.Keyed}
-			if w.Last() > after && !yield(behind(w, after), nil) {
+		for it.next(); it.err == nil && it.record.Run != nil; it.next() {
+			w := store.Walked{Run: *it.record.Run, Keyed: it.record.Keyed}
+			if w.Last() > after && !yield(trimThrough(w, after), nil) {
 				return
 			}
 		}
-		if u.err != nil && !errors.Is(u.err, io.EOF) {
-			yield(store.Walked{}, u.err)
+		if it.err != nil && !errors.Is(it.err, io.EOF) {
+			yield(store.Walked{}, it.err)
 		}
 	}
 }
 
-// behind returns what of a run follows a position.
-func behind(w store.Walked, after uint64) store.Walked {
+// trimThrough returns the part of a segment after a position.
+func trimThrough(w store.Walked, after uint64) store.Walked {
 	if w.First > after {
 		return w
 	}
@@ -232,27 +233,26 @@ func behind(w store.Walked, after uint64) store.Walked {
 	return rest
 }
 
-// conflict says why a stream of an archive cannot be imported.
-func conflict(ref store.Ref, format string, args ...any) error {
+// conflictError explains why a stream cannot be imported.
+func conflictError(ref store.Ref, format string, args ...any) error {
 	return &console.ImportError{
-		Reason: fmt.Sprintf("the stream %q is not imported: ", ref.Name) + fmt.Sprintf(format, args...),
-		Todo:   "nothing was changed; import it where there is none of that name: --data names another data folder",
+		Reason: fmt.Sprintf("cannot import stream %q: ", ref.Name) + fmt.Sprintf(format, args...),
+		Todo:   "nothing was changed; use --data to import it into another data folder",
 	}
 }
 
-// diverged says that a stream has two histories.
-func diverged(ref store.Ref, seq uint64) error {
-	return conflict(ref, "what this relay holds of it and what the archive does are two histories: they differ at position %d or before", seq)
+func divergedError(ref store.Ref, seq uint64) error {
+	return conflictError(ref, "the local and archived histories differ at position %d or before", seq)
 }
 
-// damagedArchive puts damage to an archive into the console's words.
-func damagedArchive(err error) error {
+// toImportError converts an archive corruption error to a *console.ImportError.
+func toImportError(err error) error {
 	damaged, ok := errors.AsType[*archive.DamagedError](err)
 	if !ok {
 		return err
 	}
 	return &console.ImportError{
 		Reason: damaged.Error(), Err: damaged,
-		Todo: "nothing was changed; export the stream once more, or copy the file again",
+		Todo: "nothing was changed; export the stream again, or copy the file again",
 	}
 }

@@ -19,59 +19,55 @@ import (
 )
 
 const (
-	// killsVariable is the environment's variable that says how often the relay
-	// dies.
-	killsVariable = "HEARTH_KILLS"
+	// envKills overrides defaultKills.
+	envKills = "HEARTH_KILLS"
 
-	// kills is how often it dies if nobody says: often enough to meet it in every
-	// phase of a commit, within a minute.
-	kills = 50
+	// defaultKills is enough to hit every phase of a commit within a minute.
+	defaultKills = 50
 
-	// killWriters is how many write at the same time, so that commits hold
-	// several batches.
+	// killWriters write concurrently, so that commits hold several batches.
 	killWriters = 8
 )
 
-// killStreams are the streams that they write to.
 var killStreams = []string{"calendar", "notes", "photos-index"}
 
-// sum names an entry: a long run sends more than memory should hold.
-type sum = [sha256.Size]byte
+// digest stands in for an entry, since a soak test sends too much to keep in memory.
+type digest = [sha256.Size]byte
 
 // sentBatch is a batch that was sent to the relay.
 type sentBatch struct {
 	stream  string
-	entries []sum
-	first   uint64 // where it was acknowledged to be; 0 if it never was
-	found   uint64 // where it is; 0 if it was not seen yet
+	entries []digest
+	first   uint64 // acknowledged position; 0 if unacknowledged
+	found   uint64 // observed position; 0 if not yet read
 }
 
-// oracle knows what was sent and what was acknowledged.
+// oracle tracks sent and acknowledged batches.
 type oracle struct {
 	mu   sync.Mutex
-	sent map[sum]*sentBatch // by its first entry, which no other has
+	sent map[digest]*sentBatch // keyed by the first entry, which is unique
 
-	readers []*follower // of all streams, up to where they were checked
+	readers []*testFollower // one per stream, at the last checked position
 }
 
 func newOracle() *oracle {
-	o := &oracle{sent: make(map[sum]*sentBatch)}
-	o.startOver()
+	o := &oracle{sent: make(map[digest]*sentBatch)}
+	o.rewind()
 	return o
 }
 
-// startOver makes the next check one of everything.
-func (o *oracle) startOver() {
+// rewind makes the next check read from the start.
+func (o *oracle) rewind() {
 	o.readers = nil
 	for _, stream := range killStreams {
-		o.readers = append(o.readers, &follower{stream: stream})
+		o.readers = append(o.readers, &testFollower{Stream: stream})
 	}
 	for _, b := range o.sent {
 		b.found = 0
 	}
 }
 
-// write sends a batch of random entries and notes what became of it.
+// write sends a random batch and records the result.
 func (o *oracle) write(c *http.Client, base string) error {
 	b := &sentBatch{stream: killStreams[mathrand.IntN(len(killStreams))]}
 	var entries [][]byte
@@ -81,15 +77,15 @@ func (o *oracle) write(c *http.Client, base string) error {
 		entries = append(entries, entry)
 		b.entries = append(b.entries, sha256.Sum256(entry))
 	}
-	body, err := cbor.Marshal(batchMessage{Epoch: 1, Entries: entries})
+	body, err := cbor.Marshal(testBatch{Epoch: 1, Entries: entries})
 	if err != nil {
 		return err
 	}
 	o.mu.Lock()
 	o.sent[b.entries[0]] = b
 	o.mu.Unlock()
-	var written writtenMessage
-	status, err := ask(c, http.MethodPost, base+"/v1/streams/"+b.stream+"/entries", body, &written)
+	var written testWritten
+	status, err := testRequest(c, http.MethodPost, base+"/v1/streams/"+b.stream+"/entries", body, &written)
 	if err != nil {
 		return err
 	}
@@ -102,7 +98,7 @@ func (o *oracle) write(c *http.Client, base string) error {
 	return nil
 }
 
-// acknowledged counts the batches that were.
+// acknowledged returns the number of acknowledged batches.
 func (o *oracle) acknowledged() (n int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -114,25 +110,24 @@ func (o *oracle) acknowledged() (n int) {
 	return n
 }
 
-// check compares what the relay holds, from where the last check ended, with what
-// it was sent: each batch is there whole or not at all, and each that was
-// acknowledged is where it was said to be.
+// check reads the entries added since the last check. Every batch must be complete or
+// absent, and acknowledged batches must be at their positions.
 func (o *oracle) check(t *testing.T, c *http.Client, base string) {
 	t.Helper()
 	for _, r := range o.readers {
 		first := r.seq + 1
-		for entries := r.rest(t, c, base); len(entries) > 0; {
+		for entries := r.CatchUp(t, c, base); len(entries) > 0; {
 			b := o.sent[sha256.Sum256(entries[0].Data)]
-			if b == nil || b.stream != r.stream || len(b.entries) > len(entries) {
-				t.Fatalf("%s holds something at %d that is not the start of a batch that was sent to it", r.stream, first)
+			if b == nil || b.stream != r.Stream || len(b.entries) > len(entries) {
+				t.Fatalf("%s: entry %d does not start a batch sent to this stream", r.Stream, first)
 			}
 			for i, want := range b.entries {
 				if e := entries[i]; sha256.Sum256(e.Data) != want || e.EndsBatch != (i == len(b.entries)-1) {
-					t.Fatalf("%s holds part of a batch at %d", r.stream, e.Seq)
+					t.Fatalf("%s: partial batch at %d", r.Stream, e.Seq)
 				}
 			}
 			if b.found != 0 {
-				t.Fatalf("%s holds a batch twice, at %d and %d", r.stream, b.found, first)
+				t.Fatalf("%s: duplicate batch at %d and %d", r.Stream, b.found, first)
 			}
 			b.found = first
 			first += uint64(len(b.entries))
@@ -141,34 +136,33 @@ func (o *oracle) check(t *testing.T, c *http.Client, base string) {
 	}
 	for _, b := range o.sent {
 		if b.first > 0 && b.found != b.first {
-			t.Fatalf("a batch that was acknowledged at %d of %s is at %d", b.first, b.stream, b.found)
+			t.Fatalf("batch acknowledged at %d of %s is at %d", b.first, b.stream, b.found)
 		}
 	}
 }
 
-// killCount returns how often the relay is to die.
+// killCount returns how often to kill the relay.
 func killCount(t *testing.T) int {
-	text, given := os.LookupEnv(killsVariable)
+	text, given := os.LookupEnv(envKills)
 	if !given {
-		return kills
+		return defaultKills
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		t.Fatalf("%s takes a number of kills, not %q", killsVariable, text)
+		t.Fatalf("%s = %q, want a positive number", envKills, text)
 	}
 	return n
 }
 
-// TestKill kills a relay that is being written to, again and again at random
-// moments, and holds it to its word: what it acknowledged is there, at its
-// place, no batch is there in part, and readers go on where they stood. At the end
-// all of it is read once more from the start.
+// TestKill repeatedly kills a relay under write load. Acknowledged batches must survive
+// at their positions, no batch may be partial, and cursors must stay valid. Finally it
+// rereads all streams.
 func TestKill(t *testing.T) {
 	kills := killCount(t)
 	dir := t.TempDir()
 	o := newOracle()
 	for range kills {
-		p := start(t, dir)
+		p := startProcess(t, dir)
 		transport := &http.Transport{MaxIdleConnsPerHost: killWriters}
 		c := &http.Client{Transport: transport}
 		base := "http://" + p.address
@@ -177,14 +171,14 @@ func TestKill(t *testing.T) {
 		var writers sync.WaitGroup
 		for range killWriters {
 			writers.Go(func() {
-				for o.write(c, base) == nil { // until it is killed
+				for o.write(c, base) == nil { // until the relay is killed
 					select {
 					case first <- struct{}{}:
 					default:
 					}
 				}
 				select {
-				case first <- struct{}{}: // so that a relay that refuses fails the test below
+				case first <- struct{}{}: // avoids a hang if every write fails
 				default:
 				}
 			})
@@ -197,14 +191,14 @@ func TestKill(t *testing.T) {
 		writers.Wait()
 		transport.CloseIdleConnections()
 	}
-	p := start(t, dir)
+	p := startProcess(t, dir)
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
-	o.startOver()
+	o.rewind()
 	o.check(t, &http.Client{Transport: transport}, "http://"+p.address)
 	acknowledged := o.acknowledged()
 	if acknowledged < kills {
-		t.Fatalf("only %d batches were acknowledged in %d lives", acknowledged, kills)
+		t.Fatalf("only %d batches were acknowledged in %d rounds", acknowledged, kills)
 	}
-	t.Logf("%d kills, %d batches sent, %d acknowledged, all of these there", kills, len(o.sent), acknowledged)
+	t.Logf("%d kills, %d batches sent, %d acknowledged", kills, len(o.sent), acknowledged)
 }

@@ -20,7 +20,7 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// reader is what a look into a store takes.
+// Reader is the read-only part of a store that a StoreView needs.
 type reader interface {
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
@@ -35,11 +35,11 @@ type reader interface {
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
 }
 
-// look shows what lies in a store.
+// StoreView implements the console methods that do not need a running relay.
 type look struct {
 	dir     string
 	store   reader
-	workers int // how many hash in a check, beside the one who reads
+	workers int // hashing goroutines for Verify, in addition to the reader
 	backups *backup.Keeper
 }
 
@@ -51,7 +51,7 @@ func (l look) Streams(ctx context.Context, after console.StreamRef, limit int) (
 	}
 	streams := make([]console.Stream, len(list))
 	for i, s := range list {
-		streams[i] = shownStream(s)
+		streams[i] = toStream(s)
 	}
 	return streams, nil
 }
@@ -60,19 +60,19 @@ func (l look) Streams(ctx context.Context, after console.StreamRef, limit int) (
 func (l look) Stream(ctx context.Context, ref console.StreamRef) (console.Stream, error) {
 	s, err := l.store.Stream(ctx, store.Ref(ref))
 	if err != nil {
-		return console.Stream{}, notFound(err)
+		return console.Stream{}, mapNotFound(err)
 	}
-	return shownStream(s), nil
+	return toStream(s), nil
 }
 
 // Entries implements [console.Relay].
 func (l look) Entries(ctx context.Context, ref console.StreamRef, before uint64, limit int) ([]console.Entry, error) {
 	entries := []console.Entry{}
 	for len(entries) < limit {
-		// Large entries come a few at a time, and are let go one list after the other.
+		// The store returns large entries a few at a time, which bounds memory.
 		list, err := l.store.Back(ctx, store.Ref(ref), before, limit-len(entries))
 		if err != nil {
-			return nil, notFound(err)
+			return nil, mapNotFound(err)
 		}
 		for _, r := range list {
 			entries = append(entries, console.Entry{
@@ -92,7 +92,7 @@ func (l look) Entries(ctx context.Context, ref console.StreamRef, before uint64,
 func (l look) EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
 	r, err := l.store.Record(ctx, store.Ref(ref), position)
 	if err != nil {
-		return nil, notFound(err)
+		return nil, mapNotFound(err)
 	}
 	return r.Data, nil
 }
@@ -101,7 +101,7 @@ func (l look) EntryData(ctx context.Context, ref console.StreamRef, position uin
 func (l look) Epochs(ctx context.Context, ref console.StreamRef, limit int) ([]console.EpochStart, error) {
 	list, err := l.store.Epochs(ctx, store.Ref(ref), limit)
 	if err != nil {
-		return nil, notFound(err)
+		return nil, mapNotFound(err)
 	}
 	starts := make([]console.EpochStart, len(list))
 	for i, e := range list {
@@ -110,7 +110,8 @@ func (l look) Epochs(ctx context.Context, ref console.StreamRef, limit int) ([]c
 	return starts, nil
 }
 
-// Check implements [console.Relay]: it reads as a reader would.
+// Check implements [console.Relay]. It performs the read that a client with this cursor
+// would.
 func (l look) Check(ctx context.Context, ref console.StreamRef, cursor string) (console.Verdict, error) {
 	after, err := protocol.ParseCursor(cursor)
 	if err != nil {
@@ -130,11 +131,11 @@ func (l look) Check(ctx context.Context, ref console.StreamRef, cursor string) (
 	case isA[*store.DivergedError](err):
 		v.Answer = console.AnswerDiverged
 	default:
-		return console.Verdict{}, notFound(err)
+		return console.Verdict{}, mapNotFound(err)
 	}
 	s, err := l.store.Stream(ctx, store.Ref(ref))
 	v.Head = s.Head
-	return v, notFound(err)
+	return v, mapNotFound(err)
 }
 
 func isA[E error](err error) bool {
@@ -142,7 +143,7 @@ func isA[E error](err error) bool {
 	return ok
 }
 
-// overview counts what lies in the store.
+// Overview implements [console.Relay]. Fields that describe a running relay are zero.
 func (l look) overview(ctx context.Context) (console.Overview, error) {
 	t, err := l.store.Totals(ctx)
 	if err != nil {
@@ -150,53 +151,57 @@ func (l look) overview(ctx context.Context) (console.Overview, error) {
 	}
 	return console.Overview{
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: diskFree(l.dir),
-		Damaged: shownDamage(l.store.Damaged()),
+		Damaged: toDamage(l.store.Damaged()),
 	}, nil
 }
 
-func shownDamage(list []*store.DamagedError) []console.Damage {
-	var shown []console.Damage
+func toDamage(list []*store.DamagedError) []console.Damage {
+	var out []console.Damage
 	for _, d := range list {
-		shown = append(shown, console.Damage{StreamRef: console.StreamRef(d.Ref), Position: d.Seq, Reason: d.Reason})
+		out = append(out, console.Damage{StreamRef: console.StreamRef(d.Ref), Position: d.Seq, Reason: d.Reason})
 	}
-	return shown
+	return out
 }
 
-func shownStream(s store.Stream) console.Stream {
-	shown := console.Stream{
+func toStream(s store.Stream) console.Stream {
+	out := console.Stream{
 		StreamRef: console.StreamRef(s.Ref), Kind: console.KindEntries,
 		Identity: s.Identity.String(), Head: s.Head, Epoch: s.Epoch, Link: s.Link.String(),
 		Bytes: s.Bytes, CreatedAt: s.CreatedAt, WrittenAt: s.WrittenAt,
 	}
 	if s.Kind == store.Events {
-		shown.Kind = console.KindEvents
+		out.Kind = console.KindEvents
 	}
 	if s.Damage != nil {
-		shown.Damage = s.Damage.Error()
+		out.Damage = s.Damage.Error()
 	}
-	return shown
+	return out
 }
 
-// notFound makes of the store's error the console's.
-func notFound(err error) error {
+// mapNotFound wraps a *store.NotFoundError in console.ErrNotFound.
+func mapNotFound(err error) error {
 	if missing, ok := errors.AsType[*store.NotFoundError](err); ok {
 		return fmt.Errorf("%w: %w", console.ErrNotFound, missing)
 	}
 	return err
 }
 
-// Stopped shows the data of a relay that does not run.
-type Stopped struct {
+// ReadOnlyRelay gives access to the data of a relay that is not running. It implements
+// [console.Relay] and the Export method of [console.Archives].
+type ReadOnlyRelay struct {
 	look
 	reader *sqlite.Reader
 	lock   *flock.Flock
 	id     string
 }
 
-// Look opens the data in a folder for reading only; no relay starts on it
-// meanwhile. The errors are those of Open, *InUseError also when a relay runs
-// there, *UnfinishedError, and fs.ErrNotExist if none has ever. Close it soon.
-func Look(ctx context.Context, dir string) (_ *Stopped, err error) {
+// OpenReadOnly opens a data folder for reading. No relay can start on the folder until
+// Close, so call it promptly.
+//
+// In addition to the errors of [Open], it returns [*InUseError] if a relay is running,
+// [*UnfinishedError] after an interrupted restore, and fs.ErrNotExist if the folder has
+// no database.
+func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error) {
 	if unfinished(dir) {
 		return nil, &UnfinishedError{Dir: dir}
 	}
@@ -217,16 +222,15 @@ func Look(ctx context.Context, dir string) (_ *Stopped, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Stopped{look: look{dir: dir, store: r, workers: runtime.GOMAXPROCS(0)}, reader: r, lock: lock}
+	s := &ReadOnlyRelay{look: look{dir: dir, store: r, workers: runtime.GOMAXPROCS(0)}, reader: r, lock: lock}
 	if s.id, err = idIn(dir); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
-	s.backups = newKeeper(dir, r, s.id, Options{}, nil)
+	s.backups = newBackupManager(dir, r, s.id, Options{}, nil)
 	return s, nil
 }
 
-// idIn returns the id of the relay in a data folder; empty if the data came here
-// without it.
+// RelayID returns the ID of the relay in dir, or "" if there is no identity file.
 func idIn(dir string) (string, error) {
 	key := filepath.Join(dir, identityFile)
 	if _, err := os.Stat(key); errors.Is(err, fs.ErrNotExist) {
@@ -241,26 +245,26 @@ func idIn(dir string) (string, error) {
 
 // Overview implements [console.Relay], with what can be known of a relay that
 // does not run.
-func (s *Stopped) Overview(ctx context.Context) (console.Overview, error) {
+func (s *ReadOnlyRelay) Overview(ctx context.Context) (console.Overview, error) {
 	o, err := s.overview(ctx)
 	o.ID = s.id
 	return o, err
 }
 
-// Activity implements [console.Relay]: nobody has done anything.
-func (s *Stopped) Activity(context.Context) (console.Activity, error) {
-	return new(activity).recent(time.Now()), nil
+// Activity implements [console.Relay]. All counts are zero.
+func (s *ReadOnlyRelay) Activity(context.Context) (console.Activity, error) {
+	return new(activity).snapshot(time.Now()), nil
 }
 
-// Refusals implements [console.Relay]: nobody has been refused.
-func (s *Stopped) Refusals(context.Context) ([]console.Refusal, error) { return nil, nil }
+// Refusals implements [console.Relay]. The list is empty.
+func (s *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) { return nil, nil }
 
-// Changes implements [console.Relay]: nothing ever changes.
-func (s *Stopped) Changes() (changed <-chan struct{}, stop func()) {
+// Changes implements [console.Relay]. The channel never receives a value.
+func (s *ReadOnlyRelay) Changes() (changed <-chan struct{}, stop func()) {
 	return make(chan struct{}), func() {}
 }
 
-// Close closes the data.
-func (s *Stopped) Close() error { return errors.Join(s.reader.Close(), s.lock.Close()) }
+// Close closes the database and unlocks the data folder.
+func (s *ReadOnlyRelay) Close() error { return errors.Join(s.reader.Close(), s.lock.Close()) }
 
-var _ console.Relay = (*Stopped)(nil)
+var _ console.Relay = (*ReadOnlyRelay)(nil)

@@ -18,23 +18,23 @@ import (
 	"hearth/relay/backup"
 )
 
-// serveIn tells the test's own program to be a relay on a data folder: some
-// tests need one that can be killed or traced.
-const serveIn = "HEARTH_TEST_SERVE_IN"
+// envServeDir makes the test binary serve a data folder, so that tests can kill or trace
+// the relay.
+const envServeDir = "HEARTH_TEST_SERVE_IN"
 
-// Where that relay listens, and which web origins it lets in, if that is said.
+// Optional listen address and allowed origins of that relay.
 const (
-	serveOn      = "HEARTH_TEST_SERVE_ON"
-	serveOrigins = "HEARTH_TEST_SERVE_ORIGINS"
+	envServeAddr    = "HEARTH_TEST_SERVE_ON"
+	envServeOrigins = "HEARTH_TEST_SERVE_ORIGINS"
 )
 
-// victimVariable tells the test's own program to back up, to restore or to import, until
-// it is killed: what, from where and to where, a line each.
-const victimVariable = "HEARTH_TEST_VICTIM"
+// envJob makes the test binary run a backup, restore or import. Its three lines are the
+// operation, the source and the destination.
+const envJob = "HEARTH_TEST_VICTIM"
 
-// victim does what the variable says, and says whether it says anything.
-func victim() (code int, ok bool) {
-	line := strings.Split(os.Getenv(victimVariable), "\n")
+// runJob runs the job in envJob. ok is false if there is none.
+func runJob() (code int, ok bool) {
+	line := strings.Split(os.Getenv(envJob), "\n")
 	if len(line) != 3 {
 		return 0, false
 	}
@@ -45,10 +45,10 @@ func victim() (code int, ok bool) {
 	case "restore":
 		_, err = (relay.Restore{File: line[1], Force: true}).Run(ctx, line[2])
 	case "import":
-		err = takeIn(ctx, line[1], line[2])
+		err = importFile(ctx, line[1], line[2])
 	case "back up":
-		var data *relay.Stopped
-		if data, err = relay.Look(ctx, line[1]); err == nil {
+		var data *relay.ReadOnlyRelay
+		if data, err = relay.OpenReadOnly(ctx, line[1]); err == nil {
 			err = data.AssumeBackups(backup.Plan{Folder: line[2], Keep: 2})
 		}
 		for err == nil {
@@ -63,18 +63,18 @@ func victim() (code int, ok bool) {
 }
 
 func TestMain(m *testing.M) {
-	if code, ok := victim(); ok {
+	if code, ok := runJob(); ok {
 		os.Exit(code)
 	}
-	if dir := os.Getenv(serveIn); dir != "" {
+	if dir := os.Getenv(envServeDir); dir != "" {
 		if err := serve(dir); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
 		os.Exit(0)
 	}
-	if address := os.Getenv(besiegeAt); address != "" {
-		if err := besiege(address); err != nil {
+	if address := os.Getenv(envHoldConns); address != "" {
+		if err := holdConnections(address); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -83,15 +83,15 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// serve runs a relay until it is told to stop, and prints its address and its owner's token.
+// serve prints a relay's address and owner token and runs it until SIGTERM.
 func serve(dir string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	r, err := relay.Open(ctx, dir, relay.Options{Origins: strings.Fields(os.Getenv(serveOrigins))})
+	r, err := relay.Open(ctx, dir, relay.Options{Origins: strings.Fields(os.Getenv(envServeOrigins))})
 	if err != nil {
 		return err
 	}
-	l, err := net.Listen("tcp", cmp.Or(os.Getenv(serveOn), "127.0.0.1:0"))
+	l, err := net.Listen("tcp", cmp.Or(os.Getenv(envServeAddr), "127.0.0.1:0"))
 	if err != nil {
 		return err
 	}
@@ -106,8 +106,8 @@ func serve(dir string) error {
 	}
 }
 
-// takeIn imports an archive into a data folder.
-func takeIn(ctx context.Context, file, dir string) error {
+// importFile imports an archive into a data folder.
+func importFile(ctx context.Context, file, dir string) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err

@@ -13,8 +13,8 @@ import (
 	"hearth/relay/store"
 )
 
-// metrics are the relay's figures for Prometheus. None of them names a stream or
-// a client, so their number is bounded.
+// metrics holds the Prometheus metrics. No label names a stream or a client, so
+// cardinality is bounded.
 type metrics struct {
 	registry                      *prometheus.Registry
 	writes, repeats, reads, waits prometheus.Counter
@@ -27,32 +27,31 @@ type metrics struct {
 	writeTime, readTime           prometheus.Histogram
 }
 
-// times are the bounds of the histograms, in seconds: from below one commit to
-// the time after which a client gives up.
-var times = []float64{0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30}
+// latencyBuckets are in seconds and range from less than one commit to a client timeout.
+var latencyBuckets = []float64{0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30}
 
 func newMetrics() *metrics {
 	m := &metrics{registry: prometheus.NewRegistry()}
 	m.writes = m.counter("writes_total", "Batches written.")
-	m.repeats = m.counter("repeats_total", "Batches that were there already.")
+	m.repeats = m.counter("repeats_total", "Duplicate batches that were not written again.")
 	m.reads = m.counter("reads_total", "Pages read.")
-	m.waits = m.counter("waits_total", "Waits answered.")
+	m.waits = m.counter("waits_total", "Long polls answered.")
 	m.entriesWritten = m.counter("entries_written_total", "Entries written.")
 	m.entriesRead = m.counter("entries_read_total", "Entries read.")
-	m.bytesWritten = m.counter("bytes_written_total", "Bytes of the bodies of batches.")
-	m.bytesRead = m.counter("bytes_read_total", "Bytes of pages.")
+	m.bytesWritten = m.counter("bytes_written_total", "Bytes of batch request bodies.")
+	m.bytesRead = m.counter("bytes_read_total", "Bytes of pages sent.")
 	m.eventsPublished = m.counter("events_published_total", "Events appended.")
-	m.eventDuplicates = m.counter("event_duplicates_total", "Events that were there already, by their ids.")
+	m.eventDuplicates = m.counter("event_duplicates_total", "Events skipped because their ID already existed.")
 	m.eventsRead = m.counter("events_read_total", "Events read in pages.")
-	m.eventsSent = m.counter("events_sent_total", "Events that went through live sockets, which count when they close.")
+	m.eventsSent = m.counter("events_sent_total", "Events sent over WebSockets, counted when the socket closes.")
 	m.commands = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Namespace: "hearth", Name: "commands_total", Help: "Commands by their result: ok, or why they were refused.",
+		Namespace: "hearth", Name: "commands_total", Help: "Commands by result: ok or the rejection type.",
 	}, []string{"result"})
 	m.commands.WithLabelValues(commandOK)
 	m.refusals = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Namespace: "hearth", Name: "refusals_total", Help: "Refusals by their code.",
+		Namespace: "hearth", Name: "refusals_total", Help: "Refusals by code.",
 	}, []string{"code"})
-	// All are there from the start, so that a first one shows as a rise.
+	// Create all series at zero, so that the first occurrence shows as an increase.
 	for _, code := range protocol.Codes() {
 		m.refusals.WithLabelValues(string(code))
 	}
@@ -60,8 +59,8 @@ func newMetrics() *metrics {
 		m.refusals.WithLabelValues(string(reason))
 		m.commands.WithLabelValues(string(reason))
 	}
-	m.writeTime = m.histogram("write_seconds", "Time from a whole body to the store's answer.")
-	m.readTime = m.histogram("read_seconds", "Time that the store takes for a page.")
+	m.writeTime = m.histogram("write_seconds", "Time from receiving a complete request body to the store's result.")
+	m.readTime = m.histogram("read_seconds", "Time to read a page from the store.")
 	m.registry.MustRegister(m.commands, m.refusals, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
@@ -74,7 +73,7 @@ func (m *metrics) counter(name, help string) prometheus.Counter {
 }
 
 func (m *metrics) histogram(name, help string) prometheus.Histogram {
-	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: "hearth", Name: name, Help: help, Buckets: times})
+	h := prometheus.NewHistogram(prometheus.HistogramOpts{Namespace: "hearth", Name: name, Help: help, Buckets: latencyBuckets})
 	m.registry.MustRegister(h)
 	return h
 }
@@ -83,7 +82,7 @@ func (m *metrics) gauge(name, help string, value func() float64) {
 	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "hearth", Name: name, Help: help}, value))
 }
 
-// watch adds the figures that are looked up when somebody asks.
+// registerGauges adds the metrics that are computed on each scrape.
 func (m *metrics) watch(r *Relay) {
 	total := func(of func(store.Totals) float64) func() float64 {
 		return func() float64 {
@@ -94,17 +93,17 @@ func (m *metrics) watch(r *Relay) {
 			return of(t)
 		}
 	}
-	m.gauge("waiting", "Waits that are held now.", func() float64 { return float64(r.seen.waiting.Load()) })
-	m.gauge("live_sockets", "Live sockets that are open.", func() float64 { return float64(r.seenEvents.following.Load()) })
+	m.gauge("waiting", "Long polls in progress.", func() float64 { return float64(r.observer.waiting.Load()) })
+	m.gauge("live_sockets", "Open WebSockets.", func() float64 { return float64(r.seenEvents.following.Load()) })
 	m.gauge("streams", "Streams in all spaces.", total(func(t store.Totals) float64 { return float64(t.Streams) }))
 	m.gauge("entries", "Entries in all streams.", total(func(t store.Totals) float64 { return float64(t.Entries) }))
 	m.gauge("entry_bytes", "Bytes of all entries.", total(func(t store.Totals) float64 { return float64(t.Bytes) }))
-	m.gauge("disk_bytes", "Bytes of the database's files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
+	m.gauge("disk_bytes", "Bytes of the database files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
 	m.gauge("log_bytes", "Bytes of the write-ahead log.", total(func(t store.Totals) float64 { return float64(t.Log) }))
-	m.gauge("disk_free_bytes", "Bytes free where the database lies.", func() float64 { return float64(diskFree(r.dir)) })
+	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 { return float64(diskFree(r.dir)) })
 }
 
-// handler answers with the figures.
+// MetricsHandler returns the handler for /metrics.
 func (m *metrics) handler() http.Handler {
 	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{})
 }

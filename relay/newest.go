@@ -2,14 +2,13 @@ package relay
 
 import "hearth/relay/store"
 
-// fewAtOnce is how many things are read of a stream at the least when the newest of
-// several streams are looked for.
-const fewAtOnce = 10
+// minPage is the smallest number of items that mergeNewest reads ahead per stream.
+const minPage = 10
 
-// newest returns things of several streams in one list, the newest first, and whether
-// there are more. Each has a number, which rise over all streams; read lists those of a
-// stream with numbers before one (0: all), the newest first, and none only at the end.
-func newest[T any](
+// mergeNewest merges items of several streams, newest first, and reports whether more
+// exist. Item numbers increase across all streams. read returns a stream's items numbered
+// below before (all if 0), newest first; an empty result marks the end.
+func mergeNewest[T any](
 	streams []store.Ref, before uint64, limit int, number func(T) uint64, read func(ref store.Ref, before uint64, limit int) ([]T, error),
 ) (list []T, more bool, err error) {
 	type line struct {
@@ -22,7 +21,7 @@ func newest[T any](
 		lines[i] = &line{ref: ref, before: before}
 	}
 	limit = max(limit, 0)
-	step := fewAtOnce + 2*limit/max(1, len(streams)) // so that most of what is read is needed
+	step := minPage + 2*limit/max(1, len(streams)) // avoids reading much more than is returned
 	list = []T{}
 	for {
 		var next *line

@@ -8,63 +8,63 @@ import (
 	"hearth/relay/store"
 )
 
-// What is told of the relay on a space's stream _relay is bounded, whoever causes it.
+// Limits on the system events of one space.
 const (
-	// newsBurst and newsEvery bound the events: so many at once, and then one in so
-	// much time. At some 250 bytes each that is 20 MB a day where something never
-	// stops, and a home's few changes are told at once.
-	newsBurst = 60
-	newsEvery = time.Second
+	// burst and refillInterval define the token bucket. At about 250 bytes per event, a
+	// constant flood writes 20 MB a day, while occasional events are not delayed.
+	burst          = 60
+	refillInterval = time.Second
 
-	// movedEvery is how often one stream's moves are told at the most.
-	movedEvery = time.Second
+	// streamInterval is the minimum time between events about one stream.
+	streamInterval = time.Second
 
-	// refusedEvery is how often one device's refusals of one kind are.
-	refusedEvery = time.Minute
+	// refusalInterval is the minimum time between events with the same refusalKey.
+	refusalInterval = time.Minute
 
-	// maxNews is how many streams, how many kinds of refusals and how many other
-	// happenings are remembered of a space, in some 300 kB.
-	maxNews = 1024
+	// maxPending limits the pending streams, refusal keys and other events, each.
+	// Together they take about 300 kB.
+	maxPending = 1024
 )
 
-// news is what is to be told on the stream _relay of one space. The zero value has
-// none. It knows no clock: now never goes back.
-type news struct {
-	streams nextUp[string, streamNews]
-	refused nextUp[refusalKind, refusalNews]
-	others  []reflex.Happening // in their order
-	leftOut uint64
+// pendingEvents coalesces and rate-limits the events of one space. Callers pass the time,
+// which must not decrease.
+type pendingEvents struct {
+	streams  throttledQueue[string, streamUpdate]
+	refusals throttledQueue[refusalKey, refusalCount]
+	others   []reflex.Happening // oldest first
+	dropped  uint64
 
-	spent time.Time // when all events that were told are paid for, one each newsEvery
+	spent time.Time
 }
 
-// streamNews is what is to be told of a stream.
-type streamNews struct {
+// streamUpdate aggregates the unpublished changes of a stream.
+type streamUpdate struct {
 	created *reflex.StreamCreated
 	head    uint64
 	moves   uint64
 }
 
-// refusalKind is what refusals have in common that are told together.
-type refusalKind struct {
+// refusalKey groups refusals that are reported in one event.
+type refusalKey struct {
 	code, key string
 }
 
-// refusalNews is what is to be told of refusals.
-type refusalNews struct {
-	action, stream string // of the newest
+// refusalCount aggregates the unpublished refusals with one key.
+type refusalCount struct {
+	action, stream string // of the latest refusal
 	count          uint64
 }
 
-// moved notes that a stream moved, and tells it if it is new or has moved as is asked.
-func (n *news) moved(now time.Time, m store.Moved, created, moves bool) {
+// addHead records a new head. created and moves enable stream_created and stream_moved
+// events.
+func (q *pendingEvents) addHead(now time.Time, m store.Moved, created, moves bool) {
 	isNew := m.Before == 0 && created
 	if !isNew && !moves {
 		return
 	}
-	s := n.streams.get(now, m.Name)
+	s := q.streams.enqueue(now, m.Name)
 	if s == nil {
-		n.leftOut++
+		q.dropped++
 		return
 	}
 	switch {
@@ -80,64 +80,63 @@ func (n *news) moved(now time.Time, m store.Moved, created, moves bool) {
 	}
 }
 
-// refuse notes a refusal.
-func (n *news) refuse(now time.Time, kind refusalKind, action, stream string) {
-	r := n.refused.get(now, kind)
+func (q *pendingEvents) addRefusal(now time.Time, key refusalKey, action, stream string) {
+	r := q.refusals.enqueue(now, key)
 	if r == nil {
-		n.leftOut++
+		q.dropped++
 		return
 	}
 	r.action, r.stream, r.count = action, stream, r.count+1
 }
 
-// add notes anything else.
-func (n *news) add(h reflex.Happening) {
-	if len(n.others) == maxNews {
-		n.leftOut++
+// add queues an event that is not coalesced.
+func (q *pendingEvents) add(event reflex.Happening) {
+	if len(q.others) == maxPending {
+		q.dropped++
 		return
 	}
-	n.others = append(n.others, h)
+	q.others = append(q.others, event)
 }
 
-// take returns what is to be told now, and whether there is more to be told later.
-// What is rarest comes first.
-func (n *news) take(now time.Time) (told []reflex.Happening, more bool) {
-	room := n.room(now)
-	if n.leftOut > 0 && room > 0 {
-		told = append(told, reflex.LeftOut{Count: n.leftOut})
-		n.leftOut = 0
+// take removes and returns the events that the limits allow now, rarest kinds first, and
+// reports whether any remain.
+func (q *pendingEvents) take(now time.Time) (events []reflex.Happening, more bool) {
+	tokens := q.room(now)
+	if q.dropped > 0 && tokens > 0 {
+		events = append(events, reflex.LeftOut{Count: q.dropped})
+		q.dropped = 0
 	}
-	others := min(len(n.others), max(0, room-len(told)))
-	told = append(told, n.others[:others]...)
-	n.others = slices.Delete(n.others, 0, others)
-	n.refused.due(now, refusedEvery, room-len(told), func(kind refusalKind, r refusalNews) {
-		told = append(told, reflex.DeviceRefused{Code: kind.code, Action: r.action, Stream: r.stream, Key: kind.key, Count: r.count})
+	others := min(len(q.others), max(0, tokens-len(events)))
+	events = append(events, q.others[:others]...)
+	q.others = slices.Delete(q.others, 0, others)
+	q.refusals.popReady(now, refusalInterval, tokens-len(events), func(key refusalKey, r refusalCount) {
+		events = append(events, reflex.DeviceRefused{Code: key.code, Action: r.action, Stream: r.stream, Key: key.key, Count: r.count})
 	})
-	n.streams.due(now, movedEvery, room-len(told), func(name string, s streamNews) {
+	q.streams.popReady(now, streamInterval, tokens-len(events), func(name string, s streamUpdate) {
 		if s.created != nil {
-			told = append(told, *s.created)
+			events = append(events, *s.created)
 		} else {
-			told = append(told, reflex.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
+			events = append(events, reflex.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
 		}
 	})
-	n.spent = n.spent.Add(time.Duration(len(told)) * newsEvery)
-	return told, n.pending()
+	q.spent = q.spent.Add(time.Duration(len(events)) * refillInterval)
+	return events, q.pending()
 }
 
 // room returns how many events may be told now.
-func (n *news) room(now time.Time) int {
-	if n.spent.Before(now) {
-		n.spent = now
+func (q *pendingEvents) room(now time.Time) int {
+	if q.spent.Before(now) {
+		q.spent = now
 	}
-	return newsBurst - int((n.spent.Sub(now)+newsEvery-1)/newsEvery)
+	return burst - int((q.spent.Sub(now)+refillInterval-1)/refillInterval)
 }
 
-// pending says whether anything is still to be told.
-func (n *news) pending() bool {
-	return n.leftOut > 0 || len(n.others) > 0 || n.refused.waiting() || n.streams.waiting()
+// pending reports whether any event is unpublished.
+func (q *pendingEvents) pending() bool {
+	return q.dropped > 0 || len(q.others) > 0 || q.refusals.pending() || q.streams.pending()
 }
 
-// idle says that nothing is remembered that anything could depend on.
-func (n *news) idle(now time.Time) bool {
-	return !n.pending() && !n.spent.After(now) && n.refused.forget(now) == 0 && n.streams.forget(now) == 0
+// idle reports whether q can be discarded without losing events or resetting a limit.
+func (q *pendingEvents) idle(now time.Time) bool {
+	return !q.pending() && !q.spent.After(now) && q.refusals.evict(now) == 0 && q.streams.evict(now) == 0
 }

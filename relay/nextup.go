@@ -2,84 +2,78 @@ package relay
 
 import "time"
 
-// sweepEvery is how often those are looked for that can be forgotten, where there is
-// no room for more.
-const sweepEvery = time.Second
+// sweepInterval is the minimum time between eviction passes over a full map.
+const sweepInterval = time.Second
 
-// nextUp holds what is to be told of each of some things, at most maxNews of them,
-// and lets each have its turn: once in a while, and in the order in which they came.
-// The zero value is empty.
-type nextUp[K comparable, V any] struct {
-	things map[K]*thing[V]
-	queue  []K // those of which something is to be told
-	swept  time.Time
+// throttledQueue holds at most maxPending updates, one per key. Keys are emitted in FIFO
+// order, each at most once per interval. The zero value is empty.
+type throttledQueue[K comparable, V any] struct {
+	items map[K]*queueItem[V]
+	queue []K // keys with a pending update
+	swept time.Time
 }
 
-// thing is one of them.
-type thing[V any] struct {
-	news   V
+type queueItem[V any] struct {
+	update V
 	queued bool
-	next   time.Time // when it may have its turn
+	next   time.Time // earliest time of the next emission
 }
 
-// get returns what is to be told of a thing, so that it can be added to; nil if there
-// is no room for it.
-func (u *nextUp[K, V]) get(now time.Time, key K) *V {
-	t := u.things[key]
-	if t == nil {
-		if !u.hasRoom(now) {
+// enqueue queues key and returns its update for the caller to modify. It returns nil if
+// the queue is full.
+func (q *throttledQueue[K, V]) enqueue(now time.Time, key K) *V {
+	item := q.items[key]
+	if item == nil {
+		if !q.hasCapacity(now) {
 			return nil
 		}
-		if u.things == nil {
-			u.things = make(map[K]*thing[V])
+		if q.items == nil {
+			q.items = make(map[K]*queueItem[V])
 		}
-		t = new(thing[V])
-		u.things[key] = t
+		item = new(queueItem[V])
+		q.items[key] = item
 	}
-	if !t.queued {
-		t.queued = true
-		u.queue = append(u.queue, key)
+	if !item.queued {
+		item.queued = true
+		q.queue = append(q.queue, key)
 	}
-	return &t.news
+	return &item.update
 }
 
-// hasRoom says whether one more can be remembered.
-func (u *nextUp[K, V]) hasRoom(now time.Time) bool {
-	if len(u.things) >= maxNews && now.Sub(u.swept) >= sweepEvery {
-		u.swept = now
-		u.forget(now)
+// hasCapacity reports whether another key fits, evicting expired keys if needed.
+func (q *throttledQueue[K, V]) hasCapacity(now time.Time) bool {
+	if len(q.items) >= maxPending && now.Sub(q.swept) >= sweepInterval {
+		q.swept = now
+		q.evict(now)
 	}
-	return len(u.things) < maxNews
+	return len(q.items) < maxPending
 }
 
-// due tells of those whose turn has come, at most so many; each has its next one after
-// a while.
-func (u *nextUp[K, V]) due(now time.Time, while time.Duration, most int, tell func(K, V)) {
-	left := u.queue[:0]
-	for _, key := range u.queue {
-		t := u.things[key]
-		if most <= 0 || t.next.After(now) {
+// popReady emits up to limit updates that are due and throttles their keys for interval.
+func (q *throttledQueue[K, V]) popReady(now time.Time, interval time.Duration, limit int, emit func(K, V)) {
+	left := q.queue[:0]
+	for _, key := range q.queue {
+		item := q.items[key]
+		if limit <= 0 || item.next.After(now) {
 			left = append(left, key)
 			continue
 		}
-		most--
-		tell(key, t.news)
-		*t = thing[V]{next: now.Add(while)}
+		limit--
+		emit(key, item.update)
+		*item = queueItem[V]{next: now.Add(interval)}
 	}
-	clear(u.queue[len(left):])
-	u.queue = left
+	clear(q.queue[len(left):])
+	q.queue = left
 }
 
-// waiting says whether something is to be told.
-func (u *nextUp[K, V]) waiting() bool { return len(u.queue) > 0 }
+func (q *throttledQueue[K, V]) pending() bool { return len(q.queue) > 0 }
 
-// forget forgets the things that had their turn long enough ago, and returns how many
-// are left.
-func (u *nextUp[K, V]) forget(now time.Time) int {
-	for key, t := range u.things {
-		if !t.queued && !t.next.After(now) {
-			delete(u.things, key)
+// evict removes keys that are neither queued nor throttled and returns the number left.
+func (q *throttledQueue[K, V]) evict(now time.Time) int {
+	for key, item := range q.items {
+		if !item.queued && !item.next.After(now) {
+			delete(q.items, key)
 		}
 	}
-	return len(u.things)
+	return len(q.items)
 }

@@ -13,71 +13,68 @@ import (
 	"hearth/relay/store"
 )
 
-// mostNotices is how many notices are kept for windows: each looks for new ones within a
-// second.
-const mostNotices = 100
+// maxNotices limits the notices kept for windows, which fetch new ones within a second.
+const maxNotices = 100
 
-// publisher is what is needed of a store to tell something.
 type publisher interface {
 	Publish(ctx context.Context, p store.Publish) (store.Publication, error)
 }
 
-// notices has what rules tell the owner on the stream _relay of their space, once, and
-// keeps the newest for windows to show.
+// Notices implements the notify action. It publishes each notice once to the _relay
+// stream of its space and keeps the latest ones for display.
 type notices struct {
-	store publisher
-	nudge func() // tells windows that something is new
+	store   publisher
+	changed func() // wakes the windows
 
 	mu     sync.Mutex
-	latest []console.Notice // the oldest first
-	ids    []string         // theirs
-	last   uint64           // the number of the newest
+	latest []console.Notice // oldest first
+	ids    []string         // IDs of latest
+	last   uint64           // number of the newest notice
 }
 
-// notify tells something. When it returns without an error that is on the disk; what has
-// been told before is not told again.
-func (n *notices) notify(ctx context.Context, told actions.Notice) error {
-	origin, err := reflex.Origin(reflex.RelayStream, told.Actor, &told.Cause)
+// Notify publishes a notice durably. It is idempotent for a notice ID.
+func (n *notices) Notify(ctx context.Context, notice actions.Notice) error {
+	origin, err := reflex.Origin(reflex.RelayStream, notice.Actor, &notice.Cause)
 	if err != nil {
 		return err
 	}
 	event, err := reflex.HappeningJSON(reflex.Noticed{
-		Title: told.Title, Text: told.Text, Stream: told.Name, Rule: told.Actor.Rule, RunID: told.Actor.RunID,
+		Title: notice.Title, Text: notice.Text, Stream: notice.Name, Rule: notice.Actor.Rule, RunID: notice.Actor.RunID,
 	})
 	if err != nil {
 		return err
 	}
 	_, err = n.store.Publish(ctx, store.Publish{
-		Ref: store.Ref{Space: told.Space, Name: reflex.RelayStream}, Origin: origin, Events: []store.Event{{ID: told.ID, JSON: event}},
+		Ref: store.Ref{Space: notice.Space, Name: reflex.RelayStream}, Origin: origin, Events: []store.Event{{ID: notice.ID, JSON: event}},
 	})
 	if err != nil {
-		return fmt.Errorf("telling the owner: %w", err)
+		return fmt.Errorf("publish notice: %w", err)
 	}
-	n.show(told)
+	n.show(notice)
 	return nil
 }
 
-// show keeps a notice for windows, unless they had it. One that an earlier run of the relay
-// wrote down may not have been seen by anybody.
-func (n *notices) show(told actions.Notice) {
+// show keeps a notice for display unless it is already listed. A notice that was stored
+// before a restart is listed again, since it may never have been displayed.
+func (n *notices) show(notice actions.Notice) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if slices.Contains(n.ids, told.ID) {
+	if slices.Contains(n.ids, notice.ID) {
 		return
 	}
-	if len(n.latest) == mostNotices {
+	if len(n.latest) == maxNotices {
 		n.latest, n.ids = slices.Delete(n.latest, 0, 1), slices.Delete(n.ids, 0, 1)
 	}
 	n.last++
 	n.latest = append(n.latest, console.Notice{
-		Number: n.last, At: time.Now(), Title: told.Title, Text: told.Text, Rule: told.Actor.Rule,
+		Number: n.last, At: time.Now(), Title: notice.Title, Text: notice.Text, Rule: notice.Actor.Rule,
 	})
-	n.ids = append(n.ids, told.ID)
-	n.nudge()
+	n.ids = append(n.ids, notice.ID)
+	n.changed()
 }
 
-// behind returns the notices that are kept behind a number, the oldest first.
-func (n *notices) behind(number uint64) []console.Notice {
+// After returns the retained notices with a higher number, oldest first.
+func (n *notices) After(number uint64) []console.Notice {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	list := []console.Notice{}

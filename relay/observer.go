@@ -14,16 +14,14 @@ import (
 	"hearth/relay/streamhttp"
 )
 
-// observer writes down what is served: a line each in the log, the figures, and
-// the refusals for the window. What entries hold is in none of them.
 type observer struct {
-	logger   *slog.Logger
-	metrics  *metrics
-	nudge    func() // tells the window that something is new
-	news     *happenings
-	refusals refusals
-	activity activity
-	waiting  atomic.Int64
+	logger       *slog.Logger
+	metrics      *metrics
+	changed      func()
+	systemEvents *happenings
+	refusals     refusalLog
+	activity     activity
+	waiting      atomic.Int64
 }
 
 var _ streamhttp.Observer = (*observer)(nil)
@@ -31,7 +29,7 @@ var _ streamhttp.Observer = (*observer)(nil)
 // Wrote implements [streamhttp.Observer].
 func (o *observer) Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w store.Written, bytes int, took time.Duration) {
 	entries := w.Last - w.First + 1
-	o.activity.wrote(time.Now(), client(v), v.Key, ref, int(entries), bytes)
+	o.activity.recordWrite(time.Now(), client(v), v.Key, ref, int(entries), bytes)
 	if w.Repeated {
 		o.metrics.repeats.Inc()
 	} else {
@@ -47,30 +45,30 @@ func (o *observer) Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w
 
 // Read implements [streamhttp.Observer].
 func (o *observer) Read(ctx context.Context, v access.Visitor, ref store.Ref, p store.Page, bytes int, took time.Duration, err error) {
-	o.activity.read(time.Now(), client(v), v.Key, ref.Name)
+	o.activity.recordRead(time.Now(), client(v), v.Key, ref.Name)
 	o.metrics.reads.Inc()
 	o.metrics.entriesRead.Add(float64(p.Count))
 	o.metrics.bytesRead.Add(float64(bytes))
 	o.metrics.readTime.Observe(took.Seconds())
-	line := []slog.Attr{
+	attrs := []slog.Attr{
 		slog.String("client", client(v)), slog.String("space", ref.Space), slog.String("stream", ref.Name),
 		slog.Uint64("last", p.Last), slog.Int("entries", p.Count), slog.Int("bytes", bytes), slog.Duration("took", took),
 	}
 	if err != nil {
-		line = append(line, slog.Any("broken_off", err))
+		attrs = append(attrs, slog.Any("broken_off", err))
 	}
-	o.logger.LogAttrs(ctx, slog.LevelInfo, "read", line...)
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "read", attrs...)
 }
 
 // Waiting implements [streamhttp.Observer].
 func (o *observer) Waiting(delta int) {
 	o.waiting.Add(int64(delta))
-	o.nudge()
+	o.changed()
 }
 
 // Waited implements [streamhttp.Observer].
 func (o *observer) Waited(ctx context.Context, v access.Visitor, watched, differ int, took time.Duration) {
-	o.activity.waited(time.Now(), client(v), v.Key)
+	o.activity.recordWait(time.Now(), client(v), v.Key)
 	o.metrics.waits.Inc()
 	o.logger.LogAttrs(ctx, slog.LevelDebug, "wait", slog.String("client", client(v)), slog.String("space", v.Space),
 		slog.Int("watched", watched), slog.Int("differ", differ), slog.Duration("took", took))
@@ -78,43 +76,43 @@ func (o *observer) Waited(ctx context.Context, v access.Visitor, watched, differ
 
 // Refused implements [streamhttp.Observer].
 func (o *observer) Refused(ctx context.Context, r streamhttp.Refusal) {
-	shown := console.Refusal{
+	out := console.Refusal{
 		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
 		Action: console.Action(r.Action), Stream: r.Stream, Position: r.Position,
 	}
 	if r.Problem.Head != nil {
-		shown.Head = *r.Problem.Head
+		out.Head = *r.Problem.Head
 	}
 	if r.Problem.Epoch != nil {
-		shown.Epoch = *r.Problem.Epoch
+		out.Epoch = *r.Problem.Epoch
 	}
 	if r.Problem.Limit != nil {
-		shown.Limit = *r.Problem.Limit
+		out.Limit = *r.Problem.Limit
 	}
-	o.refused(ctx, r.Visitor, shown, r.Err)
+	o.recordRefusal(ctx, r.Visitor, out, r.Err)
 }
 
-// refused puts on record that a visitor was refused, for a cause that he need not
-// have been told.
-func (o *observer) refused(ctx context.Context, v access.Visitor, r console.Refusal, cause error) {
+// recordRefusal records a refusal. cause is logged and may hold details that the client
+// did not receive.
+func (o *observer) recordRefusal(ctx context.Context, v access.Visitor, r console.Refusal, cause error) {
 	o.metrics.refusals.WithLabelValues(r.Code).Inc()
 	level := slog.LevelInfo
 	if r.Code == string(protocol.Internal) {
 		level = slog.LevelError
 	}
-	r.Stream = shorten(r.Stream) // what the client sent is bounded here, and quoted by the log
+	r.Stream = truncateName(r.Stream) // client input: bounded here, quoted by the logger
 	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", client(v)), slog.String("action", string(r.Action)),
 		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.Any("error", cause))
 	now := time.Now()
 	r.Space, r.Client, r.Key = v.Space, client(v), v.Key
 	r.First, r.Last, r.Times = now, now, 1
 	o.refusals.add(r)
-	o.activity.refused(now, r)
-	o.news.refused(v, r.Code, string(r.Action), r.Stream)
-	o.nudge()
+	o.activity.recordRefusal(now, r)
+	o.systemEvents.ReportRefusal(v, r.Code, string(r.Action), r.Stream)
+	o.changed()
 }
 
-// client returns the address that a visitor comes from.
+// clientAddr returns the client's IP address, or "" if it is unknown.
 func client(v access.Visitor) string {
 	if !v.Remote.IsValid() {
 		return ""
@@ -122,10 +120,10 @@ func client(v access.Visitor) string {
 	return v.Remote.Unmap().String()
 }
 
-// shorten cuts a name that is no stream's down to what is worth keeping.
-func shorten(name string) string {
+// truncateName shortens a stream name that exceeds the protocol's limit.
+func truncateName(name string) string {
 	if len(name) > protocol.MaxName {
-		return strings.ToValidUTF8(name[:protocol.MaxName], "") + "…" // the cut may go through a letter
+		return strings.ToValidUTF8(name[:protocol.MaxName], "") + "…" // the cut may split a rune
 	}
 	return name
 }

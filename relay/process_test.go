@@ -11,26 +11,26 @@ import (
 	"testing"
 )
 
-// process is a relay in a process of its own.
+// process is a relay in a child process.
 type process struct {
-	dir     string // where its data is
+	dir     string // data folder
 	cmd     *exec.Cmd
 	address string
-	token   string // its owner's
+	token   string // owner token
 }
 
-// start runs a relay on a folder, under another program if one is given.
-func start(t testing.TB, dir string, under ...string) *process {
+// startProcess runs a relay on dir, optionally under a wrapper command.
+func startProcess(t testing.TB, dir string, wrapper ...string) *process {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	line := append(slices.Clone(under), self)
+	line := append(slices.Clone(wrapper), self)
 	cmd := exec.CommandContext(t.Context(), line[0], line[1:]...)
-	cmd.Env = append(os.Environ(), serveIn+"="+dir)
+	cmd.Env = append(os.Environ(), envServeDir+"="+dir)
 	cmd.Stderr = os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that kill meets also what runs under another program
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that kill also reaches a wrapped relay
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func start(t testing.TB, dir string, under ...string) *process {
 	return p
 }
 
-// kill ends the process at once, as a power cut would.
+// kill sends SIGKILL to the process group and waits for the process.
 func (p *process) kill() {
 	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL)
 	_ = p.cmd.Wait()

@@ -16,14 +16,14 @@ import (
 	"hearth/relay/console"
 )
 
-// publish publishes events through HTTP, one of each type.
-func (h *home) publish(t *testing.T, stream string, types ...string) {
+// Publish publishes one event of each type over HTTP.
+func (h *testServer) Publish(t *testing.T, stream string, types ...string) {
 	t.Helper()
 	var events []string
 	for _, name := range types {
 		events = append(events, fmt.Sprintf(`{"event":{"type":%q}}`, name))
 	}
-	response, err := h.client.Post(h.url+"/reflex/v1/streams/"+stream+"/events", "application/json",
+	response, err := h.Client.Post(h.URL+"/reflex/v1/streams/"+stream+"/events", "application/json",
 		strings.NewReader(`{"events":[`+strings.Join(events, ",")+`]}`))
 	if err != nil {
 		t.Fatal(err)
@@ -34,12 +34,12 @@ func (h *home) publish(t *testing.T, stream string, types ...string) {
 	}
 }
 
-// eventsAfter reads the types of the events behind a cursor, and what the relay says
-// of the cursor.
-func (h *home) eventsAfter(t *testing.T, stream, cursor string) (types []string, reset string) {
+// EventsAfter returns the types of the events after a cursor, and the Hearth-Reset
+// header.
+func (h *testServer) EventsAfter(t *testing.T, stream, cursor string) (types []string, reset string) {
 	t.Helper()
-	target := h.url + "/reflex/v1/streams/" + stream + "/events?resume_cursor=" + cursor
-	response, err := h.client.Get(target)
+	target := h.URL + "/reflex/v1/streams/" + stream + "/events?resume_cursor=" + cursor
+	response, err := h.Client.Get(target)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,31 +54,29 @@ func (h *home) eventsAfter(t *testing.T, stream, cursor string) (types []string,
 	return types, response.Header.Get("Hearth-Reset")
 }
 
-// After a restore a reader of events who proves its history is told when it has
-// read what is no more, and gets what there is from the start; whose history is
-// still there goes on as if nothing had been. A command that the backup knows is
-// not run again, and one that it does not is.
+// After a restore, a reader with an invalidated cursor gets a reset and reads from the
+// start; other readers resume. Only commands missing from the backup run again.
 func TestEventsAfterRestore(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
+	h := testStart(t, dir)
 	for _, stream := range []string{"same", "back", "diverged"} {
-		h.publish(t, stream, "one", "two")
+		h.Publish(t, stream, "one", "two")
 	}
-	h.commanded(t, "same", "known", true)
-	old := h.backUp(t)
-	same := h.cursor(t, "same")
+	h.PublishCommand(t, "same", "known", true)
+	old := h.BackUp(t)
+	same := h.Cursor(t, "same")
 	for _, stream := range []string{"back", "diverged", "gone"} {
-		h.publish(t, stream, "lost")
+		h.Publish(t, stream, "lost")
 	}
-	h.commanded(t, "back", "lost", true)
-	back, diverged, gone := h.cursor(t, "back"), h.cursor(t, "diverged"), h.cursor(t, "gone")
-	h.stop(t)
-	restore(t, relay.Restore{File: old, Force: true}, dir)
+	h.PublishCommand(t, "back", "lost", true)
+	back, diverged, gone := h.Cursor(t, "back"), h.Cursor(t, "diverged"), h.Cursor(t, "gone")
+	h.Stop(t)
+	testRestore(t, relay.Restore{File: old, Force: true}, dir)
 
-	h = open(t, dir)
-	h.commanded(t, "same", "known", false)
-	h.publish(t, "same", "new")
-	h.publish(t, "diverged", "new", "newer")
+	h = testStart(t, dir)
+	h.PublishCommand(t, "same", "known", false)
+	h.Publish(t, "same", "new")
+	h.Publish(t, "diverged", "new", "newer")
 	for _, test := range []struct {
 		stream, cursor string
 		types          []string
@@ -89,38 +87,38 @@ func TestEventsAfterRestore(t *testing.T) {
 		{"diverged", diverged, []string{"one", "two", "new", "newer"}, "cursor_diverged"},
 		{"gone", gone, nil, "cursor_ahead"},
 	} {
-		types, reset := h.eventsAfter(t, test.stream, test.cursor)
+		types, reset := h.EventsAfter(t, test.stream, test.cursor)
 		if diff := cmp.Diff(test.types, types); diff != "" || reset != test.reset {
 			t.Errorf("%s: reset %q, want %q %s", test.stream, reset, test.reset, diff)
 		}
 	}
-	h.commanded(t, "back", "lost", true)
-	h.publish(t, "gone", "another")
-	if _, reset := h.eventsAfter(t, "gone", gone); reset != "stream_replaced" {
-		t.Errorf("another stream under the name: reset %q", reset)
+	h.PublishCommand(t, "back", "lost", true)
+	h.Publish(t, "gone", "another")
+	if _, reset := h.EventsAfter(t, "gone", gone); reset != "stream_replaced" {
+		t.Errorf("recreated stream: reset %q, want stream_replaced", reset)
 	}
 }
 
-// commanded gives a command that publishes, and checks whether that adds an event.
-func (h *home) commanded(t *testing.T, stream, id string, adds bool) {
+// PublishCommand sends a publish command and checks whether it adds an event.
+func (h *testServer) PublishCommand(t *testing.T, stream, id string, adds bool) {
 	t.Helper()
 	before := h.head(t, stream)
-	response, err := h.client.Post(h.url+"/reflex/v1/streams/"+stream+"/commands", "application/json",
+	response, err := h.Client.Post(h.URL+"/reflex/v1/streams/"+stream+"/commands", "application/json",
 		strings.NewReader(fmt.Sprintf(`{"command_id":%q,"command":{"type":"publish","event":{"type":"commanded"}}}`, id)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		t.Fatalf("the command %s: status %d", id, response.StatusCode)
+		t.Fatalf("command %s: status %d, want 200", id, response.StatusCode)
 	}
 	if added := h.head(t, stream) > before; added != adds {
-		t.Errorf("the command %s adds an event: %t, want %t", id, added, adds)
+		t.Errorf("command %s added an event: %t, want %t", id, added, adds)
 	}
 }
 
 // head returns a stream's last position.
-func (h *home) head(t *testing.T, stream string) uint64 {
+func (h *testServer) head(t *testing.T, stream string) uint64 {
 	t.Helper()
 	s, err := h.Console().Stream(t.Context(), console.StreamRef{Space: "default", Name: stream})
 	if err != nil {
@@ -129,23 +127,22 @@ func (h *home) head(t *testing.T, stream string) uint64 {
 	return s.Head
 }
 
-// What is done with events shows in the figures, and in what the window shows of
-// devices and of the last hour.
+// Event requests appear in the metrics and the activity history.
 func TestEventsAreCounted(t *testing.T) {
-	h := open(t, t.TempDir())
-	h.publish(t, "house", "one", "two")
-	h.commanded(t, "house", "c1", true)
-	if _, reset := h.eventsAfter(t, "house", "0."+strings.Repeat("0", 32)+"."+strings.Repeat("0", 64)); reset == "" {
-		t.Error("there is no such cursor")
+	h := testStart(t, t.TempDir())
+	h.Publish(t, "house", "one", "two")
+	h.PublishCommand(t, "house", "c1", true)
+	if _, reset := h.EventsAfter(t, "house", "0."+strings.Repeat("0", 32)+"."+strings.Repeat("0", 64)); reset == "" {
+		t.Error("an unknown cursor caused no reset")
 	}
-	refused, err := h.client.Get(h.url + "/reflex/v1/streams/house/events?limit=all")
+	refused, err := h.Client.Get(h.URL + "/reflex/v1/streams/house/events?limit=all")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := refused.Body.Close(); err != nil || refused.StatusCode != http.StatusUnprocessableEntity {
 		t.Errorf("status %d, %v", refused.StatusCode, err)
 	}
-	response, err := h.client.Get(h.url + "/metrics")
+	response, err := h.Client.Get(h.URL + "/metrics")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +158,7 @@ func TestEventsAreCounted(t *testing.T) {
 		`hearth_refusals_total{code="invalid_state"} 0`, `hearth_refusals_total{code="validation_failed"} 1`, "hearth_live_sockets 0",
 	} {
 		if !slices.Contains(lines, want) {
-			t.Errorf("there is no %s", want)
+			t.Errorf("metrics lack %s", want)
 		}
 	}
 	a, err := h.Console().Activity(context.Background())
@@ -169,26 +166,25 @@ func TestEventsAreCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m := a.Minutes[len(a.Minutes)-1]; m.Writes != 2 || m.Entries != 3 || m.Refused != 1 {
-		t.Errorf("the minute is %+v", m)
+		t.Errorf("last minutes = %+v, want 2 writes, 3 entries and 1 refusal", m)
 	}
 	if len(a.Devices) != 1 || a.Devices[0].Client != "127.0.0.1" || a.Devices[0].Writes != 2 {
-		t.Errorf("the devices are %+v", a.Devices)
+		t.Errorf("devices = %+v, want one with 2 writes", a.Devices)
 	}
 }
 
-// Who waits for a stream through v1 hears of events as of entries, and reads on from
-// where it stands.
+// Events wake v1 long polls and can be read as entries.
 func TestEventsWakeWaits(t *testing.T) {
-	h := open(t, t.TempDir())
-	h.publish(t, "house", "one")
-	f := &follower{stream: "house"}
-	f.rest(t, h.client, h.url)
-	waited := make(chan headsMessage, 1)
+	h := testStart(t, t.TempDir())
+	h.Publish(t, "house", "one")
+	f := &testFollower{Stream: "house"}
+	f.CatchUp(t, h.Client, h.URL)
+	waited := make(chan testHeads, 1)
 	go func() {
-		var heads headsMessage
-		status, err := ask(h.client, http.MethodGet, fmt.Sprintf("%s/v1/wait?timeout=60&watch=house:%d.%x.%x", h.url, f.seq, f.identity, f.link), nil, &heads)
+		var heads testHeads
+		status, err := testRequest(h.Client, http.MethodGet, fmt.Sprintf("%s/v1/wait?timeout=60&watch=house:%d.%x.%x", h.URL, f.seq, f.identity, f.link), nil, &heads)
 		if err != nil || status != http.StatusOK {
-			t.Errorf("waiting: status %d, %v", status, err)
+			t.Errorf("long poll: status %d, %v", status, err)
 		}
 		waited <- heads
 	}()
@@ -199,11 +195,11 @@ func TestEventsWakeWaits(t *testing.T) {
 		}
 		waiting = o.Waiting
 	}
-	h.publish(t, "house", "two", "three")
+	h.Publish(t, "house", "two", "three")
 	if heads := <-waited; len(heads.Heads) != 1 || heads.Heads[0].Head != 3 {
-		t.Errorf("the wait was told %+v", heads)
+		t.Errorf("long poll = %+v, want head 3", heads)
 	}
-	if rest := f.rest(t, h.client, h.url); len(rest) != 2 || !rest[1].EndsBatch || rest[0].EndsBatch {
-		t.Errorf("%d entries follow: %+v", len(rest), rest)
+	if rest := f.CatchUp(t, h.Client, h.URL); len(rest) != 2 || !rest[1].EndsBatch || rest[0].EndsBatch {
+		t.Errorf("got %d entries %+v, want one batch of 2", len(rest), rest)
 	}
 }

@@ -1,7 +1,9 @@
-// Package relay is Hearth's relay as a library: a place where devices leave
-// their changes for each other, in streams of entries that are opaque to it. It
-// keeps them in a folder, serves relay protocol v1 over HTTP, and shows a window
-// what is in it.
+// Package relay provides the Hearth relay as a library. A relay stores append-only
+// streams in a data folder and serves them over HTTP, so that devices can exchange
+// changes and events.
+//
+// Call [Open], then [Relay.Serve] and finally [Relay.Shutdown]. [OpenReadOnly] and
+// [Restore] work on the data folder of a stopped relay.
 package relay
 
 import (
@@ -30,81 +32,80 @@ import (
 	"hearth/relay/streamhttp"
 )
 
-// Options are what a relay may be told. All may be left out.
+// Options configures a relay. All fields are optional.
 type Options struct {
-	Name    string       // what people call it
-	Version string       // the program's
-	Logger  *slog.Logger // hears of what is served and of what fails; nobody if nil
+	Name    string       // display name
+	Version string       // program version
+	Logger  *slog.Logger // logs requests and failures; nil discards them
 
-	// Hosts are further names and addresses under which clients ask for the
-	// relay; this machine's own need not be said. HostNames returns those that
-	// change while it runs.
+	// Hosts lists accepted Host names and addresses in addition to this machine's own.
+	// HostNames returns further ones that may change at run time.
 	Hosts     []string
 	HostNames func() []string
 
-	// Origins are the web origins whose pages may ask the relay.
+	// Origins lists the web origins that may send requests.
 	Origins []string
 
-	// TrustedProxies are the addresses of proxies that say in X-Forwarded-For for
-	// whom they ask. From others such a header is refused.
+	// TrustedProxies lists the proxies that may send X-Forwarded-For. Requests with that
+	// header from other addresses are refused.
 	TrustedProxies []netip.Prefix
 
-	// Backups says where backups go and how often; without a folder to one in the
-	// data folder.
+	// Backups is the backup plan. Its folder defaults to [BackupFolder].
 	Backups backup.Plan
 
-	// Happenings are the kinds of happenings that are told on the streams _relay;
-	// none if it is empty.
+	// Happenings lists the kinds of system events to publish to the _relay streams. The
+	// default is none.
 	Happenings []reflex.HappeningKind
 
 	Automations AutomationOptions
 }
 
-// Relay is a running relay. It is an http.Handler; Serve gives it the timeouts
-// that it needs on a real network.
+// Relay is a running relay. It implements http.Handler; [Relay.Serve] adds the timeouts
+// needed on a real network.
 type Relay struct {
-	dir        string
-	options    Options
-	lock       *flock.Flock
-	identity   access.Identity
-	token      string
-	store      *sqlite.Store
-	hub        *notify.Hub
-	backups    *backup.Keeper
-	seen       *observer
-	seenEvents *eventObserver // of reflexr.v1
-	news       *happenings
-	automation automation
-	streams    *streamhttp.Handler
-	events     *reflexhttp.Handler
-	agents     *reflexmcp.Handler
-	handler    http.Handler
-	started    time.Time
-	mayOwn     consolehttp.Authorize
-	owner      atomic.Pointer[http.Handler] // what the owner sees under /admin
-	open       atomic.Bool
-	closing    atomic.Bool
-	life       context.Context // ends when a stop begins
-	end        context.CancelFunc
-	chores     sync.WaitGroup            // what goes on beside serving
-	checked    atomic.Pointer[time.Time] // when everything was last checked
+	dir            string
+	options        Options
+	lock           *flock.Flock
+	identity       access.Identity
+	token          string
+	store          *sqlite.Store
+	hub            *notify.Hub
+	backups        *backup.Keeper
+	observer       *observer
+	seenEvents     *eventObserver
+	systemEvents   *happenings
+	automation     automation
+	streams        *streamhttp.Handler
+	events         *reflexhttp.Handler
+	mcp            *reflexmcp.Handler
+	handler        http.Handler
+	started        time.Time
+	authorizeAdmin consolehttp.Authorize
+	admin          atomic.Pointer[http.Handler] // serves /admin
+	open           atomic.Bool
+	closing        atomic.Bool
+	ctx            context.Context // cancelled when Shutdown begins
+	cancel         context.CancelFunc
+	background     sync.WaitGroup
+	checked        atomic.Pointer[time.Time]
 
-	importing sync.Mutex // held while an archive is imported
+	importing sync.Mutex
 
-	serving sync.Mutex
-	servers map[net.Listener]*http.Server
+	serversMu sync.Mutex
+	servers   map[net.Listener]*http.Server
 }
 
-// Open starts a relay on the data in a folder, which it makes if there is none.
-// The errors: *FolderError, *InUseError, those of [access.OpenIdentity] and of
-// [sqlite.Open], of finishing a restore that was cut off, and of [backup.Plan.Check];
-// each is a sentence that says what to do, and leaves the data as
-// it was. Call Shutdown when done.
+// Open starts a relay on the data folder dir, creating it if needed, and completes any
+// interrupted restore. The caller must call Shutdown.
+//
+// Errors include [*FolderError], [*InUseError] and those of [access.OpenIdentity],
+// [sqlite.Open] and [backup.Plan.Check]. Their messages are suitable for users, and the
+// data is left unchanged.
 func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	if err := planIn(dir, o.Backups).Check(); err != nil {
+	if err := withDefaults(dir, o.Backups).Check(); err != nil {
 		return nil, err
 	}
 	r := &Relay{
@@ -114,10 +115,10 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.lock, err = openFolder(ctx, dir); err != nil {
 		return nil, err
 	}
-	r.life, r.end = context.WithCancel(context.Background())
+	r.ctx, r.cancel = context.WithCancel(context.Background())
 	defer func() {
 		if err != nil {
-			r.end()
+			r.cancel()
 			err = errors.Join(err, r.lock.Unlock())
 		}
 	}()
@@ -130,44 +131,44 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.identity, err = access.OpenIdentity(filepath.Join(dir, identityFile)); err != nil {
 		return nil, err
 	}
-	rules, err := guard.New(guard.Rules{
+	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: o.HostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
 	})
 	if err != nil {
 		return nil, err
 	}
-	r.news = newHappenings(o.Happenings, func() uint64 { return diskFree(dir) }, o.Logger)
-	r.store, err = sqlite.Open(ctx, filepath.Join(dir, databaseFile), sqlite.Options{Publish: r.moved, Logger: o.Logger})
+	r.systemEvents = newHappenings(o.Happenings, func() uint64 { return diskFree(dir) }, o.Logger)
+	r.store, err = sqlite.Open(ctx, filepath.Join(dir, databaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger})
 	if err != nil {
 		return nil, err
 	}
-	r.news.store = r.store
-	r.seen = &observer{logger: o.Logger, metrics: newMetrics(), nudge: r.hub.Nudge, news: r.news}
-	r.seenEvents = &eventObserver{observer: r.seen}
-	r.seen.metrics.watch(r)
-	r.handler = r.route(rules)
-	r.backups = newKeeper(dir, r.store, r.ID(), o, r.hub.Nudge)
+	r.systemEvents.store = r.store
+	r.observer = &observer{logger: o.Logger, metrics: newMetrics(), changed: r.hub.Nudge, systemEvents: r.systemEvents}
+	r.seenEvents = &eventObserver{observer: r.observer}
+	r.observer.metrics.watch(r)
+	r.handler = r.newHandler(requestGuard)
+	r.backups = newBackupManager(dir, r.store, r.ID(), o, r.hub.Nudge)
 	r.backups.Ended = r.tellBackup
-	r.ShowOwner(r.Console())
-	r.chores.Go(r.keepChecking)
-	r.chores.Go(func() { r.backups.Run(r.life) })
-	r.chores.Go(r.news.run)
-	r.chores.Go(func() { r.automation.engine.Run(r.life) })
-	r.chores.Go(func() { r.automation.runs.Run(r.life) })
+	r.SetAdminConsole(r.Console())
+	r.background.Go(r.verifyLoop)
+	r.background.Go(func() { r.backups.Run(r.ctx) })
+	r.background.Go(r.systemEvents.Run)
+	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
+	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
 	return r, nil
 }
 
 // ServeHTTP implements [http.Handler].
-func (r *Relay) ServeHTTP(w http.ResponseWriter, q *http.Request) { r.handler.ServeHTTP(w, q) }
+func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) { r.handler.ServeHTTP(w, req) }
 
-// ID returns the relay's id, in lowercase hexadecimal.
+// ID returns the relay ID in lowercase hexadecimal.
 func (r *Relay) ID() string { return r.identity.RelayID() }
 
-// OwnerToken returns what the owner's commands on this machine show: it holds for
-// this run of the relay.
+// OwnerToken returns the token that authenticates the owner's local commands. It is valid
+// until Shutdown.
 func (r *Relay) OwnerToken() string { return r.token }
 
-// SetOpen lets visitors from the network in without keys, or keeps them out.
+// SetOpen sets whether network clients are admitted without a key.
 func (r *Relay) SetOpen(open bool) {
 	if r.open.Swap(open) != open {
 		r.hub.Nudge()

@@ -21,42 +21,42 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Restore is a backup that is to become the data of a relay.
+// Restore describes a restore from the backup in File.
 type Restore struct {
 	File string
 
-	// Identities is a file of age's with the secret key that opens an encrypted
-	// backup.
+	// Identities is the content of an age identity file that decrypts the backup.
 	Identities []byte
 
-	// Force replaces data that holds what the backup does not. It is moved aside.
+	// Force allows replacing data that is not in the backup. The old data is moved aside.
 	Force bool
 
-	// Progress hears how far it has come, of a total. May be nil.
+	// Progress, if not nil, receives progress updates.
 	Progress func(done, total uint64)
 }
 
-// Restored is what a restore did.
+// Restored is the result of a restore.
 type Restored struct {
-	Made    time.Time // the backup
+	Made    time.Time // when the backup was made
 	Streams []RestoredStream
-	Lacking []string // the streams that the backup did not have, being damaged
+	Lacking []string // streams omitted from the backup because they were corrupt
 
-	// Aside is the folder to which the data before was moved; empty if there was none.
+	// Aside is the folder that holds the previous data, or "" if there was none.
 	Aside string
 
-	ID    string // the relay's from now on; empty if it gets a new one with its next start
-	OldID string // the one before, if there was one
+	ID    string // the relay ID now; empty if the next start generates one
+	OldID string // the previous relay ID, if any
 }
 
-// Run restores a backup into a data folder, which it makes if there is none. The
-// backup is proven first, and nothing changes before all of it lies ready: whenever
-// the machine stops there is the old data or the new. The errors:
-// [*archive.DamagedError], [*backup.LockedError], *NewerError, *InUseError,
-// *FolderError, those of the system, the context's.
+// Run restores the backup into the data folder dir, creating it if needed. It verifies
+// and stages the backup before it replaces anything, so a crash leaves either the old or
+// the new data.
+//
+// Errors include [*archive.DamagedError], [*backup.LockedError], [*NewerError],
+// [*InUseError], [*FolderError], and file system and context errors.
 func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error) {
 	var lock *flock.Flock
-	if _, err := os.Stat(dir); err == nil { // else there is nothing yet that may be in use
+	if _, err := os.Stat(dir); err == nil { // a missing folder is created only for a valid backup
 		if lock, err = openFolder(ctx, dir); err != nil {
 			return Restored{}, err
 		}
@@ -75,7 +75,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	if err != nil {
 		return Restored{}, err
 	}
-	if err := r.prove(ctx); err != nil {
+	if err := r.verify(ctx); err != nil {
 		return Restored{}, errors.Join(err, r.live.close())
 	}
 	if err := errors.Join(r.allowed(), r.live.close()); err != nil {
@@ -87,7 +87,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		}
 	}
 	if err := r.stage(ctx); err != nil {
-		return Restored{}, errors.Join(err, os.RemoveAll(r.staged()))
+		return Restored{}, errors.Join(err, os.RemoveAll(r.stagingDir()))
 	}
 	return r.replace()
 }
@@ -97,11 +97,11 @@ type restoring struct {
 	Restore
 	dir      string
 	name     string // of this restore: the time at which it began, and a number if need be
-	live     *live
+	live     *currentData
 	contents backup.Contents
 	streams  []RestoredStream
 	size     uint64 // of the file, the measure of each of the three walks through it
-	passed   uint64 // walks that are over
+	passes   uint64 // walks that are over
 }
 
 // begin looks at what is there.
@@ -111,20 +111,20 @@ func (o Restore) begin(ctx context.Context, dir string) (*restoring, error) {
 		return nil, err
 	}
 	return &restoring{
-		Restore: o, dir: dir, name: freshName(dir, time.Now()), size: uint64(info.Size()),
-		live: openLive(ctx, filepath.Join(dir, databaseFile)),
+		Restore: o, dir: dir, name: uniqueName(dir, time.Now()), size: uint64(info.Size()),
+		live: openCurrent(ctx, filepath.Join(dir, databaseFile)),
 	}, nil
 }
 
-// far tells how far a walk has come.
-func (r *restoring) far(bytes uint64) {
+// reportProgress reports the bytes processed in the current pass.
+func (r *restoring) reportProgress(bytes uint64) {
 	if r.Progress != nil {
-		r.Progress(r.passed*r.size+min(bytes, r.size), 3*r.size)
+		r.Progress(r.passes*r.size+min(bytes, r.size), 3*r.size)
 	}
 }
 
-// prove reads all of the backup and compares it with what is there.
-func (r *restoring) prove(ctx context.Context) error {
+// verify reads the whole backup and compares it with the current data.
+func (r *restoring) verify(ctx context.Context) error {
 	in, err := backup.Open(r.File, r.Identities)
 	if err != nil {
 		return err
@@ -135,15 +135,15 @@ func (r *restoring) prove(ctx context.Context) error {
 	r.contents, err = in.Prove(ctx, func(record archive.Record) error {
 		if record.Run != nil {
 			bytes += uint64(record.Run.Bytes)
-			r.far(bytes)
+			r.reportProgress(bytes)
 		}
-		return r.live.compare(ctx, &c, record)
+		return r.live.observe(ctx, &c, record)
 	})
 	if err != nil {
 		return err
 	}
-	r.streams, err = r.live.judged(ctx, c)
-	r.passed++
+	r.streams, err = r.live.diff(ctx, c)
+	r.passes++
 	return err
 }
 
@@ -163,53 +163,53 @@ func (r *restoring) allowed() error {
 	return nil
 }
 
-// stage makes the new data in a folder beside the old.
+// stage builds and verifies the new data in the staging folder.
 func (r *restoring) stage(ctx context.Context) error {
 	if err := removeStaged(r.dir); err != nil {
 		return err
 	}
-	if err := durable.MakeFolder(r.staged()); err != nil {
+	if err := durable.MakeFolder(r.stagingDir()); err != nil {
 		return err
 	}
-	path := filepath.Join(r.staged(), databaseFile)
+	path := filepath.Join(r.stagingDir(), databaseFile)
 	if err := r.load(ctx, path); err != nil {
 		return err
 	}
-	r.passed++
-	made, err := sqlite.OpenReader(path)
+	r.passes++
+	staged, err := sqlite.OpenReader(path)
 	if err != nil {
 		return err
 	}
-	v, err := made.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: func(done, total uint64) {
-		r.far(uint64(float64(r.size) * float64(done) / float64(max(total, 1))))
+	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: func(done, total uint64) {
+		r.reportProgress(uint64(float64(r.size) * float64(done) / float64(max(total, 1))))
 	}})
-	if err := errors.Join(err, made.Close()); err != nil {
+	if err := errors.Join(err, staged.Close()); err != nil {
 		return err
 	}
 	if !v.Sound() || v.Streams != len(r.contents.Streams) || v.Entries != r.contents.Entries() {
-		return fmt.Errorf("what was restored to %s is not what the backup holds: check that disk", path)
+		return fmt.Errorf("the data restored to %s does not match the backup: check the disk", path)
 	}
 	return r.stageFiles()
 }
 
 // load fills the new database.
 func (r *restoring) load(ctx context.Context, path string) (err error) {
-	in, err := backup.Open(r.File, r.Identities) // once more, and proven once more
+	in, err := backup.Open(r.File, r.Identities) // this second read verifies the file again
 	if err != nil {
 		return err
 	}
 	defer in.Close()
-	to, err := sqlite.Load(path)
+	loader, err := sqlite.Load(path)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, to.Close()) }()
+	defer func() { err = errors.Join(err, loader.Close()) }()
 	var last *store.Stream
 	end := func() error {
 		if last == nil {
 			return nil
 		}
-		return to.End(*last)
+		return loader.End(*last)
 	}
 	var bytes uint64
 	for {
@@ -222,25 +222,25 @@ func (r *restoring) load(ctx context.Context, path string) (err error) {
 		}
 		switch {
 		case record.Type != nil:
-			err = to.Type(*record.Type)
+			err = loader.Type(*record.Type)
 		case record.Command != nil:
-			err = to.Command(*record.Command)
+			err = loader.Command(*record.Command)
 		case record.Carried != nil:
 			if err := end(); err != nil {
 				return err
 			}
 			last = nil
-			err = to.Carried(*record.Carried)
+			err = loader.Carried(*record.Carried)
 		case record.Stream != nil:
 			if err := end(); err != nil {
 				return err
 			}
 			last = record.Stream
-			err = to.Stream(*last)
+			err = loader.Stream(*last)
 		case record.Run != nil:
-			err = to.Run(*record.Run, record.Keyed)
+			err = loader.Run(*record.Run, record.Keyed)
 			bytes += uint64(record.Run.Bytes)
-			r.far(bytes)
+			r.reportProgress(bytes)
 		}
 		if err != nil {
 			return err
@@ -248,31 +248,31 @@ func (r *restoring) load(ctx context.Context, path string) (err error) {
 	}
 }
 
-// stageFiles puts the small files beside the new database: the relay's key, and the
-// settings where there are none, since those belong to the machine.
+// stageFiles stages the identity key and the settings. Existing settings are kept,
+// because they are specific to the machine.
 func (r *restoring) stageFiles() error {
 	for _, f := range r.contents.Files {
 		switch f.Name {
 		case identityFile:
 			if id, err := idIn(r.dir); err == nil && id == r.contents.Relay {
-				continue // it is there
+				continue // already in place
 			}
 		case settingsFile:
 			if _, err := os.Lstat(filepath.Join(r.dir, settingsFile)); !errors.Is(err, fs.ErrNotExist) {
 				continue
 			}
 		default:
-			continue // a newer Hearth's; nothing else may end up in the folder
+			continue // from a newer version; never write unknown files
 		}
-		if err := durable.WriteFile(filepath.Join(r.staged(), f.Name), f.Data); err != nil {
+		if err := durable.WriteFile(filepath.Join(r.stagingDir(), f.Name), f.Data); err != nil {
 			return err
 		}
 	}
-	id, err := idIn(r.staged())
+	id, err := idIn(r.stagingDir())
 	if err == nil && id != "" && id != r.contents.Relay {
-		err = &archive.DamagedError{Reason: "the relay's key in it is another relay's"}
+		err = &archive.DamagedError{Reason: "its identity key belongs to a different relay"}
 	}
-	return errors.Join(err, durable.SyncFolder(r.staged()))
+	return errors.Join(err, durable.SyncFolder(r.stagingDir()))
 }
 
 // replace puts the new data into the place of the old.
@@ -282,7 +282,7 @@ func (r *restoring) replace() (Restored, error) {
 	if done.OldID, err = idIn(r.dir); err != nil {
 		done.OldID = "" // the old key may be what is damaged
 	}
-	if err := os.Rename(r.staged(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
+	if err := os.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
 		return Restored{}, err
 	}
 	if done.Aside, err = finishRestore(r.dir); err != nil {
@@ -292,12 +292,12 @@ func (r *restoring) replace() (Restored, error) {
 	return done, err
 }
 
-// linkAt returns the link at a position of a run.
-func linkAt(run store.Run, seq uint64) (protocol.Link, error) {
-	for e, err := range (store.Page{Wire: [][]byte{run.Wire}}).All() {
+// linkAt returns the link at a position in a segment.
+func linkAt(segment store.Run, seq uint64) (protocol.Link, error) {
+	for e, err := range (store.Page{Wire: [][]byte{segment.Wire}}).All() {
 		if err != nil || e.Seq == seq {
 			return e.Link, err
 		}
 	}
-	return protocol.Link{}, fmt.Errorf("a run has no entry %d", seq)
+	return protocol.Link{}, fmt.Errorf("segment has no entry %d", seq)
 }

@@ -24,8 +24,8 @@ import (
 	"hearth/relay/console"
 )
 
-// backUp makes a backup in a folder of its own and returns its path.
-func (h *home) backUp(t *testing.T) string {
+// BackUp writes a backup to a new folder and returns its path.
+func (h *testServer) BackUp(t *testing.T) string {
 	t.Helper()
 	folder := t.TempDir()
 	b, err := h.Console().BackUp(t.Context(), folder, nil)
@@ -35,16 +35,16 @@ func (h *home) backUp(t *testing.T) string {
 	return filepath.Join(folder, b.Name)
 }
 
-// stop stops the relay before the test ends.
-func (h *home) stop(t *testing.T) {
+// Stop shuts the relay down before the test ends.
+func (h *testServer) Stop(t *testing.T) {
 	t.Helper()
 	if err := h.Shutdown(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// restore restores a backup that may be restored.
-func restore(t *testing.T, o relay.Restore, dir string) relay.Restored {
+// Restore runs a restore that must succeed.
+func testRestore(t *testing.T, o relay.Restore, dir string) relay.Restored {
 	t.Helper()
 	done, err := o.Run(t.Context(), dir)
 	if err != nil {
@@ -53,19 +53,18 @@ func restore(t *testing.T, o relay.Restore, dir string) relay.Restored {
 	return done
 }
 
-// cursor returns where somebody stands who has read all of a stream.
-func (h *home) cursor(t *testing.T, stream string) string {
+// Cursor reads and verifies a whole stream and returns the cursor at its head.
+func (h *testServer) Cursor(t *testing.T, stream string) string {
 	t.Helper()
-	f := &follower{stream: stream}
-	f.rest(t, h.client, h.url)
+	f := &testFollower{Stream: stream}
+	f.CatchUp(t, h.Client, h.URL)
 	return fmt.Sprintf("%d.%x.%x", f.seq, f.identity, f.link)
 }
 
-// code returns the code with which a read after a cursor is refused; empty if it is
-// not.
-func (h *home) code(t *testing.T, stream, cursor string) string {
+// ReadCode reads after a cursor and returns the refusal code, or "" on success.
+func (h *testServer) ReadCode(t *testing.T, stream, cursor string) string {
 	t.Helper()
-	response, err := h.client.Get(h.url + "/v1/streams/" + stream + "/entries?after=" + cursor)
+	response, err := h.Client.Get(h.URL + "/v1/streams/" + stream + "/entries?after=" + cursor)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,38 +82,37 @@ func (h *home) code(t *testing.T, stream, cursor string) string {
 	return problem.Code
 }
 
-// After a restore each reader gets to hear what the contract has for it ("Cursors"),
-// and the restore has said who will; waits wake at once ("Waiting"), and what was read
-// again goes on as ever.
+// A restore reports the affected streams. Afterwards invalidated cursors get the
+// protocol's refusals, their long polls return immediately, and rereading works.
 func TestAfterRestore(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
+	h := testStart(t, dir)
 	for _, stream := range []string{"same", "back", "diverged", "passed", "replaced"} {
-		h.append(t, stream, 1, []byte("one"), []byte("two"))
+		h.Append(t, stream, 1, []byte("one"), []byte("two"))
 	}
-	old := h.backUp(t)
+	old := h.BackUp(t)
 	for _, stream := range []string{"back", "diverged", "passed", "gone"} {
-		h.append(t, stream, 1, []byte("three"))
+		h.Append(t, stream, 1, []byte("three"))
 	}
 	cursors := make(map[string]string)
 	for _, stream := range []string{"same", "back", "gone"} {
-		cursors[stream] = h.cursor(t, stream)
+		cursors[stream] = h.Cursor(t, stream)
 	}
-	behind := h.cursor(t, "same")
+	validCursor := h.Cursor(t, "same")
 	for _, stream := range []string{"diverged", "passed"} {
-		cursors[stream] = h.cursor(t, stream)
+		cursors[stream] = h.Cursor(t, stream)
 	}
-	h.stop(t)
+	h.Stop(t)
 
 	// A stream of that name with another identity.
-	other := open(t, t.TempDir())
-	other.append(t, "replaced", 1, []byte("one"))
-	cursors["replaced"] = other.cursor(t, "replaced")
+	other := testStart(t, t.TempDir())
+	other.Append(t, "replaced", 1, []byte("one"))
+	cursors["replaced"] = other.Cursor(t, "replaced")
 
 	if _, err := (relay.Restore{File: old}).Run(t.Context(), dir); !isA[*relay.NewerError](err) {
-		t.Fatalf("over newer data: %v", err)
+		t.Fatalf("restore over newer data: got %v, want a NewerError", err)
 	}
-	done := restore(t, relay.Restore{File: old, Force: true}, dir)
+	done := testRestore(t, relay.Restore{File: old, Force: true}, dir)
 	fates := make(map[string]relay.Fate)
 	for _, s := range done.Streams {
 		fates[s.Name] = s.Fate
@@ -123,62 +121,61 @@ func TestAfterRestore(t *testing.T) {
 		"same": relay.FateSame, "replaced": relay.FateSame, "back": relay.FateBack, "diverged": relay.FateBack,
 		"passed": relay.FateBack, "gone": relay.FateGone,
 	}, fates); diff != "" {
-		t.Errorf("(-want +said):\n%s", diff)
+		t.Errorf("fates (-want +got):\n%s", diff)
 	}
 
-	h = open(t, dir)
-	// Those that go on in another way than before: to the same head, and past it.
-	h.append(t, "diverged", 1, []byte("not three"))
-	h.append(t, "passed", 1, []byte("not three"), []byte("four"))
+	h = testStart(t, dir)
+	// Write different histories: one up to the old head and one past it.
+	h.Append(t, "diverged", 1, []byte("not three"))
+	h.Append(t, "passed", 1, []byte("not three"), []byte("four"))
 	for stream, want := range map[string]string{
 		"same": "", "back": "cursor_ahead", "diverged": "cursor_diverged", "passed": "cursor_diverged",
 		"replaced": "stream_replaced", "gone": "stream_not_found",
 	} {
-		if got := h.code(t, stream, cursors[stream]); got != want {
-			t.Errorf("a reader of %s hears %q, not %q", stream, got, want)
+		if got := h.ReadCode(t, stream, cursors[stream]); got != want {
+			t.Errorf("read of %s: got code %q, want %q", stream, got, want)
 		}
 		if stream == "same" || stream == "diverged" {
-			continue // by its head it is where the reader stands
+			continue // the head equals the cursor's position, so a long poll would block
 		}
-		var heads headsMessage
-		status, err := ask(h.client, http.MethodGet, h.url+"/v1/wait?timeout=60&watch="+url.QueryEscape(stream+":"+cursors[stream]), nil, &heads)
+		var heads testHeads
+		status, err := testRequest(h.Client, http.MethodGet, h.URL+"/v1/wait?timeout=60&watch="+url.QueryEscape(stream+":"+cursors[stream]), nil, &heads)
 		if err != nil || status != http.StatusOK || len(heads.Heads) != 1 || heads.Heads[0].Stream != stream {
-			t.Errorf("who waits for %s is told %+v: status %d, %v", stream, heads, status, err)
+			t.Errorf("long poll on %s = %+v, status %d, %v", stream, heads, status, err)
 		}
 	}
-	h.append(t, "same", 1, []byte("three"))
-	if got := h.code(t, "same", behind); got != "" {
-		t.Errorf("a reader that goes on hears %q", got)
+	h.Append(t, "same", 1, []byte("three"))
+	if got := h.ReadCode(t, "same", validCursor); got != "" {
+		t.Errorf("valid cursor refused with %q", got)
 	}
 	for _, stream := range []string{"back", "diverged", "passed"} {
-		h.cursor(t, stream) // checks the chain from its start
+		h.Cursor(t, stream) // checks the chain from its start
 	}
 
-	// What was there before is whole, in a folder of its own.
-	aside, err := relay.Look(t.Context(), done.Aside)
+	// The old data is intact in the aside folder.
+	aside, err := relay.OpenReadOnly(t.Context(), done.Aside)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer aside.Close()
 	if s, err := aside.Stream(t.Context(), console.StreamRef{Space: "default", Name: "back"}); err != nil || s.Head != 3 {
-		t.Errorf("%+v, %v", s, err)
+		t.Errorf("Stream = %+v, %v; want head 3", s, err)
 	}
 	if v, err := aside.Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() || v.Streams != 6 {
-		t.Errorf("%+v, %v", v, err)
+		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }
 
-// A restore tells streams that diverged or were replaced before it, and takes nothing
-// away unasked; one that only brings more needs no force.
+// A restore classifies every stream and requires Force only if it discards data.
 func TestFates(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
-	h.append(t, "notes", 1, []byte("one"))
-	early := h.backUp(t)
-	h.append(t, "notes", 1, []byte("two"))
-	h.append(t, "tasks", 1, []byte("first"))
-	late := h.backUp(t)
-	h.stop(t)
+	h := testStart(t, dir)
+	h.Append(t, "notes", 1, []byte("one"))
+	early := h.BackUp(t)
+	h.Append(t, "notes", 1, []byte("two"))
+	h.Append(t, "tasks", 1, []byte("first"))
+	late := h.BackUp(t)
+	h.Stop(t)
 
 	fates := func(done relay.Restored) (list []string) {
 		for _, s := range done.Streams {
@@ -186,46 +183,46 @@ func TestFates(t *testing.T) {
 		}
 		return list
 	}
-	said := func(done relay.Restored, want ...string) {
+	expect := func(done relay.Restored, want ...string) {
 		t.Helper()
 		if diff := cmp.Diff(want, fates(done)); diff != "" {
-			t.Errorf("(-want +said):\n%s", diff)
+			t.Errorf("fates (-want +got):\n%s", diff)
 		}
 	}
 	fresh := filepath.Join(t.TempDir(), "new")
-	said(restore(t, relay.Restore{File: early}, fresh), "notes 0→1 new")
-	said(restore(t, relay.Restore{File: late}, fresh), "notes 1→2 forward", "tasks 0→1 new")
-	said(restore(t, relay.Restore{File: late}, fresh), "notes 2→2 same", "tasks 1→1 same")
+	expect(testRestore(t, relay.Restore{File: early}, fresh), "notes 0→1 new")
+	expect(testRestore(t, relay.Restore{File: late}, fresh), "notes 1→2 forward", "tasks 0→1 new")
+	expect(testRestore(t, relay.Restore{File: late}, fresh), "notes 2→2 same", "tasks 1→1 same")
 	refused := func(file string) relay.Restored {
 		t.Helper()
 		before := snapshot(t, fresh)
 		_, err := (relay.Restore{File: file}).Run(t.Context(), fresh)
 		newer, ok := errors.AsType[*relay.NewerError](err)
 		if !ok {
-			t.Fatalf("the error is %v", err)
+			t.Fatalf("got %v, want a NewerError", err)
 		}
 		if diff := cmp.Diff(before, snapshot(t, fresh)); diff != "" {
-			t.Errorf("a refusal has changed something:\n%s", diff)
+			t.Errorf("a refused restore changed files:\n%s", diff)
 		}
 		return relay.Restored{Streams: newer.Streams}
 	}
-	said(refused(early), "notes 2→1 back", "tasks 1→0 gone")
+	expect(refused(early), "notes 2→1 back", "tasks 1→0 gone")
 
-	// They go on in another way than the backup.
-	said(restore(t, relay.Restore{File: early, Force: true}, fresh), "notes 2→1 back", "tasks 1→0 gone")
-	h = open(t, fresh)
-	h.append(t, "notes", 1, []byte("other"))
-	h.append(t, "tasks", 1, []byte("other"))
-	h.stop(t)
-	said(refused(late), "notes 2→2 diverged", "tasks 1→1 replaced")
-	h = open(t, fresh)
-	h.append(t, "notes", 1, []byte("more"))
-	h.stop(t)
-	said(refused(late), "notes 3→2 diverged", "tasks 1→1 replaced")
-	said(restore(t, relay.Restore{File: late, Force: true}, fresh), "notes 3→2 diverged", "tasks 1→1 replaced")
+	// Diverge from the backup.
+	expect(testRestore(t, relay.Restore{File: early, Force: true}, fresh), "notes 2→1 back", "tasks 1→0 gone")
+	h = testStart(t, fresh)
+	h.Append(t, "notes", 1, []byte("other"))
+	h.Append(t, "tasks", 1, []byte("other"))
+	h.Stop(t)
+	expect(refused(late), "notes 2→2 diverged", "tasks 1→1 replaced")
+	h = testStart(t, fresh)
+	h.Append(t, "notes", 1, []byte("more"))
+	h.Stop(t)
+	expect(refused(late), "notes 3→2 diverged", "tasks 1→1 replaced")
+	expect(testRestore(t, relay.Restore{File: late, Force: true}, fresh), "notes 3→2 diverged", "tasks 1→1 replaced")
 }
 
-// snapshot returns what the files in a folder hold, but for the lock.
+// snapshot returns the contents of all files in dir except the lock.
 func snapshot(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := make(map[string]string)
@@ -242,9 +239,8 @@ func snapshot(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-// A restore on another machine makes the same relay of it if the backup is encrypted,
-// since then the relay's key is in it, and a new one if not. Settings that are there
-// stay.
+// Only an encrypted backup carries the relay's identity to another machine. Existing
+// settings are kept.
 func TestRestoreElsewhere(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -254,114 +250,114 @@ func TestRestoreElsewhere(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "settings.json"), []byte(`{"name": "Home"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h := open(t, dir)
-	h.append(t, "notes", 1, []byte("one"))
-	plain := h.backUp(t)
+	h := testStart(t, dir)
+	h.Append(t, "notes", 1, []byte("one"))
+	plain := h.BackUp(t)
 	if err := h.PlanBackups(backup.Plan{Keep: 1, Recipient: key.Recipient().String()}, false); err != nil {
 		t.Fatal(err)
 	}
-	locked := h.backUp(t)
+	locked := h.BackUp(t)
 	id := h.ID()
-	h.stop(t)
+	h.Stop(t)
 
 	elsewhere := t.TempDir()
-	done := restore(t, relay.Restore{File: plain}, elsewhere)
+	done := testRestore(t, relay.Restore{File: plain}, elsewhere)
 	if done.ID != "" || done.Aside != "" {
 		t.Errorf("%+v", done)
 	}
 	if data, err := os.ReadFile(filepath.Join(elsewhere, "settings.json")); string(data) != `{"name": "Home"}` {
-		t.Errorf("the settings are %q, %v", data, err)
+		t.Errorf("settings = %q, %v; want those of the backup", data, err)
 	}
 	if err := os.WriteFile(filepath.Join(elsewhere, "settings.json"), []byte(`{}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h = open(t, elsewhere)
+	h = testStart(t, elsewhere)
 	other := h.ID()
-	h.stop(t)
+	h.Stop(t)
 	if other == id {
-		t.Error("the key was in a backup that is not encrypted")
+		t.Error("an unencrypted backup contained the identity key")
 	}
-	done = restore(t, relay.Restore{File: locked, Identities: []byte(key.String())}, elsewhere)
+	done = testRestore(t, relay.Restore{File: locked, Identities: []byte(key.String())}, elsewhere)
 	if done.ID != id || done.OldID != other || done.Aside == "" {
 		t.Errorf("%+v", done)
 	}
 	if data, err := os.ReadFile(filepath.Join(elsewhere, "settings.json")); string(data) != "{}" {
-		t.Errorf("the settings are %q, %v", data, err)
+		t.Errorf("settings = %q, %v; want them unchanged", data, err)
 	}
 	if _, err := os.Stat(filepath.Join(done.Aside, "identity.pem")); err != nil {
 		t.Error(err)
 	}
-	h = open(t, elsewhere)
+	h = testStart(t, elsewhere)
 	if h.ID() != id {
-		t.Error("the relay is another one")
+		t.Error("the relay ID was not restored")
 	}
-	if list := allNotes(t, h.client, h.url); len(list) != 1 {
-		t.Errorf("it holds %d entries", len(list))
+	if list := testReadNotes(t, h.Client, h.URL); len(list) != 1 {
+		t.Errorf("got %d entries, want 1", len(list))
 	}
 }
 
-// A backup that is not whole changes nothing, nor does one for a relay that runs.
+// A restore changes nothing if the backup is corrupt or the relay is running.
 func TestRestoreRefused(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
-	h.append(t, "notes", 1, []byte("one"), []byte("two"))
-	file := h.backUp(t)
+	h := testStart(t, dir)
+	h.Append(t, "notes", 1, []byte("one"), []byte("two"))
+	file := h.BackUp(t)
 	if _, err := (relay.Restore{File: file, Force: true}).Run(t.Context(), dir); !isA[*relay.InUseError](err) {
-		t.Errorf("on a relay that runs: %v", err)
+		t.Errorf("running relay: got %v, want an InUseError", err)
 	}
-	h.stop(t)
+	h.Stop(t)
 	before := snapshot(t, dir)
 	whole, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, data := range map[string][]byte{
-		"empty": nil, "cut off": whole[:len(whole)-1], "flipped": bytes.Replace(whole, []byte("two"), []byte("twO"), 1), "text": []byte("hello"),
+		"empty": nil, "truncated": whole[:len(whole)-1], "flipped": bytes.Replace(whole, []byte("two"), []byte("twO"), 1), "text": []byte("hello"),
 	} {
-		hurt := filepath.Join(t.TempDir(), "hurt")
-		if err := os.WriteFile(hurt, data, 0o600); err != nil {
+		corrupt := filepath.Join(t.TempDir(), "hurt")
+		if err := os.WriteFile(corrupt, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
 		for _, into := range []string{dir, filepath.Join(t.TempDir(), "new")} {
-			_, err := (relay.Restore{File: hurt, Force: true}).Run(t.Context(), into)
+			_, err := (relay.Restore{File: corrupt, Force: true}).Run(t.Context(), into)
 			if !isA[*archive.DamagedError](err) {
-				t.Errorf("%s: %v", name, err)
+				t.Errorf("%s: got %v, want a DamagedError", name, err)
 			}
-			if into != dir && !errors.Is(justStat(into), fs.ErrNotExist) {
-				t.Errorf("%s: a folder was made", name)
+			if into != dir && !errors.Is(statError(into), fs.ErrNotExist) {
+				t.Errorf("%s: the data folder was created", name)
 			}
 		}
 	}
 	if diff := cmp.Diff(before, snapshot(t, dir)); diff != "" {
-		t.Errorf("something has changed:\n%s", diff)
+		t.Errorf("a refused restore changed files:\n%s", diff)
 	}
 }
 
-func justStat(path string) error {
+func statError(path string) error {
 	_, err := os.Stat(path)
 	return err
 }
 
-// A database that is damaged beyond reading is replaced only by force, and kept.
-func TestRestoreOverDamage(t *testing.T) {
+// An unreadable database is replaced only with Force, and is kept aside.
+func TestRestoreOverCorruptDatabase(t *testing.T) {
 	dir := t.TempDir()
-	h := open(t, dir)
-	h.append(t, "notes", 1, []byte("one"))
-	file := h.backUp(t)
-	h.stop(t)
+	h := testStart(t, dir)
+	h.Append(t, "notes", 1, []byte("one"))
+	file := h.BackUp(t)
+	h.Stop(t)
 	broken := slices.Repeat([]byte("broken"), 1000)
 	if err := os.WriteFile(filepath.Join(dir, "hearth.db"), broken, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := (relay.Restore{File: file}).Run(t.Context(), dir); !isA[*relay.NewerError](err) {
-		t.Errorf("unasked: %v", err)
+		t.Errorf("got %v, want a NewerError", err)
 	}
-	done := restore(t, relay.Restore{File: file, Force: true}, dir)
+	done := testRestore(t, relay.Restore{File: file, Force: true}, dir)
 	if data, err := os.ReadFile(filepath.Join(done.Aside, "hearth.db")); !bytes.Equal(data, broken) {
-		t.Errorf("what was there is not kept: %v", err)
+		t.Errorf("the old database was not kept: %v", err)
 	}
-	h = open(t, dir)
-	if list := allNotes(t, h.client, h.url); len(list) != 1 {
-		t.Errorf("it holds %d entries", len(list))
+	h = testStart(t, dir)
+	if list := testReadNotes(t, h.Client, h.URL); len(list) != 1 {
+		t.Errorf("got %d entries, want 1", len(list))
 	}
 }

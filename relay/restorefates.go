@@ -15,120 +15,120 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Fate is what a restore does to a stream, as its readers see it.
+// Fate describes how a restore changes a stream.
 type Fate string
 
-// The fates. After the first three a reader goes on without noticing; the others
-// are what the relay answers it from then on.
+// The first three fates keep clients' cursors valid. For the others, the comment names
+// the refusal that clients receive.
 const (
-	FateSame     Fate = "same"     // it ends where it did
-	FateForward  Fate = "forward"  // the backup has more of it
-	FateNew      Fate = "new"      // it was not there
-	FateBack     Fate = "back"     // it ends earlier: cursor_ahead to who has read on
-	FateDiverged Fate = "diverged" // it went on in another way: cursor_diverged
-	FateReplaced Fate = "replaced" // the name is another stream's: stream_replaced
-	FateGone     Fate = "gone"     // the backup does not have it: stream_not_found
+	FateSame     Fate = "same"     // unchanged
+	FateForward  Fate = "forward"  // extended
+	FateNew      Fate = "new"      // created
+	FateBack     Fate = "back"     // truncated: cursor_ahead
+	FateDiverged Fate = "diverged" // different history: cursor_diverged
+	FateReplaced Fate = "replaced" // different identity: stream_replaced
+	FateGone     Fate = "gone"     // removed: stream_not_found
 )
 
-// Noticed says whether readers notice, and have to read from the start or send
-// again.
+// Noticed reports whether the change invalidates cursors, so that clients must read from
+// the start or resend.
 func (f Fate) Noticed() bool {
 	return f == FateBack || f == FateDiverged || f == FateReplaced || f == FateGone
 }
 
-// RestoredStream is what a restore does to a stream.
+// RestoredStream describes the effect of a restore on one stream.
 type RestoredStream struct {
 	console.StreamRef
 	Fate   Fate
-	Before uint64 // where it ended
-	Head   uint64 // where it ends now; 0 if it is gone
+	Before uint64 // previous head
+	Head   uint64 // new head; 0 if the stream is removed
 }
 
-// Lost says whether it takes something away that is missed. What happened on the relay
-// does not count: its stream has always gone on since a backup.
+// Lost reports whether the restore discards entries of the stream. It ignores _relay,
+// which always advances after a backup.
 func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != reflex.RelayStream }
 
-// live is the data that is there before a restore.
-type live struct {
-	reader     *sqlite.Reader // nil if there is none, or it cannot be read
+// currentData is the data that a restore would replace.
+type currentData struct {
+	reader     *sqlite.Reader // nil if the database is missing or cannot be opened
 	streams    map[store.Ref]store.Stream
-	unreadable error // why it cannot be read
+	unreadable error
 }
 
-// openLive opens the data at a path, if there is any, and lists its streams.
-func openLive(ctx context.Context, path string) *live {
-	l := &live{streams: make(map[store.Ref]store.Stream)}
-	l.unreadable = l.open(ctx, path)
-	return l
+// openCurrent opens the database at path, if it exists, and lists its streams.
+func openCurrent(ctx context.Context, path string) *currentData {
+	d := &currentData{streams: make(map[store.Ref]store.Stream)}
+	d.unreadable = d.open(ctx, path)
+	return d
 }
 
-func (l *live) open(ctx context.Context, path string) (err error) {
-	if l.reader, err = sqlite.OpenReader(path); errors.Is(err, fs.ErrNotExist) {
+func (d *currentData) open(ctx context.Context, path string) (err error) {
+	if d.reader, err = sqlite.OpenReader(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	const atOnce = 1000
+	const pageSize = 1000
 	for after, more := (store.Ref{}), true; err == nil && more; {
 		var list []store.Stream
-		list, err = l.reader.Streams(ctx, after, atOnce)
+		list, err = d.reader.Streams(ctx, after, pageSize)
 		for _, s := range list {
 			after = s.Ref
-			l.streams[s.Ref] = s
+			d.streams[s.Ref] = s
 		}
-		more = len(list) == atOnce
+		more = len(list) == pageSize
 	}
 	return err
 }
 
-func (l *live) close() error {
-	if l.reader == nil {
+func (d *currentData) close() error {
+	if d.reader == nil {
 		return nil
 	}
-	return l.reader.Close()
+	return d.reader.Close()
 }
 
-// comparison is of a backup that is being read with what is there.
+// comparison collects what diff needs while the backup is read.
 type comparison struct {
 	streams []store.Stream
-	links   map[store.Ref]protocol.Link // the backup's, where streams end that are there
+	links   map[store.Ref]protocol.Link // the backup's links at the current heads
 }
 
-// compare takes note of a record.
-func (l *live) compare(_ context.Context, c *comparison, record archive.Record) error {
+// observe adds a backup record to c.
+func (d *currentData) observe(_ context.Context, c *comparison, record archive.Record) error {
 	if record.Stream != nil {
 		c.streams = append(c.streams, *record.Stream)
 	}
 	if record.Run == nil {
 		return nil
 	}
-	now := c.streams[len(c.streams)-1].Ref
-	there, ok := l.streams[now]
-	if !ok || there.Head < record.Run.First || there.Head > record.Run.Last() {
+	ref := c.streams[len(c.streams)-1].Ref
+	current, ok := d.streams[ref]
+	if !ok || current.Head < record.Run.First || current.Head > record.Run.Last() {
 		return nil
 	}
-	link, err := linkAt(*record.Run, there.Head)
+	link, err := linkAt(*record.Run, current.Head)
 	if c.links == nil {
 		c.links = make(map[store.Ref]protocol.Link)
 	}
-	c.links[now] = link
+	c.links[ref] = link
 	return err
 }
 
-// judged says what becomes of each stream, in the order of space and name.
-func (l *live) judged(ctx context.Context, c comparison) ([]RestoredStream, error) {
+// diff returns the change to each stream, sorted by space and name.
+func (d *currentData) diff(ctx context.Context, c comparison) ([]RestoredStream, error) {
 	var list []RestoredStream
-	kept := make(map[store.Ref]bool, len(c.streams))
+	inBackup := make(map[store.Ref]bool, len(c.streams))
 	for _, s := range c.streams {
-		kept[s.Ref] = true
-		there := l.streams[s.Ref]
-		fate, err := l.fate(ctx, c, s, there)
+		inBackup[s.Ref] = true
+		current := d.streams[s.Ref]
+		change, err := d.classify(ctx, c, s, current)
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, RestoredStream{console.StreamRef(s.Ref), fate, there.Head, s.Head})
+		list = append(list, RestoredStream{console.StreamRef(s.Ref), change, current.Head, s.Head})
 	}
-	for ref, there := range l.streams {
-		if !kept[ref] {
-			list = append(list, RestoredStream{console.StreamRef(ref), FateGone, there.Head, 0})
+	for ref, current := range d.streams {
+		if !inBackup[ref] {
+			list = append(list, RestoredStream{console.StreamRef(ref), FateGone, current.Head, 0})
 		}
 	}
 	slices.SortFunc(list, func(a, b RestoredStream) int {
@@ -137,29 +137,28 @@ func (l *live) judged(ctx context.Context, c comparison) ([]RestoredStream, erro
 	return list, nil
 }
 
-// fate says what becomes of a stream that is in the backup as s, and there as there.
-func (l *live) fate(ctx context.Context, c comparison, s, there store.Stream) (Fate, error) {
+// classify returns the change from current to the backup's stream s.
+func (d *currentData) classify(ctx context.Context, c comparison, s, current store.Stream) (Fate, error) {
 	switch {
-	case there.Head == 0:
+	case current.Head == 0:
 		return FateNew, nil
-	case there.Identity != s.Identity:
+	case current.Identity != s.Identity:
 		return FateReplaced, nil
-	case there.Head <= s.Head:
-		if c.links[s.Ref] != there.Link {
+	case current.Head <= s.Head:
+		if c.links[s.Ref] != current.Link {
 			return FateDiverged, nil
 		}
-		if there.Head < s.Head {
+		if current.Head < s.Head {
 			return FateForward, nil
 		}
 		return FateSame, nil
 	}
-	// It ends earlier. Where the link differs there already, nobody who has read as far
-	// can go on.
-	at, err := l.reader.Record(ctx, s.Ref, s.Head)
+	// The backup is shorter. Check whether it is a prefix of the current stream.
+	at, err := d.reader.Record(ctx, s.Ref, s.Head)
 	_, damaged := errors.AsType[*store.DamagedError](err)
 	switch {
 	case damaged:
-		return FateBack, nil // there is nothing to hold it against
+		return FateBack, nil // no link to compare with
 	case err != nil:
 		return "", err
 	case at.Link != s.Link:

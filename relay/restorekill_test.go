@@ -20,16 +20,16 @@ import (
 	"hearth/relay/console"
 )
 
-// killAfter runs a victim and kills it after a while, unless it has ended by then; it says
-// whether it had.
-func killAfter(t *testing.T, d time.Duration, what, from, to string) (ended bool) {
+// killAfter runs a job in a child process and kills it after d. It reports whether the
+// job succeeded first.
+func killAfter(t *testing.T, d time.Duration, op, from, to string) (ended bool) {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), self)
-	cmd.Env = append(os.Environ(), victimVariable+"="+what+"\n"+from+"\n"+to)
+	cmd.Env = append(os.Environ(), envJob+"="+op+"\n"+from+"\n"+to)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -46,32 +46,31 @@ func killAfter(t *testing.T, d time.Duration, what, from, to string) (ended bool
 	return cmd.Wait() == nil
 }
 
-// lives is how often a victim dies.
-const lives = 10
+// jobKills is how often a backup or restore is killed.
+const jobKills = 10
 
-// fill writes streams that take a backup and a restore some time.
-func (h *home) fill(t *testing.T, last string) {
+// fill writes enough data for a backup or restore to take measurable time.
+func (h *testServer) fill(t *testing.T, last string) {
 	t.Helper()
 	for i := range 8 {
 		stream := fmt.Sprintf("s%d", i)
-		h.append(t, stream, 1, make([]byte, 100_000), make([]byte, 200_000))
-		h.append(t, stream, 1, []byte(last))
+		h.Append(t, stream, 1, make([]byte, 100_000), make([]byte, 200_000))
+		h.Append(t, stream, 1, []byte(last))
 	}
 }
 
-// What is killed at any moment of a backup leaves the ones before it, each of them
-// whole, and the next one is made as if nothing had been.
+// A killed backup leaves earlier backups intact and does not affect the next one.
 func TestKilledDuringBackup(t *testing.T) {
 	dir, folder := t.TempDir(), t.TempDir()
-	h := open(t, dir)
+	h := testStart(t, dir)
 	h.fill(t, "end")
 	if _, err := h.Console().BackUp(t.Context(), folder, nil); err != nil {
 		t.Fatal(err)
 	}
-	h.stop(t)
-	for range lives {
+	h.Stop(t)
+	for range jobKills {
 		killAfter(t, time.Duration(mathrand.Int64N(int64(60*time.Millisecond))), "back up", dir, folder)
-		data, err := relay.Look(t.Context(), dir)
+		data, err := relay.OpenReadOnly(t.Context(), dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,16 +79,16 @@ func TestKilledDuringBackup(t *testing.T) {
 		}
 		all, err := data.Backups(t.Context())
 		if err != nil || len(all.Kept) == 0 || len(all.Kept) > 3 {
-			t.Fatalf("%d backups are there, %v", len(all.Kept), err)
+			t.Fatalf("got %d backups, %v; want 1 to 3", len(all.Kept), err)
 		}
 		for _, b := range all.Kept {
-			prove(t, filepath.Join(folder, b.Name), 8)
+			verifyBackup(t, filepath.Join(folder, b.Name), 8)
 		}
 		if err := data.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	data, err := relay.Look(t.Context(), dir)
+	data, err := relay.OpenReadOnly(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,11 +100,11 @@ func TestKilledDuringBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	if list, err := os.ReadDir(folder); err != nil || len(list) != 3 {
-		t.Errorf("%v is left, not two backups and the marker, %v", list, err)
+		t.Errorf("folder has %v, %v; want two backups and the marker", list, err)
 	}
 }
 
-func prove(t *testing.T, file string, streams int) {
+func verifyBackup(t *testing.T, file string, streams int) {
 	t.Helper()
 	r, err := backup.Open(file, nil)
 	if err != nil {
@@ -117,38 +116,37 @@ func prove(t *testing.T, file string, streams int) {
 	}
 }
 
-// What is killed at any moment of a restore leaves the data as it was before, or as it
-// is after, whole, and the old data is never lost.
+// A killed restore leaves either the old or the new data, and never loses the old data.
 func TestKilledDuringRestore(t *testing.T) {
 	source, dir := t.TempDir(), t.TempDir()
-	h := open(t, source)
+	h := testStart(t, source)
 	h.fill(t, "new")
-	file := h.backUp(t)
-	h.stop(t)
-	h = open(t, dir)
+	file := h.BackUp(t)
+	h.Stop(t)
+	h = testStart(t, dir)
 	h.fill(t, "old")
-	h.append(t, "mine", 1, []byte("mine alone"))
-	old := h.backUp(t)
-	h.stop(t)
+	h.Append(t, "mine", 1, []byte("mine alone"))
+	old := h.BackUp(t)
+	h.Stop(t)
 
-	// Into another folder first, to learn how long it takes here.
+	// Time one complete restore.
 	begin := time.Now()
 	if !killAfter(t, time.Hour, "restore", file, filepath.Join(t.TempDir(), "new")) {
-		t.Fatal("a restore that nobody kills does not come to its end")
+		t.Fatal("the uninterrupted restore failed")
 	}
-	reach := time.Since(begin) * 5 / 4
-	var asides, through int
-	for range lives {
-		if killAfter(t, time.Duration(mathrand.Int64N(int64(reach))), "restore", file, dir) {
-			through++
+	maxDelay := time.Since(begin) * 5 / 4
+	var asides, completed int
+	for range jobKills {
+		if killAfter(t, time.Duration(mathrand.Int64N(int64(maxDelay))), "restore", file, dir) {
+			completed++
 		}
-		r, err := relay.Open(t.Context(), dir, relay.Options{}) // finishes it if it was cut off at the end
+		r, err := relay.Open(t.Context(), dir, relay.Options{}) // completes a committed restore
 		if err != nil {
 			t.Fatal(err)
 		}
 		v, err := r.Console().Verify(t.Context(), console.StreamRef{}, nil)
 		if err != nil || !v.Sound() {
-			t.Fatalf("%+v, %v", v, err)
+			t.Fatalf("Verify = %+v, %v", v, err)
 		}
 		_, err = r.Console().Stream(t.Context(), console.StreamRef{Space: "default", Name: "mine"})
 		restored := errors.Is(err, console.ErrNotFound)
@@ -159,35 +157,35 @@ func TestKilledDuringRestore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		now := 0
+		found := 0
 		for _, path := range left {
 			if !strings.HasPrefix(filepath.Base(path), "before-restore-") {
-				t.Fatalf("%s is left", path)
+				t.Fatalf("leftover folder %s", path)
 			}
 			if _, err := os.Stat(filepath.Join(path, "hearth.db")); errors.Is(err, fs.ErrNotExist) {
 				t.Fatalf("%s does not have the old data", path)
 			}
-			now++
+			found++
 		}
 		switch {
-		case restored && v.Streams == 8 && now == asides+1:
-			asides = now
-			// Back again, for the next life.
+		case restored && v.Streams == 8 && found == asides+1:
+			asides = found
+			// Reset for the next round.
 			if _, err := (relay.Restore{File: old, Force: true}).Run(t.Context(), dir); err != nil {
 				t.Fatal(err)
 			}
 			asides++
-		case !restored && v.Streams == 9 && now == asides:
+		case !restored && v.Streams == 9 && found == asides:
 		default:
-			t.Fatalf("restored: %v, with %d streams, %d times old data of %d", restored, v.Streams, now, asides)
+			t.Fatalf("restored = %v with %d streams and %d aside folders, previously %d", restored, v.Streams, found, asides)
 		}
 	}
-	t.Logf("%d of %d came through", through, lives)
+	t.Logf("%d of %d restores completed", completed, jobKills)
 }
 
-// A restore that was cut off among its last steps, whichever, is finished by whoever
-// opens the data next; until then nobody takes what is there for the data.
-func TestCutOffRestore(t *testing.T) {
+// Open completes a restore that was interrupted at any step of the file swap. Until then
+// OpenReadOnly refuses the folder.
+func TestInterruptedRestore(t *testing.T) {
 	const ready, aside = "restore-ready-20260102T030405Z", "before-restore-20260102T030405Z"
 	move := func(names ...string) func(dir string) error {
 		return func(dir string) error {
@@ -199,34 +197,34 @@ func TestCutOffRestore(t *testing.T) {
 		}
 	}
 	for name, cut := range map[string]func(dir string) error{
-		"before all":        func(string) error { return nil },
-		"the file is aside": move("hearth.db"),
-		"the log is, too":   move("hearth.db", "hearth.db-wal"),
-		"and its index":     move("hearth.db", "hearth.db-wal", "hearth.db-shm"),
-		"the new one is there": func(dir string) error {
+		"nothing moved":   func(string) error { return nil },
+		"database moved":  move("hearth.db"),
+		"WAL moved":       move("hearth.db", "hearth.db-wal"),
+		"WAL index moved": move("hearth.db", "hearth.db-wal", "hearth.db-shm"),
+		"new database in place": func(dir string) error {
 			return errors.Join(move("hearth.db", "hearth.db-wal", "hearth.db-shm")(dir),
 				os.Rename(filepath.Join(dir, ready, "hearth.db"), filepath.Join(dir, "hearth.db")))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir, source := t.TempDir(), t.TempDir()
-			p := start(t, dir)
-			h := home{url: "http://" + p.address, client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
-			h.append(t, "old", 1, []byte("one"))
-			p.kill() // so that all of it is in the log
-			n := open(t, source)
-			n.append(t, "new", 1, []byte("one"))
-			n.stop(t)
+			p := startProcess(t, dir)
+			h := testServer{URL: "http://" + p.address, Client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}}
+			h.Append(t, "old", 1, []byte("one"))
+			p.kill() // leaves the data in the WAL
+			n := testStart(t, source)
+			n.Append(t, "new", 1, []byte("one"))
+			n.Stop(t)
 			if err := errors.Join(os.Mkdir(filepath.Join(dir, ready), 0o700),
 				os.Rename(filepath.Join(source, "hearth.db"), filepath.Join(dir, ready, "hearth.db")), cut(dir)); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := relay.Look(t.Context(), dir); !isA[*relay.UnfinishedError](err) {
-				t.Errorf("a look: %v", err)
+			if _, err := relay.OpenReadOnly(t.Context(), dir); !isA[*relay.UnfinishedError](err) {
+				t.Errorf("OpenReadOnly: got %v, want an UnfinishedError", err)
 			}
-			open(t, dir).stop(t)
+			testStart(t, dir).Stop(t)
 			for folder, stream := range map[string]string{dir: "new", filepath.Join(dir, aside): "old"} {
-				data, err := relay.Look(t.Context(), folder)
+				data, err := relay.OpenReadOnly(t.Context(), folder)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -13,32 +13,31 @@ import (
 	"hearth/relay/durable"
 )
 
-// The folders of a restore, in the data folder: where the new data is made, where it
-// lies once it is whole, which is from when on it counts, and to where the old data
-// is moved. A time follows.
+// A restore uses three subfolders of the data folder, each named with a prefix and a
+// timestamp. It builds the new data in the staged folder, commits by renaming that to the
+// ready folder, and moves the old data to the aside folder.
 const (
 	stagedPrefix = "restore-new-"
 	readyPrefix  = "restore-ready-"
 	asidePrefix  = "before-restore-"
 )
 
-// freshName returns the name of a restore that begins now: one that none has had,
-// lest what one put aside is overwritten by the next.
-func freshName(dir string, now time.Time) string {
-	begun := now.UTC().Format("20060102T150405Z")
-	for name, n := begun, 2; ; n++ {
+// uniqueName returns an unused restore name, so that data set aside by an earlier restore
+// is not overwritten.
+func uniqueName(dir string, now time.Time) string {
+	stamp := now.UTC().Format("20060102T150405Z")
+	for name, n := stamp, 2; ; n++ {
 		if _, err := os.Lstat(filepath.Join(dir, asidePrefix+name)); err != nil {
 			return name
 		}
-		name = fmt.Sprintf("%s-%d", begun, n)
+		name = fmt.Sprintf("%s-%d", stamp, n)
 	}
 }
 
-// staged returns where the new data is made.
-func (r *restoring) staged() string { return filepath.Join(r.dir, stagedPrefix+r.name) }
+func (r *restoring) stagingDir() string { return filepath.Join(r.dir, stagedPrefix+r.name) }
 
-// startingWith lists what begins so in a folder.
-func startingWith(dir, prefix string) (paths []string, err error) {
+// dirsWithPrefix returns the subfolders of dir whose names start with prefix.
+func dirsWithPrefix(dir, prefix string) (paths []string, err error) {
 	list, err := os.ReadDir(dir)
 	for _, e := range list {
 		if strings.HasPrefix(e.Name(), prefix) && e.IsDir() {
@@ -48,62 +47,61 @@ func startingWith(dir, prefix string) (paths []string, err error) {
 	return paths, err
 }
 
-// unfinished says whether a restore into a data folder was cut off when all of it lay
-// ready.
+// RestoreInterrupted reports whether dir has a committed restore that FinishRestore must
+// complete.
 func unfinished(dir string) bool {
-	ready, err := startingWith(dir, readyPrefix)
+	ready, err := dirsWithPrefix(dir, readyPrefix)
 	return err == nil && len(ready) > 0
 }
 
-// removeStaged removes what restores have left that were cut off before their data
-// was whole.
+// removeStaged removes the data of restores that never committed.
 func removeStaged(dir string) error {
-	left, err := startingWith(dir, stagedPrefix)
+	left, err := dirsWithPrefix(dir, stagedPrefix)
 	for _, path := range left {
 		err = cmp.Or(err, os.RemoveAll(path))
 	}
 	return err
 }
 
-// finishRestore puts data that lies ready into its place, and what is there aside;
-// it returns to where. It may be cut off at any moment, and is finished the next time.
-// The folder is locked.
+// FinishRestore moves the files of a committed restore into place and returns the folder
+// that holds the old files, if any. It can be interrupted at any point and called again.
+// The caller holds the lock on dir.
 func finishRestore(dir string) (aside string, err error) {
 	if err := removeStaged(dir); err != nil {
 		return "", err
 	}
-	list, err := startingWith(dir, readyPrefix)
+	list, err := dirsWithPrefix(dir, readyPrefix)
 	for _, ready := range list {
-		place := filepath.Join(dir, asidePrefix+strings.TrimPrefix(filepath.Base(ready), readyPrefix))
+		asideDir := filepath.Join(dir, asidePrefix+strings.TrimPrefix(filepath.Base(ready), readyPrefix))
 		if err := errors.Join(durable.SyncFolder(ready), durable.SyncFolder(dir)); err != nil {
 			return "", err
 		}
-		// The database comes last: with it the rest is there.
+		// Move the database last: once it is in place, so is everything else.
 		for _, name := range []string{identityFile, settingsFile, databaseFile} {
-			if err := exchange(ready, dir, place, name); err != nil {
+			if err := swapFile(ready, dir, asideDir, name); err != nil {
 				return "", err
 			}
 		}
 		if err := errors.Join(os.RemoveAll(ready), durable.SyncFolder(dir)); err != nil {
 			return "", err
 		}
-		if _, err := os.Stat(place); err == nil {
-			aside = place
+		if _, err := os.Stat(asideDir); err == nil {
+			aside = asideDir
 		}
 	}
 	return aside, err
 }
 
-// exchange moves a file out of ready into a folder, and what is there under its name
-// aside. As long as it is in ready what is there is the old one.
-func exchange(ready, dir, aside, name string) error {
-	fresh := filepath.Join(ready, name)
-	if _, err := os.Lstat(fresh); errors.Is(err, fs.ErrNotExist) {
+// swapFile moves a file from dir to aside and its replacement from ready to dir. While
+// the file exists in ready, the one in dir is the old one.
+func swapFile(ready, dir, aside, name string) error {
+	replacement := filepath.Join(ready, name)
+	if _, err := os.Lstat(replacement); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	old := []string{name}
 	if name == databaseFile {
-		// What a relay that was killed wrote last is in the log.
+		// After a crash, the latest commits are in the WAL.
 		old = append(old, name+"-wal", name+"-shm")
 	}
 	for _, name := range old {
@@ -123,7 +121,7 @@ func exchange(ready, dir, aside, name string) error {
 			return err
 		}
 	}
-	if err := errors.Join(durable.SyncFolder(dir), os.Rename(fresh, filepath.Join(dir, name))); err != nil {
+	if err := errors.Join(durable.SyncFolder(dir), os.Rename(replacement, filepath.Join(dir, name))); err != nil {
 		return err
 	}
 	return durable.SyncFolder(dir)

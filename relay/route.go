@@ -16,102 +16,96 @@ import (
 	"hearth/relay/streamhttp"
 )
 
-// How many bytes are in memory at once on their way in and out. A body that
-// finds no room waits unread, and so does a page.
+// Memory budgets in bytes. A request body or page is not read until its budget has
+// capacity.
 const (
-	littleBodies = 32 << 20  // of up to 64 KiB each: thousands of what people write
-	largeBodies  = 128 << 20 // eight of the largest
-	pages        = 72 << 20  // four being read at once, which takes them milliseconds
-	littlePages  = 16 << 20  // of up to 64 KiB each, on their way out: hundreds of the usual ones
-	largePages   = 112 << 20 // thirteen of the usual largest, on their way out
+	smallBodyBudget = 32 << 20  // bodies up to 64 KiB: thousands of typical writes
+	largeBodyBudget = 128 << 20 // eight bodies of the maximum size
+	pageReadBudget  = 72 << 20  // four concurrent page reads, which take milliseconds
+	smallPageBudget = 16 << 20  // outgoing pages up to 64 KiB: hundreds of typical ones
+	largePageBudget = 112 << 20 // thirteen full outgoing pages
 )
 
-// route puts together the way of a request: the guard, the door, and behind them
-// what serves it. Each refusal is answered in the form of what was asked for, and
-// they all go on record.
-func (r *Relay) route(rules *guard.Guard) http.Handler {
-	bodies, sending := guard.NewLanes(littleBodies, largeBodies), guard.NewLanes(littlePages, largePages)
-	reading := guard.NewBudget(pages)
-	door := access.Door{Open: r.open.Load, OwnerToken: r.token}
-	r.automate(reading)
+// newHandler builds the request path: guard, authentication, then the API selected by the
+// URL path. Every refusal is recorded and sent in that API's format.
+func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
+	bodies, sending := guard.NewLanes(smallBodyBudget, largeBodyBudget), guard.NewLanes(smallPageBudget, largePageBudget)
+	reading := guard.NewBudget(pageReadBudget)
+	auth := access.Door{Open: r.open.Load, OwnerToken: r.token}
+	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{
-		Store: r.store, Hub: r.hub, Observer: r.seen, Bodies: bodies, Pages: reading, Sending: sending,
-		Metrics: r.seen.metrics.handler(), Closing: r.closing.Load, Trouble: r.automation.standstill,
+		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
+		Metrics: r.observer.metrics.handler(), Closing: r.closing.Load, Trouble: r.automation.healthError,
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,
-		Observer: r.seenEvents, Show: door.Show, Bodies: bodies, Pages: reading, Sending: sending,
+		Observer: r.seenEvents, Show: auth.Show, Bodies: bodies, Pages: reading, Sending: sending,
 	})
-	r.agents = reflexmcp.New(reflexmcp.Options{
-		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.seenEvents.called, Refuse: r.events.Refuse,
+	r.mcp = reflexmcp.New(reflexmcp.Options{
+		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.seenEvents.ToolCalled, Refuse: r.events.Refuse,
 		Bodies: bodies, Pages: reading, Sending: sending,
 	})
-	r.mayOwn = func(q *http.Request) error {
-		if v, ok := access.FromContext(q.Context()); ok && v.Owner {
+	r.authorizeAdmin = func(req *http.Request) error {
+		if v, ok := access.FromContext(req.Context()); ok && v.Owner {
 			return nil
 		}
-		return ownersRefusal(r.streams.Record(q, errNotOwner))
+		return adminRefusal(r.streams.Record(req, errNotOwner))
 	}
-	refuse := func(w http.ResponseWriter, q *http.Request, why error) {
+	refuse := func(w http.ResponseWriter, req *http.Request, err error) {
 		switch {
-		case isOwners(q):
-			consolehttp.Refuse(w, ownersRefusal(r.streams.Record(q, why)))
-		case isEvents(q), isAgents(q):
-			r.events.Refuse(w, q, why)
+		case isAdmin(req):
+			consolehttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
+		case isReflex(req), isMCP(req):
+			r.events.Refuse(w, req, err)
 		default:
-			r.streams.Refuse(w, q, why)
+			r.streams.Refuse(w, req, err)
 		}
 	}
-	behind := http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		switch {
-		case isOwners(q):
-			r.serveOwner(w, q)
-		case isEvents(q):
-			r.events.ServeHTTP(w, q)
-		case isAgents(q):
-			r.agents.ServeHTTP(w, q)
+		case isAdmin(req):
+			r.serveAdmin(w, req)
+		case isReflex(req):
+			r.events.ServeHTTP(w, req)
+		case isMCP(req):
+			r.mcp.ServeHTTP(w, req)
 		default:
-			r.streams.ServeHTTP(w, q)
+			r.streams.ServeHTTP(w, req)
 		}
 	})
-	return rules.Handler(door.Handler(behind, refuse), refuse)
+	return requestGuard.Handler(auth.Handler(dispatch, refuse), refuse)
 }
 
-// isOwners says whether a request is for the owner alone.
-func isOwners(q *http.Request) bool { return strings.HasPrefix(q.URL.Path, consolehttp.Prefix) }
+func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, consolehttp.Prefix) }
 
-// isEvents says whether a request is for what speaks JSON to everybody: all of
-// /reflex, whether it is served or not.
-func isEvents(q *http.Request) bool {
-	rest, ok := strings.CutPrefix(q.URL.Path, "/reflex")
+// isReflex reports whether the path is under /reflex, where even unknown routes answer in
+// JSON.
+func isReflex(req *http.Request) bool {
+	rest, ok := strings.CutPrefix(req.URL.Path, "/reflex")
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// isAgents says whether a request is an agent's.
-func isAgents(q *http.Request) bool { return q.URL.Path == reflexmcp.Path }
+func isMCP(req *http.Request) bool { return req.URL.Path == reflexmcp.Path }
 
-// ShowOwner shows the owner, under /admin as package consolehttp does it, c from
-// now on: what there is around the relay besides what it knows of itself, which
-// is all that it shows before.
-func (r *Relay) ShowOwner(c console.Relay) {
-	r.owner.Store(new(consolehttp.Handler(c, r.mayOwn)))
+// SetAdminConsole sets the console that is served under /admin. The default is
+// [Relay.Console]; a program can wrap it to add settings and addresses.
+func (r *Relay) SetAdminConsole(c console.Relay) {
+	r.admin.Store(new(consolehttp.Handler(c, r.authorizeAdmin)))
 }
 
-// serveOwner answers the owner, at the longest until the relay stops: he may
-// follow its changes for as long as he likes.
-func (r *Relay) serveOwner(w http.ResponseWriter, q *http.Request) {
-	ctx, cancel := context.WithCancel(q.Context())
+// serveAdmin serves /admin. Shutdown cancels the request, because the change feed never
+// ends otherwise.
+func (r *Relay) serveAdmin(w http.ResponseWriter, req *http.Request) {
+	ctx, cancel := context.WithCancel(req.Context())
 	defer cancel()
-	defer context.AfterFunc(r.life, cancel)()
-	(*r.owner.Load()).ServeHTTP(w, q.WithContext(ctx))
+	defer context.AfterFunc(r.ctx, cancel)()
+	(*r.admin.Load()).ServeHTTP(w, req.WithContext(ctx))
 }
 
-// errNotOwner turns away who is not the relay's owner, or does not say so.
 var errNotOwner = &access.UnauthorizedError{
-	Reason: "this takes the owner's token: it lies in run.json in the relay's data folder",
+	Reason: "the owner token is required: find it in run.json in the data folder",
 }
 
-// ownersRefusal puts a refusal into the console's form.
-func ownersRefusal(p protocol.Problem) *consolehttp.Refusal {
+func adminRefusal(p protocol.Problem) *consolehttp.Refusal {
 	return &consolehttp.Refusal{Status: p.Code.Status(), Code: string(p.Code), Message: p.Message}
 }

@@ -12,17 +12,17 @@ import (
 	"hearth/relay/backup"
 )
 
-// What the settings keep secret is in encrypted backups alone; all else of them is in both.
-// Settings in which it may stand anywhere are in no other.
+// Only encrypted backups include secrets. Unencrypted ones keep the other settings, or
+// omit the file if it is malformed.
 func TestSecretsInBackups(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	h := open(t, dir)
-	defer h.stop(t)
-	h.append(t, "notes", 1, []byte("one"))
+	h := testStart(t, dir)
+	defer h.Stop(t)
+	h.Append(t, "notes", 1, []byte("one"))
 	const secret = "hush-hush"
 	for _, test := range []struct{ settings, kept string }{
 		{`{"name": "Home", "automations": {"webhooks": ["a:1"], "secrets": {"token": "hush-hush"}}}`, `"a:1"`},
@@ -37,18 +37,18 @@ func TestSecretsInBackups(t *testing.T) {
 			t.Fatal(err)
 		}
 		elsewhere := t.TempDir()
-		restore(t, relay.Restore{File: h.backUp(t)}, elsewhere)
+		testRestore(t, relay.Restore{File: h.BackUp(t)}, elsewhere)
 		data, err := os.ReadFile(filepath.Join(elsewhere, "settings.json"))
 		if got := string(data); strings.Contains(got, secret) || !strings.Contains(got, test.kept) || (err == nil) != (test.kept != "") {
-			t.Errorf("of %s a backup has %q, %v", test.settings, got, err)
+			t.Errorf("settings %s were backed up as %q, %v", test.settings, got, err)
 		}
 	}
 	if err := h.PlanBackups(backup.Plan{Keep: 1, Recipient: key.Recipient().String()}, false); err != nil {
 		t.Fatal(err)
 	}
 	elsewhere := t.TempDir()
-	restore(t, relay.Restore{File: h.backUp(t), Identities: []byte(key.String())}, elsewhere)
+	testRestore(t, relay.Restore{File: h.BackUp(t), Identities: []byte(key.String())}, elsewhere)
 	if data, err := os.ReadFile(filepath.Join(elsewhere, "settings.json")); !strings.Contains(string(data), secret) {
-		t.Errorf("an encrypted backup has %q, %v", data, err)
+		t.Errorf("encrypted backup has %q, %v; want the secret", data, err)
 	}
 }

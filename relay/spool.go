@@ -9,22 +9,22 @@ import (
 	"hearth/relay/store"
 )
 
-// spoolFile is where an archive lies while it is imported: what is taken in is
-// just what was proven.
+// spoolFile holds an archive during an import, so that the imported bytes are exactly the
+// verified ones.
 const spoolFile = "import.part"
 
-// spoolStep is after how many bytes the disk is looked at again.
-const spoolStep = 8 << 20
+// diskCheckStep is the number of bytes written between disk space checks.
+const diskCheckStep = 8 << 20
 
-// spool is an archive on its way in.
+// spool is the temporary copy of an incoming archive.
 type spool struct {
 	*os.File
-	dir  string
-	size uint64
-	look uint64 // the size at which the disk is looked at
+	dir       string
+	size      uint64
+	nextCheck uint64 // size at which to check the disk space again
 }
 
-// newSpool makes an empty spool in a data folder.
+// newSpool creates an empty spool in a data folder.
 func newSpool(dir string) (*spool, error) {
 	f, err := os.OpenFile(filepath.Join(dir, spoolFile), os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
 	if err != nil {
@@ -33,7 +33,7 @@ func newSpool(dir string) (*spool, error) {
 	return &spool{File: f, dir: dir}, nil
 }
 
-// dropSpool removes what a relay that was killed has left of an import.
+// RemoveSpool removes the temporary file of an import from dir, if there is one.
 func dropSpool(dir string) error {
 	if err := os.Remove(filepath.Join(dir, spoolFile)); !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -41,25 +41,24 @@ func dropSpool(dir string) error {
 	return nil
 }
 
-// Write implements [io.Writer]. The error is a *store.FullError when the disk has
-// no room left for what was written once more, as a part of the database.
+// Write implements [io.Writer]. It returns a *store.FullError if the disk cannot also
+// hold the spooled data in the database.
 func (s *spool) Write(p []byte) (int, error) {
-	if s.size >= s.look {
+	if s.size >= s.nextCheck {
 		if free := diskFree(s.dir); free > 0 && free < s.size+scarce {
-			return 0, &store.FullError{Err: errors.New("the archive needs more than the disk has")}
+			return 0, &store.FullError{Err: errors.New("not enough disk space for the archive")}
 		}
-		s.look = s.size + spoolStep
+		s.nextCheck = s.size + diskCheckStep
 	}
 	n, err := s.File.Write(p)
 	s.size += uint64(n)
 	return n, err
 }
 
-// rewind begins to read what was written.
 func (s *spool) rewind() error {
 	_, err := s.Seek(0, io.SeekStart)
 	return err
 }
 
-// Close removes the spool.
+// Close closes and removes the file.
 func (s *spool) Close() error { return errors.Join(s.File.Close(), dropSpool(s.dir)) }

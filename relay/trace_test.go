@@ -14,87 +14,86 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// TestAnswerLeavesAfterSync watches the relay's system calls: every answer to a
-// batch is written to the client's socket after the log that holds the batch
-// was synced, and after nothing was added to it since. The names of new folders
-// that it lies in are synced before that.
-func TestAnswerLeavesAfterSync(t *testing.T) {
+// TestResponseFollowsSync checks with strace that each append is acknowledged only after
+// the WAL is synced, with no WAL write in between. New parent folders must be synced
+// before the first response.
+func TestResponseFollowsSync(t *testing.T) {
 	strace, err := exec.LookPath("strace")
 	if err != nil {
-		t.Skip("there is no strace here; `make test` installs it")
+		t.Skip("strace is not installed; make test installs it")
 	}
 	trace := filepath.Join(t.TempDir(), "trace")
-	above := t.TempDir()
-	p := start(t, filepath.Join(above, "new", "data"), strace, "-f", "-y", "-s", "16", "-o", trace, "-e", "trace=write,pwrite64,fsync,fdatasync")
+	parent := t.TempDir()
+	p := startProcess(t, filepath.Join(parent, "new", "data"), strace, "-f", "-y", "-s", "16", "-o", trace, "-e", "trace=write,pwrite64,fsync,fdatasync")
 	transport := &http.Transport{}
 	c := &http.Client{Transport: transport}
 	const batches = 20
 	for range batches {
-		body, err := cbor.Marshal(batchMessage{Epoch: 1, Entries: [][]byte{make([]byte, 300)}})
+		body, err := cbor.Marshal(testBatch{Epoch: 1, Entries: [][]byte{make([]byte, 300)}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		var written writtenMessage
-		if status, err := ask(c, http.MethodPost, "http://"+p.address+"/v1/streams/notes/entries", body, &written); err != nil || status != http.StatusOK {
+		var written testWritten
+		if status, err := testRequest(c, http.MethodPost, "http://"+p.address+"/v1/streams/notes/entries", body, &written); err != nil || status != http.StatusOK {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
 	transport.CloseIdleConnections()
-	p.kill() // strace; the relay goes with it
+	p.kill() // kills both strace and the relay
 	text, err := os.ReadFile(trace)
 	if err != nil {
 		t.Fatal(err)
 	}
 	started, _, _ := strings.Cut(string(text), "HTTP/1.1 200")
-	for _, folder := range []string{above, filepath.Join(above, "new"), filepath.Join(above, "new", "data")} {
+	for _, folder := range []string{parent, filepath.Join(parent, "new"), filepath.Join(parent, "new", "data")} {
 		if !regexp.MustCompile(`sync\(\d+<` + regexp.QuoteMeta(folder) + `>`).MatchString(started) {
-			t.Errorf("the names in %s were not synced before the first answer", folder)
+			t.Errorf("%s was not synced before the first response", folder)
 		}
 	}
-	answers, syncs := checkTrace(t, string(text))
-	if answers != batches {
-		t.Errorf("the trace shows %d answers, want %d", answers, batches)
+	responses, syncs := checkTrace(t, string(text))
+	if responses != batches {
+		t.Errorf("trace has %d responses, want %d", responses, batches)
 	}
-	t.Logf("%d answers, %d syncs of the log", answers, syncs)
+	t.Logf("%d responses, %d WAL syncs", responses, syncs)
 }
 
 var (
-	logWrite = regexp.MustCompile(`^\d+ +pwrite64\(\d+<[^>]*hearth\.db-wal>`)
-	logSync  = regexp.MustCompile(`^(\d+) +f(?:data)?sync\(\d+<[^>]*hearth\.db-wal>(.*)`)
-	resumed  = regexp.MustCompile(`^(\d+) +<\.\.\. f(?:data)?sync resumed>`)
-	answer   = regexp.MustCompile(`^\d+ +write\(\d+<(?:TCP|socket):[^>]*>, "HTTP/1\.1 200`)
+	walWrite      = regexp.MustCompile(`^\d+ +pwrite64\(\d+<[^>]*hearth\.db-wal>`)
+	walSync       = regexp.MustCompile(`^(\d+) +f(?:data)?sync\(\d+<[^>]*hearth\.db-wal>(.*)`)
+	syncResumed   = regexp.MustCompile(`^(\d+) +<\.\.\. f(?:data)?sync resumed>`)
+	responseWrite = regexp.MustCompile(`^\d+ +write\(\d+<(?:TCP|socket):[^>]*>, "HTTP/1\.1 200`)
 )
 
-// checkTrace goes through the system calls in their order.
-func checkTrace(t *testing.T, trace string) (answers, syncs int) {
+// checkTrace checks the order of WAL writes, syncs and responses.
+func checkTrace(t *testing.T, trace string) (responses, syncs int) {
 	t.Helper()
-	synced := false                  // whether the log is, since it was last written to
-	pending := make(map[string]bool) // syncs under way, by thread; true while nothing was written since
+	synced := false                  // the WAL was synced after its last write
+	pending := make(map[string]bool) // threads with a sync in progress that began after the last write
 	for line := range strings.Lines(trace) {
 		switch {
-		case logWrite.MatchString(line):
+		case walWrite.MatchString(line):
 			synced = false
 			clear(pending)
-		case logSync.MatchString(line):
-			call := logSync.FindStringSubmatch(line)
+		case walSync.MatchString(line):
+			call := walSync.FindStringSubmatch(line)
 			if strings.Contains(call[2], "unfinished") {
 				pending[call[1]] = true
 			} else if strings.Contains(call[2], "= 0") {
 				synced = true
 				syncs++
 			}
-		case resumed.MatchString(line) && strings.Contains(line, "= 0"):
-			if pending[resumed.FindStringSubmatch(line)[1]] {
+		case syncResumed.MatchString(line) && strings.Contains(line, "= 0"):
+			if pending[syncResumed.FindStringSubmatch(line)[1]] {
 				synced = true
 				syncs++
 			}
-		case answer.MatchString(line):
-			answers++
+		case responseWrite.MatchString(line):
+			responses++
 			if !synced {
-				t.Errorf("an answer left before the log was synced: %s", line)
+				t.Errorf("response sent before the WAL was synced: %s", line)
 			}
-			synced = false // the next answer needs a sync of its own
+			synced = false // each response needs its own sync
 		}
 	}
-	return answers, syncs
+	return responses, syncs
 }

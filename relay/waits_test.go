@@ -17,21 +17,19 @@ import (
 )
 
 const (
-	// manyWaits is how many clients wait at the same time.
-	manyWaits = 10_000
+	// totalPolls is the number of concurrent long polls.
+	totalPolls = 10_000
 
-	// stayingWaits is how many of them are still there when the relay stops: it
-	// has to answer them within the time that a stop may take, under the race
-	// detector and on a busy machine.
-	stayingWaits = 500
+	// remainingPolls are still open at shutdown. The relay must answer them within the
+	// drain timeout, even under the race detector on a busy machine.
+	remainingPolls = 500
 )
 
-// TestTenThousandWaits holds ten thousand waits on a stream each. A write wakes
-// the one whom it concerns and nobody else; those whose clients leave are gone;
-// when the relay stops, the others are answered with nothing to report.
+// TestTenThousandWaits holds long polls on separate streams. A write wakes only its own
+// poll, disconnected polls are released, and shutdown answers the rest with no heads.
 func TestTenThousandWaits(t *testing.T) {
-	p := start(t, t.TempDir())
-	conns := make([]net.Conn, manyWaits)
+	p := startProcess(t, t.TempDir())
+	conns := make([]net.Conn, totalPolls)
 	defer func() {
 		for _, c := range conns {
 			if c != nil {
@@ -53,12 +51,12 @@ func TestTenThousandWaits(t *testing.T) {
 	defer transport.CloseIdleConnections()
 	c := &http.Client{Transport: transport}
 	waiting := func() (n float64) {
-		figures, err := c.Get("http://" + p.address + "/metrics")
+		response, err := c.Get("http://" + p.address + "/metrics")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer figures.Body.Close()
-		for lines := bufio.NewScanner(figures.Body); lines.Scan(); {
+		defer response.Body.Close()
+		for lines := bufio.NewScanner(response.Body); lines.Scan(); {
 			if _, err := fmt.Sscanf(lines.Text(), "hearth_waiting %g", &n); err == nil {
 				return n
 			}
@@ -67,52 +65,52 @@ func TestTenThousandWaits(t *testing.T) {
 	}
 	until := func(n float64) {
 		for waiting() != n {
-			time.Sleep(50 * time.Millisecond) // the test's own time limit ends this
+			time.Sleep(50 * time.Millisecond) // bounded by the test timeout
 		}
 	}
-	until(manyWaits)
+	until(totalPolls)
 
-	const concerned = 123
-	body, err := cbor.Marshal(batchMessage{Epoch: 1, Entries: [][]byte{{}}})
+	const target = 123
+	body, err := cbor.Marshal(testBatch{Epoch: 1, Entries: [][]byte{{}}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var written writtenMessage
-	if status, err := ask(c, http.MethodPost, fmt.Sprintf("http://%s/v1/streams/stream-%d/entries", p.address, concerned), body, &written); err != nil || status != http.StatusOK {
+	var written testWritten
+	if status, err := testRequest(c, http.MethodPost, fmt.Sprintf("http://%s/v1/streams/stream-%d/entries", p.address, target), body, &written); err != nil || status != http.StatusOK {
 		t.Fatalf("status %d, %v", status, err)
 	}
-	if heads := answerOf(t, conns[concerned]); len(heads.Heads) != 1 || heads.Heads[0].Head != 1 {
-		t.Fatalf("the one who is concerned was told %+v", heads)
+	if heads := readHeads(t, conns[target]); len(heads.Heads) != 1 || heads.Heads[0].Head != 1 {
+		t.Fatalf("woken long poll = %+v, want head 1", heads)
 	}
-	if n := waiting(); n != manyWaits-1 {
-		t.Fatalf("%v clients wait after one was woken", n)
+	if n := waiting(); n != totalPolls-1 {
+		t.Fatalf("%v long polls remain after waking one", n)
 	}
 
-	for _, conn := range conns[stayingWaits:] {
+	for _, conn := range conns[remainingPolls:] {
 		_ = conn.Close()
 	}
-	until(stayingWaits - 1)
+	until(remainingPolls - 1)
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	var readers sync.WaitGroup
-	for i, conn := range conns[:stayingWaits] {
-		if i != concerned {
+	for i, conn := range conns[:remainingPolls] {
+		if i != target {
 			readers.Go(func() {
-				if heads := answerOf(t, conn); len(heads.Heads) != 0 {
-					t.Errorf("client %d was told %+v when the relay stopped", i, heads)
+				if heads := readHeads(t, conn); len(heads.Heads) != 0 {
+					t.Errorf("client %d got %+v at shutdown, want no heads", i, heads)
 				}
 			})
 		}
 	}
 	readers.Wait()
 	if err := p.cmd.Wait(); err != nil {
-		t.Errorf("the relay ended with %v", err)
+		t.Errorf("relay exited with %v", err)
 	}
 }
 
-// answerOf reads the answer to a wait.
-func answerOf(t *testing.T, c net.Conn) (heads headsMessage) {
+// readHeads reads a long poll response.
+func readHeads(t *testing.T, c net.Conn) (heads testHeads) {
 	response, err := http.ReadResponse(bufio.NewReader(c), nil)
 	if err != nil {
 		t.Error(err)

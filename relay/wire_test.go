@@ -12,34 +12,34 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// The messages as another implementation would declare them: nothing here comes
-// from the relay's own packages.
+// The v1 messages are declared independently of package protocol, as a third-party client
+// would.
 type (
-	batchMessage struct {
+	testBatch struct {
 		Epoch   uint32   `cbor:"0,keyasint"`
 		Entries [][]byte `cbor:"1,keyasint"`
 		Stream  []byte   `cbor:"2,keyasint,omitempty"`
 	}
-	writtenMessage struct {
+	testWritten struct {
 		Stream []byte `cbor:"0,keyasint"`
 		Epoch  uint32 `cbor:"1,keyasint"`
 		First  uint64 `cbor:"2,keyasint"`
 		Last   uint64 `cbor:"3,keyasint"`
 	}
-	entryMessage struct {
+	testEntry struct {
 		Seq       uint64 `cbor:"0,keyasint"`
 		Epoch     uint32 `cbor:"1,keyasint"`
 		Hash      []byte `cbor:"2,keyasint"`
 		Data      []byte `cbor:"3,keyasint"`
 		EndsBatch bool   `cbor:"4,keyasint,omitempty"`
 	}
-	pageMessage struct {
-		Stream  []byte         `cbor:"0,keyasint"`
-		Epoch   uint32         `cbor:"1,keyasint"`
-		Head    uint64         `cbor:"2,keyasint"`
-		Entries []entryMessage `cbor:"3,keyasint"`
+	testPage struct {
+		Stream  []byte      `cbor:"0,keyasint"`
+		Epoch   uint32      `cbor:"1,keyasint"`
+		Head    uint64      `cbor:"2,keyasint"`
+		Entries []testEntry `cbor:"3,keyasint"`
 	}
-	headsMessage struct {
+	testHeads struct {
 		Heads []struct {
 			Stream string `cbor:"0,keyasint"`
 			ID     []byte `cbor:"1,keyasint"`
@@ -48,8 +48,8 @@ type (
 	}
 )
 
-// ask sends a request and decodes what comes back, if that is a success.
-func ask(c *http.Client, method, url string, body []byte, answer any) (status int, err error) {
+// Request sends a CBOR request and decodes the response into result if the status is 200.
+func testRequest(c *http.Client, method, url string, body []byte, result any) (status int, err error) {
 	request, err := http.NewRequest(method, url, bytes.NewReader(body))
 	if err != nil {
 		return 0, err
@@ -64,35 +64,34 @@ func ask(c *http.Client, method, url string, body []byte, answer any) (status in
 	if err != nil || response.StatusCode != http.StatusOK {
 		return response.StatusCode, err
 	}
-	return response.StatusCode, cbor.Unmarshal(text, answer)
+	return response.StatusCode, cbor.Unmarshal(text, result)
 }
 
-// allNotes reads the whole stream "notes".
-func allNotes(t *testing.T, c *http.Client, base string) []entryMessage {
+// ReadNotes reads the whole stream "notes".
+func testReadNotes(t *testing.T, c *http.Client, base string) []testEntry {
 	t.Helper()
-	return (&follower{stream: "notes"}).rest(t, c, base)
+	return (&testFollower{Stream: "notes"}).CatchUp(t, c, base)
 }
 
-// follower is a client that stands somewhere in a stream.
-type follower struct {
-	stream   string
+// Follower reads a stream and keeps its cursor.
+type testFollower struct {
+	Stream   string
 	identity []byte // nil until the first page
 	seq      uint64
 	link     []byte
 }
 
-// rest reads what follows in pages, up to the head, and checks the chain, from
-// genesis if it begins there, as the contract gives it. A stream that does not
-// exist has no entries.
-func (f *follower) rest(t *testing.T, c *http.Client, base string) (list []entryMessage) {
+// CatchUp reads up to the head and verifies the hash chain. It returns nil for a stream
+// that does not exist.
+func (f *testFollower) CatchUp(t *testing.T, c *http.Client, base string) (list []testEntry) {
 	t.Helper()
 	for {
-		var page pageMessage
-		url := base + "/v1/streams/" + f.stream + "/entries?limit=777"
+		var page testPage
+		url := base + "/v1/streams/" + f.Stream + "/entries?limit=777"
 		if f.identity != nil {
 			url += fmt.Sprintf("&after=%d.%x.%x", f.seq, f.identity, f.link)
 		}
-		status, err := ask(c, http.MethodGet, url, nil, &page)
+		status, err := testRequest(c, http.MethodGet, url, nil, &page)
 		if status == http.StatusNotFound && f.identity == nil {
 			return nil
 		}
@@ -106,14 +105,14 @@ func (f *follower) rest(t *testing.T, c *http.Client, base string) (list []entry
 		for _, e := range page.Entries {
 			f.seq++
 			if e.Seq != f.seq {
-				t.Fatalf("%s has position %d where %d belongs", f.stream, e.Seq, f.seq)
+				t.Fatalf("%s: got position %d, want %d", f.Stream, e.Seq, f.seq)
 			}
 			head := binary.BigEndian.AppendUint64(bytes.Clone(f.link), e.Seq)
 			head = binary.BigEndian.AppendUint32(head, e.Epoch)
 			head = binary.BigEndian.AppendUint64(head, uint64(len(e.Data)))
 			next := sha256.Sum256(append(head, e.Data...))
 			if f.link = next[:]; !bytes.Equal(f.link, e.Hash) {
-				t.Fatalf("%s has another link at %d than its chain", f.stream, e.Seq)
+				t.Fatalf("%s: wrong link at position %d", f.Stream, e.Seq)
 			}
 			list = append(list, e)
 		}
@@ -121,7 +120,7 @@ func (f *follower) rest(t *testing.T, c *http.Client, base string) (list []entry
 			return list
 		}
 		if len(page.Entries) == 0 {
-			t.Fatalf("%s ends at %d of %d", f.stream, f.seq, page.Head)
+			t.Fatalf("%s: empty page at %d before head %d", f.Stream, f.seq, page.Head)
 		}
 	}
 }
