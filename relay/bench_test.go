@@ -1,72 +1,18 @@
 package relay_test
 
 import (
-	"bufio"
-	"bytes"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	"hearth/relay"
+	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
-
-// RawClient is a minimal HTTP/1.1 client that keeps client overhead out of benchmarks.
-type client struct {
-	Conn net.Conn
-	in   *bufio.Reader
-}
-
-func testDial(b *testing.B, address string) *client {
-	conn, err := net.Dial("tcp", address)
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { _ = conn.Close() })
-	return &client{conn, bufio.NewReader(conn)}
-}
-
-// Do sends a request, discards the response body and returns the status.
-func (c *client) Do(request []byte) (status int, err error) {
-	if _, err := c.Conn.Write(request); err != nil {
-		return 0, err
-	}
-	length := 0
-	for first := true; ; first = false {
-		line, err := c.in.ReadSlice('\n')
-		if err != nil {
-			return 0, err
-		}
-		if first {
-			if status, err = strconv.Atoi(string(line[9:12])); err != nil {
-				return 0, err
-			}
-			continue
-		}
-		if name, value, ok := bytes.Cut(bytes.TrimSpace(line), []byte(": ")); ok {
-			if bytes.EqualFold(name, []byte("Content-Length")) {
-				if length, err = strconv.Atoi(string(value)); err != nil {
-					return 0, err
-				}
-			}
-			continue
-		}
-		_, err = c.in.Discard(length)
-		return status, err
-	}
-}
-
-// AppendRequest returns the HTTP request that appends a batch.
-func testAppendRequest(stream string, batch protocol.Batch) []byte {
-	body := batch.Append(nil)
-	return fmt.Appendf(nil, "POST /v1/streams/%s/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
-		stream, protocol.MediaType, len(body), body)
-}
 
 // listen runs serve on a loopback listener until the benchmark ends.
 func listen(b *testing.B, serve func(net.Listener) error) (address string) {
@@ -109,7 +55,7 @@ func BenchmarkAppend(b *testing.B) {
 					serve = r.Serve
 				}
 				address := listen(b, serve)
-				request := testAppendRequest("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
+				request := relaytest.AppendRequest("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
 				load(b, address, writers, request)
 			})
 		}
@@ -122,7 +68,7 @@ func load(b *testing.B, address string, clients int, request []byte) {
 	var wg sync.WaitGroup
 	b.ResetTimer()
 	for range clients {
-		c := testDial(b, address)
+		c := relaytest.Dial(b, address)
 		wg.Go(func() {
 			for sent.Add(1) <= int64(b.N) {
 				if status, err := c.Do(request); err != nil || status != http.StatusOK {

@@ -1,6 +1,12 @@
 package relay
 
-import "fmt"
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"hearth/relay/internal/datadir"
+)
 
 // InUseError reports that another process has locked the data folder.
 type InUseError struct {
@@ -22,6 +28,18 @@ func (e *FolderError) Error() string {
 }
 
 func (e *FolderError) Unwrap() error { return e.Err }
+
+// lockError converts a failure to lock dir to this package's error types.
+func lockError(ctx context.Context, dir string, err error) error {
+	switch {
+	case errors.Is(err, datadir.ErrInUse):
+		return &InUseError{Dir: dir}
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	default:
+		return &FolderError{Dir: dir, Err: err}
+	}
+}
 
 // UnfinishedError reports that a restore was interrupted after staging its data. [Open]
 // completes it.

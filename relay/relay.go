@@ -24,10 +24,16 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/consolehttp"
 	"hearth/relay/guard"
+	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/internal/telemetry"
+	"hearth/relay/internal/transfer"
 	"hearth/relay/notify"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
 	"hearth/relay/reflex/reflexmcp"
+	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/streamhttp"
 )
@@ -71,9 +77,9 @@ type Relay struct {
 	store          *sqlite.Store
 	hub            *notify.Hub
 	backups        *backup.Keeper
-	observer       *observer
-	seenEvents     *eventObserver
-	systemEvents   *happenings
+	observer       *telemetry.Observer
+	console        *consoleservice.Service
+	systemEvents   *systemevents.Publisher
 	automation     automation
 	streams        *streamhttp.Handler
 	events         *reflexhttp.Handler
@@ -87,9 +93,7 @@ type Relay struct {
 	ctx            context.Context // cancelled when Shutdown begins
 	cancel         context.CancelFunc
 	background     sync.WaitGroup
-	checked        atomic.Pointer[time.Time]
-
-	importing sync.Mutex
+	lastVerified   atomic.Pointer[time.Time]
 
 	serversMu sync.Mutex
 	servers   map[net.Listener]*http.Server
@@ -112,8 +116,8 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		dir: dir, options: o, hub: new(notify.Hub), token: access.NewOwnerToken(), started: time.Now(),
 		servers: make(map[net.Listener]*http.Server),
 	}
-	if r.lock, err = openFolder(ctx, dir); err != nil {
-		return nil, err
+	if r.lock, err = datadir.Lock(ctx, dir); err != nil {
+		return nil, lockError(ctx, dir, err)
 	}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	defer func() {
@@ -122,13 +126,13 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 			err = errors.Join(err, r.lock.Unlock())
 		}
 	}()
-	if _, err := finishRestore(dir); err != nil {
+	if _, err := transfer.FinishRestore(dir); err != nil {
 		return nil, err
 	}
-	if err := dropSpool(dir); err != nil {
+	if err := transfer.RemoveSpool(dir); err != nil {
 		return nil, &FolderError{Dir: dir, Err: err}
 	}
-	if r.identity, err = access.OpenIdentity(filepath.Join(dir, identityFile)); err != nil {
+	if r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile)); err != nil {
 		return nil, err
 	}
 	requestGuard, err := guard.New(guard.Rules{
@@ -137,22 +141,20 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r.systemEvents = newHappenings(o.Happenings, func() uint64 { return diskFree(dir) }, o.Logger)
-	r.store, err = sqlite.Open(ctx, filepath.Join(dir, databaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger})
+	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.FreeBytes(dir) }, o.Logger)
+	r.store, err = sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger})
 	if err != nil {
 		return nil, err
 	}
-	r.systemEvents.store = r.store
-	r.observer = &observer{logger: o.Logger, metrics: newMetrics(), changed: r.hub.Nudge, systemEvents: r.systemEvents}
-	r.seenEvents = &eventObserver{observer: r.observer}
-	r.observer.metrics.watch(r)
+	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.handler = r.newHandler(requestGuard)
 	r.backups = newBackupManager(dir, r.store, r.ID(), o, r.hub.Nudge)
-	r.backups.Ended = r.tellBackup
+	r.backups.Ended = r.systemEvents.ReportBackup
+	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
 	r.background.Go(r.verifyLoop)
 	r.background.Go(func() { r.backups.Run(r.ctx) })
-	r.background.Go(r.systemEvents.Run)
+	r.background.Go(func() { r.systemEvents.Run(r.store) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
 	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
 	return r, nil
@@ -173,4 +175,14 @@ func (r *Relay) SetOpen(open bool) {
 	if r.open.Swap(open) != open {
 		r.hub.Nudge()
 	}
+}
+
+// SetSystemEvents selects the kinds of system events that are published to the _relay
+// streams.
+func (r *Relay) SetSystemEvents(kinds []reflex.HappeningKind) { r.systemEvents.SetKinds(kinds) }
+
+// onCommit receives the new heads of each commit.
+func (r *Relay) onCommit(moves []store.Moved) {
+	r.hub.Publish(moves)
+	r.systemEvents.ReportHeads(moves)
 }

@@ -11,68 +11,21 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fxamacker/cbor/v2"
-
 	"hearth/relay"
 	"hearth/relay/console"
+	"hearth/relay/internal/relaytest"
 )
-
-// Server is a relay that serves on a loopback address.
-type testServer struct {
-	*relay.Relay
-	URL    string
-	Client *http.Client
-}
-
-func testStart(t *testing.T, dir string) *testServer {
-	t.Helper()
-	r, err := relay.Open(t.Context(), dir, relay.Options{Name: "Test", Version: "1.2.3"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	served := make(chan error, 1)
-	go func() { served <- r.Serve(l) }()
-	transport := &http.Transport{}
-	t.Cleanup(func() {
-		transport.CloseIdleConnections()
-		if err := r.Shutdown(context.Background()); err != nil {
-			t.Error(err)
-		}
-		if err := <-served; err != nil {
-			t.Error(err)
-		}
-	})
-	return &testServer{r, "http://" + l.Addr().String(), &http.Client{Transport: transport}}
-}
-
-// Append writes a batch over HTTP and returns the status.
-func (h *testServer) Append(t *testing.T, stream string, epoch uint32, entries ...[]byte) (status int) {
-	t.Helper()
-	body, err := cbor.Marshal(testBatch{Epoch: epoch, Entries: entries})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var written testWritten
-	status, err = testRequest(h.Client, http.MethodPost, h.URL+"/v1/streams/"+stream+"/entries", body, &written)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return status
-}
 
 // Only one relay can use a data folder. Shutdown releases it and leaves a single database
 // file.
 func TestDataFolderLock(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	r, err := relay.Open(t.Context(), dir, relay.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := relay.Open(t.Context(), dir, relay.Options{}); !isA[*relay.InUseError](err) {
+	if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.InUseError](err) {
 		t.Errorf("second Open: got %v, want an InUseError", err)
 	}
 	id := r.ID()
@@ -96,12 +49,13 @@ func TestDataFolderLock(t *testing.T) {
 }
 
 func TestUnusableDataFolder(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, dir := range []string{file, filepath.Join(file, "below")} {
-		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !isA[*relay.FolderError](err) {
+		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.FolderError](err) {
 			t.Errorf("Open(%s): got %v, want a FolderError", dir, err)
 		}
 	}
@@ -113,10 +67,11 @@ func TestUnusableDataFolder(t *testing.T) {
 // OpenReadOnly creates no files, delays a starting relay until Close, and fails while a
 // relay runs.
 func TestOpenReadOnly(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
-	h := testStart(t, dir)
-	h.Append(t, "notes", 1, []byte("one"))
-	if err := h.Shutdown(context.Background()); err != nil {
+	srv := relaytest.Start(t, dir)
+	srv.Append(t, "notes", 1, []byte("one"))
+	if err := srv.Shutdown(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	s, err := relay.OpenReadOnly(t.Context(), dir)
@@ -128,7 +83,7 @@ func TestOpenReadOnly(t *testing.T) {
 		r, err := relay.Open(context.Background(), dir, relay.Options{})
 		if err == nil {
 			_, openErr := relay.OpenReadOnly(t.Context(), dir)
-			if !isA[*relay.InUseError](openErr) {
+			if !relaytest.IsError[*relay.InUseError](openErr) {
 				t.Errorf("OpenReadOnly of a running relay: got %v, want an InUseError", openErr)
 			}
 			err = r.Shutdown(context.Background())
@@ -147,7 +102,7 @@ func TestOpenReadOnly(t *testing.T) {
 		t.Errorf("folder has %v, %v; want 3 files", list, err)
 	}
 	o, err := s.Overview(t.Context())
-	if err != nil || o.ID != h.ID() || o.Entries != 1 {
+	if err != nil || o.ID != srv.ID() || o.Entries != 1 {
 		t.Errorf("overview %+v, %v", o, err)
 	}
 	data, err := s.EntryData(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, 1)
@@ -158,9 +113,10 @@ func TestOpenReadOnly(t *testing.T) {
 
 // Clients that stall in the header, the body or the response do not block Shutdown.
 func TestStopWithStalledClients(t *testing.T) {
-	h := testStart(t, t.TempDir())
-	h.Append(t, "large", 1, make([]byte, 15<<20))
-	address := h.URL[len("http://"):]
+	t.Parallel()
+	srv := relaytest.Start(t, t.TempDir())
+	srv.Append(t, "large", 1, make([]byte, 15<<20))
+	address := srv.URL[len("http://"):]
 	for _, request := range []string{
 		"GET /v1/wait HTTP/1.1\r\nHos",
 		"POST /v1/streams/a/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\nContent-Length: 100\r\n\r\nhalf",
@@ -177,34 +133,30 @@ func TestStopWithStalledClients(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
-	if err := h.Shutdown(ctx); err != nil || ctx.Err() != nil {
+	if err := srv.Shutdown(ctx); err != nil || ctx.Err() != nil {
 		t.Errorf("Shutdown: %v, context: %v", err, ctx.Err())
 	}
 }
 
-func isA[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
-}
-
 // A long poll survives the closing of its listener, as when the port changes.
 func TestWaitOutlivesItsListener(t *testing.T) {
+	t.Parallel()
 	r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &testServer{Relay: r, Client: &http.Client{Transport: &http.Transport{}}}
-	defer h.Client.CloseIdleConnections()
+	srv := &relaytest.Server{Relay: r, Client: &http.Client{Transport: &http.Transport{}}}
+	defer srv.Client.CloseIdleConnections()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.URL = "http://" + l.Addr().String()
-	served, answered := make(chan error, 1), make(chan testHeads, 1)
+	srv.URL = "http://" + l.Addr().String()
+	served, answered := make(chan error, 1), make(chan relaytest.Heads, 1)
 	go func() { served <- r.Serve(l) }()
 	go func() {
-		var heads testHeads
-		if status, err := testRequest(h.Client, http.MethodGet, h.URL+"/v1/wait?watch=notes&timeout=60", nil, &heads); err != nil || status != http.StatusOK {
+		var heads relaytest.Heads
+		if status, err := relaytest.Request(srv.Client, http.MethodGet, srv.URL+"/v1/wait?watch=notes&timeout=60", nil, &heads); err != nil || status != http.StatusOK {
 			t.Errorf("status %d, %v", status, err)
 		}
 		answered <- heads
@@ -225,7 +177,7 @@ func TestWaitOutlivesItsListener(t *testing.T) {
 	}
 	moved := make(chan error, 1)
 	go func() { moved <- r.Serve(elsewhere) }()
-	other := &testServer{Relay: r, URL: "http://" + elsewhere.Addr().String(), Client: &http.Client{Transport: &http.Transport{}}}
+	other := &relaytest.Server{Relay: r, URL: "http://" + elsewhere.Addr().String(), Client: &http.Client{Transport: &http.Transport{}}}
 	defer other.Client.CloseIdleConnections()
 	if status := other.Append(t, "notes", 1, []byte("x")); status != http.StatusOK {
 		t.Fatal(status)
@@ -235,5 +187,40 @@ func TestWaitOutlivesItsListener(t *testing.T) {
 	}
 	if err := errors.Join(r.Shutdown(context.Background()), <-served, <-moved); err != nil {
 		t.Error(err)
+	}
+}
+
+// Requests to /admin without the owner token are refused in JSON and recorded.
+func TestAdminRequiresOwnerToken(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	for token, want := range map[string]int{
+		"":                           http.StatusUnauthorized,
+		"Bearer wrong":               http.StatusUnauthorized,
+		"Bearer " + srv.OwnerToken(): http.StatusOK,
+	} {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, srv.URL+"/admin/overview", http.NoBody)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if token != "" {
+			r.Header.Set("Authorization", token)
+		}
+		response, err := srv.Client.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		response.Body.Close()
+		if response.StatusCode != want || response.Header.Get("Content-Type") != "application/json" || response.Header.Get("Cache-Control") != "no-store" {
+			t.Errorf("token %q: status %d, %v", token, response.StatusCode, response.Header)
+		}
+	}
+	refused, err := srv.Console().Refusals(t.Context())
+	if err != nil || len(refused) != 2 { // separate items: only the keyless client was admitted to a space
+		t.Fatalf("Refusals = %+v, %v; want 2", refused, err)
+	}
+	for _, r := range refused {
+		if r.Code != "unauthorized" || r.Times != 1 {
+			t.Errorf("refusal = %+v, want unauthorized once", r)
+		}
 	}
 }

@@ -35,14 +35,14 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
-		Metrics: r.observer.metrics.handler(), Closing: r.closing.Load, Trouble: r.automation.healthError,
+		Metrics: r.observer.MetricsHandler(), Closing: r.closing.Load, Trouble: r.automation.healthError,
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,
-		Observer: r.seenEvents, Show: auth.Show, Bodies: bodies, Pages: reading, Sending: sending,
+		Observer: r.observer.Reflex(), Show: auth.Show, Bodies: bodies, Pages: reading, Sending: sending,
 	})
 	r.mcp = reflexmcp.New(reflexmcp.Options{
-		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.seenEvents.ToolCalled, Refuse: r.events.Refuse,
+		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,
 		Bodies: bodies, Pages: reading, Sending: sending,
 	})
 	r.authorizeAdmin = func(req *http.Request) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/relay/console"
+	"hearth/relay/internal/consoleservice"
 	"hearth/relay/store"
 )
 
@@ -22,19 +23,6 @@ const (
 	backgroundRest = 4
 )
 
-// Verify implements [console.Relay].
-func (l look) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
-	v, err := l.store.Verify(ctx, store.Verify{Only: store.Ref(only), Workers: l.workers, Progress: progress})
-	return toVerification(v), mapNotFound(err)
-}
-
-func toVerification(v store.Verified) console.Verification {
-	return console.Verification{
-		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
-		Damaged: toDamage(v.Damaged), Faults: v.Faults,
-	}
-}
-
 // verifyLoop verifies all streams after startup and then daily.
 func (r *Relay) verifyLoop() {
 	for pause := verifyDelay; ; pause = verifyInterval {
@@ -45,7 +33,7 @@ func (r *Relay) verifyLoop() {
 		}
 		v, err := r.store.Verify(r.ctx, store.Verify{Rest: backgroundRest})
 		if err == nil {
-			r.recordVerification(console.StreamRef{}, toVerification(v))
+			r.recordVerification(console.StreamRef{}, consoleservice.ToVerification(v))
 		} else if !errors.Is(err, context.Canceled) && !errors.Is(err, store.ErrClosed) {
 			r.options.Logger.Error("verification failed", "error", err)
 		}
@@ -70,8 +58,8 @@ func (r *Relay) recordVerification(only console.StreamRef, v console.Verificatio
 	log.Log(r.ctx, level, "checked", "streams", v.Streams, "entries", v.Entries, "bytes", v.Bytes,
 		"damaged", len(v.Damaged), "faults", len(v.Faults), "took", v.Took)
 	if only == (console.StreamRef{}) {
-		r.checked.Store(new(time.Now()))
+		r.lastVerified.Store(new(time.Now()))
 	}
-	r.tellVerified(only, v)
+	r.systemEvents.ReportVerification(only, v)
 	r.hub.Nudge()
 }

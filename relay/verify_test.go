@@ -15,19 +15,20 @@ import (
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
+	"hearth/relay/internal/relaytest"
 )
 
 // Verify finds the same corruption in a stopped and a running relay. A running relay then
 // disables only the corrupt stream.
 func TestVerifyCorruption(t *testing.T) {
 	dir := t.TempDir()
-	h := testStart(t, dir)
+	srv := relaytest.Start(t, dir)
 	for range 3 {
-		h.Append(t, "hurt", 1, bytes.Repeat([]byte("mark"), 2000))
-		h.Append(t, "hurt", 1, []byte("the rest"))
-		h.Append(t, "well", 1, []byte("other"))
+		srv.Append(t, "corrupt", 1, bytes.Repeat([]byte("mark"), 2000))
+		srv.Append(t, "corrupt", 1, []byte("the rest"))
+		srv.Append(t, "intact", 1, []byte("other"))
 	}
-	if err := h.Shutdown(t.Context()); err != nil {
+	if err := srv.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	want := console.Verification{
@@ -63,28 +64,28 @@ func TestVerifyCorruption(t *testing.T) {
 	}
 	at := func(v console.Verification) uint64 {
 		t.Helper()
-		if len(v.Damaged) != 1 || v.Damaged[0].StreamRef != (console.StreamRef{Space: "default", Name: "hurt"}) {
+		if len(v.Damaged) != 1 || v.Damaged[0].StreamRef != (console.StreamRef{Space: "default", Name: "corrupt"}) {
 			t.Fatalf("Verify = %+v, want one corrupt stream", v)
 		}
 		return v.Damaged[0].Position
 	}
 	position := at(verifyStopped())
 
-	h = testStart(t, dir)
-	if status := h.Append(t, "hurt", 1, []byte("before it is noticed")); status != http.StatusOK {
+	srv = relaytest.Start(t, dir)
+	if status := srv.Append(t, "corrupt", 1, []byte("before it is noticed")); status != http.StatusOK {
 		t.Errorf("status %d", status)
 	}
-	c := consolehttp.NewClient(consolehttp.At(h.URL, h.OwnerToken()))
+	c := consolehttp.NewClient(consolehttp.At(srv.URL, srv.OwnerToken()))
 	defer c.Close()
 	v, err := c.Verify(t.Context(), console.StreamRef{}, nil)
 	if err != nil || at(v) != position {
 		t.Errorf("Verify = %+v, %v; want corruption at %d", v, err, position)
 	}
-	for stream, want := range map[string]int{"hurt": http.StatusInternalServerError, "well": http.StatusOK} {
-		if status := h.Append(t, stream, 1, []byte("more")); status != want {
+	for stream, want := range map[string]int{"corrupt": http.StatusInternalServerError, "intact": http.StatusOK} {
+		if status := srv.Append(t, stream, 1, []byte("more")); status != want {
 			t.Errorf("append to %s: unexpected status %d", stream, status)
 		}
-		if status, err := testRequest(h.Client, http.MethodGet, h.URL+"/v1/streams/"+stream+"/entries", nil, new(testPage)); status != want {
+		if status, err := relaytest.Request(srv.Client, http.MethodGet, srv.URL+"/v1/streams/"+stream+"/entries", nil, new(relaytest.Page)); status != want {
 			t.Errorf("read of %s: unexpected status %d, %v", stream, status, err)
 		}
 	}

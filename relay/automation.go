@@ -1,0 +1,105 @@
+package relay
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"hearth/relay/guard"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/actions"
+	"hearth/relay/reflex/engine"
+	"hearth/relay/reflex/engine/runs"
+	"hearth/relay/store"
+)
+
+// AutomationOptions configures rule actions and run retention.
+type AutomationOptions struct {
+	Actions actions.Settings
+	Runs    RunRetention
+}
+
+// RunRetention limits finished runs by age (For) and count (Most). Zero means no limit.
+// The events about a run stay in its stream regardless.
+type RunRetention struct {
+	For  time.Duration
+	Most uint64
+}
+
+// automation holds the components that evaluate and run rules.
+type automation struct {
+	service   *reflex.Service // handles commands and publishing
+	engine    *engine.Engine  // evaluates rules and schedules
+	runs      *runs.Pool      // executes runs
+	notices   *systemevents.Notices
+	hasRules  atomic.Bool // set once the engine has seen a rule
+	retention atomic.Pointer[RunRetention]
+}
+
+// initAutomation wires the automation components. Subscriptions reserve memory for their
+// pages from pages.
+func (r *Relay) initAutomation(pages guard.Room) {
+	a := &r.automation
+	r.SetRunRetention(r.options.Automations.Runs)
+	a.notices = systemevents.NewNotices(r.store, r.hub.Nudge)
+	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause})
+	actionSet := actions.New(actions.Options{
+		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: func() actions.Settings { return r.options.Automations.Actions },
+		Logger: r.options.Logger, Version: r.options.Version,
+	})
+	engineOptions := engine.Options{
+		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: actionSet,
+		Fired: func() { a.runs.Wake() },
+		Changed: func(string) {
+			a.hasRules.Store(true)
+			a.runs.RulesChanged()
+		},
+	}
+	a.engine = engine.New(engineOptions)
+	a.runs = runs.New(runs.Options{
+		Store: r.store, Rules: a.engine, Actions: actionSet, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
+	})
+	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
+}
+
+// SetRunRetention changes the retention of finished runs. Expired runs are deleted within
+// an hour.
+func (r *Relay) SetRunRetention(policy RunRetention) { r.automation.retention.Store(&policy) }
+
+// retention returns the retention limits as of now.
+func (r *Relay) retention() store.Retention {
+	policy := r.automation.retention.Load()
+	limits := store.Retention{Most: policy.Most}
+	if policy.For > 0 {
+		limits.Since = time.Now().Add(-policy.For)
+	}
+	return limits
+}
+
+// healthError returns the error that blocks automations, or nil. It ignores corrupt
+// streams, which do not affect other streams.
+func (a *automation) healthError() error {
+	if err := a.runs.Trouble(); err != nil && a.hasRules.Load() { // no rules, no runs
+		return fmt.Errorf("automation runs are stalled: %w", err)
+	}
+	failures := a.engine.Troubles()
+	maps.DeleteFunc(failures, func(_ store.Ref, err error) bool {
+		_, corrupt := errors.AsType[*store.DamagedError](err)
+		return corrupt
+	})
+	if len(failures) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(slices.Collect(maps.Keys(failures)), func(a, b store.Ref) int {
+		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
+	})
+	if first == (store.Ref{}) {
+		return fmt.Errorf("cannot read rules or schedules: %w", failures[first])
+	}
+	return fmt.Errorf("rules or schedules are stalled in stream %q (%d affected in total): %w", first.Name, len(failures), failures[first])
+}

@@ -1,0 +1,121 @@
+package consoleservice
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// asOwner returns the caller that represents the owner in a space.
+func asOwner(space string) reflex.Caller {
+	return reflex.Caller{Space: space, Actor: reflex.Actor{Kind: reflex.User, ID: "owner"}, Owner: true}
+}
+
+// execute runs a command on a stream as the owner.
+func (svc *Service) execute(ctx context.Context, in console.StreamRef, command any) error {
+	result := svc.relay.Reflex.Do(ctx, asOwner(in.Space), in.Name, reflex.Frame{CommandID: rand.Text(), Command: command})
+	if result.Rejection != nil {
+		return mapRejection(result.Rejection)
+	}
+	return nil
+}
+
+// mapRejection wraps a not_found rejection in console.ErrNotFound.
+func mapRejection(err error) error {
+	if err != nil && reflex.Reject(err).Type == reflex.NotFound {
+		return fmt.Errorf("%w: %w", console.ErrNotFound, err)
+	}
+	return err
+}
+
+// draft is a rule or schedule entered by the user.
+type draft struct {
+	rules.Draft
+	spec []byte // compact JSON, so that whitespace does not count toward the size limit
+}
+
+// parseDraft parses a text that holds exactly one definition. The error is a
+// *console.TextError.
+func parseDraft(text string) (d draft, err error) {
+	all, err := rules.Drafts([]byte(text))
+	if textErr, ok := errors.AsType[*rules.TextError](err); ok {
+		return d, &console.TextError{Mistakes: []console.Mistake{{Line: textErr.Line, Reason: textErr.Msg}}}
+	}
+	if err != nil {
+		return d, err
+	}
+	if len(all) > 1 {
+		return d, &console.TextError{Mistakes: []console.Mistake{{Line: all[1].Line(), Reason: "a second definition starts here: save one at a time"}}}
+	}
+	compact := jsontext.Value(slices.Clone(all[0].JSON))
+	if err := compact.Compact(); err != nil {
+		return d, &console.TextError{Mistakes: []console.Mistake{{Reason: err.Error()}}}
+	}
+	return draft{all[0], compact}, nil
+}
+
+// toTextError converts a validation error to a *console.TextError with line numbers.
+// Other errors go through mapRejection.
+func (d *draft) toTextError(err error) error {
+	r := reflex.Reject(err)
+	if r.Type != reflex.ValidationFailed || len(r.Errors) == 0 {
+		return mapRejection(err)
+	}
+	textErr := new(console.TextError)
+	for _, e := range r.Errors {
+		loc := e.Loc
+		for len(loc) > 0 && slices.Contains([]string{"command", "rule", "schedule"}, loc[0]) { // strip the command envelope
+			loc = loc[1:]
+		}
+		textErr.Mistakes = append(textErr.Mistakes, console.Mistake{Line: d.Line(loc...), Place: strings.Join(loc, "."), Reason: e.Msg})
+	}
+	return textErr
+}
+
+// targetStream returns the stream that takes the command to save the draft: the first of
+// streams, or else in. The error is a *console.TextError.
+func (d *draft) targetStream(in console.StreamRef, streams []string) (console.StreamRef, error) {
+	if in.Space == "" {
+		in.Space = access.DefaultSpace
+	}
+	if len(streams) > 0 {
+		in.Name = streams[0]
+	}
+	if in.Name == "" {
+		return in, &console.TextError{Mistakes: []console.Mistake{{
+			Line: d.Line(), Place: "streams", Reason: `required: list stream names, such as ["home"]`,
+		}}}
+	}
+	return in, nil
+}
+
+// commandStream returns the stream that takes commands for a stored rule or schedule: the
+// first one listed. Stored definitions always list one.
+func commandStream(space string, streams []string) console.StreamRef {
+	in := console.StreamRef{Space: space}
+	if len(streams) > 0 {
+		in.Name = streams[0]
+	}
+	return in
+}
+
+// indentJSON indents text, or returns it unchanged if it is invalid.
+func indentJSON(text []byte) string {
+	var b bytes.Buffer
+	if json.Indent(&b, text, "", "  ") != nil {
+		return string(text)
+	}
+	return b.String()
+}

@@ -1,0 +1,186 @@
+package consoleservice
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+const (
+	// scanStep is the number of entries that a scan reads at a time.
+	scanStep = 1000
+
+	// scanBytes limits the bytes that one call scans; the last step may exceed it. It is
+	// several times the size of console.MaxScan typical events.
+	scanBytes = 64 << 20
+
+	// maxFacets limits the types and the actors offered as filter choices.
+	maxFacets = 256
+
+	// maxCachedActors limits the parsed actors cached during a scan. An agent's actor
+	// JSON differs for each run.
+	maxCachedActors = 4096
+)
+
+// Events implements [console.EventLog].
+func (sv StoreView) Events(ctx context.Context, ref console.StreamRef, q console.EventQuery) (console.EventList, error) {
+	if err := sv.requireEvents(ctx, ref); err != nil {
+		return console.EventList{}, err
+	}
+	filter := newEventFilter(q)
+	list := console.EventList{Events: []console.Event{}, Down: q.Before}
+	if q.Scan <= 0 || q.Scan > console.MaxScan {
+		q.Scan = console.MaxScan
+	}
+	s := scan{ref: store.Ref(ref), before: q.Before, limit: q.Scan, bytes: scanBytes}
+	if !filter.selective && q.Limit > 0 {
+		s.limit, s.bytes = min(s.limit, q.Limit), math.MaxInt // every event read is returned
+	}
+	err := sv.scanBackward(ctx, s, func(r store.Record) bool {
+		if q.Limit > 0 && len(list.Events) >= q.Limit {
+			return false
+		}
+		list.Down = r.Seq
+		if e, err := store.ReadEnvelope(r.Data); err != nil {
+			if !filter.selective && q.Limit > 0 {
+				list.Events = append(list.Events, console.Event{Position: r.Seq, Size: len(r.Data), Broken: err.Error()})
+			}
+		} else if filter.match(e) && q.Limit > 0 {
+			list.Events = append(list.Events, filter.toEvent(r.Seq, e, len(r.Data)))
+		}
+		return true
+	})
+	list.Types, list.Actors = filter.facets()
+	return list, err
+}
+
+// requireEvents returns an error unless ref is an event stream.
+func (sv StoreView) requireEvents(ctx context.Context, ref console.StreamRef) error {
+	s, err := sv.store.Stream(ctx, store.Ref(ref))
+	if err == nil && s.Kind != store.Events {
+		return console.ErrNoEvents
+	}
+	return mapNotFound(err)
+}
+
+// scan bounds a backward scan.
+type scan struct {
+	ref    store.Ref
+	before uint64 // exclusive start position; 0 starts at the head
+	limit  int    // maximum entries
+	bytes  int    // maximum bytes; the last step may exceed it
+}
+
+// scanBackward visits entries, newest first, until visit returns false or a limit is
+// reached.
+func (sv StoreView) scanBackward(ctx context.Context, s scan, visit func(store.Record) bool) error {
+	for s.limit > 0 && s.bytes > 0 && s.before != 1 {
+		list, err := sv.store.Back(ctx, s.ref, s.before, min(s.limit, scanStep))
+		if err != nil {
+			return mapNotFound(err)
+		}
+		if len(list) == 0 {
+			return nil
+		}
+		for _, r := range list {
+			if !visit(r) {
+				return nil
+			}
+			s.bytes -= len(r.Data)
+		}
+		s.limit -= len(list)
+		s.before = list[len(list)-1].Seq
+	}
+	return nil
+}
+
+// eventFilter matches events against a query and collects the types and actors that it
+// sees.
+type eventFilter struct {
+	selective bool // the query has at least one condition
+	types     []string
+	actor     string
+	text      []byte // in lower case
+
+	typeCache  map[string]string        // keyed by raw JSON
+	actorCache map[string]console.Actor // keyed by raw JSON
+	actors     map[string]console.Actor // keyed by participant
+}
+
+func newEventFilter(q console.EventQuery) *eventFilter {
+	return &eventFilter{
+		selective: len(q.Types) > 0 || q.Actor != "" || q.Text != "", types: q.Types, actor: q.Actor, text: []byte(strings.ToLower(q.Text)),
+		typeCache: make(map[string]string), actorCache: make(map[string]console.Actor), actors: make(map[string]console.Actor),
+	}
+}
+
+func (f *eventFilter) match(e store.Envelope) bool {
+	kind, actor := f.typeOf(e), f.actorOf(e)
+	return (len(f.types) == 0 || slices.Contains(f.types, kind)) &&
+		(f.actor == "" || actor.Participant() == f.actor) &&
+		(len(f.text) == 0 || render.Contains(e.Event, f.text) || strings.Contains(strings.ToLower(e.ID), string(f.text)))
+}
+
+func (f *eventFilter) typeOf(e store.Envelope) string {
+	if kind, ok := f.typeCache[string(e.Type)]; ok {
+		return kind
+	}
+	kind, err := store.Text(e.Type)
+	if err != nil {
+		return string(e.Type)
+	}
+	putBounded(f.typeCache, maxFacets, string(e.Type), kind)
+	return kind
+}
+
+func (f *eventFilter) actorOf(e store.Envelope) console.Actor {
+	if actor, ok := f.actorCache[string(e.Actor)]; ok {
+		return actor
+	}
+	actor := parseActor(e.Actor)
+	putBounded(f.actorCache, maxCachedActors, string(e.Actor), actor)
+	putBounded(f.actors, maxFacets, actor.Participant(), actor)
+	return actor
+}
+
+// putBounded sets m[key] unless m already has limit entries.
+func putBounded[V any](m map[string]V, limit int, key string, value V) {
+	if len(m) < limit {
+		m[key] = value
+	}
+}
+
+// facets returns the types and actors seen so far.
+func (f *eventFilter) facets() ([]string, []console.Actor) {
+	return slices.Collect(maps.Values(f.typeCache)), slices.Collect(maps.Values(f.actors))
+}
+
+func (f *eventFilter) toEvent(seq uint64, e store.Envelope, size int) console.Event {
+	return console.Event{
+		Position: seq, At: e.TS, ID: e.ID, Type: f.typeOf(e), Actor: f.actorOf(e), Size: size, Summary: render.Summary(e.Event),
+	}
+}
+
+// parseActor decodes an actor. All runs of one rule map to the same actor.
+func parseActor(data []byte) console.Actor {
+	var a reflex.Actor
+	if json.Unmarshal(data, &a) != nil {
+		return console.Actor{Kind: "unknown"}
+	}
+	out := console.Actor{Kind: a.Kind, ID: a.Name, Name: a.Name}
+	switch a.Kind {
+	case reflex.User:
+		out.ID = a.ID
+	case reflex.ExternalAgent:
+		out.ID = a.ClientID
+	}
+	return out
+}

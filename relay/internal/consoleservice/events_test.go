@@ -1,0 +1,215 @@
+package consoleservice_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/internal/relaytest"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// rawEvent is an event written directly to the store.
+type rawEvent struct {
+	actor     string // a JSON object; defaults to a source
+	causation string // a JSON object; defaults to null
+	chain     string
+	id        string
+	event     string // a JSON object whose first member is the type
+}
+
+var houseStream = console.StreamRef{Space: "default", Name: "house"}
+
+// storeEvents appends events to houseStream in the database of a stopped relay.
+func storeEvents(t *testing.T, dir string, events ...rawEvent) {
+	t.Helper()
+	s, err := sqlite.Open(t.Context(), filepath.Join(dir, "hearth.db"), sqlite.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range events {
+		origin := fmt.Sprintf(`"stream_id":%q,"actor":%s,"causation":%s`, houseStream.Name, or(e.actor, `{"kind":"source","name":"hall"}`), or(e.causation, "null"))
+		_, err := s.Publish(t.Context(), store.Publish{
+			Ref: store.Ref(houseStream), Origin: []byte(origin), Chain: e.chain, Events: []store.Event{{ID: e.id, JSON: []byte(e.event)}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func or(text, otherwise string) string {
+	if text == "" {
+		return otherwise
+	}
+	return text
+}
+
+// openReadOnly opens dir for the duration of the test.
+func openReadOnly(t *testing.T, dir string) *relay.ReadOnlyRelay {
+	t.Helper()
+	s, err := relay.OpenReadOnly(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return s
+}
+
+func positions(events []console.Event) []uint64 {
+	list := []uint64{}
+	for _, e := range events {
+		list = append(list, e.Position)
+	}
+	return list
+}
+
+// Events lists newest first, filters by type, actor and text, and reports how far it
+// scanned.
+func TestConsoleListsEvents(t *testing.T) {
+	dir := t.TempDir()
+	storeEvents(t, dir,
+		rawEvent{event: `{"type":"service.error","message":"token check failed","severity":8}`, id: "first"},
+		rawEvent{event: `{"type":"door.opened","door":"K\u00fcche"}`, actor: `{"kind":"user","id":"u1","name":"Ada"}`},
+		rawEvent{event: `{"type":"service.ok","note":"Gr\u00fc\u00dfe, \"Ada\""}`},
+		rawEvent{event: `{"type":"door.closed","door":"Küche"}`, actor: `{"kind":"external_agent","client_id":"c9"}`},
+	)
+	c := openReadOnly(t, dir)
+	for _, test := range []struct {
+		name  string
+		query console.EventQuery
+		want  []uint64
+		down  uint64
+	}{
+		{"all", console.EventQuery{Limit: 10}, []uint64{4, 3, 2, 1}, 1},
+		{"newest", console.EventQuery{Limit: 2}, []uint64{4, 3}, 3},
+		{"older", console.EventQuery{Limit: 2, Before: 3}, []uint64{2, 1}, 1},
+		{"before the first", console.EventQuery{Limit: 2, Before: 1}, []uint64{}, 1},
+		{"from past the head", console.EventQuery{Limit: 1, Before: 1 << 60}, []uint64{4}, 4},
+		{"two types", console.EventQuery{Limit: 10, Types: []string{"service.error", "door.closed"}}, []uint64{4, 1}, 1},
+		{"scan limit", console.EventQuery{Limit: 10, Scan: 3, Types: []string{"service.error"}}, []uint64{}, 2},
+		{"result limit", console.EventQuery{Limit: 1, Types: []string{"service.ok"}}, []uint64{3}, 3},
+		{"user", console.EventQuery{Limit: 10, Actor: "user:u1"}, []uint64{2}, 1},
+		{"agent", console.EventQuery{Limit: 10, Actor: "external_agent:c9"}, []uint64{4}, 1},
+		{"case-insensitive text", console.EventQuery{Limit: 10, Text: "TOKEN Check"}, []uint64{1}, 1},
+		{"escaped text", console.EventQuery{Limit: 10, Text: "küche"}, []uint64{4, 2}, 1},
+		{"quoted text", console.EventQuery{Limit: 10, Text: `GRÜßE, "Ada"`}, []uint64{3}, 1},
+		{"ID", console.EventQuery{Limit: 10, Text: "FIRST"}, []uint64{1}, 1},
+		{"combined filters", console.EventQuery{Limit: 10, Text: "küche", Types: []string{"door.opened"}, Actor: "user:u1"}, []uint64{2}, 1},
+		{"facets only", console.EventQuery{}, []uint64{}, 1},
+	} {
+		list, err := c.Events(t.Context(), houseStream, test.query)
+		if err != nil {
+			t.Errorf("%s: %v", test.name, err)
+		}
+		if diff := cmp.Diff(test.want, positions(list.Events)); diff != "" || list.Down != test.down {
+			t.Errorf("%s: Down = %d, want %d; positions (-want +got):\n%s", test.name, list.Down, test.down, diff)
+		}
+	}
+	list, err := c.Events(t.Context(), houseStream, console.EventQuery{Before: 3, Limit: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []console.Event{
+		{Type: "door.opened", Actor: console.Actor{Kind: "user", ID: "u1", Name: "Ada"}, Summary: "door Küche"},
+		{Type: "service.error", Actor: console.Actor{Kind: "source", ID: "hall", Name: "hall"}, ID: "first", Summary: "token check failed · severity 8"},
+	}
+	for i, got := range list.Events {
+		want[i].Position, want[i].At, want[i].Size = uint64(2-i), got.At, got.Size
+		if want[i].ID == "" {
+			want[i].ID = got.ID
+		}
+		if got.At.IsZero() || got.Size == 0 || got.ID == "" {
+			t.Errorf("event %d: %+v", got.Position, got)
+		}
+	}
+	if diff := cmp.Diff(want, list.Events); diff != "" {
+		t.Error(diff)
+	}
+	seen, err := c.Events(t.Context(), houseStream, console.EventQuery{Scan: 3})
+	slices.Sort(seen.Types)
+	if diff := cmp.Diff([]string{"door.closed", "door.opened", "service.ok"}, seen.Types); diff != "" || len(seen.Actors) != 3 || err != nil {
+		t.Errorf("actors = %v, %v; want 3; types (-want +got):\n%s", seen.Actors, err, diff)
+	}
+}
+
+// Event queries fail on entry streams and missing streams.
+func TestEventsRequireEventStream(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	srv.Append(t, "notes", 1, []byte("x"))
+	for name, want := range map[string]error{"notes": console.ErrNoEvents, "none": console.ErrNotFound} {
+		ref := console.StreamRef{Space: "default", Name: name}
+		if _, err := srv.Console().Events(t.Context(), ref, console.EventQuery{Limit: 1}); !errors.Is(err, want) {
+			t.Errorf("Events(%s): unexpected error %v", name, err)
+		}
+		if _, err := srv.Console().Chain(t.Context(), ref, 1, 1); !errors.Is(err, want) {
+			t.Errorf("Chain(%s): unexpected error %v", name, err)
+		}
+	}
+	if console.RelayStream != reflex.RelayStream {
+		t.Errorf("reflex.RelayStream = %q, but console.RelayStream = %q", reflex.RelayStream, console.RelayStream)
+	}
+}
+
+func TestFacetsAreBounded(t *testing.T) {
+	dir := t.TempDir()
+	var events []rawEvent
+	for i := range 300 {
+		events = append(events, rawEvent{event: fmt.Sprintf(`{"type":"t%d"}`, i), actor: fmt.Sprintf(`{"kind":"source","name":"s%d"}`, i)})
+	}
+	storeEvents(t, dir, events...)
+	list, err := openReadOnly(t, dir).Events(t.Context(), houseStream, console.EventQuery{Limit: 500, Text: strings.Repeat("x", 10)})
+	if err != nil || len(list.Types) != 256 || len(list.Actors) != 256 || len(list.Events) != 0 || list.Down != 1 {
+		t.Errorf("%d types, %d actors, %d events down to %d, %v", len(list.Types), len(list.Actors), len(list.Events), list.Down, err)
+	}
+}
+
+// An entry with undetected corruption is listed as broken and does not hide its
+// neighbours.
+func TestCorruptEvent(t *testing.T) {
+	dir := t.TempDir()
+	storeEvents(t, dir, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"a"}`}, rawEvent{event: `{"type":"b"}`})
+	file := filepath.Join(dir, "hearth.db")
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, bytes.Replace(data, []byte(`{"seq":2,`), []byte(`{"seX":2,`), 1), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c := openReadOnly(t, dir)
+	list, err := c.Events(t.Context(), houseStream, console.EventQuery{Limit: 10})
+	if diff := cmp.Diff([]uint64{3, 2, 1}, positions(list.Events)); diff != "" || err != nil {
+		t.Fatal(diff, err)
+	}
+	if broken := list.Events[1]; broken.Broken == "" || broken.Size == 0 || broken.Type != "" {
+		t.Errorf("corrupt event = %+v, want it marked broken", broken)
+	}
+	if list, err := c.Events(t.Context(), houseStream, console.EventQuery{Limit: 10, Types: []string{"a", "b"}}); err != nil || len(list.Events) != 2 {
+		t.Errorf("filtered events = %v, %v; want 2", positions(list.Events), err)
+	}
+	if _, err := c.Chain(t.Context(), houseStream, 2, 10); err == nil || errors.Is(err, console.ErrNotFound) {
+		t.Errorf("chain of the corrupt event: got %v, want a read error", err)
+	}
+	if chain, err := c.Chain(t.Context(), houseStream, 3, 10); err != nil || chain.From != 1 {
+		t.Errorf("chain of its neighbour = %+v, %v", chain, err)
+	}
+}

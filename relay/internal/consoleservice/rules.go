@@ -1,0 +1,206 @@
+package consoleservice
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// Rules implements [console.Automations].
+func (svc *Service) Rules(ctx context.Context) ([]console.Rule, error) {
+	all, _, err := svc.relay.Store.Rules(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	return svc.withStatus(ctx, svc.summaries.refresh(all))
+}
+
+// Rule implements [console.Automations].
+func (svc *Service) Rule(ctx context.Context, ref console.RuleRef) (console.Rule, error) {
+	r, err := svc.activeRule(ctx, ref)
+	if err != nil {
+		return console.Rule{}, err
+	}
+	list, err := svc.withStatus(ctx, []*ruleSummary{svc.summaries.get(r)})
+	if err != nil {
+		return console.Rule{}, err
+	}
+	list[0].Text = indentJSON(r.Spec)
+	return list[0], nil
+}
+
+// activeRule returns the latest version of a rule that is not archived.
+func (svc *Service) activeRule(ctx context.Context, ref console.RuleRef) (store.Rule, error) {
+	list, err := svc.relay.Store.RuleHistory(ctx, ref.Space, ref.Name, 0, 1)
+	if err != nil {
+		return store.Rule{}, mapRejection(err)
+	}
+	if len(list) == 0 || list[0].Archived {
+		return store.Rule{}, mapRejection(&store.UnknownRuleError{Space: ref.Space, Name: ref.Name})
+	}
+	return list[0], nil
+}
+
+// streamStatus is the evaluation status of all rules in a stream.
+type streamStatus struct {
+	store.Standing
+	rules map[string]store.RuleStanding
+	due   map[string]time.Time
+}
+
+// withStatus adds the per-stream status to each rule. It reads each stream's status once.
+func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]console.Rule, error) {
+	streams := make(map[store.Ref]*streamStatus)
+	out := make([]console.Rule, len(list))
+	hasDeadlines := false
+	var err error
+	for i, r := range list {
+		out[i], hasDeadlines = r.Rule, hasDeadlines || r.hasDeadlines
+		for _, name := range r.streams {
+			ref := store.Ref{Space: r.Space, Name: name}
+			if streams[ref] == nil {
+				if streams[ref], err = svc.streamStatus(ctx, ref); err != nil {
+					return nil, err
+				}
+			}
+		}
+	}
+	if hasDeadlines {
+		deadlines, err := svc.relay.Store.Deadlines(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range deadlines {
+			if s := streams[d.Ref]; s != nil {
+				s.due[d.Rule] = d.At
+			}
+		}
+	}
+	for i, r := range list {
+		out[i].Streams = make([]console.RuleInStream, len(r.streams))
+		for n, name := range r.streams {
+			ref := store.Ref{Space: r.Space, Name: name}
+			out[i].Streams[n] = svc.ruleInStream(r, ref, streams[ref])
+		}
+	}
+	return out, nil
+}
+
+func (svc *Service) streamStatus(ctx context.Context, ref store.Ref) (*streamStatus, error) {
+	standing, err := svc.relay.Store.Standing(ctx, ref)
+	if err != nil {
+		return nil, fmt.Errorf("read rule status of stream %q: %w", ref.Name, err)
+	}
+	s := &streamStatus{standing, make(map[string]store.RuleStanding, len(standing.Rules)), make(map[string]time.Time)}
+	for _, r := range standing.Rules {
+		s.rules[r.Rule] = r
+	}
+	return s, nil
+}
+
+func (svc *Service) ruleInStream(r *ruleSummary, ref store.Ref, s *streamStatus) console.RuleInStream {
+	row, evaluated := s.rules[r.Name]
+	out := console.RuleInStream{
+		Stream: ref.Name, Scopes: row.Scopes, Letters: row.Letters, Waiting: row.Waiting, Running: row.Running, FiredAt: row.LastRun,
+		Trouble: r.parseError,
+	}
+	if evaluated || r.fromStart {
+		out.Behind = s.Head - min(s.Head, row.Cursor)
+	}
+	if !r.On {
+		return out
+	}
+	out.Due = s.due[r.Name]
+	if err := svc.relay.Engine.Trouble(ref, r.Name, r.Version); err != nil && r.parseError == "" {
+		out.Trouble = err.Error()
+	}
+	return out
+}
+
+// PutRule implements [console.Automations].
+func (svc *Service) PutRule(ctx context.Context, in console.StreamRef, text string) (console.Rule, error) {
+	d, rule, err := parseRule(text)
+	if err != nil {
+		return console.Rule{}, err
+	}
+	if in, err = d.targetStream(in, rule.Streams); err != nil {
+		return console.Rule{}, err
+	}
+	ref := console.RuleRef{Space: in.Space, Name: rule.Name}
+	var command any = reflex.UpdateRule{Rule: d.spec}
+	if _, err := svc.activeRule(ctx, ref); isError[*store.UnknownRuleError](err) {
+		command = reflex.InstallRule{Rule: d.spec}
+	} else if err != nil {
+		return console.Rule{}, err
+	}
+	if err := svc.execute(ctx, in, command); err != nil {
+		return console.Rule{}, d.toTextError(err)
+	}
+	return svc.Rule(ctx, ref)
+}
+
+// parseRule parses a rule entered by the user. The error is a *console.TextError.
+func parseRule(text string) (d draft, rule rules.Rule, err error) {
+	if d, err = parseDraft(text); err != nil {
+		return d, rule, err
+	}
+	if rule, err = rules.Parse(d.spec); err != nil {
+		err = d.toTextError(err)
+	}
+	return d, rule, err
+}
+
+// TryRule implements [console.Automations].
+func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text string) (console.Trial, error) {
+	d, rule, err := parseRule(text)
+	if err != nil {
+		return console.Trial{}, err
+	}
+	if in.Name == "" {
+		if in, err = d.targetStream(in, rule.Streams); err != nil {
+			return console.Trial{}, err
+		}
+	}
+	r, err := svc.relay.Reflex.Analyst().Rehearse(ctx, asOwner(in.Space), in.Name, reflex.Rehearse{Rule: d.spec})
+	if err != nil {
+		return console.Trial{}, d.toTextError(err)
+	}
+	trial := console.Trial{Stream: in, Events: r.Events, Since: r.Since, Fired: r.Fired, Errors: r.Errors, Error: r.Error}
+	if n := len(r.Firings); n > 0 {
+		trial.Latest = r.Firings[n-1].At
+	}
+	return trial, nil
+}
+
+// SwitchRule implements [console.Automations].
+func (svc *Service) SwitchRule(ctx context.Context, ref console.RuleRef, on bool) error {
+	r, err := svc.activeRule(ctx, ref)
+	if err != nil {
+		return err
+	}
+	rule, err := rules.Parse(r.Spec)
+	if err != nil || rule.Enabled == on {
+		return err
+	}
+	rule.Enabled = on
+	spec, err := rule.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	return svc.execute(ctx, commandStream(ref.Space, rule.Streams), reflex.UpdateRule{Rule: spec, ExpectedVersion: r.Version})
+}
+
+// ArchiveRule implements [console.Automations]. It also accepts a stored rule that no
+// longer parses.
+func (svc *Service) ArchiveRule(ctx context.Context, ref console.RuleRef) error {
+	r, err := svc.activeRule(ctx, ref)
+	if err != nil {
+		return err
+	}
+	return svc.execute(ctx, commandStream(ref.Space, svc.summaries.get(r).streams), reflex.ArchiveRule{Rule: ref.Name})
+}

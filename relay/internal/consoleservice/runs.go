@@ -1,0 +1,184 @@
+package consoleservice
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+const (
+	// maxRuns limits the runs or dead letters in one list.
+	maxRuns = 1000
+
+	// maxScopeLen limits a displayed scope, in characters.
+	maxScopeLen = 200
+
+	// These limit the error text, in characters, and the matched events of each list
+	// item, since one response holds up to maxRuns items.
+	maxErrorLen = 1000
+	maxMatched  = 100
+)
+
+// RuleRuns implements [console.Automations].
+func (svc *Service) RuleRuns(ctx context.Context, q console.RunQuery) (console.RunList, error) {
+	f := store.RunFilter{Rule: q.Rule, Held: q.Held}
+	for _, text := range q.Status {
+		status, ok := store.ParseRunStatus(string(text))
+		if !ok {
+			return console.RunList{}, fmt.Errorf("unknown run status %.40q", text)
+		}
+		f.Status = append(f.Status, status)
+	}
+	streams, err := svc.evaluatedStreams(ctx, q.In)
+	if err != nil {
+		return console.RunList{}, err
+	}
+	runs, more, err := mergeNewest(streams, q.Before, min(q.Limit, maxRuns), func(r console.Run) uint64 { return r.Number },
+		func(ref store.Ref, before uint64, limit int) ([]console.Run, error) {
+			f.Before = before
+			runs, err := svc.relay.Store.RuleRuns(ctx, ref, f, limit)
+			out := make([]console.Run, len(runs))
+			for i, r := range runs {
+				out[i] = toRun(r)
+				out[i].Error = render.Line(r.Error, maxErrorLen)
+				out[i].Matched = r.Matched[:min(len(r.Matched), maxMatched)]
+			}
+			return out, err
+		})
+	if err != nil {
+		return console.RunList{}, err
+	}
+	for i := range runs {
+		if runs[i].MaxAttempts, err = svc.maxAttempts(ctx, runs[i].Space, runs[i].Rule); err != nil {
+			return console.RunList{}, err
+		}
+	}
+	list := console.RunList{Runs: runs}
+	if more && len(runs) > 0 {
+		list.Next = runs[len(runs)-1].Number
+	}
+	return list, nil
+}
+
+// evaluatedStreams returns the streams selected by in that may have runs or dead letters.
+func (svc *Service) evaluatedStreams(ctx context.Context, in console.StreamRef) ([]store.Ref, error) {
+	if in.Name != "" {
+		return []store.Ref{store.Ref(in)}, nil
+	}
+	all, err := svc.relay.Store.Watched(ctx)
+	if in.Space == "" {
+		return all, err
+	}
+	var streams []store.Ref
+	for _, ref := range all {
+		if ref.Space == in.Space {
+			streams = append(streams, ref)
+		}
+	}
+	return streams, err
+}
+
+// maxAttempts returns a rule's attempt limit, or 0 if the rule is archived, unknown or
+// invalid.
+func (svc *Service) maxAttempts(ctx context.Context, space, rule string) (int, error) {
+	spec, archived, err := svc.relay.Engine.Rule(ctx, space, rule)
+	if archived || isError[*store.UnknownRuleError](err) || isError[*rules.InvalidError](err) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	return spec.Retry.MaxAttempts, nil
+}
+
+// RuleRun implements [console.Automations].
+func (svc *Service) RuleRun(ctx context.Context, ref console.RunRef) (console.Run, error) {
+	r, err := svc.relay.Store.RuleRun(ctx, store.Ref(ref.StreamRef), ref.ID)
+	if err != nil {
+		return console.Run{}, mapRejection(err)
+	}
+	run := toRun(r)
+	if run.MaxAttempts, err = svc.maxAttempts(ctx, r.Space, r.Rule); err != nil {
+		return console.Run{}, err
+	}
+	for _, a := range r.Attempts {
+		run.Attempts = append(run.Attempts, console.Attempt(a))
+	}
+	return run, nil
+}
+
+func toRun(r store.RuleRun) console.Run {
+	run := console.Run{
+		RunRef: console.RunRef{StreamRef: console.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: formatScope(r.ScopeKey),
+		Status: console.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
+		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
+	}
+	if r.Status == store.Pending || r.Status == store.Retrying {
+		run.NextAt = r.NextAttemptAt
+	}
+	return run
+}
+
+// formatScope formats a scope key, a JSON array, for display.
+func formatScope(key string) string {
+	var values []json.RawMessage
+	if json.Unmarshal([]byte(key), &values) != nil {
+		return render.Line(key, maxScopeLen)
+	}
+	parts := make([]string, len(values))
+	for i, v := range values {
+		if json.Unmarshal(v, &parts[i]) != nil {
+			parts[i] = string(v)
+		}
+	}
+	return render.Line(strings.Join(parts, ", "), maxScopeLen)
+}
+
+// OperateRun implements [console.Automations].
+func (svc *Service) OperateRun(ctx context.Context, run console.RunRef, op console.RunOperation) error {
+	var command any
+	switch op {
+	case console.RetryRun:
+		command = reflex.RetryRun{RunID: run.ID}
+	case console.SkipRun:
+		command = reflex.SkipRun{RunID: run.ID}
+	case console.CancelRun:
+		command = reflex.CancelRun{RunID: run.ID}
+	default:
+		return fmt.Errorf("unknown run operation %.40q: use retry, skip or cancel", op)
+	}
+	return svc.execute(ctx, run.StreamRef, command)
+}
+
+// DeadLetters implements [console.Automations].
+func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) ([]console.DeadLetter, error) {
+	streams, err := svc.evaluatedStreams(ctx, console.StreamRef{})
+	if err != nil {
+		return nil, err
+	}
+	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l console.DeadLetter) uint64 { return l.Number },
+		func(ref store.Ref, before uint64, limit int) ([]console.DeadLetter, error) {
+			letters, err := svc.relay.Store.Letters(ctx, ref, store.LetterFilter{Before: before}, limit)
+			out := make([]console.DeadLetter, len(letters))
+			for i, l := range letters {
+				out[i] = console.DeadLetter{
+					StreamRef: console.StreamRef(ref), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
+					Error: render.Line(l.Error, maxErrorLen), At: l.At,
+				}
+			}
+			return out, err
+		})
+	return list, err
+}
+
+// Acknowledge implements [console.Automations].
+func (svc *Service) Acknowledge(ctx context.Context, in console.StreamRef, number uint64) error {
+	return svc.execute(ctx, in, reflex.AcknowledgeDeadLetter{Number: number})
+}

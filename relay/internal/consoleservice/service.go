@@ -1,0 +1,152 @@
+// Package consoleservice implements the interfaces of package console: [Service]
+// for a running relay and [StoreView] for the data of a stopped one.
+package consoleservice
+
+import (
+	"context"
+	"io"
+	"runtime"
+	"time"
+
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/internal/telemetry"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/notify"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/engine"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// Relay holds the parts of a running relay that a Service uses.
+type Relay struct {
+	ID, Name, Version string
+	Dir               string // data folder
+	Started           time.Time
+	Context           context.Context // cancelled when shutdown begins
+
+	Store    *sqlite.Store
+	Hub      *notify.Hub
+	Backups  *backup.Keeper
+	Importer *transfer.Importer
+	Observer *telemetry.Observer
+	Notices  *systemevents.Notices
+	Reflex   *reflex.Service
+	Engine   *engine.Engine
+
+	// IsOpen reports whether network clients are admitted without a key.
+	IsOpen func() bool
+	// LastVerified returns the time of the last full verification, or nil.
+	LastVerified func() *time.Time
+	// OnVerified receives the result of each completed call to Verify.
+	OnVerified func(only console.StreamRef, v console.Verification)
+}
+
+// Service is the console of a running relay.
+type Service struct {
+	StoreView
+	relay     Relay
+	summaries summaryCache
+}
+
+var (
+	_ console.Relay       = (*Service)(nil)
+	_ console.Archives    = (*Service)(nil)
+	_ console.Automations = (*Service)(nil)
+)
+
+// New returns the console of a running relay.
+func New(r Relay) *Service {
+	// Verify uses half of the CPUs and leaves the rest for clients.
+	workers := runtime.GOMAXPROCS(0)/2 - 1
+	return &Service{
+		StoreView: StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Store, workers: workers, backups: r.Backups},
+		relay:     r,
+	}
+}
+
+// Overview implements [console.Relay].
+func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
+	o, err := svc.StoreView.Overview(ctx)
+	if err != nil {
+		return console.Overview{}, err
+	}
+	o.Name = svc.relay.Name
+	o.Started = svc.relay.Started
+	o.Open = svc.relay.IsOpen()
+	o.Waiting = svc.relay.Observer.LongPolls()
+	o.Refused = svc.relay.Observer.RefusalCount()
+	if checked := svc.relay.LastVerified(); checked != nil {
+		o.Checked = *checked
+	}
+	state := svc.backups.State()
+	o.BackupFailed = backupProblem(state)
+	if len(state.Kept) > 0 {
+		o.BackedUp = state.Kept[0].Made
+	}
+	o.Problem = diskProblem(o)
+	return o, nil
+}
+
+// diskProblem returns a warning if disk space is low, or "".
+func diskProblem(o console.Overview) string {
+	if o.DiskFree > 0 && o.DiskFree < datadir.LowSpace {
+		return "The disk is nearly full, and writes will soon fail. Free some space; stored data is safe."
+	}
+	return ""
+}
+
+// Verify implements [console.Relay].
+func (svc *Service) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+	checked, err := svc.StoreView.Verify(ctx, only, progress)
+	if err == nil {
+		svc.relay.OnVerified(only, checked)
+	}
+	return checked, err
+}
+
+// Streams implements [console.Relay].
+func (svc *Service) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+	list, err := svc.StoreView.Streams(ctx, after, limit)
+	now := time.Now()
+	for i := range list {
+		list[i].Hour = svc.relay.Observer.StreamHour(now, store.Ref(list[i].StreamRef))
+	}
+	return list, err
+}
+
+// Stream implements [console.Relay].
+func (svc *Service) Stream(ctx context.Context, ref console.StreamRef) (console.Stream, error) {
+	s, err := svc.StoreView.Stream(ctx, ref)
+	s.Hour = svc.relay.Observer.StreamHour(time.Now(), store.Ref(ref))
+	return s, err
+}
+
+// Activity implements [console.Relay].
+func (svc *Service) Activity(context.Context) (console.Activity, error) {
+	return svc.relay.Observer.Activity(), nil
+}
+
+// Refusals implements [console.Relay].
+func (svc *Service) Refusals(context.Context) ([]console.Refusal, error) {
+	return svc.relay.Observer.Refusals(), nil
+}
+
+// Changes implements [console.Relay].
+func (svc *Service) Changes() (changed <-chan struct{}, stop func()) {
+	s := svc.relay.Hub.SubscribeAll()
+	return s.Woken(), s.Stop
+}
+
+// Import implements [console.Archives].
+func (svc *Service) Import(ctx context.Context, from io.Reader) ([]console.Imported, error) {
+	return svc.relay.Importer.Import(ctx, from)
+}
+
+// Notices implements [console.Automations].
+func (svc *Service) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
+	return svc.relay.Notices.After(after), nil
+}

@@ -1,0 +1,210 @@
+package consoleservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+
+	"hearth/relay/archive"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// Reader is the read-only part of a store that a StoreView needs.
+type Reader interface {
+	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
+	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
+	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
+	Find(ctx context.Context, ref store.Ref, id string) (store.Record, error)
+	Epochs(ctx context.Context, ref store.Ref, limit int) ([]store.EpochStart, error)
+	Page(ctx context.Context, r store.Read) (store.Page, error)
+	Totals(ctx context.Context) (store.Totals, error)
+	Damaged() []*store.DamagedError
+	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
+	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
+}
+
+// StoreView implements the console methods that do not need a running relay.
+type StoreView struct {
+	id, version string
+	dir         string
+	store       Reader
+	workers     int // hashing goroutines for Verify, in addition to the reader
+	backups     *backup.Keeper
+}
+
+// NewStoreView returns a view of the stopped relay with the given ID and data
+// folder.
+func NewStoreView(id, dir string, r Reader, backups *backup.Keeper) StoreView {
+	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups}
+}
+
+// Streams implements [console.Relay].
+func (sv StoreView) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+	list, err := sv.store.Streams(ctx, store.Ref(after), limit)
+	if err != nil {
+		return nil, err
+	}
+	streams := make([]console.Stream, len(list))
+	for i, s := range list {
+		streams[i] = toStream(s)
+	}
+	return streams, nil
+}
+
+// Stream implements [console.Relay].
+func (sv StoreView) Stream(ctx context.Context, ref console.StreamRef) (console.Stream, error) {
+	s, err := sv.store.Stream(ctx, store.Ref(ref))
+	if err != nil {
+		return console.Stream{}, mapNotFound(err)
+	}
+	return toStream(s), nil
+}
+
+// Entries implements [console.Relay].
+func (sv StoreView) Entries(ctx context.Context, ref console.StreamRef, before uint64, limit int) ([]console.Entry, error) {
+	entries := []console.Entry{}
+	for len(entries) < limit {
+		// The store returns large entries a few at a time, which bounds memory.
+		list, err := sv.store.Back(ctx, store.Ref(ref), before, limit-len(entries))
+		if err != nil {
+			return nil, mapNotFound(err)
+		}
+		for _, r := range list {
+			entries = append(entries, console.Entry{
+				Position: r.Seq, Epoch: r.Epoch, Size: len(r.Data), Link: r.Link.String(),
+				EndsBatch: r.EndsBatch, WrittenAt: r.WrittenAt, Writer: r.Writer,
+			})
+		}
+		if len(list) == 0 || list[len(list)-1].Seq == 1 {
+			break
+		}
+		before = list[len(list)-1].Seq
+	}
+	return entries, nil
+}
+
+// EntryData implements [console.Relay].
+func (sv StoreView) EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
+	r, err := sv.store.Record(ctx, store.Ref(ref), position)
+	if err != nil {
+		return nil, mapNotFound(err)
+	}
+	return r.Data, nil
+}
+
+// Epochs implements [console.Relay].
+func (sv StoreView) Epochs(ctx context.Context, ref console.StreamRef, limit int) ([]console.EpochStart, error) {
+	list, err := sv.store.Epochs(ctx, store.Ref(ref), limit)
+	if err != nil {
+		return nil, mapNotFound(err)
+	}
+	starts := make([]console.EpochStart, len(list))
+	for i, e := range list {
+		starts[i] = console.EpochStart{Epoch: e.Epoch, Position: e.Seq}
+	}
+	return starts, nil
+}
+
+// Check implements [console.Relay]. It performs the read that a client with this cursor
+// would.
+func (sv StoreView) Check(ctx context.Context, ref console.StreamRef, cursor string) (console.Verdict, error) {
+	after, err := protocol.ParseCursor(cursor)
+	if err != nil {
+		return console.Verdict{}, err
+	}
+	v := console.Verdict{Position: after.Seq, Identity: after.Stream.String()}
+	page, err := sv.store.Page(ctx, store.Read{Ref: store.Ref(ref), After: &after, Entries: 1, Bytes: 1})
+	if err == nil {
+		v.Answer, v.Head, v.Behind = console.AnswerEntries, page.Head, page.Head-after.Seq
+		return v, nil
+	}
+	switch {
+	case isError[*store.ReplacedError](err):
+		v.Answer = console.AnswerReplaced
+	case isError[*store.AheadError](err):
+		v.Answer = console.AnswerAhead
+	case isError[*store.DivergedError](err):
+		v.Answer = console.AnswerDiverged
+	default:
+		return console.Verdict{}, mapNotFound(err)
+	}
+	s, err := sv.store.Stream(ctx, store.Ref(ref))
+	v.Head = s.Head
+	return v, mapNotFound(err)
+}
+
+// Overview implements [console.Relay]. Fields that describe a running relay are zero.
+func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
+	t, err := sv.store.Totals(ctx)
+	if err != nil {
+		return console.Overview{}, err
+	}
+	return console.Overview{
+		ID: sv.id, Version: sv.version,
+		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.FreeBytes(sv.dir),
+		Damaged: toDamage(sv.store.Damaged()),
+	}, nil
+}
+
+func toDamage(list []*store.DamagedError) []console.Damage {
+	var out []console.Damage
+	for _, d := range list {
+		out = append(out, console.Damage{StreamRef: console.StreamRef(d.Ref), Position: d.Seq, Reason: d.Reason})
+	}
+	return out
+}
+
+func toStream(s store.Stream) console.Stream {
+	out := console.Stream{
+		StreamRef: console.StreamRef(s.Ref), Kind: console.KindEntries,
+		Identity: s.Identity.String(), Head: s.Head, Epoch: s.Epoch, Link: s.Link.String(),
+		Bytes: s.Bytes, CreatedAt: s.CreatedAt, WrittenAt: s.WrittenAt,
+	}
+	if s.Kind == store.Events {
+		out.Kind = console.KindEvents
+	}
+	if s.Damage != nil {
+		out.Damage = s.Damage.Error()
+	}
+	return out
+}
+
+// mapNotFound wraps a *store.NotFoundError in console.ErrNotFound.
+func mapNotFound(err error) error {
+	if missing, ok := errors.AsType[*store.NotFoundError](err); ok {
+		return fmt.Errorf("%w: %w", console.ErrNotFound, missing)
+	}
+	return err
+}
+
+// Verify implements [console.Relay].
+func (sv StoreView) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+	v, err := sv.store.Verify(ctx, store.Verify{Only: store.Ref(only), Workers: sv.workers, Progress: progress})
+	return ToVerification(v), mapNotFound(err)
+}
+
+// ToVerification converts a verification result to its console form.
+func ToVerification(v store.Verified) console.Verification {
+	return console.Verification{
+		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
+		Damaged: toDamage(v.Damaged), Faults: v.Faults,
+	}
+}
+
+func isError[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
+// Export implements [console.Archives].
+func (sv StoreView) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
+	return mapNotFound(transfer.Export(ctx, sv.store, to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
+}

@@ -1,0 +1,91 @@
+package datadir
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/archive"
+)
+
+// maxBackupFileSize limits each file that is backed up with the database, in bytes. The
+// files are typically a few hundred bytes.
+const maxBackupFileSize = 64 << 10
+
+// BackupFiles returns the files to back up with the database. The identity key and the
+// secrets in the settings are included only in encrypted backups.
+func BackupFiles(dir string, encrypted bool) (list []archive.File, err error) {
+	names := []string{SettingsFile}
+	if encrypted {
+		names = append(names, IdentityFile)
+	}
+	for _, name := range names {
+		data, err := readLimited(filepath.Join(dir, name))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if name == SettingsFile && !encrypted {
+			if data = withoutSecrets(data); data == nil {
+				continue
+			}
+		}
+		list = append(list, archive.File{Name: name, Data: data})
+	}
+	return list, nil
+}
+
+// withoutSecrets removes the automation secrets from settings. It returns nil for
+// malformed settings, which could hold secrets anywhere.
+func withoutSecrets(settings []byte) []byte {
+	text := jsontext.Value(bytes.TrimPrefix(settings, []byte("\xef\xbb\xbf"))) // some editors write a byte order mark
+	var all map[string]json.RawMessage
+	if !text.IsValid() || json.Unmarshal(text, &all) != nil {
+		return nil
+	}
+	found := false
+	for name, value := range all {
+		if !strings.EqualFold(name, "automations") {
+			continue
+		}
+		var automations map[string]json.RawMessage
+		if json.Unmarshal(value, &automations) != nil {
+			return nil
+		}
+		maps.DeleteFunc(automations, func(name string, _ json.RawMessage) bool {
+			secret := strings.EqualFold(name, "secrets")
+			found = found || secret
+			return secret
+		})
+		all[name], _ = json.Marshal(automations) // cannot fail: the values were just parsed
+	}
+	if !found {
+		return settings
+	}
+	rest, _ := json.MarshalIndent(all, "", "  ")
+	return rest
+}
+
+func readLimited(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxBackupFileSize+1))
+	if err == nil && len(data) > maxBackupFileSize {
+		err = fmt.Errorf("%s is larger than %d bytes", path, maxBackupFileSize)
+	}
+	return data, err
+}

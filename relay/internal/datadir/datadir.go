@@ -1,0 +1,50 @@
+// Package datadir manages a relay's data folder: its files, its lock and its
+// free disk space.
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"hearth/relay/access"
+)
+
+// Names of the files in a data folder.
+const (
+	DatabaseFile = "hearth.db"
+	lockFile     = "hearth.lock"
+	IdentityFile = "identity.pem"
+
+	// SettingsFile belongs to the program. The relay only backs it up and restores it.
+	SettingsFile = "settings.json"
+)
+
+// LowSpace is the number of free bytes below which the disk counts as nearly
+// full. It fits a few maximum-size batches, each written twice, and cleanup.
+const LowSpace = 256 << 20
+
+// FindDatabase returns the path of the database in dir. The error wraps fs.ErrNotExist if
+// there is none.
+func FindDatabase(dir string) (string, error) {
+	path := filepath.Join(dir, DatabaseFile)
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return "", fmt.Errorf("no relay data in %s: %w", dir, fs.ErrNotExist)
+	}
+	return path, nil
+}
+
+// RelayID returns the ID of the relay in dir, or "" if there is no identity file.
+func RelayID(dir string) (string, error) {
+	key := filepath.Join(dir, IdentityFile)
+	if _, err := os.Stat(key); errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	identity, err := access.OpenIdentity(key)
+	if err != nil {
+		return "", err
+	}
+	return identity.RelayID(), nil
+}

@@ -1,0 +1,3 @@
+// Package faulttest tests a whole relay under kills, failing disks, clock steps
+// and overload. It contains only tests.
+package faulttest

@@ -1,0 +1,122 @@
+package faulttest_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"hearth/relay"
+	"hearth/relay/backup"
+)
+
+// envServeDir makes the test binary serve a data folder, so that tests can kill or trace
+// the relay.
+const envServeDir = "HEARTH_TEST_SERVE_IN"
+
+// Optional listen address and allowed origins of that relay.
+const (
+	envServeAddr    = "HEARTH_TEST_SERVE_ON"
+	envServeOrigins = "HEARTH_TEST_SERVE_ORIGINS"
+)
+
+// envJob makes the test binary run a backup, restore or import. Its three lines are the
+// operation, the source and the destination.
+const envJob = "HEARTH_TEST_VICTIM"
+
+// runJob runs the job in envJob. ok is false if there is none.
+func runJob() (code int, ok bool) {
+	line := strings.Split(os.Getenv(envJob), "\n")
+	if len(line) != 3 {
+		return 0, false
+	}
+	var err error
+	ctx := context.Background()
+	fmt.Println("begun")
+	switch line[0] {
+	case "restore":
+		_, err = (relay.Restore{File: line[1], Force: true}).Run(ctx, line[2])
+	case "import":
+		err = importFile(ctx, line[1], line[2])
+	case "back up":
+		var data *relay.ReadOnlyRelay
+		if data, err = relay.OpenReadOnly(ctx, line[1]); err == nil {
+			err = data.AssumeBackups(backup.Plan{Folder: line[2], Keep: 2})
+		}
+		for err == nil {
+			_, err = data.BackUp(ctx, "", nil)
+		}
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1, true
+	}
+	return 0, true
+}
+
+func TestMain(m *testing.M) {
+	if code, ok := runJob(); ok {
+		os.Exit(code)
+	}
+	if dir := os.Getenv(envServeDir); dir != "" {
+		if err := serve(dir); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		os.Exit(0)
+	}
+	if address := os.Getenv(envHoldConns); address != "" {
+		if err := holdConnections(address); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		os.Exit(0)
+	}
+	goleak.VerifyTestMain(m)
+}
+
+// serve prints a relay's address and owner token and runs it until SIGTERM.
+func serve(dir string) error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	r, err := relay.Open(ctx, dir, relay.Options{Origins: strings.Fields(os.Getenv(envServeOrigins))})
+	if err != nil {
+		return err
+	}
+	l, err := net.Listen("tcp", cmp.Or(os.Getenv(envServeAddr), "127.0.0.1:0"))
+	if err != nil {
+		return err
+	}
+	fmt.Println(l.Addr(), r.OwnerToken())
+	served := make(chan error, 1)
+	go func() { served <- r.Serve(l) }()
+	select {
+	case <-ctx.Done():
+		return r.Shutdown(context.Background())
+	case err := <-served:
+		return err
+	}
+}
+
+// importFile imports an archive into a data folder.
+func importFile(ctx context.Context, file, dir string) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	r, err := relay.Open(ctx, dir, relay.Options{})
+	if err != nil {
+		return err
+	}
+	_, err = r.Archives().Import(ctx, f)
+	return errors.Join(err, r.Shutdown(ctx))
+}

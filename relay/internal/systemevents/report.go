@@ -1,0 +1,123 @@
+package systemevents
+
+import (
+	"errors"
+	"syscall"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+// ReportHeads reports new stream heads. It runs on the path of every write.
+func (p *Publisher) ReportHeads(moves []store.Moved) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	created, moved := p.enabled[reflex.StreamsCreated], p.enabled[reflex.StreamsMoved]
+	if !created && !moved {
+		return
+	}
+	now := time.Now()
+	for _, m := range moves {
+		if m.Name == reflex.RelayStream {
+			continue
+		}
+		if q := p.queue(now, m.Space); q != nil {
+			q.used = true
+			q.addHead(now, m, created, moved)
+		}
+	}
+	p.wake()
+}
+
+// ReportRefusal reports a refused request. It ignores anonymous network clients, which
+// could cause refusals at no cost, and requests for _relay itself.
+func (p *Publisher) ReportRefusal(v access.Visitor, code, action, stream string) {
+	known := v.Space != "" && (v.Key != "" || v.Loopback)
+	if !known || stream == reflex.RelayStream {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.enabled[reflex.Refusals] {
+		return
+	}
+	now := time.Now()
+	if q := p.queue(now, v.Space); q != nil {
+		q.addRefusal(now, refusalKey{code, v.Key}, action, stream)
+		p.wake()
+	}
+}
+
+// ReportCause reports that a run publishes to a stream.
+func (p *Publisher) ReportCause(ref store.Ref, by reflex.Causation) { p.causes.record(ref, by) }
+
+// ReportBackup reports the result of a backup.
+func (p *Publisher) ReportBackup(made backup.Kept, err error) {
+	if err != nil {
+		p.broadcast(reflex.BackupFailed{Reason: backupFailureReason(err)})
+		return
+	}
+	p.broadcast(reflex.BackupDone{
+		File: made.Name, Streams: made.Streams, Entries: made.Entries, Bytes: made.Bytes,
+		Encrypted: made.Encrypted, Lacking: len(made.Lacking),
+	})
+}
+
+// backupFailureReason maps a backup error to its reason code.
+func backupFailureReason(err error) reflex.BackupFailure {
+	switch {
+	case isError[*backup.MissingError](err), isError[*backup.NoFolderError](err):
+		return reflex.FolderMissing
+	case isError[*backup.AccessError](err):
+		return reflex.FolderForbidden
+	case isError[*backup.OthersError](err):
+		return reflex.FolderOthers
+	case isError[*backup.RoomError](err), errors.Is(err, syscall.ENOSPC):
+		return reflex.FolderFull
+	case isError[*backup.UnreadableError](err):
+		return reflex.BackupUnreadable
+	default:
+		return reflex.BackupOther
+	}
+}
+
+// ReportVerification reports the result of verifying one stream, or all streams if only
+// is zero.
+func (p *Publisher) ReportVerification(only console.StreamRef, v console.Verification) {
+	event := reflex.Verified{
+		Stream: only.Name, Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Damaged: len(v.Damaged), Faults: len(v.Faults),
+	}
+	for _, d := range v.Damaged {
+		p.add(d.Space, reflex.Damaged{Stream: d.Name, Position: d.Position})
+	}
+	if only == (console.StreamRef{}) {
+		p.broadcast(event)
+	} else {
+		p.add(only.Space, event)
+	}
+}
+
+// checkDisk reports when disk space becomes low and when it recovers. Recovery needs a
+// margin of 25%, which prevents flapping.
+func (p *Publisher) checkDisk() {
+	free := p.free()
+	switch {
+	case free == 0:
+	case !p.diskLow && free < datadir.LowSpace && p.hasStreams():
+		p.diskLow = true
+		p.broadcast(reflex.DiskLow{Free: free})
+	case p.diskLow && free >= datadir.LowSpace+datadir.LowSpace/4:
+		p.diskLow = false
+		p.broadcast(reflex.DiskOK{Free: free})
+	}
+}
+
+func isError[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}

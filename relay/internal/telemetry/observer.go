@@ -1,0 +1,106 @@
+// Package telemetry records served requests in the log, the Prometheus metrics
+// and the activity and refusal lists. It never records the contents of entries.
+package telemetry
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// Observer records the requests of all APIs. It is safe for concurrent use.
+type Observer struct {
+	logger       *slog.Logger
+	metrics      *metrics
+	changed      func()
+	systemEvents *systemevents.Publisher
+	refusals     refusalLog
+	activity     activity
+	waiting      atomic.Int64 // long polls in progress
+	following    atomic.Int64 // open WebSockets
+}
+
+// Store supplies the totals for the storage metrics.
+type Store interface {
+	Totals(ctx context.Context) (store.Totals, error)
+}
+
+// New returns an Observer for the store s in the data folder dir. It reports
+// refusals to events and calls changed when the console should refresh.
+func New(dir string, s Store, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
+	o := &Observer{logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
+	o.registerGauges(dir, s)
+	return o
+}
+
+// LongPolls returns the number of long polls in progress.
+func (o *Observer) LongPolls() int { return int(o.waiting.Load()) }
+
+// Activity returns the client activity of the last hour.
+func (o *Observer) Activity() console.Activity { return o.activity.snapshot(time.Now()) }
+
+// NoActivity returns an hour without activity that ends now.
+func NoActivity() console.Activity { return new(activity).snapshot(time.Now()) }
+
+// StreamHour returns a stream's batches per minute for the hour up to now.
+func (o *Observer) StreamHour(now time.Time, ref store.Ref) console.Hour {
+	return o.activity.streamHour(now, ref)
+}
+
+// Refusals returns the recent refusals, newest first.
+func (o *Observer) Refusals() []console.Refusal { return o.refusals.recent() }
+
+// RefusalCount returns the number of refusals since startup.
+func (o *Observer) RefusalCount() uint64 { return o.refusals.count() }
+
+// countRead counts a page of entries or events.
+func (o *Observer) countRead(v access.Visitor, stream string, bytes int, took time.Duration) {
+	o.activity.recordRead(time.Now(), clientAddr(v), v.Key, stream)
+	o.metrics.reads.Inc()
+	o.metrics.bytesRead.Add(float64(bytes))
+	o.metrics.readTime.Observe(took.Seconds())
+}
+
+// recordRefusal records a refusal. cause is logged and may hold details that the client
+// did not receive.
+func (o *Observer) recordRefusal(ctx context.Context, v access.Visitor, r console.Refusal, cause error) {
+	o.metrics.refusals.WithLabelValues(r.Code).Inc()
+	level := slog.LevelInfo
+	if r.Code == string(protocol.Internal) {
+		level = slog.LevelError
+	}
+	r.Stream = truncateName(r.Stream) // client input: bounded here, quoted by the logger
+	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", clientAddr(v)), slog.String("action", string(r.Action)),
+		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.Any("error", cause))
+	now := time.Now()
+	r.Space, r.Client, r.Key = v.Space, clientAddr(v), v.Key
+	r.First, r.Last, r.Times = now, now, 1
+	o.refusals.add(r)
+	o.activity.recordRefusal(now, r)
+	o.systemEvents.ReportRefusal(v, r.Code, string(r.Action), r.Stream)
+	o.changed()
+}
+
+// clientAddr returns the client's IP address, or "" if it is unknown.
+func clientAddr(v access.Visitor) string {
+	if !v.Remote.IsValid() {
+		return ""
+	}
+	return v.Remote.Unmap().String()
+}
+
+// truncateName shortens a stream name that exceeds the protocol's limit.
+func truncateName(name string) string {
+	if len(name) > protocol.MaxName {
+		return strings.ToValidUTF8(name[:protocol.MaxName], "") + "…" // the cut may split a rune
+	}
+	return name
+}

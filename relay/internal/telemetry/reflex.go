@@ -1,0 +1,151 @@
+package telemetry
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/guard"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/reflexhttp"
+	"hearth/relay/reflex/reflexmcp"
+	"hearth/relay/store"
+)
+
+// reflexObserver overrides Refused, whose signature differs between the two
+// observer interfaces.
+type reflexObserver struct{ *Observer }
+
+// Reflex returns o as an observer of reflexr.v1 requests.
+func (o *Observer) Reflex() reflexhttp.Observer { return reflexObserver{o} }
+
+// Published implements [reflexhttp.Observer].
+func (o *Observer) Published(ctx context.Context, v access.Visitor, ref store.Ref, events []store.Published, bytes int, took time.Duration) {
+	if len(events) == 0 {
+		return // empty request
+	}
+	added := 0
+	for _, e := range events {
+		if !e.Duplicate {
+			added++
+		}
+	}
+	o.countPublished(v, ref, len(events), added, bytes, took)
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "publish", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
+		slog.String("stream", ref.Name), slog.Uint64("last", events[len(events)-1].Seq), slog.Int("events", len(events)),
+		slog.Int("duplicates", len(events)-added), slog.Int("bytes", bytes), slog.Duration("took", took))
+}
+
+// countPublished counts published events, of which added were not duplicates.
+func (o *Observer) countPublished(v access.Visitor, ref store.Ref, events, added, bytes int, took time.Duration) {
+	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, events, bytes)
+	o.metrics.eventsPublished.Add(float64(added))
+	o.metrics.eventDuplicates.Add(float64(events - added))
+	o.metrics.writeTime.Observe(took.Seconds())
+}
+
+// commandOK is the result label of accepted commands.
+const commandOK = "ok"
+
+// outcomePublished is the outcome type of publish commands.
+const outcomePublished = "published"
+
+// Commanded implements [reflexhttp.Observer].
+func (o *Observer) Commanded(ctx context.Context, v access.Visitor, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration) {
+	result := commandOK
+	if r.Rejection != nil {
+		result = string(r.Rejection.Type)
+	}
+	o.metrics.commands.WithLabelValues(result).Inc()
+	var p reflex.Published
+	if r.OK && json.Unmarshal(r.Outcome, &p) == nil && p.Type == outcomePublished {
+		added := 1
+		if p.Duplicate {
+			added = 0
+		}
+		o.countPublished(v, ref, 1, added, bytes, took)
+	}
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "command", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
+		slog.String("stream", truncateName(ref.Name)), slog.String("result", result), slog.Int("bytes", bytes), slog.Duration("took", took))
+}
+
+// Paged implements [reflexhttp.Observer].
+func (o *Observer) Paged(ctx context.Context, v access.Visitor, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error) {
+	o.countRead(v, ref.Name, bytes, took)
+	o.metrics.eventsRead.Add(float64(p.Count))
+	attrs := []slog.Attr{
+		slog.String("client", clientAddr(v)), slog.String("space", ref.Space), slog.String("stream", ref.Name),
+		slog.Int("events", p.Count), slog.Int("bytes", bytes), slog.Duration("took", took),
+	}
+	if err != nil {
+		attrs = append(attrs, slog.Any("broken_off", err))
+	}
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "read events", attrs...)
+}
+
+// Following implements [reflexhttp.Observer].
+func (o *Observer) Following(ctx context.Context, v access.Visitor, ref store.Ref) {
+	o.following.Add(1)
+	o.activity.recordFollow(time.Now(), clientAddr(v), v.Key, ref.Name)
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "follow", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
+		slog.String("stream", ref.Name))
+	o.changed()
+}
+
+// Followed implements [reflexhttp.Observer].
+func (o *Observer) Followed(ctx context.Context, v access.Visitor, ref store.Ref, events uint64, code int, took time.Duration) {
+	o.following.Add(-1)
+	o.metrics.eventsSent.Add(float64(events))
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "followed", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
+		slog.String("stream", ref.Name), slog.Uint64("events", events), slog.Int("close", code), slog.Duration("took", took))
+	o.changed()
+}
+
+// eventActions maps reflexr.v1 actions to console actions.
+var eventActions = map[reflexhttp.Action]console.Action{
+	reflexhttp.Publish: console.ActionWrite,
+	reflexhttp.Command: console.ActionWrite,
+	reflexhttp.Read:    console.ActionRead,
+	reflexhttp.Follow:  console.ActionFollow,
+	reflexhttp.Work:    console.ActionWrite,
+	reflexhttp.Other:   console.ActionOther,
+}
+
+// Refused implements [reflexhttp.Observer].
+func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
+	out := console.Refusal{
+		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message,
+		Action: eventActions[r.Action], Stream: r.Stream, Limit: uint64(r.Rejection.Limit),
+	}
+	// The console shows the guard's code, which is more specific than the rejection.
+	if e, ok := errors.AsType[*guard.RefusedError](r.Err); ok {
+		out.Code = e.Code
+	}
+	o.recordRefusal(ctx, r.Visitor, out, r.Err)
+}
+
+// ToolCalled records an MCP tool call. Tools that write count as commands.
+func (o *Observer) ToolCalled(ctx context.Context, v access.Visitor, c reflexmcp.Call) {
+	ref := store.Ref{Space: v.Space, Name: c.Stream}
+	result := commandOK
+	if c.Rejection != nil {
+		result = string(c.Rejection.Type)
+	}
+	o.logger.LogAttrs(ctx, slog.LevelInfo, "tool", slog.String("client", clientAddr(v)), slog.String("tool", c.Tool),
+		slog.String("stream", truncateName(c.Stream)), slog.String("result", result), slog.Int("bytes", len(c.Result)), slog.Duration("took", c.Took))
+	action := reflexhttp.Read
+	switch {
+	case !c.Reads:
+		action = reflexhttp.Command
+		o.Commanded(ctx, v, ref, reflex.CommandResult{OK: c.Rejection == nil, Outcome: c.Result, Rejection: c.Rejection}, len(c.Result), c.Took)
+	case c.Rejection == nil && c.Stream != "":
+		o.activity.recordRead(time.Now(), clientAddr(v), v.Key, c.Stream)
+	}
+	if c.Rejection != nil {
+		o.Reflex().Refused(ctx, reflexhttp.Refusal{Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err})
+	}
+}

@@ -1,0 +1,208 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"hearth/relay/archive"
+	"hearth/relay/backup"
+	"hearth/relay/durable"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// RestoreJob is a verified backup that is ready to replace a relay's data.
+type RestoreJob struct {
+	Contents   backup.Contents
+	Streams    []StreamDiff // sorted by space and name
+	Unreadable error        // set if the current data could not be read for comparison
+
+	dir, file  string
+	identities []byte
+	progress   func(done, total uint64)
+	name       string // suffix of the restore's folders
+	size       uint64 // file size; each of the three passes counts this much progress
+	passes     uint64 // completed passes
+}
+
+// PrepareRestore verifies the backup in file and compares it with the data in
+// dir, which need not exist. It changes nothing. identities decrypts the backup,
+// and progress may be nil.
+func PrepareRestore(ctx context.Context, dir, file string, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
+	info, err := os.Stat(file)
+	if err != nil {
+		return nil, err
+	}
+	current := openCurrent(ctx, filepath.Join(dir, datadir.DatabaseFile))
+	r := &RestoreJob{
+		Unreadable: current.unreadable, dir: dir, file: file, identities: identities, progress: progress,
+		name: uniqueName(dir, time.Now()), size: uint64(info.Size()),
+	}
+	if err := errors.Join(r.verify(ctx, current), current.close()); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// Apply stages the backup and swaps it in. It returns the folder that holds the
+// old data, if any. The caller holds the lock on the data folder.
+func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
+	if err := r.stage(ctx); err != nil {
+		return "", errors.Join(err, os.RemoveAll(r.stagingDir()))
+	}
+	if err := os.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
+		return "", err
+	}
+	return FinishRestore(r.dir)
+}
+
+// reportProgress reports the bytes processed in the current pass.
+func (r *RestoreJob) reportProgress(bytes uint64) {
+	if r.progress != nil {
+		r.progress(r.passes*r.size+min(bytes, r.size), 3*r.size)
+	}
+}
+
+// verify reads the whole backup and compares it with the current data.
+func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
+	in, err := backup.Open(r.file, r.identities)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	var c comparison
+	var bytes uint64
+	r.Contents, err = in.Prove(ctx, func(record archive.Record) error {
+		if record.Run != nil {
+			bytes += uint64(record.Run.Bytes)
+			r.reportProgress(bytes)
+		}
+		return current.observe(&c, record)
+	})
+	if err != nil {
+		return err
+	}
+	r.Streams, err = current.diff(ctx, c)
+	r.passes++
+	return err
+}
+
+// stage builds and verifies the new data in the staging folder.
+func (r *RestoreJob) stage(ctx context.Context) error {
+	if err := removeStaged(r.dir); err != nil {
+		return err
+	}
+	if err := durable.MakeFolder(r.stagingDir()); err != nil {
+		return err
+	}
+	path := filepath.Join(r.stagingDir(), datadir.DatabaseFile)
+	if err := r.load(ctx, path); err != nil {
+		return err
+	}
+	r.passes++
+	staged, err := sqlite.OpenReader(path)
+	if err != nil {
+		return err
+	}
+	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: func(done, total uint64) {
+		r.reportProgress(uint64(float64(r.size) * float64(done) / float64(max(total, 1))))
+	}})
+	if err := errors.Join(err, staged.Close()); err != nil {
+		return err
+	}
+	if !v.Sound() || v.Streams != len(r.Contents.Streams) || v.Entries != r.Contents.Entries() {
+		return fmt.Errorf("the data restored to %s does not match the backup: check the disk", path)
+	}
+	return r.stageFiles()
+}
+
+// load fills the new database.
+func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
+	in, err := backup.Open(r.file, r.identities) // this second read verifies the file again
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	loader, err := sqlite.Load(path)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, loader.Close()) }()
+	var last *store.Stream
+	end := func() error {
+		if last == nil {
+			return nil
+		}
+		return loader.End(*last)
+	}
+	var bytes uint64
+	for {
+		record, err := in.Next()
+		if errors.Is(err, io.EOF) {
+			return end()
+		}
+		if err := errors.Join(err, ctx.Err()); err != nil {
+			return err
+		}
+		switch {
+		case record.Type != nil:
+			err = loader.Type(*record.Type)
+		case record.Command != nil:
+			err = loader.Command(*record.Command)
+		case record.Carried != nil:
+			if err := end(); err != nil {
+				return err
+			}
+			last = nil
+			err = loader.Carried(*record.Carried)
+		case record.Stream != nil:
+			if err := end(); err != nil {
+				return err
+			}
+			last = record.Stream
+			err = loader.Stream(*last)
+		case record.Run != nil:
+			err = loader.Run(*record.Run, record.Keyed)
+			bytes += uint64(record.Run.Bytes)
+			r.reportProgress(bytes)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// stageFiles stages the identity key and the settings. Existing settings are kept,
+// because they are specific to the machine.
+func (r *RestoreJob) stageFiles() error {
+	for _, f := range r.Contents.Files {
+		switch f.Name {
+		case datadir.IdentityFile:
+			if id, err := datadir.RelayID(r.dir); err == nil && id == r.Contents.Relay {
+				continue // already in place
+			}
+		case datadir.SettingsFile:
+			if _, err := os.Lstat(filepath.Join(r.dir, datadir.SettingsFile)); !errors.Is(err, fs.ErrNotExist) {
+				continue
+			}
+		default:
+			continue // from a newer version; never write unknown files
+		}
+		if err := durable.WriteFile(filepath.Join(r.stagingDir(), f.Name), f.Data); err != nil {
+			return err
+		}
+	}
+	id, err := datadir.RelayID(r.stagingDir())
+	if err == nil && id != "" && id != r.Contents.Relay {
+		err = &archive.DamagedError{Reason: "its identity key belongs to a different relay"}
+	}
+	return errors.Join(err, durable.SyncFolder(r.stagingDir()))
+}

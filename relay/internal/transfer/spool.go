@@ -1,0 +1,65 @@
+package transfer
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store"
+)
+
+// spoolFile holds an archive during an import, so that the imported bytes are exactly the
+// verified ones.
+const spoolFile = "import.part"
+
+// diskCheckStep is the number of bytes written between disk space checks.
+const diskCheckStep = 8 << 20
+
+// spool is the temporary copy of an incoming archive.
+type spool struct {
+	*os.File
+	dir       string
+	size      uint64
+	nextCheck uint64 // size at which to check the disk space again
+}
+
+// newSpool creates an empty spool in a data folder.
+func newSpool(dir string) (*spool, error) {
+	f, err := os.OpenFile(filepath.Join(dir, spoolFile), os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	return &spool{File: f, dir: dir}, nil
+}
+
+// RemoveSpool removes the temporary file of an import from dir, if there is one.
+func RemoveSpool(dir string) error {
+	if err := os.Remove(filepath.Join(dir, spoolFile)); !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// Write implements [io.Writer]. It returns a *store.FullError if the disk cannot also
+// hold the spooled data in the database.
+func (s *spool) Write(p []byte) (int, error) {
+	if s.size >= s.nextCheck {
+		if free := datadir.FreeBytes(s.dir); free > 0 && free < s.size+datadir.LowSpace {
+			return 0, &store.FullError{Err: errors.New("not enough disk space for the archive")}
+		}
+		s.nextCheck = s.size + diskCheckStep
+	}
+	n, err := s.File.Write(p)
+	s.size += uint64(n)
+	return n, err
+}
+
+func (s *spool) rewind() error {
+	_, err := s.Seek(0, io.SeekStart)
+	return err
+}
+
+// Close closes and removes the file.
+func (s *spool) Close() error { return errors.Join(s.File.Close(), RemoveSpool(s.dir)) }

@@ -1,0 +1,99 @@
+package relay
+
+import (
+	"context"
+	"errors"
+
+	"github.com/gofrs/flock"
+
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/telemetry"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/store/sqlite"
+)
+
+// storeView lets ReadOnlyRelay embed the view without exporting a field.
+type storeView = consoleservice.StoreView
+
+// ReadOnlyRelay gives access to the data of a relay that is not running. It implements
+// [console.Relay] and the Export method of [console.Archives].
+type ReadOnlyRelay struct {
+	storeView
+	reader  *sqlite.Reader
+	lock    *flock.Flock
+	dir     string
+	backups *backup.Keeper
+}
+
+// OpenReadOnly opens a data folder for reading. No relay can start on the folder until
+// Close, so call it promptly.
+//
+// In addition to the errors of [Open], it returns [*InUseError] if a relay is running,
+// [*UnfinishedError] after an interrupted restore, and fs.ErrNotExist if the folder has
+// no database.
+func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error) {
+	if transfer.RestoreInterrupted(dir) {
+		return nil, &UnfinishedError{Dir: dir}
+	}
+	path, err := datadir.FindDatabase(dir)
+	if err != nil {
+		return nil, err
+	}
+	lock, err := datadir.LockShared(ctx, dir)
+	if err != nil {
+		return nil, lockError(ctx, dir, err)
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, lock.Close())
+		}
+	}()
+	r, err := sqlite.OpenReader(path)
+	if err != nil {
+		return nil, err
+	}
+	id, err := datadir.RelayID(dir)
+	if err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+	backups := newBackupManager(dir, r, id, Options{}, nil)
+	return &ReadOnlyRelay{storeView: consoleservice.NewStoreView(id, dir, r, backups), dir: dir, reader: r, lock: lock, backups: backups}, nil
+}
+
+// Activity implements [console.Relay]. All counts are zero.
+func (r *ReadOnlyRelay) Activity(context.Context) (console.Activity, error) {
+	return telemetry.NoActivity(), nil
+}
+
+// Refusals implements [console.Relay]. The list is empty.
+func (r *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) { return nil, nil }
+
+// Changes implements [console.Relay]. The channel never receives a value.
+func (r *ReadOnlyRelay) Changes() (changed <-chan struct{}, stop func()) {
+	return make(chan struct{}), func() {}
+}
+
+// Close closes the database and unlocks the data folder.
+func (r *ReadOnlyRelay) Close() error { return errors.Join(r.reader.Close(), r.lock.Close()) }
+
+var _ console.Relay = (*ReadOnlyRelay)(nil)
+
+// AssumeBackups loads the plan that is already in effect. The caller supplies it because
+// the relay does not interpret the settings file.
+func (r *ReadOnlyRelay) AssumeBackups(p backup.Plan) error {
+	return r.backups.Assume(withDefaults(r.dir, p))
+}
+
+// PlanBackups applies a new backup plan, like [Relay.PlanBackups].
+func (r *ReadOnlyRelay) PlanBackups(p backup.Plan, chosen bool) error {
+	return r.backups.Change(withDefaults(r.dir, p), chosen)
+}
+
+// Backups implements [console.Relay].
+func (r *ReadOnlyRelay) Backups(ctx context.Context) (console.Backups, error) {
+	r.backups.Look()
+	return r.storeView.Backups(ctx)
+}
