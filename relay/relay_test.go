@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"hearth/relay"
@@ -20,32 +21,35 @@ import (
 // file.
 func TestDataFolderLock(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	r, err := relay.Open(t.Context(), dir, relay.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.InUseError](err) {
-		t.Errorf("second Open: got %v, want an InUseError", err)
-	}
-	id := r.ID()
-	if err := r.Shutdown(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	for _, suffix := range []string{"-wal", "-shm", ".new"} {
-		if _, err := os.Stat(filepath.Join(dir, "hearth.db"+suffix)); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("hearth.db%s: got %v, want ErrNotExist", suffix, err)
+	// The fake clock skips the lock timeout.
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		r, err := relay.Open(t.Context(), dir, relay.Options{})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	if r, err = relay.Open(t.Context(), dir, relay.Options{}); err != nil {
-		t.Fatal(err)
-	}
-	if r.ID() != id {
-		t.Error("the relay ID changed after a restart")
-	}
-	if err := r.Shutdown(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.InUseError](err) {
+			t.Errorf("second Open: got %v, want an InUseError", err)
+		}
+		id := r.ID()
+		if err := r.Shutdown(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for _, suffix := range []string{"-wal", "-shm", ".new"} {
+			if _, err := os.Stat(filepath.Join(dir, "hearth.db"+suffix)); !errors.Is(err, fs.ErrNotExist) {
+				t.Errorf("hearth.db%s: got %v, want ErrNotExist", suffix, err)
+			}
+		}
+		if r, err = relay.Open(t.Context(), dir, relay.Options{}); err != nil {
+			t.Fatal(err)
+		}
+		if r.ID() != id {
+			t.Error("the relay ID changed after a restart")
+		}
+		if err := r.Shutdown(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	})
 }
 
 func TestUnusableDataFolder(t *testing.T) {
@@ -74,41 +78,45 @@ func TestOpenReadOnly(t *testing.T) {
 	if err := srv.Shutdown(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	s, err := relay.OpenReadOnly(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	starting := make(chan error, 1)
-	go func() {
-		r, err := relay.Open(context.Background(), dir, relay.Options{})
-		if err == nil {
-			_, openErr := relay.OpenReadOnly(t.Context(), dir)
-			if !relaytest.IsError[*relay.InUseError](openErr) {
-				t.Errorf("OpenReadOnly of a running relay: got %v, want an InUseError", openErr)
+	// The fake clock skips the lock timeout.
+	synctest.Test(t, func(t *testing.T) {
+		s, err := relay.OpenReadOnly(t.Context(), dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		starting := make(chan error, 1)
+		go func() {
+			r, err := relay.Open(context.Background(), dir, relay.Options{})
+			if err == nil {
+				_, openErr := relay.OpenReadOnly(t.Context(), dir)
+				if !relaytest.IsError[*relay.InUseError](openErr) {
+					t.Errorf("OpenReadOnly of a running relay: got %v, want an InUseError", openErr)
+				}
+				err = r.Shutdown(context.Background())
 			}
-			err = r.Shutdown(context.Background())
+			starting <- err
+		}()
+		defer func() {
+			if err := s.Close(); err != nil {
+				t.Error(err)
+			}
+			if err := <-starting; err != nil {
+				t.Errorf("Open after Close: %v", err)
+			}
+		}()
+		synctest.Wait() // Open is now waiting for the lock
+		if list, err := os.ReadDir(dir); err != nil || len(list) != 3 {
+			t.Errorf("folder has %v, %v; want 3 files", list, err)
 		}
-		starting <- err
-	}()
-	defer func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
+		o, err := s.Overview(t.Context())
+		if err != nil || o.ID != srv.ID() || o.Entries != 1 {
+			t.Errorf("overview %+v, %v", o, err)
 		}
-		if err := <-starting; err != nil {
-			t.Errorf("Open after Close: %v", err)
+		data, err := s.EntryData(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, 1)
+		if err != nil || string(data) != "one" {
+			t.Errorf("entry 1 = %q, %v; want one", data, err)
 		}
-	}()
-	if list, err := os.ReadDir(dir); err != nil || len(list) != 3 {
-		t.Errorf("folder has %v, %v; want 3 files", list, err)
-	}
-	o, err := s.Overview(t.Context())
-	if err != nil || o.ID != srv.ID() || o.Entries != 1 {
-		t.Errorf("overview %+v, %v", o, err)
-	}
-	data, err := s.EntryData(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, 1)
-	if err != nil || string(data) != "one" {
-		t.Errorf("entry 1 = %q, %v; want one", data, err)
-	}
+	})
 }
 
 // Clients that stall in the header, the body or the response do not block Shutdown.

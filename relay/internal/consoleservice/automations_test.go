@@ -29,7 +29,7 @@ func TestAutomations(t *testing.T) {
 			t.Fatal(answer)
 		}
 	}
-	notifyRule, err := a.PutRule(ctx, door, `{"name":"tell","when":{"filter":{"kind":"on","types":["door.opened"]}},
+	notifyRule, err := a.PutRule(ctx, door, `{"name":"notify","when":{"filter":{"kind":"on","types":["door.opened"]}},
 		"then":{"action":"notify","params":{"title":"A door"}}}`)
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ retry: {max_attempts: 3}`)
 		}
 		return len(notices) == 2
 	})
-	if later, err := a.Notices(ctx, notices[0].Number); err != nil || len(later) != 1 || later[0] != notices[1] || later[0].Title != "A door" || later[0].Rule != "tell" {
+	if later, err := a.Notices(ctx, notices[0].Number); err != nil || len(later) != 1 || later[0] != notices[1] || later[0].Title != "A door" || later[0].Rule != "notify" {
 		t.Errorf("Notices after the first = %+v, %v; want the second", later, err)
 	}
 
@@ -91,7 +91,7 @@ retry: {max_attempts: 3}`)
 	})
 	want := []string{
 		"forward in doors: 0 behind, 2 letters, 0 to run, fired true", "forward in gates: 0 behind, 1 letters, 0 to run, fired true",
-		"tell in doors: 0 behind, 0 letters, 0 to run, fired true",
+		"notify in doors: 0 behind, 0 letters, 0 to run, fired true",
 	}
 	if diff := cmp.Diff(want, statuses); diff != "" {
 		t.Errorf("rule status (-want +got):\n%s", diff)

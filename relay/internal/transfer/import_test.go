@@ -35,7 +35,7 @@ func streamsOf(file []byte) []byte {
 func drawBatches(t *rapid.T, srv *relaytest.Server, name string, epoch *uint32) {
 	for range rapid.IntRange(1, 5).Draw(t, "batches") {
 		*epoch += rapid.Uint32Range(0, 2).Draw(t, "epoch")
-		prefix := rapid.SampledFrom([]string{"", "S\x01", "L\x01"}).Draw(t, "begins")
+		prefix := rapid.SampledFrom([]string{"", "S\x01", "L\x01"}).Draw(t, "prefix")
 		var entries [][]byte
 		for range rapid.IntRange(1, 4).Draw(t, "entries") {
 			data := prefix + fmt.Sprint(rapid.Uint64().Draw(t, "data"))
