@@ -83,15 +83,15 @@ retry: {max_attempts: 3}`)
 		for _, r := range rules {
 			for _, s := range r.Streams {
 				left += s.Behind + uint64(s.Waiting+s.Running)
-				statuses = append(statuses, fmt.Sprint(r.Name, " in ", s.Stream, ": ", s.Behind, " behind, ", s.Letters, " letters, ", s.Waiting+s.Running,
+				statuses = append(statuses, fmt.Sprint(r.Name, " in ", s.Stream, ": lag ", s.Behind, ", ", s.Letters, " dead letters, ", s.Waiting+s.Running,
 					" to run, fired ", !s.FiredAt.IsZero(), s.Trouble, r.Text))
 			}
 		}
 		return left == 0
 	})
 	want := []string{
-		"forward in doors: 0 behind, 2 letters, 0 to run, fired true", "forward in gates: 0 behind, 1 letters, 0 to run, fired true",
-		"notify in doors: 0 behind, 0 letters, 0 to run, fired true",
+		"forward in doors: lag 0, 2 dead letters, 0 to run, fired true", "forward in gates: lag 0, 1 dead letters, 0 to run, fired true",
+		"notify in doors: lag 0, 0 dead letters, 0 to run, fired true",
 	}
 	if diff := cmp.Diff(want, statuses); diff != "" {
 		t.Errorf("rule status (-want +got):\n%s", diff)

@@ -295,7 +295,7 @@ func TestImportBackup(t *testing.T) {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
 	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
-	if !relaytest.IsError[*console.ImportError](err) || !strings.Contains(err.Error(), "encrypted") {
+	if !relaytest.IsError[*console.ImportError](err) || !strings.Contains(err.Error(), "it is encrypted") {
 		t.Errorf("got %v, want an ImportError about encryption", err)
 	}
 }
