@@ -35,7 +35,7 @@ type Restored struct {
 	Streams []RestoredStream
 	Lacking []string // streams omitted from the backup because they were corrupt
 
-	// Aside is the folder that holds the previous data, or "" if there was none.
+	// Aside is the folder that holds the previous data, if any.
 	Aside string
 
 	ID    string // the relay ID now; empty if the next start generates one

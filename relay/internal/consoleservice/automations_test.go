@@ -206,7 +206,7 @@ func TestDefinitionErrors(t *testing.T) {
 		t.Errorf("TryRule = %+v, %v; want 3 events and 2 firings", trial, err)
 	}
 	if rules, err := a.Rules(ctx); err != nil || len(rules) != 0 {
-		t.Errorf("Rules = %+v, %v; want none", rules, err)
+		t.Errorf("Rules = %+v, %v; want an empty list", rules, err)
 	}
 }
 

@@ -27,7 +27,7 @@ const (
 const LowSpace = 256 << 20
 
 // FindDatabase returns the path of the database in dir. The error wraps fs.ErrNotExist if
-// there is none.
+// it is missing.
 func FindDatabase(dir string) (string, error) {
 	path := filepath.Join(dir, DatabaseFile)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
@@ -36,7 +36,7 @@ func FindDatabase(dir string) (string, error) {
 	return path, nil
 }
 
-// RelayID returns the ID of the relay in dir, or "" if there is no identity file.
+// RelayID returns the ID of the relay in dir, or "" if the identity file is missing.
 func RelayID(dir string) (string, error) {
 	key := filepath.Join(dir, IdentityFile)
 	if _, err := os.Stat(key); errors.Is(err, fs.ErrNotExist) {

@@ -189,7 +189,7 @@ func checkEffects(t *testing.T, o owner, orders int) {
 		counts[kind][e.Event.N]++
 		if key := kind + " " + e.Event.Room; kind != "missed" {
 			if before, ok := last[key]; ok && before >= e.Event.N {
-				t.Errorf("%s: order %d came after order %d", key, e.Event.N, before)
+				t.Errorf("%s: order %d follows order %d", key, e.Event.N, before)
 			}
 			last[key] = e.Event.N
 		}

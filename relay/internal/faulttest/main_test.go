@@ -32,7 +32,7 @@ const (
 // operation, the source and the destination.
 const envJob = "HEARTH_TEST_VICTIM"
 
-// runJob runs the job in envJob. ok is false if there is none.
+// runJob runs the job in envJob. ok is false if it is unset.
 func runJob() (code int, ok bool) {
 	line := strings.Split(os.Getenv(envJob), "\n")
 	if len(line) != 3 {
