@@ -65,13 +65,9 @@ func (r *Router[H]) Match(req *http.Request) (handler H, params Params, err erro
 	if !ok {
 		return handler, params, ErrNotFound
 	}
-	segments := make([]string, 0, 8) // stays on the stack
-	for escaped := range strings.SplitSeq(path, "/") {
-		segment, err := url.PathUnescape(escaped)
-		if err != nil || !utf8.ValidString(segment) {
-			return handler, params, ErrBadPath
-		}
-		segments = append(segments, segment)
+	segments, err := appendSegments(make([]string, 0, 8), path) // stays on the stack
+	if err != nil {
+		return handler, params, err
 	}
 	allow := make([]string, 0, 4)
 	for i := range r.routes {
@@ -93,6 +89,19 @@ func (r *Router[H]) Match(req *http.Request) (handler H, params Params, err erro
 	}
 	slices.Sort(allow)
 	return handler, params, &MethodError{req.Method, strings.Join(allow, ", ")}
+}
+
+// appendSegments splits and unescapes path. It is separate from Match because the
+// iterator allocates in some instantiations of a generic function.
+func appendSegments(dst []string, path string) ([]string, error) {
+	for escaped := range strings.SplitSeq(path, "/") {
+		segment, err := url.PathUnescape(escaped)
+		if err != nil || !utf8.ValidString(segment) {
+			return nil, ErrBadPath
+		}
+		dst = append(dst, segment)
+	}
+	return dst, nil
 }
 
 func matchPath(pattern, segments []string) (p Params, ok bool) {

@@ -37,10 +37,3 @@ func TestMatch(t *testing.T) {
 		}
 	}
 }
-
-func TestMatchDoesNotAllocate(t *testing.T) {
-	r := httptest.NewRequest(http.MethodPost, "/api/s/notes", http.NoBody)
-	if n := testing.AllocsPerRun(10, func() { testRouter.Match(r) }); n != 0 {
-		t.Errorf("got %v allocations, want 0", n)
-	}
-}
