@@ -19,8 +19,8 @@ import (
 
 type backupCommand struct {
 	config.FolderFlag
-	Folder    string         `arg:"" optional:"" name:"folder" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
-	Every     *time.Duration `help:"Schedule backups at this interval, such as 24h, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
+	Folder    string         `arg:"" optional:"" name:"folder" type:"path" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
+	Every     *time.Duration `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
 	Keep      *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
 	Recipient *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
 	JSON      bool           `help:"Print JSON."`

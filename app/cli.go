@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"strings"
 	"syscall"
 
 	"github.com/alecthomas/kong"
@@ -63,9 +62,8 @@ type commandLine struct {
 
 // run executes the command line and returns the exit code.
 func run(args []string, out, errs io.Writer) int {
-	unsetEmptyEnv()
 	exited := false
-	parser, err := kong.New(&commandLine{},
+	parser, err := kong.New(&commandLine{}, append(config.ParserOptions(errs),
 		kong.Name("hearth"),
 		kong.Description(description),
 		kong.Writers(out, errs),
@@ -73,7 +71,7 @@ func run(args []string, out, errs io.Writer) int {
 		kong.Exit(func(int) { exited = true }), // called only for --help; Parse then continues
 		kong.BindTo(out, (*io.Writer)(nil)),
 		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": archiveSuffix},
-	)
+	)...)
 	if err != nil {
 		terminal.PrintError(errs, err)
 		return exitError
@@ -111,15 +109,5 @@ func run(args []string, out, errs io.Writer) int {
 	default:
 		terminal.PrintError(errs, err)
 		return exitError
-	}
-}
-
-// unsetEmptyEnv treats empty HEARTH_ variables as unset, as service files expect.
-func unsetEmptyEnv() {
-	for _, variable := range os.Environ() {
-		name, value, _ := strings.Cut(variable, "=")
-		if strings.HasPrefix(name, "HEARTH_") && value == "" {
-			_ = os.Unsetenv(name) // fails only for invalid names
-		}
 	}
 }

@@ -25,7 +25,7 @@ const archiveSuffix = ".hearth"
 type exportCommand struct {
 	config.FolderFlag
 	Streams string `arg:"" name:"stream" help:"Streams to export, separated by commas."`
-	File    string `arg:"" optional:"" help:"Output file, or - for standard output (default: the stream name plus ${suffix})."`
+	File    string `arg:"" optional:"" type:"path" help:"Output file, or - for standard output (default: the stream name plus ${suffix})."`
 	Space   string `help:"Space of the streams." default:"default" placeholder:"SPACE"`
 }
 

@@ -16,7 +16,7 @@ import (
 
 type importCommand struct {
 	config.FolderFlag
-	File string `arg:"" help:"File to import, or - for standard input."`
+	File string `arg:"" type:"path" help:"File to import, or - for standard input."`
 }
 
 // Help returns the detailed help text.

@@ -2,16 +2,15 @@ package config
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"time"
 
+	"hearth/internal/input"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/reflex/actions"
@@ -67,16 +66,16 @@ func (a *Automations) UnmarshalJSON(text []byte) error {
 	if err != nil {
 		return err
 	}
-	err = json.Unmarshal(known, &a.automationValues)
-	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return fmt.Errorf("%s must be %s", typeErr.Field, cmp.Or(jsonTypeNames[typeErr.Type.Kind()], "of another type"))
+	if err := unmarshal(known, &a.automationValues); err != nil {
+		return err
 	}
-	return err
-}
-
-// jsonTypeNames names JSON types in error messages.
-var jsonTypeNames = map[reflect.Kind]string{
-	reflect.String: "text", reflect.Int: "a whole number", reflect.Slice: "a list", reflect.Map: "an object", reflect.Struct: "an object",
+	for name, program := range a.Programs {
+		if program.Path, err = input.Path(program.Path); err != nil {
+			return err
+		}
+		a.Programs[name] = program
+	}
+	return nil
 }
 
 // Validate checks the settings. A nil receiver is valid.

@@ -64,11 +64,11 @@ func TestSetMember(t *testing.T) {
 // Errors have a hint and never quote a secret.
 func TestInvalidAutomationSettings(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"webhooks": ["nas.local"]}`:             "write a host and its port",
-		`{"programs": {"light": {"path": "ls"}}}`: "no absolute path",
+		`{"webhooks": ["nas.local"]}`:             "use host:port",
+		`{"programs": {"light": {"path": "ls"}}}`: "not an absolute path",
 		`{"secrets": {"token": 48151623}}`:        "must be text",
 		`{"secrets": "48151623"}`:                 "secrets must be an object",
-		`{"secrets": {"token": "abc"}}`:           `the secret "token" is shorter`,
+		`{"secrets": {"token": "abc"}}`:           `secret "token" must be at least`,
 		`{"runs_keep": -1}`:                       "to keep all",
 		`{"runs_keep_days": 1e9}`:                 "must be a whole number",
 		`["48151623"]`:                            "must be an object",

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/input"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -16,26 +17,10 @@ import (
 type Interval time.Duration
 
 // String formats the interval without trailing zero units.
-func (i Interval) String() string {
-	text := time.Duration(i).String()
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
-}
+func (i Interval) String() string { return input.FormatDuration(time.Duration(i)) }
 
 // MarshalJSON implements [json.Marshaler].
 func (i Interval) MarshalJSON() ([]byte, error) { return json.Marshal(i.String()) }
-
-// UnmarshalText implements [encoding.TextUnmarshaler].
-func (i *Interval) UnmarshalText(text []byte) error {
-	d, err := time.ParseDuration(string(text))
-	*i = Interval(d)
-	return err
-}
 
 // backupSettings holds the backup keys of the settings file.
 type backupSettings struct {
@@ -67,7 +52,11 @@ func (s Settings) BackupPlan() backup.Plan {
 func (b backupSettings) with(change console.BackupChange) (backupSettings, error) {
 	if change.BackupFolder != nil {
 		b.BackupFolder = nil
-		if folder := *change.BackupFolder; folder != "" {
+		folder, err := input.Path(*change.BackupFolder)
+		if err != nil {
+			return b, err
+		}
+		if folder != "" {
 			if !filepath.IsAbs(folder) {
 				return b, fmt.Errorf("the backup folder %q is not an absolute path", folder)
 			}

@@ -1,14 +1,12 @@
 package config
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
-	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -16,7 +14,6 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/relay/console"
-	"hearth/relay/durable"
 )
 
 const (
@@ -43,13 +40,15 @@ type File struct {
 
 	backupSettings
 
-	// Advanced settings that can be set only in the file.
+	// Advanced settings that the window does not show.
 	Hosts          []string
 	AllowedOrigins []string
 	TrustedProxies []netip.Prefix
 	Automations    *Automations
 
-	unknown map[string]json.RawMessage
+	members  map[string]json.RawMessage // all keys, as written
+	unknown  []string                   // unrecognized keys
+	warnings []string                   // probable mistakes, with their lines
 }
 
 // ReadFile reads the settings file of a data folder. A missing file yields the zero File.
@@ -89,80 +88,6 @@ func readError(err error) error {
 		hint = "run Hearth as the user who owns the data, fix the permissions, or choose another data folder with --data"
 	}
 	return terminal.WithHint(fmt.Errorf("cannot read settings: %w", err), hint)
-}
-
-// byteOrderMark is written by some Windows editors. JSON parsers may ignore it (RFC 8259,
-// section 8.1).
-var byteOrderMark = []byte("\xef\xbb\xbf")
-
-// ParseFile decodes the contents of a settings file.
-func ParseFile(data []byte) (File, error) {
-	var saved File
-	if err := json.Unmarshal(bytes.TrimPrefix(data, byteOrderMark), &saved.unknown); err != nil {
-		return File{}, err
-	}
-	for key, setting := range saved.fields() {
-		value, ok := saved.unknown[key]
-		if !ok {
-			continue
-		}
-		if err := json.Unmarshal(value, setting); err != nil {
-			return File{}, fmt.Errorf("key %q: %w", key, err)
-		}
-		delete(saved.unknown, key)
-	}
-	if saved.Port != nil {
-		if err := checkPort(*saved.Port); err != nil {
-			return File{}, fmt.Errorf("key %q: %w", "port", err)
-		}
-	}
-	if saved.Theme != nil {
-		if err := checkTheme(*saved.Theme); err != nil {
-			return File{}, fmt.Errorf("key %q: %w", "theme", err)
-		}
-	}
-	if saved.MutedEvents != nil {
-		if err := checkMutedEvents(*saved.MutedEvents); err != nil {
-			return File{}, fmt.Errorf("key %q: %w", "untold", err)
-		}
-	}
-	return saved, nil
-}
-
-// Write atomically replaces the settings file of a data folder.
-func (f File) Write(folder string) error {
-	all := maps.Clone(f.unknown)
-	if all == nil {
-		all = make(map[string]json.RawMessage)
-	}
-	for key, setting := range f.fields() {
-		value, err := marshalUnescaped(setting, "")
-		if err != nil {
-			return err
-		}
-		if !bytes.Equal(value, []byte("null\n")) {
-			all[key] = value
-		}
-	}
-	data, err := marshalUnescaped(all, "  ")
-	if err != nil {
-		return err
-	}
-	if err := durable.WriteFile(filepath.Join(folder, FileName), data); err != nil {
-		return fmt.Errorf("cannot save settings: %w", err)
-	}
-	return nil
-}
-
-// marshalUnescaped encodes value with a trailing newline. It does not escape <, > and &,
-// which are common in secrets; the file is never embedded in HTML.
-func marshalUnescaped(value any, indent string) ([]byte, error) {
-	var text bytes.Buffer
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", indent)
-	err := e.Encode(value)
-	return text.Bytes(), err
 }
 
 // fields maps each known key to a pointer to its field.

@@ -20,10 +20,11 @@ type RelayFlags struct {
 	Name             *string     `help:"Relay name shown on the network." placeholder:"NAME" env:"HEARTH_NAME"`
 	Interface        []string    `help:"Announce only on this interface, or exclude it with !NAME; repeatable (default: LAN interfaces)." placeholder:"NAME" env:"HEARTH_INTERFACES"`
 	AdvertiseAddress []string    `help:"Announce this address instead of the machine's own; repeatable." placeholder:"ADDR" env:"HEARTH_ADVERTISE_ADDRESSES"`
+	Host             []string    `help:"Also accept requests for this host name or address; repeatable." placeholder:"NAME" env:"HEARTH_HOSTS"`
 	LogLevel         *slog.Level `help:"Minimum log level: debug, info (default), warn or error." placeholder:"LEVEL" env:"HEARTH_LOG_LEVEL"`
 }
 
-// Settings loads the settings file and applies the flags on top.
+// Settings loads the settings file, applies the flags on top and prints any warnings.
 func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 	folder, err := f.Path()
 	if err != nil {
@@ -39,16 +40,22 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 	if f.Data != "" {
 		data.Origin = originOf(command, "data")
 	}
-	return Load(Overrides{
+	f.warnLiteralTilde(command.Stderr, folder)
+	s, err := Load(Overrides{
 		Name:       Override[string]{f.Name, originOf(command, "name")},
 		Listen:     Override[ListenAddr]{f.Listen, originOf(command, "listen")},
 		port:       Override[int]{asInt(f.Port), originOf(command, "port")},
 		open:       Override[bool]{f.Open, originOf(command, "open")},
 		interfaces: listOverride(f.Interface, originOf(command, "interface")),
 		advertise:  listOverride(f.AdvertiseAddress, originOf(command, "advertise-address")),
+		hosts:      listOverride(f.Host, originOf(command, "host")),
 		level:      Override[slog.Level]{f.LogLevel, originOf(command, "log-level")},
 		Folder:     data,
 	})
+	for _, warning := range s.Warnings() {
+		printWarning(command.Stderr, warning)
+	}
+	return s, err
 }
 
 // asInt converts an optional port to an optional int.

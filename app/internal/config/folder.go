@@ -2,9 +2,13 @@ package config
 
 import (
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 
 	"github.com/adrg/xdg"
+
+	"hearth/internal/input"
 )
 
 // FolderFlag selects the data folder.
@@ -17,11 +21,26 @@ func (f FolderFlag) Path() (string, error) {
 	if f.Data == "" {
 		return DefaultFolder(), nil
 	}
-	path, err := filepath.Abs(f.Data)
+	path, err := input.Path(f.Data)
 	if err != nil {
+		return "", err
+	}
+	if path, err = filepath.Abs(path); err != nil {
 		return "", fmt.Errorf("resolve data folder %s: %w", f.Data, err)
 	}
 	return path, nil
+}
+
+// warnLiteralTilde warns if the data folder also exists under a folder named "~", where
+// the first release put it. The relay would otherwise seem to have lost its data.
+func (f FolderFlag) warnLiteralTilde(w io.Writer, folder string) {
+	literal, err := filepath.Abs(f.Data)
+	if err != nil || f.Data == "" || literal == folder {
+		return
+	}
+	if _, err := os.Stat(literal); err == nil {
+		printWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, literal))
+	}
 }
 
 // DefaultFolder returns Hearth's folder in the platform's user data directory.

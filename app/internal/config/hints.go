@@ -24,10 +24,23 @@ func invalidSetting(what string, origin console.Origin, folder string, err error
 	return terminal.WithHint(fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint)
 }
 
+// Warnings describes settings that are accepted but are probably mistakes.
+func (s Settings) Warnings() (warnings []string) {
+	for _, warning := range s.Saved.warnings {
+		warnings = append(warnings, filepath.Join(s.Folder.Value, FileName)+": "+warning)
+	}
+	if s.hosts.Value != nil {
+		for _, warning := range unmatchable(s.Hosts()) {
+			warnings = append(warnings, fmt.Sprintf("hosts from the %s: %s", s.hosts.Origin, warning))
+		}
+	}
+	return warnings
+}
+
 // WarnUnknownKeys logs unknown keys in the settings file. They may be typos or belong to
 // a newer version.
 func (s Settings) WarnUnknownKeys(log *slog.Logger) {
-	warnKeys(log, slices.Sorted(maps.Keys(s.Saved.unknown)), slices.Sorted(maps.Keys(s.Saved.fields())))
+	warnKeys(log, slices.Sorted(slices.Values(s.Saved.unknown)), slices.Sorted(maps.Keys(s.Saved.fields())))
 	if k := s.Saved.Automations; k != nil {
 		warnKeys(log.With("in", "automations"), k.Unknown, automationKeys)
 	}

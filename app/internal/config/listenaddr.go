@@ -26,7 +26,7 @@ var Loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 // UnmarshalText parses HOST:PORT. The host is an IP address, localhost, or empty for all
 // addresses. Other names are rejected because their addresses can change.
 func (a *ListenAddr) UnmarshalText(text []byte) error {
-	host, port, err := net.SplitHostPort(string(text))
+	host, port, err := net.SplitHostPort(strings.TrimSpace(string(text)))
 	if err != nil {
 		return fmt.Errorf("invalid listen address %q: use HOST:PORT, such as 127.0.0.1:%d", text, DefaultPort)
 	}

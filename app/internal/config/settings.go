@@ -32,6 +32,7 @@ type Overrides struct {
 	open       Override[bool]
 	interfaces Override[[]string]
 	advertise  Override[[]string]
+	hosts      Override[[]string]
 	level      Override[slog.Level]
 	Folder     console.Value[string]
 }
@@ -44,7 +45,7 @@ func ForFolder(folder string) Overrides {
 // OverridesNetwork reports whether the name or any network setting is overridden.
 func (o Overrides) OverridesNetwork() bool {
 	return o.Name.Value != nil || o.Listen.Value != nil || o.port.Value != nil ||
-		o.open.Value != nil || o.interfaces.Value != nil || o.advertise.Value != nil
+		o.open.Value != nil || o.interfaces.Value != nil || o.advertise.Value != nil || o.hosts.Value != nil
 }
 
 // Settings combines the overrides with the settings file.
@@ -69,6 +70,9 @@ func Load(o Overrides) (Settings, error) {
 	}
 	if err := checkAdvertised(values.Advertise.Value); err != nil {
 		return Settings{}, invalidSetting("advertised addresses", values.Advertise.Origin, o.Folder.Value, err)
+	}
+	if err := checkHosts(s.Hosts()); err != nil {
+		return Settings{}, invalidSetting("hosts", o.hosts.Origin, o.Folder.Value, err)
 	}
 	if err := s.BackupPlan().Check(); err != nil {
 		return Settings{}, invalidSetting("backup settings", console.OriginFile, o.Folder.Value, err)

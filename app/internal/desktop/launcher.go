@@ -61,6 +61,9 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	slog.SetDefault(log)                   // capture the toolkit's log,
 	slog.SetLogLoggerLevel(slog.LevelWarn) // which only reports failures
 	s.WarnUnknownKeys(log)
+	for _, warning := range s.Warnings() { // a window often has no terminal
+		log.Warn("check the settings", "warning", warning)
+	}
 	inst, err := acquireInstance(folder)
 	if errors.Is(err, errWindowOpen) {
 		return nil, l.activateExisting(ctx, folder)

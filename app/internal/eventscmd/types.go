@@ -71,7 +71,7 @@ func (c typesShowCommand) Run(ctx context.Context, out io.Writer) error {
 type typesAddCommand struct {
 	remote.Flags
 	Name string `arg:"" help:"Event type."`
-	File string `arg:"" help:"JSON Schema file, or - for standard input."`
+	File string `arg:"" type:"path" help:"JSON Schema file, or - for standard input."`
 }
 
 // Run sets the schema of a type.

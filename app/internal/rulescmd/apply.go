@@ -20,7 +20,7 @@ import (
 // applyFlags implements both "rules apply" and "schedules apply".
 type applyFlags struct {
 	clientFlags
-	Files  []string `arg:"" name:"file" help:"Files to apply, or - for standard input."`
+	Files  []string `arg:"" name:"file" type:"path" help:"Files to apply, or - for standard input."`
 	Stream string   `help:"Stream for definitions that do not specify one." placeholder:"STREAM"`
 	DryRun bool     `help:"Show the changes without applying them."`
 	JSON   bool     `help:"Print JSON."`

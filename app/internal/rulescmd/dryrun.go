@@ -18,7 +18,7 @@ import (
 
 type rulesTestCommand struct {
 	automationFlags
-	File string `arg:"" help:"Rule file, or - for standard input."`
+	File string `arg:"" type:"path" help:"Rule file, or - for standard input."`
 	From uint64 `help:"Start after this position (default: as far back as the scan limit allows)." placeholder:"SEQ"`
 	JSON bool   `help:"Print JSON, one line per rule and stream."`
 }

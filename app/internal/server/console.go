@@ -48,7 +48,8 @@ func (srv *Server) Change(ctx context.Context, change console.Change) (string, e
 	if err != nil {
 		return "", err
 	}
-	if err := after.Saved.Write(after.Folder.Value); err != nil {
+	previous, err := before.Save(change)
+	if err != nil {
 		return "", err
 	}
 	summary, err := srv.applyChange(ctx, change, after)
@@ -58,7 +59,7 @@ func (srv *Server) Change(ctx context.Context, change console.Change) (string, e
 		if change.BackupChange != (console.BackupChange{}) {
 			err = errors.Join(err, srv.relay.PlanBackups(before.BackupPlan(), false))
 		}
-		return "", errors.Join(err, before.Saved.Write(before.Folder.Value))
+		return "", errors.Join(err, previous.Write(before.Folder.Value))
 	}
 	srv.changes.send()
 	return summary, nil

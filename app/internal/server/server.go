@@ -71,7 +71,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger,
 		HostNames: func() []string { return n.Hosts() },
-		Hosts:     s.Saved.Hosts, Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
+		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
 		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: s.Saved.Automations.Options(),
 	})
 	if err != nil {

@@ -1,0 +1,50 @@
+package config
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
+
+const (
+	portVariable   = "HEARTH_PORT"
+	listenVariable = "HEARTH_LISTEN"
+)
+
+// filterEnvironment unsets the variables that the parser must not read: empty ones, as
+// service files expect, and those that a flag overrides, so that their errors do not matter.
+func filterEnvironment(command *kong.Context) error {
+	for _, variable := range os.Environ() {
+		if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "HEARTH_") && value == "" {
+			unsetenv(name)
+		}
+	}
+	for _, p := range command.Path {
+		if p.Flag == nil {
+			continue
+		}
+		unsetenv(p.Flag.Envs...)
+		if setsPort(p.Flag) {
+			unsetenv(portVariable, listenVariable)
+		}
+	}
+	if value := os.Getenv(portVariable); strings.HasPrefix(value, "tcp://") && slices.ContainsFunc(command.Flags(), setsPort) {
+		printWarning(command.Stderr, fmt.Sprintf("ignoring %s=%.100q: it is a container service address, not a port", portVariable, value))
+		unsetenv(portVariable)
+	}
+	return nil
+}
+
+// setsPort reports whether flag is the relay's --port or --listen, which exclude each other.
+func setsPort(flag *kong.Flag) bool {
+	return slices.Contains(flag.Envs, portVariable) || slices.Contains(flag.Envs, listenVariable)
+}
+
+func unsetenv(names ...string) {
+	for _, name := range names {
+		_ = os.Unsetenv(name) // fails only for invalid names
+	}
+}

@@ -1,0 +1,69 @@
+package config
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kong"
+)
+
+func TestFlagsAndVariables(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	t.Chdir(t.TempDir())
+	os.MkdirAll("~/old", 0o700)
+	for _, test := range []struct{ variable, args, want, warning string }{
+		{"HEARTH_PORT=tcp://192.0.2.7:1", "--port 7", "listen=127.0.0.1:7 ", ""},
+		{"HEARTH_PORT=tcp://192.0.2.7:1", "", "listen=127.0.0.1:2451 ", "ignoring HEARTH_PORT"},
+		{"HEARTH_PORT=8", "--listen 127.0.0.1:7", "listen=127.0.0.1:7 ", ""},
+		{"HEARTH_PORT=8\r", "", "listen=127.0.0.1:8 ", ""},
+		{"HEARTH_PORT=65536", "", "from 0 to 65535", ""},
+		{"HEARTH_OPEN=off", "", "listen=127.0.0.1:2451 ", ""},
+		{"HEARTH_OPEN=On", "", "listen=:2451 ", ""},
+		{"HEARTH_OPEN=perhaps", "--no-open", "listen=127.0.0.1:2451 ", ""},
+		{"HEARTH_LOG_LEVEL=warning", "", "level=WARN", ""},
+		{"HEARTH_HOSTS=a.lan, b.lan", "", "hosts=[a.lan b.lan]", ""},
+		{"HEARTH_HOSTS=a.lan:1", "", "invalid hosts from the environment", ""},
+		{"HEARTH_HOSTS=a.lan:1", "--host b.lan --host *.lan", "hosts=[b.lan *.lan]", "hosts from the flag"},
+		{"", "", "data=" + filepath.Join(home, "new"), ""},
+		{"", "--data=~/old", "data=" + filepath.Join(home, "old"), "using "},
+		{"", "a,b - ~ --every 1d", "every=24h0m0s files=[a,b - " + home + "]", ""},
+		{"", "--every 05:00", "every=5h0m0s", "05:00 means"},
+		{"", "--every 24", "must be a duration such as", ""},
+	} {
+		t.Run(test.variable+" "+test.args, func(t *testing.T) {
+			t.Setenv("HEARTH_DATA", "~/new")
+			if name, value, ok := strings.Cut(test.variable, "="); ok {
+				t.Setenv(name, value)
+			}
+			var flags struct {
+				RelayFlags
+				Every *time.Duration
+				Files []string `arg:"" optional:"" type:"path"`
+			}
+			var stderr strings.Builder
+			parser := kong.Must(&flags, append(ParserOptions(&stderr), kong.Writers(&stderr, &stderr), kong.Vars{"port": "", "folder": ""})...)
+			var s Settings
+			command, err := parser.Parse(strings.Fields(test.args))
+			if err == nil {
+				s, err = flags.Settings(command)
+			}
+			got := fmt.Sprint(err)
+			if err == nil {
+				got = fmt.Sprintf("listen=%v level=%v hosts=%v data=%v every=%v files=%v",
+					s.ListenAddr(), s.Values().LogLevel.Value, s.Hosts(), s.Folder.Value, flags.Every, flags.Files)
+			}
+			if !strings.Contains(got, test.want) {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+			if strings.HasPrefix(stderr.String(), "warning: "+test.warning) != (test.warning != "") || strings.Count(stderr.String(), "\n") > 1 {
+				t.Errorf("printed %q, want the warning %q", &stderr, test.warning)
+			}
+		})
+	}
+}

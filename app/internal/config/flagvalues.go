@@ -1,0 +1,115 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/internal/input"
+)
+
+// ParserOptions configures how all commands read flags, arguments and variables. Fields
+// tagged type:"path" get "~/" expanded; relative paths stay relative.
+func ParserOptions(warnings io.Writer) []kong.Option {
+	parseDuration := func(text string) (time.Duration, error) {
+		if warning := input.DurationWarning(text); warning != "" {
+			printWarning(warnings, warning)
+		}
+		return input.Duration(text)
+	}
+	return []kong.Option{
+		kong.WithBeforeReset(filterEnvironment),
+		kong.NamedMapper("path", kong.MapperFunc(decodePath)),
+		kong.TypeMapper(reflect.TypeFor[bool](), boolMapper{}),
+		typeMapper(parseDuration),
+		typeMapper(parseLogLevel),
+		typeMapper(parseInt),
+		typeMapper(parseUint[uint]),
+		typeMapper(parseUint[uint16]),
+		typeMapper(parseUint[uint64]),
+	}
+}
+
+func printWarning(w io.Writer, warning string) { fmt.Fprintln(w, "warning:", warning) }
+
+// typeMapper registers parse for all values of type T.
+func typeMapper[T any](parse func(string) (T, error)) kong.Option {
+	return kong.TypeMapper(reflect.TypeFor[T](), mapper(parse))
+}
+
+func mapper[T any](parse func(string) (T, error)) kong.MapperFunc {
+	return func(ctx *kong.DecodeContext, target reflect.Value) error {
+		token, err := ctx.Scan.PopValue("a")
+		if err != nil {
+			return err
+		}
+		value, err := parse(token.String())
+		if err != nil {
+			return fmt.Errorf("invalid value %.100q: %w", token.String(), err)
+		}
+		target.Set(reflect.ValueOf(value))
+		return nil
+	}
+}
+
+// decodePath decodes one path into a string, or appends paths to a slice.
+func decodePath(ctx *kong.DecodeContext, target reflect.Value) error {
+	if target.Kind() != reflect.Slice {
+		return mapper(input.Path)(ctx, reflect.Indirect(target))
+	}
+	for more := true; more; more = ctx.Value.Flag == nil && ctx.Scan.Peek().IsValue() {
+		target.Set(reflect.Append(target, reflect.ValueOf("")))
+		if err := decodePath(ctx, target.Index(target.Len()-1)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// boolMapper decodes a switch, whose value is optional.
+type boolMapper struct{}
+
+// IsBool implements [kong.BoolMapper].
+func (boolMapper) IsBool() bool { return true }
+
+// Decode implements [kong.Mapper].
+func (boolMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
+	if ctx.Scan.Peek().Type == kong.FlagValueToken {
+		return mapper(parseBool)(ctx, target)
+	}
+	target.SetBool(true)
+	return nil
+}
+
+func parseBool(text string) (bool, error) {
+	switch strings.ToLower(strings.TrimSpace(text)) {
+	case "true", "yes", "on", "1":
+		return true, nil
+	case "false", "no", "off", "0":
+		return false, nil
+	}
+	return false, errors.New("must be true or false")
+}
+
+func parseInt(text string) (int, error) {
+	n, err := strconv.ParseInt(strings.TrimSpace(text), 0, 0)
+	if err != nil {
+		return 0, errors.New("must be a whole number, such as 20")
+	}
+	return int(n), nil
+}
+
+func parseUint[T uint | uint16 | uint64](text string) (T, error) {
+	limit := uint64(^T(0))
+	n, err := strconv.ParseUint(strings.TrimSpace(text), 0, 64)
+	if err != nil || n > limit {
+		return 0, fmt.Errorf("must be a whole number from 0 to %d", limit)
+	}
+	return T(n), nil
+}

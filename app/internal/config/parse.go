@@ -1,0 +1,158 @@
+package config
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"reflect"
+	"strings"
+
+	"hearth/internal/input"
+)
+
+// ParseFile decodes the contents of a settings file. Errors give the line and the key.
+func ParseFile(data []byte) (File, error) {
+	var f File
+	text, encodingErr := input.Text(data)
+	if encodingErr != nil {
+		if text = input.LegacyText(data); !json.Valid(text) {
+			return File{}, encodingErr
+		}
+		f.warnings = append(f.warnings, encodingErr.Error()+"; assuming Windows-1252")
+	}
+	if err := input.CheckJSON(text); err != nil {
+		return File{}, err
+	}
+	if json.Unmarshal(text, &f.members) != nil {
+		return File{}, errors.New(`it must be a JSON object, such as {"port": 2451}`)
+	}
+	keys, lines := keyLines(text)
+	fields := f.fields()
+	for _, key := range keys {
+		if fields[key] == nil {
+			f.unknown = append(f.unknown, key)
+			continue
+		}
+		at := lines[key]
+		location := fmt.Sprintf("line %d: key %q", at[len(at)-1], key)
+		warnings, err := f.decode(key)
+		if err != nil {
+			return File{}, fmt.Errorf("%s: %w", location, err)
+		}
+		if len(at) > 1 {
+			warnings = append(warnings, fmt.Sprintf("replaces the same key on line %d", at[0]))
+		}
+		for _, warning := range warnings {
+			f.warnings = append(f.warnings, location+": "+warning)
+		}
+	}
+	return f, nil
+}
+
+// keyLines returns the distinct keys of a valid JSON object and the lines on which they occur.
+func keyLines(object []byte) (keys []string, lines map[string][]int) {
+	lines = make(map[string][]int)
+	d := json.NewDecoder(bytes.NewReader(object))
+	for _, err := d.Token(); err == nil && d.More(); err = d.Decode(new(json.RawMessage)) {
+		token, _ := d.Token() // the object is valid
+		key, _ := token.(string)
+		if lines[key] == nil {
+			keys = append(keys, key)
+		}
+		lines[key] = append(lines[key], input.Line(object, d.InputOffset()))
+	}
+	return keys, lines
+}
+
+// decode sets the field of a known key from f.members and checks it.
+func (f *File) decode(key string) (warnings []string, err error) {
+	value := f.members[key]
+	if string(value) == "null" {
+		return nil, nil
+	}
+	var text string
+	_ = json.Unmarshal(value, &text) // other types leave text empty, which is invalid below
+
+	switch key {
+	case "log_level":
+		f.LogLevel, err = parseLogLevel(text)
+		return nil, err
+	case "backup_every":
+		every, err := input.Duration(text)
+		f.BackupEvery = new(Interval(every))
+		if warning := input.DurationWarning(text); warning != "" {
+			warnings = append(warnings, warning)
+		}
+		return warnings, err
+	case "trusted_proxies":
+		var list []string
+		if err := unmarshal(value, &list); err != nil {
+			return nil, err
+		}
+		f.TrustedProxies, err = parseProxies(list)
+		return unmatchable(list), err
+	}
+
+	if err := unmarshal(value, f.fields()[key]); err != nil {
+		return nil, err
+	}
+	switch key {
+	case "port":
+		return nil, checkPort(*f.Port)
+	case "theme":
+		return nil, checkTheme(*f.Theme)
+	case "untold":
+		return nil, checkMutedEvents(*f.MutedEvents)
+	case "hosts":
+		f.Hosts = cleanList(f.Hosts)
+		return unmatchable(f.Hosts), checkHosts(f.Hosts)
+	case "allowed_origins":
+		f.AllowedOrigins = cleanList(f.AllowedOrigins)
+		return unmatchable(f.AllowedOrigins), checkOrigins(f.AllowedOrigins)
+	case "backup_recipient":
+		*f.BackupRecipient = strings.TrimSpace(text)
+	case "backup_folder":
+		if path, err := input.Path(text); err == nil {
+			*f.BackupFolder = path
+		}
+		if text != "" && !filepath.IsAbs(*f.BackupFolder) {
+			warnings = append(warnings, fmt.Sprintf("%q depends on the working directory: use an absolute path", text))
+		}
+	}
+	return warnings, nil
+}
+
+// unmarshal is [json.Unmarshal] with type errors in plain words. They never quote the
+// value, which may be a secret.
+func unmarshal(value []byte, into any) error {
+	err := json.Unmarshal(value, into)
+	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
+	}
+	want := "text in double quotes"
+	switch kind := mismatch.Type.Kind(); {
+	case kind == reflect.Bool:
+		want = "true or false, without quotes"
+	case kind >= reflect.Int && kind <= reflect.Uint64:
+		want = "a whole number without quotes, such as 30"
+	case kind == reflect.Slice:
+		want = `a list, such as ["a", "b"]`
+	case kind == reflect.Map || kind == reflect.Struct:
+		want = `an object, such as {"name": …}`
+	}
+	field := strings.TrimPrefix(mismatch.Field, "Settings.") // embedded in automationValues
+	return errors.New(strings.TrimSpace(field + " must be " + want))
+}
+
+// parseLogLevel parses the level names of package slog, and "warning".
+func parseLogLevel(text string) (*slog.Level, error) {
+	level := slog.LevelWarn
+	if text = strings.TrimSpace(text); !strings.EqualFold(text, "warning") && level.UnmarshalText([]byte(text)) != nil {
+		return nil, errors.New("must be debug, info, warn or error")
+	}
+	return &level, nil
+}

@@ -1,0 +1,63 @@
+package config
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestParseFileValues(t *testing.T) {
+	f, err := ParseFile([]byte(`{"log_level": "Warning", "backup_every": "P1D", "hosts": [" nas.lan"],
+		"trusted_proxies": ["127.0.0.1", "::1", "::ffff:10.0.0.1", "10.1.0.0/16"]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "WARN 24h [nas.lan] [127.0.0.1/32 ::1/128 10.0.0.1/32 10.1.0.0/16] []"
+	if got := fmt.Sprint(f.LogLevel, f.BackupEvery, f.Hosts, f.TrustedProxies, f.warnings); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestParseFileEncodings(t *testing.T) {
+	const legacy = "{\"name\":\"K\xfcche\"}"
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(legacy, ""), "\x00") + "\x00"
+	for _, text := range []string{legacy, utf16, "\ufeff{\"name\":\"Küche\"}\r\n"} {
+		if f, err := ParseFile([]byte(text)); err != nil || *f.Name != "Küche" {
+			t.Errorf("%q: got %+v, %v", text, f, err)
+		}
+	}
+}
+
+func TestParseFileErrors(t *testing.T) {
+	for member, want := range map[string]string{
+		`"name": "x",`:                       `invalid JSON: remove the comma`,
+		`"port": "2451"`:                     `key "port": must be a whole number without quotes`,
+		`"open": "yes"`:                      `key "open": must be true or false`,
+		`"log_level": 4`:                     `key "log_level": must be debug`,
+		`"backup_every": 24`:                 `key "backup_every": must be a duration such as`,
+		`"hosts": "nas.lan"`:                 `key "hosts": must be a list`,
+		`"hosts": ["nas.lan:2451"]`:          `key "hosts": invalid host "nas.lan:2451"`,
+		`"allowed_origins": ["nas.lan"]`:     `key "allowed_origins": "nas.lan" is not a web origin`,
+		`"trusted_proxies": ["nas.lan"]`:     `key "trusted_proxies": invalid proxy "nas.lan"`,
+		`"automations": {"webhooks": "a:1"}`: `key "automations": webhooks must be a list`,
+	} {
+		if _, err := ParseFile([]byte("{\n" + member + "}")); err == nil || !strings.HasPrefix(err.Error(), "line 2: "+want) {
+			t.Errorf("%s: got %v, want %s", member, err, want)
+		}
+	}
+}
+
+func TestParseFileWarnings(t *testing.T) {
+	for member, want := range map[string]string{
+		"\"name\": \"K\xfcche\"":     "save it as UTF-8",
+		`"hosts": ["*.example.com"]`: "matches nothing",
+		`"trusted_proxies": [""]`:    "matches nothing",
+		`"port": "x", "port": 1`:     "replaces the same key",
+		`"backup_every": "P5M"`:      "means 150 days",
+		`"backup_folder": "b"`:       "use an absolute path",
+	} {
+		if f, err := ParseFile([]byte("{" + member + "}")); err != nil || len(f.warnings) != 1 || !strings.Contains(f.warnings[0], want) {
+			t.Errorf("%s: got %q, %v; want %s", member, f.warnings, err, want)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package config
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+
+	"hearth/relay/console"
+	"hearth/relay/durable"
+)
+
+// Save rereads the settings file and applies change to it, so that edits made since [Load]
+// are preserved. It leaves an invalid file unchanged. Writing previous undoes the change.
+func (s Settings) Save(change console.Change) (previous File, err error) {
+	if s.Saved, err = ReadFile(s.Folder.Value); err != nil {
+		return File{}, err
+	}
+	after, err := s.With(change)
+	if err != nil {
+		return File{}, fmt.Errorf("cannot update %s: %w", filepath.Join(s.Folder.Value, FileName), err)
+	}
+	return s.Saved, after.Saved.Write(s.Folder.Value)
+}
+
+// Write atomically replaces the settings file of a data folder. Unchanged values keep
+// their spelling, such as "1d" or "~/backups".
+func (f File) Write(folder string) error {
+	members := make(map[string]json.RawMessage)
+	maps.Copy(members, f.members)
+	original := File{members: f.members}
+	for key, field := range f.fields() {
+		if members[key] != nil {
+			if _, err := original.decode(key); err == nil && reflect.DeepEqual(field, original.fields()[key]) {
+				continue
+			}
+		}
+		value, err := marshalUnescaped(field, "")
+		if err != nil {
+			return err
+		}
+		if members[key] = value; string(value) == "null\n" {
+			delete(members, key)
+		}
+	}
+	data, err := marshalUnescaped(members, "  ")
+	if err != nil {
+		return err
+	}
+	if len(data) > maxFileBytes {
+		return fmt.Errorf("cannot save settings: %s would be larger than %d bytes", FileName, maxFileBytes)
+	}
+	if err := durable.WriteFile(filepath.Join(folder, FileName), data); err != nil {
+		return fmt.Errorf("cannot save settings: %w", err)
+	}
+	return nil
+}
+
+// marshalUnescaped encodes value with a trailing newline. It does not escape <, > and &,
+// which are common in secrets; the file is never embedded in HTML.
+func marshalUnescaped(value any, indent string) ([]byte, error) {
+	var text bytes.Buffer
+	e := json.NewEncoder(&text)
+	e.SetEscapeHTML(false)
+	e.SetIndent("", indent)
+	err := e.Encode(value)
+	return text.Bytes(), err
+}
