@@ -319,7 +319,7 @@ func TestFailureIsShown(t *testing.T) {
 	}
 }
 
-// Hearth does not launch a session bus if there is none.
+// Hearth never launches its own session bus.
 func TestNoBus(t *testing.T) {
 	p := newGUISession(t, `{"port": 0}`)
 	buses := filepath.Join(t.TempDir(), "started")

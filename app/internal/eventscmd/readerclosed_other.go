@@ -4,5 +4,5 @@ package eventscmd
 
 import "os"
 
-// onReaderClosed does nothing on this platform; the next write detects a closed pipe.
+// onReaderClosed is a no-op on this platform; the next write detects a closed pipe.
 func onReaderClosed(*os.File, func()) (stop func()) { return func() {} }

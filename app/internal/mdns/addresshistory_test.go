@@ -11,7 +11,7 @@ import (
 )
 
 // Old addresses are listed, most recent first, until they are used again. An empty
-// announcement changes nothing.
+// announcement is ignored.
 func TestAddressHistory(t *testing.T) {
 	var p addressHistory
 	beginning := time.Now()

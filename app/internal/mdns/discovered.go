@@ -60,7 +60,7 @@ func nameOf(f discovery.Found) string {
 	return name
 }
 
-// keyOf returns whether a relay says that it requires a key.
+// keyOf returns the key requirement from a relay's TXT record.
 func keyOf(f discovery.Found) console.KeyNeed {
 	switch f.TXT[txtKey] {
 	case txtKeyOptional:
@@ -72,7 +72,7 @@ func keyOf(f discovery.Found) console.KeyNeed {
 	}
 }
 
-// urlsOf returns a service's routable URLs, or its link-local ones if it has no others.
+// urlsOf returns a service's routable URLs, falling back to link-local ones.
 func urlsOf(f discovery.Found) []string {
 	urls := []string{} // encodes as [], not null
 	addrs := f.Addresses

@@ -1,4 +1,4 @@
-// Package mdns announces the relay and discovers other relays on the local network.
+// Package mdns announces the relay and discovers its peers on the local network.
 package mdns
 
 import (
@@ -15,7 +15,7 @@ import (
 	"hearth/relay/console"
 )
 
-// Node announces the relay on the local network and browses for other relays.
+// Node announces the relay on the local network and browses for peers.
 type Node struct {
 	id         string // relay ID
 	folder     string // data folder
@@ -88,7 +88,7 @@ func (n *Node) recordAnnouncement() {
 	n.history.record(n.announced().Announced, time.Now())
 	name, instance := n.announcedName()
 	if instance == "" || instance == n.last.Instance || n.last.Instance == "" && instance == name {
-		return // already saved, or nothing to save
+		return // already saved, or no name conflict
 	}
 	n.last.Instance = instance
 	if err := n.last.write(n.folder); err != nil {
@@ -97,7 +97,7 @@ func (n *Node) recordAnnouncement() {
 }
 
 // announcedName returns the configured and the instance name of the announcement, or
-// empty strings if there is none. The caller must hold n.mu.
+// empty strings while not announcing. The caller must hold n.mu.
 func (n *Node) announcedName() (name, instance string) {
 	if n.announcer == nil {
 		return "", ""

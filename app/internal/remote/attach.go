@@ -41,8 +41,8 @@ func OpenReader(ctx context.Context, f config.FolderFlag) (Reader, error) {
 	return r, err
 }
 
-// Attach connects to the relay running on a data folder. If none is running, it opens the
-// data directly and run is nil.
+// Attach connects to the relay running on a data folder. If the relay is stopped, Attach
+// opens its data directly and run is nil.
 func Attach(ctx context.Context, folder string) (r Reader, run *RunFile, err error) {
 	client, run, err := AttachRunning(ctx, folder)
 	if err != nil {
@@ -64,9 +64,9 @@ func Attach(ctx context.Context, folder string) (r Reader, run *RunFile, err err
 	return data, nil, nil
 }
 
-// AttachRunning returns a client for the relay running on a data folder, or nil if there
-// is none. A stale run file counts as none: any process that has taken over the port
-// rejects the token.
+// AttachRunning returns a client for the relay on a data folder, or nil if the relay is
+// stopped. It detects a stale run file: a process that has taken over the port rejects
+// the token.
 func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *RunFile, error) {
 	run, err := ReadRunFile(folder)
 	if err != nil || run == nil {

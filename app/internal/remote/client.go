@@ -24,7 +24,7 @@ import (
 
 const (
 	// requestTimeout limits one request. A 16 MiB body commits in about a second, but may
-	// queue behind other writes.
+	// wait for earlier writes.
 	requestTimeout = time.Minute
 
 	// maxResponseBytes limits a response. A page holds up to 8 MiB, or a single event of
@@ -43,7 +43,7 @@ type Flags struct {
 	Space string `help:"Space name." default:"default" placeholder:"SPACE"`
 }
 
-// Connect returns a client for the relay on the data folder. It fails if none is running.
+// Connect returns a client for the relay on the data folder. The relay must be running.
 func (f Flags) Connect(ctx context.Context) (*Client, error) {
 	folder, err := f.Path()
 	if err != nil {
@@ -250,7 +250,7 @@ func DecodeResponse(data []byte, into any) error {
 }
 
 // LinkParam returns a query parameter of the Link header (RFC 8288) with the given
-// relation, or "" if there is none.
+// relation, or "" if the link is missing.
 func LinkParam(header http.Header, relation, parameter string) string {
 	for _, link := range header.Values("Link") {
 		target, params, _ := strings.Cut(link, ">")

@@ -14,7 +14,7 @@ import (
 // RunFileName is the name of the run file in the data folder.
 const RunFileName = "run.json"
 
-// RunFile tells commands how to reach the relay running on a data folder. After a crash
+// RunFile records how to reach the relay running on a data folder. After a crash
 // it is stale: its address does not respond or rejects the token.
 type RunFile struct {
 	Name    string    `json:"name"`
@@ -27,7 +27,7 @@ type RunFile struct {
 	Window  bool      `json:"window"` // whether the process shows a window
 }
 
-// ReadRunFile reads a data folder's run file. It returns nil if there is none.
+// ReadRunFile reads a data folder's run file. It returns nil if the file is missing.
 func ReadRunFile(folder string) (*RunFile, error) {
 	var r RunFile
 	err := fileutil.ReadJSON(folder, RunFileName, &r)

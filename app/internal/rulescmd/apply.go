@@ -90,7 +90,7 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-// plan compares the definitions with those on the relay and returns a step for each.
+// plan compares the definitions with the installed ones and returns a step for each.
 func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error) {
 	known, err := r.existing(ctx)
 	if err != nil {
@@ -144,7 +144,7 @@ func (r *client) existing(ctx context.Context) (map[string]json.RawMessage, erro
 	return known, nil
 }
 
-// resolveStreams defaults the streams to those of the existing definition.
+// resolveStreams copies unspecified streams from the existing definition.
 func (def *definition) resolveStreams(before json.RawMessage) error {
 	streams := &def.rule.Streams
 	if def.Schedule {
@@ -214,7 +214,7 @@ func (def *definition) marshal() ([]byte, error) {
 	return def.rule.MarshalJSON()
 }
 
-// changedFields returns the names of the members of b that differ from those of a.
+// changedFields returns the names of the members of b whose values differ in a.
 func changedFields(a, b []byte) (names []string, err error) {
 	var before, after map[string]json.RawMessage
 	if err := errors.Join(json.Unmarshal(a, &before), json.Unmarshal(b, &after)); err != nil {

@@ -18,7 +18,7 @@ type broadcast struct {
 }
 
 // newBroadcast merges the change signals of the relay, mDNS and logs, which may be nil.
-func newBroadcast(r console.Relay, n *mdns.Node, logs *logBuffer) *broadcast {
+func newBroadcast(r console.Relay, n *mdns.Node, logs *LogBuffer) *broadcast {
 	b := &broadcast{quit: make(chan struct{}), subs: make(map[chan struct{}]struct{})}
 	changed, stop := r.Changes()
 	var logged <-chan struct{}

@@ -16,7 +16,7 @@ import (
 	"hearth/relay/reflex"
 )
 
-// Muting and unmuting apply immediately. An unknown kind changes nothing.
+// Muting and unmuting apply immediately. An unknown kind is rejected.
 func TestChangeMutedEvents(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(console.Happenings())})
 	published := func() []string {
@@ -151,7 +151,7 @@ func TestBackupSettings(t *testing.T) {
 		"relative path":     {BackupFolder: new("nas")},
 		"invalid recipient": {BackupRecipient: new("age1none")},
 		"too often":         {BackupEvery: new(time.Second)},
-		"none kept":         {BackupKeep: new(0)},
+		"keep zero":         {BackupKeep: new(0)},
 	} {
 		if summary, err := change(invalid); err == nil {
 			t.Errorf("%s: got %q, want an error", name, summary)

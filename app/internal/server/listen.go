@@ -14,7 +14,7 @@ import (
 )
 
 // listen listens on p. For a specific network address it also listens on loopback at the
-// same port, for the command line and local apps. On error nothing stays open.
+// same port, for the command line and local apps. On error it closes both.
 func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
 	first, err := listenAt(ctx, p)
 	if err != nil {
@@ -86,7 +86,7 @@ func clientURLs(addrs []config.ListenAddr, advertised []string, o discovery.Opti
 	return append(external, local...)
 }
 
-// externalAddrs returns the addresses at which other machines reach p.
+// externalAddrs returns the addresses at which remote clients reach p.
 func externalAddrs(p config.ListenAddr, advertised []string, o discovery.Options) (addrs []netip.Addr) {
 	for _, text := range advertised {
 		if addr, err := netip.ParseAddr(text); err == nil { // validated with the settings

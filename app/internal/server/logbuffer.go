@@ -23,8 +23,8 @@ const (
 	maxLogLineBytes = 8 << 10
 )
 
-// logBuffer keeps the most recent log lines and holds the current log level.
-type logBuffer struct {
+// LogBuffer keeps the most recent log lines and holds the current log level.
+type LogBuffer struct {
 	level   slog.LevelVar
 	changed chan struct{} // signaled after a line is added
 
@@ -35,14 +35,14 @@ type logBuffer struct {
 }
 
 // NewLogBuffer returns an empty buffer with the given log level.
-func NewLogBuffer(level slog.Level) *logBuffer {
-	b := &logBuffer{changed: make(chan struct{}, 1)}
+func NewLogBuffer(level slog.Level) *LogBuffer {
+	b := &LogBuffer{changed: make(chan struct{}, 1)}
 	b.level.Set(level)
 	return b
 }
 
 // Logger returns a logger that writes to both out and the buffer.
-func (b *logBuffer) Logger(out io.Writer) *slog.Logger {
+func (b *LogBuffer) Logger(out io.Writer) *slog.Logger {
 	text := new(bytes.Buffer)
 	return slog.New(&teeHandler{
 		logs: b, mu: new(sync.Mutex), text: text,
@@ -52,13 +52,13 @@ func (b *logBuffer) Logger(out io.Writer) *slog.Logger {
 }
 
 // recent returns the buffered lines, oldest first.
-func (b *logBuffer) recent() []console.LogLine {
+func (b *LogBuffer) recent() []console.LogLine {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Concat(b.lines[b.next:], b.lines[:b.next])
 }
 
-func (b *logBuffer) add(line console.LogLine) {
+func (b *LogBuffer) add(line console.LogLine) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.count++
@@ -74,7 +74,7 @@ func (b *logBuffer) add(line console.LogLine) {
 
 // teeHandler sends records to an output handler and a LogBuffer.
 type teeHandler struct {
-	logs              *logBuffer
+	logs              *LogBuffer
 	output, formatter slog.Handler
 
 	mu   *sync.Mutex // guards text; shared with derived handlers

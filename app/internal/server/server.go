@@ -33,7 +33,7 @@ type Server struct {
 
 	relay      *relay.Relay
 	log        *slog.Logger
-	logs       *logBuffer
+	logs       *LogBuffer
 	login      *autostart.Manager
 	node       *mdns.Node
 	changes    *broadcast
@@ -56,7 +56,7 @@ var _ console.Console = (*Server)(nil)
 type Options struct {
 	Version string
 	Logger  *slog.Logger
-	Logs    *logBuffer         // the buffer behind Logger; may be nil
+	Logs    *LogBuffer         // the buffer behind Logger; may be nil
 	Window  bool               // whether this process shows a window
 	Login   *autostart.Manager // may be nil
 }
@@ -187,7 +187,7 @@ func (srv *Server) publishState() error {
 	return srv.run.Write(srv.settings.Folder.Value)
 }
 
-// reachable reports whether other machines can reach any of addrs.
+// reachable reports whether remote clients can reach any of addrs.
 func reachable(addrs []config.ListenAddr) bool {
 	for _, p := range addrs {
 		if !p.IsLoopback() {

@@ -42,7 +42,7 @@ func TestChangePort(t *testing.T) {
 	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Port.Origin }, console.OriginFile)
 }
 
-// A port that is in use is reported and changes nothing.
+// A port that is in use is reported and the old port is kept.
 func TestChangePortInUse(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
 	before := srv.State()

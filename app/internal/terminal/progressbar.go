@@ -16,7 +16,7 @@ type ProgressBar struct {
 	lastDraw time.Time
 }
 
-// NewProgressBar returns a bar that draws on f, or does nothing if f is not a terminal.
+// NewProgressBar returns a bar that draws on f. It is silent unless f is a terminal.
 func NewProgressBar(f *os.File) *ProgressBar {
 	if info, err := f.Stat(); err != nil || info.Mode()&os.ModeCharDevice == 0 {
 		return &ProgressBar{}

@@ -1,7 +1,7 @@
 // Package wake sends coalesced change signals on buffered channels.
 package wake
 
-// Send signals c without blocking. It does nothing if a signal is already pending.
+// Send signals c without blocking. Pending signals are coalesced.
 func Send(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
