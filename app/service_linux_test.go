@@ -67,7 +67,7 @@ func TestAttach(t *testing.T) {
 	panel := newTrayHost(t, p.bus)
 	end := p.start(t)
 	item := panel.item()
-	const running, quit = "Shelf: running for this machine only", "Quit (the relay goes on)"
+	const running, quit = "Shelf: this machine only", "Quit (relay keeps running)"
 	showsStatus := func(state string) func() bool {
 		return func() bool {
 			ids, disabled := item.menu()
@@ -107,7 +107,7 @@ func TestAttach(t *testing.T) {
 	p.wantVisible(t, true, "a second start shows the window")
 
 	stopService()
-	apptest.Eventually(t, "the tray reports the stopped service", showsStatus("Shelf: needs you"))
+	apptest.Eventually(t, "the tray reports the stopped service", showsStatus("Shelf: needs attention"))
 	stopService = p.startService(t)
 	apptest.Eventually(t, "the window reconnects", showsStatus(running))
 	second, err := remote.ReadRunFile(p.data)
@@ -189,7 +189,7 @@ func TestLoginStartsService(t *testing.T) {
 			_ = c.Wait()
 		}
 	})
-	panel.item().click("Quit (the relay goes on)")
+	panel.item().click("Quit (relay keeps running)")
 	if err := c.Wait(); err != nil {
 		t.Error(err)
 	}

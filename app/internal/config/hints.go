@@ -56,7 +56,7 @@ func warnKeys(log *slog.Logger, unknown, known []string) {
 	}
 }
 
-// nearest returns the known word most similar to word, or "" if none is close.
+// nearest returns the known word most similar to word, or "" without a close match.
 func nearest(word string, known []string) string {
 	best, bestDistance := "", max(2, len(word)/3)+1 // allow one edit per three letters
 	if len(word) > 2*MaxNameBytes {

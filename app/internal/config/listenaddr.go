@@ -24,7 +24,7 @@ type ListenAddr struct {
 var Loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 
 // UnmarshalText parses HOST:PORT. The host is an IP address, localhost, or empty for all
-// addresses. Other names are rejected because their addresses can change.
+// addresses. DNS names are rejected because their addresses can change.
 func (a *ListenAddr) UnmarshalText(text []byte) error {
 	host, port, err := net.SplitHostPort(strings.TrimSpace(string(text)))
 	if err != nil {

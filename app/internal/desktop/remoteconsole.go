@@ -19,7 +19,7 @@ import (
 	"hearth/relay/consolehttp"
 )
 
-// errNoService reports that the service behind an attached window has stopped.
+// errNoService reports that the service of an attached window has stopped.
 var errNoService = errors.New("the service is not running")
 
 // remoteConsole is the console of a relay that runs as a separate service. It reconnects

@@ -79,7 +79,7 @@ func TestChangeMutedEvents(t *testing.T) {
 // Interface changes apply immediately and appear in the network status.
 func TestChangeInterfaces(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(0), Open: new(true)})
-	missing := console.UnusedInterface{Interface: "hearth-none", Reason: "this machine has no interface of that name"}
+	missing := console.UnusedInterface{Interface: "hearth-none", Reason: "it does not exist"}
 	for _, names := range [][]string{{missing.Interface}, {}} {
 		mustChange(t, srv, console.Change{Interfaces: &names})
 		for deadline := time.Now().Add(apptest.Timeout); ; time.Sleep(10 * time.Millisecond) {
@@ -98,7 +98,7 @@ func TestChangeInterfaces(t *testing.T) {
 	}
 }
 
-// Run retention can be changed on a running relay. Other automation settings are
+// Run retention can be changed on a running relay. The remaining settings are
 // preserved as written.
 func TestChangeRunRetention(t *testing.T) {
 	var automations config.Automations
