@@ -168,11 +168,11 @@ func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identit
 	if len(j.recipients) == 0 {
 		return nil, errors.Join(j.writeArchive(ctx, out), out.flush())
 	}
-	ephemeral, err := age.GenerateX25519Identity()
+	ephemeral, recipient, err := ephemeralKey(j.recipients[0])
 	if err != nil {
 		return nil, fmt.Errorf("generating ephemeral key: %w", err)
 	}
-	encrypted, err := age.Encrypt(out, append(slices.Clip(j.recipients), ephemeral.Recipient())...)
+	encrypted, err := age.Encrypt(out, append(slices.Clip(j.recipients), recipient)...)
 	if err != nil {
 		return nil, err
 	}

@@ -54,9 +54,9 @@ func (p Plan) recipients() ([]age.Recipient, error) {
 	if p.Recipient == "" {
 		return nil, nil
 	}
-	to, err := age.ParseX25519Recipient(p.Recipient)
+	to, err := parseRecipient(p.Recipient)
 	if err != nil {
-		return nil, fmt.Errorf("backup recipient must be an age public key, which begins with age1: %w", err)
+		return nil, err
 	}
 	return []age.Recipient{to}, nil
 }

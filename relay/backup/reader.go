@@ -2,7 +2,6 @@ package backup
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -56,7 +55,7 @@ func Open(path string, identities []byte) (*Reader, error) {
 	if len(identities) == 0 {
 		return open(path, nil)
 	}
-	keys, err := age.ParseIdentities(bytes.NewReader(identities))
+	keys, err := parseIdentities(identities)
 	if err != nil {
 		return nil, fmt.Errorf("invalid secret key file: %w", err)
 	}
