@@ -30,7 +30,7 @@ func Text(data []byte) ([]byte, error) {
 		}
 		data = text
 	}
-	data = bytes.TrimLeft(data, byteOrderMark)
+	data = TrimBOM(data)
 	if IsText(data) {
 		return data, nil
 	}
@@ -44,6 +44,15 @@ func Text(data []byte) ([]byte, error) {
 	return nil, fmt.Errorf("line %d: %w", n, ErrEncoding)
 }
 
+// TrimBOM removes leading UTF-8 byte order marks without copying data.
+func TrimBOM(data []byte) []byte { return bytes.TrimLeft(data, byteOrderMark) }
+
+// IsUTF16 reports whether [Text] reads data as UTF-16.
+func IsUTF16(data []byte) bool {
+	_, ok := detectUTF16(data)
+	return ok
+}
+
 // IsText reports whether data is UTF-8 without NUL bytes. NUL bytes indicate UTF-32, or
 // UTF-16 appended to a UTF-8 file.
 func IsText(data []byte) bool { return utf8.Valid(data) && bytes.IndexByte(data, 0) < 0 }
@@ -52,7 +61,7 @@ func IsText(data []byte) bool { return utf8.Valid(data) && bytes.IndexByte(data,
 // reads each byte that is not valid UTF-8 as Windows-1252. Callers must warn of the guess.
 func LegacyText(data []byte) []byte {
 	var text []byte
-	for data = bytes.TrimLeft(data, byteOrderMark); len(data) > 0; {
+	for data = TrimBOM(data); len(data) > 0; {
 		r, size := utf8.DecodeRune(data)
 		if size == 1 {
 			r = charmap.Windows1252.DecodeByte(data[0])

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"strings"
 
+	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/relay/internal/httpkit"
 )
@@ -92,7 +93,10 @@ func readBody[T any](r *request, subject string, limit int64) (value T, err erro
 			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
 		}
 	}
-	if err := unmarshalStrict(body, &value); err != nil {
+	if body, err = input.Text(body); err == nil {
+		err = unmarshalStrict(body, &value)
+	}
+	if err != nil {
 		return value, badRequest("invalid %s: %v", subject, err)
 	}
 	return value, nil

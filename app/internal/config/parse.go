@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"hearth/internal/input"
+	"hearth/relay/backup"
 )
 
 // ParseFile decodes the contents of a settings file. Errors give the line and the key.
@@ -67,7 +68,8 @@ func keyLines(object []byte) (keys []string, lines map[string][]int) {
 	return keys, lines
 }
 
-// decode sets the field of a known key from f.members and checks it.
+// decode sets the field of a known key from f.members and checks it. [Load] checks the
+// name and the announcement settings, since a flag may replace an invalid value.
 func (f *File) decode(key string) (warnings []string, err error) {
 	value := f.members[key]
 	if string(value) == "null" {
@@ -82,11 +84,14 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return nil, err
 	case "backup_every":
 		every, err := input.Duration(text)
+		if err != nil {
+			return nil, err
+		}
 		f.BackupEvery = new(Interval(every))
 		if warning := input.DurationWarning(text); warning != "" {
 			warnings = append(warnings, warning)
 		}
-		return warnings, err
+		return warnings, backup.Plan{Keep: 1, Every: every}.Check()
 	case "trusted_proxies":
 		var list []string
 		if err := unmarshal(value, &list); err != nil {
@@ -114,6 +119,11 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return unmatchable(f.AllowedOrigins), checkOrigins(f.AllowedOrigins)
 	case "backup_recipient":
 		*f.BackupRecipient = strings.TrimSpace(text)
+		return nil, backup.Plan{Keep: 1, Recipient: *f.BackupRecipient}.Check()
+	case "backup_keep":
+		return nil, backup.Plan{Keep: *f.BackupKeep}.Check()
+	case "automations":
+		return nil, f.Automations.Validate()
 	case "backup_folder":
 		if path, err := input.Path(text); err == nil {
 			*f.BackupFolder = path

@@ -74,12 +74,6 @@ func Load(o Overrides) (Settings, error) {
 	if err := checkHosts(s.Hosts()); err != nil {
 		return Settings{}, invalidSetting("hosts", o.hosts.Origin, o.Folder.Value, err)
 	}
-	if err := s.BackupPlan().Check(); err != nil {
-		return Settings{}, invalidSetting("backup settings", console.OriginFile, o.Folder.Value, err)
-	}
-	if err := s.Saved.Automations.Validate(); err != nil {
-		return Settings{}, invalidSetting("automation settings", console.OriginFile, o.Folder.Value, err)
-	}
 	return s, checkListenAddr(s.ListenAddr(), values.Open.Value)
 }
 

@@ -99,7 +99,7 @@ func rejectUnusedFlags(command *kong.Context, run *remote.RunFile) error {
 			continue
 		}
 		switch p.Flag.Name {
-		case "listen", "port", "open", "name", "interface", "advertise-address":
+		case "listen", "port", "open", "name", "interface", "advertise-address", "host":
 			unused = append(unused, "--"+p.Flag.Name)
 		}
 	}

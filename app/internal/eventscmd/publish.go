@@ -15,6 +15,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/input"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -83,7 +84,7 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 
 // value parses the event argument and applies --id.
 func (c Publish) value() (inputValue, error) {
-	v, err := new(idSource).parseValue([]byte(c.Event))
+	v, err := new(idSource).parseValue(input.TrimBOM([]byte(c.Event)))
 	if err != nil || c.ID == "" {
 		return v, err
 	}
@@ -104,7 +105,7 @@ type publisher struct {
 }
 
 // publishAll publishes the whole input, batching values that are already available.
-func (p *publisher) publishAll(ctx context.Context, in *input) error {
+func (p *publisher) publishAll(ctx context.Context, in *inputQueue) error {
 	var next *inputValue // received, but not part of the previous batch
 	for {
 		var batch []inputValue
@@ -139,7 +140,7 @@ func (p *publisher) publishAll(ctx context.Context, in *input) error {
 
 // collectBatch extends batch with available values without blocking. next is a value that
 // was received but does not fit.
-func collectBatch(in *input, batch []inputValue) (_ []inputValue, next *inputValue) {
+func collectBatch(in *inputQueue, batch []inputValue) (_ []inputValue, next *inputValue) {
 	size := batch[0].size
 	for len(batch) < maxBatchEvents {
 		select {

@@ -12,6 +12,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/sync/semaphore"
 
+	"hearth/internal/input"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 )
@@ -72,26 +73,26 @@ func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
 	return v, nil
 }
 
-// input is a bounded queue of parsed values.
-type input struct {
+// inputQueue is a bounded queue of parsed values.
+type inputQueue struct {
 	values chan inputValue // closed after the last value
 	budget *semaphore.Weighted
 }
 
 // release returns v's share of the read-ahead budget.
-func (in *input) release(v inputValue) { in.budget.Release(v.cost()) }
+func (in *inputQueue) release(v inputValue) { in.budget.Release(v.cost()) }
 
 // cost returns v's share of the read-ahead budget.
 func (v inputValue) cost() int64 { return int64(min(v.size, readAheadBytes)) }
 
 // readInput parses concatenated JSON values in the background until EOF, the first
 // invalid value, or the cancellation of ctx.
-func readInput(ctx context.Context, from io.Reader) *input {
-	in := &input{values: make(chan inputValue, readAheadValues), budget: semaphore.NewWeighted(readAheadBytes)}
+func readInput(ctx context.Context, from io.Reader) *inputQueue {
+	in := &inputQueue{values: make(chan inputValue, readAheadValues), budget: semaphore.NewWeighted(readAheadBytes)}
 	go func() {
 		defer close(in.values)
 		var ids idSource
-		lines := &lineCounter{from: from}
+		lines := &lineCounter{from: input.NewReader(from)}
 		d := jsontext.NewDecoder(lines)
 		for {
 			lines.limit = d.InputOffset() + protocol.MaxBody
@@ -101,7 +102,7 @@ func readInput(ctx context.Context, from io.Reader) *input {
 			}
 			at := d.InputOffset()
 			if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-				at, err = syntaxErr.ByteOffset, fmt.Errorf("invalid JSON: %w", syntaxErr.Err)
+				at, err = syntaxErr.ByteOffset, explainSyntax(d, syntaxErr)
 			} else if errors.Is(err, errTooLarge) {
 				err = errTooLarge
 			}
@@ -127,6 +128,18 @@ func readInput(ctx context.Context, from io.Reader) *input {
 		}
 	}()
 	return in
+}
+
+// explainSyntax describes the error at which d stopped.
+func explainSyntax(d *jsontext.Decoder, err *jsontext.SyntacticError) error {
+	if errors.Is(err, jsontext.ErrDuplicateName) {
+		return fmt.Errorf("invalid JSON: duplicate field %.100q", err.JSONPointer.LastToken())
+	}
+	text := d.UnreadBuffer()
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return input.JSONSyntaxError(text, int64(len(text)))
+	}
+	return input.JSONSyntaxError(text, err.ByteOffset-d.InputOffset())
 }
 
 // errTooLarge reports a value that exceeds the relay's body limit.

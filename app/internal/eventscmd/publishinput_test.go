@@ -117,7 +117,7 @@ func TestCollectBatch(t *testing.T) {
 		[]string{`{"events":[{"event":{"type":"a"}}],"correlation_id":"c"}`, `{"type":"last"}`},
 	)
 	want := []int{maxBatchEvents, 1, 1, 1, 1, 1, 1, 1}
-	in := &input{values: make(chan inputValue, len(lines))}
+	in := &inputQueue{values: make(chan inputValue, len(lines))}
 	var ids idSource
 	for _, line := range lines {
 		v, err := ids.parseValue([]byte(line))

@@ -1,7 +1,6 @@
 package eventscmd
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -76,12 +75,9 @@ type typesAddCommand struct {
 
 // Run sets the schema of a type.
 func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
-	schema, err := terminal.ReadInput(c.File, reflex.MaxSchema+1)
+	schema, err := readSchema(c.File)
 	if err != nil {
 		return err
-	}
-	if len(bytes.TrimSpace(schema)) == 0 {
-		return terminal.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
 	}
 	if err := typeRequest(ctx, c.Flags, http.MethodPut, c.Name, schema, new(reflex.EventType)); err != nil {
 		return err

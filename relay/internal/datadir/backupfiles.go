@@ -1,7 +1,6 @@
 package datadir
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/input"
 	"hearth/relay/archive"
 )
 
@@ -49,9 +49,12 @@ func BackupFiles(dir string, encrypted bool) (list []archive.File, err error) {
 // withoutSecrets removes the automation secrets from settings. It returns nil for
 // malformed settings, which could hold secrets anywhere.
 func withoutSecrets(settings []byte) []byte {
-	text := jsontext.Value(bytes.TrimPrefix(settings, []byte("\xef\xbb\xbf"))) // some editors write a byte order mark
+	text, err := input.Text(settings)
+	if err != nil {
+		text = input.LegacyText(settings) // as at startup, which warns
+	}
 	var all map[string]json.RawMessage
-	if !text.IsValid() || json.Unmarshal(text, &all) != nil {
+	if !jsontext.Value(text).IsValid() || json.Unmarshal(text, &all) != nil {
 		return nil
 	}
 	found := false

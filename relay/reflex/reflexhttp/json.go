@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"hearth/internal/input"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
@@ -28,7 +29,17 @@ func (x *request) body(limit int64) (*guard.Body, error) {
 			Loc: []string{"header", "Content-Type"}, Msg: "must be " + mediaType, Type: "media_type",
 		})
 	}
-	return guard.ReadBody(x.w, x.r, x.handler.options.Bodies.Share(x.r), limit)
+	body, err := guard.ReadBody(x.w, x.r, x.handler.options.Bodies.Share(x.r), limit)
+	if err != nil {
+		return nil, err
+	}
+	if input.IsUTF16(body.Bytes) { // a converted copy would exceed the reservation
+		body.Release()
+		const message = "the body is UTF-16: save or send it as UTF-8"
+		return nil, invalid(message, reflex.FieldError{Loc: []string{}, Msg: message, Type: "json_invalid"})
+	}
+	body.Bytes = input.TrimBOM(body.Bytes)
+	return body, nil
 }
 
 // invalid returns a validation_failed rejection.

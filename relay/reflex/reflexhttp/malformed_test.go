@@ -27,7 +27,7 @@ var malformed = []struct {
 	{"not a number", `{"type":"a","n":NaN}`, []string{"n"}, "json_invalid"},
 	{"a number with leading zeros", `{"type":"a","n":007}`, []string{}, "json_invalid"},
 	{"hexadecimal", `{"type":"a","n":0x10}`, []string{}, "json_invalid"},
-	{"a byte order mark", "\ufeff" + `{"type":"a"}`, []string{}, "json_invalid"},
+	{"only a byte order mark", "\ufeff", []string{}, "json_invalid"},
 	{"invalid UTF-8", "{\"type\":\"a\",\"text\":\"\xff\"}", []string{"text"}, "json_invalid"},
 	{"UTF-8 of a surrogate", "{\"type\":\"a\",\"text\":\"\xed\xa0\x80\"}", []string{"text"}, "json_invalid"},
 	{"overlong UTF-8", "{\"type\":\"a\",\"text\":\"\xc0\xaf\"}", []string{"text"}, "json_invalid"},
@@ -99,6 +99,17 @@ func TestMalformedEvents(t *testing.T) {
 	}
 	if list, _ := h.page(t, "bad", ""); len(list) != 0 {
 		t.Errorf("got events %+v, want none", list)
+	}
+}
+
+func TestBodyEncodings(t *testing.T) {
+	h := start(t)
+	if a := h.post(t, "s", "\xff\xfe{\x00}\x00"); !strings.Contains(string(a.body), "UTF-16") {
+		t.Errorf("got %s, want an error that names UTF-16", a.body)
+	}
+	h.post(t, "s", "\ufeff"+`{"type":"a"}`)
+	if list, _ := h.page(t, "s", ""); len(list) != 1 {
+		t.Errorf("got %+v, want the event after the byte order mark", list)
 	}
 }
 

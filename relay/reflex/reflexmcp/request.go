@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"hearth/internal/input"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
@@ -59,6 +60,7 @@ func (x *request) serve() error {
 			return err
 		}
 		defer body.Release()
+		body.Bytes = input.TrimBOM(body.Bytes)
 		if err := checkBatch(body.Bytes); err != nil {
 			return err
 		}
