@@ -10,10 +10,10 @@ import (
 
 // Append implements [store.Store].
 func (s *Store) Append(ctx context.Context, a store.Append) (store.Written, error) {
-	op := &appending{Append: a, size: wireSize(a.Batch)}
+	op := &appendOp{Append: a, size: wireSize(a.Batch)}
 	if a.Batch.Entries.Sealed() {
-		// Here, so that it is not the writer who has to hash it once more.
-		op.key, op.keyed = keyOf(a.Batch.Key()), true
+		// Hash here to keep the work off the writer goroutine.
+		op.key, op.keyed = truncateKey(a.Batch.Key()), true
 	}
 	if err := s.writer.do(ctx, op); err != nil {
 		return store.Written{}, err
@@ -21,132 +21,131 @@ func (s *Store) Append(ctx context.Context, a store.Append) (store.Written, erro
 	return op.written, nil
 }
 
-// wireSize is about how many bytes a batch takes in the encoding of the wire.
+// wireSize estimates the size of a batch in wire encoding.
 func wireSize(b protocol.Batch) int {
-	// The heads of an entry with large numbers, and its link.
+	// The largest CBOR headers of an entry, plus its link.
 	const overhead = 1 + 10 + 6 + 35 + 6
 	return b.Entries.Bytes() + overhead*b.Entries.Len()
 }
 
-// appending is a batch on its way into a stream.
-type appending struct {
+// appendOp appends a batch to a stream.
+type appendOp struct {
 	store.Append
 	size    int
-	key     int64 // the first bytes of the batch's key
-	keyed   bool  // whether there is one: whether its repeats can be told
+	key     int64 // truncated dedup key
+	keyed   bool  // the batch is sealed, so key is set
 	written store.Written
 
-	// How far it has come, and how far it will have when the transaction is
-	// committed: a batch that is too large for one goes on in the next.
-	now, then progress
+	// Committed progress, and progress including the open transaction. A large batch
+	// spans several transactions.
+	saved, staged appendProgress
 }
 
-type progress struct {
-	search search // for the batch it may be a repeat of
-	begun  bool   // whether it is being written
-	rest   protocol.Entries
-	first  uint64
+type appendProgress struct {
+	search  duplicateSearch
+	started bool // writing has started
+	rest    protocol.Entries
+	first   uint64
 }
 
-// verdict is what is to become of a batch that is not refused.
-type verdict uint8
+// dedupResult is the outcome of the search for a duplicate batch.
+type dedupResult uint8
 
 const (
-	fresh    verdict = iota // it is written
-	repeated                // it is there already
-	unclear                 // that takes more than this transaction has room for
+	dedupNew dedupResult = iota
+	dedupRepeated
+	dedupPending // the search continues in the next transaction
 )
 
-func (a *appending) ref() store.Ref { return a.Ref }
+func (a *appendOp) ref() store.Ref { return a.Ref }
 
-// large says whether the batch shares the room of a transaction with others.
-func (a *appending) large() bool { return a.size > small }
+func (a *appendOp) large() bool { return a.size > maxSmall }
 
-func (a *appending) committed() bool {
-	a.now = a.then
-	return a.now.begun
+func (a *appendOp) committed() bool {
+	a.saved = a.staged
+	return a.saved.started
 }
 
-func (a *appending) step(t *transaction) (finished bool, err error) {
+func (a *appendOp) step(t *transaction) (finished bool, err error) {
 	large := a.large()
-	if large && t.room <= 0 {
-		a.then = a.now
+	if large && t.budget <= 0 {
+		a.staged = a.saved
 		return false, nil
 	}
 	s, err := t.stream(a.Ref)
 	if err != nil {
 		return false, err
 	}
-	a.then = a.now
-	if !a.now.begun {
-		var v verdict
-		if s, v, err = a.begin(t, s); err != nil || v != fresh {
-			return v == repeated, err
+	a.staged = a.saved
+	if !a.saved.started {
+		var v dedupResult
+		if s, v, err = a.begin(t, s); err != nil || v != dedupNew {
+			return v == dedupRepeated, err
 		}
-		a.then = progress{begun: true, rest: a.Batch.Entries, first: s.tail + 1}
+		a.staged = appendProgress{started: true, rest: a.Batch.Entries, first: s.tail + 1}
 	}
 	if large {
-		// Its rows stay its own, so that all of them lie behind the head until
-		// it is whole.
+		// Start a new segment, so that all rows of this batch stay past the head until it
+		// is complete.
 		if err := t.flush(s); err != nil {
 			return false, err
 		}
 	}
-	if err := a.write(t, s, large); err != nil || a.then.rest.Len() > 0 {
+	if err := a.write(t, s, large); err != nil || a.staged.rest.Len() > 0 {
 		return false, err
 	}
-	s.head, s.link, s.epoch, s.moved = s.tail, s.tailLink, a.Batch.Epoch, true
+	s.head, s.link, s.epoch, s.advanced = s.tail, s.tailLink, a.Batch.Epoch, true
 	s.bytes += uint64(a.Batch.Entries.Bytes())
-	a.written = store.Written{Stream: s.id, Epoch: s.epoch, First: a.then.first, Last: s.head}
+	a.written = store.Written{Stream: s.id, Epoch: s.epoch, First: a.staged.first, Last: s.head}
 	if a.keyed {
-		return true, t.addBatch(s, a.key, a.then.first)
+		return true, t.addDedupEntry(s, a.key, a.staged.first)
 	}
 	return true, nil
 }
 
-// begin decides whether the batch may be written, and makes its stream if it is
-// the first.
-func (a *appending) begin(t *transaction, s *stream) (_ *stream, v verdict, err error) {
+// begin checks the batch's preconditions, searches for a duplicate, and creates the
+// stream if needed.
+func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResult, err error) {
 	b := a.Batch
 	if s == nil {
 		if b.Stream != nil && (b.First == nil || *b.First != 1) {
-			return nil, fresh, &store.NotFoundError{Ref: a.Ref}
+			return nil, dedupNew, &store.NotFoundError{Ref: a.Ref}
 		}
 		if b.First != nil && *b.First != 1 {
-			return nil, fresh, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First}
+			return nil, dedupNew, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First}
 		}
 		s, err = t.create(a.Ref, store.Entries, b.Stream, b.Epoch)
-		return s, fresh, err
+		return s, dedupNew, err
 	}
 	switch {
 	case s.kind != store.Entries:
-		return nil, fresh, &store.WrongKindError{Ref: a.Ref, Kind: s.kind}
+		return nil, dedupNew, &store.WrongKindError{Ref: a.Ref, Kind: s.kind}
 	case b.Stream != nil && *b.Stream != s.id:
-		return nil, fresh, &store.ReplacedError{Ref: a.Ref, Now: s.id}
+		return nil, dedupNew, &store.ReplacedError{Ref: a.Ref, Now: s.id}
 	}
 	if a.keyed {
-		if v, err = a.seek(t, s); err != nil || v != fresh {
+		if v, err = a.findDuplicate(t, s); err != nil || v != dedupNew {
 			return nil, v, err
 		}
 	}
 	switch {
 	case b.First != nil && *b.First != s.head+1:
-		return nil, fresh, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First, Head: s.head}
+		return nil, dedupNew, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First, Head: s.head}
 	case b.Epoch < s.epoch:
-		return nil, fresh, &store.EpochBehindError{Ref: a.Ref, Batch: b.Epoch, Epoch: s.epoch}
+		return nil, dedupNew, &store.EpochBehindError{Ref: a.Ref, Batch: b.Epoch, Epoch: s.epoch}
 	case uint64(b.Entries.Len()) > maxPosition-s.head:
-		return nil, fresh, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
+		return nil, dedupNew, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
 	}
-	return s, fresh, nil
+	return s, dedupNew, nil
 }
 
-// write adds as many entries to the stream's tail as the transaction has room
-// for, which for a batch that is not large is all of them.
-func (a *appending) write(t *transaction, s *stream, large bool) error {
+// write adds entries at the stream's tail: all of a small batch, or as much of a large
+// one as the budget allows.
+func (a *appendOp) write(t *transaction, s *txStream, large bool) error {
 	chain := t.w.chain
 	chain.Move(s.tail, s.tailLink)
-	rest := a.then.rest
-	for rest.Len() > 0 && (!large || t.room > 0) {
+	rest := a.staged.rest
+	for rest.Len() > 0 && (!large || t.budget > 0) {
 		var data []byte
 		data, rest = rest.Next()
 		e := protocol.Entry{Epoch: a.Batch.Epoch, Data: data, EndsBatch: rest.Len() == 0}
@@ -156,10 +155,10 @@ func (a *appending) write(t *transaction, s *stream, large bool) error {
 			return err
 		}
 		if large {
-			t.room -= e.Size()
+			t.budget -= e.Size()
 		}
 	}
-	a.then.rest = rest
+	a.staged.rest = rest
 	s.tail, s.tailLink = chain.Seq(), chain.Link()
 	if large {
 		return t.flush(s)

@@ -12,21 +12,21 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// beginning is what each step of a run tells in the log.
-var beginning = []store.Fact{{Origin: publication("events").Origin, JSON: []byte(`{"type":"run_started","run_id":"fir_0123456789abcdef","rule":"alarm"}`)}}
+// runEvents is appended with each status change of a run.
+var runEvents = []store.Fact{{Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"run_started","run_id":"fir_0123456789abcdef","rule":"alarm"}`)}}
 
 // withRule opens a store with the stream "events" and the rule "alarm".
 func withRule(b *testing.B) *sqlite.Store {
 	b.Helper()
-	s := open(b, place(b), sqlite.Options{})
-	publish(b, s, publication("events", ""))
+	s := open(b, tempPath(b), sqlite.Options{})
+	publish(b, s, publishRequest("events", ""))
 	react(b, s, store.Reaction{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
 	return s
 }
 
-// succeed lets a run fire, begin and end, each with its fact.
-func succeed(s store.Store, n int64) error {
-	run := fired(fmt.Sprint("fir_", n), true)
+// completeRun creates, starts and finishes a run, with one event per step.
+func completeRun(s store.Store, n int64) error {
+	run := newRun(fmt.Sprint("fir_", n), true)
 	run.ScopeKey = fmt.Sprint("[", n%1000, "]")
 	steps := []store.Reaction{{NewRuns: []store.RuleRun{run}}}
 	run.Status, run.Attempts = store.Running, []store.Attempt{{Number: 1, Started: time.Now()}}
@@ -34,7 +34,7 @@ func succeed(s store.Store, n int64) error {
 	run.Status, run.Attempts = store.Succeeded, []store.Attempt{{Number: 1, Started: time.Now(), Ended: time.Now()}}
 	steps = append(steps, store.Reaction{Runs: []store.RunChange{{RuleRun: run, Was: 2}}})
 	for _, r := range steps {
-		r.Ref, r.Facts = named("events"), beginning
+		r.Ref, r.Facts = named("events"), runEvents
 		if _, err := s.React(context.Background(), r); err != nil {
 			return err
 		}
@@ -42,8 +42,7 @@ func succeed(s store.Store, n int64) error {
 	return nil
 }
 
-// BenchmarkRun measures what a run takes that succeeds at once, safe on the disk; so many
-// of them at the same time.
+// BenchmarkRun measures the durable writes of a run that succeeds on its first attempt.
 func BenchmarkRun(b *testing.B) {
 	for _, workers := range []int{1, 32} {
 		b.Run(fmt.Sprintf("workers=%d", workers), func(b *testing.B) {
@@ -54,7 +53,7 @@ func BenchmarkRun(b *testing.B) {
 			for range workers {
 				working.Go(func() {
 					for n := next.Add(1); n <= int64(b.N); n = next.Add(1) {
-						if err := succeed(s, n); err != nil {
+						if err := completeRun(s, n); err != nil {
 							b.Error(err)
 							return
 						}
@@ -67,18 +66,18 @@ func BenchmarkRun(b *testing.B) {
 	}
 }
 
-// BenchmarkStoredRuns measures what runs that are over cost others: to look for those that
-// are due, to list the newest, and to do one.
+// BenchmarkStoredRuns measures how finished runs affect finding due runs, listing runs
+// and completing a run.
 func BenchmarkStoredRuns(b *testing.B) {
-	for _, over := range []int64{0, 1_000_000} {
-		b.Run(fmt.Sprintf("over=%d", over), func(b *testing.B) {
+	for _, finished := range []int64{0, 1_000_000} {
+		b.Run(fmt.Sprintf("over=%d", finished), func(b *testing.B) {
 			s := withRule(b)
-			const together = 1000
-			for first := int64(1); first <= over; first += together {
+			const batchSize = 1000
+			for first := int64(1); first <= finished; first += batchSize {
 				begun, done := store.Reaction{Ref: named("events")}, store.Reaction{Ref: named("events")}
-				for n := first; n < first+together; n++ {
-					run := fired(fmt.Sprint("fir_", n), true)
-					run.ScopeKey = fmt.Sprint("[", n%together, "]")
+				for n := first; n < first+batchSize; n++ {
+					run := newRun(fmt.Sprint("fir_", n), true)
+					run.ScopeKey = fmt.Sprint("[", n%batchSize, "]")
 					begun.NewRuns = append(begun.NewRuns, run)
 					run.Status = store.Succeeded
 					done.Runs = append(done.Runs, store.RunChange{RuleRun: run, Was: 1})
@@ -86,12 +85,12 @@ func BenchmarkStoredRuns(b *testing.B) {
 				react(b, s, begun)
 				react(b, s, done)
 			}
-			react(b, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{fired("fir_due", false)}})
+			react(b, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{newRun("fir_due", false)}})
 			measure := func(what string, do func(n int64) error) {
 				b.Run(what, func(b *testing.B) {
 					for b.Loop() {
-						over++
-						if err := do(over); err != nil {
+						finished++
+						if err := do(finished); err != nil {
 							b.Fatal(err)
 						}
 					}
@@ -100,7 +99,7 @@ func BenchmarkStoredRuns(b *testing.B) {
 			measure("due", func(int64) error {
 				list, _, err := s.DueRuns(b.Context(), store.Due{At: time.Now(), Each: 16})
 				if err == nil && len(list) != 1 {
-					err = fmt.Errorf("%d runs are due", len(list))
+					err = fmt.Errorf("got %d due runs, want 1", len(list))
 				}
 				return err
 			})
@@ -108,7 +107,7 @@ func BenchmarkStoredRuns(b *testing.B) {
 				_, err := s.RuleRuns(b.Context(), named("events"), store.RunFilter{Rule: "alarm"}, 100)
 				return err
 			})
-			measure("run", func(n int64) error { return succeed(s, n) })
+			measure("run", func(n int64) error { return completeRun(s, n) })
 		})
 	}
 }

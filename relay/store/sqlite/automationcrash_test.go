@@ -9,28 +9,27 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// A process that is killed between a commit and its answer has all of a reaction that
-// others were told of, and nothing of those after it: the facts in the log, how far the
-// rule is, its state, the new run and the one that goes on all say the same.
-func TestKilledInReaction(t *testing.T) {
+// After a kill between commit and response, the events, cursors, state and runs all
+// reflect the same last update.
+func TestKilledInAutomationUpdate(t *testing.T) {
 	t.Parallel()
 	const reactions = 60
-	path := place(t)
+	path := tempPath(t)
 	ref := named("events")
 	var mu sync.Mutex
-	var killed []string // copies of the files
-	var heads []uint64  // what was told by then
-	heard := 0
+	var killed []string // snapshots of the files
+	var heads []uint64  // published head at each snapshot
+	commits := 0
 	s := open(t, path, sqlite.Options{Publish: func(moves []store.Moved) {
 		mu.Lock()
 		defer mu.Unlock()
-		if heard++; heard%7 == 0 {
-			killed, heads = append(killed, copyOf(t, path)), append(heads, moves[0].Head)
+		if commits++; commits%7 == 0 {
+			killed, heads = append(killed, snapshot(t, path)), append(heads, moves[0].Head)
 		}
 	}})
-	// With each reaction n: fact n, the cursor n, the state n, the run n, and the run
-	// n-1 is over. It stands at the event n + 1.
-	publish(t, s, publication("events", "first"))
+	// Update n writes event n, state n and run n, finishes run n-1, and sets the cursors
+	// to n+1.
+	publish(t, s, publishRequest("events", "first"))
 	react(t, s, store.Reaction{Ref: ref, Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
 	was := store.Progress{}
 	for n := range uint64(reactions) {
@@ -40,25 +39,25 @@ func TestKilledInReaction(t *testing.T) {
 			Rules: []store.RuleProgress{{Rule: "alarm", Was: was, Now: now, States: []store.ScopeState{
 				{Scope: "[]", State: fmt.Append(nil, n)},
 			}}},
-			NewRuns: []store.RuleRun{fired(fmt.Sprint(n), true)},
-			Facts:   []store.Fact{{ID: fmt.Sprint("fact ", n), Origin: publication("events").Origin, JSON: []byte(`{"type":"rule_fired"}`)}},
+			NewRuns: []store.RuleRun{newRun(fmt.Sprint(n), true)},
+			Facts:   []store.Fact{{ID: fmt.Sprint("fact ", n), Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"rule_fired"}`)}},
 		}
 		if n > 0 {
-			run := fired(fmt.Sprint(n-1), true)
+			run := newRun(fmt.Sprint(n-1), true)
 			run.Status = store.Succeeded
 			r.Runs = []store.RunChange{{RuleRun: run, Was: 1}}
 		}
 		react(t, s, r)
 		was = now
 	}
-	shut(t, s)
+	closeStore(t, s)
 	if len(killed) < reactions/8 {
-		t.Fatalf("it was killed %d times only", len(killed))
+		t.Fatalf("got only %d snapshots", len(killed))
 	}
 	for i, path := range killed {
 		s := open(t, path, sqlite.Options{})
-		n := heads[i] - 2 // the last reaction; the first event is no fact
-		standing, err := s.Standing(t.Context(), ref)
+		n := heads[i] - 2 // the last update; the first event is not from an update
+		status, err := s.Standing(t.Context(), ref)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -66,29 +65,29 @@ func TestKilledInReaction(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		due, _, err := s.DueRuns(t.Context(), store.Due{At: standing.Rules[0].LastRun, Each: 9})
+		due, _, err := s.DueRuns(t.Context(), store.Due{At: status.Rules[0].LastRun, Each: 9})
 		if err != nil || len(due) != 1 {
-			t.Fatalf("%d runs are due, %v", len(due), err)
+			t.Fatalf("got %d due runs, %v, want 1", len(due), err)
 		}
 		fact, err := s.Find(t.Context(), ref, fmt.Sprint("fact ", n))
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := fmt.Sprint(standing.Head, fact.Seq, standing.Cursor, standing.Rules[0].Cursor, string(state.State), due[0].ID, standing.Rules[0].Waiting)
+		got := fmt.Sprint(status.Head, fact.Seq, status.Cursor, status.Rules[0].Cursor, string(state.State), due[0].ID, status.Rules[0].Waiting)
 		if want := fmt.Sprint(n+2, n+2, n+1, n+1, fmt.Sprint(n), fmt.Sprint(n), 1); got != want {
-			t.Errorf("when the stream was at %d, it is %s, not %s", heads[i], got, want)
+			t.Errorf("killed at head %d: got %s, want %s", heads[i], got, want)
 		}
-		if v := verified(t, s, store.Verify{}); !v.Sound() {
-			t.Errorf("it is not sound: %v", v.Faults)
+		if v := mustVerify(t, s, store.Verify{}); !v.Sound() {
+			t.Errorf("Verify found faults: %v", v.Faults)
 		}
-		// It goes on where it was, and nothing comes twice.
-		again := store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: n, Now: n + 1}, NewRuns: []store.RuleRun{fired(fmt.Sprint(n), true)}}
+		// The last update cannot be repeated, and the next one succeeds.
+		again := store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: n, Now: n + 1}, NewRuns: []store.RuleRun{newRun(fmt.Sprint(n), true)}}
 		if _, err := s.React(t.Context(), again); err == nil {
-			t.Error("what was told is taken once more")
+			t.Error("a committed update was applied twice")
 		}
 		run := due[0]
 		run.Status = store.Succeeded
 		react(t, s, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}})
-		shut(t, s)
+		closeStore(t, s)
 	}
 }

@@ -13,8 +13,7 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// sealedBatch is a batch of so many entries of so many bytes, sealed ones if
-// they have room for that, as an app writes them.
+// sealedBatch returns a batch of random entries, which are sealed if size is at least 2.
 func sealedBatch(entries, size int) protocol.Batch {
 	data := make([][]byte, entries)
 	for i := range data {
@@ -42,7 +41,7 @@ func BenchmarkAppend(b *testing.B) {
 		{"1x1MiB/writers=1", 1, 1, 1 << 20, false},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			s := open(b, place(b), sqlite.Options{})
+			s := open(b, tempPath(b), sqlite.Options{})
 			var next atomic.Int64
 			var writing sync.WaitGroup
 			b.SetBytes(int64(c.entries * c.size))
@@ -54,7 +53,7 @@ func BenchmarkAppend(b *testing.B) {
 				}
 				writing.Go(func() {
 					for next.Add(1) <= int64(b.N) {
-						batch := sealedBatch(c.entries, c.size) // another one each time, lest it be a repeat
+						batch := sealedBatch(c.entries, c.size) // random, to avoid deduplication
 						if _, err := s.Append(context.Background(), store.Append{Ref: ref, Batch: batch}); err != nil {
 							b.Error(err)
 							return
@@ -68,17 +67,16 @@ func BenchmarkAppend(b *testing.B) {
 	}
 }
 
-// BenchmarkDisk measures what an entry of 256 bytes takes on the disk once the
-// store is closed.
+// BenchmarkDisk measures the disk space per 256-byte entry after Close.
 func BenchmarkDisk(b *testing.B) {
 	for _, entries := range []int{1, 100} {
 		b.Run(fmt.Sprintf("batches=%d", entries), func(b *testing.B) {
 			const total = 20_000
 			var disk uint64
 			for b.Loop() {
-				path := place(b)
+				path := tempPath(b)
 				s := open(b, path, sqlite.Options{})
-				filled(b, s, total, entries)
+				fillStream(b, s, total, entries)
 				if err := s.Close(); err != nil {
 					b.Fatal(err)
 				}
@@ -94,9 +92,8 @@ func BenchmarkDisk(b *testing.B) {
 	}
 }
 
-// filled fills the stream "notes" with entries of 256 bytes. Its writers race,
-// so that it does not take long; each waits for its turn to be written alone.
-func filled(b *testing.B, s *sqlite.Store, total, batch int) {
+// fillStream appends total entries of 256 bytes to "notes", concurrently for speed.
+func fillStream(b *testing.B, s *sqlite.Store, total, batch int) {
 	b.Helper()
 	var writing sync.WaitGroup
 	var next atomic.Int64
@@ -116,8 +113,8 @@ func filled(b *testing.B, s *sqlite.Store, total, batch int) {
 func BenchmarkPage(b *testing.B) {
 	const total = 20_000
 	for _, batch := range []int{1, 100} {
-		s := open(b, place(b), sqlite.Options{})
-		filled(b, s, total, batch)
+		s := open(b, tempPath(b), sqlite.Options{})
+		fillStream(b, s, total, batch)
 		for _, entries := range []int{protocol.DefaultPageEntries, protocol.MaxPageEntries} {
 			b.Run(fmt.Sprintf("entries=%d/batches=%d", entries, batch), func(b *testing.B) {
 				read := 0
@@ -139,7 +136,7 @@ func BenchmarkPage(b *testing.B) {
 	}
 }
 
-// cursorAfter returns the cursor of a page's end, or none at the head.
+// cursorAfter returns the cursor at the end of a page, or nil at the head.
 func cursorAfter(b *testing.B, p store.Page) *protocol.Cursor {
 	b.Helper()
 	if p.Last == p.Head {
@@ -155,13 +152,12 @@ func cursorAfter(b *testing.B, p store.Page) *protocol.Cursor {
 	return &at
 }
 
-// BenchmarkTail reads the last entry after the cursor before it, as a reader
-// does that is up to date.
+// BenchmarkTail reads the last entry, like a client that follows the stream.
 func BenchmarkTail(b *testing.B) {
 	for _, batch := range []int{1, 100} {
 		b.Run(fmt.Sprintf("batches=%d", batch), func(b *testing.B) {
-			s := open(b, place(b), sqlite.Options{})
-			filled(b, s, 5_000, batch)
+			s := open(b, tempPath(b), sqlite.Options{})
+			fillStream(b, s, 5_000, batch)
 			stream, err := s.Stream(context.Background(), named("notes"))
 			if err != nil {
 				b.Fatal(err)
@@ -178,7 +174,7 @@ func BenchmarkTail(b *testing.B) {
 						Ref: named("notes"), After: cursor, Entries: protocol.DefaultPageEntries, Bytes: protocol.MaxPageData,
 					})
 					if err != nil || p.Count != 1 {
-						b.Errorf("%d entries, %v", p.Count, err)
+						b.Errorf("got %d entries, %v, want 1", p.Count, err)
 						return
 					}
 				}
@@ -188,7 +184,7 @@ func BenchmarkTail(b *testing.B) {
 }
 
 func BenchmarkHeads(b *testing.B) {
-	s := open(b, place(b), sqlite.Options{})
+	s := open(b, tempPath(b), sqlite.Options{})
 	names := make([]string, protocol.MaxWatches)
 	for i := range names {
 		names[i] = fmt.Sprint("stream-", i)
@@ -205,8 +201,8 @@ func BenchmarkHeads(b *testing.B) {
 	}
 }
 
-// BenchmarkPublish measures events of some 150 bytes, with ids that are drawn or
-// that their publishers give, as commands or not.
+// BenchmarkPublish measures events of about 150 bytes with generated IDs, with client
+// IDs, and as commands.
 func BenchmarkPublish(b *testing.B) {
 	for _, c := range []struct {
 		name           string
@@ -223,7 +219,7 @@ func BenchmarkPublish(b *testing.B) {
 		{"10000/writers=1/given", 1, 10_000, true, false},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			s := open(b, place(b), sqlite.Options{})
+			s := open(b, tempPath(b), sqlite.Options{})
 			event := []byte(`{"type":"service.error","service":"auth","severity":8,"message":"token check failed"}`)
 			origin := []byte(`"stream_id":"notes","actor":{"kind":"user","id":"local"},"causation":null`)
 			var next atomic.Int64

@@ -13,11 +13,11 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// While another program holds the database, those who wait together are told so
-// together, not one after the other. Afterwards all goes on.
-func TestHeldByAnother(t *testing.T) {
+// While another program locks the database, queued writes fail as a group instead of
+// timing out one by one. Writes succeed again afterwards.
+func TestLockedDatabase(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	write(t, s, "notes", "a")
 	other, err := driver.OpenConn(path, driver.OpenReadWrite)
@@ -36,20 +36,19 @@ func TestHeldByAnother(t *testing.T) {
 	var writing sync.WaitGroup
 	for i := range 64 {
 		writing.Go(func() {
-			if _, err := try(t, s, fmt.Sprint(i), "b"); err == nil || !strings.Contains(err.Error(), "another program holds the database") {
-				t.Errorf("got %v", err)
+			if _, err := tryWrite(t, s, fmt.Sprint(i), "b"); err == nil || !strings.Contains(err.Error(), "locked by another program") {
+				t.Errorf("got %v, want a lock error", err)
 			}
 		})
 	}
 	writing.Wait()
-	// Two seconds each, were it one after the other; how many groups they make is
-	// up to the machine.
+	// Separate timeouts would take 2 s each. The number of groups depends on scheduling.
 	if took := time.Since(begin); took > time.Minute {
-		t.Errorf("the last one was told after %v", took)
+		t.Errorf("the last write failed after %v, want less than a minute", took)
 	}
 	do("ROLLBACK")
 	write(t, s, "notes", "c")
 	if list := read(t, s, "notes"); len(list) != 2 {
-		t.Errorf("the entries are %q", list)
+		t.Errorf("got entries %q, want 2", list)
 	}
 }

@@ -11,17 +11,17 @@ func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream,
 	err = r.read(ctx, func(conn *connection) error {
 		f, err := r.find(conn, ref)
 		stream = f.Stream
-		if err != nil || !conn.has(automationsVersion) {
+		if err != nil || !conn.hasVersion(automationsVersion) {
 			return err
 		}
-		list, err = carry(conn, f.key)
-		return failed("reading what rules have left", err)
+		list, err = automationRecords(conn, f.key)
+		return wrapIfError("reading automation state", err)
 	})
 	return stream, list, err
 }
 
-// carry lists what automations have left in a stream.
-func carry(conn *connection, stream int64) (list []store.Carried, err error) {
+// automationRecords lists the automation state of a stream.
+func automationRecords(conn *connection, stream int64) (list []store.Carried, err error) {
 	each := func(query string, f func(c *columns) store.Carried) {
 		if err != nil {
 			return
@@ -43,22 +43,22 @@ func carry(conn *connection, stream int64) (list []store.Carried, err error) {
 			return store.Carried{State: &store.CarriedState{Rule: c.text(), ScopeState: scanState(c)}}
 		})
 	first := len(list)
-	each(carriedRuns, func(c *columns) store.Carried {
+	each(backupRuns, func(c *columns) store.Carried {
 		run := scanRun(c)
 		return store.Carried{Run: &run}
 	})
 	for _, c := range list[first:] {
 		if err == nil {
-			err = readWhole(conn, c.Run, -1)
+			err = readRunDetails(conn, c.Run, -1)
 		}
 	}
 	each(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
 		FROM letter l JOIN rule r ON r.key = l.rule WHERE l.stream = ? ORDER BY l.number`, func(c *columns) store.Carried {
-		l := scanLetter(c)
+		l := scanDeadLetter(c)
 		return store.Carried{Letter: &l}
 	})
 	return list, err
 }
 
-// carriedRuns lists the runs of a stream that are not over.
-const carriedRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns + "WHERE f.stream = ? AND f.status <> 4 AND f.status < 4 ORDER BY f.number"
+// backupRuns selects the unfinished and dead-lettered runs of a stream.
+const backupRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns + "WHERE f.stream = ? AND f.status <> 4 AND f.status < 4 ORDER BY f.number"

@@ -9,16 +9,16 @@ import (
 )
 
 const (
-	// keepCommands is for how long the result of a command is remembered: who was
-	// off the network for longer than a month asks what has become of it.
-	keepCommands = 30 * 24 * time.Hour
+	// commandRetention is how long a command result is kept. A client that was offline
+	// for longer must check the outcome instead of retrying.
+	commandRetention = 30 * 24 * time.Hour
 
-	// maxCommands is how many results are remembered at the most: some 150 MB.
+	// maxCommands limits the saved results to about 150 MB.
 	maxCommands = 1_000_000
 
-	// pruneAtOnce is how many results go at the most for each that comes, so that
-	// there are fewer soon and no commit takes longer for it.
-	pruneAtOnce = 2
+	// prunePerCommand is the maximum number of results deleted for each one saved. It
+	// shrinks a backlog without slowing commits.
+	prunePerCommand = 2
 )
 
 // Settle implements [store.Store].
@@ -26,46 +26,47 @@ func (s *Store) Settle(ctx context.Context, c store.Command, result []byte) (fir
 	if err := checkResult(result); err != nil {
 		return nil, err
 	}
-	op := &settling{command: c, key: c.Key(), result: result}
+	op := &commandResultOp{command: c, key: c.Key(), result: result}
 	if err := s.writer.do(ctx, op); err != nil {
 		return nil, err
 	}
 	return op.first, nil
 }
 
-// checkResult refuses what cannot be remembered.
 func checkResult(result []byte) error {
 	if len(result) == 0 || len(result) > store.MaxResult {
-		return fmt.Errorf("the result of a command has 1 to %d bytes, not %d", store.MaxResult, len(result))
+		return fmt.Errorf("command result must be 1 to %d bytes, got %d", store.MaxResult, len(result))
 	}
 	return nil
 }
 
-// settling is the result of a command that has no effect.
-type settling struct {
+// commandResultOp saves the result of a command that has no effect.
+type commandResultOp struct {
 	command       store.Command
 	key           [16]byte
 	result, first []byte
 }
 
-// ref is that of the stream that the command was meant for: whoever runs it comes
-// before or after.
-func (c *settling) ref() store.Ref { return store.Ref{Space: c.command.Space, Name: c.command.Stream} }
+// ref returns the command's stream, which orders the operation with other copies of the
+// command.
+func (c *commandResultOp) ref() store.Ref {
+	return store.Ref{Space: c.command.Space, Name: c.command.Stream}
+}
 
-func (*settling) large() bool { return false }
+func (*commandResultOp) large() bool { return false }
 
-func (c *settling) step(t *transaction) (finished bool, err error) {
-	if c.first, err = t.recall(c.key); err != nil || c.first != nil {
+func (c *commandResultOp) step(t *transaction) (finished bool, err error) {
+	if c.first, err = t.commandResult(c.key); err != nil || c.first != nil {
 		return true, err
 	}
 	c.first = c.result
-	return true, t.remember(c.key, c.result)
+	return true, t.saveCommandResult(c.key, c.result)
 }
 
-func (*settling) committed() bool { return true }
+func (*commandResultOp) committed() bool { return true }
 
-// recall returns the result of a command, or nil if there is none.
-func (t *transaction) recall(key [16]byte) (result []byte, err error) {
+// commandResult returns the saved result of a command, or nil.
+func (t *transaction) commandResult(key [16]byte) (result []byte, err error) {
 	stmt := t.w.stmts.findCommand
 	stmt.BindBytes(1, key[:])
 	found, err := stmt.Step()
@@ -76,29 +77,29 @@ func (t *transaction) recall(key [16]byte) (result []byte, err error) {
 	return result, finish(stmt, err)
 }
 
-// remember keeps the result of a command that has none.
-func (t *transaction) remember(key [16]byte, result []byte) error {
-	t.remembered++
+// saveCommandResult saves the first result of a command.
+func (t *transaction) saveCommandResult(key [16]byte, result []byte) error {
+	t.savedResults++
 	return t.w.stmts.insertCommand(store.Remembered{Key: key, At: t.now, Result: result})
 }
 
-// prune lets go of the oldest results, if there are new ones.
-func (t *transaction) prune() error {
-	if t.remembered == 0 {
+// pruneCommands deletes expired and excess results if the transaction saved any.
+func (t *transaction) pruneCommands() error {
+	if t.savedResults == 0 {
 		return nil
 	}
 	stmt := t.w.stmts.pruneCommands
-	stmt.BindInt64(1, int64(pruneAtOnce*t.remembered))
-	stmt.BindInt64(2, t.now.Add(-keepCommands).UnixMilli())
+	stmt.BindInt64(1, int64(prunePerCommand*t.savedResults))
+	stmt.BindInt64(2, t.now.Add(-commandRetention).UnixMilli())
 	stmt.BindInt64(3, maxCommands)
-	return run(stmt)
+	return exec(stmt)
 }
 
 // Recall implements [store.Store].
 func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
 	key := c.Key()
 	err = r.read(ctx, func(conn *connection) error {
-		if !conn.has(eventsVersion) {
+		if !conn.hasVersion(eventsVersion) {
 			return nil
 		}
 		stmt := conn.Prep("SELECT result FROM command WHERE key = ?")
@@ -107,7 +108,7 @@ func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, fo
 			result = make([]byte, stmt.ColumnLen(0))
 			stmt.ColumnBytes(0, result)
 		}
-		return failed("recalling a command", finish(stmt, err))
+		return wrapIfError("reading a command result", finish(stmt, err))
 	})
 	return result, found, err
 }
@@ -115,7 +116,7 @@ func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, fo
 // Commands implements [store.Store].
 func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []store.Remembered, err error) {
 	err = r.read(ctx, func(conn *connection) error {
-		if !conn.has(eventsVersion) {
+		if !conn.hasVersion(eventsVersion) {
 			return nil
 		}
 		stmt := conn.Prep("SELECT seq, key, at, result FROM command WHERE seq > ? ORDER BY seq LIMIT ?")
@@ -124,7 +125,7 @@ func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []
 		for {
 			more, err := stmt.Step()
 			if err != nil || !more {
-				return failed("listing the commands", finish(stmt, err))
+				return wrapIfError("listing commands", finish(stmt, err))
 			}
 			c := store.Remembered{
 				Seq: uint64(stmt.ColumnInt64(0)), At: time.UnixMilli(stmt.ColumnInt64(2)).UTC(), Result: make([]byte, stmt.ColumnLen(3)),

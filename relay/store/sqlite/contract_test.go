@@ -12,19 +12,18 @@ import (
 	"go.uber.org/goleak"
 )
 
-// trials is how often a property is tried: fewer times than the usual hundred, for
-// the model commits some dozen times in each. The flag -rapid.checks asks for more.
-const trials = "40"
+// propertyChecks is lower than rapid's default of 100, because each check commits dozens
+// of times. The -rapid.checks flag overrides it.
+const propertyChecks = "40"
 
-// TestMain sees to it that no store leaves a goroutine behind.
+// TestMain checks for goroutine leaks.
 func TestMain(m *testing.M) {
-	if err := flag.Set("rapid.checks", trials); err != nil { // before flags are read
+	if err := flag.Set("rapid.checks", propertyChecks); err != nil { // before flag.Parse
 		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
 
-// The store holds to what every store promises.
 func TestContract(t *testing.T) {
 	t.Parallel()
 	storetest.Run(t, func(t testing.TB, folder string, publish func([]store.Moved)) store.Store {

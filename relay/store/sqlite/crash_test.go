@@ -15,18 +15,18 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// A process that is killed at any moment has lost nothing that it answered.
+// A kill loses no acknowledged write.
 func TestKilled(t *testing.T) {
 	t.Parallel()
-	path := place(t)
-	var killed []string // copies of the files, from between commit and answer
+	path := tempPath(t)
+	var killed []string // snapshots taken between commit and response
 	var published []int
 	var s *sqlite.Store
 	count := 0
 	s = open(t, path, sqlite.Options{Publish: func(moves []store.Moved) {
 		count += len(moves)
 		if count%7 == 0 {
-			killed = append(killed, copyOf(t, path))
+			killed = append(killed, snapshot(t, path))
 			published = append(published, count)
 		}
 	}})
@@ -34,33 +34,32 @@ func TestKilled(t *testing.T) {
 		write(t, s, "notes", fmt.Sprint(i))
 	}
 	if len(killed) == 0 {
-		t.Fatal("nothing was copied")
+		t.Fatal("no snapshot was taken")
 	}
 	for i, path := range killed {
 		s := open(t, path, sqlite.Options{})
 		list := read(t, s, "notes")
 		if len(list) != published[i] {
-			t.Errorf("%d of %d entries are left", len(list), published[i])
+			t.Errorf("got %d entries, want %d", len(list), published[i])
 		}
 		w := write(t, s, "notes", "after")
 		if w.Last != uint64(published[i])+1 {
-			t.Errorf("the next batch is at %+v", w)
+			t.Errorf("next batch has the wrong position: %+v", w)
 		}
 		totals, err := s.Totals(t.Context())
 		if err != nil || totals.Entries != w.Last || totals.Streams != 1 {
-			t.Errorf("the totals are %+v, %v", totals, err)
+			t.Errorf("unexpected totals: %+v, %v", totals, err)
 		}
-		shut(t, s)
+		closeStore(t, s)
 	}
 }
 
-// A log that ends in the midst of a write, or in garbage, is good up to its last
-// whole commit.
-func TestTornLog(t *testing.T) {
+// A WAL that ends in a partial or garbled commit recovers to the previous commit.
+func TestTornWAL(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
-	sizes := []int64{0} // of the log, after each batch
+	sizes := []int64{0} // WAL size after each batch
 	for i := range 10 {
 		write(t, s, "notes", fmt.Sprint(i))
 		info, err := os.Stat(path + "-wal")
@@ -81,36 +80,35 @@ func TestTornLog(t *testing.T) {
 				return os.WriteFile(file, data[:sizes[batches]], 0o600)
 			},
 		} {
-			killed := copyOf(t, path)
+			killed := snapshot(t, path)
 			if err := tear(killed + "-wal"); err != nil {
 				t.Fatal(err)
 			}
 			s := open(t, killed, sqlite.Options{})
 			list, err := tryRead(t, s, "notes")
 			if batches == 1 {
-				is[*store.NotFoundError](t, err)
+				wantError[*store.NotFoundError](t, err)
 			} else if err != nil || len(list) != batches-1 {
-				t.Errorf("a log that is %s in batch %d has %d of them, %v", name, batches, len(list), err)
+				t.Errorf("WAL %s in batch %d: got %d batches, %v, want all earlier ones", name, batches, len(list), err)
 			}
-			shut(t, s)
+			closeStore(t, s)
 		}
 	}
 }
 
-// A large batch that was being written when the process was killed is gone, and
-// so is the stream that it was to make; small ones on other streams went on
-// meanwhile.
+// A kill discards a partly written batch, and the stream if it was new. Small batches on
+// other streams are not blocked by the large one.
 func TestKilledInLargeBatch(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	large := protocol.Batch{Epoch: 2, Entries: protocol.NewEntries(make([][]byte, 300_000)...)}
-	var killed string // the files, copied while the large batches were half there
+	var killed string // snapshot with a partly written batch
 	half := make(chan struct{})
 	s := open(t, path, sqlite.Options{Publish: func([]store.Moved) {
 		const query = "SELECT count(*) FROM stream WHERE tail > head"
-		// The writer waits here, so nothing moves while it is looked at.
-		if killed == "" && number(t, path, query) > 0 {
-			killed = copyOf(t, path)
+		// The callback blocks the writer, so the files do not change.
+		if killed == "" && selectInt(t, path, query) > 0 {
+			killed = snapshot(t, path)
 			close(half)
 		}
 	}})
@@ -138,19 +136,19 @@ func TestKilledInLargeBatch(t *testing.T) {
 		case <-half:
 		default:
 			if attempt < 10 {
-				continue // no small batch came in between, which can happen once
+				continue // by chance, no small batch was interleaved
 			}
-			t.Fatal("small batches stand behind large ones of other streams")
+			t.Fatal("large batches block small ones on other streams")
 		}
 		break
 	}
-	shut(t, s)
+	closeStore(t, s)
 
 	const leftovers = "SELECT (SELECT count(*) FROM stream WHERE tail > head OR head = 0)"
-	if number(t, killed, leftovers) == 0 {
-		t.Fatal("nothing was half there")
+	if selectInt(t, killed, leftovers) == 0 {
+		t.Fatal("the snapshot has no incomplete batch")
 	}
-	heads := number(t, killed, "SELECT sum(head) FROM stream WHERE head > 0")
+	heads := selectInt(t, killed, "SELECT sum(head) FROM stream WHERE head > 0")
 	again := open(t, killed, sqlite.Options{})
 	list, err := again.Streams(t.Context(), store.Ref{}, 100)
 	if err != nil {
@@ -160,44 +158,43 @@ func TestKilledInLargeBatch(t *testing.T) {
 	for _, stream := range list {
 		sum += stream.Head
 		if got := read(t, again, stream.Name); uint64(len(got)) != stream.Head {
-			t.Errorf("%s has %d of %d entries", stream.Name, len(got), stream.Head)
+			t.Errorf("%s: got %d entries, want %d", stream.Name, len(got), stream.Head)
 		}
 	}
 	if sum != uint64(heads) {
-		t.Errorf("the streams have %d entries, not the %d that were promised", sum, heads)
+		t.Errorf("got %d entries in total, want %d", sum, heads)
 	}
-	cleared(t, killed, leftovers)
+	waitForZero(t, killed, leftovers)
 	first := write(t, again, "old", "c")
 	if stream, err := again.Stream(t.Context(), named("old")); err != nil || stream.Head != first.Last {
-		t.Errorf("the stream after the next batch: %+v, %v", stream, err)
+		t.Errorf("wrong head after the next batch: %+v, %v", stream, err)
 	}
 	write(t, again, "fresh0", "d")
 }
 
-// cleared waits until a count has gone down to nothing.
-func cleared(t *testing.T, path, query string) {
+// waitForZero polls a count until it is 0.
+func waitForZero(t *testing.T, path, query string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	for number(t, path, query) > 0 {
+	for selectInt(t, path, query) > 0 {
 		select {
 		case <-ctx.Done():
-			t.Fatal("what a killed process left was not cleared away")
+			t.Fatal("incomplete batches were not removed")
 		case <-time.After(time.Millisecond):
 		}
 	}
 }
 
-// A store that is closed in the midst of a large batch says so to its writer
-// and keeps nothing of it.
+// Closing during a large batch fails the write and discards the batch.
 func TestClosedInLargeBatch(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	large := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, 300_000)...)}
 	half, closing := make(chan struct{}), make(chan struct{})
 	var once sync.Once
 	s := open(t, path, sqlite.Options{Publish: func([]store.Moved) {
-		if number(t, path, "SELECT count(*) FROM stream WHERE tail > head") > 0 {
+		if selectInt(t, path, "SELECT count(*) FROM stream WHERE tail > head") > 0 {
 			once.Do(func() {
 				close(half)
 				<-closing
@@ -215,14 +212,14 @@ func TestClosedInLargeBatch(t *testing.T) {
 	go begin()
 	for waiting := true; waiting; {
 		small.Go(func() {
-			if _, err := try(t, s, "small", "x"); err != nil && !errors.Is(err, store.ErrClosed) {
+			if _, err := tryWrite(t, s, "small", "x"); err != nil && !errors.Is(err, store.ErrClosed) {
 				t.Error(err)
 			}
 		})
 		select {
 		case <-half:
 			waiting = false
-		case err := <-result: // before a small one came in between, which can happen
+		case err := <-result: // finished before a small batch was interleaved; retry
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -234,7 +231,7 @@ func TestClosedInLargeBatch(t *testing.T) {
 	closed := make(chan error, 1)
 	go func() { closed <- s.Close() }()
 	for err := error(nil); err == nil; {
-		_, err = s.Totals(t.Context()) // which tells once it is closing
+		_, err = s.Totals(t.Context()) // fails once Close has started
 	}
 	close(closing)
 	if err := <-closed; err != nil {
@@ -242,10 +239,10 @@ func TestClosedInLargeBatch(t *testing.T) {
 	}
 	small.Wait()
 	if err := <-result; !errors.Is(err, store.ErrClosed) {
-		t.Errorf("the writer was told %v", err)
+		t.Errorf("got %v, want ErrClosed", err)
 	}
 	s = open(t, path, sqlite.Options{})
 	if got := read(t, s, "notes"); !slices.Equal(want, got) {
-		t.Errorf("%d of %d entries are left", len(got), len(want))
+		t.Errorf("got %d entries, want %d", len(got), len(want))
 	}
 }

@@ -3,41 +3,40 @@ package sqlite
 import "time"
 
 const (
-	// maxPatience is how long the writer waits for others at most: what a sync of
-	// a good disk takes, which whoever comes too late for it has to wait for.
-	maxPatience = time.Millisecond
+	// maxCommitDelay is about one fsync on a fast disk, which is what a writer loses by
+	// missing a commit.
+	maxCommitDelay = time.Millisecond
 
-	// enough is how many need not wait for more: what they take of the processor
-	// is as long as a sync then, and the next ones can use the one meanwhile.
-	enough = 16
+	// targetGroup is the group size above which waiting does not pay. Such a group takes
+	// as much CPU time as an fsync, so the next one can be prepared during the sync.
+	targetGroup = 16
 
-	// maxDoubt is how many commits go by at most before the writer waits once more
-	// for those who did not come the last times.
-	maxDoubt = 64
+	// maxBackoff is the maximum number of commits that skip the delay after unsuccessful
+	// waits.
+	maxBackoff = 64
 )
 
-// crowd foresees who writes together. Most clients send their next batch when the
-// last one was answered. Taken at once, half of them would always come just too
-// late, and each wait for two syncs instead of one.
-type crowd struct {
-	size     int           // how many there were at the end of the last commit
-	patience time.Duration // how long it pays to wait for as many
+// commitDelay predicts how many writers will join the next commit. Most clients send
+// their next batch right after a response; without a short delay, half of them miss the
+// commit and wait for two fsyncs.
+type commitDelay struct {
+	size  int           // active writers at the end of the last commit
+	delay time.Duration // how long to wait for that many
 
-	// How many commits the writer does not wait, and how many it will not if again
-	// nobody comes.
-	skip, doubt int
+	// Commits left that skip the delay, and the current exponential backoff.
+	skip, backoff int
 }
 
-// ended notes a commit that began at a time, and how many there were at its end:
-// those in it and those behind it.
-func (c *crowd) ended(begin time.Time, size int) {
-	c.size, c.patience = size, min(time.Since(begin)/2, maxPatience)
+// observe records a commit that started at begin. size counts its requests and the queued
+// ones.
+func (c *commitDelay) observe(begin time.Time, size int) {
+	c.size, c.delay = size, min(time.Since(begin)/2, maxCommitDelay)
 }
 
-// wait adds to a group those who are foreseen and come soon, until they are enough.
-// One who writes alone is kept waiting by nobody.
-func (c *crowd) wait(group []*request, queue <-chan *request, closing <-chan struct{}) []*request {
-	want := min(c.size, enough)
+// wait adds requests to group until it has the predicted size or the delay expires. A
+// single writer never waits.
+func (c *commitDelay) wait(group []*request, queue <-chan *request, closing <-chan struct{}) []*request {
+	want := min(c.size, targetGroup)
 	if len(group) >= want {
 		return group
 	}
@@ -46,23 +45,23 @@ func (c *crowd) wait(group []*request, queue <-chan *request, closing <-chan str
 		return group
 	}
 	before := len(group)
-	late := time.NewTimer(c.patience)
-	defer late.Stop()
+	timer := time.NewTimer(c.delay)
+	defer timer.Stop()
 	for len(group) < want {
 		select {
 		case r := <-queue:
 			group = append(group, r)
 			continue
-		case <-late.C:
+		case <-timer.C:
 		case <-closing:
 		}
 		break
 	}
 	if len(group) > before {
-		c.doubt = 0
+		c.backoff = 0
 	} else {
-		c.doubt = min(2*c.doubt+1, maxDoubt)
-		c.skip = c.doubt
+		c.backoff = min(2*c.backoff+1, maxBackoff)
+		c.skip = c.backoff
 	}
 	return group
 }

@@ -1,8 +1,14 @@
-// Package sqlite is the store on SQLite: one file, one goroutine that writes,
-// and readers beside it.
+// Package sqlite implements [store.Store] in one SQLite file.
 //
-// Writes that wait are taken together, applied one after the other in one
-// transaction, and answered once it is on the disk. What is stored is what is
-// served: a row is a run of entries in the encoding of the wire. The database
-// itself refuses to change or lose what it was given; see migrations.
+// One goroutine owns the write connection. It applies all queued operations in one
+// transaction and responds after the fsync (group commit). Readers use short snapshots on
+// a pool of connections. Each row holds a segment of entries in wire encoding, so pages
+// need no re-encoding. Triggers keep streams append-only.
+//
+// Some table names differ from the terms used in the code:
+//
+//   - run holds segments
+//   - firing holds automation runs
+//   - letter holds dead letters
+//   - batch is the dedup index, and recent is its write buffer
 package sqlite

@@ -9,64 +9,64 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// NotOursError says that a file is no database of Hearth's.
+// NotOursError reports that a file is not a Hearth database.
 type NotOursError struct {
 	Path string
 }
 
 func (e *NotOursError) Error() string {
-	return fmt.Sprintf("%s is not a database of Hearth's; it was left as it is: move it away or choose another data folder", e.Path)
+	return fmt.Sprintf("%s is not a Hearth database and was not modified: move it or choose another data folder", e.Path)
 }
 
-// NewerError says that a database was written by a later version of Hearth.
+// NewerError reports that a newer version of Hearth wrote the database.
 type NewerError struct {
 	Path string
-	Have int // the database's version
-	Know int // the latest that this program knows
+	Have int // schema version of the database
+	Know int // latest supported schema version
 }
 
 func (e *NewerError) Error() string {
-	return fmt.Sprintf("%s was written by a newer Hearth (its schema is version %d, this program knows %d); it was left as it is: update Hearth",
+	return fmt.Sprintf("%s was written by a newer Hearth (schema version %d, supported up to %d) and was not modified: update Hearth",
 		e.Path, e.Have, e.Know)
 }
 
-// SchemaError says that a database is not made as Hearth makes it.
+// SchemaError reports that a database's schema differs from the one that the migrations
+// create.
 type SchemaError struct {
 	Path   string
 	Reason string
 }
 
 func (e *SchemaError) Error() string {
-	return fmt.Sprintf("%s is not as Hearth made it: %s; it was left as it is: restore it from a backup", e.Path, e.Reason)
+	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: restore it from a backup", e.Path, e.Reason)
 }
 
-// DamagedFileError says that SQLite cannot make sense of a database.
+// DamagedFileError reports that a database or its WAL is corrupt.
 type DamagedFileError struct {
 	Path string
 	Err  error
 }
 
 func (e *DamagedFileError) Error() string {
-	return fmt.Sprintf("%s is damaged (%v); it was left as it is: restore it from a backup", e.Path, e.Err)
+	return fmt.Sprintf("%s is corrupt (%v) and was not modified: restore it from a backup", e.Path, e.Err)
 }
 
 func (e *DamagedFileError) Unwrap() error { return e.Err }
 
-// AccessError says that the system does not let a database be opened, or not for
-// writing.
+// AccessError reports that a database cannot be opened or is not writable.
 type AccessError struct {
 	Path string
 	Err  error
 }
 
 func (e *AccessError) Error() string {
-	return fmt.Sprintf("%s cannot be opened (%v): make it and its folder writable for you, or choose another data folder", e.Path, e.Err)
+	return fmt.Sprintf("%s cannot be opened (%v): make the file and its folder writable, or choose another data folder", e.Path, e.Err)
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }
 
-// opening names the error of opening a file.
-func opening(path string, err error) error {
+// openError classifies an error from opening a database.
+func openError(path string, err error) error {
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultCorrupt, sqlite.ResultNotADB:
 		return &DamagedFileError{Path: path, Err: err}
@@ -77,27 +77,26 @@ func opening(path string, err error) error {
 	}
 }
 
-// failure names the error of a statement. An error that has a type of the
-// store's stays what it is.
-func failure(doing string, err error) error {
+// wrapError adds context to a statement's error. SQLITE_FULL becomes a *store.FullError.
+func wrapError(action string, err error) error {
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}
 	default:
-		return fmt.Errorf("%s: %w", doing, err)
+		return fmt.Errorf("%s: %w", action, err)
 	}
 }
 
-// failed is failure for what may be no error.
-func failed(doing string, err error) error {
+// wrapIfError is like wrapError, but returns nil if err is nil.
+func wrapIfError(action string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return failure(doing, err)
+	return wrapError(action, err)
 }
 
-// isRefusal tells the errors by which one operation is refused, having done
-// nothing, from the failures that end the transaction around it.
+// isRefusal reports whether err rejects one operation before it changed anything. Any
+// other error aborts the transaction.
 func isRefusal(err error) bool {
 	return isA[*store.NotFoundError](err) || isA[*store.ReplacedError](err) ||
 		isA[*store.EpochBehindError](err) || isA[*store.OutOfPlaceError](err) ||

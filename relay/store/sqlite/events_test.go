@@ -18,9 +18,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// publication is events with ids, or without if they are empty, on their way into a
-// stream.
-func publication(name string, ids ...string) store.Publish {
+// publishRequest returns a request with one event per ID. Empty IDs are generated.
+func publishRequest(name string, ids ...string) store.Publish {
 	p := store.Publish{
 		Ref: named(name), Origin: fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"user","id":"local"},"causation":null`, name),
 	}
@@ -30,7 +29,6 @@ func publication(name string, ids ...string) store.Publish {
 	return p
 }
 
-// publish publishes what must be taken.
 func publish(t testing.TB, s store.Store, p store.Publish) store.Publication {
 	t.Helper()
 	done, err := s.Publish(t.Context(), p)
@@ -40,8 +38,7 @@ func publish(t testing.TB, s store.Store, p store.Publish) store.Publication {
 	return done
 }
 
-// numbered returns ids.
-func numbered(prefix string, count int) []string {
+func numberedIDs(prefix string, count int) []string {
 	ids := make([]string, count)
 	for i := range ids {
 		ids[i] = fmt.Sprint(prefix, i)
@@ -49,22 +46,22 @@ func numbered(prefix string, count int) []string {
 	return ids
 }
 
-// A large publication that was being written when the process was killed is gone:
-// its ids and its command are free, and it can be published once more.
+// A kill discards a partly written publish request, and the stream accepts new events
+// afterwards.
 func TestKilledInLargePublication(t *testing.T) {
 	t.Parallel()
-	path := place(t)
-	var killed string // the files, copied while the large publication was half there
+	path := tempPath(t)
+	var killed string // snapshot with a partly written request
 	half := make(chan struct{})
 	s := open(t, path, sqlite.Options{Publish: func([]store.Moved) {
-		if killed == "" && number(t, path, "SELECT count(*) FROM stream WHERE tail > head") > 0 {
-			killed = copyOf(t, path)
+		if killed == "" && selectInt(t, path, "SELECT count(*) FROM stream WHERE tail > head") > 0 {
+			killed = snapshot(t, path)
 			close(half)
 		}
 	}})
-	publish(t, s, publication("old", "a"))
+	publish(t, s, publishRequest("old", "a"))
 	for attempt := 0; ; attempt++ {
-		large := publication("old", numbered(fmt.Sprint(attempt, "-"), 20_000)...)
+		large := publishRequest("old", numberedIDs(fmt.Sprint(attempt, "-"), 20_000)...)
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -73,7 +70,7 @@ func TestKilledInLargePublication(t *testing.T) {
 			}
 		}()
 		for running := true; running; {
-			publish(t, s, publication("small", ""))
+			publish(t, s, publishRequest("small", ""))
 			select {
 			case <-done:
 				running = false
@@ -84,34 +81,34 @@ func TestKilledInLargePublication(t *testing.T) {
 		case <-half:
 		default:
 			if attempt < 10 {
-				continue // no small one came in between, which can happen once
+				continue // by chance, no small request was interleaved
 			}
-			t.Fatal("small publications stand behind large ones of other streams")
+			t.Fatal("large requests block small ones on other streams")
 		}
 		break
 	}
 	again := open(t, killed, sqlite.Options{})
 	if stream, err := again.Stream(t.Context(), named("old")); err != nil {
 		t.Fatal(err)
-	} else if v := verified(t, again, store.Verify{}); !v.Sound() {
-		t.Errorf("after the kill at %d: %+v", stream.Head, v)
+	} else if v := mustVerify(t, again, store.Verify{}); !v.Sound() {
+		t.Errorf("Verify after a kill at head %d: %+v", stream.Head, v)
 	}
-	before := publish(t, again, publication("old", "b")).Last
-	done := publish(t, again, publication("old", append(numbered("again-", 20_000), "a", "b")...))
+	before := publish(t, again, publishRequest("old", "b")).Last
+	done := publish(t, again, publishRequest("old", append(numberedIDs("again-", 20_000), "a", "b")...))
 	if done.First != before+1 || done.Last != before+20_000 {
-		t.Errorf("the second time it is at %d to %d behind %d", done.First, done.Last, before)
+		t.Errorf("got positions %d to %d, want 20,000 positions after %d", done.First, done.Last, before)
 	}
-	if v := verified(t, again, store.Verify{}); !v.Sound() {
-		t.Errorf("after the second time: %+v", v)
+	if v := mustVerify(t, again, store.Verify{}); !v.Sound() {
+		t.Errorf("Verify after publishing again: %+v", v)
 	}
 }
 
-// A command with one large event takes several transactions, and is remembered with
-// the last of them or not at all.
+// Concurrent copies of a command with a large event write it once and get the same
+// result.
 func TestLargeCommand(t *testing.T) {
 	t.Parallel()
-	s := open(t, place(t), sqlite.Options{})
-	p := publication("orders", "")
+	s := open(t, tempPath(t), sqlite.Options{})
+	p := publishRequest("orders", "")
 	p.Events[0].JSON = []byte(`{"type":"said","text":"` + strings.Repeat("x", 3<<20) + `"}`)
 	p.Command = &store.Command{Space: "default", Actor: "user:local", Stream: "orders", ID: "1"}
 	var running sync.WaitGroup
@@ -130,110 +127,110 @@ func TestLargeCommand(t *testing.T) {
 	}
 	running.Wait()
 	if all := slices.Compact(results); len(all) != 1 {
-		t.Errorf("the copies were told %q", all)
+		t.Errorf("got results %q, want one", all)
 	}
 	if stream, err := s.Stream(t.Context(), named("orders")); err != nil || stream.Head != 1 {
-		t.Errorf("the stream is %+v, %v", stream, err)
+		t.Errorf("got stream %+v, %v, want head 1", stream, err)
 	}
 }
 
-// The index has just the events whose ids do not tell where they are; what is
-// missing there or is there beside them is told.
+// The dedup index holds exactly the IDs that do not encode their position. Verify reports
+// any difference.
 func TestVerifyEvents(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
-	publish(t, s, publication("orders", "a", "")) // one id a transaction, which goes into the index at once
-	publish(t, s, publication("orders", "b"))
-	publish(t, s, publication("well", "", "a"))
-	shut(t, s)
-	if n := number(t, path, "SELECT count(*) FROM batch"); n != 3 {
-		t.Errorf("the index has %d rows", n)
+	publish(t, s, publishRequest("orders", "a", "")) // a single ID per transaction bypasses the dedup buffer
+	publish(t, s, publishRequest("orders", "b"))
+	publish(t, s, publishRequest("good", "", "a"))
+	closeStore(t, s)
+	if n := selectInt(t, path, "SELECT count(*) FROM batch"); n != 3 {
+		t.Errorf("got %d index rows, want 3", n)
 	}
 	const key = "(SELECT key FROM stream WHERE name = 'orders')"
-	const index = "its index of batches has other ones than there are from here to 3"
-	for name, hurt := range map[string]func(path string){
+	const index = "dedup index does not match the entries up to position 3"
+	for name, corrupt := range map[string]func(path string){
 		"missing": func(path string) {
-			without(t, path, "batch_never_goes", "DELETE FROM batch WHERE first = 3")
+			execWithoutTrigger(t, path, "batch_never_goes", "DELETE FROM batch WHERE first = 3")
 		},
-		"too many": func(path string) {
-			raw(t, path, "INSERT INTO batch (stream, key, first) VALUES ("+key+", 7, 2)")
+		"extra": func(path string) {
+			execSQL(t, path, "INSERT INTO batch (stream, key, first) VALUES ("+key+", 7, 2)")
 		},
 		"elsewhere": func(path string) {
-			without(t, path, "batch_never_changes", "UPDATE batch SET first = 2 WHERE first = 3")
+			execWithoutTrigger(t, path, "batch_never_changes", "UPDATE batch SET first = 2 WHERE first = 3")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			path := copyOf(t, path)
-			hurt(path)
-			wantTold(t, told{Damaged: []string{"orders 1: " + index}}, verified(t, open(t, path, sqlite.Options{}), store.Verify{}))
+			path := snapshot(t, path)
+			corrupt(path)
+			wantFindings(t, findings{Damaged: []string{"orders 1: " + index}}, mustVerify(t, open(t, path, sqlite.Options{}), store.Verify{}))
 		})
 	}
 }
 
-// An event that is none any more is damage to its stream, whoever comes upon it.
-func TestDamagedEvent(t *testing.T) {
+// Any operation that parses an invalid envelope marks the stream as corrupt.
+func TestCorruptEvent(t *testing.T) {
 	t.Parallel()
-	whole := place(t)
-	s := open(t, whole, sqlite.Options{})
-	publish(t, s, publication("hurt", "a"))
-	publish(t, s, publication("hurt", "b"))
-	publish(t, s, publication("well", "a"))
-	shut(t, s)
-	for name, meet := range map[string]func(ctx context.Context, s *sqlite.Store) error{
-		"a copy": func(ctx context.Context, s *sqlite.Store) error {
-			_, err := s.Publish(ctx, publication("hurt", "a"))
+	intact := tempPath(t)
+	s := open(t, intact, sqlite.Options{})
+	publish(t, s, publishRequest("bad", "a"))
+	publish(t, s, publishRequest("bad", "b"))
+	publish(t, s, publishRequest("good", "a"))
+	closeStore(t, s)
+	for name, detect := range map[string]func(ctx context.Context, s *sqlite.Store) error{
+		"duplicate check": func(ctx context.Context, s *sqlite.Store) error {
+			_, err := s.Publish(ctx, publishRequest("bad", "a"))
 			return err
 		},
-		"a chain": func(ctx context.Context, s *sqlite.Store) error {
-			p := publication("hurt", "c")
+		"chain check": func(ctx context.Context, s *sqlite.Store) error {
+			p := publishRequest("bad", "c")
 			p.Chain = "a"
 			_, err := s.Publish(ctx, p)
 			return err
 		},
-		"who looks for it": func(ctx context.Context, s *sqlite.Store) error {
-			_, err := s.Find(ctx, named("hurt"), "a")
+		"Find": func(ctx context.Context, s *sqlite.Store) error {
+			_, err := s.Find(ctx, named("bad"), "a")
 			return err
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			path := copyOf(t, whole)
-			without(t, path, "run_never_changes", `UPDATE run SET body = CAST(replace(body, '"id":"a"', '"ID":"a"') AS BLOB) WHERE `+hurtRun+"1")
+			path := snapshot(t, intact)
+			execWithoutTrigger(t, path, "run_never_changes", `UPDATE run SET body = CAST(replace(body, '"id":"a"', '"ID":"a"') AS BLOB) WHERE `+badSegment+"1")
 			s := open(t, path, sqlite.Options{})
-			if damage := is[*store.DamagedError](t, meet(t.Context(), s)); damage.Seq != 1 {
-				t.Errorf("the damage is %v", damage)
+			if corruption := wantError[*store.DamagedError](t, detect(t.Context(), s)); corruption.Seq != 1 {
+				t.Errorf("got %v, want position 1", corruption)
 			}
-			_, err := s.Publish(t.Context(), publication("hurt", "d"))
-			is[*store.DamagedError](t, err)
-			publish(t, s, publication("well", "b"))
+			_, err := s.Publish(t.Context(), publishRequest("bad", "d"))
+			wantError[*store.DamagedError](t, err)
+			publish(t, s, publishRequest("good", "b"))
 		})
 	}
 }
 
-// A clock that is behind does not take the time of events back, also not after a
-// restart. It goes on at half the pace, up to the last moment that can be told.
+// If the clock is behind the latest event, event time advances at half speed, up to the
+// maximum timestamp. It never decreases, even after a restart.
 func TestEventTime(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ newest, later time.Time }{
-		"years ahead":     {time.Date(2100, 1, 2, 3, 4, 5, 6000, time.UTC), time.Date(2100, 1, 2, 3, 34, 5, 6000, time.UTC)},
-		"the last moment": {time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC), time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC)},
+		"years ahead":       {time.Date(2100, 1, 2, 3, 4, 5, 6000, time.UTC), time.Date(2100, 1, 2, 3, 34, 5, 6000, time.UTC)},
+		"maximum timestamp": {time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC), time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				path := place(t)
-				loadAt(t, path, tt.newest)
+				path := tempPath(t)
+				loadEventAt(t, path, tt.newest)
 				s := open(t, path, sqlite.Options{})
-				publish(t, s, publication("orders", "b"))
+				publish(t, s, publishRequest("orders", "b"))
 				time.Sleep(time.Hour)
-				publish(t, s, publication("orders", "c"))
-				shut(t, s)
+				publish(t, s, publishRequest("orders", "c"))
+				closeStore(t, s)
 				time.Sleep(time.Hour)
 				s = open(t, path, sqlite.Options{})
-				if done := publish(t, s, publication("orders", "d", "a")); !done.Events[1].Duplicate {
-					t.Errorf("an id that was loaded is not known: %+v", done)
+				if done := publish(t, s, publishRequest("orders", "d", "a")); !done.Events[1].Duplicate {
+					t.Errorf("loaded ID was not detected as a duplicate: %+v", done)
 				}
 				for id, want := range map[string]time.Time{"b": tt.newest, "c": tt.later, "d": tt.later} {
 					record, err := s.Find(t.Context(), named("orders"), id)
@@ -241,22 +238,22 @@ func TestEventTime(t *testing.T) {
 						t.Fatal(err)
 					}
 					if e, err := store.ReadEnvelope(record.Data); err != nil || !e.TS.Equal(want) {
-						t.Errorf("%s is of %v, %v, want %v", id, e.TS, err, want)
+						t.Errorf("%s: got time %v, %v, want %v", id, e.TS, err, want)
 					}
 				}
-				if v := verified(t, s, store.Verify{}); !v.Sound() {
+				if v := mustVerify(t, s, store.Verify{}); !v.Sound() {
 					t.Errorf("%+v", v)
 				}
-				shut(t, s)
+				closeStore(t, s)
 			})
 		})
 	}
 }
 
-// loadAt makes a store in which orders has the event "a" of a time.
-func loadAt(t *testing.T, path string, at time.Time) {
+// loadEventAt creates a database in which "orders" has the event "a" with the given time.
+func loadEventAt(t *testing.T, path string, at time.Time) {
 	t.Helper()
-	p := publication("orders", "a")
+	p := publishRequest("orders", "a")
 	id, ts := []byte(`"a"`), store.AppendTime(nil, at)
 	data := store.AppendEnvelope(nil, 1, id, ts, p.Origin, id, p.Events[0].JSON)
 	stream := store.Stream{
@@ -264,8 +261,8 @@ func loadAt(t *testing.T, path string, at time.Time) {
 	}
 	stream.Link = protocol.NewChain(0, protocol.Genesis(stream.Identity)).Next(0, data)
 	e := protocol.Entry{Seq: 1, Link: stream.Link, Data: data, EndsBatch: true}
-	run := store.Run{First: 1, Count: 1, Bytes: len(data), WrittenAt: at, Wire: e.Append(nil)}
-	part, err := store.NewWalk(p.Ref, store.Events, stream.Identity).Take([]store.Run{run})
+	seg := store.Segment{First: 1, Count: 1, Bytes: len(data), WrittenAt: at, Wire: e.Append(nil)}
+	job, err := store.NewChainVerifier(p.Ref, store.Events, stream.Identity).Take([]store.Segment{seg})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -273,16 +270,16 @@ func loadAt(t *testing.T, path string, at time.Time) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(l.Stream(stream), l.Run(run, part.Keyed), l.End(stream), l.Close()); err != nil {
+	if err := errors.Join(l.Stream(stream), l.Run(seg, job.Keyed), l.End(stream), l.Close()); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// Results of commands go after thirty days, and when there are more than a million,
-// a few for each that comes; the newest ones stay.
+// Each new command result prunes a few that are older than 30 days or not among the
+// newest million.
 func TestCommandsPruned(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	command := func(n int) store.Command { return store.Command{ID: fmt.Sprint(n)} }
 	settle := func(n int) {
@@ -307,16 +304,16 @@ func TestCommandsPruned(t *testing.T) {
 	want := func(numbers ...int) {
 		t.Helper()
 		if diff := cmp.Diff(numbers, left()); diff != "" {
-			t.Errorf("what is remembered (-want +got):\n%s", diff)
+			t.Errorf("saved commands (-want +got):\n%s", diff)
 		}
 	}
 	for n := range 6 {
 		settle(n)
 	}
 	want(0, 1, 2, 3, 4, 5)
-	shut(t, s)
+	closeStore(t, s)
 	day := 24 * time.Hour.Milliseconds()
-	without(t, path, "command_never_changes",
+	execWithoutTrigger(t, path, "command_never_changes",
 		fmt.Sprintf("UPDATE command SET at = at - %d WHERE seq <= 3", 31*day),
 		fmt.Sprintf("UPDATE command SET at = at - %d WHERE seq > 3", 29*day))
 	s = open(t, path, sqlite.Options{})
@@ -326,17 +323,17 @@ func TestCommandsPruned(t *testing.T) {
 	want(3, 4, 5, 6, 7)
 	settle(8)
 	want(3, 4, 5, 6, 7, 8)
-	shut(t, s)
-	raw(t, path, "INSERT INTO command (seq, key, at, result) VALUES (1000004, zeroblob(16), 0, x'00')")
+	closeStore(t, s)
+	execSQL(t, path, "INSERT INTO command (seq, key, at, result) VALUES (1000004, zeroblob(16), 0, x'00')")
 	s = open(t, path, sqlite.Options{})
-	settle(9) // at 1000005, so that the first five have to go
+	settle(9) // gets seq 1000005, which expires seq 1 to 5
 	want(5, 6, 7, 8, 9)
-	settle(10) // and the sixth
+	settle(10) // expires seq 6
 	want(6, 7, 8, 9, 10)
 
-	// Many together take many away together, the oldest first.
-	shut(t, s)
-	without(t, path, "command_never_changes", "UPDATE command SET at = 0 WHERE seq < 1000004")
+	// A group commit prunes for all its commands, oldest first.
+	closeStore(t, s)
+	execWithoutTrigger(t, path, "command_never_changes", "UPDATE command SET at = 0 WHERE seq < 1000004")
 	s = open(t, path, sqlite.Options{})
 	var settling sync.WaitGroup
 	for n := range 4 {

@@ -1,14 +1,13 @@
 package sqlite
 
-// RunQueries are the questions for runs that are asked again and again.
+// RunQueries are the frequent scheduling queries.
 var RunQueries = map[string]string{
-	"due": dueRuns, "due later": dueLater, "rules with due ones": dueRule, "leases": leasedRuns,
-	"the first in line": firstInLine, "the active in line": activeInLine,
+	"due": dueRuns, "due later": dueLater, "rules with due runs": dueRule, "leases": leasedRuns,
+	"first in queue": firstInQueue, "active in queue": activeInQueue,
 }
 
-// WithRecentRoom returns options with which so many batches are merged into the index
-// already.
-func (o Options) WithRecentRoom(batches int) Options {
-	o.recentRoom = batches
+// WithFlushThreshold sets the size at which the dedup buffer is flushed.
+func (o Options) WithFlushThreshold(batches int) Options {
+	o.flushThreshold = batches
 	return o
 }

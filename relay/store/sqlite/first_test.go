@@ -14,9 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// firstStream is a stream as the first version served it over HTTP, with the link
-// of each of its entries.
-type firstStream struct {
+// v1Stream is a stream of the schema version 1 fixture, as that version served it over
+// HTTP.
+type v1Stream struct {
 	Name     string   `json:"name"`
 	Identity string   `json:"identity"`
 	Epoch    uint32   `json:"epoch"`
@@ -25,8 +25,7 @@ type firstStream struct {
 	Links    []string `json:"links"`
 }
 
-// cursor is where a device stood that had read up to a position.
-func (f firstStream) cursor(t *testing.T, seq int) protocol.Cursor {
+func (f v1Stream) cursor(t *testing.T, seq int) protocol.Cursor {
 	t.Helper()
 	c := protocol.Cursor{Seq: uint64(seq)}
 	if _, err := hex.Decode(c.Stream[:], []byte(f.Identity)); err != nil {
@@ -38,16 +37,15 @@ func (f firstStream) cursor(t *testing.T, seq int) protocol.Cursor {
 	return c
 }
 
-// first returns a copy of a database that the first version wrote and closed, and
-// what it said is in there: epochs from 0 to 4, batches of sealed entries, an empty
-// entry, a stream of nothing else, and an entry of 300 KiB among small ones.
-func first(t *testing.T) (path string, streams []firstStream) {
+// v1Fixture returns a copy of a schema version 1 database and its expected streams. It
+// has epochs 0 to 4, sealed batches, empty entries, and a 300 KiB entry among small ones.
+func v1Fixture(t *testing.T) (path string, streams []v1Stream) {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join("testdata", "first.db"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	path = place(t)
+	path = tempPath(t)
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -60,101 +58,101 @@ func first(t *testing.T) (path string, streams []firstStream) {
 	return path, streams
 }
 
-// What the first version wrote is there for every later one: sound to its last
-// link, the same for each cursor that a device may still hold, and it goes on.
-func TestFirstVersion(t *testing.T) {
+// After migration, a version 1 database verifies, accepts every old cursor, and takes new
+// writes.
+func TestMigrateV1(t *testing.T) {
 	t.Parallel()
-	path, streams := first(t)
+	path, streams := v1Fixture(t)
 	s := open(t, path, sqlite.Options{})
-	same := func() {
+	check := func() {
 		t.Helper()
-		if v := verified(t, s, store.Verify{}); !v.Sound() || !v.Whole || v.Streams != len(streams) {
-			t.Errorf("it is not sound: %+v", v)
+		if v := mustVerify(t, s, store.Verify{}); !v.Sound() || !v.Whole || v.Streams != len(streams) {
+			t.Errorf("Verify failed: %+v", v)
 		}
 		for _, f := range streams {
 			for seq := 1; seq < len(f.Links); seq++ {
 				after := f.cursor(t, seq)
 				p, err := s.Page(t.Context(), store.Read{Ref: named(f.Name), After: &after, Entries: 1, Bytes: 1})
 				if err != nil || p.Count != 1 {
-					t.Fatalf("%s at %d: %d entries, %v", f.Name, seq, p.Count, err)
+					t.Fatalf("%s after %d: got %d entries, %v, want 1", f.Name, seq, p.Count, err)
 				}
 				for e, err := range p.All() {
 					if err != nil || e.Seq != uint64(seq)+1 || e.Link != f.cursor(t, seq+1).Link {
-						t.Fatalf("%s at %d is followed by %d, %v, %v", f.Name, seq, e.Seq, e.Link, err)
+						t.Fatalf("%s after %d: unexpected entry %d, %v, %v", f.Name, seq, e.Seq, e.Link, err)
 					}
 				}
 			}
 		}
 	}
-	same()
-	var got []firstStream
+	check()
+	var got []v1Stream
 	list, err := s.Streams(t.Context(), store.Ref{}, 100)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, is := range list {
-		got = append(got, firstStream{is.Name, is.Identity.String(), is.Epoch, is.Head, is.Bytes, streams[i].Links})
+	for i, actual := range list {
+		got = append(got, v1Stream{actual.Name, actual.Identity.String(), actual.Epoch, actual.Head, actual.Bytes, streams[i].Links})
 	}
 	if diff := cmp.Diff(streams, got); diff != "" {
-		t.Errorf("the streams (-want +got):\n%s", diff)
+		t.Errorf("streams (-want +got):\n%s", diff)
 	}
 
-	// A writer that did not hear the answer then may ask again now.
+	// A retry of a batch from before the migration is deduplicated.
 	third, fourth := entryAt(t, s, "notes", 3), entryAt(t, s, "notes", 4)
 	again := store.Append{Ref: named("notes"), Batch: protocol.Batch{Epoch: third.Epoch, Entries: protocol.NewEntries(third.Data, fourth.Data)}}
 	if w, err := s.Append(t.Context(), again); err != nil || !w.Repeated || w.First != 3 {
-		t.Errorf("a repeat is %+v, %v", w, err)
+		t.Errorf("got %+v, %v, want a repeat at position 3", w, err)
 	}
 	for _, f := range streams {
 		more := store.Append{Ref: named(f.Name), Batch: protocol.Batch{Epoch: f.Epoch + 1, Entries: protocol.NewEntries([]byte("more"))}}
 		if w, err := s.Append(t.Context(), more); err != nil || w.First != f.Head+1 || w.Stream.String() != f.Identity {
-			t.Errorf("%s goes on at %+v, %v", f.Name, w, err)
+			t.Errorf("%s: got %+v, %v, want the position after the old head", f.Name, w, err)
 		}
 	}
-	same()
-	shut(t, s)
+	check()
+	closeStore(t, s)
 	s = open(t, path, sqlite.Options{})
-	same()
+	check()
 	for _, f := range streams {
 		after := f.cursor(t, int(f.Head))
 		p, err := s.Page(t.Context(), store.Read{Ref: named(f.Name), After: &after, Entries: 10, Bytes: 100})
 		if err != nil || p.Count != 1 || p.Last != f.Head+1 {
-			t.Errorf("behind the old head of %s: %+v, %v", f.Name, p, err)
+			t.Errorf("%s after the old head: got %+v, %v, want 1 entry", f.Name, p, err)
 		}
 	}
 }
 
-// What the first version wrote can be looked at without a trace.
-func TestFirstVersionRead(t *testing.T) {
+// OpenReader reads a version 1 database without modifying it.
+func TestReadV1(t *testing.T) {
 	t.Parallel()
-	path, streams := first(t)
-	before := hashes(t, path)
+	path, streams := v1Fixture(t)
+	before := fileHashes(t, path)
 	r, err := sqlite.OpenReader(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	totals, err := r.Totals(t.Context())
 	if err != nil || totals.Streams != len(streams) {
-		t.Errorf("%+v, %v", totals, err)
+		t.Errorf("unexpected totals: %+v, %v", totals, err)
 	}
-	if v := verified(t, r, store.Verify{}); !v.Sound() || !v.Whole {
-		t.Errorf("it is not sound: %+v", v)
+	if v := mustVerify(t, r, store.Verify{}); !v.Sound() || !v.Whole {
+		t.Errorf("Verify failed: %+v", v)
 	}
-	// It had none of these.
+	// Version 1 lacks these tables.
 	if list, err := r.Types(t.Context(), ""); len(list) > 0 || err != nil {
-		t.Errorf("the types are %+v, %v", list, err)
+		t.Errorf("got types %+v, %v, want none", list, err)
 	}
 	if list, err := r.Commands(t.Context(), 0, 10); len(list) > 0 || err != nil {
-		t.Errorf("the commands are %+v, %v", list, err)
+		t.Errorf("got commands %+v, %v, want none", list, err)
 	}
 	if _, found, err := r.Recall(t.Context(), store.Command{}); found || err != nil {
-		t.Errorf("a command is remembered, %v", err)
+		t.Errorf("Recall found a result or failed: %v", err)
 	}
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(before, hashes(t, path)); diff != "" {
-		t.Errorf("the files (-before +after):\n%s", diff)
+	if diff := cmp.Diff(before, fileHashes(t, path)); diff != "" {
+		t.Errorf("files changed (-before +after):\n%s", diff)
 	}
 }
 

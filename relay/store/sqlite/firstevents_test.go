@@ -13,19 +13,19 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// eventsFile is what the first version with events said of what it wrote.
-type eventsFile struct {
+// eventsFixture is the expected content of testdata/events.db.
+type eventsFixture struct {
 	Identity string   `json:"identity"`
 	Link     string   `json:"link"`    // at the head
-	IDs      []string `json:"ids"`     // of the events, in their order
+	IDs      []string `json:"ids"`     // event IDs in order
 	Results  []string `json:"results"` // of the commands cmd_1, cmd_2 and cmd_3
 }
 
-// What the first version with events wrote is there for every later one: each event
-// under its id, what commands came to, types, and repeats of sealed batches.
-func TestFirstEvents(t *testing.T) {
+// Migrating a database of the first version with events preserves event IDs, command
+// results, types and the dedup index.
+func TestMigrateEvents(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	data, err := os.ReadFile(filepath.Join("testdata", "events.db"))
 	if err == nil {
 		err = os.WriteFile(path, data, 0o600)
@@ -33,7 +33,7 @@ func TestFirstEvents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want eventsFile
+	var want eventsFixture
 	if data, err = os.ReadFile(filepath.Join("testdata", "events.json")); err == nil {
 		err = json.Unmarshal(data, &want)
 	}
@@ -42,22 +42,22 @@ func TestFirstEvents(t *testing.T) {
 	}
 	s := open(t, path, sqlite.Options{})
 	for range 2 {
-		if v := verified(t, s, store.Verify{}); !v.Sound() || !v.Whole || v.Streams != 2 {
-			t.Errorf("it is not sound: %+v", v)
+		if v := mustVerify(t, s, store.Verify{}); !v.Sound() || !v.Whole || v.Streams != 2 {
+			t.Errorf("Verify failed: %+v", v)
 		}
-		got := eventsFile{IDs: want.IDs}
-		is, err := s.Stream(t.Context(), named("orders"))
-		if err != nil || is.Head != uint64(len(want.IDs)) {
-			t.Fatalf("the stream is %+v, %v", is, err)
+		got := eventsFixture{IDs: want.IDs}
+		actual, err := s.Stream(t.Context(), named("orders"))
+		if err != nil || actual.Head != uint64(len(want.IDs)) {
+			t.Fatalf("unexpected stream: %+v, %v", actual, err)
 		}
-		got.Identity, got.Link = is.Identity.String(), is.Link.String()
+		got.Identity, got.Link = actual.Identity.String(), actual.Link.String()
 		for i, id := range want.IDs {
-			again := publish(t, s, publication("orders", id)).Events[0]
+			again := publish(t, s, publishRequest("orders", id)).Events[0]
 			if diff := cmp.Diff(store.Published{Seq: uint64(i + 1), ID: id, Duplicate: true}, again); diff != "" {
-				t.Errorf("a copy (-want +got):\n%s", diff)
+				t.Errorf("duplicate (-want +got):\n%s", diff)
 			}
 			if r, err := s.Find(t.Context(), named("orders"), id); err != nil || r.Seq != uint64(i+1) {
-				t.Errorf("%q is found at %d, %v", id, r.Seq, err)
+				t.Errorf("Find(%q): unexpected position %d, %v", id, r.Seq, err)
 			}
 		}
 		for n := range 3 {
@@ -69,21 +69,21 @@ func TestFirstEvents(t *testing.T) {
 			got.Results = append(got.Results, string(result))
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("what is there (-want +got):\n%s", diff)
+			t.Errorf("content (-want +got):\n%s", diff)
 		}
 		types, err := s.Types(t.Context(), "default")
 		if err != nil || len(types) != 1 || types[0].Name != "said" || string(types[0].Schema) != `{"type":"object"}` {
-			t.Errorf("the types are %+v, %v", types, err)
+			t.Errorf("unexpected types: %+v, %v", types, err)
 		}
 		if w := write(t, s, "notes", "S\x01sealed", "L\x01lock"); !w.Repeated {
-			t.Errorf("a repeat is %+v", w)
+			t.Errorf("got %+v, want a repeat", w)
 		}
-		shut(t, s)
+		closeStore(t, s)
 		s = open(t, path, sqlite.Options{})
 	}
-	p := publication("orders", "new")
+	p := publishRequest("orders", "new")
 	p.Chain = want.IDs[1]
 	if done := publish(t, s, p); done.First != uint64(len(want.IDs))+1 {
-		t.Errorf("it goes on at %+v", done)
+		t.Errorf("got %+v, want the position after the old head", done)
 	}
 }

@@ -18,19 +18,19 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// place returns where a new database may be made.
-func place(t testing.TB) string {
+// tempPath returns a path for a new database.
+func tempPath(t testing.TB) string {
 	t.Helper()
 	return filepath.Join(t.TempDir(), "hearth.db")
 }
 
-// open opens a store, and closes it when the test is over.
+// open opens a store and closes it when the test ends.
 func open(t testing.TB, path string, o sqlite.Options) *sqlite.Store {
 	t.Helper()
 	return sqlitetest.Open(t, path, o)
 }
 
-func shut(t testing.TB, s *sqlite.Store) {
+func closeStore(t testing.TB, s *sqlite.Store) {
 	t.Helper()
 	if err := s.Close(); err != nil {
 		t.Error(err)
@@ -39,17 +39,17 @@ func shut(t testing.TB, s *sqlite.Store) {
 
 func named(name string) store.Ref { return store.Ref{Space: "default", Name: name} }
 
-// write appends entries as one batch, which must be taken.
+// write appends entries as one batch and fails the test on error.
 func write(t testing.TB, s store.Store, name string, entries ...string) store.Written {
 	t.Helper()
-	w, err := try(t, s, name, entries...)
+	w, err := tryWrite(t, s, name, entries...)
 	if err != nil {
 		t.Fatalf("appending to %s: %v", name, err)
 	}
 	return w
 }
 
-func try(t testing.TB, s store.Store, name string, entries ...string) (store.Written, error) {
+func tryWrite(t testing.TB, s store.Store, name string, entries ...string) (store.Written, error) {
 	t.Helper()
 	data := make([][]byte, len(entries))
 	for i, e := range entries {
@@ -60,7 +60,7 @@ func try(t testing.TB, s store.Store, name string, entries ...string) (store.Wri
 	})
 }
 
-// read returns the entries of a stream, after its chain was checked.
+// read returns the entries of a stream and checks their hash chain.
 func read(t testing.TB, s store.Store, name string) []string {
 	t.Helper()
 	list, err := tryRead(t, s, name)
@@ -83,25 +83,25 @@ func tryRead(t testing.TB, s store.Store, name string) ([]string, error) {
 			t.Fatal(err)
 		}
 		if link := chain.Next(e.Epoch, e.Data); e.Link != link || e.Seq != chain.Seq() {
-			t.Fatalf("entry %d of %s is not in the chain", e.Seq, name)
+			t.Fatalf("entry %d of %s does not match the hash chain", e.Seq, name)
 		}
 		list = append(list, string(e.Data))
 	}
 	return list, nil
 }
 
-// is checks the type of an error.
-func is[E error](t testing.TB, err error) E {
+// wantError checks the type of an error.
+func wantError[E error](t testing.TB, err error) E {
 	t.Helper()
 	e, ok := errors.AsType[E](err)
 	if !ok {
-		t.Fatalf("got the error %v, want a %T", err, e)
+		t.Fatalf("got error %v, want a %T", err, e)
 	}
 	return e
 }
 
-// raw runs statements on a database behind the store's back.
-func raw(t testing.TB, path string, statements ...string) {
+// execSQL runs statements on a separate connection.
+func execSQL(t testing.TB, path string, statements ...string) {
 	t.Helper()
 	conn, err := driver.OpenConn(path, driver.OpenReadWrite)
 	if err != nil {
@@ -115,9 +115,8 @@ func raw(t testing.TB, path string, statements ...string) {
 	}
 }
 
-// without runs statements on a database whose trigger does not hinder them, and
-// puts it back.
-func without(t testing.TB, path, trigger string, statements ...string) {
+// execWithoutTrigger drops a trigger, runs statements, and recreates the trigger.
+func execWithoutTrigger(t testing.TB, path, trigger string, statements ...string) {
 	t.Helper()
 	conn, err := driver.OpenConn(path, driver.OpenReadWrite)
 	if err != nil {
@@ -135,8 +134,8 @@ func without(t testing.TB, path, trigger string, statements ...string) {
 	}
 }
 
-// number reads one number from a database, beside a store that has it open.
-func number(t testing.TB, path, query string) int64 {
+// selectInt reads one integer on a separate connection.
+func selectInt(t testing.TB, path, query string) int64 {
 	t.Helper()
 	conn, err := driver.OpenConn(path, driver.OpenReadOnly)
 	if err != nil {
@@ -150,11 +149,11 @@ func number(t testing.TB, path, query string) int64 {
 	return n
 }
 
-// copyOf copies a database with its log, as they are, to a new place, as if the
-// process that has them open were killed now.
-func copyOf(t testing.TB, path string) string {
+// snapshot copies a database and its WAL, as a kill would leave them, and returns the new
+// path.
+func snapshot(t testing.TB, path string) string {
 	t.Helper()
-	to := place(t)
+	to := tempPath(t)
 	for _, suffix := range []string{"", "-wal"} {
 		data, err := os.ReadFile(path + suffix)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -169,9 +168,9 @@ func copyOf(t testing.TB, path string) string {
 	return to
 }
 
-// hashes returns the hash of each file beside a database, but for the index of
-// its log, which holds nothing.
-func hashes(t testing.TB, path string) map[string]string {
+// fileHashes hashes the files in a database's folder, except the WAL index, which holds
+// no data.
+func fileHashes(t testing.TB, path string) map[string]string {
 	t.Helper()
 	files, err := os.ReadDir(filepath.Dir(path))
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 
 // Letters implements [store.Store].
 func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.LetterFilter, limit int) (list []store.Letter, err error) {
-	err = r.automationsOf(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
+	err = r.readStreamAutomations(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
 		index, where := "letter_in_stream", "l.stream = ?"
 		if f.Rule != "" {
 			index, where = "letter_of_rule", where+" AND l.rule = ?"
@@ -19,15 +19,15 @@ func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.LetterFilte
 		if f.Rule != "" {
 			p.int(rule)
 		}
-		return p.int(behindAll(f.Before)).int(int64(limit)).each(func(c *columns) bool {
-			list = append(list, scanLetter(c))
+		return p.int(upperBound(f.Before)).int(int64(limit)).each(func(c *columns) bool {
+			list = append(list, scanDeadLetter(c))
 			return true
 		})
 	})
 	return list, err
 }
 
-func scanLetter(c *columns) store.Letter {
+func scanDeadLetter(c *columns) store.Letter {
 	return store.Letter{
 		Number: c.uint(), Rule: c.text(), Seq: c.uint(), RunID: c.text(), Error: c.text(), Reason: c.text(), At: c.time(),
 	}

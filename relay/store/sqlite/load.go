@@ -11,25 +11,23 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// maxLoad is how many bytes of runs one transaction of a load takes.
+// maxLoad is the number of bytes that a Loader writes per transaction.
 const maxLoad = 8 << 20
 
-// Loader fills a new database with streams as they were elsewhere: with their
-// identities, times and writers. A stream is there once all of it is; what a load
-// that broke off leaves is cleared away when the store is opened.
+// Loader bulk-loads streams into a new database with their original identities, times and
+// writers. A stream becomes visible at End. Open removes streams that were not completed.
 type Loader struct {
 	path  string
 	conn  *sqlite.Conn
 	stmts writerStatements
-	left  int   // bytes that the transaction has room for; 0 outside of one
-	key   int64 // of the stream that was begun last
+	left  int   // bytes left in the open transaction; 0 if there is none
+	key   int64 // key of the current stream
 
-	ended   *store.Stream // that one, once it has ended
-	queries *connection   // the same one, for statements that stand where they are used
+	ended   *store.Stream // the current stream, set by End
+	queries *connection   // conn with a cache for inline queries
 }
 
-// Load makes a new database. The error is fs.ErrExist if there is something, or
-// one of Open's.
+// Load creates a database. It returns fs.ErrExist if path exists, or an error of Open.
 func Load(path string) (_ *Loader, err error) {
 	if _, err := os.Lstat(path); err == nil {
 		return nil, fmt.Errorf("loading into %s: %w", path, os.ErrExist)
@@ -39,40 +37,39 @@ func Load(path string) (_ *Loader, err error) {
 	}
 	l := &Loader{path: path}
 	if l.conn, err = connect(path, sqlite.OpenReadWrite, writerPragmas); err != nil {
-		return nil, opening(path, err)
+		return nil, openError(path, err)
 	}
 	l.queries = newConnection(l.conn, len(migrations))
 	if l.stmts, err = prepareWriter(l.conn); err != nil {
-		return nil, errors.Join(opening(path, err), l.conn.Close())
+		return nil, errors.Join(openError(path, err), l.conn.Close())
 	}
 	return l, nil
 }
 
-// Stream begins a stream, whose runs follow. There must be none of its name.
+// Stream starts a new stream. Its name must be unused.
 func (l *Loader) Stream(s store.Stream) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	s.Epoch = 0 // the lowest, from which it rises
+	s.Epoch = 0 // End sets the epoch, which can only increase
 	if err := l.stmts.insertStream(s); err != nil {
-		return failure("loading "+s.Name, err)
+		return wrapError("loading "+s.Name, err)
 	}
 	l.key, l.ended = l.conn.LastInsertRowID(), nil
 	return nil
 }
 
-// Run writes the next run of the stream that was begun last, with what ends
-// in it and belongs into the index.
-func (l *Loader) Run(r store.Run, keyed []store.Keyed) error {
+// Run writes the next segment of the current stream, and the dedup keys that end in it.
+func (l *Loader) Run(r store.Segment, keyed []store.Keyed) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	if err := l.stmts.insertRun(l.key, r); err != nil {
-		return failure("loading", err)
+	if err := l.stmts.insertSegment(l.key, r); err != nil {
+		return wrapError("loading", err)
 	}
 	for _, b := range keyed {
-		if err := l.stmts.insertBatch(l.key, keyOf(b.Key()), b.First); err != nil {
-			return failure("loading", err)
+		if err := l.stmts.insertBatch(l.key, truncateKey(b.Key()), b.First); err != nil {
+			return wrapError("loading", err)
 		}
 	}
 	if l.left -= len(r.Wire); l.left <= 0 {
@@ -81,41 +78,40 @@ func (l *Loader) Run(r store.Run, keyed []store.Keyed) error {
 	return nil
 }
 
-// End ends the stream that was begun last: it is as s says, to which its runs
-// have to lead.
+// End completes the current stream with the metadata in s, which must match its segments.
 func (l *Loader) End(s store.Stream) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	stmt := l.stmts.moveHead
+	stmt := l.stmts.updateHead
 	stmt.BindInt64(1, int64(s.Head))
 	stmt.BindInt64(2, int64(s.Epoch))
 	stmt.BindBytes(3, s.Link[:])
 	stmt.BindInt64(4, int64(s.Bytes))
 	stmt.BindInt64(5, s.WrittenAt.UnixMilli())
 	stmt.BindInt64(6, l.key)
-	if err := run(stmt); err != nil {
-		return failure("loading "+s.Name, err)
+	if err := exec(stmt); err != nil {
+		return wrapError("loading "+s.Name, err)
 	}
 	l.ended = &s
 	return nil
 }
 
-// Type writes a type, before the first stream.
+// Type writes an event type. Call it before the first stream.
 func (l *Loader) Type(t store.Type) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	return failed("loading the type "+t.Name, l.stmts.insertType(t))
+	return wrapIfError("loading type "+t.Name, l.stmts.insertType(t))
 }
 
-// Command writes a command that is remembered. They come in their order.
+// Command writes a saved command result. Call it in order of Seq.
 func (l *Loader) Command(c store.Remembered) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
 	if err := l.stmts.insertCommand(c); err != nil {
-		return failure("loading the commands", err)
+		return wrapError("loading commands", err)
 	}
 	if l.left -= len(c.Result); l.left <= 0 {
 		return l.commit()
@@ -123,25 +119,25 @@ func (l *Loader) Command(c store.Remembered) error {
 	return nil
 }
 
-// begin begins a transaction if none is under way.
+// begin starts a transaction unless one is open.
 func (l *Loader) begin() error {
 	if l.left > 0 {
 		return nil
 	}
 	l.left = maxLoad
-	return failed("loading", sqlitex.ExecuteTransient(l.conn, "BEGIN IMMEDIATE", nil))
+	return wrapIfError("loading", sqlitex.ExecuteTransient(l.conn, "BEGIN IMMEDIATE", nil))
 }
 
 func (l *Loader) commit() error {
 	l.left = 0
-	return failed("loading", sqlitex.ExecuteTransient(l.conn, "COMMIT", nil))
+	return wrapIfError("loading", sqlitex.ExecuteTransient(l.conn, "COMMIT", nil))
 }
 
-// Close keeps what was loaded, in one file, and closes the database.
+// Close commits, checkpoints the WAL and closes the database.
 func (l *Loader) Close() error {
 	var err error
 	if l.left > 0 {
 		err = l.commit()
 	}
-	return errors.Join(err, failed("loading", sqlitex.ExecuteTransient(l.conn, truncateLog, nil)), l.conn.Close())
+	return errors.Join(err, wrapIfError("loading", sqlitex.ExecuteTransient(l.conn, truncateWAL, nil)), l.conn.Close())
 }

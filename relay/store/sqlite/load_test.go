@@ -12,11 +12,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// load copies all streams of a store into a new one, the last of them only in
-// part if it is to be broken off, and returns where that is.
-func load(t *testing.T, s *sqlite.Store, brokenOff bool) string {
+// loadCopy loads all streams into a new database and returns its path. If interrupted is
+// set, the last stream is not completed.
+func loadCopy(t *testing.T, s *sqlite.Store, interrupted bool) string {
 	t.Helper()
-	path := place(t)
+	path := tempPath(t)
 	l, err := sqlite.Load(path)
 	if err != nil {
 		t.Fatal(err)
@@ -26,19 +26,19 @@ func load(t *testing.T, s *sqlite.Store, brokenOff bool) string {
 		t.Fatal(err)
 	}
 	for i, stream := range streams {
-		walk := store.NewWalk(stream.Ref, stream.Kind, stream.Identity)
+		verifier := store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 		err := l.Stream(stream)
-		for err == nil && walk.Seq() < stream.Head {
-			var runs []store.Run
-			if runs, err = s.Runs(t.Context(), stream.Ref, walk.Seq(), stream.Head); err != nil {
+		for err == nil && verifier.Seq() < stream.Head {
+			var segments []store.Segment
+			if segments, err = s.Runs(t.Context(), stream.Ref, verifier.Seq(), stream.Head); err != nil {
 				break
 			}
-			for _, r := range runs {
-				part, damage := walk.Take([]store.Run{r})
-				err = errors.Join(err, damage, l.Run(r, part.Keyed))
+			for _, r := range segments {
+				job, corruption := verifier.Take([]store.Segment{r})
+				err = errors.Join(err, corruption, l.Run(r, job.Keyed))
 			}
 		}
-		if err == nil && (!brokenOff || i < len(streams)-1) {
+		if err == nil && (!interrupted || i < len(streams)-1) {
 			err = l.End(stream)
 		}
 		if err != nil {
@@ -51,12 +51,11 @@ func load(t *testing.T, s *sqlite.Store, brokenOff bool) string {
 	return path
 }
 
-// A copy is the same to the last byte, keeps its promises, and goes on like what
-// it was copied from; repeats are told in it too.
+// A loaded copy is identical, verifies, detects duplicates and accepts writes.
 func TestLoad(t *testing.T) {
 	t.Parallel()
-	s := open(t, checked(t), sqlite.Options{})
-	for _, name := range []string{"hurt", "well", "large"} {
+	s := open(t, sealedDB(t), sqlite.Options{})
+	for _, name := range []string{"bad", "good", "large"} {
 		for range 3 {
 			if _, err := s.Append(t.Context(), store.Append{Ref: named(name), Batch: sealedBatch(40, 10_000), Writer: "me"}); err != nil {
 				t.Fatal(err)
@@ -68,9 +67,9 @@ func TestLoad(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	copied := open(t, load(t, s, false), sqlite.Options{})
-	if v := verified(t, copied, store.Verify{}); !v.Sound() || !v.Whole {
-		t.Errorf("the copy: %+v", v)
+	copied := open(t, loadCopy(t, s, false), sqlite.Options{})
+	if v := mustVerify(t, copied, store.Verify{}); !v.Sound() || !v.Whole {
+		t.Errorf("Verify of the copy: %+v", v)
 	}
 	want, err := s.Streams(t.Context(), store.Ref{}, 100)
 	if err != nil {
@@ -86,32 +85,32 @@ func TestLoad(t *testing.T) {
 			t.Fatal(err)
 		}
 		b, err := copied.Back(t.Context(), stream.Ref, 0, 10_000)
-		whole := cmp.Comparer(bytes.Equal) // cmp would look at each byte
-		if diff := cmp.Diff(a, b, whole); err != nil || diff != "" {
+		intact := cmp.Comparer(bytes.Equal) // much faster than cmp's bytewise comparison
+		if diff := cmp.Diff(a, b, intact); err != nil || diff != "" {
 			t.Errorf("%s: %v (-original +copy):\n%s", stream.Name, err, diff)
 		}
 	}
 	first.Repeated = true
 	if w, err := copied.Append(t.Context(), again); err != nil || w != first {
-		t.Errorf("a repeat is %+v, %v", w, err)
+		t.Errorf("got %+v, %v, want a repeat", w, err)
 	}
-	if w := write(t, copied, "hurt", "more"); w.First != 127 {
-		t.Errorf("it goes on at %+v", w)
+	if w := write(t, copied, "bad", "more"); w.First != 127 {
+		t.Errorf("got %+v, want position 127", w)
 	}
 }
 
-// What a copy that broke off has left of a stream is not there.
-func TestLoadBrokenOff(t *testing.T) {
+// A partly loaded stream does not exist.
+func TestLoadInterrupted(t *testing.T) {
 	t.Parallel()
-	s := open(t, checked(t), sqlite.Options{})
-	path := load(t, s, true)
+	s := open(t, sealedDB(t), sqlite.Options{})
+	path := loadCopy(t, s, true)
 	copied := open(t, path, sqlite.Options{})
 	_, err := copied.Stream(t.Context(), named("zero"))
-	is[*store.NotFoundError](t, err)
-	if v := verified(t, copied, store.Verify{}); !v.Sound() || v.Streams != 2 {
-		t.Errorf("the copy: %+v", v)
+	wantError[*store.NotFoundError](t, err)
+	if v := mustVerify(t, copied, store.Verify{}); !v.Sound() || v.Streams != 2 {
+		t.Errorf("Verify of the copy: %+v", v)
 	}
 	if _, err := sqlite.Load(path); !errors.Is(err, fs.ErrExist) {
-		t.Errorf("over what is there: %v", err)
+		t.Errorf("got %v, want ErrExist", err)
 	}
 }

@@ -6,15 +6,15 @@ import (
 	"hearth/relay/store"
 )
 
-// Carried writes a part of what automations had left: those of a stream once that has
-// ended, in their order; those of spaces behind all streams, a rule's versions in
-// theirs. A run that was not over is held: it may have gone on since.
+// Carried writes one record of automation state. A stream's records follow its End, in
+// order. Rules and schedules follow all streams, with rule versions ascending. Unfinished
+// runs are held, because they may have continued after the backup.
 func (l *Loader) Carried(c store.Carried) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	if err := l.carried(c); err != nil {
-		return failure("loading what rules have left", err)
+	if err := l.automationRecord(c); err != nil {
+		return wrapError("loading automation state", err)
 	}
 	if l.left <= 0 {
 		return l.commit()
@@ -22,15 +22,15 @@ func (l *Loader) Carried(c store.Carried) error {
 	return nil
 }
 
-func (l *Loader) carried(c store.Carried) (err error) {
-	defer caught(&err)
+func (l *Loader) automationRecord(c store.Carried) (err error) {
+	defer recoverPrepareError(&err)
 	switch {
 	case c.Rule != nil:
 		return l.rule(*c.Rule)
 	case c.Schedule != nil:
 		return l.schedule(*c.Schedule)
 	case l.ended == nil:
-		return errors.New("there is no stream that it belongs to")
+		return errors.New("record does not follow a stream")
 	case c.Evaluated != nil:
 		return putEvaluation(l.queries, l.key, c.Evaluated.Cursor)
 	case c.Progress != nil:
@@ -48,41 +48,41 @@ func (l *Loader) carried(c store.Carried) (err error) {
 		if err != nil {
 			return err
 		}
-		return insertLetter(l.queries, l.key, rule, *c.Letter)
+		return insertDeadLetter(l.queries, l.key, rule, *c.Letter)
 	default:
-		return errors.New("there is nothing in it")
+		return errors.New("empty record")
 	}
 }
 
-// ruleKey returns the keys of a space and of a rule in it, which it makes if they are
-// not there yet: versions follow.
-func (l *Loader) ruleKey(space, name string) (in, key int64, err error) {
-	if in, err = spaceKey(l.stmts.addSpace, l.queries, space, 0); err != nil {
+// ruleKey returns the keys of a space and a rule, creating both if needed. The rule's
+// versions are loaded later.
+func (l *Loader) ruleKey(space, name string) (spaceID, key int64, err error) {
+	if spaceID, err = spaceKey(l.stmts.addSpace, l.queries, space, 0); err != nil {
 		return 0, 0, err
 	}
-	found, err := bind(l.queries.Prep("SELECT key FROM rule WHERE space = ? AND name = ?")).int(in).text(name).one(func(c *columns) { key = c.int() })
+	found, err := bind(l.queries.Prep("SELECT key FROM rule WHERE space = ? AND name = ?")).int(spaceID).text(name).one(func(c *columns) { key = c.int() })
 	if err != nil || found {
-		return in, key, err
+		return spaceID, key, err
 	}
-	key, err = insertRule(l.queries, in, name)
-	return in, key, err
+	key, err = insertRule(l.queries, spaceID, name)
+	return spaceID, key, err
 }
 
 func (l *Loader) rule(v store.Rule) error {
-	in, key, err := l.ruleKey(v.Space, v.Name)
+	spaceID, key, err := l.ruleKey(v.Space, v.Name)
 	if err != nil {
 		return err
 	}
 	l.left -= len(v.Spec)
-	return insertVersion(l.queries, in, key, v)
+	return insertVersion(l.queries, spaceID, key, v)
 }
 
 func (l *Loader) schedule(s store.Schedule) error {
-	in, err := spaceKey(l.stmts.addSpace, l.queries, s.Space, 0)
+	spaceID, err := spaceKey(l.stmts.addSpace, l.queries, s.Space, 0)
 	if err != nil {
 		return err
 	}
-	key, err := insertSchedule(l.queries, in, s)
+	key, err := insertSchedule(l.queries, spaceID, s)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (l *Loader) state(s store.CarriedState) error {
 	if _, err := putState(l.queries, l.key, rule, s.ScopeState); err != nil {
 		return err
 	}
-	return bind(l.queries.Prep("UPDATE progress SET scopes = scopes + 1 WHERE stream = ? AND rule = ?")).int(l.key).int(rule).run()
+	return bind(l.queries.Prep("UPDATE progress SET scopes = scopes + 1 WHERE stream = ? AND rule = ?")).int(l.key).int(rule).exec()
 }
 
 func (l *Loader) run(n store.RuleRun) error {

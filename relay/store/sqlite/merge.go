@@ -8,82 +8,82 @@ import (
 )
 
 const (
-	// maxRecent is how many batches are kept out of the index before they are merged
-	// into it: so many that in an index of a million several go to each page. They
-	// take 3 MB of memory, and 15 ms to be read by whoever needs them first.
-	maxRecent = 32 << 10
+	// defaultFlushThreshold is the buffer size that triggers a flush. It puts several
+	// entries on each page of a million-entry index. A full buffer takes 3 MB of memory
+	// and 15 ms to load.
+	defaultFlushThreshold = 32 << 10
 
-	// tooManyRecent is how many there may be if they cannot be merged, or not as
-	// fast as they come. Further ones go straight into the index.
-	tooManyRecent = 4 * maxRecent
+	// maxBuffered limits the buffer when flushes fail or fall behind. Further entries go
+	// directly to the index.
+	maxBuffered = 4 * defaultFlushThreshold
 
-	// mergeTime is for how long batches are merged at once, while nobody is served.
-	// After a commit that took longer it is as long as that, so that merging keeps
-	// up with what comes.
-	mergeTime = 5 * time.Millisecond
+	// flushSlice is how long one flush step blocks writes. After a longer commit, the
+	// step takes as long as that commit, so that flushing keeps up.
+	flushSlice = 5 * time.Millisecond
 
-	// mergeAtOnce is how many rows are merged between two looks at the clock.
-	mergeAtOnce = 64
+	// flushBatch is the number of rows processed between clock checks.
+	flushBatch = 64
 )
 
-// merge brings recent batches into the index: first it adds all of them in the order
-// of the index, then it deletes their rows.
-type merge struct {
-	batches []place // those that are to be added; nil if no merge is under way
-	added   int     // how many of them were
-	row     int64   // the id of the last row that is to be deleted
-	ended   bool    // whether it was
+// dedupFlush is the progress of moving the dedup buffer to the index. A flush inserts all
+// entries in index order, then deletes the buffer rows.
+type dedupFlush struct {
+	entries []dedupEntry // entries to insert; nil if no flush is in progress
+	added   int          // number already inserted
+	lastRow int64        // ID of the last buffer row to delete
+	done    bool         // that row is deleted
 
-	room int // how many recent batches there may be before they are merged
+	retryAt int // buffer size at which a failed flush is retried
 }
 
-// mergeRecent goes on with the merge that is under way, or begins one if there are
-// many recent batches; took is how long the commit before took. What fails is tried
-// again when there are as many more: until then repeats are told all the same.
-func (w *writer) mergeRecent(took time.Duration) {
-	m, r := &w.merge, &w.recent
-	if m.batches == nil && len(r.list) < max(m.room, w.recentRoom) {
+// flushDedup continues the current flush, or starts one if the buffer is full. took is
+// the duration of the preceding commit. A failed flush is retried once the buffer has
+// grown by the threshold again; duplicates are still detected meanwhile.
+func (w *writer) flushDedup(took time.Duration) {
+	m, r := &w.flush, &w.dedup
+	if m.entries == nil && len(r.list) < max(m.retryAt, w.flushThreshold) {
 		return
 	}
-	then, err := w.mergeUntil(time.Now().Add(max(took, mergeTime)))
+	next, err := w.flushDedupUntil(time.Now().Add(max(took, flushSlice)))
 	if err != nil {
-		w.logger.Warn("the index of batches could not be brought up to date", "error", err)
-		*m = merge{room: len(r.list) + w.recentRoom}
+		w.logger.Warn("flushing the dedup buffer failed", "error", err)
+		*m = dedupFlush{retryAt: len(r.list) + w.flushThreshold}
 		return
 	}
-	if then.added == len(then.batches) && m.added < len(then.batches) {
-		r.shift(then.added) // what is in the index is found there
+	if next.added == len(next.entries) && m.added < len(next.entries) {
+		r.shift(next.added) // now in the index
 	}
-	if then.ended {
-		then = merge{}
+	if next.done {
+		next = dedupFlush{}
 	}
-	*m = then
+	*m = next
 }
 
-// mergeUntil merges until a time, in one transaction, and returns how far that is.
-func (w *writer) mergeUntil(until time.Time) (m merge, err error) {
+// flushDedupUntil flushes in one transaction until the deadline and returns the new
+// progress.
+func (w *writer) flushDedupUntil(deadline time.Time) (m dedupFlush, err error) {
 	end, err := sqlitex.ImmediateTransaction(w.conn)
 	if err != nil {
 		return m, err
 	}
 	defer end(&err)
-	if m = w.merge; m.batches == nil {
-		m.batches = slices.SortedFunc(slices.Values(w.recent.list), place.compare)
-		if m.row, err = sqlitex.ResultInt64(w.conn.Prep("SELECT max(id) FROM recent")); err != nil {
+	if m = w.flush; m.entries == nil {
+		m.entries = slices.SortedFunc(slices.Values(w.dedup.list), dedupEntry.compare)
+		if m.lastRow, err = sqlitex.ResultInt64(w.conn.Prep("SELECT max(id) FROM recent")); err != nil {
 			return m, err
 		}
 	}
-	for !m.ended && time.Now().Before(until) {
-		left := m.batches[m.added:]
+	for !m.done && time.Now().Before(deadline) {
+		left := m.entries[m.added:]
 		if len(left) == 0 {
-			if m.ended, err = w.stmts.deleteRecent(m.row); err != nil {
+			if m.done, err = w.stmts.deleteBuffered(m.lastRow); err != nil {
 				return m, err
 			}
 			continue
 		}
-		left = left[:min(len(left), mergeAtOnce)]
+		left = left[:min(len(left), flushBatch)]
 		for _, p := range left {
-			if err := w.stmts.mergeBatch(p); err != nil {
+			if err := w.stmts.indexBuffered(p); err != nil {
 				return m, err
 			}
 		}
@@ -92,28 +92,28 @@ func (w *writer) mergeUntil(until time.Time) (m merge, err error) {
 	return m, nil
 }
 
-// mergeBatch adds a batch to the index, unless it is there: a merge that a crash has
-// ended begins anew.
-func (s *writerStatements) mergeBatch(p place) error {
-	stmt := s.addMerged
+// indexBuffered inserts an entry into the index. It ignores existing ones, because a
+// flush restarts after a crash.
+func (s *writerStatements) indexBuffered(p dedupEntry) error {
+	stmt := s.addBatchIfAbsent
 	stmt.BindInt64(1, p.stream)
 	stmt.BindInt64(2, p.key)
 	stmt.BindInt64(3, int64(p.first))
-	return run(stmt)
+	return exec(stmt)
 }
 
-// deleteRecent deletes the first rows of recent batches up to one, and says whether
-// there are no more.
-func (s *writerStatements) deleteRecent(last int64) (ended bool, err error) {
-	stmt := s.firstRecent
+// deleteBuffered deletes up to flushBatch buffer rows with an ID of at most last. It
+// reports true if there were none.
+func (s *writerStatements) deleteBuffered(last int64) (ended bool, err error) {
+	stmt := s.firstBuffered
 	stmt.BindInt64(1, last)
 	more, err := stmt.Step()
 	first := stmt.ColumnInt64(0)
 	if err = finish(stmt, err); err != nil || !more {
 		return err == nil, err
 	}
-	stmt = s.dropRecent
+	stmt = s.dropBuffered
 	stmt.BindInt64(1, first)
-	stmt.BindInt64(2, min(last, first+mergeAtOnce-1))
-	return false, run(stmt)
+	stmt.BindInt64(2, min(last, first+flushBatch-1))
+	return false, exec(stmt)
 }

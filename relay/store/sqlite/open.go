@@ -19,7 +19,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// Places in the header of an SQLite file (its format's section 1.3).
+// Layout of the database header (SQLite file format, section 1.3).
 const (
 	headerSize          = 100
 	headerMagic         = "SQLite format 3\x00"
@@ -27,34 +27,29 @@ const (
 	headerApplicationID = 68
 )
 
-// busyTimeout is how long a connection waits for another program, such as one that
-// browses databases, to leave a lock. A stop may have to wait twice, for the last
-// group and to fold the log in, and is to take less than 5 s.
+// busyTimeout is how long a connection waits for a lock held by another program, such as
+// a database browser. Shutdown may wait twice, for the last commit and the checkpoint,
+// and must take less than 5 s.
 const busyTimeout = 2 * time.Second
 
-// logSuffix is what SQLite adds to a database's name for its write-ahead log.
-const logSuffix = "-wal"
+const walSuffix = "-wal"
 
-// writerPragmas are set on the connection that writes.
 var writerPragmas = []string{
-	// An answer leaves after its bytes are on the disk, also on a Mac, where
-	// only this makes the drive itself write.
+	// Sync before responding. On macOS, only fullfsync flushes the drive's cache.
 	"PRAGMA synchronous = FULL",
 	"PRAGMA fullfsync = ON",
 	"PRAGMA checkpoint_fullfsync = ON",
-	// 4 MB of log at which a commit folds what it can into the file, and the
-	// size to which the log is cut back once all of it was.
+	// Checkpoint at 4 MB of WAL, and cap the file's size after a full checkpoint.
 	"PRAGMA wal_autocheckpoint = 1000",
-	fmt.Sprintf("PRAGMA journal_size_limit = %d", maxLog),
+	fmt.Sprintf("PRAGMA journal_size_limit = %d", maxWALSize),
 	"PRAGMA foreign_keys = ON",
-	"PRAGMA recursive_triggers = ON", // so that REPLACE meets the delete triggers
+	"PRAGMA recursive_triggers = ON", // makes REPLACE fire the delete triggers
 	"PRAGMA trusted_schema = OFF",
 	"PRAGMA cell_size_check = ON",
 	"PRAGMA temp_store = MEMORY",
-	"PRAGMA cache_size = -16384", // 16 MiB, for the index of batches
+	"PRAGMA cache_size = -16384", // 16 MiB, for the dedup index
 }
 
-// readerPragmas are set on the connections that read.
 var readerPragmas = []string{
 	"PRAGMA query_only = ON",
 	"PRAGMA trusted_schema = OFF",
@@ -62,13 +57,11 @@ var readerPragmas = []string{
 	"PRAGMA temp_store = MEMORY",
 }
 
-// Open opens the store in a file, and makes the file if there is none. Before it
-// changes anything it looks whether the file is Hearth's, of a version that it
-// knows and made as it should be; the errors *NotOursError, *NewerError,
-// *SchemaError, *DamagedFileError and *AccessError leave every byte as it was.
+// Open opens the store at path, creating it if needed. It checks the application ID,
+// version and schema before writing. On *NotOursError, *NewerError, *SchemaError,
+// *DamagedFileError or *AccessError, the files are unchanged.
 //
-// Nobody else may have the store open for writing at the same time: the one who
-// opens it holds a lock of his own.
+// The caller must hold a lock that excludes other writers.
 func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	exists, err := inspect(path)
 	if err != nil {
@@ -81,17 +74,17 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	}
 	conn, err := connect(path, sqlite.OpenReadWrite, writerPragmas)
 	if err != nil {
-		return nil, opening(path, err)
+		return nil, openError(path, err)
 	}
-	have, err := version(conn)
+	have, err := schemaVersion(conn)
 	if err == nil {
-		err = logAhead(conn)
+		err = enableWAL(conn)
 	}
 	if err == nil {
 		err = migrate(conn, have)
 	}
 	if err != nil {
-		return nil, errors.Join(opening(path, err), conn.Close())
+		return nil, errors.Join(openError(path, err), conn.Close())
 	}
 	reader, err := newReader(path, path)
 	if err != nil {
@@ -99,18 +92,16 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	}
 	s, err := newStore(conn, reader, o)
 	if err != nil {
-		return nil, errors.Join(opening(path, err), conn.Close(), reader.Close())
+		return nil, errors.Join(openError(path, err), conn.Close(), reader.Close())
 	}
 	if err := s.start(ctx); err != nil {
-		return nil, errors.Join(opening(path, err), s.abandon())
+		return nil, errors.Join(openError(path, err), s.abandon())
 	}
 	return s, nil
 }
 
-// OpenReader opens the store in a file for reading only, and leaves nothing
-// beside it that was not there. Nobody may begin to write to it meanwhile: the
-// one who opens it holds a lock against that. The errors are those of Open, and
-// fs.ErrNotExist.
+// OpenReader opens the store read-only and leaves no new files. The caller must hold a
+// lock that excludes writers. It returns the errors of Open or fs.ErrNotExist.
 func OpenReader(path string) (*Reader, error) {
 	exists, err := inspect(path)
 	if err != nil {
@@ -119,20 +110,20 @@ func OpenReader(path string) (*Reader, error) {
 	if !exists {
 		return nil, fmt.Errorf("opening %s: %w", path, fs.ErrNotExist)
 	}
-	r, err := newReader(path, resting(path))
+	r, err := newReader(path, readOnlyURI(path))
 	if err != nil {
 		return nil, err
 	}
-	r.resting = true
+	r.offline = true
 	return r, nil
 }
 
-// resting returns the location of a file that nobody writes to. What a killed
-// relay wrote last is in the log, so that SQLite has to read both; without a log
-// it is told that nothing will change, lest it make one.
-func resting(path string) string {
+// readOnlyURI returns the URI of a database that has no writer. After a crash, SQLite
+// must also read the WAL. Without a WAL, the URI is marked immutable so that SQLite does
+// not create one.
+func readOnlyURI(path string) string {
 	query := "mode=ro"
-	if log, err := os.Stat(path + logSuffix); errors.Is(err, fs.ErrNotExist) || err == nil && log.Size() == 0 {
+	if wal, err := os.Stat(path + walSuffix); errors.Is(err, fs.ErrNotExist) || err == nil && wal.Size() == 0 {
 		query = "immutable=1"
 	}
 	location := url.URL{Scheme: "file", OmitHost: true, Path: filepath.ToSlash(path), RawQuery: query}
@@ -142,22 +133,22 @@ func resting(path string) string {
 	return location.String()
 }
 
-// inspect looks at a file without changing it, and says whether it exists.
+// inspect validates a database without modifying it and reports whether it exists.
 func inspect(path string) (exists bool, err error) {
 	if exists, err = inspectHeader(path); err != nil || !exists {
 		return exists, err
 	}
-	if err := checkLog(path); err != nil {
+	if err := checkWAL(path); err != nil {
 		return true, err
 	}
-	conn, err := connect(resting(path), sqlite.OpenReadOnly|sqlite.OpenURI, readerPragmas)
+	conn, err := connect(readOnlyURI(path), sqlite.OpenReadOnly|sqlite.OpenURI, readerPragmas)
 	if err != nil {
-		return true, opening(path, err)
+		return true, openError(path, err)
 	}
 	defer func() { err = cmp.Or(err, conn.Close()) }()
-	have, err := version(conn)
+	have, err := schemaVersion(conn)
 	if err != nil {
-		return true, inspecting(path, err)
+		return true, inspectError(path, err)
 	}
 	if have > len(migrations) {
 		return true, &NewerError{Path: path, Have: have, Know: len(migrations)}
@@ -166,26 +157,26 @@ func inspect(path string) (exists bool, err error) {
 		if isA[*SchemaError](err) {
 			return true, err
 		}
-		return true, inspecting(path, err)
+		return true, inspectError(path, err)
 	}
 	return true, nil
 }
 
-// inspecting names the error of looking at a file's schema: one that SQLite cannot
-// make sense of is no fault of the question.
-func inspecting(path string, err error) error {
+// inspectError classifies an error from reading the schema. The queries are valid, so a
+// generic SQL error means corruption.
+func inspectError(path string, err error) error {
 	if sqlite.ErrCode(err) == sqlite.ResultError {
 		return &DamagedFileError{Path: path, Err: err}
 	}
-	return opening(path, err)
+	return openError(path, err)
 }
 
 // inspectHeader checks the first bytes of a file.
 func inspectHeader(path string) (exists bool, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if log, err := os.Stat(path + logSuffix); err == nil && log.Size() > 0 {
-			return false, &DamagedFileError{Path: path, Err: errors.New("the file is gone, but its log is there")}
+		if wal, err := os.Stat(path + walSuffix); err == nil && wal.Size() > 0 {
+			return false, &DamagedFileError{Path: path, Err: errors.New("the database is missing, but its WAL exists")}
 		}
 		return false, nil
 	}
@@ -196,7 +187,7 @@ func inspectHeader(path string) (exists bool, err error) {
 	var header [headerSize]byte
 	if _, err := io.ReadFull(f, header[:]); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return true, &DamagedFileError{Path: path, Err: errors.New("it is shorter than its header")}
+			return true, &DamagedFileError{Path: path, Err: errors.New("truncated header")}
 		}
 		return true, &AccessError{Path: path, Err: err}
 	}
@@ -210,67 +201,67 @@ func inspectHeader(path string) (exists bool, err error) {
 	return true, nil
 }
 
-// create makes a new database beside its place and moves it there when it is
-// whole, so that a file with the right name always has the right header.
+// create builds a database under a temporary name and renames it, so that path never
+// names an incomplete file.
 func create(path string) (err error) {
 	temporary := path + ".new"
-	for _, old := range []string{temporary, temporary + logSuffix, temporary + "-shm"} {
+	for _, old := range []string{temporary, temporary + walSuffix, temporary + "-shm"} {
 		if err := os.Remove(old); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return &AccessError{Path: path, Err: err}
 		}
 	}
 	conn, err := connect(temporary, sqlite.OpenReadWrite|sqlite.OpenCreate, writerPragmas)
 	if err != nil {
-		return opening(path, err)
+		return openError(path, err)
 	}
 	for _, pragma := range []string{
 		"PRAGMA page_size = 4096",
-		// Later versions prune what is not the log; only a new file can be
-		// told to give such space back bit by bit.
+		// Allows pruned space to be reclaimed incrementally. It can only be enabled on a
+		// new file.
 		"PRAGMA auto_vacuum = INCREMENTAL",
 		fmt.Sprintf("PRAGMA application_id = %d", applicationID),
 	} {
 		if err := sqlitex.ExecuteTransient(conn, pragma, nil); err != nil {
-			return cmp.Or(opening(path, err), conn.Close())
+			return cmp.Or(openError(path, err), conn.Close())
 		}
 	}
-	err = logAhead(conn)
+	err = enableWAL(conn)
 	if err == nil {
 		err = migrate(conn, 0)
 	}
 	if err != nil {
-		return cmp.Or(opening(path, err), conn.Close())
+		return cmp.Or(openError(path, err), conn.Close())
 	}
-	if err := conn.Close(); err != nil { // folds the log into the file
-		return opening(path, err)
+	if err := conn.Close(); err != nil { // checkpoints the WAL
+		return openError(path, err)
 	}
 	if err := os.Chmod(temporary, 0o600); err != nil {
-		return fmt.Errorf("making %s: %w", path, err)
+		return fmt.Errorf("creating %s: %w", path, err)
 	}
 	if err := os.Rename(temporary, path); err != nil {
-		return fmt.Errorf("making %s: %w", path, err)
+		return fmt.Errorf("creating %s: %w", path, err)
 	}
 	if err := durable.SyncFolder(filepath.Dir(path)); err != nil {
-		return fmt.Errorf("making %s: %w", path, err)
+		return fmt.Errorf("creating %s: %w", path, err)
 	}
 	return nil
 }
 
-// logAhead has a database written by way of a log, which it remembers. One that
-// SQLite's own tools made from ours, such as a copy with VACUUM INTO, does not.
-func logAhead(conn *sqlite.Conn) error {
+// enableWAL switches to WAL mode. The mode is persistent, but copies such as those from
+// VACUUM INTO lose it.
+func enableWAL(conn *sqlite.Conn) error {
 	stmt, _, err := conn.PrepareTransient("PRAGMA journal_mode = WAL")
 	if err != nil {
 		return err
 	}
 	mode, err := sqlitex.ResultText(stmt)
 	if err = cmp.Or(err, stmt.Finalize()); err == nil && mode != "wal" {
-		err = fmt.Errorf("its journal mode stays %s", mode) // no error of SQLite's
+		err = fmt.Errorf("cannot enable WAL mode: journal mode is %s", mode) // SQLite does not report this as an error
 	}
 	return err
 }
 
-// connect opens a connection and sets it up.
+// connect opens a connection and applies pragmas.
 func connect(path string, flags sqlite.OpenFlags, pragmas []string) (*sqlite.Conn, error) {
 	conn, err := sqlite.OpenConn(path, flags)
 	if err != nil {

@@ -9,35 +9,36 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// runsFrom lists the runs of a stream from the one that holds a position on.
-const runsFrom = `SELECT id, count, bytes, body FROM run
+// segmentsFrom selects a stream's segments, starting with the one that contains a
+// position.
+const segmentsFrom = `SELECT id, count, bytes, body FROM run
 	WHERE id >= (SELECT max(id) FROM run WHERE id BETWEEN ?1 AND ?2) AND id <= ?3 ORDER BY id`
 
 // Page implements [store.Store].
-func (r *Reader) Page(ctx context.Context, ask store.Read) (page store.Page, err error) {
-	if t, ok := r.tails.of(ask.Ref); ok && r.damage.of(ask.Ref) == nil && ctx.Err() == nil {
-		if page, known, err := t.page(ask); known {
+func (r *Reader) Page(ctx context.Context, req store.Read) (page store.Page, err error) {
+	if t, ok := r.tails.get(req.Ref); ok && r.corruption.get(req.Ref) == nil && ctx.Err() == nil {
+		if page, known, err := t.page(req); known {
 			return page, err
 		}
 	}
-	place := r.tails.enter(ask.Ref)
+	cached := r.tails.acquire(req.Ref)
 	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ask.Ref)
+		s, err := r.find(conn, req.Ref)
 		if err != nil {
 			return err
 		}
-		if err := checkCursor(s, ask); err != nil {
+		if err := checkCursor(s, req); err != nil {
 			return err
 		}
-		known := ask.After == nil || r.tails.ended(place, ask.After)
-		if page = begun(s, ask); page.Last > 0 && ask.After == nil && ask.Entries <= 0 {
+		known := req.After == nil || r.tails.isPageEnd(cached, req.After)
+		if page = emptyPage(s, req); page.Last > 0 && req.After == nil && req.Entries <= 0 {
 			page.Link, err = r.linkAt(conn, s, page.Last)
 			return err
 		}
-		if err := r.fill(conn, s, ask, &page, known); err != nil {
+		if err := r.fill(conn, s, req, &page, known); err != nil {
 			return err
 		}
-		return r.remember(conn, place, s, ask, &page)
+		return r.cachePage(conn, cached, s, req, &page)
 	})
 	if err != nil {
 		return store.Page{}, err
@@ -45,13 +46,13 @@ func (r *Reader) Page(ctx context.Context, ask store.Read) (page store.Page, err
 	return page, nil
 }
 
-// begun returns a page that has no entries yet. Behind a position its link is not
-// known, but at the start and the head of the stream.
-func begun(s found, ask store.Read) store.Page {
-	page := store.Page{Kind: s.Kind, Stream: s.Identity, Epoch: s.Epoch, Head: s.Head, Last: ask.Behind}
+// emptyPage returns a page at the request's start position. Without a cursor, its link is
+// valid only at position 0 and at the head.
+func emptyPage(s streamRow, req store.Read) store.Page {
+	page := store.Page{Kind: s.Kind, Stream: s.Identity, Epoch: s.Epoch, Head: s.Head, Last: req.Behind}
 	switch {
-	case ask.After != nil:
-		page.Last, page.Link = ask.After.Seq, ask.After.Link
+	case req.After != nil:
+		page.Last, page.Link = req.After.Seq, req.After.Link
 	case page.Last == s.Head:
 		page.Link = s.Link
 	default:
@@ -61,43 +62,42 @@ func begun(s found, ask store.Read) store.Page {
 }
 
 // linkAt returns the link at a position of a stream.
-func (r *Reader) linkAt(conn *connection, s found, seq uint64) (protocol.Link, error) {
+func (r *Reader) linkAt(conn *connection, s streamRow, seq uint64) (protocol.Link, error) {
 	switch seq {
 	case 0:
 		return protocol.Genesis(s.Identity), nil
 	case s.Head:
 		return s.Link, nil
 	}
-	list, err := r.back(conn, s, seq, 1)
+	list, err := r.readBackward(conn, s, seq, 1)
 	if err != nil {
 		return protocol.Link{}, err
 	}
 	return list[0].Link, nil
 }
 
-// remember keeps what a page says of where its stream stands.
-func (r *Reader) remember(conn *connection, place *tail, s found, ask store.Read, page *store.Page) (err error) {
-	var before protocol.Link // the one before the page
+// cachePage updates the tail cache from a page.
+func (r *Reader) cachePage(conn *connection, cached *cachedTail, s streamRow, req store.Read, page *store.Page) (err error) {
+	var before protocol.Link // link before the page
 	switch {
 	case !isTail(page):
-	case ask.After != nil:
-		before = ask.After.Link
+	case req.After != nil:
+		before = req.After.Link
 	default:
-		if before, err = r.linkAt(conn, s, ask.Behind); err != nil {
+		if before, err = r.linkAt(conn, s, req.Behind); err != nil {
 			return err
 		}
 	}
-	r.tails.fill(place, s, before, page)
+	r.tails.fill(cached, s, before, page)
 	return nil
 }
 
-// checkCursor checks all of a cursor, or of a position, that the stream's own row
-// can tell.
-func checkCursor(s found, ask store.Read) error {
-	after := ask.After
+// checkCursor validates a cursor or position as far as the stream's row allows.
+func checkCursor(s streamRow, req store.Read) error {
+	after := req.After
 	switch {
-	case after == nil && ask.Behind > s.Head:
-		return &store.AheadError{Ref: s.Ref, Seq: ask.Behind, Head: s.Head}
+	case after == nil && req.Behind > s.Head:
+		return &store.AheadError{Ref: s.Ref, Seq: req.Behind, Head: s.Head}
 	case after == nil:
 		return nil
 	case after.Stream != s.Identity:
@@ -111,74 +111,73 @@ func checkCursor(s found, ask store.Read) error {
 	return nil
 }
 
-// fill reads entries into a page, after the cursor, whose link it checks on the
-// way unless it is the head's or was checked before.
-func (r *Reader) fill(conn *connection, s found, ask store.Read, page *store.Page, checked bool) (err error) {
-	if page.Last == s.Head || ask.Entries <= 0 {
+// fill reads the entries after the cursor into page. It verifies the cursor's link unless
+// the cursor is at the head or checked is set.
+func (r *Reader) fill(conn *connection, s streamRow, req store.Read, page *store.Page, checked bool) (err error) {
+	if page.Last == s.Head || req.Entries <= 0 {
 		return nil
 	}
 	from := max(page.Last, 1)
 	if checked {
 		from = page.Last + 1
 	}
-	stmt := conn.Prep(runsFrom)
-	stmt.BindInt64(1, runID(s.key, 1))
-	stmt.BindInt64(2, runID(s.key, from))
-	stmt.BindInt64(3, runID(s.key, s.Head))
-	err = r.collect(stmt, s, ask, page)
+	stmt := conn.Prep(segmentsFrom)
+	stmt.BindInt64(1, segmentID(s.key, 1))
+	stmt.BindInt64(2, segmentID(s.key, from))
+	stmt.BindInt64(3, segmentID(s.key, s.Head))
+	err = r.collect(stmt, s, req, page)
 	if reset := stmt.Reset(); err == nil && reset != nil {
-		err = failure("reading "+s.Name, reset)
+		err = wrapError("reading "+s.Name, reset)
 	}
 	if err == nil && page.Count == 0 {
-		err = r.damage.note(&store.DamagedError{Ref: s.Ref, Seq: page.Last + 1, Reason: "its entries are missing"})
+		err = r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: page.Last + 1, Reason: "entries are missing"})
 	}
 	return err
 }
 
-// collect puts the runs that a statement lists into a page until it is full.
-func (r *Reader) collect(stmt *sqlite.Stmt, s found, ask store.Read, page *store.Page) error {
-	damaged := func(seq uint64, reason string) error {
-		return r.damage.note(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: reason})
+// collect adds the segments that stmt selects to page until it is full.
+func (r *Reader) collect(stmt *sqlite.Stmt, s streamRow, req store.Read, page *store.Page) error {
+	corrupt := func(seq uint64, reason string) error {
+		return r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: reason})
 	}
-	g := gather(page, ask)
-	for next := uint64(0); !g.full; {
+	b := newPageBuilder(page, req)
+	for next := uint64(0); !b.full; {
 		more, err := stmt.Step()
 		if err != nil {
-			return r.damage.reading(s.Ref, max(next, page.Last+1), err)
+			return r.corruption.readError(s.Ref, max(next, page.Last+1), err)
 		}
 		if !more {
 			break
 		}
-		run := scanPlace(stmt)
+		seg := scanSegmentHeader(stmt)
 		if next == 0 {
-			next = run.first // the first run may begin before the page does
+			next = seg.first // the first segment may start before the page
 		}
-		if run.first != next || run.last() > s.Head {
-			return damaged(next, "its runs do not join")
+		if seg.first != next || seg.last() > s.Head {
+			return corrupt(next, "segments are not contiguous")
 		}
-		next = run.last() + 1
-		body := borrow(stmt, 3)
-		if page.Last >= run.first {
-			at, rest, err := run.skipTo(body, page.Last)
+		next = seg.last() + 1
+		body := columnNoCopy(stmt, 3)
+		if page.Last >= seg.first {
+			at, rest, err := seg.skipTo(body, page.Last)
 			if err != nil {
-				return damaged(page.Last, err.Error())
+				return corrupt(page.Last, err.Error())
 			}
-			if ask.After != nil && at.Link != ask.After.Link {
+			if req.After != nil && at.Link != req.After.Link {
 				return &store.DivergedError{Ref: s.Ref, Seq: page.Last}
 			}
 			body = rest
 		}
-		if err := g.add(run, body, run.last() == s.Head); err != nil {
-			return damaged(page.Last+1, err.Error())
+		if err := b.add(seg, body, seg.last() == s.Head); err != nil {
+			return corrupt(page.Last+1, err.Error())
 		}
 	}
 	return nil
 }
 
-// scanPlace takes where a run is from a statement that selects id, count and
-// bytes.
-func scanPlace(stmt *sqlite.Stmt) row {
-	return row{
+// scanSegmentHeader reads the columns id, count and bytes.
+func scanSegmentHeader(stmt *sqlite.Stmt) segmentRow {
+	return segmentRow{
 		first: uint64(stmt.ColumnInt64(0)) & maxPosition,
 		count: stmt.ColumnInt(1),
 		bytes: stmt.ColumnInt(2),

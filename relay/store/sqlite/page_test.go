@@ -13,11 +13,10 @@ import (
 	"pgregory.net/rapid"
 )
 
-// A page takes as much memory as it shows to those who count it, not that of the
-// runs that it was cut from.
+// A page does not retain the memory of the segments it was read from.
 func TestPageMemory(t *testing.T) {
-	s := open(t, place(t), sqlite.Options{})
-	w, err := s.Append(t.Context(), store.Append{Ref: named("notes"), Batch: sealedBatch(700, 300)}) // most of a run
+	s := open(t, tempPath(t), sqlite.Options{})
+	w, err := s.Append(t.Context(), store.Append{Ref: named("notes"), Batch: sealedBatch(700, 300)}) // most of a segment
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +30,7 @@ func TestPageMemory(t *testing.T) {
 		runtime.ReadMemStats(&m)
 		return int64(m.HeapAlloc)
 	}
-	const pages, roomy = 200, 64 << 10
+	const pages, maxPerPage = 200, 64 << 10
 	held := make([]store.Page, pages)
 	start := heap()
 	shown := 0
@@ -41,21 +40,20 @@ func TestPageMemory(t *testing.T) {
 			Entries: 10, Bytes: protocol.MaxPageData,
 		})
 		if err != nil || held[i].Count != 1 {
-			t.Fatalf("%d entries: %v", held[i].Count, err)
+			t.Fatalf("got %d entries, %v, want 1", held[i].Count, err)
 		}
 		shown += cap(held[i].Wire[0])
 	}
-	if took := heap() - start; took > pages*roomy {
-		t.Errorf("%d pages that show %d bytes take %d", pages, shown, took)
+	if took := heap() - start; took > pages*maxPerPage {
+		t.Errorf("%d pages with a capacity of %d bytes retain %d bytes", pages, shown, took)
 	}
 	runtime.KeepAlive(held)
 }
 
-// A page shows its entries whatever their sizes and however they fall into
-// pieces, takes not much more memory than they do, and is not changed by others
-// that are given back.
-func TestPagePieces(t *testing.T) {
-	s := open(t, place(t), sqlite.Options{})
+// Pages are correct for any mix of entry sizes, waste little memory, and are unaffected
+// by chunk reuse.
+func TestPageChunks(t *testing.T) {
+	s := open(t, tempPath(t), sqlite.Options{})
 	const batches = 40
 	var data [][]byte
 	for i := range batches {
@@ -94,27 +92,27 @@ func TestPagePieces(t *testing.T) {
 			Ref: named("notes"), After: cursors[after], Entries: limit, Bytes: protocol.MaxPageData,
 		})
 		if err != nil || p.Count == 0 || p.Count > limit {
-			t.Fatalf("%d entries of %d: %v", p.Count, limit, err)
+			t.Fatalf("got %d entries, want 1 to %d: %v", p.Count, limit, err)
 		}
 		held, size := 0, 0
-		for _, piece := range p.Wire {
-			held += cap(piece)
-			size += len(piece)
+		for _, chunk := range p.Wire {
+			held += cap(chunk)
+			size += len(chunk)
 		}
 		if held > 2*size+store.PieceSize {
-			t.Fatalf("%d bytes take %d", size, held)
+			t.Fatalf("%d bytes use a capacity of %d", size, held)
 		}
 		seq := after
 		for e, err := range p.All() {
 			if err != nil || int(e.Seq) != seq+1 || !bytes.Equal(e.Data, data[seq]) {
-				t.Fatalf("the entry at %d is another one: %v", seq+1, err)
+				t.Fatalf("wrong entry at position %d: %v", seq+1, err)
 			}
 			seq++
 		}
 		if seq != after+p.Count {
-			t.Fatalf("%d entries in a page of %d", seq-after, p.Count)
+			t.Fatalf("got %d entries, want %d", seq-after, p.Count)
 		}
-		if rapid.Bool().Draw(t, "given back") {
+		if rapid.Bool().Draw(t, "release") {
 			p.Release()
 		}
 	})

@@ -6,7 +6,7 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// params binds values to the parameters of a statement, one after the other.
+// params binds a statement's parameters in order.
 type params struct {
 	stmt *sqlite.Stmt
 	last int
@@ -34,7 +34,7 @@ func (p *params) text(s string) *params {
 	return p
 }
 
-// blob binds bytes; none of them are an empty blob.
+// blob binds b. An empty slice becomes an empty blob, not NULL.
 func (p *params) blob(b []byte) *params {
 	p.last++
 	if len(b) == 0 {
@@ -45,7 +45,7 @@ func (p *params) blob(b []byte) *params {
 	return p
 }
 
-// time binds a time as microseconds since 1970, 0 if there is none.
+// time binds t as Unix microseconds, or 0 for the zero time.
 func (p *params) time(t time.Time) *params { return p.int(microseconds(t)) }
 
 func (p *params) null() {
@@ -53,11 +53,10 @@ func (p *params) null() {
 	p.stmt.BindNull(p.last)
 }
 
-// run steps the statement, which returns nothing.
-func (p *params) run() error { return run(p.stmt) }
+// exec runs a statement that returns no rows.
+func (p *params) exec() error { return exec(p.stmt) }
 
-// one steps a statement that returns a row at the most, calls f with that, and says
-// whether there is one.
+// one calls f with the first row and reports whether there is one.
 func (p *params) one(f func(*columns)) (found bool, err error) {
 	found, err = p.stmt.Step()
 	if found {
@@ -66,7 +65,7 @@ func (p *params) one(f func(*columns)) (found bool, err error) {
 	return found, finish(p.stmt, err)
 }
 
-// each steps a statement and calls f with each of its rows until that returns false.
+// each calls f for each row until f returns false.
 func (p *params) each(f func(*columns) bool) error {
 	for {
 		more, err := p.stmt.Step()
@@ -76,7 +75,7 @@ func (p *params) each(f func(*columns) bool) error {
 	}
 }
 
-// columns reads the columns of a row, one after the other.
+// columns reads a row's columns in order.
 type columns struct {
 	stmt *sqlite.Stmt
 	next int
@@ -96,7 +95,7 @@ func (c *columns) text() string {
 	return c.stmt.ColumnText(c.next - 1)
 }
 
-// blob returns a copy of bytes, nil if there are none.
+// blob returns a copy of the column, or nil if it is empty.
 func (c *columns) blob() []byte {
 	c.next++
 	size := c.stmt.ColumnLen(c.next - 1)
@@ -108,10 +107,10 @@ func (c *columns) blob() []byte {
 	return b
 }
 
-// time returns what params.time has bound.
+// time is the inverse of params.time.
 func (c *columns) time() time.Time { return timeOf(c.int()) }
 
-// microseconds returns a time as microseconds since 1970, 0 for none.
+// microseconds returns t as Unix microseconds, or 0 for the zero time.
 func microseconds(t time.Time) int64 {
 	if t.IsZero() {
 		return 0

@@ -8,17 +8,17 @@ import (
 	"hearth/relay/store"
 )
 
-// envelopeExtra is about how many bytes an entry has beside its event, its
-// origin and what is given of ids: the rest of the envelope, a drawn id twice,
-// and what surrounds that on the wire.
-const envelopeExtra = 110 + 2*25 + 50
+// envelopeOverhead estimates the bytes of an entry apart from its event, origin and
+// client-supplied IDs: the rest of the envelope, a generated ID twice, and the wire
+// framing.
+const envelopeOverhead = 110 + 2*25 + 50
 
-// newPublishing prepares a publication, so that the writer has the less to do.
-func newPublishing(p store.Publish) (*publishing, error) {
+// newPublishOp validates and prepares a request outside the writer goroutine.
+func newPublishOp(p store.Publish) (*publishOp, error) {
 	if err := checkPublish(p); err != nil {
 		return nil, err
 	}
-	op := prepare(p)
+	op := prepareEvents(p)
 	var chain []byte
 	if p.Chain != "" {
 		chain = store.AppendID(nil, p.Chain)
@@ -33,9 +33,9 @@ func newPublishing(p store.Publish) (*publishing, error) {
 	return op, nil
 }
 
-// newFacts prepares facts as a publication that is done in one step. Each has its own
-// origin and chain.
-func newFacts(ref store.Ref, facts []store.Fact) (*publishing, error) {
+// newAutomationEventsOp prepares automation events for a single transaction. Each has its
+// own origin and chain.
+func newAutomationEventsOp(ref store.Ref, facts []store.Fact) (*publishOp, error) {
 	p := store.Publish{Ref: ref, Events: make([]store.Event, len(facts))}
 	for i, f := range facts {
 		p.Events[i] = store.Event{ID: f.ID, JSON: f.JSON}
@@ -43,8 +43,8 @@ func newFacts(ref store.Ref, facts []store.Fact) (*publishing, error) {
 			return nil, err
 		}
 	}
-	op := prepare(p)
-	op.whole = true
+	op := prepareEvents(p)
+	op.singleStep = true
 	for i, f := range facts {
 		op.size += len(f.Origin)
 		op.events[i].origin = f.Origin
@@ -55,23 +55,24 @@ func newFacts(ref store.Ref, facts []store.Fact) (*publishing, error) {
 	return op, nil
 }
 
-// prepare looks over the events of a publication.
-func prepare(p store.Publish) *publishing {
-	op := &publishing{Publish: p, events: make([]outgoing, len(p.Events))}
+// prepareEvents estimates the request's size, encodes its IDs and finds duplicates within
+// it.
+func prepareEvents(p store.Publish) *publishOp {
+	op := &publishOp{Publish: p, events: make([]pendingEvent, len(p.Events))}
 	var ids []byte
-	var firsts map[string]int // the first event with an id
+	var firsts map[string]int // index of the first event with each ID
 	for i, e := range p.Events {
-		op.size += len(e.JSON) + envelopeExtra
-		op.events[i].twin = i
+		op.size += len(e.JSON) + envelopeOverhead
+		op.events[i].firstIndex = i
 		if e.ID == "" {
 			continue
 		}
 		op.size += 2 * len(e.ID)
-		op.given++
-		begins := len(ids)
+		op.clientIDs++
+		start := len(ids)
 		ids = store.AppendID(ids, e.ID)
 		key := store.IDKey(e.ID)
-		op.events[i].id, op.events[i].key = ids[begins:len(ids):len(ids)], keyOf(key)
+		op.events[i].id, op.events[i].key = ids[start:len(ids):len(ids)], truncateKey(key)
 		if len(p.Events) == 1 {
 			continue
 		}
@@ -79,7 +80,7 @@ func prepare(p store.Publish) *publishing {
 			firsts = make(map[string]int, len(p.Events))
 		}
 		if first, ok := firsts[e.ID]; ok {
-			op.events[i].twin = first
+			op.events[i].firstIndex = first
 		} else {
 			firsts[e.ID] = i
 		}
@@ -87,37 +88,37 @@ func prepare(p store.Publish) *publishing {
 	return op
 }
 
-// checkPublish refuses what could not be read again if it was written.
+// checkPublish rejects requests that would produce unreadable envelopes.
 func checkPublish(p store.Publish) error {
 	if len(p.Events) == 0 {
 		return errors.New("nothing to publish")
 	}
 	if p.Command != nil && len(p.Events) != 1 {
-		return fmt.Errorf("a command publishes one event, not %d", len(p.Events))
+		return fmt.Errorf("a command must publish one event, got %d", len(p.Events))
 	}
 	if c := p.Command; c != nil && (store.Ref{Space: c.Space, Name: c.Stream}) != p.Ref {
-		return fmt.Errorf("a command for %q publishes to %q", c.Stream, p.Name)
+		return fmt.Errorf("a command for stream %q cannot publish to %q", c.Stream, p.Name)
 	}
 	for _, e := range p.Events {
 		if err := checkEvent(e); err != nil {
 			return err
 		}
 	}
-	// They share an origin; and if one is an envelope with it, the others are too.
+	// All events share the origin, so one check is enough.
 	return checkOrigin(p.Ref, p.Origin)
 }
 
 func checkEvent(e store.Event) error {
 	if e.ID != "" && !store.ValidID(e.ID) {
-		return fmt.Errorf("%.80q cannot be the id of an event", e.ID)
+		return fmt.Errorf("invalid event ID %.80q", e.ID)
 	}
 	if !bytes.HasPrefix(e.JSON, []byte(`{"type":"`)) || !bytes.HasSuffix(e.JSON, []byte("}")) {
-		return fmt.Errorf("an event is an object that begins with its type, not %.80q", e.JSON)
+		return fmt.Errorf("event must be a JSON object that starts with its type, got %.80q", e.JSON)
 	}
 	return nil
 }
 
-// checkOrigin refuses an origin that makes no envelope of the stream's.
+// checkOrigin checks that origin yields a valid envelope for the stream.
 func checkOrigin(ref store.Ref, origin []byte) error {
 	one := store.AppendEnvelope(nil, 1, []byte(`""`), []byte("1970-01-01T00:00:00Z"), origin, []byte(`""`), []byte(`{"type":""}`))
 	e, err := store.ReadEnvelope(one)
@@ -125,38 +126,38 @@ func checkOrigin(ref store.Ref, origin []byte) error {
 		return err
 	}
 	if stream, err := store.Text(e.StreamID); err != nil || stream != ref.Name {
-		return fmt.Errorf("an event of the stream %.80s is published to %q", e.StreamID, ref.Name)
+		return fmt.Errorf("an event of stream %.80s cannot be published to %q", e.StreamID, ref.Name)
 	}
 	return nil
 }
 
-// place returns where an event is.
-func (p *publishing) place(i int, mark store.Mark) store.Published {
+// eventResult returns the result for event i.
+func (p *publishOp) eventResult(i int, mark store.Mark) store.Published {
 	e := p.events[i]
-	if e.twin != i {
-		e.seq = p.events[e.twin].seq
+	if e.firstIndex != i {
+		e.seq = p.events[e.firstIndex].seq
 	}
 	id := p.Events[i].ID
 	if id == "" {
-		var room [32]byte // enough for any position that there will be
-		id = string(mark.AppendID(room[:0], e.seq))
+		var buf [32]byte // fits any valid position
+		id = string(mark.AppendID(buf[:0], e.seq))
 	}
 	return store.Published{Seq: e.seq, ID: id, Duplicate: e.duplicate}
 }
 
-// publication tells what has become of the events.
-func (p *publishing) publication() store.Publication {
+// result returns the result of the committed operation.
+func (p *publishOp) result() store.Publication {
 	if p.earlier != nil {
 		return store.Publication{Earlier: p.earlier}
 	}
-	return p.outcome(p.now)
+	return p.resultAt(p.saved)
 }
 
-// outcome tells what has become of the events once it has come so far.
-func (p *publishing) outcome(at published) store.Publication {
+// resultAt returns the result for the given progress.
+func (p *publishOp) resultAt(at publishProgress) store.Publication {
 	done := store.Publication{Stream: p.stream, Events: make([]store.Published, len(p.events))}
 	for i := range p.events {
-		done.Events[i] = p.place(i, at.mark)
+		done.Events[i] = p.eventResult(i, at.mark)
 		if e := done.Events[i]; !e.Duplicate {
 			done.First, done.Last = at.first, e.Seq
 		}

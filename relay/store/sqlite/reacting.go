@@ -12,64 +12,64 @@ import (
 
 // React implements [store.Store].
 func (s *Store) React(ctx context.Context, r store.Reaction) (store.Reacted, error) {
-	op, err := newReacting(r)
+	op, err := newAutomationOp(r)
 	if err != nil {
 		return store.Reacted{}, err
 	}
 	if err := s.writer.do(ctx, op); err != nil {
 		return store.Reacted{}, err
 	}
-	return op.done, nil
+	return op.result, nil
 }
 
-// reacting is a reaction on its way. It is done in one step: what is large only waits
-// for its turn.
-type reacting struct {
+// automationOp applies a store.Reaction. It always uses one transaction, but a large one
+// waits for its turn.
+type automationOp struct {
 	store.Reaction
 	size    int
-	command [16]byte    // the key of the command, if it is one
-	facts   *publishing // nil if there are none
-	done    store.Reacted
-	wrote   bool // whether the last step has written it
+	command [16]byte   // command key, if Command is set
+	events  *publishOp // nil if there are none
+	result  store.Reacted
+	wrote   bool // the last step wrote the update
 
-	// What was found as it began.
-	stream *stream          // nil if it is not there
-	rules  map[string]int64 // the keys of those that were looked for
-	cursor uint64           // of the stream, as it is afterwards
-	moves  []progressMove   // of the rules
-	runs   []runMove
+	// Loaded by checkPreconditions.
+	stream   *txStream        // nil if the stream does not exist
+	rules    map[string]int64 // rule keys by name
+	cursor   uint64           // shared cursor after the update
+	progress []progressRow    // one for each of Rules
+	runs     []runRow
 }
 
-func (r *reacting) ref() store.Ref { return r.Ref }
+func (r *automationOp) ref() store.Ref { return r.Ref }
 
-func (r *reacting) large() bool { return r.size > small }
+func (r *automationOp) large() bool { return r.size > maxSmall }
 
-func (r *reacting) committed() bool { return r.wrote }
+func (r *automationOp) committed() bool { return r.wrote }
 
-func (r *reacting) step(t *transaction) (finished bool, err error) {
+func (r *automationOp) step(t *transaction) (finished bool, err error) {
 	r.wrote = false
 	if r.large() {
-		if t.room <= 0 {
+		if t.budget <= 0 {
 			return false, nil
 		}
-		t.room -= r.size
+		t.budget -= r.size
 	}
-	r.done, r.rules, r.moves, r.runs = store.Reacted{}, make(map[string]int64), r.moves[:0], r.runs[:0]
+	r.result, r.rules, r.progress, r.runs = store.Reacted{}, make(map[string]int64), r.progress[:0], r.runs[:0]
 	if r.Command != nil {
-		if r.done.Earlier, err = t.recall(r.command); err != nil || r.done.Earlier != nil {
+		if r.result.Earlier, err = t.commandResult(r.command); err != nil || r.result.Earlier != nil {
 			return true, err
 		}
 	}
-	r.done.At = t.now.UTC().Truncate(time.Microsecond) // as exact as it is kept
-	if err := r.fence(t); err != nil {
+	r.result.At = t.now.UTC().Truncate(time.Microsecond) // the stored precision
+	if err := r.checkPreconditions(t); err != nil {
 		return false, err
 	}
-	if r.facts != nil {
-		if _, err := r.facts.step(t); err != nil {
+	if r.events != nil {
+		if _, err := r.events.step(t); err != nil {
 			return false, err
 		}
-		told := r.facts.outcome(r.facts.then)
-		r.done.Stream, r.done.First, r.done.Last, r.done.Facts = told.Stream, told.First, told.Last, told.Events
+		published := r.events.resultAt(r.events.staged)
+		r.result.Stream, r.result.First, r.result.Last, r.result.Facts = published.Stream, published.First, published.Last, published.Events
 	}
 	if err := r.write(t); err != nil {
 		return false, err
@@ -78,29 +78,29 @@ func (r *reacting) step(t *transaction) (finished bool, err error) {
 	if r.Command == nil {
 		return true, nil
 	}
-	result := r.Result(r.done)
+	result := r.Result(r.result)
 	if err := checkResult(result); err != nil {
 		return false, err
 	}
-	return true, t.remember(r.command, result)
+	return true, t.saveCommandResult(r.command, result)
 }
 
-// fence reads what the reaction is based on, and refuses it if that is out of date. It
-// changes nothing.
-func (r *reacting) fence(t *transaction) (err error) {
+// checkPreconditions loads the current state and refuses a stale update. It writes
+// nothing.
+func (r *automationOp) checkPreconditions(t *transaction) (err error) {
 	if r.stream, err = t.stream(r.Ref); err != nil {
 		return err
 	}
 	switch s := r.stream; {
-	case s == nil && r.inStream():
+	case s == nil && r.needsStream():
 		return &store.NotFoundError{Ref: r.Ref}
 	case s != nil && s.kind != store.Events:
 		return &store.WrongKindError{Ref: r.Ref, Kind: s.kind}
 	case s != nil:
-		r.done.Stream = s.id
+		r.result.Stream = s.id
 	}
 	for _, check := range []func(*transaction) error{
-		r.fenceRevision, r.fenceRule, r.fenceProgress, r.fenceRuns, r.fenceLetters, r.fenceSchedule,
+		r.checkRevision, r.checkRule, r.checkProgress, r.checkRuns, r.checkDeadLetters, r.checkSchedule,
 	} {
 		if err := check(t); err != nil {
 			return err
@@ -109,16 +109,15 @@ func (r *reacting) fence(t *transaction) (err error) {
 	return nil
 }
 
-// inStream says whether the reaction changes something that only a stream can have
-// that is there.
-func (r *reacting) inStream() bool {
+// needsStream reports whether the update requires an existing stream.
+func (r *automationOp) needsStream() bool {
 	return r.Stream != nil || len(r.Rules)+len(r.NewRuns)+len(r.Runs)+len(r.Letters)+len(r.Settled) > 0
 }
 
-// write does what is left once the facts are written.
-func (r *reacting) write(t *transaction) error {
+// write applies everything except the events.
+func (r *automationOp) write(t *transaction) error {
 	for _, write := range []func(*transaction) error{
-		r.writeRule, r.writeProgress, r.writeRuns, r.writeLetters, r.writeSchedule,
+		r.writeRule, r.writeProgress, r.writeRuns, r.writeDeadLetters, r.writeSchedule,
 	} {
 		if err := write(t); err != nil {
 			return err
@@ -127,13 +126,12 @@ func (r *reacting) write(t *transaction) error {
 	return nil
 }
 
-// stale returns the error of a reaction that is out of date.
-func (r *reacting) stale(what, name string) error {
+func (r *automationOp) stale(what, name string) error {
 	return &store.StaleError{Ref: r.Ref, What: what, Name: name}
 }
 
 // ruleKey returns the key of a rule of the space.
-func (r *reacting) ruleKey(t *transaction, name string) (int64, error) {
+func (r *automationOp) ruleKey(t *transaction, name string) (int64, error) {
 	if key, ok := r.rules[name]; ok {
 		return key, nil
 	}
@@ -148,8 +146,8 @@ func (r *reacting) ruleKey(t *transaction, name string) (int64, error) {
 	return key, nil
 }
 
-// fenceRevision checks that the rules are those by which was evaluated.
-func (r *reacting) fenceRevision(t *transaction) error {
+// checkRevision checks that the space's rules have not changed since evaluation.
+func (r *automationOp) checkRevision(t *transaction) error {
 	if r.Revision == 0 {
 		return nil
 	}
@@ -161,8 +159,9 @@ func (r *reacting) fenceRevision(t *transaction) error {
 	return err
 }
 
-// fenceLetters checks that the letters that are dealt with are there.
-func (r *reacting) fenceLetters(t *transaction) error {
+// checkDeadLetters checks that the dead letters to delete, and the rules of new ones,
+// exist.
+func (r *automationOp) checkDeadLetters(t *transaction) error {
 	for _, number := range r.Settled {
 		ofRun := false
 		found, err := bind(t.prep("SELECT run IS NOT NULL FROM letter WHERE number = ? AND stream = ?")).uint(number).int(r.stream.key).
@@ -184,29 +183,29 @@ func (r *reacting) fenceLetters(t *transaction) error {
 	return nil
 }
 
-func (r *reacting) writeLetters(t *transaction) error {
+func (r *automationOp) writeDeadLetters(t *transaction) error {
 	for _, number := range r.Settled {
-		if err := bind(t.prep("DELETE FROM letter WHERE number = ?")).uint(number).run(); err != nil {
+		if err := bind(t.prep("DELETE FROM letter WHERE number = ?")).uint(number).exec(); err != nil {
 			return err
 		}
 	}
 	for _, l := range r.Letters {
-		if err := r.writeLetter(t, l); err != nil {
+		if err := r.writeDeadLetter(t, l); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *reacting) writeLetter(t *transaction, l store.Letter) error {
+func (r *automationOp) writeDeadLetter(t *transaction, l store.Letter) error {
 	l.Number, l.At = 0, t.now
-	return insertLetter(t.w.queries, r.stream.key, r.rules[l.Rule], l)
+	return insertDeadLetter(t.w.queries, r.stream.key, r.rules[l.Rule], l)
 }
 
-func insertLetter(conn *connection, stream, rule int64, l store.Letter) error {
+func insertDeadLetter(conn *connection, stream, rule int64, l store.Letter) error {
 	p := bind(conn.Prep("INSERT INTO letter (number, stream, rule, seq, run, error, reason, at) VALUES (?, ?, ?, ?, ?, ?, ?, ?)"))
 	if l.Number == 0 {
-		p.null() // the next one
+		p.null() // assigned by SQLite
 	} else {
 		p.uint(l.Number)
 	}
@@ -216,14 +215,15 @@ func insertLetter(conn *connection, stream, rule int64, l store.Letter) error {
 	} else {
 		p.text(l.RunID)
 	}
-	return p.text(l.Error).text(l.Reason).time(l.At).run()
+	return p.text(l.Error).text(l.Reason).time(l.At).exec()
 }
 
-// findRevision returns the revision of a space's rules, no row or 0 if it has none.
+// findRevision selects the revision of a space's rules. It yields 0 or no row if there
+// are none.
 const findRevision = `SELECT coalesce((SELECT id FROM version WHERE space = p.key ORDER BY id DESC LIMIT 1), 0)
 	FROM space p WHERE p.name = ?`
 
-// prep returns a statement that is prepared once.
+// prep returns a cached prepared statement.
 func (t *transaction) prep(query string) *sqlite.Stmt { return t.w.queries.Prep(query) }
 
 // ruleKey returns the key of a rule.
@@ -233,13 +233,13 @@ func (t *transaction) ruleKey(space, name string) (key int64, found bool, err er
 	return key, found, err
 }
 
-// spaceKey returns the key of a space, which it makes if that is new.
+// spaceKey returns the key of a space, creating it if needed.
 func (t *transaction) spaceKey(space string) (key int64, err error) {
 	return spaceKey(t.w.stmts.addSpace, t.w.queries, space, t.now.UnixMilli())
 }
 
 func spaceKey(add *sqlite.Stmt, conn *connection, space string, now int64) (key int64, err error) {
-	if err := bind(add).text(space).int(now).run(); err != nil {
+	if err := bind(add).text(space).int(now).exec(); err != nil {
 		return 0, err
 	}
 	_, err = bind(conn.Prep("SELECT key FROM space WHERE name = ?")).text(space).one(func(c *columns) { key = c.int() })

@@ -4,12 +4,13 @@ import (
 	"hearth/relay/store"
 )
 
-// fenceRule checks that the version of a rule is the next one, and that there is room.
-func (r *reacting) fenceRule(t *transaction) error {
+// checkRule checks that the rule's version is the next one and that the space has
+// capacity.
+func (r *automationOp) checkRule(t *transaction) error {
 	if r.Rule == nil {
 		return nil
 	}
-	newest, archived := uint64(0), true // as if there were one that is out of use
+	newest, archived := uint64(0), true // a missing rule counts as archived
 	key, found, err := t.ruleKey(r.Space, r.Rule.Name)
 	if err != nil {
 		return err
@@ -29,17 +30,17 @@ func (r *reacting) fenceRule(t *transaction) error {
 		return r.stale("rule", r.Rule.Name)
 	}
 	if archived && !r.Rule.Archived {
-		return r.fenceMost(t)
+		return r.checkRuleLimit(t)
 	}
 	return nil
 }
 
-// fenceMost checks that there is room for one more rule. Rules are only counted once
-// there have been as many at all: they never go, so that their keys say that.
-func (r *reacting) fenceMost(t *transaction) error {
-	ever, inUse := 0, 0
-	_, err := bind(t.prep("SELECT coalesce(max(key), 0) FROM rule")).one(func(c *columns) { ever = int(c.int()) })
-	if err != nil || ever < store.MaxRules {
+// checkRuleLimit checks that the space can take another rule. Rules are never deleted, so
+// the highest key bounds their number and usually avoids the count.
+func (r *automationOp) checkRuleLimit(t *transaction) error {
+	maxKey, inUse := 0, 0
+	_, err := bind(t.prep("SELECT coalesce(max(key), 0) FROM rule")).one(func(c *columns) { maxKey = int(c.int()) })
+	if err != nil || maxKey < store.MaxRules {
 		return err
 	}
 	_, err = bind(t.prep(countRules)).text(r.Space).one(func(c *columns) { inUse = int(c.int()) })
@@ -49,12 +50,12 @@ func (r *reacting) fenceMost(t *transaction) error {
 	return err
 }
 
-// countRules counts the rules of a space that are in use.
+// countRules counts the unarchived rules of a space.
 const countRules = `SELECT count(*) FROM space p JOIN rule r ON r.space = p.key
 	JOIN version v ON v.rule = r.key AND v.version = (SELECT max(version) FROM version WHERE rule = r.key)
 	WHERE p.name = ? AND v.archived = 0`
 
-func (r *reacting) writeRule(t *transaction) error {
+func (r *automationOp) writeRule(t *transaction) error {
 	if r.Rule == nil {
 		return nil
 	}
@@ -75,25 +76,26 @@ func (r *reacting) writeRule(t *transaction) error {
 }
 
 func insertRule(conn *connection, space int64, name string) (key int64, err error) {
-	err = bind(conn.Prep("INSERT INTO rule (space, name) VALUES (?, ?)")).int(space).text(name).run()
+	err = bind(conn.Prep("INSERT INTO rule (space, name) VALUES (?, ?)")).int(space).text(name).exec()
 	return conn.LastInsertRowID(), err
 }
 
 func insertVersion(conn *connection, space, rule int64, v store.Rule) error {
 	return bind(conn.Prep(`INSERT INTO version (space, rule, version, archived, spec, provenance, actor, reason, at)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`)).
-		int(space).int(rule).uint(v.Version).bool(v.Archived).blob(v.Spec).blob(v.Provenance).blob(v.Actor).text(v.Reason).time(v.At).run()
+		int(space).int(rule).uint(v.Version).bool(v.Archived).blob(v.Spec).blob(v.Provenance).blob(v.Actor).text(v.Reason).time(v.At).exec()
 }
 
-// progressMove is how far a rule moves.
-type progressMove struct {
+// progressRow is a rule's stored progress before an update.
+type progressRow struct {
 	key    int64
-	known  bool // whether it has looked at the stream before
+	exists bool // the rule has evaluated the stream before
 	scopes int64
 }
 
-// fenceProgress checks that the stream and the rules are as far as the reaction has it.
-func (r *reacting) fenceProgress(t *transaction) error {
+// checkProgress compares the stored progress of the stream and rules with the expected
+// values.
+func (r *automationOp) checkProgress(t *transaction) error {
 	r.cursor = 0
 	if r.Stream != nil || len(r.Rules) > 0 {
 		_, err := bind(t.prep(findEvaluation)).int(r.stream.key).one(func(c *columns) { r.cursor = c.uint() })
@@ -112,22 +114,22 @@ func (r *reacting) fenceProgress(t *transaction) error {
 		if err != nil {
 			return err
 		}
-		var is store.Progress
-		m := progressMove{key: key}
-		m.known, err = bind(t.prep(`SELECT in_step, cursor, generation, definition, silent_through, scopes
+		var stored store.Progress
+		m := progressRow{key: key}
+		m.exists, err = bind(t.prep(`SELECT in_step, cursor, generation, definition, silent_through, scopes
 			FROM progress WHERE stream = ? AND rule = ?`)).int(r.stream.key).int(key).
-			one(func(c *columns) { is, m.scopes = scanProgress(c), c.int() })
+			one(func(c *columns) { stored, m.scopes = scanProgress(c), c.int() })
 		if err != nil {
 			return err
 		}
 		was := p.Was
-		if is.InStep {
-			was.Cursor = is.Cursor
+		if stored.InStep {
+			was.Cursor = stored.Cursor
 		}
-		if is != was {
+		if stored != was {
 			return r.stale("rule", p.Rule)
 		}
-		r.moves = append(r.moves, m)
+		r.progress = append(r.progress, m)
 	}
 	return nil
 }
@@ -141,23 +143,23 @@ func scanProgress(c *columns) store.Progress {
 	}
 }
 
-func (r *reacting) writeProgress(t *transaction) error {
+func (r *automationOp) writeProgress(t *transaction) error {
 	if r.Stream != nil && r.Stream.Now != r.Stream.Was {
 		if err := putEvaluation(t.w.queries, r.stream.key, r.Stream.Now); err != nil {
 			return err
 		}
 	}
 	for i, p := range r.Rules {
-		m := r.moves[i]
+		m := r.progress[i]
 		scopes, err := r.writeStates(t, m, p)
 		if err != nil {
 			return err
 		}
 		if p.Now.InStep {
-			// It has none of its own: here is where it was when this was written.
+			// A synced rule's row holds the shared cursor as of its last write.
 			p.Was.Cursor, p.Now.Cursor = r.cursor, r.cursor
 		}
-		if m.known && scopes == m.scopes && p.Now == p.Was {
+		if m.exists && scopes == m.scopes && p.Now == p.Was {
 			continue
 		}
 		if err := putProgress(t.w.queries, r.stream.key, m.key, p.Now, scopes); err != nil {
@@ -168,17 +170,17 @@ func (r *reacting) writeProgress(t *transaction) error {
 }
 
 func putEvaluation(conn *connection, stream int64, cursor uint64) error {
-	err := bind(conn.Prep("UPDATE evaluation SET cursor = ? WHERE stream = ?")).uint(cursor).int(stream).run()
+	err := bind(conn.Prep("UPDATE evaluation SET cursor = ? WHERE stream = ?")).uint(cursor).int(stream).exec()
 	if err != nil || conn.Changes() > 0 {
 		return err
 	}
-	return bind(conn.Prep("INSERT INTO evaluation (cursor, stream) VALUES (?, ?)")).uint(cursor).int(stream).run()
+	return bind(conn.Prep("INSERT INTO evaluation (cursor, stream) VALUES (?, ?)")).uint(cursor).int(stream).exec()
 }
 
 func putProgress(conn *connection, stream, rule int64, p store.Progress, scopes int64) error {
 	put := func(query string) error {
 		return bind(conn.Prep(query)).bool(p.InStep).uint(p.Cursor).uint(p.Generation).text(p.Definition).uint(p.SilentThrough).
-			int(scopes).int(stream).int(rule).run()
+			int(scopes).int(stream).int(rule).exec()
 	}
 	err := put(`UPDATE progress SET in_step = ?, cursor = ?, generation = ?, definition = ?, silent_through = ?, scopes = ?
 		WHERE stream = ? AND rule = ?`)
@@ -189,19 +191,18 @@ func putProgress(conn *connection, stream, rule int64, p store.Progress, scopes 
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?)`)
 }
 
-// writeStates forgets states and puts others, and returns in how many scopes the rule
-// remembers something then.
-func (r *reacting) writeStates(t *transaction, m progressMove, p store.RuleProgress) (scopes int64, err error) {
+// writeStates updates a rule's states and returns the new number of scopes.
+func (r *automationOp) writeStates(t *transaction, m progressRow, p store.RuleProgress) (scopes int64, err error) {
 	scopes = m.scopes
 	if p.DropStates {
-		if err := bind(t.prep("DELETE FROM scope WHERE stream = ? AND rule = ?")).int(r.stream.key).int(m.key).run(); err != nil {
+		if err := bind(t.prep("DELETE FROM scope WHERE stream = ? AND rule = ?")).int(r.stream.key).int(m.key).exec(); err != nil {
 			return 0, err
 		}
 		scopes = 0
 	}
 	for _, s := range p.States {
 		if len(s.State) == 0 {
-			err := bind(t.prep("DELETE FROM scope WHERE stream = ? AND rule = ? AND scope = ?")).int(r.stream.key).int(m.key).text(s.Scope).run()
+			err := bind(t.prep("DELETE FROM scope WHERE stream = ? AND rule = ? AND scope = ?")).int(r.stream.key).int(m.key).text(s.Scope).exec()
 			if err != nil {
 				return 0, err
 			}
@@ -219,13 +220,13 @@ func (r *reacting) writeStates(t *transaction, m progressMove, p store.RuleProgr
 	return scopes, nil
 }
 
-// putState puts a state, and says whether there was none in its scope.
+// putState inserts or updates a state and reports whether it is new.
 func putState(conn *connection, stream, rule int64, s store.ScopeState) (added bool, err error) {
 	err = bind(conn.Prep("UPDATE scope SET deadline = ?, state = ? WHERE stream = ? AND rule = ? AND scope = ?")).
-		time(s.Deadline).blob(s.State).int(stream).int(rule).text(s.Scope).run()
+		time(s.Deadline).blob(s.State).int(stream).int(rule).text(s.Scope).exec()
 	if err != nil || conn.Changes() > 0 {
 		return false, err
 	}
 	return true, bind(conn.Prep("INSERT INTO scope (stream, rule, scope, deadline, state) VALUES (?, ?, ?, ?, ?)")).
-		int(stream).int(rule).text(s.Scope).time(s.Deadline).blob(s.State).run()
+		int(stream).int(rule).text(s.Scope).time(s.Deadline).blob(s.State).exec()
 }

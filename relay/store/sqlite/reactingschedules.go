@@ -7,9 +7,9 @@ import (
 	"hearth/relay/store"
 )
 
-// fenceSchedule checks that the schedule is there, and has ticked as the reaction has
-// it.
-func (r *reacting) fenceSchedule(t *transaction) error {
+// checkSchedule checks that the schedule exists or can be created, and that its last tick
+// is the expected one.
+func (r *automationOp) checkSchedule(t *transaction) error {
 	c := r.Schedule
 	if c == nil {
 		return nil
@@ -22,13 +22,13 @@ func (r *reacting) fenceSchedule(t *transaction) error {
 		return &store.UnknownScheduleError{Space: r.Space, Name: c.Name}
 	}
 	if key == 0 {
-		there := 0
+		count := 0
 		_, err := bind(t.prep("SELECT count(*) FROM space p JOIN schedule s ON s.space = p.key WHERE p.name = ?")).text(r.Space).
-			one(func(c *columns) { there = int(c.int()) })
+			one(func(c *columns) { count = int(c.int()) })
 		if err != nil {
 			return err
 		}
-		if there >= store.MaxSchedules {
+		if count >= store.MaxSchedules {
 			return &store.TooManySchedulesError{Space: r.Space}
 		}
 	}
@@ -44,14 +44,15 @@ func (r *reacting) fenceSchedule(t *transaction) error {
 	return err
 }
 
-// schedule returns the key of a schedule, 0 if there is none, and what it is.
+// schedule returns the key and definition of a schedule. The key is 0 if it does not
+// exist.
 func (t *transaction) schedule(space, name string) (key int64, spec []byte, err error) {
 	_, err = bind(t.prep("SELECT s.key, s.spec FROM space p JOIN schedule s ON s.space = p.key WHERE p.name = ? AND s.name = ?")).
 		text(space).text(name).one(func(c *columns) { key, spec = c.int(), c.blob() })
 	return key, spec, err
 }
 
-func (r *reacting) writeSchedule(t *transaction) error {
+func (r *automationOp) writeSchedule(t *transaction) error {
 	c := r.Schedule
 	if c == nil {
 		return nil
@@ -62,7 +63,7 @@ func (r *reacting) writeSchedule(t *transaction) error {
 	}
 	switch {
 	case c.Drop:
-		return bind(t.prep("DELETE FROM schedule WHERE key = ?")).int(key).run()
+		return bind(t.prep("DELETE FROM schedule WHERE key = ?")).int(key).exec()
 	case len(c.Spec) == 0 || bytes.Equal(spec, c.Spec):
 	case key == 0:
 		space, err := t.spaceKey(r.Space)
@@ -74,10 +75,10 @@ func (r *reacting) writeSchedule(t *transaction) error {
 			return err
 		}
 	default:
-		if err := bind(t.prep("DELETE FROM tick WHERE schedule = ?")).int(key).run(); err != nil {
+		if err := bind(t.prep("DELETE FROM tick WHERE schedule = ?")).int(key).exec(); err != nil {
 			return err
 		}
-		if err := bind(t.prep("UPDATE schedule SET spec = ?, changed_at = ? WHERE key = ?")).blob(c.Spec).time(t.now).int(key).run(); err != nil {
+		if err := bind(t.prep("UPDATE schedule SET spec = ?, changed_at = ? WHERE key = ?")).blob(c.Spec).time(t.now).int(key).exec(); err != nil {
 			return err
 		}
 	}
@@ -89,14 +90,14 @@ func (r *reacting) writeSchedule(t *transaction) error {
 
 func insertSchedule(conn *connection, space int64, s store.Schedule) (key int64, err error) {
 	err = bind(conn.Prep("INSERT INTO schedule (space, name, spec, changed_at) VALUES (?, ?, ?, ?)")).
-		int(space).text(s.Name).blob(s.Spec).time(s.ChangedAt).run()
+		int(space).text(s.Name).blob(s.Spec).time(s.ChangedAt).exec()
 	return conn.LastInsertRowID(), err
 }
 
 func putTick(conn *connection, schedule int64, stream string, at time.Time) error {
-	err := bind(conn.Prep("UPDATE tick SET last = ? WHERE schedule = ? AND stream = ?")).time(at).int(schedule).text(stream).run()
+	err := bind(conn.Prep("UPDATE tick SET last = ? WHERE schedule = ? AND stream = ?")).time(at).int(schedule).text(stream).exec()
 	if err != nil || conn.Changes() > 0 {
 		return err
 	}
-	return bind(conn.Prep("INSERT INTO tick (last, schedule, stream) VALUES (?, ?, ?)")).time(at).int(schedule).text(stream).run()
+	return bind(conn.Prep("INSERT INTO tick (last, schedule, stream) VALUES (?, ?, ?)")).time(at).int(schedule).text(stream).exec()
 }

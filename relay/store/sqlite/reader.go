@@ -12,91 +12,89 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// Reader reads a store. Its methods are those of [store.Store] that do not write.
+// Reader implements the read methods of [store.Store].
 type Reader struct {
-	path    string
-	resting bool // nobody writes to the file
-	damage  damages
-	tails   tails
+	path       string
+	offline    bool // the database has no writer
+	corruption corruptionSet
+	tails      tailCache
 
-	mu     sync.RWMutex // held for reading while a connection is out
+	mu     sync.RWMutex // read-locked while a connection is in use
 	closed bool
 	idle   chan *connection
 }
 
-// connection is one with statements that were prepared before.
+// connection is an SQLite connection with a statement cache.
 type connection struct {
 	*sqlite.Conn
 	prepared map[string]*sqlite.Stmt
-	version  int // of the database
+	version  int // schema version
 }
 
 func newConnection(conn *sqlite.Conn, version int) *connection {
 	return &connection{Conn: conn, prepared: make(map[string]*sqlite.Stmt), version: version}
 }
 
-// has says whether the database has what came with a version: one that is only
-// looked at stays what it is.
-func (c *connection) has(version int) bool { return c.version >= version }
+// hasVersion reports whether the schema has at least the given version. OpenReader does
+// not migrate.
+func (c *connection) hasVersion(version int) bool { return c.version >= version }
 
-// Prep returns a statement that is prepared once. The connection's own Prep
-// clears what was bound to it before, whereupon SQLite prepares it anew, which
-// takes five times as long as looking for a stream does. Where it cannot be prepared, an
-// unpreparedError is thrown, which is caught where whatever is being done begins.
+// Prep returns a cached prepared statement. It replaces Conn.Prep, which clears the
+// bindings and so makes SQLite prepare the statement again, at five times the cost of a
+// stream lookup. On failure, it panics with a *prepareError; see recoverPrepareError.
 func (c *connection) Prep(query string) *sqlite.Stmt {
 	stmt, ok := c.prepared[query]
 	if !ok {
 		var err error
 		if stmt, err = c.Prepare(query); err != nil {
-			panic(&unpreparedError{err})
+			panic(&prepareError{err})
 		}
 		c.prepared[query] = stmt
 	}
 	return stmt
 }
 
-// unpreparedError says that a statement could not be prepared: SQLite reads how the tables are
-// for that, which a disk that fails does not tell.
-type unpreparedError struct{ err error }
+// prepareError reports that a statement could not be prepared. Preparing reads the
+// schema, so a disk failure can cause it.
+type prepareError struct{ err error }
 
-func (e *unpreparedError) Error() string { return e.err.Error() }
+func (e *prepareError) Error() string { return e.err.Error() }
 
-func (e *unpreparedError) Unwrap() error { return e.err }
+func (e *prepareError) Unwrap() error { return e.err }
 
-// caught makes an error of an unpreparedError that was thrown. Deferred.
-func caught(err *error) { //nolint:gocritic // it changes what the caller returns
+// recoverPrepareError, when deferred, converts a *prepareError panic into an error.
+func recoverPrepareError(err *error) { //nolint:gocritic // sets the caller's result
 	switch value := recover().(type) {
 	case nil:
-	case *unpreparedError:
+	case *prepareError:
 		*err = value
 	default:
 		panic(value)
 	}
 }
 
-// readers is how many pages can be read at the same time: as many as there are
-// processors to make them, and a few for those that wait for the disk.
-func readers() int { return runtime.GOMAXPROCS(0) + 2 }
+// poolSize returns the number of read connections: one per CPU, plus two for reads that
+// wait for the disk.
+func poolSize() int { return runtime.GOMAXPROCS(0) + 2 }
 
-// newReader opens the connections to a file at a location, which is its path or
-// an SQLite URI with it.
+// newReader opens the connection pool. location is path or an SQLite URI for it.
 func newReader(path, location string) (*Reader, error) {
-	r := &Reader{path: path, idle: make(chan *connection, readers())}
+	r := &Reader{path: path, idle: make(chan *connection, poolSize())}
 	for range cap(r.idle) {
 		conn, err := connect(location, sqlite.OpenReadOnly|sqlite.OpenURI, readerPragmas)
 		if err != nil {
-			return nil, errors.Join(opening(path, err), r.Close())
+			return nil, errors.Join(openError(path, err), r.Close())
 		}
-		have, err := version(conn)
+		have, err := schemaVersion(conn)
 		if err != nil {
-			return nil, errors.Join(opening(path, err), conn.Close(), r.Close())
+			return nil, errors.Join(openError(path, err), conn.Close(), r.Close())
 		}
 		r.idle <- newConnection(conn, have)
 	}
 	return r, nil
 }
 
-// Close waits for the reads that have begun and closes the connections.
+// Close waits for active reads and closes the connections.
 func (r *Reader) Close() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -113,8 +111,8 @@ func (r *Reader) Close() error {
 	return errors.Join(errs...)
 }
 
-// read runs f on a snapshot of the database. It is over when f returns, so f
-// takes no longer than a page does.
+// read runs f on a snapshot. An open snapshot blocks checkpoints, so f should do about
+// one page of work.
 func (r *Reader) read(ctx context.Context, f func(*connection) error) (err error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
@@ -128,20 +126,20 @@ func (r *Reader) read(ctx context.Context, f func(*connection) error) (err error
 		return ctx.Err()
 	}
 	defer func() { r.idle <- conn }()
-	defer caught(&err)
-	if err := run(conn.Prep("BEGIN")); err != nil {
-		return fmt.Errorf("beginning to read: %w", err)
+	defer recoverPrepareError(&err)
+	if err := exec(conn.Prep("BEGIN")); err != nil {
+		return fmt.Errorf("starting a read transaction: %w", err)
 	}
 	defer func() {
-		if end := run(conn.Prep("ROLLBACK")); err == nil && end != nil {
-			err = fmt.Errorf("ending to read: %w", end)
+		if end := exec(conn.Prep("ROLLBACK")); err == nil && end != nil {
+			err = fmt.Errorf("ending a read transaction: %w", end)
 		}
 	}()
 	return f(conn)
 }
 
-// disk returns the bytes of the files, and those of the log among them.
-func (r *Reader) disk() (all, log uint64) {
-	log = fileSize(r.path + logSuffix)
-	return fileSize(r.path) + log, log
+// diskUsage returns the total size of the files and the size of the WAL, in bytes.
+func (r *Reader) diskUsage() (all, wal uint64) {
+	wal = fileSize(r.path + walSuffix)
+	return fileSize(r.path) + wal, wal
 }

@@ -9,165 +9,166 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// place is where a batch is, whose repeats are told by its key.
-type place struct {
+// dedupEntry maps the key of a sealed batch or an event ID to its position in a stream.
+type dedupEntry struct {
 	stream int64
 	batchKey
 }
 
-// compare compares places in the order of the index.
-func (p place) compare(other place) int {
+// compare orders entries as the index does.
+func (p dedupEntry) compare(other dedupEntry) int {
 	return cmp.Or(cmp.Compare(p.stream, other.stream), p.batchKey.compare(other.batchKey))
 }
 
-// address is what batches are looked for by.
-type address struct{ stream, key int64 }
+// dedupKey is the lookup key of a dedupEntry.
+type dedupKey struct{ stream, key int64 }
 
-func (p place) address() address { return address{p.stream, p.key} }
+func (p dedupEntry) lookupKey() dedupKey { return dedupKey{p.stream, p.key} }
 
-// placeSize is how many bytes a place takes in a row of recent ones.
-const placeSize = 3 * 8
+// dedupEntrySize is the encoded size of an entry in a buffer row.
+const dedupEntrySize = 3 * 8
 
-func (p place) append(to []byte) []byte {
+func (p dedupEntry) append(to []byte) []byte {
 	to = binary.BigEndian.AppendUint64(to, uint64(p.stream))
 	to = binary.BigEndian.AppendUint64(to, uint64(p.key))
 	return binary.BigEndian.AppendUint64(to, p.first)
 }
 
-// decodePlace takes a place from the beginning of a row's others.
-func decodePlace(from []byte) place {
+// decodeDedupEntry is the inverse of dedupEntry.append.
+func decodeDedupEntry(from []byte) dedupEntry {
 	number := func(i int) uint64 { return binary.BigEndian.Uint64(from[8*i:]) }
-	return place{int64(number(0)), batchKey{int64(number(1)), number(2)}}
+	return dedupEntry{int64(number(0)), batchKey{int64(number(1)), number(2)}}
 }
 
-var errCutOff = errors.New("a row of recent batches is cut off")
+var errTruncatedRow = errors.New("truncated row in the dedup buffer")
 
-// recentRows lists the rows of batches that the index does not have yet.
-const recentRows = "SELECT stream, key, first, others FROM recent ORDER BY id"
+// bufferRows selects the rows of the dedup buffer.
+const bufferRows = "SELECT stream, key, first, others FROM recent ORDER BY id"
 
-// eachRecent calls f for each batch in the rows that a statement of recentRows
-// lists.
-func eachRecent(stmt *sqlite.Stmt, f func(place)) error {
+// eachBuffered calls f for each entry. stmt must be prepared from bufferRows.
+func eachBuffered(stmt *sqlite.Stmt, f func(dedupEntry)) error {
 	for {
 		more, err := stmt.Step()
 		if err != nil || !more {
 			return finish(stmt, err)
 		}
-		others := borrow(stmt, 3)
-		if len(others)%placeSize != 0 {
-			return errors.Join(errCutOff, stmt.Reset())
+		others := columnNoCopy(stmt, 3)
+		if len(others)%dedupEntrySize != 0 {
+			return errors.Join(errTruncatedRow, stmt.Reset())
 		}
 		for len(others) > 0 {
-			f(decodePlace(others))
-			others = others[placeSize:]
+			f(decodeDedupEntry(others))
+			others = others[dedupEntrySize:]
 		}
-		f(place{stmt.ColumnInt64(0), batchKey{stmt.ColumnInt64(1), uint64(stmt.ColumnInt64(2))}})
+		f(dedupEntry{stmt.ColumnInt64(0), batchKey{stmt.ColumnInt64(1), uint64(stmt.ColumnInt64(2))}})
 	}
 }
 
-// recent is what the writer remembers of the batches that are not in the index. It
-// reads them when it first needs them: who writes nothing sealed does not wait for
-// that, and a page of theirs that is damaged hinders nobody else.
-type recent struct {
-	known  bool    // whether they were read
-	list   []place // in the order of their rows
-	kept   int     // how many of them are on the disk
-	firsts map[address][]uint64
+// dedupBuffer is the writer's copy of the table recent, which holds entries that are not
+// in the index yet. The index is in hash order, so inserting directly would dirty one
+// page per entry.
+//
+// It is loaded on first use, so writes that need no duplicate check neither wait for it
+// nor fail if it is corrupt.
+type dedupBuffer struct {
+	loaded    bool
+	list      []dedupEntry // in row order
+	committed int          // length of the committed prefix of list
+	positions map[dedupKey][]uint64
 }
 
-// load reads the batches.
-func (r *recent) load(conn *sqlite.Conn) error {
-	if r.known {
+// load reads the buffer unless it is already loaded.
+func (r *dedupBuffer) load(conn *sqlite.Conn) error {
+	if r.loaded {
 		return nil
 	}
-	stmt, err := conn.Prepare(recentRows)
+	stmt, err := conn.Prepare(bufferRows)
 	if err != nil {
 		return err
 	}
-	read := recent{known: true, firsts: make(map[address][]uint64)}
-	if err := eachRecent(stmt, read.add); err != nil {
+	read := dedupBuffer{loaded: true, positions: make(map[dedupKey][]uint64)}
+	if err := eachBuffered(stmt, read.add); err != nil {
 		return err
 	}
 	*r = read
-	r.keep()
+	r.commit()
 	return nil
 }
 
-// add remembers a batch.
-func (r *recent) add(p place) {
+func (r *dedupBuffer) add(p dedupEntry) {
 	r.list = append(r.list, p)
-	at := p.address()
-	r.firsts[at] = append(r.firsts[at], p.first)
+	at := p.lookupKey()
+	r.positions[at] = append(r.positions[at], p.first)
 }
 
-// keep says that all batches are on the disk now.
-func (r *recent) keep() { r.kept = len(r.list) }
+// commit marks all entries as committed.
+func (r *dedupBuffer) commit() { r.committed = len(r.list) }
 
-// undo forgets the batches that are not on the disk.
-func (r *recent) undo() {
-	r.forget(r.list[r.kept:])
-	r.list = r.list[:r.kept]
+// rollback drops the uncommitted entries.
+func (r *dedupBuffer) rollback() {
+	r.remove(r.list[r.committed:])
+	r.list = r.list[:r.committed]
 }
 
-// shift forgets the first n batches.
-func (r *recent) shift(n int) {
-	r.forget(r.list[:n])
+// shift drops the first n entries.
+func (r *dedupBuffer) shift(n int) {
+	r.remove(r.list[:n])
 	r.list = slices.Clone(r.list[n:])
-	r.keep()
+	r.commit()
 }
 
-func (r *recent) forget(list []place) {
+func (r *dedupBuffer) remove(list []dedupEntry) {
 	for _, p := range list {
-		at := p.address()
-		if left := slices.DeleteFunc(r.firsts[at], func(first uint64) bool { return first == p.first }); len(left) > 0 {
-			r.firsts[at] = left
+		at := p.lookupKey()
+		if left := slices.DeleteFunc(r.positions[at], func(first uint64) bool { return first == p.first }); len(left) > 0 {
+			r.positions[at] = left
 		} else {
-			delete(r.firsts, at)
+			delete(r.positions, at)
 		}
 	}
 }
 
-// addBatch remembers where a batch is, so that a repeat of it is told.
-func (t *transaction) addBatch(s *stream, key int64, first uint64) error {
-	r := &t.w.recent
+// addDedupEntry records the position of a batch or event for duplicate detection.
+func (t *transaction) addDedupEntry(s *txStream, key int64, first uint64) error {
+	r := &t.w.dedup
 	if err := r.load(t.w.conn); err != nil {
 		return err
 	}
-	r.add(place{s.key, batchKey{key, first}})
+	r.add(dedupEntry{s.key, batchKey{key, first}})
 	return nil
 }
 
-// index writes down the batches of the transaction: in a row of recent ones, which
-// takes a page for all of them. A single one takes a page in the index as well.
-func (t *transaction) index() error {
-	r := &t.w.recent
-	added := r.list[r.kept:]
+// writeDedupEntries stores the transaction's entries in one buffer row, which dirties one
+// page. A single entry goes directly to the index, at the same cost.
+func (t *transaction) writeDedupEntries() error {
+	r := &t.w.dedup
+	added := r.list[r.committed:]
 	if len(added) == 0 {
 		return nil
 	}
-	slices.SortFunc(added, place.compare)
-	if len(added) > 1 && len(r.list) <= tooManyRecent {
-		return t.w.stmts.insertRecent(added)
+	slices.SortFunc(added, dedupEntry.compare)
+	if len(added) > 1 && len(r.list) <= maxBuffered {
+		return t.w.stmts.insertBuffered(added)
 	}
 	for _, p := range added {
 		if err := t.w.stmts.insertBatch(p.stream, p.key, p.first); err != nil {
 			return err
 		}
 	}
-	r.undo()
+	r.rollback()
 	return nil
 }
 
-// insertRecent writes a row of batches, which are in the order of the index.
-func (s *writerStatements) insertRecent(list []place) error {
-	greatest, others := list[len(list)-1], make([]byte, 0, placeSize*len(list))
+// insertBuffered writes one buffer row. list must be in index order.
+func (s *writerStatements) insertBuffered(list []dedupEntry) error {
+	greatest, others := list[len(list)-1], make([]byte, 0, dedupEntrySize*len(list))
 	for _, p := range list[:len(list)-1] {
 		others = p.append(others)
 	}
-	stmt := s.addRecent
+	stmt := s.addBuffered
 	stmt.BindInt64(1, greatest.stream)
 	stmt.BindInt64(2, greatest.key)
 	stmt.BindInt64(3, int64(greatest.first))
 	stmt.BindBytes(4, others)
-	return run(stmt)
+	return exec(stmt)
 }

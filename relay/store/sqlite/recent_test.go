@@ -10,8 +10,8 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// publishRange publishes events with the ids from one number to another, together, and
-// returns how many of them were there before.
+// publishRange publishes the IDs in [from, to] in one request and returns the number of
+// duplicates.
 func publishRange(t testing.TB, s *sqlite.Store, name string, from, to int) (duplicates int, err error) {
 	t.Helper()
 	p := store.Publish{
@@ -30,99 +30,98 @@ func publishRange(t testing.TB, s *sqlite.Store, name string, from, to int) (dup
 	return duplicates, err
 }
 
-// wantPublished publishes events, so many of which are there.
+// wantPublished calls publishRange and checks the number of duplicates.
 func wantPublished(t testing.TB, s *sqlite.Store, name string, from, to, duplicates int) {
 	t.Helper()
 	if n, err := publishRange(t, s, name, from, to); err != nil || n != duplicates {
-		t.Errorf("of the events %d to %d of %s %d are there, not %d: %v", from, to, name, n, duplicates, err)
+		t.Errorf("events %d to %d of %s: got %d duplicates, want %d: %v", from, to, name, n, duplicates, err)
 	}
 }
 
-// What the index does not have yet is found, told from what is new, and counted by
-// the check, in the process that wrote it and in the next one.
-func TestRecent(t *testing.T) {
+// Find, duplicate detection and Verify see buffered entries, also after a restart.
+func TestDedupBuffer(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	wantPublished(t, s, "events", 1, 3, 0)
 	wantPublished(t, s, "others", 2, 4, 0)
 	for range 2 {
-		if n := number(t, path, "SELECT count(*) FROM batch"); n != 0 {
-			t.Fatalf("the index has %d batches", n)
+		if n := selectInt(t, path, "SELECT count(*) FROM batch"); n != 0 {
+			t.Fatalf("got %d index rows, want 0", n)
 		}
 		wantPublished(t, s, "events", 1, 3, 3)
 		for id, seq := range map[string]uint64{"id-1": 1, "id-3": 3, "id-4": 0} {
 			r, err := s.Find(t.Context(), named("events"), id)
 			if seq == 0 {
-				is[*store.NotFoundError](t, err)
+				wantError[*store.NotFoundError](t, err)
 			} else if err != nil || r.Seq != seq {
-				t.Errorf("%s is at %d, %v", id, r.Seq, err)
+				t.Errorf("Find(%s): unexpected position %d, %v", id, r.Seq, err)
 			}
 		}
 		for _, v := range []store.Verify{{}, {Workers: 3}, {Only: named("events")}, {Only: named("others")}} {
-			wantTold(t, told{}, verified(t, s, v))
+			wantFindings(t, findings{}, mustVerify(t, s, v))
 		}
-		shut(t, s)
+		closeStore(t, s)
 		s = open(t, path, sqlite.Options{})
 	}
 	wantPublished(t, s, "events", 3, 5, 1)
 	wantPublished(t, s, "others", 1, 4, 3)
-	wantTold(t, told{}, verified(t, s, store.Verify{}))
+	wantFindings(t, findings{}, mustVerify(t, s, store.Verify{}))
 }
 
-// Recent batches go into the index little by little while others write. At each
-// moment, and if the process is killed then, they are found in one place or the other.
-func TestMerge(t *testing.T) {
+// The buffer is flushed incrementally between writes. Entries stay visible throughout,
+// also after a kill.
+func TestDedupFlush(t *testing.T) {
 	t.Parallel()
-	const total, each, room = 8_250, 750, 8_192 // enough that it takes several steps to merge them
-	path := place(t)
-	var killed string // the files, copied in the course of it
+	const total, each, threshold = 8_250, 750, 8_192 // enough for several flush steps
+	path := tempPath(t)
+	var killed string // snapshot taken during the flush
 	s := open(t, path, sqlite.Options{Publish: func(moved []store.Moved) {
-		// The writer waits here, so nothing moves while it is looked at.
-		if moved[0].Name == "few" && killed == "" && number(t, path, "SELECT count(*) FROM batch") > 0 {
-			killed = copyOf(t, path)
+		// The callback blocks the writer, so the files do not change.
+		if moved[0].Name == "few" && killed == "" && selectInt(t, path, "SELECT count(*) FROM batch") > 0 {
+			killed = snapshot(t, path)
 		}
-	}}.WithRecentRoom(room))
+	}}.WithFlushThreshold(threshold))
 	for from := 1; from <= total; from += each {
 		wantPublished(t, s, "events", from, from+each-1, 0)
 		wantPublished(t, s, "few", -from, 1-from, 0)
 	}
 	few := 0
-	merge := func(s *sqlite.Store, path string) {
+	flush := func(s *sqlite.Store, path string) {
 		t.Helper()
-		for ; number(t, path, "SELECT count(*) FROM recent WHERE stream = 1") > 0; few += 2 {
+		for ; selectInt(t, path, "SELECT count(*) FROM recent WHERE stream = 1") > 0; few += 2 {
 			wantPublished(t, s, "few", few+1, few+2, 0)
 			if few%10 == 0 {
 				wantPublished(t, s, "events", few+1, few+10, 10)
 			}
 		}
 	}
-	merge(s, path)
-	wantTold(t, told{}, verified(t, s, store.Verify{}))
+	flush(s, path)
+	wantFindings(t, findings{}, mustVerify(t, s, store.Verify{}))
 	wantPublished(t, s, "events", 1, each, each)
-	shut(t, s)
+	closeStore(t, s)
 
-	// A process that was killed when all of them were added, and some in rows still.
-	added := copyOf(t, path)
-	raw(t, added, "INSERT INTO recent SELECT NULL, stream, key, first, x'' FROM batch")
+	// Simulate a kill after all inserts, but before the buffer rows are deleted.
+	added := snapshot(t, path)
+	execSQL(t, added, "INSERT INTO recent SELECT NULL, stream, key, first, x'' FROM batch")
 	for state, path := range map[string]string{"adding": killed, "deleting": added, "over": path} {
 		if path == "" {
-			t.Fatalf("nothing was seen of %s", state)
+			t.Fatalf("no snapshot for the phase %s", state)
 		}
-		s := open(t, path, sqlite.Options{}.WithRecentRoom(room))
-		wantTold(t, told{}, verified(t, s, store.Verify{}))
+		s := open(t, path, sqlite.Options{}.WithFlushThreshold(threshold))
+		wantFindings(t, findings{}, mustVerify(t, s, store.Verify{}))
 		wantPublished(t, s, "events", 1, total+1, total)
 		few = 1_000
-		merge(s, path) // begins anew
-		wantTold(t, told{}, verified(t, s, store.Verify{}))
+		flush(s, path) // the flush restarts
+		wantFindings(t, findings{}, mustVerify(t, s, store.Verify{}))
 		wantPublished(t, s, "events", 1, total+1, total+1)
 	}
 }
 
-// What a transaction would have added that has failed is not remembered.
-func TestRecentUndone(t *testing.T) {
+// A failed transaction leaves no entries in the buffer.
+func TestDedupBufferRollback(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	wantPublished(t, s, "events", 1, 2, 0)
 	for _, table := range []string{"stream", "recent", "batch"} {
@@ -130,92 +129,92 @@ func TestRecentUndone(t *testing.T) {
 		if table == "stream" {
 			event = "UPDATE OF head ON stream"
 		}
-		raw(t, path, "CREATE TRIGGER broken BEFORE "+event+" BEGIN SELECT RAISE(ABORT, 'broken'); END")
+		execSQL(t, path, "CREATE TRIGGER broken BEFORE "+event+" BEGIN SELECT RAISE(ABORT, 'broken'); END")
 		last := 4
 		if table == "batch" {
-			last = 3 // one by itself goes there at once
+			last = 3 // a single entry goes directly to the index
 		}
 		if n, err := publishRange(t, s, "events", 3, last); err == nil {
-			t.Errorf("%s: published, with %d duplicates", table, n)
+			t.Errorf("%s: Publish succeeded with %d duplicates, want an error", table, n)
 		}
-		raw(t, path, "DROP TRIGGER broken")
+		execSQL(t, path, "DROP TRIGGER broken")
 	}
 	wantPublished(t, s, "events", 1, 4, 2)
-	wantTold(t, told{}, verified(t, s, store.Verify{}))
+	wantFindings(t, findings{}, mustVerify(t, s, store.Verify{}))
 }
 
-// What is wrong with recent batches is told like what is wrong with the index.
-func TestVerifyRecent(t *testing.T) {
+// Verify checks the dedup buffer like the index.
+func TestVerifyDedupBuffer(t *testing.T) {
 	t.Parallel()
-	whole := place(t)
-	s := open(t, whole, sqlite.Options{})
+	intact := tempPath(t)
+	s := open(t, intact, sqlite.Options{})
 	wantPublished(t, s, "events", 1, 3, 0)
-	write(t, s, "well", "S\x01a")
-	shut(t, s)
-	const index = "events 1: its index of batches has other ones than there are from here to 3"
+	write(t, s, "good", "S\x01a")
+	closeStore(t, s)
+	const index = "events 1: dedup index does not match the entries up to position 3"
 	for _, c := range []struct {
 		name, trigger, statement string
-		want                     told
+		want                     findings
 	}{
-		{"in both places", "recent_batches_come_once", "INSERT INTO batch SELECT stream, key, first FROM recent", told{}},
-		{"another key", "recent_batches_never_change", "UPDATE recent SET key = key + 1", told{Damaged: []string{index}}},
-		{"fewer", "recent_batches_never_change", "UPDATE recent SET others = substr(others, 25)", told{Damaged: []string{index}}},
-		{"twice", "recent_batches_never_change", "UPDATE recent SET others = CAST(others || others AS BLOB)", told{}},
-		{"none", "recent_batches_go_into_the_index", "DELETE FROM recent", told{Damaged: []string{index}}},
-		{"past the head", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, 1, 7, 4, x'')", told{Damaged: []string{index}}},
+		{"in buffer and index", "recent_batches_come_once", "INSERT INTO batch SELECT stream, key, first FROM recent", findings{}},
+		{"wrong key", "recent_batches_never_change", "UPDATE recent SET key = key + 1", findings{Damaged: []string{index}}},
+		{"fewer", "recent_batches_never_change", "UPDATE recent SET others = substr(others, 25)", findings{Damaged: []string{index}}},
+		{"twice", "recent_batches_never_change", "UPDATE recent SET others = CAST(others || others AS BLOB)", findings{}},
+		{"none", "recent_batches_go_into_the_index", "DELETE FROM recent", findings{Damaged: []string{index}}},
+		{"past the head", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, 1, 7, 4, x'')", findings{Damaged: []string{index}}},
 		{
-			"of no stream", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, 9, 7, 4, x'')",
-			told{Faults: []string{"There are batches in the index that belong to no stream, with the key 9."}},
+			"missing stream", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, 9, 7, 4, x'')",
+			findings{Faults: []string{"The dedup index refers to a missing stream with key 9."}},
 		},
 		{
-			"before all streams", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, -9, 7, 4, x'')",
-			told{Faults: []string{"There are batches in the index that belong to no stream, with the key -9."}},
+			"negative stream key", "recent_batches_come_once", "INSERT INTO recent VALUES (NULL, -9, 7, 4, x'')",
+			findings{Faults: []string{"The dedup index refers to a missing stream with key -9."}},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			path := copyOf(t, whole)
-			without(t, path, c.trigger, c.statement)
+			path := snapshot(t, intact)
+			execWithoutTrigger(t, path, c.trigger, c.statement)
 			reader, err := sqlite.OpenReader(path)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer reader.Close()
 			for _, v := range []store.Verify{{}, {Workers: 3}} {
-				wantTold(t, c.want, verified(t, reader, v))
+				wantFindings(t, c.want, mustVerify(t, reader, v))
 			}
 		})
 	}
 }
 
-// A page of recent batches that cannot be read is a fault of the file, and hinders
-// only who writes what has to be looked for there.
-func TestRecentUnreadable(t *testing.T) {
+// A corrupt dedup buffer is a fault of the file. It fails only writes that need a
+// duplicate check.
+func TestCorruptDedupBuffer(t *testing.T) {
 	t.Parallel()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	wantPublished(t, s, "events", 1, 3, 0)
 	write(t, s, "notes", "a")
-	shut(t, s)
-	leaf := kinds(t, path)["recent, leaf"]
+	closeStore(t, s)
+	leaf := pagesByKind(t, path)["recent, leaf"]
 	if len(leaf) != 1 {
-		t.Fatalf("recent batches are in %v", leaf)
+		t.Fatalf("got buffer pages %v, want 1", leaf)
 	}
 	data := readFile(t, path)
-	data[leaf[0].from] = 0xff // what kind of page it is
+	data[leaf[0].from] = 0xff // page type
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s = open(t, path, sqlite.Options{})
 	write(t, s, "notes", "b")
 	if _, err := publishRange(t, s, "events", 4, 5); err == nil {
-		t.Error("events are published though it is unknown whether they are there")
+		t.Error("Publish succeeded without a duplicate check")
 	}
 	if got := strings.Join(read(t, s, "notes"), ""); got != "ab" {
-		t.Errorf("notes are %q", got)
+		t.Errorf("got %q, want ab", got)
 	}
-	v := verified(t, s, store.Verify{})
-	if len(v.Damaged) > 0 || !strings.Contains(strings.Join(v.Faults, "\n"), "The newest part of the index of batches cannot be read") {
-		t.Errorf("told are %+v and %q", v.Damaged, v.Faults)
+	v := mustVerify(t, s, store.Verify{})
+	if len(v.Damaged) > 0 || !strings.Contains(strings.Join(v.Faults, "\n"), "The dedup buffer is unreadable") {
+		t.Errorf("got corrupt streams %+v and faults %q, want only a buffer fault", v.Damaged, v.Faults)
 	}
 }

@@ -10,9 +10,8 @@ import (
 	"hearth/relay/store"
 )
 
-// runsBack lists the runs of a stream that start at or before a position, the
-// last one first.
-const runsBack = `SELECT id, count, bytes, body, written_at, coalesce(writer, '') FROM run
+// segmentsBackward selects the segments that start at or before a position, last first.
+const segmentsBackward = `SELECT id, count, bytes, body, written_at, coalesce(writer, '') FROM run
 	WHERE id BETWEEN ? AND ? ORDER BY id DESC`
 
 // Back implements [store.Store].
@@ -26,7 +25,7 @@ func (r *Reader) Back(ctx context.Context, ref store.Ref, before uint64, limit i
 		if before > 0 {
 			last = min(last, before-1)
 		}
-		list, err = r.back(conn, s, last, limit)
+		list, err = r.readBackward(conn, s, last, limit)
 		return err
 	})
 	return list, err
@@ -42,7 +41,7 @@ func (r *Reader) Record(ctx context.Context, ref store.Ref, seq uint64) (record 
 		if seq == 0 || seq > s.Head {
 			return &store.NotFoundError{Ref: ref, Seq: seq}
 		}
-		list, err := r.back(conn, s, seq, 1)
+		list, err := r.readBackward(conn, s, seq, 1)
 		if err != nil {
 			return err
 		}
@@ -52,8 +51,8 @@ func (r *Reader) Record(ctx context.Context, ref store.Ref, seq uint64) (record 
 	return record, err
 }
 
-// Epochs implements [store.Store]. Epochs only rise, so where one begins is found
-// by halving what precedes it.
+// Epochs implements [store.Store]. Epochs never decrease, so a binary search finds each
+// start.
 func (r *Reader) Epochs(ctx context.Context, ref store.Ref, limit int) (list []store.EpochStart, err error) {
 	err = r.read(ctx, func(conn *connection) error {
 		s, err := r.find(conn, ref)
@@ -65,14 +64,14 @@ func (r *Reader) Epochs(ctx context.Context, ref store.Ref, limit int) (list []s
 			if err != nil {
 				return err
 			}
-			low, high := uint64(1), last // the epoch begins between these
+			low, high := uint64(1), last
 			for low < high {
 				middle := low + (high-low)/2
-				there, err := r.epochAt(conn, s, middle)
+				middleEpoch, err := r.epochAt(conn, s, middle)
 				if err != nil {
 					return err
 				}
-				if there == epoch {
+				if middleEpoch == epoch {
 					high = middle
 				} else {
 					low = middle + 1
@@ -86,54 +85,54 @@ func (r *Reader) Epochs(ctx context.Context, ref store.Ref, limit int) (list []s
 }
 
 // epochAt returns the epoch of an entry.
-func (r *Reader) epochAt(conn *connection, s found, seq uint64) (uint32, error) {
-	list, err := r.back(conn, s, seq, 1)
+func (r *Reader) epochAt(conn *connection, s streamRow, seq uint64) (uint32, error) {
+	list, err := r.readBackward(conn, s, seq, 1)
 	if err != nil {
 		return 0, err
 	}
 	return list[0].Epoch, nil
 }
 
-// back reads entries up to a position, newest first, until it has limit of them
-// or the bytes of a page.
-func (r *Reader) back(conn *connection, s found, last uint64, limit int) (list []store.Record, err error) {
+// readBackward reads entries from last downwards, up to limit entries or the byte limit
+// of a page.
+func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit int) (list []store.Record, err error) {
 	if last == 0 || limit <= 0 {
 		return nil, nil
 	}
-	stmt := conn.Prep(runsBack)
-	stmt.BindInt64(1, runID(s.key, 1))
-	stmt.BindInt64(2, runID(s.key, last))
+	stmt := conn.Prep(segmentsBackward)
+	stmt.BindInt64(1, segmentID(s.key, 1))
+	stmt.BindInt64(2, segmentID(s.key, last))
 	defer func() { err = errors.Join(err, stmt.Reset()) }()
-	for room := protocol.MaxPageData; last > 0 && len(list) < limit && room > 0; {
+	for budget := protocol.MaxPageData; last > 0 && len(list) < limit && budget > 0; {
 		more, err := stmt.Step()
 		if err != nil {
-			return nil, r.damage.reading(s.Ref, last, err)
+			return nil, r.corruption.readError(s.Ref, last, err)
 		}
 		if !more {
-			return nil, r.damage.note(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: "its entries are missing"})
+			return nil, r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: "entries are missing"})
 		}
-		records, err := backRun(scanRow(stmt), last, limit-len(list))
+		records, err := entriesUpTo(scanSegment(stmt), last, limit-len(list))
 		if err != nil {
-			return nil, r.damage.note(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: err.Error()})
+			return nil, r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: err.Error()})
 		}
 		at, writer := time.UnixMilli(stmt.ColumnInt64(4)).UTC(), stmt.ColumnText(5)
 		for _, e := range slices.Backward(records) {
 			list = append(list, store.Record{Entry: e, WrittenAt: at, Writer: writer})
-			room -= len(e.Data)
+			budget -= len(e.Data)
 		}
 		last = records[0].Seq - 1
 	}
 	return list, nil
 }
 
-// backRun returns up to limit entries of a run that end at a position, in their
-// order. The error says how the run is damaged.
-func backRun(run row, last uint64, limit int) ([]protocol.Entry, error) {
-	if run.last() < last {
-		return nil, errors.New("its entries are missing")
+// entriesUpTo returns at most limit entries of a segment, in order and ending at last. An
+// error describes corruption.
+func entriesUpTo(seg segmentRow, last uint64, limit int) ([]protocol.Entry, error) {
+	if seg.last() < last {
+		return nil, errors.New("entries are missing")
 	}
-	first := max(run.first, last-min(last, uint64(limit))+1)
-	e, rest, err := run.seek(first)
+	first := max(seg.first, last-min(last, uint64(limit))+1)
+	e, rest, err := seg.seek(first)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +143,7 @@ func backRun(run row, last uint64, limit int) ([]protocol.Entry, error) {
 			return nil, err
 		}
 		if e.Seq != want {
-			return nil, errors.New("its entries are not in their order")
+			return nil, errors.New("entries are out of order")
 		}
 	}
 	return entries, nil

@@ -8,26 +8,24 @@ import (
 	"hearth/relay/store"
 )
 
-// search is how far a batch has been compared with those that a stream holds. One
-// that is large takes several transactions for it, during which nothing else is
-// written to the stream.
-type search struct {
-	begun      bool
-	candidates []uint64         // the first positions of what it may be a repeat of
-	at         uint64           // from where on the first of them is still to be compared
-	rest       protocol.Entries // with what
+// duplicateSearch is the progress of comparing a batch with stored ones. For a large
+// batch it spans several transactions, during which the stream takes no other writes.
+type duplicateSearch struct {
+	started    bool
+	candidates []uint64         // first positions of batches with the same key
+	at         uint64           // next position to compare in candidates[0]
+	rest       protocol.Entries // entries left to compare
 }
 
-// seek looks whether the stream holds the batch already, in the same epoch and
-// byte for byte.
-func (a *appending) seek(t *transaction, s *stream) (verdict, error) {
-	q := &a.then.search
-	if !q.begun {
+// findDuplicate searches the stream for a batch with the same epoch and bytes.
+func (a *appendOp) findDuplicate(t *transaction, s *txStream) (dedupResult, error) {
+	q := &a.staged.search
+	if !q.started {
 		candidates, err := t.findBatch(s, a.key)
 		if err != nil {
-			return fresh, err
+			return dedupNew, err
 		}
-		*q = search{begun: true, candidates: candidates}
+		*q = duplicateSearch{started: true, candidates: candidates}
 	}
 	for ; len(q.candidates) > 0; q.candidates = q.candidates[1:] {
 		first := q.candidates[0]
@@ -35,28 +33,28 @@ func (a *appending) seek(t *transaction, s *stream) (verdict, error) {
 			q.at, q.rest = first, a.Batch.Entries
 		}
 		v, err := a.compare(t, s, q)
-		if err != nil || v == unclear {
+		if err != nil || v == dedupPending {
 			return v, err
 		}
-		if v == repeated {
+		if v == dedupRepeated {
 			a.written = store.Written{
 				Stream: s.id, Epoch: s.epoch,
 				First: first, Last: first + uint64(a.Batch.Entries.Len()) - 1, Repeated: true,
 			}
-			return repeated, nil
+			return dedupRepeated, nil
 		}
 		q.at = first
 	}
-	return fresh, nil
+	return dedupNew, nil
 }
 
-// findBatch returns where batches with a key are, the first ones first.
-func (t *transaction) findBatch(s *stream, key int64) (candidates []uint64, err error) {
-	recent := &t.w.recent
-	if err := recent.load(t.w.conn); err != nil {
+// findBatch returns the positions recorded for a dedup key, in ascending order.
+func (t *transaction) findBatch(s *txStream, key int64) (candidates []uint64, err error) {
+	buffered := &t.w.dedup
+	if err := buffered.load(t.w.conn); err != nil {
 		return nil, err
 	}
-	candidates = slices.Clone(recent.firsts[address{s.key, key}])
+	candidates = slices.Clone(buffered.positions[dedupKey{s.key, key}])
 	stmt := t.w.stmts.findBatch
 	stmt.BindInt64(1, s.key)
 	stmt.BindInt64(2, key)
@@ -75,32 +73,32 @@ func (t *transaction) findBatch(s *stream, key int64) (candidates []uint64, err 
 	}
 	slices.Sort(candidates)
 	candidates = slices.Compact(candidates)
-	// The last one may be in this very transaction.
+	// The last candidate may still be in the pending segment.
 	return candidates, t.flush(s)
 }
 
-// compare compares the batch with the stream's entries, row by row and as far as
-// the transaction has room for a large one.
-func (a *appending) compare(t *transaction, s *stream, q *search) (verdict, error) {
+// compare compares the batch with a candidate, segment by segment. For a large batch, it
+// stops when the budget is spent.
+func (a *appendOp) compare(t *transaction, s *txStream, q *duplicateSearch) (dedupResult, error) {
 	for q.rest.Len() > 0 {
-		if a.large() && t.room <= 0 {
-			return unclear, nil
+		if a.large() && t.budget <= 0 {
+			return dedupPending, nil
 		}
-		r, found, err := lastRow(t.w.stmts.runAt, s.key, q.at)
+		r, found, err := readSegmentAt(t.w.stmts.segmentAt, s.key, q.at)
 		if err != nil {
-			return fresh, t.w.damage.reading(s.Ref, q.at, err)
+			return dedupNew, t.w.corruption.readError(s.Ref, q.at, err)
 		}
 		if !found || r.last() < q.at {
-			return fresh, nil
+			return dedupNew, nil
 		}
 		if a.large() {
-			t.room -= len(r.body)
+			t.budget -= len(r.body)
 		}
 		body := r.body
 		for seq := r.first; seq <= r.last() && q.rest.Len() > 0; seq++ {
 			e, after, err := protocol.DecodeEntry(body)
 			if err != nil {
-				return fresh, t.w.damage.note(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
+				return dedupNew, t.w.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
 			}
 			body = after
 			if seq < q.at {
@@ -109,10 +107,10 @@ func (a *appending) compare(t *transaction, s *stream, q *search) (verdict, erro
 			var data []byte
 			data, q.rest = q.rest.Next()
 			if e.Epoch != a.Batch.Epoch || e.EndsBatch != (q.rest.Len() == 0) || !bytes.Equal(e.Data, data) {
-				return fresh, nil
+				return dedupNew, nil
 			}
 		}
 		q.at = r.last() + 1
 	}
-	return repeated, nil
+	return dedupRepeated, nil
 }

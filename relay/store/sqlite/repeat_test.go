@@ -9,23 +9,22 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Two batches may share the eight bytes that repeats are looked for by: only the
-// entries themselves decide.
+// Batches whose 64-bit dedup keys collide are distinguished by their entries.
 func TestRepeatKeysCollide(t *testing.T) {
 	key := func(entry string) int64 {
-		k := one(entry).Key()
+		k := singleEntry(entry).Key()
 		return int64(binary.BigEndian.Uint64(k[:8]))
 	}
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	write(t, s, "notes", "S\x01first")
 	write(t, s, "notes", "S\x01second")
-	shut(t, s)
+	closeStore(t, s)
 	for _, entry := range []string{"S\x01second", "S\x01third"} {
-		raw(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 1 FROM stream", key(entry)))
+		execSQL(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 1 FROM stream", key(entry)))
 	}
-	// One that points to no entry at all.
-	raw(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 99 FROM stream", key("S\x01fourth")))
+	// An index row that points past the head.
+	execSQL(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 99 FROM stream", key("S\x01fourth")))
 	s = open(t, path, sqlite.Options{})
 	for i, c := range []struct {
 		entry string
@@ -40,18 +39,18 @@ func TestRepeatKeysCollide(t *testing.T) {
 		{"S\x01fourth", 4, true},
 	} {
 		if w := write(t, s, "notes", c.entry); w.First != c.at || w.Repeated != c.again {
-			t.Errorf("%d: %q is at %+v", i, c.entry, w)
+			t.Errorf("case %d, %q: unexpected result %+v", i, c.entry, w)
 		}
 	}
 }
 
-// A page that may hold nothing holds nothing; that is no damage.
-func TestPageOfNothing(t *testing.T) {
-	s := open(t, place(t), sqlite.Options{})
+// A limit of zero returns an empty page and does not mark the stream as corrupt.
+func TestPageZeroLimit(t *testing.T) {
+	s := open(t, tempPath(t), sqlite.Options{})
 	write(t, s, "notes", "a")
 	p, err := s.Page(t.Context(), store.Read{Ref: named("notes")})
 	if err != nil || p.Count != 0 || p.Last != 0 || p.Head != 1 {
-		t.Errorf("the page is %+v, %v", p, err)
+		t.Errorf("got %+v, %v, want an empty page with head 1", p, err)
 	}
 	write(t, s, "notes", "b")
 }

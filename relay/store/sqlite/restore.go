@@ -15,10 +15,10 @@ import (
 // Restore implements [store.Store].
 func (s *Store) Restore(ctx context.Context, r store.Restore) error {
 	ctx, cancel := context.WithCancel(ctx)
-	op := &restoring{Restore: r, pieces: make(chan piece, 1)}
+	op := &restoreOp{Restore: r, chunks: make(chan restoreChunk, 1)}
 	var reading sync.WaitGroup
 	reading.Go(func() {
-		defer close(op.pieces)
+		defer close(op.chunks)
 		op.read(ctx)
 	})
 	err := s.writer.do(ctx, op)
@@ -27,28 +27,28 @@ func (s *Store) Restore(ctx context.Context, r store.Restore) error {
 	return err
 }
 
-// restoring is a part of a stream on its way back. Like a large batch it takes
-// its turns, and lies behind the head until all of it is there.
-type restoring struct {
+// restoreOp imports segments into a stream. Like a large batch, it spans several
+// transactions and stays past the head until it is complete.
+type restoreOp struct {
 	store.Restore
-	pieces chan piece
+	chunks chan restoreChunk
 
-	piece *piece     // what is to be written next, until it is on the disk
-	wrote bool       // whether the last step has written it
-	begun bool       // whether anything is on the disk
-	keys  []batchKey // of what is; they are written with the head, for they never go
+	chunk   *restoreChunk // next chunk to write, kept until it is committed
+	wrote   bool          // the last step wrote chunk
+	started bool          // at least one chunk is committed
+	keys    []batchKey    // written with the head, because index rows cannot be deleted
 }
 
-// piece is as many runs as fit a turn.
-type piece struct {
-	runs []store.Run
-	keys []batchKey
-	size int
-	last bool
-	err  error
+// restoreChunk holds the segments for one transaction.
+type restoreChunk struct {
+	segments []store.Segment
+	keys     []batchKey
+	size     int
+	last     bool
+	err      error
 }
 
-// batchKey tells the repeats of a sealed batch.
+// batchKey is the dedup key and first position of a batch or event.
 type batchKey struct {
 	key   int64
 	first uint64
@@ -58,87 +58,86 @@ func (b batchKey) compare(other batchKey) int {
 	return cmp.Or(cmp.Compare(b.key, other.key), cmp.Compare(b.first, other.first))
 }
 
-// read takes the runs out of what holds them, piece by piece, so that the writer
-// does not have to wait for that.
-func (r *restoring) read(ctx context.Context) {
-	send := func(p piece) bool {
+// read copies segments from the iterator into chunks, ahead of the writer.
+func (r *restoreOp) read(ctx context.Context) {
+	send := func(p restoreChunk) bool {
 		select {
-		case r.pieces <- p:
+		case r.chunks <- p:
 			return p.err == nil
 		case <-ctx.Done():
 			return false
 		}
 	}
-	var p piece
-	for run, err := range r.Runs {
+	var p restoreChunk
+	for seg, err := range r.Runs {
 		if err != nil {
-			send(piece{err: err})
+			send(restoreChunk{err: err})
 			return
 		}
-		run.Wire = bytes.Clone(run.Wire)
-		p.runs, p.size = append(p.runs, run.Run), p.size+len(run.Wire)
-		for _, b := range run.Keyed {
-			p.keys = append(p.keys, batchKey{keyOf(b.Key()), b.First})
+		seg.Wire = bytes.Clone(seg.Wire)
+		p.segments, p.size = append(p.segments, seg.Run), p.size+len(seg.Wire)
+		for _, b := range seg.Keyed {
+			p.keys = append(p.keys, batchKey{truncateKey(b.Key()), b.First})
 		}
 		if p.size >= maxTurn {
 			if !send(p) {
 				return
 			}
-			p = piece{}
+			p = restoreChunk{}
 		}
 	}
 	p.last = true
 	send(p)
 }
 
-func (r *restoring) ref() store.Ref { return r.Ref }
+func (r *restoreOp) ref() store.Ref { return r.Ref }
 
-func (r *restoring) large() bool { return true }
+func (r *restoreOp) large() bool { return true }
 
-func (r *restoring) committed() bool {
+func (r *restoreOp) committed() bool {
 	if r.wrote {
-		r.keys = append(r.keys, r.piece.keys...)
-		r.piece, r.wrote, r.begun = nil, false, true
+		r.keys = append(r.keys, r.chunk.keys...)
+		r.chunk, r.wrote, r.started = nil, false, true
 	}
-	return r.begun
+	return r.started
 }
 
-func (r *restoring) step(t *transaction) (finished bool, err error) {
+func (r *restoreOp) step(t *transaction) (finished bool, err error) {
 	r.wrote = false
-	if t.room <= 0 {
+	if t.budget <= 0 {
 		return false, nil
 	}
 	s, err := t.stream(r.Ref)
 	if err != nil {
 		return false, err
 	}
-	if !r.begun {
-		if err := r.fits(s); err != nil {
+	if !r.started {
+		if err := r.checkHead(s); err != nil {
 			return false, err
 		}
 		if s == nil {
-			// Of the lowest epoch, from which it rises.
-			s, err = t.begin(store.Stream{Ref: r.Ref, Kind: r.Kind, Identity: r.Identity, CreatedAt: r.CreatedAt})
+			// Start in epoch 0, since the epoch can only increase.
+			s, err = t.insertStream(store.Stream{Ref: r.Ref, Kind: r.Kind, Identity: r.Identity, CreatedAt: r.CreatedAt})
 			if err != nil {
 				return false, err
 			}
 		}
 	}
-	if r.piece == nil {
-		p, ok := <-r.pieces
+	if r.chunk == nil {
+		p, ok := <-r.chunks
 		if !ok {
 			return false, context.Canceled
 		}
-		r.piece = &p
+		r.chunk = &p
 	}
-	if r.piece.err != nil {
-		return false, r.piece.err
+	if r.chunk.err != nil {
+		return false, r.chunk.err
 	}
-	return r.piece.last, r.write(t, s)
+	return r.chunk.last, r.write(t, s)
 }
 
-// fits checks that the stream stands where the runs go on.
-func (r *restoring) fits(s *stream) error {
+// checkHead checks that the stream ends where the restore starts.
+func (r *restoreOp) checkHead(s *txStream) error {
 	switch {
 	case s == nil && r.After == nil:
 		return nil
@@ -157,28 +156,27 @@ func (r *restoring) fits(s *stream) error {
 	}
 }
 
-// write writes the piece behind the stream's tail, and moves the head there if it
-// is the last one.
-func (r *restoring) write(t *transaction, s *stream) error {
+// write appends the chunk at the stream's tail. The last chunk advances the head.
+func (r *restoreOp) write(t *transaction, s *txStream) error {
 	r.wrote = true
-	if err := t.flush(s); err != nil { // what others wrote in this transaction
+	if err := t.flush(s); err != nil { // entries of earlier operations in this transaction
 		return err
 	}
-	p := r.piece
-	t.room -= p.size
-	for _, run := range p.runs {
-		if err := t.w.stmts.insertRun(s.key, run); err != nil {
+	p := r.chunk
+	t.budget -= p.size
+	for _, seg := range p.segments {
+		if err := t.w.stmts.insertSegment(s.key, seg); err != nil {
 			return err
 		}
-		s.tail = run.Last()
+		s.tail = seg.Last()
 	}
 	if !p.last {
 		return nil
 	}
 	if s.tail != r.Head {
-		return fmt.Errorf("the runs of %q lead to %d, not to %d", r.Name, s.tail, r.Head)
+		return fmt.Errorf("segments of %q end at position %d, expected %d", r.Name, s.tail, r.Head)
 	}
-	// In the order of the index, which they fill one leaf after the other then.
+	// Sorted keys fill the index one leaf at a time.
 	keys := slices.Concat(r.keys, p.keys)
 	slices.SortFunc(keys, batchKey.compare)
 	for _, b := range keys {
@@ -187,6 +185,6 @@ func (r *restoring) write(t *transaction, s *stream) error {
 		}
 	}
 	s.head, s.link, s.tailLink, s.epoch, s.bytes = r.Head, r.Link, r.Link, r.Epoch, r.Bytes
-	s.moved, s.writtenAt, s.newest = true, r.WrittenAt, time.Time{}
+	s.advanced, s.writtenAt, s.lastTS = true, r.WrittenAt, time.Time{}
 	return nil
 }

@@ -19,7 +19,7 @@ func scanRule(c *columns) store.Rule {
 
 // Rules implements [store.Store].
 func (r *Reader) Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error) {
-	err = r.readAutomations(ctx, "listing the rules", func(conn *connection) error {
+	err = r.readAutomations(ctx, "listing rules", func(conn *connection) error {
 		err := bind(conn.Prep(`SELECT ` + ruleColumns + ` FROM space p JOIN rule r ON r.space = p.key
 			JOIN version v ON v.rule = r.key AND v.version = (SELECT max(version) FROM version WHERE rule = r.key)
 			WHERE ? IN (p.name, '') ORDER BY p.name, r.name`)).text(space).each(func(c *columns) bool {
@@ -41,7 +41,7 @@ func (r *Reader) Rules(ctx context.Context, space string) (list []store.Rule, re
 
 // RuleHistory implements [store.Store].
 func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) (list []store.Rule, err error) {
-	err = r.readAutomations(ctx, "reading the versions of a rule", func(conn *connection) error {
+	err = r.readAutomations(ctx, "reading rule history", func(conn *connection) error {
 		found, err := bind(conn.Prep("SELECT 1 FROM space p JOIN rule r ON r.space = p.key WHERE p.name = ? AND r.name = ?")).
 			text(space).text(rule).one(func(*columns) {})
 		if err != nil {
@@ -52,7 +52,7 @@ func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uin
 		}
 		return bind(conn.Prep(`SELECT ` + ruleColumns + ` FROM space p JOIN rule r ON r.space = p.key JOIN version v ON v.rule = r.key
 			WHERE p.name = ? AND r.name = ? AND v.version < ? ORDER BY v.version DESC LIMIT ?`)).
-			text(space).text(rule).int(behindAll(before)).int(int64(limit)).each(func(c *columns) bool {
+			text(space).text(rule).int(upperBound(before)).int(int64(limit)).each(func(c *columns) bool {
 			list = append(list, scanRule(c))
 			return true
 		})
@@ -60,25 +60,25 @@ func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uin
 	return list, err
 }
 
-// readAutomations runs f on a snapshot of a database that has automations; in one that
-// is older there is nothing to read.
-func (r *Reader) readAutomations(ctx context.Context, doing string, f func(*connection) error) error {
+// readAutomations runs f on a snapshot. It does nothing if the schema predates
+// automations.
+func (r *Reader) readAutomations(ctx context.Context, action string, f func(*connection) error) error {
 	return r.read(ctx, func(conn *connection) error {
-		if !conn.has(automationsVersion) {
+		if !conn.hasVersion(automationsVersion) {
 			return nil
 		}
 		err := f(conn)
 		if isRefusal(err) {
 			return err
 		}
-		return failed(doing, err)
+		return wrapIfError(action, err)
 	})
 }
 
-// automationsOf runs f on a snapshot with a stream and the key of a rule, 0 if none is
-// named, or not at all if they are not there.
-func (r *Reader) automationsOf(ctx context.Context, doing string, ref store.Ref, rule string, f func(conn *connection, stream, rule int64) error) error {
-	return r.readAutomations(ctx, doing, func(conn *connection) error {
+// readStreamAutomations calls f with the keys of a stream and a rule; an empty rule name
+// gives key 0. It does nothing if either does not exist.
+func (r *Reader) readStreamAutomations(ctx context.Context, action string, ref store.Ref, rule string, f func(conn *connection, stream, rule int64) error) error {
+	return r.readAutomations(ctx, action, func(conn *connection) error {
 		var stream, key int64
 		found, err := bind(conn.Prep("SELECT s.key FROM space p JOIN stream s ON s.space = p.key WHERE p.name = ? AND s.name = ? AND s.head > 0")).
 			text(ref.Space).text(ref.Name).one(func(c *columns) { stream = c.int() })
@@ -96,8 +96,8 @@ func (r *Reader) automationsOf(ctx context.Context, doing string, ref store.Ref,
 	})
 }
 
-// behindAll returns a number, and one that is behind all others for 0.
-func behindAll(before uint64) int64 {
+// upperBound converts an exclusive bound for SQL, where 0 means unbounded.
+func upperBound(before uint64) int64 {
 	if before == 0 {
 		return math.MaxInt64
 	}
@@ -105,43 +105,43 @@ func behindAll(before uint64) int64 {
 }
 
 // Standing implements [store.Store].
-func (r *Reader) Standing(ctx context.Context, ref store.Ref) (standing store.Standing, err error) {
-	err = r.automationsOf(ctx, "reading how far the rules are", ref, "", func(conn *connection, stream, _ int64) error {
+func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Standing, err error) {
+	err = r.readStreamAutomations(ctx, "reading evaluation status", ref, "", func(conn *connection, stream, _ int64) error {
 		_, err := bind(conn.Prep("SELECT s.head, coalesce(e.cursor, 0) FROM stream s LEFT JOIN evaluation e ON e.stream = s.key WHERE s.key = ?")).
-			int(stream).one(func(c *columns) { standing.Head, standing.Cursor = c.uint(), c.uint() })
+			int(stream).one(func(c *columns) { status.Head, status.Cursor = c.uint(), c.uint() })
 		if err != nil {
 			return err
 		}
-		at := make(map[int64]int) // where each rule is in the list
+		at := make(map[int64]int) // index in Rules by rule key
 		err = bind(conn.Prep(`SELECT p.rule, r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through, p.scopes
 			FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY r.name`)).int(stream).each(func(c *columns) bool {
-			at[c.int()] = len(standing.Rules)
+			at[c.int()] = len(status.Rules)
 			s := store.RuleStanding{Rule: c.text(), Progress: scanProgress(c), Scopes: int(c.int())}
 			if s.InStep {
-				s.Cursor = standing.Cursor
+				s.Cursor = status.Cursor
 			}
-			standing.Rules = append(standing.Rules, s)
+			status.Rules = append(status.Rules, s)
 			return true
 		})
 		if err != nil {
 			return err
 		}
-		return leftBehind(conn, stream, at, standing.Rules)
+		return fillRuleStats(conn, stream, at, status.Rules)
 	})
-	return standing, err
+	return status, err
 }
 
-// leftBehind fills in what rules have left in a stream.
-func leftBehind(conn *connection, stream int64, at map[int64]int, list []store.RuleStanding) error {
-	of := func(rule int64) *store.RuleStanding {
+// fillRuleStats sets each rule's dead letter count, run counts and last firing.
+func fillRuleStats(conn *connection, stream int64, at map[int64]int, list []store.RuleStanding) error {
+	statusOf := func(rule int64) *store.RuleStanding {
 		if i, ok := at[rule]; ok {
 			return &list[i]
 		}
-		return new(store.RuleStanding) // of a rule that has not looked, which leaves nothing
+		return new(store.RuleStanding) // discarded: the rule has no progress row
 	}
 	err := bind(conn.Prep("SELECT rule, count(*) FROM letter INDEXED BY letter_of_rule WHERE stream = ? GROUP BY rule")).int(stream).
 		each(func(c *columns) bool {
-			s := of(c.int())
+			s := statusOf(c.int())
 			s.Letters = int(c.int())
 			return true
 		})
@@ -150,7 +150,7 @@ func leftBehind(conn *connection, stream int64, at map[int64]int, list []store.R
 	}
 	err = bind(conn.Prep(`SELECT rule, status, count(*) FROM firing INDEXED BY firing_unfinished
 		WHERE stream = ? AND status < 3 GROUP BY rule, status`)).int(stream).each(func(c *columns) bool {
-		s := of(c.int())
+		s := statusOf(c.int())
 		if store.RunStatus(c.int()) == store.Running {
 			s.Running += int(c.int())
 		} else {
@@ -171,10 +171,10 @@ func leftBehind(conn *connection, stream int64, at map[int64]int, list []store.R
 	return nil
 }
 
-// Watched implements [store.Store]. It goes from stream to stream, however many rules
-// there are.
+// Watched implements [store.Store]. It seeks once per stream, so its cost does not depend
+// on the number of rules.
 func (r *Reader) Watched(ctx context.Context) (list []store.Ref, err error) {
-	err = r.readAutomations(ctx, "listing the streams at which rules look", func(conn *connection) error {
+	err = r.readAutomations(ctx, "listing evaluated streams", func(conn *connection) error {
 		for stream := int64(0); ; {
 			more, err := bind(conn.Prep(`SELECT s.key, p.name, s.name FROM stream s JOIN space p ON p.key = s.space
 				WHERE s.key = (SELECT min(stream) FROM progress WHERE stream > ?)`)).int(stream).one(func(c *columns) {
@@ -192,7 +192,7 @@ func (r *Reader) Watched(ctx context.Context) (list []store.Ref, err error) {
 // ScopeState implements [store.Store].
 func (r *Reader) ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (state store.ScopeState, err error) {
 	state.Scope = scope
-	err = r.automationsOf(ctx, "reading a state", ref, rule, func(conn *connection, stream, key int64) error {
+	err = r.readStreamAutomations(ctx, "reading scope state", ref, rule, func(conn *connection, stream, key int64) error {
 		_, err := bind(conn.Prep("SELECT scope, deadline, state FROM scope WHERE stream = ? AND rule = ? AND scope = ?")).
 			int(stream).int(key).text(scope).one(func(c *columns) { state = scanState(c) })
 		return err
@@ -206,7 +206,7 @@ func scanState(c *columns) store.ScopeState {
 
 // DueStates implements [store.Store].
 func (r *Reader) DueStates(ctx context.Context, ref store.Ref, rule string, at time.Time, limit int) (list []store.ScopeState, err error) {
-	err = r.automationsOf(ctx, "reading what is due", ref, rule, func(conn *connection, stream, key int64) error {
+	err = r.readStreamAutomations(ctx, "reading due states", ref, rule, func(conn *connection, stream, key int64) error {
 		return bind(conn.Prep(`SELECT scope, deadline, state FROM scope INDEXED BY scope_due
 			WHERE stream = ? AND rule = ? AND deadline > 0 AND deadline <= ? ORDER BY deadline, scope LIMIT ?`)).
 			int(stream).int(key).time(at).int(int64(limit)).each(func(c *columns) bool {
@@ -217,8 +217,8 @@ func (r *Reader) DueStates(ctx context.Context, ref store.Ref, rule string, at t
 	return list, err
 }
 
-// Deadlines implements [store.Store]. It goes from rule to rule, for SQLite would go
-// through all deadlines of each.
+// Deadlines implements [store.Store]. It seeks once per rule, because a single query
+// would scan every deadline.
 func (r *Reader) Deadlines(ctx context.Context) (list []store.Deadline, err error) {
 	err = r.readAutomations(ctx, "reading deadlines", func(conn *connection) error {
 		var stream, rule int64

@@ -11,8 +11,8 @@ import (
 	"hearth/relay/store"
 )
 
-// Runs are read by the indexes that are named: each has just what is asked for, in the
-// order that is asked for.
+// The queries name their indexes. Each index holds exactly the wanted rows in the wanted
+// order.
 const (
 	selectRuns = `SELECT p.name, s.name, f.number, f.id, r.name, f.scope_key, f.scope, f.seq, f.matched, f.chain, f.depth, f.created_at,
 		f.ordered, f.blocks, f.held, f.status, f.epoch, f.tried, f.next_at, f.lease, f.updated_at, f.error, f.reason, f.step, f.checkpoints,
@@ -39,15 +39,15 @@ const (
 func scanRun(c *columns) store.RuleRun {
 	return store.RuleRun{
 		Ref: store.Ref{Space: c.text(), Name: c.text()}, Number: c.uint(), ID: c.text(), Rule: c.text(), ScopeKey: c.text(), Scope: c.blob(),
-		FiredSeq: c.uint(), Matched: positions(c.blob()), Chain: c.text(), Depth: int(c.int()), CreatedAt: c.time(),
+		FiredSeq: c.uint(), Matched: decodePositions(c.blob()), Chain: c.text(), Depth: int(c.int()), CreatedAt: c.time(),
 		Ordered: c.bool(), Blocks: c.bool(), Held: c.bool(), Status: store.RunStatus(c.int()), Epoch: c.uint(), Tried: int(c.int()),
 		NextAttemptAt: c.time(), Lease: c.time(), UpdatedAt: c.time(), Error: c.text(), Reason: c.text(), Step: c.text(),
 		Checkpoints: int(c.int()), Output: c.blob(), CheckpointSize: int(c.int()),
 	}
 }
 
-// positions reads the positions of a firing, as many as there are.
-func positions(b []byte) (list []uint64) {
+// decodePositions decodes the varints of the matched column.
+func decodePositions(b []byte) (list []uint64) {
 	for len(b) > 0 {
 		seq, n := binary.Uvarint(b)
 		if n <= 0 {
@@ -61,12 +61,12 @@ func positions(b []byte) (list []uint64) {
 // RuleRun implements [store.Store].
 func (r *Reader) RuleRun(ctx context.Context, ref store.Ref, id string) (run store.RuleRun, err error) {
 	found := false
-	err = r.automationsOf(ctx, "reading a run", ref, "", func(conn *connection, stream, _ int64) error {
+	err = r.readStreamAutomations(ctx, "reading a run", ref, "", func(conn *connection, stream, _ int64) error {
 		found, err = bind(conn.Prep(runByID)).int(stream).text(id).one(func(c *columns) { run = scanRun(c) })
 		if err != nil || !found {
 			return err
 		}
-		return readWhole(conn, &run, store.MaxAttempts)
+		return readRunDetails(conn, &run, store.MaxAttempts)
 	})
 	if err == nil && !found {
 		err = &store.UnknownRunError{Ref: ref, ID: id}
@@ -74,11 +74,11 @@ func (r *Reader) RuleRun(ctx context.Context, ref store.Ref, id string) (run sto
 	return run, err
 }
 
-// readWhole reads of a run what lists leave out, the newest attempts only; all of them
-// if most is negative.
-func readWhole(conn *connection, run *store.RuleRun, most int64) error {
+// readRunDetails reads a run's checkpoint and its latest maxAttempts attempts, or all
+// attempts if maxAttempts is negative.
+func readRunDetails(conn *connection, run *store.RuleRun, maxAttempts int64) error {
 	err := bind(conn.Prep("SELECT number, started, ended, error, reason FROM attempt WHERE run = ? ORDER BY number DESC LIMIT ?")).
-		uint(run.Number).int(most).each(func(c *columns) bool {
+		uint(run.Number).int(maxAttempts).each(func(c *columns) bool {
 		run.Attempts = append(run.Attempts, store.Attempt{
 			Number: int(c.int()), Started: c.time(), Ended: c.time(), Error: c.text(), Reason: c.text(),
 		})
@@ -94,31 +94,32 @@ func readWhole(conn *connection, run *store.RuleRun, most int64) error {
 
 // RuleRuns implements [store.Store].
 func (r *Reader) RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) (list []store.RuleRun, err error) {
-	err = r.automationsOf(ctx, "listing runs", ref, f.Rule, func(conn *connection, stream, rule int64) error {
-		for _, scope := range oneByOne(f.ScopeKeys) {
-			for _, status := range oneByOne(f.Status) {
-				of, err := listRuns(conn, stream, rule, f, scope, status, limit)
+	err = r.readStreamAutomations(ctx, "listing runs", ref, f.Rule, func(conn *connection, stream, rule int64) error {
+		for _, scope := range filterValues(f.ScopeKeys) {
+			for _, status := range filterValues(f.Status) {
+				runs, err := listRuns(conn, stream, rule, f, scope, status, limit)
 				if err != nil {
 					return err
 				}
-				list = append(list, of...)
+				list = append(list, runs...)
 			}
 		}
 		slices.SortFunc(list, func(a, b store.RuleRun) int { return cmp.Compare(b.Number, a.Number) })
-		var kept runsOfPage
+		var page runPage
 		for _, run := range list[:min(len(list), limit)] {
-			if !kept.add(run) {
+			if !page.add(run) {
 				break
 			}
 		}
-		list = kept.list
+		list = page.list
 		return nil
 	})
 	return list, err
 }
 
-// oneByOne returns what lists are made for: each value that is wanted, or nil for all.
-func oneByOne[T cmp.Ordered](wanted []T) []*T {
+// filterValues returns the distinct values to query. An empty filter gives a single nil,
+// which matches all.
+func filterValues[T cmp.Ordered](wanted []T) []*T {
 	if len(wanted) == 0 {
 		return []*T{nil}
 	}
@@ -129,8 +130,9 @@ func oneByOne[T cmp.Ordered](wanted []T) []*T {
 	return each
 }
 
-// listRuns lists runs of a scope and a status, or of all where that is nil. The last one may be too
-// many for a page: what is joined with others must not go on behind it.
+// listRuns lists the runs with a scope and status; nil matches all. It includes the first
+// run that exceeds the page's byte limit, so that a merged list cannot skip past that
+// run.
 func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *string, status *store.RunStatus, limit int) (list []store.RuleRun, err error) {
 	index, where := "firing_in_stream", "f.stream = ?"
 	if f.Rule != "" {
@@ -144,7 +146,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	}
 	if status != nil {
 		where += " AND f.status = ?"
-		if *status != store.Succeeded { // most are, so that they lie close anywhere
+		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
 			index, where = "firing_with_status", where+" AND f.status <> 4"
 		}
 	}
@@ -162,8 +164,8 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	if status != nil {
 		p.int(int64(*status))
 	}
-	var page runsOfPage
-	err = p.int(behindAll(f.Before)).int(int64(limit)).each(func(c *columns) bool {
+	var page runPage
+	err = p.int(upperBound(f.Before)).int(int64(limit)).each(func(c *columns) bool {
 		run := scanRun(c)
 		list = append(list, run)
 		return page.add(run)
@@ -171,15 +173,15 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	return list, err
 }
 
-// runsOfPage are runs until they have the bytes of a page.
-type runsOfPage struct {
+// runPage collects runs up to the byte limit of a page.
+type runPage struct {
 	list  []store.RuleRun
 	bytes int
 }
 
-// add adds a run, unless it is one too many, and says whether it was not.
-func (p *runsOfPage) add(run store.RuleRun) bool {
-	p.bytes += len(run.ScopeKey) + len(run.Scope) + 8*len(run.Matched) + len(run.Error) + len(run.Output) + runExtra
+// add appends run and reports true, unless the page is full.
+func (p *runPage) add(run store.RuleRun) bool {
+	p.bytes += len(run.ScopeKey) + len(run.Scope) + 8*len(run.Matched) + len(run.Error) + len(run.Output) + runOverhead
 	if p.bytes > protocol.MaxPageData && len(p.list) > 0 {
 		return false
 	}
@@ -187,10 +189,10 @@ func (p *runsOfPage) add(run store.RuleRun) bool {
 	return true
 }
 
-// DueRuns implements [store.Store]. It goes from rule to rule: one with many runs that
-// are due hides no other.
+// DueRuns implements [store.Store]. It queries each rule separately, so one rule's
+// backlog cannot starve the others.
 func (r *Reader) DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun, next time.Time, err error) {
-	of := func(conn *connection, stream, rule int64) error {
+	collect := func(conn *connection, stream, rule int64) error {
 		err := bind(conn.Prep(dueRuns)).int(stream).int(rule).int(d.At.UnixMicro()).int(int64(d.Each)).each(func(c *columns) bool {
 			list = append(list, scanRun(c))
 			return true
@@ -205,19 +207,19 @@ func (r *Reader) DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun
 		})
 		return err
 	}
-	const doing = "looking for runs that are due"
+	const action = "listing due runs"
 	if d.Rule != "" {
-		err = r.automationsOf(ctx, doing, d.Ref, d.Rule, of)
+		err = r.readStreamAutomations(ctx, action, d.Ref, d.Rule, collect)
 		return list, next, err
 	}
-	err = r.readAutomations(ctx, doing, func(conn *connection) error {
+	err = r.readAutomations(ctx, action, func(conn *connection) error {
 		var stream, rule int64
 		for {
 			more, err := bind(conn.Prep(dueRule)).int(stream).int(rule).one(func(c *columns) { stream, rule = c.int(), c.int() })
 			if err != nil || !more {
 				return err
 			}
-			if err := of(conn, stream, rule); err != nil {
+			if err := collect(conn, stream, rule); err != nil {
 				return err
 			}
 		}
@@ -227,7 +229,7 @@ func (r *Reader) DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun
 
 // Leases implements [store.Store].
 func (r *Reader) Leases(ctx context.Context, before time.Time, limit int) (list []store.RuleRun, err error) {
-	err = r.readAutomations(ctx, "looking for leases that end", func(conn *connection) error {
+	err = r.readAutomations(ctx, "listing expiring leases", func(conn *connection) error {
 		return bind(conn.Prep(leasedRuns)).time(before).int(int64(limit)).each(func(c *columns) bool {
 			list = append(list, scanRun(c))
 			return true

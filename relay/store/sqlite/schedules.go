@@ -9,7 +9,7 @@ import (
 
 // Schedules implements [store.Store].
 func (r *Reader) Schedules(ctx context.Context, space string) (list []store.Schedule, err error) {
-	err = r.readAutomations(ctx, "listing the schedules", func(conn *connection) error {
+	err = r.readAutomations(ctx, "listing schedules", func(conn *connection) error {
 		last := int64(0)
 		return bind(conn.Prep(`SELECT c.key, p.name, c.name, c.spec, c.changed_at, coalesce(t.stream, ''), coalesce(t.last, 0)
 			FROM space p JOIN schedule c ON c.space = p.key LEFT JOIN tick t ON t.schedule = c.key

@@ -13,16 +13,18 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// applicationID marks a database as Hearth's: "Hrth" in ASCII, in the place that
-// SQLite's file format keeps for it.
+// applicationID identifies a Hearth database in the file header: "Hrth" in ASCII.
 const applicationID = 0x48727468
 
 //go:embed migrations/*.sql
 var migrationFiles embed.FS
 
-// migrations are the steps from an empty database to the present schema; the
-// version of a database is how many it has been through. A step that has been
-// released is never edited.
+// migrations are the scripts that build the schema. A database's version is the number of
+// scripts applied.
+//
+// Never edit a released statement. SQLite stores the text of each CREATE statement,
+// including whitespace and comments inside it, and checkSchema compares that text. Only
+// comments between statements may change.
 var migrations = func() []string {
 	names, err := fs.Glob(migrationFiles, "migrations/*.sql")
 	if err != nil {
@@ -32,19 +34,18 @@ var migrations = func() []string {
 	steps := make([]string, len(names))
 	for i, name := range names {
 		if want := fmt.Sprintf("migrations/%04d_", i+1); !strings.HasPrefix(name, want) {
-			panic(fmt.Sprintf("sqlite: migration %s should start with %s", name, want)) // a test would catch it
+			panic(fmt.Sprintf("sqlite: migration %s should start with %s", name, want))
 		}
 		text, err := migrationFiles.ReadFile(name)
 		if err != nil {
-			panic(err) // embedded files can be read
+			panic(err) // embedded files are always readable
 		}
 		steps[i] = string(text)
 	}
 	return steps
 }()
 
-// migrate takes a database from a version to the present one, in one
-// transaction.
+// migrate upgrades a database to the current version in one transaction.
 func migrate(conn *sqlite.Conn, from int) (err error) {
 	if from == len(migrations) {
 		return nil
@@ -63,45 +64,45 @@ func migrate(conn *sqlite.Conn, from int) (err error) {
 }
 
 const (
-	// eventsVersion is that of databases which have types and commands.
+	// eventsVersion added event types and command results.
 	eventsVersion = 2
 
-	// recentVersion is that of databases whose index lacks the recent batches.
-	recentVersion = 3
+	// dedupBufferVersion added the dedup buffer.
+	dedupBufferVersion = 3
 
-	// automationsVersion is that of databases which have rules and schedules.
+	// automationsVersion added rules and schedules.
 	automationsVersion = 4
 )
 
-// version reads how many migrations a database has been through.
-func version(conn *sqlite.Conn) (int, error) {
+// schemaVersion returns the number of migrations applied to a database.
+func schemaVersion(conn *sqlite.Conn) (int, error) {
 	n, err := sqlitex.ResultInt(conn.Prep("PRAGMA user_version"))
 	return n, err
 }
 
-// object is a table, an index or a trigger.
-type object struct {
+// schemaObject is a table, index or trigger.
+type schemaObject struct {
 	kind, name, sql string
 }
 
-// objects lists what a database is made of.
-func objects(conn *sqlite.Conn) ([]object, error) {
-	var list []object
+// readSchema lists a database's objects by name.
+func readSchema(conn *sqlite.Conn) ([]schemaObject, error) {
+	var list []schemaObject
 	err := sqlitex.ExecuteTransient(conn, "SELECT type, name, coalesce(sql, '') FROM sqlite_schema WHERE name NOT LIKE 'sqlite\\_%' ESCAPE '\\'",
 		&sqlitex.ExecOptions{ResultFunc: func(stmt *sqlite.Stmt) error {
-			list = append(list, object{stmt.ColumnText(0), stmt.ColumnText(1), stmt.ColumnText(2)})
+			list = append(list, schemaObject{stmt.ColumnText(0), stmt.ColumnText(1), stmt.ColumnText(2)})
 			return nil
 		}})
-	slices.SortFunc(list, func(a, b object) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(list, func(a, b schemaObject) int { return cmp.Compare(a.name, b.name) })
 	return list, err
 }
 
-// madeOf lists, by the version of a database, what one is made of. It is found out
-// once, by making one.
-var madeOf = func() []func() ([]object, error) {
-	all := make([]func() ([]object, error), len(migrations)+1)
+// expectedSchema returns the objects of each schema version. Each is computed once, by
+// migrating an in-memory database.
+var expectedSchema = func() []func() ([]schemaObject, error) {
+	all := make([]func() ([]schemaObject, error), len(migrations)+1)
 	for version := range all {
-		all[version] = sync.OnceValues(func() (list []object, err error) {
+		all[version] = sync.OnceValues(func() (list []schemaObject, err error) {
 			fresh, err := sqlite.OpenConn(":memory:", sqlite.OpenReadWrite|sqlite.OpenCreate|sqlite.OpenMemory)
 			if err != nil {
 				return nil, err
@@ -112,32 +113,31 @@ var madeOf = func() []func() ([]object, error) {
 					return nil, err
 				}
 			}
-			return objects(fresh)
+			return readSchema(fresh)
 		})
 	}
 	return all
 }()
 
-// checkSchema compares what a database is made of with what the migrations up
-// to its version make. The error is a *SchemaError: a promise that is missing
-// there is one that the database would not keep.
+// checkSchema returns a *SchemaError if the schema differs from the expected one. An
+// altered schema may not enforce the store's invariants.
 func checkSchema(conn *sqlite.Conn, path string, version int) error {
-	want, err := madeOf[version]()
+	want, err := expectedSchema[version]()
 	if err != nil {
 		return err
 	}
-	have, err := objects(conn)
+	have, err := readSchema(conn)
 	if err != nil {
 		return err
 	}
 	for _, o := range want {
 		if !slices.Contains(have, o) {
-			return &SchemaError{Path: path, Reason: fmt.Sprintf("its %s %q is missing or altered", o.kind, o.name)}
+			return &SchemaError{Path: path, Reason: fmt.Sprintf("%s %q is missing or altered", o.kind, o.name)}
 		}
 	}
 	for _, o := range have {
 		if !slices.Contains(want, o) {
-			return &SchemaError{Path: path, Reason: fmt.Sprintf("it has a %s %q that Hearth did not make", o.kind, o.name)}
+			return &SchemaError{Path: path, Reason: fmt.Sprintf("unknown %s %q", o.kind, o.name)}
 		}
 	}
 	return nil

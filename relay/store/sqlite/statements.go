@@ -11,26 +11,24 @@ import (
 	"zombiezen.com/go/sqlite"
 )
 
-// writerStatements are all that the writer does, prepared once.
+// writerStatements holds the statements that the writer prepares at startup.
 type writerStatements struct {
-	stream, addSpace, addStream, moveHead, dropTail, deleteStream *sqlite.Stmt
-	runAt, addRun, deleteRuns                                     *sqlite.Stmt
-	addBatch, findBatch                                           *sqlite.Stmt
-	findCommand, addCommand, pruneCommands                        *sqlite.Stmt
-	otherTypes, putType, dropType                                 *sqlite.Stmt
-	addRecent, addMerged, firstRecent, dropRecent                 *sqlite.Stmt
+	stream, addSpace, addStream, updateHead, dropTail, deleteStream *sqlite.Stmt
+	segmentAt, addSegment, deleteSegments                           *sqlite.Stmt
+	addBatch, findBatch                                             *sqlite.Stmt
+	findCommand, addCommand, pruneCommands                          *sqlite.Stmt
+	otherTypes, putType, dropType                                   *sqlite.Stmt
+	addBuffered, addBatchIfAbsent, firstBuffered, dropBuffered      *sqlite.Stmt
 }
 
-// runAt finds the run of a stream that holds a position: the last one that
-// starts at or before it.
-const runAt = "SELECT id, count, bytes, body FROM run WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1"
+// segmentAt selects the last segment that starts at or before a position.
+const segmentAt = "SELECT id, count, bytes, body FROM run WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1"
 
-// truncateLog folds all of the log into the file and empties it, or as much as
-// others allow within busyTimeout.
-const truncateLog = "PRAGMA wal_checkpoint(TRUNCATE)"
+// truncateWAL checkpoints and truncates the WAL, waiting up to busyTimeout for readers.
+const truncateWAL = "PRAGMA wal_checkpoint(TRUNCATE)"
 
-// voidLog is the least that is a commit: it writes down the version once more.
-var voidLog = fmt.Sprintf("PRAGMA user_version = %d", len(migrations))
+// minimalCommit rewrites the schema version, the smallest write that commits a frame.
+var minimalCommit = fmt.Sprintf("PRAGMA user_version = %d", len(migrations))
 
 func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 	var s writerStatements
@@ -43,12 +41,12 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 		{&s.addSpace, "INSERT INTO space (name, created_at) SELECT ?1, ?2 WHERE NOT EXISTS (SELECT 1 FROM space WHERE name = ?1)"},
 		{&s.addStream, `INSERT INTO stream (space, name, kind, id, epoch, head, tail, link, bytes, created_at, written_at)
 			SELECT key, ?1, ?2, ?3, ?4, 0, 0, ?5, 0, ?6, ?6 FROM space WHERE name = ?7`},
-		{&s.moveHead, "UPDATE stream SET head = ?, epoch = ?, link = ?, bytes = ?, written_at = ? WHERE key = ?"},
+		{&s.updateHead, "UPDATE stream SET head = ?, epoch = ?, link = ?, bytes = ?, written_at = ? WHERE key = ?"},
 		{&s.dropTail, "UPDATE stream SET tail = head WHERE key = ?"},
 		{&s.deleteStream, "DELETE FROM stream WHERE key = ?"},
-		{&s.runAt, runAt},
-		{&s.addRun, "INSERT INTO run (id, count, bytes, written_at, writer, body) VALUES (?, ?, ?, ?, ?, ?)"},
-		{&s.deleteRuns, "DELETE FROM run WHERE id BETWEEN ? AND ?"},
+		{&s.segmentAt, segmentAt},
+		{&s.addSegment, "INSERT INTO run (id, count, bytes, written_at, writer, body) VALUES (?, ?, ?, ?, ?, ?)"},
+		{&s.deleteSegments, "DELETE FROM run WHERE id BETWEEN ? AND ?"},
 		{&s.addBatch, "INSERT INTO batch (stream, key, first) VALUES (?, ?, ?)"},
 		{&s.findBatch, "SELECT first FROM batch WHERE stream = ? AND key = ? ORDER BY first"},
 		{&s.findCommand, "SELECT result FROM command WHERE key = ?"},
@@ -60,10 +58,10 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 		{&s.putType, `INSERT INTO event_type (space, name, schema, changed_at) SELECT key, ?1, ?2, ?3 FROM space WHERE name = ?4
 			ON CONFLICT DO UPDATE SET schema = excluded.schema, changed_at = excluded.changed_at`},
 		{&s.dropType, "DELETE FROM event_type WHERE space = (SELECT key FROM space WHERE name = ?) AND name = ?"},
-		{&s.addRecent, "INSERT INTO recent (stream, key, first, others) VALUES (?, ?, ?, ?)"},
-		{&s.addMerged, "INSERT OR IGNORE INTO batch (stream, key, first) VALUES (?, ?, ?)"},
-		{&s.firstRecent, "SELECT id FROM recent WHERE id <= ? ORDER BY id LIMIT 1"},
-		{&s.dropRecent, "DELETE FROM recent WHERE id BETWEEN ? AND ?"},
+		{&s.addBuffered, "INSERT INTO recent (stream, key, first, others) VALUES (?, ?, ?, ?)"},
+		{&s.addBatchIfAbsent, "INSERT OR IGNORE INTO batch (stream, key, first) VALUES (?, ?, ?)"},
+		{&s.firstBuffered, "SELECT id FROM recent WHERE id <= ? ORDER BY id LIMIT 1"},
+		{&s.dropBuffered, "DELETE FROM recent WHERE id BETWEEN ? AND ?"},
 	} {
 		var err error
 		if *p.stmt, err = conn.Prepare(p.query); err != nil {
@@ -73,7 +71,7 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 	return s, nil
 }
 
-// insertStream makes a stream without entries, and its space if that is new.
+// insertStream creates an empty stream, and its space if needed.
 func (s *writerStatements) insertStream(m store.Stream) error {
 	space, stmt := s.addSpace, s.addStream
 	space.BindText(1, m.Space)
@@ -86,13 +84,13 @@ func (s *writerStatements) insertStream(m store.Stream) error {
 	stmt.BindBytes(5, genesis[:])
 	stmt.BindInt64(6, m.CreatedAt.UnixMilli())
 	stmt.BindText(7, m.Space)
-	return cmp.Or(run(space), run(stmt))
+	return cmp.Or(exec(space), exec(stmt))
 }
 
-// insertRun writes a run behind a stream's tail.
-func (s *writerStatements) insertRun(stream int64, r store.Run) error {
-	stmt := s.addRun
-	stmt.BindInt64(1, runID(stream, r.First))
+// insertSegment writes a segment at a stream's tail.
+func (s *writerStatements) insertSegment(stream int64, r store.Segment) error {
+	stmt := s.addSegment
+	stmt.BindInt64(1, segmentID(stream, r.First))
 	stmt.BindInt64(2, int64(r.Count))
 	stmt.BindInt64(3, int64(r.Bytes))
 	stmt.BindInt64(4, r.WrittenAt.UnixMilli())
@@ -102,28 +100,27 @@ func (s *writerStatements) insertRun(stream int64, r store.Run) error {
 		stmt.BindText(5, r.Writer)
 	}
 	stmt.BindBytes(6, r.Wire)
-	return run(stmt)
+	return exec(stmt)
 }
 
-// insertBatch remembers where a sealed batch is, so that a repeat of it is told.
+// insertBatch adds an entry to the dedup index.
 func (s *writerStatements) insertBatch(stream, key int64, first uint64) error {
 	stmt := s.addBatch
 	stmt.BindInt64(1, stream)
 	stmt.BindInt64(2, key)
 	stmt.BindInt64(3, int64(first))
-	return run(stmt)
+	return exec(stmt)
 }
 
-// insertCommand remembers the result of a command.
 func (s *writerStatements) insertCommand(c store.Remembered) error {
 	stmt := s.addCommand
 	stmt.BindBytes(1, c.Key[:])
 	stmt.BindInt64(2, c.At.UnixMilli())
 	stmt.BindBytes(3, c.Result)
-	return run(stmt)
+	return exec(stmt)
 }
 
-// insertType puts a type, and makes its space if that is new.
+// insertType creates or replaces a type, and creates its space if needed.
 func (s *writerStatements) insertType(t store.Type) error {
 	space, stmt := s.addSpace, s.putType
 	space.BindText(1, t.Space)
@@ -132,19 +129,19 @@ func (s *writerStatements) insertType(t store.Type) error {
 	stmt.BindBytes(2, t.Schema)
 	stmt.BindInt64(3, t.ChangedAt.UnixMilli())
 	stmt.BindText(4, t.Space)
-	return cmp.Or(run(space), run(stmt))
+	return cmp.Or(exec(space), exec(stmt))
 }
 
-// keyOf is as much of a batch's key as is kept.
-func keyOf(key [32]byte) int64 { return int64(binary.BigEndian.Uint64(key[:8])) }
+// truncateKey returns the 64-bit prefix of a key that the dedup index stores.
+func truncateKey(key [32]byte) int64 { return int64(binary.BigEndian.Uint64(key[:8])) }
 
-// run steps a statement that returns nothing.
-func run(stmt *sqlite.Stmt) error {
+// exec runs a statement that returns no rows.
+func exec(stmt *sqlite.Stmt) error {
 	_, err := stmt.Step()
 	return finish(stmt, err)
 }
 
-// finish resets a statement and returns its error, or that of the reset.
+// finish resets stmt and returns err, or else the reset's error.
 func finish(stmt *sqlite.Stmt, err error) error {
 	if reset := stmt.Reset(); err == nil {
 		err = reset
@@ -152,22 +149,22 @@ func finish(stmt *sqlite.Stmt, err error) error {
 	return err
 }
 
-// lastRow reads the last run of a stream that starts at or before a position,
-// with a statement of runAt.
-func lastRow(stmt *sqlite.Stmt, stream int64, seq uint64) (row, bool, error) {
-	stmt.BindInt64(1, runID(stream, 1))
-	stmt.BindInt64(2, runID(stream, seq))
+// readSegmentAt reads the last segment that starts at or before seq. stmt must be
+// prepared from segmentAt.
+func readSegmentAt(stmt *sqlite.Stmt, stream int64, seq uint64) (segmentRow, bool, error) {
+	stmt.BindInt64(1, segmentID(stream, 1))
+	stmt.BindInt64(2, segmentID(stream, seq))
 	found, err := stmt.Step()
 	if err != nil || !found {
-		return row{}, false, finish(stmt, err)
+		return segmentRow{}, false, finish(stmt, err)
 	}
-	r := scanRow(stmt)
+	r := scanSegment(stmt)
 	return r, true, finish(stmt, nil)
 }
 
-// scanRow takes a run from a statement that selects id, count, bytes and body.
-func scanRow(stmt *sqlite.Stmt) row {
-	r := row{
+// scanSegment reads the columns id, count, bytes and body.
+func scanSegment(stmt *sqlite.Stmt) segmentRow {
+	r := segmentRow{
 		first: uint64(stmt.ColumnInt64(0)) & maxPosition,
 		count: stmt.ColumnInt(1),
 		bytes: stmt.ColumnInt(2),

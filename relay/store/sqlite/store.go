@@ -16,17 +16,17 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// Options are what a store may be told when it is opened.
+// Options configures a Store.
 type Options struct {
-	// Publish hears of every stream that has moved, once that is on the disk
-	// and before the one who moved it is answered; moves of one stream come in
-	// their order. It must be quick. May be nil.
+	// Publish, if set, receives new heads after they are synced and before the writes
+	// return. Heads of one stream arrive in order. It runs on the writer goroutine and
+	// must be fast.
 	Publish func([]store.Moved)
 
-	// Logger hears of what goes wrong without a caller to tell. May be nil.
+	// Logger, if set, receives background errors.
 	Logger *slog.Logger
 
-	recentRoom int // for tests; 0 is maxRecent
+	flushThreshold int // for tests; 0 means defaultFlushThreshold
 }
 
 // Store is a [store.Store] in an SQLite file.
@@ -36,8 +36,8 @@ type Store struct {
 	totals *totals
 	logger *slog.Logger
 
-	close    func() error
-	sweeping sync.WaitGroup
+	close   func() error
+	cleanup sync.WaitGroup
 }
 
 var _ store.Store = (*Store)(nil)
@@ -55,26 +55,26 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 	}
 	s := &Store{Reader: reader, totals: new(totals), logger: o.Logger}
 	s.writer = &writer{
-		conn:       conn,
-		stmts:      stmts,
-		queries:    newConnection(conn, len(migrations)),
-		chain:      protocol.NewChain(0, protocol.Link{}),
-		states:     make(map[store.Ref]state),
-		damage:     &reader.damage,
-		totals:     s.totals,
-		tails:      &reader.tails,
-		publish:    o.Publish,
-		mark:       drawMark(),
-		now:        time.Now,
-		path:       reader.path,
-		logRoom:    maxLog,
-		recentRoom: cmp.Or(o.recentRoom, maxRecent),
-		logger:     o.Logger,
-		queue:      make(chan *request, maxGroup),
-		closing:    make(chan struct{}),
-		ended:      make(chan struct{}),
+		conn:           conn,
+		stmts:          stmts,
+		queries:        newConnection(conn, len(migrations)),
+		chain:          protocol.NewChain(0, protocol.Link{}),
+		states:         make(map[store.Ref]streamState),
+		corruption:     &reader.corruption,
+		totals:         s.totals,
+		tails:          &reader.tails,
+		publish:        o.Publish,
+		mark:           randomMark(),
+		now:            time.Now,
+		path:           reader.path,
+		walLimit:       maxWALSize,
+		flushThreshold: cmp.Or(o.flushThreshold, defaultFlushThreshold),
+		logger:         o.Logger,
+		queue:          make(chan *request, maxGroup),
+		closing:        make(chan struct{}),
+		done:           make(chan struct{}),
 	}
-	s.close = sync.OnceValue(s.shut)
+	s.close = sync.OnceValue(s.shutdown)
 	go s.writer.loop()
 	return s, nil
 }
@@ -82,28 +82,27 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 // Close implements [store.Store].
 func (s *Store) Close() error { return s.close() }
 
-func (s *Store) shut() error {
+func (s *Store) shutdown() error {
 	close(s.writer.closing)
-	s.sweeping.Wait()
-	<-s.writer.ended
-	reading := s.Reader.Close() // first, so that the writer's is the last connection
-	if err := sqlitex.ExecuteTransient(s.writer.conn, truncateLog, nil); err != nil {
-		// Nothing is lost: what was answered is in the log, which is on the disk.
-		s.logger.Warn("the log could not be folded into the database: until the next stop the two files belong together", "error", err)
+	s.cleanup.Wait()
+	<-s.writer.done
+	readerErr := s.Reader.Close() // the write connection must close last
+	if err := sqlitex.ExecuteTransient(s.writer.conn, truncateWAL, nil); err != nil {
+		// No data is lost: acknowledged writes are synced to the WAL.
+		s.logger.Warn("final WAL checkpoint failed; keep the WAL file together with the database", "error", err)
 	}
-	return errors.Join(reading, s.writer.conn.Close())
+	return errors.Join(readerErr, s.writer.conn.Close())
 }
 
-// abandon closes a store that could not be opened. The connection that writes
-// is not the last one to be closed, for that one would fold the log into a file
-// that has to stay as it is.
+// abandon closes a store after Open failed. It closes the write connection first, because
+// as the last connection it would checkpoint and modify the file.
 func (s *Store) abandon() error {
 	close(s.writer.closing)
-	<-s.writer.ended
+	<-s.writer.done
 	return errors.Join(s.writer.conn.Close(), s.Reader.Close())
 }
 
-// Totals implements [store.Store], without asking the database.
+// Totals implements [store.Store] from in-memory counters.
 func (s *Store) Totals(context.Context) (store.Totals, error) {
 	select {
 	case <-s.writer.closing:
@@ -111,11 +110,11 @@ func (s *Store) Totals(context.Context) (store.Totals, error) {
 	default:
 	}
 	t := s.totals.get()
-	t.Disk, t.Log = s.Reader.disk()
+	t.Disk, t.Log = s.Reader.diskUsage()
 	return t, nil
 }
 
-// totals counts along with what is written.
+// totals holds counters that the writer keeps current.
 type totals struct {
 	mu sync.Mutex
 	store.Totals
@@ -127,15 +126,14 @@ func (t *totals) get() store.Totals {
 	return t.Totals
 }
 
-// set starts to count from what the database holds.
 func (t *totals) set(from store.Totals) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.Totals = from
 }
 
-// add counts a stream that was in one state and is in another.
-func (t *totals) add(before, after state) {
+// add counts the growth of a stream.
+func (t *totals) add(before, after streamState) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if before.head == 0 {
@@ -145,7 +143,7 @@ func (t *totals) add(before, after state) {
 	t.Bytes += after.bytes - before.bytes
 }
 
-// fileSize returns the size of a file, and 0 if there is none.
+// fileSize returns the size of a file, or 0 on error.
 func fileSize(path string) uint64 {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -10,48 +10,47 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-// errNotBegun says that it is no operation of the group that hinders the others.
-var errNotBegun = errors.New("another program holds the database, or it cannot be written to now")
+// errBeginFailed marks a failure that no single operation of the group caused.
+var errBeginFailed = errors.New("the database is locked by another program or is not writable")
 
-// transaction is one group of operations on its way to the disk.
+// transaction is one group commit.
 type transaction struct {
 	w       *writer
-	now     time.Time // one time for all of the group
-	streams map[store.Ref]*stream
-	room    int // bytes of large batches that still fit in
+	now     time.Time // shared by all operations
+	streams map[store.Ref]*txStream
+	budget  int // bytes left for large operations
 
-	remembered int // results of commands
+	savedResults int
 
-	// The row of a stream, with this key, in which an event was looked for last.
-	row   row
-	rowOf int64
+	// The segment of the last event lookup, and the key of its stream.
+	lastSegment       segmentRow
+	lastSegmentStream int64
 }
 
-// run applies a step of each request and commits them. An error is a failure,
-// after which nothing of the group has happened.
+// run applies one step of each request and commits. On error, nothing is applied.
 func (t *transaction) run(group []*request) (err error) {
 	end, err := sqlitex.ImmediateTransaction(t.w.conn)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errNotBegun, err)
+		return fmt.Errorf("%w: %w", errBeginFailed, err)
 	}
 	applied := false
 	defer func() {
 		if applied && err != nil {
-			t.w.void()
+			t.w.invalidateFailedCommit()
 		}
 	}()
 	defer end(&err)
 	err = t.apply(group)
 	applied = err == nil
 	for _, s := range t.streams {
-		s.pending.free() // all of it is in rows, or nothing is to be
+		s.pending.free() // flushed, or discarded after an error
 		s.pending = nil
 	}
 	return err
 }
 
 func (t *transaction) apply(group []*request) (err error) {
-	defer caught(&err)
+	defer recoverPrepareError(&err)
 	blocked := make(map[store.Ref]bool)
 	for _, r := range group {
 		r.stepped, r.finished, r.refused = false, false, nil
@@ -68,8 +67,8 @@ func (t *transaction) apply(group []*request) (err error) {
 		case finished:
 			r.finished = true
 		default:
-			// It goes on in the next transaction. Others of its stream stand
-			// behind it, so that its entries stay together.
+			// The operation continues in the next transaction. Block its stream to keep
+			// its entries contiguous.
 			blocked[r.op.ref()] = true
 		}
 	}
@@ -77,14 +76,14 @@ func (t *transaction) apply(group []*request) (err error) {
 		if err := t.flush(s); err != nil {
 			return err
 		}
-		if s.moved {
-			if err := t.moveHead(s); err != nil {
+		if s.advanced {
+			if err := t.updateHead(s); err != nil {
 				return err
 			}
 		}
 	}
-	if err := t.prune(); err != nil {
+	if err := t.pruneCommands(); err != nil {
 		return err
 	}
-	return t.index()
+	return t.writeDedupEntries()
 }

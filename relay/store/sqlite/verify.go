@@ -13,61 +13,60 @@ import (
 )
 
 const (
-	// stretch is how many bytes of runs are read in one snapshot: a millisecond's
-	// work, and enough that what surrounds it does not count.
-	stretch = 1 << 20
+	// readChunkSize is the number of segment bytes read per snapshot: about 1 ms of work,
+	// enough to amortize the overhead.
+	readChunkSize = 1 << 20
 
-	// restAfter is how long a check that rests works in between.
-	restAfter = 2 * time.Millisecond
+	// throttleInterval is how long a throttled verification works between sleeps.
+	throttleInterval = 2 * time.Millisecond
 )
 
-// Verify implements [store.Store]. One goroutine reads, stream by stream and a
-// stretch at a time, so that the log can be folded in meanwhile; others hash.
-func (r *Reader) Verify(ctx context.Context, ask store.Verify) (store.Verified, error) {
-	v := &verification{Reader: r, ask: ask, began: time.Now(), woke: time.Now()}
-	v.hashing.SetLimit(max(ask.Workers, 1))
-	err := v.all(ctx)
+// Verify implements [store.Store]. One goroutine reads in short snapshots, so that
+// checkpoints can proceed, while others hash.
+func (r *Reader) Verify(ctx context.Context, req store.Verify) (store.Verified, error) {
+	v := &verification{Reader: r, req: req, start: time.Now(), woke: time.Now()}
+	v.hashing.SetLimit(max(req.Workers, 1))
+	err := v.run(ctx)
 	if hashing := v.hashing.Wait(); err == nil {
 		err = hashing
 	}
 	if err != nil {
 		return store.Verified{}, err
 	}
-	slices.SortFunc(v.found.Damaged, func(a, b *store.DamagedError) int {
+	slices.SortFunc(v.result.Damaged, func(a, b *store.DamagedError) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
 	})
-	v.found.Took = time.Since(v.began)
-	v.told(v.total)
-	return v.found, nil
+	v.result.Took = time.Since(v.start)
+	v.reportProgress(v.total)
+	return v.result, nil
 }
 
-// verification is a check under way.
+// verification is the state of one Verify call.
 type verification struct {
 	*Reader
-	ask   store.Verify
-	began time.Time
-	woke  time.Time // when it last rested
+	req   store.Verify
+	start time.Time
+	woke  time.Time // end of the last throttle sleep
 
 	hashing errgroup.Group
-	memory  sync.Pool // of stretches
+	buffers sync.Pool // read buffers, *[]byte
 
 	total, done uint64
 
-	// unread says that the recent batches cannot be read, so that nothing can be
-	// said of the index.
-	unread bool
+	// skipIndex is set if the dedup buffer is unreadable, so the index cannot be checked.
+	skipIndex bool
 
-	mu    sync.Mutex
-	found store.Verified
+	mu     sync.Mutex
+	result store.Verified
 }
 
-func (v *verification) all(ctx context.Context) error {
-	if v.ask.Only != (store.Ref{}) {
-		var f found
-		var recent recentKeys
+func (v *verification) run(ctx context.Context) error {
+	if v.req.Only != (store.Ref{}) {
+		var f streamRow
+		var buffered bufferedKeys
 		err := v.read(ctx, func(conn *connection) (err error) {
-			if f, err = v.look(conn, v.ask.Only); err == nil {
-				recent, err = v.recent(conn, f.key-1)
+			if f, err = v.lookup(conn, v.req.Only); err == nil {
+				buffered, err = v.readBuffered(conn, f.key-1)
 			}
 			return err
 		})
@@ -75,56 +74,55 @@ func (v *verification) all(ctx context.Context) error {
 			return err
 		}
 		v.total = f.Bytes
-		return v.stream(ctx, f, recent[f.key])
+		return v.checkStream(ctx, f, buffered[f.key])
 	}
 	totals, err := v.Totals(ctx)
-	if err := v.passing(ctx, err); err != nil {
+	if err := v.handleError(ctx, err); err != nil {
 		return err
 	}
 	v.total = totals.Bytes
-	v.told(0)
-	if err := v.file(ctx); err != nil {
+	v.reportProgress(0)
+	if err := v.checkFile(ctx); err != nil {
 		return err
 	}
-	if err := v.automations(ctx); err != nil {
+	if err := v.checkAutomations(ctx); err != nil {
 		return err
 	}
-	return v.streams(ctx)
+	return v.checkStreams(ctx)
 }
 
-// told tells how far the check has come.
-func (v *verification) told(done uint64) {
-	if v.ask.Progress != nil {
-		v.ask.Progress(min(done, v.total), v.total)
+func (v *verification) reportProgress(done uint64) {
+	if v.req.Progress != nil {
+		v.req.Progress(min(done, v.total), v.total)
 	}
 }
 
-// rest pauses the check after it has worked for a while, if it is to.
-func (v *verification) rest(ctx context.Context) error {
+// throttle sleeps in proportion to the time worked, if the request asks for it.
+func (v *verification) throttle(ctx context.Context) error {
 	worked := time.Since(v.woke)
-	if v.ask.Rest == 0 || worked < restAfter {
+	if v.req.Rest == 0 || worked < throttleInterval {
 		return ctx.Err()
 	}
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(worked * time.Duration(v.ask.Rest)):
+	case <-time.After(worked * time.Duration(v.req.Rest)):
 	}
 	v.woke = time.Now()
 	return nil
 }
 
-// hurt puts down damage to a stream.
-func (v *verification) hurt(d *store.DamagedError) {
-	_ = v.damage.note(d) // returns it
+// addCorrupt records a corrupt stream.
+func (v *verification) addCorrupt(d *store.DamagedError) {
+	_ = v.corruption.record(d) // returns the recorded error
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.found.Damaged = append(v.found.Damaged, d)
+	v.result.Damaged = append(v.result.Damaged, d)
 }
 
-// fault puts down what is wrong beside the streams.
-func (v *verification) fault(sentence string) {
+// addFault records a problem that is not specific to a stream.
+func (v *verification) addFault(message string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.found.Faults = append(v.found.Faults, sentence)
+	v.result.Faults = append(v.result.Faults, message)
 }

@@ -14,14 +14,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// told is what a check came to, as far as a test foresees it.
-type told struct {
+// findings is the expected result of Verify.
+type findings struct {
 	Damaged []string // stream, position and reason
-	Faults  []string // of each, how it begins
+	Faults  []string // message prefixes
 }
 
-// verified checks a store.
-func verified(t testing.TB, s interface {
+func mustVerify(t testing.TB, s interface {
 	Verify(context.Context, store.Verify) (store.Verified, error)
 }, v store.Verify,
 ) store.Verified {
@@ -33,54 +32,52 @@ func verified(t testing.TB, s interface {
 	return got
 }
 
-// wantTold compares what a check came to.
-func wantTold(t *testing.T, want told, got store.Verified) {
+func wantFindings(t *testing.T, want findings, got store.Verified) {
 	t.Helper()
-	var is told
+	var actual findings
 	for _, d := range got.Damaged {
-		is.Damaged = append(is.Damaged, fmt.Sprintf("%s %d: %s", d.Name, d.Seq, d.Reason))
+		actual.Damaged = append(actual.Damaged, fmt.Sprintf("%s %d: %s", d.Name, d.Seq, d.Reason))
 	}
-	is.Faults = got.Faults
+	actual.Faults = got.Faults
 	for i, f := range want.Faults {
-		if i < len(is.Faults) && strings.HasPrefix(is.Faults[i], f) {
-			is.Faults[i] = f
+		if i < len(actual.Faults) && strings.HasPrefix(actual.Faults[i], f) {
+			actual.Faults[i] = f
 		}
 	}
-	if diff := cmp.Diff(want, is); diff != "" {
-		t.Errorf("what is told (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, actual); diff != "" {
+		t.Errorf("findings (-want +got):\n%s", diff)
 	}
 }
 
-// checked makes a store with a stream "hurt" of three runs, a batch of sealed
-// entries in each, and others beside it; and returns where it is.
-func checked(t *testing.T) string {
+// sealedDB creates a database in which the stream "bad" has three segments of one sealed
+// batch each, and returns its path.
+func sealedDB(t *testing.T) string {
 	t.Helper()
-	path := place(t)
+	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
-	write(t, s, "well", "a", "S\x01b")
-	for run := range 3 {
-		write(t, s, "hurt", fmt.Sprint("S\x01mark ", run), fmt.Sprint("L\x01next ", run))
+	write(t, s, "good", "a", "S\x01b")
+	for i := range 3 {
+		write(t, s, "bad", fmt.Sprint("S\x01mark ", i), fmt.Sprint("L\x01next ", i))
 	}
 	write(t, s, "zero", "c")
-	shut(t, s)
+	closeStore(t, s)
 	return path
 }
 
-// Damage of any kind is told with the stream and the position, the same to
-// whoever checks, and nothing is changed; in a running store the stream is out
-// of use from then on, and the others are not.
-func TestVerifyDamage(t *testing.T) {
+// Verify reports the stream and position of any corruption and modifies nothing. In an
+// open store, only that stream fails afterwards.
+func TestVerifyCorruption(t *testing.T) {
 	t.Parallel()
-	whole := checked(t)
-	const second = hurtRun + "3" // which holds 3 and 4
-	// body is the second run with other bytes.
+	intact := sealedDB(t)
+	const second = badSegment + "3" // positions 3 and 4
+	// body returns a statement that rewrites the second segment.
 	body := func(change func(e []protocol.Entry)) string {
-		s, err := sqlite.OpenReader(whole)
+		s, err := sqlite.OpenReader(intact)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		p, err := s.Page(t.Context(), store.Read{Ref: named("hurt"), Entries: 9, Bytes: 99})
+		p, err := s.Page(t.Context(), store.Read{Ref: named("bad"), Entries: 9, Bytes: 99})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -91,137 +88,135 @@ func TestVerifyDamage(t *testing.T) {
 		change(entries)
 		return fmt.Sprintf("UPDATE run SET body = x'%x' WHERE %s", entries[3].Append(entries[2].Append(nil)), second)
 	}
-	const index = "its index of batches has other ones than there are from here to 6"
+	const index = "dedup index does not match the entries up to position 6"
 	for _, c := range []struct {
-		name, trigger, statement, damage string
+		name, trigger, statement, corruption string
 	}{
-		{"a link", "run_never_changes", body(func(e []protocol.Entry) { e[2].Link[5]++ }), "3: its link does not follow from what precedes it"},
-		{"a byte", "run_never_changes", body(func(e []protocol.Entry) { e[3].Data[5]++ }), "4: its link does not follow from what precedes it"},
-		{"an epoch", "run_never_changes", body(func(e []protocol.Entry) { e[2].Epoch, e[3].Epoch = 2, 2 }), "3: its link does not follow from what precedes it"},
-		{"an epoch within a batch", "run_never_changes", body(func(e []protocol.Entry) { e[3].Epoch = 2 }), "4: its epoch rises within a batch"},
-		{"a lower epoch", "run_never_changes", body(func(e []protocol.Entry) { e[2].Epoch = 0 }), "3: its epoch falls from 1 to 0"},
-		{"a position", "run_never_changes", body(func(e []protocol.Entry) { e[3].Seq = 9 }), "4: an entry calls itself 9 where 4 belongs"},
-		{"the end of a batch", "run_never_changes", body(func(e []protocol.Entry) { e[3].EndsBatch = false }), "1: " + index},
-		{"no bytes", "run_never_changes", "UPDATE run SET body = x'' WHERE " + second, "3: a run holds other entries than its row says"},
-		{"a count", "run_never_changes", "UPDATE run SET count = 1 WHERE " + second, "3: a run holds other entries than its row says"},
-		{"a size", "run_never_changes", "UPDATE run SET bytes = bytes + 1 WHERE " + second, "3: a run holds other entries than its row says"},
-		{"a run", "run_never_goes", "DELETE FROM run WHERE " + second, "3: its runs do not join"},
-		{"the first run", "run_never_goes", "DELETE FROM run WHERE " + hurtRun + "1", "1: its runs do not join"},
-		{"the last run", "run_never_goes", "DELETE FROM run WHERE " + hurtRun + "5", "5: its entries are missing"},
-		{"the head", "stream_only_grows", "UPDATE stream SET head = 5 WHERE name = 'hurt'", "5: a run goes past its head"},
-		{"the head's link", "stream_only_grows", "UPDATE stream SET link = zeroblob(32) WHERE name = 'hurt'", "6: its newest entry has another link than the stream"},
-		{"the head's epoch", "stream_only_grows", "UPDATE stream SET epoch = 3 WHERE name = 'hurt'", "6: its newest entry is in epoch 1, the stream in 3"},
-		{"the bytes", "stream_only_grows", "UPDATE stream SET bytes = 1 WHERE name = 'hurt'", "6: its entries have 48 bytes, and the stream says 1"},
-		{"the identity", "stream_stays_itself", "UPDATE stream SET id = zeroblob(16) WHERE name = 'hurt'", "1: its link does not follow from what precedes it"},
-		{"a batch that is not in the index", "batch_never_goes", "DELETE FROM batch WHERE stream = 2 AND first = 3", "1: " + index},
-		{"a batch of another key", "batch_never_changes", "UPDATE batch SET key = key + 1 WHERE stream = 2 AND first = 3", "1: " + index},
-		{"a batch elsewhere", "batch_never_changes", "UPDATE batch SET first = 4 WHERE stream = 2 AND first = 3", "1: " + index},
-		{"a batch past the head", "batch_never_changes", "INSERT INTO batch VALUES (2, 7, 7)", "1: " + index},
-		{"a batch before the start", "batch_never_changes", "INSERT INTO batch VALUES (2, 7, 0)", "1: " + index},
+		{"link", "run_never_changes", body(func(e []protocol.Entry) { e[2].Link[5]++ }), "3: link does not match the hash chain"},
+		{"data", "run_never_changes", body(func(e []protocol.Entry) { e[3].Data[5]++ }), "4: link does not match the hash chain"},
+		{"epoch", "run_never_changes", body(func(e []protocol.Entry) { e[2].Epoch, e[3].Epoch = 2, 2 }), "3: link does not match the hash chain"},
+		{"epoch within a batch", "run_never_changes", body(func(e []protocol.Entry) { e[3].Epoch = 2 }), "4: epoch changes within a batch"},
+		{"lower epoch", "run_never_changes", body(func(e []protocol.Entry) { e[2].Epoch = 0 }), "3: epoch decreases from 1 to 0"},
+		{"position", "run_never_changes", body(func(e []protocol.Entry) { e[3].Seq = 9 }), "4: entry has position 9, expected 4"},
+		{"end marker", "run_never_changes", body(func(e []protocol.Entry) { e[3].EndsBatch = false }), "1: " + index},
+		{"empty body", "run_never_changes", "UPDATE run SET body = x'' WHERE " + second, "3: segment does not match its recorded count or size"},
+		{"segment count", "run_never_changes", "UPDATE run SET count = 1 WHERE " + second, "3: segment does not match its recorded count or size"},
+		{"segment size", "run_never_changes", "UPDATE run SET bytes = bytes + 1 WHERE " + second, "3: segment does not match its recorded count or size"},
+		{"middle segment missing", "run_never_goes", "DELETE FROM run WHERE " + second, "3: segments are not contiguous"},
+		{"first segment missing", "run_never_goes", "DELETE FROM run WHERE " + badSegment + "1", "1: segments are not contiguous"},
+		{"last segment missing", "run_never_goes", "DELETE FROM run WHERE " + badSegment + "5", "5: entries are missing"},
+		{"head", "stream_only_grows", "UPDATE stream SET head = 5 WHERE name = 'bad'", "5: segment extends past the head"},
+		{"head link", "stream_only_grows", "UPDATE stream SET link = zeroblob(32) WHERE name = 'bad'", "6: link of the last entry does not match the stream"},
+		{"head epoch", "stream_only_grows", "UPDATE stream SET epoch = 3 WHERE name = 'bad'", "6: last entry is in epoch 1, expected 3"},
+		{"stream size", "stream_only_grows", "UPDATE stream SET bytes = 1 WHERE name = 'bad'", "6: entries total 48 bytes, expected 1"},
+		{"identity", "stream_stays_itself", "UPDATE stream SET id = zeroblob(16) WHERE name = 'bad'", "1: link does not match the hash chain"},
+		{"index row missing", "batch_never_goes", "DELETE FROM batch WHERE stream = 2 AND first = 3", "1: " + index},
+		{"index key", "batch_never_changes", "UPDATE batch SET key = key + 1 WHERE stream = 2 AND first = 3", "1: " + index},
+		{"index position", "batch_never_changes", "UPDATE batch SET first = 4 WHERE stream = 2 AND first = 3", "1: " + index},
+		{"index row past the head", "batch_never_changes", "INSERT INTO batch VALUES (2, 7, 7)", "1: " + index},
+		{"index row at position 0", "batch_never_changes", "INSERT INTO batch VALUES (2, 7, 0)", "1: " + index},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			path := copyOf(t, whole)
-			without(t, path, c.trigger, c.statement)
-			before := hashes(t, path)
-			want := told{Damaged: []string{"hurt " + c.damage}}
+			path := snapshot(t, intact)
+			execWithoutTrigger(t, path, c.trigger, c.statement)
+			before := fileHashes(t, path)
+			want := findings{Damaged: []string{"bad " + c.corruption}}
 
 			reader, err := sqlite.OpenReader(path)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, v := range []store.Verify{{}, {Workers: 3}, {Only: named("hurt")}} {
-				wantTold(t, want, verified(t, reader, v))
+			for _, v := range []store.Verify{{}, {Workers: 3}, {Only: named("bad")}} {
+				wantFindings(t, want, mustVerify(t, reader, v))
 			}
 			if err := reader.Close(); err != nil {
 				t.Error(err)
 			}
-			if diff := cmp.Diff(before, hashes(t, path)); diff != "" {
-				t.Errorf("the files have changed (-before +after):\n%s", diff)
+			if diff := cmp.Diff(before, fileHashes(t, path)); diff != "" {
+				t.Errorf("files changed (-before +after):\n%s", diff)
 			}
 
 			s := open(t, path, sqlite.Options{})
-			if got := verified(t, s, store.Verify{}); len(got.Damaged) != 1 {
-				t.Errorf("the damage is %+v", got)
+			if got := mustVerify(t, s, store.Verify{}); len(got.Damaged) != 1 {
+				t.Errorf("got %+v, want only the stream bad to be corrupt", got)
 			}
-			_, err = try(t, s, "hurt", "more")
-			is[*store.DamagedError](t, err)
-			_, err = tryRead(t, s, "hurt")
-			is[*store.DamagedError](t, err)
-			if got := strings.Join(read(t, s, "well"), ""); got != "aS\x01b" {
-				t.Errorf("the stream beside it holds %q", got)
+			_, err = tryWrite(t, s, "bad", "more")
+			wantError[*store.DamagedError](t, err)
+			_, err = tryRead(t, s, "bad")
+			wantError[*store.DamagedError](t, err)
+			if got := strings.Join(read(t, s, "good"), ""); got != "aS\x01b" {
+				t.Errorf("the intact stream changed to %q", got)
 			}
-			if damaged := s.Damaged(); len(damaged) != 1 || damaged[0].Ref != named("hurt") {
-				t.Errorf("the damage is %+v", damaged)
+			if corrupt := s.Damaged(); len(corrupt) != 1 || corrupt[0].Ref != named("bad") {
+				t.Errorf("got %+v, want only the stream bad to be corrupt", corrupt)
 			}
 		})
 	}
 }
 
-// What is wrong beside the streams is told as well: rows that belong to none, a
-// promise that was taken away, and what SQLite itself finds.
+// Verify reports orphan rows as faults.
 func TestVerifyFaults(t *testing.T) {
 	t.Parallel()
-	whole := checked(t)
+	intact := sealedDB(t)
 	for _, c := range []struct {
-		name string
-		hurt func(t *testing.T, path string)
-		want told
+		name    string
+		corrupt func(t *testing.T, path string)
+		want    findings
 	}{
-		{"sound", func(*testing.T, string) {}, told{}},
-		{"runs of no stream", func(t *testing.T, path string) {
+		{"sound", func(*testing.T, string) {}, findings{}},
+		{"orphan segments", func(t *testing.T, path string) {
 			t.Helper()
-			without(t, path, "run_follows_the_tail", "INSERT INTO run VALUES (9 << 38 | 1, 1, 0, 0, NULL, x'00')", "INSERT INTO run VALUES (-5, 1, 0, 0, NULL, x'00')")
-		}, told{Faults: []string{"There are entries that belong to no stream, with the key -1.", "There are entries that belong to no stream, with the key 9."}}},
-		{"runs behind the end", func(t *testing.T, path string) {
+			execWithoutTrigger(t, path, "run_follows_the_tail", "INSERT INTO run VALUES (9 << 38 | 1, 1, 0, 0, NULL, x'00')", "INSERT INTO run VALUES (-5, 1, 0, 0, NULL, x'00')")
+		}, findings{Faults: []string{"Entries refer to a missing stream with key -1.", "Entries refer to a missing stream with key 9."}}},
+		{"segment past the tail", func(t *testing.T, path string) {
 			t.Helper()
-			without(t, path, "run_moves_the_tail", "INSERT INTO run VALUES (2 << 38 | 7, 1, 0, 0, NULL, x'00')")
-		}, told{Faults: []string{"There are entries behind the end of the stream with the key 2."}}},
-		{"batches of no stream", func(t *testing.T, path string) {
+			execWithoutTrigger(t, path, "run_moves_the_tail", "INSERT INTO run VALUES (2 << 38 | 7, 1, 0, 0, NULL, x'00')")
+		}, findings{Faults: []string{"Entries exist past the end of the stream with key 2."}}},
+		{"orphan index row", func(t *testing.T, path string) {
 			t.Helper()
-			raw(t, path, "INSERT INTO batch VALUES (9, 1, 1)")
-		}, told{Faults: []string{"There are batches in the index that belong to no stream, with the key 9."}}},
-		{"a space that is gone", func(t *testing.T, path string) {
+			execSQL(t, path, "INSERT INTO batch VALUES (9, 1, 1)")
+		}, findings{Faults: []string{"The dedup index refers to a missing stream with key 9."}}},
+		{"missing space", func(t *testing.T, path string) {
 			t.Helper()
-			without(t, path, "space_never_goes", "DELETE FROM space")
-		}, told{Faults: []string{`The stream "well" is in a space`, `The stream "hurt" is in a space`, `The stream "zero" is in a space`}}},
+			execWithoutTrigger(t, path, "space_never_goes", "DELETE FROM space")
+		}, findings{Faults: []string{`Stream "good" belongs to a missing space`, `Stream "bad" belongs to a missing space`, `Stream "zero" belongs to a missing space`}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			path := copyOf(t, whole)
-			c.hurt(t, path)
+			path := snapshot(t, intact)
+			c.corrupt(t, path)
 			reader, err := sqlite.OpenReader(path)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer reader.Close()
-			got := verified(t, reader, store.Verify{})
+			got := mustVerify(t, reader, store.Verify{})
 			if !got.Whole {
-				t.Error("the file was not checked as a whole")
+				t.Error("the integrity check did not run")
 			}
-			wantTold(t, c.want, got)
+			wantFindings(t, c.want, got)
 		})
 	}
 }
 
-// A promise that is taken away while the store is open does not go unnoticed.
+// Verify detects a trigger that was dropped while the store is open.
 func TestVerifySchema(t *testing.T) {
 	t.Parallel()
-	path := checked(t)
+	path := sealedDB(t)
 	s := open(t, path, sqlite.Options{})
-	raw(t, path, "DROP TRIGGER run_never_goes")
-	wantTold(t, told{Faults: []string{`The database is not as Hearth made it: its trigger "run_never_goes" is missing or altered.`}}, verified(t, s, store.Verify{}))
+	execSQL(t, path, "DROP TRIGGER run_never_goes")
+	wantFindings(t, findings{Faults: []string{`Unexpected database schema: trigger "run_never_goes" is missing or altered.`}}, mustVerify(t, s, store.Verify{}))
 }
 
-// Bytes that turn over in the file are found, wherever they are: in what is
-// served and in what only SQLite needs.
+// Verify detects a garbled page anywhere in the file.
 func TestVerifyFlippedPages(t *testing.T) {
 	t.Parallel()
-	whole := marked(t)
-	size := int64(len(readFile(t, whole)))
+	intact := markedDB(t)
+	size := int64(len(readFile(t, intact)))
 	const page = 4096
 	for at := int64(page); at < size; at += page {
-		path := copyOf(t, whole)
+		path := snapshot(t, intact)
 		data := readFile(t, path)
 		for i := range data[at : at+page] {
 			data[at+int64(i)] ^= 0x55
@@ -231,11 +226,11 @@ func TestVerifyFlippedPages(t *testing.T) {
 		}
 		reader, err := sqlite.OpenReader(path)
 		if err != nil {
-			continue // it is found already now
+			continue // detected by OpenReader
 		}
 		v, err := reader.Verify(t.Context(), store.Verify{})
 		if err != nil || v.Sound() {
-			t.Errorf("the page at %d of %d is turned over: %+v, %v", at, size, v, err)
+			t.Errorf("garbled page at offset %d of %d: got %+v, %v, want a finding", at, size, v, err)
 		}
 		if err := reader.Close(); err != nil {
 			t.Error(err)

@@ -8,7 +8,7 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// BenchmarkVerify checks stores of which each holds its entries in another way.
+// BenchmarkVerify measures Verify for different batch and entry sizes.
 func BenchmarkVerify(b *testing.B) {
 	for _, c := range []struct {
 		name                   string
@@ -18,7 +18,7 @@ func BenchmarkVerify(b *testing.B) {
 		{"100x256B", 5000, 100, 256},
 		{"1x1MiB", 128, 1, 1 << 20},
 	} {
-		path := place(b)
+		path := tempPath(b)
 		s := open(b, path, sqlite.Options{})
 		for range c.batches {
 			a := store.Append{Ref: named("notes"), Batch: sealedBatch(c.entries, c.size)}
@@ -26,12 +26,12 @@ func BenchmarkVerify(b *testing.B) {
 				b.Fatal(err)
 			}
 		}
-		shut(b, s)
+		closeStore(b, s)
 		r, err := sqlite.OpenReader(path)
 		if err != nil {
 			b.Fatal(err)
 		}
-		for _, way := range []struct {
+		for _, mode := range []struct {
 			name string
 			ask  store.Verify
 		}{
@@ -39,10 +39,10 @@ func BenchmarkVerify(b *testing.B) {
 			{"workers=2", store.Verify{Workers: 2}},
 			{"stream/workers=2", store.Verify{Workers: 2, Only: named("notes")}},
 		} {
-			b.Run(c.name+"/"+way.name, func(b *testing.B) {
+			b.Run(c.name+"/"+mode.name, func(b *testing.B) {
 				b.SetBytes(int64(c.batches * c.entries * c.size))
 				for b.Loop() {
-					if v := verified(b, r, way.ask); !v.Sound() {
+					if v := mustVerify(b, r, mode.ask); !v.Sound() {
 						b.Fatalf("%+v", v)
 					}
 				}

@@ -7,17 +7,17 @@ import (
 	"slices"
 )
 
-// recentKeys are recent batches, by the key of their stream.
-type recentKeys map[int64]map[batchKey]bool
+// bufferedKeys holds the entries of the dedup buffer by stream key.
+type bufferedKeys map[int64]map[batchKey]bool
 
-// recent reads the recent batches of the streams whose keys are after one. If they cannot be read, that is a fault of the file: what can be said of
-// the streams is said.
-func (v *verification) recent(conn *connection, after int64) (recentKeys, error) {
-	if v.unread || !conn.has(recentVersion) {
+// readBuffered reads the buffered entries of streams with a key above after. If the
+// buffer is corrupt, it records a fault and the streams are checked without their index.
+func (v *verification) readBuffered(conn *connection, after int64) (bufferedKeys, error) {
+	if v.skipIndex || !conn.hasVersion(dedupBufferVersion) {
 		return nil, nil
 	}
-	keys := make(recentKeys)
-	err := eachRecent(conn.Prep(recentRows), func(p place) {
+	keys := make(bufferedKeys)
+	err := eachBuffered(conn.Prep(bufferRows), func(p dedupEntry) {
 		if p.stream <= after {
 			return
 		}
@@ -26,25 +26,26 @@ func (v *verification) recent(conn *connection, after int64) (recentKeys, error)
 		}
 		keys[p.stream][p.batchKey] = true
 	})
-	if isCorrupt(err) || errors.Is(err, errCutOff) {
-		v.unread = true
-		v.fault("The newest part of the index of batches cannot be read: " + err.Error() + ".")
+	if isCorrupt(err) || errors.Is(err, errTruncatedRow) {
+		v.skipIndex = true
+		v.addFault("The dedup buffer is unreadable: " + err.Error() + ".")
 		return nil, nil
 	}
 	return keys, err
 }
 
-// strays checks that recent batches up to the last key belong to one of the streams.
-func (v *verification) strays(recent recentKeys, streams []found, last int64) {
-	for _, key := range slices.Sorted(maps.Keys(recent)) {
-		if key <= last && !slices.ContainsFunc(streams, func(f found) bool { return f.key == key }) {
-			v.stray(key)
+// findOrphans checks that buffered entries with a stream key up to last belong to one of
+// streams.
+func (v *verification) findOrphans(buffered bufferedKeys, streams []streamRow, last int64) {
+	for _, key := range slices.Sorted(maps.Keys(buffered)) {
+		if key <= last && !slices.ContainsFunc(streams, func(f streamRow) bool { return f.key == key }) {
+			v.addOrphan(key)
 			return
 		}
 	}
 }
 
-// stray puts down that there are batches of no stream.
-func (v *verification) stray(key int64) {
-	v.fault(fmt.Sprintf("There are batches in the index that belong to no stream, with the key %d.", key))
+// addOrphan records dedup entries whose stream does not exist.
+func (v *verification) addOrphan(key int64) {
+	v.addFault(fmt.Sprintf("The dedup index refers to a missing stream with key %d.", key))
 }

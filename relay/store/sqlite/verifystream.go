@@ -13,177 +13,175 @@ import (
 	"hearth/relay/store"
 )
 
-// batchesAtOnce is how many rows of the index of batches are read in one
-// snapshot: a few milliseconds' work.
-const batchesAtOnce = 10_000
+// indexRowsPerSnapshot is the number of dedup index rows read per snapshot, a few
+// milliseconds of work.
+const indexRowsPerSnapshot = 10_000
 
-// walked is a stream that is being checked.
-type walked struct {
-	found
-	walk *store.Walk
+// streamCheck is the state of verifying one stream.
+type streamCheck struct {
+	streamRow
+	verifier *store.ChainVerifier
 
-	recent map[batchKey]bool // the batches that the index may not have yet
-	unread bool              // whether those are unknown
+	buffered  map[batchKey]bool // entries that may not be in the index yet
+	skipIndex bool              // the dedup buffer is unreadable
 
-	left atomic.Int32 // the stretches that are not hashed, and one while it is read
+	refs atomic.Int32 // pending hash jobs, plus one while reading
 
-	mu     sync.Mutex
-	damage *store.DamagedError // the first one that is known
-	parts  []part
+	mu         sync.Mutex
+	corruption *store.DamagedError // corruption with the lowest position
+	ranges     []rangeSum
 }
 
-// part is where a stretch of a stream ends, with what the batches that begin in
-// it have to be in the index. They are summed up, since the index is in another
-// order than the stream.
-type part struct {
+// rangeSum is a checksum of the dedup entries expected for the positions up to last. The
+// index is not in stream order, so expected entries are added and actual ones subtracted.
+type rangeSum struct {
 	last uint64
 	sum  uint64
 }
 
-// stream checks a stream up to the head that it had when it was found: entries up
-// to there never change, whatever is written meanwhile. Its recent batches were read
-// in the same snapshot: what is not among them was in the index then, and still is.
-func (v *verification) stream(ctx context.Context, f found, recent map[batchKey]bool) error {
-	w := &walked{found: f, walk: store.NewWalk(f.Ref, f.Kind, f.Identity), recent: recent, unread: v.unread}
-	w.left.Store(1)
-	for w.walk.Seq() < f.Head {
-		memory, _ := v.memory.Get().(*[]byte)
-		if memory == nil {
-			memory = new(make([]byte, 0, stretch+maxRun))
+// checkStream verifies a stream up to f.Head, so concurrent writes do not affect it.
+// buffered must come from the same snapshot as f: every other entry was then in the
+// index, and stays there.
+func (v *verification) checkStream(ctx context.Context, f streamRow, buffered map[batchKey]bool) error {
+	c := &streamCheck{streamRow: f, verifier: store.NewChainVerifier(f.Ref, f.Kind, f.Identity), buffered: buffered, skipIndex: v.skipIndex}
+	c.refs.Store(1)
+	for c.verifier.Seq() < f.Head {
+		buf, _ := v.buffers.Get().(*[]byte)
+		if buf == nil {
+			buf = new(make([]byte, 0, readChunkSize+maxSegment))
 		}
-		var list []store.Run
+		var list []store.Segment
 		err := v.read(ctx, func(conn *connection) (err error) {
-			list, *memory, err = runs(conn, f.key, w.walk.Seq()+1, f.Head, stretch, (*memory)[:0])
+			list, *buf, err = readSegments(conn, f.key, c.verifier.Seq()+1, f.Head, readChunkSize, (*buf)[:0])
 			return err
 		})
 		if err != nil && !isCorrupt(err) {
-			return failure("reading "+f.Name, err)
+			return wrapError("reading "+f.Name, err)
 		}
-		before := w.walk.Bytes()
-		s, damage := w.walk.Take(list)
-		if damage == nil && err != nil {
-			damage = &store.DamagedError{Ref: f.Ref, Seq: w.walk.Seq() + 1, Reason: err.Error()}
+		before := c.verifier.Bytes()
+		job, corruption := c.verifier.Take(list)
+		if corruption == nil && err != nil {
+			corruption = &store.DamagedError{Ref: f.Ref, Seq: c.verifier.Seq() + 1, Reason: err.Error()}
 		}
-		w.hurt(damage)
-		w.part()
-		if err := v.hash(ctx, w, s, memory); err != nil {
+		c.recordError(corruption)
+		c.endRange()
+		if err := v.hash(ctx, c, job, buf); err != nil {
 			return err
 		}
-		if damage != nil || len(list) == 0 {
+		if corruption != nil || len(list) == 0 {
 			break
 		}
-		v.done += w.walk.Bytes() - before
-		v.told(v.done)
-		if err := v.rest(ctx); err != nil {
+		v.done += c.verifier.Bytes() - before
+		v.reportProgress(v.done)
+		if err := v.throttle(ctx); err != nil {
 			return err
 		}
 	}
-	w.hurt(w.walk.End(f.Stream))
-	return v.release(ctx, w)
+	c.recordError(c.verifier.End(f.Stream))
+	return v.release(ctx, c)
 }
 
-// hash checks a stretch, elsewhere if there is somebody for it, and gives its
-// memory back.
-func (v *verification) hash(ctx context.Context, w *walked, s store.Stretch, memory *[]byte) error {
-	w.left.Add(1)
+// hash runs a job, on a worker if there are any, and returns its buffer to the pool.
+func (v *verification) hash(ctx context.Context, c *streamCheck, job store.HashJob, buf *[]byte) error {
+	c.refs.Add(1)
 	check := func() error {
-		w.hurt(s.Check())
-		w.count(s.Keyed)
-		v.memory.Put(memory)
-		return v.release(ctx, w)
+		c.recordError(job.Check())
+		c.addExpected(job.Keyed)
+		v.buffers.Put(buf)
+		return v.release(ctx, c)
 	}
-	if v.ask.Workers <= 0 {
+	if v.req.Workers <= 0 {
 		return check()
 	}
 	v.hashing.Go(check)
 	return nil
 }
 
-// release ends a part of the work on a stream; the last one compares the index and
-// tells what was found.
-func (v *verification) release(ctx context.Context, w *walked) error {
-	if w.left.Add(-1) > 0 {
+// release drops one reference. The last one checks the dedup index and records the
+// result.
+func (v *verification) release(ctx context.Context, c *streamCheck) error {
+	if c.refs.Add(-1) > 0 {
 		return nil
 	}
-	if w.damage == nil && !w.unread {
-		err := v.index(ctx, w)
+	if c.corruption == nil && !c.skipIndex {
+		err := v.checkIndex(ctx, c)
 		if isCorrupt(err) {
-			w.hurt(&store.DamagedError{Ref: w.Ref, Seq: 1, Reason: "its index of batches: " + err.Error()})
+			c.recordError(&store.DamagedError{Ref: c.Ref, Seq: 1, Reason: "dedup index: " + err.Error()})
 		} else if err != nil {
-			return failure("reading the index of "+w.Name, err)
+			return wrapError("reading the index of "+c.Name, err)
 		}
 	}
-	if w.damage == nil && w.Damage != nil {
-		w.hurt(w.Damage) // a reader came upon it before
+	if c.corruption == nil && c.Damage != nil {
+		c.recordError(c.Damage) // found earlier by a read or write
 	}
-	if w.damage != nil {
-		v.hurt(w.damage)
+	if c.corruption != nil {
+		v.addCorrupt(c.corruption)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.found.Streams++
-	v.found.Entries += w.walk.Seq()
-	v.found.Bytes += w.walk.Bytes()
+	v.result.Streams++
+	v.result.Entries += c.verifier.Seq()
+	v.result.Bytes += c.verifier.Bytes()
 	return nil
 }
 
-// hurt puts down damage, should err be some, if it is before what is known.
-func (w *walked) hurt(err error) {
+// recordError keeps err if it is the corruption with the lowest position so far.
+func (c *streamCheck) recordError(err error) {
 	d, ok := errors.AsType[*store.DamagedError](err)
 	if !ok {
 		return
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.damage == nil || d.Seq < w.damage.Seq {
-		w.damage = d
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.corruption == nil || d.Seq < c.corruption.Seq {
+		c.corruption = d
 	}
 }
 
-// part puts down that a stretch ends where the walk has come to.
-func (w *walked) part() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.parts = append(w.parts, part{last: w.walk.Seq()})
+// endRange ends a checksum range at the verifier's position.
+func (c *streamCheck) endRange() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.ranges = append(c.ranges, rangeSum{last: c.verifier.Seq()})
 }
 
-// count adds batches to the parts in which they begin.
-func (w *walked) count(batches []store.Keyed) {
+// addExpected adds dedup entries to the ranges in which they start.
+func (c *streamCheck) addExpected(batches []store.Keyed) {
 	sums := make([]uint64, len(batches))
 	for i, b := range batches {
 		key := b.Key()
-		sums[i] = mixed(int64(binary.BigEndian.Uint64(key[:8])), b.First)
+		sums[i] = splitMix64(int64(binary.BigEndian.Uint64(key[:8])), b.First)
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for i, b := range batches {
-		w.add(b.First, sums[i])
+		c.add(b.First, sums[i])
 	}
 }
 
-// add adds a number to the part that a position is in. The stream's lock is held.
-func (w *walked) add(seq, n uint64) {
-	at, _ := slices.BinarySearchFunc(w.parts, seq, func(p part, seq uint64) int {
+// add adds n to the range that contains seq. c.mu must be held.
+func (c *streamCheck) add(seq, n uint64) {
+	at, _ := slices.BinarySearchFunc(c.ranges, seq, func(p rangeSum, seq uint64) int {
 		if p.last < seq {
 			return -1
 		}
 		return 1
 	})
-	w.parts[at].sum += n
+	c.ranges[at].sum += n
 }
 
-// index checks that each sealed batch up to the head is in the index or among the
-// recent ones, and no other ones are.
-func (v *verification) index(ctx context.Context, w *walked) error {
-	w.mu.Lock()
-	for b := range w.recent {
-		w.without(b, w.Head)
+// checkIndex checks that the dedup index and buffer together hold exactly the expected
+// entries up to the head.
+func (v *verification) checkIndex(ctx context.Context, c *streamCheck) error {
+	c.mu.Lock()
+	for b := range c.buffered {
+		c.subtract(b, c.Head)
 	}
-	w.mu.Unlock()
+	c.mu.Unlock()
 	key, first := int64(math.MinInt64), int64(-1)
 	for more := true; more; {
 		err := v.read(ctx, func(conn *connection) (err error) {
-			key, first, more, err = w.compare(conn, key, first)
+			key, first, more, err = c.scanIndex(conn, key, first)
 			return err
 		})
 		if err != nil {
@@ -193,58 +191,58 @@ func (v *verification) index(ctx context.Context, w *walked) error {
 			return err
 		}
 	}
-	begins := uint64(1)
-	for _, p := range w.parts {
+	start := uint64(1)
+	for _, p := range c.ranges {
 		if p.sum != 0 {
-			w.hurt(&store.DamagedError{Ref: w.Ref, Seq: begins, Reason: fmt.Sprintf(
-				"its index of batches has other ones than there are from here to %d", p.last)})
+			c.recordError(&store.DamagedError{Ref: c.Ref, Seq: start, Reason: fmt.Sprintf(
+				"dedup index does not match the entries up to position %d", p.last)})
 			return nil
 		}
-		begins = p.last + 1
+		start = p.last + 1
 	}
 	return nil
 }
 
-// compare takes rows of the index behind a place away from the sums of the parts.
-// It returns the place that it has come to, and whether there may be more.
-func (w *walked) compare(conn *connection, key, first int64) (lastKey, lastFirst int64, more bool, err error) {
-	head, _, err := firstOf(conn, "SELECT head FROM stream WHERE key BETWEEN ? AND ?", w.key, w.key)
+// scanIndex subtracts the index rows after (key, first) from the checksums. It returns
+// the last row read and whether more may follow.
+func (c *streamCheck) scanIndex(conn *connection, key, first int64) (lastKey, lastFirst int64, more bool, err error) {
+	head, _, err := queryInt(conn, "SELECT head FROM stream WHERE key BETWEEN ? AND ?", c.key, c.key)
 	if err != nil {
 		return key, first, false, err
 	}
 	stmt := conn.Prep("SELECT key, first FROM batch WHERE stream = ? AND (key, first) > (?, ?) ORDER BY key, first LIMIT ?")
-	stmt.BindInt64(1, w.key)
+	stmt.BindInt64(1, c.key)
 	stmt.BindInt64(2, key)
 	stmt.BindInt64(3, first)
-	stmt.BindInt64(4, batchesAtOnce)
-	w.mu.Lock()
-	defer w.mu.Unlock()
+	stmt.BindInt64(4, indexRowsPerSnapshot)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for n := 0; ; n++ {
-		there, err := stmt.Step()
-		if err != nil || !there {
-			return key, first, n == batchesAtOnce, finish(stmt, err)
+		ok, err := stmt.Step()
+		if err != nil || !ok {
+			return key, first, n == indexRowsPerSnapshot, finish(stmt, err)
 		}
 		key, first = stmt.ColumnInt64(0), stmt.ColumnInt64(1)
-		if b := (batchKey{key, uint64(first)}); !w.recent[b] {
-			w.without(b, uint64(head))
+		if b := (batchKey{key, uint64(first)}); !c.buffered[b] {
+			c.subtract(b, uint64(head))
 		}
 	}
 }
 
-// without takes a batch that is indexed away from the sums of the parts; its stream
-// has entries up to head. The stream's lock is held.
-func (w *walked) without(b batchKey, head uint64) {
+// subtract removes an index entry from the checksums. head is the stream's current head.
+// c.mu must be held.
+func (c *streamCheck) subtract(b batchKey, head uint64) {
 	switch {
 	case b.first > head || b.first < 1:
-		w.add(1, 1) // what is there of no entry spoils the first part's sum
-	case b.first <= w.Head:
-		w.add(b.first, -mixed(b.key, b.first))
+		c.add(1, 1) // out of range: force a mismatch in the first range
+	case b.first <= c.Head:
+		c.add(b.first, -splitMix64(b.key, b.first))
 	}
 }
 
-// mixed makes one number of a row of the index, such that the sums of different
-// rows differ (the finalizer of SplitMix64, by G. Steele, D. Lea and C. Flood).
-func mixed(key int64, first uint64) uint64 {
+// splitMix64 hashes an index row, so that different sets of rows are unlikely to have the
+// same sum. It is the SplitMix64 finalizer by G. Steele, D. Lea and C. Flood.
+func splitMix64(key int64, first uint64) uint64 {
 	x := uint64(key) + first*0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb

@@ -15,85 +15,84 @@ import (
 )
 
 const (
-	// maxGroup is how many new operations one transaction takes: enough for every
-	// writer that a home has, and an end where there are more.
+	// maxGroup limits the new operations per transaction. It exceeds the number of
+	// writers in any home.
 	maxGroup = 1024
 
-	// gathers is how often the writer lets others run before it takes a group
-	// that is still growing to the disk. Those whom it has just answered send
-	// their next batch meanwhile; for a few of them it waits, see [crowd].
-	gathers = 4
+	// yieldRounds is how often the writer yields before committing, so that clients it
+	// has just answered can queue their next batch. See also [commitDelay].
+	yieldRounds = 4
 
-	// maxLog is how many bytes the log grows to before the writer waits for
-	// readers to let go of it. Commits fold it in too, but only what no reader
-	// needs any more, and where always one of them reads they never get to its end.
-	maxLog = 64 << 20
+	// maxWALSize is the WAL size in bytes at which the writer waits for readers and
+	// truncates it. Automatic checkpoints skip frames that readers need, so under
+	// constant reads they never complete.
+	maxWALSize = 64 << 20
 )
 
-// operation is something to be written into one stream.
+// operation is a write to one stream.
 type operation interface {
 	ref() store.Ref
 
-	// large says whether it waits for its turn; see [turns].
+	// large reports whether the operation must wait for a turn; see [fairness].
 	large() bool
 
-	// step does as much of it as the transaction has room for, and says whether
-	// that was all. What it notes in itself must not count before committed.
-	// The error is a refusal, before which it has changed nothing, or a failure.
+	// step does as much as the transaction's budget allows and reports whether the
+	// operation is finished. It may be rolled back and retried, so progress must not
+	// count until committed is called. A refusal must be returned before any write.
 	step(t *transaction) (finished bool, err error)
 
-	// committed says that the step is on the disk, and returns whether anything
-	// of the operation is.
+	// committed is called once the step is durable. It reports whether any part of the
+	// operation has been written.
 	committed() (begun bool)
 }
 
-// request is an operation with the one who waits for it.
+// request is a queued operation.
 type request struct {
 	op   operation
 	ctx  context.Context
 	done chan error
 
-	// What its step in the last transaction came to, if it had one.
+	// The outcome of its step in the last transaction.
 	stepped  bool
 	finished bool
 	refused  error
 
-	begun bool // whether a part of it is on the disk
+	started bool // part of the operation is committed
 }
 
-// writer owns the connection that writes, and the only goroutine that does.
+// writer owns the write connection and the goroutine that uses it.
 type writer struct {
-	conn    *sqlite.Conn
-	stmts   writerStatements
-	queries *connection // the same one, for statements that stand where they are used
-	chain   *protocol.Chain
-	states  map[store.Ref]state
-	damage  *damages
-	totals  *totals
-	tails   *tails
-	publish func([]store.Moved)
-	now     func() time.Time
-	turns   turns
-	crowd   crowd
-	recent  recent
-	merge   merge
-	mark    store.Mark // of the ids that it draws
+	conn       *sqlite.Conn
+	stmts      writerStatements
+	queries    *connection // conn with a cache for inline queries
+	chain      *protocol.Chain
+	states     map[store.Ref]streamState
+	corruption *corruptionSet
+	totals     *totals
+	tails      *tailCache
+	publish    func([]store.Moved)
+	now        func() time.Time
+	fairness   fairness
+	delay      commitDelay
+	dedup      dedupBuffer
+	flush      dedupFlush
+	mark       store.Mark // for generated event IDs
 
-	// What is rendered of an event, whose memory is used again.
+	// Scratch buffers for encoding events.
 	ts, id, envelope []byte
 
-	path       string
-	logRoom    uint64 // the size of the log beyond which it is folded in
-	recentRoom int    // how many recent batches there are before they are merged
-	logger     *slog.Logger
+	path           string
+	walLimit       uint64 // WAL size that forces a checkpoint
+	flushThreshold int    // dedup buffer size that starts a flush
+	logger         *slog.Logger
 
 	queue   chan *request
-	closing chan struct{} // closed when no more requests are taken
-	ended   chan struct{} // closed when the goroutine has
+	closing chan struct{} // closed to stop accepting requests
+	done    chan struct{} // closed when the goroutine exits
 }
 
-// do has an operation written and returns once it is on the disk. It does not
-// return before the writer has let go of it.
+// do queues op and waits until it is durable or has failed. The writer does not use op
+// after do returns.
 func (w *writer) do(ctx context.Context, op operation) error {
 	r := &request{op: op, ctx: ctx, done: make(chan error, 1)}
 	select {
@@ -106,9 +105,9 @@ func (w *writer) do(ctx context.Context, op operation) error {
 	select {
 	case err := <-r.done:
 		return err
-	case <-w.ended:
+	case <-w.done:
 	}
-	// It may have been answered, or have slipped into the queue behind the end.
+	// The request was either answered just before the exit, or never taken.
 	select {
 	case err := <-r.done:
 		return err
@@ -117,73 +116,71 @@ func (w *writer) do(ctx context.Context, op operation) error {
 	}
 }
 
-// loop writes until it is told to close.
+// loop commits groups until the store closes.
 func (w *writer) loop() {
-	defer close(w.ended)
+	defer close(w.done)
 	var group []*request
 	for {
-		group = w.gather(group)
+		group = w.nextGroup(group)
 		if group == nil {
 			return
 		}
 		begin := time.Now()
 		group = w.write(group)
-		w.mergeRecent(time.Since(begin))
-		w.foldLog()
+		w.flushDedup(time.Since(begin))
+		w.checkpointWAL()
 	}
 }
 
-// foldLog folds the log into the file once it has grown large, and empties it.
-// This waits for those who read just now, which is a page each; a reader from
-// elsewhere who does not let go puts it off until the log has grown as much again.
-func (w *writer) foldLog() {
-	size := fileSize(w.path + logSuffix)
-	if size <= w.logRoom {
+// checkpointWAL checkpoints and truncates the WAL once it exceeds the limit. It waits for
+// current readers, which read one page each. If another program's reader blocks it, it
+// retries after the WAL has grown by maxWALSize.
+func (w *writer) checkpointWAL() {
+	size := fileSize(w.path + walSuffix)
+	if size <= w.walLimit {
 		return
 	}
-	if err := sqlitex.ExecuteTransient(w.conn, truncateLog, nil); err != nil {
-		w.logger.Warn("the log could not be folded into the database", "bytes", size, "error", err)
+	if err := sqlitex.ExecuteTransient(w.conn, truncateWAL, nil); err != nil {
+		w.logger.Warn("WAL checkpoint failed", "bytes", size, "error", err)
 	}
-	w.logRoom = fileSize(w.path+logSuffix) + maxLog
+	w.walLimit = fileSize(w.path+walSuffix) + maxWALSize
 }
 
-// void overwrites what a commit that failed has left in the log. If it was only
-// the sync that failed, all of the commit is in the file, and whoever opened the
-// database after a crash would take it for good, though its batches were refused.
-// Nothing else has to be undone: SQLite never syncs once more what a sync has
-// failed for, it writes all of that anew, also when it folds the log in.
-func (w *writer) void() {
-	if err := sqlitex.ExecuteTransient(w.conn, voidLog, nil); err != nil {
-		// The disk still fails. What is written now lies where that was all the
-		// same, unless it takes no writes either, in which case nothing was left.
-		w.logger.Warn("the database cannot be written to", "error", err)
+// invalidateFailedCommit overwrites the WAL frames of a failed commit. If only the fsync
+// failed, the frames are complete, and crash recovery would replay batches whose writers
+// got an error. Nothing else needs undoing: after a failed sync, SQLite rewrites the
+// pages instead of retrying the sync, also in checkpoints.
+func (w *writer) invalidateFailedCommit() {
+	if err := sqlitex.ExecuteTransient(w.conn, minimalCommit, nil); err != nil {
+		// If only the sync failed again, the frames are still overwritten. If writes fail
+		// too, the failed commit left no frames.
+		w.logger.Warn("writing to the database failed", "error", err)
 	}
 }
 
-// gather waits for something to do, and takes what else is waiting. Those that
-// are under way come first. It returns nil when the store is closing: what has
-// not been answered by then has not been promised.
-func (w *writer) gather(group []*request) []*request {
-	group = w.take(group)
-	w.turns.settle(group)
+// nextGroup waits for work and appends queued requests to the unfinished ones in group.
+// It returns nil when the store is closing; pending requests then get ErrClosed.
+func (w *writer) nextGroup(group []*request) []*request {
+	group = w.drainQueue(group)
+	w.fairness.schedule(group)
 	for {
-		var turn <-chan time.Time // when those that are under way may go on
+		var turn <-chan time.Time // fires when large operations may continue
 		if len(group) > 0 {
-			rest := w.turns.rest()
-			if rest <= 0 || anySmall(group) {
+			pause := w.fairness.remainingPause()
+			if pause <= 0 || anySmall(group) {
 				break
 			}
-			turn = time.After(rest)
+			turn = time.After(pause)
 		}
 		select {
 		case r := <-w.queue:
-			group = w.take(append(group, r))
+			group = w.drainQueue(append(group, r))
 		case <-turn:
 		case <-w.closing:
 			return nil
 		}
 	}
-	group = w.crowd.wait(group, w.queue, w.closing)
+	group = w.delay.wait(group, w.queue, w.closing)
 	select {
 	case <-w.closing:
 		return nil
@@ -192,14 +189,14 @@ func (w *writer) gather(group []*request) []*request {
 	}
 }
 
-// take adds those that wait to a group.
-func (w *writer) take(group []*request) []*request {
-	// Those that are under way do not count: they may all stand behind one large
-	// batch, and others need not.
-	room := len(group) + maxGroup
-	for range gathers {
+// drainQueue appends the queued requests to group.
+func (w *writer) drainQueue(group []*request) []*request {
+	// Unfinished requests do not count towards the limit: they may all be blocked by one
+	// large batch.
+	limit := len(group) + maxGroup
+	for range yieldRounds {
 		before := len(group)
-		for len(group) < room {
+		for len(group) < limit {
 			select {
 			case r := <-w.queue:
 				group = append(group, r)
@@ -209,14 +206,14 @@ func (w *writer) take(group []*request) []*request {
 			break
 		}
 		if len(group) <= 1 && before == len(group) {
-			break // a single writer is not kept waiting for others
+			break // do not delay a single writer
 		}
 		runtime.Gosched()
 	}
 	return group
 }
 
-// write takes a step of each request and returns those that are not done.
+// write runs one step of each request and returns the unfinished ones.
 func (w *writer) write(group []*request) (left []*request) {
 	group = dropCancelled(group)
 	if len(group) == 0 {
@@ -236,18 +233,18 @@ func (w *writer) write(group []*request) (left []*request) {
 			}
 		}
 		return left
-	case len(group) == 1 || errors.Is(err, errNotBegun):
+	case len(group) == 1 || errors.Is(err, errBeginFailed):
 		for _, r := range group {
-			w.forget(r.op.ref())
-			r.done <- failure("writing to "+r.op.ref().Name, err)
-			if r.begun {
-				// What is there of it already takes room that others may need.
-				left = append(left, &request{op: sweeping(r.op.ref()), ctx: context.Background(), done: make(chan error, 1)})
+			w.discard(r.op.ref())
+			r.done <- wrapError("writing to "+r.op.ref().Name, err)
+			if r.started {
+				// Free the disk space of the partly written batch.
+				left = append(left, &request{op: cleanupOp(r.op.ref()), ctx: context.Background(), done: make(chan error, 1)})
 			}
 		}
 		return left
 	}
-	// One of them may be what does not fit or fails: each by itself, then.
+	// One request may have caused the failure, so retry each separately.
 	busy := make(map[store.Ref]bool)
 	for _, r := range group {
 		if ref := r.op.ref(); !busy[ref] {
@@ -261,28 +258,28 @@ func (w *writer) write(group []*request) (left []*request) {
 	return left
 }
 
-// commit writes a group in one transaction and tells the world.
+// commit writes a group in one transaction, then publishes it.
 func (w *writer) commit(group []*request) error {
-	begin, room := time.Now(), w.turns.room()
-	t := &transaction{w: w, now: w.now(), streams: make(map[store.Ref]*stream, len(group)), room: room}
+	begin, budget := time.Now(), w.fairness.budget()
+	t := &transaction{w: w, now: w.now(), streams: make(map[store.Ref]*txStream, len(group)), budget: budget}
 	if err := t.run(group); err != nil {
-		w.recent.undo()
+		w.dedup.rollback()
 		return err
 	}
-	w.recent.keep()
-	w.crowd.ended(begin, len(group)+len(w.queue))
-	if t.room < room {
-		w.turns.ended(begin, group)
+	w.dedup.commit()
+	w.delay.observe(begin, len(group)+len(w.queue))
+	if t.budget < budget {
+		w.fairness.observe(begin, group)
 	}
 	if len(w.states)+len(t.streams) > maxStates {
-		w.shrink()
+		w.evictStates()
 	}
 	var moves []store.Moved
 	for ref, s := range t.streams {
-		w.states[ref] = s.state
-		if s.moved {
-			w.totals.add(s.before, s.state)
-			w.tails.moved(ref, s.state)
+		w.states[ref] = s.streamState
+		if s.advanced {
+			w.totals.add(s.before, s.streamState)
+			w.tails.advance(ref, s.streamState)
 			moves = append(moves, store.Moved{
 				Ref: ref, State: store.State{Stream: s.id, Head: s.head}, Kind: s.kind, Before: s.before.head,
 			})
@@ -290,7 +287,7 @@ func (w *writer) commit(group []*request) error {
 	}
 	for _, r := range group {
 		if r.stepped {
-			r.begun = r.op.committed()
+			r.started = r.op.committed()
 		}
 	}
 	if len(moves) > 0 {
@@ -299,8 +296,8 @@ func (w *writer) commit(group []*request) error {
 	return nil
 }
 
-// shrink forgets the streams that nothing is being written to.
-func (w *writer) shrink() {
+// evictStates drops the cached state of streams without a write in progress.
+func (w *writer) evictStates() {
 	for ref, s := range w.states {
 		if s.tail == s.head {
 			delete(w.states, ref)
@@ -308,16 +305,15 @@ func (w *writer) shrink() {
 	}
 }
 
-// forget gives up what is being written to a stream: the next one who writes to
-// it finds it cleared of that.
-func (w *writer) forget(ref store.Ref) { delete(w.states, ref) }
+// discard drops a stream's cached state. The next load removes its incomplete batch.
+func (w *writer) discard(ref store.Ref) { delete(w.states, ref) }
 
-// dropCancelled answers the requests whose callers have gone before anything was
-// done for them.
+// dropCancelled fails and removes the requests that were cancelled before anything was
+// written.
 func dropCancelled(group []*request) []*request {
 	kept := group[:0]
 	for _, r := range group {
-		if err := r.ctx.Err(); err != nil && !r.begun {
+		if err := r.ctx.Err(); err != nil && !r.started {
 			r.done <- err
 			continue
 		}

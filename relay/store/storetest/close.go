@@ -11,40 +11,40 @@ import (
 	"hearth/relay/store"
 )
 
-// A caller who has gone before his turn came leaves nothing behind.
+// A write that is cancelled before it starts stores nothing.
 func testCancelled(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
-	gone, cancel := context.WithCancel(t.Context())
+	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
-	for range 20 { // of two things that are ready, either may be looked at first
-		if _, err := s.Append(gone, store.Append{Ref: ref, Batch: batch(1, "a")}); !errors.Is(err, context.Canceled) {
-			t.Fatalf("got %v", err)
+	for range 20 { // select chooses randomly among ready cases
+		if _, err := s.Append(cancelled, store.Append{Ref: ref, Batch: batch(1, "a")}); !errors.Is(err, context.Canceled) {
+			t.Fatalf("got %v, want context.Canceled", err)
 		}
 	}
-	s.absent(t, ref)
+	s.wantNoStream(t, ref)
 
-	// While others write, it is either gone or written and told.
+	// Under concurrency, a batch is stored if and only if Append succeeds.
 	var written atomic.Int64
-	race(func(racer int) {
+	concurrently(func(worker int) {
 		for range 20 {
 			ctx, cancel := context.WithCancel(t.Context())
-			if racer%2 == 0 {
+			if worker%2 == 0 {
 				go cancel()
 			}
 			_, err := s.Append(ctx, store.Append{Ref: ref, Batch: batch(1, "a")})
 			cancel()
 			if err == nil {
 				written.Add(1)
-			} else if racer%2 != 0 || !errors.Is(err, context.Canceled) {
+			} else if worker%2 != 0 || !errors.Is(err, context.Canceled) {
 				t.Error(err)
 			}
 		}
 	})
-	equal(t, "the entries", int(written.Load()), len(s.readAll(t, ref, everything)))
+	equal(t, "entries", int(written.Load()), len(s.readAll(t, ref, noLimit)))
 }
 
-// A closed store says so, whatever it is asked.
+// A closed store returns ErrClosed.
 func testClosed(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
@@ -66,17 +66,16 @@ func testClosed(t *testing.T, open Open) {
 		"Record":  func() error { _, err := s.Record(t.Context(), ref, 1); return err },
 		"Totals":  func() error { _, err := s.Totals(t.Context()); return err },
 	} {
-		for range 20 { // of two things that are ready, either may be looked at first
+		for range 20 { // select chooses randomly among ready cases
 			if err := call(); !errors.Is(err, store.ErrClosed) {
-				t.Fatalf("%s on a closed store: %v", name, err)
+				t.Fatalf("%s: got %v, want ErrClosed", name, err)
 			}
 		}
 	}
 }
 
-// A store that is closed in the midst of writing keeps all that it has answered
-// and nothing of what it has refused.
-func testCloseAmongWriters(t *testing.T, open Open) {
+// Closing during writes keeps exactly the acknowledged batches.
+func testCloseDuringWrites(t *testing.T, open Open) {
 	for range 5 {
 		s := start(t, open)
 		var written atomic.Int64
@@ -86,9 +85,9 @@ func testCloseAmongWriters(t *testing.T, open Open) {
 			<-closing
 			closed <- s.Close()
 		}()
-		race(func(racer int) {
+		concurrently(func(worker int) {
 			for round := 0; ; round++ {
-				if racer == 0 && round == 3 {
+				if worker == 0 && round == 3 {
 					close(closing)
 				}
 				_, err := s.Append(t.Context(), store.Append{Ref: named("notes"), Batch: batch(1, "a", "b")})
@@ -106,11 +105,11 @@ func testCloseAmongWriters(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 		s.reopen(t)
-		equal(t, "the entries", int(written.Load()), len(s.readAll(t, named("notes"), everything)))
+		equal(t, "entries", int(written.Load()), len(s.readAll(t, named("notes"), noLimit)))
 	}
 }
 
-// A closed store is one file, which holds everything.
+// A closed store is a single file that holds all data.
 func testReopen(t *testing.T, open Open) {
 	s := start(t, open)
 	want := make(map[store.Ref]int)
@@ -126,11 +125,11 @@ func testReopen(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 		if len(files) != 1 {
-			t.Errorf("a closed store has the files %v", files)
+			t.Errorf("got files %v after Close, want 1", files)
 		}
 		s.reopen(t)
 		for ref, n := range want {
-			equal(t, "the entries", n, len(s.readAll(t, ref, 3)))
+			equal(t, "entries", n, len(s.readAll(t, ref, 3)))
 		}
 	}
 }

@@ -9,38 +9,37 @@ import (
 	"hearth/relay/store"
 )
 
-// A command runs once: with its effect its result is remembered, and that is the
-// answer to all that come later, whatever they say and whatever has happened since.
+// A command runs once. Later copies get the saved result, regardless of their content.
 func testCommands(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
-	as := func(c store.Command, e store.Event) store.Publish {
+	request := func(c store.Command, e store.Event) store.Publish {
 		p := publishTo(store.Ref{Space: c.Space, Name: c.Stream}, e)
 		p.Command = &c
 		return p
 	}
 	c := store.Command{Space: "default", Actor: "user:local", Stream: "orders", ID: "cmd_7"}
-	done := s.publish(t, as(c, published("a", "1")))
-	equal(t, "the first answer", []store.Published{{Seq: 1, ID: "1"}}, done.Events)
+	done := s.publish(t, request(c, newEvent("a", "1")))
+	equal(t, "first result", []store.Published{{Seq: 1, ID: "1"}}, done.Events)
 	want := `{"outcome":{"type":"published","seq":1,"id":"1","duplicate":false}}`
-	again := func(c store.Command, want string) {
+	wantSaved := func(c store.Command, want string) {
 		t.Helper()
-		done := s.publish(t, as(c, published("b")))
-		equal(t, "the answer to a copy", store.Publication{Earlier: []byte(want)}, done)
+		done := s.publish(t, request(c, newEvent("b")))
+		equal(t, "repeated Publish", store.Publication{Earlier: []byte(want)}, done)
 		first, err := s.Settle(t.Context(), c, []byte(`{"rejection":{}}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "the answer to one that is settled", want, string(first))
+		equal(t, "Settle", want, string(first))
 		result, found, err := s.Recall(t.Context(), c)
 		if err != nil || !found {
-			t.Fatalf("not remembered: %v, %v", found, err)
+			t.Fatalf("Recall: got %v, %v, want a result", found, err)
 		}
-		equal(t, "what is remembered", want, string(result))
+		equal(t, "Recall", want, string(result))
 	}
-	again(c, want)
+	wantSaved(c, want)
 	s.reopen(t)
-	again(c, want)
+	wantSaved(c, want)
 
 	for _, other := range []store.Command{
 		{Space: "other", Actor: c.Actor, Stream: c.Stream, ID: c.ID},
@@ -49,10 +48,10 @@ func testCommands(t *testing.T, open Open) {
 		{Space: c.Space, Actor: c.Actor, Stream: c.Stream, ID: "cmd_8"},
 	} {
 		if _, found, err := s.Recall(t.Context(), other); found || err != nil {
-			t.Errorf("%+v is remembered, %v", other, err)
+			t.Errorf("Recall(%+v) found a result or failed: %v", other, err)
 		}
-		if done := s.publish(t, as(other, published("c"))); done.First == 0 {
-			t.Errorf("%+v came to %+v", other, done)
+		if done := s.publish(t, request(other, newEvent("c"))); done.First == 0 {
+			t.Errorf("%+v: got %+v, want a new event", other, done)
 		}
 	}
 
@@ -60,39 +59,39 @@ func testCommands(t *testing.T, open Open) {
 	rejection := `{"rejection":{"type":"forbidden"}}`
 	first, err := s.Settle(t.Context(), rejected, []byte(rejection))
 	if err != nil || string(first) != rejection {
-		t.Fatalf("settled as %s, %v", first, err)
+		t.Fatalf("Settle = %s, %v, want the rejection", first, err)
 	}
-	s.absent(t, named("nowhere"))
-	again(rejected, rejection)
+	s.wantNoStream(t, named("nowhere"))
+	wantSaved(rejected, rejection)
 	for _, result := range []string{"", strings.Repeat("x", store.MaxResult+1)} {
 		if _, err := s.Settle(t.Context(), store.Command{ID: "long"}, []byte(result)); err == nil {
-			t.Errorf("a result of %d bytes was taken", len(result))
+			t.Errorf("a result of %d bytes was accepted", len(result))
 		}
 	}
 
-	// One that was refused is not remembered: it is whoever asked who says how.
+	// The store does not save refusals; the caller decides whether to Settle them.
 	later := c
 	later.ID = "later"
-	p := as(later, published("d", "first"))
+	p := request(later, newEvent("d", "first"))
 	p.Chain = "first"
 	_, err = s.Publish(t.Context(), p)
-	refused(t, err, &store.UnknownChainError{Ref: ref, ID: "first"})
+	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "first"})
 	p.Chain = ""
 	if done := s.publish(t, p); done.Earlier != nil || done.First != 4 {
-		t.Errorf("after a refusal it came to %+v", done)
+		t.Errorf("retry after a refusal: got %+v, want position 4", done)
 	}
-	p.Events = append(p.Events, published("e"))
+	p.Events = append(p.Events, newEvent("e"))
 	if _, err := s.Publish(t.Context(), p); err == nil {
-		t.Error("a command with two events was taken")
+		t.Error("a command with two events was accepted")
 	}
 	p.Events, p.Name = p.Events[:1], "elsewhere"
 	if _, err := s.Publish(t.Context(), p); err == nil {
-		t.Error("a command for one stream was taken for another")
+		t.Error("a command for another stream was accepted")
 	}
 }
 
-// Copies of a command that race run once, and all are told the same, also if some
-// of them are refused meanwhile.
+// Concurrent copies of a command run at most once and get the same result, even if some
+// save a rejection.
 func testRacingCommands(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
@@ -101,11 +100,11 @@ func testRacingCommands(t *testing.T, open Open) {
 		var mu sync.Mutex
 		ran := 0
 		results := make(map[string]bool)
-		race(func(racer int) {
-			p := publishTo(ref, published(fmt.Sprint(racer)))
+		concurrently(func(worker int) {
+			p := publishTo(ref, newEvent(fmt.Sprint(worker)))
 			p.Command = &c
 			var result []byte
-			if racer%4 == 3 {
+			if worker%4 == 3 {
 				first, err := s.Settle(t.Context(), c, []byte(`{"rejection":{}}`))
 				if err != nil {
 					t.Error(err)
@@ -130,12 +129,12 @@ func testRacingCommands(t *testing.T, open Open) {
 			mu.Unlock()
 		})
 		if ran > 1 || len(results) != 1 || (ran == 1) == results[`{"rejection":{}}`] {
-			t.Fatalf("it ran %d times, and came to %v", ran, results)
+			t.Fatalf("ran %d times with results %v, want one consistent result", ran, results)
 		}
 	}
 }
 
-// Types belong to a space, are replaced and dropped, and stay.
+// Types are per space, durable, replaceable, deletable and limited in number.
 func testTypes(t *testing.T, open Open) {
 	s := start(t, open)
 	names := func(space string) (all []string) {
@@ -146,7 +145,7 @@ func testTypes(t *testing.T, open Open) {
 		}
 		for _, typ := range list {
 			if typ.Space != space || typ.ChangedAt.IsZero() {
-				t.Errorf("a type is listed as %+v", typ)
+				t.Errorf("wrong space or missing time: %+v", typ)
 			}
 			all = append(all, typ.Name+string(typ.Schema))
 		}
@@ -158,33 +157,33 @@ func testTypes(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 	}
-	equal(t, "the types of no space", nil, names("default"))
+	equal(t, "types of a missing space", nil, names("default"))
 	put("default", "b", "{}")
 	put("default", "a", "true")
 	put("default", "b", "false")
 	put("other", "a", `{"type":"object"}`)
 	err := s.DropType(t.Context(), "default", "c")
-	refused(t, err, &store.UnknownTypeError{Space: "default", Name: "c"})
+	wantError(t, err, &store.UnknownTypeError{Space: "default", Name: "c"})
 	err = s.DropType(t.Context(), "none", "a")
-	refused(t, err, &store.UnknownTypeError{Space: "none", Name: "a"})
+	wantError(t, err, &store.UnknownTypeError{Space: "none", Name: "a"})
 	for range 2 {
-		equal(t, "the types", []string{"atrue", "bfalse"}, names("default"))
-		equal(t, "those of another space", []string{`a{"type":"object"}`}, names("other"))
+		equal(t, "types", []string{"atrue", "bfalse"}, names("default"))
+		equal(t, "types of another space", []string{`a{"type":"object"}`}, names("other"))
 		s.reopen(t)
 	}
 	if err := s.DropType(t.Context(), "default", "b"); err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the types that are left", []string{"atrue"}, names("default"))
+	equal(t, "types after DropType", []string{"atrue"}, names("default"))
 
-	var putting sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range store.MaxTypes - 1 {
-		putting.Go(func() { put("default", fmt.Sprint(i), "true") })
+		wg.Go(func() { put("default", fmt.Sprint(i), "true") })
 	}
-	putting.Wait()
+	wg.Wait()
 	err = s.PutType(t.Context(), store.Type{Space: "default", Name: "one more", Schema: []byte("true")})
-	refused(t, err, &store.TooManyTypesError{Space: "default"})
+	wantError(t, err, &store.TooManyTypesError{Space: "default"})
 	put("default", "a", "false")
 	put("third", "a", "true")
-	equal(t, "as many as there may be", store.MaxTypes, len(names("default")))
+	equal(t, "types at the limit", store.MaxTypes, len(names("default")))
 }

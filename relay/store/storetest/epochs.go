@@ -8,7 +8,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Where the epochs of a stream begin is told, the newest first.
+// Epochs lists the start of each epoch, newest first.
 func testEpochs(t *testing.T, open Open) {
 	s := start(t, open)
 	var want []store.EpochStart
@@ -31,6 +31,6 @@ func testEpochs(t *testing.T, open Open) {
 		equal(t, fmt.Sprintf("up to %d epochs", limit), want[:min(limit, len(want))], got)
 	}
 	if _, err := s.Epochs(t.Context(), named("none"), 1); !errors.As(err, new(*store.NotFoundError)) {
-		t.Errorf("the epochs of a stream that is not there: %v", err)
+		t.Errorf("got %v, want a NotFoundError", err)
 	}
 }

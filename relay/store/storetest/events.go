@@ -11,12 +11,12 @@ import (
 	"hearth/relay/store"
 )
 
-// published is an event without an id, or with one.
-func published(text string, id ...string) store.Event {
+// newEvent returns an event with an optional ID.
+func newEvent(text string, id ...string) store.Event {
 	return store.Event{ID: strings.Join(id, ""), JSON: fmt.Appendf(nil, `{"type":"said","text":%q}`, text)}
 }
 
-// publishTo is events on their way into a stream.
+// publishTo returns a request that publishes events to a stream.
 func publishTo(ref store.Ref, events ...store.Event) store.Publish {
 	return store.Publish{
 		Ref: ref, Events: events, Writer: "phone",
@@ -24,8 +24,8 @@ func publishTo(ref store.Ref, events ...store.Event) store.Publish {
 	}
 }
 
-// publish publishes what must be taken.
-func (s *subject) publish(t testing.TB, p store.Publish) store.Publication {
+// publish calls Publish and fails the test on error.
+func (s *testStore) publish(t testing.TB, p store.Publish) store.Publication {
 	t.Helper()
 	done, err := s.Publish(t.Context(), p)
 	if err != nil {
@@ -34,9 +34,8 @@ func (s *subject) publish(t testing.TB, p store.Publish) store.Publication {
 	return done
 }
 
-// envelopes reads a stream of events from its start to its head, and checks that
-// it holds what streams of events promise.
-func (s *subject) envelopes(t testing.TB, ref store.Ref) []store.Envelope {
+// envelopes reads a whole event stream and checks its invariants.
+func (s *testStore) envelopes(t testing.TB, ref store.Ref) []store.Envelope {
 	t.Helper()
 	var list []store.Envelope
 	ids := make(map[string]bool)
@@ -46,10 +45,10 @@ func (s *subject) envelopes(t testing.TB, ref store.Ref) []store.Envelope {
 			t.Fatal(err)
 		}
 		if e.Seq != entry.Seq || entry.Epoch != 0 || !json.Valid(entry.Data) || ids[e.ID] {
-			t.Fatalf("at %d stands %s", entry.Seq, entry.Data)
+			t.Fatalf("invalid or duplicate envelope at position %d: %s", entry.Seq, entry.Data)
 		}
 		if n := len(list); n > 0 && e.TS.Before(list[n-1].TS) {
-			t.Errorf("the time goes back to %v after %v", e.TS, list[n-1].TS)
+			t.Errorf("timestamp decreases to %v from %v", e.TS, list[n-1].TS)
 		}
 		ids[e.ID] = true
 		list = append(list, e)
@@ -57,8 +56,8 @@ func (s *subject) envelopes(t testing.TB, ref store.Ref) []store.Envelope {
 	return list
 }
 
-// said returns what events say.
-func said(t testing.TB, list []store.Envelope) (all []string) {
+// eventTexts returns the text field of each event.
+func eventTexts(t testing.TB, list []store.Envelope) (all []string) {
 	t.Helper()
 	for _, e := range list {
 		var event struct{ Text string }
@@ -70,65 +69,64 @@ func said(t testing.TB, list []store.Envelope) (all []string) {
 	return all
 }
 
-// Events are written in their order, as one batch, with what was said of their
-// origin, and each is found under the id that its publisher was told.
+// Events are written in order as one batch, keep their origin, and can be found by ID.
 func testEvents(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
-	one := s.publish(t, publishTo(ref, published("a")))
-	three := s.publish(t, publishTo(ref, published("b"), published("c", "order-7"), published("d")))
+	one := s.publish(t, publishTo(ref, newEvent("a")))
+	three := s.publish(t, publishTo(ref, newEvent("b"), newEvent("c", "order-7"), newEvent("d")))
 	check := func() {
 		t.Helper()
 		list := s.envelopes(t, ref)
-		equal(t, "the events", []string{"a", "b", "c", "d"}, said(t, list))
+		equal(t, "events", []string{"a", "b", "c", "d"}, eventTexts(t, list))
 		for i, p := range append(one.Events[:1:1], three.Events...) {
 			e := list[i]
 			want := store.Published{Seq: e.Seq, ID: e.ID}
-			equal(t, "what was answered", want, p)
-			equal(t, "the chain", string(store.AppendID(nil, e.ID)), string(e.CorrelationID))
-			equal(t, "the actor", `{"kind":"user","id":"local"}`, string(e.Actor))
-			equal(t, "the stream", `"orders"`, string(e.StreamID))
+			equal(t, "result", want, p)
+			equal(t, "correlation ID", string(store.AppendID(nil, e.ID)), string(e.CorrelationID))
+			equal(t, "actor", `{"kind":"user","id":"local"}`, string(e.Actor))
+			equal(t, "stream ID", `"orders"`, string(e.StreamID))
 			found, err := s.Find(t.Context(), ref, p.ID)
 			if err != nil || found.Seq != p.Seq || found.Writer != "phone" {
-				t.Errorf("%q was found as %+v, %v", p.ID, found, err)
+				t.Errorf("Find(%q): unexpected record %+v, %v", p.ID, found, err)
 			}
 		}
 		_, err := s.Find(t.Context(), ref, "none")
-		refused(t, err, &store.NotFoundError{Ref: ref, ID: "none"})
+		wantError(t, err, &store.NotFoundError{Ref: ref, ID: "none"})
 	}
 	check()
-	equal(t, "the given id", "order-7", three.Events[1].ID)
-	equal(t, "the places", []uint64{1, 1, 2, 4}, []uint64{one.First, one.Last, three.First, three.Last})
+	equal(t, "client ID", "order-7", three.Events[1].ID)
+	equal(t, "positions", []uint64{1, 1, 2, 4}, []uint64{one.First, one.Last, three.First, three.Last})
 	var ends []uint64
-	for _, e := range s.readAll(t, ref, everything) {
+	for _, e := range s.readAll(t, ref, noLimit) {
 		if e.EndsBatch {
 			ends = append(ends, e.Seq)
 		}
 	}
-	equal(t, "the ends of batches", []uint64{1, 4}, ends)
-	is := s.stream(t, ref)
-	equal(t, "the kind", store.Events, is.Kind)
-	equal(t, "what was told", []store.Moved{
-		{Ref: ref, State: store.State{Stream: is.Identity, Head: 1}, Kind: store.Events},
-		{Ref: ref, State: store.State{Stream: is.Identity, Head: 4}, Kind: store.Events, Before: 1},
-	}, s.heard())
+	equal(t, "batch ends", []uint64{1, 4}, ends)
+	stream := s.stream(t, ref)
+	equal(t, "kind", store.Events, stream.Kind)
+	equal(t, "published heads", []store.Moved{
+		{Ref: ref, State: store.State{Stream: stream.Identity, Head: 1}, Kind: store.Events},
+		{Ref: ref, State: store.State{Stream: stream.Identity, Head: 4}, Kind: store.Events, Before: 1},
+	}, s.publishedHeads())
 	s.reopen(t)
 	check()
-	if again := s.publish(t, publishTo(ref, published("e"))); again.First != 5 || again.Events[0].ID == one.Events[0].ID {
-		t.Errorf("it goes on at %+v", again)
+	if again := s.publish(t, publishTo(ref, newEvent("e"))); again.First != 5 || again.Events[0].ID == one.Events[0].ID {
+		t.Errorf("got %+v, want a new ID at position 5", again)
 	}
 	s.envelopes(t, ref)
 }
 
-// An id stays with the first event that had it, whether the second one comes later,
-// in the same publication or after a restart; what else is in that is written.
+// The first event with an ID wins: within a request, across requests and after a restart.
+// The other events of a request are still written.
 func testEventIDs(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
 	long := strings.Repeat("\x01", store.MaxID)
 	first := s.publish(t, publishTo(ref,
-		published("a", "1"), published("b", "2"), published("c", "1"), published("d"), published("e", long), published("f", "2")))
-	equal(t, "what was answered", []store.Published{
+		newEvent("a", "1"), newEvent("b", "2"), newEvent("c", "1"), newEvent("d"), newEvent("e", long), newEvent("f", "2")))
+	equal(t, "result", []store.Published{
 		{Seq: 1, ID: "1"},
 		{Seq: 2, ID: "2"},
 		{Seq: 1, ID: "1", Duplicate: true},
@@ -136,57 +134,56 @@ func testEventIDs(t *testing.T, open Open) {
 		{Seq: 4, ID: long},
 		{Seq: 2, ID: "2", Duplicate: true},
 	}, first.Events)
-	drawn := first.Events[3].ID
+	generated := first.Events[3].ID
 	for range 2 {
-		again := s.publish(t, publishTo(ref, published("x", drawn), published("y", "2"), published("z", long)))
-		equal(t, "a second publication", store.Publication{Stream: first.Stream, Events: []store.Published{
-			{Seq: 3, ID: drawn, Duplicate: true}, {Seq: 2, ID: "2", Duplicate: true}, {Seq: 4, ID: long, Duplicate: true},
+		again := s.publish(t, publishTo(ref, newEvent("x", generated), newEvent("y", "2"), newEvent("z", long)))
+		equal(t, "only duplicates", store.Publication{Stream: first.Stream, Events: []store.Published{
+			{Seq: 3, ID: generated, Duplicate: true}, {Seq: 2, ID: "2", Duplicate: true}, {Seq: 4, ID: long, Duplicate: true},
 		}}, again)
 		s.reopen(t)
 	}
-	mixed := s.publish(t, publishTo(ref, published("x", "1"), published("g", "3"), published("y", "3"), published("z", "2")))
-	equal(t, "some of it", store.Publication{Stream: first.Stream, First: 5, Last: 5, Events: []store.Published{
+	mixed := s.publish(t, publishTo(ref, newEvent("x", "1"), newEvent("g", "3"), newEvent("y", "3"), newEvent("z", "2")))
+	equal(t, "some duplicates", store.Publication{Stream: first.Stream, First: 5, Last: 5, Events: []store.Published{
 		{Seq: 1, ID: "1", Duplicate: true}, {Seq: 5, ID: "3"}, {Seq: 5, ID: "3", Duplicate: true}, {Seq: 2, ID: "2", Duplicate: true},
 	}}, mixed)
-	equal(t, "the events", []string{"a", "b", "d", "e", "g"}, said(t, s.envelopes(t, ref)))
-	entries := s.readAll(t, ref, everything)
+	equal(t, "events", []string{"a", "b", "d", "e", "g"}, eventTexts(t, s.envelopes(t, ref)))
+	entries := s.readAll(t, ref, noLimit)
 	if last := entries[len(entries)-1]; !last.EndsBatch {
-		t.Error("a batch whose last events were there already does not end")
+		t.Error("a batch with trailing duplicates has no end marker")
 	}
-	other := s.publish(t, publishTo(named("other"), published("a", "1")))
+	other := s.publish(t, publishTo(named("other"), newEvent("a", "1")))
 	equal(t, "in another stream", []store.Published{{Seq: 1, ID: "1"}}, other.Events)
 }
 
-// Ids that are spelled like drawn ones are told from those, whatever position they
-// tell, and never become the id of a second event.
-func testEventIDsLikeDrawn(t *testing.T, open Open) {
+// Client IDs in the generated format work at any position and never collide with
+// generated IDs.
+func testGeneratedIDFormat(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
-	drawn := s.publish(t, publishTo(ref, published("a"))).Events[0].ID
-	ahead := func(n int) string { return strings.TrimSuffix(drawn, "1") + fmt.Sprint(n) }
-	// Of an event that is written later, of the very one that is written next, and
-	// of one that is there and has another id.
-	s.publish(t, publishTo(ref, published("b", ahead(5)), published("c", ahead(3)), published("d", ahead(2))))
-	s.publish(t, publishTo(ref, published("e"), published("f"), published("g")))
+	generated := s.publish(t, publishTo(ref, newEvent("a"))).Events[0].ID
+	ahead := func(n int) string { return strings.TrimSuffix(generated, "1") + fmt.Sprint(n) }
+	// The IDs encode a later position, their own position and an earlier position.
+	s.publish(t, publishTo(ref, newEvent("b", ahead(5)), newEvent("c", ahead(3)), newEvent("d", ahead(2))))
+	s.publish(t, publishTo(ref, newEvent("e"), newEvent("f"), newEvent("g")))
 	for round := range 2 {
-		for seq, id := range map[uint64]string{1: drawn, 2: ahead(5), 3: ahead(3), 4: ahead(2)} {
-			again := s.publish(t, publishTo(ref, published("x", id)))
-			equal(t, "the answer", []store.Published{{Seq: seq, ID: id, Duplicate: true}}, again.Events)
+		for seq, id := range map[uint64]string{1: generated, 2: ahead(5), 3: ahead(3), 4: ahead(2)} {
+			again := s.publish(t, publishTo(ref, newEvent("x", id)))
+			equal(t, "result", []store.Published{{Seq: seq, ID: id, Duplicate: true}}, again.Events)
 			found, err := s.Find(t.Context(), ref, id)
 			if err != nil || found.Seq != seq {
-				t.Errorf("%q was found at %d, %v", id, found.Seq, err)
+				t.Errorf("Find(%q): unexpected position %d, %v", id, found.Seq, err)
 			}
 		}
-		equal(t, "the events", 7, len(s.envelopes(t, ref)))
+		equal(t, "events", 7, len(s.envelopes(t, ref)))
 		if round == 0 {
 			s.reopen(t)
 		}
 	}
 	_, err := s.Find(t.Context(), ref, ahead(6))
-	refused(t, err, &store.NotFoundError{Ref: ref, ID: ahead(6)})
+	wantError(t, err, &store.NotFoundError{Ref: ref, ID: ahead(6)})
 }
 
-// Of publications that race with the same ids, exactly one writes each of them.
+// Concurrent requests with the same IDs write each ID once.
 func testRacingEvents(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
@@ -194,10 +191,10 @@ func testRacingEvents(t *testing.T, open Open) {
 		a, b := fmt.Sprint("a", round), fmt.Sprint("b", round)
 		var mu sync.Mutex
 		fresh := make(map[string]int)
-		places := make(map[store.Published]bool)
-		race(func(racer int) {
-			events := []store.Event{published(a, a), published(b, b)}
-			if racer%2 == 1 {
+		positions := make(map[store.Published]bool)
+		concurrently(func(worker int) {
+			events := []store.Event{newEvent(a, a), newEvent(b, b)}
+			if worker%2 == 1 {
 				events[0], events[1] = events[1], events[0]
 			}
 			done, err := s.Publish(t.Context(), publishTo(ref, events...))
@@ -211,17 +208,17 @@ func testRacingEvents(t *testing.T, open Open) {
 				if !e.Duplicate {
 					fresh[e.ID]++
 				}
-				places[store.Published{Seq: e.Seq, ID: e.ID}] = true
+				positions[store.Published{Seq: e.Seq, ID: e.ID}] = true
 			}
 		})
-		equal(t, "how often each was written", map[string]int{a: 1, b: 1}, fresh)
-		equal(t, "the places that were told", 2, len(places))
+		equal(t, "writes per ID", map[string]int{a: 1, b: 1}, fresh)
+		equal(t, "distinct positions", 2, len(positions))
 	}
-	equal(t, "the events", 20, len(s.envelopes(t, ref)))
+	equal(t, "events", 20, len(s.envelopes(t, ref)))
 }
 
-// A chain is named by the event that began it.
-func testChains(t *testing.T, open Open) {
+// A chain is identified by its first event.
+func testCorrelationChains(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
 	in := func(chain string, events ...store.Event) store.Publish {
@@ -229,20 +226,20 @@ func testChains(t *testing.T, open Open) {
 		p.Chain = chain
 		return p
 	}
-	_, err := s.Publish(t.Context(), in("a", published("1", "a")))
-	refused(t, err, &store.UnknownChainError{Ref: ref, ID: "a"})
-	s.absent(t, ref)
+	_, err := s.Publish(t.Context(), in("a", newEvent("1", "a")))
+	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "a"})
+	s.wantNoStream(t, ref)
 
-	s.publish(t, publishTo(ref, published("1", "a")))
-	drawn := s.publish(t, publishTo(ref, published("2"))).Events[0].ID
-	s.publish(t, in("a", published("3", "b"), published("4")))
-	s.publish(t, in(drawn, published("5")))
+	s.publish(t, publishTo(ref, newEvent("1", "a")))
+	generated := s.publish(t, publishTo(ref, newEvent("2"))).Events[0].ID
+	s.publish(t, in("a", newEvent("3", "b"), newEvent("4")))
+	s.publish(t, in(generated, newEvent("5")))
 	s.reopen(t)
-	s.publish(t, in(drawn, published("6")))
-	_, err = s.Publish(t.Context(), in("b", published("7")))
-	refused(t, err, &store.NotFirstError{Ref: ref, ID: "b", Chain: "a"})
-	_, err = s.Publish(t.Context(), in("none", published("7")))
-	refused(t, err, &store.UnknownChainError{Ref: ref, ID: "none"})
+	s.publish(t, in(generated, newEvent("6")))
+	_, err = s.Publish(t.Context(), in("b", newEvent("7")))
+	wantError(t, err, &store.NotFirstError{Ref: ref, ID: "b", Chain: "a"})
+	_, err = s.Publish(t.Context(), in("none", newEvent("7")))
+	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "none"})
 	var chains []string
 	for _, e := range s.envelopes(t, ref) {
 		chain, err := store.Text(e.CorrelationID)
@@ -251,91 +248,90 @@ func testChains(t *testing.T, open Open) {
 		}
 		chains = append(chains, chain)
 	}
-	equal(t, "the chains", []string{"a", drawn, "a", "a", drawn, drawn}, chains)
+	equal(t, "correlation IDs", []string{"a", generated, "a", "a", generated, generated}, chains)
 }
 
-// What a stream holds is decided by its first write.
+// The first write decides a stream's kind.
 func testKind(t *testing.T, open Open) {
 	s := start(t, open)
 	notes, orders := named("notes"), named("orders")
 	s.write(t, notes, batch(0, "a"))
-	s.publish(t, publishTo(orders, published("a")))
+	s.publish(t, publishTo(orders, newEvent("a")))
 	for range 2 {
-		_, err := s.try(t, orders, batch(0, "b"))
-		refused(t, err, &store.WrongKindError{Ref: orders, Kind: store.Events})
-		_, err = s.Publish(t.Context(), publishTo(notes, published("b")))
-		refused(t, err, &store.WrongKindError{Ref: notes, Kind: store.Entries})
-		p := s.page(t, store.Read{Ref: orders, Entries: everything, Bytes: everything})
-		equal(t, "the kind of the page", store.Events, p.Kind)
-		equal(t, "the stream", []string{"a"}, texts(s.readAll(t, notes, everything)))
-		equal(t, "the events", []string{"a"}, said(t, s.envelopes(t, orders)))
+		_, err := s.tryWrite(t, orders, batch(0, "b"))
+		wantError(t, err, &store.WrongKindError{Ref: orders, Kind: store.Events})
+		_, err = s.Publish(t.Context(), publishTo(notes, newEvent("b")))
+		wantError(t, err, &store.WrongKindError{Ref: notes, Kind: store.Entries})
+		p := s.page(t, store.Read{Ref: orders, Entries: noLimit, Bytes: noLimit})
+		equal(t, "kind", store.Events, p.Kind)
+		equal(t, "entries", []string{"a"}, texts(s.readAll(t, notes, noLimit)))
+		equal(t, "events", []string{"a"}, eventTexts(t, s.envelopes(t, orders)))
 		s.reopen(t)
 	}
 	_, err := s.Find(t.Context(), notes, "a")
-	refused(t, err, &store.NotFoundError{Ref: notes, ID: "a"})
+	wantError(t, err, &store.NotFoundError{Ref: notes, ID: "a"})
 	_, err = s.Find(t.Context(), named("none"), "a")
-	refused(t, err, &store.NotFoundError{Ref: named("none")})
+	wantError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
-// A publication of any size is there at one moment, beside which others go on, and
-// its ids are known as those of small ones are.
+// A large request becomes visible atomically and is deduplicated like a small one.
 func testLargePublication(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
-	s.publish(t, publishTo(ref, published("before", "7"), published("before", "9000")))
+	s.publish(t, publishTo(ref, newEvent("before", "7"), newEvent("before", "9000")))
 	events := make([]store.Event, 10_000)
 	for i := range events {
-		if events[i] = published(strings.Repeat("x", 200), fmt.Sprint(i)); i%10 == 1 {
+		if events[i] = newEvent(strings.Repeat("x", 200), fmt.Sprint(i)); i%10 == 1 {
 			events[i].ID = ""
 		}
 	}
 	events[5000].ID = events[1000].ID
 	events[9999].ID = events[1000].ID
-	before := len(s.heard())
+	before := len(s.publishedHeads())
 	done := s.publish(t, publishTo(ref, events...))
-	equal(t, "the places", []uint64{3, 9_998}, []uint64{done.First, done.Last})
-	equal(t, "what was there", []store.Published{{Seq: 1, ID: "7", Duplicate: true}, {Seq: 2, ID: "9000", Duplicate: true}},
+	equal(t, "positions", []uint64{3, 9_998}, []uint64{done.First, done.Last})
+	equal(t, "duplicates of stored events", []store.Published{{Seq: 1, ID: "7", Duplicate: true}, {Seq: 2, ID: "9000", Duplicate: true}},
 		[]store.Published{done.Events[7], done.Events[9000]})
 	for _, i := range []int{5000, 9999} {
-		equal(t, "a twin", store.Published{Seq: done.Events[1000].Seq, ID: "1000", Duplicate: true}, done.Events[i])
+		equal(t, "duplicate within the request", store.Published{Seq: done.Events[1000].Seq, ID: "1000", Duplicate: true}, done.Events[i])
 	}
-	equal(t, "how often it was told", 1, len(s.heard())-before)
+	equal(t, "published heads", 1, len(s.publishedHeads())-before)
 	for range 2 {
 		again := s.publish(t, publishTo(ref, events...))
 		for i, e := range again.Events {
 			if was := done.Events[i]; events[i].ID != "" && (e.Seq != was.Seq || !e.Duplicate) {
-				t.Fatalf("the second time %d is at %+v, and was at %+v", i, e, was)
+				t.Fatalf("event %d: got %+v, want a duplicate of %+v", i, e, was)
 			}
 		}
-		equal(t, "those without an id", uint64(1_000), again.Last-again.First+1)
+		equal(t, "events without an ID", uint64(1_000), again.Last-again.First+1)
 		s.reopen(t)
 	}
 	s.envelopes(t, ref)
 }
 
-// What could not be read again is not written.
+// Requests that would produce unreadable envelopes are rejected.
 func testMalformedEvents(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("orders")
 	for name, change := range map[string]func(p *store.Publish){
-		"nothing":            func(p *store.Publish) { p.Events = nil },
-		"no type":            func(p *store.Publish) { p.Events[1].JSON = []byte(`{"a":1}`) },
-		"a type behind":      func(p *store.Publish) { p.Events[1].JSON = []byte(`{"a":1,"type":"b"}`) },
-		"no end":             func(p *store.Publish) { p.Events[1].JSON = []byte(`{"type":"b"`) },
-		"no object":          func(p *store.Publish) { p.Events[1].JSON = []byte(`"type"`) },
-		"an id with NUL":     func(p *store.Publish) { p.Events[1].ID = "a\x00" },
-		"an id of no text":   func(p *store.Publish) { p.Events[1].ID = "a\xff" },
-		"an id too long":     func(p *store.Publish) { p.Events[1].ID = strings.Repeat("a", store.MaxID+1) },
-		"no origin":          func(p *store.Publish) { p.Origin = nil },
-		"half an origin":     func(p *store.Publish) { p.Origin = []byte(`"stream_id":"orders","actor":{}`) },
-		"an origin and more": func(p *store.Publish) { p.Origin = append(p.Origin, `,"more":1`...) },
-		"another stream":     func(p *store.Publish) { p.Origin = publishTo(named("other")).Origin },
+		"nothing":             func(p *store.Publish) { p.Events = nil },
+		"no type":             func(p *store.Publish) { p.Events[1].JSON = []byte(`{"a":1}`) },
+		"type not first":      func(p *store.Publish) { p.Events[1].JSON = []byte(`{"a":1,"type":"b"}`) },
+		"unterminated":        func(p *store.Publish) { p.Events[1].JSON = []byte(`{"type":"b"`) },
+		"not an object":       func(p *store.Publish) { p.Events[1].JSON = []byte(`"type"`) },
+		"ID with NUL":         func(p *store.Publish) { p.Events[1].ID = "a\x00" },
+		"ID not UTF-8":        func(p *store.Publish) { p.Events[1].ID = "a\xff" },
+		"ID too long":         func(p *store.Publish) { p.Events[1].ID = strings.Repeat("a", store.MaxID+1) },
+		"no origin":           func(p *store.Publish) { p.Origin = nil },
+		"incomplete origin":   func(p *store.Publish) { p.Origin = []byte(`"stream_id":"orders","actor":{}`) },
+		"extra origin member": func(p *store.Publish) { p.Origin = append(p.Origin, `,"more":1`...) },
+		"another stream":      func(p *store.Publish) { p.Origin = publishTo(named("other")).Origin },
 	} {
-		p := publishTo(ref, published("a"), published("b", "b"))
+		p := publishTo(ref, newEvent("a"), newEvent("b", "b"))
 		change(&p)
 		if done, err := s.Publish(t.Context(), p); err == nil {
-			t.Errorf("%s is taken: %+v", name, done)
+			t.Errorf("%s: got %+v, want an error", name, done)
 		}
 	}
-	s.absent(t, ref)
+	s.wantNoStream(t, ref)
 }

@@ -11,34 +11,33 @@ import (
 	"hearth/relay/store"
 )
 
-// many is a batch of so many entries without bytes, which are some fifty bytes
-// each in the encoding of the wire.
-func many(entries int) protocol.Batch {
+// emptyEntries returns a batch of empty entries, about 50 bytes each in wire encoding.
+func emptyEntries(entries int) protocol.Batch {
 	return protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, entries)...)}
 }
 
-// A batch of very many entries is a batch like any other.
+// A batch of many entries is stored as one batch.
 func testManyEntries(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
 	s.write(t, ref, batch(1, "before"))
-	b := many(300_000)
+	b := emptyEntries(300_000)
 	w := s.write(t, ref, b)
-	equal(t, "where it is", store.Written{Stream: w.Stream, Epoch: 1, First: 2, Last: 300_001}, w)
+	equal(t, "result", store.Written{Stream: w.Stream, Epoch: 1, First: 2, Last: 300_001}, w)
 	s.write(t, ref, batch(1, "after"))
 	s.reopen(t)
 	entries := s.readAll(t, ref, protocol.MaxPageEntries)
 	if len(entries) != 300_002 {
-		t.Fatalf("%d entries", len(entries))
+		t.Fatalf("got %d entries, want 300,002", len(entries))
 	}
 	for i, e := range entries {
 		if ends := i == 0 || i >= 300_000; e.EndsBatch != ends {
-			t.Fatalf("entry %d ends a batch: %t", e.Seq, e.EndsBatch)
+			t.Fatalf("entry %d: unexpected EndsBatch %t", e.Seq, e.EndsBatch)
 		}
 	}
 }
 
-// The largest entry that a body can bring goes in and comes out.
+// An entry of the maximum size can be written, read and deduplicated.
 func testLargeEntry(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
@@ -48,24 +47,24 @@ func testLargeEntry(t *testing.T, open Open) {
 	w := s.write(t, ref, b)
 	s.write(t, ref, batch(1, "after"))
 	for range 2 {
-		entries := s.readAll(t, ref, everything)
-		equal(t, "the entries", []int{6, len(data), 5}, []int{len(entries[0].Data), len(entries[1].Data), len(entries[2].Data)})
+		entries := s.readAll(t, ref, noLimit)
+		equal(t, "entry sizes", []int{6, len(data), 5}, []int{len(entries[0].Data), len(entries[1].Data), len(entries[2].Data)})
 		if !bytes.Equal(entries[1].Data, data) {
-			t.Error("it came out as something else")
+			t.Error("Page returned different data")
 		}
 		r, err := s.Record(t.Context(), ref, 2)
 		if err != nil || !bytes.Equal(r.Data, data) {
-			t.Errorf("it is not what Record tells: %v", err)
+			t.Errorf("Record returned different data or failed: %v", err)
 		}
 		s.reopen(t)
 	}
 	w.Repeated = true
-	equal(t, "the answer to its repeat", w, s.write(t, ref, b))
+	equal(t, "repeated batch", w, s.write(t, ref, b))
 }
 
-// Large batches and small ones that race, on one stream and on others, keep all
-// promises, and no reader ever sees a part of one.
-func testLargeBesideSmall(t *testing.T, open Open) {
+// Concurrent large and small batches stay contiguous, and readers never see part of a
+// batch.
+func testLargeAndSmall(t *testing.T, open Open) {
 	s := start(t, open)
 	old, fresh := named("old"), named("fresh")
 	s.write(t, old, batch(1, "before"))
@@ -73,14 +72,14 @@ func testLargeBesideSmall(t *testing.T, open Open) {
 		store.Ref
 		protocol.Batch
 	}{
-		{old, many(200_000)},
-		{fresh, many(200_000)}, // one that makes its stream
+		{old, emptyEntries(200_000)},
+		{fresh, emptyEntries(200_000)}, // creates its stream
 		{old, protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, protocol.MaxEntry))}},
 	}
 	var writing, watching sync.WaitGroup
 	done := make(chan struct{})
 	var mu sync.Mutex
-	sizes := make(map[store.Ref]map[uint64]int) // how long the batch is that starts at a position
+	sizes := make(map[store.Ref]map[uint64]int) // batch length by first position
 	note := func(ref store.Ref, w store.Written, err error) {
 		if err != nil {
 			t.Error(err)
@@ -104,8 +103,7 @@ func testLargeBesideSmall(t *testing.T, open Open) {
 		writing.Go(func() {
 			for round := range 25 {
 				for _, ref := range []store.Ref{old, fresh, named(fmt.Sprint(writer))} {
-					// What a refusal or a small batch does in between must not
-					// touch what is being written.
+					// Small batches must not disturb a large one in progress.
 					b := batch(1, make([]string, 1+round%3)...)
 					w, err := s.Append(t.Context(), store.Append{Ref: ref, Batch: b, Writer: fmt.Sprint(writer)})
 					note(ref, w, err)
@@ -120,16 +118,16 @@ func testLargeBesideSmall(t *testing.T, open Open) {
 	close(done)
 	watching.Wait()
 	s.reopen(t)
-	for ref, of := range sizes {
+	for ref, lengths := range sizes {
 		entries := s.readAll(t, ref, protocol.MaxPageEntries)
 		for at := 0; at < len(entries); {
-			n, ok := of[uint64(at)+1]
+			n, ok := lengths[uint64(at)+1]
 			if !ok {
 				t.Fatalf("no batch of %s starts at %d", ref.Name, at+1)
 			}
 			for i := range n {
 				if e := entries[at+i]; e.EndsBatch != (i == n-1) {
-					t.Fatalf("entry %d of %s is the %d of %d of its batch and ends one: %t", e.Seq, ref.Name, i+1, n, e.EndsBatch)
+					t.Fatalf("entry %d of %s, number %d of %d in its batch: unexpected EndsBatch %t", e.Seq, ref.Name, i+1, n, e.EndsBatch)
 				}
 			}
 			at += n
@@ -137,14 +135,13 @@ func testLargeBesideSmall(t *testing.T, open Open) {
 	}
 }
 
-// watch reads the end of a stream until it is told to stop, which always has to
-// be the end of a batch.
-func (s *subject) watch(t *testing.T, ref store.Ref, done <-chan struct{}) {
+// watch checks that the head is always at the end of a batch, until done is closed.
+func (s *testStore) watch(t *testing.T, ref store.Ref, done <-chan struct{}) {
 	for head := uint64(0); ; {
 		select {
 		case <-done:
 			return
-		case <-time.After(time.Millisecond): // leaves the processor to the writers
+		case <-time.After(time.Millisecond): // leave CPU time to the writers
 		}
 		heads, err := s.Heads(t.Context(), ref.Space, []string{ref.Name})
 		if err != nil {
@@ -156,21 +153,21 @@ func (s *subject) watch(t *testing.T, ref store.Ref, done <-chan struct{}) {
 		}
 		records, err := s.Back(t.Context(), ref, 0, 1)
 		if err != nil || len(records) != 1 {
-			t.Errorf("%d records at the head: %v", len(records), err)
+			t.Errorf("got %d records, %v, want 1", len(records), err)
 			return
 		}
 		last := records[0]
 		if !last.EndsBatch || last.Seq < heads[0].Head || last.Seq < head {
-			t.Errorf("a reader saw %s end at %d, which ends a batch: %t", ref.Name, last.Seq, last.EndsBatch)
+			t.Errorf("%s: stale or partial head %d, EndsBatch %t", ref.Name, last.Seq, last.EndsBatch)
 			return
 		}
 		head = last.Seq
 		p, err := s.Page(t.Context(), store.Read{
 			Ref: ref, After: &protocol.Cursor{Stream: heads[0].Stream, Seq: last.Seq, Link: last.Link},
-			Entries: 10, Bytes: everything,
+			Entries: 10, Bytes: noLimit,
 		})
 		if err != nil || p.Head < head {
-			t.Errorf("a page after %d: head %d, %v", head, p.Head, err)
+			t.Errorf("page after %d: got head %d, %v", head, p.Head, err)
 			return
 		}
 	}

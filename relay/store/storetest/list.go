@@ -11,8 +11,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Heads come in the order that was asked for, all at one moment, with nothing
-// for a name that has no stream in the space.
+// Heads returns one snapshot in request order, with zero states for missing streams.
 func testHeads(t *testing.T, open Open) {
 	s := start(t, open)
 	a := s.write(t, named("a"), batch(1, "1", "2"))
@@ -31,14 +30,14 @@ func testHeads(t *testing.T, open Open) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "the heads", c.want, got)
+		equal(t, "heads", c.want, got)
 	}
 	got, err := s.Heads(t.Context(), "no such space", []string{"a"})
 	if err != nil || len(got) != 1 || got[0].Exists() {
-		t.Errorf("the heads of a space that is not there: %v, %v", got, err)
+		t.Errorf("missing space: got %v, %v, want one zero state", got, err)
 	}
 
-	// Batches go to a before b: no moment has b further than a.
+	// Each round writes a before b, so no snapshot has b ahead of a.
 	const rounds = 200
 	done := make(chan struct{})
 	go func() {
@@ -63,7 +62,7 @@ func testHeads(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 		if b, a := heads[0].Head-1, heads[1].Head-2; b > a || a > b+1 {
-			t.Fatalf("a has moved %d times and b %d times at one moment", a, b)
+			t.Fatalf("inconsistent snapshot: %d writes to a, %d to b", a, b)
 		}
 	}
 }
@@ -89,7 +88,7 @@ func testStreams(t *testing.T, open Open) {
 				t.Fatal(err)
 			}
 			if len(list) > limit {
-				t.Fatalf("%d streams, where at most %d were asked for", len(list), limit)
+				t.Fatalf("got %d streams, want at most %d", len(list), limit)
 			}
 			if len(list) == 0 {
 				break
@@ -99,16 +98,16 @@ func testStreams(t *testing.T, open Open) {
 			}
 			after = got[len(got)-1]
 		}
-		equal(t, "the streams", refs, got)
+		equal(t, "streams", refs, got)
 	}
-	// A place to go on from need not be a stream's.
+	// The start key need not name an existing stream.
 	list, err := s.Streams(t.Context(), store.Ref{Space: "a.b", Name: "a/"}, 1)
 	if err != nil || len(list) != 1 || list[0].Ref != (store.Ref{Space: "a.b", Name: "a_b"}) {
-		t.Errorf("the stream after a place between two: %+v, %v", list, err)
+		t.Errorf("after a missing stream: got %+v, %v, want a_b", list, err)
 	}
 	list, err = s.Streams(t.Context(), store.Ref{Space: "aa"}, 1)
 	if err != nil || len(list) != 1 || list[0].Ref != (store.Ref{Space: "b", Name: "0"}) {
-		t.Errorf("the stream after a space that is not there: %+v, %v", list, err)
+		t.Errorf("after a missing space: got %+v, %v, want the first stream of b", list, err)
 	}
 }
 
@@ -119,7 +118,7 @@ func compareRefs(a, b store.Ref) int {
 	return strings.Compare(a.Name, b.Name)
 }
 
-// A stream is told as it is, also by a store that was opened anew.
+// Stream returns the current metadata, also after a restart.
 func testStream(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
@@ -140,21 +139,21 @@ func testStream(t *testing.T, open Open) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "the list", []store.Stream{got}, list)
+		equal(t, "streams", []store.Stream{got}, list)
 		if got.CreatedAt.Before(before) || got.WrittenAt.Before(got.CreatedAt) || got.WrittenAt.After(time.Now()) {
-			t.Errorf("created at %s and written at %s, since %s", got.CreatedAt, got.WrittenAt, before)
+			t.Errorf("created at %s, written at %s, want ordered times between %s and now", got.CreatedAt, got.WrittenAt, before)
 		}
 		got.CreatedAt, got.WrittenAt = time.Time{}, time.Time{}
-		equal(t, "the stream", want, got)
+		equal(t, "stream", want, got)
 		s.reopen(t)
 	}
 }
 
-// Back goes from the newest entry to the oldest, over the bounds of batches.
+// Back reads newest first, across batch boundaries.
 func testBack(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
-	_, entries := patched(t, s, ref)
+	_, entries := writeMixedBatches(t, s, ref)
 	head := uint64(len(entries))
 	back := func(before uint64, limit int) []protocol.Entry {
 		records, err := s.Back(t.Context(), ref, before, limit)
@@ -176,11 +175,10 @@ func testBack(t *testing.T, open Open) {
 		}
 	}
 	_, err := s.Back(t.Context(), named("none"), 0, 1)
-	refused(t, err, &store.NotFoundError{Ref: named("none")})
+	wantError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
-// However many large entries are asked for, Back takes no more memory than a page
-// does, and goes on where it stopped.
+// Back stops at the byte limit of a page and can resume there.
 func testBackBytes(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
@@ -205,7 +203,7 @@ func testBackBytes(t *testing.T, open Open) {
 	}
 }
 
-// A record is an entry with the time of its writing and who wrote it.
+// Record returns an entry with its time and writer.
 func testRecord(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
@@ -217,27 +215,26 @@ func testRecord(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 	}
-	for _, e := range s.readAll(t, ref, everything) {
+	for _, e := range s.readAll(t, ref, noLimit) {
 		r, err := s.Record(t.Context(), ref, e.Seq)
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "the entry", e, r.Entry)
-		equal(t, "who wrote it", writers[(e.Seq-1)/2], r.Writer)
+		equal(t, "entry", e, r.Entry)
+		equal(t, "writer", writers[(e.Seq-1)/2], r.Writer)
 		if r.WrittenAt.Before(before) || r.WrittenAt.After(time.Now()) {
-			t.Errorf("written at %s, since %s", r.WrittenAt, before)
+			t.Errorf("written at %s, want between %s and now", r.WrittenAt, before)
 		}
 	}
 	for _, seq := range []uint64{0, 13, 1 << 63} {
 		_, err := s.Record(t.Context(), ref, seq)
-		refused(t, err, &store.NotFoundError{Ref: ref, Seq: seq})
+		wantError(t, err, &store.NotFoundError{Ref: ref, Seq: seq})
 	}
 	_, err := s.Record(t.Context(), named("none"), 1)
-	refused(t, err, &store.NotFoundError{Ref: named("none")})
+	wantError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
-// Totals count what there is, also after streams were written to that an
-// earlier run has left, and not what was refused.
+// Totals survive a restart and exclude repeated and refused batches.
 func testTotals(t *testing.T, open Open) {
 	s := start(t, open)
 	check := func(streams int, entries, bytes uint64) {
@@ -247,18 +244,18 @@ func testTotals(t *testing.T, open Open) {
 			t.Fatal(err)
 		}
 		if got.Disk < got.Log || got.Disk == 0 {
-			t.Errorf("%d bytes on the disk, %d of them in the log", got.Disk, got.Log)
+			t.Errorf("inconsistent sizes: %d bytes on disk, %d in the WAL", got.Disk, got.Log)
 		}
 		got.Disk, got.Log = 0, 0
-		equal(t, "the totals", store.Totals{Streams: streams, Entries: entries, Bytes: bytes}, got)
+		equal(t, "totals", store.Totals{Streams: streams, Entries: entries, Bytes: bytes}, got)
 	}
 	check(0, 0, 0)
 	s.write(t, named("a"), batch(1, "12", "345"))
 	s.write(t, named("b"), batch(1, sealed("6")))
 	check(2, 3, 8)
 	s.write(t, named("b"), batch(1, sealed("6"))) // a repeat
-	if _, err := s.try(t, named("a"), batch(0, "behind")); err == nil {
-		t.Error("a lower epoch was taken")
+	if _, err := s.tryWrite(t, named("a"), batch(0, "behind")); err == nil {
+		t.Error("a lower epoch was accepted")
 	}
 	check(2, 3, 8)
 	s.reopen(t)

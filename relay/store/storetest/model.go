@@ -10,10 +10,10 @@ import (
 	"hearth/relay/store"
 )
 
-// model is what a store has to be like, kept in memory.
+// model is an in-memory reference implementation of a store.
 type model struct {
 	streams  map[store.Ref]*modelStream
-	commands map[store.Command][]byte // their results
+	commands map[store.Command][]byte // saved results
 }
 
 func newModel() model {
@@ -25,10 +25,10 @@ type modelStream struct {
 	id      protocol.Identity
 	epoch   uint32
 	entries []protocol.Entry
-	writers []string // of the entries
+	writers []string // one per entry
 	batches []modelBatch
 
-	// Of a stream of events: where each is, and the time of the newest.
+	// For event streams: positions by ID, and the latest timestamp.
 	ids map[string]uint64
 	ts  time.Time
 }
@@ -55,9 +55,9 @@ func (m *modelStream) bytes() (n uint64) {
 	return n
 }
 
-// append says what a batch comes to, and writes it if it is to be written. The
-// identity is the one that the store has drawn, should the batch make a stream.
-func (m model) append(a store.Append, drawn protocol.Identity) (store.Written, error) {
+// append applies a batch and returns the expected result. generated is the identity that
+// the store chose if the stream is new.
+func (m model) append(a store.Append, generated protocol.Identity) (store.Written, error) {
 	s, b := m.streams[a.Ref], a.Batch
 	if s == nil {
 		switch {
@@ -66,14 +66,14 @@ func (m model) append(a store.Append, drawn protocol.Identity) (store.Written, e
 		case b.First != nil && *b.First != 1:
 			return store.Written{}, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First}
 		case b.Stream != nil:
-			drawn = *b.Stream
+			generated = *b.Stream
 		}
-		s = &modelStream{kind: store.Entries, id: drawn}
+		s = &modelStream{kind: store.Entries, id: generated}
 		m.streams[a.Ref] = s
 	}
-	repeat := slices.IndexFunc(s.batches, func(held modelBatch) bool {
-		return b.Entries.Sealed() && held.Epoch == b.Epoch &&
-			slices.EqualFunc(slices.Collect(held.Entries.All()), slices.Collect(b.Entries.All()), bytes.Equal)
+	repeat := slices.IndexFunc(s.batches, func(stored modelBatch) bool {
+		return b.Entries.Sealed() && stored.Epoch == b.Epoch &&
+			slices.EqualFunc(slices.Collect(stored.Entries.All()), slices.Collect(b.Entries.All()), bytes.Equal)
 	})
 	switch {
 	case s.kind != store.Entries:
@@ -104,7 +104,7 @@ func (m model) append(a store.Append, drawn protocol.Identity) (store.Written, e
 	return w, nil
 }
 
-// events returns a stream of events, and makes it if there is none.
+// events returns an event stream, creating it if needed.
 func (m model) events(ref store.Ref, id protocol.Identity) *modelStream {
 	s := m.streams[ref]
 	if s == nil {
@@ -114,8 +114,8 @@ func (m model) events(ref store.Ref, id protocol.Identity) *modelStream {
 	return s
 }
 
-// publish says what a publication comes to, without writing it. Ids that the store
-// draws are left out.
+// publish returns the expected result without applying the request. Generated IDs are
+// empty.
 func (m model) publish(p store.Publish) (store.Publication, error) {
 	if p.Command != nil && m.commands[*p.Command] != nil {
 		return store.Publication{Earlier: m.commands[*p.Command]}, nil
@@ -129,8 +129,8 @@ func (m model) publish(p store.Publish) (store.Publication, error) {
 			return store.Publication{}, &store.UnknownChainError{Ref: p.Ref, ID: p.Chain}
 		}
 		e, _ := store.ReadEnvelope(s.entries[s.ids[p.Chain]-1].Data)
-		if begins, _ := store.Text(e.CorrelationID); begins != p.Chain {
-			return store.Publication{}, &store.NotFirstError{Ref: p.Ref, ID: p.Chain, Chain: begins}
+		if correlationID, _ := store.Text(e.CorrelationID); correlationID != p.Chain {
+			return store.Publication{}, &store.NotFirstError{Ref: p.Ref, ID: p.Chain, Chain: correlationID}
 		}
 	}
 	var done store.Publication
@@ -157,7 +157,7 @@ func (m model) publish(p store.Publish) (store.Publication, error) {
 	return done, nil
 }
 
-// page says what a reader gets.
+// page returns the expected entries of a page.
 func (m model) page(r store.Read) ([]protocol.Entry, error) {
 	s := m.streams[r.Ref]
 	if s == nil {

@@ -12,8 +12,7 @@ import (
 	"hearth/relay/store"
 )
 
-// run returns a run as it is.
-func (s *subject) run(t testing.TB, ref store.Ref, id string) store.RuleRun {
+func (s *testStore) run(t testing.TB, ref store.Ref, id string) store.RuleRun {
 	t.Helper()
 	run, err := s.RuleRun(t.Context(), ref, id)
 	if err != nil {
@@ -22,8 +21,8 @@ func (s *subject) run(t testing.TB, ref store.Ref, id string) store.RuleRun {
 	return run
 }
 
-// change changes a run as it is now.
-func (s *subject) change(t testing.TB, ref store.Ref, id string, change func(*store.RuleRun)) {
+// updateRun reads a run, applies change and writes it back.
+func (s *testStore) updateRun(t testing.TB, ref store.Ref, id string, change func(*store.RuleRun)) {
 	t.Helper()
 	run := s.run(t, ref, id)
 	was := run.Epoch
@@ -31,16 +30,15 @@ func (s *subject) change(t testing.TB, ref store.Ref, id string, change func(*st
 	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: was}}})
 }
 
-// status has a run be in a status.
-func (s *subject) status(t testing.TB, ref store.Ref, id string, status store.RunStatus) {
+func (s *testStore) setStatus(t testing.TB, ref store.Ref, id string, status store.RunStatus) {
 	t.Helper()
-	s.change(t, ref, id, func(r *store.RuleRun) { r.Status = status })
+	s.updateRun(t, ref, id, func(r *store.RuleRun) { r.Status = status })
 }
 
-// due returns the ids of the runs that may begin by a time.
-func (s *subject) due(t testing.TB, at time.Time) (list []string) {
+// due returns the IDs of the runs that may start by the given time.
+func (s *testStore) due(t testing.TB, at time.Time) (list []string) {
 	t.Helper()
-	runs, _, err := s.DueRuns(t.Context(), store.Due{At: at, Each: everything})
+	runs, _, err := s.DueRuns(t.Context(), store.Due{At: at, Each: noLimit})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,86 +55,86 @@ func ids(runs []store.RuleRun) (list []string) {
 	return list
 }
 
-// A run has all that it was told, from its start to its end: attempts are added and end
-// once, a checkpoint stays until the next, each change raises the epoch.
-func testRunLife(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "alarm")
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{fired("alarm", "fir_1", 2)}})
+// Over a run's lifecycle, attempts are appended and end once, a checkpoint stays until it
+// is replaced, and each change increments the epoch.
+func testRunLifecycle(t *testing.T, open Open) {
+	s, ref := startWithRules(t, open, "alarm")
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2)}})
 	want := s.run(t, ref, "fir_1")
-	is := func() {
+	check := func() {
 		t.Helper()
 		got := s.run(t, ref, "fir_1")
 		want.UpdatedAt = got.UpdatedAt
-		equal(t, "the run", want, got)
+		equal(t, "run", want, got)
 		list, err := s.RuleRuns(t.Context(), ref, store.RunFilter{}, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
 		got.Attempts, got.Checkpoint = nil, nil
-		equal(t, "in a list", []store.RuleRun{got}, list)
+		equal(t, "listed run", []store.RuleRun{got}, list)
 	}
 	change := func(change func(*store.RuleRun)) {
 		t.Helper()
-		s.change(t, ref, "fir_1", change)
+		s.updateRun(t, ref, "fir_1", change)
 		change(&want)
 		want.Epoch++
-		is()
+		check()
 	}
 	change(func(r *store.RuleRun) {
-		r.Status, r.Tried, r.Lease = store.Running, 1, moment
-		r.Attempts = []store.Attempt{{Number: 1, Started: moment}}
+		r.Status, r.Tried, r.Lease = store.Running, 1, baseTime
+		r.Attempts = []store.Attempt{{Number: 1, Started: baseTime}}
 	})
 	change(func(r *store.RuleRun) {
 		r.Step, r.Checkpoints, r.Checkpoint, r.CheckpointSize = "one", 1, []byte(`{"at":1}`), 8
 	})
-	// A lease is renewed without a change that others would have to notice.
-	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Running, Lease: distant}, Was: 3, Renew: true}}})
-	want.Lease = distant
-	is()
+	// Renewing a lease keeps the epoch.
+	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Running, Lease: farFuture}, Was: 3, Renew: true}}})
+	want.Lease = farFuture
+	check()
 	change(func(r *store.RuleRun) {
-		r.Status, r.NextAttemptAt, r.Error, r.Reason, r.Lease = store.Retrying, moment, "no answer", "timeout", time.Time{}
-		r.Attempts[0].Ended, r.Attempts[0].Error, r.Attempts[0].Reason = moment.Add(time.Second), "no answer", "timeout"
+		r.Status, r.NextAttemptAt, r.Error, r.Reason, r.Lease = store.Retrying, baseTime, "no answer", "timeout", time.Time{}
+		r.Attempts[0].Ended, r.Attempts[0].Error, r.Attempts[0].Reason = baseTime.Add(time.Second), "no answer", "timeout"
 		r.Checkpoint = []byte(`{"at":1}`)
 	})
 	change(func(r *store.RuleRun) {
-		r.Status, r.Tried, r.Lease = store.Running, 2, moment
-		r.Attempts = append(r.Attempts, store.Attempt{Number: 2, Started: moment})
+		r.Status, r.Tried, r.Lease = store.Running, 2, baseTime
+		r.Attempts = append(r.Attempts, store.Attempt{Number: 2, Started: baseTime})
 	})
-	// Only what is new needs to be said; what has ended has ended.
+	// An unchanged checkpoint may be omitted, and changes to ended attempts are ignored.
 	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{Was: want.Epoch, RuleRun: store.RuleRun{
-		ID: "fir_1", Status: store.Succeeded, Tried: 2, Checkpoints: 1, Ordered: true, Step: "two", Output: []byte(`{"ok":true}`), Lease: moment,
-		Attempts: []store.Attempt{{Number: 1, Started: distant, Error: "other"}, {Number: 2, Started: moment, Ended: distant}},
+		ID: "fir_1", Status: store.Succeeded, Tried: 2, Checkpoints: 1, Ordered: true, Step: "two", Output: []byte(`{"ok":true}`), Lease: baseTime,
+		Attempts: []store.Attempt{{Number: 1, Started: farFuture, Error: "other"}, {Number: 2, Started: baseTime, Ended: farFuture}},
 	}}}})
 	want.Status, want.Step, want.Output, want.Error, want.Reason = store.Succeeded, "two", []byte(`{"ok":true}`), "", ""
-	want.NextAttemptAt, want.Lease, want.Attempts[1].Ended = time.Time{}, time.Time{}, distant
+	want.NextAttemptAt, want.Lease, want.Attempts[1].Ended = time.Time{}, time.Time{}, farFuture
 	want.Epoch++
-	is()
+	check()
 	s.reopen(t)
-	is()
+	check()
 	for name, attempts := range map[string][]store.Attempt{
-		"one is left out": {{Number: 4, Started: moment}},
-		"it never began":  {{Number: 3}},
+		"skipped number": {{Number: 4, Started: baseTime}},
+		"no start time":  {{Number: 3}},
 	} {
 		_, err := s.React(t.Context(), store.Reaction{Ref: ref, Runs: []store.RunChange{{
 			Was: want.Epoch, RuleRun: store.RuleRun{ID: "fir_1", Status: store.Pending, Attempts: attempts},
 		}}})
 		if err == nil {
-			t.Errorf("an attempt is taken though %s", name)
+			t.Errorf("%s: the attempt was accepted", name)
 		}
 	}
-	is()
+	check()
 	_, err := s.RuleRun(t.Context(), ref, "fir_2")
-	refused(t, err, &store.UnknownRunError{Ref: ref, ID: "fir_2"})
+	wantError(t, err, &store.UnknownRunError{Ref: ref, ID: "fir_2"})
 	_, err = s.RuleRun(t.Context(), named("none"), "fir_1")
-	refused(t, err, &store.UnknownRunError{Ref: named("none"), ID: "fir_1"})
+	wantError(t, err, &store.UnknownRunError{Ref: named("none"), ID: "fir_1"})
 }
 
-// In a scope one run follows the other, by what they fired at. Those of other scopes and
-// rules, and those without order, do not wait.
+// Ordered runs of a scope start in firing order. Other scopes, other rules and unordered
+// runs do not wait.
 func testRunOrder(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a", "b")
+	s, ref := startWithRules(t, open, "a", "b")
 	in := func(rule, id, scope string, seq uint64) store.RuleRun {
-		r := fired(rule, id, seq)
+		r := newRun(rule, id, seq)
 		r.ScopeKey = scope
 		return r
 	}
@@ -144,107 +142,107 @@ func testRunOrder(t *testing.T, open Open) {
 	free.Ordered = false
 	also := free
 	also.ID = "free 2"
-	also.NextAttemptAt = moment
+	also.NextAttemptAt = baseTime
 	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{
 		in("a", "x 3", "x", 3), in("a", "x 2", "x", 2), in("a", "x 3 again", "x", 3), in("a", "y 3", "y", 3), in("b", "b 3", "x", 3), free, also,
 	}})
-	is := func(want ...string) {
+	check := func(want ...string) {
 		t.Helper()
-		got := s.due(t, distant)
+		got := s.due(t, farFuture)
 		slices.Sort(got)
 		slices.Sort(want)
-		equal(t, "what may begin", want, got)
+		equal(t, "due runs", want, got)
 	}
-	is("x 2", "y 3", "b 3", "free 1", "free 2")
-	equal(t, "what may begin first", []string{"x 2", "y 3", "b 3", "free 1"}, s.due(t, moment.Add(-1)))
-	_, next, err := s.DueRuns(t.Context(), store.Due{At: moment.Add(-time.Microsecond), Each: 1})
-	if err != nil || !next.Equal(moment) {
-		t.Errorf("the next one is due at %v, %v", next, err)
+	check("x 2", "y 3", "b 3", "free 1", "free 2")
+	equal(t, "immediately due runs", []string{"x 2", "y 3", "b 3", "free 1"}, s.due(t, baseTime.Add(-1)))
+	_, next, err := s.DueRuns(t.Context(), store.Due{At: baseTime.Add(-time.Microsecond), Each: 1})
+	if err != nil || !next.Equal(baseTime) {
+		t.Errorf("got next due time %v, %v, want baseTime", next, err)
 	}
-	one, _, err := s.DueRuns(t.Context(), store.Due{At: distant, Each: 1})
-	equal(t, "one of each rule", []string{"x 2", "b 3"}, ids(one))
+	one, _, err := s.DueRuns(t.Context(), store.Due{At: farFuture, Each: 1})
+	equal(t, "one per rule", []string{"x 2", "b 3"}, ids(one))
 	if err != nil {
 		t.Error(err)
 	}
-	one, _, err = s.DueRuns(t.Context(), store.Due{At: distant, Each: 9, Ref: ref, Rule: "b"})
-	equal(t, "of one rule", []string{"b 3", "free 1", "free 2"}, ids(one))
+	one, _, err = s.DueRuns(t.Context(), store.Due{At: farFuture, Each: 9, Ref: ref, Rule: "b"})
+	equal(t, "filtered by rule", []string{"b 3", "free 1", "free 2"}, ids(one))
 	if err != nil {
 		t.Error(err)
 	}
 
-	s.status(t, ref, "x 2", store.Running)
-	s.status(t, ref, "free 1", store.Running)
-	is("y 3", "b 3", "free 2")
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Status, r.NextAttemptAt = store.Retrying, distant })
-	is("x 2", "y 3", "b 3", "free 2")
-	equal(t, "what may begin before", []string{"y 3", "b 3", "free 2"}, s.due(t, moment))
-	s.status(t, ref, "x 2", store.Running)
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Status, r.Blocks, r.Error = store.DeadLettered, true, "e" })
-	is("y 3", "b 3", "free 2")
-	s.status(t, ref, "x 2", store.Skipped)
-	is("x 3", "y 3", "b 3", "free 2")
-	s.status(t, ref, "x 3", store.Running)
-	s.change(t, ref, "x 3", func(r *store.RuleRun) { r.Status, r.Blocks, r.Error = store.DeadLettered, false, "e" })
-	is("x 3 again", "y 3", "b 3", "free 2")
-	// One that is put in line again is where it was; it waits for one that runs.
-	s.status(t, ref, "x 2", store.Pending)
-	is("x 2", "y 3", "b 3", "free 2")
-	s.status(t, ref, "x 2", store.Cancelled)
-	s.status(t, ref, "x 3 again", store.Running)
-	s.status(t, ref, "x 2", store.Pending)
-	is("y 3", "b 3", "free 2")
-	s.status(t, ref, "x 3 again", store.Succeeded)
-	is("x 2", "y 3", "b 3", "free 2")
-	// A held one is waited for, and does not begin.
+	s.setStatus(t, ref, "x 2", store.Running)
+	s.setStatus(t, ref, "free 1", store.Running)
+	check("y 3", "b 3", "free 2")
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Status, r.NextAttemptAt = store.Retrying, farFuture })
+	check("x 2", "y 3", "b 3", "free 2")
+	equal(t, "due runs before the retry", []string{"y 3", "b 3", "free 2"}, s.due(t, baseTime))
+	s.setStatus(t, ref, "x 2", store.Running)
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Status, r.Blocks, r.Error = store.DeadLettered, true, "e" })
+	check("y 3", "b 3", "free 2")
+	s.setStatus(t, ref, "x 2", store.Skipped)
+	check("x 3", "y 3", "b 3", "free 2")
+	s.setStatus(t, ref, "x 3", store.Running)
+	s.updateRun(t, ref, "x 3", func(r *store.RuleRun) { r.Status, r.Blocks, r.Error = store.DeadLettered, false, "e" })
+	check("x 3 again", "y 3", "b 3", "free 2")
+	// A requeued run keeps its queue position, but waits for a running one.
+	s.setStatus(t, ref, "x 2", store.Pending)
+	check("x 2", "y 3", "b 3", "free 2")
+	s.setStatus(t, ref, "x 2", store.Cancelled)
+	s.setStatus(t, ref, "x 3 again", store.Running)
+	s.setStatus(t, ref, "x 2", store.Pending)
+	check("y 3", "b 3", "free 2")
+	s.setStatus(t, ref, "x 3 again", store.Succeeded)
+	check("x 2", "y 3", "b 3", "free 2")
+	// A held run that blocks neither starts nor lets later runs start.
 	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{in("a", "x 4", "x", 3)}})
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Held = true })
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Held = true })
 	s.reopen(t)
-	is("y 3", "b 3", "free 2")
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Held = false })
-	is("x 2", "y 3", "b 3", "free 2")
-	// One may be taken out of the line.
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Ordered = false })
-	is("x 2", "x 4", "y 3", "b 3", "free 2")
-	s.change(t, ref, "x 2", func(r *store.RuleRun) { r.Ordered = true })
-	is("x 2", "y 3", "b 3", "free 2")
+	check("y 3", "b 3", "free 2")
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Held = false })
+	check("x 2", "y 3", "b 3", "free 2")
+	// A run can leave and rejoin the queue.
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Ordered = false })
+	check("x 2", "x 4", "y 3", "b 3", "free 2")
+	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Ordered = true })
+	check("x 2", "y 3", "b 3", "free 2")
 }
 
-// Of those who want to begin a run at the same time, one does.
+// Exactly one of several concurrent starts of a run succeeds.
 func testRacingRuns(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a")
+	s, ref := startWithRules(t, open, "a")
 	for round := range 10 {
 		id := fmt.Sprint(round)
-		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{fired("a", id, 2)}})
+		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("a", id, 2)}})
 		var mu sync.Mutex
 		begun := 0
-		race(func(int) {
+		concurrently(func(int) {
 			_, err := s.React(t.Context(), store.Reaction{
-				Ref: ref, Facts: []store.Fact{fact(ref, "begun "+id)},
-				Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: id, Status: store.Running, Ordered: true, Lease: moment}, Was: 1}},
+				Ref: ref, Facts: []store.Fact{automationEvent(ref, "begun "+id)},
+				Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: id, Status: store.Running, Ordered: true, Lease: baseTime}, Was: 1}},
 			})
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
 				begun++
 			} else {
-				refused(t, err, &store.StaleError{Ref: ref, What: "run", Name: id})
+				wantError(t, err, &store.StaleError{Ref: ref, What: "run", Name: id})
 			}
 		})
-		equal(t, "how many have begun it", 1, begun)
-		s.status(t, ref, id, store.Succeeded)
+		equal(t, "successful starts", 1, begun)
+		s.setStatus(t, ref, id, store.Succeeded)
 	}
-	equal(t, "the facts", 13, len(s.envelopes(t, ref)))
+	equal(t, "events", 13, len(s.envelopes(t, ref)))
 }
 
 // Runs are listed newest first, page by page, by rule, scope and status.
 func testRuleRuns(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a", "b")
+	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
-	s.publish(t, publishTo(other, published("a")))
-	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{fired("a", "theirs", 1)}})
+	s.publish(t, publishTo(other, newEvent("a")))
+	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRun("a", "theirs", 1)}})
 	var runs []store.RuleRun
 	for i := range 40 {
-		r := fired([]string{"a", "b"}[i%2], fmt.Sprint(i), 2)
+		r := newRun([]string{"a", "b"}[i%2], fmt.Sprint(i), 2)
 		r.ScopeKey = fmt.Sprint(i % 3)
 		r.Ordered, r.Held = false, i%5 == 0
 		runs = append(runs, r)
@@ -260,7 +258,7 @@ func testRuleRuns(t *testing.T, open Open) {
 				continue
 			}
 		}
-		s.status(t, ref, runs[i].ID, runs[i].Status)
+		s.setStatus(t, ref, runs[i].ID, runs[i].Status)
 	}
 	for name, f := range map[string]store.RunFilter{
 		"all":              {},
@@ -274,7 +272,7 @@ func testRuleRuns(t *testing.T, open Open) {
 		"status and scope": {Status: []store.RunStatus{store.Pending}, Rule: "a", ScopeKeys: []string{"0"}},
 		"held":             {Held: true},
 		"held and status":  {Held: true, Status: []store.RunStatus{store.Pending}},
-		"no rule":          {Rule: "none"},
+		"unknown rule":     {Rule: "none"},
 	} {
 		var want []string
 		for _, r := range slices.Backward(runs) {
@@ -283,7 +281,7 @@ func testRuleRuns(t *testing.T, open Open) {
 				want = append(want, r.ID)
 			}
 		}
-		for _, limit := range []int{1, 3, everything} {
+		for _, limit := range []int{1, 3, noLimit} {
 			var got []string
 			for f := f; ; {
 				page, err := s.RuleRuns(t.Context(), ref, f, limit)
@@ -291,7 +289,7 @@ func testRuleRuns(t *testing.T, open Open) {
 					t.Fatal(err)
 				}
 				if len(page) > limit {
-					t.Fatalf("%d runs are more than %d", len(page), limit)
+					t.Fatalf("got %d runs, want at most %d", len(page), limit)
 				}
 				if got = append(got, ids(page)...); len(page) == 0 {
 					break
@@ -303,17 +301,17 @@ func testRuleRuns(t *testing.T, open Open) {
 	}
 	none, err := s.RuleRuns(t.Context(), named("none"), store.RunFilter{}, 9)
 	if err != nil || len(none) > 0 {
-		t.Errorf("a stream that is not there has %+v, %v", none, err)
+		t.Errorf("missing stream: got %+v, %v, want none", none, err)
 	}
 }
 
-// A list ends once it has the bytes of a page, and the next one goes on there, also where small
-// runs of one scope lie among large ones of another.
+// Paging by the byte limit skips no run, even when scopes with small and large runs are
+// merged.
 func testRuleRunsBytes(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a")
+	s, ref := startWithRules(t, open, "a")
 	const each, count = store.MaxOutput, 140
 	for i := range count {
-		r := fired("a", fmt.Sprint(i), 2)
+		r := newRun("a", fmt.Sprint(i), 2)
 		r.Ordered, r.Output = false, bytes.Repeat([]byte{' '}, each)
 		if i%20 == 0 {
 			r.ScopeKey, r.Output = "[]", nil
@@ -321,79 +319,78 @@ func testRuleRunsBytes(t *testing.T, open Open) {
 		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 	}
 	for _, f := range []store.RunFilter{{}, {Status: []store.RunStatus{store.Pending, store.Running}}, {ScopeKeys: []string{"[]", `["auth"]`}}} {
-		first, err := s.RuleRuns(t.Context(), ref, f, everything)
+		first, err := s.RuleRuns(t.Context(), ref, f, noLimit)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if len(first) == 0 || len(first) == count {
-			t.Errorf("%d of %d runs are in a page", len(first), count)
+			t.Errorf("got %d of %d runs, want a partial page", len(first), count)
 		}
 		f.Before = first[len(first)-1].Number
-		second, err := s.RuleRuns(t.Context(), ref, f, everything)
+		second, err := s.RuleRuns(t.Context(), ref, f, noLimit)
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "those of both pages", count, len(first)+len(second))
+		equal(t, "runs in both pages", count, len(first)+len(second))
 	}
 }
 
-// The leases that end first are found first, those of held runs too, and none of runs
-// that do not run.
+// Leases lists only running runs, including held ones, by expiry.
 func testLeases(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a")
+	s, ref := startWithRules(t, open, "a")
 	for i := range 5 {
-		r := fired("a", fmt.Sprint(i), 2)
+		r := newRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
 		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 		if i < 4 {
-			s.change(t, ref, r.ID, func(r *store.RuleRun) {
-				r.Status, r.Lease, r.Held = store.Running, moment.Add(time.Duration(-i)*time.Second), i == 2
+			s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
+				r.Status, r.Lease, r.Held = store.Running, baseTime.Add(time.Duration(-i)*time.Second), i == 2
 			})
 		}
 	}
-	s.status(t, ref, "1", store.Succeeded)
+	s.setStatus(t, ref, "1", store.Succeeded)
 	for range 2 {
 		for at, want := range map[time.Time][]string{
-			distant:                      {"3", "2", "0"},
-			moment:                       {"3", "2"},
-			moment.Add(-3 * time.Second): nil,
+			farFuture:                      {"3", "2", "0"},
+			baseTime:                       {"3", "2"},
+			baseTime.Add(-3 * time.Second): nil,
 		} {
 			list, err := s.Leases(t.Context(), at, 9)
 			if err != nil {
 				t.Fatal(err)
 			}
-			equal(t, "the leases", want, ids(list))
+			equal(t, "leases", want, ids(list))
 		}
-		one, err := s.Leases(t.Context(), distant, 1)
+		one, err := s.Leases(t.Context(), farFuture, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		equal(t, "the first", []string{"3"}, ids(one))
+		equal(t, "first lease", []string{"3"}, ids(one))
 		s.reopen(t)
 	}
 }
 
-// What a rule has yet to do is counted in each stream, also what is held.
+// Unfinished runs, including held ones, are counted per rule and stream.
 func testUnfinishedRuns(t *testing.T, open Open) {
-	s, ref := ruled(t, open, "a", "b")
+	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
-	s.publish(t, publishTo(other, published("a")))
-	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{fired("a", "theirs", 1)}})
+	s.publish(t, publishTo(other, newEvent("a")))
+	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRun("a", "theirs", 1)}})
 	for status := store.Pending; status <= store.Cancelled; status++ {
 		for _, rule := range []string{"a", "b"} {
-			r := fired(rule, fmt.Sprint(rule, status), 2)
+			r := newRun(rule, fmt.Sprint(rule, status), 2)
 			r.Ordered, r.Held = false, status == store.Pending
 			s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 			if status != store.Pending {
-				s.status(t, ref, r.ID, status)
+				s.setStatus(t, ref, r.ID, status)
 			}
 		}
 	}
-	s.status(t, ref, "brunning", store.Succeeded)
+	s.setStatus(t, ref, "brunning", store.Succeeded)
 	list, err := s.UnfinishedRuns(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	slices.SortFunc(list, func(a, b store.Unfinished) int { return strings.Compare(a.Name+a.Rule, b.Name+b.Rule) })
-	equal(t, "what is left", []store.Unfinished{{Ref: ref, Rule: "a", Runs: 3}, {Ref: ref, Rule: "b", Runs: 2}, {Ref: other, Rule: "a", Runs: 1}}, list)
+	equal(t, "unfinished runs", []store.Unfinished{{Ref: ref, Rule: "a", Runs: 3}, {Ref: ref, Rule: "b", Runs: 2}, {Ref: other, Rule: "a", Runs: 1}}, list)
 }

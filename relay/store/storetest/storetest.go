@@ -1,7 +1,7 @@
-// Package storetest is what every store has to hold to, written down as tests.
+// Package storetest is a conformance suite for implementations of [store.Store].
 //
-// A store's own tests call Run. What only one kind of store can show, such as
-// what its files look like after a crash, stays with that store.
+// An implementation's tests call [Run]. Tests that depend on a file format belong with
+// the implementation.
 package storetest
 
 import (
@@ -10,34 +10,34 @@ import (
 	"hearth/relay/store"
 )
 
-// Open opens the store that is kept in a folder: a new one in an empty folder,
-// and what an earlier one left there otherwise. Publish hears of every stream
-// that has moved, once that is safe and before its writer is answered. A store
-// that cannot be opened ends the test.
+// Open opens the store in folder, creating it if the folder is empty, and fails the test
+// on error. The store must call publish with each new head after it is durable and before
+// the write returns.
 type Open func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
 
-// Run holds the stores that open opens to the contract.
+// Run runs the conformance suite. With -short, it skips the tests that write tens of
+// megabytes.
 func Run(t *testing.T, open Open) {
-	for _, promise := range []struct {
+	for _, tt := range []struct {
 		name string
 		test func(*testing.T, Open)
 	}{
 		{"Creation", testCreation},
 		{"Identity", testIdentity},
-		{"First", testFirst},
+		{"FirstPosition", testFirstPosition},
 		{"Kind", testKind},
 		{"Events", testEvents},
 		{"EventIDs", testEventIDs},
-		{"EventIDsLikeDrawn", testEventIDsLikeDrawn},
+		{"GeneratedIDFormat", testGeneratedIDFormat},
 		{"MalformedEvents", testMalformedEvents},
 		{"RacingEvents", testRacingEvents},
-		{"Chains", testChains},
+		{"CorrelationChains", testCorrelationChains},
 		{"LargePublication", testLargePublication},
 		{"Commands", testCommands},
 		{"RacingCommands", testRacingCommands},
 		{"Types", testTypes},
 		{"Epoch", testEpoch},
-		{"Chain", testChain},
+		{"HashChain", testHashChain},
 		{"RacingWriters", testRacingWriters},
 		{"RacingCreation", testRacingCreation},
 		{"Repeat", testRepeat},
@@ -45,7 +45,7 @@ func Run(t *testing.T, open Open) {
 		{"RacingRepeats", testRacingRepeats},
 		{"Cursor", testCursor},
 		{"CursorEverywhere", testCursorEverywhere},
-		{"Behind", testBehind},
+		{"ReadAfterPosition", testReadAfterPosition},
 		{"PageEntries", testPageEntries},
 		{"PageBytes", testPageBytes},
 		{"Heads", testHeads},
@@ -55,50 +55,50 @@ func Run(t *testing.T, open Open) {
 		{"BackBytes", testBackBytes},
 		{"Record", testRecord},
 		{"Epochs", testEpochs},
-		{"Runs", testRuns},
+		{"Segments", testSegments},
 		{"Restore", testRestore},
-		{"RestoreBehind", testRestoreBehind},
+		{"RestoreExtends", testRestoreExtends},
 		{"RestoreEvents", testRestoreEvents},
 		{"RestoreRefused", testRestoreRefused},
-		{"RestoreBrokenOff", testRestoreBrokenOff},
+		{"RestoreInterrupted", testRestoreInterrupted},
 		{"Totals", testTotals},
 		{"Verify", testVerify},
 		{"VerifyOne", testVerifyOne},
-		{"VerifyAmongWriters", testVerifyAmongWriters},
-		{"Publish", testPublish},
-		{"PublishInOrder", testPublishInOrder},
+		{"VerifyDuringWrites", testVerifyDuringWrites},
+		{"Notify", testNotify},
+		{"NotifyInOrder", testNotifyInOrder},
 		{"Cancelled", testCancelled},
 		{"Closed", testClosed},
-		{"CloseAmongWriters", testCloseAmongWriters},
+		{"CloseDuringWrites", testCloseDuringWrites},
 		{"Reopen", testReopen},
 		{"ManyEntries", testManyEntries},
 		{"LargeEntry", testLargeEntry},
-		{"LargeBesideSmall", testLargeBesideSmall},
+		{"LargeAndSmall", testLargeAndSmall},
 		{"React", testReact},
 		{"ReactStale", testReactStale},
 		{"ReactCommand", testReactCommand},
-		{"ReactAlone", testReactAlone},
+		{"ReactWithoutStream", testReactWithoutStream},
 		{"ReactMalformed", testReactMalformed},
 		{"RuleVersions", testRuleVersions},
 		{"RacingVersions", testRacingVersions},
-		{"InStep", testInStep},
+		{"SyncedRule", testSyncedRule},
 		{"States", testStates},
 		{"Schedules", testSchedules},
-		{"RunLife", testRunLife},
+		{"RunLifecycle", testRunLifecycle},
 		{"RunOrder", testRunOrder},
 		{"RacingRuns", testRacingRuns},
 		{"RuleRuns", testRuleRuns},
 		{"RuleRunsBytes", testRuleRunsBytes},
 		{"Leases", testLeases},
 		{"UnfinishedRuns", testUnfinishedRuns},
-		{"Letters", testLetters},
+		{"DeadLetters", testDeadLetters},
 		{"PruneRuns", testPruneRuns},
 		{"RunModel", testRunModel},
 		{"Model", testModel},
 	} {
-		t.Run(promise.name, func(t *testing.T) {
-			t.Parallel() // they mostly wait for the disk
-			promise.test(t, open)
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			tt.test(t, open)
 		})
 	}
 }

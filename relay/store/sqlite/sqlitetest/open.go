@@ -1,4 +1,4 @@
-// Package sqlitetest gives tests a store on the disk.
+// Package sqlitetest opens SQLite stores for tests.
 package sqlitetest
 
 import (
@@ -7,7 +7,7 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// Open opens the store at a path, or makes it, and closes it when the test is over.
+// Open opens or creates the store at path and closes it when the test ends.
 func Open(t testing.TB, path string, o sqlite.Options) *sqlite.Store {
 	t.Helper()
 	s, err := sqlite.Open(t.Context(), path, o)

@@ -1,0 +1,165 @@
+package sqlite
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// findEvent looks up an event by its ID and dedup key.
+func (t *transaction) findEvent(s *txStream, id string, key int64) (e store.Envelope, found bool, err error) {
+	if at, _, ok := store.ParseGeneratedID(id); ok && at <= s.head {
+		if e, err = t.event(s, at); err != nil || e.ID == id {
+			return e, err == nil, err
+		}
+	}
+	candidates, err := t.findBatch(s, key)
+	if err != nil {
+		return e, false, err
+	}
+	for _, at := range candidates {
+		if e, err = t.event(s, at); err != nil || e.ID == id {
+			return e, err == nil, err
+		}
+	}
+	return store.Envelope{}, false, nil
+}
+
+// event reads an event of the stream.
+func (t *transaction) event(s *txStream, seq uint64) (store.Envelope, error) {
+	corrupt := func(err error) (store.Envelope, error) {
+		return store.Envelope{}, t.w.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
+	}
+	if s.pending.count > 0 && seq >= s.pending.first {
+		if err := t.flush(s); err != nil {
+			return store.Envelope{}, err
+		}
+	}
+	// Consecutive lookups usually hit the same segment.
+	r := &t.lastSegment
+	if t.lastSegmentStream != s.key || seq < r.first || seq > r.last() {
+		var ok bool
+		var err error
+		if *r, ok, err = readSegmentAt(t.w.stmts.segmentAt, s.key, seq); err != nil {
+			return store.Envelope{}, t.w.corruption.readError(s.Ref, seq, err)
+		}
+		if !ok || seq > r.last() {
+			return corrupt(errors.New("entries are missing"))
+		}
+		t.lastSegmentStream = s.key
+	}
+	entry, _, err := r.skipTo(r.body, seq)
+	if err != nil {
+		return corrupt(err)
+	}
+	e, err := store.ReadEnvelope(entry.Data)
+	if err != nil {
+		return corrupt(err)
+	}
+	return e, nil
+}
+
+// timestamp returns the encoded time for new events, which never precedes the stream's
+// latest event. If the wall clock is set back, stream time advances at half speed until
+// the clock catches up. Stopping it would stall rule deadlines for that long.
+func (t *transaction) timestamp(s *txStream) ([]byte, error) {
+	if s.lastTS.IsZero() && s.head > 0 {
+		e, err := t.event(s, s.head)
+		if err != nil {
+			return nil, err
+		}
+		s.lastTS, s.lastTSAt = e.TS, t.now
+	}
+	now := t.now.Truncate(time.Microsecond)
+	if !now.After(s.lastTS) {
+		now = s.lastTS.Add(t.now.Sub(s.lastTSAt) / 2).Truncate(time.Microsecond) // monotonic clock
+	}
+	if now.Year() <= maxYear {
+		s.lastTS, s.lastTSAt = now, t.now
+	}
+	t.w.ts = store.AppendTime(t.w.ts[:0], s.lastTS)
+	return t.w.ts, nil
+}
+
+// maxYear is the last year that an envelope can encode. An imported event may have it.
+const maxYear = 9999
+
+// Find implements [store.Store].
+func (r *Reader) Find(ctx context.Context, ref store.Ref, id string) (record store.Record, err error) {
+	err = r.read(ctx, func(conn *connection) error {
+		s, err := r.find(conn, ref)
+		if err != nil {
+			return err
+		}
+		candidates, err := r.eventCandidates(conn, s, id)
+		if err != nil {
+			return wrapError("looking up an event in "+ref.Name, err)
+		}
+		for _, seq := range candidates {
+			list, err := r.readBackward(conn, s, seq, 1)
+			if err != nil {
+				return err
+			}
+			e, err := store.ReadEnvelope(list[0].Data)
+			if err != nil {
+				return r.corruption.record(&store.DamagedError{Ref: ref, Seq: seq, Reason: err.Error()})
+			}
+			if e.ID == id {
+				record = list[0]
+				return nil
+			}
+		}
+		return &store.NotFoundError{Ref: ref, ID: id}
+	})
+	return record, err
+}
+
+// eventCandidates lists the positions that may hold the event with the given ID.
+func (r *Reader) eventCandidates(conn *connection, s streamRow, id string) (list []uint64, err error) {
+	if s.Kind != store.Events {
+		return nil, nil
+	}
+	if at, _, ok := store.ParseGeneratedID(id); ok && at <= s.Head {
+		list = append(list, at)
+	}
+	key := store.IDKey(id)
+	stmt := conn.Prep("SELECT first FROM batch WHERE stream = ? AND key = ? AND first <= ? ORDER BY first")
+	stmt.BindInt64(1, s.key)
+	stmt.BindInt64(2, truncateKey(key))
+	stmt.BindInt64(3, int64(s.Head))
+	for {
+		more, err := stmt.Step()
+		if err != nil {
+			return nil, finish(stmt, err)
+		}
+		if !more {
+			break
+		}
+		list = append(list, uint64(stmt.ColumnInt64(0)))
+	}
+	if err := finish(stmt, nil); err != nil || !conn.hasVersion(dedupBufferVersion) {
+		return list, err
+	}
+	err = eachBuffered(conn.Prep(bufferRows), func(p dedupEntry) {
+		if p.stream == s.key && p.key == truncateKey(key) && p.first <= s.Head {
+			list = append(list, p.first)
+		}
+	})
+	return list, err
+}
+
+// put adds an entry to the pending segment. It flushes first if the segment is full or
+// has another writer.
+func (t *transaction) put(s *txStream, e protocol.Entry, writer string) error {
+	if s.pending.count > 0 && (s.pending.writer != writer || len(s.pending.body)+e.Size() > maxSegment) {
+		if err := t.flush(s); err != nil {
+			return err
+		}
+	}
+	s.pending.writer = writer
+	s.pending.add(e)
+	return nil
+}

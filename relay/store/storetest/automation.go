@@ -1,0 +1,295 @@
+package storetest
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"hearth/relay/store"
+)
+
+// react calls React and fails the test on error.
+func (s *testStore) react(t testing.TB, r store.Reaction) store.Reacted {
+	t.Helper()
+	done, err := s.React(t.Context(), r)
+	if err != nil {
+		t.Fatalf("React(%s): %v", r.Name, err)
+	}
+	return done
+}
+
+// wantRefusedUpdate checks that React returns want and changes nothing.
+func wantRefusedUpdate[E error](t testing.TB, s *testStore, r store.Reaction, want E) {
+	t.Helper()
+	before := s.automations(t, r.Ref)
+	done, err := s.React(t.Context(), r)
+	wantError(t, err, want)
+	equal(t, "result of a refused update", store.Reacted{}, done)
+	equal(t, "state after a refused update", before, s.automations(t, r.Ref))
+}
+
+// refusalCheck checks that an update is refused with a specific error.
+type refusalCheck func(testing.TB, store.Reaction)
+
+func refusedWith[E error](s *testStore, want E) refusalCheck {
+	return func(t testing.TB, r store.Reaction) {
+		t.Helper()
+		wantRefusedUpdate(t, s, r, want)
+	}
+}
+
+// automationState is the automation state of a stream and its space.
+type automationState struct {
+	Head      uint64
+	Rules     []store.Rule
+	Revision  uint64
+	Standing  store.Standing
+	Deadlines []store.Deadline
+	Runs      []store.RuleRun
+	Due       []store.RuleRun
+	Letters   []store.Letter
+	Schedules []store.Schedule
+}
+
+func (s *testStore) automations(t testing.TB, ref store.Ref) (a automationState) {
+	t.Helper()
+	states, err := s.Heads(t.Context(), ref.Space, []string{ref.Name})
+	errs := []error{err}
+	note := func(err error) { errs = append(errs, err) }
+	a.Head = states[0].Head
+	a.Rules, a.Revision, err = s.Rules(t.Context(), ref.Space)
+	note(err)
+	a.Standing, err = s.Standing(t.Context(), ref)
+	note(err)
+	a.Deadlines, err = s.Deadlines(t.Context())
+	note(err)
+	list, err := s.RuleRuns(t.Context(), ref, store.RunFilter{}, noLimit)
+	note(err)
+	for _, r := range list {
+		whole, err := s.RuleRun(t.Context(), ref, r.ID)
+		note(err)
+		a.Runs = append(a.Runs, whole)
+	}
+	a.Due, _, err = s.DueRuns(t.Context(), store.Due{At: farFuture, Each: noLimit})
+	note(err)
+	a.Letters, err = s.Letters(t.Context(), ref, store.LetterFilter{}, noLimit)
+	note(err)
+	a.Schedules, err = s.Schedules(t.Context(), ref.Space)
+	note(err)
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// Fixed times with microsecond precision.
+var (
+	baseTime  = time.Date(2026, 11, 30, 11, 2, 48, 123_456_000, time.UTC)
+	farFuture = baseTime.AddDate(100, 0, 0)
+)
+
+// install returns an update that creates a rule.
+func install(ref store.Ref, rule string) store.Reaction {
+	return store.Reaction{Ref: ref, Rule: &store.Rule{Name: rule, Version: 1, Spec: []byte(`{"name":"` + rule + `"}`)}}
+}
+
+// startWithRules opens a store with a stream of three events, and rules that have
+// evaluated the first.
+func startWithRules(t testing.TB, open Open, rules ...string) (*testStore, store.Ref) {
+	t.Helper()
+	s, ref := start(t, open), named("orders")
+	s.publish(t, publishTo(ref, newEvent("a", "first"), newEvent("b"), newEvent("c")))
+	for _, rule := range rules {
+		s.react(t, install(ref, rule))
+		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: initialProgress}}})
+	}
+	return s, ref
+}
+
+// initialProgress is the progress of a rule that has evaluated one event.
+var initialProgress = store.Progress{Cursor: 1, Definition: "d"}
+
+// automationEvent returns an event of the system actor with an optional ID.
+func automationEvent(ref store.Ref, text string, id ...string) store.Fact {
+	e := newEvent(text, id...)
+	return store.Fact{
+		ID: e.ID, JSON: e.JSON,
+		Origin: fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"system","name":"reactor"},"causation":{"for":%q}`, ref.Name, text),
+	}
+}
+
+// newRun returns a pending, ordered run.
+func newRun(rule, id string, seq uint64) store.RuleRun {
+	return store.RuleRun{
+		ID: id, Rule: rule, ScopeKey: `["auth"]`, Scope: []byte(`{"service":"auth"}`), FiredSeq: seq, Matched: []uint64{1, seq},
+		Chain: "first", Depth: 2, Ordered: true,
+	}
+}
+
+// All parts of an update are stored together and survive a restart. Each event keeps its
+// own origin and chain.
+func testReact(t *testing.T, open Open) {
+	s, ref := startWithRules(t, open, "alarm")
+	before := s.publishedHeads()
+	in := automationEvent(ref, "fired")
+	in.Chain = "first"
+	moved := store.Progress{InStep: true, Generation: 3, Definition: "e", SilentThrough: 2}
+	run := newRun("alarm", "fir_1", 2)
+	done := s.react(t, store.Reaction{
+		Ref:    ref,
+		Stream: &store.StreamProgress{Was: 0, Now: 3},
+		Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: moved, States: []store.ScopeState{
+			{Scope: `["auth"]`, State: []byte(`{"a":1}`), Deadline: baseTime}, {Scope: `[]`, State: []byte(`{}`)},
+		}}},
+		NewRuns: []store.RuleRun{run},
+		Letters: []store.Letter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
+		Rule:    &store.Rule{Name: "other", Version: 1, Spec: []byte(`{}`), Provenance: []byte(`{"by":"hand"}`), Actor: []byte(`{"kind":"user"}`)},
+		Facts:   []store.Fact{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
+	})
+	stream := s.stream(t, ref)
+	equal(t, "result", store.Reacted{
+		At: done.Runs[0].UpdatedAt, Stream: stream.Identity, First: 4, Last: 5, Runs: done.Runs,
+		Facts: []store.Published{{Seq: 4, ID: done.Facts[0].ID}, {Seq: 5, ID: "tick-1"}, {Seq: 5, ID: "tick-1", Duplicate: true}, {Seq: 1, ID: "first", Duplicate: true}},
+	}, done)
+	equal(t, "published heads", []store.Moved{{
+		Ref: ref, State: store.State{Stream: stream.Identity, Head: 5}, Kind: store.Events, Before: 3,
+	}}, s.publishedHeads()[len(before):])
+	check := func() {
+		t.Helper()
+		list := s.envelopes(t, ref)[3:]
+		equal(t, "events", []string{"fired", "tick"}, eventTexts(t, list))
+		equal(t, "correlation IDs", []string{`"first"`, `"tick-1"`}, []string{string(list[0].CorrelationID), string(list[1].CorrelationID)})
+		equal(t, "causations", []string{`{"for":"fired"}`, `{"for":"tick"}`}, []string{string(list[0].Causation), string(list[1].Causation)})
+		equal(t, "actor", `{"kind":"system","name":"reactor"}`, string(list[0].Actor))
+
+		a := s.automations(t, ref)
+		moved.Cursor = 3
+		equal(t, "evaluation status", store.Standing{Cursor: 3, Head: 5, Rules: []store.RuleStanding{{
+			Rule: "alarm", Progress: moved, Scopes: 2, Letters: 1, Waiting: 1, LastSeq: 2, LastRun: a.Runs[0].CreatedAt,
+		}}}, a.Standing)
+		equal(t, "deadlines", []store.Deadline{{Ref: ref, Rule: "alarm", At: baseTime}}, a.Deadlines)
+		want := run
+		want.Ref, want.Number, want.Epoch, want.CreatedAt, want.UpdatedAt = ref, done.Runs[0].Number, 1, a.Runs[0].CreatedAt, a.Runs[0].UpdatedAt
+		equal(t, "stored runs", []store.RuleRun{want}, a.Runs)
+		equal(t, "returned runs", done.Runs, a.Runs)
+		equal(t, "due runs", a.Runs, a.Due)
+		equal(t, "dead letters", []store.Letter{{
+			Number: a.Letters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.Letters[0].At,
+		}}, a.Letters)
+		equal(t, "rules", []string{"alarm", "other"}, []string{a.Rules[0].Name, a.Rules[1].Name})
+	}
+	check()
+	s.reopen(t)
+	check()
+}
+
+// An update with a failed precondition is refused entirely, and the error names the
+// cause.
+func testReactStale(t *testing.T, open Open) {
+	s, ref := startWithRules(t, open, "alarm")
+	s.react(t, store.Reaction{
+		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2), newRun("alarm", "fir_2", 3)},
+		Letters:  []store.Letter{{Rule: "alarm", Seq: 1, Error: "e"}},
+		Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
+	})
+	_, revision, err := s.Rules(t.Context(), ref.Space)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ahead := initialProgress
+	ahead.Cursor = 2
+	stale := func(what, name string) refusalCheck {
+		return refusedWith(s, &store.StaleError{Ref: ref, What: what, Name: name})
+	}
+	running := store.RuleRun{ID: "fir_2", Status: store.Running}
+	for _, c := range []struct {
+		name   string
+		change func(r *store.Reaction)
+		want   refusalCheck
+	}{
+		{"stale stream cursor", func(r *store.Reaction) { r.Stream = &store.StreamProgress{Was: 1, Now: 3} }, stale("stream", "")},
+		{"stale revision", func(r *store.Reaction) { r.Revision = revision + 1 }, stale("rules", "")},
+		{"stale rule cursor", func(r *store.Reaction) {
+			r.Rules = []store.RuleProgress{{Rule: "alarm", Was: ahead, Now: ahead}}
+		}, stale("rule", "alarm")},
+		{"progress exists", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: initialProgress}} }, stale("rule", "alarm")},
+		{
+			"progress of unknown rule", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "none", Now: initialProgress}} },
+			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+		},
+		{"version exists", func(r *store.Reaction) { r.Rule = &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")} }, stale("rule", "alarm")},
+		{"version skipped", func(r *store.Reaction) { r.Rule = &store.Rule{Name: "alarm", Version: 3, Spec: []byte("{}")} }, stale("rule", "alarm")},
+		{"archive unknown rule", func(r *store.Reaction) {
+			r.Rule = &store.Rule{Name: "none", Version: 1, Spec: []byte("{}"), Archived: true}
+		}, refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"})},
+		{"run exists", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
+		{
+			"run of unknown rule", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRun("none", "fir_3", 3)} },
+			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+		},
+		{"stale run epoch", func(r *store.Reaction) {
+			r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Cancelled}, Was: 2}}
+		}, stale("run", "fir_1")},
+		{"start run out of order", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1}} }, stale("run", "fir_2")},
+		{"renew pending run", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1, Renew: true}} }, stale("run", "fir_2")},
+		{
+			"unknown run", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_9"}, Was: 1}} },
+			refusedWith(s, &store.UnknownRunError{Ref: ref, ID: "fir_9"}),
+		},
+		{"unknown dead letter", func(r *store.Reaction) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownLetterError{Ref: ref, Number: 99})},
+		{
+			"dead letter of unknown rule", func(r *store.Reaction) { r.Letters = []store.Letter{{Rule: "none", Seq: 1}} },
+			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+		},
+		{"stale tick", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
+		{
+			"unknown schedule", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "none", Drop: true} },
+			refusedWith(s, &store.UnknownScheduleError{Space: ref.Space, Name: "none"}),
+		},
+	} {
+		// Include valid changes, none of which may be applied.
+		r := store.Reaction{
+			Ref: ref, Revision: revision, Stream: &store.StreamProgress{Was: 2, Now: 3},
+			Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: store.Progress{InStep: true, Definition: "e"}, States: []store.ScopeState{
+				{Scope: "[]", State: []byte("{}")},
+			}}},
+			NewRuns:  []store.RuleRun{newRun("alarm", "fir_7", 3)},
+			Letters:  []store.Letter{{Rule: "alarm", Seq: 2, Error: "e"}},
+			Rule:     &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
+			Schedule: &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
+			Facts:    []store.Fact{automationEvent(ref, "event")},
+		}
+		c.change(&r)
+		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
+	}
+	// A run's dead letter cannot be deleted directly.
+	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
+	letters, err := s.Letters(t.Context(), ref, store.LetterFilter{}, 1)
+	if err != nil || letters[0].RunID != "fir_1" {
+		t.Fatalf("got %+v, %v, want the dead letter of fir_1", letters, err)
+	}
+	stale("letter", fmt.Sprint(letters[0].Number))(t, store.Reaction{Ref: ref, Settled: []uint64{letters[0].Number}})
+}
+
+// An update with a command runs once. Its result is saved, but a StaleError is not.
+func testReactCommand(t *testing.T, open Open) {
+	s, ref := startWithRules(t, open)
+	command := store.Command{Space: ref.Space, Actor: "user:local", Stream: ref.Name, ID: "cmd_1"}
+	r := store.Reaction{
+		Ref: ref, Command: &command, Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte("{}")}, Facts: []store.Fact{automationEvent(ref, "installed")},
+		Result: func(r store.Reacted) []byte { return fmt.Appendf(nil, `{"outcome":{"seq":%d}}`, r.First) },
+	}
+	wantRefusedUpdate(t, s, r, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})
+	if _, found, err := s.Recall(t.Context(), command); found || err != nil {
+		t.Errorf("Recall of the refused command found a result or failed: %v", err)
+	}
+	r.Rule.Version = 1
+	first := s.react(t, r)
+	equal(t, "first result", uint64(4), first.First)
+	for range 2 {
+		equal(t, "repeated result", store.Reacted{Earlier: []byte(`{"outcome":{"seq":4}}`)}, s.react(t, r))
+		equal(t, "events", 4, len(s.envelopes(t, ref)))
+		s.reopen(t)
+	}
+}

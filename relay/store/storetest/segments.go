@@ -1,0 +1,70 @@
+package storetest
+
+import (
+	"fmt"
+	"testing"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// Segments hold a stream's entries with their writer and time, and exclude writes past
+// the requested head.
+func testSegments(t *testing.T, open Open) {
+	s := start(t, open)
+	ref := named("notes")
+	for i := range 9 {
+		b := batch(uint32(i), fmt.Sprint(i), "S\x01")
+		if i == 5 {
+			b = emptyEntries(40_000)
+			b.Epoch = 5
+		}
+		if _, err := s.Append(t.Context(), store.Append{Ref: ref, Batch: b, Writer: fmt.Sprint(i % 3)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stream, err := s.Stream(t.Context(), ref)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := s.readAll(t, ref, protocol.MaxPageEntries)
+	verifier := store.NewChainVerifier(ref, stream.Kind, stream.Identity)
+	var got []protocol.Entry
+	for verifier.Seq() < stream.Head {
+		segments, err := s.Runs(t.Context(), ref, verifier.Seq(), stream.Head)
+		if err != nil {
+			t.Fatal(err)
+		}
+		job, err := verifier.Take(segments)
+		if err == nil {
+			err = job.Check()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range segments {
+			record, err := s.Record(t.Context(), ref, r.First)
+			if err != nil || record.Writer != r.Writer || !record.WrittenAt.Equal(r.WrittenAt) {
+				t.Fatalf("segment %d has writer %q and time %v, but Record has %q, %v, %v", r.First, r.Writer, r.WrittenAt, record.Writer, record.WrittenAt, err)
+			}
+			for e, err := range (store.Page{Wire: [][]byte{r.Wire}}).All() {
+				if err != nil {
+					t.Fatal(err)
+				}
+				if e.Seq < 12 || e.Seq > 40_000 {
+					got = append(got, e)
+				}
+			}
+		}
+		s.write(t, ref, batch(9, "meanwhile"))
+	}
+	if err := verifier.End(stream); err != nil {
+		t.Error(err)
+	}
+	equal(t, "entries", append(want[:11:11], want[40_000:]...), got)
+	if segments, err := s.Runs(t.Context(), ref, stream.Head, stream.Head); err != nil || len(segments) != 0 {
+		t.Errorf("after the head: got %v, %v, want none", segments, err)
+	}
+	_, err = s.Runs(t.Context(), named("none"), 0, 1)
+	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+}
