@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -149,17 +148,4 @@ func (r *Reader) eventCandidates(conn *connection, s streamRow, id string) (list
 		}
 	})
 	return list, err
-}
-
-// put adds an entry to the pending segment. It flushes first if the segment is full or
-// has another writer.
-func (t *transaction) put(s *txStream, e protocol.Entry, writer string) error {
-	if s.pending.count > 0 && (s.pending.writer != writer || len(s.pending.body)+e.Size() > maxSegment) {
-		if err := t.flush(s); err != nil {
-			return err
-		}
-	}
-	s.pending.writer = writer
-	s.pending.add(e)
-	return nil
 }

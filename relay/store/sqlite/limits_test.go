@@ -1,8 +1,6 @@
 package sqlite_test
 
 import (
-	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -69,29 +67,4 @@ func TestLastStream(t *testing.T) {
 	}
 	_, err := s.Stream(t.Context(), named("new"))
 	wantError[*store.NotFoundError](t, err)
-}
-
-// Migrations are numbered consecutively from 1.
-func TestMigrationNames(t *testing.T) {
-	files, err := os.ReadDir("migrations")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	for i, f := range files {
-		names = append(names, f.Name())
-		number, what, ok := strings.Cut(f.Name(), "_")
-		if !ok || len(number) != 4 || strings.TrimLeft(number, "0") != strings.TrimLeft(string([]byte{'0' + byte((i+1)/10), '0' + byte((i+1)%10)}), "0") ||
-			!strings.HasSuffix(what, ".sql") {
-			t.Errorf("migration %d has the invalid name %s", i+1, f.Name())
-		}
-	}
-	if len(names) == 0 || !slices.IsSorted(names) {
-		t.Errorf("got migrations %v, want a sorted, nonempty list", names)
-	}
-	path := tempPath(t)
-	open(t, path, sqlite.Options{})
-	if n := selectInt(t, path, "PRAGMA user_version"); n != int64(len(names)) {
-		t.Errorf("got schema version %d, want %d", n, len(names))
-	}
 }

@@ -117,3 +117,14 @@ func TestPageChunks(t *testing.T) {
 		}
 	})
 }
+
+// A limit of zero returns an empty page and does not mark the stream as corrupt.
+func TestPageZeroLimit(t *testing.T) {
+	s := open(t, tempPath(t), sqlite.Options{})
+	write(t, s, "notes", "a")
+	p, err := s.Page(t.Context(), store.Read{Ref: named("notes")})
+	if err != nil || p.Count != 0 || p.Last != 0 || p.Head != 1 {
+		t.Errorf("got %+v, %v, want an empty page with head 1", p, err)
+	}
+	write(t, s, "notes", "b")
+}

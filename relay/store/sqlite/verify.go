@@ -3,13 +3,18 @@ package sqlite
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
 
-	"hearth/relay/store"
-
 	"golang.org/x/sync/errgroup"
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/relay/store"
 )
 
 const (
@@ -125,4 +130,252 @@ func (v *verification) addFault(message string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.result.Faults = append(v.result.Faults, message)
+}
+
+const (
+	// maxOnlineCheckSize is the largest file that gets an integrity check while it is
+	// open for writing. The check holds one snapshot, which prevents WAL truncation.
+	maxOnlineCheckSize = 32 << 20
+
+	// maxFaults limits the problems that the integrity check reports.
+	maxFaults = 20
+
+	// streamsPerSnapshot is the number of streams listed per snapshot.
+	streamsPerSnapshot = 256
+)
+
+// checkFile checks the schema and runs SQLite's integrity check.
+func (v *verification) checkFile(ctx context.Context) error {
+	err := v.read(ctx, func(conn *connection) error {
+		have, err := schemaVersion(conn.Conn)
+		if err != nil {
+			return err
+		}
+		if err := checkSchema(conn.Conn, v.path, have); err != nil {
+			altered, ok := errors.AsType[*SchemaError](err)
+			if !ok {
+				return err
+			}
+			v.addFault("Unexpected database schema: " + altered.Reason + ".")
+		}
+		if !v.offline && fileSize(v.path) > maxOnlineCheckSize {
+			return nil
+		}
+		v.result.Whole = true
+		defer conn.SetInterrupt(conn.SetInterrupt(ctx.Done()))
+		return sqlitex.ExecuteTransient(conn.Conn, fmt.Sprintf("PRAGMA integrity_check(%d)", maxFaults),
+			&sqlitex.ExecOptions{ResultFunc: func(stmt *sqlite.Stmt) error {
+				if message := stmt.ColumnText(0); message != "ok" {
+					v.addFault("SQLite reports corruption: " + message + ".")
+				}
+				return nil
+			}})
+	})
+	return v.handleError(ctx, err)
+}
+
+// handleError records SQLITE_CORRUPT as a fault and returns other errors.
+func (v *verification) handleError(ctx context.Context, err error) error {
+	switch {
+	case err == nil:
+		return ctx.Err()
+	case ctx.Err() != nil:
+		return ctx.Err() // err is SQLITE_INTERRUPT
+	case isCorrupt(err):
+		v.addFault("SQLite reports corruption: " + err.Error() + ".")
+		return nil
+	default:
+		return wrapError("checking the file", err)
+	}
+}
+
+// checkStreams checks all streams in key order.
+func (v *verification) checkStreams(ctx context.Context) error {
+	last := streamEnd{key: 0, tail: 0}
+	for more := true; more; {
+		var list []streamRow
+		var buffered bufferedKeys
+		err := v.read(ctx, func(conn *connection) (err error) {
+			if buffered, err = v.readBuffered(conn, cmp.Or(last.key, math.MinInt64)); err != nil {
+				return err
+			}
+			if list, more, err = v.nextStreams(conn, &last); err != nil {
+				return err
+			}
+			end := int64(math.MaxInt64)
+			if more {
+				end = last.key
+			}
+			v.findOrphans(buffered, list, end)
+			return nil
+		})
+		if err != nil {
+			more = false
+		}
+		if err := v.handleError(ctx, err); err != nil {
+			return err
+		}
+		for _, f := range list {
+			if err := v.checkStream(ctx, f, buffered[f.key]); err != nil {
+				return err
+			}
+		}
+		if err := v.throttle(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// streamEnd locates the end of a stream's segments.
+type streamEnd struct {
+	key  int64
+	tail uint64
+}
+
+// nextStreams lists the streams after last, advances last, and checks for orphan rows
+// around them. It reports whether more streams may follow.
+func (v *verification) nextStreams(conn *connection, last *streamEnd) (list []streamRow, more bool, err error) {
+	stmt := conn.Prep(`SELECT coalesce(p.name, ''), s.name, s.key, s.kind, s.id, s.epoch, s.head, s.link, s.bytes,
+		s.created_at, s.written_at, s.tail
+		FROM stream s LEFT JOIN space p ON p.key = s.space WHERE s.key > ? ORDER BY s.key LIMIT ?`)
+	stmt.BindInt64(1, last.key)
+	stmt.BindInt64(2, streamsPerSnapshot)
+	listed := 0
+	for ; ; listed++ {
+		ok, err := stmt.Step()
+		if err != nil {
+			return list, false, finish(stmt, err)
+		}
+		if !ok {
+			break
+		}
+		f, tail := v.scanStream(stmt), uint64(stmt.ColumnInt64(11))
+		if err := v.checkGap(conn, *last, f.key); err != nil {
+			return list, false, errors.Join(err, stmt.Reset())
+		}
+		*last = streamEnd{f.key, tail}
+		if f.Space == "" {
+			v.addFault(fmt.Sprintf("Stream %q belongs to a missing space.", f.Name))
+		}
+		if f.Head > 0 { // otherwise its first batch is incomplete
+			list = append(list, f)
+		}
+	}
+	if err := finish(stmt, nil); err != nil {
+		return list, false, err
+	}
+	for _, f := range list {
+		if byName, err := v.lookup(conn, f.Ref); err != nil && !isA[*store.NotFoundError](err) {
+			return list, false, err
+		} else if byName.key != f.key && f.Space != "" {
+			v.addFault(fmt.Sprintf("Stream %q in space %q cannot be found by name.", f.Name, f.Space))
+		}
+	}
+	if listed < streamsPerSnapshot {
+		return list, false, v.checkGap(conn, *last, maxStream+1)
+	}
+	return list, true, nil
+}
+
+// checkGap checks that no rows exist between the end of one stream and the start of the
+// next.
+func (v *verification) checkGap(conn *connection, before streamEnd, next int64) error {
+	from, to := segmentID(before.key, before.tail), int64(math.MaxInt64)
+	if before.key == 0 {
+		from = math.MinInt64
+	}
+	if next <= maxStream {
+		to = segmentID(next, 1)
+	}
+	id, found, err := queryInt(conn, "SELECT id FROM run WHERE id > ? AND id < ? ORDER BY id LIMIT 1", from, to)
+	switch {
+	case err != nil:
+		return err
+	case found && id>>positionBits == before.key && before.key > 0:
+		v.addFault(fmt.Sprintf("Entries exist past the end of the stream with key %d.", before.key))
+	case found:
+		v.addFault(fmt.Sprintf("Entries refer to a missing stream with key %d.", id>>positionBits))
+	}
+	key, found, err := queryInt(conn, "SELECT stream FROM batch WHERE stream > ? AND stream < ? LIMIT 1", before.key, next)
+	if found {
+		v.addOrphan(key)
+	}
+	return err
+}
+
+// queryInt returns the first integer that a query with two parameters selects.
+func queryInt(conn *connection, query string, from, to int64) (n int64, found bool, err error) {
+	stmt := conn.Prep(query)
+	stmt.BindInt64(1, from)
+	stmt.BindInt64(2, to)
+	if found, err = stmt.Step(); found {
+		n = stmt.ColumnInt64(0)
+	}
+	return n, found, finish(stmt, err)
+}
+
+// automationInvariants span several rows, so triggers cannot enforce them. Each query
+// selects the name of one violating item.
+var automationInvariants = []struct {
+	query   string
+	message string // format string for that name
+}{
+	{`SELECT name FROM rule WHERE NOT EXISTS (SELECT 1 FROM version WHERE rule = rule.key) LIMIT 1`, "Rule %q has no version."},
+	{
+		`SELECT name FROM rule WHERE (SELECT count(*) <> max(version) FROM version WHERE rule = rule.key) LIMIT 1`,
+		"Rule %q is missing a version.",
+	},
+	{
+		`SELECT s.name FROM stream s JOIN evaluation e ON e.stream = s.key WHERE e.cursor > s.head LIMIT 1`,
+		"The evaluation cursor of stream %q is past its head.",
+	},
+	{
+		`SELECT r.name FROM progress p JOIN rule r ON r.key = p.rule WHERE p.cursor > (SELECT head FROM stream WHERE key = p.stream) LIMIT 1`,
+		"The cursor of rule %q is past the head of its stream.",
+	},
+	{
+		`SELECT r.name FROM progress p JOIN rule r ON r.key = p.rule
+			WHERE p.scopes <> (SELECT count(*) FROM scope WHERE stream = p.stream AND rule = p.rule) LIMIT 1`,
+		"Rule %q has a wrong scope count.",
+	},
+	{
+		`SELECT f.id FROM firing f INDEXED BY firing_unfinished WHERE f.status < 3 AND f.status <> 1
+			AND (f.due IS NOT NULL) <> (f.held = 0 AND (f.ordered = 0 OR NOT EXISTS (
+				SELECT 1 FROM firing o INDEXED BY firing_in_line WHERE o.stream = f.stream AND o.rule = f.rule AND o.scope_key = f.scope_key
+				AND o.ordered = 1 AND (o.status < 3 OR o.status = 3 AND o.blocks = 1) AND (o.held = 0 OR o.blocks = 1 OR o.status = 1)
+				AND ((o.seq, o.number) < (f.seq, f.number) OR o.status = 1)))) LIMIT 1`,
+		"Run %q is scheduled out of order.",
+	},
+	{
+		`SELECT f.id FROM firing f INDEXED BY firing_with_status WHERE f.status <> 4 AND f.status = 3
+			AND NOT EXISTS (SELECT 1 FROM letter WHERE run = f.id AND stream = f.stream) LIMIT 1`,
+		"Run %q is dead-lettered but has no dead letter.",
+	},
+	{
+		`SELECT l.run FROM letter l WHERE l.run IS NOT NULL
+			AND NOT EXISTS (SELECT 1 FROM firing WHERE stream = l.stream AND id = l.run AND status = 3) LIMIT 1`,
+		"Run %q has a dead letter but is not dead-lettered.",
+	},
+}
+
+// checkAutomations checks the invariants of rules and runs.
+func (v *verification) checkAutomations(ctx context.Context) error {
+	for _, invariant := range automationInvariants {
+		err := v.read(ctx, func(conn *connection) error {
+			if !conn.hasVersion(automationsVersion) {
+				return nil
+			}
+			defer conn.SetInterrupt(conn.SetInterrupt(ctx.Done()))
+			_, err := bind(conn.Prep(invariant.query)).one(func(c *columns) { v.addFault(fmt.Sprintf(invariant.message, c.text())) })
+			return err
+		})
+		if err := v.handleError(ctx, err); err != nil {
+			return err
+		}
+		if err := v.throttle(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }

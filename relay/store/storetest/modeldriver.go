@@ -302,3 +302,61 @@ func matchError(rt *rapid.T, want, err error) {
 		rt.Fatalf("got error %v, want %v", err, want)
 	}
 }
+
+// segments verifies a stream segment by segment and compares it with the model.
+func (d *driver) segments(rt *rapid.T) {
+	ref := d.ref(rt)
+	s := d.model.streams[ref]
+	if s == nil {
+		_, err := d.Runs(d.ctx, ref, 0, 1)
+		matchError(rt, &store.NotFoundError{Ref: ref}, err)
+		return
+	}
+	verifier := store.NewChainVerifier(ref, s.kind, s.id)
+	var got []protocol.Entry
+	for verifier.Seq() < s.head() {
+		segments, err := d.Runs(d.ctx, ref, verifier.Seq(), s.head())
+		if err != nil {
+			rt.Fatal(err)
+		}
+		job, err := verifier.Take(segments)
+		if err == nil {
+			err = job.Check()
+		}
+		if err != nil {
+			rt.Fatal(err)
+		}
+		for _, seg := range segments {
+			for e, err := range (store.Page{Wire: [][]byte{seg.Wire}}).All() {
+				if err != nil {
+					rt.Fatal(err)
+				}
+				got = append(got, e)
+			}
+		}
+	}
+	if diff := cmp.Diff(s.entries, got, cmpOptions); diff != "" {
+		rt.Fatalf("segments (-want +got):\n%s", diff)
+	}
+}
+
+// epochs compares the epoch starts of a stream with the model.
+func (d *driver) epochs(rt *rapid.T) {
+	ref := d.ref(rt)
+	var want []store.EpochStart
+	var refusal error = &store.NotFoundError{Ref: ref}
+	if s := d.model.streams[ref]; s != nil {
+		refusal = nil
+		for i, e := range s.entries {
+			if i == 0 || e.Epoch != s.entries[i-1].Epoch {
+				want = append(want, store.EpochStart{Epoch: e.Epoch, Seq: e.Seq})
+			}
+		}
+		slices.Reverse(want)
+	}
+	got, err := d.Epochs(d.ctx, ref, noLimit)
+	matchError(rt, refusal, err)
+	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+		rt.Fatalf("epochs (-want +got):\n%s", diff)
+	}
+}

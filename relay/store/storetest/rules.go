@@ -269,3 +269,58 @@ func testSchedules(t *testing.T, open Open) {
 	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Schedule: &one}, &store.TooManySchedulesError{Space: ref.Space})
 	change(store.Ref{Space: "other", Name: "orders"}, one)
 }
+
+// PruneRuns deletes only finished runs beyond the age or count limit, and keeps each
+// rule's newest run.
+func testPruneRuns(t *testing.T, open Open) {
+	s, ref := startWithRules(t, open, "a", "b")
+	statuses := []store.RunStatus{
+		store.Pending, store.Succeeded, store.DeadLettered, store.Skipped, store.Cancelled, store.Retrying, store.Succeeded, store.Succeeded,
+	}
+	for i, status := range statuses {
+		r := newRun("a", fmt.Sprint(i), 2)
+		r.Ordered = false
+		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
+		s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
+			r.Status, r.Checkpoints, r.Checkpoint, r.Attempts = status, 1, []byte("{}"), []store.Attempt{{Number: 1, Started: baseTime}}
+		})
+	}
+	check := func(want ...string) {
+		t.Helper()
+		list, err := s.RuleRuns(t.Context(), ref, store.RunFilter{}, noLimit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		equal(t, "runs", want, ids(list))
+	}
+	prune := func(r store.Retention, want int) {
+		t.Helper()
+		pruned, err := s.PruneRuns(t.Context(), r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		equal(t, "pruned runs", want, pruned)
+	}
+	prune(store.Retention{}, 0)
+	prune(store.Retention{Most: 8}, 0)
+	check("7", "6", "5", "4", "3", "2", "1", "0")
+	prune(store.Retention{Most: 5}, 1)
+	check("7", "6", "5", "4", "3", "2", "0")
+	prune(store.Retention{Since: s.run(t, ref, "4").UpdatedAt}, 1)
+	check("7", "6", "5", "4", "2", "0")
+	last := s.run(t, ref, "7")
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("b", "another", 3)}})
+	s.setStatus(t, ref, "another", store.Succeeded)
+	another := s.run(t, ref, "another")
+	prune(store.Retention{Since: farFuture, Most: 1}, 2)
+	check("another", "7", "5", "2", "0")
+	s.reopen(t)
+	check("another", "7", "5", "2", "0")
+	evaluation, err := s.Standing(t.Context(), ref)
+	if err != nil || !evaluation.Rules[0].LastRun.Equal(last.CreatedAt) || !evaluation.Rules[1].LastRun.Equal(another.CreatedAt) {
+		t.Errorf("want last firings %v and %v, got %+v, %v", last.CreatedAt, another.CreatedAt, evaluation.Rules, err)
+	}
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("a", "new", 2)}})
+	prune(store.Retention{Since: farFuture}, 1)
+	check("new", "another", "5", "2", "0")
+}

@@ -1,6 +1,7 @@
 package sqlite_test
 
 import (
+	"encoding/binary"
 	"fmt"
 	"os"
 	"strings"
@@ -216,5 +217,40 @@ func TestCorruptDedupBuffer(t *testing.T) {
 	v := mustVerify(t, s, store.Verify{})
 	if len(v.Damaged) > 0 || !strings.Contains(strings.Join(v.Faults, "\n"), "The dedup buffer is unreadable") {
 		t.Errorf("got corrupt streams %+v and faults %q, want only a buffer fault", v.Damaged, v.Faults)
+	}
+}
+
+// Batches whose 64-bit dedup keys collide are distinguished by their entries.
+func TestRepeatKeysCollide(t *testing.T) {
+	key := func(entry string) int64 {
+		k := singleEntry(entry).Key()
+		return int64(binary.BigEndian.Uint64(k[:8]))
+	}
+	path := tempPath(t)
+	s := open(t, path, sqlite.Options{})
+	write(t, s, "notes", "S\x01first")
+	write(t, s, "notes", "S\x01second")
+	closeStore(t, s)
+	for _, entry := range []string{"S\x01second", "S\x01third"} {
+		execSQL(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 1 FROM stream", key(entry)))
+	}
+	// An index row that points past the head.
+	execSQL(t, path, fmt.Sprintf("INSERT INTO batch SELECT key, %d, 99 FROM stream", key("S\x01fourth")))
+	s = open(t, path, sqlite.Options{})
+	for i, c := range []struct {
+		entry string
+		at    uint64
+		again bool
+	}{
+		{"S\x01first", 1, true},
+		{"S\x01second", 2, true},
+		{"S\x01third", 3, false},
+		{"S\x01fourth", 4, false},
+		{"S\x01third", 3, true},
+		{"S\x01fourth", 4, true},
+	} {
+		if w := write(t, s, "notes", c.entry); w.First != c.at || w.Repeated != c.again {
+			t.Errorf("case %d, %q: unexpected result %+v", i, c.entry, w)
+		}
 	}
 }
