@@ -1,6 +1,7 @@
--- Streams of entries, append-only by the database's own word.
+-- Append-only streams of entries. Times are Unix milliseconds.
 --
--- Times are milliseconds since 1970 in UTC.
+-- The text inside each statement, comments included, is stored in the database and
+-- compared by Open. It must not change.
 
 CREATE TABLE space (
   key        INTEGER PRIMARY KEY,
@@ -8,8 +9,9 @@ CREATE TABLE space (
   created_at INTEGER NOT NULL
 ) STRICT;
 
--- Triggers that name columns would miss a key that is called rowid, and delete
--- triggers miss a REPLACE unless recursive_triggers is on.
+-- The triggers avoid UPDATE OF for keys, which misses the alias rowid. They also
+-- guard inserts, because REPLACE skips delete triggers unless recursive_triggers is
+-- on.
 
 CREATE TRIGGER space_comes_once BEFORE INSERT ON space
 WHEN EXISTS (SELECT 1 FROM space WHERE key = NEW.key OR name = NEW.name) BEGIN
@@ -24,12 +26,12 @@ CREATE TRIGGER space_never_goes BEFORE DELETE ON space BEGIN
   SELECT RAISE(ABORT, 'a space never goes');
 END;
 
--- A stream is there for others once its head is above 0. Entries up to the head
--- are promised; those between head and tail belong to a batch that is still
--- being written in several transactions, and go away if it is given up.
+-- A stream is visible once its head is above 0. Entries up to the head are
+-- acknowledged. Entries between head and tail belong to a batch that spans several
+-- transactions, and are deleted if it is abandoned.
 --
--- A key takes 25 bits and a position 38, so that both fit a run's id: room for
--- 33 million streams of 275 thousand million entries each.
+-- A segment ID holds a 25-bit stream key and a 38-bit position: 33 million streams
+-- of 275 billion entries each.
 CREATE TABLE stream (
   key        INTEGER PRIMARY KEY CHECK (key BETWEEN 1 AND 0x1ffffff),
   space      INTEGER NOT NULL REFERENCES space (key),
@@ -72,8 +74,8 @@ CREATE TRIGGER stream_never_goes BEFORE DELETE ON stream WHEN OLD.head > 0 BEGIN
   SELECT RAISE(ABORT, 'a stream never goes');
 END;
 
--- A run of consecutive entries, written in one transaction by one key, in the
--- encoding of the wire: id = stream << 38 | first position.
+-- Segments: consecutive entries in wire encoding, written by one key in one
+-- transaction. id = stream << 38 | first position.
 CREATE TABLE run (
   id         INTEGER PRIMARY KEY,
   count      INTEGER NOT NULL CHECK (count > 0),
@@ -116,8 +118,8 @@ BEGIN
   SELECT RAISE(ABORT, 'a tail only falls to the head');
 END;
 
--- Where batches are whose repeats can be told: the first eight bytes of the
--- batch's key, as a signed number, and its first position.
+-- The dedup index. key is the first eight bytes of a sealed batch's key, as a
+-- signed integer; first is the batch's first position.
 CREATE TABLE batch (
   stream INTEGER NOT NULL,
   key    INTEGER NOT NULL,

@@ -1,10 +1,12 @@
--- What a stream of events takes beside its entries: their schemas, and the
--- results of commands.
+-- Event schemas and command results.
 --
--- The index of batches also has the events, under the first eight bytes of the
--- SHA-256 of their ids, except those whose ids tell their positions.
+-- From this version on, the dedup index also holds events, under the first eight
+-- bytes of the SHA-256 of their ID. IDs that encode their position are omitted.
+--
+-- The text inside each statement, comments included, is stored in the database and
+-- compared by Open. It must not change.
 
--- What events of a type have to be like.
+-- The JSON Schema of each event type.
 CREATE TABLE event_type (
   space      INTEGER NOT NULL REFERENCES space (key),
   name       TEXT    NOT NULL CHECK (octet_length(name) BETWEEN 1 AND 128),
@@ -13,8 +15,7 @@ CREATE TABLE event_type (
   PRIMARY KEY (space, name)
 ) STRICT, WITHOUT ROWID;
 
--- The results of commands, in the order in which they came. The first one stays:
--- a command that comes again is answered with it.
+-- Command results in order of arrival. A repeated command gets its first result.
 CREATE TABLE command (
   seq    INTEGER PRIMARY KEY,
   key    BLOB    NOT NULL UNIQUE CHECK (length(key) = 16),

@@ -1,11 +1,14 @@
--- Batches that the index does not have yet, a row for those of one transaction.
--- The index lies in the order of hashes, so that each new row of it is on another
--- page; they go there by the ten thousand, sorted, in several transactions, during
--- which they are in both.
+-- The write buffer of the dedup index, with one row per transaction. The index is
+-- in hash order, so each direct insert would dirty another page. Entries are moved
+-- there in sorted groups of tens of thousands, over several transactions, and are
+-- in both tables meanwhile.
 --
--- A row has its greatest batch, in the order of the index, and all others in the
--- same form, 24 bytes each: stream, key and first, big-endian. Since the greatest
--- one goes into the index last, all of the row are there once that is.
+-- The columns hold the row's greatest entry in index order. others holds the rest,
+-- 24 bytes each: stream, key and first, big-endian. The greatest entry is moved
+-- last, so once it is in the index, the whole row is.
+--
+-- The text inside each statement, comments included, is stored in the database and
+-- compared by Open. It must not change.
 CREATE TABLE recent (
   id     INTEGER PRIMARY KEY,
   stream INTEGER NOT NULL,

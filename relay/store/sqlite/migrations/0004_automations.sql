@@ -1,6 +1,8 @@
--- What rules and schedules come to.
+-- Rules, schedules and their state. Times are Unix microseconds, as in events; 0
+-- means unset.
 --
--- Times are microseconds since 1970 in UTC, as those of events; 0 is no time.
+-- The text inside each statement, comments included, is stored in the database and
+-- compared by Open. It must not change.
 
 CREATE TABLE rule (
   key   INTEGER PRIMARY KEY,
@@ -24,7 +26,7 @@ CREATE TRIGGER rule_never_goes BEFORE DELETE ON rule BEGIN
   SELECT RAISE(ABORT, 'a rule never goes');
 END;
 
--- The id of its newest version is the revision of a space's rules.
+-- Rule versions. The highest id in a space is the revision of its rules.
 CREATE TABLE version (
   id         INTEGER PRIMARY KEY,
   space      INTEGER NOT NULL REFERENCES space (key), -- that of the rule
@@ -57,7 +59,7 @@ CREATE TRIGGER version_never_goes BEFORE DELETE ON version BEGIN
   SELECT RAISE(ABORT, 'a version never goes');
 END;
 
--- How far a stream is evaluated by all rules that are in step.
+-- The evaluation cursor that all synced rules of a stream share.
 CREATE TABLE evaluation (
   stream INTEGER PRIMARY KEY REFERENCES stream (key),
   cursor INTEGER NOT NULL CHECK (cursor >= 0)
@@ -81,9 +83,9 @@ CREATE TRIGGER evaluation_never_goes BEFORE DELETE ON evaluation BEGIN
   SELECT RAISE(ABORT, 'an evaluation never goes');
 END;
 
--- How far a rule has come in a stream. The cursor of one in step is that of the
--- stream, and here where it was when it came to be so: what an event costs does
--- not grow with the rules.
+-- A rule's progress in a stream. A synced rule (in_step) uses the shared cursor, so
+-- the writes per event do not grow with the number of rules. Its cursor column
+-- holds the shared cursor as of the row's last write.
 CREATE TABLE progress (
   stream         INTEGER NOT NULL REFERENCES stream (key),
   rule           INTEGER NOT NULL REFERENCES rule (key),
@@ -115,7 +117,7 @@ CREATE TRIGGER progress_never_goes BEFORE DELETE ON progress BEGIN
   SELECT RAISE(ABORT, 'the progress never goes');
 END;
 
--- What a rule remembers of a stream in a scope.
+-- A rule's state and next deadline in one scope of a stream.
 CREATE TABLE scope (
   stream   INTEGER NOT NULL,
   rule     INTEGER NOT NULL,
@@ -128,11 +130,11 @@ CREATE TABLE scope (
 
 CREATE INDEX scope_due ON scope (stream, rule, deadline, scope) WHERE deadline > 0;
 
--- What rules have set off. Its status: 0 pending, 1 running, 2 retrying, 3 dead
--- lettered, 4 succeeded, 5 skipped, 6 cancelled.
+-- Automation runs. status: 0 pending, 1 running, 2 retrying, 3 dead-lettered, 4
+-- succeeded, 5 skipped, 6 cancelled.
 --
--- An ordered run waits for those before it in its scope. When it may begin is in due,
--- and NULL for all that may not: those who look for runs find nothing else there.
+-- An ordered run waits for earlier runs in its scope. due is the earliest start
+-- time, or NULL if the run may not start.
 CREATE TABLE firing (
   number      INTEGER PRIMARY KEY AUTOINCREMENT, -- so that none comes again
   stream      INTEGER NOT NULL REFERENCES stream (key),
@@ -163,25 +165,24 @@ CREATE TABLE firing (
   UNIQUE (stream, id)
 ) STRICT;
 
--- The newest of a stream, of a rule in it, in a scope of that.
+-- For listing the newest runs by stream, rule, scope or status.
 CREATE INDEX firing_in_stream ON firing (stream);
 CREATE INDEX firing_of_rule ON firing (stream, rule);
 CREATE INDEX firing_in_scope ON firing (stream, rule, scope_key);
 CREATE INDEX firing_with_status ON firing (stream, status) WHERE status <> 4;
 
--- Who waits for whom, what may begin and what runs: of runs that are not over, so
--- that a million of those cost nothing.
+-- Scheduling indexes. They exclude finished runs, so those do not slow queries.
 CREATE INDEX firing_in_line ON firing (stream, rule, scope_key, seq, number)
 WHERE ordered = 1 AND (status < 3 OR status = 3 AND blocks = 1);
 CREATE INDEX firing_due ON firing (stream, rule, due, number) WHERE due IS NOT NULL;
 CREATE INDEX firing_running ON firing (lease) WHERE status = 1;
 CREATE INDEX firing_unfinished ON firing (stream, rule, status) WHERE status < 3;
 
--- Of an ordered scope one is run after the other.
+-- At most one ordered run per scope is due or running.
 CREATE UNIQUE INDEX firing_one_by_one ON firing (stream, rule, scope_key)
 WHERE ordered = 1 AND (status = 1 OR due IS NOT NULL);
 
--- What has been over the longest.
+-- For pruning the oldest finished runs.
 CREATE INDEX firing_over ON firing (updated_at) WHERE status > 3;
 
 CREATE TRIGGER firing_comes_once BEFORE INSERT ON firing
@@ -228,13 +229,14 @@ WHEN EXISTS (SELECT 1 FROM firing WHERE number = OLD.run) BEGIN
   SELECT RAISE(ABORT, 'an attempt goes with its run');
 END;
 
--- Where a run would go on, beside its row since it is large and that is written often.
+-- A run's latest checkpoint. It is separate because it is large and the run's row
+-- changes often.
 CREATE TABLE checkpoint (
   run  INTEGER PRIMARY KEY REFERENCES firing (number) ON DELETE CASCADE,
   data BLOB    NOT NULL
 ) STRICT;
 
--- What went wrong and nobody has dealt with yet.
+-- Unresolved dead letters.
 CREATE TABLE letter (
   number INTEGER PRIMARY KEY AUTOINCREMENT,
   stream INTEGER NOT NULL REFERENCES stream (key),
@@ -261,7 +263,7 @@ CREATE TRIGGER letter_never_changes BEFORE UPDATE ON letter BEGIN
   SELECT RAISE(ABORT, 'a letter never changes');
 END;
 
--- A run has its letter for as long as it is dead lettered.
+-- A run's dead letter exists as long as the run is dead-lettered.
 CREATE TRIGGER letter_stays_with_its_run BEFORE DELETE ON letter
 WHEN EXISTS (SELECT 1 FROM firing WHERE stream = OLD.stream AND id = OLD.run AND status = 3) BEGIN
   SELECT RAISE(ABORT, 'a letter stays with its run');
@@ -276,8 +278,8 @@ CREATE TABLE schedule (
   UNIQUE (space, name)
 ) STRICT;
 
--- When a schedule ticked last, by the names of streams: one that it is to tick in
--- need not be there yet.
+-- A schedule's last tick per stream. It refers to the stream by name, because the
+-- stream may not exist yet.
 CREATE TABLE tick (
   schedule INTEGER NOT NULL REFERENCES schedule (key) ON DELETE CASCADE,
   stream   TEXT    NOT NULL CHECK (length(stream) BETWEEN 1 AND 64),
