@@ -191,6 +191,7 @@ func TestSyncedRulesWriteOneRow(t *testing.T) {
 
 // Scheduling queries use partial indexes, so finished runs do not slow them down.
 func TestQueriesSkipFinishedRuns(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})

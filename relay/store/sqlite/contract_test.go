@@ -1,7 +1,9 @@
 package sqlite_test
 
 import (
+	"errors"
 	"flag"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -12,13 +14,20 @@ import (
 	"go.uber.org/goleak"
 )
 
-// propertyChecks is lower than rapid's default of 100, because each check commits dozens
-// of times. The -rapid.checks flag overrides it.
-const propertyChecks = "40"
-
-// TestMain checks for goroutine leaks.
+// TestMain checks for goroutine leaks. It also lowers the default number of
+// property checks, because each commits dozens of times.
 func TestMain(m *testing.M) {
-	if err := flag.Set("rapid.checks", propertyChecks); err != nil { // before flag.Parse
+	flag.Parse()
+	checks := "40"
+	if testing.Short() {
+		checks = "5"
+	}
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == "rapid.checks" {
+			checks = f.Value.String()
+		}
+	})
+	if err := flag.Set("rapid.checks", checks); err != nil {
 		panic(err)
 	}
 	goleak.VerifyTestMain(m)
@@ -26,9 +35,20 @@ func TestMain(m *testing.M) {
 
 func TestContract(t *testing.T) {
 	t.Parallel()
+	// Copying an empty database is faster than migrating one for each subtest.
+	template := tempPath(t)
+	closeStore(t, open(t, template, sqlite.Options{}))
+	empty := readFile(t, template)
+
 	storetest.Run(t, func(t testing.TB, folder string, publish func([]store.Moved)) store.Store {
 		t.Helper()
-		s, err := sqlite.Open(t.Context(), filepath.Join(folder, "hearth.db"), sqlite.Options{Publish: publish})
+		path := filepath.Join(folder, "hearth.db")
+		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+			if err := os.WriteFile(path, empty, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s, err := sqlite.Open(t.Context(), path, sqlite.Options{Publish: publish})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -99,9 +99,10 @@ func TestTornWAL(t *testing.T) {
 // A kill discards a partly written batch, and the stream if it was new. Small batches on
 // other streams are not blocked by the large one.
 func TestKilledInLargeBatch(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
-	large := protocol.Batch{Epoch: 2, Entries: protocol.NewEntries(make([][]byte, 300_000)...)}
+	large := protocol.Batch{Epoch: 2, Entries: protocol.NewEntries(make([][]byte, largeBatchEntries)...)}
 	var killed string // snapshot with a partly written batch
 	half := make(chan struct{})
 	s := open(t, path, sqlite.Options{Publish: func([]store.Moved) {
@@ -190,7 +191,7 @@ func waitForZero(t *testing.T, path, query string) {
 func TestClosedInLargeBatch(t *testing.T) {
 	t.Parallel()
 	path := tempPath(t)
-	large := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, 300_000)...)}
+	large := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, largeBatchEntries)...)}
 	half, closing := make(chan struct{}), make(chan struct{})
 	var once sync.Once
 	s := open(t, path, sqlite.Options{Publish: func([]store.Moved) {
@@ -223,7 +224,7 @@ func TestClosedInLargeBatch(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want = append(want, make([]string, 300_000)...)
+			want = append(want, make([]string, largeBatchEntries)...)
 			go begin()
 		case <-time.After(time.Millisecond):
 		}

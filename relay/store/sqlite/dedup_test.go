@@ -73,8 +73,10 @@ func TestDedupBuffer(t *testing.T) {
 // The buffer is flushed incrementally between writes. Entries stay visible throughout,
 // also after a kill.
 func TestDedupFlush(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	const total, each, threshold = 8_250, 750, 8_192 // enough for several flush steps
+	// Only the last request crosses the threshold. Small segments keep ID lookups fast.
+	const total, each, threshold = 8_250, 165, 8_192 // enough for several flush steps
 	path := tempPath(t)
 	var killed string // snapshot taken during the flush
 	s := open(t, path, sqlite.Options{Publish: func(moved []store.Moved) {

@@ -210,7 +210,7 @@ func TestReadOnlyDisk(t *testing.T) {
 // mountTmpfs mounts a tmpfs until the test ends.
 func mountTmpfs(t *testing.T, options string) string {
 	t.Helper()
-	if os.Geteuid() != 0 {
+	if testing.Short() || os.Geteuid() != 0 {
 		t.Skip("mounting a tmpfs needs root and is skipped with -short")
 	}
 	disk := t.TempDir()

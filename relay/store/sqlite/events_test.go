@@ -49,6 +49,7 @@ func numberedIDs(prefix string, count int) []string {
 // A kill discards a partly written publish request, and the stream accepts new events
 // afterwards.
 func TestKilledInLargePublication(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
 	var killed string // snapshot with a partly written request

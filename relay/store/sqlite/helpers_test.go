@@ -190,3 +190,10 @@ func fileHashes(t testing.TB, path string) map[string]string {
 	}
 	return sums
 }
+
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("slow test")
+	}
+}

@@ -53,6 +53,7 @@ func TestPageMemory(t *testing.T) {
 // Pages are correct for any mix of entry sizes, waste little memory, and are unaffected
 // by chunk reuse.
 func TestPageChunks(t *testing.T) {
+	skipIfShort(t)
 	s := open(t, tempPath(t), sqlite.Options{})
 	const batches = 40
 	var data [][]byte

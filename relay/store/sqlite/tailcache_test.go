@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -114,6 +115,7 @@ func TestTailCacheIsMonotonic(t *testing.T) {
 				case <-done:
 					return
 				default:
+					runtime.Gosched() // do not starve the writer
 				}
 				before := shown.Load()
 				var head uint64
@@ -170,6 +172,7 @@ func TestTailCacheSkipsCorrupt(t *testing.T) {
 
 // Reads stay correct when the cache evicts streams.
 func TestTailCacheEviction(t *testing.T) {
+	skipIfShort(t)
 	s := open(t, tempPath(t), sqlite.Options{})
 	const streams = 200
 	entry := string(make([]byte, 60_000)) // the total exceeds the cache size

@@ -211,6 +211,7 @@ func TestVerifySchema(t *testing.T) {
 
 // Verify detects a garbled page anywhere in the file.
 func TestVerifyFlippedPages(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	intact := markedDB(t)
 	size := int64(len(readFile(t, intact)))

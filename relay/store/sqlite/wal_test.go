@@ -14,6 +14,7 @@ import (
 
 // The WAL stays bounded under constant reads.
 func TestWALIsBounded(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})

@@ -113,6 +113,7 @@ func TestCancelledBehindLarge(t *testing.T) {
 // The duplicate check of a large batch spans transactions. It does not block small
 // batches and can be cancelled.
 func TestLargeDuplicateCheck(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		path := tempPath(t)
@@ -241,14 +242,19 @@ func singleEntry(text string) protocol.Batch {
 	return protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte(text))}
 }
 
+// largeBatchEntries empty entries take over 4 MB, several times the budget of
+// a transaction.
+const largeBatchEntries = 100_000
+
 // largeBatch returns a batch that spans several transactions.
 func largeBatch() protocol.Batch {
-	return protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, 200_000)...)}
+	return protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, largeBatchEntries)...)}
 }
 
 // While another program locks the database, queued writes fail as a group instead of
 // timing out one by one. Writes succeed again afterwards.
 func TestLockedDatabase(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})

@@ -106,6 +106,7 @@ func testCursorEverywhere(t *testing.T, open Open) {
 			want := entries[i:min(i+size, len(entries))]
 			equal(t, "entries", want, decode(t, p))
 			equal(t, "last position", cursor.Seq+uint64(len(want)), p.Last)
+			p.Release()
 		}
 		wrong := cursor
 		wrong.Link[31] ^= 1
@@ -138,6 +139,7 @@ func testReadAfterPosition(t *testing.T, open Open) {
 					p := s.page(t, req)
 					equal(t, "entries", entries[after:last], decode(t, p))
 					equal(t, "end cursor", protocol.Cursor{Stream: id, Seq: last, Link: link(last)}, p.Cursor())
+					p.Release()
 				}
 			}
 		}

@@ -101,7 +101,7 @@ func testRepeatAfterRestart(t *testing.T, open Open) {
 	ref := named("notes")
 	small := batch(1, sealed("a"), lock("b"))
 	// Too large to write or compare in one transaction.
-	many := make([][]byte, 20_000)
+	many := make([][]byte, 8_000)
 	for i := range many {
 		many[i] = append([]byte("S\x01"), make([]byte, 300)...)
 	}
@@ -115,7 +115,7 @@ func testRepeatAfterRestart(t *testing.T, open Open) {
 			store.Written{Stream: want.Stream, Epoch: 1, First: 1, Last: 2, Repeated: true}, s.write(t, ref, small))
 		s.reopen(t)
 	}
-	one := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(many[:19_999]...)}
+	one := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(many[:len(many)-1]...)}
 	if w := s.write(t, ref, one); w.Repeated {
 		t.Error("a prefix of a batch was treated as a repeat")
 	}

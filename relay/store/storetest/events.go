@@ -276,6 +276,7 @@ func testKind(t *testing.T, open Open) {
 
 // A large request becomes visible atomically and is deduplicated like a small one.
 func testLargePublication(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("orders")
 	s.publish(t, publishTo(ref, newEvent("before", "7"), newEvent("before", "9000")))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 // cmpOptions treats nil and empty slices as equal, and compares byte slices quickly.
 var cmpOptions = cmp.Options{
 	cmpopts.EquateEmpty(),
+	cmpopts.EquateComparable(protocol.Link{}, protocol.Identity{}),
 	cmp.FilterValues(func(a, b []byte) bool { return len(a)+len(b) > 0 }, cmp.Comparer(bytes.Equal)),
 }
 
@@ -177,10 +179,26 @@ func texts(entries []protocol.Entry) []string {
 	return list
 }
 
+// diffValues returns the differences between want and got. It tries
+// reflect.DeepEqual first, which is much faster than cmp.Diff.
+func diffValues(want, got any) string {
+	if reflect.DeepEqual(want, got) {
+		return ""
+	}
+	return cmp.Diff(want, got, cmpOptions)
+}
+
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("writes many megabytes")
+	}
+}
+
 // equal reports a test error if got differs from want.
 func equal[T any](t testing.TB, what string, want, got T) {
 	t.Helper()
-	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+	if diff := diffValues(want, got); diff != "" {
 		t.Errorf("%s (-want +got):\n%s", what, diff)
 	}
 }

@@ -11,6 +11,10 @@ import (
 	"hearth/relay/store"
 )
 
+// manyEntries is above 1<<16. That many empty entries take about 3 MB, which
+// spans several transactions.
+const manyEntries = 70_000
+
 // emptyEntries returns a batch of empty entries, about 50 bytes each in wire encoding.
 func emptyEntries(entries int) protocol.Batch {
 	return protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([][]byte, entries)...)}
@@ -21,17 +25,17 @@ func testManyEntries(t *testing.T, open Open) {
 	s := start(t, open)
 	ref := named("notes")
 	s.write(t, ref, batch(1, "before"))
-	b := emptyEntries(300_000)
+	b := emptyEntries(manyEntries)
 	w := s.write(t, ref, b)
-	equal(t, "result", store.Written{Stream: w.Stream, Epoch: 1, First: 2, Last: 300_001}, w)
+	equal(t, "result", store.Written{Stream: w.Stream, Epoch: 1, First: 2, Last: manyEntries + 1}, w)
 	s.write(t, ref, batch(1, "after"))
 	s.reopen(t)
 	entries := s.readAll(t, ref, protocol.MaxPageEntries)
-	if len(entries) != 300_002 {
-		t.Fatalf("got %d entries, want 300,002", len(entries))
+	if len(entries) != manyEntries+2 {
+		t.Fatalf("got %d entries, want %d", len(entries), manyEntries+2)
 	}
 	for i, e := range entries {
-		if ends := i == 0 || i >= 300_000; e.EndsBatch != ends {
+		if ends := i == 0 || i >= manyEntries; e.EndsBatch != ends {
 			t.Fatalf("entry %d: unexpected EndsBatch %t", e.Seq, e.EndsBatch)
 		}
 	}
@@ -39,6 +43,7 @@ func testManyEntries(t *testing.T, open Open) {
 
 // An entry of the maximum size can be written, read and deduplicated.
 func testLargeEntry(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("notes")
 	data := bytes.Repeat([]byte("S\x01 a large entry "), protocol.MaxEntry/16+1)[:protocol.MaxEntry]
@@ -65,6 +70,7 @@ func testLargeEntry(t *testing.T, open Open) {
 // Concurrent large and small batches stay contiguous, and readers never see part of a
 // batch.
 func testLargeAndSmall(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	old, fresh := named("old"), named("fresh")
 	s.write(t, old, batch(1, "before"))
@@ -72,8 +78,8 @@ func testLargeAndSmall(t *testing.T, open Open) {
 		store.Ref
 		protocol.Batch
 	}{
-		{old, emptyEntries(200_000)},
-		{fresh, emptyEntries(200_000)}, // creates its stream
+		{old, emptyEntries(manyEntries)},
+		{fresh, emptyEntries(manyEntries)}, // creates its stream
 		{old, protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(make([]byte, protocol.MaxEntry))}},
 	}
 	var writing, watching sync.WaitGroup

@@ -3,6 +3,7 @@ package storetest
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -57,6 +58,7 @@ func testHeads(t *testing.T, open Open) {
 		case <-done:
 			running = false
 		default:
+			runtime.Gosched() // do not starve the writer
 		}
 		heads, err := s.Heads(t.Context(), "default", []string{"b", "a"})
 		if err != nil {
@@ -181,6 +183,7 @@ func testBack(t *testing.T, open Open) {
 
 // Back stops at the byte limit of a page and can resume there.
 func testBackBytes(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("notes")
 	large := string(make([]byte, protocol.MaxPageData/2+1))

@@ -146,7 +146,7 @@ func (d *driver) append(rt *rapid.T) {
 	if refusal == nil && !want.Repeated {
 		d.moves = append(d.moves, store.Moved{Ref: a.Ref, State: store.State{Stream: want.Stream, Head: want.Last}, Before: want.First - 1})
 	}
-	if diff := cmp.Diff(d.moves, d.publishedHeads()[d.headsBefore:], cmpOptions); diff != "" {
+	if diff := diffValues(d.moves, d.publishedHeads()[d.headsBefore:]); diff != "" {
 		rt.Fatalf("published heads (-want +got):\n%s", diff)
 	}
 }
@@ -181,7 +181,7 @@ func (d *driver) page(rt *rapid.T) {
 		}
 		got = append(got, e)
 	}
-	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+	if diff := diffValues(want, got); diff != "" {
 		rt.Fatalf("page (-want +got):\n%s", diff)
 	}
 }
@@ -263,7 +263,7 @@ func (d *driver) record(rt *rapid.T) {
 
 func (d *driver) compareRecord(rt *rapid.T, s *modelStream, seq uint64, got store.Record) {
 	want := store.Record{Entry: s.entries[seq-1], Writer: s.writers[seq-1], WrittenAt: got.WrittenAt}
-	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+	if diff := diffValues(want, got); diff != "" {
 		rt.Fatalf("record (-want +got):\n%s", diff)
 	}
 }
@@ -283,7 +283,7 @@ func (d *driver) compare(rt *rapid.T) {
 			}
 			got = append(got, e)
 		}
-		if diff := cmp.Diff(s.entries, got, cmpOptions); diff != "" {
+		if diff := diffValues(s.entries, got); diff != "" {
 			rt.Fatalf("entries (-want +got):\n%s", diff)
 		}
 	}
@@ -335,7 +335,7 @@ func (d *driver) segments(rt *rapid.T) {
 			}
 		}
 	}
-	if diff := cmp.Diff(s.entries, got, cmpOptions); diff != "" {
+	if diff := diffValues(s.entries, got); diff != "" {
 		rt.Fatalf("segments (-want +got):\n%s", diff)
 	}
 }
@@ -356,7 +356,7 @@ func (d *driver) epochs(rt *rapid.T) {
 	}
 	got, err := d.Epochs(d.ctx, ref, noLimit)
 	matchError(rt, refusal, err)
-	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+	if diff := diffValues(want, got); diff != "" {
 		rt.Fatalf("epochs (-want +got):\n%s", diff)
 	}
 }

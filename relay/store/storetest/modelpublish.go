@@ -7,7 +7,6 @@ import (
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 
-	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
 
@@ -61,7 +60,7 @@ func (d *driver) publish(rt *rapid.T) {
 			d.model.commands[*p.Command] = got.Events[0].Result()
 		}
 	}
-	if diff := cmp.Diff(want, got, cmpOptions); diff != "" {
+	if diff := diffValues(want, got); diff != "" {
 		rt.Fatalf("Publish (-want +got):\n%s", diff)
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"hearth/relay/store"
 
-	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 )
 
@@ -135,7 +134,7 @@ func testRunModel(t *testing.T, open Open) {
 						dead++
 					}
 				}
-				if diff := cmp.Diff([]store.RuleRun(m), list, cmpOptions); diff != "" {
+				if diff := diffValues([]store.RuleRun(m), list); diff != "" {
 					rt.Fatalf("runs (-want +got):\n%s", diff)
 				}
 				letters, err := s.Letters(t.Context(), ref, store.LetterFilter{}, noLimit)

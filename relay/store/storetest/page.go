@@ -34,6 +34,7 @@ func testPageEntries(t *testing.T, open Open) {
 
 // A page respects the byte limit, except that an oversized first entry is returned alone.
 func testPageBytes(t *testing.T, open Open) {
+	skipIfShort(t)
 	const limit = protocol.MaxPageData
 	s := start(t, open)
 	for i, c := range []struct {

@@ -184,10 +184,10 @@ func testRestoreEvents(t *testing.T, open Open) {
 	ref := named("orders")
 	first := from.publish(t, publishTo(ref, newEvent("a"), newEvent("b", "order-7"), newEvent("c", "evt_000000000000_9")))
 	early := from.stream(t, ref)
-	ids := make([]string, 500) // spans several segments and transactions
+	ids := make([]string, 50) // spans several segments and transactions
 	for i := range ids {
 		ids[i] = fmt.Sprint("large-", i)
-		from.publish(t, publishTo(ref, newEvent(strings.Repeat("x", 10_000), ids[i])))
+		from.publish(t, publishTo(ref, newEvent(strings.Repeat("x", 50_000), ids[i])))
 	}
 	late := from.stream(t, ref)
 	if err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)}); err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"hearth/relay/protocol"
@@ -12,6 +14,7 @@ import (
 
 // Verify covers all data and reports progress, with any number of workers.
 func testVerify(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	v, err := s.Verify(t.Context(), store.Verify{})
 	if err != nil || !v.Sound() || v.Streams != 0 {
@@ -20,7 +23,7 @@ func testVerify(t *testing.T, open Open) {
 	for i := range 3 {
 		ref := store.Ref{Space: fmt.Sprint("space-", i%2), Name: fmt.Sprint("stream-", i)}
 		s.write(t, ref, batch(1, "a", "bc"))
-		s.write(t, ref, emptyEntries(1+30_000*i))
+		s.write(t, ref, emptyEntries(1+15_000*i))
 		s.write(t, ref, batch(2, "S\x01d", "L\x01e"))
 		s.write(t, ref, protocol.Batch{Epoch: 3, Entries: protocol.NewEntries(make([]byte, 3<<20))})
 	}
@@ -68,6 +71,7 @@ func testVerifyOne(t *testing.T, open Open) {
 
 // Concurrent writes are not reported as corruption.
 func testVerifyDuringWrites(t *testing.T, open Open) {
+	skipIfShort(t)
 	const rounds = 12
 	s := start(t, open)
 	finished := make(chan struct{})
@@ -77,8 +81,7 @@ func testVerifyDuringWrites(t *testing.T, open Open) {
 			for round := range rounds {
 				b := batch(uint32(round), fmt.Sprintf("S\x01 %d, %d", worker, round), "L\x01")
 				if worker%16 == 0 {
-					b = emptyEntries(20_000)
-					b.Epoch = uint32(round)
+					b = batch(uint32(round), slices.Repeat([]string{strings.Repeat("x", 1000)}, 1100)...) // spans two transactions
 				}
 				_, err := s.Append(t.Context(), store.Append{Ref: named(fmt.Sprint("stream-", worker%5)), Batch: b})
 				if _, stale := errors.AsType[*store.EpochBehindError](err); err != nil && !stale {
