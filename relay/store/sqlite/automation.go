@@ -24,8 +24,8 @@ func (s *Store) React(ctx context.Context, r store.Reaction) (store.Reacted, err
 	return op.result, nil
 }
 
-// automationOp applies a store.Reaction. It always uses one transaction, but a large one
-// waits for its turn.
+// automationOp applies a store.Reaction. It always uses one transaction, but a large
+// one waits for its time slice.
 type automationOp struct {
 	store.Reaction
 	size    int

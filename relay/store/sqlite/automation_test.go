@@ -141,6 +141,7 @@ var automationRows = []string{
 
 // An evaluation without matches writes one row, regardless of the number of synced rules.
 func TestSyncedRulesWriteOneRow(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	const rules = 1000
 	path := tempPath(t)

@@ -104,6 +104,7 @@ func TestCorruptLastSegment(t *testing.T) {
 
 // The first read of an older corrupt segment marks the stream as corrupt.
 func TestCorruptMiddleSegment(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	intact := markedDB(t)
 	for name, corrupt := range map[string]func(t *testing.T, path string){

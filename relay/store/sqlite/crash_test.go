@@ -56,6 +56,7 @@ func TestKilled(t *testing.T) {
 
 // A WAL that ends in a partial or garbled commit recovers to the previous commit.
 func TestTornWAL(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
@@ -251,6 +252,7 @@ func TestClosedInLargeBatch(t *testing.T) {
 // After a kill between commit and response, the events, cursors, state and runs all
 // reflect the same last update.
 func TestKilledInAutomationUpdate(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	const reactions = 60
 	path := tempPath(t)

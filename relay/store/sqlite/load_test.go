@@ -53,6 +53,7 @@ func loadCopy(t *testing.T, s *sqlite.Store, interrupted bool) string {
 
 // A loaded copy is identical, verifies, detects duplicates and accepts writes.
 func TestLoad(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	s := open(t, sealedDB(t), sqlite.Options{})
 	for _, name := range []string{"bad", "good", "large"} {

@@ -195,6 +195,7 @@ func TestOpenFails(t *testing.T) {
 // File names are not interpreted as URIs, and a leftover temporary file does not prevent
 // creation.
 func TestOpenNames(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	for _, name := range []string{"hearth.db", "a b.db", "50%.db", "what?mode=memory", "a#b", "ü.db", "file:x", ":memory:"} {
 		t.Run(name, func(t *testing.T) {

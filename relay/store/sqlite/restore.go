@@ -79,7 +79,7 @@ func (r *restoreOp) read(ctx context.Context) {
 		for _, b := range seg.Keyed {
 			p.keys = append(p.keys, batchKey{truncateKey(b.Key()), b.First})
 		}
-		if p.size >= maxTurn {
+		if p.size >= maxSliceBytes {
 			if !send(p) {
 				return
 			}

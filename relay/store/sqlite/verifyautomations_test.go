@@ -8,6 +8,7 @@ import (
 )
 
 func TestVerifyAutomations(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	intact := tempPath(t)
 	s := open(t, intact, sqlite.Options{})

@@ -31,6 +31,7 @@ func crashedDB(t *testing.T) baseline {
 // A flipped bit in the WAL makes Open fail without modifying the files. In the last
 // commit, it looks like a torn write, and only that commit is lost.
 func TestCorruptWAL(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	o := crashedDB(t)
 	wal := readFile(t, o.path+"-wal")
@@ -63,6 +64,7 @@ func TestCorruptWAL(t *testing.T) {
 
 // A truncated WAL recovers to an earlier consistent state.
 func TestTruncatedWAL(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	o := crashedDB(t)
 	size := len(readFile(t, o.path+"-wal"))

@@ -33,7 +33,7 @@ const (
 type operation interface {
 	ref() store.Ref
 
-	// large reports whether the operation must wait for a turn; see [fairness].
+	// large reports whether the operation must wait for a time slice; see [fairness].
 	large() bool
 
 	// step does as much as the transaction's budget allows and reports whether the
@@ -164,18 +164,18 @@ func (w *writer) nextGroup(group []*request) []*request {
 	group = w.drainQueue(group)
 	w.fairness.schedule(group)
 	for {
-		var turn <-chan time.Time // fires when large operations may continue
+		var resume <-chan time.Time // fires when large operations may continue
 		if len(group) > 0 {
 			pause := w.fairness.remainingPause()
 			if pause <= 0 || anySmall(group) {
 				break
 			}
-			turn = time.After(pause)
+			resume = time.After(pause)
 		}
 		select {
 		case r := <-w.queue:
 			group = w.drainQueue(append(group, r))
-		case <-turn:
+		case <-resume:
 		case <-w.closing:
 			return nil
 		}

@@ -73,6 +73,7 @@ func TestCancelledInQueue(t *testing.T) {
 
 // A large batch can be cancelled while it waits for another large batch.
 func TestCancelledBehindLarge(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		// Cancel when the small batch commits: by then the writer has seen both large

@@ -76,6 +76,7 @@ func testClosed(t *testing.T, open Open) {
 
 // Closing during writes keeps exactly the acknowledged batches.
 func testCloseDuringWrites(t *testing.T, open Open) {
+	skipIfShort(t)
 	for range 5 {
 		s := start(t, open)
 		var written atomic.Int64

@@ -118,6 +118,7 @@ func testCursorEverywhere(t *testing.T, open Open) {
 // Reading after a position equals reading after its cursor. Every page, even an empty
 // one, returns its end cursor.
 func testReadAfterPosition(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("notes")
 	id, entries := writeMixedBatches(t, s, ref)

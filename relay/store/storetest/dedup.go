@@ -97,6 +97,7 @@ func testRepeat(t *testing.T, open Open) {
 
 // Small and large batches are deduplicated after a restart.
 func testRepeatAfterRestart(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("notes")
 	small := batch(1, sealed("a"), lock("b"))

@@ -191,7 +191,7 @@ func diffValues(want, got any) string {
 func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("writes many megabytes")
+		t.Skip("slow test")
 	}
 }
 

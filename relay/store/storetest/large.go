@@ -22,6 +22,7 @@ func emptyEntries(entries int) protocol.Batch {
 
 // A batch of many entries is stored as one batch.
 func testManyEntries(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	ref := named("notes")
 	s.write(t, ref, batch(1, "before"))

@@ -258,7 +258,7 @@ func testTotals(t *testing.T, open Open) {
 	s.write(t, named("b"), batch(1, sealed("6")))
 	check(2, 3, 8)
 	s.write(t, named("b"), batch(1, sealed("6"))) // a repeat
-	if _, err := s.tryWrite(t, named("a"), batch(0, "behind")); err == nil {
+	if _, err := s.tryWrite(t, named("a"), batch(0, "stale")); err == nil {
 		t.Error("a lower epoch was accepted")
 	}
 	check(2, 3, 8)

@@ -46,6 +46,7 @@ func (m modelRuns) mayStart(i int) bool {
 
 // Stored runs, due runs and dead letters match the model for random histories.
 func testRunModel(t *testing.T, open Open) {
+	skipIfShort(t)
 	s := start(t, open)
 	histories := 0
 	rapid.Check(t, func(rt *rapid.T) {

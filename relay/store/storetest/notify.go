@@ -32,7 +32,7 @@ func testNotify(t *testing.T, open Open) {
 	write(named("a"), batch(1, sealed("3")))
 	write(store.Ref{Space: "other", Name: "a"}, batch(1, "1"))
 	write(named("a"), batch(1, sealed("3")))
-	if _, err := s.tryWrite(t, named("a"), batch(0, "behind")); err == nil {
+	if _, err := s.tryWrite(t, named("a"), batch(0, "stale")); err == nil {
 		t.Error("a lower epoch was accepted")
 	}
 	expect()

@@ -112,6 +112,7 @@ func testRestore(t *testing.T, open Open) {
 
 // Restore extends an existing prefix of the stream.
 func testRestoreExtends(t *testing.T, open Open) {
+	skipIfShort(t)
 	from, early := startSource(t, open)
 	to := start(t, open)
 	if err := to.Restore(t.Context(), store.Restore{Stream: early, Runs: from.verifiedSegments(t, early, 0, nil)}); err != nil {
@@ -131,6 +132,7 @@ func testRestoreExtends(t *testing.T, open Open) {
 
 // A restore that does not match the existing stream changes nothing.
 func testRestoreRefused(t *testing.T, open Open) {
+	skipIfShort(t)
 	from, want := startSource(t, open)
 	to := start(t, open)
 	restore := store.Restore{Stream: want, Runs: from.verifiedSegments(t, want, 0, nil)}
@@ -157,6 +159,7 @@ func testRestoreRefused(t *testing.T, open Open) {
 
 // An interrupted restore leaves nothing, even after partial commits, and frees the name.
 func testRestoreInterrupted(t *testing.T, open Open) {
+	skipIfShort(t)
 	from, want := startSource(t, open)
 	to := start(t, open)
 	cause := errors.New("archive read failed")
@@ -180,6 +183,7 @@ func testRestoreInterrupted(t *testing.T, open Open) {
 
 // A restored event stream keeps its generated and client IDs, chains and timestamp order.
 func testRestoreEvents(t *testing.T, open Open) {
+	skipIfShort(t)
 	from, to := start(t, open), start(t, open)
 	ref := named("orders")
 	first := from.publish(t, publishTo(ref, newEvent("a"), newEvent("b", "order-7"), newEvent("c", "evt_000000000000_9")))

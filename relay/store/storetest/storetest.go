@@ -15,8 +15,7 @@ import (
 // the write returns.
 type Open func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
 
-// Run runs the conformance suite. With -short, it skips the tests that write many
-// megabytes.
+// Run runs the conformance suite. With -short, it skips the slow tests.
 func Run(t *testing.T, open Open) {
 	for _, tt := range []struct {
 		name string
