@@ -3,10 +3,12 @@ package rules
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
 	"cel.dev/cel-go/interpreter"
 )
 
@@ -71,12 +73,10 @@ func (f CEL) matches(e *Envelope) (bool, error) {
 	if e.cost > maxCost {
 		return false, errCost
 	}
+	e.mixedTypes = false
 	v, details, err := f.program.Eval(activation{e})
 	if cost := details.ActualCost(); cost != nil {
 		e.cost += *cost
-	}
-	if v == types.True {
-		return true, nil
 	}
 	if _, ok := errors.AsType[interpreter.EvalCancelledError](err); ok {
 		return false, errCost
@@ -84,10 +84,35 @@ func (f CEL) matches(e *Envelope) (bool, error) {
 	if long, ok := errors.AsType[*tooLongError](err); ok {
 		return false, long
 	}
-	return false, nil // false, a missing field or a type mismatch
+	f.diagnose(e, v, err)
+	return v == types.True, nil
+}
+
+// diagnose records the diagnostics for a result of the expression.
+func (f CEL) diagnose(e *Envelope, result ref.Val, err error) {
+	switch {
+	case e.mixedTypes:
+		e.warn("expression %s compares text with a number; convert the text with double()", truncate(f.Expression))
+	case err != nil:
+		// CEL has no error type for a missing field.
+		if field, missing := strings.CutPrefix(err.Error(), "no such key: "); !missing {
+			reason := strings.Replace(err.Error(), "no such overload", "a value has the wrong type", 1)
+			e.warn("expression %s failed: %s", truncate(f.Expression), truncate(reason))
+		} else if !isAboutRule(e.Type) {
+			e.diagnostics.Missing = "expression " + truncate(f.Expression) + ` failed: field "` + truncate(field) + `" is missing`
+		}
+	case result.Type() != types.BoolType:
+		e.warn("expression %s failed: its result is of type %s, not true or false", truncate(f.Expression), celKind(result))
+	case !isAboutRule(e.Type):
+		e.diagnostics.Evaluated = true
+	}
 }
 
 var errCost = errors.New("expression exceeds the cost limit for this event")
+
+// envelopeVariable resolves to the *Envelope. It is not an identifier, so expressions
+// cannot use it.
+const envelopeVariable = "#envelope"
 
 // activation exposes an envelope to CEL.
 type activation struct{ *Envelope }
@@ -99,6 +124,8 @@ func (a activation) ResolveName(name string) (any, bool) {
 		return a.Event.native, true
 	case "type":
 		return a.Type, true
+	case envelopeVariable:
+		return a.Envelope, true
 	case "ts":
 		return a.Time(), true
 	}

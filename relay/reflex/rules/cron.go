@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -22,7 +23,8 @@ type Cron struct {
 	lastDay, lastWorkday bool     // L and LW
 	nth                  [8][]int // occurrences in the month, by weekday; -1 is the last
 	dayAndWeekday        bool
-	fixed                bool // neither minute nor hour starts with *
+	fixed                bool   // neither minute nor hour starts with *
+	warning              string // a probable mistake
 }
 
 // bitSet is a set of integers below 64.
@@ -34,22 +36,33 @@ func (s bitSet) has(n int) bool { return s>>n&1 == 1 }
 type cronField struct {
 	name   string
 	lo, hi int
-	names  []string // names of the values, starting at lo
+	names  []string // names of the values, starting at lo; three letters suffice
 }
 
 var (
 	minuteField  = cronField{name: "minute", hi: 59}
 	hourField    = cronField{name: "hour", hi: 23}
 	dayField     = cronField{name: "day", lo: 1, hi: 31}
-	monthField   = cronField{name: "month", lo: 1, hi: 12, names: strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec")}
-	weekdayField = cronField{name: "weekday", hi: 7, names: strings.Fields("sun mon tue wed thu fri sat")} // 7 is also Sunday
+	monthField   = cronField{name: "month", lo: 1, hi: 12, names: strings.Fields("january february march april may june july august september october november december")}
+	weekdayField = cronField{name: "weekday", hi: 7, names: strings.Fields("sunday monday tuesday wednesday thursday friday saturday")} // 7 is also Sunday
 )
 
-// ParseCron parses a cron expression. Its errors can be shown to users.
+var cronMacros = map[string]string{
+	"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0",
+	"@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
+}
+
+// ParseCron parses a cron expression or a macro such as @daily. Its errors can be shown
+// to users.
 func ParseCron(text string) (*Cron, error) {
+	if macro := strings.ToLower(strings.TrimSpace(text)); strings.HasPrefix(macro, "@") {
+		if text = cronMacros[macro]; text == "" {
+			return nil, fmt.Errorf("unknown macro %.20q: use @hourly, @daily, @weekly, @monthly or @yearly, or an interval such as every: 90m", macro)
+		}
+	}
 	fields := strings.Fields(strings.ToLower(text))
 	if len(fields) != 5 {
-		return nil, fmt.Errorf("has %d fields, expected 5: minute, hour, day, month and weekday", len(fields))
+		return nil, fmt.Errorf("has %d fields, expected 5: minute, hour, day, month and weekday, as in \"30 2 * * *\"", len(fields))
 	}
 	c := &Cron{text: text}
 	for i, read := range []func(item string) error{
@@ -73,13 +86,13 @@ func ParseCron(text string) (*Cron, error) {
 	return c, nil
 }
 
-// String returns the source text.
+// String returns the source text, or the five fields that a macro stands for.
 func (c *Cron) String() string { return c.text }
 
 // itemParser returns a function that parses one list item and adds it to a set.
 func (c *Cron) itemParser(dst *bitSet, u cronField) func(string) error {
 	return func(item string) error {
-		s, err := u.parse(item)
+		s, err := c.parseItem(u, item)
 		*dst |= s
 		return err
 	}
@@ -120,14 +133,18 @@ func (c *Cron) parseWeekday(item string) error {
 	return nil
 }
 
-// parse parses a number, a range or *, with an optional step.
-func (u cronField) parse(item string) (bitSet, error) {
+// parseItem parses a number, a range or *, with an optional step.
+func (c *Cron) parseItem(u cronField, item string) (bitSet, error) {
 	span, step, stepped := strings.Cut(item, "/")
 	by := 1
 	if stepped {
 		var err error
 		if by, err = strconv.Atoi(step); err != nil || by < 1 {
 			return 0, fmt.Errorf("invalid step %.20q in the %s field", item, u.name)
+		}
+		if size := u.hi - u.lo + 1; by > cmp.Or(len(u.names), size) {
+			c.warning = fmt.Sprintf("step %d exceeds the %s field, so only the first value matches; for an interval, use every, as in every: 90m", by, u.name)
+			by = size // avoids overflow
 		}
 	}
 	from, to := u.lo, u.hi
@@ -146,18 +163,25 @@ func (u cronField) parse(item string) (bitSet, error) {
 			to = from
 		}
 		if to < from {
+			to += len(u.names) // weekdays and months wrap around, as in sat-sun
+		}
+		if to < from {
 			return 0, fmt.Errorf("range %.20q ends before it starts", item)
 		}
 	}
 	var s bitSet
 	for n := from; n <= to; n += by {
-		s |= 1 << n
+		if n > u.hi {
+			s |= 1 << (n - len(u.names))
+		} else {
+			s |= 1 << n
+		}
 	}
 	return s, nil
 }
 
 func (u cronField) number(text string) (int, error) {
-	if at := slices.Index(u.names, text); at >= 0 {
+	if at := slices.IndexFunc(u.names, func(name string) bool { return strings.HasPrefix(name, text) }); at >= 0 && len(text) >= 3 {
 		return u.lo + at, nil
 	}
 	n, err := strconv.Atoi(text)

@@ -1,6 +1,6 @@
 // Package rules parses and evaluates automation rules and schedules. It is pure: a rule,
 // its state and an envelope determine the next state and the firings. Time comes from the
-// envelopes; the package reads no clock and imports no other Hearth package.
+// envelopes; the package reads no clock.
 //
 // The model follows reflexr.v1. [Rule.Evaluate] passes an envelope through filter,
 // dedupe, pattern and throttle, using the state of its scope. Windows are half-open: an

@@ -7,7 +7,8 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
+
+	"hearth/internal/input"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"
@@ -50,16 +51,18 @@ func Drafts(text []byte) ([]Draft, error) {
 	if len(text) > MaxText {
 		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxText)}
 	}
+	text, err := input.Text(text)
+	if err != nil {
+		return nil, splitLine(err)
+	}
 	values, ok := jsonValues(text)
 	if !ok {
-		var err error
 		if values, err = yamlValues(text); err != nil {
 			return nil, err
 		}
 	}
 	var drafts []Draft
 	for _, w := range values {
-		var err error
 		if drafts, err = collectDrafts(drafts, w); err != nil {
 			return nil, err
 		}
@@ -213,24 +216,12 @@ func yamlValues(text []byte) (values []sourceValue, err error) {
 		case errors.Is(err, io.EOF):
 			return values, nil
 		case err != nil:
-			return nil, fromYAMLError(err)
+			return nil, yamlSyntaxError(err, text)
 		}
 		if root := document.Content[0]; root.ShortTag() != "!!null" {
 			values = append(values, yamlValue{root})
 		}
 	}
-}
-
-// fromYAMLError converts an error of the YAML library.
-func fromYAMLError(err error) *TextError {
-	text := strings.TrimPrefix(err.Error(), "yaml: ")
-	if rest, ok := strings.CutPrefix(text, "line "); ok {
-		number, rest, _ := strings.Cut(rest, ": ")
-		if line, err := strconv.Atoi(number); err == nil {
-			return &TextError{line, rest}
-		}
-	}
-	return &TextError{Msg: text}
 }
 
 func (v yamlValue) json() ([]byte, error) { return appendYAML(nil, v.Node, 0) }

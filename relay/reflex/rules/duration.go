@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"hearth/internal/input"
 )
 
-// Duration is a time span in microseconds. In JSON it is a number of seconds or an ISO
-// 8601 duration, where a year is 365 days and a month 30.
+// Duration is a time span in microseconds. In JSON it is a number of seconds or a
+// string for [ParseDuration].
 type Duration int64
 
 // The units of a Duration.
@@ -21,13 +22,8 @@ const (
 	Minute               = 60 * Second
 	Hour                 = 60 * Minute
 	Day                  = 24 * Hour
-	month                = 30 * Day
 	year                 = 365 * Day
 )
-
-// maxDurationLen limits the length of a duration string. It fits all components at full
-// precision.
-const maxDurationLen = 200
 
 // isoComponent opens the group for one number; the unit letter follows.
 const isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
@@ -41,14 +37,9 @@ const (
 	// clockPattern matches hh:mm[:ss], optionally preceded by a number of days.
 	clockPattern = `^([+-])?(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?$`
 
-	// DurationPattern matches duration strings. In addition, a valid one does not end in
-	// P or T.
+	// DurationPattern matches durations in ISO 8601 or clock form. In addition, a valid
+	// one does not end in P or T.
 	DurationPattern = isoPattern + "|" + clockPattern
-)
-
-var (
-	isoRegexp   = regexp.MustCompile(isoPattern)
-	clockRegexp = regexp.MustCompile(clockPattern)
 )
 
 // durationOf converts a JSON value to a duration.
@@ -56,52 +47,21 @@ func durationOf(v any) (Duration, error) {
 	switch v := v.(type) {
 	case Number:
 		if v.infinite() {
-			return 0, errDurationRange
+			return 0, input.ErrDurationRange
 		}
 		seconds, _ := v.exact().Rat(nil)
 		return roundSeconds(seconds)
 	case string:
 		return ParseDuration(v)
 	}
-	return 0, errInvalidDuration
+	return 0, input.ErrDuration
 }
 
-var (
-	errInvalidDuration = fmt.Errorf("must be a duration such as PT5M, or a number of seconds")
-	errDurationRange   = fmt.Errorf("duration is too long")
-)
-
-// ParseDuration parses an ISO 8601 duration or hh:mm[:ss].
+// ParseDuration parses numbers with units (90m, 1d, 3 hours), an ISO 8601 duration or
+// hh:mm[:ss]. A year is 365 days and a month 30.
 func ParseDuration(text string) (Duration, error) {
-	if len(text) > maxDurationLen {
-		return 0, errInvalidDuration
-	}
-	if m := isoRegexp.FindStringSubmatch(text); m != nil && !strings.HasSuffix(text, "P") && !strings.HasSuffix(text, "T") {
-		return sumComponents(m[1], m[2:], year, month, 7*Day, Day, Hour, Minute, Second)
-	}
-	if m := clockRegexp.FindStringSubmatch(text); m != nil {
-		return sumComponents(m[1], m[2:], Day, Hour, Minute, Second)
-	}
-	return 0, errInvalidDuration
-}
-
-// sumComponents adds up parts, each multiplied by its unit.
-func sumComponents(sign string, parts []string, units ...Duration) (Duration, error) {
-	total := new(big.Rat)
-	for i, part := range parts {
-		if part == "" {
-			continue
-		}
-		n, ok := new(big.Rat).SetString(strings.Replace(part, ",", ".", 1))
-		if !ok {
-			return 0, errInvalidDuration
-		}
-		total.Add(total, n.Mul(n, big.NewRat(int64(units[i]), int64(Second))))
-	}
-	if sign == "-" {
-		total.Neg(total)
-	}
-	return roundSeconds(total)
+	d, err := input.Duration(text)
+	return Duration(d.Round(time.Microsecond).Microseconds()), err
 }
 
 // roundSeconds rounds to the nearest microsecond, half away from zero.
@@ -110,7 +70,7 @@ func roundSeconds(seconds *big.Rat) (Duration, error) {
 	text := micro.FloatString(0)
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || time.Duration(n) > math.MaxInt64/1000 || time.Duration(n) < math.MinInt64/1000 {
-		return 0, errDurationRange
+		return 0, input.ErrDurationRange
 	}
 	return Duration(n), nil
 }

@@ -17,6 +17,9 @@ type Envelope struct {
 	// Budget used by the current rule.
 	searched int    // see maxSearch
 	cost     uint64 // see maxCost
+
+	diagnostics Diagnostics // of the current rule
+	mixedTypes  bool        // the current expression compared text with a number
 }
 
 // Progress is a rule's position in a stream.
@@ -61,9 +64,10 @@ const (
 
 // Outcome is the result of evaluating one envelope.
 type Outcome struct {
-	Stage    Stage // refers to the envelope, not to absences that it made due
-	Firings  []Firing
-	Failures []Failure
+	Stage       Stage // refers to the envelope, not to absences that it made due
+	Firings     []Firing
+	Failures    []Failure
+	Diagnostics Diagnostics
 }
 
 // NoDepth disables the causation depth limit.
@@ -75,11 +79,12 @@ const NoDepth = -1
 func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outcome, error) {
 	v := evaluation{rule: r, progress: p, memory: m, envelope: e, maxDepth: maxDepth}
 	p.Cursor = e.Seq
-	e.searched, e.cost = 0, 0
+	e.searched, e.cost, e.diagnostics = 0, 0, Diagnostics{}
 	if err := v.fireDue(); err != nil {
 		return Outcome{}, err
 	}
 	err := v.match()
+	v.outcome.Diagnostics = e.diagnostics
 	return v.outcome, err
 }
 
@@ -111,6 +116,9 @@ func (v *evaluation) fireDue() error {
 			return fmt.Errorf("scope %.100s of rule %.100q is due but has no deadline", key, v.rule.Name)
 		}
 		members, chain := s.Members, s.Chain
+		if len(members) == 0 { // counted from saving
+			chain = v.envelope.Chain
+		}
 		s.Members, s.Deadline, s.Chain = nil, 0, ""
 		v.fire(key, s, members, chain)
 		if err := v.save(key, s); err != nil {

@@ -78,7 +78,11 @@ func (f Where) matches(e *Envelope) (bool, error) {
 		return found == (f.Value == true), nil
 	case !found:
 		return false, nil
-	case f.Op == "matches":
+	}
+	if e.diagnostics.Warning == "" && f.comparesTextWithNumber(v) {
+		e.warn("%s compares text with a number: field %s is %s, the rule has %s", f.Op, formatValue(f.Field), formatValue(v), formatValue(f.Value))
+	}
+	if f.Op == "matches" {
 		text, ok := v.(string)
 		if !ok {
 			return false, nil

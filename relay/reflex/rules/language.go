@@ -15,7 +15,7 @@ import (
 )
 
 // Language is a Common Expression Language environment with the standard functions, a set
-// of variables and a cost limit.
+// of variables and a cost limit. Integers and decimals mix in arithmetic.
 type Language struct {
 	variables   map[string]any
 	environment func() (*cel.Env, error)
@@ -25,7 +25,7 @@ type Language struct {
 // sets its type: a string, a [time.Time], an [Object] or a [List].
 func NewLanguage(variables map[string]any) *Language {
 	return &Language{variables, sync.OnceValues(func() (*cel.Env, error) { // slow, so built on first use
-		options := []cel.EnvOption{cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth)}
+		options := append(mixedNumbers(), cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth))
 		for variable, example := range variables {
 			options = append(options, cel.Variable(variable, typeOf(example)))
 		}
@@ -74,7 +74,7 @@ func (l *Language) program(tree *cel.Ast) (cel.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	return env.Program(tree, append(make(costEstimator).options(), cel.EvalOptions(cel.OptOptimize))...)
+	return env.Program(tree, append(make(costEstimator).options(), cel.CustomDecoratorV2(replaceOperator), cel.EvalOptions(cel.OptOptimize))...)
 }
 
 // Expression is a compiled expression. It is safe for concurrent use.

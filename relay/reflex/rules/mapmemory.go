@@ -6,8 +6,8 @@ import "container/heap"
 // use.
 type MapMemory struct {
 	states map[string]*State
-	queue  deadlineHeap // one item per waiting scope
-	queued map[string]bool
+	queue  deadlineHeap     // at least one item per waiting scope
+	queued map[string]int64 // deadline of the item, by scope
 }
 
 // Load implements [Memory].
@@ -20,11 +20,11 @@ func (r *MapMemory) Save(scope string, s *State) error {
 		return nil
 	}
 	if r.states == nil {
-		r.states, r.queued = make(map[string]*State), make(map[string]bool)
+		r.states, r.queued = make(map[string]*State), make(map[string]int64)
 	}
 	r.states[scope] = s
-	if s.Deadline != 0 && !r.queued[scope] {
-		r.queued[scope] = true
+	if at, ok := r.queued[scope]; s.Deadline != 0 && (!ok || s.Deadline < at) {
+		r.queued[scope] = s.Deadline
 		heap.Push(&r.queue, deadlineItem{s.Deadline, scope})
 	}
 	return nil
@@ -41,7 +41,7 @@ func (r *MapMemory) Due(at int64) (string, error) {
 			delete(r.queued, first.scope)
 			heap.Pop(&r.queue)
 		case s.Deadline != first.deadline:
-			first.deadline = s.Deadline
+			first.deadline, r.queued[first.scope] = s.Deadline, s.Deadline
 			heap.Fix(&r.queue, 0)
 		default:
 			return first.scope, nil

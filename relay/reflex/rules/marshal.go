@@ -56,7 +56,11 @@ func (p Sequence) canonical() record {
 }
 
 func (p Absence) canonical() record {
-	return record{{"kind", "absence"}, {"within", p.Within.String()}}
+	r := record{{"kind", "absence"}, {"within", p.Within.String()}}
+	if p.FromSave { // omitted otherwise, so that stored rules keep their digests
+		r = append(r, record{{"from_save", true}}...)
+	}
+	return r
 }
 
 func filterList(filters []Filter) List {

@@ -18,6 +18,7 @@ func (r *Rule) Refusal(e *Envelope) string {
 
 // mismatch explains why f rejects an envelope. For All it explains the first rejection.
 func mismatch(f Filter, e *Envelope) string {
+	e.diagnostics = Diagnostics{}
 	if ok, err := f.matches(e); ok || err != nil {
 		return ""
 	}
@@ -43,6 +44,9 @@ func mismatch(f Filter, e *Envelope) string {
 	case Not:
 		return "the event is excluded by a not filter"
 	case CEL:
+		if d := e.diagnostics; d.Warning != "" || d.Missing != "" {
+			return fmt.Sprintf("expression %s failed", truncate(f.Expression))
+		}
 		return fmt.Sprintf("expression %s is not true", truncate(f.Expression))
 	}
 	return ""
@@ -88,7 +92,12 @@ func formatAlternatives(values List) string {
 	return strings.Join(all, " or ")
 }
 
-func formatValue(v any) string { return truncate(string(readable.append(nil, v))) }
+func formatValue(v any) string {
+	if text, ok := v.(string); ok {
+		v = truncate(text) // avoid encoding a huge string
+	}
+	return truncate(string(readable.append(nil, v)))
+}
 
 func truncate(text string) string {
 	if len(text) <= maxValueLen {

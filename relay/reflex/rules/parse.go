@@ -91,6 +91,10 @@ func (p node) rule() Rule {
 	if m := member("enabled"); m.present {
 		rule.Enabled = m.boolean()
 	}
+	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
+		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event")
+	}
+	rule.Warnings = p.v.warnings
 	return rule
 }
 
@@ -140,8 +144,9 @@ func (p node) pattern() Pattern {
 			return s
 		}
 	case "absence":
-		if get, ok := p.object("kind", "within"); ok {
-			return Absence{Within: get("within").duration()}
+		if get, ok := p.object("kind", "within", "from_save"); ok {
+			fromSave := get("from_save")
+			return Absence{Within: get("within").duration(), FromSave: fromSave.present && fromSave.boolean()}
 		}
 	case "each":
 		p.object("kind")
@@ -220,6 +225,8 @@ func (p node) where() Filter {
 	}
 	w.Op = get("op").oneOf(ops...)
 	switch value := get("value"); w.Op {
+	case "lt", "le", "gt", "ge":
+		value.checkOrdered(w.Op)
 	case "in":
 		value.list(0, MaxMembers)
 	case "exists":

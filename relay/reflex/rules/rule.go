@@ -16,6 +16,9 @@ type Rule struct {
 	Timeout      *Duration // per attempt; nil selects the default
 	Enabled      bool
 
+	// Warnings lists values that are valid but probably mistakes.
+	Warnings []FieldError
+
 	types typeSet // see EventTypes
 }
 
@@ -85,6 +88,10 @@ type (
 	// Absence fires when a match is not followed by another within the window.
 	Absence struct {
 		Within Duration
+
+		// FromSave starts the window when the rule is saved if no event has matched yet.
+		// The caller of Evaluate stores that first deadline, as a state without members.
+		FromSave bool
 	}
 )
 

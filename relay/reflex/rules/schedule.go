@@ -1,9 +1,6 @@
 package rules
 
-import (
-	"time"
-	_ "time/tzdata" // for hosts without a time zone database
-)
+import "time"
 
 // Schedule defines when ticks are published. See [ParseSchedule].
 type Schedule struct {
@@ -14,6 +11,9 @@ type Schedule struct {
 	CatchUp    string         // CatchUpSkip or CatchUpAll
 	MaxCatchUp int            // maximum number of missed ticks to publish
 	Streams    []string       // target streams; nil means the stream it was installed through
+
+	// Warnings lists values that are valid but probably mistakes.
+	Warnings []FieldError
 }
 
 // Values of Schedule.CatchUp, the policy for missed ticks.
@@ -66,6 +66,7 @@ func (p node) schedule() Schedule {
 		s.MaxCatchUp = m.count(MaxCatchUp)
 	}
 	s.Streams = member("streams").streams()
+	s.Warnings = p.v.warnings
 	return s
 }
 
@@ -77,19 +78,10 @@ func (p node) cron() *Cron {
 	c, err := ParseCron(text)
 	if err != nil {
 		p.fail("cron", "%v", err)
+	} else if c.warning != "" {
+		p.warn("cron", "%s", c.warning)
 	}
 	return c
-}
-
-// zone loads a time zone by its IANA name.
-func (p node) zone() *time.Location {
-	name := p.text(MaxZone)
-	zone, err := time.LoadLocation(name)
-	if err != nil || name == "" || name == "Local" { // Local depends on the host
-		p.fail("timezone", "unknown time zone; use a name such as Europe/Berlin")
-		return time.UTC
-	}
-	return zone
 }
 
 // Next returns the first tick after last, or the zero time if there is none.

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"hearth/internal/input"
 )
 
 // FieldError is a validation error at one location.
@@ -16,6 +18,9 @@ type FieldError struct {
 	Msg  string
 	Type string // machine-readable code
 }
+
+// String returns the dotted location and the message.
+func (e FieldError) String() string { return strings.Join(e.Loc, ".") + ": " + e.Msg }
 
 // InvalidError reports an invalid rule or schedule, with up to 20 field errors.
 type InvalidError struct {
@@ -42,6 +47,7 @@ const maxErrors = 20
 // validator collects the errors found while parsing a rule or schedule.
 type validator struct {
 	errors      []FieldError
+	warnings    []FieldError
 	nodes       int // filters so far
 	expressions int // CEL expressions so far
 }
@@ -165,7 +171,7 @@ func (p node) count(limit int) int {
 // duration returns a positive duration.
 func (p node) duration() Duration {
 	if !p.present {
-		p.failType("a duration such as PT5M, or a number of seconds")
+		p.failType("a duration such as 90m, 1d, 3 hours or PT5M")
 		return Second
 	}
 	d, err := durationOf(p.value)
@@ -174,6 +180,10 @@ func (p node) duration() Duration {
 		p.fail("duration", "%v", err)
 	case d <= 0:
 		p.fail("duration", "must be at least one microsecond")
+	}
+	text, _ := p.value.(string)
+	if warning := input.DurationWarning(text); warning != "" {
+		p.warn("duration", "%s", warning)
 	}
 	return d
 }

@@ -112,6 +112,9 @@ var deviations = []string{
 
 	// Counts must be numbers and flags must be booleans.
 	"rule/count-bool", "rule/enabled-text",
+
+	// Durations may be numbers with units.
+	`duration/"1m"`,
 }
 
 // checkDeviation checks that a vector is followed if and only if it is not in deviations.
@@ -394,9 +397,7 @@ func TestDurations(t *testing.T) {
 			t.Fatal(err)
 		}
 		d, err := durationOf(input)
-		if (err == nil) != v.Valid {
-			t.Errorf("%s: %v", v.Name, err)
-		}
+		checkDeviation(t, v.Name, (err == nil) == v.Valid)
 		if v.Valid && (d != v.Microseconds || d.String() != v.Text) {
 			t.Errorf("%s: %d, %s", v.Name, d, d)
 		}

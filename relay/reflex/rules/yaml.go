@@ -7,18 +7,24 @@ import (
 	"io"
 	"regexp"
 
+	"hearth/internal/input"
+
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"
 )
 
 // FromYAML converts a rule or schedule from YAML to JSON. JSON input is returned
-// unchanged.
+// unchanged, except that UTF-16 becomes UTF-8 and a byte order mark is removed.
 //
 // It follows the JSON schema of YAML 1.2 (section 10.2): numbers must use JSON syntax and
 // are copied verbatim, while on, off, yes and dates are strings. It rejects constructs on
 // which YAML parsers disagree, and aliases, which can expand a few lines to gigabytes.
 // The error is a *TextError.
 func FromYAML(text []byte) ([]byte, error) {
+	text, err := input.Text(text)
+	if err != nil {
+		return nil, splitLine(err)
+	}
 	if jsontext.Value(text).IsValid() {
 		return text, nil
 	}
@@ -32,7 +38,7 @@ func FromYAML(text []byte) ([]byte, error) {
 	case errors.Is(err, io.EOF):
 		return nil, errEmpty
 	case err != nil:
-		return nil, fromYAMLError(err)
+		return nil, yamlSyntaxError(err, text)
 	}
 	if err := dec.Decode(&second); !errors.Is(err, io.EOF) {
 		return nil, &TextError{Msg: "input has more than one document"}
@@ -45,7 +51,7 @@ func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 	case depth > maxDepth:
 		return nil, nodeErrorf(n, "value is nested too deeply")
 	case n.Style&yaml.TaggedStyle != 0 && n.ShortTag() != "!!str":
-		return nil, nodeErrorf(n, "unsupported tag %.100s", n.Tag)
+		return nil, nodeErrorf(n, "unsupported tag %.100s: if this is text, put it in quotes", n.Tag)
 	}
 	var err error
 	switch n.Kind {
@@ -68,6 +74,8 @@ func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 		for i := 0; i < len(n.Content); i += 2 {
 			name := n.Content[i]
 			switch {
+			case name.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0:
+				return nil, &TextError{name.Line, quoteTemplate}
 			case name.Kind != yaml.ScalarNode:
 				return nil, nodeErrorf(name, "keys must be strings")
 			case known[name.Value]:
@@ -122,7 +130,7 @@ func nodeErrorf(n *yaml.Node, format string, args ...any) error {
 func ToYAML(text []byte) ([]byte, error) {
 	var document yaml.Node
 	if err := yaml.Unmarshal(text, &document); err != nil {
-		return nil, fromYAMLError(err)
+		return nil, splitLine(err)
 	}
 	resetStyle(&document)
 	var b bytes.Buffer

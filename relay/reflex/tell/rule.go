@@ -53,6 +53,9 @@ func trigger(r rules.Rule) string {
 		}
 		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + formatDuration(p.Within)
 	case rules.Absence:
+		if p.FromSave {
+			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), formatDuration(p.Within))
+		}
 		return fmt.Sprintf("no %s%s arrives for %s after the last one", selected.phrase("event"), grouping, formatDuration(p.Within))
 	}
 	return selected.phrase("an event") + " arrives"

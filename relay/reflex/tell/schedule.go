@@ -147,11 +147,11 @@ func days(day, month, weekday string) (string, bool) {
 	return "Every " + joinList(list, "and"), len(list) <= maxListed+1
 }
 
-// dayOfWeek returns the name of a weekday given as a number or a three-letter
+// dayOfWeek returns the name of a weekday given as a number, a name or an
 // abbreviation.
 func dayOfWeek(text string) (string, bool) {
 	for day := time.Sunday; day <= time.Saturday; day++ {
-		if text == strings.ToLower(day.String()[:3]) {
+		if len(text) >= 3 && strings.HasPrefix(strings.ToLower(day.String()), text) {
 			return day.String(), true
 		}
 	}

@@ -1,0 +1,184 @@
+package rules
+
+import (
+	"fmt"
+	"math"
+
+	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/operators"
+	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/ref"
+	"cel.dev/cel-go/common/types/traits"
+	"cel.dev/cel-go/interpreter"
+)
+
+// This file adapts CEL's binary operators to JSON, which has one number type: a sensor
+// sends 31 and then 31.5. Standard CEL refuses to mix the two in arithmetic.
+
+// binaryOp applies an operator. It returns nil if the left operand does not support it.
+type binaryOp func(a, b ref.Val) ref.Val
+
+var arithmeticOps = map[string]binaryOp{
+	operators.Add:      method(traits.Adder.Add),
+	operators.Subtract: method(traits.Subtractor.Subtract),
+	operators.Multiply: method(traits.Multiplier.Multiply),
+	operators.Divide:   method(traits.Divider.Divide),
+	operators.Modulo:   modulo,
+}
+
+var comparisonOps = map[string]binaryOp{
+	operators.Equals:        types.Equal,
+	operators.NotEquals:     func(a, b ref.Val) ref.Val { return types.Bool(types.Equal(a, b) != types.True) },
+	operators.Less:          ordering(func(order types.Int) bool { return order < 0 }),
+	operators.LessEquals:    ordering(func(order types.Int) bool { return order <= 0 }),
+	operators.Greater:       ordering(func(order types.Int) bool { return order > 0 }),
+	operators.GreaterEquals: ordering(func(order types.Int) bool { return order >= 0 }),
+	operators.In:            func(a, b ref.Val) ref.Val { return method(traits.Container.Contains)(b, a) },
+}
+
+func method[T any](f func(T, ref.Val) ref.Val) binaryOp {
+	return func(a, b ref.Val) ref.Val {
+		if receiver, ok := a.(T); ok {
+			return f(receiver, b)
+		}
+		return nil
+	}
+}
+
+func modulo(a, b ref.Val) ref.Val {
+	x, xOK := a.(types.Double)
+	y, yOK := b.(types.Double)
+	switch {
+	case !xOK || !yOK:
+		return method(traits.Modder.Modulo)(a, b)
+	case y == 0:
+		return types.NewErr("modulus by zero")
+	}
+	return types.Double(math.Mod(float64(x), float64(y)))
+}
+
+func ordering(holds func(order types.Int) bool) binaryOp {
+	return method(func(a traits.Comparer, b ref.Val) ref.Val {
+		result := a.Compare(b)
+		if order, ok := result.(types.Int); ok {
+			return types.Bool(holds(order))
+		}
+		return result
+	})
+}
+
+// mixedNumbers returns the declarations that let the type checker accept integers and
+// decimals together. Results are dynamic so that == accepts either kind of number.
+func mixedNumbers() []cel.EnvOption {
+	declare := func(operator string, a, b *cel.Type) cel.EnvOption {
+		return cel.Function(operator, cel.Overload(fmt.Sprint(a, operator, b), []*cel.Type{a, b}, cel.DynType))
+	}
+	options := []cel.EnvOption{cel.CrossTypeNumericComparisons(true), declare(operators.Modulo, cel.DoubleType, cel.DoubleType)}
+	for operator := range arithmeticOps {
+		options = append(options, declare(operator, cel.IntType, cel.DoubleType), declare(operator, cel.DoubleType, cel.IntType))
+	}
+	return options
+}
+
+// replaceOperator is a CEL decorator that turns operator calls into operations.
+func replaceOperator(node interpreter.InterpretableV2) (interpreter.InterpretableV2, error) {
+	call, ok := node.(interpreter.InterpretableCall)
+	if !ok {
+		return node, nil
+	}
+	apply, arithmetic := arithmeticOps[call.Function()]
+	if !arithmetic {
+		apply = comparisonOps[call.Function()]
+	}
+	if apply == nil {
+		return node, nil
+	}
+	return &operation{call: call, left: call.Args()[0], right: call.Args()[1], apply: apply, arithmetic: arithmetic}, nil
+}
+
+// operation evaluates a binary operator. Unlike CEL's own node, it mixes numbers, names
+// the operand types in errors and warns when text is compared with a number.
+type operation struct {
+	call        interpreter.InterpretableCall
+	left, right interpreter.InterpretableV2
+	apply       binaryOp
+	arithmetic  bool
+}
+
+// ID implements [interpreter.InterpretableV2].
+func (o *operation) ID() int64 { return o.call.ID() }
+
+// Eval implements [interpreter.InterpretableV2].
+func (o *operation) Eval(vars interpreter.Activation) ref.Val {
+	return interpreter.EvalActivation(vars, o.Exec)
+}
+
+// Exec implements [interpreter.InterpretableV2].
+func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
+	a := o.left.Exec(frame)
+	if types.IsError(a) {
+		return a
+	}
+	b := o.right.Exec(frame)
+	if types.IsError(b) {
+		return b
+	}
+	if o.arithmetic {
+		a, b = promote(a, b), promote(b, a)
+	} else if o.comparesTextWithNumber(a, b) {
+		value, _ := frame.ResolveName(envelopeVariable)
+		if e, inFilter := value.(*Envelope); inFilter {
+			e.mixedTypes = true
+		}
+	}
+	result := o.apply(a, b)
+	if err, failed := result.(*types.Err); result == nil || failed && err.Error() == "no such overload" {
+		// The values stay out of the message because they can be secrets.
+		symbol, _ := operators.FindReverse(o.call.Function())
+		result = types.NewErr("cannot apply %s to %s and %s", symbol, celKind(a), celKind(b))
+	}
+	if costs := frame.CostTracker(); costs != nil {
+		costs.EvalBinary(frame, o.ID(), o.call, a, b, result)
+	}
+	return result
+}
+
+// promote converts v to a decimal if it is an integer and other is a decimal.
+func promote(v, other ref.Val) ref.Val {
+	if n, ok := v.(types.Int); ok && other.Type() == types.DoubleType {
+		return types.Double(n)
+	}
+	return v
+}
+
+// comparesTextWithNumber reports whether one operand is text and the other a number. For
+// the operator in, that must hold for every element.
+func (o *operation) comparesTextWithNumber(a, b ref.Val) bool {
+	list, ok := b.(traits.Lister)
+	if !ok || o.call.Function() != operators.In {
+		return textAndNumber(celKind(a), celKind(b))
+	}
+	for elements := list.Iterator(); elements.HasNext() == types.True; {
+		if !textAndNumber(celKind(a), celKind(elements.Next())) {
+			return false
+		}
+	}
+	return list.Size() != types.IntZero
+}
+
+// celKind names the type of a CEL value for users.
+func celKind(v ref.Val) string {
+	switch v.(type) {
+	case types.String:
+		return kindText
+	case types.Int, types.Double:
+		return kindNumber
+	case types.Null:
+		return "null"
+	case types.Timestamp:
+		return "timestamp"
+	case types.Duration:
+		return "duration"
+	}
+	return v.Type().TypeName()
+}

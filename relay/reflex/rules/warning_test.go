@@ -1,0 +1,81 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func parseWithFilter(t *testing.T, filter string) Rule {
+	t.Helper()
+	text, err := FromYAML([]byte("{name: r, then: {action: a}, when: {filter: " + filter + "}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// mentions reports whether got contains want, or both are empty.
+func mentions(got, want string) bool {
+	return strings.Contains(got, want) && (got == "") == (want == "")
+}
+
+func TestDiagnostics(t *testing.T) {
+	cel := func(x string) string { return fmt.Sprintf("{kind: cel, expression: %q}", x) }
+	where := func(op, value string) string { return "{kind: where, field: c, op: " + op + ", value: " + value + "}" }
+	const mixed = "compares text with a number"
+	for _, test := range []struct {
+		filter, value string
+		stage         Stage
+		warning       string
+	}{
+		{cel("event.c * 1.8 + 32.0 > 80.0"), `31`, Fired, ""},
+		{cel("event.c * 1.8 + 32 > 80"), `30.5`, Fired, ""},
+		{cel("event.c + 1 > 30"), `35.5`, Fired, ""},
+		{cel("event.c > 30"), `"35"`, Filtered, mixed},
+		{cel("event.c == 35"), `"35"`, Filtered, mixed},
+		{cel("event.c != '35'"), `35`, Fired, mixed},
+		{cel("event.c in [1, 2]"), `"1"`, Filtered, mixed},
+		{cel("event.c in [1, 'a']"), `"a"`, Fired, ""},
+		{cel("event.c.exists(x, x == 1)"), `["1"]`, Filtered, mixed},
+		{cel("double(event.c) > 30"), `"35"`, Fired, ""},
+		{cel("event.c * 2 > 1"), `null`, Filtered, "cannot apply * to null and number"},
+		{cel("event.c + 1 > 1"), `"a"`, Filtered, "cannot apply + to text and number"},
+		{cel("1 / event.c > 1"), `0`, Filtered, "division by zero"},
+		{cel("event.c"), `1`, Filtered, "not true or false"},
+		{cel("event.other > 1"), `1`, Filtered, ""},
+		{where("gt", "30°C"), `35`, Filtered, mixed},
+		{where("gt", "5"), `"9"`, Filtered, mixed},
+		{where("ne", "9"), `"9"`, Fired, mixed},
+		{where("in", "[9]"), `"9"`, Filtered, mixed},
+		{where("in", "[9, a]"), `"9"`, Filtered, ""},
+		{where("contains", "9"), `["9"]`, Filtered, mixed},
+		{where("matches", "'^5'"), `503`, Filtered, mixed},
+		{where("gt", "a"), `"b"`, Fired, ""},
+	} {
+		r := parseWithFilter(t, test.filter)
+		event, err := ReadEvent([]byte(`{"c":` + test.value + `}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := r.Evaluate(new(Progress), new(MapMemory), &Envelope{Seq: 1, Type: "t", Event: event}, NoDepth)
+		if err != nil || got.Stage != test.stage || !mentions(got.Diagnostics.Warning, test.warning) {
+			t.Errorf("%s on %s = %+v, %v; want %s with warning %q", test.filter, test.value, got, err, test.stage, test.warning)
+		}
+	}
+}
+
+func TestOrderingWarnings(t *testing.T) {
+	for value, want := range map[string]int{
+		"30°C": 1, `"30,5"`: 1, `"30"`: 1, "": 1, `""`: 1, "true": 1, "[1]": 1,
+		"30": 0, "30.5": 0, "m": 0, "2026-01-01": 0, `"08:00"`: 0,
+	} {
+		if got := parseWithFilter(t, "{kind: where, field: c, op: gt, value: "+value+"}").Warnings; len(got) != want {
+			t.Errorf("gt %s: warnings = %v, want %d", value, got, want)
+		}
+	}
+}

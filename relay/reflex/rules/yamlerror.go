@@ -1,0 +1,67 @@
+package rules
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+const quoteTemplate = `a value with {{ }} is not plain YAML text: put it in quotes, as in text: "{{ event.c }}"`
+
+// yamlHints explains common syntax errors. A hint applies if the library's message and a
+// source line both match.
+var yamlHints = []struct {
+	message, line *regexp.Regexp
+	hint          string
+}{
+	{
+		regexp.MustCompile(`tab character|cannot start any token`), regexp.MustCompile(`^[ -]*\t`),
+		"the line is indented with a tab: YAML needs spaces",
+	},
+	{
+		regexp.MustCompile(`alphabetic or numeric|unknown anchor|cannot start any token`), regexp.MustCompile("^[^#]*[:,\\[-]\\s+[*&@%`]"),
+		"the value starts with a character that is special in YAML: put it in quotes, as in cron: \"*/5 * * * *\"",
+	},
+	{regexp.MustCompile(`expected key`), regexp.MustCompile(`^[^#"']*[:-]\s+\{\{`), quoteTemplate},
+	{regexp.MustCompile(`expected ','`), regexp.MustCompile(`^[^#"']*\{\{`), quoteTemplate},
+	{
+		regexp.MustCompile(`mapping values are not allowed`), regexp.MustCompile(`^[^#{"']*: [^{"']*:\s`),
+		`the value contains a colon: put it in quotes, as in text: "Alarm: door open"`,
+	},
+	{
+		regexp.MustCompile(`unknown escape|hexdecimal number`), regexp.MustCompile(`".*\\`),
+		`a backslash starts an escape in double quotes: put the value in single quotes, as in '\d+'`,
+	},
+}
+
+// yamlSyntaxError converts the library's error for text and names the cause if it is a
+// common one. The library often reports the start of the enclosing block, so the search
+// for the cause starts there.
+func yamlSyntaxError(err error, text []byte) *TextError {
+	e := splitLine(err)
+	number := 0
+	for line := range bytes.Lines(text) {
+		if number++; number < e.Line {
+			continue
+		}
+		for _, h := range yamlHints {
+			if h.line.Match(line) && h.message.MatchString(e.Msg) {
+				return &TextError{number, h.hint}
+			}
+		}
+	}
+	return e
+}
+
+// splitLine converts an error whose message may start with a line number.
+func splitLine(err error) *TextError {
+	text := strings.TrimPrefix(err.Error(), "yaml: ")
+	if rest, ok := strings.CutPrefix(text, "line "); ok {
+		number, rest, _ := strings.Cut(rest, ": ")
+		if line, err := strconv.Atoi(number); err == nil {
+			return &TextError{line, rest}
+		}
+	}
+	return &TextError{Msg: text}
+}
