@@ -100,6 +100,12 @@ type RuleInStream struct {
 
 	// Trouble is the error that blocks evaluation in this stream, if any.
 	Trouble string
+
+	// Warning describes why the rule may miss events, such as a failed expression.
+	Warning string
+
+	Unarmed bool // an absence rule is waiting for its first event
+	Overdue bool // an absence rule has fired, and no matching event has arrived since
 }
 
 // Trial is the result of a rule's dry run.
@@ -111,6 +117,8 @@ type Trial struct {
 	Latest time.Time // time of the last firing; zero if none
 	Errors int       // number of evaluation errors
 	Error  string    // first evaluation error
+
+	Warning string // probable mistakes, one per line
 }
 
 // TextError lists the validation errors in the text of a rule or schedule.
@@ -249,6 +257,7 @@ type Schedule struct {
 	Streams []string
 	Next    time.Time // zero if there are no more ticks
 	Last    time.Time // zero before the first tick
+	Warning string    // a probable mistake in the definition
 }
 
 // TriedTicks is the maximum number of ticks that TrySchedule returns.

@@ -47,6 +47,9 @@ type RuleInStream struct {
 	FiredAt time.Time `json:"fired_at,omitzero"`
 	Due     time.Time `json:"due,omitzero"`
 	Trouble string    `json:"trouble,omitempty"`
+	Warning string    `json:"warning,omitempty"`
+	Unarmed bool      `json:"unarmed,omitempty"`
+	Overdue bool      `json:"overdue,omitempty"`
 }
 
 // RuleInStreamOf converts r to its JSON form.
@@ -57,24 +60,26 @@ func (r RuleInStream) Console() console.RuleInStream { return console.RuleInStre
 
 // Trial is the JSON form of [console.Trial].
 type Trial struct {
-	Stream StreamRef `json:"stream"`
-	Events uint64    `json:"events"`
-	Since  time.Time `json:"since,omitzero"`
-	Fired  int       `json:"fired"`
-	Latest time.Time `json:"latest,omitzero"`
-	Errors int       `json:"errors"`
-	Error  string    `json:"error,omitempty"`
+	Stream  StreamRef `json:"stream"`
+	Events  uint64    `json:"events"`
+	Since   time.Time `json:"since,omitzero"`
+	Fired   int       `json:"fired"`
+	Latest  time.Time `json:"latest,omitzero"`
+	Errors  int       `json:"errors"`
+	Error   string    `json:"error,omitempty"`
+	Warning string    `json:"warning,omitempty"`
 }
 
 // TrialOf converts t to its JSON form.
 func TrialOf(t console.Trial) Trial {
-	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error}
+	return Trial{StreamRef(t.Stream), t.Events, t.Since, t.Fired, t.Latest, t.Errors, t.Error, t.Warning}
 }
 
 // Console converts t to the console type.
 func (t Trial) Console() console.Trial {
 	return console.Trial{
 		Stream: console.StreamRef(t.Stream), Events: t.Events, Since: t.Since, Fired: t.Fired, Latest: t.Latest, Errors: t.Errors, Error: t.Error,
+		Warning: t.Warning,
 	}
 }
 
@@ -100,6 +105,7 @@ type Schedule struct {
 	Streams []string  `json:"streams"`
 	Next    time.Time `json:"next,omitzero"`
 	Last    time.Time `json:"last,omitzero"`
+	Warning string    `json:"warning,omitempty"`
 }
 
 // ScheduleOf converts s to its JSON form.

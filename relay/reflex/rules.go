@@ -114,7 +114,8 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 	if err != nil {
 		return nil, err
 	}
-	status, err := s.store.Standing(ctx, store.Ref{Space: c.Space, Name: stream})
+	ref := store.Ref{Space: c.Space, Name: stream}
+	status, err := s.store.Standing(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -135,10 +136,16 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 		if row.InStep {
 			row.Cursor = status.Cursor
 		}
+		var health RuleHealth
+		if reporter, ok := s.automations.Rules.(HealthReporter); ok {
+			if health, err = reporter.RuleHealth(ctx, ref, r.Name, row.LastRun); err != nil {
+				return nil, err
+			}
+		}
 		statuses = append(statuses, RuleStatus{
 			Rule: r.Name, Version: r.Version, Enabled: spec.Enabled, Cursor: row.Cursor, Lag: status.Head - min(status.Head, row.Cursor),
 			Generation: row.Generation, Scopes: row.Scopes, DeadLetters: row.Letters, Waiting: row.Waiting, Running: row.Running,
-			LastFiredAt: timeOrNil(row.LastRun), LastFired: row.LastSeq,
+			LastFiredAt: timeOrNil(row.LastRun), LastFired: row.LastSeq, RuleHealth: health,
 		})
 	}
 	return statuses, nil

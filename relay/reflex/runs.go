@@ -86,7 +86,7 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 // ShowRun converts a stored run to its wire form, without attempts and checkpoint.
 func ShowRun(run store.RuleRun) Run {
 	out := Run{
-		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: run.Matched,
+		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: append([]uint64{}, run.Matched...),
 		CorrelationID: run.Chain, Depth: run.Depth, Status: run.Status.String(), Held: run.Held, AttemptCount: run.Tried,
 		CreatedAt: run.CreatedAt, UpdatedAt: run.UpdatedAt, Error: stringOrNil(run.Error), Reason: stringOrNil(run.Reason), Step: stringOrNil(run.Step),
 		Checkpoints: run.Checkpoints, Output: orNull(run.Output),

@@ -109,14 +109,16 @@ type RuleVersionOutcome struct {
 	Type      string `json:"type" jsonschema:"enum=rule_version"`
 	Rule      string `json:"rule"`
 	Version   uint64 `json:"version"`
-	Seq       uint64 `json:"seq"`       // the position of the event that records the change; 0 for a duplicate
-	Duplicate bool   `json:"duplicate"` // true if the command changed nothing
+	Seq       uint64 `json:"seq"`               // the position of the event that records the change; 0 for a duplicate
+	Duplicate bool   `json:"duplicate"`         // true if the command changed nothing
+	Warning   string `json:"warning,omitempty"` // the first probable mistake in the definition
 }
 
 // ScheduleOutcome is the outcome of put_schedule and drop_schedule.
 type ScheduleOutcome struct {
 	Type     string `json:"type" jsonschema:"enum=schedule"`
 	Schedule string `json:"schedule"`
+	Warning  string `json:"warning,omitempty"` // the first probable mistake in the definition
 }
 
 // DeadLetterOutcome is the outcome of acknowledge_dead_letter.

@@ -30,6 +30,7 @@ type RuleStatus struct {
 	Running     int        `json:"running"`      // the number of running runs
 	LastFiredAt *time.Time `json:"last_fired_at" jsonschema:"nullable"`
 	LastFired   uint64     `json:"last_fired_seq"` // the position of the last firing; 0 if none
+	RuleHealth
 }
 
 // ScheduleStatus is a schedule with its ticks.
@@ -49,6 +50,10 @@ type Explanation struct {
 	Firings  []Firing `json:"firings"`                                                                                                                        // the firings at this event, including expired absences
 	FromSeq  uint64   `json:"from_seq"`                                                                                                                       // the position after which events were re-evaluated
 	Partial  bool     `json:"partial"`                                                                                                                        // whether earlier events may also have affected the result
+
+	// A failed expression, a comparison of text with a number, or a probable mistake in
+	// the definition.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Firing is one match of a rule's pattern.
@@ -78,4 +83,8 @@ type Rehearsal struct {
 	Error   string     `json:"error,omitempty"`           // the first evaluation error
 	Firings []Firing   `json:"firings"`                   // the newest 20 firings, oldest first
 	Due     *time.Time `json:"due" jsonschema:"nullable"` // the next absence deadline, or null
+
+	// Probable mistakes in the definition, then the latest failed expression or
+	// comparison of text with a number.
+	Warnings []string `json:"warnings,omitempty"`
 }

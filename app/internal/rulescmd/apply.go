@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
@@ -34,7 +35,7 @@ func (rulesApplyCommand) Help() string {
 
 A file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists. All files are validated first, and nothing is applied if one is invalid.
 
-A rule whose condition or scope changed restarts at the end of its streams.
+A rule whose condition or scope changed restarts at the end of its streams. An absence rule keeps counting from the last matching event.
 
 Examples:
 
@@ -58,6 +59,7 @@ type planStep struct {
 	Changed []string `json:"changed,omitempty"` // top-level fields that differ
 	Reset   bool     `json:"anew,omitempty"`    // the rule's state is reset
 	Version uint64   `json:"version,omitempty"` // rules only
+	Summary string   `json:"summary"`           // the definition in words
 
 	apply func(ctx context.Context, r *client) error
 }
@@ -71,6 +73,7 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	all.printWarnings(os.Stderr)
 	return c.withClient(ctx, func(relay *client) error {
 		plan, err := relay.plan(ctx, all)
 		if err != nil {
@@ -164,7 +167,7 @@ func (def *definition) resolveStreams(before json.RawMessage) error {
 
 // compare returns the step that replaces before, which is nil for a new definition.
 func (def *definition) compare(before json.RawMessage) (*planStep, error) {
-	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged}
+	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged, Summary: def.summary()}
 	text, err := def.marshal()
 	if err != nil || bytes.Equal(text, before) {
 		return step, err
@@ -248,6 +251,11 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 		}
 		line := strings.Join([]string{action, a.Kind, terminal.Printable(a.Name), strings.Join(notes, "; ")}, "\t")
 		fmt.Fprintln(t, strings.TrimSuffix(line, "\t"))
+	}
+	for _, a := range plan {
+		if a.Action != unchanged {
+			fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
+		}
 	}
 	return t.Flush()
 }

@@ -3,6 +3,8 @@ package rulescmd
 import (
 	"errors"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -10,6 +12,7 @@ import (
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
+	"hearth/relay/reflex/tell"
 )
 
 // definition is a rule or schedule parsed from a file.
@@ -29,6 +32,14 @@ func (def *definition) kind() string {
 	return "rule"
 }
 
+// summary describes the definition in one sentence.
+func (def *definition) summary() string {
+	if def.Schedule {
+		return tell.Schedule(def.schedule)
+	}
+	return tell.Rule(def.rule)
+}
+
 // definitions lists rules and schedules in file order.
 type definitions []*definition
 
@@ -40,6 +51,19 @@ func (s definitions) rules() (list []*definition) {
 		}
 	}
 	return list
+}
+
+// printWarnings prints the probable mistakes in the definitions, with their lines.
+func (s definitions) printWarnings(out io.Writer) {
+	for _, def := range s {
+		for _, w := range slices.Concat(def.rule.Warnings, def.schedule.Warnings) {
+			printWarning(out, def.errorAt(w.Loc, errors.New(w.Msg)).Error())
+		}
+	}
+}
+
+func printWarning(out io.Writer, text string) {
+	fmt.Fprintln(out, "warning:", terminal.Printable(text))
 }
 
 // newChecker returns a validator for rule actions under the given settings, which may be

@@ -76,15 +76,34 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 			}
 		}
 		const empty, head = `No rules. Create them with "hearth rules apply".`, "RULE\tSTREAM\tSTATUS\tLAG\tRUNS\tDEAD LETTERS\tLAST FIRED"
-		return terminal.PrintList(out, c.JSON, all, empty, head, func(t io.Writer, status streamRuleStatus) {
+		err = terminal.PrintList(out, c.JSON, all, empty, head, func(t io.Writer, status streamRuleStatus) {
 			fired := "never"
 			if status.LastFiredAt != nil {
 				fired = terminal.FormatTime(*status.LastFiredAt)
 			}
-			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", terminal.Printable(status.Rule), status.Stream, onOff(status.Enabled), status.Lag,
+			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", terminal.Printable(status.Rule), status.Stream, formatState(status.RuleStatus), status.Lag,
 				formatUnfinished(status.Waiting, status.Running), status.DeadLetters, fired)
 		})
+		for _, status := range all {
+			if status.Warning != "" && !c.JSON {
+				printWarning(out, fmt.Sprintf("%s in %s: %s", status.Rule, status.Stream, status.Warning))
+			}
+		}
+		return err
 	})
+}
+
+// formatState formats the STATUS column.
+func formatState(status reflex.RuleStatus) string {
+	switch status.Absence {
+	case reflex.AbsenceWaiting:
+		return "on, waiting for the first event"
+	case reflex.AbsenceArmed:
+		return "on, due " + terminal.FormatTime(status.Due)
+	case reflex.AbsenceOverdue:
+		return "on, overdue"
+	}
+	return onOff(status.Enabled)
 }
 
 func onOff(on bool) string {

@@ -3,9 +3,10 @@ package consoleservice
 import (
 	"context"
 	"fmt"
-	"time"
+	"strings"
 
 	"hearth/relay/console"
+	"hearth/relay/console/render"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -50,42 +51,26 @@ func (svc *Service) activeRule(ctx context.Context, ref console.RuleRef) (store.
 type streamStatus struct {
 	store.Standing
 	rules map[string]store.RuleStanding
-	due   map[string]time.Time
 }
 
 // withStatus adds the per-stream status to each rule. It reads each stream's status once.
 func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]console.Rule, error) {
 	streams := make(map[store.Ref]*streamStatus)
 	out := make([]console.Rule, len(list))
-	hasDeadlines := false
 	var err error
 	for i, r := range list {
-		out[i], hasDeadlines = r.Rule, hasDeadlines || r.hasDeadlines
-		for _, name := range r.streams {
+		out[i] = r.Rule
+		out[i].Streams = make([]console.RuleInStream, len(r.streams))
+		for n, name := range r.streams {
 			ref := store.Ref{Space: r.Space, Name: name}
 			if streams[ref] == nil {
 				if streams[ref], err = svc.streamStatus(ctx, ref); err != nil {
 					return nil, err
 				}
 			}
-		}
-	}
-	if hasDeadlines {
-		deadlines, err := svc.relay.Store.Deadlines(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for _, d := range deadlines {
-			if s := streams[d.Ref]; s != nil {
-				s.due[d.Rule] = d.At
+			if out[i].Streams[n], err = svc.ruleInStream(ctx, r, ref, streams[ref]); err != nil {
+				return nil, err
 			}
-		}
-	}
-	for i, r := range list {
-		out[i].Streams = make([]console.RuleInStream, len(r.streams))
-		for n, name := range r.streams {
-			ref := store.Ref{Space: r.Space, Name: name}
-			out[i].Streams[n] = svc.ruleInStream(r, ref, streams[ref])
 		}
 	}
 	return out, nil
@@ -96,14 +81,14 @@ func (svc *Service) streamStatus(ctx context.Context, ref store.Ref) (*streamSta
 	if err != nil {
 		return nil, fmt.Errorf("read rule status of stream %q: %w", ref.Name, err)
 	}
-	s := &streamStatus{standing, make(map[string]store.RuleStanding, len(standing.Rules)), make(map[string]time.Time)}
+	s := &streamStatus{standing, make(map[string]store.RuleStanding, len(standing.Rules))}
 	for _, r := range standing.Rules {
 		s.rules[r.Rule] = r
 	}
 	return s, nil
 }
 
-func (svc *Service) ruleInStream(r *ruleSummary, ref store.Ref, s *streamStatus) console.RuleInStream {
+func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.Ref, s *streamStatus) (console.RuleInStream, error) {
 	row, evaluated := s.rules[r.Name]
 	out := console.RuleInStream{
 		Stream: ref.Name, Scopes: row.Scopes, Letters: row.Letters, Waiting: row.Waiting, Running: row.Running, FiredAt: row.LastRun,
@@ -113,13 +98,15 @@ func (svc *Service) ruleInStream(r *ruleSummary, ref store.Ref, s *streamStatus)
 		out.Behind = s.Head - min(s.Head, row.Cursor)
 	}
 	if !r.On {
-		return out
+		return out, nil
 	}
-	out.Due = s.due[r.Name]
 	if err := svc.relay.Engine.Trouble(ref, r.Name, r.Version); err != nil && r.parseError == "" {
 		out.Trouble = err.Error()
 	}
-	return out
+	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
+	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
+	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue
+	return out, err
 }
 
 // PutRule implements [console.Automations].
@@ -171,6 +158,10 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 		return console.Trial{}, d.toTextError(err)
 	}
 	trial := console.Trial{Stream: in, Events: r.Events, Since: r.Since, Fired: r.Fired, Errors: r.Errors, Error: r.Error}
+	for i, warning := range r.Warnings {
+		r.Warnings[i] = render.Line(warning, maxSummaryLen)
+	}
+	trial.Warning = strings.Join(r.Warnings, "\n")
 	if n := len(r.Firings); n > 0 {
 		trial.Latest = r.Firings[n-1].At
 	}

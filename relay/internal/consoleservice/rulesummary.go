@@ -19,10 +19,9 @@ const maxSummaryLen = 1000
 type ruleSummary struct {
 	console.Rule // Text and Streams are unset
 
-	streams      []string
-	fromStart    bool   // the rule also evaluates events older than itself
-	hasDeadlines bool   // the rule can fire on a deadline
-	parseError   string // set if the stored rule is invalid
+	streams    []string
+	fromStart  bool   // the rule also evaluates events older than itself
+	parseError string // set if the stored rule is invalid
 }
 
 // summaryCache caches the summaries of active rules, so that each version is parsed once.
@@ -83,6 +82,6 @@ func summarize(ref console.RuleRef, version uint64, at time.Time, spec []byte) *
 	}
 	summary.Description, summary.On, summary.Action = rule.Description, rule.Enabled, rule.Then.Name
 	summary.Told = render.Line(tell.Rule(rule), maxSummaryLen)
-	summary.streams, summary.fromStart, summary.hasDeadlines = rule.Streams, rule.Start == rules.StartBeginning, rule.Waits()
+	summary.streams, summary.fromStart = rule.Streams, rule.Start == rules.StartBeginning
 	return summary
 }

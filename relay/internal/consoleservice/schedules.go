@@ -39,6 +39,9 @@ func toSchedule(s store.Schedule, now time.Time) (console.Schedule, error) {
 	out := console.Schedule{
 		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Told: render.Line(tell.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
 	}
+	if len(spec.Warnings) > 0 {
+		out.Warning = spec.Warnings[0].String()
+	}
 	if status.NextTick != nil {
 		out.Next = *status.NextTick
 	}

@@ -122,7 +122,7 @@ type runInfo struct {
 func (a *attempt) runInfo() runInfo {
 	r := &a.Run
 	return runInfo{
-		ID: r.ID, StreamID: r.Ref.Name, ScopeKey: r.ScopeKey, FiredSeq: r.FiredSeq, Matched: r.Matched, CorrelationID: r.Chain, Depth: r.Depth,
+		ID: r.ID, StreamID: r.Ref.Name, ScopeKey: r.ScopeKey, FiredSeq: r.FiredSeq, Matched: append([]uint64{}, r.Matched...), CorrelationID: r.Chain, Depth: r.Depth,
 		CreatedAt: r.CreatedAt,
 	}
 }
@@ -219,7 +219,8 @@ func (a *attempt) bindEvents(ctx context.Context, limit int) error {
 			return permanentf(invalidParams, "decode event %d: %w", latest.Seq, err)
 		}
 	}
-	if len(events) == 0 {
+	if len(events) == 0 { // an absence that counted from saving
+		a.vars = a.vars.With("event", rules.Object{}).With("type", "").With("ts", a.Run.CreatedAt).With("events", events)
 		return nil
 	}
 	name, err := store.Text(latest.Type)

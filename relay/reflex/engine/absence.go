@@ -2,7 +2,13 @@ package engine
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
 
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -12,16 +18,9 @@ import (
 // scan limits. "No backup for a day" counts from the last backup, even if that precedes
 // the rule. A scoped rule ignores scopes that are already overdue, because long-silent
 // sources have usually been removed.
-func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, e versionInfo, p *rules.Progress) error {
-	if p.Cursor == 0 {
-		return nil
-	}
-	v, err := h.version(ctx, stream.Ref, e)
-	if v == nil {
-		return err
-	}
+func (h historyReader) startAbsence(ctx context.Context, stream store.Stream, v *version, p *rules.Progress) error {
 	absence, waits := v.spec.When.Pattern.(rules.Absence)
-	if !waits { // includes invalid rules, which are reported elsewhere
+	if p.Cursor == 0 || !waits { // includes invalid rules, which are reported elsewhere
 		return nil
 	}
 	if len(v.spec.Scope.Fields) == 0 {
@@ -63,4 +62,155 @@ func (h historyReader) lastMatch(ctx context.Context, ref store.Ref, v *version,
 		}
 	}
 	return 0, nil
+}
+
+// latestMatches holds the state that the latest match of an absence rule leaves in each
+// scope. It is a [rules.Memory] in which no deadline passes.
+type latestMatches map[string]*rules.State
+
+// Load implements [rules.Memory].
+func (latestMatches) Load(string) (*rules.State, error) { return nil, nil }
+
+// Due implements [rules.Memory].
+func (latestMatches) Due(int64) (string, error) { return "", nil }
+
+// Save implements [rules.Memory].
+func (m latestMatches) Save(scope string, s *rules.State) error {
+	old := m[scope]
+	if s != nil && (old == nil && len(m) < maxRearmedScopes || old != nil && old.Deadline <= s.Deadline) {
+		m[scope] = s
+	}
+	return nil
+}
+
+// maxRearmedScopes limits the scopes that stay armed when a rule changes, because their
+// states are written in one commit.
+const maxRearmedScopes = 10_000
+
+// rearm returns the states of an absence rule that was changed at the position head. It
+// counts from the same events as a new rule, and from those at the positions armed, which
+// set the deadlines of the previous version.
+func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *version, head uint64, armed []uint64) (latestMatches, error) {
+	states := make(latestMatches)
+	visit := func(e *envelope) error {
+		if !v.matchesType(e.Type) {
+			return nil
+		}
+		if err := e.parseEvent(); err != nil {
+			return err
+		}
+		_, err := v.spec.Evaluate(new(rules.Progress), states, &e.Envelope, rules.NoDepth)
+		return err
+	}
+	for _, seq := range armed {
+		sc := scanner{store: h.store, ref: stream.Ref}
+		if err := sc.scan(ctx, seq-1, seq, visit); err != nil {
+			return nil, err
+		}
+	}
+	start := rules.Progress{Cursor: head}
+	if err := h.startAbsence(ctx, stream, v, &start); err != nil {
+		return nil, err
+	}
+	sc := scanner{store: h.store, ref: stream.Ref}
+	err := sc.scan(ctx, max(start.Cursor, head-min(head, scanLimit(stream))), head, visit)
+	if errors.Is(err, errBudgetExceeded) {
+		err = nil
+	}
+	return states, err
+}
+
+// initialStates returns the states with which a generation of a rule starts. changedAt is
+// the position at which a change reset the rule, or 0 for a new or replayed rule. For
+// armed, see rearm.
+func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v *version, changedAt uint64, armed []uint64) (states latestMatches, err error) {
+	if changedAt > 0 && v.spec.Waits() {
+		states, err = h.rearm(ctx, stream, v, changedAt, armed)
+	}
+	if err != nil || len(states) > 0 || !v.absence().FromSave {
+		return states, err
+	}
+	saved, err := h.savedAt(ctx, stream.Ref, v)
+	const unscoped = "[]"
+	return latestMatches{unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
+}
+
+// absence returns the rule's pattern, or the zero value if it is of another kind.
+func (v *version) absence() rules.Absence {
+	p, _ := v.spec.When.Pattern.(rules.Absence)
+	return p
+}
+
+// savedAt returns when the condition of v took effect in a stream. Later versions that
+// keep the condition do not count.
+func (h historyReader) savedAt(ctx context.Context, ref store.Ref, v *version) (time.Time, error) {
+	cache := &v.statusIn(ref.Name).savedAt
+	if at := cache.Load(); at != nil {
+		return *at, nil
+	}
+	at, definition := v.At, v.spec.Definition()
+	for number := v.Version - 1; number > 0; number-- {
+		old, err := h.version(ctx, ref, versionInfo{rule: v.Name, number: number})
+		if old == nil {
+			return at, err
+		}
+		if err != nil || old.Archived || !slices.Contains(old.spec.Streams, ref.Name) || old.spec.Definition() != definition {
+			break
+		}
+		if old.active() {
+			at = old.At
+		}
+	}
+	cache.Store(&at)
+	return at, nil
+}
+
+// arm returns the initial states of a new or changed rule for storing.
+func (l *loader) arm(ctx context.Context, rule *version, changedAt uint64) ([]store.ScopeState, error) {
+	if !rule.spec.Waits() {
+		return nil, nil
+	}
+	old, err := l.engine.store.DueStates(ctx, l.ref, rule.Name, time.UnixMicro(never), maxRearmedScopes)
+	if err != nil {
+		return nil, fmt.Errorf("reading deadlines: %w", err)
+	}
+	var armed []uint64
+	for _, stored := range old {
+		var s rules.State
+		if json.Unmarshal(stored.State, &s) == nil && len(s.Members) == 1 { // a change also repairs corrupt state
+			armed = append(armed, s.Members[0].Seq)
+		}
+	}
+	states, err := historyReader{l.engine.store}.initialStates(ctx, l.stream, rule, changedAt, armed)
+	if err != nil {
+		return nil, err
+	}
+	found := len(states)
+	maps.DeleteFunc(states, func(scope string, s *rules.State) bool {
+		l.stateBytes += sizeOf(scope, s)
+		return l.stateBytes > maxCommitSize/2
+	})
+	if len(states) < found || found == maxRearmedScopes {
+		l.engine.logger.Warn("changed rule has too many scopes; replay it to arm all of them", slog.String("stream", l.ref.Name), slog.String("rule", rule.Name))
+	}
+	return encodeStates(rule.Name, maps.Keys(states), states)
+}
+
+// createStream starts a missing stream with a rule_due event if one of its rules counts
+// from saving, because a deadline can be stored only in an existing stream.
+func (v *evaluator) createStream(ctx context.Context, set *ruleset) error {
+	if set == nil {
+		return nil
+	}
+	for _, rule := range set.streams[v.ref.Name] {
+		if !rule.active() || !rule.absence().FromSave {
+			continue
+		}
+		event, err := dueEvent(v.ref.Name, rule.Name, rule.At.UnixMicro())
+		if err == nil {
+			_, err = v.engine.store.React(ctx, store.Reaction{Ref: v.ref, Facts: []store.Fact{event}})
+		}
+		return err
+	}
+	return nil
 }

@@ -126,6 +126,7 @@ func (v *evaluator) evaluateRule(b *batch, m *activeRule, e *envelope) error {
 		return &corruptStateError{m.version, err}
 	}
 	b.size += m.state.dirtyBytes - before
+	m.warnings.add(e.Seq, outcome.Diagnostics)
 	for _, f := range outcome.Firings {
 		if err := b.addFiring(v.ref, &m.spec, f); err != nil {
 			return err

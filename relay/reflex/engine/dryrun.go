@@ -30,7 +30,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 	ref := store.Ref{Space: c.Space, Name: stream}
 	info, err := a.store.Stream(ctx, ref)
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
-		return reflex.Rehearsal{Firings: []reflex.Firing{}}, nil
+		info, err = store.Stream{Kind: store.Events}, nil
 	}
 	if err != nil {
 		return reflex.Rehearsal{}, err
@@ -50,6 +50,12 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 	if errors.Is(err, errBudgetExceeded) {
 		err = nil
 	}
+	for _, w := range rule.spec.Warnings {
+		run.Warnings = append(run.Warnings, w.String())
+	}
+	if w := run.log.latest(); w != "" {
+		run.Warnings = append(run.Warnings, w)
+	}
 	return run.Rehearsal, err
 }
 
@@ -64,6 +70,7 @@ func scanLimit(info store.Stream) uint64 {
 type dryRun struct {
 	reflex.Rehearsal
 	sim simulation
+	log warningLog
 }
 
 // visit fires the deadlines that precede e, then evaluates e.
@@ -78,6 +85,7 @@ func (r *dryRun) visit(e *envelope) error {
 	if err != nil {
 		return err
 	}
+	r.log.add(e.Seq, outcome.Diagnostics)
 	r.Events++
 	r.UpToSeq = e.Seq
 	return r.record(outcome, e.Time())
@@ -91,6 +99,9 @@ func (r *dryRun) finish(now time.Time) error {
 	next := int64(never)
 	for _, deadline := range r.sim.memory.Deadlines() {
 		next = min(next, deadline)
+	}
+	if p := r.sim.absence(); p.FromSave && next == never && r.Fired == 0 {
+		next = now.UnixMicro() + int64(p.Within)
 	}
 	if next != never {
 		at := time.UnixMicro(next).UTC()

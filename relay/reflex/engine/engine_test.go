@@ -236,8 +236,8 @@ func TestStartPosition(t *testing.T) {
 	})
 }
 
-// A reinstalled rule starts a new generation and skips the events published while it was
-// archived.
+// A reinstalled rule starts a new generation. Like a new absence rule, it counts from the
+// last matching event.
 func TestReinstallArchivedRule(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
@@ -254,11 +254,11 @@ func TestReinstallArchivedRule(t *testing.T) {
 		defer stop()
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		equal(t, "log", []string{"ping", "ping", "rule_reset"}, p.types())
+		equal(t, "log", []string{"ping", "ping", "rule_reset", "rule_due", "rule_fired"}, p.types())
 		p.publish(`{"type":"ping"}`)
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		equal(t, "log", []string{"ping", "ping", "rule_reset", "ping", "rule_due", "rule_fired"}, p.types())
+		equal(t, "log", []string{"ping", "ping", "rule_reset", "rule_due", "rule_fired", "ping", "rule_due", "rule_fired"}, p.types())
 	})
 }
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -160,6 +161,15 @@ func (x *explainer) explain(ctx context.Context) error {
 		if !x.rule.spec.Waits() {
 			pass.sim.memory.onlyScope = x.ScopeKey // found by the first pass
 		}
+		if pass.exact {
+			states, err := x.initialStates(ctx, x.stream, x.rule, x.gen.changedAt, nil)
+			if err != nil {
+				return err
+			}
+			for scope, s := range states {
+				_ = pass.sim.memory.Save(scope, s) // simulationMemory never fails
+			}
+		}
 		err := sc.scan(ctx, from, x.Seq, pass.visit)
 		if errors.Is(err, errBudgetExceeded) && x.Stage != "" {
 			return nil // keep the previous, partial result
@@ -186,5 +196,6 @@ func (x *explainer) setResult(pass *lookBack) error {
 		x.Firings = append(x.Firings, firing)
 	}
 	x.Detail = pass.detail
+	x.Warning = cmp.Or(pass.outcome.Diagnostics.Warning, pass.outcome.Diagnostics.Missing, firstWarning(x.rule.spec.Warnings))
 	return nil
 }

@@ -13,6 +13,7 @@ type activeRule struct {
 	stored   store.Progress // as last committed; a synced rule uses the stream's cursor
 	progress rules.Progress
 	state    *stateCache
+	warnings *warningLog
 }
 
 // group is a set of rules at the same cursor, indexed by event type.

@@ -94,6 +94,7 @@ func versionAt(list []versionInfo, at time.Time) int {
 type generation struct {
 	rules.Progress           // initial progress
 	at             time.Time // start time; zero for the first generation
+	changedAt      uint64    // position of the change that started it; 0 if none
 }
 
 // firstGeneration returns the rule's initial generation in a stream. ok is false if the
@@ -110,8 +111,12 @@ func (h historyReader) firstGeneration(ctx context.Context, stream store.Stream,
 		case e.fromBeginning, !stream.CreatedAt.Before(installed.Truncate(time.Millisecond)):
 			return gen, true, nil
 		}
-		if gen.Cursor, err = h.installPosition(ctx, stream, e); err == nil {
-			err = h.startAbsence(ctx, stream, e, &gen.Progress)
+		if gen.Cursor, err = h.installPosition(ctx, stream, e); err != nil {
+			return gen, true, err
+		}
+		v, err := h.version(ctx, stream.Ref, e)
+		if v != nil {
+			err = h.startAbsence(ctx, stream, v, &gen.Progress)
 		}
 		return gen, true, err
 	}
@@ -249,5 +254,9 @@ func parseReset(e *envelope, rule string) (*generation, error) {
 		return nil, nil
 	}
 	p := rules.Progress{Cursor: event.FromSeq, Generation: int(event.Generation), SilentThrough: event.SilentThrough}
-	return &generation{Progress: p, at: e.Time()}, nil
+	gen := &generation{Progress: p, at: e.Time()}
+	if event.Reason == "changed" {
+		gen.changedAt = event.FromSeq
+	}
+	return gen, nil
 }

@@ -21,7 +21,7 @@ func (v *evaluator) load(ctx context.Context) error {
 	stream, err := v.engine.store.Stream(ctx, v.ref)
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
 		v.missing = true
-		return nil
+		return v.createStream(ctx, set)
 	}
 	if err != nil {
 		return fmt.Errorf("looking up stream %q: %w", v.ref.Name, err)
@@ -58,10 +58,11 @@ type loader struct {
 	status store.Standing
 	cursor uint64 // the new shared cursor
 
-	members   []*activeRule
-	anySynced bool // at least one member stays synced
-	updates   []store.RuleProgress
-	reaction  store.Reaction
+	members    []*activeRule
+	anySynced  bool // at least one member stays synced
+	updates    []store.RuleProgress
+	reaction   store.Reaction
+	stateBytes int // estimated size of the initial states in updates
 }
 
 func (l *loader) reconcile(ctx context.Context) error {
@@ -112,7 +113,7 @@ func (l *loader) retire(rule string, row store.Progress) {
 // activate adds a rule to the members. A new rule gets its start position, and a changed
 // one is reset.
 func (l *loader) activate(ctx context.Context, rule *version, row store.Progress, seen bool) error {
-	m := &activeRule{version: rule, stored: row, state: newStateCache(l.evaluator, &rule.spec)}
+	m := &activeRule{version: rule, stored: row, state: newStateCache(l.evaluator, &rule.spec), warnings: &rule.statusIn(l.ref.Name).warnings}
 	m.progress = rules.Progress{
 		Cursor: row.Cursor, Generation: int(row.Generation), Definition: row.Definition, SilentThrough: row.SilentThrough,
 	}
@@ -126,6 +127,9 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		}
 		m.progress = rule.spec.Begin(start.Cursor)
 		m.progress.SilentThrough = start.SilentThrough
+		if update.States, err = l.arm(ctx, rule, 0); err != nil {
+			return err
+		}
 	case rule.spec.Changed(m.progress):
 		m.progress = rule.spec.Reset(m.progress, l.status.Head)
 		update.DropStates = true
@@ -134,6 +138,9 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 			return err
 		}
 		l.reaction.Facts = append(l.reaction.Facts, event)
+		if update.States, err = l.arm(ctx, rule, l.status.Head); err != nil {
+			return err
+		}
 	default:
 		l.anySynced = l.anySynced || row.InStep
 	}

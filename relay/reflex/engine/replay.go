@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"hearth/relay/reflex"
@@ -106,11 +107,19 @@ func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progre
 	if err != nil {
 		return progress, nil, err
 	}
+	initial, err := historyReader{v.engine.store}.initialStates(ctx, store.Stream{Ref: v.ref}, rule, 0, nil)
+	if err != nil {
+		return progress, nil, err
+	}
+	states, err := encodeStates(r.Rule, maps.Keys(initial), initial)
+	if err != nil {
+		return progress, nil, err
+	}
 	progress = m.storedProgress(status.Cursor)
 	progress.InStep = progress.InStep && rule.active()
 	reaction := store.Reaction{
 		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: status.Cursor, Now: status.Cursor},
-		Rules: []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true}},
+		Rules: []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true, States: states}},
 		Facts: []store.Fact{event}, Command: r.Command,
 	}
 	if r.Command != nil {
@@ -121,6 +130,7 @@ func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progre
 		return progress, done.Earlier, err
 	}
 	v.engine.clearCorrupt(v.ref, r.Rule)
+	rule.statuses.Delete(v.ref.Name)
 	v.unload()
 	v.wake()
 	return progress, nil, nil

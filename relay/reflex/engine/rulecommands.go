@@ -21,6 +21,7 @@ const (
 // proposal is a validated rule that is ready to be stored.
 type proposal struct {
 	name       string
+	warning    string
 	spec       []byte
 	provenance []byte
 	event      reflex.RuleInstalled // without the version
@@ -32,7 +33,7 @@ func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome,
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, p.name, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, p.name, p.warning, func(newest store.Rule) (*store.Rule, store.Fact, error) {
 		switch {
 		case newest.Version == 0 || newest.Archived:
 			return o.nextVersion(p, newest)
@@ -49,7 +50,7 @@ func (o *request) update(ctx context.Context, cmd reflex.UpdateRule) (outcome, e
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, p.name, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, p.name, p.warning, func(newest store.Rule) (*store.Rule, store.Fact, error) {
 		if err := o.checkVersion(p.name, newest, cmd.ExpectedVersion); err != nil {
 			return nil, store.Fact{}, err
 		}
@@ -65,7 +66,7 @@ func (o *request) update(ctx context.Context, cmd reflex.UpdateRule) (outcome, e
 
 // archive archives a rule. The run pool then cancels its runs.
 func (o *request) archive(ctx context.Context, cmd reflex.ArchiveRule) (outcome, earlier []byte, err error) {
-	return o.putVersion(ctx, cmd.Rule, func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, cmd.Rule, "", func(newest store.Rule) (*store.Rule, store.Fact, error) {
 		if err := o.checkVersion(cmd.Rule, newest, cmd.ExpectedVersion); err != nil || newest.Archived {
 			return nil, store.Fact{}, err
 		}
@@ -85,16 +86,16 @@ func (o *request) archive(ctx context.Context, cmd reflex.ArchiveRule) (outcome,
 // putVersion stores the version and event that decide derives from the newest version,
 // which is the zero Rule if there is none. decide returns nil if nothing needs to change.
 // Concurrent changes cause a retry.
-func (o *request) putVersion(ctx context.Context, name string, decide func(newest store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+func (o *request) putVersion(ctx context.Context, name, warning string, decide func(newest store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
 	for stale := 0; ; stale++ {
-		outcome, earlier, err = o.tryPutVersion(ctx, name, decide)
+		outcome, earlier, err = o.tryPutVersion(ctx, name, warning, decide)
 		if _, conflict := errors.AsType[*store.StaleError](err); !conflict || stale == maxStale {
 			return outcome, earlier, err
 		}
 	}
 }
 
-func (o *request) tryPutVersion(ctx context.Context, name string, decide func(store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+func (o *request) tryPutVersion(ctx context.Context, name, warning string, decide func(store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
 	var newest store.Rule
 	list, err := o.store.RuleHistory(ctx, o.Space, name, 0, 1)
 	if _, none := errors.AsType[*store.UnknownRuleError](err); err != nil && !none {
@@ -107,7 +108,7 @@ func (o *request) tryPutVersion(ctx context.Context, name string, decide func(st
 	if err != nil {
 		return nil, nil, err
 	}
-	result := reflex.RuleVersionOutcome{Type: "rule_version", Rule: name, Version: newest.Version, Duplicate: rule == nil}
+	result := reflex.RuleVersionOutcome{Type: "rule_version", Rule: name, Version: newest.Version, Duplicate: rule == nil, Warning: warning}
 	var r store.Reaction
 	if rule != nil {
 		result.Version++
@@ -178,7 +179,7 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, instal
 			invalid = append(invalid, actionErrors(err)...)
 		}
 	}
-	p := &proposal{name: r.Name, provenance: provenance, event: reflex.RuleInstalled{Rule: r.Name}}
+	p := &proposal{name: r.Name, warning: firstWarning(r.Warnings), provenance: provenance, event: reflex.RuleInstalled{Rule: r.Name}}
 	if p.spec, err = r.MarshalJSON(); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
 
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -25,6 +26,8 @@ type version struct {
 	types   []string // event types that can match, unless anyType is set
 	anyType bool
 	err     error // parse error
+
+	statuses sync.Map // *streamStatus by stream name
 }
 
 // readRules loads the rules of a space. It reuses the unchanged versions in before.

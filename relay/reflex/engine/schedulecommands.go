@@ -34,18 +34,18 @@ func (o *request) putSchedule(ctx context.Context, cmd reflex.PutSchedule) (outc
 	if len(invalid) > 0 {
 		return nil, nil, invalidSpec(&rules.InvalidError{What: "schedule", Errors: invalid})
 	}
-	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec})
+	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec}, firstWarning(s.Warnings))
 }
 
 // dropSchedule deletes a schedule.
 func (o *request) dropSchedule(ctx context.Context, cmd reflex.DropSchedule) (outcome, earlier []byte, err error) {
-	return o.changeSchedule(ctx, store.ScheduleChange{Name: cmd.Schedule, Drop: true})
+	return o.changeSchedule(ctx, store.ScheduleChange{Name: cmd.Schedule, Drop: true}, "")
 }
 
 // changeSchedule commits a change and makes the ticker reload.
-func (o *request) changeSchedule(ctx context.Context, c store.ScheduleChange) (outcome, earlier []byte, err error) {
+func (o *request) changeSchedule(ctx context.Context, c store.ScheduleChange, warning string) (outcome, earlier []byte, err error) {
 	outcome, earlier, err = o.commit(ctx, store.Reaction{Schedule: &c}, func(store.Reacted) any {
-		return reflex.ScheduleOutcome{Type: "schedule", Schedule: c.Name}
+		return reflex.ScheduleOutcome{Type: "schedule", Schedule: c.Name, Warning: warning}
 	})
 	if err == nil {
 		o.ticker.wake()

@@ -3,6 +3,8 @@ package engine
 import (
 	"encoding/json"
 	"fmt"
+	"iter"
+	"maps"
 	"math"
 	"time"
 
@@ -164,13 +166,18 @@ func (m *stateCache) changes() ([]store.ScopeState, error) {
 	if len(m.dirty) == 0 {
 		return nil, nil
 	}
-	list := make([]store.ScopeState, 0, len(m.dirty))
-	for scope := range m.dirty {
+	return encodeStates(m.rule, maps.Keys(m.dirty), m.states)
+}
+
+// encodeStates converts the states of the given scopes to their stored form.
+func encodeStates(rule string, scopes iter.Seq[string], states map[string]*rules.State) ([]store.ScopeState, error) {
+	var list []store.ScopeState
+	for scope := range scopes {
 		stored := store.ScopeState{Scope: scope}
-		if s := m.states[scope]; s != nil {
+		if s := states[scope]; s != nil {
 			var err error
 			if stored.State, err = json.Marshal(s); err != nil {
-				return nil, fmt.Errorf("encoding state of rule %.100q in scope %.100s: %w", m.rule, scope, err)
+				return nil, fmt.Errorf("encoding state of rule %.100q in scope %.100s: %w", rule, scope, err)
 			}
 			if s.Deadline != 0 {
 				stored.Deadline = time.UnixMicro(s.Deadline)

@@ -16,9 +16,9 @@ const ruleSyntax = `A rule is an object, for example:
 when.filter selects events: {"kind":"on","types":[…]}; {"kind":"where","field":"a.b","op":"eq|ne|lt|le|gt|ge|in|contains|matches|exists","value":…}; ` +
 	`{"kind":"all|any","of":[…]}; {"kind":"not","filter":…}; {"kind":"cel","expression":"event.n > 3 && type == 'x'"}.
 when.pattern decides when to fire: omit it to fire on every match; {"kind":"count","at_least":3,"within":"PT5M"}; {"kind":"sequence","steps":[filter,…],"within":"PT1H"}; ` +
-	`{"kind":"absence","within":"P1D"} fires when no further match follows within the duration.
+	`{"kind":"absence","within":"P1D"} fires when no further match follows within the duration; add "from_save":true to fire even if no event ever matches.
 when.dedupe {"key":["field"],"within":"PT1M"} drops duplicates; when.throttle limits the firing rate; scope.fields keeps separate state per combination of field values.
 then.action: notify {title, text}; webhook {url, method, headers, body}; publish {stream, event}; exec {program, args}; steps {steps:[{name, action, params}]}; worker.
 Strings in params may contain {{…}} expressions: event is the latest match, events lists all matches, scope holds the scope's fields.
 Optional fields: description, streams (default: the call's stream_id), retry {max_attempts, backoff, multiplier, max_backoff}, ordering "scope|none", on_dead_letter "continue|block", ` +
-	`start "now|beginning", timeout, enabled. Durations are ISO 8601, such as "PT5M", or seconds.`
+	`start "now|beginning", timeout, enabled. Durations are like "90m", "1d" or "PT5M", or seconds.`

@@ -118,7 +118,9 @@ func patternSchema() *jsonschema.Schema {
 			variant("sequence", "Fires when events match the steps in order, within the time window from the first.", "steps", "within")(
 				property{"steps", listOf("", refer("Filter"), 2, rules.MaxSteps)}, within,
 			),
-			variant("absence", "Fires when no further event arrives within the time window.", "within")(within),
+			variant("absence", "Fires when no further event arrives within the time window.", "within")(within, property{"from_save", &jsonschema.Schema{
+				Type: "boolean", Description: "If no event has matched yet, count from when the rule is saved. Not allowed with a scope.",
+			}}),
 		},
 	}
 }
@@ -128,7 +130,7 @@ func scheduleSchema() *jsonschema.Schema {
 	schema := object("Publishes tick events at an interval or on a cron schedule.", "name")(
 		property{"name", nameSchema("The schedule name.")},
 		property{"every", orNull(every)},
-		property{"cron", orNull(textSchema("Five fields: minute, hour, day, month, weekday.", 0, rules.MaxExpression))},
+		property{"cron", orNull(textSchema("Five fields: minute, hour, day, month, weekday. Or a macro such as @daily.", 0, rules.MaxExpression))},
 		property{"timezone", withDefault("UTC", textSchema("The time zone for cron, such as Europe/Berlin.", 1, rules.MaxZone))},
 		property{"catch_up", choice("Whether to publish only the latest missed tick, or all of them.", rules.CatchUpSkip, rules.CatchUpAll)},
 		property{"max_catch_up", integer("The maximum number of missed ticks to publish.", rules.MaxCatchUp)},
@@ -148,10 +150,11 @@ func scheduleSchema() *jsonschema.Schema {
 // durationDefinition accepts the formats of rules.ParseDuration, or a number of seconds.
 func durationDefinition() *jsonschema.Schema {
 	return &jsonschema.Schema{
-		Description: "A duration: ISO 8601 (PT5M), hours:minutes:seconds, or a number of seconds.",
+		Description: "A duration: numbers with units (90m, 3 hours), ISO 8601 (PT5M), hours:minutes:seconds, or a number of seconds.",
 		OneOf: []*jsonschema.Schema{
 			{Type: "number", ExclusiveMinimum: "0"},
 			{Type: "string", Pattern: rules.DurationPattern, Not: &jsonschema.Schema{Pattern: "[PT]$"}},
+			{Type: "string", Pattern: `^([0-9]+([.,][0-9]+)? ?[A-Za-z]+(,? (and )?)?)+$`},
 		},
 	}
 }

@@ -1,0 +1,102 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// streamStatus is the in-memory status of a rule version in one stream.
+type streamStatus struct {
+	warnings warningLog
+	savedAt  atomic.Pointer[time.Time] // cached by historyReader.savedAt
+}
+
+func (v *version) statusIn(stream string) *streamStatus {
+	s, _ := v.statuses.LoadOrStore(stream, new(streamStatus))
+	return s.(*streamStatus)
+}
+
+// warningLog keeps the latest warning of a rule. It is safe for concurrent use.
+type warningLog struct {
+	mu                     sync.Mutex
+	warning, missing       string
+	warningSeq, missingSeq uint64
+	evaluated              bool // some event had all the fields that expressions read
+}
+
+// add records the diagnostics of the event at seq.
+func (w *warningLog) add(seq uint64, d rules.Diagnostics) {
+	if d == (rules.Diagnostics{}) {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case d.Warning != "":
+		w.warning, w.warningSeq = d.Warning, seq
+	case d.Missing != "":
+		w.missing, w.missingSeq = d.Missing, seq
+	default:
+		w.evaluated = true
+	}
+}
+
+// latest returns the latest warning, or "". A missing field counts only if it was missing
+// from every event, which suggests a misspelled name.
+func (w *warningLog) latest() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case w.warning != "":
+		return fmt.Sprintf("event %d: %s", w.warningSeq, w.warning)
+	case w.missing != "" && !w.evaluated:
+		return fmt.Sprintf("event %d: %s", w.missingSeq, w.missing)
+	}
+	return ""
+}
+
+// firstWarning describes the first warning about a definition, or returns "".
+func firstWarning(warnings []rules.FieldError) string {
+	if len(warnings) == 0 {
+		return ""
+	}
+	return warnings[0].String()
+}
+
+// RuleHealth implements [reflex.HealthReporter].
+func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (health reflex.RuleHealth, err error) {
+	set, err := e.current(ctx, ref.Space)
+	if err != nil {
+		return health, err
+	}
+	v := set.rules[rule]
+	if v == nil || !v.active() {
+		return health, nil
+	}
+	health.Warning = cmp.Or(v.statusIn(ref.Name).warnings.latest(), firstWarning(v.spec.Warnings))
+	if !v.spec.Waits() {
+		return health, nil
+	}
+	next, err := e.store.DueStates(ctx, ref, rule, time.UnixMicro(never), 1)
+	if err != nil {
+		return health, fmt.Errorf("reading deadlines: %w", err)
+	}
+	if len(next) > 0 {
+		health.Absence, health.Due = reflex.AbsenceArmed, next[0].Deadline.UTC()
+		return health, nil
+	}
+	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+	health.Absence = reflex.AbsenceOverdue
+	if lastFired.Before(saved) {
+		health.Absence = reflex.AbsenceWaiting
+	}
+	return health, err
+}
