@@ -142,7 +142,7 @@ bench-window: build ## Benchmark the window on a virtual display (15 minutes)
 
 .PHONY: soak
 soak: ## Kill a busy relay SOAK_KILLS times and check for data loss
-	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay
+	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target of the relay for FUZZTIME

@@ -58,7 +58,7 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
-	if data, ok := r.(*relay.Stopped); ok {
+	if data, ok := r.(*relay.ReadOnlyRelay); ok {
 		s, err := config.Load(config.ForFolder(folder))
 		if err == nil {
 			err = data.AssumeBackups(s.BackupPlan())
@@ -92,7 +92,7 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 // changeBackups saves backup settings through the running relay, or directly to the
 // settings file if the relay is stopped.
 func changeBackups(ctx context.Context, r remote.Reader, folder string, change console.BackupChange) error {
-	data, stopped := r.(*relay.Stopped)
+	data, stopped := r.(*relay.ReadOnlyRelay)
 	if !stopped {
 		running, ok := r.(console.Settings)
 		if !ok {

@@ -93,7 +93,7 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 		}
 		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
 	}
-	if _, ok := errors.AsType[*backup.LockedError](err); ok {
+	if _, ok := errors.AsType[*backup.DecryptError](err); ok {
 		return terminal.WithHint(err, "pass the secret key file with --identity")
 	}
 	return remote.AlreadyRunning(folder, err)

@@ -15,7 +15,7 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 
 // newBackupManager returns the backup manager for a data folder. A non-nil changed means
 // that the relay is running, so backups are throttled like background verification.
-func newBackupManager(dir string, source backup.Source, id string, o Options, changed func()) *backup.Keeper {
+func newBackupManager(dir string, source backup.Source, id string, o Options, changed func()) *backup.Manager {
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Files: func(encrypted bool) ([]archive.File, error) { return datadir.BackupFiles(dir, encrypted) },
@@ -26,7 +26,7 @@ func newBackupManager(dir string, source backup.Source, id string, o Options, ch
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	return backup.NewKeeper(m, withDefaults(dir, o.Backups), o.Logger, changed)
+	return backup.NewManager(m, withDefaults(dir, o.Backups), o.Logger, changed)
 }
 
 // availableBytes returns the disk space that backups may use in folder, or 0 if it is

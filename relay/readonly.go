@@ -25,7 +25,7 @@ type ReadOnlyRelay struct {
 	reader  *sqlite.Reader
 	lock    *flock.Flock
 	dir     string
-	backups *backup.Keeper
+	backups *backup.Manager
 }
 
 // OpenReadOnly opens a data folder for reading. No relay can start on the folder until

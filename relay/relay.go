@@ -76,7 +76,7 @@ type Relay struct {
 	token          string
 	store          *sqlite.Store
 	hub            *notify.Hub
-	backups        *backup.Keeper
+	backups        *backup.Manager
 	observer       *telemetry.Observer
 	console        *consoleservice.Service
 	systemEvents   *systemevents.Publisher

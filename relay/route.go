@@ -31,7 +31,7 @@ const (
 func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	bodies, sending := guard.NewLanes(smallBodyBudget, largeBodyBudget), guard.NewLanes(smallPageBudget, largePageBudget)
 	reading := guard.NewBudget(pageReadBudget)
-	auth := access.Door{Open: r.open.Load, OwnerToken: r.token}
+	auth := access.Authenticator{Open: r.open.Load, OwnerToken: r.token}
 	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,

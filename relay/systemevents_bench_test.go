@@ -19,7 +19,7 @@ func BenchmarkSystemEvents(b *testing.B) {
 			b.Run(fmt.Sprintf("enabled=%v/new=%v", enabled, fresh), func(b *testing.B) {
 				var kinds []reflex.HappeningKind
 				if enabled {
-					kinds = reflex.HappeningKinds()
+					kinds = reflex.SystemEventKinds()
 				}
 				r, err := Open(b.Context(), b.TempDir(), Options{Happenings: kinds})
 				if err != nil {

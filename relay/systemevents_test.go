@@ -32,7 +32,7 @@ func TestSystemEvents(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var kinds []reflex.HappeningKind
 			if enabled {
-				kinds = reflex.HappeningKinds()
+				kinds = reflex.SystemEventKinds()
 			}
 			r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Happenings: kinds})
 			if err != nil {

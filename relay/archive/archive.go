@@ -126,7 +126,7 @@ const segmentHeaderLen = 8 + 8 + 8 + 8 + 1
 // maxFileName is the longest name that fits the one-byte length prefix.
 const maxFileName = 255
 
-func appendSegment(dst []byte, r store.Run) []byte {
+func appendSegment(dst []byte, r store.Segment) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, r.First)
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Count))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Bytes))
@@ -136,12 +136,12 @@ func appendSegment(dst []byte, r store.Run) []byte {
 }
 
 // parseSegment decodes a segment record. The result aliases b.
-func parseSegment(b []byte) (store.Run, bool) {
+func parseSegment(b []byte) (store.Segment, bool) {
 	if len(b) < segmentHeaderLen || len(b) < segmentHeaderLen+int(b[segmentHeaderLen-1]) {
-		return store.Run{}, false
+		return store.Segment{}, false
 	}
 	wire := segmentHeaderLen + int(b[segmentHeaderLen-1])
-	r := store.Run{
+	r := store.Segment{
 		First:     binary.BigEndian.Uint64(b),
 		Count:     int(binary.BigEndian.Uint64(b[8:])),
 		Bytes:     int(binary.BigEndian.Uint64(b[16:])),

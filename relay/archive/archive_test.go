@@ -26,7 +26,7 @@ type contents struct {
 	Types    []store.Type
 	Commands []store.Remembered
 	Streams  []store.Stream
-	Segments [][]store.Run // per stream
+	Segments [][]store.Segment // per stream
 	Carried  [][]store.Carried
 	Spaces   []store.Carried
 	Keyed    []uint64 // positions of sealed batches and of events with client-supplied IDs
@@ -61,7 +61,7 @@ func drawContents(t *rapid.T) contents {
 	return m
 }
 
-func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Run, keyed []uint64) {
+func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Segment, keyed []uint64) {
 	s = store.Stream{
 		Ref: store.Ref{Space: "default", Name: name}, Kind: store.Kind(rapid.IntRange(0, 1).Draw(t, "kind")),
 		Identity:  protocol.Identity(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "identity")),
@@ -91,7 +91,7 @@ func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Run, 
 				data = append([]byte("S\x01"), data...)
 			}
 			if len(segments) == 0 || rapid.Bool().Draw(t, "new segment") {
-				segments = append(segments, store.Run{
+				segments = append(segments, store.Segment{
 					First: chain.Seq() + 1, WrittenAt: time.UnixMilli(7).UTC(), Writer: rapid.StringMatching("[0-9a-f]{0,8}").Draw(t, "writer"),
 				})
 			}

@@ -13,11 +13,11 @@ import (
 )
 
 // oneEntryStream returns a valid stream and its only segment.
-func oneEntryStream() (store.Stream, store.Run) {
+func oneEntryStream() (store.Stream, store.Segment) {
 	s := store.Stream{Ref: store.Ref{Space: "default", Name: "notes"}, Head: 1, Bytes: 3, CreatedAt: time.UnixMilli(5), WrittenAt: time.UnixMilli(6)}
 	s.Link = protocol.NewChain(0, protocol.Genesis(s.Identity)).Next(0, []byte("one"))
 	e := protocol.Entry{Seq: 1, Link: s.Link, Data: []byte("one"), EndsBatch: true}
-	return s, store.Run{First: 1, Count: 1, Bytes: 3, WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
+	return s, store.Segment{First: 1, Count: 1, Bytes: 3, WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
 }
 
 // Invalid content is rejected despite a correct checksum, and the error points at the
@@ -25,31 +25,31 @@ func oneEntryStream() (store.Stream, store.Run) {
 func TestInvalidStreams(t *testing.T) {
 	distant := time.Date(10_000, 1, 1, 0, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
-		forge func(s *store.Stream, r *store.Run)
+		forge func(s *store.Stream, r *store.Segment)
 		at    string // kind of the rejected record
 	}{
-		"path in name":         {func(s *store.Stream, _ *store.Run) { s.Name = "../notes" }, "S"},
-		"newline in name":      {func(s *store.Stream, _ *store.Run) { s.Name = "notes\n" }, "S"},
-		"long name":            {func(s *store.Stream, _ *store.Run) { s.Name = strings.Repeat("n", 65) }, "S"},
-		"empty name":           {func(s *store.Stream, _ *store.Run) { s.Name = "" }, "S"},
-		"invalid space":        {func(s *store.Stream, _ *store.Run) { s.Space = "De fault" }, "S"},
-		"unknown kind":         {func(s *store.Stream, _ *store.Run) { s.Kind = 7 }, "S"},
-		"no entries":           {func(s *store.Stream, _ *store.Run) { s.Head = 0 }, "S"},
-		"created before 1970":  {func(s *store.Stream, _ *store.Run) { s.CreatedAt = time.UnixMilli(-1) }, "S"},
-		"segment after 9999":   {func(_ *store.Stream, r *store.Run) { r.WrittenAt = distant }, "R"},
-		"segment before 1970":  {func(_ *store.Stream, r *store.Run) { r.WrittenAt = time.UnixMilli(-1) }, "R"},
-		"writer not UTF-8":     {func(_ *store.Stream, r *store.Run) { r.Writer = "\xff" }, "R"},
-		"empty segment":        {func(_ *store.Stream, r *store.Run) { r.Count, r.Wire = 0, nil }, "R"},
-		"negative entry count": {func(_ *store.Stream, r *store.Run) { r.Count = -1 }, "R"},
-		"huge entry count":     {func(_ *store.Stream, r *store.Run) { r.Count = 1 << 62 }, "R"},
-		"huge byte count":      {func(_ *store.Stream, r *store.Run) { r.Bytes = 1 << 62 }, "R"},
-		"wrong first position": {func(_ *store.Stream, r *store.Run) { r.First = 2 }, "R"},
-		"trailing data":        {func(_ *store.Stream, r *store.Run) { r.Wire = append(r.Wire, 0) }, "R"},
-		"wrong identity":       {func(s *store.Stream, _ *store.Run) { s.Identity[0]++ }, "R"},
-		"wrong head":           {func(s *store.Stream, _ *store.Run) { s.Head = 2 }, "E"},
-		"wrong epoch":          {func(s *store.Stream, _ *store.Run) { s.Epoch = 1 }, "E"},
-		"wrong byte count":     {func(s *store.Stream, _ *store.Run) { s.Bytes = 4 }, "E"},
-		"wrong link":           {func(s *store.Stream, _ *store.Run) { s.Link[0]++ }, "E"},
+		"path in name":         {func(s *store.Stream, _ *store.Segment) { s.Name = "../notes" }, "S"},
+		"newline in name":      {func(s *store.Stream, _ *store.Segment) { s.Name = "notes\n" }, "S"},
+		"long name":            {func(s *store.Stream, _ *store.Segment) { s.Name = strings.Repeat("n", 65) }, "S"},
+		"empty name":           {func(s *store.Stream, _ *store.Segment) { s.Name = "" }, "S"},
+		"invalid space":        {func(s *store.Stream, _ *store.Segment) { s.Space = "De fault" }, "S"},
+		"unknown kind":         {func(s *store.Stream, _ *store.Segment) { s.Kind = 7 }, "S"},
+		"no entries":           {func(s *store.Stream, _ *store.Segment) { s.Head = 0 }, "S"},
+		"created before 1970":  {func(s *store.Stream, _ *store.Segment) { s.CreatedAt = time.UnixMilli(-1) }, "S"},
+		"segment after 9999":   {func(_ *store.Stream, r *store.Segment) { r.WrittenAt = distant }, "R"},
+		"segment before 1970":  {func(_ *store.Stream, r *store.Segment) { r.WrittenAt = time.UnixMilli(-1) }, "R"},
+		"writer not UTF-8":     {func(_ *store.Stream, r *store.Segment) { r.Writer = "\xff" }, "R"},
+		"empty segment":        {func(_ *store.Stream, r *store.Segment) { r.Count, r.Wire = 0, nil }, "R"},
+		"negative entry count": {func(_ *store.Stream, r *store.Segment) { r.Count = -1 }, "R"},
+		"huge entry count":     {func(_ *store.Stream, r *store.Segment) { r.Count = 1 << 62 }, "R"},
+		"huge byte count":      {func(_ *store.Stream, r *store.Segment) { r.Bytes = 1 << 62 }, "R"},
+		"wrong first position": {func(_ *store.Stream, r *store.Segment) { r.First = 2 }, "R"},
+		"trailing data":        {func(_ *store.Stream, r *store.Segment) { r.Wire = append(r.Wire, 0) }, "R"},
+		"wrong identity":       {func(s *store.Stream, _ *store.Segment) { s.Identity[0]++ }, "R"},
+		"wrong head":           {func(s *store.Stream, _ *store.Segment) { s.Head = 2 }, "E"},
+		"wrong epoch":          {func(s *store.Stream, _ *store.Segment) { s.Epoch = 1 }, "E"},
+		"wrong byte count":     {func(s *store.Stream, _ *store.Segment) { s.Bytes = 4 }, "E"},
+		"wrong link":           {func(s *store.Stream, _ *store.Segment) { s.Link[0]++ }, "E"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, r := oneEntryStream()
@@ -80,7 +80,7 @@ func TestInvalidEvents(t *testing.T) {
 		}
 		s.Link = protocol.NewChain(0, protocol.Genesis(s.Identity)).Next(epoch, []byte(data))
 		e := protocol.Entry{Seq: 1, Epoch: epoch, Link: s.Link, Data: []byte(data), EndsBatch: true}
-		r := store.Run{First: 1, Count: 1, Bytes: len(data), WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
+		r := store.Segment{First: 1, Count: 1, Bytes: len(data), WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
 		var out bytes.Buffer
 		w, err := archive.NewWriter(&out, archive.Manifest{})
 		if err = errors.Join(err, w.Stream(s), w.Run(r), w.Close()); err != nil {

@@ -40,8 +40,8 @@ type Record struct {
 	File    *File
 	Type    *store.Type
 	Command *store.Remembered
-	Stream  *store.Stream // starts a stream; its segments follow
-	Run     *store.Run    // a segment; valid until the next call to Next
+	Stream  *store.Stream  // starts a stream; its segments follow
+	Run     *store.Segment // a segment; valid until the next call to Next
 	Carried *store.Carried
 
 	// Keyed lists the deduplication keys of the batches and events that end in the
@@ -64,9 +64,9 @@ type Reader struct {
 	types        map[string]map[string]bool // by space, then name
 	commands     uint64
 	stream       store.Stream
-	walk         *store.Walk // verifies the current stream; nil before the first
-	segmentsDone bool        // an automation record has ended the current stream
-	streamsDone  bool        // a rule or schedule has ended the list of streams
+	walk         *store.ChainVerifier // verifies the current stream; nil before the first
+	segmentsDone bool                 // an automation record has ended the current stream
+	streamsDone  bool                 // a rule or schedule has ended the list of streams
 	versions     map[[2]string]uint64
 	ended        bool
 }
@@ -180,7 +180,7 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 		return Record{}, r.corrupt(nil, "misplaced stream record")
 	}
 	r.seen[stream.Ref], r.segmentsDone = true, false
-	r.stream, r.walk = stream, store.NewWalk(stream.Ref, stream.Kind, stream.Identity)
+	r.stream, r.walk = stream, store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 	return Record{Stream: &stream}, nil
 }
 
@@ -189,7 +189,7 @@ func (r *Reader) readSegment(body []byte) (Record, error) {
 	if !ok || r.walk == nil || r.segmentsDone {
 		return Record{}, r.corrupt(nil, "invalid or misplaced segment")
 	}
-	span, err := r.walk.Take([]store.Run{segment})
+	span, err := r.walk.Take([]store.Segment{segment})
 	if err == nil {
 		err = span.Check()
 	}

@@ -58,7 +58,7 @@ func (w *Writer) Command(c store.Remembered) error {
 func (w *Writer) Stream(s store.Stream) error { return w.writeJSON(kindStream, recordOf(s)) }
 
 // Run writes a segment of the current stream.
-func (w *Writer) Run(r store.Run) error {
+func (w *Writer) Run(r store.Segment) error {
 	w.buffer = appendSegment(w.buffer[:0], r)
 	return w.writeRecord(kindSegment, w.buffer)
 }

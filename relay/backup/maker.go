@@ -33,7 +33,7 @@ const (
 // Source is the read-only part of a store that a backup needs.
 type Source interface {
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
+	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Types(ctx context.Context, space string) ([]store.Type, error)
 	Commands(ctx context.Context, after uint64, limit int) ([]store.Remembered, error)
 	Carry(ctx context.Context, ref store.Ref) (store.Stream, []store.Carried, error)
@@ -339,7 +339,7 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 }
 
 // step reports progress for one segment and throttles.
-func (j *job) step(ctx context.Context, r store.Run) error {
+func (j *job) step(ctx context.Context, r store.Segment) error {
 	j.done += uint64(r.Bytes)
 	if j.progress != nil {
 		j.progress(min(j.done, j.total), j.total)

@@ -17,7 +17,7 @@ func startFakeConsole(t *testing.T) (*fakeConsole, *consolehttp.Client) {
 	t.Helper()
 	r, url := start(t)
 	a := &fakeConsole{sampler: full}
-	r.ShowOwner(a)
+	r.SetAdminConsole(a)
 	return a, client(t, r, url)
 }
 

@@ -43,7 +43,7 @@ func (c countingConsole) Changes() (<-chan struct{}, func()) {
 func TestChanges(t *testing.T) {
 	r, url := start(t)
 	following := new(atomic.Int32)
-	r.ShowOwner(countingConsole{r.Console(), following})
+	r.SetAdminConsole(countingConsole{r.Console(), following})
 	c := client(t, r, url)
 	changed, stop := c.Changes()
 	awaitChange(t, changed, "the connection")

@@ -183,7 +183,7 @@ func checkSame(t *testing.T, what string, call func(console.Relay) (any, error),
 // Invalid and unauthorized requests get an uncacheable JSON refusal.
 func TestRefusals(t *testing.T) {
 	r, url := start(t)
-	r.ShowOwner(appConsole{r.Console(), &fakeApp{}})
+	r.SetAdminConsole(appConsole{r.Console(), &fakeApp{}})
 	write(t, url, "notes", "one")
 	owner := "Bearer " + r.OwnerToken()
 	tests := []struct {

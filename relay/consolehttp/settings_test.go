@@ -63,7 +63,7 @@ func TestNetworkAndSettingsRoundTrip(t *testing.T) {
 		neighbourhood: filled[console.Neighbourhood](), checks: filled[[]console.Check](),
 		values: filled[console.Values](), log: filled[[]console.LogLine](),
 	}
-	r.ShowOwner(appConsole{r.Console(), app})
+	r.SetAdminConsole(appConsole{r.Console(), app})
 	c, ctx := client(t, r, url), t.Context()
 	for _, empty := range []bool{false, true} {
 		if empty {
@@ -108,7 +108,7 @@ func wantSame(t *testing.T, want, got any, err error) {
 func TestChangeRefused(t *testing.T) {
 	r, url := start(t)
 	app := &fakeApp{err: errors.New("port must be between 1 and 65535")}
-	r.ShowOwner(appConsole{r.Console(), app})
+	r.SetAdminConsole(appConsole{r.Console(), app})
 	_, err := client(t, r, url).Change(t.Context(), console.Change{Port: new(70000)})
 	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != app.err.Error() {
 		t.Errorf("got %v, want 409 with the console's message", err)
@@ -142,7 +142,7 @@ func TestChangeRefused(t *testing.T) {
 func TestCrossSiteChange(t *testing.T) {
 	r, url := start(t)
 	app := new(fakeApp)
-	r.ShowOwner(appConsole{r.Console(), app})
+	r.SetAdminConsole(appConsole{r.Console(), app})
 	for name, value := range map[string]string{"Origin": "https://elsewhere.example", "Sec-Fetch-Site": "cross-site"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/admin/change", strings.NewReader(`{"open": true}`))
 		if err != nil {
@@ -169,7 +169,7 @@ func TestLargeLog(t *testing.T) {
 	for n := range 1000 {
 		app.log = append(app.log, console.LogLine{Number: uint64(n + 1), Text: strings.Repeat("\x01", 8<<10)})
 	}
-	r.ShowOwner(appConsole{r.Console(), app})
+	r.SetAdminConsole(appConsole{r.Console(), app})
 	lines, err := client(t, r, url).Log(t.Context())
 	if err != nil || len(lines) < 100 || len(lines) == 1000 || lines[len(lines)-1].Number != 1000 {
 		t.Errorf("got %d lines, %v, want a tail of 100 to 999 lines", len(lines), err)
@@ -180,7 +180,7 @@ func TestLargeLog(t *testing.T) {
 func TestSelfTestBusy(t *testing.T) {
 	r, url := start(t)
 	app := &fakeApp{testing: make(chan struct{})}
-	r.ShowOwner(appConsole{r.Console(), app})
+	r.SetAdminConsole(appConsole{r.Console(), app})
 	c := client(t, r, url)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 2)

@@ -56,7 +56,7 @@ func TestUnhealthy(t *testing.T) {
 	h := streamhttp.New(streamhttp.Options{Observer: &r.records, Closing: r.closing.Load, Trouble: func() error { return errors.New("engine stopped") }})
 	for loopback, want := range map[bool]string{true: "not ok: engine stopped\n", false: "not ok\n"} {
 		w := httptest.NewRecorder()
-		ctx := access.NewContext(t.Context(), access.Visitor{Loopback: loopback})
+		ctx := access.NewContext(t.Context(), access.Client{Loopback: loopback})
 		h.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, "/health", http.NoBody))
 		if w.Code != http.StatusServiceUnavailable || w.Body.String() != want {
 			t.Errorf("loopback=%t: unexpected response %d %q", loopback, w.Code, w.Body)
@@ -112,7 +112,7 @@ func TestPanicReleasesMemory(t *testing.T) {
 	h := streamhttp.New(streamhttp.Options{Hub: &r.hub, Observer: &r.records, Bodies: r.budget, Pages: pages, Sending: r.sending, Closing: r.closing.Load})
 	w := httptest.NewRecorder()
 	q := httptest.NewRequest(http.MethodGet, path("notes"), http.NoBody)
-	h.ServeHTTP(w, q.WithContext(access.NewContext(q.Context(), access.Visitor{Space: access.DefaultSpace})))
+	h.ServeHTTP(w, q.WithContext(access.NewContext(q.Context(), access.Client{Space: access.DefaultSpace})))
 	if w.Code != http.StatusInternalServerError {
 		t.Errorf("got status %d, want 500", w.Code)
 	}

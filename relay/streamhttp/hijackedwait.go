@@ -27,7 +27,7 @@ const idleTimeout = 2 * time.Minute
 type hijackedWait struct {
 	*waiter
 	handler *Handler
-	client  access.Visitor
+	client  access.Client
 	server  *http.Server // gets the connection back
 	conn    net.Conn
 	header  []byte // response header without Date and Content-Length

@@ -14,18 +14,18 @@ import (
 type Observer interface {
 	// Wrote reports a committed or duplicate batch. bytes is the body size; took is the
 	// time spent decoding and storing it.
-	Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w store.Written, bytes int, took time.Duration)
+	Wrote(ctx context.Context, v access.Client, ref store.Ref, w store.Written, bytes int, took time.Duration)
 
 	// Read reports a page. bytes is the response size, took is the time spent in the
 	// store, and err is the error from sending, if any.
-	Read(ctx context.Context, v access.Visitor, ref store.Ref, p store.Page, bytes int, took time.Duration, err error)
+	Read(ctx context.Context, v access.Client, ref store.Ref, p store.Page, bytes int, took time.Duration, err error)
 
 	// Waiting reports a change in the number of pending long polls.
 	Waiting(delta int)
 
 	// Waited reports a completed long poll with the number of watched and changed
 	// streams.
-	Waited(ctx context.Context, v access.Visitor, watched, changed int, took time.Duration)
+	Waited(ctx context.Context, v access.Client, watched, changed int, took time.Duration)
 
 	// Refused reports a refused request.
 	Refused(ctx context.Context, r Refusal)
@@ -44,7 +44,7 @@ const (
 
 // Refusal describes a refused request.
 type Refusal struct {
-	Visitor  access.Visitor // only Remote and Loopback are set if authentication failed
+	Visitor  access.Client // only Remote and Loopback are set if authentication failed
 	Action   Action
 	Stream   string // from the path, not validated; may be empty
 	Position uint64 // of the client's cursor, if any

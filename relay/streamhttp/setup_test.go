@@ -134,13 +134,13 @@ type recorder struct {
 	waiting  atomic.Int64
 }
 
-func (r *recorder) Wrote(_ context.Context, _ access.Visitor, _ store.Ref, w store.Written, _ int, _ time.Duration) {
+func (r *recorder) Wrote(_ context.Context, _ access.Client, _ store.Ref, w store.Written, _ int, _ time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.wrote = append(r.wrote, w)
 }
 
-func (r *recorder) Read(context.Context, access.Visitor, store.Ref, store.Page, int, time.Duration, error) {
+func (r *recorder) Read(context.Context, access.Client, store.Ref, store.Page, int, time.Duration, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.pages++
@@ -148,7 +148,7 @@ func (r *recorder) Read(context.Context, access.Visitor, store.Ref, store.Page, 
 
 func (r *recorder) Waiting(delta int) { r.waiting.Add(int64(delta)) }
 
-func (r *recorder) Waited(_ context.Context, _ access.Visitor, _, changed int, _ time.Duration) {
+func (r *recorder) Waited(_ context.Context, _ access.Client, _, changed int, _ time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.waited = append(r.waited, changed)
@@ -234,7 +234,7 @@ func newRelay(t testing.TB, metrics http.Handler) *relay {
 	if err != nil {
 		t.Fatal(err)
 	}
-	auth := &access.Door{Open: r.open.Load, OwnerToken: ownerToken}
+	auth := &access.Authenticator{Open: r.open.Load, OwnerToken: ownerToken}
 	r.handler = g.Handler(auth.Handler(r.streams, r.streams.Refuse), r.streams.Refuse)
 	return r
 }

@@ -169,7 +169,7 @@ func (a *Automations) runValues() console.RunValues {
 // Options converts the settings to relay options. A nil receiver yields the defaults.
 func (a *Automations) Options() relay.AutomationOptions {
 	v := a.runValues()
-	o := relay.AutomationOptions{Runs: relay.KeptRuns{For: time.Duration(v.RunsKeepDays.Value) * day, Most: uint64(v.RunsKeep.Value)}}
+	o := relay.AutomationOptions{Runs: relay.RunRetention{For: time.Duration(v.RunsKeepDays.Value) * day, Most: uint64(v.RunsKeep.Value)}}
 	if a != nil {
 		o.Actions = a.Settings
 	}

@@ -22,7 +22,7 @@ func checkMutedEvents(kinds []console.Happening) error {
 
 // SystemEvents returns the kinds of system events to publish.
 func (s Settings) SystemEvents() (kinds []reflex.HappeningKind) {
-	for _, kind := range reflex.HappeningKinds() {
+	for _, kind := range reflex.SystemEventKinds() {
 		if !slices.Contains(s.Values().Untold.Value, console.Happening(kind)) {
 			kinds = append(kinds, kind)
 		}

@@ -13,7 +13,7 @@ import (
 func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
 	var got []console.Happening
-	for _, kind := range reflex.HappeningKinds() {
+	for _, kind := range reflex.SystemEventKinds() {
 		got = append(got, console.Happening(kind))
 	}
 	if diff := cmp.Diff(got, console.Happenings()); diff != "" {

@@ -51,7 +51,7 @@ func Attach(ctx context.Context, folder string) (r Reader, run *RunFile, err err
 	if client != nil {
 		return client, run, nil
 	}
-	data, err := relay.Look(ctx, folder)
+	data, err := relay.OpenReadOnly(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, terminal.WithHint(
 			fmt.Errorf("no relay data in %s", folder),

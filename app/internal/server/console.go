@@ -54,8 +54,8 @@ func (srv *Server) Change(ctx context.Context, change console.Change) (string, e
 	}
 	summary, err := srv.applyChange(ctx, change, after)
 	if err != nil {
-		srv.relay.TellHappenings(before.SystemEvents())
-		srv.relay.KeepRuns(before.Saved.Automations.Options().Runs)
+		srv.relay.SetSystemEvents(before.SystemEvents())
+		srv.relay.SetRunRetention(before.Saved.Automations.Options().Runs)
 		if change.BackupChange != (console.BackupChange{}) {
 			err = errors.Join(err, srv.relay.PlanBackups(before.BackupPlan(), false))
 		}
@@ -80,7 +80,7 @@ func (srv *Server) applyChange(ctx context.Context, change console.Change, after
 		}
 	}
 	if change.Untold != nil {
-		srv.relay.TellHappenings(after.SystemEvents())
+		srv.relay.SetSystemEvents(after.SystemEvents())
 		change.Untold = nil
 		if change == (console.Change{}) {
 			srv.settings = after
@@ -88,7 +88,7 @@ func (srv *Server) applyChange(ctx context.Context, change console.Change, after
 		}
 	}
 	if change.RunChange != (console.RunChange{}) {
-		srv.relay.KeepRuns(after.Saved.Automations.Options().Runs)
+		srv.relay.SetRunRetention(after.Saved.Automations.Options().Runs)
 		change.RunChange = console.RunChange{}
 		if change == (console.Change{}) {
 			srv.settings = after

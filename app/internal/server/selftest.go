@@ -40,7 +40,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 		}}, nil
 	}
 	port := addrs[0].Port
-	trials, probeErr := discovery.Try(ctx, multicastWait, state.Options)
+	trials, probeErr := discovery.CheckMulticast(ctx, multicastWait, state.Options)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -76,7 +76,7 @@ func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string
 
 // multicastChecks reports whether multicast works on each interface and whether other
 // devices respond.
-func multicastChecks(trials []discovery.Trial, probeErr error) (checks []console.Check) {
+func multicastChecks(trials []discovery.MulticastCheck, probeErr error) (checks []console.Check) {
 	if probeErr != nil {
 		return []console.Check{{
 			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),

@@ -15,17 +15,17 @@ import (
 // Each interface gets a check. Responses are checked only if a query was sent.
 func TestMulticastChecks(t *testing.T) {
 	for name, test := range map[string]struct {
-		trials []discovery.Trial
+		trials []discovery.MulticastCheck
 		failed error
 		want   map[string]console.Outcome
 	}{
 		"no network": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
 		"port in use": {
-			trials: []discovery.Trial{{Interface: "eth0", Err: discovery.ErrPortTaken}},
+			trials: []discovery.MulticastCheck{{Interface: "eth0", Err: discovery.ErrPortTaken}},
 			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
 		},
 		"one of two": {
-			trials: []discovery.Trial{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
+			trials: []discovery.MulticastCheck{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
 			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
 		},
 	} {

@@ -103,7 +103,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		return nil, errors.Join(err, srv.Close())
 	}
 	r.SetOpen(values.Open.Value)
-	r.ShowOwner(srv)
+	r.SetAdminConsole(srv)
 	srv.serve(listeners)
 	if err := srv.publishState(); err != nil {
 		return nil, errors.Join(err, srv.Close())

@@ -30,7 +30,7 @@ type Relay struct {
 
 	Store    *sqlite.Store
 	Hub      *notify.Hub
-	Backups  *backup.Keeper
+	Backups  *backup.Manager
 	Importer *transfer.Importer
 	Observer *telemetry.Observer
 	Notices  *systemevents.Notices

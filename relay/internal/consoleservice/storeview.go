@@ -28,7 +28,7 @@ type Reader interface {
 	Totals(ctx context.Context) (store.Totals, error)
 	Damaged() []*store.DamagedError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
+	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
 // StoreView implements the console methods that do not need a running relay.
@@ -37,12 +37,12 @@ type StoreView struct {
 	dir         string
 	store       Reader
 	workers     int // hashing goroutines for Verify, in addition to the reader
-	backups     *backup.Keeper
+	backups     *backup.Manager
 }
 
 // NewStoreView returns a view of the stopped relay with the given ID and data
 // folder.
-func NewStoreView(id, dir string, r Reader, backups *backup.Keeper) StoreView {
+func NewStoreView(id, dir string, r Reader, backups *backup.Manager) StoreView {
 	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups}
 }
 

@@ -17,11 +17,11 @@ var errUnauthenticated = errors.New("request bypassed authentication")
 
 // Client returns the authenticated client of r. If r has not passed authentication,
 // it returns an anonymous client for logging, and an error.
-func Client(r *http.Request) (access.Visitor, error) {
+func Client(r *http.Request) (access.Client, error) {
 	if client, ok := access.FromContext(r.Context()); ok {
 		return client, nil
 	}
-	return access.Stranger(r), errUnauthenticated
+	return access.Anonymous(r), errUnauthenticated
 }
 
 // HasMediaType reports whether r has the given Content-Type, ignoring case and parameters.

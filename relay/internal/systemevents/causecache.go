@@ -51,7 +51,7 @@ func (c *causeCache) record(ref store.Ref, by reflex.Causation) {
 }
 
 // lookup returns the causation of an event, or zero if no known run caused it.
-func (c *causeCache) lookup(space string, event reflex.Happening) reflex.Causation {
+func (c *causeCache) lookup(space string, event reflex.SystemEvent) reflex.Causation {
 	moved, ok := event.(reflex.StreamMoved)
 	if !ok {
 		return reflex.Causation{}

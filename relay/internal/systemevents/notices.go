@@ -37,7 +37,7 @@ func (n *Notices) Notify(ctx context.Context, notice actions.Notice) error {
 	if err != nil {
 		return err
 	}
-	event, err := reflex.HappeningJSON(reflex.Noticed{
+	event, err := reflex.MarshalSystemEvent(reflex.Noticed{
 		Title: notice.Title, Text: notice.Text, Stream: notice.Name, Rule: notice.Actor.Rule, RunID: notice.Actor.RunID,
 	})
 	if err != nil {

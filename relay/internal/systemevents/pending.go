@@ -33,7 +33,7 @@ const (
 type pendingEvents struct {
 	streams  throttledQueue[string, streamUpdate]
 	refusals throttledQueue[refusalKey, refusalCount]
-	others   []reflex.Happening // oldest first
+	others   []reflex.SystemEvent // oldest first
 	dropped  uint64
 
 	limiter *rate.Limiter
@@ -96,7 +96,7 @@ func (q *pendingEvents) addRefusal(now time.Time, key refusalKey, action, stream
 }
 
 // add queues an event that is not coalesced.
-func (q *pendingEvents) add(event reflex.Happening) {
+func (q *pendingEvents) add(event reflex.SystemEvent) {
 	if len(q.others) == maxPending {
 		q.dropped++
 		return
@@ -106,7 +106,7 @@ func (q *pendingEvents) add(event reflex.Happening) {
 
 // take removes and returns the events that the limits allow now, rarest kinds first, and
 // reports whether any remain.
-func (q *pendingEvents) take(now time.Time) (events []reflex.Happening, more bool) {
+func (q *pendingEvents) take(now time.Time) (events []reflex.SystemEvent, more bool) {
 	tokens := int(q.limiter.TokensAt(now))
 	if q.dropped > 0 && tokens > 0 {
 		events = append(events, reflex.LeftOut{Count: q.dropped})

@@ -61,7 +61,7 @@ type Publisher struct {
 	enabled    map[reflex.HappeningKind]bool
 	spaces     map[string]*spaceQueue
 	swept      time.Time
-	broadcasts []reflex.Happening // events for every space in use
+	broadcasts []reflex.SystemEvent // events for every space in use
 }
 
 // spaceQueue holds the pending events of one space.
@@ -92,7 +92,7 @@ func (p *Publisher) SetKinds(kinds []reflex.HappeningKind) {
 }
 
 // add queues an event for one space.
-func (p *Publisher) add(space string, event reflex.Happening) {
+func (p *Publisher) add(space string, event reflex.SystemEvent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.enabled[reflex.KindOf(event)] {
@@ -105,7 +105,7 @@ func (p *Publisher) add(space string, event reflex.Happening) {
 }
 
 // broadcast queues an event for every space in use.
-func (p *Publisher) broadcast(event reflex.Happening) {
+func (p *Publisher) broadcast(event reflex.SystemEvent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.enabled[reflex.KindOf(event)] && len(p.broadcasts) < maxPending {
@@ -285,7 +285,7 @@ func (p *Publisher) flushSpace(space string) (more bool, err error) {
 }
 
 // take removes and returns a space's ready events.
-func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []reflex.Happening, more bool) {
+func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []reflex.SystemEvent, more bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	q.used = q.used || used
@@ -298,7 +298,7 @@ func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []refle
 
 // countDropped returns the number of events lost when list is dropped, including earlier
 // losses that it reports.
-func countDropped(list []reflex.Happening) (count uint64) {
+func countDropped(list []reflex.SystemEvent) (count uint64) {
 	for _, event := range list {
 		if before, ok := event.(reflex.LeftOut); ok {
 			count += before.Count
@@ -313,7 +313,7 @@ var systemActor = reflex.Actor{Kind: reflex.System, Name: "relay"}
 
 // publish appends events to a space's _relay stream. Consecutive events with the same
 // cause share a batch.
-func (p *Publisher) publish(space string, list []reflex.Happening) error {
+func (p *Publisher) publish(space string, list []reflex.SystemEvent) error {
 	for len(list) > 0 {
 		cause, count := p.causes.lookup(space, list[0]), 1
 		for count < len(list) && p.causes.lookup(space, list[count]) == cause {
@@ -328,7 +328,7 @@ func (p *Publisher) publish(space string, list []reflex.Happening) error {
 }
 
 // publishBatch appends events with one causation, which may be zero.
-func (p *Publisher) publishBatch(space string, list []reflex.Happening, by reflex.Causation) (err error) {
+func (p *Publisher) publishBatch(space string, list []reflex.SystemEvent, by reflex.Causation) (err error) {
 	var cause *reflex.Causation
 	if by != (reflex.Causation{}) {
 		cause = &by
@@ -338,7 +338,7 @@ func (p *Publisher) publishBatch(space string, list []reflex.Happening, by refle
 		return err
 	}
 	for i, event := range list {
-		if batch.Events[i].JSON, err = reflex.HappeningJSON(event); err != nil {
+		if batch.Events[i].JSON, err = reflex.MarshalSystemEvent(event); err != nil {
 			return err
 		}
 	}

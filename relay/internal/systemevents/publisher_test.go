@@ -198,9 +198,9 @@ func TestFloodIsRateLimited(t *testing.T) {
 func TestSpacesAreBounded(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.HappeningKinds()...)
+		f := newFixture(t, reflex.SystemEventKinds()...)
 		for i := range 3 * maxSpaces {
-			f.publisher.ReportRefusal(access.Visitor{Space: fmt.Sprint("space-", i), Loopback: true}, "stream_not_found", "read", "notes")
+			f.publisher.ReportRefusal(access.Client{Space: fmt.Sprint("space-", i), Loopback: true}, "stream_not_found", "read", "notes")
 		}
 		time.Sleep(time.Hour)
 		if totals, err := f.Totals(t.Context()); err != nil || totals.Streams != 0 {
@@ -233,14 +233,14 @@ func TestRefusalEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, reflex.Refusals)
 		f.append(t, "default", "notes")
-		local := access.Visitor{Space: "default", Loopback: true}
+		local := access.Client{Space: "default", Loopback: true}
 		f.publisher.ReportRefusal(local, "epoch_behind", "write", "notes")
 		time.Sleep(flushInterval / 2) // no flush can split the following reports
 		for range 5 {
 			f.publisher.ReportRefusal(local, "epoch_behind", "write", "tasks")
-			f.publisher.ReportRefusal(access.Visitor{Space: "default", Key: "k1"}, "too_large", "write", "notes")
-			f.publisher.ReportRefusal(access.Visitor{Space: "default"}, "too_large", "write", "notes") // from the network, without a key
-			f.publisher.ReportRefusal(access.Visitor{Loopback: true}, "host_refused", "other", "")     // not admitted
+			f.publisher.ReportRefusal(access.Client{Space: "default", Key: "k1"}, "too_large", "write", "notes")
+			f.publisher.ReportRefusal(access.Client{Space: "default"}, "too_large", "write", "notes") // from the network, without a key
+			f.publisher.ReportRefusal(access.Client{Loopback: true}, "host_refused", "other", "")     // not admitted
 			f.publisher.ReportRefusal(local, "forbidden", "write", reflex.RelayStream)
 		}
 		time.Sleep(time.Hour)
@@ -297,7 +297,7 @@ func TestBackupFailureReason(t *testing.T) {
 	for want, err := range map[reflex.BackupFailure]error{
 		reflex.FolderMissing:    &backup.MissingError{},
 		reflex.FolderForbidden:  &backup.AccessError{},
-		reflex.FolderOthers:     &backup.OthersError{},
+		reflex.FolderOthers:     &backup.ForeignFolderError{},
 		reflex.FolderFull:       fmt.Errorf("writing: %w", syscall.ENOSPC),
 		reflex.BackupUnreadable: &backup.UnreadableError{},
 		reflex.BackupOther:      errors.New("anything else"),
@@ -313,7 +313,7 @@ func TestBackupFailureReason(t *testing.T) {
 func BenchmarkReportHeads(b *testing.B) {
 	for _, streams := range []int{8, 100 * maxPending} {
 		b.Run(fmt.Sprint("streams=", streams), func(b *testing.B) {
-			f := New(reflex.HappeningKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
+			f := New(reflex.SystemEventKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
 			moves := make([]store.Moved, streams)
 			for i := range moves {
 				moves[i] = headChange(fmt.Sprint("stream-", i), 0, 1)

@@ -36,7 +36,7 @@ func (p *Publisher) ReportHeads(moves []store.Moved) {
 
 // ReportRefusal reports a refused request. It ignores anonymous network clients, which
 // could cause refusals at no cost, and requests for _relay itself.
-func (p *Publisher) ReportRefusal(v access.Visitor, code, action, stream string) {
+func (p *Publisher) ReportRefusal(v access.Client, code, action, stream string) {
 	known := v.Space != "" && (v.Key != "" || v.Loopback)
 	if !known || stream == reflex.RelayStream {
 		return
@@ -75,9 +75,9 @@ func backupFailureReason(err error) reflex.BackupFailure {
 		return reflex.FolderMissing
 	case isError[*backup.AccessError](err):
 		return reflex.FolderForbidden
-	case isError[*backup.OthersError](err):
+	case isError[*backup.ForeignFolderError](err):
 		return reflex.FolderOthers
-	case isError[*backup.RoomError](err), errors.Is(err, syscall.ENOSPC):
+	case isError[*backup.NoSpaceError](err), errors.Is(err, syscall.ENOSPC):
 		return reflex.FolderFull
 	case isError[*backup.UnreadableError](err):
 		return reflex.BackupUnreadable

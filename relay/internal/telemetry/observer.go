@@ -62,7 +62,7 @@ func (o *Observer) Refusals() []console.Refusal { return o.refusals.recent() }
 func (o *Observer) RefusalCount() uint64 { return o.refusals.count() }
 
 // countRead counts a page of entries or events.
-func (o *Observer) countRead(v access.Visitor, stream string, bytes int, took time.Duration) {
+func (o *Observer) countRead(v access.Client, stream string, bytes int, took time.Duration) {
 	o.activity.recordRead(time.Now(), clientAddr(v), v.Key, stream)
 	o.metrics.reads.Inc()
 	o.metrics.bytesRead.Add(float64(bytes))
@@ -71,7 +71,7 @@ func (o *Observer) countRead(v access.Visitor, stream string, bytes int, took ti
 
 // recordRefusal records a refusal. cause is logged and may hold details that the client
 // did not receive.
-func (o *Observer) recordRefusal(ctx context.Context, v access.Visitor, r console.Refusal, cause error) {
+func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console.Refusal, cause error) {
 	o.metrics.refusals.WithLabelValues(r.Code).Inc()
 	level := slog.LevelInfo
 	if r.Code == string(protocol.Internal) {
@@ -90,7 +90,7 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Visitor, r consol
 }
 
 // clientAddr returns the client's IP address, or "" if it is unknown.
-func clientAddr(v access.Visitor) string {
+func clientAddr(v access.Client) string {
 	if !v.Remote.IsValid() {
 		return ""
 	}

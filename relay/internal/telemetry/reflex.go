@@ -24,7 +24,7 @@ type reflexObserver struct{ *Observer }
 func (o *Observer) Reflex() reflexhttp.Observer { return reflexObserver{o} }
 
 // Published implements [reflexhttp.Observer].
-func (o *Observer) Published(ctx context.Context, v access.Visitor, ref store.Ref, events []store.Published, bytes int, took time.Duration) {
+func (o *Observer) Published(ctx context.Context, v access.Client, ref store.Ref, events []store.Published, bytes int, took time.Duration) {
 	if len(events) == 0 {
 		return // empty request
 	}
@@ -41,7 +41,7 @@ func (o *Observer) Published(ctx context.Context, v access.Visitor, ref store.Re
 }
 
 // countPublished counts published events, of which added were not duplicates.
-func (o *Observer) countPublished(v access.Visitor, ref store.Ref, events, added, bytes int, took time.Duration) {
+func (o *Observer) countPublished(v access.Client, ref store.Ref, events, added, bytes int, took time.Duration) {
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, events, bytes)
 	o.metrics.eventsPublished.Add(float64(added))
 	o.metrics.eventDuplicates.Add(float64(events - added))
@@ -55,7 +55,7 @@ const commandOK = "ok"
 const outcomePublished = "published"
 
 // Commanded implements [reflexhttp.Observer].
-func (o *Observer) Commanded(ctx context.Context, v access.Visitor, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration) {
+func (o *Observer) Commanded(ctx context.Context, v access.Client, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration) {
 	result := commandOK
 	if r.Rejection != nil {
 		result = string(r.Rejection.Type)
@@ -74,7 +74,7 @@ func (o *Observer) Commanded(ctx context.Context, v access.Visitor, ref store.Re
 }
 
 // Paged implements [reflexhttp.Observer].
-func (o *Observer) Paged(ctx context.Context, v access.Visitor, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error) {
+func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error) {
 	o.countRead(v, ref.Name, bytes, took)
 	o.metrics.eventsRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
@@ -88,7 +88,7 @@ func (o *Observer) Paged(ctx context.Context, v access.Visitor, ref store.Ref, p
 }
 
 // Following implements [reflexhttp.Observer].
-func (o *Observer) Following(ctx context.Context, v access.Visitor, ref store.Ref) {
+func (o *Observer) Following(ctx context.Context, v access.Client, ref store.Ref) {
 	o.following.Add(1)
 	o.activity.recordFollow(time.Now(), clientAddr(v), v.Key, ref.Name)
 	o.logger.LogAttrs(ctx, slog.LevelInfo, "follow", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
@@ -97,7 +97,7 @@ func (o *Observer) Following(ctx context.Context, v access.Visitor, ref store.Re
 }
 
 // Followed implements [reflexhttp.Observer].
-func (o *Observer) Followed(ctx context.Context, v access.Visitor, ref store.Ref, events uint64, code int, took time.Duration) {
+func (o *Observer) Followed(ctx context.Context, v access.Client, ref store.Ref, events uint64, code int, took time.Duration) {
 	o.following.Add(-1)
 	o.metrics.eventsSent.Add(float64(events))
 	o.logger.LogAttrs(ctx, slog.LevelInfo, "followed", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
@@ -129,7 +129,7 @@ func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 }
 
 // ToolCalled records an MCP tool call. Tools that write count as commands.
-func (o *Observer) ToolCalled(ctx context.Context, v access.Visitor, c reflexmcp.Call) {
+func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c reflexmcp.Call) {
 	ref := store.Ref{Space: v.Space, Name: c.Stream}
 	result := commandOK
 	if c.Rejection != nil {

@@ -14,7 +14,7 @@ import (
 var _ streamhttp.Observer = (*Observer)(nil)
 
 // Wrote implements [streamhttp.Observer].
-func (o *Observer) Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w store.Written, bytes int, took time.Duration) {
+func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w store.Written, bytes int, took time.Duration) {
 	entries := w.Last - w.First + 1
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, int(entries), bytes)
 	if w.Repeated {
@@ -31,7 +31,7 @@ func (o *Observer) Wrote(ctx context.Context, v access.Visitor, ref store.Ref, w
 }
 
 // Read implements [streamhttp.Observer].
-func (o *Observer) Read(ctx context.Context, v access.Visitor, ref store.Ref, p store.Page, bytes int, took time.Duration, err error) {
+func (o *Observer) Read(ctx context.Context, v access.Client, ref store.Ref, p store.Page, bytes int, took time.Duration, err error) {
 	o.countRead(v, ref.Name, bytes, took)
 	o.metrics.entriesRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
@@ -51,7 +51,7 @@ func (o *Observer) Waiting(delta int) {
 }
 
 // Waited implements [streamhttp.Observer].
-func (o *Observer) Waited(ctx context.Context, v access.Visitor, watched, differ int, took time.Duration) {
+func (o *Observer) Waited(ctx context.Context, v access.Client, watched, differ int, took time.Duration) {
 	o.activity.recordWait(time.Now(), clientAddr(v), v.Key)
 	o.metrics.waits.Inc()
 	o.logger.LogAttrs(ctx, slog.LevelDebug, "wait", slog.String("client", clientAddr(v)), slog.String("space", v.Space),

@@ -15,7 +15,7 @@ import (
 // Source is the part of a store that an export reads.
 type Source interface {
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Run, error)
+	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
 // Export writes streams to an archive with the manifest m, stamped with the
@@ -51,7 +51,7 @@ func exportStream(ctx context.Context, from Source, w *archive.Writer, ref store
 	if err := w.Stream(s); err != nil {
 		return err
 	}
-	verifier := store.NewWalk(ref, s.Kind, s.Identity)
+	verifier := store.NewChainVerifier(ref, s.Kind, s.Identity)
 	for verifier.Seq() < s.Head {
 		segments, err := from.Runs(ctx, ref, verifier.Seq(), s.Head)
 		if err != nil {

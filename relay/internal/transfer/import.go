@@ -133,7 +133,7 @@ func (j *importJob) compare(ctx context.Context, archived store.Stream) (importe
 }
 
 // checkDivergence checks the local head against the segment that contains its position.
-func (s *importedStream) checkDivergence(r store.Run) {
+func (s *importedStream) checkDivergence(r store.Segment) {
 	if s.conflict != nil || s.before < r.First || s.before > r.Last() {
 		return
 	}
@@ -229,7 +229,7 @@ func trimThrough(w store.Walked, after uint64) store.Walked {
 	if w.First > after {
 		return w
 	}
-	rest := store.Walked{Run: store.Run{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
+	rest := store.Walked{Run: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
 	for e, err := range (store.Page{Wire: [][]byte{w.Wire}}).All() {
 		if err == nil && e.Seq > after {
 			rest.Count, rest.Bytes, rest.Wire = rest.Count+1, rest.Bytes+len(e.Data), e.Append(rest.Wire)

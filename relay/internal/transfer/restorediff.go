@@ -153,7 +153,7 @@ func (d *currentData) classify(ctx context.Context, c comparison, s, current sto
 }
 
 // linkAt returns the link at a position in a segment.
-func linkAt(segment store.Run, seq uint64) (protocol.Link, error) {
+func linkAt(segment store.Segment, seq uint64) (protocol.Link, error) {
 	for e, err := range (store.Page{Wire: [][]byte{segment.Wire}}).All() {
 		if err != nil || e.Seq == seq {
 			return e.Link, err

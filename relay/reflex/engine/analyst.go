@@ -33,7 +33,7 @@ type historyStore interface {
 }
 
 // Analyst explains and dry-runs rules by evaluating them against the log without writing
-// anything. It implements [reflex.Analyst].
+// anything. It implements [reflex.RuleInspector].
 type Analyst struct {
 	historyReader
 	now      func() time.Time

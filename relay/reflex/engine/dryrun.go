@@ -13,7 +13,7 @@ import (
 // maxDryRunFirings is the number of most recent firings that a dry run returns.
 const maxDryRunFirings = 20
 
-// Rehearse implements [reflex.Analyst]. It dry-runs a rule against the newest events that
+// Rehearse implements [reflex.RuleInspector]. It dry-runs a rule against the newest events that
 // fit the scan limits, and stops early if evaluation exceeds its budget. Absences fire at
 // their deadlines, up to now. A missing stream yields an empty result. The error is a
 // *[rules.InvalidError] or comes from the store.

@@ -13,7 +13,7 @@ import (
 // reactor is the actor of the events that evaluation generates.
 var reactor = reflex.Actor{Kind: reflex.System, Name: "reactor"}
 
-// Event types that evaluation generates; see [reflex.OwnEvents].
+// Event types that evaluation generates; see [reflex.ReservedEvents].
 const (
 	ruleFired   = "rule_fired"
 	ruleErrored = "rule_errored"
@@ -23,7 +23,7 @@ const (
 
 func firedEvent(stream, rule string, f rules.Firing) (store.Fact, error) {
 	event := reflex.RuleFired{Rule: rule, Scope: f.Scope, ScopeKey: f.ScopeKey, FiringID: f.ID, Matched: f.Matched}
-	return reflex.Fact(stream, reactor, ruleFired, event, f.Chain, &reflex.Causation{FiringID: f.ID, RunID: f.ID, Depth: f.Depth + 1})
+	return reflex.NewReservedEvent(stream, reactor, ruleFired, event, f.Chain, &reflex.Causation{FiringID: f.ID, RunID: f.ID, Depth: f.Depth + 1})
 }
 
 // newRun returns the pending run for a firing.
@@ -42,7 +42,7 @@ func newRun(ref store.Ref, r *rules.Rule, f rules.Firing) (store.RuleRun, error)
 // erroredEvent returns a rule_errored event that inherits the causation and correlation
 // ID of e.
 func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.Fact, error) {
-	return reflex.Fact(stream, reactor, ruleErrored, reflex.RuleErrored{Rule: rule, Seq: f.Seq, Error: reasonOf(f)}, e.Chain, e.cause)
+	return reflex.NewReservedEvent(stream, reactor, ruleErrored, reflex.RuleErrored{Rule: rule, Seq: f.Seq, Error: reasonOf(f)}, e.Chain, e.cause)
 }
 
 // reasonOf returns the failure's reason, truncated for storage.
@@ -59,9 +59,9 @@ func resetEvent(stream string, actor reflex.Actor, rule, reason string, p rules.
 	event := reflex.RuleReset{
 		Rule: rule, Generation: uint64(p.Generation), Reason: reason, FromSeq: p.Cursor, SilentThrough: p.SilentThrough,
 	}
-	return reflex.Fact(stream, actor, ruleReset, event, "", nil)
+	return reflex.NewReservedEvent(stream, actor, ruleReset, event, "", nil)
 }
 
 func dueEvent(stream, rule string, at int64) (store.Fact, error) {
-	return reflex.Fact(stream, reactor, ruleDue, reflex.RuleDue{Rule: rule, At: time.UnixMicro(at).UTC()}, "", nil)
+	return reflex.NewReservedEvent(stream, reactor, ruleDue, reflex.RuleDue{Rule: rule, At: time.UnixMicro(at).UTC()}, "", nil)
 }

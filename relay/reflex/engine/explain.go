@@ -14,7 +14,7 @@ import (
 // unseen is the stage of events that a rule did not evaluate.
 const unseen = "unseen"
 
-// Explain implements [reflex.Analyst]. It reconstructs the rule's first evaluation of the
+// Explain implements [reflex.RuleInspector]. It reconstructs the rule's first evaluation of the
 // event, with the version and state of that time. Later replays are ignored. Errors come
 // from the store.
 func (a *Analyst) Explain(ctx context.Context, c reflex.Caller, stream, rule string, seq uint64) (reflex.Explanation, error) {

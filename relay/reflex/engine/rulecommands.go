@@ -12,7 +12,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Event types that record rule versions; see [reflex.OwnEvents].
+// Event types that record rule versions; see [reflex.ReservedEvents].
 const (
 	ruleInstalled = "rule_installed"
 	ruleArchived  = "rule_archived"
@@ -78,7 +78,7 @@ func (o *request) archive(ctx context.Context, cmd reflex.ArchiveRule) (outcome,
 		if cmd.Reason != "" {
 			event.Reason = &cmd.Reason
 		}
-		fact, err := reflex.Fact(o.Name, o.actor, ruleArchived, event, "", nil)
+		fact, err := reflex.NewReservedEvent(o.Name, o.actor, ruleArchived, event, "", nil)
 		return &store.Rule{Archived: true, Spec: newest.Spec, Provenance: newest.Provenance, Reason: cmd.Reason}, fact, err
 	})
 }
@@ -133,7 +133,7 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 func (o *request) nextVersion(p *proposal, newest store.Rule) (*store.Rule, store.Fact, error) {
 	event := p.event
 	event.Version = newest.Version + 1
-	fact, err := reflex.Fact(o.Name, o.actor, ruleInstalled, event, "", nil)
+	fact, err := reflex.NewReservedEvent(o.Name, o.actor, ruleInstalled, event, "", nil)
 	return &store.Rule{Spec: p.spec, Provenance: p.provenance}, fact, err
 }
 

@@ -16,7 +16,7 @@ const maxTicks = maxBatch
 // scheduler is the actor of tick events.
 var scheduler = reflex.Actor{Kind: reflex.System, Name: "scheduler"}
 
-// tickType is the type of tick events; see [reflex.OwnEvents].
+// tickType is the type of tick events; see [reflex.ReservedEvents].
 const tickType = "tick"
 
 // timetable is the state of one schedule in one stream.
@@ -80,7 +80,7 @@ func (m *timetable) write(ctx context.Context, s Store, last time.Time, ticks []
 	}
 	r := store.Reaction{Ref: m.Ref, Schedule: &change}
 	for _, at := range ticks {
-		fact, err := reflex.Fact(m.Name, scheduler, tickType, reflex.Tick{Schedule: m.spec.Name, At: at.UTC()}, "", nil)
+		fact, err := reflex.NewReservedEvent(m.Name, scheduler, tickType, reflex.Tick{Schedule: m.spec.Name, At: at.UTC()}, "", nil)
 		if err != nil {
 			return err
 		}

@@ -14,21 +14,21 @@ import (
 type Observer interface {
 	// Published reports new or duplicate events published without a command. bytes is the
 	// body size; took is the time spent decoding and storing it.
-	Published(ctx context.Context, v access.Visitor, ref store.Ref, events []store.Published, bytes int, took time.Duration)
+	Published(ctx context.Context, v access.Client, ref store.Ref, events []store.Published, bytes int, took time.Duration)
 
 	// Commanded reports a new or replayed command result. bytes is the frame size.
-	Commanded(ctx context.Context, v access.Visitor, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration)
+	Commanded(ctx context.Context, v access.Client, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration)
 
 	// Paged reports a page. bytes is the response size, took is the time spent reading,
 	// and err is the error from sending, if any.
-	Paged(ctx context.Context, v access.Visitor, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error)
+	Paged(ctx context.Context, v access.Client, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error)
 
 	// Following reports that a WebSocket's hello was accepted.
-	Following(ctx context.Context, v access.Visitor, ref store.Ref)
+	Following(ctx context.Context, v access.Client, ref store.Ref)
 
 	// Followed reports that such a WebSocket closed, with the number of events sent and
 	// the close code.
-	Followed(ctx context.Context, v access.Visitor, ref store.Ref, events uint64, code int, took time.Duration)
+	Followed(ctx context.Context, v access.Client, ref store.Ref, events uint64, code int, took time.Duration)
 
 	// Refused reports a refused request or WebSocket command.
 	Refused(ctx context.Context, r Refusal)
@@ -49,7 +49,7 @@ const (
 
 // Refusal describes a refused request.
 type Refusal struct {
-	Visitor   access.Visitor // only Remote and Loopback are set if authentication failed
+	Visitor   access.Client // only Remote and Loopback are set if authentication failed
 	Action    Action
 	Stream    string // from the path, not validated; may be empty
 	Rejection *reflex.Rejection

@@ -14,7 +14,7 @@ type request struct {
 	handler *Handler
 	w       http.ResponseWriter
 	r       *http.Request
-	client  access.Visitor
+	client  access.Client
 
 	endpoint
 	err    error  // why the request cannot be served

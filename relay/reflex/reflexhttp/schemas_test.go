@@ -161,14 +161,14 @@ func TestSystemEventSchemas(t *testing.T) {
 	expectEvent("stream_moved")
 	h.post(t, "kitchen", `{"type":"tick"}`)
 	expectEvent("device_refused")
-	for _, event := range reflex.Happenings() { // includes events that are slow to trigger
-		text, err := reflex.HappeningJSON(event)
+	for _, event := range reflex.SystemEvents() { // includes events that are slow to trigger
+		text, err := reflex.MarshalSystemEvent(event)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if h, failed := event.(reflex.BackupFailed); failed {
 			h.Reason = reflex.FolderMissing
-			text, err = reflex.HappeningJSON(h)
+			text, err = reflex.MarshalSystemEvent(h)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -51,7 +51,7 @@ const (
 // another writes results and events.
 type socket struct {
 	handler     *Handler
-	client      access.Visitor
+	client      access.Client
 	stream      string // from the path, not validated
 	withoutData bool
 	bodies      guard.Room // the client's shares of the memory budgets

@@ -15,9 +15,9 @@ import (
 	"hearth/relay/store"
 )
 
-func (*refusals) Following(context.Context, access.Visitor, store.Ref) {}
+func (*refusals) Following(context.Context, access.Client, store.Ref) {}
 
-func (*refusals) Followed(context.Context, access.Visitor, store.Ref, uint64, int, time.Duration) {}
+func (*refusals) Followed(context.Context, access.Client, store.Ref, uint64, int, time.Duration) {}
 
 // publish publishes n events of about size bytes to the stream build.
 func (b *bubble) publish(n, size int) {

@@ -56,13 +56,13 @@ func (r *refusals) Refused(_ context.Context, refusal reflexhttp.Refusal) {
 	r.list = append(r.list, refusal)
 }
 
-func (*refusals) Published(context.Context, access.Visitor, store.Ref, []store.Published, int, time.Duration) {
+func (*refusals) Published(context.Context, access.Client, store.Ref, []store.Published, int, time.Duration) {
 }
 
-func (*refusals) Commanded(context.Context, access.Visitor, store.Ref, reflex.CommandResult, int, time.Duration) {
+func (*refusals) Commanded(context.Context, access.Client, store.Ref, reflex.CommandResult, int, time.Duration) {
 }
 
-func (*refusals) Paged(context.Context, access.Visitor, store.Ref, reflex.Page, int, time.Duration, error) {
+func (*refusals) Paged(context.Context, access.Client, store.Ref, reflex.Page, int, time.Duration, error) {
 }
 
 // panickingStore panics in Page while broken is set.
@@ -88,7 +88,7 @@ func newBubble(t *testing.T) *bubble {
 	if err != nil {
 		t.Fatal(err)
 	}
-	auth := access.Door{Open: func() bool { return false }}
+	auth := access.Authenticator{Open: func() bool { return false }}
 	b.handler = reflexhttp.New(reflexhttp.Options{
 		Service:  reflex.New(reflex.Options{Store: panickingStore{b.store, &b.broken}, Hub: hub, Pages: b.budget}),
 		Observer: &b.refusals, Show: auth.Show, Bodies: b.budget, Pages: b.budget, Sending: b.budget,
@@ -111,7 +111,7 @@ func inBubble(t *testing.T, test func(b *bubble)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		auth := access.Door{Open: func() bool { return false }}
+		auth := access.Authenticator{Open: func() bool { return false }}
 		server := &http.Server{Handler: g.Handler(auth.Handler(b.handler, b.handler.Refuse), b.handler.Refuse), ReadHeaderTimeout: time.Minute}
 		served := make(chan error)
 		ctx, end := context.WithCancel(t.Context())
@@ -315,7 +315,7 @@ func (b *bubble) do(method, target, body string) response {
 	r := httptest.NewRequestWithContext(b.t.Context(), method, target, strings.NewReader(body))
 	r.Header.Set("Content-Type", "application/json")
 	w := httptest.NewRecorder()
-	b.handler.ServeHTTP(w, r.WithContext(access.NewContext(r.Context(), access.Visitor{Space: "default", Loopback: true})))
+	b.handler.ServeHTTP(w, r.WithContext(access.NewContext(r.Context(), access.Client{Space: "default", Loopback: true})))
 	return response{w.Code, w.Header(), w.Body.Bytes()}
 }
 

@@ -32,7 +32,7 @@ const (
 // call is the HTTP request that carries an MCP message.
 type call struct {
 	ctx    context.Context // ends with the request
-	client access.Visitor
+	client access.Client
 	budget guard.Room // the client's memory budget for responses
 }
 
@@ -94,7 +94,7 @@ func (h *Handler) middleware(next mcp.MethodHandler) mcp.MethodHandler {
 // recordError reports a failed call and returns the rejection for the agent.
 func (h *Handler) recordError(ctx context.Context, record Call, cause error) *reflex.Rejection {
 	record.Rejection, record.Err = reflex.Reject(cause), cause
-	var v access.Visitor
+	var v access.Client
 	if c, err := callOf(ctx); err == nil {
 		v = c.client
 	}
@@ -104,7 +104,7 @@ func (h *Handler) recordError(ctx context.Context, record Call, cause error) *re
 
 // callerOf returns the agent's identity. An agent with a key is identified by it. Others
 // are identified by their client name and act on behalf of the owner or the local user.
-func callerOf(v access.Visitor, s *mcp.ServerSession) reflex.Caller {
+func callerOf(v access.Client, s *mcp.ServerSession) reflex.Caller {
 	name := "agent"
 	if p := s.InitializeParams(); p != nil && p.ClientInfo != nil {
 		if clean := sanitizeName(p.ClientInfo.Name); clean != "" {

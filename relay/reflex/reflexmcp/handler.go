@@ -31,7 +31,7 @@ type Options struct {
 	Now     func() time.Time
 
 	// Called observes each finished tool call. It runs on the call's goroutine.
-	Called func(ctx context.Context, v access.Visitor, c Call)
+	Called func(ctx context.Context, v access.Client, c Call)
 
 	// Refuse records and responds to a refused HTTP request.
 	Refuse func(w http.ResponseWriter, r *http.Request, cause error)

@@ -34,7 +34,7 @@ type owner struct {
 	owner, loopback bool
 }
 
-func ownerOf(v access.Visitor) owner { return owner{v.Space, v.Key, v.Owner, v.Loopback} }
+func ownerOf(v access.Client) owner { return owner{v.Space, v.Key, v.Owner, v.Loopback} }
 
 // session adds the relay's state to an SDK session.
 type session struct {
@@ -46,7 +46,7 @@ type session struct {
 
 // admit returns the request's session, if any. If the request may create one, admit
 // reserves a slot until done is called.
-func (h *Handler) admit(v access.Visitor, r *http.Request) (s *session, done func(), err error) {
+func (h *Handler) admit(v access.Client, r *http.Request) (s *session, done func(), err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	id := r.Header.Get(sessionHeader)
@@ -85,7 +85,7 @@ var (
 
 // bind registers a new session. If the client is at its limit, its least recently used
 // session is closed.
-func (h *Handler) bind(v access.Visitor, sdkSession *mcp.ServerSession) {
+func (h *Handler) bind(v access.Client, sdkSession *mcp.ServerSession) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s := &session{ServerSession: sdkSession, owner: ownerOf(v), used: h.options.Now(), watched: make(map[runURI]bool)}

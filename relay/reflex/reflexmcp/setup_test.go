@@ -58,7 +58,7 @@ func start(t testing.TB) *relay {
 	refusals := reflexhttp.New(reflexhttp.Options{Observer: nopObserver{}})
 	r.handler = reflexmcp.New(reflexmcp.Options{
 		Service: r.service, Version: "test", Now: time.Now, Refuse: refusals.Refuse, Bodies: budget, Pages: budget, Sending: budget,
-		Called: func(_ context.Context, _ access.Visitor, c reflexmcp.Call) {
+		Called: func(_ context.Context, _ access.Client, c reflexmcp.Call) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.calls = append(r.calls, c)
@@ -68,7 +68,7 @@ func start(t testing.TB) *relay {
 	if err != nil {
 		t.Fatal(err)
 	}
-	auth := access.Door{Open: func() bool { return false }, OwnerToken: ownerToken}
+	auth := access.Authenticator{Open: func() bool { return false }, OwnerToken: ownerToken}
 	server := &http.Server{Handler: rules.Handler(auth.Handler(r.handler, refusals.Refuse), refusals.Refuse), ReadHeaderTimeout: time.Minute}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -156,7 +156,7 @@ func (r *relay) call(s *mcp.ClientSession, tool, arguments string, out any) *ref
 func (r *relay) fire(id, eventType string, status store.RunStatus) {
 	r.t.Helper()
 	ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
-	event, err := reflex.Fact(ref.Name, reflex.Actor{Kind: reflex.System, Name: "reactor"}, eventType, map[string]any{"run_id": id, "rule": "r"}, "", nil)
+	event, err := reflex.NewReservedEvent(ref.Name, reflex.Actor{Kind: reflex.System, Name: "reactor"}, eventType, map[string]any{"run_id": id, "rule": "r"}, "", nil)
 	if err != nil {
 		r.t.Fatal(err)
 	}

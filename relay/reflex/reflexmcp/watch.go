@@ -27,7 +27,7 @@ const (
 
 // runEvents lists the event types that report a change to a run.
 var runEvents = func() (types []string) {
-	for name := range reflex.OwnEvents() {
+	for name := range reflex.ReservedEvents() {
 		if strings.HasPrefix(name, "run_") {
 			types = append(types, name)
 		}

@@ -78,8 +78,8 @@ type Pool struct {
 }
 
 var (
-	_ reflex.Operator = (*Pool)(nil)
-	_ reflex.Workshop = (*Pool)(nil)
+	_ reflex.Operator  = (*Pool)(nil)
+	_ reflex.WorkQueue = (*Pool)(nil)
 )
 
 // New returns a pool. Call [Pool.Run] to start it.

@@ -13,7 +13,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Report implements [reflex.Workshop]. The epoch that a worker sends is its attempt
+// Report implements [reflex.WorkQueue]. The epoch that a worker sends is its attempt
 // number, which checkpoints do not change. Completion and failure reports are idempotent,
 // so a worker can resend them.
 func (p *Pool) Report(ctx context.Context, c reflex.Caller, stream, id string, report any) (lease time.Time, err error) {

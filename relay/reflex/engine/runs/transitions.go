@@ -132,7 +132,7 @@ func endAttempt(run *store.RuleRun, now time.Time, cause, reason string) (number
 
 // runEvent returns an event about a run.
 func runEvent(run *store.RuleRun, actor reflex.Actor, eventType string, members any) (store.Fact, error) {
-	return reflex.Fact(run.Name, actor, eventType, members, run.Chain, &reflex.Causation{
+	return reflex.NewReservedEvent(run.Name, actor, eventType, members, run.Chain, &reflex.Causation{
 		FiringID: run.ID, RunID: run.ID, Depth: run.Depth + 1,
 	})
 }

@@ -40,7 +40,7 @@ func (p *Pool) offer(key ruleStream) {
 	p.newOffer = make(chan struct{})
 }
 
-// Claim implements [reflex.Workshop]. It returns [store.ErrClosed] after the pool has
+// Claim implements [reflex.WorkQueue]. It returns [store.ErrClosed] after the pool has
 // stopped.
 func (p *Pool) Claim(ctx context.Context, c reflex.Caller, stream string, claim reflex.Claim) (*reflex.Work, error) {
 	timeout := time.NewTimer(min(seconds(claim.Wait), reflex.MaxWait*time.Second))
