@@ -49,8 +49,16 @@ import (
 //	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
 	dir := filepath.Dir(headlessBinary(t))
+	scripts, err := filepath.Glob(filepath.Join("testdata", "script", "*.txtar"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if testing.Short() { // the full set starts several hundred processes
+		smoke := []string{"aliases.txtar", "reconnect.txtar", "serve.txtar"}
+		scripts = slices.DeleteFunc(scripts, func(path string) bool { return !slices.Contains(smoke, filepath.Base(path)) })
+	}
 	testscript.Run(t, testscript.Params{
-		Dir: filepath.Join("testdata", "script"),
+		Files: scripts,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", dir+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("XDG_DATA_HOME", filepath.Join(env.WorkDir, "share"))
