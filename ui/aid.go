@@ -11,86 +11,82 @@ import (
 	"hearth/relay/console"
 )
 
-// aid is what stands beside the text of a rule or a schedule: some to begin with, and a
-// form that writes the common ones.
-type aid struct {
-	begins  *fyne.Container
-	form    fyne.CanvasObject
-	instead *prose // in place of the form
-	naming  *prose // what the name comes to
-	content *fyne.Container
+// formPanel is the left half of an editor: the templates and the form.
+type formPanel struct {
+	templates   *fyne.Container
+	form        fyne.CanvasObject
+	unsupported *paragraph // replaces the form if it cannot represent the source
+	nameWarning *paragraph
+	content     *fyne.Container
 }
 
-// newAid makes it; below the form may stand more.
-func newAid(form fyne.CanvasObject, more ...fyne.CanvasObject) *aid {
-	a := &aid{
-		begins: stacked(0, caption("Begin with")), form: form,
-		instead: newTold(colorMuted), naming: newTold(theme.ColorNameWarning),
+// newFormPanel returns a panel with optional objects below the form.
+func newFormPanel(form fyne.CanvasObject, more ...fyne.CanvasObject) *formPanel {
+	a := &formPanel{
+		templates: vBox(0, caption("Templates")), form: form,
+		unsupported: newMessage(colorMuted), nameWarning: newMessage(theme.ColorNameWarning),
 	}
-	a.content = stacked(gap, append([]fyne.CanvasObject{a.begins, a.instead, a.form, a.naming}, more...)...)
+	a.content = vBox(gap, append([]fyne.CanvasObject{a.templates, a.unsupported, a.form, a.nameWarning}, more...)...)
 	return a
 }
 
-// offer offers something to begin with.
-func (a *aid) offer(title string, start func()) {
-	a.begins.Add(inset(newPressable(inset(newWords(title, theme.ColorNamePrimary), smallGap, 4), start), -smallGap, 0))
+func (a *formPanel) addTemplate(title string, start func()) {
+	a.templates.Add(padded(newClickable(padded(newLabel(title, theme.ColorNamePrimary), smallGap, 4), start), -smallGap, 0))
 }
 
-// scrolled is the aid as it stands in an editor.
-func (a *aid) scrolled() fyne.CanvasObject {
-	s := scroll(inset(a.content, gap, 12))
-	return container.NewStack(s, newWheel(s))
+func (a *formPanel) scrolled() fyne.CanvasObject {
+	s := newScroll(padded(a.content, gap, 12))
+	return container.NewStack(s, newScrollForwarder(s))
 }
 
-// fit shows the form, or says why there is none if the text cannot be had in it.
-func (a *aid) fit(formed bool) {
-	said := ""
-	if !formed {
-		said = "This does more than a form can say, or its text is not whole. Change the text; the form comes back when it can."
+// showForm shows the form, or a note if the source is unsupported.
+func (a *formPanel) showForm(supported bool) {
+	text := ""
+	if !supported {
+		text = "The text is incomplete or uses options that the form cannot show. Continue in the text editor."
 	}
-	a.instead.tell(said)
-	if formed {
+	a.unsupported.setOrHide(text)
+	if supported {
 		a.form.Show()
 	} else {
 		a.form.Hide()
 	}
 }
 
-// sayName says what the name of a rule or a schedule comes to, if that may surprise; was
-// is the one that is changed, zero for a new one.
-func (a *aid) sayName(what string, ref, was console.RuleRef, has func(console.RuleRef) bool) {
-	said := ""
+// warnAboutName warns if saving under ref would replace another definition or create a copy. For a
+// new definition, original is zero.
+func (a *formPanel) warnAboutName(noun string, ref, original console.RuleRef, exists func(console.RuleRef) bool) {
+	text := ""
 	switch {
-	case ref.Name == "" || ref == was:
-	case has(ref):
-		said = "There is a " + what + " of that name already: saving makes this its new version."
-	case was != console.RuleRef{}:
-		said = "With another name it is another " + what + ": “" + ruleName(was) + "” stays as it is."
+	case ref.Name == "" || ref == original:
+	case exists(ref):
+		text = "A " + noun + " with this name already exists. Saving replaces it."
+	case original != console.RuleRef{}:
+		text = "Changing the name creates a new " + noun + ": “" + ruleName(original) + "” is kept."
 	}
-	a.naming.tell(said)
+	a.nameWarning.setOrHide(text)
 }
 
-// freeName returns a name, with a number behind it if there is one of that name already.
-func freeName(name string, has func(console.RuleRef) bool) string {
+// unusedName returns name, with a numeric suffix if it is taken.
+func unusedName(name string, exists func(console.RuleRef) bool) string {
 	free := name
-	for n := 2; has(console.RuleRef{Space: defaultSpace, Name: free}); n++ {
+	for n := 2; exists(console.RuleRef{Space: defaultSpace, Name: free}); n++ {
 		free = name + "-" + number(n)
 	}
 	return free
 }
 
-// eventStreams tells the names of the streams of events that there are, those first that
-// people keep.
-func eventStreams(s *shell, tell func([]string)) {
-	s.later(func(ctx context.Context) (func(), error) {
-		all, err := s.console.Streams(ctx, console.StreamRef{}, streamsPage)
-		var called []string
-		slices.SortStableFunc(all, func(a, b console.Stream) int { return place(&a) - place(&b) })
+// eventStreams loads the names of the event streams, with the system stream last.
+func eventStreams(s *env, onLoaded func([]string)) {
+	s.runAsync(func(ctx context.Context) (func(), error) {
+		all, err := s.console.Streams(ctx, console.StreamRef{}, streamPageSize)
+		var names []string
+		slices.SortStableFunc(all, func(a, b console.Stream) int { return sortGroup(&a) - sortGroup(&b) })
 		for _, stream := range all {
 			if stream.Kind == console.KindEvents {
-				called = append(called, fullName(stream.StreamRef))
+				names = append(names, fullName(stream.StreamRef))
 			}
 		}
-		return func() { tell(called) }, err
-	}, func(error) {}) // a name can be typed
+		return func() { onLoaded(names) }, err
+	}, func(error) {}) // suggestions are optional
 }

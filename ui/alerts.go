@@ -2,35 +2,35 @@ package ui
 
 import "hearth/relay/console"
 
-// alert is something that needs a person, who may be looking elsewhere.
+// alert is a problem that warrants a desktop notification.
 type alert struct {
-	key   string // the same for the same matter
+	key   string // identifies the problem
 	title string
 	text  string
 }
 
-// Codes of refusals that are the relay's own trouble, not the client's.
+// Refusal codes that indicate a fault in the relay, not the client.
 const (
 	codeInternal    = "internal"
 	codeStorageFull = "storage_full"
 )
 
-// alertsOf says what needs a person now.
+// alertsOf returns the current alerts.
 func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 	var found []alert
 	if o.Problem != "" {
-		found = append(found, alert{"problem", "Hearth needs you", o.Problem})
+		found = append(found, alert{"problem", "Hearth needs attention", o.Problem})
 	}
-	for _, d := range o.Damaged[:min(len(o.Damaged), damagedMost)] {
+	for _, d := range o.Damaged[:min(len(o.Damaged), maxCorruptStreams)] {
 		found = append(found, streamAlert(d.Name, d.Reason))
 	}
 	if o.BackupFailed != "" {
-		found = append(found, alert{"backup", "Hearth made no new backup", sentence(o.BackupFailed)})
+		found = append(found, alert{"backup", "Hearth backup failed", sentence(o.BackupFailed)})
 	}
 	for _, r := range refusals {
 		switch {
 		case r.Code == codeStorageFull && o.Problem == "":
-			found = append(found, alert{r.Code, "Hearth has no room left", console.Explain(r).Todo})
+			found = append(found, alert{r.Code, "Hearth is out of disk space", console.Explain(r).Todo})
 		case r.Code == codeInternal && r.Stream != "":
 			found = append(found, streamAlert(r.Stream, r.Message))
 		}
@@ -38,26 +38,25 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 	return found
 }
 
-// streamAlert is about a stream that cannot go on, whether that was noticed by a
-// check or by a client.
-func streamAlert(stream, why string) alert {
-	return alert{codeInternal + " " + stream, "The stream " + abridged(stream, nameMost) + " needs you", sentence(why)}
+// streamAlert reports a failed stream. The key is the same whether verification or a client found
+// the failure.
+func streamAlert(stream, reason string) alert {
+	return alert{codeInternal + " " + stream, "Stream " + shortenMiddle(stream, maxNameLen) + " needs attention", sentence(reason)}
 }
 
-// alerts remembers what was told, so that nothing is told twice unless it was
-// well in between.
-type alerts struct{ told map[string]bool }
+// alertFilter suppresses an alert that was already sent until its problem has cleared.
+type alertFilter struct{ sent map[string]bool }
 
-// fresh returns those of the alerts that are to be told.
-func (a *alerts) fresh(now []alert) []alert {
-	told := make(map[string]bool, len(now))
-	var fresh []alert
-	for _, alert := range now {
-		if !a.told[alert.key] && !told[alert.key] {
-			fresh = append(fresh, alert)
+// unsent returns the alerts that were not active at the previous call.
+func (a *alertFilter) unsent(current []alert) []alert {
+	sent := make(map[string]bool, len(current))
+	var unsent []alert
+	for _, alert := range current {
+		if !a.sent[alert.key] && !sent[alert.key] {
+			unsent = append(unsent, alert)
 		}
-		told[alert.key] = true
+		sent[alert.key] = true
 	}
-	a.told = told
-	return fresh
+	a.sent = sent
+	return unsent
 }

@@ -7,7 +7,7 @@ import (
 	"hearth/relay/console"
 )
 
-// What needs a person is told once, and again only if it was well in between.
+// An alert repeats only after its problem has cleared.
 func TestAlerts(t *testing.T) {
 	full := console.Overview{Problem: "The disk is nearly full."}
 	refusals := []console.Refusal{
@@ -17,35 +17,35 @@ func TestAlerts(t *testing.T) {
 		{Code: "internal", Message: "about no stream"},
 	}
 	found := console.Overview{Damaged: []console.Damage{{StreamRef: console.StreamRef{Name: "notes"}, Reason: "a link is not what it should be"}}}
-	away := console.Overview{BackupFailed: "the share is away"}
-	var a alerts
+	noBackup := console.Overview{BackupFailed: "the share is away"}
+	var a alertFilter
 	for i, step := range []struct {
 		overview console.Overview
 		refusals []console.Refusal
 		want     []string
 	}{
-		{full, nil, []string{"Hearth needs you"}},
-		{full, refusals, []string{"The stream notes needs you"}},
+		{full, nil, []string{"Hearth needs attention"}},
+		{full, refusals, []string{"Stream notes needs attention"}},
 		{full, refusals, nil},
 		{console.Overview{}, refusals, nil},
-		{full, refusals, []string{"Hearth needs you"}},
+		{full, refusals, []string{"Hearth needs attention"}},
 		{full, nil, nil},
-		{full, []console.Refusal{{Code: "storage_full"}}, nil}, // the same matter
-		{console.Overview{}, []console.Refusal{{Code: "storage_full"}}, []string{"Hearth has no room left"}},
-		{found, nil, []string{"The stream notes needs you"}}, // found by a check
-		{found, refusals, nil}, // and met by a client
-		{away, nil, []string{"Hearth made no new backup"}},
-		{away, nil, nil},
+		{full, []console.Refusal{{Code: "storage_full"}}, nil}, // the same problem
+		{console.Overview{}, []console.Refusal{{Code: "storage_full"}}, []string{"Hearth is out of disk space"}},
+		{found, nil, []string{"Stream notes needs attention"}}, // found by verification
+		{found, refusals, nil}, // then hit by a client
+		{noBackup, nil, []string{"Hearth backup failed"}},
+		{noBackup, nil, nil},
 	} {
 		var got []string
-		for _, alert := range a.fresh(alertsOf(step.overview, step.refusals)) {
+		for _, alert := range a.unsent(alertsOf(step.overview, step.refusals)) {
 			got = append(got, alert.title)
 			if alert.text == "" {
-				t.Errorf("%q says nothing", alert.title)
+				t.Errorf("alert %q has no text", alert.title)
 			}
 		}
 		if !slices.Equal(got, step.want) {
-			t.Errorf("step %d tells %q, not %q", i, got, step.want)
+			t.Errorf("step %d: got %q, want %q", i, got, step.want)
 		}
 	}
 }

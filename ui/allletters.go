@@ -10,86 +10,86 @@ import (
 	"hearth/relay/console"
 )
 
-// dealt is what came of doing the same about all dead letters.
-type dealt struct {
-	do     console.RunOperation
-	done   int
-	events int   // that cannot be tried again
-	failed int   // of which nothing came
-	why    error // at the first of these
-	ended  error // why it ended before the last; nil if it did not
+// bulkResult is the outcome of retrying or skipping all dead letters.
+type bulkResult struct {
+	op       console.RunOperation
+	done     int
+	events   int // failed evaluations, which cannot be retried
+	failed   int
+	firstErr error
+	abortErr error // why the operation ended early, or nil
 }
 
-// all does the same about all that are there now, also those beyond the list.
-func (v *deadLetters) all(do console.RunOperation) {
+// applyToAll applies op to all current dead letters, including unlisted ones.
+func (v *deadLetters) applyToAll(op console.RunOperation) {
 	if len(v.letters) == 0 {
 		return
 	}
 	newest := v.letters[0].Number
-	v.sweep.start(func(ctx context.Context) string {
-		return v.dealWith(ctx, newest, do).sentence(v.shell.now())
+	v.bulk.start(func(ctx context.Context) string {
+		return v.resolveAll(ctx, newest, op).summary(v.env.now())
 	})
 }
 
-// dealWith does the same about all from one on to the oldest. What fails once more comes
-// again with a higher number, so that it always comes to an end.
-func (v *deadLetters) dealWith(ctx context.Context, newest uint64, do console.RunOperation) dealt {
-	d := dealt{do: do}
+// resolveAll applies op from newest down to the oldest dead letter. A run that fails again gets a
+// higher number, so the loop terminates.
+func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.RunOperation) bulkResult {
+	d := bulkResult{op: op}
 	for before := newest + 1; ; {
-		list, err := v.console.DeadLetters(ctx, before, lettersMost)
+		list, err := v.console.DeadLetters(ctx, before, maxDeadLetters)
 		if err != nil || len(list) == 0 {
-			d.ended = cmp.Or(ctx.Err(), err)
+			d.abortErr = cmp.Or(ctx.Err(), err)
 			return d
 		}
 		for _, l := range list {
 			before = l.Number
-			if l.Run == "" && do == console.RetryRun {
+			if l.Run == "" && op == console.RetryRun {
 				d.events++
 				continue
 			}
-			err := v.deal(ctx, l, do)
+			err := v.resolve(ctx, l, op)
 			if err != nil && ctx.Err() != nil {
-				d.ended = ctx.Err()
+				d.abortErr = ctx.Err()
 				return d
 			}
 			if err != nil {
 				d.failed++
-				d.why = cmp.Or(d.why, err)
+				d.firstErr = cmp.Or(d.firstErr, err)
 				continue
 			}
 			d.done++
-			v.sweep.done.Add(1)
+			v.bulk.done.Add(1)
 		}
 	}
 }
 
-// deal does something about one: an event that is skipped is acknowledged.
-func (v *deadLetters) deal(ctx context.Context, l console.DeadLetter, do console.RunOperation) error {
+// resolve applies op to a run, or acknowledges a failed evaluation.
+func (v *deadLetters) resolve(ctx context.Context, l console.DeadLetter, op console.RunOperation) error {
 	if l.Run == "" {
 		return v.console.Acknowledge(ctx, l.StreamRef, l.Number)
 	}
-	return v.console.OperateRun(ctx, console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, do)
+	return v.console.OperateRun(ctx, console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, op)
 }
 
-// sentence tells what came of it, with the time, since it stays to be read.
-func (d dealt) sentence(now time.Time) string {
-	said := []string{"At " + now.Local().Format(clockLayout) + ","}
-	if d.do == console.RetryRun {
-		said = append(said, counted(d.done, "run was", "runs were"), "put in line again.")
+// summary describes the outcome. It includes the time because it stays on screen.
+func (d bulkResult) summary(now time.Time) string {
+	parts := []string{"At " + now.Local().Format(clockLayout) + ","}
+	if d.op == console.RetryRun {
+		parts = append(parts, plural(d.done, "run was", "runs were"), "queued for retry.")
 	} else {
-		said = append(said, counted(d.done, "dead letter was", "dead letters were"), "skipped.")
+		parts = append(parts, plural(d.done, "dead letter was", "dead letters were"), "skipped.")
 	}
 	if d.failed > 0 {
-		said = append(said, "Nothing came of "+counted(d.failed, "other", "others")+":", sentence(d.why.Error()))
+		parts = append(parts, "Could not process "+plural(d.failed, "other", "others")+":", sentence(d.firstErr.Error()))
 	}
 	if d.events > 0 {
-		said = append(said, counted(d.events, "event stays", "events stay")+":", "they cannot be tried again, just acknowledged.")
+		parts = append(parts, plural(d.events, "failed evaluation remains", "failed evaluations remain")+":", "these can only be acknowledged.")
 	}
 	switch {
-	case errors.Is(d.ended, context.Canceled):
-		said = append(said, "Older ones are as they were: it was stopped.")
-	case d.ended != nil:
-		said = append(said, "Older ones are as they were:", sentence(d.ended.Error()))
+	case errors.Is(d.abortErr, context.Canceled):
+		parts = append(parts, "Stopped; older dead letters are unchanged.")
+	case d.abortErr != nil:
+		parts = append(parts, "Older dead letters are unchanged:", sentence(d.abortErr.Error()))
 	}
-	return strings.Join(said, " ")
+	return strings.Join(parts, " ")
 }

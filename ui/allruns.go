@@ -9,52 +9,49 @@ import (
 	"hearth/relay/console"
 )
 
-// allRuns is the runs of all rules, with one of them in detail.
+// allRuns is the Runs tab.
 type allRuns struct {
-	runs   *runs
-	pane   *runPane
-	choice *widget.Select
-	frame  fyne.CanvasObject
-	body   fyne.CanvasObject
+	runs        *runList
+	pane        *runPane
+	filter      *widget.Select
+	filterFrame fyne.CanvasObject
+	body        fyne.CanvasObject
 }
 
-// runChoice is a part of the runs that a person may want to see.
-type runChoice struct {
+type runFilter struct {
 	status []console.RunStatus
 	held   bool
 }
 
-// unfinished are the statuses of runs that will be run, or are.
+// unfinished lists the statuses of queued and running runs.
 var unfinished = []console.RunStatus{console.RunPending, console.RunRunning, console.RunRetrying}
 
-// heldChoice is what the runs are called that are held after a restore.
-const heldChoice = "Held after a restore"
+const heldFilter = "Held after a restore"
 
-var runChoices = []struct {
+var runFilters = []struct {
 	name string
-	runChoice
+	runFilter
 }{
-	{"Every status", runChoice{}},
-	{"Not done yet", runChoice{status: unfinished}},
-	{"Retrying", runChoice{status: []console.RunStatus{console.RunRetrying}}},
-	{heldChoice, runChoice{status: unfinished, held: true}},
-	{"Dead letters", runChoice{status: []console.RunStatus{console.RunDeadLettered}}},
-	{"Succeeded", runChoice{status: []console.RunStatus{console.RunSucceeded}}},
-	{"Skipped or cancelled", runChoice{status: []console.RunStatus{console.RunSkipped, console.RunCancelled}}},
+	{"All statuses", runFilter{}},
+	{"Unfinished", runFilter{status: unfinished}},
+	{"Retrying", runFilter{status: []console.RunStatus{console.RunRetrying}}},
+	{heldFilter, runFilter{status: unfinished, held: true}},
+	{"Dead letters", runFilter{status: []console.RunStatus{console.RunDeadLettered}}},
+	{"Succeeded", runFilter{status: []console.RunStatus{console.RunSucceeded}}},
+	{"Skipped or cancelled", runFilter{status: []console.RunStatus{console.RunSkipped, console.RunCancelled}}},
 }
 
-// allRunColumns are of the runs of all rules.
-var allRunColumns = columns{least: 110, list: []column{
-	{title: "Rule", middle: true, style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
-	{title: "Scope", width: 84, color: theme.ColorNameForeground, rank: 3},
-	{title: "Attempts", width: 54, color: theme.ColorNameForeground, rank: 2},
+var allRunColumns = columns{minFlexWidth: 110, list: []column{
+	{title: "Rule", truncateMiddle: true, style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
+	{title: "Scope", width: 84, color: theme.ColorNameForeground, hidePriority: 3},
+	{title: "Attempts", width: 54, color: theme.ColorNameForeground, hidePriority: 2},
 	{title: "Status", width: 104, color: theme.ColorNameForeground},
-	{title: "When", width: 72, color: colorMuted, rank: 1},
+	{title: "Created", width: 72, color: colorMuted, hidePriority: 1},
 }}
 
-func newAllRuns(s *shell, a console.Automations, over func(error)) *allRuns {
+func newAllRuns(s *env, a console.Automations, onDone func(error)) *allRuns {
 	v := &allRuns{}
-	empty := emptyState("No run selected", newProse("Select a run to see how often it was tried, and what came of that.", colorMuted))
+	empty := emptyState("No run selected", newParagraph("Select a run to see its attempts and their results.", colorMuted))
 	var detail *fyne.Container
 	v.pane = newRunPane(s, a, func() {
 		empty.Hidden = !v.pane.content.Hidden
@@ -62,35 +59,34 @@ func newAllRuns(s *shell, a console.Automations, over func(error)) *allRuns {
 		v.runs.list.Refresh()
 	})
 	detail = container.NewStack(empty, v.pane.content)
-	v.runs = newRuns(s, a, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
-		state, tone := runState(r, s.now())
-		return []string{spaced(r.Space, r.Rule), scopeName(r), tries(r), state, ago(r.CreatedAt, s.now())}, []fyne.ThemeColorName{"", "", "", tone, ""}
-	}, v.pane, over)
+	v.runs = newRunList(s, a, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
+		state, color := runState(r, s.now())
+		return []string{withSpace(r.Space, r.Rule), scopeName(r), attemptCount(r), state, ago(r.CreatedAt, s.now())}, []fyne.ThemeColorName{"", "", "", color, ""}
+	}, v.pane, onDone)
 	var names []string
-	for _, c := range runChoices {
+	for _, c := range runFilters {
 		names = append(names, c.name)
 	}
-	v.choice = newSelect(names, func(string) { v.pick() })
-	v.frame = outlined(v.choice)
-	v.body = laid(panes{}, sheet(capped(stacked(0, newHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)), sheet(detail))
+	v.filter = newSelect(names, func(string) { v.applyFilter() })
+	v.filterFrame = outlined(v.filter)
+	v.body = newContainer(masterDetail{}, card(headerBody(vBox(0, newHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)), card(detail))
 	return v
 }
 
 func (v *allRuns) content() fyne.CanvasObject { return v.body }
 
-// pick lists those that the person chose.
-func (v *allRuns) pick() {
-	c := runChoices[max(0, v.choice.SelectedIndex())]
-	v.runs.about(console.RunQuery{Status: c.status, Held: c.held})
+func (v *allRuns) applyFilter() {
+	c := runFilters[max(0, v.filter.SelectedIndex())]
+	v.runs.setQuery(console.RunQuery{Status: c.status, Held: c.held})
 }
 
-func (v *allRuns) look() {
-	if v.choice.Selected == "" {
-		v.choice.SetSelectedIndex(0) // which looks
+func (v *allRuns) reload() {
+	if v.filter.Selected == "" {
+		v.filter.SetSelectedIndex(0) // triggers the first load
 		return
 	}
-	v.runs.look()
-	v.pane.look()
+	v.runs.reload()
+	v.pane.reload()
 }
 
-func (v *allRuns) age() { v.runs.age() }
+func (v *allRuns) refreshTimes() { v.runs.refreshTimes() }

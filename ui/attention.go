@@ -9,20 +9,19 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// attention is what needs the owner, each with the button that leads to where
-// it is solved.
-type attention struct {
-	follow  func(lead)
-	last    []matter
-	loaded  bool
-	content *fyne.Container
+// issueList shows each issue with a button that opens the place to fix it.
+type issueList struct {
+	navigate func(link)
+	last     []issue
+	loaded   bool
+	content  *fyne.Container
 }
 
-func newAttention(follow func(lead)) *attention {
-	return &attention{follow: follow, content: stacked(0)}
+func newIssueList(navigate func(link)) *issueList {
+	return &issueList{navigate: navigate, content: vBox(0)}
 }
 
-func (a *attention) show(list []matter) {
+func (a *issueList) show(list []issue) {
 	if a.loaded && slices.Equal(a.last, list) {
 		return
 	}
@@ -35,23 +34,23 @@ func (a *attention) show(list []matter) {
 		a.content.Add(a.line(m))
 	}
 	if len(list) == 0 {
-		a.content.Add(inset(newProse("Nothing now.", colorMuted), gap, 12))
+		a.content.Add(padded(newParagraph("No issues.", colorMuted), gap, 12))
 	}
 	a.content.Refresh()
 }
 
-func (a *attention) line(m matter) fyne.CanvasObject {
-	title := newProse("", theme.ColorNameForeground)
+func (a *issueList) line(m issue) fyne.CanvasObject {
+	title := newParagraph("", theme.ColorNameForeground)
 	title.style.TextStyle.Bold = true
 	color := theme.ColorNameForeground
-	if m.weight != notice {
+	if m.severity != warning {
 		color = theme.ColorNameError
 	}
-	title.paint(m.title, color)
-	told := stacked(3, title)
-	if m.todo != "" {
-		told.Add(newProse(m.todo, colorMuted))
+	title.setColored(m.title, color)
+	text := vBox(3, title)
+	if m.advice != "" {
+		text.Add(newParagraph(m.advice, colorMuted))
 	}
-	leads := newButton(m.button, func() { a.follow(m.lead) })
-	return inset(container.NewBorder(nil, nil, nil, container.NewCenter(leads), laid(atMost(readable), told)), gap, 10)
+	button := newButton(m.button, func() { a.navigate(m.link) })
+	return padded(container.NewBorder(nil, nil, nil, container.NewCenter(button), newContainer(maxWidth(readableWidth), text)), gap, 10)
 }

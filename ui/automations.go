@@ -13,168 +13,177 @@ import (
 	"hearth/relay/console"
 )
 
-// The tabs of the screen, in their order.
+// Tab indexes.
 const (
 	tabRules = iota
 	tabRuns
-	tabLetters
+	tabDeadLetters
 	tabSchedules
 )
 
-// automations is the screen of what happens by itself: rules, what they set off, what
-// went wrong in that, and when ticks come.
-type automations struct {
-	shell   *shell
+// automationsScreen shows rules, runs, dead letters and schedules.
+type automationsScreen struct {
+	env     *env
 	console console.Automations
 
-	rules     *ruleList
-	runs      *allRuns
-	dead      *deadLetters
-	schedules *schedules
-	parts     []part // in the order of the tabs
-	at        int
+	rules       *ruleList
+	runs        *allRuns
+	deadLetters *deadLetters
+	schedules   *scheduleList
+	views       []tabView // indexed by tab
+	current     int
 
-	rule     *ruleEditor
-	schedule *scheduleEditor
-	tabs     []*tab
-	badge    *badge
-	add      *widget.Button
-	trouble  *prose
-	failures []string    // why things cannot be shown, each by its hearer; empty for what can
-	editing  func(error) // hears why a rule cannot be opened
-	held     *held
-	stage    *fyne.Container
-	usual    fyne.CanvasObject // all but the editors
-	body     *fyne.Container
+	rule        *ruleEditor
+	schedule    *scheduleEditor
+	tabs        []*tab
+	badge       *badge
+	add         *widget.Button
+	errorText   *paragraph
+	failures    []string // the current error of each error sink, or ""
+	onEditError func(error)
+	held        *heldBanner
+	slot        *fyne.Container
+	tabsView    fyne.CanvasObject // shown unless an editor is open
+	body        *fyne.Container
 }
 
-// part is what a tab leads to.
-type part interface {
+// tabView is the content of a tab.
+type tabView interface {
 	content() fyne.CanvasObject
-	look() // reads anew what is shown
-	age()
+	reload()
+	refreshTimes()
 }
 
-func newAutomations(s *shell, a console.Automations) *automations {
-	v := &automations{shell: s, console: a, badge: newBadge(), trouble: newTold(theme.ColorNameError)}
-	v.editing = v.hearer()
-	v.rule = newRuleEditor(s, a, func(ref console.RuleRef) bool { return v.rules.has(ref) }, func(ref console.RuleRef) {
-		v.choose(tabRules)
-		v.rules.open(ref)
-	}, v.leave)
-	v.schedule = newScheduleEditor(s, a, func(ref console.RuleRef) bool { return v.schedules.has(ref) },
-		func(ref console.RuleRef) { v.schedules.choose(ref) }, v.leave)
-	v.rules = newRuleList(s, a, v.hearer, v.edit, func(t *template) { v.rule.start(t); v.put(v.rule.content) })
-	v.runs = newAllRuns(s, a, v.hearer())
-	v.dead = newDeadLetters(s, a, v.hearer())
-	v.schedules = newSchedules(s, a, v.hearer(), func(s console.Schedule) { v.schedule.change(s); v.put(v.schedule.content) }, v.begin)
-	v.parts = []part{tabRules: v.rules, tabRuns: v.runs, tabLetters: v.dead, tabSchedules: v.schedules}
-	line := beside(2)
-	for i, title := range []string{tabRules: "Rules", tabRuns: "Runs", tabLetters: "Dead letters", tabSchedules: "Schedules"} {
+func newAutomations(s *env, a console.Automations) *automationsScreen {
+	v := &automationsScreen{env: s, console: a, badge: newBadge(), errorText: newMessage(theme.ColorNameError)}
+	v.onEditError = v.newErrorSink()
+	v.rule = newRuleEditor(s, a, callbacks{
+		exists: func(ref console.RuleRef) bool { return v.rules.exists(ref) },
+		onSaved: func(ref console.RuleRef) {
+			v.selectTab(tabRules)
+			v.rules.open(ref)
+		},
+		onClose: v.closeEditor,
+	})
+	v.schedule = newScheduleEditor(s, a, callbacks{
+		exists:  func(ref console.RuleRef) bool { return v.schedules.exists(ref) },
+		onSaved: func(ref console.RuleRef) { v.schedules.showDetail(ref) },
+		onClose: v.closeEditor,
+	})
+	v.rules = newRuleList(s, a, v.newErrorSink, v.edit, func(t *ruleTemplate) { v.rule.create(t); v.setBody(v.rule.content) })
+	v.runs = newAllRuns(s, a, v.newErrorSink())
+	v.deadLetters = newDeadLetters(s, a, v.newErrorSink())
+	v.schedules = newScheduleList(s, a, v.newErrorSink(), func(s console.Schedule) { v.schedule.edit(s); v.setBody(v.schedule.content) }, v.create)
+	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
+	line := hBox(2)
+	for i, title := range []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"} {
 		var more []fyne.CanvasObject
-		if i == tabLetters {
+		if i == tabDeadLetters {
 			more = append(more, v.badge.panel)
 		}
-		t := newTab(title, func() { v.choose(i) }, more...)
+		t := newTab(title, func() { v.selectTab(i) }, more...)
 		v.tabs = append(v.tabs, t)
-		line.Add(t.pressable)
+		line.Add(t.clickable)
 	}
-	v.add = newButton("", v.begin)
-	v.held = newHeld(s, a, func() {
-		v.choose(tabRuns)
-		v.runs.choice.SetSelected(heldChoice)
-	})
-	v.stage = container.NewStack()
-	filters := container.NewStack(fixedWidth(pickWidth, v.rules.filter), fixedWidth(pickWidth+gap, v.runs.frame))
-	v.usual = capped(stacked(smallGap, v.held.content, v.trouble, container.NewBorder(nil, nil, line, beside(smallGap, filters, v.add))),
-		laid(topMargin(12), v.stage))
-	v.body = container.NewStack(v.usual)
-	v.turn(tabRules)
+	v.add = newButton("", v.create)
+	v.held = newHeldBanner(s, a, v.showHeldRuns)
+	v.slot = container.NewStack()
+	filters := container.NewStack(fixedWidth(selectWidth, v.rules.filter), fixedWidth(selectWidth+gap, v.runs.filterFrame))
+	v.tabsView = headerBody(vBox(smallGap, v.held.content, v.errorText, container.NewBorder(nil, nil, line, hBox(smallGap, filters, v.add))),
+		newContainer(topMargin(12), v.slot))
+	v.body = container.NewStack(v.tabsView)
+	v.showTab(tabRules)
 	return v
 }
 
-func (v *automations) title() string              { return "Automations" }
-func (v *automations) content() fyne.CanvasObject { return v.body }
-func (v *automations) restless() bool             { return false }
-func (v *automations) age()                       { v.parts[v.at].age() }
+func (v *automationsScreen) title() string              { return "Automations" }
+func (v *automationsScreen) content() fyne.CanvasObject { return v.body }
+func (v *automationsScreen) needsPolling() bool         { return false }
+func (v *automationsScreen) refreshTimes()              { v.views[v.current].refreshTimes() }
 
-// field is the filter of the rules, wherever the person is on the screen.
-func (v *automations) field() fyne.Focusable {
-	v.choose(tabRules)
+// filterField switches to the Rules tab and returns its filter.
+func (v *automationsScreen) filterField() fyne.Focusable {
+	v.selectTab(tabRules)
 	return v.rules.filter
 }
 
-// load has the part that is shown look for itself: what it reads depends on what the
-// person chose in it.
-func (v *automations) load(context.Context) (func(), error) {
-	return func() { v.parts[v.at].look() }, nil
+// load defers to the current tab, whose query depends on state owned by the UI thread.
+func (v *automationsScreen) load(context.Context) (func(), error) {
+	return func() { v.views[v.current].reload() }, nil
 }
 
-// show takes in what wants the owner.
-func (v *automations) show(w wanted) {
-	v.badge.set(w.letters)
-	v.tabs[tabLetters].Refresh()
-	v.held.show(w.held)
+// setCounts displays the numbers of dead letters and held runs.
+func (v *automationsScreen) setCounts(deadLetters, held int) {
+	v.badge.set(deadLetters)
+	v.tabs[tabDeadLetters].Refresh()
+	v.held.show(held)
 }
 
-// choose shows the part behind a tab, as it is now.
-func (v *automations) choose(i int) {
-	v.turn(i)
-	v.parts[i].age()
-	v.parts[i].look()
+// showDeadLetters switches to the Dead letters tab.
+func (v *automationsScreen) showDeadLetters() { v.selectTab(tabDeadLetters) }
+
+// showHeldRuns lists the runs that are held after a restore.
+func (v *automationsScreen) showHeldRuns() {
+	v.selectTab(tabRuns)
+	v.runs.filter.SetSelected(heldFilter)
 }
 
-// turn puts the part behind a tab on the stage.
-func (v *automations) turn(i int) {
-	v.at = i
+// selectTab shows a tab and reloads it.
+func (v *automationsScreen) selectTab(i int) {
+	v.showTab(i)
+	v.views[i].refreshTimes()
+	v.views[i].reload()
+}
+
+// showTab shows a tab without reloading it.
+func (v *automationsScreen) showTab(i int) {
+	v.current = i
 	for j, t := range v.tabs {
-		t.setChosen(i == j)
+		t.setSelected(i == j)
 	}
 	v.rules.filter.Hidden = i != tabRules
-	v.runs.frame.(*panel).Hidden = i != tabRuns
-	v.add.SetText(map[int]string{tabSchedules: "New schedule…"}[i])
-	if i != tabSchedules {
+	v.runs.filterFrame.(*panel).Hidden = i != tabRuns
+	if i == tabSchedules {
+		v.add.SetText("New schedule…")
+	} else {
 		v.add.SetText("New rule…")
 	}
-	clear(v.failures) // of what is not shown any more
-	v.tell()
-	v.stage.Objects = []fyne.CanvasObject{v.parts[i].content()}
-	v.put(v.usual)
+	clear(v.failures) // they belong to the previous tab
+	v.showErrors()
+	v.slot.Objects = []fyne.CanvasObject{v.views[i].content()}
+	v.setBody(v.tabsView)
 }
 
-// begin opens what a new rule, or a new schedule, is made with.
-func (v *automations) begin() {
-	if v.at == tabSchedules {
-		v.schedule.start(&scheduleTemplates[0])
-		v.put(v.schedule.content)
+// create opens the editor for a new rule or schedule, depending on the tab.
+func (v *automationsScreen) create() {
+	if v.current == tabSchedules {
+		v.schedule.create()
+		v.setBody(v.schedule.content)
 		return
 	}
-	v.rule.start(nil)
-	v.put(v.rule.content)
+	v.rule.create(nil)
+	v.setBody(v.rule.content)
 }
 
-// edit opens a rule to be changed.
-func (v *automations) edit(r console.Rule) {
-	v.shell.later(func(ctx context.Context) (func(), error) {
-		whole, err := v.console.Rule(ctx, r.RuleRef)
+func (v *automationsScreen) edit(r console.Rule) {
+	v.env.runAsync(func(ctx context.Context) (func(), error) {
+		rule, err := v.console.Rule(ctx, r.RuleRef)
 		return func() {
-			v.rule.change(whole)
-			v.put(v.rule.content)
+			v.rule.edit(rule)
+			v.setBody(v.rule.content)
 		}, err
-	}, v.editing)
+	}, v.onEditError)
 }
 
-// leave shows what was there before an editor.
-func (v *automations) leave() { v.put(v.usual) }
+func (v *automationsScreen) closeEditor() { v.setBody(v.tabsView) }
 
-func (v *automations) put(o fyne.CanvasObject) {
+func (v *automationsScreen) setBody(o fyne.CanvasObject) {
 	v.body.Objects = []fyne.CanvasObject{o}
 	v.body.Refresh()
 }
 
-// hearer returns what hears how the reading of one thing went, and tells why it cannot be
-// shown if it cannot.
-func (v *automations) hearer() func(error) {
+// newErrorSink returns a function that shows one loader's error, or clears it when called with nil.
+func (v *automationsScreen) newErrorSink() func(error) {
 	i := len(v.failures)
 	v.failures = append(v.failures, "")
 	return func(err error) {
@@ -185,17 +194,17 @@ func (v *automations) hearer() func(error) {
 		if err != nil {
 			v.failures[i] = sentence(err.Error())
 		}
-		v.tell()
+		v.showErrors()
 	}
 }
 
-// tell tells the first thing that cannot be shown.
-func (v *automations) tell() {
-	said := ""
+// showErrors displays the first current error.
+func (v *automationsScreen) showErrors() {
+	text := ""
 	if i := slices.IndexFunc(v.failures, func(s string) bool { return s != "" }); i >= 0 {
-		said = v.failures[i]
+		text = v.failures[i]
 	}
-	if v.trouble.tell(said) {
+	if v.errorText.setOrHide(text) {
 		v.body.Refresh()
 	}
 }

@@ -14,292 +14,281 @@ import (
 	"hearth/relay/console"
 )
 
-// openAutomations shows the screen of a relay in whose stream house some errors were
-// published.
-func openAutomations(t *testing.T) (*scene, *automations) {
+// openAutomations opens the screen with three error events in the stream "house".
+func openAutomations(t *testing.T) (*harness, *automationsScreen) {
 	t.Helper()
-	s := openScene(t)
+	s := newFixture(t)
 	s.publish(`{"type":"service.error","service":"auth"}`, `{"type":"service.error","service":"auth"}`, `{"type":"service.error","service":"billing"}`)
-	s.window.visit(s.window.automations)
-	s.look()
+	s.window.showScreen(s.window.automations)
+	s.reload()
 	return s, s.window.automations
 }
 
-// until looks until something is as it should be: what rules do they do by themselves.
-func (s *scene) until(what string, is func() bool) {
+// waitFor reloads until a condition holds. Rules run asynchronously.
+func (s *harness) waitFor(what string, is func() bool) {
 	s.t.Helper()
 	for end := time.Now().Add(time.Minute); !is(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			s.t.Fatalf("%s: never; the window shows\n%s", what, texts(s.window.content))
+			s.t.Fatalf("timed out waiting for %s; the window shows:\n%s", what, visibleText(s.window.content))
 		}
 		s.now = time.Now()
-		s.look()
+		s.reload()
 	}
 }
 
 // put puts a rule as a person does who writes its text.
-func (s *scene) put(text string) {
+func (s *harness) saveRule(text string) {
 	s.t.Helper()
 	v := s.window.automations
-	v.begin()
-	v.rule.script.text.SetText(text)
-	s.settle()
+	v.create()
+	v.rule.source.text.SetText(text)
+	s.drain()
 	test.Tap(v.rule.save)
-	s.settle()
-	if v.body.Objects[0] != v.usual {
-		s.t.Fatalf("the rule is not saved: %s", texts(v.rule.script.below))
+	s.drain()
+	if v.body.Objects[0] != v.tabsView {
+		s.t.Fatalf("the rule is not saved: %s", visibleText(v.rule.source.footer))
 	}
-	s.look()
+	s.reload()
 }
 
-// Without rules the screen says what they are, and offers some that work as they are.
-// One is told in a sentence, with how it stands, and in what it would have done so far.
-func TestFirstRule(t *testing.T) {
+// Every template can be saved unchanged.
+func TestRuleTemplates(t *testing.T) {
 	s, v := openAutomations(t)
-	reads(t, v.body, "Let Hearth watch for you", templates[0].title, templates[3].told)
-	for i := range templates {
-		v.rule.start(&templates[i])
-		v.put(v.rule.content)
-		s.settle()
+	wantText(t, v.body, "No rules yet", ruleTemplates[0].title, ruleTemplates[3].description)
+	for i := range ruleTemplates {
+		v.rule.create(&ruleTemplates[i])
+		v.setBody(v.rule.content)
+		s.drain()
 		if i == 2 {
-			reads(t, v.rule.script.below, "Would have fired once in the last minute, today")
+			wantText(t, v.rule.source.footer, "Would have fired once in the last minute, today")
 		}
 		test.Tap(v.rule.save)
-		s.settle()
-		s.look()
-		reads(t, v.rules.detail.content, templates[i].rule.name, "version 1", "It has not fired yet.")
+		s.drain()
+		s.reload()
+		wantText(t, v.rules.detail.content, ruleTemplates[i].rule.name, "version 1", "This rule has not fired yet.")
 	}
-	reads(t, v.rules.list, "no-backup-for-a-day", "this relay", "never", "watching")
-	if got := len(v.rules.all); got != len(templates) {
-		t.Errorf("%d rules are listed", got)
+	wantText(t, v.rules.list, "no-backup-for-a-day", "this relay", "never", "watching")
+	if got := len(v.rules.all); got != len(ruleTemplates) {
+		t.Errorf("got %d rules, want one per template", got)
 	}
-	v.rule.start(&templates[0]) // once more, which must not change the first
-	s.settle()
+	v.rule.create(&ruleTemplates[0]) // must not replace the first copy
+	s.drain()
 	if got := v.rule.form.name.Text; got != "no-backup-for-a-day-2" {
-		t.Errorf("the second one is called %q", got)
+		t.Errorf("second name = %q, want the suffix -2", got)
 	}
 }
 
-// What is wrong with a text is told with its line, and leads there; the form and the
-// text say the same, whichever is changed.
-func TestRuleIsWritten(t *testing.T) {
+// The form and the source stay in sync, and errors link to their lines.
+func TestRuleEditor(t *testing.T) {
 	s, v := openAutomations(t)
 	test.Tap(v.add)
-	s.settle()
+	s.drain()
 	e := v.rule
 	if e.form.streams.Text != "house" {
-		t.Errorf("the stream %q is offered first", e.form.streams.Text)
+		t.Errorf("default stream = %q, want house", e.form.streams.Text)
 	}
 	e.form.name.SetText("alarm")
 	e.form.types.SetText("service.error, door.opened")
 	e.form.params[actionNotify]["title"].SetText("Oh")
-	s.settle()
-	reads(t, e.script.below, "Would have fired 3 times")
-	broken := strings.Replace(e.script.text.Text, `"notify"`, `7`, 1)
-	e.script.text.SetText(broken)
-	s.settle()
-	reads(t, e.aid.content, "the form comes back when it can")
-	reads(t, e.script.below, "1 thing is not right yet", "then.action")
+	s.drain()
+	wantText(t, e.source.footer, "Would have fired 3 times")
+	broken := strings.Replace(e.source.text.Text, `"notify"`, `7`, 1)
+	e.source.text.SetText(broken)
+	s.drain()
+	wantText(t, e.panel.content, "the form cannot show")
+	wantText(t, e.source.footer, "1 problem", "then.action")
 	test.Tap(e.save)
-	s.settle()
-	test.Tap(e.script.mistakes.Objects[0].(*pressable))
-	if got := e.script.text.SelectedText(); !strings.Contains(got, `"action": 7`) {
-		t.Errorf("the mistake leads to %q", got)
+	s.drain()
+	test.Tap(e.source.errors.Objects[0].(*clickable))
+	if got := e.source.text.SelectedText(); !strings.Contains(got, `"action": 7`) {
+		t.Errorf("selected %q, want the action line", got)
 	}
-	e.script.text.SetText(strings.Replace(broken, "7", `"publish"`, 1))
-	s.settle()
-	if got := valueOf(actionNames, e.form.action); got == actionPublish {
-		t.Error("the form has an event that it cannot have")
+	e.source.text.SetText(strings.Replace(broken, "7", `"publish"`, 1))
+	s.drain()
+	if got := selectedValue(actionNames, e.form.action); got == actionPublish {
+		t.Error("the form accepted unsupported parameters")
 	}
-	e.script.text.SetText(templates[2].rule.write(ruleText{}))
-	s.settle()
+	e.source.text.SetText(ruleTemplates[2].rule.marshal(ruleJSON{}))
+	s.drain()
 	if e.form.content.Hidden || e.form.times.Text != "3" || e.form.within.Text != "5" {
-		t.Errorf("the form says %q within %q", e.form.times.Text, e.form.within.Text)
+		t.Errorf("form shows %q within %q, want 3 within 5", e.form.times.Text, e.form.within.Text)
 	}
 	test.Tap(findButton(t, e.content, "Rules"))
-	reads(t, s.canvas.Overlays().Top(), "Leave without saving?")
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Leave"))
-	reads(t, v.body, "Let Hearth watch for you")
+	wantText(t, s.canvas.Overlays().Top(), "Discard changes?")
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Discard"))
+	wantText(t, v.body, "No rules yet")
 }
 
-// What a rule tells its owner comes to the desktop once, also while the window is hidden,
-// and its runs are listed with their attempts.
-func TestRuleTells(t *testing.T) {
-	s, l := liveScene(t, plainValues)
+// A notice is sent to the desktop once, even while the window is hidden.
+func TestRuleNotification(t *testing.T) {
+	s, l := newDesktopFixture(t, defaultSettings)
 	s.publish(`{"type":"quiet"}`)
-	s.window.visit(s.window.automations)
-	s.look()
-	s.put(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Somebody <b>rings", "text": "{{event.door}}"}}}`)
+	s.window.showScreen(s.window.automations)
+	s.reload()
+	s.saveRule(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Somebody <b>rings", "text": "{{event.door}}"}}}`)
 	l.hidden.Store(true)
 	s.publish(`{"type":"bell","door":"front"}`)
 	test.AssertNotificationSent(t, fyne.NewNotification("Somebody ‹b>rings", "front"), func() {
-		s.until("a notice", func() bool { return s.window.watcher.after > 0 })
+		s.waitFor("a notice", func() bool { return s.window.poller.after > 0 })
 	})
-	test.AssertNotificationSent(t, nil, s.look)
+	test.AssertNotificationSent(t, nil, s.reload)
 	l.show()
 	v := s.window.automations
-	s.until("a run that is done", func() bool {
+	s.waitFor("a run that is done", func() bool {
 		return len(v.rules.detail.runs.all) == 1 && v.rules.detail.runs.all[0].Status == console.RunSucceeded
 	})
-	v.rules.detail.runs.list.choose(0)
-	s.settle()
-	reads(t, v.rules.detail.content, "succeeded", "Attempt 1", "It went well.", "The rule bell fired at event 3 of house")
-	readsNot(t, v.rules.detail.pane.content, "Retry")
+	v.rules.detail.runs.list.selectRow(0)
+	s.drain()
+	wantText(t, v.rules.detail.content, "succeeded", "Attempt 1", "Succeeded.", "Rule bell fired at event 3 of house")
+	wantNoText(t, v.rules.detail.pane.content, "Retry")
 }
 
-// What fails for good is counted in the rail on every screen, told with why, and can be
-// tried again and skipped.
-func TestDeadLetterIsDealtWith(t *testing.T) {
+func TestRetryAndSkipDeadLetter(t *testing.T) {
 	s, v := openAutomations(t)
-	s.put(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`)
+	s.saveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`)
 	s.publish(`{"type":"bell"}`)
-	s.window.visit(s.window.overview)
-	s.until("a dead letter", func() bool { return s.window.wanted.letters == 1 })
-	reads(t, s.window.rail.items[s.window.place(v)], "1")
-	reads(t, s.window.overview.content(), "1 dead letter waits for you.")
-	test.Tap(findButton(t, s.window.overview.content(), "See dead letters"))
-	s.look()
-	v.dead.list.choose(0)
-	s.settle()
-	reads(t, v.dead.body, "call", "dead letter", "Attempt 1")
-	test.Tap(v.dead.pane.retry)
-	s.until("a second attempt", func() bool {
-		return len(v.dead.pane.run.Attempts) == 2 && v.dead.pane.run.Status == console.RunDeadLettered
+	s.window.showScreen(s.window.overview)
+	s.waitFor("a dead letter", func() bool { return s.window.automationStatus.deadLetters == 1 })
+	wantText(t, s.window.sidebar.items[s.window.screenIndex(v)], "1")
+	wantText(t, s.window.overview.content(), "1 action failed.")
+	test.Tap(findButton(t, s.window.overview.content(), "View dead letters"))
+	s.reload()
+	v.deadLetters.list.selectRow(0)
+	s.drain()
+	wantText(t, v.deadLetters.body, "call", "dead letter", "Attempt 1")
+	test.Tap(v.deadLetters.pane.retry)
+	s.waitFor("a second attempt", func() bool {
+		return len(v.deadLetters.pane.run.Attempts) == 2 && v.deadLetters.pane.run.Status == console.RunDeadLettered
 	})
-	test.Tap(v.dead.pane.skip)
-	s.until("no dead letter", func() bool {
-		return v.dead.pane.run.Status == console.RunSkipped && s.window.wanted.letters == 0
+	test.Tap(v.deadLetters.pane.skip)
+	s.waitFor("no dead letter", func() bool {
+		return v.deadLetters.pane.run.Status == console.RunSkipped && s.window.automationStatus.deadLetters == 0
 	})
-	v.dead.pane.close()
-	s.look()
-	reads(t, v.body, "No dead letters")
+	v.deadLetters.pane.close()
+	s.reload()
+	wantText(t, v.body, "No dead letters")
 }
 
-// An event at which a rule cannot be evaluated is told, and acknowledged.
-func TestEventIsAcknowledged(t *testing.T) {
+func TestAcknowledgeDeadLetter(t *testing.T) {
 	s, v := openAutomations(t)
-	s.put(`{"name": "each", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"title": "a"}}}`)
+	s.saveRule(`{"name": "each", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"title": "a"}}}`)
 	s.publish(`{"type":"bell"}`)
-	v.choose(tabLetters)
-	s.until("a dead letter", func() bool { return len(v.dead.letters) == 1 })
-	v.dead.list.choose(0)
-	reads(t, v.dead.detail, "It could not be evaluated at event 5 of house", "door")
-	test.Tap(findButton(t, v.dead.detail, "Acknowledge"))
-	s.settle()
-	s.until("none", func() bool { return len(v.dead.letters) == 0 })
-	reads(t, v.body, "No dead letters")
+	v.selectTab(tabDeadLetters)
+	s.waitFor("a dead letter", func() bool { return len(v.deadLetters.letters) == 1 })
+	v.deadLetters.list.selectRow(0)
+	wantText(t, v.deadLetters.detail, "Evaluation failed at event 5 of house", "door")
+	test.Tap(findButton(t, v.deadLetters.detail, "Acknowledge"))
+	s.drain()
+	s.waitFor("none", func() bool { return len(v.deadLetters.letters) == 0 })
+	wantText(t, v.body, "No dead letters")
 }
 
-// A rule is turned off and on at once; before it is archived the person is asked.
-func TestRuleIsSwitchedAndArchived(t *testing.T) {
+func TestDisableAndArchiveRule(t *testing.T) {
 	s, v := openAutomations(t)
-	s.put(templates[3].rule.write(ruleText{}))
+	s.saveRule(ruleTemplates[3].rule.marshal(ruleJSON{}))
 	d := v.rules.detail
 	for _, state := range []string{"off", "watching"} {
 		test.Tap(d.on)
-		s.settle()
-		s.look()
-		reads(t, v.rules.list, state)
+		s.drain()
+		s.reload()
+		wantText(t, v.rules.list, state)
 	}
 	test.Tap(findButton(t, d.content, "Archive…"))
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Keep it"))
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Cancel"))
 	test.Tap(findButton(t, d.content, "Archive…"))
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Archive it"))
-	s.settle()
-	s.look()
-	reads(t, v.body, "Let Hearth watch for you")
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Archive"))
+	s.drain()
+	s.reload()
+	wantText(t, v.body, "No rules yet")
 }
 
-// The screen fits a window of 800 by 600, whatever it shows.
 func TestAutomationsFitASmallWindow(t *testing.T) {
 	s, v := openAutomations(t)
-	s.put(strings.Replace(templates[2].rule.write(ruleText{Streams: []string{"house"}}), "three", strings.Repeat("three", 15), 1))
-	v.held.show(badgeMost + 1)
+	s.saveRule(strings.Replace(ruleTemplates[2].rule.marshal(ruleJSON{Streams: []string{"house"}}), "three", strings.Repeat("three", 15), 1))
+	v.held.show(maxCount + 1)
 	fits := func(what string) {
 		t.Helper()
-		s.settle()
+		s.drain()
 		if got := s.window.content.MinSize(); got.Width > 800 || got.Height > 600 {
-			t.Errorf("%s: the window needs %v", what, got)
+			t.Errorf("%s: minimum size %v exceeds 800x600", what, got)
 		}
 	}
 	for i, tab := range v.tabs {
-		v.choose(i)
+		v.selectTab(i)
 		fits(tab.title.text)
 	}
-	v.begin()
+	v.create()
 	fits("a schedule")
-	v.choose(tabRules)
-	v.begin()
+	v.selectTab(tabRules)
+	v.create()
 	fits("a rule")
 }
 
-// A relay without automations has no such screen.
 func TestNoAutomations(t *testing.T) {
-	s := openScene(t)
-	s.open(struct{ console.Console }{s.window.shell.console})
-	s.look()
-	for _, item := range s.window.rail.items {
+	s := newFixture(t)
+	s.open(struct{ console.Console }{s.window.env.console})
+	s.reload()
+	for _, item := range s.window.sidebar.items {
 		if item.title.text == "Automations" {
-			t.Error("there is a screen that has nothing to show")
+			t.Error("the sidebar lists Automations for a relay without them")
 		}
 	}
 }
 
-// heldRuns are automations that came with a backup; a test sees what is done about them.
-type heldRuns struct {
+// fakeHeldRuns serves held runs and records the operations on them.
+type fakeHeldRuns struct {
 	console.Automations
 	runs []console.Run
-	did  []console.RunOperation
+	ops  []console.RunOperation
 }
 
-func (h *heldRuns) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
+func (h *fakeHeldRuns) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
 	if !q.Held || len(h.runs) == 0 {
 		return console.RunList{}, nil
 	}
 	return console.RunList{Runs: slices.Clone(h.runs)}, nil
 }
 
-func (h *heldRuns) OperateRun(_ context.Context, run console.RunRef, do console.RunOperation) error {
-	h.did = append(h.did, do)
-	if run.ID == "b" && do == console.RetryRun {
+func (h *fakeHeldRuns) OperateRun(_ context.Context, run console.RunRef, op console.RunOperation) error {
+	h.ops = append(h.ops, op)
+	if run.ID == "b" && op == console.RetryRun {
 		return errors.New("the run b cannot be resumed")
 	}
 	h.runs = slices.DeleteFunc(h.runs, func(r console.Run) bool { return r.RunRef == run })
 	return nil
 }
 
-// Runs that came with a backup are told on every tab until somebody has all of them, or
-// each, resumed or skipped; one that fails does not keep the others waiting.
+// A run that fails to resume does not block the others.
 func TestHeldRunsAreResumed(t *testing.T) {
-	s := openScene(t)
-	held := &heldRuns{Automations: s.relay.Automations()}
+	s := newFixture(t)
+	cached := &fakeHeldRuns{Automations: s.relay.Automations()}
 	for _, id := range []string{"a", "b", "c"} {
-		held.runs = append(held.runs, console.Run{RunRef: console.RunRef{ID: id}, Status: console.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
+		cached.runs = append(cached.runs, console.Run{RunRef: console.RunRef{ID: id}, Status: console.RunPending, Held: true, Number: uint64(9 - len(cached.runs))})
 	}
 	s.open(struct {
 		console.Relay
 		console.Automations
-		*surroundings
-	}{s.relay.Console(), held, s.surroundings})
-	s.look()
-	s.window.visit(s.window.overview)
-	s.look()
-	test.Tap(findButton(t, s.window.overview.content(), "See them"))
-	s.look()
+		*fakeHost
+	}{s.relay.Console(), cached, s.fakeHost})
+	s.reload()
+	s.window.showScreen(s.window.overview)
+	s.reload()
+	test.Tap(findButton(t, s.window.overview.content(), "View runs"))
+	s.reload()
 	v := s.window.automations
-	reads(t, v.body, "3 runs came with the backup and are held", heldChoice)
+	wantText(t, v.body, "3 restored runs are held", heldFilter)
 	if got := len(v.runs.runs.all); got != 3 {
-		t.Errorf("%d runs are listed", got)
+		t.Errorf("got %d runs, want 3", got)
 	}
 	test.Tap(findButton(t, v.body, "Resume all"))
-	s.settle()
-	s.look()
-	reads(t, v.body, "1 run came with the backup and is held: it may have run already. The run b cannot be resumed.")
-	if len(held.did) != 3 {
-		t.Errorf("done is %v", held.did)
+	s.drain()
+	s.reload()
+	wantText(t, v.body, "1 restored run is held because it may already have run. The run b cannot be resumed.")
+	if len(cached.ops) != 3 {
+		t.Errorf("operations = %v, want 3", cached.ops)
 	}
 	test.Tap(findButton(t, v.body, "Skip all"))
-	s.settle()
-	s.look()
-	readsNot(t, v.body, "came with the backup")
+	s.drain()
+	s.reload()
+	wantNoText(t, v.body, "restored run")
 }

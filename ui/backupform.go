@@ -16,53 +16,51 @@ import (
 	"hearth/relay/console"
 )
 
-// backupForm is what the owner decides of backups; it takes effect when it is
-// saved.
+// backupForm edits the backup settings, which take effect on Save.
 type backupForm struct {
-	values console.BackupValues // as they are in effect
+	values console.BackupValues // currently in effect
 	loaded bool
 
-	folder, keep, recipient *setting
+	folder, keep, recipient *textSetting
 	every                   *widget.Select
-	intervals               []named[time.Duration] // to choose from
+	intervals               []option[time.Duration] // current options
 	everyFrame              fyne.CanvasObject
-	everyFixed              *words
-	everyOrigin             *prose
+	everyFixed              *label
+	everyOrigin             *paragraph
 	save                    *widget.Button
-	answer                  *prose
+	status                  *paragraph
 	content                 fyne.CanvasObject
 }
 
-// intervals are the usual times between two backups.
-var intervals = []named[time.Duration]{
-	{0, "Only when I ask for one"}, {time.Hour, "Every hour"}, {6 * time.Hour, "Every 6 hours"}, {day, "Every day"}, {7 * day, "Every week"},
+// intervals are the preset backup intervals.
+var intervals = []option[time.Duration]{
+	{0, "Off"}, {time.Hour, "Every hour"}, {6 * time.Hour, "Every 6 hours"}, {day, "Every day"}, {7 * day, "Every week"},
 }
 
-// newBackupForm makes the form; apply puts a change into effect and tells in
-// answer what came of it.
-func newBackupForm(apply func(c console.BackupChange, answer *prose, failed func(error))) *backupForm {
+// newBackupForm returns a form that saves changes with apply.
+func newBackupForm(apply func(c console.BackupChange, status *paragraph, onError func(error))) *backupForm {
 	v := &backupForm{
-		intervals: intervals, everyFixed: newWords("", theme.ColorNameForeground), everyOrigin: remark(""),
-		answer: newProse("", theme.ColorNameForeground),
+		intervals: intervals, everyFixed: newLabel("", theme.ColorNameForeground), everyOrigin: smallPrint(""),
+		status: newParagraph("", theme.ColorNameForeground),
 	}
-	v.folder, v.keep, v.recipient = newSetting(v.edited), newSetting(v.edited), newSetting(v.edited)
-	v.recipient.entry.SetPlaceHolder("nobody: whoever has a backup can read it")
-	v.every = newSelect(namesOf(v.intervals), func(string) { v.edited() })
+	v.folder, v.keep, v.recipient = newTextSetting(v.onEdit), newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.recipient.entry.SetPlaceHolder("None (backups are not encrypted)")
+	v.every = newSelect(optionNames(v.intervals), func(string) { v.onEdit() })
 	v.everyFrame = outlined(v.every)
-	browse := newIconButton("Choose", theme.FolderOpenIcon(), v.choose)
+	browse := newIconButton("Browse…", theme.FolderOpenIcon(), v.chooseFolder)
 	v.save = newButton("Save", func() { v.saveChanges(apply) })
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
-	v.content = stacked(0,
-		field("Folder", "best on another disk or a share", container.NewBorder(nil, nil, nil, container.NewVBox(browse), v.folder.stack), v.folder.origin),
+	v.content = vBox(0,
+		formRow("Folder", "Use another disk or a network share", container.NewBorder(nil, nil, nil, container.NewVBox(browse), v.folder.stack), v.folder.origin),
 		widget.NewSeparator(),
-		field("How often", "by itself", container.NewBorder(nil, nil, fixedWidth(230, container.NewStack(v.everyFrame, v.everyFixed)), nil), v.everyOrigin),
+		formRow("Automatic backups", "How often to back up", container.NewBorder(nil, nil, fixedWidth(230, container.NewStack(v.everyFrame, v.everyFixed)), nil), v.everyOrigin),
 		widget.NewSeparator(),
-		field("How many", "are kept; older ones go", container.NewBorder(nil, nil, fixedWidth(110, v.keep.stack), nil), v.keep.origin),
+		formRow("Backups to keep", "Older backups are deleted", container.NewBorder(nil, nil, fixedWidth(110, v.keep.stack), nil), v.keep.origin),
 		widget.NewSeparator(),
-		field("Encrypted to", "a recipient of age, age1…", v.recipient.stack, v.recipient.origin),
+		formRow("Encryption key", "An age public key (age1…)", v.recipient.stack, v.recipient.origin),
 		widget.NewSeparator(),
-		inset(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, inset(v.answer, gap, 7)), gap, 12),
+		padded(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, padded(v.status, gap, 7)), gap, 12),
 	)
 	return v
 }
@@ -71,32 +69,32 @@ func (v *backupForm) show(b console.BackupValues) {
 	if v.loaded && reflect.DeepEqual(b, v.values) {
 		return
 	}
-	chosen, ok := v.interval()
-	typing := v.loaded && ok && chosen != v.values.BackupEvery.Value
+	selected, ok := v.interval()
+	typing := v.loaded && ok && selected != v.values.BackupEvery.Value
 	v.values, v.loaded = b, true
 	v.folder.show(b.BackupFolder.Value, b.BackupFolder.Origin, b.BackupFolder.Fixed())
 	v.keep.show(strconv.Itoa(b.BackupKeep.Value), b.BackupKeep.Origin, b.BackupKeep.Fixed())
 	v.recipient.show(b.BackupRecipient.Value, b.BackupRecipient.Origin, b.BackupRecipient.Fixed())
 	every := b.BackupEvery.Value
 	v.intervals = intervals
-	if nameOf(intervals, every, "") == "" { // the settings file may say any time
-		v.intervals = append(slices.Clone(intervals), named[time.Duration]{every, "Every " + every.String()})
+	if optionName(intervals, every, "") == "" { // the settings file can specify any interval
+		v.intervals = append(slices.Clone(intervals), option[time.Duration]{every, "Every " + every.String()})
 	}
-	v.every.SetOptions(namesOf(v.intervals))
+	v.every.SetOptions(optionNames(v.intervals))
 	if !typing {
-		v.every.SetSelected(nameOf(v.intervals, every, ""))
+		v.every.SetSelected(optionName(v.intervals, every, ""))
 	}
-	v.everyFixed.set(nameOf(v.intervals, every, ""))
+	v.everyFixed.set(optionName(v.intervals, every, ""))
 	v.everyFixed.Hidden = !b.BackupEvery.Fixed()
 	if b.BackupEvery.Fixed() {
 		v.everyFrame.Hide()
 	} else {
 		v.everyFrame.Show()
 	}
-	v.edited()
+	v.onEdit()
 }
 
-// interval returns the time between two backups that is chosen.
+// interval returns the selected interval.
 func (v *backupForm) interval() (time.Duration, bool) {
 	if i := v.every.SelectedIndex(); i >= 0 && i < len(v.intervals) {
 		return v.intervals[i].value, true
@@ -104,25 +102,25 @@ func (v *backupForm) interval() (time.Duration, bool) {
 	return 0, false
 }
 
-// edited brings the button in line with the form.
-func (v *backupForm) edited() {
+// onEdit enables Save if the form has changes.
+func (v *backupForm) onEdit() {
 	if !v.loaded {
 		return
 	}
 	change, err := v.change()
-	v.everyOrigin.set(originSentence(v.values.BackupEvery.Origin))
+	v.everyOrigin.setOrHide(originNote(v.values.BackupEvery.Origin))
 	if change.BackupEvery != nil {
-		v.everyOrigin.set("Not saved yet.")
+		v.everyOrigin.setOrHide("Not saved yet.")
 	}
 	if err == nil && change == (console.BackupChange{}) {
 		v.save.Disable()
 	} else {
 		v.save.Enable()
 	}
-	v.answer.set("")
+	v.status.set("")
 }
 
-// change is what the form asks for; nil where it asks for nothing new.
+// change returns the edited values. Unchanged fields are nil.
 func (v *backupForm) change() (console.BackupChange, error) {
 	c := console.BackupChange{BackupFolder: v.folder.changed(), BackupRecipient: v.recipient.changed()}
 	if every, ok := v.interval(); ok && every != v.values.BackupEvery.Value && !v.values.BackupEvery.Fixed() {
@@ -131,38 +129,39 @@ func (v *backupForm) change() (console.BackupChange, error) {
 	if typed := v.keep.changed(); typed != nil {
 		keep, err := strconv.Atoi(*typed)
 		if err != nil || keep < 1 {
-			return c, fmt.Errorf("%q is no number of backups to keep: at least one is", *typed)
+			return c, fmt.Errorf("invalid number of backups %q: enter 1 or more", *typed)
 		}
 		c.BackupKeep = &keep
 	}
 	return c, nil
 }
 
-func (v *backupForm) saveChanges(apply func(console.BackupChange, *prose, func(error))) {
+func (v *backupForm) saveChanges(apply func(console.BackupChange, *paragraph, func(error))) {
 	change, err := v.change()
 	if err != nil {
-		v.refused(err)
+		v.showError(err)
 		return
 	}
 	v.save.Disable()
-	v.answer.paint("Saving…", colorMuted)
-	apply(change, v.answer, func(err error) { v.edited(); v.refused(err) })
+	v.status.setColored("Saving…", colorMuted)
+	apply(change, v.status, func(err error) { v.onEdit(); v.showError(err) })
 }
 
-func (v *backupForm) refused(err error) { v.answer.paint(sentence(err.Error()), theme.ColorNameError) }
+func (v *backupForm) showError(err error) {
+	v.status.setColored(sentence(err.Error()), theme.ColorNameError)
+}
 
-// choose lets the person look for a folder.
-func (v *backupForm) choose() {
+func (v *backupForm) chooseFolder() {
 	d := dialog.NewFolderOpen(func(folder fyne.ListableURI, err error) {
-		safe(func() {
+		guard(func() {
 			switch {
 			case err != nil:
-				v.refused(fmt.Errorf("the folder cannot be looked into: %w", err))
-			case folder != nil: // not given up
+				v.showError(fmt.Errorf("cannot open the folder: %w", err))
+			case folder != nil: // nil if cancelled
 				v.folder.entry.SetText(folder.Path())
 			}
 		})()
 	}, windowOf(v.content))
 	d.Show()
-	d.Resize(dialogSize(v.content)) // which it can take only once it is shown
+	d.Resize(dialogSize(v.content)) // works only after Show
 }

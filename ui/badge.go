@@ -2,36 +2,35 @@ package ui
 
 import "fyne.io/fyne/v2/theme"
 
-// badge is a number beside a title that wants a look, on its panel, which is not there
-// at 0.
+// badge is a red counter that is hidden at zero.
 type badge struct {
 	*panel
-	count *words
+	count *label
 }
 
-// badgeMost is the largest number that a badge spells out.
-const badgeMost = 99
+// maxCount is the largest number that CappedCount prints in full.
+const maxCount = 99
 
 func newBadge() *badge {
-	b := &badge{count: newWords("", theme.ColorNameForegroundOnError)}
-	b.count.size = theme.SizeNameCaptionText
+	b := &badge{count: newLabel("", theme.ColorNameForegroundOnError)}
+	b.count.sizeName = theme.SizeNameCaptionText
 	b.count.style.Bold = true
-	b.panel = newPanel(theme.ColorNameError, colorNone, 9, inset(b.count, 6, 1))
+	b.panel = newPanel(theme.ColorNameError, colorNone, 9, padded(b.count, 6, 1))
 	b.Hide()
 	return b
 }
 
 func (b *badge) set(n int) {
-	b.count.set(upTo(n))
+	b.count.set(cappedCount(n))
 	if b.Hidden = n == 0; !b.Hidden {
 		b.Refresh()
 	}
 }
 
-// upTo is a number that nobody counts to its end.
-func upTo(n int) string {
-	if n > badgeMost {
-		return number(badgeMost) + "+"
+// cappedCount formats n, or "99+" if n exceeds MaxCount.
+func cappedCount(n int) string {
+	if n > maxCount {
+		return number(maxCount) + "+"
 	}
 	return number(n)
 }

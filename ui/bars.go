@@ -11,23 +11,22 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// bars is a small chart of values in a row, the newest last. It has no scale of
-// its own: the tallest bar is the largest value.
-type bars struct {
+// barChart is a small chart without axes, scaled to its largest value.
+type barChart struct {
 	widget.BaseWidget
-	color  fyne.ThemeColorName
-	least  fyne.Size
-	values []float64
+	color   fyne.ThemeColorName
+	minSize fyne.Size
+	values  []float64
 }
 
-func newBars(least fyne.Size) *bars {
-	b := &bars{color: theme.ColorNamePrimary, least: least}
+func newBarChart(minSize fyne.Size) *barChart {
+	b := &barChart{color: theme.ColorNamePrimary, minSize: minSize}
 	b.ExtendBaseWidget(b)
 	return b
 }
 
-// set shows other values; the same ones cost nothing.
-func (b *bars) set(values []float64) {
+// set replaces the values and redraws if they changed.
+func (b *barChart) set(values []float64) {
 	if slices.Equal(b.values, values) {
 		return
 	}
@@ -35,53 +34,53 @@ func (b *bars) set(values []float64) {
 	b.Refresh()
 }
 
-// CreateRenderer draws the bars.
-func (b *bars) CreateRenderer() fyne.WidgetRenderer { return newDrawing(b.least, b.draw) }
+// CreateRenderer implements fyne.Widget.
+func (b *barChart) CreateRenderer() fyne.WidgetRenderer { return newRasterRenderer(b.minSize, b.draw) }
 
-// draw paints an image of a size in pixels. Colours are looked up here, so that
-// a change of theme needs no more than a refresh.
-func (b *bars) draw(width, height int) image.Image {
+// draw renders the chart at a size in pixels. It resolves colors each time, so that a
+// refresh picks up a new theme.
+func (b *barChart) draw(width, height int) image.Image {
 	img := image.NewNRGBA(image.Rect(0, 0, width, height))
 	th, variant := b.Theme(), fyne.CurrentApp().Settings().ThemeVariant()
 	bar, none := th.Color(b.color, variant), th.Color(theme.ColorNameSeparator, variant)
-	for i, rise := range rises(b.values, height) {
-		left, right := slot(i, len(b.values), width)
+	for i, barHeight := range barHeights(b.values, height) {
+		left, right := barBounds(i, len(b.values), width)
 		fill := bar
 		if b.values[i] <= 0 {
 			fill = none
 		}
-		block(img, image.Rect(left, height-rise, right, height), fill)
+		fillRect(img, image.Rect(left, height-barHeight, right, height), fill)
 	}
 	return img
 }
 
-func block(img draw.Image, area image.Rectangle, c color.Color) {
+func fillRect(img draw.Image, area image.Rectangle, c color.Color) {
 	draw.Draw(img, area, image.NewUniform(c), image.Point{}, draw.Src)
 }
 
-// rises returns how many pixels high each bar is. Nothing is a hairline, and the
-// least something can be told from it.
-func rises(values []float64, height int) []int {
-	most := 0.0
+// barHeights returns the height of each bar in pixels: 1 for zero, and at least 2 for a positive
+// value.
+func barHeights(values []float64, height int) []int {
+	peak := 0.0
 	for _, v := range values {
-		most = max(most, v)
+		peak = max(peak, v)
 	}
-	rises := make([]int, len(values))
+	heights := make([]int, len(values))
 	for i, v := range values {
-		rises[i] = min(1, height)
+		heights[i] = min(1, height)
 		if v > 0 {
-			rises[i] = min(height, max(2, int(v/most*float64(height)+0.5)))
+			heights[i] = min(height, max(2, int(v/peak*float64(height)+0.5)))
 		}
 	}
-	return rises
+	return heights
 }
 
-// slot says between which pixels the bar i of n is; a third of its place stays
-// free, as long as there is room for that.
-func slot(i, n, width int) (left, right int) {
+// barBounds returns the horizontal pixel range of bar i of n. A third of each slot is left as a
+// gap if it is wide enough.
+func barBounds(i, n, width int) (left, right int) {
 	left, right = i*width/n, (i+1)*width/n
-	if place := right - left; place > 1 {
-		right -= max(1, place/3)
+	if slotWidth := right - left; slotWidth > 1 {
+		right -= max(1, slotWidth/3)
 	}
 	return left, right
 }

@@ -4,15 +4,15 @@ import (
 	"image/color"
 	"testing"
 
+	"hearth/relay/console"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 	"github.com/google/go-cmp/cmp"
 )
 
-// The largest value is as high as the chart; nothing is a hairline, and the
-// least something is more than that.
-func TestRises(t *testing.T) {
+func TestBarHeights(t *testing.T) {
 	for _, test := range []struct {
 		values []float64
 		height int
@@ -25,21 +25,20 @@ func TestRises(t *testing.T) {
 		{[]float64{0, 1}, 1, []int{1, 1}},
 		{[]float64{0, 1}, 0, []int{0, 0}},
 	} {
-		if diff := cmp.Diff(test.want, rises(test.values, test.height)); diff != "" {
+		if diff := cmp.Diff(test.want, barHeights(test.values, test.height)); diff != "" {
 			t.Errorf("%v in %d pixels (-want +got):\n%s", test.values, test.height, diff)
 		}
 	}
 }
 
-// Bars share all of the width, leave gaps where there is room, and never
-// overlap.
-func TestSlots(t *testing.T) {
+// Bars span the full width and never overlap.
+func TestBarBounds(t *testing.T) {
 	for _, width := range []int{0, 1, 59, 60, 61, 84, 120, 600, 1201} {
 		end := 0
 		for i := range 60 {
-			left, right := slot(i, 60, width)
+			left, right := barBounds(i, 60, width)
 			if left < end || right < left || right > width {
-				t.Fatalf("in %d pixels bar %d is from %d to %d, the last one ended at %d", width, i, left, right, end)
+				t.Fatalf("width %d: bar %d spans %d to %d, previous bar ends at %d", width, i, left, right, end)
 			}
 			end = right
 		}
@@ -49,20 +48,19 @@ func TestSlots(t *testing.T) {
 	}
 }
 
-// The chart is drawn in the colours of the theme that holds when it is drawn.
 func TestBarsFollowTheTheme(t *testing.T) {
 	test.NewTempApp(t).Settings().SetTheme(hearthTheme{})
-	b := newBars(fyne.NewSize(40, 20))
+	b := newBarChart(fyne.NewSize(40, 20))
 	b.set([]float64{0, 4})
 	corner := func() color.Color { return b.draw(40, 20).At(20, 0) }
 	if want := (hearthTheme{}).Color(theme.ColorNamePrimary, theme.VariantLight); corner() != want {
-		t.Errorf("the bar is %v, want %v", corner(), want)
+		t.Errorf("light color = %v, want %v", corner(), want)
 	}
-	test.ApplyTheme(t, nightly{})
+	test.ApplyTheme(t, hearthTheme{console.ThemeDark})
 	if want := (hearthTheme{}).Color(theme.ColorNamePrimary, theme.VariantDark); corner() != want {
-		t.Errorf("the bar is %v in the dark, want %v", corner(), want)
+		t.Errorf("dark color = %v, want %v", corner(), want)
 	}
 	if got := b.draw(40, 20).At(0, 0); got != (color.NRGBA{}) {
-		t.Errorf("above a hairline it is %v", got)
+		t.Errorf("background = %v, want transparent", got)
 	}
 }

@@ -10,83 +10,81 @@ import (
 	"hearth/relay/console"
 )
 
-// busiestMost is how many streams are told: what fits beside the storage.
-const busiestMost = 5
+// maxActiveStreams is the number of rows that fit next to the storage card.
+const maxActiveStreams = 5
 
-// busy is a stream with what it got in the last hour.
-type busy struct {
+// activeStream is a stream and its writes in the last hour.
+type activeStream struct {
 	stream console.Stream
 	sum    int // batches
 }
 
-// busiest returns the streams that were written most in the last hour, but for that
-// on which the relay tells of it.
-func busiest(all []console.Stream) []busy {
-	var list []busy
+// mostActive returns the streams with the most writes in the last hour, excluding the system
+// stream.
+func mostActive(all []console.Stream) []activeStream {
+	var list []activeStream
 	for _, s := range all {
 		sum := 0
 		for _, n := range s.Hour {
 			sum += int(n)
 		}
 		if sum > 0 && s.Name != console.RelayStream {
-			list = append(list, busy{s, sum})
+			list = append(list, activeStream{s, sum})
 		}
 	}
-	// The list comes by name, and names decide between equals.
-	slices.SortStableFunc(list, func(a, b busy) int { return cmp.Compare(b.sum, a.sum) })
-	return list[:min(len(list), busiestMost)]
+	// The input is sorted by name, which breaks ties.
+	slices.SortStableFunc(list, func(a, b activeStream) int { return cmp.Compare(b.sum, a.sum) })
+	return list[:min(len(list), maxActiveStreams)]
 }
 
-// busyList is the streams that are written most. Each leads to the stream.
-type busyList struct {
-	open    func(console.StreamRef)
-	rows    []*busyRow
-	lines   *fyne.Container
-	none    *fyne.Container
-	content fyne.CanvasObject
+// activeList shows the most active streams as links.
+type activeList struct {
+	open      func(console.StreamRef)
+	rows      []*activeRow
+	lines     *fyne.Container
+	emptyView *fyne.Container
+	content   fyne.CanvasObject
 }
 
-type busyRow struct {
-	*pressable
+type activeRow struct {
+	*clickable
 	ref   console.StreamRef
-	name  *words
-	hour  *bars
-	count *words
+	name  *label
+	hour  *barChart
+	count *label
 }
 
-func newBusyList(open func(console.StreamRef)) *busyList {
-	l := &busyList{open: open, lines: stacked(0), none: inset(newProse("Nothing was written in the last hour.", colorMuted), smallGap, 4)}
-	l.content = stacked(0, l.none, l.lines)
+func newActiveList(open func(console.StreamRef)) *activeList {
+	l := &activeList{open: open, lines: vBox(0), emptyView: padded(newParagraph("No recent writes.", colorMuted), smallGap, 4)}
+	l.content = vBox(0, l.emptyView, l.lines)
 	return l
 }
 
-func (l *busyList) newRow() *busyRow {
-	r := &busyRow{name: strong(""), hour: newBars(fyne.NewSize(96, 16)), count: newWords("", colorMuted)}
-	r.name.shrinks, r.name.middle = true, true
+func (l *activeList) newRow() *activeRow {
+	r := &activeRow{name: bold(""), hour: newBarChart(fyne.NewSize(96, 16)), count: newLabel("", colorMuted)}
+	r.name.truncate, r.name.truncateMiddle = true, true
 	count := fixedWidth(48, container.NewBorder(nil, nil, nil, r.count))
-	named := laid(busyLine{line{space: 12, stretch: r.name}}, r.name, r.hour, count)
-	r.pressable = newPressable(laid(atLeast(32), inset(named, smallGap, 0)), func() { l.open(r.ref) })
+	line := newContainer(activeRowLayout{hBoxLayout{space: 12, stretch: r.name}}, r.name, r.hour, count)
+	r.clickable = newClickable(newContainer(fixedHeight(32), padded(line, smallGap, 0)), func() { l.open(r.ref) })
 	return r
 }
 
-// busyLine is a name, a chart and a count. Where the room is short, the chart
-// leaves it to the name.
-type busyLine struct{ line }
+// activeRowLayout arranges a name, a chart and a count. It hides the chart in a narrow row.
+type activeRowLayout struct{ hBoxLayout }
 
-// busyLeast is how wide the line must be to have its chart: most names fit beside
-// it then.
-const busyLeast = 320
+// minWidthForChart leaves enough space for most names.
+const minWidthForChart = 320
 
-func (l busyLine) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	objects[1].(*bars).Hidden = size.Width < busyLeast
-	l.line.Layout(objects, size)
+func (l activeRowLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	objects[1].(*barChart).Hidden = size.Width < minWidthForChart
+	l.hBoxLayout.Layout(objects, size)
 }
 
-func (l *busyList) show(all []console.Stream) {
-	list := busiest(all)
+func (l *activeList) show(all []console.Stream) {
+	list := mostActive(all)
 	for len(l.rows) < len(list) {
 		l.rows = append(l.rows, l.newRow())
-		l.lines.Add(l.rows[len(l.rows)-1].pressable)
+		l.lines.Add(l.rows[len(l.rows)-1].clickable)
 	}
 	for i, r := range l.rows {
 		r.Hidden = i >= len(list)
@@ -94,10 +92,10 @@ func (l *busyList) show(all []console.Stream) {
 			r.show(list[i])
 		}
 	}
-	l.none.Hidden = len(list) > 0
+	l.emptyView.Hidden = len(list) > 0
 }
 
-func (r *busyRow) show(b busy) {
+func (r *activeRow) show(b activeStream) {
 	r.ref = b.stream.StreamRef
 	r.name.set(fullName(r.ref))
 	values := make([]float64, len(b.stream.Hour))

@@ -13,87 +13,87 @@ import (
 	"hearth/relay/console"
 )
 
-// check walks the chains of all streams, or of one, when asked.
-type check struct {
-	*undertaking
-	only  console.StreamRef // zero: everything
-	told  *prose            // what it has come to
-	shift func()
+// verifyTask verifies the hash chain of one stream or of all streams.
+type verifyTask struct {
+	*progressTask
+	stream   console.StreamRef // zero for all streams
+	message  *paragraph        // progress or result
+	onResize func()
 }
 
-func newCheckUp(s *shell, label string, shift func()) *check {
-	c := &check{told: newProse("", theme.ColorNameForeground), shift: shift}
-	c.undertaking = newUndertaking(s, label, c.start)
-	c.undertaking.far, c.undertaking.over, c.undertaking.shift = c.far, c.over, shift
-	c.told.Hide()
+func newVerifyTask(s *env, label string, onResize func()) *verifyTask {
+	c := &verifyTask{message: newParagraph("", theme.ColorNameForeground), onResize: onResize}
+	c.progressTask = newProgressTask(s, label, c.start)
+	c.progressTask.onProgress, c.progressTask.onFailure, c.progressTask.onResize = c.showProgress, c.showFailure, onResize
+	c.message.Hide()
 	return c
 }
 
-func (c *check) start() {
-	c.tell("Checking…", colorMuted)
-	only := c.only
-	c.undertaking.start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		v, err := c.shell.console.Verify(ctx, only, progress)
+func (c *verifyTask) start() {
+	c.setMessage("Verifying…", colorMuted)
+	stream := c.stream
+	c.progressTask.start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		v, err := c.env.console.Verify(ctx, stream, progress)
 		return func() {
-			c.tell(verdictOn(v, only))
-			c.shell.look()
+			c.setMessage(verifySummary(v, stream))
+			c.env.reload()
 		}, err
 	})
 }
 
-func (c *check) far(done, total uint64) {
-	c.tell(fmt.Sprintf("Checking… %s of %s", byteSize(done), byteSize(total)), colorMuted)
+func (c *verifyTask) showProgress(done, total uint64) {
+	c.setMessage(fmt.Sprintf("Verifying… %s of %s", byteSize(done), byteSize(total)), colorMuted)
 }
 
-func (c *check) over(err error) {
+func (c *verifyTask) showFailure(err error) {
 	if errors.Is(err, context.Canceled) {
-		c.tell("The check was cancelled.", colorMuted)
+		c.setMessage("Verification cancelled.", colorMuted)
 		return
 	}
-	c.tell(sentence("it cannot be checked: "+err.Error()), theme.ColorNameError)
+	c.setMessage(sentence("cannot verify: "+err.Error()), theme.ColorNameError)
 }
 
-// about turns to another stream; a check of the one before is given up.
-func (c *check) about(ref console.StreamRef) {
-	c.giveUp()
-	c.only = ref
-	c.tell("", colorMuted)
+// setStream selects the stream to verify and cancels a running verification.
+func (c *verifyTask) setStream(ref console.StreamRef) {
+	c.abort()
+	c.stream = ref
+	c.setMessage("", colorMuted)
 }
 
-func (c *check) tell(text string, color fyne.ThemeColorName) {
-	c.told.paint(text, color)
-	if c.told.Visible() != (text != "") {
-		c.told.Hidden = text == ""
-		c.shift()
+func (c *verifyTask) setMessage(text string, color fyne.ThemeColorName) {
+	c.message.setColored(text, color)
+	if c.message.Visible() != (text != "") {
+		c.message.Hidden = text == ""
+		c.onResize()
 	}
 }
 
-// verdictOn says what a check came to, in a sentence or two.
-func verdictOn(v console.Verification, only console.StreamRef) (text string, color fyne.ThemeColorName) {
-	one := only != (console.StreamRef{})
+// verifySummary describes the result of a verification.
+func verifySummary(v console.Verification, stream console.StreamRef) (text string, color fyne.ThemeColorName) {
+	one := stream != (console.StreamRef{})
 	switch {
 	case v.Sound() && one:
-		return fmt.Sprintf("Sound: each of its %s follows from the first one.", counted(v.Entries, "entry", "entries")), theme.ColorNameSuccess
+		return fmt.Sprintf("Verified %s. No errors found.", plural(v.Entries, "entry", "entries")), theme.ColorNameSuccess
 	case v.Sound():
-		return fmt.Sprintf("All sound: %s in %s%s.", counted(v.Entries, "entry", "entries"),
-			counted(v.Streams, "stream", "streams"), took(v.Took)), theme.ColorNameSuccess
+		return fmt.Sprintf("Verified %s in %s%s. No errors found.", plural(v.Entries, "entry", "entries"),
+			plural(v.Streams, "stream", "streams"), elapsedSuffix(v.Took)), theme.ColorNameSuccess
 	case one && len(v.Damaged) > 0:
-		return fmt.Sprintf("Damaged at position %s: %s.", number(v.Damaged[0].Position), v.Damaged[0].Reason), theme.ColorNameError
+		return fmt.Sprintf("Corrupt at position %s: %s.", number(v.Damaged[0].Position), v.Damaged[0].Reason), theme.ColorNameError
 	}
 	var parts []string
 	if n := len(v.Damaged); n > 0 {
-		parts = append(parts, counted(n, "stream is damaged; it is marked among the streams.", "streams are damaged; they are marked among the streams."))
+		parts = append(parts, plural(n, "stream is corrupt and marked in the stream list.", "streams are corrupt and marked in the stream list."))
 	}
 	for _, f := range v.Faults {
 		parts = append(parts, sentence(f))
 	}
-	return strings.Join(append(parts, "Nothing was changed: keep a copy of the data folder, then bring back a backup."), " "), theme.ColorNameError
+	return strings.Join(append(parts, "Nothing was changed. Copy the data folder, then restore a backup."), " "), theme.ColorNameError
 }
 
-// took says how long something took, if that was long enough to say anything.
-func took(d time.Duration) string {
+// elapsedSuffix formats a duration for the summary. It is empty below one second.
+func elapsedSuffix(d time.Duration) string {
 	if d < time.Second {
 		return ""
 	}
-	return ", in " + d.Round(time.Second).String()
+	return " (" + d.Round(time.Second).String() + ")"
 }

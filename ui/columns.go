@@ -10,94 +10,91 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// column is one column of a list.
+// column describes a column of a list.
 type column struct {
 	title string
-	width float32 // for its text; 0 takes what the others leave, once a list
+	width float32 // 0 marks the one flexible column, which takes the remaining width
 	align fyne.TextAlign
 	style fyne.TextStyle
 	color fyne.ThemeColorName
 
-	// rank says when the column goes because the room is short: the highest
-	// first, 0 never.
-	rank int
+	// hidePriority orders the columns to hide in a narrow row: highest first, 0 never.
+	hidePriority int
 
-	middle bool // what does not fit loses its middle, not its end
-	chart  bool // it shows the row's values as bars instead of a text
+	truncateMiddle bool // truncate in the middle instead of at the end
+	chart          bool // show the row's values as a bar chart
 }
 
-// columns places the texts of a row; header and rows share it, so they align.
+// columns is the layout shared by a list's header and rows.
 type columns struct {
-	list  []column
-	least float32 // below this width of the column without one, others go
+	list         []column
+	minFlexWidth float32 // other columns are hidden to keep the flexible one this wide
 
-	// lower is of a second line below the first, whose cells follow those of that;
-	// nil if there is none.
-	lower *columns
+	// secondLine describes an optional second line. Its cells follow those of the first.
+	secondLine *columns
 }
 
 // all returns the columns of both lines.
 func (c columns) all() []column {
-	if c.lower == nil {
+	if c.secondLine == nil {
 		return c.list
 	}
-	return slices.Concat(c.list, c.lower.list)
+	return slices.Concat(c.list, c.secondLine.list)
 }
 
-// span is where a column's text is.
+// span is the horizontal extent of a column.
 type span struct{ x, width float32 }
 
-// place says where each column is in a row of the given width. One that went
-// has no width. What is below follows.
-func (c columns) place(width float32) []span {
-	gone := 0
+// spans returns the extent of each column of both lines in a row of the given width. Hidden
+// columns have zero width.
+func (c columns) spans(width float32) []span {
+	maxPriority := 0
 	for _, col := range c.list {
-		gone = max(gone, col.rank)
+		maxPriority = max(maxPriority, col.hidePriority)
 	}
-	rest := c.rest(width, gone)
-	for rest < c.least && gone > 0 {
-		gone--
-		rest = c.rest(width, gone)
+	flex := c.flexWidth(width, maxPriority)
+	for flex < c.minFlexWidth && maxPriority > 0 {
+		maxPriority--
+		flex = c.flexWidth(width, maxPriority)
 	}
 	spans := make([]span, len(c.list))
 	x := float32(gap)
 	for i, col := range c.list {
-		if col.rank > gone {
+		if col.hidePriority > maxPriority {
 			continue
 		}
 		w := col.width
 		if w == 0 {
-			w = max(0, rest)
+			w = max(0, flex)
 		}
 		spans[i] = span{x, w}
 		x += w + gap
 	}
-	if c.lower != nil {
-		return slices.Concat(spans, c.lower.place(width))
+	if c.secondLine != nil {
+		return slices.Concat(spans, c.secondLine.spans(width))
 	}
 	return spans
 }
 
-// rest is what columns of at most the given rank leave for the one without a
-// width.
-func (c columns) rest(width float32, rank int) float32 {
+// flexWidth returns the width of the flexible column when columns above maxPriority are hidden.
+func (c columns) flexWidth(width float32, maxPriority int) float32 {
 	rest := width - gap
 	for _, col := range c.list {
-		if col.rank <= rank {
+		if col.hidePriority <= maxPriority {
 			rest -= col.width + gap
 		}
 	}
 	return rest
 }
 
-// row shows one line of a list, or its header.
+// row displays a list row or header.
 type row struct {
 	widget.BaseWidget
-	columns *columns
-	height  float32
-	header  bool
-	lit     int // the column of a header that the keyboard is at, or noColumn
-	state   rowState
+	columns       *columns
+	height        float32
+	header        bool
+	focusedColumn int // header column with keyboard focus, or noColumn
+	state         rowState
 }
 
 const (
@@ -106,28 +103,28 @@ const (
 	noColumn = -1
 )
 
-// rowState is all that a row shows.
+// rowState is the data that a row displays.
 type rowState struct {
-	cells  []string
-	chosen bool                  // it is the selected one
-	keyed  bool                  // and the keyboard moves it
-	alarm  bool                  // its first cell says that something is wrong
-	tones  []fyne.ThemeColorName // of its cells, where those of the columns do not do
-	values []float64
-	bond   bond
+	cells     []string
+	selected  bool
+	focused   bool                  // selected in a list with keyboard focus
+	isError   bool                  // the first cell reports an error
+	colors    []fyne.ThemeColorName // per-cell overrides of the column colors
+	values    []float64
+	groupLine groupLine
 }
 
-// bond is to which of its neighbours a row belongs, shown by a line at its side.
-type bond struct{ above, below bool }
+// groupLine is a line at the left edge that joins a row to its neighbors.
+type groupLine struct{ above, results bool }
 
 func newRow(c *columns, height float32) *row {
-	r := &row{columns: c, height: height, lit: noColumn}
+	r := &row{columns: c, height: height, focusedColumn: noColumn}
 	r.ExtendBaseWidget(r)
 	return r
 }
 
 func newHeader(c *columns) *row {
-	r := &row{columns: c, height: headerHeight, header: true, lit: noColumn}
+	r := &row{columns: c, height: headerHeight, header: true, focusedColumn: noColumn}
 	for _, col := range c.list {
 		r.state.cells = append(r.state.cells, col.title)
 	}
@@ -135,10 +132,9 @@ func newHeader(c *columns) *row {
 	return r
 }
 
-// SetDeviceIsMobile does nothing. Fyne knows its own overriding containers by this
-// method and leaves them to their own theme; for a row that means the window's.
-// Under the list's, Fyne would load all fonts again, 6 MB a style, whenever the
-// list is shown anew, and keep them.
+// SetDeviceIsMobile does nothing. Fyne treats objects with this method as theme overrides and skips them,
+// so a row keeps the window's theme. Under the list's theme, Fyne would reload and leak
+// all fonts, 6 MB per style, each time the list is shown.
 func (r *row) SetDeviceIsMobile(bool) {}
 
 func (r *row) set(s rowState) {
@@ -148,56 +144,55 @@ func (r *row) set(s rowState) {
 
 func (r *row) CreateRenderer() fyne.WidgetRenderer {
 	hidden := func() *canvas.Rectangle { return canvas.NewRectangle(color.Transparent) }
-	v := &rowRenderer{row: r, ground: hidden(), bar: hidden(), bond: hidden()}
-	v.objects = []fyne.CanvasObject{v.ground, v.bar, v.bond}
+	v := &rowRenderer{row: r, background: hidden(), bar: hidden(), groupLine: hidden()}
+	v.objects = []fyne.CanvasObject{v.background, v.bar, v.groupLine}
 	v.columns = r.columns.all()
 	for _, col := range v.columns {
 		t := canvas.NewText("", color.Transparent)
 		v.texts = append(v.texts, t)
 		v.objects = append(v.objects, t)
 		if col.chart && !r.header {
-			v.chart = newBars(fyne.NewSize(col.width, chartHeight))
+			v.chart = newBarChart(fyne.NewSize(col.width, chartHeight))
 			v.objects = append(v.objects, v.chart)
 		}
 	}
-	steady := steadied(v)
-	steady.Refresh()
-	return steady
+	safeRenderer := guardRenderer(v)
+	safeRenderer.Refresh()
+	return safeRenderer
 }
 
 type rowRenderer struct {
-	row               *row
-	columns           []column
-	ground, bar, bond *canvas.Rectangle
-	texts             []*canvas.Text
-	chart             *bars // nil if no column has one
-	objects           []fyne.CanvasObject
+	row                        *row
+	columns                    []column
+	background, bar, groupLine *canvas.Rectangle
+	texts                      []*canvas.Text
+	chart                      *barChart // nil without a chart column
+	objects                    []fyne.CanvasObject
 }
 
 const (
-	// barWidth is the mark of the row, or the title, that the keyboard moves.
-	barWidth = 3
+	// focusBarWidth is the thickness of the keyboard focus marker.
+	focusBarWidth = 3
 
-	// bondWidth and bondEnd are of the line beside rows that belong together, and
-	// of the space where it ends.
-	bondWidth = 2
-	bondEnd   = 7
+	// Thickness of the group line, and the margin at its ends.
+	groupLineWidth = 2
+	groupLineInset = 7
 
 	chartHeight = 18
 
-	// lineApart is how far the two lines of a row are from its middle.
-	lineApart = 9.5
+	// lineOffset is the distance of each of two lines from the row's center.
+	lineOffset = 9.5
 )
 
 func (v *rowRenderer) Layout(size fyne.Size) {
-	v.ground.Resize(size)
+	v.background.Resize(size)
 	v.bar.Move(fyne.Position{})
-	v.bar.Resize(fyne.NewSize(barWidth, size.Height))
-	v.layoutBond(size.Height)
-	for i, s := range v.row.columns.place(size.Width) {
-		if i == v.row.lit {
-			v.bar.Move(fyne.NewPos(s.x, size.Height-barWidth))
-			v.bar.Resize(fyne.NewSize(s.width, barWidth))
+	v.bar.Resize(fyne.NewSize(focusBarWidth, size.Height))
+	v.layoutGroupLine(size.Height)
+	for i, s := range v.row.columns.spans(size.Width) {
+		if i == v.row.focusedColumn {
+			v.bar.Move(fyne.NewPos(s.x, size.Height-focusBarWidth))
+			v.bar.Resize(fyne.NewSize(s.width, focusBarWidth))
 		}
 		if v.chart != nil && v.columns[i].chart {
 			v.chart.Hidden = s.width == 0
@@ -208,56 +203,55 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 		t.Hidden = s.width == 0
 		t.Text = ""
 		if i < len(v.row.state.cells) {
-			t.Text = ellipsis(v.row.state.cells[i], v.columns[i].middle, s.width, t.TextSize, t.TextStyle)
+			t.Text = ellipsis(v.row.state.cells[i], v.columns[i].truncateMiddle, s.width, t.TextSize, t.TextStyle)
 		}
 		height := t.MinSize().Height
-		t.Move(fyne.NewPos(s.x, v.middle(i, size.Height)-height/2))
+		t.Move(fyne.NewPos(s.x, v.centerY(i, size.Height)-height/2))
 		t.Resize(fyne.NewSize(s.width, height))
 	}
 }
 
-// middle says at which height of the row a text has its middle.
-func (v *rowRenderer) middle(i int, height float32) float32 {
+// centerY returns the vertical center of cell i.
+func (v *rowRenderer) centerY(i int, height float32) float32 {
 	switch {
-	case v.row.columns.lower == nil:
+	case v.row.columns.secondLine == nil:
 		return height / 2
 	case i < len(v.row.columns.list):
-		return height/2 - lineApart
+		return height/2 - lineOffset
 	default:
-		return height/2 + lineApart
+		return height/2 + lineOffset
 	}
 }
 
-// layoutBond lets the line run on into the rows that belong to this one, over
-// the hairline between them.
-func (v *rowRenderer) layoutBond(height float32) {
-	top, bottom := float32(bondEnd), height-bondEnd
-	if v.row.state.bond.above {
+// layoutGroupLine extends the line across the separator to rows of the same group.
+func (v *rowRenderer) layoutGroupLine(height float32) {
+	top, bottom := float32(groupLineInset), height-groupLineInset
+	if v.row.state.groupLine.above {
 		top = 0
 	}
-	if v.row.state.bond.below {
+	if v.row.state.groupLine.results {
 		bottom = height + 1
 	}
-	v.bond.Move(fyne.NewPos(gap/2, top))
-	v.bond.Resize(fyne.NewSize(bondWidth, bottom-top))
+	v.groupLine.Move(fyne.NewPos(gap/2, top))
+	v.groupLine.Resize(fyne.NewSize(groupLineWidth, bottom-top))
 }
 
 func (v *rowRenderer) MinSize() fyne.Size {
-	return fyne.NewSize(v.row.columns.least+2*gap, v.row.height)
+	return fyne.NewSize(v.row.columns.minFlexWidth+2*gap, v.row.height)
 }
 
 func (v *rowRenderer) Refresh() {
 	th, variant := fyne.CurrentApp().Settings().Theme(), fyne.CurrentApp().Settings().ThemeVariant()
 	paint := func(name fyne.ThemeColorName) color.Color { return th.Color(name, variant) }
-	v.ground.FillColor, v.bar.FillColor, v.bond.FillColor = color.Transparent, color.Transparent, color.Transparent
-	if v.row.state.chosen {
-		v.ground.FillColor = paint(colorTint)
+	v.background.FillColor, v.bar.FillColor, v.groupLine.FillColor = color.Transparent, color.Transparent, color.Transparent
+	if v.row.state.selected {
+		v.background.FillColor = paint(colorTint)
 	}
-	if v.row.state.keyed || v.row.lit != noColumn {
+	if v.row.state.focused || v.row.focusedColumn != noColumn {
 		v.bar.FillColor = paint(theme.ColorNamePrimary)
 	}
-	if v.row.state.bond != (bond{}) {
-		v.bond.FillColor = paint(theme.ColorNameInputBorder)
+	if v.row.state.groupLine != (groupLine{}) {
+		v.groupLine.FillColor = paint(theme.ColorNameInputBorder)
 	}
 	for i, col := range v.columns {
 		t := v.texts[i]
@@ -267,12 +261,12 @@ func (v *rowRenderer) Refresh() {
 		case v.row.header:
 			t.TextStyle = fyne.TextStyle{}
 			t.Color, t.TextSize = paint(colorMuted), th.Size(theme.SizeNameCaptionText)
-		case v.row.state.alarm && i == 0:
+		case v.row.state.isError && i == 0:
 			t.Color = paint(theme.ColorNameError)
-		case i < len(v.row.state.tones) && v.row.state.tones[i] != "":
-			t.Color = paint(v.row.state.tones[i])
+		case i < len(v.row.state.colors) && v.row.state.colors[i] != "":
+			t.Color = paint(v.row.state.colors[i])
 		case col.style.Monospace:
-			t.TextSize = th.Size(theme.SizeNameCaptionText) + 1 // monospace letters look larger
+			t.TextSize = th.Size(theme.SizeNameCaptionText) + 1 // monospace text looks larger
 		}
 	}
 	v.Layout(v.row.Size())

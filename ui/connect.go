@@ -14,146 +14,153 @@ import (
 	"hearth/relay/console"
 )
 
-// connect is the dialog that tells how a device reaches the relay: all its
-// addresses, and one of them as a code for a camera.
-type connect struct {
-	frame   fyne.Window
-	letIn   func(failed func(error)) // lets the network in
-	test    func()                   // finds out what keeps a device away
-	urls    []string
-	public  bool // the network may come in
-	chosen  string
-	refused error // why the network could not be let in
+// connectDialog lists the relay's addresses and shows the selected one as a QR code.
+type connectDialog struct {
+	window      fyne.Window
+	openNetwork func(onError func(error)) // allows network access
+	test        func()                    // starts the network test
+	urls        []string
+	networkOpen bool
+	selected    string
+	openErr     error // error from openNetwork
 
-	dialog *dialog.CustomDialog // nil while it is closed
+	dialog *dialog.CustomDialog // nil while closed
 	code   *qrCode
 	body   *fyne.Container
 }
 
-func newConnect(frame fyne.Window, letIn func(failed func(error)), test func()) *connect {
-	return &connect{frame: frame, letIn: letIn, test: test, code: newQRCode(), body: container.NewStack()}
+func newConnectDialog(window fyne.Window, openNetwork func(onError func(error)), test func()) *connectDialog {
+	return &connectDialog{window: window, openNetwork: openNetwork, test: test, code: newQRCode(), body: container.NewStack()}
 }
 
-// show takes in where the relay is reached; an open dialog follows.
-func (c *connect) show(o console.Overview) {
-	if slices.Equal(c.urls, o.URLs) && c.public == o.Open {
+// update sets the addresses and redraws the dialog if it is open.
+func (c *connectDialog) update(o console.Overview) {
+	if slices.Equal(c.urls, o.URLs) && c.networkOpen == o.Open {
 		return
 	}
-	if c.public != o.Open {
-		c.chosen, c.refused = "", nil // what was best before is not now
+	if c.networkOpen != o.Open {
+		c.selected, c.openErr = "", nil // the preferred address has changed
 	}
-	c.urls, c.public = slices.Clone(o.URLs), o.Open
+	c.urls, c.networkOpen = slices.Clone(o.URLs), o.Open
 	if c.dialog != nil {
-		c.fill()
+		c.render()
 	}
 }
 
-// open shows the dialog, once.
-func (c *connect) open() {
-	if c.dialog != nil || c.frame.Canvas().Overlays().Top() != nil {
+// open shows the dialog unless a dialog is already open.
+func (c *connectDialog) open() {
+	if c.dialog != nil || c.window.Canvas().Overlays().Top() != nil {
 		return
 	}
-	c.frame.Canvas().Unfocus() // so that Esc reaches the window
-	c.fill()
-	c.dialog = dialog.NewCustom("Connect a device", "Close", c.body, c.frame)
-	c.dialog.SetOnClosed(safe(func() { c.dialog = nil }))
+	c.window.Canvas().Unfocus() // so that Esc reaches the window
+	c.render()
+	c.dialog = dialog.NewCustom("Connect a device", "Close", c.body, c.window)
+	c.dialog.SetOnClosed(guard(func() { c.dialog = nil }))
 	c.dialog.Resize(fyne.NewSize(620, 0))
 	c.dialog.Show()
 }
 
-// fill tells the addresses as they are now.
-func (c *connect) fill() {
-	if !slices.Contains(c.urls, c.chosen) {
-		c.chosen = ""
+// close hides the dialog if it is open.
+func (c *connectDialog) close() {
+	if c.dialog != nil {
+		c.dialog.Hide()
+	}
+}
+
+func (c *connectDialog) render() {
+	if !slices.Contains(c.urls, c.selected) {
+		c.selected = ""
 		if len(c.urls) > 0 {
-			c.chosen = c.urls[0]
+			c.selected = c.urls[0]
 		}
 	}
-	lines := stacked(2)
+	lines := vBox(2)
 	for _, u := range c.urls {
 		lines.Add(c.address(u))
 	}
 	if len(c.urls) == 0 {
-		lines.Add(newProse("The relay listens nowhere just now. Its log and the Network screen say why.", theme.ColorNameError))
+		lines.Add(newParagraph("The relay is not listening on any address. See the log or the Network screen for details.", theme.ColorNameError))
 	}
-	first := "Type one of these addresses into the app on the device, or scan the code with it."
-	if !c.public {
-		first = "An app on this machine reaches the relay here:"
+	intro := "Enter one of these addresses in the app on your device, or scan the QR code."
+	if !c.networkOpen {
+		intro = "Apps on this machine can use this address:"
 	}
-	told := stacked(12, newProse(first, theme.ColorNameForeground), lines)
-	c.hint(told)
-	side := c.side()
-	c.body.Objects = []fyne.CanvasObject{container.NewBorder(nil, nil, container.NewVBox(side), nil, laid(layout.NewCustomPaddedLayout(0, gap, gap, 0), told))}
+	text := vBox(12, newParagraph(intro, theme.ColorNameForeground), lines)
+	c.addHints(text)
+	side := c.qrPanel()
+	c.body.Objects = []fyne.CanvasObject{container.NewBorder(nil, nil, container.NewVBox(side), nil, newContainer(layout.NewCustomPaddedLayout(0, gap, gap, 0), text))}
 	c.body.Refresh()
 }
 
-// address is a line with an address: choose it for the code, or copy it.
-func (c *connect) address(u string) fyne.CanvasObject {
-	text := code(u)
-	text.shrinks = true
+// address returns a selectable row with a copy button.
+func (c *connectDialog) address(u string) fyne.CanvasObject {
+	text := mono(u)
+	text.truncate = true
 	line := []fyne.CanvasObject{text}
 	if isLocal(u) {
 		line = append(line, caption("this machine only"))
 	}
-	choose := newPressable(laid(atLeast(32), inset(stretched(smallGap, 0, line...), 10, 0)), func() {
-		c.chosen = u
-		c.fill()
+	choose := newClickable(newContainer(fixedHeight(32), padded(hBoxGrow(smallGap, 0, line...), 10, 0)), func() {
+		c.selected = u
+		c.render()
 	})
-	choose.setChosen(u == c.chosen)
+	choose.setSelected(u == c.selected)
 	return container.NewBorder(nil, nil, nil, newCopyButton("", func() string { return u }).Button, choose)
 }
 
-// hint says what stands in the way of a device, or what it may do.
-func (c *connect) hint(told *fyne.Container) {
-	if c.public {
-		told.Add(newProse("Anyone on this network can read and write all streams: there is no key.", theme.ColorNameError))
-		told.Add(newProse("A device that finds nothing here is on another network, or a firewall on this machine keeps it out.", colorMuted))
-		told.Add(flush(newButton("Test the network", func() {
+// addHints appends advice for the current network access setting.
+func (c *connectDialog) addHints(box *fyne.Container) {
+	if c.networkOpen {
+		box.Add(newParagraph("Anyone on this network can read and write all streams without a key.", theme.ColorNameError))
+		box.Add(newParagraph("If a device cannot connect, check that it is on the same network and that no firewall blocks Hearth.", colorMuted))
+		box.Add(hBoxLeft(newButton("Test the network", func() {
 			c.dialog.Hide()
 			c.test()
 		})))
 		return
 	}
-	told.Add(newProse("Other devices cannot reach it yet. To let them in, open the relay to this network first.", colorMuted))
-	told.Add(flush(newButton("Open to this network…", c.ask)))
-	if c.refused != nil {
-		told.Add(newProse(sentence(c.refused.Error()), theme.ColorNameError))
+	box.Add(newParagraph("Other devices cannot connect until you allow network access.", colorMuted))
+	box.Add(hBoxLeft(newButton("Allow network access…", c.confirmOpen)))
+	if c.openErr != nil {
+		box.Add(newParagraph(sentence(c.openErr.Error()), theme.ColorNameError))
 	}
 }
 
-// ask asks whether the network may come in, and goes on with the addresses.
-func (c *connect) ask() {
+// confirmOpen asks to allow network access, then reopens the dialog.
+func (c *connectDialog) confirmOpen() {
 	c.dialog.Hide()
-	askOpen(c.frame, func(yes bool) {
-		c.refused = nil
+	confirmOpenNetwork(c.window, func(yes bool) {
+		c.openErr = nil
 		if yes {
-			c.letIn(c.fail)
+			c.openNetwork(c.showError)
 		}
 		c.open()
 	})
 }
 
-// fail tells why the network could not be let in.
-func (c *connect) fail(err error) {
-	c.refused = err
+func (c *connectDialog) showError(err error) {
+	c.openErr = err
 	if c.dialog != nil {
-		c.fill()
+		c.render()
 	}
 }
 
-// side is the code of the chosen address, or why there is none.
-func (c *connect) side() fyne.CanvasObject {
-	if c.chosen == "" || isLocal(c.chosen) {
-		why := newProse("No code: this address leads a device to itself, not to this machine.", colorMuted)
-		return fixedWidth(qrSide, laid(atLeast(qrSide), newPanel(theme.ColorNameButton, colorNone, rounding, inset(why, gap, gap))))
+// qrPanel returns the QR code of the selected address, or a placeholder.
+func (c *connectDialog) qrPanel() fyne.CanvasObject {
+	if c.selected == "" || isLocal(c.selected) {
+		reason := newParagraph("Allow network access to get a QR code.", colorMuted)
+		if c.networkOpen {
+			reason.set("Select a network address to get a QR code.")
+		}
+		return fixedWidth(qrSide, newContainer(fixedHeight(qrSide), newPanel(theme.ColorNameButton, colorNone, cornerRadius, padded(reason, gap, gap))))
 	}
-	if err := c.code.set(c.chosen); err != nil {
-		return fixedWidth(qrSide, newProse(sentence("the code cannot be drawn: "+err.Error()), theme.ColorNameError))
+	if err := c.code.set(c.selected); err != nil {
+		return fixedWidth(qrSide, newParagraph(sentence("cannot create the QR code: "+err.Error()), theme.ColorNameError))
 	}
-	return c.code
+	return c.code.image
 }
 
-// isLocal says whether an address is reached from this machine only.
+// isLocal reports whether a URL has a loopback host.
 func isLocal(address string) bool {
 	u, err := url.Parse(address)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/driver/software"
 	"fyne.io/fyne/v2/test"
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
@@ -12,9 +13,7 @@ import (
 	"hearth/relay/console"
 )
 
-// A camera reads from the code the address that was put in, at every scale of
-// the display.
-func TestCodeIsRead(t *testing.T) {
+func TestQRCodeDecodes(t *testing.T) {
 	test.NewTempApp(t).Settings().SetTheme(hearthTheme{})
 	for _, address := range []string{
 		"http://192.0.2.20:2451",
@@ -26,7 +25,11 @@ func TestCodeIsRead(t *testing.T) {
 			if err := q.set(address); err != nil {
 				t.Fatal(err)
 			}
-			image, err := gozxing.NewBinaryBitmapFromImage(q.draw(qrSide*scale, qrSide*scale))
+			c := software.NewCanvas()
+			c.SetPadded(false)
+			c.SetScale(float32(scale))
+			c.SetContent(q.image)
+			image, err := gozxing.NewBinaryBitmapFromImage(c.Capture())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -41,99 +44,95 @@ func TestCodeIsRead(t *testing.T) {
 	}
 }
 
-// The dialog lists every address; the chosen one is shown as a code, unless it
-// would lead a device to itself.
+// The dialog lists all addresses and shows no QR code for loopback.
 func TestConnect(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	c := s.window.connect
-	c.show(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451", "http://[2001:db8::20]:2451", "http://127.0.0.1:2451"}})
+	c.update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451", "http://[2001:db8::20]:2451", "http://127.0.0.1:2451"}})
 	c.open()
-	reads(t, c.body, "http://192.0.2.20:2451", "http://[2001:db8::20]:2451", "http://127.0.0.1:2451", "this machine only", "there is no key")
+	wantText(t, c.body, "http://192.0.2.20:2451", "http://[2001:db8::20]:2451", "http://127.0.0.1:2451", "this machine only", "without a key")
 	if c.code.text != "http://192.0.2.20:2451" {
-		t.Errorf("the code is of %q", c.code.text)
+		t.Errorf("QR code = %q, want the LAN address", c.code.text)
 	}
-	c.chosen = "http://127.0.0.1:2451"
-	c.fill()
-	reads(t, c.body, "No code")
+	c.selected = "http://127.0.0.1:2451"
+	c.render()
+	wantText(t, c.body, "Select a network address to get a QR code.")
 
-	c.show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}}) // it was closed meanwhile
-	reads(t, c.body, "Other devices cannot reach it yet.")
-	readsNot(t, c.body, "192.0.2.20")
-	test.Tap(findButton(t, c.body, "Open to this network…"))
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Open it"))
-	s.settle()
+	c.update(console.Overview{URLs: []string{"http://127.0.0.1:2451"}}) // network access was turned off
+	wantText(t, c.body, "Other devices cannot connect")
+	wantNoText(t, c.body, "192.0.2.20")
+	test.Tap(findButton(t, c.body, "Allow network access…"))
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Allow"))
+	s.drain()
 	if len(s.changes) != 1 || s.changes[0].Open == nil || !*s.changes[0].Open {
 		t.Fatalf("sent %+v", s.changes)
 	}
-	c.show(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451", "http://127.0.0.1:2451"}})
-	reads(t, c.body, "scan the code")
+	c.update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451", "http://127.0.0.1:2451"}})
+	wantText(t, c.body, "scan the QR code")
 	if c.dialog == nil || c.code.text != "http://192.0.2.20:2451" {
-		t.Errorf("the code is of %q once the network is let in", c.code.text)
+		t.Errorf("QR code = %q, want the LAN address", c.code.text)
 	}
 }
 
-// Whom a device does not find, the dialog leads to the test of the network.
-func TestConnectLeadsToTest(t *testing.T) {
-	s := openScene(t)
+func TestConnectStartsSelfTest(t *testing.T) {
+	s := newFixture(t)
 	c := s.window.connect
-	c.show(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
+	c.update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
 	c.open()
 	test.Tap(findButton(t, c.body, "Test the network"))
-	if s.canvas.Overlays().Top() != nil || s.window.current.Load() != int32(s.window.place(s.window.network)) {
-		t.Error("the network is not shown")
+	if s.canvas.Overlays().Top() != nil || s.window.current.Load() != int32(s.window.screenIndex(s.window.network)) {
+		t.Error("the Network screen is not shown")
 	}
-	reads(t, s.window.network.test.content, "Asking the devices on the network")
-	s.settle()
+	wantText(t, s.window.network.test.content, "Testing discovery")
+	s.drain()
 }
 
-// Why the network could not be let in is told where it was asked for.
-func TestConnectRefused(t *testing.T) {
-	s := openScene(t)
+func TestConnectOpenFails(t *testing.T) {
+	s := newFixture(t)
 	c := s.window.connect
-	c.show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
+	c.update(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
 	c.open()
-	test.Tap(findButton(t, c.body, "Open to this network…"))
+	test.Tap(findButton(t, c.body, "Allow network access…"))
 	s.err = errors.New("the port is taken")
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Open it"))
-	s.settle()
-	reads(t, c.body, "The port is taken.")
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Allow"))
+	s.drain()
+	wantText(t, c.body, "The port is taken.")
 }
 
-// Esc closes the dialog, and F1 opens the list of shortcuts, also where a line
-// of the window has the focus.
+// Esc closes a dialog, and F1 works while a sidebar item has focus.
 func TestDialogsByKeyboard(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.window.connect.open()
 	s.canvas.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	if s.canvas.Overlays().Top() != nil || s.window.connect.dialog != nil {
-		t.Error("the dialog is still there")
+		t.Error("Esc did not close the dialog")
 	}
-	s.window.rail.items[0].TypedKey(&fyne.KeyEvent{Name: helpKey})
+	s.window.sidebar.items[0].TypedKey(&fyne.KeyEvent{Name: helpKey})
 	top := s.canvas.Overlays().Top()
 	if top == nil {
-		t.Fatal("F1 shows nothing")
+		t.Fatal("F1 opened no dialog")
 	}
-	reads(t, top, "What the keyboard does", "Ctrl+1", "Show Overview", "Show Settings", "Ctrl+F", "Esc")
+	wantText(t, top, "Keyboard shortcuts", "Ctrl+1", "Show Overview", "Show Settings", "Ctrl+F", "Esc")
 }
 
-// The key for filters goes to the one of the screen, or to the streams'.
+// A screen without a filter falls back to the stream filter.
 func TestFindFilter(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	for _, test := range []struct {
 		screen screen
 		want   fyne.Focusable
 	}{
-		{s.window.refusals, s.window.refusals.filter.words},
+		{s.window.refusals, s.window.refusals.filter.text},
 		{s.window.streams, s.window.streams.filter},
 		{s.window.overview, s.window.streams.filter},
 	} {
 		s.write("notes", "one")
 		s.post("notes", []byte("no CBOR"))
-		s.look()
-		s.window.visit(test.screen)
-		s.look()
-		s.window.find()
-		s.look()
+		s.reload()
+		s.window.showScreen(test.screen)
+		s.reload()
+		s.window.focusFilter()
+		s.reload()
 		if got := s.canvas.Focused(); got != test.want {
 			t.Errorf("%s: the focus is on %T", test.screen.title(), got)
 		}

@@ -8,26 +8,26 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// copiedFor is how long a button says that it has copied: long enough to be
-// seen, short enough to be true.
-const copiedFor = 1500 * time.Millisecond
+// copyFeedbackTime is how long the button shows a check mark after copying.
+const copyFeedbackTime = 1500 * time.Millisecond
 
-// copyButton puts a text on the clipboard and says so by its icon.
+// copyButton copies text to the clipboard.
 type copyButton struct {
 	*widget.Button
-	text func() string
-	said *fyne.Animation
+	text     func() string
+	feedback *fyne.Animation
 }
 
-// newCopyButton makes a button with a label; without one it is just an icon.
+// newCopyButton returns a button that copies the result of text. With an empty label it shows only an
+// icon.
 func newCopyButton(label string, text func() string) *copyButton {
 	b := &copyButton{text: text}
 	b.Button = newIconButton(label, theme.ContentCopyIcon(), b.copy)
 	if label == "" {
 		b.Importance = widget.LowImportance
 	}
-	// An animation, because it ends on the UI thread.
-	b.said = fyne.NewAnimation(copiedFor, func(done float32) {
+	// Unlike a timer, an animation calls back on the UI thread.
+	b.feedback = fyne.NewAnimation(copyFeedbackTime, func(done float32) {
 		if done == 1 {
 			b.SetIcon(theme.ContentCopyIcon())
 		}
@@ -41,7 +41,7 @@ func (b *copyButton) copy() {
 		return
 	}
 	fyne.CurrentApp().Clipboard().SetContent(text)
-	b.said.Stop()
+	b.feedback.Stop()
 	b.SetIcon(theme.ConfirmIcon())
-	b.said.Start()
+	b.feedback.Start()
 }

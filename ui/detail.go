@@ -14,110 +14,112 @@ import (
 	"hearth/relay/console"
 )
 
-// detail shows one stream: what it is, its entries newest first, and what one of
-// them holds.
+// detail shows a stream's properties, its entries or events, and the open one.
 type detail struct {
-	shell  *shell
+	env    *env
 	stream console.Stream
 	shown  bool
 
-	name, kind, head, created, written *words
-	identity, link, hour               *words
-	hourBars                           *bars
-	damage                             *prose
-	trouble                            *prose
+	name, kind, head, created, written *label
+	identity, link, hour               *label
+	hourBars                           *barChart
+	corruption                         *paragraph
+	errorText                          *paragraph
 	epochs                             *epochs
-	check                              *check
-	facts                              *fyne.Container
+	verify                             *verifyTask
+	info                               *fyne.Container
 	entries                            *rowList
-	pager                              *pager[console.Entry] // nil for a stream of events
+	pager                              *pager[console.Entry] // nil for an event stream
 	pane                               *entryPane
-	events                             *events
-	asking                             *dialog.CustomDialog // about a cursor; nil if it was never opened
-	content, full                      *fyne.Container
-	storeys                            storeys
-	ofEntries, ofEvents                []fyne.CanvasObject // the lower storeys
-	empty                              fyne.CanvasObject
+	events                             *eventsView
+	cursorDialog                       *dialog.CustomDialog // nil until first opened
+	content, detailView                *fyne.Container
+	layout                             detailLayout
+	entryParts, eventParts             []fyne.CanvasObject // header, list and pane for each kind of stream
+	placeholder                        fyne.CanvasObject
 }
 
-// newDetail makes the detail; named says which stream has an identity.
-func newDetail(s *shell, named func(identity string) string) *detail {
-	plain := func() *words { return newWords("", theme.ColorNameForeground) }
+func newDetail(s *env, nameByIdentity func(identity string) string) *detail {
+	plain := func() *label { return newLabel("", theme.ColorNameForeground) }
 	d := &detail{
-		shell: s, name: strong(""), kind: caption(""), head: plain(), created: plain(), written: plain(), hour: plain(),
-		identity: code(""), link: code(""), hourBars: newBars(fyne.NewSize(120, chartHeight)),
-		damage: newProse("", theme.ColorNameError), trouble: newProse("", theme.ColorNameError), epochs: newEpochs(s),
+		env: s, name: bold(""), kind: caption(""), head: plain(), created: plain(), written: plain(), hour: plain(),
+		identity: mono(""), link: mono(""), hourBars: newBarChart(fyne.NewSize(120, chartHeight)),
+		corruption: newParagraph("", theme.ColorNameError), errorText: newParagraph("", theme.ColorNameError), epochs: newEpochs(s),
 	}
-	for _, w := range []*words{d.name, d.identity, d.link, d.created, d.written, d.hour} {
-		w.shrinks = true
+	for _, w := range []*label{d.name, d.identity, d.link, d.created, d.written, d.hour} {
+		w.truncate = true
 	}
-	d.name.middle = true
-	d.name.size = theme.SizeNameSubHeadingText
-	d.damage.Hide()
-	d.trouble.Hide()
+	d.name.truncateMiddle = true
+	d.name.sizeName = theme.SizeNameSubHeadingText
+	d.corruption.Hide()
+	d.errorText.Hide()
 
-	title := laid(atLeast(32), stretched(smallGap, 0, d.name, chip(d.kind, theme.ColorNameBackground)))
+	title := newContainer(fixedHeight(32), hBoxGrow(smallGap, 0, d.name, chip(d.kind, theme.ColorNameBackground)))
 	copyIdentity := newCopyButton("", func() string { return d.stream.Identity })
 	copyLink := newCopyButton("", func() string { return d.stream.Link })
 	copyCursor := newCopyButton("Copy cursor", func() string { return cursor(d.stream) })
-	d.check = newCheckUp(s, "Check", func() { d.full.Refresh() })
-	d.check.begin.SetIcon(theme.ConfirmIcon())
-	mine := newIconButton("Is it mine?", theme.QuestionIcon(), func() {
-		d.asking = newMine(s, d.stream, named).ask(d.content)
+	d.verify = newVerifyTask(s, "Verify", func() { d.detailView.Refresh() })
+	d.verify.button.SetIcon(theme.ConfirmIcon())
+	checkCursor := newIconButton("Check cursor…", theme.QuestionIcon(), func() {
+		d.cursorDialog = newCursorChecker(s, d.stream, nameByIdentity).open(d.content)
 	})
-	d.facts = stacked(0, widget.NewSeparator(), inset(stacked(0,
-		fact("Identity", 0, d.identity, copyIdentity.Button),
-		fact("Head", 1, d.head, d.link, copyLink.Button),
+	d.info = vBox(0, widget.NewSeparator(), padded(vBox(0,
+		infoRow("Identity", 0, d.identity, copyIdentity.Button),
+		infoRow("Head", 1, d.head, d.link, copyLink.Button),
 		d.epochs.content,
-		fact("Created", 0, d.created),
-		fact("Last write", 0, d.written),
-		fact("Last hour", 0, d.hour, d.hourBars),
-		inset(flush(copyCursor.Button, mine, d.check.begin), 0, 4), d.check.under, d.check.told,
-		d.damage, d.trouble,
+		infoRow("Created", 0, d.created),
+		infoRow("Last write", 0, d.written),
+		infoRow("Last hour", 0, d.hour, d.hourBars),
+		padded(hBoxLeft(copyCursor.Button, checkCursor, d.verify.button), 0, 4), d.verify.progressRow, d.verify.message,
+		d.corruption, d.errorText,
 	), gap, 6))
-	d.entries = newRowList(&entryColumns, fineRow, (*entryRows)(d))
-	d.pane = newEntryPane(s, func() { d.full.Refresh(); d.entries.Refresh() })
-	d.events = newEvents(s, func() { d.full.Refresh() })
-	ruled := func(o fyne.CanvasObject) fyne.CanvasObject {
-		return stacked(0, widget.NewSeparator(), o, widget.NewSeparator())
+	d.entries = newRowList(&entryColumns, denseRowHeight, (*entryRows)(d))
+	d.pane = newEntryPane(s, func() { d.detailView.Refresh(); d.entries.Refresh() })
+	d.events = newEvents(s, func() { d.detailView.Refresh() })
+	separated := func(o fyne.CanvasObject) fyne.CanvasObject {
+		return vBox(0, widget.NewSeparator(), o, widget.NewSeparator())
 	}
-	d.ofEntries = []fyne.CanvasObject{ruled(newHeader(&entryColumns)), d.entries.bare(), d.pane.content}
-	d.ofEvents = []fyne.CanvasObject{ruled(d.events.heading), d.events.body, d.events.pane.content}
-	d.full = laid(&d.storeys, append([]fyne.CanvasObject{stacked(0, inset(title, gap, 8)), d.facts}, d.ofEntries...)...)
-	d.empty = emptyState("No stream selected", newProse("Select a stream to see its entries.", colorMuted))
-	d.content = container.NewStack(d.empty)
+	d.entryParts = []fyne.CanvasObject{separated(newHeader(&entryColumns)), d.entries.content(), d.pane.content}
+	d.eventParts = []fyne.CanvasObject{separated(d.events.heading), d.events.body, d.events.paneContent()}
+	d.detailView = newContainer(&d.layout, append([]fyne.CanvasObject{vBox(0, padded(title, gap, 8)), d.info}, d.entryParts...)...)
+	d.placeholder = emptyState("No stream selected", newParagraph("Select a stream to see its entries.", colorMuted))
+	d.content = container.NewStack(d.placeholder)
 	return d
 }
 
-const (
-	entriesLeast = 150 // of a list of entries, or of an open one: some rows
-	eventsLeast  = 240 // the same of events, whose rows are higher
-	factWidth    = 68  // of what the lines are called
-	buttonHeight = 40  // of a line with a button that does something
-)
+// minListHeight fits a few rows of a list in a DetailLayout.
+const minListHeight = 150
 
-// fact is a line with what it is called; the given one of its values gives way.
-func fact(name string, which int, values ...fyne.CanvasObject) fyne.CanvasObject {
-	line := append([]fyne.CanvasObject{fixedWidth(factWidth, newWords(name, colorMuted))}, values...)
-	return laid(atLeast(26), stretched(smallGap, 1+which, line...))
+// minEventListHeight replaces widgets.MinListHeight for the taller event rows.
+const minEventListHeight = 240
+
+// infoLabelWidth is the width of an InfoRow's label.
+const infoLabelWidth = 68
+
+// buttonRowHeight is the height of an info row with a button.
+const buttonRowHeight = 40
+
+// infoRow returns a labelled row in which values[grow] takes the remaining width.
+func infoRow(name string, grow int, values ...fyne.CanvasObject) *fyne.Container {
+	line := append([]fyne.CanvasObject{fixedWidth(infoLabelWidth, newLabel(name, colorMuted))}, values...)
+	return newContainer(fixedHeight(26), hBoxGrow(smallGap, 1+grow, line...))
 }
 
-// cursor is where a reader stands who has the whole stream, as the contract
-// spells it ("Cursors").
+// cursor returns the text form of the cursor at the head of s.
 func cursor(s console.Stream) string {
 	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
 }
 
-// show shows a stream; the same one, moved on, keeps its place.
+// show displays a stream. If it is the current one, the scroll position is preserved.
 func (d *detail) show(s console.Stream) {
 	same := d.shown && s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
 	switch {
 	case !same:
-		d.check.about(s.StreamRef)
-		d.setShown(d.trouble, "")
-		d.begin(s)
+		d.verify.setStream(s.StreamRef)
+		d.setMessage(d.errorText, "")
+		d.openList(s)
 		d.set(s)
-		swap(d.content, d.full)
+		swap(d.content, d.detailView)
 	case s.Head == d.stream.Head:
 		d.set(s)
 	case s.Kind == console.KindEvents:
@@ -126,113 +128,103 @@ func (d *detail) show(s console.Stream) {
 		pager := d.pager
 		pager.advance(s.Head, func() {
 			if grown := int(s.Head) - int(d.stream.Head); d.pager == pager && grown >= 0 {
-				d.setShown(d.trouble, "")
+				d.setMessage(d.errorText, "")
 				d.set(s)
-				d.entries.keepPlace(grown)
+				d.entries.preserveScroll(grown)
 			}
 		})
 	}
 }
 
-// begin shows what a stream holds, from its head on.
-func (d *detail) begin(s console.Stream) {
+// openList lists the entries or events of s, starting at its head.
+func (d *detail) openList(s console.Stream) {
 	d.pane.close()
-	d.events.end()
+	d.events.close()
 	d.pager = nil
-	lower := d.ofEntries
-	d.storeys.least = entriesLeast
+	lower := d.entryParts
+	d.layout.minListHeight = minListHeight
 	if s.Kind == console.KindEvents {
-		lower = d.ofEvents
-		d.storeys.least = eventsLeast
-		d.events.begin(s)
+		lower = d.eventParts
+		d.layout.minListHeight = minEventListHeight
+		d.events.open(s)
 	} else {
 		d.pager = newPager(s.StreamRef, s.Head, func(ctx context.Context, before uint64, limit int) ([]console.Entry, error) {
-			return d.shell.console.Entries(ctx, s.StreamRef, before, limit)
-		}, d.shell.later, d.entriesArrived)
+			return d.env.console.Entries(ctx, s.StreamRef, before, limit)
+		}, d.env.runAsync, d.onEntriesLoaded)
 		d.entries.ScrollToTop()
 	}
-	copy(d.full.Objects[len(d.full.Objects)-len(lower):], lower)
-	d.full.Refresh()
+	copy(d.detailView.Objects[len(d.detailView.Objects)-len(lower):], lower)
+	d.detailView.Refresh()
 }
 
-// set puts a stream's facts on the screen.
 func (d *detail) set(s console.Stream) {
 	d.stream, d.shown = s, true
 	d.name.set(streamName(s.StreamRef))
 	d.kind.set(spaceAndKind(s))
 	d.identity.set(s.Identity)
 	d.head.set(number(s.Head))
-	d.link.set("link " + shortened(s.Link, 12))
-	d.hour.set(counted(batches(&s.Hour), "batch", "batches"))
-	d.hourBars.set(charted(&s.Hour))
-	d.setShown(d.damage, sentence(s.Damage))
-	if d.epochs.content.(*fyne.Container).Hidden = s.Kind == console.KindEvents; s.Kind != console.KindEvents { // which have none
+	d.link.set("link " + shorten(s.Link, 12))
+	d.hour.set(plural(batchCount(&s.Hour), "batch", "batches"))
+	d.hourBars.set(chartValues(&s.Hour))
+	d.setMessage(d.corruption, sentence(s.Damage))
+	if d.epochs.content.Hidden = s.Kind == console.KindEvents; s.Kind != console.KindEvents { // event streams have no epochs
 		d.epochs.show(s)
 	}
-	d.age()
+	d.refreshTimes()
 }
 
 func (d *detail) clear() {
 	d.shown, d.pager = false, nil
 	d.stream = console.Stream{}
-	d.events.end()
-	swap(d.content, d.empty)
+	d.events.close()
+	swap(d.content, d.placeholder)
 }
 
-// escape closes what the detail has put over the window, or else the entry that
-// is open.
+// escape closes the detail's menu or dialog, or else the open entry.
 func (d *detail) escape() {
-	if d.events.filter.types.shut() {
+	if d.events.closeMenu() {
 		return
 	}
 	if windowOf(d.content).Canvas().Overlays().Top() == nil {
 		d.pane.close()
-		d.events.pane.close()
+		d.events.closePane()
 		return
 	}
-	for _, over := range []*dialog.CustomDialog{d.asking, d.epochs.dialog} {
-		if over != nil {
-			over.Hide()
+	for _, open := range []*dialog.CustomDialog{d.cursorDialog, d.epochs.dialog} {
+		if open != nil {
+			open.Hide()
 		}
 	}
 }
 
-func (d *detail) setShown(p *prose, text string) {
-	p.set(text)
-	if p.Visible() == (text != "") {
-		return
+func (d *detail) setMessage(p *paragraph, text string) {
+	if p.setOrHide(text) {
+		d.detailView.Refresh()
 	}
-	if text == "" {
-		p.Hide()
-	} else {
-		p.Show()
-	}
-	d.full.Refresh()
 }
 
-// age lets the times grow older.
-func (d *detail) age() {
+func (d *detail) refreshTimes() {
 	if !d.shown {
 		return
 	}
-	d.created.set(exact(d.stream.CreatedAt, d.shell.now()))
-	d.written.set(exact(d.stream.WrittenAt, d.shell.now()))
+	d.created.set(timestamp(d.stream.CreatedAt, d.env.now()))
+	d.written.set(timestamp(d.stream.WrittenAt, d.env.now()))
 	if d.pager == nil {
-		d.events.age()
+		d.events.refreshTimes()
 		return
 	}
 	d.entries.Refresh()
-	d.pane.age()
+	d.pane.refreshTimes()
 }
 
-func (d *detail) entriesArrived(p *pager[console.Entry], err error) {
+func (d *detail) onEntriesLoaded(p *pager[console.Entry], err error) {
 	if p != d.pager {
-		return // of a stream that was shown before
+		return // another stream is selected now
 	}
 	if err != nil && !errors.Is(err, context.Canceled) {
-		d.setShown(d.trouble, sentence("the entries cannot be shown: "+err.Error()))
+		d.setMessage(d.errorText, sentence("cannot load entries: "+err.Error()))
 		return
 	}
-	d.setShown(d.trouble, "")
+	d.setMessage(d.errorText, "")
 	d.entries.Refresh()
 }

@@ -13,60 +13,58 @@ import (
 )
 
 const (
-	// devicesFew is how many devices are shown until the person asks for all:
-	// about a home's.
-	devicesFew = 8
+	// collapsedDevices is the number of devices listed by default, enough for a typical home.
+	collapsedDevices = 8
 
-	// present is how long ago a device was seen that is called here now. Apps
-	// that wait for changes come back within a minute.
-	present = 2 * time.Minute
+	// onlineWindow is how long a device counts as online after a request. Long polls repeat within a
+	// minute.
+	onlineWindow = 2 * time.Minute
 )
 
-var deviceColumns = columns{least: 120, list: []column{
+var deviceColumns = columns{minFlexWidth: 120, list: []column{
 	{title: "Device", width: 150, style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
-	{title: "Did", color: theme.ColorNameForeground},
-	{title: "Seen", width: 84, color: colorMuted},
-	{title: "Writes", width: 76, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, rank: 1},
-	{title: "Reads", width: 76, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, rank: 1},
+	{title: "Last action", color: theme.ColorNameForeground},
+	{title: "Last seen", width: 84, color: colorMuted},
+	{title: "Writes", width: 76, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, hidePriority: 1},
+	{title: "Reads", width: 76, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, hidePriority: 1},
 }}
 
-// deviceList is the clients that were seen lately.
+// deviceList shows recently seen clients.
 type deviceList struct {
-	now     func() time.Time
-	devices []console.Device
-	all     bool // the person wants to see all
+	now      func() time.Time
+	devices  []console.Device
+	expanded bool
 
-	tally   *words
-	rows    []*row
-	lines   *fyne.Container
-	none    *fyne.Container
-	more    *widget.Button
-	content fyne.CanvasObject
+	summary   *label
+	rows      []*row
+	lines     *fyne.Container
+	emptyView *fyne.Container
+	more      *widget.Button
+	content   fyne.CanvasObject
 }
 
 func newDeviceList(now func() time.Time) *deviceList {
-	l := &deviceList{now: now, tally: caption(""), lines: stacked(0)}
-	l.none = inset(newProse("No app has come by since Hearth was started. Give an app one of the relay's addresses, and its device shows here.", colorMuted), gap, 10)
-	l.more = newButton("", func() { l.all = !l.all; l.fill() })
+	l := &deviceList{now: now, summary: caption(""), lines: vBox(0)}
+	l.emptyView = padded(newParagraph("No device has connected since Hearth started. Enter one of the relay's addresses in an app to connect it.", colorMuted), gap, 10)
+	l.more = newButton("", func() { l.expanded = !l.expanded; l.render() })
 	l.more.Importance = widget.LowImportance
 	l.more.Hide()
-	l.content = stacked(0, l.none, l.lines, l.more)
+	l.content = vBox(0, l.emptyView, l.lines, l.more)
 	return l
 }
 
 func (l *deviceList) show(devices []console.Device) {
 	l.devices = devices
-	l.fill()
+	l.render()
 }
 
-// fill brings the rows in line with the devices and with the time.
-func (l *deviceList) fill() {
+func (l *deviceList) render() {
 	n := len(l.devices)
-	if !l.all {
-		n = min(n, devicesFew)
+	if !l.expanded {
+		n = min(n, collapsedDevices)
 	}
 	for len(l.rows) < n {
-		r := newRow(&deviceColumns, fineRow)
+		r := newRow(&deviceColumns, denseRowHeight)
 		if len(l.rows) == 0 {
 			l.lines.Add(newHeader(&deviceColumns))
 		}
@@ -74,16 +72,16 @@ func (l *deviceList) fill() {
 		l.lines.Add(widget.NewSeparator())
 		l.lines.Add(r)
 	}
-	here, now := 0, l.now()
+	online, now := 0, l.now()
 	for _, d := range l.devices {
-		if now.Sub(d.Seen) < present {
-			here++
+		if now.Sub(d.Seen) < onlineWindow {
+			online++
 		}
 	}
 	for i, r := range l.rows {
 		if i < n {
 			d := l.devices[i]
-			cells := []string{deviceName(d), did(d), ago(d.Seen, now), number(d.Writes), number(d.Reads)}
+			cells := []string{deviceName(d), lastAction(d), ago(d.Seen, now), number(d.Writes), number(d.Reads)}
 			if !slices.Equal(r.state.cells, cells) {
 				r.set(rowState{cells: cells})
 			}
@@ -91,14 +89,14 @@ func (l *deviceList) fill() {
 		l.lines.Objects[2*i+1].(*widget.Separator).Hidden, r.Hidden = i >= n, i >= n
 	}
 	l.lines.Hidden = n == 0
-	l.none.Hidden = n > 0
-	l.tally.set("")
+	l.emptyView.Hidden = n > 0
+	l.summary.set("")
 	if n > 0 {
-		l.tally.set(number(here) + " here now")
+		l.summary.set(number(online) + " online")
 	}
-	l.more.Hidden = len(l.devices) <= devicesFew
+	l.more.Hidden = len(l.devices) <= collapsedDevices
 	label := "Show all " + number(len(l.devices))
-	if l.all {
+	if l.expanded {
 		label = "Show fewer"
 	}
 	if l.more.Text != label {
@@ -106,7 +104,7 @@ func (l *deviceList) fill() {
 	}
 }
 
-// deviceName is what the device is called: its address, and its key if it has one.
+// deviceName returns the device's address and its key, if any.
 func deviceName(d console.Device) string {
 	name := d.Client
 	if a, err := netip.ParseAddr(d.Client); err == nil && a.IsLoopback() {
@@ -121,8 +119,7 @@ func deviceName(d console.Device) string {
 	return name
 }
 
-// did is what the device did when it was seen.
-func did(d console.Device) string {
+func lastAction(d console.Device) string {
 	stream := d.Stream
 	if stream == "" {
 		stream = "a stream"
@@ -138,9 +135,9 @@ func did(d console.Device) string {
 		return "followed " + stream
 	case console.ActionRefused:
 		if d.Stream == "" {
-			return "was refused"
+			return "request refused"
 		}
-		return "was refused " + d.Stream
+		return "request refused for " + d.Stream
 	default:
 		return "used the relay"
 	}

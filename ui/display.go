@@ -13,16 +13,19 @@ import (
 	"time"
 )
 
-// headlessHint ends every sentence about a missing display.
+// headlessHint ends every error about a missing display.
 const headlessHint = "run `hearth serve` to use the relay without a window"
 
-// displayPatience is how long a display on another machine may take to answer;
-// one on this machine answers at once.
-const displayPatience = 2 * time.Second
+// displayTimeout bounds connecting to a remote display. A local one responds immediately.
+const displayTimeout = 2 * time.Second
 
-// HasDisplay says whether a window can be shown here. The error says why not,
-// and what to do instead. Where the system always has a desktop it is nil.
-func HasDisplay() error {
+// HasDisplay returns an error with advice if no window can be shown. It always returns
+// nil on Windows and macOS.
+func HasDisplay() error { return checkDisplay() }
+
+// checkDisplay returns an error with advice if no X11 or Wayland display is reachable
+// on a system that needs one.
+func checkDisplay() error {
 	if runtime.GOOS == "windows" || runtime.GOOS == "darwin" {
 		return nil
 	}
@@ -31,16 +34,15 @@ func HasDisplay() error {
 		return nil
 	}
 	if x == "" {
-		return errors.New("there is no display to show a window on (DISPLAY is not set): " + headlessHint)
+		return errors.New("no display found (DISPLAY is not set): " + headlessHint)
 	}
-	if err := reachX(x); err != nil {
-		return fmt.Errorf("the display %s does not answer (%w): %s", x, err, headlessHint)
+	if err := dialX(x); err != nil {
+		return fmt.Errorf("cannot connect to display %s (%w): %s", x, err, headlessHint)
 	}
 	return nil
 }
 
-// builtForX says that the window toolkit was built for X11 alone, with the
-// build tag that it has for that.
+// builtForX reports whether Fyne was built for X11 only, with the x11 tag.
 func builtForX() bool {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -54,28 +56,28 @@ func builtForX() bool {
 	return false
 }
 
-// reachX connects to an X display, named as in X(7) "DISPLAY NAMES": by a
-// socket on this machine, or by TCP with the host before the colon.
-func reachX(display string) error {
+// dialX connects to an X display named as in X(7), "DISPLAY NAMES": over TCP if the name has
+// a host, otherwise over a Unix socket.
+func dialX(display string) error {
 	host, number, ok := strings.Cut(display, ":")
 	number, _, _ = strings.Cut(number, ".")
 	n, err := strconv.ParseUint(number, 10, 16)
 	if !ok || err != nil {
-		return errors.New("its name makes no sense")
+		return errors.New("invalid display name")
 	}
 	if host != "" && host != "unix" {
-		const xPort = 6000 // display 0; the others follow
+		const xPort = 6000 // port of display 0
 		return dial("tcp", net.JoinHostPort(host, strconv.FormatUint(xPort+n, 10)))
 	}
 	socket := "/tmp/.X11-unix/X" + strconv.FormatUint(n, 10)
-	if dial("unix", "@"+socket) == nil { // Linux has the abstract name as well
+	if dial("unix", "@"+socket) == nil { // abstract socket on Linux
 		return nil
 	}
 	return dial("unix", socket)
 }
 
 func dial(network, address string) error {
-	conn, err := net.DialTimeout(network, address, displayPatience)
+	conn, err := net.DialTimeout(network, address, displayTimeout)
 	if err != nil {
 		return err
 	}

@@ -7,18 +7,17 @@ import (
 	"fyne.io/fyne/v2/canvas"
 )
 
-// drawing renders a widget that is drawn pixel by pixel, so that it is sharp at
-// every scale.
-type drawing struct {
-	least  fyne.Size
-	raster *canvas.Raster
+// rasterRenderer draws a widget in device pixels, so that it is sharp at any scale.
+type rasterRenderer struct {
+	minSize fyne.Size
+	raster  *canvas.Raster
 }
 
-// newDrawing makes one of at least a size; draw gets a size in pixels. If it
-// fails, its place stays empty.
-func newDrawing(least fyne.Size, draw func(width, height int) image.Image) fyne.WidgetRenderer {
-	return steadied(&drawing{least, canvas.NewRaster(func(width, height int) image.Image {
-		drawn, err := guarded(func() (image.Image, error) { return draw(width, height), nil })
+// newRasterRenderer returns a renderer that calls draw with a size in pixels. If draw panics, the area
+// stays blank.
+func newRasterRenderer(minSize fyne.Size, draw func(width, height int) image.Image) fyne.WidgetRenderer {
+	return guardRenderer(&rasterRenderer{minSize, canvas.NewRaster(func(width, height int) image.Image {
+		drawn, err := recoverValue(func() (image.Image, error) { return draw(width, height), nil })
 		if err != nil {
 			return image.NewNRGBA(image.Rect(0, 0, width, height))
 		}
@@ -26,8 +25,8 @@ func newDrawing(least fyne.Size, draw func(width, height int) image.Image) fyne.
 	})})
 }
 
-func (d *drawing) Layout(size fyne.Size)        { d.raster.Resize(size) }
-func (d *drawing) MinSize() fyne.Size           { return d.least }
-func (d *drawing) Refresh()                     { d.raster.Refresh() }
-func (d *drawing) Objects() []fyne.CanvasObject { return []fyne.CanvasObject{d.raster} }
-func (d *drawing) Destroy()                     {}
+func (d *rasterRenderer) Layout(size fyne.Size)        { d.raster.Resize(size) }
+func (d *rasterRenderer) MinSize() fyne.Size           { return d.minSize }
+func (d *rasterRenderer) Refresh()                     { d.raster.Refresh() }
+func (d *rasterRenderer) Objects() []fyne.CanvasObject { return []fyne.CanvasObject{d.raster} }
+func (d *rasterRenderer) Destroy()                     {}

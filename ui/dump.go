@@ -6,29 +6,26 @@ import (
 )
 
 const (
-	// dumpLimit is how much of an entry is shown. Most entries are sealed, so
-	// that more of it would tell nobody more.
+	// dumpLimit is the number of bytes in a hex dump. Most entries are encrypted, so more would
+	// not help.
 	dumpLimit = 64 << 10
 
-	// dumpLetters is how many letters a line of the dump has beside those of its
-	// bytes: an offset of up to 64 KiB and spaces.
-	dumpLetters = len("0000  ") + len(" ")
+	// dumpFixedChars is the width of a line's offset and spacing.
+	dumpFixedChars = len("0000  ") + len(" ")
 
-	// dumpLettersEach is how many letters each byte takes: "ff " and the letter.
-	dumpLettersEach = len("ff ") + 1
+	// dumpCharsPerByte covers the hex and ASCII columns.
+	dumpCharsPerByte = len("ff ") + 1
 )
 
-// dumpWidth is how many bytes are on a line of so many letters: 16, as everywhere,
-// or 8 if there is no room.
-func dumpWidth(letters int) int {
-	if letters >= dumpLetters+16*dumpLettersEach {
+// dumpWidth returns the bytes per line for a width in characters: 16 if they fit, otherwise 8.
+func dumpWidth(chars int) int {
+	if chars >= dumpFixedChars+16*dumpCharsPerByte {
 		return 16
 	}
 	return 8
 }
 
-// dumpLine is the offset, the bytes in hexadecimal, and those that are printable
-// ASCII, in columns for so many bytes.
+// dumpLine formats the offset, hex and ASCII columns of a line of width bytes.
 func dumpLine(offset, width int, data []byte) string {
 	var hex, text strings.Builder
 	for i := range width {

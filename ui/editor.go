@@ -4,82 +4,174 @@ import (
 	"context"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/dialog"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
 )
 
-// editor is where a person writes a text for the relay, with something beside it that
-// helps with that.
-type editor struct {
-	shell   *shell
-	leave   func()            // shows what was there before
-	changed func(text string) // hears of each change
+// callbacks connects an editor to the list that it was opened from.
+type callbacks struct {
+	exists  func(console.RuleRef) bool // reports whether a name is taken
+	onSaved func(console.RuleRef)
+	onClose func() // called after saving or going back
+}
 
-	// put gives the text to the relay, aside from the UI thread. What it returns is done
-	// once the relay has it.
-	put func(ctx context.Context, text string) (done func(), err error)
+// definition is the part of a JSON document of type J that a form can edit.
+type definition[J any] interface {
+	definitionName() string
+	marshal(base J) string
+}
 
-	began   string // the text as it was when it was opened
-	title   *words
-	script  *script
+// editorKind holds what differs between editing rules and schedules.
+type editorKind[D definition[J], J any] struct {
+	noun        string // "rule" or "schedule"
+	backLabel   string
+	placeholder string // shown while there is nothing to preview
+
+	parse      func(text string) (def D, base J, ok bool)
+	readForm   func() (space string, def D)
+	fillForm   func(space string, def D)
+	onParsed   func(D) // may be nil
+	canPreview func(text string) bool
+
+	// dryRun and put run in the background.
+	dryRun func(ctx context.Context, space, text string) (summary string, err error)
+	put    func(ctx context.Context, space, text string) (console.RuleRef, error)
+}
+
+// editor keeps a form and a source text in sync, previews the source and saves it.
+type editor[D definition[J], J any] struct {
+	env     *env
+	kind    editorKind[D, J]
+	list    callbacks
+	preview livePreview
+
+	ref      console.RuleRef // the definition being edited; zero for a new one
+	space    string
+	original string // the source before the user's changes
+	base     J      // the last source that the form could represent
+	writing  bool   // the form is updating the source
+
+	title   *label
+	panel   *formPanel
+	source  *sourceEditor
 	save    *widget.Button
 	content *fyne.Container
 }
 
-// newEditor makes one; back is what the way back is called, and changed hears of each
-// change of the text.
-func newEditor(s *shell, back string, aid fyne.CanvasObject, changed func(text string), leave func()) *editor {
-	e := &editor{shell: s, leave: leave, changed: changed, title: strong("")}
-	e.title.shrinks, e.title.middle, e.title.size = true, true, theme.SizeNameSubHeadingText
-	e.script = newScript(changed)
-	e.save = newButton("Save", e.saveText)
+func newEditor[D definition[J], J any](s *env, list callbacks, panel *formPanel, kind editorKind[D, J]) *editor[D, J] {
+	e := &editor[D, J]{env: s, kind: kind, list: list, panel: panel, title: bold("")}
+	e.preview = livePreview{env: s, onResult: e.showPreview}
+	e.title.truncate, e.title.truncateMiddle, e.title.sizeName = true, true, theme.SizeNameSubHeadingText
+	e.source = newSourceEditor(e.onSourceChange)
+	e.save = newButton("Save", e.saveSource)
 	e.save.Importance = widget.HighImportance
-	e.content = capped(
-		stretched(12, 1, newIconButton(back, theme.NavigateBackIcon(), e.back), e.title, e.save),
-		laid(topMargin(12), laid(halves{}, sheet(aid), sheet(e.script.content))),
+	e.content = headerBody(
+		hBoxGrow(12, 1, newIconButton(kind.backLabel, theme.NavigateBackIcon(), e.back), e.title, e.save),
+		newContainer(topMargin(12), newContainer(twoColumns{}, card(panel.scrolled()), card(e.source.content))),
 	)
 	return e
 }
 
-// begin opens a text.
-func (e *editor) begin(title, text string) {
+// openNew starts a new definition in the default space.
+func (e *editor[D, J]) openNew(def D) {
+	var empty J
+	e.ref, e.space, e.base = console.RuleRef{}, defaultSpace, empty
+	e.panel.templates.Show()
+	e.open("New "+e.kind.noun, def.marshal(empty))
+}
+
+func (e *editor[D, J]) openExisting(ref console.RuleRef, text string) {
+	e.ref, e.space = ref, ref.Space
+	e.panel.templates.Hide()
+	e.open("Edit "+ruleName(ref), text)
+}
+
+func (e *editor[D, J]) open(title, text string) {
 	e.title.set(title)
-	e.script.say("", colorMuted)
+	e.source.showMessage("", colorMuted)
 	e.save.Enable()
-	e.began = text
-	if e.script.text.Text == text { // which is no change that the entry tells of
-		e.changed(text)
+	e.original = text
+	if e.source.text.Text == text { // SetText would not call back
+		e.onSourceChange(text)
 		return
 	}
-	e.script.text.SetText(text)
+	e.source.text.SetText(text)
 }
 
-// back leaves the text, once the person has been asked if he has changed it.
-func (e *editor) back() {
-	if e.script.text.Text == e.began {
-		e.leave()
-		return
-	}
-	dialog.NewCustomConfirm("Leave without saving?", "Leave", "Stay", newProse("What you have changed is lost then.", theme.ColorNameForeground), safely(func(yes bool) {
-		if yes {
-			e.leave()
+// onFormChange rewrites the source from the form.
+func (e *editor[D, J]) onFormChange() {
+	space, def := e.kind.readForm()
+	e.space = space
+	e.writing = true
+	e.source.text.SetText(def.marshal(e.base))
+	e.writing = false
+}
+
+// onSourceChange updates the preview, and the form unless it caused the change.
+func (e *editor[D, J]) onSourceChange(text string) {
+	def, base, ok := e.kind.parse(text)
+	space := e.space
+	if !e.writing {
+		if ok {
+			e.base = base
+			e.kind.fillForm(space, def)
 		}
-	}), windowOf(e.content)).Show()
+		e.panel.showForm(ok)
+	}
+	e.panel.warnAboutName(e.kind.noun, console.RuleRef{Space: space, Name: def.definitionName()}, e.ref, e.list.exists)
+	if ok && e.kind.onParsed != nil {
+		e.kind.onParsed(def)
+	}
+	e.panel.content.Refresh()
+
+	if !e.kind.canPreview(text) {
+		e.preview.request(nil)
+		e.source.showMessage(e.kind.placeholder, colorMuted)
+		return
+	}
+	e.preview.request(func(ctx context.Context) (string, error) { return e.kind.dryRun(ctx, space, text) })
 }
 
-func (e *editor) saveText() {
-	text := e.script.text.Text
+func (e *editor[D, J]) showPreview(summary string, err error) {
+	if err != nil {
+		e.source.showErrors(err, colorMuted) // muted, because the user may still be typing
+		return
+	}
+	e.source.showMessage(summary, theme.ColorNameForeground)
+}
+
+func (e *editor[D, J]) saveSource() {
+	space, text := e.space, e.source.text.Text
 	e.save.Disable()
-	e.shell.later(func(ctx context.Context) (func(), error) {
-		done, err := e.put(ctx, text)
+	e.env.runAsync(func(ctx context.Context) (func(), error) {
+		ref, err := e.kind.put(ctx, space, text)
 		return func() {
-			done()
-			e.leave()
-			e.shell.look()
+			e.list.onSaved(ref)
+			e.close()
+			e.env.reload()
 		}, err
 	}, func(err error) {
 		e.save.Enable()
-		e.script.refuse(err, theme.ColorNameError)
+		e.source.showErrors(err, theme.ColorNameError)
 	})
+}
+
+// back closes the editor, after confirmation if there are unsaved changes.
+func (e *editor[D, J]) back() {
+	if e.source.text.Text == e.original {
+		e.close()
+		return
+	}
+	confirm(windowOf(e.content), "Discard changes?", "Your unsaved changes will be lost.", "Discard", func(yes bool) {
+		if yes {
+			e.close()
+		}
+	})
+}
+
+func (e *editor[D, J]) close() {
+	e.preview.request(nil)
+	e.list.onClose()
 }

@@ -15,39 +15,38 @@ import (
 )
 
 const (
-	// epochsNamed is for how many epochs the detail has room.
-	epochsNamed = 2
+	// inlineEpochs is the number of epochs shown in the detail pane.
+	inlineEpochs = 2
 
-	// epochsMost is how many are listed when all are asked for: an epoch comes
-	// with a new format, so that even this many mean that something went wrong.
-	epochsMost = 1000
+	// maxEpochs limits the dialog. An epoch marks a format change, so real streams have far
+	// fewer.
+	maxEpochs = 1000
 
-	// epochsAround is how high the dialog with all of them is beside its rows.
-	epochsAround = 160
+	// epochDialogPadding is the height of the dialog without its rows.
+	epochDialogPadding = 160
 )
 
-// epochs says since which positions a stream's entries have been in which
-// epochs.
+// epochs shows the position at which each epoch of a stream starts.
 type epochs struct {
-	shell   *shell
-	stream  console.Stream // whose epochs are shown; zero if none are
-	line    *words
+	env     *env
+	stream  console.Stream // zero for none
+	line    *label
 	all     *widget.Button
-	dialog  *dialog.CustomDialog // with all of them; nil if it was never asked for
-	content fyne.CanvasObject
+	dialog  *dialog.CustomDialog // nil until first opened
+	content *fyne.Container
 }
 
-func newEpochs(s *shell) *epochs {
-	e := &epochs{shell: s, line: newWords("", theme.ColorNameForeground)}
-	e.line.shrinks = true
+func newEpochs(s *env) *epochs {
+	e := &epochs{env: s, line: newLabel("", theme.ColorNameForeground)}
+	e.line.truncate = true
 	e.all = newButton("Show all", e.showAll)
 	e.all.Importance = widget.LowImportance
 	e.all.Hide()
-	e.content = fact("Epochs", 0, e.line, e.all)
+	e.content = infoRow("Epochs", 0, e.line, e.all)
 	return e
 }
 
-// show asks for a stream's epochs if they may have changed.
+// show loads the epochs of s if they may have changed.
 func (e *epochs) show(s console.Stream) {
 	if e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity && e.stream.Epoch == s.Epoch {
 		return
@@ -55,21 +54,21 @@ func (e *epochs) show(s console.Stream) {
 	e.stream = s
 	e.line.set("…")
 	e.all.Hide()
-	e.read(epochsNamed+1, func(starts []console.EpochStart) {
+	e.read(inlineEpochs+1, func(starts []console.EpochStart) {
 		e.line.set(epochsLine(starts))
-		if len(starts) > epochsNamed {
+		if len(starts) > inlineEpochs {
 			e.all.Show()
 		}
 		e.content.Refresh()
-	}, func(err error) { e.line.set("not known: " + err.Error()) })
+	}, func(err error) { e.line.set("unknown: " + err.Error()) })
 }
 
-// read gets a stream's epochs, unless the person goes to another one meanwhile.
-func (e *epochs) read(limit int, show func([]console.EpochStart), failed func(error)) {
+// read loads epochs and drops the result if another stream was selected meanwhile.
+func (e *epochs) read(limit int, show func([]console.EpochStart), onError func(error)) {
 	s := e.stream
 	current := func() bool { return e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity }
-	e.shell.later(func(ctx context.Context) (func(), error) {
-		starts, err := e.shell.console.Epochs(ctx, s.StreamRef, limit)
+	e.env.runAsync(func(ctx context.Context) (func(), error) {
+		starts, err := e.env.console.Epochs(ctx, s.StreamRef, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -80,53 +79,53 @@ func (e *epochs) read(limit int, show func([]console.EpochStart), failed func(er
 		}, nil
 	}, func(err error) {
 		if current() {
-			failed(err)
+			onError(err)
 		}
 	})
 }
 
-// epochsLine names the newest epochs.
+// epochsLine formats the newest epochs.
 func epochsLine(starts []console.EpochStart) string {
 	var parts []string
-	for _, s := range starts[:min(len(starts), epochsNamed)] {
+	for _, s := range starts[:min(len(starts), inlineEpochs)] {
 		parts = append(parts, fmt.Sprintf("%s from %s", number(s.Epoch), number(s.Position)))
 	}
 	return strings.Join(parts, " · ")
 }
 
-var epochColumns = columns{least: 100, list: []column{
+var epochColumns = columns{minFlexWidth: 100, list: []column{
 	{title: "Epoch", width: 90, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground},
-	{title: "From position on", width: 160, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground},
+	{title: "First position", width: 160, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground},
 	{title: "Entries", align: fyne.TextAlignTrailing, color: theme.ColorNameForeground},
 }}
 
 func (e *epochs) showAll() {
-	e.read(epochsMost, func(starts []console.EpochStart) {
+	e.read(maxEpochs, func(starts []console.EpochStart) {
 		o := e.content
-		rows := &epochRows{starts: starts, head: e.stream.Head, at: noColumn}
-		list := newRowList(&epochColumns, fineRow, rows)
+		rows := &epochRows{starts: starts, head: e.stream.Head, index: -1}
+		list := newRowList(&epochColumns, denseRowHeight, rows)
 		var note fyne.CanvasObject
-		if len(starts) == epochsMost {
-			note = remark(fmt.Sprintf("The newest %s; there may be more.", number(epochsMost)))
+		if len(starts) == maxEpochs {
+			note = smallPrint(fmt.Sprintf("Showing the newest %s.", number(maxEpochs)))
 		}
-		e.dialog = dialog.NewCustom("Epochs of "+abridged(e.stream.Name, titleMost), "Close",
-			container.NewBorder(nil, note, nil, nil, list.framed(newHeader(&epochColumns))), windowOf(o))
+		e.dialog = dialog.NewCustom("Epochs of "+shortenMiddle(e.stream.Name, maxTitleLen), "Close",
+			container.NewBorder(nil, note, nil, nil, list.withHeader(newHeader(&epochColumns))), windowOf(o))
 		size := dialogSize(o)
-		e.dialog.Resize(fyne.NewSize(min(size.Width, 460), min(size.Height, epochsAround+float32(len(starts))*(fineRow+1))))
+		e.dialog.Resize(fyne.NewSize(min(size.Width, 460), min(size.Height, epochDialogPadding+float32(len(starts))*(denseRowHeight+1))))
 		e.dialog.Show()
-	}, func(err error) { e.line.set("not known: " + err.Error()) })
+	}, func(err error) { e.line.set("unknown: " + err.Error()) })
 }
 
-// epochRows is epochs as rows, the newest first.
+// epochRows implements widgets.RowModel, newest epoch first.
 type epochRows struct {
 	starts []console.EpochStart
 	head   uint64
-	at     int
+	index  int
 }
 
-func (r *epochRows) count() int   { return len(r.starts) }
-func (r *epochRows) chosen() int  { return r.at }
-func (r *epochRows) choose(i int) { r.at = i }
+func (r *epochRows) count() int       { return len(r.starts) }
+func (r *epochRows) selectedRow() int { return r.index }
+func (r *epochRows) selectRow(i int)  { r.index = i }
 
 func (r *epochRows) row(i int) rowState {
 	s, end := r.starts[i], r.head

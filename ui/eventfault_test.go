@@ -6,7 +6,7 @@ import (
 	"hearth/relay/console"
 )
 
-// faultyEvents is a console whose way to the events of streams can be cut.
+// faultyEvents is a console whose Events method fails while err is set.
 type faultyEvents struct {
 	console.Console
 	err error

@@ -9,116 +9,111 @@ import (
 	"hearth/relay/console"
 )
 
-// eventFilter lets through the events that the person wants to see: by words, by
-// type and by who they come from.
+// eventFilter holds the controls that filter events by text, type and actor.
 type eventFilter struct {
-	offer   *eventOffer
-	changed func()
-	setting bool // the program changes the controls, not the person
-	words   *entry
-	types   *typePick
-	actor   *widget.Select
-	content fyne.CanvasObject
+	facets   *facets
+	onChange func()
+	updating bool // suppresses callbacks during programmatic changes
+	text     *entry
+	types    *typeSelect
+	actor    *widget.Select
+	content  fyne.CanvasObject
 }
 
 const (
-	everyActor = "Anyone"
+	allActors = "All actors"
 
-	// wordsMost is how many letters are looked for at the most: more than a name or
-	// an id has.
-	wordsMost = 300
+	// maxQueryLen is in characters and exceeds any name or ID.
+	maxQueryLen = 300
 )
 
-func newEventFilter(changed func()) *eventFilter {
-	f := &eventFilter{offer: new(eventOffer), words: newEntry()}
-	f.changed = func() {
-		if !f.setting {
-			changed()
+func newEventFilter(onChange func()) *eventFilter {
+	f := &eventFilter{facets: new(facets), text: newEntry()}
+	f.onChange = func() {
+		if !f.updating {
+			onChange()
 		}
 	}
-	f.words.SetPlaceHolder("Filter")
-	f.words.OnChanged = safely(func(string) { f.changed() })
-	f.types = newTypePick(f.changed)
-	f.actor = newSelect([]string{everyActor}, func(string) {})
-	f.actor.SetSelected(everyActor)
-	f.actor.OnChanged = safely(func(string) { f.changed() })
-	f.content = laid(filterLine{}, f.words, outlined(f.types), outlined(f.actor))
+	f.text.SetPlaceHolder("Filter")
+	f.text.OnChanged = guardArg(func(string) { f.onChange() })
+	f.types = newTypeSelect(f.onChange)
+	f.actor = newSelect([]string{allActors}, func(string) {})
+	f.actor.SetSelected(allActors)
+	f.actor.OnChanged = guardArg(func(string) { f.onChange() })
+	f.content = newContainer(filterLayout{}, f.text, outlined(f.types), outlined(f.actor))
 	return f
 }
 
-// filterLine is words to look for beside two things to choose from, which are wider
-// where there is room.
-type filterLine struct{}
+// filterLayout arranges a text field and two drop-down lists that grow with the row.
+type filterLayout struct{}
 
 const (
-	// pickShare is how much of the line each has, pickLeast for most of what is
-	// chosen, and pickMost for nearly all.
-	pickShare = 0.34
-	pickLeast = 104
-	pickMost  = 150
+	// Each drop-down list gets selectShare of the row. The minimum width fits most
+	// values, the maximum nearly all.
+	selectShare    = 0.34
+	minSelectWidth = 104
+	maxSelectWidth = 150
 
-	// wordsLeast is the least room for what is typed.
-	wordsLeast = 72
+	minTextWidth = 72
 )
 
-func (filterLine) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (filterLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	height := float32(0)
 	for _, o := range objects {
 		height = max(height, o.MinSize().Height)
 	}
-	return fyne.NewSize(wordsLeast+2*(smallGap+pickLeast), height)
+	return fyne.NewSize(minTextWidth+2*(smallGap+minSelectWidth), height)
 }
 
-func (filterLine) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	pick := min(max(size.Width*pickShare, pickLeast), pickMost)
-	words := size.Width - 2*(smallGap+pick)
+func (filterLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	selectWidth := min(max(size.Width*selectShare, minSelectWidth), maxSelectWidth)
+	textWidth := size.Width - 2*(smallGap+selectWidth)
 	x := float32(0)
-	for i, width := range []float32{words, pick, pick} {
+	for i, width := range []float32{textWidth, selectWidth, selectWidth} {
 		objects[i].Move(fyne.NewPos(x, 0))
 		objects[i].Resize(fyne.NewSize(width, size.Height))
 		x += width + smallGap
 	}
 }
 
-// query is what the person looks for.
 func (f *eventFilter) query() console.EventQuery {
-	words := []rune(strings.TrimSpace(f.words.Text))
-	q := console.EventQuery{Text: string(words[:min(len(words), wordsMost)]), Types: f.types.picked()}
-	if f.actor.Selected != everyActor {
-		q.Actor = f.offer.participant(f.actor.Selected)
+	text := []rune(strings.TrimSpace(f.text.Text))
+	q := console.EventQuery{Text: string(text[:min(len(text), maxQueryLen)]), Types: f.types.selection()}
+	if f.actor.Selected != allActors {
+		q.Actor = f.facets.participant(f.actor.Selected)
 	}
 	return q
 }
 
-// active says that the filter may hold something back.
+// active reports whether any condition is set.
 func (f *eventFilter) active() bool {
 	q := f.query()
 	return q.Text != "" || q.Actor != "" || len(q.Types) > 0
 }
 
-// reset lets everything through again.
+// reset clears all conditions.
 func (f *eventFilter) reset() {
-	f.setting = true
-	f.words.SetText("")
+	f.updating = true
+	f.text.SetText("")
 	f.types.clear()
-	f.actor.SetSelected(everyActor)
-	f.setting = false
-	f.changed()
+	f.actor.SetSelected(allActors)
+	f.updating = false
+	f.onChange()
 }
 
-// begin forgets what was seen in another stream, and lets everything through.
-func (f *eventFilter) begin() {
-	f.offer = new(eventOffer)
+// resetFacets clears the conditions and the options for a new stream.
+func (f *eventFilter) resetFacets() {
+	f.facets = new(facets)
 	f.reset()
-	f.types.offer(nil)
-	f.actor.SetOptions([]string{everyActor})
+	f.types.setTypes(nil)
+	f.actor.SetOptions([]string{allActors})
 }
 
-// refresh brings what can be chosen in line with what was seen.
+// refresh updates the options from the facets.
 func (f *eventFilter) refresh() {
-	types, actors := f.offer.all()
-	f.types.offer(types)
-	if options := append([]string{everyActor}, actors...); len(options) != len(f.actor.Options) {
+	types, actors := f.facets.all()
+	f.types.setTypes(types)
+	if options := append([]string{allActors}, actors...); len(options) != len(f.actor.Options) {
 		f.actor.SetOptions(options) // names are only ever added
 	}
 }

@@ -10,56 +10,52 @@ import (
 	"hearth/relay/console/render"
 )
 
-// offeredMost is how many types, and how many actors, a person can choose from: more
-// than anyone reads through.
-const offeredMost = 256
+// maxFacets limits the number of types, and of actors, in the filter.
+const maxFacets = 256
 
-// eventOffer is the types and the actors of the events of a stream that were looked
-// at so far. It may be used from any goroutine.
-type eventOffer struct {
+// facets collects the event types and actors seen in a stream. It is safe for concurrent use.
+type facets struct {
 	mu     sync.Mutex
 	types  map[string]bool
-	actors map[string]string // by how they are called; whom that means
+	actors map[string]string // displayed name to participant
 }
 
-// note takes in what was seen.
-func (o *eventOffer) note(types []string, actors []console.Actor) {
+func (o *facets) add(types []string, actors []console.Actor) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.types == nil {
 		o.types, o.actors = make(map[string]bool), make(map[string]string)
 	}
 	for _, t := range types {
-		if len(o.types) < offeredMost {
+		if len(o.types) < maxFacets {
 			o.types[t] = true
 		}
 	}
 	for _, a := range actors {
-		if len(o.actors) < offeredMost {
+		if len(o.actors) < maxFacets {
 			o.actors[actorName(a)] = a.Participant()
 		}
 	}
 }
 
-// all returns the types and the names of the actors, each in their order.
-func (o *eventOffer) all() (types, actors []string) {
+// all returns the sorted types and actor names.
+func (o *facets) all() (types, actors []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return slices.Sorted(maps.Keys(o.types)), slices.Sorted(maps.Keys(o.actors))
 }
 
-// participant returns whom a name means.
-func (o *eventOffer) participant(name string) string {
+// participant returns the participant with a displayed name.
+func (o *facets) participant(name string) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.actors[name]
 }
 
-// lineMost is how many letters of a type or a name are shown at the most.
-const lineMost = 60
+// maxLineLen is the number of characters shown of a type or name.
+const maxLineLen = 60
 
-// actorName is an actor as people say it: its kind, and its name or what tells it
-// from others.
+// actorName formats an actor's kind, name and ID.
 func actorName(a console.Actor) string {
 	name := a.Name
 	switch {
@@ -68,5 +64,5 @@ func actorName(a console.Actor) string {
 	case a.ID != name:
 		name += " (" + a.ID + ")"
 	}
-	return render.Line(strings.ReplaceAll(a.Kind, "_", " ")+" "+name, lineMost)
+	return render.Line(strings.ReplaceAll(a.Kind, "_", " ")+" "+name, maxLineLen)
 }

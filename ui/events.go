@@ -14,257 +14,259 @@ import (
 )
 
 const (
-	// eventRow is the height of an event's row of two lines: with its hairline 48, a
-	// multiple of 16, see maxRows.
-	eventRow = 47
+	// twoLineRowHeight is 48 with the separator, a multiple of 16; see widgets.MaxRows.
+	twoLineRowHeight = 47
 
-	// surveyed is how many of the newest events are looked at for the types that a
-	// person can choose from.
-	surveyed = 20_000
+	// facetScanLimit is the number of recent events scanned for type and actor suggestions.
+	facetScanLimit = 20_000
 
-	// moreBefore is how many rows before the end of what was found it is looked
-	// further back, so that scrolling rarely waits.
-	moreBefore = 30
+	// prefetchRows is the distance from the end of a list at which more rows are loaded, so that
+	// scrolling rarely waits.
+	prefetchRows = 30
 )
 
-// eventColumns say on the first line what happened and who says so when, and below
-// it what that was.
-var eventColumns = columns{least: 90, list: []column{
+// eventColumns shows the type, actor and time above a summary.
+var eventColumns = columns{minFlexWidth: 90, list: []column{
 	{style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
-	{width: 120, align: fyne.TextAlignTrailing, color: colorMuted, rank: 1},
+	{width: 120, align: fyne.TextAlignTrailing, color: colorMuted, hidePriority: 1},
 	{width: 74, align: fyne.TextAlignTrailing, color: colorMuted},
-}, lower: &columns{least: 90, list: []column{{color: theme.ColorNameForeground}}}}
+}, secondLine: &columns{minFlexWidth: 90, list: []column{{color: theme.ColorNameForeground}}}}
 
-// events is the events of a stream, newest first: all of them, or those that a
-// filter lets through.
-type events struct {
-	shell   *shell
+// eventsView lists the events of a stream, newest first, with an optional filter.
+type eventsView struct {
+	env     *env
 	ref     console.StreamRef
-	head    uint64                // up to which they are shown
-	pager   *pager[console.Event] // of all of them; nil while a filter holds some back
-	search  *search               // for some of them; nil while none is held back
-	pending func()                // takes in what came while new ones were searched; may be nil
+	head    uint64                // newest position shown
+	pager   *pager[console.Event] // nil while a filter is active
+	search  *search               // nil unless a filter is active
+	pending func()                // an Advance deferred while the search loads new events; may be nil
 	filter  *eventFilter
 	pane    *eventPane
 
-	heading fyne.CanvasObject
-	trouble *prose
-	told    *fyne.Container // around it
-	list    *rowList
-	none    *words
-	tally   *words
-	further *widget.Button
-	strip   *fyne.Container // below the list, while a filter holds some back
-	body    *fyne.Container
+	heading     fyne.CanvasObject
+	errorText   *paragraph
+	errorBanner *fyne.Container
+	list        *rowList
+	emptyView   *label
+	summary     *label
+	moreButton  *widget.Button
+	footer      *fyne.Container // visible while a filter is active
+	body        *fyne.Container
 }
 
-func newEvents(s *shell, moved func()) *events {
-	e := &events{shell: s, trouble: newProse("", theme.ColorNameError), none: newWords("", colorMuted), tally: caption("")}
-	e.filter = newEventFilter(e.refilter)
-	e.heading = inset(e.filter.content, gap, smallGap)
-	e.list = newRowList(&eventColumns, eventRow, (*eventRows)(e))
-	e.pane = newEventPane(s, e.goTo, func() { moved(); e.list.Refresh() })
-	e.tally.shrinks = true
-	e.further = newButton("Look further back", func() { e.search.further() })
-	e.further.Importance = widget.LowImportance
+func newEvents(s *env, onToggle func()) *eventsView {
+	e := &eventsView{env: s, errorText: newParagraph("", theme.ColorNameError), emptyView: newLabel("", colorMuted), summary: caption("")}
+	e.filter = newEventFilter(e.applyFilter)
+	e.heading = padded(e.filter.content, gap, smallGap)
+	e.list = newRowList(&eventColumns, twoLineRowHeight, (*eventRows)(e))
+	e.pane = newEventPane(s, e.goTo, func() { onToggle(); e.list.Refresh() })
+	e.summary.truncate = true
+	e.moreButton = newButton("Search older events", func() { e.search.extend() })
+	e.moreButton.Importance = widget.LowImportance
 	reset := newButton("Clear", e.filter.reset)
 	reset.Importance = widget.LowImportance
-	e.strip = stacked(0, widget.NewSeparator(), inset(stretched(smallGap, 0, e.tally, e.further, reset), gap, 0))
-	e.strip.Hide()
-	e.none.Hide()
-	e.told = stacked(0, inset(e.trouble, gap, smallGap), widget.NewSeparator())
-	e.told.Hide()
-	e.body = container.NewBorder(e.told, e.strip, nil, nil, e.list.bare(), container.NewVBox(inset(e.none, gap, gap)))
+	e.footer = vBox(0, widget.NewSeparator(), padded(hBoxGrow(smallGap, 0, e.summary, e.moreButton, reset), gap, 0))
+	e.footer.Hide()
+	e.emptyView.Hide()
+	e.errorBanner = vBox(0, padded(e.errorText, gap, smallGap), widget.NewSeparator())
+	e.errorBanner.Hide()
+	e.body = container.NewBorder(e.errorBanner, e.footer, nil, nil, e.list.content(), container.NewVBox(padded(e.emptyView, gap, gap)))
 	return e
 }
 
-// begin shows the events of a stream from its head on.
-func (e *events) begin(s console.Stream) {
+// open shows the events of s, starting at its head.
+func (e *eventsView) open(s console.Stream) {
 	e.ref, e.head = s.StreamRef, s.Head
-	e.pager, e.search = nil, nil // so that a filter that is taken away begins nothing
-	e.filter.begin()
-	e.failed(nil)
+	e.pager, e.search = nil, nil // keeps the filter reset from starting a load
+	e.filter.resetFacets()
+	e.showError(nil)
 	e.pane.close()
 	e.restart()
-	e.survey()
+	e.loadFacets()
 }
 
-// end lets go of them.
-func (e *events) end() {
+// close cancels the search and releases the loaded events.
+func (e *eventsView) close() {
 	if e.search != nil {
-		e.search.dropped = true
+		e.search.cancelled = true
 	}
 	e.pager, e.search = nil, nil
 	e.pane.close()
 }
 
-// restart shows the events anew, as the filter wants them.
-func (e *events) restart() {
+// paneContent returns the pane for the open event. It is hidden while none is open.
+func (e *eventsView) paneContent() fyne.CanvasObject { return e.pane.content }
+
+// closePane closes the open event.
+func (e *eventsView) closePane() { e.pane.close() }
+
+// closeMenu closes the type filter's menu and reports whether it was open.
+func (e *eventsView) closeMenu() bool { return e.filter.types.closeMenu() }
+
+// restart reloads the list with the current filter.
+func (e *eventsView) restart() {
 	if e.search != nil {
-		e.search.dropped = true
+		e.search.cancelled = true
 	}
 	e.pager, e.search, e.pending = nil, nil, nil
 	if e.filter.active() {
-		s := &search{ref: e.ref, query: e.filter.query(), list: e.read(), later: e.shell.later}
-		s.changed = func() {
+		s := &search{ref: e.ref, query: e.filter.query(), list: e.fetcher(), runAsync: e.env.runAsync}
+		s.onChange = func() {
 			if s == e.search {
-				e.failed(s.failure)
+				e.showError(s.err)
 			}
-			e.arrived(s == e.search)
+			e.onLoaded(s == e.search)
 		}
 		e.search = s
-		s.begin(e.head)
+		s.start(e.head)
 	} else {
-		read := e.read()
+		read := e.fetcher()
 		page := func(ctx context.Context, before uint64, limit int) ([]console.Event, error) {
 			list, err := read(ctx, console.EventQuery{Before: before, Limit: limit, Scan: limit})
 			return list.Events, err
 		}
-		e.pager = newPager(e.ref, e.head, page, e.shell.later, func(p *pager[console.Event], err error) {
+		e.pager = newPager(e.ref, e.head, page, e.env.runAsync, func(p *pager[console.Event], err error) {
 			if p == e.pager {
-				e.failed(err)
+				e.showError(err)
 			}
-			e.arrived(p == e.pager)
+			e.onLoaded(p == e.pager)
 		})
 	}
 	e.list.ScrollToTop()
-	e.arrived(true)
+	e.onLoaded(true)
 }
 
-// refilter is called when the person looks for something else.
-func (e *events) refilter() {
+func (e *eventsView) applyFilter() {
 	if e.pager == nil && e.search == nil {
-		return // no stream is shown, or not yet
+		return // no stream is open
 	}
 	e.restart()
-	e.shell.look() // at the head, too
+	e.env.reload() // also refresh the head
 }
 
-// read asks for events of the stream, and notes what there is to choose from.
-func (e *events) read() func(context.Context, console.EventQuery) (console.EventList, error) {
-	ref, offer := e.ref, e.filter.offer
+// fetcher returns a function that queries the current stream and records the facets it sees.
+func (e *eventsView) fetcher() func(context.Context, console.EventQuery) (console.EventList, error) {
+	ref, facets := e.ref, e.filter.facets
 	return func(ctx context.Context, q console.EventQuery) (console.EventList, error) {
-		list, err := e.shell.console.Events(ctx, ref, q)
-		offer.note(list.Types, list.Actors)
+		list, err := e.env.console.Events(ctx, ref, q)
+		facets.add(list.Types, list.Actors)
 		return list, err
 	}
 }
 
-// survey finds out what there is to choose from.
-func (e *events) survey() {
-	read, offer := e.read(), e.filter.offer
-	e.shell.later(func(ctx context.Context) (func(), error) {
-		_, err := read(ctx, console.EventQuery{Scan: surveyed})
+// loadFacets scans recent events for the filter's options.
+func (e *eventsView) loadFacets() {
+	read, facets := e.fetcher(), e.filter.facets
+	e.env.runAsync(func(ctx context.Context) (func(), error) {
+		_, err := read(ctx, console.EventQuery{Scan: facetScanLimit})
 		return func() {
-			if offer == e.filter.offer {
+			if facets == e.filter.facets {
 				e.filter.refresh()
 			}
 		}, err
-	}, func(error) {}) // whoever shows the events hears of it too, and tells
+	}, func(error) {}) // loading the list reports the same error
 }
 
-// advance takes in what is new up to a stream's head, then calls done. What is being
-// read keeps its place.
-func (e *events) advance(head uint64, done func()) {
+// advance loads new events up to head, then calls done. It preserves the scroll position.
+func (e *eventsView) advance(head uint64, done func()) {
 	switch {
 	case e.search == nil:
 		p := e.pager
 		p.advance(head, func() {
 			if p == e.pager && head >= e.head {
-				e.took(head, int(head-e.head), done)
+				e.applyNew(head, int(head-e.head), done)
 			}
 		})
-	case e.search.catching:
+	case e.search.loadingNew:
 		e.pending = func() { e.advance(head, done) }
 	default:
 		s := e.search
 		s.advance(head, func(found int) {
 			if s == e.search {
-				e.took(head, found, done)
+				e.applyNew(head, found, done)
 			}
 		}, func(err error) {
 			if s == e.search {
-				e.failed(err)
+				e.showError(err)
 			}
 		})
 	}
 }
 
-// took shows so many new events; -1 means that the list began anew.
-func (e *events) took(head uint64, found int, done func()) {
+// applyNew displays found new events. A count of -1 means that the search restarted.
+func (e *eventsView) applyNew(head uint64, found int, done func()) {
 	e.head = head
-	e.failed(nil)
+	e.showError(nil)
 	done()
-	e.arrived(true)
+	e.onLoaded(true)
 	if found < 0 {
 		e.list.ScrollToTop()
 	} else {
-		e.list.keepPlace(found)
+		e.list.preserveScroll(found)
 	}
-	if again := e.pending; again != nil {
+	if pending := e.pending; pending != nil {
 		e.pending = nil
-		again()
+		pending()
 	}
 }
 
-// failed tells why the events cannot be shown; without an error they can.
-func (e *events) failed(err error) {
+// showError shows a load error, or clears it if err is nil.
+func (e *eventsView) showError(err error) {
 	if errors.Is(err, context.Canceled) {
 		return
 	}
-	said := ""
+	text := ""
 	if err != nil {
-		said = sentence("the events cannot be shown: " + err.Error())
+		text = sentence("cannot load events: " + err.Error())
 	}
-	e.trouble.set(said)
-	if e.told.Hidden != (said == "") {
-		e.told.Hidden = said == ""
+	e.errorText.set(text)
+	if e.errorBanner.Hidden != (text == "") {
+		e.errorBanner.Hidden = text == ""
 		e.body.Refresh()
 	}
 }
 
-// arrived shows what has come, if it is still wanted.
-func (e *events) arrived(wanted bool) {
-	if !wanted {
+// onLoaded redraws the list and footer if the loaded data is still current.
+func (e *eventsView) onLoaded(current bool) {
+	if !current {
 		return
 	}
 	e.filter.refresh()
 	s := e.search
 	if s != nil {
-		e.tally.set(s.tally())
-		e.further.Hidden = s.busy || s.whole() || s.full() || s.missing <= 0
-		e.none.set("No event matches the filter.")
-		if !s.whole() {
-			e.none.set("No event so far matches the filter.")
+		e.summary.set(s.summary())
+		e.moreButton.Hidden = s.busy || s.complete() || s.full() || s.remaining <= 0
+		e.emptyView.set("No events match the filter.")
+		if !s.complete() {
+			e.emptyView.set("No matching events found so far.")
 		}
 	}
-	e.none.Hidden = s == nil || len(s.events) > 0 || s.busy
-	if e.strip.Hidden == (s == nil) {
-		e.strip.Refresh()
+	e.emptyView.Hidden = s == nil || len(s.events) > 0 || s.busy
+	if e.footer.Hidden == (s == nil) {
+		e.footer.Refresh()
 	} else {
-		e.strip.Hidden = s == nil
+		e.footer.Hidden = s == nil
 		e.body.Refresh()
 	}
 	e.list.Refresh()
 }
 
-// age tells anew how long ago the events were.
-func (e *events) age() {
+func (e *eventsView) refreshTimes() {
 	e.list.Refresh()
-	e.pane.age()
+	e.pane.refreshTimes()
 }
 
-// goTo opens an event of the stream, and shows where it is in the list, if it is.
-func (e *events) goTo(event console.Event) {
+// goTo opens an event and scrolls to it if it is listed.
+func (e *eventsView) goTo(event console.Event) {
 	e.pane.open(e.ref, event)
-	if i := (*eventRows)(e).chosen(); i >= 0 && i < e.list.Length() {
+	if i := (*eventRows)(e).selectedRow(); i >= 0 && i < e.list.Length() {
 		e.list.ScrollTo(i)
 	}
 	e.list.Refresh()
 }
 
-// eventRows is the events as rows.
-type eventRows events
+// eventRows implements widgets.RowModel.
+type eventRows eventsView
 
 func (e *eventRows) count() int {
 	switch {
@@ -281,10 +283,10 @@ func (e *eventRows) at(i int) (console.Event, bool) {
 	if e.search == nil {
 		return e.pager.at(e.head - uint64(i))
 	}
-	if i+moreBefore > len(e.search.events) {
+	if i+prefetchRows > len(e.search.events) {
 		e.search.more()
 	}
-	if i >= len(e.search.events) { // a row of before the filter was changed
+	if i >= len(e.search.events) { // stale index from before a filter change
 		return console.Event{}, false
 	}
 	return e.search.events[i], true
@@ -296,14 +298,14 @@ func (e *eventRows) row(i int) rowState {
 	case !ok:
 		return rowState{cells: []string{"…"}}
 	case event.Broken != "":
-		return rowState{alarm: true, cells: []string{"Event " + number(event.Position) + " cannot be read", "", "", render.Line(event.Broken, lineMost)}}
+		return rowState{isError: true, cells: []string{"Event " + number(event.Position) + " cannot be read", "", "", render.Line(event.Broken, maxLineLen)}}
 	}
 	return rowState{cells: []string{
-		render.Line(event.Type, lineMost), actorName(event.Actor), ago(event.At, e.shell.now()), event.Summary,
+		render.Line(event.Type, maxLineLen), actorName(event.Actor), ago(event.At, e.env.now()), event.Summary,
 	}}
 }
 
-func (e *eventRows) chosen() int {
+func (e *eventRows) selectedRow() int {
 	position := e.pane.event.Position
 	switch {
 	case position == 0 || position > e.head:
@@ -315,10 +317,9 @@ func (e *eventRows) chosen() int {
 	}
 }
 
-// choose shows what an event says.
-func (e *eventRows) choose(i int) {
+func (e *eventRows) selectRow(i int) {
 	event, ok := e.at(i)
-	if !ok && e.search == nil { // it has not come yet, but its place is known
+	if !ok && e.search == nil { // not loaded yet, but the position is known
 		event, ok = console.Event{Position: e.head - uint64(i)}, true
 	}
 	if ok {

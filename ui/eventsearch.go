@@ -10,121 +10,118 @@ import (
 )
 
 const (
-	// searchStep is how many events are looked at in one go, so that what was found
-	// so far shows soon.
+	// searchStep is the number of events scanned per request, so that early results appear
+	// quickly.
 	searchStep = 20_000
 
-	// searchRoom is how many are looked at before the person is asked whether to look
-	// further back: a second's work.
-	searchRoom = 100_000
+	// scanBudget is the number of events scanned before the user must ask for more: about a second
+	// of work.
+	scanBudget = 100_000
 
-	// searchMost is how many found events are kept: more than anyone scrolls through,
-	// in a few megabytes.
-	searchMost = 10_000
+	// maxResults bounds the results to a few megabytes.
+	maxResults = 10_000
 
-	// searchNew is how many new ones are taken in at once. After more than that the
-	// search begins anew.
-	searchNew = 1000
+	// maxNewResults limits the new matches added at once. Beyond it the search restarts.
+	maxNewResults = 1000
 )
 
-// search is the events of a stream that a filter lets through, newest first, as far
-// as they were looked for. All methods are called on the UI thread.
+// search incrementally finds the events that match a query, newest first. Use it on the UI
+// thread.
 type search struct {
-	ref     console.StreamRef
-	query   console.EventQuery // what is looked for
-	list    func(context.Context, console.EventQuery) (console.EventList, error)
-	later   later
-	changed func() // there is more to show
-	dropped bool   // nobody wants to know any more
+	ref       console.StreamRef
+	query     console.EventQuery
+	list      func(context.Context, console.EventQuery) (console.EventList, error)
+	runAsync  asyncFunc
+	onChange  func()
+	cancelled bool
 
-	events   []console.Event
-	head     uint64 // the newest position that was looked at
-	down     uint64 // the oldest
-	room     int    // how many may be looked at before asking
-	missing  int    // how many are to be found before resting
-	busy     bool   // looking further back
-	catching bool   // looking at what is new
-	failure  error  // why it came no further
+	events     []console.Event
+	head       uint64 // newest position scanned
+	oldest     uint64 // oldest position scanned
+	budget     int    // events left to scan before pausing
+	remaining  int    // matches left to find before pausing
+	busy       bool   // scanning older events
+	loadingNew bool   // scanning new events
+	err        error  // the error that stopped the scan
 }
 
-// begin looks for the first events, from the head that the stream has.
-func (s *search) begin(head uint64) {
-	s.head, s.down, s.room, s.missing = head, head+1, searchRoom, pageRows
+// start discards the results and scans backward from head.
+func (s *search) start(head uint64) {
+	s.head, s.oldest, s.budget, s.remaining = head, head+1, scanBudget, pageRows
 	s.events = nil
-	s.look()
+	s.scan()
 }
 
-// more is called when the person comes near the end of what was found.
+// more requests another page when the user scrolls near the end.
 func (s *search) more() {
-	if s.missing <= 0 {
-		s.missing = pageRows
-		s.look()
+	if s.remaining <= 0 {
+		s.remaining = pageRows
+		s.scan()
 	}
 }
 
-// further looks further back because the person asks for it.
-func (s *search) further() {
-	s.room, s.missing, s.failure = searchRoom, max(s.missing, 1), nil
-	s.look()
-	s.changed()
+// extend renews the scan budget and clears the error.
+func (s *search) extend() {
+	s.budget, s.remaining, s.err = scanBudget, max(s.remaining, 1), nil
+	s.scan()
+	s.onChange()
 }
 
-// look goes further back, until enough was found, or as much as it may was looked
-// at.
-func (s *search) look() {
-	if s.busy || s.dropped || s.whole() || s.full() || s.room <= 0 || s.missing <= 0 || s.failure != nil {
+// scan continues backward until it has enough matches or the budget is spent.
+func (s *search) scan() {
+	if s.busy || s.cancelled || s.complete() || s.full() || s.budget <= 0 || s.remaining <= 0 || s.err != nil {
 		return
 	}
 	s.busy = true
 	q := s.query
-	q.Before, q.Limit, q.Scan = s.down, pageRows, min(searchStep, s.room)
-	s.later(func(ctx context.Context) (func(), error) {
+	q.Before, q.Limit, q.Scan = s.oldest, pageRows, min(searchStep, s.budget)
+	s.runAsync(func(ctx context.Context) (func(), error) {
 		found, err := s.list(ctx, q)
 		return func() {
 			s.busy = false
-			if s.down != q.Before { // it began anew meanwhile, or lost its end
-				s.look()
+			if s.oldest != q.Before { // restarted or trimmed meanwhile
+				s.scan()
 				return
 			}
-			s.room -= int(s.down - found.Down)
-			s.missing -= len(found.Events)
-			s.down = found.Down
+			s.budget -= int(s.oldest - found.Down)
+			s.remaining -= len(found.Events)
+			s.oldest = found.Down
 			s.events = append(s.events, found.Events...)
-			if s.missing <= 0 {
-				s.room = searchRoom // it is worth while
+			if s.remaining <= 0 {
+				s.budget = scanBudget // a full page renews the budget
 			}
-			s.look()
-			s.changed()
+			s.scan()
+			s.onChange()
 		}, err
 	}, func(err error) {
-		s.busy, s.failure = false, err
-		s.changed()
+		s.busy, s.err = false, err
+		s.onChange()
 	})
 }
 
-// advance looks at what is new up to a head, then calls done with how many of them
-// were found, or -1 if the search began anew.
-func (s *search) advance(head uint64, done func(found int), failed func(error)) {
-	if s.catching || head <= s.head {
+// advance scans new events up to head, then calls done with the number of matches, or -1 if the
+// search restarted.
+func (s *search) advance(head uint64, done func(found int), onError func(error)) {
+	if s.loadingNew || head <= s.head {
 		return
 	}
 	if head-s.head > searchStep {
-		s.begin(head)
+		s.start(head)
 		done(-1)
 		return
 	}
-	s.catching = true
+	s.loadingNew = true
 	from := s.head
 	q := s.query
-	q.Before, q.Limit, q.Scan = head+1, searchNew, int(head-from)
-	s.later(func(ctx context.Context) (func(), error) {
+	q.Before, q.Limit, q.Scan = head+1, maxNewResults, int(head-from)
+	s.runAsync(func(ctx context.Context) (func(), error) {
 		found, err := s.list(ctx, q)
 		return func() {
-			s.catching = false
+			s.loadingNew = false
 			switch {
-			case s.dropped || s.head != from:
+			case s.cancelled || s.head != from:
 			case found.Down > from+1:
-				s.begin(head)
+				s.start(head)
 				done(-1)
 			default:
 				s.head = head
@@ -134,26 +131,26 @@ func (s *search) advance(head uint64, done func(found int), failed func(error)) 
 			}
 		}, err
 	}, func(err error) {
-		s.catching = false
-		failed(err)
+		s.loadingNew = false
+		onError(err)
 	})
 }
 
-// trim lets go of the oldest events when there are too many.
+// trim drops the oldest results beyond maxResults.
 func (s *search) trim() {
-	if len(s.events) > searchMost {
-		s.events = s.events[:searchMost]
-		s.down = s.events[searchMost-1].Position
+	if len(s.events) > maxResults {
+		s.events = s.events[:maxResults]
+		s.oldest = s.events[maxResults-1].Position
 	}
 }
 
-// whole says that there is nothing further back.
-func (s *search) whole() bool { return s.down <= 1 }
+// complete reports whether the scan has reached the start of the stream.
+func (s *search) complete() bool { return s.oldest <= 1 }
 
-// full says that no more events are kept.
-func (s *search) full() bool { return len(s.events) >= searchMost }
+// full reports whether the result limit is reached.
+func (s *search) full() bool { return len(s.events) >= maxResults }
 
-// index says where in the list a position is; -1 if nowhere.
+// index returns the row of a position, or -1.
 func (s *search) index(position uint64) int {
 	i := sort.Search(len(s.events), func(i int) bool { return s.events[i].Position <= position })
 	if i < len(s.events) && s.events[i].Position == position {
@@ -162,17 +159,17 @@ func (s *search) index(position uint64) int {
 	return -1
 }
 
-// tally says how much was found in how much.
-func (s *search) tally() string {
-	found, looked := number(len(s.events)), s.head+1-s.down
+// summary formats the numbers of matched and scanned events.
+func (s *search) summary() string {
+	found, scanned := number(len(s.events)), s.head+1-s.oldest
 	switch {
 	case s.full():
-		return "The newest " + found + ". Look for less to see older ones."
-	case s.whole():
-		return fmt.Sprintf("%s in all %s", found, counted(s.head, "event", "events"))
+		return "Showing the newest " + found + ". Narrow the filter to see older events."
+	case s.complete():
+		return fmt.Sprintf("%s of %s", found, plural(s.head, "event", "events"))
 	case s.busy:
-		return fmt.Sprintf("%s in the newest %s, looking…", found, number(looked))
+		return fmt.Sprintf("%s of the newest %s, searching…", found, number(scanned))
 	default:
-		return fmt.Sprintf("%s in the newest %s", found, number(looked))
+		return fmt.Sprintf("%s of the newest %s", found, number(scanned))
 	}
 }

@@ -10,18 +10,17 @@ import (
 	"hearth/relay/console"
 )
 
-// listing is a stream of events of which every so many match, and a hand on when its
-// answers come.
-type listing struct {
+// fakeStream is an event stream in which every nth event matches. Responses wait until the test
+// delivers them.
+type fakeStream struct {
 	head    uint64
 	every   uint64
-	asked   int // how many were looked at in all
+	scanned int // total events scanned
 	waiting []func()
 	err     error
 }
 
-// list answers as a relay does.
-func (l *listing) list(_ context.Context, q console.EventQuery) (console.EventList, error) {
+func (l *fakeStream) list(_ context.Context, q console.EventQuery) (console.EventList, error) {
 	if l.err != nil {
 		return console.EventList{}, l.err
 	}
@@ -29,7 +28,7 @@ func (l *listing) list(_ context.Context, q console.EventQuery) (console.EventLi
 	for p := min(q.Before-1, l.head); p > 0 && q.Scan > 0 && len(list.Events) < q.Limit; p-- {
 		list.Down = p
 		q.Scan--
-		l.asked++
+		l.scanned++
 		if p%l.every == 0 {
 			list.Events = append(list.Events, console.Event{Position: p})
 		}
@@ -37,18 +36,18 @@ func (l *listing) list(_ context.Context, q console.EventQuery) (console.EventLi
 	return list, nil
 }
 
-func (l *listing) later(work func(context.Context) (func(), error), failed func(error)) {
+func (l *fakeStream) runAsync(work func(context.Context) (func(), error), onError func(error)) {
 	l.waiting = append(l.waiting, func() {
 		if show, err := work(context.Background()); err != nil {
-			failed(err)
+			onError(err)
 		} else {
 			show()
 		}
 	})
 }
 
-// settle lets all answers come.
-func (l *listing) settle() {
+// drain delivers all pending responses.
+func (l *fakeStream) drain() {
 	for len(l.waiting) > 0 {
 		next := l.waiting[0]
 		l.waiting = l.waiting[1:]
@@ -56,81 +55,80 @@ func (l *listing) settle() {
 	}
 }
 
-func (l *listing) search() *search {
-	return &search{list: l.list, later: l.later, changed: func() {}}
+func (l *fakeStream) search() *search {
+	return &search{list: l.list, runAsync: l.runAsync, onChange: func() {}}
 }
 
-// A search rests when it has found a few screens full, and otherwise when it has
-// looked at as many events as it may; it goes on when it is asked to.
-func TestSearchRests(t *testing.T) {
-	often := &listing{head: 1_000_000, every: 10}
-	s := often.search()
-	s.begin(often.head)
-	often.settle()
-	if len(s.events) != pageRows || often.asked > pageRows*10 || s.whole() {
-		t.Errorf("%d found among %d", len(s.events), often.asked)
+// A search pauses after a page of results or when its budget is spent.
+func TestSearchLimits(t *testing.T) {
+	dense := &fakeStream{head: 1_000_000, every: 10}
+	s := dense.search()
+	s.start(dense.head)
+	dense.drain()
+	if len(s.events) != pageRows || dense.scanned > pageRows*10 || s.complete() {
+		t.Errorf("found %d in %d events, want one page", len(s.events), dense.scanned)
 	}
 	s.more()
-	often.settle()
+	dense.drain()
 	if len(s.events) != 2*pageRows {
-		t.Errorf("then %d found", len(s.events))
+		t.Errorf("found %d, want two pages", len(s.events))
 	}
 
-	seldom := &listing{head: 1_000_000, every: 300_000}
-	s = seldom.search()
-	s.begin(seldom.head)
-	seldom.settle()
-	s.more() // which is nothing to go on for by itself
-	seldom.settle()
-	if seldom.asked != searchRoom || s.tally() != "0 in the newest 100,000" {
-		t.Errorf("%d were looked at: %s", seldom.asked, s.tally())
+	sparse := &fakeStream{head: 1_000_000, every: 300_000}
+	s = sparse.search()
+	s.start(sparse.head)
+	sparse.drain()
+	s.more() // does not renew the budget
+	sparse.drain()
+	if sparse.scanned != scanBudget || s.summary() != "0 of the newest 100,000" {
+		t.Errorf("scanned %d (%s), want one budget", sparse.scanned, s.summary())
 	}
 	for range 9 {
-		s.further()
-		seldom.settle()
+		s.extend()
+		sparse.drain()
 	}
-	if !s.whole() || s.tally() != "3 in all 1,000,000 events" {
-		t.Errorf("in the end %s", s.tally())
+	if !s.complete() || s.summary() != "3 of 1,000,000 events" {
+		t.Errorf("final summary = %s", s.summary())
 	}
 
-	many := &listing{head: 1_000_000, every: 1}
+	many := &fakeStream{head: 1_000_000, every: 1}
 	s = many.search()
-	s.begin(many.head)
-	for range 2 * searchMost / pageRows {
-		many.settle()
+	s.start(many.head)
+	for range 2 * maxResults / pageRows {
+		many.drain()
 		s.more()
 	}
-	if n := len(s.events); n < searchMost || n > searchMost+pageRows || s.tally() != "The newest "+number(n)+". Look for less to see older ones." {
-		t.Errorf("%d are kept: %s", n, s.tally())
+	if n := len(s.events); n < maxResults || n > maxResults+pageRows || s.summary() != "Showing the newest "+number(n)+". Narrow the filter to see older events." {
+		t.Errorf("kept %d (%s), want about maxResults", n, s.summary())
 	}
 }
 
-// What fails is told, and tried again only when the person asks.
+// A failed search is retried only on request.
 func TestSearchFails(t *testing.T) {
-	l := &listing{head: 100, every: 10, err: errors.New("no answer")}
+	l := &fakeStream{head: 100, every: 10, err: errors.New("no answer")}
 	s := l.search()
-	s.begin(l.head)
-	l.settle()
+	s.start(l.head)
+	l.drain()
 	s.more()
-	l.settle()
-	if s.failure == nil || len(s.events) > 0 {
-		t.Errorf("found %d, %v", len(s.events), s.failure)
+	l.drain()
+	if s.err == nil || len(s.events) > 0 {
+		t.Errorf("got %d events, %v; want an error", len(s.events), s.err)
 	}
 	l.err = nil
-	s.further()
-	l.settle()
-	if s.failure != nil || len(s.events) != 10 {
-		t.Errorf("then found %d, %v", len(s.events), s.failure)
+	s.extend()
+	l.drain()
+	if s.err != nil || len(s.events) != 10 {
+		t.Errorf("got %d events, %v; want 10", len(s.events), s.err)
 	}
 }
 
-// In whatever order the person scrolls, the stream grows and answers come, what is
-// listed is just what matches between the ends of the search.
+// For any interleaving of scrolling, appends and responses, the results are exactly the
+// matches in the scanned range.
 func TestSearchModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		l := &listing{head: rapid.Uint64Range(1, 50_000).Draw(t, "head"), every: rapid.Uint64Range(1, 5000).Draw(t, "every")}
+		l := &fakeStream{head: rapid.Uint64Range(1, 50_000).Draw(t, "head"), every: rapid.Uint64Range(1, 5000).Draw(t, "every")}
 		s := l.search()
-		s.begin(l.head)
+		s.start(l.head)
 		for range rapid.IntRange(0, 30).Draw(t, "steps") {
 			switch rapid.SampledFrom([]string{"answer", "more", "further", "grow", "leap"}).Draw(t, "step") {
 			case "answer":
@@ -143,7 +141,7 @@ func TestSearchModel(t *testing.T) {
 			case "more":
 				s.more()
 			case "further":
-				s.further()
+				s.extend()
 			case "grow":
 				l.head += rapid.Uint64Range(1, 3000).Draw(t, "by")
 				s.advance(l.head, func(int) {}, func(err error) { t.Fatal(err) })
@@ -153,15 +151,15 @@ func TestSearchModel(t *testing.T) {
 			}
 			want := s.head / l.every * l.every
 			for i, e := range s.events {
-				if e.Position != want || e.Position < s.down {
-					t.Fatalf("event %d is at %d, not %d; the search goes from %d down to %d", i, e.Position, want, s.head, s.down)
+				if e.Position != want || e.Position < s.oldest {
+					t.Fatalf("result %d is at %d, want %d; scanned %d down to %d", i, e.Position, want, s.head, s.oldest)
 				}
 				want -= l.every
 			}
-			if want >= s.down && want > 0 {
-				t.Fatalf("%d is left out; the search goes from %d down to %d", want, s.head, s.down)
+			if want >= s.oldest && want > 0 {
+				t.Fatalf("position %d is missing; scanned %d down to %d", want, s.head, s.oldest)
 			}
 		}
-		l.settle()
+		l.drain()
 	})
 }

@@ -2,32 +2,32 @@ package ui
 
 import "fyne.io/fyne/v2"
 
-// faded knows which screens have an old theme's colours: a change of theme
-// reaches only what is on the stage.
-type faded struct {
+// staleThemes tracks screens that missed a theme change. Fyne applies a new theme only to objects
+// on the canvas.
+type staleThemes struct {
 	screens    map[screen]bool
-	freshening bool
+	reapplying bool
 }
 
-// changed notes that the theme changed while one screen was on the stage.
-func (f *faded) changed(screens []screen, on int) {
-	if f.freshening {
+// mark records a theme change for all screens but the current one.
+func (f *staleThemes) mark(screens []screen, current int) {
+	if f.reapplying {
 		return
 	}
 	f.screens = make(map[screen]bool)
 	for i, s := range screens {
-		f.screens[s] = i != on
+		f.screens[s] = i != current
 	}
 }
 
-// freshen gives a screen that comes on the stage the colours of the theme.
-func (f *faded) freshen(s screen) {
+// reapply applies the theme again if s missed a change.
+func (f *staleThemes) reapply(s screen) {
 	if !f.screens[s] {
 		return
 	}
 	delete(f.screens, s)
-	f.freshening = true
+	f.reapplying = true
 	settings := fyne.CurrentApp().Settings()
 	settings.SetTheme(settings.Theme())
-	f.freshening = false
+	f.reapplying = false
 }

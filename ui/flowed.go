@@ -2,12 +2,11 @@ package ui
 
 import "fyne.io/fyne/v2"
 
-// flowed is how a screen with many filters is laid out: the first thing is in the
-// right corner, the second fills the screen, and the others stand above it from
-// the left, on as many lines as they need.
-type flowed struct{}
+// filterBarLayout puts the first object in the top right corner and fills the body with the second. The
+// others flow above the body and wrap as needed.
+type filterBarLayout struct{}
 
-func (flowed) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (filterBarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	corner, body := objects[0].MinSize(), objects[1].MinSize()
 	widest, height := float32(0), corner.Height
 	for _, o := range objects[2:] {
@@ -17,7 +16,7 @@ func (flowed) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	return fyne.NewSize(max(widest+gap+corner.Width, body.Width), height+gap+body.Height)
 }
 
-func (flowed) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (filterBarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	corner := objects[0].MinSize()
 	objects[0].Resize(corner)
 	objects[0].Move(fyne.NewPos(size.Width-corner.Width, 0))
@@ -41,7 +40,7 @@ func (flowed) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	objects[1].Resize(fyne.NewSize(size.Width, size.Height-top))
 }
 
-// leftMargin puts room to the left of something, if that takes any itself.
+// leftMargin is a layout that indents an object unless its width is zero.
 type leftMargin float32
 
 func (l leftMargin) MinSize(objects []fyne.CanvasObject) fyne.Size {

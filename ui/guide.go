@@ -1,46 +1,45 @@
 package ui
 
-// lead leads to where something is solved.
-func (v *window) lead(l lead) {
+// navigate opens the destination of a link.
+func (v *mainWindow) navigate(l link) {
 	switch l.to {
 	case toStream:
-		v.shell.openStream(l.stream)
+		v.env.openStream(l.stream)
 	case toStreams:
-		v.visit(v.streams)
+		v.showScreen(v.streams)
 	case toRefusals:
-		v.visit(v.refusals)
-	case toLetters:
-		v.visit(v.automations)
-		v.automations.choose(tabLetters)
-	case toHeld:
-		v.visit(v.automations)
-		v.automations.held.see()
+		v.showScreen(v.refusals)
+	case toDeadLetters:
+		v.showScreen(v.automations)
+		v.automations.showDeadLetters()
+	case toHeldRuns:
+		v.showScreen(v.automations)
+		v.automations.showHeldRuns()
 	case toNetwork:
-		v.visit(v.network)
+		v.showScreen(v.network)
 	case toSettings:
-		v.visit(v.settings)
+		v.showScreen(v.settings)
 	case toLog:
-		v.visit(v.settings)
+		v.showScreen(v.settings)
 		v.settings.showLog()
 	case toFolder:
-		v.visit(v.settings) // where it is said if that fails
+		v.showScreen(v.settings) // an error is shown there
 		v.settings.openFolder()
 	}
 }
 
-// judge puts together what the window knows of how the relay is, and says in
-// the header and on the overview what needs the owner.
-func (v *window) judge() {
-	if !v.reached {
-		return // nothing is known of it just now
+// updateIssues recomputes the issues for the status bar and the overview.
+func (v *mainWindow) updateIssues() {
+	if !v.reachable {
+		return // the status is stale
 	}
-	o := v.figures
-	c := condition{overview: o, unseen: v.refusals.unseen(), wanted: v.wanted, network: v.network.last}
+	o := v.status
+	c := healthSnapshot{overview: o, unseen: v.refusals.unseen(), automations: v.automationStatus, network: v.network.status}
 	if len(v.refusals.all) > 0 {
 		c.newest = v.refusals.all[0]
 	}
-	list := c.matters()
-	v.header.show(o, list)
-	v.overview.know(o, list)
-	v.connect.show(o)
+	list := c.issues()
+	v.statusBar.show(o, list)
+	v.overview.setStatus(o, list)
+	v.connect.update(o)
 }

@@ -13,75 +13,72 @@ import (
 	"hearth/relay/console"
 )
 
-// addressMost is how many letters of an address the header has room for; IPv6
-// ones can be longer, and are told whole where a device is connected.
-const addressMost = 28
+// maxAddressLen is the number of characters that fit in the status bar. The connect dialog shows
+// longer IPv6 addresses in full.
+const maxAddressLen = 28
 
-// header says in a sentence whether all is well, and if not, why and what to do;
-// where the relay is reached, and who may.
-type header struct {
-	follow  func(lead)
-	service string
+// statusBar shows the relay's health, its address and whether it is open to the network.
+type statusBar struct {
+	navigate    func(link)
+	serviceHint string
 
 	dot                           *panel
-	state, address, open, waiting *words
-	look                          *pressable // leads to what wants a look
-	looking                       bool       // that is what shows below
-	others                        *words     // how many addresses there are beside the first
-	more                          *pressable // leads to them
+	state, address, open, waiting *label
+	issuesLink                    *clickable // opens the overview
+	overviewVisible               bool       // the issues are already on screen
+	moreLabel                     *label     // number of additional addresses
+	more                          *clickable // opens the connect dialog
 	copy                          *copyButton
 	url                           string
-	problem                       *prose
-	solve                         *widget.Button // leads to where the problem is solved
-	to                            lead
-	strip                         *fyne.Container
+	problem                       *paragraph
+	fixButton                     *widget.Button // follows fixLink
+	fixLink                       link
+	banner                        *fyne.Container
 	content                       *fyne.Container
 }
 
-// newHeaderBar makes a header; look shows all that needs the owner, connect how a
-// device is connected, and follow leads to where something is solved.
-// service is what to do when the relay is a service that does not answer.
-func newHeaderBar(look, connect func(), follow func(lead), service string) *header {
-	h := &header{
-		follow: follow, service: service,
-		state: strong("Starting"), address: code(""), open: newWords("", colorMuted), waiting: newWords("", colorMuted),
-		problem: newProse("", theme.ColorNameError),
+// newStatusBar returns a status bar. It shows serviceHint when a relay that runs as a service does
+// not respond.
+func newStatusBar(showIssues, connect func(), navigate func(link), serviceHint string) *statusBar {
+	h := &statusBar{
+		navigate: navigate, serviceHint: serviceHint,
+		state: bold("Starting"), address: mono(""), open: newLabel("", colorMuted), waiting: newLabel("", colorMuted),
+		problem: newParagraph("", theme.ColorNameError),
 	}
-	h.state.size = theme.SizeNameSubHeadingText
+	h.state.sizeName = theme.SizeNameSubHeadingText
 	h.address.color = colorMuted
-	h.waiting.shrinks = true
+	h.waiting.truncate = true
 	disc := canvas.NewRectangle(color.Transparent)
 	disc.SetMinSize(fyne.NewSquareSize(10))
 	h.dot = newPanel(colorMuted, colorNone, 5, disc)
-	see := caption("See what")
-	see.color = theme.ColorNamePrimary
-	h.look = newPressable(inset(see, 7, 3), look)
-	h.look.setChosen(true) // looks like something to press
-	h.look.Hide()
+	details := caption("Details")
+	details.color = theme.ColorNamePrimary
+	h.issuesLink = newClickable(padded(details, 7, 3), showIssues)
+	h.issuesLink.setSelected(true) // makes it look like a button
+	h.issuesLink.Hide()
 	h.copy = newCopyButton("", func() string { return h.url })
 	h.copy.Hide()
-	h.others = caption("")
-	h.others.color = theme.ColorNamePrimary
-	h.more = newPressable(inset(h.others, 5, 3), connect)
+	h.moreLabel = caption("")
+	h.moreLabel.color = theme.ColorNamePrimary
+	h.more = newClickable(padded(h.moreLabel, 5, 3), connect)
 	h.more.Hide()
-	join := newButton("Connect a device", connect)
-	join.Importance = widget.HighImportance
-	told := stacked(0,
-		laid(atLeast(24), beside(10, h.dot, h.state, h.look)),
-		laid(atLeast(28), stretched(4, 4, h.address, h.copy.Button, h.more, h.open, h.waiting)),
+	connectButton := newButton("Connect a device", connect)
+	connectButton.Importance = widget.HighImportance
+	lines := vBox(0,
+		newContainer(fixedHeight(24), hBox(10, h.dot, h.state, h.issuesLink)),
+		newContainer(fixedHeight(28), hBoxGrow(4, 4, h.address, h.copy.Button, h.more, h.open, h.waiting)),
 	)
-	bar := inset(stretched(12, 0, told, join), gap, 8)
-	h.solve = newButton("", func() { h.follow(h.to) })
-	trouble := container.NewBorder(nil, nil, nil, container.NewCenter(h.solve), h.problem)
-	h.strip = container.NewStack(newPanel(colorAlarm, colorNone, 0, inset(trouble, gap, 10)))
-	h.strip.Hide()
-	h.content = stacked(0, newPanel(colorSurface, colorNone, 0, bar), widget.NewSeparator(), h.strip)
+	bar := padded(hBoxGrow(12, 0, lines, connectButton), gap, 8)
+	h.fixButton = newButton("", func() { h.navigate(h.fixLink) })
+	problemRow := container.NewBorder(nil, nil, nil, container.NewCenter(h.fixButton), h.problem)
+	h.banner = container.NewStack(newPanel(colorErrorTint, colorNone, 0, padded(problemRow, gap, 10)))
+	h.banner.Hide()
+	h.content = vBox(0, newPanel(colorSurface, colorNone, 0, bar), widget.NewSeparator(), h.banner)
 	return h
 }
 
-// show tells where the relay is reached, by whom, and what needs the owner.
-func (h *header) show(o console.Overview, list []matter) {
-	h.judge(list)
+func (h *statusBar) show(o console.Overview, list []issue) {
+	h.showIssues(list)
 	h.url = ""
 	if len(o.URLs) > 0 {
 		h.url = o.URLs[0]
@@ -89,61 +86,62 @@ func (h *header) show(o console.Overview, list []matter) {
 	} else {
 		h.copy.Hide()
 	}
-	h.others.set("+ " + number(max(0, len(o.URLs)-1)) + " more")
+	h.moreLabel.set("+ " + number(max(0, len(o.URLs)-1)) + " more")
 	h.more.Hidden = len(o.URLs) < 2
-	h.address.set(shortened(strings.TrimPrefix(h.url, "http://"), addressMost))
+	h.address.set(shorten(strings.TrimPrefix(h.url, "http://"), maxAddressLen))
 	if o.Open {
-		h.open.paint("open to this network", theme.ColorNameError)
+		h.open.setColored("open to this network", theme.ColorNameError)
 	} else {
-		h.open.paint("this machine only", colorMuted)
+		h.open.setColored("this machine only", colorMuted)
 	}
-	waiting := "· " + number(o.Waiting) + " waiting now"
-	if h.service != "" {
-		waiting += " · a service, which goes on without this window"
+	waiting := ""
+	if o.Waiting > 0 {
+		waiting = "· " + plural(o.Waiting, "app", "apps") + " listening"
 	}
-	h.waiting.set(waiting)
+	if h.serviceHint != "" {
+		waiting += " · running as a service"
+	}
+	h.waiting.set(strings.TrimSpace(waiting))
 	h.content.Refresh()
 }
 
-// judge says whether all is well.
-func (h *header) judge(list []matter) {
-	n := pressing(list)
+func (h *statusBar) showIssues(list []issue) {
+	n := countActionable(list)
 	switch {
 	case n == 0:
-		h.say("All is well", theme.ColorNameSuccess, "")
-	case list[0].weight == alarm:
+		h.setState("Running normally", theme.ColorNameSuccess, "")
+	case list[0].severity == critical:
 		m := list[0]
-		h.say("Something is wrong", theme.ColorNameError, strings.TrimSpace(m.title+" "+m.todo))
-		h.to = m.lead
-		h.solve.SetText(m.button)
-		h.solve.Show()
+		h.setState("Something is wrong", theme.ColorNameError, strings.TrimSpace(m.title+" "+m.advice))
+		h.fixLink = m.link
+		h.fixButton.SetText(m.button)
+		h.fixButton.Show()
 	case n == 1:
-		h.say("Running, and one thing wants a look", theme.ColorNameWarning, "")
+		h.setState("1 issue needs attention", theme.ColorNameWarning, "")
 	default:
-		h.say("Running, and "+number(n)+" things want a look", theme.ColorNameWarning, "")
+		h.setState(number(n)+" issues need attention", theme.ColorNameWarning, "")
 	}
-	h.look.Hidden = n == 0 || h.looking
+	h.issuesLink.Hidden = n == 0 || h.overviewVisible
 }
 
-// above takes in whether what wants a look shows below the header.
-func (h *header) above(looking bool) {
-	h.looking = looking
-	if looking {
-		h.look.Hide()
+// setOverviewVisible hides the link to the overview while the overview is on screen.
+func (h *statusBar) setOverviewVisible(visible bool) {
+	h.overviewVisible = visible
+	if visible {
+		h.issuesLink.Hide()
 	}
 }
 
-// unreachable says that nothing is known of the relay.
-func (h *header) unreachable(err error) {
-	h.say("Not reachable", theme.ColorNameError, strings.TrimSpace(sentence("the relay does not answer this window: "+err.Error())+" "+h.service))
-	h.solve.Hide()
-	h.look.Hide()
+func (h *statusBar) showUnreachable(err error) {
+	h.setState("Not reachable", theme.ColorNameError, strings.TrimSpace(sentence("cannot reach the relay: "+err.Error())+" "+h.serviceHint))
+	h.fixButton.Hide()
+	h.issuesLink.Hide()
 	h.content.Refresh()
 }
 
-func (h *header) say(state string, color fyne.ThemeColorName, problem string) {
+func (h *statusBar) setState(state string, color fyne.ThemeColorName, problem string) {
 	h.state.set(state)
-	h.dot.paint(color)
+	h.dot.setFill(color)
 	h.problem.set(problem)
-	h.strip.Hidden = problem == ""
+	h.banner.Hidden = problem == ""
 }

@@ -11,70 +11,65 @@ import (
 	"hearth/relay/console"
 )
 
-// held tells of runs that came with a backup, and has all of them resumed or skipped.
-type held struct {
-	shell   *shell
+// heldBanner offers to resume or skip the runs that are held after a restore.
+type heldBanner struct {
+	env     *env
 	console console.Automations
-	count   int    // up to one more than a badge spells out
-	see     func() // leads to the list of them
-	sweep   *sweep
+	count   int // at most format.MaxCount+1
+	bulk    *bulkOperation
 
-	said    *prose
+	message *paragraph
 	content *fyne.Container
 }
 
-func newHeld(s *shell, a console.Automations, see func()) *held {
-	h := &held{shell: s, console: a, see: see, said: newProse("", theme.ColorNameForeground)}
-	resume := newButton("Resume all", func() { h.all(console.RetryRun) })
-	skip := newButton("Skip all", func() { h.all(console.SkipRun) })
-	h.sweep = newSweep(s, h.tell, resume, skip)
-	look := newButton("See them", see)
-	look.Importance = widget.LowImportance
-	h.content = stacked(0, newPanel(colorTint, colorNone, rounding, inset(stretched(smallGap, 0, laid(atMost(readable), h.said), look, h.sweep.stop, skip, resume), gap, smallGap)))
+func newHeldBanner(s *env, a console.Automations, openList func()) *heldBanner {
+	h := &heldBanner{env: s, console: a, message: newParagraph("", theme.ColorNameForeground)}
+	resume := newButton("Resume all", func() { h.applyToAll(console.RetryRun) })
+	skip := newButton("Skip all", func() { h.applyToAll(console.SkipRun) })
+	h.bulk = newBulkOperation(s, h.render, resume, skip)
+	view := newButton("View runs", openList)
+	view.Importance = widget.LowImportance
+	h.content = vBox(0, newPanel(colorTint, colorNone, cornerRadius, padded(hBoxGrow(smallGap, 0, newContainer(maxWidth(readableWidth), h.message), view, h.bulk.stop, skip, resume), gap, smallGap)))
 	h.content.Hide()
 	return h
 }
 
-// show takes in how many runs are held.
-func (h *held) show(n int) {
+func (h *heldBanner) show(n int) {
 	h.count = n
-	h.tell()
+	h.render()
 }
 
-// tell tells how many there are, and what came of dealing with them.
-func (h *held) tell() {
+func (h *heldBanner) render() {
 	switch {
-	case h.sweep.busy:
-		h.said.set("One moment…")
+	case h.bulk.busy:
+		h.message.set("Working…")
 	case h.count > 0:
-		h.said.set(strings.TrimSpace(heldSentence(h.count) + " " + h.sweep.said))
+		h.message.set(strings.TrimSpace(heldSummary(h.count) + " " + h.bulk.result))
 	}
 	h.content.Hidden = h.count == 0
 	h.content.Refresh()
 }
 
-func heldSentence(n int) string {
+func heldSummary(n int) string {
 	if n == 1 {
-		return "1 run came with the backup and is held: it may have run already."
+		return "1 restored run is held because it may already have run."
 	}
-	return upTo(n) + " runs came with the backup and are held: they may have run already."
+	return cappedCount(n) + " restored runs are held because they may already have run."
 }
 
-// all does the same about all of them.
-func (h *held) all(do console.RunOperation) {
-	h.sweep.start(func(ctx context.Context) string {
-		err := h.each(ctx, func(r console.Run) error { return h.console.OperateRun(ctx, r.RunRef, do) })
-		if err == nil || ctx.Err() != nil { // how many are left says enough
+func (h *heldBanner) applyToAll(op console.RunOperation) {
+	h.bulk.start(func(ctx context.Context) string {
+		err := h.each(ctx, func(r console.Run) error { return h.console.OperateRun(ctx, r.RunRef, op) })
+		if err == nil || ctx.Err() != nil { // the remaining count is feedback enough
 			return ""
 		}
 		return sentence(err.Error())
 	})
 }
 
-// each calls do for all runs that are held, and returns the first error when it is
-// through: one run does not keep the others waiting.
-func (h *held) each(ctx context.Context, do func(console.Run) error) (first error) {
-	q := heldQuery(runsPage)
+// each calls do for every held run, even after an error, and returns the first error.
+func (h *heldBanner) each(ctx context.Context, do func(console.Run) error) (first error) {
+	q := heldQuery(runPageSize)
 	for {
 		list, err := h.console.RuleRuns(ctx, q)
 		if err != nil {

@@ -5,97 +5,94 @@ import (
 	"time"
 )
 
-// The toolkit's loop turns 60 times a second, whether or not there is anything
-// to draw: two percent of a core. So each turn here ends in a wait for an event.
+// Fyne's render loop runs at 60 Hz even with nothing to draw, which costs 2% of a core.
+// The throttle therefore waits for an event after each frame.
 const (
-	// turnSpare is how long a turn may wait while something moves on the screen:
-	// less than the 16.7 ms until the next, so that none is late.
-	turnSpare = 12 * time.Millisecond
+	// activeWait is the wait during animations. It is below the frame interval of 16.7 ms, so that
+	// no frame is late.
+	activeWait = 12 * time.Millisecond
 
-	// idleTurn is how long a turn waits while nothing does. An event and our own
-	// updates end the wait; what the toolkit does by itself, like a click in the
-	// tray's menu or the caret's blinking, may be late by as much.
-	idleTurn = 100 * time.Millisecond
+	// idleWait is the wait at other times. Events and queued updates end it early. Work inside
+	// Fyne, such as tray clicks and caret blinks, can be this late.
+	idleWait = 100 * time.Millisecond
 
-	// livelyFor is how long turns are quick after an event: longer than
-	// the animations that follow one, like a button's ripple of 300 ms.
-	livelyFor = time.Second
+	// activePeriod is how long the full frame rate lasts after an event. It outlasts animations such
+	// as a button's 300 ms ripple.
+	activePeriod = time.Second
 )
 
-// idle lets the toolkit's loop rest while nothing happens. Its zero value never
-// does.
-type idle struct {
-	// wait returns once there is an event to handle, which is left as it is, or
-	// when a value comes from called, or after the limit.
-	wait   func(limit time.Duration, called <-chan struct{}) (event bool)
-	called chan struct{} // holds a value if an update has been asked for
+// renderThrottle slows Fyne's render loop while the window is idle. It has no effect until Start is
+// called.
+type renderThrottle struct {
+	// wait blocks until an event is pending, wake receives a value or limit elapses. It does
+	// not consume the event.
+	wait func(limit time.Duration, wake <-chan struct{}) (event bool)
+	wake chan struct{} // signals a queued update
 
 	mu      sync.Mutex
-	updates int  // of ours that are asked for and not done yet
-	undrawn bool // one is done that no turn has drawn yet
+	updates int  // queued and not yet run
+	undrawn bool // an update has run but is not drawn yet
 
 	// On the UI thread only.
-	turned  time.Time // when the turn began
-	begun   bool      // a turn has, since the last rest
-	stirred time.Time // when an event came last
-	moving  int       // what moves on the screen by itself
+	frameStart time.Time
+	inFrame    bool // a frame has started since the last wait
+	lastEvent  time.Time
+	animations int // unreleased KeepRendering calls
 }
 
-// asked says that an update will be done on the UI thread, which must not rest
-// until that is drawn.
-func (i *idle) asked() {
+// updateQueued records a pending update. The loop does not wait until the update is drawn.
+func (i *renderThrottle) updateQueued() {
 	i.mu.Lock()
 	i.updates++
 	i.mu.Unlock()
 	select {
-	case i.called <- struct{}{}:
-	default: // it is called already
+	case i.wake <- struct{}{}:
+	default: // already signalled
 	}
 }
 
-// done says that an update which was asked for is done.
-func (i *idle) done() {
+// updateDone records that a queued update has run.
+func (i *renderThrottle) updateDone() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.updates--
 	i.undrawn = true
 }
 
-// move keeps turns quick until rest is called, for what moves by itself. Both
-// are called on the UI thread.
-func (i *idle) move() (rest func()) {
-	i.moving++
-	return sync.OnceFunc(func() { i.moving-- })
+// keepRendering keeps the full frame rate until release is called. Call both on the UI thread.
+func (i *renderThrottle) keepRendering() (release func()) {
+	i.animations++
+	return sync.OnceFunc(func() { i.animations-- })
 }
 
-// turn says that a turn has begun, which draws all that has been done so far.
-func (i *idle) turn() {
-	i.turned, i.begun = time.Now(), true
+// frameStarted records the start of a frame, which draws all completed updates.
+func (i *renderThrottle) frameStarted() {
+	i.frameStart, i.inFrame = time.Now(), true
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.undrawn = false
 }
 
-// rest waits once a turn is over, if nothing is to be done and there is time. Turns
-// that follow each other at once, as after a slow drawing, share a rest.
-func (i *idle) rest() {
-	if !i.begun {
+// waitForEvent blocks after a frame unless work is pending or the frame is late. Back-to-back frames
+// share one wait.
+func (i *renderThrottle) waitForEvent() {
+	if !i.inFrame {
 		return
 	}
-	i.begun = false
-	limit := idleTurn
-	if i.moving > 0 || time.Since(i.stirred) < livelyFor {
-		limit = time.Until(i.turned.Add(turnSpare))
+	i.inFrame = false
+	limit := idleWait
+	if i.animations > 0 || time.Since(i.lastEvent) < activePeriod {
+		limit = time.Until(i.frameStart.Add(activeWait))
 	}
 	if limit <= 0 || i.pending() {
 		return
 	}
-	if i.wait(limit, i.called) {
-		i.stirred = time.Now()
+	if i.wait(limit, i.wake) {
+		i.lastEvent = time.Now()
 	}
 }
 
-func (i *idle) pending() bool {
+func (i *renderThrottle) pending() bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.updates > 0 || i.undrawn

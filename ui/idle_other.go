@@ -2,6 +2,6 @@
 
 package ui
 
-// begin leaves the loop as it is: what is waited for, and whether the toolkit
-// bears it, has been tried on X11 alone. The driver for tests has no loop.
-func (*idle) begin() (end func()) { return func() {} }
+// Start does nothing. The throttle is tested on X11 only, and Fyne's test driver has no
+// render loop.
+func (*renderThrottle) Start() (end func()) { return func() {} }

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// still is an idle on a display whose events come from a channel.
-func still() (i *idle, events chan struct{}) {
+// newTestThrottle returns a throttle that takes display events from a channel.
+func newTestThrottle() (i *renderThrottle, events chan struct{}) {
 	events = make(chan struct{}, 1)
-	return &idle{
-		called: make(chan struct{}, 1),
-		wait: func(limit time.Duration, called <-chan struct{}) bool {
+	return &renderThrottle{
+		wake: make(chan struct{}, 1),
+		wait: func(limit time.Duration, wake <-chan struct{}) bool {
 			select {
 			case <-events:
 				return true
-			case <-called:
+			case <-wake:
 			case <-time.After(limit):
 			}
 			return false
@@ -23,83 +23,81 @@ func still() (i *idle, events chan struct{}) {
 	}, events
 }
 
-// rested takes a turn and says how long it rested.
-func rested(i *idle) time.Duration {
-	i.turn()
-	began := time.Now()
-	i.rest()
-	return time.Since(began)
+// frameWait runs one frame and returns the length of the wait after it.
+func frameWait(i *renderThrottle) time.Duration {
+	i.frameStarted()
+	start := time.Now()
+	i.waitForEvent()
+	return time.Since(start)
 }
 
-func wantRest(t *testing.T, i *idle, want time.Duration, when string) {
+func wantWait(t *testing.T, i *renderThrottle, want time.Duration, when string) {
 	t.Helper()
-	if got := rested(i); got != want {
-		t.Errorf("%s a turn rested %v, want %v", when, got, want)
+	if got := frameWait(i); got != want {
+		t.Errorf("%s: waited %v, want %v", when, got, want)
 	}
 }
 
-// While nothing happens, the loop rests; an event is met at once and keeps it
-// quick for a while.
-func TestIdleRests(t *testing.T) {
+// An event ends the wait and restores the full frame rate for a while.
+func TestThrottleWaitsWhenIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		i, events := still()
-		wantRest(t, i, idleTurn, "at first")
+		i, events := newTestThrottle()
+		wantWait(t, i, idleWait, "at first")
 		events <- struct{}{}
-		wantRest(t, i, 0, "with an event")
-		wantRest(t, i, turnSpare, "after an event")
-		time.Sleep(livelyFor)
-		wantRest(t, i, idleTurn, "long after an event")
-		began := time.Now()
-		i.rest()
-		if time.Since(began) != 0 {
-			t.Error("a second rest was taken in one turn")
+		wantWait(t, i, 0, "with an event")
+		wantWait(t, i, activeWait, "after an event")
+		time.Sleep(activePeriod)
+		wantWait(t, i, idleWait, "long after an event")
+		start := time.Now()
+		i.waitForEvent()
+		if time.Since(start) != 0 {
+			t.Error("waited twice in one frame")
 		}
 	})
 }
 
-// An update does not wait, and is drawn before the loop rests again.
-func TestIdleUpdates(t *testing.T) {
+// An update ends the wait and is drawn before the next one.
+func TestThrottleDrawsUpdates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		i, _ := still()
+		i, _ := newTestThrottle()
 		go func() {
-			time.Sleep(idleTurn / 4)
-			i.asked()
+			time.Sleep(idleWait / 4)
+			i.updateQueued()
 		}()
-		wantRest(t, i, idleTurn/4, "with an update")
-		wantRest(t, i, 0, "with an update to be done")
-		i.turn()
-		i.done()
-		began := time.Now()
-		i.rest()
-		if time.Since(began) != 0 {
-			t.Error("an update that is done waited to be drawn")
+		wantWait(t, i, idleWait/4, "with an update")
+		wantWait(t, i, 0, "with a pending update")
+		i.frameStarted()
+		i.updateDone()
+		start := time.Now()
+		i.waitForEvent()
+		if time.Since(start) != 0 {
+			t.Error("waited before drawing an update")
 		}
-		wantRest(t, i, idleTurn, "after an update")
+		wantWait(t, i, idleWait, "after an update")
 	})
 }
 
-// What moves by itself moves smoothly.
-func TestIdleMoves(t *testing.T) {
+func TestThrottleKeepRendering(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		i, _ := still()
-		still := i.move()
-		wantRest(t, i, turnSpare, "with a bar that moves")
-		i.turn()
-		time.Sleep(2 * turnSpare) // a slow drawing
-		began := time.Now()
-		i.rest()
-		if time.Since(began) != 0 {
-			t.Error("a turn that was late already rested")
+		i, _ := newTestThrottle()
+		release := i.keepRendering()
+		wantWait(t, i, activeWait, "during an animation")
+		i.frameStarted()
+		time.Sleep(2 * activeWait) // a slow frame
+		start := time.Now()
+		i.waitForEvent()
+		if time.Since(start) != 0 {
+			t.Error("waited after a late frame")
 		}
-		still()
-		still()
-		wantRest(t, i, idleTurn, "with the bar gone")
+		release()
+		release()
+		wantWait(t, i, idleWait, "after the animation")
 	})
 }
 
-// What never began to rest takes updates all the same.
-func TestIdleNever(*testing.T) {
-	var i idle
-	i.asked()
-	i.done()
+// Updates do not block on a throttle that was never started.
+func TestThrottleZeroValue(*testing.T) {
+	var i renderThrottle
+	i.updateQueued()
+	i.updateDone()
 }

@@ -23,27 +23,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// begin lets the toolkit's loop rest from now on. It must be called before
-// anything is asked for, and end after the loop has ended.
+// Start enables the throttle. Call it before queuing any update, and call end after the
+// render loop has stopped.
 //
-// An animation without an end is told of each turn, between the handling of
-// events and the drawing. What it queues is done between turns.
-func (i *idle) begin() (end func()) {
-	i.called = make(chan struct{}, 1)
+// An endless animation serves as the frame hook: Fyne ticks it between event handling and
+// drawing, and runs the work it queues between frames.
+func (i *renderThrottle) Start() (end func()) {
+	i.wake = make(chan struct{}, 1)
 	var server *xServer
-	turns := fyne.NewAnimation(time.Hour, func(float32) {
-		i.turn()
-		fyne.Do(i.rest)
+	frames := fyne.NewAnimation(time.Hour, func(float32) {
+		i.frameStarted()
+		fyne.Do(i.waitForEvent)
 	})
-	turns.RepeatCount = fyne.AnimationRepeatForever
-	fyne.CurrentApp().Lifecycle().SetOnStarted(func() { // the toolkit has connected
+	frames.RepeatCount = fyne.AnimationRepeatForever
+	fyne.CurrentApp().Lifecycle().SetOnStarted(func() { // Fyne has connected to the display
 		var err error
 		if server, err = watchServer(unsafe.Pointer(glfw.GetX11Display())); err != nil {
-			slog.Warn("the window does not rest", "err", err)
+			slog.Warn("cannot throttle rendering", "err", err)
 			return
 		}
 		i.wait = server.wait
-		turns.Start()
+		frames.Start()
 	})
 	return func() {
 		if server != nil {
@@ -52,17 +52,17 @@ func (i *idle) begin() (end func()) {
 	}
 }
 
-// xServer is the toolkit's connection to the display. It is waited for in Go,
-// not by GLFW: a thread that waits in C keeps the runtime's monitor awake for
-// 10 ms each time, which costs half of what resting saves.
+// xServer is Fyne's connection to the X server. The wait happens in Go, not in GLFW: a thread
+// blocked in C keeps the runtime's sysmon awake for 10 ms each time, which costs half of
+// the savings.
 type xServer struct {
 	display    unsafe.Pointer
 	connection *os.File
-	sent       chan struct{} // holds a value if the server may have sent something
+	sent       chan struct{} // signals that data may have arrived
 }
 
 func watchServer(display unsafe.Pointer) (*xServer, error) {
-	// A descriptor of our own: closing the file leaves Xlib's open.
+	// Duplicate the descriptor so that closing the file leaves Xlib's open.
 	fd, err := unix.FcntlInt(uintptr(C.hearthConnection(display)), unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return nil, os.NewSyscallError("fcntl", err)
@@ -76,28 +76,27 @@ func watchServer(display unsafe.Pointer) (*xServer, error) {
 	return s, nil
 }
 
-// watch tells whenever something has come, which Xlib reads; it returns when the
-// connection is closed.
+// watch signals when the connection is readable, until it is closed. Xlib does the reading.
 func (s *xServer) watch(connection syscall.RawConn) {
 	_ = connection.Read(func(uintptr) bool {
 		select {
 		case s.sent <- struct{}{}:
 		default:
 		}
-		return false // there will be more
+		return false // keep watching
 	})
 }
 
-// wait is what idle waits with.
-func (s *xServer) wait(limit time.Duration, called <-chan struct{}) (event bool) {
-	over := time.NewTimer(limit)
-	defer over.Stop()
+// wait implements the wait function of RenderThrottle.
+func (s *xServer) wait(limit time.Duration, wake <-chan struct{}) (event bool) {
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
 	for C.hearthPending(s.display) == 0 {
 		select {
-		case <-s.sent: // maybe no more than an answer
-		case <-called:
+		case <-s.sent: // may be a reply, not an event
+		case <-wake:
 			return false
-		case <-over.C:
+		case <-timer.C:
 			return false
 		}
 	}

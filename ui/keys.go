@@ -6,24 +6,24 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// The toolkit gives keys to what has the focus and to nobody else. What follows
-// passes on those that are meant for the window.
+// Fyne sends keys only to the focused widget. The helpers in this file forward those that
+// are meant for the window.
 
-// passKey gives a key to the window that an object is in.
-func passKey(o fyne.CanvasObject, e *fyne.KeyEvent) {
+// forwardKey sends a key event to the window that contains o.
+func forwardKey(o fyne.CanvasObject, e *fyne.KeyEvent) {
 	if c := fyne.CurrentApp().Driver().CanvasForObject(o); c != nil && c.OnTypedKey() != nil {
 		c.OnTypedKey()(e)
 	}
 }
 
-// passRune does the same for a letter.
-func passRune(o fyne.CanvasObject, r rune) {
+// forwardRune sends a typed character to the window that contains o.
+func forwardRune(o fyne.CanvasObject, r rune) {
 	if c := fyne.CurrentApp().Driver().CanvasForObject(o); c != nil && c.OnTypedRune() != nil {
 		c.OnTypedRune()(r)
 	}
 }
 
-// entry is a line to type in that leaves the window's shortcuts to the window.
+// entry is a text field that forwards the window's shortcuts.
 type entry struct {
 	widget.Entry
 }
@@ -34,16 +34,16 @@ func newEntry() *entry {
 	return e
 }
 
-// TypedShortcut does what an entry does, and what the window does.
+// TypedShortcut implements fyne.Shortcutable.
 func (e *entry) TypedShortcut(s fyne.Shortcut) { typedShortcut(e, &e.Entry, s) }
 
-// TypedKey passes on the keys of which an entry makes nothing.
+// TypedKey implements fyne.Focusable.
 func (e *entry) TypedKey(k *fyne.KeyEvent) { typedKey(e, &e.Entry, k) }
 
-// typedShortcut does what an entry does, and what the window does that it is in as o.
+// typedShortcut sends a shortcut to e, which o embeds, and forwards custom shortcuts to the window.
 func typedShortcut(o fyne.CanvasObject, e *widget.Entry, s fyne.Shortcut) {
 	e.TypedShortcut(s)
-	if _, ours := s.(*desktop.CustomShortcut); !ours {
+	if _, custom := s.(*desktop.CustomShortcut); !custom {
 		return
 	}
 	if c, ok := fyne.CurrentApp().Driver().CanvasForObject(o).(fyne.Shortcutable); ok {
@@ -51,32 +51,32 @@ func typedShortcut(o fyne.CanvasObject, e *widget.Entry, s fyne.Shortcut) {
 	}
 }
 
-// typedKey gives a key to an entry that is in the window as o, or to the window.
+// typedKey forwards F1 and Esc to the window and sends other keys to e, which o embeds.
 func typedKey(o fyne.CanvasObject, e *widget.Entry, k *fyne.KeyEvent) {
 	if k.Name == helpKey || k.Name == fyne.KeyEscape {
-		passKey(o, k)
+		forwardKey(o, k)
 		return
 	}
 	e.TypedKey(k)
 }
 
-// offering is an entry that offers what might be typed.
-type offering struct {
+// suggestEntry is a text field with a drop-down list of suggestions.
+type suggestEntry struct {
 	widget.SelectEntry
 }
 
-// offeredLines is how many lines an offering has: a list that shows at a glance.
-const offeredLines = 20
+// maxSuggestions keeps the list short enough to scan.
+const maxSuggestions = 20
 
-func newOffering(hint string) *offering {
-	o := &offering{}
+func newSuggestEntry(hint string) *suggestEntry {
+	o := &suggestEntry{}
 	o.ExtendBaseWidget(o)
 	o.SetPlaceHolder(hint)
 	return o
 }
 
-func (o *offering) offer(list []string) { o.SetOptions(list[:min(len(list), offeredLines)]) }
+func (o *suggestEntry) suggest(list []string) { o.SetOptions(list[:min(len(list), maxSuggestions)]) }
 
-// TypedShortcut and TypedKey do as those of an entry.
-func (o *offering) TypedShortcut(s fyne.Shortcut) { typedShortcut(o, &o.Entry, s) }
-func (o *offering) TypedKey(k *fyne.KeyEvent)     { typedKey(o, &o.Entry, k) }
+// TypedShortcut implements fyne.Shortcutable.
+func (o *suggestEntry) TypedShortcut(s fyne.Shortcut) { typedShortcut(o, &o.Entry, s) }
+func (o *suggestEntry) TypedKey(k *fyne.KeyEvent)     { typedKey(o, &o.Entry, k) }

@@ -6,40 +6,38 @@ import (
 	"fyne.io/fyne/v2/layout"
 )
 
-// inset puts a margin around something.
-func inset(o fyne.CanvasObject, x, y float32) *fyne.Container {
-	return laid(layout.NewCustomPaddedLayout(y, y, x, x), o)
+// padded adds horizontal and vertical padding around o.
+func padded(o fyne.CanvasObject, x, y float32) *fyne.Container {
+	return newContainer(layout.NewCustomPaddedLayout(y, y, x, x), o)
 }
 
-// stacked puts things under each other.
-func stacked(space float32, objects ...fyne.CanvasObject) *fyne.Container {
-	return laid(layout.NewCustomPaddedVBoxLayout(space), objects...)
+// vBox stacks objects vertically.
+func vBox(space float32, objects ...fyne.CanvasObject) *fyne.Container {
+	return newContainer(layout.NewCustomPaddedVBoxLayout(space), objects...)
 }
 
-// beside puts things next to each other, each as wide as it must be, all
-// centred upon one line.
-func beside(space float32, objects ...fyne.CanvasObject) *fyne.Container {
-	return laid(line{space: space}, objects...)
+// hBox arranges objects in a row at their minimum size, centered vertically.
+func hBox(space float32, objects ...fyne.CanvasObject) *fyne.Container {
+	return newContainer(hBoxLayout{space: space}, objects...)
 }
 
-// stretched is beside, with one of the things as wide as the room allows.
-func stretched(space float32, which int, objects ...fyne.CanvasObject) *fyne.Container {
-	return laid(line{space: space, stretch: objects[which]}, objects...)
+// hBoxGrow is like HBox, but objects[grow] takes the remaining width.
+func hBoxGrow(space float32, grow int, objects ...fyne.CanvasObject) *fyne.Container {
+	return newContainer(hBoxLayout{space: space, stretch: objects[grow]}, objects...)
 }
 
-// flush is things in a line, each as wide as it must be, from the left.
-func flush(objects ...fyne.CanvasObject) fyne.CanvasObject {
-	return container.NewBorder(nil, nil, beside(smallGap, objects...), nil)
+// hBoxLeft is a left-aligned HBox with a small gap.
+func hBoxLeft(objects ...fyne.CanvasObject) fyne.CanvasObject {
+	return container.NewBorder(nil, nil, hBox(smallGap, objects...), nil)
 }
 
-// line lays things out in a line, centred upright. If the room is short it is
-// the stretched one that gives way.
-type line struct {
+// hBoxLayout arranges objects in a row. Stretch, if set, takes the remaining width.
+type hBoxLayout struct {
 	space   float32
 	stretch fyne.CanvasObject
 }
 
-func (l line) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (l hBoxLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	var size fyne.Size
 	for _, o := range objects {
 		if !o.Visible() {
@@ -55,7 +53,7 @@ func (l line) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	return size
 }
 
-func (l line) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (l hBoxLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	spare := max(0, size.Width-l.MinSize(objects).Width)
 	x := float32(0)
 	for _, o := range objects {
@@ -72,27 +70,27 @@ func (l line) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	}
 }
 
-// swap puts an object where another one is, unless it is there already.
-func swap(stage *fyne.Container, o fyne.CanvasObject) {
-	if stage.Objects[0] != o {
-		stage.Objects = []fyne.CanvasObject{o}
-		stage.Refresh()
+// swap makes o the only child of slot. It refreshes only on a change.
+func swap(slot *fyne.Container, o fyne.CanvasObject) {
+	if slot.Objects[0] != o {
+		slot.Objects = []fyne.CanvasObject{o}
+		slot.Refresh()
 	}
 }
 
-// capped puts one thing on top of another, which gets what is left.
-func capped(top, rest fyne.CanvasObject) *fyne.Container {
-	return laid(cappedLayout{}, top, rest)
+// headerBody puts top at its minimum height above rest, which fills the remaining space.
+func headerBody(top, rest fyne.CanvasObject) *fyne.Container {
+	return newContainer(headerBodyLayout{}, top, rest)
 }
 
-type cappedLayout struct{}
+type headerBodyLayout struct{}
 
-func (cappedLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (headerBodyLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	top, rest := objects[0].MinSize(), objects[1].MinSize()
 	return fyne.NewSize(max(top.Width, rest.Width), top.Height+rest.Height)
 }
 
-func (cappedLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (headerBodyLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	height := float32(0)
 	if objects[0].Visible() {
 		height = objects[0].MinSize().Height
@@ -102,9 +100,9 @@ func (cappedLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	objects[1].Resize(fyne.NewSize(size.Width, size.Height-height))
 }
 
-// fixedWidth gives something a width of its own.
+// fixedWidth overrides the minimum width of o.
 func fixedWidth(width float32, o fyne.CanvasObject) *fyne.Container {
-	return laid(widthLayout(width), o)
+	return newContainer(widthLayout(width), o)
 }
 
 type widthLayout float32
@@ -115,76 +113,75 @@ func (w widthLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 
 func (w widthLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
 
-// readable is how long a line of text may be before the eye loses it.
-const readable = 700
+// readableWidth is the maximum width of a comfortable line of text.
+const readableWidth = 700
 
-// atMost keeps things from becoming wider than is good for them.
-type atMost float32
+// maxWidth is a layout that limits the width of an object.
+type maxWidth float32
 
-func (w atMost) MinSize(objects []fyne.CanvasObject) fyne.Size { return objects[0].MinSize() }
+func (w maxWidth) MinSize(objects []fyne.CanvasObject) fyne.Size { return objects[0].MinSize() }
 
-func (w atMost) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (w maxWidth) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	objects[0].Resize(fyne.NewSize(min(size.Width, float32(w)), size.Height))
 }
 
-// barRoom is room for a scroll bar beside what it scrolls.
-const barRoom = 12
+// scrollbarWidth is the space reserved for a scroll bar.
+const scrollbarWidth = 12
 
-// scrolled lets something scroll, with the bar in the margin to the right.
-func scrolled(o fyne.CanvasObject) fyne.CanvasObject { return besideBar(scroll(o)) }
+// scrolled makes o scrollable, with the scroll bar in the right margin.
+func scrolled(o fyne.CanvasObject) fyne.CanvasObject { return withGutter(newScroll(o)) }
 
-// scroll lets something scroll, and leaves room for the bar.
-func scroll(o fyne.CanvasObject) *container.Scroll {
-	return container.NewVScroll(laid(layout.NewCustomPaddedLayout(0, 0, 0, barRoom), o))
+// newScroll returns a vertical scroller that reserves space for its scroll bar.
+func newScroll(o fyne.CanvasObject) *container.Scroll {
+	return container.NewVScroll(newContainer(layout.NewCustomPaddedLayout(0, 0, 0, scrollbarWidth), o))
 }
 
-// besideBar puts what scrolls where its bar is in the margin to the right.
-func besideBar(s *container.Scroll) fyne.CanvasObject {
-	return laid(overhang{}, container.NewStack(s, newWheel(s)))
+// withGutter widens s so that its scroll bar falls in the right margin.
+func withGutter(s *container.Scroll) fyne.CanvasObject {
+	return newContainer(gutterLayout{}, container.NewStack(s, newScrollForwarder(s)))
 }
 
-type overhang struct{}
+type gutterLayout struct{}
 
-func (overhang) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return objects[0].MinSize().SubtractWidthHeight(barRoom, 0)
+func (gutterLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+	return objects[0].MinSize().SubtractWidthHeight(scrollbarWidth, 0)
 }
 
-func (overhang) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	objects[0].Resize(size.AddWidthHeight(barRoom, 0))
+func (gutterLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	objects[0].Resize(size.AddWidthHeight(scrollbarWidth, 0))
 }
 
-// panes is two things side by side: a list and the detail of what is chosen in
-// it. The detail gets its share, yet never less than it needs for a line of
-// its dump.
-type panes struct{}
+// masterDetail lays out a list next to a detail pane. The pane gets a fixed share of the width, but
+// at least enough for a hex dump line.
+type masterDetail struct{}
 
 const (
-	detailShare = 0.42
-	detailLeast = 320
+	detailShare    = 0.42
+	minDetailWidth = 320
 )
 
-func (panes) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (masterDetail) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	a, b := objects[0].MinSize(), objects[1].MinSize()
-	return fyne.NewSize(a.Width+gap+max(b.Width, detailLeast), max(a.Height, b.Height))
+	return fyne.NewSize(a.Width+gap+max(b.Width, minDetailWidth), max(a.Height, b.Height))
 }
 
-func (panes) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	detail := max(detailLeast, objects[1].MinSize().Width, (size.Width-gap)*detailShare)
+func (masterDetail) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	detail := max(minDetailWidth, objects[1].MinSize().Width, (size.Width-gap)*detailShare)
 	list := max(0, size.Width-gap-detail)
 	objects[0].Resize(fyne.NewSize(list, size.Height))
 	objects[1].Move(fyne.NewPos(list+gap, 0))
 	objects[1].Resize(fyne.NewSize(detail, size.Height))
 }
 
-// halves is two things side by side, equally wide and high.
-type halves struct{}
+// twoColumns lays out two objects side by side at equal size.
+type twoColumns struct{}
 
-func (halves) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (twoColumns) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	m := objects[0].MinSize().Max(objects[1].MinSize())
 	return fyne.NewSize(2*m.Width+gap, m.Height)
 }
 
-func (halves) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (twoColumns) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	half := (size.Width - gap) / 2
 	for i, o := range objects {
 		o.Move(fyne.NewPos(float32(i)*(half+gap), 0))
@@ -192,55 +189,28 @@ func (halves) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	}
 }
 
-// topMargin puts room above something.
-type topMargin float32
+// topMargin returns a layout that adds space above an object.
+func topMargin(height float32) fyne.Layout { return layout.NewCustomPaddedLayout(height, 0, 0, 0) }
 
-func (t topMargin) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return objects[0].MinSize().AddWidthHeight(0, float32(t))
-}
+// fixedHeight is a layout that overrides the minimum height of an object.
+type fixedHeight float32
 
-func (t topMargin) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	objects[0].Move(fyne.NewPos(0, float32(t)))
-	objects[0].Resize(size.SubtractWidthHeight(0, float32(t)))
-}
-
-// atLeast gives lines of different things the same height.
-type atLeast float32
-
-func (h atLeast) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (h fixedHeight) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	m := objects[0].MinSize()
 	return fyne.NewSize(m.Width, float32(h))
 }
 
-func (h atLeast) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
+func (h fixedHeight) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
 
-// upperAndLower splits a height: the lower part, if it is there, gets two
-// fifths.
-type upperAndLower struct{}
+// sidebarLayout arranges the sidebar, a separator and the content without gaps.
+type sidebarLayout struct{}
 
-func (upperAndLower) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return objects[0].MinSize().Max(objects[1].MinSize())
-}
-
-func (upperAndLower) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	lower := float32(0)
-	if objects[1].Visible() {
-		lower = size.Height * 2 / 5
-	}
-	objects[0].Resize(fyne.NewSize(size.Width, size.Height-lower))
-	objects[1].Move(fyne.NewPos(0, size.Height-lower))
-	objects[1].Resize(fyne.NewSize(size.Width, lower))
-}
-
-// sideBySide is the rail, a hairline, and the rest.
-type sideBySide struct{}
-
-func (sideBySide) MinSize(objects []fyne.CanvasObject) fyne.Size {
+func (sidebarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	a, b, c := objects[0].MinSize(), objects[1].MinSize(), objects[2].MinSize()
 	return fyne.NewSize(a.Width+b.Width+c.Width, max(a.Height, c.Height))
 }
 
-func (sideBySide) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+func (sidebarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	x := float32(0)
 	for i, o := range objects {
 		width := o.MinSize().Width

@@ -14,216 +14,209 @@ import (
 )
 
 const (
-	// trayPatience is how long a hidden start waits for the desktop's tray. At
-	// login the panel with the tray in it may come later than what it starts.
-	trayPatience = 20 * time.Second
+	// trayStartTimeout is how long a hidden start waits for a tray. At login the panel may start after
+	// Hearth.
+	trayStartTimeout = 20 * time.Second
 
-	// traySettles is long enough for the toolkit to have put its mark into the tray,
-	// which takes it some milliseconds. What it is told meanwhile it may lose.
-	traySettles = 2 * time.Second
+	// trayReapplyDelay gives Fyne time to register the tray icon. Updates sent during those few
+	// milliseconds can be lost.
+	trayReapplyDelay = 2 * time.Second
 
-	// trayGrace is how long a tray may be away before a hidden window shows:
-	// panels start anew now and then.
-	trayGrace = 3 * time.Second
+	// trayLossTimeout is how long the tray may be missing before a hidden window reappears. Panels
+	// restart occasionally.
+	trayLossTimeout = 3 * time.Second
 )
 
-// life is how the window lives on the desktop: hidden in the tray or not, and
-// heard when something needs a person. Apart from follow, its methods are
-// called on the UI thread.
-type life struct {
+// desktopIntegration handles the tray, closing and notifications. All methods except watchTray run on the
+// UI thread.
+type desktopIntegration struct {
 	app    fyne.App
 	window fyne.Window
-	shell  *shell
-	tray   *tray // nil where there can be none
-	alerts alerts
+	env    *env
+	tray   *tray // nil if no tray is possible
+	alerts alertFilter
 
-	service bool // the relay goes on without the window
-	hosted  bool // a tray is there
-	hidden  atomic.Bool
-	values  console.Values
-	showing func() // the window shows again
+	isService bool // the relay outlives the window
+	hasTray   bool
+	hidden    atomic.Bool
+	values    console.Values
+	onShow    func() // called when the window is shown again
 }
 
-func newLife(a fyne.App, w fyne.Window, s *shell, values console.Values, service bool) *life {
-	l := &life{app: a, window: w, shell: s, service: service, values: values, showing: func() {}}
+func newDesktopIntegration(a fyne.App, w fyne.Window, s *env, values console.Values, isService bool) *desktopIntegration {
+	l := &desktopIntegration{app: a, window: w, env: s, isService: isService, values: values, onShow: func() {}}
 	if desk, ok := a.(desktop.App); ok && mayHaveTray() {
-		l.tray = newTray(desk, trayActs{show: l.show, open: l.open, quit: l.quit}, service)
+		l.tray = newTray(desk, trayActions{show: l.show, open: l.setNetworkOpen, quit: l.quit}, isService)
 		desk.SetSystemTrayWindow(w)
 	}
-	w.SetCloseIntercept(safe(l.closed))
+	w.SetCloseIntercept(guard(l.onCloseRequest))
 	return l
 }
 
-// follow follows the coming and going of the tray until ctx is done.
-func (l *life) follow(ctx context.Context, do func(func())) {
-	var late *time.Timer
+// watchTray tracks whether a tray is available until ctx is done.
+func (l *desktopIntegration) watchTray(ctx context.Context, do func(func())) {
+	var timer *time.Timer
 	defer func() {
-		if late != nil {
-			late.Stop()
+		if timer != nil {
+			timer.Stop()
 		}
 	}()
-	wait := func(patience time.Duration) {
-		if late != nil {
-			late.Stop()
+	wait := func(timeout time.Duration) {
+		if timer != nil {
+			timer.Stop()
 		}
-		late = time.AfterFunc(patience, func() { do(l.showWithoutTray) })
+		timer = time.AfterFunc(timeout, func() { do(l.showWithoutTray) })
 	}
-	wait(trayPatience)
-	again := time.AfterFunc(traySettles, func() { do(l.tellTray) })
-	defer again.Stop()
-	was := false
-	watchTrayHost(ctx, func(hosted bool) {
-		do(func() { l.host(hosted) })
-		if was && !hosted {
-			wait(trayGrace)
+	wait(trayStartTimeout)
+	reapply := time.AfterFunc(trayReapplyDelay, func() { do(l.reapplyTray) })
+	defer reapply.Stop()
+	hadTray := false
+	watchTrayHost(ctx, func(hasTray bool) {
+		do(func() { l.setHasTray(hasTray) })
+		if hadTray && !hasTray {
+			wait(trayLossTimeout)
 		}
-		was = hosted
+		hadTray = hasTray
 	})
 	<-ctx.Done()
 }
 
-// tellTray tells the tray once more what it shows.
-func (l *life) tellTray() {
+func (l *desktopIntegration) reapplyTray() {
 	if l.tray != nil {
-		l.tray.again()
+		l.tray.reapply()
 	}
 }
 
-// host takes in whether there is a tray.
-func (l *life) host(hosted bool) {
-	l.hosted = hosted
-	l.shell.look() // the settings say so
+func (l *desktopIntegration) setHasTray(hasTray bool) {
+	l.hasTray = hasTray
+	l.env.reload() // updates the hint in Settings
 }
 
-// showWithoutTray shows a window that nothing else could bring back.
-func (l *life) showWithoutTray() {
-	if l.hidden.Load() && !l.hosted {
+// showWithoutTray shows a hidden window if there is no tray to restore it from.
+func (l *desktopIntegration) showWithoutTray() {
+	if l.hidden.Load() && !l.hasTray {
 		l.show()
 	}
 }
 
 // show brings the window to the front.
-func (l *life) show() {
+func (l *desktopIntegration) show() {
 	l.hidden.Store(false)
 	l.window.Show()
 	l.window.RequestFocus()
-	l.showing()
+	l.onShow()
 }
 
-// hide leaves nothing but the tray.
-func (l *life) hide() {
+// hide hides the window in the tray.
+func (l *desktopIntegration) hide() {
 	l.hidden.Store(true)
 	l.window.Hide()
 }
 
-// closed does what the person wants when he closes the window. Without a tray
-// that is the end: nothing would bring a hidden window back. Where the relay goes
-// on in any case there is nothing to ask.
-func (l *life) closed() {
+// onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits, because a
+// hidden window could not be restored. It never asks if the relay is a service.
+func (l *desktopIntegration) onCloseRequest() {
 	keep := l.values.Tray
 	switch {
-	case !l.hosted:
+	case !l.hasTray:
 		l.quit()
 	case keep.Value:
 		l.hide()
-	case l.service || keep.Origin != console.OriginDefault:
+	case l.isService || keep.Origin != console.OriginDefault:
 		l.quit()
 	default:
-		l.ask()
+		l.askKeepRunning()
 	}
 }
 
-// ask asks once what closing means, and remembers the answer.
-func (l *life) ask() {
-	text := newProse("Apps on your devices reach the relay only while Hearth runs. In the tray it runs without this window. You can change this in Settings.", theme.ColorNameForeground)
-	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep it running", "Quit", text, safely(func(keep bool) {
+// askKeepRunning asks whether closing should hide the window, and saves the answer.
+func (l *desktopIntegration) askKeepRunning() {
+	text := newParagraph("Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.", theme.ColorNameForeground)
+	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep running", "Quit", text, guardArg(func(keep bool) {
 		l.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, func(values console.Values) {
-			l.settled(values)
-			l.closed()
+			l.applySettings(values)
+			l.onCloseRequest()
 		})
 	}), l.window)
-	d.Resize(fyne.NewSize(440, 190)) // wide enough for the sentences on three lines
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
 	d.Show()
 }
 
-// quit ends the window, and with it the program.
-func (l *life) quit() {
-	l.app.Driver().Quit() // unlike the app's, it may be called when all is over
+func (l *desktopIntegration) quit() {
+	l.app.Driver().Quit() // unlike App.Quit, safe after Fyne has stopped
 }
 
-// open lets the network in, once the person has been asked, or keeps it out.
-func (l *life) open(on bool) {
+// setNetworkOpen allows network access after confirmation, or turns it off.
+func (l *desktopIntegration) setNetworkOpen(on bool) {
 	change := func() {
-		l.change(console.Change{Open: &on}, func(values console.Values) { l.settled(values); l.shell.look() })
+		l.change(console.Change{Open: &on}, func(values console.Values) { l.applySettings(values); l.env.reload() })
 	}
 	if !on {
 		change()
 		return
 	}
-	l.show() // where the question is seen
-	askOpen(l.window, func(yes bool) {
+	l.show() // the dialog must be visible
+	confirmOpenNetwork(l.window, func(yes bool) {
 		if yes {
 			change()
 		}
 	})
 }
 
-// change changes settings aside from the UI thread.
-func (l *life) change(c console.Change, done func(console.Values)) {
-	l.shell.later(func(ctx context.Context) (func(), error) {
-		if _, err := l.shell.console.Change(ctx, c); err != nil {
+// change saves settings in the background.
+func (l *desktopIntegration) change(c console.Change, done func(console.Values)) {
+	l.env.runAsync(func(ctx context.Context) (func(), error) {
+		if _, err := l.env.console.Change(ctx, c); err != nil {
 			return nil, err
 		}
-		values, err := l.shell.console.Settings(ctx)
+		values, err := l.env.console.Settings(ctx)
 		return func() { done(values) }, err
 	}, func(err error) {
 		l.show()
-		dialog.ShowCustom("That could not be changed", "Close", newProse(sentence(err.Error()), theme.ColorNameForeground), l.window)
+		dialog.ShowCustom("Cannot change the setting", "Close", newParagraph(sentence(err.Error()), theme.ColorNameForeground), l.window)
 	})
 }
 
-// settled takes in settings that hold from now on.
-func (l *life) settled(values console.Values) {
-	if look := values.Theme.Value; look != l.values.Theme.Value {
-		defer l.app.Settings().SetTheme(hearthTheme{look})
+// applySettings records new settings and applies the theme.
+func (l *desktopIntegration) applySettings(values console.Values) {
+	if choice := values.Theme.Value; choice != l.values.Theme.Value {
+		defer l.app.Settings().SetTheme(hearthTheme{choice})
 	}
 	l.values = values
 }
 
-// hear takes in how the relay is.
-func (l *life) hear(o console.Overview, refusals []console.Refusal) {
+// onOverview updates the tray and sends new alerts.
+func (l *desktopIntegration) onOverview(o console.Overview, refusals []console.Refusal) {
 	if l.tray != nil {
-		l.tray.show(o, l.values.Open.Fixed())
+		l.tray.update(o, l.values.Open.Fixed())
 	}
-	for _, a := range l.alerts.fresh(alertsOf(o, refusals)) {
+	for _, a := range l.alerts.unsent(alertsOf(o, refusals)) {
 		l.notify(a.title, a.text)
 	}
 }
 
-// unreachable says that nothing is known of the relay.
-func (l *life) unreachable() {
+func (l *desktopIntegration) showUnreachable() {
 	if l.tray != nil {
-		l.tray.unreachable()
+		l.tray.showUnreachable()
 	}
 }
 
-// fail tells that the relay cannot go on; the window ends when that is read.
-func (l *life) fail(err error) {
+// showFailure reports a fatal relay error and quits when the dialog is closed.
+func (l *desktopIntegration) showFailure(err error) {
 	l.notify("Hearth has stopped", sentence(err.Error()))
-	l.unreachable()
+	l.showUnreachable()
 	l.show()
-	text := newProse(sentence(err.Error())+" What was written is safe. Start Hearth again once that is mended.", theme.ColorNameForeground)
-	d := dialog.NewCustom("The relay cannot go on", "Quit", text, l.window)
-	d.SetOnClosed(safe(l.quit))
-	d.Resize(fyne.NewSize(440, 190)) // as the other questions
+	text := newParagraph(sentence(err.Error())+" Saved data is safe. Fix the problem and restart Hearth.", theme.ColorNameForeground)
+	d := dialog.NewCustom("The relay has stopped", "Quit", text, l.window)
+	d.SetOnClosed(guard(l.quit))
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
 	d.Show()
 }
 
-// notify puts a notification on the desktop.
-func (l *life) notify(title, text string) {
+func (l *desktopIntegration) notify(title, text string) {
 	n := fyne.NewNotification(title, text)
-	// Aside: the desktop may take its time.
-	l.shell.later(func(context.Context) (func(), error) {
+	// Sending can block, so keep it off the UI thread.
+	l.env.runAsync(func(context.Context) (func(), error) {
 		l.app.SendNotification(n)
 		return func() {}, nil
 	}, func(error) {})

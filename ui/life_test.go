@@ -11,27 +11,26 @@ import (
 	"hearth/relay/console"
 )
 
-// liveScene is the window on a desktop.
-func liveScene(t *testing.T, values console.Values) (*scene, *life) {
+// newDesktopFixture returns a window with desktop integration and no session bus.
+func newDesktopFixture(t *testing.T, values console.Values) (*harness, *desktopIntegration) {
 	t.Helper()
-	s := openScene(t)
+	s := newFixture(t)
 	s.values = values
 	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "")
 	t.Setenv("XDG_RUNTIME_DIR", t.TempDir())
-	l := newLife(fyne.CurrentApp(), s.frame, s.window.shell, values, false)
-	s.window.live(l)
+	l := newDesktopIntegration(fyne.CurrentApp(), s.frame, s.window.env, values, false)
+	s.window.attachDesktop(l)
 	return s, l
 }
 
-// Closing hides the window only where a tray brings it back and its owner wants
-// that. The first time he is asked, and his answer is kept.
+// The first close asks whether to keep running, and the answer is saved.
 func TestCloseAsks(t *testing.T) {
-	s, l := liveScene(t, plainValues)
-	l.hosted = true
-	l.closed()
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Keep it running"))
+	s, l := newDesktopFixture(t, defaultSettings)
+	l.hasTray = true
+	l.onCloseRequest()
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Keep running"))
 	s.values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s.settle()
+	s.drain()
 	if len(s.changes) != 1 || s.changes[0].Tray == nil || !*s.changes[0].Tray {
 		t.Fatalf("sent %+v", s.changes)
 	}
@@ -39,147 +38,141 @@ func TestCloseAsks(t *testing.T) {
 		t.Error("the window is not hidden")
 	}
 	l.show()
-	l.closed()
+	l.onCloseRequest()
 	if s.canvas.Overlays().Top() != nil || !l.hidden.Load() {
-		t.Error("it is asked twice")
+		t.Error("the second close did not hide the window without asking")
 	}
 }
 
-// Where no tray is, nothing hides, whatever is wanted; a hidden window shows
-// when its tray has gone.
+// The window never stays hidden without a tray.
 func TestNoTray(t *testing.T) {
-	values := plainValues
+	values := defaultSettings
 	values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s, l := liveScene(t, values)
-	l.closed()
+	s, l := newDesktopFixture(t, values)
+	l.onCloseRequest()
 	if l.hidden.Load() {
-		t.Error("the window is hidden where nothing brings it back")
+		t.Error("the window was hidden without a tray")
 	}
-	l.host(true)
-	l.closed()
+	l.setHasTray(true)
+	l.onCloseRequest()
 	if !l.hidden.Load() {
 		t.Error("the window is not hidden")
 	}
 	l.showWithoutTray()
 	if !l.hidden.Load() {
-		t.Error("the window shows though a tray is there")
+		t.Error("the window reappeared despite the tray")
 	}
-	l.host(false)
+	l.setHasTray(false)
 	l.showWithoutTray()
 	if l.hidden.Load() {
 		t.Error("the window stays hidden without a tray")
 	}
-	s.window.visit(s.window.settings)
-	s.look()
-	reads(t, s.window.settings.body, "This desktop has no tray")
-	l.host(true)
-	s.look()
-	readsNot(t, s.window.settings.body, "This desktop has no tray")
+	s.window.showScreen(s.window.settings)
+	s.reload()
+	wantText(t, s.window.settings.body, "This desktop has no tray")
+	l.setHasTray(true)
+	s.reload()
+	wantNoText(t, s.window.settings.body, "This desktop has no tray")
 }
 
-// While it is hidden, the window reads nothing but how the relay is.
-func TestHiddenRests(t *testing.T) {
-	s, l := liveScene(t, plainValues)
-	s.window.visit(s.window.network)
+func TestHiddenWindowSkipsScreen(t *testing.T) {
+	s, l := newDesktopFixture(t, defaultSettings)
+	s.window.showScreen(s.window.network)
 	l.hidden.Store(true)
-	s.err = errors.New("the network was looked at")
-	s.look()
-	readsNot(t, s.window.content, "the network was looked at")
+	s.err = errors.New("the screen was loaded")
+	s.reload()
+	wantNoText(t, s.window.content, "the screen was loaded")
 	l.show()
-	s.look()
-	reads(t, s.window.content, "the network was looked at")
+	s.reload()
+	wantText(t, s.window.content, "the screen was loaded")
 }
 
-// Letting the network in from the tray asks the same as in the settings; keeping
-// it out does not. What fails is said in the window.
+// Allowing network access needs confirmation. Turning it off does not.
 func TestOpenFromTray(t *testing.T) {
-	s, l := liveScene(t, plainValues)
+	s, l := newDesktopFixture(t, defaultSettings)
 	l.hidden.Store(true)
-	l.open(true)
+	l.setNetworkOpen(true)
 	if l.hidden.Load() {
-		t.Error("the question cannot be seen")
+		t.Error("the confirmation is in a hidden window")
 	}
-	reads(t, s.canvas.Overlays().Top(), openWarning)
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Keep it closed"))
-	s.settle()
+	wantText(t, s.canvas.Overlays().Top(), openWarning)
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Cancel"))
+	s.drain()
 	if len(s.changes) != 0 {
 		t.Errorf("sent %+v", s.changes)
 	}
-	l.open(true)
-	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Open it"))
-	s.settle()
-	l.open(false)
-	s.settle()
+	l.setNetworkOpen(true)
+	test.Tap(findButton(t, s.canvas.Overlays().Top(), "Allow"))
+	s.drain()
+	l.setNetworkOpen(false)
+	s.drain()
 	if len(s.changes) != 2 || !*s.changes[0].Open || *s.changes[1].Open {
 		t.Errorf("sent %+v", s.changes)
 	}
 	s.err = errors.New("port 80 is taken")
-	l.open(false)
-	s.settle()
-	reads(t, s.canvas.Overlays().Top(), "Port 80 is taken.")
+	l.setNetworkOpen(false)
+	s.drain()
+	wantText(t, s.canvas.Overlays().Top(), "Port 80 is taken.")
 }
 
-// What needs a person is told on the desktop, once.
 func TestNotification(t *testing.T) {
-	s, l := liveScene(t, plainValues)
-	trouble := console.Overview{Problem: "The disk is nearly full."}
-	test.AssertNotificationSent(t, fyne.NewNotification("Hearth needs you", trouble.Problem), func() {
-		l.hear(trouble, nil)
-		s.settle()
+	s, l := newDesktopFixture(t, defaultSettings)
+	status := console.Overview{Problem: "The disk is nearly full."}
+	test.AssertNotificationSent(t, fyne.NewNotification("Hearth needs attention", status.Problem), func() {
+		l.onOverview(status, nil)
+		s.drain()
 	})
 	test.AssertNotificationSent(t, nil, func() {
-		l.hear(trouble, nil)
-		s.settle()
+		l.onOverview(status, nil)
+		s.drain()
 	})
 }
 
-// A relay that cannot go on is told in the window and on the desktop.
-func TestFailureIsTold(t *testing.T) {
-	s, l := liveScene(t, plainValues)
+func TestRelayFailure(t *testing.T) {
+	s, l := newDesktopFixture(t, defaultSettings)
 	l.hidden.Store(true)
 	test.AssertNotificationSent(t, fyne.NewNotification("Hearth has stopped", "The port has gone."), func() {
-		l.fail(errors.New("the port has gone"))
-		s.settle()
+		l.showFailure(errors.New("the port has gone"))
+		s.drain()
 	})
 	if l.hidden.Load() {
 		t.Error("the window is hidden")
 	}
-	reads(t, s.canvas.Overlays().Top(), "The relay cannot go on", "The port has gone.", "What was written is safe.", "Quit")
+	wantText(t, s.canvas.Overlays().Top(), "The relay has stopped", "The port has gone.", "Saved data is safe.", "Quit")
 }
 
-// A chosen look holds whatever the desktop's is, at once and on every screen.
-func TestLook(t *testing.T) {
-	s, l := liveScene(t, plainValues)
-	s.window.visit(s.window.streams) // drawn before the change
-	s.window.visit(s.window.settings)
-	s.look()
-	for _, look := range []console.Theme{console.ThemeDark, console.ThemeLight} {
-		values := plainValues
-		values.Theme = console.Value[console.Theme]{Value: look, Origin: console.OriginFile}
-		l.settled(values)
-		want := hearthTheme{}.Color(theme.ColorNameForeground, map[console.Theme]fyne.ThemeVariant{console.ThemeDark: theme.VariantDark, console.ThemeLight: theme.VariantLight}[look])
+// The selected theme overrides the system's and reaches every screen.
+func TestThemeSetting(t *testing.T) {
+	s, l := newDesktopFixture(t, defaultSettings)
+	s.window.showScreen(s.window.streams) // drawn before the change
+	s.window.showScreen(s.window.settings)
+	s.reload()
+	for _, choice := range []console.Theme{console.ThemeDark, console.ThemeLight} {
+		values := defaultSettings
+		values.Theme = console.Value[console.Theme]{Value: choice, Origin: console.OriginFile}
+		l.applySettings(values)
+		want := hearthTheme{}.Color(theme.ColorNameForeground, map[console.Theme]fyne.ThemeVariant{console.ThemeDark: theme.VariantDark, console.ThemeLight: theme.VariantLight}[choice])
 		if got := theme.Color(theme.ColorNameForeground); got != want {
-			t.Errorf("%s: the text is %v, not %v", look, got, want)
+			t.Errorf("%s: text color = %v, want %v", choice, got, want)
 		}
-		if got := (snug{}).Color(theme.ColorNameForeground, fyne.CurrentApp().Settings().ThemeVariant()); got != want {
-			t.Errorf("%s: the text of lists is %v, not %v", look, got, want)
+		if got := (listTheme{}).Color(theme.ColorNameForeground, fyne.CurrentApp().Settings().ThemeVariant()); got != want {
+			t.Errorf("%s: list text color = %v, want %v", choice, got, want)
 		}
-		if !s.window.faded.screens[s.window.streams] || s.window.faded.screens[s.window.settings] {
-			t.Errorf("%s: other screens than those off the stage have old colours", look)
+		if !s.window.staleThemes.screens[s.window.streams] || s.window.staleThemes.screens[s.window.settings] {
+			t.Errorf("%s: want only background screens marked stale", choice)
 		}
 	}
-	s.window.visit(s.window.streams)
-	if s.window.faded.screens[s.window.streams] {
-		t.Error("a screen comes on the stage with old colours")
+	s.window.showScreen(s.window.streams)
+	if s.window.staleThemes.screens[s.window.streams] {
+		t.Error("the screen is still stale after being shown")
 	}
 }
 
-// Why a start failed is told with what to do.
-func TestTelling(t *testing.T) {
+func TestStartupError(t *testing.T) {
 	test.NewTempApp(t).Settings().SetTheme(hearthTheme{})
 	quit := false
-	content := newTelling("port 80 is in use", "stop that program", func() { quit = true })
-	reads(t, content, "Hearth cannot start", "Port 80 is in use.", "Stop that program.")
+	content := newStartupError("port 80 is in use", "stop that program", func() { quit = true })
+	wantText(t, content, "Hearth cannot start", "Port 80 is in use.", "Stop that program.")
 	test.Tap(findButton(t, content, "Quit"))
 	if !quit {
 		t.Error("Quit does nothing")

@@ -6,25 +6,25 @@ import (
 	"hearth/relay/console"
 )
 
-// live lets the window live on the desktop.
-func (v *window) live(l *life) {
-	v.life = l
-	l.showing = v.look
-	v.shell.settled = l.settled
-	v.settings.hosted = func() bool { return l.hosted }
-	l.app.Settings().AddListener(safely(func(fyne.Settings) { v.faded.changed(v.screens, int(v.current.Load())) }))
+// attachDesktop connects the window to the tray, notifications and theme changes.
+func (v *mainWindow) attachDesktop(l *desktopIntegration) {
+	v.desktop = l
+	l.onShow = v.reload
+	v.env.onSettingsChanged = l.applySettings
+	v.settings.hasTray = func() bool { return l.hasTray }
+	l.app.Settings().AddListener(guardArg(func(fyne.Settings) { v.staleThemes.mark(v.screens, int(v.current.Load())) }))
 }
 
-// hidden says that nobody can see the window.
-func (v *window) hidden() bool { return v.life != nil && v.life.hidden.Load() }
+// hidden reports whether the window is hidden in the tray.
+func (v *mainWindow) hidden() bool { return v.desktop != nil && v.desktop.hidden.Load() }
 
-// hear tells the desktop how the relay is.
-func (v *window) hear(o console.Overview, err error) {
+// updateDesktop passes the relay's status to the tray and notifications.
+func (v *mainWindow) updateDesktop(o console.Overview, err error) {
 	switch {
-	case v.life == nil:
+	case v.desktop == nil:
 	case err != nil:
-		v.life.unreachable()
+		v.desktop.showUnreachable()
 	default:
-		v.life.hear(o, v.refusals.all)
+		v.desktop.onOverview(o, v.refusals.all)
 	}
 }

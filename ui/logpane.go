@@ -12,105 +12,105 @@ import (
 	"hearth/relay/console"
 )
 
-// logPane shows the program's log, the newest line first, and the whole of a
-// line that is chosen.
+// logPane lists the log, newest line first, and shows the selected line in full.
 type logPane struct {
-	shell   *shell
-	lines   []console.LogLine // newest first
-	picked  uint64            // the number of the chosen line; 0 for none
-	list    *rowList
-	tally   *words
-	whole   *widget.Label
-	lower   *fyne.Container
-	back    *widget.Button
-	content fyne.CanvasObject
+	env      *env
+	lines    []console.LogLine // newest first
+	selected uint64            // line number; 0 for none
+	list     *rowList
+	summary  *label
+	fullText *widget.Label
+	detail   *fyne.Container
+	back     *widget.Button
+	split    *container.Split
+	content  fyne.CanvasObject
 }
 
-// logRowBytes is how much of a line is looked at for its row: more than any
-// window has room for.
+// logRowBytes limits the text of a row to a length that still fills any window.
 const logRowBytes = 512
 
-var logColumns = &columns{least: 200, list: []column{
+var logColumns = &columns{minFlexWidth: 200, list: []column{
 	{title: "Time", width: 66, color: colorMuted},
 	{title: "Level", width: 62, color: theme.ColorNameForeground, style: fyne.TextStyle{Bold: true}},
-	{title: "What happened", color: theme.ColorNameForeground},
+	{title: "Message", color: theme.ColorNameForeground},
 }}
 
-func newLogPane(s *shell, back func()) *logPane {
-	v := &logPane{shell: s, tally: newWords("", colorMuted), whole: widget.NewLabel("")}
-	v.whole.Wrapping = fyne.TextWrapWord
-	v.whole.Selectable = true
-	v.whole.TextStyle.Monospace = true
+func newLogPane(s *env, back func()) *logPane {
+	v := &logPane{env: s, summary: newLabel("", colorMuted), fullText: widget.NewLabel("")}
+	v.fullText.Wrapping = fyne.TextWrapWord
+	v.fullText.Selectable = true
+	v.fullText.TextStyle.Monospace = true
 	v.list = newRowList(logColumns, rowHeight, v)
 	v.back = newIconButton("Settings", theme.NavigateBackIcon(), back)
-	copied := newCopyButton("Copy all", v.text)
-	v.lower = container.NewBorder(widget.NewSeparator(), nil, nil, nil, inset(container.NewVScroll(v.whole), smallGap, 0))
-	v.lower.Hide()
-	v.content = capped(
-		stretched(12, 1, v.back, v.tally, copied.Button),
-		laid(topMargin(12), sheet(laid(upperAndLower{}, v.list.framed(newHeader(logColumns)), v.lower))),
+	copyBtn := newCopyButton("Copy all", v.text)
+	v.detail = padded(container.NewVScroll(v.fullText), smallGap, 0)
+	v.detail.Hide()
+	v.split = container.NewVSplit(v.list.withHeader(newHeader(logColumns)), v.detail)
+	v.split.Offset = 0.6
+	v.content = headerBody(
+		hBoxGrow(12, 1, v.back, v.summary, copyBtn.Button),
+		newContainer(topMargin(12), card(v.split)),
 	)
 	return v
 }
 
-// began puts the keyboard where one reads.
-func (v *logPane) began() {
+func (v *logPane) focus() {
 	if c := fyne.CurrentApp().Driver().CanvasForObject(v.list); c != nil {
 		c.Focus(v.back)
 	}
 }
 
-// show takes the latest lines in, the oldest first.
+// show displays lines, which are sorted oldest first.
 func (v *logPane) show(lines []console.LogLine) {
 	if len(lines) == 0 || len(v.lines) > 0 && lines[len(lines)-1].Number == v.lines[0].Number {
 		return
 	}
-	came := int(lines[len(lines)-1].Number)
+	added := int(lines[len(lines)-1].Number)
 	if len(v.lines) > 0 {
-		came -= int(v.lines[0].Number)
+		added -= int(v.lines[0].Number)
 	}
 	v.lines = v.lines[:0]
 	for i := range lines {
 		v.lines = append(v.lines, lines[len(lines)-1-i])
 	}
-	v.tally.set("The latest " + counted(len(v.lines), "line", "lines") + ", newest first")
+	v.summary.set("Last " + plural(len(v.lines), "line", "lines") + ", newest first")
 	v.list.Refresh()
-	v.list.keepPlace(came)
+	v.list.preserveScroll(added)
 }
 
 func (v *logPane) count() int { return len(v.lines) }
 
 func (v *logPane) row(i int) rowState {
 	line := v.lines[i]
-	name, tone := levelWord(line.Level)
+	name, color := levelLabel(line.Level)
 	return rowState{
-		cells: []string{line.Time.Local().Format("15:04:05"), name, line.Text[:min(len(line.Text), logRowBytes)]},
-		tones: []fyne.ThemeColorName{"", tone, ""},
+		cells:  []string{line.Time.Local().Format("15:04:05"), name, line.Text[:min(len(line.Text), logRowBytes)]},
+		colors: []fyne.ThemeColorName{"", color, ""},
 	}
 }
 
-func (v *logPane) chosen() int {
-	if v.picked == 0 || len(v.lines) == 0 {
+func (v *logPane) selectedRow() int {
+	if v.selected == 0 || len(v.lines) == 0 {
 		return -1
 	}
-	i := int(v.lines[0].Number) - int(v.picked)
+	i := int(v.lines[0].Number) - int(v.selected)
 	if i >= len(v.lines) {
 		return -1
 	}
 	return i
 }
 
-func (v *logPane) choose(i int) {
+func (v *logPane) selectRow(i int) {
 	line := v.lines[i]
-	v.picked = line.Number
-	v.whole.SetText(logText(line))
-	if v.lower.Hidden {
-		v.lower.Show()
-		v.content.Refresh()
+	v.selected = line.Number
+	v.fullText.SetText(logText(line))
+	if v.detail.Hidden {
+		v.detail.Show()
+		v.split.Refresh()
 	}
 }
 
-// text is the whole log as it is copied, the oldest line first.
+// text returns the log for the clipboard, oldest line first.
 func (v *logPane) text() string {
 	var b strings.Builder
 	for i := range v.lines {
@@ -120,12 +120,11 @@ func (v *logPane) text() string {
 }
 
 func logText(line console.LogLine) string {
-	name, _ := levelWord(line.Level)
+	name, _ := levelLabel(line.Level)
 	return line.Time.Local().Format("2006-01-02 15:04:05.000") + " " + name + " " + line.Text
 }
 
-// levelWord says what a level is called, and which colour goes with it.
-func levelWord(level slog.Level) (string, fyne.ThemeColorName) {
+func levelLabel(level slog.Level) (string, fyne.ThemeColorName) {
 	switch {
 	case level >= slog.LevelError:
 		return "error", theme.ColorNameError

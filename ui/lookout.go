@@ -2,29 +2,29 @@ package ui
 
 import "context"
 
-// lookout reads something anew whenever it is asked, one time after the other. Its
-// methods are called on the UI thread.
-type lookout struct {
-	later later
+// reloader runs one load at a time and merges the requests that arrive meanwhile. Use it on the
+// UI thread.
+type reloader struct {
+	runAsync asyncFunc
 
-	// begin says what is to be read now; the work is done aside from the UI thread.
-	begin func() (work func(ctx context.Context) (show func(), err error))
+	// prepare captures the current query and returns the background work.
+	prepare func() (work func(ctx context.Context) (show func(), err error))
 
-	// over hears how it went: nil if well.
-	over func(error)
+	// onDone receives the outcome of each load, nil on success.
+	onDone func(error)
 
-	busy, again bool
+	busy, pending bool
 }
 
-// look reads it, or once more when the reading that is under way is done.
-func (l *lookout) look() {
+// reload starts a load, or queues one if a load is in progress.
+func (l *reloader) reload() {
 	if l.busy {
-		l.again = true
+		l.pending = true
 		return
 	}
 	l.busy = true
-	work := l.begin()
-	l.later(func(ctx context.Context) (func(), error) {
+	work := l.prepare()
+	l.runAsync(func(ctx context.Context) (func(), error) {
 		show, err := work(ctx)
 		return func() {
 			show()
@@ -33,11 +33,11 @@ func (l *lookout) look() {
 	}, l.done)
 }
 
-func (l *lookout) done(err error) {
-	l.over(err)
+func (l *reloader) done(err error) {
+	l.onDone(err)
 	l.busy = false
-	if l.again {
-		l.again = false
-		l.look()
+	if l.pending {
+		l.pending = false
+		l.reload()
 	}
 }

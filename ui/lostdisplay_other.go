@@ -2,6 +2,5 @@
 
 package ui
 
-// onDisplayLost does nothing: elsewhere a display that goes ends no program, or
-// not without a signal.
+// onDisplayLost does nothing: without Xlib, a lost display does not end the process without a signal.
 func onDisplayLost(func()) {}

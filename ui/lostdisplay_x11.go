@@ -19,11 +19,10 @@ import "C"
 
 import "sync/atomic"
 
-// displayLost is what is done when the display has gone.
 var displayLost atomic.Pointer[func()]
 
-// onDisplayLost has something done before Xlib ends the program because its
-// display has gone, as at the end of a session: that asks nobody else.
+// onDisplayLost registers a function to run before Xlib exits the process on a lost display
+// connection, such as at logout. No other cleanup runs in that case.
 func onDisplayLost(do func()) {
 	displayLost.Store(&do)
 	C.hearthWatchDisplay()

@@ -7,133 +7,133 @@ import (
 )
 
 const (
-	// roomy is below how many free bytes the owner is told before the relay sees
-	// a problem: a few days of photos.
-	roomy = 2_000_000_000
+	// lowDiskBytes is the free space below which the window warns, before the relay reports a
+	// problem. It holds a few days of photos.
+	lowDiskBytes = 2_000_000_000
 
-	// damagedMost is how many damaged streams are told one by one.
-	damagedMost = 3
+	// maxCorruptStreams is the number of corrupt streams reported individually.
+	maxCorruptStreams = 3
 )
 
-// lead is where something is solved.
-type lead struct {
-	to     target
-	stream console.StreamRef // for toStream
+// link points to the place where an issue can be fixed.
+type link struct {
+	to     destination
+	stream console.StreamRef // for ToStream
 }
 
-type target int
+type destination int
 
 const (
-	toStream target = iota
+	toStream destination = iota
 	toStreams
 	toRefusals
-	toLetters
-	toHeld
+	toDeadLetters
+	toHeldRuns
 	toNetwork
 	toSettings
 	toFolder
 	toLog
 )
 
-// matter is something that needs the owner.
-type matter struct {
-	weight weight
-	title  string // what it is, in a sentence
-	todo   string // why, and what to do
-	button string // what the lead is called
-	lead   lead
+// issue is a condition that needs the user's attention.
+type issue struct {
+	severity severity
+	title    string // one sentence
+	advice   string // the cause and what to do
+	button   string // label of the link
+	link     link
 }
 
-// weight is how much a matter weighs.
-type weight int
+// severity ranks issues.
+type severity int
 
 const (
-	alarm  weight = iota // it cannot wait
-	notice               // it wants a look
-	choice               // it is as the owner chose, and he should remember that
+	critical severity = iota // needs action now
+	warning                  // needs attention
+	reminder                 // a risky setting that the user chose
 )
 
-// condition is all that the window knows of how the relay is.
-type condition struct {
-	overview console.Overview
-	unseen   int             // refusals
-	newest   console.Refusal // the newest of them
-	wanted   wanted          // by automations
-	network  console.Neighbourhood
+// healthSnapshot is the data from which issues are derived.
+type healthSnapshot struct {
+	overview    console.Overview
+	unseen      int             // number of unseen refusals
+	newest      console.Refusal // the latest refusal
+	automations automationStatus
+	network     console.Neighbourhood
 }
 
-// matters returns what needs the owner, the weightiest first.
-func (c condition) matters() []matter {
-	var list []matter
+// issues returns the current issues, most severe first.
+func (c healthSnapshot) issues() []issue {
+	var list []issue
 	o := c.overview
-	lacksRoom := o.DiskFree > 0 && o.DiskFree < roomy
+	lowDisk := o.DiskFree > 0 && o.DiskFree < lowDiskBytes
 	switch {
-	case o.Problem != "" && lacksRoom:
-		list = append(list, matter{alarm, o.Problem, "", "Open data folder", lead{to: toFolder}})
+	case o.Problem != "" && lowDisk:
+		list = append(list, issue{critical, o.Problem, "", "Open data folder", link{to: toFolder}})
 	case o.Problem != "":
-		list = append(list, matter{alarm, o.Problem, "", "Settings", lead{to: toSettings}})
+		list = append(list, issue{critical, o.Problem, "", "Settings", link{to: toSettings}})
 	}
-	list = append(list, damaged(o.Damaged)...)
-	if lacksRoom && o.Problem == "" {
-		list = append(list, matter{
-			notice, fmt.Sprintf("Only %s are free where the data lies.", byteSize(o.DiskFree)),
-			"Make room before the disk is full; writes are refused from then on.", "Open data folder",
-			lead{to: toFolder},
+	list = append(list, corruptionIssues(o.Damaged)...)
+	if lowDisk && o.Problem == "" {
+		list = append(list, issue{
+			warning, fmt.Sprintf("Only %s of disk space left.", byteSize(o.DiskFree)),
+			"Free up space. Writes are refused once the disk is full.", "Open data folder",
+			link{to: toFolder},
 		})
 	}
 	if o.BackupFailed != "" {
-		list = append(list, matter{notice, "There is no new backup.", sentence(o.BackupFailed), "Settings", lead{to: toSettings}})
+		list = append(list, issue{warning, "The last backup failed.", sentence(o.BackupFailed), "Settings", link{to: toSettings}})
 	}
 	if c.unseen > 0 {
-		title := counted(c.unseen, "refusal is new.", "refusals are new.")
-		list = append(list, matter{notice, title, console.Explain(c.newest).Title, "See refusals", lead{to: toRefusals}})
+		title := plural(c.unseen, "new refusal.", "new refusals.")
+		list = append(list, issue{warning, title, console.Explain(c.newest).Title, "View refusals", link{to: toRefusals}})
 	}
-	if n := c.wanted.letters; n > 0 {
-		title := upTo(n) + " dead letters wait for you."
+	if n := c.automations.deadLetters; n > 0 {
+		title := cappedCount(n) + " actions failed."
 		if n == 1 {
-			title = "1 dead letter waits for you."
+			title = "1 action failed."
 		}
-		list = append(list, matter{notice, title, "Something that a rule set off has failed: have it tried again, or skip it.", "See dead letters", lead{to: toLetters}})
+		list = append(list, issue{warning, title, "Failed actions are kept as dead letters until you retry or skip them.", "View dead letters", link{to: toDeadLetters}})
 	}
-	if n := c.wanted.held; n > 0 {
-		list = append(list, matter{notice, heldSentence(n), "Say whether to resume or to skip what is held.", "See them", lead{to: toHeld}})
+	if n := c.automations.held; n > 0 {
+		list = append(list, issue{warning, heldSummary(n), "Resume or skip the held runs.", "View runs", link{to: toHeldRuns}})
 	}
 	if c.network.Trouble != "" {
-		list = append(list, matter{notice, "Devices may not find this relay by themselves.", sentence(c.network.Trouble), "See network", lead{to: toNetwork}})
+		list = append(list, issue{warning, "Devices may not find this relay automatically.", sentence(c.network.Trouble), "View network", link{to: toNetwork}})
 	}
 	if o.Open {
-		list = append(list, matter{
-			choice, "Anyone on this network can read and write.",
-			"There is no key. Leave it so only where you trust every device.", "Settings",
-			lead{to: toSettings},
+		list = append(list, issue{
+			reminder, "Anyone on this network can read and write.",
+			"No key is required. Use this only if you trust every device.", "Settings",
+			link{to: toSettings},
 		})
 	}
 	return list
 }
 
-// damaged tells of the first damaged streams, and how many more there are.
-func damaged(streams []console.Damage) []matter {
-	var list []matter
-	for _, d := range streams[:min(len(streams), damagedMost)] {
-		list = append(list, matter{
-			alarm, fmt.Sprintf("The stream “%s” is damaged at position %s.", abridged(fullName(d.StreamRef), titleMost), number(d.Position)),
-			sentence(d.Reason) + " Its devices are refused until it is sound again. Keep a copy of the data folder, then bring back a backup.",
+// corruptionIssues reports the first corrupt streams individually and counts the rest.
+func corruptionIssues(streams []console.Damage) []issue {
+	var list []issue
+	for _, d := range streams[:min(len(streams), maxCorruptStreams)] {
+		list = append(list, issue{
+			critical, fmt.Sprintf("Stream “%s” is corrupt at position %s.", shortenMiddle(fullName(d.StreamRef), maxTitleLen), number(d.Position)),
+			sentence(d.Reason) + " Requests for it are refused. Copy the data folder, then restore a backup.",
 			"Open stream",
-			lead{toStream, d.StreamRef},
+			link{toStream, d.StreamRef},
 		})
 	}
 	if more := len(streams) - len(list); more > 0 {
-		title := counted(more, "more stream is damaged.", "more streams are damaged.")
-		list = append(list, matter{alarm, title, "They are marked in the list of streams.", "See streams", lead{to: toStreams}})
+		title := plural(more, "more stream is corrupt.", "more streams are corrupt.")
+		list = append(list, issue{critical, title, "Corrupt streams are marked in the stream list.", "View streams", link{to: toStreams}})
 	}
 	return list
 }
 
-// pressing counts the matters that are more than the owner's choice.
-func pressing(list []matter) int {
+// countActionable counts the issues that are not reminders.
+func countActionable(list []issue) int {
 	n := 0
 	for _, m := range list {
-		if m.weight != choice {
+		if m.severity != reminder {
 			n++
 		}
 	}

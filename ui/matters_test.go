@@ -9,12 +9,11 @@ import (
 	"hearth/relay/console"
 )
 
-// What needs the owner comes with where it is solved, the weightiest first.
-func TestMatters(t *testing.T) {
-	type told struct {
-		Title  string
-		Weight weight
-		Leads  target
+func TestIssues(t *testing.T) {
+	type summary struct {
+		Title    string
+		Severity severity
+		To       destination
 	}
 	broken := func(n int) (o console.Overview) {
 		for i := range n {
@@ -26,54 +25,54 @@ func TestMatters(t *testing.T) {
 		return o
 	}
 	for _, test := range []struct {
-		name      string
-		condition condition
-		want      []told
+		name   string
+		health healthSnapshot
+		want   []summary
 	}{
-		{"all is well", condition{overview: console.Overview{DiskFree: 1e12}}, nil},
-		{"a problem", condition{overview: console.Overview{Problem: "It is broken."}}, []told{{"It is broken.", alarm, toSettings}}},
+		{"healthy", healthSnapshot{overview: console.Overview{DiskFree: 1e12}}, nil},
+		{"a problem", healthSnapshot{overview: console.Overview{Problem: "It is broken."}}, []summary{{"It is broken.", critical, toSettings}}},
 		{
-			"a full disk is told once",
-			condition{overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}},
-			[]told{{"The disk is full.", alarm, toFolder}},
+			"full disk is reported once",
+			healthSnapshot{overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}},
+			[]summary{{"The disk is full.", critical, toFolder}},
 		},
 		{
-			"little room",
-			condition{overview: console.Overview{DiskFree: 1_400_000_000}},
-			[]told{{"Only 1.4 GB are free where the data lies.", notice, toFolder}},
+			"low disk space",
+			healthSnapshot{overview: console.Overview{DiskFree: 1_400_000_000}},
+			[]summary{{"Only 1.4 GB of disk space left.", warning, toFolder}},
 		},
 		{
 			"damage",
-			condition{overview: broken(1)},
-			[]told{{"The stream “stream-0” is damaged at position 7.", alarm, toStream}},
+			healthSnapshot{overview: broken(1)},
+			[]summary{{"Stream “stream-0” is corrupt at position 7.", critical, toStream}},
 		},
 		{
-			"much damage",
-			condition{overview: broken(5)},
-			[]told{
-				{"The stream “stream-0” is damaged at position 7.", alarm, toStream},
-				{"The stream “stream-1” is damaged at position 7.", alarm, toStream},
-				{"The stream “stream-2” is damaged at position 7.", alarm, toStream},
-				{"2 more streams are damaged.", alarm, toStreams},
+			"many corrupt streams",
+			healthSnapshot{overview: broken(5)},
+			[]summary{
+				{"Stream “stream-0” is corrupt at position 7.", critical, toStream},
+				{"Stream “stream-1” is corrupt at position 7.", critical, toStream},
+				{"Stream “stream-2” is corrupt at position 7.", critical, toStream},
+				{"2 more streams are corrupt.", critical, toStreams},
 			},
 		},
 		{
-			"what wants a look, and what was chosen",
-			condition{
+			"warnings and reminders",
+			healthSnapshot{
 				overview: console.Overview{Open: true}, unseen: 2, newest: console.Refusal{Code: "busy"},
 				network: console.Neighbourhood{Trouble: "multicast is blocked"},
 			},
-			[]told{
-				{"2 refusals are new.", notice, toRefusals},
-				{"Devices may not find this relay by themselves.", notice, toNetwork},
-				{"Anyone on this network can read and write.", choice, toSettings},
+			[]summary{
+				{"2 new refusals.", warning, toRefusals},
+				{"Devices may not find this relay automatically.", warning, toNetwork},
+				{"Anyone on this network can read and write.", reminder, toSettings},
 			},
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			var got []told
-			for _, m := range test.condition.matters() {
-				got = append(got, told{m.title, m.weight, m.lead.to})
+			var got []summary
+			for _, m := range test.health.issues() {
+				got = append(got, summary{m.title, m.severity, m.link.to})
 				if m.button == "" {
 					t.Errorf("%q has no button", m.title)
 				}

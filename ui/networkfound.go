@@ -14,45 +14,44 @@ import (
 	"hearth/relay/console"
 )
 
-// Anyone on the network can announce as many relays as they like, with as many
-// addresses.
+// Announcements are untrusted, so the list is bounded.
 const (
-	foundMost = 64 // relays that are shown
-	urlsMost  = 6  // addresses of one relay: two of each kind on three networks
+	maxFoundRelays = 64
+	maxRelayURLs   = 6 // IPv4 and IPv6 on three networks
 
-	// nameMost is how much of a name that others chose is shown, in letters: as
-	// much as fits into a DNS label (RFC 1035, section 2.3.4).
-	nameMost = 63
+	// maxNameLen is the number of characters shown of an untrusted name: the length of a DNS label
+	// (RFC 1035, section 2.3.4).
+	maxNameLen = 63
 )
 
-// foundList is the relays that were found, live.
+// foundList shows the discovered relays.
 type foundList struct {
 	now     func() time.Time
 	last    []console.FoundRelay
 	loaded  bool
-	rows    []*foundRow // of those that are shown
+	rows    []*foundRow
 	content *fyne.Container
 }
 
 func newFoundList(now func() time.Time) *foundList {
-	return &foundList{now: now, content: stacked(0)}
+	return &foundList{now: now, content: vBox(0)}
 }
 
-// show says whether relays came, went or changed. Those that were just seen
-// again keep their rows, and with them the keyboard its place.
+// show updates the list and reports whether it was rebuilt. If only the times changed, rows
+// are reused to preserve focus.
 func (l *foundList) show(found []console.FoundRelay) bool {
-	found = ordered(found)
+	found = sortRelays(found)
 	same := l.loaded && slices.EqualFunc(l.last, found, sameRelay)
 	l.last, l.loaded = found, true
 	if same {
 		for i, row := range l.rows {
 			row.relay = found[i]
 		}
-		l.age()
+		l.refreshTimes()
 		return false
 	}
 	l.rows, l.content.Objects = nil, nil
-	for i, r := range found[:min(len(found), foundMost)] {
+	for i, r := range found[:min(len(found), maxFoundRelays)] {
 		if i > 0 {
 			l.content.Add(widget.NewSeparator())
 		}
@@ -60,26 +59,25 @@ func (l *foundList) show(found []console.FoundRelay) bool {
 		l.rows = append(l.rows, row)
 		l.content.Add(row.content)
 	}
-	switch more := len(found) - foundMost; {
+	switch more := len(found) - maxFoundRelays; {
 	case more > 0:
 		l.content.Add(widget.NewSeparator())
-		l.content.Add(inset(caption(fmt.Sprintf("and %s more", number(more))), gap, 10))
+		l.content.Add(padded(caption(fmt.Sprintf("and %s more", number(more))), gap, 10))
 	case len(found) == 0:
-		l.content.Add(inset(newProse("None was found yet. Start Hearth on another machine, with its network switch on, and it shows here.", colorMuted), gap, 10))
+		l.content.Add(padded(newParagraph("No relays found. Other machines appear here when they run Hearth with network access on.", colorMuted), gap, 10))
 	}
-	l.age()
+	l.refreshTimes()
 	return true
 }
 
-func (l *foundList) age() {
+func (l *foundList) refreshTimes() {
 	for _, row := range l.rows {
-		row.age(l.now())
+		row.refreshTimes(l.now())
 	}
 }
 
-// ordered puts this relay first and those last that do not answer any more, so
-// that however many others there are it is among those that show.
-func ordered(found []console.FoundRelay) []console.FoundRelay {
+// sortRelays puts this relay first, so that it is always listed, and stale relays last.
+func sortRelays(found []console.FoundRelay) []console.FoundRelay {
 	rank := func(r console.FoundRelay) int {
 		switch {
 		case r.Self:
@@ -93,7 +91,7 @@ func ordered(found []console.FoundRelay) []console.FoundRelay {
 	return slices.SortedStableFunc(slices.Values(found), func(a, b console.FoundRelay) int { return rank(a) - rank(b) })
 }
 
-// sameRelay says that two differ in nothing but when they were seen.
+// sameRelay reports whether a and b are equal except for SeenAt.
 func sameRelay(a, b console.FoundRelay) bool {
 	a.SeenAt = b.SeenAt
 	return reflect.DeepEqual(a, b)
@@ -102,58 +100,58 @@ func sameRelay(a, b console.FoundRelay) bool {
 // foundRow is one relay with its addresses.
 type foundRow struct {
 	relay   console.FoundRelay
-	about   *words
+	info    *label
 	content fyne.CanvasObject
 }
 
 func newFoundRow(r console.FoundRelay) *foundRow {
-	row := &foundRow{relay: r, about: caption("")}
-	row.about.shrinks = true
-	name := strong(abridged(r.Name, nameMost))
-	name.shrinks, name.middle = true, true
+	row := &foundRow{relay: r, info: caption("")}
+	row.info.truncate = true
+	name := bold(shortenMiddle(r.Name, maxNameLen))
+	name.truncate, name.truncateMiddle = true, true
 	title := []fyne.CanvasObject{name}
 	if r.Stale {
-		title = append(title, chip(warning("does not answer any more"), theme.ColorNameBackground))
+		title = append(title, chip(warningCaption("not responding"), theme.ColorNameBackground))
 	}
 	if r.Self {
 		title = append(title, chip(caption("this relay"), theme.ColorNameBackground))
 	}
-	lines := stacked(2, stretched(smallGap, 0, title...), row.about)
-	for _, url := range r.URLs[:min(len(r.URLs), urlsMost)] {
-		lines.Add(address(url, ""))
+	lines := vBox(2, hBoxGrow(smallGap, 0, title...), row.info)
+	for _, url := range r.URLs[:min(len(r.URLs), maxRelayURLs)] {
+		lines.Add(addressRow(url, ""))
 	}
-	switch more := len(r.URLs) - urlsMost; {
+	switch more := len(r.URLs) - maxRelayURLs; {
 	case more > 0:
-		lines.Add(caption("and " + counted(uint64(more), "more address", "more addresses")))
+		lines.Add(caption("and " + plural(uint64(more), "more address", "more addresses")))
 	case len(r.URLs) == 0:
-		lines.Add(caption("It has not told its address."))
+		lines.Add(caption("No address announced."))
 	}
-	row.content = inset(lines, gap, 10)
+	row.content = padded(lines, gap, 10)
 	return row
 }
 
-func warning(text string) *words {
+func warningCaption(text string) *label {
 	w := caption(text)
 	w.color = theme.ColorNameWarning
 	return w
 }
 
-func (r *foundRow) age(now time.Time) {
-	entry := "does not say whether it needs a key"
+func (r *foundRow) refreshTimes(now time.Time) {
+	access := "key requirement unknown"
 	switch r.relay.Key {
 	case console.KeyNeeded:
-		entry = "needs a key"
+		access = "key required"
 	case console.KeyNotNeeded:
-		entry = "open without a key"
+		access = "no key required"
 	case console.KeyNotTold:
 	}
-	parts := []string{abridged(r.relay.Host, nameMost), entry}
+	parts := []string{shortenMiddle(r.relay.Host, maxNameLen), access}
 	if r.relay.ID != "" {
-		parts = append(parts, "id "+shortened(r.relay.ID, 8))
+		parts = append(parts, "id "+shorten(r.relay.ID, 8))
 	}
 	seen := "seen "
 	if r.relay.Stale {
 		seen = "last seen "
 	}
-	r.about.set(strings.Join(append(parts, seen+ago(r.relay.SeenAt, now)), " · "))
+	r.info.set(strings.Join(append(parts, seen+ago(r.relay.SeenAt, now)), " · "))
 }

@@ -10,33 +10,31 @@ import (
 	"hearth/relay/console"
 )
 
-// An address that is typed is asked, by the button or by return, and what came of
-// it is told; without one nothing is asked.
-func TestTypedRelay(t *testing.T) {
-	s := openScene(t)
-	s.window.visit(s.window.network)
-	typed, screen := s.window.network.typed, s.window.network.content()
-	test.Tap(typed.button)
-	if s.asked != "" || len(s.work) > 0 {
-		t.Errorf("asked %q", s.asked)
+func TestAddressProbe(t *testing.T) {
+	s := newFixture(t)
+	s.window.showScreen(s.window.network)
+	probe, screen := s.window.network.probe, s.window.network.content()
+	test.Tap(probe.button)
+	if s.probed != "" || len(s.queue) > 0 {
+		t.Errorf("probed %q for empty input", s.probed)
 	}
-	s.found = console.Check{Title: "http://nas:2451", Outcome: console.OutcomeGood, Detail: "A relay answers there."}
-	typed.field.SetText("nas")
-	test.Tap(typed.button)
-	test.Tap(typed.button) // once is enough
-	if len(s.work) != 1 {
-		t.Errorf("it is asked %d times", len(s.work))
+	s.probeResult = console.Check{Title: "http://nas:2451", Outcome: console.OutcomeGood, Detail: "A relay answers there."}
+	probe.field.SetText("nas")
+	test.Tap(probe.button)
+	test.Tap(probe.button) // ignored while the probe runs
+	if len(s.queue) != 1 {
+		t.Errorf("got %d probes, want 1", len(s.queue))
 	}
-	s.settle()
-	if s.asked != "nas" {
-		t.Errorf("asked %q", s.asked)
+	s.drain()
+	if s.probed != "nas" {
+		t.Errorf("probed %q, want nas", s.probed)
 	}
-	reads(t, screen, "http://nas:2451", "A relay answers there.")
+	wantText(t, screen, "http://nas:2451", "A relay answers there.")
 
 	s.err = errors.New("no way")
-	typed.field.SetText("attic")
-	typed.field.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
-	s.settle()
-	reads(t, screen, "attic", "No way.")
-	readsNot(t, screen, "A relay answers there.")
+	probe.field.SetText("attic")
+	probe.field.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+	s.drain()
+	wantText(t, screen, "attic", "No way.")
+	wantNoText(t, screen, "A relay answers there.")
 }

@@ -8,7 +8,7 @@ import (
 	"hearth/relay/console"
 )
 
-// The columns of the list of streams, by which it can be sorted.
+// Indexes of streamColumns.
 const (
 	byName = iota
 	byEntries
@@ -18,34 +18,31 @@ const (
 	byHour
 )
 
-// order is by which column a list is sorted, and whether it falls.
-type order struct {
-	column int
-	down   bool
+// sortOrder is a sort column and direction.
+type sortOrder struct {
+	column     int
+	descending bool
 }
 
-// turned is the order after a column's title was chosen: the same column turns
-// around; another one begins as it is most useful, names from A and figures from
-// the largest.
-func (o order) turned(column int) order {
+// toggled returns the order after a click on a column. The current column reverses. Otherwise
+// the first column, which holds names, ascends and the others descend.
+func (o sortOrder) toggled(column int) sortOrder {
 	if o.column == column {
-		return order{column, !o.down}
+		return sortOrder{column, !o.descending}
 	}
-	return order{column, column != byName}
+	return sortOrder{column, column != 0}
 }
 
-// figure is what a stream is sorted by in each column but the name, by which
-// they are listed anyway.
-var figure = map[int]func(*console.Stream) uint64{
+// sortKeys holds the key of each column except the name, by which the input is already sorted.
+var sortKeys = map[int]func(*console.Stream) uint64{
 	byEntries: func(s *console.Stream) uint64 { return s.Head },
 	byEpoch:   func(s *console.Stream) uint64 { return uint64(s.Epoch) },
 	bySize:    func(s *console.Stream) uint64 { return s.Bytes },
 	byWrite:   func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
-	byHour:    func(s *console.Stream) uint64 { return uint64(batches(&s.Hour)) },
+	byHour:    func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
 }
 
-// batches counts those of an hour.
-func batches(h *console.Hour) int {
+func batchCount(h *console.Hour) int {
 	n := 0
 	for _, m := range h {
 		n += int(m)
@@ -53,51 +50,51 @@ func batches(h *console.Hour) int {
 	return n
 }
 
-// arranged picks those of the streams, which come by name, whose name contains
-// what is looked for, and sorts them. Equals stay in the order of their names.
-func arranged(all []console.Stream, looked string, o order) []*console.Stream {
-	looked = strings.ToLower(strings.TrimSpace(looked))
+// filterAndSort returns the streams whose name contains query, in order o. The input must be sorted
+// by name, which breaks ties.
+func filterAndSort(all []console.Stream, query string, o sortOrder) []*console.Stream {
+	query = strings.ToLower(strings.TrimSpace(query))
 	shown := make([]*console.Stream, 0, len(all))
 	for i := range all {
-		if looked == "" || strings.Contains(strings.ToLower(fullName(all[i].StreamRef)), looked) {
+		if query == "" || strings.Contains(strings.ToLower(fullName(all[i].StreamRef)), query) {
 			shown = append(shown, &all[i])
 		}
 	}
-	if of, ok := figure[o.column]; ok {
-		sortBy(shown, of, o.down)
+	if key, ok := sortKeys[o.column]; ok {
+		sortBy(shown, key, o.descending)
 		return shown
 	}
-	if o.down {
+	if o.descending {
 		slices.Reverse(shown)
 	}
-	// What the relay tells of itself stands behind what people keep on it.
-	slices.SortStableFunc(shown, func(a, b *console.Stream) int { return cmp.Compare(place(a), place(b)) })
+	// The system stream comes last in both directions.
+	slices.SortStableFunc(shown, func(a, b *console.Stream) int { return cmp.Compare(sortGroup(a), sortGroup(b)) })
 	return shown
 }
 
-// place is that of a stream among those that are listed by name.
-func place(s *console.Stream) int {
+// sortGroup returns a sort key that puts the system stream after all others.
+func sortGroup(s *console.Stream) int {
 	if s.Name == console.RelayStream {
 		return 1
 	}
 	return 0
 }
 
-// sortBy sorts by a figure that is worked out once a stream.
-func sortBy(list []*console.Stream, of func(*console.Stream) uint64, down bool) {
+// sortBy sorts list stably, computing each key once.
+func sortBy(list []*console.Stream, key func(*console.Stream) uint64, descending bool) {
 	type ranked struct {
 		stream *console.Stream
-		figure uint64
+		key    uint64
 	}
 	all := make([]ranked, len(list))
 	for i, s := range list {
-		all[i] = ranked{s, of(s)}
+		all[i] = ranked{s, key(s)}
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
-		if down {
+		if descending {
 			a, b = b, a
 		}
-		return cmp.Compare(a.figure, b.figure)
+		return cmp.Compare(a.key, b.key)
 	})
 	for i := range all {
 		list[i] = all[i].stream

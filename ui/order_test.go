@@ -19,9 +19,8 @@ func streamNames(list []*console.Stream) (names []string) {
 	return names
 }
 
-// Streams are sorted by what a column shows; equals stay in the order of their
-// names, whichever way.
-func TestArranged(t *testing.T) {
+// Ties stay in name order in both directions.
+func TestFilterAndSort(t *testing.T) {
 	now := time.Now()
 	stream := func(name string, head uint64, epoch uint32, bytes uint64, age time.Duration, hour uint16) console.Stream {
 		return console.Stream{
@@ -33,65 +32,63 @@ func TestArranged(t *testing.T) {
 		stream("a", 5, 1, 300, time.Hour, 0), stream("b", 9, 2, 100, time.Minute, 7), stream("c", 5, 1, 200, time.Second, 3),
 	}
 	for _, test := range []struct {
-		order  order
-		looked string
-		want   []string
+		order sortOrder
+		query string
+		want  []string
 	}{
-		{order{byName, false}, "", []string{"a", "b", "c"}},
-		{order{byName, true}, "", []string{"c", "b", "a"}},
-		{order{byEntries, false}, "", []string{"a", "c", "b"}},
-		{order{byEntries, true}, "", []string{"b", "a", "c"}},
-		{order{byEpoch, true}, "", []string{"b", "a", "c"}},
-		{order{bySize, true}, "", []string{"a", "c", "b"}},
-		{order{byWrite, true}, "", []string{"c", "b", "a"}},
-		{order{byHour, true}, "", []string{"b", "c", "a"}},
-		{order{byHour, true}, " C ", []string{"c"}},
-		{order{byHour, true}, "none like it", nil},
+		{sortOrder{byName, false}, "", []string{"a", "b", "c"}},
+		{sortOrder{byName, true}, "", []string{"c", "b", "a"}},
+		{sortOrder{byEntries, false}, "", []string{"a", "c", "b"}},
+		{sortOrder{byEntries, true}, "", []string{"b", "a", "c"}},
+		{sortOrder{byEpoch, true}, "", []string{"b", "a", "c"}},
+		{sortOrder{bySize, true}, "", []string{"a", "c", "b"}},
+		{sortOrder{byWrite, true}, "", []string{"c", "b", "a"}},
+		{sortOrder{byHour, true}, "", []string{"b", "c", "a"}},
+		{sortOrder{byHour, true}, " C ", []string{"c"}},
+		{sortOrder{byHour, true}, "none like it", nil},
 	} {
-		if diff := cmp.Diff(test.want, streamNames(arranged(all, test.looked, test.order))); diff != "" {
-			t.Errorf("%+v of %q (-want +got):\n%s", test.order, test.looked, diff)
+		if diff := cmp.Diff(test.want, streamNames(filterAndSort(all, test.query, test.order))); diff != "" {
+			t.Errorf("%+v of %q (-want +got):\n%s", test.order, test.query, diff)
 		}
 	}
 	if len(streamColumns.list) != byHour+1 {
-		t.Error("there is a column without an order")
+		t.Error("a column has no sort key")
 	}
 }
 
-// A column's title sorts, by pointer and by keyboard, and an arrow shows how.
 func TestSortByTitle(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("calendar", "1")
 	s.write("notes", "1", "2")
-	s.look()
+	s.reload()
 	v := s.window.streams
-	reads(t, v.body, "Name ↑")
-	v.list.choose(0)
-	s.settle()
-	span := streamColumns.place(v.header.Size().Width)[byEntries]
+	wantText(t, v.body, "Name ↑")
+	v.list.selectRow(0)
+	s.drain()
+	span := streamColumns.spans(v.header.Size().Width)[byEntries]
 	v.header.Tapped(&fyne.PointEvent{Position: fyne.NewPos(span.x+5, 10)})
-	reads(t, v.body, "Entries ↓")
+	wantText(t, v.body, "Entries ↓")
 	if diff := cmp.Diff([]string{"notes", "calendar"}, streamNames(v.shown)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if v.at != 1 || v.detail.stream.Name != "calendar" {
-		t.Errorf("the selection has not followed its stream: row %d", v.at)
+	if v.index != 1 || v.detail.stream.Name != "calendar" {
+		t.Errorf("selected row = %d, want 1", v.index)
 	}
 
 	s.canvas.Focus(v.header)
-	for _, key := range []fyne.KeyName{fyne.KeyLeft, fyne.KeyLeft, fyne.KeyReturn} { // there is nothing further left
+	for _, key := range []fyne.KeyName{fyne.KeyLeft, fyne.KeyLeft, fyne.KeyReturn} { // the second Left stops at the first column
 		v.header.TypedKey(&fyne.KeyEvent{Name: key})
 	}
-	if v.header.order != (order{byName, false}) {
-		t.Errorf("the keyboard sorts by %+v", v.header.order)
+	if v.header.order != (sortOrder{byName, false}) {
+		t.Errorf("order = %+v, want ascending by name", v.header.order)
 	}
 	v.header.TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
-	reads(t, v.body, "Name ↓")
-	test.Tap(v.header) // in the corner, where no title is
-	reads(t, v.body, "Name ↓")
+	wantText(t, v.body, "Name ↓")
+	test.Tap(v.header) // outside any title
+	wantText(t, v.body, "Name ↓")
 }
 
-// BenchmarkArranged sorts and filters as many streams as a large house has.
-func BenchmarkArranged(b *testing.B) {
+func BenchmarkFilterAndSort(b *testing.B) {
 	all := make([]console.Stream, 10_000)
 	for i := range all {
 		all[i] = console.Stream{StreamRef: console.StreamRef{Name: fmt.Sprintf("stream-%05d", i)}, Head: uint64(i * 7919 % 10_007)}
@@ -100,7 +97,7 @@ func BenchmarkArranged(b *testing.B) {
 	for _, column := range []int{byName, byEntries, byHour} {
 		b.Run(streamColumns.list[column].title, func(b *testing.B) {
 			for b.Loop() {
-				arranged(all, "stream", order{column, true})
+				filterAndSort(all, "stream", sortOrder{column, true})
 			}
 		})
 	}

@@ -13,76 +13,77 @@ import (
 	"hearth/relay/console"
 )
 
-// overview is the first screen: what needs the owner, and what the relay has
-// been doing.
-type overview struct {
-	shell    *shell
-	streams  *streams // the screens that know the rest
-	network  *network
-	figures  console.Overview
+// overviewScreen shows current issues and recent activity.
+type overviewScreen struct {
+	env      *env
+	streams  *streamsScreen // supplies the stream list
+	network  *networkScreen
+	status   console.Overview
 	activity console.Activity
 	loaded   bool
-	minute   time.Time // the newest that is shown
+	minute   time.Time // start of the newest minute in the charts
 
-	attention        *attention
-	welcome          *fyne.Container
-	writes, reads    *timeChart
-	held, used, free *words
-	full             *prose
-	checked          *words
-	check            *check
-	busy             *busyList
-	devices          *deviceList
-	parts            *fyne.Container
-	shape            fyne.Size // of the parts when they were laid out
-	body             fyne.CanvasObject
-	stage            *fyne.Container
+	issues             *issueList
+	welcome            *fyne.Container
+	writes, reads      *timeChart
+	stored, used, free *label
+	forecast           *paragraph
+	forecastRow        *fyne.Container
+	verified           *label
+	verify             *verifyTask
+	active             *activeList
+	devices            *deviceList
+	cards              *fyne.Container
+	lastSize           fyne.Size // minimum size of the cards at the last layout
+	body               fyne.CanvasObject
+	slot               *fyne.Container
 }
 
-func newOverview(s *shell, st *streams, n *network, follow func(lead), connect func()) *overview {
-	v := &overview{
-		shell: s, streams: st, network: n, attention: newAttention(follow),
+func newOverview(s *env, st *streamsScreen, n *networkScreen, navigate func(link), connect func()) *overviewScreen {
+	v := &overviewScreen{
+		env: s, streams: st, network: n, issues: newIssueList(navigate),
 		writes: newTimeChart("Writes", "write", "writes", theme.ColorNamePrimary),
 		reads:  newTimeChart("Reads", "read", "reads", colorMuted),
-		held:   newWords("", theme.ColorNameForeground), used: newWords("", theme.ColorNameForeground), free: newWords("", theme.ColorNameForeground),
-		full: newProse("", theme.ColorNameForeground), busy: newBusyList(s.openStream), devices: newDeviceList(s.now),
+		stored: newLabel("", theme.ColorNameForeground), used: newLabel("", theme.ColorNameForeground), free: newLabel("", theme.ColorNameForeground),
+		forecast: newParagraph("", theme.ColorNameForeground), active: newActiveList(s.openStream), devices: newDeviceList(s.now),
 	}
-	v.checked, v.check = newWords("", theme.ColorNameForeground), newCheckUp(s, "Check everything", v.tell)
-	for _, w := range []*words{v.held, v.used, v.free, v.checked} {
-		w.shrinks = true
+	v.verified, v.verify = newLabel("", theme.ColorNameForeground), newVerifyTask(s, "Verify all", v.render)
+	for _, w := range []*label{v.stored, v.used, v.free, v.verified} {
+		w.truncate = true
 	}
-	join := newButton("Connect a device", connect)
-	join.Importance = widget.HighImportance
-	v.welcome = container.NewStack(sheet(emptyState("Nothing has been written yet",
-		newProse("Give an app the address of this relay. What it writes shows here, and its other devices get it from here.", colorMuted),
-		flush(join),
+	connectButton := newButton("Connect a device", connect)
+	connectButton.Importance = widget.HighImportance
+	v.welcome = container.NewStack(card(emptyState("No data yet",
+		newParagraph("Enter this relay's address in an app. Its data appears here and syncs to your other devices.", colorMuted),
+		hBoxLeft(connectButton),
 	)))
 	v.welcome.Hide()
-	storage := stacked(0, fact("Entries", 0, v.held), fact("On disk", 0, v.used), fact("Free", 0, v.free), fact("Full in", 0, v.full),
-		laid(atLeast(buttonHeight), stretched(smallGap, 1, fixedWidth(factWidth, newWords("Checked", colorMuted)), v.checked, v.check.begin)),
-		v.check.under, v.check.told)
-	busy := inset(stretched(smallGap, 0, strong("Most active streams"), caption("writes in the last hour")), gap, 10)
-	devices := inset(stretched(smallGap, 0, strong("Devices"), v.devices.tally), gap, 10)
-	v.parts = stacked(gap,
+	v.forecastRow = infoRow("Full in", 0, v.forecast)
+	storage := vBox(0, infoRow("Entries", 0, v.stored), infoRow("On disk", 0, v.used), infoRow("Free", 0, v.free), v.forecastRow,
+		newContainer(fixedHeight(buttonRowHeight), hBoxGrow(smallGap, 1, fixedWidth(infoLabelWidth, newLabel("Verified", colorMuted)), v.verified, v.verify.button)),
+		v.verify.progressRow, v.verify.message)
+	busy := padded(hBoxGrow(smallGap, 0, bold("Most active streams"), caption("writes in the last hour")), gap, 10)
+	devices := padded(hBoxGrow(smallGap, 0, bold("Devices"), v.devices.summary), gap, 10)
+	v.cards = vBox(gap,
 		v.welcome,
-		sheet(stacked(0, inset(strong("Needs attention"), gap, 10), widget.NewSeparator(), v.attention.content)),
-		laid(halves{}, sheet(v.writes.content), sheet(v.reads.content)),
-		laid(halves{}, section("Storage", storage), sheet(stacked(0, busy, widget.NewSeparator(), inset(v.busy.content, smallGap, 6)))),
-		sheet(stacked(0, devices, widget.NewSeparator(), v.devices.content)),
+		card(vBox(0, padded(bold("Needs attention"), gap, 10), widget.NewSeparator(), v.issues.content)),
+		newContainer(twoColumns{}, card(v.writes.content), card(v.reads.content)),
+		newContainer(twoColumns{}, section("Storage", storage), card(vBox(0, busy, widget.NewSeparator(), padded(v.active.content, smallGap, 6)))),
+		card(vBox(0, devices, widget.NewSeparator(), v.devices.content)),
 	)
-	v.body = scrolled(v.parts)
-	v.stage = container.NewStack(container.NewVBox(newWords("Looking at the relay…", colorMuted)))
+	v.body = scrolled(v.cards)
+	v.slot = container.NewStack(container.NewVBox(newLabel("Loading…", colorMuted)))
 	return v
 }
 
-func (v *overview) title() string              { return "Overview" }
-func (v *overview) content() fyne.CanvasObject { return v.stage }
-func (v *overview) restless() bool             { return false }
+func (v *overviewScreen) title() string              { return "Overview" }
+func (v *overviewScreen) content() fyne.CanvasObject { return v.slot }
+func (v *overviewScreen) needsPolling() bool         { return false }
 
-// load reads what clients do, and what the screens of streams and of the network
-// show: the overview is made of that.
-func (v *overview) load(ctx context.Context) (func(), error) {
-	activity, err := v.recent(ctx)
+// load reads the activity and also loads the Streams and Network screens, whose data the
+// overview uses.
+func (v *overviewScreen) load(ctx context.Context) (func(), error) {
+	activity, err := v.loadActivity(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -97,26 +98,25 @@ func (v *overview) load(ctx context.Context) (func(), error) {
 	return func() {
 		showStreams()
 		showNetwork()
-		v.busy.show(v.streams.all)
+		v.active.show(v.streams.all)
 		if !v.loaded {
 			v.loaded = true
-			v.stage.Objects = []fyne.CanvasObject{v.body}
-			v.shape = fyne.Size{} // it has not been laid out here
+			v.slot.Objects = []fyne.CanvasObject{v.body}
+			v.lastSize = fyne.Size{} // force a layout
 		}
 		v.show(activity)
 	}, nil
 }
 
-func (v *overview) recent(ctx context.Context) (console.Activity, error) {
-	activity, err := v.shell.console.Activity(ctx)
+func (v *overviewScreen) loadActivity(ctx context.Context) (console.Activity, error) {
+	activity, err := v.env.console.Activity(ctx)
 	if err != nil {
-		return activity, fmt.Errorf("what apps have been doing cannot be told: %w", err)
+		return activity, fmt.Errorf("cannot load the activity: %w", err)
 	}
 	return activity, nil
 }
 
-// show shows what apps have been doing.
-func (v *overview) show(a console.Activity) {
+func (v *overviewScreen) show(a console.Activity) {
 	v.activity = a
 	starts, writes, reads := make([]time.Time, len(a.Minutes)), make([]int, len(a.Minutes)), make([]int, len(a.Minutes))
 	for i, m := range a.Minutes {
@@ -126,57 +126,58 @@ func (v *overview) show(a console.Activity) {
 	v.writes.show(starts, writes)
 	v.reads.show(starts, reads)
 	v.devices.show(a.Devices)
-	v.tell()
+	v.render()
 }
 
-// know takes in the figures of the relay and what needs its owner.
-func (v *overview) know(o console.Overview, list []matter) {
-	v.figures = o
-	v.attention.show(list)
-	v.tell()
+// setStatus displays the relay's totals and issues.
+func (v *overviewScreen) setStatus(o console.Overview, list []issue) {
+	v.status = o
+	v.issues.show(list)
+	v.render()
 }
 
-// tell tells what follows from figures and activity.
-func (v *overview) tell() {
-	o := v.figures
-	v.held.set(fmt.Sprintf("%s in %s, %s", number(o.Entries), counted(o.Streams, "stream", "streams"), byteSize(o.Bytes)))
+// render updates the storage card and the layout.
+func (v *overviewScreen) render() {
+	o := v.status
+	v.stored.set(fmt.Sprintf("%s in %s, %s", number(o.Entries), plural(o.Streams, "stream", "streams"), byteSize(o.Bytes)))
 	v.used.set(byteSize(o.DiskUsed))
-	v.free.set("not known on this system")
+	v.free.set("unknown")
 	if o.DiskFree > 0 {
 		v.free.set(byteSize(o.DiskFree))
 	}
-	v.full.set(sentence(fullIn(o.DiskFree, v.activity.Minutes, v.shell.now().Sub(o.Started))))
-	v.checked.set(checkedWhen(o, v.shell.now()))
+	forecast := timeUntilFull(o.DiskFree, v.activity.Minutes, v.env.now().Sub(o.Started))
+	v.forecast.set(sentence(forecast))
+	v.forecastRow.Hidden = forecast == ""
+	v.verified.set(lastVerified(o, v.env.now()))
 	v.welcome.Hidden = o.Streams > 0
-	// Each part shows by itself what is new in it; together they are laid out
-	// anew only when one has become higher or lower.
-	if shape := v.parts.MinSize(); v.shape != shape {
-		v.shape = shape
-		v.stage.Refresh()
+	// Each card redraws itself. Lay them out again only if their size changed.
+	if size := v.cards.MinSize(); v.lastSize != size {
+		v.lastSize = size
+		v.slot.Refresh()
 	}
 }
 
-// age lets times grow older and looks at what no pulse tells of: reads. A new
-// minute moves all charts.
-func (v *overview) age() {
+// refreshTimes updates relative times and polls the activity, because reads send no change signal. A
+// new minute triggers a full reload.
+func (v *overviewScreen) refreshTimes() {
 	if !v.loaded {
 		return
 	}
-	v.devices.fill()
-	v.checked.set(checkedWhen(v.figures, v.shell.now()))
-	if v.shell.now().Sub(v.minute) >= time.Minute {
-		v.shell.look()
+	v.devices.render()
+	v.verified.set(lastVerified(v.status, v.env.now()))
+	if v.env.now().Sub(v.minute) >= time.Minute {
+		v.env.reload()
 		return
 	}
-	v.shell.later(func(ctx context.Context) (func(), error) {
-		activity, err := v.recent(ctx)
+	v.env.runAsync(func(ctx context.Context) (func(), error) {
+		activity, err := v.loadActivity(ctx)
 		return func() { v.show(activity) }, err
-	}, func(error) {}) // the next look tells
+	}, func(error) {}) // the next reload reports it
 }
 
-// checkedWhen says when every chain was last walked. A relay does that by itself,
-// soon after its start and then every day.
-func checkedWhen(o console.Overview, now time.Time) string {
+// lastVerified formats the time of the last full verification. The relay runs one shortly after
+// startup and then daily.
+func lastVerified(o console.Overview, now time.Time) string {
 	if o.Checked.IsZero() {
 		return "not yet"
 	}

@@ -12,42 +12,42 @@ import (
 	"hearth/relay/console"
 )
 
-// ownSettings are those that only the owner at this desktop notices.
-type ownSettings struct {
-	login, keep             *widget.Check
-	keepSays                *prose
-	look, level             *widget.Select
-	levelFrame              fyne.CanvasObject
-	levelFixed              *words
-	loginOrigin, keepOrigin *prose
-	lookOrigin, levelOrigin *prose
-	answer                  *prose
-	content                 fyne.CanvasObject
+// desktopSettings edits autostart, the tray, the theme and the log level.
+type desktopSettings struct {
+	login, tray              *widget.Check
+	trayHint                 *paragraph
+	theme, level             *widget.Select
+	levelFrame               fyne.CanvasObject
+	levelFixed               *label
+	loginOrigin, trayOrigin  *paragraph
+	themeOrigin, levelOrigin *paragraph
+	status                   *paragraph
+	content                  fyne.CanvasObject
 
-	service bool // the relay goes on without the window
-	changed func(console.DesktopChange)
-	setting bool // something is being set by us, not by the person
+	isService bool // the relay outlives the window
+	onChange  func(console.DesktopChange)
+	updating  bool // suppresses callbacks during programmatic changes
 }
 
-// named is a value with its name in a list to choose from.
-type named[T comparable] struct {
+// option is a value and its label in a drop-down list.
+type option[T comparable] struct {
 	value T
 	name  string
 }
 
 var (
-	looks = []named[console.Theme]{
-		{console.ThemeSystem, "As the desktop"}, {console.ThemeLight, "Light"}, {console.ThemeDark, "Dark"},
+	themeOptions = []option[console.Theme]{
+		{console.ThemeSystem, "System"}, {console.ThemeLight, "Light"}, {console.ThemeDark, "Dark"},
 	}
-	levels = []named[slog.Level]{
-		{slog.LevelDebug, "Everything (debug)"},
-		{slog.LevelInfo, "What happens (info)"},
-		{slog.LevelWarn, "Warnings and errors (warn)"},
-		{slog.LevelError, "Errors alone (error)"},
+	levelOptions = []option[slog.Level]{
+		{slog.LevelDebug, "Debug"},
+		{slog.LevelInfo, "Info"},
+		{slog.LevelWarn, "Warnings and errors"},
+		{slog.LevelError, "Errors only"},
 	}
 )
 
-func namesOf[T comparable](list []named[T]) []string {
+func optionNames[T comparable](list []option[T]) []string {
 	names := make([]string, 0, len(list))
 	for _, n := range list {
 		names = append(names, n.name)
@@ -55,100 +55,97 @@ func namesOf[T comparable](list []named[T]) []string {
 	return names
 }
 
-// nameOf returns the name of a value; if it has none, as levels between two
-// names have not, what it is called otherwise.
-func nameOf[T comparable](list []named[T], value T, otherwise string) string {
-	if i := slices.IndexFunc(list, func(n named[T]) bool { return n.value == value }); i >= 0 {
+// optionName returns the label of value, or fallback if it is not in list.
+func optionName[T comparable](list []option[T], value T, fallback string) string {
+	if i := slices.IndexFunc(list, func(n option[T]) bool { return n.value == value }); i >= 0 {
 		return list[i].name
 	}
-	return otherwise
+	return fallback
 }
 
-func newOwnSettings(service bool, changed func(console.DesktopChange), showLog func()) *ownSettings {
-	v := &ownSettings{
-		service: service, changed: changed, keepSays: newProse("", colorMuted), answer: newProse("", theme.ColorNameForeground),
-		levelFixed:  newWords("", theme.ColorNameForeground),
-		loginOrigin: remark(""), keepOrigin: remark(""), lookOrigin: remark(""), levelOrigin: remark(""),
+func newDesktopSettings(isService bool, onChange func(console.DesktopChange), showLog func()) *desktopSettings {
+	v := &desktopSettings{
+		isService: isService, onChange: onChange, trayHint: newParagraph("", colorMuted), status: newParagraph("", theme.ColorNameForeground),
+		levelFixed:  newLabel("", theme.ColorNameForeground),
+		loginOrigin: smallPrint(""), trayOrigin: smallPrint(""), themeOrigin: smallPrint(""), levelOrigin: smallPrint(""),
 	}
 	v.login = newCheck("Start Hearth when I log in", func(on bool) { v.change(console.DesktopChange{Login: &on}) })
-	keep, need := "Keep running in the tray", "apps need a relay that runs"
-	if service {
-		keep, need = "Keep its mark in the tray", "the relay itself goes on"
+	trayLabel, trayNote := "Keep running in the tray", "Apps sync only while Hearth runs"
+	if isService {
+		trayLabel, trayNote = "Keep the tray icon", "The relay keeps running"
 	}
-	v.keep = newCheck(keep, func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
-	v.look = newSelect(namesOf(looks), func(string) {
-		if i := v.look.SelectedIndex(); i >= 0 {
-			v.change(console.DesktopChange{Theme: &looks[i].value})
+	v.tray = newCheck(trayLabel, func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
+	v.theme = newSelect(optionNames(themeOptions), func(string) {
+		if i := v.theme.SelectedIndex(); i >= 0 {
+			v.change(console.DesktopChange{Theme: &themeOptions[i].value})
 		}
 	})
-	v.level = newSelect(namesOf(levels), func(string) {
+	v.level = newSelect(optionNames(levelOptions), func(string) {
 		if i := v.level.SelectedIndex(); i >= 0 {
-			v.change(console.DesktopChange{LogLevel: &levels[i].value})
+			v.change(console.DesktopChange{LogLevel: &levelOptions[i].value})
 		}
 	})
 	v.levelFrame = outlined(v.level)
-	log := newIconButton("Show the log", theme.ListIcon(), showLog)
-	v.content = stacked(0,
-		field("At login", "without its window, if there is a tray", flush(v.login), v.loginOrigin),
+	log := newIconButton("View log", theme.ListIcon(), showLog)
+	v.content = vBox(0,
+		formRow("Startup", "Starts in the tray if available", hBoxLeft(v.login), v.loginOrigin),
 		widget.NewSeparator(),
-		field("When its window is closed", need, flush(v.keep), v.keepSays, v.keepOrigin),
+		formRow("When the window closes", trayNote, hBoxLeft(v.tray), v.trayHint, v.trayOrigin),
 		widget.NewSeparator(),
-		field("Looks", "of this window", container.NewBorder(nil, nil, fixedWidth(204, outlined(v.look)), nil), v.lookOrigin),
+		formRow("Theme", "Light or dark colors", container.NewBorder(nil, nil, fixedWidth(204, outlined(v.theme)), nil), v.themeOrigin),
 		widget.NewSeparator(),
-		field("Log", "what is written down", container.NewBorder(nil, nil,
+		formRow("Log level", "How much detail to record", container.NewBorder(nil, nil,
 			fixedWidth(204, container.NewStack(v.levelFrame, v.levelFixed)), container.NewVBox(log)), v.levelOrigin),
 		widget.NewSeparator(),
-		inset(stacked(5, caption("Changes here take effect at once."), v.answer), gap, 10),
+		padded(vBox(5, caption("These settings take effect immediately."), v.status), gap, 10),
 	)
-	v.tray(false)
+	v.updateTrayHint(false)
 	return v
 }
 
-// outlined gives a list to choose from the edge that a field to type in has.
+// outlined gives a drop-down list the border of a text field.
 func outlined(s fyne.CanvasObject) *panel {
-	return newPanel(colorNone, theme.ColorNameInputBorder, 6, inset(s, 1, 1)) // inwards, so that the edge stays visible
+	return newPanel(colorNone, theme.ColorNameInputBorder, 6, padded(s, 1, 1)) // the padding keeps the border visible
 }
 
-// change passes on what the person chose.
-func (v *ownSettings) change(c console.DesktopChange) {
-	if !v.setting {
-		v.answer.set("")
-		v.changed(c)
+func (v *desktopSettings) change(c console.DesktopChange) {
+	if !v.updating {
+		v.status.set("")
+		v.onChange(c)
 	}
 }
 
-func (v *ownSettings) show(d console.Desktop) {
-	v.setting = true
-	defer func() { v.setting = false }()
+func (v *desktopSettings) show(d console.Desktop) {
+	v.updating = true
+	defer func() { v.updating = false }()
 	v.login.SetChecked(d.Login.Value)
-	v.keep.SetChecked(d.Tray.Value)
-	v.look.SetSelected(nameOf(looks, d.Theme.Value, ""))
-	v.level.SetSelected(nameOf(levels, d.LogLevel.Value, ""))
-	v.levelFixed.set(nameOf(levels, d.LogLevel.Value, d.LogLevel.Value.String()))
+	v.tray.SetChecked(d.Tray.Value)
+	v.theme.SetSelected(optionName(themeOptions, d.Theme.Value, ""))
+	v.level.SetSelected(optionName(levelOptions, d.LogLevel.Value, ""))
+	v.levelFixed.set(optionName(levelOptions, d.LogLevel.Value, d.LogLevel.Value.String()))
 	v.levelFixed.Hidden = !d.LogLevel.Fixed()
 	if d.LogLevel.Fixed() {
 		v.levelFrame.Hide()
 	} else {
 		v.levelFrame.Show()
 	}
-	v.loginOrigin.set("The default; nothing else was chosen.")
+	v.loginOrigin.setOrHide("")
 	if d.Login.Value {
-		v.loginOrigin.set("From the desktop's list of what starts at login.")
+		v.loginOrigin.setOrHide("Added to the desktop's startup applications.")
 	}
-	v.keepOrigin.set(originSentence(d.Tray.Origin))
-	v.lookOrigin.set(originSentence(d.Theme.Origin))
-	v.levelOrigin.set(originSentence(d.LogLevel.Origin))
+	v.trayOrigin.setOrHide(originNote(d.Tray.Origin))
+	v.themeOrigin.setOrHide(originNote(d.Theme.Origin))
+	v.levelOrigin.setOrHide(originNote(d.LogLevel.Origin))
 }
 
-// tray says what a tray has to do with it.
-func (v *ownSettings) tray(hosted bool) {
-	if v.service {
-		v.keepSays.paint("The relay runs as a service of its own: it goes on when this window is closed.", colorMuted)
+func (v *desktopSettings) updateTrayHint(hasTray bool) {
+	if v.isService {
+		v.trayHint.setColored("The relay runs as a service and keeps running when this window closes.", colorMuted)
 		return
 	}
-	if hosted {
-		v.keepSays.paint("Its mark in the tray brings the window back and ends Hearth.", colorMuted)
+	if hasTray {
+		v.trayHint.setColored("Use the tray icon to reopen the window or quit Hearth.", colorMuted)
 		return
 	}
-	v.keepSays.paint("This desktop has no tray, so nothing could bring a hidden window back: Hearth starts with its window, and ends when that is closed.", theme.ColorNameWarning)
+	v.trayHint.setColored("This desktop has no tray. Hearth always opens its window and quits when you close it.", theme.ColorNameWarning)
 }

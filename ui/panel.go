@@ -9,33 +9,33 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// panel is a ground for other things. Its colours are names, so that it follows
-// a change of theme.
+// panel draws a background and border behind its content. It uses color names, so it follows
+// theme changes.
 type panel struct {
 	widget.BaseWidget
-	fill, edge fyne.ThemeColorName
-	radius     float32
-	content    fyne.CanvasObject
+	fill, border fyne.ThemeColorName
+	radius       float32
+	content      fyne.CanvasObject
 }
 
-func newPanel(fill, edge fyne.ThemeColorName, radius float32, content fyne.CanvasObject) *panel {
-	p := &panel{fill: fill, edge: edge, radius: radius, content: content}
+func newPanel(fill, border fyne.ThemeColorName, radius float32, content fyne.CanvasObject) *panel {
+	p := &panel{fill: fill, border: border, radius: radius, content: content}
 	p.ExtendBaseWidget(p)
 	return p
 }
 
-// sheet is the panel that lists and details lie on.
-func sheet(content fyne.CanvasObject) *panel {
-	// One pixel inwards, so that what fills the sheet leaves its edge visible.
-	return newPanel(colorSurface, theme.ColorNameSeparator, rounding, inset(content, 1, 1))
+// card returns the bordered panel used for lists and details.
+func card(content fyne.CanvasObject) *panel {
+	// The padding keeps the content from covering the border.
+	return newPanel(colorSurface, theme.ColorNameSeparator, cornerRadius, padded(content, 1, 1))
 }
 
-// chip is a small label beside something.
-func chip(text *words, fill fyne.ThemeColorName) *panel {
-	return newPanel(fill, colorNone, 5, inset(text, 7, 2))
+// chip returns a label on a small rounded background.
+func chip(text *label, fill fyne.ThemeColorName) *panel {
+	return newPanel(fill, colorNone, 5, padded(text, 7, 2))
 }
 
-func (p *panel) paint(fill fyne.ThemeColorName) {
+func (p *panel) setFill(fill fyne.ThemeColorName) {
 	if p.fill != fill {
 		p.fill = fill
 		p.Refresh()
@@ -43,18 +43,18 @@ func (p *panel) paint(fill fyne.ThemeColorName) {
 }
 
 func (p *panel) CreateRenderer() fyne.WidgetRenderer {
-	r := steadied(&panelRenderer{panel: p, ground: canvas.NewRectangle(color.Transparent)})
+	r := guardRenderer(&panelRenderer{panel: p, background: canvas.NewRectangle(color.Transparent)})
 	r.Refresh()
 	return r
 }
 
 type panelRenderer struct {
-	panel  *panel
-	ground *canvas.Rectangle
+	panel      *panel
+	background *canvas.Rectangle
 }
 
 func (r *panelRenderer) Layout(size fyne.Size) {
-	r.ground.Resize(size)
+	r.background.Resize(size)
 	r.panel.content.Resize(size)
 }
 
@@ -62,17 +62,17 @@ func (r *panelRenderer) MinSize() fyne.Size { return r.panel.content.MinSize() }
 
 func (r *panelRenderer) Refresh() {
 	th, variant := r.panel.Theme(), fyne.CurrentApp().Settings().ThemeVariant()
-	r.ground.FillColor = th.Color(r.panel.fill, variant)
-	r.ground.StrokeColor = th.Color(r.panel.edge, variant)
-	r.ground.StrokeWidth = 0
-	if r.panel.edge != colorNone {
-		r.ground.StrokeWidth = th.Size(theme.SizeNameSeparatorThickness)
+	r.background.FillColor = th.Color(r.panel.fill, variant)
+	r.background.StrokeColor = th.Color(r.panel.border, variant)
+	r.background.StrokeWidth = 0
+	if r.panel.border != colorNone {
+		r.background.StrokeWidth = th.Size(theme.SizeNameSeparatorThickness)
 	}
-	r.ground.CornerRadius = r.panel.radius
-	r.ground.Refresh()
+	r.background.CornerRadius = r.panel.radius
+	r.background.Refresh()
 }
 
 func (r *panelRenderer) Objects() []fyne.CanvasObject {
-	return []fyne.CanvasObject{r.ground, r.panel.content}
+	return []fyne.CanvasObject{r.background, r.panel.content}
 }
 func (r *panelRenderer) Destroy() {}

@@ -7,70 +7,71 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// pressable is a line that leads somewhere. It can be tapped, and reached and
-// pressed with the keyboard; one of several may be the chosen one.
-type pressable struct {
+// clickable is a container that can be tapped, focused and marked as selected.
+type clickable struct {
 	widget.BaseWidget
-	pressed                  func()
-	chosen, hovered, focused bool
-	ground                   *panel
+	onTap                      func()
+	selected, hovered, focused bool
+	background                 *panel
 }
 
-func newPressable(content fyne.CanvasObject, pressed func()) *pressable {
-	p := &pressable{pressed: safe(pressed), ground: newPanel(colorNone, colorNone, 6, content)}
+func newClickable(content fyne.CanvasObject, onTap func()) *clickable {
+	p := &clickable{onTap: guard(onTap), background: newPanel(colorNone, colorNone, 6, content)}
 	p.ExtendBaseWidget(p)
 	return p
 }
 
-func (p *pressable) setChosen(chosen bool) {
-	p.chosen = chosen
+func (p *clickable) setSelected(selected bool) {
+	p.selected = selected
 	p.restyle()
 }
 
-func (p *pressable) restyle() {
-	fill, edge := colorNone, colorNone
+func (p *clickable) restyle() {
+	fill, border := colorNone, colorNone
 	switch {
-	case p.chosen:
+	case p.selected:
 		fill = colorTint
 	case p.hovered:
 		fill = theme.ColorNameHover
 	}
 	if p.focused {
-		edge = theme.ColorNamePrimary
+		border = theme.ColorNamePrimary
 	}
-	if p.ground.fill != fill || p.ground.edge != edge {
-		p.ground.fill, p.ground.edge = fill, edge
-		p.ground.Refresh()
+	if p.background.fill != fill || p.background.border != border {
+		p.background.fill, p.background.border = fill, border
+		p.background.Refresh()
 	}
 }
 
-// Tapped goes there.
-func (p *pressable) Tapped(*fyne.PointEvent) { p.pressed() }
+// Tapped implements fyne.Tappable.
+func (p *clickable) Tapped(*fyne.PointEvent) { p.onTap() }
 
-// Cursor shows that the line can be tapped.
-func (p *pressable) Cursor() desktop.Cursor { return desktop.PointerCursor }
+// Cursor implements desktop.Cursorable.
+func (p *clickable) Cursor() desktop.Cursor { return desktop.PointerCursor }
 
-// MouseIn, MouseMoved and MouseOut show it as well.
-func (p *pressable) MouseIn(*desktop.MouseEvent)    { p.hovered = true; p.restyle() }
-func (p *pressable) MouseMoved(*desktop.MouseEvent) {}
-func (p *pressable) MouseOut()                      { p.hovered = false; p.restyle() }
+// MouseIn implements desktop.Hoverable.
+func (p *clickable) MouseIn(*desktop.MouseEvent)    { p.hovered = true; p.restyle() }
+func (p *clickable) MouseMoved(*desktop.MouseEvent) {}
+func (p *clickable) MouseOut()                      { p.hovered = false; p.restyle() }
 
-// FocusGained and FocusLost show where the keyboard is.
-func (p *pressable) FocusGained() { p.focused = true; p.restyle() }
-func (p *pressable) FocusLost()   { p.focused = false; p.restyle() }
+// FocusGained implements fyne.Focusable.
+func (p *clickable) FocusGained() { p.focused = true; p.restyle() }
+func (p *clickable) FocusLost()   { p.focused = false; p.restyle() }
 
-// TypedKey goes there.
-func (p *pressable) TypedKey(e *fyne.KeyEvent) {
+// TypedKey activates the widget on Space or Enter and forwards other keys.
+func (p *clickable) TypedKey(e *fyne.KeyEvent) {
 	switch e.Name {
 	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
-		p.pressed()
+		p.onTap()
 	default:
-		passKey(p, e)
+		forwardKey(p, e)
 	}
 }
 
-// TypedRune leaves what is typed to the window: a line takes no text.
-func (p *pressable) TypedRune(r rune) { passRune(p, r) }
+// TypedRune forwards the character to the window.
+func (p *clickable) TypedRune(r rune) { forwardRune(p, r) }
 
-// CreateRenderer draws the line.
-func (p *pressable) CreateRenderer() fyne.WidgetRenderer { return widget.NewSimpleRenderer(p.ground) }
+// CreateRenderer implements fyne.Widget.
+func (p *clickable) CreateRenderer() fyne.WidgetRenderer {
+	return widget.NewSimpleRenderer(p.background)
+}

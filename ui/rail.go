@@ -11,49 +11,49 @@ import (
 	"hearth/relay/console"
 )
 
-// railWidth has room for the totals at its foot.
-const railWidth = 176
+// sidebarWidth fits the totals in the footer.
+const sidebarWidth = 176
 
-var icon = fyne.NewStaticResource("hearth.svg", assets.Icon)
+var appIcon = fyne.NewStaticResource("hearth.svg", assets.Icon)
 
-// rail is the list of screens at the side, with the totals at its foot.
-type rail struct {
-	items                           []*railItem
-	version, streams, entries, disk *words
+// sidebar lists the screens and shows the relay's totals.
+type sidebar struct {
+	items                           []*sidebarItem
+	version, streams, entries, disk *label
 	content                         fyne.CanvasObject
 }
 
-func newRail(version string, titles []string, choose func(int), help func()) *rail {
-	r := &rail{version: caption("Hearth " + version), streams: caption(""), entries: caption(""), disk: caption("")}
-	for _, w := range []*words{r.version, r.streams, r.entries, r.disk} {
-		w.shrinks = true
+func newSidebar(version string, titles []string, onSelect func(int), help func()) *sidebar {
+	r := &sidebar{version: caption("Hearth " + version), streams: caption(""), entries: caption(""), disk: caption("")}
+	for _, w := range []*label{r.version, r.streams, r.entries, r.disk} {
+		w.truncate = true
 	}
-	mark := canvas.NewImageFromResource(theme.NewPrimaryThemedResource(icon))
-	mark.FillMode = canvas.ImageFillContain
-	mark.SetMinSize(fyne.NewSquareSize(24))
-	name := strong("Hearth")
-	name.size = theme.SizeNameSubHeadingText
-	top := stacked(4, inset(beside(10, mark, name), 10, 10))
+	logo := canvas.NewImageFromResource(theme.NewPrimaryThemedResource(appIcon))
+	logo.FillMode = canvas.ImageFillContain
+	logo.SetMinSize(fyne.NewSquareSize(24))
+	name := bold("Hearth")
+	name.sizeName = theme.SizeNameSubHeadingText
+	top := vBox(4, padded(hBox(10, logo, name), 10, 10))
 	for i, title := range titles {
-		item := newRailItem(title, func() { choose(i) })
+		item := newSidebarItem(title, func() { onSelect(i) })
 		r.items = append(r.items, item)
-		top.Add(item.pressable)
+		top.Add(item.clickable)
 	}
-	keys := newPressable(inset(stretched(smallGap, 0, caption("Shortcuts"), caption("F1")), 10, 5), help)
-	foot := stacked(4, keys, widget.NewSeparator(), inset(stacked(2, r.version, r.streams, r.entries, r.disk), 10, 6))
-	r.content = newPanel(colorSurface, colorNone, 0, fixedWidth(railWidth, inset(container.NewBorder(top, foot, nil, nil), smallGap, smallGap)))
+	keys := newClickable(padded(hBoxGrow(smallGap, 0, caption("Shortcuts"), caption("F1")), 10, 5), help)
+	footer := vBox(4, keys, widget.NewSeparator(), padded(vBox(2, r.version, r.streams, r.entries, r.disk), 10, 6))
+	r.content = newPanel(colorSurface, colorNone, 0, fixedWidth(sidebarWidth, padded(container.NewBorder(top, footer, nil, nil), smallGap, smallGap)))
 	return r
 }
 
-func (r *rail) choose(i int) {
+func (r *sidebar) selectItem(i int) {
 	for j, item := range r.items {
-		item.setChosen(i == j)
+		item.setSelected(i == j)
 	}
 }
 
-func (r *rail) show(o console.Overview) {
-	r.streams.set(counted(o.Streams, "stream", "streams"))
-	r.entries.set(counted(o.Entries, "entry", "entries"))
+func (r *sidebar) show(o console.Overview) {
+	r.streams.set(plural(o.Streams, "stream", "streams"))
+	r.entries.set(plural(o.Entries, "entry", "entries"))
 	disk := byteSize(o.DiskUsed) + " used"
 	if o.DiskFree > 0 {
 		disk += " · " + byteSize(o.DiskFree) + " free"
@@ -61,28 +61,27 @@ func (r *rail) show(o console.Overview) {
 	r.disk.set(disk)
 }
 
-// railItem is one screen in the rail.
-type railItem struct {
-	*pressable
-	title *words
+type sidebarItem struct {
+	*clickable
+	title *label
 	badge *badge
 }
 
-func newRailItem(title string, tapped func()) *railItem {
-	i := &railItem{title: newWords(title, theme.ColorNameForeground), badge: newBadge()}
-	i.pressable = newPressable(laid(atLeast(34), inset(stretched(smallGap, 0, i.title, i.badge.panel), 10, 0)), tapped)
+func newSidebarItem(title string, tapped func()) *sidebarItem {
+	i := &sidebarItem{title: newLabel(title, theme.ColorNameForeground), badge: newBadge()}
+	i.clickable = newClickable(newContainer(fixedHeight(34), padded(hBoxGrow(smallGap, 0, i.title, i.badge.panel), 10, 0)), tapped)
 	return i
 }
 
-func (i *railItem) setBadge(n int) {
+func (i *sidebarItem) setBadge(n int) {
 	i.badge.set(n)
 	i.Refresh()
 }
 
-func (i *railItem) setChosen(chosen bool) {
-	i.pressable.setChosen(chosen)
-	i.title.style.Bold, i.title.color = chosen, theme.ColorNameForeground
-	if chosen {
+func (i *sidebarItem) setSelected(selected bool) {
+	i.clickable.setSelected(selected)
+	i.title.style.Bold, i.title.color = selected, theme.ColorNameForeground
+	if selected {
 		i.title.color = theme.ColorNamePrimary
 	}
 	i.title.Refresh()

@@ -11,26 +11,25 @@ import (
 	"hearth/relay/console/render"
 )
 
-// kindHex is what every entry can be shown as.
+// kindHex is the hex dump format, available for every entry.
 const kindHex render.Kind = "Hex"
 
-// readout is the bytes of an entry as lines, in one of the ways in which they
-// can be read.
-type readout struct {
-	size  int    // how many they are
-	data  []byte // no more than dumpLimit of them
+// entryText presents an entry as lines in one of its formats. It implements widgets.RowModel.
+type entryText struct {
+	size  int    // of the complete entry
+	data  []byte // at most dumpLimit bytes
 	views []render.View
-	kind  render.Kind // one of the views', or kindHex
-	width int         // how many letters fit on a line
-	lines []string    // of the view; the dump makes its own as they are needed
+	kind  render.Kind // the current format
+	width int         // characters per line
+	lines []string    // the wrapped view; hex lines are formatted on demand
 }
 
-var readoutColumns = columns{least: 10, list: []column{{
+var entryTextColumns = columns{minFlexWidth: 10, list: []column{{
 	style: fyne.TextStyle{Monospace: true}, color: theme.ColorNameForeground,
 }}}
 
-// kinds lists the ways to read the entry, the likeliest first.
-func (r *readout) kinds() []render.Kind {
+// kinds returns the available formats, best match first.
+func (r *entryText) kinds() []render.Kind {
 	var kinds []render.Kind
 	for _, v := range r.views {
 		kinds = append(kinds, v.Kind)
@@ -38,45 +37,42 @@ func (r *readout) kinds() []render.Kind {
 	return append(kinds, kindHex)
 }
 
-// read shows the entry in one way.
-func (r *readout) read(kind render.Kind) {
+func (r *entryText) setKind(kind render.Kind) {
 	r.kind = kind
-	r.lines = wrapped(r.view().Text, r.width)
+	r.lines = wrapText(r.view().Text, r.width)
 }
 
-// fit takes in how many letters are on a line.
-func (r *readout) fit(letters int) {
-	if letters != r.width {
-		r.width = letters
-		r.read(r.kind)
+func (r *entryText) setWidth(chars int) {
+	if chars != r.width {
+		r.width = chars
+		r.setKind(r.kind)
 	}
 }
 
-// view is the one that is shown, and empty for the dump.
-func (r *readout) view() render.View {
+// view returns the current view, or the zero value for the hex dump.
+func (r *entryText) view() render.View {
 	if i := slices.IndexFunc(r.views, func(v render.View) bool { return v.Kind == r.kind }); i >= 0 {
 		return r.views[i]
 	}
 	return render.View{}
 }
 
-// cut says that the entry has more than is shown.
-func (r *readout) cut() bool {
+// truncated reports whether only part of the entry is shown.
+func (r *entryText) truncated() bool {
 	if r.kind == kindHex {
 		return r.size > len(r.data)
 	}
 	return r.view().Cut
 }
 
-// text is what is shown as one text.
-func (r *readout) text() string {
+func (r *entryText) clipboardText() string {
 	if r.kind == kindHex {
 		return hex.EncodeToString(r.data)
 	}
 	return r.view().Text
 }
 
-func (r *readout) count() int {
+func (r *entryText) count() int {
 	if r.kind == kindHex {
 		per := dumpWidth(r.width)
 		return (len(r.data) + per - 1) / per
@@ -84,7 +80,7 @@ func (r *readout) count() int {
 	return len(r.lines)
 }
 
-func (r *readout) row(i int) rowState {
+func (r *entryText) row(i int) rowState {
 	if r.kind == kindHex {
 		per := dumpWidth(r.width)
 		offset := i * per
@@ -93,49 +89,49 @@ func (r *readout) row(i int) rowState {
 	return rowState{cells: []string{r.lines[i]}}
 }
 
-func (r *readout) chosen() int { return -1 }
-func (r *readout) choose(int)  {}
+func (r *entryText) selectedRow() int { return -1 }
+func (r *entryText) selectRow(int)    {}
 
 const (
-	// tabWidth is how far a tab leads, at the most.
+	// tabWidth is the number of spaces per tab.
 	tabWidth = 4
 
-	// firstWide is the first letter that may take the room of two (Hangul Jamo;
-	// Unicode Annex 11). Those after it that do not just leave room.
+	// firstWide is the first double-width character (Hangul Jamo, UAX #11). Treating all later
+	// ones as wide only shortens lines.
 	firstWide = 0x1100
 )
 
-// wrapped breaks a text into lines of so many letters, at a space if there is one
-// in the second half of the line.
-func wrapped(text string, width int) []string {
+// wrapText breaks text into lines of at most width columns, preferring a space in the second
+// half of a line.
+func wrapText(text string, width int) []string {
 	if text == "" {
 		return nil
 	}
-	width = max(width, 2) // of the widest letter
+	width = max(width, 2) // must fit a wide character
 	var lines []string
 	for line := range strings.Lines(text) {
-		lines = append(lines, folded(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    "[:tabWidth]), width)...)
+		lines = append(lines, wrapLine(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    "[:tabWidth]), width)...)
 	}
 	return lines
 }
 
-func folded(line string, width int) (lines []string) {
-	start, space, room := 0, 0, width
+func wrapLine(line string, width int) (lines []string) {
+	start, space, remaining := 0, 0, width
 	for i, r := range line {
-		needs := 1
+		runeWidth := 1
 		if r >= firstWide {
-			needs = 2
+			runeWidth = 2
 		}
-		if room < needs {
+		if remaining < runeWidth {
 			end := i
 			if space > start+(i-start)/2 {
 				end = space
 			}
 			lines = append(lines, line[start:end])
-			room = width - letters(line[end:i])
+			remaining = width - displayWidth(line[end:i])
 			start, space = end, end
 		}
-		room -= needs
+		remaining -= runeWidth
 		if r == ' ' {
 			space = i + 1
 		}
@@ -143,8 +139,8 @@ func folded(line string, width int) (lines []string) {
 	return append(lines, line[start:])
 }
 
-// letters counts how many letters' room a text takes.
-func letters(s string) int {
+// displayWidth returns the number of columns that s occupies.
+func displayWidth(s string) int {
 	n := 0
 	for _, r := range s {
 		n++

@@ -6,51 +6,48 @@ import (
 )
 
 const (
-	// refreshEvery is how often the window looks again at the most: often enough
-	// to feel live, seldom enough that the relay's writers hardly notice. Four
-	// times a second they lost 6 % on two cores that draw without a graphics card.
-	refreshEvery = 400 * time.Millisecond
+	// minReloadInterval keeps the window live without slowing writers. Four reloads per second cost them
+	// 6% on two cores with software rendering.
+	minReloadInterval = 400 * time.Millisecond
 
-	// refreshShare is how many times as long as a look took the window rests
-	// after it, so that looking never takes more than a fifth of the time.
-	refreshShare = 4
+	// reloadPauseFactor is the pause after a reload as a multiple of its duration. Reloading thus takes
+	// at most a fifth of the time.
+	reloadPauseFactor = 4
 
-	// agesEvery is how often times like "2 min ago" are told anew.
-	agesEvery = 10 * time.Second
+	// timeRefreshInterval is how often relative times are updated.
+	timeRefreshInterval = 10 * time.Second
 )
 
-// pace calls look at once, after that whenever something has changed but no
-// more often than the constants above allow, and without delay when asked by
-// the person. Every agesEvery it calls age. Nothing happens while nothing
-// changes. It returns when the context is done.
-func pace(ctx context.Context, changed, asked <-chan struct{}, look, age func()) {
-	ages := time.NewTicker(agesEvery)
-	defer ages.Stop()
-	rest := time.NewTimer(0)
-	defer rest.Stop()
-	<-rest.C
-	resting, stale := false, true
+// refreshLoop calls reload at the start, after changes at a limited rate, and immediately for each
+// request. It calls refreshTimes every timeRefreshInterval and returns when ctx is done.
+func refreshLoop(ctx context.Context, changed, requests <-chan struct{}, reload, refreshTimes func()) {
+	ticker := time.NewTicker(timeRefreshInterval)
+	defer ticker.Stop()
+	pause := time.NewTimer(0)
+	defer pause.Stop()
+	<-pause.C
+	paused, stale := false, true
 	for {
-		if stale && !resting {
-			began := time.Now()
-			look()
-			rest.Reset(max(refreshEvery, refreshShare*time.Since(began)))
-			resting, stale = true, false
+		if stale && !paused {
+			start := time.Now()
+			reload()
+			pause.Reset(max(minReloadInterval, reloadPauseFactor*time.Since(start)))
+			paused, stale = true, false
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case _, ok := <-changed:
 			if !ok {
-				changed = nil // the relay has gone; what is shown stays
+				changed = nil // the relay stopped; keep the last data
 			}
 			stale = true
-		case <-asked:
-			stale, resting = true, false
-		case <-rest.C:
-			resting = false
-		case <-ages.C:
-			age()
+		case <-requests:
+			stale, paused = true, false
+		case <-pause.C:
+			paused = false
+		case <-ticker.C:
+			refreshTimes()
 		}
 	}
 }

@@ -8,46 +8,44 @@ import (
 	"time"
 )
 
-// paced runs pace in a bubble of its own time and returns how to count looks.
-func paced(t *testing.T, changed <-chan struct{}, asked chan struct{}, took time.Duration) (looks, ages *atomic.Int64) {
+// startRefreshLoop runs refreshLoop with reloads of the given duration and returns its call counters.
+func startRefreshLoop(t *testing.T, changed <-chan struct{}, requests chan struct{}, took time.Duration) (reloads, timeRefreshes *atomic.Int64) {
 	t.Helper()
-	looks, ages = new(atomic.Int64), new(atomic.Int64)
+	reloads, timeRefreshes = new(atomic.Int64), new(atomic.Int64)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		pace(ctx, changed, asked, func() { looks.Add(1); time.Sleep(took) }, func() { ages.Add(1) })
+		refreshLoop(ctx, changed, requests, func() { reloads.Add(1); time.Sleep(took) }, func() { timeRefreshes.Add(1) })
 	}()
 	t.Cleanup(func() { cancel(); <-done })
 	synctest.Wait()
-	return looks, ages
+	return reloads, timeRefreshes
 }
 
-// The window looks once at its start, and not again while nothing changes;
-// times grow older all the same.
-func TestNothingWhileNothingChanges(t *testing.T) {
+func TestNoReloadWhenIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		looks, ages := paced(t, make(chan struct{}), nil, 0)
+		reloads, timeRefreshes := startRefreshLoop(t, make(chan struct{}), nil, 0)
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		if looks.Load() != 1 || ages.Load() != int64(time.Hour/agesEvery) {
-			t.Errorf("%d looks and %d agings in an hour", looks.Load(), ages.Load())
+		if reloads.Load() != 1 || timeRefreshes.Load() != int64(time.Hour/timeRefreshInterval) {
+			t.Errorf("got %d reloads and %d time refreshes in an hour, want 1 and 360", reloads.Load(), timeRefreshes.Load())
 		}
 	})
 }
 
-// However much changes, the window looks at most each 400 ms and spends at most
-// a fifth of its time so; the last change is always seen.
-func TestManyChangesFewLooks(t *testing.T) {
+// Reloads are 400 ms apart, take at most a fifth of the time, and never miss the last
+// change.
+func TestReloadRateLimit(t *testing.T) {
 	for _, test := range []struct {
 		took time.Duration
-		most int64
+		want int64
 	}{
 		{0, 26}, {10 * time.Millisecond, 25}, {500 * time.Millisecond, 5},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			changed := make(chan struct{}, 1)
-			looks, _ := paced(t, changed, nil, test.took)
+			reloads, _ := startRefreshLoop(t, changed, nil, test.took)
 			for range 10_000 {
 				select {
 				case changed <- struct{}{}:
@@ -56,45 +54,44 @@ func TestManyChangesFewLooks(t *testing.T) {
 				time.Sleep(time.Millisecond)
 			}
 			synctest.Wait()
-			if looks.Load() > test.most || looks.Load() < test.most-2 {
-				t.Errorf("%d looks of %v in 10 s, want %d", looks.Load(), test.took, test.most)
+			if reloads.Load() > test.want || reloads.Load() < test.want-2 {
+				t.Errorf("got %d reloads of %v in 10 s, want %d", reloads.Load(), test.took, test.want)
 			}
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
-			before := looks.Load()
+			before := reloads.Load()
 			changed <- struct{}{}
 			time.Sleep(time.Second)
 			synctest.Wait()
-			if looks.Load() != before+1 {
-				t.Errorf("%d looks after one last change", looks.Load()-before)
+			if reloads.Load() != before+1 {
+				t.Errorf("got %d reloads after the last change, want 1", reloads.Load()-before)
 			}
 		})
 	}
 }
 
-// What the person asks for does not wait for the next turn.
-func TestAskedIsAtOnce(t *testing.T) {
+func TestRequestedReloadIsImmediate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		asked := make(chan struct{}, 1)
-		looks, _ := paced(t, nil, asked, 0)
-		asked <- struct{}{}
+		requests := make(chan struct{}, 1)
+		reloads, _ := startRefreshLoop(t, nil, requests, 0)
+		requests <- struct{}{}
 		synctest.Wait()
-		if looks.Load() != 2 {
-			t.Errorf("%d looks", looks.Load())
+		if reloads.Load() != 2 {
+			t.Errorf("got %d reloads, want 2", reloads.Load())
 		}
 	})
 }
 
-// A console that is gone makes no more looks.
+// A closed change channel must not cause repeated reloads.
 func TestClosedChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		changed := make(chan struct{})
 		close(changed)
-		looks, _ := paced(t, changed, nil, 0)
+		reloads, _ := startRefreshLoop(t, changed, nil, 0)
 		time.Sleep(time.Hour)
 		synctest.Wait()
-		if looks.Load() > 2 {
-			t.Errorf("%d looks", looks.Load())
+		if reloads.Load() > 2 {
+			t.Errorf("got %d reloads, want at most 2", reloads.Load())
 		}
 	})
 }

@@ -10,118 +10,113 @@ import (
 	"hearth/relay/console"
 )
 
-// refusalFilter lets through what the person wants to see: by words, by code, by
-// stream and by address.
+// refusalFilter filters refusals by text, code, stream and address.
 type refusalFilter struct {
-	words *entry
-	picks []*pick
-	clear *widget.Button
+	text    *entry
+	selects []*fieldSelect
+	clear   *widget.Button
 }
 
-func newRefusalFilter(changed func()) *refusalFilter {
-	f := &refusalFilter{words: newEntry()}
-	f.words.SetPlaceHolder("Filter refusals")
+func newRefusalFilter(onChange func()) *refusalFilter {
+	f := &refusalFilter{text: newEntry()}
+	f.text.SetPlaceHolder("Filter refusals")
 	f.clear = newButton("Clear filters", f.reset)
 	f.clear.Importance = widget.LowImportance
 	f.clear.Hide()
-	noted := func() {
+	update := func() {
 		f.clear.Hidden = !f.active()
-		changed()
+		onChange()
 	}
-	f.words.OnChanged = safely(func(string) { noted() })
-	f.picks = []*pick{
-		newPick("Every code", func(r console.Refusal) string { return r.Code }, noted),
-		newPick("Every stream", func(r console.Refusal) string { return r.Stream }, noted),
-		newPick("Every address", func(r console.Refusal) string { return r.Client }, noted),
+	f.text.OnChanged = guardArg(func(string) { update() })
+	f.selects = []*fieldSelect{
+		newFieldSelect("All codes", func(r console.Refusal) string { return r.Code }, update),
+		newFieldSelect("All streams", func(r console.Refusal) string { return r.Stream }, update),
+		newFieldSelect("All addresses", func(r console.Refusal) string { return r.Client }, update),
 	}
 	return f
 }
 
-// pickWidth has room for the codes and for most names and addresses.
-const pickWidth = 158
+// selectWidth fits every refusal code and most names and addresses.
+const selectWidth = 158
 
-// controls are what the person filters with.
 func (f *refusalFilter) controls() []fyne.CanvasObject {
-	list := []fyne.CanvasObject{fixedWidth(190, f.words)}
+	list := []fyne.CanvasObject{fixedWidth(190, f.text)}
 	height := float32(0)
-	for _, p := range f.picks {
-		frame := outlined(p.choice)
-		height = frame.MinSize().Height
-		list = append(list, fixedWidth(pickWidth, frame))
+	for _, p := range f.selects {
+		window := outlined(p.choice)
+		height = window.MinSize().Height
+		list = append(list, fixedWidth(selectWidth, window))
 	}
-	list[0] = laid(atLeast(height), list[0])
+	list[0] = newContainer(fixedHeight(height), list[0])
 	return append(list, f.clear)
 }
 
-// offer brings what can be chosen in line with what there is.
-func (f *refusalFilter) offer(all []console.Refusal) {
-	for _, p := range f.picks {
-		p.offer(all)
+func (f *refusalFilter) setOptions(all []console.Refusal) {
+	for _, p := range f.selects {
+		p.setOptions(all)
 	}
 }
 
-// active says that the filter may hold something back.
+// active reports whether any condition is set.
 func (f *refusalFilter) active() bool {
-	return f.looked() != "" || slices.ContainsFunc(f.picks, (*pick).active)
+	return f.query() != "" || slices.ContainsFunc(f.selects, (*fieldSelect).active)
 }
 
-// lets says whether a refusal gets through.
-func (f *refusalFilter) lets(r console.Refusal) bool {
-	for _, p := range f.picks {
-		if p.active() && p.of(r) != p.choice.Selected {
+func (f *refusalFilter) matches(r console.Refusal) bool {
+	for _, p := range f.selects {
+		if p.active() && p.field(r) != p.choice.Selected {
 			return false
 		}
 	}
-	looked := f.looked()
-	return looked == "" || strings.Contains(strings.ToLower(searched(r)), looked)
+	query := f.query()
+	return query == "" || strings.Contains(strings.ToLower(searchText(r)), query)
 }
 
-func (f *refusalFilter) looked() string { return strings.ToLower(strings.TrimSpace(f.words.Text)) }
+func (f *refusalFilter) query() string { return strings.ToLower(strings.TrimSpace(f.text.Text)) }
 
-// reset lets everything through again.
 func (f *refusalFilter) reset() {
-	f.words.SetText("")
-	for _, p := range f.picks {
-		p.choice.SetSelected(p.every)
+	f.text.SetText("")
+	for _, p := range f.selects {
+		p.choice.SetSelected(p.allLabel)
 	}
 }
 
-// searched is what the words are looked for in.
-func searched(r console.Refusal) string {
+// searchText returns the text that the query is matched against.
+func searchText(r console.Refusal) string {
 	e := console.Explain(r)
 	return strings.Join([]string{r.Code, r.Client, r.Stream, r.Key, e.Title, e.What, e.Todo}, "\n")
 }
 
-// pick chooses one value of a field, or every one.
-type pick struct {
-	every  string
-	of     func(console.Refusal) string
-	choice *widget.Select
+// fieldSelect is a drop-down list that filters by one field.
+type fieldSelect struct {
+	allLabel string
+	field    func(console.Refusal) string
+	choice   *widget.Select
 }
 
-func newPick(every string, of func(console.Refusal) string, changed func()) *pick {
-	p := &pick{every: every, of: of, choice: newSelect([]string{every}, func(string) {})}
-	p.choice.SetSelected(every)
-	p.choice.OnChanged = safely(func(string) { changed() })
+func newFieldSelect(allLabel string, field func(console.Refusal) string, onChange func()) *fieldSelect {
+	p := &fieldSelect{allLabel: allLabel, field: field, choice: newSelect([]string{allLabel}, func(string) {})}
+	p.choice.SetSelected(allLabel)
+	p.choice.OnChanged = guardArg(func(string) { onChange() })
 	return p
 }
 
-func (p *pick) active() bool { return p.choice.Selected != p.every }
+func (p *fieldSelect) active() bool { return p.choice.Selected != p.allLabel }
 
-// offer lists the values that there are. The chosen one stays among them: a
-// filter does not change by itself.
-func (p *pick) offer(all []console.Refusal) {
+// setOptions lists the field's values. The selected one is kept, so that the filter does not
+// change.
+func (p *fieldSelect) setOptions(all []console.Refusal) {
 	var values []string
 	if p.active() {
 		values = append(values, p.choice.Selected)
 	}
 	for _, r := range all {
-		if v := p.of(r); v != "" {
+		if v := p.field(r); v != "" {
 			values = append(values, v)
 		}
 	}
 	slices.Sort(values)
-	options := append([]string{p.every}, slices.Compact(values)...)
+	options := append([]string{p.allLabel}, slices.Compact(values)...)
 	if !slices.Equal(p.choice.Options, options) {
 		p.choice.SetOptions(options)
 	}

@@ -13,81 +13,80 @@ import (
 	"hearth/relay/console"
 )
 
-// refusalRow tells one refusal.
+// refusalRow shows one refusal.
 type refusalRow struct {
-	follow              func(lead)
-	refusal             console.Refusal
-	code, status, fresh *words
-	title, what, meta   *prose
-	remedy              *widget.Button
-	content             fyne.CanvasObject
+	navigate                 func(link)
+	refusal                  console.Refusal
+	code, status, newMark    *label
+	title, explanation, meta *paragraph
+	fixButton                *widget.Button
+	content                  fyne.CanvasObject
 }
 
-func newRefusalRow(follow func(lead)) *refusalRow {
+func newRefusalRow(navigate func(link)) *refusalRow {
 	r := &refusalRow{
-		follow: follow,
-		code:   newWords("", theme.ColorNamePrimary), status: caption(""), fresh: newWords("", theme.ColorNameError),
-		title: newProse("", theme.ColorNameForeground), what: newProse("", theme.ColorNameForeground), meta: newProse("", colorMuted),
+		navigate: navigate,
+		code:     newLabel("", theme.ColorNamePrimary), status: caption(""), newMark: newLabel("", theme.ColorNameError),
+		title: newParagraph("", theme.ColorNameForeground), explanation: newParagraph("", theme.ColorNameForeground), meta: newParagraph("", colorMuted),
 	}
-	r.code.size, r.fresh.size = theme.SizeNameCaptionText, theme.SizeNameCaptionText
+	r.code.sizeName, r.newMark.sizeName = theme.SizeNameCaptionText, theme.SizeNameCaptionText
 	r.title.style.TextStyle.Bold = true
-	r.remedy = newButton("", func() {
+	r.fixButton = newButton("", func() {
 		if _, to, ok := remedy(r.refusal); ok {
-			r.follow(to)
+			r.navigate(to)
 		}
 	})
-	label := stacked(5, container.NewHBox(chip(r.code, colorTint)), r.status, r.fresh)
-	told := stacked(4, r.title, r.what, r.meta)
-	r.content = inset(container.NewBorder(nil, nil,
-		laid(topMargin(1), fixedWidth(150, label)), laid(leftMargin(gap), container.NewVBox(r.remedy)),
-		laid(atMost(readable), told)), gap, 12)
+	label := vBox(5, container.NewHBox(chip(r.code, colorTint)), r.status, r.newMark)
+	text := vBox(4, r.title, r.explanation, r.meta)
+	r.content = padded(container.NewBorder(nil, nil,
+		newContainer(topMargin(1), fixedWidth(150, label)), newContainer(leftMargin(gap), container.NewVBox(r.fixButton)),
+		newContainer(maxWidth(readableWidth), text)), gap, 12)
 	return r
 }
 
-func (r *refusalRow) set(refusal console.Refusal, fresh bool, now time.Time) {
+func (r *refusalRow) set(refusal console.Refusal, isNew bool, now time.Time) {
 	r.refusal = refusal
 	e := console.Explain(refusal)
 	r.code.set(refusal.Code)
 	r.status.set(fmt.Sprintf("status %d", refusal.Status))
-	r.fresh.set("")
-	if fresh {
-		r.fresh.set("● new")
+	r.newMark.set("")
+	if isNew {
+		r.newMark.set("● new")
 	}
 	r.title.set(e.Title)
-	r.what.set(e.What + " " + e.Todo)
+	r.explanation.set(e.What + " " + e.Todo)
 	button, _, ok := remedy(refusal)
-	r.remedy.SetText(button)
-	r.remedy.Hidden = !ok
-	r.age(now)
+	r.fixButton.SetText(button)
+	r.fixButton.Hidden = !ok
+	r.refreshTimes(now)
 }
 
-func (r *refusalRow) age(now time.Time) { r.meta.set(circumstances(r.refusal, now)) }
+func (r *refusalRow) refreshTimes(now time.Time) { r.meta.set(requestSummary(r.refusal, now)) }
 
-// circumstances says who did what, when and how often.
-func circumstances(r console.Refusal, now time.Time) string {
+// requestSummary formats the client, action, time and count of a refusal.
+func requestSummary(r console.Refusal, now time.Time) string {
 	parts := []string{r.Client}
 	if r.Key != "" {
 		parts = append(parts, "key "+r.Key)
 	}
 	parts = append(parts, console.Doing(r), ago(r.Last, now))
 	if r.Times > 1 {
-		parts = append(parts, counted(r.Times, "time", "times"))
+		parts = append(parts, plural(r.Times, "time", "times"))
 	}
 	return strings.Join(parts, " · ")
 }
 
-// remedy is where the owner can do something about a refusal, if that is
-// anywhere in this window; button is what the way there is called.
-func remedy(r console.Refusal) (button string, to lead, ok bool) {
+// remedy returns a label and link if the window has a place to resolve the refusal.
+func remedy(r console.Refusal) (button string, to link, ok bool) {
 	switch r.Code {
 	case "stream_replaced", "cursor_ahead", "cursor_diverged", "epoch_behind", "wrong_kind", "out_of_place":
 		if r.Space != "" && r.Stream != "" {
-			return "Open stream", lead{to: toStream, stream: console.StreamRef{Space: r.Space, Name: r.Stream}}, true
+			return "Open stream", link{to: toStream, stream: console.StreamRef{Space: r.Space, Name: r.Stream}}, true
 		}
 	case "internal":
-		return "See the log", lead{to: toLog}, true
+		return "View log", link{to: toLog}, true
 	case "storage_full":
-		return "Open data folder", lead{to: toFolder}, true
+		return "Open data folder", link{to: toFolder}, true
 	}
-	return "", lead{}, false
+	return "", link{}, false
 }

@@ -13,81 +13,80 @@ import (
 	"hearth/relay/console"
 )
 
-// refusalsStep is how many refusals are shown before one is asked whether to
-// see more: a few screens full.
-const refusalsStep = 50
+// pageSize is the number of refusals that "Show more" adds.
+const pageSize = 50
 
-// refusals is the screen of what was refused, told as a person would.
-type refusals struct {
-	shell  *shell
+// refusalsScreen lists refused requests with explanations.
+type refusalsScreen struct {
+	env    *env
 	all    []console.Refusal // newest first
 	shown  []console.Refusal
-	most   int       // how many are shown
-	seen   time.Time // what was refused until then has been seen
+	limit  int       // maximum number of visible rows
+	seen   time.Time // refusals up to this time are marked as seen
 	loaded bool
 
-	// unseenChanged is told how many have not been seen.
-	unseenChanged func(int)
+	// onUnseenChange receives the number of unseen refusals.
+	onUnseenChange func(int)
 
-	follow func(lead)
-	filter *refusalFilter
-	tally  *words
-	mark   *widget.Button
-	rows   []*refusalRow // those in use first
-	lines  *fyne.Container
-	more   *widget.Button
-	listed fyne.CanvasObject
-	none   fyne.CanvasObject
-	body   *fyne.Container
+	navigate  func(link)
+	filter    *refusalFilter
+	summary   *label
+	mark      *widget.Button
+	rows      []*refusalRow // reused; visible rows come first
+	lines     *fyne.Container
+	more      *widget.Button
+	listView  fyne.CanvasObject
+	emptyView fyne.CanvasObject
+	body      *fyne.Container
 }
 
-func newRefusals(s *shell, follow func(lead), unseenChanged func(int)) *refusals {
-	v := &refusals{shell: s, follow: follow, most: refusalsStep, unseenChanged: unseenChanged, tally: newWords("", colorMuted)}
-	v.filter = newRefusalFilter(func() { v.most = refusalsStep; v.refilter() })
-	v.mark = newButton("Mark all seen", v.markSeen)
+func newRefusals(s *env, navigate func(link), onUnseenChange func(int)) *refusalsScreen {
+	v := &refusalsScreen{env: s, navigate: navigate, limit: pageSize, onUnseenChange: onUnseenChange, summary: newLabel("", colorMuted)}
+	v.filter = newRefusalFilter(func() { v.limit = pageSize; v.applyFilter() })
+	v.mark = newButton("Mark all as seen", v.markSeen)
 	v.mark.Disable()
-	v.more = newButton("Show more", func() { v.most += refusalsStep; v.refilter() })
+	v.more = newButton("Show more", func() { v.limit += pageSize; v.applyFilter() })
 	v.more.Hide()
-	v.lines = stacked(0)
-	list := scrolled(container.NewVBox(sheet(v.lines), v.more))
+	v.lines = vBox(0)
+	list := scrolled(container.NewVBox(card(v.lines), v.more))
 	line := append([]fyne.CanvasObject{v.mark, list}, v.filter.controls()...)
-	v.listed = laid(flowed{}, append(line, laid(atLeast(v.mark.MinSize().Height), v.tally))...)
-	v.none = container.NewVBox(sheet(emptyState("Nothing was refused",
-		newProse("When the relay turns a request away, what happened, why, and what to do is told here. Nothing needs doing now.", colorMuted),
+	v.listView = newContainer(filterBarLayout{}, append(line, newContainer(fixedHeight(v.mark.MinSize().Height), v.summary))...)
+	v.emptyView = container.NewVBox(card(emptyState("No refused requests",
+		newParagraph("Requests refused since Hearth started appear here, with the reason and what to do.", colorMuted),
 	)))
-	v.body = container.NewStack(container.NewVBox(newWords("Looking for refusals…", colorMuted)))
+	v.body = container.NewStack(container.NewVBox(newLabel("Loading refusals…", colorMuted)))
 	return v
 }
 
-func (v *refusals) title() string              { return "Refusals" }
-func (v *refusals) content() fyne.CanvasObject { return v.body }
-func (v *refusals) field() fyne.Focusable      { return v.filter.words }
-func (v *refusals) restless() bool             { return false }
+func (v *refusalsScreen) title() string               { return "Refusals" }
+func (v *refusalsScreen) content() fyne.CanvasObject  { return v.body }
+func (v *refusalsScreen) filterField() fyne.Focusable { return v.filter.text }
+func (v *refusalsScreen) needsPolling() bool          { return false }
 
-func (v *refusals) load(ctx context.Context) (func(), error) {
-	all, err := v.shell.console.Refusals(ctx)
+func (v *refusalsScreen) load(ctx context.Context) (func(), error) {
+	all, err := v.env.console.Refusals(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the refusals cannot be listed: %w", err)
+		return nil, fmt.Errorf("cannot list refusals: %w", err)
 	}
 	return func() { v.show(all) }, nil
 }
 
-func (v *refusals) show(all []console.Refusal) {
+func (v *refusalsScreen) show(all []console.Refusal) {
 	if v.loaded && slices.Equal(v.all, all) {
 		return
 	}
 	v.all, v.loaded = all, true
-	v.filter.offer(all)
-	v.refilter()
-	stage := v.listed
+	v.filter.setOptions(all)
+	v.applyFilter()
+	content := v.listView
 	if len(all) == 0 {
-		stage = v.none
+		content = v.emptyView
 	}
-	swap(v.body, stage)
+	swap(v.body, content)
 }
 
-// unseen counts the refusals that came, or came again, since all were marked.
-func (v *refusals) unseen() int {
+// unseen counts the refusals that occurred or recurred since all were marked as seen.
+func (v *refusalsScreen) unseen() int {
 	n := 0
 	for _, r := range v.all {
 		if r.Last.After(v.seen) {
@@ -97,25 +96,25 @@ func (v *refusals) unseen() int {
 	return n
 }
 
-func (v *refusals) markSeen() {
+func (v *refusalsScreen) markSeen() {
 	for _, r := range v.all {
 		if r.Last.After(v.seen) {
 			v.seen = r.Last
 		}
 	}
-	v.refilter()
+	v.applyFilter()
 }
 
-func (v *refusals) refilter() {
+func (v *refusalsScreen) applyFilter() {
 	v.shown = v.shown[:0]
 	for _, r := range v.all {
-		if v.filter.lets(r) {
+		if v.filter.matches(r) {
 			v.shown = append(v.shown, r)
 		}
 	}
-	v.tally.set("")
+	v.summary.set("")
 	if v.filter.active() {
-		v.tally.set(fmt.Sprintf("%s of %s", number(len(v.shown)), number(len(v.all))))
+		v.summary.set(fmt.Sprintf("%s of %s", number(len(v.shown)), number(len(v.all))))
 	}
 	unseen := v.unseen()
 	if unseen > 0 {
@@ -123,26 +122,25 @@ func (v *refusals) refilter() {
 	} else {
 		v.mark.Disable()
 	}
-	v.unseenChanged(unseen)
-	v.fill()
+	v.onUnseenChange(unseen)
+	v.render()
 }
 
-// fill brings the rows in line with what is shown; rows are used again.
-func (v *refusals) fill() {
-	n := v.inUse()
+func (v *refusalsScreen) render() {
+	n := v.visibleRows()
 	for len(v.rows) < n {
-		v.rows = append(v.rows, newRefusalRow(v.follow))
+		v.rows = append(v.rows, newRefusalRow(v.navigate))
 	}
 	objects := make([]fyne.CanvasObject, 0, 2*n)
 	for i, row := range v.rows[:n] {
 		if i > 0 {
 			objects = append(objects, widget.NewSeparator())
 		}
-		row.set(v.shown[i], v.shown[i].Last.After(v.seen), v.shell.now())
+		row.set(v.shown[i], v.shown[i].Last.After(v.seen), v.env.now())
 		objects = append(objects, row.content)
 	}
 	if n == 0 {
-		objects = append(objects, inset(newWords("No refusal matches the filter.", colorMuted), gap, gap))
+		objects = append(objects, padded(newLabel("No refusals match the filter.", colorMuted), gap, gap))
 	}
 	v.lines.Objects = objects
 	if n < len(v.shown) {
@@ -153,11 +151,10 @@ func (v *refusals) fill() {
 	v.body.Refresh()
 }
 
-// inUse is how many rows are shown.
-func (v *refusals) inUse() int { return min(len(v.shown), v.most) }
+func (v *refusalsScreen) visibleRows() int { return min(len(v.shown), v.limit) }
 
-func (v *refusals) age() {
-	for _, row := range v.rows[:v.inUse()] {
-		row.age(v.shell.now())
+func (v *refusalsScreen) refreshTimes() {
+	for _, row := range v.rows[:v.visibleRows()] {
+		row.refreshTimes(v.env.now())
 	}
 }

@@ -13,87 +13,83 @@ import (
 	"hearth/relay/console"
 )
 
-// What the relay refused is told in sentences, and counted in the rail until it
-// is marked as seen; when it comes again, it counts again.
-func TestRefusalsAreToldAndCounted(t *testing.T) {
-	s := openScene(t)
-	s.look()
-	s.window.visit(s.window.refusals)
-	s.look()
-	reads(t, s.window.content, "Nothing was refused")
+// The badge counts a refusal until it is marked as seen, and again when it recurs.
+func TestRefusalBadge(t *testing.T) {
+	s := newFixture(t)
+	s.reload()
+	s.window.showScreen(s.window.refusals)
+	s.reload()
+	wantText(t, s.window.content, "No refused requests")
 
 	if status := s.post("notes", []byte("no CBOR")); status != 400 {
-		t.Fatalf("nonsense is answered with %d", status)
+		t.Fatalf("status = %d, want 400", status)
 	}
-	s.look()
+	s.reload()
 	v := s.window.refusals
 	e := console.Explain(v.all[0])
-	reads(t, v.body, e.Title, e.Todo, "bad_request", "status 400", "127.0.0.1 · write to notes · just now", "new")
-	badge := s.window.rail.items[2].badge
+	wantText(t, v.body, e.Title, e.Todo, "bad_request", "status 400", "127.0.0.1 · write to notes · just now", "new")
+	badge := s.window.sidebar.items[2].badge
 	if badge.Hidden || badge.count.text != "1" {
 		t.Errorf("the badge says %q", badge.count.text)
 	}
 
 	test.Tap(v.mark)
 	if !badge.Hidden {
-		t.Error("the badge still counts what was marked as seen")
+		t.Error("the badge is visible after marking all as seen")
 	}
-	readsNot(t, v.body, "● new")
+	wantNoText(t, v.body, "● new")
 	s.post("notes", []byte("no CBOR"))
-	s.look()
+	s.reload()
 	if badge.Hidden || badge.count.text != "1" {
 		t.Errorf("the badge says %q after a repeat", badge.count.text)
 	}
-	reads(t, v.body, "2 times")
+	wantText(t, v.body, "2 times")
 }
 
-// Refusals are counted in the rail whatever screen is shown.
 func TestRefusalsCountOnEveryScreen(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.post("notes", []byte("no CBOR"))
-	s.look()
-	if got := s.window.rail.items[2].badge.count.text; got != "1" {
+	s.reload()
+	if got := s.window.sidebar.items[2].badge.count.text; got != "1" {
 		t.Errorf("the badge says %q", got)
 	}
 }
 
-// The filter looks at what is told as well as at the code and the client; a long
-// list is shown a part at a time.
+// The filter also searches explanations, and long lists are paged.
 func TestRefusalsFilterAndMore(t *testing.T) {
-	s := openScene(t)
-	s.window.visit(s.window.refusals)
+	s := newFixture(t)
+	s.window.showScreen(s.window.refusals)
 	v := s.window.refusals
 	var list []console.Refusal
-	for i := range 2*refusalsStep + 1 {
+	for i := range 2*pageSize + 1 {
 		list = append(list, console.Refusal{Code: "epoch_behind", Status: 409, Stream: fmt.Sprint("s", i), Client: "192.0.2.7", Last: s.now})
 	}
 	list[3].Code = "unauthorized"
 	list[4].Client = "192.0.2.99"
 	v.show(list)
-	if v.inUse() != refusalsStep {
-		t.Errorf("%d are shown at first", v.inUse())
+	if v.visibleRows() != pageSize {
+		t.Errorf("got %d rows, want one page", v.visibleRows())
 	}
 	test.Tap(v.more)
 	test.Tap(v.more)
-	if v.inUse() != len(list) || v.more.Visible() {
-		t.Errorf("%d of %d are shown at last", v.inUse(), len(list))
+	if v.visibleRows() != len(list) || v.more.Visible() {
+		t.Errorf("got %d rows, want %d", v.visibleRows(), len(list))
 	}
 	for _, test := range []struct {
 		filter string
 		want   int
 	}{
-		{"UNAUTH", 1}, {"not known here", 1}, {"192.0.2.99", 1}, {"out of date", len(list) - 1}, {"nothing like it", 0},
+		{"UNAUTH", 1}, {console.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {console.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
 	} {
-		v.filter.words.SetText(test.filter)
+		v.filter.text.SetText(test.filter)
 		if len(v.shown) != test.want {
 			t.Errorf("%q shows %d, want %d", test.filter, len(v.shown), test.want)
 		}
 	}
-	reads(t, v.body, "No refusal matches")
+	wantText(t, v.body, "No refusals match")
 }
 
-// Who did what, when and how often.
-func TestCircumstances(t *testing.T) {
+func TestRequestSummary(t *testing.T) {
 	now := time.Now()
 	for _, test := range []struct {
 		refusal console.Refusal
@@ -108,17 +104,16 @@ func TestCircumstances(t *testing.T) {
 			"192.0.2.7 · key a1b2c3d4 · wait for notes · 2 h ago · 1,200 times",
 		},
 	} {
-		if got := circumstances(test.refusal, now); got != test.want {
+		if got := requestSummary(test.refusal, now); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
 }
 
-// What was refused can be narrowed down by code, stream and address, and all of
-// them together; the choice stays while refusals come and go.
+// Field filters combine, and keep their selection when the list changes.
 func TestRefusalsByField(t *testing.T) {
-	s := openScene(t)
-	s.window.visit(s.window.refusals)
+	s := newFixture(t)
+	s.window.showScreen(s.window.refusals)
 	v := s.window.refusals
 	list := []console.Refusal{
 		{Code: "cursor_ahead", Stream: "notes", Client: "192.0.2.7", Last: s.now},
@@ -127,61 +122,59 @@ func TestRefusalsByField(t *testing.T) {
 		{Code: "host_refused", Client: "192.0.2.9", Last: s.now},
 	}
 	v.show(list)
-	code, stream, client := v.filter.picks[0], v.filter.picks[1], v.filter.picks[2]
-	if diff := cmp.Diff([]string{"Every stream", "calendar", "notes"}, stream.choice.Options); diff != "" {
+	code, stream, client := v.filter.selects[0], v.filter.selects[1], v.filter.selects[2]
+	if diff := cmp.Diff([]string{"All streams", "calendar", "notes"}, stream.choice.Options); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	for _, step := range []struct {
-		pick  *pick
+		pick  *fieldSelect
 		value string
 		want  int
 	}{
-		{code, "epoch_behind", 2}, {stream, "notes", 1}, {client, "192.0.2.7", 0}, {code, "Every code", 1}, {stream, "Every stream", 1},
+		{code, "epoch_behind", 2}, {stream, "notes", 1}, {client, "192.0.2.7", 0}, {code, "All codes", 1}, {stream, "All streams", 1},
 	} {
 		step.pick.choice.SetSelected(step.value)
 		if len(v.shown) != step.want {
-			t.Errorf("after %q %d are shown, want %d", step.value, len(v.shown), step.want)
+			t.Errorf("after %q: got %d rows, want %d", step.value, len(v.shown), step.want)
 		}
 	}
-	reads(t, v.body, "1 of 4", "Clear filters")
+	wantText(t, v.body, "1 of 4", "Clear filters")
 	v.show(list[1:])
 	if client.choice.Selected != "192.0.2.7" || len(v.shown) != 0 {
-		t.Errorf("the filter changed by itself to %q", client.choice.Selected)
+		t.Errorf("selection = %q, want it unchanged", client.choice.Selected)
 	}
-	reads(t, v.body, "No refusal matches")
+	wantText(t, v.body, "No refusals match")
 	test.Tap(v.filter.clear)
 	if len(v.shown) != 3 || v.filter.clear.Visible() {
-		t.Errorf("%d are shown without a filter", len(v.shown))
+		t.Errorf("got %d rows without a filter, want 3", len(v.shown))
 	}
 }
 
-// Where there is something to do there is a button that leads to it.
-func TestRefusalsLeadOn(t *testing.T) {
-	s := openScene(t)
+func TestRefusalLinks(t *testing.T) {
+	s := newFixture(t)
 	s.write("calendar", "one")
 	s.write("notes", "one")
-	s.look()
+	s.reload()
 	v := s.window.refusals
-	s.window.visit(v)
+	s.window.showScreen(v)
 	v.show([]console.Refusal{
 		{Code: "cursor_ahead", Space: defaultSpace, Stream: "notes", Last: s.now}, {Code: "not_found", Last: s.now}, {Code: "internal", Last: s.now},
 	})
-	if v.rows[1].remedy.Visible() {
-		t.Errorf("there is a way to %q where nothing is to be done", v.rows[1].remedy.Text)
+	if v.rows[1].fixButton.Visible() {
+		t.Errorf("there is a way to %q where nothing is to be done", v.rows[1].fixButton.Text)
 	}
-	test.Tap(v.rows[0].remedy)
-	s.look()
+	test.Tap(v.rows[0].fixButton)
+	s.reload()
 	if s.window.screens[s.window.current.Load()] != s.window.streams || s.window.streams.detail.stream.Name != "notes" {
 		t.Errorf("the button leads to %+v", s.window.streams.detail.stream)
 	}
-	test.Tap(v.rows[2].remedy)
+	test.Tap(v.rows[2].fixButton)
 	if s.window.screens[s.window.current.Load()] != s.window.settings {
 		t.Error("the button does not lead to the log")
 	}
 }
 
-// Filters take as many lines as they need, beside what is in the corner.
-func TestFlowed(t *testing.T) {
+func TestFilterBarLayout(t *testing.T) {
 	box := func(width float32) *canvas.Rectangle {
 		r := canvas.NewRectangle(nil)
 		r.SetMinSize(fyne.NewSize(width, 30))
@@ -197,9 +190,9 @@ func TestFlowed(t *testing.T) {
 		{600, fyne.NewPos(208, 0), fyne.NewPos(0, 38), 84},
 		{320, fyne.NewPos(0, 38), fyne.NewPos(0, 76), 122},
 	} {
-		flowed{}.Layout([]fyne.CanvasObject{corner, body, a, b, c}, fyne.NewSize(test.width, 500))
+		filterBarLayout{}.Layout([]fyne.CanvasObject{corner, body, a, b, c}, fyne.NewSize(test.width, 500))
 		if b.Position() != test.b || c.Position() != test.c || body.Position().Y != test.top {
-			t.Errorf("in %v they are at %v and %v above %v", test.width, b.Position(), c.Position(), body.Position().Y)
+			t.Errorf("width %v: filters at %v and %v, body at %v", test.width, b.Position(), c.Position(), body.Position().Y)
 		}
 	}
 }

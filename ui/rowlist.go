@@ -7,77 +7,75 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// maxRows is how many rows a list shows at the most. Fyne places rows with
-// 32-bit floats, which hold multiples of 32 exactly up to 32 × 2²⁴; a row of
-// fineRow with its hairline is 32 high.
+// maxRows limits the length of a list. Fyne positions rows with float32, which represents
+// multiples of 32 exactly up to 32 × 2²⁴. A dense row with its separator is 32 high.
 const maxRows = 1 << 24
 
-// rowList is a list of which a row, not a cell, is selected, and whose
-// selection belongs to the data: rows that come and go above it do not move it
-// and never scroll the list.
+// rowList is a list whose selection is kept by its model. Inserting or removing rows above the
+// selection neither changes it nor scrolls the list.
 type rowList struct {
 	widget.List
-	rows   rowSource
-	height float32
-	keyed  bool
+	rows    rowModel
+	height  float32
+	focused bool
 
-	resized func(fyne.Size) // is told of a new size; may be nil
+	resized func(fyne.Size) // called on resize; may be nil
 }
 
-// rowSource is what a list shows. All is asked on the UI thread.
-type rowSource interface {
+// rowModel supplies the rows and selection of a RowList. Its methods run on the UI thread.
+type rowModel interface {
 	count() int
-	row(i int) rowState // without chosen and keyed
-	chosen() int        // the selected row, -1 for none
-	choose(i int)
+	row(i int) rowState // the list fills in selection and focus
+	selectedRow() int   // -1 for none
+	selectRow(i int)
 }
 
-func newRowList(c *columns, height float32, rows rowSource) *rowList {
+func newRowList(c *columns, height float32, rows rowModel) *rowList {
 	l := &rowList{rows: rows, height: height}
 	l.Length = func() int { return min(rows.count(), maxRows) }
 	l.CreateItem = func() fyne.CanvasObject { return newRow(c, height) }
 	l.UpdateItem = func(i widget.ListItemID, o fyne.CanvasObject) {
-		err := shown(func() {
+		err := recoverPanic(func() {
 			s := rows.row(i)
-			s.chosen = i == rows.chosen()
-			s.keyed = s.chosen && l.keyed
+			s.selected = i == rows.selectedRow()
+			s.focused = s.selected && l.focused
 			o.(*row).set(s)
 		})
-		if err != nil { // told in the row: a dialog for each would be no help
-			o.(*row).set(rowState{cells: []string{sentence(err.Error())}, alarm: true})
+		if err != nil { // report it in the row instead of opening a dialog per row
+			o.(*row).set(rowState{cells: []string{sentence(err.Error())}, isError: true})
 		}
 	}
-	l.OnSelected = safely(func(i widget.ListItemID) {
-		l.UnselectAll() // the list's own selection is an index and would not follow the data
-		l.choose(i)
+	l.OnSelected = guardArg(func(i widget.ListItemID) {
+		l.UnselectAll() // Fyne selects by index, which would not follow the data
+		l.selectRow(i)
 	})
 	l.ExtendBaseWidget(l)
 	return l
 }
 
-// Resize also tells whoever fits the rows to the size.
+// Resize resizes the list and calls Resized.
 func (l *rowList) Resize(size fyne.Size) {
 	if l.resized != nil && size != l.Size() {
-		safely(l.resized)(size)
+		guardArg(l.resized)(size)
 	}
 	l.List.Resize(size)
 }
 
-// framed is the list with its header above, in a theme whose rows meet.
-func (l *rowList) framed(header fyne.CanvasObject) fyne.CanvasObject {
-	return capped(stacked(0, header, widget.NewSeparator()), l.bare())
+// withHeader returns the list's content below a header.
+func (l *rowList) withHeader(header fyne.CanvasObject) fyne.CanvasObject {
+	return headerBody(vBox(0, header, widget.NewSeparator()), l.content())
 }
 
-func (l *rowList) bare() fyne.CanvasObject { return container.NewThemeOverride(l, snug{}) }
+func (l *rowList) content() fyne.CanvasObject { return container.NewThemeOverride(l, listTheme{}) }
 
-func (l *rowList) choose(i int) {
-	l.rows.choose(i)
+func (l *rowList) selectRow(i int) {
+	l.rows.selectRow(i)
 	l.Refresh()
 }
 
-// keepPlace scrolls by rows that came (or went) above the first, unless the
-// list shows its beginning: there new rows are meant to be seen.
-func (l *rowList) keepPlace(rows int) {
+// preserveScroll compensates for rows inserted at the top, or removed if rows is negative. A list
+// scrolled to the top stays there to show new rows.
+func (l *rowList) preserveScroll(rows int) {
 	if offset := l.GetScrollOffset(); offset > 0 && rows != 0 {
 		l.ScrollToOffset(offset + float32(rows)*(l.height+1))
 	}
@@ -85,16 +83,16 @@ func (l *rowList) keepPlace(rows int) {
 
 // FocusGained marks the selected row, and selects the first if none is.
 func (l *rowList) FocusGained() {
-	l.keyed = true
-	if l.rows.chosen() < 0 && l.Length() > 0 {
-		safely(l.rows.choose)(0)
+	l.focused = true
+	if l.rows.selectedRow() < 0 && l.Length() > 0 {
+		guardArg(l.rows.selectRow)(0)
 	}
 	l.Refresh()
 }
 
-// FocusLost takes the mark away.
+// FocusLost removes the focus marker.
 func (l *rowList) FocusLost() {
-	l.keyed = false
+	l.focused = false
 	l.Refresh()
 }
 
@@ -102,7 +100,7 @@ func (l *rowList) FocusLost() {
 func (l *rowList) TypedKey(e *fyne.KeyEvent) {
 	last := l.Length() - 1
 	page := max(1, int(l.Size().Height/(l.height+1))-1)
-	i := l.rows.chosen()
+	i := l.rows.selectedRow()
 	switch e.Name {
 	case fyne.KeyDown:
 		i++
@@ -117,7 +115,7 @@ func (l *rowList) TypedKey(e *fyne.KeyEvent) {
 	case fyne.KeyEnd:
 		i = last
 	default:
-		passKey(l, e)
+		forwardKey(l, e)
 		return
 	}
 	if last < 0 {
@@ -125,16 +123,16 @@ func (l *rowList) TypedKey(e *fyne.KeyEvent) {
 	}
 	i = min(max(i, 0), last)
 	l.ScrollTo(i)
-	safely(l.choose)(i)
+	guardArg(l.selectRow)(i)
 }
 
-// TypedRune leaves what is typed to the window: a list takes no text.
-func (l *rowList) TypedRune(r rune) { passRune(l, r) }
+// TypedRune forwards the character to the window.
+func (l *rowList) TypedRune(r rune) { forwardRune(l, r) }
 
-// emptyState is what stands in place of a list without rows.
+// emptyState returns the placeholder for an empty list or pane.
 func emptyState(title string, rest ...fyne.CanvasObject) *fyne.Container {
-	head := strong(title)
-	head.size = theme.SizeNameSubHeadingText
-	lines := stacked(10, append([]fyne.CanvasObject{head}, rest...)...)
-	return container.NewVBox(inset(lines, gap+8, gap+8))
+	head := bold(title)
+	head.sizeName = theme.SizeNameSubHeadingText
+	lines := vBox(10, append([]fyne.CanvasObject{head}, rest...)...)
+	return container.NewVBox(padded(lines, gap+8, gap+8))
 }

@@ -8,30 +8,29 @@ import (
 	"fyne.io/fyne/v2/test"
 )
 
-// numbers is rows that are numbers.
-type numbers struct{ n, at int }
+// numberRows is a RowModel whose rows show their index.
+type numberRows struct{ n, index int }
 
-func (r *numbers) count() int         { return r.n }
-func (r *numbers) row(i int) rowState { return rowState{cells: []string{fmt.Sprint(i)}} }
-func (r *numbers) chosen() int        { return r.at }
-func (r *numbers) choose(i int)       { r.at = i }
+func (r *numberRows) count() int         { return r.n }
+func (r *numberRows) row(i int) rowState { return rowState{cells: []string{fmt.Sprint(i)}} }
+func (r *numberRows) selectedRow() int   { return r.index }
+func (r *numberRows) selectRow(i int)    { r.index = i }
 
-func openList(t *testing.T, n int) (*rowList, *numbers, fyne.CanvasObject) {
+func openList(t *testing.T, n int) (*rowList, *numberRows, fyne.CanvasObject) {
 	t.Helper()
 	test.NewTempApp(t).Settings().SetTheme(hearthTheme{})
-	rows := &numbers{n: n, at: -1}
-	l := newRowList(&columns{list: []column{{}}, least: 10}, fineRow, rows)
-	o := l.bare()
+	rows := &numberRows{n: n, index: -1}
+	l := newRowList(&columns{list: []column{{}}, minFlexWidth: 10}, denseRowHeight, rows)
+	o := l.content()
 	test.NewTempWindow(t, o).Resize(fyne.NewSize(300, 330))
 	return l, rows, o
 }
 
-// The keyboard moves the selection by rows and pages, and never past the ends.
 func TestListByKeyboard(t *testing.T) {
 	l, rows, _ := openList(t, 100)
 	l.FocusGained()
-	if rows.at != 0 {
-		t.Fatalf("row %d is selected when the keyboard comes", rows.at)
+	if rows.index != 0 {
+		t.Fatalf("selected row on focus = %d, want 0", rows.index)
 	}
 	for _, step := range []struct {
 		key  fyne.KeyName
@@ -47,49 +46,47 @@ func TestListByKeyboard(t *testing.T) {
 		{fyne.KeyTab, 0},
 	} {
 		l.TypedKey(&fyne.KeyEvent{Name: step.key})
-		if rows.at != step.want {
-			t.Errorf("%s selects row %d, want %d", step.key, rows.at, step.want)
+		if rows.index != step.want {
+			t.Errorf("%s selects row %d, want %d", step.key, rows.index, step.want)
 		}
 	}
 	empty, none, _ := openList(t, 0)
 	empty.FocusGained()
 	empty.TypedKey(&fyne.KeyEvent{Name: fyne.KeyDown})
-	if none.at != -1 {
+	if none.index != -1 {
 		t.Error("a row of an empty list is selected")
 	}
 }
 
-// A tap selects the row that is tapped.
 func TestListByPointer(t *testing.T) {
 	_, rows, o := openList(t, 100)
-	test.TapCanvas(fyne.CurrentApp().Driver().CanvasForObject(o), fyne.NewPos(100, 3*(fineRow+1)+10))
-	if rows.at != 3 {
-		t.Errorf("row %d is selected, want 3", rows.at)
+	test.TapCanvas(fyne.CurrentApp().Driver().CanvasForObject(o), fyne.NewPos(100, 3*(denseRowHeight+1)+10))
+	if rows.index != 3 {
+		t.Errorf("row %d is selected, want 3", rows.index)
 	}
 }
 
-// Rows stand one under the other also at the far end of the longest list, where
-// 32-bit floats are coarse.
+// Rows stay evenly spaced at the end of the longest list, where float32 is imprecise.
 func TestLongestList(t *testing.T) {
 	for _, n := range []int{1_000_000, maxRows, 2 * maxRows} {
 		l, _, o := openList(t, n)
 		l.ScrollToBottom()
 		last, seen, end := float32(0), 0, false
 		walk(o, 0, func(r *row, y float32) {
-			if seen > 0 && y-last != fineRow+1 {
-				t.Errorf("of %d, row %s stands %v below the one before", n, r.state.cells[0], y-last)
+			if seen > 0 && y-last != denseRowHeight+1 {
+				t.Errorf("%d rows: row %s is %v below the previous one, want 32", n, r.state.cells[0], y-last)
 			}
 			last = y
 			seen++
 			end = end || r.state.cells[0] == fmt.Sprint(min(n, maxRows)-1)
 		})
 		if seen < 10 || !end {
-			t.Errorf("of %d rows the last ones are not shown", n)
+			t.Errorf("%d rows: the last rows are not shown", n)
 		}
 	}
 }
 
-// walk goes through the rows in something, with how far down each is.
+// walk calls f for each row in o with its vertical position.
 func walk(o fyne.CanvasObject, y float32, f func(*row, float32)) {
 	y += o.Position().Y
 	switch o := o.(type) {
@@ -106,26 +103,25 @@ func walk(o fyne.CanvasObject, y float32, f func(*row, float32)) {
 	}
 }
 
-// Rows that come above keep what is read in its place, but at the beginning
-// they are shown.
-func TestListKeepsItsPlace(t *testing.T) {
+// Inserted rows shift the offset unless the list is at the top.
+func TestPreserveScroll(t *testing.T) {
 	l, rows, _ := openList(t, 1000)
 	rows.n += 3
 	l.Refresh()
-	l.keepPlace(3)
+	l.preserveScroll(3)
 	if got := l.GetScrollOffset(); got != 0 {
-		t.Errorf("the beginning moves to %v", got)
+		t.Errorf("offset = %v, want 0", got)
 	}
 	l.ScrollToOffset(640)
 	rows.n += 3
 	l.Refresh()
-	l.keepPlace(3)
+	l.preserveScroll(3)
 	if got, want := l.GetScrollOffset(), float32(640+3*32); got != want {
-		t.Errorf("the list stands at %v, want %v", got, want)
+		t.Errorf("offset = %v, want %v", got, want)
 	}
 }
 
-// Lists cost no fonts of their own, however often they are shown anew.
+// Showing a list repeatedly must not reload fonts.
 func TestListSharesFonts(t *testing.T) {
 	_, _, o := openList(t, 3)
 	canvas := fyne.CurrentApp().Driver().CanvasForObject(o)
@@ -133,12 +129,12 @@ func TestListSharesFonts(t *testing.T) {
 		o.Refresh()
 		canvas.Capture()
 	}
-	show() // the fonts that all share
-	before := heap()
+	show() // load the shared fonts
+	before := heapInUse()
 	for range 10 {
 		show()
 	}
-	if grown := heap() - before; grown > 16<<20 {
+	if grown := heapInUse() - before; grown > 16<<20 {
 		t.Errorf("a list that was shown 10 times took %d MB", grown>>20)
 	}
 }

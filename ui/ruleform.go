@@ -13,158 +13,158 @@ import (
 )
 
 var (
-	patternNames = []named[patternKind]{
-		{patternEach, "When an event comes"}, {patternCount, "When events come often"}, {patternAbsence, "When no event comes"},
+	patternNames = []option[patternKind]{
+		{patternEach, "When an event occurs"}, {patternCount, "When events repeat"}, {patternAbsence, "When no event occurs"},
 	}
-	unitNames   = []named[byte]{{'S', "seconds"}, {'M', "minutes"}, {'H', "hours"}, {'D', "days"}}
-	actionNames = []named[string]{{actionNotify, "Tell me"}, {actionWebhook, "Call a webhook"}, {actionPublish, "Publish an event"}}
-	pauseNames  = []named[period]{
-		{period{}, "each time"},
-		{period{1, 'M'}, "once a minute at most"},
-		{period{10, 'M'}, "once in ten minutes at most"},
-		{period{1, 'H'}, "once an hour at most"},
-		{period{1, 'D'}, "once a day at most"},
+	unitNames     = []option[byte]{{'S', "seconds"}, {'M', "minutes"}, {'H', "hours"}, {'D', "days"}}
+	actionNames   = []option[string]{{actionNotify, "Notify me"}, {actionWebhook, "Call a webhook"}, {actionPublish, "Publish an event"}}
+	cooldownNames = []option[period]{
+		{period{}, "Every time"},
+		{period{1, 'M'}, "At most once a minute"},
+		{period{10, 'M'}, "At most once in 10 minutes"},
+		{period{1, 'H'}, "At most once an hour"},
+		{period{1, 'D'}, "At most once a day"},
 	}
 
-	// paramHints say what each parameter of an action is, and what stands there if none does.
+	// paramHints holds the label and placeholder of each action parameter.
 	paramHints = map[string]map[string][2]string{
-		actionNotify:  {"title": {"Title", "what it is about"}, "text": {"Text", "{{event.service}} is a field of the event"}},
-		actionWebhook: {"url": {"Address", "https://…"}},
-		actionPublish: {"type": {"Its type", "alarm.raised"}, "message": {"Message", "{{event.service}} is a field of the event"}},
+		actionNotify:  {"title": {"Title", "Notification title"}, "text": {"Text", "Insert event fields like {{event.service}}"}},
+		actionWebhook: {"url": {"URL", "https://…"}},
+		actionPublish: {"type": {"Event type", "alarm.raised"}, "message": {"Message", "Insert event fields like {{event.service}}"}},
 	}
 )
 
-// ruleForm is the form for a rule of the common kind: when … then ….
+// ruleForm edits a simpleRule.
 type ruleForm struct {
-	changed func()
-	setting bool // the form is filled by us, not by the person
+	onChange func()
+	updating bool // suppresses callbacks during programmatic changes
 
-	name, times, within, apart *entry
-	types, streams             *offering
-	pattern, unit, action      *widget.Select
-	pause                      *widget.Select
-	pauses                     []named[period] // to choose from
-	params                     map[string]map[string]*entry
+	name, times, within, groupBy *entry
+	types, streams               *suggestEntry
+	pattern, unit, action        *widget.Select
+	cooldown                     *widget.Select
+	cooldowns                    []option[period] // current options
+	params                       map[string]map[string]*entry
 
-	often, span *fyne.Container
-	asked       map[string]*fyne.Container // what each action asks for
-	content     *fyne.Container
+	timesRow, withinRow *fyne.Container
+	actionFields        map[string]*fyne.Container // by action
+	content             *fyne.Container
 }
 
-func newRuleForm(changed func()) *ruleForm {
-	f := &ruleForm{changed: changed, pauses: pauseNames, params: make(map[string]map[string]*entry), asked: make(map[string]*fyne.Container)}
-	f.name, f.times, f.within, f.apart = f.entry("a name of its own"), f.entry(""), f.entry(""), f.entry("service, or another field; or nothing")
-	f.types, f.streams = newOffering("service.error"), newOffering("the name of a stream")
-	f.types.OnChanged = safely(func(string) { f.edited() })
-	f.streams.OnChanged = safely(func(string) { f.edited() })
-	pick := func(names []string) *widget.Select { return newSelect(names, func(string) { f.edited() }) }
-	f.pattern, f.unit, f.action = pick(namesOf(patternNames)), pick(namesOf(unitNames)), pick(namesOf(actionNames))
-	f.pause = pick(namesOf(pauseNames))
-	f.often = labelled("How many", container.NewBorder(nil, nil, fixedWidth(64, f.times), nil))
-	f.span = labelled("Within", container.NewBorder(nil, nil, fixedWidth(64, f.within), nil, laid(leftMargin(smallGap), outlined(f.unit))))
-	then := stacked(smallGap, outlined(f.action))
+func newRuleForm(onChange func()) *ruleForm {
+	f := &ruleForm{onChange: onChange, cooldowns: cooldownNames, params: make(map[string]map[string]*entry), actionFields: make(map[string]*fyne.Container)}
+	f.name, f.times, f.within, f.groupBy = f.entry("Unique name"), f.entry(""), f.entry(""), f.entry("Optional, such as service")
+	f.types, f.streams = newSuggestEntry("service.error"), newSuggestEntry("Stream name")
+	f.types.OnChanged = guardArg(func(string) { f.onEdit() })
+	f.streams.OnChanged = guardArg(func(string) { f.onEdit() })
+	dropDown := func(names []string) *widget.Select { return newSelect(names, func(string) { f.onEdit() }) }
+	f.pattern, f.unit, f.action = dropDown(optionNames(patternNames)), dropDown(optionNames(unitNames)), dropDown(optionNames(actionNames))
+	f.cooldown = dropDown(optionNames(cooldownNames))
+	f.timesRow = labelled("Number of events", container.NewBorder(nil, nil, fixedWidth(64, f.times), nil))
+	f.withinRow = labelled("Within", container.NewBorder(nil, nil, fixedWidth(64, f.within), nil, newContainer(leftMargin(smallGap), outlined(f.unit))))
+	then := vBox(smallGap, outlined(f.action))
 	for _, action := range actionNames {
 		f.params[action.value] = make(map[string]*entry)
-		f.asked[action.value] = stacked(smallGap)
+		f.actionFields[action.value] = vBox(smallGap)
 		for _, name := range paramNames[action.value] {
 			hint := paramHints[action.value][name]
 			e := f.entry(hint[1])
 			f.params[action.value][name] = e
-			f.asked[action.value].Add(labelled(hint[0], e))
+			f.actionFields[action.value].Add(labelled(hint[0], e))
 		}
-		then.Add(f.asked[action.value])
+		then.Add(f.actionFields[action.value])
 	}
-	then.Add(labelled("How often", outlined(f.pause)))
-	f.content = stacked(gap,
-		stacked(smallGap, outlined(f.pattern), labelled("Of the type", f.types), labelled("In the stream", f.streams), f.often, f.span, labelled("Separately for each", f.apart)),
+	then.Add(labelled("How often", outlined(f.cooldown)))
+	f.content = vBox(gap,
+		vBox(smallGap, outlined(f.pattern), labelled("Event type", f.types), labelled("Stream", f.streams), f.timesRow, f.withinRow, labelled("Group by field", f.groupBy)),
 		then,
-		labelled("What the rule is called", f.name),
+		labelled("Rule name", f.name),
 	)
 	return f
 }
 
-// labelled puts what something is above it.
+// labelled puts a caption above o.
 func labelled(title string, o fyne.CanvasObject) *fyne.Container {
-	return stacked(3, caption(title), o)
+	return vBox(3, caption(title), o)
 }
 
 func (f *ruleForm) entry(hint string) *entry {
 	e := newEntry()
 	e.SetPlaceHolder(hint)
-	e.OnChanged = safely(func(string) { f.edited() })
+	e.OnChanged = guardArg(func(string) { f.onEdit() })
 	return e
 }
 
-// edited is called when the person has changed something.
-func (f *ruleForm) edited() {
-	if !f.setting {
-		f.fit()
-		f.changed()
+func (f *ruleForm) onEdit() {
+	if !f.updating {
+		f.updateFields()
+		f.onChange()
 	}
 }
 
-// fit shows just what the chosen pattern and action ask for.
-func (f *ruleForm) fit() {
-	pattern := valueOf(patternNames, f.pattern)
-	f.often.Hidden = pattern != patternCount
-	f.span.Hidden = pattern == patternEach
-	action := valueOf(actionNames, f.action)
-	for name, asked := range f.asked {
-		asked.Hidden = name != action
+// updateFields shows only the fields of the selected pattern and action.
+func (f *ruleForm) updateFields() {
+	pattern := selectedValue(patternNames, f.pattern)
+	f.timesRow.Hidden = pattern != patternCount
+	f.withinRow.Hidden = pattern == patternEach
+	action := selectedValue(actionNames, f.action)
+	for name, fields := range f.actionFields {
+		fields.Hidden = name != action
 	}
 	f.content.Refresh()
 }
 
-// valueOf returns what is chosen of a list, or the first.
-func valueOf[T comparable](list []named[T], s *widget.Select) T {
+// selectedValue returns the value selected in s, or the first one.
+func selectedValue[T comparable](list []option[T], s *widget.Select) T {
 	return list[max(0, s.SelectedIndex())].value
 }
 
-// show fills the form with a rule of a space.
-func (f *ruleForm) show(space string, o outline) {
-	f.setting = true
-	defer func() { f.setting = false }()
-	f.pauses = pauseNames
-	if nameOf(pauseNames, o.pause, "") == "" { // the text may say any time
-		f.pauses = append(slices.Clone(pauseNames), named[period]{o.pause, "once in " + spell(o.pause) + " at most"})
+// show fills the form without reporting a change.
+func (f *ruleForm) show(space string, o simpleRule) {
+	f.updating = true
+	defer func() { f.updating = false }()
+	f.cooldowns = cooldownNames
+	if optionName(cooldownNames, o.cooldown, "") == "" { // the source can specify any period
+		f.cooldowns = append(slices.Clone(cooldownNames), option[period]{o.cooldown, "At most once in " + periodLabel(o.cooldown)})
 	}
-	f.pause.SetOptions(namesOf(f.pauses))
-	f.pause.SetSelected(nameOf(f.pauses, o.pause, ""))
-	f.pattern.SetSelected(nameOf(patternNames, o.pattern, ""))
-	f.action.SetSelected(nameOf(actionNames, o.action, ""))
+	f.cooldown.SetOptions(optionNames(f.cooldowns))
+	f.cooldown.SetSelected(optionName(f.cooldowns, o.cooldown, ""))
+	f.pattern.SetSelected(optionName(patternNames, o.pattern, ""))
+	f.action.SetSelected(optionName(actionNames, o.action, ""))
 	within := o.within
 	if within == (period{}) {
-		within = period{5, 'M'} // what is offered once it matters
+		within = period{5, 'M'} // default for patterns that need a period
 	}
-	f.unit.SetSelected(nameOf(unitNames, within.unit, ""))
+	f.unit.SetSelected(optionName(unitNames, within.unit, ""))
 	for e, text := range map[*entry]string{
-		f.name: o.name, f.apart: o.apart, f.times: strconv.Itoa(max(o.times, 1)), f.within: strconv.Itoa(within.count),
+		f.name: o.name, f.groupBy: o.groupBy, f.times: strconv.Itoa(max(o.times, 1)), f.within: strconv.Itoa(within.count),
 	} {
 		e.SetText(text)
 	}
 	f.types.SetText(strings.Join(o.types, ", "))
-	f.streams.SetText(joined(space, o.streams))
+	f.streams.SetText(streamList(space, o.streams))
 	for name, e := range f.params[o.action] {
 		e.SetText(o.params[name])
 	}
-	f.fit()
+	f.updateFields()
 }
 
-func spell(p period) string { return strconv.Itoa(p.count) + " " + nameOf(unitNames, p.unit, "") }
+func periodLabel(p period) string {
+	return strconv.Itoa(p.count) + " " + optionName(unitNames, p.unit, "")
+}
 
-// outline is the rule as the form has it, and the space that it is for. What makes no
-// sense the relay refuses, with its place in the text.
-func (f *ruleForm) outline() (space string, o outline) {
-	o = outline{
-		name: strings.TrimSpace(f.name.Text), types: names(f.types.Text), pattern: valueOf(patternNames, f.pattern),
-		apart: strings.TrimSpace(f.apart.Text), pause: valueOf(f.pauses, f.pause), action: valueOf(actionNames, f.action), params: make(map[string]string),
+// value returns the form's space and rule. Validation is left to the relay.
+func (f *ruleForm) value() (space string, o simpleRule) {
+	o = simpleRule{
+		name: strings.TrimSpace(f.name.Text), types: splitNames(f.types.Text), pattern: selectedValue(patternNames, f.pattern),
+		groupBy: strings.TrimSpace(f.groupBy.Text), cooldown: selectedValue(f.cooldowns, f.cooldown), action: selectedValue(actionNames, f.action), params: make(map[string]string),
 	}
-	space, o.streams = parted(f.streams.Text)
+	space, o.streams = parseStreamList(f.streams.Text)
 	if o.pattern == patternCount {
-		o.times = count(f.times)
+		o.times = parseCount(f.times)
 	}
 	if o.pattern != patternEach {
-		o.within = period{count(f.within), valueOf(unitNames, f.unit)}
+		o.within = period{parseCount(f.within), selectedValue(unitNames, f.unit)}
 	}
 	for name, e := range f.params[o.action] {
 		o.params[name] = e.Text
@@ -172,8 +172,8 @@ func (f *ruleForm) outline() (space string, o outline) {
 	return space, o
 }
 
-// count is the number that is typed; 0 if it is none.
-func count(e *entry) int {
+// parseCount returns the number in e, or 0 if it is invalid.
+func parseCount(e *entry) int {
 	n, err := strconv.ParseUint(strings.TrimSpace(e.Text), 10, 31)
 	if err != nil {
 		return 0
@@ -181,8 +181,8 @@ func count(e *entry) int {
 	return int(n)
 }
 
-// names are those that are typed with commas in between.
-func names(text string) []string {
+// splitNames splits a comma-separated list.
+func splitNames(text string) []string {
 	var list []string
 	for name := range strings.SplitSeq(text, ",") {
 		if name = strings.TrimSpace(name); name != "" {
@@ -192,23 +192,24 @@ func names(text string) []string {
 	return list
 }
 
-// joined is how the streams of a rule or a schedule are typed, and parted reads that.
-func joined(space string, streams []string) string {
-	called := make([]string, len(streams))
+// streamList formats streams as a comma-separated list, with their space unless it is the default.
+func streamList(space string, streams []string) string {
+	names := make([]string, len(streams))
 	for i, name := range streams {
-		called[i] = streamName(console.StreamRef{Name: name})
+		names[i] = streamName(console.StreamRef{Name: name})
 	}
-	return spaced(space, strings.Join(called, ", "))
+	return withSpace(space, strings.Join(names, ", "))
 }
 
-func parted(text string) (space string, streams []string) {
+// parseStreamList is the inverse of format.StreamList.
+func parseStreamList(text string) (space string, streams []string) {
 	space, rest, ok := strings.Cut(text, " / ")
 	if !ok {
 		space, rest = defaultSpace, text
 	}
-	streams = names(rest)
+	streams = splitNames(rest)
 	for i, name := range streams {
-		if name == relaysOwn {
+		if name == systemStreamTitle {
 			streams[i] = console.RelayStream
 		}
 	}

@@ -11,33 +11,33 @@ import (
 	"hearth/relay/console"
 )
 
-// ownStreamShort is what the relay's own stream is called where there is little room.
-const ownStreamShort = "this relay"
+// systemStreamShort names the system stream in a narrow column.
+const systemStreamShort = "this relay"
 
-// ruleName is a rule's name, with its space if that needs a mention.
-func ruleName(r console.RuleRef) string { return spaced(r.Space, r.Name) }
+// ruleName returns a rule's name, with its space unless that is the default.
+func ruleName(r console.RuleRef) string { return withSpace(r.Space, r.Name) }
 
-func spaced(space, name string) string {
+func withSpace(space, name string) string {
 	if space == defaultSpace {
 		return name
 	}
 	return space + " / " + name
 }
 
-// streamsShort names the streams of a rule or a schedule in a column.
+// streamsShort summarizes the streams of a rule or schedule for a column.
 func streamsShort(names []string) string {
 	switch {
 	case len(names) != 1:
-		return counted(len(names), "stream", "streams")
+		return plural(len(names), "stream", "streams")
 	case names[0] == console.RelayStream:
-		return ownStreamShort
+		return systemStreamShort
 	default:
 		return names[0]
 	}
 }
 
-// standing is how a rule stands in all of its streams together.
-func standing(r console.Rule) (all console.RuleInStream, names []string) {
+// ruleTotals aggregates a rule's state over its streams and returns their names.
+func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 	for _, s := range r.Streams {
 		names = append(names, s.Stream)
 		all.Behind += s.Behind
@@ -58,39 +58,39 @@ func standing(r console.Rule) (all console.RuleInStream, names []string) {
 	return all, names
 }
 
-// ruleState says in a word or two how a rule is.
+// ruleState returns a short status label and its color.
 func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
-	all, _ := standing(r)
+	all, _ := ruleTotals(r)
 	switch {
 	case all.Trouble != "":
-		return "trouble", theme.ColorNameError
+		return "error", theme.ColorNameError
 	case all.Letters > 0:
-		return counted(all.Letters, "dead letter", "dead letters"), theme.ColorNameError
+		return plural(all.Letters, "dead letter", "dead letters"), theme.ColorNameError
 	case !r.On:
 		return "off", colorMuted
 	case !all.Due.IsZero():
-		return "due " + moment(all.Due, now), theme.ColorNameSuccess
+		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
 	default:
 		return "watching", theme.ColorNameSuccess
 	}
 }
 
-// moment is a time that is near, or was: the hour, with the weekday or the date if that
-// is not today's.
-func moment(t, now time.Time) string {
+// shortTime formats t as a time if it is today, with the weekday if it is near, and otherwise as
+// a date.
+func shortTime(t, now time.Time) string {
 	t, now = t.Local(), now.Local()
-	apart := t.Sub(now).Abs()
+	distance := t.Sub(now).Abs()
 	switch {
-	case apart < day && t.YearDay() == now.YearDay():
+	case distance < day && t.YearDay() == now.YearDay():
 		return t.Format("15:04")
-	case apart < 6*day: // beyond that a weekday could mean two
+	case distance < 6*day: // beyond that a weekday is ambiguous
 		return t.Format("Mon 15:04")
 	default:
 		return t.Format("2006-01-02")
 	}
 }
 
-// runState says in a word or two where a run stands.
+// runState returns a short status label and its color.
 func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
 	if r.Held {
 		return "held", theme.ColorNameWarning
@@ -101,7 +101,7 @@ func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
 	case console.RunRunning:
 		return "running", theme.ColorNamePrimary
 	case console.RunRetrying:
-		return "retrying " + soon(r.NextAt, now), theme.ColorNameWarning
+		return "retrying " + timeUntil(r.NextAt, now), theme.ColorNameWarning
 	case console.RunSucceeded:
 		return "succeeded", theme.ColorNameSuccess
 	case console.RunDeadLettered:
@@ -111,8 +111,8 @@ func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
 	}
 }
 
-// soon says when something comes that is near.
-func soon(t, now time.Time) string {
+// timeUntil formats a time in the near future.
+func timeUntil(t, now time.Time) string {
 	switch wait := t.Sub(now); {
 	case wait < time.Second:
 		return "now"
@@ -121,64 +121,64 @@ func soon(t, now time.Time) string {
 	case wait < time.Hour:
 		return fmt.Sprintf("in %d min", int(wait.Minutes()))
 	default:
-		return "at " + moment(t, now)
+		return "at " + shortTime(t, now)
 	}
 }
 
-// tries says how often a run was tried, and of how many times if that matters still.
-func tries(r console.Run) string {
+// attemptCount formats the number of attempts, with the limit where it is relevant.
+func attemptCount(r console.Run) string {
 	if r.Status == console.RunSucceeded || r.MaxAttempts == 0 || r.Tried == 0 {
 		return number(r.Tried)
 	}
 	return number(r.Tried) + " of " + number(max(r.MaxAttempts, r.Tried))
 }
 
-// trialSentence says what came of trying a rule on what is in a stream.
-func trialSentence(t console.Trial, now time.Time) string {
+// dryRunSummary describes the result of a rule's dry run.
+func dryRunSummary(t console.Trial, now time.Time) string {
 	if t.Events == 0 {
-		return "There is nothing in the stream yet to try it on."
+		return "The stream has no events to test this rule on."
 	}
-	span := "in the last " + strings.TrimPrefix(lasting(now.Sub(t.Since)), "1 ")
-	said := "Would not have fired " + span + "."
+	span := "in the last " + strings.TrimPrefix(roundedDuration(now.Sub(t.Since)), "1 ")
+	text := "Would not have fired " + span + "."
 	if t.Fired > 0 {
-		said = fmt.Sprintf("Would have fired %s %s, last %s.", counted(t.Fired, "time", "times"), span, when(t.Latest, now))
+		text = fmt.Sprintf("Would have fired %s %s, last %s.", plural(t.Fired, "time", "times"), span, pastTime(t.Latest, now))
 	}
 	if t.Fired == 1 {
-		said = fmt.Sprintf("Would have fired once %s, %s.", span, when(t.Latest, now))
+		text = fmt.Sprintf("Would have fired once %s, %s.", span, pastTime(t.Latest, now))
 	}
 	if t.Errors > 0 {
-		said += fmt.Sprintf(" It could not be evaluated at %s: %s", counted(t.Errors, "event", "events"), sentence(t.Error))
+		text += fmt.Sprintf(" Evaluation failed for %s: %s", plural(t.Errors, "event", "events"), sentence(t.Error))
 	}
-	return said
+	return text
 }
 
-// ticksSentence says when a schedule ticks next.
-func ticksSentence(ticks []time.Time) string {
+// ticksSummary lists the next ticks of a schedule.
+func ticksSummary(ticks []time.Time) string {
 	layout := "Mon 2006-01-02 15:04"
 	if len(ticks) > 1 && ticks[1].Sub(ticks[0]) < time.Minute {
 		layout += ":05"
 	}
-	said := make([]string, len(ticks))
+	parts := make([]string, len(ticks))
 	for i, at := range ticks {
-		said[i] = at.Local().Format(layout)
+		parts[i] = at.Local().Format(layout)
 	}
-	return "Would tick next, by the clock here: " + strings.Join(said, ", ") + "."
+	return "Next ticks (local time): " + strings.Join(parts, ", ") + "."
 }
 
-// lasting is a time span in its largest unit.
-func lasting(d time.Duration) string {
+// roundedDuration formats d in whole minutes, hours or days.
+func roundedDuration(d time.Duration) string {
 	switch {
 	case d < time.Hour:
-		return counted(max(1, int(d.Round(time.Minute)/time.Minute)), "minute", "minutes")
+		return plural(max(1, int(d.Round(time.Minute)/time.Minute)), "minute", "minutes")
 	case d < 2*day:
-		return counted(int(d.Round(time.Hour)/time.Hour), "hour", "hours")
+		return plural(int(d.Round(time.Hour)/time.Hour), "hour", "hours")
 	default:
-		return counted(int(d.Round(day)/day), "day", "days")
+		return plural(int(d.Round(day)/day), "day", "days")
 	}
 }
 
-// when is a time that was, as in "last on Tuesday 18:02".
-func when(t, now time.Time) string {
+// pastTime formats t as in "on Tuesday 18:02".
+func pastTime(t, now time.Time) string {
 	t, now = t.Local(), now.Local()
 	switch {
 	case now.Sub(t) < day && t.YearDay() == now.YearDay():

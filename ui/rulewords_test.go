@@ -7,7 +7,6 @@ import (
 	"hearth/relay/console"
 )
 
-// How a rule is, is said in a word or two: what needs its owner first.
 func TestRuleState(t *testing.T) {
 	now := time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local) // a Wednesday
 	for want, r := range map[string]console.Rule{
@@ -17,15 +16,14 @@ func TestRuleState(t *testing.T) {
 		"due Thu 12:00":  {On: true, Streams: []console.RuleInStream{{Due: now.Add(day)}}},
 		"due 2026-04-03": {On: true, Streams: []console.RuleInStream{{Due: now.Add(30 * day)}}},
 		"3 dead letters": {On: true, Streams: []console.RuleInStream{{Letters: 1}, {Letters: 2, Due: now}}},
-		"trouble":        {On: true, Streams: []console.RuleInStream{{Letters: 1}, {Trouble: "its scope is too long"}}},
+		"error":          {On: true, Streams: []console.RuleInStream{{Letters: 1}, {Trouble: "its scope is too long"}}},
 	} {
 		if got, _ := ruleState(r, now); got != want {
-			t.Errorf("it is %q, want %q", got, want)
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
-// Where a run stands, and how often it was tried.
 func TestRunState(t *testing.T) {
 	now := time.Now()
 	for _, test := range []struct {
@@ -39,28 +37,27 @@ func TestRunState(t *testing.T) {
 		{console.Run{Status: console.RunDeadLettered, Tried: 5, MaxAttempts: 3}, "dead letter", "5 of 5"},
 		{console.Run{Status: console.RunSucceeded, Tried: 1, MaxAttempts: 5}, "succeeded", "1"},
 	} {
-		if got, _ := runState(test.run, now); got != test.state || tries(test.run) != test.tries {
-			t.Errorf("it is %q after %q, want %q after %q", got, tries(test.run), test.state, test.tries)
+		if got, _ := runState(test.run, now); got != test.state || attemptCount(test.run) != test.tries {
+			t.Errorf("got %q, %q; want %q, %q", got, attemptCount(test.run), test.state, test.tries)
 		}
 	}
 }
 
-// What a rule would have done is one sentence, and a second one if it had failed.
-func TestTrialSentence(t *testing.T) {
+func TestDryRunSummary(t *testing.T) {
 	now := time.Date(2026, 3, 5, 12, 0, 0, 0, time.Local) // a Thursday
 	since := now.Add(-14 * day)
 	for want, trial := range map[string]console.Trial{
-		"There is nothing in the stream yet to try it on.": {},
-		"Would not have fired in the last 14 days.":        {Events: 9, Since: since},
+		"The stream has no events to test this rule on.": {},
+		"Would not have fired in the last 14 days.":      {Events: 9, Since: since},
 		"Would have fired 3 times in the last 14 days, last on Tuesday 18:02.": {
 			Events: 9, Since: since, Fired: 3, Latest: time.Date(2026, 3, 3, 18, 2, 0, 0, time.Local),
 		},
-		"Would have fired once in the last 20 minutes, today at 11:50. It could not be evaluated at 2 events: There is no service.": {
+		"Would have fired once in the last 20 minutes, today at 11:50. Evaluation failed for 2 events: There is no service.": {
 			Events: 9, Since: now.Add(-20 * time.Minute), Fired: 1, Latest: now.Add(-10 * time.Minute), Errors: 2, Error: "there is no service",
 		},
 	} {
-		if got := trialSentence(trial, now); got != want {
-			t.Errorf("said is %q, want %q", got, want)
+		if got := dryRunSummary(trial, now); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

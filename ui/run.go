@@ -1,5 +1,8 @@
-// Package ui is Hearth's window: what a relay is doing, told to a person. It
-// knows the relay through package console alone.
+// Package ui implements Hearth's desktop window. It accesses the relay only through
+// package console.
+//
+// This package holds the entry point and the main window. Each screen has its own package
+// under internal.
 package ui
 
 import (
@@ -10,66 +13,62 @@ import (
 	"hearth/relay/console"
 )
 
-// appID names the program to the desktop, which shows it where a window has no
-// title.
+// appID identifies the program to the desktop, which shows it for untitled windows.
 const appID = "hearth"
 
-// Options is what the window has to be told.
+// Options configures the window.
 type Options struct {
 	Version string
-	Raise   <-chan struct{} // a value brings the window to the front
-	Failed  <-chan error    // a value says that the relay cannot go on
-	Folder  string          // where the relay's data lies
+	Raise   <-chan struct{} // each value brings the window to the front
+	Failed  <-chan error    // delivers a fatal relay error
+	Folder  string          // the data folder
 
-	// Service says that the relay runs as a service of its own, which goes on
-	// without the window: it is what to do when that does not answer, in
-	// sentences. Empty if the relay runs in this program.
+	// Service is the advice to show when a relay that runs as a separate service does not
+	// respond. It is empty if the relay runs in this process.
 	Service string
 
-	// Lost is called when the display has gone under the window. The program
-	// ends as soon as it returns.
+	// Lost is called when the display connection is lost. The process exits as soon as it
+	// returns.
 	Lost func()
 
-	// Hidden starts in the tray without showing the window. Where there turns
-	// out to be no tray, the window shows.
+	// Hidden starts with only the tray icon. The window opens if no tray appears.
 	Hidden bool
 }
 
-// Run shows the window and returns when the person has ended it or ctx is done.
-// It must be called from the main goroutine, once; HasDisplay says beforehand
-// whether it can. It does not stop the relay. If the relay cannot go on, the
-// person is told, and the error is why.
+// Run shows the window until the user quits or ctx is done. It must be called once, from
+// the main goroutine, after [HasDisplay] succeeds. It does not stop the relay. An error
+// received from o.Failed is shown to the user and returned.
 func Run(ctx context.Context, c console.Console, o Options) error {
 	values, err := c.Settings(ctx)
 	if err != nil {
 		return err
 	}
-	showing, cancel := context.WithCancel(ctx)
+	windowCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
 	a := newApp(o.Version, hearthTheme{values.Theme.Value})
 	w := a.NewWindow("Hearth")
 	w.SetPadded(false)
 	w.SetMaster()
-	w.SetOnClosed(safe(cancel))
+	w.SetOnClosed(guard(cancel))
 
-	side := &aside{ctx: showing}
-	defer side.idle.begin()()
-	s := newShell(c, side)
-	v := newWindow(s, side, w, o)
-	l := newLife(a, w, s, values, o.Service != "")
-	v.live(l)
+	runner := newTaskRunner(windowCtx)
+	defer runner.throttle.Start()()
+	s := newEnv(c, runner)
+	v := newMainWindow(s, runner, w, o)
+	l := newDesktopIntegration(a, w, s, values, o.Service != "")
+	v.attachDesktop(l)
 	w.SetContent(v.content)
-	w.Resize(fyne.NewSize(1180, 760)) // lists with all their columns on a common laptop's screen
+	w.Resize(fyne.NewSize(1180, 760)) // shows all columns and fits a typical laptop screen
 	w.CenterOnScreen()
 
 	onDisplayLost(o.Lost)
-	side.group.Go(func() { v.follow(showing) })
-	side.group.Go(func() { l.follow(showing, side.do) })
+	runner.group.Go(func() { v.runRefreshLoop(windowCtx) })
+	runner.group.Go(func() { l.watchTray(windowCtx, runner.do) })
 	var failure error
-	side.group.Go(func() { failure = hear(showing, o, l, side.do) })
-	// The driver's Quit, unlike the app's, may be called when all is over, as
-	// can happen when a signal ends the toolkit and ctx at once.
+	runner.group.Go(func() { failure = handleEvents(windowCtx, o, l, runner.do) })
+	// Unlike App.Quit, Driver.Quit is safe after Fyne has stopped, which happens when one
+	// signal stops Fyne and cancels ctx.
 	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
 	defer stop()
 
@@ -80,13 +79,13 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 	}
 	a.Run()
 	cancel()
-	side.group.Wait()
+	runner.group.Wait()
 	return failure
 }
 
-// hear does what the rest of the program asks of the window, and returns why
-// the relay cannot go on, if it cannot.
-func hear(ctx context.Context, o Options, l *life, do func(func())) (failure error) {
+// handleEvents serves o.Raise and o.Failed until ctx is done. It returns the relay's fatal error, if
+// any.
+func handleEvents(ctx context.Context, o Options, l *desktopIntegration, do func(func())) (failure error) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -98,8 +97,8 @@ func hear(ctx context.Context, o Options, l *life, do func(func())) (failure err
 			}
 			do(l.show)
 		case err := <-o.Failed:
-			failure, o.Failed = err, nil // once is enough
-			do(func() { l.fail(err) })
+			failure, o.Failed = err, nil // report only the first
+			do(func() { l.showFailure(err) })
 		}
 	}
 }

@@ -16,74 +16,67 @@ import (
 )
 
 const (
-	// attemptsMost is how many attempts are told one by one, the newest ones.
-	attemptsMost = 10
+	// maxAttemptLines is the number of recent attempts listed.
+	maxAttemptLines = 10
 
-	// matchedMost is how many of the events that a rule found are named.
-	matchedMost = 12
+	// maxMatchedEvents is the number of matched events listed.
+	maxMatchedEvents = 12
 )
 
-// runPane shows one run with its attempts, and what can be done about it.
+// runPane shows a run, its attempts and the available operations.
 type runPane struct {
-	shell   *shell
-	console console.Automations
-	ref     console.RunRef // zero for none
-	run     console.Run    // as it is shown
-	out     *lookout
+	*itemPane
+	env      *env
+	console  console.Automations
+	ref      console.RunRef // zero for none
+	run      console.Run
+	reloader *reloader
 
-	name, state       *words
+	state             *label
 	retry, skip, stop *widget.Button
-	trouble           *prose
-	facts             *prose
+	info              *paragraph
 	attempts          *fyne.Container
-	content           *fyne.Container
-	moved             func() // after the pane was opened or closed
+	onToggle          func() // called when the pane opens or closes
 }
 
-func newRunPane(s *shell, a console.Automations, moved func()) *runPane {
+func newRunPane(s *env, a console.Automations, onToggle func()) *runPane {
 	p := &runPane{
-		shell: s, console: a, moved: moved, name: strong(""), state: newWords("", colorMuted),
-		trouble: newTold(theme.ColorNameError), facts: newProse("", colorMuted), attempts: stacked(smallGap),
+		env: s, console: a, onToggle: onToggle, state: newLabel("", colorMuted),
+		info: newParagraph("", colorMuted), attempts: vBox(smallGap),
 	}
-	p.out = &lookout{later: s.later, begin: p.begin, over: func(err error) {
+	p.reloader = &reloader{runAsync: s.runAsync, prepare: p.prepare, onDone: func(err error) {
 		if err != nil {
-			p.say(sentence("the run cannot be shown: " + err.Error()))
+			p.showError(sentence("cannot load the run: " + err.Error()))
 		}
 	}}
-	p.name.shrinks, p.name.middle = true, true
 	p.retry = newIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(console.RetryRun) })
 	p.skip = newButton("Skip", func() { p.operate(console.SkipRun) })
 	p.stop = newButton("Cancel", func() { p.operate(console.CancelRun) })
 	copyID := newCopyButton("", func() string { return p.ref.ID })
-	leave := newIconButton("", theme.CancelIcon(), p.close)
-	leave.Importance = widget.LowImportance
-	open := newButton("Open stream", func() { p.shell.openStream(p.ref.StreamRef) })
+	open := newButton("Open stream", func() { p.env.openStream(p.ref.StreamRef) })
 	open.Importance = widget.LowImportance
-	head := stacked(4, stretched(smallGap, 0, p.name, p.state, copyID.Button, leave), flush(p.retry, p.skip, p.stop, open), p.trouble)
-	p.content = capped(stacked(0, widget.NewSeparator(), inset(head, gap, 4)),
-		container.NewVScroll(inset(stacked(10, p.attempts, p.facts), gap, smallGap)))
-	p.content.Hide()
+	body := container.NewVScroll(padded(vBox(10, p.attempts, p.info), gap, smallGap))
+	p.itemPane = newItemPane(hBoxLeft(p.retry, p.skip, p.stop, open), body, p.close, padded(p.state, smallGap, 0), copyID.Button)
+	p.name.truncateMiddle = true
 	return p
 }
 
-// open shows a run.
 func (p *runPane) open(ref console.RunRef) {
 	if p.ref == ref {
 		return
 	}
 	p.ref, p.run = ref, console.Run{}
-	p.say("")
-	p.out.look()
+	p.showError("")
+	p.reloader.reload()
 }
 
-// look reads the run anew, if one is open.
-func (p *runPane) look() {
+func (p *runPane) reload() {
 	if p.ref != (console.RunRef{}) {
-		p.out.look()
+		p.reloader.reload()
 	}
 }
 
-func (p *runPane) begin() func(context.Context) (func(), error) {
+func (p *runPane) prepare() func(context.Context) (func(), error) {
 	ref := p.ref
 	return func(ctx context.Context) (func(), error) {
 		run, err := p.console.RuleRun(ctx, ref)
@@ -98,33 +91,33 @@ func (p *runPane) begin() func(context.Context) (func(), error) {
 func (p *runPane) show(run console.Run) {
 	p.run = run
 	p.name.set("Run " + run.ID)
-	p.offer(p.retry, console.RetryRun)
-	p.offer(p.skip, console.SkipRun)
-	p.offer(p.stop, console.CancelRun)
-	p.age()
+	p.updateButton(p.retry, console.RetryRun)
+	p.updateButton(p.skip, console.SkipRun)
+	p.updateButton(p.stop, console.CancelRun)
+	p.refreshTimes()
 	if p.content.Hidden {
 		p.content.Show()
-		p.moved()
+		p.onToggle()
 	}
 	p.content.Refresh()
 }
 
-// offer shows the button for an operation if it would do anything.
-func (p *runPane) offer(b *widget.Button, do console.RunOperation) {
-	label := operationName(p.run, do)
+// updateButton shows b only if op applies to the run.
+func (p *runPane) updateButton(b *widget.Button, op console.RunOperation) {
+	label := operationName(p.run, op)
 	b.SetText(label)
 	b.Hidden = label == ""
 }
 
-// operationName is what an operation is called for a run; empty if it makes no sense.
-func operationName(r console.Run, do console.RunOperation) string {
-	switch do {
+// operationName returns the button label for op, or "" if op does not apply to r.
+func operationName(r console.Run, op console.RunOperation) string {
+	switch op {
 	case console.RetryRun:
 		switch {
 		case r.Held:
 			return "Resume"
 		case r.Status == console.RunRetrying:
-			return "Try now"
+			return "Retry now"
 		case r.Status != console.RunSucceeded && r.Status != console.RunPending:
 			return "Retry"
 		}
@@ -142,19 +135,19 @@ func operationName(r console.Run, do console.RunOperation) string {
 	return ""
 }
 
-// operate does something about the run.
-func (p *runPane) operate(do console.RunOperation) {
+// operate applies op to the run in the background.
+func (p *runPane) operate(op console.RunOperation) {
 	ref := p.ref
-	p.say("")
-	p.shell.later(func(ctx context.Context) (func(), error) {
+	p.showError("")
+	p.env.runAsync(func(ctx context.Context) (func(), error) {
 		return func() {
-			p.look()
-			p.shell.look() // lists show it, too
-		}, p.console.OperateRun(ctx, ref, do)
+			p.reload()
+			p.env.reload() // also update the lists
+		}, p.console.OperateRun(ctx, ref, op)
 	}, func(err error) {
 		if ref == p.ref {
-			p.say(sentence(err.Error()))
-			p.look()
+			p.showError(sentence(err.Error()))
+			p.reload()
 		}
 	})
 }
@@ -163,55 +156,47 @@ func (p *runPane) close() {
 	p.ref, p.run = console.RunRef{}, console.Run{}
 	if !p.content.Hidden {
 		p.content.Hide()
-		p.moved()
+		p.onToggle()
 	}
 }
 
-// say puts a sentence into the pane, or takes it away.
-func (p *runPane) say(trouble string) {
-	if p.trouble.tell(trouble) {
-		p.content.Refresh()
-	}
-}
-
-// age tells anew what has to do with time.
-func (p *runPane) age() {
+func (p *runPane) refreshTimes() {
 	if p.run.ID == "" {
 		return
 	}
-	now := p.shell.now()
-	p.state.paint(runState(p.run, now))
-	p.facts.set(runFacts(p.run, now))
-	p.tell(now)
+	now := p.env.now()
+	p.state.setColored(runState(p.run, now))
+	p.info.set(runInfo(p.run, now))
+	p.showAttempts(now)
 }
 
-// tell tells the attempts, the newest first.
-func (p *runPane) tell(now time.Time) {
+// showAttempts lists the attempts, newest first.
+func (p *runPane) showAttempts(now time.Time) {
 	p.attempts.RemoveAll()
 	all := p.run.Attempts
-	for i := range min(len(all), attemptsMost) {
+	for i := range min(len(all), maxAttemptLines) {
 		a := all[len(all)-1-i]
-		color, said := theme.ColorNameError, sentence(a.Error)
+		color, text := theme.ColorNameError, sentence(a.Error)
 		switch {
 		case a.Error != "":
 		case a.Ended.IsZero():
-			color, said = theme.ColorNamePrimary, "It is under way."
+			color, text = theme.ColorNamePrimary, "Running…"
 		default:
-			color, said = theme.ColorNameSuccess, "It went well."
+			color, text = theme.ColorNameSuccess, "Succeeded."
 		}
-		p.attempts.Add(stacked(2, caption(attemptTitle(a, now)), newProse(said, color)))
+		p.attempts.Add(vBox(2, caption(attemptTitle(a, now)), newParagraph(text, color)))
 	}
-	if more := len(all) - attemptsMost; more > 0 {
-		p.attempts.Add(caption("and " + counted(more, "earlier one", "earlier ones")))
+	if more := len(all) - maxAttemptLines; more > 0 {
+		p.attempts.Add(caption("and " + plural(more, "earlier attempt", "earlier attempts")))
 	}
 	if len(all) == 0 {
-		p.attempts.Add(newProse("It has not been tried yet.", colorMuted))
+		p.attempts.Add(newParagraph("No attempts yet.", colorMuted))
 	}
 }
 
-// attemptTitle says which attempt it was, when, and how long it took.
+// attemptTitle formats an attempt's number, start, duration and failure reason.
 func attemptTitle(a console.Attempt, now time.Time) string {
-	title := fmt.Sprintf("Attempt %s · %s", number(a.Number), exact(a.Started, now))
+	title := fmt.Sprintf("Attempt %s · %s", number(a.Number), timestamp(a.Started, now))
 	if took := a.Ended.Sub(a.Started); !a.Ended.IsZero() && took >= 100*time.Millisecond {
 		title += fmt.Sprintf(" · %.1f s", took.Seconds())
 	}
@@ -221,35 +206,39 @@ func attemptTitle(a console.Attempt, now time.Time) string {
 	return title
 }
 
-// runFacts says what set a run off, and how far it has come.
-func runFacts(r console.Run, now time.Time) string {
+// runInfo describes a run's trigger and progress.
+func runInfo(r console.Run, now time.Time) string {
 	var lines []string
 	if r.Held {
-		lines = append(lines, "It came with a backup and may have run already. It waits until you have it resumed or skipped.")
+		lines = append(lines, "This run was restored from a backup and may already have run. It is held until you resume or skip it.")
 	}
 	if r.Step != "" {
-		lines = append(lines, "Done so far: "+sentence(r.Step))
+		lines = append(lines, "Progress: "+sentence(r.Step))
 	}
 	if r.Scope != "" {
 		lines = append(lines, "Scope: "+r.Scope)
 	}
 	lines = append(lines,
-		fmt.Sprintf("The rule %s fired at event %s of %s, %s.", r.Rule, number(r.FiredAt), fullName(r.StreamRef), exact(r.CreatedAt, now)),
-		"Events that it found: "+positions(r.Matched))
+		fmt.Sprintf("Rule %s fired at event %s of %s, %s.", r.Rule, number(r.FiredAt), fullName(r.StreamRef), timestamp(r.CreatedAt, now)),
+		"Triggered by "+positions(r.Matched))
 	return strings.Join(lines, "\n")
 }
 
-// positions names events by their positions.
+// positions formats event positions as in "events #4, #7".
 func positions(list []uint64) string {
 	if len(list) == 0 {
-		return "nothing"
+		return "no event"
 	}
-	var said []string
-	for _, p := range list[:min(len(list), matchedMost)] {
-		said = append(said, number(p))
+	var parts []string
+	for _, p := range list[:min(len(list), maxMatchedEvents)] {
+		parts = append(parts, "#"+number(p))
 	}
-	text := strings.Join(said, " · ")
-	if more := len(list) - len(said); more > 0 {
+	noun := "events "
+	if len(list) == 1 {
+		noun = "event "
+	}
+	text := noun + strings.Join(parts, ", ")
+	if more := len(list) - len(parts); more > 0 {
 		text += " and " + number(more) + " more"
 	}
 	return text

@@ -11,87 +11,87 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// What the toolkit calls runs on the thread that everything else is drawn on;
-// a panic there would end the program, and the relay in it. So whatever a person
-// can press, type or choose goes through here; the linter keeps the toolkit's own
-// constructors shut.
+// A panic in a Fyne callback would end the process, including the relay. Every callback
+// therefore goes through Guard or GuardArg, and the linter forbids Fyne's unguarded
+// constructors outside this file.
 
-// guarded turns a panic into an error: a part of the window that cannot show
-// its matter must not take the relay down with it.
-func guarded[T any](f func() (T, error)) (result T, err error) {
+// recoverValue calls f. It logs a panic and returns it as an error.
+func recoverValue[T any](f func() (T, error)) (result T, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			slog.Error("a part of the window failed", "panic", p, "stack", string(debug.Stack()))
-			err = fmt.Errorf("a fault in this program: %v", p)
+			slog.Error("recovered from a panic in the window", "panic", p, "stack", string(debug.Stack()))
+			err = fmt.Errorf("internal error: %v", p)
 		}
 	}()
 	return f()
 }
 
-// shown is guarded for what only shows something.
-func shown(show func()) error {
-	_, err := guarded(func() (struct{}, error) { show(); return struct{}{}, nil })
+// recoverPanic is like RecoverValue for a function without results.
+func recoverPanic(f func()) error {
+	_, err := recoverValue(func() (struct{}, error) { f(); return struct{}{}, nil })
 	return err
 }
 
-// safe makes of what is to be done when a person does something what tells of a
-// fault over the screen that he is at.
-func safe(f func()) func() {
+// guard wraps a UI callback so that a panic is logged and shown in a dialog.
+func guard(f func()) func() {
 	return func() {
-		if err := shown(f); err != nil {
-			tellFault(err)
+		if err := recoverPanic(f); err != nil {
+			showPanic(err)
 		}
 	}
 }
 
-// safely is safe for what takes a value.
-func safely[T any](f func(T)) func(T) {
-	return func(v T) { safe(func() { f(v) })() }
+// guardArg is like Guard for a callback with one argument.
+func guardArg[T any](f func(T)) func(T) {
+	return func(v T) { guard(func() { f(v) })() }
 }
 
-// stage is the window over which faults are told: the toolkit has windows of its
-// own that nobody sees. It is used on the UI thread only.
-var stage fyne.Window
+// errorWindow is the parent of panic dialogs. It is set explicitly because Fyne also creates
+// invisible windows. UI thread only.
+var errorWindow fyne.Window
 
-// telling is the window that tells of a fault just now, nil if none does. What
-// fails again and again is told once at a time. It is used on the UI thread only.
-var telling fyne.Window
+// setErrorWindow selects the window in which recovered panics are shown.
+func setErrorWindow(w fyne.Window) { errorWindow = w }
 
-// tellFault tells of a fault in the program over what the window shows.
-func tellFault(err error) {
-	w := stage
-	if w == nil || telling == w {
-		return // it is in the log
+// openErrorWindow is the window with an open panic dialog, or nil. It keeps repeated panics from
+// stacking dialogs. UI thread only.
+var openErrorWindow fyne.Window
+
+// showPanic reports a recovered panic in a dialog.
+func showPanic(err error) {
+	w := errorWindow
+	if w == nil || openErrorWindow == w {
+		return // already logged
 	}
-	told := stacked(smallGap,
-		newProse(sentence(err.Error()), theme.ColorNameError),
-		newProse("The relay goes on. If this comes again, start Hearth anew; the log says more about it.", theme.ColorNameForeground),
+	text := vBox(smallGap,
+		newParagraph(sentence(err.Error()), theme.ColorNameError),
+		newParagraph("The relay is still running. If this happens again, restart Hearth. See the log for details.", theme.ColorNameForeground),
 	)
-	d := dialog.NewCustom("That did not work", "Close", told, w)
-	d.SetOnClosed(func() { telling = nil })
-	d.Resize(fyne.NewSize(440, 0)) // wide enough for the sentences on two lines each
-	telling = w
-	if err := shown(d.Show); err != nil {
-		telling = nil
+	d := dialog.NewCustom("Something went wrong", "Close", text, w)
+	d.SetOnClosed(func() { openErrorWindow = nil })
+	d.Resize(fyne.NewSize(440, 0)) // fits each message on two lines
+	openErrorWindow = w
+	if err := recoverPanic(d.Show); err != nil {
+		openErrorWindow = nil
 	}
 }
 
-func newButton(label string, pressed func()) *widget.Button {
-	return widget.NewButton(label, safe(pressed))
+func newButton(label string, onTap func()) *widget.Button {
+	return widget.NewButton(label, guard(onTap))
 }
 
-func newIconButton(label string, icon fyne.Resource, pressed func()) *widget.Button {
-	return widget.NewButtonWithIcon(label, icon, safe(pressed))
+func newIconButton(label string, icon fyne.Resource, onTap func()) *widget.Button {
+	return widget.NewButtonWithIcon(label, icon, guard(onTap))
 }
 
-func newCheck(label string, changed func(bool)) *widget.Check {
-	return widget.NewCheck(label, safely(changed))
+func newCheck(label string, onChange func(bool)) *widget.Check {
+	return widget.NewCheck(label, guardArg(onChange))
 }
 
-func newSelect(options []string, changed func(string)) *widget.Select {
-	return widget.NewSelect(options, safely(changed))
+func newSelect(options []string, onChange func(string)) *widget.Select {
+	return widget.NewSelect(options, guardArg(onChange))
 }
 
-func newMenuItem(label string, chosen func()) *fyne.MenuItem {
-	return fyne.NewMenuItem(label, safe(chosen))
+func newMenuItem(label string, action func()) *fyne.MenuItem {
+	return fyne.NewMenuItem(label, guard(action))
 }

@@ -16,61 +16,58 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// A fault in what a person presses, turns, chooses or types is told where he is,
-// and ends nothing.
-func TestFaultsAreTold(t *testing.T) {
-	s := openScene(t)
+func TestCallbackPanics(t *testing.T) {
+	s := newFixture(t)
 	fault := func() { panic("out of order") }
 	fails := func(string) { fault() }
 	choice := newSelect([]string{"a", "b"}, fails)
 	typed := widget.NewEntry()
-	typed.OnChanged = safely(fails)
+	typed.OnChanged = guardArg(fails)
 	for name, do := range map[string]func(){
 		"button":    func() { test.Tap(newButton("Go", fault)) },
-		"icon":      func() { test.Tap(newIconButton("Go", icon, fault)) },
+		"icon":      func() { test.Tap(newIconButton("Go", appIcon, fault)) },
 		"check":     func() { test.Tap(newCheck("On", func(bool) { fault() })) },
 		"select":    func() { choice.SetSelected("b") },
 		"entry":     func() { typed.SetText("b") },
-		"line":      func() { test.Tap(newPressable(newWords("Go", colorMuted), fault)) },
+		"line":      func() { test.Tap(newClickable(newLabel("Go", colorMuted), fault)) },
 		"menu":      newMenuItem("Go", fault).Action,
-		"work done": func() { s.window.aside.do(fault) },
+		"work done": func() { s.window.runner.do(fault) },
 	} {
 		do()
 		top := s.canvas.Overlays().Top()
 		if top == nil {
-			t.Errorf("%s: nothing is told", name)
+			t.Errorf("%s: no dialog", name)
 			continue
 		}
-		reads(t, top, "That did not work", "A fault in this program: out of order.", "The relay goes on.")
+		wantText(t, top, "Something went wrong", "Internal error: out of order.", "The relay is still running.")
 		test.Tap(findButton(t, top, "Close"))
 	}
 }
 
-// What fails again and again is told once at a time.
-func TestFaultIsToldOnce(t *testing.T) {
-	s := openScene(t)
+func TestRepeatedPanicShowsOneDialog(t *testing.T) {
+	s := newFixture(t)
 	for range 3 {
-		s.window.aside.do(func() { panic("out of order") })
+		s.window.runner.do(func() { panic("out of order") })
 	}
 	if n := len(s.canvas.Overlays().List()); n != 1 {
-		t.Errorf("a fault is told in %d dialogs", n)
+		t.Errorf("got %d dialogs, want 1", n)
 	}
 }
 
-// A row that cannot be shown says so; list and program go on.
+// A row that panics shows the error in its place.
 func TestFaultyRow(t *testing.T) {
-	openScene(t)
-	list := newRowList(&streamColumns, rowHeight, faultyRows{})
+	newFixture(t)
+	list := newRowList(&columns{list: []column{{}}}, rowHeight, faultyRows{})
 	w := test.NewTempWindow(t, list)
 	w.Resize(list.MinSize().AddWidthHeight(800, 200))
-	reads(t, list, "A fault in this program: out of order.")
+	wantText(t, list, "Internal error: out of order.")
 }
 
-// What cannot be drawn leaves its place empty.
+// A raster that panics stays blank.
 func TestFaultyDrawing(t *testing.T) {
-	d := newDrawing(fyne.NewSize(4, 2), func(int, int) image.Image { panic("out of order") })
+	d := newRasterRenderer(fyne.NewSize(4, 2), func(int, int) image.Image { panic("out of order") })
 	if got := d.Objects()[0].(*canvas.Raster).Generator(4, 2).Bounds(); got != image.Rect(0, 0, 4, 2) {
-		t.Errorf("drawn is %v", got)
+		t.Errorf("bounds = %v, want 4x2", got)
 	}
 }
 
@@ -78,11 +75,11 @@ type faultyRows struct{}
 
 func (faultyRows) count() int       { return 3 }
 func (faultyRows) row(int) rowState { panic("out of order") }
-func (faultyRows) chosen() int      { return -1 }
-func (faultyRows) choose(int)       {}
+func (faultyRows) selectedRow() int { return -1 }
+func (faultyRows) selectRow(int)    {}
 
-// Every function that the toolkit is given for what a person does goes through
-// safe.go; its constructors are the linter's.
+// Every callback passed to Fyne goes through Guard or GuardArg. The linter checks the
+// constructors.
 func TestCallbacksAreGuarded(t *testing.T) {
 	files, err := filepath.Glob("*.go")
 	if err != nil {
@@ -98,9 +95,9 @@ func TestCallbacksAreGuarded(t *testing.T) {
 		return ok && (f.Name == "safe" || f.Name == "safely")
 	}
 	setters := []string{"AddListener", "AddShortcut", "NewCustomConfirm", "SetCloseIntercept", "SetOnClosed", "SetOnTypedKey", "SetOnTypedRune"}
-	check := func(at ast.Node, name string, of ...ast.Expr) {
-		if !slices.ContainsFunc(of, guarded) {
-			t.Errorf("%s: the function that %s is given is not safe", set.Position(at.Pos()), name)
+	check := func(at ast.Node, name string, key ...ast.Expr) {
+		if !slices.ContainsFunc(key, guarded) {
+			t.Errorf("%s: callback for %s is not guarded", set.Position(at.Pos()), name)
 		}
 	}
 	seen := 0
@@ -136,11 +133,11 @@ func TestCallbacksAreGuarded(t *testing.T) {
 		})
 	}
 	if seen == 0 {
-		t.Error("no function for what a person does was found")
+		t.Error("found no callbacks")
 	}
 }
 
-// isCallback says whether the toolkit calls what a field of this name holds.
+// isCallback reports whether name has the form of a Fyne callback field.
 func isCallback(name string) bool {
 	after, on := strings.CutPrefix(name, "On")
 	return on && after != "" && 'A' <= after[0] && after[0] <= 'Z'

@@ -17,53 +17,52 @@ import (
 	"hearth/relay/console/render"
 )
 
-// saver is a button that writes all bytes of an entry to a file.
-type saver struct {
+// saveButton saves a complete entry to a file.
+type saveButton struct {
 	*widget.Button
-	shell  *shell
-	what   func() saved
-	told   func(string) // what was done
-	failed func(string) // why nothing was, or nothing if it was
+	env     *env
+	target  func() saveTarget
+	onSaved func(string) // receives a confirmation
+	onError func(string) // receives an error message, or "" on success
 }
 
-// saved is an entry with the name that is proposed for its file.
-type saved struct {
+// saveTarget identifies an entry and suggests a file name.
+type saveTarget struct {
 	ref      console.StreamRef
 	position uint64
 	name     string
 }
 
-func newSaver(s *shell, what func() saved, told, failed func(string)) *saver {
-	v := &saver{shell: s, what: what, told: told, failed: failed}
-	v.Button = newIconButton("", theme.DocumentSaveIcon(), v.ask)
+func newSaveButton(s *env, target func() saveTarget, onSaved, onError func(string)) *saveButton {
+	v := &saveButton{env: s, target: target, onSaved: onSaved, onError: onError}
+	v.Button = newIconButton("", theme.DocumentSaveIcon(), v.chooseFile)
 	v.Importance = widget.LowImportance
 	return v
 }
 
-// ask lets the person choose a file.
-func (v *saver) ask() {
-	what := v.what()
+func (v *saveButton) chooseFile() {
+	target := v.target()
 	d := dialog.NewFileSave(func(file fyne.URIWriteCloser, err error) {
-		safe(func() {
+		guard(func() {
 			switch {
 			case err != nil:
-				v.failed(sentence("the file cannot be written: " + err.Error()))
-			case file != nil: // not given up
-				v.to(file, what)
+				v.onError(sentence("cannot write the file: " + err.Error()))
+			case file != nil: // nil if cancelled
+				v.writeFile(file, target)
 			}
 		})()
 	}, windowOf(v.Button))
-	d.SetFileName(what.name)
+	d.SetFileName(target.name)
 	d.Show()
-	d.Resize(dialogSize(v.Button)) // which it can take only once it is shown
+	d.Resize(dialogSize(v.Button)) // works only after Show
 }
 
-// to writes all bytes of an entry to a file, or leaves none.
-func (v *saver) to(file fyne.URIWriteCloser, what saved) {
+// writeFile writes the entry to file and deletes the file on failure.
+func (v *saveButton) writeFile(file fyne.URIWriteCloser, target saveTarget) {
 	v.Disable() // one at a time
 	name := file.URI().Name()
-	v.shell.later(func(ctx context.Context) (func(), error) {
-		data, err := v.shell.console.EntryData(ctx, what.ref, what.position)
+	v.env.runAsync(func(ctx context.Context) (func(), error) {
+		data, err := v.env.console.EntryData(ctx, target.ref, target.position)
 		if err == nil {
 			_, err = io.Writer(file).Write(data)
 		}
@@ -72,20 +71,19 @@ func (v *saver) to(file fyne.URIWriteCloser, what saved) {
 		}
 		return func() {
 			v.Enable()
-			v.failed("")
-			v.told(fmt.Sprintf("Saved as %s, %s.", name, counted(len(data), "byte", "bytes")))
+			v.onError("")
+			v.onSaved(fmt.Sprintf("Saved as %s, %s.", name, plural(len(data), "byte", "bytes")))
 		}, nil
 	}, func(err error) {
 		v.Enable()
-		v.failed(sentence("the entry is not saved: " + err.Error()))
+		v.onError(sentence("cannot save the entry: " + err.Error()))
 	})
 }
 
-// extensions are what files of each kind are called.
 var extensions = map[render.Kind]string{render.KindJSON: "json", render.KindCBOR: "cbor", render.KindText: "txt", kindHex: "bin"}
 
-// fileName proposes a name for an entry's file. A stream's name is one for a file
-// as well, but for signs that some systems give a meaning.
+// fileName suggests a file name for an entry. It replaces characters that are special on some
+// systems.
 func fileName(stream string, position uint64, kind render.Kind) string {
 	plain := strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`/\:*?"<>|`, r) {
@@ -96,7 +94,7 @@ func fileName(stream string, position uint64, kind render.Kind) string {
 	return fmt.Sprintf("%s-%d.%s", strings.TrimLeft(plain, "."), position, extensions[kind])
 }
 
-// windowOf is the window that an object is in.
+// windowOf returns the window that contains o.
 func windowOf(o fyne.CanvasObject) fyne.Window {
 	driver := fyne.CurrentApp().Driver()
 	c := driver.CanvasForObject(o)
@@ -105,12 +103,11 @@ func windowOf(o fyne.CanvasObject) fyne.Window {
 			return w
 		}
 	}
-	return driver.AllWindows()[0] // an object that is not shown, and there is but one window
+	return driver.AllWindows()[0] // o is not on screen, and there is only one window
 }
 
-// dialogSize is that of a dialog with lists, which by itself would be as small as
-// it can.
+// dialogSize returns a size for a dialog with a list, whose minimum size is too small.
 func dialogSize(o fyne.CanvasObject) fyne.Size {
-	around := windowOf(o).Canvas().Size()
-	return fyne.NewSize(min(around.Width-4*gap, readable), min(around.Height-4*gap, 520))
+	window := windowOf(o).Canvas().Size()
+	return fyne.NewSize(min(window.Width-4*gap, readableWidth), min(window.Height-4*gap, 520))
 }

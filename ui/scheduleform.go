@@ -12,119 +12,116 @@ import (
 )
 
 var (
-	tickNames = []named[tickKind]{
-		{ticksDaily, "At a time of the day"}, {ticksEvery, "Every so often"}, {ticksCron, "As a cron expression says"},
+	tickNames = []option[tickKind]{
+		{ticksDaily, "At a time of day"}, {ticksEvery, "At an interval"}, {ticksCron, "Cron expression"},
 	}
-	missedNames = []named[string]{{missedLatest, "only the latest comes"}, {missedAll, "all of them come"}}
-	dayNames    = []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
+	catchUpNames = []option[string]{{catchUpLatest, "Send only the latest"}, {catchUpAll, "Send all"}}
+	dayNames     = []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
 )
 
-// workdays is how many days have their names in the first line.
+// workdays is the number of days in the first row.
 const workdays = 5
 
-// scheduleForm is the form for a schedule.
+// scheduleForm edits a simpleSchedule.
 type scheduleForm struct {
-	changed func()
-	setting bool // the form is filled by us, not by the person
+	onChange func()
+	updating bool // suppresses callbacks during programmatic changes
 
-	kind, unit, missed       *widget.Select
+	kind, unit, catchUp      *widget.Select
 	clock, count, cron, name *entry
-	zone, streams            *offering
-	weekdays                 []int // that are chosen, in their order
+	zone, streams            *suggestEntry
+	weekdays                 []int // selected days, sorted
 	days                     []*tab
-	wrong                    *prose // with the time of the day
+	errorText                *paragraph // invalid time or days
 
-	asked   map[tickKind]*fyne.Container // what each kind asks for
-	zoned   *fyne.Container
-	content *fyne.Container
+	kindFields map[tickKind]*fyne.Container
+	zoneRow    *fyne.Container
+	content    *fyne.Container
 }
 
-func newScheduleForm(changed func()) *scheduleForm {
-	f := &scheduleForm{changed: changed, wrong: newTold(theme.ColorNameError)}
-	edited := func(string) { f.edited() }
-	f.kind, f.unit, f.missed = newSelect(namesOf(tickNames), edited), newSelect(namesOf(unitNames), edited), newSelect(namesOf(missedNames), edited)
+func newScheduleForm(onChange func()) *scheduleForm {
+	f := &scheduleForm{onChange: onChange, errorText: newMessage(theme.ColorNameError)}
+	edited := func(string) { f.onEdit() }
+	f.kind, f.unit, f.catchUp = newSelect(optionNames(tickNames), edited), newSelect(optionNames(unitNames), edited), newSelect(optionNames(catchUpNames), edited)
 	f.clock, f.count, f.cron, f.name = newEntry(), newEntry(), newEntry(), newEntry()
 	f.cron.SetPlaceHolder("minute hour day month weekday")
-	f.name.SetPlaceHolder("a name of its own")
-	f.zone, f.streams = newOffering("UTC"), newOffering("the name of a stream")
-	f.zone.offer(slices.Compact([]string{zone(), "UTC"}))
+	f.name.SetPlaceHolder("Unique name")
+	f.zone, f.streams = newSuggestEntry("UTC"), newSuggestEntry("Stream name")
+	f.zone.suggest(slices.Compact([]string{localZone(), "UTC"}))
 	for _, e := range []*widget.Entry{&f.clock.Entry, &f.count.Entry, &f.cron.Entry, &f.name.Entry, &f.zone.Entry, &f.streams.Entry} {
-		e.OnChanged = safely(edited)
+		e.OnChanged = guardArg(edited)
 	}
 	for i, name := range dayNames {
-		f.days = append(f.days, newTab(name, func() { f.press(i + 1) }))
+		f.days = append(f.days, newTab(name, func() { f.toggleDay(i + 1) }))
 	}
 	line := func(days []*tab) fyne.CanvasObject {
-		l := beside(2)
+		l := hBox(2)
 		for _, d := range days {
-			l.Add(d.pressable)
+			l.Add(d.clickable)
 		}
 		return l
 	}
 	short := func(e *entry) *fyne.Container { return fixedWidth(64, e) }
-	f.asked = map[tickKind]*fyne.Container{
-		ticksDaily: stacked(smallGap,
-			labelled("At", container.NewBorder(nil, nil, short(f.clock), nil)),
-			labelled("On", stacked(0, line(f.days[:workdays]), line(f.days[workdays:]))), f.wrong),
-		ticksEvery: labelled("Every", container.NewBorder(nil, nil, short(f.count), nil, laid(leftMargin(smallGap), outlined(f.unit)))),
+	f.kindFields = map[tickKind]*fyne.Container{
+		ticksDaily: vBox(smallGap,
+			labelled("Time", container.NewBorder(nil, nil, short(f.clock), nil)),
+			labelled("Days", vBox(0, line(f.days[:workdays]), line(f.days[workdays:]))), f.errorText),
+		ticksEvery: labelled("Every", container.NewBorder(nil, nil, short(f.count), nil, newContainer(leftMargin(smallGap), outlined(f.unit)))),
 		ticksCron:  labelled("Minute, hour, day, month and weekday", f.cron),
 	}
-	f.zoned = labelled("In the time zone", f.zone)
-	when := stacked(smallGap, outlined(f.kind))
+	f.zoneRow = labelled("Time zone", f.zone)
+	when := vBox(smallGap, outlined(f.kind))
 	for _, kind := range tickNames {
-		when.Add(f.asked[kind.value])
+		when.Add(f.kindFields[kind.value])
 	}
-	when.Add(f.zoned)
-	f.content = stacked(gap, when,
-		stacked(smallGap, labelled("Into the stream", f.streams), labelled("If ticks were missed", outlined(f.missed))),
-		labelled("What the schedule is called", f.name),
+	when.Add(f.zoneRow)
+	f.content = vBox(gap, when,
+		vBox(smallGap, labelled("Stream", f.streams), labelled("Missed ticks", outlined(f.catchUp))),
+		labelled("Schedule name", f.name),
 	)
 	return f
 }
 
-// press chooses a weekday, or does not choose it any more.
-func (f *scheduleForm) press(day int) {
-	at, chosen := slices.BinarySearch(f.weekdays, day)
-	if chosen {
+func (f *scheduleForm) toggleDay(day int) {
+	at, selected := slices.BinarySearch(f.weekdays, day)
+	if selected {
 		f.weekdays = slices.Delete(slices.Clone(f.weekdays), at, at+1)
 	} else {
 		f.weekdays = slices.Insert(slices.Clone(f.weekdays), at, day)
 	}
-	f.edited()
+	f.onEdit()
 }
 
-// edited is called when the person has changed something.
-func (f *scheduleForm) edited() {
-	if f.setting {
+func (f *scheduleForm) onEdit() {
+	if f.updating {
 		return
 	}
-	f.fit()
-	f.changed()
+	f.updateFields()
+	f.onChange()
 }
 
-// fit shows just what the chosen kind asks for, and what is wrong with that.
-func (f *scheduleForm) fit() {
-	kind := valueOf(tickNames, f.kind)
-	for k, asked := range f.asked {
-		asked.Hidden = k != kind
+// updateFields shows only the fields of the selected kind and validates them.
+func (f *scheduleForm) updateFields() {
+	kind := selectedValue(tickNames, f.kind)
+	for k, fields := range f.kindFields {
+		fields.Hidden = k != kind
 	}
-	f.zoned.Hidden = kind == ticksEvery
+	f.zoneRow.Hidden = kind == ticksEvery
 	for i, d := range f.days {
-		d.setChosen(slices.Contains(f.weekdays, i+1))
+		d.setSelected(slices.Contains(f.weekdays, i+1))
 	}
-	f.wrong.tell("")
+	f.errorText.setOrHide("")
 	if kind == ticksDaily {
-		_, t := f.timetable()
-		cron, wrong := t.daily()
-		f.wrong.tell(wrong)
-		f.fill(func() { f.cron.SetText(cron) }) // whoever turns to that goes on from there
+		_, t := f.value()
+		cron, problem := t.daily()
+		f.errorText.setOrHide(problem)
+		f.update(func() { f.cron.SetText(cron) }) // a starting point if the user switches to cron
 	}
 	f.content.Refresh()
 }
 
-// show fills the form with a schedule of a space. What its kind does not have is offered
-// once that matters.
-func (f *scheduleForm) show(space string, t timetable) {
+// show fills the form without reporting a change. Fields of the other kinds get defaults.
+func (f *scheduleForm) show(space string, t simpleSchedule) {
 	if t.kind != ticksDaily {
 		t.clock, t.weekdays = "07:00", everyWeekday
 	}
@@ -132,35 +129,34 @@ func (f *scheduleForm) show(space string, t timetable) {
 		t.every = period{15, 'M'}
 	}
 	f.weekdays = t.weekdays
-	f.fill(func() {
-		f.kind.SetSelected(nameOf(tickNames, t.kind, ""))
-		f.unit.SetSelected(nameOf(unitNames, t.every.unit, ""))
-		f.missed.SetSelected(nameOf(missedNames, t.missed, ""))
+	f.update(func() {
+		f.kind.SetSelected(optionName(tickNames, t.kind, ""))
+		f.unit.SetSelected(optionName(unitNames, t.every.unit, ""))
+		f.catchUp.SetSelected(optionName(catchUpNames, t.catchUp, ""))
 		f.clock.SetText(t.clock)
 		f.count.SetText(strconv.Itoa(t.every.count))
 		f.cron.SetText(t.cron)
 		f.zone.SetText(t.zone)
-		f.streams.SetText(joined(space, t.streams))
+		f.streams.SetText(streamList(space, t.streams))
 		f.name.SetText(t.name)
 	})
-	f.fit()
+	f.updateFields()
 }
 
-// fill has us, not the person, set what is in the form.
-func (f *scheduleForm) fill(set func()) {
-	f.setting = true
-	defer func() { f.setting = false }()
+// update calls set with change callbacks suppressed.
+func (f *scheduleForm) update(set func()) {
+	f.updating = true
+	defer func() { f.updating = false }()
 	set()
 }
 
-// timetable is the schedule as the form has it, and the space that it is for. What makes
-// no sense the relay refuses, with its place in the text.
-func (f *scheduleForm) timetable() (space string, t timetable) {
-	t = timetable{
-		name: strings.TrimSpace(f.name.Text), kind: valueOf(tickNames, f.kind), every: period{count(f.count), valueOf(unitNames, f.unit)},
+// value returns the form's space and schedule. Validation is left to the relay.
+func (f *scheduleForm) value() (space string, t simpleSchedule) {
+	t = simpleSchedule{
+		name: strings.TrimSpace(f.name.Text), kind: selectedValue(tickNames, f.kind), every: period{parseCount(f.count), selectedValue(unitNames, f.unit)},
 		clock: strings.TrimSpace(f.clock.Text), weekdays: f.weekdays, cron: strings.TrimSpace(f.cron.Text),
-		zone: strings.TrimSpace(f.zone.Text), missed: valueOf(missedNames, f.missed),
+		zone: strings.TrimSpace(f.zone.Text), catchUp: selectedValue(catchUpNames, f.catchUp),
 	}
-	space, t.streams = parted(f.streams.Text)
+	space, t.streams = parseStreamList(f.streams.Text)
 	return space, t
 }

@@ -14,50 +14,48 @@ import (
 	"hearth/relay/console"
 )
 
-// mistakesMost is how many mistakes are told at once: who mends these sees the others.
-const mistakesMost = 3
+// maxErrors is the number of errors listed at once. Fixing them reveals the rest.
+const maxErrors = 3
 
-// script is a text for the relay that a person writes, with what is wrong in it below.
-type script struct {
-	text     *scriptEntry
-	said     *prose // what came of it
-	mistakes *fyne.Container
-	below    *fyne.Container
-	content  *fyne.Container
+// sourceEditor is a text editor with a preview or validation errors below it.
+type sourceEditor struct {
+	text    *sourceEntry
+	message *paragraph
+	errors  *fyne.Container
+	footer  *fyne.Container
+	content *fyne.Container
 }
 
-func newScript(changed func(text string)) *script {
-	v := &script{text: newScriptEntry(), said: newProse("", colorMuted), mistakes: stacked(0)}
-	v.text.OnChanged = safely(changed)
-	v.below = stacked(0, widget.NewSeparator(), inset(stacked(4, v.said, inset(v.mistakes, -smallGap, 0)), gap, 10))
-	v.content = container.NewBorder(nil, v.below, nil, nil, inset(v.text, smallGap, smallGap))
+func newSourceEditor(onChange func(text string)) *sourceEditor {
+	v := &sourceEditor{text: newSourceEntry(), message: newParagraph("", colorMuted), errors: vBox(0)}
+	v.text.OnChanged = guardArg(onChange)
+	v.footer = vBox(0, widget.NewSeparator(), padded(vBox(4, v.message, padded(v.errors, -smallGap, 0)), gap, 10))
+	v.content = container.NewBorder(nil, v.footer, nil, nil, padded(v.text, smallGap, smallGap))
 	return v
 }
 
-// say tells what came of the text.
-func (v *script) say(text string, color fyne.ThemeColorName) {
-	v.mistakes.RemoveAll()
-	v.said.paint(text, color)
+func (v *sourceEditor) showMessage(text string, color fyne.ThemeColorName) {
+	v.errors.RemoveAll()
+	v.message.setColored(text, color)
 	v.content.Refresh()
 }
 
-// refuse tells what is wrong with the text, each mistake as a way to its line.
-func (v *script) refuse(err error, color fyne.ThemeColorName) {
-	var wrong *console.TextError
-	if !errors.As(err, &wrong) || len(wrong.Mistakes) == 0 {
-		v.say(sentence(err.Error()), color)
+// showErrors displays err. Each validation error links to its line.
+func (v *sourceEditor) showErrors(err error, color fyne.ThemeColorName) {
+	var textErr *console.TextError
+	if !errors.As(err, &textErr) || len(textErr.Mistakes) == 0 {
+		v.showMessage(sentence(err.Error()), color)
 		return
 	}
-	v.say(counted(len(wrong.Mistakes), "thing is not right yet:", "things are not right yet:"), color)
-	for _, m := range wrong.Mistakes[:min(len(wrong.Mistakes), mistakesMost)] {
-		lines := stacked(1, caption(mistakePlace(m)), newProse(sentence(m.Reason), theme.ColorNameForeground))
-		v.mistakes.Add(newPressable(inset(lines, smallGap, 3), func() { v.text.goTo(m.Line) }))
+	v.showMessage(plural(len(textErr.Mistakes), "problem:", "problems:"), color)
+	for _, m := range textErr.Mistakes[:min(len(textErr.Mistakes), maxErrors)] {
+		lines := vBox(1, caption(errorLocation(m)), newParagraph(sentence(m.Reason), theme.ColorNameForeground))
+		v.errors.Add(newClickable(padded(lines, smallGap, 3), func() { v.text.goTo(m.Line) }))
 	}
 	v.content.Refresh()
 }
 
-// mistakePlace says where a mistake is.
-func mistakePlace(m console.Mistake) string {
+func errorLocation(m console.Mistake) string {
 	var parts []string
 	if m.Line > 0 {
 		parts = append(parts, fmt.Sprintf("Line %d", m.Line))
@@ -66,33 +64,33 @@ func mistakePlace(m console.Mistake) string {
 		parts = append(parts, m.Place)
 	}
 	if len(parts) == 0 {
-		return "The whole text"
+		return "Entire text"
 	}
 	return strings.Join(parts, " · ")
 }
 
-// scriptEntry is an entry of many lines for a text that machines read.
-type scriptEntry struct {
+// sourceEntry is a multi-line monospace text field.
+type sourceEntry struct {
 	widget.Entry
 }
 
-func newScriptEntry() *scriptEntry {
-	e := &scriptEntry{}
+func newSourceEntry() *sourceEntry {
+	e := &sourceEntry{}
 	e.MultiLine, e.Wrapping = true, fyne.TextWrapOff
 	e.TextStyle.Monospace = true
 	e.ExtendBaseWidget(e)
 	return e
 }
 
-// AcceptsTab leaves the key that goes to the next control to the window.
-func (e *scriptEntry) AcceptsTab() bool { return false }
+// AcceptsTab returns false so that Tab moves the focus.
+func (e *sourceEntry) AcceptsTab() bool { return false }
 
-// TypedShortcut and TypedKey do as those of an entry.
-func (e *scriptEntry) TypedShortcut(s fyne.Shortcut) { typedShortcut(e, &e.Entry, s) }
-func (e *scriptEntry) TypedKey(k *fyne.KeyEvent)     { typedKey(e, &e.Entry, k) }
+// TypedShortcut and TypedKey forward the window's shortcuts.
+func (e *sourceEntry) TypedShortcut(s fyne.Shortcut) { typedShortcut(e, &e.Entry, s) }
+func (e *sourceEntry) TypedKey(k *fyne.KeyEvent)     { typedKey(e, &e.Entry, k) }
 
-// goTo marks a line, from 1 on.
-func (e *scriptEntry) goTo(line int) {
+// goTo selects a line, counting from 1.
+func (e *sourceEntry) goTo(line int) {
 	if line < 1 || line > strings.Count(e.Text, "\n")+1 {
 		return
 	}

@@ -15,21 +15,21 @@ import (
 	"hearth/relay/console"
 )
 
-// setting is a value that is typed, or just shown if it is fixed.
-type setting struct {
+// textSetting is a text field, or a label if a flag or environment variable fixes the value.
+type textSetting struct {
 	entry  *entry
 	fixed  *widget.Label // selectable; a disabled entry would be hard to read
-	origin *prose
+	origin *paragraph
 	stack  *fyne.Container
-	was    string
-	from   console.Origin // of what holds
+	saved  string
+	source console.Origin // origin of the saved value
 }
 
-func newSetting(changed func()) *setting {
-	s := &setting{entry: newEntry(), fixed: widget.NewLabel(""), origin: remark("")}
-	s.entry.OnChanged = safely(func(string) {
-		s.tellOrigin()
-		changed()
+func newTextSetting(onChange func()) *textSetting {
+	s := &textSetting{entry: newEntry(), fixed: widget.NewLabel(""), origin: smallPrint("")}
+	s.entry.OnChanged = guardArg(func(string) {
+		s.updateOrigin()
+		onChange()
 	})
 	s.fixed.Selectable = true
 	s.fixed.Hide()
@@ -37,71 +37,69 @@ func newSetting(changed func()) *setting {
 	return s
 }
 
-// unindented aligns a label with the entries, which begin further left.
+// unindented removes a label's horizontal padding to align it with text fields.
 func unindented(l *widget.Label) fyne.CanvasObject {
-	return inset(laid(borderless{l.Theme}, l), 0, 7)
+	return padded(newContainer(borderless{l.Theme}, l), 0, 7)
 }
 
-// field is one line of a form: what it is about, and below its value what there
-// is to say about that.
-func field(title, hint string, value fyne.CanvasObject, below ...fyne.CanvasObject) fyne.CanvasObject {
-	label := stacked(2, strong(title), caption(hint))
-	lines := stacked(5, append([]fyne.CanvasObject{value}, below...)...)
-	return inset(container.NewBorder(nil, nil, fixedWidth(210, label), nil, lines), gap, 12)
+// formRow shows a title and hint next to a control, with optional notes below the control.
+func formRow(title, hint string, value fyne.CanvasObject, below ...fyne.CanvasObject) fyne.CanvasObject {
+	label := vBox(2, bold(title), caption(hint))
+	lines := vBox(5, append([]fyne.CanvasObject{value}, below...)...)
+	return padded(container.NewBorder(nil, nil, fixedWidth(210, label), nil, lines), gap, 12)
 }
 
-// unpadded takes back the margins of a section, for lines that bring their own.
-func unpadded(o fyne.CanvasObject) fyne.CanvasObject { return inset(o, -gap, -6) }
+// unpadded cancels the padding of a Section for rows that have their own.
+func unpadded(o fyne.CanvasObject) fyne.CanvasObject { return padded(o, -gap, -6) }
 
-// show takes a new value in; what the person is typing stays.
-func (s *setting) show(value string, origin console.Origin, fixed bool) {
+// show sets the saved value and keeps unsaved input.
+func (s *textSetting) show(value string, origin console.Origin, fixed bool) {
 	typed := s.entry.Text
-	if typed == s.was {
+	if typed == s.saved {
 		typed = value
 	}
-	s.was = value
+	s.saved = value
 	s.fixed.SetText(value)
 	s.entry.SetText(typed)
 	s.entry.Hidden, s.fixed.Hidden = fixed, !fixed
-	s.from = origin
-	s.tellOrigin()
+	s.source = origin
+	s.updateOrigin()
 	s.stack.Refresh()
 }
 
-// tellOrigin says where the value comes from that stands there.
-func (s *setting) tellOrigin() {
+func (s *textSetting) updateOrigin() {
 	if s.changed() != nil {
-		s.origin.set("Not saved yet.")
+		s.origin.setOrHide("Not saved yet.")
 	} else {
-		s.origin.set(originSentence(s.from))
+		s.origin.setOrHide(originNote(s.source))
 	}
 }
 
-// changed returns what was typed, nil if that is what already holds.
-func (s *setting) changed() *string {
+// changed returns the input, or nil if it equals the saved value.
+func (s *textSetting) changed() *string {
 	typed := strings.TrimSpace(s.entry.Text)
-	if s.entry.Hidden || typed == s.was {
+	if s.entry.Hidden || typed == s.saved {
 		return nil
 	}
 	return &typed
 }
 
-// changedNumber is changed for a whole number of so many bits. The error says that what was
-// typed is none, in a sentence that ends with what it should be.
-func (s *setting) changedNumber(bits int, what string) (*int, error) {
+// changedNumber is like changed for an unsigned integer of the given bit size. The name and hint
+// appear in the error.
+func (s *textSetting) changedNumber(bits int, name, hint string) (*int, error) {
 	typed := s.changed()
 	if typed == nil {
 		return nil, nil
 	}
 	n, err := strconv.ParseUint(*typed, 10, bits)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no %s", *typed, what)
+		return nil, fmt.Errorf("invalid %s %q: %s", name, *typed, hint)
 	}
 	return new(int(n)), nil
 }
 
-// showList is show for several values, which are typed with commas in between.
-func (s *setting) showList(list console.Value[[]string]) {
+// showList is like show for a comma-separated list.
+func (s *textSetting) showList(list console.Value[[]string]) {
 	text := strings.Join(list.Value, ", ")
 	s.show(text, list.Origin, list.Fixed())
 	if text == "" && list.Fixed() {
@@ -109,8 +107,8 @@ func (s *setting) showList(list console.Value[[]string]) {
 	}
 }
 
-// changedList is changed for several values.
-func (s *setting) changedList() *[]string {
+// changedList is like changed for a list separated by commas or spaces.
+func (s *textSetting) changedList() *[]string {
 	typed := s.changed()
 	if typed == nil {
 		return nil
@@ -122,7 +120,7 @@ func (s *setting) changedList() *[]string {
 	return &list
 }
 
-func (v *settings) openFolder() {
+func (v *settingsScreen) openFolder() {
 	folder, err := filepath.Abs(v.folder.Text)
 	if err == nil {
 		slashed := filepath.ToSlash(folder)
@@ -132,24 +130,25 @@ func (v *settings) openFolder() {
 		err = fyne.CurrentApp().OpenURL(&url.URL{Scheme: "file", Path: slashed})
 	}
 	if err != nil {
-		v.refused(fmt.Errorf("the folder cannot be opened here: %w", err))
+		v.showError(fmt.Errorf("cannot open the folder: %w", err))
 	}
 }
 
-func originSentence(o console.Origin) string {
+// originNote describes the origin of a value. It is empty for a default.
+func originNote(o console.Origin) string {
 	switch o {
 	case console.OriginFlag:
-		return "Given on the command line, so it cannot be changed while Hearth runs."
+		return "Set on the command line. It cannot be changed here."
 	case console.OriginEnvironment:
-		return "Given in the environment, so it cannot be changed while Hearth runs."
+		return "Set by an environment variable. It cannot be changed here."
 	case console.OriginFile:
-		return "From the settings that were saved."
+		return "Saved in settings.json."
 	default:
-		return "The default; nothing else was chosen."
+		return ""
 	}
 }
 
-// sentence makes of an error's text what stands by itself.
+// sentence capitalizes a message and ends it with a period.
 func sentence(s string) string {
 	if s == "" {
 		return s

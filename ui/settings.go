@@ -14,51 +14,51 @@ import (
 	"hearth/relay/console"
 )
 
-// settings is the screen of what the owner decides. What apps notice takes
-// effect when it is saved, what only he notices at once.
-type settings struct {
-	shell  *shell
+// settingsScreen edits the settings. Text fields take effect on Save. Checkboxes and desktop options
+// take effect immediately.
+type settingsScreen struct {
+	env    *env
 	window fyne.Window
-	values console.Values // as they are in effect
+	values console.Values // currently in effect
 	loaded bool
 
-	name, port *setting
-	interfaces *setting
-	advertise  *setting
-	runDays    *setting // how long runs that are over are kept
-	runsMost   *setting // and how many
-	open       *widget.Check
-	openFixed  *words
-	openOrigin *prose
-	openAnswer *prose // what came of switching it
-	warning    *prose
-	folder     *widget.Label
-	save       *widget.Button
-	answer     *prose
-	backups    *backups
-	told       *toldSettings
-	own        *ownSettings
-	log        *logPane
-	form       fyne.CanvasObject
-	body       *fyne.Container
-	setting    bool // a switch is being set by us, not by the person
+	name, port   *textSetting
+	interfaces   *textSetting
+	advertise    *textSetting
+	runDays      *textSetting // retention of finished runs
+	maxRuns      *textSetting
+	open         *widget.Check
+	openFixed    *label
+	openOrigin   *paragraph
+	openStatus   *paragraph
+	warning      *paragraph
+	folder       *widget.Label
+	save         *widget.Button
+	status       *paragraph
+	backups      *backups
+	systemEvents *systemEventSettings
+	desktop      *desktopSettings
+	log          *logPane
+	form         fyne.CanvasObject
+	body         *fyne.Container
+	updating     bool // suppresses callbacks during programmatic changes
 
-	hosted func() bool // whether a tray is there
+	hasTray func() bool // reports whether the desktop has a tray
 }
 
-func newSettings(s *shell, window fyne.Window, folder string, service bool) *settings {
-	v := &settings{shell: s, window: window, hosted: func() bool { return false }}
-	v.name, v.port = newSetting(v.edited), newSetting(v.edited)
-	v.interfaces, v.advertise = newSetting(v.edited), newSetting(v.edited)
-	v.runDays, v.runsMost = newSetting(v.edited), newSetting(v.edited)
-	v.interfaces.entry.SetPlaceHolder("each that leads to a network people share")
-	v.advertise.entry.SetPlaceHolder("those of this machine")
-	v.open = newCheck("Open to everyone on this network", v.openSwitched)
-	v.openFixed = newWords("", theme.ColorNameForeground)
-	v.openOrigin = remark("")
-	v.openAnswer = newProse("", theme.ColorNameForeground)
-	v.openAnswer.Hide()
-	v.warning = newProse(openWarning, theme.ColorNameError)
+func newSettings(s *env, window fyne.Window, folder string, isService bool) *settingsScreen {
+	v := &settingsScreen{env: s, window: window, hasTray: func() bool { return false }}
+	v.name, v.port = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.interfaces, v.advertise = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.runDays, v.maxRuns = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.interfaces.entry.SetPlaceHolder("All local networks")
+	v.advertise.entry.SetPlaceHolder("This machine's addresses")
+	v.open = newCheck("Allow access from this network", v.openSwitched)
+	v.openFixed = newLabel("", theme.ColorNameForeground)
+	v.openOrigin = smallPrint("")
+	v.openStatus = newParagraph("", theme.ColorNameForeground)
+	v.openStatus.Hide()
+	v.warning = newParagraph(openWarning, theme.ColorNameError)
 	v.folder = widget.NewLabel(folder)
 	v.folder.Selectable = true
 	v.folder.Wrapping = fyne.TextWrapBreak
@@ -66,62 +66,62 @@ func newSettings(s *shell, window fyne.Window, folder string, service bool) *set
 	v.save = newButton("Save", v.saveChanges)
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
-	v.answer = newProse("", theme.ColorNameForeground)
-	v.backups = newBackups(s, func(c console.BackupChange, answer *prose, failed func(error)) {
-		v.apply(console.Change{BackupChange: c}, answer, failed)
+	v.status = newParagraph("", theme.ColorNameForeground)
+	v.backups = newBackups(s, func(c console.BackupChange, status *paragraph, onError func(error)) {
+		v.apply(console.Change{BackupChange: c}, status, onError)
 	})
-	v.told = newToldSettings(v.changeTold)
-	v.own = newOwnSettings(service, v.changeOwn, v.showLog)
+	v.systemEvents = newSystemEventSettings(v.changeMuted)
+	v.desktop = newDesktopSettings(isService, v.changeDesktop, v.showLog)
 	v.log = newLogPane(s, v.showForm)
 
-	short := func(s *setting) fyne.CanvasObject {
+	short := func(s *textSetting) fyne.CanvasObject {
 		return container.NewBorder(nil, nil, fixedWidth(110, s.stack), nil)
 	}
-	v.form = scrolled(container.NewVBox(laid(atMost(readable+gap), stacked(gap,
-		section("The relay", unpadded(stacked(0,
-			field("Name", "as other devices see it", v.name.stack, v.name.origin),
+	v.form = scrolled(container.NewVBox(newContainer(maxWidth(readableWidth+gap), vBox(gap,
+		section("Relay", unpadded(vBox(0,
+			formRow("Name", "Shown to other devices", v.name.stack, v.name.origin),
 			widget.NewSeparator(),
-			field("Port", "0 lets the system pick one", short(v.port), v.port.origin),
+			formRow("Port", "0 picks a free port", short(v.port), v.port.origin),
 			widget.NewSeparator(),
-			field("Network", "who can reach the relay", flush(container.NewStack(v.open, v.openFixed)), v.warning, v.openOrigin, v.openAnswer),
+			formRow("Network access", "Who can connect", hBoxLeft(container.NewStack(v.open, v.openFixed)), v.warning, v.openOrigin, v.openStatus),
 			widget.NewSeparator(),
-			field("Interfaces", "where it is announced; !eth1: not there", v.interfaces.stack, v.interfaces.origin),
+			formRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.stack, v.interfaces.origin),
 			widget.NewSeparator(),
-			field("Addresses", "that are announced", v.advertise.stack, v.advertise.origin),
+			formRow("Announced addresses", "Sent to devices on the network", v.advertise.stack, v.advertise.origin),
 			widget.NewSeparator(),
-			field("Runs of rules", "days they are kept; 0 is for ever", short(v.runDays), v.runDays.origin),
+			formRow("Keep rule history for", "Days; 0 keeps it forever", short(v.runDays), v.runDays.origin),
 			widget.NewSeparator(),
-			field("How many runs", "of the newest are kept; 0 is all", short(v.runsMost), v.runsMost.origin),
+			formRow("Rule history limit", "Number of runs; 0 keeps all", short(v.maxRuns), v.maxRuns.origin),
 			widget.NewSeparator(),
-			field("Data folder", "chosen when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), unindented(v.folder))),
+			formRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), unindented(v.folder))),
 			widget.NewSeparator(),
-			inset(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, inset(v.answer, gap, 7)), gap, 12),
+			padded(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, padded(v.status, gap, 7)), gap, 12),
 		))),
 		section("Backups", unpadded(v.backups.content)),
-		section(relaysOwn, unpadded(v.told.content)),
-		section("Hearth on this desktop", unpadded(v.own.content)),
+		section(systemStreamTitle, unpadded(v.systemEvents.content)),
+		section("Desktop", unpadded(v.desktop.content)),
 	))))
 	v.body = container.NewStack(v.form)
 	return v
 }
 
-func (v *settings) title() string              { return "Settings" }
-func (v *settings) content() fyne.CanvasObject { return v.body }
-func (v *settings) restless() bool             { return false }
-func (v *settings) age()                       { v.backups.age() }
+func (v *settingsScreen) title() string              { return "Settings" }
+func (v *settingsScreen) content() fyne.CanvasObject { return v.body }
+func (v *settingsScreen) needsPolling() bool         { return false }
+func (v *settingsScreen) refreshTimes()              { v.backups.refreshTimes() }
 
-func (v *settings) load(ctx context.Context) (func(), error) {
-	values, err := v.shell.console.Settings(ctx)
+func (v *settingsScreen) load(ctx context.Context) (func(), error) {
+	values, err := v.env.console.Settings(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the settings cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
-	backups, err := v.shell.console.Backups(ctx)
+	backups, err := v.env.console.Backups(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("what there is of backups cannot be told: %w", err)
+		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	lines, err := v.shell.console.Log(ctx)
+	lines, err := v.env.console.Log(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the log cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot load the log: %w", err)
 	}
 	return func() {
 		v.show(values)
@@ -130,8 +130,8 @@ func (v *settings) load(ctx context.Context) (func(), error) {
 	}, nil
 }
 
-func (v *settings) show(values console.Values) {
-	v.own.tray(v.hosted())
+func (v *settingsScreen) show(values console.Values) {
+	v.desktop.updateTrayHint(v.hasTray())
 	if v.loaded && reflect.DeepEqual(values, v.values) {
 		return
 	}
@@ -141,64 +141,64 @@ func (v *settings) show(values console.Values) {
 	v.interfaces.showList(values.Interfaces)
 	v.advertise.showList(values.Advertise)
 	v.runDays.show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
-	v.runsMost.show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
-	v.openOrigin.set(originSentence(values.Open.Origin))
+	v.maxRuns.show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
+	v.openOrigin.setOrHide(originNote(values.Open.Origin))
 	v.folder.SetText(values.Folder.Value)
 	v.open.Hidden, v.openFixed.Hidden = values.Open.Fixed(), !values.Open.Fixed()
 	v.setOpen(values.Open.Value)
 	if values.Open.Value {
-		v.openFixed.paint("Open to everyone on this network", theme.ColorNameError)
-		v.warning.paint(openWarning, theme.ColorNameError)
+		v.openFixed.setColored("Allow access from this network", theme.ColorNameError)
+		v.warning.setColored(openWarning, theme.ColorNameError)
 	} else {
-		v.openFixed.paint("This machine only", theme.ColorNameForeground)
-		v.warning.paint("Only apps on this machine reach the relay.", colorMuted)
+		v.openFixed.setColored("This machine only", theme.ColorNameForeground)
+		v.warning.setColored("Only apps on this machine can connect.", colorMuted)
 	}
-	v.told.show(values.Untold)
-	v.own.show(values.Desktop)
-	v.edited()
+	v.systemEvents.show(values.Untold)
+	v.desktop.show(values.Desktop)
+	v.onEdit()
 	v.body.Refresh()
 }
 
-// setOpen sets the switch without asking the person.
-func (v *settings) setOpen(on bool) {
-	v.setting = true
+// setOpen sets the checkbox without triggering its callback.
+func (v *settingsScreen) setOpen(on bool) {
+	v.updating = true
 	v.open.SetChecked(on)
-	v.setting = false
+	v.updating = false
 }
 
-// openSwitched keeps the network out, or lets it in once the person has been
-// asked, at once: a question that was answered yes and changed nothing misleads.
-func (v *settings) openSwitched(on bool) {
-	if v.setting {
+// openSwitched applies the network checkbox, after confirmation when turning it on. It does not wait
+// for Save, because a confirmation without effect would mislead.
+func (v *settingsScreen) openSwitched(on bool) {
+	if v.updating {
 		return
 	}
 	if !on {
-		v.letIn(false, v.openFailed)
+		v.setNetworkOpen(false, v.openFailed)
 		return
 	}
-	askOpen(v.window, func(yes bool) {
+	confirmOpenNetwork(v.window, func(yes bool) {
 		if yes {
-			v.letIn(true, v.openFailed)
+			v.setNetworkOpen(true, v.openFailed)
 		} else {
 			v.setOpen(false)
 		}
 	})
 }
 
-// letIn lets the network in, or keeps it out.
-func (v *settings) letIn(on bool, failed func(error)) {
-	v.openAnswer.paint("Changing that…", colorMuted)
-	v.openAnswer.Show()
-	v.apply(console.Change{Open: &on}, v.openAnswer, failed)
+// setNetworkOpen turns network access on or off without confirmation.
+func (v *settingsScreen) setNetworkOpen(on bool, onError func(error)) {
+	v.openStatus.setColored("Saving…", colorMuted)
+	v.openStatus.Show()
+	v.apply(console.Change{Open: &on}, v.openStatus, onError)
 }
 
-func (v *settings) openFailed(err error) {
+func (v *settingsScreen) openFailed(err error) {
 	v.setOpen(v.values.Open.Value)
-	v.openAnswer.paint(sentence(err.Error()), theme.ColorNameError)
+	v.openStatus.setColored(sentence(err.Error()), theme.ColorNameError)
 }
 
-// edited brings the button in line with the form.
-func (v *settings) edited() {
+// onEdit enables Save if the form has changes.
+func (v *settingsScreen) onEdit() {
 	if v.save == nil || !v.loaded {
 		return
 	}
@@ -207,82 +207,80 @@ func (v *settings) edited() {
 	} else {
 		v.save.Enable()
 	}
-	v.answer.set("")
+	v.status.set("")
 }
 
-// change is what the form asks for; nil where it asks for nothing new.
-func (v *settings) change() (change console.Change, err error) {
+// change returns the edited values. Unchanged fields are nil.
+func (v *settingsScreen) change() (change console.Change, err error) {
 	change = console.Change{Name: v.name.changed(), Interfaces: v.interfaces.changedList(), Advertise: v.advertise.changedList()}
-	if change.Port, err = v.port.changedNumber(16, "port: it is a number from 0 to 65535"); err != nil {
+	if change.Port, err = v.port.changedNumber(16, "port", "enter a number from 0 to 65535"); err != nil {
 		return change, err
 	}
-	if change.RunsKeepDays, err = v.runDays.changedNumber(31, "number of days: write 0 to keep runs for ever"); err != nil {
+	if change.RunsKeepDays, err = v.runDays.changedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever"); err != nil {
 		return change, err
 	}
-	change.RunsKeep, err = v.runsMost.changedNumber(31, "number of runs: write 0 to keep all")
+	change.RunsKeep, err = v.maxRuns.changedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
 	return change, err
 }
 
-func (v *settings) saveChanges() {
+func (v *settingsScreen) saveChanges() {
 	change, err := v.change()
 	if err != nil {
-		v.refused(err)
+		v.showError(err)
 		return
 	}
 	v.save.Disable()
-	v.answer.paint("Saving…", colorMuted)
-	v.apply(change, v.answer, func(err error) { v.edited(); v.refused(err) })
+	v.status.setColored("Saving…", colorMuted)
+	v.apply(change, v.status, func(err error) { v.onEdit(); v.showError(err) })
 }
 
-// changeOwn puts a change into effect at once.
-func (v *settings) changeOwn(change console.DesktopChange) {
-	v.apply(console.Change{DesktopChange: change}, v.own.answer, func(err error) {
-		v.own.show(v.values.Desktop)
-		v.own.answer.paint(sentence(err.Error()), theme.ColorNameError)
+func (v *settingsScreen) changeDesktop(change console.DesktopChange) {
+	v.apply(console.Change{DesktopChange: change}, v.desktop.status, func(err error) {
+		v.desktop.show(v.values.Desktop)
+		v.desktop.status.setColored(sentence(err.Error()), theme.ColorNameError)
 	})
 }
 
-// changeTold puts another choice of what is told into effect at once.
-func (v *settings) changeTold(untold []console.Happening) {
-	v.apply(console.Change{Untold: &untold}, v.told.answer, func(err error) {
-		v.told.show(v.values.Untold)
-		v.told.answer.paint(sentence(err.Error()), theme.ColorNameError)
+func (v *settingsScreen) changeMuted(muted []console.Happening) {
+	v.apply(console.Change{Untold: &muted}, v.systemEvents.status, func(err error) {
+		v.systemEvents.show(v.values.Untold)
+		v.systemEvents.status.setColored(sentence(err.Error()), theme.ColorNameError)
 	})
 }
 
-// apply makes a change and says what came of it, or has it told that it failed.
-func (v *settings) apply(change console.Change, answer *prose, failed func(error)) {
-	v.shell.later(func(ctx context.Context) (func(), error) {
-		said, err := v.shell.console.Change(ctx, change)
+// apply saves a change in the background and shows the relay's reply in status.
+func (v *settingsScreen) apply(change console.Change, status *paragraph, onError func(error)) {
+	v.env.runAsync(func(ctx context.Context) (func(), error) {
+		reply, err := v.env.console.Change(ctx, change)
 		if err != nil {
 			return nil, err
 		}
-		values, err := v.shell.console.Settings(ctx)
+		values, err := v.env.console.Settings(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return func() {
 			v.show(values)
 			v.backups.form.show(values.BackupValues)
-			v.shell.settled(values)
-			answer.paint(said, theme.ColorNameForeground)
-			v.shell.look() // the header shows them as well
+			v.env.onSettingsChanged(values)
+			status.setColored(reply, theme.ColorNameForeground)
+			v.env.reload() // also update the status bar
 		}, nil
-	}, failed)
+	}, onError)
 }
 
-func (v *settings) refused(err error) {
-	v.answer.paint(sentence(err.Error()), theme.ColorNameError)
+func (v *settingsScreen) showError(err error) {
+	v.status.setColored(sentence(err.Error()), theme.ColorNameError)
 }
 
-func (v *settings) showLog() {
-	v.log.began()
-	v.put(v.log.content)
+func (v *settingsScreen) showLog() {
+	v.log.focus()
+	v.setBody(v.log.content)
 }
 
-func (v *settings) showForm() { v.put(v.form) }
+func (v *settingsScreen) showForm() { v.setBody(v.form) }
 
-func (v *settings) put(o fyne.CanvasObject) {
+func (v *settingsScreen) setBody(o fyne.CanvasObject) {
 	v.body.Objects = []fyne.CanvasObject{o}
 	v.body.Refresh()
 }

@@ -14,16 +14,16 @@ import (
 	"hearth/relay/console"
 )
 
-func openSettings(t *testing.T, values console.Values) (*scene, *settings) {
+func openSettings(t *testing.T, values console.Values) (*harness, *settingsScreen) {
 	t.Helper()
-	s := openScene(t)
+	s := newFixture(t)
 	s.values = values
-	s.window.visit(s.window.settings)
-	s.look()
+	s.window.showScreen(s.window.settings)
+	s.reload()
 	return s, s.window.settings
 }
 
-var plainValues = console.Values{
+var defaultSettings = console.Values{
 	Name:   console.Value[string]{Value: "shelf", Origin: console.OriginFile},
 	Port:   console.Value[int]{Value: 2451, Origin: console.OriginDefault},
 	Open:   console.Value[bool]{Origin: console.OriginDefault},
@@ -40,47 +40,44 @@ var plainValues = console.Values{
 	},
 }
 
-// Only what was changed is sent, and the answer is shown.
 func TestSaveSendsWhatChanged(t *testing.T) {
-	s, v := openSettings(t, plainValues)
-	reads(t, v.body, "shelf", "2451", "/data", "Only apps on this machine")
+	s, v := openSettings(t, defaultSettings)
+	wantText(t, v.body, "shelf", "2451", "/data", "Only apps on this machine")
 	if !v.save.Disabled() {
-		t.Error("there is something to save in an untouched form")
+		t.Error("Save is enabled without changes")
 	}
 	v.port.entry.SetText(" 2452 ")
-	s.answer = "Hearth listens on port 2452 now."
+	s.reply = "Hearth listens on port 2452 now."
 	test.Tap(v.save)
 	s.values.Port = console.Value[int]{Value: 2452, Origin: console.OriginFile}
-	s.settle()
+	s.drain()
 	port := 2452
 	if diff := cmp.Diff([]console.Change{{Port: &port}}, s.changes); diff != "" {
-		t.Errorf("what was sent (-want +got):\n%s", diff)
+		t.Errorf("changes (-want +got):\n%s", diff)
 	}
-	reads(t, v.body, s.answer)
+	wantText(t, v.body, s.reply)
 	if !v.save.Disabled() {
-		t.Error("there is something to save after it was saved")
+		t.Error("Save is enabled after saving")
 	}
 }
 
-// While something is typed that is not saved, nothing is said of where it came from.
-func TestUnsavedIsTold(t *testing.T) {
-	_, v := openSettings(t, plainValues)
-	readsNot(t, v.body, "Not saved yet.")
+func TestUnsavedNote(t *testing.T) {
+	_, v := openSettings(t, defaultSettings)
+	wantNoText(t, v.body, "Not saved yet.")
 	v.name.entry.SetText("Another")
-	reads(t, v.name.origin, "Not saved yet.")
-	v.name.entry.SetText(plainValues.Name.Value)
-	reads(t, v.name.origin, originSentence(plainValues.Name.Origin))
+	wantText(t, v.name.origin, "Not saved yet.")
+	v.name.entry.SetText(defaultSettings.Name.Value)
+	wantText(t, v.name.origin, originNote(defaultSettings.Name.Origin))
 }
 
-// What cannot be is told at once, and what the relay refuses as well; the form
-// keeps what was typed.
-func TestSaveTellsWhatIsWrong(t *testing.T) {
-	s, v := openSettings(t, plainValues)
+// Invalid and rejected values show an error and stay in the form.
+func TestSaveErrors(t *testing.T) {
+	s, v := openSettings(t, defaultSettings)
 	for _, typed := range []string{"http", "-1", "65536", ""} {
 		v.port.entry.SetText(typed)
 		test.Tap(v.save)
-		s.settle()
-		reads(t, v.body, "a number from 0 to 65535")
+		s.drain()
+		wantText(t, v.body, "a number from 0 to 65535")
 	}
 	if len(s.changes) != 0 {
 		t.Errorf("sent %+v", s.changes)
@@ -88,39 +85,37 @@ func TestSaveTellsWhatIsWrong(t *testing.T) {
 	v.port.entry.SetText("80")
 	s.err = errors.New("port 80 is taken by another program")
 	test.Tap(v.save)
-	s.settle()
-	reads(t, v.body, "Port 80 is taken by another program.")
+	s.drain()
+	wantText(t, v.body, "Port 80 is taken by another program.")
 	if v.port.entry.Text != "80" || v.save.Disabled() {
-		t.Error("the form lost what was typed")
+		t.Error("the form lost its input")
 	}
 }
 
-// How long finished runs stay is saved with the rest; what is no number is told.
-func TestKeptRunsAreSaved(t *testing.T) {
-	values := plainValues
+func TestRunRetention(t *testing.T) {
+	values := defaultSettings
 	values.RunsKeepDays, values.RunsKeep = console.Value[int]{Value: 30}, console.Value[int]{Value: 100_000}
 	s, v := openSettings(t, values)
-	reads(t, v.body, "0 is for ever", "30", "100000")
+	wantText(t, v.body, "0 keeps it forever", "30", "100000")
 	v.runDays.entry.SetText("a week")
 	test.Tap(v.save)
-	reads(t, v.body, "write 0 to keep runs for ever")
+	wantText(t, v.body, "0 to keep runs forever")
 	v.runDays.entry.SetText("0")
-	v.runsMost.entry.SetText("-1")
+	v.maxRuns.entry.SetText("-1")
 	test.Tap(v.save)
-	reads(t, v.body, "write 0 to keep all")
-	v.runsMost.entry.SetText("500")
+	wantText(t, v.body, "0 to keep all")
+	v.maxRuns.entry.SetText("500")
 	test.Tap(v.save)
-	s.settle()
+	s.drain()
 	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0), RunsKeep: new(500)}}}
 	if diff := cmp.Diff(want, s.changes); diff != "" {
-		t.Errorf("what was sent (-want +got):\n%s", diff)
+		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 }
 
-// What comes from a flag or the environment is shown as text with the reason,
-// and is never sent.
+// Values from flags or the environment are read-only.
 func TestFixedSettings(t *testing.T) {
-	values := plainValues
+	values := defaultSettings
 	values.Name.Origin = console.OriginEnvironment
 	values.Port.Origin = console.OriginFlag
 	values.Open = console.Value[bool]{Value: true, Origin: console.OriginFlag}
@@ -128,37 +123,35 @@ func TestFixedSettings(t *testing.T) {
 	if v.name.entry.Visible() || v.port.entry.Visible() || v.open.Visible() {
 		t.Error("a fixed setting can be changed")
 	}
-	reads(t, v.body, "shelf", "2451", "Given in the environment", "Given on the command line", "Open to everyone on this network", openWarning)
+	wantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow access from this network", openWarning)
 	if !v.save.Disabled() {
-		t.Error("there is something to save")
+		t.Error("Save is enabled without changes")
 	}
 }
 
-// A look at the relay while someone types changes neither what is typed nor the
-// switch that waits to be saved.
+// A reload preserves unsaved input.
 func TestTypingIsKept(t *testing.T) {
-	s, v := openSettings(t, plainValues)
+	s, v := openSettings(t, defaultSettings)
 	v.name.entry.SetText("attic")
 	s.values.Port.Value = 2460 // changed elsewhere
-	s.look()
+	s.reload()
 	if v.name.entry.Text != "attic" || v.port.entry.Text != "2460" {
-		t.Errorf("the form has %q and %q", v.name.entry.Text, v.port.entry.Text)
+		t.Errorf("got %q and %q, want attic and 2460", v.name.entry.Text, v.port.entry.Text)
 	}
 	change, err := v.change()
 	name := "attic"
 	if diff := cmp.Diff(console.Change{Name: &name}, change); diff != "" || err != nil {
-		t.Errorf("what would be sent (-want +got):\n%s%v", diff, err)
+		t.Errorf("change (-want +got):\n%s%v", diff, err)
 	}
 }
 
-// Interfaces and addresses are typed with commas or blanks in between; an empty
-// field asks for none of them to be named.
-func TestListsAreTyped(t *testing.T) {
-	values := plainValues
+// Lists are separated by commas or spaces. An empty field clears the list.
+func TestListSettings(t *testing.T) {
+	values := defaultSettings
 	values.Interfaces = console.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: console.OriginFile}
 	values.Advertise = console.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: console.OriginFlag}
 	_, v := openSettings(t, values)
-	reads(t, v.body, "eth0, !eth1", "192.0.2.1")
+	wantText(t, v.body, "eth0, !eth1", "192.0.2.1")
 	for _, test := range []struct {
 		typed string
 		want  []string
@@ -166,29 +159,28 @@ func TestListsAreTyped(t *testing.T) {
 		v.interfaces.entry.SetText(test.typed)
 		change, err := v.change()
 		if diff := cmp.Diff(console.Change{Interfaces: &test.want}, change); diff != "" || err != nil {
-			t.Errorf("%q asks for (-want +got):\n%s%v", test.typed, diff, err)
+			t.Errorf("input %q (-want +got):\n%s%v", test.typed, diff, err)
 		}
 	}
 }
 
-// Letting the network in is asked twice, takes effect at once, and is red; keeping
-// it out is not asked.
+// Allowing network access needs confirmation but no Save. Turning it off needs neither.
 func TestOpenIsConfirmed(t *testing.T) {
-	s, v := openSettings(t, plainValues)
+	s, v := openSettings(t, defaultSettings)
 	button := func(text string) *widget.Button { return findButton(t, s.canvas.Overlays().Top(), text) }
 
 	v.open.SetChecked(true)
 	if s.canvas.Overlays().Top() == nil {
-		t.Fatal("nothing is asked")
+		t.Fatal("no confirmation dialog")
 	}
-	test.Tap(button("Keep it closed"))
+	test.Tap(button("Cancel"))
 	if v.open.Checked || len(s.changes) > 0 {
-		t.Error("the network is let in after No")
+		t.Error("network access was allowed after Cancel")
 	}
 	v.open.SetChecked(true)
-	test.Tap(button("Open it"))
+	test.Tap(button("Allow"))
 	s.values.Open = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s.settle()
+	s.drain()
 	if v.warning.style.ColorName != theme.ColorNameError {
 		t.Error("the warning is not red")
 	}
@@ -197,17 +189,17 @@ func TestOpenIsConfirmed(t *testing.T) {
 	}
 	v.open.SetChecked(false)
 	if s.canvas.Overlays().Top() != nil {
-		t.Error("keeping the network out is asked")
+		t.Error("turning access off asked for confirmation")
 	}
-	s.settle()
+	s.drain()
 	if len(s.changes) != 2 || *s.changes[1].Open {
 		t.Errorf("sent %+v", s.changes)
 	}
 }
 
-// The wheel scrolls the form also where the pointer is over a field to type in.
+// The wheel scrolls the form even over a text field.
 func TestWheelOverField(t *testing.T) {
-	s, v := openSettings(t, plainValues)
+	s, v := openSettings(t, defaultSettings)
 	at := func() fyne.Position { return fyne.CurrentApp().Driver().AbsolutePositionForObject(v.name.entry) }
 	before := at()
 	test.Scroll(s.canvas, before.AddXY(20, 10), 0, -60)

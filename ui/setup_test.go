@@ -19,54 +19,53 @@ import (
 	"hearth/relay/protocol"
 )
 
-// surroundings is what a console has beside its relay: the network and the
-// settings, as plain values.
-type surroundings struct {
-	neighbourhood console.Neighbourhood
-	checks        []console.Check
-	values        console.Values
-	changes       []console.Change
-	log           []console.LogLine
-	answer        string
-	asked         string
-	found         console.Check
-	err           error
+// fakeHost implements the network and settings methods of a console with preset values.
+type fakeHost struct {
+	network     console.Neighbourhood
+	checks      []console.Check
+	values      console.Values
+	changes     []console.Change
+	log         []console.LogLine
+	reply       string
+	probed      string
+	probeResult console.Check
+	err         error
 }
 
-func (s *surroundings) Neighbourhood(context.Context) (console.Neighbourhood, error) {
-	return s.neighbourhood, s.err
+func (s *fakeHost) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+	return s.network, s.err
 }
 
-func (s *surroundings) SelfTest(context.Context) ([]console.Check, error) { return s.checks, s.err }
+func (s *fakeHost) SelfTest(context.Context) ([]console.Check, error) { return s.checks, s.err }
 
-func (s *surroundings) Ask(_ context.Context, address string) (console.Check, error) {
-	s.asked = address
-	return s.found, s.err
+func (s *fakeHost) Ask(_ context.Context, address string) (console.Check, error) {
+	s.probed = address
+	return s.probeResult, s.err
 }
 
-func (s *surroundings) Settings(context.Context) (console.Values, error) { return s.values, nil }
+func (s *fakeHost) Settings(context.Context) (console.Values, error) { return s.values, nil }
 
-func (s *surroundings) Change(_ context.Context, c console.Change) (string, error) {
+func (s *fakeHost) Change(_ context.Context, c console.Change) (string, error) {
 	s.changes = append(s.changes, c)
-	return s.answer, s.err
+	return s.reply, s.err
 }
 
-func (s *surroundings) Log(context.Context) ([]console.LogLine, error) { return s.log, nil }
+func (s *fakeHost) Log(context.Context) ([]console.LogLine, error) { return s.log, nil }
 
 // scene is the window on a real relay, with a hand on its clock: work that is
 // done aside waits for settle, and the window looks when told.
-type scene struct {
-	*surroundings
+type harness struct {
+	*fakeHost
 	t      testing.TB
 	relay  *relay.Relay
-	window *window
+	window *mainWindow
 	canvas fyne.Canvas
 	frame  fyne.Window
 	now    time.Time
-	work   []func()
+	queue  []func()
 }
 
-func openScene(t testing.TB) *scene {
+func newFixture(t testing.TB) *harness {
 	t.Helper()
 	r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Name: "shelf", Version: "1.2.3"})
 	if err != nil {
@@ -77,73 +76,73 @@ func openScene(t testing.TB) *scene {
 			t.Error(err)
 		}
 	})
-	s := &scene{surroundings: &surroundings{}, t: t, relay: r, now: time.Now()}
+	s := &harness{fakeHost: &fakeHost{}, t: t, relay: r, now: time.Now()}
 	s.open(struct {
 		console.Relay
 		console.Automations
-		*surroundings
-	}{r.Console(), r.Automations(), s.surroundings})
+		*fakeHost
+	}{r.Console(), r.Automations(), s.fakeHost})
 	return s
 }
 
 // open makes the window on a console.
-func (s *scene) open(c console.Console) {
+func (s *harness) open(c console.Console) {
 	app := test.NewTempApp(s.t)
 	app.Settings().SetTheme(hearthTheme{})
 	w := test.NewTempWindow(s.t, canvas.NewRectangle(nil))
 	w.SetPadded(false)
 	s.canvas, s.frame = w.Canvas(), w
-	sh := &shell{console: c, later: s.later, now: func() time.Time { return s.now }, moves: new(idle).move}
-	s.window = newWindow(sh, &aside{ctx: s.t.Context()}, w, Options{Version: "1.2.3"})
-	s.window.visit(s.window.streams) // what most tests are about
+	sh := &env{console: c, runAsync: s.runAsync, now: func() time.Time { return s.now }, keepRendering: new(renderThrottle).keepRendering}
+	s.window = newMainWindow(sh, &taskRunner{ctx: s.t.Context()}, w, Options{Version: "1.2.3"})
+	s.window.showScreen(s.window.streams) // what most tests are about
 	w.SetContent(s.window.content)
 	w.Resize(fyne.NewSize(1180, 760))
 }
 
-func (s *scene) later(work func(context.Context) (func(), error), failed func(error)) {
-	s.work = append(s.work, func() {
-		show, err := guarded(func() (func(), error) { return work(s.t.Context()) })
+func (s *harness) runAsync(work func(context.Context) (func(), error), onError func(error)) {
+	s.queue = append(s.queue, func() {
+		show, err := recoverValue(func() (func(), error) { return work(s.t.Context()) })
 		if err != nil {
-			failed(err)
+			onError(err)
 			return
 		}
 		show()
 	})
 }
 
-// settle does what is to be done aside, and what follows from it.
-func (s *scene) settle() {
+// drain runs queued background work until none is left.
+func (s *harness) drain() {
 	s.t.Helper()
-	for n := 0; len(s.work) > 0; n++ {
+	for n := 0; len(s.queue) > 0; n++ {
 		if n == 1000 {
-			s.t.Fatal("there is no end of work")
+			s.t.Fatal("background work does not terminate")
 		}
-		work := s.work[0]
-		s.work = s.work[1:]
+		work := s.queue[0]
+		s.queue = s.queue[1:]
 		work()
 	}
 }
 
 // look lets the window look at the relay.
-func (s *scene) look() {
+func (s *harness) reload() {
 	s.t.Helper()
 	s.window.load(s.t.Context())()
-	s.settle()
+	s.drain()
 }
 
-// write appends a batch as an app on this machine does.
-func (s *scene) write(stream string, entries ...string) {
+// write appends a batch as a local client.
+func (s *harness) write(stream string, entries ...string) {
 	s.t.Helper()
 	var data [][]byte
 	for _, e := range entries {
 		data = append(data, []byte(e))
 	}
 	if status := s.post(stream, protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}.Append(nil)); status != http.StatusOK {
-		s.t.Fatalf("writing %s is answered with %d", stream, status)
+		s.t.Fatalf("write %s: status %d", stream, status)
 	}
 }
 
-func (s *scene) post(stream string, body []byte) (status int) {
+func (s *harness) post(stream string, body []byte) (status int) {
 	s.t.Helper()
 	q := httptest.NewRequestWithContext(s.t.Context(), http.MethodPost, "http://127.0.0.1/v1/streams/"+stream+"/entries", bytes.NewReader(body))
 	q.RemoteAddr = "127.0.0.1:40000"
@@ -153,8 +152,8 @@ func (s *scene) post(stream string, body []byte) (status int) {
 	return answer.Code
 }
 
-// texts is what a person reads in something, line by line.
-func texts(o fyne.CanvasObject) string {
+// visibleText returns the rendered text of o, one line per text object.
+func visibleText(o fyne.CanvasObject) string {
 	var lines []string
 	visitAll(o, o.Size().Max(o.MinSize()), func(o fyne.CanvasObject) {
 		if text, ok := o.(*canvas.Text); ok && text.Text != "" {
@@ -164,8 +163,7 @@ func texts(o fyne.CanvasObject) string {
 	return strings.Join(lines, "\n")
 }
 
-// visitAll lays out what is visible and visits it, as test.LaidOutObjects does with
-// all there is.
+// visitAll is like test.LaidOutObjects but skips hidden objects.
 func visitAll(o fyne.CanvasObject, size fyne.Size, visit func(fyne.CanvasObject)) {
 	if !o.Visible() {
 		return
@@ -188,22 +186,22 @@ func visitAll(o fyne.CanvasObject, size fyne.Size, visit func(fyne.CanvasObject)
 	}
 }
 
-// reads checks what a person reads in something.
-func reads(t *testing.T, o fyne.CanvasObject, want ...string) {
+// wantText checks that o displays each of the given strings.
+func wantText(t *testing.T, o fyne.CanvasObject, want ...string) {
 	t.Helper()
-	// Wrapped text comes in lines, so that a sentence is looked for without them.
-	got := strings.Join(strings.Fields(texts(o)), " ")
+	// Collapse whitespace to match wrapped text.
+	got := strings.Join(strings.Fields(visibleText(o)), " ")
 	for _, w := range want {
 		if !strings.Contains(got, w) {
-			t.Errorf("%q is not in what is shown:\n%s", w, got)
+			t.Errorf("missing %q in:\n%s", w, got)
 		}
 	}
 }
 
-func readsNot(t *testing.T, o fyne.CanvasObject, unwanted string) {
+func wantNoText(t *testing.T, o fyne.CanvasObject, unwanted string) {
 	t.Helper()
-	if got := strings.Join(strings.Fields(texts(o)), " "); strings.Contains(got, unwanted) {
-		t.Errorf("%q is in what is shown:\n%s", unwanted, got)
+	if got := strings.Join(strings.Fields(visibleText(o)), " "); strings.Contains(got, unwanted) {
+		t.Errorf("unexpected %q in:\n%s", unwanted, got)
 	}
 }
 
@@ -215,6 +213,6 @@ func findButton(t *testing.T, o fyne.CanvasObject, label string) *widget.Button 
 			return b
 		}
 	}
-	t.Fatalf("there is no button %q", label)
+	t.Fatalf("no button %q", label)
 	return nil
 }

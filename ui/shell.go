@@ -10,57 +10,60 @@ import (
 	"hearth/relay/console"
 )
 
-// later does slow work aside from the UI thread. What the work returns is done
-// on it afterwards; if the work fails, or panics, failed is called there.
-type later func(work func(ctx context.Context) (show func(), err error), failed func(error))
+// asyncFunc runs work in the background and the returned function on the UI thread. If work fails
+// or panics, it calls onError on the UI thread instead.
+type asyncFunc func(work func(ctx context.Context) (show func(), err error), onError func(error))
 
-// shell is what every part of the window leans on.
-type shell struct {
-	console console.Console
-	later   later
-	now     func() time.Time
-	look    func()               // asks for a fresh look at the relay without delay
-	moves   func() (rest func()) // keeps the window lively until rest, for what moves by itself
-	settled func(console.Values) // takes in settings that hold from now on
+// env holds the dependencies of all views.
+type env struct {
+	console           console.Console
+	runAsync          asyncFunc
+	now               func() time.Time
+	reload            func()                  // requests an immediate reload
+	keepRendering     func() (release func()) // suspends the render throttle for an animation
+	onSettingsChanged func(console.Values)    // called after settings are saved
 
-	// openStream leads to a stream, from any screen.
+	// openStream shows a stream on the Streams screen.
 	openStream func(console.StreamRef)
 }
 
-// aside runs work in goroutines of its own until its context is done.
-type aside struct {
-	ctx   context.Context
-	group sync.WaitGroup
-	idle  idle
+// taskRunner runs background work until its context is done.
+type taskRunner struct {
+	ctx      context.Context
+	group    sync.WaitGroup
+	throttle renderThrottle
 }
 
-func (a *aside) later(work func(context.Context) (func(), error), failed func(error)) {
+// newTaskRunner returns a runner whose work is cancelled with ctx.
+func newTaskRunner(ctx context.Context) *taskRunner { return &taskRunner{ctx: ctx} }
+
+// runAsync implements AsyncFunc.
+func (a *taskRunner) runAsync(work func(context.Context) (func(), error), onError func(error)) {
 	a.group.Go(func() {
-		show, err := guarded(func() (func(), error) { return work(a.ctx) })
+		show, err := recoverValue(func() (func(), error) { return work(a.ctx) })
 		a.do(func() {
 			if err == nil {
-				err = shown(show)
+				err = recoverPanic(show)
 			}
 			if err != nil {
-				failed(err)
+				onError(err)
 			}
 		})
 	})
 }
 
-// do does something on the UI thread and returns when that is done, or will
-// never be.
-func (a *aside) do(f func()) {
+// do runs f on the UI thread and waits until f returns or the context is done.
+func (a *taskRunner) do(f func()) {
 	if a.ctx.Err() != nil {
 		return
 	}
 	done := make(chan struct{})
-	a.idle.asked()
+	a.throttle.updateQueued()
 	fyne.Do(func() {
 		defer close(done)
-		defer a.idle.done()
+		defer a.throttle.updateDone()
 		if a.ctx.Err() == nil {
-			safe(f)()
+			guard(f)()
 		}
 	})
 	select {

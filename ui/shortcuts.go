@@ -10,98 +10,96 @@ import (
 	"fyne.io/fyne/v2/layout"
 )
 
-// helpKey lists what the keyboard does, on every desktop.
+// helpKey opens the list of keyboard shortcuts.
 const helpKey = fyne.KeyF1
 
-// shortcut is what some keys do.
+// shortcut is a key binding and its help text.
 type shortcut struct {
-	keys string // as they are printed on the keyboard
-	does string
-	key  fyne.KeyName // with the desktop's modifier; empty if the toolkit or a list does it
-	run  func()
+	keys        string // as printed on the keyboard
+	description string
+	key         fyne.KeyName // pressed with the platform modifier; empty if a widget handles the keys
+	run         func()
 }
 
-// shortcuts returns everything that the keyboard does in the window.
-func (v *window) shortcuts() []shortcut {
+// shortcuts returns all key bindings of the window.
+func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
 	for i, screen := range v.screens {
 		n := strconv.Itoa(i + 1)
-		list = append(list, shortcut{withModifier(n), "Show " + screen.title(), fyne.KeyName(n), func() { v.choose(i) }})
+		list = append(list, shortcut{withModifier(n), "Show " + screen.title(), fyne.KeyName(n), func() { v.selectScreen(i) }})
 	}
 	return append(list,
-		shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.find},
+		shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
 		shortcut{withModifier("D"), "Connect a device", fyne.KeyD, v.connect.open},
-		shortcut{withModifier("R"), "Look again", fyne.KeyR, v.look},
-		shortcut{"Tab, Shift+Tab", "Go to the next control, or back", "", nil},
-		shortcut{"Space", "Press a button, turn a switch", "", nil},
-		shortcut{"↑ ↓, Page up, Page down", "Select in a list", "", nil},
-		shortcut{"Home, End", "Select the first or the last of a list", "", nil},
-		shortcut{"Esc", "Close what lies over the window, or the open entry", "", nil},
-		shortcut{"F1 or ?", "Show this list; with " + modifierName() + " and F1 also while typing", helpKey, v.help},
+		shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload},
+		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
+		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
+		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
+		shortcut{"Home, End", "Select the first or last row", "", nil},
+		shortcut{"Esc", "Close an information dialog or the open entry", "", nil},
+		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", helpKey, v.showHelp},
 	)
 }
 
-// listen makes the window follow the keyboard.
-func (v *window) listen() {
-	c := v.frame.Canvas()
+func (v *mainWindow) bindKeys() {
+	c := v.window.Canvas()
 	for _, s := range v.shortcuts() {
 		if s.run != nil {
-			c.AddShortcut(&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}, safely(func(fyne.Shortcut) { s.run() }))
+			c.AddShortcut(&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}, guardArg(func(fyne.Shortcut) { s.run() }))
 		}
 	}
-	c.SetOnTypedKey(safely(func(e *fyne.KeyEvent) {
+	c.SetOnTypedKey(guardArg(func(e *fyne.KeyEvent) {
 		switch e.Name {
 		case helpKey:
-			v.help()
+			v.showHelp()
 		case fyne.KeyEscape:
 			v.escape()
 		}
 	}))
-	c.SetOnTypedRune(safely(func(r rune) {
+	c.SetOnTypedRune(guardArg(func(r rune) {
 		if r == '?' {
-			v.help()
+			v.showHelp()
 		}
 	}))
 }
 
-// find goes to the filter of the screen, or of the streams if it has none.
-func (v *window) find() {
-	filtered, ok := v.screens[v.current.Load()].(interface{ field() fyne.Focusable })
+// focusFilter focuses the current screen's filter, or the stream filter if it has none.
+func (v *mainWindow) focusFilter() {
+	filtered, ok := v.screens[v.current.Load()].(interface{ filterField() fyne.Focusable })
 	if !ok {
-		v.visit(v.streams)
+		v.showScreen(v.streams)
 		filtered = v.streams
 	}
-	v.frame.Canvas().Focus(filtered.field())
+	v.window.Canvas().Focus(filtered.filterField())
 }
 
-// help lists the shortcuts, once.
-func (v *window) help() {
-	c := v.frame.Canvas()
+// showHelp lists the shortcuts unless a dialog is open.
+func (v *mainWindow) showHelp() {
+	c := v.window.Canvas()
 	if c.Overlays().Top() != nil {
 		return
 	}
 	c.Unfocus() // so that Esc and F1 reach the window
-	lines := stacked(6)
+	lines := vBox(6)
 	for _, s := range v.shortcuts() {
-		lines.Add(beside(gap, fixedWidth(170, code(s.keys)), newWords(s.does, colorMuted)))
+		lines.Add(hBox(gap, fixedWidth(170, mono(s.keys)), newLabel(s.description, colorMuted)))
 	}
-	v.helping = dialog.NewCustom("What the keyboard does", "Close", laid(layout.NewCustomPaddedLayout(0, gap, 0, 0), lines), v.frame)
-	v.helping.Show()
+	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close", newContainer(layout.NewCustomPaddedLayout(0, gap, 0, 0), lines), v.window)
+	v.helpDialog.Show()
 }
 
-// escape closes what only tells something. A question wants an answer.
-func (v *window) escape() {
-	v.streams.detail.escape()
-	for _, d := range []*dialog.CustomDialog{v.helping, v.connect.dialog} {
-		if d != nil {
-			d.Hide()
-		}
+// escape closes informational dialogs. Confirmation dialogs stay open.
+func (v *mainWindow) escape() {
+	v.streams.escape()
+	v.connect.close()
+	if v.helpDialog != nil {
+		v.helpDialog.Hide()
 	}
 }
 
 func withModifier(key string) string { return modifierName() + "+" + key }
 
-// modifierName is what is printed on the key that shortcuts are held with.
+// modifierName returns the label of the platform's shortcut modifier.
 func modifierName() string {
 	if runtime.GOOS == "darwin" {
 		return "Cmd"

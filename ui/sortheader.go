@@ -5,36 +5,36 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 )
 
-// sortHeader is the header of a list that can be sorted: a tap on a title, or
-// the keyboard's arrows and Return, choose the order, and an arrow shows it.
+// sortHeader is a list header that selects the sort order by click or keyboard and marks it with
+// an arrow.
 type sortHeader struct {
 	row
-	order order
-	sort  func(order)
-	at    int // the column that the keyboard is at
+	order  sortOrder
+	onSort func(sortOrder)
+	cursor int // column with keyboard focus
 }
 
-func newSortHeader(c *columns, sort func(order)) *sortHeader {
-	h := &sortHeader{row: row{columns: c, height: headerHeight, header: true, lit: noColumn}, sort: safely(sort)}
+func newSortHeader(c *columns, sort func(sortOrder)) *sortHeader {
+	h := &sortHeader{row: row{columns: c, height: headerHeight, header: true, focusedColumn: noColumn}, onSort: guardArg(sort)}
 	h.ExtendBaseWidget(h)
-	h.retitle()
+	h.updateTitles()
 	return h
 }
 
-// choose sorts by a column, or turns its order around.
-func (h *sortHeader) choose(column int) {
-	h.order = h.order.turned(column)
-	h.retitle()
-	h.sort(h.order)
+// sortBy sorts by a column, or reverses the order if already sorted by it.
+func (h *sortHeader) sortBy(column int) {
+	h.order = h.order.toggled(column)
+	h.updateTitles()
+	h.onSort(h.order)
 }
 
-func (h *sortHeader) retitle() {
+func (h *sortHeader) updateTitles() {
 	cells := make([]string, len(h.columns.list))
 	for i, col := range h.columns.list {
 		cells[i] = col.title
 	}
 	arrow := " ↑"
-	if h.order.down {
+	if h.order.descending {
 		arrow = " ↓"
 	}
 	cells[h.order.column] += arrow
@@ -43,28 +43,27 @@ func (h *sortHeader) retitle() {
 
 // Tapped sorts by the column whose title was tapped.
 func (h *sortHeader) Tapped(e *fyne.PointEvent) {
-	for i, s := range h.columns.place(h.Size().Width) {
+	for i, s := range h.columns.spans(h.Size().Width) {
 		if s.width > 0 && e.Position.X >= s.x-gap/2 && e.Position.X < s.x+s.width+gap/2 {
-			h.choose(i)
+			h.sortBy(i)
 			return
 		}
 	}
 }
 
-// Cursor shows that the titles can be tapped.
+// Cursor implements desktop.Cursorable.
 func (h *sortHeader) Cursor() desktop.Cursor { return desktop.PointerCursor }
 
-// FocusGained and FocusLost show where the keyboard is.
-func (h *sortHeader) FocusGained() { h.light(h.order.column) }
-func (h *sortHeader) FocusLost()   { h.lit = noColumn; h.Refresh() }
+// FocusGained implements fyne.Focusable.
+func (h *sortHeader) FocusGained() { h.focusColumn(h.order.column) }
+func (h *sortHeader) FocusLost()   { h.focusedColumn = noColumn; h.Refresh() }
 
-// light moves the keyboard to a column.
-func (h *sortHeader) light(column int) {
-	h.at, h.lit = column, column
+func (h *sortHeader) focusColumn(column int) {
+	h.cursor, h.focusedColumn = column, column
 	h.Refresh()
 }
 
-// TypedKey moves between the columns that have room, and sorts by one.
+// TypedKey moves between visible columns with the arrow keys and sorts on Space or Enter.
 func (h *sortHeader) TypedKey(e *fyne.KeyEvent) {
 	switch e.Name {
 	case fyne.KeyLeft:
@@ -72,21 +71,21 @@ func (h *sortHeader) TypedKey(e *fyne.KeyEvent) {
 	case fyne.KeyRight:
 		h.step(1)
 	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
-		h.choose(h.at)
+		h.sortBy(h.cursor)
 	default:
-		passKey(h, e)
+		forwardKey(h, e)
 	}
 }
 
 func (h *sortHeader) step(by int) {
-	spans := h.columns.place(h.Size().Width)
-	for i := h.at + by; i >= 0 && i < len(spans); i += by {
+	spans := h.columns.spans(h.Size().Width)
+	for i := h.cursor + by; i >= 0 && i < len(spans); i += by {
 		if spans[i].width > 0 {
-			h.light(i)
+			h.focusColumn(i)
 			return
 		}
 	}
 }
 
-// TypedRune leaves what is typed to the window: a header takes no text.
-func (h *sortHeader) TypedRune(r rune) { passRune(h, r) }
+// TypedRune forwards the character to the window.
+func (h *sortHeader) TypedRune(r rune) { forwardRune(h, r) }

@@ -5,50 +5,50 @@ import (
 	"fyne.io/fyne/v2/container"
 )
 
-// The toolkit measures and lays out in the midst of drawing, where a panic would
-// end the program too. So whatever lays out here goes through this file; the
-// linter keeps the toolkit's own constructor shut.
+// Fyne calls layouts and renderers while drawing, where a panic would also end the
+// process. They are wrapped here, and the linter forbids container.New elsewhere.
 
-// laid puts things where a layout wants them.
-func laid(l fyne.Layout, objects ...fyne.CanvasObject) *fyne.Container {
-	return container.New(steadyLayout{l}, objects...)
+// newContainer is like container.New but recovers from panics in the layout.
+func newContainer(l fyne.Layout, objects ...fyne.CanvasObject) *fyne.Container {
+	return container.New(recoverLayout{l}, objects...)
 }
 
-// steadyLayout keeps the faults of a layout to itself. What it cannot measure
-// takes no room, and what it cannot lay out stays where it is.
-type steadyLayout struct{ of fyne.Layout }
+// recoverLayout wraps a layout. After a panic, MinSize returns zero and objects keep their positions.
+type recoverLayout struct{ layout fyne.Layout }
 
-func (s steadyLayout) MinSize(objects []fyne.CanvasObject) (size fyne.Size) {
-	steadily(func() { size = s.of.MinSize(objects) })
+func (s recoverLayout) MinSize(objects []fyne.CanvasObject) (size fyne.Size) {
+	recoverDraw(func() { size = s.layout.MinSize(objects) })
 	return size
 }
 
-func (s steadyLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	steadily(func() { s.of.Layout(objects, size) })
+func (s recoverLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	recoverDraw(func() { s.layout.Layout(objects, size) })
 }
 
-// steadied does the same for a widget.
-func steadied(r fyne.WidgetRenderer) fyne.WidgetRenderer { return steadyRenderer{r} }
+// guardRenderer wraps a renderer so that it recovers from panics.
+func guardRenderer(r fyne.WidgetRenderer) fyne.WidgetRenderer { return recoverRenderer{r} }
 
-type steadyRenderer struct{ fyne.WidgetRenderer }
+type recoverRenderer struct{ fyne.WidgetRenderer }
 
-func (s steadyRenderer) MinSize() (size fyne.Size) {
-	steadily(func() { size = s.WidgetRenderer.MinSize() })
+func (s recoverRenderer) MinSize() (size fyne.Size) {
+	recoverDraw(func() { size = s.WidgetRenderer.MinSize() })
 	return size
 }
 
-func (s steadyRenderer) Layout(size fyne.Size) { steadily(func() { s.WidgetRenderer.Layout(size) }) }
+func (s recoverRenderer) Layout(size fyne.Size) {
+	recoverDraw(func() { s.WidgetRenderer.Layout(size) })
+}
 
-func (s steadyRenderer) Refresh() { steadily(s.WidgetRenderer.Refresh) }
+func (s recoverRenderer) Refresh() { recoverDraw(s.WidgetRenderer.Refresh) }
 
-// unsteady is the window over which a fault in drawing was told: it comes again
-// whenever that is drawn, so once is enough. It is used on the UI thread only.
-var unsteady fyne.Window
+// reportedWindow has already shown a drawing panic. Such a panic recurs on every frame, so it is shown
+// once per window. UI thread only.
+var reportedWindow fyne.Window
 
-// steadily does a part of drawing; a fault in it is told when that is over.
-func steadily(f func()) {
-	if err := shown(f); err != nil && unsteady != stage {
-		unsteady = stage
-		fyne.Do(func() { tellFault(err) })
+// recoverDraw calls f and reports a panic after the current frame.
+func recoverDraw(f func()) {
+	if err := recoverPanic(f); err != nil && reportedWindow != errorWindow {
+		reportedWindow = errorWindow
+		fyne.Do(func() { showPanic(err) })
 	}
 }

@@ -12,31 +12,30 @@ import (
 	"fyne.io/fyne/v2/test"
 )
 
-// A fault in what measures, lays out or draws is told over the window, once, and
-// ends nothing: what stands beside it goes on.
-func TestFaultsInDrawingAreTold(t *testing.T) {
+// A panic in a layout or renderer is reported once and leaves other widgets working.
+func TestDrawPanics(t *testing.T) {
 	for name, faulty := range map[string]func() fyne.CanvasObject{
-		"layout": func() fyne.CanvasObject { return laid(faultyLayout{}, newWords("faulty", colorMuted)) },
+		"layout": func() fyne.CanvasObject { return newContainer(faultyLayout{}, newLabel("faulty", colorMuted)) },
 		"widget": func() fyne.CanvasObject {
-			w := newWords("faulty", colorMuted)
-			steadied(faultyRenderer{w.CreateRenderer()}).Refresh()
+			w := newLabel("faulty", colorMuted)
+			guardRenderer(faultyRenderer{w.CreateRenderer()}).Refresh()
 			return w
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := openScene(t)
-			s.frame.SetContent(stacked(0, faulty(), newWords("sound", colorMuted)))
+			s := newFixture(t)
+			s.frame.SetContent(vBox(0, faulty(), newLabel("sound", colorMuted)))
 			top := s.canvas.Overlays().Top()
 			if top == nil {
-				t.Fatal("nothing is told")
+				t.Fatal("no dialog")
 			}
-			reads(t, top, "That did not work", "A fault in this program: out of order.", "The relay goes on.")
+			wantText(t, top, "Something went wrong", "Internal error: out of order.", "The relay is still running.")
 			test.Tap(findButton(t, top, "Close"))
-			s.frame.SetContent(stacked(0, faulty(), newWords("sound", colorMuted)))
+			s.frame.SetContent(vBox(0, faulty(), newLabel("sound", colorMuted)))
 			if s.canvas.Overlays().Top() != nil {
-				t.Error("it is told again when that is drawn again")
+				t.Error("the panic was reported twice")
 			}
-			reads(t, s.frame.Content(), "sound")
+			wantText(t, s.frame.Content(), "sound")
 		})
 	}
 }
@@ -50,9 +49,8 @@ type faultyRenderer struct{ fyne.WidgetRenderer }
 
 func (faultyRenderer) Refresh() { panic("out of order") }
 
-// Whatever draws a widget of ours is kept from ending the program; the toolkit's
-// own constructor of layouts is the linter's.
-func TestRenderersAreSteady(t *testing.T) {
+// Every custom renderer recovers from panics. The linter checks the layouts.
+func TestRenderersAreGuarded(t *testing.T) {
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
@@ -72,22 +70,22 @@ func TestRenderersAreSteady(t *testing.T) {
 				continue
 			}
 			seen++
-			steady := false
+			safeRenderer := false
 			ast.Inspect(f, func(n ast.Node) bool {
 				switch n := n.(type) {
 				case *ast.Ident:
-					steady = steady || n.Name == "steadied" || n.Name == "newDrawing"
-				case *ast.SelectorExpr: // the toolkit's own, for what is laid out elsewhere
-					steady = steady || n.Sel.Name == "NewSimpleRenderer"
+					safeRenderer = safeRenderer || n.Name == "steadied" || n.Name == "newDrawing"
+				case *ast.SelectorExpr: // Fyne's renderer only delegates
+					safeRenderer = safeRenderer || n.Sel.Name == "NewSimpleRenderer"
 				}
 				return true
 			})
-			if !steady {
-				t.Errorf("%s: a fault in this renderer ends the program", set.Position(f.Pos()))
+			if !safeRenderer {
+				t.Errorf("%s: renderer is not guarded", set.Position(f.Pos()))
 			}
 		}
 	}
 	if seen == 0 {
-		t.Error("no renderer was found")
+		t.Error("found no renderers")
 	}
 }

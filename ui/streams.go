@@ -15,177 +15,175 @@ import (
 )
 
 const (
-	// streamsPage is how many streams are asked for at once.
-	streamsPage = 1000
+	// streamPageSize is the number of streams per request.
+	streamPageSize = 1000
 
-	// streamsMost is how many streams the screen lists: more than a person can
-	// look through, and still read in a moment. The screen says if there are
-	// more.
-	streamsMost = 100_000
+	// maxStreams keeps reloads fast. The screen indicates when the list is truncated.
+	maxStreams = 100_000
 
-	// defaultSpace needs no mention.
+	// defaultSpace is omitted from displayed names.
 	defaultSpace = "default"
 
-	// relaysOwn is what the stream is called on which the relay tells of itself.
-	relaysOwn = "What happens on this relay"
+	// systemStreamTitle is the displayed name of the system event stream.
+	systemStreamTitle = "System events"
 )
 
-// streams is the screen of all streams, with one of them in detail.
-type streams struct {
-	shell    *shell
-	all      []console.Stream  // by space and name
-	shown    []*console.Stream // those of them that the filter lets through, sorted
-	more     bool              // there are more than are listed
-	loaded   bool
-	url      string
-	selected console.StreamRef // zero for none
-	at       int               // where that is in shown; -1 if nowhere
-	sought   bool              // the list is to scroll there
+// streamsScreen lists all streams and shows the selected one in detail.
+type streamsScreen struct {
+	env           *env
+	all           []console.Stream  // sorted by space and name
+	shown         []*console.Stream // filtered and sorted
+	more          bool              // the list is truncated
+	loaded        bool
+	url           string
+	selected      console.StreamRef // zero for none
+	index         int               // of the selection in shown, or -1
+	scrollPending bool              // scroll to the selection once it is listed
 
-	filter *entry
-	tally  *words
-	header *sortHeader
-	list   *rowList
-	detail *detail
-	body   *fyne.Container
-	listed fyne.CanvasObject
-	none   fyne.CanvasObject
-	hint   *words
-	own    *widget.Button // leads to the relay's own stream while there is no other
+	filter       *entry
+	summary      *label
+	header       *sortHeader
+	list         *rowList
+	detail       *detail
+	body         *fyne.Container
+	listView     fyne.CanvasObject
+	emptyView    fyne.CanvasObject
+	urlLabel     *label
+	systemButton *widget.Button // opens the system stream while it is the only one
 }
 
-// streamColumns leave the name room first: that is what a person looks for.
-var streamColumns = columns{least: 160, list: []column{
-	{title: "Name", middle: true, style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
-	{title: "Entries", width: 64, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, rank: 2},
-	{title: "Epoch", width: 48, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, rank: 5},
-	{title: "Size", width: 56, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, rank: 3},
-	{title: "Last write", width: 78, color: colorMuted, rank: 1},
-	{title: "Last hour", width: 72, chart: true, color: colorMuted, rank: 4},
+// streamColumns hides other columns before it narrows the name.
+var streamColumns = columns{minFlexWidth: 160, list: []column{
+	{title: "Name", truncateMiddle: true, style: fyne.TextStyle{Bold: true}, color: theme.ColorNameForeground},
+	{title: "Entries", width: 64, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, hidePriority: 2},
+	{title: "Epoch", width: 48, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, hidePriority: 5},
+	{title: "Size", width: 56, align: fyne.TextAlignTrailing, color: theme.ColorNameForeground, hidePriority: 3},
+	{title: "Last write", width: 78, color: colorMuted, hidePriority: 1},
+	{title: "Last hour", width: 72, chart: true, color: colorMuted, hidePriority: 4},
 }}
 
-func newStreams(s *shell) *streams {
-	v := &streams{shell: s, at: -1, filter: newEntry(), tally: newWords("", colorMuted)}
-	v.detail = newDetail(s, v.named)
+func newStreams(s *env) *streamsScreen {
+	v := &streamsScreen{env: s, index: -1, filter: newEntry(), summary: newLabel("", colorMuted)}
+	v.detail = newDetail(s, v.nameByIdentity)
 	v.filter.SetPlaceHolder("Filter streams")
-	v.filter.OnChanged = safely(func(string) { v.refilter() })
+	v.filter.OnChanged = guardArg(func(string) { v.applyFilter() })
 	v.list = newRowList(&streamColumns, rowHeight, (*streamRows)(v))
-	v.header = newSortHeader(&streamColumns, func(order) { v.refilter() })
-	v.listed = container.NewBorder(
-		beside(12, fixedWidth(240, v.filter), v.tally), nil, nil, nil,
-		laid(topMargin(12), laid(panes{}, sheet(v.list.framed(v.header)), sheet(v.detail.content))),
+	v.header = newSortHeader(&streamColumns, func(sortOrder) { v.applyFilter() })
+	v.listView = container.NewBorder(
+		hBox(12, fixedWidth(240, v.filter), v.summary), nil, nil, nil,
+		newContainer(topMargin(12), newContainer(masterDetail{}, card(v.list.withHeader(v.header)), card(v.detail.content))),
 	)
-	v.hint = code("")
-	v.own = newButton(relaysOwn, func() { v.open(v.all[0].StreamRef) })
-	v.own.Importance = widget.LowImportance
-	v.none = container.NewVBox(sheet(emptyState("No streams yet",
-		newProse("An app makes a stream by writing to it. Give this address to the app that you want to sync:", colorMuted),
-		beside(smallGap, v.hint, newCopyButton("Copy address", func() string { return v.url }).Button),
-		newProse("The stream shows here as soon as the app writes to it.", colorMuted),
-		v.own,
+	v.urlLabel = mono("")
+	v.systemButton = newButton(systemStreamTitle, func() { v.open(v.all[0].StreamRef) })
+	v.systemButton.Importance = widget.LowImportance
+	v.emptyView = container.NewVBox(card(emptyState("No streams yet",
+		newParagraph("An app creates a stream by writing to it. Enter this address in the app that you want to sync:", colorMuted),
+		hBox(smallGap, v.urlLabel, newCopyButton("Copy address", func() string { return v.url }).Button),
+		newParagraph("The stream appears here after the first write.", colorMuted),
+		v.systemButton,
 	)))
-	v.body = container.NewStack(container.NewVBox(newWords("Looking for streams…", colorMuted)))
+	v.body = container.NewStack(container.NewVBox(newLabel("Loading streams…", colorMuted)))
 	return v
 }
 
-func (v *streams) title() string              { return "Streams" }
-func (v *streams) content() fyne.CanvasObject { return v.body }
-func (v *streams) field() fyne.Focusable      { return v.filter }
-func (v *streams) restless() bool             { return false }
+func (v *streamsScreen) title() string               { return "Streams" }
+func (v *streamsScreen) content() fyne.CanvasObject  { return v.body }
+func (v *streamsScreen) filterField() fyne.Focusable { return v.filter }
+func (v *streamsScreen) needsPolling() bool          { return false }
 
-func (v *streams) load(ctx context.Context) (func(), error) {
-	all, more, err := listStreams(ctx, v.shell.console)
+func (v *streamsScreen) load(ctx context.Context) (func(), error) {
+	all, more, err := listStreams(ctx, v.env.console)
 	if err != nil {
-		return nil, fmt.Errorf("the streams cannot be listed: %w", err)
+		return nil, fmt.Errorf("cannot list streams: %w", err)
 	}
 	return func() { v.show(all, more) }, nil
 }
 
-// listStreams reads the list page by page, so that no single read is long.
+// listStreams reads the list in pages to keep each read short.
 func listStreams(ctx context.Context, relay console.Relay) (all []console.Stream, more bool, err error) {
 	var after console.StreamRef
 	for {
-		page, err := relay.Streams(ctx, after, streamsPage)
+		page, err := relay.Streams(ctx, after, streamPageSize)
 		if err != nil {
 			return nil, false, err
 		}
 		all = append(all, page...)
 		switch {
-		case len(page) < streamsPage:
+		case len(page) < streamPageSize:
 			return all, false, nil
-		case len(all) >= streamsMost:
+		case len(all) >= maxStreams:
 			return all, true, nil
 		}
 		after = page[len(page)-1].StreamRef
 	}
 }
 
-func (v *streams) show(all []console.Stream, more bool) {
+func (v *streamsScreen) show(all []console.Stream, more bool) {
 	if v.loaded && v.more == more && slices.Equal(v.all, all) {
-		if v.at >= 0 && v.shown[v.at].Head != v.detail.stream.Head { // what is new of it may have been out of reach
-			v.detail.show(*v.shown[v.at])
+		if v.index >= 0 && v.shown[v.index].Head != v.detail.stream.Head { // retry a failed load of new entries
+			v.detail.show(*v.shown[v.index])
 		}
 		return
 	}
 	v.all, v.more, v.loaded = all, more, true
-	v.refilter()
+	v.applyFilter()
 }
 
-// lay shows the list, or as long as nobody has written what there is to do.
-func (v *streams) lay() {
+// updateLayout shows the list, or instructions if no client has written yet.
+func (v *streamsScreen) updateLayout() {
 	written := slices.ContainsFunc(v.all, func(s console.Stream) bool { return s.Name != console.RelayStream })
-	stage := v.none
+	content := v.emptyView
 	if written || v.selected != (console.StreamRef{}) {
-		stage = v.listed
+		content = v.listView
 	}
-	if own := len(v.all) > 0; v.own.Visible() != own {
-		v.own.Hidden = !own
-		v.none.Refresh()
+	if hasSystem := len(v.all) > 0; v.systemButton.Visible() != hasSystem {
+		v.systemButton.Hidden = !hasSystem
+		v.emptyView.Refresh()
 	}
-	swap(v.body, stage)
+	swap(v.body, content)
 }
 
-// reachable tells the screen where clients reach the relay.
-func (v *streams) reachable(url string) {
+// escape closes the open menu, dialog or entry.
+func (v *streamsScreen) escape() { v.detail.escape() }
+
+// setURL sets the relay address shown in the instructions.
+func (v *streamsScreen) setURL(url string) {
 	v.url = url
-	v.hint.set(url)
+	v.urlLabel.set(url)
 }
 
-// open selects a stream from elsewhere in the window, and shows where it is in
-// the list.
-func (v *streams) open(ref console.StreamRef) {
-	v.selected, v.sought = ref, true
+// open clears the filter, selects a stream and scrolls to it.
+func (v *streamsScreen) open(ref console.StreamRef) {
+	v.selected, v.scrollPending = ref, true
 	v.filter.SetText("")
 	if v.loaded {
-		v.refilter()
+		v.applyFilter()
 	}
 }
 
-// refilter puts together what is shown, from what is there, what the person
-// looks for, and the order.
-func (v *streams) refilter() {
-	v.shown = arranged(v.all, v.filter.Text, v.header.order)
-	v.at = slices.IndexFunc(v.shown, v.isSelected)
-	if chosen := slices.IndexFunc(v.all, func(s console.Stream) bool { return v.isSelected(&s) }); chosen >= 0 {
-		v.detail.show(v.all[chosen])
+// applyFilter rebuilds the list from the current filter and sort order.
+func (v *streamsScreen) applyFilter() {
+	v.shown = filterAndSort(v.all, v.filter.Text, v.header.order)
+	v.index = slices.IndexFunc(v.shown, v.isSelected)
+	if selected := slices.IndexFunc(v.all, func(s console.Stream) bool { return v.isSelected(&s) }); selected >= 0 {
+		v.detail.show(v.all[selected])
 	} else {
-		if !v.sought { // it may be so new that it is not listed yet
+		if !v.scrollPending { // a new stream may not be listed yet
 			v.selected = console.StreamRef{}
 		}
 		v.detail.clear()
 	}
-	v.count()
-	v.lay()
+	v.updateSummary()
+	v.updateLayout()
 	v.list.Refresh()
-	if v.sought && v.at >= 0 {
-		v.list.ScrollTo(v.at)
-		v.sought = false
+	if v.scrollPending && v.index >= 0 {
+		v.list.ScrollTo(v.index)
+		v.scrollPending = false
 	}
 }
 
-// named returns the name of the stream that has an identity; it is empty if none
-// has.
-func (v *streams) named(identity string) string {
+// nameByIdentity returns the name of the stream with an identity, or "".
+func (v *streamsScreen) nameByIdentity(identity string) string {
 	for i := range v.all {
 		if v.all[i].Identity == identity {
 			return fullName(v.all[i].StreamRef)
@@ -194,27 +192,26 @@ func (v *streams) named(identity string) string {
 	return ""
 }
 
-func (v *streams) isSelected(s *console.Stream) bool { return s.StreamRef == v.selected }
+func (v *streamsScreen) isSelected(s *console.Stream) bool { return s.StreamRef == v.selected }
 
-// count says how many of the streams are shown.
-func (v *streams) count() {
+func (v *streamsScreen) updateSummary() {
 	switch {
 	case strings.TrimSpace(v.filter.Text) != "":
-		v.tally.set(fmt.Sprintf("%s of %s", number(len(v.shown)), number(len(v.all))))
+		v.summary.set(fmt.Sprintf("%s of %s", number(len(v.shown)), number(len(v.all))))
 	case v.more:
-		v.tally.set(fmt.Sprintf("the first %s", number(len(v.all))))
+		v.summary.set(fmt.Sprintf("first %s", number(len(v.all))))
 	default:
-		v.tally.set("")
+		v.summary.set("")
 	}
 }
 
-func (v *streams) age() {
+func (v *streamsScreen) refreshTimes() {
 	v.list.Refresh()
-	v.detail.age()
+	v.detail.refreshTimes()
 }
 
-// streamRows is the streams shown as rows.
-type streamRows streams
+// streamRows implements widgets.RowModel.
+type streamRows streamsScreen
 
 func (r *streamRows) count() int { return len(r.shown) }
 
@@ -222,26 +219,25 @@ func (r *streamRows) row(i int) rowState {
 	s := r.shown[i]
 	name := fullName(s.StreamRef)
 	if s.Damage != "" {
-		name = "damaged: " + name
+		name = "corrupt: " + name
 	}
-	tone := theme.ColorNameForeground
+	color := theme.ColorNameForeground
 	if s.Name == console.RelayStream {
-		tone = colorMuted
+		color = colorMuted
 	}
-	return rowState{alarm: s.Damage != "", tones: []fyne.ThemeColorName{tone}, values: charted(&s.Hour), cells: []string{
-		name, number(s.Head), number(s.Epoch), byteSize(s.Bytes), ago(s.WrittenAt, r.shell.now()), "",
+	return rowState{isError: s.Damage != "", colors: []fyne.ThemeColorName{color}, values: chartValues(&s.Hour), cells: []string{
+		name, number(s.Head), number(s.Epoch), byteSize(s.Bytes), ago(s.WrittenAt, r.env.now()), "",
 	}}
 }
 
-func (r *streamRows) chosen() int { return r.at }
+func (r *streamRows) selectedRow() int { return r.index }
 
-func (r *streamRows) choose(i int) {
-	r.at, r.selected, r.sought = i, r.shown[i].StreamRef, false
+func (r *streamRows) selectRow(i int) {
+	r.index, r.selected, r.scrollPending = i, r.shown[i].StreamRef, false
 	r.detail.show(*r.shown[i])
 }
 
-// charted is an hour as a chart takes it.
-func charted(h *console.Hour) []float64 {
+func chartValues(h *console.Hour) []float64 {
 	values := make([]float64, len(h))
 	for i, m := range h {
 		values[i] = float64(m)
@@ -256,11 +252,10 @@ func fullName(ref console.StreamRef) string {
 	return ref.Space + " / " + streamName(ref)
 }
 
-// streamName is what a stream is called, which for the relay's own is no name that
-// tells people anything.
+// streamName returns the displayed name of a stream without its space.
 func streamName(ref console.StreamRef) string {
 	if ref.Name == console.RelayStream {
-		return relaysOwn
+		return systemStreamTitle
 	}
 	return ref.Name
 }

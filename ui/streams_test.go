@@ -12,55 +12,50 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Without streams the screen says what to do next; with the first write it
-// lists the stream.
 func TestStreamsBeginEmpty(t *testing.T) {
-	s := openScene(t)
-	s.window.streams.reachable("http://127.0.0.1:2451")
-	s.look()
-	reads(t, s.window.content, "No streams yet", "http://127.0.0.1:2451", "0 streams")
+	s := newFixture(t)
+	s.window.streams.setURL("http://127.0.0.1:2451")
+	s.reload()
+	wantText(t, s.window.content, "No streams yet", "http://127.0.0.1:2451", "0 streams")
 	s.write("notes", "one", "two")
-	s.look()
-	reads(t, s.window.content, "notes", "just now", "Select a stream", "1 stream", "2 entries")
-	readsNot(t, s.window.content, "No streams yet")
+	s.reload()
+	wantText(t, s.window.content, "notes", "just now", "Select a stream", "1 stream", "2 entries")
+	wantNoText(t, s.window.content, "No streams yet")
 }
 
-// Choosing a stream shows what it is and its entries, newest first; choosing an
-// entry shows its bytes.
 func TestStreamInDetail(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("calendar", "x")
 	s.write("notes", "first", strings.Repeat("b", 1200), "third")
-	s.look()
+	s.reload()
 	v := s.window.streams
-	v.list.choose(1)
-	s.settle()
+	v.list.selectRow(1)
+	s.drain()
 	stream := v.detail.stream
-	reads(t, v.detail.content, "notes", stream.Identity, "link "+stream.Link[:12], "1.2 kB", "5 B")
-	if got := texts(v.detail.content); strings.Index(got, "\n3\n") > strings.Index(got, "\n1\n") {
+	wantText(t, v.detail.content, "notes", stream.Identity, "link "+stream.Link[:12], "1.2 kB", "5 B")
+	if got := visibleText(v.detail.content); strings.Index(got, "\n3\n") > strings.Index(got, "\n1\n") {
 		t.Errorf("the newest entry is not first:\n%s", got)
 	}
 
 	if _, err := protocol.ParseCursor(cursor(stream)); err != nil {
-		t.Errorf("the cursor %q is not one: %v", cursor(stream), err)
+		t.Errorf("invalid cursor %q: %v", cursor(stream), err)
 	}
-	v.detail.entries.choose(2)
-	s.settle()
-	reads(t, v.detail.content, "Entry 1 · 5 bytes", "batch 1–3 · no key")
-	if got := v.detail.pane.readout.row(0).cells[0]; got != "first" {
-		t.Errorf("a text is shown as %q", got)
+	v.detail.entries.selectRow(2)
+	s.drain()
+	wantText(t, v.detail.content, "Entry 1 · 5 bytes", "batch 1–3 · no key")
+	if got := v.detail.pane.text.row(0).cells[0]; got != "first" {
+		t.Errorf("text = %q, want first", got)
 	}
 	test.Tap(v.detail.pane.tabs[1])
-	reads(t, v.detail.content, "0000 66 69 72 73 74 first")
+	wantText(t, v.detail.content, "0000 66 69 72 73 74 first")
 }
 
-// Copy buttons put the whole on the clipboard, however short it is shown.
 func TestCopy(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("notes", "first")
-	s.look()
-	s.window.streams.list.choose(0)
-	s.settle()
+	s.reload()
+	s.window.streams.list.selectRow(0)
+	s.drain()
 	stream := s.window.streams.detail.stream
 	b := newCopyButton("", func() string { return cursor(stream) })
 	test.Tap(b.Button)
@@ -69,77 +64,75 @@ func TestCopy(t *testing.T) {
 	}
 }
 
-// The selection belongs to a stream, not to a row: others that come, and a
-// filter that hides it, do not move it.
+// Neither new streams nor a filter change the selection.
 func TestSelectionFollowsTheStream(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("notes", "one")
-	s.look()
+	s.reload()
 	v := s.window.streams
-	v.list.choose(0)
-	s.settle()
-	s.write("calendar", "x") // comes before it in the list
+	v.list.selectRow(0)
+	s.drain()
+	s.write("calendar", "x") // sorts before the selection
 	s.write("notes", "two")
-	s.look()
-	if got := (*streamRows)(v).chosen(); got != 1 {
+	s.reload()
+	if got := (*streamRows)(v).selectedRow(); got != 1 {
 		t.Errorf("row %d is selected, want 1", got)
 	}
 	if v.detail.stream.Name != "notes" || v.detail.stream.Head != 2 {
 		t.Errorf("the detail shows %+v", v.detail.stream)
 	}
-	reads(t, v.detail.content, "just now")
+	wantText(t, v.detail.content, "just now")
 
 	test.Type(v.filter, "CAL")
-	if len(v.shown) != 1 || (*streamRows)(v).chosen() != -1 {
-		t.Errorf("the filter lets %d through", len(v.shown))
+	if len(v.shown) != 1 || (*streamRows)(v).selectedRow() != -1 {
+		t.Errorf("got %d rows, want 1 and no selection", len(v.shown))
 	}
-	reads(t, v.body, "1 of 2", "calendar")
+	wantText(t, v.body, "1 of 2", "calendar")
 	v.filter.SetText("")
-	if got := (*streamRows)(v).chosen(); got != 1 {
+	if got := (*streamRows)(v).selectedRow(); got != 1 {
 		t.Errorf("row %d is selected after the filter, want 1", got)
 	}
 }
 
-// Entries are asked for in pages around what is visible, never all of them, and
-// scrolling keeps its place while new ones come.
-func TestEntriesComeInPages(t *testing.T) {
-	s := openScene(t)
+// Only visible pages are loaded, and new entries preserve the scroll position.
+func TestEntryPaging(t *testing.T) {
+	s := newFixture(t)
 	const total = 3_000
 	var batch []string
 	for i := range total {
 		batch = append(batch, fmt.Sprint("entry ", i+1))
 	}
 	s.write("notes", batch...)
-	s.look()
+	s.reload()
 	v := s.window.streams
-	v.list.choose(0)
-	s.settle()
+	v.list.selectRow(0)
+	s.drain()
 	d := v.detail
 	if got := len(d.pager.pages); got != 1 {
 		t.Errorf("%d pages were read for one screen", got)
 	}
 	d.entries.ScrollTo(2_000)
-	s.settle()
+	s.drain()
 	if got := len(d.pager.pages); got > 3 {
 		t.Errorf("%d pages were read for two screens", got)
 	}
 	place := d.entries.GetScrollOffset()
 	s.write("notes", "one more", "and another")
-	s.look()
-	if got, want := d.entries.GetScrollOffset(), place+2*(fineRow+1); got != want {
-		t.Errorf("the list stands at %v after two new entries, want %v", got, want)
+	s.reload()
+	if got, want := d.entries.GetScrollOffset(), place+2*(denseRowHeight+1); got != want {
+		t.Errorf("offset after two new entries = %v, want %v", got, want)
 	}
 
 	d.entries.ScrollToTop()
-	s.settle()
+	s.drain()
 	first, ok := d.pager.at(total + 2)
 	if !ok || first.Size != len("and another") {
 		t.Errorf("the newest entry is %+v, %v", first, ok)
 	}
-	for i := range total { // every entry, whatever page it is on
+	for i := range total { // covers all page boundaries
 		position := uint64(i + 1)
 		if _, ok := d.pager.at(position); !ok {
-			s.settle()
+			s.drain()
 		}
 		e, ok := d.pager.at(position)
 		if want := len(fmt.Sprint("entry ", position)); !ok || e.Position != position || e.Size != want {
@@ -150,39 +143,38 @@ func TestEntriesComeInPages(t *testing.T) {
 
 // A long list of streams is read page by page.
 func TestManyStreams(t *testing.T) {
-	s := openScene(t)
-	const total = streamsPage + 5
+	s := newFixture(t)
+	const total = streamPageSize + 5
 	for i := range total {
 		s.write(fmt.Sprintf("s%04d", i), "x")
 	}
-	s.look()
+	s.reload()
 	if got := len(s.window.streams.all); got != total {
 		t.Errorf("%d streams are listed, want %d", got, total)
 	}
-	reads(t, s.window.rail.content, "1,005 streams")
+	wantText(t, s.window.sidebar.content, "1,005 streams")
 }
 
-// While a stream grows no row is empty, not even for a moment: what is new shows
-// once it is there.
+// New entries are loaded before they are displayed.
 func TestGrowingStreamHasNoEmptyRows(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("notes", "one")
-	s.look()
+	s.reload()
 	v := s.window.streams
-	v.list.choose(0)
-	s.settle()
+	v.list.selectRow(0)
+	s.drain()
 	head := 1
-	// Within a page, over its end, over two ends, and from end to end.
+	// Grow within a page, across one and several boundaries, and up to a boundary.
 	for _, grow := range []int{1, 100, 40, 2 * pageRows, 3*pageRows + 7, pageRows - 20} {
 		s.write("notes", make([]string, grow)...)
 		s.window.load(t.Context())()
-		for range 2 { // before the new entries have come, and after
+		for range 2 { // before and after the load
 			for i := range min(30, head) {
 				if got := (*entryRows)(v.detail).row(i).cells; got[2] == "…" {
 					t.Errorf("row %d of %d is empty: %q", i, head, got)
 				}
 			}
-			s.settle()
+			s.drain()
 		}
 		head += grow
 		if got := v.detail.stream.Head; got != uint64(head) {
@@ -191,19 +183,18 @@ func TestGrowingStreamHasNoEmptyRows(t *testing.T) {
 	}
 }
 
-// A stream can be opened from elsewhere: the filter gives way and the list
-// scrolls there, also if nothing had been read before.
+// Opening a stream clears the filter and scrolls to it, even before the first load.
 func TestOpenStream(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	for i := range 60 {
 		s.write(fmt.Sprintf("stream-%02d", i), "one")
 	}
 	for _, name := range []string{"stream-55", "stream-02"} {
-		s.window.visit(s.window.network)
-		s.window.shell.openStream(console.StreamRef{Space: defaultSpace, Name: name})
-		s.look()
-		reads(t, s.window.streams.detail.content, name)
-		reads(t, s.window.streams.list, name)
-		s.window.streams.filter.SetText("nothing is called so")
+		s.window.showScreen(s.window.network)
+		s.window.env.openStream(console.StreamRef{Space: defaultSpace, Name: name})
+		s.reload()
+		wantText(t, s.window.streams.detail.content, name)
+		wantText(t, s.window.streams.list, name)
+		s.window.streams.filter.SetText("no such stream")
 	}
 }

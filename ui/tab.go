@@ -5,26 +5,26 @@ import (
 	"fyne.io/fyne/v2/theme"
 )
 
-// tab is one of several ways to look at something.
+// tab is a selectable title in a tab bar.
 type tab struct {
-	*pressable
-	title *words
+	*clickable
+	title *label
 }
 
-// newTab makes one; what else there is stands beside its title.
-func newTab(title string, pressed func(), more ...fyne.CanvasObject) *tab {
-	t := &tab{title: newWords(title, theme.ColorNameForeground)}
-	t.pressable = newPressable(inset(beside(6, append([]fyne.CanvasObject{t.title}, more...)...), smallGap, 4), pressed)
+// newTab returns a tab with optional objects next to its title.
+func newTab(title string, onTap func(), more ...fyne.CanvasObject) *tab {
+	t := &tab{title: newLabel(title, theme.ColorNameForeground)}
+	t.clickable = newClickable(padded(hBox(6, append([]fyne.CanvasObject{t.title}, more...)...), smallGap, 4), onTap)
 	return t
 }
 
-func (t *tab) setChosen(chosen bool) {
-	t.pressable.setChosen(chosen)
+func (t *tab) setSelected(selected bool) {
+	t.clickable.setSelected(selected)
 	color := theme.ColorNameForeground
-	if chosen {
+	if selected {
 		color = theme.ColorNamePrimary
 	}
-	t.title.style.Bold = chosen
+	t.title.style.Bold = selected
 	t.title.color = color
 	t.title.Refresh()
 }

@@ -12,51 +12,50 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// Tell shows why the program cannot start, and what to do, to someone who
-// started it where nobody reads what it prints. It returns when that is closed
-// or ctx is done, must be called from the main goroutine, and takes the place
-// of Run.
-func Tell(ctx context.Context, trouble, hint, version string) {
+// ShowStartupError shows a startup error and a hint in a small window, for users who cannot see standard
+// error. It returns when the window is closed or ctx is done. Call it from the main
+// goroutine, instead of [Run].
+func ShowStartupError(ctx context.Context, message, hint, version string) {
 	a := newApp(version, hearthTheme{})
 	w := a.NewWindow("Hearth")
-	w.SetContent(newTelling(trouble, hint, w.Close))
+	w.SetContent(newStartupError(message, hint, w.Close))
 	w.SetMaster()
 	w.SetFixedSize(true)
-	w.Resize(fyne.NewSize(480, 0)) // a sentence in a few lines
+	w.Resize(fyne.NewSize(480, 0))
 	w.CenterOnScreen()
 	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
 	defer stop()
 	w.ShowAndRun()
 }
 
-func newTelling(trouble, hint string, quit func()) fyne.CanvasObject {
-	mark := canvas.NewImageFromResource(theme.NewErrorThemedResource(icon))
-	mark.FillMode = canvas.ImageFillContain
-	mark.SetMinSize(fyne.NewSquareSize(32))
-	title := strong("Hearth cannot start")
-	title.size = theme.SizeNameSubHeadingText
-	lines := stacked(smallGap, title, newProse(sentence(trouble), theme.ColorNameForeground))
+func newStartupError(message, hint string, quit func()) fyne.CanvasObject {
+	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(appIcon))
+	logo.FillMode = canvas.ImageFillContain
+	logo.SetMinSize(fyne.NewSquareSize(32))
+	title := bold("Hearth cannot start")
+	title.sizeName = theme.SizeNameSubHeadingText
+	lines := vBox(smallGap, title, newParagraph(sentence(message), theme.ColorNameForeground))
 	if hint != "" {
-		lines.Add(newProse(sentence(hint), colorMuted))
+		lines.Add(newParagraph(sentence(hint), colorMuted))
 	}
 	button := newButton("Quit", quit)
 	button.Importance = widget.HighImportance
-	return inset(stacked(gap,
-		container.NewBorder(nil, nil, container.NewVBox(inset(mark, smallGap, 0)), nil, lines),
+	return padded(vBox(gap,
+		container.NewBorder(nil, nil, container.NewVBox(padded(logo, smallGap, 0)), nil, lines),
 		container.NewBorder(nil, nil, nil, button),
 	), gap, gap)
 }
 
-// newApp makes the toolkit's app; there can be one to a process.
-func newApp(version string, look fyne.Theme) fyne.App {
-	startNoBus()
-	// The toolkit makes its own folder in there, but not that of a new home.
+// newApp creates the Fyne app. A process can have only one.
+func newApp(version string, th fyne.Theme) fyne.App {
+	disableBusAutostart()
+	// Fyne creates its own cache folder but not the parent.
 	if cache, err := os.UserCacheDir(); err == nil {
-		_ = os.MkdirAll(cache, 0o700) // the toolkit says so if it cannot be used
+		_ = os.MkdirAll(cache, 0o700) // Fyne logs an unusable cache folder
 	}
-	app.SetMetadata(fyne.AppMetadata{ID: appID, Name: "Hearth", Version: version, Icon: icon})
+	app.SetMetadata(fyne.AppMetadata{ID: appID, Name: "Hearth", Version: version, Icon: appIcon})
 	a := app.NewWithID(appID)
-	a.Settings().SetTheme(look)
-	a.SetIcon(icon)
+	a.Settings().SetTheme(th)
+	a.SetIcon(appIcon)
 	return a
 }

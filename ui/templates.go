@@ -2,56 +2,55 @@ package ui
 
 import "hearth/relay/console"
 
-// template is a rule to begin with, which works as it is.
-type template struct {
-	title string
-	told  string // what it does
-	rule  outline
+// ruleTemplate is a rule that works without changes.
+type ruleTemplate struct {
+	title       string
+	description string
+	rule        simpleRule
 }
 
-var templates = []template{
+var ruleTemplates = []ruleTemplate{
 	{
-		"No backup for a day", "Tells you when a day has gone by since the last backup. It counts from the next one on.",
-		outline{
+		"No backup for a day", "Notifies you when the last backup is more than a day old. Requires a first backup.",
+		simpleRule{
 			name: "no-backup-for-a-day", streams: []string{console.RelayStream}, types: []string{"backup_done"},
 			pattern: patternAbsence, within: period{1, 'D'}, action: actionNotify,
-			params: map[string]string{"title": "No backup for a day", "text": "The last one was made more than a day ago. Hearth's settings say why."},
+			params: map[string]string{"title": "No backup for a day", "text": "The last backup is more than a day old. Check Backups in Settings."},
 		},
 	},
 	{
-		"The disk is nearly full", "Tells you when there is little room left where Hearth keeps its data.",
-		outline{
+		"The disk is nearly full", "Notifies you when the disk with the data folder is low on space.",
+		simpleRule{
 			name: "disk-nearly-full", streams: []string{console.RelayStream}, types: []string{"disk_low"},
 			pattern: patternEach, action: actionNotify,
-			params: map[string]string{"title": "The disk is nearly full", "text": "Make room soon: once it is full, nothing can be written."},
+			params: map[string]string{"title": "The disk is nearly full", "text": "Free up space. Writes are refused once the disk is full."},
 		},
 	},
 	{
-		"Three errors within five minutes", "Tells you when an app says service.error that often, once in ten minutes at the most.",
-		outline{
+		"Three errors within five minutes", "Notifies you of repeated service.error events, at most once in 10 minutes.",
+		simpleRule{
 			name: "three-errors-in-5-min", types: []string{"service.error"},
-			pattern: patternCount, times: 3, within: period{5, 'M'}, pause: period{10, 'M'}, action: actionNotify,
-			params: map[string]string{"title": "Three errors within five minutes", "text": "Have a look at what happens there."},
+			pattern: patternCount, times: 3, within: period{5, 'M'}, cooldown: period{10, 'M'}, action: actionNotify,
+			params: map[string]string{"title": "Three errors within five minutes", "text": "Check the stream for details."},
 		},
 	},
 	{
-		"A device was refused", "Tells you when the relay turns a device of yours away, once an hour at the most.",
-		outline{
+		"A device was refused", "Notifies you when the relay refuses a request, at most once an hour.",
+		simpleRule{
 			name: "device-refused", streams: []string{console.RelayStream}, types: []string{"device_refused"},
-			pattern: patternEach, pause: period{1, 'H'}, action: actionNotify,
-			params: map[string]string{"title": "A device was refused", "text": "Hearth says under Refusals which one, and why."},
+			pattern: patternEach, cooldown: period{1, 'H'}, action: actionNotify,
+			params: map[string]string{"title": "A device was refused", "text": "Open Refusals in Hearth for details."},
 		},
 	},
 }
 
-// scheduleTemplate is a schedule to begin with.
 type scheduleTemplate struct {
 	title    string
-	schedule timetable
+	schedule simpleSchedule
 }
 
 var scheduleTemplates = []scheduleTemplate{
-	{"Every morning at seven", timetable{name: "every-morning", kind: ticksDaily, clock: "07:00", weekdays: everyWeekday}},
-	{"Every Monday at nine", timetable{name: "every-monday", kind: ticksDaily, clock: "09:00", weekdays: []int{1}}},
-	{"Every hour", timetable{name: "every-hour", kind: ticksEvery, every: period{1, 'H'}}},
+	{"Every morning at seven", simpleSchedule{name: "every-morning", kind: ticksDaily, clock: "07:00", weekdays: everyWeekday}},
+	{"Every Monday at nine", simpleSchedule{name: "every-monday", kind: ticksDaily, clock: "09:00", weekdays: []int{1}}},
+	{"Every hour", simpleSchedule{name: "every-hour", kind: ticksEvery, every: period{1, 'H'}}},
 }

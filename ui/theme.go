@@ -9,47 +9,46 @@ import (
 	"hearth/relay/console"
 )
 
-// Colours that Fyne has no name for.
+// Colors in addition to Fyne's.
 const (
-	colorSurface fyne.ThemeColorName = "hearthSurface" // panels, rail and header
-	colorMuted   fyne.ThemeColorName = "hearthMuted"   // captions, units, times
-	colorTint    fyne.ThemeColorName = "hearthTint"    // behind what is selected
-	colorAlarm   fyne.ThemeColorName = "hearthAlarm"   // behind a sentence that warns
-	colorNone    fyne.ThemeColorName = "hearthNone"    // nothing at all
+	colorSurface   fyne.ThemeColorName = "hearthSurface" // cards, sidebar and status bar
+	colorMuted     fyne.ThemeColorName = "hearthMuted"   // captions, units, times
+	colorTint      fyne.ThemeColorName = "hearthTint"    // background of a selection
+	colorErrorTint fyne.ThemeColorName = "hearthAlarm"   // background of an error
+	colorNone      fyne.ThemeColorName = "hearthNone"    // transparent
 )
 
 // Sizes in Fyne's device-independent pixels.
 const (
-	gap       = 16 // between panels, and from a panel's edge to what is in it
-	smallGap  = 8  // between things that belong together
-	rounding  = 8  // corners of panels
-	rowHeight = 36 // a row of a list, without its hairline
-	fineRow   = 31 // the same where rows are many: with its hairline 32, see rowList
+	gap            = 16 // between cards, and their padding
+	smallGap       = 8  // between related items
+	cornerRadius   = 8  // of cards
+	rowHeight      = 36 // without the separator
+	denseRowHeight = 31 // 32 with the separator; see widgets.MaxRows
 )
 
-// hearthTheme is warm greys with one accent; green, amber and red are kept for
-// meaning. Unless its owner chose, it follows the system's choice between light
-// and dark.
-type hearthTheme struct{ look console.Theme }
+// hearthTheme uses warm grays and one accent color, and reserves green, amber and red for status.
+// The zero value follows the system's light or dark mode.
+type hearthTheme struct{ variant console.Theme }
 
-// shade is one colour on light and on dark ground, as 0xRRGGBBAA.
-type shade struct{ light, dark uint32 }
+// colorPair holds the light and dark variants of a color as 0xRRGGBBAA.
+type colorPair struct{ light, dark uint32 }
 
-// palette keeps text at 4.5:1 or more against the grounds it stands on (WCAG
-// 2.2, 1.4.3), and the edges of what can be used at 3:1 (1.4.11).
-var palette = map[fyne.ThemeColorName]shade{
-	colorSurface: {0xFFFFFFFF, 0x24211EFF},
-	colorMuted:   {0x716860FF, 0xA69B8EFF},
-	colorTint:    {0xFBEDE5FF, 0x3D2B20FF},
-	colorAlarm:   {0xFCEAE8FF, 0x44211DFF},
-	colorNone:    {0, 0},
+// palette has a contrast of at least 4.5:1 for text (WCAG 2.2, 1.4.3) and 3:1 for control
+// borders (1.4.11).
+var palette = map[fyne.ThemeColorName]colorPair{
+	colorSurface:   {0xFFFFFFFF, 0x24211EFF},
+	colorMuted:     {0x716860FF, 0xA69B8EFF},
+	colorTint:      {0xFBEDE5FF, 0x3D2B20FF},
+	colorErrorTint: {0xFCEAE8FF, 0x44211DFF},
+	colorNone:      {0, 0},
 
 	theme.ColorNameBackground:          {0xF6F4F1FF, 0x1B1917FF},
 	theme.ColorNameForeground:          {0x26221DFF, 0xECE6DFFF},
 	theme.ColorNamePrimary:             {0xC2541BFF, 0xF08A4BFF},
 	theme.ColorNameForegroundOnPrimary: {0xFFFFFFFF, 0x24150CFF},
 	theme.ColorNameHyperlink:           {0xC2541BFF, 0xF08A4BFF},
-	theme.ColorNameFocus:               {0x26221D66, 0xC33C0099}, // over buttons of every colour
+	theme.ColorNameFocus:               {0x26221D66, 0xC33C0099}, // visible on buttons of any color
 	theme.ColorNameSelection:           {0xC2541B38, 0xF08A4B4D},
 	theme.ColorNameHover:               {0x26221D0D, 0xECE6DF12},
 	theme.ColorNamePressed:             {0x26221D1F, 0xECE6DF24},
@@ -88,14 +87,14 @@ var sizes = map[fyne.ThemeSizeName]float32{
 	theme.SizeNameInputRadius:        6,
 	theme.SizeNameButtonRadius:       6,
 	theme.SizeNameSelectionRadius:    0,
-	theme.SizeNameDialogRadius:       rounding,
-	theme.SizeNamePopupRadius:        rounding,
+	theme.SizeNameDialogRadius:       cornerRadius,
+	theme.SizeNamePopupRadius:        cornerRadius,
 	theme.SizeNameScrollBar:          10,
 	theme.SizeNameScrollBarSmall:     4,
 }
 
 func (t hearthTheme) Color(name fyne.ThemeColorName, variant fyne.ThemeVariant) color.Color {
-	switch t.look {
+	switch t.variant {
 	case console.ThemeLight:
 		variant = theme.VariantLight
 	case console.ThemeDark:
@@ -127,25 +126,25 @@ func (hearthTheme) Size(name fyne.ThemeSizeName) float32 {
 	return theme.DefaultTheme().Size(name)
 }
 
-// snug is the theme for lists, whose rows meet at a hairline.
-type snug struct{}
+// listTheme removes the padding between list rows.
+type listTheme struct{}
 
-func (snug) Color(name fyne.ThemeColorName, variant fyne.ThemeVariant) color.Color {
+func (listTheme) Color(name fyne.ThemeColorName, variant fyne.ThemeVariant) color.Color {
 	if name == theme.ColorNameShadow {
-		return color.Transparent // hairlines end a list, not shadows
+		return color.Transparent // lists use separators instead
 	}
-	// The app's theme knows what its owner chose.
+	// The app's theme holds the user's choice of variant.
 	return fyne.CurrentApp().Settings().Theme().Color(name, variant)
 }
 
-func (snug) Font(style fyne.TextStyle) fyne.Resource { return hearthTheme{}.Font(style) }
+func (listTheme) Font(style fyne.TextStyle) fyne.Resource { return hearthTheme{}.Font(style) }
 
-func (snug) Icon(name fyne.ThemeIconName) fyne.Resource { return hearthTheme{}.Icon(name) }
+func (listTheme) Icon(name fyne.ThemeIconName) fyne.Resource { return hearthTheme{}.Icon(name) }
 
-func (snug) Size(name fyne.ThemeSizeName) float32 {
+func (listTheme) Size(name fyne.ThemeSizeName) float32 {
 	switch name {
 	case theme.SizeNamePadding:
-		return 1 // just the hairline
+		return 1 // the separator only
 	case theme.SizeNameInnerPadding:
 		return 0
 	default:

@@ -5,49 +5,49 @@ import (
 	"math"
 	"testing"
 
+	"hearth/relay/console"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/canvas"
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 )
 
-// Text can be read on every ground that it stands on, in light and in dark
-// (WCAG 2.2, 1.4.3: 4.5 to 1).
+// Text has a contrast of 4.5:1 on its backgrounds in both variants (WCAG 2.2, 1.4.3).
 func TestContrast(t *testing.T) {
-	grounds := []fyne.ThemeColorName{theme.ColorNameBackground, colorSurface}
+	backgrounds := []fyne.ThemeColorName{theme.ColorNameBackground, colorSurface}
 	for _, pair := range []struct {
 		text    fyne.ThemeColorName
 		grounds []fyne.ThemeColorName
 	}{
-		{theme.ColorNameForeground, append(grounds, colorTint, theme.ColorNameButton, theme.ColorNameInputBackground, theme.ColorNameOverlayBackground)},
-		{colorMuted, append(grounds, colorTint)},
+		{theme.ColorNameForeground, append(backgrounds, colorTint, theme.ColorNameButton, theme.ColorNameInputBackground, theme.ColorNameOverlayBackground)},
+		{colorMuted, append(backgrounds, colorTint)},
 		{theme.ColorNamePlaceHolder, []fyne.ThemeColorName{theme.ColorNameInputBackground}},
-		{theme.ColorNameError, append(grounds, colorAlarm, colorTint)},
-		{theme.ColorNameSuccess, grounds},
-		{theme.ColorNameWarning, grounds},
+		{theme.ColorNameError, append(backgrounds, colorErrorTint, colorTint)},
+		{theme.ColorNameSuccess, backgrounds},
+		{theme.ColorNameWarning, backgrounds},
 		{theme.ColorNamePrimary, []fyne.ThemeColorName{colorSurface, colorTint}},
 		{theme.ColorNameForegroundOnPrimary, []fyne.ThemeColorName{theme.ColorNamePrimary}},
 		{theme.ColorNameForegroundOnError, []fyne.ThemeColorName{theme.ColorNameError}},
 	} {
-		for _, ground := range pair.grounds {
+		for _, background := range pair.grounds {
 			for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
 				th := hearthTheme{}
-				got := contrast(th.Color(pair.text, variant), th.Color(ground, variant))
-				if pair.text == theme.ColorNamePrimary && ground == colorTint && got >= 4 {
-					continue // only for what is bold or a label beside its meaning
+				got := contrast(th.Color(pair.text, variant), th.Color(background, variant))
+				if pair.text == theme.ColorNamePrimary && background == colorTint && got >= 4 {
+					continue // used only for bold text and redundant labels
 				}
 				if got < 4.5 {
-					t.Errorf("%s on %s has %.1f to 1 in variant %d", pair.text, ground, got, variant)
+					t.Errorf("%s on %s: contrast %.1f in variant %d, want 4.5", pair.text, background, got, variant)
 				}
 			}
 		}
 	}
 }
 
-// Where the keyboard is shows on controls of every colour, and what they say can
-// be read there too: half as bright again, or as dark.
-func TestFocusShows(t *testing.T) {
-	for ground, text := range map[fyne.ThemeColorName]fyne.ThemeColorName{
+// A focused control differs by 1.5:1 from an unfocused one, and its text stays readable.
+func TestFocusContrast(t *testing.T) {
+	for background, text := range map[fyne.ThemeColorName]fyne.ThemeColorName{
 		theme.ColorNameButton:  theme.ColorNameForeground,
 		colorSurface:           theme.ColorNameForeground,
 		theme.ColorNamePrimary: theme.ColorNameForegroundOnPrimary,
@@ -55,21 +55,21 @@ func TestFocusShows(t *testing.T) {
 	} {
 		for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
 			th := hearthTheme{}
-			calm := th.Color(ground, variant)
-			focused := over(th.Color(theme.ColorNameFocus, variant), calm)
-			if got := contrast(focused, calm); got < 1.5 {
-				t.Errorf("%s with the keyboard and without have %.2f to 1 in variant %d", ground, got, variant)
+			normal := th.Color(background, variant)
+			focused := blend(th.Color(theme.ColorNameFocus, variant), normal)
+			if got := contrast(focused, normal); got < 1.5 {
+				t.Errorf("%s: focus contrast %.2f in variant %d, want 1.5", background, got, variant)
 			}
 			if got := contrast(th.Color(text, variant), focused); got < 4.5 {
-				t.Errorf("%s on %s with the keyboard has %.1f to 1 in variant %d", text, ground, got, variant)
+				t.Errorf("%s on focused %s: contrast %.1f in variant %d, want 4.5", text, background, got, variant)
 			}
 		}
 	}
 }
 
-// over lays a colour over an opaque one.
-func over(top, ground color.Color) color.Color {
-	a, b := color.NRGBAModel.Convert(top).(color.NRGBA), color.NRGBAModel.Convert(ground).(color.NRGBA)
+// blend composites top over an opaque background.
+func blend(top, background color.Color) color.Color {
+	a, b := color.NRGBAModel.Convert(top).(color.NRGBA), color.NRGBAModel.Convert(background).(color.NRGBA)
 	mix := func(a1, b1 uint8) uint8 { return uint8((int(a1)*int(a.A) + int(b1)*(255-int(a.A))) / 255) }
 	return color.NRGBA{mix(a.R, b.R), mix(a.G, b.G), mix(a.B, b.B), 255}
 }
@@ -92,28 +92,20 @@ func luminance(c color.Color) float64 {
 	return 0.2126*linear(n.R) + 0.7152*linear(n.G) + 0.0722*linear(n.B)
 }
 
-// nightly is the theme as it is when the system is dark.
-type nightly struct{ hearthTheme }
-
-func (n nightly) Color(name fyne.ThemeColorName, _ fyne.ThemeVariant) color.Color {
-	return n.hearthTheme.Color(name, theme.VariantDark)
-}
-
-// When the system turns dark, rows and lines that are on the screen turn with
-// it although their texts stay the same.
+// A theme change repaints rows and labels whose text is unchanged.
 func TestThemeSwitchRepaints(t *testing.T) {
-	s := openScene(t)
+	s := newFixture(t)
 	s.write("notes", "one")
-	s.look()
-	test.ApplyTheme(t, nightly{})
+	s.reload()
+	test.ApplyTheme(t, hearthTheme{console.ThemeDark})
 	want := hearthTheme{}.Color(theme.ColorNameForeground, theme.VariantDark)
-	for _, text := range []string{"notes", "Network"} {
+	for _, text := range []string{"notes", "Network access"} {
 		found := false
 		for _, o := range test.LaidOutObjects(s.window.content) {
 			if line, ok := o.(*canvas.Text); ok && line.Text == text {
 				found = true
 				if line.Color != want {
-					t.Errorf("%q is painted %v in the dark, want %v", text, line.Color, want)
+					t.Errorf("%q: color = %v, want %v", text, line.Color, want)
 				}
 			}
 		}

@@ -8,38 +8,37 @@ import (
 	"fyne.io/fyne/v2/theme"
 )
 
-// timeChart is bars over the last hour, with figures. What the pointer is on is
-// told in words.
+// timeChart shows counts per minute for the last hour, with the value of the hovered bar.
 type timeChart struct {
-	unit, units string // what is counted
+	unit, units string // singular and plural
 	counts      []int
 	starts      []time.Time
-	pointed     int // -1 for none
+	hovered     int // -1 for none
 
-	bars    *pointedBars
-	figure  *words
-	told    *words
-	sum     *words
+	bars    *hoverBarChart
+	value   *label
+	label   *label
+	sum     *label
 	line    *fyne.Container
 	content fyne.CanvasObject
 }
 
 func newTimeChart(title, unit, units string, color fyne.ThemeColorName) *timeChart {
-	c := &timeChart{unit: unit, units: units, pointed: -1, figure: strong(""), told: newWords("", colorMuted), sum: caption("")}
-	c.bars = newPointedBars(fyne.NewSize(120, 84), color, c.point)
-	c.figure.size = theme.SizeNameHeadingText
-	c.told.shrinks, c.sum.shrinks = true, true
-	c.line = stretched(smallGap, 1, c.figure, c.told)
-	c.content = inset(stacked(8,
-		stretched(12, 1, strong(title), c.sum),
+	c := &timeChart{unit: unit, units: units, hovered: -1, value: bold(""), label: newLabel("", colorMuted), sum: caption("")}
+	c.bars = newHoverBarChart(fyne.NewSize(120, 84), color, c.hover)
+	c.value.sizeName = theme.SizeNameHeadingText
+	c.label.truncate, c.sum.truncate = true, true
+	c.line = hBoxGrow(smallGap, 1, c.value, c.label)
+	c.content = padded(vBox(8,
+		hBoxGrow(12, 1, bold(title), c.sum),
 		c.line,
 		c.bars,
-		stretched(smallGap, 0, caption("an hour ago"), caption("now")),
+		hBoxGrow(smallGap, 0, caption("an hour ago"), caption("now")),
 	), gap, 12)
 	return c
 }
 
-// show shows how many there were in each minute; all have the same starts.
+// show displays counts[i] for the minute that begins at starts[i].
 func (c *timeChart) show(starts []time.Time, counts []int) {
 	c.starts, c.counts = starts, counts
 	values := make([]float64, len(counts))
@@ -47,70 +46,69 @@ func (c *timeChart) show(starts []time.Time, counts []int) {
 		values[i] = float64(n)
 	}
 	c.bars.set(values)
-	c.tell()
+	c.render()
 }
 
-func (c *timeChart) point(i int) {
-	c.pointed = i
-	c.tell()
+func (c *timeChart) hover(i int) {
+	c.hovered = i
+	c.render()
 }
 
-// tell tells of the hour, and of the minute that is pointed at or else of now.
-func (c *timeChart) tell() {
+// render updates the total and the value of the hovered or current minute.
+func (c *timeChart) render() {
 	if len(c.counts) == 0 {
 		return
 	}
-	sum, most := 0, 0
+	sum, peak := 0, 0
 	for _, n := range c.counts {
 		sum += n
-		most = max(most, n)
+		peak = max(peak, n)
 	}
-	told := number(sum) + " in the last hour"
-	if most > 0 {
-		told += ", " + number(most) + " at most"
+	text := number(sum) + " in the last hour"
+	if peak > 0 {
+		text += ", peak " + number(peak)
 	}
-	c.sum.set(told)
-	if i := c.pointed; i >= 0 && i < len(c.counts) {
-		c.say(c.counts[i], "at "+c.starts[i].Local().Format("15:04"))
+	c.sum.set(text)
+	if i := c.hovered; i >= 0 && i < len(c.counts) {
+		c.setValue(c.counts[i], "at "+c.starts[i].Local().Format("15:04"))
 	} else {
-		c.say(c.counts[len(c.counts)-1], "this minute")
+		c.setValue(c.counts[len(c.counts)-1], "this minute")
 	}
 }
 
-// say tells a number of what is counted, and more about it.
-func (c *timeChart) say(n int, more string) {
+func (c *timeChart) setValue(n int, more string) {
 	noun := c.units
 	if n == 1 {
 		noun = c.unit
 	}
-	if figure := number(n); figure != c.figure.text {
-		c.figure.set(figure)
-		c.line.Refresh() // the rest stands where the figure ends
+	if value := number(n); value != c.value.text {
+		c.value.set(value)
+		c.line.Refresh() // the label's position depends on the value's width
 	}
-	c.told.set(noun + " " + more)
+	c.label.set(noun + " " + more)
 }
 
-// pointedBars says which bar the pointer is on.
-type pointedBars struct {
-	bars
-	pointed func(i int) // -1 when it has left
+// hoverBarChart is a BarChart that reports the bar under the pointer.
+type hoverBarChart struct {
+	barChart
+	onHover func(i int) // -1 when the pointer leaves
 }
 
-func newPointedBars(least fyne.Size, color fyne.ThemeColorName, pointed func(int)) *pointedBars {
-	b := &pointedBars{bars: bars{color: color, least: least}, pointed: safely(pointed)}
+func newHoverBarChart(minSize fyne.Size, color fyne.ThemeColorName, onHover func(int)) *hoverBarChart {
+	b := &hoverBarChart{barChart: barChart{color: color, minSize: minSize}, onHover: guardArg(onHover)}
 	b.ExtendBaseWidget(b)
 	return b
 }
 
-// MouseIn, MouseMoved and MouseOut follow the pointer.
-func (b *pointedBars) MouseIn(e *desktop.MouseEvent) { b.MouseMoved(e) }
+// MouseIn implements desktop.Hoverable.
+func (b *hoverBarChart) MouseIn(e *desktop.MouseEvent) { b.MouseMoved(e) }
 
 // MouseMoved implements desktop.Hoverable.
-func (b *pointedBars) MouseMoved(e *desktop.MouseEvent) {
+func (b *hoverBarChart) MouseMoved(e *desktop.MouseEvent) {
 	n := len(b.values)
 	i := int(e.Position.X / max(1, b.Size().Width) * float32(n))
-	b.pointed(min(max(i, 0), n-1))
+	b.onHover(min(max(i, 0), n-1))
 }
 
 // MouseOut implements desktop.Hoverable.
-func (b *pointedBars) MouseOut() { b.pointed(-1) }
+func (b *hoverBarChart) MouseOut() { b.onHover(-1) }

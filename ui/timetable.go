@@ -9,20 +9,20 @@ import (
 	"time"
 )
 
-// timetable is a schedule of the common kind, as a form can have it.
-type timetable struct {
+// simpleSchedule is the subset of a schedule that the form can edit.
+type simpleSchedule struct {
 	name     string
 	streams  []string
 	kind     tickKind
 	every    period // for ticksEvery
-	clock    string // for ticksDaily: a time of the day as people write it, 7:30
-	weekdays []int  // for ticksDaily, in their order: 1 is Monday, 7 Sunday
+	clock    string // for ticksDaily, such as "7:30"
+	weekdays []int  // for ticksDaily, sorted; 1 is Monday, 7 Sunday
 	cron     string // for ticksCron
 	zone     string
-	missed   string // what becomes of ticks that were missed
+	catchUp  string // policy for missed ticks
 }
 
-// tickKind is how a form asks when ticks come.
+// tickKind is the way the form specifies tick times.
 type tickKind int
 
 const (
@@ -31,16 +31,16 @@ const (
 	ticksCron
 )
 
-// What becomes of ticks that were missed, as schedules spell it.
+// JSON names of the catch-up policies.
 const (
-	missedLatest = "skip"
-	missedAll    = "all"
+	catchUpLatest = "skip"
+	catchUpAll    = "all"
 )
 
 var everyWeekday = []int{1, 2, 3, 4, 5, 6, 7}
 
-// timetableText is a schedule as it is written. What the form does not have stays as it is.
-type timetableText struct {
+// scheduleJSON is the source form of a schedule. Fields that the form lacks are preserved.
+type scheduleJSON struct {
 	Name       string          `json:"name"`
 	Every      string          `json:"every,omitempty"`
 	Cron       string          `json:"cron,omitempty"`
@@ -50,30 +50,30 @@ type timetableText struct {
 	Streams    []string        `json:"streams,omitempty"`
 }
 
-// timetableOf reads the text of a schedule; base is all of it. It fails for a text that
-// cannot be read, and for a schedule that the form cannot have.
-func timetableOf(text string) (t timetable, base timetableText, ok bool) {
-	if !strictly([]byte(text), &base) || !plain(base.Streams) || base.Cron != "" && base.Every != "" {
-		return timetable{}, timetableText{}, false
+// parseSchedule returns the form's view of a schedule and the complete document. It fails if text is
+// invalid or the form cannot represent it.
+func parseSchedule(text string) (t simpleSchedule, base scheduleJSON, ok bool) {
+	if !unmarshalStrict([]byte(text), &base) || !commaSafe(base.Streams) || base.Cron != "" && base.Every != "" {
+		return simpleSchedule{}, scheduleJSON{}, false
 	}
-	t = timetable{name: base.Name, streams: base.Streams, kind: ticksCron, cron: base.Cron, zone: base.Timezone, missed: base.CatchUp}
-	if t.missed == "" {
-		t.missed = missedLatest
+	t = simpleSchedule{name: base.Name, streams: base.Streams, kind: ticksCron, cron: base.Cron, zone: base.Timezone, catchUp: base.CatchUp}
+	if t.catchUp == "" {
+		t.catchUp = catchUpLatest
 	}
 	if base.Every != "" {
 		t.kind = ticksEvery
 		t.every, ok = parsePeriod(base.Every)
-	} else if ok = true; t.readDaily() {
+	} else if ok = true; t.parseDaily() {
 		t.kind, t.cron = ticksDaily, ""
 	}
-	return t, base, ok && slices.Contains([]string{missedLatest, missedAll}, t.missed)
+	return t, base, ok && slices.Contains([]string{catchUpLatest, catchUpAll}, t.catchUp)
 }
 
-// dailyCron is a time of the day on weekdays, as cron has it.
+// dailyCron matches a cron expression for one time of day on some weekdays.
 var dailyCron = regexp.MustCompile(`^(\d{1,2}) (\d{1,2}) \* \* (\*|[0-7](?:-[0-7])?(?:,[0-7](?:-[0-7])?)*)$`)
 
-// readDaily takes a time of the day out of the cron expression, if that is one.
-func (t *timetable) readDaily() bool {
+// parseDaily sets clock and weekdays from the cron expression and reports whether it could.
+func (t *simpleSchedule) parseDaily() bool {
 	m := dailyCron.FindStringSubmatch(t.cron)
 	if m == nil {
 		return false
@@ -103,20 +103,19 @@ func (t *timetable) readDaily() bool {
 
 const clockLayout = "15:04"
 
-// daily returns the cron expression of a time of the day. What is wrong with that is a
-// sentence for whoever fills in the form; empty if nothing is.
-func (t timetable) daily() (cron, wrong string) {
+// daily returns the cron expression for clock and weekdays, or a message if they are invalid.
+func (t simpleSchedule) daily() (cron, problem string) {
 	at, err := time.Parse(clockLayout, t.clock)
 	switch {
 	case err != nil:
-		return "", "Write the time as 07:30 or 19:30."
+		return "", "Enter a time such as 07:30 or 19:30."
 	case len(t.weekdays) == 0:
-		return "", "Choose a day at least."
+		return "", "Select at least one day."
 	}
 	return strconv.Itoa(at.Minute()) + " " + strconv.Itoa(at.Hour()) + " * * " + cronDays(t.weekdays), ""
 }
 
-// cronDays writes weekdays as people do: three or more that follow each other as a range.
+// cronDays formats weekdays, using a range for three or more consecutive days.
 func cronDays(days []int) string {
 	if len(days) == len(everyWeekday) {
 		return "*"
@@ -132,9 +131,11 @@ func cronDays(days []int) string {
 	return strings.Join(list, ",")
 }
 
-// write returns the text of the schedule: base, with what the form says.
-func (t timetable) write(base timetableText) string {
-	base.Name, base.Streams, base.Timezone, base.CatchUp = t.name, t.streams, t.zone, t.missed
+func (t simpleSchedule) definitionName() string { return t.name }
+
+// marshal returns the source of base with the form's fields replaced.
+func (t simpleSchedule) marshal(base scheduleJSON) string {
+	base.Name, base.Streams, base.Timezone, base.CatchUp = t.name, t.streams, t.zone, t.catchUp
 	base.Cron, base.Every = "", ""
 	switch t.kind {
 	case ticksDaily:
@@ -144,5 +145,5 @@ func (t timetable) write(base timetableText) string {
 	case ticksCron:
 		base.Cron = t.cron
 	}
-	return written(base)
+	return marshalIndent(base)
 }

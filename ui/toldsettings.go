@@ -10,61 +10,59 @@ import (
 	"hearth/relay/console"
 )
 
-// happeningNames say what is told of each kind of happenings.
-var happeningNames = []named[console.Happening]{
-	{console.HappeningCreated, "Streams that are made"},
-	{console.HappeningMoved, "Streams that move"},
-	{console.HappeningRefusals, "Devices that are refused"},
+var systemEventOptions = []option[console.Happening]{
+	{console.HappeningCreated, "New streams"},
+	{console.HappeningMoved, "New entries"},
+	{console.HappeningRefusals, "Refused requests"},
 	{console.HappeningBackups, "Backups"},
-	{console.HappeningChecks, "Checks"},
-	{console.HappeningDisk, "Room on the disk"},
+	{console.HappeningChecks, "Verification results"},
+	{console.HappeningDisk, "Disk space"},
 }
 
-// toldSettings are what the relay tells of itself.
-type toldSettings struct {
+// systemEventSettings selects the system events that the relay publishes.
+type systemEventSettings struct {
 	checks  map[console.Happening]*widget.Check
-	untold  []console.Happening // as they are in effect
-	origin  *prose
-	answer  *prose
+	muted   []console.Happening // currently in effect
+	origin  *paragraph
+	status  *paragraph
 	content fyne.CanvasObject
 
-	changed func(untold []console.Happening)
-	setting bool // something is being set by us, not by the person
+	onChange func(muted []console.Happening)
+	updating bool // suppresses callbacks during programmatic changes
 }
 
-func newToldSettings(changed func(untold []console.Happening)) *toldSettings {
-	v := &toldSettings{
-		checks: make(map[console.Happening]*widget.Check), changed: changed,
-		origin: remark(""), answer: newProse("", theme.ColorNameForeground),
+func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEventSettings {
+	v := &systemEventSettings{
+		checks: make(map[console.Happening]*widget.Check), onChange: onChange,
+		origin: smallPrint(""), status: newParagraph("", theme.ColorNameForeground),
 	}
-	kinds := stacked(0)
-	for _, kind := range happeningNames {
-		v.checks[kind.value] = newCheck(kind.name, func(on bool) { v.switched(kind.value, on) })
-		kinds.Add(flush(v.checks[kind.value]))
+	kinds := vBox(0)
+	for _, kind := range systemEventOptions {
+		v.checks[kind.value] = newCheck(kind.name, func(on bool) { v.onSwitch(kind.value, on) })
+		kinds.Add(hBoxLeft(v.checks[kind.value]))
 	}
-	v.content = field("What is told", "as events on the stream _relay", kinds, v.origin, v.answer)
+	v.content = formRow("Events to record", "Published to the _relay stream", kinds, v.origin, v.status)
 	return v
 }
 
-// switched passes on what the person chose.
-func (v *toldSettings) switched(kind console.Happening, on bool) {
-	if v.setting {
+func (v *systemEventSettings) onSwitch(kind console.Happening, on bool) {
+	if v.updating {
 		return
 	}
-	untold := slices.DeleteFunc(slices.Clone(v.untold), func(k console.Happening) bool { return k == kind })
+	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k console.Happening) bool { return k == kind })
 	if !on {
-		untold = append(untold, kind)
+		muted = append(muted, kind)
 	}
-	v.answer.set("")
-	v.changed(untold)
+	v.status.set("")
+	v.onChange(muted)
 }
 
-func (v *toldSettings) show(untold console.Value[[]console.Happening]) {
-	v.setting = true
-	defer func() { v.setting = false }()
-	v.untold = untold.Value
+func (v *systemEventSettings) show(muted console.Value[[]console.Happening]) {
+	v.updating = true
+	defer func() { v.updating = false }()
+	v.muted = muted.Value
 	for kind, check := range v.checks {
-		check.SetChecked(!slices.Contains(v.untold, kind))
+		check.SetChecked(!slices.Contains(v.muted, kind))
 	}
-	v.origin.set(originSentence(untold.Origin))
+	v.origin.setOrHide(originNote(muted.Origin))
 }

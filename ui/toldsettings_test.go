@@ -10,34 +10,33 @@ import (
 	"hearth/relay/console"
 )
 
-// What the relay tells of itself is switched at once, each kind by itself, and a switch
-// that the relay refuses goes back.
-func TestToldIsSwitched(t *testing.T) {
-	if diff := cmp.Diff(len(console.Happenings()), len(happeningNames)); diff != "" {
-		t.Fatalf("the kinds that have a switch:\n%s", diff)
+// Each checkbox takes effect immediately, and a rejected change is reverted.
+func TestSystemEventSettings(t *testing.T) {
+	if diff := cmp.Diff(len(console.Happenings()), len(systemEventOptions)); diff != "" {
+		t.Fatalf("number of checkboxes (-want +got):\n%s", diff)
 	}
-	values := plainValues
+	values := defaultSettings
 	values.Untold = console.Value[[]console.Happening]{Value: []console.Happening{console.HappeningChecks}, Origin: console.OriginFile}
 	s, v := openSettings(t, values)
-	moved, checks := v.told.checks[console.HappeningMoved], v.told.checks[console.HappeningChecks]
-	if checks.Checked || !moved.Checked {
-		t.Fatalf("checks are told: %v, moves: %v", checks.Checked, moved.Checked)
+	onToggle, checks := v.systemEvents.checks[console.HappeningMoved], v.systemEvents.checks[console.HappeningChecks]
+	if checks.Checked || !onToggle.Checked {
+		t.Fatalf("checks = %v, moved = %v; want false, true", checks.Checked, onToggle.Checked)
 	}
-	s.answer = "On _relay all is told but checks, streams_moved."
-	test.Tap(moved)
+	s.reply = "Muted: checks, streams_moved."
+	test.Tap(onToggle)
 	both := []console.Happening{console.HappeningChecks, console.HappeningMoved}
 	s.values.Untold.Value = both
-	s.settle()
+	s.drain()
 	if diff := cmp.Diff([]console.Change{{Untold: &both}}, s.changes); diff != "" {
-		t.Errorf("what was sent (-want +got):\n%s", diff)
+		t.Errorf("changes (-want +got):\n%s", diff)
 	}
-	reads(t, v.told.content, s.answer)
+	wantText(t, v.systemEvents.content, s.reply)
 
-	s.err = errors.New("the settings cannot be kept")
+	s.err = errors.New("cannot save the settings")
 	test.Tap(checks)
-	s.settle()
-	reads(t, v.told.content, "The settings cannot be kept.")
+	s.drain()
+	wantText(t, v.systemEvents.content, "Cannot save the settings.")
 	if checks.Checked {
-		t.Error("a switch that was refused stays")
+		t.Error("a rejected change was not reverted")
 	}
 }

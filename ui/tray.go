@@ -9,96 +9,95 @@ import (
 	"hearth/relay/console"
 )
 
-// tray is the program's place in the desktop's tray.
+// tray is the system tray icon and its menu.
 type tray struct {
-	desk    desktop.App
-	acts    trayActs
-	service bool // the relay goes on without the program
-	shown   trayState
-	menu    *fyne.Menu
+	desk      desktop.App
+	actions   trayActions
+	isService bool // the relay outlives this process
+	state     trayState
+	menu      *fyne.Menu
 }
 
-// trayActs is what can be done from the tray.
-type trayActs struct {
+// trayActions holds the callbacks of the tray menu.
+type trayActions struct {
 	show func()
-	open func(on bool) // lets the network in, or keeps it out
+	open func(on bool) // turns network access on or off
 	quit func()
 }
 
-// trayState is all that the tray shows.
+// trayState is the data that the tray displays.
 type trayState struct {
-	mood  mood
-	name  string
-	url   string
-	open  bool
-	fixed bool // whether the network may come in was given for this run
+	status trayStatus
+	name   string
+	url    string
+	open   bool
+	fixed  bool // a flag or environment variable sets network access
 }
 
-// newTray makes the tray's icon and menu. It has to be called before the
-// toolkit runs.
-func newTray(desk desktop.App, acts trayActs, service bool) *tray {
-	t := &tray{desk: desk, acts: acts, service: service, shown: trayState{name: "Hearth"}}
-	desk.SetSystemTrayIcon(t.shown.mood.icon())
+// newTray creates the icon and menu. Call it before the Fyne app runs.
+func newTray(desk desktop.App, actions trayActions, isService bool) *tray {
+	t := &tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}}
+	desk.SetSystemTrayIcon(t.state.status.icon())
 	t.menu = fyne.NewMenu("Hearth", t.items()...)
 	desk.SetSystemTrayMenu(t.menu)
 	return t
 }
 
-// show brings the tray in line with the relay. Nothing happens while nothing
-// changed: a menu that is made anew closes before one's eyes.
-func (t *tray) show(o console.Overview, fixed bool) {
-	s := trayState{mood: moodOf(o), name: o.Name, open: o.Open, fixed: fixed}
+// update shows the relay's status. It does nothing if the status is unchanged, because
+// rebuilding an open menu closes it.
+func (t *tray) update(o console.Overview, fixed bool) {
+	s := trayState{status: statusOf(o), name: o.Name, open: o.Open, fixed: fixed}
 	if len(o.URLs) > 0 {
 		s.url = o.URLs[0]
 	}
 	t.set(s)
 }
 
-// unreachable says that nothing is known of the relay.
-func (t *tray) unreachable() {
-	s := t.shown
-	s.mood = moodTrouble
+// showUnreachable switches to the error status.
+func (t *tray) showUnreachable() {
+	s := t.state
+	s.status = statusError
 	t.set(s)
 }
 
 func (t *tray) set(s trayState) {
-	before := t.shown
+	before := t.state
 	if s == before {
 		return
 	}
-	t.shown = s
-	if s.mood != before.mood {
-		t.desk.SetSystemTrayIcon(s.mood.icon())
+	t.state = s
+	if s.status != before.status {
+		t.desk.SetSystemTrayIcon(s.status.icon())
 	}
 	t.menu.Items = t.items()
 	t.desk.SetSystemTrayMenu(t.menu)
 }
 
-// again sets what the toolkit may have lost while it came into the tray: its name
-// and its icon, each of which it reads at one moment and sends from another on.
-func (t *tray) again() {
+// reapply sets the title and icon again. Fyne can lose updates that race with the icon's
+// registration.
+func (t *tray) reapply() {
 	setTrayTitle("Hearth")
-	t.desk.SetSystemTrayIcon(t.shown.mood.icon())
+	t.desk.SetSystemTrayIcon(t.state.status.icon())
 }
 
 func (t *tray) items() []*fyne.MenuItem {
-	s := t.shown
-	state := newMenuItem(s.name+": "+s.mood.String(), func() {})
+	s := t.state
+	state := newMenuItem(s.name+": "+s.status.String(), func() {})
 	state.Disabled = true
-	window := newMenuItem("Open Hearth", t.acts.show)
-	address := newMenuItem("Copy the address", func() { fyne.CurrentApp().Clipboard().SetContent(s.url) })
+	window := newMenuItem("Open Hearth", t.actions.show)
+	address := newMenuItem("Copy address", func() { fyne.CurrentApp().Clipboard().SetContent(s.url) })
 	address.Disabled = s.url == ""
 	if s.url != "" {
 		address.Label = "Copy " + strings.TrimPrefix(s.url, "http://")
 	}
-	network := newMenuItem("Open to this network…", func() { t.acts.open(true) })
+	network := newMenuItem("Allow network access…", func() { t.actions.open(true) })
 	if s.open {
-		network = newMenuItem("Close to this network", func() { t.acts.open(false) })
+		network = newMenuItem("Turn off network access", func() { t.actions.open(false) })
 	}
 	network.Disabled = s.fixed
-	quit := newMenuItem("Quit Hearth", t.acts.quit)
-	if t.service {
-		quit.Label = "Quit (the relay goes on)"
+	quit := newMenuItem("Quit Hearth", t.actions.quit)
+	if t.isService {
+		quit.Label = "Quit (relay keeps running)"
 	}
 	quit.IsQuit = true
 	return []*fyne.MenuItem{

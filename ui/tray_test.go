@@ -12,26 +12,25 @@ import (
 	"hearth/relay/console"
 )
 
-// trayPlace is a desktop's tray that remembers what it was given.
-type trayPlace struct {
+// fakeTray records tray updates.
+type fakeTray struct {
 	menus, icons int
 	icon         fyne.Resource
 }
 
-func (p *trayPlace) SetSystemTrayMenu(*fyne.Menu)         { p.menus++ }
-func (p *trayPlace) SetSystemTrayIcon(icon fyne.Resource) { p.icons++; p.icon = icon }
-func (p *trayPlace) SetSystemTrayWindow(fyne.Window)      {}
+func (p *fakeTray) SetSystemTrayMenu(*fyne.Menu)         { p.menus++ }
+func (p *fakeTray) SetSystemTrayIcon(icon fyne.Resource) { p.icons++; p.icon = icon }
+func (p *fakeTray) SetSystemTrayWindow(fyne.Window)      {}
 
-// The tray says how the relay is by icon and words, and offers what fits; it is
-// touched only when something changed.
-func TestTrayTells(t *testing.T) {
+// The icon and menu follow the relay's status and are set only on a change.
+func TestTrayMenu(t *testing.T) {
 	test.NewTempApp(t)
-	place := &trayPlace{}
-	var did []string
-	tr := newTray(place, trayActs{
-		show: func() { did = append(did, "show") },
-		open: func(on bool) { did = append(did, map[bool]string{true: "open", false: "close"}[on]) },
-		quit: func() { did = append(did, "quit") },
+	host := &fakeTray{}
+	var calls []string
+	tr := newTray(host, trayActions{
+		show: func() { calls = append(calls, "show") },
+		open: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
+		quit: func() { calls = append(calls, "quit") },
 	}, false)
 	o := console.Overview{Name: "Shelf", URLs: []string{"http://192.168.1.20:2451"}}
 	icons := map[string]bool{}
@@ -40,27 +39,27 @@ func TestTrayTells(t *testing.T) {
 		fixed  bool
 		labels []string
 	}{
-		{func() {}, false, []string{"Shelf: running for this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Open to this network…", "Quit Hearth"}},
-		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Close to this network", "Quit Hearth"}},
-		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs you", "Open Hearth", "Copy 192.168.1.20:2451", "Close to this network", "Quit Hearth"}},
-		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs you", "Open Hearth", "Copy 192.168.1.20:2451", "Close to this network", "Quit Hearth"}},
-		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: running for this machine only", "Open Hearth", "Copy the address", "Open to this network…", "Quit Hearth"}},
+		{func() {}, false, []string{"Shelf: this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Allow network access…", "Quit Hearth"}},
+		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this machine only", "Open Hearth", "Copy address", "Allow network access…", "Quit Hearth"}},
 	} {
 		step.change()
-		tr.show(o, step.fixed)
-		menus, drawn := place.menus, place.icons
-		tr.show(o, step.fixed)
-		if place.menus != menus || place.icons != drawn {
-			t.Error("the tray is made anew though nothing changed")
+		tr.update(o, step.fixed)
+		menus, drawn := host.menus, host.icons
+		tr.update(o, step.fixed)
+		if host.menus != menus || host.icons != drawn {
+			t.Error("the tray was updated without a change")
 		}
-		icons[place.icon.Name()] = true
+		icons[host.icon.Name()] = true
 		var labels []string
 		for _, item := range tr.menu.Items {
 			if item.IsSeparator {
 				continue
 			}
 			labels = append(labels, item.Label)
-			if network := item.Label == "Close to this network" || item.Label == "Open to this network…"; network && item.Disabled != step.fixed {
+			if network := item.Label == "Turn off network access" || item.Label == "Allow network access…"; network && item.Disabled != step.fixed {
 				t.Errorf("%q disabled: %t", item.Label, item.Disabled)
 			}
 			if item.Action != nil && !item.Disabled {
@@ -68,48 +67,47 @@ func TestTrayTells(t *testing.T) {
 			}
 		}
 		if !slices.Equal(labels, step.labels) {
-			t.Errorf("the menu is %q", labels)
+			t.Errorf("menu = %q", labels)
 		}
 	}
 	if len(icons) != 3 {
-		t.Errorf("the icons are %v", icons)
+		t.Errorf("icons = %v, want 3", icons)
 	}
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://192.168.1.20:2451" {
 		t.Errorf("copied %q", got)
 	}
-	if want := []string{"show", "open", "quit", "show", "close", "quit", "show", "quit", "show", "quit", "show", "open", "quit"}; !slices.Equal(did, want) {
-		t.Errorf("it did %q", did)
+	if want := []string{"show", "open", "quit", "show", "close", "quit", "show", "quit", "show", "quit", "show", "open", "quit"}; !slices.Equal(calls, want) {
+		t.Errorf("actions = %q", calls)
 	}
-	tr.unreachable()
-	if tr.menu.Items[0].Label != "Shelf: needs you" {
-		t.Errorf("a relay that does not answer is %q", tr.menu.Items[0].Label)
+	tr.showUnreachable()
+	if tr.menu.Items[0].Label != "Shelf: needs attention" {
+		t.Errorf("status of an unreachable relay = %q", tr.menu.Items[0].Label)
 	}
 }
 
-// Where the relay runs as a service, the tray says that it goes on, and closing
-// the window asks nothing.
-func TestServiceGoesOn(t *testing.T) {
-	s, l := liveScene(t, plainValues)
-	tr := newTray(new(trayPlace), trayActs{}, true)
-	if quit := tr.menu.Items[len(tr.menu.Items)-1]; quit.Label != "Quit (the relay goes on)" || !quit.IsQuit {
+// When the relay is a service, closing the window asks nothing.
+func TestServiceMode(t *testing.T) {
+	s, l := newDesktopFixture(t, defaultSettings)
+	tr := newTray(new(fakeTray), trayActions{}, true)
+	if quit := tr.menu.Items[len(tr.menu.Items)-1]; quit.Label != "Quit (relay keeps running)" || !quit.IsQuit {
 		t.Errorf("the tray offers %q", quit.Label)
 	}
-	l.service, l.hosted = true, true
-	l.closed()
+	l.isService, l.hasTray = true, true
+	l.onCloseRequest()
 	if s.canvas.Overlays().Top() != nil || l.hidden.Load() {
-		t.Error("closing asks, or hides")
+		t.Error("closing opened a dialog or hid the window")
 	}
-	own := newOwnSettings(true, func(console.DesktopChange) {}, func() {})
-	if said := own.keepSays.text.String(); !strings.Contains(said, "goes on when this window is closed") {
-		t.Errorf("the settings say %q", said)
+	own := newDesktopSettings(true, func(console.DesktopChange) {}, func() {})
+	if text := own.trayHint.text.String(); !strings.Contains(text, "goes on when this window is closed") {
+		t.Errorf("the settings say %q", text)
 	}
-	h := newHeaderBar(func() {}, func() {}, func(lead) {}, "Start it again.")
+	h := newStatusBar(func() {}, func() {}, func(link) {}, "Start it again.")
 	h.show(console.Overview{}, nil)
-	if said := h.waiting.text; said != "· 0 waiting now · a service, which goes on without this window" {
-		t.Errorf("the header says %q", said)
+	if text := h.waiting.text; text != "· 0 waiting now · a service, which goes on without this window" {
+		t.Errorf("the header says %q", text)
 	}
-	h.unreachable(errors.New("its service does not run"))
-	if said := h.problem.text.String(); said != "The relay does not answer this window: its service does not run. Start it again." {
-		t.Errorf("the header says %q", said)
+	h.showUnreachable(errors.New("its service does not run"))
+	if text := h.problem.text.String(); text != "The relay does not answer this window: its service does not run. Start it again." {
+		t.Errorf("the header says %q", text)
 	}
 }

@@ -10,48 +10,46 @@ import (
 	"github.com/godbus/dbus/v5"
 )
 
-// watcherName is who knows whether a tray is there: the watcher of
-// freedesktop.org's StatusNotifierItem, under the name that all desktops use.
+// watcherName is the bus name that all desktops use for the StatusNotifierItem watcher.
 const watcherName = "org.kde.StatusNotifierWatcher"
 
 const (
-	// busVariable tells programs where the session bus is.
+	// busVariable holds the address of the session bus.
 	busVariable = "DBUS_SESSION_BUS_ADDRESS"
 
-	// noBus is what it says where there is none.
-	noBus = "disabled:"
+	// busDisabled is the address that means no bus.
+	busDisabled = "disabled:"
 )
 
-// mayHaveTray says whether a tray can come at all: not without a session bus.
+// mayHaveTray reports whether a tray is possible, which requires a session bus.
 func mayHaveTray() bool {
 	if address := os.Getenv(busVariable); address != "" {
-		return address != noBus
+		return address != busDisabled
 	}
 	_, err := os.Stat(filepath.Join(os.Getenv("XDG_RUNTIME_DIR"), "bus"))
 	return err == nil
 }
 
-// setTrayTitle names the mark in the tray, for desktops that show or read it out.
+// setTrayTitle names the icon for tooltips and screen readers.
 func setTrayTitle(title string) { systray.SetTitle(title) }
 
-// startNoBus keeps the toolkit, where there is no session bus, from starting one
-// that nobody else knows of and nobody ends.
-func startNoBus() {
+// disableBusAutostart keeps Fyne from starting an orphaned D-Bus daemon when there is no session bus.
+func disableBusAutostart() {
 	if !mayHaveTray() {
-		_ = os.Setenv(busVariable, noBus) // its name is one that variables can have
+		_ = os.Setenv(busVariable, busDisabled) // cannot fail for a valid name
 	}
 }
 
-// watchTrayHost tells whether the desktop has a tray, at once and whenever that
-// changes, until ctx is done.
-func watchTrayHost(ctx context.Context, told func(hosted bool)) {
+// watchTrayHost reports whether the desktop has a tray, immediately and on every change, until ctx is
+// done.
+func watchTrayHost(ctx context.Context, report func(hasTray bool)) {
 	if !mayHaveTray() {
-		told(false)
+		report(false)
 		return
 	}
 	conn, err := dbus.ConnectSessionBus(dbus.WithContext(ctx))
 	if err != nil {
-		told(false)
+		report(false)
 		return
 	}
 	defer conn.Close()
@@ -62,40 +60,40 @@ func watchTrayHost(ctx context.Context, told func(hosted bool)) {
 		{dbus.WithMatchInterface(watcherName)},
 	} {
 		if err := conn.AddMatchSignalContext(ctx, match...); err != nil {
-			told(false)
+			report(false)
 			return
 		}
 	}
-	hosted := trayHosted(ctx, conn)
-	told(hosted)
+	hasTray := trayHosted(ctx, conn)
+	report(hasTray)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case s, ok := <-signals:
 			if !ok { // the session has ended
-				told(false)
+				report(false)
 				return
 			}
 			if !strings.HasPrefix(s.Name, "org.freedesktop.DBus.") && !strings.Contains(s.Name, "Host") {
-				continue // an item came or went
+				continue // an item was added or removed
 			}
-			if now := trayHosted(ctx, conn); now != hosted {
-				hosted = now
-				told(hosted)
+			if now := trayHosted(ctx, conn); now != hasTray {
+				hasTray = now
+				report(hasTray)
 			}
 		}
 	}
 }
 
-// trayHosted asks whether there is a tray.
+// trayHosted reports whether a tray host is registered.
 func trayHosted(ctx context.Context, conn *dbus.Conn) bool {
 	var owned bool
 	if err := conn.BusObject().CallWithContext(ctx, "org.freedesktop.DBus.NameHasOwner", 0, watcherName).Store(&owned); err != nil || !owned {
-		return false // asking the watcher itself might start one without a tray
+		return false // querying the watcher could start one that has no tray
 	}
-	var hosted bool
+	var hasTray bool
 	err := conn.Object(watcherName, "/StatusNotifierWatcher").CallWithContext(ctx, "org.freedesktop.DBus.Properties.Get", dbus.FlagNoAutoStart,
-		watcherName, "IsStatusNotifierHostRegistered").Store(&hosted)
-	return err == nil && hosted
+		watcherName, "IsStatusNotifierHostRegistered").Store(&hasTray)
+	return err == nil && hasTray
 }

@@ -4,14 +4,14 @@ package ui
 
 import "context"
 
-// mayHaveTray says whether a tray can come at all.
+// mayHaveTray reports whether a tray is possible.
 func mayHaveTray() bool { return true }
 
-// setTrayTitle does nothing: elsewhere the title would stand beside the icon.
+// setTrayTitle does nothing: these systems would display the title next to the icon.
 func setTrayTitle(string) {}
 
-// startNoBus does nothing: there is no session bus on these systems.
-func startNoBus() {}
+// disableBusAutostart does nothing: these systems have no session bus.
+func disableBusAutostart() {}
 
-// watchTrayHost tells that the desktop has a tray: these systems always do.
-func watchTrayHost(_ context.Context, told func(hosted bool)) { told(true) }
+// watchTrayHost reports that the desktop has a tray, as these systems always do.
+func watchTrayHost(_ context.Context, report func(hasTray bool)) { report(true) }

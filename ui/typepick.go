@@ -13,144 +13,139 @@ import (
 )
 
 const (
-	everyType = "Every type"
+	allTypes = "All types"
 
-	// typesHeight is how high the list of types is at the most.
-	typesHeight = 320
+	maxTypeListHeight = 320
 )
 
-// typePick chooses types of events, any number of them. It looks as what chooses one
-// of several does, and opens a list with a mark before each.
-type typePick struct {
+// typeSelect is a drop-down list with a checkbox for each event type.
+type typeSelect struct {
 	widget.Select
-	changed func()
-	chosen  map[string]bool
-	offered []string
-	lines   []*typeLine
-	list    *fyne.Container
-	popup   *widget.PopUp // nil before it was opened
+	onChange func()
+	checked  map[string]bool
+	types    []string
+	lines    []*typeOption
+	list     *fyne.Container
+	popup    *widget.PopUp // nil until first opened
 }
 
-// typeLine is one type in the list.
-type typeLine struct {
-	*pressable
+type typeOption struct {
+	*clickable
 	mark *widget.Icon
-	name string // empty for every type
+	name string // empty for all types
 }
 
-func newTypePick(changed func()) *typePick {
-	p := &typePick{changed: changed, chosen: make(map[string]bool), list: stacked(0)}
-	p.PlaceHolder = everyType
+func newTypeSelect(onChange func()) *typeSelect {
+	p := &typeSelect{onChange: onChange, checked: make(map[string]bool), list: vBox(0)}
+	p.PlaceHolder = allTypes
 	p.ExtendBaseWidget(p)
-	p.offer(nil)
+	p.setTypes(nil)
 	return p
 }
 
-// picked lists the types that are chosen, in their order; none means every one.
-func (p *typePick) picked() []string { return slices.Sorted(maps.Keys(p.chosen)) }
+// selection returns the checked types, sorted. An empty result means all types.
+func (p *typeSelect) selection() []string { return slices.Sorted(maps.Keys(p.checked)) }
 
-// offer lists the types that there are. Chosen ones stay among them: a filter does
-// not change by itself.
-func (p *typePick) offer(types []string) {
-	all := slices.Concat([]string{""}, types, p.picked())
+// setTypes replaces the options. Checked types are kept, so that the filter does not change.
+func (p *typeSelect) setTypes(types []string) {
+	all := slices.Concat([]string{""}, types, p.selection())
 	slices.Sort(all)
 	all = slices.Compact(all)
-	if slices.Equal(p.offered, all) {
+	if slices.Equal(p.types, all) {
 		return
 	}
-	p.offered = all
+	p.types = all
 	p.lines = nil
 	p.list.RemoveAll()
 	for _, name := range all {
 		line := p.newLine(name)
 		p.lines = append(p.lines, line)
-		p.list.Add(line.pressable)
+		p.list.Add(line.clickable)
 	}
-	p.remark()
+	p.render()
 }
 
-func (p *typePick) newLine(name string) *typeLine {
-	l := &typeLine{mark: widget.NewIcon(theme.CheckButtonIcon()), name: name}
-	title := newWords(everyType, theme.ColorNameForeground)
+func (p *typeSelect) newLine(name string) *typeOption {
+	l := &typeOption{mark: widget.NewIcon(theme.CheckButtonIcon()), name: name}
+	title := newLabel(allTypes, theme.ColorNameForeground)
 	if name != "" {
-		title.set(render.Line(name, lineMost))
+		title.set(render.Line(name, maxLineLen))
 	}
-	l.pressable = newPressable(inset(flush(l.mark, title), smallGap, 5), func() { p.press(name) })
+	l.clickable = newClickable(padded(hBoxLeft(l.mark, title), smallGap, 5), func() { p.toggle(name) })
 	return l
 }
 
-// press turns a type on or off, or lets every type through.
-func (p *typePick) press(name string) {
+// toggle checks or unchecks a type. An empty name clears the selection.
+func (p *typeSelect) toggle(name string) {
 	switch {
 	case name == "":
-		clear(p.chosen)
-	case p.chosen[name]:
-		delete(p.chosen, name)
+		clear(p.checked)
+	case p.checked[name]:
+		delete(p.checked, name)
 	default:
-		p.chosen[name] = true
+		p.checked[name] = true
 	}
-	p.remark()
-	p.changed()
+	p.render()
+	p.onChange()
 }
 
-// clear lets every type through.
-func (p *typePick) clear() {
-	if len(p.chosen) > 0 {
-		p.press("")
+func (p *typeSelect) clear() {
+	if len(p.checked) > 0 {
+		p.toggle("")
 	}
 }
 
-// remark says in the field and by the marks what is chosen.
-func (p *typePick) remark() {
-	picked := p.picked()
-	switch len(picked) {
+// render updates the field's text and the checkboxes.
+func (p *typeSelect) render() {
+	selection := p.selection()
+	switch len(selection) {
 	case 0:
-		p.Selected = everyType
+		p.Selected = allTypes
 	case 1:
-		p.Selected = render.Line(picked[0], lineMost)
+		p.Selected = render.Line(selection[0], maxLineLen)
 	default:
-		p.Selected = counted(len(picked), "type", "types")
+		p.Selected = plural(len(selection), "type", "types")
 	}
 	p.Refresh()
 	for _, l := range p.lines {
 		icon := theme.CheckButtonIcon()
-		if l.name == "" && len(picked) == 0 || p.chosen[l.name] {
+		if l.name == "" && len(selection) == 0 || p.checked[l.name] {
 			icon = theme.CheckButtonCheckedIcon()
 		}
 		l.mark.SetResource(icon)
 	}
 }
 
-// Tapped opens the list, below the field.
-func (p *typePick) Tapped(*fyne.PointEvent) { safe(p.open)() }
+// Tapped opens the list.
+func (p *typeSelect) Tapped(*fyne.PointEvent) { guard(p.open)() }
 
-// TypedKey opens it with the keys that open other fields.
-func (p *typePick) TypedKey(e *fyne.KeyEvent) {
+// TypedKey opens the list with the same keys as a Select.
+func (p *typeSelect) TypedKey(e *fyne.KeyEvent) {
 	switch e.Name {
 	case fyne.KeySpace, fyne.KeyDown, fyne.KeyUp, fyne.KeyReturn, fyne.KeyEnter:
-		safe(p.open)()
+		guard(p.open)()
 	default:
-		passKey(p, e)
+		forwardKey(p, e)
 	}
 }
 
-// TypedRune leaves what is typed to the window.
-func (p *typePick) TypedRune(r rune) { passRune(p, r) }
+// TypedRune forwards the character to the window.
+func (p *typeSelect) TypedRune(r rune) { forwardRune(p, r) }
 
-func (p *typePick) open() {
+func (p *typeSelect) open() {
 	c := fyne.CurrentApp().Driver().CanvasForObject(p)
 	if c == nil {
 		return
 	}
 	p.popup = widget.NewPopUp(container.NewVScroll(p.list), c)
-	least := p.list.MinSize()
+	minSize := p.list.MinSize()
 	p.popup.ShowAtRelativePosition(fyne.NewPos(0, p.Size().Height), p)
-	p.popup.Resize(fyne.NewSize(max(least.Width+gap, p.Size().Width), min(least.Height+smallGap, typesHeight)))
-	c.Focus(p.lines[0].pressable)
+	p.popup.Resize(fyne.NewSize(max(minSize.Width+gap, p.Size().Width), min(minSize.Height+smallGap, maxTypeListHeight)))
+	c.Focus(p.lines[0].clickable)
 }
 
-// shut closes the list, if it is open, and says whether it was.
-func (p *typePick) shut() bool {
+// closeMenu closes the list and reports whether it was open.
+func (p *typeSelect) closeMenu() bool {
 	if p.popup == nil || !p.popup.Visible() {
 		return false
 	}

@@ -9,106 +9,84 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// undertaking is work that takes a while: a button begins it, a bar tells how far
-// it has come, and another button gives it up.
-type undertaking struct {
-	shell *shell
-	far   func(done, total uint64) // hears how far it has come
-	over  func(err error)          // hears that it failed, or was given up: context.Canceled
-	shift func()                   // the room that is taken is another one
+// progressInterval limits progress updates to a rate that is smooth but cheap.
+const progressInterval = 200 * time.Millisecond
 
-	cancel func() // ends the run; nil while there is none
-	run    int    // counts the runs: what an ended one comes to is not told
+// progressTask is slow work with a start button, a progress bar and a Cancel button.
+type progressTask struct {
+	onProgress func(done, total uint64)
+	onFailure  func(err error) // receives context.Canceled after Cancel
+	onResize   func()          // called when the bar appears or disappears
 
-	begin *widget.Button
-	bar   *widget.ProgressBar
-	under *fyne.Container // the bar, and the button that gives it up
+	button      *widget.Button
+	progressRow *fyne.Container // the bar and the Cancel button
+
+	env *env
+	job *job
+	bar *widget.ProgressBar
 }
 
-// farEvery is how often a bar moves: smooth enough, and next to no work.
-const farEvery = 200 * time.Millisecond
-
-// newUndertaking makes one that start begins when the button is pressed.
-func newUndertaking(s *shell, label string, start func()) *undertaking {
-	u := &undertaking{shell: s, bar: widget.NewProgressBar()}
-	u.begin = newButton(label, start)
-	u.bar.TextFormatter = func() string { return "" } // it is told beside, in bytes
-	u.under = laid(layout.NewCustomPaddedLayout(2, 6, 0, 0),
-		stretched(gap, 0, laid(atLeast(barHeight), u.bar), newButton("Cancel", u.giveUp)))
-	u.under.Hide()
-	return u
+// newProgressTask returns a task whose button calls start. The caller must set the
+// three callbacks.
+func newProgressTask(s *env, label string, start func()) *progressTask {
+	t := &progressTask{env: s, button: newButton(label, start), bar: widget.NewProgressBar()}
+	t.bar.TextFormatter = func() string { return "" } // the caller shows byte counts
+	t.progressRow = newContainer(layout.NewCustomPaddedLayout(2, 6, 0, 0),
+		hBoxGrow(gap, 0, newContainer(fixedHeight(progressBarHeight), t.bar), newButton("Cancel", t.abort)))
+	t.progressRow.Hide()
+	return t
 }
 
-// start begins a run aside from the UI thread. What the work returns tells what
-// came of it.
-func (u *undertaking) start(work func(ctx context.Context, progress func(done, total uint64)) (tell func(), err error)) {
-	if u.cancel != nil {
+// start runs work in the background unless the task is already running. Work returns
+// a function that displays its result.
+func (t *progressTask) start(work func(ctx context.Context, progress func(done, total uint64)) (show func(), err error)) {
+	if t.job.running() {
 		return
 	}
-	u.run++
-	run := u.run
-	halted, halt := context.WithCancel(context.Background())
-	u.cancel = func() {
-		halt()
-		u.cancel = nil
-		u.show(false)
-	}
-	u.bar.SetValue(0)
-	u.show(true)
-	var told time.Time
+	j := new(job)
+	t.job = j
+	t.bar.SetValue(0)
+	t.setRunning(true)
+
+	var last time.Time
 	progress := func(done, total uint64) {
-		now := u.shell.now()
-		if now.Sub(told) < farEvery {
+		now := t.env.now()
+		if now.Sub(last) < progressInterval {
 			return
 		}
-		told = now
-		u.shell.later(func(context.Context) (func(), error) {
-			return func() { u.move(run, done, total) }, nil
-		}, func(error) {}) // the next one tells
+		last = now
+		t.env.runAsync(func(context.Context) (func(), error) {
+			return func() { t.setProgress(j, done, total) }, nil
+		}, func(error) {}) // a lost update is harmless
 	}
-	u.shell.later(func(ctx context.Context) (func(), error) {
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
-		defer context.AfterFunc(halted, stop)()
-		tell, err := work(ctx, progress)
-		return func() { u.end(run, tell) }, err
-	}, func(err error) { u.end(run, func() { u.over(err) }) })
+	j.start(t.env, func(ctx context.Context) (func(), error) {
+		return work(ctx, progress)
+	}, t.onFailure, func() { t.setRunning(false) })
 }
 
-// show shows that a run is under way, or that none is.
-func (u *undertaking) show(running bool) {
+func (t *progressTask) setRunning(running bool) {
 	if running {
-		u.begin.Disable()
-		u.under.Show()
+		t.button.Disable()
+		t.progressRow.Show()
 	} else {
-		u.begin.Enable()
-		u.under.Hide()
+		t.button.Enable()
+		t.progressRow.Hide()
 	}
-	u.shift()
+	t.onResize()
 }
 
-func (u *undertaking) move(run int, done, total uint64) {
-	if run != u.run || u.cancel == nil {
+func (t *progressTask) setProgress(j *job, done, total uint64) {
+	if !j.running() {
 		return
 	}
 	if total > 0 {
-		u.bar.SetValue(float64(done) / float64(total))
+		t.bar.SetValue(float64(done) / float64(total))
 	}
-	u.far(done, total)
+	t.onProgress(done, total)
 }
 
-// end ends a run and tells what came of it, unless it was given up.
-func (u *undertaking) end(run int, tell func()) {
-	if run != u.run || u.cancel == nil {
-		return
-	}
-	u.cancel()
-	tell()
-}
-
-func (u *undertaking) giveUp() {
-	if u.cancel != nil {
-		u.cancel()
-		u.over(context.Canceled)
+func (t *progressTask) abort() {
+	if t.job.cancel() {
+		t.onFailure(context.Canceled)
 	}
 }

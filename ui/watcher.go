@@ -9,51 +9,51 @@ import (
 	"hearth/relay/console"
 )
 
-// watcher finds out what automations want of the owner, whichever screen he is at and
-// also while the window is hidden. Only whoever follows the relay uses it.
-type watcher struct {
+// automationPoller reads dead letters, held runs and notices on every reload, even while the window is
+// hidden. Only the refresh loop uses it.
+type automationPoller struct {
 	console console.Automations
 
-	// attached says that the relay went on without this window: what it told before the
-	// first look has been heard, or is old.
+	// attached is set if the relay was running before the window opened. Notices from before the
+	// first poll are then dropped.
 	attached bool
 
-	started time.Time // when the relay was, whose notices are counted
-	after   uint64    // the last notice
-	held    int       // runs that came with a backup
+	started time.Time // start time of the relay at the last poll
+	after   uint64    // number of the last notice
+	held    int       // held runs at the last poll
 }
 
-// wanted is what they want of him.
-type wanted struct {
-	letters int // dead letters, up to one more than a badge spells out
-	held    int // runs that are held after a restore, counted in the same way
-	notices []console.Notice
+// automationStatus is the result of a poll.
+type automationStatus struct {
+	deadLetters int // at most format.MaxCount+1
+	held        int // at most format.MaxCount+1
+	notices     []console.Notice
 }
 
-// look finds out what there is, and what was told since the last look.
-func (w *watcher) look(ctx context.Context, started time.Time) (wanted, error) {
-	anew := !w.started.Equal(started) // then it counts its notices from 1 on again
+// poll returns the current counts and the notices since the last poll.
+func (w *automationPoller) poll(ctx context.Context, started time.Time) (automationStatus, error) {
+	restarted := !w.started.Equal(started) // notice numbers restart at 1
 	after := w.after
-	if anew {
+	if restarted {
 		after = 0
 	}
-	var found wanted
-	letters, err := w.console.DeadLetters(ctx, 0, badgeMost+1)
+	var found automationStatus
+	letters, err := w.console.DeadLetters(ctx, 0, maxCount+1)
 	if err != nil {
-		return wanted{}, err
+		return automationStatus{}, err
 	}
-	found.letters = len(letters)
-	if anew || w.held > 0 { // they come with the start alone
-		list, err := w.console.RuleRuns(ctx, heldQuery(badgeMost+1))
+	found.deadLetters = len(letters)
+	if restarted || w.held > 0 { // runs become held only at startup
+		list, err := w.console.RuleRuns(ctx, heldQuery(maxCount+1))
 		if err != nil {
-			return wanted{}, err
+			return automationStatus{}, err
 		}
 		found.held = len(list.Runs)
 	}
 	for {
 		list, err := w.console.Notices(ctx, after)
 		if err != nil {
-			return wanted{}, err
+			return automationStatus{}, err
 		}
 		if len(list) == 0 {
 			break
@@ -68,45 +68,46 @@ func (w *watcher) look(ctx context.Context, started time.Time) (wanted, error) {
 	return found, nil
 }
 
-// watch looks at what automations want, and returns what shows it.
-func (v *window) watch(ctx context.Context, o console.Overview) (func(), error) {
+// pollAutomations polls and returns a function that displays the result.
+func (v *mainWindow) pollAutomations(ctx context.Context, o console.Overview) (func(), error) {
 	if v.automations == nil {
 		return func() {}, nil
 	}
-	found, err := v.watcher.look(ctx, o.Started)
+	found, err := v.poller.poll(ctx, o.Started)
 	return func() {
-		v.wanted = found
-		v.automations.show(found)
-		v.rail.items[v.place(v.automations)].setBadge(found.letters)
-		if v.life != nil {
-			v.life.tell(found.notices)
+		v.automationStatus = found
+		v.automations.setCounts(found.deadLetters, found.held)
+		v.sidebar.items[v.screenIndex(v.automations)].setBadge(found.deadLetters)
+		if v.desktop != nil {
+			v.desktop.showNotices(found.notices)
 		}
 	}, err
 }
 
 const (
-	// noticesMost is how many notices that come at once are told one by one: the
-	// desktop stacks them over whatever the person is doing.
-	noticesMost = 3
+	// maxNotices limits notifications per poll, because they cover the user's work.
+	maxNotices = 3
 
-	// noticeMost is how many letters of a notice are told: more than desktops show.
-	noticeMost = 300
+	// maxNoticeLen is in characters and exceeds what desktops display.
+	maxNoticeLen = 300
 )
 
-// tell puts what rules have told the owner on the desktop, each once.
-func (l *life) tell(notices []console.Notice) {
-	for _, n := range notices[:min(len(notices), noticesMost)] {
+// showNotices sends rule notices as desktop notifications.
+func (l *desktopIntegration) showNotices(notices []console.Notice) {
+	for _, n := range notices[:min(len(notices), maxNotices)] {
 		title := n.Title
 		if title == "" {
 			title = n.Rule
 		}
-		l.notify(untagged(title), untagged(n.Text))
+		l.notify(escapeMarkup(title), escapeMarkup(n.Text))
 	}
-	if more := len(notices) - noticesMost; more > 0 {
-		l.notify(fmt.Sprintf("%s more from your rules", number(more)), "Hearth lists under Automations what they set off.")
+	if more := len(notices) - maxNotices; more > 0 {
+		l.notify(fmt.Sprintf("%s more from your rules", number(more)), "Open Automations in Hearth to see all runs.")
 	}
 }
 
-// untagged is a text in which a desktop finds no tags: what a notice says may come from
-// events that others have sent.
-func untagged(text string) string { return strings.ReplaceAll(shortened(text, noticeMost), "<", "‹") }
+// escapeMarkup keeps the desktop from interpreting tags. A notice can contain text from untrusted
+// events.
+func escapeMarkup(text string) string {
+	return strings.ReplaceAll(shorten(text, maxNoticeLen), "<", "‹")
+}

@@ -9,23 +9,23 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// wheel lies over a scroll and takes the mouse's wheel for it, and nothing else.
-// Fields to type in would keep the wheel that turns over them to themselves.
-type wheel struct {
+// scrollForwarder is an invisible overlay that sends wheel events to a scroller. Text fields under the
+// pointer would otherwise consume them.
+type scrollForwarder struct {
 	widget.BaseWidget
 	scroll *container.Scroll
 }
 
-func newWheel(s *container.Scroll) *wheel {
-	w := &wheel{scroll: s}
+func newScrollForwarder(s *container.Scroll) *scrollForwarder {
+	w := &scrollForwarder{scroll: s}
 	w.ExtendBaseWidget(w)
 	return w
 }
 
 // Scrolled implements fyne.Scrollable.
-func (w *wheel) Scrolled(e *fyne.ScrollEvent) { w.scroll.Scrolled(e) }
+func (w *scrollForwarder) Scrolled(e *fyne.ScrollEvent) { w.scroll.Scrolled(e) }
 
 // CreateRenderer draws nothing.
-func (w *wheel) CreateRenderer() fyne.WidgetRenderer {
+func (w *scrollForwarder) CreateRenderer() fyne.WidgetRenderer {
 	return widget.NewSimpleRenderer(canvas.NewRectangle(color.Transparent))
 }

@@ -15,215 +15,211 @@ import (
 	"hearth/relay/console"
 )
 
-// screen is one matter of the window.
+// screen is one page of the main window.
 type screen interface {
 	title() string
 	content() fyne.CanvasObject
 
-	// load reads what the screen shows, aside from the UI thread, and returns
-	// what puts it there.
+	// Load reads the screen's data off the UI thread and returns a function that displays
+	// it.
 	load(ctx context.Context) (show func(), err error)
 
-	// age lets the times that are shown grow older.
-	age()
+	// RefreshTimes updates relative times such as "2 min ago".
+	refreshTimes()
 
-	// restless says that the matter changes without a pulse of the console.
-	restless() bool
+	// NeedsPolling reports whether the data changes without a signal from the console.
+	needsPolling() bool
 }
 
-// window is the whole of it: rail, header, and one screen at a time.
-type window struct {
-	shell   *shell
-	aside   *aside
-	frame   fyne.Window
-	asked   chan struct{}
-	current atomic.Int32
+// mainWindow holds the sidebar, the status bar and the current screen.
+type mainWindow struct {
+	env            *env
+	runner         *taskRunner
+	window         fyne.Window
+	reloadRequests chan struct{}
+	current        atomic.Int32
 
-	figures  console.Overview
-	reached  bool // the figures are those of now
-	header   *header
-	connect  *connect
-	helping  *dialog.CustomDialog // nil before it was asked for
-	rail     *rail
-	overview *overview
-	streams  *streams
-	refusals *refusals
-	network  *network
-	settings *settings
-	screens  []screen
+	status     console.Overview
+	reachable  bool // status is up to date
+	statusBar  *statusBar
+	connect    *connectDialog
+	helpDialog *dialog.CustomDialog // nil until first opened
+	sidebar    *sidebar
+	overview   *overviewScreen
+	streams    *streamsScreen
+	refusals   *refusalsScreen
+	network    *networkScreen
+	settings   *settingsScreen
+	screens    []screen
 
-	automations *automations // nil if the relay has none
-	watcher     watcher      // of automations
-	wanted      wanted       // what it found
+	automations      *automationsScreen // nil if the relay has none
+	poller           automationPoller
+	automationStatus automationStatus // the poller's latest result
 
-	life    *life // nil until the window lives on a desktop
-	faded   faded
-	stage   *fyne.Container
-	trouble *prose
-	notice  *fyne.Container
-	content fyne.CanvasObject
+	desktop     *desktopIntegration // nil until attachDesktop
+	staleThemes staleThemes
+	slot        *fyne.Container
+	errorText   *paragraph
+	errorBanner *fyne.Container
+	content     fyne.CanvasObject
 }
 
-func newWindow(s *shell, a *aside, w fyne.Window, o Options) *window {
-	v := &window{shell: s, aside: a, frame: w, asked: make(chan struct{}, 1), streams: newStreams(s), network: newNetwork(s)}
-	stage = w
-	s.look = v.look
-	s.settled = func(console.Values) {}
+func newMainWindow(s *env, a *taskRunner, w fyne.Window, o Options) *mainWindow {
+	v := &mainWindow{env: s, runner: a, window: w, reloadRequests: make(chan struct{}, 1), streams: newStreams(s), network: newNetwork(s)}
+	setErrorWindow(w)
+	s.reload = v.reload
+	s.onSettingsChanged = func(console.Values) {}
 	s.openStream = func(ref console.StreamRef) {
 		v.streams.open(ref)
-		v.visit(v.streams)
+		v.showScreen(v.streams)
 	}
-	v.connect = newConnect(w, func(failed func(error)) { v.settings.letIn(true, failed) }, func() {
-		v.visit(v.network)
-		v.network.test.start()
+	v.connect = newConnectDialog(w, func(onError func(error)) { v.settings.setNetworkOpen(true, onError) }, func() {
+		v.showScreen(v.network)
+		v.network.startTest()
 	})
-	v.header = newHeaderBar(func() { v.visit(v.overview) }, v.connect.open, v.lead, o.Service)
-	v.overview = newOverview(s, v.streams, v.network, v.lead, v.connect.open)
-	v.refusals = newRefusals(s, v.lead, func(n int) {
-		v.rail.items[v.place(v.refusals)].setBadge(n)
-		v.judge()
+	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, v.connect.open, v.navigate, o.Service)
+	v.overview = newOverview(s, v.streams, v.network, v.navigate, v.connect.open)
+	v.refusals = newRefusals(s, v.navigate, func(n int) {
+		v.sidebar.items[v.screenIndex(v.refusals)].setBadge(n)
+		v.updateIssues()
 	})
 	v.settings = newSettings(s, w, o.Folder, o.Service != "")
 	v.screens = []screen{v.overview, v.streams, v.refusals, v.network, v.settings}
 	if a, ok := s.console.(console.Automations); ok {
 		v.automations = newAutomations(s, a)
-		v.watcher = watcher{console: a, attached: o.Service != ""}
-		v.screens = slices.Insert(v.screens, v.place(v.network), screen(v.automations))
+		v.poller = automationPoller{console: a, attached: o.Service != ""}
+		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), screen(v.automations))
 	}
 	var titles []string
 	for _, screen := range v.screens {
 		titles = append(titles, screen.title())
 	}
-	v.rail = newRail(o.Version, titles, v.choose, v.help)
-	v.trouble = newProse("", theme.ColorNameError)
-	again := newIconButton("Try again", theme.ViewRefreshIcon(), v.look)
-	v.notice = container.NewBorder(nil, inset(widget.NewSeparator(), 0, smallGap), nil, again, v.trouble)
-	v.notice.Hide()
-	v.stage = container.NewStack()
-	right := container.NewBorder(v.header.content, nil, nil, nil, inset(container.NewBorder(v.notice, nil, nil, nil, v.stage), gap, gap))
-	v.content = laid(sideBySide{}, v.rail.content, widget.NewSeparator(), right)
-	v.choose(0)
-	v.listen()
+	v.sidebar = newSidebar(o.Version, titles, v.selectScreen, v.showHelp)
+	v.errorText = newParagraph("", theme.ColorNameError)
+	retry := newIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
+	v.errorBanner = container.NewBorder(nil, padded(widget.NewSeparator(), 0, smallGap), nil, retry, v.errorText)
+	v.errorBanner.Hide()
+	v.slot = container.NewStack()
+	right := container.NewBorder(v.statusBar.content, nil, nil, nil, padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), gap, gap))
+	v.content = newContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
+	v.selectScreen(0)
+	v.bindKeys()
 	return v
 }
 
-// place says where in the rail a screen is.
-func (v *window) place(s screen) int { return slices.Index(v.screens, s) }
+func (v *mainWindow) screenIndex(s screen) int { return slices.Index(v.screens, s) }
 
-// visit shows a screen.
-func (v *window) visit(s screen) { v.choose(v.place(s)) }
+func (v *mainWindow) showScreen(s screen) { v.selectScreen(v.screenIndex(s)) }
 
-// choose shows the screen that is at a place in the rail.
-func (v *window) choose(i int) {
+// selectScreen shows the screen with sidebar index i.
+func (v *mainWindow) selectScreen(i int) {
 	v.current.Store(int32(i))
-	v.rail.choose(i)
-	v.header.above(v.screens[i] == v.overview)
-	v.say("")
-	v.stage.Objects = []fyne.CanvasObject{v.screens[i].content()}
-	v.stage.Refresh()
-	v.faded.freshen(v.screens[i])
-	v.screens[i].age()
-	v.look()
+	v.sidebar.selectItem(i)
+	v.statusBar.setOverviewVisible(v.screens[i] == v.overview)
+	v.showError("")
+	v.slot.Objects = []fyne.CanvasObject{v.screens[i].content()}
+	v.slot.Refresh()
+	v.staleThemes.reapply(v.screens[i])
+	v.screens[i].refreshTimes()
+	v.reload()
 }
 
-// look asks for a fresh look without delay.
-func (v *window) look() {
+// reload requests an immediate reload.
+func (v *mainWindow) reload() {
 	select {
-	case v.asked <- struct{}{}:
-	default: // one is on its way
+	case v.reloadRequests <- struct{}{}:
+	default: // already requested
 	}
 }
 
-// follow keeps the window in line with the relay until the context is done.
-func (v *window) follow(ctx context.Context) {
-	changed, stop := v.shell.console.Changes()
+// runRefreshLoop keeps the window up to date until ctx is done.
+func (v *mainWindow) runRefreshLoop(ctx context.Context) {
+	changed, stop := v.env.console.Changes()
 	defer stop()
-	pace(ctx, changed, v.asked, func() { v.aside.do(v.load(ctx)) }, func() {
-		v.aside.do(v.age)
+	refreshLoop(ctx, changed, v.reloadRequests, func() { v.runner.do(v.load(ctx)) }, func() {
+		v.runner.do(v.refreshTimes)
 	})
 }
 
-// load reads everything that is visible, and returns what shows it.
-func (v *window) load(ctx context.Context) func() {
-	overview, overviewErr := guarded(func() (console.Overview, error) { return v.shell.console.Overview(ctx) })
+// load reads all visible data and returns a function that displays it.
+func (v *mainWindow) load(ctx context.Context) func() {
+	overview, overviewErr := recoverValue(func() (console.Overview, error) { return v.env.console.Overview(ctx) })
 	current := v.current.Load()
 	screen := v.screens[current]
 	show, err := func() {}, error(nil)
-	unseen := v.hidden() // then nothing but the tray is to be kept in line
-	if !unseen {
-		show, err = guarded(func() (func(), error) { return screen.load(ctx) })
+	hidden := v.hidden() // a hidden window updates only the tray and notifications
+	if !hidden {
+		show, err = recoverValue(func() (func(), error) { return screen.load(ctx) })
 	}
-	count := func() {}
-	if screen != v.refusals || unseen { // they are counted in the rail all the same
-		if f, err := guarded(func() (func(), error) { return v.refusals.load(ctx) }); err == nil {
-			count = f
+	showRefusals := func() {}
+	if screen != v.refusals || hidden { // the sidebar always counts refusals
+		if f, err := recoverValue(func() (func(), error) { return v.refusals.load(ctx) }); err == nil {
+			showRefusals = f
 		}
 	}
-	watched := func() {}
+	showAutomations := func() {}
 	if overviewErr == nil {
-		if f, err := guarded(func() (func(), error) { return v.watch(ctx, overview) }); err == nil {
-			watched = f
+		if f, err := recoverValue(func() (func(), error) { return v.pollAutomations(ctx, overview) }); err == nil {
+			showAutomations = f
 		}
 	}
 	return func() {
-		defer func() { v.hear(overview, overviewErr) }()
+		defer func() { v.updateDesktop(overview, overviewErr) }()
 		if overviewErr == nil {
-			overviewErr = shown(func() { v.showOverview(overview); count(); watched(); v.judge() })
+			overviewErr = recoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); v.updateIssues() })
 		}
 		if overviewErr != nil {
-			v.reached = false
-			v.header.unreachable(overviewErr)
+			v.reachable = false
+			v.statusBar.showUnreachable(overviewErr)
 		}
-		if v.current.Load() != current || unseen {
-			return // the person is elsewhere by now
+		if v.current.Load() != current || hidden {
+			return // the screen is no longer visible
 		}
 		if err == nil {
-			err = shown(func() { show(); v.judge() })
+			err = recoverPanic(func() { show(); v.updateIssues() })
 		}
-		// A service that does not answer is told of above, and tried again anyhow.
-		if err != nil && (v.reached || v.header.service == "") {
-			v.say(sentence(err.Error()))
+		// The status bar already reports an unreachable service.
+		if err != nil && (v.reachable || v.statusBar.serviceHint == "") {
+			v.showError(sentence(err.Error()))
 		} else {
-			v.say("")
+			v.showError("")
 		}
 	}
 }
 
-func (v *window) showOverview(o console.Overview) {
-	v.figures, v.reached = o, true
-	v.rail.show(o)
-	v.network.reachable(o.URLs)
+func (v *mainWindow) showOverview(o console.Overview) {
+	v.status, v.reachable = o, true
+	v.sidebar.show(o)
+	v.network.setURLs(o.URLs)
 	if len(o.URLs) > 0 {
-		v.streams.reachable(o.URLs[0])
+		v.streams.setURL(o.URLs[0])
 	}
 }
 
-// say puts a sentence above the screen, or takes it away.
-func (v *window) say(trouble string) {
-	v.trouble.set(trouble)
-	if v.notice.Hidden == (trouble == "") {
+// showError shows a message above the screen. An empty message hides the banner.
+func (v *mainWindow) showError(message string) {
+	v.errorText.set(message)
+	if v.errorBanner.Hidden == (message == "") {
 		return
 	}
-	v.notice.Hidden = trouble == ""
-	v.notice.Refresh()
+	v.errorBanner.Hidden = message == ""
+	v.errorBanner.Refresh()
 }
 
-// age lets the times on the screen grow older, and looks again at what changes
-// without a word.
-func (v *window) age() {
+// refreshTimes updates relative times and reloads a screen that needs polling.
+func (v *mainWindow) refreshTimes() {
 	if v.hidden() {
 		return
 	}
 	screen := v.screens[v.current.Load()]
-	if err := shown(screen.age); err != nil {
-		v.say(sentence(err.Error()))
+	if err := recoverPanic(screen.refreshTimes); err != nil {
+		v.showError(sentence(err.Error()))
 	}
-	if screen.restless() {
-		v.look()
+	if screen.needsPolling() {
+		v.reload()
 	}
 }
 
-// newShell makes what the parts of a window lean on.
-func newShell(c console.Console, a *aside) *shell {
-	return &shell{console: c, later: a.later, now: time.Now, moves: a.idle.move}
+func newEnv(c console.Console, a *taskRunner) *env {
+	return &env{console: c, runAsync: a.runAsync, now: time.Now, keepRendering: a.throttle.keepRendering}
 }

@@ -9,49 +9,49 @@ import (
 	"fyne.io/fyne/v2/widget"
 )
 
-// words is one line of text without margins. Its colour and size are names, so
-// that it follows a change of theme.
-type words struct {
+// label is a single line of text without padding. It uses color and size names, so it follows
+// theme changes.
+type label struct {
 	widget.BaseWidget
-	text  string
-	color fyne.ThemeColorName
-	size  fyne.ThemeSizeName
-	style fyne.TextStyle
+	text     string
+	color    fyne.ThemeColorName
+	sizeName fyne.ThemeSizeName
+	style    fyne.TextStyle
 
-	// shrinks lets the line become as narrow as it must; what does not fit then
-	// is left out at its end, or in its middle.
-	shrinks, middle bool
+	// truncate lets the label shrink by cutting off the end of the text, or its middle if
+	// TruncateMiddle is also set.
+	truncate, truncateMiddle bool
 }
 
-func newWords(text string, color fyne.ThemeColorName) *words {
-	w := &words{text: text, color: color, size: theme.SizeNameText}
+func newLabel(text string, color fyne.ThemeColorName) *label {
+	w := &label{text: text, color: color, sizeName: theme.SizeNameText}
 	w.ExtendBaseWidget(w)
 	return w
 }
 
-func caption(text string) *words {
-	w := newWords(text, colorMuted)
-	w.size = theme.SizeNameCaptionText
+func caption(text string) *label {
+	w := newLabel(text, colorMuted)
+	w.sizeName = theme.SizeNameCaptionText
 	return w
 }
 
-func strong(text string) *words {
-	w := newWords(text, theme.ColorNameForeground)
+func bold(text string) *label {
+	w := newLabel(text, theme.ColorNameForeground)
 	w.style.Bold = true
 	return w
 }
 
-// code is for what machines made up: identities, links, addresses.
-func code(text string) *words {
-	w := newWords(text, theme.ColorNameForeground)
+// mono returns a monospace label for identities, links and addresses.
+func mono(text string) *label {
+	w := newLabel(text, theme.ColorNameForeground)
 	w.style.Monospace = true
-	w.size = theme.SizeNameCaptionText
+	w.sizeName = theme.SizeNameCaptionText
 	return w
 }
 
-func (w *words) set(text string) { w.paint(text, w.color) }
+func (w *label) set(text string) { w.setColored(text, w.color) }
 
-func (w *words) paint(text string, color fyne.ThemeColorName) {
+func (w *label) setColored(text string, color fyne.ThemeColorName) {
 	if w.text == text && w.color == color {
 		return
 	}
@@ -59,49 +59,48 @@ func (w *words) paint(text string, color fyne.ThemeColorName) {
 	w.Refresh()
 }
 
-func (w *words) CreateRenderer() fyne.WidgetRenderer {
-	r := steadied(&wordsRenderer{words: w, line: canvas.NewText("", color.Transparent)})
+func (w *label) CreateRenderer() fyne.WidgetRenderer {
+	r := guardRenderer(&labelRenderer{label: w, line: canvas.NewText("", color.Transparent)})
 	r.Refresh()
 	return r
 }
 
-type wordsRenderer struct {
-	words *words
+type labelRenderer struct {
+	label *label
 	line  *canvas.Text
 }
 
-func (r *wordsRenderer) Layout(size fyne.Size) {
-	r.line.Text = r.words.text
-	if r.words.shrinks {
-		r.line.Text = ellipsis(r.words.text, r.words.middle, size.Width, r.line.TextSize, r.line.TextStyle)
+func (r *labelRenderer) Layout(size fyne.Size) {
+	r.line.Text = r.label.text
+	if r.label.truncate {
+		r.line.Text = ellipsis(r.label.text, r.label.truncateMiddle, size.Width, r.line.TextSize, r.line.TextStyle)
 	}
 	height := r.line.MinSize().Height
 	r.line.Move(fyne.NewPos(0, (size.Height-height)/2))
 	r.line.Resize(fyne.NewSize(size.Width, height))
 }
 
-func (r *wordsRenderer) MinSize() fyne.Size {
-	size := fyne.MeasureText(r.words.text, r.line.TextSize, r.line.TextStyle)
-	if r.words.shrinks {
+func (r *labelRenderer) MinSize() fyne.Size {
+	size := fyne.MeasureText(r.label.text, r.line.TextSize, r.line.TextStyle)
+	if r.label.truncate {
 		size.Width = min(size.Width, 2*r.line.TextSize)
 	}
 	return size
 }
 
-func (r *wordsRenderer) Refresh() {
-	th := r.words.Theme()
-	r.line.Color = th.Color(r.words.color, fyne.CurrentApp().Settings().ThemeVariant())
-	r.line.TextSize = th.Size(r.words.size)
-	r.line.TextStyle = r.words.style
-	r.Layout(r.words.Size())
+func (r *labelRenderer) Refresh() {
+	th := r.label.Theme()
+	r.line.Color = th.Color(r.label.color, fyne.CurrentApp().Settings().ThemeVariant())
+	r.line.TextSize = th.Size(r.label.sizeName)
+	r.line.TextStyle = r.label.style
+	r.Layout(r.label.Size())
 	r.line.Refresh()
 }
 
-func (r *wordsRenderer) Objects() []fyne.CanvasObject { return []fyne.CanvasObject{r.line} }
-func (r *wordsRenderer) Destroy()                     {}
+func (r *labelRenderer) Objects() []fyne.CanvasObject { return []fyne.CanvasObject{r.line} }
+func (r *labelRenderer) Destroy()                     {}
 
-// ellipsis leaves out the end of a text, or its middle, until it is at most width
-// wide.
+// ellipsis truncates text at the end or in the middle to fit width.
 func ellipsis(text string, middle bool, width, size float32, style fyne.TextStyle) string {
 	fits := func(s string) bool { return fyne.MeasureText(s, size, style).Width <= width }
 	if fits(text) {
@@ -111,17 +110,17 @@ func ellipsis(text string, middle bool, width, size float32, style fyne.TextStyl
 	low, high := 0, len(runes) // low runes fit, high do not
 	for low+1 < high {
 		half := (low + high) / 2
-		if fits(cut(runes, half, middle)) {
+		if fits(elide(runes, half, middle)) {
 			low = half
 		} else {
 			high = half
 		}
 	}
-	return cut(runes, low, middle)
+	return elide(runes, low, middle)
 }
 
-// cut leaves n letters of a text: its beginning, or that and as much of its end.
-func cut(text []rune, n int, middle bool) string {
+// elide keeps n characters of text and puts an ellipsis at the end or in the middle.
+func elide(text []rune, n int, middle bool) string {
 	end := 0
 	if middle {
 		end = n / 2
@@ -129,48 +128,48 @@ func cut(text []rune, n int, middle bool) string {
 	return string(text[:n-end]) + "…" + string(text[len(text)-end:])
 }
 
-// prose is text of any length that wraps at words.
-type prose struct {
+// paragraph is word-wrapped text.
+type paragraph struct {
 	widget.BaseWidget
 	text  *widget.RichText
 	style widget.RichTextStyle
 }
 
-func newProse(text string, color fyne.ThemeColorName) *prose {
-	p := &prose{text: widget.NewRichText(), style: widget.RichTextStyle{ColorName: color, SizeName: theme.SizeNameText}}
+func newParagraph(text string, color fyne.ThemeColorName) *paragraph {
+	p := &paragraph{text: widget.NewRichText(), style: widget.RichTextStyle{ColorName: color, SizeName: theme.SizeNameText}}
 	p.text.Wrapping = fyne.TextWrapWord
 	p.text.Segments = []widget.RichTextSegment{&widget.TextSegment{Text: text, Style: p.style}}
 	p.ExtendBaseWidget(p)
 	return p
 }
 
-// remark is running text that is less important than what it stands under.
-func remark(text string) *prose {
-	p := newProse("", colorMuted)
+// smallPrint returns a small, muted paragraph.
+func smallPrint(text string) *paragraph {
+	p := newParagraph("", colorMuted)
 	p.style.SizeName = theme.SizeNameCaptionText
 	p.set(text)
 	return p
 }
 
-// newTold is running text that is there only while there is something to tell.
-func newTold(color fyne.ThemeColorName) *prose {
-	p := newProse("", color)
+// newMessage returns a hidden paragraph for use with SetOrHide.
+func newMessage(color fyne.ThemeColorName) *paragraph {
+	p := newParagraph("", color)
 	p.Hide()
 	return p
 }
 
-// tell sets the text, and says whether the prose came or went by that: what it stands in
-// is to be laid out anew then.
-func (p *prose) tell(text string) (moved bool) {
+// setOrHide sets the text and hides the paragraph if it is empty. It reports whether visibility
+// changed, in which case the parent needs a refresh.
+func (p *paragraph) setOrHide(text string) (toggled bool) {
 	p.set(text)
-	moved = p.Hidden != (text == "")
+	toggled = p.Hidden != (text == "")
 	p.Hidden = text == ""
-	return moved
+	return toggled
 }
 
-func (p *prose) set(text string) { p.paint(text, p.style.ColorName) }
+func (p *paragraph) set(text string) { p.setColored(text, p.style.ColorName) }
 
-func (p *prose) paint(text string, color fyne.ThemeColorName) {
+func (p *paragraph) setColored(text string, color fyne.ThemeColorName) {
 	line := p.text.Segments[0].(*widget.TextSegment)
 	if line.Text == text && p.style.ColorName == color {
 		return
@@ -180,13 +179,12 @@ func (p *prose) paint(text string, color fyne.ThemeColorName) {
 	p.text.Refresh()
 }
 
-func (p *prose) CreateRenderer() fyne.WidgetRenderer {
-	return widget.NewSimpleRenderer(laid(borderless{p.text.Theme}, p.text))
+func (p *paragraph) CreateRenderer() fyne.WidgetRenderer {
+	return widget.NewSimpleRenderer(newContainer(borderless{p.text.Theme}, p.text))
 }
 
-// borderless takes back the border that Fyne leaves around its texts. A theme
-// without one would do too, but Fyne loads all fonts again for each place that
-// has a theme of its own, whenever that is shown, and keeps them for good.
+// borderless cancels the padding that Fyne puts around text. A theme override would also work, but
+// Fyne reloads and leaks all fonts each time one is shown.
 type borderless struct {
 	theme func() fyne.Theme
 }
