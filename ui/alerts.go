@@ -1,6 +1,9 @@
 package ui
 
-import "hearth/relay/console"
+import (
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+)
 
 // alert is a problem that warrants a desktop notification.
 type alert struct {
@@ -25,7 +28,7 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 		found = append(found, streamAlert(d.Name, d.Reason))
 	}
 	if o.BackupFailed != "" {
-		found = append(found, alert{"backup", "Hearth backup failed", sentence(o.BackupFailed)})
+		found = append(found, alert{"backup", "Hearth backup failed", format.Sentence(o.BackupFailed)})
 	}
 	for _, r := range refusals {
 		switch {
@@ -38,25 +41,25 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 	return found
 }
 
-// streamAlert reports a failed stream. The key is the same whether verification or a client found
-// the failure.
+// streamAlert reports a failed stream. The key is the same whether verification or a
+// client found the failure.
 func streamAlert(stream, reason string) alert {
-	return alert{codeInternal + " " + stream, "Stream " + shortenMiddle(stream, maxNameLen) + " needs attention", sentence(reason)}
+	return alert{codeInternal + " " + stream, "Stream " + format.ShortenMiddle(stream, format.MaxNameLen) + " needs attention", format.Sentence(reason)}
 }
 
 // alertFilter suppresses an alert that was already sent until its problem has cleared.
 type alertFilter struct{ sent map[string]bool }
 
 // unsent returns the alerts that were not active at the previous call.
-func (a *alertFilter) unsent(current []alert) []alert {
+func (f *alertFilter) unsent(current []alert) []alert {
 	sent := make(map[string]bool, len(current))
 	var unsent []alert
 	for _, alert := range current {
-		if !a.sent[alert.key] && !sent[alert.key] {
+		if !f.sent[alert.key] && !sent[alert.key] {
 			unsent = append(unsent, alert)
 		}
 		sent[alert.key] = true
 	}
-	a.sent = sent
+	f.sent = sent
 	return unsent
 }

@@ -6,20 +6,21 @@ import (
 )
 
 const (
-	// minReloadInterval keeps the window live without slowing writers. Four reloads per second cost them
-	// 6% on two cores with software rendering.
+	// minReloadInterval keeps the window live without slowing writers. Four reloads per
+	// second cost them 6% on two cores with software rendering.
 	minReloadInterval = 400 * time.Millisecond
 
-	// reloadPauseFactor is the pause after a reload as a multiple of its duration. Reloading thus takes
-	// at most a fifth of the time.
+	// reloadPauseFactor is the pause after a reload as a multiple of its duration.
+	// Reloading thus takes at most a fifth of the time.
 	reloadPauseFactor = 4
 
 	// timeRefreshInterval is how often relative times are updated.
 	timeRefreshInterval = 10 * time.Second
 )
 
-// refreshLoop calls reload at the start, after changes at a limited rate, and immediately for each
-// request. It calls refreshTimes every timeRefreshInterval and returns when ctx is done.
+// refreshLoop calls reload at the start, after changes at a limited rate, and
+// immediately for each request. It calls refreshTimes every timeRefreshInterval and
+// returns when ctx is done.
 func refreshLoop(ctx context.Context, changed, requests <-chan struct{}, reload, refreshTimes func()) {
 	ticker := time.NewTicker(timeRefreshInterval)
 	defer ticker.Stop()

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// startRefreshLoop runs refreshLoop with reloads of the given duration and returns its call counters.
+// startRefreshLoop runs refreshLoop with reloads of the given duration and returns its
+// call counters.
 func startRefreshLoop(t *testing.T, changed <-chan struct{}, requests chan struct{}, took time.Duration) (reloads, timeRefreshes *atomic.Int64) {
 	t.Helper()
 	reloads, timeRefreshes = new(atomic.Int64), new(atomic.Int64)

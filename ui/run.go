@@ -7,10 +7,16 @@ package ui
 
 import (
 	"context"
+	"os"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/app"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
 )
 
 // appID identifies the program to the desktop, which shows it for untitled windows.
@@ -46,14 +52,14 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 	windowCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	a := newApp(o.Version, hearthTheme{values.Theme.Value})
+	a := newApp(o.Version, style.Theme{Variant: values.Theme.Value})
 	w := a.NewWindow("Hearth")
 	w.SetPadded(false)
 	w.SetMaster()
-	w.SetOnClosed(guard(cancel))
+	w.SetOnClosed(widgets.Guard(cancel))
 
-	runner := newTaskRunner(windowCtx)
-	defer runner.throttle.Start()()
+	runner := shell.NewTaskRunner(windowCtx)
+	defer runner.Throttle.Start()()
 	s := newEnv(c, runner)
 	v := newMainWindow(s, runner, w, o)
 	l := newDesktopIntegration(a, w, s, values, o.Service != "")
@@ -62,29 +68,29 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 	w.Resize(fyne.NewSize(1180, 760)) // shows all columns and fits a typical laptop screen
 	w.CenterOnScreen()
 
-	onDisplayLost(o.Lost)
-	runner.group.Go(func() { v.runRefreshLoop(windowCtx) })
-	runner.group.Go(func() { l.watchTray(windowCtx, runner.do) })
+	platform.OnDisplayLost(o.Lost)
+	runner.Group.Go(func() { v.runRefreshLoop(windowCtx) })
+	runner.Group.Go(func() { l.watchTray(windowCtx, runner.Do) })
 	var failure error
-	runner.group.Go(func() { failure = handleEvents(windowCtx, o, l, runner.do) })
+	runner.Group.Go(func() { failure = handleEvents(windowCtx, o, l, runner.Do) })
 	// Unlike App.Quit, Driver.Quit is safe after Fyne has stopped, which happens when one
 	// signal stops Fyne and cancels ctx.
 	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
 	defer stop()
 
-	if o.Hidden && mayHaveTray() {
+	if o.Hidden && platform.MayHaveTray() {
 		l.hidden.Store(true)
 	} else {
 		w.Show()
 	}
 	a.Run()
 	cancel()
-	runner.group.Wait()
+	runner.Group.Wait()
 	return failure
 }
 
-// handleEvents serves o.Raise and o.Failed until ctx is done. It returns the relay's fatal error, if
-// any.
+// handleEvents serves o.Raise and o.Failed until ctx is done. It returns the relay's
+// fatal error, if any.
 func handleEvents(ctx context.Context, o Options, l *desktopIntegration, do func(func())) (failure error) {
 	for {
 		select {
@@ -102,3 +108,21 @@ func handleEvents(ctx context.Context, o Options, l *desktopIntegration, do func
 		}
 	}
 }
+
+// newApp creates the Fyne app. A process can have only one.
+func newApp(version string, th fyne.Theme) fyne.App {
+	platform.DisableBusAutostart()
+	// Fyne creates its own cache folder but not the parent.
+	if cache, err := os.UserCacheDir(); err == nil {
+		_ = os.MkdirAll(cache, 0o700) // Fyne logs an unusable cache folder
+	}
+	app.SetMetadata(fyne.AppMetadata{ID: appID, Name: "Hearth", Version: version, Icon: style.AppIcon})
+	a := app.NewWithID(appID)
+	a.Settings().SetTheme(th)
+	a.SetIcon(style.AppIcon)
+	return a
+}
+
+// HasDisplay returns an error with advice if no window can be shown. It always returns
+// nil on Windows and macOS.
+func HasDisplay() error { return platform.CheckDisplay() }

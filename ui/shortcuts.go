@@ -8,10 +8,10 @@ import (
 	"fyne.io/fyne/v2/dialog"
 	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/layout"
-)
 
-// helpKey opens the list of keyboard shortcuts.
-const helpKey = fyne.KeyF1
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
 
 // shortcut is a key binding and its help text.
 type shortcut struct {
@@ -26,18 +26,18 @@ func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
 	for i, screen := range v.screens {
 		n := strconv.Itoa(i + 1)
-		list = append(list, shortcut{withModifier(n), "Show " + screen.title(), fyne.KeyName(n), func() { v.selectScreen(i) }})
+		list = append(list, shortcut{withModifier(n), "Show " + screen.Title(), fyne.KeyName(n), func() { v.selectScreen(i) }})
 	}
 	return append(list,
 		shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
-		shortcut{withModifier("D"), "Connect a device", fyne.KeyD, v.connect.open},
+		shortcut{withModifier("D"), "Connect a device", fyne.KeyD, v.connect.Open},
 		shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
 		shortcut{"Esc", "Close an information dialog or the open entry", "", nil},
-		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", helpKey, v.showHelp},
+		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", widgets.HelpKey, v.showHelp},
 	)
 }
 
@@ -45,18 +45,18 @@ func (v *mainWindow) bindKeys() {
 	c := v.window.Canvas()
 	for _, s := range v.shortcuts() {
 		if s.run != nil {
-			c.AddShortcut(&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}, guardArg(func(fyne.Shortcut) { s.run() }))
+			c.AddShortcut(&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}, widgets.GuardArg(func(fyne.Shortcut) { s.run() }))
 		}
 	}
-	c.SetOnTypedKey(guardArg(func(e *fyne.KeyEvent) {
+	c.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
 		switch e.Name {
-		case helpKey:
+		case widgets.HelpKey:
 			v.showHelp()
 		case fyne.KeyEscape:
 			v.escape()
 		}
 	}))
-	c.SetOnTypedRune(guardArg(func(r rune) {
+	c.SetOnTypedRune(widgets.GuardArg(func(r rune) {
 		if r == '?' {
 			v.showHelp()
 		}
@@ -65,12 +65,12 @@ func (v *mainWindow) bindKeys() {
 
 // focusFilter focuses the current screen's filter, or the stream filter if it has none.
 func (v *mainWindow) focusFilter() {
-	filtered, ok := v.screens[v.current.Load()].(interface{ filterField() fyne.Focusable })
+	filtered, ok := v.screens[v.current.Load()].(interface{ FilterField() fyne.Focusable })
 	if !ok {
 		v.showScreen(v.streams)
 		filtered = v.streams
 	}
-	v.window.Canvas().Focus(filtered.filterField())
+	v.window.Canvas().Focus(filtered.FilterField())
 }
 
 // showHelp lists the shortcuts unless a dialog is open.
@@ -80,18 +80,18 @@ func (v *mainWindow) showHelp() {
 		return
 	}
 	c.Unfocus() // so that Esc and F1 reach the window
-	lines := vBox(6)
+	lines := widgets.VBox(6)
 	for _, s := range v.shortcuts() {
-		lines.Add(hBox(gap, fixedWidth(170, mono(s.keys)), newLabel(s.description, colorMuted)))
+		lines.Add(widgets.HBox(style.Gap, widgets.FixedWidth(170, widgets.Mono(s.keys)), widgets.NewLabel(s.description, style.ColorMuted)))
 	}
-	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close", newContainer(layout.NewCustomPaddedLayout(0, gap, 0, 0), lines), v.window)
+	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close", widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, 0, 0), lines), v.window)
 	v.helpDialog.Show()
 }
 
 // escape closes informational dialogs. Confirmation dialogs stay open.
 func (v *mainWindow) escape() {
-	v.streams.escape()
-	v.connect.close()
+	v.streams.Escape()
+	v.connect.Close()
 	if v.helpDialog != nil {
 		v.helpDialog.Hide()
 	}

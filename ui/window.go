@@ -13,28 +13,22 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/automations"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/network"
+	"hearth/ui/internal/overview"
+	"hearth/ui/internal/refusals"
+	"hearth/ui/internal/settings"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/streams"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
 )
-
-// screen is one page of the main window.
-type screen interface {
-	title() string
-	content() fyne.CanvasObject
-
-	// Load reads the screen's data off the UI thread and returns a function that displays
-	// it.
-	load(ctx context.Context) (show func(), err error)
-
-	// RefreshTimes updates relative times such as "2 min ago".
-	refreshTimes()
-
-	// NeedsPolling reports whether the data changes without a signal from the console.
-	needsPolling() bool
-}
 
 // mainWindow holds the sidebar, the status bar and the current screen.
 type mainWindow struct {
-	env            *env
-	runner         *taskRunner
+	env            *shell.Env
+	runner         *shell.TaskRunner
 	window         fyne.Window
 	reloadRequests chan struct{}
 	current        atomic.Int32
@@ -42,74 +36,81 @@ type mainWindow struct {
 	status     console.Overview
 	reachable  bool // status is up to date
 	statusBar  *statusBar
-	connect    *connectDialog
+	connect    *network.ConnectDialog
 	helpDialog *dialog.CustomDialog // nil until first opened
 	sidebar    *sidebar
-	overview   *overviewScreen
-	streams    *streamsScreen
-	refusals   *refusalsScreen
-	network    *networkScreen
-	settings   *settingsScreen
-	screens    []screen
+	overview   *overview.Screen
+	streams    *streams.Screen
+	refusals   *refusals.Screen
+	network    *network.Screen
+	settings   *settings.Screen
+	screens    []shell.Screen
 
-	automations      *automationsScreen // nil if the relay has none
+	automations      *automations.Screen // nil if the relay has none
 	poller           automationPoller
 	automationStatus automationStatus // the poller's latest result
 
 	desktop     *desktopIntegration // nil until attachDesktop
 	staleThemes staleThemes
 	slot        *fyne.Container
-	errorText   *paragraph
+	errorText   *widgets.Paragraph
 	errorBanner *fyne.Container
 	content     fyne.CanvasObject
 }
 
-func newMainWindow(s *env, a *taskRunner, w fyne.Window, o Options) *mainWindow {
-	v := &mainWindow{env: s, runner: a, window: w, reloadRequests: make(chan struct{}, 1), streams: newStreams(s), network: newNetwork(s)}
-	setErrorWindow(w)
-	s.reload = v.reload
-	s.onSettingsChanged = func(console.Values) {}
-	s.openStream = func(ref console.StreamRef) {
-		v.streams.open(ref)
+func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options) *mainWindow {
+	v := &mainWindow{
+		env:            env,
+		runner:         a,
+		window:         w,
+		reloadRequests: make(chan struct{}, 1),
+		streams:        streams.New(env),
+		network:        network.New(env),
+	}
+	widgets.SetErrorWindow(w)
+	env.Reload = v.reload
+	env.OnSettingsChanged = func(console.Values) {}
+	env.OpenStream = func(ref console.StreamRef) {
+		v.streams.Open(ref)
 		v.showScreen(v.streams)
 	}
-	v.connect = newConnectDialog(w, func(onError func(error)) { v.settings.setNetworkOpen(true, onError) }, func() {
+	v.connect = network.NewConnectDialog(w, func(onError func(error)) { v.settings.SetNetworkOpen(true, onError) }, func() {
 		v.showScreen(v.network)
-		v.network.startTest()
+		v.network.StartTest()
 	})
-	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, v.connect.open, v.navigate, o.Service)
-	v.overview = newOverview(s, v.streams, v.network, v.navigate, v.connect.open)
-	v.refusals = newRefusals(s, v.navigate, func(n int) {
+	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, v.connect.Open, v.navigate, o.Service)
+	v.overview = overview.New(env, v.streams, v.network, v.navigate, v.connect.Open)
+	v.refusals = refusals.New(env, v.navigate, func(n int) {
 		v.sidebar.items[v.screenIndex(v.refusals)].setBadge(n)
 		v.updateIssues()
 	})
-	v.settings = newSettings(s, w, o.Folder, o.Service != "")
-	v.screens = []screen{v.overview, v.streams, v.refusals, v.network, v.settings}
-	if a, ok := s.console.(console.Automations); ok {
-		v.automations = newAutomations(s, a)
+	v.settings = settings.New(env, w, o.Folder, o.Service != "")
+	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings}
+	if a, ok := env.Console.(console.Automations); ok {
+		v.automations = automations.New(env, a)
 		v.poller = automationPoller{console: a, attached: o.Service != ""}
-		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), screen(v.automations))
+		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), shell.Screen(v.automations))
 	}
 	var titles []string
 	for _, screen := range v.screens {
-		titles = append(titles, screen.title())
+		titles = append(titles, screen.Title())
 	}
 	v.sidebar = newSidebar(o.Version, titles, v.selectScreen, v.showHelp)
-	v.errorText = newParagraph("", theme.ColorNameError)
-	retry := newIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
-	v.errorBanner = container.NewBorder(nil, padded(widget.NewSeparator(), 0, smallGap), nil, retry, v.errorText)
+	v.errorText = widgets.NewParagraph("", theme.ColorNameError)
+	retry := widgets.NewIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
+	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
 	v.slot = container.NewStack()
-	right := container.NewBorder(v.statusBar.content, nil, nil, nil, padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), gap, gap))
-	v.content = newContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
+	right := container.NewBorder(v.statusBar.content, nil, nil, nil, widgets.Padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), style.Gap, style.Gap))
+	v.content = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
 	v.selectScreen(0)
 	v.bindKeys()
 	return v
 }
 
-func (v *mainWindow) screenIndex(s screen) int { return slices.Index(v.screens, s) }
+func (v *mainWindow) screenIndex(s shell.Screen) int { return slices.Index(v.screens, s) }
 
-func (v *mainWindow) showScreen(s screen) { v.selectScreen(v.screenIndex(s)) }
+func (v *mainWindow) showScreen(s shell.Screen) { v.selectScreen(v.screenIndex(s)) }
 
 // selectScreen shows the screen with sidebar index i.
 func (v *mainWindow) selectScreen(i int) {
@@ -117,10 +118,10 @@ func (v *mainWindow) selectScreen(i int) {
 	v.sidebar.selectItem(i)
 	v.statusBar.setOverviewVisible(v.screens[i] == v.overview)
 	v.showError("")
-	v.slot.Objects = []fyne.CanvasObject{v.screens[i].content()}
+	v.slot.Objects = []fyne.CanvasObject{v.screens[i].Content()}
 	v.slot.Refresh()
 	v.staleThemes.reapply(v.screens[i])
-	v.screens[i].refreshTimes()
+	v.screens[i].RefreshTimes()
 	v.reload()
 }
 
@@ -134,39 +135,39 @@ func (v *mainWindow) reload() {
 
 // runRefreshLoop keeps the window up to date until ctx is done.
 func (v *mainWindow) runRefreshLoop(ctx context.Context) {
-	changed, stop := v.env.console.Changes()
+	changed, stop := v.env.Console.Changes()
 	defer stop()
-	refreshLoop(ctx, changed, v.reloadRequests, func() { v.runner.do(v.load(ctx)) }, func() {
-		v.runner.do(v.refreshTimes)
+	refreshLoop(ctx, changed, v.reloadRequests, func() { v.runner.Do(v.load(ctx)) }, func() {
+		v.runner.Do(v.refreshTimes)
 	})
 }
 
 // load reads all visible data and returns a function that displays it.
 func (v *mainWindow) load(ctx context.Context) func() {
-	overview, overviewErr := recoverValue(func() (console.Overview, error) { return v.env.console.Overview(ctx) })
+	overview, overviewErr := widgets.RecoverValue(func() (console.Overview, error) { return v.env.Console.Overview(ctx) })
 	current := v.current.Load()
 	screen := v.screens[current]
 	show, err := func() {}, error(nil)
 	hidden := v.hidden() // a hidden window updates only the tray and notifications
 	if !hidden {
-		show, err = recoverValue(func() (func(), error) { return screen.load(ctx) })
+		show, err = widgets.RecoverValue(func() (func(), error) { return screen.Load(ctx) })
 	}
 	showRefusals := func() {}
 	if screen != v.refusals || hidden { // the sidebar always counts refusals
-		if f, err := recoverValue(func() (func(), error) { return v.refusals.load(ctx) }); err == nil {
+		if f, err := widgets.RecoverValue(func() (func(), error) { return v.refusals.Load(ctx) }); err == nil {
 			showRefusals = f
 		}
 	}
 	showAutomations := func() {}
 	if overviewErr == nil {
-		if f, err := recoverValue(func() (func(), error) { return v.pollAutomations(ctx, overview) }); err == nil {
+		if f, err := widgets.RecoverValue(func() (func(), error) { return v.pollAutomations(ctx, overview) }); err == nil {
 			showAutomations = f
 		}
 	}
 	return func() {
 		defer func() { v.updateDesktop(overview, overviewErr) }()
 		if overviewErr == nil {
-			overviewErr = recoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); v.updateIssues() })
+			overviewErr = widgets.RecoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); v.updateIssues() })
 		}
 		if overviewErr != nil {
 			v.reachable = false
@@ -176,11 +177,11 @@ func (v *mainWindow) load(ctx context.Context) func() {
 			return // the screen is no longer visible
 		}
 		if err == nil {
-			err = recoverPanic(func() { show(); v.updateIssues() })
+			err = widgets.RecoverPanic(func() { show(); v.updateIssues() })
 		}
 		// The status bar already reports an unreachable service.
 		if err != nil && (v.reachable || v.statusBar.serviceHint == "") {
-			v.showError(sentence(err.Error()))
+			v.showError(format.Sentence(err.Error()))
 		} else {
 			v.showError("")
 		}
@@ -190,15 +191,15 @@ func (v *mainWindow) load(ctx context.Context) func() {
 func (v *mainWindow) showOverview(o console.Overview) {
 	v.status, v.reachable = o, true
 	v.sidebar.show(o)
-	v.network.setURLs(o.URLs)
+	v.network.SetURLs(o.URLs)
 	if len(o.URLs) > 0 {
-		v.streams.setURL(o.URLs[0])
+		v.streams.SetURL(o.URLs[0])
 	}
 }
 
 // showError shows a message above the screen. An empty message hides the banner.
 func (v *mainWindow) showError(message string) {
-	v.errorText.set(message)
+	v.errorText.Set(message)
 	if v.errorBanner.Hidden == (message == "") {
 		return
 	}
@@ -212,14 +213,35 @@ func (v *mainWindow) refreshTimes() {
 		return
 	}
 	screen := v.screens[v.current.Load()]
-	if err := recoverPanic(screen.refreshTimes); err != nil {
-		v.showError(sentence(err.Error()))
+	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
+		v.showError(format.Sentence(err.Error()))
 	}
-	if screen.needsPolling() {
+	if screen.NeedsPolling() {
 		v.reload()
 	}
 }
 
-func newEnv(c console.Console, a *taskRunner) *env {
-	return &env{console: c, runAsync: a.runAsync, now: time.Now, keepRendering: a.throttle.keepRendering}
+func newEnv(c console.Console, a *shell.TaskRunner) *shell.Env {
+	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, KeepRendering: a.Throttle.KeepRendering}
+}
+
+// updateIssues recomputes the issues for the status bar and the overview.
+func (v *mainWindow) updateIssues() {
+	if !v.reachable {
+		return // the status is stale
+	}
+	o := v.status
+	c := healthSnapshot{
+		overview:    o,
+		unseen:      v.refusals.Unseen(),
+		automations: v.automationStatus,
+		network:     v.network.Status,
+	}
+	if len(v.refusals.All) > 0 {
+		c.newest = v.refusals.All[0]
+	}
+	list := c.issues()
+	v.statusBar.show(o, list)
+	v.overview.SetStatus(o, list)
+	v.connect.Update(o)
 }

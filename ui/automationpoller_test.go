@@ -1,0 +1,167 @@
+package ui
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// fakeNotices serves preset notices.
+type fakeNotices struct {
+	console.Automations
+	notices []console.Notice
+}
+
+func (r *fakeNotices) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
+	i := slices.IndexFunc(r.notices, func(n console.Notice) bool { return n.Number > after })
+	if i < 0 {
+		return nil, nil
+	}
+	return r.notices[i:min(i+2, len(r.notices))], nil // a few at a time
+}
+
+// Notices are not repeated across polls or restarts, and an attached window skips old
+// ones.
+func TestNoticesAreReportedOnce(t *testing.T) {
+	first, second := time.Now(), time.Now().Add(time.Minute) // relay start times
+	for _, attached := range []bool{false, true} {
+		s := newFixture(t)
+		rules := &fakeNotices{Automations: s.Relay.Automations()}
+		w := automationPoller{console: rules, attached: attached}
+		for i, step := range []struct {
+			started time.Time
+			numbers []uint64 // available notices
+			want    []uint64
+		}{
+			{first, []uint64{1, 2, 3}, map[bool][]uint64{false: {1, 2, 3}}[attached]},
+			{first, []uint64{1, 2, 3}, nil},
+			{first, []uint64{1, 2, 3, 4, 5, 6, 7}, []uint64{4, 5, 6, 7}},
+			{second, []uint64{1, 2}, []uint64{1, 2}}, // numbering restarts
+			{second, []uint64{1, 2}, nil},
+		} {
+			rules.notices = nil
+			for _, n := range step.numbers {
+				rules.notices = append(rules.notices, console.Notice{Number: n})
+			}
+			found, err := w.poll(t.Context(), step.started)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var got []uint64
+			for _, n := range found.notices {
+				got = append(got, n.Number)
+			}
+			if diff := cmp.Diff(step.want, got); diff != "" {
+				t.Errorf("attached %v, poll %d (-want +got):\n%s", attached, i, diff)
+			}
+		}
+	}
+}
+
+// A notice is sent to the desktop once, even while the window is hidden.
+func TestRuleNotification(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	s.Publish(`{"type":"quiet"}`)
+	s.window.showScreen(s.window.automations)
+	s.Reload()
+	s.SaveRule(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Somebody <b>rings", "text": "{{event.door}}"}}}`)
+	l.hidden.Store(true)
+	s.Publish(`{"type":"bell","door":"front"}`)
+	test.AssertNotificationSent(t, fyne.NewNotification("Somebody ‹b>rings", "front"), func() {
+		s.WaitFor("a notice", func() bool { return s.window.poller.after > 0 })
+	})
+	test.AssertNotificationSent(t, nil, s.Reload)
+	l.show()
+	v := s.window.automations.Content()
+	s.WaitFor("a finished run", func() bool { return strings.Contains(uitest.VisibleText(v), "succeeded") })
+	uitest.TapText(t, v, "succeeded")
+	s.Drain()
+	uitest.WantText(t, v, "succeeded", "Attempt 1", "Succeeded.", "Rule bell fired at event 3 of house")
+	uitest.WantNoText(t, v, "Retry")
+}
+
+// The sidebar and the overview count a dead letter until it is resolved.
+func TestDeadLetterIssue(t *testing.T) {
+	s := newFixture(t)
+	s.Publish(`{"type":"quiet"}`)
+	s.window.showScreen(s.window.automations)
+	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}}"}}, "retry": {"max_attempts": 1}}`)
+	s.Publish(`{"type":"bell"}`)
+	s.window.showScreen(s.window.overview)
+	s.WaitFor("a dead letter", func() bool { return s.window.automationStatus.deadLetters == 1 })
+	uitest.WantText(t, s.window.sidebar.items[s.window.screenIndex(s.window.automations)], "1")
+	uitest.WantText(t, s.window.content, "1 action failed.")
+
+	uitest.TapText(t, s.window.content, "View dead letters")
+	s.Reload()
+	uitest.TapText(t, s.window.content, "Skip all…")
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Skip all"))
+	s.WaitFor("no dead letters", func() bool { return s.window.automationStatus.deadLetters == 0 })
+}
+
+// fakeHeldRuns serves held runs and records the operations on them.
+type fakeHeldRuns struct {
+	console.Automations
+	runs []console.Run
+	ops  []console.RunOperation
+}
+
+func (h *fakeHeldRuns) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
+	if !q.Held || len(h.runs) == 0 {
+		return console.RunList{}, nil
+	}
+	return console.RunList{Runs: slices.Clone(h.runs)}, nil
+}
+
+func (h *fakeHeldRuns) OperateRun(_ context.Context, run console.RunRef, op console.RunOperation) error {
+	h.ops = append(h.ops, op)
+	if run.ID == "b" && op == console.RetryRun {
+		return errors.New("the run b cannot be resumed")
+	}
+	h.runs = slices.DeleteFunc(h.runs, func(r console.Run) bool { return r.RunRef == run })
+	return nil
+}
+
+// A run that fails to resume does not block the others.
+func TestHeldRunsAreResumed(t *testing.T) {
+	h := screentest.New(t)
+	held := &fakeHeldRuns{Automations: h.Relay.Automations()}
+	for _, id := range []string{"a", "b", "c"} {
+		held.runs = append(held.runs, console.Run{RunRef: console.RunRef{ID: id}, Status: console.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
+	}
+	h.SetAutomations(held)
+	s := openWindow(t, h, Options{})
+	s.Reload()
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	test.Tap(uitest.FindButton(t, s.window.overview.Content(), "View runs"))
+	s.Reload()
+	v := s.window.automations
+	uitest.WantText(t, v.Content(), "3 restored runs are held", "Held after a restore")
+	if got := uitest.FindAll[*widgets.RowList](v.Content())[0].Length(); got != 3 {
+		t.Errorf("got %d runs, want 3", got)
+	}
+	test.Tap(uitest.FindButton(t, v.Content(), "Resume all"))
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, v.Content(), "1 restored run is held because it may already have run. The run b cannot be resumed.")
+	if len(held.ops) != 3 {
+		t.Errorf("operations = %v, want 3", held.ops)
+	}
+	test.Tap(uitest.FindButton(t, v.Content(), "Skip all"))
+	s.Drain()
+	s.Reload()
+	uitest.WantNoText(t, v.Content(), "restored run")
+}

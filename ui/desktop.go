@@ -1,0 +1,252 @@
+package ui
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/driver/desktop"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	// trayStartTimeout is how long a hidden start waits for a tray. At login the panel
+	// may start after Hearth.
+	trayStartTimeout = 20 * time.Second
+
+	// trayReapplyDelay gives Fyne time to register the tray icon. Updates sent during
+	// those few milliseconds can be lost.
+	trayReapplyDelay = 2 * time.Second
+
+	// trayLossTimeout is how long the tray may be missing before a hidden window
+	// reappears. Panels restart occasionally.
+	trayLossTimeout = 3 * time.Second
+)
+
+// desktopIntegration handles the tray, closing and notifications. All methods except
+// watchTray run on the UI thread.
+type desktopIntegration struct {
+	app    fyne.App
+	window fyne.Window
+	env    *shell.Env
+	tray   *platform.Tray // nil if no tray is possible
+	alerts alertFilter
+
+	isService bool // the relay outlives the window
+	hasTray   bool
+	hidden    atomic.Bool
+	values    console.Values
+	onShow    func() // called when the window is shown again
+}
+
+func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
+	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onShow: func() {}}
+	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
+		di.tray = platform.NewTray(desk, platform.TrayActions{Show: di.show, Open: di.setNetworkOpen, Quit: di.quit}, isService)
+		desk.SetSystemTrayWindow(w)
+	}
+	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))
+	return di
+}
+
+// watchTray tracks whether a tray is available until ctx is done.
+func (di *desktopIntegration) watchTray(ctx context.Context, do func(func())) {
+	var timer *time.Timer
+	defer func() {
+		if timer != nil {
+			timer.Stop()
+		}
+	}()
+	wait := func(timeout time.Duration) {
+		if timer != nil {
+			timer.Stop()
+		}
+		timer = time.AfterFunc(timeout, func() { do(di.showWithoutTray) })
+	}
+	wait(trayStartTimeout)
+	reapply := time.AfterFunc(trayReapplyDelay, func() { do(di.reapplyTray) })
+	defer reapply.Stop()
+	hadTray := false
+	platform.WatchTrayHost(ctx, func(hasTray bool) {
+		do(func() { di.setHasTray(hasTray) })
+		if hadTray && !hasTray {
+			wait(trayLossTimeout)
+		}
+		hadTray = hasTray
+	})
+	<-ctx.Done()
+}
+
+func (di *desktopIntegration) reapplyTray() {
+	if di.tray != nil {
+		di.tray.Reapply()
+	}
+}
+
+func (di *desktopIntegration) setHasTray(hasTray bool) {
+	di.hasTray = hasTray
+	di.env.Reload() // updates the hint in Settings
+}
+
+// showWithoutTray shows a hidden window if there is no tray to restore it from.
+func (di *desktopIntegration) showWithoutTray() {
+	if di.hidden.Load() && !di.hasTray {
+		di.show()
+	}
+}
+
+// show brings the window to the front.
+func (di *desktopIntegration) show() {
+	di.hidden.Store(false)
+	di.window.Show()
+	di.window.RequestFocus()
+	di.onShow()
+}
+
+// hide hides the window in the tray.
+func (di *desktopIntegration) hide() {
+	di.hidden.Store(true)
+	di.window.Hide()
+}
+
+// onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits,
+// because a hidden window could not be restored. It never asks if the relay is a
+// service.
+func (di *desktopIntegration) onCloseRequest() {
+	keep := di.values.Tray
+	switch {
+	case !di.hasTray:
+		di.quit()
+	case keep.Value:
+		di.hide()
+	case di.isService || keep.Origin != console.OriginDefault:
+		di.quit()
+	default:
+		di.askKeepRunning()
+	}
+}
+
+// askKeepRunning asks whether closing should hide the window, and saves the answer.
+func (di *desktopIntegration) askKeepRunning() {
+	text := widgets.NewParagraph("Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.", theme.ColorNameForeground)
+	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep running", "Quit", text, widgets.GuardArg(func(keep bool) {
+		di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, func(values console.Values) {
+			di.applySettings(values)
+			di.onCloseRequest()
+		})
+	}), di.window)
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
+	d.Show()
+}
+
+func (di *desktopIntegration) quit() {
+	di.app.Driver().Quit() // unlike App.Quit, safe after Fyne has stopped
+}
+
+// setNetworkOpen allows network access after confirmation, or turns it off.
+func (di *desktopIntegration) setNetworkOpen(on bool) {
+	change := func() {
+		di.change(console.Change{Open: &on}, func(values console.Values) { di.applySettings(values); di.env.Reload() })
+	}
+	if !on {
+		change()
+		return
+	}
+	di.show() // the dialog must be visible
+	shell.ConfirmOpenNetwork(di.window, func(yes bool) {
+		if yes {
+			change()
+		}
+	})
+}
+
+// change saves settings in the background.
+func (di *desktopIntegration) change(c console.Change, done func(console.Values)) {
+	di.env.RunAsync(func(ctx context.Context) (func(), error) {
+		if _, err := di.env.Console.Change(ctx, c); err != nil {
+			return nil, err
+		}
+		values, err := di.env.Console.Settings(ctx)
+		return func() { done(values) }, err
+	}, func(err error) {
+		di.show()
+		dialog.ShowCustom("Cannot change the setting", "Close", widgets.NewParagraph(format.Sentence(err.Error()), theme.ColorNameForeground), di.window)
+	})
+}
+
+// applySettings records new settings and applies the theme.
+func (di *desktopIntegration) applySettings(values console.Values) {
+	if choice := values.Theme.Value; choice != di.values.Theme.Value {
+		defer di.app.Settings().SetTheme(style.Theme{Variant: choice})
+	}
+	di.values = values
+}
+
+// onOverview updates the tray and sends new alerts.
+func (di *desktopIntegration) onOverview(o console.Overview, refusals []console.Refusal) {
+	if di.tray != nil {
+		di.tray.Update(o, di.values.Open.Fixed())
+	}
+	for _, a := range di.alerts.unsent(alertsOf(o, refusals)) {
+		di.notify(a.title, a.text)
+	}
+}
+
+func (di *desktopIntegration) showUnreachable() {
+	if di.tray != nil {
+		di.tray.ShowUnreachable()
+	}
+}
+
+// showFailure reports a fatal relay error and quits when the dialog is closed.
+func (di *desktopIntegration) showFailure(err error) {
+	di.notify("Hearth has stopped", format.Sentence(err.Error()))
+	di.showUnreachable()
+	di.show()
+	text := widgets.NewParagraph(format.Sentence(err.Error())+" Saved data is safe. Fix the problem and restart Hearth.", theme.ColorNameForeground)
+	d := dialog.NewCustom("The relay has stopped", "Quit", text, di.window)
+	d.SetOnClosed(widgets.Guard(di.quit))
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
+	d.Show()
+}
+
+func (di *desktopIntegration) notify(title, text string) {
+	n := fyne.NewNotification(title, text)
+	// Sending can block, so keep it off the UI thread.
+	di.env.RunAsync(func(context.Context) (func(), error) {
+		di.app.SendNotification(n)
+		return func() {}, nil
+	}, func(error) {})
+}
+
+// attachDesktop connects the window to the tray, notifications and theme changes.
+func (v *mainWindow) attachDesktop(l *desktopIntegration) {
+	v.desktop = l
+	l.onShow = v.reload
+	v.env.OnSettingsChanged = l.applySettings
+	v.settings.HasTray = func() bool { return l.hasTray }
+	l.app.Settings().AddListener(widgets.GuardArg(func(fyne.Settings) { v.staleThemes.mark(v.screens, int(v.current.Load())) }))
+}
+
+// hidden reports whether the window is hidden in the tray.
+func (v *mainWindow) hidden() bool { return v.desktop != nil && v.desktop.hidden.Load() }
+
+// updateDesktop passes the relay's status to the tray and notifications.
+func (v *mainWindow) updateDesktop(o console.Overview, err error) {
+	switch {
+	case v.desktop == nil:
+	case err != nil:
+		v.desktop.showUnreachable()
+	default:
+		v.desktop.onOverview(o, v.refusals.All)
+	}
+}

@@ -1,0 +1,213 @@
+package ui
+
+import (
+	"errors"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// newDesktopFixture returns a window with desktop integration and no session bus.
+func newDesktopFixture(t *testing.T, values console.Values) (*fixture, *desktopIntegration) {
+	t.Helper()
+	s := newFixture(t)
+	s.Values = values
+	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "")
+	t.Setenv("XDG_RUNTIME_DIR", t.TempDir())
+	l := newDesktopIntegration(fyne.CurrentApp(), s.Frame, s.window.env, values, false)
+	s.window.attachDesktop(l)
+	return s, l
+}
+
+// The first close asks whether to keep running, and the answer is saved.
+func TestCloseAsks(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	l.hasTray = true
+	l.onCloseRequest()
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Keep running"))
+	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Drain()
+	if len(s.Applied) != 1 || s.Applied[0].Tray == nil || !*s.Applied[0].Tray {
+		t.Fatalf("unexpected changes: %+v", s.Applied)
+	}
+	if !l.hidden.Load() {
+		t.Error("the window is not hidden")
+	}
+	l.show()
+	l.onCloseRequest()
+	if s.Canvas.Overlays().Top() != nil || !l.hidden.Load() {
+		t.Error("the second close did not hide the window without asking")
+	}
+}
+
+// The window never stays hidden without a tray.
+func TestNoTray(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s, l := newDesktopFixture(t, values)
+	l.onCloseRequest()
+	if l.hidden.Load() {
+		t.Error("the window was hidden without a tray")
+	}
+	l.setHasTray(true)
+	l.onCloseRequest()
+	if !l.hidden.Load() {
+		t.Error("the window is not hidden")
+	}
+	l.showWithoutTray()
+	if !l.hidden.Load() {
+		t.Error("the window reappeared despite the tray")
+	}
+	l.setHasTray(false)
+	l.showWithoutTray()
+	if l.hidden.Load() {
+		t.Error("the window stays hidden without a tray")
+	}
+	s.window.showScreen(s.window.settings)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "This desktop has no tray")
+	l.setHasTray(true)
+	s.Reload()
+	uitest.WantNoText(t, s.window.content, "This desktop has no tray")
+}
+
+func TestHiddenWindowSkipsScreen(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	s.window.showScreen(s.window.network)
+	l.hidden.Store(true)
+	s.Err = errors.New("the screen was loaded")
+	s.Reload()
+	uitest.WantNoText(t, s.window.content, "the screen was loaded")
+	l.show()
+	s.Reload()
+	uitest.WantText(t, s.window.content, "the screen was loaded")
+}
+
+// Allowing network access needs confirmation. Turning it off does not.
+func TestOpenFromTray(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	l.hidden.Store(true)
+	l.setNetworkOpen(true)
+	if l.hidden.Load() {
+		t.Error("the confirmation is in a hidden window")
+	}
+	uitest.WantText(t, s.Canvas.Overlays().Top(), shell.OpenWarning)
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Cancel"))
+	s.Drain()
+	if len(s.Applied) != 0 {
+		t.Errorf("unexpected changes: %+v", s.Applied)
+	}
+	l.setNetworkOpen(true)
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Allow"))
+	s.Drain()
+	l.setNetworkOpen(false)
+	s.Drain()
+	if len(s.Applied) != 2 || !*s.Applied[0].Open || *s.Applied[1].Open {
+		t.Errorf("unexpected changes: %+v", s.Applied)
+	}
+	s.Err = errors.New("port 80 is taken")
+	l.setNetworkOpen(false)
+	s.Drain()
+	uitest.WantText(t, s.Canvas.Overlays().Top(), "Port 80 is taken.")
+}
+
+func TestNotification(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	status := console.Overview{Problem: "The disk is nearly full."}
+	test.AssertNotificationSent(t, fyne.NewNotification("Hearth needs attention", status.Problem), func() {
+		l.onOverview(status, nil)
+		s.Drain()
+	})
+	test.AssertNotificationSent(t, nil, func() {
+		l.onOverview(status, nil)
+		s.Drain()
+	})
+}
+
+func TestRelayFailure(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	l.hidden.Store(true)
+	test.AssertNotificationSent(t, fyne.NewNotification("Hearth has stopped", "The port has gone."), func() {
+		l.showFailure(errors.New("the port has gone"))
+		s.Drain()
+	})
+	if l.hidden.Load() {
+		t.Error("the window is hidden")
+	}
+	uitest.WantText(t, s.Canvas.Overlays().Top(), "The relay has stopped", "The port has gone.", "Saved data is safe.", "Quit")
+}
+
+// The selected theme overrides the system's and reaches every screen.
+func TestThemeSetting(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	s.window.showScreen(s.window.streams) // drawn before the change
+	s.window.showScreen(s.window.settings)
+	s.Reload()
+	for _, choice := range []console.Theme{console.ThemeDark, console.ThemeLight} {
+		values := screentest.DefaultSettings
+		values.Theme = console.Value[console.Theme]{Value: choice, Origin: console.OriginFile}
+		l.applySettings(values)
+		want := style.Theme{}.Color(theme.ColorNameForeground, map[console.Theme]fyne.ThemeVariant{console.ThemeDark: theme.VariantDark, console.ThemeLight: theme.VariantLight}[choice])
+		if got := theme.Color(theme.ColorNameForeground); got != want {
+			t.Errorf("%s: text color = %v, want %v", choice, got, want)
+		}
+		if got := (style.ListTheme{}).Color(theme.ColorNameForeground, fyne.CurrentApp().Settings().ThemeVariant()); got != want {
+			t.Errorf("%s: list text color = %v, want %v", choice, got, want)
+		}
+		if !s.window.staleThemes.screens[s.window.streams] || s.window.staleThemes.screens[s.window.settings] {
+			t.Errorf("%s: want only background screens marked stale", choice)
+		}
+	}
+	s.window.showScreen(s.window.streams)
+	if s.window.staleThemes.screens[s.window.streams] {
+		t.Error("the screen is still stale after being shown")
+	}
+}
+
+// When the relay is a service, closing the window asks nothing.
+func TestServiceMode(t *testing.T) {
+	s, l := newDesktopFixture(t, screentest.DefaultSettings)
+	l.isService, l.hasTray = true, true
+	l.onCloseRequest()
+	if s.Canvas.Overlays().Top() != nil || l.hidden.Load() {
+		t.Error("closing opened a dialog or hid the window")
+	}
+	w := openWindow(t, s.Harness, Options{Service: "Start it again."}).window
+	w.showScreen(w.settings)
+	s.Reload()
+	uitest.WantText(t, w.content, "keeps running when this window closes", "· running as a service")
+	w.statusBar.showUnreachable(errors.New("the service is not running"))
+	uitest.WantText(t, w.content, "Cannot reach the relay: the service is not running. Start it again.")
+}
+
+// A theme change repaints rows and labels whose text is unchanged.
+func TestThemeSwitchRepaints(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "one")
+	s.Reload()
+	test.ApplyTheme(t, style.Theme{Variant: console.ThemeDark})
+	want := style.Theme{}.Color(theme.ColorNameForeground, theme.VariantDark)
+	for _, text := range []string{"notes", "Network access"} {
+		found := false
+		for _, o := range test.LaidOutObjects(s.window.content) {
+			if line, ok := o.(*canvas.Text); ok && line.Text == text {
+				found = true
+				if line.Color != want {
+					t.Errorf("%q: color = %v, want %v", text, line.Color, want)
+				}
+			}
+		}
+		if !found {
+			t.Errorf("%q is not on the screen", text)
+		}
+	}
+}

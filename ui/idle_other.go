@@ -1,7 +1,0 @@
-//go:build !x11 || !linux || ci
-
-package ui
-
-// Start does nothing. The throttle is tested on X11 only, and Fyne's test driver has no
-// render loop.
-func (*renderThrottle) Start() (end func()) { return func() {} }

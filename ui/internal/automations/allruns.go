@@ -1,0 +1,96 @@
+package automations
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// allRuns is the Runs tab.
+type allRuns struct {
+	runs        *runList
+	pane        *runPane
+	filter      *widget.Select
+	filterFrame fyne.CanvasObject
+	body        fyne.CanvasObject
+}
+
+type runFilter struct {
+	status []console.RunStatus
+	held   bool
+}
+
+// unfinished lists the statuses of queued and running runs.
+var unfinished = []console.RunStatus{console.RunPending, console.RunRunning, console.RunRetrying}
+
+const heldFilter = "Held after a restore"
+
+var runFilters = []struct {
+	name string
+	runFilter
+}{
+	{"All statuses", runFilter{}},
+	{"Unfinished", runFilter{status: unfinished}},
+	{"Retrying", runFilter{status: []console.RunStatus{console.RunRetrying}}},
+	{heldFilter, runFilter{status: unfinished, held: true}},
+	{"Dead letters", runFilter{status: []console.RunStatus{console.RunDeadLettered}}},
+	{"Succeeded", runFilter{status: []console.RunStatus{console.RunSucceeded}}},
+	{"Skipped or cancelled", runFilter{status: []console.RunStatus{console.RunSkipped, console.RunCancelled}}},
+}
+
+var allRunColumns = widgets.Columns{MinFlexWidth: 110, List: []widgets.Column{
+	{Title: "Rule", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
+	{Title: "Scope", Width: 84, Color: theme.ColorNameForeground, HidePriority: 3},
+	{Title: "Attempts", Width: 54, Color: theme.ColorNameForeground, HidePriority: 2},
+	{Title: "Status", Width: 104, Color: theme.ColorNameForeground},
+	{Title: "Created", Width: 72, Color: style.ColorMuted, HidePriority: 1},
+}}
+
+func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allRuns {
+	v := &allRuns{}
+	empty := widgets.EmptyState("No run selected", widgets.NewParagraph("Select a run to see its attempts and their results.", style.ColorMuted))
+	var detail *fyne.Container
+	v.pane = newRunPane(env, a, func() {
+		empty.Hidden = !v.pane.Content.Hidden
+		detail.Refresh()
+		v.runs.list.Refresh()
+	})
+	detail = container.NewStack(empty, v.pane.Content)
+	v.runs = newRunList(env, a, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
+		state, color := runState(r, env.Now())
+		return []string{format.WithSpace(r.Space, r.Rule), scopeName(r), attemptCount(r), state, format.Ago(r.CreatedAt, env.Now())}, []fyne.ThemeColorName{"", "", "", color, ""}
+	}, v.pane, onDone)
+	var names []string
+	for _, c := range runFilters {
+		names = append(names, c.name)
+	}
+	v.filter = widgets.NewSelect(names, func(string) { v.applyFilter() })
+	v.filterFrame = widgets.Outlined(v.filter)
+	v.body = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(widgets.HeaderBody(widgets.VBox(0, widgets.NewHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)), widgets.Card(detail))
+	return v
+}
+
+func (v *allRuns) content() fyne.CanvasObject { return v.body }
+
+func (v *allRuns) applyFilter() {
+	c := runFilters[max(0, v.filter.SelectedIndex())]
+	v.runs.setQuery(console.RunQuery{Status: c.status, Held: c.held})
+}
+
+func (v *allRuns) reload() {
+	if v.filter.Selected == "" {
+		v.filter.SetSelectedIndex(0) // triggers the first load
+		return
+	}
+	v.runs.reload()
+	v.pane.reload()
+}
+
+func (v *allRuns) refreshTimes() { v.runs.refreshTimes() }

@@ -1,0 +1,232 @@
+package automations
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// maxDeadLetters is the length of the list and the most that one request returns.
+const maxDeadLetters = 1000
+
+// deadLetterColumns shows the rule, stream and time above the error.
+var deadLetterColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
+	{Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Width: 110, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 1},
+	{Width: 74, Align: fyne.TextAlignTrailing, Color: style.ColorMuted},
+}, SecondLine: &widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{{Color: theme.ColorNameError}}}}
+
+// deadLetters is the tab for runs that exhausted their attempts and events that a rule
+// failed to evaluate.
+type deadLetters struct {
+	env      *shell.Env
+	console  console.Automations
+	letters  []console.DeadLetter // newest first
+	loaded   bool
+	letter   console.DeadLetter // the selection; number 0 means none
+	reloader *shell.Reloader
+
+	list        *widgets.RowList
+	summary     *widgets.Label
+	message     *widgets.Paragraph // result of the last bulk operation
+	outcome     *fyne.Container    // holds message; hidden while it is empty
+	footer      *fyne.Container    // count and bulk buttons
+	bulk        *bulkOperation
+	pane        *runPane       // detail of a failed run
+	title       *widgets.Label // detail of a failed evaluation
+	reason      *widgets.Paragraph
+	errorText   *widgets.Paragraph
+	event       *fyne.Container
+	placeholder *fyne.Container
+	detail      *fyne.Container
+	listView    fyne.CanvasObject
+	emptyView   fyne.CanvasObject
+	slot        *fyne.Container // holds listView or emptyView
+	body        *fyne.Container
+}
+
+func newDeadLetters(env *shell.Env, a console.Automations, onDone func(error)) *deadLetters {
+	v := &deadLetters{
+		env:       env,
+		console:   a,
+		summary:   widgets.Caption(""),
+		message:   widgets.NewParagraph("", theme.ColorNameForeground),
+		title:     widgets.Bold(""),
+		reason:    widgets.NewParagraph("", theme.ColorNameError),
+		errorText: widgets.NewMessage(theme.ColorNameError),
+	}
+	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: onDone}
+	v.list = widgets.NewRowList(&deadLetterColumns, style.TwoLineRowHeight, (*deadLetterRows)(v))
+	v.pane = newRunPane(env, a, func() {
+		if v.pane.Content.Hidden && v.letter.Run != "" { // closed by the user
+			v.showDetail(console.DeadLetter{})
+		}
+		v.updateLayout()
+	})
+	v.title.Truncate, v.title.TruncateMiddle = true, true
+	open := widgets.NewButton("Open stream", func() { env.OpenStream(v.letter.StreamRef) })
+	open.Importance = widget.LowImportance
+	done := widgets.NewIconButton("Acknowledge", theme.ConfirmIcon(), v.acknowledge)
+	v.event = container.NewVBox(widgets.Padded(widgets.VBox(10, v.title, v.reason, widgets.HBoxLeft(done, open), v.errorText,
+		widgets.NewParagraph("The rule skipped this event and continued. Acknowledge it to remove it from the list.", style.ColorMuted)), style.Gap, 12))
+	v.event.Hide()
+	v.placeholder = widgets.EmptyState("No dead letter selected", widgets.NewParagraph("Select a dead letter to see its error, then retry or skip it.", style.ColorMuted))
+	v.detail = container.NewStack(v.placeholder, v.event, v.pane.Content)
+	retry := widgets.NewButton("Retry all", func() { v.applyToAll(console.RetryRun) })
+	skip := widgets.NewButton("Skip all…", v.confirmSkipAll)
+	retry.Importance, skip.Importance = widget.LowImportance, widget.LowImportance
+	v.bulk = newBulkOperation(env, v.updateSummary, retry, skip)
+	v.summary.Truncate = true
+	v.footer = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, v.summary, v.bulk.stop, retry, skip), style.Gap, 0))
+	v.listView = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())), widgets.Card(v.detail))
+	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No dead letters",
+		widgets.NewParagraph("Actions that fail on every attempt appear here until you retry or skip them.", style.ColorMuted),
+	)))
+	v.slot = container.NewStack(container.NewVBox(widgets.NewLabel("Loading dead letters…", style.ColorMuted)))
+	v.outcome = widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.SmallGap, 0, 0), v.message)
+	v.outcome.Hide()
+	v.body = container.NewBorder(v.outcome, nil, nil, nil, v.slot)
+	return v
+}
+
+func (v *deadLetters) content() fyne.CanvasObject { return v.body }
+
+func (v *deadLetters) reload() {
+	v.reloader.Reload()
+	v.pane.reload()
+}
+
+func (v *deadLetters) prepare() func(context.Context) (func(), error) {
+	return func(ctx context.Context) (func(), error) {
+		all, err := v.console.DeadLetters(ctx, 0, maxDeadLetters)
+		if err != nil {
+			return nil, fmt.Errorf("cannot list dead letters: %w", err)
+		}
+		return func() { v.show(all) }, nil
+	}
+}
+
+func (v *deadLetters) show(all []console.DeadLetter) {
+	if v.loaded && slices.Equal(v.letters, all) {
+		return
+	}
+	top := int(v.list.GetScrollOffset() / (style.TwoLineRowHeight + 1))
+	added := 0
+	if top < len(v.letters) {
+		added = slices.IndexFunc(append(slices.Clone(all), console.DeadLetter{}), func(l console.DeadLetter) bool { return l.Number <= v.letters[top].Number }) - top
+	}
+	v.letters, v.loaded = all, true
+	v.updateSummary()
+	if v.letter.Run == "" && !slices.Contains(all, v.letter) { // acknowledged; a resolved run stays open
+		v.showDetail(console.DeadLetter{})
+	}
+	v.updateLayout()
+	v.list.Refresh()
+	v.list.PreserveScroll(added)
+}
+
+// showDetail selects l. The zero value clears the selection.
+func (v *deadLetters) showDetail(l console.DeadLetter) {
+	v.letter = l
+	v.errorText.SetOrHide("")
+	if l.Run == "" {
+		v.pane.close()
+	} else {
+		v.pane.open(console.RunRef{StreamRef: l.StreamRef, ID: l.Run})
+	}
+	v.title.Set(l.Rule)
+	v.reason.Set(fmt.Sprintf("Evaluation failed at event %s of %s: %s", format.Number(l.Position), format.FullName(l.StreamRef), format.Sentence(l.Error)))
+	v.updateLayout()
+}
+
+// updateLayout shows the views that match the list and the selection.
+func (v *deadLetters) updateLayout() {
+	v.event.Hidden = v.letter.Number == 0 || v.letter.Run != ""
+	v.placeholder.Hidden = !v.event.Hidden || !v.pane.Content.Hidden
+	v.detail.Refresh()
+	content := v.listView
+	if len(v.letters) == 0 && v.letter.Number == 0 {
+		content = v.emptyView
+	}
+	if v.loaded {
+		widgets.Swap(v.slot, content)
+	}
+}
+
+// acknowledge dismisses the selected evaluation failure.
+func (v *deadLetters) acknowledge() {
+	l := v.letter
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		return v.env.Reload, v.console.Acknowledge(ctx, l.StreamRef, l.Number)
+	}, func(err error) {
+		v.errorText.SetOrHide(format.Sentence(err.Error()))
+		v.detail.Refresh()
+	})
+}
+
+// updateSummary shows the count, and the progress or result of a bulk operation.
+func (v *deadLetters) updateSummary() {
+	text := format.Plural(len(v.letters), "dead letter", "dead letters")
+	if len(v.letters) >= maxDeadLetters {
+		text = "newest " + text
+	}
+	if v.bulk.busy {
+		text = "Working…"
+		if done := v.bulk.done.Load(); done > 0 {
+			text += " " + format.Number(uint64(done)) + " so far"
+		}
+	}
+	v.summary.Set(text)
+	v.footer.Refresh()
+	v.message.Set(v.bulk.result)
+	if empty := v.bulk.result == ""; v.outcome.Hidden != empty {
+		v.outcome.Hidden = empty
+		v.body.Refresh()
+	}
+}
+
+func (v *deadLetters) confirmSkipAll() {
+	widgets.Confirm(widgets.WindowOf(v.body), "Skip all dead letters?",
+		"Failed runs will not be retried, and failed evaluations will be acknowledged.", "Skip all", func(yes bool) {
+			if yes {
+				v.applyToAll(console.SkipRun)
+			}
+		})
+}
+
+func (v *deadLetters) refreshTimes() {
+	v.updateSummary()
+	v.list.Refresh()
+	v.pane.refreshTimes()
+}
+
+// deadLetterRows implements widgets.RowModel.
+type deadLetterRows deadLetters
+
+func (r *deadLetterRows) Count() int { return len(r.letters) }
+
+func (r *deadLetterRows) Row(i int) widgets.RowState {
+	l := r.letters[i]
+	return widgets.RowState{Cells: []string{l.Rule, streamsShort([]string{l.Name}), format.Ago(l.At, r.env.Now()), format.Sentence(l.Error)}}
+}
+
+func (r *deadLetterRows) SelectedRow() int {
+	if r.letter.Number == 0 {
+		return -1
+	}
+	return slices.IndexFunc(r.letters, func(l console.DeadLetter) bool { return l.Number == r.letter.Number })
+}
+
+func (r *deadLetterRows) SelectRow(i int) { (*deadLetters)(r).showDetail(r.letters[i]) }

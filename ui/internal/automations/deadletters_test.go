@@ -1,0 +1,153 @@
+package automations
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// On each bell event, the action of rule a fails and rule b fails to evaluate.
+const (
+	failingRule     = `{"name": "a", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`
+	unevaluableRule = `{"name": "b", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"text": "a"}}}`
+)
+
+func TestRetryAndSkipAll(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(failingRule)
+	s.SaveRule(unevaluableRule)
+	s.Publish(screentest.NumberedEvents("bell", 20)...)
+	v.selectTab(tabDeadLetters)
+	s.WaitFor("dead letters", func() bool { return len(v.deadLetters.letters) == 40 })
+	uitest.WantText(t, v.deadLetters.body, "40 dead letters")
+	newest := v.deadLetters.letters[0].Number
+	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Retry all"))
+	s.WaitFor("the retried runs to fail again", func() bool {
+		return len(v.deadLetters.letters) == 40 && v.deadLetters.letters[19].Number > newest
+	})
+	uitest.WantText(t, v.deadLetters.body, "20 runs were queued for retry. 20 failed evaluations remain")
+	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Skip all…"))
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Skip all"))
+	s.WaitFor("none", func() bool { return len(v.deadLetters.letters) == 0 })
+	uitest.WantText(t, v.deadLetters.body, "40 dead letters were skipped.", "No dead letters")
+}
+
+// "Retry all" also reaches runs beyond the end of the list.
+func TestOldDeadLettersAreRetried(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(failingRule)
+	s.Publish(`{"type":"bell"}`)
+	v.selectTab(tabDeadLetters)
+	s.WaitFor("the run", func() bool { return len(v.deadLetters.letters) == 1 })
+	run := v.deadLetters.letters[0]
+	v.selectTab(tabRules)
+	s.SaveRule(strings.ReplaceAll(unevaluableRule, "bell", "gong"))
+	for range 5 {
+		s.Publish(screentest.NumberedEvents("gong", maxDeadLetters/4)...)
+	}
+	v.selectTab(tabDeadLetters)
+	s.WaitFor("the list to overflow", func() bool { return v.deadLetters.letters[0].Number == run.Number+5*maxDeadLetters/4 })
+	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Retry all"))
+	s.WaitFor("a second attempt", func() bool {
+		r, err := v.console.RuleRun(t.Context(), console.RunRef{StreamRef: run.StreamRef, ID: run.Run})
+		return err == nil && len(r.Attempts) == 2
+	})
+	uitest.WantText(t, v.deadLetters.body, "1 run was queued for retry. 1,250 failed evaluations remain")
+}
+
+// fakeDeadLetters serves failed runs numbered 1 to last and delegates operations to
+// operate.
+type fakeDeadLetters struct {
+	console.Automations
+	last    uint64
+	operate func(ctx context.Context, run string) error
+}
+
+func (l *fakeDeadLetters) DeadLetters(_ context.Context, before uint64, limit int) (list []console.DeadLetter, _ error) {
+	for n := l.last; n > 0 && len(list) < limit; n-- {
+		if before == 0 || n < before {
+			list = append(list, console.DeadLetter{Number: n, Run: format.Number(n)})
+		}
+	}
+	return list, nil
+}
+
+func (l *fakeDeadLetters) OperateRun(ctx context.Context, run console.RunRef, _ console.RunOperation) error {
+	return l.operate(ctx, run.ID)
+}
+
+// One failure does not end the operation, and the summary reports partial progress.
+func TestStopRetryAll(t *testing.T) {
+	h := screentest.New(t)
+	var reached []string
+	l := &fakeDeadLetters{Automations: h.Relay.Automations(), last: maxDeadLetters + 9}
+	s := screentest.Open(h, New(h.Env, l))
+	v := s.View.deadLetters
+	l.operate = func(ctx context.Context, run string) error {
+		reached = append(reached, run)
+		switch run {
+		case "1,008":
+			return errors.New("the run is over")
+		case "7":
+			uitest.WantText(t, v.body, "Working…")
+			test.Tap(v.bulk.stop)
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		return nil
+	}
+	s.View.selectTab(tabDeadLetters)
+	s.Drain()
+	uitest.WantText(t, v.body, "newest 1,000 dead letters")
+	test.Tap(uitest.FindButton(t, v.body, "Retry all"))
+	s.Drain()
+	uitest.WantText(t, v.body, "1,001 runs were queued for retry. Could not process 1 other: The run is over. Stopped; older dead letters are unchanged.")
+	if len(reached) != 1003 || !slices.Equal(reached[1001:], []string{"8", "7"}) {
+		t.Errorf("got %d operations ending in %q, want 1003 ending in 8, 7", len(reached), reached[max(0, len(reached)-2):])
+	}
+}
+
+func TestRetryAndSkipDeadLetter(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`)
+	s.Publish(`{"type":"bell"}`)
+	v.ShowDeadLetters()
+	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.letters) == 1 })
+	v.deadLetters.list.Select(0)
+	s.Drain()
+	uitest.WantText(t, v.deadLetters.body, "call", "dead letter", "Attempt 1")
+	test.Tap(v.deadLetters.pane.retry)
+	s.WaitFor("a second attempt", func() bool {
+		return len(v.deadLetters.pane.run.Attempts) == 2 && v.deadLetters.pane.run.Status == console.RunDeadLettered
+	})
+	test.Tap(v.deadLetters.pane.skip)
+	s.WaitFor("no dead letter", func() bool {
+		return v.deadLetters.pane.run.Status == console.RunSkipped && len(v.deadLetters.letters) == 0
+	})
+	v.deadLetters.pane.close()
+	s.Reload()
+	uitest.WantText(t, v.body, "No dead letters")
+}
+
+func TestAcknowledgeDeadLetter(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`{"name": "each", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"title": "a"}}}`)
+	s.Publish(`{"type":"bell"}`)
+	v.selectTab(tabDeadLetters)
+	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.letters) == 1 })
+	v.deadLetters.list.Select(0)
+	uitest.WantText(t, v.deadLetters.detail, "Evaluation failed at event 5 of house", "door")
+	test.Tap(uitest.FindButton(t, v.deadLetters.detail, "Acknowledge"))
+	s.Drain()
+	s.WaitFor("none", func() bool { return len(v.deadLetters.letters) == 0 })
+	uitest.WantText(t, v.body, "No dead letters")
+}

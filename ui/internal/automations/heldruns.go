@@ -1,0 +1,101 @@
+package automations
+
+import (
+	"context"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// heldBanner offers to resume or skip the runs that are held after a restore.
+type heldBanner struct {
+	env     *shell.Env
+	console console.Automations
+	count   int // at most format.MaxCount+1
+	bulk    *bulkOperation
+
+	message *widgets.Paragraph
+	content *fyne.Container
+}
+
+func newHeldBanner(env *shell.Env, a console.Automations, openList func()) *heldBanner {
+	h := &heldBanner{env: env, console: a, message: widgets.NewParagraph("", theme.ColorNameForeground)}
+	resume := widgets.NewButton("Resume all", func() { h.applyToAll(console.RetryRun) })
+	skip := widgets.NewButton("Skip all", func() { h.applyToAll(console.SkipRun) })
+	h.bulk = newBulkOperation(env, h.render, resume, skip)
+	view := widgets.NewButton("View runs", openList)
+	view.Importance = widget.LowImportance
+	h.content = widgets.VBox(0, widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), h.message), view, h.bulk.stop, skip, resume), style.Gap, style.SmallGap)))
+	h.content.Hide()
+	return h
+}
+
+func (h *heldBanner) show(n int) {
+	h.count = n
+	h.render()
+}
+
+func (h *heldBanner) render() {
+	switch {
+	case h.bulk.busy:
+		h.message.Set("Working…")
+	case h.count > 0:
+		h.message.Set(strings.TrimSpace(HeldSummary(h.count) + " " + h.bulk.result))
+	}
+	h.content.Hidden = h.count == 0
+	h.content.Refresh()
+}
+
+// HeldSummary describes n held runs in a sentence.
+func HeldSummary(n int) string {
+	if n == 1 {
+		return "1 restored run is held because it may already have run."
+	}
+	return format.CappedCount(n) + " restored runs are held because they may already have run."
+}
+
+func (h *heldBanner) applyToAll(op console.RunOperation) {
+	h.bulk.start(func(ctx context.Context) string {
+		err := h.each(ctx, func(r console.Run) error { return h.console.OperateRun(ctx, r.RunRef, op) })
+		if err == nil || ctx.Err() != nil { // the remaining count is feedback enough
+			return ""
+		}
+		return format.Sentence(err.Error())
+	})
+}
+
+// each calls do for every held run, even after an error, and returns the first error.
+func (h *heldBanner) each(ctx context.Context, do func(console.Run) error) (first error) {
+	q := HeldQuery(runPageSize)
+	for {
+		list, err := h.console.RuleRuns(ctx, q)
+		if err != nil {
+			return err
+		}
+		for _, r := range list.Runs {
+			if ctx.Err() != nil {
+				return first
+			}
+			if err := do(r); err != nil && first == nil {
+				first = err
+			}
+		}
+		if list.Next == 0 {
+			return first
+		}
+		q.Before = list.Next
+	}
+}
+
+// HeldQuery returns a query for at most limit held runs.
+func HeldQuery(limit int) console.RunQuery {
+	return console.RunQuery{Status: unfinished, Held: true, Limit: limit}
+}

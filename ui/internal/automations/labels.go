@@ -1,0 +1,125 @@
+package automations
+
+import (
+	"fmt"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+)
+
+// systemStreamShort names the system stream in a narrow column.
+const systemStreamShort = "this relay"
+
+// streamsShort summarizes the streams of a rule or schedule for a column.
+func streamsShort(names []string) string {
+	switch {
+	case len(names) != 1:
+		return format.Plural(len(names), "stream", "streams")
+	case names[0] == console.RelayStream:
+		return systemStreamShort
+	default:
+		return names[0]
+	}
+}
+
+// ruleTotals aggregates a rule's state over its streams and returns their names.
+func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
+	for _, s := range r.Streams {
+		names = append(names, s.Stream)
+		all.Behind += s.Behind
+		all.Scopes += s.Scopes
+		all.Letters += s.Letters
+		all.Waiting += s.Waiting
+		all.Running += s.Running
+		if s.FiredAt.After(all.FiredAt) {
+			all.FiredAt = s.FiredAt
+		}
+		if !s.Due.IsZero() && (all.Due.IsZero() || s.Due.Before(all.Due)) {
+			all.Due = s.Due
+		}
+		if all.Trouble == "" {
+			all.Trouble = s.Trouble
+		}
+	}
+	return all, names
+}
+
+// ruleState returns a short status label and its color.
+func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
+	all, _ := ruleTotals(r)
+	switch {
+	case all.Trouble != "":
+		return "error", theme.ColorNameError
+	case all.Letters > 0:
+		return format.Plural(all.Letters, "dead letter", "dead letters"), theme.ColorNameError
+	case !r.On:
+		return "off", style.ColorMuted
+	case !all.Due.IsZero():
+		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
+	default:
+		return "watching", theme.ColorNameSuccess
+	}
+}
+
+// shortTime formats t as a time if it is today, with the weekday if it is near, and
+// otherwise as a date.
+func shortTime(t, now time.Time) string {
+	t, now = t.Local(), now.Local()
+	distance := t.Sub(now).Abs()
+	switch {
+	case distance < format.Day && t.YearDay() == now.YearDay():
+		return t.Format("15:04")
+	case distance < 6*format.Day: // beyond that a weekday is ambiguous
+		return t.Format("Mon 15:04")
+	default:
+		return t.Format("2006-01-02")
+	}
+}
+
+// runState returns a short status label and its color.
+func runState(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
+	if r.Held {
+		return "held", theme.ColorNameWarning
+	}
+	switch r.Status {
+	case console.RunPending:
+		return "waiting", theme.ColorNameForeground
+	case console.RunRunning:
+		return "running", theme.ColorNamePrimary
+	case console.RunRetrying:
+		return "retrying " + timeUntil(r.NextAt, now), theme.ColorNameWarning
+	case console.RunSucceeded:
+		return "succeeded", theme.ColorNameSuccess
+	case console.RunDeadLettered:
+		return "dead letter", theme.ColorNameError
+	default:
+		return string(r.Status), style.ColorMuted
+	}
+}
+
+// timeUntil formats a time in the near future.
+func timeUntil(t, now time.Time) string {
+	switch wait := t.Sub(now); {
+	case wait < time.Second:
+		return "now"
+	case wait < time.Minute:
+		return fmt.Sprintf("in %d s", int(wait.Seconds()))
+	case wait < time.Hour:
+		return fmt.Sprintf("in %d min", int(wait.Minutes()))
+	default:
+		return "at " + shortTime(t, now)
+	}
+}
+
+// attemptCount formats the number of attempts, with the limit where it is relevant.
+func attemptCount(r console.Run) string {
+	if r.Status == console.RunSucceeded || r.MaxAttempts == 0 || r.Tried == 0 {
+		return format.Number(r.Tried)
+	}
+	return format.Number(r.Tried) + " of " + format.Number(max(r.MaxAttempts, r.Tried))
+}

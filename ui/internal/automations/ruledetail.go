@@ -1,0 +1,183 @@
+package automations
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// maxStreamLines limits the per-stream status lines of a rule.
+const maxStreamLines = 5
+
+// ruleDetail shows a rule's summary, status and recent runs.
+type ruleDetail struct {
+	env     *shell.Env
+	console console.Automations
+	rule    console.Rule
+	shown   bool
+
+	name, version       *widgets.Label
+	summary             *widgets.Paragraph
+	status              *widgets.Paragraph
+	errorText           *widgets.Paragraph
+	on                  *widget.Check
+	updating            bool // suppresses callbacks during programmatic changes
+	runs                *runList
+	pane                *runPane
+	info                *fyne.Container
+	detailView, content *fyne.Container
+	placeholder         fyne.CanvasObject
+}
+
+func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), edit func(console.Rule)) *ruleDetail {
+	d := &ruleDetail{
+		env:       env,
+		console:   a,
+		name:      widgets.Bold(""),
+		version:   widgets.Caption(""),
+		summary:   widgets.NewParagraph("", theme.ColorNameForeground),
+		status:    widgets.NewMessage(style.ColorMuted),
+		errorText: widgets.NewMessage(theme.ColorNameError),
+	}
+	d.name.Truncate, d.name.TruncateMiddle, d.name.SizeName = true, true, theme.SizeNameSubHeadingText
+	d.on = widgets.NewCheck("Enabled", d.onSwitch)
+	change := widgets.NewIconButton("Edit", theme.DocumentCreateIcon(), func() { edit(d.rule) })
+	archive := widgets.NewButton("Archive…", d.confirmArchive)
+	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap,
+		d.summary, d.status, d.errorText, widgets.HBoxLeft(d.on, change, archive),
+	), style.Gap, 10))
+	d.pane = newRunPane(env, a, func() { d.detailView.Refresh(); d.runs.list.Refresh() })
+	d.runs = newRunList(env, a, &runColumns, runCells(env), d.pane, onDone)
+	d.runs.emptyText = "This rule has not fired yet."
+	title := widgets.NewContainer(widgets.FixedHeight(32), widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.version, theme.ColorNameBackground)))
+	heading := widgets.VBox(0, widget.NewSeparator(), widgets.NewHeader(&runColumns), widget.NewSeparator())
+	d.detailView = widgets.NewContainer(&widgets.DetailLayout{MinListHeight: widgets.MinListHeight}, widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info, heading, d.runs.body, d.pane.Content)
+	d.placeholder = widgets.EmptyState("No rule selected", widgets.NewParagraph("Select a rule to see its details and runs.", style.ColorMuted))
+	d.content = container.NewStack(d.placeholder)
+	return d
+}
+
+// show displays a rule. The run list is kept if the rule and version are unchanged.
+func (d *ruleDetail) show(r console.Rule) {
+	same := d.shown && r.RuleRef == d.rule.RuleRef && r.Version == d.rule.Version
+	d.rule, d.shown = r, true
+	d.name.Set(format.RuleName(r.RuleRef))
+	d.version.Set("version " + format.Number(r.Version))
+	d.summary.Set(r.Told)
+	d.updating = true
+	d.on.SetChecked(r.On)
+	d.updating = false
+	d.refreshTimes()
+	if !same {
+		d.showError("")
+		d.pane.close()
+		d.runs.setQuery(console.RunQuery{In: console.StreamRef{Space: r.Space}, Rule: r.Name})
+	}
+	if d.content.Objects[0] != d.detailView {
+		d.content.Objects = []fyne.CanvasObject{d.detailView}
+	}
+	d.content.Refresh()
+}
+
+func (d *ruleDetail) clear() {
+	if !d.shown {
+		return
+	}
+	d.shown, d.rule = false, console.Rule{}
+	d.pane.close()
+	d.content.Objects = []fyne.CanvasObject{d.placeholder}
+	d.content.Refresh()
+}
+
+func (d *ruleDetail) reload() {
+	if d.shown {
+		d.runs.reload()
+		d.pane.reload()
+	}
+}
+
+func (d *ruleDetail) refreshTimes() {
+	if !d.shown {
+		return
+	}
+	d.status.SetOrHide(ruleStatus(d.rule, d.env.Now()))
+	d.runs.refreshTimes()
+}
+
+// ruleStatus formats a rule's description, errors and per-stream state.
+func ruleStatus(r console.Rule, now time.Time) string {
+	var lines []string
+	if r.Description != "" {
+		lines = append(lines, r.Description)
+	}
+	for i, s := range r.Streams {
+		where := format.FullName(console.StreamRef{Space: r.Space, Name: s.Stream})
+		if s.Trouble != "" {
+			lines = append(lines, fmt.Sprintf("Evaluation failed in %s: %s", where, format.Sentence(s.Trouble)))
+		}
+		if len(r.Streams) > 1 && i < maxStreamLines {
+			state, _ := ruleState(console.Rule{On: r.On, Streams: []console.RuleInStream{s}}, now)
+			lines = append(lines, fmt.Sprintf("%s: %s, %s behind, last fired %s", where, state, format.Number(s.Behind), format.Ago(s.FiredAt, now)))
+		}
+	}
+	if more := len(r.Streams) - maxStreamLines; more > 0 {
+		lines = append(lines, "and "+format.Plural(more, "more stream", "more streams"))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// onSwitch enables or disables the rule.
+func (d *ruleDetail) onSwitch(on bool) {
+	if d.updating {
+		return
+	}
+	ref := d.rule.RuleRef
+	d.apply(func(ctx context.Context) error { return d.console.SwitchRule(ctx, ref, on) })
+}
+
+func (d *ruleDetail) confirmArchive() {
+	ref := d.rule.RuleRef
+	all, _ := ruleTotals(d.rule)
+	text := "The rule will stop running. Its past events stay in the streams."
+	if n := all.Waiting + all.Running; n > 0 {
+		text = "The rule will stop running, and " + format.Plural(n, "unfinished run", "unfinished runs") + " will be cancelled."
+	}
+	widgets.Confirm(widgets.WindowOf(d.content), "Archive rule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
+		text, "Archive", func(yes bool) {
+			if yes {
+				d.apply(func(ctx context.Context) error { return d.console.ArchiveRule(ctx, ref) })
+			}
+		})
+}
+
+// apply runs change in the background and shows its error.
+func (d *ruleDetail) apply(change func(context.Context) error) {
+	ref := d.rule.RuleRef
+	d.showError("")
+	d.env.RunAsync(func(ctx context.Context) (func(), error) {
+		return d.env.Reload, change(ctx)
+	}, func(err error) {
+		if ref == d.rule.RuleRef {
+			d.show(d.rule) // revert the checkbox
+			d.showError(format.Sentence(err.Error()))
+		}
+	})
+}
+
+func (d *ruleDetail) showError(message string) {
+	if d.errorText.SetOrHide(message) {
+		d.detailView.Refresh()
+	}
+}

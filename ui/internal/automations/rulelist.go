@@ -1,0 +1,170 @@
+package automations
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/ruleeditor"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// ruleList is the Rules tab.
+type ruleList struct {
+	env           *shell.Env
+	console       console.Automations
+	all           []console.Rule // sorted by space and name
+	shown         []*console.Rule
+	loaded        bool
+	selected      console.RuleRef // zero for none
+	index         int             // of the selection in shown, or -1
+	scrollPending bool            // scroll to the selection once it is listed
+	reloader      *shell.Reloader
+
+	filter    *widgets.Entry
+	list      *widgets.RowList
+	detail    *ruleDetail
+	body      *fyne.Container
+	listView  fyne.CanvasObject
+	emptyView fyne.CanvasObject
+}
+
+// ruleColumns always shows the name and the state.
+var ruleColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
+	{Title: "Rule", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
+	{Title: "Stream", Width: 84, Color: style.ColorMuted, HidePriority: 2},
+	{Title: "Last fired", Width: 72, Color: theme.ColorNameForeground, HidePriority: 1},
+	{Title: "Behind", Width: 46, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 3},
+	{Title: "State", Width: 92, Color: theme.ColorNameForeground},
+}}
+
+func newRuleList(env *shell.Env, a console.Automations, newErrorSink func() func(error), edit func(console.Rule), create func(*ruleeditor.Template)) *ruleList {
+	v := &ruleList{env: env, console: a, index: -1, filter: widgets.NewEntry()}
+	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: newErrorSink()}
+	v.filter.SetPlaceHolder("Filter rules")
+	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
+	v.detail = newRuleDetail(env, a, newErrorSink(), edit)
+	v.list = widgets.NewRowList(&ruleColumns, style.RowHeight, (*ruleRows)(v))
+	v.listView = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(v.list.WithHeader(widgets.NewHeader(&ruleColumns))), widgets.Card(v.detail.content))
+	v.emptyView = welcomePage(create)
+	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading rules…", style.ColorMuted)))
+	return v
+}
+
+// welcomePage explains rules and offers templates.
+func welcomePage(create func(*ruleeditor.Template)) fyne.CanvasObject {
+	lines := widgets.VBox(4)
+	for i := range ruleeditor.Templates {
+		lines.Add(templateLine(&ruleeditor.Templates[i], create))
+	}
+	return widgets.Scrolled(container.NewVBox(widgets.Card(widgets.EmptyState("No rules yet",
+		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), widgets.NewParagraph("A rule watches a stream. When an event occurs, repeats or fails to arrive in time, the rule notifies you, calls a webhook or publishes another event.", style.ColorMuted)),
+		widgets.NewParagraph("Start from a template:", theme.ColorNameForeground),
+		widgets.Padded(lines, -style.SmallGap, 0),
+	))))
+}
+
+func templateLine(t *ruleeditor.Template, create func(*ruleeditor.Template)) fyne.CanvasObject {
+	title := widgets.NewLabel(t.Title, theme.ColorNamePrimary)
+	title.Style.Bold = true
+	return widgets.NewClickable(widgets.Padded(widgets.VBox(2, title, widgets.SmallPrint(t.Description)), style.SmallGap, 6), func() { create(t) })
+}
+
+func (v *ruleList) content() fyne.CanvasObject { return v.body }
+
+func (v *ruleList) reload() {
+	v.reloader.Reload()
+	v.detail.reload()
+}
+
+func (v *ruleList) prepare() func(context.Context) (func(), error) {
+	return func(ctx context.Context) (func(), error) {
+		all, err := v.console.Rules(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("cannot list rules: %w", err)
+		}
+		return func() { v.show(all) }, nil
+	}
+}
+
+func (v *ruleList) show(all []console.Rule) {
+	if v.loaded && reflect.DeepEqual(v.all, all) {
+		return
+	}
+	v.all, v.loaded = all, true
+	v.applyFilter()
+	content := v.listView
+	if len(all) == 0 {
+		content = v.emptyView
+	}
+	widgets.Swap(v.body, content)
+}
+
+func (v *ruleList) applyFilter() {
+	query := strings.ToLower(strings.TrimSpace(v.filter.Text))
+	v.shown = nil
+	for i := range v.all {
+		r := &v.all[i]
+		if query == "" || strings.Contains(strings.ToLower(format.RuleName(r.RuleRef)+"\n"+r.Told+"\n"+r.Description), query) {
+			v.shown = append(v.shown, r)
+		}
+	}
+	v.index = slices.IndexFunc(v.shown, func(r *console.Rule) bool { return r.RuleRef == v.selected })
+	if i := slices.IndexFunc(v.all, func(r console.Rule) bool { return r.RuleRef == v.selected }); i >= 0 {
+		v.detail.show(v.all[i])
+	} else {
+		v.detail.clear()
+	}
+	v.list.Refresh()
+	if v.scrollPending && v.index >= 0 {
+		v.list.ScrollTo(v.index)
+		v.scrollPending = false
+	}
+}
+
+// open selects a rule, even one that is not listed yet.
+func (v *ruleList) open(ref console.RuleRef) {
+	v.selected, v.scrollPending = ref, true
+	v.filter.SetText("")
+	v.applyFilter()
+}
+
+func (v *ruleList) refreshTimes() {
+	v.list.Refresh()
+	v.detail.refreshTimes()
+}
+
+func (v *ruleList) exists(ref console.RuleRef) bool {
+	return slices.ContainsFunc(v.all, func(r console.Rule) bool { return r.RuleRef == ref })
+}
+
+// ruleRows implements widgets.RowModel.
+type ruleRows ruleList
+
+func (r *ruleRows) Count() int { return len(r.shown) }
+
+func (r *ruleRows) Row(i int) widgets.RowState {
+	rule, now := r.shown[i], r.env.Now()
+	all, names := ruleTotals(*rule)
+	state, color := ruleState(*rule, now)
+	return widgets.RowState{Colors: []fyne.ThemeColorName{"", "", "", "", color}, Cells: []string{
+		format.RuleName(rule.RuleRef), streamsShort(names), format.Ago(all.FiredAt, now), format.Number(all.Behind), state,
+	}}
+}
+
+func (r *ruleRows) SelectedRow() int { return r.index }
+
+func (r *ruleRows) SelectRow(i int) {
+	r.index, r.selected, r.scrollPending = i, r.shown[i].RuleRef, false
+	r.detail.show(*r.shown[i])
+}

@@ -1,0 +1,249 @@
+package automations
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	// maxAttemptLines is the number of recent attempts listed.
+	maxAttemptLines = 10
+
+	// maxMatchedEvents is the number of matched events listed.
+	maxMatchedEvents = 12
+)
+
+// runPane shows a run, its attempts and the available operations.
+type runPane struct {
+	*widgets.ItemPane
+	env      *shell.Env
+	console  console.Automations
+	ref      console.RunRef // zero for none
+	run      console.Run
+	reloader *shell.Reloader
+
+	state             *widgets.Label
+	retry, skip, stop *widget.Button
+	info              *widgets.Paragraph
+	attempts          *fyne.Container
+	onToggle          func() // called when the pane opens or closes
+}
+
+func newRunPane(env *shell.Env, a console.Automations, onToggle func()) *runPane {
+	p := &runPane{
+		env: env, console: a, onToggle: onToggle, state: widgets.NewLabel("", style.ColorMuted),
+		info: widgets.NewParagraph("", style.ColorMuted), attempts: widgets.VBox(style.SmallGap),
+	}
+	p.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: p.prepare, OnDone: func(err error) {
+		if err != nil {
+			p.ShowError(format.Sentence("cannot load the run: " + err.Error()))
+		}
+	}}
+	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(console.RetryRun) })
+	p.skip = widgets.NewButton("Skip", func() { p.operate(console.SkipRun) })
+	p.stop = widgets.NewButton("Cancel", func() { p.operate(console.CancelRun) })
+	copyID := widgets.NewCopyButton("", func() string { return p.ref.ID })
+	open := widgets.NewButton("Open stream", func() { p.env.OpenStream(p.ref.StreamRef) })
+	open.Importance = widget.LowImportance
+	body := container.NewVScroll(widgets.Padded(widgets.VBox(10, p.attempts, p.info), style.Gap, style.SmallGap))
+	p.ItemPane = widgets.NewItemPane(widgets.HBoxLeft(p.retry, p.skip, p.stop, open), body, p.close, widgets.Padded(p.state, style.SmallGap, 0), copyID.Button)
+	p.Name.TruncateMiddle = true
+	return p
+}
+
+func (p *runPane) open(ref console.RunRef) {
+	if p.ref == ref {
+		return
+	}
+	p.ref, p.run = ref, console.Run{}
+	p.ShowError("")
+	p.reloader.Reload()
+}
+
+func (p *runPane) reload() {
+	if p.ref != (console.RunRef{}) {
+		p.reloader.Reload()
+	}
+}
+
+func (p *runPane) prepare() func(context.Context) (func(), error) {
+	ref := p.ref
+	return func(ctx context.Context) (func(), error) {
+		run, err := p.console.RuleRun(ctx, ref)
+		return func() {
+			if ref == p.ref && ref != (console.RunRef{}) && !reflect.DeepEqual(run, p.run) {
+				p.show(run)
+			}
+		}, err
+	}
+}
+
+func (p *runPane) show(run console.Run) {
+	p.run = run
+	p.Name.Set("Run " + run.ID)
+	p.updateButton(p.retry, console.RetryRun)
+	p.updateButton(p.skip, console.SkipRun)
+	p.updateButton(p.stop, console.CancelRun)
+	p.refreshTimes()
+	if p.Content.Hidden {
+		p.Content.Show()
+		p.onToggle()
+	}
+	p.Content.Refresh()
+}
+
+// updateButton shows b only if op applies to the run.
+func (p *runPane) updateButton(b *widget.Button, op console.RunOperation) {
+	label := operationName(p.run, op)
+	b.SetText(label)
+	b.Hidden = label == ""
+}
+
+// operationName returns the button label for op, or "" if op does not apply to r.
+func operationName(r console.Run, op console.RunOperation) string {
+	switch op {
+	case console.RetryRun:
+		switch {
+		case r.Held:
+			return "Resume"
+		case r.Status == console.RunRetrying:
+			return "Retry now"
+		case r.Status != console.RunSucceeded && r.Status != console.RunPending:
+			return "Retry"
+		}
+	case console.SkipRun:
+		switch r.Status {
+		case console.RunPending, console.RunRetrying, console.RunDeadLettered:
+			return "Skip"
+		}
+	case console.CancelRun:
+		switch r.Status {
+		case console.RunPending, console.RunRunning, console.RunRetrying:
+			return "Cancel"
+		}
+	}
+	return ""
+}
+
+// operate applies op to the run in the background.
+func (p *runPane) operate(op console.RunOperation) {
+	ref := p.ref
+	p.ShowError("")
+	p.env.RunAsync(func(ctx context.Context) (func(), error) {
+		return func() {
+			p.reload()
+			p.env.Reload() // also update the lists
+		}, p.console.OperateRun(ctx, ref, op)
+	}, func(err error) {
+		if ref == p.ref {
+			p.ShowError(format.Sentence(err.Error()))
+			p.reload()
+		}
+	})
+}
+
+func (p *runPane) close() {
+	p.ref, p.run = console.RunRef{}, console.Run{}
+	if !p.Content.Hidden {
+		p.Content.Hide()
+		p.onToggle()
+	}
+}
+
+func (p *runPane) refreshTimes() {
+	if p.run.ID == "" {
+		return
+	}
+	now := p.env.Now()
+	p.state.SetColored(runState(p.run, now))
+	p.info.Set(runInfo(p.run, now))
+	p.showAttempts(now)
+}
+
+// showAttempts lists the attempts, newest first.
+func (p *runPane) showAttempts(now time.Time) {
+	p.attempts.RemoveAll()
+	all := p.run.Attempts
+	for i := range min(len(all), maxAttemptLines) {
+		a := all[len(all)-1-i]
+		color, text := theme.ColorNameError, format.Sentence(a.Error)
+		switch {
+		case a.Error != "":
+		case a.Ended.IsZero():
+			color, text = theme.ColorNamePrimary, "Running…"
+		default:
+			color, text = theme.ColorNameSuccess, "Succeeded."
+		}
+		p.attempts.Add(widgets.VBox(2, widgets.Caption(attemptTitle(a, now)), widgets.NewParagraph(text, color)))
+	}
+	if more := len(all) - maxAttemptLines; more > 0 {
+		p.attempts.Add(widgets.Caption("and " + format.Plural(more, "earlier attempt", "earlier attempts")))
+	}
+	if len(all) == 0 {
+		p.attempts.Add(widgets.NewParagraph("No attempts yet.", style.ColorMuted))
+	}
+}
+
+// attemptTitle formats an attempt's number, start, duration and failure reason.
+func attemptTitle(a console.Attempt, now time.Time) string {
+	title := fmt.Sprintf("Attempt %s · %s", format.Number(a.Number), format.Timestamp(a.Started, now))
+	if took := a.Ended.Sub(a.Started); !a.Ended.IsZero() && took >= 100*time.Millisecond {
+		title += fmt.Sprintf(" · %.1f s", took.Seconds())
+	}
+	if a.Reason != "" {
+		title += " · " + strings.ReplaceAll(a.Reason, "_", " ")
+	}
+	return title
+}
+
+// runInfo describes a run's trigger and progress.
+func runInfo(r console.Run, now time.Time) string {
+	var lines []string
+	if r.Held {
+		lines = append(lines, "This run was restored from a backup and may already have run. It is held until you resume or skip it.")
+	}
+	if r.Step != "" {
+		lines = append(lines, "Progress: "+format.Sentence(r.Step))
+	}
+	if r.Scope != "" {
+		lines = append(lines, "Scope: "+r.Scope)
+	}
+	lines = append(lines,
+		fmt.Sprintf("Rule %s fired at event %s of %s, %s.", r.Rule, format.Number(r.FiredAt), format.FullName(r.StreamRef), format.Timestamp(r.CreatedAt, now)),
+		"Triggered by "+positions(r.Matched))
+	return strings.Join(lines, "\n")
+}
+
+// positions formats event positions as in "events #4, #7".
+func positions(list []uint64) string {
+	if len(list) == 0 {
+		return "no event"
+	}
+	var parts []string
+	for _, p := range list[:min(len(list), maxMatchedEvents)] {
+		parts = append(parts, "#"+format.Number(p))
+	}
+	noun := "events "
+	if len(list) == 1 {
+		noun = "event "
+	}
+	text := noun + strings.Join(parts, ", ")
+	if more := len(list) - len(parts); more > 0 {
+		text += " and " + format.Number(more) + " more"
+	}
+	return text
+}

@@ -1,0 +1,226 @@
+// Package automations implements the Automations screen: rules, runs, dead letters and
+// schedules.
+package automations
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/ruleeditor"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Tab indexes.
+const (
+	tabRules = iota
+	tabRuns
+	tabDeadLetters
+	tabSchedules
+)
+
+// Screen shows rules, runs, dead letters and schedules.
+type Screen struct {
+	env     *shell.Env
+	console console.Automations
+
+	rules       *ruleList
+	runs        *allRuns
+	deadLetters *deadLetters
+	schedules   *scheduleList
+	views       []tabView // indexed by tab
+	current     int
+
+	rule        *ruleeditor.Rule
+	schedule    *ruleeditor.Schedule
+	tabs        []*widgets.Tab
+	badge       *widgets.Badge
+	add         *widget.Button
+	errorText   *widgets.Paragraph
+	failures    []string // the current error of each error sink, or ""
+	onEditError func(error)
+	held        *heldBanner
+	slot        *fyne.Container
+	tabsView    fyne.CanvasObject // shown unless an editor is open
+	body        *fyne.Container
+}
+
+// tabView is the content of a tab.
+type tabView interface {
+	content() fyne.CanvasObject
+	reload()
+	refreshTimes()
+}
+
+// New returns the Automations screen.
+func New(env *shell.Env, a console.Automations) *Screen {
+	v := &Screen{env: env, console: a, badge: widgets.NewBadge(), errorText: widgets.NewMessage(theme.ColorNameError)}
+	v.onEditError = v.newErrorSink()
+	v.rule = ruleeditor.NewRule(env, a, ruleeditor.Callbacks{
+		Exists: func(ref console.RuleRef) bool { return v.rules.exists(ref) },
+		OnSaved: func(ref console.RuleRef) {
+			v.selectTab(tabRules)
+			v.rules.open(ref)
+		},
+		OnClose: v.closeEditor,
+	})
+	v.schedule = ruleeditor.NewSchedule(env, a, ruleeditor.Callbacks{
+		Exists:  func(ref console.RuleRef) bool { return v.schedules.exists(ref) },
+		OnSaved: func(ref console.RuleRef) { v.schedules.showDetail(ref) },
+		OnClose: v.closeEditor,
+	})
+	v.rules = newRuleList(env, a, v.newErrorSink, v.edit, func(t *ruleeditor.Template) { v.rule.Create(t); v.setBody(v.rule.Content) })
+	v.runs = newAllRuns(env, a, v.newErrorSink())
+	v.deadLetters = newDeadLetters(env, a, v.newErrorSink())
+	v.schedules = newScheduleList(env, a, v.newErrorSink(), func(schedule console.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) }, v.create)
+	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
+	line := widgets.HBox(2)
+	for i, title := range []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"} {
+		var more []fyne.CanvasObject
+		if i == tabDeadLetters {
+			more = append(more, v.badge.Panel)
+		}
+		t := widgets.NewTab(title, func() { v.selectTab(i) }, more...)
+		v.tabs = append(v.tabs, t)
+		line.Add(t.Clickable)
+	}
+	v.add = widgets.NewButton("", v.create)
+	v.held = newHeldBanner(env, a, v.ShowHeldRuns)
+	v.slot = container.NewStack()
+	filters := container.NewStack(widgets.FixedWidth(style.SelectWidth, v.rules.filter), widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filterFrame))
+	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap, v.held.content, v.errorText, container.NewBorder(nil, nil, line, widgets.HBox(style.SmallGap, filters, v.add))),
+		widgets.NewContainer(widgets.TopMargin(12), v.slot))
+	v.body = container.NewStack(v.tabsView)
+	v.showTab(tabRules)
+	return v
+}
+
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Automations" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.body }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return false }
+
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() { v.views[v.current].refreshTimes() }
+
+// FilterField switches to the Rules tab and returns its filter.
+func (v *Screen) FilterField() fyne.Focusable {
+	v.selectTab(tabRules)
+	return v.rules.filter
+}
+
+// Load defers to the current tab, whose query depends on state owned by the UI thread.
+func (v *Screen) Load(context.Context) (func(), error) {
+	return func() { v.views[v.current].reload() }, nil
+}
+
+// SetCounts displays the numbers of dead letters and held runs.
+func (v *Screen) SetCounts(deadLetters, held int) {
+	v.badge.Set(deadLetters)
+	v.tabs[tabDeadLetters].Refresh()
+	v.held.show(held)
+}
+
+// ShowDeadLetters switches to the Dead letters tab.
+func (v *Screen) ShowDeadLetters() { v.selectTab(tabDeadLetters) }
+
+// ShowHeldRuns lists the runs that are held after a restore.
+func (v *Screen) ShowHeldRuns() {
+	v.selectTab(tabRuns)
+	v.runs.filter.SetSelected(heldFilter)
+}
+
+// selectTab shows a tab and reloads it.
+func (v *Screen) selectTab(i int) {
+	v.showTab(i)
+	v.views[i].refreshTimes()
+	v.views[i].reload()
+}
+
+// showTab shows a tab without reloading it.
+func (v *Screen) showTab(i int) {
+	v.current = i
+	for j, t := range v.tabs {
+		t.SetSelected(i == j)
+	}
+	v.rules.filter.Hidden = i != tabRules
+	v.runs.filterFrame.(*widgets.Panel).Hidden = i != tabRuns
+	if i == tabSchedules {
+		v.add.SetText("New schedule…")
+	} else {
+		v.add.SetText("New rule…")
+	}
+	clear(v.failures) // they belong to the previous tab
+	v.showErrors()
+	v.slot.Objects = []fyne.CanvasObject{v.views[i].content()}
+	v.setBody(v.tabsView)
+}
+
+// create opens the editor for a new rule or schedule, depending on the tab.
+func (v *Screen) create() {
+	if v.current == tabSchedules {
+		v.schedule.Create()
+		v.setBody(v.schedule.Content)
+		return
+	}
+	v.rule.Create(nil)
+	v.setBody(v.rule.Content)
+}
+
+func (v *Screen) edit(r console.Rule) {
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		rule, err := v.console.Rule(ctx, r.RuleRef)
+		return func() {
+			v.rule.Edit(rule)
+			v.setBody(v.rule.Content)
+		}, err
+	}, v.onEditError)
+}
+
+func (v *Screen) closeEditor() { v.setBody(v.tabsView) }
+
+func (v *Screen) setBody(o fyne.CanvasObject) {
+	v.body.Objects = []fyne.CanvasObject{o}
+	v.body.Refresh()
+}
+
+// newErrorSink returns a function that shows one loader's error, or clears it when
+// called with nil.
+func (v *Screen) newErrorSink() func(error) {
+	i := len(v.failures)
+	v.failures = append(v.failures, "")
+	return func(err error) {
+		if errors.Is(err, context.Canceled) {
+			return
+		}
+		v.failures[i] = ""
+		if err != nil {
+			v.failures[i] = format.Sentence(err.Error())
+		}
+		v.showErrors()
+	}
+}
+
+// showErrors displays the first current error.
+func (v *Screen) showErrors() {
+	text := ""
+	if i := slices.IndexFunc(v.failures, func(s string) bool { return s != "" }); i >= 0 {
+		text = v.failures[i]
+	}
+	if v.errorText.SetOrHide(text) {
+		v.body.Refresh()
+	}
+}

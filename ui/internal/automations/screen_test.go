@@ -1,0 +1,100 @@
+package automations
+
+import (
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/ruleeditor"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
+	t.Helper()
+	h := screentest.New(t)
+	return screentest.Open(h, New(h.Env, h.Relay.Automations()))
+}
+
+// openAutomations opens the screen with three error events in the stream "house".
+func openAutomations(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
+	t.Helper()
+	s := newFixture(t)
+	s.Publish(`{"type":"service.error","service":"auth"}`, `{"type":"service.error","service":"auth"}`, `{"type":"service.error","service":"billing"}`)
+	s.Reload()
+	return s, s.View
+}
+
+// Every template can be saved unchanged.
+func TestRuleTemplates(t *testing.T) {
+	s, v := openAutomations(t)
+	uitest.WantText(t, v.body, "No rules yet", ruleeditor.Templates[0].Title, ruleeditor.Templates[3].Description)
+	for i, name := range []string{"no-backup-for-a-day", "disk-nearly-full", "three-errors-in-5-min", "device-refused"} {
+		if i > 0 {
+			test.Tap(v.add)
+			s.Drain()
+		}
+		uitest.TapText(t, v.body, ruleeditor.Templates[i].Title)
+		s.Drain()
+		if i == 2 {
+			uitest.WantText(t, v.body, "Would have fired once in the last minute")
+		}
+		uitest.TapText(t, v.body, "Save")
+		s.Drain()
+		s.Reload()
+		uitest.WantText(t, v.rules.detail.content, name, "version 1", "This rule has not fired yet.")
+	}
+	uitest.WantText(t, v.rules.list, "no-backup-for-a-day", "this relay", "never", "watching")
+	if got := len(v.rules.all); got != len(ruleeditor.Templates) {
+		t.Errorf("got %d rules, want one per template", got)
+	}
+	v.rule.Create(&ruleeditor.Templates[0]) // must not replace the first copy
+	s.Drain()
+	uitest.TapText(t, v.rule.Content, "Save")
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, v.rules.detail.content, "no-backup-for-a-day-2")
+}
+
+func TestDisableAndArchiveRule(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(failingRule)
+	d := v.rules.detail
+	for _, state := range []string{"off", "watching"} {
+		test.Tap(d.on)
+		s.Drain()
+		s.Reload()
+		uitest.WantText(t, v.rules.list, state)
+	}
+	test.Tap(uitest.FindButton(t, d.content, "Archive…"))
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Cancel"))
+	test.Tap(uitest.FindButton(t, d.content, "Archive…"))
+	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Archive"))
+	s.Drain()
+	s.Reload()
+	uitest.WantText(t, v.body, "No rules yet")
+}
+
+func TestAutomationsFitASmallWindow(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(strings.Replace(failingRule, `"a"`, `"`+strings.Repeat("three", 18)+`"`, 1))
+	v.held.show(format.MaxCount + 1)
+	fits := func(what string) {
+		t.Helper()
+		s.Drain()
+		if got := s.Frame.Content().MinSize(); got.Width > 800 || got.Height > 600 {
+			t.Errorf("%s: minimum size %v exceeds 800x600", what, got)
+		}
+	}
+	for i, tab := range v.tabs {
+		v.selectTab(i)
+		fits(tab.Title.Text)
+	}
+	v.create()
+	fits("a schedule")
+	v.selectTab(tabRules)
+	v.create()
+	fits("a rule")
+}

@@ -1,0 +1,61 @@
+package events
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func TestChainNavigation(t *testing.T) {
+	s := screentest.New(t)
+	s.Publish(append([]string{`{"type":"begins","message":"here"}`}, screentest.NumberedEvents("noise", 5)...)...)
+	e := openEvents(t, s)
+	first, _ := e.pager.At(1)
+	s.PostEvents(`{"events":[{"event":{"type":"goes on","message":"there"}}],"correlation_id":"` + first.ID + `"}`)
+	s.Reload()
+	e.list.Select(0)
+	s.Drain()
+	test.Tap(e.pane.tabs[tabChain])
+	uitest.WantText(t, e.pane.Content, "Chain · 1", "Causes", "begins", "started the chain · here", "Effects", "None so far.")
+	test.Tap(e.pane.chain.lines[0].Clickable)
+	s.Drain()
+	if e.pane.event.Position != 1 || (*eventRows)(e).SelectedRow() != 6 {
+		t.Errorf("opened event %d in row %d, want event 1 in row 6", e.pane.event.Position, (*eventRows)(e).SelectedRow())
+	}
+	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "goes on", "there")
+	e.list.Select(3)
+	s.Drain()
+	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "None so far.")
+	uitest.WantNoText(t, e.pane.Content, "Search further")
+}
+
+func TestIncompleteChain(t *testing.T) {
+	event := func(position uint64) console.Event { return console.Event{Position: position, ID: "e", Type: "t"} }
+	for _, test := range []struct {
+		name  string
+		chain console.Chain
+		want  []string
+	}{
+		{"no related events", console.Chain{From: 1, To: 5, Head: 5}, []string{"None. This event started the chain.", "None so far."}},
+		{"missing first event", console.Chain{Began: "root", From: 1, To: 5, Head: 5}, []string{"The chain's first event, root, was not found in this stream."}},
+		{"missing firing and run", console.Chain{Firing: "f1", Run: "r1", From: 40, To: 50, Head: 60}, []string{
+			"Firing f1 was not found since event 40.", "Run r1 was not found since event 40.",
+			"None up to event 50.", "Searched events 40 to 50.", "Search further",
+		}},
+		{"truncated", console.Chain{
+			From: 1, To: 5, Head: 5, MoreCauses: true, MoreEffects: true,
+			Causes:  []console.Related{{Event: event(1), Relation: console.RelationChain}},
+			Effects: []console.Related{{Event: event(3), Relation: console.RelationFired}},
+		}, []string{"More causes are not shown.", "rule fired", "More effects are not shown."}},
+	} {
+		s := screentest.New(t)
+		v := newChainView(s.Env, func(console.Event) {}, func(string) {})
+		v.show(test.chain)
+		v.content.Resize(v.content.MinSize().AddWidthHeight(400, 400))
+		t.Run(test.name, func(t *testing.T) { uitest.WantText(t, v.content, test.want...) })
+	}
+}

@@ -1,0 +1,121 @@
+package events
+
+import (
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// eventFilter holds the controls that filter events by text, type and actor.
+type eventFilter struct {
+	facets   *facets
+	onChange func()
+	updating bool // suppresses callbacks during programmatic changes
+	text     *widgets.Entry
+	types    *typeSelect
+	actor    *widget.Select
+	content  fyne.CanvasObject
+}
+
+const (
+	allActors = "All actors"
+
+	// maxQueryLen is in characters and exceeds any name or ID.
+	maxQueryLen = 300
+)
+
+func newEventFilter(onChange func()) *eventFilter {
+	f := &eventFilter{facets: new(facets), text: widgets.NewEntry()}
+	f.onChange = func() {
+		if !f.updating {
+			onChange()
+		}
+	}
+	f.text.SetPlaceHolder("Filter")
+	f.text.OnChanged = widgets.GuardArg(func(string) { f.onChange() })
+	f.types = newTypeSelect(f.onChange)
+	f.actor = widgets.NewSelect([]string{allActors}, func(string) {})
+	f.actor.SetSelected(allActors)
+	f.actor.OnChanged = widgets.GuardArg(func(string) { f.onChange() })
+	f.content = widgets.NewContainer(filterLayout{}, f.text, widgets.Outlined(f.types), widgets.Outlined(f.actor))
+	return f
+}
+
+// filterLayout arranges a text field and two drop-down lists that grow with the row.
+type filterLayout struct{}
+
+const (
+	// Each drop-down list gets selectShare of the row. The minimum width fits most
+	// values, the maximum nearly all.
+	selectShare    = 0.34
+	minSelectWidth = 104
+	maxSelectWidth = 150
+
+	minTextWidth = 72
+)
+
+func (filterLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+	height := float32(0)
+	for _, o := range objects {
+		height = max(height, o.MinSize().Height)
+	}
+	return fyne.NewSize(minTextWidth+2*(style.SmallGap+minSelectWidth), height)
+}
+
+func (filterLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	selectWidth := min(max(size.Width*selectShare, minSelectWidth), maxSelectWidth)
+	textWidth := size.Width - 2*(style.SmallGap+selectWidth)
+	x := float32(0)
+	for i, width := range []float32{textWidth, selectWidth, selectWidth} {
+		objects[i].Move(fyne.NewPos(x, 0))
+		objects[i].Resize(fyne.NewSize(width, size.Height))
+		x += width + style.SmallGap
+	}
+}
+
+func (f *eventFilter) query() console.EventQuery {
+	text := []rune(strings.TrimSpace(f.text.Text))
+	q := console.EventQuery{Text: string(text[:min(len(text), maxQueryLen)]), Types: f.types.selection()}
+	if f.actor.Selected != allActors {
+		q.Actor = f.facets.participant(f.actor.Selected)
+	}
+	return q
+}
+
+// active reports whether any condition is set.
+func (f *eventFilter) active() bool {
+	q := f.query()
+	return q.Text != "" || q.Actor != "" || len(q.Types) > 0
+}
+
+// reset clears all conditions.
+func (f *eventFilter) reset() {
+	f.updating = true
+	f.text.SetText("")
+	f.types.clear()
+	f.actor.SetSelected(allActors)
+	f.updating = false
+	f.onChange()
+}
+
+// resetFacets clears the conditions and the options for a new stream.
+func (f *eventFilter) resetFacets() {
+	f.facets = new(facets)
+	f.reset()
+	f.types.setTypes(nil)
+	f.actor.SetOptions([]string{allActors})
+}
+
+// refresh updates the options from the facets.
+func (f *eventFilter) refresh() {
+	types, actors := f.facets.all()
+	f.types.setTypes(types)
+	if options := append([]string{allActors}, actors...); len(options) != len(f.actor.Options) {
+		f.actor.SetOptions(options) // names are only ever added
+	}
+}

@@ -1,0 +1,54 @@
+package format
+
+import (
+	"testing"
+	"time"
+)
+
+func TestAgo(t *testing.T) {
+	now := time.Date(2026, 3, 20, 12, 0, 0, 0, time.Local)
+	for _, test := range []struct {
+		since time.Duration
+		want  string
+	}{
+		{-time.Hour, "just now"},
+		{0, "just now"},
+		{59 * time.Second, "just now"},
+		{time.Minute, "1 min ago"},
+		{59 * time.Minute, "59 min ago"},
+		{time.Hour, "1 h ago"},
+		{23 * time.Hour, "23 h ago"},
+		{25 * time.Hour, "yesterday"},
+		{3 * Day, "3 days ago"},
+		{dateAfter - time.Second, "13 days ago"},
+		{dateAfter, "2026-03-06"},
+	} {
+		if got := Ago(now.Add(-test.since), now); got != test.want {
+			t.Errorf("%v ago: got %q, want %q", test.since, got, test.want)
+		}
+	}
+	if got := Ago(time.Time{}, now); got != "never" {
+		t.Errorf("zero time: got %q, want never", got)
+	}
+	if got := Timestamp(now.Add(-time.Hour), now); got != "2026-03-20 11:00:00 · 1 h ago" {
+		t.Errorf("Timestamp = %q", got)
+	}
+}
+
+func TestNumbers(t *testing.T) {
+	for _, test := range []struct{ got, want string }{
+		{Number(18_430), "18,430"},
+		{Number(uint64(1<<64 - 1)), "18,446,744,073,709,551,615"},
+		{Plural(1, "stream", "streams"), "1 stream"},
+		{Plural(0, "stream", "streams"), "0 streams"},
+		{Plural(uint64(12_000), "entry", "entries"), "12,000 entries"},
+		{Shorten("äöüß", 4), "äöüß"},
+		{Shorten("äöüßx", 4), "äöüß…"},
+		{ShortenMiddle("äöüß", 4), "äöüß"},
+		{ShortenMiddle("äöüßxyz", 4), "äö…yz"},
+	} {
+		if test.got != test.want {
+			t.Errorf("got %q, want %q", test.got, test.want)
+		}
+	}
+}

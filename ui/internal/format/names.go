@@ -1,0 +1,63 @@
+package format
+
+import (
+	"strings"
+
+	"hearth/relay/console"
+)
+
+// DefaultSpace is omitted from displayed names.
+const DefaultSpace = "default"
+
+// SystemStreamTitle is the displayed name of the system event stream.
+const SystemStreamTitle = "System events"
+
+// WithSpace prefixes name with its space unless that is the default.
+func WithSpace(space, name string) string {
+	if space == DefaultSpace {
+		return name
+	}
+	return space + " / " + name
+}
+
+// FullName returns the displayed name of a stream, including a non-default space.
+func FullName(ref console.StreamRef) string {
+	if ref.Space == DefaultSpace {
+		return StreamName(ref)
+	}
+	return ref.Space + " / " + StreamName(ref)
+}
+
+// StreamName returns the displayed name of a stream without its space.
+func StreamName(ref console.StreamRef) string {
+	if ref.Name == console.RelayStream {
+		return SystemStreamTitle
+	}
+	return ref.Name
+}
+
+// StreamList formats streams as a comma-separated list, with their space unless it is
+// the default.
+func StreamList(space string, streams []string) string {
+	names := make([]string, len(streams))
+	for i, name := range streams {
+		names[i] = StreamName(console.StreamRef{Name: name})
+	}
+	return WithSpace(space, strings.Join(names, ", "))
+}
+
+// SortGroup returns a sort key that puts the system stream after all others.
+func SortGroup(s *console.Stream) int {
+	if s.Name == console.RelayStream {
+		return 1
+	}
+	return 0
+}
+
+// RuleName returns a rule's name, with its space unless that is the default.
+func RuleName(r console.RuleRef) string { return WithSpace(r.Space, r.Name) }
+
+// ScheduleRef returns the space and name of a schedule.
+func ScheduleRef(s console.Schedule) console.RuleRef {
+	return console.RuleRef{Space: s.Space, Name: s.Name}
+}

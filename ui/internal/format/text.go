@@ -1,0 +1,54 @@
+// Package format formats numbers, times and names for display.
+package format
+
+import "strings"
+
+// MaxTitleLen is the number of characters of a name that fit in a title.
+const MaxTitleLen = 40
+
+// MaxLineLen is the number of characters shown of a type or name.
+const MaxLineLen = 60
+
+// MaxNameLen is the number of characters shown of an untrusted name: the length of a DNS
+// label (RFC 1035, section 2.3.4).
+const MaxNameLen = 63
+
+// Sentence capitalizes a message and ends it with a period.
+func Sentence(s string) string {
+	if s == "" {
+		return s
+	}
+	s = strings.ToUpper(s[:1]) + s[1:]
+	if !strings.HasSuffix(s, ".") {
+		s += "."
+	}
+	return s
+}
+
+// Shorten truncates s to n characters and an ellipsis.
+func Shorten(s string, n int) string {
+	runes := []rune(s)
+	if len(runes) <= n {
+		return s
+	}
+	return Elide(runes, n, false)
+}
+
+// ShortenMiddle is like Shorten but keeps both ends, because names often differ in their
+// suffix.
+func ShortenMiddle(name string, n int) string {
+	runes := []rune(name)
+	if len(runes) <= n {
+		return name
+	}
+	return Elide(runes, n, true)
+}
+
+// Elide keeps n characters of text and puts an ellipsis at the end or in the middle.
+func Elide(text []rune, n int, middle bool) string {
+	end := 0
+	if middle {
+		end = n / 2
+	}
+	return string(text[:n-end]) + "…" + string(text[len(text)-end:])
+}

@@ -1,0 +1,132 @@
+// Package network implements the Network screen and the "Connect a device" dialog.
+package network
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Screen shows the relay's addresses, its mDNS announcements and other relays.
+type Screen struct {
+	env       *shell.Env
+	Status    console.Neighbourhood
+	urls      []string
+	urlsKnown bool
+
+	addresses   *fyne.Container
+	announced   *announcedList
+	test        *selfTest
+	found       *foundList
+	probe       *addressProbe
+	errorText   *widgets.Paragraph
+	testSection fyne.CanvasObject
+	scroll      *container.Scroll
+	body        fyne.CanvasObject
+}
+
+// New returns the Network screen.
+func New(env *shell.Env) *Screen {
+	v := &Screen{
+		env: env, addresses: widgets.VBox(0), announced: newAnnouncedList(), found: newFoundList(env.Now),
+		errorText: widgets.NewParagraph("", theme.ColorNameWarning),
+	}
+	v.test = newSelfTest(env, func() { v.body.Refresh() }, func() { v.scrollToTest() })
+	v.probe = newAddressProbe(env, func() { v.body.Refresh() })
+	v.errorText.Hide()
+	v.testSection = widgets.Section("Network test", widgets.Unpadded(v.test.content))
+	v.scroll = widgets.NewScroll(widgets.VBox(style.Gap,
+		v.errorText,
+		widgets.Section("Addresses", v.addresses),
+		widgets.Section("Discovery (mDNS)", v.announced.content),
+		v.testSection,
+		widgets.Section("Relays on this network", widgets.Unpadded(widgets.VBox(0, v.found.content, widget.NewSeparator(), v.probe.content))),
+	))
+	v.body = widgets.WithGutter(v.scroll)
+	return v
+}
+
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Network" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.body }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return true }
+
+// Load implements shell.Screen.
+func (v *Screen) Load(ctx context.Context) (func(), error) {
+	n, err := v.env.Console.Neighbourhood(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the network status: %w", err)
+	}
+	return func() { v.show(n) }, nil
+}
+
+// StartTest runs the network test.
+func (v *Screen) StartTest() { v.test.start() }
+
+// SetURLs displays the relay's addresses.
+func (v *Screen) SetURLs(urls []string) {
+	if v.urlsKnown && slices.Equal(v.urls, urls) {
+		return
+	}
+	v.urlsKnown, v.urls = true, slices.Clone(urls)
+	v.addresses.Objects = nil
+	for _, url := range urls {
+		note := ""
+		if isLocal(url) {
+			note = "this machine only"
+		}
+		v.addresses.Add(addressRow(url, note))
+	}
+	if len(urls) == 0 {
+		v.addresses.Add(widgets.Padded(widgets.NewParagraph("The relay is not listening on any address. See the log for details.", theme.ColorNameError), 0, 4))
+	}
+	v.body.Refresh()
+}
+
+// addressRow shows a URL with a note and a copy button.
+func addressRow(url, note string) fyne.CanvasObject {
+	text := widgets.Mono(url)
+	text.Truncate = true
+	copyBtn := widgets.NewCopyButton("", func() string { return url })
+	return widgets.NewContainer(widgets.FixedHeight(30), widgets.HBoxGrow(style.SmallGap, 0, text, widgets.Caption(note), copyBtn.Button))
+}
+
+func (v *Screen) show(n console.Neighbourhood) {
+	v.Status = n
+	toggled := v.errorText.Hidden == (n.Trouble != "")
+	v.errorText.Set(n.Trouble)
+	v.errorText.Hidden = n.Trouble == ""
+	// Call both before the test, which would short-circuit.
+	announced, found := v.announced.show(n), v.found.show(n.Found)
+	if toggled || announced || found {
+		v.body.Refresh()
+	}
+}
+
+// scrollToTest scrolls down if the self-test's progress bar is out of view.
+func (v *Screen) scrollToTest() {
+	top, height := v.testSection.Position().Y, v.testSection.Size().Height
+	if top+height > v.scroll.Offset.Y+v.scroll.Size().Height {
+		v.scroll.ScrollToOffset(fyne.NewPos(0, top))
+	}
+}
+
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() {
+	v.found.refreshTimes()
+	v.test.refreshTimes()
+}

@@ -1,0 +1,208 @@
+// Package overview implements the Overview screen: issues, activity, storage and devices.
+package overview
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/network"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/streams"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// buttonRowHeight is the height of an info row with a button.
+const buttonRowHeight = 40
+
+// Screen shows current issues and recent activity.
+type Screen struct {
+	env      *shell.Env
+	streams  *streams.Screen // supplies the stream list
+	network  *network.Screen
+	status   console.Overview
+	activity console.Activity
+	loaded   bool
+	minute   time.Time // start of the newest minute in the charts
+
+	issues             *issueList
+	welcome            *fyne.Container
+	writes, reads      *timeChart
+	stored, used, free *widgets.Label
+	forecast           *widgets.Paragraph
+	forecastRow        *fyne.Container
+	verified           *widgets.Label
+	verify             *shell.VerifyTask
+	active             *activeList
+	devices            *deviceList
+	cards              *fyne.Container
+	lastSize           fyne.Size // minimum size of the cards at the last layout
+	body               fyne.CanvasObject
+	slot               *fyne.Container
+}
+
+// New returns the Overview screen. It calls connect to open the connect dialog.
+func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(shell.Link), connect func()) *Screen {
+	v := &Screen{
+		env:      env,
+		streams:  st,
+		network:  n,
+		issues:   newIssueList(navigate),
+		writes:   newTimeChart("Writes", "write", "writes", theme.ColorNamePrimary),
+		reads:    newTimeChart("Reads", "read", "reads", style.ColorMuted),
+		stored:   widgets.NewLabel("", theme.ColorNameForeground),
+		used:     widgets.NewLabel("", theme.ColorNameForeground),
+		free:     widgets.NewLabel("", theme.ColorNameForeground),
+		forecast: widgets.NewParagraph("", theme.ColorNameForeground),
+		active:   newActiveList(env.OpenStream),
+		devices:  newDeviceList(env.Now),
+	}
+	v.verified, v.verify = widgets.NewLabel("", theme.ColorNameForeground), shell.NewVerifyTask(env, "Verify all", v.render)
+	for _, w := range []*widgets.Label{v.stored, v.used, v.free, v.verified} {
+		w.Truncate = true
+	}
+	connectButton := widgets.NewButton("Connect a device", connect)
+	connectButton.Importance = widget.HighImportance
+	v.welcome = container.NewStack(widgets.Card(widgets.EmptyState("No data yet",
+		widgets.NewParagraph("Enter this relay's address in an app. Its data appears here and syncs to your other devices.", style.ColorMuted),
+		widgets.HBoxLeft(connectButton),
+	)))
+	v.welcome.Hide()
+	v.forecastRow = widgets.InfoRow("Full in", 0, v.forecast)
+	storage := widgets.VBox(0, widgets.InfoRow("Entries", 0, v.stored), widgets.InfoRow("On disk", 0, v.used), widgets.InfoRow("Free", 0, v.free), v.forecastRow,
+		widgets.NewContainer(widgets.FixedHeight(buttonRowHeight), widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(widgets.InfoLabelWidth, widgets.NewLabel("Verified", style.ColorMuted)), v.verified, v.verify.Button)),
+		v.verify.ProgressRow, v.verify.Message)
+	busy := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Most active streams"), widgets.Caption("writes in the last hour")), style.Gap, 10)
+	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Devices"), v.devices.summary), style.Gap, 10)
+	v.cards = widgets.VBox(style.Gap,
+		v.welcome,
+		widgets.Card(widgets.VBox(0, widgets.Padded(widgets.Bold("Needs attention"), style.Gap, 10), widget.NewSeparator(), v.issues.content)),
+		widgets.NewContainer(widgets.TwoColumns{}, widgets.Card(v.writes.content), widgets.Card(v.reads.content)),
+		widgets.NewContainer(widgets.TwoColumns{}, widgets.Section("Storage", storage), widgets.Card(widgets.VBox(0, busy, widget.NewSeparator(), widgets.Padded(v.active.content, style.SmallGap, 6)))),
+		widgets.Card(widgets.VBox(0, devices, widget.NewSeparator(), v.devices.content)),
+	)
+	v.body = widgets.Scrolled(v.cards)
+	v.slot = container.NewStack(container.NewVBox(widgets.NewLabel("Loading…", style.ColorMuted)))
+	return v
+}
+
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Overview" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.slot }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return false }
+
+// Load reads the activity and also loads the Streams and Network screens, whose data the
+// overview uses.
+func (v *Screen) Load(ctx context.Context) (func(), error) {
+	activity, err := v.loadActivity(ctx)
+	if err != nil {
+		return nil, err
+	}
+	showStreams, err := v.streams.Load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	showNetwork, err := v.network.Load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return func() {
+		showStreams()
+		showNetwork()
+		v.active.show(v.streams.All)
+		if !v.loaded {
+			v.loaded = true
+			v.slot.Objects = []fyne.CanvasObject{v.body}
+			v.lastSize = fyne.Size{} // force a layout
+		}
+		v.show(activity)
+	}, nil
+}
+
+func (v *Screen) loadActivity(ctx context.Context) (console.Activity, error) {
+	activity, err := v.env.Console.Activity(ctx)
+	if err != nil {
+		return activity, fmt.Errorf("cannot load the activity: %w", err)
+	}
+	return activity, nil
+}
+
+func (v *Screen) show(a console.Activity) {
+	v.activity = a
+	starts, writes, reads := make([]time.Time, len(a.Minutes)), make([]int, len(a.Minutes)), make([]int, len(a.Minutes))
+	for i, m := range a.Minutes {
+		starts[i], writes[i], reads[i] = m.Start, m.Writes, m.Reads
+		v.minute = m.Start
+	}
+	v.writes.show(starts, writes)
+	v.reads.show(starts, reads)
+	v.devices.show(a.Devices)
+	v.render()
+}
+
+// SetStatus displays the relay's totals and issues.
+func (v *Screen) SetStatus(o console.Overview, list []shell.Issue) {
+	v.status = o
+	v.issues.show(list)
+	v.render()
+}
+
+// render updates the storage card and the layout.
+func (v *Screen) render() {
+	o := v.status
+	v.stored.Set(fmt.Sprintf("%s in %s, %s", format.Number(o.Entries), format.Plural(o.Streams, "stream", "streams"), format.ByteSize(o.Bytes)))
+	v.used.Set(format.ByteSize(o.DiskUsed))
+	v.free.Set("unknown")
+	if o.DiskFree > 0 {
+		v.free.Set(format.ByteSize(o.DiskFree))
+	}
+	forecast := timeUntilFull(o.DiskFree, v.activity.Minutes, v.env.Now().Sub(o.Started))
+	v.forecast.Set(format.Sentence(forecast))
+	v.forecastRow.Hidden = forecast == ""
+	v.verified.Set(lastVerified(o, v.env.Now()))
+	v.welcome.Hidden = o.Streams > 0
+	// Each card redraws itself. Lay them out again only if their size changed.
+	if size := v.cards.MinSize(); v.lastSize != size {
+		v.lastSize = size
+		v.slot.Refresh()
+	}
+}
+
+// RefreshTimes updates relative times and polls the activity, because reads send no
+// change signal. A new minute triggers a full reload.
+func (v *Screen) RefreshTimes() {
+	if !v.loaded {
+		return
+	}
+	v.devices.render()
+	v.verified.Set(lastVerified(v.status, v.env.Now()))
+	if v.env.Now().Sub(v.minute) >= time.Minute {
+		v.env.Reload()
+		return
+	}
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		activity, err := v.loadActivity(ctx)
+		return func() { v.show(activity) }, err
+	}, func(error) {}) // the next reload reports it
+}
+
+// lastVerified formats the time of the last full verification. The relay runs one
+// shortly after startup and then daily.
+func lastVerified(o console.Overview, now time.Time) string {
+	if o.Checked.IsZero() {
+		return "not yet"
+	}
+	return format.Ago(o.Checked, now)
+}

@@ -1,0 +1,107 @@
+package platform
+
+import (
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/driver/desktop"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/widgets"
+)
+
+// Tray is the system tray icon and its menu.
+type Tray struct {
+	desk      desktop.App
+	actions   TrayActions
+	isService bool // the relay outlives this process
+	state     trayState
+	menu      *fyne.Menu
+}
+
+// TrayActions holds the callbacks of the tray menu.
+type TrayActions struct {
+	Show func()
+	Open func(on bool) // turns network access on or off
+	Quit func()
+}
+
+// trayState is the data that the tray displays.
+type trayState struct {
+	status trayStatus
+	name   string
+	url    string
+	open   bool
+	fixed  bool // a flag or environment variable sets network access
+}
+
+// NewTray creates the icon and menu. Call it before the Fyne app runs.
+func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
+	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}}
+	desk.SetSystemTrayIcon(t.state.status.icon())
+	t.menu = fyne.NewMenu("Hearth", t.items()...)
+	desk.SetSystemTrayMenu(t.menu)
+	return t
+}
+
+// Update shows the relay's status. It does nothing if the status is unchanged, because
+// rebuilding an open menu closes it.
+func (t *Tray) Update(o console.Overview, fixed bool) {
+	s := trayState{status: statusOf(o), name: o.Name, open: o.Open, fixed: fixed}
+	if len(o.URLs) > 0 {
+		s.url = o.URLs[0]
+	}
+	t.set(s)
+}
+
+// ShowUnreachable switches to the error status.
+func (t *Tray) ShowUnreachable() {
+	s := t.state
+	s.status = statusError
+	t.set(s)
+}
+
+func (t *Tray) set(s trayState) {
+	before := t.state
+	if s == before {
+		return
+	}
+	t.state = s
+	if s.status != before.status {
+		t.desk.SetSystemTrayIcon(s.status.icon())
+	}
+	t.menu.Items = t.items()
+	t.desk.SetSystemTrayMenu(t.menu)
+}
+
+// Reapply sets the title and icon again. Fyne can lose updates that race with the icon's
+// registration.
+func (t *Tray) Reapply() {
+	setTrayTitle("Hearth")
+	t.desk.SetSystemTrayIcon(t.state.status.icon())
+}
+
+func (t *Tray) items() []*fyne.MenuItem {
+	s := t.state
+	state := widgets.NewMenuItem(s.name+": "+s.status.String(), func() {})
+	state.Disabled = true
+	window := widgets.NewMenuItem("Open Hearth", t.actions.Show)
+	address := widgets.NewMenuItem("Copy address", func() { fyne.CurrentApp().Clipboard().SetContent(s.url) })
+	address.Disabled = s.url == ""
+	if s.url != "" {
+		address.Label = "Copy " + strings.TrimPrefix(s.url, "http://")
+	}
+	network := widgets.NewMenuItem("Allow network access…", func() { t.actions.Open(true) })
+	if s.open {
+		network = widgets.NewMenuItem("Turn off network access", func() { t.actions.Open(false) })
+	}
+	network.Disabled = s.fixed
+	quit := widgets.NewMenuItem("Quit Hearth", t.actions.Quit)
+	if t.isService {
+		quit.Label = "Quit (relay keeps running)"
+	}
+	quit.IsQuit = true
+	return []*fyne.MenuItem{
+		state, fyne.NewMenuItemSeparator(), window, address, network, fyne.NewMenuItemSeparator(), quit,
+	}
+}

@@ -1,0 +1,91 @@
+package platform
+
+import (
+	"slices"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+
+	"hearth/relay/console"
+)
+
+// fakeTray records tray updates.
+type fakeTray struct {
+	menus, icons int
+	icon         fyne.Resource
+}
+
+func (p *fakeTray) SetSystemTrayMenu(*fyne.Menu)         { p.menus++ }
+func (p *fakeTray) SetSystemTrayIcon(icon fyne.Resource) { p.icons++; p.icon = icon }
+func (p *fakeTray) SetSystemTrayWindow(fyne.Window)      {}
+
+// The icon and menu follow the relay's status and are set only on a change.
+func TestTrayMenu(t *testing.T) {
+	test.NewTempApp(t)
+	host := &fakeTray{}
+	var calls []string
+	tr := NewTray(host, TrayActions{
+		Show: func() { calls = append(calls, "show") },
+		Open: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
+		Quit: func() { calls = append(calls, "quit") },
+	}, false)
+	o := console.Overview{Name: "Shelf", URLs: []string{"http://192.168.1.20:2451"}}
+	icons := map[string]bool{}
+	for _, step := range []struct {
+		change func()
+		fixed  bool
+		labels []string
+	}{
+		{func() {}, false, []string{"Shelf: this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Allow network access…", "Quit Hearth"}},
+		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
+		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this machine only", "Open Hearth", "Copy address", "Allow network access…", "Quit Hearth"}},
+	} {
+		step.change()
+		tr.Update(o, step.fixed)
+		menus, drawn := host.menus, host.icons
+		tr.Update(o, step.fixed)
+		if host.menus != menus || host.icons != drawn {
+			t.Error("the tray was updated without a change")
+		}
+		icons[host.icon.Name()] = true
+		var labels []string
+		for _, item := range tr.menu.Items {
+			if item.IsSeparator {
+				continue
+			}
+			labels = append(labels, item.Label)
+			if network := item.Label == "Turn off network access" || item.Label == "Allow network access…"; network && item.Disabled != step.fixed {
+				t.Errorf("%q disabled: %t", item.Label, item.Disabled)
+			}
+			if item.Action != nil && !item.Disabled {
+				item.Action()
+			}
+		}
+		if !slices.Equal(labels, step.labels) {
+			t.Errorf("menu = %q", labels)
+		}
+	}
+	if len(icons) != 3 {
+		t.Errorf("icons = %v, want 3", icons)
+	}
+	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://192.168.1.20:2451" {
+		t.Errorf("copied %q", got)
+	}
+	if want := []string{"show", "open", "quit", "show", "close", "quit", "show", "quit", "show", "quit", "show", "open", "quit"}; !slices.Equal(calls, want) {
+		t.Errorf("actions = %q", calls)
+	}
+	tr.ShowUnreachable()
+	if tr.menu.Items[0].Label != "Shelf: needs attention" {
+		t.Errorf("status of an unreachable relay = %q", tr.menu.Items[0].Label)
+	}
+}
+
+func TestTrayQuitInServiceMode(t *testing.T) {
+	tr := NewTray(new(fakeTray), TrayActions{}, true)
+	if quit := tr.menu.Items[len(tr.menu.Items)-1]; quit.Label != "Quit (relay keeps running)" || !quit.IsQuit {
+		t.Errorf("last item = %+v, want a quit item that mentions the relay", quit)
+	}
+}

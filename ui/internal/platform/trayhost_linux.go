@@ -1,0 +1,100 @@
+package platform
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"fyne.io/systray"
+	"github.com/godbus/dbus/v5"
+)
+
+// watcherName is the bus name that all desktops use for the StatusNotifierItem watcher.
+const watcherName = "org.kde.StatusNotifierWatcher"
+
+const (
+	// busVariable holds the address of the session bus.
+	busVariable = "DBUS_SESSION_BUS_ADDRESS"
+
+	// busDisabled is the address that means no bus.
+	busDisabled = "disabled:"
+)
+
+// MayHaveTray reports whether a tray is possible, which requires a session bus.
+func MayHaveTray() bool {
+	if address := os.Getenv(busVariable); address != "" {
+		return address != busDisabled
+	}
+	_, err := os.Stat(filepath.Join(os.Getenv("XDG_RUNTIME_DIR"), "bus"))
+	return err == nil
+}
+
+// setTrayTitle names the icon for tooltips and screen readers.
+func setTrayTitle(title string) { systray.SetTitle(title) }
+
+// DisableBusAutostart keeps Fyne from starting an orphaned D-Bus daemon when there is no
+// session bus.
+func DisableBusAutostart() {
+	if !MayHaveTray() {
+		_ = os.Setenv(busVariable, busDisabled) // cannot fail for a valid name
+	}
+}
+
+// WatchTrayHost reports whether the desktop has a tray, immediately and on every change,
+// until ctx is done.
+func WatchTrayHost(ctx context.Context, report func(hasTray bool)) {
+	if !MayHaveTray() {
+		report(false)
+		return
+	}
+	conn, err := dbus.ConnectSessionBus(dbus.WithContext(ctx))
+	if err != nil {
+		report(false)
+		return
+	}
+	defer conn.Close()
+	signals := make(chan *dbus.Signal, 16)
+	conn.Signal(signals)
+	for _, match := range [][]dbus.MatchOption{
+		{dbus.WithMatchInterface("org.freedesktop.DBus"), dbus.WithMatchMember("NameOwnerChanged"), dbus.WithMatchArg(0, watcherName)},
+		{dbus.WithMatchInterface(watcherName)},
+	} {
+		if err := conn.AddMatchSignalContext(ctx, match...); err != nil {
+			report(false)
+			return
+		}
+	}
+	hasTray := trayHosted(ctx, conn)
+	report(hasTray)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case s, ok := <-signals:
+			if !ok { // the session has ended
+				report(false)
+				return
+			}
+			if !strings.HasPrefix(s.Name, "org.freedesktop.DBus.") && !strings.Contains(s.Name, "Host") {
+				continue // an item was added or removed
+			}
+			if now := trayHosted(ctx, conn); now != hasTray {
+				hasTray = now
+				report(hasTray)
+			}
+		}
+	}
+}
+
+// trayHosted reports whether a tray host is registered.
+func trayHosted(ctx context.Context, conn *dbus.Conn) bool {
+	var owned bool
+	if err := conn.BusObject().CallWithContext(ctx, "org.freedesktop.DBus.NameHasOwner", 0, watcherName).Store(&owned); err != nil || !owned {
+		return false // querying the watcher could start one that has no tray
+	}
+	var hasTray bool
+	err := conn.Object(watcherName, "/StatusNotifierWatcher").CallWithContext(ctx, "org.freedesktop.DBus.Properties.Get", dbus.FlagNoAutoStart,
+		watcherName, "IsStatusNotifierHostRegistered").Store(&hasTray)
+	return err == nil && hasTray
+}

@@ -1,0 +1,126 @@
+package refusals
+
+import (
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// refusalFilter filters refusals by text, code, stream and address.
+type refusalFilter struct {
+	text    *widgets.Entry
+	selects []*fieldSelect
+	clear   *widget.Button
+}
+
+func newRefusalFilter(onChange func()) *refusalFilter {
+	f := &refusalFilter{text: widgets.NewEntry()}
+	f.text.SetPlaceHolder("Filter refusals")
+	f.clear = widgets.NewButton("Clear filters", f.reset)
+	f.clear.Importance = widget.LowImportance
+	f.clear.Hide()
+	update := func() {
+		f.clear.Hidden = !f.active()
+		onChange()
+	}
+	f.text.OnChanged = widgets.GuardArg(func(string) { update() })
+	f.selects = []*fieldSelect{
+		newFieldSelect("All codes", func(r console.Refusal) string { return r.Code }, update),
+		newFieldSelect("All streams", func(r console.Refusal) string { return r.Stream }, update),
+		newFieldSelect("All addresses", func(r console.Refusal) string { return r.Client }, update),
+	}
+	return f
+}
+
+func (f *refusalFilter) controls() []fyne.CanvasObject {
+	list := []fyne.CanvasObject{widgets.FixedWidth(190, f.text)}
+	height := float32(0)
+	for _, p := range f.selects {
+		window := widgets.Outlined(p.choice)
+		height = window.MinSize().Height
+		list = append(list, widgets.FixedWidth(style.SelectWidth, window))
+	}
+	list[0] = widgets.NewContainer(widgets.FixedHeight(height), list[0])
+	return append(list, f.clear)
+}
+
+func (f *refusalFilter) setOptions(all []console.Refusal) {
+	for _, p := range f.selects {
+		p.setOptions(all)
+	}
+}
+
+// active reports whether any condition is set.
+func (f *refusalFilter) active() bool {
+	return f.query() != "" || slices.ContainsFunc(f.selects, (*fieldSelect).active)
+}
+
+func (f *refusalFilter) matches(r console.Refusal) bool {
+	for _, p := range f.selects {
+		if p.active() && p.field(r) != p.choice.Selected {
+			return false
+		}
+	}
+	query := f.query()
+	return query == "" || strings.Contains(strings.ToLower(searchText(r)), query)
+}
+
+func (f *refusalFilter) query() string { return strings.ToLower(strings.TrimSpace(f.text.Text)) }
+
+func (f *refusalFilter) reset() {
+	f.text.SetText("")
+	for _, p := range f.selects {
+		p.choice.SetSelected(p.allLabel)
+	}
+}
+
+// searchText returns the text that the query is matched against.
+func searchText(r console.Refusal) string {
+	e := console.Explain(r)
+	return strings.Join([]string{r.Code, r.Client, r.Stream, r.Key, e.Title, e.What, e.Todo}, "\n")
+}
+
+// fieldSelect is a drop-down list that filters by one field.
+type fieldSelect struct {
+	allLabel string
+	field    func(console.Refusal) string
+	choice   *widget.Select
+}
+
+func newFieldSelect(allLabel string, field func(console.Refusal) string, onChange func()) *fieldSelect {
+	s := &fieldSelect{
+		allLabel: allLabel,
+		field:    field,
+		choice:   widgets.NewSelect([]string{allLabel}, func(string) {}),
+	}
+	s.choice.SetSelected(allLabel)
+	s.choice.OnChanged = widgets.GuardArg(func(string) { onChange() })
+	return s
+}
+
+func (s *fieldSelect) active() bool { return s.choice.Selected != s.allLabel }
+
+// setOptions lists the field's values. The selected one is kept, so that the filter does
+// not change.
+func (s *fieldSelect) setOptions(all []console.Refusal) {
+	var values []string
+	if s.active() {
+		values = append(values, s.choice.Selected)
+	}
+	for _, r := range all {
+		if v := s.field(r); v != "" {
+			values = append(values, v)
+		}
+	}
+	slices.Sort(values)
+	options := append([]string{s.allLabel}, slices.Compact(values)...)
+	if !slices.Equal(s.choice.Options, options) {
+		s.choice.SetOptions(options)
+	}
+}

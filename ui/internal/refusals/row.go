@@ -1,0 +1,100 @@
+package refusals
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// refusalRow shows one refusal.
+type refusalRow struct {
+	navigate                 func(shell.Link)
+	refusal                  console.Refusal
+	code, status, newMark    *widgets.Label
+	title, explanation, meta *widgets.Paragraph
+	fixButton                *widget.Button
+	content                  fyne.CanvasObject
+}
+
+func newRefusalRow(navigate func(shell.Link)) *refusalRow {
+	r := &refusalRow{
+		navigate:    navigate,
+		code:        widgets.NewLabel("", theme.ColorNamePrimary),
+		status:      widgets.Caption(""),
+		newMark:     widgets.NewLabel("", theme.ColorNameError),
+		title:       widgets.NewParagraph("", theme.ColorNameForeground),
+		explanation: widgets.NewParagraph("", theme.ColorNameForeground),
+		meta:        widgets.NewParagraph("", style.ColorMuted),
+	}
+	r.code.SizeName, r.newMark.SizeName = theme.SizeNameCaptionText, theme.SizeNameCaptionText
+	r.title.Style.TextStyle.Bold = true
+	r.fixButton = widgets.NewButton("", func() {
+		if _, to, ok := remedy(r.refusal); ok {
+			r.navigate(to)
+		}
+	})
+	label := widgets.VBox(5, container.NewHBox(widgets.Chip(r.code, style.ColorTint)), r.status, r.newMark)
+	text := widgets.VBox(4, r.title, r.explanation, r.meta)
+	r.content = widgets.Padded(container.NewBorder(nil, nil,
+		widgets.NewContainer(widgets.TopMargin(1), widgets.FixedWidth(150, label)), widgets.NewContainer(widgets.LeftMargin(style.Gap), container.NewVBox(r.fixButton)),
+		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text)), style.Gap, 12)
+	return r
+}
+
+func (r *refusalRow) set(refusal console.Refusal, isNew bool, now time.Time) {
+	r.refusal = refusal
+	e := console.Explain(refusal)
+	r.code.Set(refusal.Code)
+	r.status.Set(fmt.Sprintf("status %d", refusal.Status))
+	r.newMark.Set("")
+	if isNew {
+		r.newMark.Set("● new")
+	}
+	r.title.Set(e.Title)
+	r.explanation.Set(e.What + " " + e.Todo)
+	button, _, ok := remedy(refusal)
+	r.fixButton.SetText(button)
+	r.fixButton.Hidden = !ok
+	r.refreshTimes(now)
+}
+
+func (r *refusalRow) refreshTimes(now time.Time) { r.meta.Set(requestSummary(r.refusal, now)) }
+
+// requestSummary formats the client, action, time and count of a refusal.
+func requestSummary(r console.Refusal, now time.Time) string {
+	parts := []string{r.Client}
+	if r.Key != "" {
+		parts = append(parts, "key "+r.Key)
+	}
+	parts = append(parts, console.Doing(r), format.Ago(r.Last, now))
+	if r.Times > 1 {
+		parts = append(parts, format.Plural(r.Times, "time", "times"))
+	}
+	return strings.Join(parts, " · ")
+}
+
+// remedy returns a label and link if the window has a place to resolve the refusal.
+func remedy(r console.Refusal) (button string, to shell.Link, ok bool) {
+	switch r.Code {
+	case "stream_replaced", "cursor_ahead", "cursor_diverged", "epoch_behind", "wrong_kind", "out_of_place":
+		if r.Space != "" && r.Stream != "" {
+			return "Open stream", shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: r.Space, Name: r.Stream}}, true
+		}
+	case "internal":
+		return "View log", shell.Link{To: shell.ToLog}, true
+	case "storage_full":
+		return "Open data folder", shell.Link{To: shell.ToFolder}, true
+	}
+	return "", shell.Link{}, false
+}

@@ -1,0 +1,158 @@
+package refusals
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/test"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
+	t.Helper()
+	h := screentest.New(t)
+	return screentest.Open(h, New(h.Env, h.Navigate, func(int) {}))
+}
+
+// The filter also searches explanations, and long lists are paged.
+func TestRefusalsFilterAndMore(t *testing.T) {
+	s := newFixture(t)
+	v := s.View
+	var list []console.Refusal
+	for i := range 2*pageSize + 1 {
+		list = append(list, console.Refusal{Code: "epoch_behind", Status: 409, Stream: fmt.Sprint("s", i), Client: "192.0.2.7", Last: s.Now})
+	}
+	list[3].Code = "unauthorized"
+	list[4].Client = "192.0.2.99"
+	v.show(list)
+	if v.visibleRows() != pageSize {
+		t.Errorf("got %d rows, want one page", v.visibleRows())
+	}
+	test.Tap(v.more)
+	test.Tap(v.more)
+	if v.visibleRows() != len(list) || v.more.Visible() {
+		t.Errorf("got %d rows, want %d", v.visibleRows(), len(list))
+	}
+	for _, test := range []struct {
+		filter string
+		want   int
+	}{
+		{"UNAUTH", 1}, {console.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {console.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
+	} {
+		v.filter.text.SetText(test.filter)
+		if len(v.shown) != test.want {
+			t.Errorf("%q shows %d, want %d", test.filter, len(v.shown), test.want)
+		}
+	}
+	uitest.WantText(t, v.body, "No refusals match")
+}
+
+func TestRequestSummary(t *testing.T) {
+	now := time.Now()
+	for _, test := range []struct {
+		refusal console.Refusal
+		want    string
+	}{
+		{
+			console.Refusal{Client: "192.0.2.7", Action: console.ActionWrite, Stream: "notes", Last: now, Times: 1},
+			"192.0.2.7 · write to notes · just now",
+		},
+		{
+			console.Refusal{Client: "192.0.2.7", Key: "a1b2c3d4", Action: console.ActionWait, Stream: "notes", Last: now.Add(-2 * time.Hour), Times: 1200},
+			"192.0.2.7 · key a1b2c3d4 · wait for notes · 2 h ago · 1,200 times",
+		},
+	} {
+		if got := requestSummary(test.refusal, now); got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
+		}
+	}
+}
+
+// Field filters combine, and keep their selection when the list changes.
+func TestRefusalsByField(t *testing.T) {
+	s := newFixture(t)
+	v := s.View
+	list := []console.Refusal{
+		{Code: "cursor_ahead", Stream: "notes", Client: "192.0.2.7", Last: s.Now},
+		{Code: "epoch_behind", Stream: "notes", Client: "192.0.2.9", Last: s.Now},
+		{Code: "epoch_behind", Stream: "calendar", Client: "192.0.2.9", Last: s.Now},
+		{Code: "host_refused", Client: "192.0.2.9", Last: s.Now},
+	}
+	v.show(list)
+	code, stream, client := v.filter.selects[0], v.filter.selects[1], v.filter.selects[2]
+	if diff := cmp.Diff([]string{"All streams", "calendar", "notes"}, stream.choice.Options); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	for _, step := range []struct {
+		pick  *fieldSelect
+		value string
+		want  int
+	}{
+		{code, "epoch_behind", 2}, {stream, "notes", 1}, {client, "192.0.2.7", 0}, {code, "All codes", 1}, {stream, "All streams", 1},
+	} {
+		step.pick.choice.SetSelected(step.value)
+		if len(v.shown) != step.want {
+			t.Errorf("after %q: got %d rows, want %d", step.value, len(v.shown), step.want)
+		}
+	}
+	uitest.WantText(t, v.body, "1 of 4", "Clear filters")
+	v.show(list[1:])
+	if client.choice.Selected != "192.0.2.7" || len(v.shown) != 0 {
+		t.Errorf("selection = %q, want it unchanged", client.choice.Selected)
+	}
+	uitest.WantText(t, v.body, "No refusals match")
+	test.Tap(v.filter.clear)
+	if len(v.shown) != 3 || v.filter.clear.Visible() {
+		t.Errorf("got %d rows without a filter, want 3", len(v.shown))
+	}
+}
+
+func TestRefusalLinks(t *testing.T) {
+	s := newFixture(t)
+	v := s.View
+	v.show([]console.Refusal{
+		{Code: "cursor_ahead", Space: format.DefaultSpace, Stream: "notes", Last: s.Now}, {Code: "not_found", Last: s.Now}, {Code: "internal", Last: s.Now},
+	})
+	if v.rows[1].fixButton.Visible() {
+		t.Errorf("unexpected button %q", v.rows[1].fixButton.Text)
+	}
+	test.Tap(v.rows[0].fixButton)
+	test.Tap(v.rows[2].fixButton)
+	want := []shell.Link{{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}}, {To: shell.ToLog}}
+	if !slices.Equal(s.Links, want) {
+		t.Errorf("links = %+v, want %+v", s.Links, want)
+	}
+}
+
+func TestFilterBarLayout(t *testing.T) {
+	box := func(width float32) *canvas.Rectangle {
+		r := canvas.NewRectangle(nil)
+		r.SetMinSize(fyne.NewSize(width, 30))
+		return r
+	}
+	corner, body, a, b, c := box(100), box(50), box(200), box(200), box(200)
+	for _, test := range []struct {
+		width float32
+		b, c  fyne.Position
+		top   float32
+	}{
+		{800, fyne.NewPos(208, 0), fyne.NewPos(416, 0), 46},
+		{600, fyne.NewPos(208, 0), fyne.NewPos(0, 38), 84},
+		{320, fyne.NewPos(0, 38), fyne.NewPos(0, 76), 122},
+	} {
+		filterBarLayout{}.Layout([]fyne.CanvasObject{corner, body, a, b, c}, fyne.NewSize(test.width, 500))
+		if b.Position() != test.b || c.Position() != test.c || body.Position().Y != test.top {
+			t.Errorf("width %v: filters at %v and %v, body at %v", test.width, b.Position(), c.Position(), body.Position().Y)
+		}
+	}
+}

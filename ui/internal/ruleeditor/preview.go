@@ -1,0 +1,108 @@
+package ruleeditor
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+)
+
+// previewFunc computes a preview in the background.
+type previewFunc func(context.Context) (string, error)
+
+// livePreview computes one preview at a time and reports only the latest request.
+type livePreview struct {
+	env      *shell.Env
+	onResult func(string, error)
+
+	next   previewFunc        // waits for the running preview to end
+	stale  bool               // the running preview was superseded
+	cancel context.CancelFunc // nil while idle
+}
+
+// request supersedes all earlier requests. A nil f only cancels them.
+func (p *livePreview) request(f previewFunc) {
+	if p.cancel != nil {
+		p.next, p.stale = f, true
+		p.cancel()
+		return
+	}
+	p.next, p.stale = nil, false
+	if f == nil {
+		return
+	}
+	p.cancel = p.env.RunCancellable(func(ctx context.Context) (func(), error) {
+		result, err := f(ctx)
+		return func() { p.finish(result, nil) }, err
+	}, func(err error) { p.finish("", err) })
+}
+
+func (p *livePreview) finish(result string, err error) {
+	p.cancel = nil
+	if p.stale {
+		p.request(p.next)
+		return
+	}
+	p.onResult(result, err)
+}
+
+// dryRunSummary describes the result of a rule's dry run.
+func dryRunSummary(t console.Trial, now time.Time) string {
+	if t.Events == 0 {
+		return "The stream has no events to test this rule on."
+	}
+	span := "in the last " + strings.TrimPrefix(roundedDuration(now.Sub(t.Since)), "1 ")
+	text := "Would not have fired " + span + "."
+	if t.Fired > 0 {
+		text = fmt.Sprintf("Would have fired %s %s, last %s.", format.Plural(t.Fired, "time", "times"), span, pastTime(t.Latest, now))
+	}
+	if t.Fired == 1 {
+		text = fmt.Sprintf("Would have fired once %s, %s.", span, pastTime(t.Latest, now))
+	}
+	if t.Errors > 0 {
+		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), format.Sentence(t.Error))
+	}
+	return text
+}
+
+// ticksSummary lists the next ticks of a schedule.
+func ticksSummary(ticks []time.Time) string {
+	layout := "Mon 2006-01-02 15:04"
+	if len(ticks) > 1 && ticks[1].Sub(ticks[0]) < time.Minute {
+		layout += ":05"
+	}
+	parts := make([]string, len(ticks))
+	for i, at := range ticks {
+		parts[i] = at.Local().Format(layout)
+	}
+	return "Next ticks (local time): " + strings.Join(parts, ", ") + "."
+}
+
+// roundedDuration formats d in whole minutes, hours or days.
+func roundedDuration(d time.Duration) string {
+	switch {
+	case d < time.Hour:
+		return format.Plural(max(1, int(d.Round(time.Minute)/time.Minute)), "minute", "minutes")
+	case d < 2*format.Day:
+		return format.Plural(int(d.Round(time.Hour)/time.Hour), "hour", "hours")
+	default:
+		return format.Plural(int(d.Round(format.Day)/format.Day), "day", "days")
+	}
+}
+
+// pastTime formats t as in "on Tuesday 18:02".
+func pastTime(t, now time.Time) string {
+	t, now = t.Local(), now.Local()
+	switch {
+	case now.Sub(t) < format.Day && t.YearDay() == now.YearDay():
+		return "today at " + t.Format("15:04")
+	case now.Sub(t) < 6*format.Day:
+		return "on " + t.Format("Monday 15:04")
+	default:
+		return "on " + t.Format("2006-01-02 15:04")
+	}
+}

@@ -1,0 +1,166 @@
+package settings
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const maxListedBackups = 5
+
+// backups shows the existing backups, the "Back up now" button and the backup settings.
+type backups struct {
+	env    *shell.Env
+	state  console.Backups
+	loaded bool
+
+	form    *backupForm
+	task    *shell.ProgressTask
+	times   *widgets.Paragraph // last and next backup
+	message *widgets.Paragraph // progress or result of a manual backup
+	failed  *widgets.Paragraph
+	kept    *fyne.Container
+	content fyne.CanvasObject
+}
+
+func newBackups(env *shell.Env, apply func(c console.BackupChange, status *widgets.Paragraph, onError func(error))) *backups {
+	v := &backups{
+		env:     env,
+		form:    newBackupForm(apply),
+		times:   widgets.NewParagraph("", theme.ColorNameForeground),
+		message: widgets.NewParagraph("", theme.ColorNameForeground),
+		failed:  widgets.NewParagraph("", theme.ColorNameError),
+		kept:    widgets.VBox(3),
+	}
+	v.task = shell.NewProgressTask(env, "Back up now", v.start)
+	v.task.OnProgress, v.task.OnFailure, v.task.OnResize = v.showProgress, v.showFailure, v.refresh
+	v.message.Hide()
+	v.failed.Hide()
+	v.content = widgets.VBox(0,
+		formRow("Status", "Backups are complete and verified", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
+		widget.NewSeparator(),
+		v.form.content,
+	)
+	return v
+}
+
+// start creates a backup in the background.
+func (v *backups) start() {
+	v.setMessage("Backing up…", style.ColorMuted)
+	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		b, err := v.env.Console.BackUp(ctx, "", progress)
+		return func() {
+			v.setMessage(fmt.Sprintf("Backed up and verified %s in %s.", format.Plural(b.Entries, "entry", "entries"),
+				format.Plural(b.Streams, "stream", "streams")), theme.ColorNameSuccess)
+			v.env.Reload()
+		}, err
+	})
+}
+
+func (v *backups) showProgress(done, total uint64) {
+	v.setMessage(backupProgress(done, total), style.ColorMuted)
+}
+
+// backupProgress formats the progress of a backup. The total counts each byte twice:
+// once written, once verified.
+func backupProgress(done, total uint64) string {
+	if done < total/2 {
+		return fmt.Sprintf("Writing… %s of %s", format.ByteSize(done), format.ByteSize(total/2))
+	}
+	return fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done-total/2), format.ByteSize(total/2))
+}
+
+func (v *backups) showFailure(err error) {
+	if errors.Is(err, context.Canceled) {
+		v.setMessage("Backup cancelled. Earlier backups are unchanged.", style.ColorMuted)
+		return
+	}
+	v.setMessage(format.Sentence("backup failed: "+err.Error()), theme.ColorNameError)
+}
+
+func (v *backups) setMessage(text string, color fyne.ThemeColorName) {
+	v.message.SetColored(text, color)
+	v.message.Hidden = text == ""
+	v.refresh()
+}
+
+func (v *backups) show(state console.Backups, values console.BackupValues) {
+	v.form.show(values)
+	if v.loaded && reflect.DeepEqual(v.state, state) {
+		return
+	}
+	v.state, v.loaded = state, true
+	v.failed.Set(state.Failed)
+	v.failed.Hidden = state.Failed == ""
+	v.kept.Objects = nil
+	for _, b := range state.Kept[:min(len(state.Kept), maxListedBackups)] {
+		line := widgets.Caption(backupLine(b))
+		line.Truncate = true
+		v.kept.Add(line)
+	}
+	if more := len(state.Kept) - maxListedBackups; more > 0 {
+		v.kept.Add(widgets.Caption("and " + format.Plural(more, "older backup", "older backups")))
+	}
+	v.refreshTimes()
+	v.refresh()
+}
+
+func (v *backups) refreshTimes() {
+	if v.loaded {
+		v.times.Set(backupTimes(v.state, v.env.Now()))
+	}
+}
+
+func (v *backups) refresh() { v.content.Refresh() }
+
+// backupTimes describes the last and the next backup.
+func backupTimes(b console.Backups, now time.Time) string {
+	last := "Last backup: never"
+	if !b.Last.IsZero() {
+		last = "Last backup: " + format.Ago(b.Last, now)
+	}
+	switch {
+	case b.Running:
+		return last + ". A backup is running."
+	case b.Next.IsZero():
+		return last + ". Automatic backups are off."
+	case !b.Next.After(now):
+		return last + ". Next: now."
+	default:
+		return last + ". Next: " + nextAt(b.Next, now) + "."
+	}
+}
+
+// nextAt formats a future time, with the date unless it is today.
+func nextAt(t, now time.Time) string {
+	t, now = t.Local(), now.Local()
+	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
+		return t.Format("15:04")
+	}
+	return t.Format("2006-01-02 15:04")
+}
+
+func backupLine(b console.Backup) string {
+	parts := []string{b.Made.Local().Format("2006-01-02 15:04"), format.ByteSize(b.Bytes), format.Plural(b.Streams, "stream", "streams")}
+	if b.Encrypted {
+		parts = append(parts, "encrypted")
+	}
+	if n := len(b.Lacking); n > 0 {
+		parts = append(parts, "omits "+format.Plural(n, "corrupt stream", "corrupt streams"))
+	}
+	return strings.Join(parts, " · ")
+}

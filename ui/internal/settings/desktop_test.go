@@ -1,0 +1,67 @@
+package settings
+
+import (
+	"errors"
+	"log/slog"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// Each change is sent immediately, and a rejected one is reverted. Reloading sends
+// nothing.
+func TestDesktopSettings(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	s.Reload()
+	if len(s.Applied) != 0 {
+		t.Fatalf("unexpected changes: %+v", s.Applied)
+	}
+	var applied int
+	v.env.OnSettingsChanged = func(console.Values) { applied++ }
+	v.desktop.login.SetChecked(true)
+	v.desktop.tray.SetChecked(true)
+	v.desktop.theme.SetSelected("Dark")
+	v.desktop.level.SetSelected("Errors only")
+	s.Reply = "Settings saved."
+	s.Values.Login = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Values.Theme = console.Value[console.Theme]{Value: console.ThemeDark, Origin: console.OriginFile}
+	s.Values.LogLevel = console.Value[slog.Level]{Value: slog.LevelError, Origin: console.OriginFile}
+	s.Drain()
+	on, dark, level := true, console.ThemeDark, slog.LevelError
+	if diff := cmp.Diff([]console.Change{
+		{DesktopChange: console.DesktopChange{Login: &on}},
+		{DesktopChange: console.DesktopChange{Tray: &on}},
+		{DesktopChange: console.DesktopChange{Theme: &dark}},
+		{DesktopChange: console.DesktopChange{LogLevel: &level}},
+	}, s.Applied); diff != "" {
+		t.Errorf("changes (-want +got):\n%s", diff)
+	}
+	uitest.WantText(t, v.desktop.content, s.Reply, "startup applications", "Saved in settings.json.")
+	if applied != 4 {
+		t.Errorf("got %d change callbacks, want 4", applied)
+	}
+
+	s.Err = errors.New("the folder is read-only")
+	v.desktop.login.SetChecked(false)
+	s.Drain()
+	if !v.desktop.login.Checked {
+		t.Error("a rejected change was not reverted")
+	}
+	uitest.WantText(t, v.desktop.content, "The folder is read-only.")
+}
+
+// A log level from a flag is read-only.
+func TestFixedLevel(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.LogLevel = console.Value[slog.Level]{Value: slog.LevelDebug + 1, Origin: console.OriginFlag}
+	_, v := openSettings(t, values)
+	uitest.WantText(t, v.desktop.content, "DEBUG+1", "Set on the command line")
+	if v.desktop.levelFrame.Visible() {
+		t.Error("a fixed level can be changed")
+	}
+}

@@ -1,0 +1,323 @@
+// Package settings implements the Settings screen, including backups and the log.
+package settings
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// Screen edits the settings. Text fields take effect on Save. Checkboxes and desktop
+// options take effect immediately.
+type Screen struct {
+	env    *shell.Env
+	window fyne.Window
+	values console.Values // currently in effect
+	loaded bool
+
+	name, port   *textSetting
+	interfaces   *textSetting
+	advertise    *textSetting
+	runDays      *textSetting // retention of finished runs
+	maxRuns      *textSetting
+	open         *widget.Check
+	openFixed    *widgets.Label
+	openOrigin   *widgets.Paragraph
+	openStatus   *widgets.Paragraph
+	warning      *widgets.Paragraph
+	folder       *widget.Label
+	save         *widget.Button
+	status       *widgets.Paragraph
+	backups      *backups
+	systemEvents *systemEventSettings
+	desktop      *desktopSettings
+	log          *logPane
+	form         fyne.CanvasObject
+	body         *fyne.Container
+	updating     bool // suppresses callbacks during programmatic changes
+
+	HasTray func() bool // reports whether the desktop has a tray
+}
+
+// New returns the Settings screen. Set isService if the relay outlives the window.
+func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Screen {
+	v := &Screen{env: env, window: window, HasTray: func() bool { return false }}
+	v.name, v.port = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.interfaces, v.advertise = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.runDays, v.maxRuns = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
+	v.interfaces.entry.SetPlaceHolder("All local networks")
+	v.advertise.entry.SetPlaceHolder("This machine's addresses")
+	v.open = widgets.NewCheck("Allow access from this network", v.openSwitched)
+	v.openFixed = widgets.NewLabel("", theme.ColorNameForeground)
+	v.openOrigin = widgets.SmallPrint("")
+	v.openStatus = widgets.NewParagraph("", theme.ColorNameForeground)
+	v.openStatus.Hide()
+	v.warning = widgets.NewParagraph(shell.OpenWarning, theme.ColorNameError)
+	v.folder = widget.NewLabel(folder)
+	v.folder.Selectable = true
+	v.folder.Wrapping = fyne.TextWrapBreak
+	show := widgets.NewIconButton("Open folder", theme.FolderOpenIcon(), v.OpenFolder)
+	v.save = widgets.NewButton("Save", v.saveChanges)
+	v.save.Importance = widget.HighImportance
+	v.save.Disable()
+	v.status = widgets.NewParagraph("", theme.ColorNameForeground)
+	v.backups = newBackups(env, func(c console.BackupChange, status *widgets.Paragraph, onError func(error)) {
+		v.apply(console.Change{BackupChange: c}, status, onError)
+	})
+	v.systemEvents = newSystemEventSettings(v.changeMuted)
+	v.desktop = newDesktopSettings(isService, v.changeDesktop, v.ShowLog)
+	v.log = newLogPane(env, v.showForm)
+
+	short := func(field *textSetting) fyne.CanvasObject {
+		return container.NewBorder(nil, nil, widgets.FixedWidth(110, field.stack), nil)
+	}
+	v.form = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
+		widgets.Section("Relay", widgets.Unpadded(widgets.VBox(0,
+			formRow("Name", "Shown to other devices", v.name.stack, v.name.origin),
+			widget.NewSeparator(),
+			formRow("Port", "0 picks a free port", short(v.port), v.port.origin),
+			widget.NewSeparator(),
+			formRow("Network access", "Who can connect", widgets.HBoxLeft(container.NewStack(v.open, v.openFixed)), v.warning, v.openOrigin, v.openStatus),
+			widget.NewSeparator(),
+			formRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.stack, v.interfaces.origin),
+			widget.NewSeparator(),
+			formRow("Announced addresses", "Sent to devices on the network", v.advertise.stack, v.advertise.origin),
+			widget.NewSeparator(),
+			formRow("Keep rule history for", "Days; 0 keeps it forever", short(v.runDays), v.runDays.origin),
+			widget.NewSeparator(),
+			formRow("Rule history limit", "Number of runs; 0 keeps all", short(v.maxRuns), v.maxRuns.origin),
+			widget.NewSeparator(),
+			formRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), widgets.Unindented(v.folder))),
+			widget.NewSeparator(),
+			widgets.Padded(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, widgets.Padded(v.status, style.Gap, 7)), style.Gap, 12),
+		))),
+		widgets.Section("Backups", widgets.Unpadded(v.backups.content)),
+		widgets.Section(format.SystemStreamTitle, widgets.Unpadded(v.systemEvents.content)),
+		widgets.Section("Desktop", widgets.Unpadded(v.desktop.content)),
+	))))
+	v.body = container.NewStack(v.form)
+	return v
+}
+
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Settings" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.body }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return false }
+
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() { v.backups.refreshTimes() }
+
+// Load implements shell.Screen.
+func (v *Screen) Load(ctx context.Context) (func(), error) {
+	values, err := v.env.Console.Settings(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the settings: %w", err)
+	}
+	backups, err := v.env.Console.Backups(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list backups: %w", err)
+	}
+	lines, err := v.env.Console.Log(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the log: %w", err)
+	}
+	return func() {
+		v.show(values)
+		v.backups.show(backups, values.BackupValues)
+		v.log.show(lines)
+	}, nil
+}
+
+func (v *Screen) show(values console.Values) {
+	v.desktop.updateTrayHint(v.HasTray())
+	if v.loaded && reflect.DeepEqual(values, v.values) {
+		return
+	}
+	v.values, v.loaded = values, true
+	v.name.show(values.Name.Value, values.Name.Origin, values.Name.Fixed())
+	v.port.show(strconv.Itoa(values.Port.Value), values.Port.Origin, values.Port.Fixed())
+	v.interfaces.showList(values.Interfaces)
+	v.advertise.showList(values.Advertise)
+	v.runDays.show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
+	v.maxRuns.show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
+	v.openOrigin.SetOrHide(originNote(values.Open.Origin))
+	v.folder.SetText(values.Folder.Value)
+	v.open.Hidden, v.openFixed.Hidden = values.Open.Fixed(), !values.Open.Fixed()
+	v.setOpen(values.Open.Value)
+	if values.Open.Value {
+		v.openFixed.SetColored("Allow access from this network", theme.ColorNameError)
+		v.warning.SetColored(shell.OpenWarning, theme.ColorNameError)
+	} else {
+		v.openFixed.SetColored("This machine only", theme.ColorNameForeground)
+		v.warning.SetColored("Only apps on this machine can connect.", style.ColorMuted)
+	}
+	v.systemEvents.show(values.Untold)
+	v.desktop.show(values.Desktop)
+	v.onEdit()
+	v.body.Refresh()
+}
+
+// setOpen sets the checkbox without triggering its callback.
+func (v *Screen) setOpen(on bool) {
+	v.updating = true
+	v.open.SetChecked(on)
+	v.updating = false
+}
+
+// openSwitched applies the network checkbox, after confirmation when turning it on. It
+// does not wait for Save, because a confirmation without effect would mislead.
+func (v *Screen) openSwitched(on bool) {
+	if v.updating {
+		return
+	}
+	if !on {
+		v.SetNetworkOpen(false, v.openFailed)
+		return
+	}
+	shell.ConfirmOpenNetwork(v.window, func(yes bool) {
+		if yes {
+			v.SetNetworkOpen(true, v.openFailed)
+		} else {
+			v.setOpen(false)
+		}
+	})
+}
+
+// SetNetworkOpen turns network access on or off without confirmation.
+func (v *Screen) SetNetworkOpen(on bool, onError func(error)) {
+	v.openStatus.SetColored("Saving…", style.ColorMuted)
+	v.openStatus.Show()
+	v.apply(console.Change{Open: &on}, v.openStatus, onError)
+}
+
+func (v *Screen) openFailed(err error) {
+	v.setOpen(v.values.Open.Value)
+	v.openStatus.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
+}
+
+// onEdit enables Save if the form has changes.
+func (v *Screen) onEdit() {
+	if v.save == nil || !v.loaded {
+		return
+	}
+	if change, err := v.change(); err == nil && reflect.ValueOf(change).IsZero() {
+		v.save.Disable()
+	} else {
+		v.save.Enable()
+	}
+	v.status.Set("")
+}
+
+// change returns the edited values. Unchanged fields are nil.
+func (v *Screen) change() (change console.Change, err error) {
+	change = console.Change{
+		Name:       v.name.changed(),
+		Interfaces: v.interfaces.changedList(),
+		Advertise:  v.advertise.changedList(),
+	}
+	if change.Port, err = v.port.changedNumber(16, "port", "enter a number from 0 to 65535"); err != nil {
+		return change, err
+	}
+	if change.RunsKeepDays, err = v.runDays.changedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever"); err != nil {
+		return change, err
+	}
+	change.RunsKeep, err = v.maxRuns.changedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
+	return change, err
+}
+
+func (v *Screen) saveChanges() {
+	change, err := v.change()
+	if err != nil {
+		v.showError(err)
+		return
+	}
+	v.save.Disable()
+	v.status.SetColored("Saving…", style.ColorMuted)
+	v.apply(change, v.status, func(err error) { v.onEdit(); v.showError(err) })
+}
+
+func (v *Screen) changeDesktop(change console.DesktopChange) {
+	v.apply(console.Change{DesktopChange: change}, v.desktop.status, func(err error) {
+		v.desktop.show(v.values.Desktop)
+		v.desktop.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
+	})
+}
+
+func (v *Screen) changeMuted(muted []console.Happening) {
+	v.apply(console.Change{Untold: &muted}, v.systemEvents.status, func(err error) {
+		v.systemEvents.show(v.values.Untold)
+		v.systemEvents.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
+	})
+}
+
+// apply saves a change in the background and shows the relay's reply in status.
+func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError func(error)) {
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		reply, err := v.env.Console.Change(ctx, change)
+		if err != nil {
+			return nil, err
+		}
+		values, err := v.env.Console.Settings(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return func() {
+			v.show(values)
+			v.backups.form.show(values.BackupValues)
+			v.env.OnSettingsChanged(values)
+			status.SetColored(reply, theme.ColorNameForeground)
+			v.env.Reload() // also update the status bar
+		}, nil
+	}, onError)
+}
+
+func (v *Screen) showError(err error) {
+	v.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
+}
+
+// ShowLog replaces the form with the log.
+func (v *Screen) ShowLog() {
+	v.log.focus()
+	v.setBody(v.log.content)
+}
+
+func (v *Screen) showForm() { v.setBody(v.form) }
+
+func (v *Screen) setBody(o fyne.CanvasObject) {
+	v.body.Objects = []fyne.CanvasObject{o}
+	v.body.Refresh()
+}
+
+// OpenFolder opens the data folder in the file manager.
+func (v *Screen) OpenFolder() {
+	folder, err := filepath.Abs(v.folder.Text)
+	if err == nil {
+		slashed := filepath.ToSlash(folder)
+		if !strings.HasPrefix(slashed, "/") {
+			slashed = "/" + slashed // a drive letter is part of the path (RFC 8089, E.2)
+		}
+		err = fyne.CurrentApp().OpenURL(&url.URL{Scheme: "file", Path: slashed})
+	}
+	if err != nil {
+		v.showError(fmt.Errorf("cannot open the folder: %w", err))
+	}
+}

@@ -1,0 +1,199 @@
+package settings
+
+import (
+	"errors"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
+	t.Helper()
+	h := screentest.New(t)
+	return screentest.Open(h, New(h.Env, h.Frame, "", false))
+}
+
+func openSettings(t *testing.T, values console.Values) (*screentest.Fixture[*Screen], *Screen) {
+	t.Helper()
+	s := newFixture(t)
+	s.Values = values
+	s.Reload()
+	return s, s.View
+}
+
+func TestSaveSendsWhatChanged(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	uitest.WantText(t, v.body, "shelf", "2451", "/data", "Only apps on this machine")
+	if !v.save.Disabled() {
+		t.Error("Save is enabled without changes")
+	}
+	v.port.entry.SetText(" 2452 ")
+	s.Reply = "Hearth listens on port 2452 now."
+	test.Tap(v.save)
+	s.Values.Port = console.Value[int]{Value: 2452, Origin: console.OriginFile}
+	s.Drain()
+	port := 2452
+	if diff := cmp.Diff([]console.Change{{Port: &port}}, s.Applied); diff != "" {
+		t.Errorf("changes (-want +got):\n%s", diff)
+	}
+	uitest.WantText(t, v.body, s.Reply)
+	if !v.save.Disabled() {
+		t.Error("Save is enabled after saving")
+	}
+}
+
+func TestUnsavedNote(t *testing.T) {
+	_, v := openSettings(t, screentest.DefaultSettings)
+	uitest.WantNoText(t, v.body, "Not saved yet.")
+	v.name.entry.SetText("Another")
+	uitest.WantText(t, v.name.origin, "Not saved yet.")
+	v.name.entry.SetText(screentest.DefaultSettings.Name.Value)
+	uitest.WantText(t, v.name.origin, originNote(screentest.DefaultSettings.Name.Origin))
+}
+
+// Invalid and rejected values show an error and stay in the form.
+func TestSaveErrors(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	for _, typed := range []string{"http", "-1", "65536", ""} {
+		v.port.entry.SetText(typed)
+		test.Tap(v.save)
+		s.Drain()
+		uitest.WantText(t, v.body, "a number from 0 to 65535")
+	}
+	if len(s.Applied) != 0 {
+		t.Errorf("unexpected changes: %+v", s.Applied)
+	}
+	v.port.entry.SetText("80")
+	s.Err = errors.New("port 80 is taken by another program")
+	test.Tap(v.save)
+	s.Drain()
+	uitest.WantText(t, v.body, "Port 80 is taken by another program.")
+	if v.port.entry.Text != "80" || v.save.Disabled() {
+		t.Error("the form lost its input")
+	}
+}
+
+func TestRunRetention(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.RunsKeepDays, values.RunsKeep = console.Value[int]{Value: 30}, console.Value[int]{Value: 100_000}
+	s, v := openSettings(t, values)
+	uitest.WantText(t, v.body, "0 keeps it forever", "30", "100000")
+	v.runDays.entry.SetText("a week")
+	test.Tap(v.save)
+	uitest.WantText(t, v.body, "0 to keep runs forever")
+	v.runDays.entry.SetText("0")
+	v.maxRuns.entry.SetText("-1")
+	test.Tap(v.save)
+	uitest.WantText(t, v.body, "0 to keep all")
+	v.maxRuns.entry.SetText("500")
+	test.Tap(v.save)
+	s.Drain()
+	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0), RunsKeep: new(500)}}}
+	if diff := cmp.Diff(want, s.Applied); diff != "" {
+		t.Errorf("changes (-want +got):\n%s", diff)
+	}
+}
+
+// Values from flags or the environment are read-only.
+func TestFixedSettings(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.Name.Origin = console.OriginEnvironment
+	values.Port.Origin = console.OriginFlag
+	values.Open = console.Value[bool]{Value: true, Origin: console.OriginFlag}
+	_, v := openSettings(t, values)
+	if v.name.entry.Visible() || v.port.entry.Visible() || v.open.Visible() {
+		t.Error("a fixed setting can be changed")
+	}
+	uitest.WantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow access from this network", shell.OpenWarning)
+	if !v.save.Disabled() {
+		t.Error("Save is enabled without changes")
+	}
+}
+
+// A reload preserves unsaved input.
+func TestTypingIsKept(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	v.name.entry.SetText("attic")
+	s.Values.Port.Value = 2460 // changed elsewhere
+	s.Reload()
+	if v.name.entry.Text != "attic" || v.port.entry.Text != "2460" {
+		t.Errorf("got %q and %q, want attic and 2460", v.name.entry.Text, v.port.entry.Text)
+	}
+	change, err := v.change()
+	name := "attic"
+	if diff := cmp.Diff(console.Change{Name: &name}, change); diff != "" || err != nil {
+		t.Errorf("change (-want +got):\n%s%v", diff, err)
+	}
+}
+
+// Lists are separated by commas or spaces. An empty field clears the list.
+func TestListSettings(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.Interfaces = console.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: console.OriginFile}
+	values.Advertise = console.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: console.OriginFlag}
+	_, v := openSettings(t, values)
+	uitest.WantText(t, v.body, "eth0, !eth1", "192.0.2.1")
+	for _, test := range []struct {
+		typed string
+		want  []string
+	}{{" eth0,wlan0  eth2,", []string{"eth0", "wlan0", "eth2"}}, {"", []string{}}} {
+		v.interfaces.entry.SetText(test.typed)
+		change, err := v.change()
+		if diff := cmp.Diff(console.Change{Interfaces: &test.want}, change); diff != "" || err != nil {
+			t.Errorf("input %q (-want +got):\n%s%v", test.typed, diff, err)
+		}
+	}
+}
+
+// Allowing network access needs confirmation but no Save. Turning it off needs neither.
+func TestOpenIsConfirmed(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	button := func(text string) *widget.Button { return uitest.FindButton(t, s.Canvas.Overlays().Top(), text) }
+
+	v.open.SetChecked(true)
+	if s.Canvas.Overlays().Top() == nil {
+		t.Fatal("no confirmation dialog")
+	}
+	test.Tap(button("Cancel"))
+	if v.open.Checked || len(s.Applied) > 0 {
+		t.Error("network access was allowed after Cancel")
+	}
+	v.open.SetChecked(true)
+	test.Tap(button("Allow"))
+	s.Values.Open = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Drain()
+	if v.warning.Style.ColorName != theme.ColorNameError {
+		t.Error("the warning is not red")
+	}
+	if len(s.Applied) != 1 || s.Applied[0].Open == nil || !*s.Applied[0].Open {
+		t.Fatalf("unexpected changes: %+v", s.Applied)
+	}
+	v.open.SetChecked(false)
+	if s.Canvas.Overlays().Top() != nil {
+		t.Error("turning access off asked for confirmation")
+	}
+	s.Drain()
+	if len(s.Applied) != 2 || *s.Applied[1].Open {
+		t.Errorf("unexpected changes: %+v", s.Applied)
+	}
+}
+
+// The wheel scrolls the form even over a text field.
+func TestWheelOverField(t *testing.T) {
+	s, v := openSettings(t, screentest.DefaultSettings)
+	at := func() fyne.Position { return fyne.CurrentApp().Driver().AbsolutePositionForObject(v.name.entry) }
+	before := at()
+	test.Scroll(s.Canvas, before.AddXY(20, 10), 0, -60)
+	if after := at(); after.Y >= before.Y {
+		t.Errorf("the wheel moved the field by %v", after.Y-before.Y)
+	}
+}

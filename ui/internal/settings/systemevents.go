@@ -1,0 +1,69 @@
+package settings
+
+import (
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/widgets"
+)
+
+var systemEventOptions = []widgets.Option[console.Happening]{
+	{Value: console.HappeningCreated, Name: "New streams"},
+	{Value: console.HappeningMoved, Name: "New entries"},
+	{Value: console.HappeningRefusals, Name: "Refused requests"},
+	{Value: console.HappeningBackups, Name: "Backups"},
+	{Value: console.HappeningChecks, Name: "Verification results"},
+	{Value: console.HappeningDisk, Name: "Disk space"},
+}
+
+// systemEventSettings selects the system events that the relay publishes.
+type systemEventSettings struct {
+	checks  map[console.Happening]*widget.Check
+	muted   []console.Happening // currently in effect
+	origin  *widgets.Paragraph
+	status  *widgets.Paragraph
+	content fyne.CanvasObject
+
+	onChange func(muted []console.Happening)
+	updating bool // suppresses callbacks during programmatic changes
+}
+
+func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEventSettings {
+	v := &systemEventSettings{
+		checks: make(map[console.Happening]*widget.Check), onChange: onChange,
+		origin: widgets.SmallPrint(""), status: widgets.NewParagraph("", theme.ColorNameForeground),
+	}
+	kinds := widgets.VBox(0)
+	for _, kind := range systemEventOptions {
+		v.checks[kind.Value] = widgets.NewCheck(kind.Name, func(on bool) { v.onSwitch(kind.Value, on) })
+		kinds.Add(widgets.HBoxLeft(v.checks[kind.Value]))
+	}
+	v.content = formRow("Events to record", "Published to the _relay stream", kinds, v.origin, v.status)
+	return v
+}
+
+func (v *systemEventSettings) onSwitch(kind console.Happening, on bool) {
+	if v.updating {
+		return
+	}
+	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k console.Happening) bool { return k == kind })
+	if !on {
+		muted = append(muted, kind)
+	}
+	v.status.Set("")
+	v.onChange(muted)
+}
+
+func (v *systemEventSettings) show(muted console.Value[[]console.Happening]) {
+	v.updating = true
+	defer func() { v.updating = false }()
+	v.muted = muted.Value
+	for kind, check := range v.checks {
+		check.SetChecked(!slices.Contains(v.muted, kind))
+	}
+	v.origin.SetOrHide(originNote(muted.Origin))
+}

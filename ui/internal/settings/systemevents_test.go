@@ -1,0 +1,44 @@
+package settings
+
+import (
+	"errors"
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// Each checkbox takes effect immediately, and a rejected change is reverted.
+func TestSystemEventSettings(t *testing.T) {
+	if diff := cmp.Diff(len(console.Happenings()), len(systemEventOptions)); diff != "" {
+		t.Fatalf("number of checkboxes (-want +got):\n%s", diff)
+	}
+	values := screentest.DefaultSettings
+	values.Untold = console.Value[[]console.Happening]{Value: []console.Happening{console.HappeningChecks}, Origin: console.OriginFile}
+	s, v := openSettings(t, values)
+	onToggle, checks := v.systemEvents.checks[console.HappeningMoved], v.systemEvents.checks[console.HappeningChecks]
+	if checks.Checked || !onToggle.Checked {
+		t.Fatalf("checks = %v, moved = %v; want false, true", checks.Checked, onToggle.Checked)
+	}
+	s.Reply = "Muted: checks, streams_moved."
+	test.Tap(onToggle)
+	both := []console.Happening{console.HappeningChecks, console.HappeningMoved}
+	s.Values.Untold.Value = both
+	s.Drain()
+	if diff := cmp.Diff([]console.Change{{Untold: &both}}, s.Applied); diff != "" {
+		t.Errorf("changes (-want +got):\n%s", diff)
+	}
+	uitest.WantText(t, v.systemEvents.content, s.Reply)
+
+	s.Err = errors.New("cannot save the settings")
+	test.Tap(checks)
+	s.Drain()
+	uitest.WantText(t, v.systemEvents.content, "Cannot save the settings.")
+	if checks.Checked {
+		t.Error("a rejected change was not reverted")
+	}
+}

@@ -1,0 +1,64 @@
+// Package shell connects screens to the main window and the relay: shared dependencies,
+// navigation and background work.
+package shell
+
+import (
+	"context"
+	"time"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/relay/console"
+)
+
+// Screen is one page of the main window.
+type Screen interface {
+	Title() string
+	Content() fyne.CanvasObject
+
+	// Load reads the screen's data off the UI thread and returns a function that displays
+	// it.
+	Load(ctx context.Context) (show func(), err error)
+
+	// RefreshTimes updates relative times such as "2 min ago".
+	RefreshTimes()
+
+	// NeedsPolling reports whether the data changes without a signal from the console.
+	NeedsPolling() bool
+}
+
+// AsyncFunc runs work in the background and the returned function on the UI thread. If
+// work fails or panics, it calls onError on the UI thread instead.
+type AsyncFunc func(work func(ctx context.Context) (show func(), err error), onError func(error))
+
+// RunCancellable is like RunAsync but returns a function that cancels the context of
+// work. The callbacks run even after cancellation.
+func (e *Env) RunCancellable(work func(context.Context) (func(), error), onError func(error)) context.CancelFunc {
+	signal, cancel := context.WithCancel(context.Background())
+	e.RunAsync(func(ctx context.Context) (func(), error) {
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		defer context.AfterFunc(signal, stop)()
+		return work(ctx)
+	}, onError)
+	return cancel
+}
+
+// Env holds the dependencies of all views.
+type Env struct {
+	Console           console.Console
+	RunAsync          AsyncFunc
+	Now               func() time.Time
+	Reload            func()                  // requests an immediate reload
+	KeepRendering     func() (release func()) // suspends the render throttle for an animation
+	OnSettingsChanged func(console.Values)    // called after settings are saved
+
+	// OpenStream shows a stream on the Streams screen.
+	OpenStream func(console.StreamRef)
+}
+
+// StreamPageSize is the number of streams per request.
+const StreamPageSize = 1000
+
+// FacetScanLimit is the number of recent events scanned for type and actor suggestions.
+const FacetScanLimit = 20_000

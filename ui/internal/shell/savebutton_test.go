@@ -1,0 +1,82 @@
+package shell
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/storage"
+
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+// oneEntry is a console whose streams have a single entry.
+type oneEntry struct {
+	console.Console
+	data string
+}
+
+func (c oneEntry) EntryData(_ context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
+	if position != 1 {
+		return nil, console.ErrNotFound
+	}
+	return []byte(c.data), nil
+}
+
+// An entry is written in full, and a failed save leaves no file.
+func TestWriteFile(t *testing.T) {
+	uitest.NewApp(t)
+	whole := strings.Repeat("0123456789", 20_000)
+	runNow := func(work func(context.Context) (func(), error), onError func(error)) {
+		if show, err := work(t.Context()); err != nil {
+			onError(err)
+		} else {
+			show()
+		}
+	}
+	status := widgets.NewParagraph("", style.ColorMuted)
+	status.Resize(fyne.NewSize(400, 100))
+	button := NewSaveButton(&Env{Console: oneEntry{data: whole}, RunAsync: runNow}, nil, status.Set, status.Set)
+	path := filepath.Join(t.TempDir(), FileName("notes", 1, render.KindText))
+	file, err := storage.Writer(storage.NewFileURI(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	button.writeFile(file, SaveTarget{Position: 1})
+	uitest.WantText(t, status, "Saved as notes-1.txt, 200,000 bytes.")
+	if got, err := os.ReadFile(path); err != nil || string(got) != whole {
+		t.Errorf("saved %d bytes, %v; want the complete entry", len(got), err)
+	}
+
+	file, err = storage.Writer(storage.NewFileURI(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	button.writeFile(file, SaveTarget{Position: 2}) // beyond the head
+	uitest.WantText(t, status, "Cannot save")
+	if _, err := os.Stat(path); !os.IsNotExist(err) {
+		t.Errorf("partial file was not removed: %v", err)
+	}
+}
+
+func TestFileName(t *testing.T) {
+	for _, test := range []struct {
+		stream string
+		kind   render.Kind
+		want   string
+	}{
+		{"notes", render.KindJSON, "notes-7.json"},
+		{"..a/b:c", KindHex, "a-b-c-7.bin"},
+	} {
+		if got := FileName(test.stream, 7, test.kind); got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package shell
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// VerifyTask verifies the hash chain of one stream or of all streams.
+type VerifyTask struct {
+	*ProgressTask
+	stream  console.StreamRef  // zero for all streams
+	Message *widgets.Paragraph // progress or result
+}
+
+// NewVerifyTask returns a task that verifies all streams until SetStream is called.
+func NewVerifyTask(env *Env, label string, onResize func()) *VerifyTask {
+	t := &VerifyTask{Message: widgets.NewParagraph("", theme.ColorNameForeground)}
+	t.ProgressTask = NewProgressTask(env, label, t.verify)
+	t.OnProgress, t.OnFailure, t.OnResize = t.showProgress, t.showFailure, onResize
+	t.Message.Hide()
+	return t
+}
+
+func (t *VerifyTask) verify() {
+	t.setMessage("Verifying…", style.ColorMuted)
+	stream := t.stream
+	t.ProgressTask.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		v, err := t.env.Console.Verify(ctx, stream, progress)
+		return func() {
+			t.setMessage(verifySummary(v, stream))
+			t.env.Reload()
+		}, err
+	})
+}
+
+func (t *VerifyTask) showProgress(done, total uint64) {
+	t.setMessage(fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done), format.ByteSize(total)), style.ColorMuted)
+}
+
+func (t *VerifyTask) showFailure(err error) {
+	if errors.Is(err, context.Canceled) {
+		t.setMessage("Verification cancelled.", style.ColorMuted)
+		return
+	}
+	t.setMessage(format.Sentence("cannot verify: "+err.Error()), theme.ColorNameError)
+}
+
+// SetStream selects the stream to verify and cancels a running verification.
+func (t *VerifyTask) SetStream(ref console.StreamRef) {
+	t.abort()
+	t.stream = ref
+	t.setMessage("", style.ColorMuted)
+}
+
+func (t *VerifyTask) setMessage(text string, color fyne.ThemeColorName) {
+	t.Message.SetColored(text, color)
+	if t.Message.Visible() != (text != "") {
+		t.Message.Hidden = text == ""
+		t.OnResize()
+	}
+}
+
+// verifySummary describes the result of a verification.
+func verifySummary(v console.Verification, stream console.StreamRef) (text string, color fyne.ThemeColorName) {
+	one := stream != (console.StreamRef{})
+	switch {
+	case v.Sound() && one:
+		return fmt.Sprintf("Verified %s. No errors found.", format.Plural(v.Entries, "entry", "entries")), theme.ColorNameSuccess
+	case v.Sound():
+		return fmt.Sprintf("Verified %s in %s%s. No errors found.", format.Plural(v.Entries, "entry", "entries"),
+			format.Plural(v.Streams, "stream", "streams"), elapsedSuffix(v.Took)), theme.ColorNameSuccess
+	case one && len(v.Damaged) > 0:
+		return fmt.Sprintf("Corrupt at position %s: %s.", format.Number(v.Damaged[0].Position), v.Damaged[0].Reason), theme.ColorNameError
+	}
+	var parts []string
+	if n := len(v.Damaged); n > 0 {
+		parts = append(parts, format.Plural(n, "stream is corrupt and marked in the stream list.", "streams are corrupt and marked in the stream list."))
+	}
+	for _, f := range v.Faults {
+		parts = append(parts, format.Sentence(f))
+	}
+	return strings.Join(append(parts, "Nothing was changed. Copy the data folder, then restore a backup."), " "), theme.ColorNameError
+}
+
+// elapsedSuffix formats a duration for the summary. It is empty below one second.
+func elapsedSuffix(d time.Duration) string {
+	if d < time.Second {
+		return ""
+	}
+	return " (" + d.Round(time.Second).String() + ")"
+}

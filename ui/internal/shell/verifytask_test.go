@@ -1,0 +1,30 @@
+package shell
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+)
+
+func TestVerifySummary(t *testing.T) {
+	notes := console.StreamRef{Space: "default", Name: "notes"}
+	damage := []console.Damage{{StreamRef: notes, Position: 7, Reason: "link mismatch"}}
+	for want, test := range map[string]struct {
+		v    console.Verification
+		only console.StreamRef
+	}{
+		"Corrupt at position 7: link mismatch.": {console.Verification{Damaged: damage}, notes},
+		"1 stream is corrupt and marked in the stream list. Nothing was changed. Copy the data folder, then restore a backup.": {
+			v: console.Verification{Damaged: damage},
+		},
+		"The index is wrong. Nothing was changed. Copy the data folder, then restore a backup.": {
+			v: console.Verification{Faults: []string{"The index is wrong."}},
+		},
+	} {
+		if text, color := verifySummary(test.v, test.only); text != want || color != theme.ColorNameError {
+			t.Errorf("verifySummary = %q", text)
+		}
+	}
+}

@@ -1,0 +1,230 @@
+package streams
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/events"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// detail shows a stream's properties, its entries or events, and the open one.
+type detail struct {
+	env    *shell.Env
+	stream console.Stream
+	shown  bool
+
+	name, kind, head, created, written *widgets.Label
+	identity, link, hour               *widgets.Label
+	hourBars                           *widgets.BarChart
+	corruption                         *widgets.Paragraph
+	errorText                          *widgets.Paragraph
+	epochs                             *epochs
+	verify                             *shell.VerifyTask
+	info                               *fyne.Container
+	entries                            *widgets.RowList
+	pager                              *shell.Pager[console.Entry] // nil for an event stream
+	pane                               *entryPane
+	events                             *events.View
+	cursorDialog                       *dialog.CustomDialog // nil until first opened
+	content, detailView                *fyne.Container
+	layout                             widgets.DetailLayout
+	entryParts, eventParts             []fyne.CanvasObject // header, list and pane for each kind of stream
+	placeholder                        fyne.CanvasObject
+}
+
+func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *detail {
+	plain := func() *widgets.Label { return widgets.NewLabel("", theme.ColorNameForeground) }
+	d := &detail{
+		env:        env,
+		name:       widgets.Bold(""),
+		kind:       widgets.Caption(""),
+		head:       plain(),
+		created:    plain(),
+		written:    plain(),
+		hour:       plain(),
+		identity:   widgets.Mono(""),
+		link:       widgets.Mono(""),
+		hourBars:   widgets.NewBarChart(fyne.NewSize(120, widgets.ChartHeight)),
+		corruption: widgets.NewParagraph("", theme.ColorNameError),
+		errorText:  widgets.NewParagraph("", theme.ColorNameError),
+		epochs:     newEpochs(env),
+	}
+	for _, w := range []*widgets.Label{d.name, d.identity, d.link, d.created, d.written, d.hour} {
+		w.Truncate = true
+	}
+	d.name.TruncateMiddle = true
+	d.name.SizeName = theme.SizeNameSubHeadingText
+	d.corruption.Hide()
+	d.errorText.Hide()
+
+	title := widgets.NewContainer(widgets.FixedHeight(32), widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.kind, theme.ColorNameBackground)))
+	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
+	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
+	copyCursor := widgets.NewCopyButton("Copy cursor", func() string { return cursor(d.stream) })
+	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.detailView.Refresh() })
+	d.verify.Button.SetIcon(theme.ConfirmIcon())
+	checkCursor := widgets.NewIconButton("Check cursor…", theme.QuestionIcon(), func() {
+		d.cursorDialog = newCursorChecker(env, d.stream, nameByIdentity).open(d.content)
+	})
+	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
+		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
+		widgets.InfoRow("Head", 1, d.head, d.link, copyLink.Button),
+		d.epochs.content,
+		widgets.InfoRow("Created", 0, d.created),
+		widgets.InfoRow("Last write", 0, d.written),
+		widgets.InfoRow("Last hour", 0, d.hour, d.hourBars),
+		widgets.Padded(widgets.HBoxLeft(copyCursor.Button, checkCursor, d.verify.Button), 0, 4), d.verify.ProgressRow, d.verify.Message,
+		d.corruption, d.errorText,
+	), style.Gap, 6))
+	d.entries = widgets.NewRowList(&entryColumns, style.DenseRowHeight, (*entryRows)(d))
+	d.pane = newEntryPane(env, func() { d.detailView.Refresh(); d.entries.Refresh() })
+	d.events = events.New(env, func() { d.detailView.Refresh() })
+	separated := func(o fyne.CanvasObject) fyne.CanvasObject {
+		return widgets.VBox(0, widget.NewSeparator(), o, widget.NewSeparator())
+	}
+	d.entryParts = []fyne.CanvasObject{separated(widgets.NewHeader(&entryColumns)), d.entries.Content(), d.pane.Content}
+	d.eventParts = []fyne.CanvasObject{separated(d.events.Heading), d.events.Body, d.events.PaneContent()}
+	d.detailView = widgets.NewContainer(&d.layout, append([]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info}, d.entryParts...)...)
+	d.placeholder = widgets.EmptyState("No stream selected", widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted))
+	d.content = container.NewStack(d.placeholder)
+	return d
+}
+
+// minEventListHeight replaces widgets.MinListHeight for the taller event rows.
+const minEventListHeight = 240
+
+// cursor returns the text form of the cursor at the head of s.
+func cursor(s console.Stream) string {
+	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)
+}
+
+// show displays a stream. If it is the current one, the scroll position is preserved.
+func (d *detail) show(s console.Stream) {
+	same := d.shown && s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
+	switch {
+	case !same:
+		d.verify.SetStream(s.StreamRef)
+		d.setMessage(d.errorText, "")
+		d.openList(s)
+		d.set(s)
+		widgets.Swap(d.content, d.detailView)
+	case s.Head == d.stream.Head:
+		d.set(s)
+	case s.Kind == console.KindEvents:
+		d.events.Advance(s.Head, func() { d.set(s) })
+	default:
+		pager := d.pager
+		pager.Advance(s.Head, func() {
+			if grown := int(s.Head) - int(d.stream.Head); d.pager == pager && grown >= 0 {
+				d.setMessage(d.errorText, "")
+				d.set(s)
+				d.entries.PreserveScroll(grown)
+			}
+		})
+	}
+}
+
+// openList lists the entries or events of s, starting at its head.
+func (d *detail) openList(s console.Stream) {
+	d.pane.close()
+	d.events.Close()
+	d.pager = nil
+	lower := d.entryParts
+	d.layout.MinListHeight = widgets.MinListHeight
+	if s.Kind == console.KindEvents {
+		lower = d.eventParts
+		d.layout.MinListHeight = minEventListHeight
+		d.events.Open(s)
+	} else {
+		d.pager = shell.NewPager(s.StreamRef, s.Head, func(ctx context.Context, before uint64, limit int) ([]console.Entry, error) {
+			return d.env.Console.Entries(ctx, s.StreamRef, before, limit)
+		}, d.env.RunAsync, d.onEntriesLoaded)
+		d.entries.ScrollToTop()
+	}
+	copy(d.detailView.Objects[len(d.detailView.Objects)-len(lower):], lower)
+	d.detailView.Refresh()
+}
+
+func (d *detail) set(s console.Stream) {
+	d.stream, d.shown = s, true
+	d.name.Set(format.StreamName(s.StreamRef))
+	d.kind.Set(spaceAndKind(s))
+	d.identity.Set(s.Identity)
+	d.head.Set(format.Number(s.Head))
+	d.link.Set("link " + format.Shorten(s.Link, 12))
+	d.hour.Set(format.Plural(batchCount(&s.Hour), "batch", "batches"))
+	d.hourBars.Set(chartValues(&s.Hour))
+	d.setMessage(d.corruption, format.Sentence(s.Damage))
+	if d.epochs.content.Hidden = s.Kind == console.KindEvents; s.Kind != console.KindEvents { // event streams have no epochs
+		d.epochs.show(s)
+	}
+	d.refreshTimes()
+}
+
+func (d *detail) clear() {
+	d.shown, d.pager = false, nil
+	d.stream = console.Stream{}
+	d.events.Close()
+	widgets.Swap(d.content, d.placeholder)
+}
+
+// escape closes the detail's menu or dialog, or else the open entry.
+func (d *detail) escape() {
+	if d.events.CloseMenu() {
+		return
+	}
+	if widgets.WindowOf(d.content).Canvas().Overlays().Top() == nil {
+		d.pane.close()
+		d.events.ClosePane()
+		return
+	}
+	for _, open := range []*dialog.CustomDialog{d.cursorDialog, d.epochs.dialog} {
+		if open != nil {
+			open.Hide()
+		}
+	}
+}
+
+func (d *detail) setMessage(p *widgets.Paragraph, text string) {
+	if p.SetOrHide(text) {
+		d.detailView.Refresh()
+	}
+}
+
+func (d *detail) refreshTimes() {
+	if !d.shown {
+		return
+	}
+	d.created.Set(format.Timestamp(d.stream.CreatedAt, d.env.Now()))
+	d.written.Set(format.Timestamp(d.stream.WrittenAt, d.env.Now()))
+	if d.pager == nil {
+		d.events.RefreshTimes()
+		return
+	}
+	d.entries.Refresh()
+	d.pane.refreshTimes()
+}
+
+func (d *detail) onEntriesLoaded(p *shell.Pager[console.Entry], err error) {
+	if p != d.pager {
+		return // another stream is selected now
+	}
+	if err != nil && !errors.Is(err, context.Canceled) {
+		d.setMessage(d.errorText, format.Sentence("cannot load entries: "+err.Error()))
+		return
+	}
+	d.setMessage(d.errorText, "")
+	d.entries.Refresh()
+}

@@ -1,0 +1,205 @@
+package streams
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// openDetail shows the first stream in detail.
+func openDetail(s *screentest.Fixture[*Screen]) *detail {
+	s.T.Helper()
+	s.Reload()
+	s.View.list.Select(0)
+	s.Drain()
+	return s.View.detail
+}
+
+// The detail pane switches between events and entries with the stream's kind.
+func TestEventsAreListed(t *testing.T) {
+	s := newFixture(t)
+	s.Publish(`{"type":"door.opened","door":"front"}`, `{"type":"service.error","service":"auth","message":"token check failed"}`)
+	s.Write("notes", "one")
+	d := openDetail(s)
+	s.Now = s.Now.Add(3 * time.Minute)
+	d.refreshTimes()
+	uitest.WantText(t, d.content, "house", "events", "service.error", "token check failed · service auth", "user local", "min ago", "door front")
+	uitest.WantNoText(t, d.content, "Epochs")
+	s.View.list.Select(1)
+	s.Drain()
+	uitest.WantText(t, d.content, "notes", "entries", "Epochs", "3 B")
+	uitest.WantNoText(t, d.content, "door.opened")
+	s.View.list.Select(0)
+	s.Drain()
+	uitest.WantText(t, d.content, "door.opened")
+}
+
+// The detail pane passes new events and Esc on to the event list.
+func TestEventsInDetail(t *testing.T) {
+	s := newFixture(t)
+	s.Publish(`{"type":"first"}`)
+	d := openDetail(s)
+	s.Publish(`{"type":"second"}`)
+	s.Reload()
+	uitest.TapText(t, d.events.Body, "second")
+	s.Drain()
+	uitest.TapText(t, d.events.Heading, "All types")
+	s.View.Escape()
+	if s.Canvas.Overlays().Top() != nil || !d.events.PaneContent().Visible() {
+		t.Error("the first Esc must close only the menu")
+	}
+	s.View.Escape()
+	if d.events.PaneContent().Visible() {
+		t.Error("the second Esc did not close the event")
+	}
+}
+
+func TestEventsFitASmallWindow(t *testing.T) {
+	s := newFixture(t)
+	s.Publish(`{"type":"` + strings.Repeat("long", 30) + `","message":"` + strings.Repeat("word", 100) + `"}`)
+	e := openDetail(s).events
+	list := uitest.FindAll[*widgets.RowList](e.Body)[0]
+	uitest.FindAll[*widgets.Entry](e.Heading)[0].SetText("word")
+	list.Select(0) // no results yet, so nothing is selected
+	s.Drain()
+	list.Select(0)
+	s.Drain()
+	for _, title := range []string{"Event", "Envelope", "Chain"} {
+		uitest.TapText(t, e.PaneContent(), title)
+		if got := s.Frame.Content().MinSize(); got.Width > 800 || got.Height > 600 {
+			t.Errorf("tab %s: minimum size %v exceeds 800x600", title, got)
+		}
+	}
+}
+
+// Selecting another stream clears the result.
+func TestVerifyStream(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "one", "two")
+	s.Write("tasks", "three")
+	s.Reload()
+	s.View.Open(console.StreamRef{Space: "default", Name: "notes"})
+	s.Reload()
+	d := s.View.detail
+	test.Tap(uitest.FindButton(t, d.content, "Verify"))
+	s.Drain()
+	uitest.WantText(t, d.content, "Verified 2 entries. No errors found.")
+	s.View.Open(console.StreamRef{Space: "default", Name: "tasks"})
+	s.Reload()
+	uitest.WantNoText(t, d.content, "Verified")
+
+	s.Env.Console = screentest.FakeVerify{Console: s.Env.Console, Func: func(context.Context, console.StreamRef, func(done, total uint64)) (console.Verification, error) {
+		return console.Verification{}, errors.New("the disk is gone")
+	}}
+	test.Tap(d.verify.Button)
+	s.Drain()
+	uitest.WantText(t, d.content, "Cannot verify: the disk is gone.")
+}
+
+func TestEpochs(t *testing.T) {
+	s := newFixture(t)
+	for epoch := range uint32(4) {
+		s.Post("notes", protocol.Batch{Epoch: epoch + 1, Entries: protocol.NewEntries([]byte("a"), []byte("b"))}.Append(nil))
+	}
+	d := openDetail(s)
+	uitest.WantText(t, d.content, "4 from 7 · 3 from 5")
+	if !d.epochs.all.Visible() {
+		t.Error("Show all is hidden")
+	}
+	test.Tap(d.epochs.all)
+	s.Drain()
+	uitest.WantText(t, s.Canvas.Overlays().Top(), "Epochs of notes", "First position")
+	s.View.Escape()
+	if s.Canvas.Overlays().Top() != nil {
+		t.Error("Esc did not close the dialog")
+	}
+	rows := &epochRows{starts: []console.EpochStart{{Epoch: 4, Position: 7}, {Epoch: 1, Position: 1}}, head: 8}
+	if diff := cmp.Diff([]string{"1", "1", "6"}, rows.Row(1).Cells); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	s.Post("notes", protocol.Batch{Epoch: 9, Entries: protocol.NewEntries([]byte("a"))}.Append(nil))
+	s.Reload()
+	uitest.WantText(t, d.content, "9 from 9 · 4 from 7")
+}
+
+func TestCheckCursor(t *testing.T) {
+	s := newFixture(t)
+	s.Write("calendar", "a")
+	s.Write("notes", "a", "b")
+	s.Reload()
+	v := s.View
+	v.list.Select(1)
+	s.Drain()
+	notes, calendar := v.All[1], v.All[0]
+	entries, err := s.Env.Console.Entries(t.Context(), notes.StreamRef, 2, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	older := notes
+	older.Head, older.Link = 1, entries[0].Link
+	ahead := notes
+	ahead.Head = 5
+	diverged := notes
+	diverged.Link = older.Link
+	m := newCursorChecker(s.Env, notes, v.nameByIdentity)
+	v.detail.cursorDialog = m.open(v.detail.content)
+	for _, test := range []struct {
+		pasted string
+		want   []string
+	}{
+		{cursor(notes), []string{"Relay response: entries"}},
+		{"  " + cursor(older) + "\n", []string{"Relay response: entries"}},
+		{cursor(ahead), []string{"position 5", "cursor_ahead"}},
+		{cursor(diverged), []string{"cursor_diverged"}},
+		{cursor(calendar), []string{"“calendar”", "stream_replaced"}},
+		{"5.nonsense", []string{"Cannot check", "cursor"}},
+	} {
+		m.cursor.SetText(test.pasted)
+		s.Drain()
+		uitest.WantText(t, m.content, test.want...)
+		if verdict, err := s.Env.Console.Check(t.Context(), notes.StreamRef, strings.TrimSpace(test.pasted)); err == nil {
+			e := console.ExplainVerdict(verdict, notes)
+			uitest.WantText(t, m.content, e.Title, e.What)
+		}
+	}
+	m.cursor.SetText("")
+	s.Drain()
+	if m.result.Visible() {
+		t.Error("a result is shown for empty input")
+	}
+	m.cursor.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
+	if s.Canvas.Overlays().Top() != nil {
+		t.Error("Esc did not close the dialog")
+	}
+}
+
+func TestShortWindowHidesInfo(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", strings.Repeat("a", 500))
+	d := openDetail(s)
+	d.content.Resize(d.content.Size().SubtractWidthHeight(0, d.content.Size().Height-450))
+	if d.info.Hidden {
+		t.Error("info is hidden with no entry open")
+	}
+	d.entries.Select(0)
+	s.Drain()
+	if !d.info.Hidden || d.pane.lines.Size().Height < 50 {
+		t.Errorf("info visible = %v, entry size = %v; want false and a height of 50 or more", !d.info.Hidden, d.pane.lines.Size())
+	}
+	d.pane.close()
+	if d.info.Hidden {
+		t.Error("info is hidden after closing the entry")
+	}
+}

@@ -1,0 +1,140 @@
+package streams
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	// inlineEpochs is the number of epochs shown in the detail pane.
+	inlineEpochs = 2
+
+	// maxEpochs limits the dialog. An epoch marks a format change, so real streams have far
+	// fewer.
+	maxEpochs = 1000
+
+	// epochDialogPadding is the height of the dialog without its rows.
+	epochDialogPadding = 160
+)
+
+// epochs shows the position at which each epoch of a stream starts.
+type epochs struct {
+	env     *shell.Env
+	stream  console.Stream // zero for none
+	line    *widgets.Label
+	all     *widget.Button
+	dialog  *dialog.CustomDialog // nil until first opened
+	content *fyne.Container
+}
+
+func newEpochs(env *shell.Env) *epochs {
+	e := &epochs{env: env, line: widgets.NewLabel("", theme.ColorNameForeground)}
+	e.line.Truncate = true
+	e.all = widgets.NewButton("Show all", e.showAll)
+	e.all.Importance = widget.LowImportance
+	e.all.Hide()
+	e.content = widgets.InfoRow("Epochs", 0, e.line, e.all)
+	return e
+}
+
+// show loads the epochs of s if they may have changed.
+func (e *epochs) show(s console.Stream) {
+	if e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity && e.stream.Epoch == s.Epoch {
+		return
+	}
+	e.stream = s
+	e.line.Set("…")
+	e.all.Hide()
+	e.read(inlineEpochs+1, func(starts []console.EpochStart) {
+		e.line.Set(epochsLine(starts))
+		if len(starts) > inlineEpochs {
+			e.all.Show()
+		}
+		e.content.Refresh()
+	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
+}
+
+// read loads epochs and drops the result if another stream was selected meanwhile.
+func (e *epochs) read(limit int, show func([]console.EpochStart), onError func(error)) {
+	s := e.stream
+	current := func() bool { return e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity }
+	e.env.RunAsync(func(ctx context.Context) (func(), error) {
+		starts, err := e.env.Console.Epochs(ctx, s.StreamRef, limit)
+		if err != nil {
+			return nil, err
+		}
+		return func() {
+			if current() {
+				show(starts)
+			}
+		}, nil
+	}, func(err error) {
+		if current() {
+			onError(err)
+		}
+	})
+}
+
+// epochsLine formats the newest epochs.
+func epochsLine(starts []console.EpochStart) string {
+	var parts []string
+	for _, s := range starts[:min(len(starts), inlineEpochs)] {
+		parts = append(parts, fmt.Sprintf("%s from %s", format.Number(s.Epoch), format.Number(s.Position)))
+	}
+	return strings.Join(parts, " · ")
+}
+
+var epochColumns = widgets.Columns{MinFlexWidth: 100, List: []widgets.Column{
+	{Title: "Epoch", Width: 90, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "First position", Width: 160, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Entries", Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+}}
+
+func (e *epochs) showAll() {
+	e.read(maxEpochs, func(starts []console.EpochStart) {
+		o := e.content
+		rows := &epochRows{starts: starts, head: e.stream.Head, index: -1}
+		list := widgets.NewRowList(&epochColumns, style.DenseRowHeight, rows)
+		var note fyne.CanvasObject
+		if len(starts) == maxEpochs {
+			note = widgets.SmallPrint(fmt.Sprintf("Showing the newest %s.", format.Number(maxEpochs)))
+		}
+		e.dialog = dialog.NewCustom("Epochs of "+format.ShortenMiddle(e.stream.Name, format.MaxTitleLen), "Close",
+			container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns))), widgets.WindowOf(o))
+		size := widgets.DialogSize(o)
+		e.dialog.Resize(fyne.NewSize(min(size.Width, 460), min(size.Height, epochDialogPadding+float32(len(starts))*(style.DenseRowHeight+1))))
+		e.dialog.Show()
+	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
+}
+
+// epochRows implements widgets.RowModel, newest epoch first.
+type epochRows struct {
+	starts []console.EpochStart
+	head   uint64
+	index  int
+}
+
+func (r *epochRows) Count() int       { return len(r.starts) }
+func (r *epochRows) SelectedRow() int { return r.index }
+func (r *epochRows) SelectRow(i int)  { r.index = i }
+
+func (r *epochRows) Row(i int) widgets.RowState {
+	s, end := r.starts[i], r.head
+	if i > 0 {
+		end = r.starts[i-1].Position - 1
+	}
+	return widgets.RowState{Cells: []string{format.Number(s.Epoch), format.Number(s.Position), format.Number(end + 1 - s.Position)}}
+}

@@ -1,0 +1,260 @@
+// Package streams implements the Streams screen: the stream list, details and entries.
+package streams
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+
+	// maxStreams keeps reloads fast. The screen indicates when the list is truncated.
+	maxStreams = 100_000
+)
+
+// Screen lists all streams and shows the selected one in detail.
+type Screen struct {
+	env           *shell.Env
+	All           []console.Stream  // sorted by space and name
+	shown         []*console.Stream // filtered and sorted
+	more          bool              // the list is truncated
+	loaded        bool
+	url           string
+	selected      console.StreamRef // zero for none
+	index         int               // of the selection in shown, or -1
+	scrollPending bool              // scroll to the selection once it is listed
+
+	filter       *widgets.Entry
+	summary      *widgets.Label
+	header       *widgets.SortHeader
+	list         *widgets.RowList
+	detail       *detail
+	body         *fyne.Container
+	listView     fyne.CanvasObject
+	emptyView    fyne.CanvasObject
+	urlLabel     *widgets.Label
+	systemButton *widget.Button // opens the system stream while it is the only one
+}
+
+// streamColumns hides other columns before it narrows the name.
+var streamColumns = widgets.Columns{MinFlexWidth: 160, List: []widgets.Column{
+	{Title: "Name", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
+	{Title: "Entries", Width: 64, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 2},
+	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 5},
+	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 3},
+	{Title: "Last write", Width: 78, Color: style.ColorMuted, HidePriority: 1},
+	{Title: "Last hour", Width: 72, Chart: true, Color: style.ColorMuted, HidePriority: 4},
+}}
+
+// New returns the Streams screen.
+func New(env *shell.Env) *Screen {
+	v := &Screen{env: env, index: -1, filter: widgets.NewEntry(), summary: widgets.NewLabel("", style.ColorMuted)}
+	v.detail = newDetail(env, v.nameByIdentity)
+	v.filter.SetPlaceHolder("Filter streams")
+	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
+	v.list = widgets.NewRowList(&streamColumns, style.RowHeight, (*streamRows)(v))
+	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
+	v.listView = container.NewBorder(
+		widgets.HBox(12, widgets.FixedWidth(240, v.filter), v.summary), nil, nil, nil,
+		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))),
+	)
+	v.urlLabel = widgets.Mono("")
+	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef) })
+	v.systemButton.Importance = widget.LowImportance
+	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No streams yet",
+		widgets.NewParagraph("An app creates a stream by writing to it. Enter this address in the app that you want to sync:", style.ColorMuted),
+		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
+		widgets.NewParagraph("The stream appears here after the first write.", style.ColorMuted),
+		v.systemButton,
+	)))
+	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading streams…", style.ColorMuted)))
+	return v
+}
+
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Streams" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.body }
+
+// FilterField returns the field that the filter shortcut focuses.
+func (v *Screen) FilterField() fyne.Focusable { return v.filter }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return false }
+
+// Load implements shell.Screen.
+func (v *Screen) Load(ctx context.Context) (func(), error) {
+	all, more, err := listStreams(ctx, v.env.Console)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list streams: %w", err)
+	}
+	return func() { v.show(all, more) }, nil
+}
+
+// listStreams reads the list in pages to keep each read short.
+func listStreams(ctx context.Context, relay console.Relay) (all []console.Stream, more bool, err error) {
+	var after console.StreamRef
+	for {
+		page, err := relay.Streams(ctx, after, shell.StreamPageSize)
+		if err != nil {
+			return nil, false, err
+		}
+		all = append(all, page...)
+		switch {
+		case len(page) < shell.StreamPageSize:
+			return all, false, nil
+		case len(all) >= maxStreams:
+			return all, true, nil
+		}
+		after = page[len(page)-1].StreamRef
+	}
+}
+
+func (v *Screen) show(all []console.Stream, more bool) {
+	if v.loaded && v.more == more && slices.Equal(v.All, all) {
+		if v.index >= 0 && v.shown[v.index].Head != v.detail.stream.Head { // retry a failed load of new entries
+			v.detail.show(*v.shown[v.index])
+		}
+		return
+	}
+	v.All, v.more, v.loaded = all, more, true
+	v.applyFilter()
+}
+
+// updateLayout shows the list, or instructions if no client has written yet.
+func (v *Screen) updateLayout() {
+	written := slices.ContainsFunc(v.All, func(s console.Stream) bool { return s.Name != console.RelayStream })
+	content := v.emptyView
+	if written || v.selected != (console.StreamRef{}) {
+		content = v.listView
+	}
+	if hasSystem := len(v.All) > 0; v.systemButton.Visible() != hasSystem {
+		v.systemButton.Hidden = !hasSystem
+		v.emptyView.Refresh()
+	}
+	widgets.Swap(v.body, content)
+}
+
+// Escape closes the open menu, dialog or entry.
+func (v *Screen) Escape() { v.detail.escape() }
+
+// SetURL sets the relay address shown in the instructions.
+func (v *Screen) SetURL(url string) {
+	v.url = url
+	v.urlLabel.Set(url)
+}
+
+// Open clears the filter, selects a stream and scrolls to it.
+func (v *Screen) Open(ref console.StreamRef) {
+	v.selected, v.scrollPending = ref, true
+	v.filter.SetText("")
+	if v.loaded {
+		v.applyFilter()
+	}
+}
+
+// applyFilter rebuilds the list from the current filter and sort order.
+func (v *Screen) applyFilter() {
+	v.shown = filterAndSort(v.All, v.filter.Text, v.header.Order)
+	v.index = slices.IndexFunc(v.shown, v.isSelected)
+	if selected := slices.IndexFunc(v.All, func(s console.Stream) bool { return v.isSelected(&s) }); selected >= 0 {
+		v.detail.show(v.All[selected])
+	} else {
+		if !v.scrollPending { // a new stream may not be listed yet
+			v.selected = console.StreamRef{}
+		}
+		v.detail.clear()
+	}
+	v.updateSummary()
+	v.updateLayout()
+	v.list.Refresh()
+	if v.scrollPending && v.index >= 0 {
+		v.list.ScrollTo(v.index)
+		v.scrollPending = false
+	}
+}
+
+// nameByIdentity returns the name of the stream with an identity, or "".
+func (v *Screen) nameByIdentity(identity string) string {
+	for i := range v.All {
+		if v.All[i].Identity == identity {
+			return format.FullName(v.All[i].StreamRef)
+		}
+	}
+	return ""
+}
+
+func (v *Screen) isSelected(s *console.Stream) bool { return s.StreamRef == v.selected }
+
+func (v *Screen) updateSummary() {
+	switch {
+	case strings.TrimSpace(v.filter.Text) != "":
+		v.summary.Set(fmt.Sprintf("%s of %s", format.Number(len(v.shown)), format.Number(len(v.All))))
+	case v.more:
+		v.summary.Set(fmt.Sprintf("first %s", format.Number(len(v.All))))
+	default:
+		v.summary.Set("")
+	}
+}
+
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() {
+	v.list.Refresh()
+	v.detail.refreshTimes()
+}
+
+// streamRows implements widgets.RowModel.
+type streamRows Screen
+
+func (r *streamRows) Count() int { return len(r.shown) }
+
+func (r *streamRows) Row(i int) widgets.RowState {
+	s := r.shown[i]
+	name := format.FullName(s.StreamRef)
+	if s.Damage != "" {
+		name = "corrupt: " + name
+	}
+	color := theme.ColorNameForeground
+	if s.Name == console.RelayStream {
+		color = style.ColorMuted
+	}
+	return widgets.RowState{IsError: s.Damage != "", Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
+		name, format.Number(s.Head), format.Number(s.Epoch), format.ByteSize(s.Bytes), format.Ago(s.WrittenAt, r.env.Now()), "",
+	}}
+}
+
+func (r *streamRows) SelectedRow() int { return r.index }
+
+func (r *streamRows) SelectRow(i int) {
+	r.index, r.selected, r.scrollPending = i, r.shown[i].StreamRef, false
+	r.detail.show(*r.shown[i])
+}
+
+func chartValues(h *console.Hour) []float64 {
+	values := make([]float64, len(h))
+	for i, m := range h {
+		values[i] = float64(m)
+	}
+	return values
+}
+
+func spaceAndKind(s console.Stream) string {
+	if s.Space == format.DefaultSpace {
+		return string(s.Kind)
+	}
+	return "space " + s.Space + " · " + string(s.Kind)
+}

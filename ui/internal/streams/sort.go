@@ -1,0 +1,82 @@
+package streams
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
+)
+
+// Indexes of streamColumns.
+const (
+	byName = iota
+	byEntries
+	byEpoch
+	bySize
+	byWrite
+	byHour
+)
+
+// sortKeys holds the key of each column except the name, by which the input is already
+// sorted.
+var sortKeys = map[int]func(*console.Stream) uint64{
+	byEntries: func(s *console.Stream) uint64 { return s.Head },
+	byEpoch:   func(s *console.Stream) uint64 { return uint64(s.Epoch) },
+	bySize:    func(s *console.Stream) uint64 { return s.Bytes },
+	byWrite:   func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
+	byHour:    func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
+}
+
+func batchCount(h *console.Hour) int {
+	n := 0
+	for _, m := range h {
+		n += int(m)
+	}
+	return n
+}
+
+// filterAndSort returns the streams whose name contains query, in order o. The input
+// must be sorted by name, which breaks ties.
+func filterAndSort(all []console.Stream, query string, o widgets.SortOrder) []*console.Stream {
+	query = strings.ToLower(strings.TrimSpace(query))
+	shown := make([]*console.Stream, 0, len(all))
+	for i := range all {
+		if query == "" || strings.Contains(strings.ToLower(format.FullName(all[i].StreamRef)), query) {
+			shown = append(shown, &all[i])
+		}
+	}
+	if key, ok := sortKeys[o.Column]; ok {
+		sortBy(shown, key, o.Descending)
+		return shown
+	}
+	if o.Descending {
+		slices.Reverse(shown)
+	}
+	// The system stream comes last in both directions.
+	slices.SortStableFunc(shown, func(a, b *console.Stream) int { return cmp.Compare(format.SortGroup(a), format.SortGroup(b)) })
+	return shown
+}
+
+// sortBy sorts list stably, computing each key once.
+func sortBy(list []*console.Stream, key func(*console.Stream) uint64, descending bool) {
+	type ranked struct {
+		stream *console.Stream
+		key    uint64
+	}
+	all := make([]ranked, len(list))
+	for i, s := range list {
+		all[i] = ranked{s, key(s)}
+	}
+	slices.SortStableFunc(all, func(a, b ranked) int {
+		if descending {
+			a, b = b, a
+		}
+		return cmp.Compare(a.key, b.key)
+	})
+	for i := range all {
+		list[i] = all[i].stream
+	}
+}

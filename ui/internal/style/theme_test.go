@@ -1,0 +1,89 @@
+package style
+
+import (
+	"image/color"
+	"math"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+)
+
+// Text has a contrast of 4.5:1 on its backgrounds in both variants (WCAG 2.2, 1.4.3).
+func TestContrast(t *testing.T) {
+	backgrounds := []fyne.ThemeColorName{theme.ColorNameBackground, ColorSurface}
+	for _, pair := range []struct {
+		text    fyne.ThemeColorName
+		grounds []fyne.ThemeColorName
+	}{
+		{theme.ColorNameForeground, append(backgrounds, ColorTint, theme.ColorNameButton, theme.ColorNameInputBackground, theme.ColorNameOverlayBackground)},
+		{ColorMuted, append(backgrounds, ColorTint)},
+		{theme.ColorNamePlaceHolder, []fyne.ThemeColorName{theme.ColorNameInputBackground}},
+		{theme.ColorNameError, append(backgrounds, ColorErrorTint, ColorTint)},
+		{theme.ColorNameSuccess, backgrounds},
+		{theme.ColorNameWarning, backgrounds},
+		{theme.ColorNamePrimary, []fyne.ThemeColorName{ColorSurface, ColorTint}},
+		{theme.ColorNameForegroundOnPrimary, []fyne.ThemeColorName{theme.ColorNamePrimary}},
+		{theme.ColorNameForegroundOnError, []fyne.ThemeColorName{theme.ColorNameError}},
+	} {
+		for _, background := range pair.grounds {
+			for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
+				th := Theme{}
+				got := contrast(th.Color(pair.text, variant), th.Color(background, variant))
+				if pair.text == theme.ColorNamePrimary && background == ColorTint && got >= 4 {
+					continue // used only for bold text and redundant labels
+				}
+				if got < 4.5 {
+					t.Errorf("%s on %s: contrast %.1f in variant %d, want 4.5", pair.text, background, got, variant)
+				}
+			}
+		}
+	}
+}
+
+// A focused control differs by 1.5:1 from an unfocused one, and its text stays readable.
+func TestFocusContrast(t *testing.T) {
+	for background, text := range map[fyne.ThemeColorName]fyne.ThemeColorName{
+		theme.ColorNameButton:  theme.ColorNameForeground,
+		ColorSurface:           theme.ColorNameForeground,
+		theme.ColorNamePrimary: theme.ColorNameForegroundOnPrimary,
+		theme.ColorNameError:   theme.ColorNameForegroundOnError,
+	} {
+		for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
+			th := Theme{}
+			normal := th.Color(background, variant)
+			focused := blend(th.Color(theme.ColorNameFocus, variant), normal)
+			if got := contrast(focused, normal); got < 1.5 {
+				t.Errorf("%s: focus contrast %.2f in variant %d, want 1.5", background, got, variant)
+			}
+			if got := contrast(th.Color(text, variant), focused); got < 4.5 {
+				t.Errorf("%s on focused %s: contrast %.1f in variant %d, want 4.5", text, background, got, variant)
+			}
+		}
+	}
+}
+
+// blend composites top over an opaque background.
+func blend(top, background color.Color) color.Color {
+	a, b := color.NRGBAModel.Convert(top).(color.NRGBA), color.NRGBAModel.Convert(background).(color.NRGBA)
+	mix := func(a1, b1 uint8) uint8 { return uint8((int(a1)*int(a.A) + int(b1)*(255-int(a.A))) / 255) }
+	return color.NRGBA{R: mix(a.R, b.R), G: mix(a.G, b.G), B: mix(a.B, b.B), A: 255}
+}
+
+func contrast(a, b color.Color) float64 {
+	light, dark := luminance(a), luminance(b)
+	return (max(light, dark) + 0.05) / (min(light, dark) + 0.05)
+}
+
+// luminance is WCAG's relative luminance.
+func luminance(c color.Color) float64 {
+	n := color.NRGBAModel.Convert(c).(color.NRGBA)
+	linear := func(v uint8) float64 {
+		s := float64(v) / 255
+		if s <= 0.04045 {
+			return s / 12.92
+		}
+		return math.Pow((s+0.055)/1.055, 2.4)
+	}
+	return 0.2126*linear(n.R) + 0.7152*linear(n.G) + 0.0722*linear(n.B)
+}

@@ -1,0 +1,62 @@
+package screentest
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+
+	"hearth/relay/protocol"
+)
+
+// Write appends a batch as a local client.
+func (h *Harness) Write(stream string, entries ...string) {
+	h.T.Helper()
+	var data [][]byte
+	for _, e := range entries {
+		data = append(data, []byte(e))
+	}
+	if status := h.Post(stream, protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}.Append(nil)); status != http.StatusOK {
+		h.T.Fatalf("write %s: status %d", stream, status)
+	}
+}
+
+// Post sends a raw append request and returns the HTTP status.
+func (h *Harness) Post(stream string, body []byte) (status int) {
+	h.T.Helper()
+	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1/v1/streams/"+stream+"/entries", bytes.NewReader(body))
+	q.RemoteAddr = "127.0.0.1:40000"
+	q.Header.Set("Content-Type", "application/cbor")
+	response := httptest.NewRecorder()
+	h.Relay.ServeHTTP(response, q)
+	return response.Code
+}
+
+// Publish appends one batch of events to the stream "house".
+func (h *Harness) Publish(events ...string) {
+	h.T.Helper()
+	h.PostEvents(`{"events":[{"event":` + strings.Join(events, `},{"event":`) + `}]}`)
+}
+
+// PostEvents sends a publish request for the stream "house".
+func (h *Harness) PostEvents(body string) {
+	h.T.Helper()
+	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1/reflex/v1/streams/house/events", strings.NewReader(body))
+	q.RemoteAddr = "127.0.0.1:40000"
+	q.Header.Set("Content-Type", "application/json")
+	status := httptest.NewRecorder()
+	h.Relay.ServeHTTP(status, q)
+	if status.Code != http.StatusOK {
+		h.T.Fatalf("publish: status %d: %s", status.Code, status.Body)
+	}
+}
+
+// NumberedEvents returns count events of one type.
+func NumberedEvents(kind string, count int) []string {
+	var list []string
+	for i := range count {
+		list = append(list, fmt.Sprintf(`{"type":%q,"message":"it is %d"}`, kind, i))
+	}
+	return list
+}

@@ -1,0 +1,180 @@
+// Package screentest runs screens against a real relay in tests.
+package screentest
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/layout"
+
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+// Harness is a test window on a real relay with a manual clock. Background work is
+// queued until Drain.
+type Harness struct {
+	*FakeHost
+	Relay   *relay.Relay
+	Env     *shell.Env
+	Frame   fyne.Window
+	Canvas  fyne.Canvas
+	Now     time.Time
+	Queue   []func()     // pending background work
+	Links   []shell.Link // navigation requests
+	Reloads int          // reload requests
+
+	T    testing.TB
+	load func()
+}
+
+// New starts a relay and opens an empty window.
+func New(t testing.TB) *Harness {
+	t.Helper()
+	r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Name: "shelf", Version: "1.2.3"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := r.Shutdown(context.Background()); err != nil {
+			t.Error(err)
+		}
+	})
+	h := &Harness{FakeHost: &FakeHost{}, T: t, Relay: r, Now: time.Now()}
+	h.Frame = uitest.NewWindow(t)
+	h.Canvas = h.Frame.Canvas()
+	h.Env = &shell.Env{
+		RunAsync:          h.runAsync,
+		Now:               func() time.Time { return h.Now },
+		Reload:            func() { h.Reloads++ },
+		KeepRendering:     func() func() { return func() {} },
+		OnSettingsChanged: func(console.Values) {},
+		OpenStream:        func(ref console.StreamRef) { h.Navigate(shell.Link{To: shell.ToStream, Stream: ref}) },
+	}
+	h.SetAutomations(r.Automations())
+	widgets.SetErrorWindow(h.Frame)
+	return h
+}
+
+// SetAutomations replaces the automation methods of the console.
+func (h *Harness) SetAutomations(a console.Automations) {
+	h.Env.Console = struct {
+		console.Relay
+		console.Automations
+		*FakeHost
+	}{h.Relay.Console(), a, h.FakeHost}
+}
+
+// Show fills the window with content and sets the function that Reload calls.
+func (h *Harness) Show(content fyne.CanvasObject, load func()) {
+	h.load = load
+	h.Frame.SetContent(content)
+	h.Frame.Resize(fyne.NewSize(1180, 760))
+}
+
+// Navigate records a navigation request.
+func (h *Harness) Navigate(l shell.Link) { h.Links = append(h.Links, l) }
+
+// Fixture is a Harness that shows a single screen.
+type Fixture[V shell.Screen] struct {
+	*Harness
+	View V
+}
+
+// Open shows a screen with the margins that it has in the main window.
+func Open[V shell.Screen](h *Harness, view V) *Fixture[V] {
+	const statusBar, sidebar = 69, 177
+	margins := layout.NewCustomPaddedLayout(statusBar+style.Gap, style.Gap, sidebar+style.Gap, style.Gap)
+	h.Show(widgets.NewContainer(margins, view.Content()), func() {
+		show, err := view.Load(h.T.Context())
+		if err != nil {
+			h.T.Fatal(err)
+		}
+		show()
+	})
+	return &Fixture[V]{Harness: h, View: view}
+}
+
+// OnEscape calls f when Esc reaches the window.
+func (h *Harness) OnEscape(f func()) {
+	h.Canvas.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
+		if e.Name == fyne.KeyEscape {
+			f()
+		}
+	}))
+}
+
+func (h *Harness) runAsync(work func(context.Context) (func(), error), onError func(error)) {
+	h.Queue = append(h.Queue, func() {
+		show, err := widgets.RecoverValue(func() (func(), error) { return work(h.T.Context()) })
+		if err != nil {
+			onError(err)
+			return
+		}
+		show()
+	})
+}
+
+// Drain runs queued background work until none is left.
+func (h *Harness) Drain() {
+	h.T.Helper()
+	for n := 0; len(h.Queue) > 0; n++ {
+		if n == 1000 {
+			h.T.Fatal("background work does not terminate")
+		}
+		work := h.Queue[0]
+		h.Queue = h.Queue[1:]
+		work()
+	}
+}
+
+// Reload reloads the window's content and finishes all background work.
+func (h *Harness) Reload() {
+	h.T.Helper()
+	h.load()
+	h.Drain()
+}
+
+// WaitFor reloads until a condition holds. Rules run asynchronously.
+func (h *Harness) WaitFor(what string, cond func() bool) {
+	h.T.Helper()
+	for end := time.Now().Add(time.Minute); !cond(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			h.T.Fatalf("timed out waiting for %s; the window shows:\n%s", what, uitest.VisibleText(h.Frame.Content()))
+		}
+		h.Now = time.Now()
+		h.Reload()
+	}
+}
+
+// SetSource replaces the source text in the open rule or schedule editor.
+func (h *Harness) SetSource(text string) {
+	type textField interface {
+		fyne.Tabbable
+		SetText(string)
+	}
+	fields := uitest.FindAll[textField](h.Frame.Content())
+	fields[len(fields)-1].SetText(text) // the source follows the form
+	h.Drain()
+}
+
+// SaveRule creates a rule through the editor of the visible Automations screen.
+func (h *Harness) SaveRule(text string) {
+	h.T.Helper()
+	content := h.Frame.Content()
+	uitest.TapText(h.T, content, "New rule…")
+	h.SetSource(text)
+	uitest.TapText(h.T, content, "Save")
+	h.Drain()
+	if shown := uitest.VisibleText(content); !strings.Contains(shown, "New rule…") {
+		h.T.Fatalf("the editor is still open:\n%s", shown)
+	}
+	h.Reload()
+}

@@ -1,0 +1,131 @@
+// Package uitest provides test helpers that inspect and operate rendered widgets.
+package uitest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
+)
+
+// NewApp starts a Fyne test app with Hearth's theme.
+func NewApp(t testing.TB) { test.NewTempApp(t).Settings().SetTheme(style.Theme{}) }
+
+// NewWindow starts a test app and returns an empty window.
+func NewWindow(t testing.TB) fyne.Window {
+	NewApp(t)
+	w := test.NewTempWindow(t, canvas.NewRectangle(nil))
+	w.SetPadded(false)
+	w.Resize(fyne.NewSize(1180, 760))
+	return w
+}
+
+// VisibleText returns the rendered text of o, one line per text object.
+func VisibleText(o fyne.CanvasObject) string {
+	var lines []string
+	visitAll(o, o.Size().Max(o.MinSize()), func(o fyne.CanvasObject) {
+		if text, ok := o.(*canvas.Text); ok && text.Text != "" {
+			lines = append(lines, text.Text)
+		}
+	})
+	return strings.Join(lines, "\n")
+}
+
+// visitAll is like test.LaidOutObjects but skips hidden objects.
+func visitAll(o fyne.CanvasObject, size fyne.Size, visit func(fyne.CanvasObject)) {
+	if !o.Visible() {
+		return
+	}
+	visit(o)
+	var inside []fyne.CanvasObject
+	switch o := o.(type) {
+	case *fyne.Container:
+		if o.Layout != nil {
+			o.Layout.Layout(o.Objects, size)
+		}
+		inside = o.Objects
+	case fyne.Widget:
+		r := o.CreateRenderer()
+		r.Layout(size)
+		inside = r.Objects()
+	}
+	for _, o := range inside {
+		visitAll(o, o.Size(), visit)
+	}
+}
+
+// WantText checks that o displays each of the given strings.
+func WantText(t *testing.T, o fyne.CanvasObject, want ...string) {
+	t.Helper()
+	// Collapse whitespace to match wrapped text.
+	got := strings.Join(strings.Fields(VisibleText(o)), " ")
+	for _, w := range want {
+		if !strings.Contains(got, w) {
+			t.Errorf("missing %q in:\n%s", w, got)
+		}
+	}
+}
+
+// WantNoText checks that o does not display unwanted.
+func WantNoText(t *testing.T, o fyne.CanvasObject, unwanted string) {
+	t.Helper()
+	if got := strings.Join(strings.Fields(VisibleText(o)), " "); strings.Contains(got, unwanted) {
+		t.Errorf("unexpected %q in:\n%s", unwanted, got)
+	}
+}
+
+// FindButton returns the button with a label.
+func FindButton(t testing.TB, o fyne.CanvasObject, label string) *widget.Button {
+	t.Helper()
+	for _, o := range test.LaidOutObjects(o) {
+		if b, ok := o.(*widget.Button); ok && b.Text == label {
+			return b
+		}
+	}
+	t.Fatalf("no button %q", label)
+	return nil
+}
+
+// FindAll returns the visible objects of type T in o, parents before their children.
+func FindAll[T any](o fyne.CanvasObject) []T {
+	if !o.Visible() {
+		return nil
+	}
+	var found []T
+	if match, ok := o.(T); ok {
+		found = append(found, match)
+	}
+	var children []fyne.CanvasObject
+	switch o := o.(type) {
+	case *fyne.Container:
+		children = o.Objects
+	case fyne.Widget:
+		children = test.WidgetRenderer(o).Objects()
+	}
+	for _, child := range children {
+		found = append(found, FindAll[T](child)...)
+	}
+	return found
+}
+
+// TapText taps the first visible button, tab or row in o that has the given label.
+func TapText(t testing.TB, o fyne.CanvasObject, label string) {
+	t.Helper()
+	type tappable interface {
+		fyne.CanvasObject
+		fyne.Tappable
+	}
+	for _, target := range FindAll[tappable](o) {
+		if slices.ContainsFunc(FindAll[*canvas.Text](target), func(text *canvas.Text) bool { return text.Text == label }) {
+			test.Tap(target)
+			return
+		}
+	}
+	t.Fatalf("cannot tap %q in:\n%s", label, VisibleText(o))
+}

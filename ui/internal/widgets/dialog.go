@@ -1,0 +1,37 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
+)
+
+// Confirm asks the user to confirm a risky action. The dialog has a red button
+// labelled action and a Cancel button.
+func Confirm(w fyne.Window, title, text, action string, onAnswer func(yes bool)) {
+	d := dialog.NewCustomConfirm(title, action, "Cancel", NewParagraph(text, theme.ColorNameForeground), GuardArg(onAnswer), w)
+	d.SetConfirmImportance(widget.DangerImportance)
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
+	d.Show()
+}
+
+// WindowOf returns the window that contains o.
+func WindowOf(o fyne.CanvasObject) fyne.Window {
+	driver := fyne.CurrentApp().Driver()
+	c := driver.CanvasForObject(o)
+	for _, w := range driver.AllWindows() {
+		if w.Canvas() == c {
+			return w
+		}
+	}
+	return driver.AllWindows()[0] // o is not on screen, and there is only one window
+}
+
+// DialogSize returns a size for a dialog with a list, whose minimum size is too small.
+func DialogSize(o fyne.CanvasObject) fyne.Size {
+	window := WindowOf(o).Canvas().Size()
+	return fyne.NewSize(min(window.Width-4*style.Gap, style.ReadableWidth), min(window.Height-4*style.Gap, 520))
+}

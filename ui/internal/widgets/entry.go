@@ -1,0 +1,91 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/driver/desktop"
+	"fyne.io/fyne/v2/widget"
+)
+
+// Fyne sends keys only to the focused widget. The helpers in this file forward those that
+// are meant for the window.
+
+// ForwardKey sends a key event to the window that contains o.
+func ForwardKey(o fyne.CanvasObject, e *fyne.KeyEvent) {
+	if c := fyne.CurrentApp().Driver().CanvasForObject(o); c != nil && c.OnTypedKey() != nil {
+		c.OnTypedKey()(e)
+	}
+}
+
+// ForwardRune sends a typed character to the window that contains o.
+func ForwardRune(o fyne.CanvasObject, r rune) {
+	if c := fyne.CurrentApp().Driver().CanvasForObject(o); c != nil && c.OnTypedRune() != nil {
+		c.OnTypedRune()(r)
+	}
+}
+
+// Entry is a text field that forwards the window's shortcuts.
+type Entry struct {
+	widget.Entry
+}
+
+// NewEntry returns an empty text field.
+func NewEntry() *Entry {
+	e := &Entry{}
+	e.ExtendBaseWidget(e)
+	return e
+}
+
+// TypedShortcut implements fyne.Shortcutable.
+func (e *Entry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
+
+// TypedKey implements fyne.Focusable.
+func (e *Entry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
+
+// TypedShortcut sends a shortcut to e, which o embeds, and forwards custom shortcuts to
+// the window.
+func TypedShortcut(o fyne.CanvasObject, e *widget.Entry, s fyne.Shortcut) {
+	e.TypedShortcut(s)
+	if _, custom := s.(*desktop.CustomShortcut); !custom {
+		return
+	}
+	if c, ok := fyne.CurrentApp().Driver().CanvasForObject(o).(fyne.Shortcutable); ok {
+		c.TypedShortcut(s)
+	}
+}
+
+// TypedKey forwards F1 and Esc to the window and sends other keys to e, which o embeds.
+func TypedKey(o fyne.CanvasObject, e *widget.Entry, k *fyne.KeyEvent) {
+	if k.Name == HelpKey || k.Name == fyne.KeyEscape {
+		ForwardKey(o, k)
+		return
+	}
+	e.TypedKey(k)
+}
+
+// SuggestEntry is a text field with a drop-down list of suggestions.
+type SuggestEntry struct {
+	widget.SelectEntry
+}
+
+// maxSuggestions keeps the list short enough to scan.
+const maxSuggestions = 20
+
+// NewSuggestEntry returns an empty text field with a placeholder.
+func NewSuggestEntry(hint string) *SuggestEntry {
+	e := &SuggestEntry{}
+	e.ExtendBaseWidget(e)
+	e.SetPlaceHolder(hint)
+	return e
+}
+
+// Suggest replaces the suggestions with the first items of list.
+func (e *SuggestEntry) Suggest(list []string) { e.SetOptions(list[:min(len(list), maxSuggestions)]) }
+
+// TypedShortcut implements fyne.Shortcutable.
+func (e *SuggestEntry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
+
+// TypedKey implements fyne.Focusable.
+func (e *SuggestEntry) TypedKey(k *fyne.KeyEvent) { TypedKey(e, &e.Entry, k) }
+
+// HelpKey opens the list of keyboard shortcuts.
+const HelpKey = fyne.KeyF1

@@ -1,0 +1,96 @@
+package widgets
+
+import (
+	"image/color"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
+)
+
+// Panel draws a background and border behind its content. It uses color names, so it
+// follows theme changes.
+type Panel struct {
+	widget.BaseWidget
+	fill, border fyne.ThemeColorName
+	radius       float32
+	content      fyne.CanvasObject
+}
+
+// NewPanel returns a panel. Use style.ColorNone to omit the fill or the border.
+func NewPanel(fill, border fyne.ThemeColorName, radius float32, content fyne.CanvasObject) *Panel {
+	p := &Panel{fill: fill, border: border, radius: radius, content: content}
+	p.ExtendBaseWidget(p)
+	return p
+}
+
+// Card returns the bordered panel used for lists and details.
+func Card(content fyne.CanvasObject) *Panel {
+	// The padding keeps the content from covering the border.
+	return NewPanel(style.ColorSurface, theme.ColorNameSeparator, style.CornerRadius, Padded(content, 1, 1))
+}
+
+// Chip returns a label on a small rounded background.
+func Chip(text *Label, fill fyne.ThemeColorName) *Panel {
+	return NewPanel(fill, style.ColorNone, 5, Padded(text, 7, 2))
+}
+
+// SetFill changes the background color.
+func (p *Panel) SetFill(fill fyne.ThemeColorName) {
+	if p.fill != fill {
+		p.fill = fill
+		p.Refresh()
+	}
+}
+
+// CreateRenderer implements fyne.Widget.
+func (p *Panel) CreateRenderer() fyne.WidgetRenderer {
+	r := guardRenderer(&panelRenderer{panel: p, background: canvas.NewRectangle(color.Transparent)})
+	r.Refresh()
+	return r
+}
+
+type panelRenderer struct {
+	panel      *Panel
+	background *canvas.Rectangle
+}
+
+func (r *panelRenderer) Layout(size fyne.Size) {
+	r.background.Resize(size)
+	r.panel.content.Resize(size)
+}
+
+func (r *panelRenderer) MinSize() fyne.Size { return r.panel.content.MinSize() }
+
+func (r *panelRenderer) Refresh() {
+	th, variant := r.panel.Theme(), fyne.CurrentApp().Settings().ThemeVariant()
+	r.background.FillColor = th.Color(r.panel.fill, variant)
+	r.background.StrokeColor = th.Color(r.panel.border, variant)
+	r.background.StrokeWidth = 0
+	if r.panel.border != style.ColorNone {
+		r.background.StrokeWidth = th.Size(theme.SizeNameSeparatorThickness)
+	}
+	r.background.CornerRadius = r.panel.radius
+	r.background.Refresh()
+}
+
+func (r *panelRenderer) Objects() []fyne.CanvasObject {
+	return []fyne.CanvasObject{r.background, r.panel.content}
+}
+func (r *panelRenderer) Destroy() {}
+
+// Section returns a card with a heading.
+func Section(title string, content fyne.CanvasObject) fyne.CanvasObject {
+	return Card(VBox(0, Padded(Bold(title), style.Gap, 10), widget.NewSeparator(), Padded(content, style.Gap, 6)))
+}
+
+// Unpadded cancels the padding of a Section for rows that have their own.
+func Unpadded(o fyne.CanvasObject) fyne.CanvasObject { return Padded(o, -style.Gap, -6) }
+
+// Outlined gives a drop-down list the border of a text field.
+func Outlined(s fyne.CanvasObject) *Panel {
+	return NewPanel(style.ColorNone, theme.ColorNameInputBorder, 6, Padded(s, 1, 1)) // the padding keeps the border visible
+}

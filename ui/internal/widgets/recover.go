@@ -1,0 +1,107 @@
+// Package widgets provides the widgets and layouts that screens share. They recover from
+// panics, so that a bug in the window cannot stop the relay.
+package widgets
+
+import (
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+)
+
+// A panic in a Fyne callback would end the process, including the relay. Every callback
+// therefore goes through Guard or GuardArg, and the linter forbids Fyne's unguarded
+// constructors outside this file.
+
+// RecoverValue calls f. It logs a panic and returns it as an error.
+func RecoverValue[T any](f func() (T, error)) (result T, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			slog.Error("recovered from a panic in the window", "panic", p, "stack", string(debug.Stack()))
+			err = fmt.Errorf("internal error: %v", p)
+		}
+	}()
+	return f()
+}
+
+// RecoverPanic is like RecoverValue for a function without results.
+func RecoverPanic(f func()) error {
+	_, err := RecoverValue(func() (struct{}, error) { f(); return struct{}{}, nil })
+	return err
+}
+
+// Guard wraps a UI callback so that a panic is logged and shown in a dialog.
+func Guard(f func()) func() {
+	return func() {
+		if err := RecoverPanic(f); err != nil {
+			showPanic(err)
+		}
+	}
+}
+
+// GuardArg is like Guard for a callback with one argument.
+func GuardArg[T any](f func(T)) func(T) {
+	return func(v T) { Guard(func() { f(v) })() }
+}
+
+// errorWindow is the parent of panic dialogs. It is set explicitly because Fyne also
+// creates invisible windows. UI thread only.
+var errorWindow fyne.Window
+
+// SetErrorWindow selects the window in which recovered panics are shown.
+func SetErrorWindow(w fyne.Window) { errorWindow = w }
+
+// openErrorWindow is the window with an open panic dialog, or nil. It keeps repeated
+// panics from stacking dialogs. UI thread only.
+var openErrorWindow fyne.Window
+
+// showPanic reports a recovered panic in a dialog.
+func showPanic(err error) {
+	w := errorWindow
+	if w == nil || openErrorWindow == w {
+		return // already logged
+	}
+	text := VBox(style.SmallGap,
+		NewParagraph(format.Sentence(err.Error()), theme.ColorNameError),
+		NewParagraph("The relay is still running. If this happens again, restart Hearth. See the log for details.", theme.ColorNameForeground),
+	)
+	d := dialog.NewCustom("Something went wrong", "Close", text, w)
+	d.SetOnClosed(func() { openErrorWindow = nil })
+	d.Resize(fyne.NewSize(440, 0)) // fits each message on two lines
+	openErrorWindow = w
+	if err := RecoverPanic(d.Show); err != nil {
+		openErrorWindow = nil
+	}
+}
+
+// NewButton returns a button with a guarded callback.
+func NewButton(label string, onTap func()) *widget.Button {
+	return widget.NewButton(label, Guard(onTap))
+}
+
+// NewIconButton returns a button with an icon and a guarded callback.
+func NewIconButton(label string, icon fyne.Resource, onTap func()) *widget.Button {
+	return widget.NewButtonWithIcon(label, icon, Guard(onTap))
+}
+
+// NewCheck returns a checkbox with a guarded callback.
+func NewCheck(label string, onChange func(bool)) *widget.Check {
+	return widget.NewCheck(label, GuardArg(onChange))
+}
+
+// NewSelect returns a drop-down list with a guarded callback.
+func NewSelect(options []string, onChange func(string)) *widget.Select {
+	return widget.NewSelect(options, GuardArg(onChange))
+}
+
+// NewMenuItem returns a menu item with a guarded callback.
+func NewMenuItem(label string, action func()) *fyne.MenuItem {
+	return fyne.NewMenuItem(label, Guard(action))
+}

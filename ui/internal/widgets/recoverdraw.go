@@ -1,0 +1,55 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+)
+
+// Fyne calls layouts and renderers while drawing, where a panic would also end the
+// process. They are wrapped here, and the linter forbids container.New elsewhere.
+
+// NewContainer is like container.New but recovers from panics in the layout.
+func NewContainer(l fyne.Layout, objects ...fyne.CanvasObject) *fyne.Container {
+	return container.New(recoverLayout{l}, objects...)
+}
+
+// recoverLayout wraps a layout. After a panic, MinSize returns zero and objects keep
+// their positions.
+type recoverLayout struct{ layout fyne.Layout }
+
+func (s recoverLayout) MinSize(objects []fyne.CanvasObject) (size fyne.Size) {
+	recoverDraw(func() { size = s.layout.MinSize(objects) })
+	return size
+}
+
+func (s recoverLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	recoverDraw(func() { s.layout.Layout(objects, size) })
+}
+
+// guardRenderer wraps a renderer so that it recovers from panics.
+func guardRenderer(r fyne.WidgetRenderer) fyne.WidgetRenderer { return recoverRenderer{r} }
+
+type recoverRenderer struct{ fyne.WidgetRenderer }
+
+func (s recoverRenderer) MinSize() (size fyne.Size) {
+	recoverDraw(func() { size = s.WidgetRenderer.MinSize() })
+	return size
+}
+
+func (s recoverRenderer) Layout(size fyne.Size) {
+	recoverDraw(func() { s.WidgetRenderer.Layout(size) })
+}
+
+func (s recoverRenderer) Refresh() { recoverDraw(s.WidgetRenderer.Refresh) }
+
+// reportedWindow has already shown a drawing panic. Such a panic recurs on every frame,
+// so it is shown once per window. UI thread only.
+var reportedWindow fyne.Window
+
+// recoverDraw calls f and reports a panic after the current frame.
+func recoverDraw(f func()) {
+	if err := RecoverPanic(f); err != nil && reportedWindow != errorWindow {
+		reportedWindow = errorWindow
+		fyne.Do(func() { showPanic(err) })
+	}
+}

@@ -1,0 +1,149 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+)
+
+// PrefetchRows is the distance from the end of a list at which more rows are loaded, so
+// that scrolling rarely waits.
+const PrefetchRows = 30
+
+// MaxRows limits the length of a list. Fyne positions rows with float32, which represents
+// multiples of 32 exactly up to 32 × 2²⁴. A dense row with its separator is 32 high.
+const MaxRows = 1 << 24
+
+// RowList is a list whose selection is kept by its model. Inserting or removing rows
+// above the selection neither changes it nor scrolls the list.
+type RowList struct {
+	widget.List
+	rows    RowModel
+	Height  float32
+	focused bool
+
+	Resized func(fyne.Size) // called on resize; may be nil
+}
+
+// RowModel supplies the rows and selection of a RowList. Its methods run on the UI thread.
+type RowModel interface {
+	Count() int
+	Row(i int) RowState // the list fills in selection and focus
+	SelectedRow() int   // -1 for none
+	SelectRow(i int)
+}
+
+// NewRowList returns a list whose rows have the given columns and height.
+func NewRowList(c *Columns, height float32, rows RowModel) *RowList {
+	l := &RowList{rows: rows, Height: height}
+	l.Length = func() int { return min(rows.Count(), MaxRows) }
+	l.CreateItem = func() fyne.CanvasObject { return NewRow(c, height) }
+	l.UpdateItem = func(i widget.ListItemID, o fyne.CanvasObject) {
+		err := RecoverPanic(func() {
+			s := rows.Row(i)
+			s.selected = i == rows.SelectedRow()
+			s.focused = s.selected && l.focused
+			o.(*Row).Set(s)
+		})
+		if err != nil { // report it in the row instead of opening a dialog per row
+			o.(*Row).Set(RowState{Cells: []string{format.Sentence(err.Error())}, IsError: true})
+		}
+	}
+	l.OnSelected = GuardArg(func(i widget.ListItemID) {
+		l.UnselectAll() // Fyne selects by index, which would not follow the data
+		l.selectRow(i)
+	})
+	l.ExtendBaseWidget(l)
+	return l
+}
+
+// Resize resizes the list and calls Resized.
+func (l *RowList) Resize(size fyne.Size) {
+	if l.Resized != nil && size != l.Size() {
+		GuardArg(l.Resized)(size)
+	}
+	l.List.Resize(size)
+}
+
+// WithHeader returns the list's content below a header.
+func (l *RowList) WithHeader(header fyne.CanvasObject) fyne.CanvasObject {
+	return HeaderBody(VBox(0, header, widget.NewSeparator()), l.Content())
+}
+
+// Content returns the list without padding between its rows.
+func (l *RowList) Content() fyne.CanvasObject {
+	return container.NewThemeOverride(l, style.ListTheme{})
+}
+
+func (l *RowList) selectRow(i int) {
+	l.rows.SelectRow(i)
+	l.Refresh()
+}
+
+// PreserveScroll compensates for rows inserted at the top, or removed if rows is
+// negative. A list scrolled to the top stays there to show new rows.
+func (l *RowList) PreserveScroll(rows int) {
+	if offset := l.GetScrollOffset(); offset > 0 && rows != 0 {
+		l.ScrollToOffset(offset + float32(rows)*(l.Height+1))
+	}
+}
+
+// FocusGained marks the selected row, and selects the first if none is.
+func (l *RowList) FocusGained() {
+	l.focused = true
+	if l.rows.SelectedRow() < 0 && l.Length() > 0 {
+		GuardArg(l.rows.SelectRow)(0)
+	}
+	l.Refresh()
+}
+
+// FocusLost removes the focus marker.
+func (l *RowList) FocusLost() {
+	l.focused = false
+	l.Refresh()
+}
+
+// TypedKey moves the selection.
+func (l *RowList) TypedKey(e *fyne.KeyEvent) {
+	last := l.Length() - 1
+	page := max(1, int(l.Size().Height/(l.Height+1))-1)
+	i := l.rows.SelectedRow()
+	switch e.Name {
+	case fyne.KeyDown:
+		i++
+	case fyne.KeyUp:
+		i--
+	case fyne.KeyPageDown:
+		i += page
+	case fyne.KeyPageUp:
+		i -= page
+	case fyne.KeyHome:
+		i = 0
+	case fyne.KeyEnd:
+		i = last
+	default:
+		ForwardKey(l, e)
+		return
+	}
+	if last < 0 {
+		return
+	}
+	i = min(max(i, 0), last)
+	l.ScrollTo(i)
+	GuardArg(l.selectRow)(i)
+}
+
+// TypedRune forwards the character to the window.
+func (l *RowList) TypedRune(r rune) { ForwardRune(l, r) }
+
+// EmptyState returns the placeholder for an empty list or pane.
+func EmptyState(title string, rest ...fyne.CanvasObject) *fyne.Container {
+	head := Bold(title)
+	head.SizeName = theme.SizeNameSubHeadingText
+	lines := VBox(10, append([]fyne.CanvasObject{head}, rest...)...)
+	return container.NewVBox(Padded(lines, style.Gap+8, style.Gap+8))
+}

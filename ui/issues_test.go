@@ -1,0 +1,95 @@
+package ui
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+)
+
+func TestIssues(t *testing.T) {
+	type summary struct {
+		Title    string
+		Severity shell.Severity
+		To       shell.Destination
+	}
+	broken := func(n int) (o console.Overview) {
+		for i := range n {
+			o.Damaged = append(o.Damaged, console.Damage{
+				StreamRef: console.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("stream-%d", i)},
+				Position:  7, Reason: "a link does not fit",
+			})
+		}
+		return o
+	}
+	for _, test := range []struct {
+		name   string
+		health healthSnapshot
+		want   []summary
+	}{
+		{"healthy", healthSnapshot{overview: console.Overview{DiskFree: 1e12}}, nil},
+		{"a problem", healthSnapshot{overview: console.Overview{Problem: "It is broken."}}, []summary{{"It is broken.", shell.Critical, shell.ToSettings}}},
+		{
+			"full disk is reported once",
+			healthSnapshot{overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}},
+			[]summary{{"The disk is full.", shell.Critical, shell.ToFolder}},
+		},
+		{
+			"low disk space",
+			healthSnapshot{overview: console.Overview{DiskFree: 1_400_000_000}},
+			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToFolder}},
+		},
+		{
+			"corrupt stream",
+			healthSnapshot{overview: broken(1)},
+			[]summary{{"Stream “stream-0” is corrupt at position 7.", shell.Critical, shell.ToStream}},
+		},
+		{
+			"many corrupt streams",
+			healthSnapshot{overview: broken(5)},
+			[]summary{
+				{"Stream “stream-0” is corrupt at position 7.", shell.Critical, shell.ToStream},
+				{"Stream “stream-1” is corrupt at position 7.", shell.Critical, shell.ToStream},
+				{"Stream “stream-2” is corrupt at position 7.", shell.Critical, shell.ToStream},
+				{"2 more streams are corrupt.", shell.Critical, shell.ToStreams},
+			},
+		},
+		{
+			"warnings and reminders",
+			healthSnapshot{
+				overview: console.Overview{Open: true}, unseen: 2, newest: console.Refusal{Code: "busy"},
+				network: console.Neighbourhood{Trouble: "multicast is blocked"},
+			},
+			[]summary{
+				{"2 new refusals.", shell.Warning, shell.ToRefusals},
+				{"Devices may not find this relay automatically.", shell.Warning, shell.ToNetwork},
+				{"Anyone on this network can read and write.", shell.Reminder, shell.ToSettings},
+			},
+		},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var got []summary
+			for _, m := range test.health.issues() {
+				got = append(got, summary{m.Title, m.Severity, m.Link.To})
+				if m.Button == "" {
+					t.Errorf("%q has no button", m.Title)
+				}
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestBackupFailureIssue(t *testing.T) {
+	list := healthSnapshot{overview: console.Overview{BackupFailed: "No backup could be made: the share is away."}}.issues()
+	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "No backup could be made: the share is away.", Button: "Settings", Link: shell.Link{To: shell.ToSettings}}}
+	if diff := cmp.Diff(want, list); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

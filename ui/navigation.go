@@ -1,0 +1,31 @@
+package ui
+
+import "hearth/ui/internal/shell"
+
+// navigate opens the destination of a link.
+func (v *mainWindow) navigate(l shell.Link) {
+	switch l.To {
+	case shell.ToStream:
+		v.env.OpenStream(l.Stream)
+	case shell.ToStreams:
+		v.showScreen(v.streams)
+	case shell.ToRefusals:
+		v.showScreen(v.refusals)
+	case shell.ToDeadLetters:
+		v.showScreen(v.automations)
+		v.automations.ShowDeadLetters()
+	case shell.ToHeldRuns:
+		v.showScreen(v.automations)
+		v.automations.ShowHeldRuns()
+	case shell.ToNetwork:
+		v.showScreen(v.network)
+	case shell.ToSettings:
+		v.showScreen(v.settings)
+	case shell.ToLog:
+		v.showScreen(v.settings)
+		v.settings.ShowLog()
+	case shell.ToFolder:
+		v.showScreen(v.settings) // an error is shown there
+		v.settings.OpenFolder()
+	}
+}

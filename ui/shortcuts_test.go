@@ -1,0 +1,71 @@
+package ui
+
+import (
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
+)
+
+// Esc closes a dialog, and F1 works while a sidebar item has focus.
+func TestDialogsByKeyboard(t *testing.T) {
+	s := newFixture(t)
+	s.window.connect.Open()
+	s.Canvas.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyEscape})
+	if s.Canvas.Overlays().Top() != nil {
+		t.Error("Esc did not close the dialog")
+	}
+	s.window.sidebar.items[0].TypedKey(&fyne.KeyEvent{Name: widgets.HelpKey})
+	top := s.Canvas.Overlays().Top()
+	if top == nil {
+		t.Fatal("F1 opened no dialog")
+	}
+	uitest.WantText(t, top, "Keyboard shortcuts", "Ctrl+1", "Show Overview", "Show Settings", "Ctrl+F", "Esc")
+}
+
+// A screen without a filter falls back to the stream filter.
+func TestFindFilter(t *testing.T) {
+	s := newFixture(t)
+	for _, test := range []struct {
+		screen shell.Screen
+		want   fyne.Focusable
+	}{
+		{s.window.refusals, s.window.refusals.FilterField()},
+		{s.window.streams, s.window.streams.FilterField()},
+		{s.window.overview, s.window.streams.FilterField()},
+	} {
+		s.Write("notes", "one")
+		s.Post("notes", []byte("no CBOR"))
+		s.Reload()
+		s.window.showScreen(test.screen)
+		s.Reload()
+		s.window.focusFilter()
+		s.Reload()
+		if got := s.Canvas.Focused(); got != test.want {
+			t.Errorf("%s: the focus is on %T", test.screen.Title(), got)
+		}
+	}
+}
+
+// Tab reaches the sidebar, the filter and the list.
+func TestTabReachesAll(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "one")
+	s.Reload()
+	reached := map[fyne.Focusable]bool{}
+	for range 30 {
+		s.Canvas.FocusNext()
+		reached[s.Canvas.Focused()] = true
+	}
+	for _, item := range s.window.sidebar.items {
+		if !reached[item.Clickable] {
+			t.Errorf("%s is not reached", item.title.Text)
+		}
+	}
+	if !reached[s.window.streams.FilterField()] || !reached[uitest.FindAll[*widgets.RowList](s.window.content)[0]] {
+		t.Error("the filter or the list is not reached")
+	}
+}

@@ -1,0 +1,100 @@
+package ui
+
+import (
+	"fmt"
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func TestScreensByKeyboard(t *testing.T) {
+	s := newFixture(t)
+	s.window.sidebar.items[3].TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+	if got := s.window.current.Load(); got != 3 {
+		t.Errorf("screen = %d, want 3", got)
+	}
+}
+
+func TestNoAutomations(t *testing.T) {
+	h := screentest.New(t)
+	h.Env.Console = struct{ console.Console }{h.Env.Console}
+	s := openWindow(t, h, Options{})
+	s.Reload()
+	for _, item := range s.window.sidebar.items {
+		if item.title.Text == "Automations" {
+			t.Error("the sidebar lists Automations for a relay without them")
+		}
+	}
+}
+
+// The badge counts a refusal until it is marked as seen, and again when it recurs.
+func TestRefusalBadge(t *testing.T) {
+	s := newFixture(t)
+	s.Reload()
+	s.window.showScreen(s.window.refusals)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "No refused requests")
+
+	if status := s.Post("notes", []byte("no CBOR")); status != 400 {
+		t.Fatalf("status = %d, want 400", status)
+	}
+	s.Reload()
+	v := s.window.refusals
+	e := console.Explain(v.All[0])
+	uitest.WantText(t, v.Content(), e.Title, e.Todo, "bad_request", "status 400", "127.0.0.1 · "+console.Doing(v.All[0])+" · just now", "new")
+	badge := s.window.sidebar.items[2].badge
+	if badge.Hidden || uitest.VisibleText(badge.Panel) != "1" {
+		t.Errorf("badge = %q, want 1", uitest.VisibleText(badge.Panel))
+	}
+
+	uitest.TapText(t, v.Content(), "Mark all as seen")
+	if !badge.Hidden {
+		t.Error("the badge is visible after marking all as seen")
+	}
+	uitest.WantNoText(t, v.Content(), "● new")
+	s.Post("notes", []byte("no CBOR"))
+	s.Reload()
+	if badge.Hidden || uitest.VisibleText(badge.Panel) != "1" {
+		t.Errorf("badge = %q, want 1 after a repeat", uitest.VisibleText(badge.Panel))
+	}
+	uitest.WantText(t, v.Content(), "2 times")
+}
+
+func TestRefusalsCountOnEveryScreen(t *testing.T) {
+	s := newFixture(t)
+	s.Post("notes", []byte("no CBOR"))
+	s.Reload()
+	if got := uitest.VisibleText(s.window.sidebar.items[2].badge.Panel); got != "1" {
+		t.Errorf("badge = %q, want 1", got)
+	}
+}
+
+func TestStreamsBeginEmpty(t *testing.T) {
+	s := newFixture(t)
+	s.window.streams.SetURL("http://127.0.0.1:2451")
+	s.Reload()
+	uitest.WantText(t, s.window.content, "No streams yet", "http://127.0.0.1:2451", "0 streams")
+	s.Write("notes", "one", "two")
+	s.Reload()
+	uitest.WantText(t, s.window.content, "notes", "just now", "Select a stream", "1 stream", "2 entries")
+	uitest.WantNoText(t, s.window.content, "No streams yet")
+}
+
+// A long list of streams is read page by page.
+func TestManyStreams(t *testing.T) {
+	s := newFixture(t)
+	const total = shell.StreamPageSize + 5
+	for i := range total {
+		s.Write(fmt.Sprintf("s%04d", i), "x")
+	}
+	s.Reload()
+	if got := len(s.window.streams.All); got != total {
+		t.Errorf("%d streams are listed, want %d", got, total)
+	}
+	uitest.WantText(t, s.window.sidebar.content, "1,005 streams")
+}

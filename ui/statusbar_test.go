@@ -1,0 +1,73 @@
+package ui
+
+import (
+	"errors"
+	"testing"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+)
+
+// The status is shown as text, not only as color, and a problem links to its fix.
+func TestStatusBar(t *testing.T) {
+	s := newFixture(t)
+	h := s.window.statusBar
+	show := func(o console.Overview) { h.show(o, healthSnapshot{overview: o}.issues()) }
+	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}, Waiting: 3})
+	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "this machine only", "3 apps listening")
+	uitest.WantNoText(t, h.content, "Details")
+	uitest.WantNoText(t, h.content, "more")
+	test.Tap(h.copy.Button)
+	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
+		t.Errorf("copied %q", got)
+	}
+	show(console.Overview{Open: true, Problem: "The disk is nearly full: free some space."})
+	uitest.WantText(t, h.content, "Something is wrong", "The disk is nearly full: free some space.", "open to this network")
+	test.Tap(uitest.FindButton(t, h.content, "Settings"))
+	if s.window.current.Load() != int32(s.window.screenIndex(s.window.settings)) {
+		t.Error("the button did not open Settings")
+	}
+	show(console.Overview{Open: true}) // only a reminder
+	uitest.WantText(t, h.content, "Running normally", "open to this network")
+	uitest.WantNoText(t, h.content, "The disk")
+	h.showUnreachable(errors.New("it has stopped"))
+	uitest.WantText(t, h.content, "Not reachable", "it has stopped.")
+
+	// The other addresses are in the connect dialog.
+	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
+	show(console.Overview{Open: true, URLs: many})
+	s.window.connect.Update(console.Overview{Open: true, URLs: many})
+	uitest.WantText(t, h.content, "192.168.1.5:2451", "+ 2 more")
+	test.Tap(h.more)
+	uitest.WantText(t, s.Canvas.Overlays().Top(), many...)
+}
+
+func TestStatusBarCountsIssues(t *testing.T) {
+	s := newFixture(t)
+	s.Post("notes", []byte("no CBOR"))
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
+	test.Tap(s.window.statusBar.issuesLink)
+	s.Reload()
+	uitest.WantNoText(t, s.window.statusBar.content, "Details") // the overview is already shown
+	uitest.WantText(t, s.window.overview.Content(), "1 new refusal.")
+	test.Tap(uitest.FindButton(t, s.window.overview.Content(), "View refusals"))
+	s.Reload()
+	uitest.TapText(t, s.window.content, "Mark all as seen")
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+}
+
+func TestUnreachableRelay(t *testing.T) {
+	s := newFixture(t)
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
+	if err := s.Relay.Shutdown(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	s.Reload()
+	s.window.updateIssues()
+	uitest.WantText(t, s.window.statusBar.content, "Not reachable")
+}
