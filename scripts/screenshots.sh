@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Usage: screenshots.sh HEARTH FOLDER
-# Starts the program HEARTH with its window on a display of its own, writes to
-# it what a household's apps might, and leaves pictures of its screens, light
-# and dark, in FOLDER.
+# Runs the binary HEARTH on a virtual display, fills it with sample data and saves
+# light and dark screenshots of each screen in FOLDER.
 set -euo pipefail
 
 hearth=$1 folder=$2
@@ -10,13 +9,13 @@ mkdir -p "$folder"
 scratch=$(mktemp -d)
 started=()
 stop() {
-	kill "${started[@]}" 2>/dev/null || true # some have ended before
+	kill "${started[@]}" 2>/dev/null || true # some have already exited
 	wait
 	rm -rf "$scratch"
 }
 trap stop EXIT
 
-# The X server picks a free display and says which.
+# The X server picks a free display and reports its number.
 mkfifo "$scratch/display"
 Xvfb -displayfd 3 -noreset -screen 0 1280x800x24 +extension GLX -nolisten tcp 3>"$scratch/display" 2>/dev/null &
 started+=($!)
@@ -25,11 +24,11 @@ export DISPLAY=:$number WAYLAND_DISPLAY=
 openbox 2>/dev/null &
 started+=($!)
 
-# batch EPOCH SIZE... prints a batch of random entries, sealed by their looks.
+# batch EPOCH SIZE... prints a batch of random entries that look sealed.
 batch() {
 	local epoch=$1
 	shift
-	# shellcheck disable=SC2059 # the format is made of the numbers
+	# shellcheck disable=SC2059 # the format contains computed bytes
 	printf "\xa2\x00\x$(printf %02x "$epoch")\x01\x$(printf %02x $((0x80 + $#)))"
 	for size in "$@"; do
 		# shellcheck disable=SC2059
@@ -38,21 +37,20 @@ batch() {
 	done
 }
 
-# write STREAM EPOCH SIZE... appends it.
+# write STREAM EPOCH SIZE... appends such a batch.
 write() {
 	batch "${@:2}" >"$scratch/batch"
 	curl --silent --output /dev/null --data-binary @"$scratch/batch" \
 		--header 'Content-Type: application/cbor' "$url/v1/streams/$1/entries"
 }
 
-# publish JSON [STREAM] appends events to a stream, by default that of what happens in
-# the house.
+# publish JSON [STREAM] appends events to a stream, by default "sensors".
 publish() {
 	curl --silent --output /dev/null --data "$1" --header 'Content-Type: application/json' "$url/reflex/v1/streams/${2-sensors}/events"
 }
 
-# automate puts rules, and publishes what they look for.
-automate() {
+# install_rules creates sample rules and publishes events that trigger them.
+install_rules() {
 	local rule number=0 token
 	token=$(grep -o '"token": *"[^"]*' "$data/run.json" | cut -d'"' -f4)
 	while read -r rule; do
@@ -70,8 +68,8 @@ automate() {
 	publish '{"events":[{"event":{"type":"motor.hot","machine":"lathe"}},{"event":{"type":"motor.hot","machine":"lathe"}}]}' workshop
 }
 
-# happen publishes what a day in a house brings.
-happen() {
+# publish_samples publishes typical household events.
+publish_samples() {
 	local i
 	for i in {1..9}; do
 		publish '{"type":"climate.measured","room":"living room","celsius":20.'"$i"',"humidity":4'"$i"'}'
@@ -86,7 +84,7 @@ happen() {
 	publish '{"type":"doorbell.rung","message":"Somebody is at the front door","camera":true}'
 }
 
-# shot NAME takes a picture of the window once it has come to rest.
+# shot NAME captures the window after animations have ended.
 shot() {
 	sleep 1.5
 	import -window "$window" "$folder/$1.png"
@@ -108,9 +106,9 @@ for theme in light dark; do
 		((i % 8)) || write recipes 1 $((700 + RANDOM % 300))
 		((i % 9)) || write shopping 1 $((200 + RANDOM % 300))
 	done
-	happen
-	automate
-	# An old app, one that never was here, and a reader from before a restore.
+	publish_samples
+	install_rules
+	# Cause refusals: an old epoch, a missing stream and a cursor beyond the head.
 	write notes 1 400
 	write notes 1 400
 	curl --silent --output /dev/null "$url/v1/streams/tasks/entries"
@@ -120,7 +118,7 @@ for theme in light dark; do
 	shot "overview$suffix"
 	xdotool key ctrl+2
 	sleep 1
-	# Rows and the rail stand where the window puts them at its first size.
+	# The coordinates assume the default window size.
 	xdotool mousemove --window "$window" 300 214 click 1
 	sleep 1
 	xdotool mousemove --window "$window" 900 446 click 1 mousemove --window "$window" 400 700

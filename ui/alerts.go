@@ -44,7 +44,11 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 // streamAlert reports a failed stream. The key is the same whether verification or a
 // client found the failure.
 func streamAlert(stream, reason string) alert {
-	return alert{codeInternal + " " + stream, "Stream " + format.ShortenMiddle(stream, format.MaxNameLen) + " needs attention", format.Sentence(reason)}
+	return alert{
+		codeInternal + " " + stream,
+		"Stream " + format.ShortenMiddle(stream, format.MaxNameLen) + " needs attention",
+		format.Sentence(reason),
+	}
 }
 
 // alertFilter suppresses an alert that was already sent until its problem has cleared.

@@ -76,10 +76,10 @@ func TestRuleNotification(t *testing.T) {
 	s.Publish(`{"type":"quiet"}`)
 	s.window.showScreen(s.window.automations)
 	s.Reload()
-	s.SaveRule(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Somebody <b>rings", "text": "{{event.door}}"}}}`)
+	s.SaveRule(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Doorbell <b>rings", "text": "{{event.door}}"}}}`)
 	l.hidden.Store(true)
 	s.Publish(`{"type":"bell","door":"front"}`)
-	test.AssertNotificationSent(t, fyne.NewNotification("Somebody ‹b>rings", "front"), func() {
+	test.AssertNotificationSent(t, fyne.NewNotification("Doorbell ‹b>rings", "front"), func() {
 		s.WaitFor("a notice", func() bool { return s.window.poller.after > 0 })
 	})
 	test.AssertNotificationSent(t, nil, s.Reload)

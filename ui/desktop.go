@@ -137,7 +137,10 @@ func (di *desktopIntegration) onCloseRequest() {
 
 // askKeepRunning asks whether closing should hide the window, and saves the answer.
 func (di *desktopIntegration) askKeepRunning() {
-	text := widgets.NewParagraph("Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.", theme.ColorNameForeground)
+	text := widgets.NewParagraph(
+		"Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
+		theme.ColorNameForeground,
+	)
 	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep running", "Quit", text, widgets.GuardArg(func(keep bool) {
 		di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, func(values console.Values) {
 			di.applySettings(values)
@@ -179,7 +182,10 @@ func (di *desktopIntegration) change(c console.Change, done func(console.Values)
 		return func() { done(values) }, err
 	}, func(err error) {
 		di.show()
-		dialog.ShowCustom("Cannot change the setting", "Close", widgets.NewParagraph(format.Sentence(err.Error()), theme.ColorNameForeground), di.window)
+		dialog.ShowCustom("Cannot change the setting", "Close",
+			widgets.NewParagraph(format.Sentence(err.Error()), theme.ColorNameForeground),
+			di.window,
+		)
 	})
 }
 
@@ -212,7 +218,10 @@ func (di *desktopIntegration) showFailure(err error) {
 	di.notify("Hearth has stopped", format.Sentence(err.Error()))
 	di.showUnreachable()
 	di.show()
-	text := widgets.NewParagraph(format.Sentence(err.Error())+" Saved data is safe. Fix the problem and restart Hearth.", theme.ColorNameForeground)
+	text := widgets.NewParagraph(
+		format.Sentence(err.Error())+" Saved data is safe. Fix the problem and restart Hearth.",
+		theme.ColorNameForeground,
+	)
 	d := dialog.NewCustom("The relay has stopped", "Quit", text, di.window)
 	d.SetOnClosed(widgets.Guard(di.quit))
 	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text

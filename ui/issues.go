@@ -124,10 +124,13 @@ func corruptionIssues(streams []console.Damage) []shell.Issue {
 	for _, d := range streams[:min(len(streams), maxCorruptStreams)] {
 		list = append(list, shell.Issue{
 			Severity: shell.Critical,
-			Title:    fmt.Sprintf("Stream “%s” is corrupt at position %s.", format.ShortenMiddle(format.FullName(d.StreamRef), format.MaxTitleLen), format.Number(d.Position)),
-			Advice:   format.Sentence(d.Reason) + " Requests for it are refused. Copy the data folder, then restore a backup.",
-			Button:   "Open stream",
-			Link:     shell.Link{To: shell.ToStream, Stream: d.StreamRef},
+			Title: fmt.Sprintf("Stream “%s” is corrupt at position %s.",
+				format.ShortenMiddle(format.FullName(d.StreamRef), format.MaxTitleLen),
+				format.Number(d.Position),
+			),
+			Advice: format.Sentence(d.Reason) + " Requests for it are refused. Copy the data folder, then restore a backup.",
+			Button: "Open stream",
+			Link:   shell.Link{To: shell.ToStream, Stream: d.StreamRef},
 		})
 	}
 	if more := len(streams) - len(list); more > 0 {

@@ -45,7 +45,10 @@ func (v *mainWindow) bindKeys() {
 	c := v.window.Canvas()
 	for _, s := range v.shortcuts() {
 		if s.run != nil {
-			c.AddShortcut(&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}, widgets.GuardArg(func(fyne.Shortcut) { s.run() }))
+			c.AddShortcut(
+				&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault},
+				widgets.GuardArg(func(fyne.Shortcut) { s.run() }),
+			)
 		}
 	}
 	c.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
@@ -82,9 +85,15 @@ func (v *mainWindow) showHelp() {
 	c.Unfocus() // so that Esc and F1 reach the window
 	lines := widgets.VBox(6)
 	for _, s := range v.shortcuts() {
-		lines.Add(widgets.HBox(style.Gap, widgets.FixedWidth(170, widgets.Mono(s.keys)), widgets.NewLabel(s.description, style.ColorMuted)))
+		lines.Add(widgets.HBox(style.Gap,
+			widgets.FixedWidth(170, widgets.Mono(s.keys)),
+			widgets.NewLabel(s.description, style.ColorMuted),
+		))
 	}
-	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close", widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, 0, 0), lines), v.window)
+	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close",
+		widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, 0, 0), lines),
+		v.window,
+	)
 	v.helpDialog.Show()
 }
 

@@ -44,9 +44,18 @@ func newSidebar(version string, titles []string, onSelect func(int), help func()
 		s.items = append(s.items, item)
 		top.Add(item.Clickable)
 	}
-	keys := widgets.NewClickable(widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Caption("Shortcuts"), widgets.Caption("F1")), 10, 5), help)
-	footer := widgets.VBox(4, keys, widget.NewSeparator(), widgets.Padded(widgets.VBox(2, s.version, s.streams, s.entries, s.disk), 10, 6))
-	s.content = widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, widgets.FixedWidth(sidebarWidth, widgets.Padded(container.NewBorder(top, footer, nil, nil), style.SmallGap, style.SmallGap)))
+	keys := widgets.NewClickable(widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0,
+		widgets.Caption("Shortcuts"),
+		widgets.Caption("F1"),
+	), 10, 5), help)
+	footer := widgets.VBox(4,
+		keys, widget.NewSeparator(),
+		widgets.Padded(widgets.VBox(2, s.version, s.streams, s.entries, s.disk), 10, 6),
+	)
+	s.content = widgets.NewPanel(
+		style.ColorSurface, style.ColorNone, 0,
+		widgets.FixedWidth(sidebarWidth, widgets.Padded(container.NewBorder(top, footer, nil, nil), style.SmallGap, style.SmallGap)),
+	)
 	return s
 }
 
@@ -74,7 +83,10 @@ type sidebarItem struct {
 
 func newSidebarItem(title string, tapped func()) *sidebarItem {
 	i := &sidebarItem{title: widgets.NewLabel(title, theme.ColorNameForeground), badge: widgets.NewBadge()}
-	i.Clickable = widgets.NewClickable(widgets.NewContainer(widgets.FixedHeight(34), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, i.title, i.badge.Panel), 10, 0)), tapped)
+	i.Clickable = widgets.NewClickable(widgets.NewContainer(
+		widgets.FixedHeight(34),
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, i.title, i.badge.Panel), 10, 0),
+	), tapped)
 	return i
 }
 

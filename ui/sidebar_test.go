@@ -87,6 +87,9 @@ func TestStreamsBeginEmpty(t *testing.T) {
 
 // A long list of streams is read page by page.
 func TestManyStreams(t *testing.T) {
+	if testing.Short() {
+		t.Skip("commits a thousand streams")
+	}
 	s := newFixture(t)
 	const total = shell.StreamPageSize + 5
 	for i := range total {

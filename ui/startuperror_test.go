@@ -9,7 +9,7 @@ import (
 )
 
 func TestStartupError(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	quit := false
 	content := newStartupError("port 80 is in use", "stop that program", func() { quit = true })
 	uitest.WantText(t, content, "Hearth cannot start", "Port 80 is in use.", "Stop that program.")

@@ -79,7 +79,10 @@ func newStatusBar(showIssues, connect func(), navigate func(shell.Link), service
 	bar := widgets.Padded(widgets.HBoxGrow(12, 0, lines, connectButton), style.Gap, 8)
 	b.fixButton = widgets.NewButton("", func() { b.navigate(b.fixLink) })
 	problemRow := container.NewBorder(nil, nil, nil, container.NewCenter(b.fixButton), b.problem)
-	b.banner = container.NewStack(widgets.NewPanel(style.ColorErrorTint, style.ColorNone, 0, widgets.Padded(problemRow, style.Gap, 10)))
+	b.banner = container.NewStack(widgets.NewPanel(
+		style.ColorErrorTint, style.ColorNone, 0,
+		widgets.Padded(problemRow, style.Gap, 10),
+	))
 	b.banner.Hide()
 	b.content = widgets.VBox(0, widgets.NewPanel(style.ColorSurface, style.ColorNone, 0, bar), widget.NewSeparator(), b.banner)
 	return b
@@ -141,7 +144,10 @@ func (b *statusBar) setOverviewVisible(visible bool) {
 }
 
 func (b *statusBar) showUnreachable(err error) {
-	b.setState("Not reachable", theme.ColorNameError, strings.TrimSpace(format.Sentence("cannot reach the relay: "+err.Error())+" "+b.serviceHint))
+	b.setState("Not reachable",
+		theme.ColorNameError,
+		strings.TrimSpace(format.Sentence("cannot reach the relay: "+err.Error())+" "+b.serviceHint),
+	)
 	b.fixButton.Hide()
 	b.issuesLink.Hide()
 	b.content.Refresh()

@@ -101,7 +101,10 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
 	v.slot = container.NewStack()
-	right := container.NewBorder(v.statusBar.content, nil, nil, nil, widgets.Padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), style.Gap, style.Gap))
+	right := container.NewBorder(
+		v.statusBar.content, nil, nil, nil,
+		widgets.Padded(container.NewBorder(v.errorBanner, nil, nil, nil, v.slot), style.Gap, style.Gap),
+	)
 	v.content = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
 	v.selectScreen(0)
 	v.bindKeys()

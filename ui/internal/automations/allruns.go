@@ -55,7 +55,9 @@ var allRunColumns = widgets.Columns{MinFlexWidth: 110, List: []widgets.Column{
 
 func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allRuns {
 	v := &allRuns{}
-	empty := widgets.EmptyState("No run selected", widgets.NewParagraph("Select a run to see its attempts and their results.", style.ColorMuted))
+	empty := widgets.EmptyState("No run selected",
+		widgets.NewParagraph("Select a run to see its attempts and their results.", style.ColorMuted),
+	)
 	var detail *fyne.Container
 	v.pane = newRunPane(env, a, func() {
 		empty.Hidden = !v.pane.Content.Hidden
@@ -65,7 +67,11 @@ func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allR
 	detail = container.NewStack(empty, v.pane.Content)
 	v.runs = newRunList(env, a, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runState(r, env.Now())
-		return []string{format.WithSpace(r.Space, r.Rule), scopeName(r), attemptCount(r), state, format.Ago(r.CreatedAt, env.Now())}, []fyne.ThemeColorName{"", "", "", color, ""}
+		return []string{
+			format.WithSpace(r.Space, r.Rule),
+			scopeName(r), attemptCount(r), state,
+			format.Ago(r.CreatedAt, env.Now()),
+		}, []fyne.ThemeColorName{"", "", "", color, ""}
 	}, v.pane, onDone)
 	var names []string
 	for _, c := range runFilters {
@@ -73,7 +79,11 @@ func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allR
 	}
 	v.filter = widgets.NewSelect(names, func(string) { v.applyFilter() })
 	v.filterFrame = widgets.Outlined(v.filter)
-	v.body = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(widgets.HeaderBody(widgets.VBox(0, widgets.NewHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)), widgets.Card(detail))
+	v.body = widgets.NewContainer(
+		widgets.MasterDetail{},
+		widgets.Card(widgets.HeaderBody(widgets.VBox(0, widgets.NewHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)),
+		widgets.Card(detail),
+	)
 	return v
 }
 

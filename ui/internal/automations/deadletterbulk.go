@@ -84,7 +84,11 @@ func (r bulkResult) summary(now time.Time) string {
 		parts = append(parts, "Could not process "+format.Plural(r.failed, "other", "others")+":", format.Sentence(r.firstErr.Error()))
 	}
 	if r.events > 0 {
-		parts = append(parts, format.Plural(r.events, "failed evaluation remains", "failed evaluations remain")+":", "these can only be acknowledged.")
+		parts = append(
+			parts,
+			format.Plural(r.events, "failed evaluation remains", "failed evaluations remain")+":",
+			"these can only be acknowledged.",
+		)
 	}
 	switch {
 	case errors.Is(r.abortErr, context.Canceled):

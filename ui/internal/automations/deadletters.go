@@ -80,17 +80,29 @@ func newDeadLetters(env *shell.Env, a console.Automations, onDone func(error)) *
 	open.Importance = widget.LowImportance
 	done := widgets.NewIconButton("Acknowledge", theme.ConfirmIcon(), v.acknowledge)
 	v.event = container.NewVBox(widgets.Padded(widgets.VBox(10, v.title, v.reason, widgets.HBoxLeft(done, open), v.errorText,
-		widgets.NewParagraph("The rule skipped this event and continued. Acknowledge it to remove it from the list.", style.ColorMuted)), style.Gap, 12))
+		widgets.NewParagraph(
+			"The rule skipped this event and continued. Acknowledge it to remove it from the list.",
+			style.ColorMuted,
+		)), style.Gap, 12))
 	v.event.Hide()
-	v.placeholder = widgets.EmptyState("No dead letter selected", widgets.NewParagraph("Select a dead letter to see its error, then retry or skip it.", style.ColorMuted))
+	v.placeholder = widgets.EmptyState("No dead letter selected",
+		widgets.NewParagraph("Select a dead letter to see its error, then retry or skip it.", style.ColorMuted),
+	)
 	v.detail = container.NewStack(v.placeholder, v.event, v.pane.Content)
 	retry := widgets.NewButton("Retry all", func() { v.applyToAll(console.RetryRun) })
 	skip := widgets.NewButton("Skip all…", v.confirmSkipAll)
 	retry.Importance, skip.Importance = widget.LowImportance, widget.LowImportance
 	v.bulk = newBulkOperation(env, v.updateSummary, retry, skip)
 	v.summary.Truncate = true
-	v.footer = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, v.summary, v.bulk.stop, retry, skip), style.Gap, 0))
-	v.listView = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())), widgets.Card(v.detail))
+	v.footer = widgets.VBox(0,
+		widget.NewSeparator(),
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, v.summary, v.bulk.stop, retry, skip), style.Gap, 0),
+	)
+	v.listView = widgets.NewContainer(
+		widgets.MasterDetail{},
+		widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())),
+		widgets.Card(v.detail),
+	)
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No dead letters",
 		widgets.NewParagraph("Actions that fail on every attempt appear here until you retry or skip them.", style.ColorMuted),
 	)))
@@ -125,7 +137,10 @@ func (v *deadLetters) show(all []console.DeadLetter) {
 	top := int(v.list.GetScrollOffset() / (style.TwoLineRowHeight + 1))
 	added := 0
 	if top < len(v.letters) {
-		added = slices.IndexFunc(append(slices.Clone(all), console.DeadLetter{}), func(l console.DeadLetter) bool { return l.Number <= v.letters[top].Number }) - top
+		added = slices.IndexFunc(
+			append(slices.Clone(all), console.DeadLetter{}),
+			func(l console.DeadLetter) bool { return l.Number <= v.letters[top].Number },
+		) - top
 	}
 	v.letters, v.loaded = all, true
 	v.updateSummary()
@@ -147,7 +162,11 @@ func (v *deadLetters) showDetail(l console.DeadLetter) {
 		v.pane.open(console.RunRef{StreamRef: l.StreamRef, ID: l.Run})
 	}
 	v.title.Set(l.Rule)
-	v.reason.Set(fmt.Sprintf("Evaluation failed at event %s of %s: %s", format.Number(l.Position), format.FullName(l.StreamRef), format.Sentence(l.Error)))
+	v.reason.Set(fmt.Sprintf("Evaluation failed at event %s of %s: %s",
+		format.Number(l.Position),
+		format.FullName(l.StreamRef),
+		format.Sentence(l.Error),
+	))
 	v.updateLayout()
 }
 
@@ -219,7 +238,12 @@ func (r *deadLetterRows) Count() int { return len(r.letters) }
 
 func (r *deadLetterRows) Row(i int) widgets.RowState {
 	l := r.letters[i]
-	return widgets.RowState{Cells: []string{l.Rule, streamsShort([]string{l.Name}), format.Ago(l.At, r.env.Now()), format.Sentence(l.Error)}}
+	return widgets.RowState{Cells: []string{
+		l.Rule,
+		streamsShort([]string{l.Name}),
+		format.Ago(l.At, r.env.Now()),
+		format.Sentence(l.Error),
+	}}
 }
 
 func (r *deadLetterRows) SelectedRow() int {

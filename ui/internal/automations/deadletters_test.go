@@ -43,6 +43,9 @@ func TestRetryAndSkipAll(t *testing.T) {
 
 // "Retry all" also reaches runs beyond the end of the list.
 func TestOldDeadLettersAreRetried(t *testing.T) {
+	if testing.Short() {
+		t.Skip("creates over a thousand dead letters")
+	}
 	s, v := openAutomations(t)
 	s.SaveRule(failingRule)
 	s.Publish(`{"type":"bell"}`)

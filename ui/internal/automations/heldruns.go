@@ -33,7 +33,13 @@ func newHeldBanner(env *shell.Env, a console.Automations, openList func()) *held
 	h.bulk = newBulkOperation(env, h.render, resume, skip)
 	view := widgets.NewButton("View runs", openList)
 	view.Importance = widget.LowImportance
-	h.content = widgets.VBox(0, widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), h.message), view, h.bulk.stop, skip, resume), style.Gap, style.SmallGap)))
+	h.content = widgets.VBox(0, widgets.NewPanel(
+		style.ColorTint, style.ColorNone, style.CornerRadius,
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0,
+			widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), h.message),
+			view, h.bulk.stop, skip, resume,
+		), style.Gap, style.SmallGap),
+	))
 	h.content.Hide()
 	return h
 }

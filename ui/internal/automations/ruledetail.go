@@ -61,10 +61,19 @@ func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), ed
 	d.pane = newRunPane(env, a, func() { d.detailView.Refresh(); d.runs.list.Refresh() })
 	d.runs = newRunList(env, a, &runColumns, runCells(env), d.pane, onDone)
 	d.runs.emptyText = "This rule has not fired yet."
-	title := widgets.NewContainer(widgets.FixedHeight(32), widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.version, theme.ColorNameBackground)))
+	title := widgets.NewContainer(
+		widgets.FixedHeight(32),
+		widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.version, theme.ColorNameBackground)),
+	)
 	heading := widgets.VBox(0, widget.NewSeparator(), widgets.NewHeader(&runColumns), widget.NewSeparator())
-	d.detailView = widgets.NewContainer(&widgets.DetailLayout{MinListHeight: widgets.MinListHeight}, widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info, heading, d.runs.body, d.pane.Content)
-	d.placeholder = widgets.EmptyState("No rule selected", widgets.NewParagraph("Select a rule to see its details and runs.", style.ColorMuted))
+	d.detailView = widgets.NewContainer(
+		&widgets.DetailLayout{MinListHeight: widgets.MinListHeight},
+		widgets.VBox(0, widgets.Padded(title, style.Gap, 8)),
+		d.info, heading, d.runs.body, d.pane.Content,
+	)
+	d.placeholder = widgets.EmptyState("No rule selected",
+		widgets.NewParagraph("Select a rule to see its details and runs.", style.ColorMuted),
+	)
 	d.content = container.NewStack(d.placeholder)
 	return d
 }
@@ -129,7 +138,11 @@ func ruleStatus(r console.Rule, now time.Time) string {
 		}
 		if len(r.Streams) > 1 && i < maxStreamLines {
 			state, _ := ruleState(console.Rule{On: r.On, Streams: []console.RuleInStream{s}}, now)
-			lines = append(lines, fmt.Sprintf("%s: %s, %s behind, last fired %s", where, state, format.Number(s.Behind), format.Ago(s.FiredAt, now)))
+			lines = append(lines, fmt.Sprintf("%s: %s, %s behind, last fired %s",
+				where, state,
+				format.Number(s.Behind),
+				format.Ago(s.FiredAt, now),
+			))
 		}
 	}
 	if more := len(r.Streams) - maxStreamLines; more > 0 {

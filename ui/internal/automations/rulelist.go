@@ -55,7 +55,11 @@ func newRuleList(env *shell.Env, a console.Automations, newErrorSink func() func
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
 	v.detail = newRuleDetail(env, a, newErrorSink(), edit)
 	v.list = widgets.NewRowList(&ruleColumns, style.RowHeight, (*ruleRows)(v))
-	v.listView = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(v.list.WithHeader(widgets.NewHeader(&ruleColumns))), widgets.Card(v.detail.content))
+	v.listView = widgets.NewContainer(
+		widgets.MasterDetail{},
+		widgets.Card(v.list.WithHeader(widgets.NewHeader(&ruleColumns))),
+		widgets.Card(v.detail.content),
+	)
 	v.emptyView = welcomePage(create)
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading rules…", style.ColorMuted)))
 	return v
@@ -68,7 +72,13 @@ func welcomePage(create func(*ruleeditor.Template)) fyne.CanvasObject {
 		lines.Add(templateLine(&ruleeditor.Templates[i], create))
 	}
 	return widgets.Scrolled(container.NewVBox(widgets.Card(widgets.EmptyState("No rules yet",
-		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), widgets.NewParagraph("A rule watches a stream. When an event occurs, repeats or fails to arrive in time, the rule notifies you, calls a webhook or publishes another event.", style.ColorMuted)),
+		widgets.NewContainer(
+			widgets.MaxWidth(style.ReadableWidth),
+			widgets.NewParagraph(
+				"A rule watches a stream. When an event occurs, repeats or fails to arrive in time, the rule notifies you, calls a webhook or publishes another event.",
+				style.ColorMuted,
+			),
+		),
 		widgets.NewParagraph("Start from a template:", theme.ColorNameForeground),
 		widgets.Padded(lines, -style.SmallGap, 0),
 	))))
@@ -77,7 +87,10 @@ func welcomePage(create func(*ruleeditor.Template)) fyne.CanvasObject {
 func templateLine(t *ruleeditor.Template, create func(*ruleeditor.Template)) fyne.CanvasObject {
 	title := widgets.NewLabel(t.Title, theme.ColorNamePrimary)
 	title.Style.Bold = true
-	return widgets.NewClickable(widgets.Padded(widgets.VBox(2, title, widgets.SmallPrint(t.Description)), style.SmallGap, 6), func() { create(t) })
+	return widgets.NewClickable(
+		widgets.Padded(widgets.VBox(2, title, widgets.SmallPrint(t.Description)), style.SmallGap, 6),
+		func() { create(t) },
+	)
 }
 
 func (v *ruleList) content() fyne.CanvasObject { return v.body }

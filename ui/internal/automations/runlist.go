@@ -120,7 +120,10 @@ func (r *runList) applyPages(from []uint64, pages []console.RunList) {
 	r.list.Refresh()
 	if top < len(before) {
 		anchor := before[top].Number
-		r.list.PreserveScroll(slices.IndexFunc(append(r.all, console.Run{}), func(run console.Run) bool { return run.Number <= anchor }) - top)
+		r.list.PreserveScroll(slices.IndexFunc(
+			append(r.all, console.Run{}),
+			func(run console.Run) bool { return run.Number <= anchor },
+		) - top)
 	}
 }
 
@@ -181,7 +184,10 @@ const shortRunIDLen = 9
 func runCells(env *shell.Env) func(console.Run) ([]string, []fyne.ThemeColorName) {
 	return func(r console.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runState(r, env.Now())
-		return []string{format.Shorten(r.ID, shortRunIDLen), scopeName(r), attemptCount(r), state}, []fyne.ThemeColorName{"", "", "", color}
+		return []string{
+			format.Shorten(r.ID, shortRunIDLen),
+			scopeName(r), attemptCount(r), state,
+		}, []fyne.ThemeColorName{"", "", "", color}
 	}
 }
 

@@ -60,7 +60,12 @@ func newRunPane(env *shell.Env, a console.Automations, onToggle func()) *runPane
 	open := widgets.NewButton("Open stream", func() { p.env.OpenStream(p.ref.StreamRef) })
 	open.Importance = widget.LowImportance
 	body := container.NewVScroll(widgets.Padded(widgets.VBox(10, p.attempts, p.info), style.Gap, style.SmallGap))
-	p.ItemPane = widgets.NewItemPane(widgets.HBoxLeft(p.retry, p.skip, p.stop, open), body, p.close, widgets.Padded(p.state, style.SmallGap, 0), copyID.Button)
+	p.ItemPane = widgets.NewItemPane(
+		widgets.HBoxLeft(p.retry, p.skip, p.stop, open),
+		body, p.close,
+		widgets.Padded(p.state, style.SmallGap, 0),
+		copyID.Button,
+	)
 	p.Name.TruncateMiddle = true
 	return p
 }
@@ -223,7 +228,12 @@ func runInfo(r console.Run, now time.Time) string {
 		lines = append(lines, "Scope: "+r.Scope)
 	}
 	lines = append(lines,
-		fmt.Sprintf("Rule %s fired at event %s of %s, %s.", r.Rule, format.Number(r.FiredAt), format.FullName(r.StreamRef), format.Timestamp(r.CreatedAt, now)),
+		fmt.Sprintf("Rule %s fired at event %s of %s, %s.",
+			r.Rule,
+			format.Number(r.FiredAt),
+			format.FullName(r.StreamRef),
+			format.Timestamp(r.CreatedAt, now),
+		),
 		"Triggered by "+positions(r.Matched))
 	return strings.Join(lines, "\n")
 }

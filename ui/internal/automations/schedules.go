@@ -70,11 +70,23 @@ func newScheduleList(env *shell.Env, a console.Automations, onDone func(error), 
 	v.detailView = container.NewVBox(widgets.Padded(widgets.NewContainer(widgets.FixedHeight(32), v.name), style.Gap, 8), widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap, v.summary, widgets.VBox(0,
 		widgets.InfoRow("Next tick", 0, v.next), widgets.InfoRow("Last tick", 0, v.last), widgets.InfoRow("Stream", 0, v.streams)),
 		widgets.HBoxLeft(change, widgets.NewButton("Delete…", v.confirmDelete)), v.errorText), style.Gap, 10))
-	v.placeholder = widgets.EmptyState("No schedule selected", widgets.NewParagraph("Select a schedule to see when it ticks.", style.ColorMuted))
+	v.placeholder = widgets.EmptyState("No schedule selected",
+		widgets.NewParagraph("Select a schedule to see when it ticks.", style.ColorMuted),
+	)
 	v.detail = container.NewStack(v.placeholder)
-	v.listView = widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(v.list.WithHeader(widgets.NewHeader(&scheduleColumns))), widgets.Card(v.detail))
+	v.listView = widgets.NewContainer(
+		widgets.MasterDetail{},
+		widgets.Card(v.list.WithHeader(widgets.NewHeader(&scheduleColumns))),
+		widgets.Card(v.detail),
+	)
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No schedules yet",
-		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), widgets.NewParagraph("A schedule publishes a tick event to a stream at set times. Add a rule for tick events to act on them.", style.ColorMuted)),
+		widgets.NewContainer(
+			widgets.MaxWidth(style.ReadableWidth),
+			widgets.NewParagraph(
+				"A schedule publishes a tick event to a stream at set times. Add a rule for tick events to act on them.",
+				style.ColorMuted,
+			),
+		),
 		widgets.HBoxLeft(widgets.NewButton("New schedule…", create)),
 	)))
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading schedules…", style.ColorMuted)))
@@ -181,7 +193,12 @@ func (r *scheduleRows) Count() int { return len(r.all) }
 
 func (r *scheduleRows) Row(i int) widgets.RowState {
 	s, now := r.all[i], r.env.Now()
-	return widgets.RowState{Cells: []string{format.WithSpace(s.Space, s.Name), streamsShort(s.Streams), format.Ago(s.Last, now), nextTick(s, now)}}
+	return widgets.RowState{Cells: []string{
+		format.WithSpace(s.Space, s.Name),
+		streamsShort(s.Streams),
+		format.Ago(s.Last, now),
+		nextTick(s, now),
+	}}
 }
 
 func (r *scheduleRows) SelectedRow() int {

@@ -81,7 +81,11 @@ func New(env *shell.Env, a console.Automations) *Screen {
 	v.rules = newRuleList(env, a, v.newErrorSink, v.edit, func(t *ruleeditor.Template) { v.rule.Create(t); v.setBody(v.rule.Content) })
 	v.runs = newAllRuns(env, a, v.newErrorSink())
 	v.deadLetters = newDeadLetters(env, a, v.newErrorSink())
-	v.schedules = newScheduleList(env, a, v.newErrorSink(), func(schedule console.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) }, v.create)
+	v.schedules = newScheduleList(
+		env, a, v.newErrorSink(),
+		func(schedule console.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) },
+		v.create,
+	)
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
 	line := widgets.HBox(2)
 	for i, title := range []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"} {
@@ -96,8 +100,14 @@ func New(env *shell.Env, a console.Automations) *Screen {
 	v.add = widgets.NewButton("", v.create)
 	v.held = newHeldBanner(env, a, v.ShowHeldRuns)
 	v.slot = container.NewStack()
-	filters := container.NewStack(widgets.FixedWidth(style.SelectWidth, v.rules.filter), widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filterFrame))
-	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap, v.held.content, v.errorText, container.NewBorder(nil, nil, line, widgets.HBox(style.SmallGap, filters, v.add))),
+	filters := container.NewStack(
+		widgets.FixedWidth(style.SelectWidth, v.rules.filter),
+		widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filterFrame),
+	)
+	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap,
+		v.held.content, v.errorText,
+		container.NewBorder(nil, nil, line, widgets.HBox(style.SmallGap, filters, v.add)),
+	),
 		widgets.NewContainer(widgets.TopMargin(12), v.slot))
 	v.body = container.NewStack(v.tabsView)
 	v.showTab(tabRules)

@@ -133,7 +133,13 @@ func (v *chainView) newLine(r console.Related) *chainLine {
 	}
 	summary.Truncate = true
 	l := &chainLine{event: r.Event, when: widgets.Caption(format.Ago(r.At, v.env.Now()))}
-	l.Clickable = widgets.NewClickable(widgets.NewContainer(widgets.FixedHeight(26), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 1, what, summary, l.when), style.SmallGap, 0)), func() { v.goTo(r.Event) })
+	l.Clickable = widgets.NewClickable(
+		widgets.NewContainer(
+			widgets.FixedHeight(26),
+			widgets.Padded(widgets.HBoxGrow(style.SmallGap, 1, what, summary, l.when), style.SmallGap, 0),
+		),
+		func() { v.goTo(r.Event) },
+	)
 	return l
 }
 
@@ -160,7 +166,11 @@ func causeNotes(c console.Chain) (notes []string) {
 		notes = append(notes, "More causes are not shown.")
 	}
 	if c.Began != "" && !console.Has(c.Causes, console.RelationBegan) {
-		notes = append(notes, fmt.Sprintf("The chain's first event, %s, was not found %s.", render.Line(c.Began, format.MaxLineLen), where))
+		notes = append(notes, fmt.Sprintf(
+			"The chain's first event, %s, was not found %s.",
+			render.Line(c.Began, format.MaxLineLen),
+			where,
+		))
 	}
 	if c.Firing != "" && !console.Has(c.Causes, console.RelationFired) {
 		notes = append(notes, fmt.Sprintf("Firing %s was not found %s.", render.Line(c.Firing, format.MaxLineLen), where))

@@ -15,7 +15,7 @@ func TestChainNavigation(t *testing.T) {
 	s.Publish(append([]string{`{"type":"begins","message":"here"}`}, screentest.NumberedEvents("noise", 5)...)...)
 	e := openEvents(t, s)
 	first, _ := e.pager.At(1)
-	s.PostEvents(`{"events":[{"event":{"type":"goes on","message":"there"}}],"correlation_id":"` + first.ID + `"}`)
+	s.PostEvents(`{"events":[{"event":{"type":"continues","message":"there"}}],"correlation_id":"` + first.ID + `"}`)
 	s.Reload()
 	e.list.Select(0)
 	s.Drain()
@@ -26,7 +26,7 @@ func TestChainNavigation(t *testing.T) {
 	if e.pane.event.Position != 1 || (*eventRows)(e).SelectedRow() != 6 {
 		t.Errorf("opened event %d in row %d, want event 1 in row 6", e.pane.event.Position, (*eventRows)(e).SelectedRow())
 	}
-	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "goes on", "there")
+	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "continues", "there")
 	e.list.Select(3)
 	s.Drain()
 	uitest.WantText(t, e.pane.Content, "None. This event started the chain.", "None so far.")

@@ -64,12 +64,18 @@ func New(env *shell.Env, onToggle func()) *View {
 	e.moreButton.Importance = widget.LowImportance
 	reset := widgets.NewButton("Clear", e.filter.reset)
 	reset.Importance = widget.LowImportance
-	e.footer = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, e.summary, e.moreButton, reset), style.Gap, 0))
+	e.footer = widgets.VBox(0,
+		widget.NewSeparator(),
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, e.summary, e.moreButton, reset), style.Gap, 0),
+	)
 	e.footer.Hide()
 	e.emptyView.Hide()
 	e.errorBanner = widgets.VBox(0, widgets.Padded(e.errorText, style.Gap, style.SmallGap), widget.NewSeparator())
 	e.errorBanner.Hide()
-	e.Body = container.NewBorder(e.errorBanner, e.footer, nil, nil, e.list.Content(), container.NewVBox(widgets.Padded(e.emptyView, style.Gap, style.Gap)))
+	e.Body = container.NewBorder(
+		e.errorBanner, e.footer, nil, nil, e.list.Content(),
+		container.NewVBox(widgets.Padded(e.emptyView, style.Gap, style.Gap)),
+	)
 	return e
 }
 
@@ -301,7 +307,11 @@ func (e *eventRows) Row(i int) widgets.RowState {
 	case event.Broken != "":
 		return widgets.RowState{
 			IsError: true,
-			Cells:   []string{"Event " + format.Number(event.Position) + " cannot be read", "", "", render.Line(event.Broken, format.MaxLineLen)},
+			Cells: []string{
+				"Event " + format.Number(event.Position) + " cannot be read",
+				"", "",
+				render.Line(event.Broken, format.MaxLineLen),
+			},
 		}
 	}
 	return widgets.RowState{Cells: []string{

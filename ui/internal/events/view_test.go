@@ -144,6 +144,9 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 }
 
 func TestEventPane(t *testing.T) {
+	if testing.Short() {
+		t.Skip("lays out 16 kB of JSON")
+	}
 	s := screentest.New(t)
 	long := strings.Repeat(`"x",`, 5000) + `"end"`
 	s.Publish(`{"type":"a","n":1.500,"big":123456789012345678901234567890}`, `{"type":"long","list":[`+long+`]}`)

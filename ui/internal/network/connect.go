@@ -90,7 +90,10 @@ func (c *ConnectDialog) render() {
 		lines.Add(c.address(u))
 	}
 	if len(c.urls) == 0 {
-		lines.Add(widgets.NewParagraph("The relay is not listening on any address. See the log or the Network screen for details.", theme.ColorNameError))
+		lines.Add(widgets.NewParagraph(
+			"The relay is not listening on any address. See the log or the Network screen for details.",
+			theme.ColorNameError,
+		))
 	}
 	intro := "Enter one of these addresses in the app on your device, or scan the QR code."
 	if !c.networkOpen {
@@ -99,7 +102,11 @@ func (c *ConnectDialog) render() {
 	text := widgets.VBox(12, widgets.NewParagraph(intro, theme.ColorNameForeground), lines)
 	c.addHints(text)
 	side := c.qrPanel()
-	c.body.Objects = []fyne.CanvasObject{container.NewBorder(nil, nil, container.NewVBox(side), nil, widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, style.Gap, 0), text))}
+	c.body.Objects = []fyne.CanvasObject{container.NewBorder(nil, nil,
+		container.NewVBox(side),
+		nil,
+		widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, style.Gap, 0), text),
+	)}
 	c.body.Refresh()
 }
 
@@ -111,7 +118,10 @@ func (c *ConnectDialog) address(u string) fyne.CanvasObject {
 	if isLocal(u) {
 		line = append(line, widgets.Caption("this machine only"))
 	}
-	choose := widgets.NewClickable(widgets.NewContainer(widgets.FixedHeight(32), widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, line...), 10, 0)), func() {
+	choose := widgets.NewClickable(widgets.NewContainer(
+		widgets.FixedHeight(32),
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, line...), 10, 0),
+	), func() {
 		c.selected = u
 		c.render()
 	})
@@ -123,7 +133,10 @@ func (c *ConnectDialog) address(u string) fyne.CanvasObject {
 func (c *ConnectDialog) addHints(box *fyne.Container) {
 	if c.networkOpen {
 		box.Add(widgets.NewParagraph("Anyone on this network can read and write all streams without a key.", theme.ColorNameError))
-		box.Add(widgets.NewParagraph("If a device cannot connect, check that it is on the same network and that no firewall blocks Hearth.", style.ColorMuted))
+		box.Add(widgets.NewParagraph(
+			"If a device cannot connect, check that it is on the same network and that no firewall blocks Hearth.",
+			style.ColorMuted,
+		))
 		box.Add(widgets.HBoxLeft(widgets.NewButton("Test the network", func() {
 			c.dialog.Hide()
 			c.test()
@@ -163,10 +176,16 @@ func (c *ConnectDialog) qrPanel() fyne.CanvasObject {
 		if c.networkOpen {
 			reason.Set("Select a network address to get a QR code.")
 		}
-		return widgets.FixedWidth(qrSide, widgets.NewContainer(widgets.FixedHeight(qrSide), widgets.NewPanel(theme.ColorNameButton, style.ColorNone, style.CornerRadius, widgets.Padded(reason, style.Gap, style.Gap))))
+		return widgets.FixedWidth(qrSide, widgets.NewContainer(widgets.FixedHeight(qrSide), widgets.NewPanel(
+			theme.ColorNameButton, style.ColorNone, style.CornerRadius,
+			widgets.Padded(reason, style.Gap, style.Gap),
+		)))
 	}
 	if err := c.code.set(c.selected); err != nil {
-		return widgets.FixedWidth(qrSide, widgets.NewParagraph(format.Sentence("cannot create the QR code: "+err.Error()), theme.ColorNameError))
+		return widgets.FixedWidth(qrSide, widgets.NewParagraph(
+			format.Sentence("cannot create the QR code: "+err.Error()),
+			theme.ColorNameError,
+		))
 	}
 	return c.code.image
 }

@@ -13,7 +13,7 @@ import (
 )
 
 func TestQRCodeDecodes(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	for _, address := range []string{
 		"http://192.0.2.20:2451",
 		"http://[2001:db8:1111:2222:3333:4444:5555:6666]:24510",

@@ -64,7 +64,10 @@ func (l *foundList) show(found []console.FoundRelay) bool {
 		l.content.Add(widget.NewSeparator())
 		l.content.Add(widgets.Padded(widgets.Caption(fmt.Sprintf("and %s more", format.Number(more))), style.Gap, 10))
 	case len(found) == 0:
-		l.content.Add(widgets.Padded(widgets.NewParagraph("No relays found. Other machines appear here when they run Hearth with network access on.", style.ColorMuted), style.Gap, 10))
+		l.content.Add(widgets.Padded(widgets.NewParagraph(
+			"No relays found. Other machines appear here when they run Hearth with network access on.",
+			style.ColorMuted,
+		), style.Gap, 10))
 	}
 	l.refreshTimes()
 	return true

@@ -50,7 +50,9 @@ func New(env *shell.Env) *Screen {
 		widgets.Section("Addresses", v.addresses),
 		widgets.Section("Discovery (mDNS)", v.announced.content),
 		v.testSection,
-		widgets.Section("Relays on this network", widgets.Unpadded(widgets.VBox(0, v.found.content, widget.NewSeparator(), v.probe.content))),
+		widgets.Section("Relays on this network",
+			widgets.Unpadded(widgets.VBox(0, v.found.content, widget.NewSeparator(), v.probe.content)),
+		),
 	))
 	v.body = widgets.WithGutter(v.scroll)
 	return v
@@ -92,7 +94,10 @@ func (v *Screen) SetURLs(urls []string) {
 		v.addresses.Add(addressRow(url, note))
 	}
 	if len(urls) == 0 {
-		v.addresses.Add(widgets.Padded(widgets.NewParagraph("The relay is not listening on any address. See the log for details.", theme.ColorNameError), 0, 4))
+		v.addresses.Add(widgets.Padded(widgets.NewParagraph(
+			"The relay is not listening on any address. See the log for details.",
+			theme.ColorNameError,
+		), 0, 4))
 	}
 	v.body.Refresh()
 }
@@ -102,7 +107,10 @@ func addressRow(url, note string) fyne.CanvasObject {
 	text := widgets.Mono(url)
 	text.Truncate = true
 	copyBtn := widgets.NewCopyButton("", func() string { return url })
-	return widgets.NewContainer(widgets.FixedHeight(30), widgets.HBoxGrow(style.SmallGap, 0, text, widgets.Caption(note), copyBtn.Button))
+	return widgets.NewContainer(
+		widgets.FixedHeight(30),
+		widgets.HBoxGrow(style.SmallGap, 0, text, widgets.Caption(note), copyBtn.Button),
+	)
 }
 
 func (v *Screen) show(n console.Neighbourhood) {

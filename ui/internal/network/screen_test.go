@@ -115,6 +115,9 @@ func TestNotAnnounced(t *testing.T) {
 
 // Many relays with long names must not widen the window.
 func TestCrowdedNetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("lays out hundreds of long labels")
+	}
 	s := newFixture(t)
 	for i := range 1000 {
 		name := fmt.Sprintf("%04d ", i) + strings.Repeat("W", 200)

@@ -48,7 +48,10 @@ func newSelfTest(env *shell.Env, onResize, scrollToTest func()) *selfTest {
 	}
 	t.button = widgets.NewButton("Test the network", t.start)
 	t.content = widgets.VBox(0,
-		widgets.Padded(container.NewBorder(nil, nil, nil, container.NewVBox(t.button), widgets.NewContainer(layout.NewCustomPaddedLayout(buttonTextPadding, buttonTextPadding, 0, style.Gap), t.message)), style.Gap, 10),
+		widgets.Padded(container.NewBorder(nil, nil, nil,
+			container.NewVBox(t.button),
+			widgets.NewContainer(layout.NewCustomPaddedLayout(buttonTextPadding, buttonTextPadding, 0, style.Gap), t.message),
+		), style.Gap, 10),
 		t.results,
 	)
 	return t
@@ -63,7 +66,10 @@ func (t *selfTest) start() {
 	t.button.Disable()
 	t.message.SetColored("Testing discovery and connections…", style.ColorMuted)
 	t.setResults(widgets.NewContainer(layout.NewCustomPaddedLayout(0, 10, style.Gap, style.Gap),
-		widgets.HBoxGrow(style.Gap, 0, widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar), widgets.NewButton("Cancel", t.abort))))
+		widgets.HBoxGrow(style.Gap, 0,
+			widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar),
+			widgets.NewButton("Cancel", t.abort),
+		)))
 	t.scrollToTest()
 
 	t.job = new(shell.Job)
@@ -156,9 +162,16 @@ func checkLine(c console.Check) fyne.CanvasObject {
 	}
 	if c.Command != "" {
 		text.Add(widgets.NewParagraph("Run this in a terminal:", theme.ColorNameForeground))
-		text.Add(widgets.NewPanel(theme.ColorNameBackground, style.ColorNone, 6, widgets.Padded(commandSnippet(c.Command), style.SmallGap, 0)))
+		text.Add(widgets.NewPanel(
+			theme.ColorNameBackground,
+			style.ColorNone, 6,
+			widgets.Padded(commandSnippet(c.Command), style.SmallGap, 0),
+		))
 	}
-	return widgets.Padded(container.NewBorder(nil, nil, container.NewVBox(widgets.FixedWidth(outcomeWidth, outcome)), nil, text), style.Gap, 9)
+	return widgets.Padded(container.NewBorder(nil, nil,
+		container.NewVBox(widgets.FixedWidth(outcomeWidth, outcome)),
+		nil, text,
+	), style.Gap, 9)
 }
 
 // outcomeWidth fits the outcome labels.

@@ -59,7 +59,7 @@ func TestNetworkSelfTest(t *testing.T) {
 }
 
 func TestCommandIsCopied(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	command := "sudo ufw allow 2451/tcp"
 	selectable := false
 	for _, o := range test.LaidOutObjects(commandSnippet(command)) {

@@ -76,7 +76,10 @@ func (l *activeList) newRow() *activeRow {
 	r.name.Truncate, r.name.TruncateMiddle = true, true
 	count := widgets.FixedWidth(48, container.NewBorder(nil, nil, nil, r.count))
 	line := widgets.NewContainer(activeRowLayout{widgets.HBoxLayout{Space: 12, Stretch: r.name}}, r.name, r.hour, count)
-	r.Clickable = widgets.NewClickable(widgets.NewContainer(widgets.FixedHeight(32), widgets.Padded(line, style.SmallGap, 0)), func() { l.open(r.ref) })
+	r.Clickable = widgets.NewClickable(
+		widgets.NewContainer(widgets.FixedHeight(32), widgets.Padded(line, style.SmallGap, 0)),
+		func() { l.open(r.ref) },
+	)
 	return r
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 func TestNarrowRowHidesChart(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	l := newActiveList(func(console.StreamRef) {})
 	name := "photos-of-the-summer"
 	l.show([]console.Stream{{StreamRef: console.StreamRef{Name: name}, Hour: console.Hour{1, 2}}})

@@ -49,7 +49,10 @@ type deviceList struct {
 
 func newDeviceList(now func() time.Time) *deviceList {
 	l := &deviceList{now: now, summary: widgets.Caption(""), lines: widgets.VBox(0)}
-	l.emptyView = widgets.Padded(widgets.NewParagraph("No device has connected since Hearth started. Enter one of the relay's addresses in an app to connect it.", style.ColorMuted), style.Gap, 10)
+	l.emptyView = widgets.Padded(widgets.NewParagraph(
+		"No device has connected since Hearth started. Enter one of the relay's addresses in an app to connect it.",
+		style.ColorMuted,
+	), style.Gap, 10)
 	l.more = widgets.NewButton("", func() { l.expanded = !l.expanded; l.render() })
 	l.more.Importance = widget.LowImportance
 	l.more.Hide()

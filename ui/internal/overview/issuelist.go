@@ -56,5 +56,8 @@ func (l *issueList) line(m shell.Issue) fyne.CanvasObject {
 		text.Add(widgets.NewParagraph(m.Advice, style.ColorMuted))
 	}
 	button := widgets.NewButton(m.Button, func() { l.navigate(m.Link) })
-	return widgets.Padded(container.NewBorder(nil, nil, nil, container.NewCenter(button), widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text)), style.Gap, 10)
+	return widgets.Padded(container.NewBorder(nil, nil, nil,
+		container.NewCenter(button),
+		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text),
+	), style.Gap, 10)
 }

@@ -72,21 +72,40 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 	connectButton := widgets.NewButton("Connect a device", connect)
 	connectButton.Importance = widget.HighImportance
 	v.welcome = container.NewStack(widgets.Card(widgets.EmptyState("No data yet",
-		widgets.NewParagraph("Enter this relay's address in an app. Its data appears here and syncs to your other devices.", style.ColorMuted),
+		widgets.NewParagraph(
+			"Enter this relay's address in an app. Its data appears here and syncs to your other devices.",
+			style.ColorMuted,
+		),
 		widgets.HBoxLeft(connectButton),
 	)))
 	v.welcome.Hide()
 	v.forecastRow = widgets.InfoRow("Full in", 0, v.forecast)
 	storage := widgets.VBox(0, widgets.InfoRow("Entries", 0, v.stored), widgets.InfoRow("On disk", 0, v.used), widgets.InfoRow("Free", 0, v.free), v.forecastRow,
-		widgets.NewContainer(widgets.FixedHeight(buttonRowHeight), widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(widgets.InfoLabelWidth, widgets.NewLabel("Verified", style.ColorMuted)), v.verified, v.verify.Button)),
+		widgets.NewContainer(
+			widgets.FixedHeight(buttonRowHeight),
+			widgets.HBoxGrow(style.SmallGap, 1,
+				widgets.FixedWidth(widgets.InfoLabelWidth, widgets.NewLabel("Verified", style.ColorMuted)),
+				v.verified, v.verify.Button,
+			),
+		),
 		v.verify.ProgressRow, v.verify.Message)
-	busy := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Most active streams"), widgets.Caption("writes in the last hour")), style.Gap, 10)
+	activeTitle := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0,
+		widgets.Bold("Most active streams"),
+		widgets.Caption("writes in the last hour"),
+	), style.Gap, 10)
 	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Devices"), v.devices.summary), style.Gap, 10)
 	v.cards = widgets.VBox(style.Gap,
 		v.welcome,
-		widgets.Card(widgets.VBox(0, widgets.Padded(widgets.Bold("Needs attention"), style.Gap, 10), widget.NewSeparator(), v.issues.content)),
+		widgets.Card(widgets.VBox(0,
+			widgets.Padded(widgets.Bold("Needs attention"), style.Gap, 10),
+			widget.NewSeparator(), v.issues.content,
+		)),
 		widgets.NewContainer(widgets.TwoColumns{}, widgets.Card(v.writes.content), widgets.Card(v.reads.content)),
-		widgets.NewContainer(widgets.TwoColumns{}, widgets.Section("Storage", storage), widgets.Card(widgets.VBox(0, busy, widget.NewSeparator(), widgets.Padded(v.active.content, style.SmallGap, 6)))),
+		widgets.NewContainer(
+			widgets.TwoColumns{},
+			widgets.Section("Storage", storage),
+			widgets.Card(widgets.VBox(0, activeTitle, widget.NewSeparator(), widgets.Padded(v.active.content, style.SmallGap, 6))),
+		),
 		widgets.Card(widgets.VBox(0, devices, widget.NewSeparator(), v.devices.content)),
 	)
 	v.body = widgets.Scrolled(v.cards)
@@ -162,7 +181,11 @@ func (v *Screen) SetStatus(o console.Overview, list []shell.Issue) {
 // render updates the storage card and the layout.
 func (v *Screen) render() {
 	o := v.status
-	v.stored.Set(fmt.Sprintf("%s in %s, %s", format.Number(o.Entries), format.Plural(o.Streams, "stream", "streams"), format.ByteSize(o.Bytes)))
+	v.stored.Set(fmt.Sprintf("%s in %s, %s",
+		format.Number(o.Entries),
+		format.Plural(o.Streams, "stream", "streams"),
+		format.ByteSize(o.Bytes),
+	))
 	v.used.Set(format.ByteSize(o.DiskUsed))
 	v.free.Set("unknown")
 	if o.DiskFree > 0 {

@@ -73,7 +73,7 @@ func TestOverviewActivity(t *testing.T) {
 }
 
 func TestChartHover(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	c := newTimeChart("Writes", "write", "writes", style.ColorMuted)
 	c.content.Resize(fyne.NewSize(2*style.Gap+400, 200))
 	start := time.Date(2026, 11, 30, 14, 0, 0, 0, time.Local)
@@ -88,7 +88,7 @@ func TestChartHover(t *testing.T) {
 }
 
 func TestManyDevices(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	now := time.Now()
 	l := newDeviceList(func() time.Time { return now })
 	var devices []console.Device

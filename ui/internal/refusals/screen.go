@@ -62,7 +62,10 @@ func New(env *shell.Env, navigate func(shell.Link), onUnseenChange func(int)) *S
 	v.lines = widgets.VBox(0)
 	list := widgets.Scrolled(container.NewVBox(widgets.Card(v.lines), v.more))
 	line := append([]fyne.CanvasObject{v.mark, list}, v.filter.controls()...)
-	v.listView = widgets.NewContainer(filterBarLayout{}, append(line, widgets.NewContainer(widgets.FixedHeight(v.mark.MinSize().Height), v.summary))...)
+	v.listView = widgets.NewContainer(
+		filterBarLayout{},
+		append(line, widgets.NewContainer(widgets.FixedHeight(v.mark.MinSize().Height), v.summary))...,
+	)
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No refused requests",
 		widgets.NewParagraph("Requests refused since Hearth started appear here, with the reason and what to do.", style.ColorMuted),
 	)))
@@ -160,7 +163,10 @@ func (v *Screen) render() {
 		objects = append(objects, row.content)
 	}
 	if n == 0 {
-		objects = append(objects, widgets.Padded(widgets.NewLabel("No refusals match the filter.", style.ColorMuted), style.Gap, style.Gap))
+		objects = append(objects, widgets.Padded(
+			widgets.NewLabel("No refusals match the filter.", style.ColorMuted),
+			style.Gap, style.Gap,
+		))
 	}
 	v.lines.Objects = objects
 	if n < len(v.shown) {

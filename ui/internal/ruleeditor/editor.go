@@ -74,7 +74,11 @@ func newEditor[D definition[J], J any](env *shell.Env, list Callbacks, panel *fo
 	e.save.Importance = widget.HighImportance
 	e.Content = widgets.HeaderBody(
 		widgets.HBoxGrow(12, 1, widgets.NewIconButton(kind.backLabel, theme.NavigateBackIcon(), e.back), e.title, e.save),
-		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(widgets.TwoColumns{}, widgets.Card(panel.scrolled()), widgets.Card(e.source.content))),
+		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(
+			widgets.TwoColumns{},
+			widgets.Card(panel.scrolled()),
+			widgets.Card(e.source.content),
+		)),
 	)
 	return e
 }

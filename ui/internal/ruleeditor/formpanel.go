@@ -35,7 +35,10 @@ func newFormPanel(form fyne.CanvasObject, more ...fyne.CanvasObject) *formPanel 
 }
 
 func (p *formPanel) addTemplate(title string, start func()) {
-	p.templates.Add(widgets.Padded(widgets.NewClickable(widgets.Padded(widgets.NewLabel(title, theme.ColorNamePrimary), style.SmallGap, 4), start), -style.SmallGap, 0))
+	p.templates.Add(widgets.Padded(
+		widgets.NewClickable(widgets.Padded(widgets.NewLabel(title, theme.ColorNamePrimary), style.SmallGap, 4), start),
+		-style.SmallGap, 0,
+	))
 }
 
 func (p *formPanel) scrolled() fyne.CanvasObject {

@@ -19,8 +19,17 @@ var (
 	patternNames = []widgets.Option[patternKind]{
 		{Value: patternEach, Name: "When an event occurs"}, {Value: patternCount, Name: "When events repeat"}, {Value: patternAbsence, Name: "When no event occurs"},
 	}
-	unitNames     = []widgets.Option[byte]{{Value: 'S', Name: "seconds"}, {Value: 'M', Name: "minutes"}, {Value: 'H', Name: "hours"}, {Value: 'D', Name: "days"}}
-	actionNames   = []widgets.Option[string]{{Value: actionNotify, Name: "Notify me"}, {Value: actionWebhook, Name: "Call a webhook"}, {Value: actionPublish, Name: "Publish an event"}}
+	unitNames = []widgets.Option[byte]{
+		{Value: 'S', Name: "seconds"},
+		{Value: 'M', Name: "minutes"},
+		{Value: 'H', Name: "hours"},
+		{Value: 'D', Name: "days"},
+	}
+	actionNames = []widgets.Option[string]{
+		{Value: actionNotify, Name: "Notify me"},
+		{Value: actionWebhook, Name: "Call a webhook"},
+		{Value: actionPublish, Name: "Publish an event"},
+	}
 	cooldownNames = []widgets.Option[period]{
 		{Value: period{}, Name: "Every time"},
 		{Value: period{1, 'M'}, Name: "At most once a minute"},
@@ -69,7 +78,11 @@ func newRuleForm(onChange func()) *ruleForm {
 	f.pattern, f.unit, f.action = dropDown(widgets.OptionNames(patternNames)), dropDown(widgets.OptionNames(unitNames)), dropDown(widgets.OptionNames(actionNames))
 	f.cooldown = dropDown(widgets.OptionNames(cooldownNames))
 	f.timesRow = labelled("Number of events", container.NewBorder(nil, nil, widgets.FixedWidth(64, f.times), nil))
-	f.withinRow = labelled("Within", container.NewBorder(nil, nil, widgets.FixedWidth(64, f.within), nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Outlined(f.unit))))
+	f.withinRow = labelled("Within", container.NewBorder(nil, nil,
+		widgets.FixedWidth(64, f.within),
+		nil,
+		widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Outlined(f.unit)),
+	))
 	then := widgets.VBox(style.SmallGap, widgets.Outlined(f.action))
 	for _, action := range actionNames {
 		f.params[action.Value] = make(map[string]*widgets.Entry)
@@ -84,7 +97,13 @@ func newRuleForm(onChange func()) *ruleForm {
 	}
 	then.Add(labelled("How often", widgets.Outlined(f.cooldown)))
 	f.content = widgets.VBox(style.Gap,
-		widgets.VBox(style.SmallGap, widgets.Outlined(f.pattern), labelled("Event type", f.types), labelled("Stream", f.streams), f.timesRow, f.withinRow, labelled("Group by field", f.groupBy)),
+		widgets.VBox(style.SmallGap,
+			widgets.Outlined(f.pattern),
+			labelled("Event type", f.types),
+			labelled("Stream", f.streams),
+			f.timesRow, f.withinRow,
+			labelled("Group by field", f.groupBy),
+		),
 		then,
 		labelled("Rule name", f.name),
 	)
@@ -128,7 +147,10 @@ func (f *ruleForm) show(space string, o simpleRule) {
 	defer func() { f.updating = false }()
 	f.cooldowns = cooldownNames
 	if widgets.OptionName(cooldownNames, o.cooldown, "") == "" { // the source can specify any period
-		f.cooldowns = append(slices.Clone(cooldownNames), widgets.Option[period]{Value: o.cooldown, Name: "At most once in " + periodLabel(o.cooldown)})
+		f.cooldowns = append(
+			slices.Clone(cooldownNames),
+			widgets.Option[period]{Value: o.cooldown, Name: "At most once in " + periodLabel(o.cooldown)},
+		)
 	}
 	f.cooldown.SetOptions(widgets.OptionNames(f.cooldowns))
 	f.cooldown.SetSelected(widgets.OptionName(f.cooldowns, o.cooldown, ""))

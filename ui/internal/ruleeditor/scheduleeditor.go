@@ -23,7 +23,10 @@ type Schedule struct {
 func NewSchedule(env *shell.Env, a console.Automations, list Callbacks) *Schedule {
 	v := &Schedule{}
 	v.form = newScheduleForm(func() { v.onFormChange() })
-	help := widgets.NewParagraph("Each tick publishes a tick event with the schedule's name. Add a rule for tick events to act on it.", style.ColorMuted)
+	help := widgets.NewParagraph(
+		"Each tick publishes a tick event with the schedule's name. Add a rule for tick events to act on it.",
+		style.ColorMuted,
+	)
 	v.editor = newEditor(env, list, newFormPanel(v.form.content, help), editorKind[simpleSchedule, scheduleJSON]{
 		noun:        "schedule",
 		backLabel:   "Schedules",
@@ -67,7 +70,10 @@ func (v *Schedule) Edit(s console.Schedule) {
 // suggestStreams omits the system stream, which does not accept ticks.
 func (v *Schedule) suggestStreams() {
 	eventStreams(v.env, func(names []string) {
-		v.form.streams.Suggest(slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, format.SystemStreamTitle) }))
+		v.form.streams.Suggest(slices.DeleteFunc(
+			names,
+			func(name string) bool { return strings.HasSuffix(name, format.SystemStreamTitle) },
+		))
 	})
 }
 

@@ -19,8 +19,11 @@ var (
 	tickNames = []widgets.Option[tickKind]{
 		{Value: ticksDaily, Name: "At a time of day"}, {Value: ticksEvery, Name: "At an interval"}, {Value: ticksCron, Name: "Cron expression"},
 	}
-	catchUpNames = []widgets.Option[string]{{Value: catchUpLatest, Name: "Send only the latest"}, {Value: catchUpAll, Name: "Send all"}}
-	dayNames     = []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
+	catchUpNames = []widgets.Option[string]{
+		{Value: catchUpLatest, Name: "Send only the latest"},
+		{Value: catchUpAll, Name: "Send all"},
+	}
+	dayNames = []string{"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"}
 )
 
 // workdays is the number of days in the first row.
@@ -70,8 +73,11 @@ func newScheduleForm(onChange func()) *scheduleForm {
 		ticksDaily: widgets.VBox(style.SmallGap,
 			labelled("Time", container.NewBorder(nil, nil, short(f.clock), nil)),
 			labelled("Days", widgets.VBox(0, line(f.days[:workdays]), line(f.days[workdays:]))), f.errorText),
-		ticksEvery: labelled("Every", container.NewBorder(nil, nil, short(f.count), nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Outlined(f.unit)))),
-		ticksCron:  labelled("Minute, hour, day, month and weekday", f.cron),
+		ticksEvery: labelled("Every", container.NewBorder(nil, nil,
+			short(f.count), nil,
+			widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Outlined(f.unit)),
+		)),
+		ticksCron: labelled("Minute, hour, day, month and weekday", f.cron),
 	}
 	f.zoneRow = labelled("Time zone", f.zone)
 	when := widgets.VBox(style.SmallGap, widgets.Outlined(f.kind))

@@ -36,7 +36,10 @@ func newSourceEditor(onChange func(text string)) *sourceEditor {
 		errors:  widgets.VBox(0),
 	}
 	v.text.OnChanged = widgets.GuardArg(onChange)
-	v.footer = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(4, v.message, widgets.Padded(v.errors, -style.SmallGap, 0)), style.Gap, 10))
+	v.footer = widgets.VBox(0,
+		widget.NewSeparator(),
+		widgets.Padded(widgets.VBox(4, v.message, widgets.Padded(v.errors, -style.SmallGap, 0)), style.Gap, 10),
+	)
 	v.content = container.NewBorder(nil, v.footer, nil, nil, widgets.Padded(v.text, style.SmallGap, style.SmallGap))
 	return v
 }
@@ -56,7 +59,10 @@ func (v *sourceEditor) showErrors(err error, color fyne.ThemeColorName) {
 	}
 	v.showMessage(format.Plural(len(textErr.Mistakes), "problem:", "problems:"), color)
 	for _, m := range textErr.Mistakes[:min(len(textErr.Mistakes), maxErrors)] {
-		lines := widgets.VBox(1, widgets.Caption(errorLocation(m)), widgets.NewParagraph(format.Sentence(m.Reason), theme.ColorNameForeground))
+		lines := widgets.VBox(1,
+			widgets.Caption(errorLocation(m)),
+			widgets.NewParagraph(format.Sentence(m.Reason), theme.ColorNameForeground),
+		)
 		v.errors.Add(widgets.NewClickable(widgets.Padded(lines, style.SmallGap, 3), func() { v.text.goTo(m.Line) }))
 	}
 	v.content.Refresh()

@@ -16,7 +16,10 @@ var Templates = []Template{
 		simpleRule{
 			name: "no-backup-for-a-day", streams: []string{console.RelayStream}, types: []string{"backup_done"},
 			pattern: patternAbsence, within: period{1, 'D'}, action: actionNotify,
-			params: map[string]string{"title": "No backup for a day", "text": "The last backup is more than a day old. Check Backups in Settings."},
+			params: map[string]string{
+				"title": "No backup for a day",
+				"text":  "The last backup is more than a day old. Check Backups in Settings.",
+			},
 		},
 	},
 	{
@@ -24,7 +27,10 @@ var Templates = []Template{
 		simpleRule{
 			name: "disk-nearly-full", streams: []string{console.RelayStream}, types: []string{"disk_low"},
 			pattern: patternEach, action: actionNotify,
-			params: map[string]string{"title": "The disk is nearly full", "text": "Free up space. Writes are refused once the disk is full."},
+			params: map[string]string{
+				"title": "The disk is nearly full",
+				"text":  "Free up space. Writes are refused once the disk is full.",
+			},
 		},
 	},
 	{

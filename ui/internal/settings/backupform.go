@@ -65,7 +65,11 @@ func newBackupForm(apply func(c console.BackupChange, status *widgets.Paragraph,
 		widget.NewSeparator(),
 		formRow("Encryption key", "An age public key (age1…)", v.recipient.stack, v.recipient.origin),
 		widget.NewSeparator(),
-		widgets.Padded(container.NewBorder(nil, nil, container.NewVBox(v.save), nil, widgets.Padded(v.status, style.Gap, 7)), style.Gap, 12),
+		widgets.Padded(container.NewBorder(nil, nil,
+			container.NewVBox(v.save),
+			nil,
+			widgets.Padded(v.status, style.Gap, 7),
+		), style.Gap, 12),
 	)
 	return v
 }

@@ -155,7 +155,11 @@ func nextAt(t, now time.Time) string {
 }
 
 func backupLine(b console.Backup) string {
-	parts := []string{b.Made.Local().Format("2006-01-02 15:04"), format.ByteSize(b.Bytes), format.Plural(b.Streams, "stream", "streams")}
+	parts := []string{
+		b.Made.Local().Format("2006-01-02 15:04"),
+		format.ByteSize(b.Bytes),
+		format.Plural(b.Streams, "stream", "streams"),
+	}
 	if b.Encrypted {
 		parts = append(parts, "encrypted")
 	}

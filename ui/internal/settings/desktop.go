@@ -127,5 +127,8 @@ func (v *desktopSettings) updateTrayHint(hasTray bool) {
 		v.trayHint.SetColored("Use the tray icon to reopen the window or quit Hearth.", style.ColorMuted)
 		return
 	}
-	v.trayHint.SetColored("This desktop has no tray. Hearth always opens its window and quits when you close it.", theme.ColorNameWarning)
+	v.trayHint.SetColored(
+		"This desktop has no tray. Hearth always opens its window and quits when you close it.",
+		theme.ColorNameWarning,
+	)
 }

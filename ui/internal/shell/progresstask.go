@@ -35,7 +35,10 @@ func NewProgressTask(env *Env, label string, start func()) *ProgressTask {
 	t := &ProgressTask{env: env, Button: widgets.NewButton(label, start), bar: widget.NewProgressBar()}
 	t.bar.TextFormatter = func() string { return "" } // the caller shows byte counts
 	t.ProgressRow = widgets.NewContainer(layout.NewCustomPaddedLayout(2, 6, 0, 0),
-		widgets.HBoxGrow(style.Gap, 0, widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), t.bar), widgets.NewButton("Cancel", t.abort)))
+		widgets.HBoxGrow(style.Gap, 0,
+			widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), t.bar),
+			widgets.NewButton("Cancel", t.abort),
+		))
 	t.ProgressRow.Hide()
 	return t
 }

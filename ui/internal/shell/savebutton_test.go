@@ -32,7 +32,7 @@ func (c oneEntry) EntryData(_ context.Context, _ console.StreamRef, position uin
 
 // An entry is written in full, and a failed save leaves no file.
 func TestWriteFile(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	whole := strings.Repeat("0123456789", 20_000)
 	runNow := func(work func(context.Context) (func(), error), onError func(error)) {
 		if show, err := work(t.Context()); err != nil {

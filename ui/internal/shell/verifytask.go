@@ -81,11 +81,18 @@ func verifySummary(v console.Verification, stream console.StreamRef) (text strin
 		return fmt.Sprintf("Verified %s in %s%s. No errors found.", format.Plural(v.Entries, "entry", "entries"),
 			format.Plural(v.Streams, "stream", "streams"), elapsedSuffix(v.Took)), theme.ColorNameSuccess
 	case one && len(v.Damaged) > 0:
-		return fmt.Sprintf("Corrupt at position %s: %s.", format.Number(v.Damaged[0].Position), v.Damaged[0].Reason), theme.ColorNameError
+		return fmt.Sprintf("Corrupt at position %s: %s.",
+			format.Number(v.Damaged[0].Position),
+			v.Damaged[0].Reason,
+		), theme.ColorNameError
 	}
 	var parts []string
 	if n := len(v.Damaged); n > 0 {
-		parts = append(parts, format.Plural(n, "stream is corrupt and marked in the stream list.", "streams are corrupt and marked in the stream list."))
+		parts = append(parts, format.Plural(
+			n,
+			"stream is corrupt and marked in the stream list.",
+			"streams are corrupt and marked in the stream list.",
+		))
 	}
 	for _, f := range v.Faults {
 		parts = append(parts, format.Sentence(f))

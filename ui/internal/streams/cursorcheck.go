@@ -49,7 +49,10 @@ func newCursorChecker(env *shell.Env, stream console.Stream, nameByIdentity func
 	c.result = widgets.VBox(6, c.title, c.message, widgets.HBoxLeft(widgets.Caption("Relay response:"), c.label))
 	c.result.Hide()
 	c.content = widgets.VBox(12,
-		widgets.NewParagraph("An app stores a cursor to remember how far it has read a stream. Paste one here to see how the relay would respond.", style.ColorMuted),
+		widgets.NewParagraph(
+			"An app stores a cursor to remember how far it has read a stream. Paste one here to see how the relay would respond.",
+			style.ColorMuted,
+		),
 		c.cursor, c.result,
 	)
 	return c
@@ -57,7 +60,12 @@ func newCursorChecker(env *shell.Env, stream console.Stream, nameByIdentity func
 
 func (c *cursorChecker) open(above fyne.CanvasObject) *dialog.CustomDialog {
 	w := widgets.WindowOf(above)
-	d := dialog.NewCustom("Check a cursor for "+format.ShortenMiddle(c.stream.Name, format.MaxTitleLen), "Close", container.NewStack(c.content), w)
+	d := dialog.NewCustom(
+		"Check a cursor for "+format.ShortenMiddle(c.stream.Name, format.MaxTitleLen),
+		"Close",
+		container.NewStack(c.content),
+		w,
+	)
 	size := widgets.DialogSize(above)
 	d.Resize(fyne.NewSize(min(size.Width, 600), min(size.Height, 380)))
 	d.Show()

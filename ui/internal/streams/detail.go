@@ -69,7 +69,10 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 	d.corruption.Hide()
 	d.errorText.Hide()
 
-	title := widgets.NewContainer(widgets.FixedHeight(32), widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.kind, theme.ColorNameBackground)))
+	title := widgets.NewContainer(
+		widgets.FixedHeight(32),
+		widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.kind, theme.ColorNameBackground)),
+	)
 	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
 	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
 	copyCursor := widgets.NewCopyButton("Copy cursor", func() string { return cursor(d.stream) })
@@ -85,7 +88,10 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 		widgets.InfoRow("Created", 0, d.created),
 		widgets.InfoRow("Last write", 0, d.written),
 		widgets.InfoRow("Last hour", 0, d.hour, d.hourBars),
-		widgets.Padded(widgets.HBoxLeft(copyCursor.Button, checkCursor, d.verify.Button), 0, 4), d.verify.ProgressRow, d.verify.Message,
+		widgets.Padded(
+			widgets.HBoxLeft(copyCursor.Button, checkCursor, d.verify.Button),
+			0, 4,
+		), d.verify.ProgressRow, d.verify.Message,
 		d.corruption, d.errorText,
 	), style.Gap, 6))
 	d.entries = widgets.NewRowList(&entryColumns, style.DenseRowHeight, (*entryRows)(d))
@@ -96,8 +102,13 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 	}
 	d.entryParts = []fyne.CanvasObject{separated(widgets.NewHeader(&entryColumns)), d.entries.Content(), d.pane.Content}
 	d.eventParts = []fyne.CanvasObject{separated(d.events.Heading), d.events.Body, d.events.PaneContent()}
-	d.detailView = widgets.NewContainer(&d.layout, append([]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info}, d.entryParts...)...)
-	d.placeholder = widgets.EmptyState("No stream selected", widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted))
+	d.detailView = widgets.NewContainer(&d.layout, append(
+		[]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info},
+		d.entryParts...,
+	)...)
+	d.placeholder = widgets.EmptyState("No stream selected",
+		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
+	)
 	d.content = container.NewStack(d.placeholder)
 	return d
 }

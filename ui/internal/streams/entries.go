@@ -42,7 +42,13 @@ func (e *entryRows) Row(i int) widgets.RowState {
 	}
 	return widgets.RowState{
 		GroupLine: widgets.GroupLine{Above: !entry.EndsBatch, Results: position > 1 && (!known || !older.EndsBatch)},
-		Cells:     []string{format.Number(position), format.Number(entry.Epoch), format.ByteSize(uint64(entry.Size)), format.Shorten(entry.Link, 8), when},
+		Cells: []string{
+			format.Number(position),
+			format.Number(entry.Epoch),
+			format.ByteSize(uint64(entry.Size)),
+			format.Shorten(entry.Link, 8),
+			when,
+		},
 	}
 }
 

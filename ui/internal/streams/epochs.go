@@ -115,7 +115,10 @@ func (e *epochs) showAll() {
 		e.dialog = dialog.NewCustom("Epochs of "+format.ShortenMiddle(e.stream.Name, format.MaxTitleLen), "Close",
 			container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns))), widgets.WindowOf(o))
 		size := widgets.DialogSize(o)
-		e.dialog.Resize(fyne.NewSize(min(size.Width, 460), min(size.Height, epochDialogPadding+float32(len(starts))*(style.DenseRowHeight+1))))
+		e.dialog.Resize(fyne.NewSize(
+			min(size.Width, 460),
+			min(size.Height, epochDialogPadding+float32(len(starts))*(style.DenseRowHeight+1)),
+		))
 		e.dialog.Show()
 	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
 }

@@ -69,13 +69,20 @@ func New(env *shell.Env) *Screen {
 	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
 	v.listView = container.NewBorder(
 		widgets.HBox(12, widgets.FixedWidth(240, v.filter), v.summary), nil, nil, nil,
-		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(widgets.MasterDetail{}, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))),
+		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(
+			widgets.MasterDetail{},
+			widgets.Card(v.list.WithHeader(v.header)),
+			widgets.Card(v.detail.content),
+		)),
 	)
 	v.urlLabel = widgets.Mono("")
 	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef) })
 	v.systemButton.Importance = widget.LowImportance
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No streams yet",
-		widgets.NewParagraph("An app creates a stream by writing to it. Enter this address in the app that you want to sync:", style.ColorMuted),
+		widgets.NewParagraph(
+			"An app creates a stream by writing to it. Enter this address in the app that you want to sync:",
+			style.ColorMuted,
+		),
 		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
 		widgets.NewParagraph("The stream appears here after the first write.", style.ColorMuted),
 		v.systemButton,

@@ -4,6 +4,7 @@ package uitest
 import (
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -14,12 +15,21 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// NewApp starts a Fyne test app with Hearth's theme.
-func NewApp(t testing.TB) { test.NewTempApp(t).Settings().SetTheme(style.Theme{}) }
+// sharedApp serves all tests of a package, because a new app parses every font again.
+var sharedApp = sync.OnceValue(test.NewApp)
 
-// NewWindow starts a test app and returns an empty window.
+// UseApp starts the Fyne test app if necessary and resets its theme and clipboard.
+func UseApp() {
+	app := sharedApp()
+	if app.Settings().Theme() != (style.Theme{}) {
+		app.Settings().SetTheme(style.Theme{})
+	}
+	app.Clipboard().SetContent("")
+}
+
+// NewWindow returns an empty window of the test app.
 func NewWindow(t testing.TB) fyne.Window {
-	NewApp(t)
+	UseApp()
 	w := test.NewTempWindow(t, canvas.NewRectangle(nil))
 	w.SetPadded(false)
 	w.Resize(fyne.NewSize(1180, 760))
@@ -51,7 +61,7 @@ func visitAll(o fyne.CanvasObject, size fyne.Size, visit func(fyne.CanvasObject)
 		}
 		inside = o.Objects
 	case fyne.Widget:
-		r := o.CreateRenderer()
+		r := test.WidgetRenderer(o)
 		r.Layout(size)
 		inside = r.Objects()
 	}

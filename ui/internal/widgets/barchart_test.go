@@ -51,7 +51,7 @@ func TestBarBounds(t *testing.T) {
 }
 
 func TestBarsFollowTheTheme(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	b := NewBarChart(fyne.NewSize(40, 20))
 	b.Set([]float64{0, 4})
 	corner := func() color.Color { return b.draw(40, 20).At(20, 0) }

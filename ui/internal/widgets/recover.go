@@ -70,7 +70,10 @@ func showPanic(err error) {
 	}
 	text := VBox(style.SmallGap,
 		NewParagraph(format.Sentence(err.Error()), theme.ColorNameError),
-		NewParagraph("The relay is still running. If this happens again, restart Hearth. See the log for details.", theme.ColorNameForeground),
+		NewParagraph(
+			"The relay is still running. If this happens again, restart Hearth. See the log for details.",
+			theme.ColorNameForeground,
+		),
 	)
 	d := dialog.NewCustom("Something went wrong", "Close", text, w)
 	d.SetOnClosed(func() { openErrorWindow = nil })

@@ -43,7 +43,7 @@ func TestCallbackPanics(t *testing.T) {
 
 // A row that panics shows the error in its place.
 func TestFaultyRow(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	list := NewRowList(&Columns{List: []Column{{}}}, style.RowHeight, faultyRows{})
 	w := test.NewTempWindow(t, list)
 	w.Resize(list.MinSize().AddWidthHeight(800, 200))

@@ -21,7 +21,7 @@ func (r *numberRows) SelectRow(i int)    { r.index = i }
 
 func openList(t *testing.T, n int) (*RowList, *numberRows, fyne.CanvasObject) {
 	t.Helper()
-	uitest.NewApp(t)
+	uitest.UseApp()
 	rows := &numberRows{n: n, index: -1}
 	l := NewRowList(&Columns{List: []Column{{}}, MinFlexWidth: 10}, style.DenseRowHeight, rows)
 	o := l.Content()

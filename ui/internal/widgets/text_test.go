@@ -13,7 +13,7 @@ import (
 
 // Creating paragraphs must not reload fonts, which would leak megabytes each time.
 func TestParagraphSharesFonts(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	w := test.NewTempWindow(t, nil)
 	w.Resize(fyne.NewSize(400, 300))
 	show := func() {
@@ -39,7 +39,7 @@ func heapInUse() int64 {
 }
 
 func TestParagraphHasNoPadding(t *testing.T) {
-	uitest.NewApp(t)
+	uitest.UseApp()
 	p := SmallPrint("word")
 	test.NewTempWindow(t, p)
 	line := fyne.MeasureText("word", p.Theme().Size(p.Style.SizeName), p.Style.TextStyle)

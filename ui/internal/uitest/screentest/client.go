@@ -25,7 +25,11 @@ func (h *Harness) Write(stream string, entries ...string) {
 // Post sends a raw append request and returns the HTTP status.
 func (h *Harness) Post(stream string, body []byte) (status int) {
 	h.T.Helper()
-	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1/v1/streams/"+stream+"/entries", bytes.NewReader(body))
+	q := httptest.NewRequestWithContext(
+		h.T.Context(), http.MethodPost,
+		"http://127.0.0.1/v1/streams/"+stream+"/entries",
+		bytes.NewReader(body),
+	)
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", "application/cbor")
 	response := httptest.NewRecorder()
@@ -42,7 +46,11 @@ func (h *Harness) Publish(events ...string) {
 // PostEvents sends a publish request for the stream "house".
 func (h *Harness) PostEvents(body string) {
 	h.T.Helper()
-	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1/reflex/v1/streams/house/events", strings.NewReader(body))
+	q := httptest.NewRequestWithContext(
+		h.T.Context(), http.MethodPost,
+		"http://127.0.0.1/reflex/v1/streams/house/events",
+		strings.NewReader(body),
+	)
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", "application/json")
 	status := httptest.NewRecorder()
