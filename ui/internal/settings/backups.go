@@ -51,7 +51,7 @@ func newBackups(env *shell.Env, apply func(c console.BackupChange, status *widge
 	v.message.Hide()
 	v.failed.Hide()
 	v.content = widgets.VBox(0,
-		formRow("Status", "Backups are complete and verified", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
+		formRow("Status", "Each backup includes all streams", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
 		widget.NewSeparator(),
 		v.form.content,
 	)
