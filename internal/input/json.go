@@ -51,6 +51,10 @@ func JSONSyntaxError(text []byte, offset int64) error {
 		cause = fmt.Sprintf("remove the comma before %c", next)
 	case r == '\\' || bytes.HasSuffix(before, []byte(`\`)) || bytes.HasSuffix(before, []byte(`\u`)):
 		cause = `invalid escape: double each backslash, as in "C:\\Users"`
+	case r == '`':
+		cause = "remove the Markdown code fence"
+	case bytes.HasPrefix(rest, []byte("NaN")) || bytes.HasPrefix(rest, []byte("Inf")):
+		cause = "NaN and Infinity are not allowed: use a number or null"
 	case r == '/' || r == '#':
 		cause = "comments are not allowed"
 	case strings.ContainsRune("'‘’“”„", r):

@@ -12,6 +12,8 @@ func TestCheckJSON(t *testing.T) {
 		"{\n// note\n}":       "line 2: invalid JSON: comments",
 		`{"a": "C:\Users"}`:   "double each backslash",
 		`{"a": "C:\users"}`:   "double each backslash",
+		"```json\n{}\n```":    "code fence",
+		`[NaN]`:               "NaN and Infinity",
 		`{“a”: 1}`:            "straight double quotes",
 		"{\"a\": \"b\n}":      "line 1: invalid JSON: close the quote",
 		"{\u00a0}":            "invisible character U+00A0",

@@ -45,6 +45,9 @@ func typeMapper[T any](parse func(string) (T, error)) kong.Option {
 
 func mapper[T any](parse func(string) (T, error)) kong.MapperFunc {
 	return func(ctx *kong.DecodeContext, target reflect.Value) error {
+		if ctx.Scan.Peek().IsEOL() {
+			return errors.New("missing value")
+		}
 		token, err := ctx.Scan.PopValue("a")
 		if err != nil {
 			return err
