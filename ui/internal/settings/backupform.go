@@ -13,14 +13,20 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
+// applyFunc saves a change in the background, shows the reply in status and calls one of
+// the callbacks.
+type applyFunc func(change console.Change, status *widgets.Paragraph, onSaved func(), onError func(error))
+
 // backupForm edits the backup settings, which take effect on Save.
 type backupForm struct {
+	apply  applyFunc
 	values console.BackupValues // currently in effect
 	loaded bool
 
@@ -41,8 +47,9 @@ var intervals = []widgets.Option[time.Duration]{
 }
 
 // newBackupForm returns a form that saves changes with apply.
-func newBackupForm(apply func(c console.BackupChange, status *widgets.Paragraph, onError func(error))) *backupForm {
+func newBackupForm(apply applyFunc) *backupForm {
 	v := &backupForm{
+		apply:       apply,
 		intervals:   intervals,
 		everyFixed:  widgets.NewLabel("", theme.ColorNameForeground),
 		everyOrigin: widgets.SmallPrint(""),
@@ -53,7 +60,7 @@ func newBackupForm(apply func(c console.BackupChange, status *widgets.Paragraph,
 	v.every = widgets.NewSelect(widgets.OptionNames(v.intervals), func(string) { v.onEdit() })
 	v.everyFrame = widgets.Outlined(v.every)
 	browse := widgets.NewIconButton("Browse…", theme.FolderOpenIcon(), v.chooseFolder)
-	v.save = widgets.NewButton("Save", func() { v.saveChanges(apply) })
+	v.save = widgets.NewButton("Save", func() { v.saveChanges(func(error) {}) })
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
 	v.content = widgets.VBox(0,
@@ -87,7 +94,7 @@ func (v *backupForm) show(b console.BackupValues) {
 	every := b.BackupEvery.Value
 	v.intervals = intervals
 	if widgets.OptionName(intervals, every, "") == "" { // the settings file can specify any interval
-		v.intervals = append(slices.Clone(intervals), widgets.Option[time.Duration]{Value: every, Name: "Every " + every.String()})
+		v.intervals = append(slices.Clone(intervals), widgets.Option[time.Duration]{Value: every, Name: "Every " + input.FormatDuration(every)})
 	}
 	v.every.SetOptions(widgets.OptionNames(v.intervals))
 	if !typing {
@@ -145,15 +152,31 @@ func (v *backupForm) change() (console.BackupChange, error) {
 	return c, nil
 }
 
-func (v *backupForm) saveChanges(apply func(console.BackupChange, *widgets.Paragraph, func(error))) {
+// saveChanges saves the edited values, if any, and then calls done.
+func (v *backupForm) saveChanges(done func(error)) {
+	fail := func(err error) {
+		v.onEdit()
+		v.showError(err)
+		done(err)
+	}
 	change, err := v.change()
 	if err != nil {
-		v.showError(err)
+		fail(err)
+		return
+	}
+	if change == (console.BackupChange{}) {
+		done(nil)
 		return
 	}
 	v.save.Disable()
 	v.status.SetColored("Saving…", style.ColorMuted)
-	apply(change, v.status, func(err error) { v.onEdit(); v.showError(err) })
+	typed := v.folder.entry.Text
+	v.apply(console.Change{BackupChange: change}, v.status, func() {
+		if v.folder.entry.Text == typed {
+			v.folder.entry.SetText(v.folder.saved) // the relay expands ~/ and cleans the path
+		}
+		done(nil)
+	}, fail)
 }
 
 func (v *backupForm) showError(err error) {

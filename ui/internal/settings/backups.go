@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"time"
@@ -37,7 +38,7 @@ type backups struct {
 	content fyne.CanvasObject
 }
 
-func newBackups(env *shell.Env, apply func(c console.BackupChange, status *widgets.Paragraph, onError func(error))) *backups {
+func newBackups(env *shell.Env, apply applyFunc) *backups {
 	v := &backups{
 		env:     env,
 		form:    newBackupForm(apply),
@@ -46,7 +47,7 @@ func newBackups(env *shell.Env, apply func(c console.BackupChange, status *widge
 		failed:  widgets.NewParagraph("", theme.ColorNameError),
 		kept:    widgets.VBox(3),
 	}
-	v.task = shell.NewProgressTask(env, "Back up now", v.start)
+	v.task = shell.NewProgressTask(env, "Back up now", v.saveAndStart)
 	v.task.OnProgress, v.task.OnFailure, v.task.OnResize = v.showProgress, v.showFailure, v.refresh
 	v.message.Hide()
 	v.failed.Hide()
@@ -58,17 +59,40 @@ func newBackups(env *shell.Env, apply func(c console.BackupChange, status *widge
 	return v
 }
 
+// saveAndStart saves the form first, so that the backup uses the folder and key on screen.
+func (v *backups) saveAndStart() {
+	v.task.Button.Disable()
+	v.form.saveChanges(func(err error) {
+		if err != nil {
+			v.task.Button.Enable()
+			v.showFailure(err)
+			return
+		}
+		v.start()
+	})
+}
+
 // start creates a backup in the background.
 func (v *backups) start() {
 	v.setMessage("Backing up…", style.ColorMuted)
+	folder := v.form.values.BackupFolder.Value
 	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		b, err := v.env.Console.BackUp(ctx, "", progress)
 		return func() {
-			v.setMessage(fmt.Sprintf("Backed up and verified %s in %s.", format.Plural(b.Entries, "entry", "entries"),
-				format.Plural(b.Streams, "stream", "streams")), theme.ColorNameSuccess)
+			v.setMessage(backupResult(b, folder), theme.ColorNameSuccess)
 			v.env.Reload()
 		}, err
 	})
+}
+
+// backupResult describes the contents, path and encryption of a new backup.
+func backupResult(b console.Backup, folder string) string {
+	encryption := "not encrypted"
+	if b.Encrypted {
+		encryption = "encrypted"
+	}
+	return fmt.Sprintf("Backed up and verified %s in %s. Saved to %s (%s).", format.Plural(b.Entries, "entry", "entries"),
+		format.Plural(b.Streams, "stream", "streams"), filepath.Join(folder, b.Name), encryption)
 }
 
 func (v *backups) showProgress(done, total uint64) {

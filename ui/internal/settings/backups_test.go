@@ -2,6 +2,7 @@ package settings
 
 import (
 	"context"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -34,7 +35,7 @@ func TestBackUpNow(t *testing.T) {
 	uitest.WantText(t, v.content, "Backing up…", "Cancel")
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, v.content, "Backed up and verified 2 entries in 1 stream.", "Last backup: just now", "B · 1 stream")
+	uitest.WantText(t, v.content, "Backed up and verified 2 entries in 1 stream.", "(not encrypted)", "Last backup: just now", "B · 1 stream")
 	uitest.WantNoText(t, v.content, "Cancel")
 	if v.task.Button.Disabled() {
 		t.Error("button is disabled after the backup")
@@ -52,6 +53,30 @@ type fakeBackup struct {
 
 func (b fakeBackup) BackUp(ctx context.Context, _ string, progress func(done, total uint64)) (console.Backup, error) {
 	return b.backUp(ctx, progress)
+}
+
+func TestBackUpNowSavesFormFirst(t *testing.T) {
+	s, v := openBackups(t)
+	v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
+		want := console.BackupChange{BackupFolder: new("~/usb"), BackupRecipient: new("age1example")}
+		if diff := cmp.Diff([]console.Change{{BackupChange: want}}, s.Applied); diff != "" {
+			t.Errorf("changes before the backup (-want +got):\n%s", diff)
+		}
+		return console.Backup{Name: "new.age", Encrypted: true}, nil
+	}}
+	v.form.folder.entry.SetText("~/usb")
+	v.form.recipient.entry.SetText("age1example")
+	v.form.keep.entry.SetText("none")
+	test.Tap(v.task.Button)
+	s.Drain()
+	uitest.WantText(t, v.content, "Backup failed: invalid number of backups")
+
+	v.form.keep.entry.SetText("7")
+	s.Values.BackupFolder.Value, s.Values.BackupRecipient.Value = "/srv/usb", "age1example"
+	test.Tap(v.task.Button)
+	s.Drain()
+	uitest.WantText(t, v.content, "Saved to "+filepath.FromSlash("/srv/usb/new.age")+" (encrypted).")
+	uitest.WantNoText(t, v.content, "Not saved yet.")
 }
 
 func TestBackupCancelAndFailure(t *testing.T) {
@@ -112,7 +137,7 @@ func TestBackupSettings(t *testing.T) {
 	// A custom interval is preserved.
 	s.Values.BackupEvery.Value = 36 * time.Hour
 	s.Reload()
-	if f.every.Selected != "Every 36h0m0s" || !f.save.Disabled() {
+	if f.every.Selected != "Every 36h" || !f.save.Disabled() {
 		t.Errorf("interval = %q, want 36h and nothing to save", f.every.Selected)
 	}
 }

@@ -76,9 +76,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
 	v.status = widgets.NewParagraph("", theme.ColorNameForeground)
-	v.backups = newBackups(env, func(c console.BackupChange, status *widgets.Paragraph, onError func(error)) {
-		v.apply(console.Change{BackupChange: c}, status, onError)
-	})
+	v.backups = newBackups(env, v.applyThen)
 	v.systemEvents = newSystemEventSettings(v.changeMuted)
 	v.desktop = newDesktopSettings(isService, v.changeDesktop, v.ShowLog)
 	v.log = newLogPane(env, v.showForm)
@@ -275,6 +273,11 @@ func (v *Screen) changeMuted(muted []console.Happening) {
 
 // apply saves a change in the background and shows the relay's reply in status.
 func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError func(error)) {
+	v.applyThen(change, status, func() {}, onError)
+}
+
+// applyThen is like apply, and calls onSaved once the screen shows the new values.
+func (v *Screen) applyThen(change console.Change, status *widgets.Paragraph, onSaved func(), onError func(error)) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		reply, err := v.env.Console.Change(ctx, change)
 		if err != nil {
@@ -288,6 +291,7 @@ func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError
 			v.show(values)
 			v.backups.form.show(values.BackupValues)
 			v.env.OnSettingsChanged(values)
+			onSaved()
 			status.SetColored(reply, theme.ColorNameForeground)
 			v.env.Reload() // also update the status bar
 		}, nil
