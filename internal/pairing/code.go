@@ -1,0 +1,99 @@
+// Package pairing implements the exchange that gives a new device its access key: the
+// pairing code, the messages and the client. docs/pairing.md specifies the protocol.
+package pairing
+
+import (
+	"crypto/rand"
+	"encoding/base32"
+	"encoding/hex"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"hearth/internal/certs"
+)
+
+// Lengths in base32 symbols.
+const (
+	pinLen    = 20 // 100 bits
+	secretLen = 8  // 40 bits
+	codeLen   = pinLen + secretLen
+	groupLen  = 4
+)
+
+// maxCodeBytes limits the text of a code, including separators.
+const maxCodeBytes = 256
+
+const alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
+
+var crockford = base32.NewEncoding(alphabet).WithPadding(base32.NoPadding)
+
+// Code is a pairing code: a prefix of the relay ID and a one-time secret. The zero Code
+// matches no relay.
+type Code struct {
+	pin, secret string // canonical base32
+}
+
+// NewCode returns a code with a random secret for the given relay ID.
+func NewCode(relayID string) (Code, error) {
+	id, err := hex.DecodeString(relayID)
+	if err != nil || len(relayID) < certs.MinPinDigits {
+		return Code{}, fmt.Errorf("invalid relay ID %q", relayID)
+	}
+	var secret [secretLen * 5 / 8]byte
+	_, _ = rand.Read(secret[:]) // never fails
+	return Code{crockford.EncodeToString(id)[:pinLen], crockford.EncodeToString(secret[:])}, nil
+}
+
+// ParseCode parses a code. It ignores case, spaces and dashes, and reads O as 0, and I and
+// L as 1. Errors do not repeat the code.
+func ParseCode(text string) (Code, error) {
+	if len(text) > maxCodeBytes {
+		return Code{}, fmt.Errorf("invalid pairing code: longer than %d bytes", maxCodeBytes)
+	}
+	var symbols []rune
+	for _, r := range strings.ToUpper(text) {
+		switch {
+		case unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf):
+			// Messengers and word processors substitute dashes and add invisible marks.
+		case r == 'O':
+			symbols = append(symbols, '0')
+		case r == 'I', r == 'L':
+			symbols = append(symbols, '1')
+		case strings.ContainsRune(alphabet, r):
+			symbols = append(symbols, r)
+		default:
+			return Code{}, fmt.Errorf("invalid pairing code: unexpected character %q", r)
+		}
+	}
+	if len(symbols) != codeLen {
+		return Code{}, fmt.Errorf("invalid pairing code: expected %d letters and digits, found %d", codeLen, len(symbols))
+	}
+	return Code{string(symbols[:pinLen]), string(symbols[pinLen:])}, nil
+}
+
+// String returns the code in groups of four. It includes the secret.
+func (c Code) String() string {
+	var groups []string
+	for rest := c.pin + c.secret; rest != ""; rest = rest[groupLen:] {
+		groups = append(groups, rest[:groupLen])
+	}
+	return strings.Join(groups, "-")
+}
+
+// Pin returns the first 25 hexadecimal digits of the relay ID, for [certs.Pinned].
+func (c Code) Pin() string {
+	if c.pin == "" {
+		return ""
+	}
+	id, _ := crockford.DecodeString(c.pin + "0000") // padded to whole bytes; the symbols are valid
+	return hex.EncodeToString(id)[:certs.MinPinDigits]
+}
+
+// Matches reports whether the code belongs to the relay with the given ID.
+func (c Code) Matches(relayID string) bool {
+	return c.pin != "" && strings.HasPrefix(relayID, c.Pin())
+}
+
+// Secret returns the one-time secret as it is sent in a [Request].
+func (c Code) Secret() string { return c.secret }
