@@ -100,6 +100,9 @@ type Overview struct {
 	// Open reports whether the relay accepts network clients without keys.
 	Open bool
 
+	// Shared reports whether the relay accepts network clients with a key over TLS.
+	Shared bool
+
 	Waiting  int    // active long polls
 	Streams  int    // streams in all spaces
 	Entries  uint64 // entries in all streams

@@ -59,6 +59,7 @@ type Values struct {
 	Name   Value[string] // the relay's name
 	Port   Value[int]    // 0 lets the system pick one
 	Open   Value[bool]   // accept network clients without keys
+	Share  Value[bool]   // accept network clients with a key over TLS
 	Folder Value[string] // the data folder
 
 	// Interfaces lists the interfaces to announce on; a leading "!" excludes one. Empty
@@ -90,9 +91,10 @@ func (v Value[T]) Fixed() bool {
 
 // Change updates Values. Nil fields are left unchanged.
 type Change struct {
-	Name *string
-	Port *int
-	Open *bool
+	Name  *string
+	Port  *int
+	Open  *bool
+	Share *bool
 
 	Interfaces *[]string
 	Advertise  *[]string

@@ -1,0 +1,63 @@
+package console
+
+import (
+	"context"
+	"time"
+)
+
+// Sharing connects new devices to the relay. Errors are user-facing. [Relay.Changes] also
+// signals when a device pairs or a browser opens the welcome page.
+type Sharing interface {
+	// ShareInfo returns what other apps need to connect.
+	ShareInfo(ctx context.Context) (ShareInfo, error)
+
+	// StartPairing creates a code that one device can redeem for a key within ten
+	// minutes. It fails unless the relay is shared or open.
+	StartPairing(ctx context.Context, request PairingRequest) (Pairing, error)
+
+	// Pairing returns the state of a pairing. It returns ErrNotFound if the pairing was
+	// canceled or the relay has restarted.
+	Pairing(ctx context.Context, id string) (Pairing, error)
+
+	// CancelPairing invalidates a code. It has no effect on a device that has already
+	// paired, and ignores an unknown ID.
+	CancelPairing(ctx context.Context, id string) error
+}
+
+// ShareInfo describes how devices reach the relay.
+type ShareInfo struct {
+	URL     string `json:"url"`      // HTTPS address for apps
+	PageURL string `json:"page_url"` // HTTP address of the welcome page, for a QR code
+	CA      string `json:"ca"`       // the local CA's certificate as PEM
+}
+
+// PairingRequest describes the key that a pairing device receives.
+type PairingRequest struct {
+	Space  string `json:"space,omitempty"`  // default: "default"
+	Access Access `json:"access,omitempty"` // default: AccessWrite
+}
+
+// Pairing is a pairing code and its state.
+type Pairing struct {
+	ID      string       `json:"id"`
+	Code    string       `json:"code"`
+	Space   string       `json:"space"`
+	Access  Access       `json:"access"`
+	Expires time.Time    `json:"expires"`
+	State   PairingState `json:"state"`
+	Device  string       `json:"device,omitempty"` // name of the paired device
+
+	// Browser is the address of the last network client that opened the welcome page
+	// while the code was waiting.
+	Browser string `json:"browser,omitempty"`
+}
+
+// PairingState is the state of a [Pairing].
+type PairingState string
+
+// Pairing states.
+const (
+	PairingWaiting PairingState = "waiting"
+	PairingDone    PairingState = "paired"
+	PairingExpired PairingState = "expired"
+)
