@@ -177,6 +177,20 @@ func Addresses(o Options) []netip.Addr {
 	return all
 }
 
+// Subnets returns the subnets of the selected interfaces, without duplicates.
+func Subnets(o Options) []netip.Prefix {
+	var all []netip.Prefix
+	ifaces, _, _ := o.listInterfaces() // on error, the list is empty
+	for _, ifc := range ifaces {
+		for _, p := range ifc.prefixes {
+			if p = p.Masked(); !p.IsSingleIP() && !slices.Contains(all, p) {
+				all = append(all, p)
+			}
+		}
+	}
+	return all
+}
+
 // Neighbour reports whether a belongs to another host in a subnet of the selected
 // interfaces.
 func Neighbour(a netip.Addr, o Options) bool {

@@ -137,6 +137,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: o.HostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
+		OnNetwork: r.open.Load,
 	})
 	if err != nil {
 		return nil, err
@@ -173,6 +174,7 @@ func (r *Relay) OwnerToken() string { return r.token }
 // SetOpen sets whether network clients are admitted without a key.
 func (r *Relay) SetOpen(open bool) {
 	if r.open.Swap(open) != open {
+		r.observer.ClearExposure()
 		r.hub.Nudge()
 	}
 }

@@ -62,6 +62,9 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 	}
 	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && requestGuard.IsPublic(c.Remote) {
+			r.observer.ReportPublicClient(c.Remote)
+		}
 		switch {
 		case isAdmin(req):
 			r.serveAdmin(w, req)

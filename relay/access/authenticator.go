@@ -33,6 +33,9 @@ func (d *Door) Enter(r *http.Request) (Client, error) {
 	// Check credentials even when none are required, so that a client notices a wrong
 	// key.
 	if credentials := r.Header.Values("Authorization"); len(credentials) > 0 {
+		if _, _, basic := r.BasicAuth(); basic {
+			return v, errBasicPassword
+		}
 		if len(credentials) > 1 || !v.Loopback || !d.isOwner(credentials[0]) {
 			return v, errUnknownKey
 		}

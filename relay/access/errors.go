@@ -14,6 +14,10 @@ func (e *UnauthorizedError) Error() string { return e.Reason }
 
 var errUnknownKey = &UnauthorizedError{"unknown key: correct it or omit it"}
 
+var errBasicPassword = &UnauthorizedError{
+	"got a Basic password instead of a key: a proxy that asks for a password must drop the Authorization header",
+}
+
 // ForbiddenError reports that the client lacks permission.
 type ForbiddenError struct {
 	Reason string

@@ -20,6 +20,10 @@ type Rules struct {
 	// announces. It is called for each request whose Host is otherwise unknown.
 	HostNames func() []string
 
+	// OnNetwork, if not nil, reports whether the relay serves the home network. If so,
+	// private addresses and this machine's name under a private domain are allowed hosts.
+	OnNetwork func() bool
+
 	// Origins lists allowed web origins as scheme://host[:port].
 	Origins []string
 
@@ -32,6 +36,7 @@ type Rules struct {
 type Guard struct {
 	hosts     map[string]struct{}
 	hostNames func() []string
+	onNetwork func() bool
 	origins   map[origin]struct{}
 	trusted   []netip.Prefix
 	local     localNames
@@ -42,6 +47,7 @@ func New(rules Rules) (*Guard, error) {
 	g := &Guard{
 		hosts:     make(map[string]struct{}),
 		hostNames: rules.HostNames,
+		onNetwork: rules.OnNetwork,
 		origins:   make(map[origin]struct{}),
 		trusted:   rules.TrustedProxies,
 	}

@@ -22,7 +22,7 @@ func (g *Guard) checkHost(r *http.Request) *RefusedError {
 	if g.allowsHost(r, name) {
 		return nil
 	}
-	return refused(HostRefused, "%.80q is not a name or address of this relay: use one that is, or add it to hosts in the relay's settings.json", name)
+	return refused(HostRefused, "%.80q is not a name or address of this relay: use one that is, or allow it with --host, HEARTH_HOSTS or hosts in the relay's settings.json", name)
 }
 
 func (g *Guard) allowsHost(r *http.Request, name string) bool {
@@ -34,6 +34,9 @@ func (g *Guard) allowsHost(r *http.Request, name string) bool {
 			return true
 		}
 	} else if g.local.hasName(name) {
+		return true
+	}
+	if g.onNetwork != nil && g.onNetwork() && g.isPrivateHost(name) {
 		return true
 	}
 	if g.hostNames != nil {

@@ -38,6 +38,21 @@ func (m *localNames) hasName(name string) bool {
 	return ok
 }
 
+// sharesIPv6Subnet reports whether addr is in the same /64 as an address of this machine.
+// It ignores the interface's prefix length, which is 128 under DHCPv6.
+func (m *localNames) sharesIPv6Subnet(addr netip.Addr) bool {
+	subnet := netip.PrefixFrom(addr, 64) // invalid, and so empty, for IPv4
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.refresh()
+	for own := range m.addrs {
+		if subnet.Contains(own) {
+			return true
+		}
+	}
+	return false
+}
+
 // refresh reloads an expired cache. Errors leave it incomplete, which fails closed.
 func (m *localNames) refresh() {
 	if !m.loadedAt.IsZero() && time.Since(m.loadedAt) < localNamesTTL {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -49,6 +50,15 @@ func (e *BodyError) Error() string { return fmt.Sprintf("incomplete body: %v", e
 
 func (e *BodyError) Unwrap() error { return e.Err }
 
+// EncodingError reports a compressed body.
+type EncodingError struct {
+	Encoding string
+}
+
+func (e *EncodingError) Error() string {
+	return fmt.Sprintf("Content-Encoding %s is not supported: send the body uncompressed", e.Encoding)
+}
+
 // Body is a buffered request body and its memory reservation.
 type Body struct {
 	*Reservation
@@ -73,10 +83,16 @@ type Room interface {
 // ReadBody reserves memory and reads a request body of at most limit bytes. The caller
 // must Release the result. If Content-Length exceeds limit, nothing is read.
 //
-// The error is a [*TooLargeError], a [*BodyError], [ErrBusy] or the context's error.
+// The error is a [*TooLargeError], an [*EncodingError], a [*BodyError], [ErrBusy] or the
+// context's error.
 func ReadBody(w http.ResponseWriter, r *http.Request, budget Room, limit int64) (*Body, error) {
 	if r.ContentLength > limit {
 		return nil, &TooLargeError{limit}
+	}
+	// Other values are ignored, because some clients put their charset in this header.
+	switch encoding := strings.ToLower(r.Header.Get("Content-Encoding")); encoding {
+	case "gzip", "x-gzip", "deflate", "br", "zstd", "compress":
+		return nil, &EncodingError{encoding}
 	}
 	size := limit
 	if r.ContentLength >= 0 {

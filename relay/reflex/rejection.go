@@ -189,6 +189,7 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapError(func(*guard.BodyError) Rejection {
 		return *invalid("", fieldError("the request body was incomplete or timed out", badValue))
 	}),
+	mapError(func(e *guard.EncodingError) Rejection { return *invalid("", fieldError(e.Error(), badValue)) }),
 	mapToType[*guard.RefusedError](Forbidden),
 	mapToType[*access.UnauthorizedError](Unauthorized),
 	mapToType[*access.ForbiddenError](Forbidden),

@@ -55,6 +55,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 	mapValue(httpkit.ErrBadPath, protocol.BadRequest, ""),
 	mapCode[*httpkit.MethodError](protocol.MethodNotAllowed),
 	mapCode[*httpkit.ParamError](protocol.BadRequest),
+	mapCode[*guard.EncodingError](protocol.BadRequest),
 	mapCode[*protocol.NameError](protocol.BadRequest),
 	mapType(func(e *protocol.DecodeError) protocol.Problem {
 		return protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch: " + e.Error()}

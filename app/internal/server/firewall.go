@@ -4,11 +4,12 @@ import (
 	"bufio"
 	"fmt"
 	"io/fs"
+	"net/netip"
 	"strings"
 )
 
 // allowHint accompanies a command that opens the firewall.
-const allowHint = "If devices cannot reach the relay, allow it through the firewall."
+const allowHint = "If devices cannot reach the relay, allow the local subnet through the firewall."
 
 // mdnsPort is the mDNS port (RFC 6762, section 3).
 const mdnsPort = 5353
@@ -20,8 +21,8 @@ type firewall struct {
 	// for built-in firewalls whose state cannot be read.
 	active func(root fs.FS) bool
 	// rule returns instructions and an optional shell command that allow the relay's port
-	// and mDNS.
-	rule func(port uint16) (todo, command string)
+	// and mDNS from the given subnets.
+	rule func(port uint16, subnets []netip.Prefix) (todo, command string)
 }
 
 // firewalls lists the known firewalls by GOOS, front ends first.
@@ -30,9 +31,7 @@ var firewalls = map[string][]firewall{
 		{
 			name:   "ufw",
 			active: func(root fs.FS) bool { return hasLine(root, "etc/ufw/ufw.conf", "ENABLED=yes") },
-			rule: func(port uint16) (todo, command string) {
-				return allowHint, fmt.Sprintf("sudo ufw allow %d/tcp && sudo ufw allow %d/udp", port, mdnsPort)
-			},
+			rule:   ufwRule,
 		},
 		{
 			name: "firewalld",
@@ -40,9 +39,7 @@ var firewalls = map[string][]firewall{
 				return exists(root, "sys/fs/cgroup/system.slice/firewalld.service") ||
 					exists(root, "sys/fs/cgroup/systemd/system.slice/firewalld.service")
 			},
-			rule: func(port uint16) (todo, command string) {
-				return allowHint, fmt.Sprintf("sudo firewall-cmd --permanent --add-port=%d/tcp --add-service=mdns && sudo firewall-cmd --reload", port)
-			},
+			rule: firewalldRule,
 		},
 		{
 			name: "nftables",
@@ -51,24 +48,57 @@ var firewalls = map[string][]firewall{
 					exists(root, "etc/systemd/system/multi-user.target.wants/nftables.service") ||
 					exists(root, "etc/runlevels/default/nftables")
 			},
-			rule: func(port uint16) (todo, command string) {
-				return fmt.Sprintf("Add “tcp dport %d accept” and “udp dport %d accept” to the input chain in /etc/nftables.conf, then reload it.", port, mdnsPort), "sudo nft -f /etc/nftables.conf"
-			},
+			rule: nftablesRule,
 		},
 	},
 	"windows": {{
 		name: "the Windows firewall",
-		rule: func(port uint16) (todo, command string) {
+		rule: func(port uint16, _ []netip.Prefix) (todo, command string) {
 			return "Set the network to “private” in Windows Settings and allow Hearth when prompted. If Windows does not ask, run this command as administrator.",
-				fmt.Sprintf(`netsh advfirewall firewall add rule name="Hearth" dir=in action=allow protocol=TCP localport=%d profile=private && netsh advfirewall firewall add rule name="Hearth (finding)" dir=in action=allow protocol=UDP localport=%d profile=private`, port, mdnsPort)
+				fmt.Sprintf(`netsh advfirewall firewall add rule name="Hearth" dir=in action=allow protocol=TCP localport=%d remoteip=localsubnet profile=private && netsh advfirewall firewall add rule name="Hearth (finding)" dir=in action=allow protocol=UDP localport=%d remoteip=localsubnet profile=private`, port, mdnsPort)
 		},
 	}},
 	"darwin": {{
 		name: "the macOS firewall",
-		rule: func(uint16) (todo, command string) {
+		rule: func(uint16, []netip.Prefix) (todo, command string) {
 			return "Open System Settings. Under Network > Firewall > Options, allow incoming connections for Hearth. Under Privacy & Security > Local Network, turn on Hearth.", ""
 		},
 	}},
+}
+
+func ufwRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+	var commands []string
+	for _, subnet := range subnets {
+		const allow = "sudo ufw allow from %s to any port %d proto %s"
+		commands = append(commands, fmt.Sprintf(allow, subnet, port, "tcp"), fmt.Sprintf(allow, subnet, mdnsPort, "udp"))
+	}
+	return allowHint, strings.Join(commands, " && ")
+}
+
+func firewalldRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+	var rules []string
+	for _, subnet := range subnets {
+		family := "ipv6"
+		if subnet.Addr().Is4() {
+			family = "ipv4"
+		}
+		const allow = "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=%s accept'"
+		rules = append(rules, fmt.Sprintf(allow, family, subnet, port, "tcp"), fmt.Sprintf(allow, family, subnet, mdnsPort, "udp"))
+	}
+	return allowHint, "sudo firewall-cmd --permanent " + strings.Join(rules, " ") + " && sudo firewall-cmd --reload"
+}
+
+func nftablesRule(port uint16, subnets []netip.Prefix) (todo, command string) {
+	var rules []string
+	for _, subnet := range subnets {
+		family := "ip6"
+		if subnet.Addr().Is4() {
+			family = "ip"
+		}
+		const allow = "%s saddr %s %s dport %d accept"
+		rules = append(rules, fmt.Sprintf(allow, family, subnet, "tcp", port), fmt.Sprintf(allow, family, subnet, "udp", mdnsPort))
+	}
+	return "Add “" + strings.Join(rules, "; ") + "” to the input chain in /etc/nftables.conf, then reload it.", "sudo nft -f /etc/nftables.conf"
 }
 
 // detectFirewall returns the active firewall of the system whose file system is root.

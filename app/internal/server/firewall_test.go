@@ -2,12 +2,15 @@ package server
 
 import (
 	"io/fs"
+	"net/netip"
 	"strings"
 	"testing"
 	"testing/fstest"
 )
 
-// The active firewall is detected from system files, and its rule names the port.
+var homeSubnets = []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24"), netip.MustParsePrefix("fd00::/64")}
+
+// The active firewall is detected from system files, and its rule names port and subnet.
 func TestDetectFirewall(t *testing.T) {
 	const ufw, nft = "etc/ufw/ufw.conf", "etc/systemd/system/sysinit.target.wants/nftables.service"
 	for name, test := range map[string]struct {
@@ -17,14 +20,14 @@ func TestDetectFirewall(t *testing.T) {
 		rule   string
 	}{
 		"none":      {system: "linux"},
-		"ufw":       {"linux", fstest.MapFS{ufw: {Data: []byte("# on or off\nENABLED=yes\n")}}, "ufw", "ufw allow 2451/tcp"},
+		"ufw":       {"linux", fstest.MapFS{ufw: {Data: []byte("# on or off\nENABLED=yes\n")}}, "ufw", "ufw allow from 192.168.1.0/24 to any port 2451 proto tcp"},
 		"ufw off":   {"linux", fstest.MapFS{ufw: {Data: []byte("#ENABLED=yes\nENABLED=no\n")}}, "", ""},
-		"firewalld": {"linux", fstest.MapFS{"sys/fs/cgroup/system.slice/firewalld.service/cgroup.procs": {}}, "firewalld", "--add-port=2451/tcp"},
-		"nftables":  {"linux", fstest.MapFS{nft: {Mode: fs.ModeSymlink, Data: []byte("/lib/systemd/system/nftables.service")}}, "nftables", "tcp dport 2451 accept"},
+		"firewalld": {"linux", fstest.MapFS{"sys/fs/cgroup/system.slice/firewalld.service/cgroup.procs": {}}, "firewalld", "family=ipv4 source address=192.168.1.0/24 port port=2451"},
+		"nftables":  {"linux", fstest.MapFS{nft: {Mode: fs.ModeSymlink, Data: []byte("/lib/systemd/system/nftables.service")}}, "nftables", "ip6 saddr fd00::/64 tcp dport 2451 accept"},
 		"ufw on nftables": {
-			"linux", fstest.MapFS{nft: {}, ufw: {Data: []byte("ENABLED=yes")}}, "ufw", "ufw allow 5353/udp",
+			"linux", fstest.MapFS{nft: {}, ufw: {Data: []byte("ENABLED=yes")}}, "ufw", "ufw allow from fd00::/64 to any port 5353 proto udp",
 		},
-		"windows": {"windows", nil, "the Windows firewall", "localport=2451"},
+		"windows": {"windows", nil, "the Windows firewall", "localport=2451 remoteip=localsubnet"},
 		"macOS":   {"darwin", nil, "the macOS firewall", "Local Network"},
 		"other":   {system: "plan9"},
 	} {
@@ -36,7 +39,7 @@ func TestDetectFirewall(t *testing.T) {
 		if !ok {
 			continue
 		}
-		todo, command := f.rule(2451)
+		todo, command := f.rule(2451, homeSubnets)
 		if !strings.Contains(todo+"\n"+command, test.rule) {
 			t.Errorf("%s: unexpected rule %q, %q", name, todo, command)
 		}

@@ -31,8 +31,12 @@ func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
 }
 
 func listenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
+	network := "tcp"
+	if p.Addr.Is4() {
+		network = "tcp4" // with "tcp", 0.0.0.0 also accepts IPv6
+	}
 	var config net.ListenConfig
-	l, err := config.Listen(ctx, "tcp", p.String())
+	l, err := config.Listen(ctx, network, p.String())
 	if errors.Is(err, errAddrInUse) {
 		return nil, &portInUseError{addr: p, owner: portOwner(p.Port), err: err}
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"net/netip"
 	"slices"
 	"testing"
 
@@ -26,5 +27,17 @@ func TestListenAddsLoopback(t *testing.T) {
 	}
 	if got, want := clientURLs(bound, nil, discovery.Options{}), []string{want[0].URL(), want[1].URL()}; !slices.Equal(got, want) {
 		t.Errorf("URLs = %v, want %v", got, want)
+	}
+}
+
+// A dual-stack socket would report the address [::].
+func TestListenIPv4Only(t *testing.T) {
+	l, err := listenAt(t.Context(), config.ListenAddr{Addr: netip.IPv4Unspecified()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if got := config.ListenerAddr(l).Addr; got != netip.IPv4Unspecified() {
+		t.Errorf("listening on %s, want 0.0.0.0", got)
 	}
 }

@@ -55,7 +55,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return append(checks, firewallCheck(runtime.GOOS, port, client)), nil
+	return append(checks, firewallCheck(runtime.GOOS, port, discovery.Subnets(state.Options), client)), nil
 }
 
 // remoteClient returns the address of another machine on the LAN that has connected since
@@ -193,7 +193,7 @@ func addressChangeCheck(before []string) console.Check {
 
 // firewallCheck reports whether a firewall may block clients. Reading its rules takes
 // privileges, so only a connection from a remote client proves that it does not.
-func firewallCheck(system string, port uint16, client string) console.Check {
+func firewallCheck(system string, port uint16, subnets []netip.Prefix, client string) console.Check {
 	check := console.Check{Title: "Firewall", Outcome: console.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	switch {
@@ -201,7 +201,10 @@ func firewallCheck(system string, port uint16, client string) console.Check {
 		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
 	case ok:
 		check.Detail = "This machine uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
-		check.Todo, check.Command = f.rule(port)
+		check.Todo = allowHint
+		if len(subnets) > 0 {
+			check.Todo, check.Command = f.rule(port, subnets)
+		}
 	default:
 		check.Detail = "No firewall was found on this machine, but no other device has connected yet."
 		check.Todo = "To check, open the relay's address followed by /health in a browser on another device. It should show “ok”."

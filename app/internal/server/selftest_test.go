@@ -74,7 +74,7 @@ func TestFirewallCheck(t *testing.T) {
 		"firewall and client": {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
 		"client only":         {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
 	} {
-		c := firewallCheck(test.system, 2451, test.client)
+		c := firewallCheck(test.system, 2451, homeSubnets, test.client)
 		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
 			t.Errorf("%s: unexpected check %+v", name, c)
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"runtime"
+	"strings"
 	"time"
 
 	"hearth/relay/backup"
@@ -87,7 +88,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if len(state.Kept) > 0 {
 		o.BackedUp = state.Kept[0].Made
 	}
-	o.Problem = diskProblem(o)
+	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
 	return o, nil
 }
 

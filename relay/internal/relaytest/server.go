@@ -25,7 +25,13 @@ type Server struct {
 // Start runs a relay on dir until the test ends.
 func Start(t *testing.T, dir string) *Server {
 	t.Helper()
-	r, err := relay.Open(t.Context(), dir, relay.Options{Name: "Test", Version: "1.2.3"})
+	return StartWith(t, dir, relay.Options{Name: "Test", Version: "1.2.3"})
+}
+
+// StartWith is like Start with the given options.
+func StartWith(t *testing.T, dir string, o relay.Options) *Server {
+	t.Helper()
+	r, err := relay.Open(t.Context(), dir, o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ type Observer struct {
 	systemEvents *systemevents.Publisher
 	refusals     refusalLog
 	activity     activity
+	exposure     atomic.Pointer[string]
 	waiting      atomic.Int64 // long polls in progress
 	following    atomic.Int64 // open WebSockets
 }

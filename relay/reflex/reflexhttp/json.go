@@ -72,7 +72,7 @@ func (x *request) respondPage(read func(context.Context, reflex.Caller) (message
 	}
 	defer page.Release()
 	if page.Value.Next > 0 {
-		x.w.Header().Set("Link", link(x.r.URL, "next", func(v url.Values) { v.Set(paramBefore, strconv.FormatUint(page.Value.Next, 10)) }))
+		x.w.Header().Set("Link", link(x.r, "next", func(v url.Values) { v.Set(paramBefore, strconv.FormatUint(page.Value.Next, 10)) }))
 	}
 	_ = x.send(http.StatusOK, page.Chunks...)
 	return nil

@@ -1,9 +1,11 @@
 package reflexhttp
 
 import (
+	"bytes"
 	_ "embed"
 	"net/http"
 
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
 
@@ -14,7 +16,12 @@ var openAPI []byte
 
 // document responds with the OpenAPI document.
 func (x *request) document() error {
-	_ = x.send(http.StatusOK, openAPI)
+	document := openAPI
+	if prefix := httpkit.PathPrefix(x.r); prefix != "" {
+		const server = `"url": "`
+		document = bytes.Replace(document, []byte(server+Prefix), []byte(server+prefix+Prefix), 1)
+	}
+	_ = x.send(http.StatusOK, document)
 	return nil
 }
 

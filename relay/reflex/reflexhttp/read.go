@@ -37,7 +37,7 @@ func (x *request) read() error {
 	defer page.Release()
 	header := x.w.Header()
 	if q.Limit == nil || *q.Limit > 0 {
-		for _, link := range links(x.r.URL, page.Value) {
+		for _, link := range links(x.r, page.Value) {
 			header.Add("Link", link)
 		}
 	}
@@ -70,9 +70,9 @@ func readQuery(raw string) (reflex.Query, error) {
 
 // links returns the Link header values (RFC 8288): the next page and, for a request with
 // "last", the previous page.
-func links(base *url.URL, p reflex.Page) (list []string) {
+func links(r *http.Request, p reflex.Page) (list []string) {
 	if p.Next > 0 {
-		list = append(list, link(base, "next", func(v url.Values) {
+		list = append(list, link(r, "next", func(v url.Values) {
 			if limit := v.Get(paramLast); limit != "" {
 				// Continue forward with the same page size.
 				v.Set(paramLimit, limit)
@@ -88,17 +88,17 @@ func links(base *url.URL, p reflex.Page) (list []string) {
 		}))
 	}
 	if p.Earlier > 0 {
-		list = append(list, link(base, "prev", func(v url.Values) { v.Set(paramBeforeSeq, strconv.FormatUint(p.Earlier, 10)) }))
+		list = append(list, link(r, "prev", func(v url.Values) { v.Set(paramBeforeSeq, strconv.FormatUint(p.Earlier, 10)) }))
 	}
 	return list
 }
 
-// link returns a link to base with modified query parameters.
-func link(base *url.URL, relation string, change func(url.Values)) string {
-	values := base.Query()
+// link returns a link to the URL of r with modified query parameters.
+func link(r *http.Request, relation string, change func(url.Values)) string {
+	values := r.URL.Query()
 	change(values)
-	target := url.URL{Path: base.Path, RawPath: base.RawPath, RawQuery: values.Encode()}
-	return "<" + target.String() + `>; rel="` + relation + `"`
+	target := url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: values.Encode()}
+	return "<" + httpkit.PathPrefix(r) + target.String() + `>; rel="` + relation + `"`
 }
 
 // readPage calls read within the page budgets; see [httpkit.ReadPage].

@@ -70,6 +70,7 @@ func (x *request) serve() error {
 		r.Header = r.Header.Clone()
 		r.Header.Set(callHeader, id)
 	case http.MethodGet:
+		x.w.Header().Set("X-Accel-Buffering", "no") // nginx would hold back the event stream
 		if s != nil {
 			x.handler.keepAlive(ctx, s)
 		}
