@@ -190,7 +190,11 @@ func TestChangeDesktop(t *testing.T) {
 	logs := NewLogBuffer(slog.LevelInfo)
 	var out bytes.Buffer
 	login := &apptest.LoginEntry{}
-	srv, err := Start(t.Context(), apptest.Settings(t.TempDir(), config.File{Port: new(0)}), Options{
+	settings := apptest.Settings(t.TempDir(), config.File{Port: new(0)})
+	if err := settings.Saved.Write(settings.Folder.Value); err != nil {
+		t.Fatal(err)
+	}
+	srv, err := Start(t.Context(), settings, Options{
 		Logger: logs.Logger(&out), Logs: logs, Login: &autostart.Manager{Entry: login, Command: []string{"/opt/hearth", "--minimized"}},
 	})
 	if err != nil {
