@@ -100,3 +100,13 @@ func TestSyntaxHints(t *testing.T) {
 		}
 	}
 }
+
+func TestDecimalCommaHint(t *testing.T) {
+	text, err := FromYAML([]byte("{name: s, every: 30,5}"))
+	if err == nil {
+		_, err = ParseSchedule(text)
+	}
+	if err == nil || !strings.Contains(err.Error(), "decimal point") {
+		t.Errorf("error = %v, want a hint about the decimal point", err)
+	}
+}

@@ -80,7 +80,9 @@ func (p node) object(names ...string) (member func(name string) node, ok bool) {
 		return nil, false
 	}
 	for _, name := range slices.Sorted(maps.Keys(o)) {
-		if !slices.Contains(names, name) {
+		if _, err := strconv.Atoi(name); err == nil && o[name] == nil { // YAML splits {value: 30,5} at the comma
+			p.child(name, nil, true).fail("unknown_field", "unknown field; if this is part of a number, write a decimal point, as in 30.5")
+		} else if !slices.Contains(names, name) {
 			p.child(name, nil, true).fail("unknown_field", "unknown field; allowed fields: %s", strings.Join(names, ", "))
 		}
 	}
