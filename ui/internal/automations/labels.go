@@ -1,6 +1,7 @@
 package automations
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -42,9 +43,8 @@ func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 		if !s.Due.IsZero() && (all.Due.IsZero() || s.Due.Before(all.Due)) {
 			all.Due = s.Due
 		}
-		if all.Trouble == "" {
-			all.Trouble = s.Trouble
-		}
+		all.Trouble, all.Warning = cmp.Or(all.Trouble, s.Trouble), cmp.Or(all.Warning, s.Warning)
+		all.Unarmed, all.Overdue = all.Unarmed || s.Unarmed, all.Overdue || s.Overdue
 	}
 	return all, names
 }
@@ -59,6 +59,12 @@ func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
 		return format.Plural(all.Letters, "dead letter", "dead letters"), theme.ColorNameError
 	case !r.On:
 		return "off", style.ColorMuted
+	case all.Overdue:
+		return "overdue", theme.ColorNameWarning
+	case all.Warning != "":
+		return "warning", theme.ColorNameWarning
+	case all.Unarmed:
+		return "no event yet", theme.ColorNameWarning
 	case !all.Due.IsZero():
 		return "due " + shortTime(all.Due, now), theme.ColorNameSuccess
 	default:

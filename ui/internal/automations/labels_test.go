@@ -12,6 +12,9 @@ func TestRuleState(t *testing.T) {
 	now := time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local) // a Wednesday
 	for want, r := range map[string]console.Rule{
 		"watching":       {On: true, Streams: []console.RuleInStream{{}}},
+		"overdue":        {On: true, Streams: []console.RuleInStream{{Due: now}, {Overdue: true}}},
+		"warning":        {On: true, Streams: []console.RuleInStream{{Warning: "w"}, {Due: now}}},
+		"no event yet":   {On: true, Streams: []console.RuleInStream{{Unarmed: true}}},
 		"off":            {Streams: []console.RuleInStream{{Due: now}}},
 		"due 21:14":      {On: true, Streams: []console.RuleInStream{{Due: now.Add(30 * time.Hour)}, {Due: now.Add(9*time.Hour + 14*time.Minute)}}},
 		"due Thu 12:00":  {On: true, Streams: []console.RuleInStream{{Due: now.Add(format.Day)}}},

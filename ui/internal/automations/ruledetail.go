@@ -131,6 +131,16 @@ func ruleStatus(r console.Rule, now time.Time) string {
 	if r.Description != "" {
 		lines = append(lines, r.Description)
 	}
+	all, _ := ruleTotals(r)
+	if all.Warning != "" {
+		lines = append(lines, "Warning: "+all.Warning)
+	}
+	if all.Unarmed {
+		lines = append(lines, "The rule is waiting for the first event and cannot fire until then.")
+	}
+	if all.Overdue {
+		lines = append(lines, "The expected event is overdue. The rule starts counting again when it arrives.")
+	}
 	for i, s := range r.Streams {
 		where := format.FullName(console.StreamRef{Space: r.Space, Name: s.Stream})
 		if s.Trouble != "" {

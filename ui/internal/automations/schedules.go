@@ -132,7 +132,11 @@ func (v *scheduleList) showDetail(ref console.RuleRef) {
 		content = v.detailView
 		s := v.all[i]
 		v.name.Set(format.WithSpace(s.Space, s.Name))
-		v.summary.Set(s.Told)
+		summary := s.Told
+		if s.Warning != "" {
+			summary += "\nWarning: " + s.Warning
+		}
+		v.summary.Set(summary)
 		v.streams.Set(format.StreamList(s.Space, s.Streams))
 		v.refreshTimes()
 	}

@@ -56,6 +56,18 @@ func TestRuleTemplates(t *testing.T) {
 	s.Drain()
 	s.Reload()
 	uitest.WantText(t, v.rules.detail.content, "no-backup-for-a-day-2")
+	r, err := v.rules.detail.console.Rule(t.Context(), v.rules.detail.rule.RuleRef)
+	if err != nil || !strings.Contains(r.Text, `"from_save": true`) {
+		t.Errorf("the backup template does not count from saving: %s, %v", r.Text, err)
+	}
+}
+
+func TestRuleThatCannotFire(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`{"name": "cold", "streams": ["house"], "then": {"action": "worker"}, "when": {
+		"filter": {"kind": "where", "field": "c", "op": "gt", "value": "30°C"}, "pattern": {"kind": "absence", "within": "1d"}}}`)
+	uitest.WantText(t, v.rules.list, "warning")
+	uitest.WantText(t, v.rules.detail.content, "Warning: when.filter.value", "waiting for the first event")
 }
 
 func TestDisableAndArchiveRule(t *testing.T) {

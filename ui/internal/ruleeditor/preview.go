@@ -52,6 +52,14 @@ func (p *livePreview) finish(result string, err error) {
 
 // dryRunSummary describes the result of a rule's dry run.
 func dryRunSummary(t console.Trial, now time.Time) string {
+	if first, _, _ := strings.Cut(t.Warning, "\n"); first != "" {
+		return firingSummary(t, now) + "\nWarning: " + first
+	}
+	return firingSummary(t, now)
+}
+
+// firingSummary describes the firings and errors of a dry run.
+func firingSummary(t console.Trial, now time.Time) string {
 	if t.Events == 0 {
 		return "The stream has no events to test this rule on."
 	}

@@ -55,6 +55,7 @@ type ruleForm struct {
 	types, streams               *widgets.SuggestEntry
 	pattern, unit, action        *widget.Select
 	cooldown                     *widget.Select
+	fromSave                     *widget.Check
 	cooldowns                    []widgets.Option[period] // current options
 	params                       map[string]map[string]*widgets.Entry
 
@@ -77,6 +78,7 @@ func newRuleForm(onChange func()) *ruleForm {
 	dropDown := func(names []string) *widget.Select { return widgets.NewSelect(names, func(string) { f.onEdit() }) }
 	f.pattern, f.unit, f.action = dropDown(widgets.OptionNames(patternNames)), dropDown(widgets.OptionNames(unitNames)), dropDown(widgets.OptionNames(actionNames))
 	f.cooldown = dropDown(widgets.OptionNames(cooldownNames))
+	f.fromSave = widgets.NewCheck("Even if it never occurred", func(bool) { f.onEdit() })
 	f.timesRow = labelled("Number of events", container.NewBorder(nil, nil, widgets.FixedWidth(64, f.times), nil))
 	f.withinRow = labelled("Within", container.NewBorder(nil, nil,
 		widgets.FixedWidth(64, f.within),
@@ -101,7 +103,7 @@ func newRuleForm(onChange func()) *ruleForm {
 			widgets.Outlined(f.pattern),
 			labelled("Event type", f.types),
 			labelled("Stream", f.streams),
-			f.timesRow, f.withinRow,
+			f.timesRow, f.withinRow, f.fromSave,
 			labelled("Group by field", f.groupBy),
 		),
 		then,
@@ -134,6 +136,7 @@ func (f *ruleForm) updateFields() {
 	pattern := widgets.SelectedValue(patternNames, f.pattern)
 	f.timesRow.Hidden = pattern != patternCount
 	f.withinRow.Hidden = pattern == patternEach
+	f.fromSave.Hidden = pattern != patternAbsence || strings.TrimSpace(f.groupBy.Text) != ""
 	action := widgets.SelectedValue(actionNames, f.action)
 	for name, fields := range f.actionFields {
 		fields.Hidden = name != action
@@ -156,6 +159,7 @@ func (f *ruleForm) show(space string, o simpleRule) {
 	f.cooldown.SetSelected(widgets.OptionName(f.cooldowns, o.cooldown, ""))
 	f.pattern.SetSelected(widgets.OptionName(patternNames, o.pattern, ""))
 	f.action.SetSelected(widgets.OptionName(actionNames, o.action, ""))
+	f.fromSave.SetChecked(o.fromSave)
 	within := o.within
 	if within == (period{}) {
 		within = period{5, 'M'} // default for patterns that need a period
@@ -184,6 +188,7 @@ func (f *ruleForm) value() (space string, o simpleRule) {
 		name:     strings.TrimSpace(f.name.Text),
 		types:    splitNames(f.types.Text),
 		pattern:  widgets.SelectedValue(patternNames, f.pattern),
+		fromSave: f.fromSave.Checked && !f.fromSave.Hidden,
 		groupBy:  strings.TrimSpace(f.groupBy.Text),
 		cooldown: widgets.SelectedValue(f.cooldowns, f.cooldown),
 		action:   widgets.SelectedValue(actionNames, f.action),

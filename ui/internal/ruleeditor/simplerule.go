@@ -20,6 +20,7 @@ type simpleRule struct {
 	pattern  patternKind
 	times    int    // for patternCount
 	within   period // for all patterns but patternEach
+	fromSave bool   // for patternAbsence without groupBy
 	groupBy  string // scope field; may be empty
 	cooldown period // minimum time between firings; zero for none
 	action   string
@@ -108,9 +109,10 @@ type filterJSON struct {
 }
 
 type patternJSON struct {
-	Kind    patternKind `json:"kind"`
-	AtLeast int         `json:"at_least,omitempty"`
-	Within  string      `json:"within,omitempty"`
+	Kind     patternKind `json:"kind"`
+	AtLeast  int         `json:"at_least,omitempty"`
+	Within   string      `json:"within,omitempty"`
+	FromSave bool        `json:"from_save,omitempty"`
 }
 
 type throttleJSON struct {
@@ -145,7 +147,7 @@ func parseRule(text string) (o simpleRule, base ruleJSON, ok bool) {
 		action:  base.Then.Action,
 	}
 	if p := w.Pattern; p != nil {
-		o.pattern, o.times = p.Kind, p.AtLeast
+		o.pattern, o.times, o.fromSave = p.Kind, p.AtLeast, p.FromSave
 		if o.within, ok = parsePeriod(p.Within); !ok && p.Kind != patternEach {
 			return simpleRule{}, ruleJSON{}, false
 		}
@@ -227,7 +229,7 @@ func (r simpleRule) marshal(base ruleJSON) string {
 	case patternCount:
 		base.When.Pattern = &patternJSON{Kind: r.pattern, AtLeast: r.times, Within: r.within.String()}
 	case patternAbsence:
-		base.When.Pattern = &patternJSON{Kind: r.pattern, Within: r.within.String()}
+		base.When.Pattern = &patternJSON{Kind: r.pattern, Within: r.within.String(), FromSave: r.fromSave}
 	}
 	if r.cooldown != (period{}) {
 		base.When.Throttle = &throttleJSON{AtMost: 1, Per: r.cooldown.String()}

@@ -12,13 +12,13 @@ type Template struct {
 // Templates lists the built-in rule templates.
 var Templates = []Template{
 	{
-		"No backup for a day", "Notifies you when the last backup is more than a day old. Requires a first backup.",
+		"No backup for a day", "Notifies you when a day passes without a backup.",
 		simpleRule{
 			name: "no-backup-for-a-day", streams: []string{console.RelayStream}, types: []string{"backup_done"},
-			pattern: patternAbsence, within: period{1, 'D'}, action: actionNotify,
+			pattern: patternAbsence, within: period{1, 'D'}, fromSave: true, action: actionNotify,
 			params: map[string]string{
 				"title": "No backup for a day",
-				"text":  "The last backup is more than a day old. Check Backups in Settings.",
+				"text":  "There was no backup for more than a day. Check Backups in Settings.",
 			},
 		},
 	},
