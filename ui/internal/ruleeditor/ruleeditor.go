@@ -59,7 +59,7 @@ func (v *Rule) Create(t *Template) {
 	}
 	eventStreams(v.env, func(streams []string) {
 		v.form.streams.Suggest(streams)
-		if len(rule.streams) == 0 && len(streams) > 0 && v.form.streams.Text == "" {
+		if len(rule.streams) == 0 && len(streams) > 0 && v.source.text.Text == v.original {
 			v.form.streams.SetText(streams[0])
 			v.original = v.source.text.Text // a default is not an unsaved change
 		}
