@@ -145,8 +145,8 @@ soak: ## Kill a busy relay SOAK_KILLS times and check for data loss
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
 
 .PHONY: fuzz
-fuzz: ## Fuzz each target of the relay for FUZZTIME
-	scripts/fuzz.sh $(FUZZTIME) ./relay/...
+fuzz: ## Fuzz each target for FUZZTIME
+	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery
 
 .PHONY: interop
 interop: build ## Run real clients from the folder INTEROP against the program
@@ -159,6 +159,7 @@ screenshots: build ## Save screenshots of the window in bin/screenshots
 	cp bin/screenshots/streams.png docs/window.png
 
 .PHONY: lint
+lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.
 lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/apt-install.sh shellcheck
 	@scripts/go-tool.sh mvdan.cc/gofumpt mvdan.cc/gofumpt v0.12.0
