@@ -1,0 +1,53 @@
+package console
+
+import "context"
+
+// Link switches the program between running its own relay and serving another computer's
+// relay on localhost. Errors are user-facing.
+type Link interface {
+	// Console returns the local relay, or nil while the program is linked. The result
+	// changes only during Connect and Disconnect, even if they fail.
+	Console() Console
+
+	// State returns the current state. It does not block.
+	State() LinkState
+
+	// Connect pairs with the relay that issued code. It then stops the local relay, whose
+	// data is kept, or replaces the current link. If pairing fails, nothing changes. addr
+	// is the relay's HOST:PORT, or "" to search the network.
+	Connect(ctx context.Context, code, addr string) error
+
+	// Disconnect starts the local relay and deletes this device's key.
+	Disconnect(ctx context.Context) error
+
+	// Desktop returns the desktop settings while the program is linked.
+	Desktop() (Desktop, error)
+
+	// SetLogin enables or disables start at login.
+	SetLogin(enabled bool) error
+}
+
+// LinkState describes the connection to another computer's relay.
+type LinkState struct {
+	Status  LinkStatus `json:"status"`
+	Message string     `json:"message,omitempty"` // what is wrong and what to do
+
+	Relay   string `json:"relay"`   // the relay's name
+	Address string `json:"address"` // the relay's last known HOST:PORT
+	URL     string `json:"url"`     // address for apps on this computer
+	Device  string `json:"device"`  // this computer's name when it paired
+	Space   string `json:"space"`
+	Access  Access `json:"access"`
+}
+
+// LinkStatus is the status in a [LinkState].
+type LinkStatus string
+
+// Link statuses.
+const (
+	LinkOff         LinkStatus = "" // the program runs its own relay
+	LinkConnecting  LinkStatus = "connecting"
+	LinkConnected   LinkStatus = "connected"
+	LinkUnreachable LinkStatus = "unreachable" // retried automatically
+	LinkRevoked     LinkStatus = "revoked"     // the relay refuses the key; pair again
+)
