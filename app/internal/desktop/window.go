@@ -23,7 +23,7 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 	sess, err := l.open(ctx, command)
 	if err != nil && ctx.Err() == nil {
 		terminal.PrintError(os.Stderr, err)
-		ui.Tell(ctx, err.Error(), terminal.Hint(err), l.Version)
+		ui.ShowStartupError(ctx, err.Error(), terminal.Hint(err), l.Version)
 		return &terminal.PrintedError{Err: err}
 	}
 	if sess == nil {
@@ -54,7 +54,10 @@ func (sess *session) show(ctx context.Context, version string, hidden bool) erro
 // forceExit stops the relay and kills the process if the window does not close in time. A
 // hung toolkit or display must not prevent a clean relay shutdown.
 func (sess *session) forceExit(closed <-chan struct{}) {
-	const closeTimeout = 3 * time.Second // ten times what a slow machine needs
+	const (
+		closeTimeout = 3 * time.Second  // until the relay stops without the window
+		killTimeout  = 10 * time.Second // a window that is still starting on a busy computer
+	)
 	select {
 	case <-closed:
 		return
@@ -64,7 +67,7 @@ func (sess *session) forceExit(closed <-chan struct{}) {
 	select {
 	case <-closed:
 		return
-	default:
+	case <-time.After(killTimeout):
 	}
 	sess.log.Error("the window did not close; forcing exit", "relay", err)
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
