@@ -21,8 +21,9 @@ WINDOW_TAGS := x11,migrated_fynedo
 TEST_TAGS := ci,migrated_fynedo
 
 # SQLite is excluded from the race detector, which slows it tenfold. It is
-# translated from C, and only one goroutine uses a connection at a time.
-RACE := -race -gcflags=modernc.org/...=-race=false
+# translated from C, and only one goroutine uses a connection at a time. Its Go
+# wrapper keeps race detection but not pointer checks, which run for each byte of a blob.
+RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d=checkptr=0
 
 # Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m

@@ -234,7 +234,7 @@ func (p guiSession) closeWindow(t *testing.T) {
 // With a tray, the window starts hidden, opens from the menu and hides on close. The icon
 // and menu show the relay's status. The window reappears if the tray exits.
 func TestTray(t *testing.T) {
-	p := newGUISession(t, `{"name": "Shelf", "port": 0, "open": true, "tray": true}`)
+	p := newGUISession(t, `{"name": "Shelf", "port": 0, "open": true, "interfaces": ["lo"], "tray": true}`)
 	panel := newTrayHost(t, p.bus)
 	wait := p.start(t, "--minimized")
 	item := panel.item()

@@ -16,6 +16,10 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
+// killRetry allows more attempts than there are kills: on a slow machine, every kill can
+// abandon the same run.
+const killRetry = `"retry":{"backoff":0.1,"multiplier":1,"max_attempts":1000}`
+
 // killRules has a two-step rule whose runs are ordered per room, and an absence rule that
 // fires once per order.
 var killRules = []string{
@@ -23,9 +27,10 @@ var killRules = []string{
 		"then":{"action":"steps","params":{"steps":[
 			{"name":"first","action":"publish","params":{"stream":"done","event":{"type":"first","n":"{{event.n}}","room":"{{event.room}}"}}},
 			{"name":"second","action":"publish","params":{"stream":"done","event":{"type":"second","n":"{{event.n}}","room":"{{event.room}}"}}}]}},
-		"retry":{"backoff":0.1}}`,
+		` + killRetry + `}`,
 	`{"name":"no more","streams":["orders"],"when":{"filter":{"kind":"on","types":["order"]},"pattern":{"kind":"absence","within":0.5}},
-		"scope":{"fields":["n"]},"then":{"action":"publish","params":{"stream":"done","event":{"type":"missed","n":"{{event.n}}"}}}}`,
+		"scope":{"fields":["n"]},"then":{"action":"publish","params":{"stream":"done","event":{"type":"missed","n":"{{event.n}}"}}},
+		` + killRetry + `}`,
 }
 
 // owner sends requests to a relay process with the owner token.
@@ -119,18 +124,22 @@ func (o owner) events(stream string) (all []orderEvent) {
 	}
 }
 
-// waitIdle waits until all events are evaluated and all runs have finished.
+// waitIdle waits until all events are evaluated and all runs have finished. A status
+// is not one snapshot and can miss a deadline that turns into a run, so it must be idle
+// twice in a row.
 func (o owner) waitIdle() {
 	o.t.Helper()
 	sent := len(o.events("orders"))
-	for busy := true; busy; {
+	for idle := 0; idle < 2; {
 		var statuses []struct{ Cursor, Scopes, Waiting, Running int }
 		if err := o.call(http.MethodGet, "/streams/orders/rules", "", &statuses); err != nil {
 			o.t.Fatal(err)
 		}
-		busy = false
+		idle++
 		for _, s := range statuses {
-			busy = busy || s.Cursor < sent || s.Scopes+s.Waiting+s.Running > 0
+			if s.Cursor < sent || s.Scopes+s.Waiting+s.Running > 0 {
+				idle = 0
+			}
 		}
 		time.Sleep(10 * time.Millisecond) // bounded by the test timeout
 	}
