@@ -39,6 +39,9 @@ type Options struct {
 
 	// Hidden starts with only the tray icon. The window opens if no tray appears.
 	Hidden bool
+
+	// Link lets the user connect to another computer's relay. It may be nil.
+	Link console.Link
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
