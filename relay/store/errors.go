@@ -117,3 +117,13 @@ func (e *FullError) Error() string {
 }
 
 func (e *FullError) Unwrap() error { return e.Err }
+
+// QuotaError reports that a write would exceed the quota of its space.
+type QuotaError struct {
+	Space string
+	Limit uint64 // bytes
+}
+
+func (e *QuotaError) Error() string {
+	return fmt.Sprintf("this write would exceed the quota of space %q (%d bytes): ask the relay's owner to raise it", e.Space, e.Limit)
+}

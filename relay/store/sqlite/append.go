@@ -116,6 +116,9 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 		if b.First != nil && *b.First != 1 {
 			return nil, dedupNew, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First}
 		}
+		if err := t.reserveQuota(a); err != nil {
+			return nil, dedupNew, err
+		}
 		s, err = t.create(a.Ref, store.Entries, b.Stream, b.Epoch)
 		return s, dedupNew, err
 	}
@@ -138,7 +141,7 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 	case uint64(b.Entries.Len()) > maxPosition-s.head:
 		return nil, dedupNew, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
 	}
-	return s, dedupNew, nil
+	return s, dedupNew, t.reserveQuota(a)
 }
 
 // write adds entries at the stream's tail: all of a small batch, or as much of a large

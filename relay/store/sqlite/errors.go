@@ -105,7 +105,7 @@ func isRefusal(err error) bool {
 		isA[*store.UnknownTypeError](err) || isA[*store.TooManyTypesError](err) ||
 		isA[*store.StaleError](err) || isA[*store.UnknownRuleError](err) || isA[*store.UnknownRunError](err) ||
 		isA[*store.UnknownLetterError](err) || isA[*store.UnknownScheduleError](err) ||
-		isA[*store.TooManyRulesError](err) || isA[*store.TooManySchedulesError](err)
+		isA[*store.TooManyRulesError](err) || isA[*store.TooManySchedulesError](err) || isA[*store.QuotaError](err)
 }
 
 func isA[E error](err error) bool {

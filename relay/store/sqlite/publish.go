@@ -197,6 +197,11 @@ func (p *publishOp) findDuplicates(t *transaction, s *txStream) (bool, error) {
 
 // start enters the write phase and creates the stream if needed.
 func (p *publishOp) start(t *transaction, s *txStream) (_ *txStream, err error) {
+	if !p.singleStep { // automation events are part of a larger write, which must not fail halfway
+		if err := t.reserveQuota(p); err != nil {
+			return nil, err
+		}
+	}
 	for i, e := range p.events {
 		if e.id == nil || e.duplicate {
 			continue

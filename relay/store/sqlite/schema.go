@@ -72,6 +72,9 @@ const (
 
 	// automationsVersion added rules and schedules.
 	automationsVersion = 4
+
+	// keysVersion added access keys.
+	keysVersion = 5
 )
 
 // schemaVersion returns the number of migrations applied to a database.

@@ -26,6 +26,10 @@ type Options struct {
 	// Logger, if set, receives background errors.
 	Logger *slog.Logger
 
+	// Quotas limits the entry bytes of spaces. Append and Publish return a
+	// *store.QuotaError rather than exceed one. Other writes count, but are never refused.
+	Quotas map[string]uint64
+
 	flushThreshold int // for tests; 0 means defaultFlushThreshold
 }
 
@@ -62,6 +66,7 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 		states:         make(map[store.Ref]streamState),
 		corruption:     &reader.corruption,
 		totals:         s.totals,
+		quotas:         newQuotas(o.Quotas),
 		tails:          &reader.tails,
 		publish:        o.Publish,
 		mark:           randomMark(),

@@ -23,6 +23,7 @@ type transaction struct {
 	budget  int // bytes left for large operations
 
 	savedResults int
+	reserved     map[*quota]uint64 // bytes of admitted writes that are not committed yet
 
 	// The segment of the last event lookup, and the key of its stream.
 	lastSegment       segmentRow
@@ -53,6 +54,7 @@ func (t *transaction) run(group []*request) (err error) {
 
 func (t *transaction) apply(group []*request) (err error) {
 	defer recoverPrepareError(&err)
+	t.initReservations(group)
 	blocked := make(map[store.Ref]bool)
 	for _, r := range group {
 		r.stepped, r.finished, r.refused = false, false, nil

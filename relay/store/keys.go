@@ -1,0 +1,18 @@
+package store
+
+import "time"
+
+// AccessKey is a stored access key. It does not contain the secret. Backups hold its JSON
+// form.
+type AccessKey struct {
+	Digest   []byte    `json:"digest"` // 32 bytes; the first four are unique
+	Name     string    `json:"name"`
+	Space    string    `json:"space"`
+	Write    bool      `json:"write"`
+	Rate     uint32    `json:"rate,omitempty"` // requests per minute
+	Created  time.Time `json:"created"`
+	Expires  time.Time `json:"expires,omitzero"`
+	Revoked  time.Time `json:"revoked,omitzero"`
+	LastSeen time.Time `json:"last_seen,omitzero"`
+	Traffic  uint64    `json:"traffic,omitempty"` // bytes
+}

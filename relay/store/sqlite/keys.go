@@ -1,0 +1,76 @@
+package sqlite
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+
+	"hearth/relay/store"
+)
+
+// AccessKeys lists all access keys, oldest first.
+func (r *Reader) AccessKeys(ctx context.Context) (list []store.AccessKey, err error) {
+	err = r.read(ctx, func(conn *connection) error {
+		if !conn.hasVersion(keysVersion) {
+			return nil
+		}
+		return bind(conn.Prep(`SELECT ` + keyColumns + ` FROM access_key ORDER BY created_at`)).each(func(c *columns) bool {
+			list = append(list, store.AccessKey{
+				Digest: c.blob(), Name: c.text(), Space: c.text(), Write: c.bool(), Rate: uint32(c.uint()),
+				Created: c.time(), Expires: c.time(), Revoked: c.time(), LastSeen: c.time(), Traffic: c.uint(),
+			})
+			return true
+		})
+	})
+	for _, k := range list {
+		if len(k.Digest) != sha256.Size {
+			return nil, &DamagedFileError{Path: r.path, Err: errors.New("invalid access key digest")}
+		}
+	}
+	if err != nil {
+		return nil, openError(r.path, err)
+	}
+	return list, nil
+}
+
+const keyColumns = "digest, name, space, writable, rate, created_at, expires_at, revoked_at, seen_at, traffic"
+
+// PutAccessKeys creates or updates keys atomically. An update changes neither a key's
+// permissions nor an earlier revocation.
+func (s *Store) PutAccessKeys(ctx context.Context, keys ...store.AccessKey) error {
+	return s.writer.do(ctx, keysOp(keys))
+}
+
+// AccessKeys writes access keys, like [Store.PutAccessKeys].
+func (l *Loader) AccessKeys(keys []store.AccessKey) (err error) {
+	defer recoverPrepareError(&err)
+	if err := l.begin(); err != nil {
+		return err
+	}
+	return wrapIfError("loading access keys", putKeys(l.queries, keys))
+}
+
+type keysOp []store.AccessKey
+
+// ref is not a valid stream, so no batch blocks the operation. Errors quote the name.
+func (keysOp) ref() store.Ref { return store.Ref{Name: "the key table"} }
+
+func (keysOp) large() bool { return false }
+
+func (k keysOp) step(t *transaction) (bool, error) { return true, putKeys(t.w.queries, k) }
+
+func (keysOp) committed() bool { return true }
+
+func putKeys(conn *connection, keys []store.AccessKey) error {
+	stmt := conn.Prep(`INSERT INTO access_key (` + keyColumns + `) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+		ON CONFLICT (digest) DO UPDATE SET name = excluded.name, seen_at = excluded.seen_at, traffic = excluded.traffic,
+			revoked_at = iif(revoked_at = 0, excluded.revoked_at, revoked_at)`)
+	for _, k := range keys {
+		err := bind(stmt).blob(k.Digest).text(k.Name).text(k.Space).bool(k.Write).uint(uint64(k.Rate)).
+			time(k.Created).time(k.Expires).time(k.Revoked).time(k.LastSeen).uint(k.Traffic).exec()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package sqlite
+
+import (
+	"sync/atomic"
+
+	"hearth/relay/store"
+)
+
+// systemStream is exempt from quotas, so that a full space still gets system events and
+// they never fill it.
+const systemStream = "_relay"
+
+// quota limits the entry bytes of a space.
+type quota struct {
+	limit uint64
+	used  atomic.Uint64 // committed bytes
+}
+
+// quotas holds the spaces that have a quota. The map does not change after Open.
+type quotas map[string]*quota
+
+func newQuotas(limits map[string]uint64) quotas {
+	all := make(quotas, len(limits))
+	for space, limit := range limits {
+		all[space] = &quota{limit: limit}
+	}
+	return all
+}
+
+// of returns the quota that applies to a stream, or nil.
+func (all quotas) of(ref store.Ref) *quota {
+	if ref.Name == systemStream {
+		return nil
+	}
+	return all[ref.Space]
+}
+
+// add counts committed bytes.
+func (all quotas) add(ref store.Ref, bytes uint64) {
+	if q := all.of(ref); q != nil {
+		q.used.Add(bytes)
+	}
+}
+
+// Quota returns a space's quota and usage in bytes, and reports whether it has a quota.
+func (s *Store) Quota(space string) (limit, used uint64, ok bool) {
+	q := s.writer.quotas[space]
+	if q == nil {
+		return 0, 0, false
+	}
+	return q.limit, q.used.Load(), true
+}
+
+// meteredOp is an operation that a quota can refuse.
+type meteredOp interface {
+	operation
+
+	// entryBytes returns an upper bound for the entry data that the operation adds.
+	entryBytes() uint64
+}
+
+func (a *appendOp) entryBytes() uint64 { return uint64(a.Batch.Entries.Bytes()) }
+
+func (p *publishOp) entryBytes() (n uint64) {
+	for i, e := range p.events {
+		if !e.duplicate {
+			n += uint64(len(p.Events[i].JSON) + len(e.origin) + 2*len(e.id) + len(e.chain) + envelopeOverhead)
+		}
+	}
+	return n
+}
+
+// initReservations reserves quota for the large operations that an earlier transaction
+// started.
+func (t *transaction) initReservations(group []*request) {
+	if len(t.w.quotas) == 0 {
+		return
+	}
+	t.reserved = make(map[*quota]uint64)
+	for _, r := range group {
+		if op, ok := r.op.(meteredOp); ok && r.started {
+			t.reserved[t.w.quotas.of(op.ref())] += op.entryBytes()
+		}
+	}
+}
+
+// reserveQuota reserves quota for all of op, or returns a *store.QuotaError.
+func (t *transaction) reserveQuota(op meteredOp) error {
+	q := t.w.quotas.of(op.ref())
+	if q == nil {
+		return nil
+	}
+	bytes := op.entryBytes()
+	if q.used.Load()+t.reserved[q]+bytes > q.limit {
+		return &store.QuotaError{Space: op.ref().Space, Limit: q.limit}
+	}
+	t.reserved[q] += bytes
+	return nil
+}
