@@ -26,6 +26,7 @@ import (
 	"hearth/relay/guard"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
@@ -56,6 +57,12 @@ type Options struct {
 	// header from other addresses are refused.
 	TrustedProxies []netip.Prefix
 
+	// RequireKeys refuses clients without a key, even on loopback and after SetOpen.
+	RequireKeys bool
+
+	// Quotas limits the entry bytes of the spaces that it names.
+	Quotas map[string]uint64
+
 	// Backups is the backup plan. Its folder defaults to [BackupFolder].
 	Backups backup.Plan
 
@@ -75,6 +82,7 @@ type Relay struct {
 	identity       access.Identity
 	token          string
 	store          *sqlite.Store
+	keys           *keyring.Keyring
 	hub            *notify.Hub
 	backups        *backup.Manager
 	observer       *telemetry.Observer
@@ -89,6 +97,9 @@ type Relay struct {
 	authorizeAdmin consolehttp.Authorize
 	admin          atomic.Pointer[http.Handler] // serves /admin
 	open           atomic.Bool
+	openGrant      atomic.Pointer[access.Grant] // of keyless network clients
+	openMu         sync.Mutex                   // serializes SetOpen
+	shared         atomic.Bool
 	closing        atomic.Bool
 	ctx            context.Context // cancelled when Shutdown begins
 	cancel         context.CancelFunc
@@ -143,9 +154,12 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, err
 	}
 	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.FreeBytes(dir) }, o.Logger)
-	r.store, err = sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger})
+	r.store, err = sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
 	if err != nil {
 		return nil, err
+	}
+	if r.keys, err = keyring.Open(ctx, r.store, r.onKeyChange); err != nil {
+		return nil, errors.Join(err, r.store.Close())
 	}
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.handler = r.newHandler(requestGuard)
@@ -154,6 +168,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
 	r.background.Go(r.verifyLoop)
+	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.backups.Run(r.ctx) })
 	r.background.Go(func() { r.systemEvents.Run(r.store) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
@@ -170,14 +185,6 @@ func (r *Relay) ID() string { return r.identity.RelayID() }
 // OwnerToken returns the token that authenticates the owner's local commands. It is valid
 // until Shutdown.
 func (r *Relay) OwnerToken() string { return r.token }
-
-// SetOpen sets whether network clients are admitted without a key.
-func (r *Relay) SetOpen(open bool) {
-	if r.open.Swap(open) != open {
-		r.observer.ClearExposure()
-		r.hub.Nudge()
-	}
-}
 
 // SetSystemEvents selects the kinds of system events that are published to the _relay
 // streams.

@@ -31,11 +31,14 @@ const (
 func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	bodies, sending := guard.NewLanes(smallBodyBudget, largeBodyBudget), guard.NewLanes(smallPageBudget, largePageBudget)
 	reading := guard.NewBudget(pageReadBudget)
-	auth := access.Authenticator{Open: r.open.Load, OwnerToken: r.token}
+	auth := access.Authenticator{
+		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, RequireKeys: r.options.RequireKeys,
+		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport,
+	}
 	r.initAutomation(reading)
 	r.streams = streamhttp.New(streamhttp.Options{
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
-		Metrics: r.observer.MetricsHandler(), Closing: r.closing.Load, Trouble: r.automation.healthError,
+		Metrics: r.observer.MetricsHandler(), Closing: r.closing.Load, Trouble: r.automation.healthError, Quota: r.store.Quota,
 	})
 	r.events = reflexhttp.New(reflexhttp.Options{
 		Service:  r.automation.service,
@@ -62,7 +65,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 	}
 	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && requestGuard.IsPublic(c.Remote) {
+		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && !r.options.RequireKeys && requestGuard.IsPublic(c.Remote) {
 			r.observer.ReportPublicClient(c.Remote)
 		}
 		switch {

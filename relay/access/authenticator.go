@@ -1,6 +1,7 @@
 package access
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -14,72 +15,163 @@ const SpaceHeader = "Hearth-Space"
 // Authenticator authenticates requests.
 type Authenticator = Door
 
-// Door authenticates requests; new code uses the name [Authenticator]. Loopback clients
-// need no key. Remote clients are accepted only while Open returns true.
+// Door authenticates requests; new code uses the name [Authenticator]. By default it
+// accepts only loopback clients, and they need no key. All fields but Open are optional.
 type Door struct {
-	// Open reports whether remote clients are accepted without a key.
+	// Open reports whether remote clients are accepted without a key and without TLS.
 	Open func() bool
+
+	// OpenGrant returns the grant of remote clients without a key. Ending it disconnects
+	// them.
+	OpenGrant func() *Grant
+
+	// Shared reports whether remote clients are accepted with a key over TLS. Behind a
+	// trusted proxy, they always are.
+	Shared func() bool
+
+	// RequireKeys refuses all clients without a key, even if Open returns true.
+	RequireKeys bool
 
 	// OwnerToken grants owner rights to a loopback client. If it is empty, no client can
 	// be the owner.
 	OwnerToken string
+
+	// Lookup returns the grant of a key, or nil if the key is unknown.
+	Lookup func(Digest) *Grant
+
+	// Transport reports whether the client uses TLS, and whether it came through a trusted
+	// proxy.
+	Transport func(*http.Request) (secure, proxied bool)
 }
 
-// Enter authenticates r. The error is an [*UnauthorizedError], a [*ForbiddenError], or
-// wraps a [*protocol.NameError] if the space name is invalid.
+// Enter authenticates r. The error is an [*UnauthorizedError], a [*ForbiddenError], an
+// [*HTTPSRequiredError], a [*RateLimitError], or wraps a [*protocol.NameError] if the
+// space name is invalid.
 func (d *Door) Enter(r *http.Request) (Client, error) {
 	v := Anonymous(r)
 	v.Space = DefaultSpace
+	if d.Transport != nil {
+		v.Secure, v.Proxied = d.Transport(r)
+	}
+	if _, _, basic := r.BasicAuth(); basic {
+		return v, errBasicPassword
+	}
+	var err error
 	// Check credentials even when none are required, so that a client notices a wrong
 	// key.
 	if credentials := r.Header.Values("Authorization"); len(credentials) > 0 {
-		if _, _, basic := r.BasicAuth(); basic {
-			return v, errBasicPassword
-		}
-		if len(credentials) > 1 || !v.Loopback || !d.isOwner(credentials[0]) {
-			return v, errUnknownKey
-		}
-		v.Owner = true
+		v, err = d.Show(v, bearerToken(credentials))
+	} else {
+		v, err = d.admitKeyless(v, r)
 	}
-	if !v.Loopback && !d.Open() {
-		return v, &ForbiddenError{"this relay accepts local clients only: its owner can open it to the network"}
+	if err != nil {
+		return v, err
 	}
-	spaces := r.Header.Values(SpaceHeader)
-	if len(spaces) == 0 {
+	return selectSpace(v, r.Header.Values(SpaceHeader))
+}
+
+// bearerToken returns the token of a single Authorization header (RFC 6750, section 2.1),
+// or "".
+func bearerToken(headers []string) string {
+	scheme, token, _ := strings.Cut(headers[0], " ")
+	if len(headers) > 1 || !strings.EqualFold(scheme, "Bearer") {
+		return ""
+	}
+	return token
+}
+
+// Show authenticates a key or the owner token. Browser WebSockets, which cannot set
+// headers, send it after the request; the result then replaces that of Enter. The errors
+// are those of Enter.
+func (d *Door) Show(v Client, key string) (Client, error) {
+	v.Key, v.Grant, v.Owner = "", nil, v.Loopback && d.isOwnerToken(key)
+	if v.Owner {
 		return v, nil
 	}
-	if !v.Loopback {
-		return v, &ForbiddenError{"only local clients may select a space"}
+	if d.needsTLS(v) {
+		return v, &HTTPSRequiredError{}
 	}
-	// Repeated headers combine into a list (RFC 9110, section 5.3), which is an invalid
-	// name.
-	space, err := protocol.ParseName(strings.Join(spaces, ", "))
-	if err != nil {
-		return v, fmt.Errorf("invalid %s header: %w", SpaceHeader, err)
+	digest, ok := digestOf(key)
+	if ok && d.Lookup != nil {
+		v.Grant = d.Lookup(digest)
 	}
-	v.Space = string(space)
-	return v, nil
-}
-
-// Show authenticates a key sent after the request, for browser WebSockets, which cannot
-// set headers. Its result replaces that of Enter. The error is an [*UnauthorizedError].
-func (d *Door) Show(v Client, key string) (Client, error) {
-	if !v.Loopback || !d.isOwnerToken(key) {
+	if v.Grant == nil {
 		return v, errUnknownKey
 	}
-	v.Owner = true
+	v.Key, v.Space = digest.ID(), v.Grant.permissions.Space
+	if !d.reachable(v) {
+		return v, errLocalOnly
+	}
+	return v, v.Grant.Admit()
+}
+
+func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
+	switch {
+	case !d.reachable(v):
+		return v, errLocalOnly
+	case d.needsTLS(v):
+		return v, &HTTPSRequiredError{}
+	case v.Loopback && !d.RequireKeys, r.URL.Path == "/health":
+		return v, nil
+	case !d.isOpen():
+		return v, errNoKey
+	case d.OpenGrant != nil:
+		v.Grant = d.OpenGrant()
+	}
+	return v, v.Grant.Err()
+}
+
+func (d *Door) isOpen() bool { return !d.RequireKeys && isSet(d.Open) }
+
+// reachable reports whether the relay serves the client's address at all.
+func (d *Door) reachable(v Client) bool {
+	return v.Loopback || v.Proxied || isSet(d.Shared) || isSet(d.Open)
+}
+
+// needsTLS reports whether the client must retry over TLS.
+func (d *Door) needsTLS(v Client) bool {
+	return !v.Loopback && !v.Secure && !d.isOpen() && d.reachable(v)
+}
+
+func isSet(setting func() bool) bool { return setting != nil && setting() }
+
+// selectSpace applies the values of SpaceHeader.
+func selectSpace(v Client, headers []string) (Client, error) {
+	// Repeated headers combine into a list (RFC 9110, section 5.3), which is an invalid
+	// name.
+	name := strings.Join(headers, ", ")
+	switch {
+	case len(headers) == 0, v.Key != "" && name == v.Space:
+		return v, nil
+	case v.Key != "":
+		return v, &ForbiddenError{fmt.Sprintf("this key is valid only in space %q", v.Space)}
+	case !v.Loopback:
+		return v, &ForbiddenError{"only local clients may select a space"}
+	}
+	if _, err := protocol.ParseName(name); err != nil {
+		return v, fmt.Errorf("invalid %s header: %w", SpaceHeader, err)
+	}
+	v.Space = name
 	return v, nil
 }
 
-// Handler passes authenticated requests to next with the [Client] in their context.
-// Otherwise it calls refuse with the error from Enter.
+// Handler passes authenticated requests to next with the [Client] in their context, which
+// is cancelled when the client's grant ends. Otherwise it calls refuse with the error from
+// Enter.
 func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx := r.Context()
 		v, err := d.Enter(r)
 		if err != nil {
-			refuse(w, r, err)
+			refuse(w, r.WithContext(withRefused(ctx, v)), err)
 			return
 		}
-		next.ServeHTTP(w, r.WithContext(NewContext(r.Context(), v)))
+		if v.Grant != nil {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithCancel(ctx)
+			defer cancel()
+			defer context.AfterFunc(v.Grant.ctx, cancel)()
+		}
+		next.ServeHTTP(w, r.WithContext(NewContext(ctx, v)))
 	})
 }

@@ -21,6 +21,9 @@ type Visitor struct {
 	Remote   netip.Addr // client address
 	Loopback bool       // Remote is a loopback address
 	Owner    bool       // the client sent the owner token
+	Secure   bool       // the client uses TLS
+	Proxied  bool       // the request came through a trusted proxy
+	Grant    *Grant     // limits the client; nil for the owner and keyless local clients
 }
 
 type clientKey struct{}
@@ -36,8 +39,23 @@ func FromContext(ctx context.Context) (v Client, ok bool) {
 	return v, ok
 }
 
-// Anonymous returns an unauthenticated client with only the address fields set.
+type refusedKey struct{}
+
+// withRefused returns a copy of ctx that carries a refused client for [Anonymous].
+func withRefused(ctx context.Context, v Client) context.Context {
+	v.Owner = false
+	if v.Key == "" {
+		v.Space = ""
+	}
+	return context.WithValue(ctx, refusedKey{}, v)
+}
+
+// Anonymous describes the sender of an unauthenticated request. Key and Space are set only
+// if a known key was refused, so that the refusal can name the device.
 func Anonymous(r *http.Request) Client {
+	if v, ok := r.Context().Value(refusedKey{}).(Client); ok {
+		return v
+	}
 	remote, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return Client{} // not TCP; treat as remote

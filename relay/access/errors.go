@@ -5,14 +5,42 @@ import "fmt"
 // Challenge is the WWW-Authenticate value of a 401 response (RFC 6750, section 3).
 const Challenge = `Bearer realm="hearth"`
 
-// UnauthorizedError reports a missing or unknown key.
+// UnauthorizedError reports a missing, unknown, expired or revoked key.
 type UnauthorizedError struct {
 	Reason string
 }
 
 func (e *UnauthorizedError) Error() string { return e.Reason }
 
-var errUnknownKey = &UnauthorizedError{"unknown key: correct it or omit it"}
+var (
+	// ErrRevoked is the refusal of a revoked key.
+	ErrRevoked error = &UnauthorizedError{"this key was revoked: pair the device again, or ask the relay's owner for a new key"}
+
+	// ErrReadOnly is the refusal of a write with a read-only key.
+	ErrReadOnly error = &ForbiddenError{"this key is read-only: ask the relay's owner for a key with write access"}
+
+	errExpired    = &UnauthorizedError{"this key has expired: pair the device again, or ask the relay's owner for a new key"}
+	errUnknownKey = &UnauthorizedError{"unknown key: correct it, or ask the relay's owner for a new key"}
+	errNoKey      = &UnauthorizedError{"this relay requires a key: pair the device, or ask the relay's owner for a key"}
+	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}
+)
+
+// HTTPSRequiredError reports that a network client used plain HTTP.
+type HTTPSRequiredError struct{}
+
+func (*HTTPSRequiredError) Error() string {
+	return "this relay requires HTTPS from the network: use https://; a proxy must send X-Forwarded-Proto"
+}
+
+// RateLimitError reports that a key has exceeded its rate.
+type RateLimitError struct {
+	Rate  uint32 // requests per minute
+	Retry int    // seconds until the next request is allowed
+}
+
+func (e *RateLimitError) Error() string {
+	return fmt.Sprintf("this key is limited to %d requests per minute: retry in %d s", e.Rate, e.Retry)
+}
 
 var errBasicPassword = &UnauthorizedError{
 	"got a Basic password instead of a key: a proxy that asks for a password must drop the Authorization header",

@@ -40,7 +40,7 @@ type KeyRequest struct {
 	Space   string    `json:"space,omitempty"`  // default: "default"
 	Access  Access    `json:"access,omitempty"` // default: AccessWrite
 	Expires time.Time `json:"expires,omitzero"` // default: never
-	Rate    uint32    `json:"rate,omitempty"`   // requests per second; default: unlimited
+	Rate    uint32    `json:"rate,omitempty"`   // requests per minute; default: unlimited
 }
 
 // Key describes an access key, without its secret.
@@ -49,7 +49,7 @@ type Key struct {
 	Name    string    `json:"name"`
 	Space   string    `json:"space"`
 	Access  Access    `json:"access"`
-	Rate    uint32    `json:"rate,omitempty"` // requests per second; 0 is unlimited
+	Rate    uint32    `json:"rate,omitempty"` // requests per minute; 0 is unlimited
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires,omitzero"`
 	Revoked time.Time `json:"revoked,omitzero"`

@@ -11,12 +11,14 @@ const (
 	HappeningRefusals Happening = "refusals" // refusals of authenticated clients
 	HappeningBackups  Happening = "backups"
 	HappeningChecks   Happening = "checks"
-	HappeningDisk     Happening = "disk" // disk space is low, or has recovered
+	HappeningDisk     Happening = "disk"    // disk space is low, or has recovered
+	HappeningDevices  Happening = "devices" // a key was added or revoked
 )
 
 // Happenings lists all system event kinds.
 func Happenings() []Happening {
 	return []Happening{
 		HappeningCreated, HappeningMoved, HappeningRefusals, HappeningBackups, HappeningChecks, HappeningDisk,
+		HappeningDevices,
 	}
 }

@@ -26,7 +26,7 @@ const Prefix = "/admin/"
 type Authorize func(*http.Request) error
 
 // Handler serves c under Prefix. It adds the routes of console.Network, console.Settings,
-// console.Archives and console.Automations if c implements them. Errors are sent as a
+// console.Devices, console.Archives and console.Automations if c implements them. Errors are sent as a
 // [Refusal]. Responses are JSON, except:
 //
 //   - /admin/entry and /admin/export return raw bytes.
@@ -39,6 +39,9 @@ func Handler(c console.Relay, authorize Authorize) http.Handler {
 	}
 	if s, ok := c.(console.Settings); ok {
 		maps.Copy(routes, settingsRoutes(s))
+	}
+	if d, ok := c.(console.Devices); ok {
+		maps.Copy(routes, keyRoutes(d))
 	}
 	if a, ok := c.(console.Archives); ok {
 		maps.Copy(routes, archiveRoutes(a))

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"context"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -26,9 +27,9 @@ func (g *Guard) resolveClient(r *http.Request) (resolved *http.Request, secure b
 	if !ok {
 		return nil, false, refused(Forbidden, "the proxy must send the client's address in X-Forwarded-For")
 	}
-	if r.Header.Get("X-Forwarded-Proto") == "https" {
-		secure = true
-	}
+	// TLS between the proxy and the relay says nothing about the client's connection.
+	secure = forwardedHTTPS(r.Header)
+	r = r.WithContext(context.WithValue(r.Context(), proxiedKey{}, secure))
 	if client.IsLoopback() {
 		// The client is on the proxy's host, so keep the proxy's address.
 		return r, secure, nil
@@ -36,6 +37,29 @@ func (g *Guard) resolveClient(r *http.Request) (resolved *http.Request, secure b
 	resolved = r.Clone(r.Context())
 	resolved.RemoteAddr = netip.AddrPortFrom(client, 0).String()
 	return resolved, secure, nil
+}
+
+// proxiedKey marks a request from a trusted proxy. The value is whether the client uses TLS.
+type proxiedKey struct{}
+
+// Transport reports whether the client of a request that passed [Guard.Handler] uses TLS,
+// and whether it came through a trusted proxy.
+func Transport(r *http.Request) (secure, proxied bool) {
+	if secure, proxied = r.Context().Value(proxiedKey{}).(bool); proxied {
+		return secure, true
+	}
+	return r.TLS != nil, false
+}
+
+// forwardedHTTPS reports whether X-Forwarded-Proto names TLS for every hop. A client can
+// forge the first value if the proxy appends its own.
+func forwardedHTTPS(h http.Header) bool {
+	for proto := range strings.SplitSeq(strings.Join(h.Values("X-Forwarded-Proto"), ","), ",") {
+		if proto = strings.ToLower(strings.TrimSpace(proto)); proto != "https" && proto != "wss" {
+			return false
+		}
+	}
+	return true
 }
 
 // forwardingHeader returns the name of a proxy header in h, or "".

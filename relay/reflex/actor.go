@@ -131,6 +131,8 @@ type Caller struct {
 	Owner bool   // may change the relay's configuration
 	Key   string // key ID, if any
 
+	ReadOnly bool // may not publish or send commands
+
 	// Cause and Chain are set when the caller acts for a run. Chain is the default
 	// correlation ID of its events; if empty, each starts a new chain.
 	Cause *Causation

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hearth/relay/access"
 	"hearth/relay/store"
 )
 
@@ -16,6 +17,9 @@ import (
 // Do needs no lookup beforehand: the store detects a repeat when it writes the command's
 // effect or rejection.
 func (s *Service) Do(ctx context.Context, c Caller, stream string, f Frame) CommandResult {
+	if c.ReadOnly { // storing this rejection would be a write
+		return Refused(f.CommandID, Reject(access.ErrReadOnly))
+	}
 	if err := checkStream(stream); err != nil {
 		return Refused(f.CommandID, Reject(err))
 	}

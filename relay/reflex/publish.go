@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"hearth/relay/access"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -22,6 +23,9 @@ const MaxDepth = 8
 // Publish atomically appends events to a stream, in order, and returns their positions
 // and IDs.
 func (s *Service) Publish(ctx context.Context, c Caller, stream string, p Publication) ([]store.Published, error) {
+	if c.ReadOnly {
+		return nil, access.ErrReadOnly
+	}
 	if err := checkStream(stream); err != nil {
 		return nil, err
 	}

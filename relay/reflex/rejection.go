@@ -31,6 +31,8 @@ const (
 	RateLimited         RejectionType = "rate_limited"       // too many requests
 	Busy                RejectionType = "busy"               // temporarily out of capacity
 	StorageFull         RejectionType = "storage_full"       // the disk is full
+	QuotaExceeded       RejectionType = "quota_exceeded"     // the space is full
+	HTTPSRequired       RejectionType = "https_required"     // plain HTTP from the network
 	MethodNotAllowed    RejectionType = "method_not_allowed" // wrong HTTP method
 	Internal            RejectionType = "internal"           // not caused by the client
 )
@@ -48,6 +50,8 @@ var statuses = map[RejectionType]int{
 	RateLimited:         429,
 	Busy:                503,
 	StorageFull:         507,
+	QuotaExceeded:       507,
+	HTTPSRequired:       403,
 	MethodNotAllowed:    405,
 	Internal:            500,
 }
@@ -71,7 +75,7 @@ type Rejection struct {
 	ID      string        `json:"id,omitempty"`     // for not_found: the ID of the missing item
 	Errors  []FieldError  `json:"errors,omitempty"` // for validation_failed: the invalid fields
 	Depth   int           `json:"depth,omitempty"`  // for depth_exceeded: the event's depth
-	Limit   int64         `json:"limit,omitempty"`  // for depth_exceeded and too_large: the exceeded limit
+	Limit   int64         `json:"limit,omitempty"`  // for depth_exceeded, quota_exceeded and too_large: the exceeded limit
 	Retry   int           `json:"retry,omitempty"`  // for busy and rate_limited: seconds to wait before retrying
 }
 
@@ -193,6 +197,9 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapToType[*guard.RefusedError](Forbidden),
 	mapToType[*access.UnauthorizedError](Unauthorized),
 	mapToType[*access.ForbiddenError](Forbidden),
+	mapToType[*access.HTTPSRequiredError](HTTPSRequired),
+	mapError(func(e *access.RateLimitError) Rejection { return Rejection{Type: RateLimited, Retry: e.Retry} }),
+	mapError(func(e *store.QuotaError) Rejection { return Rejection{Type: QuotaExceeded, Limit: int64(e.Limit)} }),
 }
 
 // mapError maps errors of type E with a function.

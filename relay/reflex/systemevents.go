@@ -23,10 +23,9 @@ const (
 	Devices        HappeningKind = "devices"
 )
 
-// SystemEventKinds lists the kinds that the relay publishes. It excludes [Devices],
-// because the relay has no keys yet.
+// SystemEventKinds lists the kinds that the relay publishes.
 func SystemEventKinds() []HappeningKind {
-	return []HappeningKind{StreamsCreated, StreamsMoved, Refusals, Backups, Checks, DiskRoom}
+	return []HappeningKind{StreamsCreated, StreamsMoved, Refusals, Backups, Checks, DiskRoom, Devices}
 }
 
 // SystemEvent is an event about the relay itself. The system actor "relay" publishes it
@@ -125,15 +124,13 @@ type DiskOK struct {
 	Free uint64 `json:"free"` // in bytes
 }
 
-// DevicePaired reports that a device received a key. It is not published yet, because the
-// relay has no keys.
+// DevicePaired reports that a device received a key.
 type DevicePaired struct {
 	Key  string `json:"key"`  // the key ID
 	Name string `json:"name"` // the device's display name
 }
 
-// KeyRevoked reports that a device's key was revoked. It is not published yet, because
-// the relay has no keys.
+// KeyRevoked reports that a device's key was revoked.
 type KeyRevoked struct {
 	Key  string `json:"key"`  // the key ID
 	Name string `json:"name"` // the device's display name

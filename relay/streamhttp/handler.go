@@ -41,7 +41,7 @@ type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options configure a Handler. All fields except Metrics and Trouble are required.
+// Options configure a Handler. All fields except Quota, Metrics and Trouble are required.
 type Options struct {
 	Store    Store
 	Hub      Hub
@@ -53,6 +53,9 @@ type Options struct {
 	Bodies  Shared
 	Pages   guard.Room
 	Sending Shared
+
+	// Quota returns a space's quota and usage in bytes, if it has a quota.
+	Quota func(space string) (limit, used uint64, ok bool)
 
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.
 	Metrics http.Handler

@@ -33,6 +33,7 @@ type hijackedWait struct {
 	header  []byte // response header without Date and Content-Length
 	started time.Time
 	sub     *notify.Subscription
+	unwatch func() // stops watching the client's grant
 
 	mu       sync.Mutex // held while writing the response
 	done     bool       // responded or disconnected
@@ -62,6 +63,7 @@ func (x *request) hijackWait(w *waiter, server *http.Server) error {
 	h.options.Observer.Waiting(1)
 	// Subscribe before loading, so that no change is missed.
 	p.sub = h.options.Hub.SubscribeFunc(p.wake, w.refs...)
+	p.unwatch = p.client.Grant.Watch(p.wake)
 	defer func() {
 		if p.conn == nil {
 			p.finish()
@@ -112,7 +114,6 @@ func (x *request) encodeWaitHeader() []byte {
 	header.Set("Cache-Control", "no-store")
 	header.Set("Content-Type", protocol.MediaType)
 	var b bytes.Buffer
-	b.WriteString("HTTP/1.1 200 OK\r\n")
 	_ = header.Write(&b) // a bytes.Buffer does not fail
 	return b.Bytes()
 }
@@ -121,8 +122,8 @@ func (p *hijackedWait) wake() { go p.respond(false) }
 
 func (p *hijackedWait) expire() { p.respond(true) }
 
-// respond sends the response once, when a stream has changed, the poll has expired or the
-// hub is closed.
+// respond sends the response once, when a stream has changed, the poll has expired, the
+// hub is closed or the client's grant has ended.
 func (p *hijackedWait) respond(expired bool) {
 	defer p.recoverPanic()
 	p.mu.Lock()
@@ -134,12 +135,18 @@ func (p *hijackedWait) respond(expired bool) {
 	updates, closed := p.sub.Take()
 	p.apply(updates)
 	heads := p.changed()
-	if len(heads) == 0 && !closed && !expired {
+	refusal := p.client.Grant.Err()
+	if len(heads) == 0 && !closed && !expired && refusal == nil {
 		return
 	}
 	p.finish()
-	p.handler.options.Observer.Waited(context.Background(), p.client, len(p.watches), len(heads), time.Since(p.started))
-	p.send(heads)
+	if refusal != nil {
+		prob := p.record(refusal)
+		p.send(prob.Code.Status(), protocol.Encode(prob))
+	} else {
+		p.handler.options.Observer.Waited(context.Background(), p.client, len(p.watches), len(heads), time.Since(p.started))
+		p.send(http.StatusOK, protocol.Encode(protocol.Heads{Heads: heads}))
+	}
 	p.responded.Store(true)
 	if p.handler.options.Closing() {
 		_ = p.conn.Close() // drain may have skipped this wait while it was pending
@@ -155,10 +162,14 @@ func (p *hijackedWait) unblockNext() {
 }
 
 // send writes the response. On failure it closes the connection, and the client retries.
-func (p *hijackedWait) send(heads []protocol.Head) {
-	body := protocol.Encode(protocol.Heads{Heads: heads})
+func (p *hijackedWait) send(status int, body []byte) {
 	b := make([]byte, 0, len(p.header)+len(body)+128)
-	b = append(b, p.header...)
+	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(status), 10)
+	b = append(append(b, ' '), http.StatusText(status)...)
+	b = append(append(b, "\r\n"...), p.header...)
+	if status == http.StatusUnauthorized {
+		b = append(b, "WWW-Authenticate: "+access.Challenge+"\r\n"...)
+	}
 	if p.handler.options.Closing() {
 		b = append(b, "Connection: close\r\n"...)
 	}
@@ -178,6 +189,7 @@ func (p *hijackedWait) finish() {
 	}
 	p.done = true
 	p.sub.Stop()
+	p.unwatch()
 	if p.timer != nil {
 		p.timer.Stop()
 	}
@@ -227,9 +239,14 @@ func (p *hijackedWait) recoverPanic() {
 		return
 	}
 	_ = p.conn.Close()
-	err := guard.Panicked(value)
+	p.record(guard.Panicked(value))
+}
+
+// record reports a refusal to the observer and returns the problem for the client.
+func (p *hijackedWait) record(err error) protocol.Problem {
 	prob := problem(err)
 	p.handler.options.Observer.Refused(context.Background(), Refusal{
 		Visitor: p.client, Action: Wait, Problem: prob, Status: prob.Code.Status(), Err: err,
 	})
+	return prob
 }

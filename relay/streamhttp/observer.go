@@ -44,7 +44,7 @@ const (
 
 // Refusal describes a refused request.
 type Refusal struct {
-	Visitor  access.Client // only Remote and Loopback are set if authentication failed
+	Visitor  access.Client // see [access.Anonymous] if authentication failed
 	Action   Action
 	Stream   string // from the path, not validated; may be empty
 	Position uint64 // of the client's cursor, if any

@@ -30,6 +30,8 @@ func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	e, params, err := router.Match(r)
 	if err != nil {
 		e.action = Other
+	} else if e.action == Write && client.Grant.ReadOnly() {
+		err = access.ErrReadOnly
 	}
 	if authErr != nil {
 		err = authErr
@@ -55,7 +57,7 @@ func (x *request) sendAs(status int, mediaType string, chunks ...[]byte) error {
 
 // refuse records err and responds with a problem, unless the client has disconnected.
 func (x *request) refuse(err error) {
-	if httpkit.Disconnected(x.r, err) {
+	if err = httpkit.Cause(x.r, err); httpkit.Disconnected(x.r, err) {
 		return
 	}
 	p := x.record(err)

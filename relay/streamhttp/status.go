@@ -29,10 +29,10 @@ func (x *request) health() error {
 	return nil
 }
 
-// limits responds with the protocol limits. The relay has no quotas or rate limits.
+// limits responds with the limits of the protocol, the client's key and its space.
 func (x *request) limits() error {
-	_ = x.send(http.StatusOK, protocol.Encode(protocol.Limits{
-		Write:          true,
+	limits := protocol.Limits{
+		Write:          !x.client.Grant.ReadOnly(),
 		Body:           protocol.MaxBody,
 		Entry:          protocol.MaxEntry,
 		PageEntries:    protocol.DefaultPageEntries,
@@ -40,7 +40,16 @@ func (x *request) limits() error {
 		PageBytes:      protocol.MaxPageData,
 		WaitMax:        uint64(protocol.MaxWait / time.Second),
 		Watches:        protocol.MaxWatches,
-	}))
+	}
+	if rate := x.client.Grant.Rate(); rate > 0 {
+		limits.Rate = new(uint64(rate))
+	}
+	if quota := x.handler.options.Quota; quota != nil {
+		if limit, used, ok := quota(x.client.Space); ok {
+			limits.Quota, limits.Used = &limit, &used
+		}
+	}
+	_ = x.send(http.StatusOK, protocol.Encode(limits))
 	return nil
 }
 

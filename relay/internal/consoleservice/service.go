@@ -37,6 +37,7 @@ type Relay struct {
 	Notices  *systemevents.Notices
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
+	Devices  console.Devices
 
 	// IsOpen reports whether network clients are admitted without a key.
 	IsOpen func() bool
@@ -49,6 +50,7 @@ type Relay struct {
 // Service is the console of a running relay.
 type Service struct {
 	StoreView
+	console.Devices
 	relay     Relay
 	summaries summaryCache
 }
@@ -65,6 +67,7 @@ func New(r Relay) *Service {
 	workers := runtime.GOMAXPROCS(0)/2 - 1
 	return &Service{
 		StoreView: StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Store, workers: workers, backups: r.Backups},
+		Devices:   r.Devices,
 		relay:     r,
 	}
 }

@@ -4,6 +4,7 @@
 package httpkit
 
 import (
+	"cmp"
 	"errors"
 	"mime"
 	"net/http"
@@ -34,6 +35,15 @@ func HasMediaType(r *http.Request, want string) bool {
 func Disconnected(r *http.Request, err error) bool {
 	cause := r.Context().Err()
 	return cause != nil && errors.Is(err, cause)
+}
+
+// Cause returns the reason why the client's grant ended if that caused err, and err
+// otherwise. Call it before Disconnected, because such a client still awaits a response.
+func Cause(r *http.Request, err error) error {
+	if client, ok := access.FromContext(r.Context()); ok && Disconnected(r, err) {
+		return cmp.Or(client.Grant.Err(), err)
+	}
+	return err
 }
 
 // Send writes an uncacheable response whose body is the concatenation of chunks. It

@@ -53,6 +53,20 @@ func (p *Publisher) ReportRefusal(v access.Client, code, action, stream string) 
 	}
 }
 
+// ReportKey reports that a key of a space was added or revoked.
+func (p *Publisher) ReportKey(space string, event reflex.SystemEvent) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.enabled[reflex.Devices] {
+		return
+	}
+	if q := p.queue(time.Now(), space); q != nil {
+		q.used = true // the owner chose this space, so it gets events before its first stream
+		q.add(event)
+		p.wake()
+	}
+}
+
 // ReportCause reports that a run publishes to a stream.
 func (p *Publisher) ReportCause(ref store.Ref, by reflex.Causation) { p.causes.record(ref, by) }
 

@@ -4,6 +4,7 @@ package telemetry
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -65,6 +66,7 @@ func (o *Observer) RefusalCount() uint64 { return o.refusals.count() }
 // countRead counts a page of entries or events.
 func (o *Observer) countRead(v access.Client, stream string, bytes int, took time.Duration) {
 	o.activity.recordRead(time.Now(), clientAddr(v), v.Key, stream)
+	v.Grant.AddTraffic(bytes)
 	o.metrics.reads.Inc()
 	o.metrics.bytesRead.Add(float64(bytes))
 	o.metrics.readTime.Observe(took.Seconds())
@@ -80,9 +82,10 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console
 	}
 	r.Stream = truncateName(r.Stream) // client input: bounded here, quoted by the logger
 	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", clientAddr(v)), slog.String("action", string(r.Action)),
-		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.Any("error", cause))
+		slog.String("stream", r.Stream), slog.String("code", r.Code), slog.String("error", access.Redact(fmt.Sprint(cause))))
 	now := time.Now()
 	r.Space, r.Client, r.Key = v.Space, clientAddr(v), v.Key
+	r.Message = access.Redact(r.Message)
 	r.First, r.Last, r.Times = now, now, 1
 	o.refusals.add(r)
 	o.activity.recordRefusal(now, r)
@@ -98,10 +101,11 @@ func clientAddr(v access.Client) string {
 	return v.Remote.Unmap().String()
 }
 
-// truncateName shortens a stream name that exceeds the protocol's limit.
+// truncateName shortens a stream name that exceeds the protocol's limit. Such a name may be
+// a misplaced key.
 func truncateName(name string) string {
 	if len(name) > protocol.MaxName {
-		return strings.ToValidUTF8(name[:protocol.MaxName], "") + "…" // the cut may split a rune
+		return access.Redact(strings.ToValidUTF8(name[:protocol.MaxName], "")) + "…" // the cut may split a rune
 	}
 	return name
 }

@@ -43,6 +43,7 @@ func (o *Observer) Published(ctx context.Context, v access.Client, ref store.Ref
 // countPublished counts published events, of which added were not duplicates.
 func (o *Observer) countPublished(v access.Client, ref store.Ref, events, added, bytes int, took time.Duration) {
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, events, bytes)
+	v.Grant.AddTraffic(bytes)
 	o.metrics.eventsPublished.Add(float64(added))
 	o.metrics.eventDuplicates.Add(float64(events - added))
 	o.metrics.writeTime.Observe(took.Seconds())
@@ -144,6 +145,7 @@ func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c reflexmcp.
 		o.Commanded(ctx, v, ref, reflex.CommandResult{OK: c.Rejection == nil, Outcome: c.Result, Rejection: c.Rejection}, len(c.Result), c.Took)
 	case c.Rejection == nil && c.Stream != "":
 		o.activity.recordRead(time.Now(), clientAddr(v), v.Key, c.Stream)
+		v.Grant.AddTraffic(len(c.Result))
 	}
 	if c.Rejection != nil {
 		o.Reflex().Refused(ctx, reflexhttp.Refusal{Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err})

@@ -17,6 +17,7 @@ var _ streamhttp.Observer = (*Observer)(nil)
 func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w store.Written, bytes int, took time.Duration) {
 	entries := w.Last - w.First + 1
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, int(entries), bytes)
+	v.Grant.AddTraffic(bytes)
 	if w.Repeated {
 		o.metrics.repeats.Inc()
 	} else {

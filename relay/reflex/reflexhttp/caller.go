@@ -22,7 +22,7 @@ func (x *request) caller() (reflex.Caller, error) {
 // callerOf returns a client's identity. The owner and keyless clients are users; a key
 // identifies a device or program.
 func callerOf(v access.Client) reflex.Caller {
-	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key}
+	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly()}
 	switch {
 	case v.Owner:
 		c.Actor = reflex.Actor{Kind: reflex.User, ID: "owner"}

@@ -49,7 +49,7 @@ const (
 
 // Refusal describes a refused request.
 type Refusal struct {
-	Visitor   access.Client // only Remote and Loopback are set if authentication failed
+	Visitor   access.Client // see [access.Anonymous] if authentication failed
 	Action    Action
 	Stream    string // from the path, not validated; may be empty
 	Rejection *reflex.Rejection

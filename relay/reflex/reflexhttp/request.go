@@ -32,6 +32,8 @@ func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	e, params, err := router.Match(r)
 	if err != nil {
 		e.action = Other
+	} else if (e.action == Publish || e.action == Work) && client.Grant.ReadOnly() {
+		err = access.ErrReadOnly // the service refuses commands, with their ID
 	}
 	if authErr != nil {
 		err = authErr
@@ -64,7 +66,7 @@ func (x *request) respond(status int, message any) error {
 
 // refuse records err and responds with a rejection, unless the client has disconnected.
 func (x *request) refuse(err error) {
-	if httpkit.Disconnected(x.r, err) {
+	if err = httpkit.Cause(x.r, err); httpkit.Disconnected(x.r, err) {
 		return
 	}
 	x.reject(x.record(err))

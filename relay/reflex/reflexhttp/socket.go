@@ -1,6 +1,7 @@
 package reflexhttp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -90,6 +91,7 @@ func (s *socket) serve() {
 	started := time.Now()
 	s.withRecovery(s.handleHello)
 	if s.sub != nil {
+		defer s.client.Grant.Watch(func() { s.refuse(s.client.Grant.Err()) })()
 		o, ref := s.handler.options.Observer, s.ref()
 		o.Following(s.ctx, s.client, ref)
 		defer func() {
@@ -184,11 +186,11 @@ func closeCodeFor(t reflex.RejectionType) websocket.StatusCode {
 	switch t {
 	case reflex.Unauthorized:
 		return closeUnauthorized
-	case reflex.Forbidden:
+	case reflex.Forbidden, reflex.HTTPSRequired:
 		return closeForbidden
 	case reflex.Internal:
 		return websocket.StatusInternalError
-	case reflex.Busy:
+	case reflex.Busy, reflex.RateLimited:
 		return websocket.StatusTryAgainLater
 	}
 	return closeBadHello
@@ -214,8 +216,8 @@ func (s *socket) handleHello() {
 	if hello.Key != "" {
 		s.client, s.refusal = s.handler.options.Show(s.client, hello.Key)
 	}
-	if s.refusal != nil {
-		s.refuse(s.refusal)
+	if err := cmp.Or(s.refusal, s.client.Grant.Err()); err != nil {
+		s.refuse(err)
 		return
 	}
 	sub, welcome, err := s.handler.options.Service.Follow(s.ctx, reflex.Follower{

@@ -89,6 +89,9 @@ func (s *socket) runCommand(message *guard.Body) []byte {
 	defer message.Release()
 	size, start := len(message.Bytes), time.Now()
 	frame, err := reflex.DecodeFrame(message.Bytes)
+	if err := s.client.Grant.Admit(); err != nil {
+		return s.encodeFrame(reflex.Refused(frame.CommandID, s.record(Command, err)))
+	}
 	if err != nil {
 		r := s.record(Command, err)
 		if frame.CommandID == "" {

@@ -23,9 +23,12 @@ func (x *request) live() error { return x.upgrade(nil) }
 
 // upgradeUnauthenticated upgrades a request that failed authentication, and reports
 // whether it responded. Browsers cannot read the HTTP error of a handshake and can send a
-// key only in the first frame. Requests that the guard refused are never upgraded.
+// key only in the first frame. Requests that the guard refused are never upgraded, nor
+// are those that would then send their key unencrypted.
 func (x *request) upgradeUnauthenticated(refusal error) bool {
-	if _, byGuard := errors.AsType[*guard.RefusedError](refusal); byGuard || !isUpgrade(x.r) {
+	_, byGuard := errors.AsType[*guard.RefusedError](refusal)
+	_, insecure := errors.AsType[*access.HTTPSRequiredError](refusal)
+	if byGuard || insecure || !isUpgrade(x.r) {
 		return false
 	}
 	if err := x.upgrade(refusal); err != nil {

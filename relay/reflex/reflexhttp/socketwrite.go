@@ -97,7 +97,11 @@ func (s *socket) sendEvents() error {
 		}
 		return nil
 	}
+	if err := s.client.Grant.Err(); err != nil { // the watcher may not have run yet
+		s.refuse(err)
+	}
 	n, err := s.writePartial(frames)
+	s.client.Grant.AddTraffic(n)
 	rest := s.sub.Taken(n)
 	if len(rest) == 0 || err != nil {
 		return err

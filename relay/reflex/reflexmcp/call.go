@@ -111,7 +111,7 @@ func callerOf(v access.Client, s *mcp.ServerSession) reflex.Caller {
 			name = clean
 		}
 	}
-	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key}
+	c := reflex.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly()}
 	c.Actor = reflex.Actor{Kind: reflex.ExternalAgent, ClientID: name, Name: name}
 	switch {
 	case v.Owner:

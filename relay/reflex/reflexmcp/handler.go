@@ -113,7 +113,7 @@ func (h *Handler) Close(ctx context.Context) {
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &request{handler: h, w: w, r: r}
 	defer httpkit.Recover(x.handlePanic)
-	if err := x.serve(); err != nil && !errors.Is(err, context.Canceled) {
+	if err := httpkit.Cause(r, x.serve()); err != nil && !errors.Is(err, context.Canceled) {
 		h.options.Refuse(w, r, err)
 	}
 }

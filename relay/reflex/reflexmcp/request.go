@@ -80,6 +80,9 @@ func (x *request) serve() error {
 	}
 	x.response = &responseWriter{ResponseWriter: x.w, cancel: cancel}
 	x.handler.transport.ServeHTTP(x.response, r)
+	if !x.response.headerSent.Load() {
+		return v.Grant.Err() // the transport does not answer a cancelled request
+	}
 	return nil
 }
 

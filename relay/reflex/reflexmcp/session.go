@@ -104,6 +104,7 @@ func (h *Handler) bind(v access.Client, sdkSession *mcp.ServerSession) {
 	}
 	h.sessions[s.ID()] = s
 	h.tasks.Go(func() {
+		defer v.Grant.Watch(func() { _ = s.Close() })()
 		_ = s.Wait()
 		h.unbind(s)
 	})

@@ -18,6 +18,7 @@ var systemEventOptions = []widgets.Option[console.Happening]{
 	{Value: console.HappeningBackups, Name: "Backups"},
 	{Value: console.HappeningChecks, Name: "Verification results"},
 	{Value: console.HappeningDisk, Name: "Disk space"},
+	{Value: console.HappeningDevices, Name: "Devices"},
 }
 
 // systemEventSettings selects the system events that the relay publishes.

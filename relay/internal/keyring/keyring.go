@@ -1,0 +1,265 @@
+// Package keyring manages a relay's access keys. It keeps them in memory, so that
+// authentication never reads the database.
+package keyring
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/store"
+)
+
+// saveInterval is how often usage is saved, and so how much of it a crash can lose.
+const saveInterval = 5 * time.Minute
+
+// Store persists keys.
+type Store interface {
+	AccessKeys(ctx context.Context) ([]store.AccessKey, error)
+	PutAccessKeys(ctx context.Context, keys ...store.AccessKey) error
+}
+
+// Change is what happened to a key.
+type Change string
+
+// Changes.
+const (
+	Added   Change = "added"
+	Renamed Change = "renamed"
+	Revoked Change = "revoked"
+)
+
+// Keyring implements [console.Devices]. It is safe for concurrent use.
+type Keyring struct {
+	store   Store
+	changed func(Change, console.Key)
+	grants  sync.Map // access.Digest to *access.Grant; lookups must not wait for mu
+
+	mu      sync.Mutex // held during writes to the store
+	entries []*entry   // oldest first
+}
+
+type entry struct {
+	key          store.AccessKey
+	id           string
+	grant        *access.Grant
+	startTraffic uint64 // traffic before the grant was created
+	unsaved      bool   // key differs from the store
+}
+
+// Open loads the keys in s. The keyring calls changed after each change, with its lock
+// held.
+func Open(ctx context.Context, s Store, changed func(Change, console.Key)) (*Keyring, error) {
+	keys, err := s.AccessKeys(ctx)
+	if err != nil {
+		return nil, err
+	}
+	k := &Keyring{store: s, changed: changed}
+	for _, key := range keys {
+		k.insert(key)
+	}
+	return k, nil
+}
+
+func (k *Keyring) insert(key store.AccessKey) {
+	grant := access.NewGrant(access.Permissions{Space: key.Space, Write: key.Write, Expires: key.Expires, Rate: key.Rate})
+	if !key.Revoked.IsZero() {
+		grant.End(access.ErrRevoked)
+	}
+	digest := access.Digest(key.Digest)
+	k.entries = append(k.entries, &entry{key: key, id: digest.ID(), grant: grant, startTraffic: key.Traffic})
+	k.grants.Store(digest, grant)
+}
+
+// Lookup returns the grant of a key, or nil if the key is unknown.
+func (k *Keyring) Lookup(digest access.Digest) *access.Grant {
+	value, _ := k.grants.Load(digest)
+	grant, _ := value.(*access.Grant)
+	return grant
+}
+
+// Describe converts a stored key for display.
+func Describe(key store.AccessKey) console.Key {
+	level := console.AccessRead
+	if key.Write {
+		level = console.AccessWrite
+	}
+	return console.Key{
+		ID: access.Digest(key.Digest).ID(), Name: key.Name, Space: key.Space, Access: level, Rate: key.Rate,
+		Created: key.Created, Expires: key.Expires, Revoked: key.Revoked, LastSeen: key.LastSeen, Traffic: key.Traffic,
+	}
+}
+
+// Keys implements [console.Devices].
+func (k *Keyring) Keys(context.Context) ([]console.Key, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	list := make([]console.Key, len(k.entries))
+	for i, e := range k.entries {
+		waiting := e.updateUsage()
+		list[i] = Describe(e.key)
+		list[i].Waiting = waiting
+	}
+	return list, nil
+}
+
+// updateUsage copies the grant's usage to the key and returns its open connections.
+func (e *entry) updateUsage() int {
+	seen, traffic, waiting := e.grant.Usage()
+	traffic += e.startTraffic
+	if !seen.IsZero() && (!seen.Equal(e.key.LastSeen) || traffic != e.key.Traffic) {
+		e.key.LastSeen, e.key.Traffic, e.unsaved = seen, traffic, true
+	}
+	return waiting
+}
+
+// AddKey implements [console.Devices].
+func (k *Keyring) AddKey(ctx context.Context, r console.KeyRequest) (console.NewKey, error) {
+	return k.add(ctx, r, false)
+}
+
+// Pair is like AddKey, but appends a number to a name that is in use.
+func (k *Keyring) Pair(ctx context.Context, r console.KeyRequest) (console.NewKey, error) {
+	return k.add(ctx, r, true)
+}
+
+func (k *Keyring) add(ctx context.Context, r console.KeyRequest, makeUnique bool) (console.NewKey, error) {
+	if err := Check(r); err != nil {
+		return console.NewKey{}, err
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if len(k.entries) >= maxKeys {
+		return console.NewKey{}, invalid("a relay holds at most %d keys, including revoked ones", maxKeys)
+	}
+	name := strings.TrimSpace(r.Name)
+	for base, n := name, 2; makeUnique && k.checkUnused(name, nil) != nil; n++ {
+		name = numbered(base, n)
+	}
+	if err := k.checkUnused(name, nil); err != nil {
+		return console.NewKey{}, err
+	}
+	secret, digest := access.NewKey()
+	for k.find(digest.ID()) != nil {
+		secret, digest = access.NewKey()
+	}
+	key := store.AccessKey{
+		Digest: digest[:], Name: name, Space: cmp.Or(r.Space, access.DefaultSpace), Write: r.Access != console.AccessRead,
+		Rate: r.Rate, Created: storedTime(time.Now()), Expires: storedTime(r.Expires),
+	}
+	if err := k.store.PutAccessKeys(ctx, key); err != nil {
+		return console.NewKey{}, err
+	}
+	k.insert(key)
+	k.changed(Added, Describe(key))
+	return console.NewKey{Key: Describe(key), Secret: secret}, nil
+}
+
+// storedTime returns t as the store will return it.
+func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Microsecond) }
+
+// checkUnused returns an error if an active key other than self has the name.
+func (k *Keyring) checkUnused(name string, self *entry) error {
+	for _, e := range k.entries {
+		if e != self && strings.EqualFold(e.key.Name, name) && e.grant.Err() == nil {
+			return invalid("the name %q is used by key %s: choose another name, or revoke that key", e.key.Name, e.id)
+		}
+	}
+	return nil
+}
+
+func (k *Keyring) find(id string) *entry {
+	if i := slices.IndexFunc(k.entries, func(e *entry) bool { return e.id == id }); i >= 0 {
+		return k.entries[i]
+	}
+	return nil
+}
+
+var errNotFound = fmt.Errorf("key %w", console.ErrNotFound)
+
+// RenameKey implements [console.Devices].
+func (k *Keyring) RenameKey(ctx context.Context, id, name string) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	e := k.find(id)
+	if e == nil {
+		return errNotFound
+	}
+	key := e.key
+	key.Name = strings.TrimSpace(name)
+	if err := cmp.Or(checkName(key.Name), k.checkUnused(key.Name, e)); err != nil {
+		return err
+	}
+	if err := k.store.PutAccessKeys(ctx, key); err != nil {
+		return err
+	}
+	e.key = key
+	k.changed(Renamed, Describe(key))
+	return nil
+}
+
+// RevokeKey implements [console.Devices]. It blocks the key before it writes to the store,
+// so a device cannot keep its access by filling the disk.
+func (k *Keyring) RevokeKey(ctx context.Context, id string) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	e := k.find(id)
+	if e == nil {
+		return errNotFound
+	}
+	if e.key.Revoked.IsZero() {
+		e.grant.End(access.ErrRevoked)
+		e.key.Revoked, e.unsaved = storedTime(time.Now()), true
+		k.changed(Revoked, Describe(e.key))
+	}
+	if err := k.save(ctx); err != nil {
+		return fmt.Errorf("the revocation is not saved, so the key may work again after the relay's next start: %w", err)
+	}
+	return nil
+}
+
+// save writes the unsaved keys, even if ctx is cancelled. The caller must hold k.mu.
+func (k *Keyring) save(ctx context.Context) error {
+	var keys []store.AccessKey
+	for _, e := range k.entries {
+		if e.updateUsage(); e.unsaved {
+			keys = append(keys, e.key)
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	if err := k.store.PutAccessKeys(context.WithoutCancel(ctx), keys...); err != nil {
+		return err
+	}
+	for _, e := range k.entries {
+		e.unsaved = false
+	}
+	return nil
+}
+
+// Run saves usage and unsaved revocations periodically, and once more when ctx ends.
+func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
+	ticker := time.NewTicker(saveInterval)
+	defer ticker.Stop()
+	for running := true; running; {
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			running = false
+		}
+		k.mu.Lock()
+		err := k.save(ctx)
+		k.mu.Unlock()
+		if err != nil {
+			logger.WarnContext(ctx, "saving access keys failed", "error", err)
+		}
+	}
+}
