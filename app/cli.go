@@ -50,6 +50,7 @@ type commandLine struct {
 	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
 	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`
 	MCP       mcpCommand         `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
+	Keys      keysCommand        `cmd:"" help:"Manage access keys."`
 	Status    statusCommand      `cmd:"" help:"Show the relay's status."`
 	Verify    verifyCommand      `cmd:"" help:"Verify the integrity of stored data."`
 	Backup    backupCommand      `cmd:"" help:"Create or schedule backups."`

@@ -44,6 +44,8 @@ type File struct {
 	Hosts          []string
 	AllowedOrigins []string
 	TrustedProxies []netip.Prefix
+	RequireKeys    *bool
+	Quotas         map[string]uint64 // bytes by space
 	Automations    *Automations
 
 	members  map[string]json.RawMessage // all keys, as written
@@ -96,6 +98,7 @@ func (f *File) fields() map[string]any {
 		"name": &f.Name, "port": &f.Port, "open": &f.Open,
 		"interfaces": &f.Interfaces, "advertise_addresses": &f.Advertise,
 		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
+		"require_keys": &f.RequireKeys, "quotas": &f.Quotas,
 		"automations":   &f.Automations,
 		"backup_folder": &f.BackupFolder, "backup_every": &f.BackupEvery,
 		"backup_keep": &f.BackupKeep, "backup_recipient": &f.BackupRecipient,

@@ -92,6 +92,9 @@ func (f *File) decode(key string) (warnings []string, err error) {
 			warnings = append(warnings, warning)
 		}
 		return warnings, backup.Plan{Keep: 1, Every: every}.Check()
+	case "quotas":
+		f.Quotas, err = parseQuotas(value)
+		return nil, err
 	case "trusted_proxies":
 		var list []string
 		if err := unmarshal(value, &list); err != nil {

@@ -28,6 +28,7 @@ type Reader interface {
 	Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error)
 	Backups(ctx context.Context) (console.Backups, error)
 	BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error)
+	Keys(ctx context.Context) ([]console.Key, error)
 	Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error
 }
 

@@ -30,6 +30,7 @@ type Server struct {
 	console.Relay // Server adds the network and settings methods
 	console.Archives
 	console.Automations
+	console.Devices
 
 	relay      *relay.Relay
 	log        *slog.Logger
@@ -72,6 +73,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
+		RequireKeys: s.Saved.RequireKeys != nil && *s.Saved.RequireKeys, Quotas: s.Saved.Quotas,
 		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: s.Saved.Automations.Options(),
 	})
 	if err != nil {
@@ -82,6 +84,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		Relay:       r.Console(),
 		Archives:    r.Archives(),
 		Automations: r.Automations(),
+		Devices:     r.Devices(),
 		relay:       r,
 		log:         o.Logger,
 		logs:        o.Logs,
