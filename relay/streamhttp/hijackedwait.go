@@ -44,13 +44,12 @@ type hijackedWait struct {
 	firstByte [1]byte     // of the next request
 }
 
-// canHijack reports whether the request is a keep-alive HTTP/1.1 GET without TLS or a
-// body.
+// canHijack reports whether the request is a keep-alive HTTP/1.1 GET without a body.
 func (x *request) canHijack() (*http.Server, bool) {
 	server, served := x.r.Context().Value(http.ServerContextKey).(*http.Server)
 	_, hijacker := x.w.(http.Hijacker)
 	return server, served && hijacker && x.r.Method == http.MethodGet && x.r.ProtoMajor == 1 && x.r.ProtoAtLeast(1, 1) &&
-		!x.r.Close && x.r.ContentLength == 0 && x.r.TLS == nil
+		!x.r.Close && x.r.ContentLength == 0
 }
 
 // hijackWait responds at once if a stream has changed. Otherwise it hijacks the

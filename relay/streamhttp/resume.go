@@ -13,7 +13,7 @@ import (
 // next request.
 func resume(server *http.Server, conn net.Conn, early []byte) {
 	_ = conn.SetDeadline(time.Time{}) // the server sets its own deadlines
-	l := &singleConnListener{conn: &httpkit.PrefixConn{Conn: conn, Prefix: early}}
+	l := &singleConnListener{conn: httpkit.WithPrefix(conn, early)}
 	_ = server.Serve(l) // returns at the second Accept
 	if !l.accepted {
 		_ = conn.Close() // the server is shut down

@@ -1,9 +1,10 @@
 package httpkit
 
 import (
-	"bytes"
+	"crypto/tls"
 	"net"
 	"net/http"
+	"slices"
 )
 
 // Hijack takes the connection from net/http. It copies the bytes that the server has
@@ -13,12 +14,33 @@ func Hijack(w http.ResponseWriter) (PrefixConn, error) {
 	if err != nil {
 		return PrefixConn{}, err
 	}
-	if c, ok := conn.(*PrefixConn); ok && len(c.Prefix) == 0 {
-		conn = c.Conn // do not nest wrappers on a connection that is hijacked repeatedly
-	}
 	prefix, _ := buffered.Peek(buffered.Reader.Buffered()) // cannot fail
-	return PrefixConn{conn, bytes.Clone(prefix)}, nil
+	inner := PrefixConn{Conn: conn}
+	switch c := conn.(type) { // do not nest wrappers on a connection that is hijacked repeatedly
+	case *PrefixConn:
+		inner = *c
+	case *tlsPrefixConn:
+		inner = c.PrefixConn
+	}
+	return PrefixConn{inner.Conn, slices.Concat(prefix, inner.Prefix)}, nil
 }
+
+// WithPrefix returns a connection for an HTTP server whose reads return prefix first.
+// Requests keep their TLS state if conn is a TLS connection that has been read from.
+func WithPrefix(conn net.Conn, prefix []byte) net.Conn {
+	if secure, ok := conn.(*tls.Conn); ok {
+		return &tlsPrefixConn{PrefixConn{conn, prefix}, secure}
+	}
+	return &PrefixConn{conn, prefix}
+}
+
+type tlsPrefixConn struct {
+	PrefixConn
+	secure *tls.Conn
+}
+
+// ConnectionState makes net/http set Request.TLS.
+func (c *tlsPrefixConn) ConnectionState() tls.ConnectionState { return c.secure.ConnectionState() }
 
 // PrefixConn is a connection whose reads return Prefix first.
 type PrefixConn struct {

@@ -140,7 +140,7 @@ func (h *upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	c := &readConn{PrefixConn: conn, socket: h.socket}
-	h.socket.conn, h.socket.reader = conn.Conn, c
+	h.socket.conn, h.socket.reader = httpkit.Resumable(conn.Conn), c
 	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, readBuffer), bufio.NewWriterSize(c, writeBuffer)), nil
 }
 
