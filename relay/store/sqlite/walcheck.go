@@ -25,6 +25,9 @@ const (
 	maxPageSize       = 64 << 10
 )
 
+// sectorSize is the smallest unit that a disk writes atomically.
+const sectorSize = 512
+
 // checkWAL distinguishes a corrupt WAL from a torn one. SQLite recovers up to the first
 // invalid frame. After a crash, that frame belongs to the last commit, because a commit
 // starts only once the previous one is synced. If later commits exist, SQLite would
@@ -43,7 +46,7 @@ func checkWAL(path string) error {
 	if _, err := io.ReadFull(in, header[:]); err != nil || header == [walHeaderSize]byte{} {
 		return nil // the header is synced before the first commit
 	}
-	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:])}
+	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:]), offset: walHeaderSize}
 	magic := binary.BigEndian.Uint32(header[:])
 	if magic&1 == 1 {
 		l.order = binary.BigEndian
@@ -75,9 +78,11 @@ func checksumsAt(b []byte) checksums {
 
 // walScanner checks WAL frames in order.
 type walScanner struct {
-	order binary.ByteOrder
-	salt  [8]byte
-	sums  checksums // stored in the previous frame
+	order    binary.ByteOrder
+	salt     [8]byte
+	sums     checksums // stored in the previous frame
+	computed checksums // computed for the previous frame
+	offset   int64     // of the next frame
 
 	broken    bool // an invalid frame was seen
 	committed bool // broken, and the previous frame ended a commit
@@ -97,13 +102,35 @@ func (l *walScanner) sum(s checksums, data []byte) checksums {
 // frame. Leftover frames do not qualify: those of an earlier WAL cycle have another salt,
 // and nothing follows a failed commit.
 func (l *walScanner) next(frame []byte) bool {
-	sums := l.sum(l.sum(l.sums, frame[:summedFrameHeader]), frame[frameHeaderSize:])
-	l.sums = checksumsAt(frame[frameChecksum:])
-	valid := sums == l.sums && [8]byte(frame[frameSalt:]) == l.salt
+	stored, sums := checksumsAt(frame[frameChecksum:]), l.sumFrame(l.sums, frame)
+	valid := sums == stored && [8]byte(frame[frameSalt:]) == l.salt
 	if valid && l.committed {
 		return false
 	}
 	l.broken = l.broken || !valid
-	l.committed = l.broken && binary.BigEndian.Uint32(frame[frameCommit:]) != 0
+	l.committed = l.broken && l.endsCommit(frame)
+	l.sums, l.computed = stored, sums
+	l.offset += int64(len(frame))
 	return true
+}
+
+// endsCommit reports whether a frame has a commit mark that was written with its checksum.
+// If a sector boundary separates the two, a power cut can leave the mark of an overwritten
+// frame, so the checksum must confirm it. The salt cannot: frames of a failed commit are
+// overwritten within one WAL cycle.
+func (l *walScanner) endsCommit(frame []byte) bool {
+	if binary.BigEndian.Uint32(frame[frameCommit:]) == 0 {
+		return false
+	}
+	if (l.offset+frameCommit)/sectorSize == (l.offset+frameChecksum)/sectorSize {
+		return true
+	}
+	stored := checksumsAt(frame[frameChecksum:])
+	// The corrupt bytes may be the previous frame's stored checksum.
+	return l.sumFrame(l.sums, frame) == stored || l.sumFrame(l.computed, frame) == stored
+}
+
+// sumFrame extends a checksum over a frame.
+func (l *walScanner) sumFrame(s checksums, frame []byte) checksums {
+	return l.sum(l.sum(s, frame[:summedFrameHeader]), frame[frameHeaderSize:])
 }
