@@ -140,6 +140,9 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if _, err := transfer.FinishRestore(dir); err != nil {
 		return nil, err
 	}
+	if err := datadir.CheckLinks(dir); err != nil {
+		return nil, err
+	}
 	if err := transfer.RemoveSpool(dir); err != nil {
 		return nil, &FolderError{Dir: dir, Err: err}
 	}
@@ -153,7 +156,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.FreeBytes(dir) }, o.Logger)
+	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.DatabaseFreeBytes(dir) }, o.Logger)
 	r.store, err = sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
 	if err != nil {
 		return nil, err

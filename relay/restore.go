@@ -19,6 +19,9 @@ import (
 type Restore struct {
 	File string
 
+	// Source, if not nil, is read instead of File. The caller closes it.
+	Source *os.File
+
 	// Identities is the content of an age identity file that decrypts the backup.
 	Identities []byte
 
@@ -82,6 +85,12 @@ func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != refle
 // Errors include [*archive.DamagedError], [*backup.DecryptError], [*NewerError],
 // [*InUseError], [*FolderError], and file system and context errors.
 func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error) {
+	if o.Source == nil {
+		if o.Source, err = os.Open(o.File); err != nil {
+			return Restored{}, err
+		}
+		defer o.Source.Close()
+	}
 	var lock *flock.Flock
 	if _, err := os.Stat(dir); err == nil { // a missing folder is created only for a valid backup
 		if lock, err = datadir.Lock(ctx, dir); err != nil {
@@ -98,7 +107,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 			return Restored{}, err
 		}
 	}
-	job, err := transfer.PrepareRestore(ctx, dir, o.File, o.Identities, o.Progress)
+	job, err := transfer.PrepareRestore(ctx, dir, o.Source, o.Identities, o.Progress)
 	if err != nil {
 		return Restored{}, err
 	}

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"hearth/relay/durable"
 )
@@ -37,7 +36,7 @@ const pemType = "PRIVATE KEY"
 // modifies an existing file and returns an [*IdentityError] if that file is unusable. The
 // caller must exclude other processes.
 func OpenIdentity(path string) (Identity, error) {
-	text, err := os.ReadFile(path)
+	text, err := durable.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return createIdentity(path)
 	}

@@ -3,6 +3,7 @@ package backup
 import (
 	"errors"
 	"fmt"
+	"syscall"
 
 	"github.com/dustin/go-humanize"
 )
@@ -36,8 +37,12 @@ type AccessError struct {
 }
 
 func (e *AccessError) Error() string {
-	return fmt.Sprintf("cannot write to %s (%v): give the user that runs Hearth write access; a systemd service also needs ReadWritePaths=%s in its unit",
-		e.Folder, e.Err, e.Folder)
+	advice := "give the user that runs Hearth write access"
+	if errors.Is(e.Err, syscall.EROFS) {
+		// Without the "-", systemd does not start the service while the path is missing.
+		advice = "mount it read-write; for a systemd service, add ReadWritePaths=-" + e.Folder + " to its unit, naming the mount point if it is a share"
+	}
+	return fmt.Sprintf("cannot write to %s (%v): %s", e.Folder, e.Err, advice)
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }

@@ -52,27 +52,51 @@ func (c Contents) Bytes() (n uint64) {
 // file. The caller must close the reader. An unusable backup yields a [*DecryptError], an
 // [*archive.DamagedError] or an I/O error.
 func Open(path string, identities []byte) (*Reader, error) {
-	if len(identities) == 0 {
-		return open(path, nil)
-	}
-	keys, err := parseIdentities(identities)
+	keys, err := optionalIdentities(identities)
 	if err != nil {
-		return nil, fmt.Errorf("invalid secret key file: %w", err)
+		return nil, err
 	}
 	return open(path, keys...)
 }
 
-func open(path string, identities ...age.Identity) (_ *Reader, err error) {
+// NewReader is like [Open], but reads an open file from its start. The caller closes the
+// file instead of the reader.
+func NewReader(file *os.File, identities []byte) (*Reader, error) {
+	keys, err := optionalIdentities(identities)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return nil, err
+	}
+	return newReader(file, keys)
+}
+
+func optionalIdentities(text []byte) ([]age.Identity, error) {
+	if len(text) == 0 {
+		return nil, nil
+	}
+	keys, err := parseIdentities(text)
+	if err != nil {
+		return nil, fmt.Errorf("invalid secret key file: %w", err)
+	}
+	return keys, nil
+}
+
+func open(path string, identities ...age.Identity) (*Reader, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{file: file}
-	defer func() {
-		if err != nil {
-			_ = file.Close()
-		}
-	}()
+	r, err := newReader(file, identities)
+	if err != nil {
+		_ = file.Close()
+	}
+	return r, err
+}
+
+func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
+	r, path := &Reader{file: file}, file.Name()
 	buffered := bufio.NewReaderSize(file, 256<<10)
 	header, err := buffered.Peek(len(ageMagic))
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -7,11 +7,17 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"syscall"
 )
 
 // WriteFile atomically replaces path with a file of mode 0600. A crash leaves either the
-// old or the new file. The new file is on disk when WriteFile returns.
+// old or the new file. The new file is on disk when WriteFile returns. If path is a
+// symbolic link, its target is replaced; a dangling link is an error.
 func WriteFile(path string, data []byte) error {
+	path, err := Resolve(path)
+	if err != nil {
+		return err
+	}
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*") // with mode 0600
 	if err != nil {
 		return err
@@ -30,8 +36,11 @@ func WriteFile(path string, data []byte) error {
 }
 
 // MakeFolder is like [os.MkdirAll] with mode 0700, but syncs each new directory entry. An
-// existing path is left unchanged.
+// existing path is left unchanged; a dangling link is an error.
 func MakeFolder(path string) error {
+	if _, err := Resolve(path); err != nil {
+		return err
+	}
 	err := os.Mkdir(path, 0o700)
 	// The root of a missing Windows drive is its own parent.
 	if parent := filepath.Dir(path); errors.Is(err, fs.ErrNotExist) && parent != path {
@@ -49,7 +58,7 @@ func MakeFolder(path string) error {
 	}
 }
 
-// SyncFolder flushes the entries of a directory to disk.
+// SyncFolder flushes the entries of a directory to disk, if its file system supports that.
 func SyncFolder(path string) error {
 	if runtime.GOOS == "windows" {
 		return nil // Windows cannot sync directories; NTFS journals their entries
@@ -58,5 +67,14 @@ func SyncFolder(path string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(f.Sync(), f.Close())
+	if err = f.Sync(); syncUnsupported(err) {
+		err = nil
+	}
+	return errors.Join(err, f.Close())
+}
+
+// syncUnsupported reports whether err means that a file system, such as an SMB share,
+// cannot sync directories.
+func syncUnsupported(err error) bool {
+	return errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.ENOENT)
 }

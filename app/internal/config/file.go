@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"log/slog"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"syscall"
 
 	"hearth/app/internal/terminal"
 	"hearth/relay/console"
+	"hearth/relay/durable"
 )
 
 const (
@@ -57,7 +57,7 @@ type File struct {
 func ReadFile(folder string) (File, error) {
 	path := filepath.Join(folder, FileName)
 	var saved File
-	f, err := os.Open(path)
+	f, err := durable.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return saved, nil // relay.Open reports an unusable folder
 	}

@@ -4,17 +4,16 @@ package fileutil
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"hearth/relay/durable"
 )
 
-// ReadJSON decodes a small JSON file in folder into value. Errors from [os.ReadFile] are
+// ReadJSON decodes a small JSON file in folder into value. Errors from [durable.ReadFile] are
 // returned unchanged.
 func ReadJSON(folder, name string, value any) error {
 	path := filepath.Join(folder, name)
-	data, err := os.ReadFile(path)
+	data, err := durable.ReadFile(path)
 	if err != nil {
 		return err
 	}

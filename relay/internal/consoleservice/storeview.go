@@ -149,7 +149,7 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 	}
 	return console.Overview{
 		ID: sv.id, Version: sv.version,
-		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.FreeBytes(sv.dir),
+		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.DatabaseFreeBytes(sv.dir),
 		Damaged: toDamage(sv.store.Damaged()),
 	}, nil
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 
 	"hearth/internal/input"
 	"hearth/relay/archive"
+	"hearth/relay/durable"
 )
 
 // maxBackupFileSize limits each file that is backed up with the database, in bytes. The
@@ -81,7 +81,7 @@ func withoutSecrets(settings []byte) []byte {
 }
 
 func readLimited(path string) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := durable.Open(path)
 	if err != nil {
 		return nil, err
 	}

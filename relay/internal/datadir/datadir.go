@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"hearth/relay/access"
+	"hearth/relay/durable"
 )
 
 // Names of the files in a data folder.
@@ -26,9 +27,35 @@ const (
 // full. It fits a few maximum-size batches, each written twice, and cleanup.
 const LowSpace = 256 << 20
 
+// Files lists the files that a restore replaces. The database is last, so that everything
+// else is in place before it.
+var Files = []string{IdentityFile, SettingsFile, DatabaseFile}
+
+// CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
+func CheckLinks(dir string) error {
+	for _, name := range Files {
+		if _, err := durable.Resolve(filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// DatabaseFreeBytes is [FreeBytes] for the database in dir, which may link to another disk.
+func DatabaseFreeBytes(dir string) uint64 {
+	path, err := durable.Resolve(filepath.Join(dir, DatabaseFile))
+	if err != nil {
+		return 0
+	}
+	return FreeBytes(filepath.Dir(path))
+}
+
 // FindDatabase returns the path of the database in dir. The error wraps fs.ErrNotExist if
 // it is missing.
 func FindDatabase(dir string) (string, error) {
+	if err := CheckLinks(dir); err != nil {
+		return "", err
+	}
 	path := filepath.Join(dir, DatabaseFile)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("no relay data in %s: %w", dir, fs.ErrNotExist)

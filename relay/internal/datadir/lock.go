@@ -41,7 +41,11 @@ func Lock(ctx context.Context, dir string) (*flock.Flock, error) {
 	if !info.IsDir() {
 		return nil, errors.New("not a folder")
 	}
-	lock := flock.New(filepath.Join(dir, lockFile), flock.SetPermissions(0o600))
+	path, err := durable.Resolve(filepath.Join(dir, lockFile))
+	if err != nil {
+		return nil, err
+	}
+	lock := flock.New(path, flock.SetPermissions(0o600))
 	ctx, cancel := context.WithTimeoutCause(ctx, lockTimeout, ErrInUse)
 	defer cancel()
 	if _, err := lock.TryLockContext(ctx, lockRetryDelay); err != nil {

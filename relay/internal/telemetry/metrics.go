@@ -102,7 +102,7 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("entry_bytes", "Bytes of all entries.", total(func(t store.Totals) float64 { return float64(t.Bytes) }))
 	m.gauge("disk_bytes", "Bytes of the database files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
 	m.gauge("log_bytes", "Bytes of the write-ahead log.", total(func(t store.Totals) float64 { return float64(t.Log) }))
-	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 { return float64(datadir.FreeBytes(dir)) })
+	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 { return float64(datadir.DatabaseFreeBytes(dir)) })
 }
 
 // MetricsHandler returns the handler for /metrics.

@@ -25,7 +25,8 @@ type RestoreJob struct {
 	Streams    []StreamDiff // sorted by space and name
 	Unreadable error        // set if the current data could not be read for comparison
 
-	dir, file  string
+	dir        string
+	file       *os.File
 	identities []byte
 	progress   func(done, total uint64)
 	name       string // suffix of the restore's folders
@@ -36,8 +37,11 @@ type RestoreJob struct {
 // PrepareRestore verifies the backup in file and compares it with the data in
 // dir, which need not exist. It changes nothing. identities decrypts the backup,
 // and progress may be nil.
-func PrepareRestore(ctx context.Context, dir, file string, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
-	info, err := os.Stat(file)
+func PrepareRestore(ctx context.Context, dir string, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
+	if err := datadir.CheckLinks(dir); err != nil {
+		return nil, err
+	}
+	info, err := file.Stat()
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +60,7 @@ func PrepareRestore(ctx context.Context, dir, file string, identities []byte, pr
 // old data, if any. The caller holds the lock on the data folder.
 func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 	if err := r.stage(ctx); err != nil {
-		return "", errors.Join(err, os.RemoveAll(r.stagingDir()))
+		return "", errors.Join(err, removeStaged(r.dir))
 	}
 	if err := os.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
 		return "", err
@@ -73,11 +77,10 @@ func (r *RestoreJob) reportProgress(bytes uint64) {
 
 // verify reads the whole backup and compares it with the current data.
 func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
-	in, err := backup.Open(r.file, r.identities)
+	in, err := backup.NewReader(r.file, r.identities)
 	if err != nil {
 		return err
 	}
-	defer in.Close()
 	var c comparison
 	var bytes uint64
 	r.Contents, err = in.Prove(ctx, func(record archive.Record) error {
@@ -103,7 +106,10 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 	if err := durable.MakeFolder(r.stagingDir()); err != nil {
 		return err
 	}
-	path := filepath.Join(r.stagingDir(), datadir.DatabaseFile)
+	path, err := r.stagingPath(datadir.DatabaseFile)
+	if err != nil {
+		return err
+	}
 	if err := r.load(ctx, path); err != nil {
 		return err
 	}
@@ -126,11 +132,10 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 
 // load fills the new database.
 func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
-	in, err := backup.Open(r.file, r.identities) // this second read verifies the file again
+	in, err := backup.NewReader(r.file, r.identities) // this second read verifies the file again
 	if err != nil {
 		return err
 	}
-	defer in.Close()
 	loader, err := sqlite.Load(path)
 	if err != nil {
 		return err
@@ -196,7 +201,11 @@ func (r *RestoreJob) stageFiles() error {
 		default:
 			continue // from a newer version; never write unknown files
 		}
-		if err := durable.WriteFile(filepath.Join(r.stagingDir(), f.Name), f.Data); err != nil {
+		path, err := r.stagingPath(f.Name)
+		if err != nil {
+			return err
+		}
+		if err := durable.WriteFile(path, f.Data); err != nil {
 			return err
 		}
 	}

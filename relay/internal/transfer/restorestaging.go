@@ -23,6 +23,10 @@ const (
 	asidePrefix  = "before-restore-"
 )
 
+// fileSuffixes names a file and those that SQLite may keep beside it. After a crash, the
+// latest commits are in the WAL.
+var fileSuffixes = []string{"", "-wal", "-shm"}
+
 // uniqueName returns an unused restore name, so that data set aside by an earlier restore
 // is not overwritten.
 func uniqueName(dir string, now time.Time) string {
@@ -59,6 +63,9 @@ func RestoreInterrupted(dir string) bool {
 func removeStaged(dir string) error {
 	left, err := dirsWithPrefix(dir, stagedPrefix)
 	for _, path := range left {
+		for _, name := range datadir.Files {
+			err = cmp.Or(err, removeLinked(filepath.Join(path, name)))
+		}
 		err = cmp.Or(err, os.RemoveAll(path))
 	}
 	return err
@@ -77,9 +84,15 @@ func FinishRestore(dir string) (aside string, err error) {
 		if err := errors.Join(durable.SyncFolder(ready), durable.SyncFolder(dir)); err != nil {
 			return "", err
 		}
-		// Move the database last: once it is in place, so is everything else.
-		for _, name := range []string{datadir.IdentityFile, datadir.SettingsFile, datadir.DatabaseFile} {
-			if err := swapFile(ready, dir, asideDir, name); err != nil {
+		for _, name := range datadir.Files {
+			entry, path, old := filepath.Join(ready, name), filepath.Join(dir, name), filepath.Join(asideDir, name)
+			var err error
+			if target, ok := linkedTarget(entry); ok {
+				err = swapLinked(path, target, old)
+			} else {
+				err = swapFile(entry, path, old)
+			}
+			if err != nil {
 				return "", err
 			}
 		}
@@ -93,27 +106,22 @@ func FinishRestore(dir string) (aside string, err error) {
 	return aside, err
 }
 
-// swapFile moves a file from dir to aside and its replacement from ready to dir. While
-// the file exists in ready, the one in dir is the old one.
-func swapFile(ready, dir, aside, name string) error {
-	replacement := filepath.Join(ready, name)
+// swapFile moves path to old, and replacement to path. While replacement exists, the file
+// at path is the old one.
+func swapFile(replacement, path, old string) error {
 	if _, err := os.Lstat(replacement); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	old := []string{name}
-	if name == datadir.DatabaseFile {
-		// After a crash, the latest commits are in the WAL.
-		old = append(old, name+"-wal", name+"-shm")
-	}
-	for _, name := range old {
-		from := filepath.Join(dir, name)
+	dir, aside := filepath.Dir(path), filepath.Dir(old)
+	for _, suffix := range fileSuffixes {
+		from := path + suffix
 		if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err := durable.MakeFolder(aside); err != nil {
 			return err
 		}
-		if err := os.Rename(from, filepath.Join(aside, name)); err != nil {
+		if err := os.Rename(from, old+suffix); err != nil {
 			return err
 		}
 	}
@@ -122,7 +130,7 @@ func swapFile(ready, dir, aside, name string) error {
 			return err
 		}
 	}
-	if err := errors.Join(durable.SyncFolder(dir), os.Rename(replacement, filepath.Join(dir, name))); err != nil {
+	if err := errors.Join(durable.SyncFolder(dir), os.Rename(replacement, path)); err != nil {
 		return err
 	}
 	return durable.SyncFolder(dir)

@@ -46,7 +46,7 @@ func RemoveSpool(dir string) error {
 // hold the spooled data in the database.
 func (s *spool) Write(p []byte) (int, error) {
 	if s.size >= s.nextCheck {
-		if free := datadir.FreeBytes(s.dir); free > 0 && free < s.size+datadir.LowSpace {
+		if free := min(datadir.FreeBytes(s.dir), datadir.DatabaseFreeBytes(s.dir)); free > 0 && free < s.size+datadir.LowSpace {
 			return 0, &store.FullError{Err: errors.New("not enough disk space for the archive")}
 		}
 		s.nextCheck = s.size + diskCheckStep

@@ -63,6 +63,10 @@ var readerPragmas = []string{
 //
 // The caller must hold a lock that excludes other writers.
 func Open(ctx context.Context, path string, o Options) (*Store, error) {
+	path, err := durable.Resolve(path) // SQLite keeps the WAL beside a link's target
+	if err != nil {
+		return nil, err
+	}
 	exists, err := inspect(path)
 	if err != nil {
 		return nil, err
@@ -103,6 +107,10 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 // OpenReader opens the store read-only and leaves no new files. The caller must hold a
 // lock that excludes writers. It returns the errors of Open or fs.ErrNotExist.
 func OpenReader(path string) (*Reader, error) {
+	path, err := durable.Resolve(path) // SQLite keeps the WAL beside a link's target
+	if err != nil {
+		return nil, err
+	}
 	exists, err := inspect(path)
 	if err != nil {
 		return nil, err
