@@ -98,7 +98,7 @@ func run(args []string, out, errs io.Writer) int {
 	context.AfterFunc(ctx, func() { signal.Reset(os.Interrupt, syscall.SIGTERM) })
 
 	command.BindTo(ctx, (*context.Context)(nil))
-	err = command.Run()
+	err = runAsOwner(command)
 	_, printed := errors.AsType[*terminal.PrintedError](err)
 	switch {
 	case err == nil:

@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/relay/archive"
 	"hearth/relay/console"
@@ -90,7 +91,7 @@ func (c exportCommand) outputPath() (string, error) {
 	case file == "":
 		file = filepath.Base(c.Streams) + archiveSuffix
 	}
-	if _, err := os.Lstat(file); err == nil {
+	if runas.Caller(func() error { _, err := os.Lstat(file); return err }) == nil {
 		return "", terminal.WithHint(fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file")
 	}
 	return file, nil
@@ -99,13 +100,17 @@ func (c exportCommand) outputPath() (string, error) {
 // writeArchive writes a temporary file, verifies it, renames it to file and returns its
 // size.
 func writeArchive(file string, export func(io.Writer) error) (size uint64, err error) {
-	f, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*") // mode 0600
+	var f *os.File
+	err = runas.Caller(func() error {
+		f, err = os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*") // mode 0600
+		return err
+	})
 	if err != nil {
 		return 0, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, os.Remove(f.Name()))
+			err = errors.Join(err, runas.Caller(func() error { return os.Remove(f.Name()) }))
 		}
 	}()
 	if err = export(f); err == nil {
@@ -118,14 +123,18 @@ func writeArchive(file string, export func(io.Writer) error) (size uint64, err e
 	if err != nil {
 		return 0, err
 	}
-	// Do not overwrite a file that appeared during the export.
+	return size, runas.Caller(func() error { return commitArchive(f.Name(), file) })
+}
+
+// commitArchive renames temporary to file, unless file appeared during the export.
+func commitArchive(temporary, file string) error {
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
-		return 0, errors.Join(fmt.Errorf("%s was created during the export", file), err)
+		return errors.Join(fmt.Errorf("%s was created during the export", file), err)
 	}
-	if err := os.Rename(f.Name(), file); err != nil {
-		return 0, err
+	if err := os.Rename(temporary, file); err != nil {
+		return err
 	}
-	return size, durable.SyncFolder(filepath.Dir(file))
+	return durable.SyncFolder(filepath.Dir(file))
 }
 
 // verifyArchive reads the whole archive and returns its size.

@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/console"
@@ -40,7 +41,7 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	}
 	from, total := io.Reader(os.Stdin), uint64(0)
 	if c.File != terminal.Stdio {
-		f, err := os.Open(c.File)
+		f, err := runas.Open(c.File)
 		if err != nil {
 			return err
 		}

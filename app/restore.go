@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/backup"
@@ -51,8 +52,13 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	file, err := runas.Open(c.File)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
 	bar := terminal.NewProgressBar(os.Stderr)
-	r := relay.Restore{File: c.File, Force: c.Force, Progress: bar.Show}
+	r := relay.Restore{Source: file, Force: c.Force, Progress: bar.Show}
 	if c.Identity != "" {
 		if r.Identities, err = readBounded(c.Identity, maxIdentity); err != nil {
 			return err
@@ -122,7 +128,7 @@ func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
 
 // readBounded reads a file of at most limit bytes.
 func readBounded(path string, limit int64) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := runas.Open(path)
 	if err != nil {
 		return nil, err
 	}

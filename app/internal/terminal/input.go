@@ -3,6 +3,8 @@ package terminal
 import (
 	"io"
 	"os"
+
+	"hearth/app/internal/runas"
 )
 
 // Stdio is the file argument that means standard input or output.
@@ -13,7 +15,7 @@ const Stdio = "-"
 func ReadInput(file string, limit int64) ([]byte, error) {
 	from := io.Reader(os.Stdin)
 	if file != Stdio {
-		f, err := os.Open(file)
+		f, err := runas.Open(file)
 		if err != nil {
 			return nil, err
 		}

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/runas"
+	"hearth/app/internal/terminal"
+)
+
+// runAsOwner runs a command. Under root, every command with a --data flag runs as the
+// owner of that folder.
+func runAsOwner(command *kong.Context) error {
+	for _, flag := range command.Flags() {
+		if flag.Name != "data" {
+			continue
+		}
+		folder, err := config.FolderFlag{Data: flag.Target.String()}.Path()
+		if err != nil {
+			return err
+		}
+		if err := runas.Owner(folder, usesCallerFiles(command)); err != nil {
+			return err
+		}
+	}
+	err := command.Run()
+	if hint := runas.Hint(err); hint != "" {
+		return terminal.WithHint(err, hint)
+	}
+	return err
+}
+
+// usesCallerFiles reports whether the command has a value tagged type:"path" to open with
+// [runas.Caller]. Commands that run a relay start programs, so they never keep root.
+func usesCallerFiles(command *kong.Context) bool {
+	node := command.Selected()
+	switch node.Target.Interface().(type) {
+	case serveCommand, windowCommand:
+		return false
+	}
+	isPath := func(v *kong.Value) bool { return v.Tag.Type == "path" }
+	return slices.ContainsFunc(node.Positional, isPath) ||
+		slices.ContainsFunc(command.Flags(), func(f *kong.Flag) bool { return isPath(f.Value) })
+}

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// ownerSetup creates a stopped relay of user 4321 in data. Only root can enter private.
+const ownerSetup = `
+chmod 755 . ..
+mkdir -m 700 data share private
+chown 4321:4321 data share
+start() {
+	"$HEARTH" serve --listen 127.0.0.1:0 & relay=$!
+	trap 'kill $relay' EXIT
+	until [ -e data/run.json ]; do kill -0 $relay; sleep 0.02; done 2>/dev/null
+}
+stop() { trap - EXIT; kill $relay; wait $relay; }
+start
+"$HEARTH" publish notes '{"type": "a"}'
+stop
+`
+
+func TestRootRunsAsOwner(t *testing.T) {
+	if testing.Short() || os.Geteuid() != 0 {
+		t.Skip("needs root and no -short")
+	}
+	for name, script := range map[string]string{
+		"backup and restore": `
+			"$HEARTH" backup --every 24h --keep 3 share
+			cp share/*.backup private/file
+			"$HEARTH" restore private/file`,
+		"export and import": `
+			"$HEARTH" export notes private/file
+			[ "$(stat -c %u:%g private/file)" = 0:0 ]
+			rm data/hearth.db
+			"$HEARTH" import private/file`,
+		"running relay": `
+			start
+			[ "$(grep -cP '^[UG]id:(\t4321){4}$' /proc/$relay/status)" = 2 ]
+			echo '{}' >private/schema
+			"$HEARTH" types add a private/schema
+			stop`,
+		"link to a file of root": `
+			echo '{}' >private/file
+			ln -s ../private/file data/settings.json
+			"$HEARTH" backup --keep 3 share 2>&1 | grep 'runs as user 4321'
+			[ "$(cat private/file)" = '{}' ]
+			rm data/settings.json`,
+		"parent that the owner cannot enter": `
+			"$HEARTH" backup share
+			mv data private
+			"$HEARTH" restore share/*.backup --data private/data
+			"$HEARTH" export notes private/file --data private/data 2>&1 | grep 'sees only the data folder'
+			mv private/data .
+			ls data/before-restore-*`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			const checkOwners = "\n" + `[ -z "$(find data share ! -uid 4321 -o ! -gid 4321)" ]`
+			c := exec.CommandContext(t.Context(), "sh", "-exc", ownerSetup+script+checkOwners)
+			c.Dir = t.TempDir()
+			c.Env = append(c.Environ(), "HEARTH="+headlessBinary(t), "HEARTH_DATA=data")
+			if out, err := c.CombinedOutput(); err != nil {
+				t.Errorf("%v\n%s", err, out)
+			}
+		})
+	}
+}
