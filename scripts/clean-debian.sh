@@ -7,8 +7,9 @@ set -euo pipefail
 
 tarball=$1
 depends=$(dpkg-deb --field "$2" Depends)
+base=systemd-sysv,dbus,libpam-systemd,libnss-systemd,sudo
 stamp=$tarball.for
-if [[ -f $tarball && -f $stamp && $(<"$stamp") == "$depends" ]]; then
+if [[ -f $tarball && -f $stamp && $(<"$stamp") == "$base $depends" ]]; then
 	exit 0
 fi
 if ((EUID != 0)); then
@@ -19,7 +20,7 @@ echo "Creating a Debian system for: $depends"
 root=$(mktemp -d)
 chmod 755 "$root" # apt downloads as the user _apt
 trap 'rm -rf "$root"' EXIT
-debootstrap --variant=minbase --include=systemd-sysv,dbus,libpam-systemd bookworm "$root" >"$root.log" ||
+debootstrap --variant=minbase --include="$base" bookworm "$root" >"$root.log" ||
 	{ tail "$root.log"; exit 1; }
 rm "$root.log"
 cp /etc/resolv.conf "$root/etc/resolv.conf"
@@ -29,4 +30,4 @@ chroot "$root" apt-get satisfy -qq --download-only --no-install-recommends "$dep
 # package-test.sh mounts the device nodes.
 tar --create --directory "$root" --exclude='./dev/*' --file "$tarball.part" .
 mv "$tarball.part" "$tarball"
-echo "$depends" >"$stamp"
+echo "$base $depends" >"$stamp"

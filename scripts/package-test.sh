@@ -50,6 +50,8 @@ ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
 cp "$package" "$root/root/hearth.deb"
 chroot "$root" useradd --create-home --shell /bin/bash person
+echo 'person ALL=(ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/person"
+echo "127.0.0.1 localhost $HOSTNAME" >"$root/etc/hosts" # sudo resolves the host name
 
 # inside COMMAND... runs the command in the test system: in a chroot before boot,
 # in its namespaces afterwards.
@@ -67,6 +69,9 @@ as_person() {
 	inside setpriv --reuid=person --regid=person --init-groups env HOME=/home/person DISPLAY="${DISPLAY:-}" \
 		XDG_RUNTIME_DIR="/run/user/$(inside id --user person)" "$@"
 }
+
+# sudo_hearth ARGUMENT... runs a command on the system unit's data.
+sudo_hearth() { as_person sudo hearth "$@" --data /var/lib/hearth; }
 
 # install installs the package with only its declared dependencies.
 install() {
@@ -177,6 +182,85 @@ exposure() {
 # found reports whether the relay is found on the network.
 found() { inside hearth find | grep --fixed-strings "$address:2451" >/dev/null; }
 
+# upgrade starts from the first release's unit, which has a dynamic user.
+upgrade() {
+	inside userdel hearth
+	sed -i 's/^User=hearth$/DynamicUser=yes/' "$root/usr/lib/systemd/system/hearth.service"
+	inside systemctl daemon-reload
+	inside systemctl start hearth
+	append dynamic
+	[[ -L $root/var/lib/hearth ]] || fail "the data is not in /var/lib/private"
+	restore "a dynamic user"
+	inside dpkg --install /root/hearth.deb >/dev/null
+	eventually holds dynamic
+	grep --quiet '^hearth:' "$root/etc/passwd" || fail "the upgrade created no user"
+	[[ -z $(inside find /var/lib/hearth ! -user hearth) ]] || fail "the data has the wrong owner"
+	ok "an upgrade moves the data from a dynamic user to the user hearth"
+}
+
+# restore DESCRIPTION restores a backup that only root can read to the running system unit.
+restore() {
+	sudo_hearth backup >/dev/null
+	inside sh -c 'install --mode=600 /var/lib/hearth/backups/*.backup /root/backup'
+	append after-backup
+	inside systemctl stop hearth
+	sudo_hearth restore --force /root/backup >/dev/null
+	sudo_hearth backup --keep 3 >/dev/null
+	inside sh -c 'rm -r /var/lib/hearth/backups /var/lib/hearth/before-restore-*'
+	inside systemctl start hearth
+	eventually holds dynamic
+	! holds after-backup || fail "the backup was not restored"
+	ok "the system unit starts after a restore with sudo, with $1"
+}
+
+# share backs up to a share that is mounted after the system unit has started.
+share() {
+	inside mount --make-rshared / # systemd does this except in containers
+	inside mkdir /mnt/nas /root/share
+	inside mount --bind /root/share /mnt/nas
+	inside install --directory --owner=hearth /mnt/nas/hearth
+	inside systemctl restart hearth
+	eventually holds machine
+	sudo_hearth backup --every 24h /mnt/nas/hearth >/dev/null
+	inside systemctl stop hearth
+	inside umount /mnt/nas
+	rm "$root"/root/share/hearth/*.backup
+
+	inside systemctl start hearth
+	eventually holds machine
+	! sudo_hearth backup 2>"$folder/share.log" || fail "a backup succeeded without the share"
+	grep --quiet 'mount its share' "$folder/share.log" || fail "unexpected error: $(<"$folder/share.log")"
+	inside mount --bind /root/share /mnt/nas
+	eventually sudo_hearth backup
+	compgen -G "$root/root/share/hearth/*.backup" >/dev/null || fail "no backup on the share"
+	inside umount /mnt/nas
+	ok "the system unit starts without its share, and backs up once it is mounted"
+}
+
+# allow_probe DATA allows a program that needs a Unix socket and, like a JIT compiler,
+# memory that is writable and executable.
+allow_probe() {
+	local mmap
+	mmap=$(printf '#include <sys/syscall.h>\nSYS_mmap\n' | cpp -P | tail -1)
+	cat >"$root/usr/local/bin/probe" <<-END
+		#!/bin/sh -e
+		dbus-send --system --print-reply --dest=org.freedesktop.DBus / org.freedesktop.DBus.GetId
+		perl -e 'syscall($mmap, 0, 4096, 7, 0x22, -1, 0) != -1 or die' # rwx, private and anonymous
+		touch $1/probed
+	END
+	chmod 755 "$root/usr/local/bin/probe"
+	echo '{"automations": {"programs": {"probe": {"path": "/usr/local/bin/probe"}}}}' >"$root$1/settings.json"
+}
+
+# run_probe DATA runs that program with an exec action.
+run_probe() {
+	echo '{name: probe, when: {filter: {kind: on, types: [probe]}}, then: {action: exec, params: {program: probe}}}' >"$root/root/probe.yaml"
+	eventually inside hearth rules apply /root/probe.yaml --stream house --data "$1"
+	inside hearth publish house '{"type": "probe"}' --data "$1" >/dev/null
+	eventually test -e "$root$1/probed"
+	ok "an exec action uses D-Bus and executable memory, with the data in $1"
+}
+
 # system tests the system unit.
 system() {
 	local before
@@ -185,11 +269,17 @@ system() {
 	before=$(pid)
 	[[ $(inside stat --format %U "/proc/$before") != root ]] || fail "the system unit runs as root"
 	inside grep --quiet '^Seccomp:.2$' "/proc/$before/status" || fail "the system unit is not confined"
-	inside hearth status --data /var/lib/hearth >/dev/null || fail "hearth status failed"
+	sudo_hearth status >/dev/null || fail "hearth status failed"
 	inside dpkg --install /root/hearth.deb >/dev/null
 	[[ $(pid) != "$before" ]] || fail "an upgrade leaves the old program running"
 	eventually holds machine
 	ok "the system unit keeps its data across an upgrade"
+
+	restore "the user hearth"
+	share
+	allow_probe /var/lib/hearth
+	inside systemctl restart hearth
+	run_probe /var/lib/hearth
 
 	mkdir -p "$root/etc/systemd/system/hearth.service.d"
 	printf '[Service]\nEnvironment=HEARTH_OPEN=true\n' >"$root/etc/systemd/system/hearth.service.d/override.conf"
@@ -210,11 +300,13 @@ user() {
 	inside loginctl enable-linger person
 	eventually as_person systemctl --user is-system-running
 	as_person systemd-analyze --user verify /usr/lib/systemd/user/hearth.service || fail "invalid user unit"
+	allow_probe /home/person/.local/share/hearth
 	as_person systemctl --user start hearth
 	append person-by-unit
 	holds person-by-window || fail "the user unit does not use the window's data"
 	inside grep --quiet '^Seccomp:.2$' "/proc/$(as_person systemctl --user show --value --property MainPID hearth)/status" ||
 		fail "the user unit is not confined"
+	run_probe /home/person/.local/share/hearth
 	as_person systemctl --user stop hearth
 	ok "the user unit serves the window's data"
 }
@@ -231,7 +323,7 @@ remove() {
 	inside apt-get purge -qq hearth >"$folder/purge.log"
 	! holds machine || fail "the relay still runs"
 	left=$(cd "$root" && find . -xdev -name '*hearth*' ! -path './home/*' ! -path './root/*' | LC_ALL=C sort | tr '\n' ' ')
-	[[ $left == './var/lib/hearth ./var/lib/private/hearth ./var/lib/private/hearth/hearth.db ./var/lib/private/hearth/hearth.lock ' ]] ||
+	[[ $left == './var/lib/hearth ./var/lib/hearth/hearth.db ./var/lib/hearth/hearth.lock ' ]] ||
 		fail "unexpected files after purge: $left"
 	[[ $(home_checksums) == "$before" ]] || fail "something changed in the person's home"
 	[[ -z $(inside systemctl list-unit-files --no-legend 'hearth*') ]] || fail "the unit is still installed"
@@ -241,6 +333,8 @@ remove() {
 # nas installs the headless program as docs/installation.md describes.
 nas() {
 	tar --extract --directory "$root/root" --strip-components=1 --file "$headless"
+	inside userdel hearth
+	inside useradd --system --user-group --home-dir /var/lib/hearth hearth
 	inside cp /root/hearth /usr/local/bin
 	inside cp /root/hearth.service /etc/systemd/system
 	inside systemctl --quiet enable --now hearth
@@ -252,6 +346,7 @@ install
 window
 boot
 exposure
+upgrade
 system
 user
 remove
