@@ -66,6 +66,8 @@ func runRole() int {
 		err = runAnnouncer(lines, o)
 	case "browse":
 		err = runBrowser(lines, o)
+	case "lookup":
+		runLookups(lines, o)
 	case "check":
 		err = runMulticastCheck(lines, o)
 	case "block-port":
@@ -166,4 +168,17 @@ func runPortBlocker(lines <-chan Service) error {
 	printView(nil)
 	<-lines
 	return nil
+}
+
+// runLookups resolves the name of each service as a host name.
+func runLookups(lines <-chan Service, o Options) {
+	var r Resolver
+	for s := range lines {
+		addrs, err := r.Lookup(context.Background(), s.Name, o)
+		view := serviceView{Addresses: sortedStrings(addrs)}
+		if err != nil {
+			view.TXT = map[string]string{"error": err.Error()}
+		}
+		printView([]serviceView{view})
+	}
 }
