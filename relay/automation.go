@@ -2,9 +2,11 @@ package relay
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -22,6 +24,10 @@ import (
 type AutomationOptions struct {
 	Actions actions.Settings
 	Runs    RunRetention
+
+	// LookupLocal, if set, resolves a webhook's .local host by mDNS when the system's
+	// resolver cannot.
+	LookupLocal func(ctx context.Context, host string) ([]netip.Addr, error)
 }
 
 // RunRetention limits finished runs by age (For) and count (Most). Zero means no limit.
@@ -50,7 +56,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause})
 	actionSet := actions.New(actions.Options{
 		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: func() actions.Settings { return r.options.Automations.Actions },
-		Logger: r.options.Logger, Version: r.options.Version,
+		LookupLocal: r.options.Automations.LookupLocal, Logger: r.options.Logger, Version: r.options.Version,
 	})
 	engineOptions := engine.Options{
 		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: actionSet,

@@ -43,7 +43,7 @@ type automationValues struct {
 }
 
 // automationKeys lists the recognized keys.
-var automationKeys = []string{"webhooks", "programs", "secrets", "runs_keep_days", "runs_keep"}
+var automationKeys = []string{"webhooks", "certificates", "programs", "secrets", "runs_keep_days", "runs_keep"}
 
 // MarshalJSON implements [json.Marshaler].
 func (a *Automations) MarshalJSON() ([]byte, error) { return a.text.MarshalJSON() }
@@ -68,6 +68,11 @@ func (a *Automations) UnmarshalJSON(text []byte) error {
 	}
 	if err := unmarshal(known, &a.automationValues); err != nil {
 		return err
+	}
+	for target, trusted := range a.Certificates {
+		if a.Certificates[target], err = input.Path(trusted); err != nil {
+			return err
+		}
 	}
 	for name, program := range a.Programs {
 		if program.Path, err = input.Path(program.Path); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"os"
 	"os/signal"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
+	"hearth/discovery"
 	"hearth/relay"
 	"hearth/relay/console"
 )
@@ -69,12 +71,17 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	signal.Ignore(syscall.SIGPIPE)
 	values := s.Values()
 	var n *mdns.Node // set before the relay serves requests
+	var resolver discovery.Resolver
+	automations := s.Saved.Automations.Options()
+	automations.LookupLocal = func(ctx context.Context, host string) ([]netip.Addr, error) {
+		return resolver.Lookup(ctx, host, config.DiscoveryOptions(values.Interfaces.Value))
+	}
 	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
 		RequireKeys: s.Saved.RequireKeys != nil && *s.Saved.RequireKeys, Quotas: s.Saved.Quotas,
-		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: s.Saved.Automations.Options(),
+		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: automations,
 	})
 	if err != nil {
 		return nil, err

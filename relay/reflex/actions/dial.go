@@ -2,10 +2,12 @@ package actions
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -16,12 +18,33 @@ const dialTimeout = 15 * time.Second
 // dialer connects to webhook hosts. It checks the resolved address, because a name can
 // resolve differently each time.
 type dialer struct {
-	settings   Settings
-	host, port string // as written in the rule
+	settings    Settings
+	host, port  string                                                       // as written in the rule
+	lookupLocal func(ctx context.Context, host string) ([]netip.Addr, error) // may be nil
 }
 
+// dial tries the system's resolver before mDNS, because hosts files, company networks and
+// Kubernetes also use names under .local.
 func (d dialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	return (&net.Dialer{Timeout: dialTimeout, Control: d.control}).DialContext(ctx, network, address)
+	tcp := net.Dialer{Timeout: dialTimeout, Control: d.control}
+	conn, err := tcp.DialContext(ctx, network, address)
+	if _, unresolved := errors.AsType[*net.DNSError](err); !unresolved || d.lookupLocal == nil || !strings.HasSuffix(canonicalHost(d.host), ".local") {
+		return conn, err
+	}
+	addrs, lookupErr := d.lookupLocal(ctx, d.host)
+	if lookupErr != nil {
+		return nil, fmt.Errorf("name not found by DNS or mDNS: %w", lookupErr)
+	}
+	for i, addr := range addrs {
+		conn, dialErr := tcp.DialContext(ctx, network, net.JoinHostPort(addr.String(), d.port))
+		if dialErr == nil {
+			return conn, nil
+		}
+		if i == 0 { // report the preferred address, as package net does
+			err = dialErr
+		}
+	}
+	return nil, err
 }
 
 // control refuses private and local addresses unless the settings allow them.

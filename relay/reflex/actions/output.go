@@ -19,10 +19,10 @@ const (
 )
 
 // encodeOutput converts captured output to JSON. Valid JSON is kept; other or truncated
-// output becomes a string. Blank output yields nil.
+// output becomes a string. Complete but blank output yields nil.
 func encodeOutput(captured string, cut bool) []byte {
 	captured = strings.TrimSpace(captured)
-	if captured == "" {
+	if captured == "" && !cut {
 		return nil
 	}
 	if value := jsontext.Value(captured); !cut && len(captured) <= maxCapture && value.Compact() == nil {

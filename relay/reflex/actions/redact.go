@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex"
 )
 
@@ -32,6 +33,7 @@ func (s Settings) redactor() redactor {
 		escaped, _ := json.Marshal(secret)
 		for _, form := range []string{
 			secret, string(quoted[1 : len(quoted)-1]), string(escaped[1 : len(escaped)-1]), url.PathEscape(secret), url.QueryEscape(secret),
+			escape.JSONString(secret), escape.URLComponent(secret), escape.URLPathAndQuery(secret),
 		} {
 			if form != "" {
 				forms = append(forms, form)

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"sync"
 
 	"hearth/relay/reflex"
@@ -22,7 +23,8 @@ type Publisher interface {
 	Publish(ctx context.Context, c reflex.Caller, stream string, p reflex.Publication) ([]store.Published, error)
 }
 
-// Options configures a [Set]. Do needs all fields; Check needs only Settings.
+// Options configures a [Set]. Do needs all fields but LookupLocal; Check needs only
+// Settings.
 type Options struct {
 	Log     Log
 	Publish Publisher
@@ -34,6 +36,10 @@ type Options struct {
 	// Settings returns the current settings. It is called concurrently, once per attempt,
 	// and its result must not be modified afterwards.
 	Settings func() Settings
+
+	// LookupLocal, if set, resolves a webhook's .local host by mDNS when the system's
+	// resolver cannot.
+	LookupLocal func(ctx context.Context, host string) ([]netip.Addr, error)
 
 	Logger  *slog.Logger
 	Version string // relay version, for the User-Agent header

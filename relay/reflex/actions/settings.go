@@ -21,6 +21,11 @@ type Settings struct {
 	// as "192.168.1.5:8080" or "nas.local:443". The relay's own address is not exempt.
 	Webhooks []string `json:"webhooks,omitempty"`
 
+	// Certificates maps a webhook's host:port to what is trusted for it instead of the
+	// system's CAs: the SHA-256 fingerprint of its certificate, or the absolute path of a
+	// PEM file with CA certificates.
+	Certificates map[string]string `json:"certificates,omitempty"`
+
 	// Programs lists the programs that the exec action may run, by name.
 	Programs map[string]Program `json:"programs,omitempty"`
 
@@ -41,7 +46,13 @@ const minSecretLen = 4
 
 // Check validates the settings.
 func (s Settings) Check() error {
-	for _, target := range s.Webhooks {
+	certified := slices.Sorted(maps.Keys(s.Certificates))
+	for _, target := range certified {
+		if _, ok := parseFingerprint(s.Certificates[target]); !ok && !filepath.IsAbs(s.Certificates[target]) {
+			return fmt.Errorf("certificate for %.100q must be a SHA-256 fingerprint of 64 hex digits, or the absolute path of a CA file", target)
+		}
+	}
+	for _, target := range slices.Concat(s.Webhooks, certified) {
 		host, port, err := net.SplitHostPort(target)
 		if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
 			return fmt.Errorf("invalid webhook target %.100q: use host:port, such as 192.168.1.5:8080", target)
@@ -83,10 +94,13 @@ func (p Program) check() error {
 
 // allows reports whether Webhooks lists the host and port.
 func (s Settings) allows(host, port string) bool {
-	return slices.ContainsFunc(s.Webhooks, func(target string) bool {
-		h, p, err := net.SplitHostPort(target)
-		return err == nil && p == port && canonicalHost(h) == canonicalHost(host)
-	})
+	return slices.ContainsFunc(s.Webhooks, func(target string) bool { return matchesTarget(target, host, port) })
+}
+
+// matchesTarget reports whether a host:port from the settings names the host and port.
+func matchesTarget(target, host, port string) bool {
+	h, p, err := net.SplitHostPort(target)
+	return err == nil && p == port && canonicalHost(h) == canonicalHost(host)
 }
 
 // canonicalHost normalizes a host for comparison.

@@ -40,6 +40,26 @@ type part struct {
 	expression *rules.Expression
 }
 
+// isLiteral reports whether the part's text is written in the rule.
+func (p part) isLiteral() bool { return p.expression == nil || p.expression.Literal }
+
+// isSecret reports whether the part depends on secrets and nothing else.
+func (p part) isSecret() bool {
+	return p.expression != nil && len(p.expression.Uses) == 1 && p.expression.Uses["secret"] != nil
+}
+
+// fragment is an evaluated part.
+type fragment struct {
+	part
+	text string
+	null bool
+}
+
+// encoder escapes a fragment for a destination. before is the output so far.
+type encoder func(before string, f fragment) string
+
+func encodePlain(_ string, f fragment) string { return f.text }
+
 // template parses a value of any type.
 func (n node) template(allowSecrets bool) template {
 	switch v := n.value.(type) {
@@ -118,6 +138,20 @@ func (t textTemplate) hasExpressions() bool {
 	return len(t.parts) > 1 || len(t.parts) == 1 && t.parts[0].literal == ""
 }
 
+// isOneExpression reports whether t is one expression with at most white space around it,
+// such as the line feed that ends a YAML block.
+func (t textTemplate) isOneExpression() bool {
+	n := 0
+	for _, p := range t.parts {
+		if p.expression != nil {
+			n++
+		} else if strings.TrimSpace(p.literal) != "" {
+			return false
+		}
+	}
+	return n == 1
+}
+
 func (c constant) eval(rules.Bindings) (any, error) { return c.value, nil }
 
 func (t textTemplate) eval(b rules.Bindings) (any, error) {
@@ -145,6 +179,11 @@ func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 
 // evalString evaluates the template to a string.
 func (t textTemplate) evalString(b rules.Bindings) (string, error) {
+	return t.evalEncoded(b, encodePlain)
+}
+
+// evalEncoded evaluates the template to a string, passing each part through encode.
+func (t textTemplate) evalEncoded(b rules.Bindings, encode encoder) (string, error) {
 	var joined strings.Builder
 	for _, p := range t.parts {
 		v, err := t.evalPart(p, b)
@@ -155,7 +194,7 @@ func (t textTemplate) evalString(b rules.Bindings) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", t.path, err)
 		}
-		joined.WriteString(s)
+		joined.WriteString(encode(joined.String(), fragment{p, s, v == nil}))
 	}
 	return joined.String(), nil
 }

@@ -3,41 +3,58 @@ package actions
 import (
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex/rules"
 )
 
 // urlTemplate is a webhook's URL. Its path and query may contain expressions. Its host
 // may not, because events are untrusted.
 type urlTemplate struct {
-	textTemplate
-	host, port string
+	textTemplate        // path and query
+	origin       string // scheme, host and port, as written
+	host, port   string
 }
+
+var (
+	originPattern = regexp.MustCompile(`^\w+://[^/?]*`)
+
+	// encodedPattern matches a query value that needs no further encoding.
+	encodedPattern = regexp.MustCompile(`^([\w.~!$'()*,=:@/-]|%[[:xdigit:]]{2})*$`)
+)
 
 // url parses a webhook URL.
 func (n node) url() urlTemplate {
-	a := urlTemplate{textTemplate: n.text(true)}
-	if _, ok := n.value.(string); !ok {
-		return a
+	text, ok := n.value.(string)
+	if !ok {
+		n.expected("text")
+		return urlTemplate{}
 	}
+	n.value = strings.TrimSpace(text)
+	a := urlTemplate{textTemplate: n.text(true)}
 	start := ""
 	if len(a.parts) > 0 {
 		start = a.parts[0].literal
 	}
-	u, err := url.Parse(start)
+	a.origin = originPattern.FindString(start)
+	u, err := url.Parse(a.origin)
 	switch {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
 		n.fail("url", "must start with https:// or http:// and a literal host")
 		return a
-	case len(a.parts) > 1 && !strings.ContainsAny(start[len(u.Scheme)+len("://"):], "/?"):
+	case len(a.parts) > 1 && start == a.origin:
 		n.fail("url", "the host cannot contain an expression; add a / after it")
+	case strings.ContainsAny(start, "\r\n"):
+		n.fail("url", "must be on one line")
 	case u.User != nil:
 		n.fail("url", "must not contain credentials; send them as a secret in the Authorization header")
 	case slices.ContainsFunc(a.parts, func(p part) bool { return strings.Contains(p.literal, "#") }):
 		n.fail("url", "must not contain a # fragment, which would not be sent")
 	}
+	a.parts[0].literal = start[len(a.origin):]
 	a.host, a.port = u.Hostname(), u.Port()
 	if a.port == "" {
 		a.port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
@@ -50,29 +67,41 @@ func (n node) url() urlTemplate {
 	return a
 }
 
-// eval returns the URL. Each expression's value is escaped as a single path segment or
-// query value, unless the expression uses only secrets.
+// eval returns the URL in the form in which it is sent.
 func (a urlTemplate) eval(b rules.Bindings) (string, error) {
-	var joined strings.Builder
-	for _, part := range a.parts {
-		v, err := a.evalPart(part, b)
-		if err != nil {
-			return "", err
-		}
-		s, err := formatValue(v)
-		if err != nil {
-			return "", err
-		}
-		if x := part.expression; x != nil && (len(x.Uses) != 1 || x.Uses["secret"] == nil) {
-			s = strings.ReplaceAll(url.QueryEscape(s), "+", "%20") // %20 is valid in both path and query
-		}
-		joined.WriteString(s)
+	target, err := a.evalEncoded(b, encodeURL)
+	if err != nil {
+		return "", err
 	}
-	path, _, _ := strings.Cut(joined.String(), "?")
+	path, _, _ := strings.Cut(target, "?")
 	for segment := range strings.SplitSeq(path, "/") {
-		if segment == "." || segment == ".." {
+		if name, _ := url.PathUnescape(segment); name == "." || name == ".." {
 			return "", permanentf(invalidParams, "%s: path segment %s is not allowed", a.path, segment)
 		}
 	}
-	return joined.String(), nil
+	return a.origin + target, nil
+}
+
+// encodeURL is the encoder for a path and query. An expression fills one path segment or
+// query value, but a secret may hold a whole path.
+func encodeURL(before string, f fragment) string {
+	_, query, inQuery := strings.Cut(before, "?")
+	switch {
+	case f.isSecret() && inQuery:
+		return encodeQuerySecret(query, f.text)
+	case f.isSecret(), f.expression == nil:
+		return escape.URLPathAndQuery(f.text)
+	}
+	return escape.URLComponent(f.text)
+}
+
+// encodeQuerySecret encodes a secret that follows before in a query or form. In place of
+// a name it may hold whole fields. As a value it is encoded, unless it already is, like a
+// token copied from a URL.
+func encodeQuerySecret(before, secret string) string {
+	isValue := strings.LastIndex(before, "=") > strings.LastIndex(before, "&")
+	if isValue && !encodedPattern.MatchString(secret) {
+		return escape.URLComponent(secret)
+	}
+	return escape.URLPathAndQuery(secret)
 }

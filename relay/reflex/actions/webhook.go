@@ -3,6 +3,7 @@ package actions
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -13,9 +14,6 @@ import (
 	"time"
 
 	"golang.org/x/net/http/httpguts"
-
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
 )
 
 const (
@@ -102,8 +100,13 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	tlsConfig, err := a.settings.tlsConfig(w.url.host, w.url.port)
+	if err != nil {
+		return nil, &Failure{Reason: "unreachable", Err: err}
+	}
 	transport := &http.Transport{ // no shared connections, and no proxy from the environment
-		DialContext:            dialer{a.settings, w.url.host, w.url.port}.dial,
+		DialContext:            dialer{a.settings, w.url.host, w.url.port, a.options.LookupLocal}.dial,
+		TLSClientConfig:        tlsConfig,
 		TLSHandshakeTimeout:    dialTimeout,
 		MaxResponseHeaderBytes: maxCapture,
 		DisableKeepAlives:      true,
@@ -114,10 +117,7 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 		return nil, w.transportFailure(ctx, err)
 	}
 	defer response.Body.Close()
-	captured, cut, err := a.readResponse(response.Body)
-	if err != nil && w.classify(response.StatusCode) == outcomeSuccess {
-		return nil, w.transportFailure(ctx, err)
-	}
+	captured, cut := a.readResponse(response.Body)
 	if w.classify(response.StatusCode) != outcomeSuccess {
 		return nil, w.statusFailure(response, a.redactor.redact(response.Header.Get("Location")), captured)
 	}
@@ -135,58 +135,45 @@ func (w webhookAction) request(ctx context.Context, a *attempt) (*http.Request, 
 	if err != nil {
 		return nil, err
 	}
-	body, mediaType, err := w.content(ctx, a, vars)
-	if err != nil {
-		return nil, err
-	}
-	request, err := http.NewRequestWithContext(ctx, w.method, address, bytes.NewReader(body))
-	if err != nil {
-		return nil, permanent(invalidParams, err)
-	}
-	request.Header.Set("User-Agent", "Hearth/"+a.options.Version)
-	if mediaType != "" {
-		request.Header.Set(contentType, mediaType)
-	}
+	header := http.Header{"User-Agent": {"Hearth/" + a.options.Version}, idempotencyKey: {a.idempotencyKey()}}
 	for name, value := range w.headers {
 		text, err := value.evalString(vars)
 		if err != nil {
 			return nil, err
 		}
-		request.Header.Set(name, oneLine(text, maxCapture)) // event values may contain line breaks
+		header.Set(name, oneLine(text, maxCapture)) // event values may contain line breaks
 	}
-	request.Header.Set(idempotencyKey, a.idempotencyKey())
+	var body []byte
+	var mediaType string
+	if w.body != nil {
+		body, mediaType, err = encodeBody(w.body, header.Get(contentType), vars)
+	} else if methods[w.method] {
+		mediaType = jsonType
+		body, err = a.defaultPayload(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if mediaType != "" && header[contentType] == nil {
+		header.Set(contentType, mediaType)
+	}
+	request, err := http.NewRequestWithContext(ctx, w.method, address, bytes.NewReader(body))
+	if err != nil {
+		return nil, permanent(invalidParams, err)
+	}
+	request.Header = header
 	return request, nil
 }
 
-// content returns the request body and its media type.
-func (w webhookAction) content(ctx context.Context, a *attempt, vars rules.Bindings) (body []byte, mediaType string, err error) {
-	const isJSON, isText = "application/json", "text/plain; charset=utf-8"
-	if w.body == nil {
-		if !methods[w.method] {
-			return nil, "", nil
-		}
-		body, err = a.defaultPayload(ctx)
-		return body, isJSON, err
-	}
-	value, err := w.body.eval(vars)
-	if err != nil {
-		return nil, "", err
-	}
-	if text, ok := value.(string); ok {
-		return []byte(text), isText, nil
-	}
-	body, err = reflex.PlainJSON(value)
-	return body, isJSON, err
-}
-
-// readResponse reads and redacts the start of a response body.
-func (a *attempt) readResponse(body io.Reader) (captured string, cut bool, err error) {
+// readResponse reads and redacts the start of a response body. A read error only marks
+// the body as cut: the status already says whether the request took effect.
+func (a *attempt) readResponse(body io.Reader) (captured string, cut bool) {
 	limit := maxCapture + a.redactor.longest
 	text, err := io.ReadAll(io.LimitReader(body, int64(limit)+1))
-	if len(text) > limit {
-		return a.redactor.redactHead(string(text)), true, nil
+	if err != nil || len(text) > limit {
+		return a.redactor.redactHead(string(text)), true
 	}
-	return a.redactor.redact(string(text)), false, err
+	return a.redactor.redact(string(text)), false
 }
 
 // outcome classifies a response status.
@@ -243,10 +230,13 @@ func retryAfter(text string, now time.Time) time.Duration {
 	return min(max(0, at.Sub(now)), maxRetryAfter)
 }
 
-// transportFailure converts an error that prevented a complete response.
+// transportFailure converts an error that prevented a response.
 func (w webhookAction) transportFailure(ctx context.Context, err error) error {
 	if blocked, ok := errors.AsType[*blockedError](err); ok {
 		return permanent("address_refused", blocked)
+	}
+	if untrusted, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return &Failure{Reason: "unreachable", Err: untrustedError(w.url.host, w.url.port, untrusted)}
 	}
 	f := &Failure{Reason: "unreachable", Err: fmt.Errorf("%s did not respond: %w", w.url.host, err)}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {

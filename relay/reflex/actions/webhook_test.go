@@ -47,7 +47,7 @@ func TestWebhook(t *testing.T) {
 			t.Errorf("unexpected output %s, %v", output, err)
 		}
 	}
-	const path = `/a/a%2F..%2Fb%3F%26c%0Ad?t=hunter2/"ü&l=2.5 `
+	const path = `/a/a%2F..%2Fb%3F%26c%0Ad?t=hunter2%2F%22%C3%BC&l=2.5 `
 	want := []string{
 		"POST " + path + `application/json a/../b?&c d {"sum":[1,2.5],"what":["error in home",{"a":null}]}`,
 		"PUT " + path + `text/plain; charset=utf-8  auth: {"level":2.5,"text":"x","type":"error"}`,
@@ -180,5 +180,19 @@ func TestNoResponse(t *testing.T) {
 	_, err = p.try(&run, "webhook", `{"url":"`+url+`/{{event.missing}}"}`)
 	if f := wantFailure(t, err, invalidParams, true); f.Error() != `the action's url uses the field "missing", which does not exist` {
 		t.Error(f)
+	}
+}
+
+// A 2xx status is a success even if the body breaks off, also within a secret.
+func TestCutResponseSucceeds(t *testing.T) {
+	for _, body := range []string{"", strings.Repeat("done ", 10) + token[:6]} {
+		p, url := newReceiver(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", "1000")
+			fmt.Fprint(w, body)
+		})
+		output, err := p.try(new(p.newRun(`{"type":"t"}`)), "webhook", `{"url":"`+url+`"}`)
+		if err != nil || !strings.HasPrefix(output, `{"status":200,"body":"`+body[:len(body)/3]) || !strings.HasSuffix(output, `…"}`) || strings.Contains(output, "h") {
+			t.Errorf("%q: got %s, %v", body, output, err)
+		}
 	}
 }

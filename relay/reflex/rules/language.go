@@ -83,6 +83,10 @@ type Expression struct {
 	// An empty name means that the variable is also used as a whole.
 	Uses map[string][]string
 
+	// Literal reports whether every possible result is written in the expression, as in
+	// event.open ? 'on' : 'off'.
+	Literal bool
+
 	program cel.Program
 }
 
@@ -95,9 +99,18 @@ func (l *Language) Expression(text string) (*Expression, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &Expression{Uses: l.uses(tree)}
+	x := &Expression{Uses: l.uses(tree), Literal: isLiteral(tree.NativeRep().Expr())}
 	x.program, err = l.program(tree)
 	return x, err
+}
+
+// isLiteral computes Expression.Literal.
+func isLiteral(e ast.Expr) bool {
+	if e.Kind() == ast.CallKind && e.AsCall().FunctionName() == operators.Conditional {
+		args := e.AsCall().Args()
+		return isLiteral(args[1]) && isLiteral(args[2])
+	}
+	return e.Kind() == ast.LiteralKind
 }
 
 // uses computes Expression.Uses.
