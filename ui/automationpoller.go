@@ -3,7 +3,6 @@ package ui
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"hearth/relay/console"
@@ -101,15 +100,9 @@ func (di *desktopIntegration) showNotices(notices []console.Notice) {
 		if title == "" {
 			title = n.Rule
 		}
-		di.notify(escapeMarkup(title), escapeMarkup(n.Text))
+		di.notify(format.Shorten(title, maxNoticeLen), format.Shorten(n.Text, maxNoticeLen))
 	}
 	if more := len(notices) - maxNotices; more > 0 {
 		di.notify(fmt.Sprintf("%s more from your rules", format.Number(more)), "Open Automations in Hearth to see all runs.")
 	}
-}
-
-// escapeMarkup keeps the desktop from interpreting tags. A notice can contain text from
-// untrusted events.
-func escapeMarkup(text string) string {
-	return strings.ReplaceAll(format.Shorten(text, maxNoticeLen), "<", "‹")
 }

@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -78,8 +80,8 @@ func TestRuleNotification(t *testing.T) {
 	s.Reload()
 	s.SaveRule(`{"name": "bell", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"title": "Doorbell <b>rings", "text": "{{event.door}}"}}}`)
 	l.hidden.Store(true)
-	s.Publish(`{"type":"bell","door":"front"}`)
-	test.AssertNotificationSent(t, fyne.NewNotification("Doorbell ‹b>rings", "front"), func() {
+	s.Publish(`{"type":"bell","door":"<b>$5"}`)
+	test.AssertNotificationSent(t, fyne.NewNotification(escape.Notification(runtime.GOOS, "Doorbell <b>rings", "<b>$5")), func() {
 		s.WaitFor("a notice", func() bool { return s.window.poller.after > 0 })
 	})
 	test.AssertNotificationSent(t, nil, s.Reload)

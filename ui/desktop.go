@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -229,7 +231,7 @@ func (di *desktopIntegration) showFailure(err error) {
 }
 
 func (di *desktopIntegration) notify(title, text string) {
-	n := fyne.NewNotification(title, text)
+	n := fyne.NewNotification(escape.Notification(runtime.GOOS, title, text))
 	// Sending can block, so keep it off the UI thread.
 	di.env.RunAsync(func(context.Context) (func(), error) {
 		di.app.SendNotification(n)
