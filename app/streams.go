@@ -203,7 +203,7 @@ func printStream(out io.Writer, s console.Stream, entries []console.Entry) error
 	fmt.Fprintf(t, "created\t%s\n", terminal.FormatTime(s.CreatedAt))
 	fmt.Fprintf(t, "last write\t%s\n", terminal.FormatTime(s.WrittenAt))
 	if s.Damage != "" {
-		fmt.Fprintf(t, "corrupt\t%s\n", s.Damage)
+		fmt.Fprintf(t, "corrupt\t%s\n", terminal.Printable(s.Damage))
 	}
 	if err := t.Flush(); err != nil {
 		return err

@@ -38,6 +38,12 @@ func TerminalJSON(text []byte) []byte {
 	return text
 }
 
+// StripControls removes the characters that [TerminalLine] escapes. It suits display names
+// that go to several destinations.
+func StripControls(s string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s, "\ufffd"), isUnsafe), "")
+}
+
 // controls escapes the unsafe characters that are not in keep.
 func controls(s, keep string) string {
 	var b strings.Builder

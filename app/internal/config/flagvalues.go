@@ -11,6 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/terminal"
 	"hearth/internal/input"
 )
 
@@ -36,7 +37,9 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 	}
 }
 
-func printWarning(w io.Writer, warning string) { fmt.Fprintln(w, "warning:", warning) }
+func printWarning(w io.Writer, warning string) {
+	fmt.Fprintln(w, "warning:", terminal.Printable(warning))
+}
 
 // typeMapper registers parse for all values of type T.
 func typeMapper[T any](parse func(string) (T, error)) kong.Option {

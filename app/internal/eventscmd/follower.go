@@ -14,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"hearth/app/internal/remote"
+	"hearth/internal/escape"
 	"hearth/relay/reflex"
 )
 
@@ -201,7 +202,7 @@ func (f *follower) handleWelcome(msg frame) {
 	f.live = false
 	switch {
 	case msg.Reset:
-		fmt.Fprintf(f.relay.Stderr, "hearth: %s; following from the start (%s)\n", f.resetReason(msg), msg.Reason)
+		fmt.Fprintf(f.relay.Stderr, "hearth: %s; following from the start (%s)\n", f.resetReason(msg), escape.TerminalLine(msg.Reason))
 		f.after, f.cursor = 0, ""
 	case msg.HeadSeq == 0 && !f.once && !f.welcomed:
 		fmt.Fprintf(f.relay.Stderr, "hearth: stream %q does not exist yet; waiting for its first event\n", f.stream)
@@ -229,7 +230,7 @@ func (f *follower) print(text []byte, cursor string) error {
 		return errors.New("the relay sent an event in an unexpected format")
 	}
 	for _, part := range [][]byte{{'{'}, envelope, []byte("}\n")} {
-		if _, err := f.out.Write(part); err != nil {
+		if _, err := f.out.Write(escape.TerminalJSON(part)); err != nil {
 			return err
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/internal/escape"
 	"hearth/internal/input"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
@@ -237,7 +238,7 @@ func (p *publisher) print(data []byte) error {
 	}
 	for _, raw := range list {
 		if p.json {
-			fmt.Fprintf(p.out, "%s\n", raw)
+			fmt.Fprintf(p.out, "%s\n", escape.TerminalJSON(raw))
 			continue
 		}
 		var event reflex.Published

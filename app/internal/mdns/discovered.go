@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -32,7 +32,7 @@ func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
 	for _, f := range found {
 		r := console.FoundRelay{
 			Name:   nameOf(f),
-			ID:     terminal.Printable(f.TXT[txtID]),
+			ID:     escape.StripControls(f.TXT[txtID]),
 			Host:   f.Host,
 			URLs:   urlsOf(f),
 			Key:    keyOf(f),
@@ -45,7 +45,7 @@ func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
 	}
 	for i, r := range relays {
 		if names[r.Name] > 1 {
-			relays[i].Name = terminal.Printable(found[i].Instance) // unique on its network
+			relays[i].Name = escape.StripControls(found[i].Instance) // unique on its network
 		}
 	}
 	return relays
@@ -53,7 +53,7 @@ func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
 
 // nameOf returns a relay's name, including the number added after a name conflict.
 func nameOf(f discovery.Found) string {
-	name, instance := terminal.Printable(f.TXT[txtName]), terminal.Printable(f.Instance)
+	name, instance := escape.StripControls(f.TXT[txtName]), escape.StripControls(f.Instance)
 	if strings.HasPrefix(instance, name) { // also true if the TXT record has no name
 		return instance
 	}

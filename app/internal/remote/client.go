@@ -200,7 +200,7 @@ func (c *Client) Retry(ctx context.Context, do func() error) error {
 			return ctx.Err()
 		case !reported && backoff > MinBackoff: // do not report a single failure
 			reported = true
-			fmt.Fprintf(c.Stderr, "hearth: %v; retrying\n", err)
+			fmt.Fprintf(c.Stderr, "hearth: %s; retrying\n", terminal.Printable(err.Error()))
 		}
 		select {
 		case <-ctx.Done():

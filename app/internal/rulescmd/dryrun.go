@@ -61,7 +61,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 					return err
 				}
 				if c.JSON {
-					err = json.NewEncoder(out).Encode(result)
+					err = terminal.PrintJSONLine(out, result)
 				} else {
 					err = printDryRun(out, result)
 				}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"hearth/internal/escape"
 )
 
 // hintError is an error with a suggested fix.
@@ -24,9 +26,9 @@ func (e *hintError) Hint() string { return e.hint }
 
 // PrintError prints err and its hint, if any.
 func PrintError(errs io.Writer, err error) {
-	fmt.Fprintf(errs, "hearth: %v\n", err)
+	fmt.Fprintf(errs, "hearth: %s\n", escape.TerminalText(err.Error()))
 	if hint := Hint(err); hint != "" {
-		fmt.Fprintf(errs, "        %s\n", hint)
+		fmt.Fprintf(errs, "        %s\n", escape.TerminalText(hint))
 	}
 }
 

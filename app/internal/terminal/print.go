@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"strings"
 	"text/tabwriter"
 	"time"
-	"unicode"
 
 	"github.com/dustin/go-humanize"
+
+	"hearth/internal/escape"
 )
 
 // ColumnGap is the number of spaces between table columns.
@@ -39,16 +39,8 @@ func PrintList[T any](out io.Writer, asJSON bool, list []T, empty, header string
 	return t.Flush()
 }
 
-// Printable removes non-printable characters, so that untrusted text cannot control the
-// terminal.
-func Printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return -1
-		}
-		return r
-	}, text)
-}
+// Printable returns untrusted text as one line that cannot control the terminal.
+func Printable(text string) string { return escape.TerminalLine(text) }
 
 // FormatSize formats a byte count in SI units.
 func FormatSize(bytes uint64) string { return humanize.Bytes(bytes) }
@@ -71,7 +63,20 @@ func Plural(n uint64, one, many string) string {
 
 // PrintJSON prints value as indented JSON.
 func PrintJSON(out io.Writer, value any) error {
-	e := json.NewEncoder(out)
-	e.SetIndent("", "  ")
-	return e.Encode(value)
+	text, err := json.MarshalIndent(value, "", "  ")
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "%s\n", escape.TerminalJSON(text))
+	return err
+}
+
+// PrintJSONLine prints value as one line of JSON.
+func PrintJSONLine(out io.Writer, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "%s\n", escape.TerminalJSON(text))
+	return err
 }

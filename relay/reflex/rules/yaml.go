@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strings"
 
+	"hearth/internal/escape"
 	"hearth/internal/input"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -126,8 +128,12 @@ func nodeErrorf(n *yaml.Node, format string, args ...any) error {
 }
 
 // ToYAML converts a rule or schedule from JSON to block-style YAML. [FromYAML] reverses
-// it.
+// it. Control characters are escaped.
 func ToYAML(text []byte) ([]byte, error) {
+	// YAML lacks some of JSON's escapes, and refuses some characters that JSON allows.
+	if plain, err := jsontext.AppendFormat(nil, text); err == nil {
+		text = escape.TerminalJSON(plain)
+	}
 	var document yaml.Node
 	if err := yaml.Unmarshal(text, &document); err != nil {
 		return nil, splitLine(err)
@@ -137,12 +143,17 @@ func ToYAML(text []byte) ([]byte, error) {
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
 	err := errors.Join(e.Encode(&document), e.Close())
-	return b.Bytes(), err
+	return []byte(escape.TerminalText(b.String())), err
 }
 
 // resetStyle selects block style and removes unnecessary quotes.
 func resetStyle(n *yaml.Node) {
 	n.Style = 0
+	// Only double quotes allow escapes. Without them, the encoder also garbles leading
+	// white space and takes << for a merge key.
+	if n.Value == "<<" || n.Value != escape.TerminalText(n.Value) || n.Value != strings.TrimLeft(n.Value, " \t\n") {
+		n.Style = yaml.DoubleQuotedStyle
+	}
 	for _, part := range n.Content {
 		resetStyle(part)
 	}

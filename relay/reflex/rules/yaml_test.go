@@ -2,8 +2,12 @@ package rules
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/escape"
+	"hearth/internal/escape/escapetest"
 )
 
 // Strings stay strings, and numbers are copied verbatim.
@@ -128,6 +132,21 @@ func TestToYAML(t *testing.T) {
 		}
 		if got, err := FromYAML(written); err != nil || string(got) != text {
 			t.Errorf("round trip of %s\nthrough\n%s\nreturned\n%s, %v", text, written, got, err)
+		}
+	}
+}
+
+// Any string survives printing as YAML, and no control character is printed.
+func TestYAMLStringRoundTrip(t *testing.T) {
+	for _, s := range append(escapetest.Strings(1000), "<<", "\na", "\ta\nb") {
+		text, _ := json.Marshal(map[string][]string{s: {s}})
+		printed, err := ToYAML(text)
+		if err != nil || escape.TerminalText(string(printed)) != string(printed) {
+			t.Fatalf("%q: printed %q, %v", s, printed, err)
+		}
+		var got map[string][]string
+		if text, err = FromYAML(printed); err != nil || json.Unmarshal(text, &got) != nil || !slices.Equal(got[s], []string{s}) {
+			t.Fatalf("%q: printed %q, read %q, %v", s, printed, text, err)
 		}
 	}
 }
