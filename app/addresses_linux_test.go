@@ -101,7 +101,7 @@ func TestFindOtherImplementation(t *testing.T) {
 	}
 	home, guest := newNamespaces(t)
 	const name = `Oma's "Küche" \ 2`
-	other := commandIn(home, python, "../discovery/testdata/judge.py", "announce", homeAddr, mdns.ServiceType+".local.", name, "120")
+	other := commandIn(home, python, "../discovery/testdata/zeroconf_peer.py", "announce", homeAddr, mdns.ServiceType+".local.", name, "120")
 	end, err := other.StdinPipe()
 	if err != nil {
 		t.Fatal(err)

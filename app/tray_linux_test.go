@@ -115,11 +115,11 @@ func (i *trayItem) property(name string) any {
 
 // icon returns the icon's pixels, or nil if it is not set yet.
 func (i *trayItem) icon() []byte {
-	pictures, _ := i.property("IconPixmap").([][]any)
-	if len(pictures) != 1 || len(pictures[0]) != 3 { // width, height, pixels
+	pixmaps, _ := i.property("IconPixmap").([][]any)
+	if len(pixmaps) != 1 || len(pixmaps[0]) != 3 { // width, height, pixels
 		return nil
 	}
-	pixels, _ := pictures[0][2].([]byte)
+	pixels, _ := pixmaps[0][2].([]byte)
 	return pixels
 }
 

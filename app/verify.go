@@ -18,7 +18,7 @@ import (
 type verifyCommand struct {
 	config.FolderFlag
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
-	Space  string `help:"The stream's space." default:"default" placeholder:"SPACE"`
+	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
 }
 

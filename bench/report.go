@@ -133,14 +133,14 @@ func (r report) find(scenario string, k kind) *result {
 // ratio returns Hearth's advantage over another target, or 0 if not measured. It is the
 // median of per-round ratios, which cancels out changes in machine load.
 func (r report) ratio(scenario string, other kind) float64 {
-	mine, theirs := r.find(scenario, hearth), r.find(scenario, other)
-	if mine == nil || theirs == nil {
+	ours, theirs := r.find(scenario, hearth), r.find(scenario, other)
+	if ours == nil || theirs == nil {
 		return 0
 	}
-	ratios := make([]float64, len(mine.samples))
+	ratios := make([]float64, len(ours.samples))
 	for i := range ratios {
-		ratios[i] = mine.samples[i].value / theirs.samples[i].value
-		if mine.scenario.unit.lowerIsBetter {
+		ratios[i] = ours.samples[i].value / theirs.samples[i].value
+		if ours.scenario.unit.lowerIsBetter {
 			ratios[i] = 1 / ratios[i]
 		}
 	}

@@ -35,7 +35,7 @@ func zeroconf(t *testing.T, ns, addresses, what string, args ...string) *process
 	if python == "" {
 		t.Skip(pythonEnv + " must name a Python with the zeroconf package (make test sets it)")
 	}
-	return start(t, ns, []string{"PYTHONUNBUFFERED=1"}, slices.Concat([]string{python, "testdata/judge.py", what, addresses}, args)...)
+	return start(t, ns, []string{"PYTHONUNBUFFERED=1"}, slices.Concat([]string{python, "testdata/zeroconf_peer.py", what, addresses}, args)...)
 }
 
 // avahi starts avahi-daemon in ns and polls it with avahi-browse.

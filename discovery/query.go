@@ -71,7 +71,7 @@ func (c *cache) query(full bool, now time.Time) *dns.Msg {
 		return nil
 	}
 	m := new(dns.Msg)
-	ask := func(name string, types ...uint16) bool {
+	addQuestions := func(name string, types ...uint16) bool {
 		if len(m.Question)+len(types) > maxQuestions {
 			return false
 		}
@@ -92,7 +92,7 @@ func (c *cache) query(full bool, now time.Time) *dns.Msg {
 		}
 	}
 	if full {
-		ask(c.typ, dns.TypePTR)
+		addQuestions(c.typ, dns.TypePTR)
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.services)) {
 		s := c.services[key]
@@ -100,14 +100,14 @@ func (c *cache) query(full bool, now time.Time) *dns.Msg {
 			s.ptr.markQueried(now)
 		}
 		at, ok := c.check(s)
-		if (ok && s.srv.alive(now) && !horizon.Before(at) || full && s.srv.stale(now)) && ask(s.name, dns.TypeSRV) {
+		if (ok && s.srv.alive(now) && !horizon.Before(at) || full && s.srv.stale(now)) && addQuestions(s.name, dns.TypeSRV) {
 			s.srv.markQueried(now)
 		}
-		if (needsRefresh(&s.text) || full && !s.text.alive(now)) && ask(s.name, dns.TypeTXT) {
+		if (needsRefresh(&s.text) || full && !s.text.alive(now)) && addQuestions(s.name, dns.TypeTXT) {
 			s.text.markQueried(now)
 		}
 		old := slices.DeleteFunc(slices.Collect(maps.Values(s.addresses)), func(rec *recordTTL) bool { return !needsRefresh(rec) })
-		if (len(old) > 0 || full && s.host != "" && !s.anyAddress(recordTTL.alive, now)) && ask(s.host, dns.TypeA, dns.TypeAAAA) {
+		if (len(old) > 0 || full && s.host != "" && !s.anyAddress(recordTTL.alive, now)) && addQuestions(s.host, dns.TypeA, dns.TypeAAAA) {
 			for _, rec := range old {
 				rec.markQueried(now)
 			}

@@ -25,7 +25,7 @@ func newQuery(name string, typ uint16) *dns.Msg {
 }
 
 // Only questions that match the zone are answered.
-func TestWanted(t *testing.T) {
+func TestZoneMatchesQuestions(t *testing.T) {
 	z := testZone(t)
 	for _, c := range []struct {
 		name string
@@ -89,7 +89,7 @@ func TestKnownAnswers(t *testing.T) {
 }
 
 // A legacy response echoes the ID and question, has short TTLs and no cache-flush bit.
-func TestLegacy(t *testing.T) {
+func TestLegacyResponse(t *testing.T) {
 	z := testZone(t)
 	q := newQuery(z.typ, dns.TypePTR)
 	q.Id = 4711

@@ -55,7 +55,7 @@ func (r *Relay) recordVerification(only console.StreamRef, v console.Verificatio
 	if !v.Sound() {
 		level = slog.LevelError
 	}
-	log.Log(r.ctx, level, "checked", "streams", v.Streams, "entries", v.Entries, "bytes", v.Bytes,
+	log.Log(r.ctx, level, "verification finished", "streams", v.Streams, "entries", v.Entries, "bytes", v.Bytes,
 		"damaged", len(v.Damaged), "faults", len(v.Faults), "took", v.Took)
 	if only == (console.StreamRef{}) {
 		r.lastVerified.Store(new(time.Now()))

@@ -12,12 +12,12 @@ func TestAlerts(t *testing.T) {
 	full := console.Overview{Problem: "The disk is nearly full."}
 	refusals := []console.Refusal{
 		{Code: "epoch_behind", Stream: "notes"},
-		{Code: "internal", Stream: "notes", Message: "this stream is damaged"},
-		{Code: "internal", Stream: "notes", Message: "this stream is damaged", Client: "10.0.0.2"},
+		{Code: "internal", Stream: "notes", Message: "this stream is corrupt"},
+		{Code: "internal", Stream: "notes", Message: "this stream is corrupt", Client: "10.0.0.2"},
 		{Code: "internal", Message: "about no stream"},
 	}
 	found := console.Overview{Damaged: []console.Damage{{StreamRef: console.StreamRef{Name: "notes"}, Reason: "a link is not what it should be"}}}
-	noBackup := console.Overview{BackupFailed: "the share is away"}
+	noBackup := console.Overview{BackupFailed: "the share is not mounted"}
 	var a alertFilter
 	for i, step := range []struct {
 		overview console.Overview

@@ -29,7 +29,7 @@ func newDesktopFixture(t *testing.T, values console.Values) (*fixture, *desktopI
 }
 
 // The first close asks whether to keep running, and the answer is saved.
-func TestCloseAsks(t *testing.T) {
+func TestCloseConfirmation(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	l.hasTray = true
 	l.onCloseRequest()

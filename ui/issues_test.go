@@ -87,8 +87,8 @@ func TestIssues(t *testing.T) {
 }
 
 func TestBackupFailureIssue(t *testing.T) {
-	list := healthSnapshot{overview: console.Overview{BackupFailed: "No backup could be made: the share is away."}}.issues()
-	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "No backup could be made: the share is away.", Button: "Settings", Link: shell.Link{To: shell.ToSettings}}}
+	list := healthSnapshot{overview: console.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.issues()
+	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "Backup failed: the share is not mounted.", Button: "Settings", Link: shell.Link{To: shell.ToSettings}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

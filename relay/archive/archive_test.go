@@ -264,7 +264,7 @@ func FuzzReader(f *testing.F) {
 	f.Add(contents{}.write(f))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := read(bytes.NewReader(data))
-		if _, damaged := errors.AsType[*archive.DamagedError](err); err != nil && !damaged {
+		if _, isCorrupt := errors.AsType[*archive.DamagedError](err); err != nil && !isCorrupt {
 			t.Fatal(err)
 		}
 	})

@@ -55,7 +55,7 @@ func TestFormatAsDocumented(t *testing.T) {
 			if _, err := read(bytes.NewReader(bad)); err == nil {
 				t.Fatal("Go reader accepted a corrupt archive")
 			}
-			add(bad, readResult{Bad: "damaged"})
+			add(bad, readResult{Bad: "corrupt"})
 		}
 	}
 	out, err := exec.CommandContext(t.Context(), python, append([]string{"testdata/read.py"}, files...)...).Output()
@@ -69,7 +69,7 @@ func TestFormatAsDocumented(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got.Bad != "" {
-			got.Bad = "damaged" // the wording differs between readers
+			got.Bad = "corrupt" // the wording differs between readers
 		}
 		if diff := cmp.Diff(want[n], got); diff != "" {
 			t.Errorf("archive %d (-want +got):\n%s", n, diff)

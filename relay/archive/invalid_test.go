@@ -60,11 +60,11 @@ func TestInvalidStreams(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err = read(bytes.NewReader(out.Bytes()))
-			damaged, ok := errors.AsType[*archive.DamagedError](err)
+			corruption, ok := errors.AsType[*archive.DamagedError](err)
 			if !ok {
 				t.Fatalf("got %v, want a *DamagedError", err)
 			}
-			if at := string(out.Bytes()[damaged.Offset]); at != test.at {
+			if at := string(out.Bytes()[corruption.Offset]); at != test.at {
 				t.Errorf("rejected record %q, want %q: %v", at, test.at, err)
 			}
 		})

@@ -27,7 +27,7 @@ func TestBackupContents(t *testing.T) {
 	mgr := newManager(t, s, backup.Plan{Folder: folder, Keep: 3})
 	prepareFolder(t, mgr)
 	var last, total uint64
-	made, err := mgr.BackUp(t.Context(), folder, func(done, all uint64) {
+	created, err := mgr.BackUp(t.Context(), folder, func(done, all uint64) {
 		if done < last || done > all {
 			t.Errorf("progress %d of %d after %d", done, all, last)
 		}
@@ -39,24 +39,24 @@ func TestBackupContents(t *testing.T) {
 	if last != total || last == 0 {
 		t.Errorf("final progress = %d, want %d", last, total)
 	}
-	c := contents(t, filepath.Join(folder, made.Name), nil)
+	c := contents(t, filepath.Join(folder, created.Name), nil)
 	if diff := cmp.Diff(streamsOf(t, s), c.Streams); diff != "" {
 		t.Errorf("(-store +backup):\n%s", diff)
 	}
-	if c.Relay != relayID || c.Version != "1.2.3" || !c.Made.Equal(made.Made) {
+	if c.Relay != relayID || c.Version != "1.2.3" || !c.Made.Equal(created.Made) {
 		t.Errorf("unexpected manifest %+v", c.Manifest)
 	}
 	if diff := cmp.Diff([]archive.File{{Name: "encrypted", Data: []byte("false")}}, c.Files); diff != "" {
 		t.Error(diff)
 	}
-	info, err := os.Stat(filepath.Join(folder, made.Name))
-	if err != nil || info.Size() != made.Bytes || made.Streams != 3 || made.Entries != 24 || made.Encrypted {
-		t.Errorf("%+v, %v", made, err)
+	info, err := os.Stat(filepath.Join(folder, created.Name))
+	if err != nil || info.Size() != created.Bytes || created.Streams != 3 || created.Entries != 24 || created.Encrypted {
+		t.Errorf("%+v, %v", created, err)
 	}
 	if info.Mode().Perm() != 0o600 {
 		t.Errorf("mode = %v, want 0600", info.Mode())
 	}
-	if diff := cmp.Diff([]backup.Kept{made}, mgr.State().Kept); diff != "" {
+	if diff := cmp.Diff([]backup.Kept{created}, mgr.State().Kept); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -72,10 +72,10 @@ func TestEncrypted(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, folder := newStore(t), t.TempDir()
-	made := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 1, Recipient: identity.Recipient().String()}), folder)
-	path := filepath.Join(folder, made.Name)
-	if !made.Encrypted || filepath.Ext(path) != ".age" {
-		t.Errorf("%+v", made)
+	created := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 1, Recipient: identity.Recipient().String()}), folder)
+	path := filepath.Join(folder, created.Name)
+	if !created.Encrypted || filepath.Ext(path) != ".age" {
+		t.Errorf("%+v", created)
 	}
 	data, err := os.ReadFile(path)
 	if err != nil || bytes.Contains(data, []byte("photos")) {
@@ -107,8 +107,8 @@ func TestCorruptBackup(t *testing.T) {
 	s, folder := newStore(t), t.TempDir()
 	corruptPath := filepath.Join(t.TempDir(), "corrupt")
 	for _, recipient := range []string{"", key.Recipient().String()} {
-		made := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 9, Recipient: recipient}), folder)
-		intact, err := os.ReadFile(filepath.Join(folder, made.Name))
+		created := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 9, Recipient: recipient}), folder)
+		intact, err := os.ReadFile(filepath.Join(folder, created.Name))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -131,13 +131,13 @@ func TestCorruptBackup(t *testing.T) {
 				defer r.Close()
 				_, err = r.Prove(t.Context(), nil)
 			}
-			_, damaged := errors.AsType[*archive.DamagedError](err)
+			_, isCorrupt := errors.AsType[*archive.DamagedError](err)
 			_, locked := errors.AsType[*backup.DecryptError](err) // a corrupt age header can look like a wrong key
-			if !damaged && !locked {
+			if !isCorrupt && !locked {
 				rt.Fatalf("corruption at %d of %d: unexpected error %v", at, len(intact), err)
 			}
 			const magicLen = 24 // errors in the magic have no offset
-			if damaged && at >= magicLen && !strings.Contains(err.Error(), "byte ") {
+			if isCorrupt && at >= magicLen && !strings.Contains(err.Error(), "byte ") {
 				rt.Fatalf("error has no offset: %v", err)
 			}
 		})
@@ -307,14 +307,14 @@ func TestCorruptStream(t *testing.T) {
 	s = open()
 	defer s.Close()
 	mgr := newManager(t, s, plan)
-	lacking := backUp(t, mgr, folder)
-	if diff := cmp.Diff([]backup.Lacking{{Space: "default", Name: "corrupt"}}, lacking.Lacking); diff != "" || lacking.Streams != 1 {
-		t.Errorf("%+v\n%s", lacking, diff)
+	partial := backUp(t, mgr, folder)
+	if diff := cmp.Diff([]backup.Lacking{{Space: "default", Name: "corrupt"}}, partial.Lacking); diff != "" || partial.Streams != 1 {
+		t.Errorf("%+v\n%s", partial, diff)
 	}
-	if diff := cmp.Diff([]backup.Kept{lacking, intact}, mgr.State().Kept); diff != "" {
+	if diff := cmp.Diff([]backup.Kept{partial, intact}, mgr.State().Kept); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if c := contents(t, filepath.Join(folder, lacking.Name), nil); !cmp.Equal(c.Manifest.Lacking, []string{"corrupt"}) {
+	if c := contents(t, filepath.Join(folder, partial.Name), nil); !cmp.Equal(c.Manifest.Lacking, []string{"corrupt"}) {
 		t.Errorf("Manifest.Lacking = %v, want the corrupt stream", c.Manifest.Lacking)
 	}
 }

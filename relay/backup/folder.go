@@ -144,9 +144,9 @@ func isBackupName(name string) bool {
 }
 
 // unusedName returns a backup file name that does not exist yet.
-func (f folder) unusedName(made time.Time, encrypted bool) (string, error) {
+func (f folder) unusedName(created time.Time, encrypted bool) (string, error) {
 	for n := 1; ; n++ {
-		name := namePrefix + made.UTC().Format(nameTimeLayout)
+		name := namePrefix + created.UTC().Format(nameTimeLayout)
 		if n > 1 { // same second, or the clock was set back
 			name += fmt.Sprintf("-%d", n)
 		}

@@ -80,11 +80,11 @@ func backUp(t testing.TB, mgr *backup.Manager, folder string) backup.Kept {
 	if folder != "" && folder == mgr.State().Folder {
 		prepareFolder(t, mgr)
 	}
-	made, err := mgr.BackUp(t.Context(), folder, nil)
+	created, err := mgr.BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return made
+	return created
 }
 
 // contents verifies a backup and returns its contents.

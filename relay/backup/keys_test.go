@@ -18,8 +18,8 @@ func TestPastedPostQuantumKeys(t *testing.T) {
 	}
 	secret, public := identity.String(), identity.Recipient().String()
 	s, folder := newStore(t), t.TempDir()
-	made := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 1, Recipient: public + "\r\n"}), folder)
-	path := filepath.Join(folder, made.Name)
+	created := backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 1, Recipient: public + "\r\n"}), folder)
+	path := filepath.Join(folder, created.Name)
 	for name, file := range map[string]string{
 		"spaces":          " \n " + secret + " \r\n",
 		"byte order mark": "\ufeff" + secret,

@@ -105,14 +105,14 @@ func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) 
 // foundCorruptStream reports whether err was caused by newly detected corruption in the
 // source. The store then lists the stream as corrupt, so a retry omits it.
 func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
-	damaged, ok := errors.AsType[*store.DamagedError](err)
+	corruption, ok := errors.AsType[*store.DamagedError](err)
 	if !ok {
 		return false
 	}
 	if _, readBack := errors.AsType[*UnreadableError](err); !readBack {
 		return true // reported by the store itself
 	}
-	v, err := m.Source.Verify(ctx, store.Verify{Only: damaged.Ref, Rest: m.Rest})
+	v, err := m.Source.Verify(ctx, store.Verify{Only: corruption.Ref, Rest: m.Rest})
 	return err == nil && !v.Sound()
 }
 

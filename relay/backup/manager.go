@@ -14,7 +14,7 @@ import (
 type Manager struct {
 	// Ended, if not nil, is called with the result of each backup that was not canceled.
 	// Set it before the first backup.
-	Ended func(made Kept, err error)
+	Ended func(created Kept, err error)
 
 	maker   Maker
 	log     *slog.Logger
@@ -176,14 +176,14 @@ func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) 
 	if chosen {
 		p.Folder, p.Own = path, false
 	}
-	made, err := mgr.create(ctx, p, chosen, func(done, total uint64) {
+	created, err := mgr.create(ctx, p, chosen, func(done, total uint64) {
 		mgr.setProgress(done, total)
 		if progress != nil {
 			progress(done, total)
 		}
 	})
-	mgr.finish(ctx, p, chosen, made, err)
-	return made, err
+	mgr.finish(ctx, p, chosen, created, err)
+	return created, err
 }
 
 // create prepares the folder if needed and writes one backup.
@@ -195,13 +195,13 @@ func (mgr *Manager) create(ctx context.Context, p Plan, prepare bool, progress P
 		}
 	}
 	startedAt := time.Now()
-	made, err := mgr.maker.backUp(ctx, f, p, progress)
+	created, err := mgr.maker.backUp(ctx, f, p, progress)
 	if err != nil {
 		return Kept{}, f.wrapAccess(err)
 	}
-	mgr.log.Info("backed up", "folder", p.Folder, "file", made.Name, "streams", made.Streams, "entries", made.Entries,
-		"bytes", made.Bytes, "encrypted", made.Encrypted, "took", time.Since(startedAt))
-	return made, nil
+	mgr.log.Info("backed up", "folder", p.Folder, "file", created.Name, "streams", created.Streams, "entries", created.Entries,
+		"bytes", created.Bytes, "encrypted", created.Encrypted, "took", time.Since(startedAt))
+	return created, nil
 }
 
 // progressInterval is the minimum time between progress notifications.
@@ -221,14 +221,14 @@ func (mgr *Manager) setProgress(done, total uint64) {
 }
 
 // finish prunes old backups, reloads the list and records the result.
-func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, made Kept, err error) {
+func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kept, err error) {
 	f := mgr.folder(p.Folder)
 	mgr.mu.Lock()
-	list := append(slices.Clone(mgr.kept), made) // fallback if the marker is unreadable
+	list := append(slices.Clone(mgr.kept), created) // fallback if the marker is unreadable
 	mgr.mu.Unlock()
 	if !chosen && err == nil {
 		// Older backups may contain streams that this one lacks.
-		if len(made.Lacking) == 0 {
+		if len(created.Lacking) == 0 {
 			if err := f.prune(p.Keep); err != nil {
 				mgr.log.Warn("pruning backups failed", "folder", p.Folder, "error", err)
 			}
@@ -241,7 +241,7 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, made Kept, 
 		mgr.log.Error("backup failed", "folder", p.Folder, "error", err)
 	}
 	if mgr.Ended != nil && (err == nil || ctx.Err() == nil) {
-		mgr.Ended(made, err)
+		mgr.Ended(created, err)
 	}
 	mgr.mu.Lock()
 	mgr.running = false

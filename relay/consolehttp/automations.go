@@ -104,8 +104,8 @@ func automationRoutes(c console.Automations) map[string]route {
 
 // Refusal codes of the automation routes.
 const (
-	codeMistaken = "mistaken" // the source text is invalid
-	codeDeclined = "declined" // the operation is not possible in the current state
+	codeInvalidSource = "mistaken" // the source text is invalid
+	codeDeclined      = "declined" // the operation is not possible in the current state
 )
 
 var errAutomationNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "not found"}
@@ -117,7 +117,7 @@ func toRefusal(err error) error {
 	}
 	if textErr, ok := errors.AsType[*console.TextError](err); ok {
 		return &Refusal{
-			Status: http.StatusUnprocessableEntity, Code: codeMistaken, Message: textErr.Error(), Mistakes: mapSlice(textErr.Mistakes, MistakeOf),
+			Status: http.StatusUnprocessableEntity, Code: codeInvalidSource, Message: textErr.Error(), Mistakes: mapSlice(textErr.Mistakes, MistakeOf),
 		}
 	}
 	if errors.Is(err, console.ErrNotFound) {
@@ -128,7 +128,7 @@ func toRefusal(err error) error {
 
 // restoreTextError converts a refusal of invalid source back to a *console.TextError.
 func restoreTextError(err error) error {
-	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == codeMistaken {
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == codeInvalidSource {
 		return &console.TextError{Mistakes: mapSliceOrNil(refusal.Mistakes, Mistake.Console)}
 	}
 	return err

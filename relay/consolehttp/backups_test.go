@@ -25,7 +25,7 @@ func (b fakeBackups) BackUp(_ context.Context, folder string, progress func(done
 
 // Backup status, folder, progress and result survive the round trip.
 func TestBackupRoundTrip(t *testing.T) {
-	want, made := filled[console.Backups](), filled[console.Backup]()
+	want, created := filled[console.Backups](), filled[console.Backup]()
 	received := make(chan struct{})
 	c := serveFake(t, fakeBackups{backups: want, backUp: func(folder string, progress func(done, total uint64)) (console.Backup, error) {
 		if folder != "/a b/ü" {
@@ -33,7 +33,7 @@ func TestBackupRoundTrip(t *testing.T) {
 		}
 		progress(3, 9)
 		<-received
-		return made, nil
+		return created, nil
 	}})
 	got, err := c.Backups(t.Context())
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -44,7 +44,7 @@ func TestBackupRoundTrip(t *testing.T) {
 			close(received)
 		}
 	})
-	if diff := cmp.Diff(made, b); diff != "" || err != nil {
+	if diff := cmp.Diff(created, b); diff != "" || err != nil {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 }

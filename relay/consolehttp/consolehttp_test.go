@@ -46,7 +46,7 @@ func start(t *testing.T) (*relay.Relay, string) {
 	return r, "http://" + l.Addr().String()
 }
 
-// client returns a client with the owner's token.
+// client returns a client with the owner token.
 func client(t *testing.T, r *relay.Relay, url string) *consolehttp.Client {
 	t.Helper()
 	c := consolehttp.NewClient(consolehttp.At(url, r.OwnerToken()))

@@ -137,7 +137,7 @@ func (c rulesReplayCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := relay.sendCommand(ctx, stream, replay, &result); err != nil {
 			return err
 		}
-		what := fmt.Sprintf("nothing fires up to %d", result.Progress.SilentThrough)
+		what := fmt.Sprintf("firing is suppressed through position %d", result.Progress.SilentThrough)
 		if c.Refire {
 			what = "matches fire again"
 		}

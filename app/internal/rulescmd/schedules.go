@@ -24,7 +24,7 @@ type Schedules struct {
 
 // Help returns the detailed help text.
 func (Schedules) Help() string {
-	return `A schedule publishes a "tick" event to its streams, at a fixed interval or by a cron expression in a time zone. To act on it, write a rule that matches {type: tick, schedule: NAME}.
+	return `A schedule publishes a "tick" event to its streams, at a fixed interval or by a cron expression in a time zone. To act on it, write a rule for "tick" events whose "schedule" field is the schedule's name.
 
 Examples:
 

@@ -14,7 +14,7 @@ import (
 
 // Ask recognizes a relay. For an invalid address, a closed port or another server it
 // suggests a fix.
-func TestAsk(t *testing.T) {
+func TestProbeAddress(t *testing.T) {
 	srv := startServer(t, config.File{})
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/health" || r.Host == "" {

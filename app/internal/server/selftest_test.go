@@ -15,22 +15,22 @@ import (
 // Each interface gets a check. Responses are checked only if a query was sent.
 func TestMulticastChecks(t *testing.T) {
 	for name, test := range map[string]struct {
-		trials []discovery.MulticastCheck
-		failed error
-		want   map[string]console.Outcome
+		results []discovery.MulticastCheck
+		failed  error
+		want    map[string]console.Outcome
 	}{
 		"no network": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
 		"port in use": {
-			trials: []discovery.MulticastCheck{{Interface: "eth0", Err: discovery.ErrPortTaken}},
-			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
+			results: []discovery.MulticastCheck{{Interface: "eth0", Err: discovery.ErrPortTaken}},
+			want:    map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
 		},
 		"one of two": {
-			trials: []discovery.MulticastCheck{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
-			want:   map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
+			results: []discovery.MulticastCheck{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
+			want:    map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
 		},
 	} {
 		got := make(map[string]console.Outcome)
-		for _, c := range multicastChecks(test.trials, test.failed) {
+		for _, c := range multicastChecks(test.results, test.failed) {
 			got[c.Title] = c.Outcome
 			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Todo == "") {
 				t.Errorf("%s: got %+v, want a detail, and advice only on failure", name, c)

@@ -165,9 +165,9 @@ func TestKillWithAutomations(t *testing.T) {
 			checkEffects(t, o, sent)
 			return
 		}
-		died, begun := make(chan struct{}), sent
+		died, sentBefore := make(chan struct{}), sent
 		for err := error(nil); err == nil; {
-			if sent == begun+5 { // some runs are now active and others queued
+			if sent == sentBefore+5 { // some runs are now active and others queued
 				time.AfterFunc(time.Duration(rand.IntN(500))*time.Millisecond, func() {
 					defer close(died)
 					o.kill()

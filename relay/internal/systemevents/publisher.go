@@ -273,7 +273,7 @@ func (p *Publisher) flushSpace(space string) (more bool, err error) {
 		return more, nil
 	}
 	err = p.publish(space, events)
-	if _, damaged := errors.AsType[*store.DamagedError](err); damaged {
+	if _, isCorrupt := errors.AsType[*store.DamagedError](err); isCorrupt {
 		return more, nil
 	}
 	if err != nil {

@@ -164,15 +164,15 @@ func TestFloodIsRateLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, reflex.StreamsCreated, reflex.StreamsMoved)
-		begun := time.Now()
+		start := time.Now()
 		for range 3 {
 			for i := range 4 * burst {
 				f.append(t, "default", fmt.Sprint("stream-", i))
 			}
 			time.Sleep(10*time.Second + time.Millisecond) // offset from the flushes
 		}
-		if limit := burst + int(time.Since(begun)/refillInterval) + 1; len(readEvents(t, f.Store, "default")) > limit {
-			t.Errorf("%d events in %v exceed the rate limit", len(readEvents(t, f.Store, "default")), time.Since(begun))
+		if limit := burst + int(time.Since(start)/refillInterval) + 1; len(readEvents(t, f.Store, "default")) > limit {
+			t.Errorf("%d events in %v exceed the rate limit", len(readEvents(t, f.Store, "default")), time.Since(start))
 		}
 		time.Sleep(time.Hour)
 		heads := make(map[string]uint64)

@@ -257,12 +257,12 @@ func divergedError(ref store.Ref, seq uint64) error {
 
 // toImportError converts an archive corruption error to a *console.ImportError.
 func toImportError(err error) error {
-	damaged, ok := errors.AsType[*archive.DamagedError](err)
+	corruption, ok := errors.AsType[*archive.DamagedError](err)
 	if !ok {
 		return err
 	}
 	return &console.ImportError{
-		Reason: damaged.Error(), Err: damaged,
+		Reason: corruption.Error(), Err: corruption,
 		Todo: "nothing was changed; export the stream again, or copy the file again",
 	}
 }

@@ -192,9 +192,9 @@ func withoutBatchEnd(t *testing.T, file []byte, seq uint64) []byte {
 		}
 		run := *record.Run
 		run.Wire = nil
-		for e, damage := range (store.Page{Wire: [][]byte{record.Run.Wire}}).All() {
+		for e, decodeErr := range (store.Page{Wire: [][]byte{record.Run.Wire}}).All() {
 			e.EndsBatch = e.EndsBatch && e.Seq != seq
-			run.Wire, err = e.Append(run.Wire), errors.Join(err, damage)
+			run.Wire, err = e.Append(run.Wire), errors.Join(err, decodeErr)
 		}
 		err = errors.Join(err, w.Run(run))
 	}

@@ -107,7 +107,7 @@ func TestAfterRestore(t *testing.T) {
 }
 
 // A restore classifies every stream and requires Force only if it discards data.
-func TestFates(t *testing.T) {
+func TestRestoreOutcomes(t *testing.T) {
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)
 	srv.Append(t, "notes", 1, []byte("one"))
@@ -181,7 +181,7 @@ func snapshot(t *testing.T, dir string) map[string]string {
 
 // Only an encrypted backup carries the relay's identity to another machine. Existing
 // settings are kept.
-func TestRestoreElsewhere(t *testing.T) {
+func TestRestoreToNewFolder(t *testing.T) {
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -139,9 +139,9 @@ func (d *currentData) classify(ctx context.Context, c comparison, s, current sto
 	}
 	// The backup is shorter. Check whether it is a prefix of the current stream.
 	at, err := d.reader.Record(ctx, s.Ref, s.Head)
-	_, damaged := errors.AsType[*store.DamagedError](err)
+	_, isCorrupt := errors.AsType[*store.DamagedError](err)
 	switch {
-	case damaged:
+	case isCorrupt:
 		return Truncated, nil // no link to compare with
 	case err != nil:
 		return "", err

@@ -361,15 +361,15 @@ func BenchmarkStoredRuns(b *testing.B) {
 			s := withRule(b)
 			const batchSize = 1000
 			for first := int64(1); first <= finished; first += batchSize {
-				begun, done := store.Reaction{Ref: named("events")}, store.Reaction{Ref: named("events")}
+				started, done := store.Reaction{Ref: named("events")}, store.Reaction{Ref: named("events")}
 				for n := first; n < first+batchSize; n++ {
 					run := newRun(fmt.Sprint("fir_", n), true)
 					run.ScopeKey = fmt.Sprint("[", n%batchSize, "]")
-					begun.NewRuns = append(begun.NewRuns, run)
+					started.NewRuns = append(started.NewRuns, run)
 					run.Status = store.Succeeded
 					done.Runs = append(done.Runs, store.RunChange{RuleRun: run, Was: 1})
 				}
-				react(b, s, begun)
+				react(b, s, started)
 				react(b, s, done)
 			}
 			react(b, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{newRun("fir_due", false)}})

@@ -214,7 +214,7 @@ func testRacingRuns(t *testing.T, open Open) {
 		id := fmt.Sprint(round)
 		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("a", id, 2)}})
 		var mu sync.Mutex
-		begun := 0
+		starts := 0
 		concurrently(func(int) {
 			_, err := s.React(t.Context(), store.Reaction{
 				Ref: ref, Facts: []store.Fact{automationEvent(ref, "begun "+id)},
@@ -223,12 +223,12 @@ func testRacingRuns(t *testing.T, open Open) {
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
-				begun++
+				starts++
 			} else {
 				wantError(t, err, &store.StaleError{Ref: ref, What: "run", Name: id})
 			}
 		})
-		equal(t, "successful starts", 1, begun)
+		equal(t, "successful starts", 1, starts)
 		s.setStatus(t, ref, id, store.Succeeded)
 	}
 	equal(t, "events", 13, len(s.envelopes(t, ref)))

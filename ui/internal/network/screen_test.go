@@ -114,7 +114,7 @@ func TestNotAnnounced(t *testing.T) {
 }
 
 // Many relays with long names must not widen the window.
-func TestCrowdedNetwork(t *testing.T) {
+func TestLargeNetwork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("lays out hundreds of long labels")
 	}

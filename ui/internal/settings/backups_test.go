@@ -179,10 +179,10 @@ func TestBackupLabels(t *testing.T) {
 
 func TestManyBackups(t *testing.T) {
 	s, v := openBackups(t)
-	state := console.Backups{Failed: "No backup could be made: the share is away."}
+	state := console.Backups{Failed: "Backup failed: the share is not mounted."}
 	for i := range maxListedBackups + 2 {
 		state.Kept = append(state.Kept, console.Backup{Made: s.Now.Add(-time.Duration(i) * format.Day), Streams: 1})
 	}
 	v.show(state, s.Values.BackupValues)
-	uitest.WantText(t, v.content, "and 2 older backups", "the share is away.")
+	uitest.WantText(t, v.content, "and 2 older backups", "the share is not mounted.")
 }

@@ -10,14 +10,14 @@ import (
 
 func TestVerifySummary(t *testing.T) {
 	notes := console.StreamRef{Space: "default", Name: "notes"}
-	damage := []console.Damage{{StreamRef: notes, Position: 7, Reason: "link mismatch"}}
+	corrupt := []console.Damage{{StreamRef: notes, Position: 7, Reason: "link mismatch"}}
 	for want, test := range map[string]struct {
 		v    console.Verification
 		only console.StreamRef
 	}{
-		"Corrupt at position 7: link mismatch.": {console.Verification{Damaged: damage}, notes},
+		"Corrupt at position 7: link mismatch.": {console.Verification{Damaged: corrupt}, notes},
 		"1 stream is corrupt and marked in the stream list. Nothing was changed. Copy the data folder, then restore a backup.": {
-			v: console.Verification{Damaged: damage},
+			v: console.Verification{Damaged: corrupt},
 		},
 		"The index is wrong. Nothing was changed. Copy the data folder, then restore a backup.": {
 			v: console.Verification{Faults: []string{"The index is wrong."}},

@@ -13,8 +13,8 @@ import (
 func TestContrast(t *testing.T) {
 	backgrounds := []fyne.ThemeColorName{theme.ColorNameBackground, ColorSurface}
 	for _, pair := range []struct {
-		text    fyne.ThemeColorName
-		grounds []fyne.ThemeColorName
+		text        fyne.ThemeColorName
+		backgrounds []fyne.ThemeColorName
 	}{
 		{theme.ColorNameForeground, append(backgrounds, ColorTint, theme.ColorNameButton, theme.ColorNameInputBackground, theme.ColorNameOverlayBackground)},
 		{ColorMuted, append(backgrounds, ColorTint)},
@@ -26,7 +26,7 @@ func TestContrast(t *testing.T) {
 		{theme.ColorNameForegroundOnPrimary, []fyne.ThemeColorName{theme.ColorNamePrimary}},
 		{theme.ColorNameForegroundOnError, []fyne.ThemeColorName{theme.ColorNameError}},
 	} {
-		for _, background := range pair.grounds {
+		for _, background := range pair.backgrounds {
 			for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
 				th := Theme{}
 				got := contrast(th.Color(pair.text, variant), th.Color(background, variant))
