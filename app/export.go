@@ -32,7 +32,7 @@ type exportCommand struct {
 
 // Help returns the detailed help text.
 func (exportCommand) Help() string {
-	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps and writers. The file is read back and verified. Use "hearth import" to load it into another relay. Sealed entries stay sealed.
+	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps and writers. The file is read back and verified. Use "hearth import" to load it into another relay. Encrypted entries stay encrypted.
 
 Examples:
 

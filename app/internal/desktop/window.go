@@ -56,7 +56,7 @@ func (sess *session) show(ctx context.Context, version string, hidden bool) erro
 func (sess *session) forceExit(closed <-chan struct{}) {
 	const (
 		closeTimeout = 3 * time.Second  // until the relay stops without the window
-		killTimeout  = 10 * time.Second // a window that is still starting on a busy computer
+		killTimeout  = 10 * time.Second // a window that is still starting on a busy machine
 	)
 	select {
 	case <-closed:

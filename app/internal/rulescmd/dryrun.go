@@ -163,7 +163,7 @@ func formatPositions(list []uint64) string {
 type rulesExplainCommand struct {
 	automationFlags
 	Name string `arg:"" help:"Rule name."`
-	Seq  uint64 `arg:"" help:"The position of the event in its stream."`
+	Seq  uint64 `arg:"" help:"Position of the event in its stream."`
 	JSON bool   `help:"Print JSON."`
 }
 
