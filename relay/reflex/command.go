@@ -64,7 +64,7 @@ func (s *Service) operate(ctx context.Context, c Caller, command store.Command, 
 	case ReplayRule, AcknowledgeDeadLetter:
 	case InstallRule, UpdateRule, ArchiveRule, PutSchedule, DropSchedule:
 		if !c.Owner {
-			return nil, nil, &Rejection{Type: Forbidden, Message: "only the relay's owner can change rules and schedules"}
+			return nil, nil, errRulesNeedOwner
 		}
 	default:
 		return nil, nil, fmt.Errorf("unsupported command type %T", payload)

@@ -33,7 +33,7 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete".
 
-A file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists. All files are validated first, and nothing is applied if one is invalid.
+A file is YAML or JSON. It holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists. All files are applied in one transaction: if a definition is invalid or a limit is exceeded, nothing changes.
 
 A rule whose condition or scope changed restarts at the end of its streams. An absence rule keeps counting from the last matching event.
 
@@ -61,7 +61,8 @@ type planStep struct {
 	Version uint64   `json:"version,omitempty"` // rules only
 	Summary string   `json:"summary"`           // the definition in words
 
-	apply func(ctx context.Context, r *client) error
+	def  *definition
+	text json.RawMessage // the definition to send; nil if unchanged
 }
 
 // Run applies the definitions in the files.
@@ -80,13 +81,8 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		if !c.DryRun {
-			for i, a := range plan {
-				if a.apply == nil {
-					continue
-				}
-				if err := a.apply(ctx, relay); err != nil {
-					return errors.Join(c.printPlan(out, plan[:i]), all[i].rejectionError(err))
-				}
+			if err := relay.commit(ctx, plan); err != nil {
+				return err
 			}
 		}
 		return c.printPlan(out, plan)
@@ -98,6 +94,9 @@ func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error)
 	known, err := r.existing(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if err := all.checkCapacity(known); err != nil {
+		return nil, terminal.WithHint(err, "nothing was changed")
 	}
 	plan := make([]*planStep, len(all))
 	var errs terminal.ErrorList
@@ -167,7 +166,7 @@ func (def *definition) resolveStreams(before json.RawMessage) error {
 
 // compare returns the step that replaces before, which is nil for a new definition.
 func (def *definition) compare(before json.RawMessage) (*planStep, error) {
-	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged, Summary: def.summary()}
+	step := &planStep{Kind: def.kind(), Name: def.name, Action: unchanged, Summary: def.summary(), def: def}
 	text, err := def.marshal()
 	if err != nil || bytes.Equal(text, before) {
 		return step, err
@@ -180,20 +179,8 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 			return nil, err
 		}
 	}
-	if def.Schedule {
-		step.apply = func(ctx context.Context, r *client) error {
-			put := reflex.PutSchedule{Type: "put_schedule", Schedule: text}
-			return r.sendCommand(ctx, def.schedule.Streams[0], put, new(reflex.ScheduleOutcome))
-		}
-		return step, nil
-	}
-	if before == nil {
-		step.apply = func(ctx context.Context, r *client) error {
-			var result reflex.RuleVersionOutcome
-			err := r.sendCommand(ctx, def.rule.Streams[0], reflex.InstallRule{Type: "install_rule", Rule: text}, &result)
-			step.Version = result.Version
-			return err
-		}
+	step.text = text
+	if def.Schedule || before == nil {
 		return step, nil
 	}
 	old, err := rules.Parse(before)
@@ -201,11 +188,6 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 		return nil, err
 	}
 	step.Reset = old.Definition() != def.rule.Definition()
-	step.apply = func(ctx context.Context, r *client) error {
-		result, err := r.update(ctx, def.rule, 0)
-		step.Version = result.Version
-		return err
-	}
 	return step, nil
 }
 

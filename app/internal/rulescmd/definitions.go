@@ -86,7 +86,7 @@ func (f clientFlags) loadDefinitions(files []string, stream string) (definitions
 }
 
 // readDefinitions parses and validates files. stream, if set, is the default for
-// definitions without streams. All validation errors are returned together.
+// definitions without streams. It collects as many errors as are printed.
 func readDefinitions(files []string, stream string, checker *actions.Set) (all definitions, err error) {
 	var errs terminal.ErrorList
 	for _, file := range files {
@@ -102,9 +102,15 @@ func readDefinitions(files []string, stream string, checker *actions.Set) (all d
 			errs = append(errs, fileError{file, bad.Line, errors.New(bad.Msg)})
 		}
 		for _, d := range drafts {
-			def := &definition{Draft: d, file: file}
-			errs = append(errs, def.parse(stream, checker)...)
-			all = append(all, def)
+			all = append(all, &definition{Draft: d, file: file})
+		}
+		if err := all.checkCapacity(nil); err != nil {
+			return nil, append(errs, err)
+		}
+	}
+	for _, def := range all {
+		if errs = append(errs, def.parse(stream, checker)...); len(errs) > terminal.MaxErrors {
+			return nil, append(errs[:terminal.MaxErrors-1], errors.New("too many errors"))
 		}
 	}
 	errs = append(errs, all.duplicates()...)

@@ -52,15 +52,15 @@ func (e *PrintedError) Unwrap() error { return e.Err }
 // ErrorList is a non-empty list of errors, printed one per line.
 type ErrorList []error
 
-// maxErrors limits the errors printed to what a user can fix in one pass.
-const maxErrors = 20
+// MaxErrors limits the errors printed to what a user can fix in one pass.
+const MaxErrors = 20
 
 func (l ErrorList) Error() string {
 	var lines []string
-	for _, err := range l[:min(len(l), maxErrors)] {
+	for _, err := range l[:min(len(l), MaxErrors)] {
 		lines = append(lines, err.Error())
 	}
-	if more := len(l) - maxErrors; more > 0 {
+	if more := len(l) - MaxErrors; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(lines, "\n        ")

@@ -14,7 +14,7 @@ import (
 // request is a rule, schedule or dead-letter command in progress.
 type request struct {
 	*Engine
-	store.Ref // the stream that received the command
+	store.Ref // the stream that received the command; only the space for Apply
 	actor     reflex.Actor
 	command   *store.Command
 }
@@ -127,6 +127,9 @@ func invalidSpec(invalid *rules.InvalidError) error {
 // If strict is set, existing opaque streams are errors.
 func (o *request) resolveStreams(ctx context.Context, streams []string, strict bool) (unique []string, invalid []rules.FieldError) {
 	if streams == nil {
+		if o.Name == "" {
+			return nil, []rules.FieldError{{Loc: []string{"streams"}, Msg: "required field is missing", Type: "missing"}}
+		}
 		streams = []string{o.Name}
 	}
 	for i, name := range streams {

@@ -21,6 +21,7 @@ const (
 // proposal is a validated rule that is ready to be stored.
 type proposal struct {
 	name       string
+	stream     string // the first of its streams
 	warning    string
 	spec       []byte
 	provenance []byte
@@ -29,7 +30,7 @@ type proposal struct {
 
 // install adds a new rule or reinstalls an archived one.
 func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome, earlier []byte, err error) {
-	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, true)
+	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, func(string) bool { return true })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -46,7 +47,7 @@ func (o *request) install(ctx context.Context, cmd reflex.InstallRule) (outcome,
 
 // update adds a version to an installed rule.
 func (o *request) update(ctx context.Context, cmd reflex.UpdateRule) (outcome, earlier []byte, err error) {
-	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, false)
+	p, err := o.parseRule(ctx, cmd.Rule, cmd.Provenance, func(string) bool { return false })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -166,13 +167,13 @@ func (o *request) countUnfinished(ctx context.Context, rule string) (runs uint64
 // parseRule validates a submitted rule. The error is a *reflex.Rejection that lists all
 // problems. An update that disables the rule skips the action and stream kind checks, so
 // that disabling always works.
-func (o *request) parseRule(ctx context.Context, text, provenance []byte, install bool) (*proposal, error) {
+func (o *request) parseRule(ctx context.Context, text, provenance []byte, isNew func(name string) bool) (*proposal, error) {
 	r, err := rules.Parse(text)
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
 		return nil, invalidSpec(invalid)
 	}
 	var invalid []rules.FieldError
-	strict := r.Enabled || install
+	strict := r.Enabled || isNew(r.Name)
 	r.Streams, invalid = o.resolveStreams(ctx, r.Streams, strict)
 	if o.actions != nil && strict {
 		if err := o.actions.Check(r.Then); err != nil {
@@ -189,6 +190,7 @@ func (o *request) parseRule(ctx context.Context, text, provenance []byte, instal
 	if len(invalid) > 0 {
 		return nil, invalidSpec(&rules.InvalidError{What: "rule", Errors: invalid})
 	}
+	p.stream = r.Streams[0]
 	if p.event.Spec, err = rawMembers(p.spec); err != nil {
 		return nil, err
 	}

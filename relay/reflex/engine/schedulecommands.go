@@ -13,9 +13,18 @@ import (
 
 // putSchedule creates or updates a schedule.
 func (o *request) putSchedule(ctx context.Context, cmd reflex.PutSchedule) (outcome, earlier []byte, err error) {
-	s, err := rules.ParseSchedule(cmd.Schedule)
+	s, spec, err := o.parseSchedule(ctx, cmd.Schedule)
+	if err != nil {
+		return nil, nil, err
+	}
+	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec}, firstWarning(s.Warnings))
+}
+
+// parseSchedule validates a submitted schedule and returns it with its stored form.
+func (o *request) parseSchedule(ctx context.Context, text []byte) (rules.Schedule, []byte, error) {
+	s, err := rules.ParseSchedule(text)
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
-		return nil, nil, invalidSpec(invalid)
+		return s, nil, invalidSpec(invalid)
 	}
 	var invalid []rules.FieldError
 	s.Streams, invalid = o.resolveStreams(ctx, s.Streams, true)
@@ -26,15 +35,15 @@ func (o *request) putSchedule(ctx context.Context, cmd reflex.PutSchedule) (outc
 	}
 	spec, err := s.MarshalJSON()
 	if err != nil {
-		return nil, nil, err
+		return s, nil, err
 	}
 	if len(spec) > store.MaxSpec {
 		invalid = append(invalid, rules.FieldError{Msg: fmt.Sprintf("schedule exceeds %d bytes", store.MaxSpec), Type: "too_long"})
 	}
 	if len(invalid) > 0 {
-		return nil, nil, invalidSpec(&rules.InvalidError{What: "schedule", Errors: invalid})
+		return s, nil, invalidSpec(&rules.InvalidError{What: "schedule", Errors: invalid})
 	}
-	return o.changeSchedule(ctx, store.ScheduleChange{Name: s.Name, Spec: spec}, firstWarning(s.Warnings))
+	return s, spec, nil
 }
 
 // dropSchedule deletes a schedule.

@@ -34,6 +34,7 @@ func FuzzHandler(f *testing.F) {
 		{"GET", "v1/streams/a/runs?status=pending&status=running&scope=%5B1%5D&before=7&held=true", "", ""},
 		{"GET", "v1/rules/r/history?limit=1", "", ""},
 		{"GET", "v1/streams/a/rules/r/explain?seq=1", "", ""},
+		{"POST", "v1/definitions", "application/json", `{"rules":[],"schedules":[{"name":"s","every":"1d","streams":["a"]}]}`},
 		{"POST", "v1/streams/a/rules/test", "application/json", `{"rule":{"name":"r","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"worker"}}}`},
 		{"POST", "v1/streams/a/runs/fir_1/checkpoint", "application/json", `{"epoch":1,"step":"s","state":[{"a":1e9}]}`},
 		{"POST", "v1/streams/a/claims", "application/json", `{"worker":"w","rules":["r"],"lease":1}`},

@@ -225,6 +225,8 @@ func TestOpenAPI(t *testing.T) {
 		{"POST", events, "kitchen", "", jsonHeader, `{"type":"tick"}`, 403},
 		{"POST", events, "kitchen", "", jsonHeader, `{"events":[{"event":{"type":"x"}}],"correlation_id":"none"}`, 404},
 		{"POST", events, "kitchen", "", jsonHeader, strings.Repeat(" ", 17<<20), 413},
+		{"POST", "/definitions", "", "", owner, `{"schedules":[{"name":"s","every":"1d","streams":["ticks"]}]}`, 200},
+		{"POST", "/definitions", "", "", jsonHeader, `{}`, 403},
 		{"POST", events, "kitchen", "", jsonHeaderWith("Authorization", "Bearer wrong"), `{"type":"kettle.off"}`, 401},
 		{"POST", events, "kitchen", "", jsonHeaderWith("Origin", "https://elsewhere.example"), `{"type":"kettle.off"}`, 403},
 		{"POST", events, "notes", "", jsonHeader, `{"type":"kettle.off"}`, 409},

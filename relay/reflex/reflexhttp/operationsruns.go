@@ -30,6 +30,14 @@ func ruleOperations() []Operation {
 	inspectRefusals := []reflex.RejectionType{reflex.NotFound, reflex.InvalidState}
 	return []Operation{
 		{
+			Method: http.MethodPost, Path: "/definitions", ID: "applyDefinitions",
+			Summary:     "Create or update rules and schedules",
+			Description: "Applies all definitions or none. Repeating the request changes nothing. Requires the owner token.",
+			Body:        []any{reflex.Definitions{}},
+			Answer:      Answer{Status: http.StatusOK, Description: "The outcomes.", Body: reflex.Applied{}},
+			Refusals:    []reflex.RejectionType{reflex.InvalidState, reflex.TooLarge, reflex.StorageFull},
+		},
+		{
 			Method: http.MethodGet, Path: "/rules", ID: "listRules",
 			Summary: "List installed rules",
 			Answer:  Answer{Status: http.StatusOK, Description: "The full rule definitions, sorted by name.", Body: []rules.Rule{}},

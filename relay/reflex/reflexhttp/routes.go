@@ -32,6 +32,7 @@ var routes = map[string]endpoint{
 	"POST /streams/{stream_id}/runs/{run_id}/complete":   {report(reflex.DecodeCompletion), Work},
 	"POST /streams/{stream_id}/runs/{run_id}/fail":       {report(reflex.DecodeBreakdown), Work},
 
+	"POST /definitions":         {(*request).applyDefinitions, Command},
 	"GET /rules":                {(*request).rules, Read},
 	"GET /rules/{name}":         {(*request).rule, Read},
 	"GET /rules/{name}/history": {(*request).ruleHistory, Read},

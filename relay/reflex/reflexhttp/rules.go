@@ -117,3 +117,21 @@ func (x *request) schedules() error {
 		return list, 0, err
 	})
 }
+
+// applyDefinitions creates or updates rules and schedules atomically.
+func (x *request) applyDefinitions() error {
+	body, err := x.body(maxBody)
+	if err != nil {
+		return err
+	}
+	defer body.Release()
+	definitions, err := reflex.DecodeDefinitions(body.Bytes)
+	if err != nil {
+		return err
+	}
+	applied, err := x.handler.options.Service.Apply(x.r.Context(), callerOf(x.client), definitions)
+	if err != nil {
+		return err
+	}
+	return x.respondLarge(applied)
+}

@@ -61,6 +61,9 @@ func Drafts(text []byte) ([]Draft, error) {
 			return nil, err
 		}
 	}
+	if len(values) > maxDrafts {
+		return nil, errTooManyDrafts
+	}
 	var drafts []Draft
 	for _, w := range values {
 		if drafts, err = collectDrafts(drafts, w); err != nil {
@@ -95,6 +98,9 @@ func collectDrafts(drafts []Draft, w sourceValue) ([]Draft, error) {
 	if !ok {
 		elements = []sourceValue{w}
 	}
+	if len(elements) > maxDrafts {
+		return nil, errTooManyDrafts
+	}
 	for _, w := range elements {
 		names, values := w.members()
 		if !slices.Contains(names, rulesKey) && !slices.Contains(names, schedulesKey) {
@@ -124,6 +130,9 @@ func collectDrafts(drafts []Draft, w sourceValue) ([]Draft, error) {
 }
 
 func appendDraft(drafts []Draft, w sourceValue, schedule bool) ([]Draft, error) {
+	if len(drafts) == maxDrafts {
+		return nil, errTooManyDrafts
+	}
 	text, err := w.json()
 	return append(drafts, Draft{JSON: text, Schedule: schedule, source: w}), err
 }
@@ -139,7 +148,7 @@ func jsonValues(text []byte) (values []sourceValue, ok bool) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(text))
 	for {
 		v, err := d.ReadValue()
-		if errors.Is(err, io.EOF) {
+		if errors.Is(err, io.EOF) || len(values) > maxDrafts {
 			return values, true
 		}
 		if err != nil {
@@ -167,11 +176,12 @@ func (v jsonValue) members() (names []string, values []sourceValue) {
 	return v.children()
 }
 
-// children returns the elements of a valid array or the members of a valid object.
+// children returns the elements of a valid array or the members of a valid object. It
+// stops once there are more than maxDrafts.
 func (v jsonValue) children() (names []string, values []sourceValue) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(v.text[v.from:v.to]))
 	begin, _ := d.ReadToken()
-	for d.PeekKind() != ']' && d.PeekKind() != '}' {
+	for d.PeekKind() != ']' && d.PeekKind() != '}' && len(values) <= maxDrafts {
 		if begin.Kind() == '{' {
 			name, _ := d.ReadToken()
 			names = append(names, name.String())
@@ -209,11 +219,14 @@ type yamlValue struct{ *yaml.Node }
 
 // yamlValues returns the non-empty documents of text.
 func yamlValues(text []byte) (values []sourceValue, err error) {
+	if hasOverlongList(text) {
+		return nil, errTooManyDrafts
+	}
 	dec := yaml.NewDecoder(bytes.NewReader(text))
 	for {
 		var document yaml.Node
 		switch err := dec.Decode(&document); {
-		case errors.Is(err, io.EOF):
+		case errors.Is(err, io.EOF), len(values) > maxDrafts:
 			return values, nil
 		case err != nil:
 			return nil, yamlSyntaxError(err, text)

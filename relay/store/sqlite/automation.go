@@ -32,6 +32,7 @@ type automationOp struct {
 	command [16]byte   // command key, if Command is set
 	events  *publishOp // nil if there are none
 	result  store.Reacted
+	batched bool // an automationBatchOp handles the time slice and the limits
 	wrote   bool // the last step wrote the update
 
 	// Loaded by checkPreconditions.
@@ -44,7 +45,7 @@ type automationOp struct {
 
 func (r *automationOp) ref() store.Ref { return r.Ref }
 
-func (r *automationOp) large() bool { return r.size > maxSmall }
+func (r *automationOp) large() bool { return r.size > maxSmall && !r.batched }
 
 func (r *automationOp) committed() bool { return r.wrote }
 

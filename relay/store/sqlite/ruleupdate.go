@@ -29,23 +29,23 @@ func (r *automationOp) checkRule(t *transaction) error {
 	case r.Rule.Version != newest+1:
 		return r.stale("rule", r.Rule.Name)
 	}
-	if archived && !r.Rule.Archived {
-		return r.checkRuleLimit(t)
+	if archived && !r.Rule.Archived && !r.batched {
+		return t.checkRuleLimit(r.Space, 1)
 	}
 	return nil
 }
 
-// checkRuleLimit checks that the space can take another rule. Rules are never deleted, so
+// checkRuleLimit checks that the space can take n more rules. Rules are never deleted, so
 // the highest key bounds their number and usually avoids the count.
-func (r *automationOp) checkRuleLimit(t *transaction) error {
+func (t *transaction) checkRuleLimit(space string, n int) error {
 	maxKey, inUse := 0, 0
 	_, err := bind(t.prep("SELECT coalesce(max(key), 0) FROM rule")).one(func(c *columns) { maxKey = int(c.int()) })
-	if err != nil || maxKey < store.MaxRules {
+	if err != nil || maxKey+n <= store.MaxRules {
 		return err
 	}
-	_, err = bind(t.prep(countRules)).text(r.Space).one(func(c *columns) { inUse = int(c.int()) })
-	if err == nil && inUse >= store.MaxRules {
-		err = &store.TooManyRulesError{Space: r.Space}
+	_, err = bind(t.prep(countRules)).text(space).one(func(c *columns) { inUse = int(c.int()) })
+	if err == nil && inUse+n > store.MaxRules {
+		err = &store.TooManyRulesError{Space: space}
 	}
 	return err
 }

@@ -44,15 +44,9 @@ func (r *automationOp) checkSchedule(t *transaction) error {
 	if key == 0 && len(c.Spec) == 0 {
 		return &store.UnknownScheduleError{Space: r.Space, Name: c.Name}
 	}
-	if key == 0 {
-		count := 0
-		_, err := bind(t.prep("SELECT count(*) FROM space p JOIN schedule s ON s.space = p.key WHERE p.name = ?")).text(r.Space).
-			one(func(c *columns) { count = int(c.int()) })
-		if err != nil {
+	if key == 0 && !r.batched {
+		if err := t.checkScheduleLimit(r.Space, 1); err != nil {
 			return err
-		}
-		if count >= store.MaxSchedules {
-			return &store.TooManySchedulesError{Space: r.Space}
 		}
 	}
 	if c.Tick.IsZero() {
@@ -63,6 +57,16 @@ func (r *automationOp) checkSchedule(t *transaction) error {
 		one(func(c *columns) { last = c.int() })
 	if err == nil && last != microseconds(c.Was) {
 		return r.stale("schedule", c.Name)
+	}
+	return err
+}
+
+// checkScheduleLimit checks that the space can take n more schedules.
+func (t *transaction) checkScheduleLimit(space string, n int) error {
+	_, err := bind(t.prep("SELECT count(*) FROM space p JOIN schedule s ON s.space = p.key WHERE p.name = ?")).text(space).
+		one(func(c *columns) { n += int(c.int()) })
+	if err == nil && n > store.MaxSchedules {
+		return &store.TooManySchedulesError{Space: space}
 	}
 	return err
 }

@@ -2,8 +2,6 @@ package sqlite
 
 import (
 	"time"
-
-	"hearth/relay/store"
 )
 
 const (
@@ -137,14 +135,14 @@ func pauseAfter(took time.Duration) time.Duration {
 // anySmall reports whether group has a small operation that is not queued behind a large
 // one on the same stream.
 func anySmall(group []*request) bool {
-	var blocked map[store.Ref]bool
+	var blocked blockedStreams
 	for _, r := range group {
 		switch {
 		case r.op.large():
 			if blocked == nil {
-				blocked = make(map[store.Ref]bool)
+				blocked = make(blockedStreams)
 			}
-			blocked[r.op.ref()] = true
+			blocked.add(r.op)
 		case !blocked[r.op.ref()]:
 			return true
 		}

@@ -55,10 +55,10 @@ func (t *transaction) run(group []*request) (err error) {
 func (t *transaction) apply(group []*request) (err error) {
 	defer recoverPrepareError(&err)
 	t.initReservations(group)
-	blocked := make(map[store.Ref]bool)
+	blocked := make(blockedStreams)
 	for _, r := range group {
 		r.stepped, r.finished, r.refused = false, false, nil
-		if blocked[r.op.ref()] {
+		if blocked.defers(r.op) {
 			continue
 		}
 		r.stepped = true
@@ -71,9 +71,7 @@ func (t *transaction) apply(group []*request) (err error) {
 		case finished:
 			r.finished = true
 		default:
-			// The operation continues in the next transaction. Block its stream to keep
-			// its entries contiguous.
-			blocked[r.op.ref()] = true
+			blocked.add(r.op) // it continues in the next transaction
 		}
 	}
 	for _, s := range t.streams {

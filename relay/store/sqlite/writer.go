@@ -246,14 +246,13 @@ func (w *writer) write(group []*request) (left []*request) {
 		return left
 	}
 	// One request may have caused the failure, so retry each separately.
-	busy := make(map[store.Ref]bool)
+	blocked := make(blockedStreams)
 	for _, r := range group {
-		if ref := r.op.ref(); !busy[ref] {
-			alone := w.write([]*request{r})
-			left = append(left, alone...)
-			busy[ref] = len(alone) > 0
-		} else {
+		if blocked.defers(r.op) {
 			left = append(left, r)
+		} else if alone := w.write([]*request{r}); len(alone) > 0 {
+			left = append(left, alone...)
+			blocked.add(r.op)
 		}
 	}
 	return left

@@ -1,0 +1,69 @@
+package rulescmd
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/relay/reflex"
+)
+
+// commit applies the changes of a plan atomically and records the new rule versions.
+func (r *client) commit(ctx context.Context, plan []*planStep) error {
+	var request reflex.Definitions
+	sent := make(map[[2]string]*planStep) // by list and index in the request
+	for _, step := range plan {
+		if step.text == nil {
+			continue
+		}
+		name, list := "rules", &request.Rules
+		if step.def.Schedule {
+			name, list = "schedules", &request.Schedules
+		}
+		sent[[2]string{name, strconv.Itoa(len(*list))}] = step
+		*list = append(*list, step.text)
+	}
+	body, err := reflex.PlainJSON(request)
+	if err != nil || len(sent) == 0 {
+		return err
+	}
+	var result reflex.Applied
+	err = r.Retry(ctx, func() error {
+		data, _, err := r.Do(ctx, http.MethodPost, "/definitions", body)
+		if err != nil {
+			return err
+		}
+		return remote.DecodeResponse(data, &result)
+	})
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok {
+		return terminal.WithHint(commitError(rejection, sent), "nothing was changed")
+	}
+	for i, outcome := range result.Rules {
+		if step := sent[[2]string{"rules", strconv.Itoa(i)}]; step != nil {
+			step.Version = outcome.Version
+		}
+	}
+	return err
+}
+
+// commitError maps a rejection to the lines of the definitions that caused it.
+func commitError(rejection *reflex.Rejection, sent map[[2]string]*planStep) error {
+	if rejection.Entity == "path" {
+		return errors.New("the running relay is older than this command: restart it")
+	}
+	var list terminal.ErrorList
+	for _, e := range rejection.Errors {
+		var element [2]string
+		n := copy(element[:], e.Loc)
+		if step := sent[element]; step != nil {
+			list = append(list, step.def.errorAt(e.Loc[n:], errors.New(e.Msg)))
+		}
+	}
+	if len(list) == 0 {
+		return automationError(rejection)
+	}
+	return list
+}

@@ -1,0 +1,74 @@
+package reflex
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+
+	"hearth/relay/store"
+)
+
+// Definitions holds rules and schedules to apply together. Each must list its streams.
+type Definitions struct {
+	Rules     []json.RawMessage `json:"rules,omitempty"`     // as in install_rule
+	Schedules []json.RawMessage `json:"schedules,omitempty"` // as in put_schedule
+}
+
+// Applied holds one outcome per definition, in request order.
+type Applied struct {
+	Rules     []RuleVersionOutcome `json:"rules"`
+	Schedules []ScheduleOutcome    `json:"schedules"`
+}
+
+// applier is an [Operator] that can apply many definitions at once.
+type applier interface {
+	Apply(ctx context.Context, c Caller, d Definitions) (Applied, error)
+}
+
+var errRulesNeedOwner = &Rejection{Type: Forbidden, Message: "only the relay's owner can change rules and schedules"}
+
+// Apply creates or updates all of the definitions, or none. Repeating it changes nothing.
+// The caller must be the owner.
+func (s *Service) Apply(ctx context.Context, c Caller, d Definitions) (Applied, error) {
+	if !c.Owner {
+		return Applied{}, errRulesNeedOwner
+	}
+	a, ok := s.automations.Rules.(applier)
+	if !ok {
+		return Applied{}, errAutomationDisabled
+	}
+	return a.Apply(ctx, c, d)
+}
+
+// DecodeDefinitions decodes Definitions and checks only their number and size. It
+// modifies body, and the result aliases it.
+func DecodeDefinitions(body []byte) (d Definitions, err error) {
+	err = decodeObject(body, optionalField("rules", objectsValue(&d.Rules, store.MaxRules)),
+		optionalField("schedules", objectsValue(&d.Schedules, store.MaxSchedules)))
+	return d, err
+}
+
+// objectsValue decodes a list of at most limit objects.
+func objectsValue(to *[]json.RawMessage, limit int) func(*decoder, string) {
+	return func(d *decoder, member string) {
+		d.enter(member, 0)
+		defer d.leave()
+		if d.Peek() != '[' {
+			d.Value()
+			d.fail(badList, "must be a list")
+			return
+		}
+		d.Open()
+		for d.More() {
+			if len(*to) == limit {
+				d.fail(tooManyItems, fmt.Sprintf("must list at most %d %s", limit, member))
+				d.SkipRest()
+				return
+			}
+			var object json.RawMessage
+			objectValue(&object)(d, strconv.Itoa(len(*to)))
+			*to = append(*to, object)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// batchStore is a [Store] that can commit several updates atomically.
+type batchStore interface {
+	ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error)
+}
+
+// applyPlan collects the updates and outcomes of one Apply call.
+type applyPlan struct {
+	request
+	stored  map[string]store.Rule // newest versions by name
+	seen    map[[2]string]bool    // by kind and name
+	updates []store.Reaction      // changed rules, then schedules
+	result  reflex.Applied
+}
+
+// Apply creates or updates rules and schedules in one transaction. It stops at the first
+// invalid definition. The caller must have authorized the change.
+func (e *Engine) Apply(ctx context.Context, c reflex.Caller, d reflex.Definitions) (reflex.Applied, error) {
+	batcher, ok := e.store.(batchStore)
+	if !ok {
+		return reflex.Applied{}, invalidState("the store cannot apply several definitions at once")
+	}
+	plan, err := e.planApply(ctx, c, d)
+	if err != nil {
+		return reflex.Applied{}, err
+	}
+	done, err := batcher.ReactAll(ctx, plan.updates)
+	if err != nil {
+		return reflex.Applied{}, err
+	}
+	for i := range plan.result.Rules {
+		if outcome := &plan.result.Rules[i]; !outcome.Duplicate {
+			outcome.Seq, done = done[0].First, done[1:]
+		}
+	}
+	if len(d.Rules) > 0 {
+		e.RulesChanged(c.Space)
+	}
+	if len(d.Schedules) > 0 {
+		e.ticker.wake()
+		e.onChanged(c.Space)
+	}
+	return plan.result, nil
+}
+
+func (e *Engine) planApply(ctx context.Context, c reflex.Caller, d reflex.Definitions) (*applyPlan, error) {
+	stored, _, err := e.store.Rules(ctx, c.Space)
+	if err != nil {
+		return nil, fmt.Errorf("reading rules: %w", err)
+	}
+	plan := &applyPlan{
+		request: request{Engine: e, Ref: store.Ref{Space: c.Space}, actor: c.Actor},
+		stored:  make(map[string]store.Rule, len(stored)),
+		seen:    make(map[[2]string]bool),
+		result:  reflex.Applied{Rules: []reflex.RuleVersionOutcome{}, Schedules: []reflex.ScheduleOutcome{}},
+	}
+	for _, r := range stored {
+		plan.stored[r.Name] = r
+	}
+	for i, text := range d.Rules {
+		if err := plan.addRule(ctx, text); err != nil {
+			return nil, inList(err, "rules", i)
+		}
+	}
+	for i, text := range d.Schedules {
+		if err := plan.addSchedule(ctx, text); err != nil {
+			return nil, inList(err, "schedules", i)
+		}
+	}
+	return plan, nil
+}
+
+func (plan *applyPlan) isNew(rule string) bool {
+	newest, ok := plan.stored[rule]
+	return !ok || newest.Archived
+}
+
+func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
+	p, err := plan.parseRule(ctx, text, nil, plan.isNew)
+	if err != nil {
+		return err
+	}
+	newest := plan.stored[p.name]
+	outcome := reflex.RuleVersionOutcome{
+		Type: "rule_version", Rule: p.name, Version: newest.Version, Warning: p.warning,
+		Duplicate: !newest.Archived && bytes.Equal(newest.Spec, p.spec),
+	}
+	if !outcome.Duplicate {
+		outcome.Version++
+		o := plan.request
+		o.Name = p.stream // receives the rule_installed event
+		rule, fact, err := o.nextVersion(p, newest)
+		if err != nil {
+			return err
+		}
+		rule.Space, rule.Name, rule.Version = o.Space, p.name, outcome.Version
+		if rule.Actor, err = o.actor.MarshalJSON(); err != nil {
+			return err
+		}
+		plan.updates = append(plan.updates, store.Reaction{Ref: o.Ref, Rule: rule, Facts: []store.Fact{fact}})
+	}
+	plan.result.Rules = append(plan.result.Rules, outcome)
+	return plan.checkUnique("rule", p.name)
+}
+
+func (plan *applyPlan) addSchedule(ctx context.Context, text []byte) error {
+	s, spec, err := plan.parseSchedule(ctx, text)
+	if err != nil {
+		return err
+	}
+	plan.updates = append(plan.updates, store.Reaction{
+		Ref: store.Ref{Space: plan.Space, Name: s.Streams[0]}, Schedule: &store.ScheduleChange{Name: s.Name, Spec: spec},
+	})
+	plan.result.Schedules = append(plan.result.Schedules, reflex.ScheduleOutcome{Type: "schedule", Schedule: s.Name, Warning: firstWarning(s.Warnings)})
+	return plan.checkUnique("schedule", s.Name)
+}
+
+func (plan *applyPlan) checkUnique(kind, name string) error {
+	key := [2]string{kind, name}
+	if plan.seen[key] {
+		return invalidSpec(&rules.InvalidError{What: kind, Errors: []rules.FieldError{
+			{Loc: []string{"name"}, Msg: fmt.Sprintf("%s %.100q is defined twice", kind, name), Type: "value_error"},
+		}})
+	}
+	plan.seen[key] = true
+	return nil
+}
+
+// inList moves the field errors of [invalidSpec] from the command to a list element.
+func inList(err error, list string, index int) error {
+	if r, ok := errors.AsType[*reflex.Rejection](err); ok && len(r.Errors) > 0 {
+		for _, e := range r.Errors {
+			copy(e.Loc, []string{list, strconv.Itoa(index)})
+		}
+		r.Message = r.Errors[0].Error()
+	}
+	return err
+}
