@@ -13,12 +13,15 @@ import (
 	"hearth/app/internal/remote"
 )
 
-// "hearth mcp" forwards tool calls to the relay and reconnects after a restart.
+// "hearth mcp" starts before the relay, forwards tool calls and reconnects after a restart.
 func TestMCP(t *testing.T) {
 	data := t.TempDir()
+	session := startAgent(t, headlessBinary(t), data, nil)
+	if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 20 {
+		t.Fatalf("without a relay: got %v, %v; want 20 tools", list, err)
+	}
 	stop := startRelay(t, data)
 	t.Cleanup(func() { stop() }) // stop is reassigned below
-	session := startAgent(t, headlessBinary(t), data, nil)
 	publish := func(number string) {
 		t.Helper()
 		result, err := session.CallTool(t.Context(), &mcp.CallToolParams{

@@ -28,6 +28,7 @@ type proxy struct {
 
 	mu            sync.Mutex
 	session       *mcp.ClientSession // nil when not connected to the relay
+	token         string             // owner token when the session was opened
 	subscriptions []string           // URIs the agent has subscribed to
 }
 
@@ -42,17 +43,21 @@ func Serve(ctx context.Context, relay *remote.Client, version string, in io.Read
 func newProxy(relay *remote.Client, version string) *proxy {
 	p := &proxy{relay: relay, version: version}
 	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: version}, &mcp.ServerOptions{
-		Instructions:              reflexmcp.Instructions,
+		Instructions:              reflexmcp.ServerInstructions,
 		SupportedProtocolVersions: protocolVersions(),
 		Capabilities:              &mcp.ServerCapabilities{Tools: new(mcp.ToolCapabilities), Resources: &mcp.ResourceCapabilities{Subscribe: true}},
 		SubscribeHandler:          p.subscribe,
 		UnsubscribeHandler:        p.unsubscribe,
 	})
-	p.server.AddReceivingMiddleware(p.receive)
+	tools, runs := reflexmcp.Catalog() // listing needs no relay
+	for _, tool := range tools {
+		p.server.AddTool(tool, p.callTool)
+	}
+	p.server.AddResourceTemplate(runs, p.readResource)
 	return p
 }
 
-// protocolVersions returns the session-based MCP versions, which the relay supports.
+// protocolVersions returns the session-based MCP versions, which subscriptions need.
 func protocolVersions() []string {
 	const withoutSessions = "2026-07-28" // versions are dates, so they sort as strings
 	return slices.DeleteFunc(mcp.SupportedProtocolVersions(), func(v string) bool { return v >= withoutSessions })
@@ -67,23 +72,16 @@ func (p *proxy) close() {
 	}
 }
 
-// receive is an [mcp.Middleware] that forwards tool and resource requests.
-func (p *proxy) receive(next mcp.MethodHandler) mcp.MethodHandler {
-	return func(ctx context.Context, method string, request mcp.Request) (mcp.Result, error) {
-		switch r := request.(type) {
-		case *mcp.ListToolsRequest:
-			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListTools(ctx, nil) })
-		case *mcp.CallToolRequest:
-			params := &mcp.CallToolParams{Name: r.Params.Name, Arguments: r.Params.Arguments}
-			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.CallTool(ctx, params) })
-		case *mcp.ListResourceTemplatesRequest:
-			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ListResourceTemplates(ctx, nil) })
-		case *mcp.ReadResourceRequest:
-			params := &mcp.ReadResourceParams{URI: r.Params.URI}
-			return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (mcp.Result, error) { return s.ReadResource(ctx, params) })
-		}
-		return next(ctx, method, request)
-	}
+func (p *proxy) callTool(ctx context.Context, r *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
+	return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (*mcp.CallToolResult, error) {
+		return s.CallTool(ctx, &mcp.CallToolParams{Name: r.Params.Name, Arguments: r.Params.Arguments})
+	})
+}
+
+func (p *proxy) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*mcp.ReadResourceResult, error) {
+	return forward(ctx, p, p.clientInfo(r), func(s *mcp.ClientSession) (*mcp.ReadResourceResult, error) {
+		return s.ReadResource(ctx, &mcp.ReadResourceParams{URI: r.Params.URI})
+	})
 }
 
 func (p *proxy) subscribe(ctx context.Context, r *mcp.SubscribeRequest) error {
@@ -116,12 +114,15 @@ func (p *proxy) clientInfo(r interface{ ClientInfo() *mcp.Implementation }) *mcp
 	return &mcp.Implementation{Name: "agent", Version: p.version}
 }
 
-// forward runs call on the relay session. A restarted relay rejects the old session
-// without running the request, so forward retries once on a new session.
+// forward runs call on the relay session. A request on a closed session fails
+// without running, so forward retries once on a new session.
 func forward[T any](ctx context.Context, p *proxy, client *mcp.Implementation, call func(*mcp.ClientSession) (T, error)) (T, error) {
 	for retried := false; ; retried = true {
 		var zero T
 		s, err := p.connect(ctx, client)
+		if _, unavailable := errors.AsType[*remote.UnavailableError](err); unavailable {
+			return zero, fmt.Errorf(`no relay is running on %s: start Hearth or run "hearth serve", then try again`, p.relay.Folder)
+		}
 		if err != nil {
 			return zero, fmt.Errorf("cannot reach the relay: %w", err)
 		}
@@ -141,14 +142,19 @@ func (p *proxy) connect(ctx context.Context, client *mcp.Implementation) (*mcp.C
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.session != nil {
-		return p.session, nil
+		if p.token == p.currentToken() {
+			return p.session, nil
+		}
+		_ = p.session.Close() // the relay restarted and lost the subscriptions
+		p.session = nil
 	}
 	c := mcp.NewClient(client, &mcp.ClientOptions{
 		ResourceUpdatedHandler: func(ctx context.Context, r *mcp.ResourceUpdatedNotificationRequest) {
 			_ = p.server.ResourceUpdated(ctx, r.Params) // the agent may have disconnected
 		},
 	})
-	s, err := c.Connect(ctx, &mcp.StreamableClientTransport{Endpoint: placeholderURL, HTTPClient: &http.Client{Transport: p}}, nil)
+	transport := &mcp.StreamableClientTransport{Endpoint: placeholderURL, HTTPClient: &http.Client{Transport: p}}
+	s, err := c.Connect(ctx, transport, &mcp.ClientSessionOptions{ProtocolVersion: slices.Max(protocolVersions())})
 	if err != nil {
 		return nil, err
 	}
@@ -158,8 +164,16 @@ func (p *proxy) connect(ctx context.Context, client *mcp.Implementation) (*mcp.C
 			_ = p.server.ResourceUpdated(ctx, &mcp.ResourceUpdatedNotificationParams{URI: uri})
 		}
 	}
-	p.session = s
+	p.session, p.token = s, p.currentToken()
 	return s, nil
+}
+
+// currentToken returns the owner token, which changes with each start of the relay, or "".
+func (p *proxy) currentToken() string {
+	if run, _ := remote.ReadRunFile(p.relay.Folder); run != nil { // send reports errors
+		return run.Token
+	}
+	return ""
 }
 
 // drop discards a session that the relay no longer knows.

@@ -59,6 +59,11 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 			`start a relay with "hearth serve", or choose another data folder with --data`,
 		)
 	}
+	return f.NewClient(folder), client.Close()
+}
+
+// NewClient returns a client for the relay on folder, which need not be running yet.
+func (f Flags) NewClient(folder string) *Client {
 	return &Client{
 		Folder: folder, Space: f.Space,
 		HTTP: http.Client{
@@ -67,7 +72,7 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 		Stderr: os.Stderr,
-	}, client.Close()
+	}
 }
 
 // Client calls the events API of the relay on a data folder as its owner. It reads the

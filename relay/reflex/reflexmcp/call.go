@@ -1,6 +1,7 @@
 package reflexmcp
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -33,6 +34,7 @@ const (
 type call struct {
 	ctx    context.Context // ends with the request
 	client access.Client
+	agent  string     // the name in the session ID, if any
 	budget guard.Room // the client's memory budget for responses
 }
 
@@ -84,7 +86,7 @@ func (h *Handler) middleware(next mcp.MethodHandler) mcp.MethodHandler {
 		defer cancel()
 		defer context.AfterFunc(c.ctx, cancel)()
 		result, err = next(ctx, method, req)
-		if s, ok := req.GetSession().(*mcp.ServerSession); ok && err == nil && method == "initialize" {
+		if s, ok := req.GetSession().(*mcp.ServerSession); ok && err == nil && method == "initialize" && s.ID() != "" {
 			h.bind(c.client, s)
 		}
 		return result, err
@@ -104,8 +106,8 @@ func (h *Handler) recordError(ctx context.Context, record Call, cause error) *re
 
 // callerOf returns the agent's identity. An agent with a key is identified by it. Others
 // are identified by their client name and act on behalf of the owner or the local user.
-func callerOf(v access.Client, s *mcp.ServerSession) reflex.Caller {
-	name := "agent"
+func callerOf(from *call, s *mcp.ServerSession) reflex.Caller {
+	v, name := from.client, cmp.Or(from.agent, "agent")
 	if p := s.InitializeParams(); p != nil && p.ClientInfo != nil {
 		if clean := sanitizeName(p.ClientInfo.Name); clean != "" {
 			name = clean
@@ -152,7 +154,7 @@ func (h *Handler) toolHandler(t *tool) mcp.ToolHandler {
 		if err != nil {
 			return nil, err
 		}
-		a := &toolRequest{Handler: h, ctx: ctx, caller: callerOf(c.client, req.Session), arguments: req.Params.Arguments}
+		a := &toolRequest{Handler: h, ctx: ctx, caller: callerOf(c, req.Session), arguments: req.Params.Arguments}
 		if len(a.arguments) == 0 || string(a.arguments) == "null" {
 			a.arguments = json.RawMessage("{}")
 		}

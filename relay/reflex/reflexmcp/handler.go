@@ -63,12 +63,14 @@ type Handler struct {
 	options   Options
 	server    *mcp.Server
 	transport http.Handler
+	stateless http.Handler // serves requests that have no live session
 	watcher   *runWatcher
 	gate      *guard.Gate // tracks running requests
 
 	mu       sync.Mutex
 	opening  int // running requests that may create a session
 	sessions map[string]*session
+	closed   []string         // IDs of the sessions that were last deleted or evicted
 	calls    map[string]*call // by the value of callHeader
 	tasks    sync.WaitGroup   // background goroutines
 }
@@ -88,13 +90,18 @@ func New(o Options) *Handler {
 		h.server.AddTool(tools[i].describe(), h.toolHandler(&tools[i]))
 	}
 	h.server.AddResourceTemplate(runTemplate, h.readRun)
-	h.transport = mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return h.server }, &mcp.StreamableHTTPOptions{
+	h.transport, h.stateless = h.newTransport(false), h.newTransport(true)
+	return h
+}
+
+func (h *Handler) newTransport(stateless bool) http.Handler {
+	return mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return h.server }, &mcp.StreamableHTTPOptions{
+		Stateless:                  stateless,
 		JSONResponse:               true, // calls send no progress
 		SessionTimeout:             sessionTimeout,
 		MaxRequestBodyBytes:        maxBody,
 		DisableLocalhostProtection: true, // the guard checks the Host header
 	})
-	return h
 }
 
 // Close ends all calls and sessions. It waits for their goroutines until ctx ends.

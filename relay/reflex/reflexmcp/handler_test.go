@@ -40,6 +40,12 @@ func TestToolsAreDescribed(t *testing.T) {
 		if tool.Title == "" || tool.Description == "" || tool.Annotations == nil || tool.Annotations.DestructiveHint == nil {
 			t.Errorf("%s lacks a title, description or annotation: %+v", tool.Name, tool)
 		}
+		startsActions := slices.Contains([]string{
+			"publish_event", "install_rule", "update_rule", "replay_rule", "retry_run", "skip_run", "cancel_run", "put_schedule",
+		}, tool.Name)
+		if got := *tool.Annotations.OpenWorldHint; got != startsActions {
+			t.Errorf("%s: openWorldHint is %t, want %t", tool.Name, got, startsActions)
+		}
 		if !strings.Contains(string(page), "`"+tool.Name+"`") {
 			t.Errorf("docs/mcp.md does not mention %s", tool.Name)
 		}

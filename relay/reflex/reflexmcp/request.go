@@ -30,6 +30,7 @@ type request struct {
 	handler  *Handler
 	w        http.ResponseWriter
 	r        *http.Request
+	agent    string // the client's name, if known
 	response *responseWriter
 }
 
@@ -44,6 +45,8 @@ func (x *request) serve() error {
 		return errStopping
 	}
 	defer x.handler.gate.Leave()
+	x.r = x.r.Clone(x.r.Context()) // the headers are modified
+	x.agent = cutAgent(x.r.Header)
 	s, done, err := x.handler.admit(v, x.r)
 	if err != nil {
 		return err
@@ -53,6 +56,7 @@ func (x *request) serve() error {
 	defer cancel()
 	defer context.AfterFunc(x.handler.gate.Life(), cancel)()
 	r := x.r.WithContext(ctx)
+	transport := x.handler.transport
 	switch r.Method {
 	case http.MethodPost:
 		body, err := guard.ReadBody(x.w, r, x.handler.options.Bodies.Share(r), maxBody)
@@ -64,22 +68,28 @@ func (x *request) serve() error {
 		if err := checkBatch(body.Bytes); err != nil {
 			return err
 		}
+		if s == nil {
+			if transport, err = x.routeWithoutSession(body.Bytes); err != nil {
+				return err
+			}
+		}
 		r.Body = io.NopCloser(bytes.NewReader(body.Bytes))
-		id, done := x.handler.registerCall(&call{ctx: ctx, client: v, budget: x.handler.options.Sending.Share(r)})
+		id, done := x.handler.registerCall(&call{ctx: ctx, client: v, agent: x.agent, budget: x.handler.options.Sending.Share(r)})
 		defer done()
-		r.Header = r.Header.Clone()
 		r.Header.Set(callHeader, id)
 	case http.MethodGet:
 		x.w.Header().Set("X-Accel-Buffering", "no") // nginx would hold back the event stream
 		if s != nil {
 			x.handler.keepAlive(ctx, s)
+		} else if r.Header.Get(sessionHeader) != "" {
+			transport = http.HandlerFunc(serveIdleStream)
 		}
 	}
 	if x.w.Header().Get("Access-Control-Allow-Origin") != "" {
 		x.w.Header().Set("Access-Control-Expose-Headers", sessionHeader) // browser clients must read the session ID
 	}
-	x.response = &responseWriter{ResponseWriter: x.w, cancel: cancel}
-	x.handler.transport.ServeHTTP(x.response, r)
+	x.response = &responseWriter{ResponseWriter: x.w, agent: x.agent, cancel: cancel}
+	transport.ServeHTTP(x.response, r)
 	if !x.response.headerSent.Load() {
 		return v.Grant.Err() // the transport does not answer a cancelled request
 	}
@@ -112,19 +122,26 @@ func (x *request) handlePanic(err error) {
 // responseWriter applies the guard's write deadlines to the SDK's responses.
 type responseWriter struct {
 	http.ResponseWriter
+	agent      string
 	headerSent atomic.Bool
 	cancel     func() // cancels the request when a write fails
 }
 
+func (w *responseWriter) finishHeader() {
+	if !w.headerSent.Swap(true) {
+		addAgent(w.Header(), w.agent)
+	}
+}
+
 // WriteHeader implements [http.ResponseWriter].
 func (w *responseWriter) WriteHeader(status int) {
-	w.headerSent.Store(true)
+	w.finishHeader()
 	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements [http.ResponseWriter].
 func (w *responseWriter) Write(p []byte) (int, error) {
-	w.headerSent.Store(true)
+	w.finishHeader()
 	if err := guard.Send(w.ResponseWriter, p); err != nil {
 		w.cancel()
 		return 0, err

@@ -58,7 +58,7 @@ func (h *Handler) findRun(ctx context.Context, s *mcp.ServerSession, uri string)
 	if !ok || ref.space != c.client.Space {
 		return nil, ref, reflex.Run{}, mcp.ResourceNotFoundError(uri)
 	}
-	run, err := h.options.Service.Run(ctx, callerOf(c.client, s), ref.stream, ref.run, false)
+	run, err := h.options.Service.Run(ctx, callerOf(c, s), ref.stream, ref.run, false)
 	if err != nil {
 		if r := reflex.Reject(err); r.Type != reflex.NotFound && r.Type != reflex.ValidationFailed {
 			return nil, ref, run, h.recordError(ctx, Call{Tool: "resources/read", Stream: ref.stream}, err)

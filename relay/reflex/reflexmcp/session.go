@@ -3,6 +3,7 @@ package reflexmcp
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"hearth/relay/access"
@@ -15,7 +16,7 @@ const (
 	// sessionHeader names the session of a request (MCP 2025-11-25, "Session Management").
 	sessionHeader = "Mcp-Session-Id"
 
-	// sessionTimeout ends idle sessions. Clients start a new one automatically.
+	// sessionTimeout ends idle sessions. Later calls are served statelessly.
 	sessionTimeout = 30 * time.Minute
 
 	// pingInterval and pingTimeout apply to clients with an open event stream.
@@ -45,14 +46,21 @@ type session struct {
 }
 
 // admit returns the request's session, if any. If the request may create one, admit
-// reserves a slot until done is called.
+// reserves a slot until done is called. A session lost to a restart or timeout is nil
+// without an error.
 func (h *Handler) admit(v access.Client, r *http.Request) (s *session, done func(), err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	id := r.Header.Get(sessionHeader)
 	if id != "" {
-		if s = h.sessions[id]; s == nil || s.owner != ownerOf(v) {
+		s = h.sessions[id]
+		switch {
+		case s == nil && !slices.Contains(h.closed, id):
+			return nil, func() {}, nil
+		case s == nil || s.owner != ownerOf(v):
 			return nil, nil, errNoSession
+		case r.Method == http.MethodDelete:
+			h.markClosed(id)
 		}
 		s.used = h.options.Now()
 	}
@@ -100,6 +108,7 @@ func (h *Handler) bind(v access.Client, sdkSession *mcp.ServerSession) {
 	}
 	if count >= maxPerClient {
 		delete(h.sessions, oldest.ID())
+		h.markClosed(oldest.ID())
 		h.tasks.Go(func() { _ = oldest.Close() }) // the session ends even on error
 	}
 	h.sessions[s.ID()] = s
@@ -108,6 +117,13 @@ func (h *Handler) bind(v access.Client, sdkSession *mcp.ServerSession) {
 		_ = s.Wait()
 		h.unbind(s)
 	})
+}
+
+// markClosed makes later requests for a session fail. The caller must hold h.mu.
+func (h *Handler) markClosed(id string) {
+	if h.closed = append(h.closed, id); len(h.closed) > maxSessions {
+		h.closed = h.closed[1:]
+	}
 }
 
 // unbind removes an ended session and its subscriptions.

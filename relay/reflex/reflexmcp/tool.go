@@ -17,6 +17,7 @@ type tool struct {
 	title       string // for users
 	description string // for models
 	effect      effect
+	openWorld   bool  // installs, starts or unblocks actions, which can reach other hosts
 	input       []any // the arguments are the union of these structs' fields
 	output      any   // a value of the result type
 	serve       func(*toolRequest) (json.RawMessage, error)
@@ -31,14 +32,23 @@ type effect struct {
 
 // describe returns the tool's entry for tools/list.
 func (t *tool) describe() *mcp.Tool {
-	openWorld := false // tools only access this relay
 	return &mcp.Tool{
 		Name: t.name, Title: t.title, Description: t.description,
 		InputSchema: schemas[t.name].Input, OutputSchema: schemas[t.name].Output,
 		Annotations: &mcp.ToolAnnotations{
-			Title: t.title, ReadOnlyHint: t.effect.readOnly, DestructiveHint: &t.effect.destructive, IdempotentHint: t.effect.idempotent, OpenWorldHint: &openWorld,
+			Title: t.title, ReadOnlyHint: t.effect.readOnly, DestructiveHint: &t.effect.destructive, IdempotentHint: t.effect.idempotent, OpenWorldHint: new(t.openWorld),
 		},
 	}
+}
+
+// Catalog returns the tools and the resource template that every relay offers. The caller
+// must not modify them.
+func Catalog() ([]*mcp.Tool, *mcp.ResourceTemplate) {
+	list := make([]*mcp.Tool, len(tools))
+	for i := range tools {
+		list[i] = tools[i].describe()
+	}
+	return list, runTemplate
 }
 
 // Schemas holds a tool's input and output JSON Schemas.
@@ -91,7 +101,7 @@ var (
 // tools lists the contract's tools ("MCP") and Hearth's extensions.
 var tools = []tool{
 	{
-		name: "publish_event", title: "Publish an event", effect: additive,
+		name: "publish_event", title: "Publish an event", effect: additive, openWorld: true,
 		description: "Append an event to a stream, where subscribers and rules receive it. An event is a JSON object with a type, " +
 			`such as {"type":"door.opened","door":"front"}. Set id to make retries safe: each id is published once.`,
 		input: []any{Command{}, reflex.PublishCommand{}}, output: reflex.Published{}, serve: commandTool("publish"),
@@ -125,11 +135,11 @@ var tools = []tool{
 		input: []any{TestRule{}}, output: reflex.Rehearsal{}, serve: readTool(testRule),
 	},
 	{
-		name: "install_rule", title: "Install a rule", effect: idempotent, description: "Install a new rule. Requires the owner token. Check the rule with test_rule first.\n\n" + ruleSyntax,
+		name: "install_rule", title: "Install a rule", effect: idempotent, openWorld: true, description: "Install a new rule. Requires the owner token. Check the rule with test_rule first.\n\n" + ruleSyntax,
 		input: []any{Command{}, reflex.InstallRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("install_rule"),
 	},
 	{
-		name: "update_rule", title: "Update a rule", effect: destructive,
+		name: "update_rule", title: "Update a rule", effect: destructive, openWorld: true,
 		description: "Replace a rule with a new version. Send the full definition, as list_rules returns it. Requires the owner token. " +
 			`Set "enabled" to false to disable the rule. Changing the condition resets the rule's state; it then evaluates only new events.`,
 		input: []any{Command{}, reflex.UpdateRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("update_rule"),
@@ -140,7 +150,7 @@ var tools = []tool{
 		input:       []any{Command{}, reflex.ArchiveRule{}}, output: reflex.RuleVersionOutcome{}, serve: commandTool("archive_rule"),
 	},
 	{
-		name: "replay_rule", title: "Replay a rule", effect: destructiveRepeat,
+		name: "replay_rule", title: "Replay a rule", effect: destructiveRepeat, openWorld: true,
 		description: "Evaluate the events after a position again. Mode rebuild only recomputes the rule's state. " +
 			"Mode refire also fires the rule, which repeats its actions.",
 		input: []any{Command{}, reflex.ReplayRule{}}, output: reflex.RuleOutcome{}, serve: commandTool("replay_rule"),
@@ -156,17 +166,17 @@ var tools = []tool{
 		input:       []any{GetRun{}}, output: reflex.Run{}, serve: readTool(getRun),
 	},
 	{
-		name: "retry_run", title: "Retry a run", effect: destructiveRepeat,
+		name: "retry_run", title: "Retry a run", effect: destructiveRepeat, openWorld: true,
 		description: "Retry a run now, unless it has succeeded. A running attempt is stopped.",
 		input:       []any{Command{}, reflex.RetryRun{}}, output: reflex.RunOutcome{}, serve: commandTool("retry_run"),
 	},
 	{
-		name: "skip_run", title: "Skip a run", effect: destructive,
+		name: "skip_run", title: "Skip a run", effect: destructive, openWorld: true,
 		description: "Skip a waiting or dead-lettered run, so that later runs can proceed.",
 		input:       []any{Command{}, reflex.SkipRun{}}, output: reflex.RunOutcome{}, serve: commandTool("skip_run"),
 	},
 	{
-		name: "cancel_run", title: "Cancel a run", effect: destructive,
+		name: "cancel_run", title: "Cancel a run", effect: destructive, openWorld: true,
 		description: "Cancel a run, even if it is running.",
 		input:       []any{Command{}, reflex.CancelRun{}}, output: reflex.RunOutcome{}, serve: commandTool("cancel_run"),
 	},
@@ -187,7 +197,7 @@ var tools = []tool{
 		input:       []any{Names{}}, output: Schedules{}, serve: readTool(listSchedules),
 	},
 	{
-		name: "put_schedule", title: "Create or update a schedule", effect: destructive,
+		name: "put_schedule", title: "Create or update a schedule", effect: destructive, openWorld: true,
 		description: "Create a schedule, or update the one with the same name. Requires the owner token. " +
 			`Examples: {"name":"mornings","cron":"0 7 * * *","timezone":"Europe/Berlin"}, {"name":"hourly","every":"PT1H"}. ` +
 			`Each tick publishes {"type":"tick","schedule":"mornings","at":…} to the stream, where a rule can match it.`,

@@ -41,7 +41,7 @@ func (h *Handler) subscribe(ctx context.Context, req *mcp.SubscribeRequest) erro
 	if err != nil {
 		return err
 	}
-	if err := h.watcher.join(ctx, callerOf(c.client, req.Session), run, c.budget); err != nil {
+	if err := h.watcher.join(ctx, callerOf(c, req.Session), run, c.budget); err != nil {
 		return err
 	}
 	added, err := h.addSubscription(req.Session.ID(), run)
