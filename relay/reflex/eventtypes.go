@@ -15,7 +15,8 @@ import (
 type EventType struct {
 	Name      string          `json:"name"`
 	ChangedAt time.Time       `json:"changed_at"`
-	Schema    json.RawMessage `json:"schema"` // JSON Schema, draft 2020-12
+	Schema    json.RawMessage `json:"schema"`             // JSON Schema, draft 2020-12
+	Warnings  []string        `json:"warnings,omitempty"` // probable mistakes in the schema; only in the response to a PUT
 }
 
 // Types lists the event types that have a schema in the caller's space, sorted by name.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
@@ -79,8 +80,12 @@ func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := typeRequest(ctx, c.Flags, http.MethodPut, c.Name, schema, new(reflex.EventType)); err != nil {
+	var result reflex.EventType
+	if err := typeRequest(ctx, c.Flags, http.MethodPut, c.Name, schema, &result); err != nil {
 		return err
+	}
+	for _, warning := range result.Warnings {
+		fmt.Fprintln(os.Stderr, "warning:", terminal.Printable(warning))
 	}
 	_, err = fmt.Fprintf(out, "events of type %s are now validated\n", terminal.Printable(c.Name))
 	return err

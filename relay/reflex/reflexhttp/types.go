@@ -41,6 +41,9 @@ func (x *request) getType() error {
 	if err != nil {
 		return err
 	}
+	if x.r.Method == http.MethodPut {
+		t.Warnings = reflex.SchemaWarnings(t.Schema)
+	}
 	return x.respondLarge(t)
 }
 

@@ -93,7 +93,7 @@ func parseSchema(text []byte) (map[string]any, error) {
 	}
 	for _, part := range doc {
 		if hasID(part) {
-			return nil, errors.New("$id is allowed only at the top level")
+			return nil, errors.New(`$id is supported only at the top level: remove it and refer to "#/$defs/NAME" or an $anchor`)
 		}
 	}
 	return doc, nil
