@@ -34,7 +34,9 @@ Examples:
 
   hearth                  run the relay with its window
   hearth serve            run the relay for this machine only
+  hearth serve --share    run the relay for paired devices on the network
   hearth serve --open     run the relay for everyone on the network
+  hearth pair             show a code that connects another device
   hearth streams notes    show the stream "notes"
   hearth find             list relays on the network`
 
@@ -57,6 +59,8 @@ type commandLine struct {
 	Restore   restoreCommand     `cmd:"" help:"Restore a backup."`
 	Export    exportCommand      `cmd:"" help:"Export streams to a self-verifying file."`
 	Import    importCommand      `cmd:"" help:"Import streams from an exported file."`
+	Pair      pairCommand        `cmd:"" help:"Show a code that connects another device."`
+	CA        caCommand          `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
 	Find      findCommand        `cmd:"" help:"Find relays on the network."`
 	Version   versionCommand     `cmd:"" help:"Print the version."`
 }

@@ -65,7 +65,7 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 	for _, r := range relays {
 		list = append(list, foundJSONOf(r))
 	}
-	const empty = `No relays found. A relay is discoverable when it is open to the network: "hearth serve --open".`
+	const empty = `No relays found. A relay is discoverable when it is shared: "hearth serve --share".`
 	return terminal.PrintList(out, c.JSON, list, empty, "NAME\tADDRESS\tKEY\tID", printFound)
 }
 

@@ -82,9 +82,12 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 	if state.Running {
 		line("relay", "%s, running since %s (process %d)", terminal.Printable(o.Name), terminal.FormatTime(o.Started), state.PID)
 		line("addresses", "%s", strings.Join(o.URLs, " "))
-		if o.Open {
+		switch {
+		case o.Open:
 			line("network", "OPEN: anyone on it can read and write")
-		} else {
+		case o.Shared:
+			line("network", "shared: devices need a key and TLS")
+		default:
 			line("network", "closed: this machine only")
 		}
 		line("waiting", "%d", o.Waiting)

@@ -20,6 +20,7 @@ func (r *Relay) Devices() console.Devices { return r.keys }
 // SetShared sets whether network clients are admitted with a key over TLS.
 func (r *Relay) SetShared(shared bool) {
 	if r.shared.Swap(shared) != shared {
+		r.sharing.CancelIfDisabled()
 		r.hub.Nudge()
 	}
 }
@@ -38,6 +39,7 @@ func (r *Relay) SetOpen(open bool) {
 		r.openGrant.Load().End(&access.ForbiddenError{Reason: "this relay no longer accepts network clients without a key"})
 	}
 	r.open.Store(open)
+	r.sharing.CancelIfDisabled()
 	r.observer.ClearExposure()
 	r.hub.Nudge()
 }

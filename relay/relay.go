@@ -27,6 +27,7 @@ import (
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/keyring"
+	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
@@ -63,6 +64,10 @@ type Options struct {
 	// Quotas limits the entry bytes of the spaces that it names.
 	Quotas map[string]uint64
 
+	// TLSCert and TLSKey are the paths of a PEM certificate chain and its key, which are
+	// reloaded when they change. They serve all names but the relay's .local name.
+	TLSCert, TLSKey string
+
 	// Backups is the backup plan. Its folder defaults to [BackupFolder].
 	Backups backup.Plan
 
@@ -80,6 +85,8 @@ type Relay struct {
 	options        Options
 	lock           *flock.Flock
 	identity       access.Identity
+	certificates   *sharing.Certificates
+	sharing        *sharing.Service
 	token          string
 	store          *sqlite.Store
 	keys           *keyring.Keyring
@@ -149,9 +156,12 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile)); err != nil {
 		return nil, err
 	}
+	if r.certificates, err = sharing.OpenCertificates(dir, r.identity, o.TLSCert, o.TLSKey, o.Logger); err != nil {
+		return nil, err
+	}
 	requestGuard, err := guard.New(guard.Rules{
-		Hosts: o.Hosts, HostNames: o.HostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
-		OnNetwork: r.open.Load,
+		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
+		OnNetwork: r.onNetwork,
 	})
 	if err != nil {
 		return nil, err
@@ -165,6 +175,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, errors.Join(err, r.store.Close())
 	}
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
+	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
 	r.backups = newBackupManager(dir, r.store, r.ID(), o, r.hub.Nudge)
 	r.backups.Ended = r.systemEvents.ReportBackup

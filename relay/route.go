@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
@@ -56,7 +57,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	}
 	refuse := func(w http.ResponseWriter, req *http.Request, err error) {
 		switch {
-		case isAdmin(req):
+		case isAdmin(req), req.URL.Path == pairing.Path:
 			consolehttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
 		case isReflex(req), isMCP(req):
 			r.events.Refuse(w, req, err)
@@ -79,7 +80,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 			r.streams.ServeHTTP(w, req)
 		}
 	})
-	return requestGuard.Handler(auth.Handler(dispatch, refuse), refuse)
+	return requestGuard.Handler(r.sharing.Handler(auth.Handler(dispatch, refuse), refuse), refuse)
 }
 
 func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, consolehttp.Prefix) }

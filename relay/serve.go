@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 )
 
@@ -32,7 +33,7 @@ const (
 	drainTimeout = 3 * time.Second
 )
 
-// Serve accepts connections on l until l is closed or the relay shuts down, and then
+// Serve accepts HTTP and HTTPS on l until l is closed or the relay shuts down, and then
 // returns nil. It may be called concurrently for several listeners.
 func (r *Relay) Serve(l net.Listener) error {
 	server := &http.Server{
@@ -47,7 +48,7 @@ func (r *Relay) Serve(l net.Listener) error {
 		return l.Close()
 	}
 	defer r.untrackServer(l)
-	err := server.Serve(guard.Listener(l))
+	err := server.Serve(httpkit.OptionalTLS(guard.Listener(l), r.certificates.Config(), headerTimeout))
 	if errors.Is(err, net.ErrClosed) || errors.Is(err, http.ErrServerClosed) {
 		return nil
 	}

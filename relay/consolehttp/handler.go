@@ -49,6 +49,9 @@ func Handler(c console.Relay, authorize Authorize) http.Handler {
 	if a, ok := c.(console.Automations); ok {
 		maps.Copy(routes, automationRoutes(a))
 	}
+	if s, ok := c.(console.Sharing); ok {
+		maps.Copy(routes, sharingRoutes(s))
+	}
 	return &handler{authorize, httpkit.NewRouter(Prefix, routes)}
 }
 

@@ -12,6 +12,7 @@ type Values struct {
 	Name       Value[string]        `json:"name"`
 	Port       Value[int]           `json:"port"`
 	Open       Value[bool]          `json:"open"`
+	Share      Value[bool]          `json:"share,omitzero"`
 	Folder     Value[string]        `json:"folder"`
 	Interfaces Value[[]string]      `json:"interfaces"`
 	Advertise  Value[[]string]      `json:"advertise"`
@@ -44,6 +45,7 @@ func ValuesOf(v console.Values) Values {
 		Name: Value[string](v.Name), Port: Value[int](v.Port), Open: Value[bool](v.Open), Folder: Value[string](v.Folder),
 		Interfaces: Value[[]string](v.Interfaces), Advertise: Value[[]string](v.Advertise),
 		Login: Value[bool](v.Login), Tray: Value[bool](v.Tray), Theme: Value[console.Theme](v.Theme),
+		Share:        Value[bool](v.Share),
 		LogLevel:     Value[slog.Level](v.LogLevel),
 		Untold:       Value[[]console.Happening](v.Untold),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
@@ -56,6 +58,7 @@ func ValuesOf(v console.Values) Values {
 func (v Values) Console() console.Values {
 	return console.Values{
 		Name: console.Value[string](v.Name), Port: console.Value[int](v.Port), Open: console.Value[bool](v.Open),
+		Share:      console.Value[bool](v.Share),
 		Folder:     console.Value[string](v.Folder),
 		Untold:     console.Value[[]console.Happening](v.Untold),
 		Interfaces: console.Value[[]string](v.Interfaces), Advertise: console.Value[[]string](v.Advertise),
@@ -76,6 +79,7 @@ type Change struct {
 	Name       *string        `json:"name,omitempty"`
 	Port       *int           `json:"port,omitempty"`
 	Open       *bool          `json:"open,omitempty"`
+	Share      *bool          `json:"share,omitempty"`
 	Interfaces *[]string      `json:"interfaces,omitempty"`
 	Advertise  *[]string      `json:"advertise,omitempty"`
 	Login      *bool          `json:"login,omitempty"`
@@ -97,7 +101,7 @@ type Change struct {
 // ChangeOf converts c to its JSON form.
 func ChangeOf(c console.Change) Change {
 	return Change{
-		c.Name, c.Port, c.Open, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
+		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
 		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep,
 	}
 }
@@ -105,7 +109,7 @@ func ChangeOf(c console.Change) Change {
 // Console converts c to the console type.
 func (c Change) Console() console.Change {
 	return console.Change{
-		Name: c.Name, Port: c.Port, Open: c.Open, Interfaces: c.Interfaces, Advertise: c.Advertise, Untold: c.Untold,
+		Name: c.Name, Port: c.Port, Open: c.Open, Share: c.Share, Interfaces: c.Interfaces, Advertise: c.Advertise, Untold: c.Untold,
 		DesktopChange: console.DesktopChange{Login: c.Login, Tray: c.Tray, Theme: c.Theme, LogLevel: c.LogLevel},
 		RunChange:     console.RunChange{RunsKeepDays: c.RunsKeepDays, RunsKeep: c.RunsKeep},
 		BackupChange: console.BackupChange{

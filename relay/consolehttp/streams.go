@@ -15,6 +15,7 @@ type Overview struct {
 	Started  time.Time `json:"started,omitzero"`
 	URLs     []string  `json:"urls"`
 	Open     bool      `json:"open"`
+	Shared   bool      `json:"shared,omitempty"`
 	Waiting  int       `json:"waiting"`
 	Streams  int       `json:"streams"`
 	Entries  uint64    `json:"entries"`
@@ -34,7 +35,7 @@ func OverviewOf(o console.Overview) Overview {
 	o.URLs = nonNil(o.URLs)
 	return Overview{
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
-		Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
+		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
 	}
@@ -44,7 +45,7 @@ func OverviewOf(o console.Overview) Overview {
 func (o Overview) Console() console.Overview {
 	return console.Overview{
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: nilIfEmpty(o.URLs), Open: o.Open,
-		Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
+		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
 	}

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/netip"
 	"strings"
+
+	"hearth/internal/certs"
 )
 
 // checkHost refuses requests addressed to another host (RFC 9110, section 7.2). This
@@ -28,6 +30,9 @@ func (g *Guard) checkHost(r *http.Request) *RefusedError {
 func (g *Guard) allowsHost(r *http.Request, name string) bool {
 	if _, ok := g.hosts[name]; ok || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true
+	}
+	if name == certs.IdentityName { // no browser trusts the certificate for this name
+		return r.TLS != nil && r.TLS.ServerName == name
 	}
 	if addr, err := netip.ParseAddr(name); err == nil {
 		if addr.IsLoopback() || addr == localAddr(r) || g.local.hasAddr(addr) {

@@ -30,6 +30,7 @@ type File struct {
 	Name     *string
 	Port     *int
 	Open     *bool
+	Share    *bool
 	Tray     *bool
 	Theme    *console.Theme
 	LogLevel *slog.Level
@@ -42,6 +43,8 @@ type File struct {
 
 	// Advanced settings that the window does not show.
 	Hosts          []string
+	TLSCert        *string
+	TLSKey         *string
 	AllowedOrigins []string
 	TrustedProxies []netip.Prefix
 	RequireKeys    *bool
@@ -96,6 +99,7 @@ func readError(err error) error {
 func (f *File) fields() map[string]any {
 	return map[string]any{
 		"name": &f.Name, "port": &f.Port, "open": &f.Open,
+		"share": &f.Share, "tls_cert": &f.TLSCert, "tls_key": &f.TLSKey,
 		"interfaces": &f.Interfaces, "advertise_addresses": &f.Advertise,
 		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
 		"require_keys": &f.RequireKeys, "quotas": &f.Quotas,

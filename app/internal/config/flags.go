@@ -14,13 +14,16 @@ import (
 // neither by a flag nor by the environment.
 type RelayFlags struct {
 	FolderFlag
-	Listen           *ListenAddr `help:"Address to listen on (default: 127.0.0.1:${port}, with --open :${port})." placeholder:"HOST:PORT" env:"HEARTH_LISTEN"`
+	Listen           *ListenAddr `help:"Address to listen on (default: 127.0.0.1:${port}, with --share or --open :${port})." placeholder:"HOST:PORT" env:"HEARTH_LISTEN"`
 	Port             *uint16     `help:"Port to listen on (default: ${port}). Port 0 picks a free one." placeholder:"PORT" env:"HEARTH_PORT"`
+	Share            *bool       `help:"Share the relay on the network; devices need a key and TLS." negatable:"" env:"HEARTH_SHARE"`
 	Open             *bool       `help:"Let everyone on the network read and write without a key." negatable:"" env:"HEARTH_OPEN"`
 	Name             *string     `help:"Relay name shown on the network." placeholder:"NAME" env:"HEARTH_NAME"`
 	Interface        []string    `help:"Announce only on this interface, or exclude it with !NAME; repeatable (default: LAN interfaces)." placeholder:"NAME" env:"HEARTH_INTERFACES"`
 	AdvertiseAddress []string    `help:"Announce this address instead of the machine's own; repeatable." placeholder:"ADDR" env:"HEARTH_ADVERTISE_ADDRESSES"`
 	Host             []string    `help:"Also accept requests for this host name or address; repeatable." placeholder:"NAME" env:"HEARTH_HOSTS"`
+	TLSCert          string      `help:"PEM certificate for your own host name; reloaded when renewed." name:"tls-cert" type:"path" placeholder:"FILE" env:"HEARTH_TLS_CERT"`
+	TLSKey           string      `help:"PEM private key for --tls-cert." name:"tls-key" type:"path" placeholder:"FILE" env:"HEARTH_TLS_KEY"`
 	LogLevel         *slog.Level `help:"Minimum log level: debug, info (default), warn or error." placeholder:"LEVEL" env:"HEARTH_LOG_LEVEL"`
 }
 
@@ -46,6 +49,9 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 		Listen:     Override[ListenAddr]{f.Listen, originOf(command, "listen")},
 		port:       Override[int]{asInt(f.Port), originOf(command, "port")},
 		open:       Override[bool]{f.Open, originOf(command, "open")},
+		share:      Override[bool]{f.Share, originOf(command, "share")},
+		tlsCert:    f.TLSCert,
+		tlsKey:     f.TLSKey,
 		interfaces: listOverride(f.Interface, originOf(command, "interface")),
 		advertise:  listOverride(f.AdvertiseAddress, originOf(command, "advertise-address")),
 		hosts:      listOverride(f.Host, originOf(command, "host")),

@@ -70,21 +70,21 @@ func ListenerAddr(l net.Listener) ListenAddr {
 	return ListenAddr{a.Addr().Unmap(), a.Port()}
 }
 
-// checkListenAddr rejects a non-loopback address unless the relay is open to the network.
-func checkListenAddr(a ListenAddr, open bool) error {
-	if a.IsLoopback() || open {
+// checkListenAddr rejects a non-loopback address unless the relay is shared or open.
+func checkListenAddr(a ListenAddr, onNetwork bool) error {
+	if a.IsLoopback() || onNetwork {
 		return nil
 	}
 	return terminal.WithHint(
-		fmt.Errorf("%s is reachable from the network, but the relay is not open", a),
-		"add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, a.Port}.String(),
+		fmt.Errorf("%s is reachable from the network, but the relay is not open or shared", a),
+		"add --share to admit devices with a key, add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, a.Port}.String(),
 	)
 }
 
 // defaultListenAddr returns the address to use without --listen.
 func defaultListenAddr(v console.Values) ListenAddr {
 	a := ListenAddr{Port: uint16(v.Port.Value)}
-	if !v.Open.Value {
+	if !v.Open.Value && !v.Share.Value {
 		a.Addr = Loopback
 	}
 	return a

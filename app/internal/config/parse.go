@@ -128,14 +128,25 @@ func (f *File) decode(key string) (warnings []string, err error) {
 	case "automations":
 		return nil, f.Automations.Validate()
 	case "backup_folder":
-		if path, err := input.Path(text); err == nil {
-			*f.BackupFolder = path
-		}
-		if text != "" && !filepath.IsAbs(*f.BackupFolder) {
-			warnings = append(warnings, fmt.Sprintf("%q depends on the working directory: use an absolute path", text))
-		}
+		return expandPath(f.BackupFolder), nil
+	case "tls_cert":
+		return expandPath(f.TLSCert), nil
+	case "tls_key":
+		return expandPath(f.TLSKey), nil
 	}
-	return warnings, nil
+	return nil, nil
+}
+
+// expandPath expands a path setting in place and warns if it is relative.
+func expandPath(path *string) (warnings []string) {
+	text := *path
+	if expanded, err := input.Path(text); err == nil {
+		*path = expanded
+	}
+	if text != "" && !filepath.IsAbs(*path) {
+		return []string{fmt.Sprintf("%q depends on the working directory: use an absolute path", text)}
+	}
+	return nil
 }
 
 // unmarshal is [json.Unmarshal] with type errors in plain words. They never quote the

@@ -30,6 +30,9 @@ type Overrides struct {
 	Listen     Override[ListenAddr]
 	port       Override[int] // not combined with a listen address
 	open       Override[bool]
+	share      Override[bool]
+	tlsCert    string
+	tlsKey     string
 	interfaces Override[[]string]
 	advertise  Override[[]string]
 	hosts      Override[[]string]
@@ -45,6 +48,7 @@ func ForFolder(folder string) Overrides {
 // OverridesNetwork reports whether the name or any network setting is overridden.
 func (o Overrides) OverridesNetwork() bool {
 	return o.Name.Value != nil || o.Listen.Value != nil || o.port.Value != nil ||
+		o.share.Value != nil || o.tlsCert != "" || o.tlsKey != "" ||
 		o.open.Value != nil || o.interfaces.Value != nil || o.advertise.Value != nil || o.hosts.Value != nil
 }
 
@@ -74,7 +78,10 @@ func Load(o Overrides) (Settings, error) {
 	if err := checkHosts(s.Hosts()); err != nil {
 		return Settings{}, invalidSetting("hosts", o.hosts.Origin, o.Folder.Value, err)
 	}
-	return s, checkListenAddr(s.ListenAddr(), values.Open.Value)
+	if err := checkTLSFiles(s.TLSFiles()); err != nil {
+		return Settings{}, err
+	}
+	return s, checkListenAddr(s.ListenAddr(), values.Open.Value || values.Share.Value)
 }
 
 // Values returns every setting with its origin. A listen address fixes both the port and
@@ -84,6 +91,7 @@ func (s Settings) Values() console.Values {
 		Name:   resolve(s.Name, s.Saved.Name, defaultName()),
 		Port:   resolve(s.port, s.Saved.Port, DefaultPort),
 		Open:   resolve(s.open, s.Saved.Open, false),
+		Share:  resolve(s.share, s.Saved.Share, false),
 		Folder: s.Folder,
 
 		Interfaces: resolve(s.interfaces, s.Saved.Interfaces, nil),
@@ -98,11 +106,19 @@ func (s Settings) Values() console.Values {
 			LogLevel: resolve(s.level, s.Saved.LogLevel, slog.LevelInfo),
 		},
 	}
+	// Sharing promises that keys are required, so it overrides an open setting of lower
+	// precedence.
+	if v.Share.Value && v.Share.Fixed() && v.Open.Origin != console.OriginFlag && v.Open.Origin != v.Share.Origin {
+		v.Open = console.Value[bool]{Origin: v.Share.Origin}
+	}
 	if p := s.Listen; p.Value != nil {
 		v.Port = console.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
 		v.Open.Value = v.Open.Value && !p.Value.IsLoopback()
 		if !v.Open.Fixed() {
 			v.Open.Origin = p.Origin
+		}
+		if !v.Share.Fixed() {
+			v.Share.Origin = p.Origin
 		}
 	}
 	return v
@@ -138,6 +154,8 @@ func (s Settings) With(change console.Change) (Settings, error) {
 		return s, overriddenError("port", v.Port.Origin)
 	case change.Open != nil && v.Open.Fixed():
 		return s, overriddenError("network access", v.Open.Origin)
+	case change.Share != nil && v.Share.Fixed():
+		return s, overriddenError("sharing", v.Share.Origin)
 	case change.Interfaces != nil && v.Interfaces.Fixed():
 		return s, overriddenError("interface list", v.Interfaces.Origin)
 	case change.Advertise != nil && v.Advertise.Fixed():
@@ -160,6 +178,9 @@ func (s Settings) With(change console.Change) (Settings, error) {
 	}
 	if change.Open != nil {
 		s.Saved.Open = new(*change.Open)
+	}
+	if change.Share != nil {
+		s.Saved.Share = new(*change.Share)
 	}
 	if change.Interfaces != nil {
 		names := cleanList(*change.Interfaces)

@@ -86,6 +86,10 @@ func TestValues(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			test.want.Interfaces.Origin, test.want.Advertise.Origin, test.want.Untold.Origin = byDefault, byDefault, byDefault
+			test.want.Share.Origin = byDefault
+			if listen := test.overrides.Listen; listen.Value != nil {
+				test.want.Share.Origin = listen.Origin
+			}
 			test.want.Desktop = console.Desktop{
 				Tray:     console.Value[bool]{Origin: byDefault},
 				Theme:    console.Value[console.Theme]{Value: console.ThemeSystem, Origin: byDefault},

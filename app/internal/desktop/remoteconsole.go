@@ -99,7 +99,7 @@ func rejectUnusedFlags(command *kong.Context, run *remote.RunFile) error {
 			continue
 		}
 		switch p.Flag.Name {
-		case "listen", "port", "open", "name", "interface", "advertise-address", "host":
+		case "listen", "port", "share", "open", "tls-cert", "tls-key", "name", "interface", "advertise-address", "host":
 			unused = append(unused, "--"+p.Flag.Name)
 		}
 	}

@@ -19,6 +19,7 @@ const RunFileName = "run.json"
 type RunFile struct {
 	Name    string    `json:"name"`
 	Open    bool      `json:"open"` // open to the network
+	Shared  bool      `json:"shared,omitempty"`
 	URL     string    `json:"url"`  // loopback URL
 	URLs    []string  `json:"urls"` // all URLs
 	PID     int       `json:"pid"`

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 )
 
@@ -49,7 +48,11 @@ func (srv *Server) currentState() remote.RunFile {
 	r := srv.run
 	r.Name = srv.node.DisplayName(values.Name.Value)
 	r.Open = values.Open.Value && reachable(addrs)
-	r.URLs = clientURLs(addrs, values.Advertise.Value, config.DiscoveryOptions(values.Interfaces.Value))
+	r.Shared = values.Share.Value
+	r.URLs = srv.plainURLs()
+	if reachable(addrs) && srv.keyRequired() {
+		r.URLs = sharedURLs(srv.namedURL(), r.URLs)
+	}
 	if n := len(r.URLs); n > 0 {
 		r.URL = r.URLs[n-1]
 	}

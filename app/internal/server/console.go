@@ -14,7 +14,7 @@ func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	o, err := srv.Relay.Overview(ctx)
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
-	o.Name, o.Open = srv.run.Name, srv.run.Open
+	o.Name, o.Open, o.Shared = srv.run.Name, srv.run.Open, srv.run.Shared
 	o.URLs = slices.Clone(srv.run.URLs)
 	return o, err
 }

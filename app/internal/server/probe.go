@@ -15,6 +15,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 const (
@@ -24,6 +25,9 @@ const (
 	// maxAddressBytes limits a typed address: the longest host name (RFC 1035, section
 	// 2.3.4) plus scheme and port.
 	maxAddressBytes = 300
+
+	// maxHealthBytes limits the part of a response that is read. It fits a refusal.
+	maxHealthBytes = 1 << 10
 
 	// healthy is the /health response of a working relay. unhealthy is the prefix of the
 	// response of a degraded one.
@@ -47,7 +51,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	if probeErr != nil {
 		return console.Check{
 			Title: baseURL, Outcome: console.OutcomeBad, Detail: sentence(probeErr),
-			Todo: "Check that Hearth is running there and open to the network, that both machines are on the same network, and that no firewall blocks the connection.",
+			Todo: "Check that Hearth is running there and shared, that both machines are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}
 	return console.Check{
@@ -57,6 +61,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 }
 
 // parseAddress converts a typed address to a relay URL. Scheme and port are optional.
+// The result uses HTTP, which a relay also answers on its HTTPS port.
 func parseAddress(address string) (string, error) {
 	address = strings.TrimSpace(address)
 	invalid := fmt.Errorf("invalid relay address %.60q", address)
@@ -70,7 +75,7 @@ func parseAddress(address string) (string, error) {
 		address = "http://" + address
 	}
 	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "http" || u.User != nil || u.Hostname() == "" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.User != nil || u.Hostname() == "" {
 		return "", invalid
 	}
 	if u.Port() == "" {
@@ -99,8 +104,11 @@ func checkHealth(ctx context.Context, baseURL string) error {
 		return fmt.Errorf("no response: %w", errors.Unwrap(err))
 	}
 	defer response.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(response.Body, int64(len(unhealthy)))) // long enough for "ok" and a newline
-	if err == nil && string(body) == unhealthy {
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxHealthBytes))
+	if response.Header.Get("Content-Type") == protocol.MediaType && strings.Contains(string(body), string(protocol.HTTPSRequired)) {
+		return nil // a shared relay
+	}
+	if err == nil && strings.HasPrefix(string(body), unhealthy) {
 		return nil // degraded, but reachable
 	}
 	if response.StatusCode != http.StatusOK {

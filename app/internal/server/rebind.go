@@ -16,6 +16,9 @@ import (
 func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (string, error) {
 	before := srv.settings
 	prev, next := before.Values(), after.Values()
+	if err := srv.checkCA(ctx, next); err != nil {
+		return "", err
+	}
 	if to := after.ListenAddr(); to != before.ListenAddr() {
 		if to.Port == 0 && prev.Port == next.Port && len(srv.listeners) > 0 {
 			to.Port = config.ListenerAddr(srv.listeners[0]).Port // keep the port that clients already use
@@ -29,7 +32,12 @@ func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (str
 		}
 	}
 	srv.settings = after
+	srv.relay.SetName(next.Name.Value)
+	srv.relay.SetShared(next.Share.Value)
 	srv.relay.SetOpen(next.Open.Value)
+	if !onNetwork(next) {
+		srv.remote.closeAll()
+	}
 	if err := srv.publishState(); err != nil {
 		// The change succeeded; only the command line sees stale data.
 		srv.log.Warn("cannot update the run file", "error", err)
@@ -95,7 +103,11 @@ func (srv *Server) networkSummary(prev, next console.Values) string {
 	switch {
 	case next.Open.Value && !prev.Open.Value:
 		return "Everyone on this network can now reach the relay at " + url + "."
-	case prev.Open.Value && !next.Open.Value:
+	case next.Open.Value && next.Share.Value != prev.Share.Value:
+		return "The relay is still open: everyone on this network can use it without a key."
+	case next.Share.Value && !next.Open.Value && (prev.Open.Value || !prev.Share.Value):
+		return "Devices with a key can now reach the relay at " + url + "."
+	case onNetwork(prev) && !onNetwork(next):
 		return "Only this machine can now reach the relay, at " + url + "."
 	case next.Port != prev.Port:
 		return "The relay now listens on " + url + "."

@@ -30,13 +30,13 @@ const (
 // is closed to the network, that is the only result.
 func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	srv.mu.Lock()
-	isOpen, addrs := srv.run.Open, listenerAddrs(srv.listeners)
+	addrs := listenerAddrs(srv.listeners)
 	srv.mu.Unlock()
 	state := srv.node.Snapshot()
-	if !isOpen {
+	if !reachable(addrs) {
 		return []console.Check{{
 			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.Status.Quiet,
-			Todo: "Open the relay to the network in the settings, or start it with --open.",
+			Todo: "Turn on sharing in the settings, or start the relay with --share.",
 		}}, nil
 	}
 	port := addrs[0].Port
@@ -207,7 +207,7 @@ func firewallCheck(system string, port uint16, subnets []netip.Prefix, client st
 		}
 	default:
 		check.Detail = "No firewall was found on this machine, but no other device has connected yet."
-		check.Todo = "To check, open the relay's address followed by /health in a browser on another device. It should show “ok”."
+		check.Todo = "To check, choose Add device and scan the QR code with a phone."
 	}
 	return check
 }

@@ -33,6 +33,7 @@ type Server struct {
 	console.Archives
 	console.Automations
 	console.Devices
+	console.Sharing
 
 	relay      *relay.Relay
 	log        *slog.Logger
@@ -40,6 +41,7 @@ type Server struct {
 	login      *autostart.Manager
 	node       *mdns.Node
 	changes    *broadcast
+	remote     remoteConns
 	serveGroup sync.WaitGroup
 	watchGroup sync.WaitGroup
 	quit       chan struct{} // closed when shutdown starts
@@ -65,11 +67,12 @@ type Options struct {
 }
 
 // Start opens the relay, listens, writes the run file and announces the relay if it is
-// open to the network. The caller must close the server.
+// shared or open. The caller must close the server.
 func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	// Keep running if the reader of the log exits.
 	signal.Ignore(syscall.SIGPIPE)
 	values := s.Values()
+	cert, key := s.TLSFiles()
 	var n *mdns.Node // set before the relay serves requests
 	var resolver discovery.Resolver
 	automations := s.Saved.Automations.Options()
@@ -77,7 +80,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		return resolver.Lookup(ctx, host, config.DiscoveryOptions(values.Interfaces.Value))
 	}
 	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
-		Name: values.Name.Value, Version: o.Version, Logger: o.Logger,
+		Name: values.Name.Value, Version: o.Version, Logger: o.Logger, TLSCert: cert, TLSKey: key,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
 		RequireKeys: s.Saved.RequireKeys != nil && *s.Saved.RequireKeys, Quotas: s.Saved.Quotas,
@@ -92,6 +95,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		Archives:    r.Archives(),
 		Automations: r.Automations(),
 		Devices:     r.Devices(),
+		Sharing:     r.Sharing(),
 		relay:       r,
 		log:         o.Logger,
 		logs:        o.Logs,
@@ -108,11 +112,15 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	if err := remote.RemoveRunFile(s.Folder.Value); err != nil {
 		return nil, errors.Join(err, srv.Close())
 	}
+	if err := srv.checkCA(ctx, values); err != nil {
+		return nil, errors.Join(err, srv.Close())
+	}
 	listeners, err := listen(ctx, s.ListenAddr())
 	if err != nil {
 		return nil, errors.Join(err, srv.Close())
 	}
 	r.SetOpen(values.Open.Value)
+	r.SetShared(values.Share.Value)
 	r.SetAdminConsole(srv)
 	srv.serve(listeners)
 	if err := srv.publishState(); err != nil {
@@ -161,7 +169,7 @@ func (srv *Server) serve(listeners []net.Listener) {
 	srv.listeners = listeners
 	for _, l := range listeners {
 		srv.serveGroup.Go(func() {
-			if err := srv.relay.Serve(l); err != nil {
+			if err := srv.relay.Serve(srv.remote.track(l)); err != nil {
 				srv.fail(fmt.Errorf("stopped listening on %s: %w", config.ListenerAddr(l), err))
 			}
 		})
@@ -183,17 +191,18 @@ func (srv *Server) publishState() error {
 	addrs := listenerAddrs(srv.listeners)
 	values := srv.settings.Values()
 	switch {
-	case !values.Open.Value:
+	case !onNetwork(values):
 		srv.node.Withdraw("The relay is for this machine only.")
 	case !reachable(addrs):
 		srv.node.Withdraw("The relay listens on a loopback address only.")
 	default:
 		srv.node.Announce(mdns.Announcement{
 			Name: values.Name.Value, Listen: addrs[0], Interfaces: values.Interfaces.Value, Advertise: values.Advertise.Value,
+			KeyRequired: srv.keyRequired(),
 		})
 	}
 	srv.run = srv.currentState()
-	srv.log.Info("listening", "urls", srv.run.URLs, "open", srv.run.Open)
+	srv.log.Info("listening", "urls", srv.run.URLs, "open", srv.run.Open, "shared", srv.run.Shared)
 	return srv.run.Write(srv.settings.Folder.Value)
 }
 

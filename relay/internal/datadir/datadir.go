@@ -18,6 +18,7 @@ const (
 	DatabaseFile = "hearth.db"
 	lockFile     = "hearth.lock"
 	IdentityFile = "identity.pem"
+	CAFile       = "ca-key.pem" // the local CA with its private key; absent until first used
 
 	// SettingsFile belongs to the program. The relay only backs it up and restores it.
 	SettingsFile = "settings.json"

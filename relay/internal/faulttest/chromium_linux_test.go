@@ -37,7 +37,7 @@ type devtoolsMessage struct {
 
 // startChromium starts a browser for the duration of the test. It calls onEvent
 // sequentially.
-func startChromium(t *testing.T, onEvent func(devtoolsMessage)) *chromium {
+func startChromium(t *testing.T, onEvent func(devtoolsMessage), flags ...string) *chromium {
 	t.Helper()
 	program, err := exec.LookPath("chromium")
 	if err != nil {
@@ -50,6 +50,7 @@ func startChromium(t *testing.T, onEvent func(devtoolsMessage)) *chromium {
 		"--disable-dev-shm-usage", // /dev/shm is small in containers
 		"--disable-gpu", "--no-first-run", "--disable-background-networking",
 		"--user-data-dir="+folder, "about:blank")
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(os.Environ(), "TMPDIR="+folder)
 	childIn, in, err := os.Pipe()
 	if err != nil {

@@ -1,0 +1,28 @@
+package config
+
+import (
+	"testing"
+
+	"hearth/relay/console"
+)
+
+func TestShareOverridesWeakerOpen(t *testing.T) {
+	flag, env := Override[bool]{new(true), console.OriginFlag}, Override[bool]{new(true), console.OriginEnvironment}
+	for name, c := range map[string]struct {
+		o    Overrides
+		open bool
+	}{
+		"flag over file":        {Overrides{share: flag}, false},
+		"flag over environment": {Overrides{share: flag, open: env}, false},
+		"environment over file": {Overrides{share: env}, false},
+		"both flags":            {Overrides{share: flag, open: flag}, true},
+		"both variables":        {Overrides{share: env, open: env}, true},
+		"stronger open":         {Overrides{share: env, open: flag}, true},
+		"both saved":            {Overrides{}, true},
+	} {
+		s := Settings{c.o, File{Open: new(true), Share: new(true)}}
+		if v := s.Values(); v.Open.Value != c.open || !v.Share.Value || !s.ListenAddr().IsWildcard() {
+			t.Errorf("%s: open %v, share %v, address %s", name, v.Open, v.Share, s.ListenAddr())
+		}
+	}
+}

@@ -1,0 +1,24 @@
+package config
+
+import (
+	"cmp"
+	"errors"
+
+	"hearth/app/internal/terminal"
+)
+
+// TLSFiles returns the paths of the owner's certificate and key, or empty strings.
+func (s Settings) TLSFiles() (cert, key string) {
+	saved := func(path *string) string { return resolve(Override[string]{}, path, "").Value }
+	return cmp.Or(s.tlsCert, saved(s.Saved.TLSCert)), cmp.Or(s.tlsKey, saved(s.Saved.TLSKey))
+}
+
+func checkTLSFiles(cert, key string) error {
+	if (cert == "") == (key == "") {
+		return nil
+	}
+	return terminal.WithHint(
+		errors.New("a TLS certificate and its key must be given together"),
+		"use both --tls-cert and --tls-key, or both tls_cert and tls_key in "+FileName,
+	)
+}

@@ -1,0 +1,46 @@
+package server
+
+import (
+	"net"
+	"sync"
+)
+
+// remoteConns tracks connections from the network. WebSockets are authenticated only once,
+// so they must be closed when the relay leaves the network.
+type remoteConns struct {
+	open sync.Map // set of *remoteConn
+}
+
+// track returns a listener that registers the non-loopback connections of l.
+func (r *remoteConns) track(l net.Listener) net.Listener { return &trackingListener{l, r} }
+
+func (r *remoteConns) closeAll() {
+	for conn := range r.open.Range {
+		_ = conn.(*remoteConn).Close()
+	}
+}
+
+type trackingListener struct {
+	net.Listener
+	conns *remoteConns
+}
+
+func (l *trackingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil || conn.RemoteAddr().(*net.TCPAddr).IP.IsLoopback() {
+		return conn, err
+	}
+	tracked := &remoteConn{conn, l.conns}
+	l.conns.open.Store(tracked, nil)
+	return tracked, nil
+}
+
+type remoteConn struct {
+	net.Conn
+	conns *remoteConns
+}
+
+func (c *remoteConn) Close() error {
+	c.conns.open.Delete(c)
+	return c.Conn.Close()
+}

@@ -1,0 +1,70 @@
+package server
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/relay/console"
+)
+
+const httpsPrefix = "https://"
+
+// ShareInfo adds the relay's addresses to its CA. The welcome page gets an IP address,
+// because not every phone resolves .local names.
+func (srv *Server) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
+	info, err := srv.Sharing.ShareInfo(ctx)
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	if urls := srv.plainURLs(); len(urls) > 0 {
+		info.URL, info.PageURL = srv.namedURL(), urls[0]+"/"
+	}
+	return info, err
+}
+
+func onNetwork(v console.Values) bool { return v.Share.Value || v.Open.Value }
+
+// keyRequired reports whether network clients need a key and TLS. The caller must hold
+// srv.mu.
+func (srv *Server) keyRequired() bool {
+	always := srv.settings.Saved.RequireKeys
+	return !srv.settings.Values().Open.Value || always != nil && *always
+}
+
+// checkCA loads or creates the CA of a shared relay, so that the owner sees a failure
+// before a device does.
+func (srv *Server) checkCA(ctx context.Context, v console.Values) error {
+	if !v.Share.Value {
+		return nil
+	}
+	_, err := srv.Sharing.ShareInfo(ctx)
+	return err
+}
+
+// plainURLs returns the relay's HTTP URLs, with loopback last. The caller must hold srv.mu.
+func (srv *Server) plainURLs() []string {
+	v := srv.settings.Values()
+	return clientURLs(listenerAddrs(srv.listeners), v.Advertise.Value, config.DiscoveryOptions(v.Interfaces.Value))
+}
+
+// namedURL returns the URL that matches the relay's certificate. The caller must hold
+// srv.mu, and the relay must be listening.
+func (srv *Server) namedURL() string {
+	port := config.ListenerAddr(srv.listeners[0]).Port
+	return httpsPrefix + net.JoinHostPort(srv.relay.ServerName(), strconv.Itoa(int(port)))
+}
+
+// sharedURLs returns named followed by plain, with HTTPS for all but the loopback URL.
+func sharedURLs(named string, plain []string) []string {
+	urls := []string{named}
+	for i, url := range plain {
+		if i < len(plain)-1 {
+			url = strings.Replace(url, config.URLPrefix, httpsPrefix, 1)
+		}
+		urls = append(urls, url)
+	}
+	return slices.Compact(urls)
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+)
+
+const pairingPollInterval = 250 * time.Millisecond
+
+type pairCommand struct {
+	config.FolderFlag
+	Space  string         `help:"Space that the device works in." default:"default" placeholder:"SPACE"`
+	Access console.Access `help:"What the device may do: read or write (default)." enum:"read,write" default:"write" placeholder:"ACCESS"`
+	JSON   bool           `help:"Print the code as JSON and exit without waiting."`
+}
+
+// Help returns the detailed help text.
+func (pairCommand) Help() string {
+	return `Shows a code and waits until a device has used it. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
+
+Examples:
+
+  hearth pair
+  hearth pair --space family --access read`
+}
+
+// Run creates a pairing code.
+func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
+	folder, err := c.Path()
+	if err != nil {
+		return err
+	}
+	client, _, err := remote.AttachRunning(ctx, folder)
+	if err != nil {
+		return err
+	}
+	if client == nil {
+		return terminal.WithHint(
+			fmt.Errorf("no relay is running on %s", folder),
+			`start it with "hearth serve --share", or choose another data folder with --data`,
+		)
+	}
+	defer client.Close()
+	p, err := client.StartPairing(ctx, console.PairingRequest{Space: c.Space, Access: c.Access})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			_ = client.CancelPairing(context.WithoutCancel(ctx), p.ID) // a stopped relay has no codes
+		}
+	}()
+	info, err := client.ShareInfo(ctx)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		return terminal.PrintJSON(out, struct {
+			console.Pairing
+			URL string `json:"url"`
+		}{p, info.URL})
+	}
+	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, info.PageURL); err != nil {
+		return err
+	}
+	return awaitPairing(ctx, out, client, p.ID)
+}
+
+const pairingInstructions = `Pairing code: %[1]s
+
+On the other computer, choose "Connect to another Hearth", or run:
+
+  hearth link %[1]s
+
+To test the connection, open %[2]s in a browser there.
+The code works once and for ten minutes. Waiting for the device...
+`
+
+// awaitPairing waits until a code is used or has expired.
+func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, id string) error {
+	for {
+		p, err := sharing.Pairing(ctx, id)
+		switch {
+		case errors.Is(err, console.ErrNotFound):
+			return errors.New("the pairing code was canceled on the relay")
+		case err != nil:
+			return err
+		case p.State == console.PairingExpired:
+			return terminal.WithHint(errors.New("the pairing code has expired"), `run "hearth pair" again`)
+		case p.State == console.PairingDone:
+			_, err := fmt.Fprintf(out, "Paired %q with %s access to space %s.\n", p.Device, p.Access, p.Space)
+			return err
+		}
+		select {
+		case <-time.After(pairingPollInterval):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}

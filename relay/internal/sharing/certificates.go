@@ -1,0 +1,125 @@
+// Package sharing serves devices that have no key yet: it selects TLS certificates, redeems
+// pairing codes and shows the welcome page.
+package sharing
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"hearth/internal/certs"
+	"hearth/relay/access"
+	"hearth/relay/durable"
+	"hearth/relay/internal/datadir"
+)
+
+// Certificates holds a relay's TLS certificates. It is safe for concurrent use.
+type Certificates struct {
+	caPath, host string
+	identity     *tls.Certificate
+	custom       *certs.Files // may be nil
+	log          *slog.Logger
+
+	mu sync.Mutex
+	ca *certs.CA // nil until first used
+}
+
+// OpenCertificates returns the certificates of the relay in dir, which the caller must
+// have locked. certFile and keyFile are optional and name the owner's certificate.
+func OpenCertificates(dir string, identity access.Identity, certFile, keyFile string, log *slog.Logger) (c *Certificates, err error) {
+	c = &Certificates{caPath: filepath.Join(dir, datadir.CAFile), host: certs.HostName(identity.RelayID()), log: log}
+	if c.identity, err = certs.Identity(identity.Key); err != nil {
+		return nil, err
+	}
+	if certFile != "" || keyFile != "" {
+		if c.custom, err = certs.OpenFiles(certFile, keyFile, log); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// Config returns the server configuration. It offers only HTTP/1.1, because long polls and
+// WebSockets hijack their connections.
+func (c *Certificates) Config() *tls.Config {
+	return &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}, GetCertificate: c.choose}
+}
+
+func (c *Certificates) choose(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if hello.ServerName == certs.IdentityName {
+		return c.identity, nil
+	}
+	if c.custom != nil && !strings.EqualFold(hello.ServerName, c.host) {
+		return c.custom.Certificate(), nil
+	}
+	ca, err := c.CA()
+	if err != nil {
+		return nil, err
+	}
+	return ca.Certificate(time.Now())
+}
+
+// Names returns the host names that the relay has certificates for, the owner's first. It
+// omits wildcards.
+func (c *Certificates) Names() (names []string) {
+	if c.custom != nil {
+		for _, name := range c.custom.Names() {
+			if !strings.Contains(name, "*") {
+				names = append(names, name)
+			}
+		}
+	}
+	return append(names, c.host)
+}
+
+// CA returns the local CA, creating it on first use. It never replaces a corrupt file.
+func (c *Certificates) CA() (_ *certs.CA, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ca == nil {
+		if c.ca, err = c.loadCA(); err != nil {
+			return nil, fmt.Errorf("cannot use the local CA in %s: %w", c.caPath, err)
+		}
+	}
+	return c.ca, nil
+}
+
+func (c *Certificates) loadCA() (*certs.CA, error) {
+	text, err := durable.ReadFile(c.caPath)
+	if errors.Is(err, fs.ErrNotExist) {
+		return c.createCA()
+	}
+	if err != nil {
+		return nil, err
+	}
+	ca, err := certs.ParseCA(text)
+	if err != nil {
+		return nil, fmt.Errorf("%w; restore the file, or move it away and install the new CA on your devices", err)
+	}
+	if ca.Host() == c.host {
+		return ca, nil
+	}
+	previous := c.caPath + ".old"
+	if err := durable.WriteFile(previous, text); err != nil {
+		return nil, err
+	}
+	c.log.Warn("the relay's identity has changed: install the new CA on your devices", "previous", previous)
+	return c.createCA()
+}
+
+func (c *Certificates) createCA() (*certs.CA, error) {
+	text, err := certs.GenerateCA(c.host)
+	if err != nil {
+		return nil, err
+	}
+	if err := durable.WriteFile(c.caPath, text); err != nil {
+		return nil, err
+	}
+	return certs.ParseCA(text)
+}

@@ -1,0 +1,119 @@
+package sharing
+
+import (
+	"context"
+	"crypto/subtle"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"strconv"
+
+	"hearth/internal/certs"
+	"hearth/internal/pairing"
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/guard"
+	"hearth/relay/internal/keyring"
+	"hearth/relay/protocol"
+)
+
+var (
+	errWrongCode = refusal(protocol.Unauthorized, "the pairing code is wrong, expired or already used: check it, or create a new one on the relay")
+	errTooMany   = refusal(protocol.RateLimited, fmt.Sprintf("too many wrong pairing codes: try again in %.0f seconds", failureWindow.Seconds()))
+)
+
+func refusal(code protocol.Code, message string) error {
+	return &guard.RefusedError{Code: string(code), Message: message}
+}
+
+// Handler serves the pairing endpoint and the welcome page, which need no key. It passes
+// all other requests to next.
+func (s *Service) Handler(next http.Handler, refuse guard.Refuser) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == pairing.Path:
+			if err := s.servePair(w, r); err != nil {
+				refuse(w, r, err)
+			}
+		case wantsWelcome(r) && (s.options.Enabled() || access.Anonymous(r).Loopback):
+			s.serveWelcome(w, r)
+		default:
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
+	switch {
+	case !s.options.Enabled():
+		return refusal(protocol.Forbidden, errNotShared.Error())
+	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
+		return refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName)
+	case r.Method != http.MethodPost:
+		w.Header().Set("Allow", http.MethodPost)
+		return refusal(protocol.MethodNotAllowed, "pairing requires POST")
+	}
+	request, err := readRequest(r.Body)
+	if err != nil {
+		return err
+	}
+	key, err := s.redeem(r.Context(), access.Anonymous(r).Remote, request)
+	if errors.Is(err, errTooMany) {
+		w.Header().Set("Retry-After", strconv.Itoa(int(failureWindow.Seconds())))
+	}
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(pairing.Grant{ // fails only if the client is gone
+		Key: key.Secret, Name: key.Name, Space: key.Space, Access: string(key.Access),
+		RelayID: s.options.RelayID, RelayName: *s.relayName.Load(),
+	})
+	return nil
+}
+
+// readRequest decodes and validates a request. Its errors are logged, so they never quote
+// the secret.
+func readRequest(body io.Reader) (request pairing.Request, err error) {
+	text, err := io.ReadAll(io.LimitReader(body, pairing.MaxMessageBytes+1))
+	switch {
+	case err != nil:
+		return request, &guard.BodyError{Err: err}
+	case len(text) > pairing.MaxMessageBytes:
+		return request, &guard.TooLargeError{Limit: pairing.MaxMessageBytes}
+	case json.Unmarshal(text, &request) != nil:
+		return request, refusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
+	}
+	if err := keyring.Check(console.KeyRequest{Name: request.Name}); err != nil {
+		return request, refusal(protocol.BadRequest, err.Error())
+	}
+	return request, nil
+}
+
+// redeem exchanges a secret for a key. It holds the lock while the key is stored, so that a
+// code yields one key and stays valid if storing fails.
+func (s *Service) redeem(ctx context.Context, from netip.Addr, request pairing.Request) (console.NewKey, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.failures.allow(from) {
+		return console.NewKey{}, errTooMany
+	}
+	for _, o := range s.waiting() {
+		if subtle.ConstantTimeCompare([]byte(o.secret), []byte(request.Secret)) != 1 {
+			continue
+		}
+		key, err := s.options.AddKey(context.WithoutCancel(ctx), console.KeyRequest{Name: request.Name, Space: o.Space, Access: o.Access})
+		if err != nil {
+			return console.NewKey{}, err
+		}
+		o.State, o.Device = console.PairingDone, key.Name
+		s.options.Changed()
+		return key, nil
+	}
+	s.failures.record(from)
+	return console.NewKey{}, errWrongCode
+}

@@ -1,0 +1,147 @@
+package sharing
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/internal/pairing"
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/internal/keyring"
+)
+
+const (
+	codeLifetime = 10 * time.Minute
+
+	// maxWaiting limits the valid codes, because each one improves the odds of a guess.
+	maxWaiting = 16
+)
+
+var errNotShared = errors.New(`the relay is not shared: turn on sharing in the window, or start it with "hearth serve --share"`)
+
+// Options configures a [Service]. All fields are required.
+type Options struct {
+	RelayID      string
+	RelayName    string
+	Certificates *Certificates
+	Enabled      func() bool // reports whether the relay accepts network clients
+	AddKey       func(context.Context, console.KeyRequest) (console.NewKey, error)
+	Changed      func() // must not block
+}
+
+// Service implements [console.Sharing]. Pairing codes exist only in memory.
+type Service struct {
+	options   Options
+	relayName atomic.Pointer[string]
+
+	mu       sync.Mutex
+	offers   map[string]*offer // by ID
+	failures failureLimiter
+}
+
+// offer is a pairing code that the owner has created.
+type offer struct {
+	console.Pairing
+	secret string
+}
+
+// New returns a service without pairing codes.
+func New(o Options) *Service {
+	s := &Service{options: o, offers: make(map[string]*offer)}
+	s.SetRelayName(o.RelayName)
+	return s
+}
+
+// SetRelayName sets the name that pairing devices receive.
+func (s *Service) SetRelayName(name string) { s.relayName.Store(&name) }
+
+// ShareInfo implements [console.Sharing]. It leaves the addresses to the program.
+func (s *Service) ShareInfo(context.Context) (console.ShareInfo, error) {
+	ca, err := s.options.Certificates.CA()
+	if err != nil {
+		return console.ShareInfo{}, err
+	}
+	return console.ShareInfo{CA: ca.PEM()}, nil
+}
+
+// StartPairing implements [console.Sharing].
+func (s *Service) StartPairing(_ context.Context, request console.PairingRequest) (console.Pairing, error) {
+	space, level := cmp.Or(request.Space, access.DefaultSpace), cmp.Or(request.Access, console.AccessWrite)
+	if err := keyring.Check(console.KeyRequest{Name: "device", Space: space, Access: level}); err != nil {
+		return console.Pairing{}, err
+	}
+	code, err := pairing.NewCode(s.options.RelayID)
+	if err != nil {
+		return console.Pairing{}, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.options.Enabled() {
+		return console.Pairing{}, errNotShared
+	}
+	if len(s.waiting()) >= maxWaiting {
+		return console.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
+	}
+	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.Expires) > codeLifetime })
+	p := console.Pairing{
+		ID: rand.Text(), Code: code.String(), Space: space, Access: level,
+		Expires: time.Now().Add(codeLifetime), State: console.PairingWaiting,
+	}
+	s.offers[p.ID] = &offer{p, code.Secret()}
+	return p, nil
+}
+
+// Pairing implements [console.Sharing].
+func (s *Service) Pairing(_ context.Context, id string) (console.Pairing, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	o := s.offers[id]
+	if o == nil {
+		return console.Pairing{}, console.ErrNotFound
+	}
+	o.expire()
+	return o.Pairing, nil
+}
+
+// CancelPairing implements [console.Sharing].
+func (s *Service) CancelPairing(_ context.Context, id string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.offers, id)
+	return nil
+}
+
+// CancelIfDisabled invalidates all codes if the relay no longer accepts network clients.
+func (s *Service) CancelIfDisabled() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.options.Enabled() {
+		clear(s.offers)
+	}
+}
+
+// waiting returns the offers that can be redeemed. The caller must hold s.mu.
+func (s *Service) waiting() (offers []*offer) {
+	for _, o := range s.offers {
+		if o.expire(); o.State == console.PairingWaiting {
+			offers = append(offers, o)
+		}
+	}
+	return offers
+}
+
+// expire ends an overdue offer. It checks both clocks: the monotonic clock stops during
+// sleep, and the wall clock can be set back.
+func (o *offer) expire() {
+	now := time.Now()
+	if valid := now.Before(o.Expires) && now.Round(0).Before(o.Expires); !valid && o.State == console.PairingWaiting {
+		o.State = console.PairingExpired
+	}
+}

@@ -1,0 +1,72 @@
+package relay
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"path/filepath"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/sharing"
+	"hearth/relay/internal/transfer"
+)
+
+// Sharing returns the interface for pairing devices. Its ShareInfo has no addresses,
+// because the program owns the listeners.
+func (r *Relay) Sharing() console.Sharing { return r.sharing }
+
+// ServerName returns the host name for HTTPS clients: the first name in [Options.TLSCert],
+// or else the relay's stable .local name.
+func (r *Relay) ServerName() string { return r.certificates.Names()[0] }
+
+// SetName sets the relay name that pairing devices receive. The default is [Options.Name].
+func (r *Relay) SetName(name string) { r.sharing.SetRelayName(name) }
+
+func (r *Relay) newSharing() *sharing.Service {
+	return sharing.New(sharing.Options{
+		RelayID: r.ID(), RelayName: r.options.Name, Certificates: r.certificates, AddKey: r.keys.Pair, Changed: r.hub.Nudge,
+		Enabled: r.onNetwork,
+	})
+}
+
+func (r *Relay) onNetwork() bool { return r.shared.Load() || r.open.Load() }
+
+// hostNames returns the accepted Host names that can change at run time.
+func (r *Relay) hostNames() []string {
+	names := r.certificates.Names()
+	if r.options.HostNames != nil {
+		names = append(names, r.options.HostNames()...)
+	}
+	return names
+}
+
+// CA returns the PEM certificate of a stopped relay's local CA, creating the CA if needed.
+// Errors include those of [OpenReadOnly].
+func CA(ctx context.Context, dir string) (_ string, err error) {
+	if transfer.RestoreInterrupted(dir) {
+		return "", &UnfinishedError{Dir: dir}
+	}
+	if _, err := datadir.FindDatabase(dir); err != nil {
+		return "", err
+	}
+	lock, err := datadir.Lock(ctx, dir)
+	if err != nil {
+		return "", lockError(ctx, dir, err)
+	}
+	defer func() { err = errors.Join(err, lock.Unlock()) }()
+	identity, err := access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile))
+	if err != nil {
+		return "", err
+	}
+	certificates, err := sharing.OpenCertificates(dir, identity, "", "", slog.Default())
+	if err != nil {
+		return "", err
+	}
+	ca, err := certificates.CA()
+	if err != nil {
+		return "", err
+	}
+	return ca.PEM(), nil
+}
