@@ -61,6 +61,7 @@ type commandLine struct {
 	Import    importCommand      `cmd:"" help:"Import streams from an exported file."`
 	Pair      pairCommand        `cmd:"" help:"Show a code that connects another device."`
 	CA        caCommand          `cmd:"" name:"ca" help:"Print the certificate of the relay's local CA."`
+	Link      linkCommand        `cmd:"" help:"Use another computer's relay on localhost."`
 	Find      findCommand        `cmd:"" help:"Find relays on the network."`
 	Version   versionCommand     `cmd:"" help:"Print the version."`
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 )
@@ -42,6 +43,9 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 	srv, err := server.Start(ctx, s, server.Options{Version: version, Logger: log, Logs: logs})
 	if err != nil {
 		return remote.AlreadyRunning(s.Folder.Value, err)
+	}
+	if _, err := link.Load(s.Folder.Value); err == nil {
+		log.Warn("serving this computer's own data, although it is paired with another relay: run hearth link to use that relay")
 	}
 	if err := printListening(out, srv); err != nil {
 		return errors.Join(err, srv.Close())

@@ -48,6 +48,9 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	r, run, err := remote.Attach(ctx, folder)
+	if linked, ok := errors.AsType[*remote.LinkedError](err); ok {
+		return printLinkStatus(out, folder, linked, c.JSON)
+	}
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,6 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
-	"hearth/relay/console"
 )
 
 const (
@@ -37,19 +36,17 @@ type Launcher struct {
 	Version   string
 }
 
-// session is the relay, local or remote, that the window shows.
+// session is the relay, service or link that the window shows.
 type session struct {
-	console  console.Console
+	backend  *switcher
 	log      *slog.Logger
-	failed   <-chan error // nil if the relay runs in another process
-	downHint string       // shown when the service is down; empty for a local relay
+	downHint string // shown when the service is down; empty for a local relay
 	folder   string
 	instance *instance
-	close    func() error // idempotent; waits for the shutdown
 }
 
-// open starts the relay or attaches to a running service. If the data folder already has
-// a window, open activates it (unless starting minimized) and returns nil.
+// open starts the relay, resumes a link or attaches to a running service. If the data folder
+// already has a window, open activates it (unless starting minimized) and returns nil.
 func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, err error) {
 	s, err := l.Flags.Settings(command)
 	if err != nil {
@@ -83,7 +80,8 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	if err := login.Repair(); err != nil {
 		log.Warn("cannot repair the start-at-login entry", "error", err)
 	}
-	sess := &session{log: log, folder: folder, instance: inst}
+	sw := newSwitcher(s.Overrides, server.Options{Version: l.Version, Logger: log, Logs: logs, Window: true, Login: login})
+	sess := &session{backend: sw, log: log, folder: folder, instance: inst}
 	run, err := findService(ctx, folder)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, err
@@ -92,10 +90,7 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 		run = waitForService(ctx, folder)
 	}
 	if run == nil {
-		var srv *server.Server
-		srv, err = server.Start(ctx, s, server.Options{Version: l.Version, Logger: log, Logs: logs, Window: true, Login: login})
-		if err == nil {
-			sess.console, sess.failed, sess.close = srv, srv.Failed(), srv.Close
+		if err = sw.start(ctx); err == nil {
 			return sess, nil
 		}
 		if _, inUse := errors.AsType[*relay.InUseError](err); inUse {
@@ -114,7 +109,8 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 		log.Warn("ignoring relay settings from the environment: the service is already running")
 	}
 	a := newRemoteConsole(folder, login)
-	sess.console, sess.downHint, sess.close = a, serviceDownHint(), a.Close
+	sw.use(backend{console: a, close: a.Close}, nil)
+	sess.downHint = serviceDownHint()
 	return sess, nil
 }
 

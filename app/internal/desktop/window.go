@@ -37,18 +37,18 @@ func (sess *session) show(ctx context.Context, version string, hidden bool) erro
 	closed := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() { sess.forceExit(closed) })
 	defer stop()
-	err := ui.Run(ctx, sess.console, ui.Options{
+	err := ui.Run(ctx, sess.backend.Console(), ui.Options{
 		Version: version, Folder: sess.folder, Hidden: hidden, Service: sess.downHint,
-		Raise: sess.instance.Activated(), Failed: sess.failed,
+		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")
-			if err := errors.Join(sess.instance.Close(), sess.close()); err != nil {
+			if err := errors.Join(sess.instance.Close(), sess.backend.Close()); err != nil {
 				sess.log.Error("shutdown failed", "error", err)
 			}
 		},
 	})
 	close(closed)
-	return errors.Join(err, sess.instance.Close(), sess.close())
+	return errors.Join(err, sess.instance.Close(), sess.backend.Close())
 }
 
 // forceExit stops the relay and kills the process if the window does not close in time. A
@@ -63,7 +63,7 @@ func (sess *session) forceExit(closed <-chan struct{}) {
 		return
 	case <-time.After(closeTimeout):
 	}
-	err := sess.close()
+	err := sess.backend.Close()
 	select {
 	case <-closed:
 		return

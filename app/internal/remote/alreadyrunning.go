@@ -22,5 +22,9 @@ func AlreadyRunning(folder string, err error) error {
 	if run.Window {
 		hint = "quit the Hearth window first, or choose another data folder with --data"
 	}
-	return terminal.WithHint(fmt.Errorf("a relay is already running on %s at %s (process %d)", folder, run.URL, run.PID), hint)
+	kind := "relay"
+	if run.Link {
+		kind = "link"
+	}
+	return terminal.WithHint(fmt.Errorf("a %s is already running on %s at %s (process %d)", kind, folder, run.URL, run.PID), hint)
 }

@@ -67,11 +67,14 @@ func Attach(ctx context.Context, folder string) (r Reader, run *RunFile, err err
 
 // AttachRunning returns a client for the relay on a data folder, or nil if the relay is
 // stopped. It detects a stale run file: a process that has taken over the port rejects
-// the token.
+// the token. It returns a [*LinkedError] if a link runs on the folder.
 func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *RunFile, error) {
 	run, err := ReadRunFile(folder)
 	if err != nil || run == nil {
 		return nil, nil, err
+	}
+	if run.Link {
+		return nil, nil, checkLink(ctx, run)
 	}
 	client := consolehttp.NewClient(consolehttp.At(run.URL, run.Token))
 	probe, cancel := context.WithTimeout(ctx, attachTimeout)

@@ -43,20 +43,26 @@ type Flags struct {
 	Space string `help:"Space name." default:"default" placeholder:"SPACE"`
 }
 
-// Connect returns a client for the relay on the data folder. The relay must be running.
+// Connect returns a client for the relay or link on the data folder, which must be running.
 func (f Flags) Connect(ctx context.Context) (*Client, error) {
 	folder, err := f.Path()
 	if err != nil {
 		return nil, err
 	}
 	client, _, err := AttachRunning(ctx, folder)
+	if linked, ok := errors.AsType[*LinkedError](err); ok {
+		if linked.State.Message != "" {
+			return nil, errors.New(linked.State.Message)
+		}
+		return f.NewClient(folder), nil
+	}
 	if err != nil {
 		return nil, err
 	}
 	if client == nil {
 		return nil, terminal.WithHint(
 			fmt.Errorf("no relay is running on %s", folder),
-			`start a relay with "hearth serve", or choose another data folder with --data`,
+			`start a relay with "hearth serve", resume a link with "hearth link", or choose another data folder with --data`,
 		)
 	}
 	return f.NewClient(folder), client.Close()

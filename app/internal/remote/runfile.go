@@ -26,6 +26,9 @@ type RunFile struct {
 	Token   string    `json:"token"` // owner token, valid until the relay stops
 	Started time.Time `json:"started"`
 	Window  bool      `json:"window"` // whether the process shows a window
+
+	// Link means that the process is a link, which serves another computer's relay.
+	Link bool `json:"link,omitempty"`
 }
 
 // ReadRunFile reads a data folder's run file. It returns nil if the file is missing.

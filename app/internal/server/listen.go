@@ -16,21 +16,22 @@ import (
 // listen listens on p. For a specific network address it also listens on loopback at the
 // same port, for the command line and local apps. On error it closes both.
 func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
-	first, err := listenAt(ctx, p)
+	first, err := ListenAt(ctx, p)
 	if err != nil {
 		return nil, err
 	}
 	if p.IsLoopback() || p.IsWildcard() {
 		return []net.Listener{first}, nil
 	}
-	second, err := listenAt(ctx, config.ListenAddr{Addr: config.Loopback, Port: config.ListenerAddr(first).Port})
+	second, err := ListenAt(ctx, config.ListenAddr{Addr: config.Loopback, Port: config.ListenerAddr(first).Port})
 	if err != nil {
 		return nil, errors.Join(err, first.Close())
 	}
 	return []net.Listener{first, second}, nil
 }
 
-func listenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
+// ListenAt listens on p alone. If the port is in use, the error names the program.
+func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 	network := "tcp"
 	if p.Addr.Is4() {
 		network = "tcp4" // with "tcp", 0.0.0.0 also accepts IPv6

@@ -32,7 +32,7 @@ func TestListenAddsLoopback(t *testing.T) {
 
 // A dual-stack socket would report the address [::].
 func TestListenIPv4Only(t *testing.T) {
-	l, err := listenAt(t.Context(), config.ListenAddr{Addr: netip.IPv4Unspecified()})
+	l, err := ListenAt(t.Context(), config.ListenAddr{Addr: netip.IPv4Unspecified()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -84,7 +84,7 @@ func usesPort(current []config.ListenAddr, target config.ListenAddr) bool {
 // reopen listens on as many of addrs as possible.
 func reopen(ctx context.Context, addrs []config.ListenAddr) (listeners []net.Listener, err error) {
 	for _, p := range addrs {
-		l, listenErr := listenAt(ctx, p)
+		l, listenErr := ListenAt(ctx, p)
 		if listenErr != nil {
 			err = errors.Join(err, listenErr)
 			continue

@@ -1,0 +1,205 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/link"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/pairing"
+	"hearth/relay/console"
+)
+
+// switcher runs the window's backend, and switches between a local relay and a link. It
+// implements [console.Link].
+type switcher struct {
+	overrides config.Overrides
+	options   server.Options
+	failed    chan error // receives the first fatal error of any backend
+	current   atomic.Pointer[backend]
+
+	mu     sync.Mutex // serializes switches
+	closed bool
+}
+
+// backend is a local relay, a relay service or a link.
+type backend struct {
+	console console.Console // nil for a link
+	link    *link.Link
+	close   func() error // idempotent
+}
+
+func newSwitcher(overrides config.Overrides, options server.Options) *switcher {
+	return &switcher{overrides: overrides, options: options, failed: make(chan error, 1)}
+}
+
+// start resumes the data folder's link if it has one, and otherwise starts its relay.
+func (sw *switcher) start(ctx context.Context) error {
+	credentials, err := link.Load(sw.overrides.Folder.Value)
+	if errors.Is(err, link.ErrNotLinked) {
+		return sw.startRelay(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return sw.startLink(ctx, credentials)
+}
+
+func (sw *switcher) startRelay(ctx context.Context) error {
+	s, err := config.Load(sw.overrides)
+	if err != nil {
+		return err
+	}
+	srv, err := server.Start(ctx, s, sw.options)
+	if err != nil {
+		return err
+	}
+	sw.use(backend{console: srv, close: srv.Close}, srv.Failed())
+	return nil
+}
+
+// startLink serves on the local relay's port, so that apps keep their address.
+func (sw *switcher) startLink(ctx context.Context, credentials link.Credentials) error {
+	s, err := config.Load(sw.overrides)
+	if err != nil {
+		return err
+	}
+	addr := s.ListenAddr()
+	if !addr.IsLoopback() {
+		addr.Addr = config.Loopback
+	}
+	l, err := link.Open(ctx, link.Options{Settings: s, Listen: addr, Logger: sw.options.Logger, Window: true})
+	if err != nil {
+		return err
+	}
+	if err := l.Start(credentials); err != nil {
+		return errors.Join(err, l.Close())
+	}
+	sw.use(backend{link: l, close: l.Close}, l.Failed())
+	return nil
+}
+
+// use makes b the current backend and forwards its fatal error until it is closed.
+func (sw *switcher) use(b backend, failed <-chan error) {
+	done, stop := make(chan struct{}), b.close
+	b.close = sync.OnceValue(func() error {
+		close(done)
+		return stop()
+	})
+	go func() {
+		select {
+		case err := <-failed:
+			sw.fail(err)
+		case <-done:
+		}
+	}()
+	sw.current.Store(&b)
+}
+
+func (sw *switcher) fail(err error) {
+	select {
+	case sw.failed <- err:
+	default: // the window shows only the first
+	}
+}
+
+// replace stops the current backend and calls start. If that fails, it restarts the
+// previous backend. Canceling ctx does not interrupt it.
+func (sw *switcher) replace(ctx context.Context, start func(context.Context) error) error {
+	ctx = context.WithoutCancel(ctx)
+	sw.mu.Lock()
+	defer sw.mu.Unlock()
+	if sw.closed {
+		return errors.New("the program is quitting")
+	}
+	err := sw.current.Load().close()
+	if err == nil {
+		err = start(ctx)
+	}
+	if err != nil {
+		if err := sw.start(ctx); err != nil {
+			sw.fail(err)
+		}
+	}
+	return err
+}
+
+// Close stops the backend. Further calls wait for the first one and return its result.
+func (sw *switcher) Close() error {
+	sw.mu.Lock()
+	defer sw.mu.Unlock()
+	sw.closed = true
+	return sw.current.Load().close()
+}
+
+// Console returns the local relay, or nil while linked.
+func (sw *switcher) Console() console.Console { return sw.current.Load().console }
+
+// State returns the state of the link.
+func (sw *switcher) State() console.LinkState {
+	if l := sw.current.Load().link; l != nil {
+		return l.State()
+	}
+	return console.LinkState{}
+}
+
+// Connect pairs with a relay and replaces the backend with a link to it.
+func (sw *switcher) Connect(ctx context.Context, text, addr string) error {
+	code, err := pairing.ParseCode(text)
+	if err != nil {
+		return err
+	}
+	switch c := sw.Console().(type) {
+	case *remoteConsole:
+		return terminal.WithHint(
+			errors.New("this computer's relay runs as a service"),
+			"stop and disable the service, then start Hearth again",
+		)
+	case *server.Server:
+		if o, err := c.Overview(ctx); err == nil && code.Matches(o.ID) {
+			return terminal.WithHint(errors.New("this code is for this computer's own relay"), "enter it on the other computer")
+		}
+	}
+	credentials, err := link.Pair(ctx, code, addr)
+	if err != nil {
+		return err
+	}
+	return sw.replace(ctx, func(ctx context.Context) error { return sw.startLink(ctx, credentials) })
+}
+
+// Disconnect replaces the link with the local relay. It keeps the key if the relay does
+// not start.
+func (sw *switcher) Disconnect(ctx context.Context) error {
+	if sw.current.Load().link == nil {
+		return nil
+	}
+	return sw.replace(ctx, func(ctx context.Context) error {
+		if err := sw.startRelay(ctx); err != nil {
+			return err
+		}
+		if err := link.Delete(sw.overrides.Folder.Value); err != nil {
+			return errors.Join(err, sw.current.Load().close())
+		}
+		return nil
+	})
+}
+
+// Desktop returns the saved desktop settings.
+func (sw *switcher) Desktop() (console.Desktop, error) {
+	s, err := config.Load(sw.overrides)
+	if err != nil {
+		return console.Desktop{}, err
+	}
+	d := s.Values().Desktop
+	d.Login = sw.options.Login.Value()
+	return d, nil
+}
+
+// SetLogin enables or disables start at login.
+func (sw *switcher) SetLogin(enabled bool) error { return sw.options.Login.Set(enabled) }

@@ -1,0 +1,134 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/autostart"
+	"hearth/app/internal/config"
+	"hearth/app/internal/link"
+	"hearth/app/internal/server"
+	"hearth/relay/console"
+)
+
+// startSwitcher starts the backend of a data folder. Its relay is shared, on loopback only.
+func startSwitcher(t *testing.T, folder string) *switcher {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(folder, "settings.json"), []byte(`{"share": true, "theme": "dark"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	overrides := config.ForFolder(folder)
+	overrides.Listen.Value = &config.ListenAddr{Addr: config.Loopback}
+	login := &autostart.Manager{Entry: new(apptest.LoginEntry), Command: []string{"hearth", "--minimized"}}
+	sw := newSwitcher(overrides, server.Options{Logger: apptest.DiscardLogger(), Window: true, Login: login})
+	if err := sw.start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := sw.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return sw
+}
+
+// connectTo connects guest with a new code from home.
+func connectTo(t *testing.T, guest, home *switcher) error {
+	t.Helper()
+	srv := home.Console().(*server.Server)
+	p, err := srv.StartPairing(t.Context(), console.PairingRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return guest.Connect(t.Context(), p.Code, srv.State().URL)
+}
+
+func wantLinked(t *testing.T, sw *switcher) {
+	t.Helper()
+	if sw.Console() != nil {
+		t.Fatal("the local relay is running")
+	}
+	apptest.WantReachable(t, sw.State().URL, true)
+}
+
+func relayID(t *testing.T, sw *switcher) string {
+	t.Helper()
+	o, err := sw.Console().Overview(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o.ID
+}
+
+func TestSwitchToLinkAndBack(t *testing.T) {
+	folder := t.TempDir()
+	home, guest := startSwitcher(t, t.TempDir()), startSwitcher(t, folder)
+	id := relayID(t, guest)
+	for range 2 { // the second code replaces the link
+		if err := connectTo(t, guest, home); err != nil {
+			t.Fatal(err)
+		}
+		wantLinked(t, guest)
+	}
+	if err := guest.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	guest = startSwitcher(t, folder)
+	wantLinked(t, guest)
+	if err := guest.SetLogin(true); err != nil {
+		t.Fatal(err)
+	}
+	if d, err := guest.Desktop(); err != nil || !d.Login.Value || d.Theme.Value != console.ThemeDark {
+		t.Errorf("Desktop() = %+v, %v; want start at login and the dark theme", d, err)
+	}
+
+	if err := guest.Disconnect(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := relayID(t, guest); got != id || guest.State().Status != console.LinkOff {
+		t.Errorf("relay %s, state %+v; want relay %s and no link", got, guest.State(), id)
+	}
+	if _, err := link.Load(folder); !errors.Is(err, link.ErrNotLinked) {
+		t.Errorf("Load: got %v, want ErrNotLinked", err)
+	}
+}
+
+func TestFailedConnectKeepsRelay(t *testing.T) {
+	sw := startSwitcher(t, t.TempDir())
+	srv := sw.Console().(*server.Server)
+	attached := new(switcher)
+	attached.current.Store(&backend{console: new(remoteConsole)})
+	for want, err := range map[string]error{
+		"invalid pairing code":   sw.Connect(t.Context(), "1234", srv.State().URL),
+		"not the expected relay": sw.Connect(t.Context(), strings.Repeat("A", 28), srv.State().URL),
+		"own relay":              connectTo(t, sw, sw),
+		"runs as a service":      connectTo(t, attached, sw),
+	} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+	apptest.WantReachable(t, srv.State().URL, true)
+}
+
+func TestFailedDisconnectKeepsLink(t *testing.T) {
+	folder := t.TempDir()
+	home, guest := startSwitcher(t, t.TempDir()), startSwitcher(t, folder)
+	if err := connectTo(t, guest, home); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(folder, "hearth.db"), []byte("corrupt"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := guest.Disconnect(t.Context()); err == nil {
+		t.Error("Disconnect succeeded with a corrupt database")
+	}
+	wantLinked(t, guest)
+}

@@ -1,0 +1,44 @@
+package link
+
+import (
+	"net"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/grandcat/zeroconf"
+)
+
+func TestParseAddress(t *testing.T) {
+	for text, want := range map[string]string{
+		" 192.0.2.1:80 ":            "192.0.2.1:80",
+		"192.0.2.1":                 "192.0.2.1:2451",
+		"nas":                       "nas:2451",
+		"https://nas.example:8443/": "nas.example:8443",
+		"2001:db8::1":               "[2001:db8::1]:2451",
+		"[fe80::1%eth0]:1":          "[fe80::1%eth0]:1",
+		"http://[fe80::1%25eth0]:1": "[fe80::1%eth0]:1",
+	} {
+		if got, err := ParseAddress(text); got != want || err != nil {
+			t.Errorf("ParseAddress(%q) = %q, %v; want %q", text, got, err, want)
+		}
+	}
+	for _, text := range []string{":2451", "nas:0", "nas:65536", "nas:http", "my nas", "me@nas", "nas/v1", "ftp://nas", strings.Repeat("a", 301)} {
+		if got, err := ParseAddress(text); err == nil {
+			t.Errorf("ParseAddress(%q) = %q, want an error", text, got)
+		}
+	}
+}
+
+func TestCandidates(t *testing.T) {
+	entry := &zeroconf.ServiceEntry{
+		Port: 1, Text: []string{"v=1", "id=abcd"},
+		AddrIPv4: []net.IP{nil, net.IPv4zero, net.IPv4(127, 0, 0, 1), net.IPv4(192, 0, 2, 1)},
+		AddrIPv6: []net.IP{net.ParseIP("fe80::1"), net.ParseIP("2001:db8::1")},
+	}
+	for pin, want := range map[string][]string{"abc": {"192.0.2.1:1", "[2001:db8::1]:1"}, "bcd": nil} {
+		if got := candidates(entry, pin); !slices.Equal(got, want) {
+			t.Errorf("pin %s: got %v, want %v", pin, got, want)
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package link
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"hearth/app/internal/fileutil"
+	"hearth/app/internal/terminal"
+	"hearth/internal/pairing"
+	"hearth/relay/durable"
+)
+
+// fileName is the file in the data folder that holds the credentials, with mode 0600.
+const fileName = "link.json"
+
+// ErrNotLinked reports that a data folder has no credentials.
+var ErrNotLinked = terminal.WithHint(
+	errors.New("this computer is not linked to a relay"),
+	`get a code with "hearth pair" or Add device on the relay's computer, then run "hearth link CODE"`,
+)
+
+// Credentials holds the device's key and the relay's identity and addresses.
+type Credentials struct {
+	pairing.Grant
+	Address string `json:"address"`                  // last known HOST:PORT
+	Manual  string `json:"manual_address,omitempty"` // HOST:PORT that the user entered
+}
+
+// Load reads the credentials of a data folder. It returns [ErrNotLinked] if there are none.
+func Load(folder string) (Credentials, error) {
+	var c Credentials
+	err := fileutil.ReadJSON(folder, fileName, &c)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return Credentials{}, ErrNotLinked
+	case errors.Is(err, fs.ErrPermission):
+		return Credentials{}, err
+	case err == nil && (c.Key == "" || len(c.RelayID) != 2*sha256.Size):
+		err = fmt.Errorf("%s is corrupt: missing key or relay ID", filepath.Join(folder, fileName))
+	}
+	if err != nil {
+		return Credentials{}, terminal.WithHint(err, "delete the file and pair again")
+	}
+	return c, nil
+}
+
+func (c Credentials) save(folder string) error {
+	if err := fileutil.WriteJSON(folder, fileName, c); err != nil {
+		return fmt.Errorf("cannot save the link: %w", err)
+	}
+	return nil
+}
+
+// Delete deletes the credentials of a data folder. The caller must hold the folder's lock.
+func Delete(folder string) error {
+	if err := fileutil.Remove(filepath.Join(folder, fileName)); err != nil {
+		return err
+	}
+	return durable.SyncFolder(folder)
+}
+
+// Disconnect deletes the credentials of a data folder that is not in use.
+func Disconnect(ctx context.Context, folder string) error {
+	if _, err := Load(folder); errors.Is(err, ErrNotLinked) {
+		return err
+	}
+	lock, err := lockFolder(ctx, folder)
+	if err != nil {
+		return err
+	}
+	return errors.Join(Delete(folder), lock.Close())
+}

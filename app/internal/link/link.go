@@ -1,0 +1,155 @@
+// Package link serves another computer's relay on loopback. It adds the device's key to
+// each request and forwards it over TLS, pinned to the relay's identity.
+package link
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+	"hearth/relay/guard"
+)
+
+// The limits for local connections match those of the relay.
+const (
+	headerTimeout  = 10 * time.Second
+	idleTimeout    = 2 * time.Minute
+	maxHeaderBytes = 32 << 10
+)
+
+// drainTimeout is how long Close lets requests finish before it ends them.
+const drainTimeout = time.Second
+
+// Options configures [Open].
+type Options struct {
+	Settings config.Settings   // only the folder, hosts, allowed_origins and require_keys apply
+	Listen   config.ListenAddr // must be a loopback address
+	Logger   *slog.Logger
+	Window   bool // whether this process shows a window
+}
+
+// Link is a proxy for a relay on another computer.
+type Link struct {
+	folder      string
+	requireKeys bool
+	window      bool
+	log         *slog.Logger
+	lock        *flock.Flock
+	listener    net.Listener
+	server      *http.Server
+
+	// token authenticates Hearth's own commands. Unlike the key, it is worthless to a
+	// process that takes over the port after a crash.
+	token string
+
+	credentials Credentials // only the monitor uses the addresses
+	status      atomic.Pointer[status]
+	checked     chan struct{} // closed after the first attempt to connect
+	recheck     chan struct{} // asks the monitor for an early check
+	failed      chan error
+	stopMonitor context.CancelFunc
+	group       sync.WaitGroup
+}
+
+// Open locks the data folder and binds the port. It is separate from [Link.Start] so that
+// these steps can fail before a one-time code is spent. The caller must close the link.
+func Open(ctx context.Context, o Options) (*Link, error) {
+	if !o.Listen.IsLoopback() {
+		return nil, terminal.WithHint(
+			fmt.Errorf("cannot listen on %s: anyone on the network could use this computer's key", o.Listen),
+			"listen on a loopback address, and pair each computer separately",
+		)
+	}
+	saved := o.Settings.Saved
+	// No proxy is trusted, because its remote clients would get the key too.
+	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: saved.AllowedOrigins})
+	if err != nil {
+		return nil, err
+	}
+	l := &Link{
+		folder: o.Settings.Folder.Value, requireKeys: saved.RequireKeys != nil && *saved.RequireKeys,
+		window: o.Window, log: o.Logger, token: rand.Text(), stopMonitor: func() {},
+		checked: make(chan struct{}), recheck: make(chan struct{}, 1), failed: make(chan error, 1),
+	}
+	l.status.Store(new(status))
+	l.server = &http.Server{
+		Handler:           requestGuard.Handler(http.HandlerFunc(l.serveHTTP), refuseGuarded),
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
+		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug),
+	}
+	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
+		return nil, err
+	}
+	if l.listener, err = server.ListenAt(ctx, o.Listen); err != nil {
+		return nil, errors.Join(terminal.WithHint(err, "choose another port with --listen 127.0.0.1:PORT"), l.lock.Close())
+	}
+	return l, nil
+}
+
+// Start stores c in the data folder and starts serving. The relay need not be reachable.
+func (l *Link) Start(c Credentials) error {
+	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of the log exits
+	url := config.ListenerAddr(l.listener).URL()
+	run := remote.RunFile{
+		Link: true, Name: c.RelayName, URL: url, URLs: []string{url},
+		PID: os.Getpid(), Token: l.token, Started: time.Now(), Window: l.window,
+	}
+	if err := run.Write(l.folder); err != nil {
+		return err
+	}
+	if err := c.save(l.folder); err != nil {
+		return err
+	}
+	l.credentials = c
+	l.status.Store(&status{LinkState: console.LinkState{
+		Status: console.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
+		Device: c.Name, Space: c.Space, Access: console.Access(c.Access),
+	}})
+	ctx, cancel := context.WithCancel(context.Background())
+	l.stopMonitor = cancel
+	l.group.Go(func() { l.monitor(ctx) })
+	l.group.Go(func() {
+		if err := l.server.Serve(guard.Listener(l.listener)); !errors.Is(err, http.ErrServerClosed) {
+			l.failed <- fmt.Errorf("stopped listening on %s: %w", url, err)
+		}
+	})
+	return nil
+}
+
+// State returns the state of the connection to the relay.
+func (l *Link) State() console.LinkState { return l.status.Load().LinkState }
+
+// Failed returns a channel that receives an error if the link cannot continue.
+func (l *Link) Failed() <-chan error { return l.failed }
+
+// Close stops serving and unlocks the data folder. It must be called only once.
+func (l *Link) Close() error {
+	err := remote.RemoveRunFile(l.folder)
+	l.stopMonitor()
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	if l.server.Shutdown(ctx) != nil {
+		_ = l.server.Close() // long polls and stalled clients are left
+	}
+	_ = l.listener.Close() // still open if the link never started
+	l.group.Wait()
+	l.status.Load().upstream.close()
+	return errors.Join(err, l.lock.Close())
+}

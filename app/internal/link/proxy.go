@@ -1,0 +1,131 @@
+package link
+
+import (
+	"cmp"
+	"context"
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/wake"
+	"hearth/internal/certs"
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+	"hearth/relay/protocol"
+)
+
+// serveHTTP handles a request that has passed the guard.
+func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
+	if w.Header().Get("Access-Control-Allow-Origin") != "" {
+		w.Header().Set("Access-Control-Expose-Headers", "*") // the relay does not see the origin
+	}
+	authorization := r.Header.Values("Authorization")
+	keyless := len(authorization) == 0
+	command := len(authorization) == 1 && subtle.ConstantTimeCompare([]byte(authorization[0]), []byte("Bearer "+l.token)) == 1
+	switch {
+	case command && r.URL.Path == remote.LinkStatePath:
+		l.recheckIfUnreachable()
+		sendJSON(w, http.StatusOK, l.State())
+		return
+	case strings.HasPrefix(r.URL.Path, consolehttp.Prefix):
+		refuse(w, r, protocol.Forbidden, "owner commands work only on the relay's own computer")
+		return
+	case keyless && l.requireKeys && r.URL.Path != "/health":
+		refuse(w, r, protocol.Unauthorized, `this link requires a key: get it with "hearth link --print-key"`)
+		return
+	case keyless, command:
+		authorization = []string{"Bearer " + l.credentials.Key}
+	}
+	if command && r.Header.Get(access.SpaceHeader) == access.DefaultSpace {
+		r.Header.Del(access.SpaceHeader) // commands always send it, but the key decides the space
+	}
+
+	<-l.checked
+	switch s := l.status.Load(); {
+	case s.Status == console.LinkConnected:
+		l.forward(w, r, s, authorization)
+	case s.Status == console.LinkRevoked && command:
+		// Commands take unauthorized to mean a restart, and would retry forever.
+		refuse(w, r, protocol.Forbidden, s.Message)
+	case s.Status == console.LinkRevoked:
+		refuse(w, r, protocol.Unauthorized, s.Message)
+	default:
+		l.recheckIfUnreachable()
+		refuse(w, r, protocol.Busy, cmp.Or(s.Message, "the link is stopping"))
+	}
+}
+
+func (l *Link) recheckIfUnreachable() {
+	if l.State().Status == console.LinkUnreachable {
+		wake.Send(l.recheck)
+	}
+}
+
+// forward proxies a request to the relay. It never repeats a write.
+func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, authorization []string) {
+	// The guard's deadlines would cut off slow uploads and event streams. The relay applies
+	// its own. An error means that the client has disconnected.
+	control := http.NewResponseController(w)
+	_ = control.SetReadDeadline(time.Time{})
+	_ = control.SetWriteDeadline(time.Time{})
+
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(s.upstream.ctx, cancel)()
+	proxy := httputil.ReverseProxy{
+		Transport: s.upstream.requests, BufferPool: &buffers, ErrorLog: l.server.ErrorLog,
+		Rewrite: func(p *httputil.ProxyRequest) { rewrite(p, authorization) },
+		ModifyResponse: func(resp *http.Response) error {
+			if resp.StatusCode == http.StatusUnauthorized {
+				wake.Send(l.recheck)
+			}
+			for name := range w.Header() { // the relay's guard sets the same headers
+				resp.Header.Del(name)
+			}
+			return nil
+		},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			wake.Send(l.recheck)
+			message := unreachable(s.LinkState, err)
+			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
+				message += "; the request may have been applied"
+			}
+			refuse(w, r, protocol.Busy, message)
+		},
+	}
+	proxy.ServeHTTP(w, r.WithContext(ctx))
+}
+
+// rewrite addresses a request to the relay. The guard has already refused requests with
+// forwarding headers.
+func rewrite(p *httputil.ProxyRequest, authorization []string) {
+	p.Out.Host = certs.IdentityName
+	p.Out.URL = &url.URL{
+		Scheme: "https", Host: certs.IdentityName, Path: p.In.URL.Path, RawPath: p.In.URL.RawPath,
+		RawQuery: p.In.URL.RawQuery, // ReverseProxy drops malformed parameters, which the relay must refuse
+	}
+	p.Out.Header["Authorization"] = authorization
+	// Browsers send the cookies of every other server on localhost.
+	for _, name := range []string{"Origin", "Sec-Fetch-Site", "Referer", "Cookie"} {
+		p.Out.Header.Del(name)
+	}
+}
+
+// bufferSize is the size of the copy buffer that ReverseProxy would otherwise allocate for
+// each response.
+const bufferSize = 32 << 10
+
+var buffers = bufferPool{sync.Pool{New: func() any { return new([bufferSize]byte) }}}
+
+// bufferPool implements [httputil.BufferPool].
+type bufferPool struct{ pool sync.Pool }
+
+func (p *bufferPool) Get() []byte  { return p.pool.Get().(*[bufferSize]byte)[:] }
+func (p *bufferPool) Put(b []byte) { p.pool.Put((*[bufferSize]byte)(b)) }

@@ -1,0 +1,88 @@
+package link
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/relay/protocol"
+)
+
+// echo responds with the request's target and headers.
+func echo(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	r.Header.Del("User-Agent")
+	r.Header.Del("Accept-Encoding")
+	fmt.Fprint(w, r.Host, r.RequestURI, " ", r.Header)
+}
+
+func TestProxyHeaders(t *testing.T) {
+	t.Parallel()
+	const origin, target = "https://notes.example", "/v1/a%2Fb?x=%zz;y"
+	l := startLink(t, startServer(t, echo), config.File{AllowedOrigins: []string{origin}})
+	for _, test := range []struct {
+		header []string
+		key    string
+	}{
+		{nil, "device-key"},
+		{[]string{"Authorization", "Bearer " + l.token}, "device-key"},
+		{[]string{"Authorization", "Bearer app-key"}, "app-key"},
+		{[]string{"Authorization", "Bearer app-key", "Connection", "Authorization"}, "app-key"},
+		{[]string{"Origin", origin, "Sec-Fetch-Site", "cross-site", "Referer", origin, "Cookie", "a=b"}, "device-key"},
+	} {
+		do(t, l, target, "", test.header...).want(t, http.StatusOK, "identity.hearth.invalid"+target+" map[Authorization:[Bearer "+test.key+"]]")
+	}
+	h := do(t, l, target, "", "Origin", origin).header
+	if h.Get("Access-Control-Allow-Origin") != origin || h.Get("Access-Control-Expose-Headers") != "*" || len(h["X-Content-Type-Options"]) != 1 {
+		t.Errorf("response headers: %v", h)
+	}
+}
+
+func TestProxyGuard(t *testing.T) {
+	t.Parallel()
+	l := startLink(t, startServer(t, echo), config.File{})
+	for _, test := range []struct{ path, name, value, want string }{
+		{"/v1/limits", "Host", "example.com", "host_refused"},
+		{"/v1/limits", "Host", "identity.hearth.invalid", "host_refused"},
+		{"/v1/limits", "Origin", "https://example.com", "origin_refused"},
+		{"/v1/limits", "Origin", "null", "origin_refused"},
+		{"/v1/limits", "Sec-Fetch-Site", "cross-site", "origin_refused"},
+		{"/v1/limits", "X-Forwarded-For", "192.0.2.1", "proxy"},
+		{"/reflex/v1/streams", "Origin", "https://example.com", `{"detail":{"type":"forbidden"`},
+		{"/mcp", "Forwarded", "for=192.0.2.1", `{"detail":{"type":"forbidden"`},
+		{"/admin/overview", "Authorization", "Bearer " + l.token, `"code":"forbidden"`},
+		{remote.LinkStatePath, "Authorization", "Bearer wrong", `"code":"forbidden"`},
+	} {
+		do(t, l, test.path, "", test.name, test.value).want(t, http.StatusForbidden, test.want)
+	}
+}
+
+func TestProxyRequireKeys(t *testing.T) {
+	t.Parallel()
+	l := startLink(t, startServer(t, echo), config.File{RequireKeys: new(true)})
+	do(t, l, "/v1/limits", "").want(t, http.StatusUnauthorized, "--print-key")
+	do(t, l, "/v1/limits", "", "Authorization", "Bearer app-key").want(t, http.StatusOK, "app-key")
+	do(t, l, "/v1/limits", "", "Authorization", "Bearer "+l.token).want(t, http.StatusOK, "device-key")
+}
+
+func TestProxyLostResponse(t *testing.T) {
+	t.Parallel()
+	l := startLink(t, startServer(t, func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			panic(http.ErrAbortHandler)
+		}
+	}), config.File{})
+	do(t, l, eventsPath, event).want(t, http.StatusServiceUnavailable, "may have been applied")
+}
+
+// The relay refuses an oversized body without reading it, which must not look like an outage.
+func TestProxyOversizedBody(t *testing.T) {
+	t.Parallel()
+	l := startLink(t, pairWith(t, startRelay(t, t.TempDir(), 0)), config.File{})
+	body := strings.Repeat(" ", protocol.MaxBody+1)
+	do(t, l, eventsPath, body).want(t, http.StatusRequestEntityTooLarge, "too_large")
+	do(t, l, eventsPath, body, "Expect", "100-continue").want(t, http.StatusRequestEntityTooLarge, "too_large")
+}

@@ -1,0 +1,110 @@
+package link
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"hearth/internal/certs"
+	"hearth/relay/protocol"
+)
+
+const (
+	// dialTimeout limits connecting and the TLS handshake. It allows for one lost packet.
+	dialTimeout = 3 * time.Second
+
+	// probeTimeout is how long the relay may be silent before it counts as unreachable.
+	probeTimeout = 5 * time.Second
+
+	// maxProbeBytes limits the response to a probe.
+	maxProbeBytes = 4 << 10
+
+	// maxIdleConns lets concurrent apps reuse connections instead of repeating handshakes.
+	maxIdleConns = 128
+)
+
+var errKeyRefused = errors.New("the relay refuses the key")
+
+// dialError reports that a request was not sent.
+type dialError struct{ error }
+
+func (e dialError) Unwrap() error { return e.error }
+
+// dial connects to addr and verifies that it is the relay whose ID starts with pin.
+func dial(ctx context.Context, addr, pin string) (net.Conn, error) {
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: certs.Pinned(pin)}
+	conn, err := dialer.DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return nil, dialError{err}
+	}
+	return conn, nil
+}
+
+// upstream holds the connections to the relay at one address.
+type upstream struct {
+	addr     string
+	requests *http.Transport
+
+	// probes keeps a connection of its own, which is at least as old as the others. When
+	// sleep or an address change breaks them silently, it breaks too.
+	probes *http.Transport
+
+	ctx    context.Context // ends the requests in flight
+	cancel context.CancelFunc
+}
+
+func newUpstream(addr, relayID string) *upstream {
+	ctx, cancel := context.WithCancel(context.Background())
+	// A bare transport uses no proxy and follows no redirect.
+	transport := &http.Transport{
+		DialTLSContext:        func(context.Context, string, string) (net.Conn, error) { return dial(ctx, addr, relayID) },
+		DisableCompression:    true,
+		MaxIdleConnsPerHost:   maxIdleConns,
+		IdleConnTimeout:       idleTimeout / 2, // closes a connection before the relay does
+		ExpectContinueTimeout: time.Second,
+	}
+	return &upstream{addr: addr, requests: transport, probes: transport.Clone(), ctx: ctx, cancel: cancel}
+}
+
+// close ends all requests and closes the connections. u may be nil.
+func (u *upstream) close() {
+	if u != nil {
+		u.cancel()
+		u.requests.CloseIdleConnections()
+		u.probes.CloseIdleConnections()
+	}
+}
+
+// probe checks that the relay responds. It returns errKeyRefused if key is no longer valid.
+func (u *upstream) probe(ctx context.Context, key string) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+certs.IdentityName+"/v1/limits", http.NoBody)
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Authorization", "Bearer "+key)
+	resp, err := u.probes.RoundTrip(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxProbeBytes))
+	switch resp.StatusCode {
+	case http.StatusUnauthorized:
+		return errKeyRefused
+	case http.StatusForbidden: // the relay is no longer shared
+		problem := protocol.Problem{Message: resp.Status}
+		_ = cbor.Unmarshal(body, &problem) // falls back to the status
+		return fmt.Errorf("%.200s", problem.Message)
+	default: // apps handle a busy relay themselves
+		return err
+	}
+}

@@ -1,0 +1,52 @@
+package remote
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+)
+
+// LinkStatePath is the route at which a link reports its [console.LinkState].
+const LinkStatePath = consolehttp.Prefix + "link"
+
+// LinkedError reports that a link runs on the data folder instead of a relay.
+type LinkedError struct {
+	State console.LinkState
+	PID   int
+}
+
+func (e *LinkedError) Error() string {
+	return fmt.Sprintf("this computer is linked to the relay %q", e.State.Relay)
+}
+
+// Hint suggests a fix.
+func (*LinkedError) Hint() string {
+	return "run this command on the relay's computer, or stop the link to use this computer's own data"
+}
+
+// checkLink returns a [*LinkedError] if the link in the run file responds, and nil if the
+// file is stale.
+func checkLink(ctx context.Context, run *RunFile) error {
+	probe, cancel := context.WithTimeout(ctx, attachTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(probe, http.MethodGet, run.URL+LinkStatePath, http.NoBody)
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Authorization", "Bearer "+run.Token)
+	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
+	if err != nil {
+		return ctx.Err()
+	}
+	defer resp.Body.Close()
+	linked := &LinkedError{PID: run.PID}
+	if resp.StatusCode == http.StatusOK && json.NewDecoder(io.LimitReader(resp.Body, maxResponseBytes)).Decode(&linked.State) == nil {
+		return linked
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/link"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/pairing"
+	"hearth/relay/console"
+)
+
+type linkCommand struct {
+	config.FolderFlag
+	Code       []string          `arg:"" optional:"" help:"Pairing code from the relay. Omit it to resume."`
+	Relay      string            `help:"The relay's address (default: search the network)." placeholder:"HOST:PORT"`
+	Listen     config.ListenAddr `help:"Loopback address for apps (default: ${default})." default:"127.0.0.1:${port}" placeholder:"ADDR"`
+	PrintKey   bool              `help:"Print this computer's key, for apps that need one. Without a code, exit afterwards."`
+	Disconnect bool              `help:"Delete this computer's key and exit."`
+}
+
+// Help returns the detailed help text.
+func (linkCommand) Help() string {
+	return `Pairs with the relay that issued the code, stores the key in the data folder, and serves that relay on localhost until it is interrupted. Apps, "hearth publish" and "hearth follow" then work as if the relay ran on this computer.
+
+Get a code on the relay's computer with "hearth pair", or with Add device in the window.
+
+Examples:
+
+  hearth link CODE                              pair and serve
+  hearth link CODE --relay 192.168.1.20:2451    on a network without mDNS
+  hearth link                                   resume
+  hearth link --print-key`
+}
+
+// Validate rejects arguments that would have no effect.
+func (c linkCommand) Validate() error {
+	if c.Disconnect && (len(c.Code) > 0 || c.Relay != "" || c.PrintKey) {
+		return errors.New("--disconnect cannot be used with a code, --relay or --print-key")
+	}
+	return nil
+}
+
+// Run serves the relay until ctx is canceled, unless a flag selects another action.
+func (c linkCommand) Run(ctx context.Context, out io.Writer) error {
+	folder, err := c.Path()
+	if err != nil {
+		return err
+	}
+	if c.Disconnect {
+		if err := link.Disconnect(ctx, folder); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintln(out, "Deleted this computer's key. To invalidate copies of it, revoke the device on the relay.")
+		return err
+	}
+	addr, err := link.ParseAddress(c.Relay)
+	if err != nil {
+		return err
+	}
+	if len(c.Code) > 0 {
+		code, err := pairing.ParseCode(strings.Join(c.Code, " "))
+		if err != nil {
+			return err
+		}
+		return c.serve(ctx, out, folder, func() (link.Credentials, error) { return link.Pair(ctx, code, addr) })
+	}
+	saved, err := link.Load(folder)
+	if err != nil {
+		return err
+	}
+	if c.PrintKey {
+		_, err = fmt.Fprintln(out, terminal.Printable(saved.Key))
+		return err
+	}
+	if addr != "" {
+		saved.Address, saved.Manual = addr, addr
+	}
+	return c.serve(ctx, out, folder, func() (link.Credentials, error) { return saved, nil })
+}
+
+// serve runs the link. It calls obtain once the data folder and the port are secured.
+func (c linkCommand) serve(ctx context.Context, out io.Writer, folder string, obtain func() (link.Credentials, error)) (err error) {
+	s, err := config.Load(config.ForFolder(folder))
+	if err != nil {
+		return err
+	}
+	log := server.NewLogBuffer(s.Values().LogLevel.Value).Logger(os.Stderr)
+	s.WarnUnknownKeys(log)
+	l, err := link.Open(ctx, link.Options{Settings: s, Listen: c.Listen, Logger: log})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+	credentials, err := obtain()
+	if err != nil {
+		return err
+	}
+	if err := l.Start(credentials); err != nil {
+		return err
+	}
+	state := l.State()
+	log.Info("linked", "relay", state.Relay, "device", state.Device, "space", state.Space, "access", state.Access)
+	text := "listening on " + state.URL
+	if c.PrintKey {
+		text += "\n" + terminal.Printable(credentials.Key)
+	}
+	if _, err := fmt.Fprintln(out, text); err != nil {
+		return err
+	}
+	select {
+	case <-ctx.Done():
+		return nil
+	case err := <-l.Failed():
+		return err
+	}
+}
+
+// printLinkStatus prints the output of "hearth status" for a running link.
+func printLinkStatus(out io.Writer, folder string, linked *remote.LinkedError, asJSON bool) error {
+	s := linked.State
+	if asJSON {
+		return terminal.PrintJSON(out, struct {
+			Running bool              `json:"running"` // false: no relay runs on the folder
+			Folder  string            `json:"folder"`
+			PID     int               `json:"pid"`
+			Link    console.LinkState `json:"link"`
+		}{Folder: folder, PID: linked.PID, Link: s})
+	}
+	t := terminal.NewTable(out)
+	for _, line := range [][2]string{
+		{"link", fmt.Sprintf("to %s at %s (process %d)", s.Relay, s.Address, linked.PID)},
+		{"state", cmp.Or(s.Message, string(s.Status))},
+		{"address", s.URL},
+		{"device", fmt.Sprintf("%s, %s access to space %s", s.Device, s.Access, s.Space)},
+		{"data", folder},
+	} {
+		fmt.Fprintf(t, "%s\t%s\n", line[0], terminal.Printable(line[1]))
+	}
+	return t.Flush()
+}
