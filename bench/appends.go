@@ -87,7 +87,7 @@ func (w appendLoad) stream(writer int) string {
 
 // check verifies that the server stored every acknowledged entry.
 func (w appendLoad) check(s *server, acked int64) error {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net"
@@ -19,10 +20,13 @@ type conn struct {
 	buf []byte // grows to the largest response
 }
 
-func dial(address string) (*conn, error) {
-	tcp, err := net.Dial("tcp", address)
+func (s *server) dial() (*conn, error) {
+	tcp, err := net.Dial("tcp", s.address)
 	if err != nil {
 		return nil, err
+	}
+	if s.tls != nil {
+		tcp = tls.Client(tcp, s.tls)
 	}
 	return &conn{tcp: tcp}, nil
 }

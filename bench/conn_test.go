@@ -25,7 +25,7 @@ func TestConn(t *testing.T) {
 	}))
 	defer web.Close()
 	s := &server{address: strings.TrimPrefix(web.URL, "http://")}
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -100,7 +100,7 @@ func (p publishLoad) run() func(context.Context, *trial) (outcome, error) {
 
 // checkEvents verifies that the server stored every acknowledged event.
 func checkEvents(s *server, acked int64) error {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return err
 	}

@@ -69,7 +69,7 @@ func measureLive(ctx context.Context, s *server, cfg config) (outcome, error) {
 
 // publishSteadily publishes one publisher's share of the events on schedule.
 func publishSteadily(ctx context.Context, s *server, startedAt time.Time, first, total int) error {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return err
 	}

@@ -117,7 +117,7 @@ func writeAll(ctx context.Context, s *server, writers, total int, request func(w
 	for w := range writers {
 		clients.Go(func() {
 			errs[w] = func() error {
-				c, err := dial(s.address)
+				c, err := s.dial()
 				if err != nil {
 					return err
 				}

@@ -20,6 +20,7 @@ var goals = []goal{
 	{scenario: "append-64-one-stream", share: 60},
 	{scenario: "append-64-own-streams", ratio: 8},
 	{scenario: "append-64-own-streams", share: 60},
+	{scenario: "append-64-nethttp", ratio: 8},
 	{scenario: "append-batch-1", ratio: 3},
 	{scenario: "append-batch-8", ratio: 3},
 	{scenario: "append-large", ratio: 2},
@@ -42,6 +43,11 @@ var goals = []goal{
 	{scenario: "events-live", bound: 5},
 	{scenario: "events-read", bound: 1_000_000},
 	{scenario: "rule-fired", bound: 20},
+	{scenario: "keys-one", bound: 95},
+	{scenario: "keys-many", bound: 97}, // equal, within the noise
+	{scenario: "tls-append", bound: 80},
+	{scenario: "tls-idle", bound: 50},
+	{scenario: "link", bound: 500},
 }
 
 // writeGoals writes a table of met and missed goals.

@@ -18,25 +18,27 @@ func idleScenario(cfg config) scenario {
 		name:  "idle",
 		title: "memory per long poll, " + formatInt(cfg.waiters) + " idle",
 		unit:  kibibytes,
-		run: withServer(func(_ context.Context, s *server, cfg config) (outcome, error) {
-			w, err := newPollGroup(s, 0)
-			if err != nil {
-				return outcome{}, err
-			}
-			defer w.close()
-			before := s.memory()
-			if err := w.addWaiters(cfg.waiters); err != nil {
-				return outcome{}, err
-			}
-			if err := w.startPolls(); err != nil {
-				return outcome{}, err
-			}
-			after := settledMemory(s)
-			// Verify that all long polls were still pending.
-			_, err = w.wake()
-			return outcome{value: float64(after-before) / float64(cfg.waiters) / 1024}, err
-		}),
+		run:   withServer(idleMemory),
 	}
+}
+
+func idleMemory(_ context.Context, s *server, cfg config) (outcome, error) {
+	w, err := newPollGroup(s, 0)
+	if err != nil {
+		return outcome{}, err
+	}
+	defer w.close()
+	before := s.memory()
+	if err := w.addWaiters(cfg.waiters); err != nil {
+		return outcome{}, err
+	}
+	if err := w.startPolls(); err != nil {
+		return outcome{}, err
+	}
+	after := settledMemory(s)
+	// Verify that all long polls were still pending.
+	_, err = w.wake()
+	return outcome{value: float64(after-before) / float64(cfg.waiters) / 1024}, err
 }
 
 // settledMemory returns the server's RSS once it is stable.

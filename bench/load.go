@@ -50,7 +50,7 @@ type tally struct {
 }
 
 func (t *tally) run(ctx context.Context, s *server, begin, end time.Time, job job) error {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return err
 	}

@@ -94,15 +94,15 @@ func install(s *server, dir *folder, rules []string) error {
 	if err != nil {
 		return err
 	}
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return err
 	}
 	defer c.close()
 	for i, rule := range rules {
 		body := fmt.Sprintf(`{"command_id":"install-%d","command":{"type":"install_rule","rule":%s}}`, i, rule)
-		head := s.request("POST", "/reflex/v1/streams/"+stream+"/commands",
-			fmt.Sprintf("Authorization: Bearer %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n", token, len(body)))
+		head := s.withKey(token).request("POST", "/reflex/v1/streams/"+stream+"/commands",
+			fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
 		if _, err := c.do(append(head, body...)); err != nil {
 			return err
 		}
@@ -149,7 +149,7 @@ func subscribeFirings(ctx context.Context, s *server) (*websocket.Conn, error) {
 
 // watchFirings publishes events one at a time and waits for each firing.
 func watchFirings(ctx context.Context, s *server, feed *websocket.Conn, cfg config) (outcome, error) {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return outcome{}, err
 	}

@@ -33,6 +33,7 @@ var (
 	entryRate    = unit{name: "entries/s"}
 	eventRate    = unit{name: "events/s"}
 	milliseconds = unit{name: "ms", decimals: 2, lowerIsBetter: true}
+	microseconds = unit{name: "µs", lowerIsBetter: true}
 	kibibytes    = unit{name: "KiB", decimals: 1, lowerIsBetter: true}
 	bytesEach    = unit{name: "B", lowerIsBetter: true}
 	percent      = unit{name: "%", decimals: 1}
@@ -59,6 +60,7 @@ func scenarios(cfg config) []scenario {
 	many := streamsFixture(cfg)
 	return slices.Concat(
 		appendScenarios(),
+		[]scenario{netHTTPScenario()},
 		catchUpScenarios(cfg, history),
 		tailScenarios(cfg, history),
 		wakeScenarios(),
@@ -67,6 +69,8 @@ func scenarios(cfg config) []scenario {
 		diskScenarios(cfg, history),
 		eventScenarios(cfg),
 		ruleScenarios(cfg),
+		keyScenarios(cfg),
+		[]scenario{linkScenario()},
 	)
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -28,13 +29,15 @@ const (
 // server is a running target.
 type server struct {
 	target  *target
+	dir     *folder
 	address string
+	tls     *tls.Config   // nil for plain HTTP
 	key     string        // the access key, "" if none is needed
 	startup time.Duration // time to the first response
 
 	cmd    *exec.Cmd
 	exited chan struct{} // closed when the process exits
-	stderr strings.Builder
+	stderr *strings.Builder
 }
 
 // start starts a target on a data folder and waits until it is healthy.
@@ -43,10 +46,10 @@ func start(ctx context.Context, t *target, dir *folder) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{target: t, address: address, key: dir.key, exited: make(chan struct{})}
+	s := &server{target: t, dir: dir, address: address, key: dir.key, exited: make(chan struct{}), stderr: new(strings.Builder)}
 	line := t.command(dir.path, address)
 	s.cmd = exec.CommandContext(ctx, line[0], line[1:]...)
-	s.cmd.Stderr = &s.stderr
+	s.cmd.Stderr = s.stderr
 	startedAt := time.Now()
 	if err := s.cmd.Start(); err != nil {
 		return nil, err
@@ -82,7 +85,7 @@ func freeAddress() (string, error) {
 
 // healthy reports whether /health responds.
 func (s *server) healthy() bool {
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return false
 	}

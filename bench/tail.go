@@ -43,7 +43,7 @@ func cursorBefore(s *server, entries, newest int) (protocol.Cursor, error) {
 	if s.target.kind == ceiling {
 		return protocol.Cursor{}, nil // the ceiling server ignores cursors
 	}
-	c, err := dial(s.address)
+	c, err := s.dial()
 	if err != nil {
 		return protocol.Cursor{}, err
 	}

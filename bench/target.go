@@ -50,6 +50,9 @@ func targets(ctx context.Context, hearthProgram, referenceProgram string) ([]*ta
 	}
 	all := []*target{{
 		kind: hearth, name: name, database: "hearth.db",
+		prepare: func(ctx context.Context, folder string) (string, error) {
+			return firstLine(ctx, hearthProgram, "keys", "add", "bench", "--data", folder)
+		},
 		command: func(folder, address string) []string {
 			return []string{hearthProgram, "serve", "--data", folder, "--listen", address, "--log-level", "error"}
 		},

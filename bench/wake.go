@@ -71,7 +71,7 @@ type pollGroup struct {
 func newPollGroup(s *server, waiters int) (*pollGroup, error) {
 	g := &pollGroup{server: s, request: s.append(stream, 1, smallEntry)}
 	var err error
-	if g.writer, err = dial(s.address); err != nil {
+	if g.writer, err = s.dial(); err != nil {
 		return nil, err
 	}
 	if _, err := g.writer.do(g.request.next()); err != nil {
@@ -88,11 +88,17 @@ func newPollGroup(s *server, waiters int) (*pollGroup, error) {
 // addWaiters opens more connections.
 func (g *pollGroup) addWaiters(waiters int) error {
 	for range waiters {
-		c, err := dial(g.server.address)
+		c, err := g.server.dial()
 		if err != nil {
 			return err
 		}
 		g.waiters = append(g.waiters, c)
+		if g.server.tls != nil {
+			// Thousands of handshakes take longer than the relay waits for a first request.
+			if _, err := c.do(g.server.get("/health")); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package relay_test
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"hearth/relay"
+	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -34,15 +36,16 @@ func serveNoop(l net.Listener) error {
 	}))
 }
 
-// BenchmarkAppend measures concurrent appends of one 256-byte entry, with a no-op server
-// as the baseline.
+// BenchmarkAppend measures concurrent appends of one 256-byte entry, without and with a key.
+// A no-op server is the baseline.
 func BenchmarkAppend(b *testing.B) {
 	entry := make([]byte, 256)
-	for _, target := range []string{"relay", "nothing"} {
+	for _, target := range []string{"relay", "keyed", "nothing"} {
 		for _, writers := range []int{1, 8, 64} {
 			b.Run(fmt.Sprintf("to=%s/writers=%d", target, writers), func(b *testing.B) {
 				serve := serveNoop
-				if target == "relay" {
+				request := relaytest.AppendRequest("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
+				if target != "nothing" {
 					r, err := relay.Open(b.Context(), b.TempDir(), relay.Options{})
 					if err != nil {
 						b.Fatal(err)
@@ -53,13 +56,24 @@ func BenchmarkAppend(b *testing.B) {
 						}
 					})
 					serve = r.Serve
+					if target == "keyed" {
+						request = withNewKey(b, r, request)
+					}
 				}
 				address := listen(b, serve)
-				request := relaytest.AppendRequest("bench", protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(entry)})
 				load(b, address, writers, request)
 			})
 		}
 	}
+}
+
+// withNewKey adds a key to r and to a raw request.
+func withNewKey(b *testing.B, r *relay.Relay, request []byte) []byte {
+	key, err := r.Devices().AddKey(b.Context(), console.KeyRequest{Name: "bench"})
+	if err != nil {
+		b.Fatal(err)
+	}
+	return bytes.Replace(request, []byte("\r\n"), []byte("\r\nAuthorization: Bearer "+key.Secret+"\r\n"), 1)
 }
 
 // load sends b.N requests from concurrent clients.
