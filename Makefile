@@ -52,7 +52,7 @@ PYTHON := $(CURDIR)/.cache/python
 PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1
 
 INTEROP ?= ../shared/interop/rust-client
-INTEROP_CLIENTS := c03 c04
+INTEROP_CLIENTS := c03 c04 c09
 
 # How long each fuzz target runs.
 FUZZTIME ?= 20s
