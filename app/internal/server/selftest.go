@@ -40,12 +40,12 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 		}}, nil
 	}
 	port := addrs[0].Port
-	trials, probeErr := discovery.CheckMulticast(ctx, multicastWait, state.Options)
+	results, probeErr := discovery.CheckMulticast(ctx, multicastWait, state.Options)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	state = srv.node.Snapshot() // pending announcements have finished by now
-	checks := multicastChecks(trials, probeErr)
+	checks := multicastChecks(results, probeErr)
 	checks = append(checks, announcedCheck(state.Status))
 	checks = append(checks, probeAnnounced(ctx, state.Status.Announced, port)...)
 	if len(state.OldAddrs) > 0 {
@@ -76,7 +76,7 @@ func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string
 
 // multicastChecks reports whether multicast works on each interface and whether other
 // devices respond.
-func multicastChecks(trials []discovery.MulticastCheck, probeErr error) (checks []console.Check) {
+func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []console.Check) {
 	if probeErr != nil {
 		return []console.Check{{
 			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),
@@ -84,7 +84,7 @@ func multicastChecks(trials []discovery.MulticastCheck, probeErr error) (checks 
 		}}
 	}
 	works, others := false, 0
-	for _, t := range trials {
+	for _, t := range results {
 		check := console.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
 		switch {
 		case errors.Is(t.Err, discovery.ErrPortTaken):

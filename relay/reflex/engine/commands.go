@@ -79,8 +79,8 @@ func (o *request) replayRule(ctx context.Context, cmd reflex.ReplayRule) (outcom
 
 // replayRejection converts an error of Replay to a rejection where possible.
 func replayRejection(rule string, err error) error {
-	if beyond, ok := errors.AsType[*ReplayRangeError](err); ok {
-		return invalidField("from_seq", "out_of_range", beyond.Error())
+	if rangeErr, ok := errors.AsType[*ReplayRangeError](err); ok {
+		return invalidField("from_seq", "out_of_range", rangeErr.Error())
 	}
 	if _, ok := errors.AsType[*RuleStreamError](err); ok {
 		return &reflex.Rejection{Type: reflex.InvalidState, Message: err.Error()}

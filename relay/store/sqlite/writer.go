@@ -43,7 +43,7 @@ type operation interface {
 
 	// committed is called once the step is durable. It reports whether any part of the
 	// operation has been written.
-	committed() (begun bool)
+	committed() (started bool)
 }
 
 // request is a queued operation.
