@@ -39,7 +39,7 @@ const (
 type desktopIntegration struct {
 	app    fyne.App
 	window fyne.Window
-	env    *shell.Env
+	env    *shell.Env     // of the current mode
 	tray   *platform.Tray // nil if no tray is possible
 	alerts alertFilter
 
@@ -47,16 +47,21 @@ type desktopIntegration struct {
 	hasTray   bool
 	hidden    atomic.Bool
 	values    console.Values
-	onShow    func() // called when the window is shown again
+
+	onThemeChange     func()
+	confirmDisconnect func() // nil unless in link mode
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
-	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onShow: func() {}}
+	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}}
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
-		di.tray = platform.NewTray(desk, platform.TrayActions{Show: di.show, Open: di.setNetworkOpen, Quit: di.quit}, isService)
+		di.tray = platform.NewTray(desk, platform.TrayActions{
+			Show: di.show, Share: di.setShared, Disconnect: di.disconnect, Quit: di.quit,
+		}, isService)
 		desk.SetSystemTrayWindow(w)
 	}
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))
+	a.Settings().AddListener(widgets.GuardArg(func(fyne.Settings) { di.onThemeChange() }))
 	return di
 }
 
@@ -111,7 +116,7 @@ func (di *desktopIntegration) show() {
 	di.hidden.Store(false)
 	di.window.Show()
 	di.window.RequestFocus()
-	di.onShow()
+	di.env.Reload()
 }
 
 // hide hides the window in the tray.
@@ -122,7 +127,7 @@ func (di *desktopIntegration) hide() {
 
 // onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits,
 // because a hidden window could not be restored. It never asks if the relay is a
-// service.
+// service. Link mode hides the window by default, because apps depend on the link.
 func (di *desktopIntegration) onCloseRequest() {
 	keep := di.values.Tray
 	switch {
@@ -132,6 +137,8 @@ func (di *desktopIntegration) onCloseRequest() {
 		di.hide()
 	case di.isService || keep.Origin != console.OriginDefault:
 		di.quit()
+	case di.confirmDisconnect != nil:
+		di.hide()
 	default:
 		di.askKeepRunning()
 	}
@@ -144,10 +151,7 @@ func (di *desktopIntegration) askKeepRunning() {
 		theme.ColorNameForeground,
 	)
 	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep running", "Quit", text, widgets.GuardArg(func(keep bool) {
-		di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, func(values console.Values) {
-			di.applySettings(values)
-			di.onCloseRequest()
-		})
+		di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, di.onCloseRequest)
 	}), di.window)
 	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
 	d.Show()
@@ -157,37 +161,31 @@ func (di *desktopIntegration) quit() {
 	di.app.Driver().Quit() // unlike App.Quit, safe after Fyne has stopped
 }
 
-// setNetworkOpen allows network access after confirmation, or turns it off.
-func (di *desktopIntegration) setNetworkOpen(on bool) {
-	change := func() {
-		di.change(console.Change{Open: &on}, func(values console.Values) { di.applySettings(values); di.env.Reload() })
+// setShared turns sharing on, or turns off every kind of network access that is not fixed.
+func (di *desktopIntegration) setShared(on bool) {
+	var c console.Change
+	if !di.values.Share.Fixed() {
+		c.Share = &on
 	}
-	if !on {
-		change()
-		return
+	if !on && !di.values.Open.Fixed() {
+		c.Open = &on
 	}
-	di.show() // the dialog must be visible
-	shell.ConfirmOpenNetwork(di.window, func(yes bool) {
-		if yes {
-			change()
-		}
-	})
+	di.change(c, func() {})
+}
+
+// disconnect asks whether to leave link mode.
+func (di *desktopIntegration) disconnect() {
+	if di.confirmDisconnect != nil {
+		di.show()
+		di.confirmDisconnect()
+	}
 }
 
 // change saves settings in the background.
-func (di *desktopIntegration) change(c console.Change, done func(console.Values)) {
-	di.env.RunAsync(func(ctx context.Context) (func(), error) {
-		if _, err := di.env.Console.Change(ctx, c); err != nil {
-			return nil, err
-		}
-		values, err := di.env.Console.Settings(ctx)
-		return func() { done(values) }, err
-	}, func(err error) {
+func (di *desktopIntegration) change(c console.Change, done func()) {
+	di.env.ChangeSettings(c, func(console.Values, string) { done() }, func(err error) {
 		di.show()
-		dialog.ShowCustom("Cannot change the setting", "Close",
-			widgets.NewParagraph(format.Sentence(err.Error()), theme.ColorNameForeground),
-			di.window,
-		)
+		widgets.ShowError(di.window, "Cannot change the setting", err)
 	})
 }
 
@@ -202,9 +200,30 @@ func (di *desktopIntegration) applySettings(values console.Values) {
 // onOverview updates the tray and sends new alerts.
 func (di *desktopIntegration) onOverview(o console.Overview, refusals []console.Refusal) {
 	if di.tray != nil {
-		di.tray.Update(o, di.values.Open.Fixed())
+		setting := di.values.Share
+		if o.Open {
+			setting = di.values.Open
+		}
+		di.tray.Update(o, setting.Fixed())
 	}
-	for _, a := range di.alerts.unsent(alertsOf(o, refusals)) {
+	di.sendAlerts(alertsOf(o, refusals))
+}
+
+// onLinkState updates the tray and reports a revocation. An unreachable relay is normal
+// for a laptop, so it causes no notification.
+func (di *desktopIntegration) onLinkState(s console.LinkState) {
+	if di.tray != nil {
+		di.tray.UpdateLink(s)
+	}
+	var alerts []alert
+	if s.Status == console.LinkRevoked {
+		alerts = []alert{{"revoked", "Hearth has stopped syncing", format.Sentence(s.Message)}}
+	}
+	di.sendAlerts(alerts)
+}
+
+func (di *desktopIntegration) sendAlerts(current []alert) {
+	for _, a := range di.alerts.unsent(current) {
 		di.notify(a.title, a.text)
 	}
 }
@@ -239,13 +258,18 @@ func (di *desktopIntegration) notify(title, text string) {
 	}, func(error) {})
 }
 
+// attachLink switches to link mode.
+func (di *desktopIntegration) attachLink(env *shell.Env, confirmDisconnect func()) {
+	di.env, di.confirmDisconnect, di.onThemeChange = env, confirmDisconnect, func() {}
+}
+
 // attachDesktop connects the window to the tray, notifications and theme changes.
 func (v *mainWindow) attachDesktop(l *desktopIntegration) {
 	v.desktop = l
-	l.onShow = v.reload
+	l.env, l.confirmDisconnect = v.env, nil
 	v.env.OnSettingsChanged = l.applySettings
 	v.settings.HasTray = func() bool { return l.hasTray }
-	l.app.Settings().AddListener(widgets.GuardArg(func(fyne.Settings) { v.staleThemes.mark(v.screens, int(v.current.Load())) }))
+	l.onThemeChange = func() { v.staleThemes.mark(v.screens, int(v.current.Load())) }
 }
 
 // hidden reports whether the window is hidden in the tray.

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"errors"
+	"reflect"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -10,7 +11,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -92,30 +92,18 @@ func TestHiddenWindowSkipsScreen(t *testing.T) {
 	uitest.WantText(t, s.window.content, "the screen was loaded")
 }
 
-// Allowing network access needs confirmation. Turning it off does not.
-func TestOpenFromTray(t *testing.T) {
+// The tray turns on sharing, never keyless access, and turns off both.
+func TestShareFromTray(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
-	l.hidden.Store(true)
-	l.setNetworkOpen(true)
-	if l.hidden.Load() {
-		t.Error("the confirmation is in a hidden window")
-	}
-	uitest.WantText(t, s.Canvas.Overlays().Top(), shell.OpenWarning)
-	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Cancel"))
+	l.setShared(true)
+	l.setShared(false)
 	s.Drain()
-	if len(s.Applied) != 0 {
-		t.Errorf("unexpected changes: %+v", s.Applied)
-	}
-	l.setNetworkOpen(true)
-	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Allow"))
-	s.Drain()
-	l.setNetworkOpen(false)
-	s.Drain()
-	if len(s.Applied) != 2 || !*s.Applied[0].Open || *s.Applied[1].Open {
+	want := []console.Change{{Share: new(true)}, {Share: new(false), Open: new(false)}}
+	if !reflect.DeepEqual(s.Applied, want) {
 		t.Errorf("unexpected changes: %+v", s.Applied)
 	}
 	s.Err = errors.New("port 80 is taken")
-	l.setNetworkOpen(false)
+	l.setShared(false)
 	s.Drain()
 	uitest.WantText(t, s.Canvas.Overlays().Top(), "Port 80 is taken.")
 }

@@ -17,6 +17,10 @@ func (v *mainWindow) navigate(l shell.Link) {
 	case shell.ToHeldRuns:
 		v.showScreen(v.automations)
 		v.automations.ShowHeldRuns()
+	case shell.ToDevices:
+		if v.devices != nil {
+			v.showScreen(v.devices)
+		}
 	case shell.ToNetwork:
 		v.showScreen(v.network)
 	case shell.ToSettings:
@@ -28,4 +32,13 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.settings) // an error is shown there
 		v.settings.OpenFolder()
 	}
+}
+
+// addDevice opens the "Add device" dialog, or lists the addresses of a relay without keys.
+func (v *mainWindow) addDevice() {
+	if v.addDialog == nil {
+		v.showScreen(v.network)
+		return
+	}
+	v.addDialog.Open()
 }

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"errors"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -30,9 +29,9 @@ func TestNavigate(t *testing.T) {
 	uitest.WantNoText(t, s.window.content, "Entry 1")
 }
 
-func TestConnectStartsSelfTest(t *testing.T) {
+func TestAddDeviceStartsSelfTest(t *testing.T) {
 	s := newFixture(t)
-	c := s.window.connect
+	c := s.window.addDialog
 	c.Update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
 	c.Open()
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Test the network"))
@@ -41,19 +40,4 @@ func TestConnectStartsSelfTest(t *testing.T) {
 	}
 	uitest.WantText(t, s.window.content, "Testing discovery")
 	s.Drain()
-}
-
-func TestConnectOpenFails(t *testing.T) {
-	s := newFixture(t)
-	c := s.window.connect
-	c.Update(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
-	c.Open()
-	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Allow network access…"))
-	s.Err = errors.New("the port is taken")
-	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Allow"))
-	s.Drain()
-	if len(s.Applied) != 1 || s.Applied[0].Open == nil || !*s.Applied[0].Open {
-		t.Fatalf("changes = %+v, want Open", s.Applied)
-	}
-	uitest.WantText(t, s.Canvas.Overlays().Top(), "The port is taken.")
 }

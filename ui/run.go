@@ -46,9 +46,10 @@ type Options struct {
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
 // the main goroutine, after [HasDisplay] succeeds. It does not stop the relay. An error
-// received from o.Failed is shown to the user and returned.
+// received from o.Failed is shown to the user and returned. If c is nil, the window
+// starts in link mode, which requires o.Link.
 func Run(ctx context.Context, c console.Console, o Options) error {
-	values, err := c.Settings(ctx)
+	values, err := loadSettings(ctx, c, o.Link)
 	if err != nil {
 		return err
 	}
@@ -63,16 +64,14 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 
 	runner := shell.NewTaskRunner(windowCtx)
 	defer runner.Throttle.Start()()
-	s := newEnv(c, runner)
-	v := newMainWindow(s, runner, w, o)
-	l := newDesktopIntegration(a, w, s, values, o.Service != "")
-	v.attachDesktop(l)
-	w.SetContent(v.content)
+	widgets.SetErrorWindow(w)
+	modes := newModeSwitcher(a, w, runner, values, o)
+	l := modes.desktop
+	modes.enter(c)
 	w.Resize(fyne.NewSize(1180, 760)) // shows all columns and fits a typical laptop screen
 	w.CenterOnScreen()
 
 	platform.OnDisplayLost(o.Lost)
-	runner.Group.Go(func() { v.runRefreshLoop(windowCtx) })
 	runner.Group.Go(func() { l.watchTray(windowCtx, runner.Do) })
 	var failure error
 	runner.Group.Go(func() { failure = handleEvents(windowCtx, o, l, runner.Do) })

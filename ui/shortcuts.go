@@ -21,6 +21,10 @@ type shortcut struct {
 	run         func()
 }
 
+func (s shortcut) binding() fyne.Shortcut {
+	return &desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault}
+}
+
 // shortcuts returns all key bindings of the window.
 func (v *mainWindow) shortcuts() []shortcut {
 	var list []shortcut
@@ -30,7 +34,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 	}
 	return append(list,
 		shortcut{withModifier("F"), "Go to the filter", fyne.KeyF, v.focusFilter},
-		shortcut{withModifier("D"), "Connect a device", fyne.KeyD, v.connect.Open},
+		shortcut{withModifier("D"), "Add a device", fyne.KeyD, v.addDevice},
 		shortcut{withModifier("R"), "Refresh", fyne.KeyR, v.reload},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
@@ -45,10 +49,7 @@ func (v *mainWindow) bindKeys() {
 	c := v.window.Canvas()
 	for _, s := range v.shortcuts() {
 		if s.run != nil {
-			c.AddShortcut(
-				&desktop.CustomShortcut{KeyName: s.key, Modifier: fyne.KeyModifierShortcutDefault},
-				widgets.GuardArg(func(fyne.Shortcut) { s.run() }),
-			)
+			c.AddShortcut(s.binding(), widgets.GuardArg(func(fyne.Shortcut) { s.run() }))
 		}
 	}
 	c.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
@@ -64,6 +65,15 @@ func (v *mainWindow) bindKeys() {
 			v.showHelp()
 		}
 	}))
+}
+
+// unbindKeys removes the shortcuts when the window leaves relay mode.
+func (v *mainWindow) unbindKeys() {
+	c := v.window.Canvas()
+	for _, s := range v.shortcuts() {
+		c.RemoveShortcut(s.binding())
+	}
+	c.SetOnTypedRune(widgets.GuardArg(func(rune) {}))
 }
 
 // focusFilter focuses the current screen's filter, or the stream filter if it has none.
@@ -100,7 +110,11 @@ func (v *mainWindow) showHelp() {
 // escape closes informational dialogs. Confirmation dialogs stay open.
 func (v *mainWindow) escape() {
 	v.streams.Escape()
-	v.connect.Close()
+	v.onEscape()
+	if v.devices != nil {
+		v.devices.Escape()
+		v.addDialog.Close()
+	}
 	if v.helpDialog != nil {
 		v.helpDialog.Hide()
 	}

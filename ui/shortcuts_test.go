@@ -13,7 +13,7 @@ import (
 // Esc closes a dialog, and F1 works while a sidebar item has focus.
 func TestDialogsByKeyboard(t *testing.T) {
 	s := newFixture(t)
-	s.window.connect.Open()
+	s.window.addDevice()
 	s.Canvas.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	if s.Canvas.Overlays().Top() != nil {
 		t.Error("Esc did not close the dialog")

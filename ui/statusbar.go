@@ -1,11 +1,9 @@
 package ui
 
 import (
-	"image/color"
 	"strings"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/canvas"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
@@ -17,9 +15,9 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// maxAddressLen is the number of characters that fit in the status bar. The connect
-// dialog shows longer IPv6 addresses in full.
-const maxAddressLen = 28
+// maxAddressLen is the number of characters that fit in the status bar. The Network
+// screen shows longer IPv6 addresses in full.
+const maxAddressLen = 34
 
 // statusBar shows the relay's health, its address and whether it is open to the network.
 type statusBar struct {
@@ -31,7 +29,7 @@ type statusBar struct {
 	issuesLink                    *widgets.Clickable // opens the overview
 	overviewVisible               bool               // the issues are already on screen
 	moreLabel                     *widgets.Label     // number of additional addresses
-	more                          *widgets.Clickable // opens the connect dialog
+	more                          *widgets.Clickable // opens the Network screen
 	copy                          *widgets.CopyButton
 	url                           string
 	problem                       *widgets.Paragraph
@@ -43,7 +41,7 @@ type statusBar struct {
 
 // newStatusBar returns a status bar. It shows serviceHint when a relay that runs as a
 // service does not respond.
-func newStatusBar(showIssues, connect func(), navigate func(shell.Link), serviceHint string) *statusBar {
+func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), serviceHint string) *statusBar {
 	b := &statusBar{
 		navigate:    navigate,
 		serviceHint: serviceHint,
@@ -56,9 +54,7 @@ func newStatusBar(showIssues, connect func(), navigate func(shell.Link), service
 	b.state.SizeName = theme.SizeNameSubHeadingText
 	b.address.Color = style.ColorMuted
 	b.waiting.Truncate = true
-	disc := canvas.NewRectangle(color.Transparent)
-	disc.SetMinSize(fyne.NewSquareSize(10))
-	b.dot = widgets.NewPanel(style.ColorMuted, style.ColorNone, 5, disc)
+	b.dot = widgets.NewDot()
 	details := widgets.Caption("Details")
 	details.Color = theme.ColorNamePrimary
 	b.issuesLink = widgets.NewClickable(widgets.Padded(details, 7, 3), showIssues)
@@ -68,15 +64,13 @@ func newStatusBar(showIssues, connect func(), navigate func(shell.Link), service
 	b.copy.Hide()
 	b.moreLabel = widgets.Caption("")
 	b.moreLabel.Color = theme.ColorNamePrimary
-	b.more = widgets.NewClickable(widgets.Padded(b.moreLabel, 5, 3), connect)
+	b.more = widgets.NewClickable(widgets.Padded(b.moreLabel, 5, 3), func() { navigate(shell.Link{To: shell.ToNetwork}) })
 	b.more.Hide()
-	connectButton := widgets.NewButton("Connect a device", connect)
-	connectButton.Importance = widget.HighImportance
 	lines := widgets.VBox(0,
 		widgets.NewContainer(widgets.FixedHeight(24), widgets.HBox(10, b.dot, b.state, b.issuesLink)),
 		widgets.NewContainer(widgets.FixedHeight(28), widgets.HBoxGrow(4, 4, b.address, b.copy.Button, b.more, b.open, b.waiting)),
 	)
-	bar := widgets.Padded(widgets.HBoxGrow(12, 0, lines, connectButton), style.Gap, 8)
+	bar := widgets.Padded(widgets.HBoxGrow(12, 0, lines, widgets.PrimaryButton("Add device…", addDevice)), style.Gap, 8)
 	b.fixButton = widgets.NewButton("", func() { b.navigate(b.fixLink) })
 	problemRow := container.NewBorder(nil, nil, nil, container.NewCenter(b.fixButton), b.problem)
 	b.banner = container.NewStack(widgets.NewPanel(
@@ -100,9 +94,12 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	b.moreLabel.Set("+ " + format.Number(max(0, len(o.URLs)-1)) + " more")
 	b.more.Hidden = len(o.URLs) < 2
 	b.address.Set(format.Shorten(strings.TrimPrefix(b.url, "http://"), maxAddressLen))
-	if o.Open {
+	switch {
+	case o.Open:
 		b.open.SetColored("open to this network", theme.ColorNameError)
-	} else {
+	case o.Shared:
+		b.open.SetColored("shared on this network", style.ColorMuted)
+	default:
 		b.open.SetColored("this machine only", style.ColorMuted)
 	}
 	waiting := ""

@@ -33,16 +33,18 @@ func TestStatusBar(t *testing.T) {
 	show(console.Overview{Open: true}) // only a reminder
 	uitest.WantText(t, h.content, "Running normally", "open to this network")
 	uitest.WantNoText(t, h.content, "The disk")
+	show(console.Overview{Shared: true})
+	uitest.WantText(t, h.content, "Running normally", "shared on this network")
 	h.showUnreachable(errors.New("it has stopped"))
 	uitest.WantText(t, h.content, "Not reachable", "it has stopped.")
 
-	// The other addresses are in the connect dialog.
+	// The other addresses are on the Network screen.
 	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
 	show(console.Overview{Open: true, URLs: many})
-	s.window.connect.Update(console.Overview{Open: true, URLs: many})
+	s.window.showOverview(console.Overview{Open: true, URLs: many})
 	uitest.WantText(t, h.content, "192.168.1.5:2451", "+ 2 more")
 	test.Tap(h.more)
-	uitest.WantText(t, s.Canvas.Overlays().Top(), many...)
+	uitest.WantText(t, s.window.content, many...)
 }
 
 func TestStatusBarCountsIssues(t *testing.T) {

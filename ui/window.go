@@ -14,6 +14,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
+	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/overview"
@@ -36,7 +37,7 @@ type mainWindow struct {
 	status     console.Overview
 	reachable  bool // status is up to date
 	statusBar  *statusBar
-	connect    *network.ConnectDialog
+	onEscape   func()               // closes dialogs that belong to no screen
 	helpDialog *dialog.CustomDialog // nil until first opened
 	sidebar    *sidebar
 	overview   *overview.Screen
@@ -45,6 +46,10 @@ type mainWindow struct {
 	network    *network.Screen
 	settings   *settings.Screen
 	screens    []shell.Screen
+
+	// These are nil if the relay has no keys.
+	devices   *devices.Screen
+	addDialog *devices.AddDialog
 
 	automations      *automations.Screen // nil if the relay has none
 	poller           automationPoller
@@ -64,28 +69,32 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 		runner:         a,
 		window:         w,
 		reloadRequests: make(chan struct{}, 1),
+		onEscape:       func() {},
 		streams:        streams.New(env),
 		network:        network.New(env),
 	}
-	widgets.SetErrorWindow(w)
 	env.Reload = v.reload
 	env.OnSettingsChanged = func(console.Values) {}
 	env.OpenStream = func(ref console.StreamRef) {
 		v.streams.Open(ref)
 		v.showScreen(v.streams)
 	}
-	v.connect = network.NewConnectDialog(w, func(onError func(error)) { v.settings.SetNetworkOpen(true, onError) }, func() {
-		v.showScreen(v.network)
-		v.network.StartTest()
-	})
-	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, v.connect.Open, v.navigate, o.Service)
-	v.overview = overview.New(env, v.streams, v.network, v.navigate, v.connect.Open)
+	v.statusBar = newStatusBar(func() { v.showScreen(v.overview) }, v.addDevice, v.navigate, o.Service)
+	v.overview = overview.New(env, v.streams, v.network, v.navigate, v.addDevice)
 	v.refusals = refusals.New(env, v.navigate, func(n int) {
 		v.sidebar.items[v.screenIndex(v.refusals)].setBadge(n)
 		v.updateIssues()
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
 	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings}
+	if c, ok := env.Console.(devices.Console); ok {
+		v.devices = devices.New(env, c, w, v.addDevice)
+		v.addDialog = devices.NewAddDialog(env, c, w, func() {
+			v.showScreen(v.network)
+			v.network.StartTest()
+		})
+		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), shell.Screen(v.devices))
+	}
 	if a, ok := env.Console.(console.Automations); ok {
 		v.automations = automations.New(env, a)
 		v.poller = automationPoller{console: a, attached: o.Service != ""}
@@ -167,7 +176,11 @@ func (v *mainWindow) load(ctx context.Context) func() {
 			showAutomations = f
 		}
 	}
+	keys, keysErr := v.loadKeys(ctx)
 	return func() {
+		if keysErr == nil { // the Devices screen reports the error
+			v.env.Keys = keys
+		}
 		defer func() { v.updateDesktop(overview, overviewErr) }()
 		if overviewErr == nil {
 			overviewErr = widgets.RecoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); v.updateIssues() })
@@ -191,9 +204,21 @@ func (v *mainWindow) load(ctx context.Context) func() {
 	}
 }
 
+// loadKeys reads the keys, whose names several screens show.
+func (v *mainWindow) loadKeys(ctx context.Context) ([]console.Key, error) {
+	c, ok := v.env.Console.(console.Devices)
+	if !ok {
+		return nil, nil
+	}
+	return widgets.RecoverValue(func() ([]console.Key, error) { return c.Keys(ctx) })
+}
+
 func (v *mainWindow) showOverview(o console.Overview) {
 	v.status, v.reachable = o, true
 	v.sidebar.show(o)
+	if v.addDialog != nil {
+		v.addDialog.Update(o)
+	}
 	v.network.SetURLs(o.URLs)
 	if len(o.URLs) > 0 {
 		v.streams.SetURL(o.URLs[0])
@@ -219,13 +244,13 @@ func (v *mainWindow) refreshTimes() {
 	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
 		v.showError(format.Sentence(err.Error()))
 	}
-	if screen.NeedsPolling() {
+	if screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
 		v.reload()
 	}
 }
 
 func newEnv(c console.Console, a *shell.TaskRunner) *shell.Env {
-	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, KeepRendering: a.Throttle.KeepRendering}
+	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
 }
 
 // updateIssues recomputes the issues for the status bar and the overview.
@@ -246,5 +271,4 @@ func (v *mainWindow) updateIssues() {
 	list := c.issues()
 	v.statusBar.show(o, list)
 	v.overview.SetStatus(o, list)
-	v.connect.Update(o)
 }

@@ -40,7 +40,7 @@ func TestSmallWindow(t *testing.T) {
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
 	s.Drain()
-	urls := slices.Repeat([]string{"http://192.168.111.222:24510"}, 12)
+	urls := slices.Repeat([]string{"https://hearth-0123abcd.local:24510"}, 12)
 	s.window.statusBar.show(console.Overview{Open: true, URLs: urls, Waiting: 12_000}, make([]shell.Issue, 12))
 	for i, screen := range s.window.screens {
 		s.window.selectScreen(i)
@@ -82,4 +82,25 @@ func TestErrorBanner(t *testing.T) {
 	s.Err = nil
 	s.Reload()
 	uitest.WantNoText(t, s.window.content, "no interface is up")
+}
+
+// Entries, refusals and recent clients show a device's current name.
+func TestDeviceNames(t *testing.T) {
+	s := newFixture(t)
+	key := s.AddKey("Phone")
+	s.Key = key.Secret
+	s.Write("notes", "one")
+	s.Post("notes", []byte("no CBOR"))
+	s.Reload()
+	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
+	for _, name := range []string{"NAS", "TV"} {
+		if err := s.Relay.Devices().RenameKey(t.Context(), key.ID, name); err != nil {
+			t.Fatal(err)
+		}
+		for _, screen := range []shell.Screen{s.window.devices, s.window.streams, s.window.refusals, s.window.overview} {
+			s.window.showScreen(screen)
+			s.Reload()
+			uitest.WantText(t, screen.Content(), name)
+		}
+	}
 }

@@ -61,3 +61,25 @@ func RuleName(r console.RuleRef) string { return WithSpace(r.Space, r.Name) }
 func ScheduleRef(s console.Schedule) console.RuleRef {
 	return console.RuleRef{Space: s.Space, Name: s.Name}
 }
+
+// Access describes what a key permits.
+func Access(a console.Access) string {
+	if a == console.AccessRead {
+		return "read only"
+	}
+	return "read and write"
+}
+
+// OriginNote describes the origin of a value. It is empty for a default.
+func OriginNote(o console.Origin) string {
+	switch o {
+	case console.OriginFlag:
+		return "Set on the command line. It cannot be changed here."
+	case console.OriginEnvironment:
+		return "Set by an environment variable. It cannot be changed here."
+	case console.OriginFile:
+		return "Saved in settings.json."
+	default:
+		return ""
+	}
+}

@@ -52,3 +52,11 @@ func Elide(text []rune, n int, middle bool) string {
 	}
 	return string(text[:n-end]) + "…" + string(text[len(text)-end:])
 }
+
+// Error formats err as a sentence, or returns "" for nil.
+func Error(err error) string {
+	if err == nil {
+		return ""
+	}
+	return Sentence(err.Error())
+}

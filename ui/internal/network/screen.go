@@ -1,9 +1,11 @@
-// Package network implements the Network screen and the "Connect a device" dialog.
+// Package network implements the Network screen.
 package network
 
 import (
 	"context"
 	"fmt"
+	"net/netip"
+	"net/url"
 	"slices"
 
 	"fyne.io/fyne/v2"
@@ -48,6 +50,7 @@ func New(env *shell.Env) *Screen {
 	v.scroll = widgets.NewScroll(widgets.VBox(style.Gap,
 		v.errorText,
 		widgets.Section("Addresses", v.addresses),
+		linkSection(env.ConnectToRelay),
 		widgets.Section("Discovery (mDNS)", v.announced.content),
 		v.testSection,
 		widgets.Section("Relays on this network",
@@ -56,6 +59,17 @@ func New(env *shell.Env) *Screen {
 	))
 	v.body = widgets.WithGutter(v.scroll)
 	return v
+}
+
+// linkSection offers link mode. It is hidden if connect is nil.
+func linkSection(connect func()) fyne.CanvasObject {
+	text := widgets.NewParagraph("Let the apps on this computer use another computer's relay instead of this one.", style.ColorMuted)
+	card := widgets.Card(widgets.Padded(
+		widgets.HBoxGrow(style.Gap, 0, text, widgets.NewButton("Connect to another Hearth…", connect)),
+		style.Gap, 10,
+	))
+	card.Hidden = connect == nil
+	return card
 }
 
 // Title implements shell.Screen.
@@ -137,4 +151,14 @@ func (v *Screen) scrollToTest() {
 func (v *Screen) RefreshTimes() {
 	v.found.refreshTimes()
 	v.test.refreshTimes()
+}
+
+// isLocal reports whether a URL has a loopback host.
+func isLocal(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	ip, err := netip.ParseAddr(u.Hostname())
+	return u.Hostname() == "localhost" || err == nil && ip.IsLoopback()
 }

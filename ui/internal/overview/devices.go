@@ -11,6 +11,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -35,7 +36,7 @@ var deviceColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
 
 // deviceList shows recently seen clients.
 type deviceList struct {
-	now      func() time.Time
+	env      *shell.Env
 	devices  []console.Device
 	expanded bool
 
@@ -47,8 +48,8 @@ type deviceList struct {
 	content   fyne.CanvasObject
 }
 
-func newDeviceList(now func() time.Time) *deviceList {
-	l := &deviceList{now: now, summary: widgets.Caption(""), lines: widgets.VBox(0)}
+func newDeviceList(env *shell.Env) *deviceList {
+	l := &deviceList{env: env, summary: widgets.Caption(""), lines: widgets.VBox(0)}
 	l.emptyView = widgets.Padded(widgets.NewParagraph(
 		"No device has connected since Hearth started. Enter one of the relay's addresses in an app to connect it.",
 		style.ColorMuted,
@@ -79,7 +80,7 @@ func (l *deviceList) render() {
 		l.lines.Add(widget.NewSeparator())
 		l.lines.Add(r)
 	}
-	online, now := 0, l.now()
+	online, now := 0, l.env.Now()
 	for _, d := range l.devices {
 		if now.Sub(d.Seen) < onlineWindow {
 			online++
@@ -88,7 +89,7 @@ func (l *deviceList) render() {
 	for i, r := range l.rows {
 		if i < n {
 			d := l.devices[i]
-			cells := []string{deviceName(d), lastAction(d), format.Ago(d.Seen, now), format.Number(d.Writes), format.Number(d.Reads)}
+			cells := []string{l.deviceName(d), lastAction(d), format.Ago(d.Seen, now), format.Number(d.Writes), format.Number(d.Reads)}
 			if !slices.Equal(r.State.Cells, cells) {
 				r.Set(widgets.RowState{Cells: cells})
 			}
@@ -111,17 +112,17 @@ func (l *deviceList) render() {
 	}
 }
 
-// deviceName returns the device's address and its key, if any.
-func deviceName(d console.Device) string {
+// deviceName returns the name of the client's key, or its address if it has none.
+func (l *deviceList) deviceName(d console.Device) string {
+	if d.Key != "" {
+		return l.env.DeviceName(d.Key)
+	}
 	name := d.Client
 	if a, err := netip.ParseAddr(d.Client); err == nil && a.IsLoopback() {
 		name = "this machine"
 	}
 	if name == "" {
 		name = "unknown"
-	}
-	if d.Key != "" {
-		name += " · key " + d.Key
 	}
 	return name
 }

@@ -49,8 +49,8 @@ type Screen struct {
 	slot               *fyne.Container
 }
 
-// New returns the Overview screen. It calls connect to open the connect dialog.
-func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(shell.Link), connect func()) *Screen {
+// New returns the Overview screen. It calls addDevice to open the "Add device" dialog.
+func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(shell.Link), addDevice func()) *Screen {
 	v := &Screen{
 		env:      env,
 		streams:  st,
@@ -63,20 +63,20 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 		free:     widgets.NewLabel("", theme.ColorNameForeground),
 		forecast: widgets.NewParagraph("", theme.ColorNameForeground),
 		active:   newActiveList(env.OpenStream),
-		devices:  newDeviceList(env.Now),
+		devices:  newDeviceList(env),
 	}
 	v.verified, v.verify = widgets.NewLabel("", theme.ColorNameForeground), shell.NewVerifyTask(env, "Verify all", v.render)
 	for _, w := range []*widgets.Label{v.stored, v.used, v.free, v.verified} {
 		w.Truncate = true
 	}
-	connectButton := widgets.NewButton("Connect a device", connect)
-	connectButton.Importance = widget.HighImportance
+	connect := widgets.NewButton("Connect to another Hearth…", env.ConnectToRelay)
+	connect.Hidden = env.ConnectToRelay == nil
 	v.welcome = container.NewStack(widgets.Card(widgets.EmptyState("No data yet",
 		widgets.NewParagraph(
-			"Enter this relay's address in an app. Its data appears here and syncs to your other devices.",
+			"Enter this relay's address in an app, and add the devices that it should sync with. If your data is already on another computer's Hearth, connect to that instead.",
 			style.ColorMuted,
 		),
-		widgets.HBoxLeft(connectButton),
+		widgets.HBoxLeft(widgets.PrimaryButton("Add device…", addDevice), connect),
 	)))
 	v.welcome.Hide()
 	v.forecastRow = widgets.InfoRow("Full in", 0, v.forecast)
@@ -93,7 +93,7 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 		widgets.Bold("Most active streams"),
 		widgets.Caption("writes in the last hour"),
 	), style.Gap, 10)
-	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Devices"), v.devices.summary), style.Gap, 10)
+	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Recent clients"), v.devices.summary), style.Gap, 10)
 	v.cards = widgets.VBox(style.Gap,
 		v.welcome,
 		widgets.Card(widgets.VBox(0,

@@ -16,6 +16,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/network"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -42,7 +43,7 @@ func openOverview(t *testing.T) *screentest.Fixture[*Screen] {
 
 func TestOverviewBeginsEmpty(t *testing.T) {
 	s := openOverview(t)
-	uitest.WantText(t, s.View.Content(), "No data yet", "Connect a device",
+	uitest.WantText(t, s.View.Content(), "No data yet", "Add device…",
 		"No recent writes", "No device has connected", "No issues.")
 	s.Write("notes", "one")
 	s.Reload()
@@ -90,7 +91,7 @@ func TestChartHover(t *testing.T) {
 func TestManyDevices(t *testing.T) {
 	uitest.UseApp()
 	now := time.Now()
-	l := newDeviceList(func() time.Time { return now })
+	l := newDeviceList(&shell.Env{Now: func() time.Time { return now }})
 	var devices []console.Device
 	for i := range 30 {
 		devices = append(devices, console.Device{

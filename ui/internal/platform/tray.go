@@ -21,18 +21,20 @@ type Tray struct {
 
 // TrayActions holds the callbacks of the tray menu.
 type TrayActions struct {
-	Show func()
-	Open func(on bool) // turns network access on or off
-	Quit func()
+	Show       func()
+	Share      func(on bool) // turns sharing on, or all network access off
+	Disconnect func()        // leaves link mode
+	Quit       func()
 }
 
 // trayState is the data that the tray displays.
 type trayState struct {
-	status trayStatus
-	name   string
-	url    string
-	open   bool
-	fixed  bool // a flag or environment variable sets network access
+	status    trayStatus
+	name      string
+	url       string
+	linked    bool
+	onNetwork bool
+	fixed     bool // a flag or environment variable sets network access
 }
 
 // NewTray creates the icon and menu. Call it before the Fyne app runs.
@@ -47,11 +49,16 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 // Update shows the relay's status. It does nothing if the status is unchanged, because
 // rebuilding an open menu closes it.
 func (t *Tray) Update(o console.Overview, fixed bool) {
-	s := trayState{status: statusOf(o), name: o.Name, open: o.Open, fixed: fixed}
+	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed}
 	if len(o.URLs) > 0 {
 		s.url = o.URLs[0]
 	}
 	t.set(s)
+}
+
+// UpdateLink shows the state of the link to another computer's relay.
+func (t *Tray) UpdateLink(s console.LinkState) {
+	t.set(trayState{status: linkStatusOf(s.Status), name: s.Relay, url: s.URL, linked: true})
 }
 
 // ShowUnreachable switches to the error status.
@@ -91,9 +98,12 @@ func (t *Tray) items() []*fyne.MenuItem {
 	if s.url != "" {
 		address.Label = "Copy " + strings.TrimPrefix(s.url, "http://")
 	}
-	network := widgets.NewMenuItem("Allow network access…", func() { t.actions.Open(true) })
-	if s.open {
-		network = widgets.NewMenuItem("Turn off network access", func() { t.actions.Open(false) })
+	network := widgets.NewMenuItem("Share on this network", func() { t.actions.Share(true) })
+	if s.onNetwork {
+		network = widgets.NewMenuItem("Turn off network access", func() { t.actions.Share(false) })
+	}
+	if s.linked {
+		network = widgets.NewMenuItem("Disconnect…", t.actions.Disconnect)
 	}
 	network.Disabled = s.fixed
 	quit := widgets.NewMenuItem("Quit Hearth", t.actions.Quit)

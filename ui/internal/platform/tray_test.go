@@ -26,9 +26,9 @@ func TestTrayMenu(t *testing.T) {
 	host := &fakeTray{}
 	var calls []string
 	tr := NewTray(host, TrayActions{
-		Show: func() { calls = append(calls, "show") },
-		Open: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
-		Quit: func() { calls = append(calls, "quit") },
+		Show:  func() { calls = append(calls, "show") },
+		Share: func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
+		Quit:  func() { calls = append(calls, "quit") },
 	}, false)
 	o := console.Overview{Name: "Shelf", URLs: []string{"http://192.168.1.20:2451"}}
 	icons := map[string]bool{}
@@ -37,11 +37,11 @@ func TestTrayMenu(t *testing.T) {
 		fixed  bool
 		labels []string
 	}{
-		{func() {}, false, []string{"Shelf: this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Allow network access…", "Quit Hearth"}},
+		{func() {}, false, []string{"Shelf: this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Share on this network", "Quit Hearth"}},
 		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
 		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
 		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
-		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this machine only", "Open Hearth", "Copy address", "Allow network access…", "Quit Hearth"}},
+		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this machine only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
 	} {
 		step.change()
 		tr.Update(o, step.fixed)
@@ -57,7 +57,7 @@ func TestTrayMenu(t *testing.T) {
 				continue
 			}
 			labels = append(labels, item.Label)
-			if network := item.Label == "Turn off network access" || item.Label == "Allow network access…"; network && item.Disabled != step.fixed {
+			if network := item.Label == "Turn off network access" || item.Label == "Share on this network"; network && item.Disabled != step.fixed {
 				t.Errorf("%q disabled: %t", item.Label, item.Disabled)
 			}
 			if item.Action != nil && !item.Disabled {

@@ -11,13 +11,18 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// trayStatus is the relay status that the tray icon shows.
+// trayStatus is the relay or link status that the tray icon shows.
 type trayStatus int
 
 const (
-	statusLocal trayStatus = iota // reachable from this machine only
-	statusOpen                    // open to the network
-	statusError                   // needs attention
+	statusLocal  trayStatus = iota // reachable from this machine only
+	statusOpen                     // open to the network
+	statusShared                   // reachable with a key
+	statusConnecting
+	statusConnected
+	statusUnreachable
+	statusRevoked
+	statusError // needs attention
 )
 
 func statusOf(o console.Overview) trayStatus {
@@ -26,16 +31,36 @@ func statusOf(o console.Overview) trayStatus {
 		return statusError
 	case o.Open:
 		return statusOpen
+	case o.Shared:
+		return statusShared
 	default:
 		return statusLocal
 	}
 }
 
-// iconOverlays are drawn on the lower right corner of the icon: a ring and a warning
+func linkStatusOf(s console.LinkStatus) trayStatus {
+	switch s {
+	case console.LinkConnected:
+		return statusConnected
+	case console.LinkUnreachable:
+		return statusUnreachable
+	case console.LinkRevoked:
+		return statusRevoked
+	default:
+		return statusConnecting
+	}
+}
+
+// Overlays are drawn on the lower right corner of the icon: a ring and a warning
 // sign. They differ in shape for color-blind users.
+const (
+	ringOverlay    = `<circle cx="48" cy="48" r="16" fill="#FFFFFF"/><circle cx="48" cy="48" r="14" fill="#2E7D4F"/><circle cx="48" cy="48" r="6" fill="#FFFFFF"/>`
+	warningOverlay = `<path fill="#FFFFFF" d="M46 24 66 64H26z"/><path fill="#B3261E" d="M46 29 62 62H30z"/><path fill="#FFFFFF" d="M44 40H48V51H44z M44 54H48V58H44z"/>`
+)
+
 var iconOverlays = map[trayStatus]string{
-	statusOpen:  `<circle cx="48" cy="48" r="16" fill="#FFFFFF"/><circle cx="48" cy="48" r="14" fill="#2E7D4F"/><circle cx="48" cy="48" r="6" fill="#FFFFFF"/>`,
-	statusError: `<path fill="#FFFFFF" d="M46 24 66 64H26z"/><path fill="#B3261E" d="M46 29 62 62H30z"/><path fill="#FFFFFF" d="M44 40H48V51H44z M44 54H48V58H44z"/>`,
+	statusOpen: ringOverlay, statusShared: ringOverlay, statusConnected: ringOverlay,
+	statusError: warningOverlay, statusUnreachable: warningOverlay, statusRevoked: warningOverlay,
 }
 
 func (s trayStatus) icon() fyne.Resource {
@@ -53,6 +78,16 @@ func (s trayStatus) String() string {
 		return "needs attention"
 	case statusOpen:
 		return "open to this network"
+	case statusShared:
+		return "shared on this network"
+	case statusConnecting:
+		return "connecting"
+	case statusConnected:
+		return "connected"
+	case statusUnreachable:
+		return "not reachable"
+	case statusRevoked:
+		return "access revoked"
 	default:
 		return "this machine only"
 	}

@@ -61,14 +61,14 @@ func (f *refusalFilter) active() bool {
 	return f.query() != "" || slices.ContainsFunc(f.selects, (*fieldSelect).active)
 }
 
-func (f *refusalFilter) matches(r console.Refusal) bool {
+func (f *refusalFilter) matches(r console.Refusal, device string) bool {
 	for _, p := range f.selects {
 		if p.active() && p.field(r) != p.choice.Selected {
 			return false
 		}
 	}
 	query := f.query()
-	return query == "" || strings.Contains(strings.ToLower(searchText(r)), query)
+	return query == "" || strings.Contains(strings.ToLower(searchText(r, device)), query)
 }
 
 func (f *refusalFilter) query() string { return strings.ToLower(strings.TrimSpace(f.text.Text)) }
@@ -81,9 +81,9 @@ func (f *refusalFilter) reset() {
 }
 
 // searchText returns the text that the query is matched against.
-func searchText(r console.Refusal) string {
+func searchText(r console.Refusal, device string) string {
 	e := console.Explain(r)
-	return strings.Join([]string{r.Code, r.Client, r.Stream, r.Key, e.Title, e.What, e.Todo}, "\n")
+	return strings.Join([]string{r.Code, r.Client, r.Stream, r.Key, device, e.Title, e.What, e.Todo}, "\n")
 }
 
 // fieldSelect is a drop-down list that filters by one field.

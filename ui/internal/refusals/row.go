@@ -3,7 +3,6 @@ package refusals
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -52,7 +51,7 @@ func newRefusalRow(navigate func(shell.Link)) *refusalRow {
 	return r
 }
 
-func (r *refusalRow) set(refusal console.Refusal, isNew bool, now time.Time) {
+func (r *refusalRow) set(refusal console.Refusal, isNew bool, env *shell.Env) {
 	r.refusal = refusal
 	e := console.Explain(refusal)
 	r.code.Set(refusal.Code)
@@ -66,18 +65,18 @@ func (r *refusalRow) set(refusal console.Refusal, isNew bool, now time.Time) {
 	button, _, ok := remedy(refusal)
 	r.fixButton.SetText(button)
 	r.fixButton.Hidden = !ok
-	r.refreshTimes(now)
+	r.refreshTimes(env)
 }
 
-func (r *refusalRow) refreshTimes(now time.Time) { r.meta.Set(requestSummary(r.refusal, now)) }
+func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
 
 // requestSummary formats the client, action, time and count of a refusal.
-func requestSummary(r console.Refusal, now time.Time) string {
+func requestSummary(r console.Refusal, env *shell.Env) string {
 	parts := []string{r.Client}
 	if r.Key != "" {
-		parts = append(parts, "key "+r.Key)
+		parts = append(parts, env.DeviceName(r.Key))
 	}
-	parts = append(parts, console.Doing(r), format.Ago(r.Last, now))
+	parts = append(parts, console.Doing(r), format.Ago(r.Last, env.Now()))
 	if r.Times > 1 {
 		parts = append(parts, format.Plural(r.Times, "time", "times"))
 	}
@@ -91,6 +90,8 @@ func remedy(r console.Refusal) (button string, to shell.Link, ok bool) {
 		if r.Space != "" && r.Stream != "" {
 			return "Open stream", shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: r.Space, Name: r.Stream}}, true
 		}
+	case "unauthorized":
+		return "View devices", shell.Link{To: shell.ToDevices}, true
 	case "internal":
 		return "View log", shell.Link{To: shell.ToLog}, true
 	case "storage_full":

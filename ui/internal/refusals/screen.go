@@ -131,7 +131,7 @@ func (v *Screen) markSeen() {
 func (v *Screen) applyFilter() {
 	v.shown = v.shown[:0]
 	for _, r := range v.All {
-		if v.filter.matches(r) {
+		if v.filter.matches(r, v.env.DeviceName(r.Key)) {
 			v.shown = append(v.shown, r)
 		}
 	}
@@ -159,7 +159,7 @@ func (v *Screen) render() {
 		if i > 0 {
 			objects = append(objects, widget.NewSeparator())
 		}
-		row.set(v.shown[i], v.shown[i].Last.After(v.seen), v.env.Now())
+		row.set(v.shown[i], v.shown[i].Last.After(v.seen), v.env)
 		objects = append(objects, row.content)
 	}
 	if n == 0 {
@@ -182,6 +182,6 @@ func (v *Screen) visibleRows() int { return min(len(v.shown), v.limit) }
 // RefreshTimes implements shell.Screen.
 func (v *Screen) RefreshTimes() {
 	for _, row := range v.rows[:v.visibleRows()] {
-		row.refreshTimes(v.env.Now())
+		row.refreshTimes(v.env)
 	}
 }

@@ -72,7 +72,7 @@ func TestRequestSummary(t *testing.T) {
 			"192.0.2.7 · key a1b2c3d4 · wait for notes · 2 h ago · 1,200 times",
 		},
 	} {
-		if got := requestSummary(test.refusal, now); got != test.want {
+		if got := requestSummary(test.refusal, &shell.Env{Now: func() time.Time { return now }}); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}

@@ -124,7 +124,7 @@ func (v *backupForm) onEdit() {
 		return
 	}
 	change, err := v.change()
-	v.everyOrigin.SetOrHide(originNote(v.values.BackupEvery.Origin))
+	v.everyOrigin.SetOrHide(format.OriginNote(v.values.BackupEvery.Origin))
 	if change.BackupEvery != nil {
 		v.everyOrigin.SetOrHide("Not saved yet.")
 	}

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -113,9 +114,9 @@ func (v *desktopSettings) show(d console.Desktop) {
 	if d.Login.Value {
 		v.loginOrigin.SetOrHide("Added to the desktop's startup applications.")
 	}
-	v.trayOrigin.SetOrHide(originNote(d.Tray.Origin))
-	v.themeOrigin.SetOrHide(originNote(d.Theme.Origin))
-	v.levelOrigin.SetOrHide(originNote(d.LogLevel.Origin))
+	v.trayOrigin.SetOrHide(format.OriginNote(d.Tray.Origin))
+	v.themeOrigin.SetOrHide(format.OriginNote(d.Theme.Origin))
+	v.levelOrigin.SetOrHide(format.OriginNote(d.LogLevel.Origin))
 }
 
 func (v *desktopSettings) updateTrayHint(hasTray bool) {

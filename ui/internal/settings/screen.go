@@ -26,7 +26,6 @@ import (
 // options take effect immediately.
 type Screen struct {
 	env    *shell.Env
-	window fyne.Window
 	values console.Values // currently in effect
 	loaded bool
 
@@ -35,11 +34,7 @@ type Screen struct {
 	advertise    *textSetting
 	runDays      *textSetting // retention of finished runs
 	maxRuns      *textSetting
-	open         *widget.Check
-	openFixed    *widgets.Label
-	openOrigin   *widgets.Paragraph
-	openStatus   *widgets.Paragraph
-	warning      *widgets.Paragraph
+	share, open  *shell.AccessSwitch
 	folder       *widget.Label
 	save         *widget.Button
 	status       *widgets.Paragraph
@@ -49,25 +44,19 @@ type Screen struct {
 	log          *logPane
 	form         fyne.CanvasObject
 	body         *fyne.Container
-	updating     bool // suppresses callbacks during programmatic changes
 
 	HasTray func() bool // reports whether the desktop has a tray
 }
 
 // New returns the Settings screen. Set isService if the relay outlives the window.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Screen {
-	v := &Screen{env: env, window: window, HasTray: func() bool { return false }}
+	v := &Screen{env: env, HasTray: func() bool { return false }}
 	v.name, v.port = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
 	v.interfaces, v.advertise = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
 	v.runDays, v.maxRuns = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
 	v.interfaces.entry.SetPlaceHolder("All local networks")
 	v.advertise.entry.SetPlaceHolder("This machine's addresses")
-	v.open = widgets.NewCheck("Allow access from this network", v.openSwitched)
-	v.openFixed = widgets.NewLabel("", theme.ColorNameForeground)
-	v.openOrigin = widgets.SmallPrint("")
-	v.openStatus = widgets.NewParagraph("", theme.ColorNameForeground)
-	v.openStatus.Hide()
-	v.warning = widgets.NewParagraph(shell.OpenWarning, theme.ColorNameError)
+	v.share, v.open = shell.NewShareSwitch(env), shell.NewOpenSwitch(env, window)
 	v.folder = widget.NewLabel(folder)
 	v.folder.Selectable = true
 	v.folder.Wrapping = fyne.TextWrapBreak
@@ -90,7 +79,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 			widget.NewSeparator(),
 			formRow("Port", "0 picks a free port", short(v.port), v.port.origin),
 			widget.NewSeparator(),
-			formRow("Network access", "Who can connect", widgets.HBoxLeft(container.NewStack(v.open, v.openFixed)), v.warning, v.openOrigin, v.openStatus),
+			formRow("Network access", "Who can connect", v.share.Content),
 			widget.NewSeparator(),
 			formRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.stack, v.interfaces.origin),
 			widget.NewSeparator(),
@@ -111,6 +100,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 		widgets.Section("Backups", widgets.Unpadded(v.backups.content)),
 		widgets.Section(format.SystemStreamTitle, widgets.Unpadded(v.systemEvents.content)),
 		widgets.Section("Desktop", widgets.Unpadded(v.desktop.content)),
+		widgets.Section("Advanced", widgets.Unpadded(formRow("Open access", "For apps without keys or TLS", v.open.Content))),
 	))))
 	v.body = container.NewStack(v.form)
 	return v
@@ -161,59 +151,13 @@ func (v *Screen) show(values console.Values) {
 	v.advertise.showList(values.Advertise)
 	v.runDays.show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
 	v.maxRuns.show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
-	v.openOrigin.SetOrHide(originNote(values.Open.Origin))
 	v.folder.SetText(values.Folder.Value)
-	v.open.Hidden, v.openFixed.Hidden = values.Open.Fixed(), !values.Open.Fixed()
-	v.setOpen(values.Open.Value)
-	if values.Open.Value {
-		v.openFixed.SetColored("Allow access from this network", theme.ColorNameError)
-		v.warning.SetColored(shell.OpenWarning, theme.ColorNameError)
-	} else {
-		v.openFixed.SetColored("This machine only", theme.ColorNameForeground)
-		v.warning.SetColored("Only apps on this machine can connect.", style.ColorMuted)
-	}
+	v.share.Show(values)
+	v.open.Show(values)
 	v.systemEvents.show(values.Untold)
 	v.desktop.show(values.Desktop)
 	v.onEdit()
 	v.body.Refresh()
-}
-
-// setOpen sets the checkbox without triggering its callback.
-func (v *Screen) setOpen(on bool) {
-	v.updating = true
-	v.open.SetChecked(on)
-	v.updating = false
-}
-
-// openSwitched applies the network checkbox, after confirmation when turning it on. It
-// does not wait for Save, because a confirmation without effect would mislead.
-func (v *Screen) openSwitched(on bool) {
-	if v.updating {
-		return
-	}
-	if !on {
-		v.SetNetworkOpen(false, v.openFailed)
-		return
-	}
-	shell.ConfirmOpenNetwork(v.window, func(yes bool) {
-		if yes {
-			v.SetNetworkOpen(true, v.openFailed)
-		} else {
-			v.setOpen(false)
-		}
-	})
-}
-
-// SetNetworkOpen turns network access on or off without confirmation.
-func (v *Screen) SetNetworkOpen(on bool, onError func(error)) {
-	v.openStatus.SetColored("Saving…", style.ColorMuted)
-	v.openStatus.Show()
-	v.apply(console.Change{Open: &on}, v.openStatus, onError)
-}
-
-func (v *Screen) openFailed(err error) {
-	v.setOpen(v.values.Open.Value)
-	v.openStatus.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
 }
 
 // onEdit enables Save if the form has changes.
@@ -278,23 +222,11 @@ func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError
 
 // applyThen is like apply, and calls onSaved once the screen shows the new values.
 func (v *Screen) applyThen(change console.Change, status *widgets.Paragraph, onSaved func(), onError func(error)) {
-	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		reply, err := v.env.Console.Change(ctx, change)
-		if err != nil {
-			return nil, err
-		}
-		values, err := v.env.Console.Settings(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return func() {
-			v.show(values)
-			v.backups.form.show(values.BackupValues)
-			v.env.OnSettingsChanged(values)
-			onSaved()
-			status.SetColored(reply, theme.ColorNameForeground)
-			v.env.Reload() // also update the status bar
-		}, nil
+	v.env.ChangeSettings(change, func(values console.Values, reply string) {
+		v.show(values)
+		v.backups.form.show(values.BackupValues)
+		onSaved()
+		status.SetColored(reply, theme.ColorNameForeground)
 	}, onError)
 }
 

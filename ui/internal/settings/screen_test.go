@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -57,7 +58,7 @@ func TestUnsavedNote(t *testing.T) {
 	v.name.entry.SetText("Another")
 	uitest.WantText(t, v.name.origin, "Not saved yet.")
 	v.name.entry.SetText(screentest.DefaultSettings.Name.Value)
-	uitest.WantText(t, v.name.origin, originNote(screentest.DefaultSettings.Name.Origin))
+	uitest.WantText(t, v.name.origin, format.OriginNote(screentest.DefaultSettings.Name.Origin))
 }
 
 // Invalid and rejected values show an error and stay in the form.
@@ -110,10 +111,10 @@ func TestFixedSettings(t *testing.T) {
 	values.Port.Origin = console.OriginFlag
 	values.Open = console.Value[bool]{Value: true, Origin: console.OriginFlag}
 	_, v := openSettings(t, values)
-	if v.name.entry.Visible() || v.port.entry.Visible() || v.open.Visible() {
+	if v.name.entry.Visible() || v.port.entry.Visible() || !v.open.Check.Disabled() {
 		t.Error("a fixed setting can be changed")
 	}
-	uitest.WantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow access from this network", shell.OpenWarning)
+	uitest.WantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow network access without a key", shell.OpenWarning)
 	if !v.save.Disabled() {
 		t.Error("Save is enabled without changes")
 	}
@@ -159,25 +160,25 @@ func TestOpenIsConfirmed(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
 	button := func(text string) *widget.Button { return uitest.FindButton(t, s.Canvas.Overlays().Top(), text) }
 
-	v.open.SetChecked(true)
+	v.open.Check.SetChecked(true)
 	if s.Canvas.Overlays().Top() == nil {
 		t.Fatal("no confirmation dialog")
 	}
 	test.Tap(button("Cancel"))
-	if v.open.Checked || len(s.Applied) > 0 {
+	if v.open.Check.Checked || len(s.Applied) > 0 {
 		t.Error("network access was allowed after Cancel")
 	}
-	v.open.SetChecked(true)
+	v.open.Check.SetChecked(true)
 	test.Tap(button("Allow"))
 	s.Values.Open = console.Value[bool]{Value: true, Origin: console.OriginFile}
 	s.Drain()
-	if v.warning.Style.ColorName != theme.ColorNameError {
+	if v.open.Note.Style.ColorName != theme.ColorNameError {
 		t.Error("the warning is not red")
 	}
 	if len(s.Applied) != 1 || s.Applied[0].Open == nil || !*s.Applied[0].Open {
 		t.Fatalf("unexpected changes: %+v", s.Applied)
 	}
-	v.open.SetChecked(false)
+	v.open.Check.SetChecked(false)
 	if s.Canvas.Overlays().Top() != nil {
 		t.Error("turning access off asked for confirmation")
 	}

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
 
@@ -66,5 +67,5 @@ func (v *systemEventSettings) show(muted console.Value[[]console.Happening]) {
 	for kind, check := range v.checks {
 		check.SetChecked(!slices.Contains(v.muted, kind))
 	}
-	v.origin.SetOrHide(originNote(muted.Origin))
+	v.origin.SetOrHide(format.OriginNote(muted.Origin))
 }

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -64,7 +65,7 @@ func (s *textSetting) updateOrigin() {
 	if s.changed() != nil {
 		s.origin.SetOrHide("Not saved yet.")
 	} else {
-		s.origin.SetOrHide(originNote(s.source))
+		s.origin.SetOrHide(format.OriginNote(s.source))
 	}
 }
 
@@ -111,18 +112,4 @@ func (s *textSetting) changedList() *[]string {
 		list = []string{}
 	}
 	return &list
-}
-
-// originNote describes the origin of a value. It is empty for a default.
-func originNote(o console.Origin) string {
-	switch o {
-	case console.OriginFlag:
-		return "Set on the command line. It cannot be changed here."
-	case console.OriginEnvironment:
-		return "Set by an environment variable. It cannot be changed here."
-	case console.OriginFile:
-		return "Saved in settings.json."
-	default:
-		return ""
-	}
 }

@@ -55,6 +55,44 @@ type Env struct {
 
 	// OpenStream shows a stream on the Streams screen.
 	OpenStream func(console.StreamRef)
+
+	// ConnectToRelay opens the "Connect to another Hearth" dialog. It is nil if the
+	// program has no link mode.
+	ConnectToRelay func()
+
+	// Keys holds the relay's keys as of the last reload. UI thread only.
+	Keys []console.Key
+}
+
+// DeviceName returns the name of the key with the given ID. A key of another relay, as in
+// imported entries, is shown by its ID. It returns "" for an empty ID.
+func (e *Env) DeviceName(id string) string {
+	if id == "" {
+		return ""
+	}
+	for i := range e.Keys {
+		if e.Keys[i].ID == id {
+			return e.Keys[i].Name
+		}
+	}
+	return "key " + id
+}
+
+// ChangeSettings saves a change in the background, passes the new values and the relay's
+// reply to onSaved, and reloads the window.
+func (e *Env) ChangeSettings(change console.Change, onSaved func(values console.Values, reply string), onError func(error)) {
+	e.RunAsync(func(ctx context.Context) (func(), error) {
+		reply, err := e.Console.Change(ctx, change)
+		if err != nil {
+			return nil, err
+		}
+		values, err := e.Console.Settings(ctx)
+		return func() {
+			e.OnSettingsChanged(values)
+			onSaved(values, reply)
+			e.Reload()
+		}, err
+	}, onError)
 }
 
 // StreamPageSize is the number of streams per request.

@@ -37,6 +37,7 @@ const (
 	ToRefusals
 	ToDeadLetters
 	ToHeldRuns
+	ToDevices
 	ToNetwork
 	ToSettings
 	ToFolder

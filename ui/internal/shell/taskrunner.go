@@ -13,12 +13,23 @@ import (
 // TaskRunner runs background work until its context is done.
 type TaskRunner struct {
 	ctx      context.Context
-	Group    sync.WaitGroup
-	Throttle platform.RenderThrottle
+	Group    *sync.WaitGroup
+	Throttle *platform.RenderThrottle
 }
 
 // NewTaskRunner returns a runner whose work is cancelled with ctx.
-func NewTaskRunner(ctx context.Context) *TaskRunner { return &TaskRunner{ctx: ctx} }
+func NewTaskRunner(ctx context.Context) *TaskRunner {
+	return &TaskRunner{ctx: ctx, Group: new(sync.WaitGroup), Throttle: new(platform.RenderThrottle)}
+}
+
+// Child returns a runner that shares r's group and throttle but can be cancelled earlier.
+func (r *TaskRunner) Child() (*TaskRunner, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(r.ctx)
+	return &TaskRunner{ctx: ctx, Group: r.Group, Throttle: r.Throttle}, cancel
+}
+
+// Go runs f in the background with the runner's context.
+func (r *TaskRunner) Go(f func(context.Context)) { r.Group.Go(func() { f(r.ctx) }) }
 
 // RunAsync implements AsyncFunc.
 func (r *TaskRunner) RunAsync(work func(context.Context) (func(), error), onError func(error)) {

@@ -14,7 +14,7 @@ import (
 func TestTaskRunnerStops(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	ctx, cancel := context.WithCancel(t.Context())
-	a := &TaskRunner{ctx: ctx}
+	a := NewTaskRunner(ctx)
 	a.RunAsync(func(ctx context.Context) (func(), error) {
 		<-ctx.Done()
 		return func() { t.Error("result delivered after cancellation") }, nil

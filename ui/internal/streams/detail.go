@@ -33,6 +33,8 @@ type detail struct {
 	epochs                             *epochs
 	verify                             *shell.VerifyTask
 	info                               *fyne.Container
+	columns                            widgets.Columns
+	header                             *widgets.Row
 	entries                            *widgets.RowList
 	pager                              *shell.Pager[console.Entry] // nil for an event stream
 	pane                               *entryPane
@@ -94,13 +96,15 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 		), d.verify.ProgressRow, d.verify.Message,
 		d.corruption, d.errorText,
 	), style.Gap, 6))
-	d.entries = widgets.NewRowList(&entryColumns, style.DenseRowHeight, (*entryRows)(d))
+	d.columns = entryColumns
+	d.header = widgets.NewHeader(&d.columns)
+	d.entries = widgets.NewRowList(&d.columns, style.DenseRowHeight, (*entryRows)(d))
 	d.pane = newEntryPane(env, func() { d.detailView.Refresh(); d.entries.Refresh() })
 	d.events = events.New(env, func() { d.detailView.Refresh() })
 	separated := func(o fyne.CanvasObject) fyne.CanvasObject {
 		return widgets.VBox(0, widget.NewSeparator(), o, widget.NewSeparator())
 	}
-	d.entryParts = []fyne.CanvasObject{separated(widgets.NewHeader(&entryColumns)), d.entries.Content(), d.pane.Content}
+	d.entryParts = []fyne.CanvasObject{separated(d.header), d.entries.Content(), d.pane.Content}
 	d.eventParts = []fyne.CanvasObject{separated(d.events.Heading), d.events.Body, d.events.PaneContent()}
 	d.detailView = widgets.NewContainer(&d.layout, append(
 		[]fyne.CanvasObject{widgets.VBox(0, widgets.Padded(title, style.Gap, 8)), d.info},
@@ -170,6 +174,10 @@ func (d *detail) openList(s console.Stream) {
 
 func (d *detail) set(s console.Stream) {
 	d.stream, d.shown = s, true
+	if len(d.env.Keys) > 0 && d.columns.MinFlexWidth != writerWidth {
+		d.columns.MinFlexWidth = writerWidth
+		d.header.Refresh()
+	}
 	d.name.Set(format.StreamName(s.StreamRef))
 	d.kind.Set(spaceAndKind(s))
 	d.identity.Set(s.Identity)

@@ -18,6 +18,10 @@ var entryColumns = widgets.Columns{MinFlexWidth: 80, List: []widgets.Column{
 	{Title: "Written", Color: style.ColorMuted},
 }}
 
+// writerWidth is the minimum width of the Written column on a relay with keys. It fits a
+// time and a device name.
+const writerWidth = 150
+
 // entryRows implements widgets.RowModel, newest entry first. A group line joins the
 // entries of a batch.
 type entryRows detail
@@ -38,7 +42,7 @@ func (e *entryRows) Row(i int) widgets.RowState {
 	older, known := e.pager.Cached(position - 1)
 	when := format.Ago(entry.WrittenAt, e.env.Now())
 	if entry.Writer != "" {
-		when += " · " + entry.Writer
+		when += " · " + e.env.DeviceName(entry.Writer)
 	}
 	return widgets.RowState{
 		GroupLine: widgets.GroupLine{Above: !entry.EndsBatch, Results: position > 1 && (!known || !older.EndsBatch)},

@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -149,16 +150,9 @@ func (p *entryPane) refreshTimes() {
 		if first, last, ok := batchAround(p.pager, p.position); ok {
 			parts = append(parts, batchLabel(first, last))
 		}
-		parts = append(parts, writtenBy(p.entry))
+		parts = append(parts, cmp.Or(p.env.DeviceName(p.entry.Writer), "no key"))
 	}
 	p.info.Set(strings.Join(parts, " · "))
-}
-
-func writtenBy(e console.Entry) string {
-	if e.Writer == "" {
-		return "no key"
-	}
-	return "key " + e.Writer
 }
 
 // batchAround returns the bounds of the batch that contains position, if the whole batch

@@ -6,6 +6,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
 )
 
 // copyFeedbackTime is how long the button shows a check mark after copying.
@@ -44,4 +46,10 @@ func (b *CopyButton) copy() {
 	b.feedback.Stop()
 	b.SetIcon(theme.ConfirmIcon())
 	b.feedback.Start()
+}
+
+// Copyable shows a line of monospace text with a button that copies it in full.
+func Copyable(text *Label) fyne.CanvasObject {
+	text.Truncate = true
+	return HBoxGrow(style.SmallGap, 0, text, NewCopyButton("", func() string { return text.Text }).Button)
 }

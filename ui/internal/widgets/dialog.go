@@ -6,6 +6,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )
 
@@ -34,4 +35,11 @@ func WindowOf(o fyne.CanvasObject) fyne.Window {
 func DialogSize(o fyne.CanvasObject) fyne.Size {
 	window := WindowOf(o).Canvas().Size()
 	return fyne.NewSize(min(window.Width-4*style.Gap, style.ReadableWidth), min(window.Height-4*style.Gap, 520))
+}
+
+// ShowError reports err in a dialog.
+func ShowError(w fyne.Window, title string, err error) {
+	d := dialog.NewCustom(title, "Close", NewParagraph(format.Error(err), theme.ColorNameForeground), w)
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
+	d.Show()
 }

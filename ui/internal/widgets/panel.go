@@ -94,3 +94,10 @@ func Unpadded(o fyne.CanvasObject) fyne.CanvasObject { return Padded(o, -style.G
 func Outlined(s fyne.CanvasObject) *Panel {
 	return NewPanel(style.ColorNone, theme.ColorNameInputBorder, 6, Padded(s, 1, 1)) // the padding keeps the border visible
 }
+
+// NewDot returns a status dot. SetFill changes its color.
+func NewDot() *Panel {
+	disc := canvas.NewRectangle(color.Transparent)
+	disc.SetMinSize(fyne.NewSquareSize(10))
+	return NewPanel(style.ColorMuted, style.ColorNone, 5, disc)
+}

@@ -7,8 +7,19 @@ import (
 	"net/http/httptest"
 	"strings"
 
+	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
+
+// AddKey creates a key with write access to the default space.
+func (h *Harness) AddKey(name string) console.NewKey {
+	h.T.Helper()
+	key, err := h.Relay.Devices().AddKey(h.T.Context(), console.KeyRequest{Name: name})
+	if err != nil {
+		h.T.Fatal(err)
+	}
+	return key
+}
 
 // Write appends a batch as a local client.
 func (h *Harness) Write(stream string, entries ...string) {
@@ -32,6 +43,9 @@ func (h *Harness) Post(stream string, body []byte) (status int) {
 	)
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", "application/cbor")
+	if h.Key != "" {
+		q.Header.Set("Authorization", "Bearer "+h.Key)
+	}
 	response := httptest.NewRecorder()
 	h.Relay.ServeHTTP(response, q)
 	return response.Code

@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay"
 	"hearth/relay/console"
@@ -27,6 +28,7 @@ type Harness struct {
 	Frame   fyne.Window
 	Canvas  fyne.Canvas
 	Now     time.Time
+	Key     string       // sent by Write and Post if set
 	Queue   []func()     // pending background work
 	Links   []shell.Link // navigation requests
 	Reloads int          // reload requests
@@ -68,8 +70,10 @@ func (h *Harness) SetAutomations(a console.Automations) {
 	h.Env.Console = struct {
 		console.Relay
 		console.Automations
+		console.Devices
+		console.Sharing
 		*FakeHost
-	}{h.Relay.Console(), a, h.FakeHost}
+	}{h.Relay.Console(), a, h.Relay.Devices(), h.Relay.Sharing(), h.FakeHost}
 }
 
 // Show fills the window with content and sets the function that Reload calls.
@@ -177,4 +181,29 @@ func (h *Harness) SaveRule(text string) {
 		h.T.Fatalf("the editor is still open:\n%s", shown)
 	}
 	h.Reload()
+}
+
+// Dialog returns the topmost dialog, or nil.
+func (h *Harness) Dialog() fyne.CanvasObject { return h.Canvas.Overlays().Top() }
+
+// TapDialog taps a button of the open dialog and finishes all background work.
+func (h *Harness) TapDialog(label string) {
+	h.T.Helper()
+	for _, b := range uitest.FindAll[*widget.Button](h.Dialog()) {
+		if b.Text == label {
+			b.Tapped(nil)
+			h.Drain()
+			return
+		}
+	}
+	h.T.Fatalf("no button %q in:\n%s", label, uitest.VisibleText(h.Dialog()))
+}
+
+// Submit replaces the text of the focused field, presses Enter and finishes all
+// background work.
+func (h *Harness) Submit(text string) {
+	field := h.Canvas.Focused().(*widgets.Entry)
+	field.SetText(text)
+	field.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+	h.Drain()
 }

@@ -1,4 +1,4 @@
-package network
+package devices
 
 import (
 	"fyne.io/fyne/v2"
@@ -6,8 +6,8 @@ import (
 	"github.com/skip2/go-qrcode"
 )
 
-// qrSide gives a typical address six pixels per module, enough for a phone camera.
-const qrSide = 224
+// qrSide gives a typical address five pixels per module, enough for a phone camera.
+const qrSide = 185
 
 // qrCode is black on white in every theme, because some cameras cannot read an
 // inverted code.

@@ -1,0 +1,141 @@
+package devices
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// AddDialog pairs another Hearth with a code, or creates a key for another app. Closing it
+// cancels the code.
+type AddDialog struct {
+	env         *shell.Env
+	console     Console
+	testNetwork func()
+	status      console.Overview
+
+	dialog      *widgets.PagedDialog
+	step        step
+	source      *codeSource
+	permissions *permissionForm
+	codePage    *codePage
+}
+
+// step identifies the page that an AddDialog shows.
+type step int
+
+const (
+	stepClosed step = iota
+	stepShare
+	stepCode
+	stepPaired
+	stepKey
+)
+
+// NewAddDialog returns a closed dialog. It calls testNetwork to start the network test.
+func NewAddDialog(env *shell.Env, c Console, w fyne.Window, testNetwork func()) *AddDialog {
+	d := &AddDialog{env: env, console: c, testNetwork: testNetwork}
+	d.dialog = widgets.NewPagedDialog(w, "Add device", 660, func() { d.setStep(stepClosed) })
+	d.source = newCodeSource(env, c, d.showPairing)
+	return d
+}
+
+// Open shows the dialog unless a dialog is already open.
+func (d *AddDialog) Open() {
+	if d.dialog.Open() {
+		d.permissions = newPermissionForm(d.env.Keys, d.renewCode)
+		d.start()
+	}
+}
+
+// Close hides the dialog if it is open.
+func (d *AddDialog) Close() { d.dialog.Close() }
+
+// NeedsPolling reports whether the dialog shows a code, which expires without a signal.
+func (d *AddDialog) NeedsPolling() bool { return d.step == stepCode }
+
+// Update sets the relay's status and checks whether a device has paired.
+func (d *AddDialog) Update(o console.Overview) {
+	d.status = o
+	if d.step == stepShare && d.onNetwork() || d.step == stepCode && !d.onNetwork() {
+		d.start()
+		return
+	}
+	d.source.poll()
+}
+
+func (d *AddDialog) onNetwork() bool { return d.status.Shared || d.status.Open }
+
+// setStep cancels the code of the previous step.
+func (d *AddDialog) setStep(s step) {
+	d.step = s
+	d.source.request(nil)
+}
+
+// start shows a new code, or asks to turn on sharing first.
+func (d *AddDialog) start() {
+	if !d.onNetwork() {
+		d.askToShare()
+		return
+	}
+	d.step = stepCode
+	d.codePage = newCodePage(d.permissions.content, widgets.ButtonRow(
+		widgets.NewButton("Test the network", func() { d.Close(); d.testNetwork() }),
+		widgets.NewButton("Other apps…", d.showKeyForm),
+		widgets.NewButton("Close", d.Close),
+	), d.renewCode)
+	d.renewCode()
+}
+
+func (d *AddDialog) askToShare() {
+	d.setStep(stepShare)
+	failure := widgets.NewMessage(theme.ColorNameError)
+	page := widgets.Page(
+		paragraph("Other devices can connect once you share this relay on your network. Each device needs its own key, and its traffic is encrypted."),
+		failure,
+	)
+	share := widgets.PrimaryButton("Start sharing", func() {
+		// On success, the reload that follows calls Update.
+		d.env.ChangeSettings(console.Change{Share: new(true)}, func(console.Values, string) {}, func(err error) {
+			failure.SetOrHide(format.Error(err))
+			if d.step == stepShare {
+				d.dialog.Show(page, nil)
+			}
+		})
+	})
+	page.Add(widgets.ButtonRow(widgets.NewButton("Key for a local app…", d.showKeyForm), widgets.NewButton("Cancel", d.Close), share))
+	d.dialog.Show(page, nil)
+}
+
+func (d *AddDialog) renewCode() {
+	if d.step == stepCode {
+		d.source.request(new(d.permissions.request()))
+		d.showPairing()
+	}
+}
+
+func (d *AddDialog) showPairing() {
+	if d.step != stepCode {
+		return
+	}
+	p := d.source.current()
+	if p.State != console.PairingDone {
+		d.codePage.show(d.source, d.status.Open, d.env.Now())
+		d.dialog.Show(d.codePage.content, nil)
+		return
+	}
+	d.setStep(stepPaired)
+	d.dialog.Show(widgets.Page(
+		widgets.NewParagraph("“"+p.Device+"” is connected.", theme.ColorNameSuccess),
+		widgets.NewParagraph(
+			"It has "+format.Access(p.Access)+" access to the space “"+p.Space+"”. You can rename or revoke it on the Devices screen.",
+			style.ColorMuted,
+		),
+		widgets.ButtonRow(widgets.NewButton("Add another", d.start), widgets.PrimaryButton("Done", d.Close)),
+	), nil)
+}

@@ -1,0 +1,151 @@
+package devices
+
+import (
+	"errors"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/pairing"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+var (
+	shared    = console.Overview{Shared: true}
+	localOnly = console.Overview{URLs: []string{"http://127.0.0.1:2451"}}
+)
+
+func openDialog(t *testing.T, status console.Overview) (*screentest.Harness, *AddDialog) {
+	h := screentest.New(t)
+	h.Relay.SetShared(true)
+	d := NewAddDialog(h.Env, h.Env.Console.(Console), h.Frame, func() {})
+	d.Update(status)
+	d.Open()
+	return h, d
+}
+
+// pair redeems a code as the device "laptop".
+func pair(t *testing.T, h *screentest.Harness, text string) (pairing.Grant, error) {
+	t.Helper()
+	code, err := pairing.ParseCode(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go h.Relay.Serve(l) // until the harness shuts the relay down
+	return pairing.Pair(t.Context(), l.Addr().String(), code, "laptop")
+}
+
+func TestShareAndPair(t *testing.T) {
+	h, d := openDialog(t, localOnly)
+	h.Err = errors.New("the port is taken")
+	h.TapDialog("Start sharing")
+	uitest.WantText(t, h.Dialog(), "The port is taken.")
+	if c := h.Applied[0]; !*c.Share || c.Open != nil {
+		t.Errorf("change = %+v, want only Share", c)
+	}
+	d.Update(shared)
+	d.permissions.space.SetText("no/space")
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "Invalid space")
+	d.permissions.space.SetText("guests")
+	d.permissions.access.SetSelected("read only")
+	h.Drain()
+	h.TapDialog("Copy code")
+	grant, err := pair(t, h, fyne.CurrentApp().Clipboard().Content())
+	if err != nil || grant.Space != "guests" || grant.Access != "read" {
+		t.Fatalf("grant %+v, %v", grant, err)
+	}
+	d.Update(shared)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "“laptop” is connected.", "read only access to the space “guests”")
+}
+
+// A code is valid only while the dialog shows it.
+func TestCodeIsCancelled(t *testing.T) {
+	for name, leave := range map[string]func(*AddDialog){
+		"closed":         (*AddDialog).Close,
+		"key form":       (*AddDialog).showKeyForm,
+		"access changed": func(d *AddDialog) { d.permissions.access.SetSelected("read only") },
+		"sharing off":    func(d *AddDialog) { d.Update(localOnly) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, d := openDialog(t, shared)
+			leave(d) // before the code arrives
+			h.Queue[0]()
+			h.Queue = h.Queue[1:]
+			code := d.source.pairing.Code
+			uitest.WantNoText(t, d.codePage.content, code)
+			h.Drain()
+			_, err := pair(t, h, code)
+			if _, refused := errors.AsType[*pairing.RefusedError](err); !refused {
+				t.Errorf("got %v, want a refusal", err)
+			}
+		})
+	}
+}
+
+func TestExpiredCode(t *testing.T) {
+	h, d := openDialog(t, shared)
+	h.Drain()
+	old := d.source.pairing
+	if err := h.Relay.Sharing().CancelPairing(t.Context(), old.ID); err != nil {
+		t.Fatal(err)
+	}
+	d.Update(shared)
+	h.Drain()
+	uitest.WantText(t, h.Dialog(), "The code has expired.")
+	uitest.WantNoText(t, h.Dialog(), old.Code)
+	h.TapDialog("New code")
+	if _, err := pair(t, h, d.codePage.code.Text); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestCodePage(t *testing.T) {
+	h, d := openDialog(t, console.Overview{Open: true})
+	h.Drain()
+	h.Now = d.source.pairing.Expires.Add(-4 * time.Minute)
+	d.source.pageURL, d.source.pairing.Browser = "http://192.0.2.20:2451/", "192.0.2.7"
+	d.showPairing()
+	uitest.WantText(t, h.Dialog(), "4 min left", "A browser at 192.0.2.7", "Access without a key is on")
+	if got := d.codePage.qr.text; got != d.source.pageURL {
+		t.Errorf("QR code = %q, want only the page's address", got)
+	}
+}
+
+func TestKeyForApp(t *testing.T) {
+	h, d := openDialog(t, shared)
+	h.TapDialog("Other apps…")
+	h.Submit("")
+	uitest.WantText(t, h.Dialog(), "must not be empty")
+	h.Submit("Phone")
+	h.TapDialog("Copy CA certificate")
+	if got := fyne.CurrentApp().Clipboard().Content(); !strings.HasPrefix(got, "-----BEGIN CERTIFICATE-----") {
+		t.Errorf("copied %q", got)
+	}
+	h.TapDialog("Done")
+
+	d.Update(localOnly)
+	d.Open()
+	h.TapDialog("Key for a local app…")
+	h.Submit("Notes")
+	uitest.WantText(t, h.Dialog(), "“Notes”", localOnly.URLs[0])
+	uitest.WantNoText(t, h.Dialog(), "certificate")
+	test.Tap(uitest.FindAll[*widget.Button](h.Dialog())[1])
+	h.Key = fyne.CurrentApp().Clipboard().Content()
+	h.Write("notes", "one")
+	if keys, err := h.Relay.Devices().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
+		t.Errorf("keys %+v, %v; want the second one used", keys, err)
+	}
+}

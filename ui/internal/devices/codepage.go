@@ -1,0 +1,80 @@
+package devices
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// codePage shows a pairing code and the QR code of the welcome page.
+type codePage struct {
+	code, validity            *widgets.Label
+	copy, renew               *widget.Button
+	qr                        *qrCode
+	browser, keyless, failure *widgets.Paragraph
+	content                   fyne.CanvasObject
+}
+
+func newCodePage(permissions, buttons fyne.CanvasObject, renew func()) *codePage {
+	p := &codePage{
+		code:     widgets.Mono(""),
+		validity: widgets.NewLabel("", style.ColorMuted),
+		renew:    widgets.PrimaryButton("New code", renew),
+		qr:       newQRCode(),
+		browser:  widgets.NewMessage(theme.ColorNameSuccess),
+		keyless:  widgets.NewMessage(theme.ColorNameError),
+		failure:  widgets.NewMessage(theme.ColorNameError),
+	}
+	p.code.SizeName = theme.SizeNameHeadingText
+	p.copy = widgets.NewCopyButton("Copy code", func() string { return p.code.Text }).Button
+	details := widgets.Page(
+		widgets.NewPanel(style.ColorTint, style.ColorNone, style.CornerRadius, widgets.Padded(container.NewCenter(p.code), 0, style.Gap)),
+		widgets.HBoxGrow(style.SmallGap, 0, p.validity, p.copy, p.renew),
+		permissions,
+	)
+	qr := widgets.VBox(4, p.qr.image, container.NewCenter(widgets.Caption("Scan to test a phone's connection")))
+	p.content = widgets.Page(
+		paragraph("On the other computer, open Hearth, choose “Connect to another Hearth” and enter this code. Keep this dialog open."),
+		container.NewBorder(nil, nil, qr, nil, widgets.NewContainer(widgets.LeftMargin(style.Gap), details)),
+		p.browser, p.keyless, p.failure, buttons,
+	)
+	return p
+}
+
+func (p *codePage) show(source *codeSource, open bool, now time.Time) {
+	pairing, err := source.current(), source.err
+	code, validity := "", ""
+	switch pairing.State {
+	case console.PairingWaiting:
+		minutes := max(1, pairing.Expires.Sub(now).Round(time.Minute).Minutes())
+		code, validity = pairing.Code, fmt.Sprintf("Valid once, %.0f min left", minutes)
+	case console.PairingExpired:
+		validity = "The code has expired."
+	case console.PairingDone:
+	}
+	p.code.Set(code)
+	p.validity.Set(validity)
+	expired := pairing.State == console.PairingExpired
+	p.copy.Hidden, p.renew.Hidden = expired, !expired
+	if source.pageURL != "" {
+		err = errors.Join(err, p.qr.set(source.pageURL))
+	}
+	p.browser.Set("A browser at " + pairing.Browser + " reached this relay. To connect an app there, choose “Other apps”.")
+	p.keyless.Set("Access without a key is on, so anyone on this network can also connect without a code.")
+	p.browser.Hidden, p.keyless.Hidden = pairing.Browser == "", !open
+	p.failure.SetOrHide(format.Error(err))
+}
+
+func paragraph(text string) *widgets.Paragraph {
+	return widgets.NewParagraph(text, theme.ColorNameForeground)
+}

@@ -1,0 +1,77 @@
+package devices
+
+import (
+	"context"
+	"errors"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+)
+
+// codeSource keeps at most one pairing code valid and tracks its state. It makes one call
+// at a time, so a code that arrives after the dialog has closed is still cancelled.
+type codeSource struct {
+	sharing console.Sharing
+	loader  shell.Reloader
+
+	// want is the latest request, and have the one that pairing belongs to. They are
+	// compared by identity, so that repeating a request renews the code.
+	want, have *console.PairingRequest
+	pairing    console.Pairing
+	pageURL    string
+	err        error
+}
+
+func newCodeSource(env *shell.Env, sharing console.Sharing, onChange func()) *codeSource {
+	s := &codeSource{sharing: sharing}
+	s.loader = shell.Reloader{RunAsync: env.RunAsync, Prepare: s.prepare, OnDone: func(err error) {
+		s.err = err
+		onChange()
+	}}
+	return s
+}
+
+// request cancels the current code and creates a new one, unless r is nil.
+func (s *codeSource) request(r *console.PairingRequest) {
+	s.want, s.err = r, nil
+	s.loader.Reload()
+}
+
+// poll updates a waiting code's state or retries a failed request.
+func (s *codeSource) poll() {
+	if s.want != s.have || s.pairing.State == console.PairingWaiting {
+		s.loader.Reload()
+	}
+}
+
+// current returns the pairing for the latest request. It is zero until the relay responds.
+func (s *codeSource) current() console.Pairing {
+	if s.want != s.have {
+		return console.Pairing{}
+	}
+	return s.pairing
+}
+
+func (s *codeSource) prepare() func(context.Context) (func(), error) {
+	want, replace, p := s.want, s.want != s.have, s.pairing
+	return func(ctx context.Context) (func(), error) {
+		if replace && p.ID != "" {
+			if err := s.sharing.CancelPairing(ctx, p.ID); err != nil {
+				return nil, err
+			}
+		}
+		if want == nil {
+			return func() { s.have, s.pairing = nil, console.Pairing{} }, nil
+		}
+		info, err := s.sharing.ShareInfo(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if replace {
+			p, err = s.sharing.StartPairing(ctx, *want)
+		} else if p, err = s.sharing.Pairing(ctx, p.ID); errors.Is(err, console.ErrNotFound) {
+			p, err = console.Pairing{State: console.PairingExpired}, nil // the relay has restarted
+		}
+		return func() { s.have, s.pairing, s.pageURL = want, p, info.PageURL }, err
+	}
+}

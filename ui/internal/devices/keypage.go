@@ -1,0 +1,81 @@
+package devices
+
+import (
+	"context"
+	"strings"
+
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// showKeyForm asks for the details of a key for an app that cannot use a pairing code.
+func (d *AddDialog) showKeyForm() {
+	d.setStep(stepKey)
+	name, failure := widgets.NewEntry(), widgets.NewMessage(theme.ColorNameError)
+	name.SetPlaceHolder("Such as Phone")
+	page := widgets.Page(
+		paragraph("Create a key for an app that connects to this relay directly."),
+		widgets.VBox(style.SmallGap, widgets.Field("Name", name), d.permissions.content),
+		failure,
+	)
+	busy := false
+	create := func() {
+		if busy {
+			return
+		}
+		busy = true
+		d.createKey(strings.TrimSpace(name.Text), func(err error) {
+			busy = false
+			failure.SetOrHide(format.Error(err))
+			if d.step == stepKey {
+				d.dialog.Show(page, name)
+			}
+		})
+	}
+	name.OnSubmitted = widgets.GuardArg(func(string) { create() })
+	page.Add(widgets.ButtonRow(widgets.NewButton("Back", d.start), widgets.PrimaryButton("Create key", create)))
+	d.dialog.Show(page, name)
+}
+
+func (d *AddDialog) createKey(name string, onError func(error)) {
+	p, onNetwork := d.permissions.request(), d.onNetwork()
+	var info console.ShareInfo
+	if len(d.status.URLs) > 0 {
+		info.URL = d.status.URLs[0]
+	}
+	d.env.RunAsync(func(ctx context.Context) (_ func(), err error) {
+		if onNetwork {
+			if info, err = d.console.ShareInfo(ctx); err != nil {
+				return nil, err
+			}
+		}
+		key, err := d.console.AddKey(ctx, console.KeyRequest{Name: name, Space: p.Space, Access: p.Access})
+		return func() { d.showKey(key, info) }, err
+	}, onError)
+}
+
+// showKey reopens the dialog if necessary, because the key cannot be shown later.
+func (d *AddDialog) showKey(key console.NewKey, info console.ShareInfo) {
+	d.dialog.Open()
+	d.setStep(stepKey)
+	page := widgets.Page(
+		paragraph("Enter the address and key of “"+key.Name+"” in the app. Copy the key now: it is not shown again."),
+		widgets.VBox(0,
+			widgets.Field("Address", widgets.Copyable(widgets.Mono(info.URL))),
+			widgets.Field("Key", widgets.Copyable(widgets.Mono(key.Secret))),
+		),
+	)
+	if info.CA != "" {
+		page.Add(widgets.NewParagraph(
+			"The device must also trust this relay's CA certificate, which is valid only for the relay's own host name.",
+			style.ColorMuted,
+		))
+		page.Add(widgets.HBoxLeft(widgets.NewCopyButton("Copy CA certificate", func() string { return info.CA }).Button))
+	}
+	page.Add(widgets.ButtonRow(widgets.PrimaryButton("Done", d.Close)))
+	d.dialog.Show(page, nil)
+}

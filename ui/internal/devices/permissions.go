@@ -1,0 +1,48 @@
+package devices
+
+import (
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+var accessOptions = []widgets.Option[console.Access]{
+	{Value: console.AccessWrite, Name: format.Access(console.AccessWrite)},
+	{Value: console.AccessRead, Name: format.Access(console.AccessRead)},
+}
+
+// permissionForm selects the space and access of a new key.
+type permissionForm struct {
+	space   *widgets.SuggestEntry
+	access  *widget.Select
+	content fyne.CanvasObject
+}
+
+// newPermissionForm returns a form that suggests the spaces of existing keys.
+func newPermissionForm(keys []console.Key, onChange func()) *permissionForm {
+	f := &permissionForm{
+		space:  widgets.NewSuggestEntry(format.DefaultSpace),
+		access: widgets.NewSelect(widgets.OptionNames(accessOptions), func(string) { onChange() }),
+	}
+	spaces := []string{format.DefaultSpace}
+	for _, k := range keys {
+		spaces = append(spaces, k.Space)
+	}
+	slices.Sort(spaces)
+	f.space.Suggest(slices.Compact(spaces))
+	f.space.OnChanged = widgets.GuardArg(func(string) { onChange() })
+	f.access.Selected = accessOptions[0].Name
+	f.content = widgets.VBox(style.SmallGap, widgets.Field("Space", f.space), widgets.Field("Access", widgets.Outlined(f.access)))
+	return f
+}
+
+func (f *permissionForm) request() console.PairingRequest {
+	return console.PairingRequest{Space: strings.TrimSpace(f.space.Text), Access: widgets.SelectedValue(accessOptions, f.access)}
+}

@@ -1,0 +1,121 @@
+package shell
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// OpenWarning explains the risk of network access without keys.
+const OpenWarning = "Anyone on this network can read and write all streams without a key. Use this only if you trust every device on the network."
+
+// AccessSwitch is a checkbox for a network access setting. It takes effect immediately.
+type AccessSwitch struct {
+	Check   *widget.Check
+	Note    *widgets.Paragraph // explains the current state
+	Content *fyne.Container
+
+	env             *Env
+	read            func(console.Values) switchState
+	state           switchState
+	saving          bool
+	origin, failure *widgets.Paragraph
+}
+
+type switchState struct {
+	setting console.Value[bool]
+	note    string
+	color   fyne.ThemeColorName
+}
+
+// NewShareSwitch returns the switch for network access with keys and TLS.
+func NewShareSwitch(env *Env) *AccessSwitch {
+	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+		switch {
+		case v.Open.Value:
+			return switchState{v.Share, "Keys are not required, because access without a key is on (Settings, Advanced).", theme.ColorNameError}
+		case v.Share.Value:
+			return switchState{v.Share, "Only devices that you add can connect. Their traffic is encrypted.", style.ColorMuted}
+		default:
+			return switchState{v.Share, "Only apps on this machine can connect.", style.ColorMuted}
+		}
+	}}
+	s.build("Share on this network", func(on bool) { s.save(console.Change{Share: &on}) })
+	return s
+}
+
+// NewOpenSwitch returns the switch for network access without keys. Turning it on needs
+// confirmation.
+func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
+	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+		if v.Open.Value {
+			return switchState{v.Open, OpenWarning, theme.ColorNameError}
+		}
+		return switchState{v.Open, "Not recommended: anyone on the network could read and write.", style.ColorMuted}
+	}}
+	s.build("Allow network access without a key", func(on bool) {
+		if !on {
+			s.save(console.Change{Open: &on})
+			return
+		}
+		widgets.Confirm(w, "Allow access without a key?", OpenWarning, "Allow", func(yes bool) {
+			if yes {
+				s.save(console.Change{Open: &on})
+			} else {
+				s.render()
+			}
+		})
+	})
+	return s
+}
+
+func (s *AccessSwitch) build(label string, onToggle func(bool)) {
+	s.Check = widgets.NewCheck(label, onToggle)
+	s.Note, s.origin = widgets.NewParagraph("", style.ColorMuted), widgets.SmallPrint("")
+	s.failure = widgets.NewMessage(theme.ColorNameError)
+	s.Content = widgets.VBox(5, widgets.HBoxLeft(s.Check), s.Note, s.origin, s.failure)
+}
+
+// Show displays the saved setting.
+func (s *AccessSwitch) Show(values console.Values) {
+	if state := s.read(values); state != s.state {
+		s.state = state
+		s.render()
+	}
+}
+
+func (s *AccessSwitch) render() {
+	setting := s.state.setting
+	s.Check.Checked = setting.Value // SetChecked would call onToggle
+	s.Note.SetColored(s.state.note, s.state.color)
+	s.origin.SetOrHide("")
+	if setting.Fixed() {
+		s.Check.Disable()
+		s.origin.SetOrHide(format.OriginNote(setting.Origin))
+	} else {
+		s.Check.Enable()
+	}
+	s.Content.Refresh()
+}
+
+// save ignores a toggle during another save, because the two could apply out of order.
+func (s *AccessSwitch) save(change console.Change) {
+	if s.saving {
+		return
+	}
+	s.saving = true
+	done := func(err error) {
+		s.saving = false
+		s.failure.SetOrHide(format.Error(err))
+		s.render()
+	}
+	s.env.ChangeSettings(change, func(values console.Values, _ string) {
+		s.state = s.read(values)
+		done(nil)
+	}, done)
+}

@@ -1,0 +1,91 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
+)
+
+// PagedDialog is a modal dialog that shows one page at a time and fits its height to it.
+type PagedDialog struct {
+	window  fyne.Window
+	title   string
+	width   float32
+	onClose func()
+
+	dialog *dialog.CustomDialog // nil while closed
+	slot   *fyne.Container
+}
+
+// NewPagedDialog returns a closed dialog.
+func NewPagedDialog(w fyne.Window, title string, width float32, onClose func()) *PagedDialog {
+	return &PagedDialog{window: w, title: title, width: width, onClose: onClose}
+}
+
+// Open shows an empty dialog. It returns false if any dialog is already open.
+func (d *PagedDialog) Open() bool {
+	if d.window.Canvas().Overlays().Top() != nil {
+		return false
+	}
+	d.window.Canvas().Unfocus() // so that Esc reaches the window
+	d.slot = container.NewStack(layout.NewSpacer())
+	d.dialog = dialog.NewCustomWithoutButtons(d.title, d.slot, d.window)
+	d.dialog.Show()
+	return true
+}
+
+// IsOpen reports whether the dialog is shown.
+func (d *PagedDialog) IsOpen() bool { return d.dialog != nil }
+
+// Show displays page and gives the keyboard to focus, which may be nil. For the current
+// page it only adjusts the height. It does nothing while the dialog is closed.
+func (d *PagedDialog) Show(page fyne.CanvasObject, focus fyne.Focusable) {
+	if !d.IsOpen() {
+		return
+	}
+	if d.slot.Objects[0] != page {
+		d.window.Canvas().Unfocus()
+		d.slot.Objects[0] = page
+		if focus != nil {
+			defer d.window.Canvas().Focus(focus)
+		}
+	}
+	// The height of wrapped text is known only after a layout at the final width.
+	for range 2 {
+		d.slot.Refresh()
+		d.dialog.Resize(fyne.NewSize(d.width, 0))
+	}
+}
+
+// Close hides the dialog if it is open.
+func (d *PagedDialog) Close() {
+	if d.IsOpen() {
+		d.dialog.Hide()
+		d.dialog = nil
+		d.onClose()
+	}
+}
+
+// Page stacks the parts of a dialog page.
+func Page(parts ...fyne.CanvasObject) *fyne.Container { return VBox(12, parts...) }
+
+// ButtonRow aligns buttons to the right.
+func ButtonRow(buttons ...fyne.CanvasObject) fyne.CanvasObject {
+	return container.NewBorder(nil, nil, nil, HBox(style.SmallGap, buttons...))
+}
+
+// Field puts a label to the left of a control.
+func Field(label string, control fyne.CanvasObject) fyne.CanvasObject {
+	return HBoxGrow(style.SmallGap, 1, FixedWidth(InfoLabelWidth, NewLabel(label, style.ColorMuted)), control)
+}
+
+// PrimaryButton returns a button in the accent color.
+func PrimaryButton(label string, onTap func()) *widget.Button {
+	b := NewButton(label, onTap)
+	b.Importance = widget.HighImportance
+	return b
+}

@@ -1,0 +1,126 @@
+package ui
+
+import (
+	"context"
+	"time"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/link"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+// linkPollInterval is how often link mode reads the link's state.
+const linkPollInterval = time.Second
+
+// modeSwitcher fills the window with either a relay's screens or the link view. Use it on
+// the UI thread.
+type modeSwitcher struct {
+	window  fyne.Window
+	options Options
+	runner  *shell.TaskRunner // outlives each mode
+	desktop *desktopIntegration
+	connect *link.ConnectDialog // nil without Options.Link
+
+	console console.Console // nil in link mode
+	leave   func()          // ends the current mode
+}
+
+func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values console.Values, o Options) *modeSwitcher {
+	env := newEnv(nil, runner)
+	m := &modeSwitcher{
+		window: w, options: o, runner: runner, leave: func() {},
+		desktop: newDesktopIntegration(a, w, env, values, o.Service != ""),
+	}
+	if o.Link != nil {
+		m.connect = link.NewConnectDialog(env, o.Link, w, m.followLink)
+	}
+	return m
+}
+
+// loadSettings returns the settings of c, or only the desktop settings in link mode.
+func loadSettings(ctx context.Context, c console.Console, l console.Link) (console.Values, error) {
+	if c != nil {
+		return c.Settings(ctx)
+	}
+	desktop, err := l.Desktop()
+	return console.Values{Desktop: desktop}, err
+}
+
+// followLink switches the mode if connecting or disconnecting has replaced the console.
+func (m *modeSwitcher) followLink() {
+	c := m.options.Link.Console()
+	if c == m.console {
+		return
+	}
+	// Only a relay in this process can be replaced, so the call does not block.
+	if values, err := loadSettings(context.Background(), c, m.options.Link); err != nil {
+		widgets.ShowError(m.window, "Cannot load the settings", err)
+	} else {
+		m.desktop.applySettings(values)
+	}
+	m.enter(c)
+}
+
+// enter shows the relay c, or the link view if c is nil.
+func (m *modeSwitcher) enter(c console.Console) {
+	m.leave()
+	runner, cancel := m.runner.Child()
+	m.console, m.leave = c, cancel
+	env := newEnv(c, runner)
+	if m.connect != nil {
+		env.ConnectToRelay = m.connect.Open
+	}
+	if c == nil {
+		m.showLink(env, runner)
+		return
+	}
+	v := newMainWindow(env, runner, m.window, m.options)
+	v.onEscape = m.closeDialog
+	v.attachDesktop(m.desktop)
+	m.window.SetContent(v.content)
+	m.leave = func() {
+		cancel()
+		v.unbindKeys()
+	}
+	runner.Go(v.runRefreshLoop)
+}
+
+func (m *modeSwitcher) closeDialog() {
+	if m.connect != nil {
+		m.connect.Close()
+	}
+}
+
+func (m *modeSwitcher) showLink(env *shell.Env, runner *shell.TaskRunner) {
+	l := m.options.Link
+	v := link.NewView(env, l, m.window, m.desktop.values.Login.Value, m.followLink)
+	m.desktop.attachLink(env, v.ConfirmDisconnect)
+	m.window.SetContent(v.Content)
+	m.window.Canvas().SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
+		if e.Name == fyne.KeyEscape {
+			m.closeDialog()
+		}
+	}))
+	show := func(s console.LinkState) {
+		v.Show(s)
+		m.desktop.onLinkState(s)
+	}
+	shown := l.State()
+	show(shown)
+	runner.Go(func(ctx context.Context) {
+		for tick := time.Tick(linkPollInterval); ; {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick:
+			}
+			if s := l.State(); s != shown && s.Status != console.LinkOff {
+				shown = s
+				runner.Do(func() { show(s) })
+			}
+		}
+	})
+}
