@@ -113,7 +113,9 @@ func (s Settings) Values() console.Values {
 	}
 	if p := s.Listen; p.Value != nil {
 		v.Port = console.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
-		v.Open.Value = v.Open.Value && !p.Value.IsLoopback()
+		// On loopback, only an explicit --open admits the clients of a proxy.
+		proxied := v.Open.Fixed() && len(s.Saved.TrustedProxies) > 0
+		v.Open.Value = v.Open.Value && (!p.Value.IsLoopback() || proxied)
 		if !v.Open.Fixed() {
 			v.Open.Origin = p.Origin
 		}

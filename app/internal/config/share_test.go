@@ -1,6 +1,7 @@
 package config
 
 import (
+	"net/netip"
 	"testing"
 
 	"hearth/relay/console"
@@ -23,6 +24,18 @@ func TestShareOverridesWeakerOpen(t *testing.T) {
 		s := Settings{c.o, File{Open: new(true), Share: new(true)}}
 		if v := s.Values(); v.Open.Value != c.open || !v.Share.Value || !s.ListenAddr().IsWildcard() {
 			t.Errorf("%s: open %v, share %v, address %s", name, v.Open, v.Share, s.ListenAddr())
+		}
+	}
+}
+
+func TestOpenOnLoopbackNeedsFlagAndProxy(t *testing.T) {
+	listen := Override[ListenAddr]{&ListenAddr{Addr: Loopback}, console.OriginFlag}
+	for _, flag := range []*bool{nil, new(true)} {
+		for _, proxies := range [][]netip.Prefix{nil, {netip.PrefixFrom(Loopback, 32)}} {
+			s := Settings{Overrides{Listen: listen, open: Override[bool]{flag, console.OriginFlag}}, File{Open: new(true), TrustedProxies: proxies}}
+			if open := s.Values().Open.Value; open != (flag != nil && proxies != nil) {
+				t.Errorf("flag %t, proxies %v: open is %t", flag != nil, proxies, open)
+			}
 		}
 	}
 }

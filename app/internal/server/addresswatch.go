@@ -47,7 +47,7 @@ func (srv *Server) currentState() remote.RunFile {
 	addrs, values := listenerAddrs(srv.listeners), srv.settings.Values()
 	r := srv.run
 	r.Name = srv.node.DisplayName(values.Name.Value)
-	r.Open = values.Open.Value && reachable(addrs)
+	r.Open = values.Open.Value
 	r.Shared = values.Share.Value
 	r.URLs = srv.plainURLs()
 	if reachable(addrs) && srv.keyRequired() {
