@@ -63,9 +63,10 @@ func TestJSONOutput(t *testing.T) {
 }
 
 // variable matches the paths of values that are compared by type only: sentences for
-// people, and values that differ between two processes.
-var variable = regexp.MustCompile(`\.(told|message|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
-	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$`)
+// people, values that differ between two processes, and unordered sets.
+var variable = regexp.MustCompile(`\.(told|message|error|backed_up|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
+	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$` +
+	`|^/admin/events.*\]\.(types|actors)\[`)
 
 // compareJSON checks that a sequence of JSON values contains everything that the release
 // printed. Objects may have gained members.
