@@ -82,7 +82,8 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 		}
 		if !c.DryRun {
 			if err := relay.commit(ctx, plan); err != nil {
-				return err
+				inEffect := slices.DeleteFunc(plan, func(s *planStep) bool { return s.Action != unchanged })
+				return errors.Join(c.printPlan(out, inEffect), err)
 			}
 		}
 		return c.printPlan(out, plan)
