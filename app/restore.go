@@ -81,6 +81,15 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	case result.ID != result.OldID:
 		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
 	}
+	if result.PairAgain {
+		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
+	}
+	for _, key := range result.LostKeys {
+		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", describeKey(key))
+	}
+	for _, key := range result.ActivatedKeys {
+		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", describeKey(key))
+	}
 	for _, name := range result.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}

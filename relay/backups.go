@@ -1,12 +1,15 @@
 package relay
 
 import (
+	"context"
 	"log/slog"
 	"path/filepath"
 
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/store/sqlite"
 )
 
 // BackupFolder returns the default backup folder inside the data folder dir. Backups
@@ -15,10 +18,17 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 
 // newBackupManager returns the backup manager for a data folder. A non-nil changed means
 // that the relay is running, so backups are throttled like background verification.
-func newBackupManager(dir string, source backup.Source, id string, o Options, changed func()) *backup.Manager {
+func newBackupManager(dir string, source *sqlite.Reader, id string, o Options, changed func()) *backup.Manager {
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
-		Files: func(encrypted bool) ([]archive.File, error) { return datadir.BackupFiles(dir, encrypted) },
+		Files: func(encrypted bool) ([]archive.File, error) {
+			files, err := datadir.BackupFiles(dir, encrypted)
+			if err != nil {
+				return nil, err
+			}
+			keys, err := transfer.BackUpKeys(context.Background(), source)
+			return append(files, keys), err
+		},
 	}
 	if changed != nil {
 		m.Rest = backgroundRest

@@ -177,7 +177,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
-	r.backups = newBackupManager(dir, r.store, r.ID(), o, r.hub.Nudge)
+	r.backups = newBackupManager(dir, r.store.Reader, r.ID(), o, r.hub.Nudge)
 	r.backups.Ended = r.systemEvents.ReportBackup
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())

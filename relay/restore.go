@@ -43,6 +43,17 @@ type Restored struct {
 
 	ID    string // the relay ID now; empty if the next start generates one
 	OldID string // the previous relay ID, if any
+
+	// ActivatedKeys lists the keys that the previous data lacked. If that data was missing
+	// or unreadable, they may include keys that were revoked after the backup.
+	ActivatedKeys []console.Key
+
+	// LostKeys lists the keys that no longer work. Their devices must pair again.
+	LostKeys []console.Key
+
+	// PairAgain reports that all devices must pair again, because the relay lacks the
+	// identity that they pinned.
+	PairAgain bool
 }
 
 // Fate describes how a restore changes a stream.
@@ -111,7 +122,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	if err != nil {
 		return Restored{}, err
 	}
-	done = Restored{Made: job.Contents.Made, Lacking: job.Contents.Lacking}
+	done = Restored{Made: job.Contents.Made, Lacking: job.Contents.Lacking, ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost}
 	for _, s := range job.Streams {
 		done.Streams = append(done.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
@@ -131,5 +142,6 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, err
 	}
 	done.ID, err = datadir.RelayID(dir)
+	done.PairAgain = job.Keys.Active > 0 && done.ID != job.Contents.Relay
 	return done, err
 }

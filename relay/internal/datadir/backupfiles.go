@@ -21,12 +21,12 @@ import (
 // files are typically a few hundred bytes.
 const maxBackupFileSize = 64 << 10
 
-// BackupFiles returns the files to back up with the database. The identity key and the
-// secrets in the settings are included only in encrypted backups.
+// BackupFiles returns the files to back up with the database. The identity key, the CA
+// and the secrets in the settings are included only in encrypted backups.
 func BackupFiles(dir string, encrypted bool) (list []archive.File, err error) {
 	names := []string{SettingsFile}
 	if encrypted {
-		names = append(names, IdentityFile)
+		names = append(names, IdentityFile, CAFile)
 	}
 	for _, name := range names {
 		data, err := readLimited(filepath.Join(dir, name))

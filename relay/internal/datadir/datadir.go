@@ -30,7 +30,7 @@ const LowSpace = 256 << 20
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, SettingsFile, DatabaseFile}
+var Files = []string{IdentityFile, CAFile, SettingsFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,7 +24,8 @@ import (
 type RestoreJob struct {
 	Contents   backup.Contents
 	Streams    []StreamDiff // sorted by space and name
-	Unreadable error        // set if the current data could not be read for comparison
+	Keys       KeyDiff
+	Unreadable error // set if the current data could not be read for comparison
 
 	dir        string
 	file       *os.File
@@ -93,6 +95,14 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	if err != nil {
 		return err
 	}
+	var keys []store.AccessKey
+	if current.reader != nil {
+		keys, err = current.reader.AccessKeys(ctx)
+		r.Unreadable = cmp.Or(r.Unreadable, err)
+	}
+	if r.Keys, err = diffKeys(r.Contents.Files, keys); err != nil {
+		return err
+	}
 	r.Streams, err = current.diff(ctx, c)
 	r.passes++
 	return err
@@ -141,6 +151,9 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, loader.Close()) }()
+	if err := loader.AccessKeys(r.Keys.keys); err != nil {
+		return err
+	}
 	var last *store.Stream
 	end := func() error {
 		if last == nil {
@@ -185,8 +198,8 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 }
 
-// stageFiles stages the identity key and the settings. Existing settings are kept,
-// because they are specific to the machine.
+// stageFiles stages the identity key, the CA and the settings. Existing settings are
+// kept, because they are specific to the machine.
 func (r *RestoreJob) stageFiles() error {
 	for _, f := range r.Contents.Files {
 		switch f.Name {
@@ -194,6 +207,7 @@ func (r *RestoreJob) stageFiles() error {
 			if id, err := datadir.RelayID(r.dir); err == nil && id == r.Contents.Relay {
 				continue // already in place
 			}
+		case datadir.CAFile:
 		case datadir.SettingsFile:
 			if _, err := os.Lstat(filepath.Join(r.dir, datadir.SettingsFile)); !errors.Is(err, fs.ErrNotExist) {
 				continue

@@ -1,0 +1,86 @@
+package transfer
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/archive"
+	"hearth/relay/console"
+	"hearth/relay/internal/keyring"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// keysFile is the file record that holds a backup's access keys. Older versions skip it.
+const keysFile = "keys.json"
+
+// BackUpKeys returns the access keys of a store as a file record.
+func BackUpKeys(ctx context.Context, r *sqlite.Reader) (archive.File, error) {
+	keys, err := r.AccessKeys(ctx)
+	if err != nil {
+		return archive.File{}, err
+	}
+	data, err := json.Marshal(append([]store.AccessKey{}, keys...))
+	return archive.File{Name: keysFile, Data: data}, err
+}
+
+// KeyDiff describes the effect of a restore on access keys.
+type KeyDiff struct {
+	Activated []console.Key // active only after the restore
+	Lost      []console.Key // active only before the restore
+	Active    int           // number of active keys after the restore
+
+	keys []store.AccessKey // to store
+}
+
+// diffKeys combines the keys in a backup's files with the current ones. It keeps every
+// revoked key, even one that the backup lacks, because the owner may restore another
+// backup next.
+func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) {
+	var saved []store.AccessKey
+	for _, f := range files {
+		if f.Name == keysFile && json.Unmarshal(f.Data, &saved) != nil {
+			return KeyDiff{}, errInvalidKeys
+		}
+	}
+	var d KeyDiff
+	now, known := time.Now(), byDigest(current)
+	for _, key := range saved {
+		if len(key.Digest) != len(access.Digest{}) {
+			return KeyDiff{}, errInvalidKeys
+		}
+		before, existed := known[string(key.Digest)]
+		if !before.Revoked.IsZero() {
+			continue // added below
+		}
+		d.keys = append(d.keys, key)
+		if k := keyring.Describe(key); k.Active(now) {
+			d.Active++
+			if !existed {
+				d.Activated = append(d.Activated, k)
+			}
+		}
+	}
+	restored := byDigest(saved)
+	for _, key := range current {
+		after, kept := restored[string(key.Digest)]
+		if k := keyring.Describe(key); !k.Revoked.IsZero() {
+			d.keys = append(d.keys, key)
+		} else if k.Active(now) && (!kept || !after.Revoked.IsZero()) {
+			d.Lost = append(d.Lost, k)
+		}
+	}
+	return d, nil
+}
+
+var errInvalidKeys = &archive.DamagedError{Reason: "its list of access keys is invalid"}
+
+func byDigest(keys []store.AccessKey) map[string]store.AccessKey {
+	index := make(map[string]store.AccessKey, len(keys))
+	for _, key := range keys {
+		index[string(key.Digest)] = key
+	}
+	return index
+}
