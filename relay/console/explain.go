@@ -159,7 +159,7 @@ var explanations = []struct {
 	{
 		code:  "forbidden",
 		title: "A device lacks permission.",
-		cause: "Its key does not allow it to {action}.",
+		cause: "Its key does not allow it to {action}.{reason}",
 		hint:  "To allow this, give the device a key with more permissions. Otherwise no action is needed.",
 	},
 	{
@@ -170,9 +170,16 @@ var explanations = []struct {
 	},
 	{
 		code:  "unauthorized",
+		when:  func(r Refusal) bool { return r.Key != "" },
+		title: "A device's key was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "If the device should have access, add it again. Otherwise no action is needed.",
+	},
+	{
+		code:  "unauthorized",
 		title: "An unknown device was refused.",
 		cause: "It tried to {action} without a valid key.",
-		hint:  "If the device is yours, remove the key from its app: this relay has no keys yet. Otherwise no action is needed.",
+		hint:  "If the device is yours, add it on the Devices screen. Otherwise no action is needed.",
 	},
 	{
 		code:  "wrong_kind",
@@ -215,7 +222,7 @@ var explanations = []struct {
 		code:  "quota_exceeded",
 		title: "A space is full.",
 		cause: "A write was refused because it would exceed the space's quota{quota}. Existing data can still be read.",
-		hint:  "Raise or remove the space's quota.",
+		hint:  "Raise or remove the space's quota in settings.json, then restart Hearth.",
 	},
 }
 

@@ -70,6 +70,7 @@ type Header struct {
 // CommonRefusals returns the rejection types that every route can return.
 func CommonRefusals() []reflex.RejectionType {
 	return []reflex.RejectionType{
-		reflex.ValidationFailed, reflex.Unauthorized, reflex.Forbidden, reflex.RateLimited, reflex.Busy, reflex.Internal,
+		reflex.ValidationFailed, reflex.Unauthorized, reflex.Forbidden, reflex.HTTPSRequired,
+		reflex.RateLimited, reflex.Busy, reflex.Internal,
 	}
 }

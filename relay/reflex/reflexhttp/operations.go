@@ -146,5 +146,5 @@ func typeOperations() []Operation {
 }
 
 var publishRefusals = []reflex.RejectionType{
-	reflex.NotFound, reflex.InvalidState, reflex.TooLarge, reflex.StorageFull,
+	reflex.NotFound, reflex.InvalidState, reflex.TooLarge, reflex.StorageFull, reflex.QuotaExceeded,
 }
