@@ -179,7 +179,7 @@ func TestBadHello(t *testing.T) {
 // Authentication errors arrive as close codes. Browsers send their key in the hello.
 func TestKeys(t *testing.T) {
 	h := open(t, t.TempDir(), relay.Options{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}})
-	remote := http.Header{"X-Forwarded-For": {"198.51.100.7"}}
+	remote := http.Header{"X-Forwarded-For": {"198.51.100.7"}, "X-Forwarded-Proto": {"https"}}
 	bearer := func(key string) http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
 	for name, tt := range map[string]struct {
 		header http.Header
@@ -192,7 +192,7 @@ func TestKeys(t *testing.T) {
 		"wrong key in header":                       {bearer("efema_1"), ``, 4401},
 		"wrong key in header, owner token in hello": {bearer("efema_1"), `"key":"` + h.OwnerToken() + `"`, 4401},
 		"wrong key in hello":                        {nil, `"key":"efema_1"`, 4401},
-		"remote":                                    {remote, ``, 4403},
+		"remote":                                    {remote, ``, 4401},
 		"remote with wrong key":                     {remote, `"key":"efema_1"`, 4401},
 		"remote with owner token":                   {remote, `"key":"` + h.OwnerToken() + `"`, 4401},
 		"invalid space":                             {http.Header{"Hearth-Space": {"No"}}, ``, 4400},

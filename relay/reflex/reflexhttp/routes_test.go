@@ -81,7 +81,8 @@ func TestMiddlewareRefusals(t *testing.T) {
 		{"null origin", http.Header{"Origin": {"null"}}, 403, "forbidden"},
 		{"cross-site request", http.Header{"Sec-Fetch-Site": {"cross-site"}}, 403, "forbidden"},
 		{"an unknown key", http.Header{"Authorization": {"Bearer nonsense"}}, 401, "unauthorized"},
-		{"remote client", http.Header{"X-Forwarded-For": {"192.0.2.7"}}, 403, "forbidden"},
+		{"remote client", http.Header{"X-Forwarded-For": {"192.0.2.7"}}, 403, "https_required"},
+		{"remote client with TLS", http.Header{"X-Forwarded-For": {"192.0.2.7"}, "X-Forwarded-Proto": {"https"}}, 401, "unauthorized"},
 		{"a bad space", http.Header{"Hearth-Space": {"Not A Space"}}, 422, "validation_failed"},
 	} {
 		for _, request := range []struct{ method, target string }{

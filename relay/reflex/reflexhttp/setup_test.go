@@ -82,7 +82,7 @@ type (
 var statuses = map[string]int{
 	"not_found": 404, "invalid_state": 409, "validation_failed": 422, "depth_exceeded": 422, "forbidden": 403,
 	"unsupported_protocol": 400, "unauthorized": 401, "method_not_allowed": 405, "too_large": 413,
-	"rate_limited": 429, "internal": 500, "busy": 503, "storage_full": 507,
+	"rate_limited": 429, "internal": 500, "busy": 503, "storage_full": 507, "quota_exceeded": 507, "https_required": 403,
 }
 
 // decode decodes a message and rejects unknown fields.

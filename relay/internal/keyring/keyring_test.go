@@ -1,0 +1,110 @@
+package keyring
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// faultyStore fails writes while err is set.
+type faultyStore struct {
+	Store
+	err error
+}
+
+func (s *faultyStore) PutAccessKeys(ctx context.Context, keys ...store.AccessKey) error {
+	if s.err != nil {
+		return s.err
+	}
+	return s.Store.PutAccessKeys(ctx, keys...)
+}
+
+// setUp returns a keyring with one key, named "laptop".
+func setUp(t *testing.T) (*Keyring, *faultyStore, console.NewKey) {
+	t.Helper()
+	db, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "db"), sqlite.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { db.Close() })
+	s := &faultyStore{Store: db}
+	k, err := Open(t.Context(), s, func(Change, console.Key) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := k.AddKey(t.Context(), console.KeyRequest{Name: "laptop"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return k, s, key
+}
+
+func TestInvalidRequests(t *testing.T) {
+	k, s, _ := setUp(t)
+	for want, r := range map[string]console.KeyRequest{
+		"empty":         {Name: " "},
+		"too long":      {Name: strings.Repeat("ä", 65)},
+		"non-printable": {Name: "a\u202eb"},
+		"is used":       {Name: " Laptop "},
+		"invalid space": {Name: "a", Space: "_relay"},
+		"read or write": {Name: "a", Access: "Read"},
+		"future":        {Name: "a", Expires: time.Unix(0, 0)},
+		"year":          {Name: "a", Expires: time.Now().AddDate(9000, 0, 0)},
+		"rate":          {Name: "a", Rate: maxRate + 1},
+	} {
+		if _, err := k.AddKey(t.Context(), r); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("AddKey(%+v) = %v, want %q", r, err, want)
+		}
+	}
+	if keys, _ := s.AccessKeys(t.Context()); len(keys) != 1 {
+		t.Errorf("stored %d keys, want 1", len(keys))
+	}
+}
+
+func TestNames(t *testing.T) {
+	k, s, first := setUp(t)
+	long := strings.Repeat("ä", 62)
+	for _, tt := range [][2]string{{"laptop", "laptop 2"}, {"laptop", "laptop 3"}, {long + "ab", long + "ab"}, {long + "ab", long + " 2"}} {
+		if key, err := k.Pair(t.Context(), console.KeyRequest{Name: tt[0]}); err != nil || key.Name != tt[1] {
+			t.Errorf("Pair(%q) = %q, %v; want %q", tt[0], key.Name, err, tt[1])
+		}
+	}
+	for name, ok := range map[string]bool{"laptop 2": false, "": false, "Laptop": true} {
+		if err := k.RenameKey(t.Context(), first.ID, name); (err == nil) != ok {
+			t.Errorf("RenameKey(%q) = %v", name, err)
+		}
+	}
+	if keys, _ := s.AccessKeys(t.Context()); keys[0].Name != "Laptop" {
+		t.Errorf("stored name = %q, want Laptop", keys[0].Name)
+	}
+}
+
+func TestRevokeOnFullDisk(t *testing.T) {
+	k, s, key := setUp(t)
+	s.err = errors.New("disk full")
+	for range 2 {
+		if err := k.RevokeKey(t.Context(), key.ID); !errors.Is(err, s.err) {
+			t.Errorf("RevokeKey = %v, want %v", err, s.err)
+		}
+	}
+	auth := access.Authenticator{Lookup: k.Lookup}
+	if _, err := auth.Show(access.Client{Loopback: true}, key.Secret); !errors.Is(err, access.ErrRevoked) {
+		t.Errorf("Show = %v, want %v", err, access.ErrRevoked)
+	}
+	s.err = nil
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	k.Run(stopped, slog.Default())
+	if keys, _ := s.AccessKeys(t.Context()); keys[0].Revoked.IsZero() {
+		t.Error("the revocation was not saved at shutdown")
+	}
+}
