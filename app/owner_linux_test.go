@@ -48,6 +48,15 @@ func TestRootRunsAsOwner(t *testing.T) {
 			"$HEARTH" backup --keep 3 share 2>&1 | grep 'runs as user 4321'
 			[ "$(cat private/file)" = '{}' ]
 			rm data/settings.json`,
+		"relay that root has been running": `
+			chown 0:0 data/*
+			start
+			"$HEARTH" streams | grep notes
+			stop
+			ln -s ../private/file data/settings.json
+			"$HEARTH" backup --keep 3 share 2>&1 | grep 'runs as user 4321'
+			rm data/settings.json
+			chown -R 4321:4321 data`,
 		"parent that the owner cannot enter": `
 			"$HEARTH" backup share
 			mv data private

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 	"syscall"
 )
@@ -32,13 +33,13 @@ var (
 )
 
 // Owner switches to the IDs of the folder's owner. It does nothing unless the process
-// runs as root and the folder belongs to another user. If reversible is set, [Caller] can
+// runs as root and the relay belongs to another user. If reversible is set, [Caller] can
 // switch back, and the process must not start other programs.
 //
 // Call it before any input or output, because it may restart the program.
 func Owner(folder string, reversible bool) error {
 	var stat syscall.Stat_t
-	if os.Geteuid() != 0 || syscall.Stat(folder, &stat) != nil || stat.Uid == 0 {
+	if os.Geteuid() != 0 || syscall.Stat(folder, &stat) != nil || stat.Uid == 0 || isRootRelay(folder) {
 		return nil //nolint:nilerr // the command creates a missing folder or reports it
 	}
 	to := lookUp(int(stat.Uid), int(stat.Gid))
@@ -46,6 +47,28 @@ func Owner(folder string, reversible bool) error {
 		return fmt.Errorf("cannot use %s as its owner, user %s: %w", folder, to.name, err)
 	}
 	return nil
+}
+
+// isRootRelay reports whether root has been running the relay in another user's folder,
+// as in a container with a mounted volume. That user cannot open its files. Any link, or
+// any entry that is not root's, rules this out.
+func isRootRelay(folder string) bool {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return false
+	}
+	files := make(map[string]bool)
+	for _, entry := range entries {
+		var stat syscall.Stat_t
+		if syscall.Lstat(filepath.Join(folder, entry.Name()), &stat) != nil || stat.Uid != 0 {
+			return false
+		}
+		files[entry.Name()] = stat.Mode&syscall.S_IFMT == syscall.S_IFREG && stat.Nlink == 1
+		if !files[entry.Name()] && stat.Mode&syscall.S_IFMT != syscall.S_IFDIR {
+			return false
+		}
+	}
+	return files["hearth.db"] && files["hearth.lock"]
 }
 
 func switchTo(to *account, folder string, reversible bool) error {
