@@ -153,6 +153,9 @@ func closeError(err error) error {
 	if ok && (closed.Code == closedBadHello || closed.Code == closedForbidden) {
 		return fmt.Errorf("cannot follow the stream: %s", closed.Reason)
 	}
+	if ok && closed.Reason != "" {
+		err = errors.New(closed.Reason)
+	}
 	return &remote.UnavailableError{Err: err}
 }
 

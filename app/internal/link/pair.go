@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
+	"hearth/discovery"
 	"hearth/internal/certs"
 	"hearth/internal/pairing"
 )
@@ -21,6 +22,9 @@ func Pair(ctx context.Context, code pairing.Code, address string) (Credentials, 
 	manual, err := ParseAddress(address)
 	if err != nil {
 		return Credentials{}, err
+	}
+	if strings.HasPrefix(manual, discovery.HostName(code.Pin())+":") {
+		manual = "" // not every system resolves the relay's .local name, but a search finds it
 	}
 	addr := manual
 	for attempt := 0; addr == "" && attempt < pairSearches; attempt++ {
