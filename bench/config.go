@@ -5,7 +5,7 @@ import "time"
 // config sets the duration and data sizes of a benchmark run.
 type config struct {
 	rounds    int           // per scenario; odd, so that the median is a real sample
-	warmup    time.Duration // time to open connections and create the WAL
+	warmup    time.Duration // time to fill caches and create the WAL
 	duration  time.Duration // measurement time per trial
 	entries   int           // entries in the history fixture
 	catchUp   int           // entries read by the catch-up scenarios

@@ -25,10 +25,16 @@ func (s *server) dial() (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.tls != nil {
-		tcp = tls.Client(tcp, s.tls)
+	if s.tls == nil {
+		return &conn{tcp: tcp}, nil
 	}
-	return &conn{tcp: tcp}, nil
+	// A first request keeps the handshake out of the measurement.
+	c := &conn{tcp: tls.Client(tcp, s.tls)}
+	if _, err := c.do(s.get("/health")); err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
 }
 
 func (c *conn) close() { _ = c.tcp.Close() }

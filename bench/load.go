@@ -20,13 +20,26 @@ type job func(*conn) (units int, err error)
 // load runs each job in a closed loop on its own connection and returns the units per
 // second after warm-up.
 func load(ctx context.Context, s *server, cfg config, jobs []job) (outcome, error) {
+	var conns []*conn
+	defer func() {
+		for _, c := range conns {
+			c.close()
+		}
+	}()
+	for range jobs {
+		c, err := s.dial()
+		if err != nil {
+			return outcome{}, err
+		}
+		conns = append(conns, c)
+	}
 	begin := time.Now().Add(cfg.warmup)
 	end := begin.Add(cfg.duration)
 	tallies := make([]tally, len(jobs))
 	errs := make([]error, len(jobs))
 	var clients sync.WaitGroup
 	for i, job := range jobs {
-		clients.Go(func() { errs[i] = tallies[i].run(ctx, s, begin, end, job) })
+		clients.Go(func() { errs[i] = tallies[i].run(ctx, conns[i], begin, end, job) })
 	}
 	clients.Wait()
 	if err := errors.Join(errs...); err != nil {
@@ -49,12 +62,7 @@ type tally struct {
 	latencies []time.Duration
 }
 
-func (t *tally) run(ctx context.Context, s *server, begin, end time.Time, job job) error {
-	c, err := s.dial()
-	if err != nil {
-		return err
-	}
-	defer c.close()
+func (t *tally) run(ctx context.Context, c *conn, begin, end time.Time, job job) error {
 	// Preallocate to keep slice growth out of the measurement.
 	t.latencies = make([]time.Duration, 0, 1<<14)
 	for last := time.Now(); ; {

@@ -93,12 +93,6 @@ func (g *pollGroup) addWaiters(waiters int) error {
 			return err
 		}
 		g.waiters = append(g.waiters, c)
-		if g.server.tls != nil {
-			// Thousands of handshakes take longer than the relay waits for a first request.
-			if _, err := c.do(g.server.get("/health")); err != nil {
-				return err
-			}
-		}
 	}
 	return nil
 }
