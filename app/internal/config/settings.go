@@ -126,6 +126,9 @@ func (s Settings) Values() console.Values {
 	return v
 }
 
+// RequireKeys reports whether every client needs a key, even on loopback or an open relay.
+func (s Settings) RequireKeys() bool { return s.Saved.RequireKeys != nil && *s.Saved.RequireKeys }
+
 // ListenAddr returns the address to listen on.
 func (s Settings) ListenAddr() ListenAddr {
 	if p := s.Listen.Value; p != nil {

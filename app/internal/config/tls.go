@@ -3,6 +3,9 @@ package config
 import (
 	"cmp"
 	"errors"
+	"net"
+	"strconv"
+	"strings"
 
 	"hearth/app/internal/terminal"
 )
@@ -21,4 +24,12 @@ func checkTLSFiles(cert, key string) error {
 		errors.New("a TLS certificate and its key must be given together"),
 		"use both --tls-cert and --tls-key, or both tls_cert and tls_key in "+FileName,
 	)
+}
+
+// SecureURL returns the HTTPS form of a relay's HTTP URL. Both use the same port.
+func SecureURL(url string) string { return "https://" + strings.TrimPrefix(url, URLPrefix) }
+
+// NamedURL returns the HTTPS URL for a name in a relay's certificate.
+func NamedURL(host string, port uint16) string {
+	return "https://" + net.JoinHostPort(host, strconv.Itoa(int(port)))
 }

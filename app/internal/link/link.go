@@ -77,14 +77,13 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 			"listen on a loopback address, and pair each computer separately",
 		)
 	}
-	saved := o.Settings.Saved
 	// No proxy is trusted, because its remote clients would get the key too.
-	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: saved.AllowedOrigins})
+	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins})
 	if err != nil {
 		return nil, err
 	}
 	l := &Link{
-		folder: o.Settings.Folder.Value, requireKeys: saved.RequireKeys != nil && *saved.RequireKeys,
+		folder: o.Settings.Folder.Value, requireKeys: o.Settings.RequireKeys(),
 		window: o.Window, log: o.Logger, token: rand.Text(), stopMonitor: func() {},
 		checked: make(chan struct{}), recheck: make(chan struct{}, 1), failed: make(chan error, 1),
 	}

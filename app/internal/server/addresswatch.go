@@ -44,13 +44,13 @@ func (srv *Server) refreshState() {
 // currentState returns the run file contents for the announced name and the machine's
 // current addresses. The caller must hold srv.mu once srv is shared.
 func (srv *Server) currentState() remote.RunFile {
-	addrs, values := listenerAddrs(srv.listeners), srv.settings.Values()
+	addrs, values := listenerAddrs(srv.listeners), effectiveValues(srv.settings)
 	r := srv.run
 	r.Name = srv.node.DisplayName(values.Name.Value)
 	r.Open = values.Open.Value
 	r.Shared = values.Share.Value
 	r.URLs = srv.plainURLs()
-	if reachable(addrs) && srv.keyRequired() {
+	if reachable(addrs) && !r.Open {
 		r.URLs = sharedURLs(srv.namedURL(), r.URLs)
 	}
 	if n := len(r.URLs); n > 0 {

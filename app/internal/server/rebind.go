@@ -15,7 +15,7 @@ import (
 // relay keeps its previous address. The caller must hold srv.mu.
 func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (string, error) {
 	before := srv.settings
-	prev, next := before.Values(), after.Values()
+	prev, next := effectiveValues(before), effectiveValues(after)
 	if err := srv.checkCA(ctx, next); err != nil {
 		return "", err
 	}

@@ -71,7 +71,7 @@ type Options struct {
 func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	// Keep running if the reader of the log exits.
 	signal.Ignore(syscall.SIGPIPE)
-	values := s.Values()
+	values := effectiveValues(s)
 	cert, key := s.TLSFiles()
 	var n *mdns.Node // set before the relay serves requests
 	var resolver discovery.Resolver
@@ -83,7 +83,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger, TLSCert: cert, TLSKey: key,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
-		RequireKeys: s.Saved.RequireKeys != nil && *s.Saved.RequireKeys, Quotas: s.Saved.Quotas,
+		RequireKeys: s.RequireKeys(), Quotas: s.Saved.Quotas,
 		Backups: s.BackupPlan(), Happenings: s.SystemEvents(), Automations: automations,
 	})
 	if err != nil {
@@ -189,7 +189,7 @@ func (srv *Server) fail(err error) {
 // srv.mu once srv is shared.
 func (srv *Server) publishState() error {
 	addrs := listenerAddrs(srv.listeners)
-	values := srv.settings.Values()
+	values := effectiveValues(srv.settings)
 	switch {
 	case !onNetwork(values):
 		srv.node.Withdraw("The relay is for this machine only.")
@@ -198,7 +198,7 @@ func (srv *Server) publishState() error {
 	default:
 		srv.node.Announce(mdns.Announcement{
 			Name: values.Name.Value, Listen: addrs[0], Interfaces: values.Interfaces.Value, Advertise: values.Advertise.Value,
-			KeyRequired: srv.keyRequired(),
+			KeyRequired: !values.Open.Value,
 		})
 	}
 	srv.run = srv.currentState()

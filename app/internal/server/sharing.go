@@ -2,16 +2,11 @@ package server
 
 import (
 	"context"
-	"net"
 	"slices"
-	"strconv"
-	"strings"
 
 	"hearth/app/internal/config"
 	"hearth/relay/console"
 )
-
-const httpsPrefix = "https://"
 
 // ShareInfo adds the relay's addresses to its CA. The welcome page gets an IP address,
 // because not every phone resolves .local names.
@@ -27,11 +22,14 @@ func (srv *Server) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
 
 func onNetwork(v console.Values) bool { return v.Share.Value || v.Open.Value }
 
-// keyRequired reports whether network clients need a key and TLS. The caller must hold
-// srv.mu.
-func (srv *Server) keyRequired() bool {
-	always := srv.settings.Saved.RequireKeys
-	return !srv.settings.Values().Open.Value || always != nil && *always
+// effectiveValues returns the settings as clients experience them: an open relay that
+// requires keys is shared.
+func effectiveValues(s config.Settings) console.Values {
+	v := s.Values()
+	if v.Open.Value && s.RequireKeys() {
+		v.Open.Value, v.Share.Value = false, true
+	}
+	return v
 }
 
 // checkCA loads or creates the CA of a shared relay, so that the owner sees a failure
@@ -53,8 +51,7 @@ func (srv *Server) plainURLs() []string {
 // namedURL returns the URL that matches the relay's certificate. The caller must hold
 // srv.mu, and the relay must be listening.
 func (srv *Server) namedURL() string {
-	port := config.ListenerAddr(srv.listeners[0]).Port
-	return httpsPrefix + net.JoinHostPort(srv.relay.ServerName(), strconv.Itoa(int(port)))
+	return config.NamedURL(srv.relay.ServerName(), config.ListenerAddr(srv.listeners[0]).Port)
 }
 
 // sharedURLs returns named followed by plain, with HTTPS for all but the loopback URL.
@@ -62,7 +59,7 @@ func sharedURLs(named string, plain []string) []string {
 	urls := []string{named}
 	for i, url := range plain {
 		if i < len(plain)-1 {
-			url = strings.Replace(url, config.URLPrefix, httpsPrefix, 1)
+			url = config.SecureURL(url)
 		}
 		urls = append(urls, url)
 	}
