@@ -57,7 +57,8 @@ func TestShareAcrossNetwork(t *testing.T) {
 		return output(guest, slices.Concat(curl, args, []string{"--cacert", ca, "--resolve", host + ":" + homeAddr})...)
 	}
 	want(admin("sharing"), `"url":"`+secure+`","page_url":"`+plain+`/"`)
-	want(admin("ask?address=https://"+homeAddr), "A relay responded")
+	want(admin("ask?address=https://"+homeAddr), "A relay responded. It requires a key")
+	want(strings.Join(found[0].URLs, " "), secure+" https://"+homeAddr)
 	want(get(plain, "-HAccept: text/html"), "can reach Hearth")
 	want(get(plain+"/v1/limits"), "https_required")
 	want(get(plain+"/v1/limits", key), "https_required")

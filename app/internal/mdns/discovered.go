@@ -72,15 +72,25 @@ func keyOf(f discovery.Found) console.KeyNeed {
 	}
 }
 
-// urlsOf returns a service's routable URLs, falling back to link-local ones.
+// urlsOf returns a service's routable URLs, falling back to link-local ones. A shared
+// Hearth relay requires HTTPS, and the name in its certificate comes first.
 func urlsOf(f discovery.Found) []string {
 	urls := []string{} // encodes as [], not null
 	addrs := f.Addresses
 	if slices.ContainsFunc(addrs, IsRoutable) {
 		addrs = slices.DeleteFunc(slices.Clone(addrs), func(a netip.Addr) bool { return !IsRoutable(a) })
 	}
+	// Other implementations may require keys without TLS.
+	shared := keyOf(f) == console.KeyNeeded && f.Host != "" && f.Host == discovery.HostName(f.TXT[txtID])
+	if shared {
+		urls = append(urls, config.NamedURL(f.Host, uint16(f.Port)))
+	}
 	for _, a := range addrs {
-		urls = append(urls, config.ListenAddr{Addr: a, Port: uint16(f.Port)}.URL())
+		url := config.ListenAddr{Addr: a, Port: uint16(f.Port)}.URL()
+		if shared {
+			url = config.SecureURL(url)
+		}
+		urls = append(urls, url)
 	}
 	return urls
 }

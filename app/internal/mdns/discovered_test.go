@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/discovery"
+	"hearth/internal/certs"
 	"hearth/relay/console"
 )
 
@@ -51,6 +52,26 @@ func TestToRelays(t *testing.T) {
 	for _, r := range ToRelays(found, "") {
 		if r.Self {
 			t.Errorf("%s has Self set without a local ID", r.Name)
+		}
+	}
+}
+
+func TestSharedRelayURLs(t *testing.T) {
+	const id = "0123456789abcdef"
+	for _, test := range []struct {
+		host, key string
+		want      []string
+	}{
+		{certs.HostName(id), "1", []string{"https://hearth-01234567.local:2451", "https://192.0.2.1:2451"}},
+		{certs.HostName(id), "0", []string{"http://192.0.2.1:2451"}},
+		{"other.local", "1", []string{"http://192.0.2.1:2451"}},
+	} {
+		got := urlsOf(discovery.Found{
+			Host: test.host, Port: 2451, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")},
+			TXT: map[string]string{"id": id, "key": test.key},
+		})
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s with key=%s: %s", test.host, test.key, diff)
 		}
 	}
 }

@@ -35,6 +35,9 @@ const (
 	unhealthy = "not ok"
 )
 
+// errShared is the result of probing a relay that responds, but requires a key and TLS.
+var errShared = errors.New("the relay requires HTTPS")
+
 // Ask checks whether a relay responds at an address that the user typed.
 func (srv *Server) Ask(ctx context.Context, address string) (console.Check, error) {
 	baseURL, err := parseAddress(address)
@@ -47,6 +50,12 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	probeErr := checkHealth(ctx, baseURL)
 	if ctx.Err() != nil {
 		return console.Check{}, ctx.Err()
+	}
+	if errors.Is(probeErr, errShared) {
+		return console.Check{
+			Title: config.SecureURL(baseURL), Outcome: console.OutcomeGood,
+			Detail: "A relay responded. It requires a key: enter this address with a pairing code in “Connect to another Hearth”.",
+		}, nil
 	}
 	if probeErr != nil {
 		return console.Check{
@@ -84,7 +93,7 @@ func parseAddress(address string) (string, error) {
 	return config.URLPrefix + u.Host, nil
 }
 
-// checkHealth returns nil if a relay responds at baseURL.
+// checkHealth returns nil or errShared if a relay responds at baseURL.
 func checkHealth(ctx context.Context, baseURL string) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -106,7 +115,7 @@ func checkHealth(ctx context.Context, baseURL string) error {
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxHealthBytes))
 	if response.Header.Get("Content-Type") == protocol.MediaType && strings.Contains(string(body), string(protocol.HTTPSRequired)) {
-		return nil // a shared relay
+		return errShared
 	}
 	if err == nil && strings.HasPrefix(string(body), unhealthy) {
 		return nil // degraded, but reachable

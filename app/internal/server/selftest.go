@@ -170,7 +170,7 @@ func probeAnnounced(ctx context.Context, announced []console.Announcement, port 
 func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.Check {
 	check := console.Check{Title: "Reachable at " + p.String()}
 	switch {
-	case probeErr == nil:
+	case probeErr == nil, errors.Is(probeErr, errShared):
 		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this machine."
 	case local:
 		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
