@@ -11,7 +11,7 @@ type NameError struct {
 }
 
 func (e *NameError) Error() string {
-	return fmt.Sprintf("%.80q is not a stream name: use 1 to %d characters from a-z, 0-9, '-', '_' and '.', starting with a letter or digit",
+	return fmt.Sprintf("%.80q is not a valid name: use 1 to %d characters from a-z, 0-9, '-', '_' and '.', starting with a letter or digit",
 		e.Text, MaxName)
 }
 
