@@ -108,8 +108,17 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 		}
 		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
 	}
-	if _, ok := errors.AsType[*backup.DecryptError](err); ok {
-		return terminal.WithHint(err, "pass the secret key file with --identity")
+	if errors.Is(err, backup.ErrKeyFile) {
+		return fmt.Errorf("%s: %w", c.Identity, err)
+	}
+	if locked, ok := errors.AsType[*backup.DecryptError](err); ok {
+		if c.Identity == "" {
+			return terminal.WithHint(err, "pass the secret key file with --identity")
+		}
+		if locked.Err == nil {
+			err = fmt.Errorf("%s: %w: it is empty", c.Identity, backup.ErrKeyFile)
+		}
+		return terminal.WithHint(err, "instead of "+c.Identity+", pass the file that age-keygen wrote for this backup's recipient")
 	}
 	return remote.AlreadyRunning(folder, err)
 }

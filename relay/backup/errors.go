@@ -11,6 +11,9 @@ import (
 // ErrRunning is returned when another backup is in progress.
 var ErrRunning = errors.New("a backup is already running")
 
+// ErrKeyFile matches errors about the content of a secret key file.
+var ErrKeyFile = errors.New("invalid secret key file")
+
 // MissingError reports that the configured folder or its marker file is missing, usually
 // because a network share is not mounted.
 type MissingError struct {

@@ -78,7 +78,7 @@ func optionalIdentities(text []byte) ([]age.Identity, error) {
 	}
 	keys, err := parseIdentities(text)
 	if err != nil {
-		return nil, fmt.Errorf("invalid secret key file: %w", err)
+		return nil, fmt.Errorf("%w: %w", ErrKeyFile, err)
 	}
 	return keys, nil
 }
