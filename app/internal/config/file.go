@@ -52,6 +52,7 @@ type File struct {
 	Automations    *Automations
 
 	members  map[string]json.RawMessage // all keys, as written
+	lines    map[string][]int           // the lines on which each key occurs
 	unknown  []string                   // unrecognized keys
 	warnings []string                   // probable mistakes, with their lines
 }
@@ -88,11 +89,15 @@ func ReadFile(folder string) (File, error) {
 
 // readError adds a hint to an error from reading the settings file.
 func readError(err error) error {
+	err = fmt.Errorf("cannot read settings: %w", err)
+	if _, ok := errors.AsType[*fs.PathError](err); !ok {
+		return err // the error for a dangling link has its own advice
+	}
 	hint := "move it away to start with the defaults"
 	if errors.Is(err, fs.ErrPermission) {
 		hint = "run Hearth as the user who owns the data, fix the permissions, or choose another data folder with --data"
 	}
-	return terminal.WithHint(fmt.Errorf("cannot read settings: %w", err), hint)
+	return terminal.WithHint(err, hint)
 }
 
 // fields maps each known key to a pointer to its field.

@@ -13,13 +13,14 @@ import (
 )
 
 // invalidSetting adds a setting's name, its origin and a hint to err.
-func invalidSetting(what string, origin console.Origin, folder string, err error) error {
+func (s Settings) invalidSetting(what, key string, origin console.Origin, err error) error {
 	hint := "start Hearth with another value"
 	switch origin {
 	case console.OriginEnvironment:
 		hint = "change or unset the corresponding HEARTH_ variable"
 	case console.OriginFile:
-		hint = "change it in " + filepath.Join(folder, FileName)
+		hint = "change it in " + filepath.Join(s.Folder.Value, FileName)
+		err = fmt.Errorf("%s: %w", s.Saved.location(key), err)
 	}
 	return terminal.WithHint(fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint)
 }

@@ -31,19 +31,19 @@ func ParseFile(data []byte) (File, error) {
 		return File{}, errors.New(`it must be a JSON object, such as {"port": 2451}`)
 	}
 	keys, lines := keyLines(text)
+	f.lines = lines
 	fields := f.fields()
 	for _, key := range keys {
 		if fields[key] == nil {
 			f.unknown = append(f.unknown, key)
 			continue
 		}
-		at := lines[key]
-		location := fmt.Sprintf("line %d: key %q", at[len(at)-1], key)
+		location := f.location(key)
 		warnings, err := f.decode(key)
 		if err != nil {
 			return File{}, fmt.Errorf("%s: %w", location, err)
 		}
-		if len(at) > 1 {
+		if at := lines[key]; len(at) > 1 {
 			warnings = append(warnings, fmt.Sprintf("replaces the same key on line %d", at[0]))
 		}
 		for _, warning := range warnings {
@@ -51,6 +51,12 @@ func ParseFile(data []byte) (File, error) {
 		}
 	}
 	return f, nil
+}
+
+// location names a key of a parsed file and the line of its effective value.
+func (f *File) location(key string) string {
+	at := f.lines[key]
+	return fmt.Sprintf("line %d: key %q", at[len(at)-1], key)
 }
 
 // keyLines returns the distinct keys of a valid JSON object and the lines on which they occur.

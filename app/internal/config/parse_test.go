@@ -2,8 +2,12 @@ package config
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/app/internal/terminal"
 )
 
 func TestParseFileValues(t *testing.T) {
@@ -59,5 +63,29 @@ func TestParseFileWarnings(t *testing.T) {
 		if f, err := ParseFile([]byte("{" + member + "}")); err != nil || len(f.warnings) != 1 || !strings.Contains(f.warnings[0], want) {
 			t.Errorf("%s: got %q, %v; want %s", member, f.warnings, err, want)
 		}
+	}
+}
+
+// Load checks these keys, because a flag may replace them.
+func TestLoadErrorsGiveLine(t *testing.T) {
+	for key, value := range map[string]string{"name": `""`, "interfaces": `["!"]`, "advertise_addresses": `["nas"]`} {
+		folder := t.TempDir()
+		if err := os.WriteFile(filepath.Join(folder, FileName), fmt.Appendf(nil, "{\n%q: %s}", key, value), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		want := fmt.Sprintf("line 2: key %q", key)
+		if _, err := Load(ForFolder(folder)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestDanglingSettingsAdvice(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.Symlink("unmounted", filepath.Join(folder, FileName)); err != nil {
+		t.Skip(err)
+	}
+	if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), "mount its disk") || terminal.Hint(err) != "" {
+		t.Errorf("got %v, hint %q; want only the advice to mount the disk", err, terminal.Hint(err))
 	}
 }

@@ -67,16 +67,16 @@ func Load(o Overrides) (Settings, error) {
 	s := Settings{o, saved}
 	values := s.Values()
 	if err := checkName(values.Name.Value); err != nil {
-		return Settings{}, invalidSetting("relay name", values.Name.Origin, o.Folder.Value, err)
+		return Settings{}, s.invalidSetting("relay name", "name", values.Name.Origin, err)
 	}
 	if err := checkInterfaces(values.Interfaces.Value); err != nil {
-		return Settings{}, invalidSetting("interfaces", values.Interfaces.Origin, o.Folder.Value, err)
+		return Settings{}, s.invalidSetting("interfaces", "interfaces", values.Interfaces.Origin, err)
 	}
 	if err := checkAdvertised(values.Advertise.Value); err != nil {
-		return Settings{}, invalidSetting("advertised addresses", values.Advertise.Origin, o.Folder.Value, err)
+		return Settings{}, s.invalidSetting("advertised addresses", "advertise_addresses", values.Advertise.Origin, err)
 	}
 	if err := checkHosts(s.Hosts()); err != nil {
-		return Settings{}, invalidSetting("hosts", o.hosts.Origin, o.Folder.Value, err)
+		return Settings{}, s.invalidSetting("hosts", "hosts", o.hosts.Origin, err)
 	}
 	if err := checkTLSFiles(s.TLSFiles()); err != nil {
 		return Settings{}, err
