@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"slices"
 
 	"github.com/alecthomas/kong"
@@ -21,8 +22,12 @@ func runAsOwner(command *kong.Context) error {
 		if err != nil {
 			return err
 		}
+		home := os.Getenv("HOME")
 		if err := runas.Owner(folder, usesCallerFiles(command)); err != nil {
 			return err
+		}
+		if os.Getenv("HOME") != home && flag.Target.String() != "" {
+			flag.Target.SetString(folder) // "~/" would now expand to another folder
 		}
 	}
 	err := command.Run()

@@ -42,6 +42,11 @@ func TestRootRunsAsOwner(t *testing.T) {
 			echo '{}' >private/schema
 			"$HEARTH" types add a private/schema
 			stop`,
+		"home folder": `
+			echo '{"backup_folder": "~/missing"}' >data/settings.json
+			chown -R nobody data
+			HOME=$PWD "$HEARTH" backup --data '~/data' 2>&1 | grep -F ~nobody/missing
+			chown -R 4321:4321 data`,
 		"link to a file of root": `
 			echo '{}' >private/file
 			ln -s ../private/file data/settings.json

@@ -22,6 +22,7 @@ const hiddenEnv = "_HEARTH_HIDDEN_DIR"
 // account is a user and its groups.
 type account struct {
 	name     string
+	home     string // empty if unknown
 	uid, gid int
 	groups   []int
 }
@@ -34,7 +35,8 @@ var (
 
 // Owner switches to the IDs of the folder's owner. It does nothing unless the process
 // runs as root and the relay belongs to another user. If reversible is set, [Caller] can
-// switch back, and the process must not start other programs.
+// switch back, and the process must not start other programs. It also sets HOME, so that
+// "~/" in the settings means the same as when the owner runs the relay.
 //
 // Call it before any input or output, because it may restart the program.
 func Owner(folder string, reversible bool) error {
@@ -46,7 +48,10 @@ func Owner(folder string, reversible bool) error {
 	if err := switchTo(to, folder, reversible); err != nil {
 		return fmt.Errorf("cannot use %s as its owner, user %s: %w", folder, to.name, err)
 	}
-	return nil
+	if to.home == "" {
+		return nil
+	}
+	return os.Setenv("HOME", to.home)
 }
 
 // isRootRelay reports whether root has been running the relay in another user's folder,
@@ -101,7 +106,7 @@ func lookUp(uid, folderGID int) *account {
 	if err != nil {
 		return a
 	}
-	a.name = u.Username
+	a.name, a.home = u.Username, u.HomeDir
 	if gid, err := strconv.Atoi(u.Gid); err == nil {
 		a.gid = gid
 	}
