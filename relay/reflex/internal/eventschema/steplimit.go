@@ -74,6 +74,10 @@ func (l *stepLimiter) instrument(s *jsonschema.Schema) {
 	for _, names := range s.DependentRequired {
 		fixed += len(names)
 	}
+	for _, dependency := range s.Dependencies {
+		names, _ := dependency.([]string) // a subschema counts its own steps
+		fixed += len(names)
+	}
 	s.Format = &jsonschema.Format{Name: "steps", Validate: func(v any) error {
 		steps := fixed
 		switch v := v.(type) {

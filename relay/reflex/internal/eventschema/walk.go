@@ -64,15 +64,26 @@ func inPlaceSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	if s.DynamicRef != nil {
 		parts = append(parts, s.DynamicRef.Ref)
 	}
-	return parts
+	return appendSchemas(parts, slices.Collect(maps.Values(s.Dependencies))...)
 }
 
 // childSchemas returns the subschemas that apply to a value's contents.
 func childSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	parts := slices.Concat(
 		s.PrefixItems, slices.Collect(maps.Values(s.Properties)), slices.Collect(maps.Values(s.PatternProperties)))
-	if more, ok := s.AdditionalProperties.(*jsonschema.Schema); ok {
-		parts = append(parts, more)
-	}
+	parts = appendSchemas(parts, s.AdditionalProperties, s.Items, s.AdditionalItems)
 	return append(parts, s.PropertyNames, s.UnevaluatedProperties, s.Contains, s.Items2020, s.UnevaluatedItems, s.ContentSchema)
+}
+
+// appendSchemas appends the subschemas of keywords that may also hold other values.
+func appendSchemas(parts []*jsonschema.Schema, values ...any) []*jsonschema.Schema {
+	for _, value := range values {
+		switch value := value.(type) {
+		case *jsonschema.Schema:
+			parts = append(parts, value)
+		case []*jsonschema.Schema:
+			parts = append(parts, value...)
+		}
+	}
+	return parts
 }

@@ -1,0 +1,35 @@
+package eventschema
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// The validator also applies keywords of older drafts, so they must count their steps.
+func TestLegacyKeywordsCountSteps(t *testing.T) {
+	const levels = 17 // each doubles the work
+	var defs strings.Builder
+	for i := range levels {
+		fmt.Fprintf(&defs, `"%d":{"allOf":[{"$ref":"#/$defs/%[2]d"},{"$ref":"#/$defs/%[2]d"}]},`, i, i+1)
+	}
+	const (
+		costly = `{"$ref":"` + BaseURL + `#/$defs/0"}`
+		draft4 = `"properties":{"a":{"$schema":"http://json-schema.org/draft-04/schema#","id":"urn:example:a",`
+	)
+	for _, keyword := range []string{
+		`"dependencies":{"a":` + costly + `}`,
+		draft4 + `"items":` + costly + `}}`,
+		draft4 + `"items":[` + costly + `]}}`,
+		draft4 + `"items":[{}],"additionalItems":` + costly + `}}`,
+	} {
+		s, err := Compile(fmt.Appendf(nil, `{%s,"$defs":{%s"%d":{}}}`, keyword, &defs, levels))
+		if err == nil {
+			_, err = s.Validate([]byte(`{"a":[1,2]}`))
+		}
+		if !errors.Is(err, ErrStepLimit) {
+			t.Errorf("%s: got %v, want the step limit", keyword, err)
+		}
+	}
+}
