@@ -123,6 +123,9 @@ func (o *operation) Exec(frame *interpreter.ExecutionFrame) ref.Val {
 	if types.IsError(b) {
 		return b
 	}
+	if b == types.IntZero && o.call.Function() == operators.Divide {
+		return types.NewErr("division by zero") // promotion would make 31.5 / 0 infinite
+	}
 	if o.arithmetic {
 		a, b = promote(a, b), promote(b, a)
 	} else if o.comparesTextWithNumber(a, b) {

@@ -46,6 +46,7 @@ func TestDiagnostics(t *testing.T) {
 		{cel("event.c * 2 > 1"), `null`, Filtered, "cannot apply * to null and number"},
 		{cel("event.c + 1 > 1"), `"a"`, Filtered, "cannot apply + to text and number"},
 		{cel("1 / event.c > 1"), `0`, Filtered, "division by zero"},
+		{cel("2.5 / event.c > 1"), `0`, Filtered, "division by zero"},
 		{cel("event.c"), `1`, Filtered, "not true or false"},
 		{cel("event.other > 1"), `1`, Filtered, ""},
 		{where("gt", "30°C"), `35`, Filtered, mixed},
