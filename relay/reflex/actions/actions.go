@@ -69,4 +69,6 @@ type UnknownError struct {
 	Name string
 }
 
-func (e *UnknownError) Error() string { return fmt.Sprintf("unknown action %.100q", e.Name) }
+func (e *UnknownError) Error() string {
+	return fmt.Sprintf("unknown action %.100q: use one such as notify, webhook or publish", e.Name)
+}

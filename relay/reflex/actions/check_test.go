@@ -56,7 +56,7 @@ func TestCheck(t *testing.T) {
 		{"exec", `{"program":"backup","env":{"LD_PRELOAD":"x"}}`, "env.LD_PRELOAD", "which code runs"},
 		{"steps", `{"steps":[]}`, "steps", "list of steps"},
 		{"steps", `{"steps":[{"name":"a","action":"worker"}]}`, "steps.0.action", "cannot be used as a step"},
-		{"steps", `{"steps":[{"name":"a","action":"dance"}]}`, "steps.0.action", "unknown action \"dance\""},
+		{"steps", `{"steps":[{"name":"a","action":"dance"}]}`, "steps.0.action", "unknown action \"dance\": use one such as notify"},
 		{"steps", `{"steps":[{"name":"a b","action":"notify","params":{"text":"a"}}]}`, "steps.0.name", "letters"},
 		{"steps", `{"steps":[{"name":"a","action":"notify","params":{"text":"{{steps.a}}"}}]}`, "steps.0.params.text", "no earlier step named \"a\""},
 	}

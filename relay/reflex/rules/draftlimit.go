@@ -34,3 +34,15 @@ func hasOverlongList(text []byte) bool {
 	}
 	return false
 }
+
+// hasOverlongFlow reports whether text has a YAML flow collection, such as [a, b], that
+// is too long for any valid file. Every definition has a name, so the text between two
+// names belongs to at most two definitions.
+func hasOverlongFlow(text []byte) bool {
+	for part := range bytes.SplitSeq(text, []byte("name")) {
+		if bytes.Count(part, []byte(",")) > 2*MaxRule {
+			return true
+		}
+	}
+	return false
+}

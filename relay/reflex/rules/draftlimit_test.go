@@ -27,3 +27,16 @@ func TestDraftLimit(t *testing.T) {
 		t.Errorf("overlong list: got %v, want a refusal before parsing", err)
 	}
 }
+
+func TestFlowLimit(t *testing.T) {
+	// The parser would report the missing bracket.
+	for _, start := range []string{"[", "{", "name: a\nstreams: ["} {
+		if _, err := Drafts([]byte(start + strings.Repeat("a,", 2*MaxRule+1))); !errors.Is(err, errTooManyDrafts) {
+			t.Errorf("%q: got %v, want a refusal before parsing", start, err)
+		}
+	}
+	large := "- {name: a, description: '" + strings.Repeat(",", MaxRule-100) + "'}\n"
+	if drafts, err := Drafts([]byte(strings.Repeat(large, 3))); len(drafts) != 3 {
+		t.Errorf("large definitions: got %d drafts, %v", len(drafts), err)
+	}
+}

@@ -219,7 +219,7 @@ type yamlValue struct{ *yaml.Node }
 
 // yamlValues returns the non-empty documents of text.
 func yamlValues(text []byte) (values []sourceValue, err error) {
-	if hasOverlongList(text) {
+	if hasOverlongList(text) || hasOverlongFlow(text) {
 		return nil, errTooManyDrafts
 	}
 	dec := yaml.NewDecoder(bytes.NewReader(text))

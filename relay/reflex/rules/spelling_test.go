@@ -91,6 +91,9 @@ func TestSyntaxHints(t *testing.T) {
 		"  text: Alarm: open":                   "put it in quotes",
 		"  expression: !event.open":             "put it in quotes",
 		`  value: "\d+"`:                        "single quotes",
+		"```":                                   "Markdown fence",
+		"// note\nb: 1":                         "comments must start with #",
+		"b:\u00a01\nc: 1":                       "no-break space",
 		"\tb: 1":                                "indented with a tab",
 		"  text: K\xfcche":                      "save it as UTF-8",
 	} {

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"bytes"
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -35,14 +36,31 @@ var yamlHints = []struct {
 	},
 }
 
+// pasteHints explains leftovers of copying from web pages and editors. The library takes
+// most of them for text and fails on a later line.
+var pasteHints = []struct {
+	line *regexp.Regexp
+	hint string
+}{
+	{regexp.MustCompile("^```"), "remove the Markdown fence (```)"},
+	{regexp.MustCompile(`^\s*(//|/\*)`), "comments must start with #"},
+	{regexp.MustCompile(`^[ -]*(\w+:)?\x{a0}`), "the line has a no-break space: replace it with a plain space"},
+}
+
 // yamlSyntaxError converts the library's error for text and names the cause if it is a
 // common one. The library often reports the start of the enclosing block, so the search
 // for the cause starts there.
 func yamlSyntaxError(err error, text []byte) *TextError {
 	e := splitLine(err)
-	number := 0
+	number, fallback := 0, e
 	for line := range bytes.Lines(text) {
-		if number++; number < e.Line {
+		number++
+		for _, h := range pasteHints {
+			if fallback == e && h.line.Match(line) {
+				fallback = &TextError{number, fmt.Sprintf("%s (YAML error: %v)", h.hint, e)}
+			}
+		}
+		if number < e.Line {
 			continue
 		}
 		for _, h := range yamlHints {
@@ -51,7 +69,7 @@ func yamlSyntaxError(err error, text []byte) *TextError {
 			}
 		}
 	}
-	return e
+	return fallback
 }
 
 // splitLine converts an error whose message may start with a line number.
