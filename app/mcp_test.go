@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"strings"
@@ -82,4 +83,24 @@ func startAgent(
 		t.Fatal(err)
 	}
 	return session
+}
+
+func TestMCPRuleWarnings(t *testing.T) {
+	data := t.TempDir()
+	t.Cleanup(startRelay(t, data))
+	session := startAgent(t, headlessBinary(t), data, nil)
+	defer session.Close()
+	const rule = `{"name":"r","when":{"filter":{"kind":"where","field":"c","op":"gt","value":"30"}},"then":{"action":"worker"}}`
+	for _, tt := range []struct{ tool, arguments, want string }{
+		{"install_rule", `,"rule":` + rule, `"warning":"when.filter.value`},
+		{"rule_status", ``, `"warning":"when.filter.value`},
+		{"publish_event", `,"event":{"type":"a","c":35}`, `"seq":2`},
+		{"explain_event", `,"rule":"r","seq":2`, `"warning":"gt compares text with a number`},
+	} {
+		apptest.Eventually(t, tt.tool+" returns "+tt.want, func() bool {
+			arguments := json.RawMessage(`{"stream_id":"home"` + tt.arguments + `}`)
+			result, err := session.CallTool(t.Context(), &mcp.CallToolParams{Name: tt.tool, Arguments: arguments})
+			return err == nil && strings.Contains(result.Content[0].(*mcp.TextContent).Text, tt.want)
+		})
+	}
 }
