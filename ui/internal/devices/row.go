@@ -20,10 +20,10 @@ const buttonsWidth = 120
 // columns fit a window 800 wide, except for the expiry date.
 var columns = widgets.Columns{MinFlexWidth: 80, List: []widgets.Column{
 	{Title: "Device", Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground, TruncateMiddle: true},
-	{Title: "Space", Width: 64, Color: style.ColorMuted},
-	{Title: "Access", Width: 92, Color: theme.ColorNameForeground},
-	{Title: "Expires", Width: 76, Color: style.ColorMuted, HidePriority: 2},
-	{Title: "Last seen", Width: 76, Color: theme.ColorNameForeground},
+	{Title: "Space", Width: 64, Grow: 0.25, Color: style.ColorMuted},
+	{Title: "Access", Width: 92, Grow: 0.1, Color: theme.ColorNameForeground},
+	{Title: "Expires", Width: 76, Grow: 0.1, Color: style.ColorMuted, HidePriority: 2},
+	{Title: "Last seen", Width: 76, Grow: 0.1, Color: theme.ColorNameForeground},
 	{Title: "Traffic", Width: 50, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 1},
 }}
 

@@ -74,14 +74,14 @@ func NewView(env *shell.Env, link console.Link, w fyne.Window, login bool, onSwi
 // Show displays the state of the link.
 func (v *View) Show(s console.LinkState) {
 	relay := "“" + format.ShortenMiddle(s.Relay, format.MaxTitleLen) + "”"
-	title, color, canPair := "Connecting to "+relay, style.ColorMuted, false
+	title, color := "Connecting to "+relay, style.ColorMuted
 	switch s.Status {
 	case console.LinkConnected:
 		title, color = "Connected to "+relay, theme.ColorNameSuccess
 	case console.LinkUnreachable:
-		title, color, canPair = "Cannot reach "+relay, theme.ColorNameWarning, true
+		title, color = "Cannot reach "+relay, theme.ColorNameWarning
 	case console.LinkRevoked:
-		title, color, canPair = "No access to "+relay, theme.ColorNameError, true
+		title, color = "No access to "+relay, theme.ColorNameError
 	case console.LinkOff, console.LinkConnecting:
 	}
 	v.title.Set(title)
@@ -99,7 +99,7 @@ func (v *View) Show(s console.LinkState) {
 	if s.Status == console.LinkRevoked {
 		v.access.Set("none")
 	}
-	v.pairAgain.Hidden = !canPair
+	v.pairAgain.Hidden = s.Status != console.LinkRevoked
 	v.refresh()
 }
 

@@ -12,6 +12,7 @@ import (
 type Column struct {
 	Title string
 	Width float32 // 0 marks the one flexible column, which takes the remaining width
+	Grow  float32 // share of the width beyond MinFlexWidth that a fixed column gains
 	Align fyne.TextAlign
 	Style fyne.TextStyle
 	Color fyne.ThemeColorName
@@ -52,13 +53,19 @@ func (c Columns) spans(width float32) []span {
 		maxPriority--
 		flex = c.flexWidth(width, maxPriority)
 	}
+	spare := max(0, flex-c.MinFlexWidth)
+	for _, col := range c.List {
+		if col.HidePriority <= maxPriority {
+			flex -= col.Grow * spare
+		}
+	}
 	spans := make([]span, len(c.List))
 	x := float32(style.Gap)
 	for i, col := range c.List {
 		if col.HidePriority > maxPriority {
 			continue
 		}
-		w := col.Width
+		w := col.Width + col.Grow*spare
 		if w == 0 {
 			w = max(0, flex)
 		}

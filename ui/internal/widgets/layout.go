@@ -42,15 +42,14 @@ type HBoxLayout struct {
 // MinSize implements fyne.Layout.
 func (l HBoxLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	var size fyne.Size
+	var space float32 // none before the first object
 	for _, o := range objects {
 		if !o.Visible() {
 			continue
 		}
-		if size.Width > 0 {
-			size.Width += l.Space
-		}
 		m := o.MinSize()
-		size.Width += m.Width
+		size.Width += space + m.Width
+		space = l.Space
 		size.Height = max(size.Height, m.Height)
 	}
 	return size
