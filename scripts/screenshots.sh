@@ -131,15 +131,19 @@ for theme in light dark; do
 	shot "events$suffix"
 	xdotool key ctrl+3
 	shot "refusals$suffix"
+	"$hearth" keys add Laptop --data "$data" &>/dev/null
+	"$hearth" keys add "Kitchen display" --access read --data "$data" &>/dev/null
 	xdotool key ctrl+4
+	shot "devices$suffix"
+	xdotool key ctrl+5
 	sleep 1
 	xdotool mousemove --window "$window" 300 298 click 1
 	sleep 1
 	xdotool mousemove --window "$window" 900 340 click 1 mousemove --window "$window" 400 700
 	shot "automations$suffix"
-	xdotool key ctrl+5
-	shot "network$suffix"
 	xdotool key ctrl+6
+	shot "network$suffix"
+	xdotool key ctrl+7
 	shot "settings$suffix"
 	kill "$program"
 	wait "$program" || true
