@@ -38,7 +38,8 @@ BUILD_PACKAGES := gcc libc6-dev pkg-config libgl1-mesa-dev libx11-dev libxcursor
 	libxi-dev libxinerama-dev libxrandr-dev libxxf86vm-dev
 # Tests also need Python, namespaces, strace, mDNS, a display and a browser.
 TEST_PACKAGES := $(BUILD_PACKAGES) python3 python3-venv iproute2 strace xvfb openbox \
-	xdotool wmctrl imagemagick libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx
+	xdotool wmctrl xclip imagemagick tesseract-ocr \
+	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip

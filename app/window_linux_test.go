@@ -43,24 +43,41 @@ func guiBinary(t *testing.T) string {
 
 // xServer is a private X server with a window manager.
 type xServer struct {
-	display string
-	server  *os.Process
+	namespace string // network namespace of the server and its clients, if any
+	display   string
+	server    *os.Process
+}
+
+// needTools skips the test unless the programs are installed.
+func needTools(t *testing.T, tools ...string) {
+	t.Helper()
+	for _, tool := range tools {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("needs %s; `make test` installs it", tool)
+		}
+	}
 }
 
 // startXServer starts an X server for the duration of the test.
 func startXServer(t *testing.T) xServer {
 	t.Helper()
-	for _, tool := range []string{"Xvfb", "openbox", "xdotool", "wmctrl", "import"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("needs %s; `make test` installs it", tool)
-		}
-	}
+	return startXServerIn(t, "")
+}
+
+// startXServerIn is like startXServer in a network namespace. The server has only an
+// abstract socket, because display numbers repeat across namespaces and their socket files
+// would replace each other.
+func startXServerIn(t *testing.T, namespace string) xServer {
+	t.Helper()
+	needTools(t, "Xvfb", "openbox", "xdotool", "wmctrl", "import")
+	d := xServer{namespace: namespace}
 	ready, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer ready.Close()
-	x := exec.CommandContext(t.Context(), "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", "1280x800x24", "+extension", "GLX", "-nolisten", "tcp")
+	x := d.command(t, "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", "1280x800x24", "+extension", "GLX",
+		"-nolisten", "tcp", "-nolisten", "unix")
 	x.ExtraFiles = []*os.File{w}
 	if err := errors.Join(x.Start(), w.Close()); err != nil {
 		t.Fatal(err)
@@ -73,7 +90,7 @@ func startXServer(t *testing.T) xServer {
 	if err != nil {
 		t.Fatalf("read display number: %v", err)
 	}
-	d := xServer{":" + strings.TrimSpace(number), x.Process}
+	d.display, d.server = ":"+strings.TrimSpace(number), x.Process
 	manager := d.command(t, "openbox")
 	if err := manager.Start(); err != nil {
 		t.Fatal(err)
@@ -87,8 +104,12 @@ func startXServer(t *testing.T) xServer {
 
 // command returns a command that uses this display.
 func (d xServer) command(t *testing.T, name string, args ...string) *exec.Cmd {
+	if d.namespace != "" {
+		name, args = "ip", append([]string{"netns", "exec", d.namespace, name}, args...)
+	}
 	c := exec.CommandContext(t.Context(), name, args...)
-	c.Env = append(os.Environ(), "DISPLAY="+d.display, "WAYLAND_DISPLAY=", "FYNE_THEME=light")
+	// The OpenMP threads of image tools spin on a busy machine.
+	c.Env = append(os.Environ(), "DISPLAY="+d.display, "WAYLAND_DISPLAY=", "FYNE_THEME=light", "OMP_THREAD_LIMIT=1")
 	return c
 }
 
