@@ -104,3 +104,13 @@ func TestDeviceNames(t *testing.T) {
 		}
 	}
 }
+
+func TestEventShowsDeviceName(t *testing.T) {
+	s := newFixture(t)
+	s.Key = s.AddKey("Phone").Secret
+	s.Publish(`{"type":"door.opened"}`)
+	s.Reload()
+	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "door.opened", "Phone")
+}

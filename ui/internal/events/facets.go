@@ -19,14 +19,14 @@ const maxFacets = 256
 type facets struct {
 	mu     sync.Mutex
 	types  map[string]bool
-	actors map[string]string // displayed name to participant
+	actors map[console.Actor]bool
 }
 
 func (f *facets) add(types []string, actors []console.Actor) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.types == nil {
-		f.types, f.actors = make(map[string]bool), make(map[string]string)
+		f.types, f.actors = make(map[string]bool), make(map[console.Actor]bool)
 	}
 	for _, t := range types {
 		if len(f.types) < maxFacets {
@@ -35,27 +35,24 @@ func (f *facets) add(types []string, actors []console.Actor) {
 	}
 	for _, a := range actors {
 		if len(f.actors) < maxFacets {
-			f.actors[actorName(a)] = a.Participant()
+			f.actors[a] = true
 		}
 	}
 }
 
-// all returns the sorted types and actor names.
-func (f *facets) all() (types, actors []string) {
+// all returns the sorted types and the actors.
+func (f *facets) all() ([]string, []console.Actor) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return slices.Sorted(maps.Keys(f.types)), slices.Sorted(maps.Keys(f.actors))
+	return slices.Sorted(maps.Keys(f.types)), slices.Collect(maps.Keys(f.actors))
 }
 
-// participant returns the participant with a displayed name.
-func (f *facets) participant(name string) string {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.actors[name]
-}
-
-// actorName formats an actor's kind, name and ID.
-func actorName(a console.Actor) string {
+// actorName formats an actor's kind, name and ID. A device publishes under the ID of its key,
+// and is shown with the key's name.
+func actorName(a console.Actor, keys []console.Key) string {
+	if i := slices.IndexFunc(keys, func(k console.Key) bool { return k.ID == a.ID }); i >= 0 && a.Kind == "source" {
+		return format.ShortenMiddle(keys[i].Name, format.MaxTitleLen) + " (" + a.ID + ")"
+	}
 	name := a.Name
 	switch {
 	case name == "":

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -20,6 +21,10 @@ type eventFilter struct {
 	types    *typeSelect
 	actor    *widget.Select
 	content  fyne.CanvasObject
+
+	// participants maps displayed actor names to participants. It keeps the former names
+	// of devices, because one may be selected.
+	participants map[string]string
 }
 
 const (
@@ -30,7 +35,7 @@ const (
 )
 
 func newEventFilter(onChange func()) *eventFilter {
-	f := &eventFilter{facets: new(facets), text: widgets.NewEntry()}
+	f := &eventFilter{facets: new(facets), participants: make(map[string]string), text: widgets.NewEntry()}
 	f.onChange = func() {
 		if !f.updating {
 			onChange()
@@ -82,7 +87,7 @@ func (f *eventFilter) query() console.EventQuery {
 	text := []rune(strings.TrimSpace(f.text.Text))
 	q := console.EventQuery{Text: string(text[:min(len(text), maxQueryLen)]), Types: f.types.selection()}
 	if f.actor.Selected != allActors {
-		q.Actor = f.facets.participant(f.actor.Selected)
+		q.Actor = f.participants[f.actor.Selected]
 	}
 	return q
 }
@@ -106,16 +111,24 @@ func (f *eventFilter) reset() {
 // resetFacets clears the conditions and the options for a new stream.
 func (f *eventFilter) resetFacets() {
 	f.facets = new(facets)
+	clear(f.participants)
 	f.reset()
 	f.types.setTypes(nil)
 	f.actor.SetOptions([]string{allActors})
 }
 
 // refresh updates the options from the facets.
-func (f *eventFilter) refresh() {
+func (f *eventFilter) refresh(keys []console.Key) {
 	types, actors := f.facets.all()
 	f.types.setTypes(types)
-	if options := append([]string{allActors}, actors...); len(options) != len(f.actor.Options) {
-		f.actor.SetOptions(options) // names are only ever added
+	options := []string{allActors}
+	for _, a := range actors {
+		name := actorName(a, keys)
+		f.participants[name] = a.Participant()
+		options = append(options, name)
+	}
+	slices.Sort(options[1:])
+	if options = slices.Compact(options); !slices.Equal(options, f.actor.Options) {
+		f.actor.SetOptions(options)
 	}
 }

@@ -195,7 +195,7 @@ func (p *eventPane) refreshTimes() {
 		parts = append(parts, "preview of "+format.ByteSize(uint64(p.event.Size)))
 	}
 	if p.event.ID != "" {
-		parts = append(parts, actorName(p.event.Actor), format.Timestamp(p.event.At, p.env.Now()))
+		parts = append(parts, actorName(p.event.Actor, p.env.Keys), format.Timestamp(p.event.At, p.env.Now()))
 	}
 	p.info.Set(strings.Join(parts, " · "))
 	p.chain.refreshTimes()

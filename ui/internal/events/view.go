@@ -167,7 +167,7 @@ func (e *View) loadFacets() {
 		_, err := read(ctx, console.EventQuery{Scan: shell.FacetScanLimit})
 		return func() {
 			if facets == e.filter.facets {
-				e.filter.refresh()
+				e.filter.refresh(e.env.Keys)
 			}
 		}, err
 	}, func(error) {}) // loading the list reports the same error
@@ -237,7 +237,7 @@ func (e *View) onLoaded(current bool) {
 	if !current {
 		return
 	}
-	e.filter.refresh()
+	e.filter.refresh(e.env.Keys)
 	s := e.search
 	if s != nil {
 		e.summary.Set(s.summary())
@@ -259,6 +259,7 @@ func (e *View) onLoaded(current bool) {
 
 // RefreshTimes updates relative times.
 func (e *View) RefreshTimes() {
+	e.filter.refresh(e.env.Keys)
 	e.list.Refresh()
 	e.pane.refreshTimes()
 }
@@ -315,7 +316,7 @@ func (e *eventRows) Row(i int) widgets.RowState {
 		}
 	}
 	return widgets.RowState{Cells: []string{
-		render.Line(event.Type, format.MaxLineLen), actorName(event.Actor), format.Ago(event.At, e.env.Now()), event.Summary,
+		render.Line(event.Type, format.MaxLineLen), actorName(event.Actor, e.env.Keys), format.Ago(event.At, e.env.Now()), event.Summary,
 	}}
 }
 

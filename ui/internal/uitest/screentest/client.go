@@ -43,9 +43,7 @@ func (h *Harness) Post(stream string, body []byte) (status int) {
 	)
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", "application/cbor")
-	if h.Key != "" {
-		q.Header.Set("Authorization", "Bearer "+h.Key)
-	}
+	h.authorize(q)
 	response := httptest.NewRecorder()
 	h.Relay.ServeHTTP(response, q)
 	return response.Code
@@ -67,10 +65,17 @@ func (h *Harness) PostEvents(body string) {
 	)
 	q.RemoteAddr = "127.0.0.1:40000"
 	q.Header.Set("Content-Type", "application/json")
+	h.authorize(q)
 	status := httptest.NewRecorder()
 	h.Relay.ServeHTTP(status, q)
 	if status.Code != http.StatusOK {
 		h.T.Fatalf("publish: status %d: %s", status.Code, status.Body)
+	}
+}
+
+func (h *Harness) authorize(q *http.Request) {
+	if h.Key != "" {
+		q.Header.Set("Authorization", "Bearer "+h.Key)
 	}
 }
 

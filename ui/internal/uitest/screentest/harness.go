@@ -28,7 +28,7 @@ type Harness struct {
 	Frame   fyne.Window
 	Canvas  fyne.Canvas
 	Now     time.Time
-	Key     string       // sent by Write and Post if set
+	Key     string       // sent with requests if set
 	Queue   []func()     // pending background work
 	Links   []shell.Link // navigation requests
 	Reloads int          // reload requests
