@@ -54,7 +54,8 @@ type Options struct {
 	Pages   guard.Room
 	Sending Shared
 
-	// Quota returns a space's quota and usage in bytes, if it has a quota.
+	// Quota returns a space's quota and usage in bytes, and whether it has a quota. Without
+	// one, limit is math.MaxUint64.
 	Quota func(space string) (limit, used uint64, ok bool)
 
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.

@@ -1,6 +1,8 @@
 package streamhttp
 
 import (
+	"cmp"
+	"math"
 	"net/http"
 	"time"
 
@@ -41,11 +43,13 @@ func (x *request) limits() error {
 		WaitMax:        uint64(protocol.MaxWait / time.Second),
 		Watches:        protocol.MaxWatches,
 	}
-	if rate := x.client.Grant.Rate(); rate > 0 {
-		limits.Rate = new(uint64(rate))
+	// Published clients that send a key require all fields, and read the maximum as no limit.
+	keyed := x.client.Key != ""
+	if rate := x.client.Grant.Rate(); rate > 0 || keyed {
+		limits.Rate = new(cmp.Or(uint64(rate), math.MaxUint64))
 	}
 	if quota := x.handler.options.Quota; quota != nil {
-		if limit, used, ok := quota(x.client.Space); ok {
+		if limit, used, ok := quota(x.client.Space); ok || keyed {
 			limits.Quota, limits.Used = &limit, &used
 		}
 	}

@@ -76,6 +76,19 @@ func TestRevocationEndsConnections(t *testing.T) {
 	}
 }
 
+// Published clients cannot decode limits that lack the quota, the usage or the rate.
+func TestLimitsOfUnlimitedKey(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	key := f.addKey(console.KeyRequest{Name: "writer", Space: "home"}).Secret
+	f.want(f.do(key, "POST "+notes, batch("123456")), 200, "")
+	f.want(f.do("", "POST "+notes, batch("another space")), 200, "")
+	var limits map[int]any
+	f.check(cbor.Unmarshal([]byte(f.do(key, "GET /v1/limits", "").body), &limits))
+	if unlimited := ^uint64(0); limits[3] != unlimited || limits[4] != uint64(6) || limits[5] != unlimited {
+		t.Errorf("limits = %v, want no quota, 6 bytes used and no rate", limits)
+	}
+}
+
 func TestLimits(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{Quotas: map[string]uint64{"home": 10}})
 	writer := f.addKey(console.KeyRequest{Name: "writer", Space: "home"}).Secret

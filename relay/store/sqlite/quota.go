@@ -1,7 +1,8 @@
 package sqlite
 
 import (
-	"sync/atomic"
+	"math"
+	"sync"
 
 	"hearth/relay/store"
 )
@@ -13,7 +14,6 @@ const systemStream = "_relay"
 // quota limits the entry bytes of a space.
 type quota struct {
 	limit uint64
-	used  atomic.Uint64 // committed bytes
 }
 
 // quotas holds the spaces that have a quota. The map does not change after Open.
@@ -35,20 +35,38 @@ func (all quotas) of(ref store.Ref) *quota {
 	return all[ref.Space]
 }
 
-// add counts committed bytes.
-func (all quotas) add(ref store.Ref, bytes uint64) {
-	if q := all.of(ref); q != nil {
-		q.used.Add(bytes)
+// spaceUsage counts the committed entry bytes of every space.
+type spaceUsage struct {
+	mu    sync.Mutex
+	bytes map[string]uint64
+}
+
+func (u *spaceUsage) add(ref store.Ref, bytes uint64) {
+	if ref.Name == systemStream {
+		return
 	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.bytes == nil {
+		u.bytes = make(map[string]uint64)
+	}
+	u.bytes[ref.Space] += bytes
+}
+
+func (u *spaceUsage) of(space string) uint64 {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.bytes[space]
 }
 
 // Quota returns a space's quota and usage in bytes, and reports whether it has a quota.
+// Without one, limit is math.MaxUint64.
 func (s *Store) Quota(space string) (limit, used uint64, ok bool) {
-	q := s.writer.quotas[space]
-	if q == nil {
-		return 0, 0, false
+	used = s.writer.usage.of(space)
+	if q := s.writer.quotas[space]; q != nil {
+		return q.limit, used, true
 	}
-	return q.limit, q.used.Load(), true
+	return math.MaxUint64, used, false
 }
 
 // meteredOp is an operation that a quota can refuse.
@@ -91,7 +109,7 @@ func (t *transaction) reserveQuota(op meteredOp) error {
 		return nil
 	}
 	bytes := op.entryBytes()
-	if q.used.Load()+t.reserved[q]+bytes > q.limit {
+	if t.w.usage.of(op.ref().Space)+t.reserved[q]+bytes > q.limit {
 		return &store.QuotaError{Space: op.ref().Space, Limit: q.limit}
 	}
 	t.reserved[q] += bytes

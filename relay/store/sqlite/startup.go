@@ -33,9 +33,7 @@ func (s *Store) start(ctx context.Context) error {
 			if head == 0 {
 				continue
 			}
-			if quotas := s.writer.quotas; len(quotas) > 0 {
-				quotas.add(store.Ref{Space: stmt.ColumnText(0), Name: stmt.ColumnText(1)}, uint64(stmt.ColumnInt64(8)))
-			}
+			s.writer.usage.add(store.Ref{Space: stmt.ColumnText(0), Name: stmt.ColumnText(1)}, uint64(stmt.ColumnInt64(8)))
 			t.Streams++
 			t.Entries += head
 			t.Bytes += uint64(stmt.ColumnInt64(8))

@@ -70,6 +70,7 @@ type writer struct {
 	corruption *corruptionSet
 	totals     *totals
 	quotas     quotas
+	usage      spaceUsage
 	tails      *tailCache
 	publish    func([]store.Moved)
 	now        func() time.Time
@@ -279,7 +280,7 @@ func (w *writer) commit(group []*request) error {
 		w.states[ref] = s.streamState
 		if s.advanced {
 			w.totals.add(s.before, s.streamState)
-			w.quotas.add(ref, s.bytes-s.before.bytes)
+			w.usage.add(ref, s.bytes-s.before.bytes)
 			w.tails.advance(ref, s.streamState)
 			moves = append(moves, store.Moved{
 				Ref: ref, State: store.State{Stream: s.id, Head: s.head}, Kind: s.kind, Before: s.before.head,
