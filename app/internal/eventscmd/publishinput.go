@@ -101,10 +101,10 @@ func readInput(ctx context.Context, from io.Reader) *inputQueue {
 				return
 			}
 			at := d.InputOffset()
-			if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-				at, err = syntaxErr.ByteOffset, explainSyntax(d, syntaxErr)
-			} else if errors.Is(err, errTooLarge) {
+			if errors.Is(err, errTooLarge) { // inside an object, the decoder wraps it as a syntax error
 				err = errTooLarge
+			} else if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+				at, err = syntaxErr.ByteOffset, explainSyntax(d, syntaxErr)
 			}
 			var v inputValue
 			if err == nil {
