@@ -84,11 +84,11 @@ func DurationWarning(text string) string {
 		return ""
 	}
 	text, _ = cutSign(text)
-	if m := isoRegexp.FindStringSubmatch(text); m != nil && strings.EqualFold(text, "P"+m[2]+"M") {
+	if m := isoRegexp.FindStringSubmatch(text); len(m) > 0 && strings.EqualFold(text, "P"+m[2]+"M") {
 		days := d.Abs().Hours() / 24
 		return fmt.Sprintf("%s means %g days, because M without T is months: write PT%sM for minutes, or %gd to confirm", text, days, m[2], days)
 	}
-	if m := clockRegexp.FindStringSubmatch(text); m != nil && m[1] == "" && m[4] == "" {
+	if m := clockRegexp.FindStringSubmatch(text); len(m) > 0 && m[1] == "" && m[4] == "" {
 		short := FormatDuration(d.Abs())
 		return fmt.Sprintf("%s means %s (hours:minutes), not a time of day or %s: write %s to confirm", text, short, FormatDuration(d.Abs()/60), short)
 	}
@@ -118,7 +118,7 @@ func cutSign(text string) (rest string, negative bool) {
 
 // splitDuration returns the components of an unsigned duration, or none if it is invalid.
 func splitDuration(text string) (numbers []string, units []time.Duration) {
-	if m := isoRegexp.FindStringSubmatch(text); m != nil && strings.TrimRight(text, "PTpt") == text {
+	if m := isoRegexp.FindStringSubmatch(text); len(m) > 0 && strings.TrimRight(text, "PTpt") == text {
 		return m[1:], []time.Duration{year, month, week, day, time.Hour, time.Minute, time.Second}
 	}
 	if m := clockRegexp.FindStringSubmatch(text); m != nil {
@@ -126,7 +126,7 @@ func splitDuration(text string) (numbers []string, units []time.Duration) {
 	}
 	for text != "" {
 		m := termRegexp.FindStringSubmatch(text)
-		if m == nil || m[2] == "M" { // months in some programs, minutes in others
+		if len(m) == 0 || m[2] == "M" { // months in some programs, minutes in others
 			return nil, nil
 		}
 		unit, ok := unitsByName[strings.ToLower(m[2])]

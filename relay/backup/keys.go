@@ -12,7 +12,7 @@ import (
 
 const (
 	publicKeyPrefix = "age1"
-	secretKeyPrefix = "AGE-SECRET-KEY-"
+	secretKeyPrefix = "AGE-SECRET-KEY-" //nolint:gosec // a prefix, not a key
 )
 
 // parseRecipient parses an X25519 or post-quantum public key. Errors never quote text,
@@ -75,11 +75,13 @@ func ephemeralKey(owner age.Recipient) (age.Identity, age.Recipient, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		return key, key.Recipient(), nil
+		recipient := key.Recipient()
+		return key, recipient, nil
 	}
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		return nil, nil, err
 	}
-	return key, key.Recipient(), nil
+	recipient := key.Recipient()
+	return key, recipient, nil
 }

@@ -11,7 +11,7 @@ import (
 
 func TestParseAddress(t *testing.T) {
 	for text, want := range map[string]string{
-		" 192.0.2.1:80 ":            "192.0.2.1:80",
+		"\t192.0.2.1:80  ":          "192.0.2.1:80",
 		"192.0.2.1":                 "192.0.2.1:2451",
 		"nas":                       "nas:2451",
 		"https://nas.example:8443/": "nas.example:8443",

@@ -28,7 +28,7 @@ func restartWithAccess(folder string) error {
 	if err := expose(folder, private); err != nil {
 		return fmt.Errorf("mounting it in a private namespace: %w", err)
 	}
-	return syscall.Exec("/proc/self/exe", os.Args, append(os.Environ(), hiddenEnv+"="+private))
+	return syscall.Exec("/proc/self/exe", os.Args, append(os.Environ(), hiddenEnv+"="+private)) //nolint:gosec // the same program and arguments
 }
 
 // privateParent returns the outermost parent of folder that other users cannot enter, or
@@ -67,7 +67,7 @@ func expose(folder, private string) error {
 		return err
 	}
 	defer syscall.Umask(syscall.Umask(0))
-	if err := os.MkdirAll(folder, 0o711); err != nil {
+	if err := os.MkdirAll(folder, 0o711); err != nil { //nolint:gosec // the owner must be able to traverse these
 		return err
 	}
 	if err := syscall.Mount(fmt.Sprint("/proc/self/fd/", dir.Fd()), folder, "", syscall.MS_BIND|syscall.MS_REC, ""); err != nil {

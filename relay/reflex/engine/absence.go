@@ -162,7 +162,7 @@ func (h historyReader) savedAt(ctx context.Context, ref store.Ref, v *version) (
 		}
 	}
 	cache.Store(&at)
-	return at, nil
+	return at, nil //nolint:nilerr // an invalid older version only ends the search
 }
 
 // arm returns the initial states of a new or changed rule for storing.

@@ -203,7 +203,7 @@ func (s testStep) compare(t *testing.T, w *testEvaluator, log []*Envelope) {
 			fires = append(fires, got)
 		}
 		for _, f := range o.Failures {
-			failure := testFailure{Seq: f.Seq, Reason: f.Reason}
+			failure := testFailure(f)
 			if n := len(failures); n < len(s.Errors) && s.Errors[n].Reason != "" && strings.Contains(f.Reason, s.Errors[n].Reason) {
 				failure.Reason = s.Errors[n].Reason
 			}

@@ -31,19 +31,6 @@ type Screen interface {
 // work fails or panics, it calls onError on the UI thread instead.
 type AsyncFunc func(work func(ctx context.Context) (show func(), err error), onError func(error))
 
-// RunCancellable is like RunAsync but returns a function that cancels the context of
-// work. The callbacks run even after cancellation.
-func (e *Env) RunCancellable(work func(context.Context) (func(), error), onError func(error)) context.CancelFunc {
-	signal, cancel := context.WithCancel(context.Background())
-	e.RunAsync(func(ctx context.Context) (func(), error) {
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
-		defer context.AfterFunc(signal, stop)()
-		return work(ctx)
-	}, onError)
-	return cancel
-}
-
 // Env holds the dependencies of all views.
 type Env struct {
 	Console           console.Console
@@ -100,3 +87,16 @@ const StreamPageSize = 1000
 
 // FacetScanLimit is the number of recent events scanned for type and actor suggestions.
 const FacetScanLimit = 20_000
+
+// RunCancellable is like RunAsync but returns a function that cancels the context of
+// work. The callbacks run even after cancellation.
+func (e *Env) RunCancellable(work func(context.Context) (func(), error), onError func(error)) context.CancelFunc {
+	signal, cancel := context.WithCancel(context.Background())
+	e.RunAsync(func(ctx context.Context) (func(), error) {
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		defer context.AfterFunc(signal, stop)()
+		return work(ctx)
+	}, onError)
+	return cancel
+}

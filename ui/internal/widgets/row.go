@@ -106,6 +106,7 @@ const (
 	groupLineWidth = 2
 	groupLineInset = 7
 
+	// ChartHeight is the height of a bar chart in a row.
 	ChartHeight = 18
 
 	// lineOffset is the distance of each of two lines from the row's center.
