@@ -159,6 +159,7 @@ screenshots: build ## Save screenshots of the window in bin/screenshots
 	@scripts/apt-install.sh xvfb openbox xdotool imagemagick curl fonts-dejavu-core
 	scripts/screenshots.sh bin/hearth bin/screenshots
 	cp bin/screenshots/streams.png docs/window.png
+	cp bin/screenshots/events.png docs/events.png
 
 .PHONY: lint
 lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.
