@@ -39,6 +39,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	peer := flags.String("published", "", "efema-server `program` to compare with; skipped if missing")
 	data := flags.String("data", ".", "`folder` for temporary data; its disk affects the results")
 	quick := flags.Bool("quick", false, "run one short round with less data (about a minute)")
+	rounds := flags.Int("rounds", 0, "`number` of rounds per scenario (default 5, or 1 with -quick)")
 	only := flags.String("scenario", "", "run only scenarios whose names match the regular `expression`")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -50,6 +51,9 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 	cfg := full
 	if *quick {
 		cfg = short
+	}
+	if *rounds > 0 {
+		cfg.rounds = *rounds
 	}
 	b, err := newBench(cfg, *data, progress)
 	if err != nil {
