@@ -50,7 +50,7 @@ func TestCheck(t *testing.T) {
 		{"publish", `{"event":{"a":1}}`, "event.type", "missing"},
 		{"publish", `{"event":{"type":"run_started"}}`, "event.type", "reserved for the relay"},
 		{"publish", `{"event":{"type":"a\u0000"}}`, "event.type", "control characters"},
-		{"publish", `{"event":{"type":"a"},"stream":"No"}`, "stream", "stream name"},
+		{"publish", `{"event":{"type":"a"},"stream":"No"}`, "stream", "not a valid name"},
 		{"exec", `{"program":"rm"}`, "program", "not listed"},
 		{"exec", `{"program":"backup","args":["{{secret.token}}"]}`, "args.0", "secrets are allowed only"},
 		{"exec", `{"program":"backup","env":{"LD_PRELOAD":"x"}}`, "env.LD_PRELOAD", "which code runs"},

@@ -154,7 +154,7 @@ func TestBadHello(t *testing.T) {
 		"an unknown member":   {first: `{"protocol":"reflexr.v1","since":1}`, reason: "since"},
 		"a duplicate member":  {first: `{"protocol":"reflexr.v1","protocol":"reflexr.v1"}`, reason: "duplicate"},
 		"too long":            {first: `{"protocol":"reflexr.v1","key":"` + strings.Repeat("a", 1<<20) + `"}`, reason: "262144 bytes"},
-		"a bad stream":        {target: liveOf("Build"), first: good, reason: "stream name"},
+		"a bad stream":        {target: liveOf("Build"), first: good, reason: "not a valid name"},
 		"a bad query":         {target: liveOf("build") + "?data=all", first: good, reason: "query.data"},
 		"an unknown query":    {target: liveOf("build") + "?types=a", first: good, reason: "query.types"},
 	} {
