@@ -43,9 +43,13 @@ func TestKillImport(t *testing.T) {
 		t.Fatal("the uninterrupted import failed")
 	}
 	took := time.Since(began)
+	initial := t.TempDir()
+	importInto(t, initial, early)
 	for range importKills {
 		dir := t.TempDir()
-		importInto(t, dir, early)
+		if err := os.CopyFS(dir, os.DirFS(initial)); err != nil {
+			t.Fatal(err)
+		}
 		killAfter(t, time.Duration(mathrand.Int64N(int64(took))), "import", path, dir)
 		checkKilledImport(t, dir, from, file)
 	}

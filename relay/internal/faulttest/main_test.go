@@ -80,6 +80,12 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+	// By default, a child built with -race sleeps for a second at exit. That would count
+	// toward a job's duration, so that many kills would come after the job.
+	if err := os.Setenv("GORACE", "atexit_sleep_ms=0 "+os.Getenv("GORACE")); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
 	goleak.VerifyTestMain(m)
 }
 
