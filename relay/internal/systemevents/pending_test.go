@@ -69,6 +69,10 @@ func TestPendingEvents(t *testing.T) {
 // once or counted as dropped.
 func TestPendingEventsBounded(t *testing.T) {
 	t.Parallel()
+	keys := make([]string, 2*maxPending)
+	for i := range keys {
+		keys[i] = fmt.Sprint(i)
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		q := newPendingEvents()
 		now := startTime
@@ -116,7 +120,7 @@ func TestPendingEventsBounded(t *testing.T) {
 			"move": func(t *rapid.T) {
 				first := rapid.IntRange(0, 2*maxPending).Draw(t, "first")
 				for i := range rapid.SampledFrom([]int{1, 10, 3 * maxPending}).Draw(t, "times") {
-					name := fmt.Sprint((first + i) % (2 * maxPending))
+					name := keys[(first+i)%len(keys)]
 					q.addHead(now, headChange(name, heads[name], heads[name]+1), true, true)
 					heads[name]++
 					moves++
@@ -125,7 +129,7 @@ func TestPendingEventsBounded(t *testing.T) {
 			"refuse": func(t *rapid.T) {
 				first := rapid.IntRange(0, 2*maxPending).Draw(t, "first")
 				for i := range rapid.SampledFrom([]int{1, 10, 3 * maxPending}).Draw(t, "times") {
-					code := fmt.Sprint((first + i) % (2 * maxPending))
+					code := keys[(first+i)%len(keys)]
 					q.addRefusal(now, refusalKey{code: code}, "write", "notes")
 					refusals++
 				}
