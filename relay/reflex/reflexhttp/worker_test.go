@@ -227,7 +227,7 @@ func TestClaimsWait(t *testing.T) {
 	}
 }
 
-// The example worker resumes from the checkpoint of a worker whose lease expired.
+// The example worker takes over a run whose lease expired and resumes from its checkpoint.
 func TestWorkerInPython(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs Python")
@@ -238,11 +238,17 @@ func TestWorkerInPython(t *testing.T) {
 	}
 	h := startWithWorkerRule(t)
 	h.publish(t, "chores", `{"event":{"type":"chore"},"id":"one"}`)
-	w := h.claim(t, `{"worker":"lost","wait":60,"lease":1}`)
+	// Save the checkpoint under a long lease, so that no request races the short one.
+	w := h.claim(t, `{"worker":"first","wait":60,"lease":3600}`)
 	a := h.postJSON(t, "/reflex/v1/streams/chores/runs/"+w.Run.ID+"/checkpoint", fmt.Sprintf(`{"epoch":%d,"step":"s","state":["by another one"]}`, w.Epoch))
 	if a.status != http.StatusOK {
 		t.Fatalf("got %s, want success", a.body)
 	}
+	a = h.postJSON(t, "/reflex/v1/streams/chores/runs/"+w.Run.ID+"/fail", fmt.Sprintf(`{"epoch":%d,"error":"interrupted"}`, w.Epoch))
+	if a.status != http.StatusOK {
+		t.Fatalf("got %s, want success", a.body)
+	}
+	h.claim(t, `{"worker":"lost","wait":60,"lease":1}`)
 	h.publish(t, "chores", `{"event":{"type":"chore"},"id":"two"}`)
 
 	worker := exec.CommandContext(t.Context(), python, "../../../docs/examples/worker.py", "http://"+h.address, "chores")
