@@ -24,16 +24,8 @@ func allocated(f func()) uint64 {
 	return after.TotalAlloc - before.TotalAlloc
 }
 
-// fillSize is large enough that allocating one byte per item exceeds smallAlloc.
-const fillSize = 1 << 20
-
-// fill repeats pattern after start, up to fillSize.
+// fill repeats pattern after start, up to MaxBody.
 func fill(start []byte, pattern ...byte) []byte {
-	return append(start, bytes.Repeat(pattern, (fillSize-len(start))/len(pattern))...)
-}
-
-// fillMax repeats pattern after start, up to MaxBody.
-func fillMax(start []byte, pattern ...byte) []byte {
 	return append(start, bytes.Repeat(pattern, (protocol.MaxBody-len(start))/len(pattern))...)
 }
 
@@ -72,11 +64,11 @@ func TestDecodeBatchAllocationLimit(t *testing.T) {
 		{"nested large arrays", fill(unknown(), 0x99, 0xff, 0xff), false, smallAlloc},
 		{"nested large maps", fill(unknown(), 0xb9, 0xff, 0xff), false, smallAlloc},
 		// These grow the container stack to its limit.
-		{"unterminated arrays", fillMax(unknown(), 0x9f), false, 16 << 20},
-		{"unterminated maps", fillMax(unknown(), 0xbf), false, 16 << 20},
-		{"unterminated tagged arrays", fillMax(unknown(), 0x9f, 0xc0), false, 16 << 20},
+		{"unterminated arrays", fill(unknown(), 0x9f), false, 16 << 20},
+		{"unterminated maps", fill(unknown(), 0xbf), false, 16 << 20},
+		{"unterminated tagged arrays", fill(unknown(), 0x9f, 0xc0), false, 16 << 20},
 
-		{"empty chunks", append(fill(append(unknown(), 0x5f), 0x40), 0xff), true, smallAlloc},
+		{"empty chunks", append(fill(append(unknown(), 0x5f), 0x40)[:protocol.MaxBody-1], 0xff), true, smallAlloc},
 		{"unknown string", append(binary.BigEndian.AppendUint32(append(unknown(), 0x5a), protocol.MaxBody/2),
 			make([]byte, protocol.MaxBody/2)...), true, smallAlloc},
 		{"unknown keys", append(fill(open(), 0x17, 0xf6), 0xff), true, smallAlloc},
