@@ -64,7 +64,7 @@ func TestJSONOutput(t *testing.T) {
 
 // variable matches the paths of values that are compared by type only: sentences for
 // people, values that differ between two processes, and unordered sets.
-var variable = regexp.MustCompile(`\.(told|message|error|backed_up|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
+var variable = regexp.MustCompile(`\.(told|message|error|backed_up|disk_used|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
 	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$` +
 	`|^/admin/events.*\]\.(types|actors)\[`)
 
