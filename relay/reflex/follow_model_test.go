@@ -43,7 +43,7 @@ func (m *followModel) write(t *rapid.T) {
 	data := make([][]byte, n)
 	for i := range n {
 		kind := []string{"one", `tw"o`, "three"}[i*i%3]
-		body := fmt.Sprintf(`{"type":%q,"n":%d,"text":"%s"}`, kind, len(m.types)+1, strings.Repeat("x", size))
+		body := fmt.Sprintf(`{"type":%q,"n":%d,"text":"%s"}`, kind, len(m.types)+1, strings.Repeat("x", size)) //nolint:gocritic // %q is slow on megabytes of padding
 		batch[i], data[i] = store.Event{JSON: []byte(body)}, []byte(body)
 		if m.opaque {
 			kind = "entry"
