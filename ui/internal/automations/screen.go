@@ -190,6 +190,12 @@ func (v *Screen) create() {
 	v.setBody(v.rule.Content)
 }
 
+// CreateRuleFor opens the editor with a new rule for one type of event in a stream.
+func (v *Screen) CreateRuleFor(stream console.StreamRef, eventType string) {
+	v.rule.CreateFor(stream, eventType)
+	v.setBody(v.rule.Content)
+}
+
 func (v *Screen) edit(r console.Rule) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		rule, err := v.console.Rule(ctx, r.RuleRef)

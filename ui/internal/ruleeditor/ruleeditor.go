@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
 
@@ -65,6 +66,14 @@ func (v *Rule) Create(t *Template) {
 		}
 	})
 	v.openNew(rule)
+}
+
+// CreateFor starts a new rule for one type of event in a stream.
+func (v *Rule) CreateFor(stream console.StreamRef, eventType string) {
+	rule := blankRule
+	rule.name, rule.streams, rule.types = eventType, []string{stream.Name}, []string{eventType}
+	v.Create(&Template{rule: rule})
+	v.form.streams.SetText(format.FullName(stream))
 }
 
 // Edit opens an existing rule, which must include its source text.
