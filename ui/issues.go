@@ -63,8 +63,8 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Severity: shell.Warning,
 			Title:    "The last backup failed.",
 			Advice:   format.Sentence(o.BackupFailed),
-			Button:   "Settings",
-			Link:     shell.Link{To: shell.ToSettings},
+			Button:   "Backups",
+			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
 	if h.unseen > 0 {

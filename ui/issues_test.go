@@ -88,7 +88,7 @@ func TestIssues(t *testing.T) {
 
 func TestBackupFailureIssue(t *testing.T) {
 	list := healthSnapshot{overview: console.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.issues()
-	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "Backup failed: the share is not mounted.", Button: "Settings", Link: shell.Link{To: shell.ToSettings}}}
+	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "Backup failed: the share is not mounted.", Button: "Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -25,6 +25,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.network)
 	case shell.ToSettings:
 		v.showScreen(v.settings)
+	case shell.ToBackups:
+		v.showScreen(v.backups)
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowLog()

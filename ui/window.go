@@ -14,6 +14,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
@@ -45,6 +46,7 @@ type mainWindow struct {
 	refusals   *refusals.Screen
 	network    *network.Screen
 	settings   *settings.Screen
+	backups    *backups.Screen
 	screens    []shell.Screen
 
 	// These are nil if the relay has no keys.
@@ -86,7 +88,8 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 		v.updateIssues()
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
-	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings}
+	v.backups = backups.New(env)
+	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings, v.backups}
 	if c, ok := env.Console.(devices.Console); ok {
 		v.devices = devices.New(env, c, w, v.addDevice)
 		v.addDialog = devices.NewAddDialog(env, c, w, func() {

@@ -10,6 +10,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -74,13 +75,13 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange), sh
 	v.levelFrame = widgets.Outlined(v.level)
 	log := widgets.NewIconButton("View log", theme.ListIcon(), showLog)
 	v.content = widgets.VBox(0,
-		formRow("Startup", "Starts in the tray if available", widgets.HBoxLeft(v.login), v.loginOrigin),
+		shell.FormRow("Startup", "Starts in the tray if available", widgets.HBoxLeft(v.login), v.loginOrigin),
 		widget.NewSeparator(),
-		formRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint, v.trayOrigin),
+		shell.FormRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint, v.trayOrigin),
 		widget.NewSeparator(),
-		formRow("Theme", "Light or dark colors", container.NewBorder(nil, nil, widgets.FixedWidth(204, widgets.Outlined(v.theme)), nil), v.themeOrigin),
+		shell.FormRow("Theme", "Light or dark colors", container.NewBorder(nil, nil, widgets.FixedWidth(204, widgets.Outlined(v.theme)), nil), v.themeOrigin),
 		widget.NewSeparator(),
-		formRow("Log level", "How much detail to record", container.NewBorder(nil, nil,
+		shell.FormRow("Log level", "How much detail to record", container.NewBorder(nil, nil,
 			widgets.FixedWidth(204, container.NewStack(v.levelFrame, v.levelFixed)), container.NewVBox(log)), v.levelOrigin),
 		widget.NewSeparator(),
 		widgets.Padded(widgets.VBox(5, widgets.Caption("These settings take effect immediately."), v.status), style.Gap, 10),

@@ -1,4 +1,4 @@
-// Package settings implements the Settings screen, including backups and the log.
+// Package settings implements the Settings screen, including the log.
 package settings
 
 import (
@@ -29,16 +29,15 @@ type Screen struct {
 	values console.Values // currently in effect
 	loaded bool
 
-	name, port   *textSetting
-	interfaces   *textSetting
-	advertise    *textSetting
-	runDays      *textSetting // retention of finished runs
-	maxRuns      *textSetting
+	name, port   *shell.TextSetting
+	interfaces   *shell.TextSetting
+	advertise    *shell.TextSetting
+	runDays      *shell.TextSetting // retention of finished runs
+	maxRuns      *shell.TextSetting
 	share, open  *shell.AccessSwitch
 	folder       *widget.Label
 	save         *widget.Button
 	status       *widgets.Paragraph
-	backups      *backups
 	systemEvents *systemEventSettings
 	desktop      *desktopSettings
 	log          *logPane
@@ -51,11 +50,11 @@ type Screen struct {
 // New returns the Settings screen. Set isService if the relay outlives the window.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Screen {
 	v := &Screen{env: env, HasTray: func() bool { return false }}
-	v.name, v.port = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
-	v.interfaces, v.advertise = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
-	v.runDays, v.maxRuns = newTextSetting(v.onEdit), newTextSetting(v.onEdit)
-	v.interfaces.entry.SetPlaceHolder("All local networks")
-	v.advertise.entry.SetPlaceHolder("This machine's addresses")
+	v.name, v.port = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
+	v.interfaces, v.advertise = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
+	v.runDays, v.maxRuns = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
+	v.interfaces.Entry.SetPlaceHolder("All local networks")
+	v.advertise.Entry.SetPlaceHolder("This machine's addresses")
 	v.share, v.open = shell.NewShareSwitch(env), shell.NewOpenSwitch(env, window)
 	v.folder = widget.NewLabel(folder)
 	v.folder.Selectable = true
@@ -65,31 +64,30 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
 	v.status = widgets.NewParagraph("", theme.ColorNameForeground)
-	v.backups = newBackups(env, v.applyThen)
 	v.systemEvents = newSystemEventSettings(v.changeMuted)
 	v.desktop = newDesktopSettings(isService, v.changeDesktop, v.ShowLog)
 	v.log = newLogPane(env, v.showForm)
 
-	short := func(field *textSetting) fyne.CanvasObject {
-		return container.NewBorder(nil, nil, widgets.FixedWidth(110, field.stack), nil)
+	short := func(field *shell.TextSetting) fyne.CanvasObject {
+		return container.NewBorder(nil, nil, widgets.FixedWidth(110, field.Stack), nil)
 	}
 	v.form = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
 		widgets.Section("Relay", widgets.Unpadded(widgets.VBox(0,
-			formRow("Name", "Shown to other devices", v.name.stack, v.name.origin),
+			shell.FormRow("Name", "Shown to other devices", v.name.Stack, v.name.Origin),
 			widget.NewSeparator(),
-			formRow("Port", "0 picks a free port", short(v.port), v.port.origin),
+			shell.FormRow("Port", "0 picks a free port", short(v.port), v.port.Origin),
 			widget.NewSeparator(),
-			formRow("Network access", "Who can connect", v.share.Content),
+			shell.FormRow("Network access", "Who can connect", v.share.Content),
 			widget.NewSeparator(),
-			formRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.stack, v.interfaces.origin),
+			shell.FormRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.Stack, v.interfaces.Origin),
 			widget.NewSeparator(),
-			formRow("Announced addresses", "Sent to devices on the network", v.advertise.stack, v.advertise.origin),
+			shell.FormRow("Announced addresses", "Sent to devices on the network", v.advertise.Stack, v.advertise.Origin),
 			widget.NewSeparator(),
-			formRow("Keep rule history for", "Days; 0 keeps it forever", short(v.runDays), v.runDays.origin),
+			shell.FormRow("Keep rule history for", "Days; 0 keeps it forever", short(v.runDays), v.runDays.Origin),
 			widget.NewSeparator(),
-			formRow("Rule history limit", "Number of runs; 0 keeps all", short(v.maxRuns), v.maxRuns.origin),
+			shell.FormRow("Rule history limit", "Number of runs; 0 keeps all", short(v.maxRuns), v.maxRuns.Origin),
 			widget.NewSeparator(),
-			formRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), widgets.Unindented(v.folder))),
+			shell.FormRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), widgets.Unindented(v.folder))),
 			widget.NewSeparator(),
 			widgets.Padded(container.NewBorder(nil, nil,
 				container.NewVBox(v.save),
@@ -97,10 +95,9 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 				widgets.Padded(v.status, style.Gap, 7),
 			), style.Gap, 12),
 		))),
-		widgets.Section("Backups", widgets.Unpadded(v.backups.content)),
 		widgets.Section(format.SystemStreamTitle, widgets.Unpadded(v.systemEvents.content)),
 		widgets.Section("Desktop", widgets.Unpadded(v.desktop.content)),
-		widgets.Section("Advanced", widgets.Unpadded(formRow("Open access", "For apps without keys or TLS", v.open.Content))),
+		widgets.Section("Advanced", widgets.Unpadded(shell.FormRow("Open access", "For apps without keys or TLS", v.open.Content))),
 	))))
 	v.body = container.NewStack(v.form)
 	return v
@@ -116,7 +113,7 @@ func (v *Screen) Content() fyne.CanvasObject { return v.body }
 func (v *Screen) NeedsPolling() bool { return false }
 
 // RefreshTimes implements shell.Screen.
-func (v *Screen) RefreshTimes() { v.backups.refreshTimes() }
+func (v *Screen) RefreshTimes() {}
 
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
@@ -124,17 +121,12 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
-	backups, err := v.env.Console.Backups(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("cannot list backups: %w", err)
-	}
 	lines, err := v.env.Console.Log(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the log: %w", err)
 	}
 	return func() {
 		v.show(values)
-		v.backups.show(backups, values.BackupValues)
 		v.log.show(lines)
 	}, nil
 }
@@ -145,12 +137,12 @@ func (v *Screen) show(values console.Values) {
 		return
 	}
 	v.values, v.loaded = values, true
-	v.name.show(values.Name.Value, values.Name.Origin, values.Name.Fixed())
-	v.port.show(strconv.Itoa(values.Port.Value), values.Port.Origin, values.Port.Fixed())
-	v.interfaces.showList(values.Interfaces)
-	v.advertise.showList(values.Advertise)
-	v.runDays.show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
-	v.maxRuns.show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
+	v.name.Show(values.Name.Value, values.Name.Origin, values.Name.Fixed())
+	v.port.Show(strconv.Itoa(values.Port.Value), values.Port.Origin, values.Port.Fixed())
+	v.interfaces.ShowList(values.Interfaces)
+	v.advertise.ShowList(values.Advertise)
+	v.runDays.Show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
+	v.maxRuns.Show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
 	v.folder.SetText(values.Folder.Value)
 	v.share.Show(values)
 	v.open.Show(values)
@@ -176,17 +168,17 @@ func (v *Screen) onEdit() {
 // change returns the edited values. Unchanged fields are nil.
 func (v *Screen) change() (change console.Change, err error) {
 	change = console.Change{
-		Name:       v.name.changed(),
-		Interfaces: v.interfaces.changedList(),
-		Advertise:  v.advertise.changedList(),
+		Name:       v.name.Changed(),
+		Interfaces: v.interfaces.ChangedList(),
+		Advertise:  v.advertise.ChangedList(),
 	}
-	if change.Port, err = v.port.changedNumber(16, "port", "enter a number from 0 to 65535"); err != nil {
+	if change.Port, err = v.port.ChangedNumber(16, "port", "enter a number from 0 to 65535"); err != nil {
 		return change, err
 	}
-	if change.RunsKeepDays, err = v.runDays.changedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever"); err != nil {
+	if change.RunsKeepDays, err = v.runDays.ChangedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever"); err != nil {
 		return change, err
 	}
-	change.RunsKeep, err = v.maxRuns.changedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
+	change.RunsKeep, err = v.maxRuns.ChangedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
 	return change, err
 }
 
@@ -217,15 +209,8 @@ func (v *Screen) changeMuted(muted []console.Happening) {
 
 // apply saves a change in the background and shows the relay's reply in status.
 func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError func(error)) {
-	v.applyThen(change, status, func() {}, onError)
-}
-
-// applyThen is like apply, and calls onSaved once the screen shows the new values.
-func (v *Screen) applyThen(change console.Change, status *widgets.Paragraph, onSaved func(), onError func(error)) {
 	v.env.ChangeSettings(change, func(values console.Values, reply string) {
 		v.show(values)
-		v.backups.form.show(values.BackupValues)
-		onSaved()
 		status.SetColored(reply, theme.ColorNameForeground)
 	}, onError)
 }

@@ -37,7 +37,7 @@ func TestSaveSendsWhatChanged(t *testing.T) {
 	if !v.save.Disabled() {
 		t.Error("Save is enabled without changes")
 	}
-	v.port.entry.SetText(" 2452 ")
+	v.port.Entry.SetText(" 2452 ")
 	s.Reply = "Hearth listens on port 2452 now."
 	test.Tap(v.save)
 	s.Values.Port = console.Value[int]{Value: 2452, Origin: console.OriginFile}
@@ -55,17 +55,17 @@ func TestSaveSendsWhatChanged(t *testing.T) {
 func TestUnsavedNote(t *testing.T) {
 	_, v := openSettings(t, screentest.DefaultSettings)
 	uitest.WantNoText(t, v.body, "Not saved yet.")
-	v.name.entry.SetText("Another")
-	uitest.WantText(t, v.name.origin, "Not saved yet.")
-	v.name.entry.SetText(screentest.DefaultSettings.Name.Value)
-	uitest.WantText(t, v.name.origin, format.OriginNote(screentest.DefaultSettings.Name.Origin))
+	v.name.Entry.SetText("Another")
+	uitest.WantText(t, v.name.Origin, "Not saved yet.")
+	v.name.Entry.SetText(screentest.DefaultSettings.Name.Value)
+	uitest.WantText(t, v.name.Origin, format.OriginNote(screentest.DefaultSettings.Name.Origin))
 }
 
 // Invalid and rejected values show an error and stay in the form.
 func TestSaveErrors(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
 	for _, typed := range []string{"http", "-1", "65536", ""} {
-		v.port.entry.SetText(typed)
+		v.port.Entry.SetText(typed)
 		test.Tap(v.save)
 		s.Drain()
 		uitest.WantText(t, v.body, "a number from 0 to 65535")
@@ -73,12 +73,12 @@ func TestSaveErrors(t *testing.T) {
 	if len(s.Applied) != 0 {
 		t.Errorf("unexpected changes: %+v", s.Applied)
 	}
-	v.port.entry.SetText("80")
+	v.port.Entry.SetText("80")
 	s.Err = errors.New("port 80 is taken by another program")
 	test.Tap(v.save)
 	s.Drain()
 	uitest.WantText(t, v.body, "Port 80 is taken by another program.")
-	if v.port.entry.Text != "80" || v.save.Disabled() {
+	if v.port.Entry.Text != "80" || v.save.Disabled() {
 		t.Error("the form lost its input")
 	}
 }
@@ -88,14 +88,14 @@ func TestRunRetention(t *testing.T) {
 	values.RunsKeepDays, values.RunsKeep = console.Value[int]{Value: 30}, console.Value[int]{Value: 100_000}
 	s, v := openSettings(t, values)
 	uitest.WantText(t, v.body, "0 keeps it forever", "30", "100000")
-	v.runDays.entry.SetText("a week")
+	v.runDays.Entry.SetText("a week")
 	test.Tap(v.save)
 	uitest.WantText(t, v.body, "0 to keep runs forever")
-	v.runDays.entry.SetText("0")
-	v.maxRuns.entry.SetText("-1")
+	v.runDays.Entry.SetText("0")
+	v.maxRuns.Entry.SetText("-1")
 	test.Tap(v.save)
 	uitest.WantText(t, v.body, "0 to keep all")
-	v.maxRuns.entry.SetText("500")
+	v.maxRuns.Entry.SetText("500")
 	test.Tap(v.save)
 	s.Drain()
 	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0), RunsKeep: new(500)}}}
@@ -111,7 +111,7 @@ func TestFixedSettings(t *testing.T) {
 	values.Port.Origin = console.OriginFlag
 	values.Open = console.Value[bool]{Value: true, Origin: console.OriginFlag}
 	_, v := openSettings(t, values)
-	if v.name.entry.Visible() || v.port.entry.Visible() || !v.open.Check.Disabled() {
+	if v.name.Entry.Visible() || v.port.Entry.Visible() || !v.open.Check.Disabled() {
 		t.Error("a fixed setting can be changed")
 	}
 	uitest.WantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow network access without a key", shell.OpenWarning)
@@ -123,11 +123,11 @@ func TestFixedSettings(t *testing.T) {
 // A reload preserves unsaved input.
 func TestTypingIsKept(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
-	v.name.entry.SetText("attic")
+	v.name.Entry.SetText("attic")
 	s.Values.Port.Value = 2460 // changed elsewhere
 	s.Reload()
-	if v.name.entry.Text != "attic" || v.port.entry.Text != "2460" {
-		t.Errorf("got %q and %q, want attic and 2460", v.name.entry.Text, v.port.entry.Text)
+	if v.name.Entry.Text != "attic" || v.port.Entry.Text != "2460" {
+		t.Errorf("got %q and %q, want attic and 2460", v.name.Entry.Text, v.port.Entry.Text)
 	}
 	change, err := v.change()
 	name := "attic"
@@ -147,7 +147,7 @@ func TestListSettings(t *testing.T) {
 		typed string
 		want  []string
 	}{{" eth0,wlan0  eth2,", []string{"eth0", "wlan0", "eth2"}}, {"", []string{}}} {
-		v.interfaces.entry.SetText(test.typed)
+		v.interfaces.Entry.SetText(test.typed)
 		change, err := v.change()
 		if diff := cmp.Diff(console.Change{Interfaces: &test.want}, change); diff != "" || err != nil {
 			t.Errorf("input %q (-want +got):\n%s%v", test.typed, diff, err)
@@ -191,7 +191,7 @@ func TestOpenIsConfirmed(t *testing.T) {
 // The wheel scrolls the form even over a text field.
 func TestWheelOverField(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
-	at := func() fyne.Position { return fyne.CurrentApp().Driver().AbsolutePositionForObject(v.name.entry) }
+	at := func() fyne.Position { return fyne.CurrentApp().Driver().AbsolutePositionForObject(v.name.Entry) }
 	before := at()
 	test.Scroll(s.Canvas, before.AddXY(20, 10), 0, -60)
 	if after := at(); after.Y >= before.Y {

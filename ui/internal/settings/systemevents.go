@@ -9,6 +9,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
@@ -44,7 +45,7 @@ func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEve
 		v.checks[kind.Value] = widgets.NewCheck(kind.Name, func(on bool) { v.onSwitch(kind.Value, on) })
 		kinds.Add(widgets.HBoxLeft(v.checks[kind.Value]))
 	}
-	v.content = formRow("Events to record", "Published to the _relay stream", kinds, v.origin, v.status)
+	v.content = shell.FormRow("Events to record", "Published to the _relay stream", kinds, v.origin, v.status)
 	return v
 }
 

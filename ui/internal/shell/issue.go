@@ -42,4 +42,5 @@ const (
 	ToSettings
 	ToFolder
 	ToLog
+	ToBackups
 )

@@ -1,4 +1,5 @@
-package settings
+// Package backups implements the Backups screen.
+package backups
 
 import (
 	"context"
@@ -23,8 +24,8 @@ import (
 
 const maxListedBackups = 5
 
-// backups shows the existing backups, the "Back up now" button and the backup settings.
-type backups struct {
+// Screen shows the existing backups, the "Back up now" button and the backup settings.
+type Screen struct {
 	env    *shell.Env
 	state  console.Backups
 	loaded bool
@@ -38,10 +39,11 @@ type backups struct {
 	content fyne.CanvasObject
 }
 
-func newBackups(env *shell.Env, apply applyFunc) *backups {
-	v := &backups{
+// New returns the Backups screen.
+func New(env *shell.Env) *Screen {
+	v := &Screen{
 		env:     env,
-		form:    newBackupForm(apply),
+		form:    newBackupForm(env),
 		times:   widgets.NewParagraph("", theme.ColorNameForeground),
 		message: widgets.NewParagraph("", theme.ColorNameForeground),
 		failed:  widgets.NewParagraph("", theme.ColorNameError),
@@ -51,16 +53,16 @@ func newBackups(env *shell.Env, apply applyFunc) *backups {
 	v.task.OnProgress, v.task.OnFailure, v.task.OnResize = v.showProgress, v.showFailure, v.refresh
 	v.message.Hide()
 	v.failed.Hide()
-	v.content = widgets.VBox(0,
-		formRow("Status", "Each backup includes all streams", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
+	v.content = widgets.Scrolled(widgets.VBox(0,
+		shell.FormRow("Status", "Each backup includes all streams", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
 		widget.NewSeparator(),
 		v.form.content,
-	)
+	))
 	return v
 }
 
 // saveAndStart saves the form first, so that the backup uses the folder and key on screen.
-func (v *backups) saveAndStart() {
+func (v *Screen) saveAndStart() {
 	v.task.Button.Disable()
 	v.form.saveChanges(func(err error) {
 		if err != nil {
@@ -73,7 +75,7 @@ func (v *backups) saveAndStart() {
 }
 
 // start creates a backup in the background.
-func (v *backups) start() {
+func (v *Screen) start() {
 	v.setMessage("Backing up…", style.ColorMuted)
 	folder := v.form.values.BackupFolder.Value
 	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
@@ -95,7 +97,7 @@ func backupResult(b console.Backup, folder string) string {
 		format.Plural(b.Streams, "stream", "streams"), filepath.Join(folder, b.Name), encryption)
 }
 
-func (v *backups) showProgress(done, total uint64) {
+func (v *Screen) showProgress(done, total uint64) {
 	v.setMessage(backupProgress(done, total), style.ColorMuted)
 }
 
@@ -108,7 +110,7 @@ func backupProgress(done, total uint64) string {
 	return fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done-total/2), format.ByteSize(total/2))
 }
 
-func (v *backups) showFailure(err error) {
+func (v *Screen) showFailure(err error) {
 	if errors.Is(err, context.Canceled) {
 		v.setMessage("Backup cancelled. Earlier backups are unchanged.", style.ColorMuted)
 		return
@@ -116,13 +118,13 @@ func (v *backups) showFailure(err error) {
 	v.setMessage(format.Sentence("backup failed: "+err.Error()), theme.ColorNameError)
 }
 
-func (v *backups) setMessage(text string, color fyne.ThemeColorName) {
+func (v *Screen) setMessage(text string, color fyne.ThemeColorName) {
 	v.message.SetColored(text, color)
 	v.message.Hidden = text == ""
 	v.refresh()
 }
 
-func (v *backups) show(state console.Backups, values console.BackupValues) {
+func (v *Screen) show(state console.Backups, values console.BackupValues) {
 	v.form.show(values)
 	if v.loaded && reflect.DeepEqual(v.state, state) {
 		return
@@ -139,17 +141,40 @@ func (v *backups) show(state console.Backups, values console.BackupValues) {
 	if more := len(state.Kept) - maxListedBackups; more > 0 {
 		v.kept.Add(widgets.Caption("and " + format.Plural(more, "older backup", "older backups")))
 	}
-	v.refreshTimes()
+	v.RefreshTimes()
 	v.refresh()
 }
 
-func (v *backups) refreshTimes() {
+// Title implements shell.Screen.
+func (v *Screen) Title() string { return "Backups" }
+
+// Content implements shell.Screen.
+func (v *Screen) Content() fyne.CanvasObject { return v.content }
+
+// NeedsPolling implements shell.Screen.
+func (v *Screen) NeedsPolling() bool { return false }
+
+// Load implements shell.Screen.
+func (v *Screen) Load(ctx context.Context) (func(), error) {
+	values, err := v.env.Console.Settings(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the settings: %w", err)
+	}
+	state, err := v.env.Console.Backups(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list backups: %w", err)
+	}
+	return func() { v.show(state, values.BackupValues) }, nil
+}
+
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() {
 	if v.loaded {
 		v.times.Set(backupTimes(v.state, v.env.Now()))
 	}
 }
 
-func (v *backups) refresh() { v.content.Refresh() }
+func (v *Screen) refresh() { v.content.Refresh() }
 
 // backupTimes describes the last and the next backup.
 func backupTimes(b console.Backups, now time.Time) string {

@@ -1,4 +1,4 @@
-package settings
+package backups
 
 import (
 	"fmt"
@@ -16,21 +16,18 @@ import (
 	"hearth/internal/input"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-// applyFunc saves a change in the background, shows the reply in status and calls one of
-// the callbacks.
-type applyFunc func(change console.Change, status *widgets.Paragraph, onSaved func(), onError func(error))
-
 // backupForm edits the backup settings, which take effect on Save.
 type backupForm struct {
-	apply  applyFunc
+	env    *shell.Env
 	values console.BackupValues // currently in effect
 	loaded bool
 
-	folder, keep, recipient *textSetting
+	folder, keep, recipient *shell.TextSetting
 	every                   *widget.Select
 	intervals               []widgets.Option[time.Duration] // current options
 	everyFrame              fyne.CanvasObject
@@ -46,17 +43,16 @@ var intervals = []widgets.Option[time.Duration]{
 	{Value: 0, Name: "Off"}, {Value: time.Hour, Name: "Every hour"}, {Value: 6 * time.Hour, Name: "Every 6 hours"}, {Value: format.Day, Name: "Every day"}, {Value: 7 * format.Day, Name: "Every week"},
 }
 
-// newBackupForm returns a form that saves changes with apply.
-func newBackupForm(apply applyFunc) *backupForm {
+func newBackupForm(env *shell.Env) *backupForm {
 	v := &backupForm{
-		apply:       apply,
+		env:         env,
 		intervals:   intervals,
 		everyFixed:  widgets.NewLabel("", theme.ColorNameForeground),
 		everyOrigin: widgets.SmallPrint(""),
 		status:      widgets.NewParagraph("", theme.ColorNameForeground),
 	}
-	v.folder, v.keep, v.recipient = newTextSetting(v.onEdit), newTextSetting(v.onEdit), newTextSetting(v.onEdit)
-	v.recipient.entry.SetPlaceHolder("None (backups are not encrypted)")
+	v.folder, v.keep, v.recipient = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
+	v.recipient.Entry.SetPlaceHolder("None (backups are not encrypted)")
 	v.every = widgets.NewSelect(widgets.OptionNames(v.intervals), func(string) { v.onEdit() })
 	v.everyFrame = widgets.Outlined(v.every)
 	browse := widgets.NewIconButton("Browse…", theme.FolderOpenIcon(), v.chooseFolder)
@@ -64,13 +60,13 @@ func newBackupForm(apply applyFunc) *backupForm {
 	v.save.Importance = widget.HighImportance
 	v.save.Disable()
 	v.content = widgets.VBox(0,
-		formRow("Folder", "Use another disk or a network share", container.NewBorder(nil, nil, nil, container.NewVBox(browse), v.folder.stack), v.folder.origin),
+		shell.FormRow("Folder", "Use another disk or a network share", container.NewBorder(nil, nil, nil, container.NewVBox(browse), v.folder.Stack), v.folder.Origin),
 		widget.NewSeparator(),
-		formRow("Automatic backups", "How often to back up", container.NewBorder(nil, nil, widgets.FixedWidth(230, container.NewStack(v.everyFrame, v.everyFixed)), nil), v.everyOrigin),
+		shell.FormRow("Automatic backups", "How often to back up", container.NewBorder(nil, nil, widgets.FixedWidth(230, container.NewStack(v.everyFrame, v.everyFixed)), nil), v.everyOrigin),
 		widget.NewSeparator(),
-		formRow("Backups to keep", "Older backups are deleted", container.NewBorder(nil, nil, widgets.FixedWidth(110, v.keep.stack), nil), v.keep.origin),
+		shell.FormRow("Backups to keep", "Older backups are deleted", container.NewBorder(nil, nil, widgets.FixedWidth(110, v.keep.Stack), nil), v.keep.Origin),
 		widget.NewSeparator(),
-		formRow("Encryption key", "An age public key (age1…)", v.recipient.stack, v.recipient.origin),
+		shell.FormRow("Encryption key", "An age public key (age1…)", v.recipient.Stack, v.recipient.Origin),
 		widget.NewSeparator(),
 		widgets.Padded(container.NewBorder(nil, nil,
 			container.NewVBox(v.save),
@@ -88,9 +84,9 @@ func (v *backupForm) show(b console.BackupValues) {
 	selected, ok := v.interval()
 	typing := v.loaded && ok && selected != v.values.BackupEvery.Value
 	v.values, v.loaded = b, true
-	v.folder.show(b.BackupFolder.Value, b.BackupFolder.Origin, b.BackupFolder.Fixed())
-	v.keep.show(strconv.Itoa(b.BackupKeep.Value), b.BackupKeep.Origin, b.BackupKeep.Fixed())
-	v.recipient.show(b.BackupRecipient.Value, b.BackupRecipient.Origin, b.BackupRecipient.Fixed())
+	v.folder.Show(b.BackupFolder.Value, b.BackupFolder.Origin, b.BackupFolder.Fixed())
+	v.keep.Show(strconv.Itoa(b.BackupKeep.Value), b.BackupKeep.Origin, b.BackupKeep.Fixed())
+	v.recipient.Show(b.BackupRecipient.Value, b.BackupRecipient.Origin, b.BackupRecipient.Fixed())
 	every := b.BackupEvery.Value
 	v.intervals = intervals
 	if widgets.OptionName(intervals, every, "") == "" { // the settings file can specify any interval
@@ -138,11 +134,11 @@ func (v *backupForm) onEdit() {
 
 // change returns the edited values. Unchanged fields are nil.
 func (v *backupForm) change() (console.BackupChange, error) {
-	c := console.BackupChange{BackupFolder: v.folder.changed(), BackupRecipient: v.recipient.changed()}
+	c := console.BackupChange{BackupFolder: v.folder.Changed(), BackupRecipient: v.recipient.Changed()}
 	if every, ok := v.interval(); ok && every != v.values.BackupEvery.Value && !v.values.BackupEvery.Fixed() {
 		c.BackupEvery = &every
 	}
-	if typed := v.keep.changed(); typed != nil {
+	if typed := v.keep.Changed(); typed != nil {
 		keep, err := strconv.Atoi(*typed)
 		if err != nil || keep < 1 {
 			return c, fmt.Errorf("invalid number of backups %q: enter 1 or more", *typed)
@@ -170,11 +166,13 @@ func (v *backupForm) saveChanges(done func(error)) {
 	}
 	v.save.Disable()
 	v.status.SetColored("Saving…", style.ColorMuted)
-	typed := v.folder.entry.Text
-	v.apply(console.Change{BackupChange: change}, v.status, func() {
-		if v.folder.entry.Text == typed {
-			v.folder.entry.SetText(v.folder.saved) // the relay expands ~/ and cleans the path
+	typed := v.folder.Entry.Text
+	v.env.ChangeSettings(console.Change{BackupChange: change}, func(values console.Values, reply string) {
+		v.show(values.BackupValues)
+		if v.folder.Entry.Text == typed {
+			v.folder.Entry.SetText(v.folder.Saved) // the relay expands ~/ and cleans the path
 		}
+		v.status.SetColored(reply, theme.ColorNameForeground)
 		done(nil)
 	}, fail)
 }
@@ -190,7 +188,7 @@ func (v *backupForm) chooseFolder() {
 			case err != nil:
 				v.showError(fmt.Errorf("cannot open the folder: %w", err))
 			case folder != nil: // nil if cancelled
-				v.folder.entry.SetText(folder.Path())
+				v.folder.Entry.SetText(folder.Path())
 			}
 		})()
 	}, widgets.WindowOf(v.content))

@@ -1,4 +1,4 @@
-package settings
+package backups
 
 import (
 	"context"
@@ -15,14 +15,15 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-func openBackups(t *testing.T) (*screentest.Fixture[*Screen], *backups) {
+func openBackups(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
 	t.Helper()
-	s := newFixture(t)
+	h := screentest.New(t)
+	s := screentest.Open(h, New(h.Env))
 	s.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
 	s.Values.BackupKeep = console.Value[int]{Value: 7, Origin: console.OriginDefault}
 	s.Write("notes", "one", "two")
 	s.Reload()
-	return s, s.View.backups
+	return s, s.View
 }
 
 func TestBackUpNow(t *testing.T) {
@@ -64,14 +65,14 @@ func TestBackUpNowSavesFormFirst(t *testing.T) {
 		}
 		return console.Backup{Name: "new.age", Encrypted: true}, nil
 	}}
-	v.form.folder.entry.SetText("~/usb")
-	v.form.recipient.entry.SetText("age1example")
-	v.form.keep.entry.SetText("none")
+	v.form.folder.Entry.SetText("~/usb")
+	v.form.recipient.Entry.SetText("age1example")
+	v.form.keep.Entry.SetText("none")
 	test.Tap(v.task.Button)
 	s.Drain()
 	uitest.WantText(t, v.content, "Backup failed: invalid number of backups")
 
-	v.form.keep.entry.SetText("7")
+	v.form.keep.Entry.SetText("7")
 	s.Values.BackupFolder.Value, s.Values.BackupRecipient.Value = "/srv/usb", "age1example"
 	test.Tap(v.task.Button)
 	s.Drain()
@@ -110,14 +111,14 @@ func TestBackupSettings(t *testing.T) {
 	}
 	uitest.WantText(t, v.content, "Saved in settings.json.")
 	f.every.SetSelected("Every day")
-	f.keep.entry.SetText("none")
+	f.keep.Entry.SetText("none")
 	test.Tap(f.save)
 	uitest.WantText(t, v.content, `Invalid number of backups "none": enter 1 or more.`)
 	if len(s.Applied) > 0 {
 		t.Fatalf("changes = %+v, want none", s.Applied)
 	}
-	f.keep.entry.SetText("14")
-	f.recipient.entry.SetText("age1example")
+	f.keep.Entry.SetText("14")
+	f.recipient.Entry.SetText("age1example")
 	uitest.WantText(t, v.content, "Not saved yet.")
 	s.Reply = "A backup is made every 24h."
 	s.Values.BackupEvery = console.Value[time.Duration]{Value: format.Day, Origin: console.OriginFile}
