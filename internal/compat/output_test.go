@@ -63,10 +63,12 @@ func TestJSONOutput(t *testing.T) {
 }
 
 // variable matches the paths of values that are compared by type only: sentences for
-// people, values that differ between two processes, and unordered sets.
+// people and values that differ between two processes.
 var variable = regexp.MustCompile(`\.(told|message|error|backed_up|disk_used|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
-	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$` +
-	`|^/admin/events.*\]\.(types|actors)\[`)
+	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$`)
+
+// unordered matches the paths of lists that are sets.
+var unordered = regexp.MustCompile(`^/admin/events.*\]\.(types|actors)$`)
 
 // compareJSON checks that a sequence of JSON values contains everything that the release
 // printed. Objects may have gained members.
@@ -103,6 +105,11 @@ func compareValue(t *testing.T, path string, want, got any) {
 		if len(list) != len(want) {
 			t.Errorf("%s = %v, want %v", path, list, want)
 			return
+		}
+		if unordered.MatchString(path) {
+			byText := func(a, b any) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
+			slices.SortFunc(want, byText)
+			slices.SortFunc(list, byText)
 		}
 		for i := range want {
 			compareValue(t, fmt.Sprintf("%s[%d]", path, i), want[i], list[i])
