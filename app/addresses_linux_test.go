@@ -22,28 +22,28 @@ import (
 // unless these are configured.
 func TestReportedURLs(t *testing.T) {
 	t.Parallel()
-	home, _ := newNamespaces(t)
-	ip(t, "-n", home, "address", "add", "fd78::1/64", "dev", lanInterface, "nodad")
+	home, _ := apptest.NewNamespaces(t)
+	apptest.IP(t, "-n", home, "address", "add", "fd78::1/64", "dev", apptest.LANInterface, "nodad")
 	for i, virtual := range []string{"docker0", "tun0"} {
-		ip(t, "-n", home, "link", "add", virtual, "type", "veth", "peer", "name", "veth-"+virtual)
-		ip(t, "-n", home, "link", "set", "veth-"+virtual, "up")
-		ip(t, "-n", home, "address", "add", fmt.Sprintf("172.17.%d.1/24", i), "dev", virtual)
-		ip(t, "-n", home, "link", "set", virtual, "addrgenmode", "none", "up")
+		apptest.IP(t, "-n", home, "link", "add", virtual, "type", "veth", "peer", "name", "veth-"+virtual)
+		apptest.IP(t, "-n", home, "link", "set", "veth-"+virtual, "up")
+		apptest.IP(t, "-n", home, "address", "add", fmt.Sprintf("172.17.%d.1/24", i), "dev", virtual)
+		apptest.IP(t, "-n", home, "link", "set", virtual, "addrgenmode", "none", "up")
 	}
 	folder := t.TempDir()
 	relay := serveIn(t, home, folder, "--open", "--listen", ":0")
-	relay.waitForHosts(t, homeAddr, "[fd78::1]", "127.0.0.1")
+	relay.waitForHosts(t, apptest.HomeAddr, "[fd78::1]", "127.0.0.1")
 
-	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", lanInterface)
-	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", lanInterface)
-	ip(t, "-n", home, "address", "del", "fd78::1/64", "dev", lanInterface)
+	apptest.IP(t, "-n", home, "address", "del", apptest.HomeAddr+"/24", "dev", apptest.LANInterface)
+	apptest.IP(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", apptest.LANInterface)
+	apptest.IP(t, "-n", home, "address", "del", "fd78::1/64", "dev", apptest.LANInterface)
 	relay.waitForHosts(t, "10.78.0.9", "127.0.0.1")
-	if got := statusIn(t, home, folder); !strings.Contains(got, "http://10.78.0.9:") || strings.Contains(got, homeAddr) || strings.Contains(got, "172.17.") {
+	if got := statusIn(t, home, folder); !strings.Contains(got, "http://10.78.0.9:") || strings.Contains(got, apptest.HomeAddr) || strings.Contains(got, "172.17.") {
 		t.Errorf("unexpected status: %s", got)
 	}
-	ip(t, "-n", home, "link", "set", lanInterface, "down")
+	apptest.IP(t, "-n", home, "link", "set", apptest.LANInterface, "down")
 	relay.waitForHosts(t, "127.0.0.1")
-	ip(t, "-n", home, "link", "set", lanInterface, "up")
+	apptest.IP(t, "-n", home, "link", "set", apptest.LANInterface, "up")
 	relay.waitForHosts(t, "10.78.0.9", "127.0.0.1")
 	relay.stop(t)
 
@@ -59,7 +59,7 @@ func TestReportedURLs(t *testing.T) {
 // until one is renamed.
 func TestNameConflict(t *testing.T) {
 	t.Parallel()
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	first, second := t.TempDir(), t.TempDir()
 	start := func(namespace, folder, name string) *namespaceRelay {
 		return serveIn(t, namespace, folder, "--open", "--listen", ":0", "--name", name)
@@ -99,9 +99,9 @@ func TestFindOtherImplementation(t *testing.T) {
 	if python == "" {
 		t.Skip("needs HEARTH_PYTHON with the zeroconf package; make test sets it")
 	}
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	const name = `Oma's "Küche" \ 2`
-	other := commandIn(home, python, "../discovery/testdata/zeroconf_peer.py", "announce", homeAddr, mdns.ServiceType+".local.", name, "120")
+	other := apptest.CommandIn(home, python, "../discovery/testdata/zeroconf_peer.py", "announce", apptest.HomeAddr, mdns.ServiceType+".local.", name, "120")
 	end, err := other.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -110,10 +110,10 @@ func TestFindOtherImplementation(t *testing.T) {
 		t.Fatal(err)
 	}
 	found := findRelays(t, guest, 1)
-	if len(found) != 1 || found[0].Name != name || found[0].NeedsKey != nil || !slices.Equal(found[0].URLs, []string{"http://" + homeAddr + ":2451"}) {
+	if len(found) != 1 || found[0].Name != name || found[0].NeedsKey != nil || !slices.Equal(found[0].URLs, []string{"http://" + apptest.HomeAddr + ":2451"}) {
 		t.Errorf("found %+v", found)
 	}
-	out, err := commandIn(guest, headlessBinary(t), "find").Output()
+	out, err := apptest.CommandIn(guest, headlessBinary(t), "find").Output()
 	if err != nil || !strings.Contains(string(out), name) || !strings.Contains(string(out), "unknown") {
 		t.Errorf("unexpected find output: %s, %v", out, err)
 	}
@@ -137,7 +137,7 @@ type namespaceRelay struct {
 // serveIn starts a relay in a network namespace and waits until it listens.
 func serveIn(t *testing.T, namespace, folder string, args ...string) *namespaceRelay {
 	t.Helper()
-	s := &namespaceRelay{namespace, folder, commandIn(namespace, append([]string{headlessBinary(t), "serve", "--data", folder}, args...)...)}
+	s := &namespaceRelay{namespace, folder, apptest.CommandIn(namespace, append([]string{headlessBinary(t), "serve", "--data", folder}, args...)...)}
 	stdout, err := s.command.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -209,7 +209,7 @@ func (s *namespaceRelay) waitForRelays(t *testing.T, names ...string) {
 // statusIn returns the output of "hearth status" in a network namespace.
 func statusIn(t *testing.T, namespace, folder string) string {
 	t.Helper()
-	out, err := commandIn(namespace, headlessBinary(t), "status", "--data", folder).CombinedOutput()
+	out, err := apptest.CommandIn(namespace, headlessBinary(t), "status", "--data", folder).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

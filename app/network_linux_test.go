@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -23,11 +21,11 @@ import (
 // a key, but not the owner's routes. A stopped relay is not discovered.
 func TestFindAcrossNetwork(t *testing.T) {
 	t.Parallel()
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	folder := t.TempDir()
-	serve := commandIn(home, headlessBinary(t), "serve",
-		"--data", folder, "--open", "--listen", ":0", "--name", "Küche", "--interface", lanInterface,
-		"--advertise-address", homeAddr, "--advertise-address", otherAddr)
+	serve := apptest.CommandIn(home, headlessBinary(t), "serve",
+		"--data", folder, "--open", "--listen", ":0", "--name", "Küche", "--interface", apptest.LANInterface,
+		"--advertise-address", apptest.HomeAddr, "--advertise-address", otherAddr)
 	stdout, err := serve.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -44,12 +42,12 @@ func TestFindAcrossNetwork(t *testing.T) {
 	var port string
 	lines := bufio.NewScanner(stdout)
 	for lines.Scan() {
-		if _, external, ok := strings.Cut(lines.Text(), "http://"+homeAddr+":"); ok {
+		if _, external, ok := strings.Cut(lines.Text(), "http://"+apptest.HomeAddr+":"); ok {
 			port = external
 			break
 		}
 	}
-	url := "http://" + homeAddr + ":" + port
+	url := "http://" + apptest.HomeAddr + ":" + port
 
 	found := findRelays(t, guest, 1)
 	if len(found) != 1 {
@@ -99,79 +97,14 @@ func TestFindAcrossNetwork(t *testing.T) {
 	}
 }
 
-const (
-	lanInterface = "lan0" // in each namespace
-
-	// homeAddr is the relay's address on the test network.
-	homeAddr = "10.78.0.1"
-
-	// otherAddr is an address that the relay's machine does not have, such as a router's.
-	otherAddr = "192.0.2.7"
-)
-
-var namespaceCount atomic.Int64
-
-// newNamespaces creates two network namespaces joined by a veth pair and returns their
-// names.
-func newNamespaces(t *testing.T) (home, guest string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("skipping network namespaces in short mode")
-	}
-	if os.Getuid() != 0 {
-		t.Skip("network namespaces need root")
-	}
-	if _, err := exec.LookPath("ip"); err != nil {
-		t.Skip("network namespaces need iproute2: ", err)
-	}
-	n := namespaceCount.Add(1)
-	home, guest = fmt.Sprintf("app-home-%d-%d", os.Getpid(), n), fmt.Sprintf("app-guest-%d-%d", os.Getpid(), n)
-	for _, namespace := range []string{home, guest} {
-		if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
-			if strings.Contains(string(out), "not permitted") {
-				t.Skip("creating network namespaces is not permitted, as in most containers")
-			}
-			t.Fatalf("%v: %s", err, out)
-		}
-		t.Cleanup(func() { ip(t, "netns", "del", namespace) })
-		ip(t, "-n", namespace, "link", "set", "lo", "up")
-	}
-	ip(t, "link", "add", lanInterface, "netns", home, "type", "veth", "peer", "name", lanInterface, "netns", guest)
-	ip(t, "-n", home, "address", "add", homeAddr+"/24", "dev", lanInterface)
-	ip(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", lanInterface)
-	ip(t, "-n", home, "link", "set", lanInterface, "up")
-	ip(t, "-n", guest, "link", "set", lanInterface, "up")
-	for _, namespace := range []string{home, guest} {
-		// The kernel can take up to a second to report the link state.
-		for deadline := time.Now().Add(apptest.Timeout); !strings.Contains(ip(t, "-n", namespace, "link", "show", lanInterface), "state UP"); {
-			if time.Now().After(deadline) {
-				t.Fatal("timed out waiting for the link")
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
-	return home, guest
-}
-
-func ip(t *testing.T, args ...string) string {
-	t.Helper()
-	out, err := exec.Command("ip", args...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("ip %s: %v: %s", strings.Join(args, " "), err, out)
-	}
-	return string(out)
-}
-
-// commandIn returns a command that runs in a network namespace.
-func commandIn(namespace string, args ...string) *exec.Cmd {
-	return exec.Command("ip", append([]string{"netns", "exec", namespace}, args...)...)
-}
+// otherAddr is an address that the relay's computer does not have, such as a router's.
+const otherAddr = "192.0.2.7"
 
 // findRelays repeats "hearth find" until it finds want relays or times out.
 func findRelays(t *testing.T, namespace string, want int) []foundJSON {
 	t.Helper()
 	for deadline := time.Now().Add(apptest.Timeout); ; {
-		cmd := commandIn(namespace, headlessBinary(t), "find", "--json", "--timeout", "2s")
+		cmd := apptest.CommandIn(namespace, headlessBinary(t), "find", "--json", "--timeout", "2s")
 		var errs strings.Builder
 		cmd.Stderr = &errs
 		out, err := cmd.Output()
@@ -195,7 +128,7 @@ func httpStatusIn(t *testing.T, namespace, url, host, auth string) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	get := commandIn(namespace, self)
+	get := apptest.CommandIn(namespace, self)
 	get.Env = append(os.Environ(), urlEnv+"="+url, hostEnv+"="+host, authEnv+"="+auth)
 	out, err := get.CombinedOutput()
 	if err != nil {

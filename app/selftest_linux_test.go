@@ -18,7 +18,7 @@ import (
 // address and a relay that is closed to the network.
 func TestSelfTest(t *testing.T) {
 	t.Parallel()
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	folder := t.TempDir()
 	saved := config.File{Port: new(0), Open: new(true)}
 	if err := saved.Write(folder); err != nil {
@@ -28,7 +28,7 @@ func TestSelfTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	relay := commandIn(home, self)
+	relay := apptest.CommandIn(home, self)
 	relay.Env = append(os.Environ(), selfTestEnv+"="+folder)
 	relay.Stderr = t.Output()
 	stdin, err := relay.StdinPipe()
@@ -42,7 +42,7 @@ func TestSelfTest(t *testing.T) {
 	if err := relay.Start(); err != nil {
 		t.Fatal(err)
 	}
-	other := commandIn(guest, headlessBinary(t), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
+	other := apptest.CommandIn(guest, headlessBinary(t), "serve", "--data", t.TempDir(), "--open", "--listen", ":0")
 	if err := other.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -83,18 +83,18 @@ func TestSelfTest(t *testing.T) {
 	}
 	until("healthy", "", func(checks map[string]console.Check) bool {
 		_, moved := checks["Address unchanged"]
-		return checks["Multicast on "+lanInterface].Outcome == console.OutcomeGood && checks["Other devices respond"].Outcome == console.OutcomeGood && checks["Announced on the network"].Outcome == console.OutcomeGood &&
-			reached(homeAddr, checks) && checks["Firewall"].Outcome == console.OutcomeUnknown && !moved
+		return checks["Multicast on "+apptest.LANInterface].Outcome == console.OutcomeGood && checks["Other devices respond"].Outcome == console.OutcomeGood && checks["Announced on the network"].Outcome == console.OutcomeGood &&
+			reached(apptest.HomeAddr, checks) && checks["Firewall"].Outcome == console.OutcomeUnknown && !moved
 	})
 	connectFrom(t, guest, folder)
 	until("visited", "", func(checks map[string]console.Check) bool {
 		return checks["Firewall"].Outcome == console.OutcomeGood && strings.Contains(checks["Firewall"].Detail, "10.78.0.2")
 	})
-	ip(t, "-n", home, "address", "del", homeAddr+"/24", "dev", lanInterface)
-	ip(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", lanInterface)
+	apptest.IP(t, "-n", home, "address", "del", apptest.HomeAddr+"/24", "dev", apptest.LANInterface)
+	apptest.IP(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", apptest.LANInterface)
 	until("moved", "", func(checks map[string]console.Check) bool {
 		moved, ok := checks["Address unchanged"]
-		return ok && moved.Outcome == console.OutcomeBad && strings.Contains(moved.Detail, homeAddr) && reached("10.78.0.9", checks)
+		return ok && moved.Outcome == console.OutcomeBad && strings.Contains(moved.Detail, apptest.HomeAddr) && reached("10.78.0.9", checks)
 	})
 	until("closed", "close", func(checks map[string]console.Check) bool {
 		return len(checks) == 1 && checks["Open to the network"].Outcome == console.OutcomeBad

@@ -16,18 +16,18 @@ import (
 // disconnects that machine when sharing ends.
 func TestShareAcrossNetwork(t *testing.T) {
 	t.Parallel()
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed; make test installs it: ", err)
 	}
 	folder, ca := t.TempDir(), filepath.Join(t.TempDir(), "ca.crt")
-	serve := serveIn(t, home, folder, "--interface", lanInterface)
+	serve := serveIn(t, home, folder, "--interface", apptest.LANInterface)
 	run, err := remote.ReadRunFile(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
 	output := func(namespace string, args ...string) string {
-		out, _ := commandIn(namespace, args...).CombinedOutput()
+		out, _ := apptest.CommandIn(namespace, args...).CombinedOutput()
 		return strings.TrimSpace(string(out))
 	}
 	want := func(got, part string) {
@@ -47,18 +47,18 @@ func TestShareAcrossNetwork(t *testing.T) {
 		t.Fatalf("found %+v, want one relay that needs a key", found)
 	}
 	os.WriteFile(ca, []byte(output(home, headlessBinary(t), "ca", "--data", folder)), 0o600)
-	printed, err := commandIn(home, headlessBinary(t), "keys", "add", "guest", "--data", folder).Output()
+	printed, err := apptest.CommandIn(home, headlessBinary(t), "keys", "add", "guest", "--data", folder).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	host, key := found[0].Host+":2451", "-HAuthorization: Bearer "+strings.TrimSpace(string(printed))
-	plain, secure := "http://"+homeAddr+":2451", "https://"+host
+	plain, secure := "http://"+apptest.HomeAddr+":2451", "https://"+host
 	get := func(args ...string) string {
-		return output(guest, slices.Concat(curl, args, []string{"--cacert", ca, "--resolve", host + ":" + homeAddr})...)
+		return output(guest, slices.Concat(curl, args, []string{"--cacert", ca, "--resolve", host + ":" + apptest.HomeAddr})...)
 	}
 	want(admin("sharing"), `"url":"`+secure+`","page_url":"`+plain+`/"`)
-	want(admin("ask?address=https://"+homeAddr), "A relay responded. It requires a key")
-	want(strings.Join(found[0].URLs, " "), secure+" https://"+homeAddr)
+	want(admin("ask?address=https://"+apptest.HomeAddr), "A relay responded. It requires a key")
+	want(strings.Join(found[0].URLs, " "), secure+" https://"+apptest.HomeAddr)
 	want(get(plain, "-HAccept: text/html"), "can reach Hearth")
 	want(get(plain+"/v1/limits"), "https_required")
 	want(get(plain+"/v1/limits", key), "https_required")

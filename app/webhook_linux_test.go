@@ -16,9 +16,9 @@ import (
 // A webhook reaches a host that only mDNS knows, but only on the allowed port.
 func TestWebhookToLocalName(t *testing.T) {
 	t.Parallel()
-	home, guest := newNamespaces(t)
+	home, guest := apptest.NewNamespaces(t)
 	start := func(namespace string, args ...string) {
-		cmd := commandIn(namespace, append([]string{headlessBinary(t), "serve"}, args...)...)
+		cmd := apptest.CommandIn(namespace, append([]string{headlessBinary(t), "serve"}, args...)...)
 		out, err := cmd.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)
@@ -46,7 +46,7 @@ func TestWebhookToLocalName(t *testing.T) {
 	}
 	start(guest, "--data", folder)
 	hearth := func(stdin, args string) string {
-		cmd := commandIn(guest, headlessBinary(t))
+		cmd := apptest.CommandIn(guest, headlessBinary(t))
 		cmd.Args = append(append(cmd.Args, strings.Fields(args)...), "--data", folder)
 		cmd.Stdin = strings.NewReader(stdin)
 		out, err := cmd.CombinedOutput()

@@ -1,11 +1,13 @@
-//go:build !headless
-
-package main
+package windowtest
 
 import (
+	"fmt"
 	"image"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 	"unicode"
@@ -37,7 +39,11 @@ func (d xServer) readText(t *testing.T, threshold string) (s screenText) {
 	t.Helper()
 	// Tesseract expects dark text on a light background, so solid dark areas such as
 	// primary buttons are inverted. They have the most contrast in the blue channel.
-	args := strings.Fields(`x:root -channel B -separate +channel
+	source := "x:root -channel B -separate +channel"
+	if *theme == "dark" {
+		source = "x:root -channel R -separate +channel -negate"
+	}
+	args := strings.Fields(source + `
 		( +clone -threshold 25% -negate -morphology Open Square:2 -morphology Close Rectangle:1x21 )
 		-compose difference -composite`)
 	args = append(args, "-resize", strconv.Itoa(100*ocrScale)+"%", "-threshold", threshold, "-depth", "8", "pgm:-")
@@ -61,19 +67,27 @@ func (d xServer) readText(t *testing.T, threshold string) (s screenText) {
 	return s
 }
 
-// waitForText waits until the display shows text and returns its position. It varies the
-// threshold, so that a misreading does not repeat, and tries every threshold at least twice,
-// however slow the machine is.
-func (d xServer) waitForText(t *testing.T, text string) image.Point {
+// findText waits until the display shows text and returns the position of each occurrence,
+// from top to bottom. It varies the threshold, so that a misreading does not repeat, and
+// tries every threshold at least twice, however slow the computer is.
+func (d xServer) findText(t *testing.T, text string) []image.Point {
 	t.Helper()
 	thresholds := []string{"62%", "70%", "55%", "66%", "75%"}
 	want, deadline := normalizeText(text), time.Now().Add(apptest.Timeout)
+	defer d.saveStep(t, want)
 	for attempt := 0; ; attempt++ {
-		time.Sleep(time.Second) // cheaper than reading a frame that is about to change
+		d.settle(t)
 		s := d.readText(t, thresholds[attempt%len(thresholds)])
-		if i := strings.Index(s.text, want); i >= 0 {
+		var found []image.Point
+		for i := range s.text {
+			if strings.HasPrefix(s.text[i:], want) {
+				found = append(found, s.centers[i+len(want)/2])
+			}
+		}
+		if len(found) > 0 {
 			t.Logf("found %q in attempt %d", text, attempt+1)
-			return s.centers[i+len(want)/2]
+			slices.SortStableFunc(found, func(a, b image.Point) int { return a.Y - b.Y })
+			return found
 		}
 		if attempt >= 2*len(thresholds) && time.Now().After(deadline) {
 			t.Fatalf("timed out waiting for %q; the display shows %q", text, s.text)
@@ -81,9 +95,33 @@ func (d xServer) waitForText(t *testing.T, text string) image.Point {
 	}
 }
 
-// click waits for text and clicks it.
-func (d xServer) click(t *testing.T, text string) {
+// settle waits until two frames in a row differ by little more than a blinking cursor, so
+// that text does not move after it was read. It gives up on an animation.
+func (d xServer) settle(t *testing.T) {
 	t.Helper()
-	p := d.waitForText(t, text)
-	d.run(t, "xdotool", "mousemove", strconv.Itoa(p.X), strconv.Itoa(p.Y), "click", "1")
+	var last string
+	for range 6 {
+		time.Sleep(400 * time.Millisecond)
+		frame, changed := d.run(t, "convert", "x:root", "-sample", "25%", "-depth", "8", "gray:-"), 0
+		for i := range len(last) {
+			if frame[i] != last[i] {
+				changed++
+			}
+		}
+		if last != "" && changed < 50 {
+			return
+		}
+		last = frame
+	}
+}
+
+var stepCount atomic.Int64
+
+// saveStep saves a screenshot if the -shots flag is set.
+func (d xServer) saveStep(t *testing.T, step string) {
+	t.Helper()
+	if *shots != "" {
+		name := fmt.Sprintf("%03d-%s-%s.png", stepCount.Add(1), normalizeText(t.Name()), step)
+		d.run(t, "convert", "x:root", "-trim", filepath.Join(*shots, name))
+	}
 }

@@ -1,6 +1,4 @@
-//go:build !headless
-
-package main
+package windowtest
 
 import (
 	"bufio"
@@ -142,7 +140,7 @@ func TestAttachRejectsUnusedFlags(t *testing.T) {
 	}
 	p.closeWindow(t)
 	err := c.Wait()
-	if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != exitError || !strings.Contains(stderr.String(), "--name --open would have no effect") {
+	if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != 1 || !strings.Contains(stderr.String(), "--name --open would have no effect") {
 		t.Errorf("got %v, want exit code 1 and the unused flags; stderr:\n%s", err, &stderr)
 	}
 	stopService()

@@ -1,0 +1,110 @@
+package windowtest
+
+import (
+	"flag"
+	"image"
+	"strconv"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+var (
+	shots = flag.String("shots", "", "save a screenshot of each step in this `folder`")
+	theme = flag.String("theme", "light", "theme of the window: light or dark")
+	small = flag.Bool("small", false, "resize the window to 800×600")
+)
+
+// desktop is a computer with its own network namespace, display, tray and home folder.
+type desktop struct {
+	apptest.Computer
+	t       *testing.T
+	home    string
+	session guiSession
+	screen  xServer
+	panel   *trayHost
+	tray    *trayItem // set by waitForTray
+	wait    func()    // waits for the window's process to exit
+}
+
+// newDesktop returns a desktop on which Hearth has never run.
+func newDesktop(t *testing.T, namespace string) *desktop {
+	t.Helper()
+	program := guiBinary(t)
+	needTools(t, "tesseract", "convert", "xclip")
+	d := &desktop{Computer: apptest.NewComputer(t, program, namespace), t: t, home: t.TempDir(), screen: startXServerIn(t, namespace)}
+	d.session = guiSession{program, d.screen, newBus(t), d.Folder, d.home}
+	d.panel = newTrayHost(t, d.session.bus)
+	return d
+}
+
+// startDesktop opens the window of a new installation.
+func startDesktop(t *testing.T, namespace, name string) *desktop {
+	t.Helper()
+	d := newDesktop(t, namespace)
+	d.open("--name", name)
+	d.waitForText("No data yet")
+	return d
+}
+
+// open starts Hearth and waits for its window.
+func (d *desktop) open(args ...string) {
+	d.t.Helper()
+	d.wait, d.tray = d.session.start(d.t, args...), nil
+	d.session.wantVisible(d.t, true, "after the start")
+	if *small {
+		d.screen.run(d.t, "wmctrl", "-r", "Hearth", "-e", "0,0,0,800,600")
+	}
+}
+
+// waitForText waits until the window shows text.
+func (d *desktop) waitForText(text string) {
+	d.t.Helper()
+	d.screen.findText(d.t, text)
+}
+
+// click waits for text and clicks its topmost occurrence.
+func (d *desktop) click(text string) {
+	d.t.Helper()
+	d.clickAt(d.screen.findText(d.t, text)[0])
+}
+
+func (d *desktop) clickAt(p image.Point) {
+	d.t.Helper()
+	d.screen.run(d.t, "xdotool", "mousemove", strconv.Itoa(p.X), strconv.Itoa(p.Y), "click", "1")
+}
+
+// press presses keys such as "Tab" or "ctrl+a" in turn.
+func (d *desktop) press(keys ...string) {
+	d.t.Helper()
+	d.screen.run(d.t, "xdotool", append([]string{"key"}, keys...)...)
+}
+
+func (d *desktop) typeText(text string) {
+	d.t.Helper()
+	d.screen.run(d.t, "xdotool", "type", "--", text)
+}
+
+// waitForClipboard waits until the clipboard contains part and returns all of it.
+func (d *desktop) waitForClipboard(part string) string {
+	d.t.Helper()
+	var text []byte
+	apptest.Eventually(d.t, "the clipboard contains "+part, func() bool {
+		text, _ = d.screen.command(d.t, "xclip", "-out", "-selection", "clipboard").Output() // fails while it is empty
+		return strings.Contains(string(text), part)
+	})
+	return string(text)
+}
+
+// waitForTray waits until the tray menu has an item with the label.
+func (d *desktop) waitForTray(label string) {
+	d.t.Helper()
+	if d.tray == nil {
+		d.tray = d.panel.item()
+	}
+	apptest.Eventually(d.t, "the tray shows "+label, func() bool {
+		ids, _ := d.tray.menu()
+		return ids[label] != 0
+	})
+}

@@ -1,0 +1,7 @@
+// Package windowtest tests the built window on a virtual display, by mouse and keyboard.
+// Tests find controls by their text, with OCR, so they should name whole, distinct phrases.
+//
+// To save a screenshot of each step in an existing folder:
+//
+//	HEARTH_BIN=$PWD/bin/hearth go test ./app/internal/windowtest -run Pair -shots /tmp/steps -theme dark -small
+package windowtest

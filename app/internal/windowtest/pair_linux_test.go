@@ -1,0 +1,65 @@
+package windowtest
+
+import (
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+// Two windows pair by mouse and keyboard and keep syncing when the relay's address changes.
+// Both report a revocation, and disconnecting restores the device's own relay.
+func TestPairTwoWindows(t *testing.T) {
+	homeNet, guestNet := apptest.NewNamespaces(t)
+	home, guest := startDesktop(t, homeNet, "Shelf"), startDesktop(t, guestNet, "Laptop")
+
+	home.click("Add device")
+	home.click("Start sharing")
+	home.waitForText("Valid once")
+	home.waitForTray("Shelf: shared on this network")
+	home.click("Copy code")
+	code := home.waitForClipboard("-")
+
+	guest.click("Connect to another Hearth")
+	guest.waitForText("Enter the code")
+	guest.Run(0, "", "publish", "diary", `{"type":"kept"}`)
+	guest.typeText(strings.ToLower(code))
+	guest.press("Return")
+	guest.click("Stop and connect")
+	guest.waitForText("Connected to Shelf")
+	guest.waitForTray("Shelf: connected")
+	home.waitForText("is connected")
+	home.press("Escape", "ctrl+4")
+
+	_, homeReceives := home.Start("follow", "door")
+	_, guestReceives := guest.Start("follow", "door")
+	sync := func(when string) {
+		t.Helper()
+		home.Run(0, "", "publish", "door", `{"type":"home_`+when+`"}`)
+		guestReceives("home_" + when)
+		guest.Run(0, "", "publish", "door", `{"type":"guest_`+when+`"}`)
+		homeReceives("guest_" + when)
+	}
+	sync("paired")
+	apptest.IP(t, "-n", homeNet, "address", "flush", "dev", apptest.LANInterface)
+	apptest.IP(t, "-n", homeNet, "address", "add", "10.78.0.44/24", "dev", apptest.LANInterface)
+	sync("moved")
+	guest.waitForText("10.78.0.44:2451")
+
+	home.waitForText("Last seen")
+	home.click("Revoke")
+	home.waitForText("Revoke this device?")
+	home.press("Tab", "Tab", "space")
+	home.waitForText("is revoked and no longer works")
+	const revoked = "was revoked: pair again with a new code"
+	guest.waitForText(revoked)
+	guest.waitForTray("Shelf: access revoked")
+	guest.Run(1, revoked, "publish", "door", `{"type":"refused"}`)
+
+	guest.tray.click("Disconnect…")
+	guest.waitForText("Disconnect from the relay?")
+	guest.press("Tab", "Tab", "space")
+	guest.waitForText("Running normally")
+	guest.waitForTray("Laptop: this machine only")
+	guest.Run(0, "kept", "follow", "diary", "--once")
+}

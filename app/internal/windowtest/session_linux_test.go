@@ -1,0 +1,97 @@
+package windowtest
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+)
+
+// guiBinaryEnv holds the path of the GUI binary. `make test` builds it in advance,
+// because compiling it here would take minutes.
+const guiBinaryEnv = "HEARTH_BIN"
+
+// guiBinary returns the path of the GUI binary or skips the test.
+func guiBinary(t *testing.T) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("skipping the GUI binary in short mode")
+	}
+	program := os.Getenv(guiBinaryEnv)
+	if program == "" {
+		t.Skip("needs the GUI binary; `make test` builds it and sets " + guiBinaryEnv)
+	}
+	return program
+}
+
+// guiSession runs the GUI binary with a private display and session bus.
+type guiSession struct {
+	path    string
+	desktop xServer
+	bus     string
+	data    string
+	runtime string
+}
+
+func newGUISession(t *testing.T, settings string) guiSession {
+	t.Helper()
+	p := guiSession{guiBinary(t), startXServer(t), newBus(t), t.TempDir(), t.TempDir()}
+	if err := os.WriteFile(filepath.Join(p.data, config.FileName), []byte(settings), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+// command returns a hearth command in this session.
+func (p guiSession) command(t *testing.T, args ...string) *exec.Cmd {
+	c := p.desktop.command(t, p.path, append([]string{"--data", p.data}, args...)...)
+	c.Env = append(c.Env, "DBUS_SESSION_BUS_ADDRESS="+p.bus, "XDG_RUNTIME_DIR="+p.runtime, "XDG_CONFIG_HOME="+p.runtime, "HOME="+p.runtime)
+	return c
+}
+
+// start starts hearth and returns a function that waits for it to exit.
+func (p guiSession) start(t *testing.T, args ...string) (wait func()) {
+	t.Helper()
+	c := p.command(t, args...)
+	var stderr bytes.Buffer
+	c.Stderr = &stderr
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if c.ProcessState == nil {
+			_ = c.Process.Kill()
+			_ = c.Wait()
+			t.Logf("stderr:\n%s", &stderr)
+		}
+	})
+	return func() {
+		t.Helper()
+		if err := c.Wait(); err != nil {
+			t.Fatalf("hearth failed: %v\n%s", err, &stderr)
+		}
+	}
+}
+
+// visible reports whether the window is visible.
+func (p guiSession) visible(t *testing.T) bool {
+	out, err := p.desktop.command(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$").Output()
+	return err == nil && len(bytes.TrimSpace(out)) > 0
+}
+
+func (p guiSession) wantVisible(t *testing.T, want bool, when string) {
+	t.Helper()
+	apptest.Eventually(t, when, func() bool { return p.visible(t) == want })
+}
+
+// closeWindow closes the window through the window manager.
+func (p guiSession) closeWindow(t *testing.T) {
+	t.Helper()
+	id, _, _ := strings.Cut(p.desktop.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"), "\n")
+	p.desktop.closeWindow(t, id)
+}

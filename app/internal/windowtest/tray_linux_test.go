@@ -1,0 +1,155 @@
+package windowtest
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
+)
+
+// With a tray, the window starts hidden, opens from the menu and hides on close. The icon
+// and menu show the relay's status. The window reappears if the tray exits.
+func TestTray(t *testing.T) {
+	p := newGUISession(t, `{"name": "Shelf", "port": 0, "open": true, "interfaces": ["lo"], "tray": true}`)
+	panel := newTrayHost(t, p.bus)
+	wait := p.start(t, "--minimized")
+	item := panel.item()
+	apptest.Eventually(t, "the menu shows the status", func() bool {
+		ids, disabled := item.menu()
+		return slices.Contains(disabled, "Shelf: open to this network") && ids["Open Hearth"] != 0 && ids["Quit Hearth"] != 0
+	})
+	if p.visible(t) {
+		t.Error("the window is visible despite --minimized")
+	}
+	apptest.Eventually(t, "the tray's title is the program's name", func() bool { return item.property("Title") == "Hearth" })
+
+	// Closing the relay to the network applies immediately and changes the icon.
+	var opened []byte
+	apptest.Eventually(t, "the tray has an icon", func() bool { opened = item.icon(); return opened != nil })
+	item.click("Turn off network access")
+	apptest.Eventually(t, "the relay is for this machine only", func() bool {
+		run, err := remote.ReadRunFile(p.data)
+		ids, _ := item.menu()
+		return err == nil && run != nil && !run.Open && ids["Shelf: this machine only"] != 0
+	})
+	apptest.Eventually(t, "the icon changes", func() bool { now := item.icon(); return now != nil && !bytes.Equal(now, opened) })
+
+	// A second start shows the window, unless it uses --minimized.
+	if out, err := p.command(t, "--minimized").CombinedOutput(); err != nil {
+		t.Errorf("a second hidden start: %v\n%s", err, out)
+	}
+	if p.visible(t) {
+		t.Error("a second hidden start shows the window")
+	}
+	if out, err := p.command(t).CombinedOutput(); err != nil {
+		t.Errorf("a second start: %v\n%s", err, out)
+	}
+	p.wantVisible(t, true, "a second start shows the window")
+	p.closeWindow(t)
+	p.wantVisible(t, false, "closing hides the window")
+	item.click("Open Hearth")
+	p.wantVisible(t, true, "the menu shows the window")
+	p.closeWindow(t)
+	p.wantVisible(t, false, "closing hides the window again")
+
+	panel.close()
+	p.wantVisible(t, true, "the window shows when the tray has gone")
+	p.closeWindow(t)
+	wait()
+}
+
+// Hearth finds a tray that starts later, as at login, and quits from its menu.
+func TestTrayStartsLate(t *testing.T) {
+	p := newGUISession(t, `{"port": 0, "tray": true}`)
+	wait := p.start(t, "--minimized")
+	apptest.Eventually(t, "the relay runs", func() bool {
+		run, err := remote.ReadRunFile(p.data)
+		return err == nil && run != nil
+	})
+	panel := newTrayHost(t, p.bus)
+	panel.item().click("Quit Hearth")
+	wait()
+}
+
+// A startup error appears in a dialog and is printed once.
+func TestFailureIsShown(t *testing.T) {
+	p := newGUISession(t, `{}`)
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	c := p.command(t, "--listen", taken.Addr().String())
+	var stderr bytes.Buffer
+	c.Stderr = &stderr
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	p.closeWindow(t)
+	err = c.Wait()
+	if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != 1 {
+		t.Errorf("got %v, want exit code 1", err)
+	}
+	if strings.Count(stderr.String(), "is in use by") != 1 {
+		t.Errorf("want the error exactly once; stderr:\n%s", &stderr)
+	}
+}
+
+// Hearth never launches its own session bus.
+func TestNoBus(t *testing.T) {
+	p := newGUISession(t, `{"port": 0}`)
+	buses := filepath.Join(t.TempDir(), "started")
+	fake := t.TempDir()
+	launcher := "#!/bin/sh\ntouch " + buses + "\nexit 1\n"
+	if err := os.WriteFile(filepath.Join(fake, "dbus-launch"), []byte(launcher), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	p.bus = ""
+	t.Setenv("PATH", fake+":"+os.Getenv("PATH"))
+	wait := p.start(t, "--minimized")
+	p.wantVisible(t, true, "the window shows at once")
+	p.closeWindow(t)
+	wait()
+	if _, err := os.Stat(buses); err == nil {
+		t.Error("a session bus was started")
+	}
+}
+
+// Every signal that ends a session shuts the relay down cleanly.
+func TestSessionEnds(t *testing.T) {
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // hearth respects nohup
+		signals = append(signals, syscall.SIGHUP)
+	}
+	for _, sent := range signals {
+		p := newGUISession(t, `{"port": 0}`)
+		newTrayHost(t, p.bus)
+		c := p.command(t, "--minimized")
+		if err := c.Start(); err != nil {
+			t.Fatal(err)
+		}
+		apptest.Eventually(t, "the relay runs", func() bool {
+			run, err := remote.ReadRunFile(p.data)
+			return err == nil && run != nil
+		})
+		if err := errors.Join(c.Process.Signal(sent), c.Wait()); err != nil {
+			t.Errorf("%v: %v", sent, err)
+		}
+		for _, name := range []string{"hearth.db-wal", remote.RunFileName} {
+			if _, err := os.Stat(filepath.Join(p.data, name)); !errors.Is(err, fs.ErrNotExist) {
+				t.Errorf("%v: %s still exists: %v", sent, name, err)
+			}
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package windowtest
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"image"
+	_ "image/png" // registers the screenshot format
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// xServer is a private X server with a window manager.
+type xServer struct {
+	namespace string // network namespace of the server and its clients, if any
+	display   string
+	server    *os.Process
+}
+
+// needTools skips the test unless the programs are installed.
+func needTools(t *testing.T, tools ...string) {
+	t.Helper()
+	for _, tool := range tools {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skipf("needs %s; `make test` installs it", tool)
+		}
+	}
+}
+
+// startXServer starts an X server for the duration of the test.
+func startXServer(t *testing.T) xServer {
+	t.Helper()
+	return startXServerIn(t, "")
+}
+
+// startXServerIn is like startXServer in a network namespace. The server has only an
+// abstract socket, because display numbers repeat across namespaces and their socket files
+// would replace each other.
+func startXServerIn(t *testing.T, namespace string) xServer {
+	t.Helper()
+	needTools(t, "Xvfb", "openbox", "xdotool", "wmctrl", "import")
+	d := xServer{namespace: namespace}
+	ready, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ready.Close()
+	x := d.command(t, "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", "1280x800x24", "+extension", "GLX",
+		"-nolisten", "tcp", "-nolisten", "unix")
+	x.ExtraFiles = []*os.File{w}
+	if err := errors.Join(x.Start(), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = x.Process.Kill()
+		_ = x.Wait()
+	})
+	number, err := bufio.NewReader(ready).ReadString('\n')
+	if err != nil {
+		t.Fatalf("read display number: %v", err)
+	}
+	d.display, d.server = ":"+strings.TrimSpace(number), x.Process
+	manager := d.command(t, "openbox")
+	if err := manager.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = manager.Process.Kill()
+		_ = manager.Wait()
+	})
+	return d
+}
+
+// command returns a command that uses this display.
+func (d xServer) command(t *testing.T, name string, args ...string) *exec.Cmd {
+	if d.namespace != "" {
+		name, args = "ip", append([]string{"netns", "exec", d.namespace, name}, args...)
+	}
+	c := exec.CommandContext(t.Context(), name, args...)
+	// The OpenMP threads of image tools spin on a busy machine.
+	c.Env = append(os.Environ(), "DISPLAY="+d.display, "WAYLAND_DISPLAY=", "FYNE_THEME="+*theme, "OMP_THREAD_LIMIT=1")
+	return c
+}
+
+// run runs a tool and returns its output.
+func (d xServer) run(t *testing.T, name string, args ...string) string {
+	t.Helper()
+	out, err := d.command(t, name, args...).Output()
+	if err != nil {
+		t.Fatalf("%s %s: %v", name, strings.Join(args, " "), err)
+	}
+	return string(out)
+}
+
+// closeWindow closes a window through the window manager. A keystroke would be lost if
+// the window had no focus yet.
+func (d xServer) closeWindow(t *testing.T, id string) {
+	t.Helper()
+	d.run(t, "wmctrl", "-i", "-c", id)
+}
+
+// screenshot captures the whole display.
+func (d xServer) screenshot(t *testing.T) image.Image {
+	t.Helper()
+	shot, _, err := image.Decode(bytes.NewReader([]byte(d.run(t, "import", "-window", "root", "png:-"))))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return shot
+}
+
+// diffPixels counts the pixels that differ between two screenshots.
+func diffPixels(a, b image.Image) (n int) {
+	bounds := a.Bounds()
+	for y := bounds.Min.Y; y < bounds.Max.Y; y++ {
+		for x := bounds.Min.X; x < bounds.Max.X; x++ {
+			if a.At(x, y) != b.At(x, y) {
+				n++
+			}
+		}
+	}
+	return n
+}
