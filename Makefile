@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 # Version stamps. The date is the commit date, so that builds are reproducible.
-VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+VERSION := $(shell scripts/app-info.sh Version)
 COMMIT := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 DATE := $(shell git log -1 --format=%cI 2>/dev/null || echo unknown)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DATE)
@@ -15,6 +15,16 @@ LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DA
 # takes minutes.
 BUILD_FLAGS = -trimpath -buildvcs=false -ldflags '$(LDFLAGS)'
 WINDOW_TAGS := x11,migrated_fynedo
+MAC := $(filter Darwin,$(shell uname))
+BUNDLE := $(shell scripts/app-info.sh Name).app
+ifneq ($(MAC),)
+WINDOW_TAGS := migrated_fynedo
+endif
+
+# Where make install puts Hearth. HEADLESS_ONLY=1 builds without the window, which needs only Go.
+PREFIX ?= $(if $(filter 0,$(shell id -u)),/usr/local,$(HOME)/.local)
+export PREFIX DESTDIR
+EDITION := $(if $(filter-out 0,$(HEADLESS_ONLY)),headless,desktop)
 
 # The ci tag replaces Fyne's OpenGL driver, which is slow to compile, with its
 # test driver. Tests of the real window run bin/hearth instead.
@@ -34,10 +44,8 @@ TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
 # The released commit that every later version stays compatible with.
 RELEASE := c61a278
 
-BUILD_PACKAGES := gcc libc6-dev pkg-config libgl1-mesa-dev libx11-dev libxcursor-dev \
-	libxi-dev libxinerama-dev libxrandr-dev libxxf86vm-dev
-# Tests also need Python, namespaces, strace, mDNS, a display and a browser.
-TEST_PACKAGES := $(BUILD_PACKAGES) python3 python3-venv iproute2 strace xvfb openbox \
+# Tests need Python, namespaces, strace, mDNS, a display and a browser.
+TEST_PACKAGES := python3 python3-venv iproute2 strace xvfb openbox \
 	xdotool wmctrl xclip imagemagick tesseract-ocr \
 	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx
 
@@ -71,12 +79,37 @@ help: ## List the targets
 
 .PHONY: run
 run: build ## Install build dependencies, build and start Hearth
+ifeq ($(EDITION),headless)
+	bin/hearth serve
+else ifneq ($(MAC),)
+	@scripts/bundle-macos.sh bin/hearth bin/$(BUNDLE)
+	open bin/$(BUNDLE)
+else
 	@scripts/start.sh bin/hearth
+endif
 
 .PHONY: build
 build: ## Build bin/hearth
-	@scripts/apt-install.sh $(BUILD_PACKAGES)
+	@[[ -e bin/hearth ]] || echo "The first build takes several minutes."
+ifeq ($(EDITION),headless)
+	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o bin/hearth ./app
+else
+	@scripts/build-deps.sh
 	go build $(BUILD_FLAGS) -tags $(WINDOW_TAGS) -o bin/hearth ./app
+endif
+
+.PHONY: install
+install: build ## Install Hearth under PREFIX; with HEADLESS_ONLY=1, without the window
+	@scripts/install.sh $(EDITION) bin/hearth
+
+.PHONY: uninstall
+uninstall: ## Remove Hearth from PREFIX and keep its data
+	@scripts/install.sh remove
+
+.PHONY: package-macos
+package-macos: $(if $(MAC),build) ## Build dist/Hearth.app; needs a Mac
+	@[[ -n "$(MAC)" ]] || { echo "The macOS window needs Apple's SDK: run make package-macos on a Mac." >&2; exit 1; }
+	scripts/bundle-macos.sh bin/hearth dist/$(BUNDLE)
 
 .PHONY: headless
 headless: $(HEADLESS:%=headless/%) ## Cross-compile the program without the window
@@ -89,7 +122,7 @@ $(HEADLESS:%=headless/%): headless/%:
 
 .PHONY: package
 package: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
-package: build headless ## Build packages for Linux, macOS and Windows in dist
+package: build headless ## Build the Linux packages and all headless archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
 

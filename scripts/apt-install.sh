@@ -3,7 +3,7 @@
 # Installs the missing Debian packages. Does not call apt if all are installed.
 set -euo pipefail
 
-if ! command -v dpkg-query >/dev/null; then
+if ! command -v apt-get >/dev/null; then
 	echo "This is not a Debian system. If the build fails, install the equivalents of these Debian packages: $*" >&2
 	exit 0
 fi

@@ -5,7 +5,7 @@
 # reproducible.
 set -euo pipefail
 
-version=${1#v}
+version=$1
 shift
 architecture=$(go env GOARCH)
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) # dpkg-deb reads it as well
@@ -13,8 +13,8 @@ day=$(date --utc --date=@"$SOURCE_DATE_EPOCH" +%Y-%m-%d)
 export SOURCE_DATE_EPOCH DPKG_DEB_THREADS_MAX=1 TZ=UTC # compressed output depends on the thread count
 
 dist=$PWD/dist
-rm -rf "$dist"
-mkdir "$dist"
+mkdir -p "$dist"
+rm -f "$dist"/hearth{_*.deb,-*.tar.*,-*-headless-*.zip} # other targets write here too
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
@@ -28,22 +28,16 @@ add_docs() {
 	copy 644 "$scratch/licenses" "$1/THIRD-PARTY-LICENSES"
 }
 
-# desktop PREFIX installs the program, desktop entry, icons and systemd units
-# under a prefix such as /usr.
+# desktop FOLDER installs the program, desktop entry, icons and systemd units in FOLDER/usr.
 desktop() {
-	local share=$1/share size icon
-	copy 755 bin/hearth "$1/bin/hearth"
-	copy 644 assets/systemd/system/hearth.service "$1/lib/systemd/system/hearth.service"
-	copy 644 assets/systemd/user/hearth.service "$1/lib/systemd/user/hearth.service"
-
-	copy 644 assets/hearth.desktop "$share/applications/hearth.desktop"
+	local share=$1/usr/share size icon
+	DESTDIR=$1 PREFIX=/usr scripts/install.sh desktop bin/hearth >/dev/null
 	desktop-file-validate "$share/applications/hearth.desktop"
 
 	copy 644 assets/hearth.metainfo.xml "$share/metainfo/hearth.metainfo.xml"
 	sed -i "s/@VERSION@/$version/; s/@DATE@/$day/" "$share/metainfo/hearth.metainfo.xml"
 	appstreamcli validate --no-net "$share/metainfo/hearth.metainfo.xml"
 
-	copy 644 assets/icon.svg "$share/icons/hicolor/scalable/apps/hearth.svg"
 	for size in 16 22 24 32 48 64 128 256 512; do
 		icon=$share/icons/hicolor/${size}x$size/apps/hearth.png
 		mkdir -p "${icon%/*}"
@@ -67,15 +61,6 @@ archive() {
 	esac
 }
 
-# debian_version prints the version in a form that dpkg sorts correctly: untagged
-# commits before all versions, and prereleases before their release.
-debian_version() {
-	case $version in
-	*[0-9].*[0-9]*) sed -E 's/-(alpha|beta|rc)/~\1/; s/-/+/g' <<<"$version" ;;
-	*) echo "0~git${day//-/}.${version/-/+}" ;;
-	esac
-}
-
 # debian FOLDER makes a package of the folder, which holds usr.
 debian() {
 	local root=$1 doc=$1/usr/share/doc/hearth libc script
@@ -89,7 +74,7 @@ debian() {
 	(cd "$root" && find usr -type f | LC_ALL=C sort | xargs md5sum >DEBIAN/md5sums)
 	# Require the newest glibc symbol version that the program uses.
 	libc=$(objdump --dynamic-syms bin/hearth | grep --only-matching 'GLIBC_[0-9.]*' | sort --version-sort --unique | tail -1)
-	sed "s/@VERSION@/$(debian_version)/; s/@ARCHITECTURE@/$architecture/; s/@LIBC@/${libc#GLIBC_}/
+	sed "s/@VERSION@/$version+git$SOURCE_DATE_EPOCH/; s/@ARCHITECTURE@/$architecture/; s/@LIBC@/${libc#GLIBC_}/
 		s/@MAINTAINER@/$(git log -1 --format='%an <%ae>')/; s/@SIZE@/$(du --summarize --apparent-size "$root/usr" | cut -f1)/" \
 		packaging/control >"$root/DEBIAN/control"
 	for script in postinst prerm postrm; do copy 755 "packaging/$script" "$root/DEBIAN/$script"; done
@@ -100,11 +85,10 @@ debian() {
 scripts/licenses.sh -tags x11,migrated_fynedo ./app >"$scratch/licenses"
 
 name=hearth-$version-linux-$architecture
-desktop "$scratch/$name"
+desktop "$scratch/deb"
+cp -R "$scratch/deb/usr" "$scratch/$name"
 add_docs "$scratch/$name"
 archive "$name" tar.xz
-mkdir "$scratch/deb"
-desktop "$scratch/deb/usr"
 debian "$scratch/deb"
 
 for target; do

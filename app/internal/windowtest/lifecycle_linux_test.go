@@ -110,14 +110,16 @@ func TestDisplayLost(t *testing.T) {
 // Without a display the error suggests "hearth serve".
 func TestNoDisplay(t *testing.T) {
 	program := guiBinary(t)
-	for _, display := range []string{"", ":9999"} {
+	for display, cause := range map[string]string{
+		"DISPLAY=": "no display", "DISPLAY=:9999": "cannot connect", "WAYLAND_DISPLAY=wayland-0": "needs XWayland",
+	} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		c := exec.CommandContext(ctx, program, "--data", filepath.Join(t.TempDir(), "data"))
-		c.Env = append(os.Environ(), "DISPLAY="+display, "WAYLAND_DISPLAY=")
+		c.Env = append(os.Environ(), "DISPLAY=", "WAYLAND_DISPLAY=", display)
 		out, err := c.CombinedOutput()
-		if _, failed := errors.AsType[*exec.ExitError](err); !failed || !strings.Contains(string(out), "hearth serve") {
-			t.Errorf("DISPLAY=%q: %v, %s", display, err, out)
+		if _, failed := errors.AsType[*exec.ExitError](err); !failed || !strings.Contains(string(out), "hearth serve") || !strings.Contains(string(out), cause) {
+			t.Errorf("%s: %v, %s", display, err, out)
 		}
 	}
 }

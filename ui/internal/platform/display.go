@@ -28,10 +28,12 @@ func CheckDisplay() error {
 		return nil
 	}
 	x := os.Getenv("DISPLAY")
-	if os.Getenv("WAYLAND_DISPLAY") != "" && !builtForX() {
+	switch wayland := os.Getenv("WAYLAND_DISPLAY") != ""; {
+	case wayland && !builtForX():
 		return nil
-	}
-	if x == "" {
+	case wayland && x == "":
+		return errors.New("on Wayland, the window needs XWayland: install or enable it, or " + headlessHint)
+	case x == "":
 		return errors.New("no display found (DISPLAY is not set): " + headlessHint)
 	}
 	if err := dialX(x); err != nil {

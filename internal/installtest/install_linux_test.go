@@ -1,0 +1,99 @@
+package installtest
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// program stands in for the built program.
+const program = "/bin/true"
+
+// run runs a command in the repository's root, checks its exit code and returns its output.
+func run(t *testing.T, code int, env []string, args ...string) string {
+	t.Helper()
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code {
+		t.Fatalf("%v: %v, want exit code %d\n%s", args, err, code, out)
+	}
+	return string(out)
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	check(t, err)
+	return string(data)
+}
+
+func wantText(t *testing.T, got, want string) {
+	t.Helper()
+	if !strings.Contains(got, want) {
+		t.Errorf("%q is missing in:\n%s", want, got)
+	}
+}
+
+func wantFiles(t *testing.T, folder string, want ...string) {
+	t.Helper()
+	var got []string
+	check(t, fs.WalkDir(os.DirFS(folder), ".", func(path string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			got = append(got, path)
+		}
+		return err
+	}))
+	if !slices.Equal(got, want) {
+		t.Errorf("files = %q, want %q", got, want)
+	}
+}
+
+func TestInstallAndUninstall(t *testing.T) {
+	home := t.TempDir()
+	prefix := filepath.Join(home, "apps & more")
+	env := []string{"HOME=" + home, "PREFIX=~/apps & more/"}
+	const data, unit, entry = "share/hearth/hearth.db", "share/systemd/user/hearth.service", "share/applications/hearth.desktop"
+	check(t, os.MkdirAll(prefix+"/share/hearth", 0o700))
+	check(t, os.WriteFile(prefix+"/"+data, nil, 0o600))
+
+	wantText(t, run(t, 0, env, "scripts/install.sh", "headless", program), "add "+prefix+"/bin to your PATH")
+	wantFiles(t, prefix, "bin/hearth", "lib/systemd/system/hearth.service", data, unit)
+	wantText(t, read(t, prefix+"/"+unit), "\nExecStart=\""+prefix+"/bin/hearth\" serve\n")
+
+	run(t, 0, env, "scripts/install.sh", "desktop", program)
+	wantText(t, read(t, prefix+"/"+entry), "\nExec=\""+prefix+"/bin/hearth\"\n")
+	run(t, 0, nil, prefix+"/bin/hearth")
+
+	run(t, 0, env, "make", "uninstall")
+	wantFiles(t, prefix, data)
+	wantText(t, run(t, 0, env, "make", "uninstall"), "not installed")
+}
+
+func TestInstallRefusesSpecialCharacters(t *testing.T) {
+	folder := t.TempDir()
+	wantText(t, run(t, 1, []string{"PREFIX=" + folder + "/100%"}, "scripts/install.sh", "desktop", program), "PREFIX must not contain")
+	wantFiles(t, folder)
+}
+
+func TestMissingPackagesWithoutApt(t *testing.T) {
+	bin := t.TempDir()
+	for name, body := range map[string]string{"go": "", "gcc": "", "pkg-config": `[ "$2" != "$MISSING" ]`} {
+		check(t, os.WriteFile(filepath.Join(bin, name), []byte("#!/bin/sh\n"+body), 0o700))
+	}
+	run(t, 0, []string{"PATH=" + bin}, "bash", "scripts/build-deps.sh")
+	out := run(t, 1, []string{"PATH=" + bin, "MISSING=xrandr"}, "bash", "scripts/build-deps.sh")
+	wantText(t, out, "dnf install libXrandr-devel\n")
+	wantText(t, out, "pacman -S libxrandr\n")
+}

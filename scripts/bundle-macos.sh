@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Usage: bundle-macos.sh PROGRAM BUNDLE
+# Creates a macOS application bundle. On a Mac, it also signs the bundle ad hoc, because macOS
+# ties the local network permission to the signature. Works with macOS's bash 3.2.
+set -euo pipefail
+
+contents=$2/Contents
+rm -rf "$contents"
+mkdir -p "$contents/MacOS" "$contents/Resources"
+install -m 755 "$1" "$contents/MacOS/hearth"
+sed "s/@NAME@/$(scripts/app-info.sh Name)/; s/@VERSION@/$(scripts/app-info.sh Version)/; s/@ID@/$(scripts/app-info.sh ID)/" \
+	packaging/macos/Info.plist >"$contents/Info.plist"
+cp LICENSE "$contents/Resources"
+GOOS=darwin CGO_ENABLED=1 scripts/licenses.sh -tags migrated_fynedo ./app >"$contents/Resources/THIRD-PARTY-LICENSES"
+
+# header TYPE LENGTH writes an ICNS header. The length is big-endian and includes the header.
+header() { printf '%s%b' "$1" "$(printf '%08x' "$2" | sed 's/../\\x&/g')"; }
+
+icon=$(scripts/app-info.sh Icon)
+size=$(wc -c <"$icon")
+{
+	header icns $((size + 16))
+	header ic09 $((size + 8)) # a PNG of 512×512
+	cat "$icon"
+} >"$contents/Resources/hearth.icns"
+
+if [[ $OSTYPE == darwin* ]]; then
+	codesign --force --sign - "$2"
+	codesign --verify --strict "$2"
+fi
