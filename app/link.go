@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/locate"
 	"hearth/internal/pairing"
 	"hearth/relay/console"
 )
@@ -62,7 +63,7 @@ func (c linkCommand) Run(ctx context.Context, out io.Writer) error {
 		_, err = fmt.Fprintln(out, "Deleted this computer's key. To invalidate copies of it, revoke the device on the relay.")
 		return err
 	}
-	addr, err := link.ParseAddress(c.Relay)
+	addr, err := locate.ParseAddress(c.Relay)
 	if err != nil {
 		return err
 	}

@@ -8,11 +8,12 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
 // DefaultPort is the relay's default TCP port.
-const DefaultPort = 2451
+const DefaultPort = locate.DefaultPort
 
 // ListenAddr is an address to listen on, as given to --listen.
 type ListenAddr struct {

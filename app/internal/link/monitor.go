@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
@@ -101,10 +102,10 @@ func (l *Link) connect(ctx context.Context) (*upstream, error) {
 		}
 		first = cmp.Or(first, err)
 	}
-	if isLoopback(c.Address) {
+	if locate.IsLoopback(c.Address) {
 		return nil, first // do not bypass a tunnel
 	}
-	addr, err := search(ctx, c.RelayID)
+	addr, err := locate.Search(ctx, c.RelayID)
 	if err != nil {
 		return nil, cmp.Or(first, err)
 	}

@@ -2,7 +2,6 @@ package link
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -13,13 +12,11 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/certs"
+	"hearth/internal/locate"
 	"hearth/relay/protocol"
 )
 
 const (
-	// dialTimeout limits connecting and the TLS handshake. It allows for one lost packet.
-	dialTimeout = 3 * time.Second
-
 	// probeTimeout is how long the relay may be silent before it counts as unreachable.
 	probeTimeout = 5 * time.Second
 
@@ -37,10 +34,9 @@ type dialError struct{ error }
 
 func (e dialError) Unwrap() error { return e.error }
 
-// dial connects to addr and verifies that it is the relay whose ID starts with pin.
+// dial is like [locate.Dial], but returns a dialError.
 func dial(ctx context.Context, addr, pin string) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: certs.Pinned(pin)}
-	conn, err := dialer.DialContext(ctx, "tcp", addr)
+	conn, err := locate.Dial(ctx, addr, pin)
 	if err != nil {
 		return nil, dialError{err}
 	}

@@ -8,12 +8,12 @@ import (
 	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/internal/escape"
+	"hearth/internal/locate"
 	"hearth/relay/console"
 )
 
-// ServiceType is the DNS-SD service name (RFC 6763, section 7). It names the protocol, so
-// that any client can find any implementation.
-const ServiceType = "_efema._tcp"
+// ServiceType is the DNS-SD service name of a relay.
+const ServiceType = locate.ServiceType
 
 // TXT record keys and values.
 const (

@@ -1,4 +1,4 @@
-package link
+package locate
 
 import (
 	"cmp"
@@ -8,9 +8,10 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-
-	"hearth/app/internal/config"
 )
+
+// DefaultPort is the TCP port of a relay unless its owner chooses another.
+const DefaultPort = 2451
 
 // maxAddressBytes fits a URL with the longest DNS name.
 const maxAddressBytes = 300
@@ -22,12 +23,12 @@ func ParseAddress(text string) (string, error) {
 	if text == "" {
 		return "", nil
 	}
-	invalid := fmt.Errorf("invalid relay address %.80q: use HOST:PORT, such as 192.168.1.20:%d", text, config.DefaultPort)
+	invalid := fmt.Errorf("invalid relay address %.80q: use HOST:PORT, such as 192.168.1.20:%d", text, DefaultPort)
 	if len(text) > maxAddressBytes {
 		return "", invalid
 	}
 	if addr, err := netip.ParseAddr(text); err == nil {
-		return netip.AddrPortFrom(addr, config.DefaultPort).String(), nil
+		return netip.AddrPortFrom(addr, DefaultPort).String(), nil
 	}
 	if !strings.Contains(text, "://") {
 		text = "https://" + strings.Replace(text, "%", "%25", 1) // escapes an IPv6 zone
@@ -36,15 +37,15 @@ func ParseAddress(text string) (string, error) {
 	if err != nil || u.Hostname() == "" || u.User != nil || u.Path+u.RawQuery+u.Fragment != "" || u.Scheme != "http" && u.Scheme != "https" {
 		return "", invalid
 	}
-	port := cmp.Or(u.Port(), strconv.Itoa(config.DefaultPort))
+	port := cmp.Or(u.Port(), strconv.Itoa(DefaultPort))
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return "", invalid
 	}
 	return net.JoinHostPort(u.Hostname(), port), nil
 }
 
-// isLoopback reports whether addr (HOST:PORT) is on this machine.
-func isLoopback(addr string) bool {
-	var a config.ListenAddr
-	return a.UnmarshalText([]byte(addr)) == nil && a.IsLoopback()
+// IsLoopback reports whether addr (HOST:PORT) is on this computer.
+func IsLoopback(addr string) bool {
+	host, _, _ := net.SplitHostPort(addr) // empty on error
+	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }

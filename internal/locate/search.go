@@ -1,4 +1,4 @@
-package link
+package locate
 
 import (
 	"context"
@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/grandcat/zeroconf"
-
-	"hearth/app/internal/mdns"
 )
+
+// ServiceType is the DNS-SD service name (RFC 6763, section 7). It names the protocol, so
+// that any client can find any implementation.
+const ServiceType = "_efema._tcp"
 
 const (
 	// browseTime covers a responder that delays its answer by a second (RFC 6762, section 6).
@@ -24,11 +26,14 @@ const (
 	maxCandidates = 64
 )
 
+// ErrNotFound marks the error of a caller that has given up searching.
+var ErrNotFound = errors.New("cannot find the relay")
+
 var errNotAnnounced = errors.New("it is not announced on this network")
 
-// search returns an address of the relay whose ID starts with pin. Anyone can announce any
+// Search returns an address of the relay whose ID starts with pin. Anyone can announce any
 // ID, so it tries all candidates and returns the first that proves the identity.
-func search(ctx context.Context, pin string) (string, error) {
+func Search(ctx context.Context, pin string) (string, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
@@ -39,7 +44,7 @@ func search(ctx context.Context, pin string) (string, error) {
 		cause = errNotAnnounced
 	)
 	verify := func(addr string) {
-		conn, err := dial(ctx, addr, pin)
+		conn, err := Dial(ctx, addr, pin)
 		if err == nil {
 			_ = conn.Close() // only the handshake matters
 		}
@@ -81,7 +86,7 @@ func browse(ctx context.Context, family zeroconf.IPType, visit func(*zeroconf.Se
 	ctx, cancel := context.WithTimeout(ctx, browseTime)
 	defer cancel()
 	entries := make(chan *zeroconf.ServiceEntry)
-	_ = resolver.Browse(ctx, mdns.ServiceType, "local.", entries) // closes entries on error too
+	_ = resolver.Browse(ctx, ServiceType, "local.", entries) // closes entries on error too
 	// The resolver leaks its socket unless the channel is drained.
 	for entry := range entries {
 		visit(entry)

@@ -1,0 +1,67 @@
+package client
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"hearth/internal/locate"
+	"hearth/relay/protocol"
+)
+
+const (
+	dialTimeout = 15 * time.Second
+
+	// stallTimeout ends a connection that transfers nothing. It must outlast a long poll.
+	stallTimeout = protocol.DefaultWait + 15*time.Second
+)
+
+type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
+
+func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
+	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, addr)
+	if err != nil {
+		return nil, err
+	}
+	return stallConn{conn}, nil
+}
+
+// dialPinned returns a TLS dialer for the relay with the given ID. It tries the last address
+// that a search found, then addr, and then searches.
+func dialPinned(addr, id string) dialFunc {
+	var moved atomic.Pointer[string]
+	return func(ctx context.Context, _, _ string) (net.Conn, error) {
+		if last := moved.Load(); last != nil {
+			if conn, err := locate.Dial(ctx, *last, id); err == nil {
+				return stallConn{conn}, nil
+			}
+			moved.Store(nil)
+		}
+		conn, err := locate.Dial(ctx, addr, id)
+		if err != nil && !locate.IsLoopback(addr) { // do not bypass a tunnel
+			if found, searchErr := locate.Search(ctx, id); searchErr == nil {
+				moved.Store(&found)
+				conn, err = locate.Dial(ctx, found, id)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		return stallConn{conn}, nil
+	}
+}
+
+// stallConn extends both deadlines with each read or write, so that a slow transfer
+// succeeds and a dead connection fails.
+type stallConn struct{ net.Conn }
+
+func (c stallConn) Read(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // Read reports a closed connection
+	return c.Conn.Read(p)
+}
+
+func (c stallConn) Write(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // Write reports a closed connection
+	return c.Conn.Write(p)
+}

@@ -1,0 +1,99 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"time"
+
+	"hearth/internal/escape"
+	"hearth/relay/client/internal/state"
+	"hearth/relay/protocol"
+)
+
+// These errors mean that the relay no longer has what this device has read or written. Call
+// [Stream.Reset] to start over. Use [errors.Is] to test for the errors of this package.
+var (
+	ErrNotFound = errors.New("stream not found on the relay")
+	ErrReplaced = errors.New("the stream was replaced by another of the same name")
+	ErrAhead    = errors.New("the relay has lost entries, probably in a restore")
+	ErrDiverged = errors.New("the relay has a different history, probably after a restore")
+)
+
+var (
+	// ErrWrongPassphrase means that neither the passphrase nor the key opens the stream.
+	ErrWrongPassphrase = errors.New("wrong passphrase or stream key")
+
+	// ErrRevoked means that the access key is revoked, expired, unknown or missing.
+	ErrRevoked = errors.New("the relay requires a valid access key")
+
+	// ErrQuota means that the space is over its quota or the relay's disk is full.
+	ErrQuota = errors.New("no storage left on the relay")
+
+	// ErrNewerEpoch means that a newer version of the app has written to the stream.
+	ErrNewerEpoch = errors.New("the stream requires a newer version of the app")
+
+	// ErrCorrupt means that an entry breaks the hash chain, fails authentication or has an
+	// unsupported format.
+	ErrCorrupt = errors.New("invalid stream data")
+
+	// ErrUnavailable means that the relay is unreachable or busy. A retry may succeed.
+	ErrUnavailable = errors.New("the relay is unavailable")
+
+	// ErrInUse means that another Stream, in any process, has the state file open.
+	ErrInUse = state.ErrInUse
+)
+
+var errClosed = fmt.Errorf("stream: %w", fs.ErrClosed)
+
+var codeErrors = map[protocol.Code]error{
+	protocol.StreamNotFound: ErrNotFound,
+	protocol.StreamReplaced: ErrReplaced,
+	protocol.CursorAhead:    ErrAhead,
+	protocol.CursorDiverged: ErrDiverged,
+	protocol.Unauthorized:   ErrRevoked,
+	protocol.QuotaExceeded:  ErrQuota,
+	protocol.StorageFull:    ErrQuota,
+	protocol.EpochBehind:    ErrNewerEpoch,
+}
+
+// maxRetrySeconds caps the delay that a relay can request.
+const maxRetrySeconds = 300
+
+// refusalError is an error response from the relay or a proxy.
+type refusalError struct {
+	status  int
+	message string
+	retry   time.Duration
+	kind    error // an exported error, or nil
+}
+
+func newRefusal(status int, body []byte) *refusalError {
+	var p protocol.Problem
+	if decoder.Unmarshal(body, &p) != nil || p.Code == "" {
+		p = protocol.Problem{Message: fmt.Sprintf("HTTP %d %s", status, http.StatusText(status))}
+	}
+	e := &refusalError{status: status, message: escape.StripControls(fmt.Sprintf("%.300s", p.Message)), kind: codeErrors[p.Code]}
+	if p.Retry != nil {
+		e.retry = time.Duration(min(*p.Retry, maxRetrySeconds)) * time.Second
+	}
+	temporary := status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout
+	if e.kind == nil && temporary {
+		e.kind = ErrUnavailable
+	}
+	return e
+}
+
+func (e *refusalError) Error() string {
+	if e.kind == nil {
+		return "the relay refused the request: " + e.message
+	}
+	return e.kind.Error() + ": " + e.message
+}
+
+func (e *refusalError) Unwrap() error { return e.kind }
+
+func corruptEntry(seq uint64, cause error) error {
+	return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, seq, cause)
+}

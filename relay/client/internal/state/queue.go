@@ -1,0 +1,150 @@
+package state
+
+import (
+	"errors"
+	"hash/crc32"
+	"iter"
+
+	"zombiezen.com/go/sqlite"
+
+	"hearth/relay/client/internal/seal"
+	"hearth/relay/protocol"
+)
+
+const (
+	// maxReceipts bounds the file of a device that never pulls.
+	maxReceipts = 1000
+
+	// maxFreePages is the unused space, 32 MiB, that the file keeps for the next batches.
+	maxFreePages = 2048
+)
+
+// Batch is a queued batch. Every attempt must send the same entries, because the relay
+// recognizes a retry by its content.
+type Batch struct {
+	protocol.Batch
+	first int
+}
+
+// Receipt identifies the last entry of a batch that the relay has confirmed. It reveals the
+// loss of entries beyond the cursor.
+type Receipt struct {
+	Seq uint64
+	Tag []byte // the end of the entry
+}
+
+// Enqueue appends batches to the queue.
+func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
+	return f.transact(func() error {
+		var next int
+		err := f.query("SELECT first + entries FROM queue ORDER BY first DESC LIMIT 1", func(row *sqlite.Stmt) error {
+			next = row.ColumnInt(0)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		for b := range batches {
+			if err := f.put(Batch{b, next}); err != nil {
+				return err
+			}
+			next += b.Entries.Len()
+		}
+		return nil
+	})
+}
+
+func (f *File) put(b Batch) error {
+	body := b.Append(nil)
+	return f.exec("REPLACE INTO queue VALUES (?, ?, ?, ?)", b.first, b.Entries.Len(), crc32.ChecksumIEEE(body), body)
+}
+
+// Oldest returns the first batch of the queue, if there is one.
+func (f *File) Oldest() (b Batch, found bool, err error) {
+	err = f.transact(func() error {
+		return f.query("SELECT first, checksum, batch FROM queue ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
+			body := blob(row, 2)
+			// Once sent, a corrupt entry would stop every reader permanently.
+			if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
+				return errors.New("a queued batch is corrupt")
+			}
+			b.first, found = row.ColumnInt(0), true
+			b.Batch, err = protocol.DecodeBatch(body)
+			return err
+		})
+	})
+	return b, found, err
+}
+
+// Split replaces a batch of at least two entries with its halves.
+func (f *File) Split(b Batch) error {
+	head, tail := b, b
+	head.Entries = protocol.Entries{}
+	for range b.Entries.Len() / 2 {
+		var data []byte
+		data, tail.Entries = tail.Entries.Next()
+		head.Entries = head.Entries.Add(data)
+		tail.first++
+	}
+	return f.transact(func() error {
+		if err := f.put(head); err != nil {
+			return err
+		}
+		return f.put(tail)
+	})
+}
+
+// Confirm replaces a batch with a receipt. last is the position of its last entry.
+func (f *File) Confirm(b Batch, last uint64) error {
+	var tag []byte
+	for data := range b.Entries.All() {
+		tag = data[len(data)-seal.TagSize:]
+	}
+	return f.transact(func() error {
+		if err := f.exec("DELETE FROM queue WHERE first = ?", b.first); err != nil {
+			return err
+		}
+		if err := f.exec("INSERT INTO receipts (seq, tag) VALUES (?, ?)", last, tag); err != nil {
+			return err
+		}
+		if err := f.exec("DELETE FROM receipts WHERE id <= last_insert_rowid() - ?", maxReceipts); err != nil {
+			return err
+		}
+		return f.shrink()
+	})
+}
+
+// shrink releases the space of a large queue once it is empty.
+func (f *File) shrink() error {
+	var free int
+	err := f.query("SELECT * FROM pragma_freelist_count WHERE NOT EXISTS (SELECT 1 FROM queue)", func(row *sqlite.Stmt) error {
+		free = row.ColumnInt(0)
+		return nil
+	})
+	if err != nil || free <= maxFreePages {
+		return err
+	}
+	return f.exec("PRAGMA incremental_vacuum")
+}
+
+// Receipts returns the receipts of the batches that are not yet acknowledged.
+func (f *File) Receipts() (receipts []Receipt, err error) {
+	err = f.transact(func() error {
+		return f.query("SELECT seq, tag FROM receipts", func(row *sqlite.Stmt) error {
+			receipts = append(receipts, Receipt{uint64(row.ColumnInt64(0)), blob(row, 1)})
+			return nil
+		})
+	})
+	return receipts, err
+}
+
+// Queued returns the number and the encoded size of the queued entries.
+func (f *File) Queued() (entries int, bytes int64, err error) {
+	err = f.transact(func() error {
+		return f.query("SELECT sum(entries), sum(length(batch)) FROM queue", func(row *sqlite.Stmt) error {
+			entries, bytes = row.ColumnInt(0), row.ColumnInt64(1)
+			return nil
+		})
+	})
+	return entries, bytes, err
+}

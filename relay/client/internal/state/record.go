@@ -1,0 +1,63 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+
+	"zombiezen.com/go/sqlite"
+
+	"hearth/relay/client/internal/seal"
+	"hearth/relay/protocol"
+)
+
+// Record describes the stream.
+type Record struct {
+	Name     string
+	Device   seal.Device
+	KeyEntry seal.KeyEntry   // of the highest generation seen
+	Cursor   protocol.Cursor // acknowledged
+}
+
+// Load returns the record, if there is one. It fails if the record has another name.
+func (f *File) Load(name string) (r Record, found bool, err error) {
+	err = f.transact(func() error {
+		return f.query("SELECT name, device, key_entry, cursor FROM stream", func(row *sqlite.Stmt) error {
+			if r.Name, found = row.ColumnText(0), true; r.Name != name {
+				return fmt.Errorf("it belongs to the stream %q: use one file per stream", r.Name)
+			}
+			var keyErr, cursorErr error
+			r.KeyEntry, keyErr = seal.ParseKeyEntry(blob(row, 2))
+			r.Cursor, cursorErr = protocol.ParseCursor(row.ColumnText(3))
+			if row.ColumnBytes(1, r.Device[:]) != len(r.Device) || keyErr != nil || cursorErr != nil {
+				return errors.New("the stream record is corrupt")
+			}
+			return nil
+		})
+	})
+	return r, found, err
+}
+
+// Save stores r and deletes the receipts up to its cursor.
+func (f *File) Save(r Record) error {
+	return f.transact(func() error { return f.save(r) })
+}
+
+// Reset stores r and deletes the queue and all receipts.
+func (f *File) Reset(r Record) error {
+	return f.transact(func() error {
+		if err := f.exec("DELETE FROM queue"); err != nil {
+			return err
+		}
+		if err := f.exec("DELETE FROM receipts"); err != nil {
+			return err
+		}
+		return f.save(r)
+	})
+}
+
+func (f *File) save(r Record) error {
+	if err := f.exec("REPLACE INTO stream VALUES (1, ?, ?, ?, ?)", r.Name, r.Device[:], r.KeyEntry[:], r.Cursor.String()); err != nil {
+		return err
+	}
+	return f.exec("DELETE FROM receipts WHERE seq <= ?", r.Cursor.Seq)
+}

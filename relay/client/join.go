@@ -1,0 +1,97 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hearth/relay/client/internal/seal"
+)
+
+// maxLaterKeys is the number of recent key entries on which a passphrase is tried. It limits
+// the Argon2id work that a relay can cause.
+const maxLaterKeys = 8
+
+// join returns the key of the stream on the relay and the cursor of its first key entry.
+func (s *Stream) join(ctx context.Context, known streamKey, create bool) (streamKey, Cursor, error) {
+	first, cursor, err := s.firstKeyEntry(ctx)
+	if errors.Is(err, ErrNotFound) && create {
+		if !known.hasEntry() {
+			if s.options.Passphrase == "" {
+				return streamKey{}, Cursor{}, fmt.Errorf("%w: creating it requires a passphrase", ErrNotFound)
+			}
+			known.key = seal.GenerateKey()
+			known.entry = seal.NewKeyEntry(known.key, s.options.Passphrase, seal.KDF(s.options.KDF), 0)
+		}
+		// Another device may create the stream at the same time. The first entry decides.
+		if err = s.writeKeyEntry(ctx, known.entry, nil); err == nil {
+			first, cursor, err = s.firstKeyEntry(ctx)
+		}
+	}
+	if err != nil {
+		return streamKey{}, Cursor{}, err
+	}
+	k, err := s.unlock(ctx, known, first, cursor)
+	return k, cursor, err
+}
+
+func (s *Stream) firstKeyEntry(ctx context.Context) (first seal.KeyEntry, cursor Cursor, err error) {
+	var e Entry
+	for e, err = range s.remote.entries(ctx, Cursor{}, 1, nil) {
+		if err != nil {
+			return first, cursor, err
+		}
+	}
+	if first, err = seal.ParseKeyEntry(e.Data); err != nil {
+		return first, cursor, fmt.Errorf("%w; another kind of app may use the stream %q", corruptEntry(1, err), s.options.Stream)
+	}
+	return first, e.Cursor, nil
+}
+
+// unlock returns the key in entry. It tries the known key, then the passphrase, and then the
+// passphrase on the newer key entries after the cursor.
+func (s *Stream) unlock(ctx context.Context, known streamKey, entry seal.KeyEntry, after Cursor) (streamKey, error) {
+	if known.key != nil && entry.Locks(known.key) {
+		return newest(known.key, entry, known.entry)
+	}
+	if s.options.Passphrase == "" {
+		return streamKey{}, ErrWrongPassphrase
+	}
+	if key := entry.Unlock(s.options.Passphrase); key != nil {
+		return newest(key, entry)
+	}
+	var later []seal.KeyEntry
+	for e, err := range s.remote.entries(ctx, after, noLimit, nil) {
+		if err != nil {
+			return streamKey{}, err
+		}
+		switch next, err := seal.ParseKeyEntry(e.Data); {
+		case err != nil, !next.SameKey(entry): // Pull reports invalid entries
+		case next == entry:
+			later = nil // entry supersedes them
+		default:
+			later = append(later[max(0, len(later)+1-maxLaterKeys):], next)
+		}
+	}
+	for _, e := range slices.Backward(later) {
+		if ctx.Err() != nil {
+			return streamKey{}, ctx.Err()
+		}
+		if key := e.Unlock(s.options.Passphrase); key != nil {
+			return newest(key, slices.Insert(later, 0, entry)...)
+		}
+	}
+	return streamKey{}, ErrWrongPassphrase
+}
+
+// newest authenticates the entries of key and selects the first of the highest generation.
+func newest(key *seal.Key, entries ...seal.KeyEntry) (k streamKey, err error) {
+	k.key = key
+	for _, e := range entries {
+		if k, err = k.update(e); err != nil {
+			return streamKey{}, fmt.Errorf("%w: key entry: %w", ErrCorrupt, err)
+		}
+	}
+	return k, nil
+}

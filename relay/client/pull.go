@@ -1,0 +1,122 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+
+	"hearth/relay/client/internal/seal"
+	"hearth/relay/protocol"
+)
+
+// Cursor is a position in one history of a stream. Store it as its String, and restore it
+// with [protocol.ParseCursor].
+type Cursor = protocol.Cursor
+
+// Entry is a decrypted item. Positions can have gaps, because key entries are not delivered.
+type Entry struct {
+	Data     []byte // the caller may keep and modify it
+	Epoch    uint32
+	Own      bool   // pushed with this state file
+	Cursor   Cursor // for [Stream.Ack]; Cursor.Seq is the entry's position
+	Previous Cursor // for [Stream.Read], to read this entry again
+}
+
+// Pull iterates from the acknowledged cursor to the head of the stream. It verifies the hash
+// chain and authenticates each entry. An error ends the iteration. Entries are delivered
+// again until they are acknowledged.
+func (s *Stream) Pull(ctx context.Context) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		_, record := s.snapshot()
+		receipts, err := s.state.Receipts()
+		if err == nil {
+			err = s.deliver(s.remote.entries(ctx, record.Cursor, noLimit, receipts), s.skipKeyEntry, yield)
+		}
+		if err != nil {
+			yield(Entry{}, err)
+		}
+	}
+}
+
+// Read is like [Stream.Pull], but reads up to limit positions after any cursor. The zero
+// cursor is the start, and a limit of 0 reads to the head.
+func (s *Stream) Read(ctx context.Context, after Cursor, limit int) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		if limit < 0 {
+			yield(Entry{}, fmt.Errorf("negative limit %d", limit))
+			return
+		}
+		_, record := s.snapshot()
+		entries := s.remote.entries(ctx, cmp.Or(after, start(record.Cursor.Stream)), cmp.Or(limit, noLimit), nil)
+		if err := s.deliver(entries, s.adopt, yield); err != nil {
+			yield(Entry{}, err)
+		}
+	}
+}
+
+// deliver passes key entries to onKey and decrypted items to yield. It expands one item at a
+// time, because a page of compressed items could fill the memory.
+func (s *Stream) deliver(entries iter.Seq2[Entry, error], onKey func(Entry) error, yield func(Entry, error) bool) error {
+	k, record := s.snapshot()
+	for e, err := range entries {
+		switch {
+		case err != nil:
+			return err
+		case e.Epoch > s.options.Epoch:
+			return fmt.Errorf("%w: entry %d has epoch %d, and this app supports %d", ErrNewerEpoch, e.Cursor.Seq, e.Epoch, s.options.Epoch)
+		case seal.IsKeyEntry(e.Data):
+			if err := onKey(e); err != nil {
+				return err
+			}
+			continue
+		}
+		item, device, err := k.key.OpenItem(e.Data, e.Epoch)
+		if err != nil {
+			return corruptEntry(e.Cursor.Seq, err)
+		}
+		if e.Data, e.Own = item, device == record.Device; !yield(e, nil) {
+			break
+		}
+	}
+	return nil
+}
+
+// skipKeyEntry adopts e, and acknowledges it if it is next. The app cannot, and Wait would
+// never block with a key entry at the head.
+func (s *Stream) skipKeyEntry(e Entry) error {
+	if err := s.adopt(e); err != nil {
+		return err
+	}
+	if _, record := s.snapshot(); record.Cursor != e.Previous {
+		return nil
+	}
+	return s.Ack(e.Cursor)
+}
+
+// Ack records durably that the app has applied all entries up to c. It ignores the zero
+// cursor and cursors that are already acknowledged.
+func (s *Stream) Ack(c Cursor) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.record
+	if c != (Cursor{}) && c.Stream != r.Cursor.Stream {
+		return ErrReplaced
+	}
+	if c.Seq <= r.Cursor.Seq {
+		return nil
+	}
+	r.Cursor = c
+	return s.save(r)
+}
+
+// Wait blocks until the head of the stream differs from the acknowledged cursor. The next
+// Pull delivers entries, an error or, after a passphrase change, nothing.
+func (s *Stream) Wait(ctx context.Context) error {
+	for {
+		_, record := s.snapshot()
+		if changed, err := s.remote.poll(ctx, record.Cursor); changed || err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,103 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"net/http"
+
+	"hearth/relay/client/internal/seal"
+	"hearth/relay/client/internal/state"
+	"hearth/relay/protocol"
+)
+
+// MaxItem is the size in bytes of the largest item that [Stream.Push] accepts.
+const MaxItem = 4 << 20
+
+// batchBytes limits the data in a batch of several entries. With its framing, such a batch
+// fits the 1 MiB that proxies commonly allow.
+const batchBytes = 1_000_000
+
+// Push encrypts items and adds them to the queue in one durable transaction. It does not use
+// the network: [Stream.Flush] or [Stream.Sync] sends the queue.
+//
+// Items keep their order. A large Push is sent in several batches, and other devices' entries
+// may fall between them.
+func (s *Stream) Push(items ...[]byte) error {
+	for i, item := range items {
+		if len(item) > MaxItem {
+			return fmt.Errorf("item %d has %d bytes; the limit is %d", i, len(item), MaxItem)
+		}
+	}
+	s.mu.Lock() // Reset must not change the key or identity before the commit
+	defer s.mu.Unlock()
+	if err := s.state.Enqueue(s.batches(items)); err != nil {
+		return err
+	}
+	select {
+	case s.pushed <- struct{}{}:
+	default:
+	}
+	return nil
+}
+
+// batches encrypts items, one batch at a time. The caller must hold s.mu.
+func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
+	return func(yield func(protocol.Batch) bool) {
+		sealer := seal.Sealer{Key: s.key.key, Device: s.record.Device, Epoch: s.options.Epoch, Compress: !s.options.DisableCompression}
+		b := protocol.Batch{Epoch: s.options.Epoch, Stream: &s.record.Cursor.Stream}
+		for _, item := range items {
+			entry := sealer.Seal(item)
+			if b.Entries.Len() > 0 && b.Entries.Bytes()+len(entry) > batchBytes {
+				if !yield(b) {
+					return
+				}
+				b.Entries = protocol.Entries{}
+			}
+			b.Entries = b.Entries.Add(entry)
+		}
+		if b.Entries.Len() > 0 {
+			yield(b)
+		}
+	}
+}
+
+// Flush sends the queue. After an error or a crash, the unconfirmed items remain queued, and
+// the relay stores each exactly once. Do not push them again.
+func (s *Stream) Flush(ctx context.Context) error {
+	if err := s.writing.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer s.writing.Release(1)
+	for {
+		b, found, err := s.state.Oldest()
+		if err != nil || !found {
+			return err
+		}
+		if err := s.send(ctx, b); err != nil {
+			return err
+		}
+	}
+}
+
+// send removes b from the queue by appending it or, if it is too large, by splitting it.
+func (s *Stream) send(ctx context.Context, b state.Batch) error {
+	last, err := s.remote.append(ctx, b.Batch)
+	refusal, refused := errors.AsType[*refusalError](err)
+	switch {
+	case err == nil:
+		return s.state.Confirm(b, last)
+	case errors.Is(err, ErrNewerEpoch) && b.Epoch < s.options.Epoch:
+		return fmt.Errorf("items queued in epoch %d can no longer be sent; reset the stream and push them again: %w", b.Epoch, err)
+	case !refused || refusal.status != http.StatusRequestEntityTooLarge:
+		return err
+	case b.Entries.Len() > 1:
+		return s.state.Split(b)
+	default:
+		return fmt.Errorf("an entry of %d bytes needs a higher size limit on the relay or its proxy: %w", b.Entries.Bytes(), err)
+	}
+}
+
+// Queued returns the number of unconfirmed items and their encrypted size.
+func (s *Stream) Queued() (items int, bytes int64, err error) { return s.state.Queued() }

@@ -1,0 +1,175 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"hearth/internal/certs"
+	"hearth/internal/locate"
+	"hearth/relay/protocol"
+)
+
+const (
+	// maxResponse fits a full page, one more entry of the largest size, and their framing.
+	maxResponse = protocol.MaxPageData + protocol.MaxBody + 1<<20
+
+	// minPoll paces long polls to a relay that ends them early, as it does while stopping.
+	minPoll = time.Second
+)
+
+var (
+	relayID   = regexp.MustCompile(`^[0-9a-f]{64}$`)
+	accessKey = regexp.MustCompile(`^[!-~]{0,1000}$`)
+
+	// DecMode fails only for invalid options.
+	decoder, _ = cbor.DecOptions{MaxArrayElements: protocol.MaxPageEntries}.DecMode()
+)
+
+// remote sends the v1 requests for one stream.
+type remote struct {
+	base      string // URL without a trailing slash
+	stream    protocol.Name
+	accessKey string
+	transport *http.Transport // used directly, so that no redirect is followed
+
+	ctx    context.Context // ends the requests in flight
+	cancel context.CancelFunc
+}
+
+func newRemote(relay Relay, stream string) (*remote, error) {
+	name, err := protocol.ParseName(stream)
+	if err != nil {
+		return nil, err
+	}
+	u, err := url.Parse(cmp.Or(strings.TrimSpace(relay.URL), fmt.Sprint("http://127.0.0.1:", locate.DefaultPort)))
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || strings.ContainsAny(relay.URL, "?#") {
+		// The URL is not quoted, because it may contain a password.
+		return nil, errors.New("invalid relay URL: use http://HOST:PORT or https://HOST:PORT, without a user or query")
+	}
+	addr := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), u.Scheme))
+	r := &remote{
+		stream: name, accessKey: strings.TrimSpace(relay.AccessKey),
+		transport: &http.Transport{DialContext: dialTCP, DisableCompression: true, IdleConnTimeout: protocol.DefaultWait},
+	}
+	switch {
+	case !accessKey.MatchString(r.accessKey):
+		return nil, errors.New("invalid access key: want at most 1,000 printable ASCII characters without spaces")
+	case u.Scheme == "http" && r.accessKey != "" && !locate.IsLoopback(addr):
+		return nil, fmt.Errorf("cannot send an access key to %s unencrypted: use an https URL", u.Host)
+	case relay.ID == "":
+	case u.Scheme != "https" || !relayID.MatchString(relay.ID):
+		return nil, errors.New("a relay ID needs 64 lowercase hexadecimal digits and an https URL")
+	default:
+		r.transport.DialTLSContext, u.Host = dialPinned(addr, relay.ID), certs.IdentityName
+	}
+	r.base = strings.TrimRight(u.String(), "/")
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	return r, nil
+}
+
+func (r *remote) close() {
+	r.cancel()
+	r.transport.CloseIdleConnections()
+}
+
+func (r *remote) entriesPath() string { return "/v1/streams/" + string(r.stream) + "/entries" }
+
+// append writes a batch and returns the position of its last entry.
+func (r *remote) append(ctx context.Context, b protocol.Batch) (uint64, error) {
+	var w protocol.Written
+	if err := r.call(ctx, http.MethodPost, r.entriesPath(), b.Append(nil), &w); err != nil {
+		return 0, err
+	}
+	if w.First == 0 || w.Last-w.First+1 != uint64(b.Entries.Len()) || b.Stream != nil && w.Stream != *b.Stream {
+		return 0, errors.New("invalid response: the relay confirmed a different batch")
+	}
+	return w.Last, nil
+}
+
+// poll sends one long poll and reports whether the stream differs from c.
+func (r *remote) poll(ctx context.Context, c Cursor) (bool, error) {
+	start := time.Now()
+	var heads protocol.Heads
+	if err := r.call(ctx, http.MethodGet, fmt.Sprintf("/v1/wait?watch=%s:%s", r.stream, c), nil, &heads); err != nil {
+		return false, err
+	}
+	if len(heads.Heads) > 0 {
+		return true, nil
+	}
+	return false, r.sleep(ctx, minPoll-time.Since(start))
+}
+
+func (r *remote) sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-r.ctx.Done():
+		return errClosed
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// call sends a request and decodes the response into result.
+func (r *remote) call(ctx context.Context, method, path string, body []byte, result any) error {
+	status, data, err := r.roundTrip(ctx, method, path, body)
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	switch {
+	case r.ctx.Err() != nil:
+		return errClosed
+	case err != nil && ctx.Err() != nil:
+		return ctx.Err()
+	case untrusted:
+		return fmt.Errorf("%w; pair with the relay or trust its CA", err)
+	case err != nil:
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	case status != http.StatusOK:
+		return newRefusal(status, data)
+	case len(data) > maxResponse:
+		return fmt.Errorf("invalid response: more than %d bytes", maxResponse)
+	}
+	if err := decoder.Unmarshal(data, result); err != nil {
+		return fmt.Errorf("invalid response; check that the URL belongs to a relay: %w", err)
+	}
+	return nil
+}
+
+func (r *remote) roundTrip(ctx context.Context, method, path string, body []byte) (int, []byte, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(r.ctx, cancel)()
+	req, err := http.NewRequestWithContext(ctx, method, r.base+path, bytes.NewReader(body))
+	if err != nil {
+		return 0, nil, err
+	}
+	if body != nil {
+		req.Header.Set("Content-Type", protocol.MediaType)
+		// The relay recognizes a repeated batch. This header is not sent, but lets the
+		// transport retry when an idle connection turns out to be closed.
+		req.Header["Idempotency-Key"] = nil
+	}
+	if r.accessKey != "" {
+		req.Header.Set("Authorization", "Bearer "+r.accessKey)
+	}
+	resp, err := r.transport.RoundTrip(req)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer resp.Body.Close()
+	buf := bytes.NewBuffer(make([]byte, 0, min(resp.ContentLength, maxResponse)+bytes.MinRead))
+	_, err = buf.ReadFrom(io.LimitReader(resp.Body, maxResponse+1))
+	return resp.StatusCode, buf.Bytes(), err
+}

@@ -1,0 +1,191 @@
+// Package client reads and writes end-to-end encrypted streams on a relay. Its entries are
+// compatible with the Rust crate efema.
+//
+// An app calls [Open], queues its changes with [Stream.Push] and runs [Stream.Sync], which
+// delivers the entries of all devices in one order. [Pair] obtains access to a relay on
+// another computer.
+package client
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"sync"
+
+	"golang.org/x/sync/semaphore"
+
+	"hearth/relay/client/internal/seal"
+	"hearth/relay/client/internal/state"
+)
+
+// Options configures [Open]. It needs Stream, and Passphrase or Key.
+type Options struct {
+	Relay  Relay
+	Stream string // name
+
+	// State is the path of the file for this stream's cursor and queue. It is created if
+	// needed. If State is empty, both are kept in memory and lost on Close.
+	State string
+
+	// Passphrase is used byte for byte, without trimming or Unicode normalization.
+	Passphrase string
+
+	// Key is the result of [Stream.Key], or its first 32 bytes. It is tried before Passphrase.
+	Key []byte
+
+	// Create creates a missing stream, with a complete Key if given, or else with a new key
+	// and Passphrase. Without Create, Open returns [ErrNotFound].
+	Create bool
+
+	// Epoch is the version of the app's item format. Writing in a higher epoch makes devices
+	// with a lower one stop with [ErrNewerEpoch].
+	Epoch uint32
+
+	// KDF applies to new passphrases. The default is 64 MiB, 3 passes and 4 lanes.
+	KDF KDF
+
+	// DisableCompression keeps an entry's size independent of its content. Set it if an item
+	// can mix secrets with text that an attacker chooses.
+	DisableCompression bool
+
+	// OnRetry, if set, is called by [Stream.Sync] before each backoff, and with nil once it
+	// has caught up again.
+	OnRetry func(error)
+}
+
+// KDF holds the Argon2id parameters that protect a passphrase.
+type KDF struct {
+	MemoryKiB uint32 // 19 MiB to 1 GiB
+	Passes    uint32 // 2 to 16
+	Lanes     uint32 // 1 to 16
+}
+
+// Stream is one device's access to a stream. It is safe for concurrent use, and its methods
+// may be called while iterating.
+type Stream struct {
+	options Options
+	remote  *remote
+	state   *state.File
+	pushed  chan struct{}       // wakes Sync
+	writing *semaphore.Weighted // serializes appends; guards options.Passphrase
+
+	mu     sync.Mutex
+	key    streamKey
+	record state.Record // as stored
+}
+
+// Open opens a stream. It works offline once the state file knows the stream. The caller
+// must close the stream.
+func Open(ctx context.Context, o Options) (*Stream, error) {
+	if o.Passphrase == "" && len(o.Key) == 0 {
+		return nil, errors.New("a passphrase or stream key is required")
+	}
+	o.KDF = cmp.Or(o.KDF, KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4})
+	if err := seal.KDF(o.KDF).Validate(); err != nil {
+		return nil, err
+	}
+	given, err := parseKey(o.Key)
+	if err != nil {
+		return nil, err
+	}
+	s := &Stream{options: o, pushed: make(chan struct{}, 1), writing: semaphore.NewWeighted(1)}
+	if s.remote, err = newRemote(o.Relay, o.Stream); err != nil {
+		return nil, err
+	}
+	if s.state, err = state.Open(o.State); err != nil {
+		s.remote.close()
+		return nil, err
+	}
+	if err := s.load(ctx, given); err != nil {
+		_ = s.Close() // the first error is the cause
+		return nil, err
+	}
+	return s, nil
+}
+
+// load sets the record and the key, from the state file or else from the relay.
+func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
+	var known bool
+	if s.record, known, err = s.state.Load(s.options.Stream); err != nil {
+		return err
+	}
+	if !known {
+		s.record.Name = s.options.Stream
+		rand.Read(s.record.Device[:])
+		k, cursor, err := s.join(ctx, given, s.options.Create)
+		if err != nil {
+			return err
+		}
+		return s.startOver(k, cursor)
+	}
+	k, err := s.unlock(ctx, given, s.record.KeyEntry, s.record.Cursor)
+	switch {
+	case err == nil:
+		return s.setKey(k)
+	case ctx.Err() != nil:
+		return ctx.Err()
+	default: // the stored key entry did not match, and the relay offered no other
+		return ErrWrongPassphrase
+	}
+}
+
+// Reset starts over after [ErrNotFound], [ErrReplaced], [ErrAhead] or [ErrDiverged]. It
+// discards the queue and moves the cursor to the start. The app should then pull, and push
+// whatever the stream lacks. Stop Sync and Pull before calling Reset.
+//
+// Reset recreates a missing stream with the same key and passphrase. A stream with another
+// key must match Options.Passphrase, and changes [Stream.Key]. If Reset fails, the queue
+// and the cursor are unchanged.
+func (s *Stream) Reset(ctx context.Context) error {
+	if err := s.writing.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer s.writing.Release(1)
+	known, _ := s.snapshot()
+	k, cursor, err := s.join(ctx, known, true)
+	if err != nil {
+		return err
+	}
+	if k.generation > 0 {
+		// A restore may have undone a passphrase change. Repeating it is harmless, and
+		// a device that may not write can continue without it.
+		if err := s.writeKeyEntry(ctx, k.entry, &cursor.Stream); errors.Is(err, ErrUnavailable) || ctx.Err() != nil {
+			return cmp.Or(err, ctx.Err())
+		}
+	}
+	return s.startOver(k, cursor)
+}
+
+func (s *Stream) startOver(k streamKey, cursor Cursor) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r := s.record
+	r.KeyEntry, r.Cursor = k.entry, cursor
+	if err := s.state.Reset(r); err != nil {
+		return err
+	}
+	s.key, s.record = k, r
+	return nil
+}
+
+// save stores r. The caller must hold s.mu.
+func (s *Stream) save(r state.Record) error {
+	if err := s.state.Save(r); err != nil {
+		return err
+	}
+	s.record = r
+	return nil
+}
+
+func (s *Stream) snapshot() (streamKey, state.Record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.key, s.record
+}
+
+// Close ends running calls and unlocks the state file. It does not flush the queue.
+func (s *Stream) Close() error {
+	s.remote.close()
+	return s.state.Close()
+}

@@ -1,0 +1,118 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"hearth/relay/protocol"
+)
+
+// The backoff doubles from minBackoff to maxBackoff.
+const (
+	minBackoff = 200 * time.Millisecond
+	maxBackoff = 30 * time.Second
+)
+
+// Sync sends the queue and passes new entries to apply, in groups, until ctx is done. It
+// acknowledges a group when apply returns nil. A crash in between delivers the group again.
+//
+// Sync retries [ErrUnavailable] with exponential backoff, and returns any other error,
+// including that of apply. Run at most one Sync per Stream.
+func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
+	onRetry := s.options.OnRetry
+	if onRetry == nil {
+		onRetry = func(error) {}
+	}
+	backoff, retrying := minBackoff, false
+	for {
+		err := s.Flush(ctx)
+		if !errors.Is(err, ErrUnavailable) {
+			// A device that cannot write still receives what it can read.
+			err = cmp.Or(s.catchUp(ctx, apply), err)
+		}
+		if err == nil {
+			if retrying {
+				retrying = false
+				onRetry(nil)
+			}
+			err = s.idle(ctx)
+		}
+		if err == nil {
+			backoff = minBackoff
+			continue
+		}
+		if !errors.Is(err, ErrUnavailable) {
+			return err
+		}
+		onRetry(err)
+		if err := s.remote.sleep(ctx, retryDelay(backoff, err)); err != nil {
+			return err
+		}
+		backoff, retrying = min(2*backoff, maxBackoff), true
+	}
+}
+
+// retryDelay returns the backoff with jitter, or the relay's requested delay if that is longer.
+func retryDelay(backoff time.Duration, err error) time.Duration {
+	delay := backoff - rand.N(backoff/2) //nolint:gosec // jitter need not be secret
+	if refusal, ok := errors.AsType[*refusalError](err); ok {
+		return max(delay, refusal.retry)
+	}
+	return delay
+}
+
+// catchUp applies and acknowledges entries up to the head or the first error, in groups of
+// about one page.
+func (s *Stream) catchUp(ctx context.Context, apply func([]Entry) error) error {
+	var group []Entry
+	var size int
+	commit := func() error {
+		if len(group) == 0 {
+			return nil
+		}
+		last := group[len(group)-1].Cursor
+		if err := apply(group); err != nil {
+			return err
+		}
+		group, size = nil, 0
+		return s.Ack(last)
+	}
+	for e, err := range s.Pull(ctx) {
+		if err != nil {
+			return cmp.Or(commit(), err)
+		}
+		group, size = append(group, e), size+len(e.Data)
+		if len(group) == protocol.MaxPageEntries || size >= protocol.MaxPageData {
+			if err := commit(); err != nil {
+				return err
+			}
+		}
+	}
+	return commit()
+}
+
+// idle sends one long poll, and flushes the items that are pushed meanwhile. Their arrival
+// ends the poll; canceling it would cost a new connection.
+func (s *Stream) idle(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	_, record := s.snapshot()
+	done := make(chan error, 1)
+	go func() {
+		_, err := s.remote.poll(ctx, record.Cursor)
+		done <- err
+	}()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case <-s.pushed:
+			if err := s.Flush(ctx); err != nil {
+				return err
+			}
+		}
+	}
+}
