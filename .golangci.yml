@@ -207,7 +207,7 @@ linters:
         ui:
           list-mode: lax
           files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
-          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$]
+          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/durable$]
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
         bench:
           list-mode: lax

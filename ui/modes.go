@@ -78,7 +78,6 @@ func (m *modeSwitcher) enter(c console.Console) {
 		return
 	}
 	v := newMainWindow(env, runner, m.window, m.options)
-	v.onEscape = m.closeDialog
 	v.attachDesktop(m.desktop)
 	m.window.SetContent(v.content)
 	m.leave = func() {
@@ -88,12 +87,6 @@ func (m *modeSwitcher) enter(c console.Console) {
 	runner.Go(v.runRefreshLoop)
 }
 
-func (m *modeSwitcher) closeDialog() {
-	if m.connect != nil {
-		m.connect.Close()
-	}
-}
-
 func (m *modeSwitcher) showLink(env *shell.Env, runner *shell.TaskRunner) {
 	l := m.options.Link
 	v := link.NewView(env, l, m.window, m.desktop.values.Login.Value, m.followLink)
@@ -101,7 +94,7 @@ func (m *modeSwitcher) showLink(env *shell.Env, runner *shell.TaskRunner) {
 	m.window.SetContent(v.Content)
 	m.window.Canvas().SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
 		if e.Name == fyne.KeyEscape {
-			m.closeDialog()
+			widgets.CloseTopDialog(m.window.Canvas())
 		}
 	}))
 	show := func(s console.LinkState) {

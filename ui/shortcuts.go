@@ -40,7 +40,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
-		shortcut{"Esc", "Close an information dialog or the open entry", "", nil},
+		shortcut{"Esc", "Cancel a dialog or close the open entry", "", nil},
 		shortcut{"F1 or ?", "Show this list (" + modifierName() + "+F1 while typing)", widgets.HelpKey, v.showHelp},
 	)
 }
@@ -100,23 +100,17 @@ func (v *mainWindow) showHelp() {
 			widgets.NewLabel(s.description, style.ColorMuted),
 		))
 	}
-	v.helpDialog = dialog.NewCustom("Keyboard shortcuts", "Close",
+	d := dialog.NewCustom("Keyboard shortcuts", "Close",
 		widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.Gap, 0, 0), lines),
 		v.window,
 	)
-	v.helpDialog.Show()
+	widgets.ShowDialog(v.window, d)
 }
 
-// escape closes informational dialogs. Confirmation dialogs stay open.
+// escape cancels the top dialog, or else closes the open entry.
 func (v *mainWindow) escape() {
-	v.streams.Escape()
-	v.onEscape()
-	if v.devices != nil {
-		v.devices.Escape()
-		v.addDialog.Close()
-	}
-	if v.helpDialog != nil {
-		v.helpDialog.Hide()
+	if !widgets.CloseTopDialog(v.window.Canvas()) {
+		v.streams.Escape()
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/dialog"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -35,19 +34,17 @@ type mainWindow struct {
 	reloadRequests chan struct{}
 	current        atomic.Int32
 
-	status     console.Overview
-	reachable  bool // status is up to date
-	statusBar  *statusBar
-	onEscape   func()               // closes dialogs that belong to no screen
-	helpDialog *dialog.CustomDialog // nil until first opened
-	sidebar    *sidebar
-	overview   *overview.Screen
-	streams    *streams.Screen
-	refusals   *refusals.Screen
-	network    *network.Screen
-	settings   *settings.Screen
-	backups    *backups.Screen
-	screens    []shell.Screen
+	status    console.Overview
+	reachable bool // status is up to date
+	statusBar *statusBar
+	sidebar   *sidebar
+	overview  *overview.Screen
+	streams   *streams.Screen
+	refusals  *refusals.Screen
+	network   *network.Screen
+	settings  *settings.Screen
+	backups   *backups.Screen
+	screens   []shell.Screen
 
 	// These are nil if the relay has no keys.
 	devices   *devices.Screen
@@ -71,7 +68,6 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 		runner:         a,
 		window:         w,
 		reloadRequests: make(chan struct{}, 1),
-		onEscape:       func() {},
 		streams:        streams.New(env),
 		network:        network.New(env),
 	}

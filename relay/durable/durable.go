@@ -14,6 +14,15 @@ import (
 // old or the new file. The new file is on disk when WriteFile returns. If path is a
 // symbolic link, its target is replaced; a dangling link is an error.
 func WriteFile(path string, data []byte) error {
+	return Replace(path, func(f *os.File) error {
+		_, err := f.Write(data)
+		return err
+	})
+}
+
+// Replace is like [WriteFile], but calls write to fill the new file. If write fails, path
+// is unchanged.
+func Replace(path string, write func(*os.File) error) error {
 	path, err := Resolve(path)
 	if err != nil {
 		return err
@@ -22,8 +31,7 @@ func WriteFile(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(data)
-	if err == nil {
+	if err = write(f); err == nil {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err == nil {

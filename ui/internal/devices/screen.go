@@ -84,9 +84,6 @@ func (v *Screen) NeedsPolling() bool { return true }
 // RefreshTimes does nothing, because polling updates the times.
 func (v *Screen) RefreshTimes() {}
 
-// Escape closes the rename dialog.
-func (v *Screen) Escape() { v.renameDialog.Close() }
-
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	keys, err := v.console.Keys(ctx)

@@ -2,19 +2,16 @@ package shell
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
+	"path/filepath"
 	"strings"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/dialog"
-	"fyne.io/fyne/v2/storage"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/relay/console/render"
+	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -48,38 +45,25 @@ func NewSaveButton(env *Env, target func() SaveTarget, onSaved, onError func(str
 
 func (v *SaveButton) chooseFile() {
 	target := v.target()
-	d := dialog.NewFileSave(func(file fyne.URIWriteCloser, err error) {
-		widgets.Guard(func() {
-			switch {
-			case err != nil:
-				v.onError(format.Sentence("cannot write the file: " + err.Error()))
-			case file != nil: // nil if cancelled
-				v.writeFile(file, target)
-			}
-		})()
-	}, widgets.WindowOf(v.Button))
-	d.SetFileName(target.Name)
-	d.Show()
-	d.Resize(widgets.DialogSize(v.Button)) // works only after Show
+	widgets.FileDialog{Title: "Save entry", Path: target.Name}.Save(widgets.WindowOf(v.Button), func(path string) {
+		v.writeFile(path, target)
+	})
 }
 
-// writeFile writes the entry to file and deletes the file on failure.
-func (v *SaveButton) writeFile(file fyne.URIWriteCloser, target SaveTarget) {
+// writeFile writes the entry to path, which is unchanged on failure.
+func (v *SaveButton) writeFile(path string, target SaveTarget) {
 	v.Disable() // one at a time
-	name := file.URI().Name()
+	name := filepath.Base(path)
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		data, err := v.env.Console.EntryData(ctx, target.Ref, target.Position)
 		if err == nil {
-			_, err = io.Writer(file).Write(data)
-		}
-		if err = errors.Join(err, file.Close()); err != nil {
-			return nil, errors.Join(err, storage.Delete(file.URI()))
+			err = durable.WriteFile(path, data)
 		}
 		return func() {
 			v.Enable()
 			v.onError("")
 			v.onSaved(fmt.Sprintf("Saved as %s, %s.", name, format.Plural(len(data), "byte", "bytes")))
-		}, nil
+		}, err
 	}, func(err error) {
 		v.Enable()
 		v.onError(format.Sentence("cannot save the entry: " + err.Error()))

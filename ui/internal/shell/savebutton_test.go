@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/storage"
 
 	"hearth/relay/console"
 	"hearth/relay/console/render"
@@ -30,7 +29,7 @@ func (c oneEntry) EntryData(_ context.Context, _ console.StreamRef, position uin
 	return []byte(c.data), nil
 }
 
-// An entry is written in full, and a failed save leaves no file.
+// An entry is written in full, and a failed save keeps the existing file.
 func TestWriteFile(t *testing.T) {
 	uitest.UseApp()
 	whole := strings.Repeat("0123456789", 20_000)
@@ -45,24 +44,16 @@ func TestWriteFile(t *testing.T) {
 	status.Resize(fyne.NewSize(400, 100))
 	button := NewSaveButton(&Env{Console: oneEntry{data: whole}, RunAsync: runNow}, nil, status.Set, status.Set)
 	path := filepath.Join(t.TempDir(), FileName("notes", 1, render.KindText))
-	file, err := storage.Writer(storage.NewFileURI(path))
-	if err != nil {
-		t.Fatal(err)
-	}
-	button.writeFile(file, SaveTarget{Position: 1})
+	button.writeFile(path, SaveTarget{Position: 1})
 	uitest.WantText(t, status, "Saved as notes-1.txt, 200,000 bytes.")
 	if got, err := os.ReadFile(path); err != nil || string(got) != whole {
 		t.Errorf("saved %d bytes, %v; want the complete entry", len(got), err)
 	}
 
-	file, err = storage.Writer(storage.NewFileURI(path))
-	if err != nil {
-		t.Fatal(err)
-	}
-	button.writeFile(file, SaveTarget{Position: 2}) // beyond the head
+	button.writeFile(path, SaveTarget{Position: 2}) // beyond the head
 	uitest.WantText(t, status, "Cannot save")
-	if _, err := os.Stat(path); !os.IsNotExist(err) {
-		t.Errorf("partial file was not removed: %v", err)
+	if got, err := os.ReadFile(path); string(got) != whole {
+		t.Errorf("a failed save left %d bytes, %v", len(got), err)
 	}
 }
 

@@ -10,13 +10,35 @@ import (
 	"hearth/ui/internal/style"
 )
 
+// escapeActions maps the overlay of each open dialog to its response to Esc. UI thread only.
+var escapeActions = map[fyne.CanvasObject]func(){}
+
+// ShowDialog shows a new dialog that Esc cancels.
+func ShowDialog(w fyne.Window, d dialog.Dialog) { showDialog(w, d, d.Hide) }
+
+func showDialog(w fyne.Window, d dialog.Dialog, onEscape func()) {
+	d.Show()
+	overlay := w.Canvas().Overlays().Top()
+	escapeActions[overlay] = onEscape
+	d.SetOnClosed(Guard(func() { delete(escapeActions, overlay) }))
+}
+
+// CloseTopDialog handles Esc. It reports whether a dialog received the key.
+func CloseTopDialog(c fyne.Canvas) bool {
+	onEscape, ok := escapeActions[c.Overlays().Top()]
+	if ok {
+		onEscape()
+	}
+	return ok
+}
+
 // Confirm asks the user to confirm a risky action. The dialog has a red button
 // labelled action and a Cancel button.
 func Confirm(w fyne.Window, title, text, action string, onAnswer func(yes bool)) {
 	d := dialog.NewCustomConfirm(title, action, "Cancel", NewParagraph(text, theme.ColorNameForeground), GuardArg(onAnswer), w)
 	d.SetConfirmImportance(widget.DangerImportance)
 	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
-	d.Show()
+	ShowDialog(w, d)
 }
 
 // WindowOf returns the window that contains o.
@@ -41,5 +63,5 @@ func DialogSize(o fyne.CanvasObject) fyne.Size {
 func ShowError(w fyne.Window, title string, err error) {
 	d := dialog.NewCustom(title, "Close", NewParagraph(format.Error(err), theme.ColorNameForeground), w)
 	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
-	d.Show()
+	ShowDialog(w, d)
 }

@@ -26,6 +26,7 @@ func ForwardRune(o fyne.CanvasObject, r rune) {
 // Entry is a text field that forwards the window's shortcuts.
 type Entry struct {
 	widget.Entry
+	OnLeave func() // called when the field loses the focus; may be nil
 }
 
 // NewEntry returns an empty text field.
@@ -33,6 +34,14 @@ func NewEntry() *Entry {
 	e := &Entry{}
 	e.ExtendBaseWidget(e)
 	return e
+}
+
+// FocusLost implements fyne.Focusable.
+func (e *Entry) FocusLost() {
+	e.Entry.FocusLost()
+	if e.OnLeave != nil {
+		Guard(e.OnLeave)()
+	}
 }
 
 // TypedShortcut implements fyne.Shortcutable.

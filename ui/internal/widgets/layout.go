@@ -1,6 +1,8 @@
 package widgets
 
 import (
+	"cmp"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/layout"
@@ -129,7 +131,9 @@ func (w MaxWidth) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 
 // MasterDetail lays out a list next to a detail pane. The pane gets a fixed share of the
 // width, but at least enough for a hex dump line.
-type MasterDetail struct{}
+type MasterDetail struct {
+	Share float32 // of the pane; 0 means detailShare
+}
 
 const (
 	detailShare    = 0.42
@@ -143,8 +147,8 @@ func (MasterDetail) MinSize(objects []fyne.CanvasObject) fyne.Size {
 }
 
 // Layout implements fyne.Layout.
-func (MasterDetail) Layout(objects []fyne.CanvasObject, size fyne.Size) {
-	detail := max(minDetailWidth, objects[1].MinSize().Width, (size.Width-style.Gap)*detailShare)
+func (l MasterDetail) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	detail := max(minDetailWidth, objects[1].MinSize().Width, (size.Width-style.Gap)*cmp.Or(l.Share, detailShare))
 	list := max(0, size.Width-style.Gap-detail)
 	objects[0].Resize(fyne.NewSize(list, size.Height))
 	objects[1].Move(fyne.NewPos(list+style.Gap, 0))

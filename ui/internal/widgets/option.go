@@ -2,8 +2,6 @@ package widgets
 
 import (
 	"slices"
-
-	"fyne.io/fyne/v2/widget"
 )
 
 // Option is a value and its label in a drop-down list.
@@ -30,6 +28,6 @@ func OptionName[T comparable](list []Option[T], value T, fallback string) string
 }
 
 // SelectedValue returns the value selected in s, or the first one.
-func SelectedValue[T comparable](list []Option[T], s *widget.Select) T {
+func SelectedValue[T comparable](list []Option[T], s interface{ SelectedIndex() int }) T {
 	return list[max(0, s.SelectedIndex())].Value
 }

@@ -12,6 +12,8 @@ import (
 
 // PagedDialog is a modal dialog that shows one page at a time and fits its height to it.
 type PagedDialog struct {
+	Locked bool // ignore Esc
+
 	window  fyne.Window
 	title   string
 	width   float32
@@ -34,7 +36,11 @@ func (d *PagedDialog) Open() bool {
 	d.window.Canvas().Unfocus() // so that Esc reaches the window
 	d.slot = container.NewStack(layout.NewSpacer())
 	d.dialog = dialog.NewCustomWithoutButtons(d.title, d.slot, d.window)
-	d.dialog.Show()
+	showDialog(d.window, d.dialog, func() {
+		if !d.Locked {
+			d.Close()
+		}
+	})
 	return true
 }
 

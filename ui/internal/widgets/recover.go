@@ -79,7 +79,7 @@ func showPanic(err error) {
 	d.SetOnClosed(func() { openErrorWindow = nil })
 	d.Resize(fyne.NewSize(440, 0)) // fits each message on two lines
 	openErrorWindow = w
-	if err := RecoverPanic(d.Show); err != nil {
+	if err := RecoverPanic(func() { ShowDialog(w, d) }); err != nil {
 		openErrorWindow = nil
 	}
 }

@@ -39,7 +39,14 @@ type RowModel interface {
 
 // NewRowList returns a list whose rows have the given columns and height.
 func NewRowList(c *Columns, height float32, rows RowModel) *RowList {
-	l := &RowList{rows: rows, Height: height}
+	l := &RowList{}
+	l.configure(c, height, rows)
+	l.ExtendBaseWidget(l)
+	return l
+}
+
+func (l *RowList) configure(c *Columns, height float32, rows RowModel) {
+	l.rows, l.Height = rows, height
 	l.Length = func() int { return min(rows.Count(), MaxRows) }
 	l.CreateItem = func() fyne.CanvasObject { return NewRow(c, height) }
 	l.UpdateItem = func(i widget.ListItemID, o fyne.CanvasObject) {
@@ -57,8 +64,6 @@ func NewRowList(c *Columns, height float32, rows RowModel) *RowList {
 		l.UnselectAll() // Fyne selects by index, which would not follow the data
 		l.selectRow(i)
 	})
-	l.ExtendBaseWidget(l)
-	return l
 }
 
 // Resize resizes the list and calls Resized.

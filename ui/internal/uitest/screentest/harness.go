@@ -62,6 +62,7 @@ func New(t testing.TB) *Harness {
 	}
 	h.SetAutomations(r.Automations())
 	widgets.SetErrorWindow(h.Frame)
+	h.OnEscape(func() {})
 	return h
 }
 
@@ -106,10 +107,10 @@ func Open[V shell.Screen](h *Harness, view V) *Fixture[V] {
 	return &Fixture[V]{Harness: h, View: view}
 }
 
-// OnEscape calls f when Esc reaches the window.
+// OnEscape calls f when Esc reaches the window and cancels no dialog.
 func (h *Harness) OnEscape(f func()) {
 	h.Canvas.SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
-		if e.Name == fyne.KeyEscape {
+		if e.Name == fyne.KeyEscape && !widgets.CloseTopDialog(h.Canvas) {
 			f()
 		}
 	}))

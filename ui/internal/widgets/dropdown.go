@@ -1,0 +1,96 @@
+package widgets
+
+import (
+	"image/color"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+)
+
+// DropDown is a drop-down list with a border and a focus ring. Fyne's Select shows focus
+// with a gray fill, which looks disabled.
+type DropDown struct {
+	widget.Select
+	focused bool
+}
+
+// NewDropDown returns a drop-down list with a guarded callback.
+func NewDropDown(options []string, onChange func(string)) *DropDown {
+	d := &DropDown{}
+	d.Options = options
+	d.OnChanged = GuardArg(onChange)
+	d.ExtendBaseWidget(d)
+	return d
+}
+
+// FocusGained implements fyne.Focusable.
+func (d *DropDown) FocusGained() { d.focused = true; d.Refresh() }
+
+// FocusLost implements fyne.Focusable.
+func (d *DropDown) FocusLost() { d.focused = false; d.Refresh() }
+
+// Tapped opens the list.
+func (d *DropDown) Tapped(*fyne.PointEvent) {
+	if d.Disabled() {
+		return
+	}
+	var items []*fyne.MenuItem
+	for _, option := range d.Options {
+		item := NewMenuItem(option, func() { d.SetSelected(option) })
+		item.Checked = option == d.Selected
+		items = append(items, item)
+	}
+	WindowOf(d).Canvas().Focus(d)
+	ShowMenu(d, items...)
+}
+
+// TypedKey implements fyne.Focusable.
+func (d *DropDown) TypedKey(e *fyne.KeyEvent) {
+	switch e.Name {
+	case fyne.KeySpace, fyne.KeyUp, fyne.KeyDown:
+		d.Tapped(nil)
+	case fyne.KeyLeft, fyne.KeyRight:
+		d.Select.TypedKey(e)
+	default:
+		ForwardKey(d, e)
+	}
+}
+
+// CreateRenderer implements fyne.Widget.
+func (d *DropDown) CreateRenderer() fyne.WidgetRenderer {
+	r := &dropDownRenderer{WidgetRenderer: d.Select.CreateRenderer(), list: d, border: canvas.NewRectangle(color.Transparent)}
+	r.objects = append(slices.Clone(r.WidgetRenderer.Objects()), r.border)
+	r.paintBorder()
+	return guardRenderer(r)
+}
+
+type dropDownRenderer struct {
+	fyne.WidgetRenderer
+	list    *DropDown
+	border  *canvas.Rectangle
+	objects []fyne.CanvasObject
+}
+
+func (r *dropDownRenderer) Objects() []fyne.CanvasObject { return r.objects }
+
+func (r *dropDownRenderer) Layout(size fyne.Size) {
+	r.WidgetRenderer.Layout(size)
+	r.border.Resize(size)
+}
+
+func (r *dropDownRenderer) Refresh() {
+	r.WidgetRenderer.Refresh()
+	r.paintBorder()
+}
+
+func (r *dropDownRenderer) paintBorder() {
+	r.border.StrokeColor, r.border.StrokeWidth = theme.Color(theme.ColorNameInputBorder), 1
+	if r.list.focused {
+		r.border.StrokeColor, r.border.StrokeWidth = theme.Color(theme.ColorNamePrimary), 2
+	}
+	r.border.CornerRadius = theme.Size(theme.SizeNameInputRadius)
+	r.border.Refresh()
+}

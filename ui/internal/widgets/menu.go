@@ -1,0 +1,95 @@
+package widgets
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
+)
+
+// maxMenuHeight fits about ten items. Longer menus scroll.
+const maxMenuHeight = 320
+
+// menu is an open pop-up menu. Fyne's has no border, so it blends into a card.
+type menu struct {
+	widget.BaseWidget
+	items  []*Clickable
+	active int // -1 for none
+	scroll *container.Scroll
+	popup  *widget.PopUp
+}
+
+// ShowMenu opens a menu below anchor. A checked item is highlighted first.
+func ShowMenu(anchor fyne.CanvasObject, items ...*fyne.MenuItem) {
+	c := WindowOf(anchor).Canvas()
+	list := VBox(0)
+	m := &menu{active: -1, scroll: container.NewVScroll(list)}
+	m.ExtendBaseWidget(m)
+	for i, item := range items {
+		label := NewLabel(item.Label, theme.ColorNameForeground)
+		m.items = append(m.items, NewClickable(Padded(label, style.SmallGap, 6), func() {
+			m.popup.Hide()
+			item.Action()
+		}))
+		list.Objects = append(list.Objects, m.items[i])
+		if item.Checked {
+			m.active = i
+		}
+	}
+	m.scroll.SetMinSize(fyne.NewSize(0, min(list.MinSize().Height, maxMenuHeight)))
+	m.popup = widget.NewPopUp(m, c)
+	size := m.MinSize().Max(anchor.Size())
+	at := fyne.CurrentApp().Driver().AbsolutePositionForObject(anchor).AddXY(0, anchor.Size().Height+2)
+	limit := c.Size().Subtract(size).SubtractWidthHeight(style.SmallGap, style.SmallGap)
+	m.popup.Resize(size)
+	m.popup.ShowAtPosition(fyne.NewPos(max(1, min(at.X, limit.Width)), max(1, min(at.Y, limit.Height))))
+	m.activate(m.active)
+	c.Focus(m)
+}
+
+// activate highlights item i, if it exists, and scrolls to it.
+func (m *menu) activate(i int) {
+	if i < 0 || i >= len(m.items) {
+		return
+	}
+	m.active = i
+	for j, item := range m.items {
+		item.SetSelected(i == j)
+	}
+	top := m.items[i].Position().Y
+	bottom := top + m.items[i].Size().Height
+	m.scroll.ScrollToOffset(fyne.NewPos(0, min(top, max(m.scroll.Offset.Y, bottom-m.scroll.Size().Height))))
+}
+
+// TypedKey implements fyne.Focusable.
+func (m *menu) TypedKey(e *fyne.KeyEvent) {
+	switch e.Name {
+	case fyne.KeyDown:
+		m.activate(m.active + 1)
+	case fyne.KeyUp:
+		m.activate(m.active - 1)
+	case fyne.KeySpace, fyne.KeyReturn, fyne.KeyEnter:
+		if m.active >= 0 {
+			m.items[m.active].onTap()
+		}
+	case fyne.KeyEscape, fyne.KeyTab:
+		m.popup.Hide()
+	}
+}
+
+func (*menu) AcceptsTab() bool { return true }
+func (*menu) TypedRune(rune)   {}
+func (*menu) FocusGained()     {}
+func (*menu) FocusLost()       {}
+
+// CreateRenderer implements fyne.Widget.
+func (m *menu) CreateRenderer() fyne.WidgetRenderer {
+	return widget.NewSimpleRenderer(MenuFrame(m.scroll))
+}
+
+// MenuFrame draws the border of a pop-up around content.
+func MenuFrame(content fyne.CanvasObject) *Panel {
+	return NewPanel(style.ColorNone, theme.ColorNameInputBorder, style.CornerRadius, Padded(content, 4, 4))
+}
