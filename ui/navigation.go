@@ -1,6 +1,11 @@
 package ui
 
-import "hearth/ui/internal/shell"
+import (
+	"cmp"
+
+	"hearth/ui/internal/settings"
+	"hearth/ui/internal/shell"
+)
 
 // navigate opens the destination of a link.
 func (v *mainWindow) navigate(l shell.Link) {
@@ -27,9 +32,10 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.settings)
 	case shell.ToBackups:
 		v.showScreen(v.backups)
+		v.settings.ShowTab(cmp.Or(l.Tab, settings.GeneralTab))
 	case shell.ToLog:
 		v.showScreen(v.settings)
-		v.settings.ShowLog()
+		v.settings.ShowTab(settings.LogTab)
 	case shell.ToFolder:
 		v.showScreen(v.settings) // an error is shown there
 		v.settings.OpenFolder()

@@ -62,6 +62,9 @@ type Values struct {
 	Share  Value[bool]   // accept network clients with a key over TLS
 	Folder Value[string] // the data folder
 
+	// RequireKeys reports that every client needs a key, even if Open is set.
+	RequireKeys bool
+
 	// Interfaces lists the interfaces to announce on; a leading "!" excludes one. Empty
 	// means every interface on a shared network.
 	Interfaces Value[[]string]

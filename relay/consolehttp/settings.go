@@ -21,6 +21,8 @@ type Values struct {
 	Theme      Value[console.Theme] `json:"theme"`
 	LogLevel   Value[slog.Level]    `json:"log_level"`
 
+	RequireKeys bool `json:"require_keys,omitzero"`
+
 	Untold Value[[]console.Happening] `json:"untold"`
 
 	BackupFolder    Value[string]        `json:"backup_folder"`
@@ -45,7 +47,7 @@ func ValuesOf(v console.Values) Values {
 		Name: Value[string](v.Name), Port: Value[int](v.Port), Open: Value[bool](v.Open), Folder: Value[string](v.Folder),
 		Interfaces: Value[[]string](v.Interfaces), Advertise: Value[[]string](v.Advertise),
 		Login: Value[bool](v.Login), Tray: Value[bool](v.Tray), Theme: Value[console.Theme](v.Theme),
-		Share:        Value[bool](v.Share),
+		Share: Value[bool](v.Share), RequireKeys: v.RequireKeys,
 		LogLevel:     Value[slog.Level](v.LogLevel),
 		Untold:       Value[[]console.Happening](v.Untold),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
@@ -58,7 +60,7 @@ func ValuesOf(v console.Values) Values {
 func (v Values) Console() console.Values {
 	return console.Values{
 		Name: console.Value[string](v.Name), Port: console.Value[int](v.Port), Open: console.Value[bool](v.Open),
-		Share:      console.Value[bool](v.Share),
+		Share: console.Value[bool](v.Share), RequireKeys: v.RequireKeys,
 		Folder:     console.Value[string](v.Folder),
 		Untold:     console.Value[[]console.Happening](v.Untold),
 		Interfaces: console.Value[[]string](v.Interfaces), Advertise: console.Value[[]string](v.Advertise),

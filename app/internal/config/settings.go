@@ -94,6 +94,8 @@ func (s Settings) Values() console.Values {
 		Share:  resolve(s.share, s.Saved.Share, false),
 		Folder: s.Folder,
 
+		RequireKeys: s.RequireKeys(),
+
 		Interfaces: resolve(s.interfaces, s.Saved.Interfaces, nil),
 		Advertise:  resolve(s.advertise, s.Saved.Advertise, nil),
 		Untold:     resolve(Override[[]console.Happening]{}, s.Saved.MutedEvents, nil),

@@ -70,15 +70,13 @@ func Access(a console.Access) string {
 	return "read and write"
 }
 
-// OriginNote describes the origin of a value. It is empty for a default.
+// OriginNote explains why a setting is fixed. It is empty for other settings.
 func OriginNote(o console.Origin) string {
 	switch o {
 	case console.OriginFlag:
 		return "Set on the command line. It cannot be changed here."
 	case console.OriginEnvironment:
 		return "Set by an environment variable. It cannot be changed here."
-	case console.OriginFile:
-		return "Saved in settings.json."
 	default:
 		return ""
 	}

@@ -17,15 +17,13 @@ import (
 
 // desktopSettings edits autostart, the tray, the theme and the log level.
 type desktopSettings struct {
-	login, tray              *widget.Check
-	trayHint                 *widgets.Paragraph
-	theme, level             *widget.Select
-	levelFrame               fyne.CanvasObject
-	levelFixed               *widgets.Label
-	loginOrigin, trayOrigin  *widgets.Paragraph
-	themeOrigin, levelOrigin *widgets.Paragraph
-	status                   *widgets.Paragraph
-	content                  fyne.CanvasObject
+	login, tray  *widget.Check
+	trayHint     *widgets.Paragraph
+	theme, level *widgets.DropDown
+	levelFixed   *widgets.Label
+	levelOrigin  *widgets.Paragraph
+
+	loginRow, trayRow, themeRow, levelRow fyne.CanvasObject
 
 	isService bool // the relay outlives the window
 	onChange  func(console.DesktopChange)
@@ -44,16 +42,12 @@ var (
 	}
 )
 
-func newDesktopSettings(isService bool, onChange func(console.DesktopChange), showLog func()) *desktopSettings {
+func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *desktopSettings {
 	v := &desktopSettings{
 		isService:   isService,
 		onChange:    onChange,
 		trayHint:    widgets.NewParagraph("", style.ColorMuted),
-		status:      widgets.NewParagraph("", theme.ColorNameForeground),
 		levelFixed:  widgets.NewLabel("", theme.ColorNameForeground),
-		loginOrigin: widgets.SmallPrint(""),
-		trayOrigin:  widgets.SmallPrint(""),
-		themeOrigin: widgets.SmallPrint(""),
 		levelOrigin: widgets.SmallPrint(""),
 	}
 	v.login = widgets.NewCheck("Start Hearth when I log in", func(on bool) { v.change(console.DesktopChange{Login: &on}) })
@@ -62,37 +56,28 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange), sh
 		trayLabel, trayNote = "Keep the tray icon", "The relay keeps running"
 	}
 	v.tray = widgets.NewCheck(trayLabel, func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
-	v.theme = widgets.NewSelect(widgets.OptionNames(themeOptions), func(string) {
+	v.theme = widgets.NewDropDown(widgets.OptionNames(themeOptions), func(string) {
 		if i := v.theme.SelectedIndex(); i >= 0 {
 			v.change(console.DesktopChange{Theme: &themeOptions[i].Value})
 		}
 	})
-	v.level = widgets.NewSelect(widgets.OptionNames(levelOptions), func(string) {
+	v.level = widgets.NewDropDown(widgets.OptionNames(levelOptions), func(string) {
 		if i := v.level.SelectedIndex(); i >= 0 {
 			v.change(console.DesktopChange{LogLevel: &levelOptions[i].Value})
 		}
 	})
-	v.levelFrame = widgets.Outlined(v.level)
-	log := widgets.NewIconButton("View log", theme.ListIcon(), showLog)
-	v.content = widgets.VBox(0,
-		shell.FormRow("Startup", "Starts in the tray if available", widgets.HBoxLeft(v.login), v.loginOrigin),
-		widget.NewSeparator(),
-		shell.FormRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint, v.trayOrigin),
-		widget.NewSeparator(),
-		shell.FormRow("Theme", "Light or dark colors", container.NewBorder(nil, nil, widgets.FixedWidth(204, widgets.Outlined(v.theme)), nil), v.themeOrigin),
-		widget.NewSeparator(),
-		shell.FormRow("Log level", "How much detail to record", container.NewBorder(nil, nil,
-			widgets.FixedWidth(204, container.NewStack(v.levelFrame, v.levelFixed)), container.NewVBox(log)), v.levelOrigin),
-		widget.NewSeparator(),
-		widgets.Padded(widgets.VBox(5, widgets.Caption("These settings take effect immediately."), v.status), style.Gap, 10),
-	)
+	const listWidth = 204
+	v.loginRow = shell.FormRow("Startup", "Starts in the tray if available", widgets.HBoxLeft(v.login))
+	v.trayRow = shell.FormRow("When the window closes", trayNote, widgets.HBoxLeft(v.tray), v.trayHint)
+	v.themeRow = shell.FormRow("Theme", "Light or dark colors", widgets.HBoxLeft(widgets.FixedWidth(listWidth, v.theme)))
+	v.levelRow = shell.FormRow("Log level", "How much detail to record",
+		widgets.HBoxLeft(widgets.FixedWidth(listWidth, container.NewStack(v.level, v.levelFixed))), v.levelOrigin)
 	v.updateTrayHint(false)
 	return v
 }
 
 func (v *desktopSettings) change(c console.DesktopChange) {
 	if !v.updating {
-		v.status.Set("")
 		v.onChange(c)
 	}
 }
@@ -106,17 +91,7 @@ func (v *desktopSettings) show(d console.Desktop) {
 	v.level.SetSelected(widgets.OptionName(levelOptions, d.LogLevel.Value, ""))
 	v.levelFixed.Set(widgets.OptionName(levelOptions, d.LogLevel.Value, d.LogLevel.Value.String()))
 	v.levelFixed.Hidden = !d.LogLevel.Fixed()
-	if d.LogLevel.Fixed() {
-		v.levelFrame.Hide()
-	} else {
-		v.levelFrame.Show()
-	}
-	v.loginOrigin.SetOrHide("")
-	if d.Login.Value {
-		v.loginOrigin.SetOrHide("Added to the desktop's startup applications.")
-	}
-	v.trayOrigin.SetOrHide(format.OriginNote(d.Tray.Origin))
-	v.themeOrigin.SetOrHide(format.OriginNote(d.Theme.Origin))
+	v.level.Hidden = d.LogLevel.Fixed()
 	v.levelOrigin.SetOrHide(format.OriginNote(d.LogLevel.Origin))
 }
 

@@ -41,7 +41,7 @@ func TestDesktopSettings(t *testing.T) {
 	}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
-	uitest.WantText(t, v.desktop.content, s.Reply, "startup applications", "Saved in settings.json.")
+	uitest.WantText(t, v.body, s.Reply)
 	if applied != 4 {
 		t.Errorf("got %d change callbacks, want 4", applied)
 	}
@@ -52,7 +52,7 @@ func TestDesktopSettings(t *testing.T) {
 	if !v.desktop.login.Checked {
 		t.Error("a rejected change was not reverted")
 	}
-	uitest.WantText(t, v.desktop.content, "The folder is read-only.")
+	uitest.WantText(t, v.body, "The folder is read-only.")
 }
 
 // A log level from a flag is read-only.
@@ -60,8 +60,9 @@ func TestFixedLevel(t *testing.T) {
 	values := screentest.DefaultSettings
 	values.LogLevel = console.Value[slog.Level]{Value: slog.LevelDebug + 1, Origin: console.OriginFlag}
 	_, v := openSettings(t, values)
-	uitest.WantText(t, v.desktop.content, "DEBUG+1", "Set on the command line")
-	if v.desktop.levelFrame.Visible() {
+	v.ShowTab(AdvancedTab)
+	uitest.WantText(t, v.body, "DEBUG+1", "Set on the command line")
+	if v.desktop.level.Visible() {
 		t.Error("a fixed level can be changed")
 	}
 }

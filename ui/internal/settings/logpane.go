@@ -25,7 +25,6 @@ type logPane struct {
 	summary  *widgets.Label
 	fullText *widget.Label
 	detail   *fyne.Container
-	back     *widget.Button
 	split    *container.Split
 	content  fyne.CanvasObject
 }
@@ -39,29 +38,22 @@ var logColumns = &widgets.Columns{MinFlexWidth: 200, List: []widgets.Column{
 	{Title: "Message", Color: theme.ColorNameForeground},
 }}
 
-func newLogPane(env *shell.Env, back func()) *logPane {
+func newLogPane(env *shell.Env) *logPane {
 	v := &logPane{env: env, summary: widgets.NewLabel("", style.ColorMuted), fullText: widget.NewLabel("")}
 	v.fullText.Wrapping = fyne.TextWrapWord
 	v.fullText.Selectable = true
 	v.fullText.TextStyle.Monospace = true
 	v.list = widgets.NewRowList(logColumns, style.RowHeight, v)
-	v.back = widgets.NewIconButton("Settings", theme.NavigateBackIcon(), back)
 	copyBtn := widgets.NewCopyButton("Copy all", v.text)
 	v.detail = widgets.Padded(container.NewVScroll(v.fullText), style.SmallGap, 0)
 	v.detail.Hide()
 	v.split = container.NewVSplit(v.list.WithHeader(widgets.NewHeader(logColumns)), v.detail)
 	v.split.Offset = 0.6
 	v.content = widgets.HeaderBody(
-		widgets.HBoxGrow(12, 1, v.back, v.summary, copyBtn.Button),
+		widgets.HBoxGrow(12, 0, v.summary, copyBtn.Button),
 		widgets.NewContainer(widgets.TopMargin(12), widgets.Card(v.split)),
 	)
 	return v
-}
-
-func (v *logPane) focus() {
-	if c := fyne.CurrentApp().Driver().CanvasForObject(v.list); c != nil {
-		c.Focus(v.back)
-	}
 }
 
 // show displays lines, which are sorted oldest first.

@@ -21,7 +21,7 @@ func TestLogPane(t *testing.T) {
 		{Number: 7, Time: at, Level: slog.LevelInfo, Text: "listening"},
 		{Number: 8, Time: at, Level: slog.LevelWarn, Text: "slow disk"},
 	}
-	test.Tap(uitest.FindButton(t, v.body, "View log"))
+	uitest.TapText(t, v.body, LogTab)
 	s.Reload()
 	uitest.WantText(t, v.body, "Last 2 lines", "03:04:05", "warning", "slow disk", "info", "listening")
 	v.log.list.Select(0)
@@ -42,6 +42,4 @@ func TestLogPane(t *testing.T) {
 	if got := v.log.SelectedRow(); got != -1 {
 		t.Errorf("selected row = %d, want -1", got)
 	}
-	test.Tap(uitest.FindButton(t, v.body, "Settings"))
-	uitest.WantText(t, v.body, "Relay", "Desktop")
 }

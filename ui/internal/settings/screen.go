@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"path/filepath"
 	"reflect"
-	"strconv"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -16,91 +15,97 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-// Screen edits the settings. Text fields take effect on Save. Checkboxes and desktop
-// options take effect immediately.
+// Screen edits the settings in tabs. Every change is saved at once.
 type Screen struct {
-	env    *shell.Env
-	values console.Values // currently in effect
-	loaded bool
+	env     *shell.Env
+	values  console.Values // currently in effect
+	loaded  bool
+	pending []pendingChange
 
-	name, port   *shell.TextSetting
-	interfaces   *shell.TextSetting
-	advertise    *shell.TextSetting
-	runDays      *shell.TextSetting // retention of finished runs
-	maxRuns      *shell.TextSetting
+	name, port   *textField
+	interfaces   *textField
+	advertise    *textField
+	runDays      *textField // retention of finished runs
+	maxRuns      *textField
 	share, open  *shell.AccessSwitch
 	folder       *widget.Label
-	save         *widget.Button
-	status       *widgets.Paragraph
 	systemEvents *systemEventSettings
 	desktop      *desktopSettings
 	log          *logPane
-	form         fyne.CanvasObject
-	body         *fyne.Container
+
+	added         []Tab
+	titles        []string
+	tabs          []*widgets.Tab
+	tabBar, pages *fyne.Container
+	status        *widgets.Paragraph
+	body          *fyne.Container
 
 	HasTray func() bool // reports whether the desktop has a tray
 }
 
 // New returns the Settings screen. Set isService if the relay outlives the window.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Screen {
-	v := &Screen{env: env, HasTray: func() bool { return false }}
-	v.name, v.port = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
-	v.interfaces, v.advertise = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
-	v.runDays, v.maxRuns = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
-	v.interfaces.Entry.SetPlaceHolder("All local networks")
-	v.advertise.Entry.SetPlaceHolder("This machine's addresses")
-	v.share, v.open = shell.NewShareSwitch(env), shell.NewOpenSwitch(env, window)
-	v.folder = widget.NewLabel(folder)
+	v := &Screen{
+		env: env, HasTray: func() bool { return false },
+		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window),
+		folder: widget.NewLabel(folder), log: newLogPane(env),
+		tabBar: widgets.HBox(4), pages: container.NewStack(),
+		status: widgets.NewParagraph("Changes are saved automatically; text when you press Enter or leave its field.", style.ColorMuted),
+	}
+	v.createTextFields()
 	v.folder.Selectable = true
 	v.folder.Wrapping = fyne.TextWrapBreak
-	show := widgets.NewIconButton("Open folder", theme.FolderOpenIcon(), v.OpenFolder)
-	v.save = widgets.NewButton("Save", v.saveChanges)
-	v.save.Importance = widget.HighImportance
-	v.save.Disable()
-	v.status = widgets.NewParagraph("", theme.ColorNameForeground)
-	v.systemEvents = newSystemEventSettings(v.changeMuted)
-	v.desktop = newDesktopSettings(isService, v.changeDesktop, v.ShowLog)
-	v.log = newLogPane(env, v.showForm)
+	openFolder := widgets.NewIconButton("Open folder", theme.FolderOpenIcon(), v.OpenFolder)
+	save := func(c console.Change) { v.save(c, func(error) {}) }
+	v.systemEvents = newSystemEventSettings(func(muted []console.Happening) { save(console.Change{Untold: &muted}) })
+	v.desktop = newDesktopSettings(isService, func(c console.DesktopChange) { save(console.Change{DesktopChange: c}) })
 
-	short := func(field *shell.TextSetting) fyne.CanvasObject {
-		return container.NewBorder(nil, nil, widgets.FixedWidth(110, field.Stack), nil)
-	}
-	v.form = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
-		widgets.Section("Relay", widgets.Unpadded(widgets.VBox(0,
-			shell.FormRow("Name", "Shown to other devices", v.name.Stack, v.name.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Port", "0 picks a free port", short(v.port), v.port.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Network access", "Who can connect", v.share.Content),
-			widget.NewSeparator(),
-			shell.FormRow("Discovery interfaces", "Such as eth0, or !eth1 to exclude", v.interfaces.Stack, v.interfaces.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Announced addresses", "Sent to devices on the network", v.advertise.Stack, v.advertise.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Keep rule history for", "Days; 0 keeps it forever", short(v.runDays), v.runDays.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Rule history limit", "Number of runs; 0 keeps all", short(v.maxRuns), v.maxRuns.Origin),
-			widget.NewSeparator(),
-			shell.FormRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(show), widgets.Unindented(v.folder))),
-			widget.NewSeparator(),
-			widgets.Padded(container.NewBorder(nil, nil,
-				container.NewVBox(v.save),
-				nil,
-				widgets.Padded(v.status, style.Gap, 7),
-			), style.Gap, 12),
-		))),
-		widgets.Section(format.SystemStreamTitle, widgets.Unpadded(v.systemEvents.content)),
-		widgets.Section("Desktop", widgets.Unpadded(v.desktop.content)),
-		widgets.Section("Advanced", widgets.Unpadded(shell.FormRow("Open access", "For apps without keys or TLS", v.open.Content))),
-	))))
-	v.body = container.NewStack(v.form)
+	v.insertPage(0, GeneralTab, formPage(
+		v.name.row("Name", "Shown to other devices"),
+		v.desktop.loginRow, v.desktop.trayRow, v.desktop.themeRow,
+		shell.FormRow("Data folder", "Set when Hearth starts", container.NewBorder(nil, nil, nil, container.NewVBox(openFolder), widgets.Unindented(v.folder))),
+	))
+	v.insertPage(1, NetworkTab, formPage(
+		shell.FormRow("Network access", "Who can connect", v.share.Content),
+		v.port.numberRow("Port", "0 picks a free port"),
+		v.interfaces.row("Discovery interfaces", "Such as eth0, or !eth1 to exclude"),
+		v.advertise.row("Announced addresses", "Sent to devices on the network"),
+	))
+	v.insertPage(2, AdvancedTab, formPage(
+		shell.FormRow("Open access", "For apps without keys or TLS", v.open.Content),
+		v.runDays.numberRow("Keep rule history for", "Days; 0 keeps it forever"),
+		v.maxRuns.numberRow("Rule history limit", "Number of runs; 0 keeps all"),
+		v.desktop.levelRow, v.systemEvents.content,
+	))
+	v.insertPage(3, LogTab, v.log.content)
+	v.body = container.NewBorder(v.tabBar, v.status, nil, nil, widgets.Padded(v.pages, 0, style.SmallGap))
+	v.ShowTab(GeneralTab)
 	return v
+}
+
+func (v *Screen) createTextFields() {
+	v.name = v.newTextField(func() (console.Change, error) { return console.Change{Name: v.name.Changed()}, nil })
+	v.interfaces = v.newTextField(func() (console.Change, error) { return console.Change{Interfaces: v.interfaces.ChangedList()}, nil })
+	v.advertise = v.newTextField(func() (console.Change, error) { return console.Change{Advertise: v.advertise.ChangedList()}, nil })
+	v.port = v.newTextField(func() (c console.Change, err error) {
+		c.Port, err = v.port.ChangedNumber(16, "port", "enter a number from 0 to 65535")
+		return c, err
+	})
+	v.runDays = v.newTextField(func() (c console.Change, err error) {
+		c.RunsKeepDays, err = v.runDays.ChangedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever")
+		return c, err
+	})
+	v.maxRuns = v.newTextField(func() (c console.Change, err error) {
+		c.RunsKeep, err = v.maxRuns.ChangedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
+		return c, err
+	})
+	v.interfaces.Entry.SetPlaceHolder("All local networks")
+	v.advertise.Entry.SetPlaceHolder("This computer's addresses")
 }
 
 // Title implements shell.Screen.
@@ -125,110 +130,49 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the log: %w", err)
 	}
+	var failure error // does not block the other tabs
+	shows := make([]func(), len(v.added))
+	for i, tab := range v.added {
+		if shows[i], err = tab.Load(ctx); err != nil {
+			shows[i] = func() {}
+			failure = fmt.Errorf("cannot load the %s tab: %w", tab.Title(), err)
+		}
+	}
 	return func() {
 		v.show(values)
+		for _, show := range shows {
+			show()
+		}
+		if failure != nil {
+			v.showError(failure)
+		}
 		v.log.show(lines)
 	}, nil
 }
 
 func (v *Screen) show(values console.Values) {
 	v.desktop.updateTrayHint(v.HasTray())
-	if v.loaded && reflect.DeepEqual(values, v.values) {
+	if len(v.pending) > 0 || v.loaded && reflect.DeepEqual(values, v.values) {
 		return
 	}
 	v.values, v.loaded = values, true
+	v.render()
+}
+
+// render displays the saved values.
+func (v *Screen) render() {
+	values := v.values
 	v.name.Show(values.Name.Value, values.Name.Origin, values.Name.Fixed())
-	v.port.Show(strconv.Itoa(values.Port.Value), values.Port.Origin, values.Port.Fixed())
+	v.port.showNumber(values.Port)
 	v.interfaces.ShowList(values.Interfaces)
 	v.advertise.ShowList(values.Advertise)
-	v.runDays.Show(strconv.Itoa(values.RunsKeepDays.Value), values.RunsKeepDays.Origin, values.RunsKeepDays.Fixed())
-	v.maxRuns.Show(strconv.Itoa(values.RunsKeep.Value), values.RunsKeep.Origin, values.RunsKeep.Fixed())
+	v.runDays.showNumber(values.RunsKeepDays)
+	v.maxRuns.showNumber(values.RunsKeep)
 	v.folder.SetText(values.Folder.Value)
 	v.share.Show(values)
 	v.open.Show(values)
 	v.systemEvents.show(values.Untold)
 	v.desktop.show(values.Desktop)
-	v.onEdit()
-	v.body.Refresh()
-}
-
-// onEdit enables Save if the form has changes.
-func (v *Screen) onEdit() {
-	if v.save == nil || !v.loaded {
-		return
-	}
-	if change, err := v.change(); err == nil && reflect.ValueOf(change).IsZero() {
-		v.save.Disable()
-	} else {
-		v.save.Enable()
-	}
-	v.status.Set("")
-}
-
-// change returns the edited values. Unchanged fields are nil.
-func (v *Screen) change() (change console.Change, err error) {
-	change = console.Change{
-		Name:       v.name.Changed(),
-		Interfaces: v.interfaces.ChangedList(),
-		Advertise:  v.advertise.ChangedList(),
-	}
-	if change.Port, err = v.port.ChangedNumber(16, "port", "enter a number from 0 to 65535"); err != nil {
-		return change, err
-	}
-	if change.RunsKeepDays, err = v.runDays.ChangedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever"); err != nil {
-		return change, err
-	}
-	change.RunsKeep, err = v.maxRuns.ChangedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
-	return change, err
-}
-
-func (v *Screen) saveChanges() {
-	change, err := v.change()
-	if err != nil {
-		v.showError(err)
-		return
-	}
-	v.save.Disable()
-	v.status.SetColored("Saving…", style.ColorMuted)
-	v.apply(change, v.status, func(err error) { v.onEdit(); v.showError(err) })
-}
-
-func (v *Screen) changeDesktop(change console.DesktopChange) {
-	v.apply(console.Change{DesktopChange: change}, v.desktop.status, func(err error) {
-		v.desktop.show(v.values.Desktop)
-		v.desktop.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
-	})
-}
-
-func (v *Screen) changeMuted(muted []console.Happening) {
-	v.apply(console.Change{Untold: &muted}, v.systemEvents.status, func(err error) {
-		v.systemEvents.show(v.values.Untold)
-		v.systemEvents.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
-	})
-}
-
-// apply saves a change in the background and shows the relay's reply in status.
-func (v *Screen) apply(change console.Change, status *widgets.Paragraph, onError func(error)) {
-	v.env.ChangeSettings(change, func(values console.Values, reply string) {
-		v.show(values)
-		status.SetColored(reply, theme.ColorNameForeground)
-	}, onError)
-}
-
-func (v *Screen) showError(err error) {
-	v.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
-}
-
-// ShowLog replaces the form with the log.
-func (v *Screen) ShowLog() {
-	v.log.focus()
-	v.setBody(v.log.content)
-}
-
-func (v *Screen) showForm() { v.setBody(v.form) }
-
-func (v *Screen) setBody(o fyne.CanvasObject) {
-	v.body.Objects = []fyne.CanvasObject{o}
 	v.body.Refresh()
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -31,74 +30,65 @@ func openSettings(t *testing.T, values console.Values) (*screentest.Fixture[*Scr
 	return s, s.View
 }
 
-func TestSaveSendsWhatChanged(t *testing.T) {
+func submit(f *textField, text string) {
+	f.Entry.SetText(text)
+	f.Entry.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+}
+
+func TestTextIsSavedOnEnterOrLeaving(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
-	uitest.WantText(t, v.body, "shelf", "2451", "/data", "Only apps on this machine")
-	if !v.save.Disabled() {
-		t.Error("Save is enabled without changes")
+	uitest.WantText(t, v.body, "shelf", "/data", "Start Hearth when I log in")
+	uitest.WantNoText(t, v.body, "settings.json")
+	s.Canvas.Focus(v.name.Entry)
+	v.name.Entry.SetText("attic")
+	uitest.WantText(t, v.body, "Not saved yet.")
+	uitest.TapText(t, v.body, NetworkTab)
+	s.Canvas.Focus(v.port.Entry)
+	submit(v.port, " 02452 ")
+	s.Canvas.Unfocus()
+	if len(s.Queue) != 1 {
+		t.Errorf("%d changes are saved concurrently, want 1", len(s.Queue))
 	}
-	v.port.Entry.SetText(" 2452 ")
-	s.Reply = "Hearth listens on port 2452 now."
-	test.Tap(v.save)
-	s.Values.Port = console.Value[int]{Value: 2452, Origin: console.OriginFile}
+	s.Reply, s.Values.Port.Value = "Hearth listens on port 2452 now.", 2452
 	s.Drain()
-	port := 2452
-	if diff := cmp.Diff([]console.Change{{Port: &port}}, s.Applied); diff != "" {
+	if diff := cmp.Diff([]console.Change{{Name: new("attic")}, {Port: new(2452)}}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	uitest.WantText(t, v.body, s.Reply)
-	if !v.save.Disabled() {
-		t.Error("Save is enabled after saving")
-	}
-}
-
-func TestUnsavedNote(t *testing.T) {
-	_, v := openSettings(t, screentest.DefaultSettings)
 	uitest.WantNoText(t, v.body, "Not saved yet.")
-	v.name.Entry.SetText("Another")
-	uitest.WantText(t, v.name.Origin, "Not saved yet.")
-	v.name.Entry.SetText(screentest.DefaultSettings.Name.Value)
-	uitest.WantText(t, v.name.Origin, format.OriginNote(screentest.DefaultSettings.Name.Origin))
 }
 
 // Invalid and rejected values show an error and stay in the form.
 func TestSaveErrors(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
+	v.ShowTab(NetworkTab)
 	for _, typed := range []string{"http", "-1", "65536", ""} {
-		v.port.Entry.SetText(typed)
-		test.Tap(v.save)
+		submit(v.port, typed)
 		s.Drain()
-		uitest.WantText(t, v.body, "a number from 0 to 65535")
+		uitest.WantText(t, v.pages, "a number from 0 to 65535")
 	}
 	if len(s.Applied) != 0 {
 		t.Errorf("unexpected changes: %+v", s.Applied)
 	}
-	v.port.Entry.SetText("80")
 	s.Err = errors.New("port 80 is taken by another program")
-	test.Tap(v.save)
+	submit(v.port, "80")
 	s.Drain()
-	uitest.WantText(t, v.body, "Port 80 is taken by another program.")
-	if v.port.Entry.Text != "80" || v.save.Disabled() {
-		t.Error("the form lost its input")
-	}
+	uitest.WantText(t, v.pages, "80 Not saved yet. Port 80 is taken by another program.")
 }
 
 func TestRunRetention(t *testing.T) {
 	values := screentest.DefaultSettings
 	values.RunsKeepDays, values.RunsKeep = console.Value[int]{Value: 30}, console.Value[int]{Value: 100_000}
 	s, v := openSettings(t, values)
+	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "0 keeps it forever", "30", "100000")
-	v.runDays.Entry.SetText("a week")
-	test.Tap(v.save)
-	uitest.WantText(t, v.body, "0 to keep runs forever")
-	v.runDays.Entry.SetText("0")
-	v.maxRuns.Entry.SetText("-1")
-	test.Tap(v.save)
-	uitest.WantText(t, v.body, "0 to keep all")
-	v.maxRuns.Entry.SetText("500")
-	test.Tap(v.save)
+	submit(v.runDays, "a week")
+	submit(v.maxRuns, "-1")
+	uitest.WantText(t, v.body, "0 to keep runs forever", "0 to keep all")
+	submit(v.runDays, "0")
+	submit(v.maxRuns, "500")
 	s.Drain()
-	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0), RunsKeep: new(500)}}}
+	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0)}}, {RunChange: console.RunChange{RunsKeep: new(500)}}}
 	if diff := cmp.Diff(want, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
@@ -114,10 +104,24 @@ func TestFixedSettings(t *testing.T) {
 	if v.name.Entry.Visible() || v.port.Entry.Visible() || !v.open.Check.Disabled() {
 		t.Error("a fixed setting can be changed")
 	}
-	uitest.WantText(t, v.body, "shelf", "2451", "Set by an environment variable", "Set on the command line", "Allow network access without a key", shell.OpenWarning)
-	if !v.save.Disabled() {
-		t.Error("Save is enabled without changes")
-	}
+	uitest.WantText(t, v.body, "shelf", "Set by an environment variable")
+	v.ShowTab(NetworkTab)
+	uitest.WantText(t, v.body, "2451", "Set on the command line", "Keys are not required")
+	v.ShowTab(AdvancedTab)
+	uitest.WantText(t, v.body, shell.OpenWarning)
+}
+
+func TestOpenRelayThatRequiresKeys(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.Open.Value, values.RequireKeys = true, true
+	s, v := openSettings(t, values)
+	v.ShowTab(AdvancedTab)
+	uitest.WantText(t, v.body, "Every client needs a key")
+	v.ShowTab(NetworkTab)
+	uitest.WantText(t, v.body, "Devices that you add can still connect")
+	s.Values.Share.Value = true
+	s.Reload()
+	uitest.WantText(t, v.body, "Only devices that you add can connect")
 }
 
 // A reload preserves unsaved input.
@@ -129,11 +133,6 @@ func TestTypingIsKept(t *testing.T) {
 	if v.name.Entry.Text != "attic" || v.port.Entry.Text != "2460" {
 		t.Errorf("got %q and %q, want attic and 2460", v.name.Entry.Text, v.port.Entry.Text)
 	}
-	change, err := v.change()
-	name := "attic"
-	if diff := cmp.Diff(console.Change{Name: &name}, change); diff != "" || err != nil {
-		t.Errorf("change (-want +got):\n%s%v", diff, err)
-	}
 }
 
 // Lists are separated by commas or spaces. An empty field clears the list.
@@ -142,20 +141,21 @@ func TestListSettings(t *testing.T) {
 	values.Interfaces = console.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: console.OriginFile}
 	values.Advertise = console.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: console.OriginFlag}
 	_, v := openSettings(t, values)
+	v.ShowTab(NetworkTab)
 	uitest.WantText(t, v.body, "eth0, !eth1", "192.0.2.1")
 	for _, test := range []struct {
 		typed string
 		want  []string
 	}{{" eth0,wlan0  eth2,", []string{"eth0", "wlan0", "eth2"}}, {"", []string{}}} {
 		v.interfaces.Entry.SetText(test.typed)
-		change, err := v.change()
+		change, err := v.interfaces.change()
 		if diff := cmp.Diff(console.Change{Interfaces: &test.want}, change); diff != "" || err != nil {
 			t.Errorf("input %q (-want +got):\n%s%v", test.typed, diff, err)
 		}
 	}
 }
 
-// Allowing network access needs confirmation but no Save. Turning it off needs neither.
+// Allowing network access needs confirmation. Turning it off does not.
 func TestOpenIsConfirmed(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
 	button := func(text string) *widget.Button { return uitest.FindButton(t, s.Canvas.Overlays().Top(), text) }
@@ -191,6 +191,7 @@ func TestOpenIsConfirmed(t *testing.T) {
 // The wheel scrolls the form even over a text field.
 func TestWheelOverField(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)
+	s.Frame.Resize(fyne.NewSize(800, 350))
 	at := func() fyne.Position { return fyne.CurrentApp().Driver().AbsolutePositionForObject(v.name.Entry) }
 	before := at()
 	test.Scroll(s.Canvas, before.AddXY(20, 10), 0, -60)

@@ -4,11 +4,10 @@ import (
 	"slices"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -26,9 +25,7 @@ var systemEventOptions = []widgets.Option[console.Happening]{
 // systemEventSettings selects the system events that the relay publishes.
 type systemEventSettings struct {
 	checks  map[console.Happening]*widget.Check
-	muted   []console.Happening // currently in effect
-	origin  *widgets.Paragraph
-	status  *widgets.Paragraph
+	muted   []console.Happening // as displayed
 	content fyne.CanvasObject
 
 	onChange func(muted []console.Happening)
@@ -38,14 +35,13 @@ type systemEventSettings struct {
 func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEventSettings {
 	v := &systemEventSettings{
 		checks: make(map[console.Happening]*widget.Check), onChange: onChange,
-		origin: widgets.SmallPrint(""), status: widgets.NewParagraph("", theme.ColorNameForeground),
 	}
-	kinds := widgets.VBox(0)
+	kinds := container.NewGridWithColumns(2)
 	for _, kind := range systemEventOptions {
 		v.checks[kind.Value] = widgets.NewCheck(kind.Name, func(on bool) { v.onSwitch(kind.Value, on) })
 		kinds.Add(widgets.HBoxLeft(v.checks[kind.Value]))
 	}
-	v.content = shell.FormRow("Events to record", "Published to the _relay stream", kinds, v.origin, v.status)
+	v.content = shell.FormRow("Events to record", "Published to the _relay stream", kinds)
 	return v
 }
 
@@ -57,7 +53,7 @@ func (v *systemEventSettings) onSwitch(kind console.Happening, on bool) {
 	if !on {
 		muted = append(muted, kind)
 	}
-	v.status.Set("")
+	v.muted = muted
 	v.onChange(muted)
 }
 
@@ -68,5 +64,4 @@ func (v *systemEventSettings) show(muted console.Value[[]console.Happening]) {
 	for kind, check := range v.checks {
 		check.SetChecked(!slices.Contains(v.muted, kind))
 	}
-	v.origin.SetOrHide(format.OriginNote(muted.Origin))
 }

@@ -32,12 +32,12 @@ func TestSystemEventSettings(t *testing.T) {
 	if diff := cmp.Diff([]console.Change{{Untold: &both}}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
-	uitest.WantText(t, v.systemEvents.content, s.Reply)
+	uitest.WantText(t, v.body, s.Reply)
 
 	s.Err = errors.New("cannot save the settings")
 	test.Tap(checks)
 	s.Drain()
-	uitest.WantText(t, v.systemEvents.content, "Cannot save the settings.")
+	uitest.WantText(t, v.body, "Cannot save the settings.")
 	if checks.Checked {
 		t.Error("a rejected change was not reverted")
 	}

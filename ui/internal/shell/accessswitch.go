@@ -14,6 +14,8 @@ import (
 // OpenWarning explains the risk of network access without keys.
 const OpenWarning = "Anyone on this network can read and write all streams without a key. Use this only if you trust every device on the network."
 
+const keysRequiredNote = "Every client needs a key while require_keys is set in settings.json, so this only shares the relay."
+
 // AccessSwitch is a checkbox for a network access setting. It takes effect immediately.
 type AccessSwitch struct {
 	Check   *widget.Check
@@ -37,12 +39,14 @@ type switchState struct {
 func NewShareSwitch(env *Env) *AccessSwitch {
 	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
 		switch {
-		case v.Open.Value:
+		case v.Open.Value && v.RequireKeys && !v.Share.Value:
+			return switchState{v.Share, "Devices that you add can still connect, because open access is on (Settings, Advanced).", theme.ColorNameWarning}
+		case v.Open.Value && !v.RequireKeys:
 			return switchState{v.Share, "Keys are not required, because access without a key is on (Settings, Advanced).", theme.ColorNameError}
 		case v.Share.Value:
 			return switchState{v.Share, "Only devices that you add can connect. Their traffic is encrypted.", style.ColorMuted}
 		default:
-			return switchState{v.Share, "Only apps on this machine can connect.", style.ColorMuted}
+			return switchState{v.Share, "Only apps on this computer can connect.", style.ColorMuted}
 		}
 	}}
 	s.build("Share on this network", func(on bool) { s.save(console.Change{Share: &on}) })
@@ -53,6 +57,9 @@ func NewShareSwitch(env *Env) *AccessSwitch {
 // confirmation.
 func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
 	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+		if v.RequireKeys {
+			return switchState{v.Open, keysRequiredNote, style.ColorMuted}
+		}
 		if v.Open.Value {
 			return switchState{v.Open, OpenWarning, theme.ColorNameError}
 		}
@@ -63,7 +70,11 @@ func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
 			s.save(console.Change{Open: &on})
 			return
 		}
-		widgets.Confirm(w, "Allow access without a key?", OpenWarning, "Allow", func(yes bool) {
+		warning := OpenWarning
+		if s.state.note == keysRequiredNote {
+			warning = keysRequiredNote + " Without that setting, anyone on this network could read and write."
+		}
+		widgets.Confirm(w, "Allow access without a key?", warning, "Allow", func(yes bool) {
 			if yes {
 				s.save(console.Change{Open: &on})
 			} else {

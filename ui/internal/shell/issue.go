@@ -25,6 +25,7 @@ const (
 type Link struct {
 	To     Destination
 	Stream console.StreamRef // for ToStream
+	Tab    string            // title, for ToSettings; empty for the first
 }
 
 // Destination is a place in the window.
