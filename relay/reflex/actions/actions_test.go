@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -143,9 +142,6 @@ func TestExec(t *testing.T) {
 	_, err = p.try(&run, "exec", `{"program":"gone"}`)
 	wantFailure(t, err, "not_started", true)
 
-	if runtime.GOOS == "windows" {
-		return // children are not killed on Windows
-	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

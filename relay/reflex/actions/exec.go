@@ -73,7 +73,8 @@ func checkEnvName(name string) error {
 	switch {
 	case !envName.MatchString(name):
 		return fmt.Errorf("invalid environment variable name %.100q", name)
-	case slices.ContainsFunc(blockedEnvPrefixes, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
+	case slices.Contains(systemEnv, strings.ToUpper(name)),
+		slices.ContainsFunc(blockedEnvPrefixes, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
 		return errors.New("this variable is not allowed because it can change which code runs")
 	}
 	return nil
@@ -116,7 +117,7 @@ var inheritedEnv = []string{"PATH", "HOME", "USERPROFILE", "TMPDIR", "TEMP", "TM
 func (r execAction) prepare(ctx context.Context, a *attempt, command *exec.Cmd) (err error) {
 	command.Dir = filepath.Dir(command.Path) // independent of the relay's working directory
 	command.Env = []string{"HEARTH_RUN=" + a.Run.Ref.Name + "/" + a.Run.ID, "HEARTH_IDEMPOTENCY_KEY=" + a.idempotencyKey()}
-	for _, name := range inheritedEnv {
+	for _, name := range slices.Concat(inheritedEnv, systemEnv) {
 		if value, ok := os.LookupEnv(name); ok {
 			command.Env = append(command.Env, name+"="+value)
 		}

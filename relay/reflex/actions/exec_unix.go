@@ -7,6 +7,9 @@ import (
 	"syscall"
 )
 
+// systemEnv is empty: Unix programs need only inheritedEnv.
+var systemEnv []string
+
 // runProcess runs a command in its own process group and kills the group afterwards, so
 // that no child outlives it.
 func runProcess(command *exec.Cmd) error {
