@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"hearth/relay/durable"
 )
 
@@ -179,7 +181,7 @@ func (f folder) commit(part string, k *Kept) error {
 	if err := f.writeMarker(m); err != nil {
 		return err
 	}
-	if err := os.Rename(part, filepath.Join(f.path, k.Name)); err != nil {
+	if err := robustio.Rename(part, filepath.Join(f.path, k.Name)); err != nil {
 		return err
 	}
 	return durable.SyncFolder(f.path)

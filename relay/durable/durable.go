@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"runtime"
 	"syscall"
+
+	"github.com/rogpeppe/go-internal/robustio"
 )
 
 // WriteFile atomically replaces path with a file of mode 0600. A crash leaves either the
 // old or the new file. The new file is on disk when WriteFile returns. If path is a
-// symbolic link, its target is replaced; a dangling link is an error.
+// symbolic link, its target is replaced; a dangling link is an error. On Windows, it waits
+// up to two seconds for other programs to close the old file.
 func WriteFile(path string, data []byte) error {
 	return Replace(path, func(f *os.File) error {
 		_, err := f.Write(data)
@@ -35,7 +38,7 @@ func Replace(path string, write func(*os.File) error) error {
 		err = f.Sync()
 	}
 	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
+		err = robustio.Rename(f.Name(), path)
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(f.Name()))

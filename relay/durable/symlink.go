@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/rogpeppe/go-internal/robustio"
 )
 
 // Resolve returns the target of path if it is a symbolic link, and otherwise path, which
@@ -44,5 +46,5 @@ func ReadFile(path string) ([]byte, error) {
 	if _, err := Resolve(path); err != nil {
 		return nil, err
 	}
-	return os.ReadFile(path)
+	return robustio.ReadFile(path)
 }

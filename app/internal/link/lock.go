@@ -24,7 +24,7 @@ const (
 
 // lockFolder creates the data folder if needed and locks it.
 func lockFolder(ctx context.Context, folder string) (*flock.Flock, error) {
-	if err := durable.MakeFolder(folder); err != nil {
+	if err := durable.MakeDataFolder(folder); err != nil {
 		return nil, &relay.FolderError{Dir: folder, Err: err}
 	}
 	ctx, cancel := context.WithTimeout(ctx, lockTimeout)

@@ -31,7 +31,7 @@ const (
 // the only writer. The lock is released when the process exits. Lock returns ErrInUse if
 // the folder stays locked.
 func Lock(ctx context.Context, dir string) (*flock.Flock, error) {
-	if err := durable.MakeFolder(dir); err != nil {
+	if err := durable.MakeDataFolder(dir); err != nil {
 		return nil, err
 	}
 	info, err := os.Stat(dir)

@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
@@ -64,7 +66,7 @@ func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 	if err := r.stage(ctx); err != nil {
 		return "", errors.Join(err, removeStaged(r.dir))
 	}
-	if err := os.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
+	if err := robustio.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
 		return "", err
 	}
 	return FinishRestore(r.dir)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )
@@ -121,7 +123,7 @@ func swapFile(replacement, path, old string) error {
 		if err := durable.MakeFolder(aside); err != nil {
 			return err
 		}
-		if err := os.Rename(from, old+suffix); err != nil {
+		if err := robustio.Rename(from, old+suffix); err != nil {
 			return err
 		}
 	}
@@ -130,7 +132,7 @@ func swapFile(replacement, path, old string) error {
 			return err
 		}
 	}
-	if err := errors.Join(durable.SyncFolder(dir), os.Rename(replacement, path)); err != nil {
+	if err := errors.Join(durable.SyncFolder(dir), robustio.Rename(replacement, path)); err != nil {
 		return err
 	}
 	return durable.SyncFolder(dir)

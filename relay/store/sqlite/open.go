@@ -13,10 +13,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/relay/durable"
-
+	"github.com/rogpeppe/go-internal/robustio"
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/relay/durable"
 )
 
 // Layout of the database header (SQLite file format, section 1.3).
@@ -134,11 +135,8 @@ func readOnlyURI(path string) string {
 	if wal, err := os.Stat(path + walSuffix); errors.Is(err, fs.ErrNotExist) || err == nil && wal.Size() == 0 {
 		query = "immutable=1"
 	}
-	location := url.URL{Scheme: "file", OmitHost: true, Path: filepath.ToSlash(path), RawQuery: query}
-	if !filepath.IsAbs(path) {
-		location.Opaque, location.Path = location.EscapedPath(), ""
-	}
-	return location.String()
+	// Separators are escaped too, or a path that starts with two would name a host.
+	return "file:" + url.PathEscape(path) + "?" + query
 }
 
 // inspect validates a database without modifying it and reports whether it exists.
@@ -246,7 +244,7 @@ func create(path string) (err error) {
 	if err := os.Chmod(temporary, 0o600); err != nil {
 		return fmt.Errorf("creating %s: %w", path, err)
 	}
-	if err := os.Rename(temporary, path); err != nil {
+	if err := robustio.Rename(temporary, path); err != nil {
 		return fmt.Errorf("creating %s: %w", path, err)
 	}
 	if err := durable.SyncFolder(filepath.Dir(path)); err != nil {

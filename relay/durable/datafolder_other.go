@@ -1,0 +1,5 @@
+//go:build !windows
+
+package durable
+
+func makeDataFolder(path string) error { return MakeFolder(path) }
