@@ -1,3 +1,5 @@
+//go:build unix
+
 package desktop
 
 import (
@@ -6,7 +8,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -38,7 +39,7 @@ func TestActivate(t *testing.T) {
 			if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
 				t.Errorf("second instance: got %v, want errWindowOpen", err)
 			}
-			path := inst.socket.path
+			path := inst.listener.socket.path
 			if err := inst.Close(); err != nil {
 				t.Error(err)
 			}
@@ -59,8 +60,8 @@ func TestSocketPathNotReused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before := first.socket.privateDir
-	if info, err := os.Stat(before); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o700 {
+	before := first.listener.socket.privateDir
+	if info, err := os.Stat(before); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("socket directory: %v, %v, want mode 0700", info, err)
 	}
 	if err := first.Close(); err != nil {
@@ -83,7 +84,7 @@ func TestSocketPathNotReused(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer second.Close()
-	if second.socket.privateDir == before {
+	if second.listener.socket.privateDir == before {
 		t.Error("the directory name was reused")
 	}
 	if err := activate(folder); err != nil {
@@ -111,7 +112,7 @@ func TestInvalidActivationRequest(t *testing.T) {
 	}
 	defer inst.Close()
 	for _, word := range []string{"hide\n", "shower\n"} {
-		conn, err := net.Dial("unix", inst.socket.path)
+		conn, err := net.Dial("unix", inst.listener.socket.path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -149,4 +150,21 @@ func leaveStaleSocket(t *testing.T, folder string) string {
 		t.Fatal(err)
 	}
 	return s.path
+}
+
+func TestWindowStartsWithoutSocket(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.MkdirAll(filepath.Join(folder, socketName, "blocked"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	inst, err := acquireInstance(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := acquireInstance(folder); !errors.Is(err, errWindowOpen) {
+		t.Errorf("second instance: got %v, want errWindowOpen", err)
+	}
+	if err := inst.Close(); err != nil {
+		t.Error(err)
+	}
 }
