@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/rogpeppe/go-internal/robustio"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
@@ -90,6 +92,9 @@ func (c exportCommand) outputPath() (string, error) {
 		return "", terminal.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
 	case file == "":
 		file = filepath.Base(c.Streams) + archiveSuffix
+		if !filepath.IsLocal(file) { // Windows reserves names such as nul and con
+			file = "stream-" + file
+		}
 	}
 	if runas.Caller(func() error { _, err := os.Lstat(file); return err }) == nil {
 		return "", terminal.WithHint(fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file")
@@ -131,7 +136,7 @@ func commitArchive(temporary, file string) error {
 	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(fmt.Errorf("%s was created during the export", file), err)
 	}
-	if err := os.Rename(temporary, file); err != nil {
+	if err := robustio.Rename(temporary, file); err != nil {
 		return err
 	}
 	return durable.SyncFolder(filepath.Dir(file))

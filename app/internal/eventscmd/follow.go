@@ -3,7 +3,6 @@ package eventscmd
 import (
 	"bufio"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -75,7 +74,7 @@ func (c Follow) Run(ctx context.Context, out io.Writer) error {
 		case <-time.After(closeTimeout):
 		}
 	}
-	if ctx.Err() != nil || errors.Is(err, syscall.EPIPE) {
+	if ctx.Err() != nil || isBrokenPipe(err) {
 		return nil
 	}
 	return remote.UserError(err)

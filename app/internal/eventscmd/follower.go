@@ -3,6 +3,7 @@ package eventscmd
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -59,7 +60,7 @@ func (f *follower) follow(ctx context.Context) error {
 		}
 		done, err := f.readFrames(ctx, conn)
 		_ = conn.Close(websocket.StatusNormalClosure, "") // the peer may have disconnected
-		if err = errors.Join(err, f.out.Flush()); done || (err != nil && !remote.IsRetryable(err)) {
+		if err = cmp.Or(f.out.Flush(), err); done || (err != nil && !remote.IsRetryable(err)) {
 			return err
 		}
 		select {

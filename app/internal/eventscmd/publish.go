@@ -53,7 +53,12 @@ Examples:
 
   hearth publish doorbell '{"type": "pressed", "door": "front"}'
   hearth publish doorbell '{"type": "pressed"}' --id press-17
-  sensors --ndjson | hearth publish climate -`
+  sensors --ndjson | hearth publish climate -
+
+On Windows, in Command Prompt and in PowerShell:
+
+  echo {"type": "pressed"} | hearth publish doorbell -
+  '{"type": "pressed"}' | hearth publish doorbell -`
 }
 
 // Run publishes the event argument or the events on standard input.

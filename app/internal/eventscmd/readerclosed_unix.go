@@ -10,6 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// isBrokenPipe reports whether a write failed because the pipe has no reader.
+func isBrokenPipe(err error) bool { return errors.Is(err, unix.EPIPE) }
+
 // onReaderClosed calls fn when f is a pipe and its last reader closes it. Otherwise an
 // idle writer would notice only on its next write. The caller must call stop.
 func onReaderClosed(f *os.File, fn func()) (stop func()) {

@@ -1,0 +1,23 @@
+//go:build !headless
+
+package main
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/logfile"
+)
+
+// A window program that Explorer starts has no standard error. Its log is in the default
+// data folder, so that it also records invalid arguments and unusable folders.
+func init() {
+	if _, err := os.Stderr.Stat(); err == nil {
+		return
+	}
+	if path := filepath.Join(config.DefaultFolder(), "hearth.log"); logfile.Redirect(path) == nil {
+		go logfile.Limit(context.Background(), path)
+	}
+}
