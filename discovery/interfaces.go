@@ -27,13 +27,17 @@ var virtualPrefixes = []struct{ prefix, reason string }{
 	{"vboxnet", reasonVM},
 	{"VirtualBox", reasonVM}, // Windows
 	{"vmnet", reasonVM},
-	{"VMware", reasonVM},  // Windows
+	{"VMware", reasonVM}, // Windows
+	{"vEthernet (WSL", reasonVM},
+	{"vEthernet (Default Switch)", reasonVM},
 	{"bridge1", reasonVM}, // macOS numbers VM bridges from 100; bridge0 is a physical link
 	{"tun", reasonVPN},
 	{"tap", reasonVPN},
 	{"zt", reasonVPN}, // ZeroTier
 	{"utun", reasonVPN},
 	{"tailscale", reasonVPN},
+	{"Tailscale", reasonVPN}, // Windows
+	{"ZeroTier", reasonVPN},  // Windows
 	{"wg", reasonVPN},
 	{"awdl", reasonApple},
 	{"llw", reasonApple},
@@ -161,8 +165,9 @@ func (o Options) listInterfaces() (all []iface, unused []Unused, err error) {
 	}
 }
 
-// Addresses returns this machine's addresses on the selected interfaces, IPv4 first. It
-// omits link-local IPv6 addresses, whose zone differs for each client.
+// Addresses returns this computer's addresses on the selected interfaces: that of the
+// default route, then IPv4, then IPv6. It omits link-local IPv6 addresses, whose zone
+// differs for each client.
 func Addresses(o Options) []netip.Addr {
 	var all []netip.Addr
 	ifaces, _, _ := o.listInterfaces() // on error, the list is empty
@@ -174,7 +179,22 @@ func Addresses(o Options) []netip.Addr {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b netip.Addr) int { return cmp.Compare(rank(a), rank(b)) })
+	if i := slices.Index(all, defaultSource()); i > 0 {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	}
 	return all
+}
+
+// defaultSource returns the source address of the default IPv4 route, or the zero Addr.
+// Connecting a UDP socket only looks up the route; it sends nothing.
+func defaultSource() netip.Addr {
+	conn, err := net.DialUDP("udp4", nil, &net.UDPAddr{IP: net.IPv4(203, 0, 113, 1), Port: 9}) // unassigned (RFC 5737)
+	if err != nil {
+		return netip.Addr{}
+	}
+	defer conn.Close()
+	local, _ := conn.LocalAddr().(*net.UDPAddr)
+	return local.AddrPort().Addr().Unmap()
 }
 
 // Subnets returns the subnets of the selected interfaces, without duplicates.
