@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -114,6 +112,7 @@ func (di *desktopIntegration) showWithoutTray() {
 // show brings the window to the front.
 func (di *desktopIntegration) show() {
 	di.hidden.Store(false)
+	platform.Unminimize(di.window)
 	di.window.Show()
 	di.window.RequestFocus()
 	di.env.Reload()
@@ -250,10 +249,9 @@ func (di *desktopIntegration) showFailure(err error) {
 }
 
 func (di *desktopIntegration) notify(title, text string) {
-	n := fyne.NewNotification(escape.Notification(runtime.GOOS, title, text))
 	// Sending can block, so keep it off the UI thread.
 	di.env.RunAsync(func(context.Context) (func(), error) {
-		di.app.SendNotification(n)
+		platform.Notify(di.app, title, text)
 		return func() {}, nil
 	}, func(error) {})
 }

@@ -3,14 +3,10 @@ package escape
 import (
 	"encoding/json"
 	"encoding/xml"
-	"fmt"
 	"net/url"
-	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"unicode"
-	"unicode/utf16"
 
 	"hearth/internal/escape/escapetest"
 )
@@ -63,7 +59,7 @@ func TestNotificationRoundTrip(t *testing.T) {
 	for goos, read := range map[string]struct {
 		title, body func(*testing.T, string) string
 	}{
-		"windows": {readPowerShell, readPowerShell}, "linux": {plain, readMarkup}, "darwin": {plain, plain},
+		"windows": {readMarkup, readMarkup}, "linux": {plain, readMarkup}, "darwin": {plain, plain},
 	} {
 		for _, s := range samples {
 			title, body := Notification(goos, s, s)
@@ -79,24 +75,4 @@ func readMarkup(t *testing.T, s string) (text string) {
 		t.Fatalf("%q: %v", s, err)
 	}
 	return text
-}
-
-var powerShellToken = regexp.MustCompile(`\$\(\[char\](\d+)\)|.`)
-
-// readPowerShell quotes s as Fyne does, and evaluates it. It allows no syntax but
-// character codes.
-func readPowerShell(t *testing.T, s string) string {
-	quoted := fmt.Sprintf("%q", s)
-	var units []uint16
-	for _, token := range powerShellToken.FindAllStringSubmatch(quoted[1:len(quoted)-1], -1) {
-		if code, err := strconv.ParseUint(token[1], 10, 16); err == nil {
-			units = append(units, uint16(code))
-			continue
-		}
-		if strings.ContainsAny(token[0], "$`\"\u201c\u201d\u201e") {
-			t.Fatalf("PowerShell would interpret %s in %s", token[0], quoted)
-		}
-		units = append(units, utf16.Encode([]rune(token[0]))...)
-	}
-	return string(utf16.Decode(units))
 }

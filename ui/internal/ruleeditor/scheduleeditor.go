@@ -2,7 +2,6 @@ package ruleeditor
 
 import (
 	"context"
-	"os"
 	"slices"
 	"strings"
 
@@ -75,17 +74,4 @@ func (v *Schedule) suggestStreams() {
 			func(name string) bool { return strings.HasSuffix(name, format.SystemStreamTitle) },
 		))
 	})
-}
-
-// localZone returns the name of the local time zone, or "UTC" if it is unknown.
-func localZone() string {
-	if name := os.Getenv("TZ"); name != "" && !strings.HasPrefix(name, ":") {
-		return name
-	}
-	if file, err := os.Readlink("/etc/localtime"); err == nil {
-		if _, name, ok := strings.Cut(file, "/zoneinfo/"); ok {
-			return name
-		}
-	}
-	return "UTC"
 }
