@@ -10,16 +10,17 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/app/internal/runas"
+	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/backup"
+	"hearth/relay/console"
 )
 
 type restoreCommand struct {
 	config.FolderFlag
 	File     string `arg:"" help:"Backup file." type:"path"`
-	Identity string `help:"Secret key file (from age-keygen) for an encrypted backup." placeholder:"FILE" type:"path"`
+	Identity string `help:"Recovery file, or secret key file from age-keygen, for an encrypted backup." placeholder:"FILE" type:"path"`
 	Force    bool   `help:"Restore even if the current data has entries that the backup lacks. The current data is moved aside."`
 }
 
@@ -43,28 +44,20 @@ Examples:
   hearth restore --identity key.txt --data /srv/hearth hearth-20261130T081500Z.backup.age`
 }
 
-// maxIdentity limits the secret key file, in bytes. A typical one has a few hundred.
-const maxIdentity = 64 << 10
-
 // Run restores a backup.
 func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
-	file, err := runas.Open(c.File)
+	bar := terminal.NewProgressBar(os.Stderr)
+	r, err := restore.Open(console.RestoreRequest{File: c.File, RecoveryFile: c.Identity}, bar.Show)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
-	bar := terminal.NewProgressBar(os.Stderr)
-	r := relay.Restore{Source: file, Force: c.Force, Progress: bar.Show}
-	if c.Identity != "" {
-		if r.Identities, err = readBounded(c.Identity, maxIdentity); err != nil {
-			return err
-		}
-	}
-	result, err := r.Run(ctx, folder)
+	defer r.Source.Close()
+	r.Force = c.Force
+	result, err := restore.Run(ctx, r, folder)
 	bar.Clear()
 	if err != nil {
 		return c.explainError(out, folder, err)
@@ -142,18 +135,4 @@ func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
 		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", name, s.Before, s.Head, s.Fate, readers)
 	}
 	return t.Flush()
-}
-
-// readBounded reads a file of at most limit bytes.
-func readBounded(path string, limit int64) ([]byte, error) {
-	f, err := runas.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, limit+1))
-	if err == nil && int64(len(data)) > limit {
-		err = fmt.Errorf("%s is larger than %d bytes", path, limit)
-	}
-	return data, err
 }

@@ -3,12 +3,15 @@ package relay
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/gofrs/flock"
 
+	"hearth/relay/archive"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
@@ -54,6 +57,9 @@ type Restored struct {
 	// PairAgain reports that all devices must pair again, because the relay lacks the
 	// identity that they pinned.
 	PairAgain bool
+
+	// Unreadable reports that the previous data could not be read for comparison.
+	Unreadable bool
 }
 
 // Fate describes how a restore changes a stream.
@@ -122,10 +128,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	if err != nil {
 		return Restored{}, err
 	}
-	done = Restored{Made: job.Contents.Made, Lacking: job.Contents.Lacking, ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost}
-	for _, s := range job.Streams {
-		done.Streams = append(done.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
-	}
+	done = describeRestore(dir, job)
 	if !o.Force && job.Unreadable != nil {
 		return Restored{}, &NewerError{Dir: dir, Unreadable: job.Unreadable}
 	}
@@ -137,11 +140,67 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 			return Restored{}, lockError(ctx, dir, err)
 		}
 	}
-	done.OldID, _ = datadir.RelayID(dir) // a corrupt key must not prevent the restore
 	if done.Aside, err = job.Apply(ctx); err != nil {
 		return Restored{}, err
 	}
 	done.ID, err = datadir.RelayID(dir)
-	done.PairAgain = job.Keys.Active > 0 && done.ID != job.Contents.Relay
 	return done, err
+}
+
+// Preview verifies the backup in o.Source and returns what Run would do to the existing
+// data folder of a stopped relay. It changes nothing and ignores o.File and o.Force.
+func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
+	lock, err := datadir.Lock(ctx, dir)
+	if err != nil {
+		return Restored{}, lockError(ctx, dir, err)
+	}
+	defer lock.Close()
+	job, err := transfer.PrepareRestore(ctx, dir, o.Source, o.Identities, o.previewProgress)
+	if err != nil {
+		return Restored{}, err
+	}
+	return describeRestore(dir, job), nil
+}
+
+// PreviewRestore is like [Restore.Preview] for a running relay.
+func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error) {
+	job, err := transfer.PreviewRestore(ctx, r.dir, r.store.Reader, o.Source, o.Identities, o.previewProgress)
+	if err != nil {
+		return Restored{}, err
+	}
+	return describeRestore(r.dir, job), nil
+}
+
+func (o Restore) previewProgress(done, total uint64) {
+	if o.Progress != nil {
+		o.Progress(done, total/transfer.RestorePasses)
+	}
+}
+
+// describeRestore predicts the result of a job.
+func describeRestore(dir string, job *transfer.RestoreJob) Restored {
+	r := Restored{
+		Made: job.Contents.Made, Lacking: job.Contents.Lacking, Unreadable: job.Unreadable != nil,
+		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost,
+	}
+	for _, s := range job.Streams {
+		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
+	}
+	r.OldID, _ = datadir.RelayID(dir) // a corrupt key must not prevent the restore
+	r.ID = r.OldID
+	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {
+		r.ID = job.Contents.Relay
+	}
+	r.PairAgain = job.Keys.Active > 0 && r.ID != job.Contents.Relay
+	return r
+}
+
+// DatabaseMissing reports whether dir has a relay's identity but not its database, in which
+// case [Open] creates an empty one.
+func DatabaseMissing(dir string) bool {
+	if _, err := os.Lstat(filepath.Join(dir, datadir.DatabaseFile)); !errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+	_, err := os.Lstat(filepath.Join(dir, datadir.IdentityFile))
+	return err == nil && !transfer.RestoreInterrupted(dir)
 }

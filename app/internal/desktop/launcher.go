@@ -34,6 +34,8 @@ type Launcher struct {
 	Flags     config.RelayFlags
 	Minimized bool // start hidden in the tray
 	Version   string
+
+	startEmpty bool // see [console.Remedy]
 }
 
 // session is the relay, service or link that the window shows.
@@ -81,6 +83,7 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 		log.Warn("cannot repair the start-at-login entry", "error", err)
 	}
 	sw := newSwitcher(s.Overrides, server.Options{Version: l.Version, Logger: log, Logs: logs, Window: true, Login: login})
+	sw.startEmpty = l.startEmpty
 	sess := &session{backend: sw, log: log, folder: folder, instance: inst}
 	run, err := findService(ctx, folder)
 	if errors.Is(err, fs.ErrPermission) {

@@ -5,6 +5,7 @@ package desktop
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 
@@ -13,6 +14,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/pairing"
+	"hearth/relay"
 	"hearth/relay/console"
 )
 
@@ -23,6 +25,8 @@ type switcher struct {
 	options   server.Options
 	failed    chan error // receives the first fatal error of any backend
 	current   atomic.Pointer[backend]
+
+	startEmpty bool // allows creating a database in place of a missing one
 
 	mu     sync.Mutex // serializes switches
 	closed bool
@@ -43,6 +47,9 @@ func newSwitcher(overrides config.Overrides, options server.Options) *switcher {
 func (sw *switcher) start(ctx context.Context) error {
 	credentials, err := link.Load(sw.overrides.Folder.Value)
 	if errors.Is(err, link.ErrNotLinked) {
+		if folder := sw.overrides.Folder.Value; !sw.startEmpty && relay.DatabaseMissing(folder) {
+			return fmt.Errorf("%w from %s", errDatabaseMissing, folder)
+		}
 		return sw.startRelay(ctx)
 	}
 	if err != nil {

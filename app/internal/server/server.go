@@ -155,6 +155,11 @@ func (srv *Server) stop() error {
 	return err
 }
 
+// PreviewRestore returns what a restore would do to the relay's data.
+func (srv *Server) PreviewRestore(ctx context.Context, r relay.Restore) (relay.Restored, error) {
+	return srv.relay.PreviewRestore(ctx, r)
+}
+
 // State returns the current contents of the run file.
 func (srv *Server) State() remote.RunFile {
 	srv.mu.Lock()

@@ -22,6 +22,9 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
+// RestorePasses is the number of equal parts of a restore's progress. Preparing is the first.
+const RestorePasses = 3
+
 // RestoreJob is a verified backup that is ready to replace a relay's data.
 type RestoreJob struct {
 	Contents   backup.Contents
@@ -45,16 +48,30 @@ func PrepareRestore(ctx context.Context, dir string, file *os.File, identities [
 	if err := datadir.CheckLinks(dir); err != nil {
 		return nil, err
 	}
+	current := openCurrent(ctx, filepath.Join(dir, datadir.DatabaseFile))
+	r, err := prepareRestore(ctx, dir, current, file, identities, progress)
+	return r, errors.Join(err, current.close())
+}
+
+// PreviewRestore is like PrepareRestore for the data of a running relay. It uses the
+// relay's reader, because closing a second descriptor of the database would release the
+// process's file locks. The job must not be applied.
+func PreviewRestore(ctx context.Context, dir string, live *sqlite.Reader, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
+	current := &currentData{reader: live}
+	current.unreadable = current.listStreams(ctx)
+	return prepareRestore(ctx, dir, current, file, identities, progress)
+}
+
+func prepareRestore(ctx context.Context, dir string, current *currentData, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, err
 	}
-	current := openCurrent(ctx, filepath.Join(dir, datadir.DatabaseFile))
 	r := &RestoreJob{
 		Unreadable: current.unreadable, dir: dir, file: file, identities: identities, progress: progress,
 		name: uniqueName(dir, time.Now()), size: uint64(info.Size()),
 	}
-	if err := errors.Join(r.verify(ctx, current), current.close()); err != nil {
+	if err := r.verify(ctx, current); err != nil {
 		return nil, err
 	}
 	return r, nil
@@ -75,7 +92,7 @@ func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 // reportProgress reports the bytes processed in the current pass.
 func (r *RestoreJob) reportProgress(bytes uint64) {
 	if r.progress != nil {
-		r.progress(r.passes*r.size+min(bytes, r.size), 3*r.size)
+		r.progress(r.passes*r.size+min(bytes, r.size), RestorePasses*r.size)
 	}
 }
 

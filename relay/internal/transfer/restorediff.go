@@ -41,15 +41,19 @@ type currentData struct {
 
 // openCurrent opens the database at path, if it exists, and lists its streams.
 func openCurrent(ctx context.Context, path string) *currentData {
-	d := &currentData{streams: make(map[store.Ref]store.Stream)}
-	d.unreadable = d.open(ctx, path)
+	reader, err := sqlite.OpenReader(path)
+	d := &currentData{reader: reader}
+	switch {
+	case err == nil:
+		d.unreadable = d.listStreams(ctx)
+	case !errors.Is(err, fs.ErrNotExist):
+		d.unreadable = err
+	}
 	return d
 }
 
-func (d *currentData) open(ctx context.Context, path string) (err error) {
-	if d.reader, err = sqlite.OpenReader(path); errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
+func (d *currentData) listStreams(ctx context.Context) (err error) {
+	d.streams = make(map[store.Ref]store.Stream)
 	const pageSize = 1000
 	for after, more := (store.Ref{}), true; err == nil && more; {
 		var list []store.Stream

@@ -1,0 +1,99 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+
+	"hearth/app/internal/remote"
+	"hearth/app/internal/restore"
+	"hearth/app/internal/server"
+	"hearth/relay"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+)
+
+// restorer implements [console.Restorer].
+type restorer struct {
+	folder  string
+	backend *switcher // nil after a failed start
+}
+
+func (r restorer) console() console.Console {
+	if r.backend == nil {
+		return nil
+	}
+	return r.backend.Console()
+}
+
+// PreviewRestore implements [console.Restorer].
+func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (console.RestorePreview, error) {
+	job, err := restore.Open(request, progress)
+	if err != nil {
+		return console.RestorePreview{}, err
+	}
+	defer job.Source.Close()
+	var result relay.Restored
+	if srv, ok := r.console().(*server.Server); ok {
+		result, err = srv.PreviewRestore(ctx, job)
+	} else {
+		result, err = job.Preview(ctx, r.folder)
+	}
+	if _, locked := errors.AsType[*backup.DecryptError](err); locked {
+		err = console.ErrRecoveryFileNeeded
+		if request.RecoveryFile != "" {
+			err = errors.New("this recovery file does not have the backup's key: choose the one that was in use when the backup was made")
+		}
+	}
+	return restore.Describe(result), err
+}
+
+// Restore implements [console.Restorer].
+func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) error {
+	job, err := restore.Open(request, progress)
+	if err != nil {
+		return err
+	}
+	defer job.Source.Close()
+	job.Force = true // the user has confirmed the preview
+	if _, running := r.console().(*server.Server); !running {
+		_, err := restore.Run(ctx, job, r.folder)
+		return err
+	}
+	return r.backend.replace(ctx, func(startCtx context.Context) error {
+		if _, err := restore.Run(ctx, job, r.folder); err != nil {
+			return err
+		}
+		if err := r.backend.startRelay(startCtx); err != nil {
+			r.backend.fail(fmt.Errorf("the backup is restored, but the relay cannot start: %w", err))
+		}
+		return nil
+	})
+}
+
+// RestoreCommand implements [console.Restorer].
+func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+	if _, attached := r.console().(*remoteConsole); !attached {
+		return "", nil
+	}
+	program, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	service := restore.Service{GOOS: runtime.GOOS, Program: program, Folder: r.folder}
+	if run, _ := remote.ReadRunFile(r.folder); run != nil { // a stopped service has none
+		cgroup, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", run.PID)) // Linux only
+		service.Cgroup = string(cgroup)
+	}
+	return service.Command(request), nil
+}
+
+// LastRestore implements [console.Restorer].
+func (r restorer) LastRestore() console.RestoreSummary { return restore.Last(r.folder) }
+
+// DismissRestore implements [console.Restorer].
+func (r restorer) DismissRestore() error { return restore.Dismiss(r.folder) }

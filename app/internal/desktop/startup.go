@@ -1,0 +1,171 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/relay/console"
+	"hearth/relay/store/sqlite"
+)
+
+// portSearchRange is the number of ports to try for a suggestion. Windows reserves ports
+// in blocks of 100.
+const portSearchRange = 500
+
+// errDatabaseMissing keeps the window from silently replacing a lost database.
+var errDatabaseMissing = errors.New("the database is missing")
+
+// startup starts a session, again after each failure. It implements [console.Startup].
+// Calls must not overlap.
+type startup struct {
+	restorer
+	launcher Launcher
+	command  *kong.Context
+	quit     func() // called if another window has the data folder
+
+	session atomic.Pointer[session] // nil until a start succeeds
+	err     error                   // of the latest start
+	problem console.StartupProblem
+}
+
+func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
+	folder, _ := l.Flags.Path() // start reports the error
+	return &startup{restorer: restorer{folder: folder}, launcher: l, command: command, quit: quit}
+}
+
+// start opens the session and reports whether it succeeded.
+func (s *startup) start(ctx context.Context) bool {
+	var sess *session
+	switch sess, s.err = s.launcher.open(ctx, s.command); {
+	case s.err != nil:
+		terminal.PrintError(s.command.Stderr, s.err)
+		s.problem = s.diagnose(ctx)
+		s.launcher.Minimized = false // the error is on screen
+	case sess == nil:
+		s.quit()
+	}
+	s.session.Store(sess)
+	return sess != nil
+}
+
+// Problem implements [console.Startup].
+func (s *startup) Problem() console.StartupProblem { return s.problem }
+
+// Retry implements [console.Startup].
+func (s *startup) Retry(ctx context.Context, r console.Remedy) (started bool, err error) {
+	switch {
+	case r.Port != 0:
+		err = s.usePort(ctx, r.Port)
+	case r.ResetSettings:
+		path := filepath.Join(s.folder, config.FileName)
+		err = os.Rename(path, path+".invalid-"+time.Now().UTC().Format("20060102T150405Z"))
+	}
+	s.launcher.startEmpty = r.StartEmpty
+	return err == nil && s.start(ctx), err
+}
+
+// usePort saves a free port. A port from a flag or the environment would override the
+// saved one, so it is replaced for this process instead.
+func (s *startup) usePort(ctx context.Context, port uint16) error {
+	flags := &s.launcher.Flags
+	settings, err := flags.Settings(s.command)
+	if err != nil {
+		return err
+	}
+	addr := config.ListenAddr{Addr: settings.ListenAddr().Addr, Port: port}
+	if err := tryListen(ctx, addr); err != nil {
+		return err
+	}
+	switch {
+	case flags.Listen != nil:
+		flags.Listen = &addr
+	case flags.Port != nil:
+		flags.Port = &port
+	default:
+		_, err = settings.Save(console.Change{Port: new(int(port))})
+	}
+	return err
+}
+
+// diagnose classifies the latest error. For known causes, it replaces the command line's
+// hint with one that fits the window's buttons.
+func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
+	p := console.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
+	settings, err := s.launcher.Flags.Settings(s.command)
+	if err != nil {
+		if _, err := config.Load(config.ForFolder(s.folder)); err != nil {
+			p.Cause, p.Hint = console.CauseSettings, "Correct "+config.FileName+" in the data folder and try again, or start with the default settings."
+		}
+		return p
+	}
+	p.Theme = settings.Values().Theme.Value
+	if op, ok := errors.AsType[*net.OpError](s.err); ok && op.Op == "listen" && op.Net != "unix" {
+		if p.FreePort = nextFreePort(ctx, settings.ListenAddr()); p.FreePort != 0 {
+			p.Cause, p.Hint = console.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
+			if port := settings.Values().Port; port.Fixed() {
+				p.Hint += fmt.Sprintf(" The %s sets the port, so the change lasts until you quit.", port.Origin)
+			}
+		}
+		return p
+	}
+	p.LatestBackup = latestBackup(settings.BackupPlan().Folder)
+	switch {
+	case errors.Is(s.err, errDatabaseMissing):
+		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
+	case isA[*sqlite.DamagedFileError](s.err), isA[*sqlite.NotOursError](s.err), isA[*sqlite.SchemaError](s.err):
+		p.Cause, p.Hint = console.CauseCorruptDatabase, "Restoring keeps the corrupt file. If you have no backup, move all files whose names begin with hearth.db out of the data folder and try again."
+	}
+	return p
+}
+
+func isA[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
+// nextFreePort returns a free port above that of addr, or 0.
+func nextFreePort(ctx context.Context, addr config.ListenAddr) int {
+	for range portSearchRange {
+		if addr.Port < 1024 || addr.Port == math.MaxUint16 { // privileged, or the last one
+			addr.Port = config.DefaultPort - 1
+		}
+		if addr.Port++; tryListen(ctx, addr) == nil {
+			return int(addr.Port)
+		}
+	}
+	return 0
+}
+
+func tryListen(ctx context.Context, addr config.ListenAddr) error {
+	l, err := server.ListenAt(ctx, addr)
+	if err != nil {
+		return err
+	}
+	return l.Close()
+}
+
+// latestBackup returns the path of the newest backup in folder, or "". Names sort by time.
+func latestBackup(folder string) (path string) {
+	files, _ := os.ReadDir(folder) // the user can still choose a file
+	for _, f := range files {
+		if name := f.Name(); strings.HasPrefix(name, "hearth-") && strings.HasSuffix(strings.TrimSuffix(name, ".age"), ".backup") {
+			path = filepath.Join(folder, name)
+		}
+	}
+	return path
+}

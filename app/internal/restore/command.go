@@ -1,0 +1,60 @@
+package restore
+
+import (
+	"regexp"
+	"strings"
+
+	"hearth/relay/console"
+)
+
+// Service describes a relay that runs in another process.
+type Service struct {
+	GOOS    string
+	Program string // path of the command-line program
+	Folder  string
+	Cgroup  string // the content of /proc/PID/cgroup, which names a systemd unit
+}
+
+var (
+	// unitPattern accepts only Hearth's units, because a relay started by hand belongs to
+	// the unit of its terminal.
+	unitPattern = regexp.MustCompile(`(?m)/(hearth[\w@.-]*\.service)$`)
+
+	plainWord = regexp.MustCompile(`^[\w/.-]+$`)
+
+	// PowerShell also ends a string at typographic quotes.
+	powerShellQuote = regexp.MustCompile(`['‘’‚‛]`)
+)
+
+// Command returns the command that restores a backup, for PowerShell on Windows and for a
+// POSIX shell elsewhere. Under systemd, further lines stop and start the unit.
+func (s Service) Command(r console.RestoreRequest) string {
+	command := s.quote(s.Program) + " restore --data " + s.quote(s.Folder)
+	if r.RecoveryFile != "" {
+		command += " --identity " + s.quote(r.RecoveryFile)
+	}
+	command += " " + s.quote(r.File)
+	if s.GOOS == "windows" {
+		return "& " + command
+	}
+	unit := unitPattern.FindStringSubmatch(s.Cgroup)
+	if unit == nil {
+		return command
+	}
+	systemctl := "systemctl --user"
+	if !strings.Contains(s.Cgroup, "/user@") {
+		systemctl, command = "sudo systemctl", "sudo "+command
+	}
+	return systemctl + " stop " + unit[1] + "\n" + command + "\n" + systemctl + " start " + unit[1]
+}
+
+func (s Service) quote(word string) string {
+	switch {
+	case s.GOOS == "windows":
+		return "'" + powerShellQuote.ReplaceAllString(word, "$0$0") + "'"
+	case plainWord.MatchString(word):
+		return word
+	default:
+		return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+}

@@ -1,0 +1,43 @@
+package restore
+
+import (
+	"os/exec"
+	"testing"
+
+	"hearth/relay/console"
+)
+
+func TestCommand(t *testing.T) {
+	const plain = "/bin/hearth restore --data /data '/my disk/a.backup'"
+	for cgroup, want := range map[string]string{
+		"": plain,
+		"0::/user.slice/user@1000.service/app.slice/terminal.service\n": plain,
+		"0::/user.slice/user@1000.service/app.slice/hearth.service\n":   "systemctl --user stop hearth.service\n" + plain + "\nsystemctl --user start hearth.service",
+		"0::/system.slice/hearth.service\n":                             "sudo systemctl stop hearth.service\nsudo " + plain + "\nsudo systemctl start hearth.service",
+	} {
+		s := Service{GOOS: "linux", Program: "/bin/hearth", Folder: "/data", Cgroup: cgroup}
+		if got := s.Command(console.RestoreRequest{File: "/my disk/a.backup"}); got != want {
+			t.Errorf("cgroup %q: got %q, want %q", cgroup, got, want)
+		}
+	}
+}
+
+func TestCommandForPowerShell(t *testing.T) {
+	s := Service{GOOS: "windows", Program: `C:\My Apps\hearth.exe`, Folder: `C:\$data`}
+	got := s.Command(console.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
+	if want := `& 'C:\My Apps\hearth.exe' restore --data 'C:\$data' --identity 'E:\it’’s.txt' 'D:\it''s.age'`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestShellReadsQuotedPaths(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("needs sh")
+	}
+	for _, path := range []string{"/a b", `/it's "new"`, "/$HOME/`pwd`", "/*", `/a\b`, "/ü;#&", "/a\n"} {
+		out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf %s "+Service{}.quote(path)).Output()
+		if err != nil || string(out) != path {
+			t.Errorf("got %q, %v; want %q", out, err, path)
+		}
+	}
+}

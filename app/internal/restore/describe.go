@@ -1,0 +1,44 @@
+package restore
+
+import (
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+var fateLabels = map[relay.Fate]string{
+	relay.FateSame:     "unchanged",
+	relay.FateForward:  "gains entries",
+	relay.FateNew:      "added",
+	relay.FateBack:     "ends earlier",
+	relay.FateDiverged: "history differs",
+	relay.FateReplaced: "replaced",
+	relay.FateGone:     "removed",
+}
+
+// Describe converts the result of a restore or a preview for the window.
+func Describe(r relay.Restored) console.RestorePreview {
+	var affected, others []console.StreamChange
+	for _, s := range r.Streams {
+		c := console.StreamChange{StreamRef: s.StreamRef, Before: s.Before, After: s.Head, Result: fateLabels[s.Fate], Affected: s.Lost()}
+		if c.Affected {
+			affected = append(affected, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return console.RestorePreview{
+		RestoreSummary: console.RestoreSummary{
+			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
+			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
+		},
+		Streams:    append(affected, others...),
+		Unreadable: r.Unreadable,
+	}
+}
+
+func keyNames(keys []console.Key) (names []string) {
+	for _, k := range keys {
+		names = append(names, k.Name)
+	}
+	return names
+}

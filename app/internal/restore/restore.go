@@ -1,0 +1,75 @@
+// Package restore restores backups for "hearth restore" and the window.
+package restore
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"path/filepath"
+	"time"
+
+	"hearth/app/internal/fileutil"
+	"hearth/app/internal/runas"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+const (
+	// maxIdentity limits the secret key file, in bytes. A typical one has a few hundred.
+	maxIdentity = 64 << 10
+
+	// summaryName is the file in the data folder that describes the latest restore.
+	summaryName = "restored.json"
+)
+
+// Open opens the files of a request. The caller must close the result's Source.
+func Open(request console.RestoreRequest, progress func(done, total uint64)) (r relay.Restore, err error) {
+	r.Progress = progress
+	if request.RecoveryFile != "" {
+		if r.Identities, err = readIdentity(request.RecoveryFile); err != nil {
+			return r, err
+		}
+	}
+	r.Source, err = runas.Open(request.File)
+	return r, err
+}
+
+func readIdentity(path string) ([]byte, error) {
+	f, err := runas.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxIdentity+1))
+	if err == nil && len(data) > maxIdentity {
+		err = fmt.Errorf("%s is larger than %d bytes", path, maxIdentity)
+	}
+	return data, err
+}
+
+// Run restores a backup into the data folder of a stopped relay and saves a summary for
+// [Last].
+func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, error) {
+	result, err := r.Run(ctx, folder)
+	if err != nil {
+		return result, err
+	}
+	summary := Describe(result).RestoreSummary
+	summary.Restored = time.Now()
+	if err := fileutil.WriteJSON(folder, summaryName, summary); err != nil {
+		slog.Warn("the backup is restored, but its summary cannot be saved", "error", err)
+	}
+	return result, nil
+}
+
+// Last returns the summary of the latest restore, or the zero value if none can be read.
+func Last(folder string) (summary console.RestoreSummary) {
+	if fileutil.ReadJSON(folder, summaryName, &summary) != nil {
+		return console.RestoreSummary{}
+	}
+	return summary
+}
+
+// Dismiss deletes the summary of the latest restore.
+func Dismiss(folder string) error { return fileutil.Remove(filepath.Join(folder, summaryName)) }

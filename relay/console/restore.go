@@ -1,0 +1,68 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// Restorer restores backups into the window's data folder. Errors are user-facing.
+type Restorer interface {
+	// PreviewRestore verifies a backup and compares it with the current data. It changes
+	// nothing, and a running relay keeps serving.
+	PreviewRestore(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) (RestorePreview, error)
+
+	// Restore moves the current data aside and restores a backup. A running relay is
+	// restarted even if the restore fails or is canceled, so [Link.Console] changes.
+	Restore(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) error
+
+	// RestoreCommand returns the shell commands that restore a backup if the relay runs as
+	// a service, which the window cannot restart. Otherwise it returns "".
+	RestoreCommand(r RestoreRequest) (string, error)
+
+	// LastRestore describes the latest restore, also one by "hearth restore". It returns
+	// the zero value if there was none since DismissRestore.
+	LastRestore() RestoreSummary
+
+	// DismissRestore forgets the latest restore.
+	DismissRestore() error
+}
+
+// ErrRecoveryFileNeeded reports that a request for an encrypted backup has no recovery file.
+var ErrRecoveryFileNeeded = errors.New("this backup is encrypted: choose its recovery file")
+
+// RestoreRequest holds the paths of the files to restore from.
+type RestoreRequest struct {
+	File         string
+	RecoveryFile string // an age identity file; empty for an unencrypted backup
+}
+
+// RestoreSummary describes the effects of a restore that need the owner's attention.
+type RestoreSummary struct {
+	Made     time.Time `json:"made"`            // time of the backup
+	Restored time.Time `json:"restored"`        // zero in a preview
+	Aside    string    `json:"aside,omitempty"` // folder with the replaced data, if any
+
+	// Affected counts the streams that lose entries, except for system events.
+	Affected int `json:"affected"`
+
+	PairAgain     bool     `json:"pair_again"`               // all devices must pair again
+	LostKeys      []string `json:"lost_keys,omitempty"`      // names of keys that stop working
+	ActivatedKeys []string `json:"activated_keys,omitempty"` // names of keys that the replaced data lacks
+	Lacking       []string `json:"lacking,omitempty"`        // corrupt streams that the backup omits
+}
+
+// RestorePreview describes what a restore would do.
+type RestorePreview struct {
+	RestoreSummary
+	Streams    []StreamChange // affected streams first
+	Unreadable bool           // the current data could not be compared
+}
+
+// StreamChange is the effect of a restore on one stream.
+type StreamChange struct {
+	StreamRef
+	Before, After uint64 // heads; 0 if the stream does not exist
+	Result        string // such as "ends earlier"
+	Affected      bool   // see [RestoreSummary.Affected]
+}
