@@ -67,6 +67,15 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
+	if o.Entries > 0 && o.BackedUp.IsZero() && o.BackupFailed == "" {
+		list = append(list, shell.Issue{
+			Severity: shell.Warning,
+			Title:    "Your data has no backup.",
+			Advice:   "Make one now and choose a schedule, preferably with a folder on another disk.",
+			Button:   "Set up backups",
+			Link:     shell.Link{To: shell.ToBackups},
+		})
+	}
 	if h.unseen > 0 {
 		title := format.Plural(h.unseen, "new refusal.", "new refusals.")
 		list = append(list, shell.Issue{

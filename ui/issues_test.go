@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -83,6 +84,26 @@ func TestIssues(t *testing.T) {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestNoBackupIssue(t *testing.T) {
+	for _, c := range []struct {
+		overview console.Overview
+		want     []string
+	}{
+		{console.Overview{}, nil},
+		{console.Overview{Entries: 1}, []string{"Your data has no backup."}},
+		{console.Overview{Entries: 1, BackedUp: time.Now()}, nil},
+		{console.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
+	} {
+		var got []string
+		for _, issue := range (healthSnapshot{overview: c.overview}).issues() {
+			got = append(got, issue.Title)
+		}
+		if !cmp.Equal(got, c.want) {
+			t.Errorf("%+v: got %q, want %q", c.overview, got, c.want)
+		}
 	}
 }
 

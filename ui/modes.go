@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/link"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -22,7 +23,8 @@ type modeSwitcher struct {
 	options Options
 	runner  *shell.TaskRunner // outlives each mode
 	desktop *desktopIntegration
-	connect *link.ConnectDialog // nil without Options.Link
+	connect *link.ConnectDialog    // nil without Options.Link
+	restore *backups.RestoreDialog // nil without Options.Restorer
 
 	console console.Console // nil in link mode
 	leave   func()          // ends the current mode
@@ -37,7 +39,17 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	if o.Link != nil {
 		m.connect = link.NewConnectDialog(env, o.Link, w, m.followLink)
 	}
+	if o.Restorer != nil {
+		env.Restorer = o.Restorer
+		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) { m.followLink() })
+	}
 	return m
+}
+
+// suspend stops reading from a relay that is about to restart. followLink resumes.
+func (m *modeSwitcher) suspend() {
+	m.leave()
+	m.console = nil
 }
 
 // loadSettings returns the settings of c, or only the desktop settings in link mode.
@@ -49,7 +61,7 @@ func loadSettings(ctx context.Context, c console.Console, l console.Link) (conso
 	return console.Values{Desktop: desktop}, err
 }
 
-// followLink switches the mode if connecting or disconnecting has replaced the console.
+// followLink switches the mode if a link change or a restore has replaced the console.
 func (m *modeSwitcher) followLink() {
 	c := m.options.Link.Console()
 	if c == m.console {
@@ -72,6 +84,9 @@ func (m *modeSwitcher) enter(c console.Console) {
 	env := newEnv(c, runner)
 	if m.connect != nil {
 		env.ConnectToRelay = m.connect.Open
+	}
+	if m.restore != nil {
+		env.Restore, env.Restorer = m.restore.Open, m.options.Restorer
 	}
 	if c == nil {
 		m.showLink(env, runner)

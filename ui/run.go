@@ -42,6 +42,9 @@ type Options struct {
 
 	// Link lets the user connect to another machine's relay. It may be nil.
 	Link console.Link
+
+	// Restorer lets the user restore backups. It may be nil, and requires Link.
+	Restorer console.Restorer
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
@@ -53,10 +56,24 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 	if err != nil {
 		return err
 	}
+	return runWindow(ctx, o.Version, values.Theme.Value, func(p *program) { p.attach(c, values, o) })
+}
+
+// program is the Fyne app and its only window.
+type program struct {
+	app     fyne.App
+	window  fyne.Window
+	runner  *shell.TaskRunner
+	hidden  bool  // start with only the tray icon
+	failure error // the relay's fatal error
+}
+
+// runWindow creates the window, calls fill to set its content, and runs the app.
+func runWindow(ctx context.Context, version string, theme console.Theme, fill func(*program)) error {
 	windowCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	a := newApp(o.Version, style.Theme{Variant: values.Theme.Value})
+	a := newApp(version, style.Theme{Variant: theme})
 	w := a.NewWindow("Hearth")
 	w.SetPadded(false)
 	w.SetMaster()
@@ -65,30 +82,34 @@ func Run(ctx context.Context, c console.Console, o Options) error {
 	runner := shell.NewTaskRunner(windowCtx)
 	defer runner.Throttle.Start()()
 	widgets.SetErrorWindow(w)
-	modes := newModeSwitcher(a, w, runner, values, o)
-	l := modes.desktop
-	modes.enter(c)
+	p := &program{app: a, window: w, runner: runner}
+	fill(p)
 	w.Resize(fyne.NewSize(1180, 760)) // shows all columns and fits a typical laptop screen
 	w.CenterOnScreen()
 
-	platform.OnDisplayLost(o.Lost)
-	runner.Group.Go(func() { l.watchTray(windowCtx, runner.Do) })
-	var failure error
-	runner.Group.Go(func() { failure = handleEvents(windowCtx, o, l, runner.Do) })
 	// Unlike App.Quit, Driver.Quit is safe after Fyne has stopped, which happens when one
 	// signal stops Fyne and cancels ctx.
 	stop := context.AfterFunc(ctx, func() { fyne.Do(a.Driver().Quit) })
 	defer stop()
 
-	if o.Hidden && platform.MayHaveTray() {
-		l.hidden.Store(true)
-	} else {
+	if !p.hidden {
 		w.Show()
 	}
 	a.Run()
 	cancel()
 	runner.Group.Wait()
-	return failure
+	return p.failure
+}
+
+// attach shows the relay c, or the link view if c is nil.
+func (p *program) attach(c console.Console, values console.Values, o Options) {
+	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
+	modes.enter(c)
+	p.hidden = o.Hidden && platform.MayHaveTray()
+	modes.desktop.hidden.Store(p.hidden)
+	platform.OnDisplayLost(o.Lost)
+	p.runner.Go(func(ctx context.Context) { modes.desktop.watchTray(ctx, p.runner.Do) })
+	p.runner.Go(func(ctx context.Context) { p.failure = handleEvents(ctx, o, modes.desktop, p.runner.Do) })
 }
 
 // handleEvents serves o.Raise and o.Failed until ctx is done. It returns the relay's

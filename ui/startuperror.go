@@ -4,15 +4,32 @@ import (
 	"context"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/canvas"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
-	"hearth/ui/internal/format"
+	"hearth/relay/console"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/startup"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
+
+// RunAfterError is like [Run] after a failed start. The window explains the problem and
+// offers remedies. Once s has started, it continues with the results of started.
+func RunAfterError(ctx context.Context, s console.Startup, version string, started func() (console.Console, Options)) error {
+	return runWindow(ctx, version, s.Problem().Theme, func(p *program) {
+		quit := p.app.Driver().Quit
+		platform.ReserveTray(p.app, p.window, quit)
+		p.window.SetCloseIntercept(widgets.Guard(quit))
+		startup.Show(newEnv(nil, p.runner), p.window, s, func() {
+			c, o := started()
+			values, err := loadSettings(ctx, c, o.Link)
+			p.app.Settings().SetTheme(style.Theme{Variant: values.Theme.Value})
+			p.attach(c, values, o)
+			if err != nil {
+				widgets.ShowError(p.window, "Cannot load the settings", err)
+			}
+		}, quit)
+	})
+}
 
 // ShowStartupError shows a startup error and a hint in a small window, for users who
 // cannot see standard error. It returns when the window is closed or ctx is done. Call
@@ -31,19 +48,6 @@ func ShowStartupError(ctx context.Context, message, hint, version string) {
 }
 
 func newStartupError(message, hint string, quit func()) fyne.CanvasObject {
-	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(style.AppIcon))
-	logo.FillMode = canvas.ImageFillContain
-	logo.SetMinSize(fyne.NewSquareSize(32))
-	title := widgets.Bold("Hearth cannot start")
-	title.SizeName = theme.SizeNameSubHeadingText
-	lines := widgets.VBox(style.SmallGap, title, widgets.NewParagraph(format.Sentence(message), theme.ColorNameForeground))
-	if hint != "" {
-		lines.Add(widgets.NewParagraph(format.Sentence(hint), style.ColorMuted))
-	}
-	button := widgets.NewButton("Quit", quit)
-	button.Importance = widget.HighImportance
-	return widgets.Padded(widgets.VBox(style.Gap,
-		container.NewBorder(nil, nil, container.NewVBox(widgets.Padded(logo, style.SmallGap, 0)), nil, lines),
-		container.NewBorder(nil, nil, nil, button),
-	), style.Gap, style.Gap)
+	buttons := widgets.ButtonRow(widgets.PrimaryButton("Quit", quit))
+	return widgets.Padded(widgets.Page(startup.Explanation(message, hint), buttons), style.Gap, style.Gap)
 }

@@ -84,7 +84,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 		v.updateIssues()
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
-	v.backups = backups.New(env)
+	v.backups = backups.New(env, w)
 	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings, v.backups}
 	if c, ok := env.Console.(devices.Console); ok {
 		v.devices = devices.New(env, c, w, v.addDevice)

@@ -11,45 +11,67 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
+	"hearth/relay/console"
 	"hearth/ui"
 )
 
 // Run shows the window until the user quits or ctx is canceled. Startup errors also
-// appear in a dialog, because a program started from a launcher has no terminal.
+// appear in the window, because a program started from a launcher has no terminal.
 func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 	if err := ui.HasDisplay(); err != nil {
 		return err
 	}
-	sess, err := l.open(ctx, command)
-	if err != nil && ctx.Err() == nil {
-		terminal.PrintError(os.Stderr, err)
-		ui.ShowStartupError(ctx, err.Error(), terminal.Hint(err), l.Version)
-		return &terminal.PrintedError{Err: err}
+	ctx, quit := context.WithCancel(ctx)
+	defer quit()
+	s := newStartup(l, command, quit)
+	var err error
+	if s.start(ctx) || ctx.Err() == nil {
+		err = s.showWindow(ctx)
 	}
-	if sess == nil {
-		return err // another window is open, or ctx was canceled
+	if sess := s.session.Load(); sess != nil {
+		return errors.Join(err, sess.Close())
 	}
-	return sess.show(ctx, l.Version, l.Minimized)
+	if s.err != nil {
+		return &terminal.PrintedError{Err: s.err}
+	}
+	return nil // another window is open
 }
 
-// show runs the window and then closes the session.
-func (sess *session) show(ctx context.Context, version string, hidden bool) error {
+// showWindow shows the session, or first the startup error.
+func (s *startup) showWindow(ctx context.Context) error {
 	closed := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() { sess.forceExit(closed) })
+	defer close(closed)
+	stop := context.AfterFunc(ctx, func() {
+		if sess := s.session.Load(); sess != nil {
+			sess.forceExit(closed)
+		}
+	})
 	defer stop()
-	err := ui.Run(ctx, sess.backend.Console(), ui.Options{
-		Version: version, Folder: sess.folder, Hidden: hidden, Service: sess.downHint,
-		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
+	if s.session.Load() == nil {
+		return ui.RunAfterError(ctx, s, s.launcher.Version, s.windowOptions)
+	}
+	c, o := s.windowOptions()
+	return ui.Run(ctx, c, o)
+}
+
+// windowOptions returns what the window needs to show the started session.
+func (s *startup) windowOptions() (console.Console, ui.Options) {
+	sess := s.session.Load()
+	return sess.backend.Console(), ui.Options{
+		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
+		Restorer: restorer{sess.folder, sess.backend},
+		Raise:    sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")
-			if err := errors.Join(sess.instance.Close(), sess.backend.Close()); err != nil {
+			if err := sess.Close(); err != nil {
 				sess.log.Error("shutdown failed", "error", err)
 			}
 		},
-	})
-	close(closed)
-	return errors.Join(err, sess.instance.Close(), sess.backend.Close())
+	}
 }
+
+// Close releases the data folder and stops the backend.
+func (sess *session) Close() error { return errors.Join(sess.instance.Close(), sess.backend.Close()) }
 
 // forceExit stops the relay and kills the process if the window does not close in time. A
 // hung toolkit or display must not prevent a clean relay shutdown.

@@ -59,7 +59,7 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.tray.click("Disconnect…")
 	guest.waitForText("Disconnect from the relay?")
 	guest.press("Tab", "Tab", "space")
-	guest.waitForText("Running normally")
+	guest.waitForText("Your data has no backup")
 	guest.waitForTray("Laptop: this machine only")
 	guest.Run(0, "kept", "follow", "diary", "--once")
 }

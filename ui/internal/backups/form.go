@@ -1,197 +1,158 @@
 package backups
 
 import (
-	"fmt"
-	"reflect"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/dialog"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/input"
 	"hearth/relay/console"
+	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-// backupForm edits the backup settings, which take effect on Save.
-type backupForm struct {
+// form edits the backup settings. Each change is saved at once, and the folder and key on
+// screen are always the ones in effect.
+type form struct {
 	env    *shell.Env
-	values console.BackupValues // currently in effect
-	loaded bool
+	window fyne.Window
+	values console.BackupValues
 
-	folder, keep, recipient *shell.TextSetting
-	every                   *widget.Select
-	intervals               []widgets.Option[time.Duration] // current options
-	everyFrame              fyne.CanvasObject
-	everyFixed              *widgets.Label
-	everyOrigin             *widgets.Paragraph
-	save                    *widget.Button
-	status                  *widgets.Paragraph
-	content                 fyne.CanvasObject
+	folder, encryption *widgets.Label
+	sameDisk           *widgets.Paragraph
+	every              *presetList[time.Duration]
+	keep               *presetList[int]
+	turnOff            *widget.Button
+	content            fyne.CanvasObject
 }
 
-// intervals are the preset backup intervals.
 var intervals = []widgets.Option[time.Duration]{
-	{Value: 0, Name: "Off"}, {Value: time.Hour, Name: "Every hour"}, {Value: 6 * time.Hour, Name: "Every 6 hours"}, {Value: format.Day, Name: "Every day"}, {Value: 7 * format.Day, Name: "Every week"},
+	{Value: 0, Name: "Off"},
+	{Value: time.Hour, Name: "Every hour"},
+	{Value: 6 * time.Hour, Name: "Every 6 hours"},
+	{Value: format.Day, Name: "Every day"},
+	{Value: 7 * format.Day, Name: "Every week"},
 }
 
-func newBackupForm(env *shell.Env) *backupForm {
-	v := &backupForm{
-		env:         env,
-		intervals:   intervals,
-		everyFixed:  widgets.NewLabel("", theme.ColorNameForeground),
-		everyOrigin: widgets.SmallPrint(""),
-		status:      widgets.NewParagraph("", theme.ColorNameForeground),
+func newForm(env *shell.Env, w fyne.Window) *form {
+	f := &form{
+		env: env, window: w,
+		folder:     widgets.NewLabel("", theme.ColorNameForeground),
+		encryption: widgets.NewLabel("", theme.ColorNameForeground),
+		sameDisk:   widgets.SmallPrint("Backups inside the data folder are lost with it."),
 	}
-	v.folder, v.keep, v.recipient = shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit), shell.NewTextSetting(v.onEdit)
-	v.recipient.Entry.SetPlaceHolder("None (backups are not encrypted)")
-	v.every = widgets.NewSelect(widgets.OptionNames(v.intervals), func(string) { v.onEdit() })
-	v.everyFrame = widgets.Outlined(v.every)
-	browse := widgets.NewIconButton("Browse…", theme.FolderOpenIcon(), v.chooseFolder)
-	v.save = widgets.NewButton("Save", func() { v.saveChanges(func(error) {}) })
-	v.save.Importance = widget.HighImportance
-	v.save.Disable()
-	v.content = widgets.VBox(0,
-		shell.FormRow("Folder", "Use another disk or a network share", container.NewBorder(nil, nil, nil, container.NewVBox(browse), v.folder.Stack), v.folder.Origin),
+	f.folder.Truncate, f.folder.TruncateMiddle, f.encryption.Truncate = true, true, true
+	var counts []widgets.Option[int]
+	for _, n := range []int{1, 2, 3, 7, 14, 30, 100} {
+		counts = append(counts, widgets.Option[int]{Value: n, Name: keepLabel(n)})
+	}
+	f.every = newPresetList(intervals, func(d time.Duration) { f.save(console.BackupChange{BackupEvery: &d}) })
+	f.keep = newPresetList(counts, func(n int) { f.save(console.BackupChange{BackupKeep: &n}) })
+	f.turnOff = widgets.NewButton("Turn off…", f.confirmTurnOff)
+	createKey := widgets.NewButton("Create key…", func() { openKeyDialog(env, w, f.values.BackupRecipient.Value != "") })
+	f.content = widgets.VBox(0,
+		shell.FormRow("Folder", "Use another disk or a network share",
+			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.sameDisk),
 		widget.NewSeparator(),
-		shell.FormRow("Automatic backups", "How often to back up", container.NewBorder(nil, nil, widgets.FixedWidth(230, container.NewStack(v.everyFrame, v.everyFixed)), nil), v.everyOrigin),
+		shell.FormRow("Schedule", "Older backups are deleted",
+			widgets.HBoxLeft(widgets.FixedWidth(150, f.every.DropDown), widgets.FixedWidth(150, f.keep.DropDown))),
 		widget.NewSeparator(),
-		shell.FormRow("Backups to keep", "Older backups are deleted", container.NewBorder(nil, nil, widgets.FixedWidth(110, v.keep.Stack), nil), v.keep.Origin),
-		widget.NewSeparator(),
-		shell.FormRow("Encryption key", "An age public key (age1…)", v.recipient.Stack, v.recipient.Origin),
-		widget.NewSeparator(),
-		widgets.Padded(container.NewBorder(nil, nil,
-			container.NewVBox(v.save),
-			nil,
-			widgets.Padded(v.status, style.Gap, 7),
-		), style.Gap, 12),
+		shell.FormRow("Encryption", "Also backs up identity and secrets", widgets.HBoxGrow(style.SmallGap, 0, f.encryption, f.turnOff, createKey)),
 	)
-	return v
+	return f
 }
 
-func (v *backupForm) show(b console.BackupValues) {
-	if v.loaded && reflect.DeepEqual(b, v.values) {
+func keepLabel(n int) string { return "Keep last " + strconv.Itoa(n) }
+
+func (f *form) show(v console.Values) {
+	if v.BackupValues == f.values {
 		return
 	}
-	selected, ok := v.interval()
-	typing := v.loaded && ok && selected != v.values.BackupEvery.Value
-	v.values, v.loaded = b, true
-	v.folder.Show(b.BackupFolder.Value, b.BackupFolder.Origin, b.BackupFolder.Fixed())
-	v.keep.Show(strconv.Itoa(b.BackupKeep.Value), b.BackupKeep.Origin, b.BackupKeep.Fixed())
-	v.recipient.Show(b.BackupRecipient.Value, b.BackupRecipient.Origin, b.BackupRecipient.Fixed())
-	every := b.BackupEvery.Value
-	v.intervals = intervals
-	if widgets.OptionName(intervals, every, "") == "" { // the settings file can specify any interval
-		v.intervals = append(slices.Clone(intervals), widgets.Option[time.Duration]{Value: every, Name: "Every " + input.FormatDuration(every)})
+	f.values = v.BackupValues
+	f.folder.Set(v.BackupFolder.Value)
+	f.sameDisk.Hidden = filepath.Dir(v.BackupFolder.Value) != v.Folder.Value
+	f.encryption.Set("Off")
+	if key := v.BackupRecipient.Value; key != "" {
+		f.encryption.Set("On, key " + keyID(key))
 	}
-	v.every.SetOptions(widgets.OptionNames(v.intervals))
-	if !typing {
-		v.every.SetSelected(widgets.OptionName(v.intervals, every, ""))
-	}
-	v.everyFixed.Set(widgets.OptionName(v.intervals, every, ""))
-	v.everyFixed.Hidden = !b.BackupEvery.Fixed()
-	if b.BackupEvery.Fixed() {
-		v.everyFrame.Hide()
-	} else {
-		v.everyFrame.Show()
-	}
-	v.onEdit()
+	f.turnOff.Hidden = v.BackupRecipient.Value == ""
+	f.showSchedule()
+	f.content.Refresh()
 }
 
-// interval returns the selected interval.
-func (v *backupForm) interval() (time.Duration, bool) {
-	if i := v.every.SelectedIndex(); i >= 0 && i < len(v.intervals) {
-		return v.intervals[i].Value, true
-	}
-	return 0, false
+func (f *form) showSchedule() {
+	every, keep := f.values.BackupEvery.Value, f.values.BackupKeep.Value
+	f.every.show(every, "Every "+input.FormatDuration(every))
+	f.keep.show(keep, keepLabel(keep))
 }
 
-// onEdit enables Save if the form has changes.
-func (v *backupForm) onEdit() {
-	if !v.loaded {
-		return
-	}
-	change, err := v.change()
-	v.everyOrigin.SetOrHide(format.OriginNote(v.values.BackupEvery.Origin))
-	if change.BackupEvery != nil {
-		v.everyOrigin.SetOrHide("Not saved yet.")
-	}
-	if err == nil && change == (console.BackupChange{}) {
-		v.save.Disable()
-	} else {
-		v.save.Enable()
-	}
-	v.status.Set("")
+func (f *form) save(change console.BackupChange) {
+	f.env.ChangeSettings(console.Change{BackupChange: change}, func(v console.Values, _ string) { f.show(v) }, f.showError)
 }
 
-// change returns the edited values. Unchanged fields are nil.
-func (v *backupForm) change() (console.BackupChange, error) {
-	c := console.BackupChange{BackupFolder: v.folder.Changed(), BackupRecipient: v.recipient.Changed()}
-	if every, ok := v.interval(); ok && every != v.values.BackupEvery.Value && !v.values.BackupEvery.Fixed() {
-		c.BackupEvery = &every
-	}
-	if typed := v.keep.Changed(); typed != nil {
-		keep, err := strconv.Atoi(*typed)
-		if err != nil || keep < 1 {
-			return c, fmt.Errorf("invalid number of backups %q: enter 1 or more", *typed)
+func (f *form) showError(err error) {
+	f.showSchedule()
+	widgets.ShowError(f.window, "Cannot change the setting", err)
+}
+
+func (f *form) chooseFolder() {
+	widgets.FileDialog{Title: "Backup folder"}.ChooseFolder(f.window, func(path string) {
+		change := console.BackupChange{BackupFolder: &path}
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+			f.save(change)
+			return
 		}
-		c.BackupKeep = &keep
-	}
-	return c, nil
-}
-
-// saveChanges saves the edited values, if any, and then calls done.
-func (v *backupForm) saveChanges(done func(error)) {
-	fail := func(err error) {
-		v.onEdit()
-		v.showError(err)
-		done(err)
-	}
-	change, err := v.change()
-	if err != nil {
-		fail(err)
-		return
-	}
-	if change == (console.BackupChange{}) {
-		done(nil)
-		return
-	}
-	v.save.Disable()
-	v.status.SetColored("Saving…", style.ColorMuted)
-	typed := v.folder.Entry.Text
-	v.env.ChangeSettings(console.Change{BackupChange: change}, func(values console.Values, reply string) {
-		v.show(values.BackupValues)
-		if v.folder.Entry.Text == typed {
-			v.folder.Entry.SetText(v.folder.Saved) // the relay expands ~/ and cleans the path
-		}
-		v.status.SetColored(reply, theme.ColorNameForeground)
-		done(nil)
-	}, fail)
-}
-
-func (v *backupForm) showError(err error) {
-	v.status.SetColored(format.Sentence(err.Error()), theme.ColorNameError)
-}
-
-func (v *backupForm) chooseFolder() {
-	d := dialog.NewFolderOpen(func(folder fyne.ListableURI, err error) {
-		widgets.Guard(func() {
-			switch {
-			case err != nil:
-				v.showError(fmt.Errorf("cannot open the folder: %w", err))
-			case folder != nil: // nil if cancelled
-				v.folder.Entry.SetText(folder.Path())
+		const text = "The folder does not exist. If it belongs on another disk or a network share, connect that first."
+		widgets.Confirm(f.window, "Create the folder?", text, "Create", func(yes bool) {
+			if !yes {
+				return
 			}
-		})()
-	}, widgets.WindowOf(v.content))
-	d.Show()
-	d.Resize(widgets.DialogSize(v.content)) // works only after Show
+			if err := durable.MakeFolder(path); err != nil {
+				f.showError(err)
+				return
+			}
+			f.save(change)
+		})
+	})
+}
+
+func (f *form) confirmTurnOff() {
+	const text = "Anyone who has a new backup can read its events. Keep your recovery file: existing backups still need it."
+	widgets.Confirm(f.window, "Turn off encryption?", text, "Turn off", func(yes bool) {
+		if yes {
+			f.save(console.BackupChange{BackupRecipient: new("")})
+		}
+	})
+}
+
+// presetList is a drop-down list that can also show any value from the settings file.
+type presetList[T comparable] struct {
+	*widgets.DropDown
+	options []widgets.Option[T]
+}
+
+func newPresetList[T comparable](presets []widgets.Option[T], onChange func(T)) *presetList[T] {
+	l := &presetList[T]{options: slices.Clone(presets)}
+	l.DropDown = widgets.NewDropDown(nil, func(string) { onChange(widgets.SelectedValue(l.options, l)) })
+	return l
+}
+
+// show selects value without reporting a change. The label applies if it is not a preset.
+func (l *presetList[T]) show(value T, label string) {
+	if widgets.OptionName(l.options, value, "") == "" {
+		l.options = append(l.options, widgets.Option[T]{Value: value, Name: label})
+	}
+	l.Selected = widgets.OptionName(l.options, value, "")
+	l.SetOptions(widgets.OptionNames(l.options))
 }

@@ -1,4 +1,4 @@
-// Package backups implements the Backups screen.
+// Package backups implements the Backups screen and restoring.
 package backups
 
 import (
@@ -22,15 +22,17 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const maxListedBackups = 5
+// maxListedBackups keeps the screen quick to draw. Older backups are restored from their files.
+const maxListedBackups = 30
 
 // Screen shows the existing backups, the "Back up now" button and the backup settings.
 type Screen struct {
 	env    *shell.Env
 	state  console.Backups
 	loaded bool
+	result string // text of message
 
-	form    *backupForm
+	form    *form
 	task    *shell.ProgressTask
 	times   *widgets.Paragraph // last and next backup
 	message *widgets.Paragraph // progress or result of a manual backup
@@ -40,38 +42,34 @@ type Screen struct {
 }
 
 // New returns the Backups screen.
-func New(env *shell.Env) *Screen {
+func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{
 		env:     env,
-		form:    newBackupForm(env),
-		times:   widgets.NewParagraph("", theme.ColorNameForeground),
-		message: widgets.NewParagraph("", theme.ColorNameForeground),
-		failed:  widgets.NewParagraph("", theme.ColorNameError),
-		kept:    widgets.VBox(3),
+		form:    newForm(env, w),
+		times:   text(""),
+		message: widgets.NewMessage(theme.ColorNameForeground),
+		failed:  widgets.NewMessage(theme.ColorNameError),
+		kept:    widgets.VBox(0),
 	}
-	v.task = shell.NewProgressTask(env, "Back up now", v.saveAndStart)
+	v.task = shell.NewProgressTask(env, "Back up now", v.start)
+	v.task.Button.Importance = widget.HighImportance
 	v.task.OnProgress, v.task.OnFailure, v.task.OnResize = v.showProgress, v.showFailure, v.refresh
-	v.message.Hide()
-	v.failed.Hide()
-	v.content = widgets.Scrolled(widgets.VBox(0,
-		shell.FormRow("Status", "Each backup includes all streams", container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)), v.task.ProgressRow, v.message, v.failed, v.kept),
-		widget.NewSeparator(),
-		v.form.content,
-	))
+	status := widgets.VBox(5,
+		container.NewBorder(nil, nil, nil, container.NewVBox(v.task.Button), widgets.Padded(v.times, 0, 7)),
+		v.task.ProgressRow, v.message, v.failed,
+	)
+	header := widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Saved backups"), v.restoreButton("Restore from file…", ""))
+	v.content = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
+		widgets.Card(widgets.VBox(0, widgets.Padded(status, style.Gap, 12), widget.NewSeparator(), v.form.content)),
+		widgets.Card(widgets.VBox(0, widgets.Padded(header, style.Gap, style.SmallGap), v.kept)),
+	))))
 	return v
 }
 
-// saveAndStart saves the form first, so that the backup uses the folder and key on screen.
-func (v *Screen) saveAndStart() {
-	v.task.Button.Disable()
-	v.form.saveChanges(func(err error) {
-		if err != nil {
-			v.task.Button.Enable()
-			v.showFailure(err)
-			return
-		}
-		v.start()
-	})
+func (v *Screen) restoreButton(label, path string) *widget.Button {
+	b := widgets.NewButton(label, func() { v.env.Restore(path) })
+	b.Hidden = v.env.Restore == nil
+	return b
 }
 
 // start creates a backup in the background.
@@ -89,12 +87,8 @@ func (v *Screen) start() {
 
 // backupResult describes the contents, path and encryption of a new backup.
 func backupResult(b console.Backup, folder string) string {
-	encryption := "not encrypted"
-	if b.Encrypted {
-		encryption = "encrypted"
-	}
 	return fmt.Sprintf("Backed up and verified %s in %s. Saved to %s (%s).", format.Plural(b.Entries, "entry", "entries"),
-		format.Plural(b.Streams, "stream", "streams"), filepath.Join(folder, b.Name), encryption)
+		format.Plural(b.Streams, "stream", "streams"), filepath.Join(folder, b.Name), encryptionLabel(b))
 }
 
 func (v *Screen) showProgress(done, total uint64) {
@@ -120,29 +114,38 @@ func (v *Screen) showFailure(err error) {
 
 func (v *Screen) setMessage(text string, color fyne.ThemeColorName) {
 	v.message.SetColored(text, color)
-	v.message.Hidden = text == ""
+	v.result, v.message.Hidden = text, false
 	v.refresh()
 }
 
-func (v *Screen) show(state console.Backups, values console.BackupValues) {
-	v.form.show(values)
+func (v *Screen) show(state console.Backups) {
 	if v.loaded && reflect.DeepEqual(v.state, state) {
 		return
 	}
+	if !v.loaded || v.state.Folder != state.Folder || !reflect.DeepEqual(v.state.Kept, state.Kept) {
+		v.showList(state.Folder, state.Kept)
+	}
 	v.state, v.loaded = state, true
-	v.failed.Set(state.Failed)
-	v.failed.Hidden = state.Failed == ""
-	v.kept.Objects = nil
-	for _, b := range state.Kept[:min(len(state.Kept), maxListedBackups)] {
-		line := widgets.Caption(backupLine(b))
-		line.Truncate = true
-		v.kept.Add(line)
-	}
-	if more := len(state.Kept) - maxListedBackups; more > 0 {
-		v.kept.Add(widgets.Caption("and " + format.Plural(more, "older backup", "older backups")))
-	}
 	v.RefreshTimes()
 	v.refresh()
+}
+
+func (v *Screen) showList(folder string, list []console.Backup) {
+	v.kept.Objects = nil
+	add := func(row fyne.CanvasObject) {
+		v.kept.Objects = append(v.kept.Objects, widget.NewSeparator(), widgets.Padded(row, style.Gap, 10))
+	}
+	for _, b := range list[:min(len(list), maxListedBackups)] {
+		name, details := widgets.Mono(b.Name), widgets.Caption(backupLine(b))
+		name.Truncate, details.Truncate = true, true
+		add(widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, name, details), v.restoreButton("Restore…", filepath.Join(folder, b.Name))))
+	}
+	switch more := len(list) - maxListedBackups; {
+	case len(list) == 0:
+		add(widgets.NewLabel("No backups in this folder yet.", style.ColorMuted))
+	case more > 0:
+		add(widgets.NewLabel("The folder has "+format.Plural(more, "older backup.", "older backups."), style.ColorMuted))
+	}
 }
 
 // Title implements shell.Screen.
@@ -164,7 +167,10 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	return func() { v.show(state, values.BackupValues) }, nil
+	return func() {
+		v.form.show(values)
+		v.show(state)
+	}, nil
 }
 
 // RefreshTimes implements shell.Screen.
@@ -174,14 +180,25 @@ func (v *Screen) RefreshTimes() {
 	}
 }
 
-func (v *Screen) refresh() { v.content.Refresh() }
+func (v *Screen) refresh() {
+	v.failed.SetOrHide(v.state.Failed)
+	if v.state.Failed == v.result { // the relay also reports a failed manual backup
+		v.failed.Hide()
+	}
+	v.content.Refresh()
+}
+
+// LastBackup describes the time of the newest backup, which is zero if there is none.
+func LastBackup(t, now time.Time) string {
+	if t.IsZero() {
+		return "Last backup: never"
+	}
+	return "Last backup: " + format.Ago(t, now)
+}
 
 // backupTimes describes the last and the next backup.
 func backupTimes(b console.Backups, now time.Time) string {
-	last := "Last backup: never"
-	if !b.Last.IsZero() {
-		last = "Last backup: " + format.Ago(b.Last, now)
-	}
+	last := LastBackup(b.Last, now)
 	switch {
 	case b.Running:
 		return last + ". A backup is running."
@@ -200,17 +217,24 @@ func nextAt(t, now time.Time) string {
 	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
 		return t.Format("15:04")
 	}
-	return t.Format("2006-01-02 15:04")
+	return dateTime(t)
+}
+
+func dateTime(t time.Time) string { return t.Local().Format("2006-01-02 15:04") }
+
+func encryptionLabel(b console.Backup) string {
+	if b.Encrypted {
+		return "encrypted"
+	}
+	return "not encrypted"
 }
 
 func backupLine(b console.Backup) string {
 	parts := []string{
-		b.Made.Local().Format("2006-01-02 15:04"),
+		dateTime(b.Made),
 		format.ByteSize(b.Bytes),
 		format.Plural(b.Streams, "stream", "streams"),
-	}
-	if b.Encrypted {
-		parts = append(parts, "encrypted")
+		encryptionLabel(b),
 	}
 	if n := len(b.Lacking); n > 0 {
 		parts = append(parts, "omits "+format.Plural(n, "corrupt stream", "corrupt streams"))

@@ -2,6 +2,8 @@ package backups
 
 import (
 	"context"
+	"errors"
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -18,7 +20,8 @@ import (
 func openBackups(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
 	t.Helper()
 	h := screentest.New(t)
-	s := screentest.Open(h, New(h.Env))
+	h.Env.Restore = func(string) {}
+	s := screentest.Open(h, New(h.Env, h.Frame))
 	s.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
 	s.Values.BackupKeep = console.Value[int]{Value: 7, Origin: console.OriginDefault}
 	s.Write("notes", "one", "two")
@@ -36,7 +39,13 @@ func TestBackUpNow(t *testing.T) {
 	uitest.WantText(t, v.content, "Backing up…", "Cancel")
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, v.content, "Backed up and verified 2 entries in 1 stream.", "(not encrypted)", "Last backup: just now", "B · 1 stream")
+	uitest.WantText(t, v.content, "Backed up and verified 2 entries in 1 stream.", "(not encrypted)", "Last backup: just now", "B · 1 stream · not encrypted", v.state.Kept[0].Name)
+	var chosen string
+	s.Env.Restore = func(path string) { chosen = path }
+	uitest.TapText(t, v.content, "Restore…")
+	if _, err := os.Stat(chosen); err != nil {
+		t.Errorf("Restore… opens %q: %v", chosen, err)
+	}
 	uitest.WantNoText(t, v.content, "Cancel")
 	if v.task.Button.Disabled() {
 		t.Error("button is disabled after the backup")
@@ -54,30 +63,6 @@ type fakeBackup struct {
 
 func (b fakeBackup) BackUp(ctx context.Context, _ string, progress func(done, total uint64)) (console.Backup, error) {
 	return b.backUp(ctx, progress)
-}
-
-func TestBackUpNowSavesFormFirst(t *testing.T) {
-	s, v := openBackups(t)
-	v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
-		want := console.BackupChange{BackupFolder: new("~/usb"), BackupRecipient: new("age1example")}
-		if diff := cmp.Diff([]console.Change{{BackupChange: want}}, s.Applied); diff != "" {
-			t.Errorf("changes before the backup (-want +got):\n%s", diff)
-		}
-		return console.Backup{Name: "new.age", Encrypted: true}, nil
-	}}
-	v.form.folder.Entry.SetText("~/usb")
-	v.form.recipient.Entry.SetText("age1example")
-	v.form.keep.Entry.SetText("none")
-	test.Tap(v.task.Button)
-	s.Drain()
-	uitest.WantText(t, v.content, "Backup failed: invalid number of backups")
-
-	v.form.keep.Entry.SetText("7")
-	s.Values.BackupFolder.Value, s.Values.BackupRecipient.Value = "/srv/usb", "age1example"
-	test.Tap(v.task.Button)
-	s.Drain()
-	uitest.WantText(t, v.content, "Saved to "+filepath.FromSlash("/srv/usb/new.age")+" (encrypted).")
-	uitest.WantNoText(t, v.content, "Not saved yet.")
 }
 
 func TestBackupCancelAndFailure(t *testing.T) {
@@ -103,55 +88,46 @@ func TestBackupCancelAndFailure(t *testing.T) {
 	uitest.WantText(t, v.content, "Backup failed: "+console.ErrBackingUp.Error())
 }
 
-func TestBackupSettings(t *testing.T) {
-	s, v := openBackups(t)
-	f := v.form
-	if !f.save.Disabled() {
-		t.Error("Save is enabled without changes")
+func wantChanges(t *testing.T, h *screentest.Harness, want ...console.BackupChange) {
+	t.Helper()
+	var got []console.BackupChange
+	for _, c := range h.Applied {
+		got = append(got, c.BackupChange)
 	}
-	uitest.WantText(t, v.content, "Saved in settings.json.")
-	f.every.SetSelected("Every day")
-	f.keep.Entry.SetText("none")
-	test.Tap(f.save)
-	uitest.WantText(t, v.content, `Invalid number of backups "none": enter 1 or more.`)
-	if len(s.Applied) > 0 {
-		t.Fatalf("changes = %+v, want none", s.Applied)
-	}
-	f.keep.Entry.SetText("14")
-	f.recipient.Entry.SetText("age1example")
-	uitest.WantText(t, v.content, "Not saved yet.")
-	s.Reply = "A backup is made every 24h."
-	s.Values.BackupEvery = console.Value[time.Duration]{Value: format.Day, Origin: console.OriginFile}
-	s.Values.BackupKeep = console.Value[int]{Value: 14, Origin: console.OriginFile}
-	s.Values.BackupRecipient = console.Value[string]{Value: "age1example", Origin: console.OriginFile}
-	test.Tap(f.save)
-	s.Drain()
-	want := console.Change{BackupChange: console.BackupChange{BackupEvery: new(format.Day), BackupKeep: new(14), BackupRecipient: new("age1example")}}
-	if diff := cmp.Diff([]console.Change{want}, s.Applied); diff != "" {
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
-	}
-	uitest.WantText(t, v.content, "A backup is made every 24h.")
-	if !f.save.Disabled() {
-		t.Error("Save is enabled after saving")
-	}
-
-	// A custom interval is preserved.
-	s.Values.BackupEvery.Value = 36 * time.Hour
-	s.Reload()
-	if f.every.Selected != "Every 36h" || !f.save.Disabled() {
-		t.Errorf("interval = %q, want 36h and nothing to save", f.every.Selected)
 	}
 }
 
-// A value from the environment is read-only.
-func TestBackupSettingsFixed(t *testing.T) {
+func TestSchedule(t *testing.T) {
 	s, v := openBackups(t)
-	s.Values.BackupEvery = console.Value[time.Duration]{Value: time.Hour, Origin: console.OriginEnvironment}
+	s.Values.BackupEvery.Value = 36 * time.Hour
 	s.Reload()
-	if v.form.everyFrame.Visible() {
-		t.Error("a fixed interval is editable")
+	uitest.WantText(t, v.content, "Every 36h", "Keep last 7")
+	v.form.every.SetSelected("Every day")
+	s.Values.BackupEvery.Value = format.Day
+	s.Drain()
+
+	s.Err = errors.New("the disk is full")
+	v.form.keep.SetSelected("Keep last 14")
+	s.Drain()
+	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day)}, console.BackupChange{BackupKeep: new(14)})
+	uitest.WantText(t, s.Dialog(), "The disk is full.")
+	uitest.WantText(t, v.content, "Every day", "Keep last 7")
+}
+
+func TestNewFolderNeedsConfirmation(t *testing.T) {
+	s, v := openBackups(t)
+	folder := filepath.Join(t.TempDir(), "new")
+	for _, answer := range []string{"Cancel", "Create"} {
+		uitest.TapText(t, v.content, "Change folder…")
+		s.Submit(folder)
+		s.TapDialog(answer)
+		if _, err := os.Stat(folder); (err == nil) != (answer == "Create") {
+			t.Errorf("after %s: Stat returns %v", answer, err)
+		}
 	}
-	uitest.WantText(t, v.content, "Every hour", "Set by an environment variable")
+	wantChanges(t, s.Harness, console.BackupChange{BackupFolder: &folder})
 }
 
 func TestBackupLabels(t *testing.T) {
@@ -184,6 +160,6 @@ func TestManyBackups(t *testing.T) {
 	for i := range maxListedBackups + 2 {
 		state.Kept = append(state.Kept, console.Backup{Made: s.Now.Add(-time.Duration(i) * format.Day), Streams: 1})
 	}
-	v.show(state, s.Values.BackupValues)
-	uitest.WantText(t, v.content, "and 2 older backups", "the share is not mounted.")
+	v.show(state)
+	uitest.WantText(t, v.content, "has 2 older backups", "the share is not mounted.")
 }

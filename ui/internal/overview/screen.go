@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/shell"
@@ -40,6 +41,8 @@ type Screen struct {
 	forecast           *widgets.Paragraph
 	forecastRow        *fyne.Container
 	verified           *widgets.Label
+	backedUp           *widgets.Label
+	restored           *backups.RestoreNote
 	verify             *shell.VerifyTask
 	active             *activeList
 	devices            *deviceList
@@ -62,6 +65,8 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 		used:     widgets.NewLabel("", theme.ColorNameForeground),
 		free:     widgets.NewLabel("", theme.ColorNameForeground),
 		forecast: widgets.NewParagraph("", theme.ColorNameForeground),
+		backedUp: widgets.NewLabel("", style.ColorMuted),
+		restored: backups.NewRestoreNote(env),
 		active:   newActiveList(env.OpenStream),
 		devices:  newDeviceList(env),
 	}
@@ -71,12 +76,14 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 	}
 	connect := widgets.NewButton("Connect to another Hearth…", env.ConnectToRelay)
 	connect.Hidden = env.ConnectToRelay == nil
+	restore := widgets.NewButton("Restore a backup…", func() { env.Restore("") })
+	restore.Hidden = env.Restore == nil
 	v.welcome = container.NewStack(widgets.Card(widgets.EmptyState("No data yet",
 		widgets.NewParagraph(
 			"Enter this relay's address in an app, and add the devices that it should sync with. If your data is already on another computer's Hearth, connect to that instead.",
 			style.ColorMuted,
 		),
-		widgets.HBoxLeft(widgets.PrimaryButton("Add device…", addDevice), connect),
+		widgets.HBoxLeft(widgets.PrimaryButton("Add device…", addDevice), connect, restore),
 	)))
 	v.welcome.Hide()
 	v.forecastRow = widgets.InfoRow("Full in", 0, v.forecast)
@@ -95,9 +102,10 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 	), style.Gap, 10)
 	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Recent clients"), v.devices.summary), style.Gap, 10)
 	v.cards = widgets.VBox(style.Gap,
+		v.restored.Content,
 		v.welcome,
 		widgets.Card(widgets.VBox(0,
-			widgets.Padded(widgets.Bold("Needs attention"), style.Gap, 10),
+			widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Needs attention"), v.backedUp), style.Gap, 10),
 			widget.NewSeparator(), v.issues.content,
 		)),
 		widgets.NewContainer(widgets.TwoColumns{}, widgets.Card(v.writes.content), widgets.Card(v.reads.content)),
@@ -137,7 +145,9 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
+	showRestored := v.restored.Load()
 	return func() {
+		showRestored()
 		showStreams()
 		showNetwork()
 		v.active.show(v.streams.All)
@@ -194,7 +204,7 @@ func (v *Screen) render() {
 	forecast := timeUntilFull(o.DiskFree, v.activity.Minutes, v.env.Now().Sub(o.Started))
 	v.forecast.Set(format.Sentence(forecast))
 	v.forecastRow.Hidden = forecast == ""
-	v.verified.Set(lastVerified(o, v.env.Now()))
+	v.showTimes()
 	v.welcome.Hidden = o.Streams > 0
 	// Each card redraws itself. Lay them out again only if their size changed.
 	if size := v.cards.MinSize(); v.lastSize != size {
@@ -210,7 +220,7 @@ func (v *Screen) RefreshTimes() {
 		return
 	}
 	v.devices.render()
-	v.verified.Set(lastVerified(v.status, v.env.Now()))
+	v.showTimes()
 	if v.env.Now().Sub(v.minute) >= time.Minute {
 		v.env.Reload()
 		return
@@ -219,6 +229,11 @@ func (v *Screen) RefreshTimes() {
 		activity, err := v.loadActivity(ctx)
 		return func() { v.show(activity) }, err
 	}, func(error) {}) // the next reload reports it
+}
+
+func (v *Screen) showTimes() {
+	v.verified.Set(lastVerified(v.status, v.env.Now()))
+	v.backedUp.Set(backups.LastBackup(v.status.BackedUp, v.env.Now()))
 }
 
 // lastVerified formats the time of the last full verification. The relay runs one

@@ -37,7 +37,19 @@ type trayState struct {
 	fixed     bool // a flag or environment variable sets network access
 }
 
-// NewTray creates the icon and menu. Call it before the Fyne app runs.
+// ReserveTray shows an error icon until [NewTray] replaces it. Fyne starts the tray only if
+// it exists when the app begins to run.
+func ReserveTray(a fyne.App, w fyne.Window, quit func()) {
+	if desk, ok := a.(desktop.App); ok && MayHaveTray() {
+		item := widgets.NewMenuItem("Quit Hearth", quit)
+		item.IsQuit = true
+		desk.SetSystemTrayIcon(statusError.icon())
+		desk.SetSystemTrayMenu(fyne.NewMenu("Hearth", item))
+		desk.SetSystemTrayWindow(w)
+	}
+}
+
+// NewTray creates the icon and menu. Call it, or [ReserveTray], before the Fyne app runs.
 func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}}
 	desk.SetSystemTrayIcon(t.state.status.icon())

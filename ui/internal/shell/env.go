@@ -47,6 +47,11 @@ type Env struct {
 	// program has no link mode.
 	ConnectToRelay func()
 
+	// Restore opens the "Restore a backup" dialog for a file, or asks for one if path is
+	// empty. It and Restorer are nil if the program cannot restore.
+	Restore  func(path string)
+	Restorer console.Restorer
+
 	// Keys holds the relay's keys as of the last reload. UI thread only.
 	Keys []console.Key
 }

@@ -1,0 +1,149 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"hearth/app/internal/server"
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/protocol"
+)
+
+var notes = console.StreamRef{Space: "default", Name: "notes"}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantAppendAt appends an entry over HTTP and checks its position.
+func wantAppendAt(t *testing.T, sw *switcher, head uint64) {
+	t.Helper()
+	srv := sw.Console().(*server.Server)
+	body := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte{byte(head)})}.Append(nil)
+	response, err := http.Post(srv.State().URL+"/v1/streams/notes/entries", protocol.MediaType, bytes.NewReader(body))
+	check(t, err)
+	response.Body.Close()
+	if s, err := srv.Stream(t.Context(), notes); err != nil || s.Head != head {
+		t.Fatalf("head = %d, %v; want %d", s.Head, err, head)
+	}
+}
+
+// backUp appends the first entry and makes a backup.
+func backUp(t *testing.T, sw *switcher) console.RestoreRequest {
+	t.Helper()
+	wantAppendAt(t, sw, 1)
+	b, err := sw.Console().BackUp(t.Context(), "", nil)
+	check(t, err)
+	return console.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
+}
+
+func startRestorer(t *testing.T) restorer {
+	t.Helper()
+	folder := t.TempDir()
+	return restorer{folder, startSwitcher(t, folder)}
+}
+
+func TestRestoreRunningRelay(t *testing.T) {
+	r := startRestorer(t)
+	request := backUp(t, r.backend)
+	wantAppendAt(t, r.backend, 2)
+	srv := r.console().(*server.Server)
+	_, err := srv.AddKey(t.Context(), console.KeyRequest{Name: "Phone"})
+	check(t, err)
+
+	p, err := r.PreviewRestore(t.Context(), request, nil)
+	check(t, err)
+	want := console.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
+	if p.Streams[0] != want || !slices.Equal(p.LostKeys, []string{"Phone"}) || r.console() != srv {
+		t.Errorf("preview = %+v, want %+v and a lost key, without a restart", p, want)
+	}
+
+	check(t, r.Restore(t.Context(), request, nil))
+	wantAppendAt(t, r.backend, 2)
+	old, err := relay.OpenReadOnly(t.Context(), r.LastRestore().Aside)
+	check(t, err)
+	defer old.Close()
+	if s, err := old.Stream(t.Context(), notes); err != nil || s.Head != 2 {
+		t.Errorf("head of the replaced data = %d, %v; want 2", s.Head, err)
+	}
+	check(t, r.DismissRestore())
+	if got := r.LastRestore(); !got.Restored.IsZero() {
+		t.Errorf("got %+v after dismissing", got)
+	}
+}
+
+func TestUnfinishedRestoreKeepsRelay(t *testing.T) {
+	r := startRestorer(t)
+	request := backUp(t, r.backend)
+	wantAppendAt(t, r.backend, 2)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	err := r.Restore(ctx, request, func(done, total uint64) {
+		if done > total/3 { // while staging
+			cancel()
+		}
+	})
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want cancellation", err)
+	}
+	wantAppendAt(t, r.backend, 3)
+
+	check(t, os.Truncate(request.File, 200))
+	if r.Restore(t.Context(), request, nil) == nil || !r.LastRestore().Restored.IsZero() {
+		t.Error("a truncated backup was restored")
+	}
+	wantAppendAt(t, r.backend, 4)
+}
+
+func newRecoveryFile(t *testing.T) (path, recipient string) {
+	t.Helper()
+	key, err := age.GenerateX25519Identity()
+	check(t, err)
+	path = filepath.Join(t.TempDir(), "recovery.txt")
+	check(t, os.WriteFile(path, []byte(key.String()), 0o600))
+	return path, key.Recipient().String()
+}
+
+func TestRestoreOnAnotherComputer(t *testing.T) {
+	old, fresh := startRestorer(t), startRestorer(t)
+	_, err := old.console().(console.Devices).AddKey(t.Context(), console.KeyRequest{Name: "Phone"})
+	check(t, err)
+	request := backUp(t, old.backend)
+	if p, err := fresh.PreviewRestore(t.Context(), request, nil); err != nil || !p.PairAgain {
+		t.Errorf("unencrypted: got %+v, %v; want PairAgain", p, err)
+	}
+
+	right, recipient := newRecoveryFile(t)
+	wrong, _ := newRecoveryFile(t)
+	_, err = old.console().Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}})
+	check(t, err)
+	b, err := old.console().BackUp(t.Context(), "", nil)
+	check(t, err)
+	request.File = filepath.Join(relay.BackupFolder(old.folder), b.Name)
+	for file, want := range map[string]string{"": "is encrypted", wrong: "does not have the backup's key", request.File: "invalid secret key file"} {
+		request.RecoveryFile = file
+		if _, err := fresh.PreviewRestore(t.Context(), request, nil); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+	request.RecoveryFile = right
+	check(t, fresh.Restore(t.Context(), request, nil))
+	if fresh.LastRestore().PairAgain || relayID(t, fresh.backend) != relayID(t, old.backend) {
+		t.Error("the encrypted backup did not keep the relay's identity")
+	}
+}

@@ -1,0 +1,94 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/adrg/xdg"
+	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/config"
+	"hearth/relay/console"
+)
+
+// failStart starts on a folder and checks the cause of the failure.
+func failStart(t *testing.T, folder string, port uint16, want console.StartupCause) *startup {
+	t.Helper()
+	t.Cleanup(xdg.Reload)
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir()) // a start repairs the login entry
+	xdg.Reload()
+	flags := config.RelayFlags{FolderFlag: config.FolderFlag{Data: folder}, Port: &port}
+	s := newStartup(Launcher{Flags: flags}, &kong.Context{Kong: &kong.Kong{Stderr: io.Discard}}, func() {})
+	t.Cleanup(func() {
+		if sess := s.session.Load(); sess != nil {
+			check(t, sess.Close())
+		}
+	})
+	for range 2 { // a failed start must not hide the problem from the next one
+		if s.start(t.Context()) || s.Problem().Cause != want {
+			t.Fatalf("problem = %+v, want cause %d", s.Problem(), want)
+		}
+	}
+	return s
+}
+
+func wantStarted(t *testing.T, s *startup, r console.Remedy) *switcher {
+	t.Helper()
+	if started, err := s.Retry(t.Context(), r); !started {
+		t.Fatalf("Retry: %v; problem: %+v", err, s.Problem())
+	}
+	return s.session.Load().backend
+}
+
+func TestTakenPortIsRefused(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	check(t, err)
+	defer l.Close()
+	port := config.ListenerAddr(l).Port
+	s := failStart(t, t.TempDir(), port, console.CausePort)
+	if s.Problem().FreePort == int(port) {
+		t.Error("the taken port is suggested")
+	}
+	if _, err := s.Retry(t.Context(), console.Remedy{Port: port}); err == nil {
+		t.Error("the taken port is accepted")
+	}
+}
+
+func TestResetKeepsInvalidSettings(t *testing.T) {
+	for _, text := range []string{`{"name": "a" "port": 1}`, `{"name": ""}`, `{"backup_keep": -1}`, `{"backup_recipient": "secret"}`} {
+		folder := t.TempDir()
+		path := filepath.Join(folder, config.FileName)
+		check(t, os.WriteFile(path, []byte(text), 0o600))
+		wantStarted(t, failStart(t, folder, 0, console.CauseSettings), console.Remedy{ResetSettings: true})
+		if kept, _ := filepath.Glob(path + ".invalid-*"); len(kept) != 1 {
+			t.Errorf("%s: kept files = %q, want one", text, kept)
+		}
+	}
+}
+
+func TestStartWithLostDatabase(t *testing.T) {
+	r := startRestorer(t)
+	request, database := backUp(t, r.backend), filepath.Join(r.folder, "hearth.db")
+	check(t, r.backend.Close())
+	check(t, os.WriteFile(filepath.Join(r.folder, config.FileName), []byte("{}"), 0o600)) // turns sharing off
+
+	t.Run("missing", func(t *testing.T) {
+		check(t, os.Remove(database))
+		s := failStart(t, r.folder, 0, console.CauseMissingDatabase)
+		wantAppendAt(t, wantStarted(t, s, console.Remedy{StartEmpty: true}), 1)
+	})
+	t.Run("corrupt", func(t *testing.T) {
+		check(t, os.WriteFile(database, []byte("corrupt"), 0o600))
+		s := failStart(t, r.folder, 0, console.CauseCorruptDatabase)
+		if p, err := s.PreviewRestore(t.Context(), request, nil); err != nil || !p.Unreadable || s.Problem().LatestBackup != request.File {
+			t.Errorf("preview = %+v, %v; problem = %+v", p, err, s.Problem())
+		}
+		check(t, s.Restore(t.Context(), request, nil))
+		wantAppendAt(t, wantStarted(t, s, console.Remedy{}), 2)
+	})
+}

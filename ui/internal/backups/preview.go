@@ -1,0 +1,95 @@
+package backups
+
+import (
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
+)
+
+var changeColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Stream", Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Title: "Entries now", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "After", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Result", Width: 110, Color: theme.ColorNameForeground},
+}}
+
+// newPreview shows what a restore would do.
+func newPreview(p console.RestorePreview) fyne.CanvasObject {
+	const rowHeight, maxRows = 31, 4.5 // half a row shows that the list scrolls
+	list := widgets.NewRowList(changeColumns, rowHeight, &changeRows{preview: p, selected: -1})
+	height := (rowHeight + 1) * (1 + min(float32(len(p.Streams)), maxRows))
+	warning := widgets.NewMessage(theme.ColorNameError)
+	warning.SetOrHide(consequences(p.RestoreSummary))
+	intro := "The backup from " + dateTime(p.Made) + " is intact."
+	if p.Unreadable {
+		intro += " The current data cannot be read for comparison."
+	}
+	return widgets.Page(
+		text(intro),
+		widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(changeColumns)))),
+		warning,
+		text("Streams, rules and devices return to that time. Any current data is kept in a before-restore folder inside the data folder."),
+	)
+}
+
+// changeRows implements widgets.RowModel.
+type changeRows struct {
+	preview  console.RestorePreview
+	selected int
+}
+
+func (r *changeRows) Count() int       { return len(r.preview.Streams) }
+func (r *changeRows) SelectedRow() int { return r.selected }
+func (r *changeRows) SelectRow(i int)  { r.selected = i }
+
+func (r *changeRows) Row(i int) widgets.RowState {
+	s := r.preview.Streams[i]
+	row := widgets.RowState{Cells: []string{format.FullName(s.StreamRef), format.Number(s.Before), format.Number(s.After), s.Result}}
+	switch {
+	case r.preview.Unreadable:
+		row.Cells[1], row.Cells[3] = "unknown", "restored"
+	case s.Affected:
+		row.Colors = []fyne.ThemeColorName{3: theme.ColorNameError}
+	}
+	return row
+}
+
+// consequences describes what a restore means for devices, in words that hold before and
+// after it. It returns "" if they are unaffected.
+func consequences(s console.RestoreSummary) string {
+	var parts []string
+	if s.Affected > 0 {
+		parts = append(parts, "The backup lacks entries of "+format.Plural(s.Affected, "stream", "streams")+"; devices that have read them must resync.")
+	}
+	switch {
+	case s.PairAgain:
+		parts = append(parts, "All devices must pair again, because only encrypted backups keep the relay's identity.")
+	case len(s.LostKeys) > 0:
+		parts = append(parts, "These devices must pair again: "+nameList(s.LostKeys)+".")
+	}
+	if len(s.ActivatedKeys) > 0 {
+		parts = append(parts, "The backup gives access to "+nameList(s.ActivatedKeys)+". If you revoked a device since, revoke it again.")
+	}
+	if len(s.Lacking) > 0 {
+		parts = append(parts, "The backup omits streams that were corrupt: "+nameList(s.Lacking)+".")
+	}
+	return strings.Join(parts, " ")
+}
+
+// nameList quotes the first few names and counts the rest.
+func nameList(names []string) string {
+	var quoted []string
+	for _, name := range names[:min(len(names), 4)] {
+		quoted = append(quoted, "“"+format.ShortenMiddle(name, format.MaxTitleLen)+"”")
+	}
+	list := strings.Join(quoted, ", ")
+	if more := len(names) - len(quoted); more > 0 {
+		list += " and " + format.Number(more) + " more"
+	}
+	return list
+}

@@ -1,0 +1,95 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+type fakeRestorer struct {
+	console.Restorer
+	service bool
+	preview console.RestorePreview
+	restore func(context.Context) error
+}
+
+func (r fakeRestorer) PreviewRestore(context.Context, console.RestoreRequest, func(done, total uint64)) (console.RestorePreview, error) {
+	return r.preview, nil
+}
+
+func (r fakeRestorer) Restore(ctx context.Context, _ console.RestoreRequest, _ func(done, total uint64)) error {
+	return r.restore(ctx)
+}
+
+func (r fakeRestorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+	if !r.service {
+		return "", nil
+	}
+	return request.RecoveryFile + " " + request.File, nil
+}
+
+func TestPreviewText(t *testing.T) {
+	uitest.UseApp()
+	p := console.RestorePreview{
+		RestoreSummary: console.RestoreSummary{Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"}},
+		Streams:        []console.StreamChange{{StreamRef: console.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
+	}
+	w := uitest.NewWindow(t)
+	w.SetContent(newPreview(p))
+	w.Resize(fyne.NewSize(dialogWidth, 500))
+	uitest.WantText(t, w.Content(), "work / notes 1,200 3 ends earlier", "entries of 1 stream", "pair again: “a”, “b”, “c”, “d” and 2 more", "access to “Phone”", "corrupt: “log”")
+	p.PairAgain, p.Unreadable = true, true
+	w.SetContent(newPreview(p))
+	w.Resize(fyne.NewSize(dialogWidth, 500))
+	uitest.WantText(t, w.Content(), "All devices must pair again", "cannot be read", "unknown 3 restored")
+}
+
+// The outcome decides what the dialog says, because Cancel can come too late.
+func TestRestoreOutcomeAfterCancel(t *testing.T) {
+	h := screentest.New(t)
+	var outcome error
+	var finished []bool
+	h.Env.Restorer = fakeRestorer{restore: func(ctx context.Context) error {
+		h.TapDialog("Cancel")
+		<-ctx.Done()
+		return outcome
+	}}
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(ok bool) { finished = append(finished, ok) }).Open("a.backup")
+	h.Drain()
+	for want, err := range map[string]error{"Your data is unchanged.": context.Canceled, "Disk full.": errors.New("disk full")} {
+		outcome = err
+		h.TapDialog("Restore and restart")
+		uitest.WantText(t, h.Dialog(), want)
+		h.TapDialog("Try again")
+	}
+	outcome = nil
+	h.TapDialog("Restore and restart")
+	if h.Dialog() != nil || !slices.Equal(finished, []bool{false, false, true}) {
+		t.Errorf("outcomes = %v, want two failures, a success and no dialog", finished)
+	}
+}
+
+func TestServiceShowsCommand(t *testing.T) {
+	h := screentest.New(t)
+	h.Env.Restorer = fakeRestorer{service: true}
+	key := filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(key, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	NewRestoreDialog(h.Env, h.Frame, nil, nil).Open("a.backup.age")
+	h.TapDialog("Choose recovery file…")
+	h.Submit(key)
+	h.TapDialog("Copy command")
+	if got := fyne.CurrentApp().Clipboard().Content(); got != key+" a.backup.age" {
+		t.Errorf("clipboard = %q, want the command for both files", got)
+	}
+}

@@ -1,0 +1,160 @@
+// Package startup implements the page that explains a failed start and offers remedies.
+package startup
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/layout"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/backups"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	pageWidth = 600
+
+	// maxMessageLen keeps the buttons on screen if an error quotes a long setting.
+	maxMessageLen = 700
+)
+
+type page struct {
+	env             *shell.Env
+	window          fyne.Window
+	startup         console.Startup
+	restore         *backups.RestoreDialog
+	onStarted, quit func()
+}
+
+// Show fills the window with the problem of s. It calls onStarted when a retry succeeds.
+func Show(env *shell.Env, w fyne.Window, s console.Startup, onStarted, quit func()) {
+	p := &page{env: env, window: w, startup: s, onStarted: onStarted, quit: quit}
+	env.Restorer = s
+	p.restore = backups.NewRestoreDialog(env, w, func() {}, func(restored bool) {
+		if restored {
+			p.retry(console.Remedy{}, "The backup is restored, but Hearth still cannot start.")
+		}
+	})
+	w.Canvas().SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
+		if e.Name == fyne.KeyEscape {
+			widgets.CloseTopDialog(w.Canvas())
+		}
+	}))
+	p.show("")
+}
+
+// Explanation shows why Hearth cannot start. The hint may be empty.
+func Explanation(message, hint string) fyne.CanvasObject {
+	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(style.AppIcon))
+	logo.FillMode = canvas.ImageFillContain
+	logo.SetMinSize(fyne.NewSquareSize(32))
+	title := widgets.Bold("Hearth cannot start")
+	title.SizeName = theme.SizeNameSubHeadingText
+	advice := widgets.NewMessage(style.ColorMuted)
+	advice.SetOrHide(format.Sentence(hint))
+	return widgets.Page(
+		widgets.HBox(style.SmallGap, logo, title),
+		widgets.NewParagraph(format.ShortenMiddle(format.Sentence(message), maxMessageLen), theme.ColorNameForeground),
+		advice,
+	)
+}
+
+// show displays the current problem and the outcome of the last action, if any.
+func (p *page) show(outcome string) {
+	problem := p.startup.Problem()
+	status := widgets.NewMessage(theme.ColorNameError)
+	status.SetOrHide(outcome)
+	open := widgets.NewIconButton("Open data folder", theme.FolderOpenIcon(), func() { p.show(format.Error(platform.OpenFolder(problem.Folder))) })
+	open.Hidden = problem.Folder == ""
+	remedies, focus := p.remedies(problem)
+	p.setContent(widgets.FixedWidth(pageWidth, widgets.VBox(style.Gap,
+		widgets.Card(widgets.Padded(widgets.Page(Explanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
+		container.NewBorder(nil, nil, open, widgets.ButtonRow(
+			widgets.NewButton("Try again", func() { p.apply(console.Remedy{}) }),
+			widgets.NewButton("Quit", p.quit),
+		)),
+	)))
+	p.window.Canvas().Focus(focus)
+}
+
+func (p *page) setContent(o fyne.CanvasObject) {
+	p.window.Canvas().Unfocus()
+	content := container.NewCenter(o)
+	p.window.SetContent(content)
+	content.Refresh() // the height of wrapped text is known only after a layout
+}
+
+// remedies returns the controls that address the problem, and the one to focus.
+func (p *page) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
+	openRestore := func() { p.restore.Open(problem.LatestBackup) }
+	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
+	switch problem.Cause {
+	case console.CausePort:
+		port := widgets.NewEntry()
+		port.SetText(strconv.Itoa(problem.FreePort))
+		port.CursorColumn = len(port.Text)
+		port.OnSubmitted = widgets.GuardArg(p.usePort)
+		return widgets.HBoxLeft(widgets.FixedWidth(90, port), widgets.PrimaryButton("Use another port", func() { p.usePort(port.Text) })), port
+	case console.CauseSettings:
+		reset := widgets.PrimaryButton("Use default settings…", p.confirmation(console.Remedy{ResetSettings: true}, "Reset the settings?", "Reset",
+			"The file is kept under a new name. Sharing, automatic backups, encryption and key requirements are off until you set them again."))
+		return widgets.HBoxLeft(reset), reset
+	case console.CauseMissingDatabase:
+		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
+			"Hearth starts without streams, rules or devices. New backups will gradually replace the old ones, so copy any that you may need."))), restore
+	case console.CauseCorruptDatabase:
+		return widgets.HBoxLeft(restore), restore
+	default:
+		if problem.Folder == "" {
+			return layout.NewSpacer(), nil
+		}
+		return widgets.HBoxLeft(widgets.NewButton(restore.Text, openRestore)), nil
+	}
+}
+
+// confirmation returns a function that applies r if the user confirms it.
+func (p *page) confirmation(r console.Remedy, title, action, text string) func() {
+	return func() {
+		widgets.Confirm(p.window, title, text, action, func(yes bool) {
+			if yes {
+				p.apply(r)
+			}
+		})
+	}
+}
+
+func (p *page) usePort(typed string) {
+	port, err := strconv.ParseUint(strings.TrimSpace(typed), 10, 16)
+	if err != nil || port == 0 {
+		p.show(fmt.Sprintf("Invalid port %q: enter a number from 1 to 65535.", format.Shorten(typed, format.MaxTitleLen)))
+		return
+	}
+	p.apply(console.Remedy{Port: uint16(port)})
+}
+
+func (p *page) apply(r console.Remedy) {
+	p.retry(r, "The attempt at "+p.env.Now().Format("15:04:05")+" failed too.")
+}
+
+// retry removes the controls while it starts again, so that attempts cannot overlap.
+func (p *page) retry(r console.Remedy, ifFailed string) {
+	p.setContent(widgets.NewLabel("Starting…", style.ColorMuted))
+	p.env.RunAsync(func(ctx context.Context) (func(), error) {
+		started, err := p.startup.Retry(ctx, r)
+		if started {
+			return p.onStarted, nil
+		}
+		return func() { p.show(ifFailed) }, err
+	}, func(err error) { p.show(format.Error(err)) })
+}

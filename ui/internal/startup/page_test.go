@@ -1,0 +1,71 @@
+package startup
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// fakeStartup starts after any remedy but the empty one.
+type fakeStartup struct {
+	console.Restorer
+	cause    console.StartupCause
+	remedies []console.Remedy
+}
+
+func (s *fakeStartup) Problem() console.StartupProblem {
+	return console.StartupProblem{Cause: s.cause, Message: "it broke", Folder: "/data", FreePort: 2452}
+}
+
+func (s *fakeStartup) Retry(_ context.Context, r console.Remedy) (bool, error) {
+	s.remedies = append(s.remedies, r)
+	return r != console.Remedy{}, nil
+}
+
+func TestRemedies(t *testing.T) {
+	h := screentest.New(t)
+	for _, c := range []struct {
+		cause           console.StartupCause
+		button, confirm string
+		want            console.Remedy
+	}{
+		{console.CausePort, "Use another port", "", console.Remedy{Port: 2452}},
+		{console.CauseSettings, "Use default settings…", "Reset", console.Remedy{ResetSettings: true}},
+		{console.CauseMissingDatabase, "Start empty…", "Start empty", console.Remedy{StartEmpty: true}},
+	} {
+		s, started := &fakeStartup{cause: c.cause}, false
+		Show(h.Env, h.Frame, s, func() { started = true }, func() {})
+		uitest.TapText(t, h.Frame.Content(), "Try again")
+		uitest.WantNoText(t, h.Frame.Content(), "Try again")
+		h.Drain()
+		uitest.WantText(t, h.Frame.Content(), "It broke.", "failed too", "Open data folder")
+		uitest.TapText(t, h.Frame.Content(), c.button)
+		if c.confirm != "" {
+			h.TapDialog(c.confirm)
+		}
+		h.Drain()
+		if !started || !slices.Equal(s.remedies, []console.Remedy{{}, c.want}) {
+			t.Errorf("%s: started = %v after %+v", c.button, started, s.remedies)
+		}
+	}
+}
+
+func TestInvalidPort(t *testing.T) {
+	h := screentest.New(t)
+	Show(h.Env, h.Frame, &fakeStartup{cause: console.CausePort}, nil, nil)
+	for _, typed := range []string{"", "0", "65536", "-1", "http"} {
+		h.Submit(typed)
+		uitest.WantText(t, h.Frame.Content(), `Invalid port "`+typed+`"`)
+	}
+}
+
+func TestOtherCauseOffersRestore(t *testing.T) {
+	h := screentest.New(t)
+	Show(h.Env, h.Frame, new(fakeStartup), nil, nil)
+	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
+	uitest.WantText(t, h.Dialog(), "Choose a backup file")
+}
