@@ -1,0 +1,96 @@
+package windowtest
+
+import (
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/remote"
+)
+
+// An encrypted backup replaces a lost database, and then a whole lost data folder.
+func TestBackUpAndRestore(t *testing.T) {
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Shelf")
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	identity := func() string {
+		data, err := os.ReadFile(filepath.Join(d.Folder, "identity.pem"))
+		check(err)
+		return string(data)
+	}
+	enterPath := func(dialog, path string) {
+		d.waitForText(dialog)
+		d.typeText(path)
+		d.press("Return")
+	}
+	original := identity()
+	restore := func() {
+		d.waitForText("This backup is encrypted")
+		d.press("space")
+		enterPath("Open the recovery file", "my key.txt")
+		d.waitForText("is intact")
+		d.press("Tab", "space") // from Cancel to Restore
+		d.waitForText("Backup restored")
+		d.Run(0, "precious", "follow", "diary", "--once")
+		if identity() != original {
+			t.Error("the relay has another identity")
+		}
+	}
+
+	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
+	d.press("ctrl+8")
+	d.click("Create key")
+	d.waitForText("Hearth keeps no copy")
+	d.press("space")
+	enterPath("Save the recovery file", "my key.txt")
+	d.waitForText("New backups are encrypted")
+	d.press("space")
+	d.waitForText("Turn off")
+	d.click("Back up now")
+	d.waitForText("Backed up and verified")
+	d.stop()
+
+	check(os.Remove(filepath.Join(d.Folder, "hearth.db")))
+	d.open()
+	d.waitForText("The database is missing")
+	d.press("space")
+	restore()
+	d.stop()
+
+	files, _ := filepath.Glob(filepath.Join(d.Folder, "backups", "*.age"))
+	if len(files) != 1 {
+		t.Fatalf("encrypted backups = %q, want one", files)
+	}
+	check(os.Rename(files[0], filepath.Join(d.home, "copy.age")))
+	check(os.RemoveAll(d.Folder))
+	d.open()
+	d.click("Restore a backup")
+	enterPath("Choose a backup file", "copy.age")
+	restore()
+	d.click("Dismiss")
+	apptest.Eventually(t, "the note is dismissed", func() bool {
+		_, err := os.Stat(filepath.Join(d.Folder, "restored.json"))
+		return err != nil
+	})
+}
+
+// stop ends the program as a logout does, and waits for a clean exit.
+func (d *desktop) stop() {
+	d.t.Helper()
+	run, err := remote.ReadRunFile(d.Folder)
+	if err != nil || run == nil {
+		d.t.Fatalf("no run file: %v", err)
+	}
+	if err := syscall.Kill(run.PID, syscall.SIGTERM); err != nil {
+		d.t.Fatal(err)
+	}
+	d.wait()
+	d.session.wantVisible(d.t, false, "after the exit")
+}
