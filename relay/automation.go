@@ -7,11 +7,15 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"hearth/relay/console"
 	"hearth/relay/guard"
+	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
@@ -43,6 +47,10 @@ type automation struct {
 	engine    *engine.Engine  // evaluates rules and schedules
 	runs      *runs.Pool      // executes runs
 	notices   *systemevents.Notices
+	inbox     *systemevents.Inbox
+	problems  *systemevents.ProblemReporter
+	actions   *actions.Set
+	settings  atomic.Pointer[actions.Settings]
 	hasRules  atomic.Bool // set once the engine has seen a rule
 	retention atomic.Pointer[RunRetention]
 }
@@ -54,12 +62,22 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	r.SetRunRetention(r.options.Automations.Runs)
 	a.notices = systemevents.NewNotices(r.store, r.hub.Nudge)
 	a.service = reflex.New(reflex.Options{Store: r.store, Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause})
-	actionSet := actions.New(actions.Options{
-		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: func() actions.Settings { return r.options.Automations.Actions },
+	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
+	a.settings.Store(&r.options.Automations.Actions)
+	a.actions = actions.New(actions.Options{
+		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: a.actionSettings,
 		LookupLocal: r.options.Automations.LookupLocal, Logger: r.options.Logger, Version: r.options.Version,
 	})
+	a.problems = systemevents.NewProblemReporter(systemevents.ProblemOptions{
+		Problems: r.problems, Settings: a.actionSettings, Push: a.actions.Push, Logger: r.options.Logger,
+	})
+	for _, c := range a.actionSettings().Resources().Channels {
+		if c.Warning != "" {
+			r.options.Logger.Warn("channel cannot deliver", "channel", c.Name, "reason", c.Warning)
+		}
+	}
 	engineOptions := engine.Options{
-		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: actionSet,
+		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: a.actions,
 		Fired: func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)
@@ -68,9 +86,34 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	}
 	a.engine = engine.New(engineOptions)
 	a.runs = runs.New(runs.Options{
-		Store: r.store, Rules: a.engine, Actions: actionSet, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
+		Store: r.store, Rules: a.engine, Actions: a.actions, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
 	})
 	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
+}
+
+func (a *automation) actionSettings() actions.Settings { return *a.settings.Load() }
+
+// SetActionSettings replaces the settings for all later attempts. They must be valid, and
+// must not be modified afterwards.
+func (r *Relay) SetActionSettings(s actions.Settings) {
+	r.automation.settings.Store(&s)
+	r.automation.problems.Wake()
+}
+
+// ActionTester returns the owner's interface for trying actions and channels.
+func (r *Relay) ActionTester() console.ActionTester {
+	return consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings}
+}
+
+// Inbox returns the owner's interface to the alerts from rules.
+func (r *Relay) Inbox() console.Inbox { return r.automation.inbox }
+
+// problems returns the conditions to report to channels.
+func (r *Relay) problems() []systemevents.Problem {
+	if err := r.verifyError.Load(); err != nil {
+		return r.console.Problems(*err)
+	}
+	return r.console.Problems(r.automation.healthError())
 }
 
 // SetRunRetention changes the retention of finished runs. Expired runs are deleted within

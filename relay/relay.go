@@ -112,6 +112,7 @@ type Relay struct {
 	cancel         context.CancelFunc
 	background     sync.WaitGroup
 	lastVerified   atomic.Pointer[time.Time]
+	verifyError    atomic.Pointer[error] // set if the last verification failed or found a fault
 
 	serversMu sync.Mutex
 	servers   map[net.Listener]*http.Server
@@ -178,7 +179,10 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
 	r.backups = newBackupManager(dir, r.store.Reader, r.ID(), o, r.hub.Nudge)
-	r.backups.Ended = r.systemEvents.ReportBackup
+	r.backups.Ended = func(made backup.Kept, err error) {
+		r.systemEvents.ReportBackup(made, err)
+		r.automation.problems.Wake()
+	}
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
 	r.background.Go(r.verifyLoop)
@@ -187,6 +191,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.background.Go(func() { r.systemEvents.Run(r.store) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
 	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
+	r.background.Go(func() { r.automation.problems.Run(r.ctx) })
 	return r, nil
 }
 

@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -36,6 +37,7 @@ func (r *Relay) verifyLoop() {
 			r.recordVerification(console.StreamRef{}, consoleservice.ToVerification(v))
 		} else if !errors.Is(err, context.Canceled) && !errors.Is(err, store.ErrClosed) {
 			r.options.Logger.Error("verification failed", "error", err)
+			r.verifyError.Store(new(fmt.Errorf("verification failed: %w", err)))
 		}
 	}
 }
@@ -59,7 +61,12 @@ func (r *Relay) recordVerification(only console.StreamRef, v console.Verificatio
 		"damaged", len(v.Damaged), "faults", len(v.Faults), "took", v.Took)
 	if only == (console.StreamRef{}) {
 		r.lastVerified.Store(new(time.Now()))
+		r.verifyError.Store(nil)
 	}
+	if len(v.Faults) > 0 {
+		r.verifyError.Store(new(fmt.Errorf("the database is corrupt: %s", v.Faults[0])))
+	}
+	r.automation.problems.Wake()
 	r.systemEvents.ReportVerification(only, v)
 	r.hub.Nudge()
 }

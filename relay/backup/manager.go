@@ -240,9 +240,6 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kep
 	if err != nil && ctx.Err() == nil {
 		mgr.log.Error("backup failed", "folder", p.Folder, "error", err)
 	}
-	if mgr.Ended != nil && (err == nil || ctx.Err() == nil) {
-		mgr.Ended(created, err)
-	}
 	mgr.mu.Lock()
 	mgr.running = false
 	if !chosen && mgr.plan.Folder == p.Folder {
@@ -254,5 +251,8 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kep
 		}
 	}
 	mgr.mu.Unlock()
+	if mgr.Ended != nil && (err == nil || ctx.Err() == nil) {
+		mgr.Ended(created, err)
+	}
 	mgr.reschedule()
 }

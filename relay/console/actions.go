@@ -72,8 +72,8 @@ type Channel struct {
 	Warning  string `json:"warning,omitempty"` // why the channel cannot deliver
 }
 
-// ChannelRequest creates or updates a channel. If Topic and Token are both empty, and the
-// type and server are unchanged, the stored ones are kept.
+// ChannelRequest creates or updates a channel. An empty Topic or Token keeps the stored
+// one, unless the type or the server changes.
 type ChannelRequest struct {
 	Name     string `json:"name"`
 	Type     string `json:"type"`

@@ -5,12 +5,12 @@ import (
 	"time"
 )
 
-// MaxAlerts is the maximum number of alerts that [Alerts.Alerts] returns.
+// MaxAlerts is the maximum number of alerts that [Inbox.Alerts] returns.
 const MaxAlerts = 100
 
-// Alerts keeps the notifications from rules until the owner dismisses them, also across
+// Inbox keeps the notifications from rules until the owner dismisses them, also across
 // restarts. [Relay.Changes] also signals changes to them.
-type Alerts interface {
+type Inbox interface {
 	// Alerts lists the newest alerts that are not dismissed, newest first.
 	Alerts(ctx context.Context) ([]Alert, error)
 

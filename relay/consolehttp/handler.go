@@ -46,6 +46,15 @@ func Handler(c console.Relay, authorize Authorize) http.Handler {
 	if a, ok := c.(console.Archives); ok {
 		maps.Copy(routes, archiveRoutes(a))
 	}
+	if s, ok := c.(console.ActionSettings); ok {
+		maps.Copy(routes, resourceRoutes(s))
+	}
+	if t, ok := c.(console.ActionTester); ok {
+		maps.Copy(routes, actionTestRoutes(t))
+	}
+	if i, ok := c.(console.Inbox); ok {
+		maps.Copy(routes, alertRoutes(i))
+	}
 	if a, ok := c.(console.Automations); ok {
 		maps.Copy(routes, automationRoutes(a))
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"hearth/internal/input"
@@ -28,8 +27,8 @@ const (
 	day = 24 * time.Hour
 )
 
-// Automations is the "automations" object of the settings file. The window can change
-// only run retention: it must not widen what rules can access or show secrets.
+// Automations is the "automations" object of the settings file. The console cannot
+// change its programs or certificates.
 type Automations struct {
 	automationValues
 	text    json.RawMessage // original JSON, written back unchanged
@@ -43,7 +42,7 @@ type automationValues struct {
 }
 
 // automationKeys lists the recognized keys.
-var automationKeys = []string{"webhooks", "certificates", "programs", "secrets", "runs_keep_days", "runs_keep"}
+var automationKeys = []string{"webhooks", "certificates", "programs", "secrets", "channels", "runs_keep_days", "runs_keep"}
 
 // MarshalJSON implements [json.Marshaler].
 func (a *Automations) MarshalJSON() ([]byte, error) { return a.text.MarshalJSON() }
@@ -97,24 +96,36 @@ func (a *Automations) Validate() error {
 	return a.Check()
 }
 
-// with returns a copy with the change applied. All other JSON is preserved as written.
+// with returns a copy with the change applied.
 func (a *Automations) with(change console.RunChange) (*Automations, error) {
-	if change == (console.RunChange{}) {
+	var changed []member
+	if change.RunsKeepDays != nil {
+		changed = append(changed, member{"runs_keep_days", *change.RunsKeepDays})
+	}
+	if change.RunsKeep != nil {
+		changed = append(changed, member{"runs_keep", *change.RunsKeep})
+	}
+	return a.withMembers(changed)
+}
+
+// member is a member of a JSON object.
+type member struct {
+	name  string
+	value any
+}
+
+// withMembers returns a copy with the members set. All other JSON is preserved as written.
+func (a *Automations) withMembers(members []member) (*Automations, error) {
+	if len(members) == 0 {
 		return a, nil
 	}
 	text := []byte("{}")
 	if a != nil {
 		text = a.text
 	}
-	for _, c := range []struct {
-		name  string
-		value *int
-	}{{"runs_keep_days", change.RunsKeepDays}, {"runs_keep", change.RunsKeep}} {
-		if c.value == nil {
-			continue
-		}
+	for _, m := range members {
 		var err error
-		if text, err = setMember(text, c.name, *c.value); err != nil {
+		if text, err = setMember(text, m.name, m.value); err != nil {
 			return a, err
 		}
 	}
@@ -129,13 +140,18 @@ func (a *Automations) with(change console.RunChange) (*Automations, error) {
 }
 
 // setMember sets a member of a JSON object and leaves all other bytes unchanged.
-func setMember(object []byte, name string, value int) ([]byte, error) {
+func setMember(object []byte, name string, value any) ([]byte, error) {
+	encoded, err := marshalUnescaped(value, "")
+	if err != nil {
+		return nil, err
+	}
+	encoded = bytes.TrimSpace(encoded)
 	d := json.NewDecoder(bytes.NewReader(object))
 	if _, err := d.Token(); err != nil {
 		return nil, err
 	}
 	from, to := d.InputOffset(), d.InputOffset()
-	replacement, found := fmt.Sprintf("%q: %d", name, value), false
+	replacement, found := fmt.Sprintf("%q: %s", name, encoded), false
 	for first := true; d.More(); first = false {
 		key, err := d.Token()
 		if err != nil {
@@ -149,7 +165,7 @@ func setMember(object []byte, name string, value int) ([]byte, error) {
 		switch {
 		case key == name: // the last duplicate wins
 			from, to = end-int64(len(old)), end
-			replacement, found = strconv.Itoa(value), true
+			replacement, found = string(encoded), true
 		case !found:
 			from, to = end, end
 			if first {

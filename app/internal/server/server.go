@@ -30,6 +30,8 @@ const stopTimeout = 4 * time.Second
 // implements [console.Console].
 type Server struct {
 	console.Relay // Server adds the network and settings methods
+	console.ActionTester
+	console.Inbox
 	console.Archives
 	console.Automations
 	console.Devices
@@ -91,21 +93,23 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	}
 	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
 	srv := &Server{
-		Relay:       r.Console(),
-		Archives:    r.Archives(),
-		Automations: r.Automations(),
-		Devices:     r.Devices(),
-		Sharing:     r.Sharing(),
-		relay:       r,
-		log:         o.Logger,
-		logs:        o.Logs,
-		login:       o.Login,
-		node:        n,
-		changes:     newBroadcast(r.Console(), n, o.Logs),
-		quit:        make(chan struct{}),
-		failed:      make(chan error, 1),
-		settings:    s,
-		run:         remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
+		Relay:        r.Console(),
+		ActionTester: r.ActionTester(),
+		Inbox:        r.Inbox(),
+		Archives:     r.Archives(),
+		Automations:  r.Automations(),
+		Devices:      r.Devices(),
+		Sharing:      r.Sharing(),
+		relay:        r,
+		log:          o.Logger,
+		logs:         o.Logs,
+		login:        o.Login,
+		node:         n,
+		changes:      newBroadcast(r.Console(), n, o.Logs),
+		quit:         make(chan struct{}),
+		failed:       make(chan error, 1),
+		settings:     s,
+		run:          remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
 	}
 	srv.close = sync.OnceValue(srv.stop)
 	// An existing run file was left by a crash.

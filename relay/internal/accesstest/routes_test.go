@@ -51,6 +51,8 @@ var routes = map[policy][]string{
 	},
 	owner: {"PUT /reflex/v1/types/{name}", "DELETE /reflex/v1/types/{name}", "POST /reflex/v1/definitions"},
 	admin: slices.Concat(
+		prefixed("GET /admin/", "resources alerts"),
+		prefixed("POST /admin/", "resources actions/blocked actions/test channels/test alerts/dismiss"),
 		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
 			neighbourhood ask settings log export rules rule runs run deadletters schedules notices keys sharing pairing`),
 		prefixed("POST /admin/", `verify backup selftest change import putrule tryrule switchrule archiverule operaterun acknowledge

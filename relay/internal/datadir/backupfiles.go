@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"hearth/internal/input"
 	"hearth/relay/archive"
 	"hearth/relay/durable"
+	"hearth/relay/reflex/actions"
 )
 
 // maxBackupFileSize limits each file that is backed up with the database, in bytes. The
@@ -66,11 +66,15 @@ func withoutSecrets(settings []byte) []byte {
 		if json.Unmarshal(value, &automations) != nil {
 			return nil
 		}
-		maps.DeleteFunc(automations, func(name string, _ json.RawMessage) bool {
-			secret := strings.EqualFold(name, "secrets")
-			found = found || secret
-			return secret
-		})
+		for key, value := range automations {
+			switch {
+			case strings.EqualFold(key, "secrets"):
+				delete(automations, key)
+				found = true
+			case strings.EqualFold(key, "channels"):
+				automations[key], found = publicChannels(value), true
+			}
+		}
 		all[name], _ = json.Marshal(automations) // cannot fail: the values were just parsed
 	}
 	if !found {
@@ -78,6 +82,21 @@ func withoutSecrets(settings []byte) []byte {
 	}
 	rest, _ := json.MarshalIndent(all, "", "  ")
 	return rest
+}
+
+// publicChannels removes the topics and tokens from channels. It drops an invalid channel,
+// whose URL could hold them.
+func publicChannels(text json.RawMessage) json.RawMessage {
+	var channels map[string]actions.Channel
+	_ = json.Unmarshal(text, &channels) // values of the wrong type are dropped
+	public := make(map[string]actions.Channel)
+	for name, c := range channels {
+		if c.Topic, c.Token = "", ""; c.Check() == nil {
+			public[name] = c
+		}
+	}
+	text, _ = json.Marshal(public) // cannot fail for these types
+	return text
 }
 
 func readLimited(path string) ([]byte, error) {

@@ -16,6 +16,7 @@ import (
 // Names of the files in a data folder.
 const (
 	DatabaseFile = "hearth.db"
+	AlertsFile   = "alerts.json"
 	lockFile     = "hearth.lock"
 	IdentityFile = "identity.pem"
 	CAFile       = "ca-key.pem" // the local CA with its private key; absent until first used
@@ -40,6 +41,22 @@ func CheckLinks(dir string) error {
 		}
 	}
 	return nil
+}
+
+// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
+func FreeBytes(dir string) uint64 {
+	free, _ := freeBytes(dir)
+	return free
+}
+
+// DiskLow reports whether the disk of the database in dir is full or nearly full.
+func DiskLow(dir string) bool {
+	path, err := durable.Resolve(filepath.Join(dir, DatabaseFile))
+	if err != nil {
+		return false
+	}
+	free, known := freeBytes(filepath.Dir(path))
+	return known && free < LowSpace
 }
 
 // DatabaseFreeBytes is [FreeBytes] for the database in dir, which may link to another disk.

@@ -6,11 +6,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
-func FreeBytes(dir string) uint64 {
+func freeBytes(dir string) (n uint64, known bool) {
 	var s unix.Statfs_t
 	if unix.Statfs(dir, &s) != nil {
-		return 0
+		return 0, false
 	}
-	return uint64(s.Bavail) * uint64(s.Bsize)
+	return uint64(s.Bavail) * uint64(s.Bsize), s.Blocks > 0
 }

@@ -4,15 +4,14 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
-func FreeBytes(dir string) uint64 {
+func freeBytes(dir string) (n uint64, known bool) {
 	path, err := windows.UTF16PtrFromString(dir)
 	if err != nil {
-		return 0
+		return 0, false
 	}
 	var free uint64
 	if windows.GetDiskFreeSpaceEx(path, &free, nil, nil) != nil {
-		return 0
+		return 0, false
 	}
-	return free
+	return free, true
 }

@@ -16,6 +16,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/backup"
+	"hearth/relay/reflex/actions"
 )
 
 // envServeDir makes the test binary serve a data folder, so that tests can kill or trace
@@ -62,6 +63,9 @@ func runJob() (code int, ok bool) {
 	return 0, true
 }
 
+// envServeChannel holds the URL of a channel for the problems of a served relay.
+const envServeChannel = "HEARTH_TEST_SERVE_CHANNEL"
+
 func TestMain(m *testing.M) {
 	if code, ok := runJob(); ok {
 		os.Exit(code)
@@ -93,7 +97,11 @@ func TestMain(m *testing.M) {
 func serve(dir string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	r, err := relay.Open(ctx, dir, relay.Options{Origins: strings.Fields(os.Getenv(envServeOrigins))})
+	options := relay.Options{Origins: strings.Fields(os.Getenv(envServeOrigins))}
+	if url := os.Getenv(envServeChannel); url != "" {
+		options.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: "ntfy", URL: url, Topic: "problems", Problems: true}}
+	}
+	r, err := relay.Open(ctx, dir, options)
 	if err != nil {
 		return err
 	}

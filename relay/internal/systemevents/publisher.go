@@ -2,7 +2,9 @@
 // stream of each space.
 //
 // A [Publisher] coalesces and rate-limits its events and may drop them; a
-// left_out event counts the drops. [Notices] from rules are written durably.
+// left_out event counts the drops. [Notices] from rules are written durably,
+// and the [Inbox] lists them until they are dismissed. A [ProblemReporter] sends
+// problems to push channels, bypassing the stream.
 package systemevents
 
 import (
@@ -209,7 +211,7 @@ func (p *Publisher) fanOut() error {
 	if len(events) == 0 {
 		return nil
 	}
-	names, err := p.usedSpaces()
+	names, err := usedSpaces(context.Background(), p.store)
 	if err != nil {
 		return err
 	}
@@ -237,10 +239,10 @@ func (p *Publisher) hasStreams() bool {
 const afterNames = "\U0010FFFF"
 
 // usedSpaces returns up to maxSpaces spaces that have a stream.
-func (p *Publisher) usedSpaces() (names []string, err error) {
+func usedSpaces(ctx context.Context, s Store) (names []string, err error) {
 	var after store.Ref
 	for len(names) < maxSpaces {
-		first, err := p.store.Streams(context.Background(), after, 1)
+		first, err := s.Streams(ctx, after, 1)
 		if err != nil || len(first) == 0 {
 			return names, err
 		}

@@ -53,11 +53,14 @@ func (d dialer) control(_, address string, _ syscall.RawConn) error {
 	if err != nil {
 		return err
 	}
-	if isPublic(to.Addr()) && !isLocal(to.Addr()) || d.settings.allows(d.host, d.port) || d.settings.allows(to.Addr().String(), d.port) {
+	if !isRestricted(to.Addr()) || d.settings.allows(d.host, d.port) || d.settings.allows(to.Addr().String(), d.port) {
 		return nil
 	}
 	return &blockedError{to.Addr(), d.host, d.port}
 }
+
+// isRestricted reports whether webhooks need permission to call addr.
+func isRestricted(addr netip.Addr) bool { return !isPublic(addr) || isLocal(addr) }
 
 // blockedError reports an address that webhooks may not reach.
 type blockedError struct {
@@ -66,7 +69,7 @@ type blockedError struct {
 }
 
 func (e *blockedError) Error() string {
-	return fmt.Sprintf("%s is on this machine or in a private network; to call it, allow %s in the relay's settings", e.addr, net.JoinHostPort(e.host, e.port))
+	return fmt.Sprintf("%s is on this computer or in a private network; to call it, allow %s in Settings > Alerts, or under automations.webhooks in settings.json", e.addr, net.JoinHostPort(e.host, e.port))
 }
 
 // reservedNets lists the non-public networks that [netip.Addr] does not classify (RFC
@@ -112,7 +115,7 @@ func isPublic(addr netip.Addr) bool {
 	return !slices.ContainsFunc(reservedNets, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// isLocal reports whether addr belongs to this machine. It returns true if the interfaces
+// isLocal reports whether addr belongs to this computer. It returns true if the interfaces
 // cannot be listed.
 func isLocal(addr netip.Addr) bool {
 	own, err := net.InterfaceAddrs()

@@ -43,6 +43,7 @@ type parser struct {
 	settings    *Settings       // nil defers permission checks to execution
 	usedVars    map[string]bool // variables that the expressions use
 	steps       []string        // names of the steps parsed so far
+	urls        []urlTemplate   // of all webhooks
 	expressions int
 	errors      []rules.FieldError
 }
@@ -208,6 +209,10 @@ var (
 	errAllSecrets = errors.New("refer to one secret by name, as in secret.token")
 )
 
+func errUnknownSecret(name string) error {
+	return fmt.Errorf("the relay's settings have no secret %.100q: %s", name, restoreHint)
+}
+
 // checkSecret validates a reference to a secret.
 func (n node) checkSecret(name string, allowed bool) error {
 	switch {
@@ -216,7 +221,7 @@ func (n node) checkSecret(name string, allowed bool) error {
 	case name == "":
 		return errAllSecrets
 	case n.parser.settings != nil && n.parser.settings.Secrets[name] == "":
-		return fmt.Errorf("the relay's settings have no secret %.100q", name)
+		return errUnknownSecret(name)
 	}
 	return nil
 }

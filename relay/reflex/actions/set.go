@@ -51,12 +51,18 @@ type Set struct {
 
 	mu    sync.Mutex
 	cache map[[sha256.Size]byte]*parser // parsed actions, by hash of name and parameters
+
+	// delivered holds, by notice ID, the channels that a failed attempt did reach, so that
+	// retries skip them.
+	delivered map[string][]string
 }
 
 // New returns a Set.
-func New(o Options) *Set { return &Set{options: o, cache: make(map[[sha256.Size]byte]*parser)} }
+func New(o Options) *Set {
+	return &Set{options: o, cache: make(map[[sha256.Size]byte]*parser), delivered: make(map[string][]string)}
+}
 
-// maxCached bounds the cache of parsed actions. It exceeds the number of rules that
+// maxCached bounds each map of a Set. It exceeds the number of rules that
 // typically fire together.
 const maxCached = 256
 
@@ -102,14 +108,19 @@ func (s *Set) parseCached(a rules.Action) (*parser, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for other := range s.cache {
-		if len(s.cache) < maxCached {
+	putEvicting(s.cache, key, p)
+	return p, nil
+}
+
+// putEvicting sets m[key], and evicts arbitrary entries to stay within maxCached.
+func putEvicting[K comparable, V any](m map[K]V, key K, value V) {
+	for other := range m {
+		if len(m) < maxCached {
 			break
 		}
-		delete(s.cache, other) // evict an arbitrary entry
+		delete(m, other)
 	}
-	s.cache[key] = p
-	return p, nil
+	m[key] = value
 }
 
 // invalidParams is the failure reason for parameters that are invalid, or cannot be

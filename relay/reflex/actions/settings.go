@@ -31,6 +31,9 @@ type Settings struct {
 
 	// Secrets holds named values that rules can send. They are redacted from all output.
 	Secrets map[string]string `json:"secrets,omitempty"`
+
+	// Channels lists the push destinations of the notify action, by name.
+	Channels map[string]Channel `json:"channels,omitempty"`
 }
 
 // Program is a program that rules may run. Rules add arguments and environment variables,
@@ -53,8 +56,7 @@ func (s Settings) Check() error {
 		}
 	}
 	for _, target := range slices.Concat(s.Webhooks, certified) {
-		host, port, err := net.SplitHostPort(target)
-		if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || host == "" || portErr != nil || n == 0 {
+		if !validTarget(target) {
 			return fmt.Errorf("invalid webhook target %.100q: use host:port, such as 192.168.1.5:8080", target)
 		}
 	}
@@ -77,7 +79,29 @@ func (s Settings) Check() error {
 			return fmt.Errorf("secret %.100q must be UTF-8 text without NUL", name)
 		}
 	}
+	return s.checkChannels()
+}
+
+func (s Settings) checkChannels() error {
+	if len(s.Channels) > maxChannels {
+		return fmt.Errorf("too many channels: the limit is %d", maxChannels)
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Channels)) {
+		if name == "" || len(name) > maxChannelName || name != oneLine(name, maxChannelName) || strings.Contains(name, openDelim) {
+			return fmt.Errorf("invalid channel name %.100q: use 1 to %d bytes of plain text, such as phone", name, maxChannelName)
+		}
+		if err := s.Channels[name].Check(); err != nil {
+			return fmt.Errorf("channel %q: %w", name, err)
+		}
+	}
 	return nil
+}
+
+// validTarget reports whether target has the form host:port.
+func validTarget(target string) bool {
+	host, port, err := net.SplitHostPort(target)
+	n, portErr := strconv.ParseUint(port, 10, 16)
+	return err == nil && host != "" && portErr == nil && n != 0
 }
 
 func (p Program) check() error {

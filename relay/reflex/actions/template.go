@@ -2,6 +2,7 @@ package actions
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"hearth/relay/reflex"
@@ -170,6 +171,9 @@ func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 	if err != nil {
 		// The most common mistake gets a plain message. CEL has no error type for it.
 		if field, ok := strings.CutPrefix(err.Error(), "no such key: "); ok {
+			if slices.Contains(p.expression.Uses["secret"], field) {
+				return nil, permanent(invalidParams, errUnknownSecret(field))
+			}
 			return nil, permanentf(invalidParams, `the action's %s uses the field "%s", which does not exist`, strings.TrimPrefix(t.path, "then.params."), field)
 		}
 		return nil, permanentf(invalidParams, "%s: %w", t.path, err)

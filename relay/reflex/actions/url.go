@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"net/netip"
 	"net/url"
 	"regexp"
@@ -55,16 +56,19 @@ func (n node) url() urlTemplate {
 		n.fail("url", "must not contain a # fragment, which would not be sent")
 	}
 	a.parts[0].literal = start[len(a.origin):]
-	a.host, a.port = u.Hostname(), u.Port()
-	if a.port == "" {
-		a.port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	}
+	a.host, a.port = u.Hostname(), portOf(u)
+	n.parser.urls = append(n.parser.urls, a)
 	if n.parser.settings != nil && !n.parser.settings.allows(a.host, a.port) {
 		if addr, err := netip.ParseAddr(a.host); err == nil && !isPublic(addr) {
 			n.fail("address", "%v", &blockedError{addr, a.host, a.port})
 		}
 	}
 	return a
+}
+
+// portOf returns a URL's port, or the default port of its scheme.
+func portOf(u *url.URL) string {
+	return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 }
 
 // eval returns the URL in the form in which it is sent.

@@ -1,0 +1,61 @@
+package consoleservice
+
+import (
+	"cmp"
+	"context"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex/actions"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// ActionTester implements [console.ActionTester].
+type ActionTester struct {
+	Actions  *actions.Set
+	Settings func() actions.Settings
+}
+
+// BlockedAddresses implements [console.ActionTester].
+func (t ActionTester) BlockedAddresses(ctx context.Context, text string) ([]string, error) {
+	d, rule, err := parseRule(text)
+	if err != nil {
+		return nil, err
+	}
+	blocked, err := t.Actions.BlockedAddresses(ctx, rule.Then)
+	return blocked, d.actionError(err)
+}
+
+// TestAction implements [console.ActionTester].
+func (t ActionTester) TestAction(ctx context.Context, test console.ActionTest) (string, error) {
+	d, rule, err := parseRule(test.Rule)
+	if err != nil {
+		return "", err
+	}
+	in, err := d.targetStream(test.In, rule.Streams)
+	if err != nil {
+		return "", err
+	}
+	result, err := t.Actions.Test(ctx, &rule, store.Ref(in), []byte(cmp.Or(test.Event, `{"type":"test"}`)))
+	return result, d.actionError(err)
+}
+
+// TestChannel implements [console.ActionTester].
+func (t ActionTester) TestChannel(ctx context.Context, request console.ChannelRequest) error {
+	channel, err := t.Settings().ResolveChannel(request)
+	if err != nil {
+		return err
+	}
+	return t.Actions.Push(ctx, channel, "Test from Hearth", "This channel works.")
+}
+
+// actionError converts the error for an invalid action to a *console.TextError.
+func (d *draft) actionError(err error) error {
+	switch {
+	case isError[*actions.UnknownError](err):
+		return &console.TextError{Mistakes: []console.Mistake{{Line: d.Line("then", "action"), Place: "then.action", Reason: err.Error()}}}
+	case isError[*rules.InvalidError](err):
+		return d.toTextError(err)
+	}
+	return err
+}

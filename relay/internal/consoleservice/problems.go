@@ -1,0 +1,49 @@
+package consoleservice
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/protocol"
+)
+
+// failureAge is how long a failed request counts as a problem. It covers several
+// attempts to report it.
+const failureAge = time.Hour
+
+// Problems returns the relay's current problems without using the database. failure is
+// the error of background work on the database, or nil.
+func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
+	add := func(title, text string) {
+		if text != "" {
+			list = append(list, systemevents.Problem{Title: cmp.Or(svc.relay.Name, "Hearth") + ": " + title, Text: text})
+		}
+	}
+	add("backup failed", backupProblem(svc.backups.State()))
+	if svc.refusedRecently(protocol.StorageFull) {
+		add("disk full", "Writes are being refused. Free some space; stored data is safe.")
+	} else if datadir.DiskLow(svc.dir) {
+		add("low disk space", "Writes will soon fail. Free some space; stored data is safe.")
+	}
+	corrupt := svc.relay.Store.Damaged()
+	if len(corrupt) > 0 {
+		add("corrupt data", fmt.Sprintf("Stream %q is corrupt (%d in total). Copy the data folder, then restore a backup.", corrupt[0].Name, len(corrupt)))
+	}
+	if failure != nil {
+		add("database failing", fmt.Sprintf("Check the disk and the log: %v.", failure))
+	} else if len(corrupt) == 0 && svc.refusedRecently(protocol.Internal) {
+		add("database failing", "Requests failed with an internal error. Check the disk and the log.")
+	}
+	return list
+}
+
+func (svc *Service) refusedRecently(code protocol.Code) bool {
+	return slices.ContainsFunc(svc.relay.Observer.Refusals(), func(r console.Refusal) bool {
+		return r.Code == string(code) && r.Last.After(svc.relay.Started) && time.Since(r.Last) < failureAge
+	})
+}

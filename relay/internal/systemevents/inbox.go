@@ -1,0 +1,165 @@
+package systemevents
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+
+	"hearth/relay/console"
+	"hearth/relay/durable"
+	"hearth/relay/protocol"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+const (
+	// maxInboxScan limits the events that one call reads from a space, so that a long
+	// backlog does not block the window.
+	maxInboxScan = 100_000
+
+	// maxInboxFile is in bytes. It fits console.MaxAlerts fully escaped alerts.
+	maxInboxFile = 4 << 20
+)
+
+// Inbox implements [console.Inbox]. It derives alerts from the noticed events in the
+// _relay streams when asked, so notifying costs no extra write. Its file is a snapshot:
+// if it is lost, only the dismissals are.
+type Inbox struct {
+	store   store.Store
+	path    string
+	changed func() // wakes the windows
+
+	mu      sync.Mutex
+	state   inboxState
+	unsaved int // events read since the last snapshot
+}
+
+type inboxState struct {
+	Cursors map[string]string `json:"cursors"` // end of the events read, by space
+	Alerts  []console.Alert   `json:"alerts"`  // newest first
+}
+
+// NewInbox returns an Inbox that keeps its snapshot at path.
+func NewInbox(s store.Store, path string, changed func()) *Inbox {
+	return &Inbox{store: s, path: path, changed: changed, state: readInbox(path)}
+}
+
+// readInbox returns the snapshot, or an empty state if it is missing or unreadable.
+func readInbox(path string) inboxState {
+	if f, err := durable.Open(path); err == nil {
+		defer f.Close()
+		var saved inboxState
+		if json.NewDecoder(io.LimitReader(f, maxInboxFile)).Decode(&saved) == nil && saved.Cursors != nil {
+			return saved
+		}
+	}
+	return inboxState{Cursors: make(map[string]string)}
+}
+
+// Alerts implements [console.Inbox].
+func (b *Inbox) Alerts(ctx context.Context) ([]console.Alert, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err := b.update(ctx); err != nil {
+		return nil, err
+	}
+	if b.unsaved >= maxInboxScan {
+		_ = b.save(b.state) // this snapshot only shortens the next start
+	}
+	return append([]console.Alert{}, b.state.Alerts...), nil
+}
+
+// DismissAlerts implements [console.Inbox].
+func (b *Inbox) DismissAlerts(ctx context.Context, refs []console.AlertRef) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err := b.update(ctx); err != nil {
+		return err
+	}
+	next := b.state
+	next.Alerts = slices.DeleteFunc(slices.Clone(next.Alerts), func(a console.Alert) bool { return slices.Contains(refs, a.AlertRef) })
+	if err := b.save(next); err != nil {
+		return fmt.Errorf("cannot save the alerts: %w", err)
+	}
+	b.state = next
+	b.changed()
+	return nil
+}
+
+func (b *Inbox) save(state inboxState) error {
+	b.unsaved = 0
+	data, err := json.Marshal(state)
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(b.path, data)
+}
+
+// update reads the new events of all spaces.
+func (b *Inbox) update(ctx context.Context) error {
+	spaces, err := usedSpaces(ctx, b.store)
+	if err != nil {
+		return err
+	}
+	for _, space := range spaces {
+		err := b.read(ctx, space)
+		if isError[*store.AheadError](err) || isError[*store.DivergedError](err) || isError[*store.ReplacedError](err) {
+			// A backup was restored.
+			delete(b.state.Cursors, space)
+			b.state.Alerts = slices.DeleteFunc(b.state.Alerts, func(a console.Alert) bool { return a.Space == space })
+			err = b.read(ctx, space)
+		}
+		if err != nil && !isError[*store.NotFoundError](err) && !isError[*store.DamagedError](err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// read adds the alerts that follow a space's cursor.
+func (b *Inbox) read(ctx context.Context, space string) error {
+	for count := 0; count < maxInboxScan; {
+		request := store.Read{Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Entries: 1000, Bytes: 1 << 20}
+		if cursor, err := protocol.ParseCursor(b.state.Cursors[space]); err == nil {
+			request.After = &cursor
+		}
+		page, err := b.store.Page(ctx, request)
+		if err != nil {
+			return err
+		}
+		list, err := alertsIn(space, page)
+		if err != nil {
+			return err
+		}
+		list = append(list, b.state.Alerts...)
+		slices.SortStableFunc(list, func(x, y console.Alert) int { return cmp.Or(y.At.Compare(x.At), cmp.Compare(y.Position, x.Position)) })
+		b.state.Alerts, b.state.Cursors[space] = list[:min(len(list), console.MaxAlerts)], page.Cursor().String()
+		count += page.Count
+		b.unsaved += page.Count
+		if page.Last == page.Head {
+			return nil
+		}
+	}
+	b.changed() // the window asks again
+	return nil
+}
+
+// alertsIn converts the noticed events of a page.
+func alertsIn(space string, page store.Page) (list []console.Alert, err error) {
+	for entry, err := range page.All() {
+		if err != nil {
+			return nil, err
+		}
+		var n reflex.Noticed
+		if e, err := store.ReadEnvelope(entry.Data); err == nil && string(e.Type) == `"noticed"` && json.Unmarshal(e.Event, &n) == nil {
+			list = append(list, console.Alert{
+				AlertRef: console.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
+			})
+		}
+	}
+	return list, nil
+}

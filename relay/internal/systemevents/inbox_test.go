@@ -1,0 +1,88 @@
+package systemevents
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+	"hearth/relay/store/sqlite"
+	"hearth/relay/store/sqlite/sqlitetest"
+)
+
+// openInbox returns an inbox on a new store.
+func openInbox(t *testing.T, path string) *Inbox {
+	t.Helper()
+	return NewInbox(sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{}), path, func() {})
+}
+
+func addAlerts(t *testing.T, b *Inbox, space string, titles ...string) {
+	t.Helper()
+	var events []reflex.SystemEvent
+	for _, title := range titles {
+		events = append(events, reflex.Noticed{Title: title}, reflex.DiskOK{})
+	}
+	if err := (&Publisher{store: b.store}).publish(space, events); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantAlerts(t *testing.T, b *Inbox, want string) {
+	t.Helper()
+	list, err := b.Alerts(t.Context())
+	var got strings.Builder
+	for _, a := range list {
+		got.WriteString(a.Title)
+	}
+	if err != nil || got.String() != want {
+		t.Fatalf("got %q, %v; want %q", got.String(), err, want)
+	}
+}
+
+func TestInboxKeepsAlertsUntilDismissed(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "alerts.json")
+	b := openInbox(t, path)
+	addAlerts(t, b, "default", "a", "b", "c")
+	addAlerts(t, b, "other", "x")
+	if err := b.DismissAlerts(t.Context(), []console.AlertRef{{Space: "default", Position: 3}, {Space: "other", Position: 1}, {}}); err != nil {
+		t.Fatal(err)
+	}
+	addAlerts(t, b, "default", "d")
+	wantAlerts(t, b, "dca")
+	wantAlerts(t, NewInbox(b.store, path, b.changed), "dca")
+
+	// After a restore, dismissals do not hide other alerts at the same positions.
+	restored := openInbox(t, path)
+	addAlerts(t, restored, "default", "e", "f")
+	wantAlerts(t, restored, "fe")
+
+	if err := os.WriteFile(path, []byte(`{"cursors":`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	wantAlerts(t, NewInbox(restored.store, path, b.changed), "fe")
+}
+
+func TestFailedDismissalKeepsAlert(t *testing.T) {
+	b := openInbox(t, filepath.Join(t.TempDir(), "missing", "alerts.json"))
+	addAlerts(t, b, "default", "a")
+	if err := b.DismissAlerts(t.Context(), []console.AlertRef{{Space: "default", Position: 1}}); err == nil {
+		t.Error("no error")
+	}
+	wantAlerts(t, b, "a")
+}
+
+func TestInboxKeepsNewestAlerts(t *testing.T) {
+	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
+	var titles []string
+	for i := range 520 { // more than one page
+		titles = append(titles, strconv.Itoa(i))
+	}
+	addAlerts(t, b, "default", titles...)
+	list, err := b.Alerts(t.Context())
+	if err != nil || len(list) != console.MaxAlerts || list[0].Title != "519" || list[99].Title != "420" {
+		t.Errorf("got %v, %v", list, err)
+	}
+}

@@ -1,0 +1,95 @@
+package systemevents
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"time"
+
+	"hearth/relay/reflex/actions"
+)
+
+const (
+	// problemCheckInterval is the time between checks for problems.
+	problemCheckInterval = 30 * time.Second
+
+	// problemRepeat is the minimum time between messages about one kind of problem, even
+	// if it ends and returns.
+	problemRepeat = 24 * time.Hour
+
+	// problemRetry is the pause after a failed delivery.
+	problemRetry = 5 * time.Minute
+)
+
+// Problem is a condition of the relay that needs the owner's attention.
+type Problem struct {
+	Title string // constant for each kind of problem
+	Text  string
+}
+
+// ProblemOptions configures a [ProblemReporter].
+type ProblemOptions struct {
+	Problems func() []Problem // returns the current problems
+	Settings func() actions.Settings
+	Push     func(ctx context.Context, c actions.Channel, title, text string) error
+	Logger   *slog.Logger
+}
+
+// ProblemReporter sends the relay's problems to the channels that ask for them. It keeps
+// its state in memory, so it works while the disk is full or the database fails.
+type ProblemReporter struct {
+	options ProblemOptions
+	wakeup  chan struct{}
+	muted   map[problemKey]time.Time // earliest time of the next message
+}
+
+type problemKey struct {
+	channel actions.Channel // by value, so that a corrected channel is tried immediately
+	title   string
+}
+
+// NewProblemReporter returns a reporter that is idle until Run is called.
+func NewProblemReporter(o ProblemOptions) *ProblemReporter {
+	return &ProblemReporter{options: o, wakeup: make(chan struct{}, 1), muted: make(map[problemKey]time.Time)}
+}
+
+// Wake requests a check without blocking.
+func (r *ProblemReporter) Wake() {
+	select {
+	case r.wakeup <- struct{}{}:
+	default:
+	}
+}
+
+// Run reports problems until ctx is done.
+func (r *ProblemReporter) Run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-r.wakeup:
+		case <-time.After(problemCheckInterval):
+		}
+		maps.DeleteFunc(r.muted, func(_ problemKey, until time.Time) bool { return !time.Now().Before(until) })
+		for name, channel := range r.options.Settings().Channels {
+			if channel.Problems {
+				r.report(ctx, name, channel)
+			}
+		}
+	}
+}
+
+func (r *ProblemReporter) report(ctx context.Context, name string, channel actions.Channel) {
+	for _, p := range r.options.Problems() {
+		key := problemKey{channel, p.Title}
+		if _, muted := r.muted[key]; muted {
+			continue
+		}
+		pause := problemRepeat
+		if err := r.options.Push(ctx, channel, p.Title, p.Text); err != nil && ctx.Err() == nil {
+			r.options.Logger.Warn("cannot report a problem", "channel", name, "problem", p.Title, "error", err)
+			pause = problemRetry
+		}
+		r.muted[key] = time.Now().Add(pause)
+	}
+}

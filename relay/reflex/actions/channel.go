@@ -1,0 +1,148 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex/rules"
+)
+
+const (
+	// maxChannels limits the channels in the settings and in one action. They are sent to
+	// concurrently.
+	maxChannels = 20
+
+	// maxChannelName and maxChannelURL are in bytes.
+	maxChannelName = 64
+	maxChannelURL  = 500
+
+	// maxPushText is in bytes. ntfy accepts 8 KiB of JSON, and escaping can double the
+	// title and the text.
+	maxPushText = 3500
+
+	// pushTimeout limits one delivery. Both services respond without waiting for the phone.
+	pushTimeout = 20 * time.Second
+
+	// gotifyPriority is a normal priority. Gotify's default, 0, shows no notification.
+	gotifyPriority = 5
+
+	// restoreHint explains the most likely reason for a missing secret.
+	restoreHint = "enter it in Settings > Alerts or in settings.json (unencrypted backups omit it)"
+)
+
+var (
+	topicPattern = regexp.MustCompile(`^[\w-]{0,64}$`)
+	tokenPattern = regexp.MustCompile(`^[!-~]{0,500}$`)
+)
+
+// Channel is a push destination of the notify action. Topic and Token are secrets that
+// rules cannot read.
+type Channel struct {
+	Type     string `json:"type"`               // "ntfy" or "gotify"
+	URL      string `json:"url"`                // the server, which may be private
+	Topic    string `json:"topic,omitempty"`    // ntfy only
+	Token    string `json:"token,omitempty"`    // optional for ntfy
+	Problems bool   `json:"problems,omitempty"` // also receives the relay's own problems
+}
+
+// Check validates a channel. It accepts missing secrets, so that a relay starts after a
+// restore; see [Channel.Ready]. Errors never quote a value.
+func (c Channel) Check() error {
+	u, err := url.Parse(c.URL)
+	switch {
+	case c.Type != console.ChannelNtfy && c.Type != console.ChannelGotify:
+		return errors.New(`the type must be "ntfy" or "gotify"`)
+	case len(c.URL) > maxChannelURL:
+		return fmt.Errorf("the server URL must be at most %d bytes", maxChannelURL)
+	case err != nil || u.Scheme != "http" && u.Scheme != "https" || !validTarget(net.JoinHostPort(u.Hostname(), portOf(u))):
+		return errors.New("the server must be a URL that starts with https:// or http://")
+	case u.User != nil || strings.ContainsAny(c.URL, "?#"):
+		return errors.New("the server URL must not contain a password, ? or #; set the token separately")
+	case c.Type == console.ChannelNtfy && strings.Trim(u.Path, "/") != "":
+		return errors.New("the server URL must not contain a path; set the topic separately")
+	case c.Type == console.ChannelGotify && c.Topic != "":
+		return errors.New("a Gotify channel has no topic")
+	case !topicPattern.MatchString(c.Topic):
+		return errors.New("the topic must be at most 64 characters from A-Z, a-z, 0-9, - and _")
+	case !tokenPattern.MatchString(c.Token):
+		return errors.New("the token must be at most 500 ASCII characters, without spaces")
+	}
+	return nil
+}
+
+// Missing returns the required secret that the channel lacks: "topic", "token" or "".
+func (c Channel) Missing() string {
+	switch {
+	case c.Type == console.ChannelNtfy && c.Topic == "":
+		return "topic"
+	case c.Type == console.ChannelGotify && c.Token == "":
+		return "token"
+	}
+	return ""
+}
+
+// Ready returns an error with advice if a stored channel lacks a required secret.
+func (c Channel) Ready() error {
+	if secret := c.Missing(); secret != "" {
+		return fmt.Errorf("the %s is missing: %s", secret, restoreHint)
+	}
+	return nil
+}
+
+// webhook returns the request that delivers a message. It uses the services' JSON form,
+// because headers cannot carry all titles.
+func (c Channel) webhook(title, text string) (webhookAction, error) {
+	u, err := url.Parse(c.URL)
+	if err := cmp.Or(c.Check(), c.Ready(), err); err != nil {
+		return webhookAction{}, err
+	}
+	title = oneLine(title, maxTitle)
+	// Gotify refuses an empty message, and ntfy replaces it with a placeholder.
+	body := map[string]any{"title": title, "message": cmp.Or(strings.TrimSpace(cleanText(text, maxPushText)), title)}
+	path, headers := "/", make(map[string]textTemplate)
+	if c.Type == console.ChannelGotify {
+		path = strings.TrimSuffix(strings.TrimRight(u.EscapedPath(), "/"), "/message") + "/message"
+		body["priority"], headers["X-Gotify-Key"] = gotifyPriority, literalText(c.Token)
+	} else {
+		body["topic"] = c.Topic
+		if c.Token != "" {
+			headers["Authorization"] = literalText("Bearer " + c.Token)
+		}
+	}
+	origin := url.URL{Scheme: u.Scheme, Host: u.Host}
+	return webhookAction{
+		url:    urlTemplate{literalText(path), origin.String(), u.Hostname(), portOf(u)},
+		method: http.MethodPost, headers: headers, body: constant{body},
+	}, nil
+}
+
+func literalText(text string) textTemplate { return textTemplate{parts: []part{{literal: text}}} }
+
+// Push makes one attempt to deliver a message. It does not use the store.
+func (s *Set) Push(ctx context.Context, c Channel, title, text string) error {
+	w, err := c.webhook(title, text)
+	if err != nil {
+		return permanent("invalid_channel", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
+	defer cancel()
+	// The owner chose the server, so it is allowed, but only for this request.
+	settings := Settings{
+		Webhooks:     []string{net.JoinHostPort(w.url.host, w.url.port)},
+		Certificates: s.options.Settings().Certificates,
+		Secrets:      map[string]string{"topic": c.Topic, "token": c.Token},
+	}
+	a := &attempt{Set: s, Task: &Task{Key: rand.Text()}, settings: settings, redactor: settings.redactor(), vars: rules.Bind()}
+	_, err = a.do(ctx, w)
+	return err
+}
