@@ -48,6 +48,7 @@ type commandLine struct {
 	Publish   eventscmd.Publish  `cmd:"" help:"Publish events to a stream."`
 	Follow    eventscmd.Follow   `cmd:"" help:"Print the events of a stream as they arrive."`
 	Types     eventscmd.Types    `cmd:"" help:"Manage event type schemas."`
+	Hooks     hooksCommand       `cmd:"" help:"Manage incoming webhooks."`
 	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
 	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
 	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`

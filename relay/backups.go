@@ -27,7 +27,11 @@ func newBackupManager(dir string, source *sqlite.Reader, id string, o Options, c
 				return nil, err
 			}
 			keys, err := transfer.BackUpKeys(context.Background(), source)
-			return append(files, keys), err
+			if err != nil {
+				return nil, err
+			}
+			hooks, err := transfer.BackUpHooks(context.Background(), source)
+			return append(files, keys, hooks), err
 		},
 	}
 	if changed != nil {

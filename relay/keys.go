@@ -58,7 +58,18 @@ func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
 // EditKeys calls edit with the keys of the stopped relay in dir, which it creates if
 // needed. Unlike [Open], whose errors it shares, it runs no automations and publishes no
 // system events.
-func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error) (err error) {
+func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error) error {
+	return editStore(ctx, dir, func(s *sqlite.Store) error {
+		keys, err := keyring.Open(ctx, s, func(keyring.Change, console.Key) {})
+		if err != nil {
+			return err
+		}
+		return edit(keys)
+	})
+}
+
+// editStore calls edit with the store of the stopped relay in dir.
+func editStore(ctx context.Context, dir string, edit func(*sqlite.Store) error) (err error) {
 	lock, err := datadir.Lock(ctx, dir)
 	if err != nil {
 		return lockError(ctx, dir, err)
@@ -72,11 +83,7 @@ func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error)
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	keys, err := keyring.Open(ctx, s, func(keyring.Change, console.Key) {})
-	if err != nil {
-		return err
-	}
-	return edit(keys)
+	return edit(s)
 }
 
 // Keys lists the access keys, like [console.Devices].

@@ -26,6 +26,7 @@ import (
 	"hearth/relay/guard"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/systemevents"
@@ -90,6 +91,7 @@ type Relay struct {
 	token          string
 	store          *sqlite.Store
 	keys           *keyring.Keyring
+	hooks          *hooks.Registry
 	hub            *notify.Hub
 	backups        *backup.Manager
 	observer       *telemetry.Observer
@@ -175,6 +177,9 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.keys, err = keyring.Open(ctx, r.store, r.onKeyChange); err != nil {
 		return nil, errors.Join(err, r.store.Close())
 	}
+	if r.hooks, err = hooks.Open(ctx, r.store, r.onHookChange); err != nil {
+		return nil, errors.Join(err, r.store.Close())
+	}
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
@@ -187,6 +192,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.SetAdminConsole(r.Console())
 	r.background.Go(r.verifyLoop)
 	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
+	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.backups.Run(r.ctx) })
 	r.background.Go(func() { r.systemEvents.Run(r.store) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })

@@ -11,6 +11,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 	"hearth/relay/guard"
+	"hearth/relay/internal/hooks"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex/reflexhttp"
 	"hearth/relay/reflex/reflexmcp"
@@ -55,10 +56,13 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 		return adminRefusal(r.streams.Record(req, errNotOwner))
 	}
+	hookHandler := r.newHookHandler(requestGuard)
 	refuse := func(w http.ResponseWriter, req *http.Request, err error) {
 		switch {
 		case isAdmin(req), req.URL.Path == pairing.Path:
 			consolehttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
+		case hooks.Matches(req):
+			hookHandler.Refuse(w, req, err)
 		case isReflex(req), isMCP(req):
 			r.events.Refuse(w, req, err)
 		default:
@@ -80,7 +84,14 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 			r.streams.ServeHTTP(w, req)
 		}
 	})
-	return requestGuard.Handler(r.sharing.Handler(auth.Handler(dispatch, refuse), refuse), refuse)
+	api := r.sharing.Handler(auth.Handler(dispatch, refuse), refuse)
+	return requestGuard.Handler(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		if hooks.Matches(req) { // the token in the path replaces a key
+			hookHandler.ServeHTTP(w, req)
+		} else {
+			api.ServeHTTP(w, req)
+		}
+	}), refuse)
 }
 
 func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, consolehttp.Prefix) }

@@ -11,6 +11,7 @@ import (
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/transfer"
+	"hearth/relay/store/sqlite"
 )
 
 // Sharing returns the interface for pairing devices. Its ShareInfo has no addresses,
@@ -56,11 +57,7 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 		return "", lockError(ctx, dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.Unlock()) }()
-	identity, err := access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile))
-	if err != nil {
-		return "", err
-	}
-	certificates, err := sharing.OpenCertificates(dir, identity, "", "", slog.Default())
+	certificates, err := openCertificates(dir, "", "")
 	if err != nil {
 		return "", err
 	}
@@ -69,4 +66,26 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 		return "", err
 	}
 	return ca.PEM(), nil
+}
+
+// ServerName returns [Relay.ServerName] for a stopped relay with the given [Options.TLSCert]
+// and [Options.TLSKey]. Like [Open], it creates the relay's data and identity if needed.
+func ServerName(ctx context.Context, dir, tlsCert, tlsKey string) (name string, err error) {
+	err = editStore(ctx, dir, func(*sqlite.Store) error {
+		certificates, err := openCertificates(dir, tlsCert, tlsKey)
+		if err == nil {
+			name = certificates.Names()[0]
+		}
+		return err
+	})
+	return name, err
+}
+
+// openCertificates loads a stopped relay's certificates. The caller holds the lock on dir.
+func openCertificates(dir, tlsCert, tlsKey string) (*sharing.Certificates, error) {
+	identity, err := access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile))
+	if err != nil {
+		return nil, err
+	}
+	return sharing.OpenCertificates(dir, identity, tlsCert, tlsKey, slog.Default())
 }

@@ -45,8 +45,8 @@ func digestOf(key string) (Digest, bool) {
 	return sha256.Sum256(input[:]), true
 }
 
-var credentialPattern = regexp.MustCompile(`(` + keyPrefix + `|` + ownerPrefix + `)[0-9a-fA-F]{16,}`)
+var credentialPattern = regexp.MustCompile(`(` + keyPrefix + `|` + ownerPrefix + `|hook_)[0-9a-fA-F]{16,}`)
 
-// Redact removes keys and owner tokens from text, even truncated ones. Errors quote client
-// input, and a misconfigured client may send its key in the wrong place.
+// Redact removes keys, owner tokens and hook tokens from text, even truncated ones. Errors
+// quote client input, and a misconfigured client may send its key in the wrong place.
 func Redact(text string) string { return credentialPattern.ReplaceAllString(text, "${1}…") }

@@ -26,6 +26,16 @@ const (
 	hintUnknown  = "Update Hearth for an explanation."
 )
 
+// hookHints replaces the explanations that would mention keys or apps, by refusal code.
+var hookHints = map[string]string{
+	"https_required":     "Give the sender an https:// URL, or replace the hook with one that allows plain HTTP.",
+	"method_not_allowed": "Set the sender to POST, PUT or GET.",
+	"not_found":          "Check the URL in the sender's settings.",
+	"rate_limited":       "Slow the sender down, or replace the hook with one that has a higher limit.",
+	"too_large":          "Turn off attachments in the sender's settings.",
+	"validation_failed":  "Check the body and content type in the sender's settings.",
+}
+
 // explanations holds the templates for each refusal code. The first matching row
 // is used. See expand for the placeholders.
 var explanations = []struct {
@@ -229,6 +239,9 @@ var explanations = []struct {
 // Explain explains a refusal. An unknown code gets a generic explanation that
 // quotes the refusal's message.
 func Explain(r Refusal) Explanation {
+	if hint, ok := hookHints[r.Code]; ok && r.Hook != "" {
+		return Explanation{Title: "The hook “" + r.Hook + "” refused a request.", What: expand("Nothing was published.{reason}", r), Todo: hint}
+	}
 	for _, e := range explanations {
 		if e.code == r.Code && (e.when == nil || e.when(r)) {
 			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Todo: e.hint}

@@ -27,6 +27,7 @@ type Refusal struct {
 	Stream  string // stream name, if any
 	Client  string // address without the port
 	Key     string // key ID, if any
+	Hook    string `json:",omitempty"` // name of the incoming webhook, if any
 
 	Position uint64 // position of the client's cursor
 	Head     uint64 // the stream's head

@@ -43,6 +43,9 @@ func Handler(c console.Relay, authorize Authorize) http.Handler {
 	if d, ok := c.(console.Devices); ok {
 		maps.Copy(routes, keyRoutes(d))
 	}
+	if h, ok := c.(console.Hooks); ok {
+		maps.Copy(routes, hookRoutes(h))
+	}
 	if a, ok := c.(console.Archives); ok {
 		maps.Copy(routes, archiveRoutes(a))
 	}

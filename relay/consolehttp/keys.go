@@ -8,7 +8,7 @@ import (
 	"hearth/relay/console"
 )
 
-// maxKeyRequest limits the body of a key route, in bytes.
+// maxKeyRequest limits the body of a key or hook route, in bytes.
 const maxKeyRequest = 4 << 10
 
 // keyChange is the body of /keys/rename and /keys/revoke.
@@ -33,7 +33,7 @@ func keyRoutes(c console.Devices) map[string]route {
 // keyRoute returns a route that passes the request body to change.
 func keyRoute[In, Out any](change func(context.Context, In) (Out, error)) route {
 	return route{serve: func(r *request) (any, error) {
-		body, err := readBody[In](r, "key request", maxKeyRequest)
+		body, err := readBody[In](r, "request", maxKeyRequest)
 		if err != nil {
 			return nil, err
 		}

@@ -129,6 +129,7 @@ type Refused struct {
 	Stream   string         `json:"stream,omitempty"`
 	Client   string         `json:"client"`
 	Key      string         `json:"key,omitempty"`
+	Hook     string         `json:"hook,omitempty"`
 	Position uint64         `json:"position,omitempty"`
 	Head     uint64         `json:"head,omitempty"`
 	Epoch    uint32         `json:"epoch,omitempty"`

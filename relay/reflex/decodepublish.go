@@ -10,6 +10,11 @@ import (
 // small events.
 const MaxEvents = 100_000
 
+// missingTypeMessage explains an object in none of the forms, which is usually another
+// program's webhook payload.
+const missingTypeMessage = `"type" is missing: an event needs a string, such as {"type": "door.opened"}; ` +
+	`to publish any payload unchanged, create a webhook URL with "hearth hooks add"`
+
 // DecodePublication decodes the body of POST events: {"event":…,"id"?},
 // {"events":[{"event":…,"id"?}…],"correlation_id"?}, or a bare event, recognized by
 // its type. It modifies body, and the result aliases it. Errors are returned as a
@@ -22,7 +27,7 @@ func DecodePublication(body []byte) (Publication, error) {
 	if !d.expectObject() {
 		return Publication{}, d.rejection()
 	}
-	isBare, isMany := d.peekForm()
+	isBare, isSingle, isMany := d.peekForm()
 	var p Publication
 	switch {
 	case isBare:
@@ -31,27 +36,32 @@ func DecodePublication(body []byte) (Publication, error) {
 		p = d.events()
 	default:
 		p = Publication{Events: []NewEvent{d.newEvent()}, form: formSingle}
+		if !isSingle {
+			return p, invalid(missingTypeMessage, d.errs...)
+		}
 	}
 	return p, d.rejection()
 }
 
-// peekForm reports whether the next object is a bare event or a list, without consuming
-// it.
-func (d *decoder) peekForm() (isBare, isMany bool) {
+// peekForm reports whether the next object is a bare event, a wrapped event or a list,
+// without consuming it.
+func (d *decoder) peekForm() (isBare, isSingle, isMany bool) {
 	defer func(at int) { d.Offset = at }(d.Offset)
 	d.Open()
 	for d.More() {
 		switch name := d.Name(); string(name) {
 		case "type":
 			if d.Peek() == '"' {
-				return true, false
+				return true, false, false
 			}
+		case "event":
+			isSingle = true
 		case "events":
 			isMany = true
 		}
 		d.Value()
 	}
-	return false, isMany
+	return false, isSingle, isMany
 }
 
 // events reads a publication in list form.

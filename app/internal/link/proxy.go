@@ -37,6 +37,8 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.HasPrefix(r.URL.Path, consolehttp.Prefix):
 		refuse(w, r, protocol.Forbidden, "owner commands work only on the relay's own computer")
 		return
+	case strings.HasPrefix(r.URL.Path, console.HookPrefix):
+		authorization = nil // the token in the path is the credential
 	case keyless && l.requireKeys && r.URL.Path != "/health":
 		refuse(w, r, protocol.Unauthorized, `this link requires a key: get it with "hearth link --print-key"`)
 		return

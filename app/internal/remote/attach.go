@@ -29,6 +29,7 @@ type Reader interface {
 	Backups(ctx context.Context) (console.Backups, error)
 	BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error)
 	Keys(ctx context.Context) ([]console.Key, error)
+	ListHooks(ctx context.Context) ([]console.Hook, error)
 	Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error
 }
 

@@ -31,7 +31,7 @@ var (
 const stream = " /reflex/v1/streams/{stream_id}"
 
 var routes = map[policy][]string{
-	anyone:      {"GET /"},
+	anyone:      {"GET /", "POST /hooks/{token}"},
 	pairingCode: {"POST /pair"},
 	keyOptional: {"GET /health"},
 	readers: {
@@ -53,6 +53,7 @@ var routes = map[policy][]string{
 	admin: slices.Concat(
 		prefixed("GET /admin/", "resources alerts"),
 		prefixed("POST /admin/", "resources actions/blocked actions/test channels/test alerts/dismiss"),
+		[]string{"GET /admin/hooks", "POST /admin/hooks", "POST /admin/hooks/delete"},
 		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
 			neighbourhood ask settings log export rules rule runs run deadletters schedules notices keys sharing pairing`),
 		prefixed("POST /admin/", `verify backup selftest change import putrule tryrule switchrule archiverule operaterun acknowledge
@@ -70,7 +71,7 @@ func prefixed(prefix, words string) (list []string) {
 // declaredRoutes returns the keys of all route tables in the source, and the endpoints
 // that have no router.
 func declaredRoutes(f fixture) []string {
-	list := []string{"GET /", "POST /pair", "GET /mcp", "POST /mcp", "DELETE /mcp"}
+	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
 	f.check(filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {
@@ -127,7 +128,7 @@ func TestRouteAccess(t *testing.T) {
 		{"other space", f.addKey(console.KeyRequest{Name: "other", Space: "other"}).Secret},
 	}
 	fill := strings.NewReplacer("{stream_id}/entries", "notes/entries", "{stream_id}", "house", "{name}", private, "{run_id}", f.seed(),
-		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1")
+		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1", "/hooks/{token}", f.addHook(console.HookSpec{Name: "hook"}))
 	// The other space goes first, while the seeded data is unchanged.
 	for i, c := range slices.Backward(credentials) {
 		for p, list := range routes {

@@ -38,6 +38,7 @@ type Relay struct {
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
 	Devices  console.Devices
+	Hooks    console.Hooks
 
 	// IsOpen reports whether network clients are admitted without a key.
 	IsOpen func() bool
@@ -51,6 +52,7 @@ type Relay struct {
 type Service struct {
 	StoreView
 	console.Devices
+	console.Hooks
 	relay     Relay
 	summaries summaryCache
 }
@@ -68,6 +70,7 @@ func New(r Relay) *Service {
 	return &Service{
 		StoreView: StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Store, workers: workers, backups: r.Backups},
 		Devices:   r.Devices,
+		Hooks:     r.Hooks,
 		relay:     r,
 	}
 }

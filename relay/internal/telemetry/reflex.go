@@ -120,7 +120,7 @@ var eventActions = map[reflexhttp.Action]console.Action{
 func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 	out := console.Refusal{
 		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message,
-		Action: eventActions[r.Action], Stream: r.Stream, Limit: uint64(r.Rejection.Limit),
+		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
 	}
 	// The console shows the guard's code, which is more specific than the rejection.
 	if e, ok := errors.AsType[*guard.RefusedError](r.Err); ok {

@@ -36,7 +36,8 @@ func (r *refusalLog) add(refusal console.Refusal) {
 
 // isRepeat reports whether a and b have the same client, request and code.
 func isRepeat(a, b console.Refusal) bool {
-	return a.Code == b.Code && a.Action == b.Action && a.Space == b.Space && a.Stream == b.Stream && a.Client == b.Client && a.Key == b.Key
+	return a.Code == b.Code && a.Action == b.Action && a.Space == b.Space && a.Stream == b.Stream && a.Client == b.Client && a.Key == b.Key &&
+		a.Hook == b.Hook
 }
 
 // recent returns the refusals, newest first.

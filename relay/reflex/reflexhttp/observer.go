@@ -52,6 +52,7 @@ type Refusal struct {
 	Visitor   access.Client // see [access.Anonymous] if authentication failed
 	Action    Action
 	Stream    string // from the path, not validated; may be empty
+	Hook      string // name of the incoming webhook, if any
 	Rejection *reflex.Rejection
 	Err       error // the cause; hidden from the client for internal errors
 }

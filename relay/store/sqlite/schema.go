@@ -75,6 +75,9 @@ const (
 
 	// keysVersion added access keys.
 	keysVersion = 5
+
+	// hooksVersion added incoming webhooks.
+	hooksVersion = 6
 )
 
 // schemaVersion returns the number of migrations applied to a database.

@@ -1,0 +1,91 @@
+package server
+
+import (
+	"context"
+
+	"hearth/app/internal/config"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+var _ console.Hooks = (*Server)(nil)
+
+// ListHooks implements [console.Hooks].
+func (srv *Server) ListHooks(ctx context.Context) ([]console.Hook, error) {
+	return srv.relay.Hooks().ListHooks(ctx)
+}
+
+// DeleteHook implements [console.Hooks].
+func (srv *Server) DeleteHook(ctx context.Context, name string) error {
+	return srv.relay.Hooks().DeleteHook(ctx, name)
+}
+
+// AddHook creates a hook and completes its URL.
+func (srv *Server) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+	hook, err := srv.relay.Hooks().AddHook(ctx, spec)
+	if err != nil {
+		return hook, err
+	}
+	srv.mu.Lock()
+	defer srv.mu.Unlock()
+	addrs := listenerAddrs(srv.listeners)
+	if len(addrs) == 0 { // stopping
+		addrs = configuredAddrs(srv.settings)
+	}
+	return withHookURLs(hook, srv.settings, addrs, srv.relay.ServerName()), nil
+}
+
+// AddHookStopped creates a hook in a stopped relay, with the URL that it has when the relay
+// starts with s.
+func AddHookStopped(ctx context.Context, s config.Settings, spec console.HookSpec) (hook console.NewHook, err error) {
+	var serverName string
+	if effectiveValues(s).Share.Value {
+		cert, key := s.TLSFiles()
+		if serverName, err = relay.ServerName(ctx, s.Folder.Value, cert, key); err != nil {
+			return hook, err
+		}
+	}
+	err = relay.EditHooks(ctx, s.Folder.Value, func(hooks console.Hooks) error {
+		hook, err = hooks.AddHook(ctx, spec)
+		return err
+	})
+	if err != nil {
+		return hook, err
+	}
+	hook.Notes = []string{"The relay is stopped, so the address comes from its saved settings. Adjust it if you start the relay with another port."}
+	return withHookURLs(hook, s, configuredAddrs(s), serverName), nil
+}
+
+// configuredAddrs returns the addresses that listen binds.
+func configuredAddrs(s config.Settings) []config.ListenAddr {
+	addr := s.ListenAddr()
+	if addr.IsLoopback() || addr.IsWildcard() {
+		return []config.ListenAddr{addr}
+	}
+	return []config.ListenAddr{addr, {Addr: config.Loopback, Port: addr.Port}}
+}
+
+// withHookURLs expands the path of a new hook to URLs. Plain HTTP gets an IP address, because
+// small devices do not resolve .local names. HTTPS needs the name in the certificate.
+func withHookURLs(hook console.NewHook, s config.Settings, addrs []config.ListenAddr, serverName string) console.NewHook {
+	v, path := effectiveValues(s), hook.URL
+	plain := clientURLs(addrs, v.Advertise.Value, config.DiscoveryOptions(v.Interfaces.Value))
+	hook.LocalURL = plain[len(plain)-1] + path
+	switch {
+	case !onNetwork(v) || !reachable(addrs):
+		hook.URL = hook.LocalURL
+		hook.Notes = append(hook.Notes, "Only this computer can use the URL. For other senders, first share the relay, under Devices or with --share.")
+	case v.Open.Value || hook.AllowHTTP:
+		hook.URL = plain[0] + path
+	default:
+		hook.URL = config.NamedURL(serverName, addrs[0].Port) + path
+		if cert, _ := s.TLSFiles(); cert == "" {
+			hook.Notes = append(hook.Notes, `The sender must resolve .local names and trust the relay's CA certificate ("hearth ca"). `+
+				"If it cannot, create a hook that allows plain HTTP (--allow-http).")
+		}
+	}
+	if hook.AllowHTTP {
+		hook.Notes = append(hook.Notes, console.HookHTTPWarning)
+	}
+	return hook
+}

@@ -1,0 +1,47 @@
+package relay
+
+import (
+	"context"
+
+	"hearth/relay/console"
+	"hearth/relay/guard"
+	"hearth/relay/internal/hooks"
+	"hearth/relay/store/sqlite"
+)
+
+// Hooks returns the owner's interface to incoming webhooks. The URL of a new hook is only
+// a path, because the program owns the listeners.
+func (r *Relay) Hooks() console.Hooks { return r.hooks }
+
+func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
+	return hooks.NewHandler(hooks.Options{
+		Registry: r.hooks, Service: r.automation.service, Observer: r.observer.Reflex(),
+		OnNetwork: r.onNetwork, IsPublic: requestGuard.IsPublic,
+		IsOpen: func() bool { return r.open.Load() && !r.options.RequireKeys },
+	})
+}
+
+func (r *Relay) onHookChange(change string, hook console.HookSpec) {
+	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)
+	r.hub.Nudge()
+}
+
+// EditHooks is like [EditKeys] for incoming webhooks.
+func EditHooks(ctx context.Context, dir string, edit func(console.Hooks) error) error {
+	return editStore(ctx, dir, func(s *sqlite.Store) error {
+		registry, err := hooks.Open(ctx, s, func(string, console.HookSpec) {})
+		if err != nil {
+			return err
+		}
+		return edit(registry)
+	})
+}
+
+// ListHooks lists the incoming webhooks, like [console.Hooks].
+func (r *ReadOnlyRelay) ListHooks(ctx context.Context) ([]console.Hook, error) {
+	stored, err := r.reader.Hooks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return hooks.Describe(stored)
+}

@@ -1,0 +1,84 @@
+package accesstest
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+)
+
+// The requests of common senders publish without an adapter, both plain and compressed.
+func TestHookSenders(t *testing.T) {
+	const (
+		asJSON     = "application/json"
+		asForm     = "application/x-www-form-urlencoded"
+		alert      = `{"version":"4","status":"firing","alerts":[{"labels":{"alertname":"Disk"}}]}`
+		grafana    = `{"status":"firing","orgId":1,"title":"Disk","alerts":[{"values":{"B":1.0}}]}`
+		kuma       = `{"heartbeat":{"status":0},"monitor":{"name":"nas"},"msg":"down"}`
+		push       = `{"ref":"refs/heads/main","commits":[]}`
+		sonarr     = `{"eventType":"Download","series":{"title":"Moss"}}`
+		attributes = `"id":"7","source":"/s","specversion":"1.0","type":"a.b"`
+		cloudEvent = `{` + attributes + `,"data":{"a":1}}`
+		cloudData  = `{"a":1},"cloudevent":{` + attributes + `}`
+	)
+	f := start(t, t.TempDir(), relay.Options{RequireKeys: true})
+	for i, c := range []struct {
+		name, target, contentType, body string
+		headers                         []string
+		typeField                       string
+		wantType, wantData, wantID      string
+	}{
+		{"Alertmanager", "POST %s", asJSON, alert, nil, "", "Alertmanager", alert, ""},
+		{"Grafana", "POST %s/", asJSON, grafana, nil, "status", "firing", grafana, ""},
+		{"Grafana PUT", "PUT %s", asJSON, grafana, []string{"Authorization", "Basic YTpi"}, "status", "firing", grafana, ""},
+		{"Uptime Kuma", "POST %s", asJSON, kuma, nil, "monitor.name", "nas", kuma, ""},
+		{"GitHub", "POST %s", asJSON, push, []string{"X-GitHub-Event", "push", "X-GitHub-Delivery", "d1"}, "", "push", push, "d1"},
+		{"Sonarr", "POST %s", asJSON + "; charset=utf-8", sonarr, nil, "eventType", "Download", sonarr, ""},
+		{"CloudEvent", "POST %s", "application/cloudevents+json", cloudEvent, nil, "", "a.b", cloudData, "7"},
+		{"CloudEvent list", "POST %s", "application/cloudevents+json", "[" + cloudEvent + "]", nil, "", "a.b", cloudData, "7"},
+		{"CloudEvent batch", "POST %s", "application/cloudevents-batch+json", "[" + cloudEvent + "," + cloudEvent + "]", nil, "", "a.b", cloudData, "7"},
+		{"CloudEvent binary", "POST %s", asJSON, `{"a":1}`, []string{"ce-type", "a.b", "ce-id", "7", "ce-source", "%2Fs", "ce-specversion", "1.0"}, "", "a.b", cloudData, "7"},
+		{"Shelly", "GET %s?type=button&tC=21.5", "", "", nil, "", "Shelly", `{"type":"button","tC":"21.5"}`, ""},
+		{"Shelly type", "GET %s?type=button", "", "", nil, "type", "button", `{"type":"button"}`, ""},
+		{"curl JSON", "POST %s", asForm, `{"a":"1+1=2&"}`, nil, "", "curl JSON", `{"a":"1+1=2&"}`, ""},
+		{"curl form", "POST %s", asForm, "type=a&b=1", nil, "type", "a", `{"type":"a","b":"1"}`, ""},
+		{"PowerShell", "POST %s", asForm, "{\r\n  \"a\":  \"K\xfcche\"\r\n}", nil, "", "PowerShell", `{"a":"Küche"}`, ""},
+		{"PowerShell GET", "GET %s", "", "", []string{"User-Agent", "Mozilla/5.0 WindowsPowerShell/5.1"}, "", "PowerShell GET", "null", ""},
+		{"ntfy", "POST %s", asForm, "Backup done", []string{"Title", "NAS"}, "", "ntfy", `"Backup done","title":"NAS"`, ""},
+		{"ntfy PUT", "PUT %s", "", "Backup done", []string{"X-Title", "=?UTF-8?B?w6Q=?="}, "", "ntfy PUT", `"Backup done","title":"ä"`, ""},
+	} {
+		stream := fmt.Sprint("s", i)
+		target := fmt.Sprintf(c.target, f.addHook(console.HookSpec{Name: c.name, Stream: stream, TypeField: c.typeField}))
+		headers := append([]string{"Content-Type", c.contentType}, c.headers...)
+		f.want(f.do("", target, c.body, headers...), 200, `"duplicate":false`)
+		f.want(f.do("", target, f.compress(c.body), append(headers, "Content-Encoding", "gzip")...), 200, fmt.Sprint(`"duplicate":`, c.wantID != ""))
+
+		var stored []struct {
+			ID    string
+			Actor reflex.Actor
+			Event json.RawMessage
+		}
+		f.check(json.Unmarshal([]byte(f.do(f.OwnerToken(), "GET /reflex/v1/streams/"+stream+"/events", "").body), &stored))
+		want, count := fmt.Sprintf(`{"type":%q,"data":%s}`, c.wantType, c.wantData), 2
+		if c.wantID != "" {
+			count = 1
+		}
+		if len(stored) != count {
+			t.Errorf("%s: got %d events, want %d", c.name, len(stored), count)
+		}
+		for _, e := range stored {
+			if string(e.Event) != want || c.wantID != "" && e.ID != c.wantID || e.Actor.Participant() != "source:"+c.name {
+				t.Errorf("%s: got %s with ID %s from %v, want %s", c.name, e.Event, e.ID, e.Actor, want)
+			}
+		}
+	}
+}
+
+func TestPublishWithoutTypePointsToHooks(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	r := f.want(f.do("", "POST "+house+"/events", `{"status":"firing"}`), 422, `\"type\" is missing`)
+	f.want(r, 422, "hearth hooks add")
+}

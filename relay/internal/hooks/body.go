@@ -1,0 +1,62 @@
+package hooks
+
+import (
+	"compress/gzip"
+	"errors"
+	"net/http"
+	"strings"
+
+	"hearth/relay/guard"
+	"hearth/relay/reflex"
+)
+
+const (
+	// maxBody limits a body after decompression, in bytes.
+	maxBody = 1 << 20
+
+	// maxCompressed leaves space for the overhead of gzip on incompressible data. Without
+	// it, a sender could stream empty blocks forever.
+	maxCompressed = maxBody + 64<<10
+
+	// The memory budgets for bodies are small, because an event can be several times the
+	// size of its request.
+	smallBodyBudget = 4 << 20
+	largeBodyBudget = 16 << 20
+)
+
+var errTooLarge = &reflex.Rejection{
+	Type: reflex.TooLarge, Limit: maxBody, Message: "the body is too large: a hook accepts 1 MiB after decompression",
+}
+
+// readBody reads and decompresses the body of r. The caller must release it.
+func readBody(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *guard.Body, err error) {
+	switch strings.ToLower(r.Header.Get("Content-Encoding")) {
+	case "gzip", "x-gzip":
+		body, err = readGzip(w, r, budget)
+	default:
+		body, err = guard.ReadBody(w, r, budget, maxBody)
+	}
+	if _, ok := errors.AsType[*guard.TooLargeError](err); ok {
+		return nil, errTooLarge
+	}
+	return body, err
+}
+
+func readGzip(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *guard.Body, err error) {
+	plain := r.Clone(r.Context())
+	plain.Header.Del("Content-Encoding")
+	if r.ContentLength != 0 {
+		plain.ContentLength = -1
+		if plain.Body, err = gzip.NewReader(http.MaxBytesReader(w, r.Body, maxCompressed)); err != nil {
+			return nil, invalid("cannot decompress the gzip body: %v", err)
+		}
+	}
+	body, err = guard.ReadBody(w, plain, budget, maxBody)
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return nil, errTooLarge
+	}
+	if e, ok := errors.AsType[*guard.BodyError](err); ok {
+		return nil, invalid("cannot decompress the gzip body: %v", e.Err)
+	}
+	return body, err
+}

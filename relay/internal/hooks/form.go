@@ -1,0 +1,124 @@
+package hooks
+
+import (
+	"bytes"
+	"io"
+	"mime/multipart"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// maxFields limits the fields of a form or query. Each costs far more memory than its bytes.
+const maxFields = 10_000
+
+// form collects fields in order, which url.Values does not keep.
+type form struct {
+	names  []string
+	values map[string][][]byte
+	count  int
+}
+
+func (f *form) add(name string, value []byte) error {
+	if f.count++; f.count > maxFields {
+		return invalid("the form has more than %d fields", maxFields)
+	}
+	if f.values == nil {
+		f.values = make(map[string][][]byte)
+	}
+	if f.values[name] == nil {
+		f.names = append(f.names, name)
+	}
+	f.values[name] = append(f.values[name], value)
+	return nil
+}
+
+// encode returns a JSON object in which a repeated field is an array, or nil without fields.
+func (f *form) encode() []byte {
+	var o object
+	for _, name := range f.names {
+		if values := f.values[name]; len(values) == 1 {
+			o.add(name, values[0])
+		} else {
+			o.add(name, slices.Concat([]byte("["), bytes.Join(values, []byte(",")), []byte("]")))
+		}
+	}
+	return o.close()
+}
+
+// isForm distinguishes a form from other text that contains "=", such as a sentence, a log,
+// XML or broken JSON.
+func isForm(text string) bool {
+	for pair := range strings.SplitSeq(text, "&") {
+		if name, _, _ := strings.Cut(pair, "="); strings.ContainsAny(name, " \t\"{<?") {
+			return false
+		}
+	}
+	return strings.Index(text, "=") > 0 && !strings.Contains(strings.TrimSpace(text), "\n")
+}
+
+// decodeForm converts a URL-encoded form or query. All values stay strings.
+func decodeForm(text string) ([]byte, error) {
+	var f form
+	for pair := range strings.SplitSeq(text, "&") {
+		if pair == "" {
+			continue
+		}
+		name, value, _ := strings.Cut(pair, "=")
+		if err := f.add(unescape(name, url.QueryUnescape), quote(unescape(value, url.QueryUnescape))); err != nil {
+			return nil, err
+		}
+	}
+	return f.encode(), nil
+}
+
+// unescape decodes text, or keeps it if the sender did not encode it, as in "hum=45%".
+func unescape(text string, decode func(string) (string, error)) string {
+	if decoded, err := decode(text); err == nil {
+		return decoded
+	}
+	return text
+}
+
+// decodeMultipart converts a multipart form.
+func decodeMultipart(boundary string, body []byte) ([]byte, error) {
+	var f form
+	for parts := multipart.NewReader(bytes.NewReader(body), boundary); ; {
+		part, err := parts.NextPart()
+		if err == io.EOF { //nolint:errorlint // a wrapped EOF means that the form is truncated
+			return f.encode(), nil
+		}
+		var content []byte
+		if err == nil {
+			content, err = io.ReadAll(part)
+		}
+		if err != nil {
+			return nil, invalid("invalid multipart form: %.200v", err)
+		}
+		if err := f.add(part.FormName(), decodePart(part, content)); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// decodePart returns a field's text or JSON, or an object that describes a file.
+func decodePart(part *multipart.Part, content []byte) []byte {
+	c := parseContentType(part.Header.Get("Content-Type"))
+	text, isText := decodeText(c, content)
+	var p payload
+	switch {
+	case !isText:
+		p = binaryPayload(c, content)
+	case c.isJSON() && checkJSON(text) == nil:
+		p.data = text
+	default:
+		p.data = quote(string(text))
+	}
+	if isText && part.FileName() == "" {
+		return p.data
+	}
+	var file object
+	file.addText("filename", part.FileName())
+	p.addTo(&file)
+	return file.close()
+}

@@ -1,0 +1,161 @@
+package hooks
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/guard"
+	"hearth/relay/internal/httpkit"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/reflexhttp"
+	"hearth/relay/store"
+)
+
+const allowedMethods = "GET, HEAD, POST, PUT"
+
+var errUnknown = &reflex.Rejection{
+	Type: reflex.NotFound, Entity: "hook",
+	Message: "no hook has this URL: it is mistyped, or the hook was deleted",
+}
+
+// Options configure a Handler. All fields are required.
+type Options struct {
+	Registry *Registry
+	Service  *reflex.Service
+	Observer reflexhttp.Observer
+
+	OnNetwork func() bool           // reports whether the relay is shared or open
+	IsOpen    func() bool           // reports whether all network clients may use plain HTTP
+	IsPublic  func(netip.Addr) bool // reports whether an address is outside the local network
+}
+
+// Handler serves the URLs of hooks. Requests must pass [guard.Guard] first. The token in the
+// path is the only credential.
+type Handler struct {
+	options Options
+	bodies  *guard.Lanes
+}
+
+// NewHandler returns a handler.
+func NewHandler(o Options) *Handler {
+	return &Handler{options: o, bodies: guard.NewLanes(smallBodyBudget, largeBodyBudget)}
+}
+
+// Matches reports whether r is for a Handler.
+func Matches(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, console.HookPrefix) }
+
+// find returns the hook in the path of r, or nil, and the path after its token.
+func (s *Handler) find(r *http.Request) (h *hook, rest string) {
+	token, rest, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, console.HookPrefix), "/")
+	return s.options.Registry.lookup(token), rest
+}
+
+// ServeHTTP implements [http.Handler].
+func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	// Small devices disconnect without waiting for the response.
+	r = r.WithContext(context.WithoutCancel(r.Context()))
+	defer httpkit.Recover(func(err error) { s.Refuse(w, r, err) })
+	if err := s.serve(w, r); err != nil {
+		s.Refuse(w, r, err)
+	}
+}
+
+func (s *Handler) serve(w http.ResponseWriter, r *http.Request) error {
+	h, rest := s.find(r)
+	switch {
+	case h == nil:
+		return errUnknown
+	case rest != "":
+		return &reflex.Rejection{Type: reflex.NotFound, Message: "the URL has a path after the token: remove it, or use a query such as ?status=fail"}
+	}
+	client := access.Anonymous(r)
+	client.Space = h.spec.Space
+	client.Secure, client.Proxied = guard.Transport(r)
+	if err := s.checkTransport(client, h.spec.AllowHTTP); err != nil {
+		return err
+	}
+	switch r.Method {
+	case http.MethodPost, http.MethodPut:
+	case http.MethodGet:
+		if err := checkBrowser(r.Header); err != nil {
+			return err
+		}
+	case http.MethodHead:
+		send(w, r, http.StatusOK, nil)
+		return nil
+	default:
+		w.Header().Set("Allow", allowedMethods)
+		err := httpkit.MethodError{Method: r.Method, Allow: allowedMethods}
+		return &reflex.Rejection{Type: reflex.MethodNotAllowed, Message: err.Error()}
+	}
+	if err := h.admit(); err != nil {
+		return err
+	}
+	return s.publish(w, r, h, client)
+}
+
+// publish appends the events of a request atomically and responds with their positions.
+func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, client access.Client) error {
+	body, err := readBody(w, r, s.bodies.Share(r))
+	if err != nil {
+		return err
+	}
+	defer body.Release()
+	start := time.Now()
+	events, err := mapRequest(&h.spec, r.Header, r.URL.RawQuery, body.Bytes)
+	if err != nil {
+		return err
+	}
+	if err := h.grant.Err(); err != nil { // deleted during the upload
+		return err
+	}
+	ctx := r.Context()
+	caller := reflex.Caller{Space: h.spec.Space, Actor: reflex.Actor{Kind: reflex.Source, Name: h.spec.Name}}
+	published, err := s.options.Service.Publish(ctx, caller, h.spec.Stream, reflex.Publication{Events: events})
+	if err != nil {
+		return err
+	}
+	if last := len(events) - 1; last >= 0 {
+		h.setLastEvent(events[last].Event.Type, published[last])
+	}
+	s.options.Observer.Published(ctx, client, store.Ref(h.spec.Ref()), published, len(body.Bytes), time.Since(start))
+	list := append(make([]byte, 0, 128), '[')
+	for _, p := range published {
+		list = p.AppendOutcome(appendComma(list))
+	}
+	send(w, r, http.StatusOK, append(list, ']'))
+	return nil
+}
+
+// Refuse records and responds to a refused request.
+func (s *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
+	rejection := reflex.Reject(err)
+	rejection.Message, rejection.Errors = access.Redact(rejection.Message), nil // both can quote the request
+	refusal := reflexhttp.Refusal{Visitor: access.Anonymous(r), Action: reflexhttp.Publish, Rejection: rejection, Err: err}
+	if h, _ := s.find(r); h != nil {
+		h.setLastRefusal(rejection.Message)
+		refusal.Visitor.Space, refusal.Stream, refusal.Hook = h.spec.Space, h.spec.Stream, h.spec.Name
+	}
+	s.options.Observer.Refused(r.Context(), refusal)
+	if rejection.Retry > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(rejection.Retry))
+	}
+	body, _ := json.Marshal(reflexhttp.Detail{Detail: rejection}) // rejections always encode
+	send(w, r, rejection.Type.Status(), body)
+}
+
+func send(w http.ResponseWriter, r *http.Request, status int, body []byte) {
+	_ = httpkit.Send(w, r, status, "application/json", body) // the sender has disconnected
+}
+
+func invalid(format string, args ...any) error {
+	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,68 @@
+package hooks
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/reflex"
+	"hearth/relay/store"
+)
+
+// hook is the run-time state of one hook.
+type hook struct {
+	digest  access.Digest
+	spec    console.HookSpec
+	grant   *access.Grant // applies the rate limit; ends when the hook is deleted
+	unsaved atomic.Bool
+
+	mu    sync.Mutex
+	state console.Hook
+}
+
+func newHook(digest access.Digest, state console.Hook) *hook {
+	return &hook{digest: digest, spec: state.HookSpec, state: state, grant: access.NewGrant(access.Permissions{Rate: state.Rate})}
+}
+
+// admit counts one request against the rate limit.
+func (h *hook) admit() error {
+	err := h.grant.Admit()
+	if e, ok := errors.AsType[*access.RateLimitError](err); ok {
+		return &reflex.Rejection{
+			Type: reflex.RateLimited, Retry: e.Retry,
+			Message: fmt.Sprintf("this hook is limited to %d requests per minute: retry in %d s", e.Rate, e.Retry),
+		}
+	}
+	return err
+}
+
+func (h *hook) snapshot() console.Hook {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.state
+}
+
+func (h *hook) record() store.Hook {
+	state, _ := json.Marshal(h.snapshot()) // cannot fail for strings, numbers and current times
+	return store.Hook{Digest: h.digest[:], State: state}
+}
+
+func (h *hook) setLastEvent(eventType string, p store.Published) {
+	event := console.HookEvent{At: time.Now().UTC(), Type: eventType, Position: p.Seq, Duplicate: p.Duplicate}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.state.LastEvent, h.state.LastRefusal = event, console.HookRefusal{}
+	h.unsaved.Store(true)
+}
+
+func (h *hook) setLastRefusal(message string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.state.LastRefusal = console.HookRefusal{At: time.Now().UTC(), Message: fmt.Sprintf("%.400s", message)}
+	h.unsaved.Store(true)
+}

@@ -1,0 +1,192 @@
+// Package hooks implements incoming webhooks: secret URLs that turn any HTTP request into
+// events of one stream.
+package hooks
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"hearth/relay/access"
+	"hearth/relay/console"
+	"hearth/relay/store"
+)
+
+const (
+	// tokenPrefix lets [access.Redact] recognize a token anywhere.
+	tokenPrefix = "hook_"
+
+	// maxHooks keeps the list within one backup record and one response.
+	maxHooks = 1000
+
+	// saveInterval is how often each hook's last request is saved.
+	saveInterval = time.Minute
+)
+
+// Store persists hooks.
+type Store interface {
+	Hooks(ctx context.Context) ([]store.Hook, error)
+	PutHooks(ctx context.Context, hooks ...store.Hook) error
+	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
+}
+
+// Registry implements [console.Hooks]. It keeps the hooks in memory, so that requests never
+// read the database. It is safe for concurrent use.
+type Registry struct {
+	store    Store
+	changed  func(change string, spec console.HookSpec)
+	byDigest sync.Map // access.Digest to *hook; lookups must not wait for mu
+
+	mu    sync.Mutex // held during writes to the store
+	hooks []*hook    // oldest first
+}
+
+// Open loads the hooks in s. The registry calls changed when a hook is added or deleted.
+func Open(ctx context.Context, s Store, changed func(change string, spec console.HookSpec)) (*Registry, error) {
+	stored, err := s.Hooks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	stored = slices.DeleteFunc(stored, store.Hook.Deleted)
+	list, err := Describe(stored)
+	if err != nil {
+		return nil, err
+	}
+	r := &Registry{store: s, changed: changed}
+	for i, state := range list {
+		r.insert(newHook(access.Digest(stored[i].Digest), state))
+	}
+	return r, nil
+}
+
+// Describe decodes the stored hooks that are not deleted.
+func Describe(stored []store.Hook) ([]console.Hook, error) {
+	list := []console.Hook{}
+	for _, h := range stored {
+		if h.Deleted() {
+			continue
+		}
+		var state console.Hook
+		if err := json.Unmarshal(h.State, &state); err != nil {
+			return nil, fmt.Errorf("a stored hook is corrupt: %w", err)
+		}
+		list = append(list, state)
+	}
+	return list, nil
+}
+
+func (r *Registry) insert(h *hook) {
+	r.hooks = append(r.hooks, h)
+	r.byDigest.Store(h.digest, h)
+}
+
+func digestOf(token string) access.Digest { return sha256.Sum256([]byte(token)) }
+
+// lookup returns the hook with the given token, or nil.
+func (r *Registry) lookup(token string) *hook {
+	value, _ := r.byDigest.Load(digestOf(token))
+	h, _ := value.(*hook)
+	return h
+}
+
+func (r *Registry) index(name string) int {
+	return slices.IndexFunc(r.hooks, func(h *hook) bool { return strings.EqualFold(h.spec.Name, name) })
+}
+
+// ListHooks implements [console.Hooks].
+func (r *Registry) ListHooks(context.Context) ([]console.Hook, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	list := make([]console.Hook, len(r.hooks))
+	for i, h := range r.hooks {
+		list[i] = h.snapshot()
+	}
+	return list, nil
+}
+
+// AddHook implements [console.Hooks].
+func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+	spec = withDefaults(spec)
+	if err := checkSpec(spec); err != nil {
+		return console.NewHook{}, err
+	}
+	if s, err := r.store.Stream(ctx, store.Ref(spec.Ref())); err == nil && s.Kind != store.Events {
+		return console.NewHook{}, fmt.Errorf("stream %q holds an app's entries, not events: choose another stream", spec.Stream)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case r.index(spec.Name) >= 0:
+		return console.NewHook{}, fmt.Errorf("a hook named %q already exists: choose another name, or delete that hook", spec.Name)
+	case len(r.hooks) >= maxHooks:
+		return console.NewHook{}, fmt.Errorf("a relay holds at most %d hooks: delete one first", maxHooks)
+	}
+	var secret [32]byte
+	rand.Read(secret[:])
+	token := tokenPrefix + hex.EncodeToString(secret[:])
+	state := console.Hook{HookSpec: spec, Created: time.Now().UTC()}
+	h := newHook(digestOf(token), state)
+	if err := r.store.PutHooks(context.WithoutCancel(ctx), h.record()); err != nil {
+		return console.NewHook{}, err
+	}
+	r.insert(h)
+	r.changed("added", spec)
+	return console.NewHook{Hook: state, URL: console.HookPrefix + token}, nil
+}
+
+// DeleteHook implements [console.Hooks]. It disables the URL before it writes to the store,
+// so a sender cannot keep its access by filling the disk.
+func (r *Registry) DeleteHook(ctx context.Context, name string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	i := r.index(strings.TrimSpace(name))
+	if i < 0 {
+		return fmt.Errorf("no hook is named %.80q", access.Redact(name))
+	}
+	h := r.hooks[i]
+	h.grant.End(errUnknown)
+	r.byDigest.Delete(h.digest)
+	if err := r.store.PutHooks(context.WithoutCancel(ctx), store.Hook{Digest: h.digest[:]}); err != nil {
+		return fmt.Errorf("the hook is disabled only until the relay restarts, so delete it again: %w", err)
+	}
+	r.hooks = slices.Delete(r.hooks, i, i+1)
+	r.changed("deleted", h.spec)
+	return nil
+}
+
+// Run saves each hook's last request periodically, and when ctx ends.
+func (r *Registry) Run(ctx context.Context, logger *slog.Logger) {
+	for stopping := false; !stopping; {
+		select {
+		case <-time.After(saveInterval):
+		case <-ctx.Done():
+			stopping = true
+		}
+		if err := r.save(context.WithoutCancel(ctx)); err != nil {
+			logger.WarnContext(ctx, "saving hooks failed", "error", err)
+		}
+	}
+}
+
+func (r *Registry) save(ctx context.Context) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var records []store.Hook
+	for _, h := range r.hooks {
+		if h.unsaved.Swap(false) {
+			records = append(records, h.record())
+		}
+	}
+	if len(records) == 0 {
+		return nil
+	}
+	return r.store.PutHooks(ctx, records...)
+}

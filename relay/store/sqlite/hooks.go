@@ -1,0 +1,68 @@
+package sqlite
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+
+	"hearth/relay/store"
+)
+
+// Hooks lists all hooks, including deleted ones, oldest first.
+func (r *Reader) Hooks(ctx context.Context) (list []store.Hook, err error) {
+	err = r.read(ctx, func(conn *connection) error {
+		if !conn.hasVersion(hooksVersion) {
+			return nil
+		}
+		return bind(conn.Prep(`SELECT digest, state FROM hook ORDER BY rowid`)).each(func(c *columns) bool {
+			list = append(list, store.Hook{Digest: c.blob(), State: []byte(c.text())})
+			return true
+		})
+	})
+	if err != nil {
+		return nil, openError(r.path, err)
+	}
+	for _, h := range list {
+		if len(h.Digest) != sha256.Size || !h.Deleted() && !json.Valid(h.State) {
+			return nil, &DamagedFileError{Path: r.path, Err: errors.New("invalid hook")}
+		}
+	}
+	return list, nil
+}
+
+// PutHooks creates or updates hooks atomically. A deleted hook stays deleted.
+func (s *Store) PutHooks(ctx context.Context, hooks ...store.Hook) error {
+	return s.writer.do(ctx, hooksOp(hooks))
+}
+
+// Hooks writes hooks, like [Store.PutHooks].
+func (l *Loader) Hooks(hooks []store.Hook) (err error) {
+	defer recoverPrepareError(&err)
+	if err := l.begin(); err != nil {
+		return err
+	}
+	return wrapIfError("loading hooks", putHooks(l.queries, hooks))
+}
+
+type hooksOp []store.Hook
+
+// ref is not a valid stream; see keysOp.
+func (hooksOp) ref() store.Ref { return store.Ref{Name: "the hook table"} }
+
+func (hooksOp) large() bool { return false }
+
+func (h hooksOp) step(t *transaction) (bool, error) { return true, putHooks(t.w.queries, h) }
+
+func (hooksOp) committed() bool { return true }
+
+func putHooks(conn *connection, hooks []store.Hook) error {
+	stmt := conn.Prep(`INSERT INTO hook (digest, state) VALUES (?, ?)
+		ON CONFLICT (digest) DO UPDATE SET state = excluded.state WHERE state != ''`)
+	for _, h := range hooks {
+		if err := bind(stmt).blob(h.Digest).text(string(h.State)).exec(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
