@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -68,8 +69,10 @@ func (p publishLoad) request(s *server) []byte {
 }
 
 // publish returns a publish request with the given body.
-func (s *server) publish(body string) []byte {
-	head := s.request("POST", eventsPath, fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
+func (s *server) publish(body string) []byte { return s.postJSON(eventsPath, body) }
+
+func (s *server) postJSON(path, body string) []byte {
+	head := s.request("POST", path, fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
 	return append(head, body...)
 }
 
@@ -79,23 +82,23 @@ const eventsPath = "/reflex/v1/streams/" + stream + "/events"
 func (p publishLoad) run() func(context.Context, *trial) (outcome, error) {
 	return withServer(func(ctx context.Context, s *server, cfg config) (outcome, error) {
 		var acked atomic.Int64
-		request := p.request(s)
-		jobs := make([]job, publishers)
-		for i := range jobs {
-			jobs[i] = func(c *conn) (int, error) {
-				_, err := c.do(request)
-				if err == nil {
-					acked.Add(int64(p.events))
-				}
-				return p.events, err
-			}
-		}
-		o, err := load(ctx, s, cfg, jobs)
+		o, err := load(ctx, s, cfg, p.jobs(p.request(s), &acked))
 		if err != nil || s.target.kind == ceiling {
 			return o, err
 		}
 		return o, checkEvents(s, acked.Load())
 	})
+}
+
+// jobs returns publishers that repeat request and count the acknowledged events.
+func (p publishLoad) jobs(request []byte, acked *atomic.Int64) []job {
+	return slices.Repeat([]job{func(c *conn) (int, error) {
+		_, err := c.do(request)
+		if err == nil {
+			acked.Add(int64(p.events))
+		}
+		return p.events, err
+	}}, publishers)
 }
 
 // checkEvents verifies that the server stored every acknowledged event.

@@ -42,6 +42,7 @@ var goals = []goal{
 	{scenario: "events-publish-100", bound: 150_000},
 	{scenario: "events-live", bound: 5},
 	{scenario: "events-read", bound: 1_000_000},
+	{scenario: "hook", bound: 80},
 	{scenario: "rule-fired", bound: 20},
 	{scenario: "keys-one", bound: 95},
 	{scenario: "keys-many", bound: 97}, // equal, within the noise

@@ -63,8 +63,6 @@ func addKeys(ctx context.Context, s *server) error {
 		return err
 	}
 	return writeAll(ctx, s, 1, manyKeys-1, func(_, i int) []byte {
-		body := fmt.Sprintf(`{"name":"device-%d"}`, i)
-		head := s.withKey(token).request("POST", "/admin/keys", fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
-		return append(head, body...)
+		return s.withKey(token).postJSON("/admin/keys", fmt.Sprintf(`{"name":"device-%d"}`, i))
 	})
 }

@@ -68,6 +68,7 @@ func scenarios(cfg config) []scenario {
 		startScenarios(cfg, history, many),
 		diskScenarios(cfg, history),
 		eventScenarios(cfg),
+		[]scenario{hookScenario()},
 		ruleScenarios(cfg),
 		keyScenarios(cfg),
 		[]scenario{linkScenario()},
