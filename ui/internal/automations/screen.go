@@ -1,5 +1,5 @@
-// Package automations implements the Automations screen: rules, runs, dead letters and
-// schedules.
+// Package automations implements the Automations screen: rules, runs, dead letters,
+// schedules and hooks.
 package automations
 
 import (
@@ -14,6 +14,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/hooks"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -26,9 +27,10 @@ const (
 	tabRuns
 	tabDeadLetters
 	tabSchedules
+	tabHooks
 )
 
-// Screen shows rules, runs, dead letters and schedules.
+// Screen shows rules, runs, dead letters, schedules and hooks.
 type Screen struct {
 	env     *shell.Env
 	console console.Automations
@@ -37,7 +39,8 @@ type Screen struct {
 	runs        *allRuns
 	deadLetters *deadLetters
 	schedules   *scheduleList
-	views       []tabView // indexed by tab
+	hooks       *hooks.Tab // nil if the console has no hooks
+	views       []tabView  // indexed by tab
 	current     int
 
 	rule        *ruleeditor.Rule
@@ -87,8 +90,13 @@ func New(env *shell.Env, a console.Automations) *Screen {
 		v.create,
 	)
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
+	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"}
+	if c, ok := env.Console.(console.Hooks); ok {
+		v.hooks = hooks.New(env, c, v.newErrorSink(), v.CreateRuleFor)
+		v.views, titles = append(v.views, hooksView{v.hooks}), append(titles, "Hooks")
+	}
 	line := widgets.HBox(2)
-	for i, title := range []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"} {
+	for i, title := range titles {
 		var more []fyne.CanvasObject
 		if i == tabDeadLetters {
 			more = append(more, v.badge.Panel)
@@ -120,8 +128,9 @@ func (v *Screen) Title() string { return "Automations" }
 // Content implements shell.Screen.
 func (v *Screen) Content() fyne.CanvasObject { return v.body }
 
-// NeedsPolling implements shell.Screen.
-func (v *Screen) NeedsPolling() bool { return false }
+// NeedsPolling reports whether the hooks are shown. A duplicate delivery sends no change
+// signal.
+func (v *Screen) NeedsPolling() bool { return v.current == tabHooks && v.body.Objects[0] == v.tabsView }
 
 // RefreshTimes implements shell.Screen.
 func (v *Screen) RefreshTimes() { v.views[v.current].refreshTimes() }
@@ -168,9 +177,12 @@ func (v *Screen) showTab(i int) {
 	}
 	v.rules.filter.Hidden = i != tabRules
 	v.runs.filterFrame.(*widgets.Panel).Hidden = i != tabRuns
-	if i == tabSchedules {
+	switch i {
+	case tabSchedules:
 		v.add.SetText("New schedule…")
-	} else {
+	case tabHooks:
+		v.add.SetText("New hook…")
+	default:
 		v.add.SetText("New rule…")
 	}
 	clear(v.failures) // they belong to the previous tab
@@ -179,15 +191,18 @@ func (v *Screen) showTab(i int) {
 	v.setBody(v.tabsView)
 }
 
-// create opens the editor for a new rule or schedule, depending on the tab.
+// create opens the editor for a new rule, schedule or hook, depending on the tab.
 func (v *Screen) create() {
-	if v.current == tabSchedules {
+	switch v.current {
+	case tabSchedules:
 		v.schedule.Create()
 		v.setBody(v.schedule.Content)
-		return
+	case tabHooks:
+		v.hooks.Create()
+	default:
+		v.rule.Create(nil)
+		v.setBody(v.rule.Content)
 	}
-	v.rule.Create(nil)
-	v.setBody(v.rule.Content)
 }
 
 // CreateRuleFor opens the editor with a new rule for one type of event in a stream.

@@ -1,0 +1,156 @@
+package hooks
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// defaultStream lets a new user create a hook with only a name.
+const defaultStream = "home"
+
+// addDialog asks for a hook's settings, then shows its URL.
+type addDialog struct {
+	env     *shell.Env
+	console console.Hooks
+	dialog  *widgets.PagedDialog
+	busy    bool
+
+	name, stream, eventType, space, rate     *widgets.Entry
+	typeField, typeHeader, idField, idHeader *widgets.Entry
+	allowHTTP                                *widget.Check
+	failure                                  *widgets.Paragraph
+	form                                     *fyne.Container
+}
+
+func openAddDialog(env *shell.Env, c console.Hooks, w fyne.Window) {
+	d := &addDialog{
+		env: env, console: c, dialog: widgets.NewPagedDialog(w, "New hook", 560, env.Reload),
+		failure: widgets.NewMessage(theme.ColorNameError),
+	}
+	if !d.dialog.Open() {
+		return
+	}
+	d.name, d.stream, d.eventType = d.entry("The sender, such as nightly job"), d.entry(defaultStream), d.entry("Same as the name")
+	warning := widgets.NewMessage(theme.ColorNameWarning)
+	warning.Set(console.HookHTTPWarning)
+	d.allowHTTP = widgets.NewCheck("Allow plain HTTP from the local network, for small devices", func(on bool) {
+		warning.Hidden = !on
+		d.showForm()
+	})
+	options := d.newOptions()
+	more := widgets.NewCheck("More options", func(on bool) {
+		options.Hidden = !on
+		d.showForm()
+	})
+	d.form = widgets.Page(
+		widgets.VBox(style.SmallGap, widgets.Field("Name", d.name), widgets.Field("Stream", d.stream), widgets.Field("Event type", d.eventType)),
+		widgets.VBox(0, d.allowHTTP, warning, more, options),
+		d.failure,
+		widgets.ButtonRow(widgets.NewButton("Cancel", d.dialog.Close), widgets.PrimaryButton("Create hook", d.create)),
+	)
+	d.showForm()
+}
+
+// newOptions returns the rarely needed fields, hidden.
+func (d *addDialog) newOptions() *fyne.Container {
+	d.typeField, d.typeHeader = d.entry("Field, such as status"), d.entry("Such as X-Event")
+	d.idField, d.idHeader = d.entry("Field, such as order.id"), d.entry("Such as Webhook-Id")
+	d.space, d.rate = d.entry(format.DefaultSpace), d.entry(strconv.Itoa(console.DefaultHookRate)+" requests per minute")
+	options := container.NewGridWithColumns(2,
+		widgets.Field("Type from", d.typeField), widgets.Field("or header", d.typeHeader),
+		widgets.Field("ID from", d.idField), widgets.Field("or header", d.idHeader),
+		widgets.Field("Space", d.space), widgets.Field("Rate limit", d.rate),
+	)
+	options.Hidden = true
+	return options
+}
+
+func (d *addDialog) entry(placeholder string) *widgets.Entry {
+	e := widgets.NewEntry()
+	e.SetPlaceHolder(placeholder)
+	e.OnSubmitted = widgets.GuardArg(func(string) { d.create() })
+	return e
+}
+
+func (d *addDialog) showForm() { d.dialog.Show(d.form, d.name) }
+
+func (d *addDialog) spec() (console.HookSpec, error) {
+	text := func(e *widgets.Entry) string { return strings.TrimSpace(e.Text) }
+	rate, err := strconv.ParseUint(cmp.Or(text(d.rate), strconv.Itoa(console.DefaultHookRate)), 10, 32)
+	if err != nil || rate == 0 {
+		return console.HookSpec{}, errors.New("invalid rate limit: enter the number of requests per minute, such as 60")
+	}
+	return console.HookSpec{
+		Name: text(d.name), Space: text(d.space), Stream: cmp.Or(text(d.stream), defaultStream), Type: text(d.eventType),
+		TypeField: text(d.typeField), TypeHeader: text(d.typeHeader), IDField: text(d.idField), IDHeader: text(d.idHeader),
+		Rate: uint32(rate), AllowHTTP: d.allowHTTP.Checked,
+	}, nil
+}
+
+func (d *addDialog) create() {
+	if d.busy {
+		return
+	}
+	spec, err := d.spec()
+	if err != nil {
+		d.fail(err)
+		return
+	}
+	d.busy = true
+	d.env.RunAsync(func(ctx context.Context) (func(), error) {
+		hook, err := d.console.AddHook(ctx, spec)
+		var info console.ShareInfo
+		if sharing, ok := d.env.Console.(console.Sharing); ok && strings.HasPrefix(hook.URL, "https:") {
+			info, _ = sharing.ShareInfo(ctx) // the URL must be shown even without the CA
+		}
+		return func() { d.showURL(hook, info.CA) }, err
+	}, d.fail)
+}
+
+func (d *addDialog) fail(err error) {
+	d.busy = false
+	d.failure.SetOrHide(format.Error(err))
+	d.showForm()
+}
+
+// showURL reopens the dialog if necessary, because the URL cannot be shown later.
+func (d *addDialog) showURL(hook console.NewHook, ca string) {
+	d.dialog.Open()
+	url := widgets.Mono(hook.URL)
+	url.Truncate = true
+	copyButton := func(label, text string) *widget.Button {
+		return widgets.NewCopyButton(label, func() string { return text }).Button
+	}
+	copyURL := copyButton("Copy URL", hook.URL)
+	buttons := widgets.HBox(style.SmallGap, copyURL)
+	if hook.LocalURL != "" && hook.LocalURL != hook.URL {
+		buttons.Add(copyButton("Copy for this computer", hook.LocalURL))
+	}
+	if ca != "" {
+		buttons.Add(copyButton("Copy CA certificate", ca))
+	}
+	page := widgets.Page(
+		widgets.NewParagraph("Paste this address into the sender's webhook settings, or call it with curl. "+
+			"Keep it secret, and save it now: it is not shown again.", theme.ColorNameForeground),
+		url, buttons,
+	)
+	for _, note := range hook.Notes {
+		page.Add(widgets.NewParagraph(note, style.ColorMuted))
+	}
+	page.Add(widgets.ButtonRow(widgets.PrimaryButton("Done", d.dialog.Close)))
+	d.dialog.Show(page, copyURL)
+}

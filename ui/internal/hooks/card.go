@@ -1,0 +1,97 @@
+package hooks
+
+import (
+	"cmp"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/relay/console/render"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// maxRefusalLen is the number of characters shown of a refusal.
+const maxRefusalLen = 400
+
+// item is a hook with the summary of its last event.
+type item struct {
+	console.Hook
+	summary string
+}
+
+// card shows one hook.
+type card struct {
+	item                 item
+	name, event, summary *widgets.Label
+	settings, refusal    *widgets.Paragraph
+	rule, stream         *widget.Button
+	content              fyne.CanvasObject
+}
+
+func newCard(v *Tab) *card {
+	c := &card{
+		name: widgets.Bold(""), event: widgets.NewLabel("", theme.ColorNameForeground), summary: widgets.Mono(""),
+		settings: widgets.NewParagraph("", style.ColorMuted), refusal: widgets.NewMessage(theme.ColorNameError),
+	}
+	c.name.Truncate, c.event.Truncate, c.summary.Truncate = true, true, true
+	c.rule = widgets.NewButton("", func() { v.createRule(c.item.Ref(), cmp.Or(c.item.LastEvent.Type, c.item.Type)) })
+	c.stream = widgets.NewButton("Show events", func() { v.env.OpenStream(c.item.Ref()) })
+	remove := widgets.NewButton("Delete…", func() { v.confirmDelete(c.item.Name) })
+	c.content = widgets.Card(widgets.Padded(widgets.VBox(style.SmallGap,
+		widgets.VBox(2, c.name, c.settings),
+		c.refusal,
+		widgets.VBox(2, c.event, c.summary),
+		widgets.HBoxGrow(style.SmallGap, 0, widgets.HBoxLeft(c.rule, c.stream), remove),
+	), style.Gap, 12))
+	return c
+}
+
+func (c *card) set(h item, now time.Time) {
+	c.item = h
+	c.name.Set(h.Name)
+	c.settings.Set(describe(h.HookSpec))
+	c.event.Set(describeEvent(h.LastEvent, now))
+	c.summary.Set(h.summary)
+	refusal := ""
+	if r := h.LastRefusal; !r.At.IsZero() {
+		refusal = "Last request refused, " + format.Ago(r.At, now) + ". " + format.Sentence(render.Line(r.Message, maxRefusalLen))
+	}
+	c.refusal.SetOrHide(refusal)
+	c.summary.Hidden, c.stream.Hidden = h.summary == "", h.LastEvent.At.IsZero()
+	c.rule.Text = "Create a rule from this event"
+	if h.LastEvent.At.IsZero() {
+		c.rule.Text = "Create a rule…"
+	}
+}
+
+func describe(s console.HookSpec) string {
+	text := "Stream " + format.FullName(s.Ref()) + " · type "
+	if from := cmp.Or(s.TypeField, s.TypeHeader); from != "" {
+		text += "from " + from + ", else "
+	}
+	text += s.Type
+	if from := cmp.Or(s.IDField, s.IDHeader); from != "" {
+		text += " · ID from " + from
+	}
+	text += " · up to " + format.Plural(s.Rate, "request", "requests") + " per minute"
+	if s.AllowHTTP {
+		text += " · unencrypted HTTP allowed"
+	}
+	return text
+}
+
+func describeEvent(e console.HookEvent, now time.Time) string {
+	if e.At.IsZero() {
+		return "Waiting for the first event"
+	}
+	text := "Last event: " + render.Line(e.Type, format.MaxTitleLen) + ", " + format.Ago(e.At, now)
+	if e.Duplicate {
+		text += " (a duplicate of event " + format.Number(e.Position) + ")"
+	}
+	return text
+}

@@ -1,0 +1,115 @@
+// Package hooks implements the Hooks tab of the Automations screen, which manages incoming
+// webhooks.
+package hooks
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// pageSize is the number of hooks that "Show more" adds.
+const pageSize = 25
+
+// Tab lists the hooks, newest first, each with its last event or refusal.
+type Tab struct {
+	shell.Reloader
+	Content fyne.CanvasObject
+
+	env        *shell.Env
+	console    console.Hooks
+	createRule func(stream console.StreamRef, eventType string)
+	limit      int // maximum number of cards
+
+	cards       []*card
+	list, empty *fyne.Container
+	more        *widget.Button
+}
+
+// New returns the tab. It calls onLoad with the outcome of each reload, and createRule to
+// open the rule form.
+func New(env *shell.Env, c console.Hooks, onLoad func(error), createRule func(stream console.StreamRef, eventType string)) *Tab {
+	v := &Tab{env: env, console: c, createRule: createRule, limit: pageSize, list: widgets.VBox(style.SmallGap)}
+	v.Reloader = shell.Reloader{RunAsync: env.RunAsync, OnDone: onLoad, Prepare: func() func(context.Context) (func(), error) {
+		limit := v.limit
+		return func(ctx context.Context) (func(), error) { return v.load(ctx, limit) }
+	}}
+	v.more = widgets.NewButton("Show more", func() { v.limit += pageSize; v.Reload() })
+	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No hooks yet",
+		widgets.NewParagraph("A hook is an incoming webhook: a URL that you paste into a script, a sensor or an app such as Grafana. "+
+			"Each request to it becomes an event for your rules.", style.ColorMuted),
+		widgets.HBoxLeft(widgets.PrimaryButton("Create a hook…", v.Create)),
+	)))
+	v.empty.Hidden, v.more.Hidden = true, true
+	v.Content = widgets.Scrolled(widgets.VBox(0, v.empty, widgets.VBox(style.SmallGap, v.list, v.more)))
+	return v
+}
+
+// Create opens the dialog for a new hook.
+func (v *Tab) Create() { openAddDialog(v.env, v.console, widgets.WindowOf(v.Content)) }
+
+func (v *Tab) load(ctx context.Context, limit int) (func(), error) {
+	hooks, err := v.console.ListHooks(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list hooks: %w", err)
+	}
+	slices.Reverse(hooks)
+	items := make([]item, min(len(hooks), limit))
+	for i := range items {
+		items[i] = item{hooks[i], v.summary(ctx, hooks[i])}
+	}
+	return func() { v.show(items, len(hooks) > limit) }, nil
+}
+
+// summary describes the content of a hook's last event. It is empty if the event cannot be
+// read, because the hook must still be listed.
+func (v *Tab) summary(ctx context.Context, h console.Hook) string {
+	position := h.LastEvent.Position
+	if position == 0 {
+		return ""
+	}
+	list, err := v.env.Console.Events(ctx, h.Ref(), console.EventQuery{Before: position + 1, Limit: 1, Scan: 1, Actor: "source:" + h.Name})
+	if err != nil || len(list.Events) == 0 {
+		return ""
+	}
+	return list.Events[0].Summary
+}
+
+func (v *Tab) show(items []item, more bool) {
+	n := len(items)
+	changed := n != len(v.cards) || v.empty.Hidden != (n > 0) || v.more.Hidden == more
+	for len(v.cards) < n {
+		c := newCard(v)
+		v.cards = append(v.cards, c)
+		v.list.Add(c.content)
+	}
+	v.cards, v.list.Objects = v.cards[:n], v.list.Objects[:n]
+	for i, c := range v.cards {
+		changed = changed || c.item != items[i]
+		c.set(items[i], v.env.Now())
+	}
+	v.empty.Hidden, v.more.Hidden = n > 0, !more
+	if changed {
+		v.Content.Refresh()
+	}
+}
+
+func (v *Tab) confirmDelete(name string) {
+	w := widgets.WindowOf(v.Content)
+	text := "The URL of “" + name + "” stops working immediately. Its events and rules are kept."
+	widgets.Confirm(w, "Delete this hook?", text, "Delete hook", func(yes bool) {
+		if yes {
+			v.env.RunAsync(func(ctx context.Context) (func(), error) {
+				return v.Reload, v.console.DeleteHook(ctx, name)
+			}, func(err error) { widgets.ShowError(w, "Cannot delete the hook", err) })
+		}
+	})
+}
