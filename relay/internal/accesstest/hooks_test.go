@@ -247,3 +247,18 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 		f.Stop(t)
 	}
 }
+
+func TestHookStatusSurvivesRestart(t *testing.T) {
+	dir := t.TempDir()
+	f := start(t, dir, relay.Options{})
+	target := "POST " + f.addHook(console.HookSpec{Name: "a", IDField: "id"})
+	f.want(f.do("", target, `{"id":1}`), 200, "")
+	f.want(f.do("", target, `{`), 422, "")
+	before := f.hooks()
+	f.Stop(t)
+	f = start(t, dir, relay.Options{})
+	if after := f.hooks(); !slices.Equal(before, after) {
+		t.Errorf("got %+v, want %+v", after, before)
+	}
+	f.want(f.do("", target, `{"id":1}`), 200, `"duplicate":true`)
+}
