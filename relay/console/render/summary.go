@@ -62,7 +62,7 @@ func Summary(event []byte) string {
 func (m member) format() string { return Line(m.name, maxNameLen) + " " + Line(m.value, maxValueLen) }
 
 // parseMembers returns the members in the first maxSummaryInput bytes, except the type,
-// nulls and empty strings.
+// nulls and empty strings. The members of "data", where hooks put the payload, replace it.
 func parseMembers(event []byte) (members []member) {
 	event = event[:min(len(event), maxSummaryInput)]
 	d := jsontext.NewDecoder(bytes.NewReader(event), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
@@ -76,7 +76,11 @@ func parseMembers(event []byte) (members []member) {
 		}
 		m := member{name: name.String()}
 		if nested := d.PeekKind(); nested == jsontext.KindBeginObject || nested == jsontext.KindBeginArray {
-			members = append(members, m)
+			if m.name == "data" && nested == jsontext.KindBeginObject {
+				members = append(members, parseMembers(bytes.TrimLeft(event[d.InputOffset():], ": \t\r\n"))...)
+			} else {
+				members = append(members, m)
+			}
 			if d.SkipValue() != nil {
 				break
 			}
