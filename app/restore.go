@@ -83,6 +83,12 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	for _, key := range result.ActivatedKeys {
 		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", describeKey(key))
 	}
+	for _, hook := range result.LostHooks {
+		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", describeHook(hook))
+	}
+	for _, hook := range result.ActivatedHooks {
+		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", describeHook(hook))
+	}
 	for _, name := range result.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}

@@ -54,6 +54,9 @@ type Restored struct {
 	// LostKeys lists the keys that no longer work. Their devices must pair again.
 	LostKeys []console.Key
 
+	// ActivatedHooks and LostHooks list the same changes for incoming webhooks.
+	ActivatedHooks, LostHooks []console.Hook
+
 	// PairAgain reports that all devices must pair again, because the relay lacks the
 	// identity that they pinned.
 	PairAgain bool
@@ -181,7 +184,7 @@ func (o Restore) previewProgress(done, total uint64) {
 func describeRestore(dir string, job *transfer.RestoreJob) Restored {
 	r := Restored{
 		Made: job.Contents.Made, Lacking: job.Contents.Lacking, Unreadable: job.Unreadable != nil,
-		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost,
+		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost, ActivatedHooks: job.Hooks.Activated, LostHooks: job.Hooks.Lost,
 	}
 	for _, s := range job.Streams {
 		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})

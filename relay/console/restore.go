@@ -50,6 +50,9 @@ type RestoreSummary struct {
 	LostKeys      []string `json:"lost_keys,omitempty"`      // names of keys that stop working
 	ActivatedKeys []string `json:"activated_keys,omitempty"` // names of keys that the replaced data lacks
 	Lacking       []string `json:"lacking,omitempty"`        // corrupt streams that the backup omits
+
+	LostHooks      []string `json:"lost_hooks,omitempty"`      // names of hooks that stop working
+	ActivatedHooks []string `json:"activated_hooks,omitempty"` // names of hooks that the replaced data lacks
 }
 
 // RestorePreview describes what a restore would do.

@@ -64,6 +64,7 @@ func TestProxyRequireKeys(t *testing.T) {
 	t.Parallel()
 	l := startLink(t, startServer(t, echo), config.File{RequireKeys: new(true)})
 	do(t, l, "/v1/limits", "").want(t, http.StatusUnauthorized, "--print-key")
+	do(t, l, "/hooks/token", "").want(t, http.StatusOK, "")
 	do(t, l, "/v1/limits", "", "Authorization", "Bearer app-key").want(t, http.StatusOK, "app-key")
 	do(t, l, "/v1/limits", "", "Authorization", "Bearer "+l.token).want(t, http.StatusOK, "device-key")
 }

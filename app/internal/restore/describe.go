@@ -30,6 +30,7 @@ func Describe(r relay.Restored) console.RestorePreview {
 		RestoreSummary: console.RestoreSummary{
 			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
+			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks),
 		},
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,
@@ -39,6 +40,13 @@ func Describe(r relay.Restored) console.RestorePreview {
 func keyNames(keys []console.Key) (names []string) {
 	for _, k := range keys {
 		names = append(names, k.Name)
+	}
+	return names
+}
+
+func hookNames(hooks []console.Hook) (names []string) {
+	for _, h := range hooks {
+		names = append(names, h.Name)
 	}
 	return names
 }

@@ -30,6 +30,7 @@ type RestoreJob struct {
 	Contents   backup.Contents
 	Streams    []StreamDiff // sorted by space and name
 	Keys       KeyDiff
+	Hooks      HookDiff
 	Unreadable error // set if the current data could not be read for comparison
 
 	dir        string
@@ -115,11 +116,17 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		return err
 	}
 	var keys []store.AccessKey
+	var hooks []store.Hook
 	if current.reader != nil {
 		keys, err = current.reader.AccessKeys(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
+		hooks, err = current.reader.Hooks(ctx)
+		r.Unreadable = cmp.Or(r.Unreadable, err)
 	}
 	if r.Keys, err = diffKeys(r.Contents.Files, keys); err != nil {
+		return err
+	}
+	if r.Hooks, err = diffHooks(r.Contents.Files, hooks); err != nil {
 		return err
 	}
 	r.Streams, err = current.diff(ctx, c)
@@ -171,6 +178,9 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 	defer func() { err = errors.Join(err, loader.Close()) }()
 	if err := loader.AccessKeys(r.Keys.keys); err != nil {
+		return err
+	}
+	if err := loader.Hooks(r.Hooks.hooks); err != nil {
 		return err
 	}
 	var last *store.Stream

@@ -75,6 +75,12 @@ func consequences(s console.RestoreSummary) string {
 	if len(s.ActivatedKeys) > 0 {
 		parts = append(parts, "The backup gives access to "+nameList(s.ActivatedKeys)+". If you revoked a device since, revoke it again.")
 	}
+	if len(s.LostHooks) > 0 {
+		parts = append(parts, "These hooks are not in the backup and must be added again: "+nameList(s.LostHooks)+".")
+	}
+	if len(s.ActivatedHooks) > 0 {
+		parts = append(parts, "The backup activates these hooks: "+nameList(s.ActivatedHooks)+". If you deleted one since, delete it again.")
+	}
 	if len(s.Lacking) > 0 {
 		parts = append(parts, "The backup omits streams that were corrupt: "+nameList(s.Lacking)+".")
 	}
