@@ -105,6 +105,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	stopping.Wait()
 	r.systemEvents.Stop()
 	r.background.Wait()
+	r.observer.SaveRefusals()
 	return errors.Join(r.store.Close(), r.lock.Unlock())
 }
 

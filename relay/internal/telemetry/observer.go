@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,10 @@ type Observer struct {
 	exposure     atomic.Pointer[string]
 	waiting      atomic.Int64 // long polls in progress
 	following    atomic.Int64 // open WebSockets
+
+	refusalFile   string
+	savedRefusals uint64 // the refusal count at the last save
+	saveFailed    bool
 }
 
 // Store supplies the totals for the storage metrics.
@@ -39,6 +44,8 @@ type Store interface {
 // refusals to events and calls changed when the console should refresh.
 func New(dir string, s Store, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
 	o := &Observer{logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
+	o.refusalFile = filepath.Join(dir, "refusals.json")
+	o.loadRefusals()
 	o.registerGauges(dir, s)
 	return o
 }

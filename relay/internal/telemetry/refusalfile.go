@@ -1,0 +1,83 @@
+package telemetry
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/durable"
+)
+
+const (
+	// refusalSaveInterval is how much history a crash can lose. Requests never wait for
+	// the file.
+	refusalSaveInterval = 5 * time.Second
+
+	// maxSavedMessage limits a saved message, which may quote client input, in bytes.
+	maxSavedMessage = 1 << 10
+
+	// maxRefusalFile fits maxRefusals items even if every byte is escaped.
+	maxRefusalFile = 4 << 20
+)
+
+// loadRefusals restores the saved list. An unreadable file must not stop the relay.
+func (o *Observer) loadRefusals() {
+	list, err := readRefusals(o.refusalFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		o.logger.Warn("ignoring the saved refusals", "file", o.refusalFile, "error", err)
+	}
+	o.refusals.list = list
+}
+
+func readRefusals(path string) (list []console.Refusal, err error) {
+	f, err := durable.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	if err := json.NewDecoder(io.LimitReader(f, maxRefusalFile)).Decode(&list); err != nil {
+		return nil, err
+	}
+	return list[:min(len(list), maxRefusals)], nil
+}
+
+// Run saves new refusals periodically until ctx is done.
+func (o *Observer) Run(ctx context.Context) {
+	for tick := time.Tick(refusalSaveInterval); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick:
+			o.SaveRefusals()
+		}
+	}
+}
+
+// SaveRefusals writes the list if it has changed, and logs the first of a series of
+// failures. It must not be called during Run.
+func (o *Observer) SaveRefusals() {
+	count := o.refusals.count()
+	if count == o.savedRefusals {
+		return
+	}
+	list := o.refusals.recent()
+	for i := range list {
+		if message := list[i].Message; len(message) > maxSavedMessage {
+			list[i].Message = message[:maxSavedMessage] + "…"
+		}
+	}
+	data, err := json.Marshal(list)
+	if err == nil {
+		err = durable.WriteFile(o.refusalFile, data)
+	}
+	if err == nil {
+		o.savedRefusals = count
+	} else if !o.saveFailed {
+		o.logger.Warn("cannot save the recent refusals", "error", err)
+	}
+	o.saveFailed = err != nil
+}

@@ -1,0 +1,57 @@
+package telemetry
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay/console"
+)
+
+func openObserver(dir string) *Observer {
+	return New(dir, nil, nil, slog.New(slog.DiscardHandler), func() {})
+}
+
+func TestRefusalsSurviveCrash(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		before := openObserver(dir)
+		refusal := console.Refusal{Code: "bad_request", First: time.Now(), Last: time.Now(), Times: 1}
+		for i := range maxRefusals + 10 {
+			refusal.Stream = strconv.Itoa(i)
+			before.refusals.add(refusal)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), refusalSaveInterval+time.Second)
+		defer cancel()
+		before.Run(ctx)
+
+		after := openObserver(dir)
+		if diff := cmp.Diff(before.Refusals(), after.Refusals()); diff != "" {
+			t.Fatalf("(-before +after):\n%s", diff)
+		}
+		after.refusals.add(refusal)
+		if list := after.Refusals(); len(list) != maxRefusals || list[0].Times != 2 || after.RefusalCount() != 1 {
+			t.Errorf("got %d items, %d repeats and a count of %d", len(list), list[0].Times, after.RefusalCount())
+		}
+	})
+}
+
+func TestCorruptRefusalFileIsReplaced(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(openObserver(dir).refusalFile, []byte(`[{"Code":"a"},{"Code":1}]`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	o := openObserver(dir)
+	o.refusals.add(console.Refusal{Message: strings.Repeat("x", maxRefusalFile)})
+	o.SaveRefusals()
+	if list := openObserver(dir).Refusals(); len(list) != 1 || len(list[0].Message) != maxSavedMessage+len("…") {
+		t.Errorf("got %d refusals, want one with a shortened message", len(list))
+	}
+}
