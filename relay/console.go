@@ -23,5 +23,8 @@ func (r *Relay) Console() console.Relay { return r.console }
 // Archives returns the interface for exporting and importing streams.
 func (r *Relay) Archives() console.Archives { return r.console }
 
+// Publisher returns the interface for publishing events as the owner.
+func (r *Relay) Publisher() console.Publisher { return r.console }
+
 // Automations returns the owner's interface to rules, schedules and runs.
 func (r *Relay) Automations() console.Automations { return r.console }

@@ -58,6 +58,9 @@ func Handler(c console.Relay, authorize Authorize) http.Handler {
 	if i, ok := c.(console.Inbox); ok {
 		maps.Copy(routes, alertRoutes(i))
 	}
+	if p, ok := c.(console.Publisher); ok {
+		maps.Copy(routes, publishRoutes(p))
+	}
 	if a, ok := c.(console.Automations); ok {
 		maps.Copy(routes, automationRoutes(a))
 	}

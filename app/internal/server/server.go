@@ -33,6 +33,7 @@ type Server struct {
 	console.ActionTester
 	console.Inbox
 	console.Archives
+	console.Publisher
 	console.Automations
 	console.Devices
 	console.Sharing
@@ -97,6 +98,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		ActionTester: r.ActionTester(),
 		Inbox:        r.Inbox(),
 		Archives:     r.Archives(),
+		Publisher:    r.Publisher(),
 		Automations:  r.Automations(),
 		Devices:      r.Devices(),
 		Sharing:      r.Sharing(),

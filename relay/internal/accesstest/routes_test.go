@@ -56,7 +56,7 @@ var routes = map[policy][]string{
 		[]string{"GET /admin/hooks", "POST /admin/hooks", "POST /admin/hooks/delete"},
 		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
 			neighbourhood ask settings log export rules rule runs run deadletters schedules notices keys sharing pairing`),
-		prefixed("POST /admin/", `verify backup selftest change import putrule tryrule switchrule archiverule operaterun acknowledge
+		prefixed("POST /admin/", `verify backup selftest change import publish putrule tryrule switchrule archiverule operaterun acknowledge
 			putschedule tryschedule dropschedule keys keys/rename keys/revoke pairing pairing/cancel`),
 	),
 }

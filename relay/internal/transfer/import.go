@@ -247,7 +247,7 @@ func trimThrough(w store.Walked, after uint64) store.Walked {
 func conflictError(ref store.Ref, format string, args ...any) error {
 	return &console.ImportError{
 		Reason: fmt.Sprintf("cannot import stream %q: ", ref.Name) + fmt.Sprintf(format, args...),
-		Todo:   "nothing was changed; use --data to import it into another data folder",
+		Todo:   "nothing was changed; import it into another relay or data folder (--data)",
 	}
 }
 
