@@ -32,6 +32,7 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 	}
 	for _, r := range refusals {
 		switch {
+		case r.Last.Before(o.Started): // reported before the restart
 		case r.Code == codeStorageFull && o.Problem == "":
 			found = append(found, alert{r.Code, "Hearth is out of disk space", console.Explain(r).Todo})
 		case r.Code == codeInternal && r.Stream != "":

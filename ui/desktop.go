@@ -42,19 +42,24 @@ type desktopIntegration struct {
 	alerts alertFilter
 
 	isService bool // the relay outlives the window
+	failed    bool // the relay has stopped
 	hasTray   bool
 	hidden    atomic.Bool
 	values    console.Values
 
+	question dialog.Dialog // the last one about closing; may be nil
+
+	quit              func()
 	onThemeChange     func()
 	confirmDisconnect func() // nil unless in link mode
 }
 
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
 	di := &desktopIntegration{app: a, window: w, env: env, isService: isService, values: values, onThemeChange: func() {}}
+	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
 		di.tray = platform.NewTray(desk, platform.TrayActions{
-			Show: di.show, Share: di.setShared, Disconnect: di.disconnect, Quit: di.quit,
+			Show: di.show, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 		}, isService)
 		desk.SetSystemTrayWindow(w)
 	}
@@ -122,42 +127,6 @@ func (di *desktopIntegration) show() {
 func (di *desktopIntegration) hide() {
 	di.hidden.Store(true)
 	di.window.Hide()
-}
-
-// onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits,
-// because a hidden window could not be restored. It never asks if the relay is a
-// service. Link mode hides the window by default, because apps depend on the link.
-func (di *desktopIntegration) onCloseRequest() {
-	keep := di.values.Tray
-	switch {
-	case !di.hasTray:
-		di.quit()
-	case keep.Value:
-		di.hide()
-	case di.isService || keep.Origin != console.OriginDefault:
-		di.quit()
-	case di.confirmDisconnect != nil:
-		di.hide()
-	default:
-		di.askKeepRunning()
-	}
-}
-
-// askKeepRunning asks whether closing should hide the window, and saves the answer.
-func (di *desktopIntegration) askKeepRunning() {
-	text := widgets.NewParagraph(
-		"Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
-		theme.ColorNameForeground,
-	)
-	d := dialog.NewCustomConfirm("Keep Hearth running in the tray?", "Keep running", "Quit", text, widgets.GuardArg(func(keep bool) {
-		di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, di.onCloseRequest)
-	}), di.window)
-	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
-	d.Show()
-}
-
-func (di *desktopIntegration) quit() {
-	di.app.Driver().Quit() // unlike App.Quit, safe after Fyne has stopped
 }
 
 // setShared turns sharing on, or turns off every kind of network access that is not fixed.
@@ -235,6 +204,7 @@ func (di *desktopIntegration) showUnreachable() {
 
 // showFailure reports a fatal relay error and quits when the dialog is closed.
 func (di *desktopIntegration) showFailure(err error) {
+	di.failed = true
 	di.notify("Hearth has stopped", format.Sentence(err.Error()))
 	di.showUnreachable()
 	di.show()

@@ -6,6 +6,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 )
 
@@ -121,7 +122,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 		list = append(list, shell.Issue{
 			Severity: shell.Reminder, Title: "Anyone on this network can read and write.",
 			Advice: "No key is required. Use this only if you trust every device.", Button: "Settings",
-			Link: shell.Link{To: shell.ToSettings},
+			Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab},
 		})
 	}
 	return list
@@ -153,15 +154,4 @@ func corruptionIssues(streams []console.Damage) []shell.Issue {
 		})
 	}
 	return list
-}
-
-// countActionable counts the issues that are not reminders.
-func countActionable(list []shell.Issue) int {
-	n := 0
-	for _, m := range list {
-		if m.Severity != shell.Reminder {
-			n++
-		}
-	}
-	return n
 }

@@ -21,6 +21,7 @@ const linkPollInterval = time.Second
 type modeSwitcher struct {
 	window  fyne.Window
 	options Options
+	state   *shell.State
 	runner  *shell.TaskRunner // outlives each mode
 	desktop *desktopIntegration
 	connect *link.ConnectDialog    // nil without Options.Link
@@ -33,7 +34,7 @@ type modeSwitcher struct {
 func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values console.Values, o Options) *modeSwitcher {
 	env := newEnv(nil, runner)
 	m := &modeSwitcher{
-		window: w, options: o, runner: runner, leave: func() {},
+		window: w, options: o, state: shell.LoadState(o.Folder), runner: runner, leave: func() {},
 		desktop: newDesktopIntegration(a, w, env, values, o.Service != ""),
 	}
 	if o.Link != nil {
@@ -82,6 +83,7 @@ func (m *modeSwitcher) enter(c console.Console) {
 	runner, cancel := m.runner.Child()
 	m.console, m.leave = c, cancel
 	env := newEnv(c, runner)
+	env.State = m.state
 	if m.connect != nil {
 		env.ConnectToRelay = m.connect.Open
 	}

@@ -64,6 +64,7 @@ type program struct {
 	app     fyne.App
 	window  fyne.Window
 	runner  *shell.TaskRunner
+	state   *shell.State
 	hidden  bool  // start with only the tray icon
 	failure error // the relay's fatal error
 }
@@ -82,9 +83,10 @@ func runWindow(ctx context.Context, version string, theme console.Theme, fill fu
 	runner := shell.NewTaskRunner(windowCtx)
 	defer runner.Throttle.Start()()
 	widgets.SetErrorWindow(w)
-	p := &program{app: a, window: w, runner: runner}
+	platform.HandleDialogKeys(w)
+	p := &program{app: a, window: w, runner: runner, state: new(shell.State)}
 	fill(p)
-	w.Resize(fyne.NewSize(1180, 760)) // shows all columns and fits a typical laptop screen
+	saveSize := restoreSize(w, p.state)
 	w.CenterOnScreen()
 
 	// Unlike App.Quit, Driver.Quit is safe after Fyne has stopped, which happens when one
@@ -98,12 +100,14 @@ func runWindow(ctx context.Context, version string, theme console.Theme, fill fu
 	a.Run()
 	cancel()
 	runner.Group.Wait()
+	saveSize(p.state)
 	return p.failure
 }
 
 // attach shows the relay c, or the link view if c is nil.
 func (p *program) attach(c console.Console, values console.Values, o Options) {
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
+	p.state = modes.state
 	modes.enter(c)
 	p.hidden = o.Hidden && platform.MayHaveTray()
 	modes.desktop.hidden.Store(p.hidden)

@@ -114,7 +114,7 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 }
 
 func (b *statusBar) showIssues(list []shell.Issue) {
-	n := countActionable(list)
+	n := len(list)
 	switch {
 	case n == 0:
 		b.setState("Running normally", theme.ColorNameSuccess, "")

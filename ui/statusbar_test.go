@@ -30,8 +30,8 @@ func TestStatusBar(t *testing.T) {
 	if s.window.current.Load() != int32(s.window.screenIndex(s.window.settings)) {
 		t.Error("the button did not open Settings")
 	}
-	show(console.Overview{Open: true}) // only a reminder
-	uitest.WantText(t, h.content, "Running normally", "open to this network")
+	show(console.Overview{Open: true})
+	uitest.WantText(t, h.content, "1 issue needs attention", "open to this network")
 	uitest.WantNoText(t, h.content, "The disk")
 	show(console.Overview{Shared: true})
 	uitest.WantText(t, h.content, "Running normally", "shared on this network")

@@ -125,6 +125,11 @@ func (v *mainWindow) showScreen(s shell.Screen) { v.selectScreen(v.screenIndex(s
 
 // selectScreen shows the screen with sidebar index i.
 func (v *mainWindow) selectScreen(i int) {
+	if c := v.window.Canvas(); c.Overlays().Top() == nil {
+		if _, typing := c.Focused().(*widgets.Entry); typing {
+			c.Unfocus() // saves a setting that is being typed
+		}
+	}
 	v.current.Store(int32(i))
 	v.sidebar.selectItem(i)
 	v.statusBar.setOverviewVisible(v.screens[i] == v.overview)
@@ -214,6 +219,7 @@ func (v *mainWindow) loadKeys(ctx context.Context) ([]console.Key, error) {
 
 func (v *mainWindow) showOverview(o console.Overview) {
 	v.status, v.reachable = o, true
+	v.env.Started = o.Started
 	v.sidebar.show(o)
 	if v.addDialog != nil {
 		v.addDialog.Update(o)

@@ -75,6 +75,7 @@ func TestDesktop(t *testing.T) {
 	d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$")
 
 	d.closeWindow(t, id)
+	d.confirmQuit(t)
 	if err := window.Wait(); err != nil {
 		t.Fatalf("hearth failed: %v\n%s", err, &stderr)
 	}

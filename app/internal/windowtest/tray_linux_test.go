@@ -66,6 +66,7 @@ func TestTray(t *testing.T) {
 	panel.close()
 	p.wantVisible(t, true, "the window shows when the tray has gone")
 	p.closeWindow(t)
+	p.desktop.confirmQuit(t)
 	wait()
 }
 
@@ -79,6 +80,7 @@ func TestTrayStartsLate(t *testing.T) {
 	})
 	panel := newTrayHost(t, p.bus)
 	panel.item().click("Quit Hearth")
+	p.desktop.confirmQuit(t)
 	wait()
 }
 
@@ -120,6 +122,7 @@ func TestNoBus(t *testing.T) {
 	wait := p.start(t, "--minimized")
 	p.wantVisible(t, true, "the window shows at once")
 	p.closeWindow(t)
+	p.desktop.confirmQuit(t)
 	wait()
 	if _, err := os.Stat(buses); err == nil {
 		t.Error("a session bus was started")

@@ -101,6 +101,15 @@ func (d xServer) closeWindow(t *testing.T, id string) {
 	d.run(t, "wmctrl", "-i", "-c", id)
 }
 
+// confirmQuit answers the question that precedes stopping the relay.
+func (d xServer) confirmQuit(t *testing.T) {
+	t.Helper()
+	needTools(t, "tesseract", "convert")
+	d.findText(t, "backups will stop")
+	d.run(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$", "windowactivate", "--sync")
+	d.run(t, "xdotool", "key", "Return")
+}
+
 // screenshot captures the whole display.
 func (d xServer) screenshot(t *testing.T) image.Image {
 	t.Helper()

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -21,7 +20,7 @@ var accessOptions = []widgets.Option[console.Access]{
 // permissionForm selects the space and access of a new key.
 type permissionForm struct {
 	space   *widgets.SuggestEntry
-	access  *widget.Select
+	access  *widgets.DropDown
 	content fyne.CanvasObject
 }
 
@@ -29,7 +28,7 @@ type permissionForm struct {
 func newPermissionForm(keys []console.Key, onChange func()) *permissionForm {
 	f := &permissionForm{
 		space:  widgets.NewSuggestEntry(format.DefaultSpace),
-		access: widgets.NewSelect(widgets.OptionNames(accessOptions), func(string) { onChange() }),
+		access: widgets.NewDropDown(widgets.OptionNames(accessOptions), func(string) { onChange() }),
 	}
 	spaces := []string{format.DefaultSpace}
 	for _, k := range keys {
@@ -39,7 +38,7 @@ func newPermissionForm(keys []console.Key, onChange func()) *permissionForm {
 	f.space.Suggest(slices.Compact(spaces))
 	f.space.OnChanged = widgets.GuardArg(func(string) { onChange() })
 	f.access.Selected = accessOptions[0].Name
-	f.content = widgets.VBox(style.SmallGap, widgets.Field("Space", f.space), widgets.Field("Access", widgets.Outlined(f.access)))
+	f.content = widgets.VBox(style.SmallGap, widgets.Field("Space", f.space), widgets.Field("Access", f.access))
 	return f
 }
 

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
@@ -19,7 +18,7 @@ type eventFilter struct {
 	updating bool // suppresses callbacks during programmatic changes
 	text     *widgets.Entry
 	types    *typeSelect
-	actor    *widget.Select
+	actor    *widgets.DropDown
 	content  fyne.CanvasObject
 
 	// participants maps displayed actor names to participants. It keeps the former names
@@ -44,10 +43,10 @@ func newEventFilter(onChange func()) *eventFilter {
 	f.text.SetPlaceHolder("Filter")
 	f.text.OnChanged = widgets.GuardArg(func(string) { f.onChange() })
 	f.types = newTypeSelect(f.onChange)
-	f.actor = widgets.NewSelect([]string{allActors}, func(string) {})
+	f.actor = widgets.NewDropDown([]string{allActors}, func(string) {})
 	f.actor.SetSelected(allActors)
 	f.actor.OnChanged = widgets.GuardArg(func(string) { f.onChange() })
-	f.content = widgets.NewContainer(filterLayout{}, f.text, widgets.Outlined(f.types), widgets.Outlined(f.actor))
+	f.content = widgets.NewContainer(filterLayout{}, f.text, f.types, f.actor)
 	return f
 }
 

@@ -23,7 +23,7 @@ const (
 
 // typeSelect is a drop-down list with a checkbox for each event type.
 type typeSelect struct {
-	widget.Select
+	widgets.DropDown
 	onChange func()
 	checked  map[string]bool
 	types    []string
@@ -141,7 +141,7 @@ func (s *typeSelect) open() {
 	if c == nil {
 		return
 	}
-	s.popup = widget.NewPopUp(container.NewVScroll(s.list), c)
+	s.popup = widget.NewPopUp(widgets.MenuFrame(container.NewVScroll(s.list)), c)
 	minSize := s.list.MinSize()
 	s.popup.ShowAtRelativePosition(fyne.NewPos(0, s.Size().Height), s)
 	s.popup.Resize(fyne.NewSize(max(minSize.Width+style.Gap, s.Size().Width), min(minSize.Height+style.SmallGap, maxTypeListHeight)))

@@ -43,6 +43,7 @@ func mostActive(all []console.Stream) []activeStream {
 // activeList shows the most active streams as links.
 type activeList struct {
 	open      func(console.StreamRef)
+	period    *widgets.Label
 	rows      []*activeRow
 	lines     *fyne.Container
 	emptyView *fyne.Container
@@ -60,8 +61,9 @@ type activeRow struct {
 func newActiveList(open func(console.StreamRef)) *activeList {
 	l := &activeList{
 		open:      open,
+		period:    widgets.Caption(""),
 		lines:     widgets.VBox(0),
-		emptyView: widgets.Padded(widgets.NewParagraph("No recent writes.", style.ColorMuted), style.SmallGap, 4),
+		emptyView: widgets.Padded(widgets.NewParagraph("No writes in this period.", style.ColorMuted), style.SmallGap, 4),
 	}
 	l.content = widgets.VBox(0, l.emptyView, l.lines)
 	return l

@@ -98,10 +98,11 @@ func (l *deviceList) render() {
 	}
 	l.lines.Hidden = n == 0
 	l.emptyView.Hidden = n > 0
-	l.summary.Set("")
+	summary := "counted since " + l.env.Started.Local().Format(time.DateOnly+" "+format.ClockLayout)
 	if n > 0 {
-		l.summary.Set(format.Number(online) + " online")
+		summary = format.Number(online) + " online · " + summary
 	}
+	l.summary.Set(summary)
 	l.more.Hidden = len(l.devices) <= collapsedDevices
 	label := "Show all " + format.Number(len(l.devices))
 	if l.expanded {

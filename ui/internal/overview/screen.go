@@ -98,7 +98,7 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 		v.verify.ProgressRow, v.verify.Message)
 	activeTitle := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0,
 		widgets.Bold("Most active streams"),
-		widgets.Caption("writes in the last hour"),
+		v.active.period,
 	), style.Gap, 10)
 	devices := widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Recent clients"), v.devices.summary), style.Gap, 10)
 	v.cards = widgets.VBox(style.Gap,
@@ -150,7 +150,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		showRestored()
 		showStreams()
 		showNetwork()
-		v.active.show(v.streams.All)
+		v.active.show(v.streams.Listed())
 		if !v.loaded {
 			v.loaded = true
 			v.slot.Objects = []fyne.CanvasObject{v.body}
@@ -175,8 +175,9 @@ func (v *Screen) show(a console.Activity) {
 		starts[i], writes[i], reads[i] = m.Start, m.Writes, m.Reads
 		v.minute = m.Start
 	}
-	v.writes.show(starts, writes)
-	v.reads.show(starts, reads)
+	v.writes.show(starts, writes, v.env.ActivityPeriod())
+	v.reads.show(starts, reads, v.env.ActivityPeriod())
+	v.active.period.Set("writes " + v.env.ActivityPeriod())
 	v.devices.show(a.Devices)
 	v.render()
 }

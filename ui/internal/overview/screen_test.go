@@ -44,7 +44,7 @@ func openOverview(t *testing.T) *screentest.Fixture[*Screen] {
 func TestOverviewBeginsEmpty(t *testing.T) {
 	s := openOverview(t)
 	uitest.WantText(t, s.View.Content(), "No data yet", "Add device…",
-		"No recent writes", "No device has connected", "No issues.")
+		"No writes in this period", "No device has connected", "No issues.")
 	s.Write("notes", "one")
 	s.Reload()
 	uitest.WantNoText(t, s.View.Content(), "No data yet")
@@ -78,7 +78,7 @@ func TestChartHover(t *testing.T) {
 	c := newTimeChart("Writes", "write", "writes", style.ColorMuted)
 	c.content.Resize(fyne.NewSize(2*style.Gap+400, 200))
 	start := time.Date(2026, 11, 30, 14, 0, 0, 0, time.Local)
-	c.show([]time.Time{start, start.Add(time.Minute)}, []int{7, 1})
+	c.show([]time.Time{start, start.Add(time.Minute)}, []int{7, 1}, "in the last hour")
 	uitest.WantText(t, c.content, "8 in the last hour, peak 7", "1 write this minute")
 	for x, want := range map[float32]string{0: "7 writes at 14:00", 399: "1 write at 14:01", 400: "1 write at 14:01"} {
 		c.bars.MouseMoved(&desktop.MouseEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(x, 10)}})

@@ -14,6 +14,7 @@ import (
 // timeChart shows counts per minute for the last hour, with the value of the hovered bar.
 type timeChart struct {
 	unit, units string // singular and plural
+	period      string // that the counts cover
 	counts      []int
 	starts      []time.Time
 	hovered     int // -1 for none
@@ -49,8 +50,8 @@ func newTimeChart(title, unit, units string, color fyne.ThemeColorName) *timeCha
 }
 
 // show displays counts[i] for the minute that begins at starts[i].
-func (c *timeChart) show(starts []time.Time, counts []int) {
-	c.starts, c.counts = starts, counts
+func (c *timeChart) show(starts []time.Time, counts []int, period string) {
+	c.starts, c.counts, c.period = starts, counts, period
 	values := make([]float64, len(counts))
 	for i, n := range counts {
 		values[i] = float64(n)
@@ -74,7 +75,7 @@ func (c *timeChart) render() {
 		sum += n
 		peak = max(peak, n)
 	}
-	text := format.Number(sum) + " in the last hour"
+	text := format.Number(sum) + " " + c.period
 	if peak > 0 {
 		text += ", peak " + format.Number(peak)
 	}

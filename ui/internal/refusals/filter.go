@@ -42,9 +42,8 @@ func (f *refusalFilter) controls() []fyne.CanvasObject {
 	list := []fyne.CanvasObject{widgets.FixedWidth(190, f.text)}
 	height := float32(0)
 	for _, p := range f.selects {
-		window := widgets.Outlined(p.choice)
-		height = window.MinSize().Height
-		list = append(list, widgets.FixedWidth(style.SelectWidth, window))
+		height = p.choice.MinSize().Height
+		list = append(list, widgets.FixedWidth(style.SelectWidth, p.choice))
 	}
 	list[0] = widgets.NewContainer(widgets.FixedHeight(height), list[0])
 	return append(list, f.clear)
@@ -90,14 +89,14 @@ func searchText(r console.Refusal, device string) string {
 type fieldSelect struct {
 	allLabel string
 	field    func(console.Refusal) string
-	choice   *widget.Select
+	choice   *widgets.DropDown
 }
 
 func newFieldSelect(allLabel string, field func(console.Refusal) string, onChange func()) *fieldSelect {
 	s := &fieldSelect{
 		allLabel: allLabel,
 		field:    field,
-		choice:   widgets.NewSelect([]string{allLabel}, func(string) {}),
+		choice:   widgets.NewDropDown([]string{allLabel}, func(string) {}),
 	}
 	s.choice.SetSelected(allLabel)
 	s.choice.OnChanged = widgets.GuardArg(func(string) { onChange() })

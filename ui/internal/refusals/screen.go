@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -26,8 +25,7 @@ type Screen struct {
 	env    *shell.Env
 	All    []console.Refusal // newest first
 	shown  []console.Refusal
-	limit  int       // maximum number of visible rows
-	seen   time.Time // refusals up to this time are marked as seen
+	limit  int // maximum number of visible rows
 	loaded bool
 
 	// onUnseenChange receives the number of unseen refusals.
@@ -67,7 +65,7 @@ func New(env *shell.Env, navigate func(shell.Link), onUnseenChange func(int)) *S
 		append(line, widgets.NewContainer(widgets.FixedHeight(v.mark.MinSize().Height), v.summary))...,
 	)
 	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No refused requests",
-		widgets.NewParagraph("Requests refused since Hearth started appear here, with the reason and what to do.", style.ColorMuted),
+		widgets.NewParagraph("Recently refused requests appear here, with the reason and what to do.", style.ColorMuted),
 	)))
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading refusals…", style.ColorMuted)))
 	return v
@@ -112,7 +110,7 @@ func (v *Screen) show(all []console.Refusal) {
 func (v *Screen) Unseen() int {
 	n := 0
 	for _, r := range v.All {
-		if r.Last.After(v.seen) {
+		if r.Last.After(v.env.State.RefusalsSeen) {
 			n++
 		}
 	}
@@ -121,10 +119,11 @@ func (v *Screen) Unseen() int {
 
 func (v *Screen) markSeen() {
 	for _, r := range v.All {
-		if r.Last.After(v.seen) {
-			v.seen = r.Last
+		if r.Last.After(v.env.State.RefusalsSeen) {
+			v.env.State.RefusalsSeen = r.Last
 		}
 	}
+	v.env.SaveState(func(err error) { widgets.ShowError(widgets.WindowOf(v.body), "Cannot save the seen refusals", err) })
 	v.applyFilter()
 }
 
@@ -159,7 +158,7 @@ func (v *Screen) render() {
 		if i > 0 {
 			objects = append(objects, widget.NewSeparator())
 		}
-		row.set(v.shown[i], v.shown[i].Last.After(v.seen), v.env)
+		row.set(v.shown[i], v.shown[i].Last.After(v.env.State.RefusalsSeen), v.env)
 		objects = append(objects, row.content)
 	}
 	if n == 0 {

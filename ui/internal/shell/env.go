@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/format"
 )
 
 // Screen is one page of the main window.
@@ -52,8 +53,22 @@ type Env struct {
 	Restore  func(path string)
 	Restorer console.Restorer
 
+	// State is saved with SaveState.
+	State *State
+
+	// Started is when the relay started, as of the last reload. UI thread only.
+	Started time.Time
+
 	// Keys holds the relay's keys as of the last reload. UI thread only.
 	Keys []console.Key
+}
+
+// ActivityPeriod names the period that hourly figures cover. They restart with the relay.
+func (e *Env) ActivityPeriod() string {
+	if e.Now().Sub(e.Started) >= time.Hour {
+		return "in the last hour"
+	}
+	return "since " + e.Started.Local().Format(format.ClockLayout)
 }
 
 // DeviceName returns the name of the key with the given ID. A key of another relay, as in

@@ -37,7 +37,7 @@ func NewProgressTask(env *Env, label string, start func()) *ProgressTask {
 	t.ProgressRow = widgets.NewContainer(layout.NewCustomPaddedLayout(2, 6, 0, 0),
 		widgets.HBoxGrow(style.Gap, 0,
 			widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), t.bar),
-			widgets.NewButton("Cancel", t.abort),
+			widgets.NewButton("Cancel", t.Cancel),
 		))
 	t.ProgressRow.Hide()
 	return t
@@ -91,7 +91,8 @@ func (t *ProgressTask) setProgress(j *Job, done, total uint64) {
 	t.OnProgress(done, total)
 }
 
-func (t *ProgressTask) abort() {
+// Cancel ends the task if it is running.
+func (t *ProgressTask) Cancel() {
 	if t.job.Cancel() {
 		t.OnFailure(context.Canceled)
 	}

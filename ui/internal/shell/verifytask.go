@@ -58,7 +58,7 @@ func (t *VerifyTask) showFailure(err error) {
 
 // SetStream selects the stream to verify and cancels a running verification.
 func (t *VerifyTask) SetStream(ref console.StreamRef) {
-	t.abort()
+	t.Cancel()
 	t.stream = ref
 	t.setMessage("", style.ColorMuted)
 }

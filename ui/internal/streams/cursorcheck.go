@@ -58,7 +58,7 @@ func newCursorChecker(env *shell.Env, stream console.Stream, nameByIdentity func
 	return c
 }
 
-func (c *cursorChecker) open(above fyne.CanvasObject) *dialog.CustomDialog {
+func (c *cursorChecker) open(above fyne.CanvasObject) {
 	w := widgets.WindowOf(above)
 	d := dialog.NewCustom(
 		"Check a cursor for "+format.ShortenMiddle(c.stream.Name, format.MaxTitleLen),
@@ -68,9 +68,8 @@ func (c *cursorChecker) open(above fyne.CanvasObject) *dialog.CustomDialog {
 	)
 	size := widgets.DialogSize(above)
 	d.Resize(fyne.NewSize(min(size.Width, 600), min(size.Height, 380)))
-	d.Show()
+	widgets.ShowDialog(w, d)
 	w.Canvas().Focus(c.cursor)
-	return d
 }
 
 // check sends the current input to the relay.

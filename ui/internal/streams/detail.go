@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/dialog"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -39,14 +38,15 @@ type detail struct {
 	pager                              *shell.Pager[console.Entry] // nil for an event stream
 	pane                               *entryPane
 	events                             *events.View
-	cursorDialog                       *dialog.CustomDialog // nil until first opened
+	hide                               *widget.Button
 	content, detailView                *fyne.Container
 	layout                             widgets.DetailLayout
 	entryParts, eventParts             []fyne.CanvasObject // header, list and pane for each kind of stream
 	placeholder                        fyne.CanvasObject
 }
 
-func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *detail {
+func newDetail(v *Screen) *detail {
+	env := v.env
 	plain := func() *widgets.Label { return widgets.NewLabel("", theme.ColorNameForeground) }
 	d := &detail{
 		env:        env,
@@ -58,7 +58,7 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 		hour:       plain(),
 		identity:   widgets.Mono(""),
 		link:       widgets.Mono(""),
-		hourBars:   widgets.NewBarChart(fyne.NewSize(120, widgets.ChartHeight)),
+		hourBars:   widgets.NewBarChart(fyne.NewSize(60, widgets.ChartHeight)),
 		corruption: widgets.NewParagraph("", theme.ColorNameError),
 		errorText:  widgets.NewParagraph("", theme.ColorNameError),
 		epochs:     newEpochs(env),
@@ -77,23 +77,15 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 	)
 	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
 	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
-	copyCursor := widgets.NewCopyButton("Copy cursor", func() string { return cursor(d.stream) })
 	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.detailView.Refresh() })
-	d.verify.Button.SetIcon(theme.ConfirmIcon())
-	checkCursor := widgets.NewIconButton("Check cursor…", theme.QuestionIcon(), func() {
-		d.cursorDialog = newCursorChecker(env, d.stream, nameByIdentity).open(d.content)
-	})
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
 		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
 		widgets.InfoRow("Head", 1, d.head, d.link, copyLink.Button),
 		d.epochs.content,
 		widgets.InfoRow("Created", 0, d.created),
 		widgets.InfoRow("Last write", 0, d.written),
-		widgets.InfoRow("Last hour", 0, d.hour, d.hourBars),
-		widgets.Padded(
-			widgets.HBoxLeft(copyCursor.Button, checkCursor, d.verify.Button),
-			0, 4,
-		), d.verify.ProgressRow, d.verify.Message,
+		widgets.InfoRow("Activity", 0, d.hour, d.hourBars),
+		widgets.Padded(d.newButtons(v), 0, 4), d.verify.ProgressRow, d.verify.Message,
 		d.corruption, d.errorText,
 	), style.Gap, 6))
 	d.columns = entryColumns
@@ -115,6 +107,22 @@ func newDetail(env *shell.Env, nameByIdentity func(identity string) string) *det
 	)
 	d.content = container.NewStack(d.placeholder)
 	return d
+}
+
+// newButtons returns the actions on the displayed stream.
+func (d *detail) newButtons(v *Screen) fyne.CanvasObject {
+	export := widgets.NewButton("Export…", func() { v.exportStream(d.stream) })
+	export.Hidden = v.archives == nil
+	d.hide = widgets.NewButton("", func() { v.toggleHidden(d.stream) })
+	var more *widget.Button
+	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {
+		widgets.ShowMenu(more,
+			widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(cursor(d.stream)) }),
+			widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, d.stream, v.nameByIdentity).open(d.content) }),
+		)
+	})
+	more.IconPlacement = widget.ButtonIconTrailingText
+	return widgets.HBoxLeft(export, d.hide, d.verify.Button, more)
 }
 
 // minEventListHeight replaces widgets.MinListHeight for the taller event rows.
@@ -183,7 +191,13 @@ func (d *detail) set(s console.Stream) {
 	d.identity.Set(s.Identity)
 	d.head.Set(format.Number(s.Head))
 	d.link.Set("link " + format.Shorten(s.Link, 12))
-	d.hour.Set(format.Plural(batchCount(&s.Hour), "batch", "batches"))
+	hide := "Hide…"
+	if d.env.State.HiddenStreams[s.Identity] {
+		hide = "Unhide"
+	}
+	if d.hide.Text != hide {
+		d.hide.SetText(hide)
+	}
 	d.hourBars.Set(chartValues(&s.Hour))
 	d.setMessage(d.corruption, format.Sentence(s.Damage))
 	if d.epochs.content.Hidden = s.Kind == console.KindEvents; s.Kind != console.KindEvents { // event streams have no epochs
@@ -199,7 +213,7 @@ func (d *detail) clear() {
 	widgets.Swap(d.content, d.placeholder)
 }
 
-// escape closes the detail's menu or dialog, or else the open entry.
+// escape closes the detail's menu, or else the open entry.
 func (d *detail) escape() {
 	if d.events.CloseMenu() {
 		return
@@ -207,12 +221,6 @@ func (d *detail) escape() {
 	if widgets.WindowOf(d.content).Canvas().Overlays().Top() == nil {
 		d.pane.close()
 		d.events.ClosePane()
-		return
-	}
-	for _, open := range []*dialog.CustomDialog{d.cursorDialog, d.epochs.dialog} {
-		if open != nil {
-			open.Hide()
-		}
 	}
 }
 
@@ -226,6 +234,7 @@ func (d *detail) refreshTimes() {
 	if !d.shown {
 		return
 	}
+	d.hour.Set(format.Plural(batchCount(&d.stream.Hour), "batch", "batches") + " " + d.env.ActivityPeriod())
 	d.created.Set(format.Timestamp(d.stream.CreatedAt, d.env.Now()))
 	d.written.Set(format.Timestamp(d.stream.WrittenAt, d.env.Now()))
 	if d.pager == nil {

@@ -121,7 +121,7 @@ func TestEpochs(t *testing.T) {
 	test.Tap(d.epochs.all)
 	s.Drain()
 	uitest.WantText(t, s.Canvas.Overlays().Top(), "Epochs of notes", "First position")
-	s.View.Escape()
+	widgets.CloseTopDialog(s.Canvas)
 	if s.Canvas.Overlays().Top() != nil {
 		t.Error("Esc did not close the dialog")
 	}
@@ -154,7 +154,7 @@ func TestCheckCursor(t *testing.T) {
 	diverged := notes
 	diverged.Link = older.Link
 	m := newCursorChecker(s.Env, notes, v.nameByIdentity)
-	v.detail.cursorDialog = m.open(v.detail.content)
+	m.open(v.detail.content)
 	for _, test := range []struct {
 		pasted string
 		want   []string

@@ -36,7 +36,6 @@ type epochs struct {
 	stream  console.Stream // zero for none
 	line    *widgets.Label
 	all     *widget.Button
-	dialog  *dialog.CustomDialog // nil until first opened
 	content *fyne.Container
 }
 
@@ -112,14 +111,14 @@ func (e *epochs) showAll() {
 		if len(starts) == maxEpochs {
 			note = widgets.SmallPrint(fmt.Sprintf("Showing the newest %s.", format.Number(maxEpochs)))
 		}
-		e.dialog = dialog.NewCustom("Epochs of "+format.ShortenMiddle(e.stream.Name, format.MaxTitleLen), "Close",
+		d := dialog.NewCustom("Epochs of "+format.ShortenMiddle(e.stream.Name, format.MaxTitleLen), "Close",
 			container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns))), widgets.WindowOf(o))
 		size := widgets.DialogSize(o)
-		e.dialog.Resize(fyne.NewSize(
+		d.Resize(fyne.NewSize(
 			min(size.Width, 460),
 			min(size.Height, epochDialogPadding+float32(len(starts))*(style.DenseRowHeight+1)),
 		))
-		e.dialog.Show()
+		widgets.ShowDialog(widgets.WindowOf(o), d)
 	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
 }
 

@@ -20,6 +20,8 @@ import (
 )
 
 const (
+	// detailShare is the width of the detail pane while a stream is selected.
+	detailShare = 0.6
 
 	// maxStreams keeps reloads fast. The screen indicates when the list is truncated.
 	maxStreams = 100_000
@@ -37,16 +39,23 @@ type Screen struct {
 	index         int               // of the selection in shown, or -1
 	scrollPending bool              // scroll to the selection once it is listed
 
-	filter       *widgets.Entry
-	summary      *widgets.Label
-	header       *widgets.SortHeader
-	list         *widgets.RowList
-	detail       *detail
-	body         *fyne.Container
-	listView     fyne.CanvasObject
-	emptyView    fyne.CanvasObject
-	urlLabel     *widgets.Label
-	systemButton *widget.Button // opens the system stream while it is the only one
+	archives      console.Archives  // nil if unsupported
+	publisher     console.Publisher // nil if unsupported
+	lastTestEvent testEvent
+
+	toolbar, panes *fyne.Container
+	split          widgets.MasterDetail
+	showHidden     *widget.Check
+	filter         *widgets.Entry
+	summary        *widgets.Label
+	header         *widgets.SortHeader
+	list           *widgets.RowList
+	detail         *detail
+	body           *fyne.Container
+	listView       fyne.CanvasObject
+	emptyView      fyne.CanvasObject
+	urlLabel       *widgets.Label
+	systemButton   *widget.Button // opens the system stream while it is the only one
 }
 
 // streamColumns hides other columns before it narrows the name.
@@ -56,25 +65,25 @@ var streamColumns = widgets.Columns{MinFlexWidth: 160, List: []widgets.Column{
 	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 5},
 	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground, HidePriority: 3},
 	{Title: "Last write", Width: 78, Color: style.ColorMuted, HidePriority: 1},
-	{Title: "Last hour", Width: 72, Chart: true, Color: style.ColorMuted, HidePriority: 4},
+	{Title: "Activity", Width: 72, Chart: true, Color: style.ColorMuted, HidePriority: 4},
 }}
 
 // New returns the Streams screen.
 func New(env *shell.Env) *Screen {
 	v := &Screen{env: env, index: -1, filter: widgets.NewEntry(), summary: widgets.NewLabel("", style.ColorMuted)}
-	v.detail = newDetail(env, v.nameByIdentity)
+	v.archives, _ = env.Console.(console.Archives)
+	v.publisher, _ = env.Console.(console.Publisher)
+	v.lastTestEvent.eventType = "test"
+	v.detail = newDetail(v)
 	v.filter.SetPlaceHolder("Filter streams")
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
 	v.list = widgets.NewRowList(&streamColumns, style.RowHeight, (*streamRows)(v))
 	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
-	v.listView = container.NewBorder(
-		widgets.HBox(12, widgets.FixedWidth(240, v.filter), v.summary), nil, nil, nil,
-		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(
-			widgets.MasterDetail{},
-			widgets.Card(v.list.WithHeader(v.header)),
-			widgets.Card(v.detail.content),
-		)),
-	)
+	v.showHidden = widgets.NewCheck("", func(bool) { v.applyFilter() })
+	v.summary.Truncate = true
+	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(160, v.filter), v.summary, v.showHidden, v.newButtons())
+	v.panes = widgets.NewContainer(&v.split, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))
+	v.listView = container.NewBorder(v.toolbar, nil, nil, nil, widgets.NewContainer(widgets.TopMargin(12), v.panes))
 	v.urlLabel = widgets.Mono("")
 	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef) })
 	v.systemButton.Importance = widget.LowImportance
@@ -85,10 +94,17 @@ func New(env *shell.Env) *Screen {
 		),
 		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
 		widgets.NewParagraph("The stream appears here after the first write.", style.ColorMuted),
-		v.systemButton,
+		widgets.HBox(style.SmallGap, v.newButtons(), v.systemButton),
 	)))
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading streams…", style.ColorMuted)))
 	return v
+}
+
+// newButtons returns the actions that need no selected stream.
+func (v *Screen) newButtons() fyne.CanvasObject {
+	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
+	send.Hidden, load.Hidden = v.publisher == nil, v.archives == nil
+	return widgets.HBox(style.SmallGap, send, load)
 }
 
 // Title implements shell.Screen.
@@ -154,9 +170,17 @@ func (v *Screen) updateLayout() {
 		v.emptyView.Refresh()
 	}
 	widgets.Swap(v.body, content)
+	var split widgets.MasterDetail
+	if v.detail.shown {
+		split.Share = detailShare
+	}
+	if v.split != split {
+		v.split = split
+		v.panes.Layout.Layout(v.panes.Objects, v.panes.Size())
+	}
 }
 
-// Escape closes the open menu, dialog or entry.
+// Escape closes the open menu or entry.
 func (v *Screen) Escape() { v.detail.escape() }
 
 // SetURL sets the relay address shown in the instructions.
@@ -176,7 +200,7 @@ func (v *Screen) Open(ref console.StreamRef) {
 
 // applyFilter rebuilds the list from the current filter and sort order.
 func (v *Screen) applyFilter() {
-	v.shown = filterAndSort(v.All, v.filter.Text, v.header.Order)
+	v.shown = filterAndSort(v.applyHiding(), v.filter.Text, v.header.Order)
 	v.index = slices.IndexFunc(v.shown, v.isSelected)
 	if selected := slices.IndexFunc(v.All, func(s console.Stream) bool { return v.isSelected(&s) }); selected >= 0 {
 		v.detail.show(v.All[selected])
@@ -239,6 +263,9 @@ func (r *streamRows) Row(i int) widgets.RowState {
 	if s.Name == console.RelayStream {
 		color = style.ColorMuted
 	}
+	if (*Screen)(r).isHidden(s) {
+		name, color = name+" (hidden)", style.ColorMuted
+	}
 	return widgets.RowState{IsError: s.Damage != "", Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
 		name, format.Number(s.Head), format.Number(s.Epoch), format.ByteSize(s.Bytes), format.Ago(s.WrittenAt, r.env.Now()), "",
 	}}
@@ -249,6 +276,7 @@ func (r *streamRows) SelectedRow() int { return r.index }
 func (r *streamRows) SelectRow(i int) {
 	r.index, r.selected, r.scrollPending = i, r.shown[i].StreamRef, false
 	r.detail.show(*r.shown[i])
+	(*Screen)(r).updateLayout()
 }
 
 func chartValues(h *console.Hour) []float64 {

@@ -61,8 +61,8 @@ func TestCopy(t *testing.T) {
 	s.View.list.Select(0)
 	s.Drain()
 	stream := s.View.detail.stream
-	b := widgets.NewCopyButton("", func() string { return cursor(stream) })
-	test.Tap(b.Button)
+	uitest.TapText(t, s.View.body, "More")
+	test.Tap(uitest.FindAll[*widgets.Clickable](s.Dialog())[0])
 	if got, want := fyne.CurrentApp().Clipboard().Content(), cursor(stream); got != want {
 		t.Errorf("the clipboard has %q, want %q", got, want)
 	}

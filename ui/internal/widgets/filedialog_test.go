@@ -93,7 +93,7 @@ func TestBrowsingKeepsTypedName(t *testing.T) {
 	test.Type(w.Canvas().Focused(), "y.txt")
 	w.Canvas().Focus(uitest.FindAll[*fileList](d)[0])
 	press(w, fyne.KeyReturn)
-	uitest.TapText(t, d, "Save")
+	test.Tap(uitest.FindButton(t, d, "Save"))
 	if want := filepath.Join(dir, "sub", "y.txt"); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -18,7 +18,7 @@ func TestCallbackPanics(t *testing.T) {
 	SetErrorWindow(w)
 	fault := func() { panic("out of order") }
 	fails := func(string) { fault() }
-	choice := NewSelect([]string{"a", "b"}, fails)
+	choice := NewDropDown([]string{"a", "b"}, fails)
 	typed := widget.NewEntry()
 	typed.OnChanged = GuardArg(fails)
 	for name, do := range map[string]func(){

@@ -40,7 +40,13 @@ type Harness struct {
 // New starts a relay and opens an empty window.
 func New(t testing.TB) *Harness {
 	t.Helper()
-	r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Name: "shelf", Version: "1.2.3"})
+	return NewIn(t, t.TempDir())
+}
+
+// NewIn is like New for a given data folder.
+func NewIn(t testing.TB, dir string) *Harness {
+	t.Helper()
+	r, err := relay.Open(t.Context(), dir, relay.Options{Name: "shelf", Version: "1.2.3"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,6 +59,7 @@ func New(t testing.TB) *Harness {
 	h.Frame = uitest.NewWindow(t)
 	h.Canvas = h.Frame.Canvas()
 	h.Env = &shell.Env{
+		State:             shell.LoadState(dir),
 		RunAsync:          h.runAsync,
 		Now:               func() time.Time { return h.Now },
 		Reload:            func() { h.Reloads++ },
@@ -70,11 +77,13 @@ func New(t testing.TB) *Harness {
 func (h *Harness) SetAutomations(a console.Automations) {
 	h.Env.Console = struct {
 		console.Relay
+		console.Archives
+		console.Publisher
 		console.Automations
 		console.Devices
 		console.Sharing
 		*FakeHost
-	}{h.Relay.Console(), a, h.Relay.Devices(), h.Relay.Sharing(), h.FakeHost}
+	}{h.Relay.Console(), h.Relay.Archives(), h.Relay.Publisher(), a, h.Relay.Devices(), h.Relay.Sharing(), h.FakeHost}
 }
 
 // Show fills the window with content and sets the function that Reload calls.

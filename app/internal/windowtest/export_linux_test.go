@@ -1,0 +1,46 @@
+package windowtest
+
+import (
+	"path/filepath"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+// A stream is created and exported in one window, and imported in a window that is
+// attached to another computer's service.
+func TestExportAndImport(t *testing.T) {
+	sourceNet, targetNet := apptest.NewNamespaces(t)
+	source := startDesktop(t, sourceNet, "Shelf")
+	source.press("ctrl+2")
+	source.click("Send test event")
+	source.waitForText("This is a real event")
+	source.typeText("door.opened\t" + `{"door": "garden"}`)
+	source.press("Return")
+	source.click("Export")
+	source.waitForText("Export stream")
+	source.press("Return")
+	source.waitForText("Exported")
+	source.press("Escape") // while a button has the focus
+	source.click("Hide")
+	source.waitForText("Streams cannot be deleted")
+	source.press("Tab", "Tab", "Return")
+	source.waitForText("No stream selected")
+	want := source.Run(0, "garden", "follow", "test", "--once", "--json")
+	source.stop()
+
+	target := newDesktop(t, targetNet)
+	_, waitForOutput := target.Start("serve")
+	waitForOutput("listening on")
+	target.open()
+	target.waitForText("No data yet")
+	target.press("ctrl+2")
+	target.click("Import")
+	target.waitForText("Import streams")
+	target.typeText(filepath.Join(source.home, "test.hearth"))
+	target.press("Return")
+	target.waitForText("was created with")
+	target.press("Return")
+	target.waitForText("No stream selected")
+	target.Run(0, string(want), "follow", "test", "--once", "--json")
+}

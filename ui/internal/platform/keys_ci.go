@@ -1,0 +1,8 @@
+//go:build ci
+
+package platform
+
+import "fyne.io/fyne/v2"
+
+// HandleDialogKeys does nothing, because Fyne's test driver has no native window.
+func HandleDialogKeys(fyne.Window) {}

@@ -1,0 +1,132 @@
+package streams
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/relay/durable"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+const (
+	archiveExtension = ".hearth"
+
+	// maxImportLines is the number of streams that the result of an import names.
+	maxImportLines = 8
+
+	dialogWidth = 520
+)
+
+// exportStream asks for a file and exports a stream to it.
+func (v *Screen) exportStream(s console.Stream) {
+	const title = "Export stream"
+	widgets.FileDialog{
+		Title: title, Path: s.Name + archiveExtension, Extensions: []string{archiveExtension},
+	}.Save(widgets.WindowOf(v.body), func(path string) {
+		v.transfer(title, "Export", func(ctx context.Context, m *meter) (string, error) {
+			m.total = s.Bytes
+			err := durable.Replace(path, func(f *os.File) error {
+				return v.archives.Export(ctx, io.MultiWriter(f, m), []console.StreamRef{s.StreamRef})
+			})
+			return fmt.Sprintf("Exported “%s” (%s) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path), err
+		})
+	})
+}
+
+// importStreams asks for an archive and imports it.
+func (v *Screen) importStreams() {
+	const title = "Import streams"
+	widgets.FileDialog{Title: title, Extensions: []string{archiveExtension}}.Open(widgets.WindowOf(v.body), func(path string) {
+		v.transfer(title, "Import", func(ctx context.Context, m *meter) (string, error) {
+			f, err := os.Open(path)
+			if err != nil {
+				return "", err
+			}
+			defer f.Close()
+			if info, err := f.Stat(); err == nil {
+				m.total = uint64(info.Size())
+			}
+			streams, err := v.archives.Import(ctx, io.TeeReader(f, m))
+			return importSummary(streams), err
+		})
+	})
+}
+
+// transfer runs work behind a dialog that shows its progress and then its result.
+// Closing the dialog cancels it.
+func (v *Screen) transfer(title, noun string, work func(context.Context, *meter) (result string, err error)) {
+	task := shell.NewProgressTask(v.env, "", func() {})
+	d := widgets.NewPagedDialog(widgets.WindowOf(v.body), title, dialogWidth, task.Cancel)
+	finish := func(text string, color fyne.ThemeColorName) {
+		closeButton := widgets.NewButton("Close", d.Close)
+		d.Show(widgets.Page(widgets.NewParagraph(text, color), widgets.ButtonRow(closeButton)), closeButton)
+		v.env.Reload()
+	}
+	status := widgets.NewLabel(noun+" in progress…", theme.ColorNameForeground)
+	task.OnResize = func() {}
+	task.OnProgress = func(done, total uint64) {
+		status.Set(fmt.Sprintf("%s in progress… %s of %s", noun, format.ByteSize(done), format.ByteSize(total)))
+	}
+	task.OnFailure = func(err error) {
+		if errors.Is(err, context.Canceled) {
+			finish(noun+" cancelled. You can safely start it again.", theme.ColorNameForeground)
+			return
+		}
+		finish(noun+" failed. "+errorWithHint(err), theme.ColorNameError)
+	}
+	d.Open()
+	task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
+		result, err := work(ctx, &meter{report: progress})
+		return func() { finish(result, theme.ColorNameForeground) }, err
+	})
+	d.Show(widgets.Page(status, task.ProgressRow), nil)
+}
+
+// meter reports the number of bytes written to it.
+type meter struct {
+	done, total uint64
+	report      func(done, total uint64)
+}
+
+func (m *meter) Write(p []byte) (int, error) {
+	m.done += uint64(len(p))
+	m.report(m.done, max(m.done, m.total))
+	return len(p), nil
+}
+
+func errorWithHint(err error) string {
+	var hinted interface{ Hint() string }
+	if errors.As(err, &hinted) {
+		return format.Error(err) + " " + format.Sentence(hinted.Hint())
+	}
+	return format.Error(err)
+}
+
+// importSummary describes how an import affected each stream.
+func importSummary(streams []console.Imported) string {
+	lines := []string{"Import complete."}
+	for _, s := range streams[:min(len(streams), maxImportLines)] {
+		result := "already has every entry in the file"
+		switch {
+		case s.Before == 0:
+			result = "was created with " + format.Plural(s.Head, "entry", "entries")
+		case s.Before < s.Archived:
+			result = "was extended by " + format.Plural(s.Archived-s.Before, "entry", "entries")
+		}
+		lines = append(lines, "“"+format.FullName(s.StreamRef)+"” "+result+".")
+	}
+	if more := len(streams) - maxImportLines; more > 0 {
+		lines = append(lines, "The file had "+format.Plural(more, "more stream.", "more streams."))
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,74 @@
+package ui
+
+import (
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/dialog"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/widgets"
+)
+
+// onCloseRequest hides the window, quits, or asks which to do. Without a tray it quits,
+// because a hidden window could not be restored. Link mode hides the window by default,
+// because apps depend on the link.
+func (di *desktopIntegration) onCloseRequest() {
+	di.window.Canvas().Unfocus() // saves a setting that is being typed
+	keep := di.values.Tray
+	switch {
+	case !di.hasTray || di.failed:
+		di.requestQuit()
+	case keep.Value:
+		di.hide()
+	case di.isService || keep.Origin != console.OriginDefault:
+		di.requestQuit()
+	case di.confirmDisconnect != nil:
+		di.hide()
+	default:
+		di.askKeepRunning()
+	}
+}
+
+// requestQuit quits, after a confirmation if that stops syncing.
+func (di *desktopIntegration) requestQuit() {
+	if di.isService || di.failed {
+		di.quit()
+		return
+	}
+	text := "Syncing, rules and backups will stop until you start Hearth again."
+	if di.confirmDisconnect != nil {
+		text = "This computer will stop syncing until you start Hearth again."
+	}
+	di.show()
+	di.ask("Quit Hearth?", text, answer{"Cancel", func() {}}, answer{"Quit", di.quit})
+}
+
+// askKeepRunning asks whether closing should hide the window, and saves the answer.
+func (di *desktopIntegration) askKeepRunning() {
+	save := func(keep bool, then func()) func() {
+		return func() { di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, then) }
+	}
+	di.ask("Keep Hearth running in the tray?",
+		"Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
+		answer{"Quit", save(false, di.quit)}, answer{"Keep running", save(true, di.onCloseRequest)})
+}
+
+// answer is a button of a question.
+type answer struct {
+	label string
+	run   func()
+}
+
+// ask replaces any open question about closing. Esc chooses neither answer.
+func (di *desktopIntegration) ask(title, text string, other, primary answer) {
+	if di.question != nil {
+		di.question.Hide()
+	}
+	d := dialog.NewCustomWithoutButtons(title, widgets.NewParagraph(text, theme.ColorNameForeground), di.window)
+	button := widgets.PrimaryButton(primary.label, func() { d.Hide(); primary.run() })
+	d.SetButtons([]fyne.CanvasObject{widgets.NewButton(other.label, func() { d.Hide(); other.run() }), button})
+	d.Resize(fyne.NewSize(440, 190)) // fits three lines of text
+	widgets.ShowDialog(di.window, d)
+	di.window.Canvas().Focus(button)
+	di.question = d
+}

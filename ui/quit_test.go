@@ -1,0 +1,45 @@
+package ui
+
+import (
+	"errors"
+	"testing"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		prepare func(*desktopIntegration)
+		asks    bool
+	}{
+		{"no tray", func(*desktopIntegration) {}, true},
+		{"first close with a tray", func(di *desktopIntegration) { di.hasTray = true }, true},
+		{"tray declined", func(di *desktopIntegration) { di.hasTray, di.values.Tray.Origin = true, console.OriginFile }, true},
+		{"link", func(di *desktopIntegration) { di.confirmDisconnect = func() {} }, true},
+		{"service", func(di *desktopIntegration) { di.isService = true }, false},
+		{"failed relay", func(di *desktopIntegration) { di.showFailure(errors.New("disk error")) }, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, di := newDesktopFixture(t, screentest.DefaultSettings)
+			quit := false
+			di.quit = func() { quit = true }
+			c.prepare(di)
+			di.onCloseRequest()
+			if c.asks {
+				di.onCloseRequest()
+				s.window.escape()
+				s.Drain()
+				if quit || s.Dialog() != nil || len(s.Applied) > 0 {
+					t.Fatal("Esc did not cancel closing")
+				}
+				di.onCloseRequest()
+				s.TapDialog("Quit")
+			}
+			if !quit {
+				t.Error("the program did not quit")
+			}
+		})
+	}
+}
