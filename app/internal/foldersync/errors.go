@@ -1,0 +1,78 @@
+package foldersync
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+	"syscall"
+
+	"hearth/relay/client"
+)
+
+// Errors that affect a whole folder. Those of package client are also passed on.
+var (
+	ErrMissing     = errors.New("the folder is missing or not mounted")
+	ErrInUse       = errors.New("another Hearth process is syncing this folder")
+	ErrNotSynced   = errors.New("not a synced folder")
+	ErrOtherStream = errors.New("the folder belongs to another stream")
+	ErrNotFolder   = errors.New("the stream holds another app's data; choose another name")
+	ErrNewerFormat = errors.New("a newer version of Hearth has synced this folder; update Hearth")
+	ErrState       = errors.New("cannot use the sync state")
+)
+
+// Errors that affect one path.
+var (
+	errChanged   = errors.New("the file keeps changing")
+	errSymlink   = errors.New("symbolic links are not synced")
+	errTooLarge  = errors.New("larger than the limit")
+	errSpecial   = errors.New("not a regular file")
+	errCollision = errors.New("another name here differs only in case; rename one of them")
+	errDuplicate = errors.New("the name exists in two Unicode forms; rename one of them")
+	errWindows   = errors.New("the name is not allowed on Windows; rename it on another computer")
+
+	errInvalidVersion = errors.New("the stream holds an invalid version")
+)
+
+// fileError is a failure that affects only one path. Any other error ends a pass.
+type fileError struct {
+	path string
+	err  error
+}
+
+func (e *fileError) Error() string { return e.path + ": " + e.err.Error() }
+func (e *fileError) Unwrap() error { return e.err }
+
+// failFile returns err as a [*fileError] without system call details, or nil if err is nil.
+func failFile(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	if e, ok := errors.AsType[*fs.PathError](err); ok {
+		err = e.Err
+	} else if e, ok := errors.AsType[*os.LinkError](err); ok {
+		err = e.Err
+	}
+	if isGone(err) {
+		err = errChanged
+	}
+	return &fileError{name, err}
+}
+
+// isGone reports whether err means that a path or its parent was removed or replaced.
+func isGone(err error) bool { return isAny(err, fs.ErrNotExist, syscall.ENOTDIR) }
+
+// isDataLoss reports whether err means that the relay was restored or wiped.
+func isDataLoss(err error) bool {
+	return isAny(err, client.ErrNotFound, client.ErrReplaced, client.ErrAhead, client.ErrDiverged)
+}
+
+// isPermanent reports whether retrying is pointless. A refused access key is retried,
+// because a local relay changes its token when it restarts.
+func isPermanent(err error) bool {
+	return isAny(err, ErrMissing, ErrInUse, ErrNotFolder, ErrNewerFormat, client.ErrWrongPassphrase, client.ErrNewerEpoch, client.ErrCorrupt)
+}
+
+func isAny(err error, targets ...error) bool {
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(err, target) })
+}

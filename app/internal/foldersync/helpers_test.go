@@ -1,0 +1,288 @@
+package foldersync
+
+import (
+	"context"
+	"io/fs"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay"
+	"hearth/relay/client"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func needLinux(t *testing.T) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs the names, links and permissions of Linux")
+	}
+}
+
+func randomText(size int) string {
+	data := make([]byte, size)
+	rand.NewChaCha8([32]byte{}).Read(data)
+	return string(data)
+}
+
+// world is a relay with one stream, and the computers that use it.
+type world struct {
+	t        *testing.T
+	dir      string
+	options  relay.Options
+	relay    atomic.Pointer[relay.Relay]
+	key      []byte
+	uploaded atomic.Int64 // bytes
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{t: t}
+	w.start(t.TempDir())
+	return w
+}
+
+func (w *world) start(dir string) {
+	r, err := relay.Open(w.t.Context(), dir, w.options)
+	check(w.t, err)
+	w.dir = dir
+	w.relay.Store(r)
+	w.t.Cleanup(w.stop)
+}
+
+func (w *world) stop() {
+	if r := w.relay.Swap(nil); r != nil {
+		check(w.t, r.Shutdown(context.Background()))
+	}
+}
+
+func (w *world) backUp() string {
+	w.stop()
+	backup := w.t.TempDir()
+	check(w.t, os.CopyFS(backup, os.DirFS(w.dir)))
+	w.start(w.dir)
+	return backup
+}
+
+func (w *world) restore(backup string) {
+	w.stop()
+	w.start(backup)
+}
+
+// computer is a folder with its own state and its own connection to the relay.
+type computer struct {
+	*Folder
+	t *testing.T
+	o Options
+
+	// failAfter counts down with each request. The response to the request that reaches
+	// zero is lost, and later requests are refused.
+	failAfter atomic.Int64
+}
+
+const never = 1 << 62
+
+func (w *world) computer(name string) *computer {
+	c := &computer{t: w.t}
+	c.failAfter.Store(never)
+	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {
+		r, left := w.relay.Load(), c.failAfter.Add(-1)
+		if r != nil && left > 0 {
+			w.uploaded.Add(req.ContentLength)
+			r.ServeHTTP(rw, req)
+			return
+		}
+		if r != nil && left == 0 {
+			r.ServeHTTP(httptest.NewRecorder(), req)
+		}
+		rw.WriteHeader(http.StatusBadGateway)
+	}))
+	w.t.Cleanup(server.Close)
+	c.o = Options{
+		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: "notes", Computer: name,
+		Relay:      func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil },
+		Passphrase: "secret", Key: w.key, Create: true, KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
+	}
+	c.reopen()
+	w.t.Cleanup(c.close)
+	w.key = c.Key()
+	c.o.Key, c.o.Passphrase, c.o.Create = w.key, "", false
+	return c
+}
+
+// pair returns two computers that have synced the initial files.
+func pair(t *testing.T, initial files) (w *world, a, b *computer) {
+	w = newWorld(t)
+	a, b = w.computer("a"), w.computer("b")
+	a.apply(initial)
+	syncAll(a, b)
+	return w, a, b
+}
+
+func (c *computer) close() {
+	if c.Folder != nil {
+		check(c.t, c.Close())
+		c.Folder = nil
+	}
+}
+
+func (c *computer) reopen() {
+	c.t.Helper()
+	c.close()
+	var err error
+	c.Folder, err = Open(c.t.Context(), c.o)
+	check(c.t, err)
+}
+
+func (c *computer) mustSync() Status {
+	c.t.Helper()
+	s, err := c.Sync(c.t.Context())
+	check(c.t, err)
+	return s
+}
+
+func syncAll(computers ...*computer) {
+	for _, c := range computers {
+		c.t.Helper()
+		if s := c.mustSync(); len(s.Problems) > 0 {
+			c.t.Fatalf("%s has problems: %v", c.o.Computer, s.Problems)
+		}
+	}
+}
+
+// syncWith syncs, calls do at the nth crash point, and reports whether there was one.
+func (c *computer) syncWith(n int, do func()) bool {
+	c.crashPoint = func() {
+		if n--; n == 0 {
+			do()
+		}
+	}
+	c.mustSync()
+	c.crashPoint = func() {}
+	return n <= 0
+}
+
+// killAt aborts a sync at its nth crash point, without cleanup, and opens the folder again.
+func (c *computer) killAt(n int) (killed bool) {
+	defer func() {
+		if killed {
+			recover()
+			c.reopen()
+		}
+	}()
+	return c.syncWith(n, func() { killed = true; panic("killed") })
+}
+
+// files maps paths to contents, or to one of the following values.
+type files map[string]string
+
+const (
+	emptyDir = "<dir>"
+	gone     = "<gone>"
+)
+
+func (c *computer) path(name string) string { return filepath.Join(c.o.Dir, name) }
+
+// apply makes the removals in changes, then the writes.
+func (c *computer) apply(changes files) {
+	c.t.Helper()
+	for name, content := range changes {
+		if info, err := os.Lstat(c.path(name)); err == nil && (content == gone || info.IsDir() != (content == emptyDir)) {
+			check(c.t, os.RemoveAll(c.path(name)))
+		}
+	}
+	for name, content := range changes {
+		if content == emptyDir {
+			check(c.t, os.MkdirAll(c.path(name), 0o755))
+		} else if content != gone {
+			check(c.t, os.MkdirAll(filepath.Dir(c.path(name)), 0o755))
+			check(c.t, os.WriteFile(c.path(name), []byte(content), 0o644))
+		}
+	}
+}
+
+// files returns the regular files and empty directories. It tolerates a concurrent sync.
+func (c *computer) files() files {
+	found := make(files)
+	fs.WalkDir(os.DirFS(c.o.Dir), ".", func(name string, d fs.DirEntry, _ error) error {
+		delete(found, filepath.ToSlash(filepath.Dir(name)))
+		switch {
+		case name == "." || name == markerName:
+		case d.IsDir():
+			found[name] = emptyDir
+		case d.Type().IsRegular():
+			data, _ := os.ReadFile(c.path(name))
+			found[name] = string(data)
+		}
+		return nil
+	})
+	return found
+}
+
+var conflictSuffix = regexp.MustCompile(` \(conflict from (\w+) [-\d]+ [.\d]+`)
+
+// wantFiles checks each folder. In want, a conflict copy from b is written as "name(b).ext".
+func wantFiles(want files, computers ...*computer) {
+	for _, c := range computers {
+		c.t.Helper()
+		got := make(files)
+		for name, content := range c.files() {
+			got[conflictSuffix.ReplaceAllString(name, "($1")] += content
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			c.t.Fatalf("files of %s (-want +got):\n%.2000s", c.o.Computer, diff)
+		}
+	}
+}
+
+// wantProblems syncs and checks the problems, given as parts of their messages by path.
+func (c *computer) wantProblems(want map[string]string) {
+	c.t.Helper()
+	got := make(map[string]string)
+	for _, p := range c.mustSync().Problems {
+		if got[p.Path] = p.Message; want[p.Path] != "" && strings.Contains(p.Message, want[p.Path]) {
+			got[p.Path] = want[p.Path]
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		c.t.Fatalf("problems (-want +got):\n%s", diff)
+	}
+}
+
+// stored downloads every version of every file, and returns the set of their contents.
+func (c *computer) stored() map[string]bool {
+	contents := make(map[string]bool)
+	f := newFetcher(c.index, c.stream)
+	check(c.t, c.index.heads(func(head record) error {
+		return c.index.versions(head.Path, func(r record) {
+			var content strings.Builder
+			for _, part := range r.Chunks {
+				data, err := f.fetch(c.t.Context(), part.Hash)
+				check(c.t, err)
+				content.Write(data)
+			}
+			contents[content.String()] = true
+		})
+	}))
+	return contents
+}
+
+// push appends raw entries to the stream.
+func (c *computer) push(entries ...[]byte) {
+	check(c.t, c.stream.Push(entries...))
+	check(c.t, c.stream.Flush(c.t.Context()))
+}

@@ -1,0 +1,87 @@
+package foldersync
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+const (
+	// Full scans find changes that raise no event, and retry problems. They are more
+	// frequent if not all directories are watched.
+	scanInterval = time.Minute
+	pollInterval = 2 * time.Second
+
+	// pollShare keeps frequent scans of a large folder below 1/20 of the time.
+	pollShare = 20
+
+	minBackoff = 250 * time.Millisecond
+	maxBackoff = 10 * time.Second
+)
+
+// Run syncs the folder whenever it or the stream changes. It retries failures and reports
+// them in [Status.Err]. It returns when ctx is canceled or an error needs the user, such as
+// [ErrMissing] or a wrong passphrase.
+func (f *Folder) Run(ctx context.Context) error {
+	w := newWatcher(f.options.Dir)
+	defer w.close()
+	var nextScan <-chan time.Time
+	dirty, backoff := everything(), minBackoff
+	for {
+		start, full := time.Now(), dirty["."]
+		err := f.sync(ctx, dirty, w.add)
+		elapsed := time.Since(start)
+		if err == nil {
+			if full {
+				nextScan = time.After(w.scanDelay(elapsed))
+			}
+			dirty, err = f.wait(ctx, w, nextScan)
+		}
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case err == nil:
+			backoff = minBackoff
+			continue
+		case isPermanent(err):
+			return err
+		}
+		f.status.Err = err
+		f.report(Retrying)
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(backoff):
+		}
+		dirty, backoff = everything(), min(2*backoff, maxBackoff)
+	}
+}
+
+// scanDelay returns the time until the next full scan, given the duration of the last.
+func (w *watcher) scanDelay(last time.Duration) time.Duration {
+	if w.partial.Load() {
+		return min(max(pollInterval, pollShare*last), scanInterval)
+	}
+	return scanInterval
+}
+
+// wait blocks until a pass is due, and returns the paths to scan.
+func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time) (map[string]bool, error) {
+	if _, err := f.acknowledge(); err != nil {
+		return nil, err
+	}
+	var group sync.WaitGroup
+	defer group.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	remote := make(chan error, 1)
+	group.Go(func() { remote <- f.stream.Wait(ctx) })
+	select {
+	case dirty := <-w.changes:
+		return dirty, nil
+	case <-nextScan:
+		return everything(), nil
+	case err := <-remote:
+		return make(map[string]bool), err
+	}
+}

@@ -1,0 +1,143 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"path"
+	"strings"
+)
+
+// walker visits the paths of a tree that are not ignored.
+type walker struct {
+	tree        *tree
+	ignore      *ignoreRules
+	removeTemps bool
+	visit       func(name string, at location) // a directory is visited before it is read
+	skip        func(name string, err error)
+}
+
+// walk visits name and everything below it, until ctx is canceled.
+func (w *walker) walk(ctx context.Context, name string, at location) {
+	if ctx.Err() != nil || w.ignore.match(name, at.info.IsDir()) {
+		return
+	}
+	if err := cmp.Or(checkPath(name), w.tree.checkFile(at.info)); err != nil && name != "." {
+		w.skip(name, err)
+		return
+	}
+	w.visit(name, at)
+	if at.info.IsDir() {
+		if err := w.walkChildren(ctx, name, at.disk); err != nil {
+			w.skip(name, err)
+		}
+	}
+}
+
+func (w *walker) walkChildren(ctx context.Context, name, disk string) error {
+	names, hidden, err := w.tree.list(disk)
+	if err != nil {
+		return err
+	}
+	for _, child := range hidden {
+		w.skip(path.Join(name, child), errDuplicate)
+	}
+	dir, err := w.tree.root.OpenRoot(disk) // saves resolving the parents for each child
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	for child, onDisk := range names {
+		if w.removeTemps && strings.HasPrefix(child, tempPrefix) {
+			_ = dir.Remove(onDisk) // a leftover only wastes space
+		}
+		if isReserved(child) {
+			continue
+		}
+		switch info, err := dir.Lstat(onDisk); {
+		case err == nil:
+			w.walk(ctx, path.Join(name, child), location{disk: path.Join(disk, onDisk), info: info})
+		case !errors.Is(err, fs.ErrNotExist):
+			w.skip(path.Join(name, child), err)
+		}
+	}
+	return nil
+}
+
+// scan adds the paths within dir that may have changed to the round's work. It decides
+// nothing: merge reads each path again.
+func (r *round) scan(ctx context.Context, dir string) error {
+	maps.DeleteFunc(r.problems, func(name string, _ error) bool { return within(name, dir) })
+	known, err := r.index.stamps(dir)
+	if err != nil {
+		return err
+	}
+	w := walker{
+		tree: r.tree, ignore: &r.ignore, removeTemps: !r.cleaned,
+		visit: func(name string, at location) {
+			if at.info.IsDir() {
+				r.watch(at.disk)
+			}
+			if name != "." && known[name] != stampOf(at.info) {
+				r.work[name] = false
+			}
+			delete(known, name)
+		},
+		skip: func(name string, err error) { _ = r.tolerate(failFile(name, err)) }, // file errors are always tolerated
+	}
+	at, err := r.tree.lookup(dir)
+	if err != nil {
+		return r.tolerate(err)
+	}
+	if at.info != nil {
+		w.walk(ctx, dir, at)
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	r.cleaned = r.cleaned || dir == "."
+
+	// Deleting an ignored file must not count as a deletion when the rule is removed.
+	var dropped []string
+	for name, stamp := range known {
+		if !r.ignore.match(name, stamp == stampDir) {
+			r.work[name] = true
+		} else if at, err := r.tree.lookup(name); err == nil && at.info == nil {
+			dropped = append(dropped, name)
+		}
+	}
+	return r.index.dropBases(dropped)
+}
+
+// Size describes the files of a folder that would be synced.
+type Size struct {
+	Files   int
+	Bytes   int64 // before deduplication and compression
+	Skipped int   // oversized files, links and unreadable directories
+}
+
+// Estimate measures a folder without changing it. A maxFileSize of 0 means the default.
+func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, err error) {
+	t, err := openTree(dir, cmp.Or(maxFileSize, DefaultMaxFileSize))
+	if err != nil {
+		return size, err
+	}
+	defer t.root.Close()
+	w := walker{
+		tree: t, ignore: new(ignoreRules),
+		visit: func(_ string, at location) {
+			if !at.info.IsDir() {
+				size.Files++
+				size.Bytes += at.info.Size()
+			}
+		},
+		skip: func(string, error) { size.Skipped++ },
+	}
+	if _, err := w.ignore.load(dir); err != nil {
+		return size, err
+	}
+	err = w.walkChildren(ctx, ".", ".")
+	return size, cmp.Or(err, ctx.Err())
+}

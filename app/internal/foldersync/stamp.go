@@ -1,0 +1,41 @@
+package foldersync
+
+import (
+	"encoding/binary"
+	"hash/fnv"
+	"io/fs"
+	"time"
+)
+
+// stamp summarizes a file's metadata, so that a scan need not read unchanged files.
+type stamp int64
+
+const (
+	stampUnknown stamp = iota // the content must be compared
+	stampDir
+)
+
+// timestampTick exceeds the coarsest timestamp resolution, the two seconds of FAT.
+const timestampTick = 3 * time.Second
+
+func stampOf(info fs.FileInfo) stamp {
+	if info.IsDir() {
+		return stampDir
+	}
+	data := make([]byte, 0, 32)
+	for _, n := range []int64{info.Size(), info.ModTime().UnixNano(), int64(info.Mode()), changeTime(info)} {
+		data = binary.LittleEndian.AppendUint64(data, uint64(n))
+	}
+	h := fnv.New64a()
+	h.Write(data)
+	return stamp(h.Sum64())
+}
+
+// reliableStamp is like stampOf, but returns stampUnknown while another write could leave
+// the metadata unchanged. Call it before reading the content.
+func reliableStamp(info fs.FileInfo) stamp {
+	if !info.IsDir() && time.Since(info.ModTime()).Abs() < timestampTick {
+		return stampUnknown
+	}
+	return stampOf(info)
+}

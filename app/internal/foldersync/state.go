@@ -1,0 +1,154 @@
+package foldersync
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/gofrs/flock"
+	"golang.org/x/text/unicode/norm"
+
+	"hearth/app/internal/fileutil"
+	"hearth/relay/protocol"
+)
+
+// KeyFile is the name under which callers may keep [Folder.Key] in [StateDir].
+const KeyFile = "key"
+
+// Other files in the state directory.
+const (
+	markerCopy = "folder.json"
+	indexFile  = "index.db"
+	streamFile = "stream.db"
+	lockFile   = "lock"
+)
+
+const maxMarkerSize = 4096 // bytes
+
+var notStreamName = regexp.MustCompile(`[^a-z0-9_.]+`)
+
+// marker ties a folder to its state. A missing file counts as deleted only while both
+// hold the same marker.
+type marker struct {
+	Stream string `json:"stream"`
+	Device uint64 `json:"device,string"` // random; identifies this copy in version vectors
+}
+
+// readMarker reads a folder's marker. It returns the zero marker for invalid content.
+func readMarker(dir string) (m marker, err error) {
+	data, err := readSmallFile(filepath.Join(dir, markerName), maxMarkerSize)
+	if errors.Is(err, fs.ErrNotExist) {
+		return m, fmt.Errorf("%w: %s has no %s", ErrMissing, dir, markerName)
+	}
+	if err == nil && json.Unmarshal(data, &m) != nil {
+		m = marker{}
+	}
+	return m, err
+}
+
+// readState returns the marker that a state directory expects, or [ErrNotSynced].
+func readState(state string) (m marker, err error) {
+	switch err := fileutil.ReadJSON(state, markerCopy, &m); {
+	case errors.Is(err, fs.ErrNotExist):
+		return m, ErrNotSynced
+	case err != nil:
+		return m, fmt.Errorf("%w: %w", ErrState, err)
+	}
+	return m, nil
+}
+
+// check verifies that dir is still the folder that m describes.
+func (m marker) check(dir string) error {
+	found, err := readMarker(dir)
+	if err == nil && found != m {
+		return fmt.Errorf("%w, or it was replaced: %s has changed", ErrInUse, filepath.Join(dir, markerName))
+	}
+	return err
+}
+
+// resolve makes name absolute and follows the links in the part of it that exists.
+func resolve(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		name = abs
+	}
+	if target, err := filepath.EvalSymlinks(name); err == nil {
+		return target
+	}
+	if parent := filepath.Dir(name); parent != name {
+		return filepath.Join(resolve(parent), filepath.Base(name))
+	}
+	return name
+}
+
+// StateDir returns the directory in the data folder that holds the state of dir.
+func StateDir(data, dir string) string {
+	sum := sha256.Sum256([]byte(resolve(dir)))
+	return filepath.Join(data, "folders", hex.EncodeToString(sum[:8]))
+}
+
+// StreamName returns the stream that the marker in dir names, or else a valid stream name
+// derived from the folder's name.
+func StreamName(dir string) string {
+	m, _ := readMarker(dir) // a new folder has none
+	name := notStreamName.ReplaceAllString(strings.ToLower(filepath.Base(resolve(dir))), "-")
+	return cmp.Or(m.Stream, truncate(strings.Trim(name, "-_."), protocol.MaxName), "folder")
+}
+
+// Locate returns the synced folder that contains file, and the path of file within it.
+// The file need not exist.
+func Locate(data, file string) (dir, name string, err error) {
+	file = resolve(file)
+	for dir = file; ; dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(StateDir(data, dir), markerCopy)); err == nil {
+			name, err := filepath.Rel(dir, file)
+			return dir, norm.NFC.String(filepath.ToSlash(name)), err
+		}
+		if dir == filepath.Dir(dir) {
+			return "", "", fmt.Errorf("%s is not in a synced folder", file)
+		}
+	}
+}
+
+func lockState(state string) (*flock.Flock, error) {
+	lock := flock.New(filepath.Join(state, lockFile))
+	if locked, err := lock.TryLock(); !locked {
+		return nil, cmp.Or(err, ErrInUse)
+	}
+	return lock, nil
+}
+
+// removeDatabases deletes the index and the client's state.
+func removeDatabases(state string) (err error) {
+	for _, name := range []string{indexFile, streamFile} {
+		for _, suffix := range []string{"-wal", "-shm", ""} {
+			err = errors.Join(err, fileutil.Remove(filepath.Join(state, name+suffix)))
+		}
+	}
+	return err
+}
+
+// Forget deletes the state and the marker of a folder that is not open. It keeps the
+// files and the stream. It returns [ErrNotSynced] if there is no state.
+func Forget(data, dir string) error {
+	state := StateDir(data, dir)
+	lock, err := lockState(state)
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", dir, ErrNotSynced)
+	}
+	if err != nil {
+		return err
+	}
+	if m, invalid := readState(state); invalid == nil && m.check(dir) == nil {
+		err = os.Remove(filepath.Join(dir, markerName))
+	}
+	// Windows cannot delete a locked file.
+	return errors.Join(err, fileutil.Remove(filepath.Join(state, markerCopy)), lock.Unlock(), os.RemoveAll(state))
+}

@@ -1,0 +1,41 @@
+package foldersync
+
+import (
+	"io/fs"
+	"os"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// changeTime returns the time of the last change to a file, which programs cannot set.
+func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ctim.Nano() }
+
+// syncFileSystems flushes the file systems that hold dirs, and reports whether it did. It
+// declines types such as FUSE, on which syncfs promises less than fsync.
+func syncFileSystems(root *os.Root, dirs []string) bool {
+	synced := make(map[unix.Fsid]bool)
+	sync := func(name string) bool {
+		dir, err := root.Open(name)
+		if err != nil {
+			return false
+		}
+		defer dir.Close()
+		var stat unix.Statfs_t
+		if unix.Fstatfs(int(dir.Fd()), &stat) != nil {
+			return false
+		}
+		switch uint32(stat.Type) {
+		case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.OVERLAYFS_SUPER_MAGIC:
+			synced[stat.Fsid] = synced[stat.Fsid] || unix.Syncfs(int(dir.Fd())) == nil
+			return synced[stat.Fsid]
+		}
+		return false
+	}
+	for _, name := range dirs {
+		if !sync(name) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,175 @@
+package foldersync
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"runtime"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// tree maps the stream's paths, which are case-sensitive and in NFC, to files on disk. It
+// follows no symbolic links. It caches directories, so it is used for one round only.
+type tree struct {
+	root        *os.Root
+	maxFileSize int64
+	dirs        map[string]*directory
+	changed     map[string]bool // directories on disk whose entries are not yet durable
+	buffer      []byte          // for reading files
+}
+
+type directory struct {
+	disk  string
+	names map[string]string // names on disk by their NFC form; nil until needed
+}
+
+// location is the result of looking up a path.
+type location struct {
+	disk     string      // path on disk; empty if the parent is not a directory
+	info     fs.FileInfo // nil if the path does not exist
+	collides bool        // the file system maps the name to another file
+}
+
+func openTree(dir string, maxFileSize int64) (*tree, error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, err
+	}
+	return &tree{root: root, maxFileSize: maxFileSize, dirs: make(map[string]*directory), changed: make(map[string]bool)}, nil
+}
+
+func (t *tree) lookup(name string) (location, error) {
+	if name == "." {
+		info, err := t.root.Lstat(name)
+		return location{disk: name, info: info}, err
+	}
+	if runtime.GOOS == "windows" && windowsInvalid.MatchString(name) {
+		return location{}, failFile(name, errWindows)
+	}
+	parent, err := t.directory(path.Dir(name))
+	if parent == nil {
+		return location{}, err
+	}
+	base := path.Base(name)
+	for fresh := parent.names == nil; ; fresh = true {
+		if fresh {
+			if parent.names, _, err = t.list(parent.disk); err != nil {
+				return location{}, failFile(path.Dir(name), err)
+			}
+		}
+		listed := parent.names[base]
+		disk := path.Join(parent.disk, cmp.Or(listed, base))
+		switch info, err := t.root.Lstat(disk); {
+		case errors.Is(err, fs.ErrNotExist):
+			return location{disk: disk}, nil
+		case err != nil:
+			return location{}, failFile(name, err)
+		case listed != "":
+			return location{disk: disk, info: info}, nil
+		case fresh:
+			return location{disk: disk, collides: true}, nil
+		}
+	}
+}
+
+// directory returns the directory at name, or nil if there is a file or nothing.
+func (t *tree) directory(name string) (*directory, error) {
+	if d := t.dirs[name]; d != nil {
+		return d, nil
+	}
+	at, err := t.lookup(name)
+	if at.info == nil || at.info.Mode().IsRegular() {
+		return nil, err
+	}
+	if err := t.checkFile(at.info); err != nil {
+		return nil, failFile(name, err)
+	}
+	t.dirs[name] = &directory{disk: at.disk}
+	return t.dirs[name], nil
+}
+
+// list returns the names in a directory by their NFC form, and the names that another
+// form of the same name hides.
+func (t *tree) list(disk string) (names map[string]string, hidden []string, err error) {
+	dir, err := t.root.Open(disk)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer dir.Close()
+	all, err := dir.Readdirnames(0)
+	if err != nil {
+		return nil, nil, err
+	}
+	names = make(map[string]string, len(all))
+	for _, name := range all {
+		key := norm.NFC.String(name)
+		if other, ok := names[key]; ok {
+			if other == key || name != key && other < name {
+				name, other = other, name
+			}
+			hidden = append(hidden, other)
+		}
+		names[key] = name
+	}
+	return names, hidden, nil
+}
+
+func (t *tree) mkdir(l local) error {
+	if l.collides {
+		return failFile(l.Path, errCollision)
+	}
+	if err := t.root.Mkdir(l.disk, 0o777); err != nil {
+		if l.info == nil && errors.Is(err, fs.ErrExist) {
+			err = errChanged
+		}
+		return failFile(l.Path, err)
+	}
+	t.dirs[l.Path] = &directory{disk: l.disk}
+	t.changed[path.Dir(l.disk)] = true
+	return nil
+}
+
+// remove deletes an unchanged file or an empty directory.
+func (t *tree) remove(l local) error {
+	if err := t.checkUnchanged(l); err != nil {
+		return err
+	}
+	if err := t.root.Remove(l.disk); err != nil {
+		return failFile(l.Path, err)
+	}
+	delete(t.dirs, l.Path)
+	if parent := t.dirs[path.Dir(l.Path)]; parent != nil {
+		delete(parent.names, path.Base(l.Path))
+	}
+	delete(t.changed, l.disk)
+	t.changed[path.Dir(l.disk)] = true
+	return nil
+}
+
+func (t *tree) rename(from, to string) error {
+	t.changed[path.Dir(to)] = true
+	return t.root.Rename(from, to)
+}
+
+// conflictCopy finds the place for a conflict copy of r: an unused name, or an earlier
+// copy with the same content.
+func (t *tree) conflictCopy(r record) (local, error) {
+	for n := 1; ; n++ {
+		l, err := t.read(conflictName(r, n))
+		if err != nil || l.Kind == kindNone && !l.collides || l.sameContent(r) {
+			return l, err
+		}
+	}
+}
+
+// moveAside turns a file into a conflict copy, and returns the path of the copy.
+func (t *tree) moveAside(l local) (string, error) {
+	to, err := t.conflictCopy(l.record)
+	if err != nil {
+		return "", err
+	}
+	return to.Path, failFile(l.Path, t.rename(l.disk, to.disk))
+}

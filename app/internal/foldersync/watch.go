@@ -1,0 +1,135 @@
+package foldersync
+
+import (
+	"path"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/fsnotify/fsnotify"
+	"golang.org/x/text/unicode/norm"
+)
+
+const (
+	// Changes are reported after a pause, so that a save in several steps is one version.
+	writePause    = 100 * time.Millisecond
+	maxWriteDelay = 2 * time.Second
+
+	// Removals wait longer, so that deleting the whole folder reaches the marker first.
+	removePause    = 400 * time.Millisecond
+	maxRemoveDelay = time.Minute
+
+	// maxDirty is the number of changed paths above which the whole folder is scanned.
+	maxDirty = 1000
+)
+
+// watcher reports the paths in a folder that have changed.
+type watcher struct {
+	dir     string
+	notify  *fsnotify.Watcher // nil if the system has none left
+	changes chan map[string]bool
+	partial atomic.Bool // some directories are not watched
+	watched sync.Map    // set of directories
+	done    sync.WaitGroup
+}
+
+func newWatcher(dir string) *watcher {
+	w := &watcher{dir: dir, changes: make(chan map[string]bool)}
+	w.partial.Store(runtime.GOOS != "linux")
+	if notify, err := fsnotify.NewWatcher(); err == nil {
+		w.notify = notify
+		w.done.Go(w.collect)
+	}
+	return w
+}
+
+func (w *watcher) close() {
+	if w.notify != nil {
+		_ = w.notify.Close() // nothing was written
+	}
+	w.done.Wait()
+}
+
+// add watches a directory. Subdirectories are watched only on Linux: on Windows a watch
+// prevents renaming the parents, and macOS needs a descriptor for every file.
+func (w *watcher) add(dir string) {
+	name := filepath.Join(w.dir, dir)
+	if w.notify == nil || dir != "." && runtime.GOOS != "linux" || w.notify.Add(name) != nil {
+		w.partial.Store(true)
+		return
+	}
+	w.watched.Store(name, nil)
+}
+
+// forget removes the watches within a directory that is gone. After a rename, they would
+// keep reporting the old paths.
+func (w *watcher) forget(event fsnotify.Event) {
+	if _, ok := w.watched.LoadAndDelete(event.Name); !ok || !event.Has(fsnotify.Rename) {
+		return
+	}
+	for _, name := range w.notify.WatchList() {
+		if within(name, event.Name) {
+			w.watched.Delete(name)
+			_ = w.notify.Remove(name) // it may be gone already
+		}
+	}
+}
+
+// collect gathers events and offers them on w.changes once they pause.
+func (w *watcher) collect() {
+	var (
+		dirty    = make(map[string]bool)
+		first    time.Time // of the oldest event in dirty
+		removing time.Time // end of the pause after the last removal
+		settled  <-chan time.Time
+		out      chan map[string]bool
+	)
+	for {
+		name := "." // an error means that events were lost
+		select {
+		case out <- dirty:
+			dirty, out = make(map[string]bool), nil
+			continue
+		case <-settled:
+			out = w.changes
+			continue
+		case _, ok := <-w.notify.Errors:
+			if !ok {
+				return
+			}
+		case event, ok := <-w.notify.Events:
+			if !ok {
+				return
+			}
+			if name, ok = w.pathOf(event); !ok {
+				continue
+			}
+			if event.Has(fsnotify.Remove | fsnotify.Rename) {
+				w.forget(event)
+			}
+			if event.Has(fsnotify.Remove) {
+				removing = time.Now().Add(removePause)
+			}
+		}
+		if len(dirty) == 0 {
+			first = time.Now()
+		} else if len(dirty) >= maxDirty {
+			name = "."
+		}
+		dirty[name] = true
+		age := time.Since(first)
+		out, settled = nil, time.After(max(min(writePause, maxWriteDelay-age), min(time.Until(removing), maxRemoveDelay-age)))
+	}
+}
+
+// pathOf returns the path to scan after an event, if any.
+func (w *watcher) pathOf(event fsnotify.Event) (string, bool) {
+	name, err := filepath.Rel(w.dir, event.Name)
+	if err != nil || name == markerName {
+		return ".", true
+	}
+	name = filepath.ToSlash(name)
+	return norm.NFC.String(name), !isReserved(path.Base(name))
+}
