@@ -18,6 +18,9 @@ type Automations interface {
 
 	// PutRule creates or updates a rule from JSON or YAML. A rule that names no streams
 	// applies to the given stream. Invalid text yields a *TextError.
+	//
+	// The text may also hold one schedule. Both must then name their streams, and they are
+	// saved in one transaction.
 	PutRule(ctx context.Context, in StreamRef, text string) (Rule, error)
 
 	// TryRule dry-runs a rule against a stream's events without saving it. It returns the

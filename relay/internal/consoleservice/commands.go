@@ -44,26 +44,37 @@ func mapRejection(err error) error {
 type draft struct {
 	rules.Draft
 	spec []byte // compact JSON, so that whitespace does not count toward the size limit
+
+	schedule *draft // saved together with a rule; may be nil
 }
 
-// parseDraft parses a text that holds exactly one definition. The error is a
+// parseDrafts parses a text that holds at least one definition. The error is a
 // *console.TextError.
-func parseDraft(text string) (d draft, err error) {
+func parseDrafts(text string) ([]draft, error) {
 	all, err := rules.Drafts([]byte(text))
 	if textErr, ok := errors.AsType[*rules.TextError](err); ok {
-		return d, &console.TextError{Mistakes: []console.Mistake{{Line: textErr.Line, Reason: textErr.Msg}}}
+		return nil, &console.TextError{Mistakes: []console.Mistake{{Line: textErr.Line, Reason: textErr.Msg}}}
 	}
 	if err != nil {
-		return d, err
+		return nil, err
 	}
+	drafts := make([]draft, len(all))
+	for i, d := range all {
+		compact := jsontext.Value(slices.Clone(d.JSON))
+		if err := compact.Compact(); err != nil {
+			return nil, &console.TextError{Mistakes: []console.Mistake{{Reason: err.Error()}}}
+		}
+		drafts[i] = draft{Draft: d, spec: compact}
+	}
+	return drafts, nil
+}
+
+// onlyDraft returns the first draft, or a *console.TextError if there are more.
+func onlyDraft(all []draft) (draft, error) {
 	if len(all) > 1 {
-		return d, &console.TextError{Mistakes: []console.Mistake{{Line: all[1].Line(), Reason: "a second definition starts here: save one at a time"}}}
+		return draft{}, &console.TextError{Mistakes: []console.Mistake{{Line: all[1].Line(), Reason: "a second definition starts here: save one at a time"}}}
 	}
-	compact := jsontext.Value(slices.Clone(all[0].JSON))
-	if err := compact.Compact(); err != nil {
-		return d, &console.TextError{Mistakes: []console.Mistake{{Reason: err.Error()}}}
-	}
-	return draft{all[0], compact}, nil
+	return all[0], nil
 }
 
 // toTextError converts a validation error to a *console.TextError with line numbers.

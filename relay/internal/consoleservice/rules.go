@@ -119,6 +119,12 @@ func (svc *Service) PutRule(ctx context.Context, in console.StreamRef, text stri
 		return console.Rule{}, err
 	}
 	ref := console.RuleRef{Space: in.Space, Name: rule.Name}
+	if d.schedule != nil {
+		if err := svc.putTimedRule(ctx, in.Space, d); err != nil {
+			return console.Rule{}, err
+		}
+		return svc.Rule(ctx, ref)
+	}
 	var command any = reflex.UpdateRule{Rule: d.spec}
 	if _, err := svc.activeRule(ctx, ref); isError[*store.UnknownRuleError](err) {
 		command = reflex.InstallRule{Rule: d.spec}
@@ -133,7 +139,7 @@ func (svc *Service) PutRule(ctx context.Context, in console.StreamRef, text stri
 
 // parseRule parses a rule entered by the user. The error is a *console.TextError.
 func parseRule(text string) (d draft, rule rules.Rule, err error) {
-	if d, err = parseDraft(text); err != nil {
+	if d, err = parseRuleDraft(text); err != nil {
 		return d, rule, err
 	}
 	if rule, err = rules.Parse(d.spec); err != nil {

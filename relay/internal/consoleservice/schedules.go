@@ -70,7 +70,11 @@ func (svc *Service) PutSchedule(ctx context.Context, in console.StreamRef, text 
 
 // parseSchedule parses a schedule entered by the user. The error is a *console.TextError.
 func parseSchedule(text string) (d draft, schedule rules.Schedule, err error) {
-	if d, err = parseDraft(text); err != nil {
+	all, err := parseDrafts(text)
+	if err != nil {
+		return d, schedule, err
+	}
+	if d, err = onlyDraft(all); err != nil {
 		return d, schedule, err
 	}
 	if schedule, err = rules.ParseSchedule(d.spec); err != nil {
