@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -28,20 +28,19 @@ type ruleDetail struct {
 	rule    console.Rule
 	shown   bool
 
-	name, version       *widgets.Label
-	summary             *widgets.Paragraph
-	status              *widgets.Paragraph
-	errorText           *widgets.Paragraph
-	on                  *widget.Check
-	updating            bool // suppresses callbacks during programmatic changes
-	runs                *runList
-	pane                *runPane
-	info                *fyne.Container
-	detailView, content *fyne.Container
-	placeholder         fyne.CanvasObject
+	name, version *widgets.Label
+	summary       *widgets.Paragraph
+	status        *widgets.Paragraph
+	errorText     *widgets.Paragraph
+	on            *widget.Check
+	updating      bool // suppresses callbacks during programmatic changes
+	runs          *runList
+	pane          *runPane
+	info          *fyne.Container
+	content       *fyne.Container
 }
 
-func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), edit func(console.Rule)) *ruleDetail {
+func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), edit func(console.Rule), onResize func()) *ruleDetail {
 	d := &ruleDetail{
 		env:       env,
 		console:   a,
@@ -53,12 +52,12 @@ func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), ed
 	}
 	d.name.Truncate, d.name.TruncateMiddle, d.name.SizeName = true, true, theme.SizeNameSubHeadingText
 	d.on = widgets.NewCheck("Enabled", d.onSwitch)
-	change := widgets.NewIconButton("Edit", theme.DocumentCreateIcon(), func() { edit(d.rule) })
+	change := widgets.NewButton("Edit", func() { edit(d.rule) })
 	archive := widgets.NewButton("Archive…", d.confirmArchive)
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap,
 		d.summary, d.status, d.errorText, widgets.HBoxLeft(d.on, change, archive),
 	), style.Gap, 10))
-	d.pane = newRunPane(env, a, func() { d.detailView.Refresh(); d.runs.list.Refresh() })
+	d.pane = newRunPane(env, a, func() { onResize(); d.content.Refresh(); d.runs.list.Refresh() })
 	d.runs = newRunList(env, a, &runColumns, runCells(env), d.pane, onDone)
 	d.runs.emptyText = "This rule has not fired yet."
 	title := widgets.NewContainer(
@@ -66,15 +65,11 @@ func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), ed
 		widgets.HBoxGrow(style.SmallGap, 0, d.name, widgets.Chip(d.version, theme.ColorNameBackground)),
 	)
 	heading := widgets.VBox(0, widget.NewSeparator(), widgets.NewHeader(&runColumns), widget.NewSeparator())
-	d.detailView = widgets.NewContainer(
+	d.content = widgets.NewContainer(
 		&widgets.DetailLayout{MinListHeight: widgets.MinListHeight},
 		widgets.VBox(0, widgets.Padded(title, style.Gap, 8)),
 		d.info, heading, d.runs.body, d.pane.Content,
 	)
-	d.placeholder = widgets.EmptyState("No rule selected",
-		widgets.NewParagraph("Select a rule to see its details and runs.", style.ColorMuted),
-	)
-	d.content = container.NewStack(d.placeholder)
 	return d
 }
 
@@ -94,9 +89,6 @@ func (d *ruleDetail) show(r console.Rule) {
 		d.pane.close()
 		d.runs.setQuery(console.RunQuery{In: console.StreamRef{Space: r.Space}, Rule: r.Name})
 	}
-	if d.content.Objects[0] != d.detailView {
-		d.content.Objects = []fyne.CanvasObject{d.detailView}
-	}
 	d.content.Refresh()
 }
 
@@ -106,8 +98,6 @@ func (d *ruleDetail) clear() {
 	}
 	d.shown, d.rule = false, console.Rule{}
 	d.pane.close()
-	d.content.Objects = []fyne.CanvasObject{d.placeholder}
-	d.content.Refresh()
 }
 
 func (d *ruleDetail) reload() {
@@ -178,9 +168,9 @@ func (d *ruleDetail) confirmArchive() {
 		text = "The rule will stop running, and " + format.Plural(n, "unfinished run", "unfinished runs") + " will be cancelled."
 	}
 	widgets.Confirm(widgets.WindowOf(d.content), "Archive rule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
-		text, "Archive", func(yes bool) {
+		text+" If it runs at a set time, its schedule is deleted unless other rules use it.", "Archive", func(yes bool) {
 			if yes {
-				d.apply(func(ctx context.Context) error { return d.console.ArchiveRule(ctx, ref) })
+				d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.console, ref) })
 			}
 		})
 }
@@ -201,6 +191,6 @@ func (d *ruleDetail) apply(change func(context.Context) error) {
 
 func (d *ruleDetail) showError(message string) {
 	if d.errorText.SetOrHide(message) {
-		d.detailView.Refresh()
+		d.content.Refresh()
 	}
 }

@@ -35,12 +35,12 @@ type ruleList struct {
 	list      *widgets.RowList
 	detail    *ruleDetail
 	body      *fyne.Container
-	listView  fyne.CanvasObject
+	listView  *fyne.Container
 	emptyView fyne.CanvasObject
 }
 
 // ruleColumns always shows the name and the state.
-var ruleColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
+var ruleColumns = widgets.Columns{MinFlexWidth: 170, List: []widgets.Column{
 	{Title: "Rule", TruncateMiddle: true, Style: fyne.TextStyle{Bold: true}, Color: theme.ColorNameForeground},
 	{Title: "Stream", Width: 84, Color: style.ColorMuted, HidePriority: 2},
 	{Title: "Last fired", Width: 72, Color: theme.ColorNameForeground, HidePriority: 1},
@@ -53,16 +53,41 @@ func newRuleList(env *shell.Env, a console.Automations, newErrorSink func() func
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: newErrorSink()}
 	v.filter.SetPlaceHolder("Filter rules")
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
-	v.detail = newRuleDetail(env, a, newErrorSink(), edit)
+	v.detail = newRuleDetail(env, a, newErrorSink(), edit, func() { v.listView.Refresh() })
 	v.list = widgets.NewRowList(&ruleColumns, style.RowHeight, (*ruleRows)(v))
 	v.listView = widgets.NewContainer(
-		widgets.MasterDetail{},
+		ruleLayout{v.detail},
 		widgets.Card(v.list.WithHeader(widgets.NewHeader(&ruleColumns))),
 		widgets.Card(v.detail.content),
 	)
 	v.emptyView = welcomePage(create)
 	v.body = container.NewStack(container.NewVBox(widgets.NewLabel("Loading rules…", style.ColorMuted)))
 	return v
+}
+
+// ruleLayout places the list beside the selected rule. It favors the list, so that names
+// stay readable in a small window.
+type ruleLayout struct{ detail *ruleDetail }
+
+const ruleDetailShare = 0.42
+
+func (ruleLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+	return widgets.HBoxLayout{Space: style.Gap}.MinSize(objects)
+}
+
+func (l ruleLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	list, detail := objects[0], objects[1].(*widgets.Panel)
+	if detail.Hidden = !l.detail.shown; detail.Hidden {
+		list.Resize(size)
+		return
+	}
+	width := max(l.detail.info.MinSize().Width, size.Width*ruleDetailShare)
+	if l.detail.pane.Content.Visible() { // a run needs more space
+		width = max(width, detail.MinSize().Width)
+	}
+	list.Resize(size.SubtractWidthHeight(width+style.Gap, 0))
+	detail.Move(fyne.NewPos(size.Width-width, 0))
+	detail.Resize(fyne.NewSize(width, size.Height))
 }
 
 // welcomePage explains rules and offers templates.
@@ -116,7 +141,7 @@ func (v *ruleList) show(all []console.Rule) {
 	}
 	v.all, v.loaded = all, true
 	v.applyFilter()
-	content := v.listView
+	var content fyne.CanvasObject = v.listView
 	if len(all) == 0 {
 		content = v.emptyView
 	}
@@ -138,6 +163,7 @@ func (v *ruleList) applyFilter() {
 	} else {
 		v.detail.clear()
 	}
+	v.listView.Refresh()
 	v.list.Refresh()
 	if v.scrollPending && v.index >= 0 {
 		v.list.ScrollTo(v.index)
@@ -180,4 +206,5 @@ func (r *ruleRows) SelectedRow() int { return r.index }
 func (r *ruleRows) SelectRow(i int) {
 	r.index, r.selected, r.scrollPending = i, r.shown[i].RuleRef, false
 	r.detail.show(*r.shown[i])
+	r.listView.Refresh()
 }

@@ -10,7 +10,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -171,21 +170,18 @@ func (r *runRows) SelectedRow() int {
 
 func (r *runRows) SelectRow(i int) { r.pane.open(r.all[i].RunRef) }
 
-var runColumns = widgets.Columns{MinFlexWidth: 50, List: []widgets.Column{
-	{Title: "Run", Width: 74, Style: fyne.TextStyle{Monospace: true}, Color: theme.ColorNameForeground, HidePriority: 2},
-	{Title: "Scope", Color: theme.ColorNameForeground},
-	{Title: "Attempts", Width: 54, Color: theme.ColorNameForeground, HidePriority: 1},
+var runColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
+	{Title: "Time", Color: theme.ColorNameForeground},
+	{Title: "Scope", Width: 56, Grow: 0.8, Color: theme.ColorNameForeground, HidePriority: 1},
+	{Title: "Attempts", Width: 54, Color: theme.ColorNameForeground, HidePriority: 2},
 	{Title: "Status", Width: 104, Color: theme.ColorNameForeground},
 }}
-
-// shortRunIDLen is enough to distinguish the runs on a screen.
-const shortRunIDLen = 9
 
 func runCells(env *shell.Env) func(console.Run) ([]string, []fyne.ThemeColorName) {
 	return func(r console.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runState(r, env.Now())
 		return []string{
-			format.Shorten(r.ID, shortRunIDLen),
+			r.CreatedAt.Local().Format("Jan 2 15:04"),
 			scopeName(r), attemptCount(r), state,
 		}, []fyne.ThemeColorName{"", "", "", color}
 	}

@@ -83,7 +83,7 @@ func newScheduleList(env *shell.Env, a console.Automations, onDone func(error), 
 		widgets.NewContainer(
 			widgets.MaxWidth(style.ReadableWidth),
 			widgets.NewParagraph(
-				"A schedule publishes a tick event to a stream at set times. Add a rule for tick events to act on them.",
+				"A schedule publishes a tick event to a stream at set times. To run an action, create a rule and choose “At a set time”.",
 				style.ColorMuted,
 			),
 		),
@@ -174,7 +174,7 @@ func nextTick(s console.Schedule, now time.Time) string {
 func (v *scheduleList) confirmDelete() {
 	ref := v.selected
 	widgets.Confirm(widgets.WindowOf(v.body), "Delete schedule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
-		"The schedule will stop ticking. Rules that use its ticks are kept.", "Delete", func(yes bool) {
+		"The schedule will stop ticking. Rules that wait for its ticks are kept, but no longer run.", "Delete", func(yes bool) {
 			if yes {
 				v.delete(ref)
 			}

@@ -143,7 +143,12 @@ func (v *Screen) FilterField() fyne.Focusable {
 
 // Load defers to the current tab, whose query depends on state owned by the UI thread.
 func (v *Screen) Load(context.Context) (func(), error) {
-	return func() { v.views[v.current].reload() }, nil
+	return func() {
+		v.views[v.current].reload()
+		if v.body.Objects[0] == v.rule.Content {
+			v.rule.Reload()
+		}
+	}, nil
 }
 
 // SetCounts displays the numbers of dead letters and held runs.
@@ -213,7 +218,7 @@ func (v *Screen) CreateRuleFor(stream console.StreamRef, eventType string) {
 
 func (v *Screen) edit(r console.Rule) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		rule, err := v.console.Rule(ctx, r.RuleRef)
+		rule, err := ruleeditor.Load(ctx, v.console, r.RuleRef)
 		return func() {
 			v.rule.Edit(rule)
 			v.setBody(v.rule.Content)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
 	"hearth/ui/internal/format"
@@ -32,11 +33,13 @@ func TestRuleTemplates(t *testing.T) {
 	s, v := openAutomations(t)
 	uitest.WantText(t, v.body, "No rules yet", ruleeditor.Templates[0].Title, ruleeditor.Templates[3].Description)
 	for i, name := range []string{"no-backup-for-a-day", "disk-nearly-full", "three-errors-in-5-min", "device-refused"} {
+		templates := v.Content()
 		if i > 0 {
 			test.Tap(v.add)
-			s.Drain()
+			uitest.TapText(t, v.body, "Templates")
+			templates = s.Canvas.Focused().(fyne.CanvasObject) // the menu
 		}
-		uitest.TapText(t, v.body, ruleeditor.Templates[i].Title)
+		uitest.TapText(t, templates, ruleeditor.Templates[i].Title)
 		s.Drain()
 		if i == 2 {
 			uitest.WantText(t, v.body, "Would have fired once in the last minute")
@@ -87,6 +90,20 @@ func TestDisableAndArchiveRule(t *testing.T) {
 	s.Drain()
 	s.Reload()
 	uitest.WantText(t, v.body, "No rules yet")
+}
+
+func TestSmallWindowShowsNamesAndRunTimes(t *testing.T) {
+	s, v := openAutomations(t)
+	s.Frame.Resize(fyne.NewSize(800, 600))
+	uitest.TapText(t, v.body, ruleeditor.Templates[2].Title)
+	s.Drain()
+	uitest.TapText(t, v.body, "Save")
+	s.Drain()
+	s.Publish(screentest.NumberedEvents("service.error", 3)...)
+	runs := v.rules.detail.runs
+	s.WaitFor("a run", func() bool { return len(runs.all) > 0 })
+	uitest.WantText(t, v.body, runs.all[0].CreatedAt.Local().Format("Jan 2 15:04"))
+	uitest.WantText(t, v.rules.list, "three-errors-in-5-min")
 }
 
 func TestAutomationsFitASmallWindow(t *testing.T) {

@@ -3,8 +3,13 @@ package ruleeditor
 
 import (
 	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -22,165 +27,257 @@ type Callbacks struct {
 	OnClose func() // called after saving or going back
 }
 
-// definition is the part of a JSON document of type J that a form can edit.
-type definition[J any] interface {
-	definitionName() string
-	marshal(base J) string
+// definition is a rule or schedule as typed into a form.
+type definition interface {
+	ref() console.RuleRef
+	marshal() string
+	validate() mistakes
 }
 
 // editorKind holds what differs between editing rules and schedules.
-type editorKind[D definition[J], J any] struct {
-	noun        string // "rule" or "schedule"
-	backLabel   string
-	placeholder string // shown while there is nothing to preview
+type editorKind[D definition] struct {
+	noun      string // "rule" or "schedule"
+	backLabel string
 
-	parse      func(text string) (def D, base J, ok bool)
-	readForm   func() (space string, def D)
-	fillForm   func(space string, def D)
-	onParsed   func(D) // may be nil
-	canPreview func(text string) bool
-
-	// dryRun and put run in the background.
-	dryRun func(ctx context.Context, space, text string) (summary string, err error)
-	put    func(ctx context.Context, space, text string) (console.RuleRef, error)
+	parse   func(space, text string) (D, bool)
+	newForm func(D) *form
+	dryRun  func(ctx context.Context, space, text string) (summary string, err error) // runs in the background
+	save    func(ref console.RuleRef, text string)                                    // ends with editor.put or editor.fail
 }
 
-// editor keeps a form and a source text in sync, previews the source and saves it.
-type editor[D definition[J], J any] struct {
+// editor edits a definition in a form or as text, previews it and saves it. The text is
+// what is saved. Switching changes neither the text nor, unless the text was edited, the form.
+type editor[D definition] struct {
 	env     *shell.Env
-	kind    editorKind[D, J]
+	kind    editorKind[D]
 	list    Callbacks
 	preview livePreview
 
-	ref      console.RuleRef // the definition being edited; zero for a new one
-	space    string
-	original string // the source before the user's changes
-	base     J      // the last source that the form could represent
-	writing  bool   // the form is updating the source
+	opened    console.RuleRef // zero for a new definition
+	ref       console.RuleRef // the space and the last known name of text
+	original  string          // text before the user's changes
+	text      string
+	def       D
+	form      *form  // edits def; nil until the text fits a form
+	formText  string // the text that form represents
+	submitted bool   // errors are shown for unedited fields too
 
-	title   *widgets.Label
-	panel   *formPanel
-	source  *sourceEditor
-	save    *widget.Button
-	Content *fyne.Container
+	title        *widgets.Label
+	templates    *widget.Button
+	templateMenu []*fyne.MenuItem
+	asText       *widget.Check
+	save         *widget.Button
+	source       *textArea
+	slot         *fyne.Container // holds the form or the source
+	footer       *footer
+	card         *fyne.Container
+	Content      *fyne.Container
 }
 
-func newEditor[D definition[J], J any](env *shell.Env, list Callbacks, panel *formPanel, kind editorKind[D, J]) *editor[D, J] {
-	e := &editor[D, J]{env: env, kind: kind, list: list, panel: panel, title: widgets.Bold("")}
-	e.preview = livePreview{env: env, onResult: e.showPreview}
+func newEditor[D definition](env *shell.Env, list Callbacks, kind editorKind[D]) *editor[D] {
+	e := &editor[D]{env: env, kind: kind, list: list, title: widgets.Bold(""), source: newTextArea()}
+	e.preview = livePreview{env: env, onResult: e.showResult}
 	e.title.Truncate, e.title.TruncateMiddle, e.title.SizeName = true, true, theme.SizeNameSubHeadingText
-	e.source = newSourceEditor(e.onSourceChange)
-	e.save = widgets.NewButton("Save", e.saveSource)
-	e.save.Importance = widget.HighImportance
+	e.templates = widgets.NewIconButton("Templates", theme.MenuDropDownIcon(), func() {
+		widgets.ShowMenu(e.templates, e.templateMenu...)
+	})
+	e.templates.IconPlacement = widget.ButtonIconTrailingText
+	e.asText = widgets.NewCheck("Edit as text", e.switchView)
+	e.save = widgets.PrimaryButton("Save", e.submit)
+	e.source.Wrapping, e.source.TextStyle.Monospace = fyne.TextWrapOff, true
+	e.source.OnChanged = widgets.GuardArg(e.onTextEdit)
+	e.footer = newFooter(func(line int) {
+		e.asText.SetChecked(true)
+		e.source.goTo(line)
+	})
+	e.slot = container.NewStack(e.source)
+	e.card = container.NewBorder(nil, e.footer.content, nil, nil, e.slot)
+	back := widgets.NewIconButton(kind.backLabel, theme.NavigateBackIcon(), func() { e.confirmDiscard(e.close) })
 	e.Content = widgets.HeaderBody(
-		widgets.HBoxGrow(12, 1, widgets.NewIconButton(kind.backLabel, theme.NavigateBackIcon(), e.back), e.title, e.save),
-		widgets.NewContainer(widgets.TopMargin(12), widgets.NewContainer(
-			widgets.TwoColumns{},
-			widgets.Card(panel.scrolled()),
-			widgets.Card(e.source.content),
-		)),
+		widgets.HBoxGrow(style.SmallGap, 1, back, e.title, e.templates, e.asText, e.save),
+		widgets.NewContainer(widgets.TopMargin(12), widgets.Card(e.card)),
 	)
 	return e
 }
 
-// openNew starts a new definition in the default space.
-func (e *editor[D, J]) openNew(def D) {
-	var empty J
-	e.ref, e.space, e.base = console.RuleRef{}, format.DefaultSpace, empty
-	e.panel.templates.Show()
-	e.open("New "+e.kind.noun, def.marshal(empty))
+func (e *editor[D]) addTemplate(title string, start func()) {
+	e.templateMenu = append(e.templateMenu, widgets.NewMenuItem(title, func() { e.confirmDiscard(start) }))
 }
 
-func (e *editor[D, J]) openExisting(ref console.RuleRef, text string) {
-	e.ref, e.space = ref, ref.Space
-	e.panel.templates.Hide()
-	e.open("Edit "+format.RuleName(ref), text)
+// unusedName returns name, with a numeric suffix if it is taken.
+func (e *editor[D]) unusedName(space, name string) string {
+	free := name
+	for n := 2; e.list.Exists(console.RuleRef{Space: space, Name: free}); n++ {
+		free = name + "-" + strconv.Itoa(n)
+	}
+	return free
 }
 
-func (e *editor[D, J]) open(title, text string) {
+func (e *editor[D]) openNew(def D) {
+	e.opened, e.ref, e.text = console.RuleRef{}, def.ref(), def.marshal()
+	e.setForm(def)
+	e.open("New " + e.kind.noun)
+}
+
+func (e *editor[D]) openExisting(ref console.RuleRef, text string) {
+	e.opened, e.ref, e.text, e.form = ref, ref, text, nil
+	e.open("Edit " + format.RuleName(ref))
+}
+
+func (e *editor[D]) open(title string) {
+	e.original, e.submitted = e.text, false
 	e.title.Set(title)
-	e.source.showMessage("", style.ColorMuted)
+	e.templates.Hidden = e.opened != console.RuleRef{}
 	e.save.Enable()
-	e.original = text
-	if e.source.text.Text == text { // SetText would not call back
-		e.onSourceChange(text)
-		return
-	}
-	e.source.text.SetText(text)
+	e.footer.show("", style.ColorMuted, nil)
+	e.switchView(false)
 }
 
-// onFormChange rewrites the source from the form.
-func (e *editor[D, J]) onFormChange() {
-	space, def := e.kind.readForm()
-	e.space = space
-	e.writing = true
-	e.source.text.SetText(def.marshal(e.base))
-	e.writing = false
-}
+func (e *editor[D]) setForm(def D) { e.def, e.form, e.formText = def, e.kind.newForm(def), e.text }
 
-// onSourceChange updates the preview, and the form unless it caused the change.
-func (e *editor[D, J]) onSourceChange(text string) {
-	def, base, ok := e.kind.parse(text)
-	space := e.space
-	if !e.writing {
-		if ok {
-			e.base = base
-			e.kind.fillForm(space, def)
+// switchView shows the text or the form. Text that the form cannot represent stays text.
+func (e *editor[D]) switchView(asText bool) {
+	unsupported := false
+	if !asText && (e.form == nil || e.text != e.formText) {
+		def, ok := e.kind.parse(e.ref.Space, e.text)
+		if unsupported = !ok; ok {
+			e.setForm(def)
 		}
-		e.panel.showForm(ok)
 	}
-	e.panel.warnAboutName(e.kind.noun, console.RuleRef{Space: space, Name: def.definitionName()}, e.ref, e.list.Exists)
-	if ok && e.kind.onParsed != nil {
-		e.kind.onParsed(def)
+	e.asText.Checked = asText || unsupported
+	if e.asText.Checked {
+		e.source.SetText(e.text)
+		e.slot.Objects[0] = widgets.Padded(e.source, style.SmallGap, style.SmallGap)
+	} else {
+		e.form.layOut()
+		e.slot.Objects[0] = e.form.content
 	}
-	e.panel.content.Refresh()
+	e.check()
+	if unsupported {
+		e.footer.warning.SetOrHide("The form cannot show this " + e.kind.noun + ": it uses other options or is not valid JSON. Continue as text.")
+	}
+	e.Content.Refresh()
+}
 
-	if !e.kind.canPreview(text) {
-		e.preview.request(nil)
-		e.source.showMessage(e.kind.placeholder, style.ColorMuted)
+func (e *editor[D]) onFormEdit() {
+	e.ref, e.text = e.def.ref(), e.def.marshal()
+	e.formText = e.text
+	e.form.layOut()
+	e.check()
+}
+
+func (e *editor[D]) onTextEdit(text string) {
+	if text == e.text {
 		return
 	}
+	e.text = text
+	if def, ok := e.kind.parse(e.ref.Space, text); ok {
+		e.ref = def.ref()
+	}
+	e.check()
+}
+
+// formErrors returns the errors of the form if it is shown.
+func (e *editor[D]) formErrors() mistakes {
+	if e.asText.Checked {
+		return nil
+	}
+	return e.def.validate()
+}
+
+// check updates the warning, the errors and the preview.
+func (e *editor[D]) check() {
+	e.footer.warning.SetOrHide(e.nameWarning())
+	// A dry run does not need the action.
+	if slices.ContainsFunc(e.formErrors(), func(m console.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
+		e.preview.request(nil)
+		e.showResult("A preview appears here when the form is complete.", nil)
+		return
+	}
+	space, text := e.ref.Space, e.text
 	e.preview.request(func(ctx context.Context) (string, error) { return e.kind.dryRun(ctx, space, text) })
 }
 
-func (e *editor[D, J]) showPreview(summary string, err error) {
-	if err != nil {
-		e.source.showErrors(err, style.ColorMuted) // muted, because the user may still be typing
-		return
+// nameWarning warns if saving would replace another definition or create a copy.
+func (e *editor[D]) nameWarning() string {
+	switch {
+	case e.ref.Name == "" || e.ref == e.opened:
+	case e.list.Exists(e.ref):
+		return "A " + e.kind.noun + " with this name already exists. Saving replaces it."
+	case e.opened != console.RuleRef{}:
+		return "Changing the name creates a new " + e.kind.noun + ": “" + format.RuleName(e.opened) + "” is kept."
 	}
-	e.source.showMessage(summary, theme.ColorNameForeground)
+	return ""
 }
 
-func (e *editor[D, J]) saveSource() {
-	space, text := e.space, e.source.text.Text
+// showResult displays a preview or an error, and the form's errors.
+func (e *editor[D]) showResult(message string, err error) {
+	list, color := e.formErrors(), style.ColorMuted
+	if err != nil && e.submitted { // before that, the user may still be typing
+		color = theme.ColorNameError
+	}
+	if textErr, ok := errors.AsType[*console.TextError](err); ok {
+		list = append(list, textErr.Mistakes...)
+		message = "Correct the marked fields."
+	} else if err != nil {
+		message = format.Sentence(err.Error())
+	}
+	if !e.asText.Checked {
+		list = e.form.showErrors(list, e.submitted || err != nil && len(e.formErrors()) == 0)
+	}
+	if len(list) > 0 {
+		message = format.Plural(len(list), "problem:", "problems:")
+	}
+	e.footer.show(message, color, list)
+	e.card.Layout.Layout(e.card.Objects, e.card.Size())
+}
+
+func (e *editor[D]) submit() {
+	if invalid := e.formErrors(); len(invalid) > 0 {
+		e.fail(&console.TextError{Mistakes: invalid})
+		return
+	}
 	e.save.Disable()
+	e.kind.save(e.ref, e.text)
+}
+
+// put runs save in the background and closes the editor if it succeeds.
+func (e *editor[D]) put(save func(context.Context) (console.RuleRef, error)) {
 	e.env.RunAsync(func(ctx context.Context) (func(), error) {
-		ref, err := e.kind.put(ctx, space, text)
+		ref, err := save(ctx)
 		return func() {
 			e.list.OnSaved(ref)
 			e.close()
 			e.env.Reload()
 		}, err
-	}, func(err error) {
-		e.save.Enable()
-		e.source.showErrors(err, theme.ColorNameError)
-	})
+	}, e.fail)
 }
 
-// back closes the editor, after confirmation if there are unsaved changes.
-func (e *editor[D, J]) back() {
-	if e.source.text.Text == e.original {
-		e.close()
+// fail shows why the definition was refused.
+func (e *editor[D]) fail(err error) {
+	e.submitted = true
+	e.preview.request(nil) // its result would replace the error
+	e.save.Enable()
+	e.showResult("", err)
+	if !e.asText.Checked {
+		e.form.goToError()
+	}
+}
+
+// confirmDiscard calls discard, after confirmation if there are unsaved changes.
+func (e *editor[D]) confirmDiscard(discard func()) {
+	if e.text == e.original {
+		discard()
 		return
 	}
 	widgets.Confirm(widgets.WindowOf(e.Content), "Discard changes?", "Your unsaved changes will be lost.", "Discard", func(yes bool) {
 		if yes {
-			e.close()
+			discard()
 		}
 	})
 }
 
-func (e *editor[D, J]) close() {
+func (e *editor[D]) close() {
 	e.preview.request(nil)
 	e.list.OnClose()
 }

@@ -1,11 +1,14 @@
 package ruleeditor
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -13,114 +16,219 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// The form and the source stay in sync, and errors link to their lines.
-func TestRuleEditor(t *testing.T) {
-	s := screentest.New(t)
-	s.Publish(screentest.NumberedEvents("service.error", 3)...)
-	closed := false
-	e := NewRule(s.Env, s.Relay.Automations(), Callbacks{
-		Exists:  func(console.RuleRef) bool { return false },
-		OnClose: func() { closed = true },
-	})
-	s.Show(e.Content, nil)
-	e.Create(nil)
-	s.Drain()
-	if e.form.streams.Text != "house" {
-		t.Errorf("default stream = %q, want house", e.form.streams.Text)
+var house = console.StreamRef{Space: "default", Name: "house"}
+
+// fixture operates an editor on a real relay.
+type fixture[D definition] struct {
+	*screentest.Harness
+	*editor[D]
+	saved  console.RuleRef
+	closed bool
+}
+
+func (s *fixture[D]) callbacks() Callbacks {
+	return Callbacks{
+		Exists:  func(ref console.RuleRef) bool { return ref == s.saved },
+		OnSaved: func(ref console.RuleRef) { s.saved = ref },
+		OnClose: func() { s.closed = true },
 	}
-	e.form.name.SetText("alarm")
-	e.form.types.SetText("service.error, door.opened")
-	e.form.params[actionNotify]["title"].SetText("Oh")
+}
+
+func newRuleFixture(t *testing.T) (*fixture[*simpleRule], *Rule) {
+	s := &fixture[*simpleRule]{Harness: screentest.New(t)}
+	v := NewRule(s.Env, s.Relay.Automations(), s.callbacks())
+	s.editor = v.editor
+	s.Show(v.Content, v.Reload)
+	return s, v
+}
+
+// row returns the shown row with a label.
+func (s *fixture[D]) row(label string) *fyne.Container {
+	s.T.Helper()
+	i := slices.IndexFunc(s.form.rows, func(r *row) bool { return r.label.Text == label && r.applies() })
+	if i < 0 || s.asText.Checked {
+		s.T.Fatalf("no row %q in:\n%s", label, uitest.VisibleText(s.Content))
+	}
+	return s.form.rows[i].content
+}
+
+// set types or selects a value.
+func (s *fixture[D]) set(label, value string) {
+	s.T.Helper()
+	if lists := uitest.FindAll[*widgets.DropDown](s.row(label)); len(lists) > 0 {
+		lists[0].SetSelected(value)
+	} else {
+		uitest.FindAll[interface{ SetText(string) }](s.row(label))[0].SetText(value)
+	}
 	s.Drain()
-	uitest.WantText(t, e.source.footer, "Would have fired 3 times")
-	broken := strings.Replace(e.source.text.Text, `"notify"`, `7`, 1)
-	e.source.text.SetText(broken)
+}
+
+// choose picks one of a field's suggestions.
+func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestion string) {
+	s.T.Helper()
 	s.Drain()
-	uitest.WantText(t, e.panel.content, "the form cannot show")
-	uitest.WantText(t, e.source.footer, "1 problem", "then.action")
-	test.Tap(e.save)
+	test.Tap(e.ActionItem.(*widget.Button))
+	uitest.TapText(s.T, uitest.FindAll[*widget.PopUpMenu](s.Dialog())[0], suggestion)
 	s.Drain()
-	test.Tap(e.source.errors.Objects[0].(*widgets.Clickable))
-	if got := e.source.text.SelectedText(); !strings.Contains(got, `"action": 7`) {
+}
+
+func (s *fixture[D]) tap(label string) {
+	s.T.Helper()
+	uitest.TapText(s.T, s.Content, label)
+	s.Drain()
+}
+
+func (s *fixture[D]) mustSave() {
+	s.T.Helper()
+	s.closed = false
+	if s.tap("Save"); !s.closed {
+		s.T.Fatalf("the editor is still open:\n%s", uitest.VisibleText(s.Content))
+	}
+}
+
+func TestErrorsAppearAtTheirFields(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.Create(nil)
+	s.set("Name", "alarm")
+	uitest.WantNoText(t, v.Content, "Choose an event type")
+	s.tap("Save")
+	uitest.WantText(t, s.row("Event type"), "Choose an event type.")
+	if s.Canvas.Focused() != v.ruleForm.streams {
+		t.Error("the first invalid field does not have the focus")
+	}
+	s.set("Stream", "not-written-yet")
+	s.set("Event type", "a")
+	s.set("When", "Several events")
+	for _, test := range []struct{ label, invalid, want, valid string }{
+		{"Name", " ", "Enter a name", "alarm"},
+		{"Stream", "a b?", "name", "not-written-yet"},
+		{"How many", "many", "Must be", "2"},
+		{"Within", "5", "Enter a duration", "5 min"},
+		{"Text", "{{event.", "}}", ""},
+	} {
+		s.set(test.label, test.invalid)
+		s.tap("Save")
+		uitest.WantText(t, s.row(test.label), test.want)
+		s.set(test.label, test.valid)
+	}
+	uitest.WantNoText(t, v.Content, "Correct the marked fields")
+	s.mustSave()
+}
+
+func TestTextErrorsLinkToTheirLines(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.CreateFor(house, "a")
+	s.SetSource(strings.Replace(v.text, `"notify"`, `7`, 1))
+	s.tap("Edit as text")
+	uitest.WantText(t, v.footer.content, "The form cannot show", "1 problem", "then.action")
+	test.Tap(v.footer.errors.Objects[0].(*widgets.Clickable))
+	if got := v.source.SelectedText(); !strings.Contains(got, `"action": 7`) {
 		t.Errorf("selected %q, want the action line", got)
 	}
-	e.source.text.SetText(strings.Replace(broken, "7", `"publish"`, 1))
-	s.Drain()
-	if got := widgets.SelectedValue(actionNames, e.form.action); got == actionPublish {
-		t.Error("the form accepted unsupported parameters")
-	}
-	e.source.text.SetText(Templates[2].rule.marshal(ruleJSON{}))
-	s.Drain()
-	if e.form.content.Hidden || e.form.times.Text != "3" || e.form.within.Text != "5" {
-		t.Errorf("form shows %q within %q, want 3 within 5", e.form.times.Text, e.form.within.Text)
-	}
-	test.Tap(uitest.FindButton(t, e.Content, "Rules"))
-	uitest.WantText(t, s.Canvas.Overlays().Top(), "Discard changes?")
-	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Discard"))
-	if !closed {
+	s.tap("Rules")
+	if s.TapDialog("Discard"); !s.closed {
 		t.Error("the editor is still open")
 	}
 }
 
-// The form and the source stay in sync, and the preview follows both.
-func TestScheduleEditor(t *testing.T) {
-	s := screentest.New(t)
-	var saved console.RuleRef
-	e := NewSchedule(s.Env, s.Relay.Automations(), Callbacks{
-		Exists:  func(ref console.RuleRef) bool { return ref == saved },
-		OnSaved: func(ref console.RuleRef) { saved = ref },
-		OnClose: func() {},
-	})
-	s.Show(e.Content, nil)
-	e.Create()
-	s.Drain()
-	wantSource := func(want string) {
-		t.Helper()
-		s.Drain()
-		if !strings.Contains(e.source.text.Text, want) {
-			t.Errorf("%s is not in the text:\n%s", want, e.source.text.Text)
+// Switching keeps the text byte for byte, whether or not the form can show it.
+func TestSwitchingKeepsTheText(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.Create(nil)
+	rng := rand.New(rand.NewPCG(1, 2))
+	seen := make(map[bool]bool)
+	for range 12 {
+		text := randomRule(rng)
+		s.SetSource(text)
+		s.tap("Edit as text")
+		seen[v.asText.Checked] = true
+		v.asText.SetChecked(true)
+		if v.source.Text != text || v.text != text {
+			t.Fatalf("switching changed\n%s\nto\n%s", text, v.source.Text)
 		}
 	}
-	e.form.clock.SetText("7:05")
-	test.Tap(e.form.days[5])
-	test.Tap(e.form.days[6])
-	wantSource(`"cron": "5 7 * * 1-5"`)
-	uitest.WantText(t, e.source.footer, "Next ticks", "07:05")
-	e.form.clock.SetText("seven")
-	s.Drain()
-	uitest.WantText(t, e.panel.content, "Enter a time such as 07:30")
-	uitest.WantNoText(t, e.source.footer, "Next ticks")
-	e.form.clock.SetText("7:05")
-	e.form.kind.SetSelected(tickNames[2].Name)
-	e.form.cron.SetText(e.form.cron.Text + "#2")
-	s.Drain()
-	uitest.WantText(t, e.source.footer, "1 problem", "cron")
-	e.form.kind.SetSelected(tickNames[1].Name)
-	e.form.count.SetText("90")
-	e.form.catchUp.SetSelected(catchUpNames[1].Name)
-	e.form.streams.SetText("house")
-	e.form.name.SetText("pulse")
-	wantSource(`"every": "PT90M"`)
-	test.Tap(e.save)
-	s.Drain()
-	list, err := s.Relay.Automations().Schedules(t.Context())
-	if err != nil || len(list) != 1 || saved.Name != "pulse" || !slices.Equal(list[0].Streams, []string{"house"}) {
-		t.Fatalf("schedules = %+v, %v; want pulse on house", list, err)
+	if len(seen) != 2 {
+		t.Error("want some rules that fit the form and some that do not")
 	}
+}
 
-	e.Edit(list[0])
+func TestSwitchingKeepsIncompleteInput(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.Create(nil)
+	s.set("Title", "Hidden title")
+	s.set("Then", "Call a webhook")
+	s.set("When", "At a set time")
+	s.set("Time", "seven")
+	s.tap("Edit as text")
+	s.tap("Edit as text")
+	s.set("Then", "Notify me")
+	uitest.WantText(t, v.Content, "Hidden title", "seven", "Enter a time such as 07:30")
+}
+
+func TestConditionsFromRecentEvents(t *testing.T) {
+	s, v := newRuleFixture(t)
+	s.Publish(
+		`{"type":"reading","data":{"sensor":{"room":"attic"},"c":"9"}}`,
+		`{"type":"reading","data":{"sensor":{"room":"attic"},"c":"31.5"}}`,
+		`{"type":"reading","data":{"sensor":{"room":"sauna"},"c":"100"}}`,
+	)
+	v.Create(nil)
+	f := v.ruleForm
+	s.set("Name", "hot")
+	s.choose(f.streams, "house")
+	s.choose(f.types, "reading")
+	uitest.WantText(t, v.Content, "Would have fired 3 times")
+
+	s.tap("Add condition")
+	room := f.conditions[0]
+	s.choose(room.field, "data.sensor.room")
+	s.choose(room.value, "attic")
+	uitest.WantText(t, v.Content, "Would have fired 2 times")
+
+	s.tap("Add condition")
+	heat := f.conditions[1]
+	s.choose(heat.field, "data.c")
+	s.set("and", "is above")
+	heat.value.SetText("30,5")
+	uitest.WantText(t, heat.content, "without a comma")
+	heat.value.SetText("30")
 	s.Drain()
-	if e.form.count.Text != "90" || e.form.content.Hidden {
-		t.Errorf("interval = %q, want 90", e.form.count.Text)
+	uitest.WantText(t, v.Content, "Would have fired once")
+
+	buttons := uitest.FindAll[*widget.Button](room.content)
+	test.Tap(buttons[len(buttons)-1])
+	s.Drain()
+	uitest.WantText(t, v.Content, "Would have fired 2 times")
+	heat.field.SetText("data c")
+	s.Drain()
+	if heat.errorText.Hidden {
+		t.Error("the remaining condition does not show its error")
 	}
-	e.form.name.SetText("beat")
-	uitest.WantText(t, e.panel.content, "“pulse” is kept")
-	e.source.text.SetText(strings.Replace(e.source.text.Text, "PT90M", "P1Y", 1))
-	s.Drain()
-	uitest.WantText(t, e.panel.content, "the form cannot show")
-	e.source.text.SetText(scheduleTemplates[1].schedule.marshal(scheduleJSON{}))
-	s.Drain()
-	if e.form.content.Hidden || e.form.clock.Text != "09:00" || !e.form.days[0].Title.Style.Bold || e.form.days[1].Title.Style.Bold {
-		t.Errorf("time = %q, want Monday 09:00", e.form.clock.Text)
+}
+
+func TestScheduleEditor(t *testing.T) {
+	s := &fixture[*simpleSchedule]{Harness: screentest.New(t)}
+	v := NewSchedule(s.Env, s.Relay.Automations(), s.callbacks())
+	s.editor = v.editor
+	s.Show(v.Content, nil)
+	v.Create()
+	s.set("Time", "7:05")
+	s.tap("Sat")
+	s.tap("Sun")
+	s.tap("Edit as text")
+	uitest.WantText(t, v.Content, `"cron": "5 7 * * 1-5"`, "Next ticks")
+	s.SetSource(strings.Replace(v.text, "1-5", "9", 1))
+	s.tap("Edit as text")
+	uitest.WantText(t, s.row("Expression"), "5 7 * * 9", "weekday")
+	s.set("Repeat", "At an interval")
+	s.set("Every", "1.5h")
+	s.set("Name", "pulse")
+	s.mustSave()
+	list, err := s.Relay.Automations().Schedules(t.Context())
+	if err != nil || len(list) != 1 {
+		t.Fatalf("schedules = %+v, %v; want one", list, err)
 	}
+	v.Edit(list[0])
+	s.set("Name", "beat")
+	uitest.WantText(t, v.Content, "90 minutes", "“pulse” is kept")
 }

@@ -3,12 +3,14 @@ package ruleeditor
 import (
 	"os"
 	"strings"
+	"sync"
 
 	"github.com/thlib/go-timezone-local/tzlocal"
 )
 
 // localZone returns the IANA name of the local time zone, or "UTC" if it is unknown.
-func localZone() string {
+// The lookup starts a program on Windows, so it is cached.
+var localZone = sync.OnceValue(func() string {
 	if name := os.Getenv("TZ"); name != "" && !strings.HasPrefix(name, ":") {
 		return name
 	}
@@ -16,4 +18,4 @@ func localZone() string {
 		return name
 	}
 	return "UTC"
-}
+})

@@ -77,8 +77,8 @@ func firingSummary(t console.Trial, now time.Time) string {
 	return text
 }
 
-// ticksSummary lists the next ticks of a schedule.
-func ticksSummary(ticks []time.Time) string {
+// formatTicks lists the next ticks of a schedule, to follow a noun.
+func formatTicks(ticks []time.Time) string {
 	layout := "Mon 2006-01-02 15:04"
 	if len(ticks) > 1 && ticks[1].Sub(ticks[0]) < time.Minute {
 		layout += ":05"
@@ -87,7 +87,7 @@ func ticksSummary(ticks []time.Time) string {
 	for i, at := range ticks {
 		parts[i] = at.Local().Format(layout)
 	}
-	return "Next ticks (local time): " + strings.Join(parts, ", ") + "."
+	return "(local time): " + strings.Join(parts, ", ") + "."
 }
 
 // roundedDuration formats d in whole minutes, hours or days.

@@ -1,104 +1,177 @@
 package ruleeditor
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
 )
-
-// blankRule is a new rule without a template.
-var blankRule = simpleRule{pattern: patternEach, action: actionNotify}
 
 // Rule creates and edits rules. Its preview is a dry run on past events.
 type Rule struct {
-	*editor[simpleRule, ruleJSON]
-	form      *ruleForm
-	typesFrom console.StreamRef // the stream whose event types are suggested
+	*editor[*simpleRule]
+	console  console.Automations
+	ruleForm *ruleForm // the latest one
 }
 
-// NewRule returns an editor. Call Create or Edit before showing it.
+// NewRule returns an editor. Call Create, CreateFor or Edit before showing it.
 func NewRule(env *shell.Env, a console.Automations, list Callbacks) *Rule {
-	v := &Rule{}
-	v.form = newRuleForm(func() { v.onFormChange() })
-	v.editor = newEditor(env, list, newFormPanel(v.form.content), editorKind[simpleRule, ruleJSON]{
-		noun:        "rule",
-		backLabel:   "Rules",
-		placeholder: "A dry run on past events appears here.",
-		parse:       parseRule,
-		readForm:    v.form.value,
-		fillForm:    v.form.show,
-		onParsed:    v.suggestTypes,
-		canPreview:  func(text string) bool { return text != blankRule.marshal(ruleJSON{}) },
-		dryRun: func(ctx context.Context, space, text string) (string, error) {
-			result, err := a.TryRule(ctx, console.StreamRef{Space: space}, text)
-			if errors.Is(err, console.ErrNotFound) {
-				return "The stream does not exist yet. The rule starts when it is created.", nil
-			}
-			return dryRunSummary(result, env.Now()), err
+	v := &Rule{console: a}
+	v.editor = newEditor(env, list, editorKind[*simpleRule]{
+		noun:      "rule",
+		backLabel: "Rules",
+		parse:     parseRule,
+		newForm: func(r *simpleRule) *form {
+			v.ruleForm = newRuleForm(env, r, v.onFormEdit, v.sendTest)
+			return v.ruleForm.form
 		},
-		put: func(ctx context.Context, space, text string) (console.RuleRef, error) {
-			rule, err := a.PutRule(ctx, console.StreamRef{Space: space}, text)
-			return rule.RuleRef, err
+		dryRun: v.dryRun,
+		save: func(ref console.RuleRef, text string) {
+			v.allowAddresses(text, v.fail, func() {
+				v.put(func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, a, ref, text) })
+			})
 		},
 	})
 	for _, t := range Templates {
-		v.panel.addTemplate(t.Title, func() { v.Create(&t) })
+		v.addTemplate(t.Title, func() { v.Create(&t) })
 	}
 	return v
 }
 
 // Create starts a new rule from a template, or a blank one if t is nil.
 func (v *Rule) Create(t *Template) {
-	rule := blankRule
-	if t != nil {
-		rule = t.rule
-		rule.name = unusedName(rule.name, v.list.Exists)
+	r := newRule(format.DefaultSpace)
+	if t == nil {
+		v.openNew(r)
+		return
 	}
-	eventStreams(v.env, func(streams []string) {
-		v.form.streams.Suggest(streams)
-		if len(rule.streams) == 0 && len(streams) > 0 && v.source.text.Text == v.original {
-			v.form.streams.SetText(streams[0])
-			v.original = v.source.text.Text // a default is not an unsaved change
+	t.fill(r)
+	r.name, r.action.notify.Title = v.unusedName(format.DefaultSpace, r.name), t.Title
+	v.openNew(r)
+	loadSources(v.env, func(all []source) {
+		if v.def == r && r.streams == "" && len(all) > 0 && v.text == v.original {
+			v.ruleForm.streams.SetText(format.FullName(all[0].stream))
+			v.original = v.text // a default is not an unsaved change
 		}
 	})
-	v.openNew(rule)
 }
 
 // CreateFor starts a new rule for one type of event in a stream.
 func (v *Rule) CreateFor(stream console.StreamRef, eventType string) {
-	rule := blankRule
-	rule.name, rule.streams, rule.types = eventType, []string{stream.Name}, []string{eventType}
-	v.Create(&Template{rule: rule})
-	v.form.streams.SetText(format.FullName(stream))
+	r := newRule(stream.Space)
+	r.name, r.streams, r.types = v.unusedName(stream.Space, eventType), format.FullName(stream), eventType
+	v.openNew(r)
 }
 
-// Edit opens an existing rule, which must include its source text.
-func (v *Rule) Edit(r console.Rule) {
-	eventStreams(v.env, v.form.streams.Suggest)
-	v.openExisting(r.RuleRef, r.Text)
+// Edit opens a rule that [Load] returned.
+func (v *Rule) Edit(r console.Rule) { v.openExisting(r.RuleRef, r.Text) }
+
+// Reload updates the choices of the form, such as a channel that was just added.
+func (v *Rule) Reload() {
+	if v.form != nil {
+		v.ruleForm.reload()
+	}
 }
 
-// suggestTypes suggests the event types found in the rule's first stream.
-func (v *Rule) suggestTypes(rule simpleRule) {
-	if len(rule.streams) == 0 {
+func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
+	trial, err := v.console.TryRule(ctx, console.StreamRef{Space: space}, text)
+	if r, timed := parseTimedRule(space, text); timed && err == nil {
+		ticks, err := v.console.TrySchedule(ctx, r.schedule.marshal())
+		return "Next runs " + formatTicks(ticks), err
+	}
+	return dryRunSummary(trial, v.env.Now()), err
+}
+
+// allowAddresses asks the user to allow the private addresses that a rule calls. It calls
+// next once all are allowed, and otherwise onError.
+func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
+	c, ok := v.env.Console.(interface {
+		console.ActionTester
+		console.ActionSettings
+	})
+	if !ok {
+		next()
 		return
 	}
-	stream := console.StreamRef{Space: v.space, Name: rule.streams[0]}
-	if v.typesFrom == stream {
-		return
-	}
-	v.typesFrom = stream
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		list, err := v.env.Console.Events(ctx, stream, console.EventQuery{Scan: shell.FacetScanLimit})
-		slices.Sort(list.Types)
-		return func() {
-			if v.typesFrom == stream {
-				v.form.types.Suggest(list.Types)
+		blocked, err := c.BlockedAddresses(ctx, rule)
+		if len(blocked) == 0 {
+			return next, err
+		}
+		list := strings.Join(blocked, ", ")
+		title, text := "Allow rules to call this address?", list+" is on this computer or your local network. All rules will be able to call it."
+		if len(blocked) > 1 {
+			title, text = "Allow rules to call these addresses?", list+" are on this computer or your local network. All rules will be able to call them."
+		}
+		onAnswer := func(yes bool) {
+			if !yes {
+				onError(errors.New("rules are not allowed to call " + list))
+				return
 			}
+			v.env.RunAsync(func(ctx context.Context) (func(), error) {
+				return next, c.ChangeResources(ctx, console.ResourceChange{Allow: blocked})
+			}, onError)
+		}
+		return func() {
+			widgets.Confirm(widgets.WindowOf(v.Content), title, text+" You can undo this in Settings.", "Allow", onAnswer)
 		}, err
-	}, func(error) { v.form.types.Suggest(nil) }) // the stream may not exist yet
+	}, onError)
+}
+
+// sendTest executes the form's action once.
+func (v *Rule) sendTest() {
+	f := v.ruleForm.action
+	onError := func(err error) {
+		f.test.Enable()
+		if textErr, ok := errors.AsType[*console.TextError](err); ok && len(f.testRow.form.showErrors(textErr.Mistakes, true)) == 0 {
+			f.showResult("", style.ColorMuted)
+			f.testRow.form.goToError()
+			return
+		}
+		f.showResult("Test failed: "+err.Error(), theme.ColorNameError)
+	}
+	var invalid mistakes
+	if v.def.action.validate(&invalid); len(invalid) > 0 {
+		onError(&console.TextError{Mistakes: invalid})
+		return
+	}
+	tester, ok := v.env.Console.(console.ActionTester)
+	if !ok {
+		onError(errors.ErrUnsupported)
+		return
+	}
+	test := v.actionTest()
+	f.test.Disable()
+	f.showResult("Sending…", style.ColorMuted)
+	v.allowAddresses(test.Rule, onError, func() {
+		v.env.RunAsync(func(ctx context.Context) (func(), error) {
+			result, err := tester.TestAction(ctx, test)
+			return func() {
+				f.test.Enable()
+				f.showResult(result, theme.ColorNameSuccess)
+			}, err
+		}, onError)
+	})
+}
+
+// actionTest returns a test with the newest event of the chosen type. It omits the
+// condition, which may be incomplete.
+func (v *Rule) actionTest() console.ActionTest {
+	const placeholder = "test"
+	in := v.def.stream()
+	in.Name = cmp.Or(in.Name, placeholder)
+	r := simpleRule{name: cmp.Or(v.ref.Name, placeholder), types: placeholder, action: v.def.action}
+	var event string
+	if v.ruleForm.usesEvents() {
+		r.groupBy, event = v.def.groupBy, string(v.ruleForm.samples.newest)
+	}
+	return console.ActionTest{In: in, Rule: r.marshal(), Event: event}
 }

@@ -1,243 +1,215 @@
 package ruleeditor
 
 import (
+	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/widget"
+	"fyne.io/fyne/v2/theme"
+	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/relay/console"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/style"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
-var (
-	patternNames = []widgets.Option[patternKind]{
-		{Value: patternEach, Name: "When an event occurs"}, {Value: patternCount, Name: "When events repeat"}, {Value: patternAbsence, Name: "When no event occurs"},
-	}
-	unitNames = []widgets.Option[byte]{
-		{Value: 'S', Name: "seconds"},
-		{Value: 'M', Name: "minutes"},
-		{Value: 'H', Name: "hours"},
-		{Value: 'D', Name: "days"},
-	}
-	actionNames = []widgets.Option[string]{
-		{Value: actionNotify, Name: "Notify me"},
-		{Value: actionWebhook, Name: "Call a webhook"},
-		{Value: actionPublish, Name: "Publish an event"},
-	}
-	cooldownNames = []widgets.Option[period]{
-		{Value: period{}, Name: "Every time"},
-		{Value: period{1, 'M'}, Name: "At most once a minute"},
-		{Value: period{10, 'M'}, Name: "At most once in 10 minutes"},
-		{Value: period{1, 'H'}, Name: "At most once an hour"},
-		{Value: period{1, 'D'}, Name: "At most once a day"},
-	}
-
-	// paramHints holds the label and placeholder of each action parameter.
-	paramHints = map[string]map[string][2]string{
-		actionNotify:  {"title": {"Title", "Notification title"}, "text": {"Text", "Insert event fields like {{event.service}}"}},
-		actionWebhook: {"url": {"URL", "https://…"}},
-		actionPublish: {"type": {"Event type", "alarm.raised"}, "message": {"Message", "Insert event fields like {{event.service}}"}},
-	}
-)
-
-// ruleForm edits a simpleRule.
-type ruleForm struct {
-	onChange func()
-	updating bool // suppresses callbacks during programmatic changes
-
-	name, times, within, groupBy *widgets.Entry
-	types, streams               *widgets.SuggestEntry
-	pattern, unit, action        *widget.Select
-	cooldown                     *widget.Select
-	fromSave                     *widget.Check
-	cooldowns                    []widgets.Option[period] // current options
-	params                       map[string]map[string]*widgets.Entry
-
-	timesRow, withinRow *fyne.Container
-	actionFields        map[string]*fyne.Container // by action
-	content             *fyne.Container
+var triggerNames = []widgets.Option[trigger]{
+	{Value: triggerEach, Name: "An event"},
+	{Value: triggerCount, Name: "Several events"},
+	{Value: triggerAbsence, Name: "No event for a time"},
+	{Value: triggerTime, Name: "At a set time"},
 }
 
-func newRuleForm(onChange func()) *ruleForm {
-	f := &ruleForm{
-		onChange:     onChange,
-		cooldowns:    cooldownNames,
-		params:       make(map[string]map[string]*widgets.Entry),
-		actionFields: make(map[string]*fyne.Container),
+// operatorWidth fits the longest operator.
+const operatorWidth = 116
+
+// ruleForm edits a simpleRule and suggests values from recent events.
+type ruleForm struct {
+	*form
+	env  *shell.Env
+	rule *simpleRule
+
+	sources []source
+	samples samples
+	sampled [2]string // the streams and types for which samples were last requested
+	sampler shell.Reloader
+
+	streams, tickStreams, types, groupBy *widgets.SuggestEntry
+	conditions                           []conditionRow
+	onlyIf                               *row // the conditions follow it
+	action                               *actionForm
+}
+
+type conditionRow struct {
+	*row
+	condition    *condition
+	field, value *widgets.SuggestEntry
+}
+
+func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleForm {
+	f := &ruleForm{env: env, rule: r}
+	f.sampler = shell.Reloader{RunAsync: env.RunAsync, Prepare: f.prepareSamples, OnDone: func(error) {}}
+	f.form = newForm(func() {
+		f.update()
+		onEdit()
+	})
+	is := func(t trigger) func() bool { return func() bool { return r.trigger == t } }
+
+	f.section("Name", "name", always).entry(&r.name, "Unique name")
+
+	addChoice(f.section("When", "", always), &r.trigger, triggerNames)
+	f.tickStreams = f.addSchedule(&r.schedule, is(triggerTime))
+	f.streams = f.add("Stream", "streams", f.usesEvents).suggestEntry(&r.streams, "Choose a stream or hook")
+	f.types = f.add("Event type", "when.filter", f.usesEvents).suggestEntry(&r.types, "Such as door.opened")
+	f.add("How many", "when.pattern.at_least", is(triggerCount)).entry(&r.times, "").shorten()
+	f.add("Within", "when.pattern.within", is(triggerCount)).duration(&r.within, "")
+	f.add("For", "when.pattern.within", is(triggerAbsence)).duration(&r.silence, "")
+	fromSave := widgets.NewCheck("Even if the event has never arrived", func(on bool) {
+		r.fromSave = on
+		f.onEdit()
+	})
+	fromSave.Checked = r.fromSave
+	f.add("", "", r.canCountFromSave).control.Add(fromSave)
+
+	f.onlyIf = f.section("Only if", "", f.usesEvents)
+	f.onlyIf.control.Add(widgets.HBoxLeft(widgets.NewButton("Add condition", func() {
+		c := &condition{op: opEqual}
+		r.conditions = append(r.conditions, c)
+		added := f.addCondition(c)
+		f.onEdit()
+		added.goTo()
+	})))
+	for _, c := range r.conditions {
+		f.addCondition(c)
 	}
-	f.name, f.times, f.within, f.groupBy = f.entry("Unique name"), f.entry(""), f.entry(""), f.entry("Optional, such as service")
-	f.types, f.streams = widgets.NewSuggestEntry("service.error"), widgets.NewSuggestEntry("Stream name")
-	f.types.OnChanged = widgets.GuardArg(func(string) { f.onEdit() })
-	f.streams.OnChanged = widgets.GuardArg(func(string) { f.onEdit() })
-	dropDown := func(names []string) *widget.Select { return widgets.NewSelect(names, func(string) { f.onEdit() }) }
-	f.pattern, f.unit, f.action = dropDown(widgets.OptionNames(patternNames)), dropDown(widgets.OptionNames(unitNames)), dropDown(widgets.OptionNames(actionNames))
-	f.cooldown = dropDown(widgets.OptionNames(cooldownNames))
-	f.fromSave = widgets.NewCheck("Even if it never occurred", func(bool) { f.onEdit() })
-	f.timesRow = labelled("Number of events", container.NewBorder(nil, nil, widgets.FixedWidth(64, f.times), nil))
-	f.withinRow = labelled("Within", container.NewBorder(nil, nil,
-		widgets.FixedWidth(64, f.within),
-		nil,
-		widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Outlined(f.unit)),
-	))
-	then := widgets.VBox(style.SmallGap, widgets.Outlined(f.action))
-	for _, action := range actionNames {
-		f.params[action.Value] = make(map[string]*widgets.Entry)
-		f.actionFields[action.Value] = widgets.VBox(style.SmallGap)
-		for _, name := range paramNames[action.Value] {
-			hint := paramHints[action.Value][name]
-			e := f.entry(hint[1])
-			f.params[action.Value][name] = e
-			f.actionFields[action.Value].Add(labelled(hint[0], e))
-		}
-		then.Add(f.actionFields[action.Value])
-	}
-	then.Add(labelled("How often", widgets.Outlined(f.cooldown)))
-	f.content = widgets.VBox(style.Gap,
-		widgets.VBox(style.SmallGap,
-			widgets.Outlined(f.pattern),
-			labelled("Event type", f.types),
-			labelled("Stream", f.streams),
-			f.timesRow, f.withinRow, f.fromSave,
-			labelled("Group by field", f.groupBy),
-		),
-		then,
-		labelled("Rule name", f.name),
-	)
+
+	f.action = newActionForm(f.form, &r.action, sendTest)
+
+	f.section("Options", "", f.usesEvents)
+	f.add("Cooldown", "when.throttle", f.usesEvents).duration(&r.cooldown, "None")
+	f.groupBy = f.add("Group by", "scope", f.usesEvents).suggestEntry(&r.groupBy, "A field whose values are tracked separately")
+	f.update()
+	f.reload()
 	return f
 }
 
-// labelled puts a caption above o.
-func labelled(title string, o fyne.CanvasObject) *fyne.Container {
-	return widgets.VBox(3, widgets.Caption(title), o)
+func (f *ruleForm) usesEvents() bool { return f.rule.trigger != triggerTime }
+
+// addCondition adds a row for c below the other conditions.
+func (f *ruleForm) addCondition(c *condition) *row {
+	r := conditionRow{row: f.add("", "", f.usesEvents), condition: c}
+	f.rows = slices.Insert(f.rows[:len(f.rows)-1], slices.Index(f.rows, f.onlyIf)+1+len(f.conditions), r.row)
+	r.field = r.suggestEntry(&c.field, "Field")
+	addChoice(r.row, &c.op, operators)
+	operator := widgets.FixedWidth(operatorWidth, container.NewStack(r.control.Objects[1]))
+	r.value = r.suggestEntry(&c.value, "Value")
+	remove := widgets.NewIconButton("", theme.DeleteIcon(), func() {
+		f.rule.conditions, f.conditions, f.rows = toggle(f.rule.conditions, c), toggle(f.conditions, r), toggle(f.rows, r.row)
+		f.onEdit()
+	})
+	r.control.RemoveAll()
+	r.control.Add(widgets.NewContainer(conditionLayout{}, r.field, operator, r.value, remove))
+	f.conditions = append(f.conditions, r)
+	return r.row
 }
 
-func (f *ruleForm) entry(hint string) *widgets.Entry {
-	e := widgets.NewEntry()
-	e.SetPlaceHolder(hint)
-	e.OnChanged = widgets.GuardArg(func(string) { f.onEdit() })
-	return e
+// conditionLayout arranges a field, an operator, a value and a button. The field and the
+// value share the spare width.
+type conditionLayout struct{}
+
+const (
+	conditionGap = 4
+	fieldShare   = 0.6
+)
+
+func (conditionLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
+	return widgets.HBoxLayout{Space: conditionGap}.MinSize(objects)
 }
 
-func (f *ruleForm) onEdit() {
-	if !f.updating {
-		f.updateFields()
-		f.onChange()
+func (conditionLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
+	operator, button := objects[1].MinSize().Width, objects[3].MinSize().Width
+	spare := size.Width - operator - button - 3*conditionGap
+	x := float32(0)
+	for i, width := range []float32{spare * fieldShare, operator, spare * (1 - fieldShare), button} {
+		objects[i].Move(fyne.NewPos(x, 0))
+		objects[i].Resize(fyne.NewSize(width, size.Height))
+		x += width + conditionGap
 	}
 }
 
-// updateFields shows only the fields of the selected pattern and action.
-func (f *ruleForm) updateFields() {
-	pattern := widgets.SelectedValue(patternNames, f.pattern)
-	f.timesRow.Hidden = pattern != patternCount
-	f.withinRow.Hidden = pattern == patternEach
-	f.fromSave.Hidden = pattern != patternAbsence || strings.TrimSpace(f.groupBy.Text) != ""
-	action := widgets.SelectedValue(actionNames, f.action)
-	for name, fields := range f.actionFields {
-		fields.Hidden = name != action
-	}
-	f.content.Refresh()
-}
-
-// show fills the form without reporting a change.
-func (f *ruleForm) show(space string, o simpleRule) {
-	f.updating = true
-	defer func() { f.updating = false }()
-	f.cooldowns = cooldownNames
-	if widgets.OptionName(cooldownNames, o.cooldown, "") == "" { // the source can specify any period
-		f.cooldowns = append(
-			slices.Clone(cooldownNames),
-			widgets.Option[period]{Value: o.cooldown, Name: "At most once in " + periodLabel(o.cooldown)},
-		)
-	}
-	f.cooldown.SetOptions(widgets.OptionNames(f.cooldowns))
-	f.cooldown.SetSelected(widgets.OptionName(f.cooldowns, o.cooldown, ""))
-	f.pattern.SetSelected(widgets.OptionName(patternNames, o.pattern, ""))
-	f.action.SetSelected(widgets.OptionName(actionNames, o.action, ""))
-	f.fromSave.SetChecked(o.fromSave)
-	within := o.within
-	if within == (period{}) {
-		within = period{5, 'M'} // default for patterns that need a period
-	}
-	f.unit.SetSelected(widgets.OptionName(unitNames, within.unit, ""))
-	for e, text := range map[*widgets.Entry]string{
-		f.name: o.name, f.groupBy: o.groupBy, f.times: strconv.Itoa(max(o.times, 1)), f.within: strconv.Itoa(within.count),
-	} {
-		e.SetText(text)
-	}
-	f.types.SetText(strings.Join(o.types, ", "))
-	f.streams.SetText(format.StreamList(space, o.streams))
-	for name, e := range f.params[o.action] {
-		e.SetText(o.params[name])
-	}
-	f.updateFields()
-}
-
-func periodLabel(p period) string {
-	return strconv.Itoa(p.count) + " " + widgets.OptionName(unitNames, p.unit, "")
-}
-
-// value returns the form's space and rule. Validation is left to the relay.
-func (f *ruleForm) value() (space string, o simpleRule) {
-	o = simpleRule{
-		name:     strings.TrimSpace(f.name.Text),
-		types:    splitNames(f.types.Text),
-		pattern:  widgets.SelectedValue(patternNames, f.pattern),
-		fromSave: f.fromSave.Checked && !f.fromSave.Hidden,
-		groupBy:  strings.TrimSpace(f.groupBy.Text),
-		cooldown: widgets.SelectedValue(f.cooldowns, f.cooldown),
-		action:   widgets.SelectedValue(actionNames, f.action),
-		params:   make(map[string]string),
-	}
-	space, o.streams = parseStreamList(f.streams.Text)
-	if o.pattern == patternCount {
-		o.times = parseCount(f.times)
-	}
-	if o.pattern != patternEach {
-		o.within = period{parseCount(f.within), widgets.SelectedValue(unitNames, f.unit)}
-	}
-	for name, e := range f.params[o.action] {
-		o.params[name] = e.Text
-	}
-	return space, o
-}
-
-// parseCount returns the number in e, or 0 if it is invalid.
-func parseCount(e *widgets.Entry) int {
-	n, err := strconv.ParseUint(strings.TrimSpace(e.Text), 10, 31)
-	if err != nil {
-		return 0
-	}
-	return int(n)
-}
-
-// splitNames splits a comma-separated list.
-func splitNames(text string) []string {
-	var list []string
-	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name != "" {
-			list = append(list, name)
+// update adapts the form to an edit.
+func (f *ruleForm) update() {
+	for _, s := range f.sources {
+		if s.eventType != "" && s.label == f.rule.streams { // the user chose a hook
+			f.streams.SetText(format.FullName(s.stream))
+			f.types.SetText(s.eventType)
 		}
 	}
-	return list
-}
-
-// parseStreamList is the inverse of format.StreamList.
-func parseStreamList(text string) (space string, streams []string) {
-	space, rest, ok := strings.Cut(text, " / ")
-	if !ok {
-		space, rest = format.DefaultSpace, text
-	}
-	streams = splitNames(rest)
-	for i, name := range streams {
-		if name == format.SystemStreamTitle {
-			streams[i] = console.RelayStream
+	for i, r := range f.conditions {
+		c := r.condition
+		r.place, r.value.Hidden = f.rule.conditionPlace(c), !c.needsValue()
+		r.label.Set("")
+		if i > 0 {
+			r.label.Set("and")
+		}
+		if values := f.samples.fields[strings.TrimSpace(c.field)]; r.edited && len(values) > 0 {
+			c.textField = !slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() != '"' })
 		}
 	}
-	return strings.TrimSpace(space), streams
+	if query := [2]string{f.rule.streams, f.rule.types}; query != f.sampled {
+		f.sampled = query
+		f.sampler.Reload()
+	}
+	f.action.result.SetOrHide("")
+	f.suggest()
+}
+
+// reload picks up new streams, hooks and channels, and a first event.
+func (f *ruleForm) reload() {
+	loadSources(f.env, func(all []source) {
+		f.sources = all
+		f.suggest()
+	})
+	f.action.loadChannels(f.env)
+	if f.samples.newest == nil {
+		f.sampler.Reload()
+	}
+}
+
+func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
+	stream, types := f.rule.stream(), splitNames(f.rule.types)
+	return func(ctx context.Context) (func(), error) {
+		var s samples
+		if stream.Name != "" {
+			s, _ = loadSamples(ctx, f.env.Console, stream, types) // the stream may not exist yet
+		}
+		return func() {
+			f.samples = s
+			f.suggest()
+		}, nil
+	}
+}
+
+// suggest updates the suggestions of all fields.
+func (f *ruleForm) suggest() {
+	offer := func(e *widgets.SuggestEntry, list []string) { e.Suggest(matchesFirst(list, e.Text)) }
+	var labels []string
+	types, paths, stream := slices.Clone(f.samples.types), f.samples.paths(), f.rule.stream()
+	for _, s := range f.sources {
+		labels = append(labels, s.label)
+		if s.eventType != "" && s.stream == stream {
+			types = append(types, s.eventType)
+		}
+	}
+	slices.Sort(types)
+	offer(f.streams, labels)
+	offer(f.tickStreams, tickStreams(f.sources))
+	offer(f.types, slices.Compact(types))
+	offer(f.groupBy, paths)
+	for _, r := range f.conditions {
+		offer(r.field, paths)
+		offer(r.value, f.samples.values(r.condition.field))
+	}
 }

@@ -2,76 +2,63 @@ package ruleeditor
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // Schedule creates and edits schedules. Its preview lists the next ticks.
 type Schedule struct {
-	*editor[simpleSchedule, scheduleJSON]
-	form *scheduleForm
+	*editor[*simpleSchedule]
 }
 
 // NewSchedule returns an editor. Call Create or Edit before showing it.
 func NewSchedule(env *shell.Env, a console.Automations, list Callbacks) *Schedule {
 	v := &Schedule{}
-	v.form = newScheduleForm(func() { v.onFormChange() })
-	help := widgets.NewParagraph(
-		"Each tick publishes a tick event with the schedule's name. Add a rule for tick events to act on it.",
-		style.ColorMuted,
-	)
-	v.editor = newEditor(env, list, newFormPanel(v.form.content, help), editorKind[simpleSchedule, scheduleJSON]{
-		noun:        "schedule",
-		backLabel:   "Schedules",
-		placeholder: "The next ticks appear here.",
-		parse:       parseSchedule,
-		readForm:    v.form.value,
-		fillForm:    v.form.show,
-		// The form's own error is more specific than the relay's.
-		canPreview: func(string) bool { return !v.writing || v.form.errorText.Hidden },
+	v.editor = newEditor(env, list, editorKind[*simpleSchedule]{
+		noun:      "schedule",
+		backLabel: "Schedules",
+		parse:     parseSchedule,
+		newForm:   v.newForm,
 		dryRun: func(ctx context.Context, _, text string) (string, error) {
 			ticks, err := a.TrySchedule(ctx, text)
-			return ticksSummary(ticks), err
+			return "Next ticks " + formatTicks(ticks), err
 		},
-		put: func(ctx context.Context, space, text string) (console.RuleRef, error) {
-			schedule, err := a.PutSchedule(ctx, console.StreamRef{Space: space}, text)
-			return format.ScheduleRef(schedule), err
+		save: func(ref console.RuleRef, text string) {
+			v.put(func(ctx context.Context) (console.RuleRef, error) {
+				schedule, err := a.PutSchedule(ctx, console.StreamRef{Space: ref.Space}, text)
+				return format.ScheduleRef(schedule), err
+			})
 		},
 	})
 	for _, t := range scheduleTemplates {
-		v.panel.addTemplate(t.title, func() { v.createFrom(t.schedule) })
+		v.addTemplate(t.title, func() { v.createFrom(t.fill) })
 	}
 	return v
 }
 
 // Create starts a new schedule from the first template.
-func (v *Schedule) Create() { v.createFrom(scheduleTemplates[0].schedule) }
+func (v *Schedule) Create() { v.createFrom(scheduleTemplates[0].fill) }
 
-func (v *Schedule) createFrom(s simpleSchedule) {
-	s.name = unusedName(s.name, v.list.Exists)
-	s.zone, s.streams, s.catchUp = localZone(), []string{"clock"}, catchUpLatest
-	v.suggestStreams()
+func (v *Schedule) createFrom(fill func(*simpleSchedule)) {
+	s := newSchedule(format.DefaultSpace)
+	fill(s)
+	s.name = v.unusedName(format.DefaultSpace, s.name)
 	v.openNew(s)
 }
 
 // Edit opens an existing schedule.
-func (v *Schedule) Edit(s console.Schedule) {
-	v.suggestStreams()
-	v.openExisting(format.ScheduleRef(s), s.Text)
-}
+func (v *Schedule) Edit(s console.Schedule) { v.openExisting(format.ScheduleRef(s), s.Text) }
 
-// suggestStreams omits the system stream, which does not accept ticks.
-func (v *Schedule) suggestStreams() {
-	eventStreams(v.env, func(names []string) {
-		v.form.streams.Suggest(slices.DeleteFunc(
-			names,
-			func(name string) bool { return strings.HasSuffix(name, format.SystemStreamTitle) },
-		))
-	})
+func (v *Schedule) newForm(s *simpleSchedule) *form {
+	f := newForm(v.onFormEdit)
+	f.add("Name", "name", always).entry(&s.name, "Unique name")
+	streams := f.addSchedule(s, always)
+	f.add("", "", always).control.Add(widgets.SmallPrint(
+		"A schedule only publishes tick events. To run an action, create a rule and choose “At a set time”.",
+	))
+	loadSources(v.env, func(all []source) { streams.Suggest(tickStreams(all)) })
+	return f
 }

@@ -1,118 +1,83 @@
 package ruleeditor
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
-	"regexp"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/console"
 )
 
-// simpleRule is the subset of a rule that the form can edit: one trigger and one action.
+// simpleRule is a rule as typed into the form. Lists are separated by commas.
 type simpleRule struct {
-	name     string
-	streams  []string
-	types    []string // event types to match
-	pattern  patternKind
-	times    int    // for patternCount
-	within   period // for all patterns but patternEach
-	fromSave bool   // for patternAbsence without groupBy
-	groupBy  string // scope field; may be empty
-	cooldown period // minimum time between firings; zero for none
-	action   string
-	params   map[string]string // keyed as in paramNames
+	name       string
+	trigger    trigger
+	streams    string
+	types      string
+	times      string         // for triggerCount
+	within     string         // for triggerCount
+	silence    string         // for triggerAbsence
+	fromSave   bool           // for triggerAbsence without groupBy
+	schedule   simpleSchedule // for triggerTime, which ignores the fields about events
+	conditions []*condition
+	groupBy    string
+	cooldown   string // minimum time between firings; may be empty
+	action     action
+
+	base ruleJSON // supplies the fields that the form lacks
 }
 
-// patternKind is the JSON name of a rule pattern.
-type patternKind string
+// trigger is the JSON name of a rule pattern, or triggerTime.
+type trigger string
 
 const (
-	patternEach    patternKind = "each"
-	patternCount   patternKind = "count"
-	patternAbsence patternKind = "absence"
+	triggerEach    trigger = "each"
+	triggerCount   trigger = "count"
+	triggerAbsence trigger = "absence"
+	triggerTime    trigger = "time"
 )
 
-// JSON names of the actions that the form supports.
-const (
-	actionNotify  = "notify"
-	actionWebhook = "webhook"
-	actionPublish = "publish"
-)
-
-// period is a duration in a single unit. The zero value means none.
-type period struct {
-	count int
-	unit  byte // ISO 8601 designator: S, M, H or D
-}
-
-// periodPattern matches the supported subset of ISO 8601 durations.
-var periodPattern = regexp.MustCompile(`^P(?:(\d{1,6})D)?(?:T(?:(\d{1,6})H)?(?:(\d{1,6})M)?(?:(\d{1,6})S)?)?$`)
-
-// parsePeriod converts a duration to its smallest unit. The relay writes 90 minutes as
-// PT1H30M.
-func parsePeriod(text string) (p period, ok bool) {
-	m := periodPattern.FindStringSubmatch(text)
-	if m == nil {
-		return period{}, false
-	}
-	all := 0
-	for i, unit := range []struct {
-		letter byte
-		factor int // per previous unit
-	}{{'D', 1}, {'H', 24}, {'M', 60}, {'S', 60}} {
-		all *= unit.factor
-		if n, err := strconv.Atoi(m[i+1]); err == nil { // fails if the unit is absent
-			all += n
-			p = period{all, unit.letter}
-		}
-	}
-	return p, p.count > 0
-}
-
-func (p period) String() string {
-	if p.unit == 'D' {
-		return fmt.Sprintf("P%dD", p.count)
-	}
-	return fmt.Sprintf("PT%d%c", p.count, p.unit)
-}
-
-// ruleJSON is the source form of a rule. Fields that the form lacks are preserved.
+// ruleJSON is the source form of a rule.
 type ruleJSON struct {
-	Name         string          `json:"name"`
-	Description  string          `json:"description,omitempty"`
-	Streams      []string        `json:"streams,omitempty"`
-	When         whenJSON        `json:"when"`
-	Scope        *scopeJSON      `json:"scope,omitempty"`
-	Then         thenJSON        `json:"then"`
-	Retry        json.RawMessage `json:"retry,omitempty"`
-	Ordering     json.RawMessage `json:"ordering,omitempty"`
-	OnDeadLetter json.RawMessage `json:"on_dead_letter,omitempty"`
-	Start        json.RawMessage `json:"start,omitempty"`
-	Timeout      json.RawMessage `json:"timeout,omitempty"`
-	Enabled      json.RawMessage `json:"enabled,omitempty"`
+	Name         string         `json:"name"`
+	Description  string         `json:"description,omitempty"`
+	Streams      []string       `json:"streams,omitempty"`
+	When         whenJSON       `json:"when"`
+	Scope        scopeJSON      `json:"scope,omitzero"`
+	Then         thenJSON       `json:"then"`
+	Retry        jsontext.Value `json:"retry,omitzero"`
+	Ordering     jsontext.Value `json:"ordering,omitzero"`
+	OnDeadLetter jsontext.Value `json:"on_dead_letter,omitzero"`
+	Start        jsontext.Value `json:"start,omitzero"`
+	Timeout      jsontext.Value `json:"timeout,omitzero"`
+	Enabled      jsontext.Value `json:"enabled,omitzero"`
 }
 
 type whenJSON struct {
-	Filter   filterJSON    `json:"filter"`
-	Dedupe   any           `json:"dedupe,omitempty"`
-	Pattern  *patternJSON  `json:"pattern,omitempty"`
-	Throttle *throttleJSON `json:"throttle,omitempty"`
+	Filter   jsontext.Value `json:"filter"`
+	Dedupe   jsontext.Value `json:"dedupe,omitzero"`
+	Pattern  patternJSON    `json:"pattern,omitzero"`
+	Throttle throttleJSON   `json:"throttle,omitzero"`
 }
 
-type filterJSON struct {
+type onJSON struct {
 	Kind  string   `json:"kind"`
 	Types []string `json:"types"`
 }
 
+type allJSON struct {
+	Kind string           `json:"kind"`
+	Of   []jsontext.Value `json:"of"`
+}
+
 type patternJSON struct {
-	Kind     patternKind `json:"kind"`
-	AtLeast  int         `json:"at_least,omitempty"`
-	Within   string      `json:"within,omitempty"`
-	FromSave bool        `json:"from_save,omitempty"`
+	Kind     trigger        `json:"kind"`
+	AtLeast  jsontext.Value `json:"at_least,omitzero"`
+	Within   string         `json:"within,omitempty"`
+	FromSave bool           `json:"from_save,omitzero"`
 }
 
 type throttleJSON struct {
@@ -124,146 +89,155 @@ type scopeJSON struct {
 	Fields []string `json:"fields"`
 }
 
-type thenJSON struct {
-	Action string          `json:"action"`
-	Params json.RawMessage `json:"params,omitempty"`
+// newRule returns a blank rule with defaults for every trigger.
+func newRule(space string) *simpleRule {
+	return &simpleRule{
+		trigger: triggerEach, times: "3", within: "5 minutes", silence: "1 day", fromSave: true,
+		schedule: *newSchedule(space), action: action{kind: actionNotify},
+	}
 }
 
-// parseRule returns the form's view of a rule and the complete document. It fails if
-// text is invalid or the form cannot represent it.
-func parseRule(text string) (o simpleRule, base ruleJSON, ok bool) {
-	if !unmarshalStrict([]byte(text), &base) {
-		return simpleRule{}, ruleJSON{}, false
+// parseRule returns the form's view of a rule. It fails if the form would lose any of it.
+func parseRule(space, text string) (*simpleRule, bool) {
+	if r, ok := parseTimedRule(space, text); ok {
+		return r, true
 	}
-	w := base.When
-	if w.Filter.Kind != "on" || w.Dedupe != nil || !commaSafe(w.Filter.Types) || !commaSafe(base.Streams) {
-		return simpleRule{}, ruleJSON{}, false
-	}
-	o = simpleRule{
-		name:    base.Name,
-		streams: base.Streams,
-		types:   w.Filter.Types,
-		pattern: patternEach,
-		action:  base.Then.Action,
-	}
-	if p := w.Pattern; p != nil {
-		o.pattern, o.times, o.fromSave = p.Kind, p.AtLeast, p.FromSave
-		if o.within, ok = parsePeriod(p.Within); !ok && p.Kind != patternEach {
-			return simpleRule{}, ruleJSON{}, false
-		}
-	}
-	if t := w.Throttle; t != nil {
-		if o.cooldown, ok = parsePeriod(t.Per); !ok || t.AtMost != 1 {
-			return simpleRule{}, ruleJSON{}, false
-		}
-	}
-	if base.Scope != nil && len(base.Scope.Fields) > 0 {
-		o.groupBy = base.Scope.Fields[0]
-		if len(base.Scope.Fields) > 1 {
-			return simpleRule{}, ruleJSON{}, false
-		}
-	}
-	o.params, ok = paramsOf(base.Then)
-	return o, base, ok && slices.Contains([]patternKind{patternEach, patternCount, patternAbsence}, o.pattern)
+	return parseEventRule(space, []byte(text))
 }
 
-// commaSafe reports whether names survive a round trip through a comma-separated list.
-func commaSafe(names []string) bool {
-	return !slices.ContainsFunc(names, func(s string) bool { return s == "" || s != strings.TrimSpace(s) || strings.Contains(s, ",") })
-}
-
-// paramNames lists each action's parameters in form order. For actionPublish they are
-// fields of the event.
-var paramNames = map[string][]string{
-	actionNotify:  {"title", "text"},
-	actionWebhook: {"url"},
-	actionPublish: {"type", "message"},
-}
-
-// paramsOf returns an action's parameters if the form supports all of them.
-func paramsOf(then thenJSON) (map[string]string, bool) {
-	names, ok := paramNames[then.Action]
-	if !ok {
+// parseEventRule is like parseRule for a rule without a schedule.
+func parseEventRule(space string, text []byte) (*simpleRule, bool) {
+	r := newRule(space)
+	if !decode(text, &r.base) {
 		return nil, false
 	}
-	raw := then.Params
-	if then.Action == actionPublish {
-		var wrapper struct {
-			Event json.RawMessage `json:"event"`
-		}
-		if !unmarshalStrict(raw, &wrapper) {
-			return nil, false
-		}
-		raw = wrapper.Event
-	}
-	params := make(map[string]string)
-	if len(raw) > 0 && json.Unmarshal(raw, &params) != nil {
-		return nil, false
-	}
-	for name := range params {
-		if !slices.Contains(names, name) {
-			return nil, false
-		}
-	}
-	return params, true
+	var streamsOK, scopeOK, actionOK bool
+	r.name = r.base.Name
+	r.streams, streamsOK = joinStreams(space, r.base.Streams)
+	r.groupBy, scopeOK = joinNames(r.base.Scope.Fields)
+	r.action, actionOK = parseAction(r.base.Then)
+	throttle := r.base.When.Throttle
+	r.cooldown = formatDuration(throttle.Per)
+	return r, isPlain(r.name) && streamsOK && scopeOK && actionOK && (throttle == throttleJSON{} || throttle.AtMost == 1) &&
+		r.parseFilter(r.base.When.Filter) && r.parsePattern(r.base.When.Pattern)
 }
 
-// unmarshalStrict decodes one JSON value. It fails on unknown fields and trailing data.
-func unmarshalStrict(text []byte, into any) bool {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.DisallowUnknownFields()
-	if d.Decode(into) != nil {
+// parseFilter accepts event types, optionally followed by conditions.
+func (r *simpleRule) parseFilter(filter jsontext.Value) (ok bool) {
+	var all allJSON
+	if decode(filter, &all) && all.Kind == "all" && len(all.Of) > 1 {
+		filter = all.Of[0]
+		for _, part := range all.Of[1:] {
+			c, ok := parseCondition(part)
+			if !ok {
+				return false
+			}
+			r.conditions = append(r.conditions, c)
+		}
+	}
+	var on onJSON
+	if !decode(filter, &on) || on.Kind != "on" {
 		return false
 	}
-	_, err := d.Token()
-	return errors.Is(err, io.EOF)
+	r.types, ok = joinNames(on.Types)
+	return ok
 }
 
-func (r simpleRule) definitionName() string { return r.name }
-
-// marshal returns the source of base with the form's fields replaced.
-func (r simpleRule) marshal(base ruleJSON) string {
-	base.Name, base.Streams = r.name, r.streams
-	base.When = whenJSON{Filter: filterJSON{Kind: "on", Types: append([]string{}, r.types...)}}
-	switch r.pattern {
-	case patternCount:
-		base.When.Pattern = &patternJSON{Kind: r.pattern, AtLeast: r.times, Within: r.within.String()}
-	case patternAbsence:
-		base.When.Pattern = &patternJSON{Kind: r.pattern, Within: r.within.String(), FromSave: r.fromSave}
+func (r *simpleRule) parsePattern(p patternJSON) bool {
+	r.trigger = cmp.Or(p.Kind, triggerEach)
+	switch r.trigger {
+	case triggerEach:
+		return p.AtLeast == nil && p.Within == "" && !p.FromSave
+	case triggerCount:
+		r.times, r.within = formatValue(p.AtLeast), formatDuration(p.Within)
+		return !p.FromSave
+	case triggerAbsence:
+		r.silence, r.fromSave = formatDuration(p.Within), p.FromSave
+		return p.AtLeast == nil && (!p.FromSave || r.canCountFromSave())
+	default:
+		return false
 	}
-	if r.cooldown != (period{}) {
-		base.When.Throttle = &throttleJSON{AtMost: 1, Per: r.cooldown.String()}
-	}
-	base.Scope = nil
-	if r.groupBy != "" {
-		base.Scope = &scopeJSON{Fields: []string{r.groupBy}}
-	}
-	base.Then = thenJSON{Action: r.action, Params: r.marshalParams()}
-	return marshalIndent(base)
 }
 
-func (r simpleRule) marshalParams() json.RawMessage {
-	var members []string
-	for i, name := range paramNames[r.action] {
-		if text := r.params[name]; i == 0 || text != "" { // the first parameter is required
-			members = append(members, marshalIndent(name)+":"+marshalIndent(text))
-		}
-	}
-	params := "{" + strings.Join(members, ",") + "}"
-	if r.action == actionPublish {
-		params = `{"event":` + params + "}"
-	}
-	return json.RawMessage(params)
+// canCountFromSave reports whether fromSave applies. A group is unknown before its first
+// event.
+func (r *simpleRule) canCountFromSave() bool {
+	return r.trigger == triggerAbsence && len(splitNames(r.groupBy)) == 0
 }
 
-// marshalIndent encodes value as indented JSON without HTML escaping.
-func marshalIndent(value any) string {
-	var text bytes.Buffer
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	if err := e.Encode(value); err != nil {
-		return "" // cannot happen for the types in this package
+// stream returns the rule's first stream. Its name is empty if there is none.
+func (r *simpleRule) stream() console.StreamRef {
+	text := r.streams
+	if r.trigger == triggerTime {
+		text = r.schedule.streams
 	}
-	return text.String()
+	space, streams := splitStreams(text)
+	return console.StreamRef{Space: space, Name: cmp.Or(streams...)}
+}
+
+func (r *simpleRule) ref() console.RuleRef {
+	return console.RuleRef{Space: r.stream().Space, Name: strings.TrimSpace(r.name)}
+}
+
+func (r *simpleRule) marshal() string {
+	doc := r.base
+	doc.Name, doc.Then = r.ref().Name, r.action.marshal()
+	doc.When, doc.Scope = whenJSON{Dedupe: doc.When.Dedupe}, scopeJSON{}
+	if r.trigger == triggerTime {
+		return marshalTimedRule(doc, r.schedule)
+	}
+	_, doc.Streams = splitStreams(r.streams)
+	doc.Scope.Fields = splitNames(r.groupBy)
+	doc.When.Filter = marshalFilter(splitNames(r.types), r.conditions...)
+	if r.trigger == triggerCount {
+		doc.When.Pattern = patternJSON{Kind: r.trigger, AtLeast: parseValue(r.times), Within: r.within}
+	}
+	if r.trigger == triggerAbsence {
+		doc.When.Pattern = patternJSON{Kind: r.trigger, Within: r.silence, FromSave: r.fromSave && r.canCountFromSave()}
+	}
+	if per := strings.TrimSpace(r.cooldown); per != "" {
+		doc.When.Throttle = throttleJSON{AtMost: 1, Per: per}
+	}
+	return indent(doc)
+}
+
+func marshalFilter(types []string, conditions ...*condition) jsontext.Value {
+	parts := []jsontext.Value{encode(onJSON{"on", types})}
+	if len(conditions) == 0 {
+		return parts[0]
+	}
+	for _, c := range conditions {
+		parts = append(parts, c.marshal())
+	}
+	return encode(allJSON{"all", parts})
+}
+
+// conditionPlace returns the path of c in the source.
+func (r *simpleRule) conditionPlace(c *condition) string {
+	return "when.filter.of." + strconv.Itoa(slices.Index(r.conditions, c)+1)
+}
+
+func (r *simpleRule) validate() mistakes {
+	var m mistakes
+	m.require(r.name, "name", "Enter a name.")
+	r.action.validate(&m)
+	if r.trigger == triggerTime {
+		r.schedule.validateTicks(&m)
+		return m
+	}
+	m.require(r.stream().Name, "streams", "Choose a stream, or type the name of a new one.")
+	m.require(cmp.Or(splitNames(r.types)...), "when.filter", "Choose an event type.")
+	if r.trigger == triggerCount {
+		m.requireDuration(r.within, "when.pattern.within")
+	}
+	if r.trigger == triggerAbsence {
+		m.requireDuration(r.silence, "when.pattern.within")
+	}
+	for _, c := range r.conditions {
+		c.validate(&m, r.conditionPlace(c))
+	}
+	if strings.TrimSpace(r.cooldown) != "" {
+		m.requireDuration(r.cooldown, "when.throttle")
+	}
+	return m
 }

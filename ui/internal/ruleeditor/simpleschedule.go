@@ -1,27 +1,33 @@
 package ruleeditor
 
 import (
-	"encoding/json"
+	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )
 
-// simpleSchedule is the subset of a schedule that the form can edit.
+// simpleSchedule is a schedule as typed into the form.
 type simpleSchedule struct {
 	name     string
-	streams  []string
+	streams  string
 	kind     tickKind
-	every    period // for ticksEvery
+	every    string // for ticksEvery
 	clock    string // for ticksDaily, such as "7:30"
 	weekdays []int  // for ticksDaily, sorted; 1 is Monday, 7 Sunday
 	cron     string // for ticksCron
 	zone     string
 	catchUp  string // policy for missed ticks
+
+	maxCatchUp jsontext.Value // not in the form
 }
 
 // tickKind is the way the form specifies tick times.
@@ -41,41 +47,41 @@ const (
 
 var everyWeekday = []int{1, 2, 3, 4, 5, 6, 7}
 
-// scheduleJSON is the source form of a schedule. Fields that the form lacks are preserved.
+// scheduleJSON is the source form of a schedule.
 type scheduleJSON struct {
-	Name       string          `json:"name"`
-	Every      string          `json:"every,omitempty"`
-	Cron       string          `json:"cron,omitempty"`
-	Timezone   string          `json:"timezone,omitempty"`
-	CatchUp    string          `json:"catch_up,omitempty"`
-	MaxCatchUp json.RawMessage `json:"max_catch_up,omitempty"`
-	Streams    []string        `json:"streams,omitempty"`
+	Name       string         `json:"name"`
+	Every      string         `json:"every,omitempty"`
+	Cron       string         `json:"cron,omitempty"`
+	Timezone   string         `json:"timezone,omitempty"`
+	CatchUp    string         `json:"catch_up,omitempty"`
+	MaxCatchUp jsontext.Value `json:"max_catch_up,omitzero"`
+	Streams    []string       `json:"streams,omitempty"`
 }
 
-// parseSchedule returns the form's view of a schedule and the complete document. It
-// fails if text is invalid or the form cannot represent it.
-func parseSchedule(text string) (t simpleSchedule, base scheduleJSON, ok bool) {
-	if !unmarshalStrict([]byte(text), &base) || !commaSafe(base.Streams) || base.Cron != "" && base.Every != "" {
-		return simpleSchedule{}, scheduleJSON{}, false
+// newSchedule returns a daily schedule with defaults for the other kinds.
+func newSchedule(space string) *simpleSchedule {
+	return &simpleSchedule{
+		streams: format.WithSpace(space, "clock"), clock: "07:00", weekdays: everyWeekday, every: "15 minutes", cron: "0 7 * * *",
+		zone: localZone(), catchUp: catchUpLatest,
 	}
-	t = simpleSchedule{
-		name:    base.Name,
-		streams: base.Streams,
-		kind:    ticksCron,
-		cron:    base.Cron,
-		zone:    base.Timezone,
-		catchUp: base.CatchUp,
+}
+
+// parseSchedule returns the form's view of a schedule. It fails if the form would lose any
+// of it.
+func parseSchedule(space, text string) (s *simpleSchedule, ok bool) {
+	var doc scheduleJSON
+	if !decode([]byte(text), &doc) || doc.Cron != "" && doc.Every != "" {
+		return nil, false
 	}
-	if t.catchUp == "" {
-		t.catchUp = catchUpLatest
+	s = newSchedule(space)
+	s.name, s.zone, s.catchUp, s.maxCatchUp = doc.Name, doc.Timezone, cmp.Or(doc.CatchUp, catchUpLatest), doc.MaxCatchUp
+	s.streams, ok = joinStreams(space, doc.Streams)
+	if doc.Every != "" {
+		s.kind, s.every = ticksEvery, formatDuration(doc.Every)
+	} else if s.cron = doc.Cron; !s.parseDaily() {
+		s.kind = ticksCron
 	}
-	if base.Every != "" {
-		t.kind = ticksEvery
-		t.every, ok = parsePeriod(base.Every)
-	} else if ok = true; t.parseDaily() {
-		t.kind, t.cron = ticksDaily, ""
-	}
-	return t, base, ok && slices.Contains([]string{catchUpLatest, catchUpAll}, t.catchUp)
+	return s, ok && isPlain(s.name) && (s.catchUp == catchUpLatest || s.catchUp == catchUpAll)
 }
 
 // dailyCron matches a cron expression for one time of day on some weekdays.
@@ -110,17 +116,21 @@ func (s *simpleSchedule) parseDaily() bool {
 	return true
 }
 
-// daily returns the cron expression for clock and weekdays, or a message if they are
-// invalid.
-func (s simpleSchedule) daily() (cron, problem string) {
-	at, err := time.Parse(format.ClockLayout, s.clock)
-	switch {
-	case err != nil:
-		return "", "Enter a time such as 07:30 or 19:30."
-	case len(s.weekdays) == 0:
-		return "", "Select at least one day."
+// daily returns the cron expression for clock and weekdays. If they are invalid, it adds
+// an error to m and returns "".
+func (s *simpleSchedule) daily(m *mistakes) string {
+	if len(s.weekdays) == 0 {
+		m.add("weekdays", "Select at least one day.")
+		return ""
 	}
-	return strconv.Itoa(at.Minute()) + " " + strconv.Itoa(at.Hour()) + " * * " + cronDays(s.weekdays), ""
+	clock := strings.ToLower(strings.ReplaceAll(s.clock, " ", ""))
+	for _, layout := range []string{format.ClockLayout, "15.04", "3:04pm", "3pm"} {
+		if at, err := time.Parse(layout, clock); err == nil {
+			return fmt.Sprintf("%d %d * * %s", at.Minute(), at.Hour(), cronDays(s.weekdays))
+		}
+	}
+	m.add("cron", "Enter a time such as 07:30 or 19:30.")
+	return ""
 }
 
 // cronDays formats weekdays, using a range for three or more consecutive days.
@@ -139,19 +149,41 @@ func cronDays(days []int) string {
 	return strings.Join(list, ",")
 }
 
-func (s simpleSchedule) definitionName() string { return s.name }
+func (s *simpleSchedule) ref() console.RuleRef {
+	space, _ := splitStreams(s.streams)
+	return console.RuleRef{Space: space, Name: strings.TrimSpace(s.name)}
+}
 
-// marshal returns the source of base with the form's fields replaced.
-func (s simpleSchedule) marshal(base scheduleJSON) string {
-	base.Name, base.Streams, base.Timezone, base.CatchUp = s.name, s.streams, s.zone, s.catchUp
-	base.Cron, base.Every = "", ""
+func (s *simpleSchedule) marshal() string {
+	doc := scheduleJSON{Name: s.ref().Name, Timezone: strings.TrimSpace(s.zone), CatchUp: s.catchUp, MaxCatchUp: s.maxCatchUp}
+	_, doc.Streams = splitStreams(s.streams)
 	switch s.kind {
 	case ticksDaily:
-		base.Cron, _ = s.daily()
+		doc.Cron = s.daily(new(mistakes))
 	case ticksEvery:
-		base.Every = s.every.String()
+		doc.Every = s.every
 	case ticksCron:
-		base.Cron = s.cron
+		doc.Cron = s.cron
 	}
-	return marshalIndent(base)
+	return indent(doc)
+}
+
+func (s *simpleSchedule) validate() mistakes {
+	var m mistakes
+	m.require(s.name, "name", "Enter a name.")
+	s.validateTicks(&m)
+	return m
+}
+
+// validateTicks checks all but the name.
+func (s *simpleSchedule) validateTicks(m *mistakes) {
+	m.require(s.streams, "streams", "Choose a stream, or type the name of a new one.")
+	switch s.kind {
+	case ticksDaily:
+		s.daily(m)
+	case ticksEvery:
+		m.requireDuration(s.every, "every")
+	case ticksCron:
+		m.require(s.cron, "cron", "Enter a cron expression such as 30 2 * * *.")
+	}
 }

@@ -174,8 +174,8 @@ func (h *Harness) SetSource(text string) {
 		fyne.Tabbable
 		SetText(string)
 	}
-	fields := uitest.FindAll[textField](h.Frame.Content())
-	fields[len(fields)-1].SetText(text) // the source follows the form
+	uitest.FindAll[*widget.Check](h.Frame.Content())[0].SetChecked(true) // Edit as text
+	uitest.FindAll[textField](h.Frame.Content())[0].SetText(text)
 	h.Drain()
 }
 

@@ -1,0 +1,109 @@
+package ruleeditor
+
+import (
+	"context"
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+var actionNames = []widgets.Option[string]{
+	{Value: actionNotify, Name: "Notify me"},
+	{Value: actionWebhook, Name: "Call a webhook"},
+	{Value: actionPublish, Name: "Publish an event"},
+}
+
+const templateHint = "Insert event fields like {{event.data.door}}"
+
+// actionForm is the Then section of the rule form.
+type actionForm struct {
+	action     *action
+	channels   []string // offered in channelRow
+	channelRow *row
+	testRow    *row
+	test       *widget.Button
+	result     *widgets.Paragraph
+}
+
+func newActionForm(f *form, a *action, sendTest func()) *actionForm {
+	v := &actionForm{action: a, test: widgets.NewButton("Send test", sendTest), result: widgets.NewMessage(style.ColorMuted)}
+	param := func(kind, label, name string) *row {
+		return f.add(label, "then.params."+name, func() bool { return a.kind == kind })
+	}
+	addChoice(f.section("Then", "", always), &a.kind, actionNames)
+
+	param(actionNotify, "Title", "title").entry(&a.notify.Title, "The rule's name")
+	param(actionNotify, "Text", "text").textArea(&a.notify.Text, templateHint, 2)
+	v.channelRow = param(actionNotify, "Also send to", "channels")
+	v.showChannels(nil)
+
+	param(actionWebhook, "URL", "url").entry(&a.webhook.URL, "http://homeassistant.local:8123/api/webhook/…")
+	var options []widgets.Option[string]
+	for _, m := range methods {
+		options = append(options, widgets.Option[string]{Value: m, Name: m})
+	}
+	method := param(actionWebhook, "Method", "method")
+	addChoice(method, &a.webhook.Method, options)
+	method.shorten()
+	param(actionWebhook, "Headers", "headers").textArea(&a.headers, "One per line, such as Authorization: Bearer {{secret.token}}", 2)
+	param(actionWebhook, "Body", "body").textArea(&a.body, `Text or JSON, such as {"door": "{{event.data.door}}"}. By default, the run and its events.`, 4)
+
+	param(actionPublish, "New type", "event").entry(&a.publish.Event.Type, "Such as alarm.raised")
+	param(actionPublish, "Message", "event.message").textArea(&a.publish.Event.Message, templateHint, 2)
+	param(actionPublish, "To stream", "stream").entry(&a.publish.Stream, "The rule's stream")
+
+	v.testRow = f.add("", "", func() bool { return a.kind == actionWebhook || a.kind == actionNotify && len(a.notify.Channels) > 0 })
+	v.testRow.control.Objects = []fyne.CanvasObject{widgets.HBoxLeft(v.test), v.result}
+	return v
+}
+
+func (v *actionForm) loadChannels(env *shell.Env) {
+	if settings, ok := env.Console.(console.ActionSettings); ok {
+		env.RunAsync(func(ctx context.Context) (func(), error) {
+			r, err := settings.Resources(ctx)
+			return func() { v.showChannels(r.Channels) }, err
+		}, func(error) {}) // the next reload tries again
+	}
+}
+
+// showChannels offers the given channels, and selected ones that no longer exist.
+func (v *actionForm) showChannels(all []console.Channel) {
+	selected, box := &v.action.notify.Channels, v.channelRow.control
+	names := slices.Clone(*selected)
+	for _, c := range all {
+		names = append(names, c.Name)
+	}
+	slices.Sort(names)
+	if names = slices.Compact(names); len(box.Objects) > 0 && slices.Equal(names, v.channels) {
+		return
+	}
+	v.channels = names
+	box.RemoveAll()
+	for _, name := range names {
+		check := widgets.NewCheck(format.ShortenMiddle(name, format.MaxTitleLen), func(bool) {
+			*selected = toggle(*selected, name)
+			v.channelRow.onEdit()
+		})
+		check.Checked = slices.Contains(*selected, name)
+		box.Add(check)
+	}
+	if len(names) == 0 {
+		box.Add(widgets.Padded(widgets.NewParagraph("To reach your phone, add a channel in Settings, under Alerts.", style.ColorMuted), 0, 7))
+	}
+	v.channelRow.form.layOut()
+}
+
+// showResult displays the state of a test.
+func (v *actionForm) showResult(text string, color fyne.ThemeColorName) {
+	v.result.SetColored(text, color)
+	v.result.Hidden = text == ""
+	v.testRow.form.layOut()
+	v.testRow.reveal()
+}

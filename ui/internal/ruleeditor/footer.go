@@ -1,0 +1,67 @@
+package ruleeditor
+
+import (
+	"fmt"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// maxErrors is the number of errors listed at once. Fixing them reveals the rest.
+const maxErrors = 3
+
+// footer shows the preview, or the errors that no form field shows.
+type footer struct {
+	goTo    func(line int)
+	warning *widgets.Paragraph
+	message *widgets.Paragraph
+	errors  *fyne.Container
+	content *fyne.Container
+}
+
+func newFooter(goTo func(line int)) *footer {
+	f := &footer{
+		goTo: goTo, warning: widgets.NewMessage(theme.ColorNameWarning),
+		message: widgets.NewParagraph("", style.ColorMuted), errors: widgets.VBox(0),
+	}
+	f.content = widgets.VBox(0,
+		widget.NewSeparator(),
+		widgets.Padded(widgets.VBox(4, f.warning, f.message, widgets.Padded(f.errors, -style.SmallGap, 0)), style.Gap, 10),
+	)
+	return f
+}
+
+// show displays a message above errors that link to their lines.
+func (f *footer) show(message string, color fyne.ThemeColorName, list mistakes) {
+	f.message.SetColored(message, color)
+	f.errors.RemoveAll()
+	for _, m := range list[:min(len(list), maxErrors)] {
+		lines := widgets.VBox(1,
+			widgets.Caption(errorLocation(m)),
+			widgets.NewParagraph(format.Sentence(m.Reason), theme.ColorNameForeground),
+		)
+		f.errors.Add(widgets.NewClickable(widgets.Padded(lines, style.SmallGap, 3), func() { f.goTo(m.Line) }))
+	}
+	f.content.Refresh()
+}
+
+func errorLocation(m console.Mistake) string {
+	var parts []string
+	if m.Line > 0 {
+		parts = append(parts, fmt.Sprintf("Line %d", m.Line))
+	}
+	if m.Place != "" {
+		parts = append(parts, m.Place)
+	}
+	if len(parts) == 0 {
+		return "Entire text"
+	}
+	return strings.Join(parts, " · ")
+}

@@ -1,0 +1,155 @@
+package ruleeditor
+
+import (
+	"context"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+)
+
+// Limits on the events that fields are suggested from. Their senders choose their size.
+const (
+	maxSamples    = 20
+	maxSampleSize = 256 << 10 // bytes
+	maxFields     = 1000
+	maxFieldDepth = 8
+)
+
+// source is a choice for the stream field.
+type source struct {
+	label     string
+	stream    console.StreamRef
+	eventType string // the default of a hook; empty for a stream
+}
+
+// loadSources lists the hooks, then the event streams, then the system streams.
+func loadSources(env *shell.Env, onLoaded func([]source)) {
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		var list []source
+		streams, err := env.Console.Streams(ctx, console.StreamRef{}, shell.StreamPageSize)
+		slices.SortStableFunc(streams, func(a, b console.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
+		for _, s := range streams {
+			if s.Kind == console.KindEvents {
+				list = append(list, source{label: format.FullName(s.StreamRef), stream: s.StreamRef})
+			}
+		}
+		return func() { onLoaded(list) }, err
+	}, func(error) {}) // suggestions are optional
+}
+
+// tickStreams returns the names of the streams that accept ticks.
+func tickStreams(all []source) (names []string) {
+	for _, s := range all {
+		if s.eventType == "" && s.stream.Name != console.RelayStream {
+			names = append(names, s.label)
+		}
+	}
+	return names
+}
+
+// samples summarizes the recent events of a stream.
+type samples struct {
+	types  []string                    // of the whole stream
+	newest jsontext.Value              // nil if no event has a requested type
+	fields map[string][]jsontext.Value // values by path, newest first
+}
+
+// loadSamples reads recent events of the given types.
+func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef, types []string) (samples, error) {
+	s := samples{fields: make(map[string][]jsontext.Value)}
+	list, err := c.Events(ctx, stream, console.EventQuery{Scan: shell.FacetScanLimit})
+	if err != nil {
+		return s, err
+	}
+	s.types = slices.DeleteFunc(list.Types, automationEvent.MatchString)
+	if len(types) == 0 {
+		return s, nil
+	}
+	list, err = c.Events(ctx, stream, console.EventQuery{Types: types, Limit: maxSamples, Scan: shell.FacetScanLimit})
+	for _, e := range list.Events {
+		if e.Size > maxSampleSize {
+			continue
+		}
+		data, err := c.EntryData(ctx, stream, e.Position)
+		if err != nil {
+			return s, err
+		}
+		var envelope struct {
+			Event jsontext.Value `json:"event"`
+		}
+		if json.Unmarshal(data, &envelope) != nil {
+			continue
+		}
+		if s.newest == nil {
+			s.newest = envelope.Event
+		}
+		s.addFields("", envelope.Event)
+	}
+	delete(s.fields, "type")
+	return s, err
+}
+
+var (
+	// automationEvent matches the types that record rules and runs. They would crowd out
+	// the stream's own.
+	automationEvent = regexp.MustCompile(`^(rule_(archived|due|errored|fired|installed|reset)|` +
+		`run_(cancelled|dead_lettered|progressed|requeued|retrying|skipped|started|succeeded))$`)
+
+	// fieldName matches the names that a condition can refer to.
+	fieldName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+)
+
+// addFields records value, or its nested fields if it is an object.
+func (s *samples) addFields(path string, value jsontext.Value) {
+	var object map[string]jsontext.Value
+	if value.Kind() != '{' {
+		if len(s.fields) < maxFields {
+			s.fields[path] = append(s.fields[path], value)
+		}
+	} else if strings.Count(path, ".") < maxFieldDepth && decode(value, &object) {
+		for _, name := range slices.Sorted(maps.Keys(object)) {
+			if fieldName.MatchString(name) {
+				s.addFields(strings.TrimPrefix(path+"."+name, "."), object[name])
+			}
+		}
+	}
+}
+
+// paths lists the fields, the least nested first.
+func (s *samples) paths() []string {
+	paths := slices.Sorted(maps.Keys(s.fields))
+	slices.SortStableFunc(paths, func(a, b string) int { return strings.Count(a, ".") - strings.Count(b, ".") })
+	return paths
+}
+
+// values lists the distinct short values of a field.
+func (s *samples) values(path string) (list []string) {
+	for _, value := range s.fields[path] {
+		if len(value) <= format.MaxLineLen && !slices.Contains(list, formatValue(value)) {
+			list = append(list, formatValue(value))
+		}
+	}
+	return list
+}
+
+// matchesFirst moves the items that contain typed to the front, because a field shows only
+// the first suggestions.
+func matchesFirst(list []string, typed string) []string {
+	var matches, rest []string
+	for _, item := range list {
+		if strings.Contains(strings.ToLower(item), strings.ToLower(typed)) {
+			matches = append(matches, item)
+		} else {
+			rest = append(rest, item)
+		}
+	}
+	return append(matches, rest...)
+}
