@@ -15,11 +15,10 @@ import (
 
 // allRuns is the Runs tab.
 type allRuns struct {
-	runs        *runList
-	pane        *runPane
-	filter      *widget.Select
-	filterFrame fyne.CanvasObject
-	body        fyne.CanvasObject
+	runs   *runList
+	pane   *runPane
+	filter *widgets.DropDown
+	body   fyne.CanvasObject
 }
 
 type runFilter struct {
@@ -77,8 +76,7 @@ func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allR
 	for _, c := range runFilters {
 		names = append(names, c.name)
 	}
-	v.filter = widgets.NewSelect(names, func(string) { v.applyFilter() })
-	v.filterFrame = widgets.Outlined(v.filter)
+	v.filter = widgets.NewDropDown(names, func(string) { v.applyFilter() })
 	v.body = widgets.NewContainer(
 		widgets.MasterDetail{},
 		widgets.Card(widgets.HeaderBody(widgets.VBox(0, widgets.NewHeader(&allRunColumns), widget.NewSeparator()), v.runs.body)),

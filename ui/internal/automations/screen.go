@@ -110,7 +110,7 @@ func New(env *shell.Env, a console.Automations) *Screen {
 	v.slot = container.NewStack()
 	filters := container.NewStack(
 		widgets.FixedWidth(style.SelectWidth, v.rules.filter),
-		widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filterFrame),
+		widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filter),
 	)
 	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap,
 		v.held.content, v.errorText,
@@ -181,7 +181,7 @@ func (v *Screen) showTab(i int) {
 		t.SetSelected(i == j)
 	}
 	v.rules.filter.Hidden = i != tabRules
-	v.runs.filterFrame.(*widgets.Panel).Hidden = i != tabRuns
+	v.runs.filter.Hidden = i != tabRuns
 	switch i {
 	case tabSchedules:
 		v.add.SetText("New schedule…")

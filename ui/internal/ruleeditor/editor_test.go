@@ -36,6 +36,12 @@ func (s *fixture[D]) callbacks() Callbacks {
 
 func newRuleFixture(t *testing.T) (*fixture[*simpleRule], *Rule) {
 	s := &fixture[*simpleRule]{Harness: screentest.New(t)}
+	s.Env.Console = struct {
+		console.Console
+		console.Hooks
+		console.ActionTester
+		console.ActionSettings
+	}{s.Env.Console, s.Relay.Hooks(), s.Relay.ActionTester(), &screentest.ActionSettings{Relay: s.Relay}}
 	v := NewRule(s.Env, s.Relay.Automations(), s.callbacks())
 	s.editor = v.editor
 	s.Show(v.Content, v.Reload)
@@ -68,7 +74,8 @@ func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestion string) {
 	s.T.Helper()
 	s.Drain()
 	test.Tap(e.ActionItem.(*widget.Button))
-	uitest.TapText(s.T, uitest.FindAll[*widget.PopUpMenu](s.Dialog())[0], suggestion)
+	menu := uitest.FindAll[*widget.PopUpMenu](s.Dialog())[0]
+	uitest.TapText(s.T, &fyne.Container{Objects: menu.Items}, suggestion)
 	s.Drain()
 }
 

@@ -1,6 +1,7 @@
 package ruleeditor
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"regexp"
@@ -27,13 +28,19 @@ const (
 type source struct {
 	label     string
 	stream    console.StreamRef
-	eventType string // the default of a hook; empty for a stream
+	eventType string // the latest or default type of a hook; empty for a stream
 }
 
 // loadSources lists the hooks, then the event streams, then the system streams.
 func loadSources(env *shell.Env, onLoaded func([]source)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		var list []source
+		if c, ok := env.Console.(console.Hooks); ok {
+			hooks, _ := c.ListHooks(ctx) // an older service has none
+			for _, h := range hooks {
+				list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
+			}
+		}
 		streams, err := env.Console.Streams(ctx, console.StreamRef{}, shell.StreamPageSize)
 		slices.SortStableFunc(streams, func(a, b console.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
 		for _, s := range streams {
