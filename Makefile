@@ -47,7 +47,7 @@ RELEASE := c61a278
 # Tests need Python, namespaces, strace, mDNS, a display and a browser.
 TEST_PACKAGES := python3 python3-venv iproute2 strace xvfb openbox \
 	xdotool wmctrl xclip imagemagick tesseract-ocr \
-	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx
+	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx prometheus-alertmanager
 
 # objdump comes with the compiler.
 PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip

@@ -77,7 +77,7 @@ func TestHookRefusalsPublishNothing(t *testing.T) {
 		{"POST", f.compress(largest + " "), gzipped, 413, "1 MiB"},
 		{"POST", "{}", gzipped, 422, "gzip"},
 		{"POST", empty[:len(empty)-1], gzipped, 422, "gzip"},
-		{"POST", `[{"type":"a"},{"type":"strict"}]`, []string{"Content-Type", "application/cloudevents-batch+json"}, 422, "strict"},
+		{"POST", `[{"type":"a"},{"type":"strict"}]`, []string{"Content-Type", "application/cloudevents-batch+json"}, 422, "events.1.event.x"},
 	} {
 		f.want(f.do("", c.method+" "+path, c.body, c.headers...), c.status, c.text)
 		if got := f.hooks()[0].LastRefusal.Message; !strings.Contains(got, c.text) {
