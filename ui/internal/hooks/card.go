@@ -30,6 +30,7 @@ type card struct {
 	name, event, summary *widgets.Label
 	settings, refusal    *widgets.Paragraph
 	rule, stream         *widget.Button
+	body                 *fyne.Container
 	content              fyne.CanvasObject
 }
 
@@ -42,17 +43,19 @@ func newCard(v *Tab) *card {
 	c.rule = widgets.NewButton("", func() { v.createRule(c.item.Ref(), cmp.Or(c.item.LastEvent.Type, c.item.Type)) })
 	c.stream = widgets.NewButton("Show events", func() { v.env.OpenStream(c.item.Ref()) })
 	remove := widgets.NewButton("Delete…", func() { v.confirmDelete(c.item.Name) })
-	c.content = widgets.Card(widgets.Padded(widgets.VBox(style.SmallGap,
+	c.body = widgets.VBox(style.SmallGap,
 		widgets.VBox(2, c.name, c.settings),
 		c.refusal,
 		widgets.VBox(2, c.event, c.summary),
 		widgets.HBoxGrow(style.SmallGap, 0, widgets.HBoxLeft(c.rule, c.stream), remove),
-	), style.Gap, 12))
+	)
+	c.content = widgets.Card(widgets.Padded(c.body, style.Gap, 12))
 	return c
 }
 
-func (c *card) set(h item, now time.Time) {
-	c.item = h
+// set shows h and reports whether it differs from the previous item.
+func (c *card) set(h item, now time.Time) (changed bool) {
+	changed, c.item = c.item != h, h
 	c.name.Set(h.Name)
 	c.settings.Set(describe(h.HookSpec))
 	c.event.Set(describeEvent(h.LastEvent, now))
@@ -67,6 +70,10 @@ func (c *card) set(h item, now time.Time) {
 	if h.LastEvent.At.IsZero() {
 		c.rule.Text = "Create a rule…"
 	}
+	if changed {
+		c.body.Refresh()
+	}
+	return changed
 }
 
 func describe(s console.HookSpec) string {

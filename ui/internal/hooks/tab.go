@@ -93,8 +93,7 @@ func (v *Tab) show(items []item, more bool) {
 	}
 	v.cards, v.list.Objects = v.cards[:n], v.list.Objects[:n]
 	for i, c := range v.cards {
-		changed = changed || c.item != items[i]
-		c.set(items[i], v.env.Now())
+		changed = c.set(items[i], v.env.Now()) || changed
 	}
 	v.empty.Hidden, v.more.Hidden = n > 0, !more
 	if changed {

@@ -81,9 +81,10 @@ func (h *Harness) SetAutomations(a console.Automations) {
 		console.Publisher
 		console.Automations
 		console.Devices
+		console.Hooks
 		console.Sharing
 		*FakeHost
-	}{h.Relay.Console(), h.Relay.Archives(), h.Relay.Publisher(), a, h.Relay.Devices(), h.Relay.Sharing(), h.FakeHost}
+	}{h.Relay.Console(), h.Relay.Archives(), h.Relay.Publisher(), a, h.Relay.Devices(), h.Relay.Hooks(), h.Relay.Sharing(), h.FakeHost}
 }
 
 // Show fills the window with content and sets the function that Reload calls.
