@@ -77,6 +77,17 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	if result.PairAgain {
 		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
 	}
+	if saved, err := config.ReadFile(folder); err == nil && saved.Automations != nil {
+		resources := saved.Automations.Resources()
+		if result.ID == "" && len(resources.Secrets) == 0 {
+			fmt.Fprintln(t, "secrets\tunencrypted backups omit them; enter those that your rules use again")
+		}
+		for _, c := range resources.Channels {
+			if c.Warning != "" {
+				fmt.Fprintf(t, "channel\t%s: %s\n", terminal.Printable(c.Name), c.Warning)
+			}
+		}
+	}
 	for _, key := range result.LostKeys {
 		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", describeKey(key))
 	}
