@@ -103,6 +103,6 @@ func (di *desktopIntegration) showNotices(notices []console.Notice) {
 		di.notify(format.Shorten(title, maxNoticeLen), format.Shorten(n.Text, maxNoticeLen))
 	}
 	if more := len(notices) - maxNotices; more > 0 {
-		di.notify(fmt.Sprintf("%s more from your rules", format.Number(more)), "Open Automations in Hearth to see all runs.")
+		di.notify(fmt.Sprintf("%s more from your rules", format.Number(more)), "Open Overview in Hearth to see them.")
 	}
 }

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +42,9 @@ type desktopIntegration struct {
 	tray   *platform.Tray // nil if no tray is possible
 	alerts alertFilter
 
+	sendNotification func(a fyne.App, title, text string) error
+	notifyFailed     bool // the last notification was not shown
+
 	isService bool // the relay outlives the window
 	failed    bool // the relay has stopped
 	hasTray   bool
@@ -63,6 +67,7 @@ func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values con
 		}, isService)
 		desk.SetSystemTrayWindow(w)
 	}
+	di.sendNotification = platform.Notify
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))
 	a.Settings().AddListener(widgets.GuardArg(func(fyne.Settings) { di.onThemeChange() }))
 	return di
@@ -221,8 +226,16 @@ func (di *desktopIntegration) showFailure(err error) {
 func (di *desktopIntegration) notify(title, text string) {
 	// Sending can block, so keep it off the UI thread.
 	di.env.RunAsync(func(context.Context) (func(), error) {
-		platform.Notify(di.app, title, text)
-		return func() {}, nil
+		err := di.sendNotification(di.app, title, text)
+		if err != nil {
+			slog.Warn("cannot show a notification", "error", err)
+		}
+		return func() {
+			if failed := err != nil; failed != di.notifyFailed {
+				di.notifyFailed = failed
+				di.env.Reload()
+			}
+		}, nil
 	}, func(error) {})
 }
 

@@ -25,6 +25,7 @@ type healthSnapshot struct {
 	unseen      int             // number of unseen refusals
 	newest      console.Refusal // the latest refusal
 	automations automationStatus
+	inbox       inboxStatus
 	network     console.Neighbourhood
 }
 
@@ -77,6 +78,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
+	list = append(list, h.inbox.issues()...)
 	if h.unseen > 0 {
 		title := format.Plural(h.unseen, "new refusal.", "new refusals.")
 		list = append(list, shell.Issue{

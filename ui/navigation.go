@@ -12,6 +12,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 	switch l.To {
 	case shell.ToStream:
 		v.env.OpenStream(l.Stream)
+	case shell.DismissAlerts:
+		v.dismissAlerts(l.Alert)
 	case shell.ToStreams:
 		v.showScreen(v.streams)
 	case shell.ToRefusals:
@@ -30,9 +32,9 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showScreen(v.network)
 	case shell.ToSettings:
 		v.showScreen(v.settings)
+		v.settings.ShowTab(cmp.Or(l.Tab, settings.GeneralTab))
 	case shell.ToBackups:
 		v.showScreen(v.backups)
-		v.settings.ShowTab(cmp.Or(l.Tab, settings.GeneralTab))
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(settings.LogTab)

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/alerts"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
@@ -53,6 +54,7 @@ type mainWindow struct {
 	automations      *automations.Screen // nil if the relay has none
 	poller           automationPoller
 	automationStatus automationStatus // the poller's latest result
+	inbox            inboxStatus
 
 	desktop     *desktopIntegration // nil until attachDesktop
 	staleThemes staleThemes
@@ -85,6 +87,9 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
 	v.backups = backups.New(env, w)
+	if c, ok := env.Console.(alerts.Console); ok {
+		v.settings.AddTab(alerts.NewTab(env, c, w))
+	}
 	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings, v.backups}
 	if c, ok := env.Console.(devices.Console); ok {
 		v.devices = devices.New(env, c, w, v.addDevice)
@@ -174,10 +179,13 @@ func (v *mainWindow) load(ctx context.Context) func() {
 			showRefusals = f
 		}
 	}
-	showAutomations := func() {}
+	showAutomations, showInbox := func() {}, func() {}
 	if overviewErr == nil {
 		if f, err := widgets.RecoverValue(func() (func(), error) { return v.pollAutomations(ctx, overview) }); err == nil {
 			showAutomations = f
+		}
+		if f, err := widgets.RecoverValue(func() (func(), error) { return v.loadInbox(ctx) }); err == nil {
+			showInbox = f
 		}
 	}
 	keys, keysErr := v.loadKeys(ctx)
@@ -187,7 +195,7 @@ func (v *mainWindow) load(ctx context.Context) func() {
 		}
 		defer func() { v.updateDesktop(overview, overviewErr) }()
 		if overviewErr == nil {
-			overviewErr = widgets.RecoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); v.updateIssues() })
+			overviewErr = widgets.RecoverPanic(func() { v.showOverview(overview); showRefusals(); showAutomations(); showInbox(); v.updateIssues() })
 		}
 		if overviewErr != nil {
 			v.reachable = false
@@ -268,6 +276,7 @@ func (v *mainWindow) updateIssues() {
 		overview:    o,
 		unseen:      v.refusals.Unseen(),
 		automations: v.automationStatus,
+		inbox:       v.inbox,
 		network:     v.network.Status,
 	}
 	if len(v.refusals.All) > 0 {

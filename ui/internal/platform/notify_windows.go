@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,13 +34,11 @@ const (
 )
 
 // Notify shows a desktop notification with untrusted text. It can block.
-func Notify(a fyne.App, title, body string) {
+func Notify(a fyne.App, title, body string) error {
 	// A toast shows a few lines, and its XML may have at most 5 kB.
 	title, body = escape.Notification(runtime.GOOS, fmt.Sprintf("%.100s", title), fmt.Sprintf("%.400s", body))
 	name := a.Metadata().Name
-	if err := errors.Join(registerSender(name), showToast(name, fmt.Sprintf(toastXML, title, body))); err != nil {
-		slog.Warn("cannot show a notification", "error", err)
-	}
+	return errors.Join(registerSender(name), showToast(name, fmt.Sprintf(toastXML, title, body)))
 }
 
 // registerSender lists the program in the notification settings. The uninstaller deletes

@@ -25,6 +25,7 @@ const (
 type Link struct {
 	To     Destination
 	Stream console.StreamRef // for ToStream
+	Alert  console.AlertRef  // for DismissAlerts; zero for all
 	Tab    string            // title, for ToSettings; empty for the first
 }
 
@@ -43,5 +44,6 @@ const (
 	ToSettings
 	ToFolder
 	ToLog
+	DismissAlerts // acts without leaving the screen
 	ToBackups
 )

@@ -1,0 +1,79 @@
+package alerts
+
+import (
+	"slices"
+	"strings"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/widgets"
+)
+
+var services = []widgets.Option[string]{{Name: "ntfy", Value: console.ChannelNtfy}, {Name: "Gotify", Value: console.ChannelGotify}}
+
+// editChannel opens the dialog for a channel, which is new if it has no name.
+func (t *Tab) editChannel(c console.Channel) {
+	f := t.newForm("Channel")
+	readName := f.addName(c.Name, "Such as phone", func(name string) bool {
+		return slices.ContainsFunc(t.resources.Channels, func(other console.Channel) bool { return other.Name == name })
+	})
+	service := widgets.NewSelect(widgets.OptionNames(services), func(string) {})
+	f.page.Add(widgets.Field("Service", widgets.Outlined(service)))
+	server, _ := f.addEntry("Server", "")
+	server.SetText(c.URL)
+	topic, topicRow := f.addEntry("Topic", "")
+	token, _ := f.addEntry("Token", "")
+	token.Password = true
+	problems := widgets.NewCheck("Also send Hearth's own problems, such as a failed backup", func(bool) {})
+	problems.Checked = c.Problems
+	f.page.Add(problems)
+
+	service.OnChanged = widgets.GuardArg(func(string) {
+		kind := widgets.SelectedValue(services, service)
+		server.PlaceHolder, topic.PlaceHolder, token.PlaceHolder = "Such as https://ntfy.sh", "As in the ntfy app; make it hard to guess", "Optional"
+		topicRow.Show()
+		if kind == console.ChannelGotify {
+			server.PlaceHolder, token.PlaceHolder = "Such as https://gotify.example.com", "From Apps in Gotify"
+			topic.SetText("")
+			topicRow.Hide()
+		}
+		if c.Name != "" && c.Warning == "" && kind == c.Type {
+			topic.PlaceHolder, token.PlaceHolder = "Unchanged", "Unchanged"
+		}
+		f.relayout()
+	})
+	service.SetSelected(widgets.OptionName(services, c.Type, ""))
+
+	request := func() console.ChannelRequest {
+		return console.ChannelRequest{
+			Name: c.Name, Type: widgets.SelectedValue(services, service), URL: server.Text, Topic: topic.Text, Token: token.Text, Problems: problems.Checked,
+		}
+	}
+	f.change = func() (_ console.ResourceChange, err error) {
+		r := request()
+		r.Name, err = readName()
+		return console.ResourceChange{PutChannel: &r}, err
+	}
+	f.open("Topics and tokens are secrets. They are not shown again.", t.testButton(f.status, request))
+}
+
+func (t *Tab) addAddress() {
+	f := t.newForm("Allowed address")
+	address, _ := f.addEntry("Address", "Such as 192.168.1.5:8123, or a URL")
+	f.change = func() (console.ResourceChange, error) {
+		return console.ResourceChange{Allow: []string{address.Text}}, nil
+	}
+	f.open("Every rule will be able to send requests to this host and port.")
+}
+
+// editSecret opens the dialog for a secret, which is new if current is empty.
+func (t *Tab) editSecret(current string) {
+	f := t.newForm("Secret")
+	readName := f.addName(current, "Such as home_assistant", func(name string) bool { return slices.Contains(t.resources.Secrets, name) })
+	value, _ := f.addEntry("Value", "")
+	value.Password = true
+	f.change = func() (console.ResourceChange, error) {
+		name, err := readName()
+		return console.ResourceChange{PutSecret: &console.Secret{Name: name, Value: strings.TrimSpace(value.Text)}}, err
+	}
+	f.open("The value is not shown again. Spaces around it are removed.")
+}

@@ -1,0 +1,115 @@
+package alerts
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex/actions"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// fixture shows the tab for a relay whose settings are kept in memory.
+type fixture struct {
+	*screentest.Harness
+	console.ActionTester
+	tab   *Tab
+	saved actions.Settings
+}
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	h := screentest.New(t)
+	f := &fixture{Harness: h, ActionTester: h.Relay.ActionTester()}
+	f.tab = NewTab(h.Env, f, h.Frame)
+	h.Show(f.tab.Content(), func() { f.tab.show(f.saved.Resources()) })
+	return f
+}
+
+func (f *fixture) Resources(context.Context) (console.Resources, error) {
+	return f.saved.Resources(), nil
+}
+
+func (f *fixture) ChangeResources(_ context.Context, change console.ResourceChange) error {
+	after, err := f.saved.With(change)
+	if err == nil {
+		f.saved = after
+		f.Relay.SetActionSettings(after)
+	}
+	return err
+}
+
+func (f *fixture) tap(label string) {
+	f.Reload()
+	uitest.TapText(f.T, f.tab.Content(), label)
+	f.Drain()
+}
+
+// enter fills the dialog's first text fields and taps a button.
+func (f *fixture) enter(button string, texts ...string) {
+	for i, text := range texts {
+		uitest.FindAll[*widgets.Entry](f.Dialog())[i].SetText(text)
+	}
+	f.TapDialog(button)
+	f.Reload()
+}
+
+func TestChannel(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("X-Gotify-Key") != "hidden" {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+	}))
+	defer server.Close()
+	f := newFixture(t)
+	f.tap("Add channel…")
+	f.enter("Save", "phone", server.URL)
+	uitest.WantText(t, f.Dialog(), "Enter the topic")
+	uitest.FindAll[*widget.Select](f.Dialog())[0].SetSelected("Gotify")
+	f.enter("Send test", "phone", server.URL, "wrong")
+	uitest.WantText(t, f.Dialog(), "401 Unauthorized")
+	f.enter("Save", "phone", server.URL, "hidden")
+
+	f.tap("Edit…")
+	uitest.FindAll[*widget.Check](f.Dialog())[0].SetChecked(true)
+	f.enter("Save")
+	f.tap("Send test")
+	uitest.WantText(t, f.tab.Content(), "Test sent.", "Gotify at "+server.URL, "own problems")
+
+	f.tap("Add channel…")
+	f.enter("Save", " phone", server.URL, "topic")
+	uitest.WantText(t, f.Dialog(), "already in use")
+	f.enter("Cancel")
+	f.tap("Remove…")
+	f.enter("Remove")
+	uitest.WantNoText(t, f.tab.Content(), server.URL)
+}
+
+func TestAddressesAndSecrets(t *testing.T) {
+	f := newFixture(t)
+	f.tap("Add address…")
+	f.enter("Save", "http://nas.local/hook")
+	f.tap("Add secret…")
+	f.enter("Save", "my key", "first")
+	uitest.WantText(t, f.Dialog(), "The name must be")
+	f.enter("Save", "key")
+	f.tap("Replace…")
+	f.enter("Save", "second ")
+	uitest.WantText(t, f.tab.Content(), "nas.local:80", "{{secret.key}}")
+	if got := f.saved.Secrets["key"]; got != "second" {
+		t.Errorf("secret = %q", got)
+	}
+	for range 2 {
+		f.tap("Remove…")
+		f.enter("Remove")
+	}
+	if len(f.saved.Secrets)+len(f.saved.Webhooks) > 0 {
+		t.Errorf("not removed: %+v", f.saved)
+	}
+}
