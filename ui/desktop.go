@@ -65,7 +65,7 @@ func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values con
 		di.tray = platform.NewTray(desk, platform.TrayActions{
 			Show: di.show, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 		}, isService)
-		desk.SetSystemTrayWindow(w)
+		platform.OnTrayClick(widgets.Guard(di.show))
 	}
 	di.sendNotification = platform.Notify
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))

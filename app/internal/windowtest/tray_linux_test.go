@@ -156,3 +156,16 @@ func TestSessionEnds(t *testing.T) {
 		}
 	}
 }
+
+// A click on the icon shows the window and resumes its updates.
+func TestTrayClick(t *testing.T) {
+	needTools(t, "tesseract", "convert")
+	p := newGUISession(t, `{"port": 0}`)
+	panel := newTrayHost(t, p.bus)
+	p.start(t, "--minimized")
+	item := panel.item()
+	apptest.Eventually(t, "the icon accepts a click", func() bool {
+		return item.conn.Object(item.sender, "/StatusNotifierItem").Call(itemName+".Activate", 0, int32(0), int32(0)).Err == nil
+	})
+	p.desktop.findText(t, "No data yet")
+}

@@ -7,6 +7,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
+	"fyne.io/systray"
 	"github.com/go-gl/glfw/v3.4/glfw"
 )
 
@@ -43,3 +44,6 @@ func handleKey(c fyne.Canvas, key glfw.Key) bool {
 	}
 	return true
 }
+
+// OnTrayClick calls f on the UI thread when the tray icon is clicked.
+func OnTrayClick(f func()) { systray.SetOnTapped(func() { fyne.Do(f) }) }
