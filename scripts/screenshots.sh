@@ -127,7 +127,7 @@ for theme in light dark; do
 	sleep 1
 	xdotool mousemove --window "$window" 900 536 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 933 516 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 753 514 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
 	xdotool key ctrl+3
 	shot "refusals$suffix"

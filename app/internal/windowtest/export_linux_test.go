@@ -26,7 +26,7 @@ func TestExportAndImport(t *testing.T) {
 	source.waitForText("Streams cannot be deleted")
 	source.press("Tab", "Tab", "Return")
 	source.waitForText("No stream selected")
-	want := source.Run(0, "garden", "follow", "test", "--once", "--json")
+	want := source.Run(0, "garden", "follow", "test", "--once")
 	source.stop()
 
 	target := newDesktop(t, targetNet)
@@ -42,5 +42,5 @@ func TestExportAndImport(t *testing.T) {
 	target.waitForText("was created with")
 	target.press("Return")
 	target.waitForText("No stream selected")
-	target.Run(0, string(want), "follow", "test", "--once", "--json")
+	target.Run(0, string(want), "follow", "test", "--once")
 }

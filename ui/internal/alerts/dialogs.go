@@ -16,8 +16,8 @@ func (t *Tab) editChannel(c console.Channel) {
 	readName := f.addName(c.Name, "Such as phone", func(name string) bool {
 		return slices.ContainsFunc(t.resources.Channels, func(other console.Channel) bool { return other.Name == name })
 	})
-	service := widgets.NewSelect(widgets.OptionNames(services), func(string) {})
-	f.page.Add(widgets.Field("Service", widgets.Outlined(service)))
+	service := widgets.NewDropDown(widgets.OptionNames(services), func(string) {})
+	f.page.Add(widgets.Field("Service", service))
 	server, _ := f.addEntry("Server", "")
 	server.SetText(c.URL)
 	topic, topicRow := f.addEntry("Topic", "")

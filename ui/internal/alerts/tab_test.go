@@ -71,7 +71,7 @@ func TestChannel(t *testing.T) {
 	f.tap("Add channel…")
 	f.enter("Save", "phone", server.URL)
 	uitest.WantText(t, f.Dialog(), "Enter the topic")
-	uitest.FindAll[*widget.Select](f.Dialog())[0].SetSelected("Gotify")
+	uitest.FindAll[*widgets.DropDown](f.Dialog())[0].SetSelected("Gotify")
 	f.enter("Send test", "phone", server.URL, "wrong")
 	uitest.WantText(t, f.Dialog(), "401 Unauthorized")
 	f.enter("Save", "phone", server.URL, "hidden")

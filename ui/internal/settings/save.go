@@ -7,6 +7,8 @@ import (
 	"hearth/ui/internal/format"
 )
 
+const savingHint = "Changes are saved at once. Text is saved when you press Enter or leave the field."
+
 // pendingChange is a change that is being saved or waits for its turn.
 type pendingChange struct {
 	change console.Change

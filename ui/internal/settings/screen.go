@@ -55,7 +55,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window),
 		folder: widget.NewLabel(folder), log: newLogPane(env),
 		tabBar: widgets.HBox(4), pages: container.NewStack(),
-		status: widgets.NewParagraph("Changes are saved automatically; text when you press Enter or leave its field.", style.ColorMuted),
+		status: widgets.NewParagraph(savingHint, style.ColorMuted),
 	}
 	v.createTextFields()
 	v.folder.Selectable = true

@@ -74,6 +74,8 @@ func TestSaveErrors(t *testing.T) {
 	submit(v.port, "80")
 	s.Drain()
 	uitest.WantText(t, v.pages, "80 Not saved yet. Port 80 is taken by another program.")
+	v.port.Entry.SetText("2451")
+	uitest.WantNoText(t, v.body, "is taken")
 }
 
 func TestRunRetention(t *testing.T) {

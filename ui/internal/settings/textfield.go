@@ -9,6 +9,7 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -26,7 +27,10 @@ func (v *Screen) newTextField(change func() (console.Change, error)) *textField 
 	f := &textField{screen: v, change: change, failure: widgets.NewMessage(theme.ColorNameError)}
 	f.TextSetting = shell.NewTextSetting(func() {
 		f.edited = true
-		f.showFailure(nil)
+		if f.failure.Visible() {
+			v.status.SetColored(savingHint, style.ColorMuted)
+			f.showFailure(nil)
+		}
 	})
 	f.Entry.OnSubmitted = widgets.GuardArg(func(string) { f.save() })
 	f.Entry.OnLeave = func() {

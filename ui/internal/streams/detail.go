@@ -84,7 +84,7 @@ func newDetail(v *Screen) *detail {
 		d.epochs.content,
 		widgets.InfoRow("Created", 0, d.created),
 		widgets.InfoRow("Last write", 0, d.written),
-		widgets.InfoRow("Activity", 0, d.hour, d.hourBars),
+		widgets.InfoRow("From apps", 0, d.hour, d.hourBars),
 		widgets.Padded(d.newButtons(v), 0, 4), d.verify.ProgressRow, d.verify.Message,
 		d.corruption, d.errorText,
 	), style.Gap, 6))

@@ -95,7 +95,11 @@ func (v *Screen) sendTestEvent() {
 		}, fail)
 	})
 	for _, e := range []*widgets.Entry{stream, eventType, fields} {
-		e.OnSubmitted = widgets.GuardArg(func(string) { send.Tapped(nil) })
+		e.OnSubmitted = widgets.GuardArg(func(string) {
+			if !send.Disabled() {
+				send.OnTapped() // Tapped would take the focus
+			}
+		})
 	}
 	page = widgets.Page(
 		widgets.NewParagraph("This is a real event: it stays in the stream, and matching rules run. A new name creates a stream.", style.ColorMuted),

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -45,10 +46,15 @@ func newFileList(extensions []string, foldersOnly bool, onPick func(path string,
 	l := &fileList{title: Bold(""), extensions: extensions, foldersOnly: foldersOnly, onPick: onPick}
 	l.title.Truncate, l.title.TruncateMiddle = true, true
 	l.configure(fileColumns, style.DenseRowHeight, l)
+	var lastClick time.Time
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {
 		l.UnselectAll()
-		l.selectRow(i)
-		l.pick()
+		// The second half of a double click would hit a row of the folder just opened.
+		if time.Since(lastClick) > fyne.CurrentApp().Driver().DoubleTapDelay() {
+			l.selectRow(i)
+			l.pick()
+			lastClick = time.Now()
+		}
 	})
 	l.ExtendBaseWidget(l)
 	return l

@@ -90,11 +90,6 @@ func Section(title string, content fyne.CanvasObject) fyne.CanvasObject {
 // Unpadded cancels the padding of a Section for rows that have their own.
 func Unpadded(o fyne.CanvasObject) fyne.CanvasObject { return Padded(o, -style.Gap, -6) }
 
-// Outlined gives a drop-down list the border of a text field.
-func Outlined(s fyne.CanvasObject) *Panel {
-	return NewPanel(style.ColorNone, theme.ColorNameInputBorder, 6, Padded(s, 1, 1)) // the padding keeps the border visible
-}
-
 // NewDot returns a status dot. SetFill changes its color.
 func NewDot() *Panel {
 	disc := canvas.NewRectangle(color.Transparent)

@@ -99,11 +99,6 @@ func NewCheck(label string, onChange func(bool)) *widget.Check {
 	return widget.NewCheck(label, GuardArg(onChange))
 }
 
-// NewSelect returns a drop-down list with a guarded callback.
-func NewSelect(options []string, onChange func(string)) *widget.Select {
-	return widget.NewSelect(options, GuardArg(onChange))
-}
-
 // NewMenuItem returns a menu item with a guarded callback.
 func NewMenuItem(label string, action func()) *fyne.MenuItem {
 	return fyne.NewMenuItem(label, Guard(action))
