@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/eventscmd"
 	"hearth/app/internal/rulescmd"
+	"hearth/app/internal/synccmd"
 	"hearth/app/internal/terminal"
 )
 
@@ -37,6 +38,7 @@ Examples:
   hearth serve --share    run the relay for paired devices on the network
   hearth serve --open     run the relay for everyone on the network
   hearth pair             show a code that connects another device
+  hearth sync ~/Notes     sync a folder with your other computers
   hearth streams notes    show the stream "notes"
   hearth find             list relays on the network`
 
@@ -44,6 +46,8 @@ Examples:
 type commandLine struct {
 	Window    windowCommand      `cmd:"" default:"withargs" help:"Run the relay and open its window (default)."`
 	Serve     serveCommand       `cmd:"" help:"Run the relay without a window."`
+	Sync      synccmd.Sync       `cmd:"" help:"Keep a folder equal on several computers."`
+	History   synccmd.History    `cmd:"" help:"List or restore the versions of a synced file."`
 	Streams   streamsCommand     `cmd:"" help:"List the streams, or the entries of one."`
 	Publish   eventscmd.Publish  `cmd:"" help:"Publish events to a stream."`
 	Follow    eventscmd.Follow   `cmd:"" help:"Print the events of a stream as they arrive."`

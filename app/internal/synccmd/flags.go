@@ -1,0 +1,111 @@
+// Package synccmd implements the sync and history commands.
+package synccmd
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/fileutil"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+	"hearth/relay/client"
+	"hearth/relay/durable"
+)
+
+// relayFile remembers the relay flags in a folder's state directory.
+const relayFile = "relay.json"
+
+// localRelay is the value of --relay that selects the default again.
+const localRelay = "local"
+
+// Flags selects the state, the relay and the secrets of a folder.
+type Flags struct {
+	config.FolderFlag
+	Relay          string `help:"The relay's URL, or \"local\" for the local relay or link (default: as last time, else local)." placeholder:"URL"`
+	AccessKeyFile  string `help:"File with an access key, if the relay requires one." type:"path" placeholder:"FILE"`
+	PassphraseFile string `help:"File whose first line is the passphrase (default: a prompt, the first time)." type:"path" placeholder:"FILE"`
+}
+
+// session combines the flags with what earlier runs have saved.
+type session struct {
+	foldersync.Options
+	state  string
+	chosen client.Relay // an empty URL means the local relay
+}
+
+func (f Flags) load(data, dir string) (s *session, err error) {
+	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
+	if err := fileutil.ReadJSON(s.state, relayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	switch f.Relay {
+	case "", s.chosen.URL:
+	case localRelay:
+		s.chosen = client.Relay{}
+	default:
+		s.chosen = client.Relay{URL: f.Relay} // without the other relay's access key
+	}
+	if f.AccessKeyFile != "" {
+		if s.chosen.AccessKey, err = readSecret(f.AccessKeyFile); err != nil {
+			return nil, err
+		}
+	}
+	s.Relay = findRelay(s.chosen, data)
+	if f.PassphraseFile != "" {
+		s.Passphrase, err = readSecret(f.PassphraseFile)
+	} else if s.Key, err = durable.ReadFile(filepath.Join(s.state, foldersync.KeyFile)); errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return s, err
+}
+
+// findRelay uses the chosen URL, else the first data folder on which a relay or link has
+// ever run, else the default port. It never falls back from a stopped relay to another one.
+func findRelay(chosen client.Relay, data string) func() (client.Relay, error) {
+	for _, folder := range []string{data, config.DefaultFolder()} {
+		if _, err := os.Stat(filepath.Join(folder, "hearth.lock")); err == nil && chosen.URL == "" {
+			return func() (client.Relay, error) {
+				relay, err := foldersync.LocalRelay(folder)()
+				relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
+				return relay, err
+			}
+		}
+	}
+	return func() (client.Relay, error) { return chosen, nil }
+}
+
+// save remembers the relay and the stream's key, so that later runs need no flags.
+func (s *session) save(key []byte) error {
+	return errors.Join(
+		fileutil.WriteJSON(s.state, relayFile, s.chosen),
+		durable.WriteFile(filepath.Join(s.state, foldersync.KeyFile), key),
+	)
+}
+
+const startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
+
+var hints = []struct {
+	err  error
+	hint string
+}{
+	{foldersync.ErrMissing, "nothing was deleted; mount or create the folder. To start over, " + startOver},
+	{foldersync.ErrOtherStream, "to change the stream, " + startOver},
+	{foldersync.ErrState, "if the disk is not full, " + startOver},
+	{client.ErrWrongPassphrase, "use the same passphrase on every computer. If the stream was created again, " + startOver},
+	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
+	{client.ErrUnavailable, `start the relay or "hearth link", or choose a relay with --relay`},
+	{client.ErrQuota, "free up disk space on the relay, or raise the quota"},
+}
+
+func withHint(err error) error {
+	for _, h := range hints {
+		if errors.Is(err, h.err) {
+			return terminal.WithHint(err, h.hint)
+		}
+	}
+	return err
+}
