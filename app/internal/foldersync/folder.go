@@ -12,8 +12,10 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/gofrs/flock"
+	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/fileutil"
 	"hearth/relay/client"
@@ -38,7 +40,7 @@ type Options struct {
 	// Relay returns the relay's current address and access key. It is called before each pass.
 	Relay func() (client.Relay, error)
 
-	Passphrase string
+	Passphrase string     // surrounding spaces and the Unicode form do not matter
 	Key        []byte     // from [Folder.Key]
 	Create     bool       // create the stream if it does not exist
 	KDF        client.KDF // for a new stream
@@ -53,6 +55,7 @@ type Options struct {
 func (o Options) withDefaults() Options {
 	host, _ := os.Hostname() // only a label
 	o.Dir = resolve(o.Dir)
+	o.Passphrase = norm.NFC.String(strings.TrimSpace(o.Passphrase))
 	o.Computer = truncate(cmp.Or(o.Computer, host, "unknown"), maxName)
 	o.MaxFileSize = min(cmp.Or(o.MaxFileSize, DefaultMaxFileSize), MaxFileSizeLimit)
 	return o

@@ -1,0 +1,57 @@
+package foldersync
+
+import (
+	"os"
+	"runtime"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+// dropCapabilities makes permissions apply to the test's goroutine, even under root.
+func dropCapabilities(t *testing.T) {
+	runtime.LockOSThread() // the thread ends with the test
+	var none [2]unix.CapUserData
+	check(t, unix.Capset(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &none[0]))
+}
+
+func TestUnreadableIsNotDeleted(t *testing.T) {
+	want := files{"closed/d/f": "0", "unsearchable/f": "0", "f": "0"}
+	_, a, b := pair(t, want)
+	dropCapabilities(t)
+	for name, mode := range map[string]os.FileMode{"closed": 0, "unsearchable": 0o400, "f": 0} {
+		check(t, os.Chmod(a.path(name), mode))
+		defer os.Chmod(a.path(name), 0o700)
+	}
+	check(t, unix.Mkfifo(a.path("pipe"), 0o600))
+	want["new"] = "1"
+	a.apply(files{"new": "1"})
+	a.wantProblems(map[string]string{"closed": "denied", "unsearchable/f": "denied", "f": "denied", "pipe": "regular"})
+	syncAll(b)
+	wantFiles(want, b)
+}
+
+func TestFullDiskAndUnmount(t *testing.T) {
+	dir := t.TempDir()
+	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k") != nil {
+		t.Skip("needs root")
+	}
+	defer unix.Unmount(dir, unix.MNT_DETACH)
+	_, a, b := pair(t, files{"f": "0"})
+	b.o.Dir = dir
+	b.reopen()
+	syncAll(b)
+	want := files{"f": randomText(100_000), "g": "1"}
+	a.apply(want)
+	syncAll(a)
+	b.wantProblems(map[string]string{"f": "no space"})
+	wantFiles(files{"f": "0", "g": "1"}, b)
+	check(t, unix.Mount("tmpfs", dir, "tmpfs", unix.MS_REMOUNT, "size=1m"))
+	syncAll(b)
+	wantFiles(want, b)
+
+	check(t, unix.Unmount(dir, 0))
+	wantError(t, b.Run(t.Context()), ErrMissing)
+	syncAll(a)
+	wantFiles(want, a)
+}

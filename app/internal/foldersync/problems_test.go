@@ -1,0 +1,117 @@
+package foldersync
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+)
+
+func TestPathsCannotLeaveFolder(t *testing.T) {
+	_, a, b := pair(t, files{"f": "0"})
+	outside := filepath.Join(filepath.Dir(b.o.Dir), "escaped")
+	want := map[string]string{"entry 3": "invalid"}
+	a.push([]byte("garbage"))
+	for _, name := range []string{"../escaped", "d/../../escaped", outside + "/", ".", "a\x00b", markerName, "d/.HEARTH-SYNC"} {
+		a.push(entryOf(record{Path: name, Kind: kindFile, Vector: vector{1: 1}}))
+		want[name] = checkPath(name).Error()
+	}
+	b.wantProblems(want)
+	wantFiles(files{"f": "0"}, b)
+	if _, err := os.Lstat(outside); err == nil {
+		t.Error("a file was written outside the folder")
+	}
+	a.push([]byte(entryMagic + "\x02"))
+	wantError(t, b.Run(t.Context()), ErrNewerFormat)
+}
+
+func TestSymlinksAreNotFollowed(t *testing.T) {
+	needLinux(t)
+	_, a, b := pair(t, files{"in/f": "0", "out/f": "0", "target/f": "0", "link": "0"})
+	outside := t.TempDir()
+	for name, target := range map[string]string{"in": "target", "out": outside, "link": "target/f"} {
+		b.apply(files{name: gone})
+		check(t, os.Symlink(target, b.path(name)))
+	}
+	a.apply(files{"in/f": "1", "out/g": "1", "link": "1", "other": "1"})
+	syncAll(a)
+	before := a.files()
+	b.wantProblems(map[string]string{"in": "links", "out": "links", "link": "links"})
+	syncAll(a)
+	wantFiles(before, a)
+	wantFiles(files{"target/f": "0", "other": "1"}, b)
+	if left, _ := os.ReadDir(outside); len(left) > 0 {
+		t.Errorf("wrote %v through a link", left)
+	}
+}
+
+func TestOversizedFilesAreLeftAlone(t *testing.T) {
+	_, a, b := pair(t, files{"grows": "0", "shared": "0"})
+	a.o.MaxFileSize = 4
+	a.reopen()
+	a.apply(files{"grows": "12345", "shared": "12345", "fits": "1234"})
+	b.apply(files{"remote": "12345", "shared": gone})
+	syncAll(b)
+	a.wantProblems(map[string]string{"grows": "limit of 4 B", "shared": "limit", "remote": "limit"})
+	syncAll(b)
+	wantFiles(files{"grows": "12345", "shared": "12345", "fits": "1234"}, a)
+	wantFiles(files{"grows": "0", "remote": "12345", "fits": "1234"}, b)
+	if size, err := Estimate(t.Context(), a.o.Dir, 4); err != nil || size != (Size{Files: 1, Bytes: 4, Skipped: 2}) {
+		t.Errorf("Estimate = %+v, %v", size, err)
+	}
+}
+
+func TestUnicodeNames(t *testing.T) {
+	needLinux(t)
+	const nfc, nfd = "\u00e9", "e\u0301"
+	_, a, b := pair(t, files{nfd + "/" + nfd: "0"})
+	b.apply(files{nfc + "/" + nfc: "1"})
+	syncAll(b, a)
+	wantFiles(files{nfd + "/" + nfd: "1"}, a)
+	a.apply(files{"x" + nfc: "2", "x" + nfd: "3", "latin\xe9": "4"})
+	a.wantProblems(map[string]string{"x" + nfd: "Unicode forms", "latin\xe9": "UTF-8"})
+	syncAll(b)
+	wantFiles(files{nfc + "/" + nfc: "1", "x" + nfc: "2"}, b)
+}
+
+func TestCaseCollision(t *testing.T) {
+	_, a, b := pair(t, files{"name": "0", "dir/f": "0"})
+	a.push(entryOf(record{Path: "NAME", Kind: kindFile, Vector: vector{1: 1}}, record{Path: "DIR/f", Kind: kindFile, Vector: vector{1: 1}}))
+	if _, err := os.Stat(b.path("NAME")); err != nil { // a case-sensitive file system
+		syncAll(b)
+		wantFiles(files{"name": "0", "dir/f": "0", "NAME": "", "DIR/f": ""}, b)
+		return
+	}
+	b.wantProblems(map[string]string{"NAME": "case", "DIR": "case"})
+	wantFiles(files{"name": "0", "dir/f": "0"}, b)
+}
+
+func TestWindowsNames(t *testing.T) {
+	for name, invalid := range map[string]bool{
+		"a:b": true, `..\x`: true, "what?": true, "dot./f": true, "space ": true, "d/NUL": true, "com1.txt": true, "a\tb": true,
+		"console": false, "d/.git/f": false, "com10": false, "a b.c": false, "falcon": false,
+	} {
+		if windowsInvalid.MatchString(name) != invalid {
+			t.Errorf("%q: want invalid = %t", name, invalid)
+		}
+	}
+}
+
+func TestIgnore(t *testing.T) {
+	w, a, b := pair(t, files{"build/old": "0", "old.log": "0"})
+	rules, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("*.log\r\n!keep.log\r\n/build/\r\n")
+	check(t, err)
+	a.apply(files{ignoreName: rules, "build": gone, "new.log": "1", "keep.log": "1", "d/build/f": "1", ".f.swp": "1", "~$f.docx": "1"})
+	c := w.computer("c")
+	c.apply(files{"private.log": "private"}) // the rules arrive before the first upload
+	syncAll(a, c, b)
+	wantFiles(files{ignoreName: rules, "build/old": "0", "old.log": "0", "keep.log": "1", "d/build/f": "1"}, b)
+	if b.stored()["private"] {
+		t.Error("an ignored file was uploaded")
+	}
+
+	a.apply(files{ignoreName: gone, ".f.swp": gone, "~$f.docx": gone})
+	syncAll(a, b)
+	wantFiles(files{"build/old": "0", "old.log": "0", "new.log": "1", "keep.log": "1", "d/build/f": "1"}, a, b)
+}
