@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 
 	"github.com/gofrs/flock"
@@ -140,6 +141,9 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
+	}
+	if o.Passphrase != "" {
+		debug.FreeOSMemory() // or Argon2id's 64 MiB would set the collector's next target
 	}
 	return f, nil
 }

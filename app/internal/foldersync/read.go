@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"bufio"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -90,20 +91,24 @@ func (t *tree) split(at location) (chunks []chunk, err error) {
 		return nil, err
 	}
 	defer file.Close()
-	if t.buffer == nil {
-		t.buffer = make([]byte, 2*maxChunk)
+	if t.reader == nil {
+		t.reader = bufio.NewReaderSize(nil, maxChunk)
 	}
-	splitter := chunker.New(io.LimitReader(file, at.info.Size()), polynomial,
-		chunker.WithBoundaries(minChunk, maxChunk), chunker.WithAverageBits(averageBits), chunker.WithBuffer(t.buffer[maxChunk:]))
+	t.reader.Reset(io.LimitReader(file, at.info.Size()))
+	splitter := chunker.NewBase(polynomial, chunker.WithBaseBoundaries(minChunk, maxChunk), chunker.WithBaseAverageBits(averageBits))
 	for {
-		c, err := splitter.Next(t.buffer[:0:maxChunk])
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
+		data, err := t.reader.Peek(maxChunk)
+		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		chunks = append(chunks, chunk{Hash: sha256.Sum256(c.Data), Size: uint32(len(c.Data))})
+		if len(data) == 0 {
+			break
+		}
+		if n := splitter.NextSplitPoint(data); n > 0 {
+			data = data[:n]
+		}
+		chunks = append(chunks, chunk{Hash: sha256.Sum256(data), Size: uint32(len(data))})
+		_, _ = t.reader.Discard(len(data)) // the data is buffered
 	}
 	info, err := file.Stat()
 	if err == nil && stampOf(info) != stampOf(at.info) {

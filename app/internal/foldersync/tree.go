@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"io/fs"
@@ -18,7 +19,7 @@ type tree struct {
 	maxFileSize int64
 	dirs        map[string]*directory
 	changed     map[string]bool // directories on disk whose entries are not yet durable
-	buffer      []byte          // for reading files
+	reader      *bufio.Reader   // reused for each file
 }
 
 type directory struct {
