@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+)
+
+// syncthingConfig turns off everything that contacts other hosts. In Syncthing's favor, it
+// shortens the watcher's delay from ten seconds to one, and keeps the normal priority.
+const syncthingConfig = `<configuration version="36">
+<folder id="bench" path=%[1]q type="sendreceive" rescanIntervalS="3600" fsWatcherEnabled="true" fsWatcherDelayS="1">
+	<device id=%[2]q/><device id=%[3]q/>
+</folder>
+<device id=%[2]q><address>tcp://127.0.0.1:22000</address></device>
+<device id=%[3]q><address>tcp://127.0.0.1:22001</address></device>
+<gui enabled="true"><address>127.0.0.1:838%[4]d</address><apikey>bench</apikey></gui>
+<options>
+	<listenAddress>tcp://127.0.0.1:2200%[4]d</listenAddress>
+	<globalAnnounceEnabled>false</globalAnnounceEnabled>
+	<localAnnounceEnabled>false</localAnnounceEnabled>
+	<relaysEnabled>false</relaysEnabled>
+	<natEnabled>false</natEnabled>
+	<stunKeepaliveStartS>0</stunKeepaliveStartS>
+	<urAccepted>-1</urAccepted>
+	<crashReportingEnabled>false</crashReportingEnabled>
+	<autoUpgradeIntervalH>0</autoUpgradeIntervalH>
+	<reconnectionIntervalS>5</reconnectionIntervalS>
+	<setLowPriority>false</setLowPriority>
+</options>
+</configuration>`
+
+// syncthing runs two directly connected instances of Syncthing 1.
+type syncthing struct{}
+
+func (syncthing) start(ctx context.Context, t *trial) (pids [2]int, err error) {
+	command := func(side string, args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, "syncthing", append(args, "--home", t.path(side+"-home"), "--no-default-folder", "--skip-port-probing")...)
+		cmd.Env = append(os.Environ(), "STMONITORED=yes") // one process, without the monitor
+		return cmd
+	}
+	var ids [2]string
+	for i, side := range sides {
+		if output, err := command(side, "generate").CombinedOutput(); err != nil {
+			return pids, fmt.Errorf("%w: %s", err, output)
+		}
+		id, err := command(side, "serve", "--device-id").Output()
+		if err != nil {
+			return pids, err
+		}
+		ids[i] = strings.TrimSpace(string(id))
+	}
+	for i, side := range sides {
+		config := fmt.Appendf(nil, syncthingConfig, t.path(side), ids[0], ids[1], i)
+		if err := os.WriteFile(t.path(side+"-home", "config.xml"), config, 0o600); err != nil {
+			return pids, err
+		}
+		if pids[i], err = t.spawn(command(side, "serve", "--no-browser", "--no-upgrade")); err != nil {
+			return pids, err
+		}
+	}
+	return pids, nil
+}
+
+func (syncthing) scan(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://127.0.0.1:8380/rest/db/scan?folder=bench", http.NoBody)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("X-API-Key", "bench")
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("scan: %s", response.Status)
+	}
+	return nil
+}
