@@ -1,6 +1,7 @@
 package synccmd
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,6 +11,7 @@ import (
 
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/relay/client"
 )
 
 // progressWidth covers the longest progress line.
@@ -41,8 +43,12 @@ func (p *printer) print(s foldersync.Status) {
 	case foldersync.Syncing:
 		p.showProgress(s)
 	case foldersync.Retrying:
-		if s.Err.Error() != p.failure {
-			p.failure, p.upToDate = s.Err.Error(), false
+		cause := s.Err
+		if errors.Is(cause, client.ErrUnavailable) { // one outage has many messages
+			cause = client.ErrUnavailable
+		}
+		if cause.Error() != p.failure {
+			p.failure, p.upToDate = cause.Error(), false
 			terminal.PrintError(p.errs, withHint(fmt.Errorf("%w; retrying", s.Err)))
 		}
 	case foldersync.Idle:
