@@ -1,0 +1,45 @@
+package windowtest
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+// An alert that its channel cannot deliver stays on Overview across a restart.
+func TestUndeliveredAlertStaysOnOverview(t *testing.T) {
+	network, _ := apptest.NewNamespaces(t)
+	d := startDesktop(t, network, "Shelf")
+	d.click("Settings")
+	d.click("Alerts")
+	d.click("Add channel")
+	d.waitForText("not shown again")
+	d.typeText("phone")
+	d.press("Tab", "Tab")
+	d.typeText("http://127.0.0.1:1/house")
+	d.press("Return")
+	d.waitForText("Remove")
+	d.click("Send test")
+	d.waitForText("did not respond")
+
+	rule := filepath.Join(t.TempDir(), "rule.yaml")
+	if err := os.WriteFile(rule, []byte(`{name: bell, streams: [house], start: beginning, when: {filter: {kind: on, types: [bell]}},
+  retry: {max_attempts: 1}, then: {action: notify, params: {title: Someone is at the door, text: The front door., channels: [phone]}}}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	d.Run(0, "", "rules", "apply", rule)
+	d.Run(0, "", "publish", "house", `{"type":"bell"}`)
+	d.press("ctrl+1")
+	d.waitForText("action failed")
+	d.stop()
+
+	d.open()
+	d.waitForText("Someone is at the door")
+	d.click("Dismiss")
+	apptest.Eventually(t, "the dismissal is saved", func() bool {
+		_, err := os.Stat(filepath.Join(d.Folder, "alerts.json"))
+		return err == nil
+	})
+}
