@@ -74,3 +74,11 @@ func TestExistingKeyAndTurnOff(t *testing.T) {
 	s.TapDialog("Turn off")
 	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("age1sample")}, console.BackupChange{BackupRecipient: new("")})
 }
+
+func TestSuggestedNameSurvivesSpaceKey(t *testing.T) {
+	s, v := openBackups(t)
+	uitest.TapText(t, v.content, "Create key…")
+	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
+	s.Canvas.Focused().TypedRune(' ')
+	uitest.WantText(t, s.Dialog(), "hearth-recovery-")
+}

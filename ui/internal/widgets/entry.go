@@ -44,6 +44,14 @@ func (e *Entry) FocusLost() {
 	}
 }
 
+// TypedRune ignores a space that would replace the whole text. When Space presses a button
+// that opens a dialog, the character arrives afterwards, in the dialog's focused field.
+func (e *Entry) TypedRune(r rune) {
+	if r != ' ' || e.Text == "" || e.SelectedText() != e.Text {
+		e.Entry.TypedRune(r)
+	}
+}
+
 // TypedShortcut implements fyne.Shortcutable.
 func (e *Entry) TypedShortcut(s fyne.Shortcut) { TypedShortcut(e, &e.Entry, s) }
 
