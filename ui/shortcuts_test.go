@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -67,5 +68,16 @@ func TestTabReachesAll(t *testing.T) {
 	}
 	if !reached[s.window.streams.FilterField()] || !reached[uitest.FindAll[*widgets.RowList](s.window.content)[0]] {
 		t.Error("the filter or the list is not reached")
+	}
+}
+
+func TestShortcutsFitSmallWindow(t *testing.T) {
+	s := newFixture(t)
+	s.window.showHelp()
+	if h := uitest.FindAll[*widget.PopUp](s.Dialog())[0].MinSize().Height; h > 600 {
+		t.Errorf("the list of shortcuts is %v high, want at most 600", h)
+	}
+	if n := len(s.window.screens); n > 9 {
+		t.Errorf("%d screens, but only nine number keys", n)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 
 	"hearth/app/internal/remote"
@@ -83,6 +84,9 @@ func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error)
 	program, err := os.Executable()
 	if err != nil {
 		return "", err
+	}
+	if runtime.GOOS == "windows" { // the window's program cannot print
+		program = filepath.Join(filepath.Dir(program), "hearth.exe")
 	}
 	service := restore.Service{GOOS: runtime.GOOS, Program: program, Folder: r.folder}
 	if run, _ := remote.ReadRunFile(r.folder); run != nil { // a stopped service has none

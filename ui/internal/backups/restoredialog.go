@@ -117,6 +117,7 @@ func (d *RestoreDialog) restore() {
 // after Cancel, because a restore may already be committed.
 func (d *RestoreDialog) run(status string, work func(context.Context, func(done, total uint64)) error, onDone func(error)) {
 	bar := widget.NewProgressBar()
+	bar.TextFormatter = func() string { return "" }
 	var shown atomic.Uint64
 	progress := func(done, total uint64) {
 		if percent := 100 * done / max(total, 1); shown.Swap(percent) != percent {
@@ -129,7 +130,10 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 		return func() { onDone(nil) }, work(ctx, progress)
 	}, onDone)
 	d.dialog.Locked = true
-	d.dialog.Show(widgets.Page(text(status), bar, widgets.ButtonRow(widgets.NewButton("Cancel", cancel))), nil)
+	d.dialog.Show(widgets.Page(
+		text(status), widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar),
+		widgets.ButtonRow(widgets.NewButton("Cancel", cancel)),
+	), nil)
 }
 
 // showProblem explains why the chosen files cannot be used.

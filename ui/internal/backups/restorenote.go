@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"path/filepath"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -39,7 +40,7 @@ func (n *RestoreNote) Load() (show func()) {
 	s := n.env.Restorer.LastRestore()
 	note := strings.TrimSpace("The backup from " + dateTime(s.Made) + " was restored on " + dateTime(s.Restored) + ". " + consequences(s))
 	if s.Aside != "" {
-		note += " The replaced data is in " + s.Aside + "."
+		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
 	}
 	return func() {
 		if n.Content.Hidden = s.Restored.IsZero(); !n.Content.Hidden {

@@ -4,10 +4,7 @@ package settings
 import (
 	"context"
 	"fmt"
-	"net/url"
-	"path/filepath"
 	"reflect"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -15,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -178,15 +176,7 @@ func (v *Screen) render() {
 
 // OpenFolder opens the data folder in the file manager.
 func (v *Screen) OpenFolder() {
-	folder, err := filepath.Abs(v.folder.Text)
-	if err == nil {
-		slashed := filepath.ToSlash(folder)
-		if !strings.HasPrefix(slashed, "/") {
-			slashed = "/" + slashed // a drive letter is part of the path (RFC 8089, E.2)
-		}
-		err = fyne.CurrentApp().OpenURL(&url.URL{Scheme: "file", Path: slashed})
-	}
-	if err != nil {
-		v.showError(fmt.Errorf("cannot open the folder: %w", err))
+	if err := platform.OpenFolder(v.folder.Text); err != nil {
+		v.showError(err)
 	}
 }
