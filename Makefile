@@ -35,6 +35,9 @@ TEST_TAGS := ci,migrated_fynedo
 # wrapper keeps race detection but not pointer checks, which run for each byte of a blob.
 RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d=checkptr=0
 
+# These tests scan gigabytes in one goroutine, so they run without the race detector.
+NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector)$$
+
 # Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m
 
@@ -139,7 +142,8 @@ test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
-		go test $(RACE) $(TEST_FLAGS) ./...
+		go test $(RACE) $(TEST_FLAGS) -skip '$(NO_RACE)' ./...
+	go test $(TEST_FLAGS) -run '$(NO_RACE)' ./relay/protocol ./relay/store/sqlite
 
 .PHONY: check
 check: ## Run the quick tests; needs no display and no root
