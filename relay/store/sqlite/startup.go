@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,36 +17,27 @@ const startupCheckStreams = 16
 // start computes the totals, checks the heads of the most recently written streams, and
 // schedules the removal of incomplete batches.
 func (s *Store) start(ctx context.Context) error {
-	var last []streamRow // newest first
-	var unfinished []store.Ref
-	var t store.Totals
+	var last, unfinished []streamRow
 	err := s.read(ctx, func(conn *connection) error {
-		stmt := conn.Prep(`SELECT ` + streamColumns + `, s.tail FROM space p JOIN stream s ON s.space = p.key`)
-		for {
-			more, err := stmt.Step()
-			if err != nil || !more {
-				return finish(stmt, err)
-			}
-			head := uint64(stmt.ColumnInt64(6))
-			if head == 0 || uint64(stmt.ColumnInt64(11)) != head {
-				unfinished = append(unfinished, store.Ref{Space: stmt.ColumnText(0), Name: stmt.ColumnText(1)})
-			}
-			if head == 0 {
-				continue
-			}
-			s.writer.usage.add(store.Ref{Space: stmt.ColumnText(0), Name: stmt.ColumnText(1)}, uint64(stmt.ColumnInt64(8)))
-			t.Streams++
-			t.Entries += head
-			t.Bytes += uint64(stmt.ColumnInt64(8))
-			if at := stmt.ColumnInt64(10); len(last) < startupCheckStreams || at > last[len(last)-1].WrittenAt.UnixMilli() {
-				last = keepNewest(last, s.scanStream(stmt))
-			}
+		sum, err := summarizeStreams(conn)
+		if err != nil {
+			return err
 		}
+		s.totals.set(sum.totals)
+		if last, err = s.loadStreams(conn, sum.newest); err != nil {
+			return err
+		}
+		if unfinished, err = s.loadStreams(conn, sum.unfinished); err != nil {
+			return err
+		}
+		return bind(conn.Prep(`SELECT name, key FROM space`)).each(func(c *columns) bool {
+			s.writer.usage.add(store.Ref{Space: c.text()}, sum.usage[c.int()])
+			return true
+		})
 	})
 	if err != nil {
 		return fmt.Errorf("scanning streams: %w", err)
 	}
-	s.totals.set(t)
 	if err := s.checkHeads(ctx, last); err != nil {
 		return err
 	}
@@ -53,11 +45,57 @@ func (s *Store) start(ctx context.Context) error {
 	return nil
 }
 
-// keepNewest inserts f into a bounded list sorted by descending write time.
-func keepNewest(last []streamRow, f streamRow) []streamRow {
-	at, _ := slices.BinarySearchFunc(last, f, func(a, b streamRow) int { return b.WrittenAt.Compare(a.WrittenAt) })
-	last = slices.Insert(last, at, f)
-	return last[:min(len(last), startupCheckStreams)]
+// streamStamp is the key of a stream and the time of its last write.
+type streamStamp struct{ key, writtenAt int64 }
+
+// streamSummary is what Open needs to know about all streams.
+type streamSummary struct {
+	totals     store.Totals
+	usage      map[int64]uint64 // bytes that count toward a quota, by space key
+	newest     []streamStamp    // newest first
+	unfinished []streamStamp
+}
+
+// summarizeStreams scans all streams. It reads integers only, because this scan dominates
+// the startup time of a large relay.
+func summarizeStreams(conn *connection) (streamSummary, error) {
+	sum := streamSummary{usage: make(map[int64]uint64)}
+	stmt := conn.Prep(`SELECT key, written_at, head, tail, bytes, space, name = ? FROM stream`)
+	err := bind(stmt).text(systemStream).each(func(c *columns) bool {
+		stamp, head, tail, bytes := streamStamp{c.int(), c.int()}, c.uint(), c.uint(), c.uint()
+		if head == 0 || tail != head {
+			sum.unfinished = append(sum.unfinished, stamp)
+		}
+		if head == 0 {
+			return true
+		}
+		if space, system := c.int(), c.bool(); !system {
+			sum.usage[space] += bytes
+		}
+		sum.totals.Streams++
+		sum.totals.Entries += head
+		sum.totals.Bytes += bytes
+		sum.newest = keepNewest(sum.newest, stamp)
+		return true
+	})
+	return sum, err
+}
+
+// keepNewest inserts s into a bounded list sorted by descending write time.
+func keepNewest(list []streamStamp, s streamStamp) []streamStamp {
+	at, _ := slices.BinarySearchFunc(list, s, func(a, b streamStamp) int { return cmp.Compare(b.writtenAt, a.writtenAt) })
+	list = slices.Insert(list, at, s)
+	return list[:min(len(list), startupCheckStreams)]
+}
+
+func (s *Store) loadStreams(conn *connection, stamps []streamStamp) (rows []streamRow, err error) {
+	stmt := conn.Prep(`SELECT ` + streamColumns + ` FROM space p JOIN stream s ON s.space = p.key WHERE s.key = ?`)
+	for _, stamp := range stamps {
+		if _, err := bind(stmt).int(stamp.key).one(func(*columns) { rows = append(rows, s.scanStream(stmt)) }); err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
 }
 
 // checkHeads checks the last segment of each stream and records corruption.
@@ -82,13 +120,13 @@ func (s *Store) checkHeads(ctx context.Context, streams []streamRow) error {
 }
 
 // startCleanup removes incomplete batches in the background.
-func (s *Store) startCleanup(unfinished []store.Ref) {
+func (s *Store) startCleanup(unfinished []streamRow) {
 	s.cleanup.Go(func() {
-		for _, ref := range unfinished {
-			err := s.writer.do(context.Background(), cleanupOp(ref))
+		for _, row := range unfinished {
+			err := s.writer.do(context.Background(), cleanupOp(row.Ref))
 			if err != nil && !errors.Is(err, store.ErrClosed) {
 				s.logger.Warn("removing an incomplete batch failed",
-					"space", ref.Space, "stream", ref.Name, "error", err)
+					"space", row.Space, "stream", row.Name, "error", err)
 			}
 		}
 	})
