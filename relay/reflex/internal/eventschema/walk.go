@@ -14,6 +14,7 @@ type walker struct {
 	limiter *stepLimiter
 	seen    map[*jsonschema.Schema]bool // false while on the current path
 	pending []*jsonschema.Schema        // subschemas that apply to nested values
+	legacy  []*jsonschema.Schema        // subschemas under keywords of older drafts
 }
 
 // instrumentAll instruments every subschema of s. It rejects external references, and
@@ -28,7 +29,21 @@ func (l *stepLimiter) instrumentAll(s *jsonschema.Schema) error {
 			return err
 		}
 	}
+	w.instrumentLegacy()
 	return nil
+}
+
+// instrumentLegacy instruments the subschemas that only keywords of older drafts reach. It
+// rejects nothing, because stored schemas may have cycles or metaschema references there.
+func (w *walker) instrumentLegacy() {
+	for i := 0; i < len(w.legacy); i++ {
+		// Metaschemas are shared by all compilers and must not be changed.
+		if s := w.legacy[i]; s != nil && !w.seen[s] && strings.HasPrefix(s.Location, BaseURL) {
+			w.seen[s] = true
+			w.limiter.instrument(s)
+			w.legacy = append(w.legacy, slices.Concat(inPlaceSchemas(s), childSchemas(s), legacySchemas(s))...)
+		}
+	}
 }
 
 // walk visits the subschemas that apply to one value.
@@ -54,6 +69,7 @@ func (w *walker) walk(s *jsonschema.Schema) error {
 	w.seen[s] = true
 	w.limiter.instrument(s)
 	w.pending = append(w.pending, childSchemas(s)...)
+	w.legacy = append(w.legacy, legacySchemas(s)...)
 	return nil
 }
 
@@ -64,14 +80,19 @@ func inPlaceSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	if s.DynamicRef != nil {
 		parts = append(parts, s.DynamicRef.Ref)
 	}
-	return appendSchemas(parts, slices.Collect(maps.Values(s.Dependencies))...)
+	return parts
+}
+
+// legacySchemas returns the subschemas under keywords of older drafts.
+func legacySchemas(s *jsonschema.Schema) []*jsonschema.Schema {
+	return appendSchemas(nil, append(slices.Collect(maps.Values(s.Dependencies)), s.Items, s.AdditionalItems)...)
 }
 
 // childSchemas returns the subschemas that apply to a value's contents.
 func childSchemas(s *jsonschema.Schema) []*jsonschema.Schema {
 	parts := slices.Concat(
 		s.PrefixItems, slices.Collect(maps.Values(s.Properties)), slices.Collect(maps.Values(s.PatternProperties)))
-	parts = appendSchemas(parts, s.AdditionalProperties, s.Items, s.AdditionalItems)
+	parts = appendSchemas(parts, s.AdditionalProperties)
 	return append(parts, s.PropertyNames, s.UnevaluatedProperties, s.Contains, s.Items2020, s.UnevaluatedItems, s.ContentSchema)
 }
 

@@ -33,3 +33,18 @@ func TestLegacyKeywordsCountSteps(t *testing.T) {
 		}
 	}
 }
+
+// The release stored these schemas, so they must still compile and validate.
+func TestLegacyKeywordsAllowAnyReference(t *testing.T) {
+	for _, ref := range []string{"#", "https://json-schema.org/draft/2020-12/schema"} {
+		s, err := Compile(fmt.Appendf(nil, `{"dependencies":{"a":{"$ref":%q}}}`, ref))
+		if err != nil {
+			t.Fatalf("%s: %v", ref, err)
+		}
+		for event, valid := range map[string]bool{`{"b":1}`: true, `{"a":1,"type":7}`: false} {
+			if _, err := s.Validate([]byte(event)); (err == nil) != valid {
+				t.Errorf("%s: Validate(%s) = %v, want valid = %t", ref, event, err, valid)
+			}
+		}
+	}
+}
