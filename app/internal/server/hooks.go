@@ -74,7 +74,7 @@ func withHookURLs(hook console.NewHook, s config.Settings, addrs []config.Listen
 	switch {
 	case !onNetwork(v) || !reachable(addrs):
 		hook.URL = hook.LocalURL
-		hook.Notes = append(hook.Notes, "Only this computer can use the URL. For other senders, first share the relay, under Devices or with --share.")
+		hook.Notes = append(hook.Notes, "Only this computer can use the URL. For other senders, share the relay (Devices, or --share), then replace this hook.")
 	case v.Open.Value || hook.AllowHTTP:
 		hook.URL = plain[0] + path
 	default:

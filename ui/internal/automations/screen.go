@@ -108,13 +108,10 @@ func New(env *shell.Env, a console.Automations) *Screen {
 	v.add = widgets.NewButton("", v.create)
 	v.held = newHeldBanner(env, a, v.ShowHeldRuns)
 	v.slot = container.NewStack()
-	filters := container.NewStack(
-		widgets.FixedWidth(style.SelectWidth, v.rules.filter),
-		widgets.FixedWidth(style.SelectWidth+style.Gap, v.runs.filter),
-	)
+	filters := widgets.NewContainer(filterLayout{}, v.rules.filter, v.runs.filter)
 	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap,
 		v.held.content, v.errorText,
-		container.NewBorder(nil, nil, line, widgets.HBox(style.SmallGap, filters, v.add)),
+		widgets.HBoxGrow(style.SmallGap, 1, line, filters, v.add),
 	),
 		widgets.NewContainer(widgets.TopMargin(12), v.slot))
 	v.body = container.NewStack(v.tabsView)
