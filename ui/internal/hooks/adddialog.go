@@ -133,7 +133,12 @@ func (d *addDialog) showURL(hook console.NewHook, ca string) {
 	url := widgets.Mono(hook.URL)
 	url.Truncate = true
 	copyButton := func(label, text string) *widget.Button {
-		return widgets.NewCopyButton(label, func() string { return text }).Button
+		var b *widget.Button
+		b = widgets.NewCopyButton(label, func() string {
+			widgets.WindowOf(b).Canvas().Focus(b) // a pressed button drops the focus, so Tab would return to it
+			return text
+		}).Button
+		return b
 	}
 	copyURL := copyButton("Copy URL", hook.URL)
 	buttons := widgets.HBox(style.SmallGap, copyURL)
