@@ -63,6 +63,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("PATH", dir+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Setenv("XDG_DATA_HOME", filepath.Join(env.WorkDir, "share"))
 			env.Setenv("NO_PROXY", "*")
+			env.Setenv("HEARTH_KEYRING", "off")
 			examples, err := filepath.Abs(filepath.Join("..", "docs", "examples"))
 			if err != nil {
 				return err

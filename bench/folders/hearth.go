@@ -22,6 +22,7 @@ func (h hearth) start(ctx context.Context, t *trial) (pids [2]int, err error) {
 	}
 	for i, side := range sides {
 		cmd := exec.CommandContext(ctx, h.program, "sync", t.path(side), "--stream", "bench", "--data", data, "--passphrase-file", passphrase)
+		cmd.Env = append(os.Environ(), "HEARTH_KEYRING=off")
 		if pids[i], err = t.spawn(cmd); err != nil {
 			return pids, err
 		}

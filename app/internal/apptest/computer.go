@@ -23,7 +23,7 @@ func NewComputer(t *testing.T, program, namespace string) Computer {
 // Command returns a hearth command.
 func (c Computer) Command(args ...string) *exec.Cmd {
 	cmd := CommandIn(c.Namespace, append([]string{c.program}, args...)...)
-	cmd.Env = append(os.Environ(), "HEARTH_DATA="+c.Folder)
+	cmd.Env = append(os.Environ(), "HEARTH_DATA="+c.Folder, "HEARTH_KEYRING=off")
 	return cmd
 }
 

@@ -55,7 +55,7 @@ type Options struct {
 
 func (o Options) withDefaults() Options {
 	host, _ := os.Hostname() // only a label
-	o.Dir = resolve(o.Dir)
+	o.Dir = Resolve(o.Dir)
 	o.Passphrase = norm.NFC.String(strings.TrimSpace(o.Passphrase))
 	o.Computer = truncate(cmp.Or(o.Computer, host, "unknown"), maxName)
 	o.MaxFileSize = min(cmp.Or(o.MaxFileSize, DefaultMaxFileSize), MaxFileSizeLimit)
@@ -85,7 +85,7 @@ type Folder struct {
 // Check reports the errors that [Open] would find without a passphrase or the relay. It
 // returns the folder's stream, and whether Open would continue from an earlier sync.
 func Check(o Options) (stream string, known bool, err error) {
-	dir, state := resolve(o.Dir), StateDir(o.Data, o.Dir)
+	dir, state := Resolve(o.Dir), StateDir(o.Data, o.Dir)
 	switch info, err := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", false, fmt.Errorf("%w: %s", ErrMissing, dir)
@@ -94,7 +94,7 @@ func Check(o Options) (stream string, known bool, err error) {
 	case !info.IsDir():
 		return "", false, fmt.Errorf("%s is not a folder", dir)
 	}
-	if rel, err := filepath.Rel(dir, resolve(state)); err == nil && filepath.IsLocal(rel) {
+	if rel, err := filepath.Rel(dir, Resolve(state)); err == nil && filepath.IsLocal(rel) {
 		return "", false, fmt.Errorf("the data folder %s must be outside the synced folder %s", o.Data, dir)
 	}
 	saved, err := readState(state)

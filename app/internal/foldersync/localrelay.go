@@ -1,14 +1,28 @@
 package foldersync
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 
+	"hearth/app/internal/fileutil"
 	"hearth/app/internal/remote"
 	"hearth/relay/client"
+	"hearth/relay/durable"
 )
 
+// pinFile, in the state directory, holds the [remote.RunFile.Upstream] of the folder's relay.
+const pinFile = "upstream"
+
+// ErrOtherRelay means that a link has started, ended or changed since the last sync.
+var ErrOtherRelay = errors.New("this computer now uses a different relay or space than the folder")
+
 // LocalRelay returns an [Options.Relay] for the relay or link that runs on a data folder.
-func LocalRelay(data string) func() (client.Relay, error) {
+// It pins the first relay in the existing directory state, and returns [ErrOtherRelay] for
+// any other, which would look wiped and receive the whole folder. A pass cannot cross over
+// either, because the token changes with the relay.
+func LocalRelay(data, state string) func() (client.Relay, error) {
 	return func() (client.Relay, error) {
 		run, err := remote.ReadRunFile(data)
 		if err != nil {
@@ -17,6 +31,16 @@ func LocalRelay(data string) func() (client.Relay, error) {
 		if run == nil {
 			return client.Relay{}, fmt.Errorf("%w: no relay or link is running on %s", client.ErrUnavailable, data)
 		}
-		return client.Relay{URL: run.URL, AccessKey: run.Token}, nil
+		file := filepath.Join(state, pinFile)
+		pinned, err := durable.ReadFile(file)
+		if errors.Is(err, fs.ErrNotExist) {
+			err = durable.WriteFile(file, []byte(run.Upstream))
+		} else if err == nil && string(pinned) != run.Upstream {
+			err = ErrOtherRelay
+		}
+		return client.Relay{URL: run.URL, AccessKey: run.Token}, err
 	}
 }
+
+// UnpinRelay lets [LocalRelay] accept the next relay that it finds.
+func UnpinRelay(state string) error { return fileutil.Remove(filepath.Join(state, pinFile)) }

@@ -20,10 +20,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// KeyFile is the name under which callers may keep [Folder.Key] in [StateDir].
-const KeyFile = "key"
-
-// Other files in the state directory.
+// Files in the state directory.
 const (
 	markerCopy = "folder.json"
 	indexFile  = "index.db"
@@ -74,8 +71,8 @@ func (m marker) check(dir string) error {
 	return err
 }
 
-// resolve makes name absolute and follows the links in the part of it that exists.
-func resolve(name string) string {
+// Resolve makes name absolute and follows the links in the part of it that exists.
+func Resolve(name string) string {
 	if abs, err := filepath.Abs(name); err == nil {
 		name = abs
 	}
@@ -83,14 +80,14 @@ func resolve(name string) string {
 		return target
 	}
 	if parent := filepath.Dir(name); parent != name {
-		return filepath.Join(resolve(parent), filepath.Base(name))
+		return filepath.Join(Resolve(parent), filepath.Base(name))
 	}
 	return name
 }
 
 // StateDir returns the directory in the data folder that holds the state of dir.
 func StateDir(data, dir string) string {
-	sum := sha256.Sum256([]byte(resolve(dir)))
+	sum := sha256.Sum256([]byte(Resolve(dir)))
 	return filepath.Join(data, "folders", hex.EncodeToString(sum[:8]))
 }
 
@@ -98,14 +95,14 @@ func StateDir(data, dir string) string {
 // derived from the folder's name.
 func StreamName(dir string) string {
 	m, _ := readMarker(dir) // a new folder has none
-	name := notStreamName.ReplaceAllString(strings.ToLower(filepath.Base(resolve(dir))), "-")
+	name := notStreamName.ReplaceAllString(strings.ToLower(filepath.Base(Resolve(dir))), "-")
 	return cmp.Or(m.Stream, truncate(strings.Trim(name, "-_."), protocol.MaxName), "folder")
 }
 
 // Locate returns the synced folder that contains file, and the path of file within it.
 // The file need not exist.
 func Locate(data, file string) (dir, name string, err error) {
-	file = resolve(file)
+	file = Resolve(file)
 	for dir = file; ; dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(StateDir(data, dir), markerCopy)); err == nil {
 			name, err := filepath.Rel(dir, file)

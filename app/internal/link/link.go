@@ -107,7 +107,7 @@ func (l *Link) Start(c Credentials) error {
 	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of the log exits
 	url := config.ListenerAddr(l.listener).URL()
 	run := remote.RunFile{
-		Link: true, Name: c.RelayName, URL: url, URLs: []string{url},
+		Link: true, Upstream: c.RelayID + "/" + c.Space, Name: c.RelayName, URL: url, URLs: []string{url},
 		PID: os.Getpid(), Token: l.token, Started: time.Now(), Window: l.window,
 	}
 	if err := run.Write(l.folder); err != nil {

@@ -29,6 +29,9 @@ type RunFile struct {
 
 	// Link means that the process is a link, which serves another computer's relay.
 	Link bool `json:"link,omitempty"`
+
+	// Upstream identifies the relay and space behind a link. It is empty for a relay.
+	Upstream string `json:"upstream,omitempty"`
 }
 
 // ReadRunFile reads a data folder's run file. It returns nil if the file is missing.

@@ -2,7 +2,9 @@
 package synccmd
 
 import (
+	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -10,10 +12,10 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/fileutil"
+	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 // relayFile remembers the relay flags in a folder's state directory.
@@ -54,22 +56,20 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 			return nil, err
 		}
 	}
-	s.Relay = findRelay(s.chosen, data)
+	s.Relay = findRelay(s.chosen, data, s.state)
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = readSecret(f.PassphraseFile)
-	} else if s.Key, err = durable.ReadFile(filepath.Join(s.state, foldersync.KeyFile)); errors.Is(err, fs.ErrNotExist) {
-		err = nil
 	}
 	return s, err
 }
 
 // findRelay uses the chosen URL, else the first data folder on which a relay or link has
 // ever run, else the default port. It never falls back from a stopped relay to another one.
-func findRelay(chosen client.Relay, data string) func() (client.Relay, error) {
+func findRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
 	for _, folder := range []string{data, config.DefaultFolder()} {
 		if _, err := os.Stat(filepath.Join(folder, "hearth.lock")); err == nil && chosen.URL == "" {
 			return func() (client.Relay, error) {
-				relay, err := foldersync.LocalRelay(folder)()
+				relay, err := foldersync.LocalRelay(folder, state)()
 				relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
 				return relay, err
 			}
@@ -79,11 +79,11 @@ func findRelay(chosen client.Relay, data string) func() (client.Relay, error) {
 }
 
 // save remembers the relay and the stream's key, so that later runs need no flags.
-func (s *session) save(key []byte) error {
-	return errors.Join(
-		fileutil.WriteJSON(s.state, relayFile, s.chosen),
-		durable.WriteFile(filepath.Join(s.state, foldersync.KeyFile), key),
-	)
+func (s *session) save(ctx context.Context, key []byte) (err error) {
+	if !bytes.Equal(key, s.Key) {
+		s.Key, err = key, folderkey.Save(ctx, s.state, key)
+	}
+	return errors.Join(err, fileutil.WriteJSON(s.state, relayFile, s.chosen))
 }
 
 const startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
@@ -94,6 +94,7 @@ var hints = []struct {
 }{
 	{foldersync.ErrMissing, "nothing was deleted; mount or create the folder. To start over, " + startOver},
 	{foldersync.ErrOtherStream, "to change the stream, " + startOver},
+	{foldersync.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
 	{foldersync.ErrState, "if the disk is not full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer. If the stream was created again, " + startOver},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},

@@ -93,7 +93,7 @@ func (c *History) restore(ctx context.Context, data, dir, name string, out io.Wr
 	if err != nil {
 		return err
 	}
-	if err := s.askIfNeeded(ctx); err != nil {
+	if err := s.askIfNeeded(ctx, true); err != nil {
 		return err
 	}
 	kept, err := foldersync.Restore(ctx, s.Options, name, *c.Restore)

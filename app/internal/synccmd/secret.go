@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/term"
 
+	"hearth/app/internal/folderkey"
 	"hearth/app/internal/terminal"
 	"hearth/internal/input"
 )
@@ -35,11 +36,19 @@ func readSecret(file string) (string, error) {
 	return line, nil
 }
 
-// askIfNeeded prompts for the passphrase unless the session has one or a key.
-func (s *session) askIfNeeded(ctx context.Context) (err error) {
-	if s.Passphrase == "" && len(s.Key) == 0 {
-		s.Passphrase, err = askPassphrase(ctx, "Passphrase: ")
+// askIfNeeded prompts for the passphrase unless the session has one, or the folder is known
+// and its key is saved.
+func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
+	if s.Passphrase != "" {
+		return nil
 	}
+	if known {
+		if s.Key, err = folderkey.Load(ctx, s.state); err == nil || ctx.Err() != nil {
+			return ctx.Err()
+		}
+		terminal.PrintError(os.Stderr, err)
+	}
+	s.Passphrase, err = askPassphrase(ctx, "Passphrase: ")
 	return err
 }
 

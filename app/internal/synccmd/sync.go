@@ -12,6 +12,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
@@ -66,7 +67,7 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept.\n", terminal.Printable(c.Dir))
-	return nil
+	return folderkey.Delete(ctx, foldersync.StateDir(data, c.Dir))
 }
 
 func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error) {
@@ -82,8 +83,8 @@ func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error)
 	s.OnStatus = func(status foldersync.Status) {
 		// Waiting for the relay's answer keeps a mistyped URL from being saved.
 		if key := folder.Key(); status.Phase != foldersync.Retrying && (!saved || !bytes.Equal(key, s.Key)) {
-			saved, s.Key = true, key
-			if err := s.save(key); err != nil {
+			saved = true
+			if err := s.save(ctx, key); err != nil {
 				terminal.PrintError(os.Stderr, err)
 			}
 		}
@@ -119,9 +120,13 @@ func (c *Sync) open(ctx context.Context, s *session, out io.Writer) (*foldersync
 			fmt.Fprintf(out, "First sync: up to %s in %s to upload. The relay keeps every version forever.\n",
 				terminal.FormatSize(uint64(size.Bytes)), terminal.Plural(uint64(size.Files), "file", "files"))
 		}
-		s.Key = nil // the stream may be another one
 	}
-	if err := s.askIfNeeded(ctx); err != nil {
+	if !known || c.Relay == localRelay {
+		if err := foldersync.UnpinRelay(s.state); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.askIfNeeded(ctx, known); err != nil {
 		return nil, err
 	}
 	folder, err := foldersync.Open(ctx, s.Options)

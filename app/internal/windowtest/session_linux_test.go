@@ -50,7 +50,8 @@ func newGUISession(t *testing.T, settings string) guiSession {
 // command returns a hearth command in this session.
 func (p guiSession) command(t *testing.T, args ...string) *exec.Cmd {
 	c := p.desktop.command(t, p.path, append([]string{"--data", p.data}, args...)...)
-	c.Env = append(c.Env, "DBUS_SESSION_BUS_ADDRESS="+p.bus, "XDG_RUNTIME_DIR="+p.runtime, "XDG_CONFIG_HOME="+p.runtime, "HOME="+p.runtime)
+	c.Env = append(c.Env, "DBUS_SESSION_BUS_ADDRESS="+p.bus, "XDG_RUNTIME_DIR="+p.runtime, "XDG_CONFIG_HOME="+p.runtime, "HOME="+p.runtime,
+		"HEARTH_KEYRING=off") // the private bus could start a service on the user's keyring
 	return c
 }
 

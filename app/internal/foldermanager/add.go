@@ -1,0 +1,131 @@
+package foldermanager
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"hearth/app/internal/foldersync"
+	"hearth/relay/client"
+	"hearth/relay/console"
+	"hearth/relay/durable"
+)
+
+// Preview implements [console.Folders].
+func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPreview, error) {
+	dir, err := m.checkLocation(dir)
+	if err != nil {
+		return console.FolderPreview{}, err
+	}
+	var size foldersync.Size
+	if _, missing := os.Stat(dir); !errors.Is(missing, fs.ErrNotExist) {
+		size, err = foldersync.Estimate(ctx, dir, 0)
+	}
+	return console.FolderPreview{Stream: foldersync.StreamName(dir), Files: size.Files, Skipped: size.Skipped, Bytes: size.Bytes}, err
+}
+
+// Add implements [console.Folders].
+func (m *Manager) Add(ctx context.Context, r console.FolderRequest) (err error) {
+	m.editing.Lock()
+	defer m.editing.Unlock()
+	if strings.TrimSpace(r.Passphrase) == "" {
+		return errors.New("enter a passphrase")
+	}
+	dir, err := m.checkLocation(r.Dir)
+	if err != nil {
+		return err
+	}
+	f := m.newFolder(savedFolder{Dir: dir, Stream: cmp.Or(r.Stream, foldersync.StreamName(dir))})
+	_, stateErr := os.Stat(f.state)
+	dirErr := os.Mkdir(dir, 0o700)
+	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
+		return dirErr
+	}
+	if err = f.setUp(ctx, r); err == nil {
+		err = m.save(append(m.folders, f))
+	}
+	if err == nil {
+		f.restart(m.ctx, "")
+		return nil
+	}
+	// Remove only what this call created. Leftovers are harmless.
+	if errors.Is(stateErr, fs.ErrNotExist) {
+		_ = foldersync.Forget(m.data, dir)
+	}
+	if dirErr == nil {
+		_ = os.Remove(dir)
+	}
+	return err
+}
+
+// setUp creates or joins the stream, or continues from "hearth sync", and saves the key.
+func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
+	o := f.options
+	o.Passphrase, o.Create = r.Passphrase, !r.Join
+	_, known, err := foldersync.Check(o)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(durable.MakeFolder(f.state), foldersync.UnpinRelay(f.state)); err != nil {
+		return err
+	}
+	relay, err := o.Relay()
+	if err != nil {
+		return err
+	}
+	if o.Create && !known {
+		if err := checkUnused(ctx, client.Options{Relay: relay, Stream: o.Stream, Passphrase: o.Passphrase}); err != nil {
+			return err
+		}
+	}
+	open, err := foldersync.Open(ctx, o)
+	switch {
+	case errors.Is(err, client.ErrNotFound):
+		return fmt.Errorf("this relay has no stream %q: use the name that Folders shows on the other computer, and connect both to the same relay", o.Stream)
+	case errors.Is(err, client.ErrWrongPassphrase):
+		return fmt.Errorf("wrong passphrase for the stream %q", o.Stream)
+	case err != nil:
+		return err
+	}
+	return errors.Join(f.saveKey(ctx, open.Key()), open.Close())
+}
+
+// checkUnused keeps unrelated folders with the same name and passphrase from merging.
+func checkUnused(ctx context.Context, o client.Options) error {
+	switch stream, err := client.Open(ctx, o); {
+	case errors.Is(err, client.ErrNotFound):
+		return nil
+	case err == nil:
+		defer stream.Close()
+	case !errors.Is(err, client.ErrWrongPassphrase) && !errors.Is(err, client.ErrCorrupt):
+		return err
+	}
+	return fmt.Errorf("the stream %q already exists: choose another name, or use Join folder", o.Stream)
+}
+
+// checkLocation resolves the links in dir. It refuses a folder that overlaps the data folder
+// or a synced one.
+func (m *Manager) checkLocation(dir string) (string, error) {
+	dir = foldersync.Resolve(dir)
+	if overlap(dir, foldersync.Resolve(m.data)) {
+		return "", fmt.Errorf("this folder overlaps Hearth's data folder, %s: choose another one", m.data)
+	}
+	for _, f := range m.all() {
+		if overlap(dir, f.options.Dir) {
+			return "", fmt.Errorf("%s is already synced, and synced folders cannot overlap", f.options.Dir)
+		}
+	}
+	return dir, nil
+}
+
+func overlap(a, b string) bool { return contains(a, b) || contains(b, a) }
+
+func contains(parent, dir string) bool {
+	rel, err := filepath.Rel(parent, dir)
+	return err == nil && filepath.IsLocal(rel)
+}

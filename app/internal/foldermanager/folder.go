@@ -1,0 +1,163 @@
+package foldermanager
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/app/internal/folderkey"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/wake"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+// reopenInterval is how often a stopped folder checks whether its disk or relay is back.
+const reopenInterval = 3 * time.Second
+
+// folder is a listed folder and its worker.
+type folder struct {
+	options foldersync.Options // without secrets
+	state   string             // see foldersync.StateDir
+	changed chan struct{}
+
+	// Guarded by Manager.editing.
+	paused bool
+	stop   func() // ends the worker and waits for it
+
+	key    atomic.Pointer[[]byte]         // nil until loaded
+	status atomic.Pointer[console.Folder] // written only by the worker while there is one
+}
+
+func (m *Manager) newFolder(s savedFolder) *folder {
+	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, paused: s.Paused, stop: func() {}}
+	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, Stream: s.Stream, KDF: m.kdf, Relay: foldersync.LocalRelay(m.data, f.state)}
+	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
+	return f
+}
+
+// restart ends the worker, and starts a new one unless the folder is paused.
+func (f *folder) restart(ctx context.Context, passphrase string) {
+	f.stop()
+	if f.paused {
+		f.publish(*f.status.Load(), console.FolderPaused, "")
+		return
+	}
+	f.publish(*f.status.Load(), console.FolderStarting, "")
+	ctx, cancel := context.WithCancel(ctx)
+	var worker sync.WaitGroup
+	worker.Go(func() { f.run(ctx, passphrase) })
+	f.stop = func() {
+		cancel()
+		worker.Wait()
+	}
+}
+
+// run syncs until ctx is canceled or an error needs the user.
+func (f *folder) run(ctx context.Context, passphrase string) {
+	for ctx.Err() == nil {
+		err := f.sync(ctx, passphrase)
+		if ctx.Err() != nil {
+			return
+		}
+		f.fail(err)
+		if !isOffline(err) && !errors.Is(err, foldersync.ErrMissing) && !errors.Is(err, foldersync.ErrOtherRelay) {
+			slog.Warn("a folder has stopped syncing", "folder", f.options.Dir, "error", err)
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(reopenInterval):
+		}
+	}
+}
+
+func (f *folder) sync(ctx context.Context, passphrase string) error {
+	o, err := f.withSecrets(ctx, passphrase)
+	if err != nil {
+		return err
+	}
+	var open *foldersync.Folder
+	o.OnStatus = func(s foldersync.Status) {
+		if err := f.saveKey(ctx, open.Key()); err != nil {
+			slog.Warn("cannot save a folder's key; the next start needs the passphrase", "folder", o.Dir, "error", err)
+		}
+		f.report(s)
+	}
+	if open, err = foldersync.Open(ctx, o); err != nil {
+		return err
+	}
+	return errors.Join(open.Run(ctx), open.Close())
+}
+
+// withSecrets completes the options. It reads the keyring only if it has to.
+func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersync.Options, err error) {
+	o = f.options
+	o.Passphrase = passphrase
+	if key := f.key.Load(); key != nil {
+		o.Key = *key
+	} else if passphrase == "" {
+		if o.Key, err = folderkey.Load(ctx, f.state); err == nil {
+			f.key.CompareAndSwap(nil, new(o.Key))
+		}
+	}
+	return o, err
+}
+
+// saveKey stores key if it is known and has changed.
+func (f *folder) saveKey(ctx context.Context, key []byte) error {
+	if old := f.key.Load(); key == nil || old != nil && bytes.Equal(*old, key) {
+		return nil
+	}
+	f.key.Store(&key)
+	return folderkey.Save(ctx, f.state, key)
+}
+
+func (f *folder) report(s foldersync.Status) {
+	next := *f.status.Load()
+	next.Done, next.Total, next.Recovered = s.Done, s.Total, s.Recovered
+	switch s.Phase {
+	case foldersync.Syncing:
+		f.publish(next, console.FolderSyncing, "")
+	case foldersync.Idle:
+		next.LastSync, next.Conflicts, next.Problems = s.LastSync, s.Conflicts, nil
+		for _, p := range s.Problems {
+			next.Problems = append(next.Problems, console.FileProblem(p))
+		}
+		f.publish(next, console.FolderUpToDate, "")
+	case foldersync.Retrying:
+		f.fail(s.Err)
+	}
+}
+
+func (f *folder) fail(err error) {
+	state, message := console.FolderFailed, err.Error()
+	switch {
+	case isOffline(err):
+		state = console.FolderOffline
+	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
+		state = console.FolderLocked
+	case errors.Is(err, foldersync.ErrOtherRelay):
+		state = console.FolderOtherRelay
+	case errors.Is(err, foldersync.ErrMissing):
+		message += ". Nothing was deleted, and syncing continues when it is back. If you moved it, remove it here and join it again"
+	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
+		message += ". To start over, remove the folder here and join it again"
+	}
+	f.publish(*f.status.Load(), state, message)
+}
+
+func (f *folder) publish(next console.Folder, state console.FolderState, message string) {
+	next.State, next.Message = state, message
+	f.status.Store(&next)
+	wake.Send(f.changed)
+}
+
+// isOffline includes a refused token, which means that the relay or link has restarted.
+func isOffline(err error) bool {
+	return errors.Is(err, client.ErrUnavailable) || errors.Is(err, client.ErrRevoked)
+}

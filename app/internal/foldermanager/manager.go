@@ -1,0 +1,172 @@
+// Package foldermanager runs the window's synced folders in the background and remembers
+// them across restarts.
+package foldermanager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"hearth/app/internal/fileutil"
+	"hearth/app/internal/folderkey"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+	"hearth/app/internal/wake"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+// listFile, in the data folder, holds the saved folders.
+const listFile = "folders.json"
+
+type savedFolder struct {
+	Dir    string `json:"dir"`
+	Stream string `json:"stream"`
+	Paused bool   `json:"paused,omitempty"`
+}
+
+// Manager implements [console.Folders].
+type Manager struct {
+	data    string
+	kdf     client.KDF
+	changed chan struct{}
+	ctx     context.Context // of all workers
+	cancel  context.CancelFunc
+
+	editing sync.Mutex // serializes changes, which may be slow
+
+	mu      sync.Mutex // writing folders takes both locks
+	folders []*folder
+}
+
+// Load reads the saved folders of a data folder. They do not sync until Start.
+func Load(data string) (*Manager, error) {
+	var saved []savedFolder
+	if err := fileutil.ReadJSON(data, listFile, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, terminal.WithHint(err, "repair the file, or delete it and join the folders again")
+	}
+	m := &Manager{data: data, changed: make(chan struct{}, 1)}
+	m.ctx, m.cancel = context.WithCancel(context.Background())
+	for _, s := range saved {
+		m.folders = append(m.folders, m.newFolder(s))
+	}
+	return m, nil
+}
+
+// Start syncs the folders that are not paused. The caller must call Close.
+func (m *Manager) Start() {
+	m.editing.Lock()
+	defer m.editing.Unlock()
+	for _, f := range m.folders {
+		f.restart(m.ctx, "")
+	}
+}
+
+// Close stops all folders and waits for them.
+func (m *Manager) Close() {
+	m.cancel()
+	m.editing.Lock()
+	defer m.editing.Unlock()
+	for _, f := range m.folders {
+		f.stop()
+	}
+}
+
+// List implements [console.Folders].
+func (m *Manager) List() (list []console.Folder) {
+	for _, f := range m.all() {
+		list = append(list, *f.status.Load())
+	}
+	return list
+}
+
+// Changed implements [console.Folders].
+func (m *Manager) Changed() <-chan struct{} { return m.changed }
+
+// Pause implements [console.Folders].
+func (m *Manager) Pause(dir string) error {
+	return m.edit(dir, func(f *folder) error { return m.setPaused(f, true, "") })
+}
+
+// Resume implements [console.Folders].
+func (m *Manager) Resume(dir string, o console.FolderResume) error {
+	return m.edit(dir, func(f *folder) error {
+		if o.AcceptRelay {
+			if err := foldersync.UnpinRelay(f.state); err != nil {
+				return err
+			}
+		}
+		return m.setPaused(f, false, o.Passphrase)
+	})
+}
+
+func (m *Manager) setPaused(f *folder, paused bool, passphrase string) error {
+	before := f.paused
+	f.paused = paused
+	if err := m.save(m.folders); err != nil {
+		f.paused = before
+		return err
+	}
+	f.restart(m.ctx, passphrase)
+	return nil
+}
+
+// Remove implements [console.Folders].
+func (m *Manager) Remove(ctx context.Context, dir string) error {
+	return m.edit(dir, func(f *folder) error {
+		f.stop()
+		err := foldersync.Forget(m.data, dir)
+		if err == nil || errors.Is(err, foldersync.ErrNotSynced) {
+			err = m.save(slices.DeleteFunc(slices.Clone(m.folders), func(other *folder) bool { return other == f }))
+		}
+		if err != nil {
+			f.fail(err)
+			return err
+		}
+		return folderkey.Delete(ctx, f.state)
+	})
+}
+
+func (m *Manager) edit(dir string, change func(*folder) error) error {
+	m.editing.Lock()
+	defer m.editing.Unlock()
+	f, err := m.find(dir)
+	if err != nil {
+		return err
+	}
+	return change(f)
+}
+
+func (m *Manager) all() []*folder {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.folders
+}
+
+func (m *Manager) find(dir string) (*folder, error) {
+	for _, f := range m.all() {
+		if f.options.Dir == dir {
+			return f, nil
+		}
+	}
+	return nil, fmt.Errorf("%s: %w", dir, foldersync.ErrNotSynced)
+}
+
+// save writes the list and then makes it current.
+func (m *Manager) save(folders []*folder) error {
+	saved := make([]savedFolder, len(folders))
+	for i, f := range folders {
+		saved[i] = savedFolder{f.options.Dir, f.options.Stream, f.paused}
+	}
+	if err := fileutil.WriteJSON(m.data, listFile, saved); err != nil {
+		return fmt.Errorf("cannot save the list of folders: %w", err)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.folders = folders
+	wake.Send(m.changed)
+	return nil
+}

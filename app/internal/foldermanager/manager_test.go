@@ -1,0 +1,183 @@
+package foldermanager
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+	"hearth/app/internal/config"
+	"hearth/app/internal/folderkey"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+const passphrase = "correct horse"
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// startRelay starts a relay that requires keys and returns its data folder.
+func startRelay(t *testing.T) (*server.Server, string) {
+	data := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(data, config.FileName), []byte(`{"require_keys": true}`), 0o600))
+	o := config.ForFolder(data)
+	o.Listen.Value, o.Listen.Origin = &config.ListenAddr{Addr: config.Loopback}, console.OriginFlag
+	s, err := config.Load(o)
+	check(t, err)
+	srv, err := server.Start(t.Context(), s, server.Options{Logger: apptest.DiscardLogger()})
+	check(t, err)
+	t.Cleanup(func() { check(t, srv.Close()) })
+	return srv, data
+}
+
+// fixture is a manager that has synced one folder with one file.
+type fixture struct {
+	*Manager
+	t         *testing.T
+	dir, file string
+}
+
+func newFixture(t *testing.T) *fixture {
+	t.Setenv("HEARTH_KEYRING", "off")
+	_, data := startRelay(t)
+	f := &fixture{t: t, dir: foldersync.Resolve(t.TempDir())}
+	f.file = filepath.Join(f.dir, "todo.md")
+	check(t, os.WriteFile(f.file, []byte("one"), 0o600))
+	f.start(data)
+	if p, err := f.Preview(t.Context(), f.dir); err != nil || p.Files != 1 || p.Bytes != 3 {
+		t.Errorf("preview = %+v, %v", p, err)
+	}
+	check(t, f.Add(t.Context(), console.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}))
+	f.waitFor(console.FolderUpToDate)
+	return f
+}
+
+func (f *fixture) start(data string) {
+	m, err := Load(data)
+	check(f.t, err)
+	f.Manager, m.kdf = m, client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}
+	m.Start()
+	f.t.Cleanup(m.Close)
+}
+
+func (f *fixture) restart() {
+	f.Close()
+	f.start(f.data)
+}
+
+func (f *fixture) waitFor(state console.FolderState) {
+	f.t.Helper()
+	for f.List()[0].State != state {
+		if apptest.WantSignal(f.t, f.Changed()); f.t.Failed() {
+			f.t.Fatalf("got %+v, want state %d", f.List()[0], state)
+		}
+	}
+}
+
+func TestPauseRestoreAndRemove(t *testing.T) {
+	f := newFixture(t)
+	check(t, f.Pause(f.dir))
+	check(t, os.Remove(f.file))
+	f.restart()
+	f.waitFor(console.FolderPaused)
+	check(t, f.Resume(f.dir, console.FolderResume{}))
+	f.restart()
+	f.waitFor(console.FolderUpToDate)
+	if files, err := f.Files(f.dir); len(files) != 1 || !files[0].Deleted {
+		t.Fatalf("files = %+v, %v; want a deleted one", files, err)
+	}
+	versions, err := f.History(f.dir, "todo.md")
+	check(t, err)
+	_, err = f.Restore(t.Context(), f.dir, versions[0])
+	check(t, err)
+
+	check(t, f.Remove(t.Context(), f.dir))
+	f.restart()
+	if text, err := os.ReadFile(f.file); string(text) != "one" || len(f.List()) != 0 {
+		t.Errorf("after Remove: file %q, %v; folders %v", text, err, f.List())
+	}
+}
+
+func TestRefusedAddLeavesNothing(t *testing.T) {
+	f := newFixture(t)
+	dir := filepath.Join(t.TempDir(), "new")
+	for want, r := range map[string]console.FolderRequest{
+		"already exists":     {Dir: dir, Stream: "notes", Passphrase: passphrase},
+		"wrong passphrase":   {Dir: dir, Stream: "notes", Passphrase: "other", Join: true},
+		`no stream "new"`:    {Dir: dir, Passphrase: passphrase, Join: true},
+		"enter a passphrase": {Dir: dir, Passphrase: " "},
+		"name":               {Dir: dir, Stream: "a/b", Passphrase: passphrase},
+		"already synced":     {Dir: filepath.Join(f.dir, "inner"), Passphrase: passphrase},
+		"data folder":        {Dir: filepath.Join(f.data, "inner"), Passphrase: passphrase},
+	} {
+		if err := f.Add(t.Context(), r); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: got %v, want %q", r, err, want)
+		}
+		for _, path := range []string{r.Dir, foldersync.StateDir(f.data, r.Dir)} {
+			if _, err := os.Stat(path); err == nil {
+				t.Errorf("%+v left %s", r, path)
+			}
+		}
+	}
+}
+
+func TestLostKeyNeedsPassphraseOnce(t *testing.T) {
+	f := newFixture(t)
+	state := foldersync.StateDir(f.data, f.dir)
+	for _, lose := range []func() error{
+		func() error { return folderkey.Delete(t.Context(), state) },
+		func() error { return folderkey.Save(t.Context(), state, []byte("corrupt")) },
+	} {
+		check(t, lose())
+		f.restart()
+		for _, typed := range []string{"wrong", passphrase} {
+			f.waitFor(console.FolderLocked)
+			check(t, f.Resume(f.dir, console.FolderResume{Passphrase: typed}))
+		}
+		f.waitFor(console.FolderUpToDate)
+		f.restart()
+		f.waitFor(console.FolderUpToDate)
+	}
+}
+
+func TestMissingFolderResumes(t *testing.T) {
+	f := newFixture(t)
+	f.Close()
+	check(t, os.Rename(f.dir, f.dir+"-away"))
+	f.restart()
+	f.waitFor(console.FolderFailed)
+	check(t, os.Rename(f.dir+"-away", f.dir))
+	f.waitFor(console.FolderUpToDate)
+}
+
+func TestOtherRelayNeedsConsent(t *testing.T) {
+	other, otherData := startRelay(t)
+	f := newFixture(t)
+	wantUploaded := func(want bool) {
+		t.Helper()
+		if o, err := other.Overview(t.Context()); err != nil || (o.Streams > 0) != want {
+			t.Fatalf("the other relay has %d streams: %v", o.Streams, err)
+		}
+	}
+	run, err := remote.ReadRunFile(otherData)
+	check(t, err)
+	run.Upstream = "other/default"
+	check(t, run.Write(f.data))
+	check(t, os.WriteFile(f.file, []byte("changed"), 0o600))
+	f.waitFor(console.FolderOtherRelay)
+	f.restart()
+	f.waitFor(console.FolderOtherRelay)
+	wantUploaded(false)
+	check(t, f.Resume(f.dir, console.FolderResume{AcceptRelay: true}))
+	f.waitFor(console.FolderUpToDate)
+	wantUploaded(true)
+}
