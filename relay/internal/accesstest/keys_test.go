@@ -67,9 +67,10 @@ func TestRevocationEndsConnections(t *testing.T) {
 	before := f.keys()[1]
 	f.Stop(t)
 	f = start(t, dir, relay.Options{})
-	f.want(f.do(key.Secret, wait, ""), 401, "revoked")
-	if refusals, _ := f.Console().Refusals(f.ctx); len(refusals) != 1 || refusals[0].Key != key.ID {
-		t.Errorf("refusals = %+v, want one with key %s", refusals, key.ID)
+	saved, _ := f.Console().Refusals(f.ctx)
+	f.want(f.do(key.Secret, "GET /v1/streams/notes/entries", ""), 401, "revoked")
+	if refusals, _ := f.Console().Refusals(f.ctx); len(refusals) != len(saved)+1 || refusals[0].Key != key.ID {
+		t.Errorf("refusals = %+v, want a new one with key %s", refusals, key.ID)
 	}
 	if after := f.keys()[1]; after.LastSeen.IsZero() || after.Traffic != before.Traffic || after.Traffic < uint64(len(publishCommand)) {
 		t.Errorf("usage after a restart = %+v, want %+v", after, before)

@@ -98,7 +98,7 @@ func TestShareSwitch(t *testing.T) {
 	s.Err = errors.New("the port is taken")
 	test.Tap(check)
 	s.Drain()
-	uitest.WantText(t, s.View.content, "The port is taken.", "Only apps on this machine")
+	uitest.WantText(t, s.View.content, "The port is taken.", "Only apps on this computer")
 	if check.Checked {
 		t.Error("the switch is on after an error")
 	}
