@@ -24,7 +24,11 @@ type FolderError struct {
 }
 
 func (e *FolderError) Error() string {
-	return fmt.Sprintf("the data folder %s cannot be used: %v; make it writable, or choose another one", e.Dir, e.Err)
+	text := fmt.Sprintf("the data folder %s cannot be used: %v", e.Dir, e.Err)
+	if errors.Is(e.Err, errors.ErrUnsupported) {
+		return text
+	}
+	return text + "; make it writable, or choose another one"
 }
 
 func (e *FolderError) Unwrap() error { return e.Err }

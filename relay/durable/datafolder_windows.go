@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-var errShare = errors.New("it is on a network share, where SQLite cannot keep a write-ahead log: use a local disk, and back up to the share")
+var errShare = fmt.Errorf("%w: SQLite cannot keep a write-ahead log on a network share; use a local disk", errors.ErrUnsupported)
 
 func makeDataFolder(path string) error {
 	path, err := filepath.Abs(path)
@@ -42,20 +42,26 @@ func isShare(path string) bool {
 	return strings.HasPrefix(path, `\\`)
 }
 
-// restrict replaces a folder's inherited access list with one that its contents inherit.
+// restrict replaces an empty folder's inherited access list with one that its contents inherit.
 func restrict(path string) error {
 	user, err := windows.GetCurrentProcessToken().GetTokenUser()
 	if err != nil {
 		return err
 	}
-	descriptor, err := windows.SecurityDescriptorFromString(fmt.Sprintf("D:(A;OICI;FA;;;SY)(A;OICI;FA;;;%s)", user.User.Sid))
+	descriptor, err := windows.SecurityDescriptorFromString(fmt.Sprintf("D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;%s)", user.User.Sid))
 	if err != nil {
 		return err
 	}
-	list, _, err := descriptor.DACL()
+	name, err := windows.UTF16PtrFromString(path)
 	if err != nil {
 		return err
 	}
-	const replace = windows.DACL_SECURITY_INFORMATION | windows.PROTECTED_DACL_SECURITY_INFORMATION
-	return windows.SetNamedSecurityInfo(path, windows.SE_FILE_OBJECT, replace, nil, nil, list, nil)
+	const access = windows.READ_CONTROL | windows.WRITE_DAC | windows.FILE_LIST_DIRECTORY
+	const share = windows.FILE_SHARE_READ | windows.FILE_SHARE_WRITE
+	folder, err := windows.CreateFile(name, access, share, nil, windows.OPEN_EXISTING, windows.FILE_FLAG_BACKUP_SEMANTICS, 0)
+	if err != nil {
+		return err
+	}
+	defer windows.CloseHandle(folder)
+	return windows.SetKernelObjectSecurity(folder, windows.DACL_SECURITY_INFORMATION, descriptor)
 }

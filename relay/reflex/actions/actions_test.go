@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -125,9 +126,18 @@ func TestExec(t *testing.T) {
 	run := p.newRun(`{"type":"error","text":"$(id) \"; *"}`)
 
 	output, err := p.try(&run, "exec", `{"program":"echo","args":["{{event.text}}",""],"env":{"TOKEN":"{{secret.token}}!"},"input":{"a":"{{rule}}"}}`)
-	if err != nil || !strings.HasPrefix(output, `{"args":["$(id) \"; *",""],"env":["HEARTH_RUN=home/fir_1","HEARTH_IDEMPOTENCY_KEY=fir_1","PATH=`) || !strings.Contains(output, `"TOKEN=•••!"`) ||
+	if err != nil || !strings.HasPrefix(output, `{"args":["$(id) \"; *",""],"env":[`) ||
 		!strings.HasSuffix(output, `"input":"{\"a\":\"errors\"}"}`) || strings.Contains(output, "HEARTH_TOKEN") {
 		t.Error(output, err)
+	}
+	variables := []string{`"HEARTH_RUN=home/fir_1"`, `"HEARTH_IDEMPOTENCY_KEY=fir_1"`, `"PATH=`, `"TOKEN=•••!"`}
+	if runtime.GOOS == "windows" {
+		variables = append(variables, `"APPDATA=`, `"COMSPEC=`, `"LOCALAPPDATA=`, `"PATHEXT=`, `"WINDIR=`)
+	}
+	for _, variable := range variables {
+		if !strings.Contains(output, variable) {
+			t.Errorf("the environment lacks %s: %s", variable, output)
+		}
 	}
 	if output, err = p.try(&run, "exec", `{"program":"echo"}`); err != nil || !strings.Contains(output, `"input":"{\"run\":{\"id\":\"fir_1\"`) {
 		t.Error(output, err)

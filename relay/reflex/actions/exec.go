@@ -170,7 +170,7 @@ func (r execAction) failure(err error, stderr string) error {
 		return &Failure{Reason: "exit", Err: errors.New(text)}
 	}
 	return &Failure{
-		Reason: "not_started", Permanent: errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission),
+		Reason: "not_started", Permanent: errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrPermission),
 		Err: fmt.Errorf("cannot start program %s: %w", r.program, err),
 	}
 }
