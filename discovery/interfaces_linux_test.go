@@ -1,0 +1,35 @@
+package discovery
+
+import (
+	"fmt"
+	"os"
+	"runtime"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func TestDefaultRouteAddressFirst(t *testing.T) {
+	l := newLAN(t)
+	l.connect(t, l.home, "second")
+	ip(t, "-n", l.home, "address", "add", "10.78.0.1/24", "dev", "second")
+	ip(t, "-n", l.home, "link", "set", "second", "up")
+	ip(t, "-n", l.home, "route", "add", "default", "via", "10.78.0.254")
+	ns, err := os.Open("/run/netns/" + l.home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ns.Close()
+	runtime.LockOSThread() // never unlocked, so the thread ends with the test
+	if err := unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET); err != nil {
+		t.Fatal(err)
+	}
+	const want = "[10.78.0.1 10.77.0.1 fd77::1]"
+	// An interface needs a moment to report its carrier.
+	for deadline := time.Now().Add(time.Minute); fmt.Sprint(Addresses(Options{})) != want; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("got %v, want %s", Addresses(Options{}), want)
+		}
+	}
+}
