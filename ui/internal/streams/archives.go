@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -30,8 +31,12 @@ const (
 // exportStream asks for a file and exports a stream to it.
 func (v *Screen) exportStream(s console.Stream) {
 	const title = "Export stream"
+	name := s.Name + archiveExtension
+	if !filepath.IsLocal(name) { // Windows reserves names such as nul and con
+		name = "stream-" + name
+	}
 	widgets.FileDialog{
-		Title: title, Path: s.Name + archiveExtension, Extensions: []string{archiveExtension},
+		Title: title, Path: name, Extensions: []string{archiveExtension},
 	}.Save(widgets.WindowOf(v.body), func(path string) {
 		v.transfer(title, "Export", func(ctx context.Context, m *meter) (string, error) {
 			m.total = s.Bytes
