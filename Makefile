@@ -58,6 +58,12 @@ PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
 # Tools to create a clean Debian system and to drive Hearth in it.
 PACKAGE_TEST_PACKAGES := debootstrap iproute2 xvfb openbox xdotool imagemagick curl
 
+# A cross-compiler for Windows, and Wine to run its output. A test ends after 30 minutes.
+# The shell is the namespace's first process, which must reap Wine's orphans.
+MINGW_PACKAGE := gcc-mingw-w64-x86-64-win32
+WINE_PACKAGES := $(MINGW_PACKAGE) wine wine64 iproute2 curl
+WINE_TEST := scripts/confine.sh bash -c 'timeout --foreground --kill-after=1m 30m "$$@" </dev/null; exit' bash
+
 HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
 
 PYTHON := $(CURDIR)/.cache/python
@@ -124,7 +130,7 @@ $(HEADLESS:%=headless/%): headless/%:
 		-o bin/hearth-$(*D)-$(*F)$(if $(filter windows,$(*D)),.exe) ./app
 
 .PHONY: package
-package: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
+package package-windows: LDFLAGS += -s -w # Strip debug info; panics still show line numbers.
 package: build headless ## Build the Linux packages and all headless archives in dist
 	@scripts/apt-install.sh $(PACKAGE_PACKAGES)
 	scripts/package.sh '$(VERSION)' $(HEADLESS)
@@ -136,6 +142,23 @@ package-test: package ## Install the Debian package in a clean Debian, use it, r
 	@scripts/clean-debian.sh .cache/clean-debian.tar dist/hearth_*.deb
 	scripts/confine.sh scripts/package-test.sh dist/hearth_*.deb dist/hearth-*-headless-linux-$$(go env GOARCH).tar.gz \
 		.cache/clean-debian.tar .cache/package-test
+
+.PHONY: package-windows
+package-windows: headless/windows/amd64 ## Cross-build the Windows installer and zip in dist
+	@scripts/apt-install.sh $(MINGW_PACKAGE) nsis imagemagick zip
+	scripts/package-windows.sh bin/hearth-windows-amd64.exe '$(LDFLAGS)'
+
+.PHONY: test-windows
+test-windows: package-windows smoke-windows ## Install, use and uninstall the Windows package under Wine; needs root
+	@scripts/apt-install.sh xvfb openbox xdotool tesseract-ocr libgl1 libgl1-mesa-dri fonts-wine
+	@mkdir -p .cache/$@
+	$(WINE_TEST) scripts/wine/desktop.sh dist/hearth-*-setup.exe bin/hearth-linux-amd64 .cache/$@
+
+.PHONY: smoke-windows
+smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless Windows program under Wine; needs root
+	@scripts/apt-install.sh $(WINE_PACKAGES)
+	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./relay/durable ./relay/reflex/actions
+	$(WINE_TEST) scripts/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
 .PHONY: test
 test: build ## Install test dependencies and run all tests
@@ -205,7 +228,7 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/go-tool.sh mvdan.cc/gofumpt mvdan.cc/gofumpt v0.12.0
 	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2 github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
 	@scripts/go-tool.sh golang.org/x/vuln golang.org/x/vuln/cmd/govulncheck v1.9.0
-	shellcheck scripts/*.sh packaging/p* .ci/run
+	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* .ci/run
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
 		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
 	.cache/bin/golangci-lint run
