@@ -1,7 +1,6 @@
 package alerts
 
 import (
-	"context"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -9,7 +8,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
-	"hearth/relay/reflex/actions"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -19,30 +17,17 @@ import (
 type fixture struct {
 	*screentest.Harness
 	console.ActionTester
-	tab   *Tab
-	saved actions.Settings
+	*screentest.ActionSettings
+	tab *Tab
 }
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	h := screentest.New(t)
-	f := &fixture{Harness: h, ActionTester: h.Relay.ActionTester()}
+	f := &fixture{Harness: h, ActionTester: h.Relay.ActionTester(), ActionSettings: h.NewActionSettings()}
 	f.tab = NewTab(h.Env, f, h.Frame)
-	h.Show(f.tab.Content(), func() { f.tab.show(f.saved.Resources()) })
+	h.Show(f.tab.Content(), func() { f.tab.show(f.Saved.Resources()) })
 	return f
-}
-
-func (f *fixture) Resources(context.Context) (console.Resources, error) {
-	return f.saved.Resources(), nil
-}
-
-func (f *fixture) ChangeResources(_ context.Context, change console.ResourceChange) error {
-	after, err := f.saved.With(change)
-	if err == nil {
-		f.saved = after
-		f.Relay.SetActionSettings(after)
-	}
-	return err
 }
 
 func (f *fixture) tap(label string) {
@@ -102,14 +87,14 @@ func TestAddressesAndSecrets(t *testing.T) {
 	f.tap("Replace…")
 	f.enter("Save", "second ")
 	uitest.WantText(t, f.tab.Content(), "nas.local:80", "{{secret.key}}")
-	if got := f.saved.Secrets["key"]; got != "second" {
+	if got := f.Saved.Secrets["key"]; got != "second" {
 		t.Errorf("secret = %q", got)
 	}
 	for range 2 {
 		f.tap("Remove…")
 		f.enter("Remove")
 	}
-	if len(f.saved.Secrets)+len(f.saved.Webhooks) > 0 {
-		t.Errorf("not removed: %+v", f.saved)
+	if len(f.Saved.Secrets)+len(f.Saved.Webhooks) > 0 {
+		t.Errorf("not removed: %+v", f.Saved)
 	}
 }

@@ -69,7 +69,7 @@ func newRuleList(env *shell.Env, a console.Automations, newErrorSink func() func
 // stay readable in a small window.
 type ruleLayout struct{ detail *ruleDetail }
 
-const ruleDetailShare = 0.42
+const ruleDetailShare = 0.46
 
 func (ruleLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 	return widgets.HBoxLayout{Space: style.Gap}.MinSize(objects)
@@ -131,7 +131,22 @@ func (v *ruleList) prepare() func(context.Context) (func(), error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot list rules: %w", err)
 		}
+		schedules, _ := v.console.Schedules(ctx) // the Schedules tab reports the error
+		addScheduleSummaries(all, schedules)
 		return func() { v.show(all) }, nil
+	}
+}
+
+// addScheduleSummaries adds the times to the summary of each rule that runs at a set time.
+func addScheduleSummaries(rules []console.Rule, schedules []console.Schedule) {
+	summaries := make(map[console.RuleRef]string)
+	for _, s := range schedules {
+		summaries[format.ScheduleRef(s)] = s.Told
+	}
+	for i, r := range rules {
+		if summary := summaries[r.RuleRef]; summary != "" && strings.Contains(r.Told, "tick") {
+			rules[i].Told += "\nSchedule: " + summary
+		}
 	}
 }
 

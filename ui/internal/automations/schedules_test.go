@@ -8,6 +8,18 @@ import (
 	"hearth/ui/internal/uitest"
 )
 
+func TestTimedRuleShowsAndDeletesItsSchedule(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`[{name: wake, every: 2h, streams: [clock]}, {name: wake, streams: [clock], then: {action: worker},
+  when: {filter: {kind: all, of: [{kind: on, types: [tick]}, {kind: where, field: schedule, op: eq, value: wake}]}}}]`)
+	uitest.WantText(t, v.body, "Schedule: Every 2 hours.")
+	uitest.TapText(t, v.body, "Archive…")
+	s.TapDialog("Archive")
+	v.selectTab(tabSchedules)
+	s.Drain()
+	uitest.WantText(t, v.body, "No schedules yet")
+}
+
 // A schedule can be created from a template, edited and deleted.
 func TestSchedules(t *testing.T) {
 	s, v := openAutomations(t)

@@ -241,13 +241,17 @@ func (e *editor[D]) submit() {
 	e.kind.save(e.ref, e.text)
 }
 
-// put runs save in the background and closes the editor if it succeeds.
-func (e *editor[D]) put(save func(context.Context) (console.RuleRef, error)) {
+// put runs save in the background. On success it closes the editor, unless the user has
+// changed text in the meantime.
+func (e *editor[D]) put(text string, save func(context.Context) (console.RuleRef, error)) {
 	e.env.RunAsync(func(ctx context.Context) (func(), error) {
 		ref, err := save(ctx)
 		return func() {
-			e.list.OnSaved(ref)
-			e.close()
+			e.save.Enable()
+			if e.text == text {
+				e.list.OnSaved(ref)
+				e.close()
+			}
 			e.env.Reload()
 		}, err
 	}, e.fail)

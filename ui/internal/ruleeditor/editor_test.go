@@ -41,7 +41,7 @@ func newRuleFixture(t *testing.T) (*fixture[*simpleRule], *Rule) {
 		console.Hooks
 		console.ActionTester
 		console.ActionSettings
-	}{s.Env.Console, s.Relay.Hooks(), s.Relay.ActionTester(), &screentest.ActionSettings{Relay: s.Relay}}
+	}{s.Env.Console, s.Relay.Hooks(), s.Relay.ActionTester(), s.NewActionSettings()}
 	v := NewRule(s.Env, s.Relay.Automations(), s.callbacks())
 	s.editor = v.editor
 	s.Show(v.Content, v.Reload)
@@ -74,8 +74,7 @@ func (s *fixture[D]) choose(e *widgets.SuggestEntry, suggestion string) {
 	s.T.Helper()
 	s.Drain()
 	test.Tap(e.ActionItem.(*widget.Button))
-	menu := uitest.FindAll[*widget.PopUpMenu](s.Dialog())[0]
-	uitest.TapText(s.T, &fyne.Container{Objects: menu.Items}, suggestion)
+	uitest.TapText(s.T, s.Canvas.Focused().(fyne.CanvasObject), suggestion)
 	s.Drain()
 }
 
@@ -170,6 +169,16 @@ func TestSwitchingKeepsIncompleteInput(t *testing.T) {
 	s.tap("Edit as text")
 	s.set("Then", "Notify me")
 	uitest.WantText(t, v.Content, "Hidden title", "seven", "Enter a time such as 07:30")
+}
+
+func TestEditsDuringSaveAreKept(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.CreateFor(house, "a")
+	test.Tap(v.save)
+	if s.set("Title", "Late"); s.closed {
+		t.Fatal("the editor closed with an unsaved change")
+	}
+	s.mustSave()
 }
 
 func TestConditionsFromRecentEvents(t *testing.T) {

@@ -1,6 +1,7 @@
 package ruleeditor
 
 import (
+	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -119,21 +120,11 @@ func (f *form) rowAt(place string) (best *row) {
 	return best
 }
 
-// goToError moves to the first row with an error.
+// goToError reveals the first row with an error and focuses its text field.
 func (f *form) goToError() {
-	for _, r := range f.rows {
-		if r.errorText.Visible() {
-			r.goTo()
-			return
-		}
-	}
-}
-
-// goTo reveals the row and focuses its first text field.
-func (r *row) goTo() {
-	r.reveal()
-	if r.focus != nil {
-		widgets.WindowOf(r.form.content).Canvas().Focus(r.focus)
+	if i := slices.IndexFunc(f.rows, func(r *row) bool { return r.errorText.Visible() }); i >= 0 {
+		f.rows[i].reveal()
+		widgets.WindowOf(f.content).Canvas().Focus(f.rows[i].focus)
 	}
 }
 
@@ -147,6 +138,7 @@ func (r *row) reveal() {
 func (r *row) onEdit() {
 	r.edited = true
 	r.form.onEdit()
+	r.reveal() // Fyne does not scroll when Tab moves the focus
 }
 
 // bind makes e, which control embeds, edit value.
@@ -157,7 +149,6 @@ func (r *row) bind(control fyne.Focusable, e *widget.Entry, value *string, hint 
 		if *value != text {
 			*value = text
 			r.onEdit()
-			r.reveal() // Fyne does not scroll when Tab moves the focus
 		}
 	})
 	if r.focus == nil {

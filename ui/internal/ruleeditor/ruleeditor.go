@@ -36,7 +36,7 @@ func NewRule(env *shell.Env, a console.Automations, list Callbacks) *Rule {
 		dryRun: v.dryRun,
 		save: func(ref console.RuleRef, text string) {
 			v.allowAddresses(text, v.fail, func() {
-				v.put(func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, a, ref, text) })
+				v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, a, ref, text) })
 			})
 		},
 	})
@@ -103,8 +103,11 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 	}
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		blocked, err := c.BlockedAddresses(ctx, rule)
-		if len(blocked) == 0 {
-			return next, err
+		if _, invalid := errors.AsType[*console.TextError](err); invalid {
+			return nil, err
+		}
+		if len(blocked) == 0 { // also with an older service, which enforces its settings anyway
+			return next, nil
 		}
 		list := strings.Join(blocked, ", ")
 		title, text := "Allow rules to call this address?", list+" is on this computer or your local network. All rules will be able to call it."
@@ -122,7 +125,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 		}
 		return func() {
 			widgets.Confirm(widgets.WindowOf(v.Content), title, text+" You can undo this in Settings.", "Allow", onAnswer)
-		}, err
+		}, nil
 	}, onError)
 }
 

@@ -79,7 +79,7 @@ func newRuleForm(env *shell.Env, r *simpleRule, onEdit, sendTest func()) *ruleFo
 		r.conditions = append(r.conditions, c)
 		added := f.addCondition(c)
 		f.onEdit()
-		added.goTo()
+		added.reveal()
 	})))
 	for _, c := range r.conditions {
 		f.addCondition(c)

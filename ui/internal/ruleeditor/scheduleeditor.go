@@ -27,7 +27,7 @@ func NewSchedule(env *shell.Env, a console.Automations, list Callbacks) *Schedul
 			return "Next ticks " + formatTicks(ticks), err
 		},
 		save: func(ref console.RuleRef, text string) {
-			v.put(func(ctx context.Context) (console.RuleRef, error) {
+			v.put(text, func(ctx context.Context) (console.RuleRef, error) {
 				schedule, err := a.PutSchedule(ctx, console.StreamRef{Space: ref.Space}, text)
 				return format.ScheduleRef(schedule), err
 			})

@@ -10,9 +10,12 @@ import (
 
 // ActionSettings implements [console.ActionSettings] for a relay without a settings file.
 type ActionSettings struct {
-	Relay *relay.Relay
+	relay *relay.Relay
 	Saved actions.Settings
 }
+
+// NewActionSettings returns empty settings for the relay.
+func (h *Harness) NewActionSettings() *ActionSettings { return &ActionSettings{relay: h.Relay} }
 
 // Resources implements [console.ActionSettings].
 func (s *ActionSettings) Resources(context.Context) (console.Resources, error) {
@@ -24,7 +27,7 @@ func (s *ActionSettings) ChangeResources(_ context.Context, change console.Resou
 	after, err := s.Saved.With(change)
 	if err == nil {
 		s.Saved = after
-		s.Relay.SetActionSettings(after)
+		s.relay.SetActionSettings(after)
 	}
 	return err
 }
