@@ -126,6 +126,8 @@ export CARGO_TARGET_DIR=$PWD/.cache/cargo
 on_home=()
 for name in "$@"; do
 	echo "Building the client $name"
+	# Starting from one lock file pins the dependencies, and compiles them only once.
+	cp relay/client/internal/interop/device/Cargo.lock "$sources/$name"
 	cargo build --quiet --release --manifest-path "$sources/$name/Cargo.toml"
 	client=$CARGO_TARGET_DIR/release/$name
 	start relay "$hearth" serve --listen 127.0.0.1:0

@@ -49,17 +49,17 @@ type KeyEntry [lockSize + blobOverhead + 4]byte
 
 // NewKeyEntry locks k with a passphrase. kdf must be valid.
 func NewKeyEntry(k *Key, passphrase string, kdf KDF, generation uint32) KeyEntry {
-	lock := k.lock(passphrase, kdf, time.Now(), random(saltSize), random(nonceSize), lockContext)
+	lock := k.lock(passphrase, kdf, time.Now(), random(saltSize), random(nonceSize))
 	return k.keyEntry(lock, random(nonceSize), generation)
 }
 
-func (k *Key) lock(passphrase string, kdf KDF, now time.Time, salt, nonce []byte, context string) []byte {
+func (k *Key) lock(passphrase string, kdf KDF, now time.Time, salt, nonce []byte) []byte {
 	header := []byte(lockMagic)
 	for _, n := range []uint32{kdf.MemoryKiB, kdf.Passes, kdf.Lanes} {
 		header = binary.BigEndian.AppendUint32(header, n)
 	}
 	header = slices.Concat(binary.BigEndian.AppendUint64(header, uint64(now.Unix())), salt, k.id, nonce)
-	return newAEAD(kdf.derive(passphrase, salt)).Seal(header, nonce, k.secret[:], []byte(lockLabel+string(header)+context))
+	return newAEAD(kdf.derive(passphrase, salt)).Seal(header, nonce, k.secret[:], []byte(lockLabel+string(header)+lockContext))
 }
 
 func (k *Key) keyEntry(lock, nonce []byte, generation uint32) KeyEntry {

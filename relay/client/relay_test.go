@@ -1,0 +1,91 @@
+package client
+
+import (
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"hearth/discovery"
+	"hearth/internal/certs"
+	"hearth/relay/console"
+)
+
+func TestPairAndRevoke(t *testing.T) {
+	f := newFixture(t)
+	server := f.relay.Load()
+	server.SetShared(true)
+	pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{Space: "family"})
+	check(t, err)
+	o := f.options("p")
+	o.Relay, err = Pair(t.Context(), pairing.Code, server.URL)
+	if err != nil || o.Relay.ID != server.ID() || o.Relay.Space != "family" {
+		t.Fatalf("Pair = %+v, %v", o.Relay, err)
+	}
+	impostor := o
+	impostor.Relay.ID = strings.Repeat("0", 64)
+	wantError(t, tryOpen(t, impostor), certs.ErrWrongRelay)
+
+	s := open(t, o)
+	send(t, s, "item")
+	receive(t, s, "item")
+	keys, err := server.Devices().Keys(t.Context())
+	check(t, err)
+	check(t, server.Devices().RevokeKey(t.Context(), keys[0].ID))
+	wantError(t, s.Sync(t.Context(), nil), ErrRevoked)
+}
+
+func TestAccessKeyIsNotExposed(t *testing.T) {
+	_, err := newRemote(Relay{URL: "http://example.com", AccessKey: "k"}, "notes") // does not connect
+	wantMessage(t, err, "unencrypted")
+
+	f := newFixture(t)
+	f.inject(func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
+		http.Redirect(w, r, f.relay.Load().URL+r.RequestURI, http.StatusTemporaryRedirect)
+	})
+	o := f.options("p")
+	wantMessage(t, tryOpen(t, o), "307")
+
+	untrusted := httptest.NewTLSServer(http.NotFoundHandler())
+	defer untrusted.Close()
+	o.Relay.URL = untrusted.URL
+	wantMessage(t, tryOpen(t, o), "trust its CA")
+}
+
+func TestAnnouncedRelays(t *testing.T) {
+	id := strings.Repeat("a", 64)
+	txt := map[string]string{"id": id}
+	got := announcedRelays([]discovery.Found{
+		{Instance: "Attic", Host: discovery.HostName(id), TXT: txt, Port: 1, Addresses: []netip.Addr{netip.MustParseAddr("fe80::1%eth0")}},
+		{Instance: "No address"},
+		{Instance: "Other", Host: "other.local", TXT: txt, Port: 2, Addresses: []netip.Addr{netip.MustParseAddr("192.0.2.1")}},
+	})
+	want := []Relay{{Name: "Attic", URL: "https://[fe80::1%25eth0]:1", ID: id}, {Name: "Other", URL: "http://192.0.2.1:2"}}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestStallTimeoutMeasuresProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		local, peer := net.Pipe()
+		defer peer.Close()
+		go func() {
+			for range 3 {
+				time.Sleep(stallTimeout - time.Second)
+				peer.Write([]byte("x"))
+			}
+		}()
+		if got, err := io.ReadAll(stallConn{local}); len(got) != 3 || !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("read %q, %v", got, err)
+		}
+	})
+}
