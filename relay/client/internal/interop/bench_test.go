@@ -13,6 +13,7 @@ import (
 // BenchmarkClients pushes 100,000 JSON items, 1,000 per call, and pulls them on a second
 // device. The clients take turns, with their default settings and a state file. Opening a
 // stream is not timed. The metrics are medians; go/rust is the ratio of the rates.
+// The Go client compresses at about zstd level 1, and the Rust client at level 3.
 func BenchmarkClients(b *testing.B) {
 	for _, name := range relayNames {
 		for _, size := range []int{100, 256} {
