@@ -83,6 +83,8 @@ func (f *File) open(onDisk bool) (err error) {
 		return nil
 	})
 	switch {
+	case sqlite.ErrCode(err) == sqlite.ResultNotADB:
+		return errors.New("not a database: check the path")
 	case err != nil:
 		return err
 	case objects > 0 && id != applicationID:
