@@ -169,7 +169,7 @@ linters:
           deny: [{pkg: fyne.io}]
         sql-only-in-store:
           list-mode: lax
-          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/foldersync/index.go", "!$test"]
+          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/foldersync/index.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
           deny: [{pkg: database/sql}, {pkg: modernc.org/sqlite}, {pkg: zombiezen.com/go/sqlite}]
         reflection-only-in-generator:
           list-mode: lax
@@ -201,8 +201,13 @@ linters:
           deny: [{pkg: net/http}, {pkg: hearth/relay/reflex/reflexhttp}, {pkg: hearth/relay/reflex/reflexmcp}]
         relay:
           list-mode: lax
-          files: ["${config-path}/relay/**", "!$test"]
+          files: ["${config-path}/relay/**", "!${config-path}/relay/client/**", "!$test"]
           allow: [hearth/internal, hearth/relay]
+          deny: [{pkg: hearth}]
+        client:
+          list-mode: lax
+          files: ["${config-path}/relay/client/**", "!$test"]
+          allow: [hearth/internal, hearth/discovery$, hearth/relay/client, hearth/relay/durable$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
         ui:
           list-mode: lax
@@ -225,7 +230,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|relay/reflex/schemas/generate)/|_test\.go$
+        path: ^(app|bench|relay/client/example|relay/reflex/schemas/generate)/|_test\.go$
         text: Only the program
       # Deferred closes are for read-only use.
       - linters: [errcheck]

@@ -195,6 +195,11 @@ bench-rooms: bench-packages # released name
 bench-packages: ## Run the Go benchmarks of the relay's packages
 	go test -run '^$$' -bench . -benchmem ./relay/...
 
+.PHONY: bench-client
+bench-client: ## Benchmark the Go client against the Rust client
+	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
+	@scripts/client-interop.sh .cache/bench/bin/hearth $(PEER_VERSION) -run '^$$' -bench . -benchtime 3x
+
 .PHONY: bench-window
 bench-window: build ## Benchmark the window on a virtual display (15 minutes)
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
@@ -211,7 +216,8 @@ fuzz: ## Fuzz each target for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery
 
 .PHONY: interop
-interop: build ## Run real clients from the folder INTEROP against the program
+interop: build ## Test with the Rust client, efema-server and the clients in INTEROP
+	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
 
 .PHONY: screenshots
