@@ -73,7 +73,7 @@ func (v *Screen) transfer(title, noun string, work func(context.Context, *meter)
 	task := shell.NewProgressTask(v.env, "", func() {})
 	d := widgets.NewPagedDialog(widgets.WindowOf(v.body), title, dialogWidth, task.Cancel)
 	finish := func(text string, color fyne.ThemeColorName) {
-		closeButton := widgets.NewButton("Close", d.Close)
+		closeButton := widgets.PrimaryButton("Close", d.Close)
 		d.Show(widgets.Page(widgets.NewParagraph(text, color), widgets.ButtonRow(closeButton)), closeButton)
 		v.env.Reload()
 	}

@@ -98,3 +98,14 @@ func TestBrowsingKeepsTypedName(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestEnterOpensClickedFile(t *testing.T) {
+	w, dir := newFileFixture(t)
+	var got string
+	FileDialog{Path: dir}.Open(w, func(path string) { got = path })
+	uitest.TapText(t, uitest.FindAll[*fileList](w.Canvas().Overlays().Top())[0], "c.bin")
+	press(w, fyne.KeyReturn)
+	if want := filepath.Join(dir, "c.bin"); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
