@@ -200,6 +200,13 @@ bench-client: ## Benchmark the Go client against the Rust client
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
 	@scripts/client-interop.sh .cache/bench/bin/hearth $(PEER_VERSION) -run '^$$' -bench . -benchtime 3x
 
+.PHONY: bench-folders
+bench-folders: ## Benchmark hearth sync against Syncthing; needs root
+	@scripts/apt-install.sh syncthing iproute2
+	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
+	@go build -trimpath -buildvcs=false -o .cache/bench/bin/folders ./bench/folders
+	@scripts/confine.sh .cache/bench/bin/folders $(BENCH) .cache/bench/bin/hearth $(CURDIR)/.cache/bench
+
 .PHONY: bench-window
 bench-window: build ## Benchmark the window on a virtual display (15 minutes)
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
@@ -213,7 +220,7 @@ soak: ## Kill a busy relay SOAK_KILLS times and check for data loss
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target for FUZZTIME
-	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery
+	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync
 
 .PHONY: interop
 interop: build ## Test with the Rust client, efema-server and the clients in INTEROP
