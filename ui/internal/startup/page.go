@@ -144,7 +144,7 @@ func (p *page) usePort(typed string) {
 }
 
 func (p *page) apply(r console.Remedy) {
-	p.retry(r, "The attempt at "+p.env.Now().Format("15:04:05")+" failed too.")
+	p.retry(r, "Hearth still cannot start (last attempt: "+p.env.Now().Format("15:04:05")+").")
 }
 
 // retry removes the controls while it starts again, so that attempts cannot overlap.

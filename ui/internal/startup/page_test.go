@@ -42,7 +42,7 @@ func TestRemedies(t *testing.T) {
 		uitest.TapText(t, h.Frame.Content(), "Try again")
 		uitest.WantNoText(t, h.Frame.Content(), "Try again")
 		h.Drain()
-		uitest.WantText(t, h.Frame.Content(), "It broke.", "failed too", "Open data folder")
+		uitest.WantText(t, h.Frame.Content(), "It broke.", "still cannot start", "Open data folder")
 		uitest.TapText(t, h.Frame.Content(), c.button)
 		if c.confirm != "" {
 			h.TapDialog(c.confirm)
