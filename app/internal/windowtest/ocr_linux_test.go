@@ -1,28 +1,38 @@
 package windowtest
 
 import (
+	"bytes"
 	"fmt"
 	"image"
-	"path/filepath"
-	"slices"
+	"image/draw"
+	"os"
+	"os/exec"
 	"strconv"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
-	"time"
 	"unicode"
-
-	"hearth/app/internal/apptest"
 )
 
-// ocrScale enlarges screenshots, because tesseract misreads small text.
-const ocrScale = 2
-
-// screenText holds the letters and digits on a display, with the center of each one's word.
-type screenText struct {
+// lineText holds the letters and digits of a line, and for each byte the center of its word.
+type lineText struct {
 	text    string
-	centers []image.Point // one per byte of text
+	offsets []int // from the line's left edge
 }
+
+// textLine is a line of text on the display.
+type textLine struct {
+	lineText
+	bounds image.Rectangle
+}
+
+type lineKey struct {
+	pixels string
+	scale  int
+}
+
+// lineCache maps a lineKey to its lineText. OCR is slow, and few lines change between steps.
+var lineCache sync.Map
 
 // normalizeText drops case, spaces and punctuation, which OCR reads unreliably.
 func normalizeText(s string) string {
@@ -34,94 +44,70 @@ func normalizeText(s string) string {
 	}, s)
 }
 
-// readText recognizes the text on the display. Pixels darker than threshold count as ink.
-func (d xServer) readText(t *testing.T, threshold string) (s screenText) {
+// readLines recognizes the text in a frame. It enlarges the text to scale percent, because
+// tesseract misreads small letters.
+func readLines(t *testing.T, frame *image.Gray, scale int) (lines []textLine) {
 	t.Helper()
-	// Tesseract expects dark text on a light background, so solid dark areas such as
-	// primary buttons are inverted. They have the most contrast in the blue channel.
-	source := "x:root -channel B -separate +channel"
-	if *theme == "dark" {
-		source = "x:root -channel R -separate +channel -negate"
+	var unread []*image.Gray
+	var keys []lineKey
+	bounds := findLines(frame)
+	for _, b := range bounds {
+		line := blackOnWhite(frame, b)
+		key := lineKey{string(line.Pix), scale}
+		if _, known := lineCache.Load(key); !known {
+			unread = append(unread, line)
+		}
+		keys = append(keys, key)
 	}
-	args := strings.Fields(source + `
-		( +clone -threshold 25% -negate -morphology Open Square:2 -morphology Close Rectangle:1x21 )
-		-compose difference -composite`)
-	args = append(args, "-resize", strconv.Itoa(100*ocrScale)+"%", "-threshold", threshold, "-depth", "8", "pgm:-")
-	ocr := d.command(t, "tesseract", "-", "-", "--psm", "11", "-c", "tessedit_do_invert=0", "tsv")
-	ocr.Stdin = strings.NewReader(d.run(t, "convert", args...))
-	out, err := ocr.Output()
+	for i, text := range recognize(t, unread, scale) {
+		lineCache.Store(lineKey{string(unread[i].Pix), scale}, text)
+	}
+	for i, key := range keys {
+		text, _ := lineCache.Load(key)
+		lines = append(lines, textLine{text.(lineText), bounds[i]})
+	}
+	return lines
+}
+
+// recognize runs tesseract once, with one page per line.
+func recognize(t *testing.T, lines []*image.Gray, scale int) []lineText {
+	t.Helper()
+	if len(lines) == 0 {
+		return nil
+	}
+	const margin = 6
+	var pages bytes.Buffer
+	for _, line := range lines {
+		page := image.NewGray(line.Rect.Inset(-margin))
+		draw.Draw(page, page.Rect, image.White, image.Point{}, draw.Src)
+		draw.Draw(page, line.Rect, line, image.Point{}, draw.Src)
+		fmt.Fprintf(&pages, "P5 %d %d 255\n%s", page.Rect.Dx(), page.Rect.Dy(), page.Pix)
+	}
+	tiff := filter(t, pages.Bytes(), "convert", "pgm:-", "-resize", strconv.Itoa(scale)+"%", "-depth", "8", "tiff:-")
+	table := filter(t, tiff, "tesseract", "-", "-", "--psm", "7", "-c", "tessedit_do_invert=0", "tsv")
+	texts := make([]lineText, len(lines))
+	for row := range strings.Lines(string(table)) {
+		fields := strings.Split(row, "\t")
+		var page, left, width int
+		if _, err := fmt.Sscan(fields[1]+" "+fields[6]+" "+fields[8], &page, &left, &width); err != nil {
+			continue // the header
+		}
+		line := &texts[page-1]
+		for line.text += normalizeText(fields[11]); len(line.offsets) < len(line.text); {
+			line.offsets = append(line.offsets, (left+width/2)*100/scale-margin)
+		}
+	}
+	return texts
+}
+
+// filter pipes input through an image tool.
+func filter(t *testing.T, input []byte, name string, args ...string) []byte {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Stdin, cmd.Env = bytes.NewReader(input), append(os.Environ(), "OMP_THREAD_LIMIT=1")
+	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("tesseract: %v", err)
+		t.Fatalf("%s: %v", name, err)
 	}
-	for line := range strings.Lines(string(out)) {
-		var box [4]int // left, top, width, height
-		fields := strings.Split(line, "\t")
-		for i := range box {
-			box[i], _ = strconv.Atoi(fields[6+i]) // fails only for the header
-		}
-		s.text += normalizeText(fields[11])
-		for len(s.centers) < len(s.text) {
-			s.centers = append(s.centers, image.Pt(box[0]+box[2]/2, box[1]+box[3]/2).Div(ocrScale))
-		}
-	}
-	return s
-}
-
-// findText waits until the display shows text and returns the position of each occurrence,
-// from top to bottom. It varies the threshold, so that a misreading does not repeat, and
-// tries every threshold at least twice, however slow the computer is.
-func (d xServer) findText(t *testing.T, text string) []image.Point {
-	t.Helper()
-	thresholds := []string{"62%", "70%", "55%", "66%", "75%"}
-	want, deadline := normalizeText(text), time.Now().Add(apptest.Timeout)
-	defer d.saveStep(t, want)
-	for attempt := 0; ; attempt++ {
-		d.settle(t)
-		s := d.readText(t, thresholds[attempt%len(thresholds)])
-		var found []image.Point
-		for i := range s.text {
-			if strings.HasPrefix(s.text[i:], want) {
-				found = append(found, s.centers[i+len(want)/2])
-			}
-		}
-		if len(found) > 0 {
-			t.Logf("found %q in attempt %d", text, attempt+1)
-			slices.SortStableFunc(found, func(a, b image.Point) int { return a.Y - b.Y })
-			return found
-		}
-		if attempt >= 2*len(thresholds) && time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %q; the display shows %q", text, s.text)
-		}
-	}
-}
-
-// settle waits until two frames in a row differ by little more than a blinking cursor, so
-// that text does not move after it was read. It gives up on an animation.
-func (d xServer) settle(t *testing.T) {
-	t.Helper()
-	var last string
-	for range 6 {
-		time.Sleep(400 * time.Millisecond)
-		frame, changed := d.run(t, "convert", "x:root", "-sample", "25%", "-depth", "8", "gray:-"), 0
-		for i := range len(last) {
-			if frame[i] != last[i] {
-				changed++
-			}
-		}
-		if last != "" && changed < 50 {
-			return
-		}
-		last = frame
-	}
-}
-
-var stepCount atomic.Int64
-
-// saveStep saves a screenshot if the -shots flag is set.
-func (d xServer) saveStep(t *testing.T, step string) {
-	t.Helper()
-	if *shots != "" {
-		name := fmt.Sprintf("%03d-%s-%s.png", stepCount.Add(1), normalizeText(t.Name()), step)
-		d.run(t, "convert", "x:root", "-trim", filepath.Join(*shots, name))
-	}
+	return out
 }

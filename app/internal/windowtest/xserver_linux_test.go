@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"image"
 	_ "image/png" // registers the screenshot format
 	"os"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 )
+
+const screenWidth, screenHeight = 1280, 800
 
 // xServer is a private X server with a window manager.
 type xServer struct {
@@ -47,8 +50,8 @@ func startXServerIn(t *testing.T, namespace string) xServer {
 		t.Fatal(err)
 	}
 	defer ready.Close()
-	x := d.command(t, "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", "1280x800x24", "+extension", "GLX",
-		"-nolisten", "tcp", "-nolisten", "unix")
+	x := d.command(t, "Xvfb", "-displayfd", "3", "-noreset", "-screen", "0", fmt.Sprintf("%dx%dx24", screenWidth, screenHeight),
+		"+extension", "GLX", "-nolisten", "tcp", "-nolisten", "unix")
 	x.ExtraFiles = []*os.File{w}
 	if err := errors.Join(x.Start(), w.Close()); err != nil {
 		t.Fatal(err)
