@@ -5,6 +5,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
+	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
@@ -26,6 +27,7 @@ type healthSnapshot struct {
 	newest      console.Refusal // the latest refusal
 	automations automationStatus
 	inbox       inboxStatus
+	folders     []console.Folder
 	network     console.Neighbourhood
 }
 
@@ -60,6 +62,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link: shell.Link{To: shell.ToFolder},
 		})
 	}
+	list = append(list, folders.Issues(h.folders)...)
 	if o.BackupFailed != "" {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,

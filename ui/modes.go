@@ -27,8 +27,9 @@ type modeSwitcher struct {
 	connect *link.ConnectDialog    // nil without Options.Link
 	restore *backups.RestoreDialog // nil without Options.Restorer
 
-	console console.Console // nil in link mode
-	leave   func()          // ends the current mode
+	console       console.Console // nil in link mode
+	leave         func()          // ends the current mode
+	updateFolders func()          // in the current mode
 }
 
 func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values console.Values, o Options) *modeSwitcher {
@@ -83,7 +84,7 @@ func (m *modeSwitcher) enter(c console.Console) {
 	runner, cancel := m.runner.Child()
 	m.console, m.leave = c, cancel
 	env := newEnv(c, runner)
-	env.State = m.state
+	env.State, env.Folders = m.state, m.options.Folders
 	if m.connect != nil {
 		env.ConnectToRelay = m.connect.Open
 	}
@@ -97,6 +98,8 @@ func (m *modeSwitcher) enter(c console.Console) {
 	v := newMainWindow(env, runner, m.window, m.options)
 	v.attachDesktop(m.desktop)
 	m.window.SetContent(v.content)
+	m.updateFolders = v.updateFolders
+	m.updateFolders()
 	m.leave = func() {
 		cancel()
 		v.unbindKeys()
@@ -108,7 +111,12 @@ func (m *modeSwitcher) showLink(env *shell.Env, runner *shell.TaskRunner) {
 	l := m.options.Link
 	v := link.NewView(env, l, m.window, m.desktop.values.Login.Value, m.followLink)
 	m.desktop.attachLink(env, v.ConfirmDisconnect)
-	m.window.SetContent(v.Content)
+	content := v.Content
+	if env.Folders != nil {
+		content, m.updateFolders = withFoldersTab(env, m.window, content)
+		m.updateFolders()
+	}
+	m.window.SetContent(content)
 	m.window.Canvas().SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
 		if e.Name == fyne.KeyEscape {
 			widgets.CloseTopDialog(m.window.Canvas())

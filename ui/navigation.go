@@ -35,6 +35,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.settings.ShowTab(cmp.Or(l.Tab, settings.GeneralTab))
 	case shell.ToBackups:
 		v.showScreen(v.backups)
+	case shell.ToSyncedFolders:
+		v.showScreen(v.folders)
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(settings.LogTab)

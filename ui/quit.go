@@ -6,6 +6,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/folders"
 	"hearth/ui/internal/widgets"
 )
 
@@ -20,7 +21,7 @@ func (di *desktopIntegration) onCloseRequest() {
 		di.requestQuit()
 	case keep.Value:
 		di.hide()
-	case di.isService || keep.Origin != console.OriginDefault:
+	case di.isViewer() || keep.Origin != console.OriginDefault:
 		di.requestQuit()
 	case di.confirmDisconnect != nil:
 		di.hide()
@@ -29,15 +30,25 @@ func (di *desktopIntegration) onCloseRequest() {
 	}
 }
 
+func (di *desktopIntegration) syncsFolders() bool { return folders.Active(listFolders(di.env)) }
+
+// isViewer reports whether the window only shows a service, so that quitting stops nothing.
+func (di *desktopIntegration) isViewer() bool { return di.isService && !di.syncsFolders() }
+
 // requestQuit quits, after a confirmation if that stops syncing.
 func (di *desktopIntegration) requestQuit() {
-	if di.isService || di.failed {
+	if di.isViewer() || di.failed {
 		di.quit()
 		return
 	}
 	text := "Syncing, rules and backups will stop until you start Hearth again."
-	if di.confirmDisconnect != nil {
-		text = "This computer will stop syncing until you start Hearth again."
+	switch {
+	case di.isService:
+		text = "This computer's folders will stop syncing until you open Hearth again. The relay keeps running."
+	case di.confirmDisconnect != nil:
+		text = "This computer's folders and apps will stop syncing until you start Hearth again."
+	case di.syncsFolders():
+		text = "Your folders and devices will stop syncing, and rules and backups will stop, until you start Hearth again."
 	}
 	di.show()
 	di.ask("Quit Hearth?", text, answer{"Cancel", func() {}}, answer{"Quit", di.quit})
@@ -48,8 +59,12 @@ func (di *desktopIntegration) askKeepRunning() {
 	save := func(keep bool, then func()) func() {
 		return func() { di.change(console.Change{DesktopChange: console.DesktopChange{Tray: &keep}}, then) }
 	}
+	subject := "Your devices"
+	if di.syncsFolders() {
+		subject = "Your folders"
+	}
 	di.ask("Keep Hearth running in the tray?",
-		"Your devices can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
+		subject+" can sync only while Hearth is running. It can keep running in the tray when you close this window. You can change this in Settings.",
 		answer{"Quit", save(false, di.quit)}, answer{"Keep running", save(true, di.onCloseRequest)})
 }
 

@@ -19,6 +19,9 @@ func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
 		{"tray declined", func(di *desktopIntegration) { di.hasTray, di.values.Tray.Origin = true, console.OriginFile }, true},
 		{"link", func(di *desktopIntegration) { di.confirmDisconnect = func() {} }, true},
 		{"service", func(di *desktopIntegration) { di.isService = true }, false},
+		{"service with a folder", func(di *desktopIntegration) {
+			di.isService, di.env.Folders = true, &screentest.FakeFolders{Folders: []console.Folder{{Dir: "/notes"}}}
+		}, true},
 		{"failed relay", func(di *desktopIntegration) { di.showFailure(errors.New("disk error")) }, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -45,6 +45,9 @@ type Options struct {
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.
 	Restorer console.Restorer
+
+	// Folders lets the user sync folders. It may be nil.
+	Folders console.Folders
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
@@ -112,6 +115,9 @@ func (p *program) attach(c console.Console, values console.Values, o Options) {
 	p.hidden = o.Hidden && platform.MayHaveTray()
 	modes.desktop.hidden.Store(p.hidden)
 	platform.OnDisplayLost(o.Lost)
+	if o.Folders != nil {
+		p.runner.Go(modes.watchFolders)
+	}
 	p.runner.Go(func(ctx context.Context) { modes.desktop.watchTray(ctx, p.runner.Do) })
 	p.runner.Go(func(ctx context.Context) { p.failure = handleEvents(ctx, o, modes.desktop, p.runner.Do) })
 }

@@ -16,6 +16,7 @@ import (
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
+	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/overview"
@@ -45,6 +46,7 @@ type mainWindow struct {
 	network   *network.Screen
 	settings  *settings.Screen
 	backups   *backups.Screen
+	folders   *folders.Screen // nil without Env.Folders
 	screens   []shell.Screen
 
 	// These are nil if the relay has no keys.
@@ -103,6 +105,10 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 		v.automations = automations.New(env, a)
 		v.poller = automationPoller{console: a, attached: o.Service != ""}
 		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), shell.Screen(v.automations))
+	}
+	if env.Folders != nil {
+		v.folders = folders.New(env, w)
+		v.screens = append(v.screens, v.folders)
 	}
 	var titles []string
 	for _, screen := range v.screens {
@@ -277,6 +283,7 @@ func (v *mainWindow) updateIssues() {
 		unseen:      v.refusals.Unseen(),
 		automations: v.automationStatus,
 		inbox:       v.inbox,
+		folders:     listFolders(v.env),
 		network:     v.network.Status,
 	}
 	if len(v.refusals.All) > 0 {

@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
+	"hearth/app/internal/foldermanager"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -45,6 +46,7 @@ type session struct {
 	downHint string // shown when the service is down; empty for a local relay
 	folder   string
 	instance *instance
+	synced   *foldermanager.Manager
 }
 
 // open starts the relay, resumes a link or attaches to a running service. If the data folder
@@ -85,6 +87,9 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	sw := newSwitcher(s.Overrides, server.Options{Version: l.Version, Logger: log, Logs: logs, Window: true, Login: login})
 	sw.startEmpty = l.startEmpty
 	sess := &session{backend: sw, log: log, folder: folder, instance: inst}
+	if sess.synced, err = foldermanager.Load(folder); err != nil {
+		return nil, err
+	}
 	run, err := findService(ctx, folder)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, err

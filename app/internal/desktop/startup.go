@@ -58,6 +58,8 @@ func (s *startup) start(ctx context.Context) bool {
 		s.launcher.Minimized = false // the error is on screen
 	case sess == nil:
 		s.quit()
+	default:
+		sess.synced.Start()
 	}
 	s.session.Store(sess)
 	return sess != nil

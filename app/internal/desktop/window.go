@@ -59,8 +59,8 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 	sess := s.session.Load()
 	return sess.backend.Console(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
-		Restorer: restorer{sess.folder, sess.backend},
-		Raise:    sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
+		Restorer: restorer{sess.folder, sess.backend}, Folders: sess.synced,
+		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		Lost: func() {
 			sess.log.Warn("display connection lost; exiting")
 			if err := sess.Close(); err != nil {
@@ -70,8 +70,11 @@ func (s *startup) windowOptions() (console.Console, ui.Options) {
 	}
 }
 
-// Close releases the data folder and stops the backend.
-func (sess *session) Close() error { return errors.Join(sess.instance.Close(), sess.backend.Close()) }
+// Close stops the synced folders, releases the data folder and stops the backend.
+func (sess *session) Close() error {
+	sess.synced.Close()
+	return errors.Join(sess.instance.Close(), sess.backend.Close())
+}
 
 // forceExit stops the relay and kills the process if the window does not close in time. A
 // hung toolkit or display must not prevent a clean relay shutdown.

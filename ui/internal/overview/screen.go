@@ -78,12 +78,15 @@ func New(env *shell.Env, st *streams.Screen, n *network.Screen, navigate func(sh
 	connect.Hidden = env.ConnectToRelay == nil
 	restore := widgets.NewButton("Restore a backup…", func() { env.Restore("") })
 	restore.Hidden = env.Restore == nil
+	syncFolder := widgets.NewButton("Sync a folder", func() { navigate(shell.Link{To: shell.ToSyncedFolders}) })
+	syncFolder.Hidden = env.Folders == nil
 	v.welcome = container.NewStack(widgets.Card(widgets.EmptyState("No data yet",
 		widgets.NewParagraph(
-			"Enter this relay's address in an app, and add the devices that it should sync with. If your data is already on another computer's Hearth, connect to that instead.",
+			"Add your other devices, then keep a folder in sync or enter this relay's address in an app. If your data is already on another computer's Hearth, connect to that instead.",
 			style.ColorMuted,
 		),
-		widgets.HBoxLeft(widgets.PrimaryButton("Add device…", addDevice), connect, restore),
+		widgets.HBoxLeft(widgets.PrimaryButton("Add device…", addDevice), syncFolder),
+		widgets.HBoxLeft(connect, restore),
 	)))
 	v.welcome.Hide()
 	v.forecastRow = widgets.InfoRow("Full in", 0, v.forecast)

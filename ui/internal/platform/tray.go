@@ -35,6 +35,20 @@ type trayState struct {
 	linked    bool
 	onNetwork bool
 	fixed     bool // a flag or environment variable sets network access
+	folders   trayFolders
+}
+
+type trayFolders struct {
+	summary string // empty without folders
+	warn    bool
+}
+
+// iconStatus returns the status that selects the icon.
+func (s trayState) iconStatus() trayStatus {
+	if s.folders.warn {
+		return statusError
+	}
+	return s.status
 }
 
 // ReserveTray shows an error icon until [NewTray] replaces it. Fyne starts the tray only if
@@ -52,7 +66,7 @@ func ReserveTray(a fyne.App, w fyne.Window, quit func()) {
 // NewTray creates the icon and menu. Call it, or [ReserveTray], before the Fyne app runs.
 func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}}
-	desk.SetSystemTrayIcon(t.state.status.icon())
+	desk.SetSystemTrayIcon(t.state.iconStatus().icon())
 	t.menu = fyne.NewMenu("Hearth", t.items()...)
 	desk.SetSystemTrayMenu(t.menu)
 	return t
@@ -61,7 +75,7 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 // Update shows the relay's status. It does nothing if the status is unchanged, because
 // rebuilding an open menu closes it.
 func (t *Tray) Update(o console.Overview, fixed bool) {
-	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed}
+	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed, folders: t.state.folders}
 	if len(o.URLs) > 0 {
 		s.url = o.URLs[0]
 	}
@@ -70,7 +84,14 @@ func (t *Tray) Update(o console.Overview, fixed bool) {
 
 // UpdateLink shows the state of the link to another computer's relay.
 func (t *Tray) UpdateLink(s console.LinkState) {
-	t.set(trayState{status: linkStatusOf(s.Status), name: s.Relay, url: s.URL, linked: true})
+	t.set(trayState{status: linkStatusOf(s.Status), name: s.Relay, url: s.URL, linked: true, folders: t.state.folders})
+}
+
+// UpdateFolders shows a summary of the synced folders, and a warning icon if warn is set.
+func (t *Tray) UpdateFolders(summary string, warn bool) {
+	s := t.state
+	s.folders = trayFolders{summary, warn}
+	t.set(s)
 }
 
 // ShowUnreachable switches to the error status.
@@ -86,8 +107,8 @@ func (t *Tray) set(s trayState) {
 		return
 	}
 	t.state = s
-	if s.status != before.status {
-		t.desk.SetSystemTrayIcon(s.status.icon())
+	if s.iconStatus() != before.iconStatus() {
+		t.desk.SetSystemTrayIcon(s.iconStatus().icon())
 	}
 	t.menu.Items = t.items()
 	t.desk.SetSystemTrayMenu(t.menu)
@@ -97,7 +118,7 @@ func (t *Tray) set(s trayState) {
 // registration.
 func (t *Tray) Reapply() {
 	setTrayTitle("Hearth")
-	t.desk.SetSystemTrayIcon(t.state.status.icon())
+	t.desk.SetSystemTrayIcon(t.state.iconStatus().icon())
 }
 
 func (t *Tray) items() []*fyne.MenuItem {
@@ -123,7 +144,11 @@ func (t *Tray) items() []*fyne.MenuItem {
 		quit.Label = "Quit (relay keeps running)"
 	}
 	quit.IsQuit = true
-	return []*fyne.MenuItem{
-		state, fyne.NewMenuItemSeparator(), window, address, network, fyne.NewMenuItemSeparator(), quit,
+	items := []*fyne.MenuItem{state}
+	if s.folders.summary != "" {
+		folders := widgets.NewMenuItem(s.folders.summary, func() {})
+		folders.Disabled = true
+		items = append(items, folders)
 	}
+	return append(items, fyne.NewMenuItemSeparator(), window, address, network, fyne.NewMenuItemSeparator(), quit)
 }

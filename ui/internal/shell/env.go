@@ -53,6 +53,9 @@ type Env struct {
 	Restore  func(path string)
 	Restorer console.Restorer
 
+	// Folders is nil if the program syncs no folders.
+	Folders console.Folders
+
 	// State is saved with SaveState.
 	State *State
 

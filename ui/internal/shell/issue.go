@@ -46,4 +46,5 @@ const (
 	ToLog
 	DismissAlerts // acts without leaving the screen
 	ToBackups
+	ToSyncedFolders
 )

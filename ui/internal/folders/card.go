@@ -1,0 +1,132 @@
+package folders
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/platform"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// A card lists firstRows conflicts and problems, and "Show more" adds moreRows of each.
+const (
+	firstRows = 3
+	moreRows  = 25
+)
+
+// card shows one folder.
+type card struct {
+	screen *Screen
+	folder console.Folder
+	limit  int
+
+	dot                          *widgets.Panel
+	name, state, path            *widgets.Label
+	message                      *widgets.Paragraph
+	pause, unlock, accept, retry *widget.Button
+	header, fixes, files, body   *fyne.Container
+	content                      fyne.CanvasObject
+}
+
+func newCard(v *Screen) *card {
+	c := &card{
+		screen: v, limit: firstRows, dot: widgets.NewDot(), name: widgets.Bold(""), path: pathLabel("", style.ColorMuted),
+		state: widgets.NewLabel("", theme.ColorNameForeground), message: widgets.NewMessage(theme.ColorNameForeground), files: widgets.VBox(6),
+	}
+	c.name.Truncate = true
+	c.pause = widgets.NewButton("", func() { v.togglePause(c.folder) })
+	c.unlock = widgets.PrimaryButton("Enter passphrase…", func() { v.askPassphrase(c.folder) })
+	c.accept = widgets.PrimaryButton("Sync with this relay…", func() { v.confirmRelay(c.folder) })
+	c.retry = widgets.NewButton("Try again", func() { v.resume(c.folder, console.FolderResume{}) })
+	c.header = widgets.HBoxGrow(style.SmallGap, 0, c.name, c.dot, c.state)
+	c.fixes = widgets.VBox(0, widgets.HBoxLeft(c.unlock, c.accept, c.retry))
+	history := widgets.NewButton("History…", func() { openHistoryDialog(v.env, v.window, c.folder) })
+	remove := widgets.NewButton("Remove…", func() { v.confirmRemove(c.folder) })
+	c.body = widgets.VBox(10,
+		widgets.VBox(2, c.header, c.path), c.message, c.fixes,
+		widgets.HBoxGrow(style.SmallGap, 0, widgets.HBoxLeft(widgets.NewButton("Open folder", c.open), history, c.pause), remove),
+		c.files,
+	)
+	c.content = widgets.Card(widgets.Padded(c.body, style.Gap, 12))
+	return c
+}
+
+// set shows f and reports whether the card's height may have changed.
+func (c *card) set(f console.Folder, now time.Time) (resized bool) {
+	old := c.folder
+	c.folder = f
+	c.name.Set(printable(filepath.Base(f.Dir)))
+	c.path.Set(printable(f.Dir) + " · stream “" + f.Stream + "”")
+	if text, color := describeState(f, now); text != c.state.Text {
+		c.state.Set(text)
+		c.dot.SetFill(color)
+		c.header.Refresh()
+	}
+	message := explain(f)
+	if message == "" && now.Sub(f.Recovered) < format.Day {
+		message = "The relay was restored or replaced. This computer uploads any files that it lacks, but earlier versions may be lost."
+	}
+	resized = c.message.SetOrHide(message) || f.State != old.State || f.Message != old.Message
+	c.unlock.Hidden, c.accept.Hidden = f.State != console.FolderLocked, f.State != console.FolderOtherRelay
+	c.retry.Hidden = c.unlock.Hidden && f.State != console.FolderFailed
+	c.fixes.Hidden = c.retry.Hidden && c.accept.Hidden
+	if c.pause.Text = "Pause"; f.State == console.FolderPaused {
+		c.pause.Text = "Resume"
+	}
+	if f.Dir != old.Dir || !slices.Equal(f.Conflicts, old.Conflicts) || !slices.Equal(f.Problems, old.Problems) {
+		c.listFiles()
+		resized = true
+	}
+	if resized {
+		c.body.Refresh()
+	}
+	return resized
+}
+
+// listFiles rebuilds the rows of conflicts and problems.
+func (c *card) listFiles() {
+	var rows []fyne.CanvasObject
+	conflicts, problems := c.folder.Conflicts, c.folder.Problems
+	if n := len(conflicts); n > 0 {
+		rows = append(rows, widget.NewSeparator(), widgets.Bold(format.Plural(n, "conflict", "conflicts")),
+			widgets.NewParagraph(conflictAdvice, style.ColorMuted))
+	}
+	for _, path := range conflicts[:min(len(conflicts), c.limit)] {
+		rows = append(rows, widgets.NewParagraph(printable(path), theme.ColorNameForeground))
+	}
+	if n := len(problems); n > 0 {
+		rows = append(rows, widget.NewSeparator(), widgets.Bold(format.Plural(n, "file is", "files are")+" not synced"))
+	}
+	for _, p := range problems[:min(len(problems), c.limit)] {
+		rows = append(rows, widgets.VBox(0, pathLabel(p.Path, theme.ColorNameForeground), widgets.SmallPrint(format.Sentence(printable(p.Message)))))
+	}
+	if max(len(conflicts), len(problems)) > c.limit {
+		rows = append(rows, widgets.NewButton("Show more", func() {
+			c.limit += moreRows
+			c.listFiles()
+			c.body.Refresh()
+			c.screen.content.Refresh()
+		}))
+	}
+	c.files.Objects, c.files.Hidden = rows, len(rows) == 0
+}
+
+func (c *card) open() {
+	dir := c.folder.Dir
+	c.screen.run("Open folder", func(context.Context) error { return platform.OpenFolder(dir) })
+}
+
+func pathLabel(path string, color fyne.ThemeColorName) *widgets.Label {
+	l := widgets.NewLabel(printable(path), color)
+	l.Truncate, l.TruncateMiddle = true, true
+	return l
+}
