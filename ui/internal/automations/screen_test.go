@@ -121,6 +121,7 @@ func TestAutomationsFitASmallWindow(t *testing.T) {
 		v.selectTab(i)
 		fits(tab.Title.Text)
 	}
+	v.selectTab(tabSchedules)
 	v.create()
 	fits("a schedule")
 	v.selectTab(tabRules)
