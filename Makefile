@@ -223,9 +223,12 @@ fuzz: ## Fuzz each target for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) ./relay/... ./internal/... ./discovery ./app/internal/foldersync
 
 .PHONY: interop
-interop: build ## Test with the Rust client, efema-server and the clients in INTEROP
+interop: build ## Test with the Rust client, efema-server, ntfy and the clients in INTEROP
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout $(TEST_TIMEOUT)
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
+	@scripts/apt-install.sh $(TEST_PACKAGES)
+	ntfy=$$(scripts/ntfy.sh) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
+		go test $(RACE) $(TEST_FLAGS) -run Ntfy ./app/internal/server ./app/internal/windowtest
 
 .PHONY: screenshots
 screenshots: build ## Save screenshots of the window in bin/screenshots
