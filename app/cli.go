@@ -27,14 +27,14 @@ const (
 
 const description = `Hearth is a home relay that apps on your devices sync through.
 
-Without a command, Hearth runs the relay and opens its window. On a machine without a display, use "hearth serve".
+Without a command, Hearth runs the relay and opens its window. On a computer without a display, use "hearth serve".
 
 Settings are taken from flags, then the environment, then settings.json in the data folder, then the defaults.
 
 Examples:
 
   hearth                  run the relay with its window
-  hearth serve            run the relay for this machine only
+  hearth serve            run the relay for this computer only
   hearth serve --share    run the relay for paired devices on the network
   hearth serve --open     run the relay for everyone on the network
   hearth pair             show a code that connects another device

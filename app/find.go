@@ -55,7 +55,7 @@ func foundJSONOf(r console.FoundRelay) foundJSON {
 func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 	found, err := discovery.Find(ctx, mdns.ServiceType, c.Timeout, discovery.Options{})
 	if errors.Is(err, discovery.ErrNoNetwork) {
-		return terminal.WithHint(err, "connect this machine to a network, or increase --timeout")
+		return terminal.WithHint(err, "connect this computer to a network, or increase --timeout")
 	}
 	if err != nil {
 		return fmt.Errorf("cannot search for relays: %w", err)

@@ -17,7 +17,7 @@ import (
 	"hearth/discovery"
 )
 
-// Another machine discovers an open relay and can use its addresses and host name without
+// Another computer discovers an open relay and can use its addresses and host name without
 // a key, but not the owner's routes. A stopped relay is not discovered.
 func TestFindAcrossNetwork(t *testing.T) {
 	t.Parallel()

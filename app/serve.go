@@ -25,7 +25,7 @@ func (serveCommand) Help() string {
 
 Examples:
 
-  hearth serve                               for apps on this machine
+  hearth serve                               for apps on this computer
   hearth serve --share                       for paired devices; see "hearth pair"
   hearth serve --open                        for everyone on the network
   hearth serve --data /srv/hearth --listen 127.0.0.1:0`

@@ -12,8 +12,8 @@ import (
 	"hearth/app/internal/remote"
 )
 
-// A shared relay is announced, requires a key and TLS from another machine, and
-// disconnects that machine when sharing ends.
+// A shared relay is announced, requires a key and TLS from another computer, and
+// disconnects that computer when sharing ends.
 func TestShareAcrossNetwork(t *testing.T) {
 	t.Parallel()
 	home, guest := apptest.NewNamespaces(t)
@@ -68,7 +68,7 @@ func TestShareAcrossNetwork(t *testing.T) {
 	polled := make(chan string, 1)
 	go func() { polled <- get(secure+"/v1/wait?watch=notes&timeout=60", key) }()
 	apptest.Eventually(t, "the poll waits", func() bool { return strings.Contains(admin("overview"), `"waiting":1`) })
-	want(admin("change", "--json", `{"share":false}`), "Only this machine")
+	want(admin("change", "--json", `{"share":false}`), "Only this computer")
 	want(<-polled, "status 000")
 	serve.stop(t)
 }

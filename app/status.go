@@ -91,7 +91,7 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 		case o.Shared:
 			line("network", "shared: devices need a key and TLS")
 		default:
-			line("network", "closed: this machine only")
+			line("network", "closed: this computer only")
 		}
 		line("waiting", "%d", o.Waiting)
 		line("refused", "%d since start", o.Refused)

@@ -290,7 +290,7 @@ func (r *responder) status() Status {
 	case problem != nil:
 		s.Quiet = sentence(problem)
 	case notListening == len(r.registrations):
-		s.Quiet = "The listen address is not on any of this machine's networks."
+		s.Quiet = "The listen address is not on any of this computer's networks."
 	default:
 		s.Quiet = "Checking that the name is available."
 	}

@@ -12,7 +12,7 @@ const (
 	// platform.
 	pollInterval = 2 * time.Second
 	// suspendGap is the wall clock jump, beyond pollInterval, that indicates a suspend.
-	// The machine may then be on another network.
+	// The computer may then be on another network.
 	suspendGap = 10 * time.Second
 )
 

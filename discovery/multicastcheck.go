@@ -16,7 +16,7 @@ type MulticastCheck struct {
 	Interface string
 	// Err is the detected problem, such as ErrPortTaken, or nil.
 	Err error
-	// Echo reports whether this machine received its own query.
+	// Echo reports whether this computer received its own query.
 	Echo bool
 	// Others lists the hosts from which packets arrived. It is empty on a quiet network
 	// or one with client isolation.
@@ -65,7 +65,7 @@ func CheckMulticast(ctx context.Context, wait time.Duration, o Options) ([]Multi
 		case <-deadline:
 			for _, check := range byConn {
 				if check.Err == nil && !check.Echo {
-					check.Err = errors.New("this machine does not receive its own multicast packets")
+					check.Err = errors.New("this computer does not receive its own multicast packets")
 				}
 			}
 			return checks, nil

@@ -47,7 +47,7 @@ type Options struct {
 	Version string       // program version
 	Logger  *slog.Logger // logs requests and failures; nil discards them
 
-	// Hosts lists accepted Host names and addresses in addition to this machine's own.
+	// Hosts lists accepted Host names and addresses in addition to this computer's own.
 	// HostNames returns further ones that may change at run time.
 	Hosts     []string
 	HostNames func() []string

@@ -40,7 +40,7 @@ type Options struct {
 	// Hidden starts with only the tray icon. The window opens if no tray appears.
 	Hidden bool
 
-	// Link lets the user connect to another machine's relay. It may be nil.
+	// Link lets the user connect to another computer's relay. It may be nil.
 	Link console.Link
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.

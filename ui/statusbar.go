@@ -100,7 +100,7 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 	case o.Shared:
 		b.open.SetColored("shared on this network", style.ColorMuted)
 	default:
-		b.open.SetColored("this machine only", style.ColorMuted)
+		b.open.SetColored("this computer only", style.ColorMuted)
 	}
 	waiting := ""
 	if o.Waiting > 0 {

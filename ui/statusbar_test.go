@@ -17,7 +17,7 @@ func TestStatusBar(t *testing.T) {
 	h := s.window.statusBar
 	show := func(o console.Overview) { h.show(o, healthSnapshot{overview: o}.issues()) }
 	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}, Waiting: 3})
-	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "this machine only", "3 apps listening")
+	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "this computer only", "3 apps listening")
 	uitest.WantNoText(t, h.content, "Details")
 	uitest.WantNoText(t, h.content, "more")
 	test.Tap(h.copy.Button)

@@ -22,7 +22,7 @@ const (
 	clockSkew    = 24 * time.Hour // how far a client's clock may lag
 )
 
-// The CA's validity is fixed, because a machine without a real-time clock may create it
+// The CA's validity is fixed, because a computer without a real-time clock may create it
 // before the time is set.
 var (
 	caNotBefore = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)

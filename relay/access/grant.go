@@ -53,7 +53,7 @@ func (g *Grant) Err() error {
 	if g == nil {
 		return nil
 	}
-	// The expiry timer does not run while the machine sleeps.
+	// The expiry timer does not run while the computer sleeps.
 	if expires := g.permissions.Expires; !expires.IsZero() && !time.Now().Before(expires) {
 		g.End(errExpired)
 	}

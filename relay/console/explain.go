@@ -175,7 +175,7 @@ var explanations = []struct {
 	{
 		code:  "https_required",
 		title: "A request used an unencrypted connection.",
-		cause: "This relay requires HTTPS from other machines.",
+		cause: "This relay requires HTTPS from other computers.",
 		hint:  "Use the relay's https address in the app.",
 	},
 	{

@@ -2,7 +2,7 @@ package console
 
 import "context"
 
-// Link switches the program between running its own relay and serving another machine's
+// Link switches the program between running its own relay and serving another computer's
 // relay on localhost. Errors are user-facing.
 type Link interface {
 	// Console returns the local relay, or nil while the program is linked. The result
@@ -27,15 +27,15 @@ type Link interface {
 	SetLogin(enabled bool) error
 }
 
-// LinkState describes the connection to another machine's relay.
+// LinkState describes the connection to another computer's relay.
 type LinkState struct {
 	Status  LinkStatus `json:"status"`
 	Message string     `json:"message,omitempty"` // what is wrong and what to do
 
 	Relay   string `json:"relay"`   // the relay's name
 	Address string `json:"address"` // the relay's last known HOST:PORT
-	URL     string `json:"url"`     // address for apps on this machine
-	Device  string `json:"device"`  // this machine's name when it paired
+	URL     string `json:"url"`     // address for apps on this computer
+	Device  string `json:"device"`  // this computer's name when it paired
 	Space   string `json:"space"`
 	Access  Access `json:"access"`
 }

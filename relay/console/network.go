@@ -10,7 +10,7 @@ type Network interface {
 	// Neighbourhood reports how this relay is announced and which relays were discovered.
 	Neighbourhood(ctx context.Context) (Neighbourhood, error)
 
-	// SelfTest diagnoses why other machines cannot discover or reach this relay. It takes
+	// SelfTest diagnoses why other computers cannot discover or reach this relay. It takes
 	// a few seconds.
 	SelfTest(ctx context.Context) ([]Check, error)
 
@@ -91,5 +91,5 @@ type Outcome string
 const (
 	OutcomeGood    Outcome = "good"
 	OutcomeBad     Outcome = "bad"
-	OutcomeUnknown Outcome = "unknown" // cannot be determined from this machine
+	OutcomeUnknown Outcome = "unknown" // cannot be determined from this computer
 )

@@ -69,7 +69,7 @@ type Values struct {
 	// means every interface on a shared network.
 	Interfaces Value[[]string]
 
-	// Advertise lists addresses to announce instead of the machine's own.
+	// Advertise lists addresses to announce instead of the computer's own.
 	Advertise Value[[]string]
 
 	// Untold lists the kinds of system events that are not published to _relay.

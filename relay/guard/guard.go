@@ -11,7 +11,7 @@ import (
 )
 
 // Rules extends the default policy, which accepts only direct, same-origin requests for
-// this machine's names and addresses.
+// this computer's names and addresses.
 type Rules struct {
 	// Hosts lists additional allowed host names and addresses, without ports.
 	Hosts []string
@@ -21,7 +21,7 @@ type Rules struct {
 	HostNames func() []string
 
 	// OnNetwork, if not nil, reports whether the relay serves the home network. If so,
-	// private addresses and this machine's name under a private domain are allowed hosts.
+	// private addresses and this computer's name under a private domain are allowed hosts.
 	OnNetwork func() bool
 
 	// Origins lists allowed web origins as scheme://host[:port].

@@ -10,7 +10,7 @@ import (
 )
 
 // checkHost refuses requests addressed to another host (RFC 9110, section 7.2). This
-// prevents DNS rebinding, in which a web page points its own host name at this machine
+// prevents DNS rebinding, in which a web page points its own host name at this computer
 // after loading.
 func (g *Guard) checkHost(r *http.Request) *RefusedError {
 	host := r.Host

@@ -13,7 +13,7 @@ const maxConnections = 16 << 10
 
 // Listener limits the open connections of l. One remote client may use a quarter of them,
 // so that it cannot lock out others; its excess connections are closed. Loopback clients
-// have only the total limit, since a local process can exhaust the machine anyway.
+// have only the total limit, since a local process can exhaust the computer anyway.
 func Listener(l net.Listener) net.Listener {
 	return &limitListener{
 		Listener: netutil.LimitListener(l, maxConnections), maxPerClient: maxConnections / numShares,

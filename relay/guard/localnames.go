@@ -13,7 +13,7 @@ import (
 // every request; a short lifetime picks up network changes quickly.
 const localNamesTTL = 5 * time.Second
 
-// localNames caches this machine's host names and addresses. The zero value is ready to
+// localNames caches this computer's host names and addresses. The zero value is ready to
 // use.
 type localNames struct {
 	mu       sync.Mutex
@@ -38,7 +38,7 @@ func (m *localNames) hasName(name string) bool {
 	return ok
 }
 
-// sharesIPv6Subnet reports whether addr is in the same /64 as an address of this machine.
+// sharesIPv6Subnet reports whether addr is in the same /64 as an address of this computer.
 // It ignores the interface's prefix length, which is 128 under DHCPv6.
 func (m *localNames) sharesIPv6Subnet(addr netip.Addr) bool {
 	subnet := netip.PrefixFrom(addr, 64) // invalid, and so empty, for IPv4

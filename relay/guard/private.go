@@ -23,7 +23,7 @@ func isPrivate(addr netip.Addr) bool {
 }
 
 // IsPublic reports whether a client at addr is on the internet. Home devices have global
-// IPv6 addresses too, so this machine's IPv6 subnets do not count as public.
+// IPv6 addresses too, so this computer's IPv6 subnets do not count as public.
 func (g *Guard) IsPublic(addr netip.Addr) bool {
 	return addr.IsGlobalUnicast() && !isPrivate(addr) && !g.local.sharesIPv6Subnet(addr)
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// newNASGuard returns a guard on a machine named nas with fixed addresses.
+// newNASGuard returns a guard on a computer named nas with fixed addresses.
 func newNASGuard(t *testing.T, rules Rules) *Guard {
 	t.Helper()
 	g := newGuard(t, rules)

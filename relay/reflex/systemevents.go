@@ -52,7 +52,7 @@ type StreamMoved struct {
 }
 
 // DeviceRefused reports a refusal of a client that has a key or runs on the relay's
-// machine. It is published at most once per minute per code and key, and describes the
+// computer. It is published at most once per minute per code and key, and describes the
 // latest refusal.
 type DeviceRefused struct {
 	Code   string `json:"code"`   // the v1 or reflexr.v1 error code

@@ -64,7 +64,7 @@ func (x *request) metrics() error {
 	case metrics == nil:
 		return httpkit.ErrNotFound
 	case !x.client.Loopback:
-		return &access.ForbiddenError{Reason: "metrics are only available on the relay's own machine"}
+		return &access.ForbiddenError{Reason: "metrics are only available on the relay's own computer"}
 	}
 	x.headerSent = true
 	x.w.Header().Set("Cache-Control", "no-store")

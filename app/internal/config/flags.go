@@ -20,7 +20,7 @@ type RelayFlags struct {
 	Open             *bool       `help:"Let everyone on the network read and write without a key." negatable:"" env:"HEARTH_OPEN"`
 	Name             *string     `help:"Relay name shown on the network." placeholder:"NAME" env:"HEARTH_NAME"`
 	Interface        []string    `help:"Announce only on this interface, or exclude it with !NAME; repeatable (default: LAN interfaces)." placeholder:"NAME" env:"HEARTH_INTERFACES"`
-	AdvertiseAddress []string    `help:"Announce this address instead of the machine's own; repeatable." placeholder:"ADDR" env:"HEARTH_ADVERTISE_ADDRESSES"`
+	AdvertiseAddress []string    `help:"Announce this address instead of the computer's own; repeatable." placeholder:"ADDR" env:"HEARTH_ADVERTISE_ADDRESSES"`
 	Host             []string    `help:"Also accept requests for this host name or address; repeatable." placeholder:"NAME" env:"HEARTH_HOSTS"`
 	TLSCert          string      `help:"PEM certificate for your own host name; reloaded when renewed." name:"tls-cert" type:"path" placeholder:"FILE" env:"HEARTH_TLS_CERT"`
 	TLSKey           string      `help:"PEM private key for --tls-cert." name:"tls-key" type:"path" placeholder:"FILE" env:"HEARTH_TLS_KEY"`

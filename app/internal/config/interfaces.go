@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// maxInterfaces limits the interface list. A home machine has only a few.
+	// maxInterfaces limits the interface list. A home computer has only a few.
 	maxInterfaces = 32
 
 	// maxInterfaceName is the longest interface name, in bytes, on any supported system
@@ -76,7 +76,7 @@ func checkAdvertised(texts []string) error {
 		case err != nil:
 			return fmt.Errorf("invalid address %.60q: use an IP address such as 192.168.1.5", text)
 		case addr.IsUnspecified(), addr.IsMulticast(), addr.Zone() != "":
-			return fmt.Errorf("%s is not an address that other machines can reach", text)
+			return fmt.Errorf("%s is not an address that other computers can reach", text)
 		}
 	}
 	return nil

@@ -43,7 +43,7 @@ func (a *ListenAddr) UnmarshalText(text []byte) error {
 	default:
 		addr, err = netip.ParseAddr(host)
 		if err != nil {
-			return fmt.Errorf("invalid listen address %q: use an IP address of this machine, localhost, or an empty host for all addresses", host)
+			return fmt.Errorf("invalid listen address %q: use an IP address of this computer, localhost, or an empty host for all addresses", host)
 		}
 		addr = addr.Unmap()
 	}
@@ -59,7 +59,7 @@ func (a ListenAddr) String() string {
 	return net.JoinHostPort(host, strconv.Itoa(int(a.Port)))
 }
 
-// IsLoopback reports whether only this machine can reach the address.
+// IsLoopback reports whether only this computer can reach the address.
 func (a ListenAddr) IsLoopback() bool { return a.Addr.IsLoopback() }
 
 // IsWildcard reports whether the address matches all local addresses.

@@ -96,5 +96,5 @@ func urlsOf(f discovery.Found) []string {
 }
 
 // IsRoutable reports whether a works without a zone. IPv6 link-local addresses need one,
-// and it differs between machines.
+// and it differs between computers.
 func IsRoutable(a netip.Addr) bool { return a.Is4() || !a.IsLinkLocalUnicast() }

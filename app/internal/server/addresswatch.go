@@ -11,7 +11,7 @@ import (
 // A poll takes well under a millisecond.
 const addressPollInterval = 2 * time.Second
 
-// watchAddresses tracks changes to the machine's addresses until the server stops.
+// watchAddresses tracks changes to the computer's addresses until the server stops.
 func (srv *Server) watchAddresses() {
 	tick := time.NewTicker(addressPollInterval)
 	defer tick.Stop()
@@ -41,7 +41,7 @@ func (srv *Server) refreshState() {
 	srv.changes.send()
 }
 
-// currentState returns the run file contents for the announced name and the machine's
+// currentState returns the run file contents for the announced name and the computer's
 // current addresses. The caller must hold srv.mu once srv is shared.
 func (srv *Server) currentState() remote.RunFile {
 	addrs, values := listenerAddrs(srv.listeners), effectiveValues(srv.settings)

@@ -44,7 +44,7 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 	if err != nil {
 		return nil, terminal.WithHint(
 			fmt.Errorf("cannot listen on %s: %w", p, err),
-			"use --listen HOST:PORT with an address of this machine and a port above 1023",
+			"use --listen HOST:PORT with an address of this computer and a port above 1023",
 		)
 	}
 	return l, nil

@@ -60,7 +60,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (console.Check, erro
 	if probeErr != nil {
 		return console.Check{
 			Title: baseURL, Outcome: console.OutcomeBad, Detail: sentence(probeErr),
-			Todo: "Check that Hearth is running there and shared, that both machines are on the same network, and that no firewall blocks the connection.",
+			Todo: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}
 	return console.Check{

@@ -108,7 +108,7 @@ func (srv *Server) networkSummary(prev, next console.Values) string {
 	case next.Share.Value && !next.Open.Value && (prev.Open.Value || !prev.Share.Value):
 		return "Devices with a key can now reach the relay at " + url + "."
 	case onNetwork(prev) && !onNetwork(next):
-		return "Only this machine can now reach the relay, at " + url + "."
+		return "Only this computer can now reach the relay, at " + url + "."
 	case next.Port != prev.Port:
 		return "The relay now listens on " + url + "."
 	case next.Name != prev.Name:

@@ -26,7 +26,7 @@ const (
 	multicastWait = 3 * time.Second
 )
 
-// SelfTest checks whether other machines can discover and reach the relay. If the relay
+// SelfTest checks whether other computers can discover and reach the relay. If the relay
 // is closed to the network, that is the only result.
 func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	srv.mu.Lock()
@@ -58,7 +58,7 @@ func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
 	return append(checks, firewallCheck(runtime.GOOS, port, discovery.Subnets(state.Options), client)), nil
 }
 
-// remoteClient returns the address of another machine on the LAN that has connected since
+// remoteClient returns the address of another computer on the LAN that has connected since
 // the relay started, or "".
 func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string {
 	activity, err := srv.Activity(ctx)
@@ -80,7 +80,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	if probeErr != nil {
 		return []console.Check{{
 			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: sentence(probeErr),
-			Todo: "Connect this machine to the network that the other devices are on.",
+			Todo: "Connect this computer to the network that the other devices are on.",
 		}}
 	}
 	works, others := false, 0
@@ -92,7 +92,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 			check.Todo = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
 			check.Detail = sentence(t.Err)
-			check.Todo = "A firewall or VPN on this machine may block multicast. Try turning it off. Until then, enter the relay's address in your apps."
+			check.Todo = "A firewall or VPN on this computer may block multicast. Try turning it off. Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
 			check.Detail = "Multicast works on this interface."
@@ -166,18 +166,18 @@ func probeAnnounced(ctx context.Context, announced []console.Announcement, port 
 }
 
 // reachabilityCheck reports the result of probing p. local is false if the address
-// belongs to another machine, such as a router.
+// belongs to another computer, such as a router.
 func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.Check {
 	check := console.Check{Title: "Reachable at " + p.String()}
 	switch {
 	case probeErr == nil, errors.Is(probeErr, errShared):
-		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this machine."
+		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this computer."
 	case local:
 		check.Outcome, check.Detail = console.OutcomeBad, sentence(probeErr)
-		check.Todo = "This is a local address, so a firewall on this machine is blocking it. Allow the relay's port."
+		check.Todo = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
 		check.Outcome, check.Detail = console.OutcomeUnknown, sentence(probeErr)+" It may still work from another device."
-		check.Todo = "This address belongs to another machine. Forward the port from that router or container host to this machine."
+		check.Todo = "This address belongs to another computer. Forward the port from that router or container host to this computer."
 	}
 	return check
 }
@@ -186,8 +186,8 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.
 func addressChangeCheck(before []string) console.Check {
 	return console.Check{
 		Title: "Address unchanged", Outcome: console.OutcomeBad,
-		Detail: "This machine's address has changed. Previously: " + strings.Join(before, ", ") + ".",
-		Todo:   "Update devices that use the old address. Reserve a fixed address for this machine in your router.",
+		Detail: "This computer's address has changed. Previously: " + strings.Join(before, ", ") + ".",
+		Todo:   "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
 	}
 }
 
@@ -200,13 +200,13 @@ func firewallCheck(system string, port uint16, subnets []netip.Prefix, client st
 	case client != "":
 		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
 	case ok:
-		check.Detail = "This machine uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
+		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 		check.Todo = allowHint
 		if len(subnets) > 0 {
 			check.Todo, check.Command = f.rule(port, subnets)
 		}
 	default:
-		check.Detail = "No firewall was found on this machine, but no other device has connected yet."
+		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
 		check.Todo = "To check, choose Add device and scan the QR code with a phone."
 	}
 	return check

@@ -203,7 +203,7 @@ func (srv *Server) publishState() error {
 	values := effectiveValues(srv.settings)
 	switch {
 	case !onNetwork(values):
-		srv.node.Withdraw("The relay is for this machine only.")
+		srv.node.Withdraw("The relay is for this computer only.")
 	case !reachable(addrs):
 		srv.node.Withdraw("The relay listens on a loopback address only.")
 	default:

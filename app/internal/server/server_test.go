@@ -67,7 +67,7 @@ func TestChangeOpen(t *testing.T) {
 	external := networkURLs(t, url)
 	for _, isOpen := range []bool{true, false, true, false} {
 		summary := mustChange(t, srv, console.Change{Open: &isOpen})
-		if want := "Only this machine"; strings.HasPrefix(summary, want) == isOpen {
+		if want := "Only this computer"; strings.HasPrefix(summary, want) == isOpen {
 			t.Errorf("open %t: unexpected summary %q", isOpen, summary)
 		}
 		o, err := srv.Overview(t.Context())
@@ -85,7 +85,7 @@ func TestChangeOpen(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if quiet := "The relay is for this machine only."; (status.Quiet == quiet) == isOpen {
+		if quiet := "The relay is for this computer only."; (status.Quiet == quiet) == isOpen {
 			t.Errorf("open %t: unexpected network status %+v", isOpen, status)
 		}
 		if saved := readSaved(t, srv); saved.Open == nil || *saved.Open != isOpen {

@@ -60,6 +60,6 @@ func TestPairTwoWindows(t *testing.T) {
 	guest.waitForText("Disconnect from the relay?")
 	guest.press("Tab", "Tab", "space")
 	guest.waitForText("Your data has no backup")
-	guest.waitForTray("Laptop: this machine only")
+	guest.waitForTray("Laptop: this computer only")
 	guest.Run(0, "kept", "follow", "diary", "--once")
 }

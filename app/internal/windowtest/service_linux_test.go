@@ -65,7 +65,7 @@ func TestAttach(t *testing.T) {
 	panel := newTrayHost(t, p.bus)
 	end := p.start(t)
 	item := panel.item()
-	const running, quit = "Shelf: this machine only", "Quit (relay keeps running)"
+	const running, quit = "Shelf: this computer only", "Quit (relay keeps running)"
 	showsStatus := func(state string) func() bool {
 		return func() bool {
 			ids, disabled := item.menu()

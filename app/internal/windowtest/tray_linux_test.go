@@ -38,10 +38,10 @@ func TestTray(t *testing.T) {
 	var opened []byte
 	apptest.Eventually(t, "the tray has an icon", func() bool { opened = item.icon(); return opened != nil })
 	item.click("Turn off network access")
-	apptest.Eventually(t, "the relay is for this machine only", func() bool {
+	apptest.Eventually(t, "the relay is for this computer only", func() bool {
 		run, err := remote.ReadRunFile(p.data)
 		ids, _ := item.menu()
-		return err == nil && run != nil && !run.Open && ids["Shelf: this machine only"] != 0
+		return err == nil && run != nil && !run.Open && ids["Shelf: this computer only"] != 0
 	})
 	apptest.Eventually(t, "the icon changes", func() bool { now := item.icon(); return now != nil && !bytes.Equal(now, opened) })
 

@@ -228,7 +228,7 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 }
 
 // stageFiles stages the identity key, the CA and the settings. Existing settings are
-// kept, because they are specific to the machine.
+// kept, because they are specific to the computer.
 func (r *RestoreJob) stageFiles() error {
 	for _, f := range r.Contents.Files {
 		switch f.Name {

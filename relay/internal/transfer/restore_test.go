@@ -179,7 +179,7 @@ func snapshot(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-// Only an encrypted backup carries the relay's identity to another machine. Existing
+// Only an encrypted backup carries the relay's identity to another computer. Existing
 // settings are kept.
 func TestRestoreToNewFolder(t *testing.T) {
 	key, err := age.GenerateX25519Identity()

@@ -28,7 +28,7 @@ func Ago(t, now time.Time) string {
 	switch {
 	case t.IsZero():
 		return "never"
-	case t.After(now): // another machine's clock may be ahead
+	case t.After(now): // another computer's clock may be ahead
 		return "just now"
 	case now.Sub(t) >= dateAfter:
 		return t.Local().Format(time.DateOnly)

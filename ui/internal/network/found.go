@@ -65,7 +65,7 @@ func (l *foundList) show(found []console.FoundRelay) bool {
 		l.content.Add(widgets.Padded(widgets.Caption(fmt.Sprintf("and %s more", format.Number(more))), style.Gap, 10))
 	case len(found) == 0:
 		l.content.Add(widgets.Padded(widgets.NewParagraph(
-			"No relays found. Other machines appear here when they run Hearth with sharing on.",
+			"No relays found. Other computers appear here when they run Hearth with sharing on.",
 			style.ColorMuted,
 		), style.Gap, 10))
 	}

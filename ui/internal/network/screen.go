@@ -103,7 +103,7 @@ func (v *Screen) SetURLs(urls []string) {
 	for _, url := range urls {
 		note := ""
 		if isLocal(url) {
-			note = "this machine only"
+			note = "this computer only"
 		}
 		v.addresses.Add(addressRow(url, note))
 	}

@@ -66,9 +66,9 @@ func TestAddresses(t *testing.T) {
 	v.SetURLs(nil)
 	uitest.WantText(t, v.body, "The relay is not listening")
 	v.SetURLs([]string{"http://192.0.2.20:2451"})
-	uitest.WantNoText(t, v.body, "this machine only")
+	uitest.WantNoText(t, v.body, "this computer only")
 	v.SetURLs([]string{"http://192.0.2.20:2451", "http://127.0.0.1:2451"})
-	uitest.WantText(t, v.body, "http://127.0.0.1:2451 this machine only")
+	uitest.WantText(t, v.body, "http://127.0.0.1:2451 this computer only")
 }
 
 // This relay sorts first and stale relays last.
@@ -108,9 +108,9 @@ func TestRelaySeenAgain(t *testing.T) {
 
 func TestNotAnnounced(t *testing.T) {
 	s := newFixture(t)
-	s.Network = console.Neighbourhood{Quiet: "It listens on this machine only.", Trouble: "Multicast is blocked here."}
+	s.Network = console.Neighbourhood{Quiet: "It listens on this computer only.", Trouble: "Multicast is blocked here."}
 	s.Reload()
-	uitest.WantText(t, s.View.body, "It listens on this machine only.", "Multicast is blocked here.", "No relays found.")
+	uitest.WantText(t, s.View.body, "It listens on this computer only.", "Multicast is blocked here.", "No relays found.")
 }
 
 // Many relays with long names must not widen the window.

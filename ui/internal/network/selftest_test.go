@@ -21,7 +21,7 @@ func TestNetworkSelfTest(t *testing.T) {
 	s.Checks = []console.Check{
 		{Title: "Multicast on eth0", Outcome: console.OutcomeGood, Detail: "It goes out."},
 		{
-			Title: "Firewall", Outcome: console.OutcomeUnknown, Detail: "This machine has ufw.", Todo: "Let it in.",
+			Title: "Firewall", Outcome: console.OutcomeUnknown, Detail: "This computer has ufw.", Todo: "Let it in.",
 			Command: "sudo ufw allow 2451/tcp && sudo ufw allow 5353/udp",
 		},
 		{Title: "Still at the same addresses", Outcome: console.OutcomeBad, Detail: "It was elsewhere.", Todo: "Devices need the new address."},
@@ -39,7 +39,7 @@ func TestNetworkSelfTest(t *testing.T) {
 	uitest.WantText(t, v.content, // a border layout lists its left column last
 		"1 check failed. Tested just now.",
 		"Multicast on eth0 It goes out. OK",
-		"Firewall This machine has ufw. Let it in. Run this in a terminal: sudo ufw allow 2451/tcp && sudo ufw allow 5353/udp Unknown",
+		"Firewall This computer has ufw. Let it in. Run this in a terminal: sudo ufw allow 2451/tcp && sudo ufw allow 5353/udp Unknown",
 		"Still at the same addresses It was elsewhere. Devices need the new address. Failed")
 
 	s.Now = s.Now.Add(time.Hour)

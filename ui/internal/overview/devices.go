@@ -120,7 +120,7 @@ func (l *deviceList) deviceName(d console.Device) string {
 	}
 	name := d.Client
 	if a, err := netip.ParseAddr(d.Client); err == nil && a.IsLoopback() {
-		name = "this machine"
+		name = "this computer"
 	}
 	if name == "" {
 		name = "unknown"

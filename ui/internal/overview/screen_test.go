@@ -64,7 +64,7 @@ func TestOverviewActivity(t *testing.T) {
 	uitest.WantText(t, v.writes.content, "4 in the last hour")
 	uitest.WantText(t, v.reads.content, "1 in the last hour")
 	uitest.WantText(t, v.active.content, "notes 3 calendar 1")
-	uitest.WantText(t, v.devices.content, "this machine read notes just now 4 1")
+	uitest.WantText(t, v.devices.content, "this computer read notes just now 4 1")
 	uitest.WantText(t, v.Content(), "7 in 2 streams", "1 online", "Not enough data yet.")
 
 	test.Tap(v.active.rows[0].Clickable)

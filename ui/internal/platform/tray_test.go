@@ -37,11 +37,11 @@ func TestTrayMenu(t *testing.T) {
 		fixed  bool
 		labels []string
 	}{
-		{func() {}, false, []string{"Shelf: this machine only", "Open Hearth", "Copy 192.168.1.20:2451", "Share on this network", "Quit Hearth"}},
+		{func() {}, false, []string{"Shelf: this computer only", "Open Hearth", "Copy 192.168.1.20:2451", "Share on this network", "Quit Hearth"}},
 		{func() { o.Open = true }, false, []string{"Shelf: open to this network", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
 		{func() { o.Problem = "The disk is nearly full." }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
 		{func() { o.Problem, o.Damaged = "", make([]console.Damage, 1) }, true, []string{"Shelf: needs attention", "Open Hearth", "Copy 192.168.1.20:2451", "Turn off network access", "Quit Hearth"}},
-		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this machine only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
+		{func() { o.URLs, o.Open, o.Damaged = nil, false, nil }, false, []string{"Shelf: this computer only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
 	} {
 		step.change()
 		tr.Update(o, step.fixed)

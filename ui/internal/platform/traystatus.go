@@ -15,7 +15,7 @@ import (
 type trayStatus int
 
 const (
-	statusLocal  trayStatus = iota // reachable from this machine only
+	statusLocal  trayStatus = iota // reachable from this computer only
 	statusOpen                     // open to the network
 	statusShared                   // reachable with a key
 	statusConnecting
@@ -89,6 +89,6 @@ func (s trayStatus) String() string {
 	case statusRevoked:
 		return "access revoked"
 	default:
-		return "this machine only"
+		return "this computer only"
 	}
 }

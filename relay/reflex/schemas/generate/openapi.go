@@ -86,7 +86,7 @@ func openAPIDocument() (openAPI, error) {
 		OpenAPI: "3.1.0",
 		Info: openInfo{
 			Title:       "Hearth: " + reflex.Protocol + " over REST",
-			Description: "Publish, read and follow event streams. All bodies are JSON. Every GET route also accepts HEAD. Clients on the relay's machine need no key by default.",
+			Description: "Publish, read and follow event streams. All bodies are JSON. Every GET route also accepts HEAD. Clients on the relay's computer need no key by default.",
 			Version:     reflex.Protocol,
 		},
 		Servers:  []openServer{{URL: reflexhttp.Prefix}},
