@@ -160,13 +160,15 @@ smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless 
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./relay/durable ./relay/reflex/actions
 	$(WINE_TEST) scripts/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
+# Tests of the built window run last, because software rendering needs the CPUs.
 .PHONY: test
 test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
-		go test $(RACE) $(TEST_FLAGS) -skip '$(NO_RACE)' ./...
+		go test $(RACE) $(TEST_FLAGS) -skip '$(NO_RACE)' $$(go list -e -tags $(TEST_TAGS) -buildvcs=false ./... | grep -v /windowtest)
 	go test $(TEST_FLAGS) -run '$(NO_RACE)' ./relay/protocol ./relay/store/sqlite
+	HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 ./app/internal/windowtest
 
 .PHONY: check
 check: ## Run the quick tests; needs no display and no root
@@ -228,7 +230,7 @@ interop: build ## Test with the Rust client, efema-server, ntfy and the clients 
 	@scripts/interop.sh bin/hearth $(INTEROP) $(INTEROP_CLIENTS)
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	ntfy=$$(scripts/ntfy.sh) && HEARTH_NTFY=$$ntfy HEARTH_BIN=$(CURDIR)/bin/hearth \
-		go test $(RACE) $(TEST_FLAGS) -run Ntfy ./app/internal/server ./app/internal/windowtest
+		go test $(TEST_FLAGS) -count 1 -run Ntfy ./app/internal/server ./app/internal/windowtest
 
 .PHONY: screenshots
 screenshots: build ## Save screenshots of the window in bin/screenshots
