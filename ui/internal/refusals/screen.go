@@ -110,11 +110,16 @@ func (v *Screen) show(all []console.Refusal) {
 func (v *Screen) Unseen() int {
 	n := 0
 	for _, r := range v.All {
-		if r.Last.After(v.env.State.RefusalsSeen) {
+		if v.isUnseen(r) {
 			n++
 		}
 	}
 	return n
+}
+
+// isUnseen exempts reading a missing stream, which a client does before it creates one.
+func (v *Screen) isUnseen(r console.Refusal) bool {
+	return r.Last.After(v.env.State.RefusalsSeen) && (r.Code != "stream_not_found" || r.Action != console.ActionRead)
 }
 
 func (v *Screen) markSeen() {
@@ -158,7 +163,7 @@ func (v *Screen) render() {
 		if i > 0 {
 			objects = append(objects, widget.NewSeparator())
 		}
-		row.set(v.shown[i], v.shown[i].Last.After(v.env.State.RefusalsSeen), v.env)
+		row.set(v.shown[i], v.isUnseen(v.shown[i]), v.env)
 		objects = append(objects, row.content)
 	}
 	if n == 0 {

@@ -156,3 +156,13 @@ func TestFilterBarLayout(t *testing.T) {
 		}
 	}
 }
+
+func TestReadingMissingStreamIsNotNew(t *testing.T) {
+	s := newFixture(t)
+	for action, want := range map[console.Action]int{console.ActionRead: 0, console.ActionWrite: 1} {
+		s.View.show([]console.Refusal{{Code: "stream_not_found", Action: action, Last: s.Now}})
+		if got := s.View.Unseen(); got != want || len(s.View.shown) != 1 {
+			t.Errorf("%s: %d new of %d, want %d of 1", action, got, len(s.View.shown), want)
+		}
+	}
+}
