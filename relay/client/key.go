@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"hearth/relay/client/internal/seal"
 	"hearth/relay/protocol"
@@ -49,7 +50,7 @@ func parseKey(data []byte) (k streamKey, err error) {
 		k.generation, err = k.entry.Generation(k.key)
 	}
 	if err != nil {
-		return streamKey{}, errors.New("the stream key is truncated or corrupt")
+		return streamKey{}, fmt.Errorf("%w: the key is truncated or corrupt", ErrWrongPassphrase)
 	}
 	return k, nil
 }

@@ -89,6 +89,9 @@ func (f *folder) sync(ctx context.Context, passphrase string) error {
 		f.report(s)
 	}
 	if open, err = foldersync.Open(ctx, o); err != nil {
+		if errors.Is(err, client.ErrWrongPassphrase) {
+			f.key.Store(nil) // a corrupt key would also block the right passphrase
+		}
 		return err
 	}
 	return errors.Join(open.Run(ctx), open.Close())

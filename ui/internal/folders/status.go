@@ -34,7 +34,7 @@ func Issues(folders []console.Folder) (list []shell.Issue) {
 			add(quotedName(f)+" is not syncing.", explain(f))
 		default:
 			if n := countFailures(f); n > 0 {
-				add(format.Plural(n, "file", "files")+" in "+quotedName(f)+" cannot be synced.", "")
+				add(format.Plural(n, "file", "files")+" in "+quotedName(f)+" cannot be synced.", "The other files are not affected.")
 			}
 			if n := len(f.Conflicts); n > 0 {
 				add(quotedName(f)+" has "+format.Plural(n, "conflict.", "conflicts."), conflictAdvice)
