@@ -63,8 +63,19 @@ func TestFocusContrast(t *testing.T) {
 	}
 }
 
+// A focused Cancel button must not look like a primary one.
+func TestFocusedButtonStaysNeutral(t *testing.T) {
+	for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
+		th := Theme{}
+		c := blend(th.Color(theme.ColorNameFocus, variant), th.Color(theme.ColorNameButton, variant))
+		if chroma := max(c.R, c.G, c.B) - min(c.R, c.G, c.B); chroma > 32 {
+			t.Errorf("chroma %d in variant %d, want at most 32", chroma, variant)
+		}
+	}
+}
+
 // blend composites top over an opaque background.
-func blend(top, background color.Color) color.Color {
+func blend(top, background color.Color) color.NRGBA {
 	a, b := color.NRGBAModel.Convert(top).(color.NRGBA), color.NRGBAModel.Convert(background).(color.NRGBA)
 	mix := func(a1, b1 uint8) uint8 { return uint8((int(a1)*int(a.A) + int(b1)*(255-int(a.A))) / 255) }
 	return color.NRGBA{R: mix(a.R, b.R), G: mix(a.G, b.G), B: mix(a.B, b.B), A: 255}
