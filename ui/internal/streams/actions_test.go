@@ -1,6 +1,8 @@
 package streams
 
 import (
+	"errors"
+	"io"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -33,7 +35,7 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 func TestExportAndImport(t *testing.T) {
 	inBothModes(t, func(t *testing.T, open func() *fixture) {
 		source := open()
-		short, long := filepath.Join(t.TempDir(), "short"), filepath.Join(t.TempDir(), "long")
+		short, long := filepath.Join(t.TempDir(), "short.hearth"), filepath.Join(t.TempDir(), "long.hearth")
 		transfer := func(s *fixture, button, path string, want ...string) {
 			t.Helper()
 			s.Reload()
@@ -70,7 +72,7 @@ func TestFailedExportKeepsFile(t *testing.T) {
 	missing := openDetail(s).stream
 	missing.Name = "missing"
 	dir := t.TempDir()
-	path := filepath.Join(dir, "old")
+	path := filepath.Join(dir, "old.hearth")
 	if err := os.WriteFile(path, []byte("old"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -81,6 +83,22 @@ func TestFailedExportKeepsFile(t *testing.T) {
 	files, _ := os.ReadDir(dir)
 	if data, err := os.ReadFile(path); string(data) != "old" || len(files) != 1 {
 		t.Errorf("the folder holds %v, and the file %q, %v", files, data, err)
+	}
+}
+
+func TestExportDetectsBadDisk(t *testing.T) {
+	f, err := os.CreateTemp(t.TempDir(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	err = writeVerified(f, func(w io.Writer) error {
+		_, err := io.WriteString(w, "archive")
+		_, corruptErr := f.WriteAt([]byte("X"), 3)
+		return errors.Join(err, corruptErr)
+	})
+	if err == nil || !strings.Contains(err.Error(), "check the disk") {
+		t.Errorf("got %v, want a failed verification", err)
 	}
 }
 

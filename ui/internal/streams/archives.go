@@ -1,10 +1,14 @@
 package streams
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -41,11 +45,33 @@ func (v *Screen) exportStream(s console.Stream) {
 		v.transfer(title, "Export", func(ctx context.Context, m *meter) (string, error) {
 			m.total = s.Bytes
 			err := durable.Replace(path, func(f *os.File) error {
-				return v.archives.Export(ctx, io.MultiWriter(f, m), []console.StreamRef{s.StreamRef})
+				err := writeVerified(f, func(w io.Writer) error {
+					return v.archives.Export(ctx, io.MultiWriter(w, m), []console.StreamRef{s.StreamRef})
+				})
+				return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 			})
-			return fmt.Sprintf("Exported “%s” (%s) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path), err
+			return fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path), err
 		})
 	})
+}
+
+// writeVerified fills the empty file f, reads it back and compares checksums. That verifies
+// an archive, because the relay checks each link as it exports.
+func writeVerified(f *os.File, write func(io.Writer) error) error {
+	written, stored := sha256.New(), sha256.New()
+	if err := write(io.MultiWriter(f, written)); err != nil {
+		return err
+	}
+	if err := f.Sync(); err != nil {
+		return err
+	}
+	if _, err := io.Copy(stored, io.NewSectionReader(f, 0, math.MaxInt64)); err != nil {
+		return fmt.Errorf("cannot read the file back: %w", err)
+	}
+	if !bytes.Equal(written.Sum(nil), stored.Sum(nil)) {
+		return errors.New("the file differs from what was written: check the disk")
+	}
+	return nil
 }
 
 // importStreams asks for an archive and imports it.
