@@ -48,7 +48,8 @@ func (d *keyDialog) showIntro(err error) {
 	), save)
 }
 
-// createKey turns encryption on only after the recovery file is on disk.
+// createKey turns encryption on only after the recovery file is on disk. It never replaces
+// a file, which may hold the key of older backups.
 func (d *keyDialog) createKey() {
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -56,7 +57,7 @@ func (d *keyDialog) createKey() {
 		return
 	}
 	recipient := key.Recipient().String()
-	widgets.FileDialog{Title: "Save the recovery file", Path: "~/hearth-recovery-" + keyID(recipient) + ".txt"}.Save(d.window, func(path string) {
+	widgets.FileDialog{Title: "Save the recovery file", Path: "~/hearth-recovery-" + keyID(recipient) + ".txt", KeepExisting: true}.Save(d.window, func(path string) {
 		d.Locked = true
 		d.Show(text("Saving…"), nil)
 		d.env.RunAsync(func(context.Context) (func(), error) {

@@ -26,7 +26,6 @@ func TestCreateKey(t *testing.T) {
 	save()
 	s.TapDialog("Done")
 	save() // a second key must not destroy the first
-	s.TapDialog("Replace")
 	uitest.WantText(t, s.Dialog(), "choose another name")
 
 	data, err := os.ReadFile(path)

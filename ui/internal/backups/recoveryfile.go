@@ -1,9 +1,7 @@
 package backups
 
 import (
-	"errors"
 	"fmt"
-	"os"
 
 	"filippo.io/age"
 
@@ -21,11 +19,8 @@ const recoveryText = `# Hearth recovery file. Encrypted backups cannot be restor
 // keyID abbreviates a public key, so that users can match it with a recovery file.
 func keyID(recipient string) string { return recipient[max(0, len(recipient)-6):] }
 
-// saveRecoveryFile writes a new, synced file that only its owner can read.
+// saveRecoveryFile writes a synced file that only its owner can read.
 func saveRecoveryFile(path string, key *age.X25519Identity) error {
-	if _, err := os.Lstat(path); err == nil {
-		return errors.New("the existing file may hold the key of older backups, so it was not replaced: choose another name")
-	}
 	if err := durable.WriteFile(path, fmt.Appendf(nil, recoveryText, key.Recipient(), key)); err != nil {
 		return fmt.Errorf("cannot save the recovery file: %w", err)
 	}

@@ -23,15 +23,17 @@ import (
 // Fyne's dialogs, it never creates or truncates a file. Callbacks receive an absolute
 // path, and are not called if the user cancels.
 type FileDialog struct {
-	Title      string
-	Path       string   // initial file or folder; may be relative to the last used folder
-	Extensions []string // of the listed files, such as ".txt"; empty lists all
+	Title        string
+	Path         string   // initial file or folder; may be relative to the last used folder
+	Extensions   []string // of the listed files, such as ".txt"; empty lists all
+	KeepExisting bool     // Save refuses an existing file
 }
 
 // Open asks for an existing file.
 func (f FileDialog) Open(w fyne.Window, onPath func(string)) { f.show(w, openFile, onPath) }
 
-// Save asks for a file to write, and for confirmation if it exists.
+// Save asks for a file to write, and for confirmation if it exists. It adds a missing
+// extension, without which Open would not list the file.
 func (f FileDialog) Save(w fyne.Window, onPath func(string)) { f.show(w, saveFile, onPath) }
 
 // ChooseFolder asks for a folder. Only its parent has to exist.
@@ -54,6 +56,7 @@ var lastFolder string
 // fileChooser is an open FileDialog. The path field holds the result; the list only
 // fills it in.
 type fileChooser struct {
+	options  FileDialog
 	action   fileAction
 	window   fyne.Window
 	onPath   func(string)
@@ -66,15 +69,16 @@ type fileChooser struct {
 }
 
 func (f FileDialog) show(w fyne.Window, action fileAction, onPath func(string)) {
-	c := &fileChooser{action: action, window: w, onPath: onPath, path: NewEntry(), failure: NewMessage(theme.ColorNameError)}
+	c := &fileChooser{options: f, action: action, window: w, onPath: onPath, path: NewEntry(), failure: NewMessage(theme.ColorNameError)}
 	c.list = newFileList(f.Extensions, action == chooseFolder, c.pick)
 	c.path.OnSubmitted = GuardArg(func(string) { c.submit() })
 	c.path.OnChanged = GuardArg(func(string) { c.showError(nil) })
 	home, _ := input.Path("~") // without one, the list starts in the working folder
 	c.dialog = dialog.NewCustomWithoutButtons(f.Title, container.NewBorder(nil,
-		VBox(style.SmallGap, c.path, c.failure, HBoxGrow(style.SmallGap, 2,
+		VBox(style.SmallGap, c.path, c.failure, HBoxGrow(style.SmallGap, 3,
 			NewIconButton("Up", theme.MoveUpIcon(), func() { c.pick(filepath.Dir(c.list.folder), true) }),
 			NewIconButton("Home", theme.HomeIcon(), func() { c.pick(home, true) }),
+			c.newDrivesButton(),
 			ButtonRow(NewButton("Cancel", func() { c.dialog.Hide() }), PrimaryButton(string(action), c.submit)),
 		)), nil, nil,
 		Card(HeaderBody(VBox(0, Padded(c.list.title, style.Gap, style.SmallGap), widget.NewSeparator()), container.NewThemeOverride(c.list, style.ListTheme{}))),
@@ -97,6 +101,19 @@ func (f FileDialog) show(w fyne.Window, action fileAction, onPath func(string)) 
 	}
 	w.Canvas().Focus(c.path)
 	c.path.TypedShortcut(&fyne.ShortcutSelectAll{})
+}
+
+// newDrivesButton returns a menu of Windows drives, which Up cannot reach.
+func (c *fileChooser) newDrivesButton() (b *widget.Button) {
+	b = NewIconButton("Drives", theme.StorageIcon(), func() {
+		var items []*fyne.MenuItem
+		for _, root := range drives() {
+			items = append(items, NewMenuItem(root, func() { c.pick(root, true) }))
+		}
+		ShowMenu(b, items...)
+	})
+	b.Hidden = len(drives()) == 0
+	return b
 }
 
 // resolve returns the absolute form of a typed path. File managers add quotes when they
@@ -146,6 +163,9 @@ func (c *fileChooser) submit() {
 		c.showError(err)
 		return
 	}
+	if extensions := c.options.Extensions; c.action == saveFile && !hasExtension(path, extensions) && !isFolder(path) {
+		path += extensions[0]
+	}
 	info, err := os.Stat(path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	name := format.ShortenMiddle(filepath.Base(path), format.MaxTitleLen)
@@ -164,6 +184,8 @@ func (c *fileChooser) submit() {
 		c.showError(fmt.Errorf("“%s” is not a folder", name))
 	case !info.Mode().IsRegular():
 		c.showError(fmt.Errorf("“%s” is not a regular file", name))
+	case c.action == saveFile && c.options.KeepExisting:
+		c.showError(fmt.Errorf("“%s” already exists: choose another name", name))
 	case c.action == saveFile:
 		Confirm(c.window, "Replace the file?", "“"+name+"” already exists. Its contents will be lost.", "Replace", func(yes bool) {
 			if yes {

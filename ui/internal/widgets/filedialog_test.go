@@ -67,6 +67,18 @@ func TestTypedPaths(t *testing.T) {
 	}
 }
 
+func TestSaveAddsExtension(t *testing.T) {
+	w, dir := newFileFixture(t)
+	for typed, want := range map[string]string{"new": "new.txt", "c.bin": "c.bin.txt", "new.TXT": "new.TXT"} {
+		var got string
+		FileDialog{Path: filepath.Join(dir, typed), Extensions: []string{".txt"}}.Save(w, func(path string) { got = path })
+		press(w, fyne.KeyReturn)
+		if got != filepath.Join(dir, want) {
+			t.Errorf("%q: got %q, want %q", typed, got, want)
+		}
+	}
+}
+
 func TestSaveConfirmsReplacing(t *testing.T) {
 	w, dir := newFileFixture(t)
 	var got string

@@ -69,7 +69,7 @@ func (l *fileList) read(folder string) error {
 		case strings.HasPrefix(name, "."):
 		case e.IsDir(), e.Type()&(fs.ModeSymlink|fs.ModeIrregular) != 0 && isFolder(filepath.Join(folder, name)):
 			folders = append(folders, name)
-		case !l.foldersOnly && (len(l.extensions) == 0 || slices.Contains(l.extensions, strings.ToLower(filepath.Ext(name)))):
+		case !l.foldersOnly && hasExtension(name, l.extensions):
 			files = append(files, name)
 		}
 	}
@@ -81,6 +81,11 @@ func (l *fileList) read(folder string) error {
 	l.ScrollToTop()
 	l.Refresh()
 	return err
+}
+
+// hasExtension reports whether name has one of the extensions. An empty list matches all.
+func hasExtension(name string, extensions []string) bool {
+	return len(extensions) == 0 || slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
 }
 
 // readFolder may return entries together with an error.
