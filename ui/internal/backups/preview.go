@@ -33,7 +33,7 @@ func newPreview(p console.RestorePreview) fyne.CanvasObject {
 		text(intro),
 		widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(changeColumns)))),
 		warning,
-		text("Streams, rules and devices return to that time. Any current data is kept in a before-restore folder inside the data folder."),
+		text("Streams, rules and devices return to that time. Settings and secrets are restored only if this computer has no saved settings. Any current data is kept in a before-restore folder inside the data folder."),
 	)
 }
 
