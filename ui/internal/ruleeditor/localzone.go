@@ -3,14 +3,12 @@ package ruleeditor
 import (
 	"os"
 	"strings"
-	"sync"
 
 	"github.com/thlib/go-timezone-local/tzlocal"
 )
 
 // localZone returns the IANA name of the local time zone, or "UTC" if it is unknown.
-// The lookup starts a program on Windows, so it is cached.
-var localZone = sync.OnceValue(func() string {
+func localZone() string {
 	if name := os.Getenv("TZ"); name != "" && !strings.HasPrefix(name, ":") {
 		return name
 	}
@@ -18,4 +16,4 @@ var localZone = sync.OnceValue(func() string {
 		return name
 	}
 	return "UTC"
-})
+}
