@@ -45,8 +45,8 @@ type desktopIntegration struct {
 	sendNotification func(a fyne.App, title, text string) error
 	notifyFailed     bool // the last notification was not shown
 
-	isService bool // the relay outlives the window
-	failed    bool // the relay has stopped
+	isService bool  // the relay outlives the window
+	failure   error // why the relay has stopped, or nil
 	hasTray   bool
 	hidden    atomic.Bool
 	values    console.Values
@@ -209,12 +209,24 @@ func (di *desktopIntegration) showUnreachable() {
 
 // showFailure reports a fatal relay error and quits when the dialog is closed.
 func (di *desktopIntegration) showFailure(err error) {
-	di.failed = true
+	di.failure = err
 	di.notify("Hearth has stopped", format.Sentence(err.Error()))
 	di.showUnreachable()
 	di.show()
+	di.showFailureDialog()
+}
+
+// keepFailureVisible reopens the dialog of a fatal error, which Fyne removes when a dialog
+// below it closes.
+func (di *desktopIntegration) keepFailureVisible() {
+	if di.failure != nil && di.window.Canvas().Overlays().Top() == nil {
+		di.showFailureDialog()
+	}
+}
+
+func (di *desktopIntegration) showFailureDialog() {
 	text := widgets.NewParagraph(
-		format.Sentence(err.Error())+" Saved data is safe. Fix the problem and restart Hearth.",
+		format.Sentence(di.failure.Error())+" Saved data is safe. Fix the problem and restart Hearth.",
 		theme.ColorNameForeground,
 	)
 	d := dialog.NewCustom("The relay has stopped", "Quit", text, di.window)

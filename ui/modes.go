@@ -43,7 +43,10 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	}
 	if o.Restorer != nil {
 		env.Restorer = o.Restorer
-		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) { m.followLink() })
+		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) {
+			m.followLink()
+			m.desktop.keepFailureVisible() // the relay may have failed to restart
+		})
 	}
 	return m
 }

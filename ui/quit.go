@@ -17,7 +17,7 @@ func (di *desktopIntegration) onCloseRequest() {
 	di.window.Canvas().Unfocus() // saves a setting that is being typed
 	keep := di.values.Tray
 	switch {
-	case !di.hasTray || di.failed:
+	case !di.hasTray || di.failure != nil:
 		di.requestQuit()
 	case keep.Value:
 		di.hide()
@@ -37,7 +37,7 @@ func (di *desktopIntegration) isViewer() bool { return di.isService && !di.syncs
 
 // requestQuit quits, after a confirmation if that stops syncing.
 func (di *desktopIntegration) requestQuit() {
-	if di.isViewer() || di.failed {
+	if di.isViewer() || di.failure != nil {
 		di.quit()
 		return
 	}

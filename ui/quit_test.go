@@ -5,8 +5,19 @@ import (
 	"testing"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
 )
+
+func TestFailureOutlivesDialogBelow(t *testing.T) {
+	s, di := newDesktopFixture(t, screentest.DefaultSettings)
+	restore := widgets.NewPagedDialog(di.window, "Restore", 400, di.keepFailureVisible)
+	restore.Open()
+	di.showFailure(errors.New("the port is in use"))
+	restore.Close()
+	uitest.WantText(t, s.Dialog(), "The relay has stopped", "The port is in use.")
+}
 
 func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
 	for _, c := range []struct {
