@@ -3,11 +3,14 @@ package accesstest
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
+	"hearth/relay/store"
 )
 
 // The requests of common senders publish without an adapter, both plain and compressed.
@@ -72,6 +75,38 @@ func TestHookSenders(t *testing.T) {
 		for _, e := range stored {
 			if string(e.Event) != want || c.wantID != "" && e.ID != c.wantID || e.Actor.Participant() != "source:"+c.name {
 				t.Errorf("%s: got %s with ID %s from %v, want %s", c.name, e.Event, e.ID, e.Actor, want)
+			}
+		}
+	}
+}
+
+// Only the same ID from the same hook and CloudEvents source is a redelivery.
+func TestHookSendersMayShareIDs(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	a, b := f.addHook(console.HookSpec{Name: "a"}), f.addHook(console.HookSpec{Name: "b"})
+	f.want(f.do("", "POST "+house+"/events", `{"event":{"type":"t"},"id":"1"}`), 200, "")
+	long := strings.Repeat("x", store.MaxID)
+	for _, redelivery := range []bool{false, true} {
+		for i, c := range []struct {
+			hook, id string
+			sources  []string
+			want     []uint64
+		}{
+			{a, "1", []string{""}, []uint64{2}},
+			{a, "7", []string{"/x"}, []uint64{3}},
+			{b, "7", []string{"/x"}, []uint64{4}},
+			{a, "7", []string{"/y", ""}, []uint64{5, 6}},
+			{a, long, []string{"/x", "/y", "/z"}, []uint64{7, 8, 9}},
+		} {
+			var events []string
+			for _, source := range c.sources {
+				events = append(events, fmt.Sprintf(`{"type":"t","id":%q,"source":%q}`, c.id, source))
+			}
+			r := f.want(f.do("", "POST "+c.hook, "["+strings.Join(events, ",")+"]", "Content-Type", "application/cloudevents-batch+json"), 200, "")
+			var got []reflex.Published
+			f.check(json.Unmarshal([]byte(r.body), &got))
+			if !slices.EqualFunc(got, c.want, func(p reflex.Published, seq uint64) bool { return p.Seq == seq && p.Duplicate == redelivery }) {
+				t.Errorf("request %d: got %s, want positions %v with duplicate = %t", i, r.body, c.want, redelivery)
 			}
 		}
 	}

@@ -102,7 +102,7 @@ func (s *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	return s.publish(w, r, h, client)
 }
 
-// publish appends the events of a request atomically and responds with their positions.
+// publish appends the events of a request and responds with their positions.
 func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, client access.Client) error {
 	body, err := readBody(w, r, s.bodies.Share(r))
 	if err != nil {
@@ -118,8 +118,7 @@ func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, clien
 		return err
 	}
 	ctx := r.Context()
-	caller := reflex.Caller{Space: h.spec.Space, Actor: reflex.Actor{Kind: reflex.Source, Name: h.spec.Name}}
-	published, err := s.options.Service.Publish(ctx, caller, h.spec.Stream, reflex.Publication{Events: events})
+	published, err := s.publishDistinct(ctx, &h.spec, events)
 	if err != nil {
 		return err
 	}

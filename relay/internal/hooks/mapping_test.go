@@ -46,6 +46,7 @@ var mappings = []struct{ name, headers, query, body, want, wantErr string }{
 	{name: "binary", headers: "Content-Type: image/jpeg", body: "\xff\xd8\xff", want: `{"type":"t","data":"/9j/","encoding":"base64","content_type":"image/jpeg"}`},
 
 	{name: "form", headers: asForm, body: "z=007&a=x+y&z=%C3%A4&flag", want: `{"type":"t","data":{"z":["007","ä"],"a":"x y","flag":""}}`},
+	{name: "form from echo", headers: asForm, body: "t=21.5\r\n", want: `{"type":"t","data":{"t":"21.5"}}`},
 	{name: "sentence as form", headers: asForm, body: "exit code=1 & 1+1", want: `{"type":"t","data":"exit code=1 & 1+1"}`},
 	{name: "unencoded query", query: "hum=45%&a=1;2&r=K%FCche", want: `{"type":"t","data":{"hum":"45%","a":"1;2","r":"Küche"}}`},
 	{name: "query and body", query: "n=5", body: "x", want: `{"type":"t","data":"x","query":{"n":"5"}}5`},

@@ -79,7 +79,7 @@ func decodePayload(c contentType, body []byte) (payload, error) {
 	case (value.Kind() == '{' || value.Kind() == '[') && value.IsValid():
 		return payload{data: value}, nil
 	case c.media == formType && isForm(string(text)):
-		data, err := decodeForm(string(text))
+		data, err := decodeForm(strings.TrimRight(string(text), "\r\n")) // as piped from echo
 		return payload{data: data}, err
 	}
 	return payload{data: quote(string(text))}, nil

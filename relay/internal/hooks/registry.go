@@ -31,15 +31,16 @@ const (
 	saveInterval = time.Minute
 )
 
-// Store persists hooks.
+// Store persists hooks and reads their streams.
 type Store interface {
 	Hooks(ctx context.Context) ([]store.Hook, error)
 	PutHooks(ctx context.Context, hooks ...store.Hook) error
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 }
 
-// Registry implements [console.Hooks]. It keeps the hooks in memory, so that requests never
-// read the database. It is safe for concurrent use.
+// Registry implements [console.Hooks]. It keeps the hooks in memory, so that a lookup never
+// reads the database. It is safe for concurrent use.
 type Registry struct {
 	store    Store
 	changed  func(change string, spec console.HookSpec)
