@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/sync/semaphore"
@@ -60,6 +61,9 @@ func (s *idSource) next() string {
 // *reflex.Rejection.
 func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
 	p, err := reflex.DecodePublication(slices.Clone(text))
+	if r, ok := errors.AsType[*reflex.Rejection](err); ok && len(r.Errors) > 0 && !strings.Contains(r.Message, r.Errors[0].Msg) {
+		r.Errors = nil // they would replace a message that names their cause, such as a missing type
+	}
 	if err != nil {
 		return inputValue{}, err
 	}
