@@ -65,7 +65,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{
-		Log: r.store, Publish: a.service, Notify: a.notices.Notify, Settings: a.actionSettings,
+		Log: r.store, Publish: a.service, Notify: a.notify, Settings: a.actionSettings,
 		LookupLocal: r.options.Automations.LookupLocal, Logger: r.options.Logger, Version: r.options.Version,
 	})
 	a.problems = systemevents.NewProblemReporter(systemevents.ProblemOptions{
@@ -89,6 +89,14 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		Store: r.store, Rules: a.engine, Actions: a.actions, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
 	})
 	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
+}
+
+// notify records a notice, which the inbox then lists as an alert.
+func (a *automation) notify(ctx context.Context, notice actions.Notice) error {
+	if err := a.inbox.Start(ctx); err != nil {
+		return err
+	}
+	return a.notices.Notify(ctx, notice)
 }
 
 func (a *automation) actionSettings() actions.Settings { return *a.settings.Load() }

@@ -3,6 +3,7 @@ package windowtest
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"hearth/app/internal/apptest"
@@ -39,7 +40,7 @@ func TestUndeliveredAlertStaysOnOverview(t *testing.T) {
 	d.waitForText("Someone is at the door")
 	d.click("Dismiss")
 	apptest.Eventually(t, "the dismissal is saved", func() bool {
-		_, err := os.Stat(filepath.Join(d.Folder, "alerts.json"))
-		return err == nil
+		saved, _ := os.ReadFile(filepath.Join(d.Folder, "alerts.json"))
+		return strings.Contains(string(saved), `"alerts":[]`)
 	})
 }

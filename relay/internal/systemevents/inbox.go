@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -26,12 +30,13 @@ const (
 )
 
 // Inbox implements [console.Inbox]. It derives alerts from the noticed events in the
-// _relay streams when asked, so notifying costs no extra write. Its file is a snapshot:
-// if it is lost, only the dismissals are.
+// _relay streams when asked, so notifying costs no extra write. Its file is a snapshot that
+// [Inbox.Start] creates. If the file is corrupt, only the dismissals are lost.
 type Inbox struct {
 	store   store.Store
 	path    string
-	changed func() // wakes the windows
+	changed func()      // wakes the windows
+	started atomic.Bool // the file exists
 
 	mu      sync.Mutex
 	state   inboxState
@@ -45,7 +50,36 @@ type inboxState struct {
 
 // NewInbox returns an Inbox that keeps its snapshot at path.
 func NewInbox(s store.Store, path string, changed func()) *Inbox {
-	return &Inbox{store: s, path: path, changed: changed, state: readInbox(path)}
+	b := &Inbox{store: s, path: path, changed: changed, state: readInbox(path)}
+	_, err := os.Stat(path)
+	b.started.Store(!errors.Is(err, fs.ErrNotExist))
+	return b
+}
+
+// Start must be called before a notice is published. The first call in a data folder skips
+// the existing notices, which come from a backup or from a version without an inbox.
+func (b *Inbox) Start(ctx context.Context) error {
+	if b.started.Load() {
+		return nil
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.started.Load() {
+		return nil
+	}
+	spaces, err := usedSpaces(ctx, b.store)
+	if err != nil {
+		return err
+	}
+	for _, space := range spaces {
+		// A stream that is missing or unreadable now is read from its beginning.
+		if s, err := b.store.Stream(ctx, store.Ref{Space: space, Name: reflex.RelayStream}); err == nil {
+			b.state.Cursors[space] = protocol.Cursor{Stream: s.Identity, Seq: s.Head, Link: s.Link}.String()
+		}
+	}
+	err = b.save(b.state)
+	b.started.Store(err == nil)
+	return err
 }
 
 // readInbox returns the snapshot, or an empty state if it is missing or unreadable.
@@ -77,13 +111,13 @@ func (b *Inbox) Alerts(ctx context.Context) ([]console.Alert, error) {
 func (b *Inbox) DismissAlerts(ctx context.Context, refs []console.AlertRef) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if err := b.update(ctx); err != nil {
+	if err := b.update(ctx); err != nil || len(b.state.Alerts) == 0 {
 		return err
 	}
 	next := b.state
 	next.Alerts = slices.DeleteFunc(slices.Clone(next.Alerts), func(a console.Alert) bool { return slices.Contains(refs, a.AlertRef) })
 	if err := b.save(next); err != nil {
-		return fmt.Errorf("cannot save the alerts: %w", err)
+		return err
 	}
 	b.state = next
 	b.changed()
@@ -96,11 +130,17 @@ func (b *Inbox) save(state inboxState) error {
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(b.path, data)
+	if err := durable.WriteFile(b.path, data); err != nil {
+		return fmt.Errorf("cannot save the alerts: %w", err)
+	}
+	return nil
 }
 
 // update reads the new events of all spaces.
 func (b *Inbox) update(ctx context.Context) error {
+	if !b.started.Load() {
+		return nil
+	}
 	spaces, err := usedSpaces(ctx, b.store)
 	if err != nil {
 		return err

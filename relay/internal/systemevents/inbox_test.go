@@ -21,6 +21,9 @@ func openInbox(t *testing.T, path string) *Inbox {
 
 func addAlerts(t *testing.T, b *Inbox, space string, titles ...string) {
 	t.Helper()
+	if err := b.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	var events []reflex.SystemEvent
 	for _, title := range titles {
 		events = append(events, reflex.Noticed{Title: title}, reflex.DiskOK{})
@@ -65,9 +68,22 @@ func TestInboxKeepsAlertsUntilDismissed(t *testing.T) {
 	wantAlerts(t, NewInbox(restored.store, path, b.changed), "fe")
 }
 
-func TestFailedDismissalKeepsAlert(t *testing.T) {
-	b := openInbox(t, filepath.Join(t.TempDir(), "missing", "alerts.json"))
+func TestInboxSkipsNoticesThatPredateIt(t *testing.T) {
+	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
+	if err := (&Publisher{store: b.store}).publish("default", []reflex.SystemEvent{reflex.Noticed{Title: "old"}}); err != nil {
+		t.Fatal(err)
+	}
+	wantAlerts(t, b, "")
 	addAlerts(t, b, "default", "a")
+	b = NewInbox(b.store, b.path, b.changed) // a restart before any window has read the alert
+	addAlerts(t, b, "default", "b")
+	wantAlerts(t, b, "ba")
+}
+
+func TestFailedDismissalKeepsAlert(t *testing.T) {
+	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
+	addAlerts(t, b, "default", "a")
+	b.path = filepath.Join(t.TempDir(), "missing", "alerts.json")
 	if err := b.DismissAlerts(t.Context(), []console.AlertRef{{Space: "default", Position: 1}}); err == nil {
 		t.Error("no error")
 	}
