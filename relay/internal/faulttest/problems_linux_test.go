@@ -1,18 +1,78 @@
 package faulttest_test
 
 import (
+	"bytes"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 
+	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 	"hearth/relay/internal/relaytest"
+	"hearth/relay/reflex/actions"
 )
+
+// startChannel returns a push server and a function that reports whether it has received a
+// problem with the given title.
+func startChannel(t *testing.T, title string) (channel *httptest.Server, reported func() bool) {
+	var received atomic.Bool
+	channel = httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), `"title":"Hearth: `+title) {
+			received.Store(true)
+		}
+	}))
+	t.Cleanup(channel.Close)
+	return channel, received.Load
+}
+
+// wantProblem starts a relay on dir, verifies it and waits for a problem to reach a channel.
+func wantProblem(t *testing.T, dir, title string) {
+	t.Helper()
+	channel, reported := startChannel(t, title)
+	var o relay.Options
+	o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: console.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
+	if _, err := relaytest.StartWith(t, dir, o).Console().Verify(t.Context(), console.StreamRef{}, func(_, _ uint64) {}); err != nil {
+		t.Fatal(err)
+	}
+	relaytest.Eventually(t, title, reported)
+}
+
+func TestLowDiskReachesChannel(t *testing.T) {
+	relaytest.SkipIfShort(t)
+	disk := t.TempDir()
+	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=200m"); err != nil {
+		t.Skipf("cannot mount a tmpfs: %v", err)
+	}
+	t.Cleanup(func() {
+		if err := syscall.Unmount(disk, syscall.MNT_DETACH); err != nil {
+			t.Error(err)
+		}
+	})
+	wantProblem(t, filepath.Join(disk, "data"), "low disk space")
+}
+
+func TestCorruptionReachesChannel(t *testing.T) {
+	dir := t.TempDir()
+	srv := relaytest.Start(t, dir)
+	srv.Append(t, "notes", 1, []byte("original entry"))
+	srv.Stop(t)
+	path := filepath.Join(dir, "hearth.db")
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, bytes.ReplaceAll(data, []byte("original entry"), []byte("modified entry")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	wantProblem(t, dir, "corrupt data")
+}
 
 // A channel learns of a disk that accepts no writes at all.
 func TestDiskProblemsReachChannel(t *testing.T) {
@@ -20,13 +80,7 @@ func TestDiskProblemsReachChannel(t *testing.T) {
 		t.Run(title, func(t *testing.T) {
 			t.Parallel()
 			d := mountFaultDisk(t)
-			var reported atomic.Bool
-			channel := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-				if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), `"title":"Hearth: `+title) {
-					reported.Store(true)
-				}
-			}))
-			defer channel.Close()
+			channel, reported := startChannel(t, title)
 			p := startProcess(t, d.dir, "env", envServeChannel+"="+channel.URL)
 			d.fail(fault{opWrite, "", errno})
 			if code, err := tryAppend(channel.Client(), "http://"+p.address, "notes", []byte("x")); code == "" {
@@ -35,7 +89,7 @@ func TestDiskProblemsReachChannel(t *testing.T) {
 			owner := consolehttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
 			defer owner.Close()
 			_, _ = owner.Verify(t.Context(), console.StreamRef{}, func(_, _ uint64) {}) // only triggers the next check early
-			relaytest.Eventually(t, "a message", reported.Load)
+			relaytest.Eventually(t, "a message", reported)
 		})
 	}
 }
