@@ -13,24 +13,49 @@ import (
 // condition compares an event field with a value.
 type condition struct {
 	field, op, value string
+	encoding         fieldEncoding
+}
 
-	// textField is set if events carry the field as a string, as those from forms and query
-	// parameters do. A typed number would otherwise never match.
-	textField bool
+// fieldEncoding is how events carry a number or Boolean. Forms and query parameters deliver
+// strings, which a JSON number never matches.
+type fieldEncoding int
+
+const (
+	encodedJSON fieldEncoding = iota
+	encodedText
+	encodedEither
+)
+
+// formField matches the fields in which a hook stores text, a form or a query.
+var formField = regexp.MustCompile(`^(data|query)(\.\w+)?$`)
+
+// adapt sets the encoding from the field's recent values.
+func (c *condition) adapt(values []jsontext.Value) {
+	text := slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() == '"' })
+	other := slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() != '"' && v.Kind() != 'n' })
+	switch {
+	case text && !other:
+		c.encoding = encodedText
+	case other && !text:
+		c.encoding = encodedJSON
+	case text, formField.MatchString(strings.TrimSpace(c.field)):
+		c.encoding = encodedEither
+	}
 }
 
 // Operators with special values. All but opMissing are JSON names.
 const (
-	opEqual   = "eq"
-	opIn      = "in"
-	opMatches = "matches"
-	opExists  = "exists"
-	opMissing = "missing"
+	opEqual    = "eq"
+	opNotEqual = "ne"
+	opIn       = "in"
+	opMatches  = "matches"
+	opExists   = "exists"
+	opMissing  = "missing"
 )
 
 var operators = []widgets.Option[string]{
 	{Value: opEqual, Name: "is"},
-	{Value: "ne", Name: "is not"},
+	{Value: opNotEqual, Name: "is not"},
 	{Value: "gt", Name: "is above"},
 	{Value: "ge", Name: "is at least"},
 	{Value: "lt", Name: "is below"},
@@ -42,11 +67,11 @@ var operators = []widgets.Option[string]{
 	{Value: opMissing, Name: "is missing"},
 }
 
-// orderings maps the ordering operators to CEL.
-var orderings = map[string]string{"gt": ">", "ge": ">=", "lt": "<", "le": "<="}
+// celOperators maps the comparing operators to CEL.
+var celOperators = map[string]string{opEqual: "==", opNotEqual: "!=", "gt": ">", "ge": ">=", "lt": "<", "le": "<="}
 
-// textComparison matches the CEL expression that compares a text field with a number.
-var textComparison = regexp.MustCompile(`^double\(event\.([\w.]+)\) ([<>]=?) (\S+)$`)
+// textComparison matches the CEL expression that converts a field and compares it.
+var textComparison = regexp.MustCompile(`^(?:double|bool)\(event\.([\w.]+)\) ([<>=!]=?) (\S+)$`)
 
 // decimalComma matches a number such as 21,5, which would be compared as text.
 var decimalComma = regexp.MustCompile(`^-?\d+,\d+$`)
@@ -68,9 +93,12 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 	var cel celJSON
 	if decode(filter, &cel) {
 		m := textComparison.FindStringSubmatch(cel.Expression)
-		for op, symbol := range orderings {
+		for op, symbol := range celOperators {
 			if m != nil && m[2] == symbol {
-				c := &condition{field: m[1], op: op, value: m[3], textField: true}
+				c := &condition{field: m[1], op: op, value: m[3], encoding: encodedEither}
+				if !c.isOrdering() {
+					c.value = strings.TrimSuffix(c.value, ".0")
+				}
 				return c, slices.Equal(c.marshal(), encode(cel))
 			}
 		}
@@ -109,29 +137,54 @@ func formatList(list jsontext.Value) string {
 
 func (c *condition) needsValue() bool { return c.op != opExists && c.op != opMissing }
 
+func (c *condition) isOrdering() bool { return strings.ContainsAny(celOperators[c.op], "<>") }
+
 func (c *condition) marshal() jsontext.Value {
 	w := whereJSON{Kind: "where", Field: strings.TrimSpace(c.field), Op: c.op, Value: parseValue(c.value)}
-	switch {
+	switch convert, value := c.conversion(); {
 	case !c.needsValue():
 		w.Op, w.Value = opExists, encode(c.op == opExists)
-	case c.textField && orderings[c.op] != "" && w.Value.Kind() == '0':
-		return encode(celJSON{"cel", "double(event." + w.Field + ") " + orderings[c.op] + " " + string(w.Value)})
+	case convert != "":
+		return encode(celJSON{"cel", convert + "(event." + w.Field + ") " + celOperators[c.op] + " " + string(value)})
 	case c.op != opIn:
 		w.Value = c.operand(c.value)
 	case w.Value.Kind() != '[':
 		var list []jsontext.Value
-		for _, item := range splitNames(c.value) {
-			list = append(list, c.operand(item))
+		items := splitNames(c.value)
+		for _, item := range items {
+			plain, text := parseValue(item), c.operand(item)
+			switch {
+			case c.encoding != encodedEither, slices.Equal(plain, text):
+				list = append(list, text)
+			case slices.Contains(items, string(text)):
+				list = append(list, plain)
+			default:
+				list = append(list, plain, text)
+			}
 		}
 		w.Value = encode(list)
 	}
 	return encode(w)
 }
 
-// operand is like parseValue, but returns a string if nothing else can match.
+// conversion returns the CEL function that makes the field comparable with value, or "" if
+// none is needed. The functions accept both text and JSON values.
+func (c *condition) conversion() (function string, value jsontext.Value) {
+	switch {
+	case c.isOrdering() && c.encoding != encodedJSON:
+		value = parseValue(strings.Trim(c.value, `" `)) // suggestions for a text field are quoted
+	case celOperators[c.op] != "" && c.encoding == encodedEither:
+		if value = parseValue(c.value); value.Kind() == '0' && !strings.ContainsAny(c.value, ".eE") {
+			value = append(value, ".0"...) // CEL's == and != need operands of one type
+		}
+	}
+	return map[jsontext.Kind]string{'0': "double", 't': "bool", 'f': "bool"}[value.Kind()], value
+}
+
+// operand is like parseValue, but returns a string for a field that may hold text.
 func (c *condition) operand(text string) jsontext.Value {
 	value := parseValue(text)
-	if value.Kind() != '"' && (c.textField || c.op == opMatches) {
+	if value.Kind() != '"' && (c.encoding != encodedJSON && value.Kind() != 'n' || c.op == opMatches) {
 		return encode(string(value))
 	}
 	return value
@@ -142,7 +195,7 @@ func (c *condition) validate(m *mistakes, place string) {
 	if c.needsValue() {
 		m.require(c.value, place, `Enter a value, or "" for empty text.`)
 	}
-	if orderings[c.op] != "" && decimalComma.MatchString(strings.TrimSpace(c.value)) {
+	if c.isOrdering() && decimalComma.MatchString(strings.TrimSpace(c.value)) {
 		m.add(place, "Write the number without a comma, such as 21.5 or 1000.")
 	}
 }

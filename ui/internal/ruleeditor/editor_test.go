@@ -1,6 +1,7 @@
 package ruleeditor
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -219,6 +220,40 @@ func TestConditionsFromRecentEvents(t *testing.T) {
 	s.Drain()
 	if heat.errorText.Hidden {
 		t.Error("the remaining condition does not show its error")
+	}
+}
+
+// A condition that is written before the first event matches both JSON and query values, and
+// fits the form when it is reopened.
+func TestConditionsBeforeTheFirstEvent(t *testing.T) {
+	s, v := newRuleFixture(t)
+	for i, c := range []struct{ op, value, match, other string }{
+		{"gt", "30", "100", "9"},
+		{"lt", `"30"`, "9", "100"},
+		{opEqual, "true", "true", "false"},
+		{opEqual, "21", "21.0", "2"},
+		{opNotEqual, "0", "1", "0"},
+		{opIn, "1, 2", "2", "3"},
+	} {
+		kind := fmt.Sprint("reading", i)
+		v.CreateFor(house, kind)
+		s.tap("Add condition")
+		added := v.ruleForm.conditions[0]
+		added.condition.op = c.op
+		added.field.SetText("data.c")
+		added.value.SetText(c.value)
+		s.mustSave()
+		for _, value := range []string{c.match, `"` + c.match + `"`, c.other, c.other, `"` + c.other + `"`, `"` + c.other + `"`} {
+			s.Publish(fmt.Sprintf(`{"type":%q,"data":{"c":%s}}`, kind, value))
+		}
+		rule, err := Load(t.Context(), v.console, s.saved)
+		if err != nil {
+			t.Fatal(err)
+		}
+		v.Edit(rule)
+		s.Drain()
+		uitest.WantText(t, v.Content, "Would have fired 2 times", "Add condition")
+		uitest.WantNoText(t, v.Content, "Warning")
 	}
 }
 

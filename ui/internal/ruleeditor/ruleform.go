@@ -8,7 +8,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -147,6 +146,10 @@ func (f *ruleForm) update() {
 			f.types.SetText(s.eventType)
 		}
 	}
+	if query := [2]string{f.rule.streams, f.rule.types}; query != f.sampled {
+		f.sampled, f.samples.fields = query, nil
+		f.sampler.Reload()
+	}
 	for i, r := range f.conditions {
 		c := r.condition
 		r.place, r.value.Hidden = f.rule.conditionPlace(c), !c.needsValue()
@@ -154,13 +157,9 @@ func (f *ruleForm) update() {
 		if i > 0 {
 			r.label.Set("and")
 		}
-		if values := f.samples.fields[strings.TrimSpace(c.field)]; r.edited && len(values) > 0 {
-			c.textField = !slices.ContainsFunc(values, func(v jsontext.Value) bool { return v.Kind() != '"' })
+		if r.edited {
+			c.adapt(f.samples.fields[strings.TrimSpace(c.field)])
 		}
-	}
-	if query := [2]string{f.rule.streams, f.rule.types}; query != f.sampled {
-		f.sampled = query
-		f.sampler.Reload()
 	}
 	f.action.result.SetOrHide("")
 	f.suggest()

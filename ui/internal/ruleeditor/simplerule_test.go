@@ -36,7 +36,7 @@ func randomRule(rng *rand.Rand) string {
 		filters = append(filters, mostly(pick(
 			where(pick("eq", "ne", "gt", "le", "contains"), value()), where("exists", pick("true", "false")), where("matches", text()),
 			where("in", "["+pick("", value(), value()+","+value())+"]"), `{"kind": "cel", "expression": "double(event.data.c) >= 21.5"}`,
-		), on, `{"kind": "not", "filter": `+on+`}`, `{"kind": "cel", "expression": "double(event.a) > event.b"}`))
+		), `{"kind": "cel", "expression": "bool(event.a) != `+pick("true", "event.b")+`"}`, on, `{"kind": "not", "filter": `+on+`}`, `{"kind": "cel", "expression": "double(event.a) > event.b"}`))
 	}
 	filter := pick(on, `{"kind": "`+mostly("all", "any")+`", "of": [`+strings.Join(filters, ",")+`]}`)
 	scope := pick(`[]`, `["door"]`, mostly(`["a", "data.b"]`, `["a,b"]`))
@@ -148,7 +148,7 @@ func TestTypedValues(t *testing.T) {
 		`"front"`:     {op: opEqual, value: " front "},
 		`"007"`:       {op: opEqual, value: "007"},
 		`21.50`:       {op: "gt", value: "21.50"},
-		`"0"`:         {op: "ne", value: "0", textField: true},
+		`"0"`:         {op: "ne", value: "0", encoding: encodedText},
 		`"404"`:       {op: opMatches, value: "404"},
 		`["a",2,"3"]`: {op: opIn, value: `a, 2, "3"`},
 		`false`:       {op: opMissing, value: "left over"},
