@@ -79,21 +79,34 @@ func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error)
 	p := newPrinter(out, os.Stderr)
 	defer p.clear()
 	s.Stream, s.MaxFileSize = c.Stream, int64(c.MaxFileSize)
+	stream, known, err := foldersync.Check(s.Options)
+	if err != nil {
+		return err
+	}
+	s.Stream = stream
 	saved := false
-	s.OnStatus = func(status foldersync.Status) {
-		// Waiting for the relay's answer keeps a mistyped URL from being saved.
-		if key := folder.Key(); status.Phase != foldersync.Retrying && (!saved || !bytes.Equal(key, s.Key)) {
+	save := func() {
+		if key := folder.Key(); !saved || !bytes.Equal(key, s.Key) {
 			saved = true
 			if err := s.save(ctx, key); err != nil {
 				terminal.PrintError(os.Stderr, err)
 			}
 		}
+	}
+	s.OnStatus = func(status foldersync.Status) {
+		// Waiting for the relay's answer keeps a mistyped URL from being saved.
+		if status.Phase != foldersync.Retrying {
+			save()
+		}
 		p.print(status)
 	}
-	if folder, err = c.open(ctx, s, out); err != nil {
+	if folder, err = c.open(ctx, s, known, out); err != nil {
 		return err
 	}
 	defer func() { err = cmp.Or(err, folder.Close()) }()
+	if !known {
+		save() // or, after an interrupted first pass, the next run would use the default relay
+	}
 	if c.Once {
 		return syncOnce(ctx, folder)
 	}
@@ -105,12 +118,7 @@ func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error)
 }
 
 // open shows the size of a new folder, then joins its stream or creates it.
-func (c *Sync) open(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
-	stream, known, err := foldersync.Check(s.Options)
-	if err != nil {
-		return nil, err
-	}
-	s.Stream = stream
+func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) (*foldersync.Folder, error) {
 	if !known {
 		size, err := foldersync.Estimate(ctx, s.Dir, s.MaxFileSize)
 		if err != nil {
@@ -133,7 +141,7 @@ func (c *Sync) open(ctx context.Context, s *session, out io.Writer) (*foldersync
 	if !errors.Is(err, client.ErrNotFound) {
 		return folder, err
 	}
-	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: it cannot be recovered.\n", stream)
+	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: it cannot be recovered.\n", s.Stream)
 	if c.PassphraseFile == "" {
 		repeated, err := askPassphrase(ctx, "Repeat the passphrase: ")
 		if err != nil {
