@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
@@ -95,8 +97,14 @@ func StateDir(data, dir string) string {
 // derived from the folder's name.
 func StreamName(dir string) string {
 	m, _ := readMarker(dir) // a new folder has none
-	name := notStreamName.ReplaceAllString(strings.ToLower(filepath.Base(Resolve(dir))), "-")
-	return cmp.Or(m.Stream, truncate(strings.Trim(name, "-_."), protocol.MaxName), "folder")
+	base := strings.ToLower(norm.NFC.String(filepath.Base(Resolve(dir))))
+	name := cmp.Or(strings.Trim(notStreamName.ReplaceAllString(base, "-"), "-_."), "folder")
+	// Without the dropped characters, different folders would share a stream and be merged.
+	if len(name) > protocol.MaxName || utf8.RuneCountInString(base) < len(base) {
+		suffix := fmt.Sprintf("-%08x", crc32.ChecksumIEEE([]byte(base)))
+		name = truncate(name, protocol.MaxName-len(suffix)) + suffix
+	}
+	return cmp.Or(m.Stream, name)
 }
 
 // Locate returns the synced folder that contains file, and the path of file within it.
