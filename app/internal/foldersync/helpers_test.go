@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"math/rand/v2"
 	"net/http"
@@ -92,6 +93,8 @@ type computer struct {
 	// failAfter counts down with each request. The response to the request that reaches
 	// zero is lost, and later requests are refused.
 	failAfter atomic.Int64
+
+	readOnly atomic.Bool // writes are refused
 }
 
 const never = 1 << 62
@@ -100,6 +103,11 @@ func (w *world) computer(name string) *computer {
 	c := &computer{t: w.t}
 	c.failAfter.Store(never)
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {
+		if c.readOnly.Load() && req.Method == http.MethodPost {
+			io.Copy(io.Discard, req.Body)
+			rw.WriteHeader(http.StatusForbidden)
+			return
+		}
 		r, left := w.relay.Load(), c.failAfter.Add(-1)
 		if r != nil && left > 0 {
 			w.uploaded.Add(req.ContentLength)

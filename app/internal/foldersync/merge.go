@@ -105,7 +105,7 @@ func (r *round) ensureInHistory(ctx context.Context, l local, base record) error
 	if err := r.commit(ctx); err != nil {
 		return err
 	}
-	return failFile(l.Path, r.quotaErr)
+	return failFile(l.Path, r.uploadErr)
 }
 
 // moveAside renames a file to a conflict copy, which the next round uploads.

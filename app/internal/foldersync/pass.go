@@ -15,11 +15,11 @@ const maxRounds = 12
 // pass is one sync of a folder. It repeats rounds until one finds nothing to do.
 type pass struct {
 	*Folder
-	watch    func(dir string) // receives each scanned directory
-	fetcher  *fetcher
-	dirty    map[string]bool  // paths that the next round scans
-	invalid  map[string]error // problems with entries
-	quotaErr error            // uploads are paused, but downloads continue
+	watch     func(dir string) // receives each scanned directory
+	fetcher   *fetcher
+	dirty     map[string]bool  // paths that the next round scans
+	invalid   map[string]error // problems with entries
+	uploadErr error            // uploads are paused, but downloads continue
 }
 
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
@@ -42,9 +42,9 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return err
 	}
 	p := &pass{Folder: f, watch: watch, fetcher: newFetcher(f.index, f.stream), dirty: dirty, invalid: make(map[string]error)}
-	for range maxRounds {
+	for i := range maxRounds {
 		again, err := p.runRound(ctx)
-		if isDataLoss(err) {
+		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
 			again, err = true, p.resetStream(ctx)
 		}
 		if err != nil {
@@ -54,21 +54,22 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 			break
 		}
 	}
-	if p.quotaErr != nil {
-		return p.quotaErr
+	if p.uploadErr != nil {
+		return p.uploadErr
 	}
 	maps.Copy(f.problems, p.invalid)
 	return f.reportIdle()
 }
 
-// flushQueue sends the client's queue, unless the relay is full.
+// flushQueue sends the client's queue. A refusal, such as of a full relay or for a read-only
+// access key, pauses uploads for the rest of the pass.
 func (p *pass) flushQueue(ctx context.Context) error {
-	if p.quotaErr != nil {
+	if p.uploadErr != nil {
 		return nil //nolint:nilerr // the pass returns it after the downloads
 	}
 	err := p.stream.Flush(ctx)
-	if errors.Is(err, client.ErrQuota) {
-		p.quotaErr, err = err, nil
+	if !errors.Is(err, client.ErrUnavailable) && !isDataLoss(err) {
+		p.uploadErr, err = err, nil
 	}
 	return err
 }

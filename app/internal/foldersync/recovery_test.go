@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
@@ -180,6 +181,31 @@ func TestFullRelayStillDelivers(t *testing.T) {
 	w.restore(w.dir)
 	syncAll(a, b)
 	wantFiles(want, b)
+}
+
+func TestRefusedUploadsStillDeliver(t *testing.T) {
+	_, a, b := pair(t, nil)
+	a.readOnly.Store(true)
+	a.apply(files{"local": "0"})
+	for _, content := range []string{"1", "2"} {
+		b.apply(files{"f": content})
+		syncAll(b)
+		if _, err := a.Sync(t.Context()); err == nil || !strings.Contains(err.Error(), "403") {
+			t.Fatalf("got error %v, want the refusal", err)
+		}
+		wantFiles(files{"local": "0", "f": content}, a)
+	}
+	a.readOnly.Store(false)
+	syncAll(a, b)
+	wantFiles(files{"local": "0", "f": "2"}, b)
+}
+
+func TestRelayThatKeepsLosingDataIsAnError(t *testing.T) {
+	w, a, _ := pair(t, files{"f": "0"})
+	a.crashPoint = func() { w.restore(t.TempDir()) }
+	a.crashPoint()
+	_, err := a.Sync(t.Context())
+	wantError(t, err, client.ErrNotFound)
 }
 
 func TestRelaySeesNoNamesOrContent(t *testing.T) {

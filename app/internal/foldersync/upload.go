@@ -16,7 +16,7 @@ func (r *round) upload(ctx context.Context, l local, version record) error {
 	if err := r.uploadChunks(ctx, l); err != nil {
 		return err
 	}
-	if r.quotaErr == nil {
+	if r.uploadErr == nil {
 		data := encode(version)
 		r.entry.Records = append(r.entry.Records, data)
 		r.bases = append(r.bases, l.syncedAs(version))
@@ -44,7 +44,7 @@ func (r *round) uploadChunks(ctx context.Context, l local) error {
 		if err != nil {
 			return err
 		}
-		if seq != 0 || r.uploaded[c.Hash] || r.quotaErr != nil {
+		if seq != 0 || r.uploaded[c.Hash] || r.uploadErr != nil {
 			continue
 		}
 		data, err := readChunk(file, offset, c)
