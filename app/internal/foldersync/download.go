@@ -54,6 +54,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 func (r *round) received(f fileState) {
 	r.bases = append(r.bases, f)
 	r.status.Received++
+	r.again = r.again || isIgnoreFile(f.base.Path) // to apply the new rules
 }
 
 // keepDirectory lets a directory that is not empty win over a deletion or a file. The file

@@ -25,6 +25,7 @@ var (
 var (
 	errChanged   = errors.New("the file keeps changing")
 	errSymlink   = errors.New("symbolic links are not synced")
+	errMount     = errors.New("other file systems within the folder are not synced")
 	errTooLarge  = errors.New("larger than the limit")
 	errSpecial   = errors.New("not a regular file")
 	errCollision = errors.New("another name here differs only in case; rename one of them")

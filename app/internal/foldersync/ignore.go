@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,33 +24,64 @@ const (
 	defaultIgnore = ".DS_Store\nThumbs.db\n.*.sw[px]\n~$*\n.~lock.*#\n/lost+found/\n"
 )
 
+// ignoreRules holds the patterns of the ignore file and of its conflict copies. Without the
+// copies, the computer that loses a conflict would upload the files that it excludes.
 type ignoreRules struct {
-	text    string
-	matcher *gitignore.Matcher
+	texts    map[string]string             // by file name
+	matchers map[string]*gitignore.Matcher // by file name
+}
+
+func isIgnoreFile(name string) bool {
+	return name == ignoreName || strings.HasPrefix(name, ignoreName+conflictTag)
 }
 
 // load reads the rules of a folder and reports whether they have changed. An unreadable
 // file is an error, because uploads cannot be undone.
-func (r *ignoreRules) load(dir string) (changed bool, err error) {
-	data, err := readSmallFile(filepath.Join(dir, ignoreName), maxIgnoreSize)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+func (r *ignoreRules) load(t *tree) (changed bool, err error) {
+	names, _, err := t.list(".")
+	if err != nil {
 		return false, err
 	}
-	if data, err = input.Text(data); err != nil {
-		return false, fmt.Errorf("%s: %w", ignoreName, err)
+	names[ignoreName] = ignoreName // the defaults apply even if it is missing
+	texts := make(map[string]string)
+	for name, onDisk := range names {
+		if !isIgnoreFile(name) {
+			continue
+		}
+		data, err := readSmallFile(filepath.Join(t.root.Name(), onDisk), maxIgnoreSize)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return false, err
+		}
+		if data, err = input.Text(data); err != nil {
+			return false, fmt.Errorf("%s: %w", name, err)
+		}
+		texts[name] = norm.NFC.String(strings.ReplaceAll(string(data), "\r\n", "\n"))
 	}
-	text := norm.NFC.String(strings.ReplaceAll(string(data), "\r\n", "\n"))
-	if r.matcher != nil && text == r.text {
+	if maps.Equal(texts, r.texts) {
 		return false, nil
 	}
-	r.text, r.matcher = text, gitignore.New("")
-	r.matcher.AddPatterns([]byte(defaultIgnore), "")
-	r.matcher.AddPatterns([]byte(text), "")
+	r.texts, r.matchers = texts, make(map[string]*gitignore.Matcher)
+	for name, text := range texts {
+		m := gitignore.New("")
+		if name == ignoreName {
+			m.AddPatterns([]byte(defaultIgnore), "")
+		}
+		m.AddPatterns([]byte(text), "")
+		r.matchers[name] = m
+	}
 	return true, nil
 }
 
 func (r *ignoreRules) match(name string, isDir bool) bool {
-	return name != "." && name != ignoreName && r.matcher.MatchPath(name, isDir)
+	if name == "." || isIgnoreFile(name) {
+		return false
+	}
+	for _, m := range r.matchers {
+		if m.MatchPath(name, isDir) {
+			return true
+		}
+	}
+	return false
 }
 
 // excludes reports whether the rules match any of the records that is not a deletion.

@@ -55,3 +55,20 @@ func TestFullDiskAndUnmount(t *testing.T) {
 	syncAll(a)
 	wantFiles(want, a)
 }
+
+func TestMountWithinFolderDeletesNothing(t *testing.T) {
+	_, a, b := pair(t, files{"disk/hidden": "0"})
+	if testing.Short() || unix.Mount("tmpfs", a.path("disk"), "tmpfs", 0, "size=64k") != nil {
+		t.Skip("needs root")
+	}
+	defer unix.Unmount(a.path("disk"), unix.MNT_DETACH)
+	a.apply(files{"disk/mounted": "1", "other": "1"})
+	b.apply(files{"disk/new": "2"})
+	syncAll(b)
+	a.wantProblems(map[string]string{"disk": "file systems"})
+	wantFiles(files{"disk/mounted": "1", "other": "1"}, a)
+
+	check(t, unix.Unmount(a.path("disk"), unix.MNT_DETACH))
+	syncAll(b, a, b)
+	wantFiles(files{"disk/hidden": "0", "disk/new": "2", "other": "1"}, a, b)
+}

@@ -115,3 +115,16 @@ func TestIgnore(t *testing.T) {
 	syncAll(a, b)
 	wantFiles(files{"build/old": "0", "old.log": "0", "new.log": "1", "keep.log": "1", "d/build/f": "1"}, a, b)
 }
+
+func TestIgnoreConflictUploadsNothingExcluded(t *testing.T) {
+	const first, second = "*.log\n!private\n", "private\n.*\n"
+	w, a, _ := pair(t, files{ignoreName: first})
+	c := w.computer("c")
+	c.apply(files{ignoreName: second, "private": "1", "c.log": "1", "f": "1"})
+	syncAll(c, c, a)
+	wantFiles(files{ignoreName: first, ignoreName + "(c)": second, "f": "1"}, a)
+
+	c.apply(files{c.status.Conflicts[0]: gone})
+	syncAll(c, a)
+	wantFiles(files{ignoreName: first, "private": "1", "f": "1"}, a)
+}

@@ -46,6 +46,8 @@ func isExecutable(info fs.FileInfo) bool {
 // checkFile returns the reason why a file cannot be synced, if any.
 func (t *tree) checkFile(info fs.FileInfo) error {
 	switch {
+	case info.IsDir() && fileSystemID(info) != t.fileSystem:
+		return errMount // unmounting it would look like deleting its files
 	case info.IsDir():
 		return nil
 	case info.Mode()&fs.ModeSymlink != 0:

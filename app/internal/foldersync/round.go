@@ -104,7 +104,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 			return err
 		}
 	}
-	changed, err := r.ignore.load(r.options.Dir)
+	changed, err := r.ignore.load(r.tree)
 	if changed {
 		r.dirty = everything()
 	}
@@ -124,7 +124,7 @@ func (r *round) findWork(ctx context.Context) ([]string, error) {
 			return nil, err
 		}
 	}
-	for _, err := range r.ignore.matcher.Errors() {
+	for _, err := range r.ignore.matchers[ignoreName].Errors() {
 		r.invalid[ignoreName] = fmt.Errorf("line %d: %s", err.Line, err.Message)
 	}
 	err := r.index.pending(func(name string, f fileState) {

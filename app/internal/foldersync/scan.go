@@ -115,7 +115,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 type Size struct {
 	Files   int
 	Bytes   int64 // before deduplication and compression
-	Skipped int   // oversized files, links and unreadable directories
+	Skipped int   // oversized files, links, mount points and unreadable directories
 }
 
 // Estimate measures a folder without changing it. A maxFileSize of 0 means the default.
@@ -135,7 +135,7 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 		},
 		skip: func(string, error) { size.Skipped++ },
 	}
-	if _, err := w.ignore.load(dir); err != nil {
+	if _, err := w.ignore.load(t); err != nil {
 		return size, err
 	}
 	err = w.walkChildren(ctx, ".", ".")

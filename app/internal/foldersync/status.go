@@ -33,7 +33,7 @@ type Status struct {
 // Problem explains why a path is not synced. Path and Message are untrusted text.
 type Problem struct {
 	Path, Message string
-	Skipped       bool // a link, special file or oversized file, rather than a failure
+	Skipped       bool // a link, mount point, special file or oversized file, rather than a failure
 }
 
 func (f *Folder) report(phase Phase) {
@@ -51,7 +51,7 @@ func (f *Folder) reportIdle() (err error) {
 	f.status.Problems = nil
 	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
 		err := f.problems[name]
-		f.status.Problems = append(f.status.Problems, Problem{name, err.Error(), isAny(err, errSymlink, errSpecial, errTooLarge)})
+		f.status.Problems = append(f.status.Problems, Problem{name, err.Error(), isAny(err, errSymlink, errMount, errSpecial, errTooLarge)})
 	}
 	f.status.LastSync = time.Now()
 	f.report(Idle)

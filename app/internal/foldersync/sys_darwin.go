@@ -8,4 +8,6 @@ import (
 
 func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ctimespec.Nano() }
 
-func syncFileSystems(*os.Root, []string) bool { return false }
+func fileSystemID(info fs.FileInfo) uint64 { return uint64(info.Sys().(*syscall.Stat_t).Dev) }
+
+func syncFileSystem(*os.Root) bool { return false }

@@ -11,31 +11,23 @@ import (
 // changeTime returns the time of the last change to a file, which programs cannot set.
 func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ctim.Nano() }
 
-// syncFileSystems flushes the file systems that hold dirs, and reports whether it did. It
+func fileSystemID(info fs.FileInfo) uint64 { return info.Sys().(*syscall.Stat_t).Dev }
+
+// syncFileSystem flushes the file system that holds root, and reports whether it did. It
 // declines types such as FUSE, on which syncfs promises less than fsync.
-func syncFileSystems(root *os.Root, dirs []string) bool {
-	synced := make(map[unix.Fsid]bool)
-	sync := func(name string) bool {
-		dir, err := root.Open(name)
-		if err != nil {
-			return false
-		}
-		defer dir.Close()
-		var stat unix.Statfs_t
-		if unix.Fstatfs(int(dir.Fd()), &stat) != nil {
-			return false
-		}
-		switch uint32(stat.Type) {
-		case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.OVERLAYFS_SUPER_MAGIC:
-			synced[stat.Fsid] = synced[stat.Fsid] || unix.Syncfs(int(dir.Fd())) == nil
-			return synced[stat.Fsid]
-		}
+func syncFileSystem(root *os.Root) bool {
+	dir, err := root.Open(".")
+	if err != nil {
 		return false
 	}
-	for _, name := range dirs {
-		if !sync(name) {
-			return false
-		}
+	defer dir.Close()
+	var stat unix.Statfs_t
+	if unix.Fstatfs(int(dir.Fd()), &stat) != nil {
+		return false
 	}
-	return true
+	switch uint32(stat.Type) {
+	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.OVERLAYFS_SUPER_MAGIC:
+		return unix.Syncfs(int(dir.Fd())) == nil
+	}
+	return false
 }

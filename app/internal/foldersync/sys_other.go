@@ -9,4 +9,7 @@ import (
 
 func changeTime(fs.FileInfo) int64 { return 0 }
 
-func syncFileSystems(*os.Root, []string) bool { return false }
+// fileSystemID is constant, because Windows reports a mount point as a special file.
+func fileSystemID(fs.FileInfo) uint64 { return 0 }
+
+func syncFileSystem(*os.Root) bool { return false }

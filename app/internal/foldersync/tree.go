@@ -16,6 +16,7 @@ import (
 // follows no symbolic links. It caches directories, so it is used for one round only.
 type tree struct {
 	root        *os.Root
+	fileSystem  uint64 // of root
 	maxFileSize int64
 	dirs        map[string]*directory
 	changed     map[string]bool // directories on disk whose entries are not yet durable
@@ -39,7 +40,14 @@ func openTree(dir string, maxFileSize int64) (*tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &tree{root: root, maxFileSize: maxFileSize, dirs: make(map[string]*directory), changed: make(map[string]bool)}, nil
+	info, err := root.Stat(".")
+	if err != nil {
+		return nil, errors.Join(err, root.Close())
+	}
+	return &tree{
+		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize,
+		dirs: make(map[string]*directory), changed: make(map[string]bool),
+	}, nil
 }
 
 func (t *tree) lookup(name string) (location, error) {

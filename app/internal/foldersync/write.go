@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"time"
@@ -98,11 +97,7 @@ func (t *tree) discard(s *stagedFile) { _ = t.root.Remove(s.temp) }
 
 // syncStaged makes the temporary files durable. install reports any failure.
 func (t *tree) syncStaged(files ...*stagedFile) {
-	dirs := make(map[string]bool)
-	for _, s := range files {
-		dirs[path.Dir(s.temp)] = true
-	}
-	if len(files) > maxSingleSyncs && syncFileSystems(t.root, slices.Collect(maps.Keys(dirs))) {
+	if len(files) > maxSingleSyncs && syncFileSystem(t.root) {
 		return
 	}
 	var group errgroup.Group
@@ -147,7 +142,7 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 func (t *tree) syncDirs() error {
 	dirs := slices.Collect(maps.Keys(t.changed))
 	clear(t.changed)
-	if len(dirs) > maxSingleSyncs && syncFileSystems(t.root, dirs) {
+	if len(dirs) > maxSingleSyncs && syncFileSystem(t.root) {
 		return nil
 	}
 	for _, dir := range dirs {
