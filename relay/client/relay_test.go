@@ -46,6 +46,9 @@ func TestPairAndRevoke(t *testing.T) {
 func TestAccessKeyIsNotExposed(t *testing.T) {
 	_, err := newRemote(Relay{URL: "http://example.com", AccessKey: "k"}, "notes") // does not connect
 	wantMessage(t, err, "unencrypted")
+	if _, err := newRemote(Relay{URL: "http://example.com"}, "notes"); err != nil {
+		t.Errorf("plain HTTP without an access key: %v", err)
+	}
 
 	f := newFixture(t)
 	f.inject(func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
