@@ -54,7 +54,7 @@ func (d *desktop) open(args ...string) {
 	d.wait, d.tray = d.session.start(d.t, args...), nil
 	d.session.wantVisible(d.t, true, "after the start")
 	if *small {
-		d.screen.findText(d.t, "Hearth") // the window sets its own size first
+		d.screen.findText(d.t, "Folder") // shown in every mode; the window sets its own size first
 		d.screen.run(d.t, "wmctrl", "-r", "Hearth", "-e", "0,0,0,800,600")
 	}
 }

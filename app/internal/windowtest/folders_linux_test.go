@@ -1,0 +1,199 @@
+package windowtest
+
+import (
+	"bytes"
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/app/internal/apptest"
+)
+
+// Two paired windows keep Go's src/net equal through offline edits, a conflict and a restore
+// of the relay, whose database reveals neither names nor contents.
+func TestSyncFolderBetweenWindows(t *testing.T) {
+	const passphrase = "correct horse"
+	homeNet, guestNet := apptest.NewNamespaces(t)
+	home, guest := newDesktop(t, homeNet), newDesktop(t, guestNet)
+	f := newFolderPair(t, filepath.Join(home.home, "net"), filepath.Join(guest.home, "net"))
+
+	home.open("--name", "Shelf", "--share")
+	guest.open()
+	var pairing struct{ Code string }
+	f.check(json.Unmarshal(home.Run(0, "code", "pair", "--json"), &pairing))
+	guest.click("Connect to another Hearth")
+	guest.waitForText("Enter the code")
+	guest.submitText(pairing.Code)
+	guest.click("Stop and connect")
+	guest.waitForTray("Shelf: connected")
+
+	home.click("Folders")
+	home.click("Add folder")
+	home.waitForText("Choose the folder to sync")
+	home.submitText("net")
+	home.waitForText("The first sync uploads")
+	home.submitText(passphrase + "\t" + passphrase)
+	home.waitForTray("Folders: up to date")
+	guest.click("Folders")
+	guest.click("Join folder")
+	guest.waitForText("a folder for the files")
+	guest.submitText("net")
+	guest.waitForText("nothing to upload yet")
+	guest.submitText(passphrase)
+	f.waitUntilEqual("joining")
+	home.Run(0, "", "backup")
+
+	// The computers edit while the other is off. The guest then catches up from the tray.
+	guest.stop()
+	original := f.want["pipe.go"]
+	f.write(f.home, "dial.go", "edited on the shelf")
+	f.check(os.Remove(filepath.Join(f.home, "pipe.go")))
+	delete(f.want, "pipe.go")
+	apptest.Eventually(t, "the edit is uploaded", func() bool {
+		return bytes.Contains(home.Run(0, "", "history", filepath.Join(f.home, "dial.go")), []byte(" 19 B (current)"))
+	})
+	home.stop()
+	guest.open()
+	guest.waitForTray("Folders: waiting for the relay")
+	guest.waitForText("Waiting for the relay")
+	f.write(f.guest, "http/travel-notes.txt", "written without a connection")
+	f.write(f.guest, "dial.go", "edited on the laptop")
+	f.want["dial.go"], f.want["dial"+conflictMark] = "edited on the shelf", "edited on the laptop"
+	guest.session.closeWindow(t)
+	guest.session.wantVisible(t, false, "after closing")
+	home.open("--name", "Shelf", "--share")
+	f.waitUntilEqual("offline edits")
+	home.waitForTray("Folders: need attention")
+	guest.waitForTray("Folders: need attention")
+	home.waitForText("Both versions are kept")
+
+	guest.tray.click("Open Hearth")
+	guest.waitForText("conflict from")
+	guest.click("History")
+	guest.waitForText("files found")
+	guest.click("Deleted files only")
+	guest.waitForText("1 file found")
+	guest.waitForText("Version 2 from")
+	guest.click("Restore version")
+	guest.waitForText("Restore another")
+	guest.press("Escape")
+	f.want["pipe.go"] = original
+	f.waitUntilEqual("restoring a deleted file")
+	f.wantNoPlaintext(home.Folder)
+
+	home.press("ctrl+8")
+	home.click("Restore from file")
+	home.waitForText("Choose a backup file")
+	backups, _ := filepath.Glob(filepath.Join(home.Folder, "backups", "*.backup"))
+	home.submitText(backups[0])
+	home.waitForText("is intact")
+	home.press("Tab", "space") // from Cancel to Restore
+	home.waitForText("Backup restored")
+	guest.waitForText("The relay was restored")
+	f.write(f.home, "url/url.go", "changed after the restore")
+	f.write(f.guest, "mail/after-restore.txt", "created after the restore")
+	f.waitUntilEqual("restoring the relay")
+	f.wantNoPlaintext(home.Folder)
+
+	guest.tray.click("Disconnect…")
+	guest.waitForText("Disconnect from the relay?")
+	guest.press("Tab", "Tab", "space")
+	guest.waitForText("is not syncing")
+	if out := guest.Run(0, "", "streams", "--json"); bytes.Contains(out, []byte(`"net"`)) {
+		t.Errorf("the folder reached the guest's own relay: %s", out)
+	}
+}
+
+// submitText types text and presses Enter.
+func (d *desktop) submitText(text string) {
+	d.t.Helper()
+	d.typeText(text)
+	d.press("Return")
+}
+
+// conflictMark ends the name of a conflict copy in a folderPair, without computer and time.
+const conflictMark = " (conflict"
+
+// folderPair is a folder on two computers, and the files that both should hold.
+type folderPair struct {
+	t           *testing.T
+	home, guest string
+	want        map[string]string
+}
+
+func newFolderPair(t *testing.T, home, guest string) *folderPair {
+	f := &folderPair{t: t, home: home, guest: guest}
+	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
+	f.check(err)
+	f.check(os.CopyFS(home, os.DirFS(filepath.Join(strings.TrimSpace(string(root)), "src", "net"))))
+	f.want, err = readFolder(home)
+	f.check(err)
+	return f
+}
+
+func (f *folderPair) check(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// write replaces a file atomically, so that a sync cannot see it half written.
+func (f *folderPair) write(dir, name, text string) {
+	f.check(os.WriteFile(dir+".new", []byte(text), 0o600))
+	f.check(os.Rename(dir+".new", filepath.Join(dir, name)))
+	f.want[name] = text
+}
+
+func (f *folderPair) waitUntilEqual(after string) {
+	f.t.Helper()
+	for _, dir := range []string{f.home, f.guest} {
+		apptest.Eventually(f.t, dir+" is complete after "+after, func() bool {
+			got, err := readFolder(dir)
+			return err == nil && maps.Equal(got, f.want)
+		})
+	}
+}
+
+func readFolder(dir string) (map[string]string, error) {
+	files := make(map[string]string)
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || name == ".hearth-sync" {
+			return err
+		}
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		files[strings.SplitAfter(name, conflictMark)[0]] += string(data) // a second copy must not hide the first
+		return err
+	})
+	return files, err
+}
+
+// wantNoPlaintext searches the database and its WAL for each file's name and longest line.
+func (f *folderPair) wantNoPlaintext(data string) {
+	f.t.Helper()
+	var stored []byte
+	for _, name := range []string{"hearth.db-wal", "hearth.db"} {
+		content, err := os.ReadFile(filepath.Join(data, name))
+		f.check(err)
+		stored = append(stored, content...)
+	}
+	if len(stored) < 500_000 {
+		f.t.Fatalf("%d bytes cannot hold the folder", len(stored))
+	}
+	for name, text := range f.want {
+		line := slices.MaxFunc(strings.Split(text, "\n"), func(a, b string) int { return len(a) - len(b) })
+		for _, secret := range []string{name, path.Base(name), line} {
+			// Shorter texts and plain words can occur by chance.
+			if len(secret) >= 7 && strings.ContainsAny(secret, "./ ") && bytes.Contains(stored, []byte(secret)) {
+				f.t.Errorf("the database contains %.80q", secret)
+			}
+		}
+	}
+}
