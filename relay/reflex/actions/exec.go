@@ -73,8 +73,7 @@ func checkEnvName(name string) error {
 	switch {
 	case !envName.MatchString(name):
 		return fmt.Errorf("invalid environment variable name %.100q", name)
-	case slices.Contains(systemEnv, strings.ToUpper(name)),
-		slices.ContainsFunc(blockedEnvPrefixes, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
+	case slices.ContainsFunc(blockedEnvPrefixes, func(start string) bool { return strings.HasPrefix(strings.ToUpper(name), start) }):
 		return errors.New("this variable is not allowed because it can change which code runs")
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // systemEnv lists the variables that Windows programs need to find commands and their
-// files. Programs inherit them, and rules cannot override them.
+// files. Programs inherit them.
 var systemEnv = []string{
 	"APPDATA", "COMSPEC", "LOCALAPPDATA", "PATHEXT", "PROGRAMDATA", "PROGRAMFILES", "PROGRAMFILES(X86)",
 	"PSMODULEPATH", "SYSTEMDRIVE", "SYSTEMROOT", "WINDIR",
