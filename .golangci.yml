@@ -248,6 +248,10 @@ linters:
       - linters: [noctx]
         path: ^bench/
         text: net\.Dial must not be called
+      # Test helpers start programs.
+      - linters: [gosec, noctx]
+        path: ^app/internal/apptest/
+        text: G204|exec\.Command
       # mDNS jitter needs no cryptographic randomness.
       - linters: [gosec]
         path: ^discovery/

@@ -32,7 +32,7 @@ const (
 
 var (
 	relayID   = regexp.MustCompile(`^[0-9a-f]{64}$`)
-	accessKey = regexp.MustCompile(`^[!-~]{0,1000}$`)
+	accessKey = regexp.MustCompile(`^[[:graph:]]{0,1000}$`)
 
 	// DecMode fails only for invalid options.
 	decoder, _ = cbor.DecOptions{MaxArrayElements: protocol.MaxPageEntries}.DecMode()

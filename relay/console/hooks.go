@@ -27,7 +27,7 @@ const HookPrefix = "/hooks/"
 const DefaultHookRate = 600
 
 // HookHTTPWarning describes the risk of [HookSpec.AllowHTTP].
-const HookHTTPWarning = "Warning: plain HTTP is not encrypted. Anyone on the local network can read these events, copy the URL and publish with it."
+const HookHTTPWarning = "Warning: plain HTTP is not encrypted. Anyone on the local network can read these events, copy the URL and publish with it." //nolint:gosec // not a credential
 
 // HookSpec configures a hook. Name and Stream are required.
 type HookSpec struct {

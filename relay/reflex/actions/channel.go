@@ -42,7 +42,7 @@ const (
 
 var (
 	topicPattern = regexp.MustCompile(`^[\w-]{0,64}$`)
-	tokenPattern = regexp.MustCompile(`^[!-~]{0,500}$`)
+	tokenPattern = regexp.MustCompile(`^[[:graph:]]{0,500}$`)
 )
 
 // Channel is a push destination of the notify action. Topic and Token are secrets that

@@ -108,7 +108,7 @@ func (s *Set) Test(ctx context.Context, rule *rules.Rule, in store.Ref, event []
 	}
 	switch {
 	case json.Unmarshal(output, &result) != nil: // redaction turned the output into a string
-		return "Sent.", nil //nolint:nilerr // The action succeeded.
+		return "Sent.", nil
 	case result.Status != 0:
 		return fmt.Sprintf("The server returned %d %s.", result.Status, http.StatusText(result.Status)), nil
 	}

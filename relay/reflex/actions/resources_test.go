@@ -41,7 +41,7 @@ func TestResolveChannel(t *testing.T) {
 
 func TestAllowAddress(t *testing.T) {
 	for text, want := range map[string]string{
-		" NAS.local.:80 ": "nas.local:80", "https://nas.local/hook?key=1": "nas.local:443", "http://[::1]:8123": "[::1]:8123",
+		"  NAS.local.:80  ": "nas.local:80", "https://nas.local/hook?key=1": "nas.local:443", "http://[::1]:8123": "[::1]:8123",
 		"": "", "nas.local": "", "*:80": "", "192.168.0.0/16:80": "", "nas:0": "", "ftp://nas": "",
 	} {
 		s, err := Settings{}.With(console.ResourceChange{Allow: []string{text, text}})

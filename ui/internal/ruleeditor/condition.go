@@ -94,7 +94,7 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 	if decode(filter, &cel) {
 		m := textComparison.FindStringSubmatch(cel.Expression)
 		for op, symbol := range celOperators {
-			if m != nil && m[2] == symbol {
+			if len(m) > 0 && m[2] == symbol {
 				c := &condition{field: m[1], op: op, value: m[3], encoding: encodedEither}
 				if !c.isOrdering() {
 					c.value = strings.TrimSuffix(c.value, ".0")
