@@ -27,19 +27,8 @@ func TestDesktop(t *testing.T) {
 	program := guiBinary(t)
 	d, data := startXServer(t), filepath.Join(t.TempDir(), "data")
 	args := []string{"--data", data, "--listen", "127.0.0.1:0"}
-	var stderr bytes.Buffer
 	window := d.command(t, program, args...)
-	window.Stderr = &stderr
-	if err := window.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if window.ProcessState == nil {
-			_ = window.Process.Kill()
-			_ = window.Wait()
-			t.Logf("stderr:\n%s", &stderr)
-		}
-	})
+	stderr := startProcess(t, window)
 	id := strings.TrimSpace(d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"))
 	id, _, _ = strings.Cut(id, "\n")
 	var run *remote.RunFile
@@ -77,7 +66,7 @@ func TestDesktop(t *testing.T) {
 	d.closeWindow(t, id)
 	d.confirmQuit(t)
 	if err := window.Wait(); err != nil {
-		t.Fatalf("hearth failed: %v\n%s", err, &stderr)
+		t.Fatalf("hearth failed: %v\n%s", err, stderr)
 	}
 	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", "run.json"} {
 		if _, err := os.Stat(filepath.Join(data, name)); !errors.Is(err, fs.ErrNotExist) {

@@ -28,31 +28,18 @@ func (p guiSession) startService(t *testing.T) (end func()) {
 	t.Helper()
 	c := exec.CommandContext(t.Context(), p.path, "serve", "--data", p.data)
 	c.Env = append(os.Environ(), "DISPLAY=", "WAYLAND_DISPLAY=")
-	var stderr bytes.Buffer
-	c.Stderr = &stderr
 	out, err := c.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if c.ProcessState == nil {
-			_ = c.Process.Kill()
-			_ = c.Wait()
-		}
-		if t.Failed() {
-			t.Logf("service stderr:\n%s", &stderr)
-		}
-	})
+	stderr := startProcess(t, c)
 	if line, err := bufio.NewReader(out).ReadString('\n'); err != nil || !strings.HasPrefix(line, "listening on ") {
 		t.Fatalf("got %q, %v, want the listening line", line, err)
 	}
 	return func() {
 		t.Helper()
 		if err := errors.Join(c.Process.Signal(syscall.SIGTERM), c.Wait()); err != nil {
-			t.Fatalf("service failed: %v\n%s", err, &stderr)
+			t.Fatalf("service failed: %v\n%s", err, stderr)
 		}
 	}
 }

@@ -59,22 +59,11 @@ func (p guiSession) command(t *testing.T, args ...string) *exec.Cmd {
 func (p guiSession) start(t *testing.T, args ...string) (wait func()) {
 	t.Helper()
 	c := p.command(t, args...)
-	var stderr bytes.Buffer
-	c.Stderr = &stderr
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if c.ProcessState == nil {
-			_ = c.Process.Kill()
-			_ = c.Wait()
-			t.Logf("stderr:\n%s", &stderr)
-		}
-	})
+	stderr := startProcess(t, c)
 	return func() {
 		t.Helper()
 		if err := c.Wait(); err != nil {
-			t.Fatalf("hearth failed: %v\n%s", err, &stderr)
+			t.Fatalf("hearth failed: %v\n%s", err, stderr)
 		}
 	}
 }
@@ -95,4 +84,24 @@ func (p guiSession) closeWindow(t *testing.T) {
 	t.Helper()
 	id, _, _ := strings.Cut(p.desktop.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"), "\n")
 	p.desktop.closeWindow(t, id)
+}
+
+// startProcess starts c and kills it when the test ends. Read stderr only after c.Wait.
+func startProcess(t *testing.T, c *exec.Cmd) (stderr *bytes.Buffer) {
+	t.Helper()
+	stderr = new(bytes.Buffer)
+	c.Stderr = stderr
+	if err := c.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if c.ProcessState == nil {
+			_ = c.Process.Kill()
+			_ = c.Wait()
+		}
+		if t.Failed() {
+			t.Logf("stderr of %s:\n%s", c, stderr)
+		}
+	})
+	return stderr
 }
