@@ -71,10 +71,15 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(durable.MakeFolder(f.state), foldersync.UnpinRelay(f.state)); err != nil {
-		return err
+	if !known {
+		if err := errors.Join(durable.MakeFolder(f.state), foldersync.UnpinRelay(f.state)); err != nil {
+			return err
+		}
 	}
 	relay, err := o.Relay()
+	if errors.Is(err, foldersync.ErrOtherRelay) {
+		return fmt.Errorf(`%w: switch back, or run "hearth sync --forget DIR" and add it again`, err)
+	}
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package foldermanager
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -180,4 +181,23 @@ func TestOtherRelayNeedsConsent(t *testing.T) {
 	check(t, f.Resume(f.dir, console.FolderResume{AcceptRelay: true}))
 	f.waitFor(console.FolderUpToDate)
 	wantUploaded(true)
+}
+
+// A folder from "hearth sync" has a state but is not listed.
+func TestAddKeepsPinnedRelay(t *testing.T) {
+	f := newFixture(t)
+	check(t, os.Remove(filepath.Join(f.data, listFile)))
+	f.restart()
+	run, err := remote.ReadRunFile(f.data)
+	check(t, err)
+	other := *run
+	other.Upstream = "other/default"
+	check(t, other.Write(f.data))
+	request := console.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}
+	if err := f.Add(t.Context(), request); !errors.Is(err, foldersync.ErrOtherRelay) {
+		t.Fatalf("got %v, want ErrOtherRelay", err)
+	}
+	check(t, run.Write(f.data))
+	check(t, f.Add(t.Context(), request))
+	f.waitFor(console.FolderUpToDate)
 }
