@@ -143,7 +143,7 @@ for theme in light dark; do
 	shot "automations$suffix"
 	xdotool key ctrl+6
 	shot "network$suffix"
-	xdotool key ctrl+7
+	xdotool key ctrl+9
 	shot "settings$suffix"
 	kill "$program"
 	wait "$program" || true

@@ -23,6 +23,7 @@ const (
 // healthSnapshot is the data from which issues are derived.
 type healthSnapshot struct {
 	overview    console.Overview
+	hasData     bool            // the relay holds more than system events
 	unseen      int             // number of unseen refusals
 	newest      console.Refusal // the latest refusal
 	automations automationStatus
@@ -72,7 +73,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
-	if o.Entries > 0 && o.BackedUp.IsZero() && o.BackupFailed == "" {
+	if h.hasData && o.BackedUp.IsZero() && o.BackupFailed == "" {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
 			Title:    "Your data has no backup.",

@@ -98,7 +98,7 @@ func TestNoBackupIssue(t *testing.T) {
 		{console.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
 	} {
 		var got []string
-		for _, issue := range (healthSnapshot{overview: c.overview}).issues() {
+		for _, issue := range (healthSnapshot{overview: c.overview, hasData: c.overview.Entries > 0}).issues() {
 			got = append(got, issue.Title)
 		}
 		if !cmp.Equal(got, c.want) {

@@ -38,6 +38,7 @@ type mainWindow struct {
 
 	status    console.Overview
 	reachable bool // status is up to date
+	hasData   bool // see hasUserStreams
 	statusBar *statusBar
 	sidebar   *sidebar
 	overview  *overview.Screen
@@ -92,7 +93,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	if c, ok := env.Console.(alerts.Console); ok {
 		v.settings.AddTab(alerts.NewTab(env, c, w))
 	}
-	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.settings, v.backups}
+	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.backups, v.settings}
 	if c, ok := env.Console.(devices.Console); ok {
 		v.devices = devices.New(env, c, w, v.addDevice)
 		v.addDialog = devices.NewAddDialog(env, c, w, func() {
@@ -108,7 +109,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	}
 	if env.Folders != nil {
 		v.folders = folders.New(env, w)
-		v.screens = append(v.screens, v.folders)
+		v.screens = slices.Insert(v.screens, v.screenIndex(v.backups), shell.Screen(v.folders))
 	}
 	var titles []string
 	for _, screen := range v.screens {
@@ -195,7 +196,9 @@ func (v *mainWindow) load(ctx context.Context) func() {
 		}
 	}
 	keys, keysErr := v.loadKeys(ctx)
+	hasData := v.hasUserStreams(ctx, overview.Streams)
 	return func() {
+		v.hasData = hasData
 		if keysErr == nil { // the Devices screen reports the error
 			v.env.Keys = keys
 		}
@@ -220,6 +223,17 @@ func (v *mainWindow) load(ctx context.Context) func() {
 			v.showError("")
 		}
 	}
+}
+
+// hasUserStreams reports whether any of the relay's n streams is not a system stream. If in
+// doubt, it reports true.
+func (v *mainWindow) hasUserStreams(ctx context.Context, n int) bool {
+	const maxSystemStreams = 16 // each space has one
+	if n == 0 || n > maxSystemStreams {
+		return n > 0
+	}
+	list, err := widgets.RecoverValue(func() ([]console.Stream, error) { return v.env.Console.Streams(ctx, console.StreamRef{}, n) })
+	return err != nil || slices.ContainsFunc(list, func(s console.Stream) bool { return s.Name != console.RelayStream })
 }
 
 // loadKeys reads the keys, whose names several screens show.
@@ -280,6 +294,7 @@ func (v *mainWindow) updateIssues() {
 	o := v.status
 	c := healthSnapshot{
 		overview:    o,
+		hasData:     v.hasData,
 		unseen:      v.refusals.Unseen(),
 		automations: v.automationStatus,
 		inbox:       v.inbox,
@@ -291,5 +306,5 @@ func (v *mainWindow) updateIssues() {
 	}
 	list := c.issues()
 	v.statusBar.show(o, list)
-	v.overview.SetStatus(o, list)
+	v.overview.SetStatus(o, v.hasData, list)
 }

@@ -185,9 +185,10 @@ func (v *Screen) show(a console.Activity) {
 	v.render()
 }
 
-// SetStatus displays the relay's totals and issues.
-func (v *Screen) SetStatus(o console.Overview, list []shell.Issue) {
-	v.status = o
+// SetStatus displays the relay's totals and issues, and the welcome card unless the user
+// has stored data.
+func (v *Screen) SetStatus(o console.Overview, hasData bool, list []shell.Issue) {
+	v.status, v.welcome.Hidden = o, hasData
 	v.issues.show(list)
 	v.render()
 }
@@ -209,7 +210,6 @@ func (v *Screen) render() {
 	v.forecast.Set(format.Sentence(forecast))
 	v.forecastRow.Hidden = forecast == ""
 	v.showTimes()
-	v.welcome.Hidden = o.Streams > 0
 	// Each card redraws itself. Lay them out again only if their size changed.
 	if size := v.cards.MinSize(); v.lastSize != size {
 		v.lastSize = size

@@ -34,7 +34,7 @@ func openOverview(t *testing.T) *screentest.Fixture[*Screen] {
 		if err := errors.Join(loadErr, statusErr); err != nil {
 			t.Fatal(err)
 		}
-		v.SetStatus(status, nil)
+		v.SetStatus(status, status.Streams > 0, nil)
 		show()
 	})
 	s.Reload()
