@@ -14,7 +14,7 @@ const (
 
 	// idleWait is the wait at other times. Events and queued updates end it early. Work
 	// inside Fyne, such as tray clicks and caret blinks, can be this late.
-	idleWait = 100 * time.Millisecond
+	idleWait = 250 * time.Millisecond
 
 	// activePeriod is how long the full frame rate lasts after an event. It outlasts
 	// animations such as a button's 300 ms ripple.
