@@ -33,6 +33,8 @@ func (*DetailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 // Layout implements fyne.Layout.
 func (l *DetailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	name, info, heading, entries, open := objects[0], objects[1].(*fyne.Container), objects[2], objects[3], objects[4]
+	// Wrapped text knows its height only after it has a width.
+	info.Resize(fyne.NewSize(size.Width, info.MinSize().Height))
 	rest := size.Height - name.MinSize().Height - heading.MinSize().Height
 	info.Hidden = open.Visible() && rest-info.MinSize().Height < 2*l.MinListHeight
 	lower := float32(0)
