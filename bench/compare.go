@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -29,12 +30,18 @@ func compareWithEmpty(ctx context.Context, tr *trial, writers int) (outcome, err
 	return o, empty.remove()
 }
 
+// turnDuration is how long relativeRate loads one server before it switches.
+const turnDuration = 150 * time.Millisecond
+
 // relativeRate returns the append rate of s as a percentage of that of baseline.
 func relativeRate(ctx context.Context, s, baseline *server, cfg config, writers int) (outcome, error) {
 	w := appendLoad{writers: writers, entries: 1, entrySize: smallEntry}
 	rates := make(map[*server]float64)
 	var slowest time.Duration
-	for _, turn := range []*server{s, baseline, baseline, s} { // this order cancels out drift
+	// A shared CPU changes speed within seconds. Short turns in this order cancel that out.
+	cycles := max(1, cfg.duration/turnDuration)
+	cfg.warmup, cfg.duration = cfg.warmup/cycles, cfg.duration/cycles
+	for _, turn := range slices.Repeat([]*server{s, baseline, baseline, s}, int(cycles)) {
 		o, err := load(ctx, turn, cfg, w.jobs(turn, new(atomic.Int64)))
 		if err != nil {
 			return outcome{}, err
