@@ -157,7 +157,7 @@ func selectSpace(v Client, headers []string) (Client, error) {
 
 // Handler passes authenticated requests to next with the [Client] in their context, which
 // is cancelled when the client's grant ends. Otherwise it calls refuse with the error from
-// Enter.
+// Enter. Appends are too frequent to watch: next must check [Grant.Err] after the upload.
 func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx := r.Context()
@@ -166,7 +166,7 @@ func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *
 			refuse(w, r.WithContext(withRefused(ctx, v)), err)
 			return
 		}
-		if v.Grant != nil {
+		if v.Grant != nil && !isAppend(r) {
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithCancel(ctx)
 			defer cancel()
@@ -174,4 +174,8 @@ func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *
 		}
 		next.ServeHTTP(w, r.WithContext(NewContext(ctx, v)))
 	})
+}
+
+func isAppend(r *http.Request) bool {
+	return r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/v1/streams/")
 }

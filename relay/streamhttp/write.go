@@ -27,6 +27,9 @@ func (x *request) write() error {
 		return err
 	}
 	defer body.Release()
+	if err := x.client.Grant.Err(); err != nil { // the key was revoked during the upload
+		return err
+	}
 	start := time.Now()
 	batch, err := protocol.DecodeBatch(body.Bytes)
 	if err != nil {

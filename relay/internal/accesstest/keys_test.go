@@ -77,6 +77,24 @@ func TestRevocationEndsConnections(t *testing.T) {
 	}
 }
 
+func TestRevocationRefusesStartedAppend(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	key := f.addKey(console.KeyRequest{Name: "laptop"})
+	upload, uploader := io.Pipe()
+	defer uploader.Close()
+	result := make(chan response, 1)
+	go func() { result <- read(f.open(key.Secret, "POST "+notes, upload)) }()
+	body := batch("late")
+	io.WriteString(uploader, body[:1])
+	relaytest.Eventually(t, "the request to be admitted", func() bool { return !f.keys()[0].LastSeen.IsZero() })
+
+	f.check(f.Devices().RevokeKey(f.ctx, key.ID))
+	io.WriteString(uploader, body[1:])
+	uploader.Close()
+	f.want(<-result, 401, "revoked")
+	f.want(f.do("", "GET "+notes, ""), 404, "stream_not_found")
+}
+
 // Published clients cannot decode limits that lack the quota, the usage or the rate.
 func TestLimitsOfUnlimitedKey(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
