@@ -107,13 +107,7 @@ for theme in light dark; do
 		((i % 9)) || write shopping 1 $((200 + RANDOM % 300))
 	done
 	publish_samples
-	install_rules
-	# Cause refusals: an old epoch, a missing stream and a cursor beyond the head.
-	write notes 1 400
-	write notes 1 400
-	curl --silent --output /dev/null "$url/v1/streams/tasks/entries"
-	page=$(curl --silent "$url/v1/streams/notes/entries?limit=1" | od -An -v -tx1 | tr -d ' \n')
-	curl --silent --output /dev/null "$url/v1/streams/notes/entries?after=118.${page:6:32}.$(printf '0%.0s' {1..64})"
+	"$hearth" backup --data "$data" >/dev/null
 
 	shot "overview$suffix"
 	xdotool key ctrl+2
@@ -129,6 +123,15 @@ for theme in light dark; do
 	sleep 1
 	xdotool mousemove --window "$window" 753 514 click 1 mousemove --window "$window" 400 700
 	shot "events$suffix"
+
+	install_rules
+	# Cause refusals: an old epoch, a missing stream and a cursor beyond the head.
+	write notes 1 400
+	write notes 1 400
+	curl --silent --output /dev/null "$url/v1/streams/tasks/entries"
+	page=$(curl --silent "$url/v1/streams/notes/entries?limit=1" | od -An -v -tx1 | tr -d ' \n')
+	curl --silent --output /dev/null "$url/v1/streams/notes/entries?after=118.${page:6:32}.$(printf '0%.0s' {1..64})"
+
 	xdotool key ctrl+3
 	shot "refusals$suffix"
 	"$hearth" keys add Laptop --data "$data" &>/dev/null
