@@ -202,10 +202,11 @@ func (v *Screen) render() {
 		format.ByteSize(o.Bytes),
 	))
 	v.used.Set(format.ByteSize(o.DiskUsed))
-	v.free.Set("unknown")
+	free := "unknown"
 	if o.DiskFree > 0 {
-		v.free.Set(format.ByteSize(o.DiskFree))
+		free = format.ByteSize(o.DiskFree)
 	}
+	v.free.Set(free) // only once: each change redraws the window
 	forecast := timeUntilFull(o.DiskFree, v.activity.Minutes, v.env.Now().Sub(o.Started))
 	v.forecast.Set(format.Sentence(forecast))
 	v.forecastRow.Hidden = forecast == ""
