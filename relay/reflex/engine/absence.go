@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -118,6 +119,37 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 		err = nil
 	}
 	return states, err
+}
+
+// inheritedMatches recovers the armed argument of rearm for a past generation. The states
+// of the previous version are gone. Those that rearm would not find anyway were overdue,
+// so the rule_fired events that follow the reset name them.
+func (h historyReader) inheritedMatches(ctx context.Context, stream store.Stream, v *version, gen generation) (armed []uint64, err error) {
+	if gen.changedAt == 0 || !v.spec.Waits() {
+		return nil, nil
+	}
+	const searchRange = 4 * maxRearmedScopes // each firing also causes events about its run
+	sc := scanner{store: h.store, ref: stream.Ref}
+	err = sc.scan(ctx, gen.resetSeq, min(stream.Head, gen.resetSeq+searchRange), func(e *envelope) error {
+		if e.Type != ruleFired && e.Type != ruleReset {
+			return nil
+		}
+		var event reflex.RuleFired // a reset sets only Rule
+		switch err := json.Unmarshal(e.text, &event); {
+		case err != nil:
+			return fmt.Errorf("decoding event %d: %w", e.Seq, err)
+		case event.Rule != v.Name:
+		case len(event.Matched) == 1 && event.Matched[0] <= gen.changedAt:
+			armed = append(armed, event.Matched[0])
+		default:
+			return errStopScan
+		}
+		return nil
+	})
+	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
+		err = nil
+	}
+	return armed, err
 }
 
 // initialStates returns the states with which a generation of a rule starts. changedAt is

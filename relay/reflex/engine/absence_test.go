@@ -64,6 +64,7 @@ func absenceRule(eventType, within, pattern, rest string) string {
 func TestAbsenceAcrossChanges(t *testing.T) {
 	const (
 		backup, replay   = `{"type":"backup","n":1}`, "replay"
+		other            = `{"type":"other"}`
 		fromSave, scoped = `,"from_save":true`, `,"scope":{"fields":["n"]}`
 	)
 	rule := func(within, pattern, rest string) string { return absenceRule("backup", within, pattern, rest) }
@@ -77,6 +78,8 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 		{"shorter", []string{rule("1d", "", ""), backup, rule("2s", "", "")}, "waiting armed overdue", []float64{2}},
 		{"scoped longer", []string{rule("1d", "", scoped), backup, rule("2d", "", scoped)}, "waiting armed armed", []float64{49}},
 		{"scoped shorter", []string{rule("1d", "", scoped), backup, rule("2s", "", scoped)}, "waiting armed overdue", []float64{2}},
+		{"already fired", []string{rule("30m", "", ""), backup, rule("20m", "", "")}, "waiting overdue overdue", []float64{1.5, 2}},
+		{"scoped shorter, later event", []string{rule("1d", "", scoped), backup, other, rule("2s", "", scoped)}, "waiting armed armed overdue", []float64{3}},
 		{"other type", []string{rule("30m", "", ""), backup, absenceRule("x", "30m", "", "")}, "waiting overdue waiting", []float64{1.5}},
 		{"same condition", []string{rule("30m", "", ""), backup, rule("30m", "", `,"description":"d"`)}, "waiting overdue overdue", []float64{1.5}},
 		{"from save", []string{rule("1d", fromSave, "")}, "armed", []float64{24}},
@@ -98,7 +101,7 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 				var states []string
 				for _, step := range test.steps {
 					switch step {
-					case backup:
+					case backup, other:
 						p.publish(step)
 					case replay:
 						if _, _, err := p.Replay(t.Context(), Replay{Ref: home, Rule: "a", Actor: testUser}); err != nil {
@@ -119,9 +122,6 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 				var fired []float64
 				for _, r := range p.runs() {
 					fired = append(fired, r.CreatedAt.Sub(start).Round(time.Minute).Hours())
-					if r.CreatedAt.Sub(start) < 24*time.Hour {
-						continue
-					}
 					x, err := NewAnalyst(options).Explain(t.Context(), reflex.Caller{Space: home.Space}, home.Name, "a", r.FiredSeq)
 					if err != nil || len(x.Firings) != 1 || x.Firings[0].FiringID != r.ID {
 						t.Errorf("Explain = %+v, %v; want firing %s", x, err, r.ID)

@@ -163,6 +163,23 @@ func TestExplainStages(t *testing.T) {
 	})
 }
 
+// No version evaluates the events between a change and the reset that follows it.
+func TestExplainBetweenChangeAndReset(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestEngine(t, 0)
+		p.put(absenceRule("ping", "1d", "", ""))
+		p.publish(`{"type":"ping"}`)
+		p.evaluate()
+		time.Sleep(time.Hour)
+		p.put(absenceRule("ping", "1m", "", ""))
+		p.publish(`{"type":"other"}`)
+		p.evaluate()
+		equal(t, "before the change", "held", p.explain("a", 1).Stage)
+		equal(t, "after the change", "unseen", p.explain("a", 2).Stage)
+		equal(t, "difference", "", p.diffAnalyst([]string{absenceRule("ping", "1m", "", "")}, "a"))
+	})
+}
+
 // Explain reads only as far back as earlier events can affect the result.
 func TestExplainLookBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -52,6 +52,7 @@ type explainer struct {
 	reflex.Explanation
 	stream store.Stream
 	gen    generation
+	next   *generation // the generation that a change started shortly after the event, if any
 	rule   *version
 }
 
@@ -93,6 +94,15 @@ func (x *explainer) resolve(ctx context.Context) (reason string, err error) {
 // findGeneration returns the generation that first evaluated the event.
 func (x *explainer) findGeneration(ctx context.Context, list []versionInfo, current uint64) (gen generation, ok bool, err error) {
 	if current > 0 {
+		switch near, err := x.nearbyReset(ctx, x.stream, x.Rule, x.Seq); {
+		case err != nil:
+			return gen, false, err
+		case near == nil:
+		case near.resetSeq == x.Seq, near.changedAt > 0 && near.changedAt < x.Seq:
+			return *near, true, nil
+		case near.changedAt > 0:
+			x.next = near
+		}
 		found, truncated, err := x.resetBefore(ctx, x.stream.Ref, x.Rule, x.Seq)
 		if err != nil {
 			return gen, false, err
@@ -128,6 +138,9 @@ func (x *explainer) findVersion(ctx context.Context, list []versionInfo) (reason
 	if chosen < 0 {
 		return "it was inactive", nil
 	}
+	if x.next != nil && !list[chosen].at.After(at) && chosen == versionAt(list, x.next.at) {
+		return fmt.Sprintf("it was changed, and restarted after event %d", x.next.Cursor), nil
+	}
 	if x.rule, err = x.version(ctx, x.stream.Ref, list[chosen]); err != nil || !list[chosen].at.After(at) {
 		return "", err
 	}
@@ -162,7 +175,11 @@ func (x *explainer) explain(ctx context.Context) error {
 			pass.sim.memory.onlyScope = x.ScopeKey // found by the first pass
 		}
 		if pass.exact {
-			states, err := x.initialStates(ctx, x.stream, x.rule, x.gen.changedAt, nil)
+			armed, err := x.inheritedMatches(ctx, x.stream, x.rule, x.gen)
+			if err != nil {
+				return err
+			}
+			states, err := x.initialStates(ctx, x.stream, x.rule, x.gen.changedAt, armed)
 			if err != nil {
 				return err
 			}

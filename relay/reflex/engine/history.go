@@ -94,6 +94,7 @@ func versionAt(list []versionInfo, at time.Time) int {
 type generation struct {
 	rules.Progress           // initial progress
 	at             time.Time // start time; zero for the first generation
+	resetSeq       uint64    // position of its rule_reset event; 0 for the first generation
 	changedAt      uint64    // position of the change that started it; 0 if none
 }
 
@@ -222,6 +223,24 @@ func (h historyReader) resetBefore(ctx context.Context, ref store.Ref, rule stri
 	return nil, reached > 0, nil
 }
 
+// nearbyReset returns the generation started by the first reset at or shortly after seq,
+// or nil. A generation starts before its rule_reset event, and other events can be
+// committed in between.
+func (h historyReader) nearbyReset(ctx context.Context, stream store.Stream, rule string, seq uint64) (found *generation, err error) {
+	const searchRange = 1000 // events
+	sc := scanner{store: h.store, ref: stream.Ref}
+	err = sc.scan(ctx, seq-1, min(stream.Head, seq+searchRange), func(e *envelope) (err error) {
+		if found, err = parseReset(e, rule); found != nil {
+			return errStopScan
+		}
+		return err
+	})
+	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
+		err = nil
+	}
+	return found, err
+}
+
 // replayAfter returns the first generation that started after seq and replayed it, or nil
 // if there is none within the scan limits.
 func (h historyReader) replayAfter(ctx context.Context, stream store.Stream, rule string, seq uint64) (found *generation, err error) {
@@ -254,7 +273,7 @@ func parseReset(e *envelope, rule string) (*generation, error) {
 		return nil, nil
 	}
 	p := rules.Progress{Cursor: event.FromSeq, Generation: int(event.Generation), SilentThrough: event.SilentThrough}
-	gen := &generation{Progress: p, at: e.Time()}
+	gen := &generation{Progress: p, at: e.Time(), resetSeq: e.Seq}
 	if event.Reason == "changed" {
 		gen.changedAt = event.FromSeq
 	}
