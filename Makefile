@@ -44,6 +44,9 @@ TEST_TIMEOUT := 30m
 # -trimpath lets tests share the build cache with the program. make lint runs vet.
 TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
 
+# Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
+export RAPID_SEED ?= 1
+
 # The released commit that every later version stays compatible with.
 RELEASE := c61a278
 
