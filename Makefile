@@ -35,8 +35,8 @@ TEST_TAGS := ci,migrated_fynedo
 # wrapper keeps race detection but not pointer checks, which run for each byte of a blob.
 RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d=checkptr=0
 
-# These tests scan gigabytes in one goroutine, so they run without the race detector.
-NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector)$$
+# These tests do heavy work in one goroutine, so they run without the race detector.
+NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser)$$
 
 # Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m
@@ -164,13 +164,15 @@ smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless 
 	$(WINE_TEST) scripts/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
 # Tests of the built window run last, because software rendering needs the CPUs.
+# Without GORACE, every command that a test runs waits a second before it exits.
 .PHONY: test
+test: export GORACE ?= atexit_sleep_ms=0
 test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
 	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
 		go test $(RACE) $(TEST_FLAGS) -skip '$(NO_RACE)' $$(go list -e -tags $(TEST_TAGS) -buildvcs=false ./... | grep -v /windowtest)
-	go test $(TEST_FLAGS) -run '$(NO_RACE)' ./relay/protocol ./relay/store/sqlite
+	go test $(TEST_FLAGS) -run '$(NO_RACE)' ./relay/protocol ./relay/store/sqlite ./relay/reflex/schemas
 	HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 ./app/internal/windowtest
 
 .PHONY: check

@@ -29,6 +29,7 @@ func TestModel(t *testing.T) {
 	for seed := range *seeds {
 		for _, restores := range []bool{false, true} {
 			t.Run(fmt.Sprintf("seed=%d,restores=%t", seed, restores), func(t *testing.T) {
+				t.Parallel()
 				w := newWorld(t)
 				m := &model{
 					world: w, random: rand.New(rand.NewPCG(seed, 0)), live: map[string]bool{}, synced: map[string]bool{},

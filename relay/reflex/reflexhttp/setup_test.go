@@ -271,7 +271,9 @@ func (h *testRelay) publishMany(t testing.TB, stream string, n int) {
 		fmt.Fprintf(&b, `{"event":{"type":"count","n":%d}}`, i+1)
 	}
 	b.WriteString(`]}`)
-	h.publish(t, stream, b.String())
+	if a := h.post(t, stream, b.String()); a.status != http.StatusOK {
+		t.Fatalf("publishing: %s", a.body)
+	}
 }
 
 // command sends a command frame and returns the result and the status.
