@@ -113,11 +113,7 @@ func (h historyReader) rearm(ctx context.Context, stream store.Stream, v *versio
 	if err := h.startAbsence(ctx, stream, v, &start); err != nil {
 		return nil, err
 	}
-	sc := scanner{store: h.store, ref: stream.Ref}
-	err := sc.scan(ctx, max(start.Cursor, head-min(head, scanLimit(stream))), head, visit)
-	if errors.Is(err, errBudgetExceeded) {
-		err = nil
-	}
+	err := h.search(ctx, stream.Ref, max(start.Cursor, head-min(head, scanLimit(stream))), head, visit)
 	return states, err
 }
 
@@ -129,8 +125,7 @@ func (h historyReader) inheritedMatches(ctx context.Context, stream store.Stream
 		return nil, nil
 	}
 	const searchRange = 4 * maxRearmedScopes // each firing also causes events about its run
-	sc := scanner{store: h.store, ref: stream.Ref}
-	err = sc.scan(ctx, gen.resetSeq, min(stream.Head, gen.resetSeq+searchRange), func(e *envelope) error {
+	err = h.search(ctx, stream.Ref, gen.resetSeq, min(stream.Head, gen.resetSeq+searchRange), func(e *envelope) error {
 		if e.Type != ruleFired && e.Type != ruleReset {
 			return nil
 		}
@@ -146,9 +141,6 @@ func (h historyReader) inheritedMatches(ctx context.Context, stream store.Stream
 		}
 		return nil
 	})
-	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
-		err = nil
-	}
 	return armed, err
 }
 

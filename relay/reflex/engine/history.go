@@ -27,6 +27,17 @@ type versionInfo struct {
 // historyReader reconstructs the past of rules from the store and the log.
 type historyReader struct{ store historyStore }
 
+// search calls visit for the events in (after, upTo] until it returns errStopScan or the
+// scan reaches a limit. Neither is an error.
+func (h historyReader) search(ctx context.Context, ref store.Ref, after, upTo uint64, visit func(*envelope) error) error {
+	sc := scanner{store: h.store, ref: ref}
+	err := sc.scan(ctx, after, upTo, visit)
+	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
+		return nil
+	}
+	return err
+}
+
 // versions lists the versions of a rule, oldest first.
 func (h historyReader) versions(ctx context.Context, ref store.Ref, rule string) (list []versionInfo, err error) {
 	const pageSize = 100 // each version can be 64 KiB
@@ -134,8 +145,7 @@ func (h historyReader) installPosition(ctx context.Context, stream store.Stream,
 		return 0, err
 	}
 	const searchRange = 1000 // events; rule_installed is the first unless the clock was slow
-	sc := scanner{store: h.store, ref: stream.Ref}
-	err = sc.scan(ctx, before, min(stream.Head, before+searchRange), func(event *envelope) error {
+	err = h.search(ctx, stream.Ref, before, min(stream.Head, before+searchRange), func(event *envelope) error {
 		if event.Type != ruleInstalled {
 			return nil
 		}
@@ -149,11 +159,8 @@ func (h historyReader) installPosition(ctx context.Context, stream store.Stream,
 		}
 		return nil
 	})
-	if errors.Is(err, errStopScan) {
-		return after, nil
-	}
-	if err != nil && !errors.Is(err, errBudgetExceeded) {
-		return 0, err
+	if err != nil || after > 0 {
+		return after, err
 	}
 	return h.position(ctx, stream, e.at)
 }
@@ -228,24 +235,19 @@ func (h historyReader) resetBefore(ctx context.Context, ref store.Ref, rule stri
 // committed in between.
 func (h historyReader) nearbyReset(ctx context.Context, stream store.Stream, rule string, seq uint64) (found *generation, err error) {
 	const searchRange = 1000 // events
-	sc := scanner{store: h.store, ref: stream.Ref}
-	err = sc.scan(ctx, seq-1, min(stream.Head, seq+searchRange), func(e *envelope) (err error) {
+	err = h.search(ctx, stream.Ref, seq-1, min(stream.Head, seq+searchRange), func(e *envelope) (err error) {
 		if found, err = parseReset(e, rule); found != nil {
 			return errStopScan
 		}
 		return err
 	})
-	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
-		err = nil
-	}
 	return found, err
 }
 
 // replayAfter returns the first generation that started after seq and replayed it, or nil
 // if there is none within the scan limits.
 func (h historyReader) replayAfter(ctx context.Context, stream store.Stream, rule string, seq uint64) (found *generation, err error) {
-	sc := scanner{store: h.store, ref: stream.Ref}
-	err = sc.scan(ctx, seq, min(stream.Head, seq+maxScanEvents), func(e *envelope) error {
+	err = h.search(ctx, stream.Ref, seq, min(stream.Head, seq+maxScanEvents), func(e *envelope) error {
 		gen, err := parseReset(e, rule)
 		if gen != nil && gen.Cursor < seq {
 			found = gen
@@ -253,9 +255,6 @@ func (h historyReader) replayAfter(ctx context.Context, stream store.Stream, rul
 		}
 		return err
 	})
-	if errors.Is(err, errStopScan) || errors.Is(err, errBudgetExceeded) {
-		err = nil
-	}
 	return found, err
 }
 
