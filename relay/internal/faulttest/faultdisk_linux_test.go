@@ -62,14 +62,17 @@ func mountFaultDisk(t *testing.T) *faultDisk {
 		return &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d, name: name}
 	}
 	root.RootNode = &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d}
+	// Mount briefly opens a file on the disk without O_CLOEXEC. A process that a parallel test
+	// starts at that moment would inherit it and keep the disk busy.
+	syscall.ForkLock.RLock()
 	server, err := fs.Mount(d.dir, root.RootNode, &fs.Options{MountOptions: fuse.MountOptions{DirectMountStrict: true}})
+	syscall.ForkLock.RUnlock()
 	if err != nil {
 		t.Fatalf("mount FUSE at %s: %v", d.dir, err)
 	}
 	t.Cleanup(func() {
-		if err := server.Unmount(); err != nil {
-			t.Error(err)
-		}
+		// Any open file is also held by a forked child until it has called exec.
+		relaytest.Eventually(t, "the disk to unmount", func() bool { return server.Unmount() == nil })
 	})
 	return d
 }
