@@ -130,16 +130,23 @@ func TestDiskTurnsReadOnly(t *testing.T) {
 	device, mountPoint := loopDisk(t)
 	mount := func() {
 		t.Helper()
+		if err := os.MkdirAll(mountPoint, 0o700); err != nil {
+			t.Fatal(err)
+		}
 		if err := syscall.Mount(device, mountPoint, "ext4", 0, "errors=remount-ro"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	// Retry while busy; otherwise the next mount would still be read-only.
+	// The file system stays read-only until its last mount is gone. Removing the mount point
+	// detaches the copies in mount namespaces that other tests have created meanwhile.
+	sysfs := "/sys/fs/ext4/" + filepath.Base(device)
 	unmount := func() {
 		t.Helper()
 		relaytest.Eventually(t, "the disk to unmount", func() bool {
-			err := syscall.Unmount(mountPoint, 0)
-			return err == nil || errors.Is(err, syscall.EINVAL) // EINVAL: not mounted
+			_ = syscall.Unmount(mountPoint, 0)
+			_ = os.Remove(mountPoint)
+			_, err := os.Stat(sysfs)
+			return errors.Is(err, os.ErrNotExist)
 		})
 	}
 	mount()
@@ -150,7 +157,7 @@ func TestDiskTurnsReadOnly(t *testing.T) {
 	for range 5 {
 		n.write("")
 	}
-	if err := os.WriteFile("/sys/fs/ext4/"+filepath.Base(device)+"/trigger_fs_error", []byte("found by a test"), 0); err != nil {
+	if err := os.WriteFile(sysfs+"/trigger_fs_error", []byte("found by a test"), 0); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(mountPoint, "more"), nil, 0o600); err == nil {
