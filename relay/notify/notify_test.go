@@ -167,15 +167,17 @@ func TestNoLostWakeups(t *testing.T) {
 				i := w % streams
 				s := hub.Subscribe(ref(fmt.Sprint(i)))
 				defer s.Stop()
+				var notified uint64 // may lag seen, because a commit precedes its notification
 				for seen := committed[i].Load(); seen < last; {
 					<-s.Woken()
 					states, _ := s.Take()
 					head, ok := states[ref(fmt.Sprint(i))]
-					if ok && head.Head < seen {
-						t.Errorf("head went back to %d from %d", head.Head, seen)
+					if ok && head.Head < notified {
+						t.Errorf("head went back to %d from %d", head.Head, notified)
 						return
 					}
-					seen = max(seen, head.Head)
+					notified = max(notified, head.Head)
+					seen = max(seen, notified)
 				}
 			})
 		}
