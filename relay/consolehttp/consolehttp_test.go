@@ -172,6 +172,10 @@ func checkSame(t *testing.T, what string, call func(console.Relay) (any, error),
 	t.Helper()
 	want, wantErr := call(local)
 	got, gotErr := call(remote)
+	if !cmp.Equal(want, got) {
+		// A new minute or the background verification may have changed the result.
+		want, wantErr = call(local)
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("%s (-local +remote):\n%s", what, diff)
 	}
