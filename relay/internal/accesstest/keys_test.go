@@ -64,6 +64,7 @@ func TestRevocationEndsConnections(t *testing.T) {
 		})
 	}
 
+	relaytest.Eventually(t, "the socket's final traffic", func() bool { return f.keys()[1].Waiting == 0 })
 	before := f.keys()[1]
 	f.Stop(t)
 	f = start(t, dir, relay.Options{})
