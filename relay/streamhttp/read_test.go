@@ -94,6 +94,11 @@ func TestSmallPagesPassLargeOnes(t *testing.T) {
 		}
 	}
 	r.write(t, "films", batch{Entries: [][]byte{data(1 << 20)}})
+	reading, err := r.budget.Reserve(t.Context(), 64<<20) // waits for a read that began before the write
+	if err != nil {
+		t.Fatal(err)
+	}
+	reading.Release()
 	slow.Release()
 	p := decode[page](t, large.receive(t, http.MethodGet).body)
 	if p.Head != 2 || len(p.Entries) != 2 {

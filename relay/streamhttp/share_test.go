@@ -5,6 +5,11 @@ import (
 	"maps"
 	"net/http"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // One client's slow uploads occupy only its share of the budget.
@@ -28,15 +33,26 @@ func TestSlowReaders(t *testing.T) {
 	if testing.Short() {
 		t.Skip("reads a 15 MiB page nine times")
 	}
-	r := start(t)
-	r.open.Store(true)
-	r.write(t, "films", batch{Epoch: 1, Entries: [][]byte{data(15 << 20)}})
-	for range 8 {
-		c := r.dial(t)
-		c.send(t, "GET "+path("films")+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
-	}
-	remote := http.Header{"X-Forwarded-For": {"198.51.100.7"}}
-	if a := r.do(t, http.MethodGet, path("films"), remote, nil); a.status != http.StatusOK || len(a.body) < 15<<20 {
-		t.Errorf("got status %d with %d bytes, want 200 with the whole page", a.status, len(a.body))
-	}
+	// The fake clock keeps the time spent reading from counting as a wait for memory.
+	inBubble(t, func(b *bubble) {
+		b.open.Store(true)
+		if _, err := b.store.Append(b.t.Context(), store.Append{
+			Ref: store.Ref{Space: "default", Name: "films"}, Batch: protocol.Batch{Entries: protocol.NewEntries(data(15 << 20))},
+		}); err != nil {
+			b.t.Fatal(err)
+		}
+		get := "GET " + path("films") + " HTTP/1.1\r\nHost: localhost\r\n"
+		for range 8 {
+			b.dial().send(b.t, get+"\r\n")
+		}
+		synctest.Wait()
+		remote, begin := b.dial(), time.Now()
+		remote.send(b.t, get+"X-Forwarded-For: 198.51.100.7\r\n\r\n")
+		if a := remote.receive(b.t, http.MethodGet); a.status != http.StatusOK || len(a.body) < 15<<20 {
+			b.t.Errorf("got status %d with %d bytes, want 200 with the whole page", a.status, len(a.body))
+		}
+		if waited := time.Since(begin); waited > 0 {
+			b.t.Errorf("waited %v for the slow client", waited)
+		}
+	})
 }
