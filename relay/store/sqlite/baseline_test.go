@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"hearth/relay/protocol"
@@ -30,33 +31,46 @@ type baselineStream struct {
 }
 
 // variedDB creates a database with every kind of page: interior, leaf, overflow, free and
-// pointer map.
+// pointer map. Times, identities and commit groups are fixed, so that a seed always selects
+// the same corruption.
 func variedDB(t *testing.T) baseline {
 	t.Helper()
 	path := tempPath(t)
-	s := open(t, path, sqlite.Options{})
-	var writing sync.WaitGroup
-	add := func(name string, batches int, entry func(i int) string) {
-		writing.Go(func() {
+	synctest.Test(t, func(t *testing.T) {
+		var hold chan struct{} // blocks the writer after a commit
+		s := open(t, path, sqlite.Options{Publish: func([]store.Moved) { <-hold }})
+		// add commits the first batch alone and the others as one group.
+		add := func(name string, batches int, entry func(i int) string) {
+			hold = make(chan struct{})
+			var id protocol.Identity
+			copy(id[:], name)
+			var writing sync.WaitGroup
 			for i := range batches {
-				if _, err := tryWrite(t, s, name, entry(i), "S\x01"+fmt.Sprint(i)); err != nil {
-					t.Error(err)
-				}
+				entries := protocol.NewEntries([]byte(entry(i)), fmt.Append(nil, "S\x01", i))
+				b := protocol.Batch{Epoch: 1, Entries: entries, Stream: &id, First: new(uint64(2*i + 1))}
+				writing.Go(func() {
+					if _, err := s.Append(t.Context(), store.Append{Ref: named(name), Batch: b}); err != nil {
+						t.Error(err)
+					}
+				})
+				synctest.Wait()
 			}
-		})
-	}
-	for i := range 20 { // more than Open checks
-		add(fmt.Sprint("stream-", i), 1, func(int) string { return strings.Repeat("s", 50*i) })
-	}
-	for i := range 16 { // concurrent, so that group commits use the dedup buffer
-		add(fmt.Sprint("sealed-", i), 20, func(i int) string { return fmt.Sprint("S\x01 sealed ", i) })
-	}
-	add("large", 4, func(i int) string { return strings.Repeat("l", 9_000*i) })
-	writing.Wait()
-	for i := range 400 {
-		write(t, s, "alone", fmt.Sprint("S\x01 alone ", i))
-	}
-	closeStore(t, s)
+			close(hold)
+			writing.Wait()
+		}
+		for i := range 20 { // more than Open checks
+			add(fmt.Sprint("stream-", i), 1, func(int) string { return strings.Repeat("s", 50*i) })
+		}
+		for i := range 16 { // group commits use the dedup buffer
+			add(fmt.Sprint("sealed-", i), 20, func(i int) string { return fmt.Sprint("S\x01 sealed ", i) })
+		}
+		add("large", 4, func(i int) string { return strings.Repeat("l", 9_000*i) })
+		add("alone", 1, func(int) string { return "" })
+		for i := range 400 {
+			write(t, s, "alone", fmt.Sprint("S\x01 alone ", i))
+		}
+		closeStore(t, s)
+	})
 	execSQL(t, path, "CREATE TABLE gone (x)", "INSERT INTO gone VALUES (zeroblob(100000))", "DROP TABLE gone")
 	return readBaseline(t, path)
 }

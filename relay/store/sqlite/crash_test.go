@@ -167,11 +167,19 @@ func TestKilledInLargeBatch(t *testing.T) {
 		t.Errorf("got %d entries in total, want %d", sum, heads)
 	}
 	waitForZero(t, killed, leftovers)
-	first := write(t, again, "old", "c")
-	if stream, err := again.Stream(t.Context(), named("old")); err != nil || stream.Head != first.Last {
-		t.Errorf("wrong head after the next batch: %+v, %v", stream, err)
+	for _, ref := range []store.Ref{named("old"), named("fresh0")} {
+		next := singleEntry("c")
+		if slices.ContainsFunc(list, func(s store.Stream) bool { return s.Ref == ref && s.Head >= largeBatchEntries }) {
+			next.Epoch = large.Epoch // this stream's large batch committed before the kill
+		}
+		w, err := again.Append(t.Context(), store.Append{Ref: ref, Batch: next})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if stream, err := again.Stream(t.Context(), ref); err != nil || stream.Head != w.Last {
+			t.Errorf("wrong head after the next batch: %+v, %v", stream, err)
+		}
 	}
-	write(t, again, "fresh0", "d")
 }
 
 // waitForZero polls a count until it is 0.

@@ -36,13 +36,14 @@ func TestCorruptWAL(t *testing.T) {
 	o := crashedDB(t)
 	wal := readFile(t, o.path+"-wal")
 	last := lastCommit(wal)
-	random := rand.New(rand.NewPCG(3, 0))
+	var random *rand.Rand
 	for name, at := range map[string]func() int{
 		"WAL header":   func() int { return random.IntN(walHead) },
 		"frame header": func() int { return walHead + random.IntN(last)*frameSize + random.IntN(frameHead) },
 		"page":         func() int { return walHead + random.IntN(last)*frameSize + frameHead + random.IntN(pageSize) },
 		"last commit":  func() int { return walHead + last*frameSize + random.IntN(len(wal)-walHead-last*frameSize) },
 	} {
+		random = rand.New(rand.NewPCG(3, 0)) // per case, because the map order varies
 		for range 2 * flipCount(t) {
 			at, bit := at(), byte(1)<<random.IntN(8)
 			path := snapshot(t, o.path)
