@@ -235,6 +235,7 @@ func (p *testPool) run(id string) store.RuleRun {
 func (p *testPool) waitStatus(id string, status store.RunStatus) store.RuleRun {
 	p.t.Helper()
 	pause := time.Millisecond
+	time.Sleep(pause) // in a bubble, waits until actions have started and the pool is idle
 	for begin := time.Now(); ; time.Sleep(pause) {
 		run := p.run(id)
 		if run.Status == status {
