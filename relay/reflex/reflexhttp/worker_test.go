@@ -206,18 +206,27 @@ func TestClaimsWait(t *testing.T) {
 	}
 	h := startWithWorkerRule(t)
 	body := `{"worker":"w","wait":60` + strings.Repeat(" ", 2<<20-100) + `}`
-	workers := make([]*conn, 24) // a client's share holds 16 of these bodies
-	for i := range workers {
+	const share = 16 // a client's share holds this many bodies
+	conns := make([]*conn, 24+share)
+	// The probes send no body. They fill the share only after every claim is decoded, so
+	// decoding does not count against the shutdown timeout.
+	workers, probes := conns[:24], conns[24:]
+	for i := range conns {
 		c := h.dial(t)
 		c.write(t, fmt.Sprintf("POST %s HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Type: application/json\r\n"+
 			"Content-Length: %d\r\n\r\n", claims, len(body)))
 		for _, want := range []string{"HTTP/1.1 100 Continue\r\n", "\r\n"} { // memory was reserved
 			if line, err := c.in.ReadString('\n'); line != want {
-				t.Fatalf("worker %d: %q, %v", i, line, err)
+				t.Fatalf("connection %d: %q, %v", i, line, err)
 			}
 		}
-		c.write(t, body)
-		workers[i] = c
+		if i < len(workers) {
+			c.write(t, body)
+		}
+		conns[i] = c
+	}
+	for _, c := range probes {
+		_ = c.Close()
 	}
 	h.stop()
 	for _, c := range workers {
