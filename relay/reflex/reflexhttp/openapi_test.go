@@ -199,6 +199,8 @@ func TestOpenAPI(t *testing.T) {
 	h := startWithRuns(t)
 	document := h.openAPI(t)
 	owner := jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
+	// Writing a refused body can fail before the client has read the response.
+	expectContinue := jsonHeaderWith("Expect", "100-continue")
 	entry, err := cbor.Marshal(map[int]any{0: 1, 1: [][]byte{[]byte("opaque")}})
 	if err != nil {
 		t.Fatal(err)
@@ -224,7 +226,7 @@ func TestOpenAPI(t *testing.T) {
 		{"POST", events, "Kitchen", "", jsonHeader, `{"type":"kettle.off"}`, 422},
 		{"POST", events, "kitchen", "", jsonHeader, `{"type":"tick"}`, 403},
 		{"POST", events, "kitchen", "", jsonHeader, `{"events":[{"event":{"type":"x"}}],"correlation_id":"none"}`, 404},
-		{"POST", events, "kitchen", "", jsonHeader, strings.Repeat(" ", 17<<20), 413},
+		{"POST", events, "kitchen", "", expectContinue, strings.Repeat(" ", 17<<20), 413},
 		{"POST", "/definitions", "", "", owner, `{"schedules":[{"name":"s","every":"1d","streams":["ticks"]}]}`, 200},
 		{"POST", "/definitions", "", "", jsonHeader, `{}`, 403},
 		{"POST", events, "kitchen", "", jsonHeaderWith("Authorization", "Bearer wrong"), `{"type":"kettle.off"}`, 401},
@@ -237,7 +239,7 @@ func TestOpenAPI(t *testing.T) {
 		{"POST", commands, "kitchen", "", jsonHeader, `{"command_id":"4","command":{"type":"publish"}}`, 422},
 		{"POST", commands, "kitchen", "", jsonHeader, `{`, 422},
 		{"POST", commands, "notes", "", jsonHeader, `{"command_id":"5","command":{"type":"publish","event":{"type":"x"}}}`, 409},
-		{"POST", commands, "kitchen", "", jsonHeader, strings.Repeat(" ", 17<<20), 413},
+		{"POST", commands, "kitchen", "", expectContinue, strings.Repeat(" ", 17<<20), 413},
 		{"POST", commands, "kitchen", "", jsonHeaderWith("Authorization", "Bearer wrong"), `{}`, 401},
 		{"POST", commands, "kitchen", "", jsonHeaderWith("Origin", "https://elsewhere.example"), `{}`, 403},
 

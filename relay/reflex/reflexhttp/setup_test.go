@@ -121,7 +121,7 @@ func open(t testing.TB, dir string, o relay.Options) *testRelay {
 	}
 	served := make(chan error, 1)
 	go func() { served <- r.Serve(l) }()
-	transport := &http.Transport{}
+	transport := &http.Transport{ExpectContinueTimeout: time.Minute}
 	h := &testRelay{Relay: r, address: l.Addr().String(), client: &http.Client{Transport: transport}}
 	h.stop = sync.OnceFunc(func() {
 		transport.CloseIdleConnections()

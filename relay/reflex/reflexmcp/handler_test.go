@@ -322,6 +322,9 @@ func (r *relay) post(v credentials, session, body string) (status int, result st
 	}
 	q.Header.Set("Content-Type", "application/json")
 	q.Header.Set("Accept", "application/json, text/event-stream")
+	if len(body) > 1<<20 { // writing a refused body can fail before the client has read the response
+		q.Header.Set("Expect", "100-continue")
+	}
 	if session != "" {
 		q.Header.Set("Mcp-Session-Id", session)
 	}
