@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -74,6 +75,22 @@ func TestCeilingPage(t *testing.T) {
 	if n, err := (&reader{verify: true}).consume(resp.Body.Bytes()); err != nil || n != 250 {
 		t.Errorf("got %d entries, %v; want 250", n, err)
 	}
+}
+
+// A long poll waits for a write after the last read, even if the write arrives first.
+func TestCeilingWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &ceilingServer{pages: make(map[string][]byte), appended: make(chan struct{})}
+		start := time.Now()
+		s.wake()
+		s.wait(nil)
+		s.page("1")
+		time.AfterFunc(time.Second, s.wake)
+		s.wait(nil)
+		if got := time.Since(start); got != time.Second {
+			t.Errorf("waited %v, want 1s", got)
+		}
+	})
 }
 
 // The Hearth binary is required; the reference relay is optional.

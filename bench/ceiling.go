@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"hearth/relay/protocol"
 )
@@ -26,8 +25,8 @@ type ceilingServer struct {
 
 	mu       sync.Mutex
 	pages    map[string][]byte // by limit parameter
-	waiting  int
-	appended chan struct{} // closed at the next write
+	woken    bool              // appended is closed
+	appended chan struct{}     // closed by the first write after a page is read
 }
 
 // serveCeiling serves on address until ctx is done.
@@ -71,20 +70,15 @@ func (s *ceilingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(resp)
 }
 
-// maxWait ends a long poll that, on a loaded machine, arrived after the write meant to
-// wake it. It is longer than the idle scenario.
-const maxWait = 20 * time.Second
-
-// wait blocks until the next write or until the client disconnects.
+// wait blocks until there is a write after the last page read, or the client disconnects.
+// On a loaded machine, that write can arrive before the long poll.
 func (s *ceilingServer) wait(done <-chan struct{}) {
 	s.mu.Lock()
-	s.waiting++
 	appended := s.appended
 	s.mu.Unlock()
 	select {
 	case <-appended:
 	case <-done:
-	case <-time.After(maxWait):
 	}
 }
 
@@ -92,10 +86,9 @@ func (s *ceilingServer) wait(done <-chan struct{}) {
 func (s *ceilingServer) wake() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.waiting > 0 {
-		s.waiting = 0
+	if !s.woken {
+		s.woken = true
 		close(s.appended)
-		s.appended = make(chan struct{})
 	}
 }
 
@@ -103,6 +96,9 @@ func (s *ceilingServer) wake() {
 func (s *ceilingServer) page(limit string) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.woken {
+		s.woken, s.appended = false, make(chan struct{})
+	}
 	if page := s.pages[limit]; page != nil {
 		return page
 	}
