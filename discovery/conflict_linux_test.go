@@ -53,6 +53,8 @@ func TestNameConflict(t *testing.T) {
 		})
 		return instance
 	}
+	// If a host answers the probes too late, both announce the name until the greater ID yields.
+	eventually(t, second.changes, "distinct names", func() bool { return name(first) != name(second) })
 	ours := resolvedAs(hearth, name(first), "10.77.0.1", "fd77::1")
 	theirs := resolvedAs(other, name(second), "10.77.0.2", "fd77::2")
 	both := []serviceView{ours, theirs}

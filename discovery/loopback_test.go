@@ -103,7 +103,12 @@ func TestAnnounceUpdateClose(t *testing.T) {
 	a := announce(t, s, o)
 	eventually(t, a.Changes(), "announced", announcedAs(a, s.Name))
 
-	found, err := Find(t.Context(), ownType, 2*time.Second, o)
+	var found []Found
+	var err error
+	// The responder's rate limit takes up one second of the first search.
+	for deadline := time.Now().Add(testTimeout); len(found) == 0 && err == nil && time.Now().Before(deadline); {
+		found, err = Find(t.Context(), ownType, 2*time.Second, o)
+	}
 	if err != nil || len(found) != 1 {
 		t.Fatalf("Find: %v, %v; want one", found, err)
 	}

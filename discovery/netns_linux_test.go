@@ -106,7 +106,7 @@ func start(t *testing.T, ns string, env []string, command ...string) *process {
 	p.cmd = exec.Command("ip", append([]string{"netns", "exec", ns}, command...)...)
 	p.cmd.Env = append(append(os.Environ(), "GORACE=atexit_sleep_ms=0"), env...) // the default adds a second to each exit
 	p.cmd.Stderr = t.Output()
-	p.cmd.WaitDelay = time.Second // in case a child outlives the process
+	p.cmd.WaitDelay = testTimeout // in case a child outlives the process
 	var err error
 	if p.in, err = p.cmd.StdinPipe(); err != nil {
 		t.Fatal(err)
