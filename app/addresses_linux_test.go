@@ -68,9 +68,7 @@ func TestNameConflict(t *testing.T) {
 	one.waitForRelays(t, "Küche")
 	two := start(guest, second, "Küche")
 	one.waitForRelays(t, "Küche", "Küche (2)")
-	if got := statusIn(t, guest, second); !strings.Contains(got, "Küche (2)") {
-		t.Errorf("unexpected status: %s", got)
-	}
+	apptest.Eventually(t, "the status has the new name", func() bool { return strings.Contains(statusIn(t, guest, second), "Küche (2)") })
 	if got := statusIn(t, home, first); strings.Contains(got, "(2)") {
 		t.Errorf("unexpected status of the first relay: %s", got)
 	}
@@ -113,7 +111,7 @@ func TestFindOtherImplementation(t *testing.T) {
 	if len(found) != 1 || found[0].Name != name || found[0].NeedsKey != nil || !slices.Equal(found[0].URLs, []string{"http://" + apptest.HomeAddr + ":2451"}) {
 		t.Errorf("found %+v", found)
 	}
-	out, err := apptest.CommandIn(guest, headlessBinary(t), "find").Output()
+	out, err := apptest.CommandIn(guest, headlessBinary(t), "find", "--timeout", "6s").Output()
 	if err != nil || !strings.Contains(string(out), name) || !strings.Contains(string(out), "unknown") {
 		t.Errorf("unexpected find output: %s, %v", out, err)
 	}

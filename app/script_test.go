@@ -45,6 +45,7 @@ import (
 //	start NAME ARG...        start hearth as a job that writes NAME.out and NAME.err
 //	send NAME TEXT           write a line to a job's standard input
 //	lines FILE COUNT         wait until a file has COUNT lines
+//	await REGEXP ARG...      repeat a hearth command until its output matches
 //	eof NAME                 close a job's standard input; expect success
 //	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
@@ -76,8 +77,8 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
 			"mute": cmdMute, "write": cmdWrite, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
-			"newest": cmdNewest,
-			"start":  cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
+			"newest": cmdNewest, "await": cmdAwait,
+			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"syscall"
 	"time"
@@ -96,6 +97,23 @@ func cmdLines(ts *testscript.TestScript, neg bool, args []string) {
 			return
 		case have > want || time.Now().After(deadline):
 			ts.Fatalf("%s has %d lines, want %d:\n%s", args[0], have, want, data)
+		}
+	}
+}
+
+func cmdAwait(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: await REGEXP ARG...")
+	}
+	want, err := regexp.Compile("(?m)" + args[0])
+	ts.Check(err)
+	for deadline := time.Now().Add(apptest.Timeout); ; time.Sleep(100 * time.Millisecond) {
+		ts.Check(ts.Exec("hearth", args[1:]...))
+		if want.MatchString(ts.ReadFile("stdout")) {
+			return
+		}
+		if time.Now().After(deadline) {
+			ts.Fatalf("no match for %#q", args[0])
 		}
 	}
 }

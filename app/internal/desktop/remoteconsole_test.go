@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -39,6 +40,7 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 		"Settings":      func(c console.Console) (any, error) { return c.Settings(ctx) },
 		"Log":           func(c console.Console) (any, error) { return c.Log(ctx) },
 	} {
+		minute := time.Now().Minute()
 		want, err := call(srv)
 		if err != nil {
 			t.Fatal(err)
@@ -46,6 +48,12 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 		got, err := call(a)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
+		}
+		if time.Now().Minute() != minute { // Activity may have advanced between the calls
+			want, err = call(srv)
+			check(t, err)
+			got, err = call(a)
+			check(t, err)
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApproxTime(0),
 			cmpopts.IgnoreFields(console.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk

@@ -41,7 +41,7 @@ func TestProbeAddress(t *testing.T) {
 		degraded.URL:                           {console.OutcomeGood, "A relay responded."},
 		other.URL:                              {console.OutcomeBad, "not a relay"},
 		redirect.URL:                           {console.OutcomeBad, "302 Found"},
-		"nobody.invalid":                       {console.OutcomeBad, "nobody.invalid"},
+		"nobody..invalid":                      {console.OutcomeBad, "Unknown host nobody..invalid"}, // fails without a DNS query
 		"":                                     {console.OutcomeBad, "Invalid relay address"},
 		"two words":                            {console.OutcomeBad, "Invalid relay address"},
 		"ftp://127.0.0.1":                      {console.OutcomeBad, "Invalid relay address"},
