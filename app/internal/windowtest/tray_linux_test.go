@@ -79,6 +79,15 @@ func TestTrayStartsLate(t *testing.T) {
 		return err == nil && run != nil
 	})
 	panel := newTrayHost(t, p.bus)
+	// The tray library misses a tray that appears between its first attempt to register and
+	// its subscription to name changes.
+	apptest.Eventually(t, "the icon registers", func() bool {
+		registered := len(panel.items) > 0
+		if !registered {
+			panel.announce()
+		}
+		return registered
+	})
 	panel.item().click("Quit Hearth")
 	p.desktop.confirmQuit(t)
 	wait()

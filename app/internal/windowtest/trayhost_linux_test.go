@@ -3,6 +3,7 @@ package windowtest
 import (
 	"bufio"
 	"errors"
+	"maps"
 	"os"
 	"os/exec"
 	"strings"
@@ -70,10 +71,19 @@ func newTrayHost(t *testing.T, address string) *trayHost {
 	if _, err := prop.Export(conn, path, prop.Map{watcherName: {"IsStatusNotifierHostRegistered": {Value: true}}}); err != nil {
 		t.Fatal(err)
 	}
-	if reply, err := conn.RequestName(watcherName, dbus.NameFlagDoNotQueue); err != nil || reply != dbus.RequestNameReplyPrimaryOwner {
-		t.Fatalf("request bus name: %v, %v", reply, err)
-	}
+	p.announce()
 	return p
+}
+
+// announce takes the tray's bus name, again if necessary, which prompts programs to register.
+func (p *trayHost) announce() {
+	p.t.Helper()
+	if _, err := p.conn.ReleaseName(watcherName); err != nil {
+		p.t.Fatal(err)
+	}
+	if reply, err := p.conn.RequestName(watcherName, dbus.NameFlagDoNotQueue); err != nil || reply != dbus.RequestNameReplyPrimaryOwner {
+		p.t.Fatalf("request bus name: %v, %v", reply, err)
+	}
 }
 
 func (p *trayHost) register(_ string, sender dbus.Sender) *dbus.Error {
@@ -142,12 +152,19 @@ func (i *trayItem) menu() (ids map[string]int32, disabled []string) {
 	return ids, disabled
 }
 
-// click waits for a menu entry and activates it.
+// click waits for a menu entry and activates it. Each status update renumbers the entries, and
+// a click on an old or half-built entry is lost. It therefore waits until the first status has
+// replaced the placeholder "Copy address" and the menu has stopped changing.
 func (i *trayItem) click(label string) {
 	i.t.Helper()
-	apptest.Eventually(i.t, "the menu has "+label, func() bool { ids, _ := i.menu(); return ids[label] != 0 })
-	ids, _ := i.menu()
-	call := i.conn.Object(i.sender, "/StatusNotifierItem/menu").Call(menuName+".Event", 0, ids[label], "clicked", dbus.MakeVariant(0), uint32(0))
+	var ids map[string]int32
+	apptest.Eventually(i.t, "the menu has "+label, func() bool {
+		previous := ids
+		ids, _ = i.menu()
+		return ids[label] != 0 && ids["Copy address"] == 0 && maps.Equal(ids, previous)
+	})
+	// A program that quits can exit before it replies.
+	call := i.conn.Object(i.sender, "/StatusNotifierItem/menu").Call(menuName+".Event", dbus.FlagNoReplyExpected, ids[label], "clicked", dbus.MakeVariant(0), uint32(0))
 	if call.Err != nil {
 		i.t.Fatal(call.Err)
 	}

@@ -9,8 +9,11 @@ import (
 	_ "image/png" // registers the screenshot format
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"hearth/app/internal/apptest"
 )
 
 const screenWidth, screenHeight = 1280, 800
@@ -65,13 +68,19 @@ func startXServerIn(t *testing.T, namespace string) xServer {
 		t.Fatalf("read display number: %v", err)
 	}
 	d.display, d.server = ":"+strings.TrimSpace(number), x.Process
-	manager := d.command(t, "openbox")
+	started := filepath.Join(t.TempDir(), "started")
+	manager := d.command(t, "openbox", "--startup", fmt.Sprintf("touch %q", started))
 	if err := manager.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		_ = manager.Process.Kill()
 		_ = manager.Wait()
+	})
+	// Requests to close or minimize a window are lost until the window manager runs.
+	apptest.Eventually(t, "the window manager runs", func() bool {
+		_, err := os.Stat(started)
+		return err == nil
 	})
 	return d
 }
