@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/subtle"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
@@ -112,6 +113,11 @@ func rewrite(p *httputil.ProxyRequest, authorization []string) {
 	p.Out.URL = &url.URL{
 		Scheme: "https", Host: certs.IdentityName, Path: p.In.URL.Path, RawPath: p.In.URL.RawPath,
 		RawQuery: p.In.URL.RawQuery, // ReverseProxy drops malformed parameters, which the relay must refuse
+	}
+	if p.Out.ContentLength > 0 {
+		// The transport reads once more after the last byte. The server closes the body when the
+		// response starts, and that read's error would cut off the response.
+		p.Out.Body = io.NopCloser(io.LimitReader(p.Out.Body, p.Out.ContentLength))
 	}
 	p.Out.Header["Authorization"] = authorization
 	// Browsers send the cookies of every other server on localhost.

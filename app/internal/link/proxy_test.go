@@ -2,9 +2,12 @@ package link
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
@@ -86,4 +89,21 @@ func TestProxyOversizedBody(t *testing.T) {
 	body := strings.Repeat(" ", protocol.MaxBody+1)
 	do(t, l, eventsPath, body).want(t, http.StatusRequestEntityTooLarge, "too_large")
 	do(t, l, eventsPath, body, "Expect", "100-continue").want(t, http.StatusRequestEntityTooLarge, "too_large")
+}
+
+// The server may close a request body as soon as its last byte is read.
+func TestProxyClosedBody(t *testing.T) {
+	t.Parallel()
+	body := strings.Repeat("x", 100)
+	l := startLink(t, startServer(t, func(w http.ResponseWriter, r *http.Request) {
+		data, _ := io.ReadAll(r.Body)
+		fmt.Fprint(w, strings.Repeat(string(data), 1000))
+	}), config.File{})
+	r := httptest.NewRequest(http.MethodPost, eventsPath, strings.NewReader(body))
+	r.Body = io.NopCloser(io.MultiReader(r.Body, iotest.ErrReader(http.ErrBodyReadAfterClose)))
+	w := httptest.NewRecorder()
+	l.serveHTTP(w, r)
+	if w.Code != http.StatusOK || w.Body.Len() != 1000*len(body) {
+		t.Errorf("got status %d with %d bytes, want the whole response", w.Code, w.Body.Len())
+	}
 }
