@@ -148,10 +148,11 @@ func (srv *Server) stop() error {
 	close(srv.quit)
 	srv.watchGroup.Wait()
 	srv.mu.Lock()
-	defer srv.mu.Unlock()
+	srv.stopping = true
+	err := remote.RemoveRunFile(srv.settings.Folder.Value)
+	srv.mu.Unlock() // active requests need the lock to finish
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	err := remote.RemoveRunFile(srv.settings.Folder.Value)
 	var withdrawal sync.WaitGroup
 	withdrawal.Go(func() { srv.node.Close() })
 	err = errors.Join(err, srv.relay.Shutdown(ctx))

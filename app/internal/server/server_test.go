@@ -401,3 +401,18 @@ func readSaved(t *testing.T, srv *Server) config.File {
 	}
 	return saved
 }
+
+// A stopped server neither saves a change nor listens again.
+func TestChangeAfterClose(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(apptest.FreePort(t))})
+	before := readSaved(t, srv)
+	if err := srv.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := srv.Change(t.Context(), console.Change{Port: new(apptest.FreePort(t))}); err == nil || !strings.Contains(err.Error(), "stopping") {
+		t.Errorf("got %v, want an error that the relay is stopping", err)
+	}
+	if diff := cmp.Diff(before.Port, readSaved(t, srv).Port); diff != "" {
+		t.Errorf("saved port changed:\n%s", diff)
+	}
+}
