@@ -139,9 +139,7 @@ func TestStopWithStalledClients(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// The limit allows for a slow checkpoint, but not for the 30 s after which a stalled
-	// transfer ends anyway.
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
 	if err := srv.Shutdown(ctx); err != nil || ctx.Err() != nil {
 		t.Errorf("Shutdown: %v, context: %v", err, ctx.Err())
