@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/waittest"
 )
 
 func TestDefaultRouteAddressFirst(t *testing.T) {
@@ -27,9 +29,10 @@ func TestDefaultRouteAddressFirst(t *testing.T) {
 	}
 	const want = "[10.78.0.1 10.77.0.1 fd77::1]"
 	// An interface needs a moment to report its carrier.
-	for deadline := time.Now().Add(time.Minute); fmt.Sprint(Addresses(Options{})) != want; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("got %v, want %s", Addresses(Options{}), want)
-		}
-	}
+	var got string
+	defer func() { t.Log("last addresses:", got) }()
+	waittest.Eventually(t, 10*time.Millisecond, "the addresses "+want, func() bool {
+		got = fmt.Sprint(Addresses(Options{}))
+		return got == want
+	})
 }

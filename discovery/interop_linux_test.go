@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"testing"
 	"time"
+
+	"hearth/internal/waittest"
 )
 
 // Independent resolvers see the full service over IPv4 and IPv6, and follow address
@@ -279,12 +281,11 @@ func TestCheckMulticast(t *testing.T) {
 	l := newLAN(t)
 	startAnnouncer(t, l.attic, hearth, Options{}).waitFor(t, "announced", announced(hearth.Name, "10.77.0.2", "fd77::2"))
 	checker := startRole(t, l.home, "check", Options{})
-	deadline := time.Now().Add(testTimeout)
-	for ; len(checker.view()) == 0 || len(checker.view()[0].Addresses) < 2; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("got %+v, want two peer addresses", checker.view())
-		}
-	}
+	defer func() { t.Logf("last result: %+v", checker.view()) }()
+	waittest.Eventually(t, 50*time.Millisecond, "two peer addresses", func() bool {
+		got := checker.view()
+		return len(got) > 0 && len(got[0].Addresses) >= 2
+	})
 	if got := checker.view(); len(got) != 1 || got[0].Host != nic || got[0].TXT != nil {
 		t.Errorf("got %+v", got)
 	}

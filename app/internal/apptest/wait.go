@@ -3,16 +3,15 @@ package apptest
 import (
 	"testing"
 	"time"
+
+	"hearth/internal/waittest"
 )
 
-// Eventually polls cond until it is true and fails the test after [Timeout].
+// Eventually polls cond until it is true and fails the test after [Timeout]. It polls
+// slowly, because conditions start programs or compare consecutive screenshots.
 func Eventually(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Timeout); !cond(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting until %s", what)
-		}
-	}
+	waittest.Eventually(t, 100*time.Millisecond, what, cond)
 }
 
 // WantSignal waits for a signal on changed.
@@ -26,4 +25,4 @@ func WantSignal(t *testing.T, changed <-chan struct{}) {
 }
 
 // Timeout limits any wait in a test. Only a hang takes this long.
-const Timeout = time.Minute
+const Timeout = waittest.Timeout

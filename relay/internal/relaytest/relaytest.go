@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/waittest"
 	"hearth/relay/console"
 )
 
@@ -21,14 +22,11 @@ func Ref(name string) console.StreamRef {
 	return console.StreamRef{Space: "default", Name: name}
 }
 
-// Eventually polls done and fails the test if it is still false after a minute.
+// Eventually polls done and fails the test if it is still false after
+// [waittest.Timeout].
 func Eventually(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
+	waittest.Eventually(t, 10*time.Millisecond, what, done)
 }
 
 // IsError reports whether err wraps an error of type E.
