@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex/internal/jsonscan"
 )
 
@@ -122,7 +123,7 @@ func locOf(p jsontext.Pointer) []string {
 }
 
 // truncateName shortens a field name for use in an error.
-func truncateName(name string) string { return truncate(name, maxQuotedName) }
+func truncateName(name string) string { return escape.Abbreviate(name, maxQuotedName) }
 
 // fail records an error at the current path, extended by more.
 func (d *decoder) fail(kind, msg string, more ...string) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
@@ -97,15 +98,7 @@ func (e FieldError) Error() string {
 	if len(e.Loc) == 0 {
 		return e.Msg
 	}
-	return truncate(strings.Join(e.Loc, "."), maxQuotedPath) + ": " + e.Msg
-}
-
-// truncate shortens text to limit bytes of valid UTF-8 and an ellipsis.
-func truncate(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit], "") + "…"
+	return escape.Abbreviate(strings.Join(e.Loc, "."), maxQuotedPath) + ": " + e.Msg
 }
 
 // retryAfter is the retry delay in seconds when the relay is busy or stopping. That is

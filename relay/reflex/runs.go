@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -75,7 +76,7 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 		}
 	}
 	if run.Checkpoints > 0 {
-		out.Checkpoint = &RunCheckpoint{Size: len(run.Checkpoint), Summary: truncate(string(run.Checkpoint), maxSummary)}
+		out.Checkpoint = &RunCheckpoint{Size: len(run.Checkpoint), Summary: escape.Abbreviate(string(run.Checkpoint), maxSummary)}
 		if full {
 			out.Checkpoint.State = run.Checkpoint
 		}

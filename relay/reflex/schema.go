@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex/internal/eventschema"
 )
 
@@ -87,7 +88,7 @@ func fieldErrors(loc []string, found *jsonschema.ValidationError) (errs []FieldE
 			at = append(at, truncateName(step))
 		}
 		add := func(keyword, msg string, more ...string) {
-			errs = append(errs, fieldError(truncate(msg, maxMessage), keyword, append(slices.Clip(at), more...)...))
+			errs = append(errs, fieldError(escape.Abbreviate(msg, maxMessage), keyword, append(slices.Clip(at), more...)...))
 		}
 		switch k := e.ErrorKind.(type) {
 		case *kind.Required:

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/fileutil"
+	"hearth/internal/escape"
 	"hearth/relay/client"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
@@ -57,7 +58,7 @@ func (o Options) withDefaults() Options {
 	host, _ := os.Hostname() // only a label
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = norm.NFC.String(strings.TrimSpace(o.Passphrase))
-	o.Computer = truncate(cmp.Or(o.Computer, host, "unknown"), maxName)
+	o.Computer = escape.Truncate(cmp.Or(o.Computer, host, "unknown"), maxName)
 	o.MaxFileSize = min(cmp.Or(o.MaxFileSize, DefaultMaxFileSize), MaxFileSizeLimit)
 	return o
 }

@@ -12,6 +12,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"hearth/internal/escape"
 )
 
 const (
@@ -64,17 +66,14 @@ func conflictName(r record, n int) string {
 	if ext == name || len(ext) > maxNamePart {
 		ext = ""
 	}
-	suffix := conflictTag + truncate(notPortable.ReplaceAllString(r.Computer, "-"), maxNamePart) +
+	suffix := conflictTag + escape.Truncate(notPortable.ReplaceAllString(r.Computer, "-"), maxNamePart) +
 		time.Unix(0, r.Modified).Format(" 2006-01-02 15.04")
 	if n > 1 {
 		suffix += fmt.Sprintf(" #%d", n)
 	}
 	suffix += ")" + ext
-	return norm.NFC.String(dir + truncate(strings.TrimSuffix(name, ext), maxName-len(suffix)) + suffix)
+	return norm.NFC.String(dir + escape.Truncate(strings.TrimSuffix(name, ext), maxName-len(suffix)) + suffix)
 }
-
-// truncate shortens s to at most n bytes of valid UTF-8.
-func truncate(s string, n int) string { return strings.ToValidUTF8(s[:min(len(s), n)], "") }
 
 // within reports whether name is dir or is below it.
 func within(name, dir string) bool {

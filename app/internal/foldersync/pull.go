@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/internal/escape"
 	"hearth/relay/client"
 )
 
@@ -78,7 +79,7 @@ func (p *pass) indexEntry(e client.Entry, first bool) error {
 	for n, data := range decoded.Records {
 		r, err := decodeRecord(data)
 		if err != nil {
-			p.invalid[cmp.Or(truncate(r.Path, maxPath), label)] = err
+			p.invalid[cmp.Or(escape.Truncate(r.Path, maxPath), label)] = err
 			continue
 		}
 		// A version that was sent during a restore may lack chunks. Its author resends it.

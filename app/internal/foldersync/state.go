@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/fileutil"
+	"hearth/internal/escape"
 	"hearth/relay/protocol"
 )
 
@@ -102,7 +103,7 @@ func StreamName(dir string) string {
 	// Without the dropped characters, different folders would share a stream and be merged.
 	if len(name) > protocol.MaxName || utf8.RuneCountInString(base) < len(base) {
 		suffix := fmt.Sprintf("-%08x", crc32.ChecksumIEEE([]byte(base)))
-		name = truncate(name, protocol.MaxName-len(suffix)) + suffix
+		name = escape.Truncate(name, protocol.MaxName-len(suffix)) + suffix
 	}
 	return cmp.Or(m.Stream, name)
 }

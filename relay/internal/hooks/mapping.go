@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
@@ -92,7 +93,7 @@ func eventType(name string) string {
 		return r
 	}, name))
 	if len(name) > reflex.MaxTypeName {
-		name = strings.TrimSpace(strings.ToValidUTF8(name[:reflex.MaxTypeName], ""))
+		name = strings.TrimSpace(escape.Truncate(name, reflex.MaxTypeName))
 	}
 	if reflex.IsReservedType(name) {
 		return "hook." + name

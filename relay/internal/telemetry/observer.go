@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/internal/systemevents"
@@ -112,7 +112,7 @@ func clientAddr(v access.Client) string {
 // a misplaced key.
 func truncateName(name string) string {
 	if len(name) > protocol.MaxName {
-		return access.Redact(strings.ToValidUTF8(name[:protocol.MaxName], "")) + "…" // the cut may split a rune
+		return access.Redact(escape.Truncate(name, protocol.MaxName)) + "…"
 	}
 	return name
 }

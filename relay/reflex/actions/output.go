@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex/rules"
 )
 
@@ -39,11 +40,11 @@ func encodeOutput(captured string, cut bool) []byte {
 }
 
 // cleanText replaces control characters and truncates text to limit bytes.
-func cleanText(text string, limit int) string { return truncate(replaceControls(text), limit) }
+func cleanText(text string, limit int) string { return escape.Abbreviate(replaceControls(text), limit) }
 
 // oneLine is like cleanText, but also collapses white space.
 func oneLine(text string, limit int) string {
-	return truncate(strings.Join(strings.Fields(replaceControls(text)), " "), limit)
+	return escape.Abbreviate(strings.Join(strings.Fields(replaceControls(text)), " "), limit)
 }
 
 func replaceControls(text string) string {
@@ -53,11 +54,4 @@ func replaceControls(text string) string {
 		}
 		return r
 	}, strings.ToValidUTF8(text, "?"))
-}
-
-func truncate(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit], "") + "…"
 }

@@ -2,9 +2,9 @@ package engine
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -47,12 +47,7 @@ func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.Fact
 
 // reasonOf returns the failure's reason, truncated for storage.
 func reasonOf(f rules.Failure) string {
-	return truncate(f.Reason, store.MaxRunText)
-}
-
-// truncate cuts text to at most limit bytes of valid UTF-8.
-func truncate(text string, limit int) string {
-	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+	return escape.Truncate(f.Reason, store.MaxRunText)
 }
 
 func resetEvent(stream string, actor reflex.Actor, rule, reason string, p rules.Progress) (store.Fact, error) {

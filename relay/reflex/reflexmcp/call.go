@@ -11,11 +11,12 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
-
-	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
 const (
@@ -134,7 +135,7 @@ func sanitizeName(name string) string {
 		}
 		return r
 	}, name)
-	return strings.TrimSpace(strings.ToValidUTF8(name[:min(len(name), maxClientName)], ""))
+	return strings.TrimSpace(escape.Truncate(name, maxClientName))
 }
 
 // toolRequest is one invocation of a tool.

@@ -92,17 +92,17 @@ func (f CEL) matches(e *Envelope) (bool, error) {
 func (f CEL) diagnose(e *Envelope, result ref.Val, err error) {
 	switch {
 	case e.mixedTypes:
-		e.warn("expression %s compares text with a number; convert the text with double()", truncate(f.Expression))
+		e.warn("expression %s compares text with a number; convert the text with double()", excerpt(f.Expression))
 	case err != nil:
 		// CEL has no error type for a missing field.
 		if field, missing := strings.CutPrefix(err.Error(), "no such key: "); !missing {
 			reason := strings.Replace(err.Error(), "no such overload", "a value has the wrong type", 1)
-			e.warn("expression %s failed: %s", truncate(f.Expression), truncate(reason))
+			e.warn("expression %s failed: %s", excerpt(f.Expression), excerpt(reason))
 		} else if !isAboutRule(e.Type) {
-			e.diagnostics.Missing = "expression " + truncate(f.Expression) + ` failed: field "` + truncate(field) + `" is missing`
+			e.diagnostics.Missing = "expression " + excerpt(f.Expression) + ` failed: field "` + excerpt(field) + `" is missing`
 		}
 	case result.Type() != types.BoolType:
-		e.warn("expression %s failed: its result is of type %s, not true or false", truncate(f.Expression), celKind(result))
+		e.warn("expression %s failed: its result is of type %s, not true or false", excerpt(f.Expression), celKind(result))
 	case !isAboutRule(e.Type):
 		e.diagnostics.Evaluated = true
 	}

@@ -3,7 +3,8 @@ package rules
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
+
+	"hearth/internal/escape"
 )
 
 // Refusal explains to a user why the filter rejects an envelope. It returns "" if the
@@ -45,9 +46,9 @@ func mismatch(f Filter, e *Envelope) string {
 		return "the event is excluded by a not filter"
 	case CEL:
 		if d := e.diagnostics; d.Warning != "" || d.Missing != "" {
-			return fmt.Sprintf("expression %s failed", truncate(f.Expression))
+			return fmt.Sprintf("expression %s failed", excerpt(f.Expression))
 		}
-		return fmt.Sprintf("expression %s is not true", truncate(f.Expression))
+		return fmt.Sprintf("expression %s is not true", excerpt(f.Expression))
 	}
 	return ""
 }
@@ -94,18 +95,10 @@ func formatAlternatives(values List) string {
 
 func formatValue(v any) string {
 	if text, ok := v.(string); ok {
-		v = truncate(text) // avoid encoding a huge string
+		v = excerpt(text) // avoid encoding a huge string
 	}
-	return truncate(string(readable.append(nil, v)))
+	return excerpt(string(readable.append(nil, v)))
 }
 
-func truncate(text string) string {
-	if len(text) <= maxValueLen {
-		return text
-	}
-	end := maxValueLen
-	for !utf8.RuneStart(text[end]) {
-		end--
-	}
-	return text[:end] + "…"
-}
+// excerpt shortens text that an explanation or warning quotes.
+func excerpt(text string) string { return escape.Abbreviate(text, maxValueLen) }

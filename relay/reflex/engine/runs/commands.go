@@ -3,9 +3,9 @@ package runs
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
+	"hearth/internal/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -65,7 +65,7 @@ func skip(actor reflex.Actor, run *store.RuleRun, reason string) (store.Fact, er
 	default:
 		return store.Fact{}, invalidState("cannot skip a run with status %v", run.Status)
 	}
-	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, truncate(reason)
+	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, runText(reason)
 	return runEvent(run, actor, "run_skipped", reflex.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
 }
 
@@ -77,7 +77,7 @@ func cancel(actor reflex.Actor, run *store.RuleRun, now time.Time, reason string
 	if run.Status == store.Running {
 		endAttempt(run, now, "the run was cancelled", "cancelled")
 	}
-	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Cancelled, false, time.Time{}, truncate(reason)
+	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Cancelled, false, time.Time{}, runText(reason)
 	return runEvent(run, actor, "run_cancelled", reflex.RunCancelled{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason)})
 }
 
@@ -100,10 +100,12 @@ func outcomeOf(run store.RuleRun) (outcome, result []byte) {
 		func() {},
 		func() { run.Matched = run.Matched[max(0, len(run.Matched)-maxResultMatched):] },
 		func() {
-			run.Error, run.Reason, run.Step = abbreviate(run.Error), abbreviate(run.Reason), abbreviate(run.Step)
+			run.Error = escape.Abbreviate(run.Error, maxResultText)
+			run.Reason = escape.Abbreviate(run.Reason, maxResultText)
+			run.Step = escape.Abbreviate(run.Step, maxResultText)
 		},
 		func() { run.Scope = []byte("{}") },
-		func() { run.ScopeKey = abbreviate(run.ScopeKey) },
+		func() { run.ScopeKey = escape.Abbreviate(run.ScopeKey, maxResultText) },
 	} {
 		shorten()
 		outcome, result = reflex.Outcome(reflex.RunOutcome{Type: "run", Run: reflex.ShowRun(run)})
@@ -112,11 +114,4 @@ func outcomeOf(run store.RuleRun) (outcome, result []byte) {
 		}
 	}
 	return outcome, result
-}
-
-func abbreviate(text string) string {
-	if len(text) <= maxResultText {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxResultText], "") + "…"
 }

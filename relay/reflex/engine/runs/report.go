@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
+
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/store"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Report implements [reflex.WorkQueue]. The epoch that a worker sends is its attempt
@@ -91,7 +91,7 @@ func (p *Pool) applyCompletion(run *store.RuleRun, c reflex.Completion) (store.F
 
 func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b reflex.Breakdown) (store.Fact, error) {
 	for _, a := range run.Attempts {
-		if a.Number == attemptNumber(b.Epoch) && !a.Ended.IsZero() && a.Error == truncate(b.Error) && a.Reason == truncate(b.Reason) {
+		if a.Number == attemptNumber(b.Epoch) && !a.Ended.IsZero() && a.Error == runText(b.Error) && a.Reason == runText(b.Reason) {
 			return store.Fact{}, errUnchanged
 		}
 	}

@@ -8,12 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/internal/escape"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 const (
@@ -63,7 +64,7 @@ func begin(run *store.RuleRun, now, lease time.Time, holder string) (store.Fact,
 
 // checkpoint records the progress of an attempt.
 func checkpoint(run *store.RuleRun, step string, state []byte) (store.Fact, error) {
-	run.Step, run.Checkpoint, run.CheckpointSize = truncate(step), state, len(state)
+	run.Step, run.Checkpoint, run.CheckpointSize = runText(step), state, len(state)
 	run.Checkpoints++
 	return runEvent(run, reactor, "run_progressed", reflex.RunProgressed{RunID: run.ID, Rule: run.Rule, Step: run.Step})
 }
@@ -86,7 +87,7 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 	if !ok {
 		failure = &actions.Failure{Err: cause}
 	}
-	run.Error, run.Reason = truncate(cause.Error()), truncate(failure.Reason)
+	run.Error, run.Reason = runText(cause.Error()), runText(failure.Reason)
 	number := endAttempt(run, now, run.Error, run.Reason)
 	retry := run.Held || rule == nil // the run then waits for an operator
 	var delay time.Duration
@@ -157,10 +158,8 @@ func validateCheckpoint(state []byte) error {
 		"checkpoint must be valid JSON of at most %d bytes (got %d bytes)", store.MaxCheckpoint, len(state))}
 }
 
-// truncate cuts text to at most store.MaxRunText bytes of valid UTF-8.
-func truncate(text string) string {
-	return strings.ToValidUTF8(text[:min(len(text), store.MaxRunText)], "")
-}
+// runText cuts text to the size that a run stores.
+func runText(text string) string { return escape.Truncate(text, store.MaxRunText) }
 
 func optional(text string) *string {
 	if text == "" {

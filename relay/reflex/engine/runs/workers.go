@@ -197,7 +197,7 @@ func lastAttempt(run *store.RuleRun) *store.Attempt { return &run.Attempts[len(r
 // leaseLabel names the worker and the lease duration. It is stored as the reason of a
 // running attempt, so that it survives a restart and is visible to users.
 func leaseLabel(worker string, lease time.Duration) string {
-	return truncate(fmt.Sprintf("worker %.256s", worker)) + ", " + lease.String()
+	return runText(fmt.Sprintf("worker %.256s", worker)) + ", " + lease.String()
 }
 
 // leaseOf parses the lease duration from an attempt's leaseLabel.
