@@ -13,7 +13,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/relay/durable"
 )
 
@@ -59,7 +59,7 @@ Terminal=false
 `))
 }
 
-func (e desktopEntry) Remove() error { return fileutil.Remove(e.path) }
+func (e desktopEntry) Remove() error { return appstate.Remove(e.path) }
 
 // execQuoted and execUnquoted implement the escaping in "The Exec key" of the Desktop
 // Entry Specification. Percent signs are doubled. Quoting backslashes are escaped a

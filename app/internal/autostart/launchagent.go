@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/relay/durable"
 )
 
@@ -91,4 +91,4 @@ func (a launchAgent) Write(command []string) error {
 	return durable.WriteFile(a.path, b.Bytes())
 }
 
-func (a launchAgent) Remove() error { return fileutil.Remove(a.path) }
+func (a launchAgent) Remove() error { return appstate.Remove(a.path) }

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/app/internal/wake"
+	"hearth/app/internal/appstate"
 )
 
 var allowSetForegroundWindow = windows.NewLazySystemDLL("user32.dll").NewProc("AllowSetForegroundWindow")
@@ -38,7 +38,7 @@ func listenForActivation(folder string, activated chan struct{}) (*activationLis
 			if _, err := windows.WaitForSingleObject(event, windows.INFINITE); err != nil || l.closed.Load() {
 				return
 			}
-			wake.Send(activated)
+			appstate.Signal(activated)
 		}
 	})
 	return l, nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/relay/durable"
 )
 
@@ -38,7 +38,7 @@ type instanceSocket struct {
 // so any existing socket is stale.
 func newInstanceSocket(folder string) (*instanceSocket, error) {
 	if stale, err := socketPath(folder); err == nil {
-		if err := fileutil.Remove(stale); err != nil {
+		if err := appstate.Remove(stale); err != nil {
 			return nil, err
 		}
 		if filepath.Dir(stale) != folder {
@@ -71,9 +71,9 @@ func newInstanceSocket(folder string) (*instanceSocket, error) {
 
 // remove deletes the socket and any private directory and path file.
 func (s *instanceSocket) remove() error {
-	err := fileutil.Remove(s.path)
+	err := appstate.Remove(s.path)
 	if s.privateDir != "" {
-		err = errors.Join(err, fileutil.Remove(s.pathFile), os.Remove(s.privateDir))
+		err = errors.Join(err, appstate.Remove(s.pathFile), os.Remove(s.privateDir))
 	}
 	return err
 }

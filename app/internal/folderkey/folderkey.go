@@ -15,7 +15,7 @@ import (
 
 	"github.com/zalando/go-keyring"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/relay/durable"
 )
 
@@ -69,7 +69,7 @@ func Save(ctx context.Context, state string, key []byte) error {
 // Delete removes a key. A keyring that is unavailable keeps its entry.
 func Delete(ctx context.Context, state string) error {
 	_, _ = callKeyring(ctx, writeTimeout, state, func(account string) (string, error) { return "", keyring.Delete(service, account) })
-	return fileutil.Remove(filepath.Join(state, fileName))
+	return appstate.Remove(filepath.Join(state, fileName))
 }
 
 // callKeyring abandons call after the timeout, because the library cannot cancel it.

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
-	"hearth/app/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -157,7 +157,7 @@ func (f *folder) fail(err error) {
 func (f *folder) publish(next console.Folder, state console.FolderState, message string) {
 	next.State, next.Message = state, message
 	f.status.Store(&next)
-	wake.Send(f.changed)
+	appstate.Signal(f.changed)
 }
 
 // isOffline includes a refused token, which means that the relay or link has restarted.

@@ -10,11 +10,10 @@ import (
 	"slices"
 	"sync"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/app/internal/wake"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -45,7 +44,7 @@ type Manager struct {
 // Load reads the saved folders of a data folder. They do not sync until Start.
 func Load(data string) (*Manager, error) {
 	var saved []savedFolder
-	if err := fileutil.ReadJSON(data, listFile, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := appstate.ReadJSON(data, listFile, &saved); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, terminal.WithHint(err, "repair the file, or delete it and join the folders again")
 	}
 	m := &Manager{data: data, changed: make(chan struct{}, 1)}
@@ -161,12 +160,12 @@ func (m *Manager) save(folders []*folder) error {
 	for i, f := range folders {
 		saved[i] = savedFolder{f.options.Dir, f.options.Stream, f.paused}
 	}
-	if err := fileutil.WriteJSON(m.data, listFile, saved); err != nil {
+	if err := appstate.WriteJSON(m.data, listFile, saved); err != nil {
 		return fmt.Errorf("cannot save the list of folders: %w", err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.folders = folders
-	wake.Send(m.changed)
+	appstate.Signal(m.changed)
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/internal/escape"
 	"hearth/relay/client"
 	"hearth/relay/durable"
@@ -181,13 +181,13 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	}
 	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
 	// A link in the marker's place must not be followed.
-	if err := fileutil.Remove(filepath.Join(f.options.Dir, markerName)); err != nil {
+	if err := appstate.Remove(filepath.Join(f.options.Dir, markerName)); err != nil {
 		return err
 	}
-	if err := fileutil.WriteJSON(f.options.Dir, markerName, f.marker); err != nil {
+	if err := appstate.WriteJSON(f.options.Dir, markerName, f.marker); err != nil {
 		return err
 	}
-	return fileutil.WriteJSON(f.state, markerCopy, f.marker)
+	return appstate.WriteJSON(f.state, markerCopy, f.marker)
 }
 
 // connect opens the stream, or reopens it if the relay's address or access key has changed.

@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/remote"
 	"hearth/relay/client"
 	"hearth/relay/durable"
@@ -43,4 +43,4 @@ func LocalRelay(data, state string) func() (client.Relay, error) {
 }
 
 // UnpinRelay lets [LocalRelay] accept the next relay that it finds.
-func UnpinRelay(state string) error { return fileutil.Remove(filepath.Join(state, pinFile)) }
+func UnpinRelay(state string) error { return appstate.Remove(filepath.Join(state, pinFile)) }

@@ -18,7 +18,7 @@ import (
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/internal/escape"
 	"hearth/relay/protocol"
 )
@@ -56,7 +56,7 @@ func readMarker(dir string) (m marker, err error) {
 
 // readState returns the marker that a state directory expects, or [ErrNotSynced].
 func readState(state string) (m marker, err error) {
-	switch err := fileutil.ReadJSON(state, markerCopy, &m); {
+	switch err := appstate.ReadJSON(state, markerCopy, &m); {
 	case errors.Is(err, fs.ErrNotExist):
 		return m, ErrNotSynced
 	case err != nil:
@@ -135,7 +135,7 @@ func lockState(state string) (*flock.Flock, error) {
 func removeDatabases(state string) (err error) {
 	for _, name := range []string{indexFile, streamFile} {
 		for _, suffix := range []string{"-wal", "-shm", ""} {
-			err = errors.Join(err, fileutil.Remove(filepath.Join(state, name+suffix)))
+			err = errors.Join(err, appstate.Remove(filepath.Join(state, name+suffix)))
 		}
 	}
 	return err
@@ -156,5 +156,5 @@ func Forget(data, dir string) error {
 		err = os.Remove(filepath.Join(dir, markerName))
 	}
 	// Windows cannot delete a locked file.
-	return errors.Join(err, fileutil.Remove(filepath.Join(state, markerCopy)), lock.Unlock(), os.RemoveAll(state))
+	return errors.Join(err, appstate.Remove(filepath.Join(state, markerCopy)), lock.Unlock(), os.RemoveAll(state))
 }

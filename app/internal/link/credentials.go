@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/terminal"
 	"hearth/internal/pairing"
 	"hearth/relay/durable"
@@ -33,7 +33,7 @@ type Credentials struct {
 // Load reads the credentials of a data folder. It returns [ErrNotLinked] if there are none.
 func Load(folder string) (Credentials, error) {
 	var c Credentials
-	err := fileutil.ReadJSON(folder, fileName, &c)
+	err := appstate.ReadJSON(folder, fileName, &c)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return Credentials{}, ErrNotLinked
@@ -49,7 +49,7 @@ func Load(folder string) (Credentials, error) {
 }
 
 func (c Credentials) save(folder string) error {
-	if err := fileutil.WriteJSON(folder, fileName, c); err != nil {
+	if err := appstate.WriteJSON(folder, fileName, c); err != nil {
 		return fmt.Errorf("cannot save the link: %w", err)
 	}
 	return nil
@@ -57,7 +57,7 @@ func (c Credentials) save(folder string) error {
 
 // Delete deletes the credentials of a data folder. The caller must hold the folder's lock.
 func Delete(folder string) error {
-	if err := fileutil.Remove(filepath.Join(folder, fileName)); err != nil {
+	if err := appstate.Remove(filepath.Join(folder, fileName)); err != nil {
 		return err
 	}
 	return durable.SyncFolder(folder)

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/remote"
-	"hearth/app/internal/wake"
 	"hearth/internal/certs"
 	"hearth/relay/access"
 	"hearth/relay/console"
@@ -67,7 +67,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (l *Link) recheckIfUnreachable() {
 	if l.State().Status == console.LinkUnreachable {
-		wake.Send(l.recheck)
+		appstate.Signal(l.recheck)
 	}
 }
 
@@ -87,7 +87,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 		Rewrite: func(p *httputil.ProxyRequest) { rewrite(p, authorization) },
 		ModifyResponse: func(resp *http.Response) error {
 			if resp.StatusCode == http.StatusUnauthorized {
-				wake.Send(l.recheck)
+				appstate.Signal(l.recheck)
 			}
 			for name := range w.Header() { // the relay's guard sets the same headers
 				resp.Header.Del(name)
@@ -95,7 +95,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			return nil
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
-			wake.Send(l.recheck)
+			appstate.Signal(l.recheck)
 			message := unreachable(s.LinkState, err)
 			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
 				message += "; the request may have been applied"

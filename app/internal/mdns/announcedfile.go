@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 )
 
 const announcedFileName = "announced.json"
@@ -19,7 +19,7 @@ type announcedFile struct {
 // readAnnounced returns the zero value if the file does not exist.
 func readAnnounced(folder string) (announcedFile, error) {
 	var a announcedFile
-	err := fileutil.ReadJSON(folder, announcedFileName, &a)
+	err := appstate.ReadJSON(folder, announcedFileName, &a)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return announcedFile{}, fmt.Errorf("read the announced name: %w", err)
 	}
@@ -27,7 +27,7 @@ func readAnnounced(folder string) (announcedFile, error) {
 }
 
 func (a announcedFile) write(folder string) error {
-	if err := fileutil.WriteJSON(folder, announcedFileName, a); err != nil {
+	if err := appstate.WriteJSON(folder, announcedFileName, a); err != nil {
 		return fmt.Errorf("save the announced name: %w", err)
 	}
 	return nil

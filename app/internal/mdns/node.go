@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
-	"hearth/app/internal/wake"
 	"hearth/discovery"
 	"hearth/relay/console"
 )
@@ -146,7 +146,7 @@ func (n *Node) stopAnnouncing() {
 		n.log.Warn("cannot withdraw the mDNS announcement", "error", err)
 	}
 	n.announcer = nil
-	wake.Send(n.Changed)
+	appstate.Signal(n.Changed)
 }
 
 // Status returns the announcement status and the discovered relays. Browsing starts on
@@ -222,7 +222,7 @@ func (n *Node) forwardChanges(ctx context.Context, from <-chan struct{}, do func
 			select {
 			case <-from:
 				do()
-				wake.Send(n.Changed)
+				appstate.Signal(n.Changed)
 			case <-ctx.Done():
 				return
 			}

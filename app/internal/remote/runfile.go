@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/terminal"
 )
 
@@ -37,7 +37,7 @@ type RunFile struct {
 // ReadRunFile reads a data folder's run file. It returns nil if the file is missing.
 func ReadRunFile(folder string) (*RunFile, error) {
 	var r RunFile
-	err := fileutil.ReadJSON(folder, RunFileName, &r)
+	err := appstate.ReadJSON(folder, RunFileName, &r)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
@@ -54,7 +54,7 @@ func ReadRunFile(folder string) (*RunFile, error) {
 
 // Write atomically replaces the run file of a data folder.
 func (r RunFile) Write(folder string) error {
-	if err := fileutil.WriteJSON(folder, RunFileName, r); err != nil {
+	if err := appstate.WriteJSON(folder, RunFileName, r); err != nil {
 		return fmt.Errorf("write the run file: %w", err)
 	}
 	return nil
@@ -62,5 +62,5 @@ func (r RunFile) Write(folder string) error {
 
 // RemoveRunFile deletes the run file of a data folder, if there is one.
 func RemoveRunFile(folder string) error {
-	return fileutil.Remove(filepath.Join(folder, RunFileName))
+	return appstate.Remove(filepath.Join(folder, RunFileName))
 }

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/app/internal/fileutil"
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/runas"
 	"hearth/relay"
 	"hearth/relay/console"
@@ -57,7 +57,7 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 	}
 	summary := Describe(result).RestoreSummary
 	summary.Restored = time.Now()
-	if err := fileutil.WriteJSON(folder, summaryName, summary); err != nil {
+	if err := appstate.WriteJSON(folder, summaryName, summary); err != nil {
 		slog.Warn("the backup is restored, but its summary cannot be saved", "error", err)
 	}
 	return result, nil
@@ -65,11 +65,11 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.
 func Last(folder string) (summary console.RestoreSummary) {
-	if fileutil.ReadJSON(folder, summaryName, &summary) != nil {
+	if appstate.ReadJSON(folder, summaryName, &summary) != nil {
 		return console.RestoreSummary{}
 	}
 	return summary
 }
 
 // Dismiss deletes the summary of the latest restore.
-func Dismiss(folder string) error { return fileutil.Remove(filepath.Join(folder, summaryName)) }
+func Dismiss(folder string) error { return appstate.Remove(filepath.Join(folder, summaryName)) }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/app/internal/wake"
+	"hearth/app/internal/appstate"
 	"hearth/relay/console"
 )
 
@@ -69,7 +69,7 @@ func (b *LogBuffer) add(line console.LogLine) {
 		b.lines[b.next] = line
 		b.next = (b.next + 1) % maxLogLines
 	}
-	wake.Send(b.changed)
+	appstate.Signal(b.changed)
 }
 
 // teeHandler sends records to an output handler and a LogBuffer.

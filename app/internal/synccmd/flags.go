@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
-	"hearth/app/internal/fileutil"
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
@@ -41,7 +41,7 @@ type session struct {
 
 func (f Flags) load(data, dir string) (s *session, err error) {
 	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
-	if err := fileutil.ReadJSON(s.state, relayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := appstate.ReadJSON(s.state, relayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	switch f.Relay {
@@ -83,7 +83,7 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 	if !bytes.Equal(key, s.Key) {
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
-	return errors.Join(err, fileutil.WriteJSON(s.state, relayFile, s.chosen))
+	return errors.Join(err, appstate.WriteJSON(s.state, relayFile, s.chosen))
 }
 
 const startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`

@@ -1,4 +1,4 @@
-package fileutil
+package appstate
 
 import (
 	"errors"

@@ -1,5 +1,5 @@
-// Package fileutil reads, writes and removes the program's small state files.
-package fileutil
+// Package appstate keeps the program's small state files and signals changes of state.
+package appstate
 
 import (
 	"encoding/json"
