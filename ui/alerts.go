@@ -3,6 +3,7 @@ package ui
 import (
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/overview"
 )
 
 // alert is a problem that warrants a desktop notification.
@@ -24,7 +25,7 @@ func alertsOf(o console.Overview, refusals []console.Refusal) []alert {
 	if o.Problem != "" {
 		found = append(found, alert{"problem", "Hearth needs attention", o.Problem})
 	}
-	for _, d := range o.Damaged[:min(len(o.Damaged), maxCorruptStreams)] {
+	for _, d := range o.Damaged[:min(len(o.Damaged), overview.MaxCorruptStreams)] {
 		found = append(found, streamAlert(d.Name, d.Reason))
 	}
 	if o.BackupFailed != "" {

@@ -85,13 +85,8 @@ func (v *mainWindow) pollAutomations(ctx context.Context, o console.Overview) (f
 	}, err
 }
 
-const (
-	// maxNotices limits notifications per poll, because they cover the user's work.
-	maxNotices = 3
-
-	// maxNoticeLen is in characters and exceeds what desktops display.
-	maxNoticeLen = 300
-)
+// maxNotices limits notifications per poll, because they cover the user's work.
+const maxNotices = 3
 
 // showNotices sends rule notices as desktop notifications.
 func (di *desktopIntegration) showNotices(notices []console.Notice) {
@@ -100,7 +95,7 @@ func (di *desktopIntegration) showNotices(notices []console.Notice) {
 		if title == "" {
 			title = n.Rule
 		}
-		di.notify(format.Shorten(title, maxNoticeLen), format.Shorten(n.Text, maxNoticeLen))
+		di.notify(format.Shorten(title, format.MaxNoticeLen), format.Shorten(n.Text, format.MaxNoticeLen))
 	}
 	if more := len(notices) - maxNotices; more > 0 {
 		di.notify(fmt.Sprintf("%s more from your rules", format.Number(more)), "Open Overview in Hearth to see them.")

@@ -25,7 +25,7 @@ func TestAlertsStayOnOverview(t *testing.T) {
 	}
 	s.Publish(append(slices.Repeat([]string{`{"type":"bell","door":"front"}`}, 6), `{"type":"bell","door":"back"}`)...)
 	s.window.showScreen(s.window.overview)
-	s.WaitFor("seven alerts", func() bool { return len(s.window.inbox.alerts) == 7 && s.window.inbox.desktopFailed })
+	s.WaitFor("seven alerts", func() bool { return len(s.window.inbox.Alerts) == 7 && s.window.inbox.DesktopFailed })
 	screen := s.window.overview.Content()
 	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "2 older alerts.", "The desktop notification was not shown.")
 

@@ -8,7 +8,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
-	"hearth/ui/internal/link"
+	"hearth/ui/internal/devices"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -24,7 +24,7 @@ type modeSwitcher struct {
 	state   *shell.State
 	runner  *shell.TaskRunner // outlives each mode
 	desktop *desktopIntegration
-	connect *link.ConnectDialog    // nil without Options.Link
+	connect *devices.ConnectDialog // nil without Options.Link
 	restore *backups.RestoreDialog // nil without Options.Restorer
 
 	console       console.Console // nil in link mode
@@ -39,7 +39,7 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 		desktop: newDesktopIntegration(a, w, env, values, o.Service != ""),
 	}
 	if o.Link != nil {
-		m.connect = link.NewConnectDialog(env, o.Link, w, m.followLink)
+		m.connect = devices.NewConnectDialog(env, o.Link, w, m.followLink)
 	}
 	if o.Restorer != nil {
 		env.Restorer = o.Restorer
@@ -112,7 +112,7 @@ func (m *modeSwitcher) enter(c console.Console) {
 
 func (m *modeSwitcher) showLink(env *shell.Env, runner *shell.TaskRunner) {
 	l := m.options.Link
-	v := link.NewView(env, l, m.window, m.desktop.values.Login.Value, m.followLink)
+	v := devices.NewLinkView(env, l, m.window, m.desktop.values.Login.Value, m.followLink)
 	m.desktop.attachLink(env, v.ConfirmDisconnect)
 	content := v.Content
 	if env.Folders != nil {

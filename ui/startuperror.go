@@ -6,8 +6,8 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/platform"
-	"hearth/ui/internal/startup"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -19,7 +19,7 @@ func RunAfterError(ctx context.Context, s console.Startup, version string, start
 		quit := p.app.Driver().Quit
 		platform.ReserveTray(p.app, p.window, quit)
 		p.window.SetCloseIntercept(widgets.Guard(quit))
-		startup.Show(newEnv(nil, p.runner), p.window, s, func() {
+		backups.ShowStartupProblem(newEnv(nil, p.runner), p.window, s, func() {
 			c, o := started()
 			values, err := loadSettings(ctx, c, o.Link)
 			p.app.Settings().SetTheme(style.Theme{Variant: values.Theme.Value})
@@ -49,5 +49,5 @@ func ShowStartupError(ctx context.Context, message, hint, version string) {
 
 func newStartupError(message, hint string, quit func()) fyne.CanvasObject {
 	buttons := widgets.ButtonRow(widgets.PrimaryButton("Quit", quit))
-	return widgets.Padded(widgets.Page(startup.Explanation(message, hint), buttons), style.Gap, style.Gap)
+	return widgets.Padded(widgets.Page(backups.StartupExplanation(message, hint), buttons), style.Gap, style.Gap)
 }

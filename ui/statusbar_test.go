@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestStatusBar(t *testing.T) {
 	s := newFixture(t)
 	h := s.window.statusBar
-	show := func(o console.Overview) { h.show(o, healthSnapshot{overview: o}.issues()) }
+	show := func(o console.Overview) { h.show(o, overview.Health{Overview: o}.Issues()) }
 	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}, Waiting: 3})
 	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "this computer only", "3 apps listening")
 	uitest.WantNoText(t, h.content, "Details")

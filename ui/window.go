@@ -12,7 +12,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/alerts"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
@@ -57,7 +56,7 @@ type mainWindow struct {
 	automations      *automations.Screen // nil if the relay has none
 	poller           automationPoller
 	automationStatus automationStatus // the poller's latest result
-	inbox            inboxStatus
+	inbox            overview.Inbox
 
 	desktop     *desktopIntegration // nil until attachDesktop
 	staleThemes staleThemes
@@ -90,8 +89,8 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
 	v.backups = backups.New(env, w)
-	if c, ok := env.Console.(alerts.Console); ok {
-		v.settings.AddTab(alerts.NewTab(env, c, w))
+	if c, ok := env.Console.(settings.AlertsConsole); ok {
+		v.settings.AddAlertsTab(c, w)
 	}
 	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.backups, v.settings}
 	if c, ok := env.Console.(devices.Console); ok {
@@ -292,19 +291,20 @@ func (v *mainWindow) updateIssues() {
 		return // the status is stale
 	}
 	o := v.status
-	c := healthSnapshot{
-		overview:    o,
-		hasData:     v.hasData,
-		unseen:      v.refusals.Unseen(),
-		automations: v.automationStatus,
-		inbox:       v.inbox,
-		folders:     listFolders(v.env),
-		network:     v.network.Status,
+	health := overview.Health{
+		Overview:       o,
+		HasData:        v.hasData,
+		UnseenRefusals: v.refusals.Unseen(),
+		DeadLetters:    v.automationStatus.deadLetters,
+		HeldRuns:       v.automationStatus.held,
+		Inbox:          v.inbox,
+		Folders:        listFolders(v.env),
+		Network:        v.network.Status,
 	}
 	if len(v.refusals.All) > 0 {
-		c.newest = v.refusals.All[0]
+		health.NewestRefusal = v.refusals.All[0]
 	}
-	list := c.issues()
+	list := health.Issues()
 	v.statusBar.show(o, list)
 	v.overview.SetStatus(o, v.hasData, list)
 }

@@ -7,8 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"fyne.io/fyne/v2/widget"
+
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
 )
 
 // bulkResult is the outcome of retrying or skipping all dead letters.
@@ -19,6 +23,50 @@ type bulkResult struct {
 	failed   int
 	firstErr error
 	abortErr error // why the operation ended early, or nil
+}
+
+// createFooter creates the count and the "Retry all" and "Skip all" buttons.
+func (v *deadLetters) createFooter() {
+	retry := widgets.NewButton("Retry all", func() { v.applyToAll(console.RetryRun) })
+	skip := widgets.NewButton("Skip all…", v.confirmSkipAll)
+	retry.Importance, skip.Importance = widget.LowImportance, widget.LowImportance
+	v.bulk = newBulkOperation(v.env, v.updateSummary, retry, skip)
+
+	v.summary.Truncate = true
+	v.footer = widgets.VBox(0,
+		widget.NewSeparator(),
+		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, v.summary, v.bulk.stop, retry, skip), style.Gap, 0),
+	)
+}
+
+// updateSummary shows the count, and the progress or result of a bulk operation.
+func (v *deadLetters) updateSummary() {
+	text := format.Plural(len(v.letters), "dead letter", "dead letters")
+	if len(v.letters) >= maxDeadLetters {
+		text = "newest " + text
+	}
+	if v.bulk.busy {
+		text = "Working…"
+		if done := v.bulk.done.Load(); done > 0 {
+			text += " " + format.Number(uint64(done)) + " so far"
+		}
+	}
+	v.summary.Set(text)
+	v.footer.Refresh()
+	v.message.Set(v.bulk.result)
+	if empty := v.bulk.result == ""; v.outcome.Hidden != empty {
+		v.outcome.Hidden = empty
+		v.body.Refresh()
+	}
+}
+
+func (v *deadLetters) confirmSkipAll() {
+	widgets.Confirm(widgets.WindowOf(v.body), "Skip all dead letters?",
+		"Failed runs will not be retried, and failed evaluations will be acknowledged.", "Skip all", func(yes bool) {
+			if yes {
+				v.applyToAll(console.SkipRun)
+			}
+		})
 }
 
 // applyToAll applies op to all current dead letters, including unlisted ones.

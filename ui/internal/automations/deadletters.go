@@ -89,15 +89,7 @@ func newDeadLetters(env *shell.Env, a console.Automations, onDone func(error)) *
 		widgets.NewParagraph("Select a dead letter to see its error, then retry or skip it.", style.ColorMuted),
 	)
 	v.detail = container.NewStack(v.placeholder, v.event, v.pane.Content)
-	retry := widgets.NewButton("Retry all", func() { v.applyToAll(console.RetryRun) })
-	skip := widgets.NewButton("Skip all…", v.confirmSkipAll)
-	retry.Importance, skip.Importance = widget.LowImportance, widget.LowImportance
-	v.bulk = newBulkOperation(env, v.updateSummary, retry, skip)
-	v.summary.Truncate = true
-	v.footer = widgets.VBox(0,
-		widget.NewSeparator(),
-		widgets.Padded(widgets.HBoxGrow(style.SmallGap, 0, v.summary, v.bulk.stop, retry, skip), style.Gap, 0),
-	)
+	v.createFooter()
 	v.listView = widgets.NewContainer(
 		widgets.MasterDetail{},
 		widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())),
@@ -193,36 +185,6 @@ func (v *deadLetters) acknowledge() {
 		v.errorText.SetOrHide(format.Sentence(err.Error()))
 		v.detail.Refresh()
 	})
-}
-
-// updateSummary shows the count, and the progress or result of a bulk operation.
-func (v *deadLetters) updateSummary() {
-	text := format.Plural(len(v.letters), "dead letter", "dead letters")
-	if len(v.letters) >= maxDeadLetters {
-		text = "newest " + text
-	}
-	if v.bulk.busy {
-		text = "Working…"
-		if done := v.bulk.done.Load(); done > 0 {
-			text += " " + format.Number(uint64(done)) + " so far"
-		}
-	}
-	v.summary.Set(text)
-	v.footer.Refresh()
-	v.message.Set(v.bulk.result)
-	if empty := v.bulk.result == ""; v.outcome.Hidden != empty {
-		v.outcome.Hidden = empty
-		v.body.Refresh()
-	}
-}
-
-func (v *deadLetters) confirmSkipAll() {
-	widgets.Confirm(widgets.WindowOf(v.body), "Skip all dead letters?",
-		"Failed runs will not be retried, and failed evaluations will be acknowledged.", "Skip all", func(yes bool) {
-			if yes {
-				v.applyToAll(console.SkipRun)
-			}
-		})
 }
 
 func (v *deadLetters) refreshTimes() {

@@ -14,7 +14,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/hooks"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -39,8 +38,8 @@ type Screen struct {
 	runs        *allRuns
 	deadLetters *deadLetters
 	schedules   *scheduleList
-	hooks       *hooks.Tab // nil if the console has no hooks
-	views       []tabView  // indexed by tab
+	hooks       *hookList // nil if the console has no hooks
+	views       []tabView // indexed by tab
 	current     int
 
 	rule        *ruleeditor.Rule
@@ -92,8 +91,9 @@ func New(env *shell.Env, a console.Automations) *Screen {
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
 	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"}
 	if c, ok := env.Console.(console.Hooks); ok {
-		v.hooks = hooks.New(env, c, v.newErrorSink(), v.CreateRuleFor)
-		v.views, titles = append(v.views, hooksView{v.hooks}), append(titles, "Hooks")
+		v.hooks = newHookList(env, c, v.newErrorSink(), v.CreateRuleFor)
+		v.views = append(v.views, v.hooks)
+		titles = append(titles, "Hooks")
 	}
 	line := widgets.HBox(2)
 	for i, title := range titles {
@@ -200,7 +200,7 @@ func (v *Screen) create() {
 		v.schedule.Create()
 		v.setBody(v.schedule.Content)
 	case tabHooks:
-		v.hooks.Create()
+		v.hooks.create()
 	default:
 		v.rule.Create(nil)
 		v.setBody(v.rule.Content)

@@ -1,4 +1,5 @@
-// Package backups implements the Backups screen and restoring.
+// Package backups implements the Backups screen, restoring, and the page that offers remedies
+// after a failed start.
 package backups
 
 import (

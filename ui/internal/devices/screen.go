@@ -1,4 +1,5 @@
-// Package devices implements the Devices screen and the "Add device" dialog.
+// Package devices implements the Devices screen, the "Add device" dialog and link mode, in
+// which the window shows the connection to another computer's relay.
 package devices
 
 import (

@@ -1,4 +1,4 @@
-// Package settings implements the Settings screen, including the log.
+// Package settings implements the Settings screen, including alert channels and the log.
 package settings
 
 import (
@@ -35,8 +35,8 @@ type Screen struct {
 	systemEvents *systemEventSettings
 	desktop      *desktopSettings
 	log          *logPane
+	alerts       *alertsPage // nil until AddAlertsTab
 
-	added         []Tab
 	titles        []string
 	tabs          []*widgets.Tab
 	tabBar, pages *fyne.Container
@@ -129,18 +129,17 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return nil, fmt.Errorf("cannot load the log: %w", err)
 	}
 	var failure error // does not block the other tabs
-	shows := make([]func(), len(v.added))
-	for i, tab := range v.added {
-		if shows[i], err = tab.Load(ctx); err != nil {
-			shows[i] = func() {}
-			failure = fmt.Errorf("cannot load the %s tab: %w", tab.Title(), err)
+	showAlerts := func() {}
+	if v.alerts != nil {
+		if show, err := v.alerts.load(ctx); err != nil {
+			failure = fmt.Errorf("cannot load the %s tab: %w", AlertsTab, err)
+		} else {
+			showAlerts = show
 		}
 	}
 	return func() {
 		v.show(values)
-		for _, show := range shows {
-			show()
-		}
+		showAlerts()
 		if failure != nil {
 			v.showError(failure)
 		}

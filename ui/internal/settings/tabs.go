@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"context"
 	"slices"
 
 	"fyne.io/fyne/v2"
@@ -12,27 +11,20 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// Titles of the built-in tabs.
+// Titles of the tabs.
 const (
 	GeneralTab  = "General"
 	NetworkTab  = "Network"
+	AlertsTab   = "Alerts"
 	AdvancedTab = "Advanced"
 	LogTab      = "Log"
 )
 
-// Tab is an additional page of the screen. Like the others, it saves each change at once.
-type Tab interface {
-	Title() string
-	Content() fyne.CanvasObject
-
-	// Load reads the tab's data off the UI thread and returns a function that displays it.
-	Load(ctx context.Context) (show func(), err error)
-}
-
-// AddTab inserts a tab before Advanced. Call it before the first Load.
-func (v *Screen) AddTab(t Tab) {
-	v.added = append(v.added, t)
-	v.insertPage(slices.Index(v.titles, AdvancedTab), t.Title(), scrollingPage(t.Content()))
+// AddAlertsTab inserts the Alerts tab before Advanced. Its dialogs open in w. Call it before
+// the first Load.
+func (v *Screen) AddAlertsTab(c AlertsConsole, w fyne.Window) {
+	v.alerts = newAlertsPage(v.env, c, w)
+	v.insertPage(slices.Index(v.titles, AdvancedTab), AlertsTab, scrollingPage(v.alerts.content))
 }
 
 // insertPage adds a hidden page. Pages stay in the tree so that theme changes reach them.

@@ -1,7 +1,9 @@
-package ui
+package overview
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
@@ -16,26 +18,37 @@ const (
 	// reports a problem. It holds a few days of photos.
 	lowDiskBytes = 2_000_000_000
 
-	// maxCorruptStreams is the number of corrupt streams reported individually.
-	maxCorruptStreams = 3
+	// MaxCorruptStreams is the number of corrupt streams reported individually.
+	MaxCorruptStreams = 3
+
+	// maxListedAlerts is the number of alerts shown individually.
+	maxListedAlerts = 5
 )
 
-// healthSnapshot is the data from which issues are derived.
-type healthSnapshot struct {
-	overview    console.Overview
-	hasData     bool            // the relay holds more than system events
-	unseen      int             // number of unseen refusals
-	newest      console.Refusal // the latest refusal
-	automations automationStatus
-	inbox       inboxStatus
-	folders     []console.Folder
-	network     console.Neighbourhood
+// Health is the data from which issues are derived.
+type Health struct {
+	Overview       console.Overview
+	HasData        bool // the relay holds more than system events
+	UnseenRefusals int
+	NewestRefusal  console.Refusal
+	DeadLetters    int // at most format.MaxCount+1
+	HeldRuns       int // at most format.MaxCount+1
+	Inbox          Inbox
+	Folders        []console.Folder
+	Network        console.Neighbourhood
 }
 
-// issues returns the current issues, most severe first.
-func (h healthSnapshot) issues() []shell.Issue {
+// Inbox holds the alerts from rules and the obstacles to delivering them.
+type Inbox struct {
+	Alerts        []console.Alert
+	Channels      []console.Channel
+	DesktopFailed bool // the last desktop notification was not shown
+}
+
+// Issues returns the current issues, most severe first.
+func (h Health) Issues() []shell.Issue {
 	var list []shell.Issue
-	o := h.overview
+	o := h.Overview
 	lowDisk := o.DiskFree > 0 && o.DiskFree < lowDiskBytes
 	switch {
 	case o.Problem != "" && lowDisk:
@@ -63,7 +76,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link: shell.Link{To: shell.ToFolder},
 		})
 	}
-	list = append(list, folders.Issues(h.folders)...)
+	list = append(list, folders.Issues(h.Folders)...)
 	if o.BackupFailed != "" {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
@@ -73,7 +86,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
-	if h.hasData && o.BackedUp.IsZero() && o.BackupFailed == "" {
+	if h.HasData && o.BackedUp.IsZero() && o.BackupFailed == "" {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
 			Title:    "Your data has no backup.",
@@ -82,18 +95,18 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToBackups},
 		})
 	}
-	list = append(list, h.inbox.issues()...)
-	if h.unseen > 0 {
-		title := format.Plural(h.unseen, "new refusal.", "new refusals.")
+	list = append(list, h.Inbox.issues()...)
+	if h.UnseenRefusals > 0 {
+		title := format.Plural(h.UnseenRefusals, "new refusal.", "new refusals.")
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
 			Title:    title,
-			Advice:   console.Explain(h.newest).Title,
+			Advice:   console.Explain(h.NewestRefusal).Title,
 			Button:   "View refusals",
 			Link:     shell.Link{To: shell.ToRefusals},
 		})
 	}
-	if n := h.automations.deadLetters; n > 0 {
+	if n := h.DeadLetters; n > 0 {
 		title := format.CappedCount(n) + " actions failed."
 		if n == 1 {
 			title = "1 action failed."
@@ -106,7 +119,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToDeadLetters},
 		})
 	}
-	if n := h.automations.held; n > 0 {
+	if n := h.HeldRuns; n > 0 {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
 			Title:    automations.HeldSummary(n),
@@ -115,11 +128,11 @@ func (h healthSnapshot) issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToHeldRuns},
 		})
 	}
-	if h.network.Trouble != "" {
+	if h.Network.Trouble != "" {
 		list = append(list, shell.Issue{
 			Severity: shell.Warning,
 			Title:    "Devices may not find this relay automatically.",
-			Advice:   format.Sentence(h.network.Trouble),
+			Advice:   format.Sentence(h.Network.Trouble),
 			Button:   "View network",
 			Link:     shell.Link{To: shell.ToNetwork},
 		})
@@ -137,7 +150,7 @@ func (h healthSnapshot) issues() []shell.Issue {
 // corruptionIssues reports the first corrupt streams individually and counts the rest.
 func corruptionIssues(streams []console.Damage) []shell.Issue {
 	var list []shell.Issue
-	for _, d := range streams[:min(len(streams), maxCorruptStreams)] {
+	for _, d := range streams[:min(len(streams), MaxCorruptStreams)] {
 		list = append(list, shell.Issue{
 			Severity: shell.Critical,
 			Title: fmt.Sprintf("Stream “%s” is corrupt at position %s.",
@@ -158,6 +171,31 @@ func corruptionIssues(streams []console.Damage) []shell.Issue {
 			Button:   "View streams",
 			Link:     shell.Link{To: shell.ToStreams},
 		})
+	}
+	return list
+}
+
+func (s Inbox) issues() (list []shell.Issue) {
+	add := func(title, advice, button string, link shell.Link) {
+		list = append(list, shell.Issue{Severity: shell.Warning, Title: title, Advice: advice, Button: button, Link: link})
+	}
+	for _, a := range s.Alerts[:min(len(s.Alerts), maxListedAlerts)] {
+		text := format.Shorten(strings.Join(strings.Fields(a.Text), " "), format.MaxNoticeLen)
+		source := fmt.Sprintf("Rule “%s”, %s", format.WithSpace(a.Space, a.Rule), a.At.Local().Format("2 Jan 15:04"))
+		add(cmp.Or(a.Title, a.Rule), strings.TrimSpace(text+"\n"+source), "Dismiss", shell.Link{To: shell.DismissAlerts, Alert: a.AlertRef})
+	}
+	if more := len(s.Alerts) - maxListedAlerts; more > 0 {
+		add(format.Plural(more, "older alert.", "older alerts."), "Dismiss newer alerts to see older ones.", "Dismiss all", shell.Link{To: shell.DismissAlerts})
+	}
+	toChannels := shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}
+	if s.DesktopFailed && len(s.Alerts) > 0 {
+		add("The desktop notification was not shown.", "This desktop has no working notification service. Alerts stay here, and can go to your phone.",
+			"Channels", toChannels)
+	}
+	for _, c := range s.Channels {
+		if c.Warning != "" {
+			add("Channel “"+c.Name+"” cannot send alerts.", format.Sentence(c.Warning), "Channels", toChannels)
+		}
 	}
 	return list
 }

@@ -1,5 +1,4 @@
-// Package startup implements the page that explains a failed start and offers remedies.
-package startup
+package backups
 
 import (
 	"context"
@@ -14,7 +13,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/console"
-	"hearth/ui/internal/backups"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -23,25 +21,27 @@ import (
 )
 
 const (
-	pageWidth = 600
+	startupPageWidth = 600
 
-	// maxMessageLen keeps the buttons on screen if an error quotes a long setting.
-	maxMessageLen = 700
+	// maxStartupMessageLen keeps the buttons on screen if an error quotes a long setting.
+	maxStartupMessageLen = 700
 )
 
-type page struct {
+// startupPage explains a failed start and offers remedies.
+type startupPage struct {
 	env             *shell.Env
 	window          fyne.Window
 	startup         console.Startup
-	restore         *backups.RestoreDialog
+	restore         *RestoreDialog
 	onStarted, quit func()
 }
 
-// Show fills the window with the problem of s. It calls onStarted when a retry succeeds.
-func Show(env *shell.Env, w fyne.Window, s console.Startup, onStarted, quit func()) {
-	p := &page{env: env, window: w, startup: s, onStarted: onStarted, quit: quit}
+// ShowStartupProblem fills the window with the problem of s. It calls onStarted when a
+// retry succeeds.
+func ShowStartupProblem(env *shell.Env, w fyne.Window, s console.Startup, onStarted, quit func()) {
+	p := &startupPage{env: env, window: w, startup: s, onStarted: onStarted, quit: quit}
 	env.Restorer = s
-	p.restore = backups.NewRestoreDialog(env, w, func() {}, func(restored bool) {
+	p.restore = NewRestoreDialog(env, w, func() {}, func(restored bool) {
 		if restored {
 			p.retry(console.Remedy{}, "The backup is restored, but Hearth still cannot start.")
 		}
@@ -54,8 +54,8 @@ func Show(env *shell.Env, w fyne.Window, s console.Startup, onStarted, quit func
 	p.show("")
 }
 
-// Explanation shows why Hearth cannot start. The hint may be empty.
-func Explanation(message, hint string) fyne.CanvasObject {
+// StartupExplanation shows why Hearth cannot start. The hint may be empty.
+func StartupExplanation(message, hint string) fyne.CanvasObject {
 	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(style.AppIcon))
 	logo.FillMode = canvas.ImageFillContain
 	logo.SetMinSize(fyne.NewSquareSize(32))
@@ -65,21 +65,21 @@ func Explanation(message, hint string) fyne.CanvasObject {
 	advice.SetOrHide(format.Sentence(hint))
 	return widgets.Page(
 		widgets.HBox(style.SmallGap, logo, title),
-		widgets.NewParagraph(format.ShortenMiddle(format.Sentence(message), maxMessageLen), theme.ColorNameForeground),
+		widgets.NewParagraph(format.ShortenMiddle(format.Sentence(message), maxStartupMessageLen), theme.ColorNameForeground),
 		advice,
 	)
 }
 
 // show displays the current problem and the outcome of the last action, if any.
-func (p *page) show(outcome string) {
+func (p *startupPage) show(outcome string) {
 	problem := p.startup.Problem()
 	status := widgets.NewMessage(theme.ColorNameError)
 	status.SetOrHide(outcome)
 	open := widgets.NewIconButton("Open data folder", theme.FolderOpenIcon(), func() { p.show(format.Error(platform.OpenFolder(problem.Folder))) })
 	open.Hidden = problem.Folder == ""
 	remedies, focus := p.remedies(problem)
-	p.setContent(widgets.FixedWidth(pageWidth, widgets.VBox(style.Gap,
-		widgets.Card(widgets.Padded(widgets.Page(Explanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
+	p.setContent(widgets.FixedWidth(startupPageWidth, widgets.VBox(style.Gap,
+		widgets.Card(widgets.Padded(widgets.Page(StartupExplanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
 		container.NewBorder(nil, nil, open, widgets.ButtonRow(
 			widgets.NewButton("Try again", func() { p.apply(console.Remedy{}) }),
 			widgets.NewButton("Quit", p.quit),
@@ -88,7 +88,7 @@ func (p *page) show(outcome string) {
 	p.window.Canvas().Focus(focus)
 }
 
-func (p *page) setContent(o fyne.CanvasObject) {
+func (p *startupPage) setContent(o fyne.CanvasObject) {
 	p.window.Canvas().Unfocus()
 	content := container.NewCenter(o)
 	p.window.SetContent(content)
@@ -96,7 +96,7 @@ func (p *page) setContent(o fyne.CanvasObject) {
 }
 
 // remedies returns the controls that address the problem, and the one to focus.
-func (p *page) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
+func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
 	openRestore := func() { p.restore.Open(problem.LatestBackup) }
 	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
 	switch problem.Cause {
@@ -124,7 +124,7 @@ func (p *page) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne
 }
 
 // confirmation returns a function that applies r if the user confirms it.
-func (p *page) confirmation(r console.Remedy, title, action, text string) func() {
+func (p *startupPage) confirmation(r console.Remedy, title, action, text string) func() {
 	return func() {
 		widgets.Confirm(p.window, title, text, action, func(yes bool) {
 			if yes {
@@ -134,7 +134,7 @@ func (p *page) confirmation(r console.Remedy, title, action, text string) func()
 	}
 }
 
-func (p *page) usePort(typed string) {
+func (p *startupPage) usePort(typed string) {
 	port, err := strconv.ParseUint(strings.TrimSpace(typed), 10, 16)
 	if err != nil || port == 0 {
 		p.show(fmt.Sprintf("Invalid port %q: enter a number from 1 to 65535.", format.Shorten(typed, format.MaxTitleLen)))
@@ -143,12 +143,12 @@ func (p *page) usePort(typed string) {
 	p.apply(console.Remedy{Port: uint16(port)})
 }
 
-func (p *page) apply(r console.Remedy) {
+func (p *startupPage) apply(r console.Remedy) {
 	p.retry(r, "Hearth still cannot start (last attempt: "+p.env.Now().Format("15:04:05")+").")
 }
 
 // retry removes the controls while it starts again, so that attempts cannot overlap.
-func (p *page) retry(r console.Remedy, ifFailed string) {
+func (p *startupPage) retry(r console.Remedy, ifFailed string) {
 	p.setContent(widgets.NewLabel("Starting…", style.ColorMuted))
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
 		started, err := p.startup.Retry(ctx, r)

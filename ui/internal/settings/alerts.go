@@ -1,6 +1,4 @@
-// Package alerts implements the Alerts tab of Settings: channels, allowed addresses and
-// secrets.
-package alerts
+package settings
 
 import (
 	"context"
@@ -19,19 +17,16 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// TabTitle is the title of the tab.
-const TabTitle = "Alerts"
-
-// Console is the part of a console that the tab needs.
-type Console interface {
+// AlertsConsole is the part of a console that the Alerts tab needs.
+type AlertsConsole interface {
 	console.ActionSettings
 	console.ActionTester
 }
 
-// Tab lists and edits what rule actions may use.
-type Tab struct {
+// alertsPage is the Alerts tab. It lists and edits what rule actions may use.
+type alertsPage struct {
 	env       *shell.Env
-	console   Console
+	console   AlertsConsole
 	window    fyne.Window
 	resources console.Resources
 
@@ -39,58 +34,52 @@ type Tab struct {
 	content                      *fyne.Container
 }
 
-// NewTab returns the tab. Its dialogs open in w.
-func NewTab(env *shell.Env, c Console, w fyne.Window) *Tab {
-	t := &Tab{env: env, console: c, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
+// newAlertsPage returns the tab. Its dialogs open in w.
+func newAlertsPage(env *shell.Env, c AlertsConsole, w fyne.Window) *alertsPage {
+	t := &alertsPage{env: env, console: c, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
 	t.content = widgets.VBox(style.Gap,
-		section("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
+		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
 			widgets.NewButton("Add channel…", func() { t.editChannel(console.Channel{Type: console.ChannelNtfy}) })),
-		section("Allowed addresses", "Rules can call this computer and your home network only at these addresses.", t.addresses,
+		resourceSection("Allowed addresses", "Rules can call this computer and your home network only at these addresses.", t.addresses,
 			widgets.NewButton("Add address…", t.addAddress)),
-		section("Secrets", "Tokens and passwords that rules can send. Only encrypted backups include them.", t.secrets,
+		resourceSection("Secrets", "Tokens and passwords that rules can send. Only encrypted backups include them.", t.secrets,
 			widgets.NewButton("Add secret…", func() { t.editSecret("") })),
 	)
 	return t
 }
 
-func section(title, hint string, rows, add fyne.CanvasObject) fyne.CanvasObject {
-	return widgets.Card(widgets.VBox(0, row(widgets.VBox(3, widgets.Bold(title), widgets.NewParagraph(hint, style.ColorMuted)), add), rows))
+func resourceSection(title, hint string, rows, add fyne.CanvasObject) fyne.CanvasObject {
+	return widgets.Card(widgets.VBox(0, resourceRow(widgets.VBox(3, widgets.Bold(title), widgets.NewParagraph(hint, style.ColorMuted)), add), rows))
 }
 
-func row(text fyne.CanvasObject, buttons ...fyne.CanvasObject) fyne.CanvasObject {
+func resourceRow(text fyne.CanvasObject, buttons ...fyne.CanvasObject) fyne.CanvasObject {
 	return widgets.Padded(container.NewBorder(nil, nil, nil, container.NewCenter(widgets.HBox(style.SmallGap, buttons...)), text), style.Gap, 10)
 }
 
-// Title implements settings.Tab.
-func (t *Tab) Title() string { return TabTitle }
-
-// Content implements settings.Tab.
-func (t *Tab) Content() fyne.CanvasObject { return t.content }
-
-// Load implements settings.Tab.
-func (t *Tab) Load(ctx context.Context) (func(), error) {
+// load reads the resources off the UI thread and returns a function that displays them.
+func (t *alertsPage) load(ctx context.Context) (func(), error) {
 	resources, err := t.console.Resources(ctx)
 	return func() { t.show(resources) }, err
 }
 
-func (t *Tab) show(r console.Resources) {
+func (t *alertsPage) show(r console.Resources) {
 	if reflect.DeepEqual(r, t.resources) {
 		return
 	}
 	t.resources = r
-	fill(t.channels, r.Channels, t.channelRow)
-	fill(t.addresses, r.Addresses, func(address string) fyne.CanvasObject {
-		return row(truncated(widgets.Mono(address)), t.removeButton(address, console.ResourceChange{Disallow: address}))
+	setRows(t.channels, r.Channels, t.channelRow)
+	setRows(t.addresses, r.Addresses, func(address string) fyne.CanvasObject {
+		return resourceRow(truncated(widgets.Mono(address)), t.removeButton(address, console.ResourceChange{Disallow: address}))
 	})
-	fill(t.secrets, r.Secrets, func(name string) fyne.CanvasObject {
-		return row(truncated(widgets.Mono("{{secret."+name+"}}")),
+	setRows(t.secrets, r.Secrets, func(name string) fyne.CanvasObject {
+		return resourceRow(truncated(widgets.Mono("{{secret."+name+"}}")),
 			widgets.NewButton("Replace…", func() { t.editSecret(name) }), t.removeButton(name, console.ResourceChange{DeleteSecret: name}))
 	})
 	t.content.Refresh()
 }
 
-// fill replaces the rows of a list.
-func fill[T any](list *fyne.Container, items []T, newRow func(T) fyne.CanvasObject) {
+// setRows replaces the rows of a list.
+func setRows[T any](list *fyne.Container, items []T, newRow func(T) fyne.CanvasObject) {
 	list.Objects = nil
 	for _, item := range items {
 		list.Objects = append(list.Objects, widget.NewSeparator(), newRow(item))
@@ -102,10 +91,10 @@ func truncated(l *widgets.Label) *widgets.Label {
 	return l
 }
 
-func (t *Tab) channelRow(c console.Channel) fyne.CanvasObject {
+func (t *alertsPage) channelRow(c console.Channel) fyne.CanvasObject {
 	text := widgets.VBox(3,
 		truncated(widgets.NewLabel(c.Name, theme.ColorNameForeground)),
-		truncated(widgets.Caption(widgets.OptionName(services, c.Type, c.Type)+" at "+c.URL)),
+		truncated(widgets.Caption(widgets.OptionName(channelOptions, c.Type, c.Type)+" at "+c.URL)),
 	)
 	if c.Problems {
 		text.Add(truncated(widgets.Caption("Also gets Hearth's own problems")))
@@ -115,14 +104,14 @@ func (t *Tab) channelRow(c console.Channel) fyne.CanvasObject {
 		status.text.SetOrHide(format.Sentence(c.Warning))
 	}
 	text.Add(status.text)
-	return row(text,
+	return resourceRow(text,
 		t.testButton(status, func() console.ChannelRequest { return console.ChannelRequest{Name: c.Name, Type: c.Type, URL: c.URL} }),
 		widgets.NewButton("Edit…", func() { t.editChannel(c) }),
 		t.removeButton(c.Name, console.ResourceChange{DeleteChannel: c.Name}),
 	)
 }
 
-func (t *Tab) testButton(status statusLine, request func() console.ChannelRequest) (button *widget.Button) {
+func (t *alertsPage) testButton(status statusLine, request func() console.ChannelRequest) (button *widget.Button) {
 	button = widgets.NewButton("Send test", func() {
 		r := request()
 		button.Disable()
@@ -140,7 +129,7 @@ func (t *Tab) testButton(status statusLine, request func() console.ChannelReques
 	return button
 }
 
-func (t *Tab) removeButton(name string, change console.ResourceChange) *widget.Button {
+func (t *alertsPage) removeButton(name string, change console.ResourceChange) *widget.Button {
 	return widgets.NewButton("Remove…", func() {
 		title := "Remove “" + format.ShortenMiddle(name, format.MaxTitleLen) + "”?"
 		widgets.Confirm(t.window, title, "Rules that use it will fail until you add it again.", "Remove", func(yes bool) {
@@ -152,7 +141,7 @@ func (t *Tab) removeButton(name string, change console.ResourceChange) *widget.B
 }
 
 // apply saves a change in the background.
-func (t *Tab) apply(change console.ResourceChange, onSaved func(), onError func(error)) {
+func (t *alertsPage) apply(change console.ResourceChange, onSaved func(), onError func(error)) {
 	t.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
 			onSaved()

@@ -1,4 +1,4 @@
-package alerts
+package settings
 
 import (
 	"errors"
@@ -36,9 +36,9 @@ func (s statusLine) showError(err error) {
 	s.show(format.Shorten(format.Error(err), maxErrorLen), theme.ColorNameError)
 }
 
-// form is a dialog that saves one change. It stays open if the change is refused.
-type form struct {
-	tab    *Tab
+// resourceForm is a dialog that saves one change. It stays open if the change is refused.
+type resourceForm struct {
+	tab    *alertsPage
 	dialog *widgets.PagedDialog
 	page   *fyne.Container
 	status statusLine
@@ -46,16 +46,16 @@ type form struct {
 	change func() (console.ResourceChange, error) // reads the fields
 }
 
-func (t *Tab) newForm(title string) *form {
-	f := &form{tab: t, dialog: widgets.NewPagedDialog(t.window, title, dialogWidth, func() {}), page: widgets.Page()}
+func (t *alertsPage) newForm(title string) *resourceForm {
+	f := &resourceForm{tab: t, dialog: widgets.NewPagedDialog(t.window, title, dialogWidth, func() {}), page: widgets.Page()}
 	f.status = statusLine{widgets.NewMessage(theme.ColorNameError), f.relayout}
 	return f
 }
 
-func (f *form) relayout() { f.dialog.Show(f.page, f.focus) }
+func (f *resourceForm) relayout() { f.dialog.Show(f.page, f.focus) }
 
 // addEntry appends a text field that saves on Enter. The first one gets the focus.
-func (f *form) addEntry(label, placeholder string) (entry *widgets.Entry, row fyne.CanvasObject) {
+func (f *resourceForm) addEntry(label, placeholder string) (entry *widgets.Entry, row fyne.CanvasObject) {
 	entry = widgets.NewEntry()
 	entry.PlaceHolder = placeholder
 	entry.OnSubmitted = widgets.GuardArg(func(string) { f.save() })
@@ -69,7 +69,7 @@ func (f *form) addEntry(label, placeholder string) (entry *widgets.Entry, row fy
 
 // addName returns a function that reads the name of an item. It appends a field only for
 // a new item, whose current name is empty.
-func (f *form) addName(current, placeholder string, taken func(name string) bool) func() (string, error) {
+func (f *resourceForm) addName(current, placeholder string, taken func(name string) bool) func() (string, error) {
 	if current != "" {
 		f.page.Add(widgets.Field("Name", truncated(widgets.Bold(current))))
 		return func() (string, error) { return current, nil }
@@ -88,7 +88,7 @@ func (f *form) addName(current, placeholder string, taken func(name string) bool
 }
 
 // open shows the dialog with a hint below the fields, and optional further buttons.
-func (f *form) open(hint string, buttons ...fyne.CanvasObject) {
+func (f *resourceForm) open(hint string, buttons ...fyne.CanvasObject) {
 	buttons = append(buttons, widgets.NewButton("Cancel", f.dialog.Close), widgets.PrimaryButton("Save", f.save))
 	f.page.Objects = append(f.page.Objects, widgets.SmallPrint(hint), f.status.text, widgets.ButtonRow(buttons...))
 	if f.dialog.Open() {
@@ -96,7 +96,7 @@ func (f *form) open(hint string, buttons ...fyne.CanvasObject) {
 	}
 }
 
-func (f *form) save() {
+func (f *resourceForm) save() {
 	change, err := f.change()
 	if err != nil {
 		f.status.showError(err)

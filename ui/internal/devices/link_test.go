@@ -1,4 +1,4 @@
-package link
+package devices
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-const code = "0123-4567-89ab-cdef-ghjk-mnpq-rstv"
+const linkCode = "0123-4567-89ab-cdef-ghjk-mnpq-rstv"
 
 func TestConnect(t *testing.T) {
 	h, l, switches := screentest.New(t), &screentest.FakeLink{Err: errors.New("no relay found")}, 0
@@ -20,19 +20,19 @@ func TestConnect(t *testing.T) {
 	d.Open()
 	h.Submit("0123")
 	uitest.WantText(t, h.Dialog(), "Invalid pairing code: expected 28")
-	h.Submit(code)
+	h.Submit(linkCode)
 	uitest.WantText(t, h.Dialog(), "Stop the relay on this computer?", "Its data is kept")
 	if len(l.Calls) > 0 {
 		t.Errorf("calls before the confirmation: %q", l.Calls)
 	}
 	h.TapDialog("Stop and connect")
-	uitest.WantText(t, h.Dialog(), "No relay found.", code)
+	uitest.WantText(t, h.Dialog(), "No relay found.", linkCode)
 
 	// Pairing again stops no relay, so it needs no confirmation.
 	l.Err, l.Current.Status = nil, console.LinkRevoked
 	d.address.SetText(" 192.0.2.20:2451 ")
 	h.TapDialog("Connect")
-	want := []string{"connect " + code + " ", "connect " + code + " 192.0.2.20:2451"}
+	want := []string{"connect " + linkCode + " ", "connect " + linkCode + " 192.0.2.20:2451"}
 	if !slices.Equal(l.Calls, want) || switches != 2 || h.Dialog() != nil {
 		t.Errorf("calls %q, %d switches, dialog open: %t", l.Calls, switches, h.Dialog() != nil)
 	}
@@ -43,7 +43,7 @@ func TestCancelledConnectSwitches(t *testing.T) {
 	h, switched := screentest.New(t), false
 	d := NewConnectDialog(h.Env, &screentest.FakeLink{}, h.Frame, func() { switched = true })
 	d.Open()
-	h.Submit(code)
+	h.Submit(linkCode)
 	test.Tap(uitest.FindButton(t, h.Dialog(), "Stop and connect"))
 	h.TapDialog("Cancel")
 	if !switched || h.Dialog() != nil {
@@ -51,9 +51,9 @@ func TestCancelledConnectSwitches(t *testing.T) {
 	}
 }
 
-func TestView(t *testing.T) {
+func TestLinkView(t *testing.T) {
 	h, l := screentest.New(t), &screentest.FakeLink{Err: errors.New("the disk is read-only")}
-	v := NewView(h.Env, l, h.Frame, false, func() {})
+	v := NewLinkView(h.Env, l, h.Frame, false, func() {})
 	h.Show(v.Content, nil)
 	for status, want := range map[console.LinkStatus][]string{
 		console.LinkConnecting:  {"Connecting to “shelf”"},

@@ -1,4 +1,4 @@
-package hooks
+package automations
 
 import (
 	"net/http"
@@ -15,31 +15,31 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// open shows the tab. It appends the stream and type of each requested rule to rules.
-func open(t *testing.T, rules *[]string) (*screentest.Harness, *Tab) {
+// openHooks shows the tab. It appends the stream and type of each requested rule to rules.
+func openHooks(t *testing.T, rules *[]string) (*screentest.Harness, *hookList) {
 	h := screentest.New(t)
-	v := New(h.Env, h.Relay.Hooks(), func(err error) {
+	v := newHookList(h.Env, h.Relay.Hooks(), func(err error) {
 		if err != nil {
 			t.Error(err)
 		}
 	}, func(ref console.StreamRef, eventType string) { *rules = append(*rules, ref.Name, eventType) })
-	h.Show(v.Content, v.Reload)
+	h.Show(v.body, v.reload)
 	h.Reload()
 	return h, v
 }
 
-func TestCreateUseAndDelete(t *testing.T) {
+func TestCreateUseAndDeleteHook(t *testing.T) {
 	var rules []string
-	h, v := open(t, &rules)
-	uitest.TapText(t, v.Content, "Create a hook…")
+	h, v := openHooks(t, &rules)
+	uitest.TapText(t, v.body, "Create a hook…")
 	h.Submit("")
 	uitest.WantText(t, h.Dialog(), "must not be empty")
 	h.Submit("git")
 	h.TapDialog("Copy URL")
 	h.TapDialog("Done")
 	h.Reload()
-	uitest.WantText(t, v.Content, "Waiting for the first event")
-	uitest.TapText(t, v.Content, "Create a rule…")
+	uitest.WantText(t, v.body, "Waiting for the first event")
+	uitest.TapText(t, v.body, "Create a rule…")
 
 	send := func(method string) {
 		url := "http://localhost" + fyne.CurrentApp().Clipboard().Content()
@@ -50,23 +50,23 @@ func TestCreateUseAndDelete(t *testing.T) {
 		h.Reload()
 	}
 	send(http.MethodPatch)
-	uitest.WantText(t, v.Content, "Last request refused", "PATCH")
+	uitest.WantText(t, v.body, "Last request refused", "PATCH")
 	send(http.MethodPost)
-	uitest.WantText(t, v.Content, "Last event: push", "main")
-	uitest.WantNoText(t, v.Content, "refused")
-	uitest.TapText(t, v.Content, "Create a rule from this event")
+	uitest.WantText(t, v.body, "Last event: push", "main")
+	uitest.WantNoText(t, v.body, "refused")
+	uitest.TapText(t, v.body, "Create a rule from this event")
 	if got, want := strings.Join(rules, " "), "home git home push"; got != want {
 		t.Errorf("got rules for %q, want %q", got, want)
 	}
 
-	uitest.TapText(t, v.Content, "Delete…")
+	uitest.TapText(t, v.body, "Delete…")
 	h.TapDialog("Delete hook")
-	uitest.WantText(t, v.Content, "No hooks yet")
+	uitest.WantText(t, v.body, "No hooks yet")
 }
 
-func TestOptions(t *testing.T) {
-	h, v := open(t, nil)
-	v.Create()
+func TestHookOptions(t *testing.T) {
+	h, v := openHooks(t, nil)
+	v.create()
 	for _, check := range uitest.FindAll[*widget.Check](h.Dialog()) {
 		check.SetChecked(true)
 	}

@@ -1,4 +1,4 @@
-package alerts
+package settings
 
 import (
 	"slices"
@@ -8,15 +8,15 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-var services = []widgets.Option[string]{{Name: "ntfy", Value: console.ChannelNtfy}, {Name: "Gotify", Value: console.ChannelGotify}}
+var channelOptions = []widgets.Option[string]{{Name: "ntfy", Value: console.ChannelNtfy}, {Name: "Gotify", Value: console.ChannelGotify}}
 
 // editChannel opens the dialog for a channel, which is new if it has no name.
-func (t *Tab) editChannel(c console.Channel) {
+func (t *alertsPage) editChannel(c console.Channel) {
 	f := t.newForm("Channel")
 	readName := f.addName(c.Name, "Such as phone", func(name string) bool {
 		return slices.ContainsFunc(t.resources.Channels, func(other console.Channel) bool { return other.Name == name })
 	})
-	service := widgets.NewDropDown(widgets.OptionNames(services), func(string) {})
+	service := widgets.NewDropDown(widgets.OptionNames(channelOptions), func(string) {})
 	f.page.Add(widgets.Field("Service", service))
 	server, _ := f.addEntry("Server", "")
 	server.SetText(c.URL)
@@ -28,7 +28,7 @@ func (t *Tab) editChannel(c console.Channel) {
 	f.page.Add(problems)
 
 	service.OnChanged = widgets.GuardArg(func(string) {
-		kind := widgets.SelectedValue(services, service)
+		kind := widgets.SelectedValue(channelOptions, service)
 		server.PlaceHolder, topic.PlaceHolder, token.PlaceHolder = "Such as https://ntfy.sh", "As in the ntfy app; make it hard to guess", "Optional"
 		topicRow.Show()
 		if kind == console.ChannelGotify {
@@ -41,11 +41,11 @@ func (t *Tab) editChannel(c console.Channel) {
 		}
 		f.relayout()
 	})
-	service.SetSelected(widgets.OptionName(services, c.Type, ""))
+	service.SetSelected(widgets.OptionName(channelOptions, c.Type, ""))
 
 	request := func() console.ChannelRequest {
 		return console.ChannelRequest{
-			Name: c.Name, Type: widgets.SelectedValue(services, service), URL: server.Text, Topic: topic.Text, Token: token.Text, Problems: problems.Checked,
+			Name: c.Name, Type: widgets.SelectedValue(channelOptions, service), URL: server.Text, Topic: topic.Text, Token: token.Text, Problems: problems.Checked,
 		}
 	}
 	f.change = func() (_ console.ResourceChange, err error) {
@@ -56,7 +56,7 @@ func (t *Tab) editChannel(c console.Channel) {
 	f.open("Topics and tokens are secrets. They are not shown again.", t.testButton(f.status, request))
 }
 
-func (t *Tab) addAddress() {
+func (t *alertsPage) addAddress() {
 	f := t.newForm("Allowed address")
 	address, _ := f.addEntry("Address", "Such as 192.168.1.5:8123, or a URL")
 	f.change = func() (console.ResourceChange, error) {
@@ -66,7 +66,7 @@ func (t *Tab) addAddress() {
 }
 
 // editSecret opens the dialog for a secret, which is new if current is empty.
-func (t *Tab) editSecret(current string) {
+func (t *alertsPage) editSecret(current string) {
 	f := t.newForm("Secret")
 	readName := f.addName(current, "Such as home_assistant", func(name string) bool { return slices.Contains(t.resources.Secrets, name) })
 	value, _ := f.addEntry("Value", "")

@@ -1,4 +1,4 @@
-package alerts
+package settings
 
 import (
 	"net/http"
@@ -13,31 +13,31 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// fixture shows the tab for a relay whose settings are kept in memory.
-type fixture struct {
+// alertsFixture shows the tab for a relay whose settings are kept in memory.
+type alertsFixture struct {
 	*screentest.Harness
 	console.ActionTester
 	*screentest.ActionSettings
-	tab *Tab
+	tab *alertsPage
 }
 
-func newFixture(t *testing.T) *fixture {
+func newAlertsFixture(t *testing.T) *alertsFixture {
 	t.Helper()
 	h := screentest.New(t)
-	f := &fixture{Harness: h, ActionTester: h.Relay.ActionTester(), ActionSettings: h.NewActionSettings()}
-	f.tab = NewTab(h.Env, f, h.Frame)
-	h.Show(f.tab.Content(), func() { f.tab.show(f.Saved.Resources()) })
+	f := &alertsFixture{Harness: h, ActionTester: h.Relay.ActionTester(), ActionSettings: h.NewActionSettings()}
+	f.tab = newAlertsPage(h.Env, f, h.Frame)
+	h.Show(f.tab.content, func() { f.tab.show(f.Saved.Resources()) })
 	return f
 }
 
-func (f *fixture) tap(label string) {
+func (f *alertsFixture) tap(label string) {
 	f.Reload()
-	uitest.TapText(f.T, f.tab.Content(), label)
+	uitest.TapText(f.T, f.tab.content, label)
 	f.Drain()
 }
 
 // enter fills the dialog's first text fields and taps a button.
-func (f *fixture) enter(button string, texts ...string) {
+func (f *alertsFixture) enter(button string, texts ...string) {
 	for i, text := range texts {
 		uitest.FindAll[*widgets.Entry](f.Dialog())[i].SetText(text)
 	}
@@ -52,7 +52,7 @@ func TestChannel(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	f := newFixture(t)
+	f := newAlertsFixture(t)
 	f.tap("Add channel…")
 	f.enter("Save", "phone", server.URL)
 	uitest.WantText(t, f.Dialog(), "Enter the topic")
@@ -65,7 +65,7 @@ func TestChannel(t *testing.T) {
 	uitest.FindAll[*widget.Check](f.Dialog())[0].SetChecked(true)
 	f.enter("Save")
 	f.tap("Send test")
-	uitest.WantText(t, f.tab.Content(), "Test sent.", "Gotify at "+server.URL, "own problems")
+	uitest.WantText(t, f.tab.content, "Test sent.", "Gotify at "+server.URL, "own problems")
 
 	f.tap("Add channel…")
 	f.enter("Save", " phone", server.URL, "topic")
@@ -73,11 +73,11 @@ func TestChannel(t *testing.T) {
 	f.enter("Cancel")
 	f.tap("Remove…")
 	f.enter("Remove")
-	uitest.WantNoText(t, f.tab.Content(), server.URL)
+	uitest.WantNoText(t, f.tab.content, server.URL)
 }
 
 func TestAddressesAndSecrets(t *testing.T) {
-	f := newFixture(t)
+	f := newAlertsFixture(t)
 	f.tap("Add address…")
 	f.enter("Save", "http://nas.local/hook")
 	f.tap("Add secret…")
@@ -86,7 +86,7 @@ func TestAddressesAndSecrets(t *testing.T) {
 	f.enter("Save", "key")
 	f.tap("Replace…")
 	f.enter("Save", "second ")
-	uitest.WantText(t, f.tab.Content(), "nas.local:80", "{{secret.key}}")
+	uitest.WantText(t, f.tab.content, "nas.local:80", "{{secret.key}}")
 	if got := f.Saved.Secrets["key"]; got != "second" {
 		t.Errorf("secret = %q", got)
 	}

@@ -1,4 +1,4 @@
-package hooks
+package automations
 
 import (
 	"cmp"
@@ -18,15 +18,15 @@ import (
 // maxRefusalLen is the number of characters shown of a refusal.
 const maxRefusalLen = 400
 
-// item is a hook with the summary of its last event.
-type item struct {
+// hookItem is a hook with the summary of its last event.
+type hookItem struct {
 	console.Hook
 	summary string
 }
 
-// card shows one hook.
-type card struct {
-	item                 item
+// hookCard shows one hook.
+type hookCard struct {
+	item                 hookItem
 	name, event, summary *widgets.Label
 	settings, refusal    *widgets.Paragraph
 	rule, stream         *widget.Button
@@ -34,8 +34,8 @@ type card struct {
 	content              fyne.CanvasObject
 }
 
-func newCard(v *Tab) *card {
-	c := &card{
+func newHookCard(v *hookList) *hookCard {
+	c := &hookCard{
 		name: widgets.Bold(""), event: widgets.NewLabel("", theme.ColorNameForeground), summary: widgets.Mono(""),
 		settings: widgets.NewParagraph("", style.ColorMuted), refusal: widgets.NewMessage(theme.ColorNameError),
 	}
@@ -54,11 +54,11 @@ func newCard(v *Tab) *card {
 }
 
 // set shows h and reports whether it differs from the previous item.
-func (c *card) set(h item, now time.Time) (changed bool) {
+func (c *hookCard) set(h hookItem, now time.Time) (changed bool) {
 	changed, c.item = c.item != h, h
 	c.name.Set(h.Name)
-	c.settings.Set(describe(h.HookSpec))
-	c.event.Set(describeEvent(h.LastEvent, now))
+	c.settings.Set(describeHook(h.HookSpec))
+	c.event.Set(describeHookEvent(h.LastEvent, now))
 	c.summary.Set(h.summary)
 	refusal := ""
 	if r := h.LastRefusal; !r.At.IsZero() {
@@ -76,7 +76,7 @@ func (c *card) set(h item, now time.Time) (changed bool) {
 	return changed
 }
 
-func describe(s console.HookSpec) string {
+func describeHook(s console.HookSpec) string {
 	text := "Stream " + format.FullName(s.Ref()) + " · type "
 	if from := cmp.Or(s.TypeField, s.TypeHeader); from != "" {
 		text += "from " + from + ", else "
@@ -92,7 +92,7 @@ func describe(s console.HookSpec) string {
 	return text
 }
 
-func describeEvent(e console.HookEvent, now time.Time) string {
+func describeHookEvent(e console.HookEvent, now time.Time) string {
 	if e.At.IsZero() {
 		return "Waiting for the first event"
 	}

@@ -1,4 +1,4 @@
-package hooks
+package automations
 
 import (
 	"cmp"
@@ -19,11 +19,11 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// defaultStream lets a new user create a hook with only a name.
-const defaultStream = "home"
+// defaultHookStream lets a new user create a hook with only a name.
+const defaultHookStream = "home"
 
-// addDialog asks for a hook's settings, then shows its URL.
-type addDialog struct {
+// hookDialog asks for a hook's settings, then shows its URL.
+type hookDialog struct {
 	env     *shell.Env
 	console console.Hooks
 	dialog  *widgets.PagedDialog
@@ -36,15 +36,15 @@ type addDialog struct {
 	form                                     *fyne.Container
 }
 
-func openAddDialog(env *shell.Env, c console.Hooks, w fyne.Window) {
-	d := &addDialog{
+func openHookDialog(env *shell.Env, c console.Hooks, w fyne.Window) {
+	d := &hookDialog{
 		env: env, console: c, dialog: widgets.NewPagedDialog(w, "New hook", 560, env.Reload),
 		failure: widgets.NewMessage(theme.ColorNameError),
 	}
 	if !d.dialog.Open() {
 		return
 	}
-	d.name, d.stream, d.eventType = d.entry("The sender, such as nightly job"), d.entry(defaultStream), d.entry("Same as the name")
+	d.name, d.stream, d.eventType = d.entry("The sender, such as nightly job"), d.entry(defaultHookStream), d.entry("Same as the name")
 	warning := widgets.NewMessage(theme.ColorNameWarning)
 	warning.Set(console.HookHTTPWarning)
 	d.allowHTTP = widgets.NewCheck("Allow plain HTTP from the local network, for small devices", func(on bool) {
@@ -66,7 +66,7 @@ func openAddDialog(env *shell.Env, c console.Hooks, w fyne.Window) {
 }
 
 // newOptions returns the rarely needed fields, hidden.
-func (d *addDialog) newOptions() *fyne.Container {
+func (d *hookDialog) newOptions() *fyne.Container {
 	d.typeField, d.typeHeader = d.entry("Field, such as status"), d.entry("Such as X-Event")
 	d.idField, d.idHeader = d.entry("Field, such as order.id"), d.entry("Such as Webhook-Id")
 	d.space, d.rate = d.entry(format.DefaultSpace), d.entry(strconv.Itoa(console.DefaultHookRate)+" requests per minute")
@@ -79,29 +79,29 @@ func (d *addDialog) newOptions() *fyne.Container {
 	return options
 }
 
-func (d *addDialog) entry(placeholder string) *widgets.Entry {
+func (d *hookDialog) entry(placeholder string) *widgets.Entry {
 	e := widgets.NewEntry()
 	e.SetPlaceHolder(placeholder)
 	e.OnSubmitted = widgets.GuardArg(func(string) { d.create() })
 	return e
 }
 
-func (d *addDialog) showForm() { d.dialog.Show(d.form, d.name) }
+func (d *hookDialog) showForm() { d.dialog.Show(d.form, d.name) }
 
-func (d *addDialog) spec() (console.HookSpec, error) {
+func (d *hookDialog) spec() (console.HookSpec, error) {
 	text := func(e *widgets.Entry) string { return strings.TrimSpace(e.Text) }
 	rate, err := strconv.ParseUint(cmp.Or(text(d.rate), strconv.Itoa(console.DefaultHookRate)), 10, 32)
 	if err != nil || rate == 0 {
 		return console.HookSpec{}, errors.New("invalid rate limit: enter the number of requests per minute, such as 60")
 	}
 	return console.HookSpec{
-		Name: text(d.name), Space: text(d.space), Stream: cmp.Or(text(d.stream), defaultStream), Type: text(d.eventType),
+		Name: text(d.name), Space: text(d.space), Stream: cmp.Or(text(d.stream), defaultHookStream), Type: text(d.eventType),
 		TypeField: text(d.typeField), TypeHeader: text(d.typeHeader), IDField: text(d.idField), IDHeader: text(d.idHeader),
 		Rate: uint32(rate), AllowHTTP: d.allowHTTP.Checked,
 	}, nil
 }
 
-func (d *addDialog) create() {
+func (d *hookDialog) create() {
 	if d.busy {
 		return
 	}
@@ -121,14 +121,14 @@ func (d *addDialog) create() {
 	}, d.fail)
 }
 
-func (d *addDialog) fail(err error) {
+func (d *hookDialog) fail(err error) {
 	d.busy = false
 	d.failure.SetOrHide(format.Error(err))
 	d.showForm()
 }
 
 // showURL reopens the dialog if necessary, because the URL cannot be shown later.
-func (d *addDialog) showURL(hook console.NewHook, ca string) {
+func (d *hookDialog) showURL(hook console.NewHook, ca string) {
 	d.dialog.Open()
 	url := widgets.Mono(hook.URL)
 	url.Truncate = true

@@ -1,4 +1,4 @@
-package ui
+package overview
 
 import (
 	"fmt"
@@ -29,29 +29,29 @@ func TestIssues(t *testing.T) {
 	}
 	for _, test := range []struct {
 		name   string
-		health healthSnapshot
+		health Health
 		want   []summary
 	}{
-		{"healthy", healthSnapshot{overview: console.Overview{DiskFree: 1e12}}, nil},
-		{"a problem", healthSnapshot{overview: console.Overview{Problem: "It is broken."}}, []summary{{"It is broken.", shell.Critical, shell.ToSettings}}},
+		{"healthy", Health{Overview: console.Overview{DiskFree: 1e12}}, nil},
+		{"a problem", Health{Overview: console.Overview{Problem: "It is broken."}}, []summary{{"It is broken.", shell.Critical, shell.ToSettings}}},
 		{
 			"full disk is reported once",
-			healthSnapshot{overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}},
+			Health{Overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}},
 			[]summary{{"The disk is full.", shell.Critical, shell.ToFolder}},
 		},
 		{
 			"low disk space",
-			healthSnapshot{overview: console.Overview{DiskFree: 1_400_000_000}},
+			Health{Overview: console.Overview{DiskFree: 1_400_000_000}},
 			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToFolder}},
 		},
 		{
 			"corrupt stream",
-			healthSnapshot{overview: broken(1)},
+			Health{Overview: broken(1)},
 			[]summary{{"Stream “stream-0” is corrupt at position 7.", shell.Critical, shell.ToStream}},
 		},
 		{
 			"many corrupt streams",
-			healthSnapshot{overview: broken(5)},
+			Health{Overview: broken(5)},
 			[]summary{
 				{"Stream “stream-0” is corrupt at position 7.", shell.Critical, shell.ToStream},
 				{"Stream “stream-1” is corrupt at position 7.", shell.Critical, shell.ToStream},
@@ -61,9 +61,9 @@ func TestIssues(t *testing.T) {
 		},
 		{
 			"warnings and reminders",
-			healthSnapshot{
-				overview: console.Overview{Open: true}, unseen: 2, newest: console.Refusal{Code: "busy"},
-				network: console.Neighbourhood{Trouble: "multicast is blocked"},
+			Health{
+				Overview: console.Overview{Open: true}, UnseenRefusals: 2, NewestRefusal: console.Refusal{Code: "busy"},
+				Network: console.Neighbourhood{Trouble: "multicast is blocked"},
 			},
 			[]summary{
 				{"2 new refusals.", shell.Warning, shell.ToRefusals},
@@ -74,7 +74,7 @@ func TestIssues(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var got []summary
-			for _, m := range test.health.issues() {
+			for _, m := range test.health.Issues() {
 				got = append(got, summary{m.Title, m.Severity, m.Link.To})
 				if m.Button == "" {
 					t.Errorf("%q has no button", m.Title)
@@ -98,7 +98,7 @@ func TestNoBackupIssue(t *testing.T) {
 		{console.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
 	} {
 		var got []string
-		for _, issue := range (healthSnapshot{overview: c.overview, hasData: c.overview.Entries > 0}).issues() {
+		for _, issue := range (Health{Overview: c.overview, HasData: c.overview.Entries > 0}).Issues() {
 			got = append(got, issue.Title)
 		}
 		if !cmp.Equal(got, c.want) {
@@ -108,7 +108,7 @@ func TestNoBackupIssue(t *testing.T) {
 }
 
 func TestBackupFailureIssue(t *testing.T) {
-	list := healthSnapshot{overview: console.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.issues()
+	list := Health{Overview: console.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.Issues()
 	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "Backup failed: the share is not mounted.", Button: "Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

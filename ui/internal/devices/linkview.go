@@ -1,6 +1,4 @@
-// Package link implements link mode, in which the window shows the connection to another
-// computer's relay, and the dialog that starts it.
-package link
+package devices
 
 import (
 	"context"
@@ -17,8 +15,8 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// View fills the window in link mode.
-type View struct {
+// LinkView fills the window in link mode.
+type LinkView struct {
 	Content fyne.CanvasObject
 
 	env      *shell.Env
@@ -34,15 +32,15 @@ type View struct {
 	lines                                      *fyne.Container
 }
 
-// NewView returns the view. login is the current start at login setting. The view calls
+// NewLinkView returns the view. login is the current start at login setting. The view calls
 // onSwitch after every attempt to disconnect.
-func NewView(env *shell.Env, link console.Link, w fyne.Window, login bool, onSwitch func()) *View {
+func NewLinkView(env *shell.Env, link console.Link, w fyne.Window, login bool, onSwitch func()) *LinkView {
 	value := func() *widgets.Label {
 		l := widgets.NewLabel("", theme.ColorNameForeground)
 		l.Truncate = true
 		return l
 	}
-	v := &View{
+	v := &LinkView{
 		env: env, link: link, window: w, onSwitch: onSwitch,
 		dot: widgets.NewDot(), title: value(), url: value(), address: value(), device: value(), space: value(), access: value(),
 		message:   widgets.NewParagraph("", style.ColorMuted),
@@ -72,7 +70,7 @@ func NewView(env *shell.Env, link console.Link, w fyne.Window, login bool, onSwi
 }
 
 // Show displays the state of the link.
-func (v *View) Show(s console.LinkState) {
+func (v *LinkView) Show(s console.LinkState) {
 	relay := "“" + format.ShortenMiddle(s.Relay, format.MaxTitleLen) + "”"
 	title, color := "Connecting to "+relay, style.ColorMuted
 	switch s.Status {
@@ -103,17 +101,17 @@ func (v *View) Show(s console.LinkState) {
 	v.refresh()
 }
 
-func (v *View) refresh() {
+func (v *LinkView) refresh() {
 	v.lines.Refresh() // a card does not refresh its content
 	v.Content.Refresh()
 }
 
-func (v *View) showError(err error) {
+func (v *LinkView) showError(err error) {
 	v.failure.SetOrHide(format.Error(err))
 	v.refresh()
 }
 
-func (v *View) setLogin(on bool) {
+func (v *LinkView) setLogin(on bool) {
 	v.env.RunAsync(func(context.Context) (func(), error) {
 		return func() { v.showError(nil) }, v.link.SetLogin(on)
 	}, func(err error) {
@@ -123,7 +121,7 @@ func (v *View) setLogin(on bool) {
 }
 
 // ConfirmDisconnect asks whether to return to the local relay, unless a dialog is open.
-func (v *View) ConfirmDisconnect() {
+func (v *LinkView) ConfirmDisconnect() {
 	if v.disconnect.Disabled() || v.window.Canvas().Overlays().Top() != nil {
 		return
 	}

@@ -1,4 +1,4 @@
-package startup
+package backups
 
 import (
 	"context"
@@ -38,7 +38,7 @@ func TestRemedies(t *testing.T) {
 		{console.CauseMissingDatabase, "Start empty…", "Start empty", console.Remedy{StartEmpty: true}},
 	} {
 		s, started := &fakeStartup{cause: c.cause}, false
-		Show(h.Env, h.Frame, s, func() { started = true }, func() {})
+		ShowStartupProblem(h.Env, h.Frame, s, func() { started = true }, func() {})
 		uitest.TapText(t, h.Frame.Content(), "Try again")
 		uitest.WantNoText(t, h.Frame.Content(), "Try again")
 		h.Drain()
@@ -56,7 +56,7 @@ func TestRemedies(t *testing.T) {
 
 func TestInvalidPort(t *testing.T) {
 	h := screentest.New(t)
-	Show(h.Env, h.Frame, &fakeStartup{cause: console.CausePort}, nil, nil)
+	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{cause: console.CausePort}, nil, nil)
 	for _, typed := range []string{"", "0", "65536", "-1", "http"} {
 		h.Submit(typed)
 		uitest.WantText(t, h.Frame.Content(), `Invalid port "`+typed+`"`)
@@ -65,7 +65,7 @@ func TestInvalidPort(t *testing.T) {
 
 func TestOtherCauseOffersRestore(t *testing.T) {
 	h := screentest.New(t)
-	Show(h.Env, h.Frame, new(fakeStartup), nil, nil)
+	ShowStartupProblem(h.Env, h.Frame, new(fakeStartup), nil, nil)
 	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
 	uitest.WantText(t, h.Dialog(), "Choose a backup file")
 }
