@@ -190,7 +190,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	r.console = r.newConsole()
 	r.SetAdminConsole(r.Console())
-	r.background.Go(r.verifyLoop)
+	r.startVerification()
 	r.background.Go(func() { r.observer.Run(r.ctx) })
 	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"hearth/internal/testhook"
 	"hearth/relay/console"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/store"
@@ -23,6 +24,12 @@ const (
 	// that limits a background job to a fifth of one CPU.
 	backgroundRest = 4
 )
+
+func (r *Relay) startVerification() {
+	if testhook.NoVerify == "" {
+		r.background.Go(r.verifyLoop)
+	}
+}
 
 // verifyLoop verifies all streams after startup and then daily.
 func (r *Relay) verifyLoop() {

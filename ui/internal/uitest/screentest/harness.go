@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
@@ -18,6 +19,8 @@ import (
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
+
+func init() { testhook.NoVerify = "true" }
 
 // Harness is a test window on a real relay with a manual clock. Background work is
 // queued until Drain.
