@@ -69,10 +69,8 @@ func (p publishLoad) request(s *server) []byte {
 }
 
 // publish returns a publish request with the given body.
-func (s *server) publish(body string) []byte { return s.postJSON(eventsPath, body) }
-
-func (s *server) postJSON(path, body string) []byte {
-	head := s.request("POST", path, fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
+func (s *server) publish(body string) []byte {
+	head := s.request("POST", eventsPath, fmt.Sprintf("Content-Type: application/json\r\nContent-Length: %d\r\n", len(body)))
 	return append(head, body...)
 }
 

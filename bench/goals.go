@@ -28,27 +28,16 @@ var goals = []goal{
 	{scenario: "catch-up-1000", share: 60},
 	{scenario: "catch-up-10000", ratio: 3},
 	{scenario: "catch-up-10000", share: 60},
-	{scenario: "tail-1-1", ratio: 3},
-	{scenario: "tail-1-8", ratio: 3},
-	{scenario: "tail-100-1", ratio: 3},
-	{scenario: "tail-100-8", ratio: 3},
 	{scenario: "wake-1000", ratio: 2},
 	{scenario: "idle", bound: 20},
-	{scenario: "many-streams", bound: 95},
 	{scenario: "start-entries", bound: 50},
-	{scenario: "disk-batches", bound: 315},
-	{scenario: "disk-alone", bound: 400},
 	{scenario: "events-publish", bound: 10_000},
 	{scenario: "events-publish-100", bound: 150_000},
 	{scenario: "events-live", bound: 5},
 	{scenario: "events-read", bound: 1_000_000},
-	{scenario: "hook", bound: 80},
 	{scenario: "rule-fired", bound: 20},
-	{scenario: "keys-one", bound: 95},
-	{scenario: "keys-many", bound: 97}, // equal, within the noise
 	{scenario: "tls-append", bound: 80},
 	{scenario: "tls-idle", bound: 50},
-	{scenario: "link", bound: 500},
 }
 
 // writeGoals writes a table of met and missed goals.

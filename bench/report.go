@@ -90,9 +90,6 @@ func (r report) writeUsage(out *strings.Builder) {
 	writeRow(out, cells...)
 	writeSeparator(out, len(cells))
 	for _, s := range r.scenarios() {
-		if len(r.find(s.name, hearth).serverSamples()) == 0 {
-			continue // no server ran
-		}
 		cells := []string{s.title}
 		for _, t := range r.targets {
 			res := r.find(s.name, t.kind)
@@ -163,15 +160,4 @@ func (res *result) medianOf(metric func(sample) float64) float64 {
 		values[i] = metric(s)
 	}
 	return median(values)
-}
-
-// serverSamples returns the samples in which a server ran.
-func (res *result) serverSamples() []sample {
-	var ran []sample
-	for _, s := range res.samples {
-		if s.elapsed > 0 {
-			ran = append(ran, s)
-		}
-	}
-	return ran
 }

@@ -17,6 +17,13 @@ func (s *server) request(method, target, extra string) []byte {
 	return fmt.Appendf(nil, "%s %s HTTP/1.1\r\nHost: %s\r\n%s\r\n", method, target, s.address, extra)
 }
 
+// withKey returns a view of s whose requests carry another key, or none.
+func (s *server) withKey(key string) *server {
+	view := *s
+	view.key = key
+	return &view
+}
+
 func (s *server) get(target string) []byte { return s.request("GET", target, "") }
 
 // page returns a request for a page; no cursor means from the start.

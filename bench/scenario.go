@@ -33,9 +33,7 @@ var (
 	entryRate    = unit{name: "entries/s"}
 	eventRate    = unit{name: "events/s"}
 	milliseconds = unit{name: "ms", decimals: 2, lowerIsBetter: true}
-	microseconds = unit{name: "µs", lowerIsBetter: true}
 	kibibytes    = unit{name: "KiB", decimals: 1, lowerIsBetter: true}
-	bytesEach    = unit{name: "B", lowerIsBetter: true}
 	percent      = unit{name: "%", decimals: 1}
 )
 
@@ -57,21 +55,16 @@ type scenario struct {
 
 func scenarios(cfg config) []scenario {
 	history := historyFixture(cfg)
-	many := streamsFixture(cfg)
 	return slices.Concat(
 		appendScenarios(),
 		[]scenario{netHTTPScenario()},
 		catchUpScenarios(cfg, history),
-		tailScenarios(cfg, history),
 		wakeScenarios(),
-		[]scenario{idleScenario(cfg), manyStreamsScenario(cfg, many)},
-		startScenarios(cfg, history, many),
-		diskScenarios(cfg, history),
+		[]scenario{idleScenario(cfg)},
+		startScenarios(cfg, history, streamsFixture(cfg)),
 		eventScenarios(cfg),
-		[]scenario{hookScenario()},
 		ruleScenarios(cfg),
-		keyScenarios(cfg),
-		[]scenario{linkScenario()},
+		tlsScenarios(cfg),
 	)
 }
 

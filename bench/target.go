@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 )
 
@@ -20,9 +19,8 @@ const (
 
 // target is a server to measure.
 type target struct {
-	kind     kind
-	name     string // display name
-	database string // database file name in the data folder
+	kind kind
+	name string // display name
 
 	// prepare initializes a data folder and returns an access key. It may be nil.
 	prepare func(ctx context.Context, folder string) (key string, err error)
@@ -49,7 +47,7 @@ func targets(ctx context.Context, hearthProgram, referenceProgram string) ([]*ta
 		return nil, fmt.Errorf("running Hearth: %w", err)
 	}
 	all := []*target{{
-		kind: hearth, name: name, database: "hearth.db",
+		kind: hearth, name: name,
 		prepare: func(ctx context.Context, folder string) (string, error) {
 			return firstLine(ctx, hearthProgram, "keys", "add", "bench", "--data", folder)
 		},
@@ -63,7 +61,7 @@ func targets(ctx context.Context, hearthProgram, referenceProgram string) ([]*ta
 			return nil, fmt.Errorf("running the reference relay: %w", err)
 		}
 		all = append(all, &target{
-			kind: reference, name: name, database: "relay.sqlite3",
+			kind: reference, name: name,
 			prepare: func(ctx context.Context, folder string) (string, error) {
 				key, err := exec.CommandContext(ctx, referenceProgram, "keys", "add", "bench", "write", "--data", folder).Output()
 				return strings.TrimSpace(string(key)), err
@@ -89,16 +87,6 @@ func firstLine(ctx context.Context, program string, args ...string) (string, err
 	out, err := exec.CommandContext(ctx, program, args...).Output()
 	line, _, _ := strings.Cut(string(out), "\n")
 	return strings.TrimSpace(line), err
-}
-
-// databaseSize returns the size of the database file in bytes. It ignores the WAL, nearly
-// all of which is checkpointed by shutdown.
-func (t *target) databaseSize(folder string) (int64, error) {
-	info, err := os.Stat(filepath.Join(folder, t.database))
-	if err != nil {
-		return 0, err
-	}
-	return info.Size(), nil
 }
 
 // String returns the column heading for k.
