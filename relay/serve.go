@@ -95,7 +95,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 	for _, s := range servers {
 		stopping.Go(func() { stopServer(ctx, s, drainTimeout) })
 	}
-	for _, handler := range []interface{ Close(ctx context.Context) }{r.streams, r.events, r.mcp} {
+	for _, handler := range []interface{ Close(ctx context.Context) }{r.events, r.mcp} {
 		stopping.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, drainTimeout)
 			defer cancel()

@@ -86,7 +86,7 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 }
 
 // The identity name is a valid Host only over TLS, so each poll also shows that the
-// hijacked connection has kept its TLS state.
+// reused connection has kept its TLS state.
 func TestLongPollsOverTLS(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	client, dials := tlsClient(t, srv, certs.Pinned(srv.ID()))

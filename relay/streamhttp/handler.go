@@ -1,15 +1,6 @@
 // Package streamhttp serves relay protocol v1 over HTTP: it decodes a request, calls the
-// store and encodes the result. Quoted section names in comments refer to the protocol
-// contract.
-//
-// # Hijacked long polls
-//
-// A relay holds up to 10,000 idle long polls. For each running request, net/http keeps
-// about 10 KiB of buffers and a deep goroutine stack. The handler therefore hijacks the
-// connection of a waiting client, writes the response itself, and returns the connection
-// to the server when the next request arrives. The price is that it must handle
-// keep-alive, pipelined bytes and shutdown for these connections. Only plain HTTP/1.1
-// keep-alive requests are hijacked; all others block in the handler.
+// store and encodes the result. docs/protocol.md describes the protocol; quoted names in
+// comments are its sections.
 package streamhttp
 
 import (
@@ -30,7 +21,7 @@ type Store interface {
 	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 }
 
-// Hub is the part of [notify.Hub] that the handler uses.
+// Hub is the part of [notify.Hub] that long polls need. The handler calls only Subscribe.
 type Hub interface {
 	Subscribe(refs ...store.Ref) *notify.Subscription
 	SubscribeFunc(callback func(), refs ...store.Ref) *notify.Subscription
@@ -73,16 +64,11 @@ type Options struct {
 // [access.FromContext].
 type Handler struct {
 	options Options
-	waits   waitRegistry
 }
 
-// New returns a Handler. Call Close after shutting down the server.
+// New returns a Handler. Close the hub before shutting down the server, so that pending
+// long polls respond.
 func New(o Options) *Handler { return &Handler{options: o} }
-
-// Close drains hijacked long polls, which [http.Server.Shutdown] does not track. Close
-// the hub first, so that pending polls respond. When ctx ends, the remaining connections
-// are closed.
-func (h *Handler) Close(ctx context.Context) { h.waits.drain(ctx) }
 
 // ServeHTTP implements [http.Handler].
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {

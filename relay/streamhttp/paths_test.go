@@ -79,7 +79,7 @@ func TestAllowedOrigin(t *testing.T) {
 	}
 }
 
-// The advertised limits match the contract.
+// The advertised limits match docs/protocol.md.
 func TestLimits(t *testing.T) {
 	r := start(t)
 	got := decode[limits](t, r.do(t, http.MethodGet, "/v1/limits?x=1", nil, nil).body)
@@ -88,7 +88,7 @@ func TestLimits(t *testing.T) {
 		PageBytes: 8 << 20, WaitMax: 60, Watches: 64,
 	}
 	if got != want {
-		t.Errorf("got %+v, want the contract's limits", got)
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 	// A batch with an identity and one entry of the maximum size fits in a body.
 	w := r.writeEntries(t, "notes", "a")

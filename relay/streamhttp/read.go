@@ -8,7 +8,7 @@ import (
 	"hearth/relay/store"
 )
 
-// read responds with a page of entries ("Reading").
+// read responds with a page of entries ("Read").
 func (x *request) read() error {
 	ref, err := x.ref()
 	if err != nil {

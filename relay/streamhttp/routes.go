@@ -9,7 +9,7 @@ type endpoint struct {
 	action Action
 }
 
-// router serves the routes of the contract ("Endpoints") and /metrics.
+// router serves the routes of docs/protocol.md ("Requests").
 var router = httpkit.NewRouter("", map[string]endpoint{
 	"GET /v1/streams/{stream_id}/entries":  {(*request).read, Read},
 	"POST /v1/streams/{stream_id}/entries": {(*request).write, Write},

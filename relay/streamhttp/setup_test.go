@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -91,7 +93,7 @@ type (
 	}
 )
 
-// strict accepts only the CBOR that the contract allows in responses.
+// strict accepts only CBOR without duplicate keys, tags, indefinite lengths or unknown fields.
 var strict = func() cbor.DecMode {
 	mode, err := cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
@@ -176,13 +178,17 @@ type relay struct {
 	records recorder
 	open    atomic.Bool // admit remote clients without a key
 	closing atomic.Bool
-	broken  atomic.Bool // Closing and Store.Heads panic
-	failing atomic.Bool // Closing panics
+	broken  atomic.Bool   // Closing and Store.Heads panic
+	failing atomic.Bool   // Closing panics
+	grant   *access.Grant // of key
 	budget  *guard.Budget
 	sending *guard.Lanes
 	streams *streamhttp.Handler
 	handler http.Handler
 
+	server *http.Server
+	tls    *tls.Config // for dial; nil for plain HTTP
+	url    string
 	addr   string
 	client *http.Client
 }
@@ -200,12 +206,16 @@ func (f panickingStore) Heads(ctx context.Context, space string, names []string)
 	return f.Store.Heads(ctx, space, names)
 }
 
-var ownerToken = access.NewOwnerToken()
+var (
+	ownerToken = access.NewOwnerToken()
+	key, _     = access.NewKey()
+)
 
 // newRelay returns a relay that is not served yet.
 func newRelay(t testing.TB, metrics http.Handler) *relay {
 	t.Helper()
 	r := &relay{budget: guard.NewBudget(64 << 20), sending: guard.NewLanes(1<<20, 32<<20)}
+	r.grant = access.NewGrant(access.Permissions{Space: access.DefaultSpace})
 	var err error
 	r.store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: r.hub.Publish})
 	if err != nil {
@@ -234,7 +244,11 @@ func newRelay(t testing.TB, metrics http.Handler) *relay {
 	if err != nil {
 		t.Fatal(err)
 	}
-	auth := &access.Authenticator{Open: r.open.Load, OwnerToken: ownerToken}
+	auth := &access.Authenticator{
+		Open:       r.open.Load,
+		OwnerToken: ownerToken,
+		Lookup:     func(access.Digest) *access.Grant { return r.grant },
+	}
 	r.handler = g.Handler(auth.Handler(r.streams, r.streams.Refuse), r.streams.Refuse)
 	return r
 }
@@ -248,20 +262,34 @@ func start(t testing.TB) *relay {
 func startWith(t testing.TB, metrics http.Handler) *relay {
 	t.Helper()
 	r := newRelay(t, metrics)
-	server := httptest.NewUnstartedServer(r.handler)
+	r.serve(t, httptest.NewUnstartedServer(r.handler), false)
+	return r
+}
+
+// serve starts server, with or without TLS, and stops it when the test ends.
+func (r *relay) serve(t testing.TB, server *httptest.Server, secure bool) {
+	t.Helper()
 	server.Config.DisableGeneralOptionsHandler = true
-	server.Start()
+	if secure {
+		server.StartTLS()
+		roots := x509.NewCertPool()
+		roots.AddCert(server.Certificate())
+		r.tls = &tls.Config{RootCAs: roots, ServerName: "127.0.0.1"}
+	} else {
+		server.Start()
+	}
+
+	r.server = server.Config
+	r.url = server.URL
 	r.addr = server.Listener.Addr().String()
 	r.client = server.Client()
 	t.Cleanup(func() {
 		r.hub.Close() // ends pending long polls
 		server.Close()
-		r.streams.Close(context.Background())
 		if err := r.store.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return r
 }
 
 type response struct {
@@ -273,7 +301,7 @@ type response struct {
 // do sends a request and checks the invariants of the response.
 func (r *relay) do(t testing.TB, method, target string, header http.Header, body io.Reader) response {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+r.addr+target, body)
+	req, err := http.NewRequestWithContext(t.Context(), method, r.url+target, body)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -417,7 +445,12 @@ func (r *relay) dial(t testing.TB) *conn {
 			t.Error(err)
 		}
 	})
-	return &conn{c, bufio.NewReader(c)}
+
+	if r.tls == nil {
+		return &conn{c, bufio.NewReader(c)}
+	}
+	secure := tls.Client(c, r.tls)
+	return &conn{secure, bufio.NewReader(secure)}
 }
 
 func (c *conn) send(t testing.TB, text string) {

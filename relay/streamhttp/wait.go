@@ -20,29 +20,38 @@ type waiter struct {
 	states  []store.State // parallel to watches
 }
 
-// wait responds as soon as a watched stream differs from the client's cursor ("Waiting").
+// wait responds as soon as a watched stream differs from the client's cursor ("Long poll").
 func (x *request) wait() error {
 	w, err := parseWait(x.client.Space, x.r.URL.RawQuery)
 	if err != nil {
 		return err
 	}
-	if server, ok := x.canHijack(); ok {
-		return x.hijackWait(w, server)
-	}
+
+	// The authenticator cancels the request when the grant ends. Watching only counts the
+	// poll in the key's usage.
+	unwatch := x.client.Grant.Watch(func() {})
+	defer unwatch()
+
 	start := time.Now()
 	heads, err := x.handler.blockingWait(x.r.Context(), w)
 	if err != nil {
 		return err
 	}
-	x.sendHeads(w, heads, start)
-	return nil
-}
 
-// sendHeads records and responds to a long poll.
-func (x *request) sendHeads(w *waiter, heads []protocol.Head, start time.Time) {
+	// A change can arrive before the cancellation does.
+	if err := x.client.Grant.Err(); err != nil {
+		return err
+	}
+
+	// Keep the client from sending its next poll on a connection that is about to close.
+	if x.handler.options.Closing() {
+		x.w.Header().Set("Connection", "close")
+	}
+
 	x.handler.options.Observer.Waited(x.r.Context(), x.client, len(w.watches), len(heads), time.Since(start))
 	// A client that misses the response polls again.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Heads{Heads: heads}))
+	return nil
 }
 
 func parseWait(space, rawQuery string) (*waiter, error) {
@@ -75,9 +84,8 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 	return w, nil
 }
 
-// blockingWait serves a long poll that cannot be hijacked. It returns when a stream
-// changes, the timeout expires or the hub closes. The error comes from the store or from
-// ctx.
+// blockingWait returns when a stream changes, the timeout expires or the hub closes. The
+// error comes from the store or from ctx.
 func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head, error) {
 	h.options.Observer.Waiting(1)
 	defer h.options.Observer.Waiting(-1)
@@ -91,10 +99,12 @@ func (h *Handler) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head,
 		}
 		return nil, err
 	}
+
 	heads := w.changed()
 	if len(heads) > 0 || w.timeout == 0 {
 		return heads, nil
 	}
+
 	timer := time.NewTimer(w.timeout)
 	defer timer.Stop()
 	for {

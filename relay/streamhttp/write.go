@@ -10,7 +10,7 @@ import (
 	"hearth/relay/store"
 )
 
-// write appends a batch ("Writing"). Its query is ignored.
+// write appends a batch ("Append"). Its query is ignored.
 func (x *request) write() error {
 	ref, err := x.ref()
 	if err != nil {

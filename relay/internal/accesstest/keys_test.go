@@ -33,13 +33,13 @@ func TestRevocationEndsConnections(t *testing.T) {
 	io.WriteString(uploader, `{"type":`)
 	go func() { responses <- f.do(key.Secret, "POST "+house+"/claims", `{"worker":"w","wait":60}`) }()
 	go func() { responses <- f.do(key.Secret, wait, "") }()
-	go func() { responses <- f.do(key.Secret, wait, "", "Connection", "close") }() // not hijacked
+	go func() { responses <- f.do(key.Secret, wait, "", "Connection", "close") }()
 	byHeader, byHello, unaffected := f.follow(header(key.Secret), ""), f.follow(nil, key.Secret), f.follow(nil, other.Secret)
 	mcpEvents, err := f.open(key.Secret, "GET /mcp", nil, f.session(key.Secret)...)
 	f.check(err)
 	relaytest.Eventually(t, "open connections", func() bool {
 		o, _ := f.Console().Overview(f.ctx)
-		return o.Waiting == 2 && f.keys()[0].Waiting == 4
+		return o.Waiting == 2 && f.keys()[0].Waiting == 5 // two polls, two sockets and MCP
 	})
 
 	f.check(f.Devices().RevokeKey(f.ctx, key.ID))

@@ -74,7 +74,7 @@ func (l *optionalTLS) classify(raw net.Conn) {
 		return
 	}
 	_ = raw.SetReadDeadline(time.Time{})
-	conn := WithPrefix(raw, first)
+	var conn net.Conn = &PrefixConn{Conn: raw, Prefix: first}
 	if first[0] == handshakeRecord {
 		conn = tls.Server(conn, l.config)
 	}

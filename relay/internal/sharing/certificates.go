@@ -45,8 +45,8 @@ func OpenCertificates(dir string, identity access.Identity, certFile, keyFile st
 	return c, nil
 }
 
-// Config returns the server configuration. It offers only HTTP/1.1, because long polls and
-// WebSockets hijack their connections.
+// Config returns the server configuration. It offers only HTTP/1.1, because WebSockets
+// hijack their connections.
 func (c *Certificates) Config() *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}, GetCertificate: c.choose}
 }
