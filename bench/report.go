@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"time"
 )
@@ -25,9 +26,9 @@ func (r report) print(out io.Writer) error {
 	fmt.Fprintf(&text, "%s. Medians of %s of %s, alternating between %s.\n\n",
 		r.machine, plural(r.cfg.rounds, "round"), r.cfg.duration, strings.Join(names, ", "))
 	r.writeResults(&text)
-	fmt.Fprintf(&text, "\nRatios are computed per round and inverted for times and sizes, so higher is better for Hearth. "+
-		"In scenarios with many streams, %s has a tenth as many.\n", reference)
-	text.WriteString("\nResource usage: final memory, and cores used by the server and the load generator.\n\n")
+	fmt.Fprintf(&text, "\nThe ratio divides Hearth's figure by that of %s, or the reverse for times and sizes: above 1, Hearth is ahead. "+
+		"In the scenario with many streams, %[1]s has a tenth as many.\n", reference)
+	text.WriteString("\nLatency and resource usage: p99, final memory, and cores used by the server and the load generator.\n\n")
 	r.writeUsage(&text)
 	text.WriteString("\nTargets:\n\n")
 	r.writeGoals(&text)
@@ -51,53 +52,53 @@ const none = "–"
 func (r report) writeResults(out *strings.Builder) {
 	cells := []string{"work", "unit"}
 	for _, t := range r.targets {
-		cells = append(cells, t.kind.String(), "p99 ms")
+		cells = append(cells, t.kind.String())
 	}
-	cells = append(cells, "vs. "+reference.String(), "of the ceiling")
+	cells = append(cells, "vs. "+reference.String())
 	writeRow(out, cells...)
 	writeSeparator(out, len(cells))
+
 	for _, s := range r.scenarios() {
 		cells := []string{s.title, s.unit.name}
 		for _, t := range r.targets {
-			res := r.find(s.name, t.kind)
-			if res == nil {
-				cells = append(cells, none, none)
-				continue
+			value := none
+			if res := r.find(s.name, t.kind); res != nil {
+				value = formatFloat(res.value(), s.unit.decimals)
 			}
-			p99 := none
-			if d := res.p99(); d > 0 {
-				p99 = formatMillis(d)
-			}
-			cells = append(cells, formatFloat(res.value(), s.unit.decimals), p99)
+			cells = append(cells, value)
 		}
-		versus, share := none, none
+
+		versus := none
 		if times := r.ratio(s.name, reference); times > 0 {
 			versus = formatFloat(times, 2) + " ×"
 		}
-		if times := r.ratio(s.name, ceiling); times > 0 {
-			share = formatFloat(100*times, 0) + " %"
-		}
-		writeRow(out, append(cells, versus, share)...)
+		writeRow(out, append(cells, versus)...)
 	}
 }
 
-// writeUsage writes the table of memory and CPU usage.
+// writeUsage writes the table of latency, memory and CPU usage.
 func (r report) writeUsage(out *strings.Builder) {
 	cells := []string{"work"}
 	for _, t := range r.targets {
-		cells = append(cells, t.kind.String()+" MiB", "cores", "generator")
+		cells = append(cells, t.kind.String()+" p99 ms", "MiB", "cores", "generator")
 	}
 	writeRow(out, cells...)
 	writeSeparator(out, len(cells))
+
 	for _, s := range r.scenarios() {
 		cells := []string{s.title}
 		for _, t := range r.targets {
 			res := r.find(s.name, t.kind)
 			if res == nil {
-				cells = append(cells, none, none, none)
+				cells = append(cells, none, none, none, none)
 				continue
 			}
-			cells = append(cells,
+
+			p99 := none
+			if d := res.p99(); d > 0 {
+				p99 = formatMillis(d)
+			}
+			cells = append(cells, p99,
 				formatFloat(res.medianOf(func(s sample) float64 { return float64(s.memory) / (1 << 20) }), 0),
 				formatFloat(res.medianOf(func(s sample) float64 { return s.server.Seconds() / s.elapsed.Seconds() }), 2),
 				formatFloat(res.medianOf(func(s sample) float64 { return s.generator.Seconds() / s.elapsed.Seconds() }), 2))
@@ -127,26 +128,25 @@ func (r report) find(scenario string, k kind) *result {
 	return nil
 }
 
-// ratio returns Hearth's advantage over another target, or 0 if not measured. It is the
-// median of per-round ratios, which cancels out changes in machine load.
+// ratio returns Hearth's advantage over another target, or 0 if not measured. It divides
+// the printed values, so that a reader can check it.
 func (r report) ratio(scenario string, other kind) float64 {
 	ours, theirs := r.find(scenario, hearth), r.find(scenario, other)
-	if ours == nil || theirs == nil {
+	if ours == nil || theirs == nil || ours.value() == 0 || theirs.value() == 0 {
 		return 0
 	}
-	ratios := make([]float64, len(ours.samples))
-	for i := range ratios {
-		ratios[i] = ours.samples[i].value / theirs.samples[i].value
-		if ours.scenario.unit.lowerIsBetter {
-			ratios[i] = 1 / ratios[i]
-		}
+
+	if ours.scenario.unit.lowerIsBetter {
+		return theirs.value() / ours.value()
 	}
-	return median(ratios)
+	return ours.value() / theirs.value()
 }
 
-// value is the median of the rounds.
+// value is the median of the rounds, rounded to the decimals of its unit.
 func (res *result) value() float64 {
-	return res.medianOf(func(s sample) float64 { return s.value })
+	exact := res.medianOf(func(s sample) float64 { return s.value })
+	scale := math.Pow10(res.scenario.unit.decimals)
+	return math.Round(exact*scale) / scale
 }
 
 func (res *result) p99() time.Duration {

@@ -48,12 +48,12 @@ func samples(values ...float64) []sample {
 	return all
 }
 
-// Ratios are computed per round, and higher always means that Hearth is better.
+// Ratios divide the medians, and higher always means that Hearth is better.
 func TestRatio(t *testing.T) {
 	speed, memory := scenario{name: "append-large", unit: requestRate}, scenario{name: "idle", unit: kibibytes}
 	r := report{results: []*result{
 		{scenario: speed, target: &target{kind: hearth}, samples: samples(300, 30, 3000)},
-		{scenario: speed, target: &target{kind: reference}, samples: samples(100, 10, 1000)},
+		{scenario: speed, target: &target{kind: reference}, samples: samples(1000, 100, 10)},
 		{scenario: memory, target: &target{kind: hearth}, samples: samples(10, 10, 10)},
 		{scenario: memory, target: &target{kind: reference}, samples: samples(40, 40, 40)},
 	}}
@@ -74,6 +74,23 @@ func TestRatio(t *testing.T) {
 		if !strings.Contains(text.String(), line) {
 			t.Errorf("goals table lacks %q:\n%s", line, text.String())
 		}
+	}
+}
+
+// A ratio follows from the figures in its row, after rounding.
+func TestResultRow(t *testing.T) {
+	s := scenario{name: "large", title: "append", unit: requestRate}
+	ours := &target{kind: hearth}
+	theirs := &target{kind: reference}
+	r := report{targets: []*target{ours, theirs}, results: []*result{
+		{scenario: s, target: ours, samples: samples(10.4)},
+		{scenario: s, target: theirs, samples: samples(19.6)},
+	}}
+
+	var text strings.Builder
+	r.writeResults(&text)
+	if want := "| append | requests/s | 10 | 20 | 0.50 × |\n"; !strings.HasSuffix(text.String(), want) {
+		t.Errorf("got\n%swant the row %q", text.String(), want)
 	}
 }
 
