@@ -470,15 +470,5 @@ func (c *conn) receive(t testing.TB, method string) response {
 	return readResponse(t, method, resp)
 }
 
-// eventually polls done for up to a minute.
-func eventually(t testing.TB, what string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 // data returns n bytes.
 func data(n int) []byte { return bytes.Repeat([]byte("x"), n) }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/waittest"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/streamhttp"
@@ -42,13 +43,13 @@ func testWaitKeepsConnection(t *testing.T, r *relay) {
 			c.send(t, wait+next) // pipelined
 		case 2:
 			c.send(t, wait)
-			eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
+			waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 			c.send(t, next[:1])
 			c.send(t, next[1:])
 		default:
 			c.send(t, wait)
 		}
-		eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
+		waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 		w := r.writeEntries(t, name, "1")
 		a := c.receive(t, http.MethodGet)
 		if diff := cmp.Diff([]head{{name, w.Stream, 1}}, decode[heads](t, a.body).Heads); diff != "" {
@@ -80,7 +81,7 @@ func TestWaitRequestForms(t *testing.T) {
 		name := fmt.Sprint("s", i)
 		c := r.dial(t)
 		c.send(t, fmt.Sprintf("%s /v1/wait?timeout=60&watch=%s HTTP/%s\r\nHost: localhost\r\n%s\r\n", tt.method, name, tt.version, tt.header))
-		eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
+		waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 		r.writeEntries(t, name, "1")
 		if a := c.receive(t, tt.method); a.status != http.StatusOK {
 			t.Errorf("%+v: got status %d, want 200", tt, a.status)
@@ -91,7 +92,7 @@ func TestWaitRequestForms(t *testing.T) {
 // waitForPolls returns once n long polls are pending.
 func (r *relay) waitForPolls(t *testing.T, n int) {
 	t.Helper()
-	eventually(t, fmt.Sprint(n, " pending polls"), func() bool { return r.records.waiting.Load() == int64(n) })
+	waittest.Eventually(t, time.Millisecond, fmt.Sprint(n, " pending polls"), func() bool { return r.records.waiting.Load() == int64(n) })
 }
 
 // A pending poll counts in its key's usage. Revoking the key refuses that poll and no other.
@@ -166,7 +167,7 @@ func TestShutdownEndsWaits(t *testing.T) {
 // wantEOF checks that the server closes c without sending more.
 func (c *conn) wantEOF(t *testing.T) {
 	t.Helper()
-	if err := c.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(waittest.Timeout)); err != nil {
 		t.Fatal(err)
 	}
 	if rest, err := io.ReadAll(c.in); len(rest) > 0 || err != nil {
@@ -213,7 +214,7 @@ func TestWaitsCountAsConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.waitForPolls(t, limit-1)
-	eventually(t, "a connection to be accepted", func() bool { return r.isServing(t) })
+	waittest.Eventually(t, time.Millisecond, "a connection to be accepted", func() bool { return r.isServing(t) })
 }
 
 // isServing reports whether a new connection gets a response.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/waittest"
 	"hearth/relay/protocol"
 )
 
@@ -99,7 +100,9 @@ func TestManyWaiters(t *testing.T) {
 		moved = append(moved, r.startWait(t, "watch=a&watch=s"+strconv.Itoa(i)))
 		idle = append(idle, r.startWait(t, "watch=b"))
 	}
-	eventually(t, "all polls to subscribe", func() bool { return r.records.waiting.Load() == int64(2*each) && r.hub.Topics() == each+2 })
+	waittest.Eventually(t, time.Millisecond, "all polls to subscribe", func() bool {
+		return r.records.waiting.Load() == int64(2*each) && r.hub.Topics() == each+2
+	})
 	w := r.writeEntries(t, "a", "1")
 	want := []head{{"a", w.Stream, 1}}
 	for _, c := range moved {
@@ -107,21 +110,25 @@ func TestManyWaiters(t *testing.T) {
 			t.Fatal(diff)
 		}
 	}
-	eventually(t, "the woken polls to finish", func() bool { return r.records.waiting.Load() == int64(each) && r.hub.Topics() == 1 })
+	waittest.Eventually(t, time.Millisecond, "the woken polls to finish", func() bool {
+		return r.records.waiting.Load() == int64(each) && r.hub.Topics() == 1
+	})
 	r.hub.Close()
 	for _, c := range idle {
 		if got := decode[heads](t, c.receive(t, http.MethodGet).body).Heads; len(got) != 0 {
 			t.Fatalf("got %+v, want no heads", got)
 		}
 	}
-	eventually(t, "all polls to finish", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
+	waittest.Eventually(t, time.Millisecond, "all polls to finish", func() bool {
+		return r.records.waiting.Load() == 0 && r.hub.Topics() == 0
+	})
 }
 
 // A poll on an unknown stream returns when the stream is created.
 func TestWaitForFirstBatch(t *testing.T) {
 	r := start(t)
 	c := r.startWait(t, "watch=new")
-	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
+	waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 	w := r.writeEntries(t, "new", "1", "2")
 	if diff := cmp.Diff([]head{{"new", w.Stream, 2}}, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
 		t.Error(diff)
@@ -145,12 +152,14 @@ func TestWaitCancelled(t *testing.T) {
 		}
 		done <- err
 	}()
-	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
+	waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == 1 })
 	cancel()
 	if err := <-done; err == nil {
 		t.Error("got a response, want a cancellation error")
 	}
-	eventually(t, "all polls to finish", func() bool { return r.records.waiting.Load() == 0 && r.hub.Topics() == 0 })
+	waittest.Eventually(t, time.Millisecond, "all polls to finish", func() bool {
+		return r.records.waiting.Load() == 0 && r.hub.Topics() == 0
+	})
 	if recorded := r.records.takeRefusals(); len(recorded) != 0 {
 		t.Errorf("got refusals %+v, want none", recorded)
 	}
@@ -164,7 +173,7 @@ func TestWaitOnManyStreams(t *testing.T) {
 		query += "&watch=s" + strconv.Itoa(i)
 	}
 	c := r.startWait(t, query[1:])
-	eventually(t, "the poll to subscribe", func() bool { return r.hub.Topics() == protocol.MaxWatches })
+	waittest.Eventually(t, time.Millisecond, "the poll to subscribe", func() bool { return r.hub.Topics() == protocol.MaxWatches })
 	w := r.writeEntries(t, "s63", "1")
 	if diff := cmp.Diff([]head{{"s63", w.Stream, 1}}, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
 		t.Error(diff)
