@@ -96,16 +96,12 @@ func (a *Automations) Validate() error {
 	return a.Check()
 }
 
-// with returns a copy with the change applied.
-func (a *Automations) with(change console.RunChange) (*Automations, error) {
-	var changed []member
-	if change.RunsKeepDays != nil {
-		changed = append(changed, member{"runs_keep_days", *change.RunsKeepDays})
+// automationSetter returns a function that sets one member of "automations".
+func (f *File) automationSetter(name string) func(int) error {
+	return func(value int) (err error) {
+		f.Automations, err = f.Automations.withMembers([]member{{name, value}})
+		return err
 	}
-	if change.RunsKeep != nil {
-		changed = append(changed, member{"runs_keep", *change.RunsKeep})
-	}
-	return a.withMembers(changed)
 }
 
 // member is a member of a JSON object.
@@ -176,20 +172,9 @@ func setMember(object []byte, name string, value any) ([]byte, error) {
 	return slices.Concat(object[:from], []byte(replacement), object[to:]), nil
 }
 
-// runValues returns the run retention settings with their origins.
-func (a *Automations) runValues() console.RunValues {
-	if a == nil {
-		a = new(Automations)
-	}
-	return console.RunValues{
-		RunsKeepDays: resolve(Override[int]{}, a.RunsKeepDays, defaultKeepDays),
-		RunsKeep:     resolve(Override[int]{}, a.RunsKeep, defaultKeepRuns),
-	}
-}
-
 // Options converts the settings to relay options. A nil receiver yields the defaults.
 func (a *Automations) Options() relay.AutomationOptions {
-	v := a.runValues()
+	v := Settings{Saved: File{Automations: a}}.Values()
 	o := relay.AutomationOptions{Runs: relay.RunRetention{For: time.Duration(v.RunsKeepDays.Value) * day, Most: uint64(v.RunsKeep.Value)}}
 	if a != nil {
 		o.Actions = a.Settings

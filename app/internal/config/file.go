@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"hearth/app/internal/terminal"
 	"hearth/relay/console"
@@ -39,7 +40,10 @@ type File struct {
 	Advertise   *[]string
 	MutedEvents *[]console.Happening
 
-	backupSettings
+	BackupFolder    *string
+	BackupEvery     *time.Duration
+	BackupKeep      *int
+	BackupRecipient *string
 
 	// Advanced settings that the window does not show.
 	Hosts          []string
@@ -102,15 +106,14 @@ func readError(err error) error {
 
 // fields maps each known key to a pointer to its field.
 func (f *File) fields() map[string]any {
-	return map[string]any{
-		"name": &f.Name, "port": &f.Port, "open": &f.Open,
-		"share": &f.Share, "tls_cert": &f.TLSCert, "tls_key": &f.TLSKey,
-		"interfaces": &f.Interfaces, "advertise_addresses": &f.Advertise,
+	fields := map[string]any{
 		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
-		"require_keys": &f.RequireKeys, "quotas": &f.Quotas,
-		"automations":   &f.Automations,
-		"backup_folder": &f.BackupFolder, "backup_every": &f.BackupEvery,
-		"backup_keep": &f.BackupKeep, "backup_recipient": &f.BackupRecipient,
-		"untold": &f.MutedEvents, "tray": &f.Tray, "theme": &f.Theme, "log_level": &f.LogLevel,
+		"tls_cert": &f.TLSCert, "tls_key": &f.TLSKey, "require_keys": &f.RequireKeys, "quotas": &f.Quotas, "automations": &f.Automations,
 	}
+	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
+		if e.key != "" {
+			fields[e.key] = e.field
+		}
+	}
+	return fields
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"hearth/internal/input"
-	"hearth/relay/backup"
+	"hearth/relay/console"
 )
 
 // ParseFile decodes the contents of a settings file. Errors give the line and the key.
@@ -74,8 +74,8 @@ func keyLines(object []byte) (keys []string, lines map[string][]int) {
 	return keys, lines
 }
 
-// decode sets the field of a known key from f.members and checks it. [Load] checks the
-// name and the announcement settings, since a flag may replace an invalid value.
+// decode sets the field of a known key from f.members and checks it, unless its entry
+// in the table leaves that to [Load].
 func (f *File) decode(key string) (warnings []string, err error) {
 	value := f.members[key]
 	if string(value) == "null" {
@@ -93,11 +93,11 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		f.BackupEvery = new(Interval(every))
+		f.BackupEvery = &every
 		if warning := input.DurationWarning(text); warning != "" {
 			warnings = append(warnings, warning)
 		}
-		return warnings, backup.Plan{Keep: 1, Every: every}.Check()
+		return warnings, checkBackupEvery(every)
 	case "quotas":
 		f.Quotas, err = parseQuotas(value)
 		return nil, err
@@ -114,23 +114,12 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return nil, err
 	}
 	switch key {
-	case "port":
-		return nil, checkPort(*f.Port)
-	case "theme":
-		return nil, checkTheme(*f.Theme)
-	case "untold":
-		return nil, checkMutedEvents(*f.MutedEvents)
 	case "hosts":
 		f.Hosts = cleanList(f.Hosts)
 		return unmatchable(f.Hosts), checkHosts(f.Hosts)
 	case "allowed_origins":
 		f.AllowedOrigins = cleanList(f.AllowedOrigins)
 		return unmatchable(f.AllowedOrigins), checkOrigins(f.AllowedOrigins)
-	case "backup_recipient":
-		*f.BackupRecipient = strings.TrimSpace(text)
-		return nil, backup.Plan{Keep: 1, Recipient: *f.BackupRecipient}.Check()
-	case "backup_keep":
-		return nil, backup.Plan{Keep: *f.BackupKeep}.Check()
 	case "automations":
 		return nil, f.Automations.Validate()
 	case "backup_folder":
@@ -139,6 +128,11 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return expandPath(f.TLSCert), nil
 	case "tls_key":
 		return expandPath(f.TLSKey), nil
+	}
+	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
+		if e.key == key && e.loadLabel == "" {
+			return nil, e.checkSaved()
+		}
 	}
 	return nil, nil
 }

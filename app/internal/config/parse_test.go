@@ -17,7 +17,7 @@ func TestParseFileValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = "WARN 24h [nas.lan] [127.0.0.1/32 ::1/128 10.0.0.1/32 10.1.0.0/16] []"
-	if got := fmt.Sprint(f.LogLevel, f.BackupEvery, f.Hosts, f.TrustedProxies, f.warnings); got != want {
+	if got := fmt.Sprint(f.LogLevel, Interval(*f.BackupEvery), f.Hosts, f.TrustedProxies, f.warnings); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"path/filepath"
 	"reflect"
+	"time"
 
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -36,6 +37,9 @@ func (f File) Write(folder string) error {
 			if _, err := original.decode(key); err == nil && reflect.DeepEqual(field, original.fields()[key]) {
 				continue
 			}
+		}
+		if d, ok := field.(**time.Duration); ok && *d != nil {
+			field = Interval(**d).String() // not nanoseconds
 		}
 		value, err := marshalUnescaped(field, "")
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -66,14 +67,13 @@ func Load(o Overrides) (Settings, error) {
 	}
 	s := Settings{o, saved}
 	values := s.Values()
-	if err := checkName(values.Name.Value); err != nil {
-		return Settings{}, s.invalidSetting("relay name", "name", values.Name.Origin, err)
-	}
-	if err := checkInterfaces(values.Interfaces.Value); err != nil {
-		return Settings{}, s.invalidSetting("interfaces", "interfaces", values.Interfaces.Origin, err)
-	}
-	if err := checkAdvertised(values.Advertise.Value); err != nil {
-		return Settings{}, s.invalidSetting("advertised addresses", "advertise_addresses", values.Advertise.Origin, err)
+	for _, e := range table(&saved, o, &values, console.Change{}) {
+		if e.loadLabel == "" {
+			continue
+		}
+		if err := e.checkValue(); err != nil {
+			return Settings{}, s.invalidSetting(e.loadLabel, e.key, e.origin, err)
+		}
 	}
 	if err := checkHosts(s.Hosts()); err != nil {
 		return Settings{}, s.invalidSetting("hosts", "hosts", o.hosts.Origin, err)
@@ -87,27 +87,11 @@ func Load(o Overrides) (Settings, error) {
 // Values returns every setting with its origin. A listen address fixes both the port and
 // network access for the life of the process.
 func (s Settings) Values() console.Values {
-	v := console.Values{
-		Name:   resolve(s.Name, s.Saved.Name, defaultName()),
-		Port:   resolve(s.port, s.Saved.Port, DefaultPort),
-		Open:   resolve(s.open, s.Saved.Open, false),
-		Share:  resolve(s.share, s.Saved.Share, false),
-		Folder: s.Folder,
-
-		RequireKeys: s.RequireKeys(),
-
-		Interfaces: resolve(s.interfaces, s.Saved.Interfaces, nil),
-		Advertise:  resolve(s.advertise, s.Saved.Advertise, nil),
-		Untold:     resolve(Override[[]console.Happening]{}, s.Saved.MutedEvents, nil),
-
-		RunValues:    s.Saved.Automations.runValues(),
-		BackupValues: s.backupValues(),
-		Desktop: console.Desktop{
-			Tray:     resolve(Override[bool]{}, s.Saved.Tray, false),
-			Theme:    resolve(Override[console.Theme]{}, s.Saved.Theme, console.ThemeSystem),
-			LogLevel: resolve(s.level, s.Saved.LogLevel, slog.LevelInfo),
-		},
+	v := console.Values{Folder: s.Folder, RequireKeys: s.RequireKeys()}
+	for _, e := range table(&s.Saved, s.Overrides, &v, console.Change{}) {
+		e.resolve()
 	}
+
 	// Sharing promises that keys are required, so it overrides an open setting of lower
 	// precedence.
 	if v.Share.Value && v.Share.Fixed() && v.Open.Origin != console.OriginFlag && v.Open.Origin != v.Share.Origin {
@@ -153,86 +137,19 @@ func resolve[T any](o Override[T], saved *T, fallback T) console.Value[T] {
 
 // With validates a change and returns a copy with it applied. It does not write the file.
 func (s Settings) With(change console.Change) (Settings, error) {
-	v := s.Values()
-	switch {
-	case change.Name != nil && v.Name.Fixed():
-		return s, overriddenError("name", v.Name.Origin)
-	case change.Port != nil && v.Port.Fixed():
-		return s, overriddenError("port", v.Port.Origin)
-	case change.Open != nil && v.Open.Fixed():
-		return s, overriddenError("network access", v.Open.Origin)
-	case change.Share != nil && v.Share.Fixed():
-		return s, overriddenError("sharing", v.Share.Origin)
-	case change.Interfaces != nil && v.Interfaces.Fixed():
-		return s, overriddenError("interface list", v.Interfaces.Origin)
-	case change.Advertise != nil && v.Advertise.Fixed():
-		return s, overriddenError("advertised address list", v.Advertise.Origin)
-	case change.LogLevel != nil && v.LogLevel.Fixed():
-		return s, overriddenError("log level", v.LogLevel.Origin)
+	values := s.Values()
+	entries := table(&s.Saved, s.Overrides, &values, change)
+	entries = slices.DeleteFunc(entries, func(e entry) bool { return !e.changed })
+
+	for _, e := range entries {
+		if e.fixed {
+			return s, overriddenError(e.label, e.origin)
+		}
 	}
-	if change.Name != nil {
-		name := strings.TrimSpace(*change.Name)
-		if err := checkName(name); err != nil {
+	for _, e := range entries {
+		if err := e.apply(); err != nil {
 			return s, err
 		}
-		s.Saved.Name = &name
-	}
-	if change.Port != nil {
-		if err := checkPort(*change.Port); err != nil {
-			return s, err
-		}
-		s.Saved.Port = new(*change.Port)
-	}
-	if change.Open != nil {
-		s.Saved.Open = new(*change.Open)
-	}
-	if change.Share != nil {
-		s.Saved.Share = new(*change.Share)
-	}
-	if change.Interfaces != nil {
-		names := cleanList(*change.Interfaces)
-		if err := checkInterfaces(names); err != nil {
-			return s, err
-		}
-		s.Saved.Interfaces = &names
-	}
-	if change.Advertise != nil {
-		addrs := cleanList(*change.Advertise)
-		if err := checkAdvertised(addrs); err != nil {
-			return s, err
-		}
-		s.Saved.Advertise = &addrs
-	}
-	if change.Untold != nil {
-		if err := checkMutedEvents(*change.Untold); err != nil {
-			return s, err
-		}
-		s.Saved.MutedEvents = new(*change.Untold)
-	}
-	automations, err := s.Saved.Automations.with(change.RunChange)
-	if err != nil {
-		return s, err
-	}
-	s.Saved.Automations = automations
-	backups, err := s.Saved.backupSettings.with(change.BackupChange)
-	if err != nil {
-		return s, err
-	}
-	s.Saved.backupSettings = backups
-	if err := s.BackupPlan().Check(); err != nil {
-		return s, err
-	}
-	if change.Tray != nil {
-		s.Saved.Tray = new(*change.Tray)
-	}
-	if change.Theme != nil {
-		if err := checkTheme(*change.Theme); err != nil {
-			return s, err
-		}
-		s.Saved.Theme = new(*change.Theme)
-	}
-	if change.LogLevel != nil {
-		s.Saved.LogLevel = new(*change.LogLevel)
 	}
 	return s, nil
 }

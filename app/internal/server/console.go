@@ -65,44 +65,31 @@ func (srv *Server) Change(ctx context.Context, change console.Change) (string, e
 	return summary, nil
 }
 
-// applyChange applies change, which after already includes, and returns a summary. The
-// caller must hold srv.mu.
-func (srv *Server) applyChange(ctx context.Context, change console.Change, after config.Settings) (string, error) {
-	if change.BackupChange != (console.BackupChange{}) {
-		plan := after.BackupPlan()
-		if err := srv.relay.PlanBackups(plan, change.BackupFolder != nil); err != nil {
+// applyChange applies change, which after already includes, and returns the summary of
+// the last part. The caller must hold srv.mu.
+func (srv *Server) applyChange(ctx context.Context, change console.Change, after config.Settings) (summary string, err error) {
+	summary = "No changes."
+	for _, part := range config.ChangedParts(change) {
+		switch part {
+		case config.PartBackups:
+			err = srv.relay.PlanBackups(after.BackupPlan(), change.BackupFolder != nil)
+			summary = config.BackupSummary(after.BackupPlan())
+		case config.PartSystemEvents:
+			srv.relay.SetSystemEvents(after.SystemEvents())
+			summary = config.MutedEventsSummary(after.Values().Untold.Value)
+		case config.PartRuns:
+			srv.relay.SetRunRetention(after.Saved.Automations.Options().Runs)
+			summary = config.RunSummary(after.Values().RunValues)
+		case config.PartNetwork:
+			summary, err = srv.applyNetwork(ctx, after)
+		case config.PartDesktop:
+			summary, err = srv.changeDesktop(change.DesktopChange)
+		}
+		if err != nil {
 			return "", err
 		}
-		change.BackupChange = console.BackupChange{}
-		if change == (console.Change{}) {
-			srv.settings = after
-			return config.BackupSummary(plan), nil
-		}
 	}
-	if change.Untold != nil {
-		srv.relay.SetSystemEvents(after.SystemEvents())
-		change.Untold = nil
-		if change == (console.Change{}) {
-			srv.settings = after
-			return config.MutedEventsSummary(after.Values().Untold.Value), nil
-		}
-	}
-	if change.RunChange != (console.RunChange{}) {
-		srv.relay.SetRunRetention(after.Saved.Automations.Options().Runs)
-		change.RunChange = console.RunChange{}
-		if change == (console.Change{}) {
-			srv.settings = after
-			return config.RunSummary(after.Values().RunValues), nil
-		}
-	}
-	desktop := change.DesktopChange
-	change.DesktopChange = console.DesktopChange{}
-	if change != (console.Change{}) {
-		summary, err := srv.applyNetwork(ctx, after)
-		if err != nil || desktop == (console.DesktopChange{}) {
-			return summary, err
-		}
-	}
+
 	srv.settings = after
-	return srv.changeDesktop(desktop)
+	return summary, nil
 }

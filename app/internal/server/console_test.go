@@ -166,7 +166,7 @@ func TestBackupSettings(t *testing.T) {
 		t.Errorf("unexpected backup plan: %+v, %v", b, err)
 	}
 	saved, err := config.ReadFile(v.Folder.Value)
-	if err != nil || time.Duration(*saved.BackupEvery) != 24*time.Hour || *saved.BackupFolder != nas {
+	if err != nil || *saved.BackupEvery != 24*time.Hour || *saved.BackupFolder != nas {
 		t.Errorf("unexpected saved settings: %+v, %v", saved, err)
 	}
 
@@ -182,5 +182,21 @@ func TestBackupSettings(t *testing.T) {
 	}
 	if o, err := srv.Overview(t.Context()); err != nil || o.BackedUp.IsZero() || o.BackupFailed != "" {
 		t.Errorf("got %+v, %v, want a successful backup", o, err)
+	}
+}
+
+// A change that fails in its last part leaves the other settings as they were.
+func TestFailedDesktopChange(t *testing.T) {
+	srv := startServer(t, config.File{Port: new(0)}) // cannot start at login
+	change := console.Change{DesktopChange: console.DesktopChange{Login: new(true), Tray: new(true)}}
+	if _, err := srv.Change(t.Context(), change); err == nil {
+		t.Fatal("start at login accepted without a window")
+	}
+
+	if v, err := srv.Settings(t.Context()); err != nil || v.Tray.Value {
+		t.Errorf("tray = %v, %v; want false", v.Tray.Value, err)
+	}
+	if saved := readSaved(t, srv); saved.Tray != nil {
+		t.Errorf("saved tray = %v, want none", *saved.Tray)
 	}
 }
