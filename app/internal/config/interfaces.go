@@ -43,7 +43,8 @@ func DiscoveryOptions(interfaces []string) (o discovery.Options) {
 func cleanList(texts []string) []string {
 	list := make([]string, 0, len(texts))
 	for _, text := range texts {
-		if text = strings.TrimSpace(text); !slices.Contains(list, text) {
+		text = strings.TrimSpace(text)
+		if !slices.Contains(list, text) {
 			list = append(list, text)
 		}
 	}

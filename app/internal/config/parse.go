@@ -19,7 +19,8 @@ func ParseFile(data []byte) (File, error) {
 	var f File
 	text, encodingErr := input.Text(data)
 	if encodingErr != nil {
-		if text = input.LegacyText(data); !json.Valid(text) {
+		text = input.LegacyText(data)
+		if !json.Valid(text) {
 			return File{}, encodingErr
 		}
 		f.warnings = append(f.warnings, encodingErr.Error()+"; assuming Windows-1252")
@@ -175,7 +176,8 @@ func unmarshal(value []byte, into any) error {
 // parseLogLevel parses the level names of package slog, and "warning".
 func parseLogLevel(text string) (*slog.Level, error) {
 	level := slog.LevelWarn
-	if text = strings.TrimSpace(text); !strings.EqualFold(text, "warning") && level.UnmarshalText([]byte(text)) != nil {
+	text = strings.TrimSpace(text)
+	if !strings.EqualFold(text, "warning") && level.UnmarshalText([]byte(text)) != nil {
 		return nil, errors.New("must be debug, info, warn or error")
 	}
 	return &level, nil

@@ -45,7 +45,8 @@ func (f File) Write(folder string) error {
 		if err != nil {
 			return err
 		}
-		if members[key] = value; string(value) == "null\n" {
+		members[key] = value
+		if string(value) == "null\n" {
 			delete(members, key)
 		}
 	}

@@ -59,7 +59,8 @@ func (srv *Server) rebind(ctx context.Context, to config.ListenAddr) error {
 	// The port is the same, so the old listeners must be closed before the new address
 	// can be bound. In-flight requests still complete.
 	closeAll(srv.listeners)
-	if listeners, err = listen(ctx, to); err == nil {
+	listeners, err = listen(ctx, to)
+	if err == nil {
 		srv.serve(listeners)
 		return nil
 	}
