@@ -10,15 +10,20 @@ import (
 	"hearth/app/internal/config"
 )
 
-// Every rule, schedule and setting in docs/automations.md is valid.
+// Every rule, schedule and setting in the automation docs is valid.
 func TestAutomationDocs(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "automations.md"))
-	if err != nil {
-		t.Fatal(err)
+	var pages []byte
+	for _, name := range []string{"automations.md", "rules.md", "schedules.md", "automation-settings.md"} {
+		page, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages = append(pages, page...)
 	}
+
 	folder := t.TempDir()
 	found := 0
-	for _, block := range regexp.MustCompile("(?s)```(yaml|json|sh)\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+	for _, block := range regexp.MustCompile("(?s)```(yaml|json|sh)\n(.*?)```").FindAllStringSubmatch(string(pages), -1) {
 		kind, text := block[1], block[2]
 		if kind == "json" {
 			saved, err := config.ParseFile([]byte(text))
