@@ -8,7 +8,7 @@ import (
 )
 
 // maxConnections limits open connections; others wait in the kernel's backlog. It allows
-// well over 10,000 long polls, at about 16 KiB each.
+// well over 10,000 long polls, at about 25 KiB each, or 40 KiB over TLS.
 const maxConnections = 16 << 10
 
 // Listener limits the open connections of l. One remote client may use a quarter of them,
