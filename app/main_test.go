@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
+	"hearth/internal/testhook"
 	"hearth/relay/console"
 )
 
@@ -34,6 +35,8 @@ const (
 	hostEnv = "HEARTH_TEST_HOST"
 	authEnv = "HEARTH_TEST_AUTH"
 )
+
+func init() { testhook.NoVerify = "true" }
 
 func TestMain(m *testing.M) {
 	if url := os.Getenv(urlEnv); url != "" {
@@ -61,7 +64,7 @@ func TestMain(m *testing.M) {
 // the cgo setting, so that it shares the build cache with the tests.
 var buildBinary = sync.OnceValues(func() ([]byte, error) {
 	return exec.Command("go", "build", "-trimpath", "-tags", "headless", "-buildvcs=false",
-		"-ldflags", "-s -X main.version=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z",
+		"-ldflags", "-s -X hearth/internal/testhook.NoVerify=true -X main.version=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z",
 		"-o", filepath.Join(binDir, binName), ".").CombinedOutput()
 })
 

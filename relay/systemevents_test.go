@@ -27,7 +27,7 @@ import (
 // A relay publishes events for requests, backups and verifications only if they are
 // enabled.
 func TestSystemEvents(t *testing.T) {
-	t.Parallel()
+	enableVerification(t)
 	for _, enabled := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			var kinds []reflex.HappeningKind

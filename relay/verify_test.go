@@ -2,21 +2,72 @@ package relay_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"hearth/internal/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 	"hearth/relay/internal/relaytest"
 )
+
+// enableVerification undoes the setting of relaytest for a test that is not parallel.
+func enableVerification(t *testing.T) {
+	old := testhook.NoVerify
+	testhook.NoVerify = ""
+	t.Cleanup(func() { testhook.NoVerify = old })
+}
+
+// A relay verifies its streams ten seconds after it starts, and then daily.
+func TestBackgroundVerification(t *testing.T) {
+	enableVerification(t)
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() {
+			if err := r.Shutdown(context.Background()); err != nil {
+				t.Error(err)
+			}
+		}()
+
+		var last time.Time
+		for _, due := range []time.Duration{10 * time.Second, 24*time.Hour + 10*time.Second} {
+			time.Sleep(time.Until(start.Add(due - time.Second/2)))
+			if got := lastVerified(t, r); !got.Equal(last) {
+				t.Errorf("verified at %v, before %v had passed", got, due)
+			}
+
+			time.Sleep(time.Second)
+			last = lastVerified(t, r)
+			if got := last.Sub(start).Round(time.Second); got != due {
+				t.Errorf("verified after %v, want %v", got, due)
+			}
+		}
+	})
+}
+
+func lastVerified(t *testing.T, r *relay.Relay) time.Time {
+	t.Helper()
+	o, err := r.Console().Overview(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o.Checked
+}
 
 // Verify finds the same corruption in a stopped and a running relay. A running relay then
 // disables only the corrupt stream.

@@ -17,10 +17,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
+	"hearth/internal/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
+
+func init() { testhook.NoVerify = "true" }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
@@ -173,7 +176,7 @@ func checkSame(t *testing.T, what string, call func(console.Relay) (any, error),
 	want, wantErr := call(local)
 	got, gotErr := call(remote)
 	if !cmp.Equal(want, got) {
-		// A new minute or the background verification may have changed the result.
+		// A new minute may have changed the result.
 		want, wantErr = call(local)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -4,6 +4,10 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"hearth/internal/testhook"
 )
+
+func init() { testhook.NoVerify = "true" }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

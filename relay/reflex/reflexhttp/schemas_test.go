@@ -141,7 +141,7 @@ func TestOpaqueEntrySchemas(t *testing.T) {
 func TestSystemEventSchemas(t *testing.T) {
 	t.Parallel()
 	h := open(t, t.TempDir(), relay.Options{Happenings: []reflex.HappeningKind{
-		reflex.StreamsCreated, reflex.StreamsMoved, reflex.Refusals, // not the kinds that background jobs cause
+		reflex.StreamsCreated, reflex.StreamsMoved, reflex.Refusals, reflex.Backups, reflex.Checks,
 	}})
 	s := h.schemas(t)
 	c := h.dialLive(t, liveOf("_relay"), nil)

@@ -18,8 +18,11 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/testhook"
 	"hearth/relay"
 )
+
+func init() { testhook.NoVerify = "true" }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
@@ -111,17 +114,35 @@ type testRelay struct {
 // open starts a relay on a folder until the test ends.
 func open(t testing.TB, dir string, o relay.Options) *testRelay {
 	t.Helper()
-	r, err := relay.Open(t.Context(), dir, o)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	return openOn(t, dir, o, l, &http.Transport{ExpectContinueTimeout: time.Minute})
+}
+
+// openOnPipes is like start, with in-memory connections for synctest's fake clock.
+func openOnPipes(t testing.TB) *testRelay {
+	t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	l := &pipeListener{make(chan net.Conn), ctx, cancel}
+	dial := func(context.Context, string, string) (net.Conn, error) {
+		client, server := net.Pipe()
+		l.conns <- loopbackConn{server}
+		return client, nil
+	}
+	return openOn(t, t.TempDir(), relay.Options{}, l, &http.Transport{DialContext: dial})
+}
+
+// openOn starts a relay on l, which transport reaches.
+func openOn(t testing.TB, dir string, o relay.Options, l net.Listener, transport *http.Transport) *testRelay {
+	t.Helper()
+	r, err := relay.Open(t.Context(), dir, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	served := make(chan error, 1)
 	go func() { served <- r.Serve(l) }()
-	transport := &http.Transport{ExpectContinueTimeout: time.Minute}
 	h := &testRelay{Relay: r, address: l.Addr().String(), client: &http.Client{Transport: transport}}
 	h.stop = sync.OnceFunc(func() {
 		transport.CloseIdleConnections()

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -40,13 +41,18 @@ const claims = "/reflex/v1/streams/chores/claims"
 func startWithWorkerRule(t testing.TB, kinds ...reflex.HappeningKind) *testRelay {
 	t.Helper()
 	h := open(t, t.TempDir(), relay.Options{Happenings: kinds})
+	h.installWorkerRule(t)
+	return h
+}
+
+func (h *testRelay) installWorkerRule(t testing.TB) {
+	t.Helper()
 	a := h.do(t, http.MethodPost, commandsOf("chores"), jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken()), strings.NewReader(
 		`{"command_id":"install","command":{"type":"install_rule","rule":{"name":"chores","when":{"filter":{"kind":"on","types":["chore"]}},`+
 			`"then":{"action":"worker","params":{"loud":true}},"ordering":"none","start":"beginning","retry":{"backoff":"PT0.1S"}}}}`))
 	if a.status != http.StatusOK {
 		t.Fatalf("got %s, want success", a.body)
 	}
-	return h
 }
 
 func (h *testRelay) postJSON(t testing.TB, target, body string) response {
@@ -204,36 +210,38 @@ func TestClaimsWait(t *testing.T) {
 	if testing.Short() {
 		t.Skip("uploads 48 MiB")
 	}
-	h := startWithWorkerRule(t)
-	body := `{"worker":"w","wait":60` + strings.Repeat(" ", 2<<20-100) + `}`
-	const share = 16 // a client's share holds this many bodies
-	conns := make([]*conn, 24+share)
-	// The probes send no body. They fill the share only after every claim is decoded, so
-	// decoding does not count against the shutdown timeout.
-	workers, probes := conns[:24], conns[24:]
-	for i := range conns {
-		c := h.dial(t)
-		c.write(t, fmt.Sprintf("POST %s HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Type: application/json\r\n"+
-			"Content-Length: %d\r\n\r\n", claims, len(body)))
-		for _, want := range []string{"HTTP/1.1 100 Continue\r\n", "\r\n"} { // memory was reserved
-			if line, err := c.in.ReadString('\n'); line != want {
-				t.Fatalf("connection %d: %q, %v", i, line, err)
+	// The fake clock keeps the time spent decoding from counting as a wait for memory.
+	synctest.Test(t, func(t *testing.T) {
+		h := openOnPipes(t)
+		h.installWorkerRule(t)
+		body := `{"worker":"w","wait":60` + strings.Repeat(" ", 2<<20-100) + `}`
+		const workers = 24 // a client's share holds 16 of these bodies
+		results := make(chan error, workers)
+		for range workers {
+			go func() {
+				resp, err := h.client.Post("http://"+h.address+claims, "application/json", strings.NewReader(body))
+				if err == nil {
+					resp.Body.Close()
+					if resp.StatusCode != http.StatusNoContent {
+						err = fmt.Errorf("got %s, want 204", resp.Status)
+					}
+				}
+				results <- err
+			}()
+		}
+
+		time.Sleep(45 * time.Second) // a wait for memory would have timed out
+		if n := len(results); n > 0 {
+			t.Errorf("%d claims ended before the shutdown", n)
+		}
+
+		h.stop()
+		for range workers {
+			if err := <-results; err != nil {
+				t.Error(err)
 			}
 		}
-		if i < len(workers) {
-			c.write(t, body)
-		}
-		conns[i] = c
-	}
-	for _, c := range probes {
-		_ = c.Close()
-	}
-	h.stop()
-	for _, c := range workers {
-		if rest, err := io.ReadAll(c.in); err != nil || !bytes.HasPrefix(rest, []byte("HTTP/1.1 204 ")) {
-			t.Errorf("got %q, %v, want 204", rest, err)
-		}
-	}
+	})
 }
 
 // The example worker takes over a run whose lease expired and resumes from its checkpoint.
