@@ -1,0 +1,3 @@
+// Package scripts tests the scripts that decide whether a test run passes. It contains only
+// tests.
+package scripts
