@@ -177,9 +177,14 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
+        admin:
+          list-mode: lax
+          files: ["${config-path}/internal/admin/**", "!$test"]
+          allow: [hearth/relay/console$]
+          deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
         pure:
           list-mode: lax
           files: ["${config-path}/relay/protocol/**", "${config-path}/relay/console/**", "!$test"]

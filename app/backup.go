@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,9 +9,9 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/relay"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -42,28 +41,14 @@ Examples:
 }
 
 // Run saves any backup settings given as flags and creates a backup.
-func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	folder, err := c.Path()
-	if err != nil {
-		return err
-	}
+func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.backUp(ctx, o, out) })
+}
+
+func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) (err error) {
 	to := ""
 	if c.Folder != "" {
 		if to, err = filepath.Abs(c.Folder); err != nil {
-			return err
-		}
-	}
-	r, _, err := remote.Attach(ctx, folder)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, r.Close()) }()
-	if data, ok := r.(*relay.ReadOnlyRelay); ok {
-		s, err := config.Load(config.ForFolder(folder))
-		if err == nil {
-			err = data.AssumeBackups(s.BackupPlan())
-		}
-		if err != nil {
 			return err
 		}
 	}
@@ -72,46 +57,21 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		if to != "" {
 			change.BackupFolder = &to
 		}
-		if err := changeBackups(ctx, r, folder, change); err != nil {
+		if _, err := o.Change(ctx, console.Change{BackupChange: change}); err != nil {
 			return err
 		}
 		if c.Every != nil && *c.Every == 0 {
-			return c.printResult(ctx, out, r, to, nil)
+			return c.printResult(ctx, out, o, to, nil)
 		}
 		to = ""
 	}
 	bar := terminal.NewProgressBar(os.Stderr)
-	b, err := r.BackUp(ctx, to, bar.Show)
+	b, err := o.BackUp(ctx, to, bar.Show)
 	bar.Clear()
 	if err != nil {
 		return err
 	}
-	return c.printResult(ctx, out, r, to, &b)
-}
-
-// changeBackups saves backup settings through the running relay, or directly to the
-// settings file if the relay is stopped.
-func changeBackups(ctx context.Context, r remote.Reader, folder string, change console.BackupChange) error {
-	data, stopped := r.(*relay.ReadOnlyRelay)
-	if !stopped {
-		running, ok := r.(console.Settings)
-		if !ok {
-			return errors.New("the relay does not provide its settings")
-		}
-		_, err := running.Change(ctx, console.Change{BackupChange: change})
-		return err
-	}
-	s, err := config.Load(config.ForFolder(folder))
-	if err != nil {
-		return err
-	}
-	if s, err = s.With(console.Change{BackupChange: change}); err != nil {
-		return err
-	}
-	if err := data.PlanBackups(s.BackupPlan(), change.BackupFolder != nil); err != nil {
-		return err
-	}
-	return s.Saved.Write(folder)
+	return c.printResult(ctx, out, o, to, &b)
 }
 
 // backupJSON is the --json output: the new backup and the schedule.
@@ -122,8 +82,8 @@ type backupJSON struct {
 
 // printResult prints the new backup, if any, and the schedule. An empty folder means the
 // configured one.
-func (c backupCommand) printResult(ctx context.Context, out io.Writer, r remote.Reader, folder string, created *console.Backup) error {
-	all, err := r.Backups(ctx)
+func (c backupCommand) printResult(ctx context.Context, out io.Writer, o admin.Owner, folder string, created *console.Backup) error {
+	all, err := o.Backups(ctx)
 	if err != nil {
 		return err
 	}

@@ -14,9 +14,10 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/archive"
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -44,16 +45,15 @@ Examples:
 }
 
 // Run exports the streams.
-func (c exportCommand) Run(ctx context.Context, out io.Writer) (err error) {
+func (c exportCommand) Run(ctx context.Context, out io.Writer) error {
 	file, err := c.outputPath()
 	if err != nil {
 		return err
 	}
-	r, err := remote.OpenReader(ctx, c.FolderFlag)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, r.Close()) }()
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.export(ctx, o, file, out) })
+}
+
+func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, out io.Writer) error {
 	var refs []console.StreamRef
 	var total uint64
 	for name := range strings.SplitSeq(c.Streams, ",") {

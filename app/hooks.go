@@ -10,10 +10,9 @@ import (
 	"strings"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/relay"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 )
 
@@ -64,10 +63,16 @@ func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
 	case c.Rate != nil:
 		spec.Rate = uint32(min(*c.Rate, math.MaxUint32))
 	}
-	hook, err := c.add(ctx, spec)
-	if err != nil {
-		return err
-	}
+	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
+		hook, err := o.AddHook(ctx, spec)
+		if err != nil {
+			return err
+		}
+		return c.print(out, hook)
+	})
+}
+
+func (c hooksAddCommand) print(out io.Writer, hook console.NewHook) error {
 	if c.JSON {
 		if hook.AllowHTTP {
 			fmt.Fprintln(os.Stderr, console.HookHTTPWarning)
@@ -81,28 +86,8 @@ func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if local, _, _ := strings.Cut(hook.LocalURL, console.HookPrefix); hook.LocalURL != hook.URL {
 		fmt.Fprintf(os.Stderr, "Senders on this computer can use the same path at %s.\n", local)
 	}
-	_, err = fmt.Fprintln(out, hook.URL)
+	_, err := fmt.Fprintln(out, hook.URL)
 	return err
-}
-
-func (c hooksAddCommand) add(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
-	folder, err := c.Path()
-	if err != nil {
-		return console.NewHook{}, err
-	}
-	client, _, err := remote.AttachRunning(ctx, folder)
-	if err != nil {
-		return console.NewHook{}, err
-	}
-	if client != nil {
-		defer client.Close()
-		return client.AddHook(ctx, spec)
-	}
-	settings, err := config.Load(config.ForFolder(folder))
-	if err != nil {
-		return console.NewHook{}, err
-	}
-	return server.AddHookStopped(ctx, settings, spec)
 }
 
 type hooksListCommand struct {
@@ -112,12 +97,11 @@ type hooksListCommand struct {
 
 // Run lists the hooks.
 func (c hooksListCommand) Run(ctx context.Context, out io.Writer) error {
-	r, err := remote.OpenReader(ctx, c.FolderFlag)
-	if err != nil {
+	var hooks []console.Hook
+	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
+		hooks, err = o.ListHooks(ctx)
 		return err
-	}
-	defer r.Close()
-	hooks, err := r.ListHooks(ctx)
+	})
 	if err != nil {
 		return err
 	}
@@ -155,20 +139,7 @@ type hooksDeleteCommand struct {
 
 // Run deletes a hook.
 func (c hooksDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	folder, err := c.Path()
-	if err != nil {
-		return err
-	}
-	r, _, err := remote.Attach(ctx, folder) // unlike EditHooks, it does not create the folder
-	if err != nil {
-		return err
-	}
-	remove := func(hooks console.Hooks) error { return hooks.DeleteHook(ctx, c.Name) }
-	if running, ok := r.(console.Hooks); ok {
-		err = errors.Join(remove(running), r.Close())
-	} else if err = r.Close(); err == nil {
-		err = relay.EditHooks(ctx, folder, remove)
-	}
+	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return o.DeleteHook(ctx, c.Name) })
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/relay"
+	"hearth/internal/admin"
 	"hearth/relay/access"
 	"hearth/relay/console"
 )
@@ -52,11 +52,11 @@ func (c keysAddCommand) Run(ctx context.Context, out io.Writer) error {
 		return errors.New("the space must not be empty")
 	}
 	request := console.KeyRequest{Name: c.Label, Space: c.Space, Access: c.Access, Rate: uint32(min(c.Rate, math.MaxUint32))}
-	return editKeys(ctx, c.FolderFlag, func(devices console.Devices) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
 		if c.Expires != nil {
 			request.Expires = time.Now().Add(*c.Expires)
 		}
-		key, err := devices.AddKey(ctx, request)
+		key, err := o.AddKey(ctx, request)
 		if err != nil {
 			return err
 		}
@@ -77,7 +77,11 @@ type keysListCommand struct {
 
 // Run lists the keys.
 func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
-	keys, err := listKeys(ctx, c.FolderFlag)
+	var keys []console.Key
+	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
+		keys, err = o.Keys(ctx)
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -112,7 +116,11 @@ type keysRevokeCommand struct {
 
 // Run revokes a key.
 func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
-	keys, err := listKeys(ctx, c.FolderFlag)
+	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return c.revoke(ctx, o, out) })
+}
+
+func (c keysRevokeCommand) revoke(ctx context.Context, o admin.Owner, out io.Writer) error {
+	keys, err := o.Keys(ctx)
 	if err != nil {
 		return err
 	}
@@ -120,7 +128,7 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 	if !ok {
 		return terminal.WithHint(fmt.Errorf("no key has the ID or label %.80q", access.Redact(c.Key)), `"hearth keys list" shows the keys`)
 	}
-	if err := editKeys(ctx, c.FolderFlag, func(d console.Devices) error { return d.RevokeKey(ctx, key.ID) }); err != nil {
+	if err := o.RevokeKey(ctx, key.ID); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Revoked %s.\n", describeKey(key))
@@ -143,30 +151,4 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 
 func describeKey(k console.Key) string {
 	return fmt.Sprintf("%s (ID %s, %s access to space %s)", terminal.Printable(k.Name), k.ID, k.Access, k.Space)
-}
-
-func listKeys(ctx context.Context, f config.FolderFlag) ([]console.Key, error) {
-	r, err := remote.OpenReader(ctx, f)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return r.Keys(ctx)
-}
-
-// editKeys calls edit with the keys of the running or stopped relay.
-func editKeys(ctx context.Context, f config.FolderFlag, edit func(console.Devices) error) error {
-	folder, err := f.Path()
-	if err != nil {
-		return err
-	}
-	client, _, err := remote.AttachRunning(ctx, folder)
-	if err != nil {
-		return err
-	}
-	if client == nil {
-		return relay.EditKeys(ctx, folder, edit)
-	}
-	defer client.Close()
-	return edit(client)
 }

@@ -9,7 +9,9 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -42,34 +44,41 @@ type statusJSON struct {
 const maxHeldRuns = 1000
 
 // Run prints the relay's status.
-func (c statusCommand) Run(ctx context.Context, out io.Writer) (err error) {
+func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
 	}
-	r, run, err := remote.Attach(ctx, folder)
+	err = server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.show(ctx, o, folder, out) })
 	if linked, ok := errors.AsType[*remote.LinkedError](err); ok {
 		return printLinkStatus(out, folder, linked, c.JSON)
 	}
+	return err
+}
+
+func (c statusCommand) show(ctx context.Context, owner admin.Owner, folder string, out io.Writer) error {
+	o, err := owner.Overview(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, r.Close()) }()
-	o, err := r.Overview(ctx)
-	if err != nil {
-		return err
-	}
-	state := statusJSON{Folder: folder}
-	if run != nil {
-		state.Running, state.PID = true, run.PID
-	}
-	if rules, ok := r.(console.Automations); ok {
-		held, err := rules.RuleRuns(ctx, console.RunQuery{Held: true, Limit: maxHeldRuns})
+
+	state := statusJSON{Folder: folder, Running: !o.Started.IsZero()}
+	if state.Running {
+		run, err := remote.ReadRunFile(folder)
+		if err != nil {
+			return err
+		}
+		if run != nil { // the relay may be stopping
+			state.PID = run.PID
+		}
+
+		held, err := owner.RuleRuns(ctx, console.RunQuery{Held: true, Limit: maxHeldRuns})
 		if err != nil {
 			return err
 		}
 		state.Held = len(held.Runs)
 	}
+
 	if c.JSON {
 		state.Overview = consolehttp.OverviewOf(o)
 		return terminal.PrintJSON(out, state)

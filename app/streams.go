@@ -9,8 +9,9 @@ import (
 	"text/tabwriter"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -41,20 +42,17 @@ Examples:
 }
 
 // Run lists streams, or the entries of one.
-func (c streamsCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	r, err := remote.OpenReader(ctx, c.FolderFlag)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, r.Close()) }()
-	if c.Stream == "" {
-		return c.list(ctx, r, out)
-	}
-	return c.show(ctx, r, out)
+func (c streamsCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		if c.Stream == "" {
+			return c.list(ctx, o, out)
+		}
+		return c.show(ctx, o, out)
+	})
 }
 
 // list prints the streams of the selected space, or of all spaces.
-func (c streamsCommand) list(ctx context.Context, r remote.Reader, out io.Writer) error {
+func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer) error {
 	streams := []console.Stream{} // encodes as [], not null
 	for s, err := range allStreams(ctx, r) {
 		if err != nil {
@@ -75,7 +73,7 @@ func (c streamsCommand) list(ctx context.Context, r remote.Reader, out io.Writer
 }
 
 // allStreams iterates over a relay's streams. It stops after yielding an error.
-func allStreams(ctx context.Context, r remote.Reader) iter.Seq2[console.Stream, error] {
+func allStreams(ctx context.Context, r admin.Reader) iter.Seq2[console.Stream, error] {
 	return func(yield func(console.Stream, error) bool) {
 		var after console.StreamRef
 		for {
@@ -105,7 +103,7 @@ type streamJSON struct {
 }
 
 // show prints one stream.
-func (c streamsCommand) show(ctx context.Context, r remote.Reader, out io.Writer) error {
+func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer) error {
 	ref := console.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
 		ref.Space = defaultSpace
@@ -140,7 +138,7 @@ func streamNotFound(ref console.StreamRef) error {
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
 // the result matches s despite concurrent writes.
-func latestEntries(ctx context.Context, r remote.Reader, s console.Stream, limit uint64) ([]console.Entry, error) {
+func latestEntries(ctx context.Context, r admin.Reader, s console.Stream, limit uint64) ([]console.Entry, error) {
 	var entries []console.Entry
 	before := s.Head + 1
 	for before > 1 && uint64(len(entries)) < limit {

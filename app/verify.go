@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -41,12 +42,11 @@ Examples:
 var errCorrupt = errors.New("the data is corrupt")
 
 // Run verifies the stored data.
-func (c verifyCommand) Run(ctx context.Context, out io.Writer) (err error) {
-	r, err := remote.OpenReader(ctx, c.FolderFlag)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, r.Close()) }()
+func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.verify(ctx, o, out) })
+}
+
+func (c verifyCommand) verify(ctx context.Context, r admin.Reader, out io.Writer) error {
 	var only console.StreamRef
 	if c.Stream != "" {
 		only = console.StreamRef{Space: c.Space, Name: c.Stream}

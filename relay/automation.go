@@ -14,7 +14,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/relay/guard"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/reflex"
@@ -109,9 +108,7 @@ func (r *Relay) SetActionSettings(s actions.Settings) {
 }
 
 // ActionTester returns the owner's interface for trying actions and channels.
-func (r *Relay) ActionTester() console.ActionTester {
-	return consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings}
-}
+func (r *Relay) ActionTester() console.ActionTester { return r.console }
 
 // Inbox returns the owner's interface to the alerts from rules.
 func (r *Relay) Inbox() console.Inbox { return r.automation.inbox }

@@ -9,9 +9,11 @@ import (
 func (r *Relay) newConsole() *consoleservice.Service {
 	return consoleservice.New(consoleservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
-		Store: r.store, Hub: r.hub, Backups: r.backups, Observer: r.observer, Devices: r.keys, Hooks: r.hooks,
+		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing,
+		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
+		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Logger: r.options.Logger},
-		Notices:  r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
+		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
 		IsOpen: r.open.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/hooks"
-	"hearth/relay/store/sqlite"
 )
 
 // Hooks returns the owner's interface to incoming webhooks. The URL of a new hook is only
@@ -24,17 +23,6 @@ func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 func (r *Relay) onHookChange(change string, hook console.HookSpec) {
 	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)
 	r.hub.Nudge()
-}
-
-// EditHooks is like [EditKeys] for incoming webhooks.
-func EditHooks(ctx context.Context, dir string, edit func(console.Hooks) error) error {
-	return editStore(ctx, dir, func(s *sqlite.Store) error {
-		registry, err := hooks.Open(ctx, s, func(string, console.HookSpec) {})
-		if err != nil {
-			return err
-		}
-		return edit(registry)
-	})
 }
 
 // ListHooks lists the incoming webhooks, like [console.Hooks].

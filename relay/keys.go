@@ -2,16 +2,11 @@ package relay
 
 import (
 	"context"
-	"errors"
-	"path/filepath"
 
 	"hearth/relay/access"
 	"hearth/relay/console"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/transfer"
 	"hearth/relay/reflex"
-	"hearth/relay/store/sqlite"
 )
 
 // Devices returns the owner's interface to access keys.
@@ -53,37 +48,6 @@ func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
 		r.systemEvents.ReportKey(key.Space, reflex.KeyRevoked{Key: key.ID, Name: key.Name})
 	}
 	r.hub.Nudge()
-}
-
-// EditKeys calls edit with the keys of the stopped relay in dir, which it creates if
-// needed. Unlike [Open], whose errors it shares, it runs no automations and publishes no
-// system events.
-func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error) error {
-	return editStore(ctx, dir, func(s *sqlite.Store) error {
-		keys, err := keyring.Open(ctx, s, func(keyring.Change, console.Key) {})
-		if err != nil {
-			return err
-		}
-		return edit(keys)
-	})
-}
-
-// editStore calls edit with the store of the stopped relay in dir.
-func editStore(ctx context.Context, dir string, edit func(*sqlite.Store) error) (err error) {
-	lock, err := datadir.Lock(ctx, dir)
-	if err != nil {
-		return lockError(ctx, dir, err)
-	}
-	defer func() { err = errors.Join(err, lock.Close()) }()
-	if _, err := transfer.FinishRestore(dir); err != nil {
-		return err
-	}
-	s, err := sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	return edit(s)
 }
 
 // Keys lists the access keys, like [console.Devices].

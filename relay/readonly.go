@@ -6,6 +6,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/admin"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/consoleservice"
@@ -79,7 +80,7 @@ func (r *ReadOnlyRelay) Changes() (changed <-chan struct{}, stop func()) {
 // Close closes the database and unlocks the data folder.
 func (r *ReadOnlyRelay) Close() error { return errors.Join(r.reader.Close(), r.lock.Close()) }
 
-var _ console.Relay = (*ReadOnlyRelay)(nil)
+var _ admin.Reader = (*ReadOnlyRelay)(nil)
 
 // AssumeBackups loads the plan that is already in effect. The caller supplies it because
 // the relay does not interpret the settings file.

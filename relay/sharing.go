@@ -11,7 +11,6 @@ import (
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/transfer"
-	"hearth/relay/store/sqlite"
 )
 
 // Sharing returns the interface for pairing devices. Its ShareInfo has no addresses,
@@ -66,19 +65,6 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 		return "", err
 	}
 	return ca.PEM(), nil
-}
-
-// ServerName returns [Relay.ServerName] for a stopped relay with the given [Options.TLSCert]
-// and [Options.TLSKey]. Like [Open], it creates the relay's data and identity if needed.
-func ServerName(ctx context.Context, dir, tlsCert, tlsKey string) (name string, err error) {
-	err = editStore(ctx, dir, func(*sqlite.Store) error {
-		certificates, err := openCertificates(dir, tlsCert, tlsKey)
-		if err == nil {
-			name = certificates.Names()[0]
-		}
-		return err
-	})
-	return name, err
 }
 
 // openCertificates loads a stopped relay's certificates. The caller holds the lock on dir.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 )
 
@@ -29,26 +30,44 @@ func At(url, token string) Find {
 	return func() (string, string, error) { return url, token, nil }
 }
 
-// Client implements the console of a relay in another process. Errors include *Refusal,
-// *UnreachableError, console.ErrNotFound and those of Find.
+// Client implements the console of a relay in another process: [console.Console],
+// [console.ActionSettings], [console.ActionTester], [console.Archives],
+// [console.Automations], [console.Devices], [console.Hooks], [console.Inbox],
+// [console.Publisher] and [console.Sharing]. Errors include *Refusal, *UnreachableError,
+// console.ErrNotFound and those of Find.
 type Client struct {
+	operations
 	find Find
 	http http.Client
 }
 
+// operations is the released part of admin.Client. Its newer methods stay internal.
+type operations interface {
+	console.ActionSettings
+	console.ActionTester
+	console.Devices
+	console.Hooks
+	console.Inbox
+	console.Publisher
+	console.Sharing
+}
+
 var (
 	_ console.Console     = (*Client)(nil)
+	_ console.Archives    = (*Client)(nil)
 	_ console.Automations = (*Client)(nil)
 )
 
 // NewClient returns a client for the relay that find locates. Close it after use.
 func NewClient(find Find) *Client {
-	return &Client{find: find, http: http.Client{
+	c := &Client{find: find, http: http.Client{
 		// Use no proxy and follow no redirect: either would leak the token. Keep-alives
 		// are off because unused pooled connections delay the relay's shutdown.
 		Transport:     &http.Transport{DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
+	c.operations = admin.NewClient(c)
+	return c
 }
 
 // Close frees the client's connections.

@@ -2,8 +2,8 @@
 // owner as JSON under /admin, and [Client] uses it from another process, such as the
 // command line or a window.
 //
-// The wire types mirror those of package console, so that the JSON format stays stable
-// when the console changes.
+// The types in this package are the JSON forms of the console types that have no JSON
+// tags. The other console types are sent as they are.
 package consolehttp
 
 import (
@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/internal/httpkit"
 )
@@ -25,50 +26,34 @@ const Prefix = "/admin/"
 // unchanged; any other error is sent as internal.
 type Authorize func(*http.Request) error
 
-// Handler serves c under Prefix. It adds the routes of console.Network, console.Settings,
-// console.Devices, console.Archives and console.Automations if c implements them. Errors are sent as a
-// [Refusal]. Responses are JSON, except:
+// Handler serves c under Prefix. Of the other console interfaces, such as console.Devices,
+// it serves those that c implements; the routes of the rest answer not_found. Errors are
+// sent as a [Refusal]. Responses are JSON, except:
 //
 //   - /admin/entry and /admin/export return raw bytes.
 //   - /admin/changes streams a JSON line per change until the request ends.
 //   - /admin/verify and /admin/backup stream [WorkLine] values until they finish.
 func Handler(c console.Relay, authorize Authorize) http.Handler {
-	routes := relayRoutes(c)
-	if n, ok := c.(console.Network); ok {
-		maps.Copy(routes, networkRoutes(n))
+	o, missing := admin.Adapt(c)
+
+	routes := relayRoutes(o)
+	maps.Copy(routes, operationRoutes(o))
+	if !missing.Network {
+		maps.Copy(routes, networkRoutes(o))
 	}
-	if s, ok := c.(console.Settings); ok {
-		maps.Copy(routes, settingsRoutes(s))
+	if !missing.Settings {
+		maps.Copy(routes, settingsRoutes(o))
 	}
-	if d, ok := c.(console.Devices); ok {
-		maps.Copy(routes, keyRoutes(d))
+	if !missing.Archives {
+		maps.Copy(routes, archiveRoutes(o))
 	}
-	if h, ok := c.(console.Hooks); ok {
-		maps.Copy(routes, hookRoutes(h))
-	}
-	if a, ok := c.(console.Archives); ok {
-		maps.Copy(routes, archiveRoutes(a))
-	}
-	if s, ok := c.(console.ActionSettings); ok {
-		maps.Copy(routes, resourceRoutes(s))
-	}
-	if t, ok := c.(console.ActionTester); ok {
-		maps.Copy(routes, actionTestRoutes(t))
-	}
-	if i, ok := c.(console.Inbox); ok {
-		maps.Copy(routes, alertRoutes(i))
-	}
-	if p, ok := c.(console.Publisher); ok {
-		maps.Copy(routes, publishRoutes(p))
-	}
-	if a, ok := c.(console.Automations); ok {
-		maps.Copy(routes, automationRoutes(a))
-	}
-	if s, ok := c.(console.Sharing); ok {
-		maps.Copy(routes, sharingRoutes(s))
+	if !missing.Automations {
+		maps.Copy(routes, automationRoutes(o))
 	}
 	return &handler{authorize, httpkit.NewRouter(Prefix, routes)}
 }
+
+var errNoRoute = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: httpkit.ErrNotFound.Error()}
 
 type handler struct {
 	authorize Authorize

@@ -78,28 +78,35 @@ func (r *request) list(name, separator string) []string {
 	return nil
 }
 
-// readBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
+// readBody returns the result of decodeBody.
+func readBody[T any](r *request, subject string, limit int64) (T, error) {
+	var value T
+	err := decodeBody(r, subject, limit, &value)
+	return value, err
+}
+
+// decodeBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
 // that refers to the body as subject.
-func readBody[T any](r *request, subject string, limit int64) (value T, err error) {
+func decodeBody(r *request, subject string, limit int64, value any) error {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return value, badRequest("%s must be sent as application/json", subject)
+		return badRequest("%s must be sent as application/json", subject)
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
 	if err != nil {
-		return value, badRequest("incomplete %s: %v", subject, err)
+		return badRequest("incomplete %s: %v", subject, err)
 	}
 	if int64(len(body)) > limit {
-		return value, &Refusal{
+		return &Refusal{
 			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
 		}
 	}
 	if body, err = input.Text(body); err == nil {
-		err = unmarshalStrict(body, &value)
+		err = unmarshalStrict(body, value)
 	}
 	if err != nil {
-		return value, badRequest("invalid %s: %v", subject, err)
+		return badRequest("invalid %s: %v", subject, err)
 	}
-	return value, nil
+	return nil
 }
 
 // unmarshalStrict decodes one JSON value and rejects unknown fields.

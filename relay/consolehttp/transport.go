@@ -35,13 +35,7 @@ func get[T any](ctx context.Context, c *Client, path string, q url.Values) (T, e
 
 // post sends payload as JSON and decodes the JSON response.
 func post[T any](ctx context.Context, c *Client, path string, payload any) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, postTimeout)
-	defer cancel()
-	data, err := json.Marshal(payload)
-	if err != nil {
-		return *new(T), err
-	}
-	body, err := c.roundTrip(ctx, http.MethodPost, path, bytes.NewReader(data))
+	body, err := c.postJSON(ctx, path, payload)
 	return decodeJSON[T](body, err)
 }
 
@@ -50,10 +44,28 @@ func decodeJSON[T any](body []byte, err error) (T, error) {
 	if err != nil {
 		return result, err
 	}
-	if err := json.Unmarshal(body, &result); err != nil {
-		return *new(T), fmt.Errorf("invalid response from the relay: %w", err)
+	if err := decodeResponse(body, &result); err != nil {
+		return *new(T), err
 	}
 	return result, nil
+}
+
+func decodeResponse(body []byte, result any) error {
+	if err := json.Unmarshal(body, result); err != nil {
+		return fmt.Errorf("invalid response from the relay: %w", err)
+	}
+	return nil
+}
+
+// postJSON sends payload as JSON and returns the response body.
+func (c *Client) postJSON(ctx context.Context, path string, payload any) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, postTimeout)
+	defer cancel()
+	data, err := json.Marshal(payload)
+	if err != nil {
+		return nil, err
+	}
+	return c.roundTrip(ctx, http.MethodPost, path, bytes.NewReader(data))
 }
 
 // fetch sends a GET request and returns the response body.

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/consolehttp"
 )
@@ -30,8 +31,8 @@ type remoteConsole struct {
 }
 
 var (
-	_ console.Console     = (*remoteConsole)(nil)
-	_ console.Automations = (*remoteConsole)(nil)
+	_ console.Console = (*remoteConsole)(nil)
+	_ admin.Caller    = (*remoteConsole)(nil) // the window sends newer operations through it
 )
 
 // newRemoteConsole returns the console of the relay on a data folder. The caller must

@@ -4,25 +4,12 @@ import (
 	"context"
 
 	"hearth/app/internal/config"
-	"hearth/relay"
 	"hearth/relay/console"
 )
 
-var _ console.Hooks = (*Server)(nil)
-
-// ListHooks implements [console.Hooks].
-func (srv *Server) ListHooks(ctx context.Context) ([]console.Hook, error) {
-	return srv.relay.Hooks().ListHooks(ctx)
-}
-
-// DeleteHook implements [console.Hooks].
-func (srv *Server) DeleteHook(ctx context.Context, name string) error {
-	return srv.relay.Hooks().DeleteHook(ctx, name)
-}
-
 // AddHook creates a hook and completes its URL.
 func (srv *Server) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
-	hook, err := srv.relay.Hooks().AddHook(ctx, spec)
+	hook, err := srv.Service.AddHook(ctx, spec)
 	if err != nil {
 		return hook, err
 	}
@@ -33,27 +20,6 @@ func (srv *Server) AddHook(ctx context.Context, spec console.HookSpec) (console.
 		addrs = configuredAddrs(srv.settings)
 	}
 	return withHookURLs(hook, srv.settings, addrs, srv.relay.ServerName()), nil
-}
-
-// AddHookStopped creates a hook in a stopped relay, with the URL that it has when the relay
-// starts with s.
-func AddHookStopped(ctx context.Context, s config.Settings, spec console.HookSpec) (hook console.NewHook, err error) {
-	var serverName string
-	if effectiveValues(s).Share.Value {
-		cert, key := s.TLSFiles()
-		if serverName, err = relay.ServerName(ctx, s.Folder.Value, cert, key); err != nil {
-			return hook, err
-		}
-	}
-	err = relay.EditHooks(ctx, s.Folder.Value, func(hooks console.Hooks) error {
-		hook, err = hooks.AddHook(ctx, spec)
-		return err
-	})
-	if err != nil {
-		return hook, err
-	}
-	hook.Notes = []string{"The relay is stopped, so the address comes from its saved settings. Adjust it if you start the relay with another port."}
-	return withHookURLs(hook, s, configuredAddrs(s), serverName), nil
 }
 
 // configuredAddrs returns the addresses that listen binds.

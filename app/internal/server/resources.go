@@ -7,8 +7,6 @@ import (
 	"hearth/relay/console"
 )
 
-var _ console.ActionSettings = (*Server)(nil)
-
 // Resources implements [console.ActionSettings].
 func (srv *Server) Resources(context.Context) (console.Resources, error) {
 	srv.mu.Lock()

@@ -19,24 +19,17 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
 	"hearth/discovery"
+	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
 )
 
 // stopTimeout limits a graceful shutdown, so that the process exits within 5 s.
 const stopTimeout = 4 * time.Second
 
 // Server is a running relay with its listeners, mDNS announcement and settings. It
-// implements [console.Console].
+// implements [admin.Owner].
 type Server struct {
-	console.Relay // Server adds the network and settings methods
-	console.ActionTester
-	console.Inbox
-	console.Archives
-	console.Publisher
-	console.Automations
-	console.Devices
-	console.Sharing
+	admin.Service // Server adds the operations that need settings or listeners
 
 	relay      *relay.Relay
 	log        *slog.Logger
@@ -58,7 +51,7 @@ type Server struct {
 	stopping  bool // rejects further changes
 }
 
-var _ console.Console = (*Server)(nil)
+var _ admin.Owner = (*Server)(nil)
 
 // Options configures [Start].
 type Options struct {
@@ -94,24 +87,17 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	}
 	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
 	srv := &Server{
-		Relay:        r.Console(),
-		ActionTester: r.ActionTester(),
-		Inbox:        r.Inbox(),
-		Archives:     r.Archives(),
-		Publisher:    r.Publisher(),
-		Automations:  r.Automations(),
-		Devices:      r.Devices(),
-		Sharing:      r.Sharing(),
-		relay:        r,
-		log:          o.Logger,
-		logs:         o.Logs,
-		login:        o.Login,
-		node:         n,
-		changes:      newBroadcast(r.Console(), n, o.Logs),
-		quit:         make(chan struct{}),
-		failed:       make(chan error, 1),
-		settings:     s,
-		run:          remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
+		Service:  r.Console().(admin.Service),
+		relay:    r,
+		log:      o.Logger,
+		logs:     o.Logs,
+		login:    o.Login,
+		node:     n,
+		changes:  newBroadcast(r.Console(), n, o.Logs),
+		quit:     make(chan struct{}),
+		failed:   make(chan error, 1),
+		settings: s,
+		run:      remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
 	}
 	srv.close = sync.OnceValue(srv.stop)
 	// An existing run file was left by a crash.

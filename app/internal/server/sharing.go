@@ -11,7 +11,7 @@ import (
 // ShareInfo adds the relay's addresses to its CA. The welcome page gets an IP address,
 // because not every phone resolves .local names.
 func (srv *Server) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
-	info, err := srv.Sharing.ShareInfo(ctx)
+	info, err := srv.Service.ShareInfo(ctx)
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	if urls := srv.plainURLs(); len(urls) > 0 {
@@ -38,7 +38,7 @@ func (srv *Server) checkCA(ctx context.Context, v console.Values) error {
 	if !v.Share.Value {
 		return nil
 	}
-	_, err := srv.Sharing.ShareInfo(ctx)
+	_, err := srv.Service.ShareInfo(ctx)
 	return err
 }
 

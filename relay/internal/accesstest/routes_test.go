@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
@@ -24,7 +25,7 @@ var (
 	readers     = policy{401, 0, 0, 0, 401, 0}
 	writers     = policy{401, 403, 0, 0, 401, 0}
 	owner       = policy{401, 403, 403, 0, 401, 403}
-	admin       = policy{401, 401, 401, 0, 401, 401}
+	adminOnly   = policy{401, 401, 401, 0, 401, 401}
 	pairingCode = policy{403, 403, 403, 403, 403, 403} // no key replaces the code and TLS
 )
 
@@ -50,15 +51,21 @@ var routes = map[policy][]string{
 		"POST" + stream + "/runs/{run_id}/complete", "POST" + stream + "/runs/{run_id}/fail",
 	},
 	owner: {"PUT /reflex/v1/types/{name}", "DELETE /reflex/v1/types/{name}", "POST /reflex/v1/definitions"},
-	admin: slices.Concat(
-		prefixed("GET /admin/", "resources alerts"),
-		prefixed("POST /admin/", "resources actions/blocked actions/test channels/test alerts/dismiss"),
-		[]string{"GET /admin/hooks", "POST /admin/hooks", "POST /admin/hooks/delete"},
+	adminOnly: slices.Concat(
+		operationRoutes(),
 		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
-			neighbourhood ask settings log export rules rule runs run deadletters schedules notices keys sharing pairing`),
-		prefixed("POST /admin/", `verify backup selftest change import publish putrule tryrule switchrule archiverule operaterun acknowledge
-			putschedule tryschedule dropschedule keys keys/rename keys/revoke pairing pairing/cancel`),
+			neighbourhood ask settings log export rules rule runs run deadletters schedules notices`),
+		prefixed("POST /admin/", `verify backup selftest change import putrule tryrule switchrule archiverule operaterun acknowledge
+			putschedule tryschedule dropschedule`),
 	),
+}
+
+// operationRoutes returns the routes that package admin declares. All are the owner's.
+func operationRoutes() (list []string) {
+	for _, e := range admin.Endpoints() {
+		list = append(list, strings.Replace(e.Pattern, " /", " /admin/", 1))
+	}
+	return list
 }
 
 func prefixed(prefix, words string) (list []string) {
@@ -72,6 +79,7 @@ func prefixed(prefix, words string) (list []string) {
 // that have no router.
 func declaredRoutes(f fixture) []string {
 	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "GET /mcp", "POST /mcp", "DELETE /mcp"}
+	list = append(list, operationRoutes()...)
 	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
 	f.check(filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {

@@ -30,7 +30,7 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	} else if datadir.DiskLow(svc.dir) {
 		add("low disk space", "Writes will soon fail. Free some space; stored data is safe.")
 	}
-	corrupt := svc.relay.Store.Damaged()
+	corrupt := svc.Store.Damaged()
 	if len(corrupt) > 0 {
 		add("corrupt data", fmt.Sprintf("Stream %q is corrupt (%d in total). Copy the data folder, then restore a backup.", corrupt[0].Name, len(corrupt)))
 	}

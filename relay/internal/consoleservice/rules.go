@@ -14,7 +14,7 @@ import (
 
 // Rules implements [console.Automations].
 func (svc *Service) Rules(ctx context.Context) ([]console.Rule, error) {
-	all, _, err := svc.relay.Store.Rules(ctx, "")
+	all, _, err := svc.Store.Rules(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (svc *Service) Rule(ctx context.Context, ref console.RuleRef) (console.Rule
 
 // activeRule returns the latest version of a rule that is not archived.
 func (svc *Service) activeRule(ctx context.Context, ref console.RuleRef) (store.Rule, error) {
-	list, err := svc.relay.Store.RuleHistory(ctx, ref.Space, ref.Name, 0, 1)
+	list, err := svc.Store.RuleHistory(ctx, ref.Space, ref.Name, 0, 1)
 	if err != nil {
 		return store.Rule{}, mapRejection(err)
 	}
@@ -77,7 +77,7 @@ func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]cons
 }
 
 func (svc *Service) streamStatus(ctx context.Context, ref store.Ref) (*streamStatus, error) {
-	standing, err := svc.relay.Store.Standing(ctx, ref)
+	standing, err := svc.Store.Standing(ctx, ref)
 	if err != nil {
 		return nil, fmt.Errorf("read rule status of stream %q: %w", ref.Name, err)
 	}

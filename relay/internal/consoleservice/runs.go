@@ -43,7 +43,7 @@ func (svc *Service) RuleRuns(ctx context.Context, q console.RunQuery) (console.R
 	runs, more, err := mergeNewest(streams, q.Before, min(q.Limit, maxRuns), func(r console.Run) uint64 { return r.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.Run, error) {
 			f.Before = before
-			runs, err := svc.relay.Store.RuleRuns(ctx, ref, f, limit)
+			runs, err := svc.Store.RuleRuns(ctx, ref, f, limit)
 			out := make([]console.Run, len(runs))
 			for i, r := range runs {
 				out[i] = toRun(r)
@@ -72,7 +72,7 @@ func (svc *Service) evaluatedStreams(ctx context.Context, in console.StreamRef) 
 	if in.Name != "" {
 		return []store.Ref{store.Ref(in)}, nil
 	}
-	all, err := svc.relay.Store.Watched(ctx)
+	all, err := svc.Store.Watched(ctx)
 	if in.Space == "" {
 		return all, err
 	}
@@ -100,7 +100,7 @@ func (svc *Service) maxAttempts(ctx context.Context, space, rule string) (int, e
 
 // RuleRun implements [console.Automations].
 func (svc *Service) RuleRun(ctx context.Context, ref console.RunRef) (console.Run, error) {
-	r, err := svc.relay.Store.RuleRun(ctx, store.Ref(ref.StreamRef), ref.ID)
+	r, err := svc.Store.RuleRun(ctx, store.Ref(ref.StreamRef), ref.ID)
 	if err != nil {
 		return console.Run{}, mapRejection(err)
 	}
@@ -165,7 +165,7 @@ func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) (
 	}
 	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l console.DeadLetter) uint64 { return l.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.DeadLetter, error) {
-			letters, err := svc.relay.Store.Letters(ctx, ref, store.LetterFilter{Before: before}, limit)
+			letters, err := svc.Store.Letters(ctx, ref, store.LetterFilter{Before: before}, limit)
 			out := make([]console.DeadLetter, len(letters))
 			for i, l := range letters {
 				out[i] = console.DeadLetter{

@@ -14,7 +14,7 @@ import (
 
 // Schedules implements [console.Automations].
 func (svc *Service) Schedules(ctx context.Context) ([]console.Schedule, error) {
-	list, err := svc.relay.Store.Schedules(ctx, "")
+	list, err := svc.Store.Schedules(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func (svc *Service) DropSchedule(ctx context.Context, space, name string) error 
 }
 
 func (svc *Service) findSchedule(ctx context.Context, space, name string) (console.Schedule, error) {
-	list, err := svc.relay.Store.Schedules(ctx, space)
+	list, err := svc.Store.Schedules(ctx, space)
 	if err != nil {
 		return console.Schedule{}, err
 	}

@@ -1,5 +1,5 @@
-// Package consoleservice implements the interfaces of package console: [Service]
-// for a running relay and [StoreView] for the data of a stopped one.
+// Package consoleservice implements the owner's operations of package admin: [Service] for
+// a running relay, and [StoreView] and [Editor] for the data of a running or stopped one.
 package consoleservice
 
 import (
@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
@@ -19,7 +20,6 @@ import (
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/engine"
 	"hearth/relay/store"
-	"hearth/relay/store/sqlite"
 )
 
 // Relay holds the parts of a running relay that a Service uses.
@@ -29,7 +29,6 @@ type Relay struct {
 	Started           time.Time
 	Context           context.Context // cancelled when shutdown begins
 
-	Store    *sqlite.Store
 	Hub      *notify.Hub
 	Backups  *backup.Manager
 	Importer *transfer.Importer
@@ -37,8 +36,10 @@ type Relay struct {
 	Notices  *systemevents.Notices
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
-	Devices  console.Devices
-	Hooks    console.Hooks
+	Editor   Editor
+	Sharing  console.Sharing
+	Inbox    console.Inbox
+	Tester   ActionTester
 
 	// IsOpen reports whether network clients are admitted without a key.
 	IsOpen func() bool
@@ -48,30 +49,30 @@ type Relay struct {
 	OnVerified func(only console.StreamRef, v console.Verification)
 }
 
-// Service is the console of a running relay.
+// Service implements [admin.Service].
 type Service struct {
 	StoreView
-	console.Devices
-	console.Hooks
+	Editor
+	ActionTester
+	console.Inbox
+	console.Sharing
 	relay     Relay
 	summaries summaryCache
 }
 
-var (
-	_ console.Relay       = (*Service)(nil)
-	_ console.Archives    = (*Service)(nil)
-	_ console.Automations = (*Service)(nil)
-)
+var _ admin.Service = (*Service)(nil)
 
 // New returns the console of a running relay.
 func New(r Relay) *Service {
 	// Verify uses half of the CPUs and leaves the rest for clients.
 	workers := runtime.GOMAXPROCS(0)/2 - 1
 	return &Service{
-		StoreView: StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Store, workers: workers, backups: r.Backups},
-		Devices:   r.Devices,
-		Hooks:     r.Hooks,
-		relay:     r,
+		StoreView:    StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Editor.Store, workers: workers, backups: r.Backups},
+		Editor:       r.Editor,
+		ActionTester: r.Tester,
+		Inbox:        r.Inbox,
+		Sharing:      r.Sharing,
+		relay:        r,
 	}
 }
 

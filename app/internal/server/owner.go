@@ -1,0 +1,179 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"sync"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/relay/consolehttp"
+)
+
+// Mode selects how [WithOwner] opens a stopped relay.
+type Mode int
+
+// Modes.
+const (
+	Read   Mode = iota // for admin.Reader and backup settings; the database is not modified
+	Edit               // for admin.Editor
+	Create             // like Edit, and creates a missing data folder
+)
+
+// WithOwner calls do with the relay of a data folder. A running relay supports every
+// operation. A stopped one supports those of mode and cannot start until do returns.
+// WithOwner returns a [*remote.LinkedError] if a link runs on the folder.
+func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admin.Owner) error) error {
+	folder, err := f.Path()
+	if err != nil {
+		return err
+	}
+	client, _, err := remote.AttachRunning(ctx, folder)
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case client != nil:
+		defer client.Close()
+		owner, _ := admin.Adapt(client)
+		return do(owner)
+	case mode == Read:
+		return readStopped(ctx, folder, do)
+	case mode == Edit:
+		// Fail as a reader does if the folder has no data.
+		if err := readStopped(ctx, folder, func(admin.Owner) error { return nil }); err != nil {
+			return err
+		}
+	}
+	return relay.EditKeys(ctx, folder, func(keys console.Devices) error {
+		return do(&stoppedEditor{StoppedEditor: keys.(admin.StoppedEditor), notRunning: newNotRunning(folder), folder: folder})
+	})
+}
+
+func readStopped(ctx context.Context, folder string, do func(admin.Owner) error) error {
+	data, err := relay.OpenReadOnly(ctx, folder)
+	if errors.Is(err, fs.ErrNotExist) {
+		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), startHint)
+	}
+	if err != nil {
+		return err
+	}
+
+	r := &stoppedReader{Reader: data, notRunning: newNotRunning(folder), folder: folder, data: data}
+	r.loadBackupPlan = sync.OnceValue(r.assumeBackups)
+	err = do(r)
+	return errors.Join(err, data.Close())
+}
+
+const startHint = `start a relay with "hearth serve", or choose another data folder with --data`
+
+// notRunning fails every operation. It embeds Owner one level deeper than the other fields
+// of a stopped relay, so it supplies only the methods that they lack.
+type notRunning struct{ admin.Owner }
+
+func newNotRunning(folder string) notRunning {
+	owner, _ := admin.Adapt(consolehttp.NewClient(func() (url, token string, err error) {
+		return "", "", terminal.WithHint(fmt.Errorf("no relay is running on %s", folder), startHint)
+	}))
+	return notRunning{owner}
+}
+
+// stoppedReader is a stopped relay in mode Read.
+type stoppedReader struct {
+	admin.Reader
+	notRunning
+	folder string
+	data   *relay.ReadOnlyRelay
+
+	// loadBackupPlan calls assumeBackups once. Only backups need the settings file, so the
+	// other operations work even if it is invalid.
+	loadBackupPlan func() error
+}
+
+func (r *stoppedReader) assumeBackups() error {
+	s, err := config.Load(config.ForFolder(r.folder))
+	if err != nil {
+		return err
+	}
+	return r.data.AssumeBackups(s.BackupPlan())
+}
+
+// Backups implements [admin.Owner].
+func (r *stoppedReader) Backups(ctx context.Context) (console.Backups, error) {
+	if err := r.loadBackupPlan(); err != nil {
+		return console.Backups{}, err
+	}
+	return r.data.Backups(ctx)
+}
+
+// BackUp implements [admin.Owner].
+func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
+	if err := r.loadBackupPlan(); err != nil {
+		return console.Backup{}, err
+	}
+	return r.data.BackUp(ctx, folder, progress)
+}
+
+// Change saves backup settings. Other settings need a running relay.
+func (r *stoppedReader) Change(ctx context.Context, change console.Change) (string, error) {
+	if change != (console.Change{BackupChange: change.BackupChange}) {
+		return r.notRunning.Change(ctx, change)
+	}
+	if err := r.loadBackupPlan(); err != nil {
+		return "", err
+	}
+
+	s, err := config.Load(config.ForFolder(r.folder))
+	if err != nil {
+		return "", err
+	}
+	s, err = s.With(change)
+	if err != nil {
+		return "", err
+	}
+
+	if err := r.data.PlanBackups(s.BackupPlan(), change.BackupFolder != nil); err != nil {
+		return "", err
+	}
+	if err := s.Saved.Write(r.folder); err != nil {
+		return "", err
+	}
+	return config.BackupSummary(s.BackupPlan()), nil
+}
+
+// stoppedEditor is a stopped relay in mode Edit or Create.
+type stoppedEditor struct {
+	admin.StoppedEditor
+	notRunning
+	folder string
+}
+
+// AddHook creates a hook with the URL that it has when the relay starts with its saved
+// settings.
+func (e *stoppedEditor) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+	s, err := config.Load(config.ForFolder(e.folder))
+	if err != nil {
+		return console.NewHook{}, err
+	}
+	var serverName string
+	if effectiveValues(s).Share.Value {
+		serverName, err = e.ServerName(s.TLSFiles())
+		if err != nil {
+			return console.NewHook{}, err
+		}
+	}
+
+	hook, err := e.StoppedEditor.AddHook(ctx, spec)
+	if err != nil {
+		return hook, err
+	}
+	hook.Notes = []string{"The relay is stopped, so the address comes from its saved settings. Adjust it if you start the relay with another port."}
+	return withHookURLs(hook, s, configuredAddrs(s), serverName), nil
+}

@@ -1,0 +1,77 @@
+package admin
+
+import "hearth/relay/console"
+
+// Missing lists the released interfaces that a console does not implement. Hearth's own
+// consoles miss none. Another program may pass a partial console to a released entry point,
+// which then omits its routes or controls. New operations get no field here.
+type Missing struct {
+	Network, Settings, ActionSettings bool
+	Devices, Sharing, Hooks           bool
+	Archives, Publisher               bool
+	Automations, ActionTester, Inbox  bool
+}
+
+// Adapt returns c as an Owner. Operations that c lacks go to its [Caller] if it has one, and
+// otherwise return [ErrUnsupported]. Call it once, where a released API receives a console.
+func Adapt(c console.Relay) (Owner, Missing) {
+	var m Missing
+	if o, ok := c.(Owner); ok {
+		return o, m
+	}
+
+	client := NewClient(unsupported{})
+	if caller, ok := c.(Caller); ok {
+		client = NewClient(caller)
+	}
+
+	a := &adapter{
+		Relay:          c,
+		Network:        part[console.Network](c, unsupported{}, &m.Network),
+		settings:       part[console.Settings](c, unsupported{}, &m.Settings),
+		Archives:       part[console.Archives](c, unsupported{}, &m.Archives),
+		Automations:    part[console.Automations](c, unsupported{}, &m.Automations),
+		ActionSettings: part[console.ActionSettings](c, client, &m.ActionSettings),
+		ActionTester:   part[console.ActionTester](c, client, &m.ActionTester),
+		Devices:        part[console.Devices](c, client, &m.Devices),
+		Hooks:          part[console.Hooks](c, client, &m.Hooks),
+		Inbox:          part[console.Inbox](c, client, &m.Inbox),
+		Publisher:      part[console.Publisher](c, client, &m.Publisher),
+		Sharing:        part[console.Sharing](c, client, &m.Sharing),
+		fallback:       fallback{client},
+	}
+	return a, m
+}
+
+// part returns c as a T. If c is no T, it sets missing and returns substitute.
+func part[T any](c console.Relay, substitute T, missing *bool) T {
+	if t, ok := c.(T); ok {
+		return t
+	}
+	*missing = true
+	return substitute
+}
+
+// adapter completes a console. It stops compiling if Owner gets a method that Client lacks.
+type adapter struct {
+	console.Relay
+	console.Network
+	settings
+	console.Archives
+	console.Automations
+	console.ActionSettings
+	console.ActionTester
+	console.Devices
+	console.Hooks
+	console.Inbox
+	console.Publisher
+	console.Sharing
+	fallback
+}
+
+// settings renames the embedded field, which would otherwise hide the method Settings.
+type settings = console.Settings
+
+// fallback embeds Client one level deeper, so that it supplies only the methods that no
+// other field of adapter has.
+type fallback struct{ Client }

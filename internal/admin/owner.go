@@ -1,0 +1,63 @@
+// Package admin defines what the owner can do with a relay. The window and the commands
+// use one interface, [Owner], whether the relay runs in their process, in another one or
+// not at all.
+//
+// The interfaces of package console are released and cannot grow. New operations and their
+// JSON-tagged types go here; CONTRIBUTING.md lists the steps.
+package admin
+
+import (
+	"context"
+	"io"
+
+	"hearth/relay/console"
+)
+
+// Owner is every operation of a relay's owner. The interfaces that it embeds group the
+// operations by what they need. The operations listed here need the program's settings or
+// listeners, and package server implements them.
+type Owner interface {
+	Service
+
+	console.Network
+	console.Settings
+	console.ActionSettings
+}
+
+// Service is the operations that the relay library implements. Those listed here need a
+// running relay. The result of relay.Relay.Console implements it.
+type Service interface {
+	Reader
+	Editor
+
+	console.ActionTester
+	console.Archives
+	console.Automations
+	console.Inbox
+	console.Publisher
+	console.Sharing
+}
+
+// Editor is the operations that change the database of a running or stopped relay.
+type Editor interface {
+	console.Devices
+	console.Hooks
+}
+
+// Reader is the operations that read the database of a running or stopped relay.
+type Reader interface {
+	console.Relay
+
+	Keys(ctx context.Context) ([]console.Key, error)
+	ListHooks(ctx context.Context) ([]console.Hook, error)
+	Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error
+}
+
+// StoppedEditor is the Editor of a stopped relay. The value that relay.EditKeys passes to
+// its callback implements it.
+type StoppedEditor interface {
+	Editor
+
+	// ServerName is relay.ServerName for a caller that holds the data folder's lock.
+	ServerName(tlsCert, tlsKey string) (string, error)
+}

@@ -1,0 +1,80 @@
+package relay
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/relay/internal/consoleservice"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/hooks"
+	"hearth/relay/internal/keyring"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/store/sqlite"
+)
+
+// EditKeys calls edit with the keys of the stopped relay in dir, which it creates if
+// needed. Unlike [Open], whose errors it shares, it runs no automations and publishes no
+// system events.
+func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error) error {
+	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
+}
+
+// EditHooks is like [EditKeys] for incoming webhooks.
+func EditHooks(ctx context.Context, dir string, edit func(console.Hooks) error) error {
+	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
+}
+
+// ServerName returns [Relay.ServerName] for a stopped relay with the given [Options.TLSCert]
+// and [Options.TLSKey]. Like [Open], it creates the relay's data and identity if needed.
+func ServerName(ctx context.Context, dir, tlsCert, tlsKey string) (name string, err error) {
+	err = editStopped(ctx, dir, func(e admin.StoppedEditor) error {
+		name, err = e.ServerName(tlsCert, tlsKey)
+		return err
+	})
+	return name, err
+}
+
+// editStopped locks and opens the stopped relay in dir, and calls edit.
+func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
+	lock, err := datadir.Lock(ctx, dir)
+	if err != nil {
+		return lockError(ctx, dir, err)
+	}
+	defer func() { err = errors.Join(err, lock.Close()) }()
+
+	if _, err := transfer.FinishRestore(dir); err != nil {
+		return err
+	}
+	s, err := sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+
+	keys, err := keyring.Open(ctx, s, func(keyring.Change, console.Key) {})
+	if err != nil {
+		return err
+	}
+	registry, err := hooks.Open(ctx, s, func(string, console.HookSpec) {})
+	if err != nil {
+		return err
+	}
+	return edit(stoppedEditor{Editor: consoleservice.Editor{Keyring: keys, Registry: registry, Store: s}, dir: dir})
+}
+
+// stoppedEditor implements [admin.StoppedEditor].
+type stoppedEditor struct {
+	consoleservice.Editor
+	dir string
+}
+
+func (e stoppedEditor) ServerName(tlsCert, tlsKey string) (string, error) {
+	certificates, err := openCertificates(e.dir, tlsCert, tlsKey)
+	if err != nil {
+		return "", err
+	}
+	return certificates.Names()[0], nil
+}
