@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
@@ -115,7 +116,7 @@ func TestDeadLetterIssue(t *testing.T) {
 
 // fakeHeldRuns serves held runs and records the operations on them.
 type fakeHeldRuns struct {
-	console.Automations
+	admin.Owner
 	runs []console.Run
 	ops  []console.RunOperation
 }
@@ -139,11 +140,11 @@ func (h *fakeHeldRuns) OperateRun(_ context.Context, run console.RunRef, op cons
 // A run that fails to resume does not block the others.
 func TestHeldRunsAreResumed(t *testing.T) {
 	h := screentest.New(t)
-	held := &fakeHeldRuns{Automations: h.Relay.Automations()}
+	held := &fakeHeldRuns{Owner: h.Env.Console}
 	for _, id := range []string{"a", "b", "c"} {
 		held.runs = append(held.runs, console.Run{RunRef: console.RunRef{ID: id}, Status: console.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
 	}
-	h.SetAutomations(held)
+	h.Env.Console = held
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	s.window.showScreen(s.window.overview)

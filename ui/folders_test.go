@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -40,10 +41,10 @@ func TestLastScreens(t *testing.T) {
 }
 
 // systemConsole lists the stream "system" as the system stream, which clients cannot write.
-type systemConsole struct{ console.Console }
+type systemConsole struct{ admin.Owner }
 
 func (c systemConsole) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
-	list, err := c.Console.Streams(ctx, after, limit)
+	list, err := c.Owner.Streams(ctx, after, limit)
 	for i := range list {
 		if list[i].Name == "system" {
 			list[i].Name = console.RelayStream

@@ -2,7 +2,9 @@ package ui
 
 import (
 	"context"
+	"errors"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/widgets"
@@ -11,18 +13,16 @@ import (
 // loadInbox reads the alerts and channels and returns a function that displays them.
 func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	var status overview.Inbox
-	if c, ok := v.env.Console.(console.Inbox); ok {
-		if status.Alerts, err = c.Alerts(ctx); err != nil {
-			return nil, err
-		}
+	status.Alerts, err = v.env.Console.Alerts(ctx)
+	if err != nil && !errors.Is(err, admin.ErrUnsupported) {
+		return nil, err
 	}
-	if c, ok := v.env.Console.(console.ActionSettings); ok {
-		resources, err := c.Resources(ctx)
-		if err != nil {
-			return nil, err
-		}
-		status.Channels = resources.Channels
+	resources, err := v.env.Console.Resources(ctx)
+	if err != nil && !errors.Is(err, admin.ErrUnsupported) {
+		return nil, err
 	}
+	status.Channels = resources.Channels
+
 	return func() {
 		status.DesktopFailed = v.desktop != nil && v.desktop.notifyFailed
 		v.inbox = status
@@ -32,16 +32,12 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 
 // dismissAlerts dismisses one alert, or all loaded alerts if only is zero.
 func (v *mainWindow) dismissAlerts(only console.AlertRef) {
-	c, ok := v.env.Console.(console.Inbox)
-	if !ok {
-		return
-	}
 	var refs []console.AlertRef
 	for _, a := range v.inbox.Alerts {
 		if only == a.AlertRef || only == (console.AlertRef{}) {
 			refs = append(refs, a.AlertRef)
 		}
 	}
-	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, c.DismissAlerts(ctx, refs) },
+	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, v.env.Console.DismissAlerts(ctx, refs) },
 		func(err error) { widgets.ShowError(v.window, "Cannot dismiss the alert", err) })
 }

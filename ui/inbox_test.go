@@ -15,10 +15,6 @@ import (
 func TestAlertsStayOnOverview(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
 	desktop.sendNotification = func(fyne.App, string, string) error { return errors.New("no service") }
-	s.window.env.Console = struct {
-		console.Console
-		console.Inbox
-	}{s.window.env.Console, s.Relay.Inbox()}
 	if _, err := s.Relay.Automations().PutRule(t.Context(), console.StreamRef{}, `{name: bell, streams: [house], start: beginning,
   when: {filter: {kind: on, types: [bell]}}, then: {action: notify, params: {title: "Visitor at {{event.door}}"}}}`); err != nil {
 		t.Fatal(err)

@@ -1,5 +1,5 @@
 // Package ui implements Hearth's desktop window. It accesses the relay only through
-// package console.
+// the interfaces of packages console and admin.
 //
 // This package holds the entry point and the main window. Each screen has its own package
 // under internal.

@@ -2,10 +2,12 @@ package ui
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -20,14 +22,19 @@ func TestScreensByKeyboard(t *testing.T) {
 	}
 }
 
-func TestNoAutomations(t *testing.T) {
+// Another program's console may implement console.Console and nothing else.
+func TestPartialConsole(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console = struct{ console.Console }{h.Env.Console}
+	h.Env.Console, h.Env.Missing = admin.Adapt(struct{ console.Console }{h.Env.Console})
 	s := openWindow(t, h, Options{})
-	s.Reload()
-	for _, item := range s.window.sidebar.items {
-		if item.title.Text == "Automations" {
-			t.Error("the sidebar lists Automations for a relay without them")
+	for i, item := range s.window.sidebar.items {
+		if item.title.Text == "Automations" || item.title.Text == "Devices" {
+			t.Errorf("the sidebar lists %s for a relay without them", item.title.Text)
+		}
+		s.window.selectScreen(i)
+		s.Reload()
+		if text := uitest.VisibleText(s.window.content); s.window.errorBanner.Visible() || strings.Contains(text, "Import") {
+			t.Errorf("%s shows:\n%s", item.title.Text, text)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/backups"
@@ -89,21 +90,21 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	})
 	v.settings = settings.New(env, w, o.Folder, o.Service != "")
 	v.backups = backups.New(env, w)
-	if c, ok := env.Console.(settings.AlertsConsole); ok {
-		v.settings.AddAlertsTab(c, w)
+	if !env.Missing.ActionSettings && !env.Missing.ActionTester {
+		v.settings.AddAlertsTab(w)
 	}
 	v.screens = []shell.Screen{v.overview, v.streams, v.refusals, v.network, v.backups, v.settings}
-	if c, ok := env.Console.(devices.Console); ok {
-		v.devices = devices.New(env, c, w, v.addDevice)
-		v.addDialog = devices.NewAddDialog(env, c, w, func() {
+	if !env.Missing.Devices && !env.Missing.Sharing {
+		v.devices = devices.New(env, w, v.addDevice)
+		v.addDialog = devices.NewAddDialog(env, w, func() {
 			v.showScreen(v.network)
 			v.network.StartTest()
 		})
 		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), shell.Screen(v.devices))
 	}
-	if a, ok := env.Console.(console.Automations); ok {
-		v.automations = automations.New(env, a)
-		v.poller = automationPoller{console: a, attached: o.Service != ""}
+	if !env.Missing.Automations {
+		v.automations = automations.New(env)
+		v.poller = automationPoller{console: env.Console, attached: o.Service != ""}
 		v.screens = slices.Insert(v.screens, v.screenIndex(v.network), shell.Screen(v.automations))
 	}
 	if env.Folders != nil {
@@ -194,7 +195,8 @@ func (v *mainWindow) load(ctx context.Context) func() {
 			showInbox = f
 		}
 	}
-	keys, keysErr := v.loadKeys(ctx)
+	// Several screens show the names of keys.
+	keys, keysErr := widgets.RecoverValue(func() ([]console.Key, error) { return v.env.Console.Keys(ctx) })
 	hasData := v.hasUserStreams(ctx, overview.Streams)
 	return func() {
 		v.hasData = hasData
@@ -235,15 +237,6 @@ func (v *mainWindow) hasUserStreams(ctx context.Context, n int) bool {
 	return err != nil || slices.ContainsFunc(list, func(s console.Stream) bool { return s.Name != console.RelayStream })
 }
 
-// loadKeys reads the keys, whose names several screens show.
-func (v *mainWindow) loadKeys(ctx context.Context) ([]console.Key, error) {
-	c, ok := v.env.Console.(console.Devices)
-	if !ok {
-		return nil, nil
-	}
-	return widgets.RecoverValue(func() ([]console.Key, error) { return c.Keys(ctx) })
-}
-
 func (v *mainWindow) showOverview(o console.Overview) {
 	v.status, v.reachable = o, true
 	v.env.Started = o.Started
@@ -281,8 +274,13 @@ func (v *mainWindow) refreshTimes() {
 	}
 }
 
+// newEnv returns the environment for the relay c, or for link mode if c is nil.
 func newEnv(c console.Console, a *shell.TaskRunner) *shell.Env {
-	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
+	env := &shell.Env{RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
+	if c != nil {
+		env.Console, env.Missing = admin.Adapt(c)
+	}
+	return env
 }
 
 // updateIssues recomputes the issues for the status bar and the overview.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -54,11 +55,16 @@ func TestSmallWindow(t *testing.T) {
 // A nil console panics on every call. The window reports that and keeps working.
 func TestConsolePanic(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console = struct{ console.Console }{}
+	h.Env.Console = struct{ admin.Owner }{}
 	s := openWindow(t, h, Options{})
 	for i := range s.window.screens {
 		s.window.selectScreen(i)
 		s.window.load(t.Context())()
+		if s.window.screens[i] == s.window.automations { // its tabs load and report by themselves
+			s.Drain()
+			uitest.WantText(t, s.window.content, "Not reachable", "Internal error")
+			continue
+		}
 		uitest.WantText(t, s.window.content, "Not reachable", "Internal error", "Try again")
 	}
 }

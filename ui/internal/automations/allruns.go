@@ -52,19 +52,19 @@ var allRunColumns = widgets.Columns{MinFlexWidth: 110, List: []widgets.Column{
 	{Title: "Created", Width: 72, Color: style.ColorMuted, HidePriority: 1},
 }}
 
-func newAllRuns(env *shell.Env, a console.Automations, onDone func(error)) *allRuns {
+func newAllRuns(env *shell.Env, onDone func(error)) *allRuns {
 	v := &allRuns{}
 	empty := widgets.EmptyState("No run selected",
 		widgets.NewParagraph("Select a run to see its attempts and their results.", style.ColorMuted),
 	)
 	var detail *fyne.Container
-	v.pane = newRunPane(env, a, func() {
+	v.pane = newRunPane(env, func() {
 		empty.Hidden = !v.pane.Content.Hidden
 		detail.Refresh()
 		v.runs.list.Refresh()
 	})
 	detail = container.NewStack(empty, v.pane.Content)
-	v.runs = newRunList(env, a, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
+	v.runs = newRunList(env, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runState(r, env.Now())
 		return []string{
 			format.WithSpace(r.Space, r.Rule),

@@ -85,7 +85,7 @@ func (v *deadLetters) applyToAll(op console.RunOperation) {
 func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.RunOperation) bulkResult {
 	d := bulkResult{op: op}
 	for before := newest + 1; ; {
-		list, err := v.console.DeadLetters(ctx, before, maxDeadLetters)
+		list, err := v.env.Console.DeadLetters(ctx, before, maxDeadLetters)
 		if err != nil || len(list) == 0 {
 			d.abortErr = cmp.Or(ctx.Err(), err)
 			return d
@@ -115,9 +115,9 @@ func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.
 // resolve applies op to a run, or acknowledges a failed evaluation.
 func (v *deadLetters) resolve(ctx context.Context, l console.DeadLetter, op console.RunOperation) error {
 	if l.Run == "" {
-		return v.console.Acknowledge(ctx, l.StreamRef, l.Number)
+		return v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
 	}
-	return v.console.OperateRun(ctx, console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, op)
+	return v.env.Console.OperateRun(ctx, console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, op)
 }
 
 // summary describes the outcome. It includes the time because it stays on screen.

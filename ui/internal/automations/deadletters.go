@@ -32,7 +32,6 @@ var deadLetterColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column
 // failed to evaluate.
 type deadLetters struct {
 	env      *shell.Env
-	console  console.Automations
 	letters  []console.DeadLetter // newest first
 	loaded   bool
 	letter   console.DeadLetter // the selection; number 0 means none
@@ -57,10 +56,9 @@ type deadLetters struct {
 	body        *fyne.Container
 }
 
-func newDeadLetters(env *shell.Env, a console.Automations, onDone func(error)) *deadLetters {
+func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 	v := &deadLetters{
 		env:       env,
-		console:   a,
 		summary:   widgets.Caption(""),
 		message:   widgets.NewParagraph("", theme.ColorNameForeground),
 		title:     widgets.Bold(""),
@@ -69,7 +67,7 @@ func newDeadLetters(env *shell.Env, a console.Automations, onDone func(error)) *
 	}
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: onDone}
 	v.list = widgets.NewRowList(&deadLetterColumns, style.TwoLineRowHeight, (*deadLetterRows)(v))
-	v.pane = newRunPane(env, a, func() {
+	v.pane = newRunPane(env, func() {
 		if v.pane.Content.Hidden && v.letter.Run != "" { // closed by the user
 			v.showDetail(console.DeadLetter{})
 		}
@@ -114,7 +112,7 @@ func (v *deadLetters) reload() {
 
 func (v *deadLetters) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.console.DeadLetters(ctx, 0, maxDeadLetters)
+		all, err := v.env.Console.DeadLetters(ctx, 0, maxDeadLetters)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list dead letters: %w", err)
 		}
@@ -180,7 +178,7 @@ func (v *deadLetters) updateLayout() {
 func (v *deadLetters) acknowledge() {
 	l := v.letter
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return v.env.Reload, v.console.Acknowledge(ctx, l.StreamRef, l.Number)
+		return v.env.Reload, v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
 	}, func(err error) {
 		v.errorText.SetOrHide(format.Sentence(err.Error()))
 		v.detail.Refresh()

@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -61,7 +62,7 @@ func TestOldDeadLettersAreRetried(t *testing.T) {
 	s.WaitFor("the list to overflow", func() bool { return v.deadLetters.letters[0].Number == run.Number+5*maxDeadLetters/4 })
 	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Retry all"))
 	s.WaitFor("a second attempt", func() bool {
-		r, err := v.console.RuleRun(t.Context(), console.RunRef{StreamRef: run.StreamRef, ID: run.Run})
+		r, err := s.Env.Console.RuleRun(t.Context(), console.RunRef{StreamRef: run.StreamRef, ID: run.Run})
 		return err == nil && len(r.Attempts) == 2
 	})
 	uitest.WantText(t, v.deadLetters.body, "1 run was queued for retry. 1,250 failed evaluations remain")
@@ -70,7 +71,7 @@ func TestOldDeadLettersAreRetried(t *testing.T) {
 // fakeDeadLetters serves failed runs numbered 1 to last and delegates operations to
 // operate.
 type fakeDeadLetters struct {
-	console.Automations
+	admin.Owner
 	last    uint64
 	operate func(ctx context.Context, run string) error
 }
@@ -92,8 +93,9 @@ func (l *fakeDeadLetters) OperateRun(ctx context.Context, run console.RunRef, _ 
 func TestStopRetryAll(t *testing.T) {
 	h := screentest.New(t)
 	var reached []string
-	l := &fakeDeadLetters{Automations: h.Relay.Automations(), last: maxDeadLetters + 9}
-	s := screentest.Open(h, New(h.Env, l))
+	l := &fakeDeadLetters{Owner: h.Env.Console, last: maxDeadLetters + 9}
+	h.Env.Console = l
+	s := screentest.Open(h, New(h.Env))
 	v := s.View.deadLetters
 	l.operate = func(ctx context.Context, run string) error {
 		reached = append(reached, run)

@@ -17,17 +17,16 @@ import (
 
 // heldBanner offers to resume or skip the runs that are held after a restore.
 type heldBanner struct {
-	env     *shell.Env
-	console console.Automations
-	count   int // at most format.MaxCount+1
-	bulk    *bulkOperation
+	env   *shell.Env
+	count int // at most format.MaxCount+1
+	bulk  *bulkOperation
 
 	message *widgets.Paragraph
 	content *fyne.Container
 }
 
-func newHeldBanner(env *shell.Env, a console.Automations, openList func()) *heldBanner {
-	h := &heldBanner{env: env, console: a, message: widgets.NewParagraph("", theme.ColorNameForeground)}
+func newHeldBanner(env *shell.Env, openList func()) *heldBanner {
+	h := &heldBanner{env: env, message: widgets.NewParagraph("", theme.ColorNameForeground)}
 	resume := widgets.NewButton("Resume all", func() { h.applyToAll(console.RetryRun) })
 	skip := widgets.NewButton("Skip all", func() { h.applyToAll(console.SkipRun) })
 	h.bulk = newBulkOperation(env, h.render, resume, skip)
@@ -70,7 +69,7 @@ func HeldSummary(n int) string {
 
 func (h *heldBanner) applyToAll(op console.RunOperation) {
 	h.bulk.start(func(ctx context.Context) string {
-		err := h.each(ctx, func(r console.Run) error { return h.console.OperateRun(ctx, r.RunRef, op) })
+		err := h.each(ctx, func(r console.Run) error { return h.env.Console.OperateRun(ctx, r.RunRef, op) })
 		if err == nil || ctx.Err() != nil { // the remaining count is feedback enough
 			return ""
 		}
@@ -82,7 +81,7 @@ func (h *heldBanner) applyToAll(op console.RunOperation) {
 func (h *heldBanner) each(ctx context.Context, do func(console.Run) error) (first error) {
 	q := HeldQuery(runPageSize)
 	for {
-		list, err := h.console.RuleRuns(ctx, q)
+		list, err := h.env.Console.RuleRuns(ctx, q)
 		if err != nil {
 			return err
 		}

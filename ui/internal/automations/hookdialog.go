@@ -24,10 +24,9 @@ const defaultHookStream = "home"
 
 // hookDialog asks for a hook's settings, then shows its URL.
 type hookDialog struct {
-	env     *shell.Env
-	console console.Hooks
-	dialog  *widgets.PagedDialog
-	busy    bool
+	env    *shell.Env
+	dialog *widgets.PagedDialog
+	busy   bool
 
 	name, stream, eventType, space, rate     *widgets.Entry
 	typeField, typeHeader, idField, idHeader *widgets.Entry
@@ -36,9 +35,9 @@ type hookDialog struct {
 	form                                     *fyne.Container
 }
 
-func openHookDialog(env *shell.Env, c console.Hooks, w fyne.Window) {
+func openHookDialog(env *shell.Env, w fyne.Window) {
 	d := &hookDialog{
-		env: env, console: c, dialog: widgets.NewPagedDialog(w, "New hook", 560, env.Reload),
+		env: env, dialog: widgets.NewPagedDialog(w, "New hook", 560, env.Reload),
 		failure: widgets.NewMessage(theme.ColorNameError),
 	}
 	if !d.dialog.Open() {
@@ -112,10 +111,10 @@ func (d *hookDialog) create() {
 	}
 	d.busy = true
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		hook, err := d.console.AddHook(ctx, spec)
+		hook, err := d.env.Console.AddHook(ctx, spec)
 		var info console.ShareInfo
-		if sharing, ok := d.env.Console.(console.Sharing); ok && strings.HasPrefix(hook.URL, "https:") {
-			info, _ = sharing.ShareInfo(ctx) // the URL must be shown even without the CA
+		if strings.HasPrefix(hook.URL, "https:") {
+			info, _ = d.env.Console.ShareInfo(ctx) // the URL must be shown even without the CA
 		}
 		return func() { d.showURL(hook, info.CA) }, err
 	}, d.fail)

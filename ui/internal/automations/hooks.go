@@ -20,7 +20,6 @@ const hookPageSize = 25
 // hookList lists the hooks, newest first, each with its last event or refusal.
 type hookList struct {
 	env        *shell.Env
-	console    console.Hooks
 	createRule func(stream console.StreamRef, eventType string)
 	reloader   *shell.Reloader
 	limit      int // maximum number of cards
@@ -33,8 +32,8 @@ type hookList struct {
 
 // newHookList returns the tab. It calls onLoad with the outcome of each reload, and
 // createRule to open the rule form.
-func newHookList(env *shell.Env, c console.Hooks, onLoad func(error), createRule func(stream console.StreamRef, eventType string)) *hookList {
-	v := &hookList{env: env, console: c, createRule: createRule, limit: hookPageSize, list: widgets.VBox(style.SmallGap)}
+func newHookList(env *shell.Env, onLoad func(error), createRule func(stream console.StreamRef, eventType string)) *hookList {
+	v := &hookList{env: env, createRule: createRule, limit: hookPageSize, list: widgets.VBox(style.SmallGap)}
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, OnDone: onLoad, Prepare: func() func(context.Context) (func(), error) {
 		limit := v.limit
 		return func(ctx context.Context) (func(), error) { return v.load(ctx, limit) }
@@ -58,10 +57,10 @@ func (v *hookList) reload() { v.reloader.Reload() }
 func (v *hookList) refreshTimes() {}
 
 // create opens the dialog for a new hook.
-func (v *hookList) create() { openHookDialog(v.env, v.console, widgets.WindowOf(v.body)) }
+func (v *hookList) create() { openHookDialog(v.env, widgets.WindowOf(v.body)) }
 
 func (v *hookList) load(ctx context.Context, limit int) (func(), error) {
-	hooks, err := v.console.ListHooks(ctx)
+	hooks, err := v.env.Console.ListHooks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list hooks: %w", err)
 	}
@@ -111,7 +110,7 @@ func (v *hookList) confirmDelete(name string) {
 	widgets.Confirm(w, "Delete this hook?", text, "Delete hook", func(yes bool) {
 		if yes {
 			v.env.RunAsync(func(ctx context.Context) (func(), error) {
-				return v.reload, v.console.DeleteHook(ctx, name)
+				return v.reload, v.env.Console.DeleteHook(ctx, name)
 			}, func(err error) { widgets.ShowError(w, "Cannot delete the hook", err) })
 		}
 	})

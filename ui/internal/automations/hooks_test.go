@@ -18,7 +18,7 @@ import (
 // openHooks shows the tab. It appends the stream and type of each requested rule to rules.
 func openHooks(t *testing.T, rules *[]string) (*screentest.Harness, *hookList) {
 	h := screentest.New(t)
-	v := newHookList(h.Env, h.Relay.Hooks(), func(err error) {
+	v := newHookList(h.Env, func(err error) {
 		if err != nil {
 			t.Error(err)
 		}

@@ -23,10 +23,9 @@ const maxStreamLines = 5
 
 // ruleDetail shows a rule's summary, status and recent runs.
 type ruleDetail struct {
-	env     *shell.Env
-	console console.Automations
-	rule    console.Rule
-	shown   bool
+	env   *shell.Env
+	rule  console.Rule
+	shown bool
 
 	name, version *widgets.Label
 	summary       *widgets.Paragraph
@@ -40,10 +39,9 @@ type ruleDetail struct {
 	content       *fyne.Container
 }
 
-func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), edit func(console.Rule), onResize func()) *ruleDetail {
+func newRuleDetail(env *shell.Env, onDone func(error), edit func(console.Rule), onResize func()) *ruleDetail {
 	d := &ruleDetail{
 		env:       env,
-		console:   a,
 		name:      widgets.Bold(""),
 		version:   widgets.Caption(""),
 		summary:   widgets.NewParagraph("", theme.ColorNameForeground),
@@ -57,8 +55,8 @@ func newRuleDetail(env *shell.Env, a console.Automations, onDone func(error), ed
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap,
 		d.summary, d.status, d.errorText, widgets.HBoxLeft(d.on, change, archive),
 	), style.Gap, 10))
-	d.pane = newRunPane(env, a, func() { onResize(); d.content.Refresh(); d.runs.list.Refresh() })
-	d.runs = newRunList(env, a, &runColumns, runCells(env), d.pane, onDone)
+	d.pane = newRunPane(env, func() { onResize(); d.content.Refresh(); d.runs.list.Refresh() })
+	d.runs = newRunList(env, &runColumns, runCells(env), d.pane, onDone)
 	d.runs.emptyText = "This rule has not fired yet."
 	title := widgets.NewContainer(
 		widgets.FixedHeight(32),
@@ -157,7 +155,7 @@ func (d *ruleDetail) onSwitch(on bool) {
 		return
 	}
 	ref := d.rule.RuleRef
-	d.apply(func(ctx context.Context) error { return d.console.SwitchRule(ctx, ref, on) })
+	d.apply(func(ctx context.Context) error { return d.env.Console.SwitchRule(ctx, ref, on) })
 }
 
 func (d *ruleDetail) confirmArchive() {
@@ -170,7 +168,7 @@ func (d *ruleDetail) confirmArchive() {
 	widgets.Confirm(widgets.WindowOf(d.content), "Archive rule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
 		text+" If it runs at a set time, its schedule is deleted unless other rules use it.", "Archive", func(yes bool) {
 			if yes {
-				d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.console, ref) })
+				d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.env.Console, ref) })
 			}
 		})
 }

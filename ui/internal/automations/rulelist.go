@@ -22,7 +22,6 @@ import (
 // ruleList is the Rules tab.
 type ruleList struct {
 	env           *shell.Env
-	console       console.Automations
 	all           []console.Rule // sorted by space and name
 	shown         []*console.Rule
 	loaded        bool
@@ -48,12 +47,12 @@ var ruleColumns = widgets.Columns{MinFlexWidth: 170, List: []widgets.Column{
 	{Title: "State", Width: 92, Color: theme.ColorNameForeground},
 }}
 
-func newRuleList(env *shell.Env, a console.Automations, newErrorSink func() func(error), edit func(console.Rule), create func(*ruleeditor.Template)) *ruleList {
-	v := &ruleList{env: env, console: a, index: -1, filter: widgets.NewEntry()}
+func newRuleList(env *shell.Env, newErrorSink func() func(error), edit func(console.Rule), create func(*ruleeditor.Template)) *ruleList {
+	v := &ruleList{env: env, index: -1, filter: widgets.NewEntry()}
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: newErrorSink()}
 	v.filter.SetPlaceHolder("Filter rules")
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
-	v.detail = newRuleDetail(env, a, newErrorSink(), edit, func() { v.listView.Refresh() })
+	v.detail = newRuleDetail(env, newErrorSink(), edit, func() { v.listView.Refresh() })
 	v.list = widgets.NewRowList(&ruleColumns, style.RowHeight, (*ruleRows)(v))
 	v.listView = widgets.NewContainer(
 		ruleLayout{v.detail},
@@ -127,11 +126,11 @@ func (v *ruleList) reload() {
 
 func (v *ruleList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.console.Rules(ctx)
+		all, err := v.env.Console.Rules(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list rules: %w", err)
 		}
-		schedules, _ := v.console.Schedules(ctx) // the Schedules tab reports the error
+		schedules, _ := v.env.Console.Schedules(ctx) // the Schedules tab reports the error
 		addScheduleSummaries(all, schedules)
 		return func() { v.show(all) }, nil
 	}

@@ -26,7 +26,6 @@ const (
 // runList lists runs, newest first. A reload refreshes the newest page and the visible one.
 type runList struct {
 	env        *shell.Env
-	console    console.Automations
 	query      console.RunQuery
 	all        []console.Run
 	next       uint64 // cursor for older runs; 0 if there are none
@@ -43,10 +42,9 @@ type runList struct {
 }
 
 // newRunList returns a list that formats each run with cells.
-func newRunList(env *shell.Env, a console.Automations, c *widgets.Columns, cells func(console.Run) ([]string, []fyne.ThemeColorName), pane *runPane, onDone func(error)) *runList {
+func newRunList(env *shell.Env, c *widgets.Columns, cells func(console.Run) ([]string, []fyne.ThemeColorName), pane *runPane, onDone func(error)) *runList {
 	r := &runList{
 		env:       env,
-		console:   a,
 		cells:     cells,
 		emptyText: "No runs.",
 		pane:      pane,
@@ -86,7 +84,7 @@ func (r *runList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
 		var pages []console.RunList
 		for _, query.Before = range from {
-			page, err := r.console.RuleRuns(ctx, query)
+			page, err := r.env.Console.RuleRuns(ctx, query)
 			if err != nil {
 				return nil, err
 			}

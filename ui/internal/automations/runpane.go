@@ -31,7 +31,6 @@ const (
 type runPane struct {
 	*widgets.ItemPane
 	env      *shell.Env
-	console  console.Automations
 	ref      console.RunRef // zero for none
 	run      console.Run
 	reloader *shell.Reloader
@@ -43,9 +42,9 @@ type runPane struct {
 	onToggle          func() // called when the pane opens or closes
 }
 
-func newRunPane(env *shell.Env, a console.Automations, onToggle func()) *runPane {
+func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	p := &runPane{
-		env: env, console: a, onToggle: onToggle, state: widgets.NewLabel("", style.ColorMuted),
+		env: env, onToggle: onToggle, state: widgets.NewLabel("", style.ColorMuted),
 		info: widgets.NewParagraph("", style.ColorMuted), attempts: widgets.VBox(style.SmallGap),
 	}
 	p.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: p.prepare, OnDone: func(err error) {
@@ -88,7 +87,7 @@ func (p *runPane) reload() {
 func (p *runPane) prepare() func(context.Context) (func(), error) {
 	ref := p.ref
 	return func(ctx context.Context) (func(), error) {
-		run, err := p.console.RuleRun(ctx, ref)
+		run, err := p.env.Console.RuleRun(ctx, ref)
 		return func() {
 			if ref == p.ref && ref != (console.RunRef{}) && !reflect.DeepEqual(run, p.run) {
 				p.show(run)
@@ -152,7 +151,7 @@ func (p *runPane) operate(op console.RunOperation) {
 		return func() {
 			p.reload()
 			p.env.Reload() // also update the lists
-		}, p.console.OperateRun(ctx, ref, op)
+		}, p.env.Console.OperateRun(ctx, ref, op)
 	}, func(err error) {
 		if ref == p.ref {
 			p.ShowError(format.Sentence(err.Error()))

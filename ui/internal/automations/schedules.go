@@ -22,7 +22,6 @@ import (
 // scheduleList is the Schedules tab.
 type scheduleList struct {
 	env      *shell.Env
-	console  console.Automations
 	all      []console.Schedule // sorted by space and name
 	loaded   bool
 	selected console.RuleRef // zero for none
@@ -45,10 +44,9 @@ var scheduleColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
 	{Title: "Next tick", Width: 84, Color: theme.ColorNameForeground},
 }}
 
-func newScheduleList(env *shell.Env, a console.Automations, onDone func(error), edit func(console.Schedule), create func()) *scheduleList {
+func newScheduleList(env *shell.Env, onDone func(error), edit func(console.Schedule), create func()) *scheduleList {
 	v := &scheduleList{
 		env:       env,
-		console:   a,
 		name:      widgets.Bold(""),
 		next:      widgets.NewLabel("", theme.ColorNameForeground),
 		last:      widgets.NewLabel("", theme.ColorNameForeground),
@@ -99,7 +97,7 @@ func (v *scheduleList) reload() { v.reloader.Reload() }
 
 func (v *scheduleList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.console.Schedules(ctx)
+		all, err := v.env.Console.Schedules(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list schedules: %w", err)
 		}
@@ -183,7 +181,7 @@ func (v *scheduleList) confirmDelete() {
 
 func (v *scheduleList) delete(ref console.RuleRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return v.env.Reload, v.console.DropSchedule(ctx, ref.Space, ref.Name)
+		return v.env.Reload, v.env.Console.DropSchedule(ctx, ref.Space, ref.Name)
 	}, func(err error) {
 		v.errorText.SetOrHide(format.Sentence(err.Error()))
 		v.detail.Refresh()

@@ -31,8 +31,7 @@ const (
 
 // Screen shows rules, runs, dead letters, schedules and hooks.
 type Screen struct {
-	env     *shell.Env
-	console console.Automations
+	env *shell.Env
 
 	rules       *ruleList
 	runs        *allRuns
@@ -64,10 +63,10 @@ type tabView interface {
 }
 
 // New returns the Automations screen.
-func New(env *shell.Env, a console.Automations) *Screen {
-	v := &Screen{env: env, console: a, badge: widgets.NewBadge(), errorText: widgets.NewMessage(theme.ColorNameError)}
+func New(env *shell.Env) *Screen {
+	v := &Screen{env: env, badge: widgets.NewBadge(), errorText: widgets.NewMessage(theme.ColorNameError)}
 	v.onEditError = v.newErrorSink()
-	v.rule = ruleeditor.NewRule(env, a, ruleeditor.Callbacks{
+	v.rule = ruleeditor.NewRule(env, ruleeditor.Callbacks{
 		Exists: func(ref console.RuleRef) bool { return v.rules.exists(ref) },
 		OnSaved: func(ref console.RuleRef) {
 			v.selectTab(tabRules)
@@ -75,23 +74,23 @@ func New(env *shell.Env, a console.Automations) *Screen {
 		},
 		OnClose: v.closeEditor,
 	})
-	v.schedule = ruleeditor.NewSchedule(env, a, ruleeditor.Callbacks{
+	v.schedule = ruleeditor.NewSchedule(env, ruleeditor.Callbacks{
 		Exists:  func(ref console.RuleRef) bool { return v.schedules.exists(ref) },
 		OnSaved: func(ref console.RuleRef) { v.schedules.showDetail(ref) },
 		OnClose: v.closeEditor,
 	})
-	v.rules = newRuleList(env, a, v.newErrorSink, v.edit, func(t *ruleeditor.Template) { v.rule.Create(t); v.setBody(v.rule.Content) })
-	v.runs = newAllRuns(env, a, v.newErrorSink())
-	v.deadLetters = newDeadLetters(env, a, v.newErrorSink())
+	v.rules = newRuleList(env, v.newErrorSink, v.edit, func(t *ruleeditor.Template) { v.rule.Create(t); v.setBody(v.rule.Content) })
+	v.runs = newAllRuns(env, v.newErrorSink())
+	v.deadLetters = newDeadLetters(env, v.newErrorSink())
 	v.schedules = newScheduleList(
-		env, a, v.newErrorSink(),
+		env, v.newErrorSink(),
 		func(schedule console.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) },
 		v.create,
 	)
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabDeadLetters: v.deadLetters, tabSchedules: v.schedules}
 	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabDeadLetters: "Dead letters", tabSchedules: "Schedules"}
-	if c, ok := env.Console.(console.Hooks); ok {
-		v.hooks = newHookList(env, c, v.newErrorSink(), v.CreateRuleFor)
+	if !env.Missing.Hooks {
+		v.hooks = newHookList(env, v.newErrorSink(), v.CreateRuleFor)
 		v.views = append(v.views, v.hooks)
 		titles = append(titles, "Hooks")
 	}
@@ -106,7 +105,7 @@ func New(env *shell.Env, a console.Automations) *Screen {
 		line.Add(t.Clickable)
 	}
 	v.add = widgets.NewButton("", v.create)
-	v.held = newHeldBanner(env, a, v.ShowHeldRuns)
+	v.held = newHeldBanner(env, v.ShowHeldRuns)
 	v.slot = container.NewStack()
 	filters := widgets.NewContainer(filterLayout{}, v.rules.filter, v.runs.filter)
 	v.tabsView = widgets.HeaderBody(widgets.VBox(style.SmallGap,
@@ -215,7 +214,7 @@ func (v *Screen) CreateRuleFor(stream console.StreamRef, eventType string) {
 
 func (v *Screen) edit(r console.Rule) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		rule, err := ruleeditor.Load(ctx, v.console, r.RuleRef)
+		rule, err := ruleeditor.Load(ctx, v.env.Console, r.RuleRef)
 		return func() {
 			v.rule.Edit(rule)
 			v.setBody(v.rule.Content)

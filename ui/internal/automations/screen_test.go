@@ -16,7 +16,7 @@ import (
 func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
 	t.Helper()
 	h := screentest.New(t)
-	return screentest.Open(h, New(h.Env, h.Relay.Automations()))
+	return screentest.Open(h, New(h.Env))
 }
 
 // openAutomations opens the screen with three error events in the stream "house".
@@ -59,7 +59,7 @@ func TestRuleTemplates(t *testing.T) {
 	s.Drain()
 	s.Reload()
 	uitest.WantText(t, v.rules.detail.content, "no-backup-for-a-day-2")
-	r, err := v.rules.detail.console.Rule(t.Context(), v.rules.detail.rule.RuleRef)
+	r, err := s.Env.Console.Rule(t.Context(), v.rules.detail.rule.RuleRef)
 	if err != nil || !strings.Contains(r.Text, `"from_save": true`) {
 		t.Errorf("the backup template does not count from saving: %s, %v", r.Text, err)
 	}

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -57,7 +58,7 @@ func TestBackUpNow(t *testing.T) {
 
 // fakeBackup overrides a console's BackUp method.
 type fakeBackup struct {
-	console.Console
+	admin.Owner
 	backUp func(ctx context.Context, progress func(done, total uint64)) (console.Backup, error)
 }
 

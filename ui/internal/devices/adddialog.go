@@ -15,7 +15,6 @@ import (
 // cancels the code.
 type AddDialog struct {
 	env         *shell.Env
-	console     Console
 	testNetwork func()
 	status      console.Overview
 
@@ -38,10 +37,10 @@ const (
 )
 
 // NewAddDialog returns a closed dialog. It calls testNetwork to start the network test.
-func NewAddDialog(env *shell.Env, c Console, w fyne.Window, testNetwork func()) *AddDialog {
-	d := &AddDialog{env: env, console: c, testNetwork: testNetwork}
+func NewAddDialog(env *shell.Env, w fyne.Window, testNetwork func()) *AddDialog {
+	d := &AddDialog{env: env, testNetwork: testNetwork}
 	d.dialog = widgets.NewPagedDialog(w, "Add device", 660, func() { d.setStep(stepClosed) })
-	d.source = newCodeSource(env, c, d.showPairing)
+	d.source = newCodeSource(env, d.showPairing)
 	return d
 }
 

@@ -25,7 +25,7 @@ var (
 func openDialog(t *testing.T, status console.Overview) (*screentest.Harness, *AddDialog) {
 	h := screentest.New(t)
 	h.Relay.SetShared(true)
-	d := NewAddDialog(h.Env, h.Env.Console.(Console), h.Frame, func() {})
+	d := NewAddDialog(h.Env, h.Frame, func() {})
 	d.Update(status)
 	d.Open()
 	return h, d

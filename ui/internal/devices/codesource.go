@@ -11,8 +11,8 @@ import (
 // codeSource keeps at most one pairing code valid and tracks its state. It makes one call
 // at a time, so a code that arrives after the dialog has closed is still cancelled.
 type codeSource struct {
-	sharing console.Sharing
-	loader  shell.Reloader
+	env    *shell.Env
+	loader shell.Reloader
 
 	// want is the latest request, and have the one that pairing belongs to. They are
 	// compared by identity, so that repeating a request renews the code.
@@ -22,8 +22,8 @@ type codeSource struct {
 	err        error
 }
 
-func newCodeSource(env *shell.Env, sharing console.Sharing, onChange func()) *codeSource {
-	s := &codeSource{sharing: sharing}
+func newCodeSource(env *shell.Env, onChange func()) *codeSource {
+	s := &codeSource{env: env}
 	s.loader = shell.Reloader{RunAsync: env.RunAsync, Prepare: s.prepare, OnDone: func(err error) {
 		s.err = err
 		onChange()
@@ -56,20 +56,20 @@ func (s *codeSource) prepare() func(context.Context) (func(), error) {
 	want, replace, p := s.want, s.want != s.have, s.pairing
 	return func(ctx context.Context) (func(), error) {
 		if replace && p.ID != "" {
-			if err := s.sharing.CancelPairing(ctx, p.ID); err != nil {
+			if err := s.env.Console.CancelPairing(ctx, p.ID); err != nil {
 				return nil, err
 			}
 		}
 		if want == nil {
 			return func() { s.have, s.pairing = nil, console.Pairing{} }, nil
 		}
-		info, err := s.sharing.ShareInfo(ctx)
+		info, err := s.env.Console.ShareInfo(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if replace {
-			p, err = s.sharing.StartPairing(ctx, *want)
-		} else if p, err = s.sharing.Pairing(ctx, p.ID); errors.Is(err, console.ErrNotFound) {
+			p, err = s.env.Console.StartPairing(ctx, *want)
+		} else if p, err = s.env.Console.Pairing(ctx, p.ID); errors.Is(err, console.ErrNotFound) {
 			p, err = console.Pairing{State: console.PairingExpired}, nil // the relay has restarted
 		}
 		return func() { s.have, s.pairing, s.pageURL = want, p, info.PageURL }, err

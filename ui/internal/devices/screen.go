@@ -27,19 +27,12 @@ const (
 	keepInactive = 7 * format.Day
 )
 
-// Console is the part of a console that manages devices.
-type Console interface {
-	console.Devices
-	console.Sharing
-}
-
 // Screen lists the devices that have a key.
 type Screen struct {
-	env     *shell.Env
-	console Console
-	window  fyne.Window
-	keys    []console.Key // in display order
-	limit   int           // maximum number of rows
+	env    *shell.Env
+	window fyne.Window
+	keys   []console.Key // in display order
+	limit  int           // maximum number of rows
 
 	share        *shell.AccessSwitch
 	message      *widgets.Paragraph
@@ -53,9 +46,9 @@ type Screen struct {
 }
 
 // New returns the Devices screen. It calls add to open the "Add device" dialog.
-func New(env *shell.Env, c Console, w fyne.Window, add func()) *Screen {
+func New(env *shell.Env, w fyne.Window, add func()) *Screen {
 	v := &Screen{
-		env: env, console: c, window: w, limit: pageSize,
+		env: env, window: w, limit: pageSize,
 		share:        shell.NewShareSwitch(env),
 		message:      widgets.NewMessage(theme.ColorNameForeground),
 		lines:        widgets.VBox(0),
@@ -87,7 +80,7 @@ func (v *Screen) RefreshTimes() {}
 
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
-	keys, err := v.console.Keys(ctx)
+	keys, err := v.env.Console.Keys(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list devices: %w", err)
 	}
@@ -148,7 +141,7 @@ func (v *Screen) rename(key console.Key) {
 	save := func() {
 		text := strings.TrimSpace(name.Text)
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return func() { d.Close(); v.env.Reload() }, v.console.RenameKey(ctx, key.ID, text)
+			return func() { d.Close(); v.env.Reload() }, v.env.Console.RenameKey(ctx, key.ID, text)
 		}, func(err error) {
 			failure.SetOrHide(format.Error(err))
 			d.Show(page, name)
@@ -175,7 +168,7 @@ func (v *Screen) revoke(key console.Key) {
 		return func() {
 			v.showMessage("The key of “"+key.Name+"” is revoked and no longer works.", theme.ColorNameForeground)
 			v.env.Reload()
-		}, v.console.RevokeKey(ctx, key.ID)
+		}, v.env.Console.RevokeKey(ctx, key.ID)
 	}, func(err error) {
 		v.showMessage(format.Sentence("cannot revoke “"+key.Name+"”: "+err.Error()), theme.ColorNameError)
 	})

@@ -22,7 +22,7 @@ func openScreen(t *testing.T, names ...string) *screentest.Fixture[*Screen] {
 	for _, name := range names {
 		h.AddKey(name)
 	}
-	s := screentest.Open(h, New(h.Env, h.Env.Console.(Console), h.Frame, func() {}))
+	s := screentest.Open(h, New(h.Env, h.Frame, func() {}))
 	s.Reload()
 	return s
 }

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -178,7 +179,7 @@ func TestEventsOfAnUnreachableRelay(t *testing.T) {
 	s := screentest.New(t)
 	s.Publish(screentest.NumberedEvents("a", 3)...)
 	e := openEvents(t, s)
-	faulty := &faultyEvents{Console: s.Env.Console, err: errors.New("connection refused")}
+	faulty := &faultyEvents{Owner: s.Env.Console, err: errors.New("connection refused")}
 	s.Env.Console = faulty
 	s.Publish(screentest.NumberedEvents("b", 1)...)
 	s.Reload()
@@ -200,7 +201,7 @@ func TestEventsOfAnUnreachableRelay(t *testing.T) {
 
 // faultyEvents is a console whose Events method fails while err is set.
 type faultyEvents struct {
-	console.Console
+	admin.Owner
 	err error
 }
 
@@ -208,5 +209,5 @@ func (f *faultyEvents) Events(ctx context.Context, ref console.StreamRef, q cons
 	if f.err != nil {
 		return console.EventList{}, f.err
 	}
-	return f.Console.Events(ctx, ref, q)
+	return f.Owner.Events(ctx, ref, q)
 }

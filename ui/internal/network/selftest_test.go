@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 )
@@ -80,7 +81,7 @@ func TestCommandIsCopied(t *testing.T) {
 
 // blockingSelfTest is a console whose SelfTest blocks until it is cancelled.
 type blockingSelfTest struct {
-	console.Console
+	admin.Owner
 	ctxErr chan error
 }
 

@@ -154,7 +154,7 @@ func TestVerifyCancelled(t *testing.T) {
 	s := openOverview(t)
 	c := s.View.verify
 	ended := false
-	s.Env.Console = screentest.FakeVerify{Console: s.Env.Console, Func: func(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
 		progress(25_000_000, 100_000_000)
 		s.Drain() // display the progress
 		uitest.WantText(t, s.View.Content(), "Verifying… 25 MB of 100 MB")

@@ -65,12 +65,10 @@ func newActionForm(f *form, a *action, sendTest func()) *actionForm {
 }
 
 func (v *actionForm) loadChannels(env *shell.Env) {
-	if settings, ok := env.Console.(console.ActionSettings); ok {
-		env.RunAsync(func(ctx context.Context) (func(), error) {
-			r, err := settings.Resources(ctx)
-			return func() { v.showChannels(r.Channels) }, err
-		}, func(error) {}) // the next reload tries again
-	}
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		r, err := env.Console.Resources(ctx)
+		return func() { v.showChannels(r.Channels) }, err
+	}, func(error) {}) // the next reload tries again
 }
 
 // showChannels offers the given channels, and selected ones that no longer exist.

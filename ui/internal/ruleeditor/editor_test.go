@@ -37,13 +37,7 @@ func (s *fixture[D]) callbacks() Callbacks {
 
 func newRuleFixture(t *testing.T) (*fixture[*simpleRule], *Rule) {
 	s := &fixture[*simpleRule]{Harness: screentest.New(t)}
-	s.Env.Console = struct {
-		console.Console
-		console.Hooks
-		console.ActionTester
-		console.ActionSettings
-	}{s.Env.Console, s.Relay.Hooks(), s.Relay.ActionTester(), s.NewActionSettings()}
-	v := NewRule(s.Env, s.Relay.Automations(), s.callbacks())
+	v := NewRule(s.Env, s.callbacks())
 	s.editor = v.editor
 	s.Show(v.Content, v.Reload)
 	return s, v
@@ -246,7 +240,7 @@ func TestConditionsBeforeTheFirstEvent(t *testing.T) {
 		for _, value := range []string{c.match, `"` + c.match + `"`, c.other, c.other, `"` + c.other + `"`, `"` + c.other + `"`} {
 			s.Publish(fmt.Sprintf(`{"type":%q,"data":{"c":%s}}`, kind, value))
 		}
-		rule, err := Load(t.Context(), v.console, s.saved)
+		rule, err := Load(t.Context(), s.Env.Console, s.saved)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -259,7 +253,7 @@ func TestConditionsBeforeTheFirstEvent(t *testing.T) {
 
 func TestScheduleEditor(t *testing.T) {
 	s := &fixture[*simpleSchedule]{Harness: screentest.New(t)}
-	v := NewSchedule(s.Env, s.Relay.Automations(), s.callbacks())
+	v := NewSchedule(s.Env, s.callbacks())
 	s.editor = v.editor
 	s.Show(v.Content, nil)
 	v.Create()

@@ -18,13 +18,12 @@ import (
 // Rule creates and edits rules. Its preview is a dry run on past events.
 type Rule struct {
 	*editor[*simpleRule]
-	console  console.Automations
 	ruleForm *ruleForm // the latest one
 }
 
 // NewRule returns an editor. Call Create, CreateFor or Edit before showing it.
-func NewRule(env *shell.Env, a console.Automations, list Callbacks) *Rule {
-	v := &Rule{console: a}
+func NewRule(env *shell.Env, list Callbacks) *Rule {
+	v := new(Rule)
 	v.editor = newEditor(env, list, editorKind[*simpleRule]{
 		noun:      "rule",
 		backLabel: "Rules",
@@ -36,7 +35,7 @@ func NewRule(env *shell.Env, a console.Automations, list Callbacks) *Rule {
 		dryRun: v.dryRun,
 		save: func(ref console.RuleRef, text string) {
 			v.allowAddresses(text, v.fail, func() {
-				v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, a, ref, text) })
+				v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, env.Console, ref, text) })
 			})
 		},
 	})
@@ -82,9 +81,9 @@ func (v *Rule) Reload() {
 }
 
 func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
-	trial, err := v.console.TryRule(ctx, console.StreamRef{Space: space}, text)
+	trial, err := v.env.Console.TryRule(ctx, console.StreamRef{Space: space}, text)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
-		ticks, err := v.console.TrySchedule(ctx, r.schedule.marshal())
+		ticks, err := v.env.Console.TrySchedule(ctx, r.schedule.marshal())
 		return "Next runs " + formatTicks(ticks), err
 	}
 	return dryRunSummary(trial, v.env.Now()), err
@@ -93,16 +92,8 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls
 // next once all are allowed, and otherwise onError.
 func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
-	c, ok := v.env.Console.(interface {
-		console.ActionTester
-		console.ActionSettings
-	})
-	if !ok {
-		next()
-		return
-	}
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		blocked, err := c.BlockedAddresses(ctx, rule)
+		blocked, err := v.env.Console.BlockedAddresses(ctx, rule)
 		if _, invalid := errors.AsType[*console.TextError](err); invalid {
 			return nil, err
 		}
@@ -120,7 +111,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 				return
 			}
 			v.env.RunAsync(func(ctx context.Context) (func(), error) {
-				return next, c.ChangeResources(ctx, console.ResourceChange{Allow: blocked})
+				return next, v.env.Console.ChangeResources(ctx, console.ResourceChange{Allow: blocked})
 			}, onError)
 		}
 		return func() {
@@ -146,17 +137,12 @@ func (v *Rule) sendTest() {
 		onError(&console.TextError{Mistakes: invalid})
 		return
 	}
-	tester, ok := v.env.Console.(console.ActionTester)
-	if !ok {
-		onError(errors.ErrUnsupported)
-		return
-	}
 	test := v.actionTest()
 	f.test.Disable()
 	f.showResult("Sending…", style.ColorMuted)
 	v.allowAddresses(test.Rule, onError, func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			result, err := tester.TestAction(ctx, test)
+			result, err := v.env.Console.TestAction(ctx, test)
 			return func() {
 				f.test.Enable()
 				f.showResult(result, theme.ColorNameSuccess)

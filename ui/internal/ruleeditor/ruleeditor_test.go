@@ -82,7 +82,7 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 		t.Fatal(err)
 	}
 	phone := console.ChannelRequest{Name: "pager", Type: console.ChannelNtfy, URL: url, Topic: "alerts"}
-	if err := s.Env.Console.(console.ActionSettings).ChangeResources(t.Context(), console.ResourceChange{PutChannel: &phone}); err != nil {
+	if err := s.Env.Console.ChangeResources(t.Context(), console.ResourceChange{PutChannel: &phone}); err != nil {
 		t.Fatal(err)
 	}
 	s.Reload()

@@ -15,7 +15,7 @@ type Schedule struct {
 }
 
 // NewSchedule returns an editor. Call Create or Edit before showing it.
-func NewSchedule(env *shell.Env, a console.Automations, list Callbacks) *Schedule {
+func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 	v := &Schedule{}
 	v.editor = newEditor(env, list, editorKind[*simpleSchedule]{
 		noun:      "schedule",
@@ -23,12 +23,12 @@ func NewSchedule(env *shell.Env, a console.Automations, list Callbacks) *Schedul
 		parse:     parseSchedule,
 		newForm:   v.newForm,
 		dryRun: func(ctx context.Context, _, text string) (string, error) {
-			ticks, err := a.TrySchedule(ctx, text)
+			ticks, err := env.Console.TrySchedule(ctx, text)
 			return "Next ticks " + formatTicks(ticks), err
 		},
 		save: func(ref console.RuleRef, text string) {
 			v.put(text, func(ctx context.Context) (console.RuleRef, error) {
-				schedule, err := a.PutSchedule(ctx, console.StreamRef{Space: ref.Space}, text)
+				schedule, err := env.Console.PutSchedule(ctx, console.StreamRef{Space: ref.Space}, text)
 				return format.ScheduleRef(schedule), err
 			})
 		},

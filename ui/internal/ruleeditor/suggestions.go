@@ -35,11 +35,9 @@ type source struct {
 func loadSources(env *shell.Env, onLoaded func([]source)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		var list []source
-		if c, ok := env.Console.(console.Hooks); ok {
-			hooks, _ := c.ListHooks(ctx) // an older service has none
-			for _, h := range hooks {
-				list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
-			}
+		hooks, _ := env.Console.ListHooks(ctx) // an older service has none
+		for _, h := range hooks {
+			list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
 		}
 		streams, err := env.Console.Streams(ctx, console.StreamRef{}, shell.StreamPageSize)
 		slices.SortStableFunc(streams, func(a, b console.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })

@@ -17,16 +17,9 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// AlertsConsole is the part of a console that the Alerts tab needs.
-type AlertsConsole interface {
-	console.ActionSettings
-	console.ActionTester
-}
-
 // alertsPage is the Alerts tab. It lists and edits what rule actions may use.
 type alertsPage struct {
 	env       *shell.Env
-	console   AlertsConsole
 	window    fyne.Window
 	resources console.Resources
 
@@ -35,8 +28,8 @@ type alertsPage struct {
 }
 
 // newAlertsPage returns the tab. Its dialogs open in w.
-func newAlertsPage(env *shell.Env, c AlertsConsole, w fyne.Window) *alertsPage {
-	t := &alertsPage{env: env, console: c, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
+func newAlertsPage(env *shell.Env, w fyne.Window) *alertsPage {
+	t := &alertsPage{env: env, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
 	t.content = widgets.VBox(style.Gap,
 		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
 			widgets.NewButton("Add channel…", func() { t.editChannel(console.Channel{Type: console.ChannelNtfy}) })),
@@ -58,7 +51,7 @@ func resourceRow(text fyne.CanvasObject, buttons ...fyne.CanvasObject) fyne.Canv
 
 // load reads the resources off the UI thread and returns a function that displays them.
 func (t *alertsPage) load(ctx context.Context) (func(), error) {
-	resources, err := t.console.Resources(ctx)
+	resources, err := t.env.Console.Resources(ctx)
 	return func() { t.show(resources) }, err
 }
 
@@ -120,7 +113,7 @@ func (t *alertsPage) testButton(status statusLine, request func() console.Channe
 			return func() {
 				button.Enable()
 				status.show("Test sent. Check your phone.", theme.ColorNameSuccess)
-			}, t.console.TestChannel(ctx, r)
+			}, t.env.Console.TestChannel(ctx, r)
 		}, func(err error) {
 			button.Enable()
 			status.showError(fmt.Errorf("not sent: %w", err))
@@ -146,6 +139,6 @@ func (t *alertsPage) apply(change console.ResourceChange, onSaved func(), onErro
 		return func() {
 			onSaved()
 			t.env.Reload()
-		}, t.console.ChangeResources(ctx, change)
+		}, t.env.Console.ChangeResources(ctx, change)
 	}, onError)
 }

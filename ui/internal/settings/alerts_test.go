@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -16,7 +15,6 @@ import (
 // alertsFixture shows the tab for a relay whose settings are kept in memory.
 type alertsFixture struct {
 	*screentest.Harness
-	console.ActionTester
 	*screentest.ActionSettings
 	tab *alertsPage
 }
@@ -24,8 +22,8 @@ type alertsFixture struct {
 func newAlertsFixture(t *testing.T) *alertsFixture {
 	t.Helper()
 	h := screentest.New(t)
-	f := &alertsFixture{Harness: h, ActionTester: h.Relay.ActionTester(), ActionSettings: h.NewActionSettings()}
-	f.tab = newAlertsPage(h.Env, f, h.Frame)
+	f := &alertsFixture{Harness: h, ActionSettings: h.Actions}
+	f.tab = newAlertsPage(h.Env, h.Frame)
 	h.Show(f.tab.content, func() { f.tab.show(f.Saved.Resources()) })
 	return f
 }

@@ -22,8 +22,8 @@ const (
 
 // AddAlertsTab inserts the Alerts tab before Advanced. Its dialogs open in w. Call it before
 // the first Load.
-func (v *Screen) AddAlertsTab(c AlertsConsole, w fyne.Window) {
-	v.alerts = newAlertsPage(v.env, c, w)
+func (v *Screen) AddAlertsTab(w fyne.Window) {
+	v.alerts = newAlertsPage(v.env, w)
 	v.insertPage(slices.Index(v.titles, AdvancedTab), AlertsTab, scrollingPage(v.alerts.content))
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 )
@@ -34,7 +35,8 @@ type AsyncFunc func(work func(ctx context.Context) (show func(), err error), onE
 
 // Env holds the dependencies of all views.
 type Env struct {
-	Console           console.Console
+	Console           admin.Owner   // nil in link mode
+	Missing           admin.Missing // zero unless another program supplies a partial console
 	RunAsync          AsyncFunc
 	Now               func() time.Time
 	Reload            func()                  // requests an immediate reload

@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/console/render"
 	"hearth/ui/internal/style"
@@ -18,7 +19,7 @@ import (
 
 // oneEntry is a console whose streams have a single entry.
 type oneEntry struct {
-	console.Console
+	admin.Owner
 	data string
 }
 

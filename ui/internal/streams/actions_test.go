@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/relay/consolehttp"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -26,7 +27,7 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 			h := screentest.New(t)
 			server := httptest.NewServer(h.Relay)
 			t.Cleanup(server.Close)
-			h.Env.Console = consolehttp.NewClient(func() (string, string, error) { return server.URL, h.Relay.OwnerToken(), nil })
+			h.Env.Console, h.Env.Missing = admin.Adapt(consolehttp.NewClient(consolehttp.At(server.URL, h.Relay.OwnerToken())))
 			return screentest.Open(h, New(h.Env))
 		})
 	})

@@ -46,7 +46,7 @@ func (v *Screen) exportStream(s console.Stream) {
 			m.total = s.Bytes
 			err := durable.Replace(path, func(f *os.File) error {
 				err := writeVerified(f, func(w io.Writer) error {
-					return v.archives.Export(ctx, io.MultiWriter(w, m), []console.StreamRef{s.StreamRef})
+					return v.env.Console.Export(ctx, io.MultiWriter(w, m), []console.StreamRef{s.StreamRef})
 				})
 				return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 			})
@@ -87,7 +87,7 @@ func (v *Screen) importStreams() {
 			if info, err := f.Stat(); err == nil {
 				m.total = uint64(info.Size())
 			}
-			streams, err := v.archives.Import(ctx, io.TeeReader(f, m))
+			streams, err := v.env.Console.Import(ctx, io.TeeReader(f, m))
 			return importSummary(streams), err
 		})
 	})

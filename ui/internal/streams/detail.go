@@ -112,7 +112,7 @@ func newDetail(v *Screen) *detail {
 // newButtons returns the actions on the displayed stream.
 func (d *detail) newButtons(v *Screen) fyne.CanvasObject {
 	export := widgets.NewButton("Export…", func() { v.exportStream(d.stream) })
-	export.Hidden = v.archives == nil
+	export.Hidden = v.env.Missing.Archives
 	d.hide = widgets.NewButton("", func() { v.toggleHidden(d.stream) })
 	var more *widget.Button
 	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {

@@ -100,7 +100,7 @@ func TestVerifyStream(t *testing.T) {
 	s.Reload()
 	uitest.WantNoText(t, d.content, "Verified")
 
-	s.Env.Console = screentest.FakeVerify{Console: s.Env.Console, Func: func(context.Context, console.StreamRef, func(done, total uint64)) (console.Verification, error) {
+	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(context.Context, console.StreamRef, func(done, total uint64)) (console.Verification, error) {
 		return console.Verification{}, errors.New("the disk is gone")
 	}}
 	test.Tap(d.verify.Button)

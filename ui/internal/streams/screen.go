@@ -39,8 +39,6 @@ type Screen struct {
 	index         int               // of the selection in shown, or -1
 	scrollPending bool              // scroll to the selection once it is listed
 
-	archives      console.Archives  // nil if unsupported
-	publisher     console.Publisher // nil if unsupported
 	lastTestEvent testEvent
 
 	toolbar, panes *fyne.Container
@@ -71,8 +69,6 @@ var streamColumns = widgets.Columns{MinFlexWidth: 160, List: []widgets.Column{
 // New returns the Streams screen.
 func New(env *shell.Env) *Screen {
 	v := &Screen{env: env, index: -1, filter: widgets.NewEntry(), summary: widgets.NewLabel("", style.ColorMuted)}
-	v.archives, _ = env.Console.(console.Archives)
-	v.publisher, _ = env.Console.(console.Publisher)
 	v.lastTestEvent.eventType = "test"
 	v.detail = newDetail(v)
 	v.filter.SetPlaceHolder("Filter streams")
@@ -103,7 +99,8 @@ func New(env *shell.Env) *Screen {
 // newButtons returns the actions that need no selected stream.
 func (v *Screen) newButtons() fyne.CanvasObject {
 	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
-	send.Hidden, load.Hidden = v.publisher == nil, v.archives == nil
+	send.Hidden = v.env.Missing.Publisher
+	load.Hidden = v.env.Missing.Archives
 	return widgets.HBox(style.SmallGap, send, load)
 }
 

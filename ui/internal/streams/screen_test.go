@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
@@ -107,7 +108,7 @@ func TestEntryPaging(t *testing.T) {
 		batch = append(batch, fmt.Sprint("entry ", i+1))
 	}
 	s.Write("notes", batch...)
-	counter := &pageCounter{Console: s.Env.Console}
+	counter := &pageCounter{Owner: s.Env.Console}
 	s.Env.Console = counter
 	s.Reload()
 	v := s.View
@@ -196,11 +197,11 @@ func TestOpenStream(t *testing.T) {
 
 // pageCounter counts the pages of entries that are read from a console.
 type pageCounter struct {
-	console.Console
+	admin.Owner
 	pages int
 }
 
 func (c *pageCounter) Entries(ctx context.Context, ref console.StreamRef, before uint64, limit int) ([]console.Entry, error) {
 	c.pages++
-	return c.Console.Entries(ctx, ref, before, limit)
+	return c.Owner.Entries(ctx, ref, before, limit)
 }

@@ -86,7 +86,7 @@ func (v *Screen) sendTestEvent() {
 		send.Disable()
 		ref := console.StreamRef{Space: target.Space, Name: strings.TrimSpace(stream.Text)}
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			_, err := v.publisher.PublishEvent(ctx, ref, event)
+			_, err := v.env.Console.PublishEvent(ctx, ref, event)
 			return func() {
 				d.Close()
 				v.Open(ref)

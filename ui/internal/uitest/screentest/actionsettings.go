@@ -14,9 +14,6 @@ type ActionSettings struct {
 	Saved actions.Settings
 }
 
-// NewActionSettings returns empty settings for the relay.
-func (h *Harness) NewActionSettings() *ActionSettings { return &ActionSettings{relay: h.Relay} }
-
 // Resources implements [console.ActionSettings].
 func (s *ActionSettings) Resources(context.Context) (console.Resources, error) {
 	return s.Saved.Resources(), nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 )
 
@@ -66,7 +67,7 @@ var DefaultSettings = console.Values{
 
 // FakeVerify overrides a console's Verify method.
 type FakeVerify struct {
-	console.Console
+	admin.Owner
 	Func func(ctx context.Context, stream console.StreamRef, progress func(done, total uint64)) (console.Verification, error)
 }
 

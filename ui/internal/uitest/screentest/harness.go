@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/internal/testhook"
 	"hearth/relay"
 	"hearth/relay/console"
@@ -26,6 +27,7 @@ func init() { testhook.NoVerify = "true" }
 // queued until Drain.
 type Harness struct {
 	*FakeHost
+	Actions *ActionSettings
 	Relay   *relay.Relay
 	Env     *shell.Env
 	Frame   fyne.Window
@@ -38,6 +40,13 @@ type Harness struct {
 
 	T    testing.TB
 	load func()
+}
+
+// owner is a real relay with stand-ins for the program around it.
+type owner struct {
+	admin.Service
+	*FakeHost
+	*ActionSettings
 }
 
 // New starts a relay and opens an empty window.
@@ -58,10 +67,11 @@ func NewIn(t testing.TB, dir string) *Harness {
 			t.Error(err)
 		}
 	})
-	h := &Harness{FakeHost: &FakeHost{}, T: t, Relay: r, Now: time.Now()}
+	h := &Harness{FakeHost: &FakeHost{}, Actions: &ActionSettings{relay: r}, T: t, Relay: r, Now: time.Now()}
 	h.Frame = uitest.NewWindow(t)
 	h.Canvas = h.Frame.Canvas()
 	h.Env = &shell.Env{
+		Console:           owner{Service: r.Console().(admin.Service), FakeHost: h.FakeHost, ActionSettings: h.Actions},
 		State:             shell.LoadState(dir),
 		RunAsync:          h.runAsync,
 		Now:               func() time.Time { return h.Now },
@@ -70,24 +80,9 @@ func NewIn(t testing.TB, dir string) *Harness {
 		OnSettingsChanged: func(console.Values) {},
 		OpenStream:        func(ref console.StreamRef) { h.Navigate(shell.Link{To: shell.ToStream, Stream: ref}) },
 	}
-	h.SetAutomations(r.Automations())
 	widgets.SetErrorWindow(h.Frame)
 	h.OnEscape(func() {})
 	return h
-}
-
-// SetAutomations replaces the automation methods of the console.
-func (h *Harness) SetAutomations(a console.Automations) {
-	h.Env.Console = struct {
-		console.Relay
-		console.Archives
-		console.Publisher
-		console.Automations
-		console.Devices
-		console.Hooks
-		console.Sharing
-		*FakeHost
-	}{h.Relay.Console(), h.Relay.Archives(), h.Relay.Publisher(), a, h.Relay.Devices(), h.Relay.Hooks(), h.Relay.Sharing(), h.FakeHost}
 }
 
 // Show fills the window with content and sets the function that Reload calls.
