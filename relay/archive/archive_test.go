@@ -21,15 +21,15 @@ import (
 
 // contents is a decoded archive.
 type contents struct {
-	Manifest archive.Manifest
-	Files    []archive.File
-	Types    []store.Type
-	Commands []store.Remembered
-	Streams  []store.Stream
-	Segments [][]store.Segment // per stream
-	Carried  [][]store.Carried
-	Spaces   []store.Carried
-	Keyed    []uint64 // positions of sealed batches and of events with client-supplied IDs
+	Manifest   archive.Manifest
+	Files      []archive.File
+	Types      []store.Type
+	Commands   []store.SavedResult
+	Streams    []store.Stream
+	Segments   [][]store.Segment // per stream
+	Automation [][]store.AutomationRecord
+	Spaces     []store.AutomationRecord
+	Keyed      []uint64 // positions of sealed batches and of events with client-supplied IDs
 }
 
 // drawContents generates valid archive contents.
@@ -47,7 +47,7 @@ func drawContents(t *rapid.T) contents {
 		m.Types = append(m.Types, store.Type{Space: "default", Name: name, Schema: schema, ChangedAt: time.UnixMilli(8).UTC()})
 	}
 	for i := range rapid.IntRange(0, 2).Draw(t, "commands") {
-		m.Commands = append(m.Commands, store.Remembered{
+		m.Commands = append(m.Commands, store.SavedResult{
 			Seq: uint64(i + 1), Key: [16]byte(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "key")),
 			At: time.UnixMilli(rapid.Int64Range(0, 1<<40).Draw(t, "at")).UTC(), Result: []byte(`{"outcome":{}}`),
 		})
@@ -55,7 +55,7 @@ func drawContents(t *rapid.T) contents {
 	for _, name := range rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z]{1,64}`), 0, 3, rapid.ID).Draw(t, "names") {
 		stream, segments, keyed := drawStream(t, name)
 		m.Streams, m.Segments, m.Keyed = append(m.Streams, stream), append(m.Segments, segments), append(m.Keyed, keyed...)
-		m.Carried = append(m.Carried, drawAutomation(t, stream))
+		m.Automation = append(m.Automation, drawAutomation(t, stream))
 	}
 	m.Spaces = drawSpaces(t)
 	return m
@@ -132,7 +132,7 @@ func (m contents) write(t fataler) []byte {
 		for _, r := range m.Segments[i] {
 			err = errors.Join(err, w.Run(r))
 		}
-		for _, c := range m.Carried[i] {
+		for _, c := range m.Automation[i] {
 			err = errors.Join(err, w.Carried(c))
 		}
 	}
@@ -168,11 +168,11 @@ func read(in io.Reader) (m contents, err error) {
 		case record.Command != nil:
 			m.Commands = append(m.Commands, *record.Command)
 		case record.Stream != nil:
-			m.Streams, m.Segments, m.Carried = append(m.Streams, *record.Stream), append(m.Segments, nil), append(m.Carried, nil)
+			m.Streams, m.Segments, m.Automation = append(m.Streams, *record.Stream), append(m.Segments, nil), append(m.Automation, nil)
 		case record.Carried != nil && (record.Carried.Rule != nil || record.Carried.Schedule != nil):
 			m.Spaces = append(m.Spaces, *record.Carried)
 		case record.Carried != nil:
-			m.Carried[len(m.Carried)-1] = append(m.Carried[len(m.Carried)-1], *record.Carried)
+			m.Automation[len(m.Automation)-1] = append(m.Automation[len(m.Automation)-1], *record.Carried)
 		default:
 			run := *record.Run
 			run.Wire = bytes.Clone(run.Wire)
@@ -212,7 +212,7 @@ func TestVersion1(t *testing.T) {
 		sum := sha256.Sum256(data[:len(data)-sha256.Size])
 		copy(data[len(data)-sha256.Size:], sum[:])
 		got, err := read(bytes.NewReader(data))
-		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Carried...)) > 0 {
+		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Automation...)) > 0 {
 			if err == nil {
 				t.Fatal("accepted version 2 records in a version 1 archive")
 			}
@@ -242,8 +242,8 @@ func TestCorruption(t *testing.T) {
 			corrupt = append(corrupt, corrupt[:at+1]...)
 		}
 		_, err := read(bytes.NewReader(corrupt))
-		if _, ok := errors.AsType[*archive.DamagedError](err); !ok {
-			t.Fatalf("corruption at %d of %d: got %v, want a *DamagedError", at, len(valid), err)
+		if _, ok := errors.AsType[*archive.CorruptError](err); !ok {
+			t.Fatalf("corruption at %d of %d: got %v, want a *CorruptError", at, len(valid), err)
 		}
 	})
 }
@@ -264,7 +264,7 @@ func FuzzReader(f *testing.F) {
 	f.Add(contents{}.write(f))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := read(bytes.NewReader(data))
-		if _, isCorrupt := errors.AsType[*archive.DamagedError](err); err != nil && !isCorrupt {
+		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {
 			t.Fatal(err)
 		}
 	})

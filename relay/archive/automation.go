@@ -19,19 +19,19 @@ func (r *Reader) readAutomation(body []byte) (Record, error) {
 		}
 		r.segmentsDone = true
 	}
-	var c store.Carried
+	var c store.AutomationRecord
 	if err := json.Unmarshal(body, &c); err != nil || r.isV1 {
 		return Record{}, r.corrupt(err, "malformed or misplaced automation record")
 	}
 	perSpace := c.Rule != nil || c.Schedule != nil
-	if r.streamsDone = r.streamsDone || perSpace; r.streamsDone != perSpace || !perSpace && r.walk == nil || !r.validAutomation(c) {
+	if r.streamsDone = r.streamsDone || perSpace; r.streamsDone != perSpace || !perSpace && r.verifier == nil || !r.validAutomation(c) {
 		return Record{}, r.corrupt(nil, "invalid or misplaced automation record")
 	}
 	return Record{Carried: &c}, nil
 }
 
 // validAutomation reports whether exactly one field of c is set and that field is valid.
-func (r *Reader) validAutomation(c store.Carried) bool {
+func (r *Reader) validAutomation(c store.AutomationRecord) bool {
 	parts := 0
 	valid := func(set, valid bool) bool {
 		if set {

@@ -60,9 +60,9 @@ func TestInvalidStreams(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err = read(bytes.NewReader(out.Bytes()))
-			corruption, ok := errors.AsType[*archive.DamagedError](err)
+			corruption, ok := errors.AsType[*archive.CorruptError](err)
 			if !ok {
-				t.Fatalf("got %v, want a *DamagedError", err)
+				t.Fatalf("got %v, want a *CorruptError", err)
 			}
 			if at := string(out.Bytes()[corruption.Offset]); at != test.at {
 				t.Errorf("rejected record %q, want %q: %v", at, test.at, err)
@@ -122,43 +122,46 @@ func TestInvalidEvents(t *testing.T) {
 
 func TestInvalidTypesAndCommands(t *testing.T) {
 	typ := store.Type{Space: "default", Name: "said", Schema: []byte("{}"), ChangedAt: time.UnixMilli(5)}
-	command := store.Remembered{At: time.UnixMilli(5), Result: []byte(`{"outcome":{}}`)}
+	command := store.SavedResult{At: time.UnixMilli(5), Result: []byte(`{"outcome":{}}`)}
 	s, r := oneEntryStream()
-	for name, write := range map[string]func(w *archive.Writer, typ store.Type, c store.Remembered) error{
-		"invalid space": func(w *archive.Writer, typ store.Type, _ store.Remembered) error { typ.Space = "A"; return w.Type(typ) },
-		"empty name":    func(w *archive.Writer, typ store.Type, _ store.Remembered) error { typ.Name = ""; return w.Type(typ) },
-		"long name": func(w *archive.Writer, typ store.Type, _ store.Remembered) error {
+	for name, write := range map[string]func(w *archive.Writer, typ store.Type, c store.SavedResult) error{
+		"invalid space": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
+			typ.Space = "A"
+			return w.Type(typ)
+		},
+		"empty name": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error { typ.Name = ""; return w.Type(typ) },
+		"long name": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
 			typ.Name = strings.Repeat("n", store.MaxTypeName+1)
 			return w.Type(typ)
 		},
-		"newline in name": func(w *archive.Writer, typ store.Type, _ store.Remembered) error {
+		"newline in name": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
 			typ.Name = "a\nb"
 			return w.Type(typ)
 		},
-		"invalid schema": func(w *archive.Writer, typ store.Type, _ store.Remembered) error {
+		"invalid schema": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
 			typ.Schema = []byte("{")
 			return w.Type(typ)
 		},
-		"duplicate type": func(w *archive.Writer, typ store.Type, _ store.Remembered) error {
+		"duplicate type": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
 			return errors.Join(w.Type(typ), w.Type(typ))
 		},
-		"type after stream": func(w *archive.Writer, typ store.Type, _ store.Remembered) error {
+		"type after stream": func(w *archive.Writer, typ store.Type, _ store.SavedResult) error {
 			return errors.Join(w.Stream(s), w.Run(r), w.Type(typ))
 		},
-		"result not an object": func(w *archive.Writer, _ store.Type, c store.Remembered) error {
+		"result not an object": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
 			c.Result = []byte("1")
 			return w.Command(c)
 		},
-		"no result": func(w *archive.Writer, _ store.Type, c store.Remembered) error { c.Result = nil; return w.Command(c) },
-		"long result": func(w *archive.Writer, _ store.Type, c store.Remembered) error {
+		"no result": func(w *archive.Writer, _ store.Type, c store.SavedResult) error { c.Result = nil; return w.Command(c) },
+		"long result": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
 			c.Result = []byte(`{"outcome":"` + strings.Repeat("x", store.MaxResult) + `"}`)
 			return w.Command(c)
 		},
-		"command before 1970": func(w *archive.Writer, _ store.Type, c store.Remembered) error {
+		"command before 1970": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
 			c.At = time.UnixMilli(-1)
 			return w.Command(c)
 		},
-		"command after stream": func(w *archive.Writer, _ store.Type, c store.Remembered) error {
+		"command after stream": func(w *archive.Writer, _ store.Type, c store.SavedResult) error {
 			return errors.Join(w.Stream(s), w.Run(r), w.Command(c))
 		},
 	} {

@@ -14,6 +14,9 @@ import (
 	"hearth/relay/store"
 )
 
+// CorruptError is the preferred name of [DamagedError].
+type CorruptError = DamagedError
+
 // DamagedError reports a file that is corrupt or not an archive.
 type DamagedError struct {
 	Offset int64 // start of the invalid record
@@ -39,10 +42,10 @@ func (e *DamagedError) Unwrap() error { return e.Err }
 type Record struct {
 	File    *File
 	Type    *store.Type
-	Command *store.Remembered
+	Command *store.SavedResult
 	Stream  *store.Stream  // starts a stream; its segments follow
 	Run     *store.Segment // a segment; valid until the next call to Next
-	Carried *store.Carried
+	Carried *store.AutomationRecord
 
 	// Keyed lists the deduplication keys of the batches and events that end in the
 	// segment.
@@ -64,22 +67,22 @@ type Reader struct {
 	types        map[string]map[string]bool // by space, then name
 	commands     uint64
 	stream       store.Stream
-	walk         *store.ChainVerifier // verifies the current stream; nil before the first
+	verifier     *store.ChainVerifier // verifies the current stream; nil before the first
 	segmentsDone bool                 // an automation record has ended the current stream
 	streamsDone  bool                 // a rule or schedule has ended the list of streams
 	versions     map[[2]string]uint64
 	ended        bool
 }
 
-// corrupt returns a *DamagedError for the current record.
+// corrupt returns a *CorruptError for the current record.
 func (r *Reader) corrupt(err error, format string, args ...any) error {
-	return &DamagedError{Offset: r.recordStart, Reason: fmt.Sprintf(format, args...), Err: err}
+	return &CorruptError{Offset: r.recordStart, Reason: fmt.Sprintf(format, args...), Err: err}
 }
 
 // ageMagic starts a file encrypted with age.
 const ageMagic = "age-encryption.org/v1\n"
 
-// NewReader reads the archive header and manifest. The error is a [*DamagedError] or an
+// NewReader reads the archive header and manifest. The error is a [*CorruptError] or an
 // I/O error.
 func NewReader(in io.Reader) (*Reader, error) {
 	r := &Reader{
@@ -119,7 +122,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 func (r *Reader) Manifest() Manifest { return r.manifest }
 
 // Next returns the next record, or [io.EOF] once the whole archive is verified. Any other
-// error is a [*DamagedError] or an I/O error.
+// error is a [*CorruptError] or an I/O error.
 func (r *Reader) Next() (Record, error) {
 	if r.ended {
 		return Record{}, io.EOF
@@ -154,7 +157,7 @@ func (r *Reader) Next() (Record, error) {
 }
 
 func (r *Reader) readFile(body []byte) (Record, error) {
-	if r.walk != nil || len(body) == 0 || len(body) < 1+int(body[0]) {
+	if r.verifier != nil || len(body) == 0 || len(body) < 1+int(body[0]) {
 		return Record{}, r.corrupt(nil, "invalid or misplaced file record")
 	}
 	name := 1 + int(body[0])
@@ -180,18 +183,18 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 		return Record{}, r.corrupt(nil, "misplaced stream record")
 	}
 	r.seen[stream.Ref], r.segmentsDone = true, false
-	r.stream, r.walk = stream, store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
+	r.stream, r.verifier = stream, store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 	return Record{Stream: &stream}, nil
 }
 
 func (r *Reader) readSegment(body []byte) (Record, error) {
 	segment, ok := parseSegment(body)
-	if !ok || r.walk == nil || r.segmentsDone {
+	if !ok || r.verifier == nil || r.segmentsDone {
 		return Record{}, r.corrupt(nil, "invalid or misplaced segment")
 	}
-	span, err := r.walk.Take([]store.Segment{segment})
+	hashJob, err := r.verifier.Take([]store.Segment{segment})
 	if err == nil {
-		err = span.Check()
+		err = hashJob.Check()
 	}
 	if err != nil {
 		return Record{}, r.corrupt(err, "broken hash chain")
@@ -206,15 +209,15 @@ func (r *Reader) readSegment(body []byte) (Record, error) {
 			}
 		}
 	}
-	return Record{Run: &segment, Keyed: span.Keyed}, nil
+	return Record{Run: &segment, Keyed: hashJob.Keyed}, nil
 }
 
 // checkStreamEnd checks that the current stream is complete.
 func (r *Reader) checkStreamEnd() error {
-	if r.walk == nil {
+	if r.verifier == nil {
 		return nil
 	}
-	if err := r.walk.End(r.stream); err != nil {
+	if err := r.verifier.End(r.stream); err != nil {
 		return r.corrupt(err, "entries do not match the stream record")
 	}
 	return nil

@@ -44,13 +44,13 @@ func (r typeRecord) typ() (store.Type, error) {
 // commandHeaderLen covers a command's key and Unix milliseconds.
 const commandHeaderLen = 16 + 8
 
-func appendCommand(dst []byte, c store.Remembered) []byte {
+func appendCommand(dst []byte, c store.SavedResult) []byte {
 	dst = binary.BigEndian.AppendUint64(append(dst, c.Key[:]...), uint64(c.At.UnixMilli()))
 	return append(dst, c.Result...)
 }
 
 // parseCommand decodes and validates a command record.
-func parseCommand(b []byte) (c store.Remembered, ok bool) {
+func parseCommand(b []byte) (c store.SavedResult, ok bool) {
 	if len(b) <= commandHeaderLen || len(b) > commandHeaderLen+store.MaxResult {
 		return c, false
 	}
@@ -63,7 +63,7 @@ func parseCommand(b []byte) (c store.Remembered, ok bool) {
 
 func (r *Reader) readType(body []byte) (Record, error) {
 	var record typeRecord
-	if err := json.Unmarshal(body, &record); err != nil || r.walk != nil || r.isV1 {
+	if err := json.Unmarshal(body, &record); err != nil || r.verifier != nil || r.isV1 {
 		return Record{}, r.corrupt(err, "malformed or misplaced type record")
 	}
 	t, err := record.typ()
@@ -84,7 +84,7 @@ func (r *Reader) readType(body []byte) (Record, error) {
 
 func (r *Reader) readCommand(body []byte) (Record, error) {
 	c, ok := parseCommand(body)
-	if !ok || r.walk != nil || r.isV1 {
+	if !ok || r.verifier != nil || r.isV1 {
 		return Record{}, r.corrupt(nil, "invalid or misplaced command record")
 	}
 	r.commands++

@@ -49,7 +49,7 @@ func (w *Writer) Type(t store.Type) error {
 }
 
 // Command writes a stored command result. Commands must be written in order.
-func (w *Writer) Command(c store.Remembered) error {
+func (w *Writer) Command(c store.SavedResult) error {
 	w.buffer = appendCommand(w.buffer[:0], c)
 	return w.writeRecord(kindCommand, w.buffer)
 }
@@ -65,7 +65,7 @@ func (w *Writer) Run(r store.Segment) error {
 
 // Carried writes an automation record. Per-stream records follow the stream's segments,
 // in store order. Rules and schedules follow all streams.
-func (w *Writer) Carried(c store.Carried) error { return w.writeJSON(kindAutomation, c) }
+func (w *Writer) Carried(c store.AutomationRecord) error { return w.writeJSON(kindAutomation, c) }
 
 // Close writes the end record and flushes. The archive is invalid without it.
 func (w *Writer) Close() error {

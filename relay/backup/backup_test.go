@@ -131,7 +131,7 @@ func TestCorruptBackup(t *testing.T) {
 				defer r.Close()
 				_, err = r.Prove(t.Context(), nil)
 			}
-			_, isCorrupt := errors.AsType[*archive.DamagedError](err)
+			_, isCorrupt := errors.AsType[*archive.CorruptError](err)
 			_, locked := errors.AsType[*backup.DecryptError](err) // a corrupt age header can look like a wrong key
 			if !isCorrupt && !locked {
 				rt.Fatalf("corruption at %d of %d: unexpected error %v", at, len(intact), err)

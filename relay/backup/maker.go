@@ -35,13 +35,13 @@ type Source interface {
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 	Types(ctx context.Context, space string) ([]store.Type, error)
-	Commands(ctx context.Context, after uint64, limit int) ([]store.Remembered, error)
-	Carry(ctx context.Context, ref store.Ref) (store.Stream, []store.Carried, error)
+	Commands(ctx context.Context, after uint64, limit int) ([]store.SavedResult, error)
+	Carry(ctx context.Context, ref store.Ref) (store.Stream, []store.AutomationRecord, error)
 	Rules(ctx context.Context, space string) ([]store.Rule, uint64, error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 	Totals(ctx context.Context) (store.Totals, error)
-	Damaged() []*store.DamagedError
+	Damaged() []*store.CorruptError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
 }
 
@@ -105,7 +105,7 @@ func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) 
 // foundCorruptStream reports whether err was caused by newly detected corruption in the
 // source. The store then lists the stream as corrupt, so a retry omits it.
 func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
-	corruption, ok := errors.AsType[*store.DamagedError](err)
+	corruption, ok := errors.AsType[*store.CorruptError](err)
 	if !ok {
 		return false
 	}
@@ -283,7 +283,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 			return err
 		}
 		for _, v := range slices.Backward(versions) {
-			if err := w.Carried(store.Carried{Rule: &v}); err != nil {
+			if err := w.Carried(store.AutomationRecord{Rule: &v}); err != nil {
 				return err
 			}
 		}
@@ -296,7 +296,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 		return err
 	}
 	for _, s := range schedules {
-		if err := w.Carried(store.Carried{Schedule: &s}); err != nil {
+		if err := w.Carried(store.AutomationRecord{Schedule: &s}); err != nil {
 			return err
 		}
 	}

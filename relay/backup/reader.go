@@ -50,7 +50,7 @@ func (c Contents) Bytes() (n uint64) {
 
 // Open opens a backup. For an encrypted one, identities is the content of an age identity
 // file. The caller must close the reader. An unusable backup yields a [*DecryptError], an
-// [*archive.DamagedError] or an I/O error.
+// [*archive.CorruptError] or an I/O error.
 func Open(path string, identities []byte) (*Reader, error) {
 	keys, err := optionalIdentities(identities)
 	if err != nil {
@@ -119,7 +119,7 @@ func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
 func (r *Reader) Close() error { return r.file.Close() }
 
 // Prove verifies the whole backup and returns its contents. If visit is not nil, it is
-// called for every record. The error is an [*archive.DamagedError], an I/O error, or
+// called for every record. The error is an [*archive.CorruptError], an I/O error, or
 // comes from visit or ctx.
 func (r *Reader) Prove(ctx context.Context, visit func(archive.Record) error) (Contents, error) {
 	c := Contents{Manifest: r.Manifest()}
@@ -174,5 +174,5 @@ func wrapAgeError(at uint64, err error) error {
 	if _, disk := errors.AsType[*fs.PathError](err); disk {
 		return err
 	}
-	return &archive.DamagedError{Reason: fmt.Sprintf("decryption failed after byte %d of the plaintext", at), Err: err}
+	return &archive.CorruptError{Reason: fmt.Sprintf("decryption failed after byte %d of the plaintext", at), Err: err}
 }

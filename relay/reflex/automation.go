@@ -33,7 +33,7 @@ type RuleInspector interface {
 	Explain(ctx context.Context, c Caller, stream, rule string, seq uint64) (Explanation, error)
 
 	// Rehearse dry-runs a rule, which need not be installed.
-	Rehearse(ctx context.Context, c Caller, stream string, r Rehearse) (Rehearsal, error)
+	Rehearse(ctx context.Context, c Caller, stream string, r DryRunRequest) (DryRunResult, error)
 }
 
 // Automations holds the components that execute rules and schedules.
@@ -65,6 +65,6 @@ func (disabledAutomation) Explain(context.Context, Caller, string, string, uint6
 }
 
 // Rehearse implements [RuleInspector].
-func (disabledAutomation) Rehearse(context.Context, Caller, string, Rehearse) (Rehearsal, error) {
-	return Rehearsal{}, errAutomationDisabled
+func (disabledAutomation) Rehearse(context.Context, Caller, string, DryRunRequest) (DryRunResult, error) {
+	return DryRunResult{}, errAutomationDisabled
 }

@@ -64,7 +64,7 @@ func DecodeBreakdown(body []byte) (b Breakdown, err error) {
 
 // DecodeRehearse decodes a dry run request without validating its rule. It modifies body,
 // and the result aliases it.
-func DecodeRehearse(body []byte) (a Rehearse, err error) {
+func DecodeRehearse(body []byte) (a DryRunRequest, err error) {
 	err = decodeObject(body, requiredField("rule", objectValue(&a.Rule)), optionalField("from_seq", uintValue(&a.FromSeq, 0)))
 	return a, err
 }

@@ -16,7 +16,7 @@ func TestDecodeWorkerMessages(t *testing.T) {
 	checkpoint := func(body []byte) (any, error) { return reflex.DecodeCheckpoint(body) }
 	completion := func(body []byte) (any, error) { return reflex.DecodeCompletion(body) }
 	breakdown := func(body []byte) (any, error) { return reflex.DecodeBreakdown(body) }
-	rehearse := func(body []byte) (any, error) { return reflex.DecodeRehearse(body) }
+	dryRun := func(body []byte) (any, error) { return reflex.DecodeRehearse(body) }
 	for _, c := range []struct {
 		name string
 		read func([]byte) (any, error)
@@ -44,8 +44,8 @@ func TestDecodeWorkerMessages(t *testing.T) {
 		{"completion too large", completion, `{"epoch":7,"output":"` + strings.Repeat("x", 64<<10) + `"}`, []string{"string_too_long output"}},
 		{"failure report", breakdown, `{"epoch":7,"error":"e","reason":null,"permanent":true}`, reflex.Breakdown{Epoch: 7, Error: "e", Permanent: true}},
 		{"failure report with invalid fields", breakdown, `{"epoch":-7,"permanent":1}`, []string{"int_type epoch", "bool_type permanent", "missing error"}},
-		{"dry run", rehearse, `{"rule":{ },"from_seq":3}`, reflex.Rehearse{Rule: json.RawMessage(`{}`), FromSeq: 3}},
-		{"dry run with null rule", rehearse, `{"rule":null}`, []string{"model_type rule"}},
+		{"dry run", dryRun, `{"rule":{ },"from_seq":3}`, reflex.DryRunRequest{Rule: json.RawMessage(`{}`), FromSeq: 3}},
+		{"dry run with null rule", dryRun, `{"rule":null}`, []string{"model_type rule"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := c.read([]byte(c.text))

@@ -25,7 +25,7 @@ type Lead = FrameHeader
 // HappeningKinds is the former name of [SystemEventKinds].
 //
 // Deprecated: Use SystemEventKinds.
-func HappeningKinds() []HappeningKind { return SystemEventKinds() }
+func HappeningKinds() []SystemEventKind { return SystemEventKinds() }
 
 // HappeningType is the former name of [SystemEventType].
 //

@@ -22,7 +22,7 @@ type Follower struct {
 }
 
 // Follow subscribes to a stream, which need not exist yet, and returns the welcome frame.
-// The caller must Stop the subscription. Errors are *Rejection, *store.DamagedError,
+// The caller must Stop the subscription. Errors are *Rejection, *store.CorruptError,
 // store.ErrClosed, guard.ErrBusy or the context's.
 func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ Welcome, err error) {
 	if err := checkStream(f.Stream); err != nil {

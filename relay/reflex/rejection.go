@@ -148,7 +148,7 @@ var errorMappings = []func(error) (Rejection, bool){
 		return Rejection{Type: NotFound, Entity: "schedule", ID: e.Name}
 	}),
 	mapError(func(e *store.UnknownRunError) Rejection { return Rejection{Type: NotFound, Entity: "run", ID: e.ID} }),
-	mapError(func(e *store.UnknownLetterError) Rejection {
+	mapError(func(e *store.UnknownDeadLetterError) Rejection {
 		return Rejection{Type: NotFound, Entity: "dead letter", ID: fmt.Sprint(e.Number)}
 	}),
 	mapError(func(e *rules.InvalidError) Rejection {
@@ -168,7 +168,7 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapToType[*store.ReplacedError](InvalidState),
 	mapToType[*store.AheadError](InvalidState),
 	mapToType[*store.DivergedError](InvalidState),
-	mapError(func(*store.DamagedError) Rejection {
+	mapError(func(*store.CorruptError) Rejection {
 		return Rejection{
 			Type:    Internal,
 			Message: "the stream is corrupt and the relay's owner must restore it; see the relay's log",

@@ -99,19 +99,19 @@ func ShowRun(run store.RuleRun) Run {
 }
 
 // Letters lists a stream's unresolved dead letters, newest first.
-func (s *Service) Letters(ctx context.Context, c Caller, stream string, q LetterQuery) (LetterPage, error) {
+func (s *Service) Letters(ctx context.Context, c Caller, stream string, q DeadLetterQuery) (DeadLetterPage, error) {
 	if err := checkStream(stream); err != nil {
-		return LetterPage{}, err
+		return DeadLetterPage{}, err
 	}
 	limit, err := pageLimit(q.Limit)
 	if err != nil {
-		return LetterPage{}, err
+		return DeadLetterPage{}, err
 	}
-	list, err := s.store.Letters(ctx, store.Ref{Space: c.Space, Name: stream}, store.LetterFilter{Before: q.Before, Rule: q.Rule}, limit)
+	list, err := s.store.Letters(ctx, store.Ref{Space: c.Space, Name: stream}, store.DeadLetterFilter{Before: q.Before, Rule: q.Rule}, limit)
 	if err != nil {
-		return LetterPage{}, err
+		return DeadLetterPage{}, err
 	}
-	page := LetterPage{Letters: make([]DeadLetter, len(list))}
+	page := DeadLetterPage{Letters: make([]DeadLetter, len(list))}
 	for i, l := range list {
 		page.Letters[i] = DeadLetter{
 			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: l.Error, Reason: stringOrNil(l.Reason), At: l.At,

@@ -75,6 +75,6 @@ type Store interface {
 	Watched(ctx context.Context) ([]store.Ref, error)
 	RuleRun(ctx context.Context, ref store.Ref, id string) (store.RuleRun, error)
 	RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) ([]store.RuleRun, error)
-	Letters(ctx context.Context, ref store.Ref, f store.LetterFilter, limit int) ([]store.Letter, error)
+	Letters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) ([]store.DeadLetter, error)
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 }

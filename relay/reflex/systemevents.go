@@ -9,30 +9,33 @@ import (
 // name, so it cannot collide with a client's stream.
 const RelayStream = "_relay"
 
+// SystemEventKind is the preferred name of [HappeningKind].
+type SystemEventKind = HappeningKind
+
 // HappeningKind is a category of system events that the owner can enable or disable.
 type HappeningKind string
 
 // System event kinds.
 const (
-	StreamsCreated HappeningKind = "streams_created"
-	StreamsMoved   HappeningKind = "streams_moved"
-	Refusals       HappeningKind = "refusals"
-	Backups        HappeningKind = "backups"
-	Checks         HappeningKind = "checks"
-	DiskRoom       HappeningKind = "disk"
-	Devices        HappeningKind = "devices"
+	StreamsCreated SystemEventKind = "streams_created"
+	StreamsMoved   SystemEventKind = "streams_moved"
+	Refusals       SystemEventKind = "refusals"
+	Backups        SystemEventKind = "backups"
+	Checks         SystemEventKind = "checks"
+	DiskRoom       SystemEventKind = "disk"
+	Devices        SystemEventKind = "devices"
 )
 
 // SystemEventKinds lists the kinds that the relay publishes.
-func SystemEventKinds() []HappeningKind {
-	return []HappeningKind{StreamsCreated, StreamsMoved, Refusals, Backups, Checks, DiskRoom, Devices}
+func SystemEventKinds() []SystemEventKind {
+	return []SystemEventKind{StreamsCreated, StreamsMoved, Refusals, Backups, Checks, DiskRoom, Devices}
 }
 
 // SystemEvent is an event about the relay itself. The system actor "relay" publishes it
 // to the [RelayStream] of each affected space. System events are rate limited; [LeftOut]
 // counts the dropped ones.
 type SystemEvent interface {
-	typeAndKind() (eventType string, kind HappeningKind)
+	typeAndKind() (eventType string, kind SystemEventKind)
 }
 
 // StreamCreated reports that a stream was created by its first write or an import.
@@ -106,6 +109,9 @@ type Verified struct {
 	Faults  int    `json:"faults"`  // the number of other database problems
 }
 
+// StreamCorrupt is the preferred name of [Damaged].
+type StreamCorrupt = Damaged
+
 // Damaged reports that verification found a corrupt stream. The stream is no longer
 // served.
 type Damaged struct {
@@ -152,19 +158,19 @@ type LeftOut struct {
 	Count uint64 `json:"count"`
 }
 
-func (StreamCreated) typeAndKind() (string, HappeningKind) { return "stream_created", StreamsCreated }
-func (StreamMoved) typeAndKind() (string, HappeningKind)   { return "stream_moved", StreamsMoved }
-func (DeviceRefused) typeAndKind() (string, HappeningKind) { return "device_refused", Refusals }
-func (BackupDone) typeAndKind() (string, HappeningKind)    { return "backup_done", Backups }
-func (BackupFailed) typeAndKind() (string, HappeningKind)  { return "backup_failed", Backups }
-func (Verified) typeAndKind() (string, HappeningKind)      { return "verified", Checks }
-func (Damaged) typeAndKind() (string, HappeningKind)       { return "damaged", Checks }
-func (DiskLow) typeAndKind() (string, HappeningKind)       { return "disk_low", DiskRoom }
-func (DiskOK) typeAndKind() (string, HappeningKind)        { return "disk_ok", DiskRoom }
-func (DevicePaired) typeAndKind() (string, HappeningKind)  { return "device_paired", Devices }
-func (KeyRevoked) typeAndKind() (string, HappeningKind)    { return "key_revoked", Devices }
-func (Noticed) typeAndKind() (string, HappeningKind)       { return "noticed", "" }
-func (LeftOut) typeAndKind() (string, HappeningKind)       { return "left_out", "" }
+func (StreamCreated) typeAndKind() (string, SystemEventKind) { return "stream_created", StreamsCreated }
+func (StreamMoved) typeAndKind() (string, SystemEventKind)   { return "stream_moved", StreamsMoved }
+func (DeviceRefused) typeAndKind() (string, SystemEventKind) { return "device_refused", Refusals }
+func (BackupDone) typeAndKind() (string, SystemEventKind)    { return "backup_done", Backups }
+func (BackupFailed) typeAndKind() (string, SystemEventKind)  { return "backup_failed", Backups }
+func (Verified) typeAndKind() (string, SystemEventKind)      { return "verified", Checks }
+func (StreamCorrupt) typeAndKind() (string, SystemEventKind) { return "damaged", Checks }
+func (DiskLow) typeAndKind() (string, SystemEventKind)       { return "disk_low", DiskRoom }
+func (DiskOK) typeAndKind() (string, SystemEventKind)        { return "disk_ok", DiskRoom }
+func (DevicePaired) typeAndKind() (string, SystemEventKind)  { return "device_paired", Devices }
+func (KeyRevoked) typeAndKind() (string, SystemEventKind)    { return "key_revoked", Devices }
+func (Noticed) typeAndKind() (string, SystemEventKind)       { return "noticed", "" }
+func (LeftOut) typeAndKind() (string, SystemEventKind)       { return "left_out", "" }
 
 // SystemEventType returns the event type of e.
 func SystemEventType(e SystemEvent) string {
@@ -173,7 +179,7 @@ func SystemEventType(e SystemEvent) string {
 }
 
 // KindOf returns the kind of e, or "" if e cannot be disabled.
-func KindOf(e SystemEvent) HappeningKind {
+func KindOf(e SystemEvent) SystemEventKind {
 	_, kind := e.typeAndKind()
 	return kind
 }
@@ -187,7 +193,7 @@ func SystemEvents() []SystemEvent {
 		BackupDone{},
 		BackupFailed{},
 		Verified{},
-		Damaged{},
+		StreamCorrupt{},
 		DiskLow{},
 		DiskOK{},
 		DevicePaired{},

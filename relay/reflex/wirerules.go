@@ -66,11 +66,17 @@ type Firing struct {
 	Matched  []uint64        `json:"matched"`
 }
 
+// DryRunRequest is the preferred name of [Rehearse].
+type DryRunRequest = Rehearse
+
 // Rehearse requests a dry run of a rule against a stream's events.
 type Rehearse struct {
 	Rule    json.RawMessage `json:"rule"`
 	FromSeq uint64          `json:"from_seq,omitempty"` // the position to start after; by default, as far back as the scan limit allows
 }
+
+// DryRunResult is the preferred name of [Rehearsal].
+type DryRunResult = Rehearsal
 
 // Rehearsal is the result of a dry run.
 type Rehearsal struct {

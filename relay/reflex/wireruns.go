@@ -76,6 +76,9 @@ type DeadLetter struct {
 	At     time.Time `json:"at"`
 }
 
+// DeadLetterQuery is the preferred name of [LetterQuery].
+type DeadLetterQuery = LetterQuery
+
 // LetterQuery selects dead letters of a stream.
 type LetterQuery struct {
 	Rule   string // empty matches all rules
@@ -83,8 +86,11 @@ type LetterQuery struct {
 	Limit  int    // page size; 0 means DefaultRuns
 }
 
+// DeadLetterPage is the preferred name of [LetterPage].
+type DeadLetterPage = LetterPage
+
 // LetterPage is a page of dead letters.
 type LetterPage struct {
 	Letters []DeadLetter // newest first
-	Next    uint64       // LetterQuery.Before for the next page; 0 on the last page
+	Next    uint64       // DeadLetterQuery.Before for the next page; 0 on the last page
 }

@@ -15,7 +15,7 @@ type Automation interface {
 	//
 	// In addition to the errors of Append, it returns *StaleError if the state that r is
 	// based on has changed; *UnknownRuleError, *UnknownScheduleError, *UnknownRunError or
-	// *UnknownLetterError; and *TooManyRulesError or *TooManySchedulesError. Errors are
+	// *UnknownDeadLetterError; and *TooManyRulesError or *TooManySchedulesError. Errors are
 	// not saved as command results.
 	React(ctx context.Context, r Reaction) (Reacted, error)
 
@@ -76,12 +76,12 @@ type Automation interface {
 
 	// Letters lists at most limit unresolved dead letters of a stream that match f,
 	// newest first.
-	Letters(ctx context.Context, ref Ref, f LetterFilter, limit int) ([]Letter, error)
+	Letters(ctx context.Context, ref Ref, f DeadLetterFilter, limit int) ([]DeadLetter, error)
 
 	// Carry returns a consistent snapshot of a stream and its automation state for a
 	// backup. It omits finished runs, which the stream's events record. It returns the
 	// same errors as Page.
-	Carry(ctx context.Context, ref Ref) (Stream, []Carried, error)
+	Carry(ctx context.Context, ref Ref) (Stream, []AutomationRecord, error)
 
 	// Schedules lists the schedules of a space by name. An empty space selects all
 	// spaces.
@@ -102,9 +102,9 @@ type Reaction struct {
 	Rules    []RuleProgress
 	NewRuns  []RuleRun // in firing order; the store sets Number, Epoch and CreatedAt
 	Runs     []RunChange
-	Letters  []Letter // evaluation errors; the store sets Number and At
-	Settled  []uint64 // numbers of evaluation errors to delete; a run's dead letter follows its status
-	Rule     *Rule    // the next version of a rule
+	Letters  []DeadLetter // evaluation errors; the store sets Number and At
+	Settled  []uint64     // numbers of evaluation errors to delete; a run's dead letter follows its status
+	Rule     *Rule        // the next version of a rule
 	Schedule *ScheduleChange
 
 	// Facts are appended in order as one batch. An event whose ID already exists is

@@ -45,6 +45,9 @@ func (e *UnknownRunError) Error() string {
 	return fmt.Sprintf("stream %q has no run %.100q", e.Name, e.ID)
 }
 
+// UnknownDeadLetterError is the preferred name of [UnknownLetterError].
+type UnknownDeadLetterError = UnknownLetterError
+
 // UnknownLetterError reports that a dead letter does not exist.
 type UnknownLetterError struct {
 	Ref

@@ -110,7 +110,7 @@ func (v *ChainVerifier) Bytes() uint64 { return v.bytes }
 func (v *ChainVerifier) Whole() bool { return !v.inBatch }
 
 // Take checks the structure of the next segments and returns a job that aliases them. On
-// a *DamagedError, the job holds the segments before the corruption and the verifier must
+// a *CorruptError, the job holds the segments before the corruption and the verifier must
 // not advance further.
 func (v *ChainVerifier) Take(segments []Segment) (HashJob, error) {
 	job := HashJob{ref: v.ref, before: v.link}
@@ -182,7 +182,7 @@ func (v *ChainVerifier) take(seg Segment) (keyed []Keyed, err error) {
 	}
 	v.bytes += uint64(bytes)
 	if v.seq != seg.Last() || bytes != seg.Bytes {
-		return nil, &DamagedError{Ref: v.ref, Seq: seg.First, Reason: "segment does not match its recorded count or size"}
+		return nil, &CorruptError{Ref: v.ref, Seq: seg.First, Reason: "segment does not match its recorded count or size"}
 	}
 	return keyed, nil
 }
@@ -213,7 +213,7 @@ func (v *ChainVerifier) checkEvent(e protocol.Entry) (id []byte, err error) {
 }
 
 // End checks that the consumed entries match the metadata in s. The error is a
-// *DamagedError.
+// *CorruptError.
 func (v *ChainVerifier) End(s Stream) error {
 	var reason string
 	switch {
@@ -232,15 +232,15 @@ func (v *ChainVerifier) End(s Stream) error {
 	default:
 		return nil
 	}
-	return &DamagedError{Ref: v.ref, Seq: s.Head, Reason: reason}
+	return &CorruptError{Ref: v.ref, Seq: s.Head, Reason: reason}
 }
 
-// corruptf returns a *DamagedError for the next position.
+// corruptf returns a *CorruptError for the next position.
 func (v *ChainVerifier) corruptf(format string, args ...any) error {
-	return &DamagedError{Ref: v.ref, Seq: v.seq + 1, Reason: fmt.Errorf(format, args...).Error()}
+	return &CorruptError{Ref: v.ref, Seq: v.seq + 1, Reason: fmt.Errorf(format, args...).Error()}
 }
 
-// Check recomputes and compares the links. The error is a *DamagedError.
+// Check recomputes and compares the links. The error is a *CorruptError.
 func (j HashJob) Check() error {
 	chain := protocol.NewChain(0, j.before)
 	for i, seg := range j.segments {
@@ -250,10 +250,10 @@ func (j HashJob) Check() error {
 		for rest := seg.Wire; len(rest) > 0; {
 			e, after, err := protocol.DecodeEntry(rest)
 			if err != nil {
-				return &DamagedError{Ref: j.ref, Seq: chain.Seq() + 1, Reason: err.Error()}
+				return &CorruptError{Ref: j.ref, Seq: chain.Seq() + 1, Reason: err.Error()}
 			}
 			if chain.Next(e.Epoch, e.Data) != e.Link {
-				return &DamagedError{Ref: j.ref, Seq: e.Seq, Reason: "link does not match the hash chain"}
+				return &CorruptError{Ref: j.ref, Seq: e.Seq, Reason: "link does not match the hash chain"}
 			}
 			rest = after
 		}

@@ -95,6 +95,9 @@ func (e *WrongKindError) Error() string {
 	return fmt.Sprintf("stream %q holds opaque entries: write to it through v1", e.Name)
 }
 
+// CorruptError is the preferred name of [DamagedError].
+type CorruptError = DamagedError
+
 // DamagedError reports that a stream is corrupt.
 type DamagedError struct {
 	Ref

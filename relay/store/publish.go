@@ -49,6 +49,9 @@ func (c Command) Key() [16]byte {
 	return [16]byte(h.Sum(nil))
 }
 
+// SavedResult is the preferred name of [Remembered].
+type SavedResult = Remembered
+
 // Remembered is a saved command result.
 type Remembered struct {
 	Seq    uint64 // increases in the order of saving

@@ -138,6 +138,9 @@ type Unfinished struct {
 	Runs uint64
 }
 
+// DeadLetter is the preferred name of [Letter].
+type DeadLetter = Letter
+
 // Letter is a dead letter: an event that a rule could not evaluate, or a run that failed
 // permanently. A run's dead letter exists as long as its status is DeadLettered. The
 // stream's events record how it was resolved.
@@ -150,6 +153,9 @@ type Letter struct {
 	Reason string    `json:"reason,omitempty"`
 	At     time.Time `json:"at"`
 }
+
+// DeadLetterFilter is the preferred name of [LetterFilter].
+type DeadLetterFilter = LetterFilter
 
 // LetterFilter selects dead letters. Zero fields match every dead letter.
 type LetterFilter struct {

@@ -37,8 +37,11 @@ type Restore struct {
 	// Runs yields the verified segments from After to the new head. An error aborts the
 	// restore. The store iterates once, on another goroutine, before Restore returns. The
 	// iterator may reuse memory between segments.
-	Runs iter.Seq2[Walked, error]
+	Runs iter.Seq2[VerifiedSegment, error]
 }
+
+// VerifiedSegment is the preferred name of [Walked].
+type VerifiedSegment = Walked
 
 // Walked is a verified segment with the dedup keys of the batches and events that end in
 // it.

@@ -18,7 +18,7 @@ type Store interface {
 	// needed.
 	//
 	// It returns *NotFoundError, *ReplacedError, *EpochBehindError, *OutOfPlaceError,
-	// *WrongKindError, *DamagedError, *FullError, ErrClosed, or the context's error if
+	// *WrongKindError, *CorruptError, *FullError, ErrClosed, or the context's error if
 	// ctx ends before the write starts. Any other error is a system failure. After an
 	// error, no part of the batch is stored.
 	Append(ctx context.Context, a Append) (Written, error)
@@ -28,7 +28,7 @@ type Store interface {
 	Restore(ctx context.Context, r Restore) error
 
 	// Page reads entries after a cursor. It returns *NotFoundError, *ReplacedError,
-	// *AheadError, *DivergedError, *DamagedError, ErrClosed or the context's error.
+	// *AheadError, *DivergedError, *CorruptError, ErrClosed or the context's error.
 	Page(ctx context.Context, r Read) (Page, error)
 
 	// Heads returns the state of each named stream from one snapshot, in the order of
@@ -63,7 +63,7 @@ type Store interface {
 
 	// Damaged lists the streams known to be corrupt, ordered by space and name. Reads and
 	// writes of these streams fail with the listed error.
-	Damaged() []*DamagedError
+	Damaged() []*CorruptError
 
 	// Verify checks every hash chain from its start, and the store's invariants. It
 	// writes nothing, but adds corrupt streams to Damaged. It returns *NotFoundError if
@@ -106,7 +106,7 @@ type Store interface {
 
 	// Commands lists at most limit saved command results with a Seq above after, in
 	// order.
-	Commands(ctx context.Context, after uint64, limit int) ([]Remembered, error)
+	Commands(ctx context.Context, after uint64, limit int) ([]SavedResult, error)
 
 	// Close waits for the current commit and leaves all data in one file. Later and
 	// queued calls return ErrClosed, and no part of their batches is stored.
@@ -216,7 +216,7 @@ type Stream struct {
 	Bytes     uint64        // total size of the entries' data
 	CreatedAt time.Time
 	WrittenAt time.Time
-	Damage    error // a *DamagedError if the stream is known to be corrupt
+	Damage    error // a *CorruptError if the stream is known to be corrupt
 }
 
 // Record is an entry with the time and author of its write.

@@ -32,7 +32,7 @@ type Verified struct {
 
 	// Damaged lists the corrupt streams with their first corrupt position, ordered by
 	// space and name.
-	Damaged []*DamagedError
+	Damaged []*CorruptError
 
 	// Faults describes problems that are not specific to a stream.
 	Faults []string

@@ -129,7 +129,7 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
 		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
-	case isA[*sqlite.DamagedFileError](s.err), isA[*sqlite.NotOursError](s.err), isA[*sqlite.SchemaError](s.err):
+	case isA[*sqlite.CorruptFileError](s.err), isA[*sqlite.NotOursError](s.err), isA[*sqlite.SchemaError](s.err):
 		p.Cause, p.Hint = console.CauseCorruptDatabase, "Restoring keeps the corrupt file. If you have no backup, move all files whose names begin with hearth.db out of the data folder and try again."
 	}
 	return p

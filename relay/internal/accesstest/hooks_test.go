@@ -141,7 +141,7 @@ func TestHookNetworkAccess(t *testing.T) {
 func TestHookTokenStaysSecret(t *testing.T) {
 	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
-	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), Happenings: []reflex.HappeningKind{reflex.Refusals}})
+	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), Happenings: []reflex.SystemEventKind{reflex.Refusals}})
 	f.check(err)
 	defer log.Close()
 	path := f.addHook(console.HookSpec{Name: "a"})

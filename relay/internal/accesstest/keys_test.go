@@ -23,7 +23,7 @@ import (
 
 func TestRevocationEndsConnections(t *testing.T) {
 	dir := t.TempDir()
-	f := start(t, dir, relay.Options{Happenings: []reflex.HappeningKind{reflex.Devices}})
+	f := start(t, dir, relay.Options{Happenings: []reflex.SystemEventKind{reflex.Devices}})
 	key, other := f.addKey(console.KeyRequest{Name: "laptop"}), f.addKey(console.KeyRequest{Name: "phone"})
 	const wait = "GET /v1/wait?watch=notes&timeout=60"
 	responses := make(chan response, 4)

@@ -153,7 +153,7 @@ func (b *Inbox) update(ctx context.Context) error {
 			b.state.Alerts = slices.DeleteFunc(b.state.Alerts, func(a console.Alert) bool { return a.Space == space })
 			err = b.read(ctx, space)
 		}
-		if err != nil && !isError[*store.NotFoundError](err) && !isError[*store.DamagedError](err) {
+		if err != nil && !isError[*store.NotFoundError](err) && !isError[*store.CorruptError](err) {
 			return err
 		}
 	}

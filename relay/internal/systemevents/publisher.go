@@ -60,7 +60,7 @@ type Publisher struct {
 	retryAt time.Time // end of the error backoff
 
 	mu         sync.Mutex
-	enabled    map[reflex.HappeningKind]bool
+	enabled    map[reflex.SystemEventKind]bool
 	spaces     map[string]*spaceQueue
 	swept      time.Time
 	broadcasts []reflex.SystemEvent // events for every space in use
@@ -74,7 +74,7 @@ type spaceQueue struct {
 
 // New returns a Publisher for the given kinds of events. free returns the free
 // disk space in bytes, or 0 if it is unknown.
-func New(kinds []reflex.HappeningKind, free func() uint64, log *slog.Logger) *Publisher {
+func New(kinds []reflex.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
 	p := &Publisher{
 		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
 	}
@@ -83,8 +83,8 @@ func New(kinds []reflex.HappeningKind, free func() uint64, log *slog.Logger) *Pu
 }
 
 // SetKinds selects the kinds of events to publish.
-func (p *Publisher) SetKinds(kinds []reflex.HappeningKind) {
-	enabled := make(map[reflex.HappeningKind]bool, len(kinds))
+func (p *Publisher) SetKinds(kinds []reflex.SystemEventKind) {
+	enabled := make(map[reflex.SystemEventKind]bool, len(kinds))
 	for _, k := range kinds {
 		enabled[k] = true
 	}
@@ -275,7 +275,7 @@ func (p *Publisher) flushSpace(space string) (more bool, err error) {
 		return more, nil
 	}
 	err = p.publish(space, events)
-	if _, isCorrupt := errors.AsType[*store.DamagedError](err); isCorrupt {
+	if _, isCorrupt := errors.AsType[*store.CorruptError](err); isCorrupt {
 		return more, nil
 	}
 	if err != nil {

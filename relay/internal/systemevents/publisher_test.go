@@ -35,7 +35,7 @@ type fixture struct {
 	full      atomic.Bool // makes Publish fail
 }
 
-func newFixture(t *testing.T, kinds ...reflex.HappeningKind) *fixture {
+func newFixture(t *testing.T, kinds ...reflex.SystemEventKind) *fixture {
 	f := new(fixture)
 	f.free.Store(10 * datadir.LowSpace)
 	f.publisher = New(kinds, f.free.Load, slog.New(slog.DiscardHandler))
@@ -147,7 +147,7 @@ func TestStreamEvents(t *testing.T) {
 			t.Errorf("events = %q, want stream_created and at most two updates up to head 11", got)
 		}
 
-		f.publisher.SetKinds([]reflex.HappeningKind{reflex.StreamsCreated})
+		f.publisher.SetKinds([]reflex.SystemEventKind{reflex.StreamsCreated})
 		f.append(t, "default", "notes")
 		f.append(t, "default", "tasks")
 		time.Sleep(time.Hour)

@@ -107,7 +107,7 @@ func (p *Publisher) ReportVerification(only console.StreamRef, v console.Verific
 		Stream: only.Name, Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Damaged: len(v.Damaged), Faults: len(v.Faults),
 	}
 	for _, d := range v.Damaged {
-		p.add(d.Space, reflex.Damaged{Stream: d.Name, Position: d.Position})
+		p.add(d.Space, reflex.StreamCorrupt{Stream: d.Name, Position: d.Position})
 	}
 	if only == (console.StreamRef{}) {
 		p.broadcast(event)

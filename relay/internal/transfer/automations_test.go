@@ -41,7 +41,7 @@ func TestAutomationsBackedUp(t *testing.T) {
 					States: []store.ScopeState{{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMicro(7)}},
 				}},
 				NewRuns: []store.RuleRun{{ID: "fir_1", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Ordered: true}},
-				Letters: []store.Letter{{Rule: "alarm", Seq: 1, Error: "e"}},
+				Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 			},
 			{Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: time.UnixMicro(7)}},
 		} {

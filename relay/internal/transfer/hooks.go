@@ -16,7 +16,7 @@ import (
 // hooksFile is the file record that holds a backup's hooks. Older versions skip it.
 const hooksFile = "hooks.json"
 
-var errInvalidHooks = &archive.DamagedError{Reason: "its list of hooks is invalid"}
+var errInvalidHooks = &archive.CorruptError{Reason: "its list of hooks is invalid"}
 
 // BackUpHooks returns the hooks of a store as a file record.
 func BackUpHooks(ctx context.Context, r *sqlite.Reader) (archive.File, error) {

@@ -210,26 +210,26 @@ func (it *recordIterator) next() { it.record, it.err = it.reader.Next() }
 
 // segments yields the current stream's segments after a position. When they are
 // exhausted, it.record is the next record.
-func (it *recordIterator) segments(after uint64) func(yield func(store.Walked, error) bool) {
-	return func(yield func(store.Walked, error) bool) {
+func (it *recordIterator) segments(after uint64) func(yield func(store.VerifiedSegment, error) bool) {
+	return func(yield func(store.VerifiedSegment, error) bool) {
 		for it.next(); it.err == nil && it.record.Run != nil; it.next() {
-			w := store.Walked{Run: *it.record.Run, Keyed: it.record.Keyed}
+			w := store.VerifiedSegment{Run: *it.record.Run, Keyed: it.record.Keyed}
 			if w.Last() > after && !yield(trimThrough(w, after), nil) {
 				return
 			}
 		}
 		if it.err != nil && !errors.Is(it.err, io.EOF) {
-			yield(store.Walked{}, it.err)
+			yield(store.VerifiedSegment{}, it.err)
 		}
 	}
 }
 
 // trimThrough returns the part of a segment after a position.
-func trimThrough(w store.Walked, after uint64) store.Walked {
+func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 	if w.First > after {
 		return w
 	}
-	rest := store.Walked{Run: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
+	rest := store.VerifiedSegment{Run: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
 	for e, err := range (store.Page{Wire: [][]byte{w.Wire}}).All() {
 		if err == nil && e.Seq > after {
 			rest.Count, rest.Bytes, rest.Wire = rest.Count+1, rest.Bytes+len(e.Data), e.Append(rest.Wire)
@@ -257,7 +257,7 @@ func divergedError(ref store.Ref, seq uint64) error {
 
 // toImportError converts an archive corruption error to a *console.ImportError.
 func toImportError(err error) error {
-	corruption, ok := errors.AsType[*archive.DamagedError](err)
+	corruption, ok := errors.AsType[*archive.CorruptError](err)
 	if !ok {
 		return err
 	}

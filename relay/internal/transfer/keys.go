@@ -75,7 +75,7 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 	return d, nil
 }
 
-var errInvalidKeys = &archive.DamagedError{Reason: "its list of access keys is invalid"}
+var errInvalidKeys = &archive.CorruptError{Reason: "its list of access keys is invalid"}
 
 func byDigest(keys []store.AccessKey) map[string]store.AccessKey {
 	index := make(map[string]store.AccessKey, len(keys))

@@ -254,7 +254,7 @@ func (r *RestoreJob) stageFiles() error {
 	}
 	id, err := datadir.RelayID(r.stagingDir())
 	if err == nil && id != "" && id != r.Contents.Relay {
-		err = &archive.DamagedError{Reason: "its identity key belongs to a different relay"}
+		err = &archive.CorruptError{Reason: "its identity key belongs to a different relay"}
 	}
 	return errors.Join(err, durable.SyncFolder(r.stagingDir()))
 }

@@ -260,8 +260,8 @@ func TestRestoreRefused(t *testing.T) {
 		}
 		for _, into := range []string{dir, filepath.Join(t.TempDir(), "new")} {
 			_, err := (relay.Restore{File: corrupt, Force: true}).Run(t.Context(), into)
-			if !relaytest.IsError[*archive.DamagedError](err) {
-				t.Errorf("%s: got %v, want a DamagedError", name, err)
+			if !relaytest.IsError[*archive.CorruptError](err) {
+				t.Errorf("%s: got %v, want a CorruptError", name, err)
 			}
 			if into != dir && !errors.Is(statError(into), fs.ErrNotExist) {
 				t.Errorf("%s: the data folder was created", name)

@@ -143,7 +143,7 @@ func (d *currentData) classify(ctx context.Context, c comparison, s, current sto
 	}
 	// The backup is shorter. Check whether it is a prefix of the current stream.
 	at, err := d.reader.Record(ctx, s.Ref, s.Head)
-	_, isCorrupt := errors.AsType[*store.DamagedError](err)
+	_, isCorrupt := errors.AsType[*store.CorruptError](err)
 	switch {
 	case isCorrupt:
 		return Truncated, nil // no link to compare with

@@ -104,7 +104,7 @@ func (p *testEngine) diffAnalyst(specs []string, changed string) string {
 		if rule.Name == changed {
 			continue
 		}
-		r, err := p.analyst().Rehearse(p.t.Context(), caller, home.Name, reflex.Rehearse{Rule: []byte(text)})
+		r, err := p.analyst().Rehearse(p.t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(text)})
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -214,7 +214,7 @@ func TestAnalystOwnerSlot(t *testing.T) {
 	owner.Owner = true
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	rule := reflex.Rehearse{Rule: []byte(sampleRules[0])}
+	rule := reflex.DryRunRequest{Rule: []byte(sampleRules[0])}
 	if _, err := a.Rehearse(t.Context(), owner, home.Name, rule); err != nil {
 		t.Errorf("owner: %v", err)
 	}
@@ -235,7 +235,7 @@ func TestDryRun(t *testing.T) {
 		time.Sleep(time.Minute)
 		p.publish(`{"type":"ping"}`)
 		time.Sleep(time.Second)
-		r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.Rehearse{Rule: []byte(quiet)})
+		r, err := p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -244,14 +244,14 @@ func TestDryRun(t *testing.T) {
 		equal(t, "next deadline", p.log()[3].TS.Add(30*time.Second), *r.Due)
 		equal(t, "start time", first, r.Since)
 		time.Sleep(time.Hour)
-		r, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.Rehearse{Rule: []byte(quiet), FromSeq: 3})
+		r, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(quiet), FromSeq: 3})
 		if err != nil {
 			t.Fatal(err)
 		}
 		equal(t, "dry run after the deadline", []any{1, uint64(1), uint64(4), true}, []any{r.Fired, r.Events, r.UpToSeq, r.Due == nil})
 		equal(t, "log length", 4, len(p.log()))
 
-		_, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.Rehearse{Rule: []byte(`{"name":"x"}`)})
+		_, err = p.analyst().Rehearse(t.Context(), caller, home.Name, reflex.DryRunRequest{Rule: []byte(`{"name":"x"}`)})
 		if _, invalid := errors.AsType[*rules.InvalidError](err); !invalid {
 			t.Errorf("invalid rule: got %v, want InvalidError", err)
 		}

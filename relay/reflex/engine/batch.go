@@ -34,7 +34,7 @@ type batch struct {
 	last        uint64 // last evaluated position
 	events      []store.Fact
 	runs        []store.RuleRun
-	deadLetters []store.Letter
+	deadLetters []store.DeadLetter
 	size        int // estimated bytes
 }
 
@@ -158,7 +158,7 @@ func (b *batch) addFiring(ref store.Ref, r *rules.Rule, f rules.Firing) error {
 // addFailure adds a dead letter and a rule_errored event. It omits the event if the
 // envelope is itself rule_errored, to prevent a loop.
 func (b *batch) addFailure(ref store.Ref, rule string, e *envelope, f rules.Failure) error {
-	b.deadLetters = append(b.deadLetters, store.Letter{Rule: rule, Seq: f.Seq, Error: reasonOf(f)})
+	b.deadLetters = append(b.deadLetters, store.DeadLetter{Rule: rule, Seq: f.Seq, Error: reasonOf(f)})
 	b.size += recordOverhead + len(f.Reason)
 	if e.Type == ruleErrored {
 		return nil

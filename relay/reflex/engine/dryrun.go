@@ -17,14 +17,14 @@ const maxDryRunFirings = 20
 // fit the scan limits, and stops early if evaluation exceeds its budget. Absences fire at
 // their deadlines, up to now. A missing stream yields an empty result. The error is a
 // *[rules.InvalidError] or comes from the store.
-func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, r reflex.Rehearse) (reflex.Rehearsal, error) {
+func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, r reflex.DryRunRequest) (reflex.DryRunResult, error) {
 	rule := newVersion(store.Rule{Spec: r.Rule})
 	if rule.err != nil {
-		return reflex.Rehearsal{}, rule.err
+		return reflex.DryRunResult{}, rule.err
 	}
 	release, err := a.acquire(ctx, c)
 	if err != nil {
-		return reflex.Rehearsal{}, err
+		return reflex.DryRunResult{}, err
 	}
 	defer release()
 	ref := store.Ref{Space: c.Space, Name: stream}
@@ -33,15 +33,15 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 		info, err = store.Stream{Kind: store.Events}, nil
 	}
 	if err != nil {
-		return reflex.Rehearsal{}, err
+		return reflex.DryRunResult{}, err
 	}
 	if info.Kind != store.Events {
-		return reflex.Rehearsal{}, &store.WrongKindError{Ref: ref, Kind: info.Kind}
+		return reflex.DryRunResult{}, &store.WrongKindError{Ref: ref, Kind: info.Kind}
 	}
 	from := max(min(r.FromSeq, info.Head), info.Head-min(info.Head, scanLimit(info)))
 	run := dryRun{
-		Rehearsal: reflex.Rehearsal{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
-		sim:       simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
+		DryRunResult: reflex.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []reflex.Firing{}},
+		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
 	}
 	sc := scanner{store: a.store, ref: ref}
 	if err = sc.scan(ctx, from, info.Head, run.visit); err == nil {
@@ -56,7 +56,7 @@ func (a *Analyst) Rehearse(ctx context.Context, c reflex.Caller, stream string, 
 	if w := run.log.latest(); w != "" {
 		run.Warnings = append(run.Warnings, w)
 	}
-	return run.Rehearsal, err
+	return run.DryRunResult, err
 }
 
 // scanLimit returns the number of recent events that fit the scan limits, assuming that
@@ -68,7 +68,7 @@ func scanLimit(info store.Stream) uint64 {
 
 // dryRun collects the results of a simulation.
 type dryRun struct {
-	reflex.Rehearsal
+	reflex.DryRunResult
 	sim simulation
 	log warningLog
 }

@@ -177,12 +177,12 @@ func TestEvaluationErrors(t *testing.T) {
 		if fired := p.events()[3]; !strings.Contains(fired, `"scope":{"host":"<a>"}`) {
 			t.Errorf("rule_fired has the wrong scope: %s", fired)
 		}
-		letters, err := p.store.Letters(t.Context(), home, store.LetterFilter{}, 10)
+		deadLetters, err := p.store.Letters(t.Context(), home, store.DeadLetterFilter{}, 10)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, l := range letters {
+		for _, l := range deadLetters {
 			got = append(got, fmt.Sprintf("%s %d", l.Rule, l.Seq))
 		}
 		equal(t, "dead letters", []string{"watch 3", "scoped 1"}, got)

@@ -78,8 +78,8 @@ func ruleOperations() []Operation {
 			Summary:     "Dry-run a rule against a stream",
 			Description: "The rule need not be installed. The dry run changes nothing and starts no runs.",
 			Parameters:  []Parameter{streamParameter},
-			Body:        []any{reflex.Rehearse{}},
-			Answer:      Answer{Status: http.StatusOK, Description: "The result of the dry run.", Body: reflex.Rehearsal{}},
+			Body:        []any{reflex.DryRunRequest{}},
+			Answer:      Answer{Status: http.StatusOK, Description: "The result of the dry run.", Body: reflex.DryRunResult{}},
 			Refusals:    append(inspectRefusals, reflex.TooLarge),
 		},
 		{

@@ -99,7 +99,7 @@ func (x *request) dryRun() error {
 		return err
 	}
 	defer body.Release()
-	var r reflex.Rehearsal
+	var r reflex.DryRunResult
 	err = x.untilShutdown(func(ctx context.Context) (err error) {
 		r, err = x.handler.options.Service.Analyst().Rehearse(ctx, callerOf(x.client), x.stream, params)
 		return err

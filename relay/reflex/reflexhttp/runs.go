@@ -45,7 +45,7 @@ func (x *request) run() error {
 // deadLetters lists the dead letters of a stream, newest first (contract, "REST").
 func (x *request) deadLetters() error {
 	q := parseQuery(x.r.URL.RawQuery, paramRule, paramBefore, paramLimit)
-	filter := reflex.LetterQuery{Rule: q.text(paramRule)}
+	filter := reflex.DeadLetterQuery{Rule: q.text(paramRule)}
 	filter.Before, filter.Limit = q.pagination(reflex.MaxRuns)
 	if err := q.rejection(); err != nil {
 		return err

@@ -38,7 +38,7 @@ const claims = "/reflex/v1/streams/chores/claims"
 
 // startWithWorkerRule starts a relay that creates a worker run for each chore event in
 // the stream chores.
-func startWithWorkerRule(t testing.TB, kinds ...reflex.HappeningKind) *testRelay {
+func startWithWorkerRule(t testing.TB, kinds ...reflex.SystemEventKind) *testRelay {
 	t.Helper()
 	h := open(t, t.TempDir(), relay.Options{Happenings: kinds})
 	h.installWorkerRule(t)

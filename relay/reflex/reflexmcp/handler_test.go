@@ -138,7 +138,7 @@ func TestRulesRequireOwner(t *testing.T) {
 		t.Errorf("got %+v, want forbidden", refused)
 	}
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
-	var dryRun reflex.Rehearsal
+	var dryRun reflex.DryRunResult
 	r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, &dryRun)
 	if dryRun.Fired != 1 {
 		t.Errorf("got %+v, want one firing", dryRun)
@@ -195,9 +195,9 @@ func TestPagination(t *testing.T) {
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a"}}`, nil)
 	r.fire("fir_1", "run_started", store.Pending)
 	for _, message := range []string{"first", "second"} {
-		letter := store.Letter{Rule: "r", Seq: 1, Error: message}
+		deadLetter := store.DeadLetter{Rule: "r", Seq: 1, Error: message}
 		ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
-		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, Letters: []store.Letter{letter}}); err != nil {
+		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, Letters: []store.DeadLetter{deadLetter}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -226,7 +226,7 @@ func listDeadLetters(a *toolRequest, in ListDeadLetters) (any, error) {
 		return nil, err
 	}
 	return fitToLimit(limit, func(limit int) (any, int, error) {
-		page, err := a.options.Service.Letters(a.ctx, a.caller, in.StreamID, reflex.LetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
+		page, err := a.options.Service.Letters(a.ctx, a.caller, in.StreamID, reflex.DeadLetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
 		return DeadLetters{page.Letters, page.Next}, len(page.Letters), err
 	})
 }
@@ -251,5 +251,5 @@ func explainEvent(a *toolRequest, in ExplainEvent) (any, error) {
 }
 
 func testRule(a *toolRequest, in TestRule) (any, error) {
-	return a.options.Service.Analyst().Rehearse(a.ctx, a.caller, in.StreamID, reflex.Rehearse{Rule: in.Rule, FromSeq: in.FromSeq})
+	return a.options.Service.Analyst().Rehearse(a.ctx, a.caller, in.StreamID, reflex.DryRunRequest{Rule: in.Rule, FromSeq: in.FromSeq})
 }

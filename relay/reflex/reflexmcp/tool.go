@@ -132,7 +132,7 @@ var tools = []tool{
 		name: "test_rule", title: "Test a rule", effect: readOnly,
 		description: "Dry-run a rule against a stream's history without installing it. Returns how often and when it would have fired. " +
 			"Use it before installing or updating a rule. See install_rule for the syntax.",
-		input: []any{TestRule{}}, output: reflex.Rehearsal{}, serve: readTool(testRule),
+		input: []any{TestRule{}}, output: reflex.DryRunResult{}, serve: readTool(testRule),
 	},
 	{
 		name: "install_rule", title: "Install a rule", effect: idempotent, openWorld: true, description: "Install a new rule. Requires the owner token. Check the rule with test_rule first.\n\n" + ruleSyntax,

@@ -261,7 +261,7 @@ func (a *appendOp) compare(t *transaction, s *txStream, q *duplicateSearch) (ded
 		for seq := r.first; seq <= r.last() && q.rest.Len() > 0; seq++ {
 			e, after, err := protocol.DecodeEntry(body)
 			if err != nil {
-				return dedupNew, t.w.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
+				return dedupNew, t.w.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
 			}
 			body = after
 			if seq < q.at {

@@ -47,7 +47,7 @@ func seedAutomations(t testing.TB, s store.Store) {
 			{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMilli(1)}, {Scope: "[1]", State: []byte("{}")},
 		}}},
 		NewRuns: []store.RuleRun{newRun("first", true), newRun("second", true)},
-		Letters: []store.Letter{{Rule: "alarm", Seq: 1, Error: "e"}},
+		Letters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 	})
 	for status := range store.Cancelled + 1 {
 		id := status.String()

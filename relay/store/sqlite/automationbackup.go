@@ -8,7 +8,7 @@ import (
 )
 
 // Carry implements [store.Store].
-func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream, list []store.Carried, err error) {
+func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream, list []store.AutomationRecord, err error) {
 	err = r.read(ctx, func(conn *connection) error {
 		f, err := r.find(conn, ref)
 		stream = f.Stream
@@ -22,8 +22,8 @@ func (r *Reader) Carry(ctx context.Context, ref store.Ref) (stream store.Stream,
 }
 
 // automationRecords lists the automation state of a stream.
-func automationRecords(conn *connection, stream int64) (list []store.Carried, err error) {
-	each := func(query string, f func(c *columns) store.Carried) {
+func automationRecords(conn *connection, stream int64) (list []store.AutomationRecord, err error) {
+	each := func(query string, f func(c *columns) store.AutomationRecord) {
 		if err != nil {
 			return
 		}
@@ -32,21 +32,21 @@ func automationRecords(conn *connection, stream int64) (list []store.Carried, er
 			return true
 		})
 	}
-	each(findEvaluation, func(c *columns) store.Carried {
-		return store.Carried{Evaluated: &store.Evaluated{Cursor: c.uint()}}
+	each(findEvaluation, func(c *columns) store.AutomationRecord {
+		return store.AutomationRecord{Evaluated: &store.Evaluated{Cursor: c.uint()}}
 	})
 	each(`SELECT r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through
-		FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY p.rule`, func(c *columns) store.Carried {
-		return store.Carried{Progress: &store.CarriedProgress{Rule: c.text(), Progress: scanProgress(c)}}
+		FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY p.rule`, func(c *columns) store.AutomationRecord {
+		return store.AutomationRecord{Progress: &store.ProgressRecord{Rule: c.text(), Progress: scanProgress(c)}}
 	})
 	each("SELECT r.name, s.scope, s.deadline, s.state FROM scope s JOIN rule r ON r.key = s.rule WHERE s.stream = ? ORDER BY s.rule, s.scope",
-		func(c *columns) store.Carried {
-			return store.Carried{State: &store.CarriedState{Rule: c.text(), ScopeState: scanState(c)}}
+		func(c *columns) store.AutomationRecord {
+			return store.AutomationRecord{State: &store.StateRecord{Rule: c.text(), ScopeState: scanState(c)}}
 		})
 	first := len(list)
-	each(backupRuns, func(c *columns) store.Carried {
+	each(backupRuns, func(c *columns) store.AutomationRecord {
 		run := scanRun(c)
-		return store.Carried{Run: &run}
+		return store.AutomationRecord{Run: &run}
 	})
 	for _, c := range list[first:] {
 		if err == nil {
@@ -54,9 +54,9 @@ func automationRecords(conn *connection, stream int64) (list []store.Carried, er
 		}
 	}
 	each(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
-		FROM letter l JOIN rule r ON r.key = l.rule WHERE l.stream = ? ORDER BY l.number`, func(c *columns) store.Carried {
+		FROM letter l JOIN rule r ON r.key = l.rule WHERE l.stream = ? ORDER BY l.number`, func(c *columns) store.AutomationRecord {
 		l := scanDeadLetter(c)
-		return store.Carried{Letter: &l}
+		return store.AutomationRecord{Letter: &l}
 	})
 	return list, err
 }
@@ -67,7 +67,7 @@ const backupRuns = selectRuns + "INDEXED BY firing_with_status" + joinRuns + "WH
 // Carried writes one record of automation state. A stream's records follow its End, in
 // order. Rules and schedules follow all streams, with rule versions ascending. Unfinished
 // runs are held, because they may have continued after the backup.
-func (l *Loader) Carried(c store.Carried) error {
+func (l *Loader) Carried(c store.AutomationRecord) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (l *Loader) Carried(c store.Carried) error {
 	return nil
 }
 
-func (l *Loader) automationRecord(c store.Carried) (err error) {
+func (l *Loader) automationRecord(c store.AutomationRecord) (err error) {
 	defer recoverPrepareError(&err)
 	switch {
 	case c.Rule != nil:
@@ -153,7 +153,7 @@ func (l *Loader) schedule(s store.Schedule) error {
 	return nil
 }
 
-func (l *Loader) state(s store.CarriedState) error {
+func (l *Loader) state(s store.StateRecord) error {
 	_, rule, err := l.ruleKey(l.ended.Space, s.Rule)
 	if err != nil {
 		return err

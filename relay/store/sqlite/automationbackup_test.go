@@ -29,13 +29,13 @@ func TestLoadAutomations(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, v := range slices.Backward(history) {
-		records = append(records, store.Carried{Rule: &v})
+		records = append(records, store.AutomationRecord{Rule: &v})
 	}
 	schedules, err := from.Schedules(t.Context(), ref.Space)
 	if err != nil {
 		t.Fatal(err)
 	}
-	records = append(records, store.Carried{Schedule: &schedules[0]})
+	records = append(records, store.AutomationRecord{Schedule: &schedules[0]})
 
 	path := tempPath(t)
 	l, err := sqlite.Load(path)

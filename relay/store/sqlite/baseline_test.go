@@ -184,7 +184,7 @@ func (o baseline) checkRefusal(t *testing.T, path string, before map[string]stri
 		notOurs *sqlite.NotOursError
 		newer   *sqlite.NewerError
 		schema  *sqlite.SchemaError
-		corrupt *sqlite.DamagedFileError
+		corrupt *sqlite.CorruptFileError
 	)
 	if !errors.As(err, &notOurs) && !errors.As(err, &newer) && !errors.As(err, &schema) && !errors.As(err, &corrupt) {
 		t.Errorf("unexpected %T: %v", err, err)
@@ -278,7 +278,7 @@ func (o baseline) checkWrites(ctx context.Context, t *testing.T, s *sqlite.Store
 }
 
 func isCorruptStream(err error) bool {
-	_, ok := errors.AsType[*store.DamagedError](err)
+	_, ok := errors.AsType[*store.CorruptError](err)
 	return ok
 }
 

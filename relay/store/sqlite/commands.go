@@ -80,7 +80,7 @@ func (t *transaction) commandResult(key [16]byte) (result []byte, err error) {
 // saveCommandResult saves the first result of a command.
 func (t *transaction) saveCommandResult(key [16]byte, result []byte) error {
 	t.savedResults++
-	return t.w.stmts.insertCommand(store.Remembered{Key: key, At: t.now, Result: result})
+	return t.w.stmts.insertCommand(store.SavedResult{Key: key, At: t.now, Result: result})
 }
 
 // pruneCommands deletes expired and excess results if the transaction saved any.
@@ -114,7 +114,7 @@ func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, fo
 }
 
 // Commands implements [store.Store].
-func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []store.Remembered, err error) {
+func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []store.SavedResult, err error) {
 	err = r.read(ctx, func(conn *connection) error {
 		if !conn.hasVersion(eventsVersion) {
 			return nil
@@ -127,7 +127,7 @@ func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []
 			if err != nil || !more {
 				return wrapIfError("listing commands", finish(stmt, err))
 			}
-			c := store.Remembered{
+			c := store.SavedResult{
 				Seq: uint64(stmt.ColumnInt64(0)), At: time.UnixMilli(stmt.ColumnInt64(2)).UTC(), Result: make([]byte, stmt.ColumnLen(3)),
 			}
 			stmt.ColumnBytes(1, c.Key[:])

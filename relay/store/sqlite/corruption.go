@@ -17,18 +17,18 @@ import (
 // them fail; other streams are unaffected.
 type corruptionSet struct {
 	mu      sync.RWMutex
-	streams map[store.Ref]*store.DamagedError
+	streams map[store.Ref]*store.CorruptError
 }
 
 // record marks a stream as corrupt and returns the first error recorded for it.
-func (d *corruptionSet) record(e *store.DamagedError) error {
+func (d *corruptionSet) record(e *store.CorruptError) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if first, ok := d.streams[e.Ref]; ok {
 		return first
 	}
 	if d.streams == nil {
-		d.streams = make(map[store.Ref]*store.DamagedError)
+		d.streams = make(map[store.Ref]*store.CorruptError)
 	}
 	d.streams[e.Ref] = e
 	return e
@@ -45,10 +45,10 @@ func (d *corruptionSet) get(ref store.Ref) error {
 }
 
 // all lists the errors by space and name.
-func (d *corruptionSet) all() []*store.DamagedError {
+func (d *corruptionSet) all() []*store.CorruptError {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	return slices.SortedFunc(maps.Values(d.streams), func(a, b *store.DamagedError) int {
+	return slices.SortedFunc(maps.Values(d.streams), func(a, b *store.CorruptError) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
 	})
 }
@@ -57,7 +57,7 @@ func (d *corruptionSet) all() []*store.DamagedError {
 // this stream as corrupt, since others may be intact.
 func (d *corruptionSet) readError(ref store.Ref, seq uint64, err error) error {
 	if isCorrupt(err) {
-		return d.record(&store.DamagedError{Ref: ref, Seq: seq, Reason: err.Error()})
+		return d.record(&store.CorruptError{Ref: ref, Seq: seq, Reason: err.Error()})
 	}
 	return wrapError("reading "+ref.Name, err)
 }

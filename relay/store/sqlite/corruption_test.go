@@ -94,7 +94,7 @@ func TestCorruptLastSegment(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if corruption := wantError[*store.DamagedError](t, stream.Damage); corruption.Ref != named("bad") || corruption.Seq == 0 || corruption.Reason == "" {
+			if corruption := wantError[*store.CorruptError](t, stream.Damage); corruption.Ref != named("bad") || corruption.Seq == 0 || corruption.Reason == "" {
 				t.Errorf("incomplete error: %+v", corruption)
 			}
 			wantIsolatedCorruption(t, s)
@@ -149,7 +149,7 @@ func TestCorruptMiddleSegment(t *testing.T) {
 				corrupt(t, path)
 				s := open(t, path, sqlite.Options{})
 				write(t, s, "bad", "before detection")
-				wantError[*store.DamagedError](t, detect(s))
+				wantError[*store.CorruptError](t, detect(s))
 				wantIsolatedCorruption(t, s)
 			})
 		}
@@ -160,16 +160,16 @@ func TestCorruptMiddleSegment(t *testing.T) {
 func wantIsolatedCorruption(t *testing.T, s *sqlite.Store) {
 	t.Helper()
 	_, err := tryWrite(t, s, "bad", "more")
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 	_, err = tryRead(t, s, "bad")
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 	_, err = s.Back(t.Context(), named("bad"), 0, 1)
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 	_, err = s.Record(t.Context(), named("bad"), 1)
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 	// Corruption takes precedence over a cursor error.
 	_, err = s.Page(t.Context(), store.Read{Ref: named("bad"), After: &protocol.Cursor{Stream: protocol.Identity{1}}, Entries: 1, Bytes: 1})
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 
 	write(t, s, "good", "c")
 	write(t, s, "new", "d")

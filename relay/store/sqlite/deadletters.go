@@ -8,7 +8,7 @@ import (
 )
 
 // Letters implements [store.Store].
-func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.LetterFilter, limit int) (list []store.Letter, err error) {
+func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) (list []store.DeadLetter, err error) {
 	err = r.readStreamAutomations(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
 		index, where := "letter_in_stream", "l.stream = ?"
 		if f.Rule != "" {
@@ -28,8 +28,8 @@ func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.LetterFilte
 	return list, err
 }
 
-func scanDeadLetter(c *columns) store.Letter {
-	return store.Letter{
+func scanDeadLetter(c *columns) store.DeadLetter {
+	return store.DeadLetter{
 		Number: c.uint(), Rule: c.text(), Seq: c.uint(), RunID: c.text(), Error: c.text(), Reason: c.text(), At: c.time(),
 	}
 }
@@ -45,7 +45,7 @@ func (r *automationOp) checkDeadLetters(t *transaction) error {
 		case err != nil:
 			return err
 		case !found:
-			return &store.UnknownLetterError{Ref: r.Ref, Number: number}
+			return &store.UnknownDeadLetterError{Ref: r.Ref, Number: number}
 		case ofRun:
 			return r.stale("letter", strconv.FormatUint(number, 10))
 		}
@@ -72,12 +72,12 @@ func (r *automationOp) writeDeadLetters(t *transaction) error {
 	return nil
 }
 
-func (r *automationOp) writeDeadLetter(t *transaction, l store.Letter) error {
+func (r *automationOp) writeDeadLetter(t *transaction, l store.DeadLetter) error {
 	l.Number, l.At = 0, t.now
 	return insertDeadLetter(t.w.queries, r.stream.key, r.rules[l.Rule], l)
 }
 
-func insertDeadLetter(conn *connection, stream, rule int64, l store.Letter) error {
+func insertDeadLetter(conn *connection, stream, rule int64, l store.DeadLetter) error {
 	p := bind(conn.Prep("INSERT INTO letter (number, stream, rule, seq, run, error, reason, at) VALUES (?, ?, ?, ?, ?, ?, ?, ?)"))
 	if l.Number == 0 {
 		p.null() // assigned by SQLite

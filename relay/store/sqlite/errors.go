@@ -41,6 +41,9 @@ func (e *SchemaError) Error() string {
 	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: restore it from a backup", e.Path, e.Reason)
 }
 
+// CorruptFileError is the preferred name of [DamagedFileError].
+type CorruptFileError = DamagedFileError
+
 // DamagedFileError reports that a database or its WAL is corrupt.
 type DamagedFileError struct {
 	Path string
@@ -69,7 +72,7 @@ func (e *AccessError) Unwrap() error { return e.Err }
 func openError(path string, err error) error {
 	switch sqlite.ErrCode(err).ToPrimary() {
 	case sqlite.ResultCorrupt, sqlite.ResultNotADB:
-		return &DamagedFileError{Path: path, Err: err}
+		return &CorruptFileError{Path: path, Err: err}
 	case sqlite.ResultCantOpen, sqlite.ResultReadOnly, sqlite.ResultPerm:
 		return &AccessError{Path: path, Err: err}
 	default:
@@ -100,11 +103,11 @@ func wrapIfError(action string, err error) error {
 func isRefusal(err error) bool {
 	return isA[*store.NotFoundError](err) || isA[*store.ReplacedError](err) ||
 		isA[*store.EpochBehindError](err) || isA[*store.OutOfPlaceError](err) ||
-		isA[*store.WrongKindError](err) || isA[*store.DamagedError](err) ||
+		isA[*store.WrongKindError](err) || isA[*store.CorruptError](err) ||
 		isA[*store.UnknownChainError](err) || isA[*store.NotFirstError](err) ||
 		isA[*store.UnknownTypeError](err) || isA[*store.TooManyTypesError](err) ||
 		isA[*store.StaleError](err) || isA[*store.UnknownRuleError](err) || isA[*store.UnknownRunError](err) ||
-		isA[*store.UnknownLetterError](err) || isA[*store.UnknownScheduleError](err) ||
+		isA[*store.UnknownDeadLetterError](err) || isA[*store.UnknownScheduleError](err) ||
 		isA[*store.TooManyRulesError](err) || isA[*store.TooManySchedulesError](err) || isA[*store.QuotaError](err)
 }
 

@@ -30,7 +30,7 @@ func (t *transaction) findEvent(s *txStream, id string, key int64) (e store.Enve
 // event reads an event of the stream.
 func (t *transaction) event(s *txStream, seq uint64) (store.Envelope, error) {
 	corrupt := func(err error) (store.Envelope, error) {
-		return store.Envelope{}, t.w.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
+		return store.Envelope{}, t.w.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: seq, Reason: err.Error()})
 	}
 	if s.pending.count > 0 && seq >= s.pending.first {
 		if err := t.flush(s); err != nil {
@@ -104,7 +104,7 @@ func (r *Reader) Find(ctx context.Context, ref store.Ref, id string) (record sto
 			}
 			e, err := store.ReadEnvelope(list[0].Data)
 			if err != nil {
-				return r.corruption.record(&store.DamagedError{Ref: ref, Seq: seq, Reason: err.Error()})
+				return r.corruption.record(&store.CorruptError{Ref: ref, Seq: seq, Reason: err.Error()})
 			}
 			if e.ID == id {
 				record = list[0]

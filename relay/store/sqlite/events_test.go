@@ -200,11 +200,11 @@ func TestCorruptEvent(t *testing.T) {
 			path := snapshot(t, intact)
 			execWithoutTrigger(t, path, "run_never_changes", `UPDATE run SET body = CAST(replace(body, '"id":"a"', '"ID":"a"') AS BLOB) WHERE `+badSegment+"1")
 			s := open(t, path, sqlite.Options{})
-			if corruption := wantError[*store.DamagedError](t, detect(t.Context(), s)); corruption.Seq != 1 {
+			if corruption := wantError[*store.CorruptError](t, detect(t.Context(), s)); corruption.Seq != 1 {
 				t.Errorf("got %v, want position 1", corruption)
 			}
 			_, err := s.Publish(t.Context(), publishRequest("bad", "d"))
-			wantError[*store.DamagedError](t, err)
+			wantError[*store.CorruptError](t, err)
 			publish(t, s, publishRequest("good", "b"))
 		})
 	}

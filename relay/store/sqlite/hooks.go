@@ -25,7 +25,7 @@ func (r *Reader) Hooks(ctx context.Context) (list []store.Hook, err error) {
 	}
 	for _, h := range list {
 		if len(h.Digest) != sha256.Size || !h.Deleted() && !json.Valid(h.State) {
-			return nil, &DamagedFileError{Path: r.path, Err: errors.New("invalid hook")}
+			return nil, &CorruptFileError{Path: r.path, Err: errors.New("invalid hook")}
 		}
 	}
 	return list, nil

@@ -24,7 +24,7 @@ func (r *Reader) AccessKeys(ctx context.Context) (list []store.AccessKey, err er
 	})
 	for _, k := range list {
 		if len(k.Digest) != sha256.Size {
-			return nil, &DamagedFileError{Path: r.path, Err: errors.New("invalid access key digest")}
+			return nil, &CorruptFileError{Path: r.path, Err: errors.New("invalid access key digest")}
 		}
 	}
 	if err != nil {

@@ -106,7 +106,7 @@ func (l *Loader) Type(t store.Type) error {
 }
 
 // Command writes a saved command result. Call it in order of Seq.
-func (l *Loader) Command(c store.Remembered) error {
+func (l *Loader) Command(c store.SavedResult) error {
 	if err := l.begin(); err != nil {
 		return err
 	}

@@ -60,7 +60,7 @@ var readerPragmas = []string{
 
 // Open opens the store at path, creating it if needed. It checks the application ID,
 // version and schema before writing. On *NotOursError, *NewerError, *SchemaError,
-// *DamagedFileError or *AccessError, the files are unchanged.
+// *CorruptFileError or *AccessError, the files are unchanged.
 //
 // The caller must hold a lock that excludes other writers.
 func Open(ctx context.Context, path string, o Options) (*Store, error) {
@@ -172,7 +172,7 @@ func inspect(path string) (exists bool, err error) {
 // generic SQL error means corruption.
 func inspectError(path string, err error) error {
 	if sqlite.ErrCode(err) == sqlite.ResultError {
-		return &DamagedFileError{Path: path, Err: err}
+		return &CorruptFileError{Path: path, Err: err}
 	}
 	return openError(path, err)
 }
@@ -182,7 +182,7 @@ func inspectHeader(path string) (exists bool, err error) {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if wal, err := os.Stat(path + walSuffix); err == nil && wal.Size() > 0 {
-			return false, &DamagedFileError{Path: path, Err: errors.New("the database is missing, but its WAL exists")}
+			return false, &CorruptFileError{Path: path, Err: errors.New("the database is missing, but its WAL exists")}
 		}
 		return false, nil
 	}
@@ -193,7 +193,7 @@ func inspectHeader(path string) (exists bool, err error) {
 	var header [headerSize]byte
 	if _, err := io.ReadFull(f, header[:]); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return true, &DamagedFileError{Path: path, Err: errors.New("truncated header")}
+			return true, &CorruptFileError{Path: path, Err: errors.New("truncated header")}
 		}
 		return true, &AccessError{Path: path, Err: err}
 	}

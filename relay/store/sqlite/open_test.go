@@ -66,7 +66,7 @@ func TestOpenRefuses(t *testing.T) {
 	notOurs := func(t *testing.T, err error) { t.Helper(); wantError[*sqlite.NotOursError](t, err) }
 	newer := func(t *testing.T, err error) { t.Helper(); wantError[*sqlite.NewerError](t, err) }
 	schema := func(t *testing.T, err error) { t.Helper(); wantError[*sqlite.SchemaError](t, err) }
-	corrupt := func(t *testing.T, err error) { t.Helper(); wantError[*sqlite.DamagedFileError](t, err) }
+	corrupt := func(t *testing.T, err error) { t.Helper(); wantError[*sqlite.CorruptFileError](t, err) }
 	for _, c := range []struct {
 		name    string
 		corrupt func(*testing.T, string)
@@ -172,9 +172,9 @@ func TestOpenRefusesOrphanWAL(t *testing.T) {
 	}
 	before := fileHashes(t, killed)
 	_, err := sqlite.Open(t.Context(), killed, sqlite.Options{})
-	wantError[*sqlite.DamagedFileError](t, err)
+	wantError[*sqlite.CorruptFileError](t, err)
 	_, err = sqlite.OpenReader(killed)
-	wantError[*sqlite.DamagedFileError](t, err)
+	wantError[*sqlite.CorruptFileError](t, err)
 	if diff := cmp.Diff(before, fileHashes(t, killed)); diff != "" {
 		t.Errorf("files changed (-before +after):\n%s", diff)
 	}

@@ -130,7 +130,7 @@ func (r *Reader) fill(conn *connection, s streamRow, req store.Read, page *store
 		err = wrapError("reading "+s.Name, reset)
 	}
 	if err == nil && page.Count == 0 {
-		err = r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: page.Last + 1, Reason: "entries are missing"})
+		err = r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: page.Last + 1, Reason: "entries are missing"})
 	}
 	return err
 }
@@ -138,7 +138,7 @@ func (r *Reader) fill(conn *connection, s streamRow, req store.Read, page *store
 // collect adds the segments that stmt selects to page until it is full.
 func (r *Reader) collect(stmt *sqlite.Stmt, s streamRow, req store.Read, page *store.Page) error {
 	corrupt := func(seq uint64, reason string) error {
-		return r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: seq, Reason: reason})
+		return r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: seq, Reason: reason})
 	}
 	b := newPageBuilder(page, req)
 	for next := uint64(0); !b.full; {

@@ -153,7 +153,7 @@ func (p *publishOp) checkChain(t *transaction, s *txStream) error {
 	}
 	chain, err := store.Text(first.CorrelationID)
 	if err != nil {
-		return t.w.corruption.record(&store.DamagedError{Ref: p.Ref, Seq: first.Seq, Reason: err.Error()})
+		return t.w.corruption.record(&store.CorruptError{Ref: p.Ref, Seq: first.Seq, Reason: err.Error()})
 	}
 	if chain != p.Chain {
 		return &store.NotFirstError{Ref: p.Ref, ID: p.Chain, Chain: chain}

@@ -109,11 +109,11 @@ func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit 
 			return nil, r.corruption.readError(s.Ref, last, err)
 		}
 		if !more {
-			return nil, r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: "entries are missing"})
+			return nil, r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: last, Reason: "entries are missing"})
 		}
 		records, err := entriesUpTo(scanSegment(stmt), last, limit-len(list))
 		if err != nil {
-			return nil, r.corruption.record(&store.DamagedError{Ref: s.Ref, Seq: last, Reason: err.Error()})
+			return nil, r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: last, Reason: err.Error()})
 		}
 		at, writer := time.UnixMilli(stmt.ColumnInt64(4)).UTC(), stmt.ColumnText(5)
 		for _, e := range slices.Backward(records) {

@@ -164,7 +164,7 @@ func (r *automationOp) writeRun(t *transaction, m runRow, n store.RuleRun) error
 	dead := n.Status == store.DeadLettered
 	switch was := m.status == store.DeadLettered; {
 	case dead && !was:
-		return r.writeDeadLetter(t, store.Letter{Rule: m.rule, Seq: m.seq, RunID: n.ID, Error: n.Error, Reason: n.Reason})
+		return r.writeDeadLetter(t, store.DeadLetter{Rule: m.rule, Seq: m.seq, RunID: n.ID, Error: n.Error, Reason: n.Reason})
 	case was && !dead:
 		return bind(t.prep("DELETE FROM letter WHERE stream = ? AND run = ?")).int(r.stream.key).text(n.ID).exec()
 	}

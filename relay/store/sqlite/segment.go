@@ -115,7 +115,7 @@ func (r *Reader) Runs(ctx context.Context, ref store.Ref, after, head uint64) (l
 		case err != nil:
 			return r.corruption.readError(ref, after+1, err)
 		case len(list) == 0:
-			return r.corruption.record(&store.DamagedError{Ref: ref, Seq: after + 1, Reason: "entries are missing"})
+			return r.corruption.record(&store.CorruptError{Ref: ref, Seq: after + 1, Reason: "entries are missing"})
 		}
 		return nil
 	})

@@ -106,10 +106,10 @@ func (s *Store) checkHeads(ctx context.Context, streams []streamRow) error {
 			if err != nil {
 				err = s.corruption.readError(f.Ref, f.Head, err)
 			} else if reason := r.checkHead(ok, f.Head, f.Link); reason != "" {
-				err = s.corruption.record(&store.DamagedError{Ref: f.Ref, Seq: f.Head, Reason: reason})
+				err = s.corruption.record(&store.CorruptError{Ref: f.Ref, Seq: f.Head, Reason: reason})
 			}
 			switch {
-			case isA[*store.DamagedError](err):
+			case isA[*store.CorruptError](err):
 				s.logger.Error("stream is corrupt", "space", f.Space, "stream", f.Name, "error", err)
 			case err != nil:
 				return err

@@ -113,7 +113,7 @@ func (s *writerStatements) insertBatch(stream, key int64, first uint64) error {
 	return exec(stmt)
 }
 
-func (s *writerStatements) insertCommand(c store.Remembered) error {
+func (s *writerStatements) insertCommand(c store.SavedResult) error {
 	stmt := s.addCommand
 	stmt.BindBytes(1, c.Key[:])
 	stmt.BindInt64(2, c.At.UnixMilli())

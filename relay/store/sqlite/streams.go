@@ -178,4 +178,4 @@ func (r *Reader) Totals(ctx context.Context) (t store.Totals, err error) {
 }
 
 // Damaged implements [store.Store].
-func (r *Reader) Damaged() []*store.DamagedError { return r.corruption.all() }
+func (r *Reader) Damaged() []*store.CorruptError { return r.corruption.all() }

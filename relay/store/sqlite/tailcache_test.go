@@ -167,7 +167,7 @@ func TestTailCacheSkipsCorrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := s.Page(t.Context(), req)
-	wantError[*store.DamagedError](t, err)
+	wantError[*store.CorruptError](t, err)
 }
 
 // Reads stay correct when the cache evicts streams.

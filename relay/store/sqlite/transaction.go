@@ -180,7 +180,7 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 		return streamState{}, false, t.w.corruption.readError(ref, s.head, err)
 	}
 	if reason := newest.checkHead(found, s.head, s.link); reason != "" {
-		return streamState{}, false, t.w.corruption.record(&store.DamagedError{Ref: ref, Seq: s.head, Reason: reason})
+		return streamState{}, false, t.w.corruption.record(&store.CorruptError{Ref: ref, Seq: s.head, Reason: reason})
 	}
 	return s, true, nil
 }

@@ -38,7 +38,7 @@ func (r *Reader) Verify(ctx context.Context, req store.Verify) (store.Verified, 
 	if err != nil {
 		return store.Verified{}, err
 	}
-	slices.SortFunc(v.result.Damaged, func(a, b *store.DamagedError) int {
+	slices.SortFunc(v.result.Damaged, func(a, b *store.CorruptError) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
 	})
 	v.result.Took = time.Since(v.start)
@@ -118,7 +118,7 @@ func (v *verification) throttle(ctx context.Context) error {
 }
 
 // addCorrupt records a corrupt stream.
-func (v *verification) addCorrupt(d *store.DamagedError) {
+func (v *verification) addCorrupt(d *store.CorruptError) {
 	_ = v.corruption.record(d) // returns the recorded error
 	v.mu.Lock()
 	defer v.mu.Unlock()

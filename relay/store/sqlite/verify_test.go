@@ -142,9 +142,9 @@ func TestVerifyCorruption(t *testing.T) {
 				t.Errorf("got %+v, want only the stream bad to be corrupt", got)
 			}
 			_, err = tryWrite(t, s, "bad", "more")
-			wantError[*store.DamagedError](t, err)
+			wantError[*store.CorruptError](t, err)
 			_, err = tryRead(t, s, "bad")
-			wantError[*store.DamagedError](t, err)
+			wantError[*store.CorruptError](t, err)
 			if got := strings.Join(read(t, s, "good"), ""); got != "aS\x01b" {
 				t.Errorf("the intact stream changed to %q", got)
 			}

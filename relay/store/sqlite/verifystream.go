@@ -28,7 +28,7 @@ type streamCheck struct {
 	refs atomic.Int32 // pending hash jobs, plus one while reading
 
 	mu         sync.Mutex
-	corruption *store.DamagedError // corruption with the lowest position
+	corruption *store.CorruptError // corruption with the lowest position
 	ranges     []rangeSum
 }
 
@@ -61,7 +61,7 @@ func (v *verification) checkStream(ctx context.Context, f streamRow, buffered ma
 		before := c.verifier.Bytes()
 		job, corruption := c.verifier.Take(list)
 		if corruption == nil && err != nil {
-			corruption = &store.DamagedError{Ref: f.Ref, Seq: c.verifier.Seq() + 1, Reason: err.Error()}
+			corruption = &store.CorruptError{Ref: f.Ref, Seq: c.verifier.Seq() + 1, Reason: err.Error()}
 		}
 		c.recordError(corruption)
 		c.endRange()
@@ -106,7 +106,7 @@ func (v *verification) release(ctx context.Context, c *streamCheck) error {
 	if c.corruption == nil && !c.skipIndex {
 		err := v.checkIndex(ctx, c)
 		if isCorrupt(err) {
-			c.recordError(&store.DamagedError{Ref: c.Ref, Seq: 1, Reason: "dedup index: " + err.Error()})
+			c.recordError(&store.CorruptError{Ref: c.Ref, Seq: 1, Reason: "dedup index: " + err.Error()})
 		} else if err != nil {
 			return wrapError("reading the index of "+c.Name, err)
 		}
@@ -127,7 +127,7 @@ func (v *verification) release(ctx context.Context, c *streamCheck) error {
 
 // recordError keeps err if it is the corruption with the lowest position so far.
 func (c *streamCheck) recordError(err error) {
-	d, ok := errors.AsType[*store.DamagedError](err)
+	d, ok := errors.AsType[*store.CorruptError](err)
 	if !ok {
 		return
 	}
@@ -194,7 +194,7 @@ func (v *verification) checkIndex(ctx context.Context, c *streamCheck) error {
 	start := uint64(1)
 	for _, p := range c.ranges {
 		if p.sum != 0 {
-			c.recordError(&store.DamagedError{Ref: c.Ref, Seq: start, Reason: fmt.Sprintf(
+			c.recordError(&store.CorruptError{Ref: c.Ref, Seq: start, Reason: fmt.Sprintf(
 				"dedup index does not match the entries up to position %d", p.last)})
 			return nil
 		}

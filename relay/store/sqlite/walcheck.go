@@ -54,7 +54,7 @@ func checkWAL(path string) error {
 	size := binary.BigEndian.Uint32(header[walPageSize:])
 	l.sums = l.sum(checksums{}, header[:walChecksum])
 	if magic&^1 != walMagic || size > maxPageSize || l.sums != checksumsAt(header[walChecksum:]) {
-		return &DamagedFileError{Path: path, Err: errors.New("invalid WAL header")}
+		return &CorruptFileError{Path: path, Err: errors.New("invalid WAL header")}
 	}
 	for frame := make([]byte, frameHeaderSize+size); ; {
 		if _, err := io.ReadFull(in, frame); err != nil {
@@ -64,7 +64,7 @@ func checkWAL(path string) error {
 			return &AccessError{Path: path, Err: err}
 		}
 		if !l.next(frame) {
-			return &DamagedFileError{Path: path, Err: errors.New("the WAL is corrupt before committed frames")}
+			return &CorruptFileError{Path: path, Err: errors.New("the WAL is corrupt before committed frames")}
 		}
 	}
 }

@@ -48,7 +48,7 @@ type automationState struct {
 	Deadlines []store.Deadline
 	Runs      []store.RuleRun
 	Due       []store.RuleRun
-	Letters   []store.Letter
+	Letters   []store.DeadLetter
 	Schedules []store.Schedule
 }
 
@@ -73,7 +73,7 @@ func (s *testStore) automations(t testing.TB, ref store.Ref) (a automationState)
 	}
 	a.Due, _, err = s.DueRuns(t.Context(), store.Due{At: farFuture, Each: noLimit})
 	note(err)
-	a.Letters, err = s.Letters(t.Context(), ref, store.LetterFilter{}, noLimit)
+	a.Letters, err = s.Letters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
 	note(err)
 	a.Schedules, err = s.Schedules(t.Context(), ref.Space)
 	note(err)
@@ -143,7 +143,7 @@ func testReact(t *testing.T, open Open) {
 			{Scope: `["auth"]`, State: []byte(`{"a":1}`), Deadline: baseTime}, {Scope: `[]`, State: []byte(`{}`)},
 		}}},
 		NewRuns: []store.RuleRun{run},
-		Letters: []store.Letter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
+		Letters: []store.DeadLetter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
 		Rule:    &store.Rule{Name: "other", Version: 1, Spec: []byte(`{}`), Provenance: []byte(`{"by":"hand"}`), Actor: []byte(`{"kind":"user"}`)},
 		Facts:   []store.Fact{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
 	})
@@ -174,7 +174,7 @@ func testReact(t *testing.T, open Open) {
 		equal(t, "stored runs", []store.RuleRun{want}, a.Runs)
 		equal(t, "returned runs", done.Runs, a.Runs)
 		equal(t, "due runs", a.Runs, a.Due)
-		equal(t, "dead letters", []store.Letter{{
+		equal(t, "dead letters", []store.DeadLetter{{
 			Number: a.Letters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.Letters[0].At,
 		}}, a.Letters)
 		equal(t, "rules", []string{"alarm", "other"}, []string{a.Rules[0].Name, a.Rules[1].Name})
@@ -190,7 +190,7 @@ func testReactStale(t *testing.T, open Open) {
 	s, ref := startWithRules(t, open, "alarm")
 	s.react(t, store.Reaction{
 		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2), newRun("alarm", "fir_2", 3)},
-		Letters:  []store.Letter{{Rule: "alarm", Seq: 1, Error: "e"}},
+		Letters:  []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 		Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
 	})
 	_, revision, err := s.Rules(t.Context(), ref.Space)
@@ -237,9 +237,9 @@ func testReactStale(t *testing.T, open Open) {
 			"unknown run", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_9"}, Was: 1}} },
 			refusedWith(s, &store.UnknownRunError{Ref: ref, ID: "fir_9"}),
 		},
-		{"unknown dead letter", func(r *store.Reaction) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownLetterError{Ref: ref, Number: 99})},
+		{"unknown dead letter", func(r *store.Reaction) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownDeadLetterError{Ref: ref, Number: 99})},
 		{
-			"dead letter of unknown rule", func(r *store.Reaction) { r.Letters = []store.Letter{{Rule: "none", Seq: 1}} },
+			"dead letter of unknown rule", func(r *store.Reaction) { r.Letters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
 		{"stale tick", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
@@ -255,7 +255,7 @@ func testReactStale(t *testing.T, open Open) {
 				{Scope: "[]", State: []byte("{}")},
 			}}},
 			NewRuns:  []store.RuleRun{newRun("alarm", "fir_7", 3)},
-			Letters:  []store.Letter{{Rule: "alarm", Seq: 2, Error: "e"}},
+			Letters:  []store.DeadLetter{{Rule: "alarm", Seq: 2, Error: "e"}},
 			Rule:     &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
 			Schedule: &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
 			Facts:    []store.Fact{automationEvent(ref, "event")},
@@ -265,11 +265,11 @@ func testReactStale(t *testing.T, open Open) {
 	}
 	// A run's dead letter cannot be deleted directly.
 	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
-	letters, err := s.Letters(t.Context(), ref, store.LetterFilter{}, 1)
-	if err != nil || letters[0].RunID != "fir_1" {
-		t.Fatalf("got %+v, %v, want the dead letter of fir_1", letters, err)
+	deadLetters, err := s.Letters(t.Context(), ref, store.DeadLetterFilter{}, 1)
+	if err != nil || deadLetters[0].RunID != "fir_1" {
+		t.Fatalf("got %+v, %v, want the dead letter of fir_1", deadLetters, err)
 	}
-	stale("letter", fmt.Sprint(letters[0].Number))(t, store.Reaction{Ref: ref, Settled: []uint64{letters[0].Number}})
+	stale("letter", fmt.Sprint(deadLetters[0].Number))(t, store.Reaction{Ref: ref, Settled: []uint64{deadLetters[0].Number}})
 }
 
 // An update with a command runs once. Its result is saved, but a StaleError is not.

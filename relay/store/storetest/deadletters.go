@@ -13,9 +13,9 @@ func testDeadLetters(t *testing.T, open Open) {
 	s, ref := startWithRules(t, open, "a", "b")
 	s.react(t, store.Reaction{
 		Ref: ref, NewRuns: []store.RuleRun{newRun("a", "fir_1", 2)},
-		Letters: []store.Letter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
+		Letters: []store.DeadLetter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
 	})
-	list := func(f store.LetterFilter, limit int) (list []store.Letter) {
+	list := func(f store.DeadLetterFilter, limit int) (list []store.DeadLetter) {
 		t.Helper()
 		list, err := s.Letters(t.Context(), ref, f, limit)
 		if err != nil {
@@ -26,7 +26,7 @@ func testDeadLetters(t *testing.T, open Open) {
 	check := func(want ...string) {
 		t.Helper()
 		var got []string
-		for _, l := range list(store.LetterFilter{}, noLimit) {
+		for _, l := range list(store.DeadLetterFilter{}, noLimit) {
 			got = append(got, fmt.Sprint(l.Rule, l.Seq, l.RunID, l.Error, l.Reason))
 		}
 		equal(t, "dead letters", want, got)
@@ -38,10 +38,10 @@ func testDeadLetters(t *testing.T, open Open) {
 	}
 	dead("no")
 	check("a2fir_1nor", "b2second", "a1first")
-	all := list(store.LetterFilter{}, noLimit)
-	equal(t, "filtered by rule", all[1:2], list(store.LetterFilter{Rule: "b"}, noLimit))
-	equal(t, "first page", all[:2], list(store.LetterFilter{}, 2))
-	equal(t, "second page", all[2:], list(store.LetterFilter{Before: all[1].Number}, 2))
+	all := list(store.DeadLetterFilter{}, noLimit)
+	equal(t, "filtered by rule", all[1:2], list(store.DeadLetterFilter{Rule: "b"}, noLimit))
+	equal(t, "first page", all[:2], list(store.DeadLetterFilter{}, 2))
+	equal(t, "second page", all[2:], list(store.DeadLetterFilter{Before: all[1].Number}, 2))
 	s.updateRun(t, ref, "fir_1", func(r *store.RuleRun) { r.Blocks = true })
 	check("a2fir_1nor", "b2second", "a1first")
 	s.setStatus(t, ref, "fir_1", store.Pending)
@@ -51,7 +51,7 @@ func testDeadLetters(t *testing.T, open Open) {
 	check("a1first")
 	dead("still not")
 	check("a2fir_1still notr", "a1first")
-	if n := list(store.LetterFilter{}, 1)[0].Number; n <= all[0].Number {
+	if n := list(store.DeadLetterFilter{}, 1)[0].Number; n <= all[0].Number {
 		t.Errorf("got number %d, want more than %d", n, all[0].Number)
 	}
 	evaluation, err := s.Standing(t.Context(), ref)

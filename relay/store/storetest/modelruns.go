@@ -138,10 +138,10 @@ func testRunModel(t *testing.T, open Open) {
 				if diff := diffValues([]store.RuleRun(m), list); diff != "" {
 					rt.Fatalf("runs (-want +got):\n%s", diff)
 				}
-				letters, err := s.Letters(t.Context(), ref, store.LetterFilter{}, noLimit)
+				deadLetters, err := s.Letters(t.Context(), ref, store.DeadLetterFilter{}, noLimit)
 				matchError(rt, nil, err)
-				if len(letters) != dead {
-					rt.Fatalf("want %d dead letters, got %d", dead, len(letters))
+				if len(deadLetters) != dead {
+					rt.Fatalf("want %d dead letters, got %d", dead, len(deadLetters))
 				}
 			},
 		})

@@ -49,24 +49,24 @@ func (s *testStore) stream(t testing.TB, ref store.Ref) store.Stream {
 
 // verifiedSegments yields a stream's segments after a segment boundary, followed by
 // finalErr if it is set.
-func (s *testStore) verifiedSegments(t *testing.T, stream store.Stream, after uint64, finalErr error) iter.Seq2[store.Walked, error] {
-	return func(yield func(store.Walked, error) bool) {
+func (s *testStore) verifiedSegments(t *testing.T, stream store.Stream, after uint64, finalErr error) iter.Seq2[store.VerifiedSegment, error] {
+	return func(yield func(store.VerifiedSegment, error) bool) {
 		verifier := store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 		for verifier.Seq() < stream.Head {
 			segments, err := s.Runs(t.Context(), stream.Ref, verifier.Seq(), stream.Head)
 			if err != nil {
-				yield(store.Walked{}, err)
+				yield(store.VerifiedSegment{}, err)
 				return
 			}
 			for _, r := range segments {
 				job, err := verifier.Take([]store.Segment{r})
-				if r.First > after && !yield(store.Walked{Run: r, Keyed: job.Keyed}, errors.Join(err, job.Check())) {
+				if r.First > after && !yield(store.VerifiedSegment{Run: r, Keyed: job.Keyed}, errors.Join(err, job.Check())) {
 					return
 				}
 			}
 		}
 		if finalErr != nil {
-			yield(store.Walked{}, finalErr)
+			yield(store.VerifiedSegment{}, finalErr)
 		}
 	}
 }

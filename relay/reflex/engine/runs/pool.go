@@ -211,7 +211,7 @@ func (p *Pool) rule(ctx context.Context, key ruleStream) (rule *rules.Rule, arch
 // isPermanent reports whether a commit error cannot be cured by retrying.
 func isPermanent(err error) bool {
 	return errors.Is(err, errSuperseded) || errors.Is(err, store.ErrClosed) || isError[*store.StaleError](err) || isError[*store.UnknownRunError](err) ||
-		isError[*store.UnknownRuleError](err) || isError[*store.NotFoundError](err) || isError[*store.DamagedError](err)
+		isError[*store.UnknownRuleError](err) || isError[*store.NotFoundError](err) || isError[*store.CorruptError](err)
 }
 
 func isError[E error](err error) bool {

@@ -60,8 +60,8 @@ func documents() []document {
 		{name: "rule_status", title: "Rule status in a stream", types: typesOf(reflex.RuleStatus{})},
 		{name: "schedule_status", title: "Schedule status", types: typesOf(reflex.ScheduleStatus{})},
 		{name: "explanation", title: "Explanation of how a rule handled an event", types: typesOf(reflex.Explanation{})},
-		{name: "rehearse", title: "Dry run request", types: typesOf(reflex.Rehearse{}), strict: true},
-		{name: "rehearsal", title: "Dry run result", types: typesOf(reflex.Rehearsal{})},
+		{name: "rehearse", title: "Dry run request", types: typesOf(reflex.DryRunRequest{}), strict: true},
+		{name: "rehearsal", title: "Dry run result", types: typesOf(reflex.DryRunResult{})},
 
 		{name: "claim", title: "Worker claim", types: typesOf(reflex.Claim{}), strict: true},
 		{name: "work", title: "Run leased to a worker", types: typesOf(reflex.Work{})},
