@@ -40,9 +40,8 @@ var writerPragmas = []string{
 	"PRAGMA synchronous = FULL",
 	"PRAGMA fullfsync = ON",
 	"PRAGMA checkpoint_fullfsync = ON",
-	// Checkpoint at 4 MB of WAL, and cap the file's size after a full checkpoint.
-	"PRAGMA wal_autocheckpoint = 1000",
-	fmt.Sprintf("PRAGMA journal_size_limit = %d", maxWALSize),
+	fmt.Sprintf("PRAGMA wal_autocheckpoint = %d", autoCheckpointPages),
+	fmt.Sprintf("PRAGMA journal_size_limit = %d", maxWALSize), // applies after a full checkpoint
 	"PRAGMA foreign_keys = ON",
 	"PRAGMA recursive_triggers = ON", // makes REPLACE fire the delete triggers
 	"PRAGMA trusted_schema = OFF",
@@ -144,7 +143,7 @@ func inspect(path string) (exists bool, err error) {
 	if exists, err = inspectHeader(path); err != nil || !exists {
 		return exists, err
 	}
-	if err := checkWAL(path); err != nil {
+	if err := verifyWAL(path); err != nil {
 		return true, err
 	}
 	conn, err := connect(readOnlyURI(path), sqlite.OpenReadOnly|sqlite.OpenURI, readerPragmas)

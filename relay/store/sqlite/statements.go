@@ -25,9 +25,6 @@ type writerStatements struct {
 // segmentAt selects the last segment that starts at or before a position.
 const segmentAt = "SELECT id, count, bytes, body FROM run WHERE id BETWEEN ? AND ? ORDER BY id DESC LIMIT 1"
 
-// truncateWAL checkpoints and truncates the WAL, waiting up to busyTimeout for readers.
-const truncateWAL = "PRAGMA wal_checkpoint(TRUNCATE)"
-
 // minimalCommit rewrites the schema version, the smallest write that commits a frame.
 var minimalCommit = fmt.Sprintf("PRAGMA user_version = %d", len(migrations))
 

@@ -42,14 +42,14 @@ func (w walImage) after(t *testing.T, statements ...string) walImage {
 // 64 frames.
 var smallCommits = slices.Repeat([]string{"INSERT INTO t VALUES (1)"}, 80)
 
-// walChecker returns a function that runs checkWAL on the given bytes.
+// walChecker returns a function that runs verifyWAL on the given bytes.
 func walChecker(t *testing.T) func(wal []byte) error {
 	path := filepath.Join(t.TempDir(), "db")
 	return func(wal []byte) error {
 		if err := errors.Join(os.RemoveAll(path+walSuffix), os.WriteFile(path+walSuffix, wal, 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		return checkWAL(path)
+		return verifyWAL(path)
 	}
 }
 

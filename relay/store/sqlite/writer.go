@@ -22,11 +22,6 @@ const (
 	// yieldRounds is how often the writer yields before committing, so that clients it
 	// has just answered can queue their next batch. See also [commitDelay].
 	yieldRounds = 4
-
-	// maxWALSize is the WAL size in bytes at which the writer waits for readers and
-	// truncates it. Automatic checkpoints skip frames that readers need, so under
-	// constant reads they never complete.
-	maxWALSize = 64 << 20
 )
 
 // operation is a write to one stream.
@@ -132,20 +127,6 @@ func (w *writer) loop() {
 		w.flushDedup(time.Since(begin))
 		w.checkpointWAL()
 	}
-}
-
-// checkpointWAL checkpoints and truncates the WAL once it exceeds the limit. It waits for
-// current readers, which read one page each. If another program's reader blocks it, it
-// retries after the WAL has grown by maxWALSize.
-func (w *writer) checkpointWAL() {
-	size := fileSize(w.path + walSuffix)
-	if size <= w.walLimit {
-		return
-	}
-	if err := sqlitex.ExecuteTransient(w.conn, truncateWAL, nil); err != nil {
-		w.logger.Warn("WAL checkpoint failed", "bytes", size, "error", err)
-	}
-	w.walLimit = fileSize(w.path+walSuffix) + maxWALSize
 }
 
 // invalidateFailedCommit overwrites the WAL frames of a failed commit. If only the fsync

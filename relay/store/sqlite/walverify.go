@@ -28,11 +28,11 @@ const (
 // sectorSize is the smallest unit that a disk writes atomically.
 const sectorSize = 512
 
-// checkWAL distinguishes a corrupt WAL from a torn one. SQLite recovers up to the first
+// verifyWAL distinguishes a corrupt WAL from a torn one. SQLite recovers up to the first
 // invalid frame. After a crash, that frame belongs to the last commit, because a commit
 // starts only once the previous one is synced. If later commits exist, SQLite would
 // silently drop acknowledged writes.
-func checkWAL(path string) error {
+func verifyWAL(path string) error {
 	f, err := os.Open(path + walSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
