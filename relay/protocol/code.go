@@ -9,7 +9,7 @@ import (
 // Code is the machine-readable reason for a refusal.
 type Code string
 
-// Codes defined by the v1 contract.
+// Standard codes of protocol v1 (docs/protocol.md, "Refusals").
 const (
 	BadRequest           Code = "bad_request"
 	StreamNotFound       Code = "stream_not_found"

@@ -11,7 +11,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Actor kinds (contract, "Server frames").
+// Actor kinds (docs/events.md, "The envelope").
 const (
 	User          = "user"           // a person
 	Agent         = "agent"          // a run's action

@@ -12,5 +12,5 @@
 package reflex
 
 // Protocol is the name of the protocol, and of its WebSocket subprotocol
-// (contract, "Versioning and schema").
+// (docs/events.md, "Following").
 const Protocol = "reflexr.v1"

@@ -133,7 +133,7 @@ type Tick struct {
 }
 
 // ReservedEvents maps each event type that only the relay may publish to a struct with
-// its other fields (contract, "Server frames").
+// its other fields (docs/runs.md, "Automation events").
 func ReservedEvents() map[string]any {
 	return map[string]any{
 		"rule_fired":        RuleFired{},

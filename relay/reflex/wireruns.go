@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Run is the execution of a rule's action for one firing, across all attempts (contract,
-// "REST").
+// Run is the execution of a rule's action for one firing, across all attempts
+// (docs/runs.md).
 type Run struct {
 	ID            string          `json:"id"` // also the firing ID
 	Rule          string          `json:"rule"`

@@ -67,8 +67,8 @@ type Published struct {
 	Duplicate bool // the ID already existed, so the event was not written
 }
 
-// AppendOutcome appends the JSON outcome that the publisher receives (reflexr.v1,
-// "Commands").
+// AppendOutcome appends the JSON outcome that the publisher receives
+// (docs/events.md, "Commands").
 func (p Published) AppendOutcome(dst []byte) []byte {
 	dst = strconv.AppendUint(append(dst, `{"type":"published","seq":`...), p.Seq, 10)
 	dst = AppendID(append(dst, `,"id":`...), p.ID)

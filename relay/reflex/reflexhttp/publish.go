@@ -8,7 +8,8 @@ import (
 	"hearth/relay/reflex"
 )
 
-// publish appends events atomically and responds with their positions (contract, "REST").
+// publish appends events atomically and responds with their positions
+// (docs/events.md, "Publishing").
 func (x *request) publish() error {
 	body, err := x.body(maxBody)
 	if err != nil {

@@ -13,8 +13,8 @@ type endpoint struct {
 	action Action
 }
 
-// routes lists the routes of the contract ("REST", "WebSocket") and Hearth's extensions
-// for workers, rule history, types and schemas.
+// routes lists the routes of reflexr.v1 and Hearth's extensions for workers, rule history,
+// types and schemas (docs/events.md, docs/workers.md).
 var routes = map[string]endpoint{
 	"GET /streams/{stream_id}/live":                      {(*request).live, Follow},
 	"POST /streams/{stream_id}/commands":                 {(*request).command, Command},

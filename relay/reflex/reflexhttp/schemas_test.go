@@ -188,7 +188,7 @@ func TestResponseSchemas(t *testing.T) {
 	}
 }
 
-// The schemas of rule, run and schedule events require the same fields as the contract.
+// The schemas of rule, run and schedule events require the fields that reflexr.v1 requires.
 func TestReservedEventSchemas(t *testing.T) {
 	s := start(t).schemas(t)
 	for text, optional := range map[string][]string{

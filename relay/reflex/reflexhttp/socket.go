@@ -18,7 +18,7 @@ import (
 	"hearth/relay/store"
 )
 
-// Application close codes (contract, "Close codes").
+// Application close codes (docs/events.md, "Following").
 const (
 	closeBadHello     websocket.StatusCode = 4400
 	closeUnauthorized websocket.StatusCode = 4401

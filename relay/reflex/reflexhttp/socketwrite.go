@@ -17,8 +17,8 @@ const (
 	// idleTimeout is how long a client may show no activity.
 	idleTimeout = 4 * pingInterval
 
-	// stallTimeout is how long a live client may read nothing (contract, "Close codes":
-	// 4429).
+	// stallTimeout is how long a live client may read nothing before it is closed with
+	// code 4429 (docs/events.md, "Following").
 	stallTimeout = 10 * time.Second
 
 	// A batch of events keeps its memory reservation only while the client reads

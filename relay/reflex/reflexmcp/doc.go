@@ -1,4 +1,4 @@
-// Package reflexmcp serves reflexr.v1 over the Model Context Protocol (contract, "MCP").
+// Package reflexmcp serves reflexr.v1 over the Model Context Protocol (docs/mcp.md).
 // Commands and reads are tools; runs are resources that support subscriptions.
 //
 // # Sessions

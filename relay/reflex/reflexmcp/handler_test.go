@@ -58,7 +58,7 @@ func TestToolsAreDescribed(t *testing.T) {
 			}
 		}
 	}
-	for _, name := range []string{ // contract, "MCP"
+	for _, name := range []string{ // the standard tools of reflexr.v1
 		"publish_event", "read_events", "list_rules", "rule_status", "replay_rule", "list_runs", "get_run", "retry_run", "skip_run", "cancel_run",
 		"list_dead_letters",
 	} {

@@ -98,7 +98,7 @@ var (
 	destructiveRepeat = effect{destructive: true}
 )
 
-// tools lists the contract's tools ("MCP") and Hearth's extensions.
+// tools lists the tools of reflexr.v1 and Hearth's extensions (docs/mcp.md, "Tools").
 var tools = []tool{
 	{
 		name: "publish_event", title: "Publish an event", effect: additive, openWorld: true,

@@ -8,9 +8,9 @@ import (
 	"github.com/invopop/jsonschema"
 )
 
-// Markup that is removed from descriptions: contract references and doc links.
+// Markup that is removed from descriptions: references to the docs, and doc links.
 var (
-	reference = regexp.MustCompile(` \(contract[^)]*\)`)
+	reference = regexp.MustCompile(`\s\(docs/[^)]*\)`)
 	link      = regexp.MustCompile(`\[(\w+)\]`)
 )
 
