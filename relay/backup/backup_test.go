@@ -334,7 +334,8 @@ func TestInvalidPlan(t *testing.T) {
 		if err := p.Check(); err != nil {
 			t.Fatal(err)
 		}
-		if change(&p); p.Check() == nil {
+		change(&p)
+		if p.Check() == nil {
 			t.Errorf("%s: Check(%+v) succeeded, want error", name, p)
 		}
 	}

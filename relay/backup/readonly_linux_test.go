@@ -36,7 +36,8 @@ func TestReadOnlyFolder(t *testing.T) {
 	backUp(t, mgr, disk)
 	remount(syscall.MS_RDONLY)
 	_, err := mgr.BackUp(t.Context(), "", nil)
-	if wantError[*backup.AccessError](t, err); !errors.Is(err, syscall.EROFS) {
+	wantError[*backup.AccessError](t, err)
+	if !errors.Is(err, syscall.EROFS) {
 		t.Error(err)
 	}
 	remount(0)

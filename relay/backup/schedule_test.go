@@ -125,7 +125,8 @@ func TestRetry(t *testing.T) {
 		mgr = newManager(t, s, plan)
 		stop = start(t, mgr)
 		defer stop()
-		if advance(mgr, time.Minute); mgr.State().Failed != nil {
+		advance(mgr, time.Minute)
+		if mgr.State().Failed != nil {
 			t.Errorf("during startup delay: Failed = %v, want nil", mgr.State().Failed)
 		}
 		advance(mgr, 2*time.Minute) // long before a backup is due

@@ -48,7 +48,8 @@ type syncingFile struct {
 
 func (s *syncingFile) Write(p []byte) (int, error) {
 	n, err := s.File.Write(p)
-	if s.dirty += n; err == nil && s.dirty >= syncBytes {
+	s.dirty += n
+	if err == nil && s.dirty >= syncBytes {
 		err = s.flush()
 	}
 	return n, err

@@ -246,7 +246,8 @@ func (s *envelopeScanner) value(delim byte) []byte {
 		case '{':
 			depth++
 		case '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return s.take(at + 1)
 			}
 		}

@@ -146,7 +146,8 @@ func nextFreePort(ctx context.Context, addr config.ListenAddr) int {
 		if addr.Port < 1024 || addr.Port == math.MaxUint16 { // privileged, or the last one
 			addr.Port = config.DefaultPort - 1
 		}
-		if addr.Port++; tryListen(ctx, addr) == nil {
+		addr.Port++
+		if tryListen(ctx, addr) == nil {
 			return int(addr.Port)
 		}
 	}

@@ -78,7 +78,8 @@ func (f *fixture) restart() {
 func (f *fixture) waitFor(state console.FolderState) {
 	f.t.Helper()
 	for f.List()[0].State != state {
-		if apptest.WantSignal(f.t, f.Changed()); f.t.Failed() {
+		apptest.WantSignal(f.t, f.Changed())
+		if f.t.Failed() {
 			f.t.Fatalf("got %+v, want state %d", f.List()[0], state)
 		}
 	}

@@ -175,7 +175,8 @@ func syncAll(computers ...*computer) {
 // syncWith syncs, calls do at the nth crash point, and reports whether there was one.
 func (c *computer) syncWith(n int, do func()) bool {
 	c.crashPoint = func() {
-		if n--; n == 0 {
+		n--
+		if n == 0 {
 			do()
 		}
 	}

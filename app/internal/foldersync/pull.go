@@ -45,7 +45,8 @@ func (p *pass) pull(ctx context.Context) error {
 			return err
 		}
 		batch = append(batch, e)
-		if size += len(e.Data); size >= pullBatchSize {
+		size += len(e.Data)
+		if size >= pullBatchSize {
 			if err := p.index.transaction(commit); err != nil {
 				return err
 			}

@@ -47,7 +47,8 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 func findVersion(x *index, name string, number int) (version record, err error) {
 	count := 0
 	err = x.versions(name, func(r record) {
-		if count++; count == number {
+		count++
+		if count == number {
 			version = r
 		}
 	})

@@ -62,7 +62,8 @@ func (r *round) uploadChunks(ctx context.Context, l local) error {
 
 // grow accounts for n more bytes in the entry, and commits the batch when it is full.
 func (r *round) grow(ctx context.Context, n int) error {
-	if r.entryBytes += n; r.entryBytes >= entrySize {
+	r.entryBytes += n
+	if r.entryBytes >= entrySize {
 		r.closeEntry()
 	}
 	if len(r.outgoing) < batchEntries {

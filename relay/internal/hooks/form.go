@@ -20,7 +20,8 @@ type form struct {
 }
 
 func (f *form) add(name string, value []byte) error {
-	if f.count++; f.count > maxFields {
+	f.count++
+	if f.count > maxFields {
 		return invalid("the form has more than %d fields", maxFields)
 	}
 	if f.values == nil {

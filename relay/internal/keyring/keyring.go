@@ -229,7 +229,8 @@ func (k *Keyring) RevokeKey(ctx context.Context, id string) error {
 func (k *Keyring) save(ctx context.Context) error {
 	var keys []store.AccessKey
 	for _, e := range k.entries {
-		if e.updateUsage(); e.unsaved {
+		e.updateUsage()
+		if e.unsaved {
 			keys = append(keys, e.key)
 		}
 	}

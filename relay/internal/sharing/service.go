@@ -130,7 +130,8 @@ func (s *Service) CancelIfDisabled() {
 // waiting returns the offers that can be redeemed. The caller must hold s.mu.
 func (s *Service) waiting() (offers []*offer) {
 	for _, o := range s.offers {
-		if o.expire(); o.State == console.PairingWaiting {
+		o.expire()
+		if o.State == console.PairingWaiting {
 			offers = append(offers, o)
 		}
 	}

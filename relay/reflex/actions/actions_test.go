@@ -184,7 +184,8 @@ func TestSteps(t *testing.T) {
 	calls := make(map[string]int)
 	p, url := newReceiver(t, func(w http.ResponseWriter, r *http.Request) {
 		key := r.Header.Get("Idempotency-Key")
-		if calls[key]++; key == "fir_1.second" && calls[key] == 1 {
+		calls[key]++
+		if key == "fir_1.second" && calls[key] == 1 {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		_, _ = w.Write([]byte(`{"said":"` + r.URL.Path + token[:7] + `"}`))

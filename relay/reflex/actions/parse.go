@@ -179,7 +179,8 @@ func (n node) integers(from, to, limit int) []int {
 
 // expression compiles an expression and checks its use of secrets and steps.
 func (n node) expression(text string, allowSecrets bool) *rules.Expression {
-	if n.parser.expressions++; n.parser.expressions > maxExpressions {
+	n.parser.expressions++
+	if n.parser.expressions > maxExpressions {
 		n.fail("too_long", "the action has more than %d expressions", maxExpressions)
 		return nil
 	}

@@ -133,7 +133,8 @@ func (r *dryRun) fireDue(upTo int64) error {
 // record adds an outcome to the result.
 func (r *dryRun) record(outcome rules.Outcome, at time.Time) error {
 	for _, f := range outcome.Failures {
-		if r.Errors++; r.Errors == 1 {
+		r.Errors++
+		if r.Errors == 1 {
 			r.Error = reasonOf(f)
 		}
 	}
@@ -143,7 +144,8 @@ func (r *dryRun) record(outcome rules.Outcome, at time.Time) error {
 			return err
 		}
 		firing.FiringID = ""
-		if r.Fired++; len(r.Firings) == maxDryRunFirings {
+		r.Fired++
+		if len(r.Firings) == maxDryRunFirings {
 			r.Firings = r.Firings[1:]
 		}
 		r.Firings = append(r.Firings, firing)

@@ -163,7 +163,8 @@ func (v *evaluator) repeat(ctx context.Context, step func(context.Context) (bool
 			continue
 		}
 		conflict, ok := errors.AsType[*store.StaleError](err)
-		if stale++; !ok || stale > maxStale {
+		stale++
+		if !ok || stale > maxStale {
 			return err
 		}
 		if conflict.What == "rules" {

@@ -177,7 +177,8 @@ func TestLinks(t *testing.T) {
 		for _, page := range h.walk(t, eventsOf("links")+test.query, "next") {
 			sizes = append(sizes, len(page))
 			for _, e := range page {
-				if seq++; e.Seq != seq {
+				seq++
+				if e.Seq != seq {
 					t.Fatalf("%s: got seq %d, want %d", test.query, e.Seq, seq)
 				}
 			}

@@ -43,7 +43,8 @@ func TestPythonClient(t *testing.T) {
 		Results map[string]bool `json:"results"`
 	}
 	lines := bufio.NewScanner(out)
-	if lines.Scan(); json.Unmarshal(lines.Bytes(), &report) != nil || report.Tools != 20 || len(report.Results) != 10 {
+	lines.Scan()
+	if json.Unmarshal(lines.Bytes(), &report) != nil || report.Tools != 20 || len(report.Results) != 10 {
 		t.Errorf("got %q, want 20 tools and 10 results", lines.Text())
 	}
 	for tool, ok := range report.Results {
@@ -52,7 +53,8 @@ func TestPythonClient(t *testing.T) {
 		}
 	}
 	r.fire("fir_1", "run_cancelled", store.Cancelled)
-	if lines.Scan(); lines.Text() != `"cancelled"` {
+	lines.Scan()
+	if lines.Text() != `"cancelled"` {
 		t.Errorf("got run status %q, want cancelled", lines.Text())
 	}
 	if err := agent.Wait(); err != nil {

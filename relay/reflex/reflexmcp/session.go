@@ -102,7 +102,8 @@ func (h *Handler) bind(v access.Client, sdkSession *mcp.ServerSession) {
 		if other.owner != s.owner {
 			continue
 		}
-		if count++; oldest == nil || other.used.Before(oldest.used) {
+		count++
+		if oldest == nil || other.used.Before(oldest.used) {
 			oldest = other
 		}
 	}

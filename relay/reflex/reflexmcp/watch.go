@@ -148,10 +148,12 @@ func (w *runWatcher) leave(run runURI) {
 	defer w.mu.Unlock()
 	key := streamKey{run.space, run.stream}
 	stream := w.streams[key]
-	if stream.runs[run.run]--; stream.runs[run.run] == 0 {
+	stream.runs[run.run]--
+	if stream.runs[run.run] == 0 {
 		delete(stream.runs, run.run)
 	}
-	if stream.total--; stream.total == 0 {
+	stream.total--
+	if stream.total == 0 {
 		stream.stop()
 		delete(w.streams, key)
 	}

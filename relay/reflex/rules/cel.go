@@ -39,7 +39,8 @@ func (p node) cel() Filter {
 	if !ok {
 		return All{}
 	}
-	if p.v.expressions++; p.v.expressions > MaxExpressions {
+	p.v.expressions++
+	if p.v.expressions > MaxExpressions {
 		p.fail("too_long", "the rule has more than %d CEL expressions", MaxExpressions)
 		return All{}
 	}

@@ -80,7 +80,8 @@ func (e *Event) field(path string) (v any, found bool, err error) {
 	if m == nil {
 		return nil, false, e.err
 	}
-	if m.decode(); m.err != nil || !deeper {
+	m.decode()
+	if m.err != nil || !deeper {
 		return m.value, m.err == nil, m.err
 	}
 	o, _ := m.value.(Object)

@@ -132,7 +132,8 @@ func FuzzDecode(f *testing.F) {
 			if m == nil {
 				t.Fatalf("%s: member %q is missing", text, name)
 			}
-			if m.decode(); m.err != nil || !equal(m.value, member) {
+			m.decode()
+			if m.err != nil || !equal(m.value, member) {
 				t.Errorf("%s: member %q differs: %s, %v", text, name, Text(m.value), m.err)
 			}
 		}

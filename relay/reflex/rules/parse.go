@@ -171,7 +171,8 @@ func (p node) kind(kinds ...string) string {
 }
 
 func (p node) filter() Filter {
-	if p.v.nodes++; p.v.nodes > MaxFilters {
+	p.v.nodes++
+	if p.v.nodes > MaxFilters {
 		p.fail("too_long", "the rule has more than %d filters", MaxFilters)
 		return All{}
 	}

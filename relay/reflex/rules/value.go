@@ -100,7 +100,8 @@ func (d *decoder) value() (any, error) {
 	if d.tokens.StackDepth() > maxDepth {
 		return nil, errTooDeep
 	}
-	if d.values++; d.values > maxValues {
+	d.values++
+	if d.values > maxValues {
 		return nil, errTooManyValues
 	}
 	token, err := d.tokens.ReadToken()

@@ -272,7 +272,8 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 	s := open(t, path, sqlite.Options{Publish: func(moves []store.Moved) {
 		mu.Lock()
 		defer mu.Unlock()
-		if commits++; commits%7 == 0 {
+		commits++
+		if commits%7 == 0 {
 			killed, heads = append(killed, snapshot(t, path)), append(heads, moves[0].Head)
 		}
 	}})

@@ -72,7 +72,8 @@ func (l *Loader) Run(r store.Segment, keyed []store.Keyed) error {
 			return wrapError("loading", err)
 		}
 	}
-	if l.left -= len(r.Wire); l.left <= 0 {
+	l.left -= len(r.Wire)
+	if l.left <= 0 {
 		return l.commit()
 	}
 	return nil
@@ -113,7 +114,8 @@ func (l *Loader) Command(c store.SavedResult) error {
 	if err := l.stmts.insertCommand(c); err != nil {
 		return wrapError("loading commands", err)
 	}
-	if l.left -= len(c.Result); l.left <= 0 {
+	l.left -= len(c.Result)
+	if l.left <= 0 {
 		return l.commit()
 	}
 	return nil

@@ -87,7 +87,8 @@ func (b *pageBuilder) scan(body []byte, maxSize int) (size, count int, err error
 		b.lastSize = e.Size
 		count++
 		b.bytes -= e.Data
-		if b.entries--; b.entries == 0 {
+		b.entries--
+		if b.entries == 0 {
 			b.full = true
 			break
 		}

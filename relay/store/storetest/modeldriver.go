@@ -38,7 +38,8 @@ func testModel(t *testing.T, open Open) {
 	s := start(t, open)
 	histories := 0
 	rapid.Check(t, func(rt *rapid.T) {
-		if histories++; histories%historiesPerStore == 0 {
+		histories++
+		if histories%historiesPerStore == 0 {
 			s.close(t)
 			s.folder = t.TempDir()
 			s.Store = s.open(t, s.folder, s.recordHeads)

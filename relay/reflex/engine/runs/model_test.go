@@ -41,7 +41,8 @@ func (s *runModel) apply(f runEvent) error {
 		}
 		s.status, s.attempts = store.Running, append(s.attempts, "")
 	case "run_progressed":
-		if s.steps++; !running {
+		s.steps++
+		if !running {
 			return fmt.Errorf("unexpected %v in status %v", f, s.status)
 		}
 	case "run_succeeded":

@@ -25,14 +25,16 @@ func TestScopeOrdering(t *testing.T) {
 				p := newTestPool(t, testActions{"act": func(_ context.Context, task *actions.Task) ([]byte, error) {
 					mu.Lock()
 					order = append(order, task.Run.ID)
-					if working++; working > 1 {
+					working++
+					if working > 1 {
 						t.Errorf("%s overlaps another run", task.Run.ID)
 					}
 					mu.Unlock()
 					time.Sleep(time.Second)
 					mu.Lock()
 					defer mu.Unlock()
-					if working--; task.Run.ID == "fir_0002" {
+					working--
+					if task.Run.ID == "fir_0002" {
 						return nil, &actions.Failure{Permanent: true, Err: context.Canceled}
 					}
 					return nil, nil

@@ -242,7 +242,8 @@ func (p *Pool) startRuns(ctx context.Context, q *ruleQueue, rule *rules.Rule) er
 func (p *Pool) actionDone(q *ruleQueue) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if q.running--; q.running == 0 && len(q.due) > 0 {
+	q.running--
+	if q.running == 0 && len(q.due) > 0 {
 		q.due, q.more = nil, true // a queue without running actions caches no runs
 	}
 	if len(q.due) > 0 || q.more {

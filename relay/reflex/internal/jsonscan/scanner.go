@@ -137,7 +137,8 @@ func NestsDeeper(text []byte, levels int) bool {
 			at = StringEnd(text, at)
 			continue
 		case '{', '[':
-			if depth++; depth > levels {
+			depth++
+			if depth > levels {
 				return true
 			}
 		case '}', ']':
