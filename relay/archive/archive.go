@@ -72,7 +72,16 @@ var kindNames = map[store.Kind]string{store.Entries: "entries", store.Events: "e
 
 func recordOf(s store.Stream) streamRecord {
 	return streamRecord{
-		s.Space, s.Name, kindNames[s.Kind], s.Identity.String(), s.Epoch, s.Head, s.Link.String(), s.Bytes, s.CreatedAt, s.WrittenAt,
+		Space:     s.Space,
+		Name:      s.Name,
+		Kind:      kindNames[s.Kind],
+		Identity:  s.Identity.String(),
+		Epoch:     s.Epoch,
+		Head:      s.Head,
+		Link:      s.Link.String(),
+		Bytes:     s.Bytes,
+		CreatedAt: s.CreatedAt,
+		WrittenAt: s.WrittenAt,
 	}
 }
 
@@ -131,7 +140,8 @@ func appendSegment(dst []byte, r store.Segment) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Count))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.Bytes))
 	dst = binary.BigEndian.AppendUint64(dst, uint64(r.WrittenAt.UnixMilli()))
-	dst = append(append(dst, byte(len(r.Writer))), r.Writer...)
+	dst = append(dst, byte(len(r.Writer)))
+	dst = append(dst, r.Writer...)
 	return append(dst, r.Wire...)
 }
 

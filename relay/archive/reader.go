@@ -93,6 +93,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if err := r.readFull(header[:]); err != nil {
 		return nil, err
 	}
+
 	r.isV1 = string(header[:]) == magicV1
 	if string(header[:]) != magic && !r.isV1 {
 		reason := "unrecognized header"
@@ -104,10 +105,12 @@ func NewReader(in io.Reader) (*Reader, error) {
 		}
 		return nil, r.corrupt(nil, "%s", reason)
 	}
+
 	kind, size, err := r.readHeader()
 	if err != nil {
 		return nil, err
 	}
+
 	body, err := r.readBody(size)
 	if err != nil {
 		return nil, err
@@ -127,6 +130,7 @@ func (r *Reader) Next() (Record, error) {
 	if r.ended {
 		return Record{}, io.EOF
 	}
+
 	kind, size, err := r.readHeader()
 	if err != nil {
 		return Record{}, err
@@ -134,10 +138,12 @@ func (r *Reader) Next() (Record, error) {
 	if kind == kindEnd {
 		return Record{}, r.readTrailer(size)
 	}
+
 	body, err := r.readBody(size)
 	if err != nil {
 		return Record{}, err
 	}
+
 	switch kind {
 	case kindFile:
 		return r.readFile(body)
@@ -168,10 +174,12 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	if err := r.checkStreamEnd(); err != nil {
 		return Record{}, err
 	}
+
 	var s streamRecord
 	if err := json.Unmarshal(body, &s); err != nil {
 		return Record{}, r.corrupt(err, "malformed stream record")
 	}
+
 	stream, err := s.stream()
 	if err != nil {
 		return Record{}, r.corrupt(err, "invalid stream record")
@@ -182,8 +190,11 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	if r.streamsDone {
 		return Record{}, r.corrupt(nil, "misplaced stream record")
 	}
-	r.seen[stream.Ref], r.segmentsDone = true, false
-	r.stream, r.verifier = stream, store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
+
+	r.seen[stream.Ref] = true
+	r.segmentsDone = false
+	r.stream = stream
+	r.verifier = store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
 	return Record{Stream: &stream}, nil
 }
 
@@ -192,6 +203,7 @@ func (r *Reader) readSegment(body []byte) (Record, error) {
 	if !ok || r.verifier == nil || r.segmentsDone {
 		return Record{}, r.corrupt(nil, "invalid or misplaced segment")
 	}
+
 	hashJob, err := r.verifier.Take([]store.Segment{segment})
 	if err == nil {
 		err = hashJob.Check()
@@ -199,6 +211,7 @@ func (r *Reader) readSegment(body []byte) (Record, error) {
 	if err != nil {
 		return Record{}, r.corrupt(err, "broken hash chain")
 	}
+
 	if r.stream.Kind == store.Events {
 		for e, err := range (store.Page{Wire: [][]byte{segment.Wire}}).All() {
 			if err == nil {
@@ -228,21 +241,26 @@ func (r *Reader) readTrailer(size int) error {
 	if err := r.checkStreamEnd(); err != nil {
 		return err
 	}
+
 	var records [8]byte
 	var sum [sha256.Size]byte
 	if size != len(records)+len(sum) {
 		return r.corrupt(nil, "invalid end record")
 	}
+
 	if err := r.readFull(records[:]); err != nil {
 		return err
 	}
+
 	want := r.sum.Sum(nil)
 	if err := r.readFull(sum[:]); err != nil {
 		return err
 	}
+
 	if binary.BigEndian.Uint64(records[:]) != r.records || !bytes.Equal(sum[:], want) {
 		return r.corrupt(nil, "checksum mismatch")
 	}
+
 	r.recordStart = r.offset
 	switch _, err := r.in.ReadByte(); {
 	case err == nil:
@@ -250,6 +268,7 @@ func (r *Reader) readTrailer(size int) error {
 	case !errors.Is(err, io.EOF):
 		return err
 	}
+
 	r.ended = true
 	return io.EOF
 }

@@ -39,13 +39,15 @@ func (w *Writer) File(f File) error {
 	if len(f.Name) > maxFileName {
 		return fmt.Errorf("file name %.40q is too long", f.Name)
 	}
-	w.buffer = append(append(append(w.buffer[:0], byte(len(f.Name))), f.Name...), f.Data...)
+	w.buffer = append(w.buffer[:0], byte(len(f.Name)))
+	w.buffer = append(w.buffer, f.Name...)
+	w.buffer = append(w.buffer, f.Data...)
 	return w.writeRecord(kindFile, w.buffer)
 }
 
 // Type writes an event type and its schema.
 func (w *Writer) Type(t store.Type) error {
-	return w.writeJSON(kindType, typeRecord{t.Space, t.Name, string(t.Schema), t.ChangedAt})
+	return w.writeJSON(kindType, typeRecord{Space: t.Space, Name: t.Name, Schema: string(t.Schema), ChangedAt: t.ChangedAt})
 }
 
 // Command writes a stored command result. Commands must be written in order.
@@ -73,15 +75,19 @@ func (w *Writer) Close() error {
 	if err := w.writeHeader(kindEnd, len(end)+sha256.Size); err != nil {
 		return err
 	}
+
 	if _, err := w.out.Write(end); err != nil {
 		return err
 	}
+
 	if err := w.out.Flush(); err != nil { // feeds the buffered bytes to the checksum
 		return err
 	}
+
 	if _, err := w.out.Write(w.sum.Sum(nil)); err != nil {
 		return err
 	}
+
 	return w.out.Flush()
 }
 

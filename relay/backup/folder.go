@@ -82,6 +82,7 @@ func (f folder) claim(own bool) error {
 	if err != nil {
 		return err
 	}
+
 	m, err := f.readMarker()
 	if _, missing := errors.AsType[*MissingError](err); missing {
 		return f.writeMarker(m)
@@ -102,21 +103,25 @@ func (f folder) readMarker() (marker, error) {
 		return m, err
 	}
 	defer file.Close()
+
 	data, err := io.ReadAll(io.LimitReader(file, maxMarkerSize+1))
 	if err != nil {
 		return m, err
 	}
+
 	if len(data) > maxMarkerSize {
 		err = fmt.Errorf("larger than %d bytes", maxMarkerSize)
 	} else {
 		err = json.Unmarshal(data, &m)
 	}
+
 	switch {
 	case err != nil:
 		return m, fmt.Errorf("%s is corrupt: %w; move it away and choose the folder again", path, err)
 	case m.Relay != f.relay:
 		return m, &ForeignFolderError{Folder: f.path, Relay: m.Relay}
 	}
+
 	// Drop backups whose files were deleted or replaced.
 	m.Backups = slices.DeleteFunc(m.Backups, func(k Kept) bool {
 		info, err := os.Lstat(filepath.Join(f.path, k.Name))
@@ -152,10 +157,12 @@ func (f folder) unusedName(created time.Time, encrypted bool) (string, error) {
 		if n > 1 { // same second, or the clock was set back
 			name += fmt.Sprintf("-%d", n)
 		}
+
 		name += nameSuffix
 		if encrypted {
 			name += encryptedSuffix
 		}
+
 		_, err := os.Lstat(filepath.Join(f.path, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			return name, nil
@@ -172,18 +179,22 @@ func (f folder) commit(part string, k *Kept) error {
 	if err != nil {
 		return err
 	}
+
 	if k.Name, err = f.unusedName(k.Made, k.Encrypted); err != nil {
 		return err
 	}
+
 	// Update the marker first. After a crash, a listed but missing file is ignored,
 	// whereas an unlisted file would never be pruned.
 	m.Backups = append(m.Backups, *k)
 	if err := f.writeMarker(m); err != nil {
 		return err
 	}
+
 	if err := robustio.Rename(part, filepath.Join(f.path, k.Name)); err != nil {
 		return err
 	}
+
 	return durable.SyncFolder(f.path)
 }
 
@@ -193,13 +204,16 @@ func (f folder) prune(keep int) error {
 	if err != nil || len(m.Backups) <= max(keep, 1) {
 		return err
 	}
+
 	excess := len(m.Backups) - max(keep, 1)
 	for _, old := range m.Backups[:excess] {
-		err = cmp.Or(err, os.Remove(filepath.Join(f.path, old.Name)))
+		removeErr := os.Remove(filepath.Join(f.path, old.Name))
+		err = cmp.Or(err, removeErr)
 	}
 	if err != nil {
 		return err // remaining files stay listed for the next attempt
 	}
+
 	m.Backups = m.Backups[excess:]
 	return f.writeMarker(m)
 }
@@ -211,7 +225,8 @@ func (f folder) removeTempFiles() error {
 		part, _ := filepath.Match(partPattern, entry.Name()) // both patterns are valid
 		marker, _ := filepath.Match(markerPattern, entry.Name())
 		if part || marker {
-			err = cmp.Or(err, os.Remove(filepath.Join(f.path, entry.Name())))
+			removeErr := os.Remove(filepath.Join(f.path, entry.Name()))
+			err = cmp.Or(err, removeErr)
 		}
 	}
 	return err

@@ -86,13 +86,16 @@ func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) 
 	if _, err := f.readMarker(); err != nil {
 		return Kept{}, err
 	}
+
 	if err := f.removeTempFiles(); err != nil {
 		return Kept{}, err
 	}
+
 	recipients, err := p.recipients()
 	if err != nil {
 		return Kept{}, err
 	}
+
 	for {
 		k, err := m.attempt(ctx, f, recipients, progress)
 		if err == nil || ctx.Err() != nil || !m.foundCorruptStream(ctx, err) {
@@ -122,14 +125,22 @@ func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient
 	if err != nil {
 		return Kept{}, err
 	}
+
 	if m.Free != nil {
-		if need, free := totals.Bytes+entryOverhead*totals.Entries, m.Free(f.path); free > 0 && free < need {
+		need := totals.Bytes + entryOverhead*totals.Entries
+		free := m.Free(f.path)
+		if free > 0 && free < need {
 			return Kept{}, &NoSpaceError{Folder: f.path, Need: need, Free: free}
 		}
 	}
+
 	j := &job{
-		Maker: m, throttle: newThrottle(m.Rest), createdAt: time.Now().UTC().Truncate(time.Second), recipients: recipients,
-		progress: progress, total: 2 * totals.Bytes,
+		Maker:      m,
+		throttle:   newThrottle(m.Rest),
+		createdAt:  time.Now().UTC().Truncate(time.Second),
+		recipients: recipients,
+		progress:   progress,
+		total:      2 * totals.Bytes,
 	}
 	file, err := os.CreateTemp(f.path, partPattern) // with mode 0600
 	if err != nil {
@@ -140,22 +151,32 @@ func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient
 			err = errors.Join(err, os.Remove(file.Name()))
 		}
 	}()
+
 	identity, err := j.write(ctx, &syncingFile{File: file})
-	if err := errors.Join(err, file.Close()); err != nil {
+	closeErr := file.Close()
+	if err := errors.Join(err, closeErr); err != nil {
 		return Kept{}, err
 	}
+
 	info, err := os.Stat(file.Name())
 	if err != nil {
 		return Kept{}, err
 	}
+
 	if err := j.verify(ctx, file.Name(), identity); err != nil {
 		if ctx.Err() == nil {
 			err = &UnreadableError{Folder: f.path, Err: err}
 		}
 		return Kept{}, err
 	}
+
 	k = Kept{
-		Made: j.createdAt, Bytes: info.Size(), Streams: j.streams, Entries: j.entries, Encrypted: len(recipients) > 0, Lacking: j.omitted,
+		Made:      j.createdAt,
+		Bytes:     info.Size(),
+		Streams:   j.streams,
+		Entries:   j.entries,
+		Encrypted: len(recipients) > 0,
+		Lacking:   j.omitted,
 	}
 	err = f.commit(file.Name(), &k)
 	return k, err
@@ -166,20 +187,28 @@ func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient
 // verification.
 func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identity, err error) {
 	if len(j.recipients) == 0 {
-		return nil, errors.Join(j.writeArchive(ctx, out), out.flush())
+		writeErr := j.writeArchive(ctx, out)
+		flushErr := out.flush()
+		return nil, errors.Join(writeErr, flushErr)
 	}
+
 	ephemeral, recipient, err := ephemeralKey(j.recipients[0])
 	if err != nil {
 		return nil, fmt.Errorf("generating ephemeral key: %w", err)
 	}
+
 	encrypted, err := age.Encrypt(out, append(slices.Clip(j.recipients), recipient)...)
 	if err != nil {
 		return nil, err
 	}
+
 	if err := j.writeArchive(ctx, encrypted); err != nil {
 		return nil, err
 	}
-	return ephemeral, errors.Join(encrypted.Close(), out.flush())
+
+	closeErr := encrypted.Close() // writes the last chunk
+	flushErr := out.flush()
+	return ephemeral, errors.Join(closeErr, flushErr)
 }
 
 func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
@@ -189,13 +218,15 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 		omitted[d.Ref] = true
 		manifest.Lacking = append(manifest.Lacking, d.Name)
 		if len(j.omitted) < maxOmitted {
-			j.omitted = append(j.omitted, Lacking{d.Space, d.Name})
+			j.omitted = append(j.omitted, Lacking{Space: d.Space, Name: d.Name})
 		}
 	}
+
 	w, err := archive.NewWriter(out, manifest)
 	if err != nil {
 		return err
 	}
+
 	if j.Files != nil {
 		files, err := j.Files(len(j.recipients) > 0)
 		if err != nil {
@@ -207,14 +238,17 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 			}
 		}
 	}
+
 	if err := j.writeTypesAndCommands(ctx, w); err != nil {
 		return err
 	}
+
 	for after := (store.Ref{}); ; {
 		streams, err := j.Source.Streams(ctx, after, streamPageSize)
 		if err != nil {
 			return err
 		}
+
 		for _, s := range streams {
 			after = s.Ref
 			if omitted[s.Ref] {
@@ -227,12 +261,15 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 				return err
 			}
 		}
+
 		if len(streams) == streamPageSize {
 			continue
 		}
+
 		if err := j.writeRulesAndSchedules(ctx, w); err != nil {
 			return err
 		}
+
 		return w.Close()
 	}
 }
@@ -245,25 +282,30 @@ func (j *job) writeTypesAndCommands(ctx context.Context, w *archive.Writer) erro
 	if err != nil {
 		return err
 	}
+
 	for _, t := range types {
 		if err := w.Type(t); err != nil {
 			return err
 		}
 	}
+
 	for after := uint64(0); ; {
 		commands, err := j.Source.Commands(ctx, after, commandPageSize)
 		if err != nil {
 			return err
 		}
+
 		for _, c := range commands {
 			after = c.Seq
 			if err := w.Command(c); err != nil {
 				return err
 			}
 		}
+
 		if len(commands) < commandPageSize {
 			return nil
 		}
+
 		if err := j.throttle.pause(ctx); err != nil {
 			return err
 		}
@@ -277,6 +319,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 	if err != nil {
 		return err
 	}
+
 	for _, rule := range rules {
 		versions, err := j.Source.RuleHistory(ctx, rule.Space, rule.Name, rule.Version+1, int(rule.Version))
 		if err != nil {
@@ -291,10 +334,12 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 			return err
 		}
 	}
+
 	schedules, err := j.Source.Schedules(ctx, "")
 	if err != nil {
 		return err
 	}
+
 	for _, s := range schedules {
 		if err := w.Carried(store.AutomationRecord{Schedule: &s}); err != nil {
 			return err
@@ -310,9 +355,11 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 	if err != nil {
 		return err
 	}
+
 	if err := w.Stream(s); err != nil {
 		return err
 	}
+
 	for after := uint64(0); after < s.Head; {
 		segments, err := j.Source.Runs(ctx, s.Ref, after, s.Head)
 		if err != nil {
@@ -328,11 +375,13 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 			}
 		}
 	}
+
 	for _, c := range automation {
 		if err := w.Carried(c); err != nil {
 			return err
 		}
 	}
+
 	j.streams++
 	j.entries += s.Head
 	return j.throttle.pause(ctx)
@@ -354,6 +403,7 @@ func (j *job) verify(ctx context.Context, path string, identity age.Identity) er
 		return err
 	}
 	defer r.Close()
+
 	dropPageCache(r.file)
 	c, err := r.Prove(ctx, func(record archive.Record) error {
 		if record.Run == nil {

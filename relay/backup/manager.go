@@ -71,21 +71,27 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 	if err := p.Check(); err != nil {
 		return err
 	}
+
 	mgr.mu.Lock()
 	folderChanged := p.Folder != mgr.plan.Folder
 	mgr.mu.Unlock()
+
 	if (folderChanged || chosen) && !p.Own {
 		if err := mgr.prepareFolder(p); err != nil {
 			return err
 		}
 	}
+
 	mgr.mu.Lock()
 	mgr.plan = p
 	if folderChanged {
-		mgr.kept, mgr.failed = nil, nil
+		mgr.kept = nil
+		mgr.failed = nil
 	}
+
 	mgr.notBefore = time.Now().Add(planChangeDelay)
 	mgr.mu.Unlock()
+
 	mgr.reschedule()
 	return nil
 }
@@ -133,25 +139,32 @@ func (mgr *Manager) refresh(report bool) (missing bool) {
 	mgr.mu.Lock()
 	p := mgr.plan
 	mgr.mu.Unlock()
+
 	m, err := mgr.folder(p.Folder).readMarker()
-	if _, missing = errors.AsType[*MissingError](err); missing && p.Own {
-		missing, err = false, nil // the first backup creates it
+	_, missing = errors.AsType[*MissingError](err)
+	if missing && p.Own { // the first backup creates it
+		missing = false
+		err = nil
 	}
+
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
+
 	if mgr.plan.Folder != p.Folder {
 		return missing
 	}
 	if err == nil {
 		mgr.kept = m.Backups // on error, keep the last known list
 	}
+
 	_, wasMissing := errors.AsType[*MissingError](mgr.failed)
 	switch {
 	case err != nil && mgr.failed == nil && report:
 		mgr.failed = err
 		mgr.log.Warn("backup folder unavailable", "folder", p.Folder, "error", err)
-	case err == nil && wasMissing:
-		mgr.failed, mgr.notBefore = nil, time.Time{} // the share is mounted again
+	case err == nil && wasMissing: // the share is mounted again
+		mgr.failed = nil
+		mgr.notBefore = time.Time{}
 	}
 	return missing
 }
@@ -168,14 +181,20 @@ func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) 
 		mgr.mu.Unlock()
 		return Kept{}, ErrRunning
 	}
-	mgr.running, mgr.done, mgr.total = true, 0, 0
+
+	mgr.running = true
+	mgr.done = 0
+	mgr.total = 0
 	p := mgr.plan
 	mgr.mu.Unlock()
+
 	mgr.changed()
 	chosen := path != "" && path != p.Folder
 	if chosen {
-		p.Folder, p.Own = path, false
+		p.Folder = path
+		p.Own = false
 	}
+
 	created, err := mgr.create(ctx, p, chosen, func(done, total uint64) {
 		mgr.setProgress(done, total)
 		if progress != nil {
@@ -194,11 +213,13 @@ func (mgr *Manager) create(ctx context.Context, p Plan, prepare bool, progress P
 			return Kept{}, err
 		}
 	}
+
 	startedAt := time.Now()
 	created, err := mgr.maker.backUp(ctx, f, p, progress)
 	if err != nil {
 		return Kept{}, f.wrapAccess(err)
 	}
+
 	mgr.log.Info("backed up", "folder", p.Folder, "file", created.Name, "streams", created.Streams, "entries", created.Entries,
 		"bytes", created.Bytes, "encrypted", created.Encrypted, "took", time.Since(startedAt))
 	return created, nil
@@ -223,6 +244,7 @@ func (mgr *Manager) setProgress(done, total uint64) {
 // finish prunes old backups, reloads the list and records the result.
 func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kept, err error) {
 	f := mgr.folder(p.Folder)
+
 	mgr.mu.Lock()
 	list := append(slices.Clone(mgr.kept), created) // fallback if the marker is unreadable
 	mgr.mu.Unlock()
@@ -240,19 +262,24 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kep
 	if err != nil && ctx.Err() == nil {
 		mgr.log.Error("backup failed", "folder", p.Folder, "error", err)
 	}
+
 	mgr.mu.Lock()
 	mgr.running = false
 	if !chosen && mgr.plan.Folder == p.Folder {
 		switch {
 		case err == nil:
-			mgr.kept, mgr.failed, mgr.notBefore = list, nil, time.Time{}
+			mgr.kept = list
+			mgr.failed = nil
+			mgr.notBefore = time.Time{}
 		case ctx.Err() == nil:
-			mgr.failed, mgr.notBefore = err, time.Now().Add(retryDelay)
+			mgr.failed = err
+			mgr.notBefore = time.Now().Add(retryDelay)
 		}
 	}
 	mgr.mu.Unlock()
 	if mgr.Ended != nil && (err == nil || ctx.Err() == nil) {
 		mgr.Ended(created, err)
 	}
+
 	mgr.reschedule()
 }

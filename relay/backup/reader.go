@@ -96,14 +96,17 @@ func open(path string, identities ...age.Identity) (*Reader, error) {
 }
 
 func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
-	r, path := &Reader{file: file}, file.Name()
+	r := &Reader{file: file}
+	path := file.Name()
 	buffered := bufio.NewReaderSize(file, 256<<10)
 	header, err := buffered.Peek(len(ageMagic))
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
+
 	var in io.Reader = buffered
-	if r.Encrypted = string(header) == ageMagic; r.Encrypted {
+	r.Encrypted = string(header) == ageMagic
+	if r.Encrypted {
 		if len(identities) == 0 || identities[0] == nil {
 			return nil, &DecryptError{Path: path}
 		}
@@ -111,6 +114,7 @@ func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
 			return nil, err
 		}
 	}
+
 	r.Reader, err = archive.NewReader(in)
 	return r, err
 }
@@ -131,9 +135,11 @@ func (r *Reader) Prove(ctx context.Context, visit func(archive.Record) error) (C
 		if err == nil && visit != nil {
 			err = visit(record)
 		}
+
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return Contents{}, err
 		}
+
 		switch {
 		case record.File != nil:
 			c.Files = append(c.Files, *record.File)

@@ -26,7 +26,8 @@ func (k streamKey) update(e seal.KeyEntry) (streamKey, error) {
 	}
 	generation, err := e.Generation(k.key)
 	if err == nil && (!k.hasEntry() || generation > k.generation) {
-		k.entry, k.generation = e, generation
+		k.entry = e
+		k.generation = generation
 	}
 	return k, err
 }
@@ -46,6 +47,7 @@ func parseKey(data []byte) (k streamKey, err error) {
 	if len(data) == 0 {
 		return k, nil
 	}
+
 	if k.entry, err = seal.ParseKeyEntry(data); err == nil {
 		k.generation, err = k.entry.Generation(k.key)
 	}
@@ -65,26 +67,32 @@ func (s *Stream) ChangePassphrase(ctx context.Context, passphrase string) error 
 	if passphrase == "" {
 		return errors.New("the passphrase is empty")
 	}
+
 	if err := s.writing.Acquire(ctx, 1); err != nil {
 		return err
 	}
 	defer s.writing.Release(1)
+
 	_, record := s.snapshot()
 	head, err := s.adoptAfter(ctx, record.Cursor)
 	if err != nil {
 		return err
 	}
+
 	k, _ := s.snapshot()
 	entry := seal.NewKeyEntry(k.key, passphrase, seal.KDF(s.options.KDF), k.generation+1)
 	if err := s.writeKeyEntry(ctx, entry, &head.Stream); err != nil {
 		return err
 	}
+
 	if _, err := s.adoptAfter(ctx, head); err != nil {
 		return err
 	}
+
 	if k, _ = s.snapshot(); k.entry != entry {
 		return errors.New("another device changed the passphrase at the same time: use its passphrase or try again")
 	}
+
 	s.options.Passphrase = passphrase
 	return nil
 }

@@ -75,7 +75,9 @@ func (s *Stream) deliver(entries iter.Seq2[Entry, error], onKey func(Entry) erro
 		if err != nil {
 			return corruptEntry(e.Cursor.Seq, err)
 		}
-		if e.Data, e.Own = item, device == record.Device; !yield(e, nil) {
+		e.Data = item
+		e.Own = device == record.Device
+		if !yield(e, nil) {
 			break
 		}
 	}

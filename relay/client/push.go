@@ -30,11 +30,14 @@ func (s *Stream) Push(items ...[]byte) error {
 			return fmt.Errorf("item %d has %d bytes; the limit is %d", i, len(item), MaxItem)
 		}
 	}
+
 	s.mu.Lock() // Reset must not change the key or identity before the commit
 	defer s.mu.Unlock()
+
 	if err := s.state.Enqueue(s.batches(items)); err != nil {
 		return err
 	}
+
 	select {
 	case s.pushed <- struct{}{}:
 	default:
@@ -57,6 +60,7 @@ func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
 			}
 			b.Entries = b.Entries.Add(entry)
 		}
+
 		if b.Entries.Len() > 0 {
 			yield(b)
 		}
@@ -70,6 +74,7 @@ func (s *Stream) Flush(ctx context.Context) error {
 		return err
 	}
 	defer s.writing.Release(1)
+
 	for {
 		b, found, err := s.state.Oldest()
 		if err != nil || !found {

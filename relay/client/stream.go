@@ -81,22 +81,27 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 	if o.Passphrase == "" && len(o.Key) == 0 {
 		return nil, errors.New("a passphrase or stream key is required")
 	}
+
 	o.KDF = cmp.Or(o.KDF, KDF{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4})
 	if err := seal.KDF(o.KDF).Validate(); err != nil {
 		return nil, err
 	}
+
 	given, err := parseKey(o.Key)
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Stream{options: o, pushed: make(chan struct{}, 1), writing: semaphore.NewWeighted(1)}
 	if s.remote, err = newRemote(o.Relay, o.Stream); err != nil {
 		return nil, err
 	}
+
 	if s.state, err = state.Open(o.State); err != nil {
 		s.remote.close()
 		return nil, err
 	}
+
 	if err := s.load(ctx, given); err != nil {
 		_ = s.Close() // the first error is the cause
 		return nil, err
@@ -110,6 +115,7 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 	if s.record, known, err = s.state.Load(s.options.Stream); err != nil {
 		return err
 	}
+
 	if !known {
 		s.record.Name = s.options.Stream
 		rand.Read(s.record.Device[:])
@@ -119,6 +125,7 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 		}
 		return s.startOver(k, cursor)
 	}
+
 	k, err := s.unlock(ctx, given, s.record.KeyEntry, s.record.Cursor)
 	switch {
 	case err == nil:
@@ -142,11 +149,13 @@ func (s *Stream) Reset(ctx context.Context) error {
 		return err
 	}
 	defer s.writing.Release(1)
+
 	known, _ := s.snapshot()
 	k, cursor, err := s.join(ctx, known, true)
 	if err != nil {
 		return err
 	}
+
 	if k.generation > 0 {
 		// A restore may have undone a passphrase change. Repeating it is harmless, and
 		// a device that may not write can continue without it.
@@ -154,6 +163,7 @@ func (s *Stream) Reset(ctx context.Context) error {
 			return cmp.Or(err, ctx.Err())
 		}
 	}
+
 	return s.startOver(k, cursor)
 }
 
@@ -161,11 +171,13 @@ func (s *Stream) startOver(k streamKey, cursor Cursor) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.record
-	r.KeyEntry, r.Cursor = k.entry, cursor
+	r.KeyEntry = k.entry
+	r.Cursor = cursor
 	if err := s.state.Reset(r); err != nil {
 		return err
 	}
-	s.key, s.record = k, r
+	s.key = k
+	s.record = r
 	return nil
 }
 

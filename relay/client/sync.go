@@ -26,12 +26,15 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 	if onRetry == nil {
 		onRetry = func(error) {}
 	}
-	backoff, retrying := minBackoff, false
+
+	backoff := minBackoff
+	retrying := false
 	for {
 		err := s.Flush(ctx)
 		if !errors.Is(err, ErrUnavailable) {
 			// A device that cannot write still receives what it can read.
-			err = cmp.Or(s.catchUp(ctx, apply), err)
+			readErr := s.catchUp(ctx, apply)
+			err = cmp.Or(readErr, err)
 		}
 		if err == nil {
 			if retrying {
@@ -44,14 +47,18 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 			backoff = minBackoff
 			continue
 		}
+
 		if !errors.Is(err, ErrUnavailable) {
 			return err
 		}
+
 		onRetry(err)
 		if err := s.remote.sleep(ctx, retryDelay(backoff, err)); err != nil {
 			return err
 		}
-		backoff, retrying = min(2*backoff, maxBackoff), true
+
+		backoff = min(2*backoff, maxBackoff)
+		retrying = true
 	}
 }
 
@@ -80,17 +87,21 @@ func (s *Stream) catchUp(ctx context.Context, apply func([]Entry) error) error {
 		group, size = nil, 0
 		return s.Ack(last)
 	}
+
 	for e, err := range s.Pull(ctx) {
 		if err != nil {
-			return cmp.Or(commit(), err)
+			commitErr := commit()
+			return cmp.Or(commitErr, err)
 		}
-		group, size = append(group, e), size+len(e.Data)
+		group = append(group, e)
+		size += len(e.Data)
 		if len(group) == protocol.MaxPageEntries || size >= protocol.MaxPageData {
 			if err := commit(); err != nil {
 				return err
 			}
 		}
 	}
+
 	return commit()
 }
 
@@ -99,6 +110,7 @@ func (s *Stream) catchUp(ctx context.Context, apply func([]Entry) error) error {
 func (s *Stream) idle(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	_, record := s.snapshot()
 	done := make(chan error, 1)
 	go func() {

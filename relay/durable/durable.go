@@ -30,20 +30,31 @@ func Replace(path string, write func(*os.File) error) error {
 	if err != nil {
 		return err
 	}
+
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*") // with mode 0600
 	if err != nil {
 		return err
 	}
-	if err = write(f); err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = robustio.Rename(f.Name(), path)
-	}
-	if err != nil {
+
+	if err := fill(f, write); err != nil {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
+
+	if err := robustio.Rename(f.Name(), path); err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+
 	return SyncFolder(filepath.Dir(path))
+}
+
+// fill writes and syncs f. It always closes f.
+func fill(f *os.File, write func(*os.File) error) error {
+	err := write(f)
+	if err == nil {
+		err = f.Sync()
+	}
+	closeErr := f.Close()
+	return errors.Join(err, closeErr)
 }
 
 // MakeFolder is like [os.MkdirAll] with mode 0700, but syncs each new directory entry. An
@@ -52,13 +63,16 @@ func MakeFolder(path string) error {
 	if _, err := Resolve(path); err != nil {
 		return err
 	}
+
 	err := os.Mkdir(path, 0o700)
 	// The root of a missing Windows drive is its own parent.
 	if parent := filepath.Dir(path); errors.Is(err, fs.ErrNotExist) && parent != path {
-		if err = MakeFolder(parent); err == nil {
+		err = MakeFolder(parent)
+		if err == nil {
 			err = os.Mkdir(path, 0o700)
 		}
 	}
+
 	switch {
 	case err == nil:
 		return SyncFolder(filepath.Dir(path))
@@ -78,7 +92,8 @@ func SyncFolder(path string) error {
 	if err != nil {
 		return err
 	}
-	if err = f.Sync(); syncUnsupported(err) {
+	err = f.Sync()
+	if syncUnsupported(err) {
 		err = nil
 	}
 	return errors.Join(err, f.Close())

@@ -23,6 +23,7 @@ func Resolve(path string) (string, error) {
 	if err != nil {
 		return path, nil //nolint:nilerr // not a link; using the path reports any other problem
 	}
+
 	target, err := filepath.EvalSymlinks(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("%s is a symbolic link to %s, which does not exist: mount its disk, or remove the link", path, link)

@@ -13,9 +13,11 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 	if r.ignore.excludes(head) {
 		return nil
 	}
+
 	if err := r.tree.checkSize(head.size()); err != nil {
 		return failFile(l.Path, err)
 	}
+
 	if l.Kind != kindNone && l.Kind != head.Kind {
 		err := r.tree.remove(l)
 		if errors.Is(err, fs.ErrExist) { // not empty
@@ -27,13 +29,16 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		l = l.removed()
 		r.crashPoint()
 	}
+
 	if head.Kind == kindNone {
 		r.received(fileState{base: head})
 		return nil
 	}
+
 	if l, err = r.makeParents(l); err != nil {
 		return err
 	}
+
 	if head.Kind == kindDir {
 		if err := r.tree.mkdir(l); err != nil {
 			return err
@@ -41,10 +46,12 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		r.received(fileState{base: head, stamp: stampDir})
 		return nil
 	}
+
 	s, err := r.tree.stage(head, l, r.fetcher.source(ctx, l.Path))
 	if err != nil {
 		return err
 	}
+
 	r.staged = append(r.staged, s)
 	r.stagedBytes += head.size()
 	return nil
@@ -75,6 +82,7 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 		}
 		r.dirty[target.Path] = true
 	}
+
 	return r.uploadChange(ctx, l, f)
 }
 
@@ -84,26 +92,32 @@ func (r *round) makeParents(l local) (local, error) {
 	if l.disk != "" {
 		return l, nil
 	}
+
 	name := path.Dir(l.Path)
 	f, err := r.index.file(name)
 	if err != nil {
 		return l, err
 	}
+
 	parent, err := r.readLocal(name, f)
 	if err != nil {
 		return l, err
 	}
+
 	if parent, err = r.makeParents(parent); err != nil {
 		return l, err
 	}
+
 	if parent.Kind == kindFile {
 		if err := r.moveAside(parent); err != nil {
 			return l, err
 		}
 	}
+
 	if err := r.tree.mkdir(parent); err != nil {
 		return l, err
 	}
+
 	r.dirty[name] = true
 	l.disk = path.Join(parent.disk, path.Base(l.Path))
 	return l, nil

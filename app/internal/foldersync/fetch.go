@@ -31,10 +31,16 @@ func (f *fetcher) add(data []byte) hash {
 	if _, ok := f.cache[h]; ok {
 		return h
 	}
-	f.cache[h], f.order = data, append(f.order, h)
-	for f.size += len(data) + overhead; f.size > cacheSize; f.order = f.order[1:] {
-		f.size -= len(f.cache[f.order[0]]) + overhead
-		delete(f.cache, f.order[0])
+
+	f.cache[h] = data
+	f.order = append(f.order, h)
+	f.size += len(data) + overhead
+
+	for f.size > cacheSize {
+		oldest := f.order[0]
+		f.order = f.order[1:]
+		f.size -= len(f.cache[oldest]) + overhead
+		delete(f.cache, oldest)
 	}
 	return h
 }
@@ -44,14 +50,17 @@ func (f *fetcher) fetch(ctx context.Context, h hash) (data []byte, err error) {
 	if data, ok := f.cache[h]; ok {
 		return data, nil
 	}
+
 	seq, err := f.index.locate(h)
 	if err != nil {
 		return nil, err
 	}
+
 	cursor, err := f.index.cursorBefore(seq)
 	if err != nil {
 		return nil, err
 	}
+
 	for e, err := range f.stream.Read(ctx, cursor, 1) {
 		if err != nil {
 			return nil, err
@@ -63,6 +72,7 @@ func (f *fetcher) fetch(ctx context.Context, h hash) (data []byte, err error) {
 			}
 		}
 	}
+
 	if data == nil {
 		return nil, fmt.Errorf("%w: entry %d has changed", client.ErrDiverged, seq)
 	}

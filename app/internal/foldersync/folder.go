@@ -86,7 +86,8 @@ type Folder struct {
 // Check reports the errors that [Open] would find without a passphrase or the relay. It
 // returns the folder's stream, and whether Open would continue from an earlier sync.
 func Check(o Options) (stream string, known bool, err error) {
-	dir, state := Resolve(o.Dir), StateDir(o.Data, o.Dir)
+	dir := Resolve(o.Dir)
+	state := StateDir(o.Data, o.Dir)
 	switch info, err := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", false, fmt.Errorf("%w: %s", ErrMissing, dir)
@@ -95,9 +96,11 @@ func Check(o Options) (stream string, known bool, err error) {
 	case !info.IsDir():
 		return "", false, fmt.Errorf("%s is not a folder", dir)
 	}
+
 	if rel, err := filepath.Rel(dir, Resolve(state)); err == nil && filepath.IsLocal(rel) {
 		return "", false, fmt.Errorf("the data folder %s must be outside the synced folder %s", o.Data, dir)
 	}
+
 	saved, err := readState(state)
 	if errors.Is(err, ErrNotSynced) {
 		name, err := protocol.ParseName(cmp.Or(o.Stream, StreamName(dir)))
@@ -106,15 +109,18 @@ func Check(o Options) (stream string, known bool, err error) {
 	if err != nil {
 		return "", false, err
 	}
+
 	found, err := readMarker(dir)
 	if err != nil {
 		return "", false, err
 	}
+
 	for _, other := range []string{o.Stream, found.Stream} {
 		if other != "" && other != saved.Stream {
 			return "", false, fmt.Errorf("%w: %s was synced with %q, not %q", ErrOtherStream, dir, saved.Stream, other)
 		}
 	}
+
 	_, err = os.Stat(filepath.Join(state, indexFile))
 	return saved.Stream, found == saved && !errors.Is(err, fs.ErrNotExist), nil
 }
@@ -127,14 +133,17 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	o.Stream = stream
 	f := &Folder{options: o, state: StateDir(o.Data, o.Dir), problems: make(map[string]error), crashPoint: func() {}}
 	if err := durable.MakeFolder(f.state); err != nil {
 		return nil, err
 	}
+
 	if f.lock, err = lockState(f.state); err != nil {
 		return nil, err
 	}
+
 	if known {
 		err = f.resume(ctx)
 	} else {
@@ -143,6 +152,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+
 	if o.Passphrase != "" {
 		debug.FreeOSMemory() // or Argon2id's 64 MiB would set the collector's next target
 	}
@@ -165,9 +175,11 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	if err := removeDatabases(f.state); err != nil {
 		return err
 	}
+
 	if err := f.connect(ctx); err != nil {
 		return err
 	}
+
 	for e, err := range f.stream.Read(ctx, client.Cursor{}, 2) { // the key entry and the next
 		if err == nil {
 			_, err = decodeEntry(e.Data)
@@ -176,17 +188,21 @@ func (f *Folder) join(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	if f.index, err = openIndex(f.state); err != nil {
 		return err
 	}
+
 	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
 	// A link in the marker's place must not be followed.
 	if err := appstate.Remove(filepath.Join(f.options.Dir, markerName)); err != nil {
 		return err
 	}
+
 	if err := appstate.WriteJSON(f.options.Dir, markerName, f.marker); err != nil {
 		return err
 	}
+
 	return appstate.WriteJSON(f.state, markerCopy, f.marker)
 }
 
@@ -197,9 +213,11 @@ func (f *Folder) connect(ctx context.Context) error {
 	if err != nil || f.stream != nil && relay == f.relay {
 		return err
 	}
+
 	if err := f.disconnect(); err != nil {
 		return err
 	}
+
 	f.relay = relay
 	f.stream, err = client.Open(ctx, client.Options{
 		Relay: relay, Stream: o.Stream, State: filepath.Join(f.state, streamFile),
@@ -213,7 +231,8 @@ func (f *Folder) disconnect() error {
 	if stream == nil {
 		return nil
 	}
-	f.options.Key, f.stream = stream.Key(), nil
+	f.options.Key = stream.Key()
+	f.stream = nil
 	return stream.Close()
 }
 

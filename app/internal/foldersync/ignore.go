@@ -60,7 +60,8 @@ func (r *ignoreRules) load(t *tree) (changed bool, err error) {
 	if maps.Equal(texts, r.texts) {
 		return false, nil
 	}
-	r.texts, r.matchers = texts, make(map[string]*gitignore.Matcher)
+	r.texts = texts
+	r.matchers = make(map[string]*gitignore.Matcher)
 	for name, text := range texts {
 		m := gitignore.New("")
 		if name == ignoreName {

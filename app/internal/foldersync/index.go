@@ -97,7 +97,8 @@ func readRecord(s *sqlite.Stmt, column int, r *record) error {
 
 func (x *index) file(name string) (f fileState, err error) {
 	err = x.query("SELECT head, base, stamp, executable FROM files WHERE path = ?", func(s *sqlite.Stmt) error {
-		f.stamp, f.executable = stamp(s.ColumnInt64(2)), s.ColumnBool(3)
+		f.stamp = stamp(s.ColumnInt64(2))
+		f.executable = s.ColumnBool(3)
 		return errors.Join(readRecord(s, 0, &f.head), readRecord(s, 1, &f.base))
 	}, name)
 	return f, err
@@ -142,12 +143,13 @@ func (x *index) stamps(dir string) (map[string]stamp, error) {
 		from, to = "", "\xff"
 	}
 	stamps := make(map[string]stamp)
-	return stamps, x.query("SELECT path, stamp FROM files WHERE path >= ? AND path < ? AND stamp IS NOT NULL", func(s *sqlite.Stmt) error {
+	err := x.query("SELECT path, stamp FROM files WHERE path >= ? AND path < ? AND stamp IS NOT NULL", func(s *sqlite.Stmt) error {
 		if name := s.ColumnText(0); within(name, dir) {
 			stamps[name] = stamp(s.ColumnInt64(1))
 		}
 		return nil
 	}, from, to)
+	return stamps, err
 }
 
 // pending visits each path whose head differs from its base.

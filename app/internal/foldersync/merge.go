@@ -12,6 +12,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+
 	l, err := r.readLocal(name, f)
 	if l.info == nil && f.head.Kind == kindNone && f.base.Kind == kindNone && f.head.Vector.after(f.base.Vector) {
 		// The file never existed here, so it does not matter whether its name is valid.
@@ -21,6 +22,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 	if err != nil || r.ignore.excludes(l.record) {
 		return err
 	}
+
 	switch head, base := f.head, f.base; {
 	case base.Vector.after(head.Vector) && l.matches(base): // never sent, or lost by the relay
 		return r.upload(ctx, l, base)
@@ -36,6 +38,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 	case l.Kind == kindNone: // new, or an edit wins over the local deletion
 		return r.download(ctx, l, f)
 	}
+
 	return r.mergeExisting(ctx, l, f)
 }
 
@@ -49,6 +52,7 @@ func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 		}
 		return r.download(ctx, l, f)
 	}
+
 	// The base lags behind the file after a crash, and is missing after joining.
 	outdated, err := r.index.hasVersion(l.Path, func(v record) bool {
 		return l.sameContent(v) && head.Vector.includes(v.Vector) && !base.Vector.includes(v.Vector)
@@ -63,12 +67,15 @@ func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 	case descends && head.sameContent(base): // the head has no new content
 		return r.uploadChange(ctx, l, f)
 	}
+
 	if err := r.tree.checkSize(head.size()); err != nil {
 		return failFile(l.Path, err)
 	}
+
 	if err := r.moveAside(l); err != nil {
 		return err
 	}
+
 	return r.download(ctx, l.removed(), f)
 }
 
@@ -90,7 +97,8 @@ func (r *round) readLocal(name string, f fileState) (local, error) {
 func (r *round) uploadChange(ctx context.Context, l local, f fileState) error {
 	version := l.record
 	version.Vector = successor(f.base.Vector, f.head.Vector, r.marker.Device)
-	version.Computer, version.Synced = r.options.Computer, time.Now().Unix()
+	version.Computer = r.options.Computer
+	version.Synced = time.Now().Unix()
 	return r.upload(ctx, l, version)
 }
 

@@ -34,18 +34,23 @@ func everything() map[string]bool { return map[string]bool{".": true} }
 
 // sync runs a pass that looks for local changes within the dirty paths.
 func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
-	f.status.Sent, f.status.Received, f.status.Err = 0, 0, nil
+	f.status.Sent = 0
+	f.status.Received = 0
+	f.status.Err = nil
 	if err := f.marker.check(f.options.Dir); err != nil {
 		return err
 	}
+
 	if err := f.connect(ctx); err != nil {
 		return err
 	}
+
 	p := &pass{Folder: f, watch: watch, fetcher: newFetcher(f.index, f.stream), dirty: dirty, invalid: make(map[string]error)}
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
 		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
-			again, err = true, p.resetStream(ctx)
+			err = p.resetStream(ctx)
+			again = true
 		}
 		if err != nil {
 			return err
@@ -54,9 +59,11 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 			break
 		}
 	}
+
 	if p.uploadErr != nil {
 		return p.uploadErr
 	}
+
 	maps.Copy(f.problems, p.invalid)
 	return f.reportIdle()
 }
@@ -69,7 +76,8 @@ func (p *pass) flushQueue(ctx context.Context) error {
 	}
 	err := p.stream.Flush(ctx)
 	if !errors.Is(err, client.ErrUnavailable) && !isDataLoss(err) {
-		p.uploadErr, err = err, nil
+		p.uploadErr = err
+		return nil
 	}
 	return err
 }

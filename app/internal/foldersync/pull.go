@@ -28,6 +28,7 @@ func (p *pass) pull(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	var batch []client.Entry
 	size := 0
 	commit := func() error {
@@ -40,6 +41,7 @@ func (p *pass) pull(ctx context.Context) error {
 		batch, size = nil, 0
 		return nil
 	}
+
 	for e, err := range p.stream.Pull(ctx) {
 		if err != nil {
 			return err
@@ -53,6 +55,7 @@ func (p *pass) pull(ctx context.Context) error {
 			p.report(Syncing)
 		}
 	}
+
 	return p.index.transaction(commit)
 }
 
@@ -69,6 +72,7 @@ func (p *pass) indexEntry(e client.Entry, first bool) error {
 		p.invalid[label] = errInvalidVersion
 		return p.index.addEntry(e)
 	}
+
 	included := make(map[hash]bool, len(decoded.Chunks))
 	for _, data := range decoded.Chunks {
 		h := p.fetcher.add(data)
@@ -77,6 +81,7 @@ func (p *pass) indexEntry(e client.Entry, first bool) error {
 			return err
 		}
 	}
+
 	for n, data := range decoded.Records {
 		r, err := decodeRecord(data)
 		if err != nil {
@@ -92,6 +97,7 @@ func (p *pass) indexEntry(e client.Entry, first bool) error {
 			return err
 		}
 	}
+
 	return p.index.addEntry(e)
 }
 

@@ -81,7 +81,9 @@ func (t *tree) read(name string) (local, error) {
 		l.Kind = kindDir
 		return l, nil
 	}
-	l.Kind, l.Executable, l.Modified = kindFile, isExecutable(at.info), at.info.ModTime().UnixNano()
+	l.Kind = kindFile
+	l.Executable = isExecutable(at.info)
+	l.Modified = at.info.ModTime().UnixNano()
 	l.Chunks, err = t.split(at)
 	return l, failFile(name, err)
 }

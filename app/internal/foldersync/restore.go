@@ -19,25 +19,32 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 		return "", err
 	}
 	defer x.Close()
+
 	if err := m.check(o.Dir); err != nil {
 		return "", err
 	}
+
 	version, err := findVersion(x, name, number)
 	if err != nil {
 		return "", err
 	}
+
 	relay, err := o.Relay()
 	if err != nil {
 		return "", err
 	}
+
 	stream, err := client.Open(ctx, client.Options{Relay: relay, Stream: m.Stream, Passphrase: o.Passphrase, Key: o.Key})
 	if err != nil {
 		return "", err
 	}
 	defer stream.Close()
-	if err = checkCursor(ctx, x, stream); err == nil {
+
+	err = checkCursor(ctx, x, stream)
+	if err == nil {
 		kept, err = restore(ctx, o, newFetcher(x, stream), version)
 	}
+
 	if isDataLoss(err) {
 		err = fmt.Errorf("sync the folder first: %w", err)
 	}
@@ -83,9 +90,11 @@ func restore(ctx context.Context, o Options, f *fetcher, version record) (kept s
 		return "", err
 	}
 	defer t.root.Close()
+
 	if err := t.mkdirAll(path.Dir(version.Path)); err != nil {
 		return "", err
 	}
+
 	l, err := t.read(version.Path)
 	if err != nil {
 		return "", err
@@ -93,15 +102,18 @@ func restore(ctx context.Context, o Options, f *fetcher, version record) (kept s
 	if l.Kind == kindDir {
 		return "", fmt.Errorf("%s is now a folder; rename it first", l.Path)
 	}
+
 	synced, err := f.index.hasVersion(l.Path, l.sameContent)
 	if err != nil {
 		return "", err
 	}
+
 	version.Modified = time.Now().UnixNano()
 	s, err := t.stage(version, l, f.source(ctx, l.Path))
 	if err != nil {
 		return "", err
 	}
+
 	t.syncStaged(s)
 	if l.Kind == kindFile && !synced {
 		l.Computer = o.Computer
@@ -111,9 +123,11 @@ func restore(ctx context.Context, o Options, f *fetcher, version record) (kept s
 		}
 		s.target = l.removed()
 	}
+
 	if _, err := t.install(s); err != nil {
 		return kept, err
 	}
+
 	return kept, t.syncDirs()
 }
 

@@ -40,9 +40,11 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	if err := p.flushQueue(ctx); err != nil {
 		return false, err
 	}
+
 	if err := p.pull(ctx); err != nil {
 		return false, err
 	}
+
 	p.crashPoint()
 	// The folder is open only during a round, so that it can be unmounted.
 	t, err := openTree(p.options.Dir, p.options.MaxFileSize)
@@ -50,11 +52,13 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 	defer t.root.Close()
+
 	r := &round{pass: p, tree: t, work: make(map[string]bool), uploaded: make(map[hash]bool)}
 	err = r.run(ctx)
 	for _, s := range r.staged {
 		t.discard(s)
 	}
+
 	return r.again || len(p.dirty) > 0, err
 }
 
@@ -62,31 +66,40 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.marker.check(r.options.Dir); err != nil {
 		return err
 	}
+
 	if err := r.updateIgnoreRules(ctx); err != nil {
 		return err
 	}
+
 	names, err := r.findWork(ctx)
 	if err != nil {
 		return err
 	}
+
 	var reported time.Time
 	for i, name := range names {
 		if time.Since(reported) >= progressInterval {
-			r.status.Done, r.status.Total, reported = i, len(names), time.Now()
+			r.status.Done = i
+			r.status.Total = len(names)
+			reported = time.Now()
 			r.report(Syncing)
 		}
+
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+
 		if err := r.tolerate(r.merge(ctx, name)); err != nil {
 			return err
 		}
+
 		if len(r.bases)+len(r.staged) >= batchFiles || r.stagedBytes >= batchBytes {
 			if err := r.commit(ctx); err != nil {
 				return err
 			}
 		}
 	}
+
 	return r.commit(ctx)
 }
 
@@ -96,6 +109,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if !f.base.Vector.includes(f.head.Vector) {
 		if err := r.tolerate(r.merge(ctx, ignoreName)); err != nil {
 			return err
@@ -104,6 +118,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 			return err
 		}
 	}
+
 	changed, err := r.ignore.load(r.tree)
 	if changed {
 		r.dirty = everything()
@@ -118,15 +133,18 @@ func (r *round) findWork(ctx context.Context) ([]string, error) {
 	if dirty["."] {
 		dirty = everything()
 	}
+
 	r.dirty = make(map[string]bool)
 	for dir := range dirty {
 		if err := r.scan(ctx, dir); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, err := range r.ignore.matchers[ignoreName].Errors() {
 		r.invalid[ignoreName] = fmt.Errorf("line %d: %s", err.Line, err.Message)
 	}
+
 	err := r.index.pending(func(name string, f fileState) {
 		// A path with a problem is retried when it is scanned.
 		if r.problems[name] == nil && !r.ignore.excludes(f.head, f.base) {
@@ -145,6 +163,7 @@ func (r *round) findWork(ctx context.Context) ([]string, error) {
 			others = append(others, name)
 		}
 	}
+
 	r.work = nil
 	slices.Sort(deletions)
 	slices.Reverse(deletions)
@@ -172,6 +191,7 @@ func (r *round) commit(ctx context.Context) error {
 	if err := r.marker.check(r.options.Dir); err != nil {
 		return err
 	}
+
 	r.tree.syncStaged(r.staged...)
 	for _, s := range r.staged {
 		r.crashPoint()
@@ -185,14 +205,18 @@ func (r *round) commit(ctx context.Context) error {
 			return err
 		}
 	}
-	r.staged, r.stagedBytes = nil, 0
+
+	r.staged = nil
+	r.stagedBytes = 0
 	if err := r.tree.syncDirs(); err != nil {
 		return err
 	}
+
 	r.crashPoint()
 	if err := r.index.saveBases(r.bases); err != nil {
 		return err
 	}
+
 	r.bases = nil
 	return r.push(ctx)
 }

@@ -26,9 +26,11 @@ func (f *Folder) Run(ctx context.Context) error {
 	w := newWatcher(f.options.Dir)
 	defer w.close()
 	var nextScan <-chan time.Time
-	dirty, backoff := everything(), minBackoff
+	dirty := everything()
+	backoff := minBackoff
 	for {
-		start, full := time.Now(), dirty["."]
+		start := time.Now()
+		full := dirty["."]
 		err := f.sync(ctx, dirty, w.add)
 		elapsed := time.Since(start)
 		if err == nil {
@@ -53,7 +55,8 @@ func (f *Folder) Run(ctx context.Context) error {
 			return ctx.Err()
 		case <-time.After(backoff):
 		}
-		dirty, backoff = everything(), min(2*backoff, maxBackoff)
+		dirty = everything()
+		backoff = min(2*backoff, maxBackoff)
 	}
 }
 

@@ -152,9 +152,15 @@ func Forget(data, dir string) error {
 	if err != nil {
 		return err
 	}
+
+	// Each step runs even if an earlier one failed.
+	var markerErr error
 	if m, invalid := readState(state); invalid == nil && m.check(dir) == nil {
-		err = os.Remove(filepath.Join(dir, markerName))
+		markerErr = os.Remove(filepath.Join(dir, markerName))
 	}
-	// Windows cannot delete a locked file.
-	return errors.Join(err, appstate.Remove(filepath.Join(state, markerCopy)), lock.Unlock(), os.RemoveAll(state))
+
+	copyErr := appstate.Remove(filepath.Join(state, markerCopy))
+	unlockErr := lock.Unlock() // Windows cannot delete a locked file
+	stateErr := os.RemoveAll(state)
+	return errors.Join(markerErr, copyErr, unlockErr, stateErr)
 }

@@ -55,13 +55,16 @@ func (t *tree) lookup(name string) (location, error) {
 		info, err := t.root.Lstat(name)
 		return location{disk: name, info: info}, err
 	}
+
 	if runtime.GOOS == "windows" && windowsInvalid.MatchString(name) {
 		return location{}, failFile(name, errWindows)
 	}
+
 	parent, err := t.directory(path.Dir(name))
 	if parent == nil {
 		return location{}, err
 	}
+
 	base := path.Base(name)
 	for fresh := parent.names == nil; ; fresh = true {
 		if fresh {
@@ -69,6 +72,7 @@ func (t *tree) lookup(name string) (location, error) {
 				return location{}, failFile(path.Dir(name), err)
 			}
 		}
+
 		listed := parent.names[base]
 		disk := path.Join(parent.disk, cmp.Or(listed, base))
 		switch info, err := t.root.Lstat(disk); {
@@ -108,10 +112,12 @@ func (t *tree) list(disk string) (names map[string]string, hidden []string, err 
 		return nil, nil, err
 	}
 	defer dir.Close()
+
 	all, err := dir.Readdirnames(0)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	names = make(map[string]string, len(all))
 	for _, name := range all {
 		key := norm.NFC.String(name)
@@ -146,13 +152,16 @@ func (t *tree) remove(l local) error {
 	if err := t.checkUnchanged(l); err != nil {
 		return err
 	}
+
 	if err := t.root.Remove(l.disk); err != nil {
 		return failFile(l.Path, err)
 	}
+
 	delete(t.dirs, l.Path)
 	if parent := t.dirs[path.Dir(l.Path)]; parent != nil {
 		delete(parent.names, path.Base(l.Path))
 	}
+
 	delete(t.changed, l.disk)
 	t.changed[path.Dir(l.disk)] = true
 	return nil

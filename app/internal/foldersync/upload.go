@@ -31,11 +31,13 @@ func (r *round) uploadChunks(ctx context.Context, l local) error {
 	if len(l.Chunks) == 0 {
 		return nil
 	}
+
 	file, err := r.tree.root.Open(l.disk)
 	if err != nil {
 		return failFile(l.Path, err)
 	}
 	defer file.Close()
+
 	var end int64
 	for _, c := range l.Chunks {
 		offset := end
@@ -44,13 +46,16 @@ func (r *round) uploadChunks(ctx context.Context, l local) error {
 		if err != nil {
 			return err
 		}
+
 		if seq != 0 || r.uploaded[c.Hash] || r.uploadErr != nil {
 			continue
 		}
+
 		data, err := readChunk(file, offset, c)
 		if err != nil {
 			return failFile(l.Path, err)
 		}
+
 		r.entry.Chunks = append(r.entry.Chunks, data)
 		r.uploaded[c.Hash] = true
 		if err := r.grow(ctx, len(data)); err != nil {
@@ -75,7 +80,8 @@ func (r *round) grow(ctx context.Context, n int) error {
 func (r *round) closeEntry() {
 	if r.entryBytes > 0 {
 		r.outgoing = append(r.outgoing, encodeEntry(r.entry))
-		r.entry, r.entryBytes = entry{}, 0
+		r.entry = entry{}
+		r.entryBytes = 0
 	}
 }
 
@@ -89,7 +95,8 @@ func (r *round) push(ctx context.Context) error {
 	if err := r.stream.Push(r.outgoing...); err != nil {
 		return err
 	}
-	r.outgoing, r.again = nil, true
+	r.outgoing = nil
+	r.again = true
 	r.crashPoint()
 	return r.flushQueue(ctx)
 }

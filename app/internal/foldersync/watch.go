@@ -90,7 +90,8 @@ func (w *watcher) collect() {
 		name := "." // an error means that events were lost
 		select {
 		case out <- dirty:
-			dirty, out = make(map[string]bool), nil
+			dirty = make(map[string]bool)
+			out = nil
 			continue
 		case <-settled:
 			out = w.changes
@@ -120,7 +121,10 @@ func (w *watcher) collect() {
 		}
 		dirty[name] = true
 		age := time.Since(first)
-		out, settled = nil, time.After(max(min(writePause, maxWriteDelay-age), min(time.Until(removing), maxRemoveDelay-age)))
+		writeDelay := min(writePause, maxWriteDelay-age)
+		removeDelay := min(time.Until(removing), maxRemoveDelay-age)
+		out = nil
+		settled = time.After(max(writeDelay, removeDelay))
 	}
 }
 

@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"cmp"
 	"io/fs"
 	"maps"
 	"os"
@@ -32,17 +31,24 @@ func (t *tree) stage(version record, target local, fetch func(chunk) ([]byte, er
 	if target.collides {
 		return nil, failFile(target.Path, errCollision)
 	}
+
 	s := &stagedFile{version: version, target: target, temp: tempName(target.disk)}
 	// Syncing reopens the file for writing; install sets the final mode.
 	file, err := t.root.OpenFile(s.temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, s.mode()|0o200)
 	if err != nil {
 		return nil, failFile(target.Path, err)
 	}
-	err = cmp.Or(t.writeChunks(file, s, fetch), failFile(target.Path, file.Close()))
+
+	err = t.writeChunks(file, s, fetch)
+	closeErr := file.Close()
+	if err == nil {
+		err = failFile(target.Path, closeErr)
+	}
 	if err != nil {
 		t.discard(s)
 		return nil, err
 	}
+
 	_ = t.root.Chtimes(s.temp, time.Time{}, time.Unix(0, version.Modified)) // some shares refuse this
 	return s, nil
 }
@@ -76,6 +82,7 @@ func (t *tree) writeChunks(to *os.File, s *stagedFile, fetch func(chunk) ([]byte
 			offset += int64(c.Size)
 		}
 	}
+
 	for _, c := range s.version.Chunks {
 		var data []byte
 		if offset, ok := offsets[c]; ok {
@@ -104,38 +111,66 @@ func (t *tree) syncStaged(files ...*stagedFile) {
 	group.SetLimit(maxSingleSyncs)
 	for _, s := range files {
 		group.Go(func() error {
-			var file *os.File
-			if file, s.err = t.root.OpenFile(s.temp, os.O_WRONLY, 0); s.err == nil {
-				s.err = cmp.Or(file.Sync(), file.Close())
-			}
+			s.err = t.syncFile(s.temp)
 			return nil
 		})
 	}
 	_ = group.Wait() // each file keeps its own error
 }
 
+// syncFile flushes the content of a file to disk.
+func (t *tree) syncFile(name string) error {
+	file, err := t.root.OpenFile(name, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	if err := file.Sync(); err != nil {
+		_ = file.Close() // the first error is the cause
+		return err
+	}
+	return file.Close()
+}
+
 // install renames a synced temporary file to its target, unless the target has changed.
 func (t *tree) install(s *stagedFile) (fileState, error) {
-	if s.target.Kind == kindFile {
-		_ = t.root.Chmod(s.temp, s.mode()) // overrides the umask; FAT has no permissions
-	}
-	written, err := t.root.Lstat(s.temp)
-	if err = failFile(s.target.Path, cmp.Or(s.err, err)); err == nil {
-		err = t.checkUnchanged(s.target)
-	}
-	if err == nil {
-		err = failFile(s.target.Path, t.rename(s.temp, s.target.disk))
-	}
+	written, err := t.replaceTarget(s)
 	if err != nil {
 		t.discard(s)
 		return fileState{}, err
 	}
+
 	state := fileState{base: s.version, executable: isExecutable(written)}
 	// The rename changes the stamp, and the user may already have changed the file.
-	if info, err := t.root.Lstat(s.target.disk); err == nil && info.Size() == written.Size() && info.ModTime().Equal(written.ModTime()) {
+	info, err := t.root.Lstat(s.target.disk)
+	if err == nil && info.Size() == written.Size() && info.ModTime().Equal(written.ModTime()) {
 		state.stamp = reliableStamp(info)
 	}
 	return state, nil
+}
+
+// replaceTarget does the rename for install. It returns the temporary file's metadata from
+// before the rename.
+func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
+	if s.target.Kind == kindFile {
+		_ = t.root.Chmod(s.temp, s.mode()) // overrides the umask; FAT has no permissions
+	}
+
+	written, err := t.root.Lstat(s.temp)
+	if s.err != nil {
+		return nil, failFile(s.target.Path, s.err)
+	}
+	if err != nil {
+		return nil, failFile(s.target.Path, err)
+	}
+
+	if err := t.checkUnchanged(s.target); err != nil {
+		return nil, err
+	}
+
+	if err := t.rename(s.temp, s.target.disk); err != nil {
+		return nil, failFile(s.target.Path, err)
+	}
+	return written, nil
 }
 
 // syncDirs makes all renames, removals and new directories durable.
@@ -146,7 +181,8 @@ func (t *tree) syncDirs() error {
 		return nil
 	}
 	for _, dir := range dirs {
-		if err := durable.SyncFolder(filepath.Join(t.root.Name(), dir)); err != nil && !isGone(err) {
+		err := durable.SyncFolder(filepath.Join(t.root.Name(), dir))
+		if err != nil && !isGone(err) {
 			return err
 		}
 	}

@@ -43,7 +43,8 @@ func (s Service) Command(r console.RestoreRequest) string {
 	}
 	systemctl := "systemctl --user"
 	if !strings.Contains(s.Cgroup, "/user@") {
-		systemctl, command = "sudo systemctl", "sudo "+command
+		systemctl = "sudo systemctl"
+		command = "sudo " + command
 	}
 	return systemctl + " stop " + unit[1] + "\n" + command + "\n" + systemctl + " start " + unit[1]
 }

@@ -29,16 +29,19 @@ func Export(ctx context.Context, from Source, to io.Writer, refs []console.Strea
 			return s.Damage
 		}
 	}
+
 	m.Made = time.Now().UTC().Truncate(time.Second)
 	w, err := archive.NewWriter(to, m)
 	if err != nil {
 		return err
 	}
+
 	for _, ref := range refs {
 		if err := exportStream(ctx, from, w, store.Ref(ref)); err != nil {
 			return err
 		}
 	}
+
 	return w.Close()
 }
 
@@ -48,15 +51,18 @@ func exportStream(ctx context.Context, from Source, w *archive.Writer, ref store
 	if err != nil {
 		return err
 	}
+
 	if err := w.Stream(s); err != nil {
 		return err
 	}
+
 	verifier := store.NewChainVerifier(ref, s.Kind, s.Identity)
 	for verifier.Seq() < s.Head {
 		segments, err := from.Runs(ctx, ref, verifier.Seq(), s.Head)
 		if err != nil {
 			return err
 		}
+
 		hashJob, err := verifier.Take(segments)
 		if err == nil {
 			err = hashJob.Check()
@@ -64,11 +70,13 @@ func exportStream(ctx context.Context, from Source, w *archive.Writer, ref store
 		if err != nil {
 			return err
 		}
+
 		for _, r := range segments {
 			if err := w.Run(r); err != nil {
 				return err
 			}
 		}
 	}
+
 	return verifier.End(s)
 }

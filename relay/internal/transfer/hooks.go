@@ -44,10 +44,13 @@ func diffHooks(files []archive.File, current []store.Hook) (d HookDiff, err erro
 			return HookDiff{}, errInvalidHooks
 		}
 	}
-	restored, known := make(map[string]bool), make(map[string]bool)
+
+	restored := make(map[string]bool)
+	known := make(map[string]bool)
 	for _, h := range current {
 		known[string(h.Digest)] = true
 	}
+
 	for _, h := range saved {
 		if len(h.Digest) != sha256.Size {
 			return HookDiff{}, errInvalidHooks
@@ -57,6 +60,7 @@ func diffHooks(files []archive.File, current []store.Hook) (d HookDiff, err erro
 			added = append(added, h)
 		}
 	}
+
 	d.hooks = slices.Clone(saved)
 	for _, h := range current {
 		if h.Deleted() {
@@ -65,9 +69,11 @@ func diffHooks(files []archive.File, current []store.Hook) (d HookDiff, err erro
 			lost = append(lost, h)
 		}
 	}
+
 	if d.Activated, err = hooks.Describe(added); err != nil {
 		return HookDiff{}, errInvalidHooks
 	}
+
 	d.Lost, _ = hooks.Describe(lost) // corrupt current data must not prevent a restore
 	return d, nil
 }

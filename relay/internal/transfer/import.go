@@ -32,24 +32,30 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 		return nil, console.ErrImporting
 	}
 	defer im.mu.Unlock()
+
 	spool, err := newSpool(im.Dir)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, spool.Close()) }()
+
 	j := importJob{store: im.Store}
 	if err := j.verify(ctx, io.TeeReader(from, spool)); err != nil {
 		return nil, toImportError(err)
 	}
+
 	if err := spool.rewind(); err != nil {
 		return nil, err
 	}
+
 	if err := j.apply(ctx, spool); err != nil {
 		return nil, j.partialError(err)
 	}
+
 	for _, s := range j.streams {
 		im.Logger.Info("imported", "space", s.Space, "stream", s.Name, "before", s.before, "head", max(s.before, s.Head))
 	}
+
 	return j.results(), nil
 }
 
@@ -74,6 +80,7 @@ func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	for {
 		record, err := r.Next()
 		switch {
@@ -95,6 +102,7 @@ func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 		case record.Run != nil:
 			j.streams[len(j.streams)-1].checkDivergence(*record.Run)
 		}
+
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -111,7 +119,9 @@ func (j *importJob) compare(ctx context.Context, archived store.Stream) (importe
 	if err != nil {
 		return s, err
 	}
-	s.before, s.link = local.Head, local.Link
+
+	s.before = local.Head
+	s.link = local.Link
 	switch {
 	case local.Damage != nil:
 		s.conflict = local.Damage
@@ -150,8 +160,10 @@ func (j *importJob) apply(ctx context.Context, from io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	it := recordIterator{reader: r}
-	for it.next(); it.err == nil; {
+	it.next()
+	for it.err == nil {
 		if it.record.Stream == nil { // backups also hold other records
 			it.next()
 			continue
@@ -161,6 +173,7 @@ func (j *importJob) apply(ctx context.Context, from io.Reader) error {
 		}
 		j.done++
 	}
+
 	if !errors.Is(it.err, io.EOF) {
 		return it.err
 	}
@@ -178,10 +191,12 @@ func (j *importJob) importStream(ctx context.Context, it *recordIterator, s impo
 		}
 		return nil
 	}
+
 	restore := store.Restore{Stream: s.Stream, Runs: segments}
 	if s.before > 0 {
 		restore.After = &protocol.Cursor{Stream: s.Identity, Seq: s.before, Link: s.link}
 	}
+
 	return j.store.Restore(ctx, restore)
 }
 
@@ -229,12 +244,16 @@ func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 	if w.First > after {
 		return w
 	}
+
 	rest := store.VerifiedSegment{Run: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
 	for e, err := range (store.Page{Wire: [][]byte{w.Wire}}).All() {
 		if err == nil && e.Seq > after {
-			rest.Count, rest.Bytes, rest.Wire = rest.Count+1, rest.Bytes+len(e.Data), e.Append(rest.Wire)
+			rest.Count++
+			rest.Bytes += len(e.Data)
+			rest.Wire = e.Append(rest.Wire)
 		}
 	}
+
 	for _, b := range w.Keyed {
 		if b.First > after {
 			rest.Keyed = append(rest.Keyed, b)

@@ -45,8 +45,10 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 			return KeyDiff{}, errInvalidKeys
 		}
 	}
+
 	var d KeyDiff
-	now, known := time.Now(), byDigest(current)
+	now := time.Now()
+	known := byDigest(current)
 	for _, key := range saved {
 		if len(key.Digest) != len(access.Digest{}) {
 			return KeyDiff{}, errInvalidKeys
@@ -63,6 +65,7 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 			}
 		}
 	}
+
 	restored := byDigest(saved)
 	for _, key := range current {
 		after, kept := restored[string(key.Digest)]

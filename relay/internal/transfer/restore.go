@@ -68,9 +68,15 @@ func prepareRestore(ctx context.Context, dir string, current *currentData, file 
 	if err != nil {
 		return nil, err
 	}
+
 	r := &RestoreJob{
-		Unreadable: current.unreadable, dir: dir, file: file, identities: identities, progress: progress,
-		name: uniqueName(dir, time.Now()), size: uint64(info.Size()),
+		Unreadable: current.unreadable,
+		dir:        dir,
+		file:       file,
+		identities: identities,
+		progress:   progress,
+		name:       uniqueName(dir, time.Now()),
+		size:       uint64(info.Size()),
 	}
 	if err := r.verify(ctx, current); err != nil {
 		return nil, err
@@ -84,7 +90,9 @@ func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 	if err := r.stage(ctx); err != nil {
 		return "", errors.Join(err, removeStaged(r.dir))
 	}
-	if err := robustio.Rename(r.stagingDir(), filepath.Join(r.dir, readyPrefix+r.name)); err != nil {
+	// This rename commits the restore.
+	ready := filepath.Join(r.dir, readyPrefix+r.name)
+	if err := robustio.Rename(r.stagingDir(), ready); err != nil {
 		return "", err
 	}
 	return FinishRestore(r.dir)
@@ -103,6 +111,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	if err != nil {
 		return err
 	}
+
 	var c comparison
 	var bytes uint64
 	r.Contents, err = in.Prove(ctx, func(record archive.Record) error {
@@ -115,6 +124,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	if err != nil {
 		return err
 	}
+
 	var keys []store.AccessKey
 	var hooks []store.Hook
 	if current.reader != nil {
@@ -123,12 +133,15 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		hooks, err = current.reader.Hooks(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
 	}
+
 	if r.Keys, err = diffKeys(r.Contents.Files, keys); err != nil {
 		return err
 	}
+
 	if r.Hooks, err = diffHooks(r.Contents.Files, hooks); err != nil {
 		return err
 	}
+
 	r.Streams, err = current.diff(ctx, c)
 	r.passes++
 	return err
@@ -139,31 +152,50 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 	if err := removeStaged(r.dir); err != nil {
 		return err
 	}
+
 	if err := durable.MakeFolder(r.stagingDir()); err != nil {
 		return err
 	}
+
 	path, err := r.stagingPath(datadir.DatabaseFile)
 	if err != nil {
 		return err
 	}
+
 	if err := r.load(ctx, path); err != nil {
 		return err
 	}
+
 	r.passes++
+
+	if err := r.verifyStaged(ctx, path); err != nil {
+		return err
+	}
+
+	return r.stageFiles()
+}
+
+// verifyStaged reads the new database back and compares it with the backup.
+func (r *RestoreJob) verifyStaged(ctx context.Context, path string) error {
 	staged, err := sqlite.OpenReader(path)
 	if err != nil {
 		return err
 	}
-	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: func(done, total uint64) {
+
+	progress := func(done, total uint64) {
 		r.reportProgress(uint64(float64(r.size) * float64(done) / float64(max(total, 1))))
-	}})
-	if err := errors.Join(err, staged.Close()); err != nil {
+	}
+
+	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: progress})
+	closeErr := staged.Close()
+	if err := errors.Join(err, closeErr); err != nil {
 		return err
 	}
+
 	if !v.Sound() || v.Streams != len(r.Contents.Streams) || v.Entries != r.Contents.Entries() {
 		return fmt.Errorf("the data restored to %s does not match the backup: check the disk", path)
 	}
-	return r.stageFiles()
+	return nil
 }
 
 // load fills the new database.
@@ -172,17 +204,21 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	loader, err := sqlite.Load(path)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, loader.Close()) }()
+
 	if err := loader.AccessKeys(r.Keys.keys); err != nil {
 		return err
 	}
+
 	if err := loader.Hooks(r.Hooks.hooks); err != nil {
 		return err
 	}
+
 	var last *store.Stream
 	end := func() error {
 		if last == nil {
@@ -190,15 +226,18 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 		}
 		return loader.End(*last)
 	}
+
 	var bytes uint64
 	for {
 		record, err := in.Next()
 		if errors.Is(err, io.EOF) {
 			return end()
 		}
+
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
+
 		switch {
 		case record.Type != nil:
 			err = loader.Type(*record.Type)
@@ -244,17 +283,22 @@ func (r *RestoreJob) stageFiles() error {
 		default:
 			continue // from a newer version; never write unknown files
 		}
+
 		path, err := r.stagingPath(f.Name)
 		if err != nil {
 			return err
 		}
+
 		if err := durable.WriteFile(path, f.Data); err != nil {
 			return err
 		}
 	}
+
 	id, err := datadir.RelayID(r.stagingDir())
 	if err == nil && id != "" && id != r.Contents.Relay {
 		err = &archive.CorruptError{Reason: "its identity key belongs to a different relay"}
 	}
-	return errors.Join(err, durable.SyncFolder(r.stagingDir()))
+
+	syncErr := durable.SyncFolder(r.stagingDir())
+	return errors.Join(err, syncErr)
 }

@@ -52,19 +52,20 @@ func openCurrent(ctx context.Context, path string) *currentData {
 	return d
 }
 
-func (d *currentData) listStreams(ctx context.Context) (err error) {
+func (d *currentData) listStreams(ctx context.Context) error {
 	d.streams = make(map[store.Ref]store.Stream)
 	const pageSize = 1000
-	for after, more := (store.Ref{}), true; err == nil && more; {
-		var list []store.Stream
-		list, err = d.reader.Streams(ctx, after, pageSize)
+	var after store.Ref
+	for {
+		list, err := d.reader.Streams(ctx, after, pageSize)
 		for _, s := range list {
 			after = s.Ref
 			d.streams[s.Ref] = s
 		}
-		more = len(list) == pageSize
+		if err != nil || len(list) != pageSize {
+			return err
+		}
 	}
-	return err
 }
 
 func (d *currentData) close() error {
@@ -88,15 +89,18 @@ func (d *currentData) observe(c *comparison, record archive.Record) error {
 	if record.Run == nil {
 		return nil
 	}
+
 	ref := c.streams[len(c.streams)-1].Ref
 	current, ok := d.streams[ref]
 	if !ok || current.Head < record.Run.First || current.Head > record.Run.Last() {
 		return nil
 	}
+
 	link, err := linkAt(*record.Run, current.Head)
 	if c.links == nil {
 		c.links = make(map[store.Ref]protocol.Link)
 	}
+
 	c.links[ref] = link
 	return err
 }
@@ -112,13 +116,15 @@ func (d *currentData) diff(ctx context.Context, c comparison) ([]StreamDiff, err
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, StreamDiff{s.Ref, change, current.Head, s.Head})
+		list = append(list, StreamDiff{Ref: s.Ref, Change: change, Before: current.Head, After: s.Head})
 	}
+
 	for ref, current := range d.streams {
 		if !inBackup[ref] {
-			list = append(list, StreamDiff{ref, Removed, current.Head, 0})
+			list = append(list, StreamDiff{Ref: ref, Change: Removed, Before: current.Head})
 		}
 	}
+
 	slices.SortFunc(list, func(a, b StreamDiff) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
 	})
@@ -141,6 +147,7 @@ func (d *currentData) classify(ctx context.Context, c comparison, s, current sto
 		}
 		return Unchanged, nil
 	}
+
 	// The backup is shorter. Check whether it is a prefix of the current stream.
 	at, err := d.reader.Record(ctx, s.Ref, s.Head)
 	_, isCorrupt := errors.AsType[*store.CorruptError](err)

@@ -19,18 +19,22 @@ const stagedSuffix = ".restore-new"
 
 // stagingPath returns where to write the new version of a file.
 func (r *RestoreJob) stagingPath(name string) (string, error) {
-	path, entry := filepath.Join(r.dir, name), filepath.Join(r.stagingDir(), name)
+	path := filepath.Join(r.dir, name)
+	entry := filepath.Join(r.stagingDir(), name)
 	target, err := durable.Resolve(path)
 	if err != nil || target == path {
 		return entry, err
 	}
+
 	staged, err := filepath.Abs(target + stagedSuffix)
 	if err != nil {
 		return "", err
 	}
+
 	if err := os.Symlink(staged, entry); err != nil {
 		return "", err
 	}
+
 	return staged, removeLinked(entry) // an interrupted restore may have left it
 }
 
@@ -60,15 +64,19 @@ func swapLinked(path, target, aside string) error {
 	if err := swapFile(target+stagedSuffix, target, old); err != nil {
 		return err
 	}
+
 	// swapFile does nothing if the disk is not mounted. The restore then stays pending.
 	if _, err := durable.Resolve(path); err != nil {
 		return err
 	}
+
 	if err := durable.MakeFolder(filepath.Dir(aside)); err != nil {
 		return err
 	}
+
 	if err := os.Symlink(old, aside); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
+
 	return durable.SyncFolder(filepath.Dir(aside))
 }

@@ -33,7 +33,8 @@ var fileSuffixes = []string{"", "-wal", "-shm"}
 // is not overwritten.
 func uniqueName(dir string, now time.Time) string {
 	stamp := now.UTC().Format("20060102T150405Z")
-	for name, n := stamp, 2; ; n++ {
+	name := stamp
+	for n := 2; ; n++ {
 		if _, err := os.Lstat(filepath.Join(dir, asidePrefix+name)); err != nil {
 			return name
 		}
@@ -66,9 +67,11 @@ func removeStaged(dir string) error {
 	left, err := dirsWithPrefix(dir, stagedPrefix)
 	for _, path := range left {
 		for _, name := range datadir.Files {
-			err = cmp.Or(err, removeLinked(filepath.Join(path, name)))
+			removeErr := removeLinked(filepath.Join(path, name))
+			err = cmp.Or(err, removeErr)
 		}
-		err = cmp.Or(err, os.RemoveAll(path))
+		removeErr := os.RemoveAll(path)
+		err = cmp.Or(err, removeErr)
 	}
 	return err
 }
@@ -80,14 +83,20 @@ func FinishRestore(dir string) (aside string, err error) {
 	if err := removeStaged(dir); err != nil {
 		return "", err
 	}
+
 	list, err := dirsWithPrefix(dir, readyPrefix)
 	for _, ready := range list {
 		asideDir := filepath.Join(dir, asidePrefix+strings.TrimPrefix(filepath.Base(ready), readyPrefix))
-		if err := errors.Join(durable.SyncFolder(ready), durable.SyncFolder(dir)); err != nil {
+		readyErr := durable.SyncFolder(ready)
+		syncErr := durable.SyncFolder(dir)
+		if err := errors.Join(readyErr, syncErr); err != nil {
 			return "", err
 		}
+
 		for _, name := range datadir.Files {
-			entry, path, old := filepath.Join(ready, name), filepath.Join(dir, name), filepath.Join(asideDir, name)
+			entry := filepath.Join(ready, name)
+			path := filepath.Join(dir, name)
+			old := filepath.Join(asideDir, name)
 			var err error
 			if target, ok := linkedTarget(entry); ok {
 				err = swapLinked(path, target, old)
@@ -98,9 +107,13 @@ func FinishRestore(dir string) (aside string, err error) {
 				return "", err
 			}
 		}
-		if err := errors.Join(os.RemoveAll(ready), durable.SyncFolder(dir)); err != nil {
+
+		removeErr := os.RemoveAll(ready)
+		syncErr = durable.SyncFolder(dir)
+		if err := errors.Join(removeErr, syncErr); err != nil {
 			return "", err
 		}
+
 		if _, err := os.Stat(asideDir); err == nil {
 			aside = asideDir
 		}
@@ -114,7 +127,9 @@ func swapFile(replacement, path, old string) error {
 	if _, err := os.Lstat(replacement); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	dir, aside := filepath.Dir(path), filepath.Dir(old)
+
+	dir := filepath.Dir(path)
+	aside := filepath.Dir(old)
 	for _, suffix := range fileSuffixes {
 		from := path + suffix
 		if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
@@ -127,13 +142,18 @@ func swapFile(replacement, path, old string) error {
 			return err
 		}
 	}
+
 	if _, err := os.Lstat(aside); err == nil {
 		if err := durable.SyncFolder(aside); err != nil {
 			return err
 		}
 	}
-	if err := errors.Join(durable.SyncFolder(dir), robustio.Rename(replacement, path)); err != nil {
+
+	syncErr := durable.SyncFolder(dir)
+	renameErr := robustio.Rename(replacement, path)
+	if err := errors.Join(syncErr, renameErr); err != nil {
 		return err
 	}
+
 	return durable.SyncFolder(dir)
 }

@@ -15,7 +15,8 @@ func (s *Store) Append(ctx context.Context, a store.Append) (store.Written, erro
 	op := &appendOp{Append: a, size: wireSize(a.Batch)}
 	if a.Batch.Entries.Sealed() {
 		// Hash here to keep the work off the writer goroutine.
-		op.key, op.keyed = truncateKey(a.Batch.Key()), true
+		op.key = truncateKey(a.Batch.Key())
+		op.keyed = true
 	}
 	if err := s.writer.do(ctx, op); err != nil {
 		return store.Written{}, err
@@ -74,18 +75,22 @@ func (a *appendOp) step(t *transaction) (finished bool, err error) {
 		a.staged = a.saved
 		return false, nil
 	}
+
 	s, err := t.stream(a.Ref)
 	if err != nil {
 		return false, err
 	}
+
 	a.staged = a.saved
 	if !a.saved.started {
 		var v dedupResult
-		if s, v, err = a.begin(t, s); err != nil || v != dedupNew {
+		s, v, err = a.begin(t, s)
+		if err != nil || v != dedupNew {
 			return v == dedupRepeated, err
 		}
 		a.staged = appendProgress{started: true, rest: a.Batch.Entries, first: s.tail + 1}
 	}
+
 	if large {
 		// Start a new segment, so that all rows of this batch stay past the head until it
 		// is complete.
@@ -93,10 +98,20 @@ func (a *appendOp) step(t *transaction) (finished bool, err error) {
 			return false, err
 		}
 	}
-	if err := a.write(t, s, large); err != nil || a.staged.rest.Len() > 0 {
+
+	if err := a.write(t, s, large); err != nil {
 		return false, err
 	}
-	s.head, s.link, s.epoch, s.advanced = s.tail, s.tailLink, a.Batch.Epoch, true
+
+	if a.staged.rest.Len() > 0 {
+		return false, nil
+	}
+
+	// The batch is complete, so the head advances to the tail.
+	s.head = s.tail
+	s.link = s.tailLink
+	s.epoch = a.Batch.Epoch
+	s.advanced = true
 	s.bytes += uint64(a.Batch.Entries.Bytes())
 	a.written = store.Written{Stream: s.id, Epoch: s.epoch, First: a.staged.first, Last: s.head}
 	if a.keyed {
@@ -122,17 +137,21 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 		s, err = t.create(a.Ref, store.Entries, b.Stream, b.Epoch)
 		return s, dedupNew, err
 	}
+
 	switch {
 	case s.kind != store.Entries:
 		return nil, dedupNew, &store.WrongKindError{Ref: a.Ref, Kind: s.kind}
 	case b.Stream != nil && *b.Stream != s.id:
 		return nil, dedupNew, &store.ReplacedError{Ref: a.Ref, Now: s.id}
 	}
+
 	if a.keyed {
-		if v, err = a.findDuplicate(t, s); err != nil || v != dedupNew {
+		v, err = a.findDuplicate(t, s)
+		if err != nil || v != dedupNew {
 			return nil, v, err
 		}
 	}
+
 	switch {
 	case b.First != nil && *b.First != s.head+1:
 		return nil, dedupNew, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First, Head: s.head}
@@ -141,6 +160,7 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 	case uint64(b.Entries.Len()) > maxPosition-s.head:
 		return nil, dedupNew, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
 	}
+
 	return s, dedupNew, t.reserveQuota(a)
 }
 
@@ -163,8 +183,10 @@ func (a *appendOp) write(t *transaction, s *txStream, large bool) error {
 			t.budget -= e.Size()
 		}
 	}
+
 	a.staged.rest = rest
-	s.tail, s.tailLink = chain.Seq(), chain.Link()
+	s.tail = chain.Seq()
+	s.tailLink = chain.Link()
 	if large {
 		return t.flush(s)
 	}
@@ -190,15 +212,19 @@ func (a *appendOp) findDuplicate(t *transaction, s *txStream) (dedupResult, erro
 		}
 		*q = duplicateSearch{started: true, candidates: candidates}
 	}
+
 	for ; len(q.candidates) > 0; q.candidates = q.candidates[1:] {
 		first := q.candidates[0]
 		if q.at < first {
-			q.at, q.rest = first, a.Batch.Entries
+			q.at = first
+			q.rest = a.Batch.Entries
 		}
+
 		v, err := a.compare(t, s, q)
 		if err != nil || v == dedupPending {
 			return v, err
 		}
+
 		if v == dedupRepeated {
 			a.written = store.Written{
 				Stream: s.id, Epoch: s.epoch,
@@ -206,6 +232,7 @@ func (a *appendOp) findDuplicate(t *transaction, s *txStream) (dedupResult, erro
 			}
 			return dedupRepeated, nil
 		}
+
 		q.at = first
 	}
 	return dedupNew, nil
@@ -217,6 +244,7 @@ func (t *transaction) findBatch(s *txStream, key int64) (candidates []uint64, er
 	if err := buffered.load(t.w.conn); err != nil {
 		return nil, err
 	}
+
 	candidates = slices.Clone(buffered.positions[dedupKey{s.key, key}])
 	stmt := t.w.stmts.findBatch
 	stmt.BindInt64(1, s.key)
@@ -231,9 +259,11 @@ func (t *transaction) findBatch(s *txStream, key int64) (candidates []uint64, er
 		}
 		candidates = append(candidates, uint64(stmt.ColumnInt64(0)))
 	}
+
 	if err := finish(stmt, nil); err != nil || len(candidates) == 0 {
 		return nil, err
 	}
+
 	slices.Sort(candidates)
 	candidates = slices.Compact(candidates)
 	// The last candidate may still be in the pending segment.
@@ -247,6 +277,7 @@ func (a *appendOp) compare(t *transaction, s *txStream, q *duplicateSearch) (ded
 		if a.large() && t.budget <= 0 {
 			return dedupPending, nil
 		}
+
 		r, found, err := readSegmentAt(t.w.stmts.segmentAt, s.key, q.at)
 		if err != nil {
 			return dedupNew, t.w.corruption.readError(s.Ref, q.at, err)
@@ -254,9 +285,11 @@ func (a *appendOp) compare(t *transaction, s *txStream, q *duplicateSearch) (ded
 		if !found || r.last() < q.at {
 			return dedupNew, nil
 		}
+
 		if a.large() {
 			t.budget -= len(r.body)
 		}
+
 		body := r.body
 		for seq := r.first; seq <= r.last() && q.rest.Len() > 0; seq++ {
 			e, after, err := protocol.DecodeEntry(body)
@@ -273,6 +306,7 @@ func (a *appendOp) compare(t *transaction, s *txStream, q *duplicateSearch) (ded
 				return dedupNew, nil
 			}
 		}
+
 		q.at = r.last() + 1
 	}
 	return dedupRepeated, nil

@@ -57,7 +57,10 @@ func (r *automationOp) step(t *transaction) (finished bool, err error) {
 		}
 		t.budget -= r.size
 	}
-	r.result, r.rules, r.progress, r.runs = store.Reacted{}, make(map[string]int64), r.progress[:0], r.runs[:0]
+	r.result = store.Reacted{}
+	r.rules = make(map[string]int64)
+	r.progress = r.progress[:0]
+	r.runs = r.runs[:0]
 	if r.Command != nil {
 		if r.result.Earlier, err = t.commandResult(r.command); err != nil || r.result.Earlier != nil {
 			return true, err
@@ -72,7 +75,10 @@ func (r *automationOp) step(t *transaction) (finished bool, err error) {
 			return false, err
 		}
 		published := r.events.resultAt(r.events.staged)
-		r.result.Stream, r.result.First, r.result.Last, r.result.Facts = published.Stream, published.First, published.Last, published.Events
+		r.result.Stream = published.Stream
+		r.result.First = published.First
+		r.result.Last = published.Last
+		r.result.Facts = published.Events
 	}
 	if err := r.write(t); err != nil {
 		return false, err

@@ -32,6 +32,7 @@ func automationRecords(conn *connection, stream int64) (list []store.AutomationR
 			return true
 		})
 	}
+
 	each(findEvaluation, func(c *columns) store.AutomationRecord {
 		return store.AutomationRecord{Evaluated: &store.Evaluated{Cursor: c.uint()}}
 	})
@@ -53,6 +54,7 @@ func automationRecords(conn *connection, stream int64) (list []store.AutomationR
 			err = readRunDetails(conn, c.Run, -1)
 		}
 	}
+
 	each(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
 		FROM letter l JOIN rule r ON r.key = l.rule WHERE l.stream = ? ORDER BY l.number`, func(c *columns) store.AutomationRecord {
 		l := scanDeadLetter(c)
@@ -82,6 +84,7 @@ func (l *Loader) Carried(c store.AutomationRecord) error {
 
 func (l *Loader) automationRecord(c store.AutomationRecord) (err error) {
 	defer recoverPrepareError(&err)
+
 	switch {
 	case c.Rule != nil:
 		return l.rule(*c.Rule)
@@ -140,10 +143,12 @@ func (l *Loader) schedule(s store.Schedule) error {
 	if err != nil {
 		return err
 	}
+
 	key, err := insertSchedule(l.queries, spaceID, s)
 	if err != nil {
 		return err
 	}
+
 	l.left -= len(s.Spec)
 	for stream, at := range s.Ticks {
 		if err := putTick(l.queries, key, stream, at); err != nil {
@@ -170,16 +175,19 @@ func (l *Loader) run(n store.RuleRun) error {
 	if err != nil {
 		return err
 	}
+
 	n.Held = n.Status.Unfinished()
 	number, err := insertRun(l.queries, l.key, rule, n)
 	if err != nil {
 		return err
 	}
+
 	l.left -= len(n.Checkpoint) + len(n.Output)
 	if n.Checkpoints > 0 {
 		if err := putCheckpoint(l.queries, number, n.Checkpoint); err != nil {
 			return err
 		}
 	}
+
 	return writeAttempts(l.queries, number, 0, n.Attempts)
 }

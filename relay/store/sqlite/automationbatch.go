@@ -58,8 +58,10 @@ func (b *automationBatchOp) step(t *transaction) (finished bool, err error) {
 	if t.budget <= 0 {
 		return false, nil
 	}
-	if err = b.write(t); isRefusal(err) {
-		b.refusal, err = err, errBatchRefused
+	err = b.write(t)
+	if isRefusal(err) {
+		b.refusal = err
+		return true, errBatchRefused
 	}
 	return true, err
 }

@@ -30,7 +30,8 @@ type commitDelay struct {
 // observe records a commit that started at begin. size counts its requests and the queued
 // ones.
 func (c *commitDelay) observe(begin time.Time, size int) {
-	c.size, c.delay = size, min(time.Since(begin)/2, maxCommitDelay)
+	c.size = size
+	c.delay = min(time.Since(begin)/2, maxCommitDelay)
 }
 
 // wait adds requests to group until it has the predicted size or the delay expires. A
@@ -40,13 +41,16 @@ func (c *commitDelay) wait(group []*request, queue <-chan *request, closing <-ch
 	if len(group) >= want {
 		return group
 	}
+
 	if c.skip > 0 {
 		c.skip--
 		return group
 	}
+
 	before := len(group)
 	timer := time.NewTimer(c.delay)
 	defer timer.Stop()
+
 	for len(group) < want {
 		select {
 		case r := <-queue:
@@ -57,6 +61,7 @@ func (c *commitDelay) wait(group []*request, queue <-chan *request, closing <-ch
 		}
 		break
 	}
+
 	if len(group) > before {
 		c.backoff = 0
 	} else {

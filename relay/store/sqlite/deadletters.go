@@ -12,7 +12,8 @@ func (r *Reader) Letters(ctx context.Context, ref store.Ref, f store.DeadLetterF
 	err = r.readStreamAutomations(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
 		index, where := "letter_in_stream", "l.stream = ?"
 		if f.Rule != "" {
-			index, where = "letter_of_rule", where+" AND l.rule = ?"
+			index = "letter_of_rule"
+			where += " AND l.rule = ?"
 		}
 		p := bind(conn.Prep(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
 			FROM letter l INDEXED BY ` + index + ` CROSS JOIN rule r ON r.key = l.rule
@@ -73,7 +74,8 @@ func (r *automationOp) writeDeadLetters(t *transaction) error {
 }
 
 func (r *automationOp) writeDeadLetter(t *transaction, l store.DeadLetter) error {
-	l.Number, l.At = 0, t.now
+	l.Number = 0
+	l.At = t.now
 	return insertDeadLetter(t.w.queries, r.stream.key, r.rules[l.Rule], l)
 }
 

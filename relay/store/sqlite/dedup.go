@@ -86,14 +86,17 @@ func (r *dedupBuffer) load(conn *sqlite.Conn) error {
 	if r.loaded {
 		return nil
 	}
+
 	stmt, err := conn.Prepare(bufferRows)
 	if err != nil {
 		return err
 	}
+
 	read := dedupBuffer{loaded: true, positions: make(map[dedupKey][]uint64)}
 	if err := eachBuffered(stmt, read.add); err != nil {
 		return err
 	}
+
 	*r = read
 	r.commit()
 	return nil
@@ -150,22 +153,26 @@ func (t *transaction) writeDedupEntries() error {
 	if len(added) == 0 {
 		return nil
 	}
+
 	slices.SortFunc(added, dedupEntry.compare)
 	if len(added) > 1 && len(r.list) <= maxBuffered {
 		return t.w.stmts.insertBuffered(added)
 	}
+
 	for _, p := range added {
 		if err := t.w.stmts.insertBatch(p.stream, p.key, p.first); err != nil {
 			return err
 		}
 	}
+
 	r.rollback()
 	return nil
 }
 
 // insertBuffered writes one buffer row. list must be in index order.
 func (s *writerStatements) insertBuffered(list []dedupEntry) error {
-	greatest, others := list[len(list)-1], make([]byte, 0, dedupEntrySize*len(list))
+	greatest := list[len(list)-1]
+	others := make([]byte, 0, dedupEntrySize*len(list))
 	for _, p := range list[:len(list)-1] {
 		others = p.append(others)
 	}
@@ -210,22 +217,27 @@ type dedupFlush struct {
 // the duration of the preceding commit. A failed flush is retried once the buffer has
 // grown by the threshold again; duplicates are still detected meanwhile.
 func (w *writer) flushDedup(took time.Duration) {
-	m, r := &w.flush, &w.dedup
+	m := &w.flush
+	r := &w.dedup
 	if m.entries == nil && len(r.list) < max(m.retryAt, w.flushThreshold) {
 		return
 	}
+
 	next, err := w.flushDedupUntil(time.Now().Add(max(took, flushSlice)))
 	if err != nil {
 		w.logger.Warn("flushing the dedup buffer failed", "error", err)
 		*m = dedupFlush{retryAt: len(r.list) + w.flushThreshold}
 		return
 	}
+
 	if next.added == len(next.entries) && m.added < len(next.entries) {
 		r.shift(next.added) // now in the index
 	}
+
 	if next.done {
 		next = dedupFlush{}
 	}
+
 	*m = next
 }
 
@@ -237,12 +249,14 @@ func (w *writer) flushDedupUntil(deadline time.Time) (m dedupFlush, err error) {
 		return m, err
 	}
 	defer end(&err)
+
 	if m = w.flush; m.entries == nil {
 		m.entries = slices.SortedFunc(slices.Values(w.dedup.list), dedupEntry.compare)
 		if m.lastRow, err = sqlitex.ResultInt64(w.conn.Prep("SELECT max(id) FROM recent")); err != nil {
 			return m, err
 		}
 	}
+
 	for !m.done && time.Now().Before(deadline) {
 		left := m.entries[m.added:]
 		if len(left) == 0 {
@@ -297,6 +311,7 @@ func (v *verification) readBuffered(conn *connection, after int64) (bufferedKeys
 	if v.skipIndex || !conn.hasVersion(dedupBufferVersion) {
 		return nil, nil
 	}
+
 	keys := make(bufferedKeys)
 	err := eachBuffered(conn.Prep(bufferRows), func(p dedupEntry) {
 		if p.stream <= after {

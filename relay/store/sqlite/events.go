@@ -70,14 +70,16 @@ func (t *transaction) timestamp(s *txStream) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.lastTS, s.lastTSAt = e.TS, t.now
+		s.lastTS = e.TS
+		s.lastTSAt = t.now
 	}
 	now := t.now.Truncate(time.Microsecond)
 	if !now.After(s.lastTS) {
 		now = s.lastTS.Add(t.now.Sub(s.lastTSAt) / 2).Truncate(time.Microsecond) // monotonic clock
 	}
 	if now.Year() <= maxYear {
-		s.lastTS, s.lastTSAt = now, t.now
+		s.lastTS = now
+		s.lastTSAt = t.now
 	}
 	t.w.ts = store.AppendTime(t.w.ts[:0], s.lastTS)
 	return t.w.ts, nil

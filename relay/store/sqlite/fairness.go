@@ -46,7 +46,8 @@ func (f *fairness) remainingPause() time.Duration { return time.Until(f.until) }
 
 // observe records a time slice that started at begin.
 func (f *fairness) observe(begin time.Time, group []*request) {
-	f.took, f.waited = time.Since(begin), anySmall(group)
+	f.took = time.Since(begin)
+	f.waited = anySmall(group)
 }
 
 // schedule starts a pause if the last time slice delayed small operations, including

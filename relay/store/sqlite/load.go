@@ -32,13 +32,16 @@ func Load(path string) (_ *Loader, err error) {
 	if _, err := os.Lstat(path); err == nil {
 		return nil, fmt.Errorf("loading into %s: %w", path, os.ErrExist)
 	}
+
 	if err := create(path); err != nil {
 		return nil, err
 	}
+
 	l := &Loader{path: path}
 	if l.conn, err = connect(path, sqlite.OpenReadWrite, writerPragmas); err != nil {
 		return nil, openError(path, err)
 	}
+
 	l.queries = newConnection(l.conn, len(migrations))
 	if l.stmts, err = prepareWriter(l.conn); err != nil {
 		return nil, errors.Join(openError(path, err), l.conn.Close())
@@ -55,7 +58,8 @@ func (l *Loader) Stream(s store.Stream) error {
 	if err := l.stmts.insertStream(s); err != nil {
 		return wrapError("loading "+s.Name, err)
 	}
-	l.key, l.ended = l.conn.LastInsertRowID(), nil
+	l.key = l.conn.LastInsertRowID()
+	l.ended = nil
 	return nil
 }
 
@@ -64,14 +68,17 @@ func (l *Loader) Run(r store.Segment, keyed []store.Keyed) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
+
 	if err := l.stmts.insertSegment(l.key, r); err != nil {
 		return wrapError("loading", err)
 	}
+
 	for _, b := range keyed {
 		if err := l.stmts.insertBatch(l.key, truncateKey(b.Key()), b.First); err != nil {
 			return wrapError("loading", err)
 		}
 	}
+
 	l.left -= len(r.Wire)
 	if l.left <= 0 {
 		return l.commit()
@@ -84,6 +91,7 @@ func (l *Loader) End(s store.Stream) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
+
 	stmt := l.stmts.updateHead
 	stmt.BindInt64(1, int64(s.Head))
 	stmt.BindInt64(2, int64(s.Epoch))
@@ -94,6 +102,7 @@ func (l *Loader) End(s store.Stream) error {
 	if err := exec(stmt); err != nil {
 		return wrapError("loading "+s.Name, err)
 	}
+
 	l.ended = &s
 	return nil
 }
@@ -137,9 +146,11 @@ func (l *Loader) commit() error {
 
 // Close commits, checkpoints the WAL and closes the database.
 func (l *Loader) Close() error {
-	var err error
+	var commitErr error
 	if l.left > 0 {
-		err = l.commit()
+		commitErr = l.commit()
 	}
-	return errors.Join(err, wrapIfError("loading", sqlitex.ExecuteTransient(l.conn, truncateWAL, nil)), l.conn.Close())
+	checkpointErr := sqlitex.ExecuteTransient(l.conn, truncateWAL, nil)
+	closeErr := l.conn.Close()
+	return errors.Join(commitErr, wrapIfError("loading", checkpointErr), closeErr)
 }

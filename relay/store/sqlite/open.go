@@ -67,19 +67,23 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	exists, err := inspect(path)
 	if err != nil {
 		return nil, err
 	}
+
 	if !exists {
 		if err := create(path); err != nil {
 			return nil, err
 		}
 	}
+
 	conn, err := connect(path, sqlite.OpenReadWrite, writerPragmas)
 	if err != nil {
 		return nil, openError(path, err)
 	}
+
 	have, err := schemaVersion(conn)
 	if err == nil {
 		err = enableWAL(conn)
@@ -90,14 +94,17 @@ func Open(ctx context.Context, path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(openError(path, err), conn.Close())
 	}
+
 	reader, err := newReader(path, path)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
+
 	s, err := newStore(conn, reader, o)
 	if err != nil {
 		return nil, errors.Join(openError(path, err), conn.Close(), reader.Close())
 	}
+
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(openError(path, err), s.abandon())
 	}
@@ -111,6 +118,7 @@ func OpenReader(path string) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	exists, err := inspect(path)
 	if err != nil {
 		return nil, err
@@ -118,10 +126,12 @@ func OpenReader(path string) (*Reader, error) {
 	if !exists {
 		return nil, fmt.Errorf("opening %s: %w", path, fs.ErrNotExist)
 	}
+
 	r, err := newReader(path, readOnlyURI(path))
 	if err != nil {
 		return nil, err
 	}
+
 	r.offline = true
 	return r, nil
 }
@@ -143,14 +153,20 @@ func inspect(path string) (exists bool, err error) {
 	if exists, err = inspectHeader(path); err != nil || !exists {
 		return exists, err
 	}
+
 	if err := verifyWAL(path); err != nil {
 		return true, err
 	}
+
 	conn, err := connect(readOnlyURI(path), sqlite.OpenReadOnly|sqlite.OpenURI, readerPragmas)
 	if err != nil {
 		return true, openError(path, err)
 	}
-	defer func() { err = cmp.Or(err, conn.Close()) }()
+	defer func() {
+		closeErr := conn.Close()
+		err = cmp.Or(err, closeErr)
+	}()
+
 	have, err := schemaVersion(conn)
 	if err != nil {
 		return true, inspectError(path, err)
@@ -158,6 +174,7 @@ func inspect(path string) (exists bool, err error) {
 	if have > len(migrations) {
 		return true, &NewerError{Path: path, Have: have, Know: len(migrations)}
 	}
+
 	if err := checkSchema(conn, path, have); err != nil {
 		if isA[*SchemaError](err) {
 			return true, err
@@ -189,6 +206,7 @@ func inspectHeader(path string) (exists bool, err error) {
 		return false, &AccessError{Path: path, Err: err}
 	}
 	defer f.Close()
+
 	var header [headerSize]byte
 	if _, err := io.ReadFull(f, header[:]); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -196,10 +214,12 @@ func inspectHeader(path string) (exists bool, err error) {
 		}
 		return true, &AccessError{Path: path, Err: err}
 	}
+
 	if string(header[:len(headerMagic)]) != headerMagic ||
 		binary.BigEndian.Uint32(header[headerApplicationID:]) != applicationID {
 		return true, &NotOursError{Path: path}
 	}
+
 	if have := int(binary.BigEndian.Uint32(header[headerUserVersion:])); have > len(migrations) {
 		return true, &NewerError{Path: path, Have: have, Know: len(migrations)}
 	}
@@ -208,17 +228,44 @@ func inspectHeader(path string) (exists bool, err error) {
 
 // create builds a database under a temporary name and renames it, so that path never
 // names an incomplete file.
-func create(path string) (err error) {
+func create(path string) error {
 	temporary := path + ".new"
 	for _, old := range []string{temporary, temporary + walSuffix, temporary + "-shm"} {
 		if err := os.Remove(old); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return &AccessError{Path: path, Err: err}
 		}
 	}
+
 	conn, err := connect(temporary, sqlite.OpenReadWrite|sqlite.OpenCreate, writerPragmas)
 	if err != nil {
 		return openError(path, err)
 	}
+
+	if err := initialize(conn); err != nil {
+		_ = conn.Close() // the first error is the cause
+		return openError(path, err)
+	}
+
+	if err := conn.Close(); err != nil { // checkpoints the WAL
+		return openError(path, err)
+	}
+
+	if err := os.Chmod(temporary, 0o600); err != nil {
+		return fmt.Errorf("creating %s: %w", path, err)
+	}
+
+	if err := robustio.Rename(temporary, path); err != nil {
+		return fmt.Errorf("creating %s: %w", path, err)
+	}
+
+	if err := durable.SyncFolder(filepath.Dir(path)); err != nil {
+		return fmt.Errorf("creating %s: %w", path, err)
+	}
+	return nil
+}
+
+// initialize sets up a new, empty database.
+func initialize(conn *sqlite.Conn) error {
 	for _, pragma := range []string{
 		"PRAGMA page_size = 4096",
 		// Allows pruned space to be reclaimed incrementally. It can only be enabled on a
@@ -227,29 +274,15 @@ func create(path string) (err error) {
 		fmt.Sprintf("PRAGMA application_id = %d", applicationID),
 	} {
 		if err := sqlitex.ExecuteTransient(conn, pragma, nil); err != nil {
-			return cmp.Or(openError(path, err), conn.Close())
+			return err
 		}
 	}
-	err = enableWAL(conn)
-	if err == nil {
-		err = migrate(conn, 0)
+
+	if err := enableWAL(conn); err != nil {
+		return err
 	}
-	if err != nil {
-		return cmp.Or(openError(path, err), conn.Close())
-	}
-	if err := conn.Close(); err != nil { // checkpoints the WAL
-		return openError(path, err)
-	}
-	if err := os.Chmod(temporary, 0o600); err != nil {
-		return fmt.Errorf("creating %s: %w", path, err)
-	}
-	if err := robustio.Rename(temporary, path); err != nil {
-		return fmt.Errorf("creating %s: %w", path, err)
-	}
-	if err := durable.SyncFolder(filepath.Dir(path)); err != nil {
-		return fmt.Errorf("creating %s: %w", path, err)
-	}
-	return nil
+
+	return migrate(conn, 0)
 }
 
 // enableWAL switches to WAL mode. The mode is persistent, but copies such as those from
@@ -259,11 +292,17 @@ func enableWAL(conn *sqlite.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	mode, err := sqlitex.ResultText(stmt)
-	if err = cmp.Or(err, stmt.Finalize()); err == nil && mode != "wal" {
-		err = fmt.Errorf("cannot enable WAL mode: journal mode is %s", mode) // SQLite does not report this as an error
+	finalizeErr := stmt.Finalize()
+	if err := cmp.Or(err, finalizeErr); err != nil {
+		return err
 	}
-	return err
+
+	if mode != "wal" {
+		return fmt.Errorf("cannot enable WAL mode: journal mode is %s", mode) // SQLite does not report this as an error
+	}
+	return nil
 }
 
 // connect opens a connection and applies pragmas.
@@ -275,7 +314,8 @@ func connect(path string, flags sqlite.OpenFlags, pragmas []string) (*sqlite.Con
 	conn.SetBusyTimeout(busyTimeout)
 	for _, pragma := range pragmas {
 		if err := sqlitex.ExecuteTransient(conn, pragma, nil); err != nil {
-			return nil, cmp.Or(err, conn.Close())
+			_ = conn.Close() // the first error is the cause
+			return nil, err
 		}
 	}
 	return conn, nil

@@ -85,20 +85,24 @@ func (p *publishOp) step(t *transaction) (finished bool, err error) {
 	if large && t.budget <= 0 {
 		return false, nil
 	}
+
 	if p.Command != nil && !p.saved.started {
 		if p.earlier, err = t.commandResult(p.command); err != nil || p.earlier != nil {
 			return true, err
 		}
 	}
+
 	s, err := t.stream(p.Ref)
 	if err != nil {
 		return false, err
 	}
+
 	if !p.saved.started {
 		if err := p.begin(t, s); err != nil {
 			return false, err
 		}
 	}
+
 	if !p.staged.writing {
 		if known, err := p.findDuplicates(t, s); err != nil || !known {
 			return false, err
@@ -111,15 +115,20 @@ func (p *publishOp) step(t *transaction) (finished bool, err error) {
 			return false, err
 		}
 	}
+
 	if err := p.write(t, s); err != nil || p.staged.remaining > 0 {
 		return false, err
 	}
-	s.head, s.link, s.advanced = s.tail, s.tailLink, true
+
+	s.head = s.tail
+	s.link = s.tailLink
+	s.advanced = true
 	s.bytes += uint64(p.staged.bytes)
 	p.stream = s.id
 	if err := p.index(t, s); err != nil {
 		return false, err
 	}
+
 	return true, p.saveResult(t)
 }
 
@@ -143,6 +152,7 @@ func (p *publishOp) checkChain(t *transaction, s *txStream) error {
 	if s == nil {
 		return &store.UnknownChainError{Ref: p.Ref, ID: p.Chain}
 	}
+
 	key := store.IDKey(p.Chain)
 	first, found, err := t.findEvent(s, p.Chain, truncateKey(key))
 	if err != nil {
@@ -151,6 +161,7 @@ func (p *publishOp) checkChain(t *transaction, s *txStream) error {
 	if !found {
 		return &store.UnknownChainError{Ref: p.Ref, ID: p.Chain}
 	}
+
 	chain, err := store.Text(first.CorrelationID)
 	if err != nil {
 		return t.w.corruption.record(&store.CorruptError{Ref: p.Ref, Seq: first.Seq, Reason: err.Error()})
@@ -166,6 +177,7 @@ func (p *publishOp) findDuplicates(t *transaction, s *txStream) (bool, error) {
 	if p.clientIDs == 0 {
 		p.staged.checked = len(p.events)
 	}
+
 	for ; p.staged.checked < len(p.events); p.staged.checked++ {
 		i := p.staged.checked
 		e := &p.events[i]
@@ -186,7 +198,8 @@ func (p *publishOp) findDuplicates(t *transaction, s *txStream) (bool, error) {
 			if err != nil {
 				return false, err
 			}
-			e.seq, e.duplicate = existing.Seq, found
+			e.seq = existing.Seq
+			e.duplicate = found
 			if found {
 				p.staged.remaining--
 			}
@@ -202,6 +215,7 @@ func (p *publishOp) start(t *transaction, s *txStream) (_ *txStream, err error) 
 			return nil, err
 		}
 	}
+
 	for i, e := range p.events {
 		if e.id == nil || e.duplicate {
 			continue
@@ -210,15 +224,20 @@ func (p *publishOp) start(t *transaction, s *txStream) (_ *txStream, err error) 
 			t.w.mark = randomMark() // avoid a collision with a future generated ID
 		}
 	}
+
 	if s == nil {
 		if s, err = t.create(p.Ref, store.Events, nil, 0); err != nil {
 			return nil, err
 		}
 	}
+
 	if uint64(p.staged.remaining) > maxPosition-s.tail {
 		return nil, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
 	}
-	p.staged.writing, p.staged.first, p.staged.mark = true, s.tail+1, t.w.mark
+
+	p.staged.writing = true
+	p.staged.first = s.tail + 1
+	p.staged.mark = t.w.mark
 	return s, nil
 }
 
@@ -238,27 +257,33 @@ func (p *publishOp) write(t *transaction, s *txStream) error {
 			return err
 		}
 	}
+
 	ts, err := t.timestamp(s)
 	if err != nil {
 		return err
 	}
-	chain, w := t.w.chain, t.w
+
+	chain := t.w.chain
+	w := t.w
 	chain.Move(s.tail, s.tailLink)
 	for ; p.staged.remaining > 0 && (!large || t.budget > 0); p.staged.next++ {
 		e := &p.events[p.staged.next]
 		if e.duplicate {
 			continue
 		}
+
 		e.seq = chain.Seq() + 1
 		id := e.id
 		if id == nil {
 			w.id = append(p.staged.mark.AppendID(append(w.id[:0], '"'), e.seq), '"')
 			id = w.id
 		}
+
 		correlationID := id
 		if e.chain != nil {
 			correlationID = e.chain
 		}
+
 		w.envelope = store.AppendEnvelope(w.envelope[:0], e.seq, id, ts, e.origin, correlationID, p.Events[p.staged.next].JSON)
 		p.staged.remaining--
 		entry := protocol.Entry{Seq: e.seq, Data: w.envelope, EndsBatch: p.staged.remaining == 0}
@@ -266,12 +291,15 @@ func (p *publishOp) write(t *transaction, s *txStream) error {
 		if err := t.put(s, entry, p.Writer); err != nil {
 			return err
 		}
+
 		p.staged.bytes += len(w.envelope)
 		if large {
 			t.budget -= entry.Size()
 		}
 	}
-	s.tail, s.tailLink = chain.Seq(), chain.Link()
+
+	s.tail = chain.Seq()
+	s.tailLink = chain.Link()
 	if cap(w.envelope) > maxPooled {
 		w.envelope = nil
 	}
@@ -314,14 +342,18 @@ func newPublishOp(p store.Publish) (*publishOp, error) {
 	if err := checkPublish(p); err != nil {
 		return nil, err
 	}
+
 	op := prepareEvents(p)
 	var chain []byte
 	if p.Chain != "" {
 		chain = store.AppendID(nil, p.Chain)
 	}
+
 	for i := range op.events {
-		op.events[i].origin, op.events[i].chain = p.Origin, chain
+		op.events[i].origin = p.Origin
+		op.events[i].chain = chain
 	}
+
 	op.size += len(p.Events) * len(p.Origin)
 	if p.Command != nil {
 		op.command = p.Command.Key()
@@ -339,6 +371,7 @@ func newAutomationEventsOp(ref store.Ref, facts []store.Fact) (*publishOp, error
 			return nil, err
 		}
 	}
+
 	op := prepareEvents(p)
 	op.singleStep = true
 	for i, f := range facts {
@@ -363,18 +396,22 @@ func prepareEvents(p store.Publish) *publishOp {
 		if e.ID == "" {
 			continue
 		}
+
 		op.size += 2 * len(e.ID)
 		op.clientIDs++
 		start := len(ids)
 		ids = store.AppendID(ids, e.ID)
 		key := store.IDKey(e.ID)
-		op.events[i].id, op.events[i].key = ids[start:len(ids):len(ids)], truncateKey(key)
+		op.events[i].id = ids[start:len(ids):len(ids)]
+		op.events[i].key = truncateKey(key)
 		if len(p.Events) == 1 {
 			continue
 		}
+
 		if firsts == nil {
 			firsts = make(map[string]int, len(p.Events))
 		}
+
 		if first, ok := firsts[e.ID]; ok {
 			op.events[i].firstIndex = first
 		} else {
@@ -392,14 +429,17 @@ func checkPublish(p store.Publish) error {
 	if p.Command != nil && len(p.Events) != 1 {
 		return fmt.Errorf("a command must publish one event, got %d", len(p.Events))
 	}
+
 	if c := p.Command; c != nil && (store.Ref{Space: c.Space, Name: c.Stream}) != p.Ref {
 		return fmt.Errorf("a command for stream %q cannot publish to %q", c.Stream, p.Name)
 	}
+
 	for _, e := range p.Events {
 		if err := checkEvent(e); err != nil {
 			return err
 		}
 	}
+
 	// All events share the origin, so one check is enough.
 	return checkOrigin(p.Ref, p.Origin)
 }

@@ -115,7 +115,8 @@ func (r *Reader) readBackward(conn *connection, s streamRow, last uint64, limit 
 		if err != nil {
 			return nil, r.corruption.record(&store.CorruptError{Ref: s.Ref, Seq: last, Reason: err.Error()})
 		}
-		at, writer := time.UnixMilli(stmt.ColumnInt64(4)).UTC(), stmt.ColumnText(5)
+		at := time.UnixMilli(stmt.ColumnInt64(4)).UTC()
+		writer := stmt.ColumnText(5)
 		for _, e := range slices.Backward(records) {
 			list = append(list, store.Record{Entry: e, WrittenAt: at, Writer: writer})
 			budget -= len(e.Data)

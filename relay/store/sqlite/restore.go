@@ -68,17 +68,21 @@ func (r *restoreOp) read(ctx context.Context) {
 			return false
 		}
 	}
+
 	var p restoreChunk
 	for seg, err := range r.Runs {
 		if err != nil {
 			send(restoreChunk{err: err})
 			return
 		}
+
 		seg.Wire = bytes.Clone(seg.Wire)
-		p.segments, p.size = append(p.segments, seg.Run), p.size+len(seg.Wire)
+		p.segments = append(p.segments, seg.Run)
+		p.size += len(seg.Wire)
 		for _, b := range seg.Keyed {
 			p.keys = append(p.keys, batchKey{truncateKey(b.Key()), b.First})
 		}
+
 		if p.size >= maxSliceBytes {
 			if !send(p) {
 				return
@@ -86,6 +90,7 @@ func (r *restoreOp) read(ctx context.Context) {
 			p = restoreChunk{}
 		}
 	}
+
 	p.last = true
 	send(p)
 }
@@ -97,7 +102,9 @@ func (r *restoreOp) large() bool { return true }
 func (r *restoreOp) committed() bool {
 	if r.wrote {
 		r.keys = append(r.keys, r.chunk.keys...)
-		r.chunk, r.wrote, r.started = nil, false, true
+		r.chunk = nil
+		r.wrote = false
+		r.started = true
 	}
 	return r.started
 }
@@ -107,10 +114,12 @@ func (r *restoreOp) step(t *transaction) (finished bool, err error) {
 	if t.budget <= 0 {
 		return false, nil
 	}
+
 	s, err := t.stream(r.Ref)
 	if err != nil {
 		return false, err
 	}
+
 	if !r.started {
 		if err := r.checkHead(s); err != nil {
 			return false, err
@@ -123,6 +132,7 @@ func (r *restoreOp) step(t *transaction) (finished bool, err error) {
 			}
 		}
 	}
+
 	if r.chunk == nil {
 		p, ok := <-r.chunks
 		if !ok {
@@ -133,7 +143,9 @@ func (r *restoreOp) step(t *transaction) (finished bool, err error) {
 	if r.chunk.err != nil {
 		return false, r.chunk.err
 	}
-	return r.chunk.last, r.write(t, s)
+
+	err = r.write(t, s)
+	return r.chunk.last, err
 }
 
 // checkHead checks that the stream ends where the restore starts.
@@ -162,6 +174,7 @@ func (r *restoreOp) write(t *transaction, s *txStream) error {
 	if err := t.flush(s); err != nil { // entries of earlier operations in this transaction
 		return err
 	}
+
 	p := r.chunk
 	t.budget -= p.size
 	for _, seg := range p.segments {
@@ -170,12 +183,14 @@ func (r *restoreOp) write(t *transaction, s *txStream) error {
 		}
 		s.tail = seg.Last()
 	}
+
 	if !p.last {
 		return nil
 	}
 	if s.tail != r.Head {
 		return fmt.Errorf("segments of %q end at position %d, expected %d", r.Name, s.tail, r.Head)
 	}
+
 	// Sorted keys fill the index one leaf at a time.
 	keys := slices.Concat(r.keys, p.keys)
 	slices.SortFunc(keys, batchKey.compare)
@@ -184,7 +199,14 @@ func (r *restoreOp) write(t *transaction, s *txStream) error {
 			return err
 		}
 	}
-	s.head, s.link, s.tailLink, s.epoch, s.bytes = r.Head, r.Link, r.Link, r.Epoch, r.Bytes
-	s.advanced, s.writtenAt, s.lastTS = true, r.WrittenAt, time.Time{}
+
+	s.head = r.Head
+	s.link = r.Link
+	s.tailLink = r.Link
+	s.epoch = r.Epoch
+	s.bytes = r.Bytes
+	s.advanced = true
+	s.writtenAt = r.WrittenAt
+	s.lastTS = time.Time{}
 	return nil
 }

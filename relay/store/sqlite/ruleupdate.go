@@ -157,7 +157,8 @@ func (r *automationOp) writeProgress(t *transaction) error {
 		}
 		if p.Now.InStep {
 			// A synced rule's row holds the shared cursor as of its last write.
-			p.Was.Cursor, p.Now.Cursor = r.cursor, r.cursor
+			p.Was.Cursor = r.cursor
+			p.Now.Cursor = r.cursor
 		}
 		if m.exists && scopes == m.scopes && p.Now == p.Was {
 			continue

@@ -136,7 +136,8 @@ func filterValues[T cmp.Ordered](wanted []T) []*T {
 func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *string, status *store.RunStatus, limit int) (list []store.RuleRun, err error) {
 	index, where := "firing_in_stream", "f.stream = ?"
 	if f.Rule != "" {
-		index, where = "firing_of_rule", where+" AND f.rule = ?"
+		index = "firing_of_rule"
+		where += " AND f.rule = ?"
 	}
 	if scope != nil {
 		where += " AND f.scope_key = ?"
@@ -147,7 +148,8 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 	if status != nil {
 		where += " AND f.status = ?"
 		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
-			index, where = "firing_with_status", where+" AND f.status <> 4"
+			index = "firing_with_status"
+			where += " AND f.status <> 4"
 		}
 	}
 	if f.Held {

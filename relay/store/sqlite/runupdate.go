@@ -53,7 +53,10 @@ func (r *automationOp) checkRuns(t *transaction) error {
 					number: c.int(), rule: c.text(), queue: scopeQueue{rule: c.int(), scope: c.text()}, seq: c.uint(),
 					ordered: c.bool(), status: store.RunStatus(c.int()),
 				}
-				epoch, m.due, m.checkpoints, m.attempts = c.uint(), c.bool(), c.int(), c.int()
+				epoch = c.uint()
+				m.due = c.bool()
+				m.checkpoints = c.int()
+				m.attempts = c.int()
 			})
 		begins := change.Status == store.Running && m.status != store.Running
 		switch {
@@ -81,7 +84,8 @@ func (r *automationOp) writeRuns(t *transaction) error {
 			continue
 		}
 		n := change.RuleRun
-		n.Epoch, n.UpdatedAt = change.Was+1, t.now
+		n.Epoch = change.Was + 1
+		n.UpdatedAt = t.now
 		if n.Status == store.Running {
 			n.Ordered = m.ordered // a change could put two running runs in one queue
 		}
@@ -93,7 +97,11 @@ func (r *automationOp) writeRuns(t *transaction) error {
 		}
 	}
 	for _, n := range r.NewRuns {
-		n.Ref, n.Number, n.Epoch, n.CreatedAt, n.UpdatedAt = r.Ref, 0, 1, r.result.At, r.result.At
+		n.Ref = r.Ref
+		n.Number = 0
+		n.Epoch = 1
+		n.CreatedAt = r.result.At
+		n.UpdatedAt = r.result.At
 		key := r.rules[n.Rule]
 		number, err := insertRun(t.w.queries, r.stream.key, key, n)
 		if err != nil {

@@ -19,7 +19,8 @@ func (r *Reader) Schedules(ctx context.Context, space string) (list []store.Sche
 			s := store.Schedule{Space: c.text(), Name: c.text(), Spec: c.blob(), ChangedAt: c.time()}
 			if key != last {
 				s.Ticks = make(map[string]time.Time)
-				list, last = append(list, s), key
+				list = append(list, s)
+				last = key
 			}
 			if stream := c.text(); stream != "" {
 				list[len(list)-1].Ticks[stream] = c.time()

@@ -30,6 +30,7 @@ var migrations = func() []string {
 	if err != nil {
 		panic(err) // only a malformed pattern
 	}
+
 	slices.Sort(names)
 	steps := make([]string, len(names))
 	for i, name := range names {
@@ -50,16 +51,19 @@ func migrate(conn *sqlite.Conn, from int) (err error) {
 	if from == len(migrations) {
 		return nil
 	}
+
 	end, err := sqlitex.ImmediateTransaction(conn)
 	if err != nil {
 		return err
 	}
 	defer end(&err)
+
 	for _, step := range migrations[from:] {
 		if err := sqlitex.ExecuteScript(conn, step, nil); err != nil {
 			return err
 		}
 	}
+
 	return sqlitex.ExecuteTransient(conn, fmt.Sprintf("PRAGMA user_version = %d", len(migrations)), nil)
 }
 
@@ -113,7 +117,10 @@ var expectedSchema = func() []func() ([]schemaObject, error) {
 			if err != nil {
 				return nil, err
 			}
-			defer func() { err = cmp.Or(err, fresh.Close()) }()
+			defer func() {
+				closeErr := fresh.Close()
+				err = cmp.Or(err, closeErr)
+			}()
 			for _, step := range migrations[:version] {
 				if err := sqlitex.ExecuteScript(fresh, step, nil); err != nil {
 					return nil, err
@@ -132,15 +139,18 @@ func checkSchema(conn *sqlite.Conn, path string, version int) error {
 	if err != nil {
 		return err
 	}
+
 	have, err := readSchema(conn)
 	if err != nil {
 		return err
 	}
+
 	for _, o := range want {
 		if !slices.Contains(have, o) {
 			return &SchemaError{Path: path, Reason: fmt.Sprintf("%s %q is missing or altered", o.kind, o.name)}
 		}
 	}
+
 	for _, o := range have {
 		if !slices.Contains(want, o) {
 			return &SchemaError{Path: path, Reason: fmt.Sprintf("unknown %s %q", o.kind, o.name)}

@@ -135,9 +135,11 @@ func readSegments(conn *connection, stream int64, first, last uint64, size int, 
 		if err != nil || !more {
 			return list, buf, finish(stmt, err)
 		}
-		length, used := stmt.ColumnLen(5), len(buf)
+		length := stmt.ColumnLen(5)
+		used := len(buf)
 		if cap(buf)-used < length {
-			buf, used = make([]byte, 0, max(size, length)), 0
+			buf = make([]byte, 0, max(size, length))
+			used = 0
 		}
 		wire := buf[used : used+length : used+length]
 		stmt.ColumnBytes(5, wire)

@@ -23,13 +23,16 @@ func (s *Store) start(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		s.totals.set(sum.totals)
 		if last, err = s.loadStreams(conn, sum.newest); err != nil {
 			return err
 		}
+
 		if unfinished, err = s.loadStreams(conn, sum.unfinished); err != nil {
 			return err
 		}
+
 		return bind(conn.Prep(`SELECT name, key FROM space`)).each(func(c *columns) bool {
 			s.writer.usage.add(store.Ref{Space: c.text()}, sum.usage[c.int()])
 			return true
@@ -38,9 +41,11 @@ func (s *Store) start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("scanning streams: %w", err)
 	}
+
 	if err := s.checkHeads(ctx, last); err != nil {
 		return err
 	}
+
 	s.startCleanup(unfinished)
 	return nil
 }
@@ -62,16 +67,23 @@ func summarizeStreams(conn *connection) (streamSummary, error) {
 	sum := streamSummary{usage: make(map[int64]uint64)}
 	stmt := conn.Prep(`SELECT key, written_at, head, tail, bytes, space, name = ? FROM stream`)
 	err := bind(stmt).text(systemStream).each(func(c *columns) bool {
-		stamp, head, tail, bytes := streamStamp{c.int(), c.int()}, c.uint(), c.uint(), c.uint()
+		stamp := streamStamp{key: c.int(), writtenAt: c.int()}
+		head := c.uint()
+		tail := c.uint()
+		bytes := c.uint()
 		if head == 0 || tail != head {
 			sum.unfinished = append(sum.unfinished, stamp)
 		}
 		if head == 0 {
 			return true
 		}
-		if space, system := c.int(), c.bool(); !system {
+
+		space := c.int()
+		system := c.bool()
+		if !system {
 			sum.usage[space] += bytes
 		}
+
 		sum.totals.Streams++
 		sum.totals.Entries += head
 		sum.totals.Bytes += bytes

@@ -71,7 +71,8 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 
 // insertStream creates an empty stream, and its space if needed.
 func (s *writerStatements) insertStream(m store.Stream) error {
-	space, stmt := s.addSpace, s.addStream
+	space := s.addSpace
+	stmt := s.addStream
 	space.BindText(1, m.Space)
 	space.BindInt64(2, m.CreatedAt.UnixMilli())
 	genesis := protocol.Genesis(m.Identity)
@@ -82,7 +83,10 @@ func (s *writerStatements) insertStream(m store.Stream) error {
 	stmt.BindBytes(5, genesis[:])
 	stmt.BindInt64(6, m.CreatedAt.UnixMilli())
 	stmt.BindText(7, m.Space)
-	return cmp.Or(exec(space), exec(stmt))
+
+	spaceErr := exec(space)
+	err := exec(stmt)
+	return cmp.Or(spaceErr, err)
 }
 
 // insertSegment writes a segment at a stream's tail.
@@ -120,14 +124,18 @@ func (s *writerStatements) insertCommand(c store.SavedResult) error {
 
 // insertType creates or replaces a type, and creates its space if needed.
 func (s *writerStatements) insertType(t store.Type) error {
-	space, stmt := s.addSpace, s.putType
+	space := s.addSpace
+	stmt := s.putType
 	space.BindText(1, t.Space)
 	space.BindInt64(2, t.ChangedAt.UnixMilli())
 	stmt.BindText(1, t.Name)
 	stmt.BindBytes(2, t.Schema)
 	stmt.BindInt64(3, t.ChangedAt.UnixMilli())
 	stmt.BindText(4, t.Space)
-	return cmp.Or(exec(space), exec(stmt))
+
+	spaceErr := exec(space)
+	err := exec(stmt)
+	return cmp.Or(spaceErr, err)
 }
 
 // truncateKey returns the 64-bit prefix of a key that the dedup index stores.

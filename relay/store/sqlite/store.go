@@ -51,12 +51,15 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if o.Publish == nil {
 		o.Publish = func([]store.Moved) {}
 	}
+
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+
 	s := &Store{Reader: reader, totals: new(totals), logger: o.Logger}
 	s.writer = &writer{
 		conn:           conn,
@@ -104,7 +107,9 @@ func (s *Store) shutdown() error {
 func (s *Store) abandon() error {
 	close(s.writer.closing)
 	<-s.writer.done
-	return errors.Join(s.writer.conn.Close(), s.Reader.Close())
+	writerErr := s.writer.conn.Close()
+	readerErr := s.Reader.Close()
+	return errors.Join(writerErr, readerErr)
 }
 
 // Totals implements [store.Store] from in-memory counters.

@@ -100,7 +100,8 @@ func (t *tailCache) fill(s *cachedTail, f streamRow, before protocol.Link, page 
 		return
 	}
 	t.bytes -= len(s.wire)
-	s.first, s.before = first, before
+	s.first = first
+	s.before = before
 	// A single unpooled chunk is never reused, so it needs no copy.
 	if s.wire = page.Wire[0]; len(page.Wire) > 1 || cap(s.wire) == store.PieceSize {
 		s.wire = slices.Concat(page.Wire...)
@@ -144,7 +145,8 @@ func (t *tailCache) setHead(s *cachedTail, f streamRow) {
 		t.bytes -= len(s.wire)
 		s.wire = nil
 	}
-	s.floor, s.streamRow = f.Head, f
+	s.floor = f.Head
+	s.streamRow = f
 }
 
 // evict removes arbitrary entries other than keep until the cache is within its limits.
@@ -164,7 +166,8 @@ func (t *tailCache) evict(keep *cachedTail) {
 func (t *tailCache) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.closed, t.streams = true, nil
+	t.closed = true
+	t.streams = nil
 }
 
 // get returns a copy of a stream's entry if it is current.

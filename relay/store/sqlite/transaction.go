@@ -36,6 +36,7 @@ func (t *transaction) run(group []*request) (err error) {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errBeginFailed, err)
 	}
+
 	applied := false
 	defer func() {
 		if applied && err != nil {
@@ -43,6 +44,7 @@ func (t *transaction) run(group []*request) (err error) {
 		}
 	}()
 	defer end(&err)
+
 	err = t.apply(group)
 	applied = err == nil
 	for _, s := range t.streams {
@@ -54,13 +56,17 @@ func (t *transaction) run(group []*request) (err error) {
 
 func (t *transaction) apply(group []*request) (err error) {
 	defer recoverPrepareError(&err)
+
 	t.initReservations(group)
 	blocked := make(blockedStreams)
 	for _, r := range group {
-		r.stepped, r.finished, r.refused = false, false, nil
+		r.stepped = false
+		r.finished = false
+		r.refused = nil
 		if blocked.defers(r.op) {
 			continue
 		}
+
 		r.stepped = true
 		finished, err := r.op.step(t)
 		switch {
@@ -74,6 +80,7 @@ func (t *transaction) apply(group []*request) (err error) {
 			blocked.add(r.op) // it continues in the next transaction
 		}
 	}
+
 	for _, s := range t.streams {
 		if err := t.flush(s); err != nil {
 			return err
@@ -84,9 +91,11 @@ func (t *transaction) apply(group []*request) (err error) {
 			}
 		}
 	}
+
 	if err := t.pruneCommands(); err != nil {
 		return err
 	}
+
 	return t.writeDedupEntries()
 }
 
@@ -131,9 +140,11 @@ func (t *transaction) stream(ref store.Ref) (*txStream, error) {
 	if s, ok := t.streams[ref]; ok {
 		return s, nil
 	}
+
 	if err := t.w.corruption.get(ref); err != nil {
 		return nil, err
 	}
+
 	known, ok := t.w.states[ref]
 	if !ok {
 		var err error
@@ -141,6 +152,7 @@ func (t *transaction) stream(ref store.Ref) (*txStream, error) {
 			return nil, err
 		}
 	}
+
 	s := &txStream{Ref: ref, streamState: known, before: known, pending: newSegmentBuilder()}
 	t.streams[ref] = s
 	return s, nil
@@ -156,6 +168,7 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 	if err != nil || !found {
 		return streamState{}, false, finish(stmt, err)
 	}
+
 	s := streamState{
 		key:   stmt.ColumnInt64(0),
 		kind:  store.Kind(stmt.ColumnInt(1)),
@@ -169,16 +182,20 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 	if err := finish(stmt, nil); err != nil {
 		return streamState{}, false, err
 	}
+
 	if s.tail != s.head || s.head == 0 {
 		if err := t.dropIncomplete(s); err != nil || s.head == 0 {
 			return streamState{}, false, err
 		}
 	}
-	s.tail, s.tailLink = s.head, s.link
+
+	s.tail = s.head
+	s.tailLink = s.link
 	newest, found, err := readSegmentAt(t.w.stmts.segmentAt, s.key, s.head)
 	if err != nil {
 		return streamState{}, false, t.w.corruption.readError(ref, s.head, err)
 	}
+
 	if reason := newest.checkHead(found, s.head, s.link); reason != "" {
 		return streamState{}, false, t.w.corruption.record(&store.CorruptError{Ref: ref, Seq: s.head, Reason: reason})
 	}

@@ -250,7 +250,8 @@ func (v *verification) nextStreams(conn *connection, last *streamEnd) (list []st
 		if !ok {
 			break
 		}
-		f, tail := v.scanStream(stmt), uint64(stmt.ColumnInt64(11))
+		f := v.scanStream(stmt)
+		tail := uint64(stmt.ColumnInt64(11))
 		if err := v.checkGap(conn, *last, f.key); err != nil {
 			return list, false, errors.Join(err, stmt.Reset())
 		}

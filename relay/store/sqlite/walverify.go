@@ -41,21 +41,25 @@ func verifyWAL(path string) error {
 		return &AccessError{Path: path, Err: err}
 	}
 	defer f.Close()
+
 	in := bufio.NewReaderSize(f, 1<<20)
 	var header [walHeaderSize]byte
 	if _, err := io.ReadFull(in, header[:]); err != nil || header == [walHeaderSize]byte{} {
 		return nil // the header is synced before the first commit
 	}
+
 	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:]), offset: walHeaderSize}
 	magic := binary.BigEndian.Uint32(header[:])
 	if magic&1 == 1 {
 		l.order = binary.BigEndian
 	}
+
 	size := binary.BigEndian.Uint32(header[walPageSize:])
 	l.sums = l.sum(checksums{}, header[:walChecksum])
 	if magic&^1 != walMagic || size > maxPageSize || l.sums != checksumsAt(header[walChecksum:]) {
 		return &CorruptFileError{Path: path, Err: errors.New("invalid WAL header")}
 	}
+
 	for frame := make([]byte, frameHeaderSize+size); ; {
 		if _, err := io.ReadFull(in, frame); err != nil {
 			if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
@@ -102,14 +106,16 @@ func (l *walScanner) sum(s checksums, data []byte) checksums {
 // frame. Leftover frames do not qualify: those of an earlier WAL cycle have another salt,
 // and nothing follows a failed commit.
 func (l *walScanner) next(frame []byte) bool {
-	stored, sums := checksumsAt(frame[frameChecksum:]), l.sumFrame(l.sums, frame)
+	stored := checksumsAt(frame[frameChecksum:])
+	sums := l.sumFrame(l.sums, frame)
 	valid := sums == stored && [8]byte(frame[frameSalt:]) == l.salt
 	if valid && l.committed {
 		return false
 	}
 	l.broken = l.broken || !valid
 	l.committed = l.broken && l.endsCommit(frame)
-	l.sums, l.computed = stored, sums
+	l.sums = stored
+	l.computed = sums
 	l.offset += int64(len(frame))
 	return true
 }

@@ -7,11 +7,11 @@ import (
 	"runtime"
 	"time"
 
-	"hearth/relay/protocol"
-	"hearth/relay/store"
-
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 const (
@@ -99,11 +99,13 @@ func (w *writer) do(ctx context.Context, op operation) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	select {
 	case err := <-r.done:
 		return err
 	case <-w.done:
 	}
+
 	// The request was either answered just before the exit, or never taken.
 	select {
 	case err := <-r.done:
@@ -155,6 +157,7 @@ func (w *writer) nextGroup(group []*request) []*request {
 			}
 			resume = time.After(pause)
 		}
+
 		select {
 		case r := <-w.queue:
 			group = w.drainQueue(append(group, r))
@@ -163,6 +166,7 @@ func (w *writer) nextGroup(group []*request) []*request {
 			return nil
 		}
 	}
+
 	group = w.delay.wait(group, w.queue, w.closing)
 	select {
 	case <-w.closing:
@@ -202,6 +206,7 @@ func (w *writer) write(group []*request) (left []*request) {
 	if len(group) == 0 {
 		return nil
 	}
+
 	err := w.commit(group)
 	switch {
 	case err == nil:
@@ -227,6 +232,7 @@ func (w *writer) write(group []*request) (left []*request) {
 		}
 		return left
 	}
+
 	// One request may have caused the failure, so retry each separately.
 	blocked := make(blockedStreams)
 	for _, r := range group {
@@ -242,20 +248,24 @@ func (w *writer) write(group []*request) (left []*request) {
 
 // commit writes a group in one transaction, then publishes it.
 func (w *writer) commit(group []*request) error {
-	begin, budget := time.Now(), w.fairness.budget()
+	begin := time.Now()
+	budget := w.fairness.budget()
 	t := &transaction{w: w, now: w.now(), streams: make(map[store.Ref]*txStream, len(group)), budget: budget}
 	if err := t.run(group); err != nil {
 		w.dedup.rollback()
 		return err
 	}
+
 	w.dedup.commit()
 	w.delay.observe(begin, len(group)+len(w.queue))
 	if t.budget < budget {
 		w.fairness.observe(begin, group)
 	}
+
 	if len(w.states)+len(t.streams) > maxStates {
 		w.evictStates()
 	}
+
 	var moves []store.Moved
 	for ref, s := range t.streams {
 		w.states[ref] = s.streamState
@@ -268,11 +278,13 @@ func (w *writer) commit(group []*request) error {
 			})
 		}
 	}
+
 	for _, r := range group {
 		if r.stepped {
 			r.started = r.op.committed()
 		}
 	}
+
 	if len(moves) > 0 {
 		w.publish(moves)
 	}

@@ -73,13 +73,17 @@ func (f *File) open(onDisk bool) (err error) {
 			return err
 		}
 	}
+
 	if f.conn, err = sqlite.OpenConn(path, sqlite.OpenReadWrite); err != nil {
 		return err
 	}
+
 	f.conn.SetBusyTimeout(0) // the default waits forever
 	var id, found, objects int
 	err = f.query("SELECT *, (SELECT count(*) FROM sqlite_schema) FROM pragma_application_id, pragma_user_version", func(row *sqlite.Stmt) error {
-		id, found, objects = row.ColumnInt(0), row.ColumnInt(1), row.ColumnInt(2)
+		id = row.ColumnInt(0)
+		found = row.ColumnInt(1)
+		objects = row.ColumnInt(2)
 		return nil
 	})
 	switch {
@@ -92,14 +96,17 @@ func (f *File) open(onDisk bool) (err error) {
 	case found > version:
 		return fmt.Errorf("format version %d is newer than %d: update the app", found, version)
 	}
+
 	for _, pragma := range pragmas {
 		if err := f.exec("PRAGMA " + pragma); err != nil {
 			return err
 		}
 	}
+
 	if objects > 0 {
 		return nil
 	}
+
 	return sqlitex.ExecuteScript(f.conn, fmt.Sprintf("%sPRAGMA application_id = %d; PRAGMA user_version = %d;", schema, applicationID, version), nil)
 }
 
@@ -110,21 +117,28 @@ func (f *File) createLocked() (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	if path, err = durable.Resolve(path); err != nil {
 		return "", err
 	}
+
 	if err := durable.MakeFolder(filepath.Dir(path)); err != nil {
 		return "", err
 	}
+
 	f.lock = flock.New(path+".lock", flock.SetPermissions(0o600))
 	if locked, err := f.lock.TryLock(); !locked {
 		return "", cmp.Or(err, ErrInUse)
 	}
+
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return "", err
 	}
-	return path, cmp.Or(file.Close(), durable.SyncFolder(filepath.Dir(path)))
+
+	closeErr := file.Close()
+	syncErr := durable.SyncFolder(filepath.Dir(path))
+	return path, cmp.Or(closeErr, syncErr)
 }
 
 // Close closes and unlocks the file. Further calls do nothing.
@@ -132,10 +146,12 @@ func (f *File) Close() (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.conn != nil {
-		err, f.conn = f.conn.Close(), nil
+		err = f.conn.Close()
+		f.conn = nil
 	}
 	if f.lock != nil {
-		err = cmp.Or(err, f.lock.Close())
+		unlockErr := f.lock.Close()
+		err = cmp.Or(err, unlockErr)
 	}
 	return f.wrap(err)
 }

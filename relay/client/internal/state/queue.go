@@ -44,6 +44,7 @@ func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 		if err != nil {
 			return err
 		}
+
 		for b := range batches {
 			if err := f.put(Batch{b, next}); err != nil {
 				return err
@@ -68,7 +69,8 @@ func (f *File) Oldest() (b Batch, found bool, err error) {
 			if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
 				return errors.New("a queued batch is corrupt")
 			}
-			b.first, found = row.ColumnInt(0), true
+			b.first = row.ColumnInt(0)
+			found = true
 			b.Batch, err = protocol.DecodeBatch(body)
 			return err
 		})
@@ -86,6 +88,7 @@ func (f *File) Split(b Batch) error {
 		head.Entries = head.Entries.Add(data)
 		tail.first++
 	}
+
 	return f.transact(func() error {
 		if err := f.put(head); err != nil {
 			return err
@@ -100,6 +103,7 @@ func (f *File) Confirm(b Batch, last uint64) error {
 	for data := range b.Entries.All() {
 		tag = data[len(data)-seal.TagSize:]
 	}
+
 	return f.transact(func() error {
 		if err := f.exec("DELETE FROM queue WHERE first = ?", b.first); err != nil {
 			return err
@@ -142,7 +146,8 @@ func (f *File) Receipts() (receipts []Receipt, err error) {
 func (f *File) Queued() (entries int, bytes int64, err error) {
 	err = f.transact(func() error {
 		return f.query("SELECT sum(entries), sum(length(batch)) FROM queue", func(row *sqlite.Stmt) error {
-			entries, bytes = row.ColumnInt(0), row.ColumnInt64(1)
+			entries = row.ColumnInt(0)
+			bytes = row.ColumnInt64(1)
 			return nil
 		})
 	})

@@ -22,13 +22,16 @@ type Record struct {
 func (f *File) Load(name string) (r Record, found bool, err error) {
 	err = f.transact(func() error {
 		return f.query("SELECT name, device, key_entry, cursor FROM stream", func(row *sqlite.Stmt) error {
-			if r.Name, found = row.ColumnText(0), true; r.Name != name {
+			found = true
+			r.Name = row.ColumnText(0)
+			if r.Name != name {
 				return fmt.Errorf("it belongs to the stream %q: use one file per stream", r.Name)
 			}
 			var keyErr, cursorErr error
 			r.KeyEntry, keyErr = seal.ParseKeyEntry(blob(row, 2))
 			r.Cursor, cursorErr = protocol.ParseCursor(row.ColumnText(3))
-			if row.ColumnBytes(1, r.Device[:]) != len(r.Device) || keyErr != nil || cursorErr != nil {
+			n := row.ColumnBytes(1, r.Device[:])
+			if n != len(r.Device) || keyErr != nil || cursorErr != nil {
 				return errors.New("the stream record is corrupt")
 			}
 			return nil
