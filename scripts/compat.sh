@@ -1,32 +1,63 @@
 #!/usr/bin/env bash
-# Usage: compat.sh APIDIFF COMMIT TAGS
-# Checks the working tree against the released COMMIT: the Go API of every
+# Usage: compat.sh APIDIFF TAGS COMMIT...
+# Checks the working tree against each released COMMIT: the Go API of every
 # importable package under the build tags TAGS, then the tests in internal/compat.
 set -euo pipefail
 
-apidiff=$(realpath "$1") commit=$2 tags=$3
-dir=$PWD/.cache/compat/$commit
-export GOFLAGS="-trimpath -buildvcs=false -tags=$tags"
+tool=$(realpath "$1")
+tags=$2
+commits=("${@:3}")
+cache=$PWD/.cache/compat
+export GOFLAGS="-trimpath -buildvcs=false"
 
-if [[ ! -x $dir/released ]]; then
-	if ! git cat-file -e "$commit^{commit}"; then
-		echo "Commit $commit is not in this clone. Run: git fetch --unshallow" >&2
+source=$(mktemp -d)
+trap 'rm -rf "$source"' EXIT
+
+# apidiff runs the tool without its note on each internal package.
+apidiff() {
+	"$tool" "$@" 2> >(sed '/^Ignoring internal package /d' >&2)
+}
+
+# build DIR writes the programs and the API of the module in the working directory to DIR.
+build() {
+	local programs=(./app)
+	if [[ -d relay/client/example ]]; then
+		programs+=(./relay/client/example)
+	fi
+
+	mkdir -p "$1"
+	CGO_ENABLED=0 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
+	GOFLAGS="$GOFLAGS -tags=$tags" apidiff -m -w "$1/api" hearth
+}
+
+# build_release COMMIT builds a release into the cache, unless it is already there.
+build_release() {
+	if [[ -e $cache/$1/complete ]]; then
+		return
+	fi
+	if ! git cat-file -e "$1^{commit}"; then
+		echo "Commit $1 is not in this clone. Run: git fetch --unshallow" >&2
 		exit 1
 	fi
-	source=$(mktemp -d)
-	trap 'rm -rf "$source"' EXIT
-	mkdir -p "$dir"
-	git archive "$commit" | tar -x -C "$source"
-	(cd "$source" && "$apidiff" -m -w "$dir/api" hearth && go build -tags headless -o "$dir/released" ./app)
-fi
 
-# apidiff exits with 0 even when it finds changes.
-changes=$("$apidiff" -m -incompatible "$dir/api" hearth)
-if [[ -n $changes ]]; then
-	printf 'Incompatible API changes since %s:\n%s\n' "$commit" "$changes"
-	exit 1
-fi
-echo "The Go API is compatible with $commit."
+	mkdir "$source/$1"
+	git archive "$1" | tar -x -C "$source/$1"
+	(cd "$source/$1" && build "$cache/$1")
+	touch "$cache/$1/complete"
+}
 
-go build -tags headless -o "$dir/current" ./app
-HEARTH_RELEASED=$dir/released HEARTH_CURRENT=$dir/current go test -count 1 ./internal/compat
+build "$cache/current"
+
+for commit in "${commits[@]}"; do
+	build_release "$commit"
+
+	# apidiff exits with 0 even when it finds changes.
+	changes=$(apidiff -m -incompatible "$cache/$commit/api" "$cache/current/api")
+	if [[ -n $changes ]]; then
+		printf 'Incompatible API changes since %s:\n%s\n' "$commit" "$changes"
+		exit 1
+	fi
+	echo "The Go API is compatible with $commit."
+
+	HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$cache/current CGO_ENABLED=0 go test -vet=off -count 1 ./internal/compat
+done

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -9,8 +10,13 @@ import (
 )
 
 func TestReleasedData(t *testing.T) {
+	t.Parallel()
 	released, _ := programs(t)
 	released.populate(t)
+	var access credentials
+	if !released.isFirstRelease() {
+		access = released.populateAccess(t)
+	}
 
 	dir := t.TempDir()
 	export, keyFile := filepath.Join(dir, "streams.hearth"), filepath.Join(dir, "key.txt")
@@ -63,11 +69,36 @@ func TestReleasedData(t *testing.T) {
 				path = "/reflex/v1/" + path
 				compareJSON(t, path, released.get(t, path), current.get(t, path))
 			}
+
 			// The release counted one of the two events that fire the rule for this door.
 			current.run(t, "publish", "house", `{"type":"door.opened","door":"back"}`)
-			current.await(t, `"fired_seq"`, 2, "runs", "list", "--json")
+			current.await(t, `"fired_seq"`, 2, "runs", "list", "--stream", "house", "--json")
+
+			if !released.isFirstRelease() {
+				checkAccess(t, current, access)
+			}
 		})
 	}
+}
+
+// checkAccess checks that the keys and the hook of populateAccess keep their effect.
+func checkAccess(t *testing.T, p *program, c credentials) {
+	t.Helper()
+	const events = "/reflex/v1/streams/porch/events"
+	for _, test := range []struct {
+		name, key, method, path, body string
+		want                          int
+	}{
+		{"read with the read key", c.readKey, http.MethodGet, events, "", http.StatusOK},
+		{"write with the read key", c.readKey, http.MethodPost, events, `{"type": "note"}`, http.StatusForbidden},
+		{"read with the revoked key", c.revokedKey, http.MethodGet, events, "", http.StatusUnauthorized},
+		{"call the hook", "", http.MethodPost, c.hookPath, `{"kind": "bell.stuck"}`, http.StatusOK},
+	} {
+		if got := p.send(t, test.key, test.method, test.path, test.body).StatusCode; got != test.want {
+			t.Errorf("%s: got status %d, want %d", test.name, got, test.want)
+		}
+	}
+	p.await(t, `"type":"bell.stuck"`, 1, "follow", "porch", "--once")
 }
 
 // backUp makes a backup in a new folder and returns the path of its file.

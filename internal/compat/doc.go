@@ -1,6 +1,7 @@
-// Package compat tests the current program against the released one: data that the
-// release wrote opens whole, and its commands, flags and JSON output keep working.
+// Package compat tests the current program against a released one: data that the release
+// wrote opens whole, its commands, flags and JSON output keep working, and the two
+// programs work together.
 //
-// The package contains only tests. "make compat" builds both programs and passes their
-// paths in HEARTH_RELEASED and HEARTH_CURRENT.
+// The package contains only tests. "make compat" runs them for each release, and passes
+// the folders with the executables in HEARTH_RELEASED and HEARTH_CURRENT.
 package compat

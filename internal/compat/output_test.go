@@ -1,10 +1,10 @@
 package compat
 
 import (
-	"encoding/json"
-	"fmt"
+	"bufio"
+	"net/http"
 	"os"
-	"reflect"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,13 +12,20 @@ import (
 )
 
 func TestCommandsAndFlags(t *testing.T) {
+	t.Parallel()
 	released, current := programs(t)
+	commands := "window,serve,streams,publish,follow,mcp,status,verify," +
+		"backup,restore,export,import,find,version,types list,types show,types add,types drop," +
+		"rules apply,rules list,rules show,rules test,rules explain,rules on,rules off," +
+		"rules archive,rules replay,rules letters,rules acknowledge,runs list,runs show," +
+		"runs retry,runs skip,runs cancel,schedules apply,schedules list,schedules drop"
+	if !released.isFirstRelease() {
+		commands += ",sync,history,pair,ca,link,keys list,keys add,keys revoke,hooks list,hooks add,hooks delete," +
+			"types delete,rules enable,rules disable,rules dead-letters,schedules delete"
+	}
+
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
-	for command := range strings.SplitSeq("window,serve,streams,publish,follow,mcp,status,verify,"+
-		"backup,restore,export,import,find,version,types list,types show,types add,types drop,"+
-		"rules apply,rules list,rules show,rules test,rules explain,rules on,rules off,"+
-		"rules archive,rules replay,rules letters,rules acknowledge,runs list,runs show,"+
-		"runs retry,runs skip,runs cancel,schedules apply,schedules list,schedules drop", ",") {
+	for command := range strings.SplitSeq(commands, ",") {
 		args := append(strings.Fields(command), "--help")
 		got := options.FindAllString(current.run(t, args...), -1)
 		for _, option := range options.FindAllString(released.run(t, args...), -1) {
@@ -30,6 +37,7 @@ func TestCommandsAndFlags(t *testing.T) {
 }
 
 func TestJSONOutput(t *testing.T) {
+	t.Parallel()
 	released, current := programs(t)
 	released.populate(t)
 	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
@@ -48,75 +56,133 @@ func TestJSONOutput(t *testing.T) {
 	run := regexp.MustCompile(`fir_\w+`).FindString(released.run(t, "runs", "list", "--json"))
 	compareCommands(offline...)
 	const notes, house = "?space=default&name=notes", "?space=default&name=house"
+	stream := released.get(t, "/admin/stream"+notes)
+	cursor := "3." + field(t, stream, "identity") + "." + field(t, stream, "link")
 	for _, route := range []string{
 		"overview", "streams", "stream" + notes, "entries" + notes, "epochs" + notes,
 		"events" + house, "refusals", "backups", "settings", "rules", "runs" + house,
-		"run" + house + "&id=" + run, "deadletters", "schedules",
+		"run" + house + "&id=" + run, "deadletters", "schedules", "rule?space=default&name=door",
+		"chain" + house + "&position=2", "check" + notes + "&cursor=" + cursor, "neighbourhood",
 	} {
 		route = "/admin/" + route
 		compareJSON(t, route, released.get(t, route), current.get(t, route))
 	}
+	if entry := "/admin/entry" + notes + "&position=1"; current.get(t, entry) != released.get(t, entry) {
+		t.Errorf("%s differs from the release", entry)
+	}
+	compareJSON(t, "/admin/changes", firstChange(t, released), firstChange(t, current))
+	ask := "/admin/ask?address=" + released.address()
+	compareJSON(t, "/admin/ask", released.get(t, ask), current.get(t, ask), "detail")
+
+	// An export contains the time, so the release imports it instead of comparing bytes.
+	dir := t.TempDir()
+	writeFile(t, dir, "notes.hearth", current.get(t, "/admin/export?space=default&names=notes"))
+	imported := released.on(t.TempDir())
+	imported.run(t, "import", filepath.Join(dir, "notes.hearth"))
+	compareJSON(t, "streams notes", released.run(t, "streams", "notes", "--json"), imported.run(t, "streams", "notes", "--json"))
+
 	compareCommands("status", "types list", "rules list", "rules show door", "rules show door --history",
 		"rules test testdata/rules.yaml", "rules explain door 4", "rules letters",
 		"rules apply testdata/rules.yaml", "runs list", "runs show "+run, "schedules list",
 		`publish house {"type":"light.on"} --id light-1`)
 }
 
-// variable matches the paths of values that are compared by type only: sentences for
-// people and values that differ between two processes.
-var variable = regexp.MustCompile(`\.(told|message|error|backed_up|disk_used|took_ns|started|checked|pid|urls\[0\]|(backup_)?folder(\.value)?|\w*free\w*|\w+_bytes)$` +
-	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$`)
-
-// unordered matches the paths of lists that are sets.
-var unordered = regexp.MustCompile(`^/admin/events.*\]\.(types|actors)$`)
-
-// compareJSON checks that a sequence of JSON values contains everything that the release
-// printed. Objects may have gained members.
-func compareJSON(t *testing.T, name, released, current string) {
+// firstChange returns the first line of /admin/changes, which never ends.
+func firstChange(t *testing.T, p *program) string {
 	t.Helper()
-	decode := func(text string) (values []any) {
-		for d := json.NewDecoder(strings.NewReader(text)); d.More(); {
-			var value any
-			check(t, d.Decode(&value))
-			values = append(values, value)
-		}
-		return values
-	}
-	compareValue(t, name, decode(released), decode(current))
+	resp := p.send(t, p.token, http.MethodGet, "/admin/changes", "")
+	defer resp.Body.Close()
+	line, err := bufio.NewReader(resp.Body).ReadString('\n')
+	check(t, err)
+	return line
 }
 
-func compareValue(t *testing.T, path string, want, got any) {
-	t.Helper()
-	if reflect.TypeOf(got) != reflect.TypeOf(want) {
-		t.Errorf("%s = %#v, want %#v", path, got, want)
-		return
+// TestAccessOutput covers the output about keys, hooks, alerts and sharing.
+func TestAccessOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	released.populate(t)
+	released.populateAccess(t)
+	released.run(t, "ca")
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	compareCommand := func(command string, varying ...string) {
+		t.Helper()
+		args := append(strings.Fields(command), "--json")
+		compareJSON(t, command, released.run(t, args...), current.run(t, args...), varying...)
 	}
-	switch want := want.(type) {
-	case map[string]any:
-		for key, value := range want {
-			if member, ok := got.(map[string]any)[key]; ok {
-				compareValue(t, path+"."+key, value, member)
-			} else {
-				t.Errorf("%s.%s is missing", path, key)
+	compareRoute := func(route string, varying ...string) {
+		t.Helper()
+		route = "/admin/" + route
+		compareJSON(t, route, released.get(t, route), current.get(t, route), varying...)
+	}
+
+	compareCommand("keys list --all")
+	compareCommand("hooks list")
+
+	released.serve(t, "--share")
+	current.serve(t, "--share")
+	compareCommand("keys list --all")
+	compareCommand("hooks list")
+	compareCommand("rules dead-letters")
+	compareRoute("keys")
+	compareRoute("hooks")
+	compareRoute("alerts")
+	compareRoute("resources")
+	compareRoute("settings")
+	compareRoute("sharing", "url", "page_url")
+
+	compareCommand("keys add tablet --space family --expires 1d --rate 60", "id", "key", "created", "expires")
+	compareCommand("hooks add job --stream home --id-header Job-Id", "url", "local_url", "created", "notes")
+	compareCommand("pair --access read", "id", "code", "expires", "url")
+	pairing := func(p *program) string {
+		id := field(t, p.run(t, "pair", "--json"), "id")
+		return p.get(t, "/admin/pairing?id="+id)
+	}
+	compareJSON(t, "/admin/pairing", pairing(released), pairing(current), "id", "code", "expires")
+}
+
+// TestProcessOutput covers the lists that each process fills by itself.
+func TestProcessOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	for _, p := range []*program{released, current} {
+		p.serve(t, "--log-level", "info")
+		p.request(t, http.MethodPost, "/v1/streams/notes/entries", "\xa2\x00\x01\x01\x81\x45hello")
+		p.send(t, "", http.MethodGet, "/v1/streams/missing/entries", "")
+		p.run(t, "rules", "apply", "testdata/alert.yaml")
+		p.run(t, "publish", "porch", `{"type":"bell.rang"}`)
+		p.await(t, `"run_succeeded"`, 1, "follow", "porch", "--once")
+	}
+
+	for _, route := range []string{"/admin/activity", "/admin/log", "/admin/refusals", "/admin/notices"} {
+		want := memberTypes(t, released.get(t, route))
+		got := memberTypes(t, current.get(t, route))
+		for member := range want {
+			if !got[member] {
+				t.Errorf("%s lost %s", route, member)
 			}
 		}
-	case []any:
-		list := got.([]any)
-		if len(list) != len(want) {
-			t.Errorf("%s = %v, want %v", path, list, want)
-			return
-		}
-		if unordered.MatchString(path) {
-			byText := func(a, b any) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
-			slices.SortFunc(want, byText)
-			slices.SortFunc(list, byText)
-		}
-		for i := range want {
-			compareValue(t, fmt.Sprintf("%s[%d]", path, i), want[i], list[i])
-		}
-	default:
-		if got != want && !variable.MatchString(path) {
-			t.Errorf("%s = %#v, want %#v", path, got, want)
-		}
 	}
+}
+
+// A command works with a relay of the other version, as during an upgrade.
+func TestCommandsAcrossVersions(t *testing.T) {
+	t.Parallel()
+	bothWays(t, func(t *testing.T, relay, other *program) {
+		relay.serve(t)
+		other.data = relay.data
+
+		other.run(t, "keys", "add", "tablet")
+		other.run(t, "hooks", "add", "bell", "--stream", "porch")
+		relay.await(t, `"name": "tablet"`, 1, "keys", "list", "--json")
+		relay.await(t, `"name": "bell"`, 1, "hooks", "list", "--json")
+
+		other.run(t, "keys", "revoke", "tablet")
+		other.run(t, "hooks", "delete", "bell")
+		relay.await(t, `"name"`, 0, "keys", "list", "--json")
+		relay.await(t, `"name"`, 0, "hooks", "list", "--json")
+
+		other.run(t, "verify")
+		backUp(t, other)
+	})
 }

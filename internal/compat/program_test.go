@@ -5,31 +5,68 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 )
 
+// firstRelease has no keys, hooks, alerts, sharing, links, synced folders or client library.
+const firstRelease = "c61a278"
+
 // program is one build of Hearth with its own data folder.
 type program struct {
-	path, data string
-	url, token string // set by serve
+	build      string   // folder with the executables, named after the commit
+	wrapper    []string // optional command that runs the program
+	data       string
+	pid        int    // set by start
+	url, token string // set by start and serve
 }
 
 // programs returns the released and the current program, each with an empty data folder.
 func programs(t *testing.T) (released, current *program) {
 	t.Helper()
-	released = &program{path: os.Getenv("HEARTH_RELEASED"), data: t.TempDir()}
-	current = &program{path: os.Getenv("HEARTH_CURRENT"), data: t.TempDir()}
-	if released.path == "" || current.path == "" {
+	released = &program{build: os.Getenv("HEARTH_RELEASED"), data: t.TempDir()}
+	current = &program{build: os.Getenv("HEARTH_CURRENT"), data: t.TempDir()}
+	if released.build == "" || current.build == "" {
 		t.Skip("needs the released program; run make compat")
 	}
 	return released, current
 }
+
+// programsAfterFirstRelease is like programs, but skips the test for the first release.
+func programsAfterFirstRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if released.isFirstRelease() {
+		t.Skip("the first release lacks this feature")
+	}
+	return released, current
+}
+
+// bothWays runs test twice, with the released and the current program in either role.
+func bothWays(t *testing.T, test func(t *testing.T, a, b *program)) {
+	t.Run("released first", func(t *testing.T) {
+		t.Parallel()
+		released, current := programsAfterFirstRelease(t)
+		test(t, released, current)
+	})
+	t.Run("current first", func(t *testing.T) {
+		t.Parallel()
+		released, current := programsAfterFirstRelease(t)
+		test(t, current, released)
+	})
+}
+
+func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == firstRelease }
+
+// on returns the same build with another data folder.
+func (p *program) on(data string) *program { return &program{build: p.build, data: data} }
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -45,9 +82,29 @@ func readFile(t *testing.T, dir, name string) string {
 	return string(data)
 }
 
+func writeFile(t *testing.T, dir, name, content string) {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	check(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	check(t, os.WriteFile(path, []byte(content), 0o600))
+}
+
+// field returns a string member of a JSON object.
+func field(t *testing.T, object, name string) string {
+	t.Helper()
+	var members map[string]any
+	check(t, json.Unmarshal([]byte(object), &members))
+	value, ok := members[name].(string)
+	if !ok {
+		t.Fatalf("no string %q in %s", name, object)
+	}
+	return value
+}
+
 func (p *program) command(t *testing.T, args ...string) *exec.Cmd {
-	cmd := exec.Command(p.path, args...)
-	cmd.Env = append(os.Environ(), "HEARTH_DATA="+p.data)
+	args = slices.Concat(p.wrapper, []string{filepath.Join(p.build, "app")}, args)
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = append(os.Environ(), "HEARTH_DATA="+p.data, "HEARTH_KEYRING=off")
 	cmd.Stderr = t.Output()
 	return cmd
 }
@@ -57,18 +114,18 @@ func (p *program) run(t *testing.T, args ...string) string {
 	t.Helper()
 	out, err := p.command(t, args...).Output()
 	if err != nil {
-		t.Fatalf("%s %q: %v\n%s", p.path, args, err, out)
+		t.Fatalf("%s %q: %v\n%s", filepath.Base(p.build), args, err, out)
 	}
 	return string(out)
 }
 
-// await repeats a command until its output contains want n times.
-func (p *program) await(t *testing.T, want string, n int, args ...string) {
+// await repeats a command until its output contains want n times, and returns that output.
+func (p *program) await(t *testing.T, want string, n int, args ...string) string {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		out := p.run(t, args...)
 		if strings.Count(out, want) == n {
-			return
+			return out
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("%q printed %s, want %q %d times", args, out, want, n)
@@ -76,42 +133,67 @@ func (p *program) await(t *testing.T, want string, n int, args ...string) {
 	}
 }
 
-// serve runs the relay until stop is called or the test ends.
-func (p *program) serve(t *testing.T) (stop func()) {
+// start runs a command that listens, until stop is called or the test ends.
+func (p *program) start(t *testing.T, args ...string) (stop func()) {
 	t.Helper()
-	cmd := p.command(t, "serve", "--listen", "127.0.0.1:0", "--log-level", "warn")
+	cmd := p.command(t, args...)
 	stdout, err := cmd.StdoutPipe()
 	check(t, err)
 	check(t, cmd.Start())
+	p.pid = cmd.Process.Pid
+
 	stop = sync.OnceFunc(func() {
 		check(t, cmd.Process.Signal(os.Interrupt))
 		check(t, cmd.Wait())
 	})
 	t.Cleanup(stop)
-	_, err = bufio.NewReader(stdout).ReadString('\n') // "listening on …"
+
+	line, err := bufio.NewReader(stdout).ReadString('\n')
 	check(t, err)
-	var run struct{ URL, Token string }
-	check(t, json.Unmarshal([]byte(readFile(t, p.data, "run.json")), &run))
-	p.url, p.token = run.URL, run.Token
+	p.url = strings.TrimSpace(strings.TrimPrefix(line, "listening on "))
 	return stop
 }
 
-// request sends a request with the owner token and returns the body of a 200 response.
-func (p *program) request(t *testing.T, method, path, cbor string) string {
+// serve runs the relay on loopback until stop is called or the test ends.
+func (p *program) serve(t *testing.T, flags ...string) (stop func()) {
 	t.Helper()
-	req, err := http.NewRequest(method, p.url+path, strings.NewReader(cbor))
+	stop = p.start(t, append([]string{"serve", "--listen", "127.0.0.1:0", "--log-level", "warn"}, flags...)...)
+
+	run := readFile(t, p.data, "run.json")
+	p.url = field(t, run, "url")
+	p.token = field(t, run, "token")
+	return stop
+}
+
+// send sends a request with an optional token. The response is closed when the test ends.
+func (p *program) send(t *testing.T, token, method, path, body string) *http.Response {
+	t.Helper()
+	req, err := http.NewRequest(method, p.url+path, strings.NewReader(body))
 	check(t, err)
-	req.Header.Set("Authorization", "Bearer "+p.token)
-	req.Header.Set("Content-Type", "application/cbor")
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	req.Header.Set("Content-Type", "application/json")
+	if strings.HasPrefix(path, "/v1/") {
+		req.Header.Set("Content-Type", "application/cbor")
+	}
+
 	resp, err := http.DefaultClient.Do(req)
 	check(t, err)
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
+	t.Cleanup(func() { resp.Body.Close() })
+	return resp
+}
+
+// request sends a request with the owner token and returns the body of a 200 response.
+func (p *program) request(t *testing.T, method, path, body string) string {
+	t.Helper()
+	resp := p.send(t, p.token, method, path, body)
+	content, err := io.ReadAll(resp.Body)
 	check(t, err)
 	if resp.StatusCode != http.StatusOK {
-		t.Fatalf("%s %s: %s: %s", method, path, resp.Status, body)
+		t.Fatalf("%s %s: %s: %s", method, path, resp.Status, content)
 	}
-	return string(body)
+	return string(content)
 }
 
 func (p *program) get(t *testing.T, path string) string {
@@ -120,8 +202,10 @@ func (p *program) get(t *testing.T, path string) string {
 }
 
 // System events are muted so that the streams change only when a test writes to them.
+// Discovery stays on loopback, so that other relays do not appear in the output.
 const settings = `{
   "name": "Küche",
+  "interfaces": ["lo"],
   "untold": ["streams_created", "streams_moved", "refusals", "backups", "checks", "disk"],
   "automations": {"secrets": {"token": "s3cret"}}
 }`
@@ -130,7 +214,7 @@ const settings = `{
 // rules, a schedule, a pending run, a dead letter and a half-completed count.
 func (p *program) populate(t *testing.T) {
 	t.Helper()
-	check(t, os.WriteFile(filepath.Join(p.data, "settings.json"), []byte(settings), 0o600))
+	writeFile(t, p.data, "settings.json", settings)
 	stop := p.serve(t)
 	defer stop()
 	for _, batch := range []string{
@@ -146,4 +230,37 @@ func (p *program) populate(t *testing.T) {
 	}
 	p.await(t, `"rule_errored"`, 1, "follow", "house", "--once")
 	p.await(t, `"lag": 0`, 2, "rules", "list", "--json")
+}
+
+// credentials holds the secrets that populateAccess creates.
+type credentials struct {
+	readKey, revokedKey string
+	hookPath            string
+}
+
+// populateAccess adds a read key, a revoked key, a used hook, an alert, a channel and an
+// allowed address to a populated data folder.
+func (p *program) populateAccess(t *testing.T) credentials {
+	t.Helper()
+	stop := p.serve(t)
+	defer stop()
+
+	var c credentials
+	c.readKey = field(t, p.run(t, "keys", "add", "display", "--access", "read", "--expires", "30d", "--rate", "600", "--json"), "key")
+	c.revokedKey = field(t, p.run(t, "keys", "add", "lost phone", "--json"), "key")
+	p.run(t, "keys", "revoke", "lost phone")
+
+	p.request(t, http.MethodPost, "/admin/resources", `{"allow": ["127.0.0.1:9"]}`)
+	p.request(t, http.MethodPost, "/admin/resources",
+		`{"put_channel": {"name": "phone", "type": "ntfy", "url": "http://127.0.0.1:9", "topic": "home"}}`)
+
+	hook, err := url.Parse(field(t, p.run(t, "hooks", "add", "bell", "--stream", "porch", "--type-field", "kind", "--json"), "url"))
+	check(t, err)
+	c.hookPath = hook.Path
+
+	p.run(t, "rules", "apply", "testdata/alert.yaml")
+	p.request(t, http.MethodPost, c.hookPath, `{"kind": "bell.rang"}`)
+	p.await(t, `"run_succeeded"`, 1, "follow", "porch", "--once")
+	p.await(t, `"lag": 0`, 3, "rules", "list", "--json")
+	return c
 }

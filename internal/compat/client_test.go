@@ -1,0 +1,86 @@
+package compat
+
+import (
+	"bufio"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"hearth/relay/client"
+)
+
+// The current library continues with the cursor, queue and device ID in a state file that
+// the release's example chat wrote.
+func TestReleasedClientState(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	current.serve(t)
+	options := client.Options{
+		Relay:      client.Relay{URL: current.url},
+		Stream:     "chat",
+		State:      filepath.Join(t.TempDir(), "chat.db"),
+		Passphrase: "four or more random words",
+	}
+	runChat(t, released, options)
+
+	stream, err := client.Open(t.Context(), options)
+	check(t, err)
+	defer stream.Close()
+	check(t, stream.Flush(t.Context()))
+
+	var got []string
+	for entry, err := range stream.Pull(t.Context()) {
+		check(t, err)
+		got = append(got, fmt.Sprintf("%s own=%t", entry.Data, entry.Own))
+	}
+	if want := []string{"queued own=true"}; !slices.Equal(got, want) {
+		t.Errorf("pulled %q, want %q", got, want)
+	}
+}
+
+// runChat runs the example chat of p until it has acknowledged the line "sent" and holds
+// the line "queued" in its queue.
+func runChat(t *testing.T, p *program, o client.Options) {
+	t.Helper()
+	target, err := url.Parse(o.Relay.URL)
+	check(t, err)
+	forward := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }}
+
+	// The chat exits at the first refused write. By then the line is in its queue.
+	var readOnly atomic.Bool
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if readOnly.Load() && r.Method == http.MethodPost {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	defer proxy.Close()
+
+	chat := exec.CommandContext(t.Context(), filepath.Join(p.build, "example"), "-relay", proxy.URL, "-state", o.State)
+	chat.Env = append(os.Environ(), "PASSPHRASE="+o.Passphrase)
+	chat.Stderr = t.Output()
+	stdin, err := chat.StdinPipe()
+	check(t, err)
+	stdout, err := chat.StdoutPipe()
+	check(t, err)
+	check(t, chat.Start())
+
+	fmt.Fprintln(stdin, "sent")
+	_, err = bufio.NewReader(stdout).ReadString('\n')
+	check(t, err)
+
+	readOnly.Store(true)
+	fmt.Fprintln(stdin, "queued")
+	if err := chat.Wait(); err == nil {
+		t.Fatal("the chat ignored a refused write")
+	}
+}

@@ -1,0 +1,150 @@
+package compat
+
+import (
+	"crypto/rand"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// join starts syncing dir with the stream "notes". Later runs need no flags.
+func (p *program) join(t *testing.T, dir string, flags ...string) {
+	t.Helper()
+	secrets := t.TempDir()
+	writeFile(t, secrets, "passphrase", "four or more random words")
+
+	args := []string{"sync", dir, "--once", "--stream", "notes", "--passphrase-file", filepath.Join(secrets, "passphrase")}
+	p.run(t, append(args, flags...)...)
+}
+
+// readTree returns the content of each synced file in dir by its relative path.
+func readTree(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	files := map[string]string{}
+	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && !strings.HasPrefix(name, ".hearth-sync") {
+			files[name] = readFile(t, dir, name)
+		}
+		return err
+	}))
+	return files
+}
+
+func wantTree(t *testing.T, dir string, want map[string]string) {
+	t.Helper()
+	if diff := cmp.Diff(want, readTree(t, dir)); diff != "" {
+		t.Fatalf("files in %s (-want +got):\n%.2000s", dir, diff)
+	}
+}
+
+// photo returns random content that spans several chunks.
+func photo() string {
+	data := make([]byte, 600<<10)
+	rand.Read(data)
+	return string(data)
+}
+
+// The current program continues a folder with the release's key, index, history and queue.
+func TestReleasedFolder(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+	todo := filepath.Join(dir, "todo.md")
+	image := photo()
+
+	stop := released.serve(t)
+	writeFile(t, dir, "todo.md", "first")
+	writeFile(t, dir, "old.md", "deleted")
+	writeFile(t, dir, "photos/Küche.jpg", image)
+	released.join(t, dir)
+	writeFile(t, dir, "todo.md", "second")
+	check(t, os.Remove(filepath.Join(dir, "old.md")))
+	released.run(t, "sync", dir, "--once")
+	stop()
+
+	// A full quota leaves one change in the queue. The release never sees the next one.
+	writeFile(t, released.data, "settings.json", `{"quotas": {"default": "1 kB"}}`)
+	stop = released.serve(t)
+	writeFile(t, dir, "todo.md", "queued")
+	if err := released.command(t, "sync", dir, "--once").Run(); err == nil {
+		t.Fatal("the release synced despite the quota")
+	}
+	stop()
+	writeFile(t, dir, "new.md", "not scanned")
+	writeFile(t, released.data, "settings.json", "{}")
+
+	histories := map[string]string{}
+	for _, path := range []string{dir, todo} {
+		histories[path] = released.run(t, "history", path, "--json")
+	}
+	for path, want := range histories {
+		compareJSON(t, "history "+path, want, current.run(t, "history", path, "--json"))
+	}
+
+	current.serve(t)
+	current.run(t, "sync", dir, "--once")
+	want := map[string]string{"todo.md": "queued", "new.md": "not scanned", "photos/Küche.jpg": image}
+	wantTree(t, dir, want)
+	current.await(t, `"version"`, 3, "history", todo, "--json")
+
+	joined := t.TempDir()
+	current.on(t.TempDir()).join(t, joined, "--relay", current.url)
+	wantTree(t, joined, want)
+
+	current.run(t, "history", todo, "--restore", "1")
+	current.run(t, "history", filepath.Join(dir, "old.md"), "--restore", "1")
+	want["todo.md"] = "first"
+	want["old.md"] = "deleted"
+	wantTree(t, dir, want)
+}
+
+// The two programs share a folder. The first one runs the relay and creates the stream.
+func TestSharedFolder(t *testing.T) {
+	t.Parallel()
+	bothWays(t, func(t *testing.T, a, b *program) {
+		dirA, dirB := t.TempDir(), t.TempDir()
+		exchange := func() {
+			t.Helper()
+			a.run(t, "sync", dirA, "--once")
+			b.run(t, "sync", dirB, "--once")
+			a.run(t, "sync", dirA, "--once")
+		}
+		image := photo()
+
+		a.serve(t)
+		writeFile(t, dirA, "todo.md", "from a")
+		writeFile(t, dirA, "old.md", "deleted")
+		writeFile(t, dirA, "photo.jpg", image)
+		a.join(t, dirA)
+		b.join(t, dirB, "--relay", a.url)
+		wantTree(t, dirB, map[string]string{"todo.md": "from a", "old.md": "deleted", "photo.jpg": image})
+
+		writeFile(t, dirA, "photo.jpg", image+"edited")
+		writeFile(t, dirB, "todo.md", "from b")
+		writeFile(t, dirB, "Küche/list.md", "new")
+		check(t, os.Remove(filepath.Join(dirB, "old.md")))
+		exchange()
+		want := map[string]string{"todo.md": "from b", "Küche/list.md": "new", "photo.jpg": image + "edited"}
+		wantTree(t, dirA, want)
+		wantTree(t, dirB, want)
+
+		writeFile(t, dirA, "todo.md", "sent first")
+		writeFile(t, dirB, "todo.md", "sent second")
+		exchange()
+		copies, err := fs.Glob(os.DirFS(dirA), "todo (conflict*")
+		if err != nil || len(copies) != 1 {
+			t.Fatalf("got conflict copies %q (%v), want one", copies, err)
+		}
+		want["todo.md"] = "sent first"
+		want[copies[0]] = "sent second"
+		wantTree(t, dirA, want)
+		wantTree(t, dirB, want)
+
+		compareJSON(t, "history", a.run(t, "history", dirA, "--json"), b.run(t, "history", dirB, "--json"))
+	})
+}
