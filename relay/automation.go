@@ -143,7 +143,7 @@ func (a *automation) healthError() error {
 	}
 	failures := a.engine.Troubles()
 	maps.DeleteFunc(failures, func(_ store.Ref, err error) bool {
-		_, corrupt := errors.AsType[*store.DamagedError](err)
+		_, corrupt := errors.AsType[*store.CorruptError](err)
 		return corrupt
 	})
 	if len(failures) == 0 {

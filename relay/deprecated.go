@@ -35,4 +35,4 @@ func (r *Relay) ShowOwner(c console.Relay) { r.SetAdminConsole(c) }
 // TellHappenings calls [Relay.SetSystemEvents].
 //
 // Deprecated: Use SetSystemEvents.
-func (r *Relay) TellHappenings(kinds []reflex.HappeningKind) { r.SetSystemEvents(kinds) }
+func (r *Relay) TellHappenings(kinds []reflex.SystemEventKind) { r.SetSystemEvents(kinds) }

@@ -74,7 +74,7 @@ type Options struct {
 
 	// Happenings lists the kinds of system events to publish to the _relay streams. The
 	// default is none.
-	Happenings []reflex.HappeningKind
+	Happenings []reflex.SystemEventKind
 
 	Automations AutomationOptions
 }
@@ -214,7 +214,7 @@ func (r *Relay) OwnerToken() string { return r.token }
 
 // SetSystemEvents selects the kinds of system events that are published to the _relay
 // streams.
-func (r *Relay) SetSystemEvents(kinds []reflex.HappeningKind) { r.systemEvents.SetKinds(kinds) }
+func (r *Relay) SetSystemEvents(kinds []reflex.SystemEventKind) { r.systemEvents.SetKinds(kinds) }
 
 // onCommit receives the new heads of each commit.
 func (r *Relay) onCommit(moves []store.Moved) {

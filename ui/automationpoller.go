@@ -39,11 +39,11 @@ func (p *automationPoller) poll(ctx context.Context, started time.Time) (automat
 		after = 0
 	}
 	var found automationStatus
-	letters, err := p.console.DeadLetters(ctx, 0, format.MaxCount+1)
+	deadLetters, err := p.console.DeadLetters(ctx, 0, format.MaxCount+1)
 	if err != nil {
 		return automationStatus{}, err
 	}
-	found.deadLetters = len(letters)
+	found.deadLetters = len(deadLetters)
 	if restarted || p.held > 0 { // runs become held only at startup
 		list, err := p.console.RuleRuns(ctx, automations.HeldQuery(format.MaxCount+1))
 		if err != nil {

@@ -73,7 +73,7 @@ type Values struct {
 	Advertise Value[[]string]
 
 	// Untold lists the kinds of system events that are not published to _relay.
-	Untold Value[[]Happening]
+	Untold Value[[]SystemEventKind]
 
 	RunValues
 	BackupValues
@@ -101,7 +101,7 @@ type Change struct {
 
 	Interfaces *[]string
 	Advertise  *[]string
-	Untold     *[]Happening
+	Untold     *[]SystemEventKind
 
 	RunChange
 	BackupChange

@@ -4,6 +4,9 @@ package console
 // stream of each space, except for kinds that the owner has disabled.
 type Happening string
 
+// SystemEventKind is the standard name of [Happening].
+type SystemEventKind = Happening
+
 // System event kinds.
 const (
 	HappeningCreated  Happening = "streams_created"
@@ -16,8 +19,8 @@ const (
 )
 
 // Happenings lists all system event kinds.
-func Happenings() []Happening {
-	return []Happening{
+func Happenings() []SystemEventKind {
+	return []SystemEventKind{
 		HappeningCreated, HappeningMoved, HappeningRefusals, HappeningBackups, HappeningChecks, HappeningDisk,
 		HappeningDevices,
 	}

@@ -77,8 +77,8 @@ func (c *Client) OperateRun(ctx context.Context, run console.RunRef, do console.
 
 // DeadLetters implements [console.Automations]. It returns at most 1,000 items.
 func (c *Client) DeadLetters(ctx context.Context, before uint64, limit int) ([]console.DeadLetter, error) {
-	letters, err := get[[]DeadLetter](ctx, c, "deadletters", url.Values{"before": {strconv.FormatUint(before, 10)}, "limit": {formatLimit(limit)}})
-	return mapSlice(letters, DeadLetter.Console), err
+	deadLetters, err := get[[]DeadLetter](ctx, c, "deadletters", url.Values{"before": {strconv.FormatUint(before, 10)}, "limit": {formatLimit(limit)}})
+	return mapSlice(deadLetters, DeadLetter.Console), err
 }
 
 // Acknowledge implements [console.Automations].

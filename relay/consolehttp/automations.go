@@ -66,8 +66,8 @@ func automationRoutes(c console.Automations) map[string]route {
 			return empty{}, toRefusal(c.OperateRun(r.Context(), r.run(), console.RunOperation(r.query.Get("do"))))
 		}},
 		"GET /deadletters": {params: "before limit", serve: func(r *request) (any, error) {
-			letters, err := c.DeadLetters(r.Context(), r.before, r.limit)
-			return mapSlice(letters, DeadLetterOf), err
+			deadLetters, err := c.DeadLetters(r.Context(), r.before, r.limit)
+			return mapSlice(deadLetters, DeadLetterOf), err
 		}},
 		"POST /acknowledge": {params: "space name number", serve: func(r *request) (any, error) {
 			return empty{}, toRefusal(c.Acknowledge(r.Context(), r.ref, r.number))

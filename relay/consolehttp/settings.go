@@ -23,7 +23,7 @@ type Values struct {
 
 	RequireKeys bool `json:"require_keys,omitzero"`
 
-	Untold Value[[]console.Happening] `json:"untold"`
+	Untold Value[[]console.SystemEventKind] `json:"untold"`
 
 	BackupFolder    Value[string]        `json:"backup_folder"`
 	BackupEvery     Value[time.Duration] `json:"backup_every_ns"`
@@ -49,7 +49,7 @@ func ValuesOf(v console.Values) Values {
 		Login: Value[bool](v.Login), Tray: Value[bool](v.Tray), Theme: Value[console.Theme](v.Theme),
 		Share: Value[bool](v.Share), RequireKeys: v.RequireKeys,
 		LogLevel:     Value[slog.Level](v.LogLevel),
-		Untold:       Value[[]console.Happening](v.Untold),
+		Untold:       Value[[]console.SystemEventKind](v.Untold),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
 		BackupKeep: Value[int](v.BackupKeep), BackupRecipient: Value[string](v.BackupRecipient),
 		RunsKeepDays: Value[int](v.RunsKeepDays), RunsKeep: Value[int](v.RunsKeep),
@@ -62,7 +62,7 @@ func (v Values) Console() console.Values {
 		Name: console.Value[string](v.Name), Port: console.Value[int](v.Port), Open: console.Value[bool](v.Open),
 		Share: console.Value[bool](v.Share), RequireKeys: v.RequireKeys,
 		Folder:     console.Value[string](v.Folder),
-		Untold:     console.Value[[]console.Happening](v.Untold),
+		Untold:     console.Value[[]console.SystemEventKind](v.Untold),
 		Interfaces: console.Value[[]string](v.Interfaces), Advertise: console.Value[[]string](v.Advertise),
 		Desktop: console.Desktop{
 			Login: console.Value[bool](v.Login), Tray: console.Value[bool](v.Tray), Theme: console.Value[console.Theme](v.Theme),
@@ -89,7 +89,7 @@ type Change struct {
 	Theme      *console.Theme `json:"theme,omitempty"`
 	LogLevel   *slog.Level    `json:"log_level,omitempty"`
 
-	Untold *[]console.Happening `json:"untold,omitempty"`
+	Untold *[]console.SystemEventKind `json:"untold,omitempty"`
 
 	BackupFolder    *string        `json:"backup_folder,omitempty"`
 	BackupEvery     *time.Duration `json:"backup_every_ns,omitempty"`

@@ -38,7 +38,7 @@ type File struct {
 
 	Interfaces  *[]string
 	Advertise   *[]string
-	MutedEvents *[]console.Happening
+	MutedEvents *[]console.SystemEventKind
 
 	BackupFolder    *string
 	BackupEvery     *time.Duration

@@ -11,7 +11,7 @@ import (
 
 // checkMutedEvents validates the "untold" setting: the kinds of system events that are
 // not published to _relay.
-func checkMutedEvents(kinds []console.Happening) error {
+func checkMutedEvents(kinds []console.SystemEventKind) error {
 	for _, kind := range kinds {
 		if !slices.Contains(console.Happenings(), kind) {
 			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.Happenings()))
@@ -21,9 +21,9 @@ func checkMutedEvents(kinds []console.Happening) error {
 }
 
 // SystemEvents returns the kinds of system events to publish.
-func (s Settings) SystemEvents() (kinds []reflex.HappeningKind) {
+func (s Settings) SystemEvents() (kinds []reflex.SystemEventKind) {
 	for _, kind := range reflex.SystemEventKinds() {
-		if !slices.Contains(s.Values().Untold.Value, console.Happening(kind)) {
+		if !slices.Contains(s.Values().Untold.Value, console.SystemEventKind(kind)) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -31,7 +31,7 @@ func (s Settings) SystemEvents() (kinds []reflex.HappeningKind) {
 }
 
 // MutedEventsSummary describes which system events are published.
-func MutedEventsSummary(kinds []console.Happening) string {
+func MutedEventsSummary(kinds []console.SystemEventKind) string {
 	switch len(kinds) {
 	case 0:
 		return "All system events are published to _relay."

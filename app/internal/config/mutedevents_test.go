@@ -12,9 +12,9 @@ import (
 // The console and the relay list the same kinds of system events.
 func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
-	var got []console.Happening
+	var got []console.SystemEventKind
 	for _, kind := range reflex.SystemEventKinds() {
-		got = append(got, console.Happening(kind))
+		got = append(got, console.SystemEventKind(kind))
 	}
 	if diff := cmp.Diff(got, console.Happenings()); diff != "" {
 		t.Error(diff)

@@ -51,7 +51,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("advertise_addresses", PartNetwork, &f.Advertise, &v.Advertise, c.Advertise,
 			setting[[]string]{clean: cleanList, check: checkAdvertised, flag: o.advertise, label: "advertised address list", loadLabel: "advertised addresses"}),
 
-		bind("untold", PartSystemEvents, &f.MutedEvents, &v.Untold, c.Untold, setting[[]console.Happening]{check: checkMutedEvents}),
+		bind("untold", PartSystemEvents, &f.MutedEvents, &v.Untold, c.Untold, setting[[]console.SystemEventKind]{check: checkMutedEvents}),
 
 		bind("", PartRuns, &a.RunsKeepDays, &v.RunsKeepDays, c.RunsKeepDays, setting[int]{fallback: defaultKeepDays, set: f.automationSetter("runs_keep_days")}),
 		bind("", PartRuns, &a.RunsKeep, &v.RunsKeep, c.RunsKeep, setting[int]{fallback: defaultKeepRuns, set: f.automationSetter("runs_keep")}),

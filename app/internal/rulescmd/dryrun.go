@@ -37,7 +37,7 @@ Examples:
 type dryRunResult struct {
 	Rule   string `json:"rule"`
 	Stream string `json:"stream_id"`
-	reflex.Rehearsal
+	reflex.DryRunResult
 }
 
 // Run dry-runs each rule in the file.
@@ -76,7 +76,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 
 // dryRun evaluates a rule against the existing events of a stream.
 func (c rulesTestCommand) dryRun(ctx context.Context, relay *client, stream string, def *definition) (result dryRunResult, err error) {
-	body, err := reflex.PlainJSON(reflex.Rehearse{Rule: def.JSON, FromSeq: c.From})
+	body, err := reflex.PlainJSON(reflex.DryRunRequest{Rule: def.JSON, FromSeq: c.From})
 	if err != nil {
 		return result, err
 	}
@@ -85,7 +85,7 @@ func (c rulesTestCommand) dryRun(ctx context.Context, relay *client, stream stri
 	if err != nil {
 		return result, def.rejectionError(err)
 	}
-	return result, remote.DecodeResponse(data, &result.Rehearsal)
+	return result, remote.DecodeResponse(data, &result.DryRunResult)
 }
 
 func printDryRun(out io.Writer, result dryRunResult) error {

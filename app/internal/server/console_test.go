@@ -50,7 +50,7 @@ func TestChangeMutedEvents(t *testing.T) {
 		}
 	}
 	publish("first")
-	summary := mustChange(t, srv, console.Change{Untold: &[]console.Happening{console.HappeningMoved, console.HappeningChecks}})
+	summary := mustChange(t, srv, console.Change{Untold: &[]console.SystemEventKind{console.HappeningMoved, console.HappeningChecks}})
 	if summary != "System events are published to _relay, except streams_moved, checks." {
 		t.Errorf("unexpected summary %q", summary)
 	}
@@ -62,13 +62,13 @@ func TestChangeMutedEvents(t *testing.T) {
 	publish("second")
 	apptest.Eventually(t, "stream_created is published", func() bool { return slices.Equal(published(), []string{"stream_created"}) })
 
-	if _, err := srv.Change(context.Background(), console.Change{Untold: &[]console.Happening{"gossip"}, Name: new("New")}); err == nil {
+	if _, err := srv.Change(context.Background(), console.Change{Untold: &[]console.SystemEventKind{"gossip"}, Name: new("New")}); err == nil {
 		t.Error("unknown kind accepted")
 	}
 	if v, err := srv.Settings(t.Context()); err != nil || len(v.Untold.Value) != 2 || v.Name.Value == "New" {
 		t.Errorf("got %+v, %v, want unchanged settings", v, err)
 	}
-	summary = mustChange(t, srv, console.Change{Untold: &[]console.Happening{console.HappeningChecks}, Name: new("New")})
+	summary = mustChange(t, srv, console.Change{Untold: &[]console.SystemEventKind{console.HappeningChecks}, Name: new("New")})
 	if !strings.Contains(summary, `"New"`) {
 		t.Errorf("unexpected summary %q", summary)
 	}

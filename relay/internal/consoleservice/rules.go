@@ -159,7 +159,7 @@ func (svc *Service) TryRule(ctx context.Context, in console.StreamRef, text stri
 			return console.Trial{}, err
 		}
 	}
-	r, err := svc.relay.Reflex.Analyst().Rehearse(ctx, asOwner(in.Space), in.Name, reflex.Rehearse{Rule: d.spec})
+	r, err := svc.relay.Reflex.Analyst().Rehearse(ctx, asOwner(in.Space), in.Name, reflex.DryRunRequest{Rule: d.spec})
 	if err != nil {
 		return console.Trial{}, d.toTextError(err)
 	}

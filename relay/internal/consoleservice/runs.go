@@ -165,9 +165,9 @@ func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) (
 	}
 	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l console.DeadLetter) uint64 { return l.Number },
 		func(ref store.Ref, before uint64, limit int) ([]console.DeadLetter, error) {
-			letters, err := svc.Store.Letters(ctx, ref, store.LetterFilter{Before: before}, limit)
-			out := make([]console.DeadLetter, len(letters))
-			for i, l := range letters {
+			deadLetters, err := svc.Store.Letters(ctx, ref, store.DeadLetterFilter{Before: before}, limit)
+			out := make([]console.DeadLetter, len(deadLetters))
+			for i, l := range deadLetters {
 				out[i] = console.DeadLetter{
 					StreamRef: console.StreamRef(ref), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
 					Error: render.Line(l.Error, maxErrorLen), At: l.At,

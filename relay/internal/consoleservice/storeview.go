@@ -26,7 +26,7 @@ type Reader interface {
 	Epochs(ctx context.Context, ref store.Ref, limit int) ([]store.EpochStart, error)
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Totals(ctx context.Context) (store.Totals, error)
-	Damaged() []*store.DamagedError
+	Damaged() []*store.CorruptError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
@@ -154,7 +154,7 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 	}, nil
 }
 
-func toDamage(list []*store.DamagedError) []console.Damage {
+func toDamage(list []*store.CorruptError) []console.Damage {
 	var out []console.Damage
 	for _, d := range list {
 		out = append(out, console.Damage{StreamRef: console.StreamRef(d.Ref), Position: d.Seq, Reason: d.Reason})

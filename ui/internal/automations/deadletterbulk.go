@@ -41,8 +41,8 @@ func (v *deadLetters) createFooter() {
 
 // updateSummary shows the count, and the progress or result of a bulk operation.
 func (v *deadLetters) updateSummary() {
-	text := format.Plural(len(v.letters), "dead letter", "dead letters")
-	if len(v.letters) >= maxDeadLetters {
+	text := format.Plural(len(v.all), "dead letter", "dead letters")
+	if len(v.all) >= maxDeadLetters {
 		text = "newest " + text
 	}
 	if v.bulk.busy {
@@ -71,10 +71,10 @@ func (v *deadLetters) confirmSkipAll() {
 
 // applyToAll applies op to all current dead letters, including unlisted ones.
 func (v *deadLetters) applyToAll(op console.RunOperation) {
-	if len(v.letters) == 0 {
+	if len(v.all) == 0 {
 		return
 	}
-	newest := v.letters[0].Number
+	newest := v.all[0].Number
 	v.bulk.start(func(ctx context.Context) string {
 		return v.resolveAll(ctx, newest, op).summary(v.env.Now())
 	})

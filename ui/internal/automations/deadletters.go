@@ -32,9 +32,9 @@ var deadLetterColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column
 // failed to evaluate.
 type deadLetters struct {
 	env      *shell.Env
-	letters  []console.DeadLetter // newest first
+	all      []console.DeadLetter // newest first
 	loaded   bool
-	letter   console.DeadLetter // the selection; number 0 means none
+	selected console.DeadLetter // number 0 means none
 	reloader *shell.Reloader
 
 	list        *widgets.RowList
@@ -68,13 +68,13 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: onDone}
 	v.list = widgets.NewRowList(&deadLetterColumns, style.TwoLineRowHeight, (*deadLetterRows)(v))
 	v.pane = newRunPane(env, func() {
-		if v.pane.Content.Hidden && v.letter.Run != "" { // closed by the user
+		if v.pane.Content.Hidden && v.selected.Run != "" { // closed by the user
 			v.showDetail(console.DeadLetter{})
 		}
 		v.updateLayout()
 	})
 	v.title.Truncate, v.title.TruncateMiddle = true, true
-	open := widgets.NewButton("Open stream", func() { env.OpenStream(v.letter.StreamRef) })
+	open := widgets.NewButton("Open stream", func() { env.OpenStream(v.selected.StreamRef) })
 	open.Importance = widget.LowImportance
 	done := widgets.NewIconButton("Acknowledge", theme.ConfirmIcon(), v.acknowledge)
 	v.event = container.NewVBox(widgets.Padded(widgets.VBox(10, v.title, v.reason, widgets.HBoxLeft(done, open), v.errorText,
@@ -121,20 +121,20 @@ func (v *deadLetters) prepare() func(context.Context) (func(), error) {
 }
 
 func (v *deadLetters) show(all []console.DeadLetter) {
-	if v.loaded && slices.Equal(v.letters, all) {
+	if v.loaded && slices.Equal(v.all, all) {
 		return
 	}
 	top := int(v.list.GetScrollOffset() / (style.TwoLineRowHeight + 1))
 	added := 0
-	if top < len(v.letters) {
+	if top < len(v.all) {
 		added = slices.IndexFunc(
 			append(slices.Clone(all), console.DeadLetter{}),
-			func(l console.DeadLetter) bool { return l.Number <= v.letters[top].Number },
+			func(l console.DeadLetter) bool { return l.Number <= v.all[top].Number },
 		) - top
 	}
-	v.letters, v.loaded = all, true
+	v.all, v.loaded = all, true
 	v.updateSummary()
-	if v.letter.Run == "" && !slices.Contains(all, v.letter) { // acknowledged; a resolved run stays open
+	if v.selected.Run == "" && !slices.Contains(all, v.selected) { // acknowledged; a resolved run stays open
 		v.showDetail(console.DeadLetter{})
 	}
 	v.updateLayout()
@@ -144,7 +144,7 @@ func (v *deadLetters) show(all []console.DeadLetter) {
 
 // showDetail selects l. The zero value clears the selection.
 func (v *deadLetters) showDetail(l console.DeadLetter) {
-	v.letter = l
+	v.selected = l
 	v.errorText.SetOrHide("")
 	if l.Run == "" {
 		v.pane.close()
@@ -162,11 +162,11 @@ func (v *deadLetters) showDetail(l console.DeadLetter) {
 
 // updateLayout shows the views that match the list and the selection.
 func (v *deadLetters) updateLayout() {
-	v.event.Hidden = v.letter.Number == 0 || v.letter.Run != ""
+	v.event.Hidden = v.selected.Number == 0 || v.selected.Run != ""
 	v.placeholder.Hidden = !v.event.Hidden || !v.pane.Content.Hidden
 	v.detail.Refresh()
 	content := v.listView
-	if len(v.letters) == 0 && v.letter.Number == 0 {
+	if len(v.all) == 0 && v.selected.Number == 0 {
 		content = v.emptyView
 	}
 	if v.loaded {
@@ -176,7 +176,7 @@ func (v *deadLetters) updateLayout() {
 
 // acknowledge dismisses the selected evaluation failure.
 func (v *deadLetters) acknowledge() {
-	l := v.letter
+	l := v.selected
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return v.env.Reload, v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
 	}, func(err error) {
@@ -194,10 +194,10 @@ func (v *deadLetters) refreshTimes() {
 // deadLetterRows implements widgets.RowModel.
 type deadLetterRows deadLetters
 
-func (r *deadLetterRows) Count() int { return len(r.letters) }
+func (r *deadLetterRows) Count() int { return len(r.all) }
 
 func (r *deadLetterRows) Row(i int) widgets.RowState {
-	l := r.letters[i]
+	l := r.all[i]
 	return widgets.RowState{Cells: []string{
 		l.Rule,
 		streamsShort([]string{l.Name}),
@@ -207,10 +207,10 @@ func (r *deadLetterRows) Row(i int) widgets.RowState {
 }
 
 func (r *deadLetterRows) SelectedRow() int {
-	if r.letter.Number == 0 {
+	if r.selected.Number == 0 {
 		return -1
 	}
-	return slices.IndexFunc(r.letters, func(l console.DeadLetter) bool { return l.Number == r.letter.Number })
+	return slices.IndexFunc(r.all, func(l console.DeadLetter) bool { return l.Number == r.selected.Number })
 }
 
-func (r *deadLetterRows) SelectRow(i int) { (*deadLetters)(r).showDetail(r.letters[i]) }
+func (r *deadLetterRows) SelectRow(i int) { (*deadLetters)(r).showDetail(r.all[i]) }

@@ -28,17 +28,17 @@ func TestRetryAndSkipAll(t *testing.T) {
 	s.SaveRule(unevaluableRule)
 	s.Publish(screentest.NumberedEvents("bell", 20)...)
 	v.selectTab(tabDeadLetters)
-	s.WaitFor("dead letters", func() bool { return len(v.deadLetters.letters) == 40 })
+	s.WaitFor("dead letters", func() bool { return len(v.deadLetters.all) == 40 })
 	uitest.WantText(t, v.deadLetters.body, "40 dead letters")
-	newest := v.deadLetters.letters[0].Number
+	newest := v.deadLetters.all[0].Number
 	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Retry all"))
 	s.WaitFor("the retried runs to fail again", func() bool {
-		return len(v.deadLetters.letters) == 40 && v.deadLetters.letters[19].Number > newest
+		return len(v.deadLetters.all) == 40 && v.deadLetters.all[19].Number > newest
 	})
 	uitest.WantText(t, v.deadLetters.body, "20 runs were queued for retry. 20 failed evaluations remain")
 	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Skip all…"))
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Skip all"))
-	s.WaitFor("none", func() bool { return len(v.deadLetters.letters) == 0 })
+	s.WaitFor("none", func() bool { return len(v.deadLetters.all) == 0 })
 	uitest.WantText(t, v.deadLetters.body, "40 dead letters were skipped.", "No dead letters")
 }
 
@@ -51,15 +51,15 @@ func TestOldDeadLettersAreRetried(t *testing.T) {
 	s.SaveRule(failingRule)
 	s.Publish(`{"type":"bell"}`)
 	v.selectTab(tabDeadLetters)
-	s.WaitFor("the run", func() bool { return len(v.deadLetters.letters) == 1 })
-	run := v.deadLetters.letters[0]
+	s.WaitFor("the run", func() bool { return len(v.deadLetters.all) == 1 })
+	run := v.deadLetters.all[0]
 	v.selectTab(tabRules)
 	s.SaveRule(strings.ReplaceAll(unevaluableRule, "bell", "gong"))
 	for range 5 {
 		s.Publish(screentest.NumberedEvents("gong", maxDeadLetters/4)...)
 	}
 	v.selectTab(tabDeadLetters)
-	s.WaitFor("the list to overflow", func() bool { return v.deadLetters.letters[0].Number == run.Number+5*maxDeadLetters/4 })
+	s.WaitFor("the list to overflow", func() bool { return v.deadLetters.all[0].Number == run.Number+5*maxDeadLetters/4 })
 	test.Tap(uitest.FindButton(t, v.deadLetters.body, "Retry all"))
 	s.WaitFor("a second attempt", func() bool {
 		r, err := s.Env.Console.RuleRun(t.Context(), console.RunRef{StreamRef: run.StreamRef, ID: run.Run})
@@ -126,7 +126,7 @@ func TestRetryAndSkipDeadLetter(t *testing.T) {
 	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`)
 	s.Publish(`{"type":"bell"}`)
 	v.ShowDeadLetters()
-	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.letters) == 1 })
+	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.all) == 1 })
 	v.deadLetters.list.Select(0)
 	s.Drain()
 	uitest.WantText(t, v.deadLetters.body, "call", "dead letter", "Attempt 1")
@@ -136,7 +136,7 @@ func TestRetryAndSkipDeadLetter(t *testing.T) {
 	})
 	test.Tap(v.deadLetters.pane.skip)
 	s.WaitFor("no dead letter", func() bool {
-		return v.deadLetters.pane.run.Status == console.RunSkipped && len(v.deadLetters.letters) == 0
+		return v.deadLetters.pane.run.Status == console.RunSkipped && len(v.deadLetters.all) == 0
 	})
 	v.deadLetters.pane.close()
 	s.Reload()
@@ -148,11 +148,11 @@ func TestAcknowledgeDeadLetter(t *testing.T) {
 	s.SaveRule(`{"name": "each", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"title": "a"}}}`)
 	s.Publish(`{"type":"bell"}`)
 	v.selectTab(tabDeadLetters)
-	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.letters) == 1 })
+	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.all) == 1 })
 	v.deadLetters.list.Select(0)
 	uitest.WantText(t, v.deadLetters.detail, "Evaluation failed at event 5 of house", "door")
 	test.Tap(uitest.FindButton(t, v.deadLetters.detail, "Acknowledge"))
 	s.Drain()
-	s.WaitFor("none", func() bool { return len(v.deadLetters.letters) == 0 })
+	s.WaitFor("none", func() bool { return len(v.deadLetters.all) == 0 })
 	uitest.WantText(t, v.body, "No dead letters")
 }

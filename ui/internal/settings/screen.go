@@ -60,7 +60,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 	v.folder.Wrapping = fyne.TextWrapBreak
 	openFolder := widgets.NewIconButton("Open folder", theme.FolderOpenIcon(), v.OpenFolder)
 	save := func(c console.Change) { v.save(c, func(error) {}) }
-	v.systemEvents = newSystemEventSettings(func(muted []console.Happening) { save(console.Change{Untold: &muted}) })
+	v.systemEvents = newSystemEventSettings(func(muted []console.SystemEventKind) { save(console.Change{Untold: &muted}) })
 	v.desktop = newDesktopSettings(isService, func(c console.DesktopChange) { save(console.Change{DesktopChange: c}) })
 
 	v.insertPage(0, GeneralTab, formPage(

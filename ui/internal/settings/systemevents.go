@@ -12,7 +12,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-var systemEventOptions = []widgets.Option[console.Happening]{
+var systemEventOptions = []widgets.Option[console.SystemEventKind]{
 	{Value: console.HappeningCreated, Name: "New streams"},
 	{Value: console.HappeningMoved, Name: "New entries"},
 	{Value: console.HappeningRefusals, Name: "Refused requests"},
@@ -24,17 +24,17 @@ var systemEventOptions = []widgets.Option[console.Happening]{
 
 // systemEventSettings selects the system events that the relay publishes.
 type systemEventSettings struct {
-	checks  map[console.Happening]*widget.Check
-	muted   []console.Happening // as displayed
+	checks  map[console.SystemEventKind]*widget.Check
+	muted   []console.SystemEventKind // as displayed
 	content fyne.CanvasObject
 
-	onChange func(muted []console.Happening)
+	onChange func(muted []console.SystemEventKind)
 	updating bool // suppresses callbacks during programmatic changes
 }
 
-func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEventSettings {
+func newSystemEventSettings(onChange func(muted []console.SystemEventKind)) *systemEventSettings {
 	v := &systemEventSettings{
-		checks: make(map[console.Happening]*widget.Check), onChange: onChange,
+		checks: make(map[console.SystemEventKind]*widget.Check), onChange: onChange,
 	}
 	kinds := container.NewGridWithColumns(2)
 	for _, kind := range systemEventOptions {
@@ -45,11 +45,11 @@ func newSystemEventSettings(onChange func(muted []console.Happening)) *systemEve
 	return v
 }
 
-func (v *systemEventSettings) onSwitch(kind console.Happening, on bool) {
+func (v *systemEventSettings) onSwitch(kind console.SystemEventKind, on bool) {
 	if v.updating {
 		return
 	}
-	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k console.Happening) bool { return k == kind })
+	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k console.SystemEventKind) bool { return k == kind })
 	if !on {
 		muted = append(muted, kind)
 	}
@@ -57,7 +57,7 @@ func (v *systemEventSettings) onSwitch(kind console.Happening, on bool) {
 	v.onChange(muted)
 }
 
-func (v *systemEventSettings) show(muted console.Value[[]console.Happening]) {
+func (v *systemEventSettings) show(muted console.Value[[]console.SystemEventKind]) {
 	v.updating = true
 	defer func() { v.updating = false }()
 	v.muted = muted.Value

@@ -18,7 +18,7 @@ func TestSystemEventSettings(t *testing.T) {
 		t.Fatalf("number of checkboxes (-want +got):\n%s", diff)
 	}
 	values := screentest.DefaultSettings
-	values.Untold = console.Value[[]console.Happening]{Value: []console.Happening{console.HappeningChecks}, Origin: console.OriginFile}
+	values.Untold = console.Value[[]console.SystemEventKind]{Value: []console.SystemEventKind{console.HappeningChecks}, Origin: console.OriginFile}
 	s, v := openSettings(t, values)
 	onToggle, checks := v.systemEvents.checks[console.HappeningMoved], v.systemEvents.checks[console.HappeningChecks]
 	if checks.Checked || !onToggle.Checked {
@@ -26,7 +26,7 @@ func TestSystemEventSettings(t *testing.T) {
 	}
 	s.Reply = "Muted: checks, streams_moved."
 	test.Tap(onToggle)
-	both := []console.Happening{console.HappeningChecks, console.HappeningMoved}
+	both := []console.SystemEventKind{console.HappeningChecks, console.HappeningMoved}
 	s.Values.Untold.Value = both
 	s.Drain()
 	if diff := cmp.Diff([]console.Change{{Untold: &both}}, s.Applied); diff != "" {
