@@ -85,7 +85,6 @@ linters:
       enabled-tags: [diagnostic, style]
       disabled-checks:
         - importShadow # A parameter called url or color reads better than any other name.
-        - initClause # if n++; n > limit is readable.
         - paramTypeCombine # Parameters of one type may be unrelated.
         - truncateCmp # Bounds are checked on input.
         - regexpSimplify # The longer form is often clearer.

@@ -133,7 +133,8 @@ func readEvents(s *server, total int) job {
 		if err != nil {
 			return 0, err
 		}
-		if at += n; last != at && s.target.kind != ceiling {
+		at += n
+		if last != at && s.target.kind != ceiling {
 			return 0, fmt.Errorf("page of %d events ends at %d, want %d", n, last, at)
 		}
 		return n, nil

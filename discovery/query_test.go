@@ -70,7 +70,8 @@ func TestAnswersKeepFresh(t *testing.T) {
 			if c.query(false, now) == nil {
 				continue
 			}
-			if asked++; asked%every == 0 {
+			asked++
+			if asked%every == 0 {
 				c.addResponse(newResponse(t, srvRR, txtRR, aRR), now)
 			}
 		}

@@ -151,7 +151,8 @@ func (r *registration) probeOrAnnounce(z *zone, now time.Time) {
 		return
 	}
 	r.announcedAddrs = addresses
-	if r.announcementsSent++; r.announcementsSent >= numAnnouncements {
+	r.announcementsSent++
+	if r.announcementsSent >= numAnnouncements {
 		r.next = time.Time{}
 	} else {
 		r.next = now.Add(announceInterval << (r.announcementsSent - 1))

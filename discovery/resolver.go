@@ -69,7 +69,8 @@ func (r *Resolver) cached(name string) []netip.Addr {
 func queryHost(ctx context.Context, name string, o Options) ([]netip.Addr, error) {
 	monitor := newInterfaceMonitor(o)
 	defer monitor.close()
-	if monitor.poll(time.Now()); len(monitor.conns) == 0 {
+	monitor.poll(time.Now())
+	if len(monitor.conns) == 0 {
 		return nil, cmp.Or(monitor.err, ErrNoNetwork)
 	}
 	query := &dns.Msg{Question: []dns.Question{

@@ -151,7 +151,8 @@ func (s Service) zone(n int) (*zone, error) {
 		text = append([]string{"id=" + s.ID}, text...)
 	}
 	for _, pair := range text {
-		if size += len(pair) + 1; len(pair) > 255 || size > maxTXTSize {
+		size += len(pair) + 1
+		if len(pair) > 255 || size > maxTXTSize {
 			return nil, errors.New("TXT record is too long to announce")
 		}
 	}

@@ -28,7 +28,8 @@ func (s sampler) fill(v reflect.Value, name string) {
 			s.fill(value, field.Name)
 		}
 	case v.Kind() == reflect.Slice:
-		if s.depth--; s.depth >= 0 {
+		s.depth--
+		if s.depth >= 0 {
 			v.Set(reflect.MakeSlice(v.Type(), 2, 2))
 			s.fill(v.Index(0), name)
 			s.fill(v.Index(1), name)

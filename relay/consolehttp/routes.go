@@ -135,7 +135,8 @@ const maxLog = 2 << 20
 func latest(lines []console.LogLine) []console.LogLine {
 	size := 0
 	for i, line := range slices.Backward(lines) {
-		if size += len(line.Text); size > maxLog {
+		size += len(line.Text)
+		if size > maxLog {
 			return lines[i+1:]
 		}
 	}

@@ -44,7 +44,8 @@ func skipEntry(b []byte) EntryInfo {
 	if pos == 0 || epoch>>32 != 0 || b[pos] != entryHash || b[pos+1] != majorBytes<<5|24 || int(b[pos+2]) != len(Link{}) {
 		return EntryInfo{}
 	}
-	if pos += 3 + len(Link{}); b[pos] != entryData {
+	pos += 3 + len(Link{})
+	if b[pos] != entryData {
 		return EntryInfo{}
 	}
 	data, pos := readCanonicalHead(b, pos+1, majorBytes)

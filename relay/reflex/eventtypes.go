@@ -195,7 +195,8 @@ func (t *schemaCache) check(ctx context.Context, space string, p Publication) er
 		}
 		found, steps := t.checkOne(s, e.Event.JSON, p.loc(i))
 		errs = append(errs, found...)
-		if left += len(e.Event.JSON) - steps; left < 0 {
+		left += len(e.Event.JSON) - steps
+		if left < 0 {
 			errs = append(errs, fieldError("these events would take too long to check together; publish fewer at a time", badValue, p.loc(i)...))
 			break
 		}

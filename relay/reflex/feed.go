@@ -249,7 +249,8 @@ func (d *feed) since(dst [][]byte, position uint64, bytes int) (frames [][]byte,
 		return dst, d.head, nil
 	}
 	for i, frame := range d.frames[uint64(len(d.frames))-lag:] {
-		if bytes -= len(frame); bytes < 0 && i > 0 {
+		bytes -= len(frame)
+		if bytes < 0 && i > 0 {
 			break
 		}
 		dst = append(dst, frame)

@@ -49,7 +49,8 @@ func FuzzHandler(f *testing.F) {
 		w := httptest.NewRecorder()
 		r.handler.ServeHTTP(w, req)
 		a := response{w.Code, w.Header(), w.Body.Bytes()}
-		if a.check(t, method); a.status == http.StatusInternalServerError {
+		a.check(t, method)
+		if a.status == http.StatusInternalServerError {
 			t.Errorf("got %+v, want no internal error", a.problem(t))
 		}
 		if method != http.MethodHead && a.status == http.StatusOK && u.Path != "/health" {

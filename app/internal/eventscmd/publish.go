@@ -154,7 +154,8 @@ func collectBatch(in *inputQueue, batch []inputValue) (_ []inputValue, next *inp
 			if !ok {
 				return batch, nil
 			}
-			if size += v.size; v.err != nil || !v.batchable() || size > maxBatchBytes {
+			size += v.size
+			if v.err != nil || !v.batchable() || size > maxBatchBytes {
 				return batch, &v
 			}
 			batch = append(batch, v)

@@ -22,7 +22,8 @@ func (s definitions) checkCapacity(known map[string]json.RawMessage) error {
 		if known[kind+" "+def.name] != nil {
 			continue
 		}
-		if counts[kind]++; counts[kind] > limits[kind] {
+		counts[kind]++
+		if counts[kind] > limits[kind] {
 			return def.errorAt(nil, fmt.Errorf("too many %ss: the limit is %d per space, including installed ones", kind, limits[kind]))
 		}
 	}

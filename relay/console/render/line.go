@@ -15,7 +15,8 @@ func Line(text string, limit int) string {
 			blank = len(line) > 0
 			continue
 		}
-		if limit--; blank {
+		limit--
+		if blank {
 			limit--
 		}
 		if limit < 0 {

@@ -27,7 +27,8 @@ func TestReadPageRetry(t *testing.T) {
 				go func() {
 					defer Recover(func(error) {})
 					page, err := ReadPage(t.Context(), reading, sending, func() (_ int, _ [][]byte, err error) {
-						if reads++; reads == 2 {
+						reads++
+						if reads == 2 {
 							err = tt.second()
 						}
 						return reads, [][]byte{make([]byte, reads)}, err

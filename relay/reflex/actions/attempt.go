@@ -90,7 +90,8 @@ func matched(ctx context.Context, log Log, run store.RuleRun, limit int) ([]json
 		if err != nil {
 			return nil, fmt.Errorf("read event %d: %w", seq, err)
 		}
-		if size += len(record.Data); size > maxMatchedBytes && len(list) > 0 {
+		size += len(record.Data)
+		if size > maxMatchedBytes && len(list) > 0 {
 			break
 		}
 		list = append(list, record.Data)

@@ -109,7 +109,8 @@ func (s *scanner) visitPage(page store.Page, visit func(*envelope) error) error 
 		if err != nil {
 			return err
 		}
-		if s.bytes += len(entry.Data); s.bytes > maxScanBytes || s.evalTime+time.Since(start) > maxEvalTime {
+		s.bytes += len(entry.Data)
+		if s.bytes > maxScanBytes || s.evalTime+time.Since(start) > maxEvalTime {
 			return errBudgetExceeded
 		}
 		e, err := readEnvelope(entry.Data)

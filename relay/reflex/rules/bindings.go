@@ -125,7 +125,8 @@ func (s *usage) object(m traits.Mapper, depth int) (any, error) {
 			return nil, errKeyType
 		}
 		var err error
-		if s.output += len(name); s.output > maxOutput {
+		s.output += len(name)
+		if s.output > maxOutput {
 			return nil, errOutputSize
 		}
 		if object[string(name)], err = s.value(m.Get(key), depth+1); err != nil {

@@ -146,7 +146,8 @@ func (e *Event) makeNative() error {
 	for i := range e.members {
 		m := &e.members[i]
 		m.decode()
-		if values += m.values; m.err == nil && values > maxValues {
+		values += m.values
+		if m.err == nil && values > maxValues {
 			return errTooManyValues
 		}
 		if m.err != nil {

@@ -58,7 +58,8 @@ func (p *limitedRegexp) cost(text string) int { return (len(text) + 1) * p.size 
 // find reports whether text contains a match and adds the cost to spent. The error is a
 // *tooLongError.
 func (p *limitedRegexp) find(text string, spent *int) (bool, error) {
-	if *spent += p.cost(text); *spent > maxSearch {
+	*spent += p.cost(text)
+	if *spent > maxSearch {
 		return false, &tooLongError{len(text), maxSearch / p.size}
 	}
 	return p.expression.MatchString(text), nil

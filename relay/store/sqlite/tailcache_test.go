@@ -85,7 +85,8 @@ func TestTailCacheIsCurrent(t *testing.T) {
 // expectedCount returns how many entries fit the limits of a request.
 func expectedCount(data []string, req store.Read) (n int) {
 	for _, entry := range data[:min(len(data), req.Entries)] {
-		if req.Bytes -= len(entry); req.Bytes < 0 && n > 0 {
+		req.Bytes -= len(entry)
+		if req.Bytes < 0 && n > 0 {
 			break
 		}
 		n++

@@ -179,7 +179,8 @@ func (m model) page(r store.Read) ([]protocol.Entry, error) {
 	page = page[:min(len(page), r.Entries)]
 	size := 0
 	for i, e := range page {
-		if size += len(e.Data); size > r.Bytes && i > 0 {
+		size += len(e.Data)
+		if size > r.Bytes && i > 0 {
 			return page[:i], nil
 		}
 	}

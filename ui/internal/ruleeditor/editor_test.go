@@ -82,7 +82,8 @@ func (s *fixture[D]) tap(label string) {
 func (s *fixture[D]) mustSave() {
 	s.T.Helper()
 	s.closed = false
-	if s.tap("Save"); !s.closed {
+	s.tap("Save")
+	if !s.closed {
 		s.T.Fatalf("the editor is still open:\n%s", uitest.VisibleText(s.Content))
 	}
 }
@@ -127,7 +128,8 @@ func TestTextErrorsLinkToTheirLines(t *testing.T) {
 		t.Errorf("selected %q, want the action line", got)
 	}
 	s.tap("Rules")
-	if s.TapDialog("Discard"); !s.closed {
+	s.TapDialog("Discard")
+	if !s.closed {
 		t.Error("the editor is still open")
 	}
 }
@@ -170,7 +172,8 @@ func TestEditsDuringSaveAreKept(t *testing.T) {
 	s, v := newRuleFixture(t)
 	v.CreateFor(house, "a")
 	test.Tap(v.save)
-	if s.set("Title", "Late"); s.closed {
+	s.set("Title", "Late")
+	if s.closed {
 		t.Fatal("the editor closed with an unsaved change")
 	}
 	s.mustSave()

@@ -133,7 +133,8 @@ func (v *Rule) sendTest() {
 		f.showResult("Test failed: "+err.Error(), theme.ColorNameError)
 	}
 	var invalid mistakes
-	if v.def.action.validate(&invalid); len(invalid) > 0 {
+	v.def.action.validate(&invalid)
+	if len(invalid) > 0 {
 		onError(&console.TextError{Mistakes: invalid})
 		return
 	}

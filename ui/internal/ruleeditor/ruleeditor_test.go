@@ -49,11 +49,13 @@ func TestWebhookToAPrivateAddress(t *testing.T) {
 			s.set("Body", `{"door": "{{event.data.door}}"}`)
 			s.tap(button)
 			uitest.WantText(t, s.Dialog(), "Allow rules to call this address?", host)
-			if s.TapDialog("Cancel"); s.closed || len(requests) > 0 {
+			s.TapDialog("Cancel")
+			if s.closed || len(requests) > 0 {
 				t.Fatal("the editor continued without permission")
 			}
 			s.tap(button)
-			if s.TapDialog("Allow"); s.closed != (button == "Save") {
+			s.TapDialog("Allow")
+			if s.closed != (button == "Save") {
 				t.Fatalf("editor closed = %t", s.closed)
 			}
 			s.Publish(event)

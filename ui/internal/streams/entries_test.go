@@ -123,7 +123,8 @@ func BenchmarkScroll(b *testing.B) {
 	offset, slowest := float32(0), time.Duration(0)
 	b.ResetTimer()
 	for b.Loop() {
-		if offset += d.entries.Size().Height; offset > end {
+		offset += d.entries.Size().Height
+		if offset > end {
 			offset = 0
 		}
 		start := time.Now()

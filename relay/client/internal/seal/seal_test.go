@@ -108,7 +108,8 @@ func zeroFrame(declared uint64, size int) []byte {
 	for size > 0 {
 		n := min(size, 1<<10)
 		header := uint32(n<<3 | 2)
-		if size -= n; size == 0 {
+		size -= n
+		if size == 0 {
 			header |= 1
 		}
 		frame = binary.LittleEndian.AppendUint32(frame, header)

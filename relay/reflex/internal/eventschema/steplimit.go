@@ -114,7 +114,8 @@ func (l *stepLimiter) compile(text string) (jsonschema.Regexp, error) {
 	if err != nil {
 		return nil, fmt.Errorf("invalid RE2 pattern: %w", err)
 	}
-	if l.size += len(program.Inst); l.size > maxInstructions {
+	l.size += len(program.Inst)
+	if l.size > maxInstructions {
 		return nil, errors.New("patterns are too large after expanding repetitions")
 	}
 	compiled, err := regexp.Compile(text)
