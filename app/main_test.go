@@ -4,12 +4,14 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"sync"
 	"testing"
 
@@ -46,6 +48,10 @@ func TestMain(m *testing.M) {
 	if folder := os.Getenv(selfTestEnv); folder != "" {
 		runSelfTestRelay(folder)
 		return
+	}
+	// These tests mostly wait for other processes, so run more of them than there are CPUs.
+	if err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))); err != nil {
+		panic(err)
 	}
 	folder, err := os.MkdirTemp("", "hearth-program-")
 	if err != nil {

@@ -49,6 +49,7 @@ import (
 //	eof NAME                 close a job's standard input; expect success
 //	interrupt NAME           interrupt a job; expect success
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Dir(headlessBinary(t))
 	scripts, err := filepath.Glob(filepath.Join("testdata", "script", "*.txtar"))
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestHistoryAndRestore(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"d/f": "one"})
 	for _, change := range []files{{"d/f": "second"}, {"d": gone}} {
 		b.apply(change)

@@ -32,6 +32,7 @@ var mergeCases = []struct {
 
 // TestMerge runs each case with a kill of b at each crash point in turn, and then without.
 func TestMerge(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, nil)
 	runs := 0
 	for _, c := range mergeCases {
@@ -62,6 +63,7 @@ func TestMerge(t *testing.T) {
 }
 
 func TestEditAfterKillIsNoConflict(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, nil)
 	for _, victim := range []*computer{a, b} {
 		for n, killed := 1, true; killed; n++ {
@@ -79,6 +81,7 @@ func TestEditAfterKillIsNoConflict(t *testing.T) {
 }
 
 func TestStreamOrderDecidesRace(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"f": "0", "g": "0"})
 	a.apply(files{"f": "1", "g": gone})
 	b.apply(files{"f": "2", "g": "3"})
@@ -96,6 +99,7 @@ func TestStreamOrderDecidesRace(t *testing.T) {
 }
 
 func TestEditDuringDownloadIsKept(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
 	a.apply(files{"f": "1", "g": "1"})
 	syncAll(a)
@@ -105,6 +109,7 @@ func TestEditDuringDownloadIsKept(t *testing.T) {
 }
 
 func TestEditWithSameSizeAndTime(t *testing.T) {
+	t.Parallel()
 	needLinux(t)
 	_, a, b := pair(t, nil)
 	now := time.Now()
@@ -117,6 +122,7 @@ func TestEditWithSameSizeAndTime(t *testing.T) {
 }
 
 func TestMetadata(t *testing.T) {
+	t.Parallel()
 	needLinux(t)
 	_, a, b := pair(t, files{"f": "0"})
 	modified := time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -140,6 +146,7 @@ func TestMetadata(t *testing.T) {
 }
 
 func TestEditAndRenameReuseChunks(t *testing.T) {
+	t.Parallel()
 	content := randomText(5 << 20)
 	w, a, b := pair(t, files{"f": content})
 	content = content[:1<<20] + "inserted" + content[1<<20:]
@@ -158,6 +165,7 @@ func TestEditAndRenameReuseChunks(t *testing.T) {
 }
 
 func TestConflictWithLongName(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, nil)
 	name := strings.Repeat("é", 125) + ".txt"
 	for i := range 2 {

@@ -22,6 +22,7 @@ var seeds = flag.Uint64("seeds", 1, "number of seeds for TestModel")
 // TestModel applies random operations to three folders. In the end they must be equal, hold
 // all content that no user replaced or deleted, and have every synced version in the history.
 func TestModel(t *testing.T) {
+	t.Parallel()
 	operations := 1000
 	if testing.Short() {
 		operations = 200

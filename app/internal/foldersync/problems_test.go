@@ -9,6 +9,7 @@ import (
 )
 
 func TestPathsCannotLeaveFolder(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
 	outside := filepath.Join(filepath.Dir(b.o.Dir), "escaped")
 	want := map[string]string{"entry 3": "invalid"}
@@ -27,6 +28,7 @@ func TestPathsCannotLeaveFolder(t *testing.T) {
 }
 
 func TestSymlinksAreNotFollowed(t *testing.T) {
+	t.Parallel()
 	needLinux(t)
 	_, a, b := pair(t, files{"in/f": "0", "out/f": "0", "target/f": "0", "link": "0"})
 	outside := t.TempDir()
@@ -47,6 +49,7 @@ func TestSymlinksAreNotFollowed(t *testing.T) {
 }
 
 func TestOversizedFilesAreLeftAlone(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"grows": "0", "shared": "0"})
 	a.o.MaxFileSize = 4
 	a.reopen()
@@ -63,6 +66,7 @@ func TestOversizedFilesAreLeftAlone(t *testing.T) {
 }
 
 func TestUnicodeNames(t *testing.T) {
+	t.Parallel()
 	needLinux(t)
 	const nfc, nfd = "\u00e9", "e\u0301"
 	_, a, b := pair(t, files{nfd + "/" + nfd: "0"})
@@ -76,6 +80,7 @@ func TestUnicodeNames(t *testing.T) {
 }
 
 func TestCaseCollision(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"name": "0", "dir/f": "0"})
 	a.push(entryOf(record{Path: "NAME", Kind: kindFile, Vector: vector{1: 1}}, record{Path: "DIR/f", Kind: kindFile, Vector: vector{1: 1}}))
 	if _, err := os.Stat(b.path("NAME")); err != nil { // a case-sensitive file system
@@ -99,6 +104,7 @@ func TestWindowsNames(t *testing.T) {
 }
 
 func TestIgnore(t *testing.T) {
+	t.Parallel()
 	w, a, b := pair(t, files{"build/old": "0", "old.log": "0"})
 	rules, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("*.log\r\n!keep.log\r\n/build/\r\n")
 	check(t, err)
@@ -117,6 +123,7 @@ func TestIgnore(t *testing.T) {
 }
 
 func TestIgnoreConflictUploadsNothingExcluded(t *testing.T) {
+	t.Parallel()
 	const first, second = "*.log\n!private\n", "private\n.*\n"
 	w, a, _ := pair(t, files{ignoreName: first})
 	c := w.computer("c")

@@ -30,6 +30,7 @@ func entryOf(records ...record) []byte {
 }
 
 func TestRelayLosesData(t *testing.T) {
+	t.Parallel()
 	for _, wiped := range []bool{false, true} {
 		for _, olderFirst := range []bool{false, true} {
 			t.Run(fmt.Sprintf("wiped=%t,olderFirst=%t", wiped, olderFirst), func(t *testing.T) {
@@ -63,6 +64,7 @@ func TestRelayLosesData(t *testing.T) {
 }
 
 func TestRestoreBetweenPullAndPush(t *testing.T) {
+	t.Parallel()
 	w, a, b := pair(t, files{"f": "0"})
 	backup := w.backUp()
 	a.apply(files{"f": "1"})
@@ -74,6 +76,7 @@ func TestRestoreBetweenPullAndPush(t *testing.T) {
 }
 
 func TestStreamRecreatedWithAnotherKey(t *testing.T) {
+	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 	w.restore(t.TempDir())
 	w.key = nil
@@ -88,6 +91,7 @@ func TestStreamRecreatedWithAnotherKey(t *testing.T) {
 }
 
 func TestReplayChangesNothing(t *testing.T) {
+	t.Parallel()
 	w, a, b := pair(t, files{"f": "old"})
 	for _, content := range []string{gone, "new"} {
 		a.apply(files{"f": content})
@@ -103,6 +107,7 @@ func TestReplayChangesNothing(t *testing.T) {
 }
 
 func TestMissingFolderDeletesNothing(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
 	check(t, os.RemoveAll(a.o.Dir))
 	wantError(t, a.Run(t.Context()), ErrMissing)
@@ -119,6 +124,7 @@ func TestMissingFolderDeletesNothing(t *testing.T) {
 }
 
 func TestLostState(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, files{"same": "0", "stale": "0", "edited": "0", "missing": "0"})
 	a.apply(files{"stale": "1"})
 	b.apply(files{"edited": "2", "missing": gone})
@@ -130,6 +136,7 @@ func TestLostState(t *testing.T) {
 }
 
 func TestOpenRefusals(t *testing.T) {
+	t.Parallel()
 	_, a, _ := pair(t, files{"f": "0"})
 	open := func(change func(*Options)) error {
 		o := a.o
@@ -165,6 +172,7 @@ func TestOpenRefusals(t *testing.T) {
 }
 
 func TestFullRelayStillDelivers(t *testing.T) {
+	t.Parallel()
 	w, a, b := pair(t, nil)
 	w.options.Quotas = map[string]uint64{"default": 10_000}
 	w.restore(w.dir)
@@ -184,6 +192,7 @@ func TestFullRelayStillDelivers(t *testing.T) {
 }
 
 func TestRefusedUploadsStillDeliver(t *testing.T) {
+	t.Parallel()
 	_, a, b := pair(t, nil)
 	a.readOnly.Store(true)
 	a.apply(files{"local": "0"})
@@ -201,6 +210,7 @@ func TestRefusedUploadsStillDeliver(t *testing.T) {
 }
 
 func TestRelayThatKeepsLosingDataIsAnError(t *testing.T) {
+	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 	a.crashPoint = func() { w.restore(t.TempDir()) }
 	a.crashPoint()
@@ -209,6 +219,7 @@ func TestRelayThatKeepsLosingDataIsAnError(t *testing.T) {
 }
 
 func TestRelaySeesNoNamesOrContent(t *testing.T) {
+	t.Parallel()
 	w, _, _ := pair(t, files{"confidential-name": "confidential content"})
 	w.stop()
 	data, err := os.ReadFile(filepath.Join(w.dir, "hearth.db"))

@@ -23,6 +23,7 @@ func (c *computer) run() func(Phase) {
 }
 
 func TestRun(t *testing.T) {
+	t.Parallel()
 	needLinux(t)
 	_, a, b := pair(t, nil)
 	waitFor := a.run()
