@@ -38,6 +38,34 @@ RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d
 # These tests do heavy work in one goroutine, so they run without the race detector.
 NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser)$$
 
+# These tests run while no other package does. TestStopWithStalledClients checks
+# a time limit. The others mount a file system, which a namespace that another
+# test creates would keep in use.
+ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk
+ALONE := $(ALONE)|TestFullFolder|TestNoSpace|TestReadOnlyFolder|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing)$$
+
+# These packages mount, fork or create namespaces throughout, so they run one at a time.
+SERIAL := ./app ./relay/internal/faulttest
+
+# So do these. They depend on multicast, a window manager or OCR, which cannot be
+# made exact, so a failed test runs once more.
+MULTICAST := ./discovery
+WINDOW := ./app/internal/windowtest
+
+# With -short, every test in these packages skips.
+NEVER_SHORT := $(WINDOW) ./internal/compat ./relay/client/internal/interop
+
+# The packages that make check tests, such as PKG=./ui/...
+PKG = $(call packages-except,$(NEVER_SHORT))
+
+packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(shell go list -e -buildvcs=false -tags $(TEST_TAGS) ./...)))
+
+# The packages that contain the tests that match a pattern of the form ^(A|B)$.
+packages-with = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-dir=.cache '^func $(patsubst ^%$$,%,$1)\b' .)))
+
+# Packages at a time. The extra one uses a CPU while another waits for the disk or a timer.
+TEST_JOBS = $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+
 # Per package. It is generous because packages compete for the CPUs.
 TEST_TIMEOUT := 30m
 
@@ -47,8 +75,8 @@ TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
 # Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
 
-# The released commit that every later version stays compatible with.
-RELEASE := c61a278
+# The released commits that every later version stays compatible with.
+RELEASES := c61a278 b89316e
 
 # Tests need Python, namespaces, strace, mDNS, a display and a browser.
 TEST_PACKAGES := python3 python3-venv iproute2 strace xvfb openbox \
@@ -163,26 +191,36 @@ smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless 
 	CGO_ENABLED=0 GOOS=windows go test -c -trimpath -vet=off -o .cache/$@/ ./relay/durable ./relay/reflex/actions
 	$(WINE_TEST) scripts/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
-# Tests of the built window run last, because software rendering needs the CPUs.
 # Without GORACE, every command that a test runs waits a second before it exits.
 .PHONY: test
 test: export GORACE ?= atexit_sleep_ms=0
+test: export HEARTH_BIN := $(CURDIR)/bin/hearth
+test: export HEARTH_PYTHON := $(PYTHON)/bin/python
 test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
-	HEARTH_BIN=$(CURDIR)/bin/hearth HEARTH_PYTHON=$(PYTHON)/bin/python \
-		go test $(RACE) $(TEST_FLAGS) -skip '$(NO_RACE)' $$(go list -e -tags $(TEST_TAGS) -buildvcs=false ./... | grep -v /windowtest)
-	go test $(TEST_FLAGS) -run '$(NO_RACE)' ./relay/protocol ./relay/store/sqlite ./relay/reflex/schemas
-	HEARTH_BIN=$(CURDIR)/bin/hearth go test $(TEST_FLAGS) -count 1 ./app/internal/windowtest
+	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(SERIAL) $(MULTICAST) $(WINDOW))
+	go test $(TEST_FLAGS) -run '$(NO_RACE)' $(call packages-with,$(NO_RACE))
+	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
+	go test $(RACE) $(TEST_FLAGS) -p 1 $(SERIAL)
+	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(MULTICAST)
+	scripts/rerun.sh go test $(TEST_FLAGS) -count 1 $(WINDOW)
 
 .PHONY: check
-check: ## Run the quick tests; needs no display and no root
-	go test -short $(TEST_FLAGS) ./...
+check: ## Run the quick tests, or those of PKG=./ui/...; needs no display and no root
+	go test -short $(TEST_FLAGS) $(PKG)
+
+# Each step has its own make, because packaging links the programs with other flags.
+.PHONY: release-check
+release-check: ## Test with real peers, the Debian package and Wine; needs root
+	$(MAKE) interop
+	$(MAKE) package-test
+	$(MAKE) smoke-windows
 
 .PHONY: compat
-compat: ## Check the Go API, stored data and JSON output against the release
-	@scripts/go-tool.sh golang.org/x/exp golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
-	scripts/compat.sh .cache/bin/apidiff $(RELEASE) $(TEST_TAGS)
+compat: ## Check the Go API, stored data and JSON output against the releases
+	@scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
+	scripts/compat.sh .cache/bin/apidiff $(TEST_TAGS) $(RELEASES)
 
 .PHONY: schemas
 schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
@@ -248,9 +286,9 @@ screenshots: build ## Save screenshots of the window in bin/screenshots
 lint: export GOFLAGS += -trimpath # Shares the build cache with the tests.
 lint: ## Check format, code, known vulnerabilities and scripts
 	@scripts/apt-install.sh shellcheck
-	@scripts/go-tool.sh mvdan.cc/gofumpt mvdan.cc/gofumpt v0.12.0
-	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2 github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
-	@scripts/go-tool.sh golang.org/x/vuln golang.org/x/vuln/cmd/govulncheck v1.9.0
+	@scripts/go-tool.sh mvdan.cc/gofumpt v0.12.0
+	@scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
+	@scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
 	shellcheck scripts/*.sh scripts/wine/*.sh packaging/p* .ci/run
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
 		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
@@ -259,5 +297,5 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
 
 .PHONY: clean
-clean: ## Remove build output and cached tools
+clean: ## Remove build output; tools stay in ~/.cache/hearth-build
 	rm -rf bin dist .cache

@@ -120,8 +120,9 @@ func TestOpenReadOnly(t *testing.T) {
 }
 
 // Clients that stall in the header, the body or the response do not block Shutdown.
+// Draining takes 3 of the 5 seconds, so the Makefile runs this test alone.
 func TestStopWithStalledClients(t *testing.T) {
-	t.Parallel()
+	relaytest.SkipIfShort(t)
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "large", 1, make([]byte, 15<<20))
 	address := srv.URL[len("http://"):]

@@ -1,15 +1,19 @@
 #!/usr/bin/env bash
-# Usage: go-tool.sh MODULE PACKAGE VERSION
-# Installs VERSION of a Go tool in .cache/bin unless it is already installed.
+# Usage: go-tool.sh PACKAGE VERSION
+# Links VERSION of a Go tool into .cache/bin. The tool is built once, in the user's
+# cache, which all clones share.
 # Tools stay out of go.mod, where they would affect the program's dependencies.
 set -euo pipefail
 
-module=$1 package=$2 version=$3
-bin=$PWD/.cache/bin
+package=$1 version=$2
+name=${package##*/}
+# A tool cannot read the packages of a Go that is newer than its own.
+directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/$name-$version-$(go env GOVERSION)
 
-if go version -m "$bin/${package##*/}" 2>/dev/null | grep -qF "$module"$'\t'"$version"; then
-	exit 0
+if [[ ! -x $directory/$name ]]; then
+	echo "Building $name $version"
+	# Without cgo the tool needs no compiler and no headers.
+	GOBIN=$directory GOFLAGS='' CGO_ENABLED=0 go install "$package@$version"
 fi
-echo "Building ${package##*/} $version"
-# Without cgo the tool needs no compiler and no headers.
-GOBIN=$bin GOFLAGS='' CGO_ENABLED=0 go install "$package@$version"
+mkdir -p .cache/bin
+ln -sf "$directory/$name" .cache/bin/

@@ -1,21 +1,26 @@
 #!/usr/bin/env bash
-# Usage: python-venv.sh DIRECTORY REQUIREMENT...
-# Creates a virtual environment with these packages in DIRECTORY. It is recreated
-# when the list changes.
+# Usage: python-venv.sh LINK REQUIREMENT...
+# Makes LINK point to a virtual environment with these packages. The environment is
+# created once, in the user's cache, which all clones share.
 set -euo pipefail
 
-directory=$1
+link=$1
 shift
-stamp=$directory/requirements
-
-if [[ -x $directory/bin/python && -f $stamp && $(<"$stamp") == "$*" ]]; then
-	exit 0
-fi
-echo "Creating a Python environment with: $*"
 
 # apt installs the venv module for the system Python only.
 python=/usr/bin/python3
 [[ -x $python ]] || python=python3
-"$python" -m venv --clear "$directory"
-"$directory/bin/python" -m pip install --quiet --disable-pip-version-check "$@"
-echo "$*" >"$stamp"
+
+contents="$("$python" --version) $*"
+directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/python-$(cksum <<<"$contents" | cut -d ' ' -f 1)
+stamp=$directory/contents
+
+if [[ ! -f $stamp || $(<"$stamp") != "$contents" ]]; then
+	echo "Creating a Python environment with: $*"
+	"$python" -m venv --clear "$directory"
+	"$directory/bin/python" -m pip install --quiet --disable-pip-version-check "$@"
+	echo "$contents" >"$stamp"
+fi
+mkdir -p "${link%/*}"
+rm -rf "$link"
+ln -s "$directory" "$link"
