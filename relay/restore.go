@@ -102,7 +102,7 @@ func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != refle
 // and stages the backup before it replaces anything, so a crash leaves either the old or
 // the new data.
 //
-// Errors include [*archive.DamagedError], [*backup.DecryptError], [*NewerError],
+// Errors include [*archive.CorruptError], [*backup.DecryptError], [*NewerError],
 // [*InUseError], [*FolderError], and file system and context errors.
 func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error) {
 	if o.Source == nil {

@@ -17,7 +17,7 @@ func BenchmarkSystemEvents(b *testing.B) {
 	for _, enabled := range []bool{false, true} {
 		for _, fresh := range []bool{false, true} {
 			b.Run(fmt.Sprintf("enabled=%v/new=%v", enabled, fresh), func(b *testing.B) {
-				var kinds []reflex.HappeningKind
+				var kinds []reflex.SystemEventKind
 				if enabled {
 					kinds = reflex.SystemEventKinds()
 				}

@@ -30,7 +30,7 @@ func TestSystemEvents(t *testing.T) {
 	enableVerification(t)
 	for _, enabled := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
-			var kinds []reflex.HappeningKind
+			var kinds []reflex.SystemEventKind
 			if enabled {
 				kinds = reflex.SystemEventKinds()
 			}

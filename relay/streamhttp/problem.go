@@ -89,7 +89,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 		return protocol.Problem{Code: protocol.OutOfPlace, Head: &e.Head}
 	}),
 	mapCode[*store.WrongKindError](protocol.WrongKind),
-	mapType(func(*store.DamagedError) protocol.Problem {
+	mapType(func(*store.CorruptError) protocol.Problem {
 		return protocol.Problem{
 			Code:    protocol.Internal,
 			Message: "the stream is corrupt and must be restored from a backup; see the relay's log",

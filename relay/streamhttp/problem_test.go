@@ -31,7 +31,7 @@ func TestProblems(t *testing.T) {
 		{&store.EpochBehindError{Ref: ref, Epoch: 7}, protocol.Problem{Code: protocol.EpochBehind, Epoch: new(uint32(7))}},
 		{&store.OutOfPlaceError{Ref: ref, Head: 7}, protocol.Problem{Code: protocol.OutOfPlace, Head: new(uint64(7))}},
 		{&store.WrongKindError{Ref: ref, Kind: store.Events}, protocol.Problem{Code: protocol.WrongKind}},
-		{&store.DamagedError{Ref: ref, Reason: secret}, protocol.Problem{Code: protocol.Internal}},
+		{&store.CorruptError{Ref: ref, Reason: secret}, protocol.Problem{Code: protocol.Internal}},
 		{&store.FullError{Err: errors.New(secret)}, protocol.Problem{Code: protocol.StorageFull}},
 		{store.ErrClosed, protocol.Problem{Code: protocol.Busy, Retry: new(uint64(busyRetry))}},
 		{guard.ErrBusy, protocol.Problem{Code: protocol.Busy, Retry: new(uint64(busyRetry))}},

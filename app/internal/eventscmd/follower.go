@@ -23,7 +23,7 @@ const (
 	// maxFrame limits a frame, in bytes. It fits a 16 MiB opaque entry in base64.
 	maxFrame = 32 << 20
 
-	// Close codes for permanent failures (docs/events.md).
+	// Close codes for permanent failures (docs/events.md, "Following").
 	closedBadHello  = 4400
 	closedForbidden = 4403
 
