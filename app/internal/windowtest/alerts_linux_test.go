@@ -11,6 +11,7 @@ import (
 
 // An alert that its channel cannot deliver stays on Overview across a restart.
 func TestUndeliveredAlertStaysOnOverview(t *testing.T) {
+	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	d.click("Settings")

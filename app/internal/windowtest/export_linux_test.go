@@ -10,6 +10,7 @@ import (
 // A stream is created and exported in one window, and imported in a window that is
 // attached to another computer's service.
 func TestExportAndImport(t *testing.T) {
+	t.Parallel()
 	sourceNet, targetNet := apptest.NewNamespaces(t)
 	source := startDesktop(t, sourceNet, "Shelf")
 	source.press("ctrl+2")

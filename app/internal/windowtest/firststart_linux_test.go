@@ -8,6 +8,7 @@ import (
 
 // A new installation runs without setup, and asks for a backup once it has data.
 func TestFirstStart(t *testing.T) {
+	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := newDesktop(t, network)
 	d.open()

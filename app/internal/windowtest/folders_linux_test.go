@@ -19,6 +19,7 @@ import (
 // Two paired windows keep Go's src/net equal through offline edits, a conflict and a restore
 // of the relay, whose database reveals neither names nor contents.
 func TestSyncFolderBetweenWindows(t *testing.T) {
+	t.Parallel()
 	const passphrase = "correct horse"
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	home, guest := newDesktop(t, homeNet), newDesktop(t, guestNet)

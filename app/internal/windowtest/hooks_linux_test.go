@@ -8,6 +8,7 @@ import (
 
 // A hook is created in the window, shows a refusal and an event, and leads to the rule form.
 func TestHookToRule(t *testing.T) {
+	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	d.click("Automations")

@@ -10,6 +10,7 @@ import (
 // Two windows pair by mouse and keyboard and keep syncing when the relay's address changes.
 // Both report a revocation, and disconnecting restores the device's own relay.
 func TestPairTwoWindows(t *testing.T) {
+	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	home, guest := startDesktop(t, homeNet, "Shelf"), startDesktop(t, guestNet, "Laptop")
 

@@ -12,6 +12,7 @@ import (
 
 // An encrypted backup replaces a lost database, and then a whole lost data folder.
 func TestBackUpAndRestore(t *testing.T) {
+	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	check := func(err error) {

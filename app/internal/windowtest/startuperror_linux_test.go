@@ -11,6 +11,7 @@ import (
 
 // The window gets past invalid settings and a taken port, and then has a working tray icon.
 func TestStartWithPortTaken(t *testing.T) {
+	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := newDesktop(t, network)
 	_, otherPrints := d.Start("serve", "--data", t.TempDir())
