@@ -149,9 +149,11 @@ func swapFile(replacement, path, old string) error {
 		}
 	}
 
-	syncErr := durable.SyncFolder(dir)
-	renameErr := robustio.Rename(replacement, path)
-	if err := errors.Join(syncErr, renameErr); err != nil {
+	// After a power cut, the new database must not find the old one's WAL beside it.
+	if err := durable.SyncFolder(dir); err != nil {
+		return err
+	}
+	if err := robustio.Rename(replacement, path); err != nil {
 		return err
 	}
 
