@@ -4,8 +4,16 @@
 # and succeeds. Any finding or other error fails.
 set -euo pipefail
 
+tool=$1
+shift
+
+# Only a vulnerable import (status 3) needs the slow search for calls, which
+# type-checks every dependency.
 status=0
-output=$("$@" 2>&1) || status=$?
+output=$("$tool" -scan package "$@" 2>&1) || status=$?
+if ((status == 3)); then
+	exec "$tool" "$@"
+fi
 echo "$output"
 
 if ((status == 1)) && [[ $output == "govulncheck: fetching vulnerabilities:"* ]]; then
