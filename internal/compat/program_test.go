@@ -143,8 +143,10 @@ func (p *program) start(t *testing.T, args ...string) (stop func()) {
 	p.pid = cmd.Process.Pid
 
 	stop = sync.OnceFunc(func() {
-		check(t, cmd.Process.Signal(os.Interrupt))
-		check(t, cmd.Wait())
+		_ = cmd.Process.Signal(os.Interrupt) // Wait reports an earlier exit
+		if err := cmd.Wait(); err != nil {
+			t.Errorf("%q: %v", args, err) // Fatal would panic in a OnceFunc
+		}
 	})
 	t.Cleanup(stop)
 
