@@ -6,7 +6,7 @@ set -euo pipefail
 
 hearth=$1 folder=$2
 mkdir -p "$folder"
-scratch=$(mktemp -d)
+scratch=$(mktemp -d -t hearth.XXX) # the Folders screen shows this path
 started=()
 stop() {
 	kill "${started[@]}" 2>/dev/null || true # some have already exited
@@ -20,7 +20,7 @@ mkfifo "$scratch/display"
 Xvfb -displayfd 3 -noreset -screen 0 1280x800x24 +extension GLX -nolisten tcp 3>"$scratch/display" 2>/dev/null &
 started+=($!)
 read -r number <"$scratch/display"
-export DISPLAY=:$number WAYLAND_DISPLAY=
+export DISPLAY=:$number WAYLAND_DISPLAY='' HEARTH_KEYRING=off
 openbox 2>/dev/null &
 started+=($!)
 
@@ -90,15 +90,42 @@ shot() {
 	import -window "$window" "$folder/$1.png"
 }
 
-for theme in light dark; do
-	suffix=
-	[[ $theme == light ]] || suffix=-dark
-	data=$scratch/$theme
+# open_window starts the program on $data and waits for its window and its relay.
+open_window() {
 	FYNE_THEME=$theme "$hearth" --data "$data" --listen 127.0.0.1:2451 --name "Hearth at home" 2>"$scratch/log" &
 	program=$!
 	started+=("$program")
 	window=$(xdotool search --sync --onlyvisible --name '^Hearth$' | head -1)
 	until url=$(grep -o 'http://[^"]*' "$data/run.json" 2>/dev/null | head -1) && [[ -n $url ]]; do sleep 0.1; done
+}
+
+close_window() {
+	kill "$program"
+	wait "$program" || true
+}
+
+# sync_folders syncs sample folders, and lists them for the window's next start.
+sync_folders() {
+	local name dir i list=
+	echo 'four or more random words' >"$scratch/passphrase"
+	for name in Documents Notes Recipes Scans; do
+		dir=$scratch/$name
+		rm -rf "$dir"
+		mkdir "$dir"
+		for ((i = 20 + RANDOM % 200; i > 0; i--)); do
+			printf '%*s' "$RANDOM" '' >"$dir/$i.md"
+		done
+		"$hearth" sync "$dir" --once --data "$data" --passphrase-file "$scratch/passphrase" >/dev/null
+		list+='{"dir":"'$dir'","stream":"'${name,}'"},'
+	done
+	echo "[${list%,}]" >"$data/folders.json"
+}
+
+for theme in light dark; do
+	suffix=
+	[[ $theme == light ]] || suffix=-dark
+	data=$scratch/$theme
+	open_window
 	for i in {1..40}; do
 		write notes $((1 + i / 25)) $((300 + RANDOM % 2000)) $((200 + RANDOM % 900))
 		write calendar 3 $((500 + RANDOM % 1500))
@@ -148,6 +175,18 @@ for theme in light dark; do
 	shot "network$suffix"
 	xdotool key ctrl+9
 	shot "settings$suffix"
-	kill "$program"
-	wait "$program" || true
+	close_window
+
+	# The folders get a relay of their own, without the refusals and dead letters above.
+	data=$scratch/$theme-folders
+	open_window
+	sync_folders
+	"$hearth" backup --data "$data" >/dev/null
+	close_window
+	open_window
+	xdotool key ctrl+8
+	shot "backups$suffix"
+	xdotool key ctrl+7
+	shot "folders$suffix"
+	close_window
 done
