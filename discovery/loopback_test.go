@@ -17,7 +17,7 @@ import (
 )
 
 // ownType and ownID include the PID because concurrent test runs share the loopback
-// interface.
+// interface. Tests that list all services of the type must not be parallel.
 var ownType = fmt.Sprintf("_hearth%d._tcp", os.Getpid())
 
 func ownID(prefix string) string { return fmt.Sprintf("%s%04x", prefix, os.Getpid()&0xffff) }
@@ -163,6 +163,7 @@ func TestNameInUse(t *testing.T) {
 
 // Service.Instance preserves a numbered name across restarts, until Name changes.
 func TestInstanceNamePersists(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
 	s := Service{Type: ownType, Name: "Kept", ID: ownID("7777"), Port: 1001, Instance: "Kept (2)"}
 	a := announce(t, s, o)
@@ -190,6 +191,7 @@ func TestSimultaneousProbes(t *testing.T) {
 
 // Records with the service's own ID, as from a second interface, are not a conflict.
 func TestNoConflictWithOwnID(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
 	s := Service{Type: ownType, Name: "Echo", ID: ownID("eeee"), Port: 1001}
 	first := announce(t, s, o)
@@ -200,6 +202,7 @@ func TestNoConflictWithOwnID(t *testing.T) {
 
 // A legacy resolver gets a unicast reply.
 func TestLegacyResolver(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
 	a := announce(t, Service{Type: ownType, Name: "Simple", ID: ownID("9999"), Port: 1001}, o)
 	eventually(t, a.Changes(), "announced", announcedAs(a, "Simple"))
@@ -242,6 +245,7 @@ func TestLegacyResolver(t *testing.T) {
 
 // Status explains why nothing is announced, and a valid Update recovers.
 func TestStatusExplainsFailure(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
 	good := Service{Type: ownType, Name: "Quiet", ID: ownID("ffff"), Port: 1001}
 	bad := good
