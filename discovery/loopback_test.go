@@ -3,6 +3,7 @@ package discovery
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -16,10 +17,13 @@ import (
 	"golang.org/x/net/ipv4"
 )
 
-// ownType and ownID include the PID because concurrent test runs share the loopback
-// interface. Tests that list all services of the type must not be parallel.
-var ownType = fmt.Sprintf("_hearth%d._tcp", os.Getpid())
+// ownType returns a service type for one test, because parallel tests and concurrent test
+// runs share the loopback interface.
+func ownType(t *testing.T) string {
+	return fmt.Sprintf("_h%x%08x._tcp", os.Getpid(), crc32.ChecksumIEEE([]byte(t.Name())))
+}
 
+// ownID includes the PID for the same reason.
 func ownID(prefix string) string { return fmt.Sprintf("%s%04x", prefix, os.Getpid()&0xffff) }
 
 // testTimeout is generous so that tests pass on a loaded machine.
@@ -72,7 +76,7 @@ func announce(t *testing.T, s Service, o Options) *Announcer {
 
 func browse(t *testing.T, o Options) *Browser {
 	t.Helper()
-	b, err := Browse(t.Context(), ownType, o)
+	b, err := Browse(t.Context(), ownType(t), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,8 +102,9 @@ func announcedAs(a *Announcer, label string) func() bool {
 // An announced service is found with all its data, follows updates and disappears after
 // Close.
 func TestAnnounceUpdateClose(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
-	s := Service{Type: ownType, Name: `Käthe's "Küche". 1`, ID: ownID("1111"), Port: 2451, TXT: []string{"v=1", `path=C:\x`, "empty"}}
+	s := Service{Type: ownType(t), Name: `Käthe's "Küche". 1`, ID: ownID("1111"), Port: 2451, TXT: []string{"v=1", `path=C:\x`, "empty"}}
 	a := announce(t, s, o)
 	eventually(t, a.Changes(), "announced", announcedAs(a, s.Name))
 
@@ -107,7 +112,7 @@ func TestAnnounceUpdateClose(t *testing.T) {
 	var err error
 	// The responder's rate limit takes up one second of the first search.
 	for deadline := time.Now().Add(testTimeout); len(found) == 0 && err == nil && time.Now().Before(deadline); {
-		found, err = Find(t.Context(), ownType, 2*time.Second, o)
+		found, err = Find(t.Context(), ownType(t), 2*time.Second, o)
 	}
 	if err != nil || len(found) != 1 {
 		t.Fatalf("Find: %v, %v; want one", found, err)
@@ -148,11 +153,12 @@ func TestAnnounceUpdateClose(t *testing.T) {
 
 // The later of two services with the same name is renamed, and both are found.
 func TestNameInUse(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
-	first := announce(t, Service{Type: ownType, Name: "Home", ID: ownID("bbbb"), Port: 1001}, o)
+	first := announce(t, Service{Type: ownType(t), Name: "Home", ID: ownID("bbbb"), Port: 1001}, o)
 	eventually(t, first.Changes(), "announced", announcedAs(first, "Home"))
 	// A lower ID does not win against an established name.
-	second := announce(t, Service{Type: ownType, Name: "Home", ID: ownID("aaaa"), Port: 1002}, o)
+	second := announce(t, Service{Type: ownType(t), Name: "Home", ID: ownID("aaaa"), Port: 1002}, o)
 	eventually(t, second.Changes(), "renamed", announcedAs(second, "Home (2)"))
 	b := browse(t, o)
 	eventually(t, b.Changes(), "both found", func() bool { return cmp.Equal(instances(b), []string{"Home", "Home (2)"}) })
@@ -165,13 +171,13 @@ func TestNameInUse(t *testing.T) {
 func TestInstanceNamePersists(t *testing.T) {
 	t.Parallel()
 	o := loopback(t)
-	s := Service{Type: ownType, Name: "Kept", ID: ownID("7777"), Port: 1001, Instance: "Kept (2)"}
+	s := Service{Type: ownType(t), Name: "Kept", ID: ownID("7777"), Port: 1001, Instance: "Kept (2)"}
 	a := announce(t, s, o)
 	eventually(t, a.Changes(), "previous instance name", announcedAs(a, "Kept (2)"))
 	if got := a.Status().Announced[0].Name; got != s.Name {
 		t.Errorf("Name = %q, want Kept", got)
 	}
-	other := announce(t, Service{Type: ownType, Name: "Kept", ID: ownID("6666"), Port: 1002}, o)
+	other := announce(t, Service{Type: ownType(t), Name: "Kept", ID: ownID("6666"), Port: 1002}, o)
 	eventually(t, other.Changes(), "unnumbered name", announcedAs(other, "Kept"))
 	s.Name = "New"
 	a.Update(s)
@@ -180,9 +186,10 @@ func TestInstanceNamePersists(t *testing.T) {
 
 // Simultaneous probes for one name are resolved by ID.
 func TestSimultaneousProbes(t *testing.T) {
+	t.Parallel()
 	o := loopback(t)
-	first := announce(t, Service{Type: ownType, Name: "Twin", ID: ownID("cccc"), Port: 1001}, o)
-	second := announce(t, Service{Type: ownType, Name: "Twin", ID: ownID("dddd"), Port: 1002}, o)
+	first := announce(t, Service{Type: ownType(t), Name: "Twin", ID: ownID("cccc"), Port: 1001}, o)
+	second := announce(t, Service{Type: ownType(t), Name: "Twin", ID: ownID("dddd"), Port: 1002}, o)
 	eventually(t, second.Changes(), "higher ID renamed", announcedAs(second, "Twin (2)"))
 	eventually(t, first.Changes(), "lower ID announced", announcedAs(first, "Twin"))
 	b := browse(t, o)
@@ -193,7 +200,7 @@ func TestSimultaneousProbes(t *testing.T) {
 func TestNoConflictWithOwnID(t *testing.T) {
 	t.Parallel()
 	o := loopback(t)
-	s := Service{Type: ownType, Name: "Echo", ID: ownID("eeee"), Port: 1001}
+	s := Service{Type: ownType(t), Name: "Echo", ID: ownID("eeee"), Port: 1001}
 	first := announce(t, s, o)
 	eventually(t, first.Changes(), "announced", announcedAs(first, "Echo"))
 	again := announce(t, s, o)
@@ -204,7 +211,7 @@ func TestNoConflictWithOwnID(t *testing.T) {
 func TestLegacyResolver(t *testing.T) {
 	t.Parallel()
 	o := loopback(t)
-	a := announce(t, Service{Type: ownType, Name: "Simple", ID: ownID("9999"), Port: 1001}, o)
+	a := announce(t, Service{Type: ownType(t), Name: "Simple", ID: ownID("9999"), Port: 1001}, o)
 	eventually(t, a.Changes(), "announced", announcedAs(a, "Simple"))
 
 	lo, err := net.InterfaceByName(o.Interfaces[0])
@@ -247,7 +254,7 @@ func TestLegacyResolver(t *testing.T) {
 func TestStatusExplainsFailure(t *testing.T) {
 	t.Parallel()
 	o := loopback(t)
-	good := Service{Type: ownType, Name: "Quiet", ID: ownID("ffff"), Port: 1001}
+	good := Service{Type: ownType(t), Name: "Quiet", ID: ownID("ffff"), Port: 1001}
 	bad := good
 	bad.Port = 0
 	a := announce(t, bad, o)
@@ -267,7 +274,7 @@ func TestStatusExplainsFailure(t *testing.T) {
 // Without a network, Find returns an error rather than an empty result.
 func TestFindWithoutNetwork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, err := Find(t.Context(), ownType, time.Second, Options{Interfaces: []string{"hearth-none"}})
+		_, err := Find(t.Context(), ownType(t), time.Second, Options{Interfaces: []string{"hearth-none"}})
 		if !errors.Is(err, ErrNoNetwork) {
 			t.Errorf("got %v, want ErrNoNetwork", err)
 		}
