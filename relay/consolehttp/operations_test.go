@@ -51,8 +51,8 @@ func fillSample(v reflect.Value, n *int) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fillSample(v.Index(0), n)
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			fillSample(v.Field(i), n)
+		for _, field := range v.Fields() {
+			fillSample(field, n)
 		}
 	}
 }
