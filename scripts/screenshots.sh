@@ -4,9 +4,15 @@
 # light and dark screenshots of each screen in FOLDER.
 set -euo pipefail
 
+# The Folders screen shows paths, so the sample folders live in a private /srv.
+if [[ -z ${PRIVATE_MOUNTS-} ]]; then
+	PRIVATE_MOUNTS=1 exec unshare --map-root-user --mount "$0" "$@"
+fi
+mount -t tmpfs samples /srv
+
 hearth=$1 folder=$2
 mkdir -p "$folder"
-scratch=$(mktemp -d -t hearth.XXX) # the Folders screen shows this path
+scratch=$(mktemp -d)
 started=()
 stop() {
 	kill "${started[@]}" 2>/dev/null || true # some have already exited
@@ -109,7 +115,7 @@ sync_folders() {
 	local name dir i list=
 	echo 'four or more random words' >"$scratch/passphrase"
 	for name in Documents Notes Recipes Scans; do
-		dir=$scratch/$name
+		dir=/srv/$name
 		rm -rf "$dir"
 		mkdir "$dir"
 		for ((i = 20 + RANDOM % 200; i > 0; i--)); do
