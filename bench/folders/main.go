@@ -48,12 +48,14 @@ func run(ctx context.Context, program, parent string, files, large int) (err err
 	// Only at the end, because ext4 creates files slowly after many deletions.
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 
-	const small = 1 << 10
+	const small, photo, photos = 1 << 10, 3_000_000, 200
 	trials := []*trial{
 		{name: "Syncthing", system: syncthing{}, files: files, size: small},
 		{name: "Hearth", system: hearth{program}, files: files, size: small},
 		{name: "Hearth", system: hearth{program}, files: 10 * files, size: small},
 		{name: "Hearth", system: hearth{program}, files: 1, size: large << 20},
+		{name: "Syncthing", system: syncthing{}, files: photos, size: photo},
+		{name: "Hearth", system: hearth{program}, files: photos, size: photo},
 	}
 	fmt.Println("| Program | Files | First sync | Median edit | Peak memory: sender, receiver |\n|---|---|---|---|---|")
 	for _, t := range trials {
@@ -65,6 +67,7 @@ func run(ctx context.Context, program, parent string, files, large int) (err err
 	}
 	base := trials[1].firstSync.Seconds()
 	fmt.Printf("\nFirst sync: %.1f × as fast as Syncthing (goal: at least 2).\n", trials[0].firstSync.Seconds()/base)
+	fmt.Printf("First sync of photos: %.2f × as fast as Syncthing.\n", trials[4].firstSync.Seconds()/trials[5].firstSync.Seconds())
 	fmt.Printf("Ten times the files: %.1f × as long (goal: at most 12).\n", trials[2].firstSync.Seconds()/base)
 	fmt.Println("Other goals: an edit within 1 s, memory within 200 MiB.")
 	return nil
