@@ -1,0 +1,5 @@
+package apptest
+
+import "hearth/internal/testhook"
+
+func init() { testhook.NoVerify = "true" }
