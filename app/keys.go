@@ -77,11 +77,7 @@ type keysListCommand struct {
 
 // Run lists the keys.
 func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
-	var keys []console.Key
-	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
-		keys, err = o.Keys(ctx)
-		return err
-	})
+	keys, err := listKeys(ctx, c.FolderFlag)
 	if err != nil {
 		return err
 	}
@@ -116,11 +112,8 @@ type keysRevokeCommand struct {
 
 // Run revokes a key.
 func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return c.revoke(ctx, o, out) })
-}
-
-func (c keysRevokeCommand) revoke(ctx context.Context, o admin.Owner, out io.Writer) error {
-	keys, err := o.Keys(ctx)
+	// Editing migrates the database of a stopped relay, so a mistyped key fails before that.
+	keys, err := listKeys(ctx, c.FolderFlag)
 	if err != nil {
 		return err
 	}
@@ -128,7 +121,8 @@ func (c keysRevokeCommand) revoke(ctx context.Context, o admin.Owner, out io.Wri
 	if !ok {
 		return terminal.WithHint(fmt.Errorf("no key has the ID or label %.80q", access.Redact(c.Key)), `"hearth keys list" shows the keys`)
 	}
-	if err := o.RevokeKey(ctx, key.ID); err != nil {
+	err = server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return o.RevokeKey(ctx, key.ID) })
+	if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Revoked %s.\n", describeKey(key))
@@ -151,4 +145,12 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 
 func describeKey(k console.Key) string {
 	return fmt.Sprintf("%s (ID %s, %s access to space %s)", terminal.Printable(k.Name), k.ID, k.Access, k.Space)
+}
+
+func listKeys(ctx context.Context, f config.FolderFlag) (keys []console.Key, err error) {
+	err = server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error {
+		keys, err = o.Keys(ctx)
+		return err
+	})
+	return keys, err
 }

@@ -112,3 +112,19 @@ func backUp(t *testing.T, p *program, flags ...string) string {
 	}
 	return files[0]
 }
+
+// A migration cannot be undone, so a command that changes nothing must not cause one.
+func TestReadingKeepsTheSchema(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	stop := released.serve(t)
+	stop()
+
+	current.data = released.data
+	current.run(t, "keys", "list")
+	current.run(t, "hooks", "list")
+	if current.command(t, "keys", "revoke", "unknown").Run() == nil {
+		t.Error("revoking an unknown key succeeded")
+	}
+	released.run(t, "verify")
+}
