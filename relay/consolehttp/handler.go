@@ -27,7 +27,7 @@ const Prefix = "/admin/"
 type Authorize func(*http.Request) error
 
 // Handler serves c under Prefix. Of the other console interfaces, such as console.Devices,
-// it serves those that c implements; the routes of the rest answer not_found. Errors are
+// it serves those that c implements; a valid request for another gets not_found. Errors are
 // sent as a [Refusal]. Responses are JSON, except:
 //
 //   - /admin/entry and /admin/export return raw bytes.

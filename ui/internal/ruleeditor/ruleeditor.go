@@ -92,6 +92,10 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls
 // next once all are allowed, and otherwise onError.
 func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
+	if v.env.Missing.ActionSettings {
+		next()
+		return
+	}
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		blocked, err := v.env.Console.BlockedAddresses(ctx, rule)
 		if _, invalid := errors.AsType[*console.TextError](err); invalid {
