@@ -60,7 +60,9 @@ func (f *follower) follow(ctx context.Context) error {
 		}
 		done, err := f.readFrames(ctx, conn)
 		_ = conn.Close(websocket.StatusNormalClosure, "") // the peer may have disconnected
-		if err = cmp.Or(f.out.Flush(), err); done || (err != nil && !remote.IsRetryable(err)) {
+		flushErr := f.out.Flush()
+		err = cmp.Or(flushErr, err)
+		if done || (err != nil && !remote.IsRetryable(err)) {
 			return err
 		}
 		select {

@@ -103,7 +103,10 @@ func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error)
 	if folder, err = c.open(ctx, s, known, out); err != nil {
 		return err
 	}
-	defer func() { err = cmp.Or(err, folder.Close()) }()
+	defer func() {
+		closeErr := folder.Close()
+		err = cmp.Or(err, closeErr)
+	}()
 	if !known {
 		save() // or, after an interrupted first pass, the next run would use the default relay
 	}

@@ -23,7 +23,7 @@ func headChange(name string, before, head uint64) store.Moved {
 func TestPendingEvents(t *testing.T) {
 	t.Parallel()
 	q := newPendingEvents()
-	expect := func(after time.Duration, more bool, want ...reflex.Happening) {
+	expect := func(after time.Duration, more bool, want ...reflex.SystemEvent) {
 		t.Helper()
 		got, later := q.take(startTime.Add(after))
 		if diff := cmp.Diff(want, got); diff != "" {
