@@ -110,6 +110,9 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 	if o.Problem != "" {
 		line("problem", "%s", terminal.Printable(o.Problem))
 	}
+	for _, w := range o.Warnings {
+		line("warning", "%s", terminal.Printable(w.Title+" "+w.Advice))
+	}
 	line("contents", "%s, %s, %s", terminal.Plural(uint64(o.Streams), "stream", "streams"),
 		terminal.Plural(o.Entries, "entry", "entries"), terminal.FormatSize(o.Bytes))
 	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed), terminal.FormatSize(o.DiskFree))

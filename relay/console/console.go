@@ -89,6 +89,9 @@ type Overview struct {
 	// Problem explains what is wrong and what to do. It is empty if the relay is healthy.
 	Problem string
 
+	// Warnings lists other conditions that need the owner's attention.
+	Warnings []Warning
+
 	Name    string // name announced on the network
 	ID      string // relay ID in lowercase hexadecimal
 	Version string // program version

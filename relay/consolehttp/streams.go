@@ -28,6 +28,8 @@ type Overview struct {
 
 	BackedUp     time.Time `json:"backed_up,omitzero"`
 	BackupFailed string    `json:"backup_failed,omitempty"`
+
+	Warnings []console.Warning `json:"warnings,omitempty"`
 }
 
 // OverviewOf converts o to its JSON form.
@@ -37,7 +39,7 @@ func OverviewOf(o console.Overview) Overview {
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
-		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
+		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings,
 	}
 }
 
@@ -47,7 +49,7 @@ func (o Overview) Console() console.Overview {
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: nilIfEmpty(o.URLs), Open: o.Open,
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
-		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed,
+		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings,
 	}
 }
 

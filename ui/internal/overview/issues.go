@@ -76,6 +76,9 @@ func (h Health) Issues() []shell.Issue {
 			Link: shell.Link{To: shell.ToFolder},
 		})
 	}
+	for _, w := range o.Warnings {
+		list = append(list, warningIssue(w))
+	}
 	list = append(list, folders.Issues(h.Folders)...)
 	if o.BackupFailed != "" {
 		list = append(list, shell.Issue{
@@ -145,6 +148,32 @@ func (h Health) Issues() []shell.Issue {
 		})
 	}
 	return list
+}
+
+// warningIssue links a warning to the place where the owner can act on it.
+func warningIssue(w console.Warning) shell.Issue {
+	issue := shell.Issue{Severity: shell.Warning, Title: w.Title, Advice: w.Advice}
+	switch w.Code {
+	case console.WarningAlertsWaiting:
+		issue.Button = "Channels"
+		issue.Link = shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}
+	case console.WarningAlertsUndelivered:
+		issue.Button = "View dead letters"
+		issue.Link = shell.Link{To: shell.ToDeadLetters}
+	case console.WarningClock:
+		issue.Button = "View streams"
+		issue.Link = shell.Link{To: shell.ToStreams}
+	case console.WarningForwarded:
+		issue.Button = "Settings"
+		issue.Link = shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}
+	case console.WarningDuplicateID:
+		issue.Button = "View network"
+		issue.Link = shell.Link{To: shell.ToNetwork}
+	default: // from a newer relay
+		issue.Button = "View log"
+		issue.Link = shell.Link{To: shell.ToLog}
+	}
+	return issue
 }
 
 // corruptionIssues reports the first corrupt streams individually and counts the rest.
