@@ -40,64 +40,102 @@ func HostName(relayID string) string { return fmt.Sprintf("hearth-%.8s.local", r
 
 // CA is a certificate authority that is constrained to one host name and excludes all IP
 // addresses. It is safe for concurrent use.
+//
+// Clients may ignore the constraints of a root (RFC 5280, section 6.2), as Java does, but
+// not those of an intermediate. So an intermediate signs the server certificates, and the
+// root's key is not kept.
 type CA struct {
-	root tls.Certificate
+	root   *x509.Certificate // the certificate that clients install
+	issuer tls.Certificate   // the intermediate, or the root if the CA has none
 
 	mu   sync.Mutex
 	leaf *tls.Certificate
 }
 
-// GenerateCA returns the certificate and private key of a new CA for host, as PEM.
+// GenerateCA returns a new CA for host as PEM: the intermediate, the root and the
+// intermediate's private key.
 func GenerateCA(host string) ([]byte, error) {
-	root, err := issue(&x509.Certificate{
-		Subject:   pkix.Name{CommonName: "Hearth CA for " + host},
-		NotBefore: caNotBefore, NotAfter: caNotAfter,
-		IsCA: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign,
-		PermittedDNSDomainsCritical: true, PermittedDNSDomains: []string{host}, ExcludedIPRanges: allAddresses,
-	}, nil)
+	root, err := issue(caTemplate("Hearth CA for "+host, host, 1), nil)
 	if err != nil {
 		return nil, err
 	}
-	key, err := x509.MarshalPKCS8PrivateKey(root.PrivateKey)
+
+	intermediate, err := issue(caTemplate("Hearth intermediate CA for "+host, host, 0), root)
 	if err != nil {
 		return nil, err
 	}
-	return append(encodePEM(root.Leaf), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...), nil
+
+	key, err := x509.MarshalPKCS8PrivateKey(intermediate.PrivateKey)
+	if err != nil {
+		return nil, err
+	}
+	keyText := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
+	return slices.Concat(encodePEM(intermediate.Leaf), encodePEM(root.Leaf), keyText), nil
 }
 
-// ParseCA parses the result of [GenerateCA]. It rejects a CA without the constraints.
+// caTemplate describes a CA certificate that is constrained to host and allows maxPathLen
+// intermediates below it.
+func caTemplate(name, host string, maxPathLen int) *x509.Certificate {
+	return &x509.Certificate{
+		Subject:   pkix.Name{CommonName: name},
+		NotBefore: caNotBefore, NotAfter: caNotAfter,
+		IsCA: true, MaxPathLen: maxPathLen, MaxPathLenZero: maxPathLen == 0, KeyUsage: x509.KeyUsageCertSign,
+		PermittedDNSDomainsCritical: true, PermittedDNSDomains: []string{host}, ExcludedIPRanges: allAddresses,
+	}
+}
+
+// ParseCA parses the result of [GenerateCA], or a root with its own key, as the second
+// release wrote it. It rejects a CA without the constraints.
 func ParseCA(text []byte) (*CA, error) {
-	root, err := tls.X509KeyPair(text, text)
+	issuer, err := tls.X509KeyPair(text, text)
 	if err != nil {
 		return nil, err
 	}
+
 	sameRange := func(a, b *net.IPNet) bool { return a.String() == b.String() }
-	if c := root.Leaf; !c.IsCA || len(c.PermittedDNSDomains) != 1 || !slices.EqualFunc(c.ExcludedIPRanges, allAddresses, sameRange) {
+	if c := issuer.Leaf; !c.IsCA || len(c.PermittedDNSDomains) != 1 || !slices.EqualFunc(c.ExcludedIPRanges, allAddresses, sameRange) {
 		return nil, errors.New("not a CA that is constrained to one host name")
 	}
-	return &CA{root: root}, nil
+
+	root, err := x509.ParseCertificate(issuer.Certificate[len(issuer.Certificate)-1])
+	if err != nil {
+		return nil, err
+	}
+	if issuer.Leaf.CheckSignatureFrom(root) != nil {
+		return nil, errors.New("the CA's root certificate is missing or belongs to another CA")
+	}
+	return &CA{root: root, issuer: issuer}, nil
 }
 
 // Host returns the name that the CA is constrained to.
-func (ca *CA) Host() string { return ca.root.Leaf.PermittedDNSDomains[0] }
+func (ca *CA) Host() string { return ca.issuer.Leaf.PermittedDNSDomains[0] }
 
-// PEM returns the CA's certificate without its key.
-func (ca *CA) PEM() string { return string(encodePEM(ca.root.Leaf)) }
+// PEM returns the root certificate, which clients install.
+func (ca *CA) PEM() string { return string(encodePEM(ca.root)) }
 
-// Certificate returns a server certificate that is valid at now and for 30 more days.
+// Certificate returns a server certificate that is valid at now and for 30 more days. Its
+// chain includes the intermediate.
 func (ca *CA) Certificate(now time.Time) (*tls.Certificate, error) {
 	ca.mu.Lock()
 	defer ca.mu.Unlock()
 	if c := ca.leaf; c != nil && now.After(c.Leaf.NotBefore) && now.Add(renewBefore).Before(c.Leaf.NotAfter) {
 		return c, nil
 	}
-	var err error
-	ca.leaf, err = issue(&x509.Certificate{
+
+	leaf, err := issue(&x509.Certificate{
 		Subject: pkix.Name{CommonName: ca.Host()}, DNSNames: []string{ca.Host()},
 		NotBefore: now.Add(-clockSkew), NotAfter: now.Add(leafLifetime),
 		KeyUsage: x509.KeyUsageDigitalSignature,
-	}, &ca.root)
-	return ca.leaf, err
+	}, &ca.issuer)
+	if err != nil {
+		return nil, err
+	}
+
+	if !ca.issuer.Leaf.Equal(ca.root) {
+		leaf.Certificate = append(leaf.Certificate, ca.issuer.Leaf.Raw)
+	}
+	ca.leaf = leaf
+	return leaf, nil
 }
 
 // issue certifies a new P-256 key for server authentication. If parent is nil, the

@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"crypto/ecdsa"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -9,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,8 +30,22 @@ func must[T any](value T, err error) T {
 func verify(ca *CA, c *tls.Certificate, name string, now time.Time) error {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(ca.PEM()))
-	_, err := c.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: name, CurrentTime: now})
+	return verifyChain(roots, c, name, now)
+}
+
+func verifyChain(roots *x509.CertPool, c *tls.Certificate, name string, now time.Time) error {
+	intermediates := x509.NewCertPool()
+	for _, der := range c.Certificate[1:] {
+		intermediates.AddCert(must(x509.ParseCertificate(der)))
+	}
+	_, err := c.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, DNSName: name, CurrentTime: now})
 	return err
+}
+
+// rootOnlyCA returns a CA file as the second release wrote it.
+func rootOnlyCA() []byte {
+	root := must(issue(caTemplate("Hearth CA for "+host, host, 0), nil))
+	return append(encodePEM(root.Leaf), keyPEM(root)...)
 }
 
 func keyPEM(c *tls.Certificate) []byte {
@@ -43,13 +59,29 @@ func TestHostNameIsAnnounced(t *testing.T) {
 }
 
 func TestCACannotCertifyOtherHosts(t *testing.T) {
-	ca := must(ParseCA(must(GenerateCA(host))))
+	text := must(GenerateCA(host))
+	ca := must(ParseCA(text))
+	if strings.Count(string(text), "BEGIN PRIVATE KEY") != 1 || ca.issuer.PrivateKey.(*ecdsa.PrivateKey).PublicKey.Equal(ca.root.PublicKey) {
+		t.Error("the root's key was kept")
+	}
+
+	// Like Java, this client ignores the constraints of the root.
+	anchor := *ca.root
+	anchor.PermittedDNSDomains = nil
+	anchor.ExcludedIPRanges = nil
+	anchor.Extensions = nil
+	roots := x509.NewCertPool()
+	roots.AddCert(&anchor)
+
 	for _, name := range []string{"router.local", "example.com", "x" + host, "192.0.2.1", "127.0.0.1", "2001:db8::1"} {
 		template := &x509.Certificate{NotBefore: caNotBefore, NotAfter: caNotAfter, DNSNames: []string{name}}
 		if ip := net.ParseIP(name); ip != nil {
 			template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
 		}
-		err := verify(ca, must(issue(template, &ca.root)), name, time.Now())
+		c := must(issue(template, &ca.issuer))
+		c.Certificate = append(c.Certificate, ca.issuer.Certificate...)
+
+		err := verifyChain(roots, c, name, time.Now())
 		if invalid, _ := errors.AsType[x509.CertificateInvalidError](err); invalid.Reason != x509.CANotAuthorizedForThisName {
 			t.Errorf("%s: %v, want a name constraint violation", name, err)
 		}
@@ -60,6 +92,30 @@ func TestCACannotCertifyOtherHosts(t *testing.T) {
 	loose := must(issue(&x509.Certificate{IsCA: true, PermittedDNSDomains: []string{host}}, nil))
 	if _, err := ParseCA(append(encodePEM(loose.Leaf), keyPEM(loose)...)); err == nil {
 		t.Error("accepted a CA that can certify addresses")
+	}
+}
+
+func TestCAWithoutIntermediateStaysValid(t *testing.T) {
+	text := rootOnlyCA()
+	ca := must(ParseCA(text))
+	if !strings.HasPrefix(string(text), ca.PEM()) {
+		t.Error("the certificate to install has changed")
+	}
+
+	c := must(ca.Certificate(time.Now()))
+	if err := verify(ca, c, host, time.Now()); err != nil || len(c.Certificate) != 1 {
+		t.Errorf("chain of %d certificates: %v", len(c.Certificate), err)
+	}
+}
+
+func TestCANeedsItsRoot(t *testing.T) {
+	ca := must(ParseCA(must(GenerateCA(host))))
+	other := must(ParseCA(must(GenerateCA(host))))
+	for _, root := range []string{"", other.PEM()} {
+		text := slices.Concat(encodePEM(ca.issuer.Leaf), []byte(root), keyPEM(&ca.issuer))
+		if _, err := ParseCA(text); err == nil || !strings.Contains(err.Error(), "root certificate") {
+			t.Errorf("root %q: %v, want an error about the root", root, err)
+		}
 	}
 }
 
