@@ -1,11 +1,14 @@
 package automations
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"sync/atomic"
 
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -59,4 +62,56 @@ func (op *bulkOperation) setBusy(busy bool) {
 		b.Hidden = busy
 	}
 	op.onChange()
+}
+
+// bulkResult is the outcome of a bulk operation.
+type bulkResult struct {
+	done     int
+	failed   int
+	firstErr error
+	abortErr error // why the operation ended early, or nil
+}
+
+// operateRuns applies do to all runs that match q. It retries the oldest run first, so that
+// ordered runs keep their order. It skips the newest first, so that no blocked run starts.
+func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do console.RunOperation) (result bulkResult) {
+	var runs []console.RunRef
+	for {
+		page, err := op.env.Console.RuleRuns(ctx, q)
+		if err != nil {
+			return bulkResult{abortErr: err}
+		}
+		for _, r := range page.Runs {
+			runs = append(runs, r.RunRef)
+		}
+		if page.Next == 0 {
+			break
+		}
+		q.Before = page.Next
+	}
+
+	if do == console.RetryRun {
+		slices.Reverse(runs)
+	}
+	for _, run := range runs {
+		err := op.env.Console.OperateRun(ctx, run, do)
+		op.record(ctx, &result, err)
+		if result.abortErr != nil {
+			break
+		}
+	}
+	return result
+}
+
+// record counts the outcome of one item. Only the end of ctx aborts the operation.
+func (op *bulkOperation) record(ctx context.Context, result *bulkResult, err error) {
+	result.abortErr = ctx.Err()
+	switch {
+	case err == nil:
+		result.done++
+		op.done.Add(1)
+	case result.abortErr == nil:
+		result.failed++
+		result.firstErr = cmp.Or(result.firstErr, err)
+	}
 }

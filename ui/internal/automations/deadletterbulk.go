@@ -1,7 +1,6 @@
 package automations
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -15,14 +14,11 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// bulkResult is the outcome of retrying or skipping all dead letters.
-type bulkResult struct {
-	op       console.RunOperation
-	done     int
-	events   int // failed evaluations, which cannot be retried
-	failed   int
-	firstErr error
-	abortErr error // why the operation ended early, or nil
+// deadLetterResult is the outcome of retrying or skipping all dead letters.
+type deadLetterResult struct {
+	bulkResult
+	op     console.RunOperation
+	events int // failed evaluations, which cannot be retried
 }
 
 // createFooter creates the count and the "Retry all" and "Skip all" buttons.
@@ -80,48 +76,36 @@ func (v *deadLetters) applyToAll(op console.RunOperation) {
 	})
 }
 
-// resolveAll applies op from newest down to the oldest dead letter. A run that fails
-// again gets a higher number, so the loop terminates.
-func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.RunOperation) bulkResult {
-	d := bulkResult{op: op}
-	for before := newest + 1; ; {
+// resolveAll applies op to the dead-lettered runs. A skip also acknowledges the failed
+// evaluations up to the number newest.
+func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.RunOperation) deadLetterResult {
+	q := console.RunQuery{Status: []console.RunStatus{console.RunDeadLettered}, Limit: maxDeadLetters}
+	result := deadLetterResult{bulkResult: v.bulk.operateRuns(ctx, q, op), op: op}
+
+	for before := newest + 1; result.abortErr == nil; {
 		list, err := v.env.Console.DeadLetters(ctx, before, maxDeadLetters)
 		if err != nil || len(list) == 0 {
-			d.abortErr = cmp.Or(ctx.Err(), err)
-			return d
+			result.abortErr = err
+			break
 		}
-		for _, l := range list {
-			before = l.Number
-			if l.Run == "" && op == console.RetryRun {
-				d.events++
-				continue
-			}
-			err := v.resolve(ctx, l, op)
-			if err != nil && ctx.Err() != nil {
-				d.abortErr = ctx.Err()
-				return d
-			}
-			if err != nil {
-				d.failed++
-				d.firstErr = cmp.Or(d.firstErr, err)
-				continue
-			}
-			d.done++
-			v.bulk.done.Add(1)
-		}
-	}
-}
+		before = list[len(list)-1].Number
 
-// resolve applies op to a run, or acknowledges a failed evaluation.
-func (v *deadLetters) resolve(ctx context.Context, l console.DeadLetter, op console.RunOperation) error {
-	if l.Run == "" {
-		return v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
+		for _, l := range list {
+			switch {
+			case l.Run != "" || result.abortErr != nil:
+			case op == console.RetryRun:
+				result.events++
+			default:
+				err := v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
+				v.bulk.record(ctx, &result.bulkResult, err)
+			}
+		}
 	}
-	return v.env.Console.OperateRun(ctx, console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, op)
+	return result
 }
 
 // summary describes the outcome. It includes the time because it stays on screen.
-func (r bulkResult) summary(now time.Time) string {
+func (r deadLetterResult) summary(now time.Time) string {
 	parts := []string{"At " + now.Local().Format(format.ClockLayout) + ","}
 	if r.op == console.RetryRun {
 		parts = append(parts, format.Plural(r.done, "run was", "runs were"), "queued for retry.")
@@ -140,9 +124,9 @@ func (r bulkResult) summary(now time.Time) string {
 	}
 	switch {
 	case errors.Is(r.abortErr, context.Canceled):
-		parts = append(parts, "Stopped; older dead letters are unchanged.")
+		parts = append(parts, "Stopped; the other dead letters are unchanged.")
 	case r.abortErr != nil:
-		parts = append(parts, "Older dead letters are unchanged:", format.Sentence(r.abortErr.Error()))
+		parts = append(parts, "The other dead letters are unchanged:", format.Sentence(r.abortErr.Error()))
 	}
 	return strings.Join(parts, " ")
 }

@@ -85,6 +85,15 @@ func (l *fakeDeadLetters) DeadLetters(_ context.Context, before uint64, limit in
 	return list, nil
 }
 
+func (l *fakeDeadLetters) RuleRuns(ctx context.Context, q console.RunQuery) (page console.RunList, _ error) {
+	list, err := l.DeadLetters(ctx, q.Before, q.Limit)
+	for _, letter := range list {
+		page.Runs = append(page.Runs, console.Run{RunRef: console.RunRef{ID: letter.Run}})
+		page.Next = letter.Number
+	}
+	return page, err
+}
+
 func (l *fakeDeadLetters) OperateRun(ctx context.Context, run console.RunRef, _ console.RunOperation) error {
 	return l.operate(ctx, run.ID)
 }
@@ -100,9 +109,9 @@ func TestStopRetryAll(t *testing.T) {
 	l.operate = func(ctx context.Context, run string) error {
 		reached = append(reached, run)
 		switch run {
-		case "1,008":
+		case "2":
 			return errors.New("the run is over")
-		case "7":
+		case "1,003":
 			uitest.WantText(t, v.body, "Working…")
 			test.Tap(v.bulk.stop)
 			<-ctx.Done()
@@ -115,9 +124,9 @@ func TestStopRetryAll(t *testing.T) {
 	uitest.WantText(t, v.body, "newest 1,000 dead letters")
 	test.Tap(uitest.FindButton(t, v.body, "Retry all"))
 	s.Drain()
-	uitest.WantText(t, v.body, "1,001 runs were queued for retry. Could not process 1 other: The run is over. Stopped; older dead letters are unchanged.")
-	if len(reached) != 1003 || !slices.Equal(reached[1001:], []string{"8", "7"}) {
-		t.Errorf("got %d operations ending in %q, want 1003 ending in 8, 7", len(reached), reached[max(0, len(reached)-2):])
+	uitest.WantText(t, v.body, "1,001 runs were queued for retry. Could not process 1 other: The run is over. Stopped; the other dead letters are unchanged.")
+	if len(reached) != 1003 || !slices.Equal(reached[1001:], []string{"1,002", "1,003"}) {
+		t.Errorf("got %d operations ending in %q, want 1003 ending in 1,002 and 1,003", len(reached), reached[max(0, len(reached)-2):])
 	}
 }
 

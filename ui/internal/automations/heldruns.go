@@ -1,6 +1,7 @@
 package automations
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -69,35 +70,12 @@ func HeldSummary(n int) string {
 
 func (h *heldBanner) applyToAll(op console.RunOperation) {
 	h.bulk.start(func(ctx context.Context) string {
-		err := h.each(ctx, func(r console.Run) error { return h.env.Console.OperateRun(ctx, r.RunRef, op) })
-		if err == nil || ctx.Err() != nil { // the remaining count is feedback enough
+		result := h.bulk.operateRuns(ctx, HeldQuery(runPageSize), op)
+		if ctx.Err() != nil { // the remaining count is feedback enough
 			return ""
 		}
-		return format.Sentence(err.Error())
+		return format.Error(cmp.Or(result.abortErr, result.firstErr))
 	})
-}
-
-// each calls do for every held run, even after an error, and returns the first error.
-func (h *heldBanner) each(ctx context.Context, do func(console.Run) error) (first error) {
-	q := HeldQuery(runPageSize)
-	for {
-		list, err := h.env.Console.RuleRuns(ctx, q)
-		if err != nil {
-			return err
-		}
-		for _, r := range list.Runs {
-			if ctx.Err() != nil {
-				return first
-			}
-			if err := do(r); err != nil && first == nil {
-				first = err
-			}
-		}
-		if list.Next == 0 {
-			return first
-		}
-		q.Before = list.Next
-	}
 }
 
 // HeldQuery returns a query for at most limit held runs.

@@ -1,0 +1,85 @@
+package automations
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"fyne.io/fyne/v2/test"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// operationLog records the position at which each operated run fired. It serves small pages,
+// and lists dead-lettered runs as held, because only a restore holds runs.
+type operationLog struct {
+	admin.Owner
+	positions []uint64
+}
+
+const smallPage = 4
+
+func (l *operationLog) RuleRuns(ctx context.Context, q console.RunQuery) (console.RunList, error) {
+	q.Limit = smallPage
+	if q.Held {
+		q.Held = false
+		q.Status = []console.RunStatus{console.RunDeadLettered}
+	}
+	return l.Owner.RuleRuns(ctx, q)
+}
+
+func (l *operationLog) OperateRun(ctx context.Context, ref console.RunRef, op console.RunOperation) error {
+	run, err := l.RuleRun(ctx, ref)
+	if err != nil {
+		return err
+	}
+	l.positions = append(l.positions, run.FiredAt)
+	return l.Owner.OperateRun(ctx, ref, op)
+}
+
+// A retry follows the firing order, even if the runs failed in another. A skip goes
+// backwards, so that no blocked run starts.
+func TestBulkOrder(t *testing.T) {
+	const runs = 2*smallPage + 1
+	for _, button := range []string{"Retry all", "Skip all…", "Resume all", "Skip all"} {
+		t.Run(button, func(t *testing.T) {
+			s, v := openAutomations(t)
+			s.SaveRule(failingRule)
+			s.Publish(screentest.NumberedEvents("bell", runs)...)
+			v.selectTab(tabDeadLetters)
+			s.WaitFor("dead letters", func() bool { return len(v.deadLetters.all) == runs })
+
+			first := v.deadLetters.all[runs-1]
+			if err := s.Env.Console.OperateRun(t.Context(), console.RunRef{StreamRef: first.StreamRef, ID: first.Run}, console.RetryRun); err != nil {
+				t.Fatal(err)
+			}
+			s.WaitFor("the first run to fail last", func() bool { return v.deadLetters.all[0].Run == first.Run })
+
+			log := &operationLog{Owner: s.Env.Console}
+			s.Env.Console = log
+			switch button {
+			case "Retry all":
+				test.Tap(uitest.FindButton(t, v.deadLetters.body, button))
+			case "Skip all…":
+				test.Tap(uitest.FindButton(t, v.deadLetters.body, button))
+				s.TapDialog("Skip all")
+			default:
+				v.held.show(runs)
+				test.Tap(uitest.FindButton(t, v.held.content, button))
+			}
+			s.Drain()
+
+			want := slices.Compact(slices.Sorted(slices.Values(log.positions)))
+			if strings.HasPrefix(button, "Skip") {
+				slices.Reverse(want)
+			}
+			if len(want) != runs || !slices.Equal(log.positions, want) {
+				t.Errorf("operated on the runs at %v, want %d runs in the order %v", log.positions, runs, want)
+			}
+		})
+	}
+}
