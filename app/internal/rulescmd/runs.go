@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"slices"
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
@@ -74,12 +73,23 @@ func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun,
 		if err != nil {
 			return nil, err
 		}
-		for _, run := range list {
-			all = append(all, streamRun{stream, run})
-		}
+		all = mergeRuns(all, stream, list)
 	}
-	slices.SortStableFunc(all, func(a, b streamRun) int { return b.CreatedAt.Compare(a.CreatedAt) })
 	return all[:min(len(all), limit)], nil
+}
+
+// mergeRuns merges the runs of a stream into all. Both are newest first and keep their
+// order, which differs from that of their times if the clock was set back.
+func mergeRuns(all []streamRun, stream string, runs []reflex.Run) []streamRun {
+	merged := make([]streamRun, 0, len(all)+len(runs))
+	for _, run := range runs {
+		for len(all) > 0 && !all[0].CreatedAt.Before(run.CreatedAt) {
+			merged = append(merged, all[0])
+			all = all[1:]
+		}
+		merged = append(merged, streamRun{stream, run})
+	}
+	return append(merged, all...)
 }
 
 type runsListCommand struct {
