@@ -64,6 +64,10 @@ func (x *Expression) Value(b Bindings) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	if n, ok := v.(types.Double); ok && x.rounded && math.Abs(float64(n)) < maxSafeInt && float64(n) == math.Trunc(float64(n)) {
+		v = types.Int(n)
+	}
 	return b.usage.value(v, 0)
 }
 

@@ -32,7 +32,7 @@ type CEL struct {
 const maxExpressionDepth = 30
 
 // filterLanguage is the environment of CEL filters.
-var filterLanguage = NewLanguage(map[string]any{"event": Object{}, "type": "", "ts": time.Time{}})
+var filterLanguage = newLanguage(map[string]any{"event": Object{}, "type": "", "ts": time.Time{}})
 
 func (p node) cel() Filter {
 	get, ok := p.object("kind", "expression")

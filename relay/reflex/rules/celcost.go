@@ -15,7 +15,7 @@ import (
 
 // This file closes gaps in CEL's cost model. CEL checks its limit after each call, which
 // is too late for a search of many megabytes. Extension functions that amplify their
-// input, such as join and replace, are not enabled.
+// input, such as replace, are not enabled; join and format check their cost before they run.
 
 // costEstimator prices the calls of one expression. It holds the expression's regular
 // expressions by source text.
@@ -29,6 +29,14 @@ const (
 	// the length of a regular expression, but a few characters can compile to a thousand
 	// instructions.
 	stepsPerCost = 100
+
+	// maxJoinedScalar and maxFormattedScalar bound the bytes that join and format write
+	// for a value other than text. format writes all 309 digits of the largest float.
+	maxJoinedScalar    = 40
+	maxFormattedScalar = 330
+
+	// zoneCost is the cost of loading a time zone, which reads a file.
+	zoneCost = 200
 )
 
 // options returns the program options that enforce the limits.
@@ -65,8 +73,60 @@ func (b costEstimator) CallCost(function, _ string, args []ref.Val, result ref.V
 		if p := b[string(text)]; p != nil && isText {
 			return new(1 + uint64(p.cost(string(in)))/stepsPerCost)
 		}
+	case overloads.TypeConvertDouble, overloads.TypeConvertInt, overloads.TypeConvertUint:
+		return new(1 + textSize(args[0])/stepsPerCost)
+	case joinFunction:
+		return new(joinCost(args))
+	case formatFunction:
+		return new(formatCost(args))
+	case localTimeFunction:
+		return new(1 + textSize(args[0])/bytesPerCost + zoneCost*uint64(len(args)-1))
 	}
 	return nil
+}
+
+// joinCost returns the cost of a call to join. It depends only on the arguments, so that a
+// call that fails is not free.
+func joinCost(args []ref.Val) uint64 {
+	var separator uint64
+	if len(args) > 1 {
+		separator = textSize(args[1])
+	}
+	return listCost(args[0], separator, maxJoinedScalar)
+}
+
+// formatCost is like joinCost for format.
+func formatCost(args []ref.Val) uint64 {
+	return textSize(args[0])/bytesPerCost + listCost(args[1], 0, maxFormattedScalar)
+}
+
+// listCost returns the cost of writing the elements of list as text. separator is the
+// bytes added to each element, and scalar the bytes of an element other than text. It
+// stops counting above maxCost.
+func listCost(list ref.Val, separator, scalar uint64) uint64 {
+	cost := uint64(1)
+	l, ok := list.(traits.Lister)
+	if !ok {
+		return cost
+	}
+
+	for elements := l.Iterator(); cost <= maxCost && elements.HasNext() == types.True; {
+		size := scalar
+		switch v := elements.Next().(type) {
+		case types.String:
+			size = uint64(len(v))
+		case types.Bytes:
+			size = uint64(len(v))
+		}
+		cost += 1 + (size+separator)/bytesPerCost
+	}
+	return cost
+}
+
+// textSize returns the length of v in bytes, or 0 if it is not text.
+func textSize(v ref.Val) uint64 {
+	text, _ := v.(types.String)
+	return uint64(len(text))
 }
 
 // search replaces a call to matches with one that is precompiled and limited like the

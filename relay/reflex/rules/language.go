@@ -14,8 +14,9 @@ import (
 	"cel.dev/cel-go/common/types"
 )
 
-// Language is a Common Expression Language environment with the standard functions, a set
-// of variables and a cost limit. Integers and decimals mix in arithmetic.
+// Language is a Common Expression Language environment with a set of variables and a cost
+// limit. It has the standard functions, join, format, math.round and localTime. Integers
+// and decimals mix in arithmetic.
 type Language struct {
 	variables   map[string]any
 	environment func() (*cel.Env, error)
@@ -24,8 +25,14 @@ type Language struct {
 // NewLanguage returns a language with the given variables. Each has a sample value that
 // sets its type: a string, a [time.Time], an [Object] or a [List].
 func NewLanguage(variables map[string]any) *Language {
+	return newLanguage(variables, hostFunctions()...)
+}
+
+// newLanguage returns a language with the common functions and the given ones.
+func newLanguage(variables map[string]any, functions ...cel.EnvOption) *Language {
 	return &Language{variables, sync.OnceValues(func() (*cel.Env, error) { // slow, so built on first use
-		options := append(mixedNumbers(), cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth))
+		options := slices.Concat(mixedNumbers(), commonFunctions(), functions)
+		options = append(options, cel.DefaultUTCTimeZone(true), cel.ParserRecursionLimit(maxExpressionDepth))
 		for variable, example := range variables {
 			options = append(options, cel.Variable(variable, typeOf(example)))
 		}
@@ -88,6 +95,7 @@ type Expression struct {
 	Literal bool
 
 	program cel.Program
+	rounded bool // the outermost call is math.round, so 62.0 is written as 62
 }
 
 // Expression compiles an expression. Its errors can be shown to users.
@@ -99,7 +107,8 @@ func (l *Language) Expression(text string) (*Expression, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &Expression{Uses: l.uses(tree), Literal: isLiteral(tree.NativeRep().Expr())}
+	root := tree.NativeRep().Expr()
+	x := &Expression{Uses: l.uses(tree), Literal: isLiteral(root), rounded: root.AsCall().FunctionName() == roundFunction}
 	x.program, err = l.program(tree)
 	return x, err
 }

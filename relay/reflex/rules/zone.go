@@ -1,24 +1,33 @@
 package rules
 
 import (
+	"errors"
 	"regexp"
 	"strings"
 	"time"
 	_ "time/tzdata" // for hosts without a time zone database
 )
 
-// zone loads a time zone by its IANA name, in any letter case.
+// zone parses the name of a time zone.
 func (p node) zone() *time.Location {
-	typed := p.text(MaxZone)
-	if typed != "" && !strings.EqualFold(typed, "Local") { // Local depends on the host
+	zone, err := loadZone(p.text(MaxZone))
+	if err != nil {
+		p.fail("timezone", "%v", err)
+		return time.UTC
+	}
+	return zone
+}
+
+// loadZone loads a time zone by its IANA name, in any letter case.
+func loadZone(typed string) (*time.Location, error) {
+	if typed != "" && len(typed) <= MaxZone && !strings.EqualFold(typed, "Local") { // Local depends on the host
 		for _, name := range []string{zoneWord.ReplaceAllStringFunc(typed, capitalizeZoneWord), typed, strings.ToUpper(typed)} {
 			if zone, err := time.LoadLocation(name); err == nil {
-				return zone
+				return zone, nil
 			}
 		}
 	}
-	p.fail("timezone", "unknown time zone; use a name such as Europe/Berlin")
-	return time.UTC
+	return nil, errors.New("unknown time zone; use a name such as Europe/Berlin")
 }
 
 var zoneWord = regexp.MustCompile(`[A-Za-z]+`)
