@@ -2,6 +2,7 @@ package relay
 
 import (
 	"context"
+	"net/http"
 
 	"hearth/relay/console"
 	"hearth/relay/guard"
@@ -19,6 +20,8 @@ func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 		IsOpen: func() bool { return r.open.Load() && !r.options.RequireKeys },
 	})
 }
+
+func (r *Relay) hasHookToken(req *http.Request) bool { return r.hooks.Accepts(req.URL.Path) }
 
 func (r *Relay) onHookChange(change string, hook console.HookSpec) {
 	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)

@@ -164,7 +164,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
-		OnNetwork: r.onNetwork,
+		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken,
 	})
 	if err != nil {
 		return nil, err

@@ -24,6 +24,11 @@ type Rules struct {
 	// private addresses and this computer's name under a private domain are allowed hosts.
 	OnNetwork func() bool
 
+	// AnyHost, if not nil, reports whether a request may have any Host or none, because it
+	// carries a secret that a rebinding page lacks. It is not asked about a request with an
+	// Origin, whose check relies on Host.
+	AnyHost func(*http.Request) bool
+
 	// Origins lists allowed web origins as scheme://host[:port].
 	Origins []string
 
@@ -37,6 +42,7 @@ type Guard struct {
 	hosts     map[string]struct{}
 	hostNames func() []string
 	onNetwork func() bool
+	anyHost   func(*http.Request) bool
 	origins   map[origin]struct{}
 	trusted   []netip.Prefix
 	local     localNames
@@ -48,6 +54,7 @@ func New(rules Rules) (*Guard, error) {
 		hosts:     make(map[string]struct{}),
 		hostNames: rules.HostNames,
 		onNetwork: rules.OnNetwork,
+		anyHost:   rules.AnyHost,
 		origins:   make(map[origin]struct{}),
 		trusted:   rules.TrustedProxies,
 	}
@@ -94,7 +101,7 @@ func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 		header := w.Header()
 		header.Set("X-Content-Type-Options", "nosniff")
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
-		if refusal := g.checkHost(r); refusal != nil {
+		if refusal := g.checkHost(r); refusal != nil && !g.allowsAnyHost(r) {
 			refuse(w, r, refusal)
 			return
 		}

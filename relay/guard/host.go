@@ -27,6 +27,10 @@ func (g *Guard) checkHost(r *http.Request) *RefusedError {
 	return refused(HostRefused, "%.80q is not a name or address of this relay: use one that is, or allow it with --host, HEARTH_HOSTS or hosts in the relay's settings.json", name)
 }
 
+func (g *Guard) allowsAnyHost(r *http.Request) bool {
+	return g.anyHost != nil && r.Header["Origin"] == nil && g.anyHost(r)
+}
+
 func (g *Guard) allowsHost(r *http.Request, name string) bool {
 	if _, ok := g.hosts[name]; ok || name == "localhost" || strings.HasSuffix(name, ".localhost") {
 		return true

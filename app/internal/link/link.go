@@ -78,7 +78,7 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 		)
 	}
 	// No proxy is trusted, because its remote clients would get the key too.
-	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins})
+	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins, AnyHost: isHookSender})
 	if err != nil {
 		return nil, err
 	}

@@ -65,6 +65,12 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// isHookSender reports whether a program calls a hook. Only the relay can check the token, so
+// browsers, which always name a language, must still pass the Host check.
+func isHookSender(r *http.Request) bool {
+	return strings.HasPrefix(r.URL.Path, console.HookPrefix) && r.Header["Accept-Language"] == nil
+}
+
 func (l *Link) recheckIfUnreachable() {
 	if l.State().Status == console.LinkUnreachable {
 		appstate.Signal(l.recheck)

@@ -63,6 +63,14 @@ func TestProxyGuard(t *testing.T) {
 	}
 }
 
+func TestProxyHookFromContainer(t *testing.T) {
+	t.Parallel()
+	l := startLink(t, startServer(t, echo), config.File{})
+	const path, host = "/hooks/token/fail", "host.docker.internal"
+	do(t, l, path, "", "Host", host).want(t, http.StatusOK, path+" map[]")
+	do(t, l, path, "", "Host", host, "Accept-Language", "en").want(t, http.StatusForbidden, "host not allowed")
+}
+
 func TestProxyRequireKeys(t *testing.T) {
 	t.Parallel()
 	l := startLink(t, startServer(t, echo), config.File{RequireKeys: new(true)})

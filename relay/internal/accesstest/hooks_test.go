@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -85,7 +86,7 @@ func TestHookRefusalsPublishNothing(t *testing.T) {
 		}
 	}
 	f.want(f.do("", "POST "+path+"/fail", ""), 404, "after the token")
-	f.want(f.serveFrom("127.0.0.1", "http://example.com"+path, nil), 403, "host")
+	f.want(f.serveFrom("127.0.0.1", "http://example.com"+path, nil, "Origin", "http://example.com"), 403, "host")
 	f.want(f.serveFrom("127.0.0.1", f.URL+path, strings.NewReader(largest+" ")), 413, "1 MiB")
 
 	f.want(f.do("", "POST "+path, f.compress(largest), gzipped...), 200, `"seq":1,`)
@@ -133,6 +134,37 @@ func TestHookNetworkAccess(t *testing.T) {
 			}
 			if r := f.serveFrom(c.addr, c.scheme+"://localhost"+c.path, nil, headers...); !strings.Contains(r.body, c.want) {
 				t.Errorf("%+v: got %s", c, r.body)
+			}
+		}
+	}
+}
+
+// Containers name the relay's computer in their own way, and small devices send no Host.
+func TestHookTokenReplacesHostCheck(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	path := f.addHook(console.HookSpec{Name: "a"})
+	token := strings.TrimPrefix(path, console.HookPrefix)
+
+	for _, shared := range []bool{false, true} {
+		f.SetShared(shared)
+		for _, host := range []string{"", "Host: host.docker.internal\r\n", "Host: hearth:2451\r\n"} {
+			for target, want := range map[string]string{
+				path + "?t=4":         "200 OK",
+				path + "0":            "403 Forbidden",
+				"/" + token:           "403 Forbidden",
+				"/health?" + path:     "403 Forbidden",
+				path + "/../../admin": "404 Not Found",
+			} {
+				conn, err := net.Dial("tcp", strings.TrimPrefix(f.URL, "http://"))
+				f.check(err)
+				fmt.Fprintf(conn, "GET %s HTTP/1.0\r\n%s\r\n", target, host)
+				got, err := io.ReadAll(conn)
+				conn.Close()
+				f.check(err)
+
+				if !bytes.HasPrefix(got, []byte("HTTP/1.0 "+want)) {
+					t.Errorf("shared = %t, %q, %s: got %s, want %s", shared, host, target, got, want)
+				}
 			}
 		}
 	}

@@ -52,12 +52,6 @@ func NewHandler(o Options) *Handler {
 // Matches reports whether r is for a Handler.
 func Matches(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, console.HookPrefix) }
 
-// find returns the hook in the path of r, or nil, and the path after its token.
-func (s *Handler) find(r *http.Request) (h *hook, rest string) {
-	token, rest, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, console.HookPrefix), "/")
-	return s.options.Registry.lookup(token), rest
-}
-
 // ServeHTTP implements [http.Handler].
 func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// Small devices disconnect without waiting for the response.
@@ -69,7 +63,7 @@ func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *Handler) serve(w http.ResponseWriter, r *http.Request) error {
-	h, rest := s.find(r)
+	h, rest := s.options.Registry.find(r.URL.Path)
 	switch {
 	case h == nil:
 		return errUnknown
@@ -139,7 +133,7 @@ func (s *Handler) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 	rejection := reflex.Reject(err)
 	rejection.Message, rejection.Errors = access.Redact(rejection.Message), nil // both can quote the request
 	refusal := reflexhttp.Refusal{Visitor: access.Anonymous(r), Action: reflexhttp.Publish, Rejection: rejection, Err: err}
-	if h, _ := s.find(r); h != nil {
+	if h, _ := s.options.Registry.find(r.URL.Path); h != nil {
 		h.setLastRefusal(rejection.Message)
 		refusal.Visitor.Space, refusal.Stream, refusal.Hook = h.spec.Space, h.spec.Stream, h.spec.Name
 	}

@@ -91,11 +91,23 @@ func (r *Registry) insert(h *hook) {
 
 func digestOf(token string) access.Digest { return sha256.Sum256([]byte(token)) }
 
-// lookup returns the hook with the given token, or nil.
-func (r *Registry) lookup(token string) *hook {
+// find returns the hook whose token is in a URL path, or nil, and the path after the token.
+func (r *Registry) find(path string) (h *hook, rest string) {
+	path, ok := strings.CutPrefix(path, console.HookPrefix)
+	if !ok {
+		return nil, ""
+	}
+
+	token, rest, _ := strings.Cut(path, "/")
 	value, _ := r.byDigest.Load(digestOf(token))
-	h, _ := value.(*hook)
-	return h
+	h, _ = value.(*hook)
+	return h, rest
+}
+
+// Accepts reports whether a URL path has the token of a hook.
+func (r *Registry) Accepts(path string) bool {
+	h, _ := r.find(path)
+	return h != nil
 }
 
 func (r *Registry) index(name string) int {
