@@ -26,15 +26,15 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	return func() {
 		status.DesktopFailed = v.desktop != nil && v.desktop.notifyFailed
 		v.inbox = status
-		v.sidebar.items[v.screenIndex(v.overview)].setBadge(len(status.Alerts))
+		v.sidebar.items[v.screenIndex(v.overview)].setBadge(len(status.ByRule()))
 	}, nil
 }
 
-// dismissAlerts dismisses one alert, or all loaded alerts if only is zero.
-func (v *mainWindow) dismissAlerts(only console.AlertRef) {
+// dismissAlerts dismisses the loaded alerts of a rule, or of all rules if only is zero.
+func (v *mainWindow) dismissAlerts(only console.RuleRef) {
 	var refs []console.AlertRef
 	for _, a := range v.inbox.Alerts {
-		if only == a.AlertRef || only == (console.AlertRef{}) {
+		if only == (console.RuleRef{Space: a.Space, Name: a.Rule}) || only == (console.RuleRef{}) {
 			refs = append(refs, a.AlertRef)
 		}
 	}

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"errors"
-	"slices"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -15,21 +14,30 @@ import (
 func TestAlertsStayOnOverview(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
 	desktop.sendNotification = func(fyne.App, string, string) error { return errors.New("no service") }
-	if _, err := s.Relay.Automations().PutRule(t.Context(), console.StreamRef{}, `{name: bell, streams: [house], start: beginning,
-  when: {filter: {kind: on, types: [bell]}}, then: {action: notify, params: {title: "Visitor at {{event.door}}"}}}`); err != nil {
-		t.Fatal(err)
+	types := []string{"a", "b", "c", "d", "e", "f", "bell"}
+	for _, name := range types {
+		if _, err := s.Relay.Automations().PutRule(t.Context(), console.StreamRef{}, `{name: `+name+`, streams: [house], start: beginning,
+  when: {filter: {kind: on, types: [`+name+`]}}, then: {action: notify, params: {title: "Visitor at {{event.door}}"}}}`); err != nil {
+			t.Fatal(err)
+		}
+		s.Publish(`{"type":"` + name + `","door":"front"}`)
 	}
-	s.Publish(append(slices.Repeat([]string{`{"type":"bell","door":"front"}`}, 6), `{"type":"bell","door":"back"}`)...)
 	s.window.showScreen(s.window.overview)
-	s.WaitFor("seven alerts", func() bool { return len(s.window.inbox.Alerts) == 7 && s.window.inbox.DesktopFailed })
+	s.WaitFor("an alert from each rule", func() bool { return len(s.window.inbox.Alerts) == len(types) })
+	s.Publish(`{"type":"bell","door":"side"}`, `{"type":"bell","door":"back"}`)
+	s.WaitFor("two more", func() bool { return len(s.window.inbox.Alerts) == len(types)+2 && s.window.inbox.DesktopFailed })
 	screen := s.window.overview.Content()
-	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "2 older alerts.", "The desktop notification was not shown.")
+	uitest.WantText(t, screen, "Visitor at back", "Rule “bell”", "and 2 earlier alerts", "2 more rules have alerts.", "The desktop notification was not shown.")
+	uitest.WantNoText(t, screen, "Visitor at side")
+	if !s.window.overview.NeedsPolling() {
+		t.Error("Overview does not poll for alerts that clear themselves")
+	}
 
 	uitest.TapText(t, screen, "Dismiss")
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, screen, "Visitor at front", "1 older alert.")
-	uitest.WantNoText(t, screen, "Visitor at back")
+	uitest.WantText(t, screen, "Visitor at front", "1 more rule has alerts.")
+	uitest.WantNoText(t, screen, "Rule “bell”")
 
 	uitest.TapText(t, screen, "Dismiss all")
 	s.Drain()

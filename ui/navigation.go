@@ -13,7 +13,7 @@ func (v *mainWindow) navigate(l shell.Link) {
 	case shell.ToStream:
 		v.env.OpenStream(l.Stream)
 	case shell.DismissAlerts:
-		v.dismissAlerts(l.Alert)
+		v.dismissAlerts(l.Rule)
 	case shell.ToStreams:
 		v.showScreen(v.streams)
 	case shell.ToRefusals:

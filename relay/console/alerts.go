@@ -11,7 +11,9 @@ const MaxAlerts = 100
 // Inbox keeps the notifications from rules until the owner dismisses them, also across
 // restarts. [Relay.Changes] also signals changes to them.
 type Inbox interface {
-	// Alerts lists the newest alerts that are not dismissed, newest first.
+	// Alerts lists the newest alerts that are not dismissed, newest first. Beyond
+	// MaxAlerts, the rules with the most alerts lose their oldest. An alert about an absence
+	// is dismissed when the awaited event arrives.
 	Alerts(ctx context.Context) ([]Alert, error)
 
 	// DismissAlerts dismisses alerts. It ignores those that are not listed.

@@ -45,7 +45,16 @@ type Inbox struct {
 
 type inboxState struct {
 	Cursors map[string]string `json:"cursors"` // end of the events read, by space
-	Alerts  []console.Alert   `json:"alerts"`  // newest first
+	Alerts  []inboxAlert      `json:"alerts"`  // newest first
+}
+
+// inboxAlert is an alert with the firing that raised it.
+type inboxAlert struct {
+	console.Alert
+	Stream  string `json:"stream,omitempty"`
+	RunID   string `json:"run_id,omitempty"`  // cleared once the run has been looked up
+	Scope   string `json:"scope,omitempty"`   // the scope's key, if an absence may have fired
+	Absence bool   `json:"absence,omitempty"` // an absence is known to have fired
 }
 
 // NewInbox returns an Inbox that keeps its snapshot at path.
@@ -101,10 +110,19 @@ func (b *Inbox) Alerts(ctx context.Context) ([]console.Alert, error) {
 	if err := b.update(ctx); err != nil {
 		return nil, err
 	}
-	if b.unsaved >= maxInboxScan {
-		_ = b.save(b.state) // this snapshot only shortens the next start
+	cleared, err := b.clearAbsences(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return append([]console.Alert{}, b.state.Alerts...), nil
+	if cleared || b.unsaved >= maxInboxScan {
+		_ = b.save(b.state) // without this snapshot, the next start repeats the work
+	}
+
+	list := make([]console.Alert, len(b.state.Alerts))
+	for i, a := range b.state.Alerts {
+		list[i] = a.Alert
+	}
+	return list, nil
 }
 
 // DismissAlerts implements [console.Inbox].
@@ -114,8 +132,13 @@ func (b *Inbox) DismissAlerts(ctx context.Context, refs []console.AlertRef) erro
 	if err := b.update(ctx); err != nil || len(b.state.Alerts) == 0 {
 		return err
 	}
+	// A dismissed absence must not uncover the earlier one that it replaces.
+	if _, err := b.clearAbsences(ctx); err != nil {
+		return err
+	}
+
 	next := b.state
-	next.Alerts = slices.DeleteFunc(slices.Clone(next.Alerts), func(a console.Alert) bool { return slices.Contains(refs, a.AlertRef) })
+	next.Alerts = slices.DeleteFunc(slices.Clone(next.Alerts), func(a inboxAlert) bool { return slices.Contains(refs, a.AlertRef) })
 	if err := b.save(next); err != nil {
 		return err
 	}
@@ -150,7 +173,7 @@ func (b *Inbox) update(ctx context.Context) error {
 		if isError[*store.AheadError](err) || isError[*store.DivergedError](err) || isError[*store.ReplacedError](err) {
 			// A backup was restored.
 			delete(b.state.Cursors, space)
-			b.state.Alerts = slices.DeleteFunc(b.state.Alerts, func(a console.Alert) bool { return a.Space == space })
+			b.state.Alerts = slices.DeleteFunc(b.state.Alerts, func(a inboxAlert) bool { return a.Space == space })
 			err = b.read(ctx, space)
 		}
 		if err != nil && !isError[*store.NotFoundError](err) && !isError[*store.CorruptError](err) {
@@ -176,8 +199,9 @@ func (b *Inbox) read(ctx context.Context, space string) error {
 			return err
 		}
 		list = append(list, b.state.Alerts...)
-		slices.SortStableFunc(list, func(x, y console.Alert) int { return cmp.Or(y.At.Compare(x.At), cmp.Compare(y.Position, x.Position)) })
-		b.state.Alerts, b.state.Cursors[space] = list[:min(len(list), console.MaxAlerts)], page.Cursor().String()
+		slices.SortStableFunc(list, func(x, y inboxAlert) int { return cmp.Or(y.At.Compare(x.At), cmp.Compare(y.Position, x.Position)) })
+		b.state.Alerts = trimAlerts(list)
+		b.state.Cursors[space] = page.Cursor().String()
 		count += page.Count
 		b.unsaved += page.Count
 		if page.Last == page.Head {
@@ -188,17 +212,42 @@ func (b *Inbox) read(ctx context.Context, space string) error {
 	return nil
 }
 
+// trimAlerts shortens list, which is newest first, to console.MaxAlerts. It drops the oldest
+// alerts of the rules that have the most, so that one rule cannot displace another.
+func trimAlerts(list []inboxAlert) []inboxAlert {
+	counts := make(map[console.RuleRef]int)
+	ranks := make([]int, len(list)) // number of newer alerts from the same rule
+	order := make([]int, len(list))
+	for i, a := range list {
+		rule := console.RuleRef{Space: a.Space, Name: a.Rule}
+		ranks[i] = counts[rule]
+		counts[rule]++
+		order[i] = i
+	}
+
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(ranks[i], ranks[j]) })
+	order = order[:min(len(order), console.MaxAlerts)]
+	slices.Sort(order)
+
+	kept := make([]inboxAlert, len(order))
+	for n, i := range order {
+		kept[n] = list[i]
+	}
+	return kept
+}
+
 // alertsIn converts the noticed events of a page.
-func alertsIn(space string, page store.Page) (list []console.Alert, err error) {
+func alertsIn(space string, page store.Page) (list []inboxAlert, err error) {
 	for entry, err := range page.All() {
 		if err != nil {
 			return nil, err
 		}
 		var n reflex.Noticed
 		if e, err := store.ReadEnvelope(entry.Data); err == nil && string(e.Type) == `"noticed"` && json.Unmarshal(e.Event, &n) == nil {
-			list = append(list, console.Alert{
+			alert := console.Alert{
 				AlertRef: console.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
-			})
+			}
+			list = append(list, inboxAlert{Alert: alert, Stream: n.Stream, RunID: n.RunID})
 		}
 	}
 	return list, nil

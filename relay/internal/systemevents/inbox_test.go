@@ -3,6 +3,7 @@ package systemevents
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -99,6 +100,25 @@ func TestInboxKeepsNewestAlerts(t *testing.T) {
 	addAlerts(t, b, "default", titles...)
 	list, err := b.Alerts(t.Context())
 	if err != nil || len(list) != console.MaxAlerts || list[0].Title != "519" || list[99].Title != "420" {
+		t.Errorf("got %v, %v", list, err)
+	}
+}
+
+func TestStormDoesNotDisplaceOtherRules(t *testing.T) {
+	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
+	addAlerts(t, b, "default", "leak")
+	var storm []reflex.SystemEvent
+	for i := range 1200 { // more than one page
+		storm = append(storm, reflex.Noticed{Title: strconv.Itoa(i), Rule: "motion"})
+	}
+	for events := range slices.Chunk(storm, 400) {
+		if err := (&Publisher{store: b.store}).publish("default", events); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	list, err := b.Alerts(t.Context())
+	if err != nil || len(list) != console.MaxAlerts || list[0].Title != "1199" || list[98].Title != "1101" || list[99].Title != "leak" {
 		t.Errorf("got %v, %v", list, err)
 	}
 }

@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"hearth/relay/console"
@@ -21,8 +22,8 @@ const (
 	// MaxCorruptStreams is the number of corrupt streams reported individually.
 	MaxCorruptStreams = 3
 
-	// maxListedAlerts is the number of alerts shown individually.
-	maxListedAlerts = 5
+	// maxAlertRows is the number of rules whose alerts get a row.
+	maxAlertRows = 5
 )
 
 // Health is the data from which issues are derived.
@@ -204,17 +205,37 @@ func corruptionIssues(streams []console.Damage) []shell.Issue {
 	return list
 }
 
+// ByRule groups the alerts by rule. Groups and their alerts are newest first.
+func (s Inbox) ByRule() (groups [][]console.Alert) {
+	for _, a := range s.Alerts {
+		i := slices.IndexFunc(groups, func(g []console.Alert) bool { return g[0].Space == a.Space && g[0].Rule == a.Rule })
+		if i < 0 {
+			groups = append(groups, []console.Alert{a})
+			continue
+		}
+		groups[i] = append(groups[i], a)
+	}
+	return groups
+}
+
 func (s Inbox) issues() (list []shell.Issue) {
 	add := func(title, advice, button string, link shell.Link) {
 		list = append(list, shell.Issue{Severity: shell.Warning, Title: title, Advice: advice, Button: button, Link: link})
 	}
-	for _, a := range s.Alerts[:min(len(s.Alerts), maxListedAlerts)] {
+	groups := s.ByRule()
+	for _, alerts := range groups[:min(len(groups), maxAlertRows)] {
+		a := alerts[0]
 		text := format.Shorten(strings.Join(strings.Fields(a.Text), " "), format.MaxNoticeLen)
 		source := fmt.Sprintf("Rule “%s”, %s", format.WithSpace(a.Space, a.Rule), a.At.Local().Format("2 Jan 15:04"))
-		add(cmp.Or(a.Title, a.Rule), strings.TrimSpace(text+"\n"+source), "Dismiss", shell.Link{To: shell.DismissAlerts, Alert: a.AlertRef})
+		if len(alerts) > 1 {
+			source += ", and " + format.Plural(len(alerts)-1, "earlier alert", "earlier alerts")
+		}
+		dismiss := shell.Link{To: shell.DismissAlerts, Rule: console.RuleRef{Space: a.Space, Name: a.Rule}}
+		add(cmp.Or(a.Title, a.Rule), strings.TrimSpace(text+"\n"+source), "Dismiss", dismiss)
 	}
-	if more := len(s.Alerts) - maxListedAlerts; more > 0 {
-		add(format.Plural(more, "older alert.", "older alerts."), "Dismiss newer alerts to see older ones.", "Dismiss all", shell.Link{To: shell.DismissAlerts})
+	if more := len(groups) - maxAlertRows; more > 0 {
+		title := format.Plural(more, "more rule has alerts.", "more rules have alerts.")
+		add(title, "Dismiss newer alerts to see older ones.", "Dismiss all", shell.Link{To: shell.DismissAlerts})
 	}
 	toChannels := shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}
 	if s.DesktopFailed && len(s.Alerts) > 0 {

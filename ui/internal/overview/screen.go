@@ -4,6 +4,7 @@ package overview
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"fyne.io/fyne/v2"
@@ -130,8 +131,11 @@ func (v *Screen) Title() string { return "Overview" }
 // Content implements shell.Screen.
 func (v *Screen) Content() fyne.CanvasObject { return v.slot }
 
-// NeedsPolling implements shell.Screen.
-func (v *Screen) NeedsPolling() bool { return false }
+// NeedsPolling implements shell.Screen. The relay signals an event, but not that a rule has
+// evaluated it, which may clear an alert.
+func (v *Screen) NeedsPolling() bool {
+	return slices.ContainsFunc(v.issues.last, func(m shell.Issue) bool { return m.Link.To == shell.DismissAlerts })
+}
 
 // Load reads the activity and also loads the Streams and Network screens, whose data the
 // overview uses.

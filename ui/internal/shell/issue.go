@@ -25,7 +25,7 @@ const (
 type Link struct {
 	To     Destination
 	Stream console.StreamRef // for ToStream
-	Alert  console.AlertRef  // for DismissAlerts; zero for all
+	Rule   console.RuleRef   // for DismissAlerts; zero for all
 	Tab    string            // title, for ToSettings; empty for the first
 }
 
