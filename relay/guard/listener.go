@@ -7,27 +7,50 @@ import (
 	"golang.org/x/net/netutil"
 )
 
-// maxConnections limits open connections; others wait in the kernel's backlog. It allows
-// well over 10,000 long polls, at about 25 KiB each, or 40 KiB over TLS.
-const maxConnections = 16 << 10
+const (
+	// maxConnections limits open connections; others wait in the kernel's backlog. It allows
+	// well over 10,000 long polls, at about 25 KiB each, or 40 KiB over TLS.
+	maxConnections = 16 << 10
 
-// Listener limits the open connections of l. One remote client may use a quarter of them,
-// so that it cannot lock out others; its excess connections are closed. Loopback clients
-// have only the total limit, since a local process can exhaust the computer anyway.
+	// reservedDescriptors is the number of file descriptors that connections leave to the
+	// database, backups, synced folders and actions.
+	reservedDescriptors = 1 << 10
+
+	// loopbackShare reserves 1/loopbackShare of the connections for loopback clients, so that
+	// the owner can act while the network holds the rest.
+	loopbackShare = 8
+)
+
+// Listener limits the open connections of l to 16,384, or to fewer if the process may not
+// open that many files. One remote client may use a quarter of them and all remote clients
+// seven eighths; their excess connections are closed. Loopback clients have only the total
+// limit, since a local process can exhaust the computer anyway.
 func Listener(l net.Listener) net.Listener {
+	total := connectionLimit(descriptorLimit())
 	return &limitListener{
-		Listener: netutil.LimitListener(l, maxConnections), maxPerClient: maxConnections / numShares,
-		open: make(map[client]int),
+		Listener:     netutil.LimitListener(l, total),
+		maxRemote:    total - total/loopbackShare,
+		maxPerClient: total / numShares,
+		open:         make(map[client]int),
 	}
 }
 
-// limitListener limits connections per client.
+// connectionLimit returns the number of connections for a process that may open the given
+// number of file descriptors. The reserve takes at most half of them.
+func connectionLimit(descriptors uint64) int {
+	reserved := min(reservedDescriptors, descriptors/2)
+	return int(min(maxConnections, descriptors-reserved))
+}
+
+// limitListener limits the connections of remote clients.
 type limitListener struct {
 	net.Listener
+	maxRemote    int
 	maxPerClient int
 
-	mu   sync.Mutex
-	open map[client]int
+	mu     sync.Mutex
+	remote int // the sum of open
+	open   map[client]int
 }
 
 // Accept returns the next connection from a client that is within its limit.
@@ -52,9 +75,10 @@ func (l *limitListener) Accept() (net.Conn, error) {
 func (l *limitListener) acquire(c client) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.open[c] >= l.maxPerClient {
+	if l.remote >= l.maxRemote || l.open[c] >= l.maxPerClient {
 		return false
 	}
+	l.remote++
 	l.open[c]++
 	return true
 }
@@ -62,6 +86,7 @@ func (l *limitListener) acquire(c client) bool {
 func (l *limitListener) release(c client) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.remote--
 	l.open[c]--
 	if l.open[c] == 0 {
 		delete(l.open, c)

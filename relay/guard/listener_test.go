@@ -2,6 +2,7 @@ package guard
 
 import (
 	"errors"
+	"math"
 	"net"
 	"testing"
 )
@@ -39,7 +40,7 @@ func (q *fakeListener) Accept() (net.Conn, error) {
 // connection frees exactly one slot.
 func TestPerClientConnectionLimit(t *testing.T) {
 	const greedy, other = "192.0.2.1", "192.0.2.2"
-	l := &limitListener{maxPerClient: 2, open: make(map[client]int)}
+	l := &limitListener{maxRemote: 7, maxPerClient: 2, open: make(map[client]int)}
 	connect := func(from string) (net.Conn, bool) {
 		t.Helper()
 		c := &fakeConn{from: &net.TCPAddr{IP: net.ParseIP(from), Port: 5000}}
@@ -70,6 +71,9 @@ func TestPerClientConnectionLimit(t *testing.T) {
 		{"2001:db8::2", true},
 		{"2001:db8::3", false},
 		{"2001:db8:0:1::3", true},
+		{"192.0.2.3", true},
+		{"192.0.2.4", false}, // the network has used its share
+		{"127.0.0.1", true},
 	} {
 		if _, ok := connect(step.from); ok != step.in {
 			t.Errorf("%s: unexpected accepted = %v", step.from, ok)
@@ -85,5 +89,15 @@ func TestPerClientConnectionLimit(t *testing.T) {
 	}
 	if _, ok := connect(greedy); ok {
 		t.Error("double Close freed two slots")
+	}
+}
+
+func TestConnectionLimit(t *testing.T) {
+	for descriptors, want := range map[uint64]int{
+		256: 128, 1024: 512, 4096: 3072, 16384: 15360, 524288: 16384, math.MaxUint64: 16384,
+	} {
+		if got := connectionLimit(descriptors); got != want {
+			t.Errorf("%d descriptors: %d connections, want %d", descriptors, got, want)
+		}
 	}
 }
