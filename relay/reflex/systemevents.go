@@ -47,7 +47,8 @@ type StreamCreated struct {
 }
 
 // StreamMoved reports that a stream other than _relay has a new head. It is published at
-// most once per second per stream, and is delayed under load.
+// most once per second for a stream of entries and once per minute for a stream of events,
+// and is delayed under load.
 type StreamMoved struct {
 	Stream string `json:"stream"` // the stream name
 	Head   uint64 `json:"head"`   // the last position

@@ -11,8 +11,9 @@ import (
 
 const (
 	// causeTTL is how long a stream's new heads are attributed to a run that published to
-	// it. It covers follow-up writes by other rules.
-	causeTTL = time.Minute
+	// it. It covers a minute of follow-up writes by other rules, and the delay of their
+	// report.
+	causeTTL = time.Minute + eventStreamInterval
 
 	// maxCauses limits the streams in a causeCache.
 	maxCauses = 1024

@@ -39,3 +39,23 @@ func TestStreamMovedCausation(t *testing.T) {
 		}
 	})
 }
+
+// A report that waits a whole minute still carries the causation.
+func TestDelayedStreamMovedCausation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, reflex.StreamsMoved)
+		ref := store.Ref{Space: "default", Name: "sensor"}
+		f.publish(t, ref)
+		synctest.Wait()
+
+		f.publisher.ReportCause(ref, reflex.Causation{FiringID: "f", RunID: "r", Depth: 3})
+		f.publish(t, ref)
+		time.Sleep(eventStreamInterval + 1500*time.Millisecond)
+
+		list := readEnvelopes(t, f.Store, ref.Space)
+		if len(list) != 2 || string(list[1].Causation) != `{"firing_id":"f","run_id":"r","depth":3}` {
+			t.Errorf("got %d events, want 2 and a causation in the second", len(list))
+		}
+	})
+}

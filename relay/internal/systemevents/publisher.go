@@ -154,6 +154,7 @@ func (p *Publisher) Run(s Store) {
 			p.checkDisk()
 			continue
 		case <-p.stopping:
+			p.unthrottle()
 			p.flush()
 			return
 		}
@@ -169,6 +170,15 @@ func (p *Publisher) Run(s Store) {
 
 // Stop makes Run flush one last time and return.
 func (p *Publisher) Stop() { close(p.stopping) }
+
+// unthrottle makes delayed heads ready, so that the last flush reports them.
+func (p *Publisher) unthrottle() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, q := range p.spaces {
+		q.streams.unthrottle()
+	}
+}
 
 // flush publishes the events that are ready and reports whether any remain.
 func (p *Publisher) flush() (more bool) {

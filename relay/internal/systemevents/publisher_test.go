@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -31,6 +32,7 @@ import (
 type fixture struct {
 	*sqlite.Store
 	publisher *Publisher
+	stop      func() // stops the publisher
 	free      atomic.Uint64
 	full      atomic.Bool // makes Publish fail
 }
@@ -46,9 +48,12 @@ func newFixture(t *testing.T, kinds ...reflex.SystemEventKind) *fixture {
 	}
 	ended := make(chan struct{})
 	go func() { defer close(ended); f.publisher.Run(f) }()
-	t.Cleanup(func() {
+	f.stop = sync.OnceFunc(func() {
 		f.publisher.Stop()
 		<-ended
+	})
+	t.Cleanup(func() {
+		f.stop()
 		if err := f.Close(); err != nil {
 			t.Error(err)
 		}
@@ -71,6 +76,18 @@ func (f *fixture) append(t *testing.T, space, stream string) {
 		Ref: store.Ref{Space: space, Name: stream}, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("an entry"))},
 	})
 	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// publish writes an event.
+func (f *fixture) publish(t *testing.T, ref store.Ref) {
+	t.Helper()
+	origin, err := reflex.Origin(ref.Name, systemActor, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.Publish(t.Context(), store.Publish{Ref: ref, Origin: origin, Events: []store.Event{{JSON: []byte(`{"type":"reading"}`)}}}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -121,6 +138,31 @@ func expectEvents(t *testing.T, s *sqlite.Store, space string, want ...string) {
 	if diff := cmp.Diff(want, readEvents(t, s, space)); diff != "" {
 		t.Errorf("in %s (-want +got):\n%s", space, diff)
 	}
+}
+
+// An event stream is reported once a minute. Its last move is reported too, at the latest
+// when the publisher stops.
+func TestEventStreamMoves(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, reflex.StreamsMoved)
+		ref := store.Ref{Space: "default", Name: "sensor"}
+		for range 12 {
+			f.publish(t, ref)
+			time.Sleep(7300 * time.Millisecond)
+		}
+		time.Sleep(40 * time.Second)
+		want := []string{
+			`{"type":"stream_moved","stream":"sensor","head":1,"moves":1}`,
+			`{"type":"stream_moved","stream":"sensor","head":9,"moves":8}`,
+			`{"type":"stream_moved","stream":"sensor","head":12,"moves":3}`,
+		}
+		expectEvents(t, f.Store, ref.Space, want...)
+
+		f.publish(t, ref)
+		f.stop()
+		expectEvents(t, f.Store, ref.Space, append(want, `{"type":"stream_moved","stream":"sensor","head":13,"moves":1}`)...)
+	})
 }
 
 // Each space gets coalesced events about its own streams, but none about _relay and none

@@ -20,6 +20,10 @@ const (
 	// streamInterval is the minimum time between events about one stream.
 	streamInterval = time.Second
 
+	// eventStreamInterval replaces it after a stream_moved event about an event stream. A
+	// report is as large as a sensor's event, so one for each would double the data.
+	eventStreamInterval = time.Minute
+
 	// refusalInterval is the minimum time between events with the same refusalKey.
 	refusalInterval = time.Minute
 
@@ -46,6 +50,7 @@ func newPendingEvents() pendingEvents {
 // streamUpdate aggregates the unpublished changes of a stream.
 type streamUpdate struct {
 	created *reflex.StreamCreated
+	kind    store.Kind
 	head    uint64
 	moves   uint64
 }
@@ -82,7 +87,9 @@ func (q *pendingEvents) addHead(now time.Time, m store.Moved, created, moves boo
 	case s.created != nil:
 		s.created.Head = m.Head
 	default:
-		s.head, s.moves = m.Head, s.moves+1
+		s.kind = m.Kind
+		s.head = m.Head
+		s.moves++
 	}
 }
 
@@ -115,15 +122,21 @@ func (q *pendingEvents) take(now time.Time) (events []reflex.SystemEvent, more b
 	others := min(len(q.others), max(0, tokens-len(events)))
 	events = append(events, q.others[:others]...)
 	q.others = slices.Delete(q.others, 0, others)
-	q.refusals.popReady(now, refusalInterval, tokens-len(events), func(key refusalKey, r refusalCount) {
+	q.refusals.popReady(now, tokens-len(events), func(key refusalKey, r refusalCount) time.Duration {
 		events = append(events, reflex.DeviceRefused{Code: key.code, Action: r.action, Stream: r.stream, Key: key.key, Count: r.count})
+		return refusalInterval
 	})
-	q.streams.popReady(now, streamInterval, tokens-len(events), func(name string, s streamUpdate) {
+	q.streams.popReady(now, tokens-len(events), func(name string, s streamUpdate) time.Duration {
 		if s.created != nil {
 			events = append(events, *s.created)
-		} else {
-			events = append(events, reflex.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
+			return streamInterval
 		}
+
+		events = append(events, reflex.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
+		if s.kind == store.Events {
+			return eventStreamInterval
+		}
+		return streamInterval
 	})
 	q.limiter.ReserveN(now, len(events))
 	return events, q.pending()

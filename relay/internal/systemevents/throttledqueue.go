@@ -51,8 +51,9 @@ func (q *throttledQueue[K, V]) hasCapacity(now time.Time) bool {
 	return len(q.items) < maxPending
 }
 
-// popReady emits up to limit updates that are due and throttles their keys for interval.
-func (q *throttledQueue[K, V]) popReady(now time.Time, interval time.Duration, limit int, emit func(K, V)) {
+// popReady emits up to limit updates that are due and throttles each key for the
+// interval that emit returns.
+func (q *throttledQueue[K, V]) popReady(now time.Time, limit int, emit func(K, V) time.Duration) {
 	left := q.queue[:0]
 	for _, key := range q.queue {
 		item := q.items[key]
@@ -61,11 +62,18 @@ func (q *throttledQueue[K, V]) popReady(now time.Time, interval time.Duration, l
 			continue
 		}
 		limit--
-		emit(key, item.update)
+		interval := emit(key, item.update)
 		*item = queueItem[V]{next: now.Add(interval)}
 	}
 	clear(q.queue[len(left):])
 	q.queue = left
+}
+
+// unthrottle makes all pending updates due.
+func (q *throttledQueue[K, V]) unthrottle() {
+	for _, key := range q.queue {
+		q.items[key].next = time.Time{}
+	}
 }
 
 func (q *throttledQueue[K, V]) pending() bool { return len(q.queue) > 0 }

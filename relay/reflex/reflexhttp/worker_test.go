@@ -170,6 +170,11 @@ func TestPublishForARun(t *testing.T) {
 		if e.Causation == nil || e.Causation.RunID != w.Run.ID || e.Causation.Depth != depth || e.CorrelationID != "first" || e.Actor.Kind != reflex.Agent {
 			t.Errorf("depth %d: wrong causation in %+v", depth, e)
 		}
+		// The next report about chores is a minute away, but another stream's first is not.
+		header := jsonHeaderWith("Hearth-Run", "chores/"+w.Run.ID)
+		if a := h.do(t, http.MethodPost, "/reflex/v1/streams/done/events", header, strings.NewReader(`{"type":"done"}`)); a.status != http.StatusOK {
+			t.Fatalf("unexpected response %d %s", a.status, a.body)
+		}
 		if a := h.postJSON(t, "/reflex/v1/streams/chores/runs/"+w.Run.ID+"/complete", fmt.Sprintf(`{"epoch":%d}`, w.Epoch)); a.status != http.StatusOK {
 			t.Fatalf("got %s, want success", a.body)
 		}
