@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"io/fs"
 	"net/netip"
+	"os"
 	"strings"
 )
 
 // allowHint accompanies a command that opens the firewall.
 const allowHint = "If devices cannot reach the relay, allow the local subnet through the firewall."
+
+// windowsHint is enough as long as Windows still prompts.
+const windowsHint = "Set the network to “private” in Windows Settings and allow Hearth when prompted."
 
 // mdnsPort is the mDNS port (RFC 6762, section 3).
 const mdnsPort = 5353
@@ -54,8 +58,11 @@ var firewalls = map[string][]firewall{
 	"windows": {{
 		name: "the Windows firewall",
 		rule: func(port uint16, _ []netip.Prefix) (todo, command string) {
-			return "Set the network to “private” in Windows Settings and allow Hearth when prompted. If Windows does not ask, run this command as administrator.",
-				fmt.Sprintf(`netsh advfirewall firewall add rule name="Hearth" dir=in action=allow protocol=TCP localport=%d remoteip=localsubnet profile=private && netsh advfirewall firewall add rule name="Hearth (finding)" dir=in action=allow protocol=UDP localport=%d remoteip=localsubnet profile=private`, port, mdnsPort)
+			program, err := os.Executable()
+			if err != nil {
+				return windowsHint, ""
+			}
+			return windowsRule(program, port)
 		},
 	}},
 	"darwin": {{
@@ -99,6 +106,29 @@ func nftablesRule(port uint16, subnets []netip.Prefix) (todo, command string) {
 		rules = append(rules, fmt.Sprintf(allow, family, subnet, "tcp", port), fmt.Sprintf(allow, family, subnet, "udp", mdnsPort))
 	}
 	return "Add “" + strings.Join(rules, "; ") + "” to the input chain in /etc/nftables.conf, then reload it.", "sudo nft -f /etc/nftables.conf"
+}
+
+// windowsRule replaces the program's inbound rules. A dismissed prompt leaves block rules,
+// which override allow rules and suppress further prompts.
+func windowsRule(program string, port uint16) (todo, command string) {
+	shell := "Command Prompt or PowerShell"
+	if strings.ContainsAny(program, "$`“”„") { // special within PowerShell's double quotes
+		shell = "Command Prompt"
+	}
+	todo = windowsHint + " If Windows does not ask, open " + shell + " as administrator. The first command removes the rules that block Hearth, if there are any."
+
+	const (
+		remove = `netsh advfirewall firewall delete rule name=all dir=in program="%s"`
+		allow  = `netsh advfirewall firewall add rule name=Hearth dir=in action=allow program="%s" protocol=%s localport=%d remoteip=localsubnet profile=private`
+	)
+	commands := []string{
+		fmt.Sprintf(remove, program),
+		fmt.Sprintf(allow, program, "TCP", port),
+		fmt.Sprintf(allow, program, "UDP", mdnsPort),
+	}
+
+	// PowerShell 5.1 has no &&, and pastes lines in reverse order if they end in LF alone.
+	return todo, strings.Join(commands, "\r\n")
 }
 
 // detectFirewall returns the active firewall of the system whose file system is root.
