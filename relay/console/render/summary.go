@@ -62,13 +62,15 @@ func Summary(event []byte) string {
 func (m member) format() string { return Line(m.name, maxNameLen) + " " + Line(m.value, maxValueLen) }
 
 // parseMembers returns the members in the first maxSummaryInput bytes, except the type,
-// nulls and empty strings. The members of "data", where hooks put the payload, replace it.
+// nulls and empty strings. The members of "data", where hooks put the payload, replace it
+// and a later "body", which repeats them.
 func parseMembers(event []byte) (members []member) {
 	event = event[:min(len(event), maxSummaryInput)]
 	d := jsontext.NewDecoder(bytes.NewReader(event), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	if t, err := d.ReadToken(); err != nil || t.Kind() != jsontext.KindBeginObject {
 		return nil
 	}
+	hasData := false
 	for d.PeekKind() == jsontext.KindString {
 		name, err := d.ReadToken()
 		if err != nil {
@@ -77,6 +79,7 @@ func parseMembers(event []byte) (members []member) {
 		m := member{name: name.String()}
 		if nested := d.PeekKind(); nested == jsontext.KindBeginObject || nested == jsontext.KindBeginArray {
 			if m.name == "data" && nested == jsontext.KindBeginObject {
+				hasData = true
 				members = append(members, parseMembers(bytes.TrimLeft(event[d.InputOffset():], ": \t\r\n"))...)
 			} else {
 				members = append(members, m)
@@ -92,7 +95,7 @@ func parseMembers(event []byte) (members []member) {
 		if err != nil || d.InputOffset() == int64(len(event)) { // a number at the end of the input was truncated
 			m.value = partialString(event[at:])
 		}
-		if value.Kind() != jsontext.KindNull && m.value != "" && m.name != "type" {
+		if value.Kind() != jsontext.KindNull && m.value != "" && m.name != "type" && (m.name != "body" || !hasData) {
 			members = append(members, m)
 		}
 		if err != nil {

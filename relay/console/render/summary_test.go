@@ -20,6 +20,7 @@ func TestSummary(t *testing.T) {
 		{"exact numbers", `{"type":"x","a":1.50,"b":12345678901234567890123}`, "a 1.50 · b 12345678901234567890123"},
 		{"nested values", `{"type":"x","matched":[1,2],"note":{"a":"b"},"on":true}`, "on true · matched · note"},
 		{"a hook's payload", `{"type":"x","data": {"c":1,"more":{}},"title":"T"}`, "T · c 1 · more"},
+		{"a hook's form", `{"type":"x","data":{"c":"1","body":"b"},"body":"c=1&body=b"}`, "c 1 · body b"},
 		{"empty values", `{"type":"x","a":null,"b":"","c":false}`, "c false"},
 		{"type only", `{"type":"tick"}`, ""},
 		{"control characters", `{"type":"x","text":" a\n\tb\u202ec\u0007 "}`, `a b\u202ec\u0007`},

@@ -85,7 +85,8 @@ func TestHookRefusalsPublishNothing(t *testing.T) {
 			t.Errorf("the last refusal is %q, want %q", got, c.text)
 		}
 	}
-	f.want(f.do("", "POST "+path+"/fail", ""), 404, "after the token")
+	f.want(f.do("", "POST "+path+"/failed", ""), 404, "use /start, /fail")
+	f.want(f.do("", "HEAD "+path+"/fail", "", "Referer", "http://example.com/"), 403, "")
 	f.want(f.serveFrom("127.0.0.1", "http://example.com"+path, nil, "Origin", "http://example.com"), 403, "host")
 	f.want(f.serveFrom("127.0.0.1", f.URL+path, strings.NewReader(largest+" ")), 413, "1 MiB")
 
@@ -124,6 +125,7 @@ func TestHookNetworkAccess(t *testing.T) {
 			{"shared", public, "http", lax, needsTLS},
 			{"open", lan, "http", strict, map[bool]string{false: ok, true: needsTLS}[requireKeys]},
 			{"proxied", public, "https", strict, ok},
+			{"proxied", public, "https", strict + "/fail", ok},
 			{"proxied", public, "http", lax, needsTLS},
 		} {
 			f.SetShared(c.mode == "shared")
@@ -180,8 +182,10 @@ func TestHookTokenStaysSecret(t *testing.T) {
 	token := strings.TrimPrefix(path, console.HookPrefix)
 	f.want(f.do(token, "GET "+house+"/events", ""), 401, "")
 	f.want(f.do("", "POST "+path, "", "Origin", "https://example.com"), 403, "")
+	f.want(f.do("", "DELETE "+path+"/fail", ""), 405, "")
 	for _, target := range []string{
-		path, path + "x", path + "/x", "/" + path, "/hook/" + token, "/reflex/v1" + path, "/admin" + path,
+		path, path + "x", path + "/x", path + "/fail", path + "/1", path + "/" + token, path + "x/fail", "/" + path + "/start",
+		"/" + path, "/hook/" + token, "/reflex/v1" + path, "/admin" + path,
 		"/v1/streams/" + token + "/entries", "/reflex/v1/streams/" + token + "/events", house + "/events?" + token,
 	} {
 		f.do("", "GET "+target, "")
@@ -285,7 +289,7 @@ func TestHookStatusSurvivesRestart(t *testing.T) {
 	f := start(t, dir, relay.Options{})
 	target := "POST " + f.addHook(console.HookSpec{Name: "a", IDField: "id"})
 	f.want(f.do("", target, `{"id":1}`), 200, "")
-	f.want(f.do("", target, `{`), 422, "")
+	f.want(f.do("", target, `{`, "Content-Encoding", "gzip"), 422, "")
 	before := f.hooks()
 	f.Stop(t)
 	f = start(t, dir, relay.Options{})

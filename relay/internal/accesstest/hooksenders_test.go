@@ -47,7 +47,10 @@ func TestHookSenders(t *testing.T) {
 		{"Shelly", "GET %s?type=button&tC=21.5", "", "", nil, "", "Shelly", `{"type":"button","tC":"21.5"}`, ""},
 		{"Shelly type", "GET %s?type=button", "", "", nil, "type", "button", `{"type":"button"}`, ""},
 		{"curl JSON", "POST %s", asForm, `{"a":"1+1=2&"}`, nil, "", "curl JSON", `{"a":"1+1=2&"}`, ""},
-		{"curl form", "POST %s", asForm, "type=a&b=1", nil, "type", "a", `{"type":"a","b":"1"}`, ""},
+		{"curl form", "POST %s", asForm, "type=a&b=1", nil, "type", "a", `{"type":"a","b":"1"},"body":"type=a&b=1"`, ""},
+		{"GitHub form", "POST %s", asForm, "payload=%7B%7D", []string{"X-GitHub-Event", "push"}, "", "push", `{"payload":"{}"},"payload":{}`, ""},
+		{"job", "POST %s/start?rid=7", "text/plain", "", nil, "", "job.start", `{"rid":"7"}`, ""},
+		{"failed job", "POST %s/fail", "text/plain", "disk full", nil, "", "failed job.fail", `"disk full"`, ""},
 		{"PowerShell", "POST %s", asForm, "{\r\n  \"a\":  \"K\xfcche\"\r\n}", nil, "", "PowerShell", `{"a":"Küche"}`, ""},
 		{"PowerShell GET", "GET %s", "", "", []string{"User-Agent", "Mozilla/5.0 WindowsPowerShell/5.1"}, "", "PowerShell GET", "null", ""},
 		{"ntfy", "POST %s", asForm, "Backup done", []string{"Title", "NAS"}, "", "ntfy", `"Backup done","title":"NAS"`, ""},
@@ -77,6 +80,24 @@ func TestHookSenders(t *testing.T) {
 				t.Errorf("%s: got %s with ID %s from %v, want %s", c.name, e.Event, e.ID, e.Actor, want)
 			}
 		}
+	}
+}
+
+func TestHookSignalByHead(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	path := f.addHook(console.HookSpec{Name: "job"})
+	f.want(f.do("", "HEAD "+path+"/0", ""), 200, "")
+	f.want(f.do("", "GET "+house+"/events", ""), 200, `{"type":"job","exit_status":0,"data":null}`)
+}
+
+func TestHookKeepsEndOfLongLog(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	path := f.addHook(console.HookSpec{Name: "job"})
+	f.want(f.do("", "POST "+path+"/2", strings.Repeat("ä", 1<<20)+"disk full", "Content-Type", "text/plain"), 200, "")
+
+	want := `{"type":"job.fail","exit_status":2,"data":"` + strings.Repeat("ä", 1<<19-5) + `disk full","truncated":true}`
+	if got := f.do("", "GET "+house+"/events", "").body; !strings.Contains(got, want) {
+		t.Errorf("got %.300s…%s", got, got[max(0, len(got)-100):])
 	}
 }
 

@@ -3,8 +3,11 @@ package hooks
 import (
 	"compress/gzip"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
+	"time"
+	"unicode/utf8"
 
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
@@ -17,6 +20,11 @@ const (
 	// maxCompressed leaves space for the overhead of gzip on incompressible data. Without
 	// it, a sender could stream empty blocks forever.
 	maxCompressed = maxBody + 64<<10
+
+	// maxLog limits the body of a signal, in bytes. All but the last maxBody bytes are
+	// skipped, which may take skipTimeout.
+	maxLog      = 256 << 20
+	skipTimeout = time.Minute
 
 	// The memory budgets for bodies are small, because an event can be several times the
 	// size of its request.
@@ -59,4 +67,31 @@ func readGzip(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *
 		return nil, invalid("cannot decompress the gzip body: %v", e.Err)
 	}
 	return body, err
+}
+
+// isLongLog reports whether the body of a signal needs readLogEnd.
+func isLongLog(r *http.Request) bool {
+	return r.ContentLength > maxBody && r.ContentLength <= maxLog && r.Header.Get("Content-Encoding") == ""
+}
+
+// readLogEnd is like readBody, but keeps only the last maxBody bytes. A job that prints a lot
+// must still be able to report its result, and its error is usually at the end.
+func readLogEnd(w http.ResponseWriter, r *http.Request, budget guard.Room) (*guard.Body, error) {
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(skipTimeout)) // fails only without a connection
+	if _, err := io.CopyN(io.Discard, r.Body, r.ContentLength-maxBody); err != nil {
+		return nil, &guard.BodyError{Err: err}
+	}
+
+	end := r.Clone(r.Context())
+	end.ContentLength = maxBody
+	body, err := readBody(w, end, budget)
+	if err != nil {
+		return nil, err
+	}
+
+	// A partial character would make the rest look like Windows-1252.
+	for i := 1; i < utf8.UTFMax && len(body.Bytes) > 0 && !utf8.RuneStart(body.Bytes[0]); i++ {
+		body.Bytes = body.Bytes[1:]
+	}
+	return body, nil
 }

@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxFields limits the fields of a form or query. Each costs far more memory than its bytes.
@@ -110,7 +112,7 @@ func decodePart(part *multipart.Part, content []byte) []byte {
 	switch {
 	case !isText:
 		p = binaryPayload(c, content)
-	case c.isJSON() && checkJSON(text) == nil:
+	case c.isJSON() && jsontext.Value(text).IsValid():
 		p.data = text
 	default:
 		p.data = quote(string(text))

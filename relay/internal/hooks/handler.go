@@ -64,27 +64,31 @@ func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (s *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	h, rest := s.options.Registry.find(r.URL.Path)
-	switch {
-	case h == nil:
+	if h == nil {
 		return errUnknown
-	case rest != "":
-		return &reflex.Rejection{Type: reflex.NotFound, Message: "the URL has a path after the token: remove it, or use a query such as ?status=fail"}
 	}
+	signal, err := parseSignal(rest)
+	if err != nil {
+		return err
+	}
+
 	client := access.Anonymous(r)
 	client.Space = h.spec.Space
 	client.Secure, client.Proxied = guard.Transport(r)
 	if err := s.checkTransport(client, h.spec.AllowHTTP); err != nil {
 		return err
 	}
+	if r.Method == http.MethodHead && signal.isZero() { // only checks the URL
+		send(w, r, http.StatusOK, nil)
+		return nil
+	}
+
 	switch r.Method {
 	case http.MethodPost, http.MethodPut:
-	case http.MethodGet:
+	case http.MethodGet, http.MethodHead:
 		if err := checkBrowser(r.Header); err != nil {
 			return err
 		}
-	case http.MethodHead:
-		send(w, r, http.StatusOK, nil)
-		return nil
 	default:
 		w.Header().Set("Allow", allowedMethods)
 		err := httpkit.MethodError{Method: r.Method, Allow: allowedMethods}
@@ -93,18 +97,24 @@ func (s *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	if err := h.admit(); err != nil {
 		return err
 	}
-	return s.publish(w, r, h, client)
+	return s.publish(w, r, h, signal, client)
 }
 
 // publish appends the events of a request and responds with their positions.
-func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, client access.Client) error {
-	body, err := readBody(w, r, s.bodies.Share(r))
+func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, signal signal, client access.Client) error {
+	truncated := !signal.isZero() && isLongLog(r)
+	read := readBody
+	if truncated {
+		read = readLogEnd
+	}
+	body, err := read(w, r, s.bodies.Share(r))
 	if err != nil {
 		return err
 	}
 	defer body.Release()
+
 	start := time.Now()
-	events, err := mapRequest(&h.spec, r.Header, r.URL.RawQuery, body.Bytes)
+	events, err := mapRequest(&h.spec, &request{signal: signal, header: r.Header, query: r.URL.RawQuery, body: body.Bytes, truncated: truncated})
 	if err != nil {
 		return err
 	}

@@ -6,14 +6,34 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
+	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/escape"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
+
+// gitHubEvent is the header with the event type of GitHub and Gitea. Their forms hold the JSON
+// in the field "payload".
+const gitHubEvent = "X-Github-Event"
+
+// maxWithCopies is the largest event, in bytes, that repeats its body in another form. A type's
+// schema cannot validate a larger one.
+const maxWithCopies = 2 << 20
+
+// request holds the parts of an HTTP request that determine its events.
+type request struct {
+	signal    signal
+	header    http.Header
+	query     string
+	body      []byte
+	truncated bool // body is the end of a longer one
+}
 
 // message holds the parts of a request that become one event.
 type message struct {
@@ -23,53 +43,87 @@ type message struct {
 	attributes []byte      // JSON object of CloudEvents attributes, or nil
 }
 
-// mapRequest converts a request to events. They do not alias body. Errors are returned as a
-// *reflex.Rejection.
-func mapRequest(spec *console.HookSpec, header http.Header, query string, body []byte) ([]reflex.NewEvent, error) {
-	messages, err := splitRequest(header, query, body)
+// mapRequest converts a request to events. They do not alias its body. Errors are returned as
+// a *reflex.Rejection.
+func mapRequest(spec *console.HookSpec, r *request) ([]reflex.NewEvent, error) {
+	messages, err := splitRequest(r)
 	if err != nil {
 		return nil, err
 	}
 	events := make([]reflex.NewEvent, len(messages))
 	for i := range messages {
-		if events[i], err = messages[i].event(spec); err != nil {
+		if events[i], err = messages[i].event(spec, r); err != nil {
 			return nil, err
 		}
 	}
 	return events, nil
 }
 
-func splitRequest(header http.Header, query string, body []byte) ([]message, error) {
-	c := parseContentType(header.Get("Content-Type"))
-	p, err := decodePayload(c, body)
+func splitRequest(r *request) ([]message, error) {
+	c := parseContentType(r.header.Get("Content-Type"))
+	p, err := decodePayload(c, r.body)
 	if err != nil {
 		return nil, err
 	}
-	if c.isCloudEvents() {
+	if c.isCloudEvents() && !p.invalid {
 		return splitCloudEvents(p.data)
 	}
-	m := message{payload: p, header: header, attributes: binaryAttributes(header)}
-	m.query, err = decodeForm(query)
+
+	if c.media == formType && r.header.Get(gitHubEvent) != "" {
+		if value := jsontext.Value(field(p.data, "payload")); value.IsValid() {
+			p.embedded = value
+			p.source = nil // a third copy
+		}
+	}
+
+	m := message{payload: p, header: r.header, attributes: binaryAttributes(r.header)}
+	m.query, err = decodeForm(r.query)
 	if m.data == nil {
 		m.data, m.query = m.query, nil
 	}
 	return []message{m}, err
 }
 
-func (m *message) event(spec *console.HookSpec) (reflex.NewEvent, error) {
-	name := m.find("type", "X-Github-Event", spec.TypeField, spec.TypeHeader)
-	id := m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader)
+func (m *message) event(spec *console.HookSpec, r *request) (reflex.NewEvent, error) {
+	name := m.find("type", gitHubEvent, spec.TypeField, spec.TypeHeader)
+	id := r.signal.eventID(m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader))
+
 	o := make(object, 0, len(m.data)+len(m.attributes)+64)
-	o.addText("type", cmp.Or(eventType(name), spec.Type))
+	o.addText("type", r.signal.eventType(cmp.Or(eventType(name), spec.Type)))
+	o.add("exit_status", r.signal.exitStatus)
 	m.addTo(&o)
+	if r.truncated {
+		o.add("truncated", []byte("true"))
+	}
 	o.add("query", m.query)
 	o.addText("title", unescape(cmp.Or(m.header.Get("Title"), m.header.Get("X-Title")), titleDecoder.DecodeHeader))
 	o.add("cloudevent", m.attributes)
+
+	if event, ok := m.withCopies(o); ok {
+		return reflex.NewEvent{Event: event, ID: id}, nil
+	}
 	p, err := reflex.DecodePublication(o.close()) // removes white space and limits nesting
 	if err != nil {
 		return reflex.NewEvent{}, err
 	}
-	return reflex.NewEvent{Event: p.Events[0].Event, ID: eventID(id)}, nil
+	return reflex.NewEvent{Event: p.Events[0].Event, ID: id}, nil
+}
+
+// withCopies completes the open event o with the other forms of the body. It fails if there
+// are none, or if they make the event too large or too deep. It does not change o.
+func (m *message) withCopies(o object) (_ reflex.Event, ok bool) {
+	if m.source == nil && m.embedded == nil {
+		return reflex.Event{}, false
+	}
+
+	o = slices.Clone(o)
+	o.addText("body", string(m.source))
+	o.add("payload", m.embedded)
+	p, err := reflex.DecodePublication(o.close())
+	if err != nil || len(p.Events[0].Event.JSON) > maxWithCopies {
+		return reflex.Event{}, false
+	}
+	return p.Events[0].Event, true
 }
 
 // titleDecoder reads RFC 2047, with which senders put non-ASCII text into a header.
@@ -103,7 +157,7 @@ func eventType(name string) string {
 
 // eventID replaces an invalid ID with its hash, which still detects a redelivery.
 func eventID(id string) string {
-	if id == "" || store.ValidID(id) {
+	if store.ValidID(id) {
 		return id
 	}
 	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(id)))

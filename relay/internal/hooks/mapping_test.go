@@ -3,6 +3,7 @@ package hooks
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -18,16 +19,19 @@ import (
 const (
 	asJSON      = "Content-Type: application/json"
 	asForm      = "Content-Type: " + formType
+	asGitHub    = asForm + "\nX-GitHub-Event: push"
 	asText      = "Content-Type: text/plain"
 	asBatch     = "Content-Type: application/cloudevents-batch+json"
 	asMultipart = "Content-Type: multipart/form-data; boundary=b"
 	part        = "--b\r\nContent-Disposition: form-data; name="
 )
 
+var tooDeep = strings.Repeat("[", 64) + strings.Repeat("]", 64)
+
 var testSpec = console.HookSpec{Type: "t", TypeField: "k.0.name", TypeHeader: "x-kind", IDField: "n", IDHeader: "x-id"}
 
 // mappings lists requests with their events, each followed by its ID, or with their error.
-var mappings = []struct{ name, headers, query, body, want, wantErr string }{
+var mappings = []struct{ name, path, headers, query, body, want, wantErr string }{
 	{name: "empty", want: `{"type":"t","data":null}`},
 	{name: "blank JSON", headers: asJSON, body: "\r\n", want: `{"type":"t","data":null}`},
 	{name: "spelling", headers: asJSON, body: `{"z": 1.0, "type": 9007199254740993, "a": [1E400, "\u00e4<"]}`, want: `{"type":"t","data":{"z":1.0,"type":9007199254740993,"a":[1E400,"\u00e4<"]}}`},
@@ -35,9 +39,29 @@ var mappings = []struct{ name, headers, query, body, want, wantErr string }{
 	{name: "number as text", headers: asText, body: `21.50`, want: `{"type":"t","data":"21.50"}`},
 	{name: "JSON as text", headers: asText, body: ` [1]`, want: `{"type":"t","data":[1]}`},
 	{name: "bracket in text", body: `[ok] done`, want: `{"type":"t","data":"[ok] done"}`},
-	{name: "extra members", headers: asJSON, body: `1,"title":"x"`, wantErr: "invalid JSON at byte 1"},
-	{name: "duplicate member", headers: asJSON, body: `{"a":1,"a":2}`, wantErr: "duplicate"},
-	{name: "deep", body: strings.Repeat("[", 64) + strings.Repeat("]", 64), wantErr: "nesting exceeds 64"},
+	{name: "extra members", headers: asJSON, body: `1,"title":"x"`, want: `{"type":"t","data":"1,\"title\":\"x\"","invalid_json":true}`},
+	{name: "deep", body: tooDeep, wantErr: "nesting exceeds 64"},
+
+	{name: "NaN", headers: asJSON, body: `{"attic":nan,"freezer":-4}`, want: `{"type":"t","data":{"attic":null,"freezer":-4},"body":"{\"attic\":nan,\"freezer\":-4}"}`},
+	{name: "infinities", headers: asJSON, body: `[NaN,-inf, +Infinity,"\" nan"]`, want: `{"type":"t","data":[null,null,null,"\" nan"],"body":"[NaN,-inf, +Infinity,\"\\\" nan\"]"}`},
+	{name: "line break", headers: asJSON, body: "[\"a\nb\",\n1]", want: `{"type":"t","data":["a\u000ab",1],"body":"[\"a\nb\",\n1]"}`},
+	{name: "duplicate", headers: asJSON, body: `{"n":1,"b":[{},[]],"n":2.0}`, want: `{"type":"t","data":{"n":2.0,"b":[{},[]]},"body":"{\"n\":1,\"b\":[{},[]],\"n\":2.0}"}2.0`},
+	{name: "nested duplicate", headers: asJSON, body: `[{"a":1,"\u0061":inf}]`, want: `{"type":"t","data":[{"a":null}],"body":"[{\"a\":1,\"\\u0061\":inf}]"}`},
+	{name: "text as JSON", headers: asJSON, body: `Backup failed`, want: `{"type":"t","data":"Backup failed","invalid_json":true}`},
+	{name: "word as JSON", headers: asJSON, body: `[info]`, want: `{"type":"t","data":"[info]","invalid_json":true}`},
+	{name: "bytes as JSON", headers: asJSON, body: "\x00", want: `{"type":"t","data":"AA==","encoding":"base64","content_type":"application/json","invalid_json":true}`},
+	{name: "NaN as text", headers: asForm, body: `[nan]`, want: `{"type":"t","data":"[nan]","payload":[null]}`},
+	{name: "truncated batch", headers: asBatch, body: `[{`, want: `{"type":"t","data":"[{","invalid_json":true}`},
+
+	{name: "start", path: "start", query: "n=5", want: `{"type":"t.start","data":{"n":"5"}}5.start`},
+	{name: "log", path: "log/", body: "x", want: `{"type":"t.log","data":"x"}`},
+	{name: "fail", path: "/fail", headers: "X-Kind: h", want: `{"type":"h.fail","data":null}`},
+	{name: "success", path: "0", query: "n=5", want: `{"type":"t","exit_status":0,"data":{"n":"5"}}5`},
+	{name: "exit status", path: "0255", want: `{"type":"t.fail","exit_status":255,"data":null}`},
+	{name: "long type", path: "fail", headers: "X-Kind: " + strings.Repeat("a", 128), want: `{"type":"` + strings.Repeat("a", 123) + `.fail","data":null}`},
+	{name: "large status", path: "256", wantErr: "use /start, /fail"},
+	{name: "negative status", path: "-0", wantErr: "use /start, /fail"},
+	{name: "two signals", path: "0/fail", wantErr: "use /start, /fail"},
 
 	{name: "BOM", headers: asJSON, body: "\ufeff[1]", want: `{"type":"t","data":[1]}`},
 	{name: "UTF-16", headers: asForm, body: "\xff\xfe[\x001\x00]\x00", want: `{"type":"t","data":[1]}`},
@@ -45,8 +69,12 @@ var mappings = []struct{ name, headers, query, body, want, wantErr string }{
 	{name: "unknown charset", headers: asText + "; charset=x", body: "\xe4", want: `{"type":"t","data":"5A==","encoding":"base64","content_type":"text/plain"}`},
 	{name: "binary", headers: "Content-Type: image/jpeg", body: "\xff\xd8\xff", want: `{"type":"t","data":"/9j/","encoding":"base64","content_type":"image/jpeg"}`},
 
-	{name: "form", headers: asForm, body: "z=007&a=x+y&z=%C3%A4&flag", want: `{"type":"t","data":{"z":["007","ä"],"a":"x y","flag":""}}`},
-	{name: "form from echo", headers: asForm, body: "t=21.5\r\n", want: `{"type":"t","data":{"t":"21.5"}}`},
+	{name: "form", headers: asForm, body: "z=007&a=x+y&z=%C3%A4&flag", want: `{"type":"t","data":{"z":["007","ä"],"a":"x y","flag":""},"body":"z=007&a=x+y&z=%C3%A4&flag"}`},
+	{name: "form from echo", headers: asForm, body: "t=21.5\r\n", want: `{"type":"t","data":{"t":"21.5"},"body":"t=21.5\r\n"}`},
+	{name: "text like a form", headers: asForm, body: "rc=1 backup failed", want: `{"type":"t","data":{"rc":"1 backup failed"},"body":"rc=1 backup failed"}`},
+	{name: "GitHub form", headers: asGitHub, body: "payload=%7B%22a%22%3A+1%7D", want: `{"type":"push","data":{"payload":"{\"a\": 1}"},"payload":{"a":1}}`},
+	{name: "deep GitHub form", headers: asGitHub, body: "payload=" + tooDeep, want: `{"type":"push","data":{"payload":"` + tooDeep + `"}}`},
+	{name: "largest form", headers: asForm, body: "a=" + strings.Repeat("b", maxBody-2), want: `{"type":"t","data":{"a":"` + strings.Repeat("b", maxBody-2) + `"}}`},
 	{name: "sentence as form", headers: asForm, body: "exit code=1 & 1+1", want: `{"type":"t","data":"exit code=1 & 1+1"}`},
 	{name: "unencoded query", query: "hum=45%&a=1;2&r=K%FCche", want: `{"type":"t","data":{"hum":"45%","a":"1;2","r":"Küche"}}`},
 	{name: "query and body", query: "n=5", body: "x", want: `{"type":"t","data":"x","query":{"n":"5"}}5`},
@@ -82,10 +110,18 @@ func parseHeaders(lines string) http.Header {
 	return h
 }
 
+func mapTestRequest(path, headers, query string, body []byte) ([]reflex.NewEvent, error) {
+	signal, err := parseSignal(path)
+	if err != nil {
+		return nil, err
+	}
+	return mapRequest(&testSpec, &request{signal: signal, header: parseHeaders(headers), query: query, body: body})
+}
+
 func TestMapRequest(t *testing.T) {
 	for _, c := range mappings {
 		t.Run(c.name, func(t *testing.T) {
-			events, err := mapRequest(&testSpec, parseHeaders(c.headers), c.query, []byte(c.body))
+			events, err := mapTestRequest(c.path, c.headers, c.query, []byte(c.body))
 			var got []byte
 			for _, e := range events {
 				got = append(append(got, e.Event.JSON...), e.ID...)
@@ -101,13 +137,13 @@ func TestMapRequest(t *testing.T) {
 func FuzzMapRequest(f *testing.F) {
 	for _, c := range mappings {
 		if len(c.query)+len(c.body) < 1000 {
-			f.Add(c.headers, c.query, []byte(c.body))
+			f.Add(c.path, c.headers, c.query, []byte(c.body))
 		}
 	}
-	f.Fuzz(func(t *testing.T, headers, query string, body []byte) {
+	f.Fuzz(func(t *testing.T, path, headers, query string, body []byte) {
 		sent := jsontext.Value(bytes.Clone(body))
-		events, err := mapRequest(&testSpec, parseHeaders(headers), query, body)
-		if err != nil && reflex.Reject(err).Type != reflex.ValidationFailed {
+		events, err := mapTestRequest(path, headers, query, body)
+		if err != nil && !errors.Is(err, errUnknownSignal) && reflex.Reject(err).Type != reflex.ValidationFailed {
 			t.Fatal(err)
 		}
 		for _, e := range events {

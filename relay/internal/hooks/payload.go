@@ -3,13 +3,11 @@ package hooks
 import (
 	"bytes"
 	"encoding/base64"
-	"errors"
 	"mime"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/text/encoding/htmlindex"
 
@@ -41,6 +39,10 @@ type payload struct {
 	data   jsontext.Value // nil for an empty body
 	base64 bool           // data is a string of encoded bytes
 	media  string         // the type of those bytes, if known
+
+	invalid  bool           // the body is declared as JSON, but data is its text or bytes
+	source   []byte         // the text of a form or of repaired JSON, as sent
+	embedded jsontext.Value // JSON that data holds only as a string
 }
 
 func binaryPayload(c contentType, body []byte) payload {
@@ -56,6 +58,9 @@ func (p payload) addTo(o *object) {
 		o.addText("encoding", "base64")
 		o.addText("content_type", p.media)
 	}
+	if p.invalid {
+		o.add("invalid_json", []byte("true"))
+	}
 }
 
 // decodePayload converts a body. The content counts for more than its label, because curl
@@ -68,32 +73,45 @@ func decodePayload(c contentType, body []byte) (payload, error) {
 		data, err := decodeMultipart(c.boundary, body)
 		return payload{data: data}, err
 	}
+
 	text, isText := decodeText(c, body)
-	switch value := jsontext.Value(text); {
-	case c.isJSON() && len(bytes.TrimSpace(text)) == 0:
-		return payload{}, nil
+	value := jsontext.Value(text)
+	structured := value.Kind() == '{' || value.Kind() == '['
+	switch {
 	case c.isJSON():
-		return payload{data: value}, checkJSON(value)
+		return declaredJSON(c, text, isText), nil
 	case !isText:
 		return binaryPayload(c, body), nil
-	case (value.Kind() == '{' || value.Kind() == '[') && value.IsValid():
+	case structured && value.IsValid():
 		return payload{data: value}, nil
 	case c.media == formType && isForm(string(text)):
 		data, err := decodeForm(strings.TrimRight(string(text), "\r\n")) // as piped from echo
-		return payload{data: data}, err
+		return payload{data: data, source: text}, err
+	case structured:
+		return payload{data: quote(string(text)), embedded: repairJSON(text)}, nil
 	}
 	return payload{data: quote(string(text))}, nil
 }
 
-func checkJSON(value jsontext.Value) error {
-	if value.IsValid() {
-		return nil
+// declaredJSON converts a body that is labelled as JSON. It keeps an invalid one, because the
+// owner can rarely correct a sender.
+func declaredJSON(c contentType, text []byte, isText bool) payload {
+	if len(bytes.TrimSpace(text)) == 0 {
+		return payload{}
 	}
-	err := json.Unmarshal(value, new(jsontext.Value))
-	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-		return invalid("invalid JSON at byte %d: %.200v; correct it, or send it as text/plain", e.ByteOffset, e.Err)
+	if jsontext.Value(text).IsValid() {
+		return payload{data: text}
 	}
-	return invalid("invalid JSON: correct it, or send it as text/plain")
+	if !isText {
+		p := binaryPayload(c, text)
+		p.invalid = true
+		return p
+	}
+
+	if repaired := repairJSON(text); repaired != nil {
+		return payload{data: repaired, source: text}
+	}
+	return payload{data: quote(string(text)), invalid: true}
 }
 
 // decodeText converts body to UTF-8 without a byte order mark. If body is not text, it

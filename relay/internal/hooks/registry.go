@@ -138,7 +138,7 @@ func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.
 	defer r.mu.Unlock()
 	switch {
 	case r.index(spec.Name) >= 0:
-		return console.NewHook{}, fmt.Errorf("a hook named %q already exists: choose another name, or delete that hook", spec.Name)
+		return console.NewHook{}, fmt.Errorf("a hook named %q already exists, and its URL stays valid: choose another name, or delete that hook to get a new URL", spec.Name)
 	case len(r.hooks) >= maxHooks:
 		return console.NewHook{}, fmt.Errorf("a relay holds at most %d hooks: delete one first", maxHooks)
 	}

@@ -1,0 +1,116 @@
+package hooks
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// maxRepairDepth bounds the recursion of a repair. An event cannot hold deeper data.
+const maxRepairDepth = 63
+
+// nonFinite matches how C, Arduino, Python and JavaScript print a number that JSON lacks.
+var nonFinite = regexp.MustCompile(`^(?i)[+-]?(nan|inf|infinity)$`)
+
+// repairJSON corrects the mistakes of firmware and templates: NaN and infinities become null,
+// control characters in strings are escaped, and the last of duplicate members wins. It
+// returns nil if text has other mistakes.
+func repairJSON(text []byte) jsontext.Value {
+	value := repairTokens(text)
+	if value.IsValid() {
+		return value
+	}
+	if !value.IsValid(jsontext.AllowDuplicateNames(true)) {
+		return nil
+	}
+	return dropDuplicates(jsontext.NewDecoder(bytes.NewBuffer(value), jsontext.AllowDuplicateNames(true)))
+}
+
+func repairTokens(text []byte) jsontext.Value {
+	out := make([]byte, 0, len(text))
+	for len(text) > 0 {
+		n := bytes.IndexAny(text, "\"{}[],: \t\r\n")
+		if n < 0 {
+			n = len(text)
+		}
+
+		switch {
+		case text[0] == '"':
+			out, n = appendString(out, text)
+		case n == 0:
+			n = 1
+			out = append(out, text[0])
+		case nonFinite.Match(text[:n]):
+			out = append(out, "null"...)
+		default:
+			out = append(out, text[:n]...)
+		}
+		text = text[n:]
+	}
+	return out
+}
+
+// appendString appends the JSON string at the start of text, with its control characters
+// escaped. It also returns the number of bytes read.
+func appendString(out, text []byte) (_ []byte, n int) {
+	out = append(out, '"')
+	for i := 1; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '"':
+			return append(out, c), i + 1
+		case c == '\\' && i+1 < len(text):
+			i++
+			out = append(out, c, text[i])
+		case c < ' ':
+			out = fmt.Appendf(out, `\u%04x`, c)
+		default:
+			out = append(out, c)
+		}
+	}
+	return out, len(text)
+}
+
+// dropDuplicates reads a value and keeps the last member of each name, at the place of the
+// first. It returns nil if the value exceeds maxRepairDepth or an object exceeds maxFields.
+func dropDuplicates(d *jsontext.Decoder) []byte {
+	kind := d.PeekKind()
+	if kind != '{' && kind != '[' {
+		value, _ := d.ReadValue() // already validated, as are the tokens below
+		return bytes.Clone(value)
+	}
+	if d.StackDepth() == maxRepairDepth {
+		return nil
+	}
+
+	var values [][]byte
+	indexes := make(map[string]int)
+	_, _ = d.ReadToken()
+	for d.PeekKind() != '}' && d.PeekKind() != ']' {
+		i := len(values)
+		var prefix []byte
+		if kind == '{' {
+			token, _ := d.ReadToken()
+			name := token.String()
+			if first, ok := indexes[name]; ok {
+				i = first
+			}
+			indexes[name] = i
+			prefix = append(quote(name), ':')
+		}
+
+		value := dropDuplicates(d)
+		if value == nil || len(indexes) > maxFields {
+			return nil
+		}
+		if i == len(values) {
+			values = append(values, nil)
+		}
+		values[i] = slices.Concat(prefix, value)
+	}
+
+	end, _ := d.ReadToken()
+	return fmt.Appendf(nil, "%c%s%s", kind, bytes.Join(values, []byte(",")), end)
+}
