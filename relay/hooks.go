@@ -17,7 +17,7 @@ func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 	return hooks.NewHandler(hooks.Options{
 		Registry: r.hooks, Service: r.automation.service, Observer: r.observer.Reflex(),
 		OnNetwork: r.onNetwork, IsPublic: requestGuard.IsPublic,
-		IsOpen: func() bool { return r.open.Load() && !r.options.RequireKeys },
+		IsOpen: func() bool { return r.open.Load() && !r.requireKeys.Load() },
 	})
 }
 

@@ -20,6 +20,13 @@ func (r *Relay) SetShared(shared bool) {
 	}
 }
 
+// SetRequireKeys changes [Options.RequireKeys] for later requests.
+func (r *Relay) SetRequireKeys(require bool) {
+	if r.requireKeys.Swap(require) != require {
+		r.hub.Nudge()
+	}
+}
+
 // SetOpen sets whether network clients are admitted without a key. Setting it to false
 // also ends their open requests.
 func (r *Relay) SetOpen(open bool) {

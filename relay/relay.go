@@ -109,6 +109,7 @@ type Relay struct {
 	openGrant      atomic.Pointer[access.Grant] // of keyless network clients
 	openMu         sync.Mutex                   // serializes SetOpen
 	shared         atomic.Bool
+	requireKeys    atomic.Bool
 	closing        atomic.Bool
 	ctx            context.Context // cancelled when Shutdown begins
 	cancel         context.CancelFunc

@@ -33,8 +33,9 @@ const (
 func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	bodies, sending := guard.NewLanes(smallBodyBudget, largeBodyBudget), guard.NewLanes(smallPageBudget, largePageBudget)
 	reading := guard.NewBudget(pageReadBudget)
+	r.requireKeys.Store(r.options.RequireKeys)
 	auth := access.Authenticator{
-		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, RequireKeys: r.options.RequireKeys,
+		Open: r.open.Load, OpenGrant: r.openGrant.Load, Shared: r.shared.Load, KeysRequired: r.requireKeys.Load,
 		OwnerToken: r.token, Lookup: r.keys.Lookup, Transport: guard.Transport,
 	}
 	r.initAutomation(reading)
@@ -70,7 +71,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 	}
 	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && !r.options.RequireKeys && requestGuard.IsPublic(c.Remote) {
+		if c, _ := access.FromContext(req.Context()); c.Key == "" && r.open.Load() && !r.requireKeys.Load() && requestGuard.IsPublic(c.Remote) {
 			r.observer.ReportPublicClient(c.Remote)
 		}
 		switch {

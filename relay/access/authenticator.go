@@ -32,6 +32,9 @@ type Door struct {
 	// RequireKeys refuses all clients without a key, even if Open returns true.
 	RequireKeys bool
 
+	// KeysRequired is like RequireKeys, for a setting that can change.
+	KeysRequired func() bool
+
 	// OwnerToken grants owner rights to a loopback client. If it is empty, no client can
 	// be the owner.
 	OwnerToken string
@@ -111,7 +114,7 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 		return v, errLocalOnly
 	case d.needsTLS(v):
 		return v, &HTTPSRequiredError{}
-	case v.Loopback && !d.RequireKeys, r.URL.Path == "/health":
+	case v.Loopback && !d.requiresKeys(), r.URL.Path == "/health":
 		return v, nil
 	case !d.isOpen():
 		return v, errNoKey
@@ -121,7 +124,9 @@ func (d *Door) admitKeyless(v Client, r *http.Request) (Client, error) {
 	return v, v.Grant.Err()
 }
 
-func (d *Door) isOpen() bool { return !d.RequireKeys && isSet(d.Open) }
+func (d *Door) requiresKeys() bool { return d.RequireKeys || isSet(d.KeysRequired) }
+
+func (d *Door) isOpen() bool { return !d.requiresKeys() && isSet(d.Open) }
 
 // reachable reports whether the relay serves the client's address at all.
 func (d *Door) reachable(v Client) bool {

@@ -99,6 +99,8 @@ type Change struct {
 	Open  *bool
 	Share *bool
 
+	RequireKeys *bool
+
 	Interfaces *[]string
 	Advertise  *[]string
 	Untold     *[]SystemEventKind

@@ -98,13 +98,15 @@ type Change struct {
 
 	RunsKeepDays *int `json:"runs_keep_days,omitempty"`
 	RunsKeep     *int `json:"runs_keep,omitempty"`
+
+	RequireKeys *bool `json:"require_keys,omitempty"`
 }
 
 // ChangeOf converts c to its JSON form.
 func ChangeOf(c console.Change) Change {
 	return Change{
 		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
-		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep,
+		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep, c.RequireKeys,
 	}
 }
 
@@ -112,6 +114,7 @@ func ChangeOf(c console.Change) Change {
 func (c Change) Console() console.Change {
 	return console.Change{
 		Name: c.Name, Port: c.Port, Open: c.Open, Share: c.Share, Interfaces: c.Interfaces, Advertise: c.Advertise, Untold: c.Untold,
+		RequireKeys:   c.RequireKeys,
 		DesktopChange: console.DesktopChange{Login: c.Login, Tray: c.Tray, Theme: c.Theme, LogLevel: c.LogLevel},
 		RunChange:     console.RunChange{RunsKeepDays: c.RunsKeepDays, RunsKeep: c.RunsKeep},
 		BackupChange: console.BackupChange{

@@ -108,7 +108,7 @@ func readError(err error) error {
 func (f *File) fields() map[string]any {
 	fields := map[string]any{
 		"hosts": &f.Hosts, "allowed_origins": &f.AllowedOrigins, "trusted_proxies": &f.TrustedProxies,
-		"tls_cert": &f.TLSCert, "tls_key": &f.TLSKey, "require_keys": &f.RequireKeys, "quotas": &f.Quotas, "automations": &f.Automations,
+		"tls_cert": &f.TLSCert, "tls_key": &f.TLSKey, "quotas": &f.Quotas, "automations": &f.Automations,
 	}
 	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
 		if e.key != "" {

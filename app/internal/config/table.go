@@ -46,6 +46,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("port", PartNetwork, &f.Port, &v.Port, c.Port, setting[int]{fallback: DefaultPort, check: checkPort, flag: o.port, label: "port"}),
 		bind("open", PartNetwork, &f.Open, &v.Open, c.Open, setting[bool]{flag: o.open, label: "network access"}),
 		bind("share", PartNetwork, &f.Share, &v.Share, c.Share, setting[bool]{flag: o.share, label: "sharing"}),
+		bind("require_keys", PartNetwork, &f.RequireKeys, new(console.Value[bool]), c.RequireKeys, setting[bool]{}), // shown without an origin
 		bind("interfaces", PartNetwork, &f.Interfaces, &v.Interfaces, c.Interfaces,
 			setting[[]string]{clean: cleanList, check: checkInterfaces, flag: o.interfaces, label: "interface list", loadLabel: "interfaces"}),
 		bind("advertise_addresses", PartNetwork, &f.Advertise, &v.Advertise, c.Advertise,

@@ -44,7 +44,8 @@ func TestEveryChangeFieldHasOneEntry(t *testing.T) {
 		}
 
 		entries[0].resolve()
-		if field.Name != "Login" && reflect.ValueOf(values).FieldByName(field.Name).IsZero() {
+		hasOrigin := field.Name != "Login" && field.Name != "RequireKeys"
+		if hasOrigin && reflect.ValueOf(values).FieldByName(field.Name).IsZero() {
 			t.Errorf("the entry of Change.%s does not set Values.%[1]s", field.Name)
 		}
 	}

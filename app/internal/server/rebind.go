@@ -33,6 +33,7 @@ func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (str
 	}
 	srv.settings = after
 	srv.relay.SetName(next.Name.Value)
+	srv.relay.SetRequireKeys(next.RequireKeys)
 	srv.relay.SetShared(next.Share.Value)
 	srv.relay.SetOpen(next.Open.Value)
 	if !onNetwork(next) {
@@ -104,6 +105,10 @@ func (srv *Server) networkSummary(prev, next console.Values) string {
 	switch {
 	case next.Open.Value && !prev.Open.Value:
 		return "Everyone on this network can now reach the relay at " + url + "."
+	case next.RequireKeys && !prev.RequireKeys:
+		return "Every client now needs a key. Restart Hearth to also close the connections that are open on this computer."
+	case prev.RequireKeys && !next.RequireKeys:
+		return "Apps on this computer no longer need a key."
 	case next.Open.Value && next.Share.Value != prev.Share.Value:
 		return "The relay is still open: everyone on this network can use it without a key."
 	case next.Share.Value && !next.Open.Value && (prev.Open.Value || !prev.Share.Value):

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -95,6 +96,28 @@ func TestChangeOpen(t *testing.T) {
 }
 
 // If the port is in use on a network address, the relay returns to its old address.
+func TestChangeRequireKeys(t *testing.T) {
+	srv := startServer(t, config.File{})
+	for _, want := range []int{http.StatusUnauthorized, http.StatusOK} {
+		require := want == http.StatusUnauthorized
+		if summary := mustChange(t, srv, console.Change{RequireKeys: &require}); !strings.Contains(summary, "a key") {
+			t.Errorf("summary = %q, want one about keys", summary)
+		}
+		if saved := readSaved(t, srv).RequireKeys; saved == nil || *saved != require {
+			t.Errorf("require_keys = %t was not saved", require)
+		}
+
+		response, err := http.Get(readRun(t, srv).URL + "/metrics")
+		if err != nil {
+			t.Fatal(err)
+		}
+		response.Body.Close()
+		if response.StatusCode != want {
+			t.Errorf("with require_keys = %t, a client without a key got %d, want %d", require, response.StatusCode, want)
+		}
+	}
+}
+
 func TestChangeOpenPortInUse(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(0)})
 	before := srv.State()

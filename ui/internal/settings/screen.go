@@ -31,6 +31,7 @@ type Screen struct {
 	runDays      *textField // retention of finished runs
 	maxRuns      *textField
 	share, open  *shell.AccessSwitch
+	requireKeys  *shell.AccessSwitch
 	folder       *widget.Label
 	systemEvents *systemEventSettings
 	desktop      *desktopSettings
@@ -50,7 +51,7 @@ type Screen struct {
 func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Screen {
 	v := &Screen{
 		env: env, HasTray: func() bool { return false },
-		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window),
+		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
 		folder: widget.NewLabel(folder), log: newLogPane(env),
 		tabBar: widgets.HBox(4), pages: container.NewStack(),
 		status: widgets.NewParagraph(savingHint, style.ColorMuted),
@@ -75,6 +76,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 		v.advertise.row("Announced addresses", "Sent to devices on the network"),
 	))
 	v.insertPage(2, AdvancedTab, formPage(
+		shell.FormRow("Local access", "The require_keys setting", v.requireKeys.Content),
 		shell.FormRow("Open access", "For apps without keys or TLS", v.open.Content),
 		v.runDays.numberRow("Keep rule history for", "Days; 0 keeps it forever"),
 		v.maxRuns.numberRow("Rule history limit", "Number of runs; 0 keeps all"),
@@ -168,6 +170,7 @@ func (v *Screen) render() {
 	v.folder.SetText(values.Folder.Value)
 	v.share.Show(values)
 	v.open.Show(values)
+	v.requireKeys.Show(values)
 	v.systemEvents.show(values.Untold)
 	v.desktop.show(values.Desktop)
 	v.body.Refresh()

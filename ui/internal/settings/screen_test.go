@@ -126,6 +126,33 @@ func TestOpenRelayThatRequiresKeys(t *testing.T) {
 	uitest.WantText(t, v.body, "Only devices that you add can connect")
 }
 
+func TestRequireKeys(t *testing.T) {
+	values := screentest.DefaultSettings
+	values.Open.Value = true
+	s, v := openSettings(t, values)
+	v.ShowTab(AdvancedTab)
+
+	s.Values.RequireKeys = true
+	v.requireKeys.Check.SetChecked(true)
+	s.Drain()
+	if len(s.Applied) != 1 || !*s.Applied[0].RequireKeys {
+		t.Fatalf("changes = %+v, want one that requires keys", s.Applied)
+	}
+	uitest.WantText(t, v.body, "need a key from Devices")
+
+	// Turning it off would open the relay.
+	v.requireKeys.Check.SetChecked(false)
+	s.TapDialog("Cancel")
+	if len(s.Applied) != 1 || !v.requireKeys.Check.Checked {
+		t.Fatalf("Cancel turned the setting off: %+v", s.Applied)
+	}
+	v.requireKeys.Check.SetChecked(false)
+	s.TapDialog("Allow")
+	if len(s.Applied) != 2 || *s.Applied[1].RequireKeys {
+		t.Errorf("changes = %+v, want a second that requires no keys", s.Applied)
+	}
+}
+
 // A reload preserves unsaved input.
 func TestTypingIsKept(t *testing.T) {
 	s, v := openSettings(t, screentest.DefaultSettings)

@@ -14,7 +14,9 @@ import (
 // OpenWarning explains the risk of network access without keys.
 const OpenWarning = "Anyone on this network can read and write all streams without a key. Use this only if you trust every device on the network."
 
-const keysRequiredNote = "Every client needs a key while require_keys is set in settings.json, so this only shares the relay."
+const requireKeysLabel = "Require a key from every client"
+
+const keysRequiredNote = "Every client needs a key while “" + requireKeysLabel + "” is on, so this only shares the relay."
 
 // AccessSwitch is a checkbox for a network access setting. It takes effect immediately.
 type AccessSwitch struct {
@@ -74,15 +76,42 @@ func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
 		if s.state.note == keysRequiredNote {
 			warning = keysRequiredNote + " Without that setting, anyone on this network could read and write."
 		}
-		widgets.Confirm(w, "Allow access without a key?", warning, "Allow", func(yes bool) {
-			if yes {
-				s.save(console.Change{Open: &on})
-			} else {
-				s.render()
-			}
-		})
+		s.confirmOpen(w, warning, console.Change{Open: &on})
 	})
 	return s
+}
+
+// NewRequireKeysSwitch returns the switch for the require_keys setting. Turning it off needs
+// confirmation if that opens the relay to the network.
+func NewRequireKeysSwitch(env *Env, w fyne.Window) *AccessSwitch {
+	var open bool
+	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+		open = v.Open.Value
+		note := "Apps on this computer need no key. Turn this on if a tunnel, a container or another user can reach this computer's port."
+		if v.RequireKeys {
+			note = "Apps on this computer need a key from Devices, too. This window, its folders and hooks keep working."
+		}
+		return switchState{console.Value[bool]{Value: v.RequireKeys}, note, style.ColorMuted}
+	}}
+	s.build(requireKeysLabel, func(on bool) {
+		if on || !open {
+			s.save(console.Change{RequireKeys: &on})
+			return
+		}
+		s.confirmOpen(w, OpenWarning, console.Change{RequireKeys: &on})
+	})
+	return s
+}
+
+// confirmOpen saves a change that admits clients without a key, if the user agrees.
+func (s *AccessSwitch) confirmOpen(w fyne.Window, warning string, change console.Change) {
+	widgets.Confirm(w, "Allow access without a key?", warning, "Allow", func(yes bool) {
+		if yes {
+			s.save(change)
+		} else {
+			s.render()
+		}
+	})
 }
 
 func (s *AccessSwitch) build(label string, onToggle func(bool)) {
