@@ -52,13 +52,13 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 		s.chosen = client.Relay{URL: f.Relay} // without the other relay's access key
 	}
 	if f.AccessKeyFile != "" {
-		if s.chosen.AccessKey, err = readSecret(f.AccessKeyFile); err != nil {
+		if s.chosen.AccessKey, err = terminal.ReadSecret(f.AccessKeyFile); err != nil {
 			return nil, err
 		}
 	}
 	s.Relay = findRelay(s.chosen, data, s.state)
 	if f.PassphraseFile != "" {
-		s.Passphrase, err = readSecret(f.PassphraseFile)
+		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
 	}
 	return s, err
 }

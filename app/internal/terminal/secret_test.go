@@ -1,4 +1,4 @@
-package synccmd
+package terminal
 
 import (
 	"os"
@@ -22,7 +22,7 @@ func TestReadSecret(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := readSecret(file); got != want || (err != nil) != (want == "") {
+		if got, err := ReadSecret(file); got != want || (err != nil) != (want == "") {
 			t.Errorf("%.30q: got %q, %v; want %q", content, got, err, want)
 		}
 	}
