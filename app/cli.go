@@ -56,6 +56,10 @@ type commandLine struct {
 	Rules     rulescmd.Rules     `cmd:"" help:"Manage automation rules."`
 	Runs      rulescmd.Runs      `cmd:"" help:"Manage automation runs."`
 	Schedules rulescmd.Schedules `cmd:"" help:"Manage schedules."`
+	Alerts    alertsCommand      `cmd:"" help:"List or dismiss alerts."`
+	Channels  channelsCommand    `cmd:"" help:"Manage the channels that send alerts to phones."`
+	Secrets   secretsCommand     `cmd:"" help:"Manage the secrets that rules may send."`
+	Allowlist allowlistCommand   `cmd:"" help:"Manage the private addresses that rules may call."`
 	MCP       mcpCommand         `cmd:"" name:"mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 	Keys      keysCommand        `cmd:"" help:"Manage access keys."`
 	Status    statusCommand      `cmd:"" help:"Show the relay's status."`

@@ -11,6 +11,7 @@ import (
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
+	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/store/sqlite"
 )
@@ -62,12 +63,17 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	if err != nil {
 		return err
 	}
-	return edit(stoppedEditor{Editor: consoleservice.Editor{Keyring: keys, Registry: registry, Store: s}, dir: dir})
+	return edit(stoppedEditor{
+		Editor: consoleservice.Editor{Keyring: keys, Registry: registry, Store: s},
+		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datadir.AlertsFile), func() {}),
+		dir:    dir,
+	})
 }
 
 // stoppedEditor implements [admin.StoppedEditor].
 type stoppedEditor struct {
 	consoleservice.Editor
+	admin.Inbox
 	dir string
 }
 

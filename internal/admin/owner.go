@@ -29,11 +29,11 @@ type Owner interface {
 type Service interface {
 	Reader
 	Editor
+	Inbox
 
 	console.ActionTester
 	console.Archives
 	console.Automations
-	console.Inbox
 	console.Publisher
 	console.Sharing
 }
@@ -42,6 +42,18 @@ type Service interface {
 type Editor interface {
 	console.Devices
 	console.Hooks
+
+	// ChannelRules lists the unarchived rules that send alerts to a channel.
+	ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error)
+}
+
+// Inbox is the operations on the alerts of a running or stopped relay.
+type Inbox interface {
+	console.Inbox
+
+	// CatchUpAlerts reads a limited part of the events that the inbox has not seen, and
+	// reports whether none remain. Until then, Alerts can lack the newest alerts.
+	CatchUpAlerts(ctx context.Context) (done bool, err error)
 }
 
 // Reader is the operations that read the database of a running or stopped relay.
@@ -57,6 +69,7 @@ type Reader interface {
 // its callback implements it.
 type StoppedEditor interface {
 	Editor
+	Inbox
 
 	// ServerName is relay.ServerName for a caller that holds the data folder's lock.
 	ServerName(tlsCert, tlsKey string) (string, error)

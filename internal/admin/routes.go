@@ -182,6 +182,29 @@ func (c Client) DismissAlerts(ctx context.Context, alerts []console.AlertRef) er
 	return dismissAlerts.do(ctx, c, alerts)
 }
 
+var catchUpAlerts = declareQuery(Route{Pattern: "POST /alerts/catch-up"}, Owner.CatchUpAlerts)
+
+// CatchUpAlerts implements [Owner].
+func (c Client) CatchUpAlerts(ctx context.Context) (done bool, err error) {
+	return catchUpAlerts.call(ctx, c, none{})
+}
+
+type channelName struct {
+	Name string `json:"name"`
+}
+
+var channelRules = declare(
+	Route{Pattern: "GET /channels/rules", Params: "name"},
+	func(o Owner, ctx context.Context, c channelName) ([]console.RuleRef, error) {
+		return o.ChannelRules(ctx, c.Name)
+	},
+)
+
+// ChannelRules implements [Owner].
+func (c Client) ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error) {
+	return channelRules.call(ctx, c, channelName{Name: channel})
+}
+
 var getResources = declareQuery(Route{Pattern: "GET /resources"}, Owner.Resources)
 
 // Resources implements [Owner].

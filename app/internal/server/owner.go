@@ -21,8 +21,8 @@ type Mode int
 
 // Modes.
 const (
-	Read   Mode = iota // for admin.Reader and backup settings; the database is not modified
-	Edit               // for admin.Editor
+	Read   Mode = iota // for admin.Reader, backup settings and channel tests; the database is not modified
+	Edit               // for admin.Editor, admin.Inbox and action settings
 	Create             // like Edit, and creates a missing data folder
 )
 

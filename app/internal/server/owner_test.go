@@ -36,7 +36,8 @@ func TestWithOwnerStopped(t *testing.T) {
 
 	// Operations outside the mode fail and name the cause.
 	wantError(Read, "no relay is running", addKey)
-	wantError(Edit, "no relay is running", func(o admin.Owner) error { return o.DismissAlerts(ctx, nil) })
+	wantError(Read, "no relay is running", func(o admin.Owner) error { return o.DismissAlerts(ctx, nil) })
+	wantError(Edit, "no relay is running", func(o admin.Owner) error { return o.ArchiveRule(ctx, console.RuleRef{}) })
 	wantError(Read, "no relay is running", func(o admin.Owner) error {
 		_, err := o.Change(ctx, console.Change{Name: new("attic")})
 		return err

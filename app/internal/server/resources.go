@@ -3,8 +3,13 @@ package server
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"net/netip"
 
+	"hearth/app/internal/config"
+	"hearth/discovery"
 	"hearth/relay/console"
+	"hearth/relay/reflex/actions"
 )
 
 // Resources implements [console.ActionSettings].
@@ -29,4 +34,60 @@ func (srv *Server) ChangeResources(_ context.Context, change console.ResourceCha
 	srv.relay.SetActionSettings(after.Saved.Automations.Options().Actions)
 	srv.changes.send()
 	return nil
+}
+
+// Resources implements [console.ActionSettings].
+func (r *stoppedReader) Resources(context.Context) (console.Resources, error) {
+	return savedResources(r.folder)
+}
+
+// Resources implements [console.ActionSettings].
+func (e *stoppedEditor) Resources(context.Context) (console.Resources, error) {
+	return savedResources(e.folder)
+}
+
+func savedResources(folder string) (console.Resources, error) {
+	saved, err := config.ReadFile(folder)
+	if err != nil {
+		return console.Resources{}, err
+	}
+	return saved.Automations.Options().Actions.Resources(), nil
+}
+
+// ChangeResources implements [console.ActionSettings].
+func (e *stoppedEditor) ChangeResources(_ context.Context, change console.ResourceChange) error {
+	s, err := config.Load(config.ForFolder(e.folder))
+	if err != nil {
+		return err
+	}
+	_, err = s.SaveResources(change)
+	return err
+}
+
+// TestChannel implements [console.ActionTester]. This process sends the message.
+func (r *stoppedReader) TestChannel(ctx context.Context, request console.ChannelRequest) error {
+	s, err := config.Load(config.ForFolder(r.folder))
+	if err != nil {
+		return err
+	}
+	settings := s.Saved.Automations.Options().Actions
+	channel, err := settings.ResolveChannel(request)
+	if err != nil {
+		return err
+	}
+
+	sender := actions.New(actions.Options{
+		Settings:    func() actions.Settings { return settings },
+		LookupLocal: localResolver(effectiveValues(s)),
+		Logger:      slog.New(slog.DiscardHandler),
+	})
+	return sender.Push(ctx, channel, "Test from Hearth", "This channel works.")
+}
+
+// localResolver returns a function that resolves .local names by mDNS.
+func localResolver(v console.Values) func(ctx context.Context, host string) ([]netip.Addr, error) {
+	var resolver discovery.Resolver
+	return func(ctx context.Context, host string) ([]netip.Addr, error) {
+		return resolver.Lookup(ctx, host, config.DiscoveryOptions(v.Interfaces.Value))
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/netip"
 	"os"
 	"os/signal"
 	"sync"
@@ -18,7 +17,6 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
-	"hearth/discovery"
 	"hearth/internal/admin"
 	"hearth/relay"
 )
@@ -70,11 +68,8 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	values := effectiveValues(s)
 	cert, key := s.TLSFiles()
 	var n *mdns.Node // set before the relay serves requests
-	var resolver discovery.Resolver
 	automations := s.Saved.Automations.Options()
-	automations.LookupLocal = func(ctx context.Context, host string) ([]netip.Addr, error) {
-		return resolver.Lookup(ctx, host, config.DiscoveryOptions(values.Interfaces.Value))
-	}
+	automations.LookupLocal = localResolver(values)
 	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger, TLSCert: cert, TLSKey: key,
 		HostNames: func() []string { return n.Hosts() },

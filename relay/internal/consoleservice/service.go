@@ -38,7 +38,7 @@ type Relay struct {
 	Engine   *engine.Engine
 	Editor   Editor
 	Sharing  console.Sharing
-	Inbox    console.Inbox
+	Inbox    admin.Inbox
 	Tester   ActionTester
 
 	// IsOpen reports whether network clients are admitted without a key.
@@ -54,7 +54,7 @@ type Service struct {
 	StoreView
 	Editor
 	ActionTester
-	console.Inbox
+	admin.Inbox
 	console.Sharing
 	relay     Relay
 	summaries summaryCache

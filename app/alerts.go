@@ -1,0 +1,164 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/escape"
+	"hearth/relay/console"
+)
+
+type alertsCommand struct {
+	List    alertsListCommand    `cmd:"" default:"withargs" help:"List the alerts that are not dismissed (default)."`
+	Dismiss alertsDismissCommand `cmd:"" help:"Dismiss alerts."`
+}
+
+// Help returns the detailed help text.
+func (alertsCommand) Help() string {
+	return `Rules raise alerts with the notify action. The list is the same as on Overview, newest first. The relay may be running or stopped. A running relay also warns, on standard error, about alerts that have not reached a channel.
+
+Examples:
+
+  hearth alerts
+  hearth alerts dismiss 41 42
+  hearth alerts dismiss --all`
+}
+
+// alertJSON is an element of the --json output.
+type alertJSON struct {
+	ID string `json:"id"`
+	console.Alert
+}
+
+// alertID returns an alert's position in _relay, after its space unless that is the default.
+func alertID(a console.Alert) string {
+	id := strconv.FormatUint(a.Position, 10)
+	if a.Space == "default" {
+		return id
+	}
+	return a.Space + "/" + id
+}
+
+// currentAlerts lists the alerts after the relay has read its whole backlog, which is long
+// if no window was ever open.
+func currentAlerts(ctx context.Context, o admin.Owner) ([]console.Alert, error) {
+	for {
+		done, err := o.CatchUpAlerts(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if done {
+			return o.Alerts(ctx)
+		}
+	}
+}
+
+type alertsListCommand struct {
+	config.FolderFlag
+	JSON bool `help:"Print JSON."`
+}
+
+// Run lists the alerts, and then the warnings about their delivery.
+func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
+	var alerts []console.Alert
+	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) (err error) {
+		alerts, err = currentAlerts(ctx, o)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := c.print(out, alerts); err != nil {
+		return err
+	}
+
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		overview, err := o.Overview(ctx)
+		for _, w := range overview.Warnings {
+			if w.Code == console.WarningAlertsWaiting || w.Code == console.WarningAlertsUndelivered {
+				fmt.Fprintln(os.Stderr, "warning:", terminal.Printable(w.Title+" "+w.Advice))
+			}
+		}
+		return err
+	})
+}
+
+func (c alertsListCommand) print(out io.Writer, alerts []console.Alert) error {
+	if c.JSON {
+		list := make([]alertJSON, len(alerts))
+		for i, a := range alerts {
+			list[i] = alertJSON{ID: alertID(a), Alert: a}
+		}
+		return terminal.PrintJSON(out, list)
+	}
+	if len(alerts) == 0 {
+		_, err := fmt.Fprintln(out, "No alerts.")
+		return err
+	}
+
+	// The text is indented, so that it cannot pass for another alert.
+	var text strings.Builder
+	for _, a := range alerts {
+		title := a.Title
+		if a.Rule != a.Title {
+			title += " (rule " + a.Rule + ")"
+		}
+		fmt.Fprintf(&text, "%s  %s  %s\n", alertID(a), terminal.FormatTime(a.At), terminal.Printable(title))
+		for line := range strings.Lines(escape.TerminalText(a.Text)) {
+			fmt.Fprintf(&text, "    %s\n", strings.TrimSuffix(line, "\n"))
+		}
+	}
+	_, err := io.WriteString(out, text.String())
+	return err
+}
+
+type alertsDismissCommand struct {
+	config.FolderFlag
+	IDs []string `arg:"" optional:"" name:"id" help:"IDs from the first column of the list."`
+	All bool     `help:"Dismiss all alerts."`
+}
+
+// Validate implements kong's validation hook.
+func (c alertsDismissCommand) Validate() error {
+	if c.All == (len(c.IDs) > 0) {
+		return errors.New("give either the IDs of alerts or --all")
+	}
+	return nil
+}
+
+// Run dismisses alerts, or none if an ID is unknown.
+func (c alertsDismissCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
+		alerts, err := currentAlerts(ctx, o)
+		if err != nil {
+			return err
+		}
+		for _, id := range c.IDs {
+			if !slices.ContainsFunc(alerts, func(a console.Alert) bool { return alertID(a) == id }) {
+				return terminal.WithHint(fmt.Errorf("no alert has the ID %.80q", id), `"hearth alerts" shows the IDs`)
+			}
+		}
+
+		refs := []console.AlertRef{}
+		for _, a := range alerts {
+			if c.All || slices.Contains(c.IDs, alertID(a)) {
+				refs = append(refs, a.AlertRef)
+			}
+		}
+		if err := o.DismissAlerts(ctx, refs); err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(out, "Dismissed %s.\n", terminal.Plural(uint64(len(refs)), "alert", "alerts"))
+		return err
+	})
+}

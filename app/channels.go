@@ -1,0 +1,241 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay/console"
+)
+
+type channelsCommand struct {
+	List   channelsListCommand   `cmd:"" default:"withargs" help:"List channels (default)."`
+	Add    channelsAddCommand    `cmd:"" help:"Add an ntfy or Gotify channel, or update it."`
+	Test   channelsTestCommand   `cmd:"" help:"Send a test message through a channel."`
+	Delete channelsDeleteCommand `cmd:"" help:"Delete a channel."`
+}
+
+// Help returns the detailed help text.
+func (channelsCommand) Help() string {
+	return `A channel sends the alerts of rules to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown. The relay may be running or stopped.
+
+Examples:
+
+  hearth channels add phone https://ntfy.sh/TOPIC --problems
+  hearth channels add tablet 'http://nas.local:8080/message?token=TOKEN'
+  hearth channels add phone      # asks for the URL, so the shell's history omits it
+  hearth channels test phone
+  hearth channels delete tablet`
+}
+
+type channelsAddCommand struct {
+	config.FolderFlag
+	Name      string `arg:"" help:"Name that rules use, such as phone."`
+	URL       string `arg:"" optional:"" default:"-" help:"The server with the ntfy topic or the Gotify token (default: ask, or read standard input)."`
+	Type      string `help:"ntfy or gotify (default: gotify for a URL with ?token= or /message, otherwise ntfy)." enum:"ntfy,gotify," default:"" placeholder:"TYPE"`
+	TokenFile string `help:"File with the token; - asks, or reads standard input." type:"path" placeholder:"FILE"`
+	Problems  *bool  `help:"Also send Hearth's own problems, such as a failed backup." negatable:""`
+	JSON      bool   `help:"Print JSON."`
+}
+
+// Run adds a channel. An existing one keeps what the command line omits.
+func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
+	request, err := c.request(ctx)
+	if err != nil {
+		return err
+	}
+	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
+		before, err := findChannel(ctx, o, request.Name)
+		exists := err == nil
+		if !exists && !errors.Is(err, errNoChannel) {
+			return err
+		}
+
+		request.Problems = before.Problems
+		if c.Problems != nil {
+			request.Problems = *c.Problems
+		}
+		if request.Type == "" {
+			request.Type = channelType(request.URL, before)
+		}
+		if err := o.ChangeResources(ctx, console.ResourceChange{PutChannel: &request}); err != nil {
+			return terminal.WithHint(err, "the URL looks like https://ntfy.sh/TOPIC, or for Gotify like https://HOST/message?token=TOKEN")
+		}
+
+		after, err := findChannel(ctx, o, request.Name)
+		if err != nil {
+			return err
+		}
+		if c.JSON {
+			return terminal.PrintJSON(out, after)
+		}
+		verb := "Added"
+		if exists {
+			verb = "Updated"
+		}
+		_, err = fmt.Fprintf(out, "%s channel %s. Try it with \"hearth channels test\".\n", verb, describeChannel(after))
+		return err
+	})
+}
+
+// request reads the URL and the token. It runs before the relay is opened, so that a
+// prompt does not keep a stopped relay from starting.
+func (c channelsAddCommand) request(ctx context.Context) (r console.ChannelRequest, err error) {
+	if strings.Contains(c.Name, "://") { // names are shown, and the URL holds a secret
+		return r, errors.New("give the channel's name before its URL")
+	}
+	r = console.ChannelRequest{Name: strings.TrimSpace(c.Name), Type: c.Type, URL: c.URL}
+
+	if c.URL == terminal.Stdio {
+		r.URL, err = readSecret(ctx, terminal.Stdio, "URL with topic or token: ")
+		if err != nil {
+			return r, err
+		}
+	}
+	if c.TokenFile != "" {
+		r.Token, err = readSecret(ctx, c.TokenFile, "Token: ")
+	}
+	return r, err
+}
+
+// channelType infers the service from a URL. stored is the channel that it replaces, if any.
+func channelType(address string, stored console.Channel) string {
+	address = strings.TrimRight(strings.TrimSpace(address), "/")
+	u, err := url.Parse(address)
+	switch {
+	case stored.Type != "" && address == strings.TrimRight(stored.URL, "/"):
+		return stored.Type
+	case err == nil && (u.Query().Has("token") || strings.HasSuffix(u.Path, "/message")):
+		return console.ChannelGotify
+	}
+	return console.ChannelNtfy
+}
+
+type channelsListCommand struct {
+	config.FolderFlag
+	JSON bool `help:"Print JSON."`
+}
+
+// Run lists the channels.
+func (c channelsListCommand) Run(ctx context.Context, out io.Writer) error {
+	r, err := listResources(ctx, c.FolderFlag)
+	if err != nil {
+		return err
+	}
+	const (
+		empty  = `No channels. Add one with "hearth channels add NAME URL".`
+		header = "NAME\tTYPE\tSERVER\tOWN PROBLEMS\tSTATUS"
+	)
+	return terminal.PrintList(out, c.JSON, r.Channels, empty, header, func(t io.Writer, channel console.Channel) {
+		problems := "-"
+		if channel.Problems {
+			problems = "sent"
+		}
+		status := "configured"
+		if channel.Warning != "" {
+			status = channel.Warning
+		}
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\n", terminal.Printable(channel.Name), channel.Type, terminal.Printable(channel.URL),
+			problems, terminal.Printable(status))
+	})
+}
+
+type channelsTestCommand struct {
+	config.FolderFlag
+	Name string `arg:"" help:"Name of the channel."`
+}
+
+// Run sends a test message. It fails unless the server accepts the message.
+func (c channelsTestCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		channel, err := findChannel(ctx, o, c.Name)
+		if err != nil {
+			return err
+		}
+		if channel.Warning != "" {
+			return errors.New(channel.Warning)
+		}
+
+		err = o.TestChannel(ctx, console.ChannelRequest{Name: channel.Name, Type: channel.Type, URL: channel.URL})
+		if err != nil {
+			return fmt.Errorf("the test was not sent: %w", err)
+		}
+		_, err = fmt.Fprintf(out, "Sent a test through %s. Check your phone.\n", describeChannel(channel))
+		return err
+	})
+}
+
+type channelsDeleteCommand struct {
+	config.FolderFlag
+	Name  string `arg:"" help:"Name of the channel."`
+	Force bool   `help:"Delete the channel even if rules use it."`
+}
+
+// Run deletes a channel.
+func (c channelsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
+		channel, err := findChannel(ctx, o, c.Name)
+		if err != nil {
+			return err
+		}
+		rules, err := o.ChannelRules(ctx, channel.Name)
+		if err != nil {
+			return err
+		}
+		if len(rules) > 0 && !c.Force {
+			return terminal.WithHint(fmt.Errorf("channel %q is used by %s", channel.Name, describeRules(rules)),
+				"remove it from each rule first, or delete it anyway with --force")
+		}
+
+		if err := o.ChangeResources(ctx, console.ResourceChange{DeleteChannel: channel.Name}); err != nil {
+			return err
+		}
+		message := fmt.Sprintf("Deleted channel %s.", channel.Name)
+		if len(rules) > 0 {
+			message += fmt.Sprintf(" It is still used by %s, whose alerts will not be delivered.", describeRules(rules))
+		}
+		_, err = fmt.Fprintln(out, terminal.Printable(message))
+		return err
+	})
+}
+
+var errNoChannel = errors.New("no channel has this name")
+
+// findChannel returns a channel, or errNoChannel. The error omits the name, which can be a
+// URL that was pasted by mistake.
+func findChannel(ctx context.Context, o admin.Owner, name string) (console.Channel, error) {
+	r, err := o.Resources(ctx)
+	if err != nil {
+		return console.Channel{}, err
+	}
+	i := slices.IndexFunc(r.Channels, func(c console.Channel) bool { return c.Name == name })
+	if i < 0 {
+		return console.Channel{}, terminal.WithHint(errNoChannel, `"hearth channels" shows the names`)
+	}
+	return r.Channels[i], nil
+}
+
+func describeChannel(c console.Channel) string {
+	return terminal.Printable(fmt.Sprintf("%s (%s at %s)", c.Name, c.Type, c.URL))
+}
+
+// describeRules counts rules and names the first few.
+func describeRules(rules []console.RuleRef) string {
+	const maxNames = 5
+	var names []string
+	for _, r := range rules[:min(len(rules), maxNames)] {
+		names = append(names, fmt.Sprintf("%q in space %s", r.Name, r.Space))
+	}
+	if len(rules) > maxNames {
+		names = append(names, "…")
+	}
+	return fmt.Sprintf("%s (%s)", terminal.Plural(uint64(len(rules)), "rule", "rules"), strings.Join(names, ", "))
+}

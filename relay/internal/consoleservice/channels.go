@@ -1,0 +1,45 @@
+package consoleservice
+
+import (
+	"context"
+	"slices"
+
+	"hearth/relay/console"
+	"hearth/relay/reflex/rules"
+)
+
+// ChannelRules implements [admin.Editor].
+func (e Editor) ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error) {
+	all, _, err := e.Store.Rules(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+
+	var users []console.RuleRef
+	for _, r := range all {
+		spec, err := rules.Decode(r.Spec)
+		if err != nil {
+			return nil, err
+		}
+		rule, _ := spec.(rules.Object)
+		if !r.Archived && notifies(rule["then"], channel) {
+			users = append(users, console.RuleRef{Space: r.Space, Name: r.Name})
+		}
+	}
+	return users, nil
+}
+
+// notifies reports whether an action, or one of its steps, sends to a channel.
+func notifies(action any, channel string) bool {
+	object, _ := action.(rules.Object)
+	params, _ := object["params"].(rules.Object)
+	switch object["action"] {
+	case "notify":
+		channels, _ := params["channels"].(rules.List)
+		return slices.Contains(channels, any(channel))
+	case "steps":
+		steps, _ := params["steps"].(rules.List)
+		return slices.ContainsFunc(steps, func(step any) bool { return notifies(step, channel) })
+	}
+	return false
+}
