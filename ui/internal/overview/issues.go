@@ -77,7 +77,12 @@ func (h Health) Issues() []shell.Issue {
 			Link: shell.Link{To: shell.ToFolder},
 		})
 	}
-	for _, w := range o.Warnings {
+	// Undelivered alerts are dead letters, so their warning replaces the general issue.
+	undelivered := slices.IndexFunc(o.Warnings, func(w console.Warning) bool { return w.Code == console.WarningAlertsUndelivered })
+	for i, w := range o.Warnings {
+		if i == undelivered && h.DeadLetters > 1 {
+			w.Advice += "\nIn total, " + format.CappedCount(h.DeadLetters) + " actions failed."
+		}
 		list = append(list, warningIssue(w))
 	}
 	list = append(list, folders.Issues(h.Folders)...)
@@ -110,7 +115,7 @@ func (h Health) Issues() []shell.Issue {
 			Link:     shell.Link{To: shell.ToRefusals},
 		})
 	}
-	if n := h.DeadLetters; n > 0 {
+	if n := h.DeadLetters; n > 0 && undelivered < 0 {
 		title := format.CappedCount(n) + " actions failed."
 		if n == 1 {
 			title = "1 action failed."

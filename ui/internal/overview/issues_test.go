@@ -9,6 +9,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
 )
 
@@ -112,5 +113,34 @@ func TestBackupFailureIssue(t *testing.T) {
 	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "Backup failed: the share is not mounted.", Button: "Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestWarningIssues(t *testing.T) {
+	for code, want := range map[string]shell.Issue{
+		console.WarningAlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
+		console.WarningAlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
+		console.WarningClock:             {Button: "View streams", Link: shell.Link{To: shell.ToStreams}},
+		console.WarningForwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
+		console.WarningDuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
+		"unknown":                        {Button: "View log", Link: shell.Link{To: shell.ToLog}},
+	} {
+		want.Severity = shell.Warning
+		want.Title = "Title."
+		want.Advice = "Advice."
+		h := Health{Overview: console.Overview{Warnings: []console.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}
+		if diff := cmp.Diff([]shell.Issue{want}, h.Issues()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", code, diff)
+		}
+	}
+}
+
+func TestUndeliveredAlertsAreReportedOnce(t *testing.T) {
+	warnings := []console.Warning{{Code: console.WarningAlertsUndelivered, Title: "1 alert was not delivered.", Advice: "Retry it."}}
+	for deadLetters, want := range map[int]string{1: "Retry it.", 3: "Retry it.\nIn total, 3 actions failed."} {
+		list := Health{Overview: console.Overview{Warnings: warnings}, DeadLetters: deadLetters}.Issues()
+		if len(list) != 1 || list[0].Advice != want {
+			t.Errorf("with %d dead letters: got %+v, want one issue with the advice %q", deadLetters, list, want)
+		}
 	}
 }
