@@ -41,7 +41,7 @@ func TestSilentJobAlertsNtfy(t *testing.T) {
 	d.click("Create a rule")
 	d.click("An event")
 	d.click("No event for a time")
-	d.click("1 day")
+	d.click("25 hours")
 	d.press("ctrl+a")
 	d.typeText("2 seconds")
 	d.click("The rule's name")

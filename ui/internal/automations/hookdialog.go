@@ -151,6 +151,7 @@ func (d *hookDialog) showURL(hook console.NewHook, ca string) {
 		widgets.NewParagraph("Paste this address into the sender's webhook settings, or call it with curl. "+
 			"Keep it secret, and save it now: it is not shown again.", theme.ColorNameForeground),
 		url, buttons,
+		widgets.NewParagraph("A job can add /fail to the address to report a failure.", style.ColorMuted),
 	)
 	for _, note := range hook.Notes {
 		page.Add(widgets.NewParagraph(note, style.ColorMuted))

@@ -27,7 +27,9 @@ type action struct {
 	publish publishJSON
 	webhook webhookJSON
 
-	headers, body string // of the webhook, as typed
+	headers, body string         // of the webhook, as typed
+	priority      string         // of the alert, as JSON; empty for the default
+	notifySource  jsontext.Value // the parsed parameters of notify, or nil
 }
 
 type thenJSON struct {
@@ -36,9 +38,10 @@ type thenJSON struct {
 }
 
 type notifyJSON struct {
-	Title    string   `json:"title"` // empty selects the rule's name
-	Text     string   `json:"text,omitempty"`
-	Channels []string `json:"channels,omitempty"`
+	Title    string         `json:"title"` // empty selects the rule's name
+	Text     string         `json:"text,omitempty"`
+	Channels []string       `json:"channels,omitempty"`
+	Priority jsontext.Value `json:"priority,omitzero"`
 }
 
 type webhookJSON struct {
@@ -65,6 +68,8 @@ func parseAction(then thenJSON) (a action, ok bool) {
 	switch a.kind {
 	case actionNotify:
 		ok = decode(then.Params, &a.notify)
+		a.notifySource = then.Params
+		a.priority = string(a.notify.Priority)
 	case actionPublish:
 		// An empty message differs from none, and the form cannot tell them apart.
 		var before, after any
@@ -95,8 +100,25 @@ func (a *action) marshal() thenJSON {
 		p.Event.Type, p.Stream = strings.TrimSpace(p.Event.Type), strings.TrimSpace(p.Stream)
 		return thenJSON{a.kind, encode(p)}
 	default:
-		return thenJSON{a.kind, encode(a.notify)}
+		return thenJSON{a.kind, a.notifyParams()}
 	}
+}
+
+// notifyParams returns the parameters of notify. Unedited ones stay as written, because the
+// form cannot tell an empty parameter from a missing one.
+func (a *action) notifyParams() jsontext.Value {
+	n := a.notify
+	n.Priority = nil
+	if a.priority != "" {
+		n.Priority = jsontext.Value(a.priority)
+	}
+	params := encode(n)
+
+	var source notifyJSON
+	if decode(a.notifySource, &source) && slices.Equal(encode(source), params) {
+		return a.notifySource
+	}
+	return params
 }
 
 // bodyEdited reports whether the body differs from the parsed one. An unedited body keeps

@@ -1,11 +1,15 @@
 package ruleeditor
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strconv"
+	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -20,11 +24,26 @@ var actionNames = []widgets.Option[string]{
 	{Value: actionPublish, Name: "Publish an event"},
 }
 
-const templateHint = "Insert event fields like {{event.data.door}}"
+// priorities lists the priorities 1 to 5 of an alert. The values are JSON.
+var priorities = []widgets.Option[string]{
+	{Value: `"min"`, Name: "Min"},
+	{Value: `"low"`, Name: "Low"},
+	{Value: "", Name: "Default"},
+	{Value: `"high"`, Name: "High"},
+	{Value: `"urgent"`, Name: "Urgent"},
+}
+
+const (
+	templateHint    = "Insert event fields like {{event.data.door}}"
+	eventTextHint   = "By default, what happened and when. " + templateHint
+	absenceTextHint = "By default, a sentence like “nightly job has not reported since Thu 03:00.”"
+	urlHint         = "Devices with a read key can see this URL. Write a secret part as {{secret.NAME}}."
+)
 
 // actionForm is the Then section of the rule form.
 type actionForm struct {
 	action     *action
+	text       *textArea
 	channels   []string // offered in channelRow
 	channelRow *row
 	testRow    *row
@@ -40,11 +59,13 @@ func newActionForm(f *form, a *action, sendTest func()) *actionForm {
 	addChoice(f.section("Then", "", always), &a.kind, actionNames)
 
 	param(actionNotify, "Title", "title").entry(&a.notify.Title, "The rule's name")
-	param(actionNotify, "Text", "text").textArea(&a.notify.Text, templateHint, 2)
+	v.text = param(actionNotify, "Text", "text").textArea(&a.notify.Text, eventTextHint, 2)
 	v.channelRow = param(actionNotify, "Also send to", "channels")
 	v.showChannels(nil)
+	addChoice(param(actionNotify, "Priority", "priority"), &a.priority, priorityOptions(a.priority))
 
-	param(actionWebhook, "URL", "url").entry(&a.webhook.URL, "http://homeassistant.local:8123/api/webhook/…")
+	url := param(actionWebhook, "URL", "url").entry(&a.webhook.URL, "http://homeassistant.local:8123/api/webhook/…")
+	url.control.Add(widgets.SmallPrint(urlHint))
 	var options []widgets.Option[string]
 	for _, m := range methods {
 		options = append(options, widgets.Option[string]{Value: m, Name: m})
@@ -62,6 +83,35 @@ func newActionForm(f *form, a *action, sendTest func()) *actionForm {
 	v.testRow = f.add("", "", func() bool { return a.kind == actionWebhook || a.kind == actionNotify && len(a.notify.Channels) > 0 })
 	v.testRow.control.Objects = []fyne.CanvasObject{widgets.HBoxLeft(v.test), v.result}
 	return v
+}
+
+// priorityOptions returns the priorities, of which one has the value current. A number or an
+// expression thus stays as written.
+func priorityOptions(current string) []widgets.Option[string] {
+	options := slices.Clone(priorities)
+	if current == "" {
+		return options
+	}
+
+	text := strings.Trim(formatValue(jsontext.Value(current)), `"`)
+	for i, o := range options {
+		if strings.EqualFold(text, o.Name) || text == strconv.Itoa(i+1) {
+			options[i].Value = current
+			return options
+		}
+	}
+	return append(options, widgets.Option[string]{Value: current, Name: format.Shorten(cmp.Or(text, current), format.MaxTitleLen)})
+}
+
+// showTextHint describes the text that an alert has by default.
+func (v *actionForm) showTextHint(t trigger) {
+	hint := eventTextHint
+	if t == triggerAbsence {
+		hint = absenceTextHint
+	}
+	if v.text.PlaceHolder != hint {
+		v.text.SetPlaceHolder(hint)
+	}
 }
 
 func (v *actionForm) loadChannels(env *shell.Env) {

@@ -165,11 +165,12 @@ func (r *row) entry(value *string, hint string) *row {
 }
 
 // textArea adds a text field of several lines for value.
-func (r *row) textArea(value *string, hint string, lines int) {
+func (r *row) textArea(value *string, hint string, lines int) *textArea {
 	e := newTextArea()
 	e.SetMinRowsVisible(lines)
 	r.bind(e, &e.Entry, value, hint)
 	r.control.Add(e)
+	return e
 }
 
 // suggestEntry adds a text field with suggestions for value.

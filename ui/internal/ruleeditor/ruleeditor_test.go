@@ -10,6 +10,7 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 // startReceiver returns a server that reports each request. Only the path / exists.
@@ -40,7 +41,7 @@ func TestWebhookToAPrivateAddress(t *testing.T) {
 			s.set("Headers", "X-Door")
 			s.set("Body", `{"door": {{event.data.door}}}`)
 			s.tap(button)
-			uitest.WantText(t, s.row("URL"), "Enter a URL")
+			uitest.WantText(t, s.row("URL"), "Enter a URL", "read key", "{{secret.NAME}}")
 			uitest.WantText(t, s.row("Headers"), "line 1")
 			uitest.WantText(t, s.row("Body"), "Invalid JSON")
 
@@ -98,5 +99,53 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 	s.WaitFor("the alert", func() bool { return len(requests) > 0 })
 	if got := <-requests; !strings.Contains(got, "No report") {
 		t.Errorf("request = %s, want the rule's name", got)
+	}
+}
+
+// The defaults suit a daily job, and leave the text and the retries to the relay.
+func TestAbsenceDefaults(t *testing.T) {
+	s, v := newRuleFixture(t)
+	v.CreateFor(house, "nightly job")
+	s.set("When", "No event for a time")
+	uitest.WantText(t, s.row("For"), "25 hours")
+	if hint := v.ruleForm.action.text.PlaceHolder; !strings.Contains(hint, "has not reported since") {
+		t.Errorf("placeholder = %q", hint)
+	}
+	for _, key := range []string{`"text"`, `"priority"`, `"retry"`} {
+		if strings.Contains(v.text, key) {
+			t.Errorf("the rule sets %s:\n%s", key, v.text)
+		}
+	}
+
+	for _, template := range Templates {
+		v.Create(&template)
+		if strings.Contains(v.text, `"retry"`) || strings.Contains(v.text, `"within": "1 day"`) {
+			t.Errorf("the template sets retry, or a day without a margin:\n%s", v.text)
+		}
+	}
+}
+
+func TestPriority(t *testing.T) {
+	s, v := newRuleFixture(t)
+	for value, shown := range map[string]string{
+		`"low"`: "Low", `"default"`: "Default", `4`: "High", `"5"`: "Urgent", `"{{event.level}}"`: "{{event.level}}",
+	} {
+		v.Edit(console.Rule{Text: `{"name": "r", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["a"]}},
+			"then": {"action": "notify", "params": {"priority": ` + value + `}}}`})
+		if got := uitest.FindAll[*widgets.DropDown](s.row("Priority"))[0].Selected; got != shown {
+			t.Errorf("priority %s is shown as %q, want %q", value, got, shown)
+		}
+		s.set("Title", "Edited")
+		if !strings.Contains(v.text, `"priority": `+value) {
+			t.Errorf("editing the title changed the priority %s:\n%s", value, v.text)
+		}
+	}
+
+	v.CreateFor(house, "leak")
+	for _, o := range priorities {
+		s.set("Priority", o.Name)
+		if strings.Contains(v.text, `"priority": `+o.Value) != (o.Value != "") {
+			t.Errorf("with priority %s, the rule is:\n%s", o.Name, v.text)
+		}
 	}
 }

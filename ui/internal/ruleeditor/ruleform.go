@@ -161,6 +161,7 @@ func (f *ruleForm) update() {
 			c.adapt(f.samples.fields[strings.TrimSpace(c.field)])
 		}
 	}
+	f.action.showTextHint(f.rule.trigger)
 	f.action.result.SetOrHide("")
 	f.suggest()
 }
@@ -199,7 +200,7 @@ func (f *ruleForm) suggest() {
 	for _, s := range f.sources {
 		labels = append(labels, s.label)
 		if s.eventType != "" && s.stream == stream {
-			types = append(types, s.eventType)
+			types = append(types, s.eventType, s.eventType+".fail") // the second from the hook's /fail URL
 		}
 	}
 	slices.Sort(types)

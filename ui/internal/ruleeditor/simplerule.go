@@ -89,10 +89,13 @@ type scopeJSON struct {
 	Fields []string `json:"fields"`
 }
 
+// dailySilence is the default period of an absence. It lets a daily job finish an hour late.
+const dailySilence = "25 hours"
+
 // newRule returns a blank rule with defaults for every trigger.
 func newRule(space string) *simpleRule {
 	return &simpleRule{
-		trigger: triggerEach, times: "3", within: "5 minutes", silence: "1 day", fromSave: true,
+		trigger: triggerEach, times: "3", within: "5 minutes", silence: dailySilence, fromSave: true,
 		schedule: *newSchedule(space), action: action{kind: actionNotify},
 	}
 }

@@ -47,6 +47,7 @@ func randomRule(rng *rand.Rand) string {
 	throttle := pick(`null`, `{"at_most": `+mostly("1", "2")+`, "per": `+duration()+`}`)
 	then := mostly(pick(
 		`"notify", "params": {"title": `+text()+pick(``, `, "text": " a\nb"`, `, "channels": ["phone", "a"]`)+`}`,
+		`"notify", "params": {`+pick(``, `"text": `+text(), `"channels": []`, `"priority": `+pick(`"urgent"`, `"default"`, `4`, `"{{event.level}}"`))+`}`,
 		`"webhook", "params": {"url": "https://example.com/?a&b"`+pick(``, `, "method": "PUT"`, `, "retry_on": [404]`, `, "fail_on": []`)+
 			pick(``, `, "headers": {"X-B": "a: b", "x-a": `+text()+`}`)+pick(``, `, "body": `+value())+`}`,
 		`"publish", "params": {"event": {"type": "b"`+pick(``, `, "message": `+value(), `, "n": 1`)+`}`+pick(``, `, "stream": "s"`, `, "id": "i"`)+`}`,

@@ -13,7 +13,7 @@ type Template struct {
 var Templates = []Template{
 	{"No backup for a day", "Notifies you when a day passes without a backup.", func(r *simpleRule) {
 		r.name, r.streams, r.types = "no-backup-for-a-day", format.SystemStreamTitle, "backup_done"
-		r.trigger, r.silence = triggerAbsence, "1 day"
+		r.trigger, r.silence = triggerAbsence, dailySilence
 		r.action.notify.Text = "There was no backup for more than a day. Open Backups in Hearth for details."
 	}},
 	{"The disk is nearly full", "Notifies you when the disk with the data folder is low on space.", func(r *simpleRule) {
