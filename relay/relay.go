@@ -165,7 +165,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
-		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken,
+		OnNetwork: r.onNetwork, AnyHost: r.hasHookToken, Forwarded: r.onForwarded,
 	})
 	if err != nil {
 		return nil, err

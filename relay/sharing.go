@@ -33,6 +33,18 @@ func (r *Relay) newSharing() *sharing.Service {
 
 func (r *Relay) onNetwork() bool { return r.shared.Load() || r.open.Load() }
 
+// onForwarded reports whether a loopback request for another host counts as a network
+// client's. Host can be forged, so it also warns the owner unless every client needs a key.
+func (r *Relay) onForwarded(host string) bool {
+	if !r.onNetwork() {
+		return false
+	}
+	if !r.requireKeys.Load() {
+		r.observer.ReportForwarder(host)
+	}
+	return true
+}
+
 // hostNames returns the accepted Host names that can change at run time.
 func (r *Relay) hostNames() []string {
 	names := r.certificates.Names()

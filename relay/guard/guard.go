@@ -29,6 +29,11 @@ type Rules struct {
 	// Origin, whose check relies on Host.
 	AnyHost func(*http.Request) bool
 
+	// Forwarded, if not nil, is called for each loopback request whose Host is not a loopback
+	// name or address, this computer's host name, or in Hosts. It reports whether to treat the
+	// request as a network client's, with the address 0.0.0.0. The host is untrusted text.
+	Forwarded func(host string) bool
+
 	// Origins lists allowed web origins as scheme://host[:port].
 	Origins []string
 
@@ -43,6 +48,7 @@ type Guard struct {
 	hostNames func() []string
 	onNetwork func() bool
 	anyHost   func(*http.Request) bool
+	forwarded func(host string) bool
 	origins   map[origin]struct{}
 	trusted   []netip.Prefix
 	local     localNames
@@ -55,6 +61,7 @@ func New(rules Rules) (*Guard, error) {
 		hostNames: rules.HostNames,
 		onNetwork: rules.OnNetwork,
 		anyHost:   rules.AnyHost,
+		forwarded: rules.Forwarded,
 		origins:   make(map[origin]struct{}),
 		trusted:   rules.TrustedProxies,
 	}
@@ -102,6 +109,10 @@ func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 		header.Set("X-Content-Type-Options", "nosniff")
 		header.Set("Cross-Origin-Resource-Policy", "same-origin")
 		if refusal := g.checkHost(r); refusal != nil && !g.allowsAnyHost(r) {
+			// Report a forwarder before the owner lists its name, which makes it pass as local.
+			if forwardingHeader(r.Header) == "" {
+				r = g.resolveForwarder(r)
+			}
 			refuse(w, r, refusal)
 			return
 		}
@@ -110,6 +121,7 @@ func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 			refuse(w, r, refusal)
 			return
 		}
+		resolved = g.resolveForwarder(resolved)
 		allowed, refusal := g.checkOrigin(r, secure)
 		if refusal != nil {
 			refuse(w, r, refusal)

@@ -13,11 +13,7 @@ import (
 // prevents DNS rebinding, in which a web page points its own host name at this computer
 // after loading.
 func (g *Guard) checkHost(r *http.Request) *RefusedError {
-	host := r.Host
-	if name, _, err := net.SplitHostPort(host); err == nil {
-		host = name
-	}
-	name, ok := canonicalHost(host)
+	name, ok := requestHost(r)
 	if !ok {
 		return refused(HostRefused, "missing or invalid Host header")
 	}
@@ -32,17 +28,13 @@ func (g *Guard) allowsAnyHost(r *http.Request) bool {
 }
 
 func (g *Guard) allowsHost(r *http.Request, name string) bool {
-	if _, ok := g.hosts[name]; ok || name == "localhost" || strings.HasSuffix(name, ".localhost") {
+	if g.isLocalHost(name) {
 		return true
 	}
 	if name == certs.IdentityName { // no browser trusts the certificate for this name
 		return r.TLS != nil && r.TLS.ServerName == name
 	}
-	if addr, err := netip.ParseAddr(name); err == nil {
-		if addr.IsLoopback() || addr == localAddr(r) || g.local.hasAddr(addr) {
-			return true
-		}
-	} else if g.local.hasName(name) {
+	if addr, err := netip.ParseAddr(name); err == nil && (addr == localAddr(r) || g.local.hasAddr(addr)) {
 		return true
 	}
 	if g.onNetwork != nil && g.onNetwork() && g.isPrivateHost(name) {
@@ -56,6 +48,25 @@ func (g *Guard) allowsHost(r *http.Request, name string) bool {
 		}
 	}
 	return false
+}
+
+// isLocalHost reports whether apps on this computer use a canonical host to reach loopback.
+func (g *Guard) isLocalHost(name string) bool {
+	if _, listed := g.hosts[name]; listed || name == "localhost" || strings.HasSuffix(name, ".localhost") {
+		return true
+	}
+	if addr, err := netip.ParseAddr(name); err == nil {
+		return addr.IsLoopback()
+	}
+	return g.local.hasName(name)
+}
+
+// requestHost returns the canonical form of the request's Host.
+func requestHost(r *http.Request) (name string, ok bool) {
+	if host, _, err := net.SplitHostPort(r.Host); err == nil {
+		return canonicalHost(host)
+	}
+	return canonicalHost(r.Host)
 }
 
 // canonicalHost normalizes a host without a port. Names are lowercased and lose the

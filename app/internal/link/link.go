@@ -78,7 +78,10 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 		)
 	}
 	// No proxy is trusted, because its remote clients would get the key too.
-	requestGuard, err := guard.New(guard.Rules{Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins, AnyHost: isHookSender})
+	requestGuard, err := guard.New(guard.Rules{
+		Hosts: o.Settings.Hosts(), Origins: o.Settings.Saved.AllowedOrigins, AnyHost: isHookSender,
+		Forwarded: func(string) bool { return true },
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -43,6 +43,9 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	case keyless && l.requireKeys && r.URL.Path != "/health":
 		refuse(w, r, protocol.Unauthorized, `this link requires a key: get it with "hearth link --print-key"`)
 		return
+	case keyless && !access.Anonymous(r).Loopback:
+		refuse(w, r, protocol.Forbidden, "this link lends its key to local apps only: use 127.0.0.1, or pair the other computer")
+		return
 	case keyless, command:
 		authorization = []string{"Bearer " + l.credentials.Key}
 	}

@@ -108,6 +108,7 @@ func TestProxyClosedBody(t *testing.T) {
 		fmt.Fprint(w, strings.Repeat(string(data), 1000))
 	}), config.File{})
 	r := httptest.NewRequest(http.MethodPost, eventsPath, strings.NewReader(body))
+	r.RemoteAddr = "127.0.0.1:40000"
 	r.Body = io.NopCloser(io.MultiReader(r.Body, iotest.ErrReader(http.ErrBodyReadAfterClose)))
 	w := httptest.NewRecorder()
 	l.serveHTTP(w, r)

@@ -43,6 +43,8 @@ type Relay struct {
 
 	// IsOpen reports whether network clients are admitted without a key.
 	IsOpen func() bool
+	// RequiresKeys reports whether every client needs a key.
+	RequiresKeys func() bool
 	// LastVerified returns the time of the last full verification, or nil.
 	LastVerified func() *time.Time
 	// OnVerified receives the result of each completed call to Verify.
@@ -96,7 +98,18 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 		o.BackedUp = state.Kept[0].Made
 	}
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
+	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
+		o.Warnings = append(o.Warnings, forwarderWarning)
+	}
 	return o, nil
+}
+
+var forwarderWarning = console.Warning{
+	Code:  console.WarningForwarded,
+	Title: "Other computers may be able to read and write without a key.",
+	Advice: "A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. " +
+		"Its clients can pose as local apps, which need no key. " +
+		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`,
 }
 
 // diskProblem returns a warning if disk space is low, or "".

@@ -27,6 +27,7 @@ type Observer struct {
 	refusals     refusalLog
 	activity     activity
 	exposure     atomic.Pointer[string]
+	forwarder    atomic.Bool  // a request has come through a local forwarder
 	waiting      atomic.Int64 // long polls in progress
 	following    atomic.Int64 // open WebSockets
 
