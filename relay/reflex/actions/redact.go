@@ -34,6 +34,7 @@ func (s Settings) redactor() redactor {
 		for _, form := range []string{
 			secret, string(quoted[1 : len(quoted)-1]), string(escaped[1 : len(escaped)-1]), url.PathEscape(secret), url.QueryEscape(secret),
 			escape.JSONString(secret), escape.URLComponent(secret), escape.URLPathAndQuery(secret),
+			strings.ReplaceAll(escape.JSONString(secret), "/", `\/`), // as PHP encodes JSON
 		} {
 			if form != "" {
 				forms = append(forms, form)

@@ -18,3 +18,13 @@ func TestTailBufferRedactsTruncatedSecret(t *testing.T) {
 		}
 	}
 }
+
+// A receiver may repeat the request's path in its response.
+func TestPathSecretIsRedacted(t *testing.T) {
+	r := Settings{Secrets: map[string]string{"slack": "T01/B02/token"}}.redactor()
+	for _, text := range []string{"T01/B02/token", "T01%2FB02%2Ftoken", `T01\/B02\/token`} {
+		if got := r.redact(text); got != redacted {
+			t.Errorf("redact(%q) = %q", text, got)
+		}
+	}
+}
