@@ -173,6 +173,9 @@ func localTime(args ...ref.Val) ref.Val {
 	if !ok {
 		return types.NewErr("localTime needs a timestamp, Unix seconds or text such as 2026-03-08T07:00:00Z")
 	}
+	if at.IsZero() { // Go programs send it for "no time", as in Alertmanager's endsAt
+		return types.String("")
+	}
 
 	zone := time.Local
 	if len(args) > 1 {

@@ -57,6 +57,7 @@ func TestFunctions(t *testing.T) {
 		`localTime(ts)`:                                     `"` + local + `"`,
 		`localTime(ts, 'europe/berlin')`:                    `"2026-07-01 20:30 CEST"`,
 		`localTime('2026-01-01T00:30:00.123+01:00', 'UTC')`: `"2025-12-31 23:30 UTC"`,
+		`localTime('0001-01-01T00:00:00Z')`:                 `""`,
 		`localTime(86400, 'America/New_York')`:              `"1970-01-01 19:00 EST"`,
 		`localTime(86400.5, 'UTC')`:                         `"1970-01-02 00:00 UTC"`,
 	} {
