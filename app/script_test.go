@@ -41,6 +41,7 @@ import (
 //	poke FILE OFFSET HEX     overwrite bytes
 //	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
 //	newest FOLDER NAME       set $NAME to the newest backup in a folder
+//	pushserver NAME          serve as ntfy and Gotify; set $NAME and $NAME_port; write NAME.log
 //	occupy NAME              listen on a free port and set $NAME_port
 //	start NAME ARG...        start hearth as a job that writes NAME.out and NAME.err
 //	send NAME TEXT           write a line to a job's standard input
@@ -78,7 +79,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
 			"mute": cmdMute, "write": cmdWrite, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
-			"newest": cmdNewest, "await": cmdAwait,
+			"newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer,
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
 	})
