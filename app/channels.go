@@ -67,7 +67,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 			request.Type = channelType(request.URL, before)
 		}
 		if err := o.ChangeResources(ctx, console.ResourceChange{PutChannel: &request}); err != nil {
-			return terminal.WithHint(err, "the URL looks like https://ntfy.sh/TOPIC, or for Gotify like https://HOST/message?token=TOKEN")
+			return terminal.WithHint(err, "use https://ntfy.sh/TOPIC, or https://HOST/message?token=TOKEN for Gotify; --token-file adds a token")
 		}
 
 		after, err := findChannel(ctx, o, request.Name)
