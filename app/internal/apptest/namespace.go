@@ -24,6 +24,56 @@ var namespaceCount atomic.Int64
 // names.
 func NewNamespaces(t *testing.T) (home, guest string) {
 	t.Helper()
+	home = newNamespace(t, "home")
+	guest = newNamespace(t, "guest")
+	IP(t, "link", "add", LANInterface, "netns", home, "type", "veth", "peer", "name", LANInterface, "netns", guest)
+	IP(t, "-n", home, "address", "add", HomeAddr+"/24", "dev", LANInterface)
+	IP(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", LANInterface)
+	IP(t, "-n", home, "link", "set", LANInterface, "up")
+	IP(t, "-n", guest, "link", "set", LANInterface, "up")
+	awaitLink(t, home, LANInterface)
+	awaitLink(t, guest, LANInterface)
+	return home, guest
+}
+
+// Switch is a network namespace with a bridge that joins other namespaces.
+type Switch struct {
+	t         *testing.T
+	Namespace string
+}
+
+// NewSwitch creates a switch with nothing connected.
+func NewSwitch(t *testing.T) Switch {
+	t.Helper()
+	s := Switch{t, newNamespace(t, "switch")}
+	IP(t, "-n", s.Namespace, "link", "add", "name", "switch", "type", "bridge", "mcast_snooping", "0")
+	IP(t, "-n", s.Namespace, "link", "set", "switch", "up")
+	return s
+}
+
+// NewHost creates a namespace whose [LANInterface] is connected with the address addr.
+func (s Switch) NewHost(addr string) string {
+	s.t.Helper()
+	namespace := newNamespace(s.t, "host")
+	s.Connect(namespace, LANInterface, addr)
+	return namespace
+}
+
+// Connect adds an interface with the IPv4 address addr to a namespace. The switch's port is
+// named after addr.
+func (s Switch) Connect(namespace, name, addr string) {
+	s.t.Helper()
+	IP(s.t, "link", "add", "name", name, "netns", namespace, "type", "veth", "peer", "name", addr, "netns", s.Namespace)
+	IP(s.t, "-n", s.Namespace, "link", "set", addr, "master", "switch", "up")
+	IP(s.t, "-n", namespace, "address", "add", addr+"/24", "dev", name)
+	IP(s.t, "-n", namespace, "link", "set", name, "up")
+	awaitLink(s.t, namespace, name)
+	awaitLink(s.t, s.Namespace, addr)
+}
+
+// newNamespace creates a network namespace, or skips the test if that is not possible.
+func newNamespace(t *testing.T, role string) string {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("skipping network namespaces in short mode")
 	}
@@ -33,33 +83,28 @@ func NewNamespaces(t *testing.T) (home, guest string) {
 	if _, err := exec.LookPath("ip"); err != nil {
 		t.Skip("network namespaces need iproute2: ", err)
 	}
-	n := namespaceCount.Add(1)
-	home, guest = fmt.Sprintf("app-home-%d-%d", os.Getpid(), n), fmt.Sprintf("app-guest-%d-%d", os.Getpid(), n)
-	for _, namespace := range []string{home, guest} {
-		if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
-			if strings.Contains(string(out), "not permitted") {
-				t.Skip("creating network namespaces is not permitted, as in most containers")
-			}
-			t.Fatalf("%v: %s", err, out)
+
+	namespace := fmt.Sprintf("app-%s-%d-%d", role, os.Getpid(), namespaceCount.Add(1))
+	if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
+		if strings.Contains(string(out), "not permitted") {
+			t.Skip("creating network namespaces is not permitted, as in most containers")
 		}
-		t.Cleanup(func() { IP(t, "netns", "del", namespace) })
-		IP(t, "-n", namespace, "link", "set", "lo", "up")
+		t.Fatalf("%v: %s", err, out)
 	}
-	IP(t, "link", "add", LANInterface, "netns", home, "type", "veth", "peer", "name", LANInterface, "netns", guest)
-	IP(t, "-n", home, "address", "add", HomeAddr+"/24", "dev", LANInterface)
-	IP(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", LANInterface)
-	IP(t, "-n", home, "link", "set", LANInterface, "up")
-	IP(t, "-n", guest, "link", "set", LANInterface, "up")
-	for _, namespace := range []string{home, guest} {
-		// The kernel can take up to a second to report the link state.
-		for deadline := time.Now().Add(Timeout); !strings.Contains(IP(t, "-n", namespace, "link", "show", LANInterface), "state UP"); {
-			if time.Now().After(deadline) {
-				t.Fatal("timed out waiting for the link")
-			}
-			time.Sleep(10 * time.Millisecond)
+	t.Cleanup(func() { IP(t, "netns", "del", namespace) })
+	IP(t, "-n", namespace, "link", "set", "lo", "up")
+	return namespace
+}
+
+// awaitLink waits until an interface is up, which the kernel can take a second to report.
+func awaitLink(t *testing.T, namespace, name string) {
+	t.Helper()
+	for deadline := time.Now().Add(Timeout); !strings.Contains(IP(t, "-n", namespace, "link", "show", name), "state UP"); {
+		if time.Now().After(deadline) {
+			t.Fatal("timed out waiting for the link")
 		}
+		time.Sleep(10 * time.Millisecond)
 	}
-	return home, guest
 }
 
 // IP runs the ip program and returns its output.
