@@ -10,11 +10,11 @@ import (
 	"hearth/internal/certs"
 )
 
-// dialTimeout limits connecting and the TLS handshake. It allows for one lost packet.
-const dialTimeout = 3 * time.Second
+// DialTimeout limits connecting and the TLS handshake. It allows for one lost packet.
+const DialTimeout = 3 * time.Second
 
 // Dial connects to addr and verifies that it is the relay whose ID starts with pin.
 func Dial(ctx context.Context, addr, pin string) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: certs.Pinned(pin)}
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: DialTimeout}, Config: certs.Pinned(pin)}
 	return dialer.DialContext(ctx, "tcp", addr)
 }

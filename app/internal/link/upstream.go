@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -17,7 +18,7 @@ import (
 )
 
 const (
-	// probeTimeout is how long the relay may be silent before it counts as unreachable.
+	// probeTimeout is how long the relay may be silent on all connections before it counts as unreachable.
 	probeTimeout = 5 * time.Second
 
 	// maxProbeBytes limits the response to a probe.
@@ -34,18 +35,11 @@ type dialError struct{ error }
 
 func (e dialError) Unwrap() error { return e.error }
 
-// dial is like [locate.Dial], but returns a dialError.
-func dial(ctx context.Context, addr, pin string) (net.Conn, error) {
-	conn, err := locate.Dial(ctx, addr, pin)
-	if err != nil {
-		return nil, dialError{err}
-	}
-	return conn, nil
-}
-
 // upstream holds the connections to the relay at one address.
 type upstream struct {
 	addr     string
+	relayID  string
+	progress progress
 	requests *http.Transport
 
 	// probes keeps a connection of its own, which is at least as old as the others. When
@@ -58,15 +52,33 @@ type upstream struct {
 
 func newUpstream(addr, relayID string) *upstream {
 	ctx, cancel := context.WithCancel(context.Background())
+	u := &upstream{addr: addr, relayID: relayID, ctx: ctx, cancel: cancel}
+
 	// A bare transport uses no proxy and follows no redirect.
-	transport := &http.Transport{
-		DialTLSContext:        func(context.Context, string, string) (net.Conn, error) { return dial(ctx, addr, relayID) },
+	u.requests = &http.Transport{
+		DialTLSContext:        func(context.Context, string, string) (net.Conn, error) { return u.dial() },
 		DisableCompression:    true,
 		MaxIdleConnsPerHost:   maxIdleConns,
 		IdleConnTimeout:       idleTimeout / 2, // closes a connection before the relay does
 		ExpectContinueTimeout: time.Second,
 	}
-	return &upstream{addr: addr, requests: transport, probes: transport.Clone(), ctx: ctx, cancel: cancel}
+	u.probes = u.requests.Clone()
+	return u
+}
+
+// dial is like [locate.Dial], but waits while other connections make progress. It returns a
+// dialError.
+func (u *upstream) dial() (net.Conn, error) {
+	ctx, cancel := u.progress.withTimeout(u.ctx, locate.DialTimeout)
+	defer cancel()
+
+	dialer := tls.Dialer{Config: certs.Pinned(u.relayID)}
+	conn, err := dialer.DialContext(ctx, "tcp", u.addr)
+	if err != nil {
+		return nil, dialError{err}
+	}
+	u.progress.track(conn.(*tls.Conn).NetConn().(*net.TCPConn))
+	return conn, nil
 }
 
 // close ends all requests and closes the connections. u may be nil.
@@ -80,7 +92,7 @@ func (u *upstream) close() {
 
 // probe checks that the relay responds. It returns errKeyRefused if key is no longer valid.
 func (u *upstream) probe(ctx context.Context, key string) error {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	ctx, cancel := u.progress.withTimeout(ctx, probeTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+certs.IdentityName+"/v1/limits", http.NoBody)
 	if err != nil {
