@@ -15,6 +15,9 @@ const (
 
 	// stallTimeout ends a connection that transfers nothing. It must outlast a long poll.
 	stallTimeout = protocol.DefaultWait + 15*time.Second
+
+	// minBytesPerSecond is the slowest upload that a relay accepts.
+	minBytesPerSecond = 8 << 10
 )
 
 type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -23,6 +26,9 @@ func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
 	conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, network, addr)
 	if err != nil {
 		return nil, err
+	}
+	if locate.IsLoopback(addr) {
+		return &loopbackConn{Conn: conn}, nil
 	}
 	return stallConn{conn}, nil
 }
@@ -64,4 +70,29 @@ func (c stallConn) Read(p []byte) (int, error) {
 func (c stallConn) Write(p []byte) (int, error) {
 	_ = c.SetDeadline(time.Now().Add(stallTimeout)) // Write reports a closed connection
 	return c.Conn.Write(p)
+}
+
+// loopbackConn is like stallConn, but the peer may be a link on a slow line. Loopback buffers
+// accept a whole request at once, so the deadline also allows for forwarding it.
+type loopbackConn struct {
+	net.Conn
+	unanswered atomic.Int64 // bytes written since the last read
+}
+
+func (c *loopbackConn) Read(p []byte) (int, error) {
+	c.extendDeadline()
+	n, err := c.Conn.Read(p)
+	c.unanswered.Store(0)
+	return n, err
+}
+
+func (c *loopbackConn) Write(p []byte) (int, error) {
+	c.unanswered.Add(int64(len(p)))
+	c.extendDeadline()
+	return c.Conn.Write(p)
+}
+
+func (c *loopbackConn) extendDeadline() {
+	forwarding := time.Duration(c.unanswered.Load()/minBytesPerSecond) * time.Second
+	_ = c.SetDeadline(time.Now().Add(stallTimeout + forwarding)) // Read and Write report a closed connection
 }

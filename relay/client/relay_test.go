@@ -92,3 +92,27 @@ func TestStallTimeoutMeasuresProgress(t *testing.T) {
 		}
 	})
 }
+
+func TestLoopbackTimeoutAllowsForSlowLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const uploadSeconds = 200
+		local, peer := net.Pipe()
+		defer peer.Close()
+		go io.Copy(io.Discard, peer)
+		conn := &loopbackConn{Conn: local}
+		if _, err := conn.Write(make([]byte, uploadSeconds*minBytesPerSecond)); err != nil {
+			t.Fatal(err)
+		}
+
+		// The response ends the allowance.
+		go func() {
+			time.Sleep(uploadSeconds * time.Second)
+			peer.Write([]byte("x"))
+		}()
+		start := time.Now()
+		got, err := io.ReadAll(conn)
+		if len(got) != 1 || !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(start) != uploadSeconds*time.Second+stallTimeout {
+			t.Errorf("read %q, %v after %v", got, err, time.Since(start))
+		}
+	})
+}
