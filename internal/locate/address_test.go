@@ -2,6 +2,7 @@ package locate
 
 import (
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -37,8 +38,15 @@ func TestCandidates(t *testing.T) {
 		AddrIPv6: []net.IP{net.ParseIP("fe80::1"), net.ParseIP("2001:db8::1")},
 	}
 	for pin, want := range map[string][]string{"abc": {"192.0.2.1:1", "[2001:db8::1]:1"}, "bcd": nil} {
-		if got := candidates(entry, pin); !slices.Equal(got, want) {
+		if got := announcementOf(entry).candidates(pin); !slices.Equal(got, want) {
 			t.Errorf("pin %s: got %v, want %v", pin, got, want)
 		}
+	}
+}
+
+func TestLinkLocalCandidatesKeepTheirZone(t *testing.T) {
+	a := announcement{id: "abcd", port: 1, addrs: []netip.Addr{netip.MustParseAddr("fe80::1%eth0"), netip.MustParseAddr("fe80::2%eth1")}}
+	if got, want := a.candidates("abc"), []string{"[fe80::1%eth0]:1", "[fe80::2%eth1]:1"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -4,14 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/grandcat/zeroconf"
 )
 
 // ServiceType is the DNS-SD service name (RFC 6763, section 7). It names the protocol, so
@@ -26,98 +22,93 @@ const (
 	maxCandidates = 64
 )
 
+// CopyKey is the TXT key that a relay announces while it knows of a copy: another computer
+// with the same identity. The value lists the copy's addresses, and is empty if the copy
+// has just stopped.
+const CopyKey = "copy"
+
 // ErrNotFound marks the error of a caller that has given up searching.
 var ErrNotFound = errors.New("cannot find the relay")
 
 var errNotAnnounced = errors.New("it is not announced on this network")
 
+// CopyError reports that more than one computer has the relay's identity, so that the
+// computer at an address may hold other data than the caller expects.
+type CopyError struct {
+	Addrs []string // those that proved the identity; at least one
+}
+
+func (e *CopyError) Error() string {
+	return "a copy of the relay may be running at " + strings.Join(e.Addrs, ", ")
+}
+
 // Search returns an address of the relay whose ID starts with pin. Anyone can announce any
-// ID, so it tries all candidates and returns the first that proves the identity.
+// ID, so it tries all candidates and returns the first that proves the identity. If the
+// relay announces that it has a copy, the error is a [*CopyError].
 func Search(ctx context.Context, pin string) (string, error) {
+	return search(ctx, pin, browseZeroconf, browseDiscovery)
+}
+
+// search merges the results of several browsers.
+func search(ctx context.Context, pin string, browsers ...browser) (string, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var (
-		group sync.WaitGroup
-		mu    sync.Mutex
-		tried []string
-		found string
-		cause = errNotAnnounced
+		group   sync.WaitGroup
+		mu      sync.Mutex
+		tried   []string
+		proven  []string
+		hasCopy bool
+		cause   = errNotAnnounced
 	)
 	verify := func(addr string) {
 		conn, err := Dial(ctx, addr, pin)
 		if err == nil {
 			_ = conn.Close() // only the handshake matters
 		}
+
 		mu.Lock()
 		defer mu.Unlock()
-		switch {
-		case found != "":
-		case err != nil:
+		if err != nil {
 			cause = fmt.Errorf("it is announced at %s, but connecting failed: %w", addr, err)
-		default:
-			found, cause = addr, nil
+			return
+		}
+		proven = append(proven, addr)
+		if !hasCopy {
 			cancel()
 		}
 	}
-	try := func(entry *zeroconf.ServiceEntry) {
+	try := func(a announcement) {
+		addrs := a.candidates(pin)
+		if len(addrs) == 0 {
+			return
+		}
+
 		mu.Lock()
 		defer mu.Unlock()
-		for _, addr := range candidates(entry, pin) {
+		hasCopy = hasCopy || a.hasCopy
+		for _, addr := range addrs {
 			if len(tried) < maxCandidates && !slices.Contains(tried, addr) {
 				tried = append(tried, addr)
 				group.Go(func() { verify(addr) })
 			}
 		}
 	}
-	// A resolver for both families fails if either is unavailable.
-	group.Go(func() { browse(ctx, zeroconf.IPv4, try) })
-	group.Go(func() { browse(ctx, zeroconf.IPv6, try) })
+
+	browseCtx, stop := context.WithTimeout(ctx, browseTime)
+	defer stop()
+	for _, browse := range browsers {
+		group.Go(func() { browse(browseCtx, try) })
+	}
 	group.Wait()
-	return found, cause
-}
 
-// browse calls visit for each relay that answers within browseTime. It uses a new resolver,
-// because a resolver works only once and ignores interfaces that appear later.
-func browse(ctx context.Context, family zeroconf.IPType, visit func(*zeroconf.ServiceEntry)) {
-	resolver, err := zeroconf.NewResolver(zeroconf.SelectIPTraffic(family))
-	if err != nil {
-		return // no network of this family
+	switch {
+	case len(proven) == 0:
+		return "", cause
+	case hasCopy:
+		slices.Sort(proven)
+		return "", &CopyError{proven}
+	default:
+		return proven[0], nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, browseTime)
-	defer cancel()
-	entries := make(chan *zeroconf.ServiceEntry)
-	_ = resolver.Browse(ctx, ServiceType, "local.", entries) // closes entries on error too
-	// The resolver leaks its socket unless the channel is drained.
-	for entry := range entries {
-		visit(entry)
-	}
-}
-
-// candidates returns the addresses of entry if it claims an ID that starts with pin.
-func candidates(entry *zeroconf.ServiceEntry, pin string) []string {
-	if !slices.ContainsFunc(entry.Text, func(txt string) bool { return strings.HasPrefix(txt, "id="+pin) }) {
-		return nil
-	}
-	var routable, linkLocal []string
-	for _, ip := range slices.Concat(entry.AddrIPv4, entry.AddrIPv6) {
-		addr, _ := netip.AddrFromSlice(ip) // an invalid address matches no case
-		target := net.TCPAddr{IP: ip, Port: entry.Port}
-		switch addr = addr.Unmap(); {
-		case addr.IsGlobalUnicast(), addr.Is4() && addr.IsLinkLocalUnicast():
-			routable = append(routable, target.String())
-		case addr.IsLinkLocalUnicast() && linkLocal == nil:
-			// The resolver does not report the interface, so each one is a candidate.
-			interfaces, _ := net.Interfaces() // empty on error
-			for _, ifc := range interfaces {
-				if ifc.Flags&net.FlagMulticast != 0 {
-					target.Zone = ifc.Name
-					linkLocal = append(linkLocal, target.String())
-				}
-			}
-		}
-	}
-	if len(routable) > 0 {
-		return routable
-	}
-	return linkLocal
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -84,16 +85,22 @@ func Pair(ctx context.Context, code, address string) (Relay, error) {
 	if strings.HasPrefix(addr, discovery.HostName(parsed.Pin())+":") {
 		addr = "" // not every system resolves the relay's .local name, but a search finds it
 	}
-	for attempt := 0; addr == "" && attempt < pairSearches; attempt++ {
-		addr, err = locate.Search(ctx, parsed.Pin())
+	addrs := []string{addr}
+	if addr == "" {
+		addrs, err = searchToPair(ctx, parsed)
+		if err != nil {
+			return Relay{}, err
+		}
 	}
-	if ctx.Err() != nil {
-		return Relay{}, ctx.Err()
+
+	// Of a relay and its copy, only the one that made the code accepts it.
+	var g pairing.Grant
+	for _, addr = range addrs {
+		g, err = pairing.Pair(ctx, addr, parsed, deviceName())
+		if _, refused := errors.AsType[*pairing.RefusedError](err); !refused {
+			break
+		}
 	}
-	if err != nil {
-		return Relay{}, fmt.Errorf("%w for this code: %w", locate.ErrNotFound, err)
-	}
-	g, err := pairing.Pair(ctx, addr, parsed, deviceName())
 	if err != nil {
 		return Relay{}, err
 	}
@@ -101,6 +108,25 @@ func Pair(ctx context.Context, code, address string) (Relay, error) {
 		URL: addressURL("https", addr), AccessKey: g.Key, ID: g.RelayID,
 		Name: g.RelayName, Device: g.Name, Space: g.Space, Access: g.Access,
 	}, nil
+}
+
+// searchToPair returns an address of the relay that code names, or several if it has a copy.
+func searchToPair(ctx context.Context, code pairing.Code) ([]string, error) {
+	var cause error
+	for range pairSearches {
+		addr, err := locate.Search(ctx, code.Pin())
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		if copies, ok := errors.AsType[*locate.CopyError](err); ok {
+			return copies.Addrs, nil
+		}
+		if err == nil {
+			return []string{addr}, nil
+		}
+		cause = err
+	}
+	return nil, fmt.Errorf("%w for this code: %w", locate.ErrNotFound, cause)
 }
 
 // addressURL returns the URL of HOST:PORT, with an IPv6 zone escaped.
