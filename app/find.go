@@ -40,6 +40,7 @@ type foundJSON struct {
 	Stale    bool      `json:"stale"`
 
 	keyLabel string // NeedsKey as shown in the table
+	hasCopy  bool   // another relay in the list has the same ID
 }
 
 func foundJSONOf(r console.FoundRelay) foundJSON {
@@ -62,8 +63,14 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	relays := mdns.ToRelays(found, "")
 	list := make([]foundJSON, 0, len(relays))
+	ids := make(map[string]int)
 	for _, r := range relays {
-		list = append(list, foundJSONOf(r))
+		ids[r.ID]++
+	}
+	for _, r := range relays {
+		f := foundJSONOf(r)
+		f.hasCopy = r.ID != "" && ids[r.ID] > 1
+		list = append(list, f)
 	}
 	const empty = `No relays found. A relay is discoverable when it is shared: "hearth serve --share".`
 	return terminal.PrintList(out, c.JSON, list, empty, "NAME\tADDRESS\tKEY\tID", printFound)
@@ -73,6 +80,9 @@ func printFound(t io.Writer, r foundJSON) {
 	name := r.Name
 	if r.Stale {
 		name += " (not responding)"
+	}
+	if r.hasCopy {
+		name += " (duplicate ID)"
 	}
 	fmt.Fprintf(t, "%s\t%s\t%s\t%.12s\n", name, strings.Join(r.URLs, " "), r.keyLabel, r.ID)
 }

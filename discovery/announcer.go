@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/miekg/dns"
 )
 
 // An Announcer advertises one service. It is safe for concurrent use.
@@ -16,6 +18,7 @@ type Announcer struct {
 	quit    chan struct{}
 	done    chan struct{}
 	changes chan struct{}
+	claims  chan netip.AddrPort
 	stop    sync.Once
 	err     error // error from sending goodbyes; valid once done is closed
 
@@ -34,11 +37,12 @@ func Announce(s Service, o Options) *Announcer {
 		quit:    make(chan struct{}),
 		done:    make(chan struct{}),
 		changes: make(chan struct{}, 1),
+		claims:  make(chan netip.AddrPort, maxHostAddresses),
 		status:  Status{Quiet: "Not announced yet."},
 	}
 	go func() {
 		defer close(a.done)
-		r := &responder{monitor: newInterfaceMonitor(o), registrations: make(map[*conn]*registration), publish: a.publish}
+		r := &responder{monitor: newInterfaceMonitor(o), registrations: make(map[*conn]*registration), publish: a.publish, claims: a.claims}
 		r.update(s, time.Now())
 		a.err = r.run(a.updates, a.quit)
 		a.publish(Status{Quiet: "No longer announced."})
@@ -55,6 +59,11 @@ func (a *Announcer) Status() Status {
 
 // Changes returns a channel that signals status changes.
 func (a *Announcer) Changes() <-chan struct{} { return a.changes }
+
+// Claims returns a channel that receives the addresses at which others announce the
+// service's host name, which derives from its ID. A claim proves nothing: it may be forged,
+// or be a former address from a cache. Claims repeat, and are dropped if the channel is full.
+func (a *Announcer) Claims() <-chan netip.AddrPort { return a.claims }
 
 // Update replaces the service, withdrawing outdated records first. It does nothing after
 // Close.
@@ -95,6 +104,7 @@ type responder struct {
 	zone          *zone // nil if the service is invalid
 	err           error // validation error
 	publish       func(Status)
+	claims        chan<- netip.AddrPort
 }
 
 func (r *responder) run(updates <-chan Service, quit <-chan struct{}) error {
@@ -213,6 +223,7 @@ func (r *responder) handlePacket(in packet, now time.Time) {
 		return // the interface changed, or the service has no address on it
 	}
 	if in.msg.Response {
+		r.reportClaims(in)
 		if id, found := r.zone.findConflict(slices.Concat(in.msg.Answer, in.msg.Extra)); found {
 			r.resolveConflict(reg, id, now)
 		}
@@ -232,6 +243,28 @@ func (r *responder) handlePacket(in packet, now time.Time) {
 		if err := in.conn.reply(legacy(r.zone.response(want, addresses), in.msg), in.from); err != nil {
 			r.monitor.log.Debug("sending reply failed", "to", in.from, "error", err)
 		}
+	}
+}
+
+// reportClaims reports the foreign addresses that a response gives for our host name. It
+// reads the records, not the sender's address, which may be that of an mDNS reflector.
+func (r *responder) reportClaims(in packet) {
+	for _, rr := range slices.Concat(in.msg.Answer, in.msg.Extra) {
+		srv, ok := rr.(*dns.SRV)
+		if !ok || !strings.EqualFold(srv.Target, r.zone.host) {
+			continue
+		}
+
+		for _, a := range in.addHostAddresses(nil, r.zone.host) {
+			if r.owns(a.WithZone("")) || slices.Contains(r.zone.overrideAddrs, a.WithZone("")) {
+				continue
+			}
+			select {
+			case r.claims <- netip.AddrPortFrom(a, srv.Port):
+			default:
+			}
+		}
+		return
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/locate"
 )
 
 // Announcement describes what to announce and on which interfaces.
@@ -15,6 +16,7 @@ type Announcement struct {
 	Interfaces  []string
 	Advertise   []string
 	KeyRequired bool
+	copies      copies
 }
 
 // service returns the DNS-SD service for the relay with the given ID.
@@ -26,6 +28,9 @@ func (a Announcement) service(id string) discovery.Service {
 	s := discovery.Service{
 		Type: ServiceType, Name: a.Name, Instance: a.instance, ID: id, Port: int(a.Listen.Port), At: a.Listen.Addr,
 		TXT: []string{"v=1", txtID + "=" + id, txtName + "=" + a.Name, txtKey + "=" + key},
+	}
+	if a.copies.recent {
+		s.TXT = append(s.TXT, locate.CopyKey+"="+a.copies.list(","))
 	}
 	for _, text := range a.Advertise {
 		if addr, err := netip.ParseAddr(text); err == nil { // validated with the settings

@@ -27,6 +27,7 @@ const (
 // ToRelays converts discovered services to relays. self is the local relay's ID, or
 // empty.
 func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
+	found = splitCopies(found)
 	names := make(map[string]int)
 	relays := make([]console.FoundRelay, 0, len(found))
 	for _, f := range found {
@@ -49,6 +50,34 @@ func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
 		}
 	}
 	return relays
+}
+
+// splitCopies lists a relay and its copy separately. They share a host name, so a browser
+// merges their addresses, but each one's TXT record tells which belong to the other.
+func splitCopies(found []discovery.Found) []discovery.Found {
+	ids := make(map[string]int)
+	for _, f := range found {
+		ids[f.TXT[txtID]]++
+	}
+
+	var split []discovery.Found
+	for _, f := range found {
+		other := f
+		other.Addresses = nil
+		for text := range strings.SplitSeq(f.TXT[locate.CopyKey], ",") {
+			if addr, err := netip.ParseAddrPort(text); err == nil && addr.Addr().Zone() == "" {
+				other.Addresses = append(other.Addresses, addr.Addr())
+				other.Port = int(addr.Port())
+			}
+		}
+
+		f.Addresses = slices.DeleteFunc(slices.Clone(f.Addresses), func(a netip.Addr) bool { return slices.Contains(other.Addresses, a) })
+		split = append(split, f)
+		if len(other.Addresses) > 0 && ids[f.TXT[txtID]] == 1 { // a renamed copy is listed already
+			split = append(split, other)
+		}
+	}
+	return split
 }
 
 // nameOf returns a relay's name, including the number added after a name conflict.

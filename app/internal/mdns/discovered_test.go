@@ -75,3 +75,28 @@ func TestSharedRelayURLs(t *testing.T) {
 		}
 	}
 }
+
+func TestToRelaysSplitsCopies(t *testing.T) {
+	both := []netip.Addr{netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")}
+	found := func(instance, copies string) discovery.Found {
+		return discovery.Found{Instance: instance, Port: 1, Addresses: both, TXT: map[string]string{"id": "0123", "copy": copies}}
+	}
+	for _, test := range []struct {
+		name  string
+		found []discovery.Found
+		want  [][]string
+	}{
+		{"same name", []discovery.Found{found("Home", "192.0.2.2:2")}, [][]string{{"http://192.0.2.1:1"}, {"http://192.0.2.2:2"}}},
+		{"renamed", []discovery.Found{found("Home", "192.0.2.2:1"), found("New", "192.0.2.1:1")}, [][]string{{"http://192.0.2.1:1"}, {"http://192.0.2.2:1"}}},
+		{"stopped", []discovery.Found{found("Home", "")}, [][]string{{"http://192.0.2.1:1", "http://192.0.2.2:1"}}},
+		{"invalid", []discovery.Found{found("Home", "x,,[fe80::1%\x1b]:1")}, [][]string{{"http://192.0.2.1:1", "http://192.0.2.2:1"}}},
+	} {
+		var got [][]string
+		for _, r := range ToRelays(test.found, "") {
+			got = append(got, r.URLs)
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s: %s", test.name, diff)
+		}
+	}
+}

@@ -30,6 +30,7 @@ type Node struct {
 	interfaces   []string // the interfaces setting
 	reason       string   // why announcer is nil
 	announcer    *discovery.Announcer
+	current      Announcement       // what announcer announces
 	stopWatching context.CancelFunc // stops forwarding the announcer's changes
 	history      addressHistory
 	last         announcedFile
@@ -71,6 +72,8 @@ func (n *Node) Announce(a Announcement) {
 		n.interfaces = slices.Clone(a.Interfaces)
 	}
 	a.instance = n.last.Instance
+	a.copies = n.current.copies
+	n.current = a
 	if n.announcer != nil {
 		n.announcer.Update(a.service(n.id))
 		return
@@ -79,6 +82,10 @@ func (n *Node) Announce(a Announcement) {
 	ctx, cancel := context.WithCancel(n.ctx)
 	n.stopWatching = cancel
 	n.forwardChanges(ctx, n.announcer.Changes(), n.recordAnnouncement)
+	claims := n.announcer.Claims()
+	n.forwarders.Go(func() {
+		watchCopies(ctx, claims, n.isCopy, func(c copies) { n.setCopies(ctx, c) })
+	})
 }
 
 // recordAnnouncement updates the address history and saves the instance name.
@@ -146,6 +153,7 @@ func (n *Node) stopAnnouncing() {
 		n.log.Warn("cannot withdraw the mDNS announcement", "error", err)
 	}
 	n.announcer = nil
+	n.current = Announcement{}
 	appstate.Signal(n.Changed)
 }
 
@@ -159,6 +167,9 @@ func (n *Node) Status() console.Neighbourhood {
 	status.Trouble = n.browseError
 	if n.browser != nil {
 		status.Found = ToRelays(n.browser.Found(), n.id)
+	}
+	for i, r := range status.Found {
+		status.Found[i].Self = r.Self && !n.current.copies.serves(r)
 	}
 	return status
 }

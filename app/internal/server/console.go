@@ -12,6 +12,7 @@ import (
 // Overview returns the relay's overview with its current name and URLs.
 func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
 	o, err := srv.Service.Overview(ctx)
+	o.Warnings = append(o.Warnings, srv.node.Warnings()...)
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	o.Name, o.Open, o.Shared = srv.run.Name, srv.run.Open, srv.run.Shared
