@@ -77,3 +77,45 @@ func TestLinkAcrossNetwork(t *testing.T) {
 	guest.Run(0, "Deleted", "link", "--disconnect")
 	guest.Run(1, "not linked", "link", "--print-key")
 }
+
+// On a slow line, probes and handshakes wait in the modem's queue behind an upload for longer
+// than their timeouts. A relay that is lost during an upload is still noticed.
+func TestLinkOnSlowLine(t *testing.T) {
+	t.Parallel()
+	lan := apptest.NewSwitch(t)
+	home := apptest.NewComputer(t, headlessBinary(t), lan.NewHost(apptest.HomeAddr))
+	guest := apptest.NewComputer(t, headlessBinary(t), lan.NewHost("10.78.0.2"))
+	startShared(home)
+	_, linkPrints := guest.Start("link", pairingCode(t, home), "--relay", apptest.HomeAddr)
+	linkPrints("msg=connected")
+
+	// A large initial window fills the queue at once: 100 kB take over 12 seconds.
+	apptest.IP(t, "-n", guest.Namespace, "route", "add", apptest.HomeAddr, "dev", apptest.LANInterface, "initcwnd", "100")
+	apptest.IP(t, "-n", home.Namespace, "route", "add", "10.78.0.2", "dev", apptest.LANInterface, "initrwnd", "100")
+	apptest.IP(t, "netns", "exec", lan.Namespace, "tc", "qdisc", "add", "dev", apptest.HomeAddr, "root", "tbf", "rate", "64kbit", "burst", "4k", "limit", "256k")
+	large := `{"type":"photo","data":"` + strings.Repeat("x", 100_000) + `"}`
+	guest.Run(0, "", "publish", "door", large)
+	guest.Run(0, `"connected"`, "status", "--json")
+
+	_, uploadPrints := guest.Start("publish", "door", large)
+	apptest.IP(t, "-n", lan.Namespace, "link", "set", apptest.HomeAddr, "nomaster")
+	linkPrints("no response")
+	uploadPrints("unreachable")
+}
+
+// A link finds its relay on a network that is not the default route for multicast, and on a
+// VPN that carries multicast.
+func TestLinkSearchesEveryInterface(t *testing.T) {
+	t.Parallel()
+	lan := apptest.NewSwitch(t)
+	vpn := apptest.NewSwitch(t)
+	laptop := lan.NewHost("10.78.0.2")
+	vpn.Connect(laptop, "zt0", "10.79.0.2")
+	apptest.IP(t, "-n", laptop, "route", "add", "224.0.0.0/4", "dev", "zt0")
+	for addr, network := range map[string]apptest.Switch{apptest.HomeAddr: lan, "10.79.0.1": vpn} {
+		home := apptest.NewComputer(t, headlessBinary(t), network.NewHost(addr))
+		startShared(home)
+		_, linkPrints := apptest.NewComputer(t, headlessBinary(t), laptop).Start("link", pairingCode(t, home), "--listen", "127.0.0.1:0")
+		linkPrints("address=" + addr + ":2451")
+	}
+}

@@ -32,6 +32,9 @@ type LinkState struct {
 	Status  LinkStatus `json:"status"`
 	Message string     `json:"message,omitempty"` // what is wrong and what to do
 
+	// WrongRelay means that another relay answers at Address, as after a reinstallation.
+	WrongRelay bool `json:"wrong_relay,omitempty"`
+
 	Relay   string `json:"relay"`   // the relay's name
 	Address string `json:"address"` // the relay's last known HOST:PORT
 	URL     string `json:"url"`     // address for apps on this computer

@@ -120,6 +120,21 @@ func TestImpostorGetsNoRequest(t *testing.T) {
 	}
 }
 
+func TestReinstalledRelay(t *testing.T) {
+	t.Parallel()
+	port := apptest.FreePort(t)
+	srv := startRelay(t, t.TempDir(), port)
+	c := pairWith(t, srv)
+	check(t, srv.Close())
+	startRelay(t, t.TempDir(), port)
+
+	l := startLink(t, c, config.File{})
+	do(t, l, "/v1/limits", "").want(t, http.StatusServiceUnavailable, "reinstalled there, pair again with a new code")
+	if !l.State().WrongRelay {
+		t.Errorf("state = %+v, want WrongRelay", l.State())
+	}
+}
+
 func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
 	l, relayFolder := startLink(t, startServer(t, echo), config.File{}), t.TempDir()

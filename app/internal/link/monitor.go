@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"os"
+	"runtime"
 	"slices"
 	"time"
 
+	"hearth/internal/certs"
 	"hearth/internal/locate"
 	"hearth/relay/console"
 )
@@ -65,6 +65,7 @@ func (l *Link) check(ctx context.Context) (err error) {
 		u, err = l.connect(ctx)
 	}
 	next := status{l.State(), u}
+	next.WrongRelay = errors.Is(err, certs.ErrWrongRelay)
 	switch {
 	case ctx.Err() != nil: // Close drains and closes the upstream
 	case err == nil:
@@ -76,7 +77,7 @@ func (l *Link) check(ctx context.Context) (err error) {
 		next.Message = fmt.Sprintf("this computer's access to %q was revoked: pair again with a new code", next.Relay)
 	default:
 		defer u.close()
-		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(next.LinkState, err), nil
+		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
 	}
 	switch previous := l.status.Swap(&next); next.Status {
 	case previous.Status:
@@ -106,8 +107,19 @@ func (l *Link) connect(ctx context.Context) (*upstream, error) {
 		return nil, first // do not bypass a tunnel
 	}
 	addr, err := locate.Search(ctx, c.RelayID)
+	if _, ok := errors.AsType[*locate.CopyError](err); ok {
+		return nil, err
+	}
 	if err != nil {
 		return nil, cmp.Or(first, err)
+	}
+
+	// A relay that restarted during the search may not have announced its copy yet.
+	if addr != c.Address {
+		u, err := l.connectTo(ctx, c.Address)
+		if err == nil {
+			return u, nil
+		}
 	}
 	return l.connectTo(ctx, addr)
 }
@@ -126,19 +138,9 @@ func (l *Link) saveAddress(addr string) {
 	if addr == l.credentials.Address {
 		return
 	}
+	l.log.Warn("the relay answers at a new address", "from", l.credentials.Address, "to", addr)
 	l.credentials.Address = addr
 	if err := l.credentials.save(l.folder); err != nil {
 		l.log.Warn("cannot save the relay's new address", "error", err)
 	}
-}
-
-// unreachable returns the message for a connection error.
-func unreachable(state console.LinkState, err error) string {
-	cause := err.Error()
-	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || errors.Is(err, context.Canceled) {
-		cause = "no response"
-	} else if e, ok := errors.AsType[*os.SyscallError](err); ok {
-		cause = e.Err.Error()
-	}
-	return fmt.Sprintf("the relay %q is unreachable at %s (%s): check that it is running and shared on this network", state.Relay, state.Address, cause)
 }

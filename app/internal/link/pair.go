@@ -3,25 +3,26 @@ package link
 import (
 	"context"
 	"errors"
+	"fmt"
+	"runtime"
+	"strings"
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/certs"
 	"hearth/internal/locate"
 	"hearth/internal/pairing"
 	"hearth/relay/client"
+	"hearth/relay/protocol"
 )
 
 // Pair redeems code with [client.Pair] and returns the credentials. It stores nothing.
 func Pair(ctx context.Context, code pairing.Code, address string) (Credentials, error) {
 	r, err := client.Pair(ctx, code.String(), address)
-	switch {
-	case errors.Is(err, locate.ErrNotFound):
-		err = terminal.WithHint(err, "check the code, the relay's firewall and that both computers are on the same network, or give the relay's address")
-	case errors.Is(err, certs.ErrWrongRelay):
-		err = terminal.WithHint(err, "check the code and the address")
+	if refused, ok := errors.AsType[*pairing.RefusedError](err); ok && refused.Code == string(protocol.Unauthorized) {
+		err = explainRefusal(ctx, code, address, err)
 	}
 	if err != nil {
-		return Credentials{}, err
+		return Credentials{}, withPairingHint(runtime.GOOS, err)
 	}
 	c := Credentials{Grant: pairing.Grant{Key: r.AccessKey, Name: r.Device, Space: r.Space, Access: r.Access, RelayID: r.ID, RelayName: r.Name}}
 	if c.Address, err = locate.ParseAddress(r.URL); err != nil {
@@ -31,4 +32,41 @@ func Pair(ctx context.Context, code pairing.Code, address string) (Credentials, 
 		c.Manual = manual
 	}
 	return c, nil
+}
+
+// explainRefusal returns the error for a refused code, which may have reached a copy of the
+// relay that made it.
+func explainRefusal(ctx context.Context, code pairing.Code, address string, refusal error) error {
+	addr, _ := locate.ParseAddress(address) // pairing has checked it
+	if locate.IsLoopback(addr) {
+		return refusal
+	}
+
+	_, err := locate.Search(ctx, code.Pin())
+	copies, ok := errors.AsType[*locate.CopyError](err)
+	if !ok {
+		return refusal
+	}
+	return terminal.WithHint(
+		fmt.Errorf("the code was refused, but it may have reached a copy of the relay: its ID answers at %s", strings.Join(copies.Addrs, ", ")),
+		"stop Hearth on the computer that you no longer use, then pair with a new code from the other one",
+	)
+}
+
+// withPairingHint adds advice to a pairing error on the operating system goos.
+func withPairingHint(goos string, err error) error {
+	switch {
+	case errors.Is(err, locate.ErrNotFound):
+		hint := "check the code, the relay's firewall and that both computers are on the same network, or give the relay's address"
+		if goos == "darwin" { // without the permission, a search finds nothing
+			hint = localNetworkAdvice + "; otherwise " + hint
+		}
+		return terminal.WithHint(err, hint)
+	case localNetworkDenied(goos, err):
+		return terminal.WithHint(err, localNetworkAdvice+"; otherwise check the address")
+	case errors.Is(err, certs.ErrWrongRelay):
+		return terminal.WithHint(err, "check the code and the address")
+	default:
+		return err
+	}
 }

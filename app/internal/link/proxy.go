@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -105,7 +106,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			appstate.Signal(l.recheck)
-			message := unreachable(s.LinkState, err)
+			message := unreachable(runtime.GOOS, s.LinkState, err)
 			if _, unsent := errors.AsType[dialError](err); !unsent && r.Method != http.MethodGet {
 				message += "; the request may have been applied"
 			}

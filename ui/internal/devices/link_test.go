@@ -64,6 +64,8 @@ func TestLinkView(t *testing.T) {
 		v.Show(console.LinkState{Status: status, Relay: "shelf", Message: "the cause", URL: "http://127.0.0.1:2451", Access: console.AccessRead})
 		uitest.WantText(t, v.Content, want...)
 	}
+	v.Show(console.LinkState{Status: console.LinkUnreachable, Relay: "shelf", WrongRelay: true})
+	uitest.WantText(t, v.Content, "Cannot reach “shelf”", "Pair again…")
 	test.Tap(v.login)
 	h.Drain()
 	uitest.WantText(t, v.Content, "The disk is read-only.")

@@ -97,7 +97,7 @@ func (v *LinkView) Show(s console.LinkState) {
 	if s.Status == console.LinkRevoked {
 		v.access.Set("none")
 	}
-	v.pairAgain.Hidden = s.Status != console.LinkRevoked
+	v.pairAgain.Hidden = s.Status != console.LinkRevoked && !s.WrongRelay
 	v.refresh()
 }
 

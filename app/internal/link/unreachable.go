@@ -1,0 +1,44 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"syscall"
+
+	"hearth/internal/certs"
+	"hearth/internal/locate"
+	"hearth/relay/console"
+)
+
+const localNetworkAdvice = "allow Hearth, or the terminal that runs it, in System Settings, Privacy & Security, Local Network"
+
+// localNetworkDenied reports whether err may mean that the Local Network permission is
+// missing. macOS reports that as "no route to host".
+func localNetworkDenied(goos string, err error) bool {
+	return goos == "darwin" && errors.Is(err, syscall.EHOSTUNREACH)
+}
+
+// unreachable returns the message for a connection error on the operating system goos.
+func unreachable(goos string, state console.LinkState, err error) string {
+	cause := err.Error()
+	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || errors.Is(err, context.Canceled) {
+		cause = "no response"
+	} else if e, ok := errors.AsType[*os.SyscallError](err); ok {
+		cause = e.Err.Error()
+	}
+
+	advice := "check that it is running and shared on this network"
+	_, hasCopy := errors.AsType[*locate.CopyError](err)
+	switch {
+	case hasCopy:
+		advice = "start it again; if it has moved for good, stop Hearth on the old computer and restart it on the new one"
+	case errors.Is(err, certs.ErrWrongRelay):
+		advice = "if Hearth was reinstalled there, pair again with a new code; otherwise " + advice
+	case localNetworkDenied(goos, err):
+		advice = localNetworkAdvice + "; otherwise " + advice
+	}
+	return fmt.Sprintf("the relay %q is unreachable at %s (%s): %s", state.Relay, state.Address, cause, advice)
+}

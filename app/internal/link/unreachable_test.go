@@ -1,0 +1,40 @@
+package link
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/locate"
+	"hearth/relay/console"
+)
+
+func TestLocalNetworkAdvice(t *testing.T) {
+	failure := func(errno syscall.Errno) error {
+		return dialError{&net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", errno)}}
+	}
+	notFound := fmt.Errorf("%w for this code", locate.ErrNotFound)
+	for _, test := range []struct {
+		goos          string
+		err           error
+		link, pairing bool
+	}{
+		{"darwin", failure(syscall.EHOSTUNREACH), true, true},
+		{"darwin", failure(syscall.ECONNREFUSED), false, false},
+		{"darwin", notFound, false, true},
+		{"linux", failure(syscall.EHOSTUNREACH), false, false},
+		{"linux", notFound, false, false},
+	} {
+		const permission = "Privacy & Security, Local Network"
+		if got := unreachable(test.goos, console.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
+			t.Errorf("%s, %v: link says %q", test.goos, test.err, got)
+		}
+		if got := terminal.Hint(withPairingHint(test.goos, test.err)); strings.Contains(got, permission) != test.pairing {
+			t.Errorf("%s, %v: pairing says %q", test.goos, test.err, got)
+		}
+	}
+}
