@@ -63,7 +63,8 @@ type RuleRun struct {
 
 	// Scheduling. An Ordered run starts when no earlier run in its scope (by FiredSeq,
 	// then Number) is unfinished and none is running. A run that Blocks also delays later
-	// runs while it is dead-lettered or held.
+	// runs while it is dead-lettered or held. A running run can leave the order, but not
+	// join it.
 	Ordered       bool      `json:"ordered"`
 	Blocks        bool      `json:"blocks"`
 	Held          bool      `json:"-"` // does not start until it is released
@@ -77,7 +78,7 @@ type RuleRun struct {
 	Reason        string    `json:"reason,omitempty"`
 	Step          string    `json:"step,omitempty"`   // last completed step
 	Checkpoints   int       `json:"checkpoints"`      // number of checkpoints saved
-	Output        []byte    `json:"output,omitempty"` // optional JSON result of a successful run
+	Output        []byte    `json:"output,omitempty"` // optional JSON: the result, or before that the progress of an alert
 
 	// Omitted from lists.
 	Attempts   []Attempt `json:"attempts"`             // oldest first

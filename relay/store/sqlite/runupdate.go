@@ -87,7 +87,7 @@ func (r *automationOp) writeRuns(t *transaction) error {
 		n.Epoch = change.Was + 1
 		n.UpdatedAt = t.now
 		if n.Status == store.Running {
-			n.Ordered = m.ordered // a change could put two running runs in one queue
+			n.Ordered = n.Ordered && m.ordered // joining could put two running runs in one queue
 		}
 		if err := r.writeRun(t, m, n); err != nil {
 			return err

@@ -88,9 +88,7 @@ func testRunModel(t *testing.T, open Open) {
 				}
 				change.Held = rapid.IntRange(0, 5).Draw(rt, "held") == 0
 				change.Blocks = rapid.Bool().Draw(rt, "blocks")
-				if change.Status != store.Running {
-					change.Ordered = rapid.IntRange(0, 3).Draw(rt, "ordered") > 0
-				}
+				change.Ordered = rapid.IntRange(0, 3).Draw(rt, "ordered") > 0
 				change.NextAttemptAt = at()
 				change.Error = rapid.SampledFrom([]string{"", "e"}).Draw(rt, "error")
 				begins := change.Status == store.Running && m[i].Status != store.Running
@@ -100,6 +98,9 @@ func testRunModel(t *testing.T, open Open) {
 					return
 				}
 				matchError(rt, nil, err)
+				if change.Status == store.Running && !m[i].Ordered {
+					change.Ordered = false
+				}
 				m[i] = change.RuleRun
 				m[i].Epoch++
 			},
