@@ -202,7 +202,7 @@ linters:
         services:
           list-mode: lax
           files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/consolehttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/httpkit$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax

@@ -15,6 +15,7 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
@@ -45,6 +46,7 @@ type automation struct {
 	service   *reflex.Service // handles commands and publishing
 	engine    *engine.Engine  // evaluates rules and schedules
 	runs      *runs.Pool      // executes runs
+	outbox    *outbox.Outbox  // orders the alerts that wait for a channel
 	notices   *systemevents.Notices
 	inbox     *systemevents.Inbox
 	problems  *systemevents.ProblemReporter
@@ -64,7 +66,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{
-		Log: r.store, Publish: a.service, Notify: a.notify, Settings: a.actionSettings,
+		Log: r.store, Publish: a.service, Notify: a.notify, Warn: r.warnRule, Settings: a.actionSettings,
 		LookupLocal: r.options.Automations.LookupLocal, Logger: r.options.Logger, Version: r.options.Version,
 	})
 	a.problems = systemevents.NewProblemReporter(systemevents.ProblemOptions{
@@ -84,8 +86,10 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		},
 	}
 	a.engine = engine.New(engineOptions)
+	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
 		Store: r.store, Rules: a.engine, Actions: a.actions, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
+		Outbox: a.outbox,
 	})
 	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
 }
@@ -98,6 +102,15 @@ func (a *automation) notify(ctx context.Context, notice actions.Notice) error {
 	return a.notices.Notify(ctx, notice)
 }
 
+// warnRule shows a mistake that a run worked around in the log and on its rule.
+func (r *Relay) warnRule(ctx context.Context, run *store.RuleRun, warning string) {
+	if run.Output != nil { // an earlier attempt has reported it
+		return
+	}
+	r.options.Logger.Warn("alert is incomplete", "rule", run.Rule, "run", run.ID, "reason", warning)
+	_ = r.automation.engine.Warn(ctx, run.Ref, run.Rule, run.FiredSeq, warning) // the engine reports unreadable rules
+}
+
 func (a *automation) actionSettings() actions.Settings { return *a.settings.Load() }
 
 // SetActionSettings replaces the settings for all later attempts. They must be valid, and
@@ -105,6 +118,8 @@ func (a *automation) actionSettings() actions.Settings { return *a.settings.Load
 func (r *Relay) SetActionSettings(s actions.Settings) {
 	r.automation.settings.Store(&s)
 	r.automation.problems.Wake()
+	r.automation.outbox.ProbeAll()
+	r.automation.runs.Wake()
 }
 
 // ActionTester returns the owner's interface for trying actions and channels.

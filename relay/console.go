@@ -14,6 +14,7 @@ func (r *Relay) newConsole() *consoleservice.Service {
 		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
+		Outbox: r.automation.outbox,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 	})
 }

@@ -39,9 +39,10 @@ func changeResources(t *testing.T, c console.ActionSettings, change console.Reso
 func startReceiver(t *testing.T) (url string, wantBody func(part string)) {
 	t.Helper()
 	bodies := make(chan string, 100)
-	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		bodies <- string(body)
+		fmt.Fprint(w, `{"id":"a1","event":"message"}`)
 	}))
 	t.Cleanup(s.Close)
 	return s.URL, func(part string) {
@@ -151,8 +152,8 @@ func TestNtfyReceivesMessages(t *testing.T) {
 	want := []apptest.NtfyMessage{{Title: "Test from Hearth", Message: "This channel works."}}
 	for text, message := range map[string]apptest.NtfyMessage{
 		"Tür 🚪\n温度 <&>":           {Title: "Tür 🚪 温度 <&>", Message: "Tür 🚪\n温度 <&>"},
-		strings.Repeat(`"`, 9000): {Title: strings.Repeat(`"`, 250) + "…", Message: strings.Repeat(`"`, 3500) + "…"},
-		strings.Repeat(`<`, 9000): {Title: strings.Repeat(`<`, 250) + "…", Message: strings.Repeat(`<`, 3500) + "…"},
+		strings.Repeat(`"`, 9000): {Title: strings.Repeat(`"`, 250) + "…", Message: strings.Repeat(`"`, 1746) + "\n[…]\n" + strings.Repeat(`"`, 1746)},
+		strings.Repeat(`<`, 9000): {Title: strings.Repeat(`<`, 250) + "…", Message: strings.Repeat(`<`, 1746) + "\n[…]\n" + strings.Repeat(`<`, 1746)},
 	} {
 		if _, err := c.TestAction(t.Context(), console.ActionTest{Rule: rule, Event: fmt.Sprintf(`{"type":"bell","text":%q}`, text)}); err != nil {
 			t.Fatal(err)

@@ -2,6 +2,7 @@ package consoleservice
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -16,8 +17,11 @@ import (
 // attempts to report it.
 const failureAge = time.Hour
 
-// Problems returns the relay's current problems without using the database. failure is
-// the error of background work on the database, or nil.
+// problemQueryTimeout keeps a failing database from delaying the report about it.
+const problemQueryTimeout = 2 * time.Second
+
+// Problems returns the relay's current problems. Only undelivered alerts need the
+// database. failure is the error of background work on the database, or nil.
 func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	add := func(title, text string) {
 		if text != "" {
@@ -38,6 +42,12 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 		add("database failing", fmt.Sprintf("Check the disk and the log: %v.", failure))
 	} else if len(corrupt) == 0 && svc.refusedRecently(protocol.Internal) {
 		add("database failing", "Requests failed with an internal error. Check the disk and the log.")
+	}
+
+	ctx, cancel := context.WithTimeout(svc.relay.Context, problemQueryTimeout)
+	defer cancel()
+	for _, w := range svc.undeliveredWarnings(ctx) {
+		add("alerts not delivered", w.Title+" "+w.Advice)
 	}
 	return list
 }

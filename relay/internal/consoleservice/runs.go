@@ -86,7 +86,7 @@ func (svc *Service) evaluatedStreams(ctx context.Context, in console.StreamRef) 
 }
 
 // maxAttempts returns a rule's attempt limit, or 0 if the rule is archived, unknown or
-// invalid.
+// invalid, or if time limits its alerts.
 func (svc *Service) maxAttempts(ctx context.Context, space, rule string) (int, error) {
 	spec, archived, err := svc.relay.Engine.Rule(ctx, space, rule)
 	if archived || isError[*store.UnknownRuleError](err) || isError[*rules.InvalidError](err) {
@@ -94,6 +94,9 @@ func (svc *Service) maxAttempts(ctx context.Context, space, rule string) (int, e
 	}
 	if err != nil {
 		return 0, err
+	}
+	if spec.Then.Name == "notify" && !spec.SetsRetry() {
+		return 0, nil
 	}
 	return spec.Retry.MaxAttempts, nil
 }

@@ -13,6 +13,7 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
@@ -36,6 +37,7 @@ type Relay struct {
 	Notices  *systemevents.Notices
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
+	Outbox   *outbox.Outbox
 	Editor   Editor
 	Sharing  console.Sharing
 	Inbox    admin.Inbox
@@ -84,6 +86,8 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if err != nil {
 		return console.Overview{}, err
 	}
+	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
 	o.Name = svc.relay.Name
 	o.Started = svc.relay.Started
 	o.Open = svc.relay.IsOpen()

@@ -23,10 +23,11 @@ import (
 // problem with the given title.
 func startChannel(t *testing.T, title string) (channel *httptest.Server, reported func() bool) {
 	var received atomic.Bool
-	channel = httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	channel = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), `"title":"Hearth: `+title) {
 			received.Store(true)
 		}
+		_, _ = io.WriteString(w, `{"id":"a1","event":"message"}`)
 	}))
 	t.Cleanup(channel.Close)
 	return channel, received.Load

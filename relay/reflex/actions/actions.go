@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -26,6 +27,20 @@ type Task struct {
 	// Save durably stores a checkpoint, so that a later attempt resumes after step. An
 	// error ends the attempt and must be returned unchanged.
 	Save func(ctx context.Context, step string, state []byte) error
+
+	// The remaining fields are optional and serve the notify action.
+
+	Rule *rules.Rule // for the default text
+
+	// Delivery holds the channels that earlier attempts reached. [Set.Do] updates it.
+	Delivery outbox.Delivery
+
+	// Ahead returns the number of earlier alerts that wait for a channel. It is called
+	// concurrently.
+	Ahead func(channel string) int
+
+	// Slow is called with the progress so far if a channel is slow to respond.
+	Slow func(outbox.Delivery)
 }
 
 // Key returns a run's idempotency key. Run IDs are unique only within a stream, so the ID

@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
@@ -54,6 +56,58 @@ func TestNotify(t *testing.T) {
 	}
 	if elsewhere.ID == first.ID || elsewhere.Title != "errors" {
 		t.Errorf("got %+v, want a new ID and the rule name as title", elsewhere)
+	}
+}
+
+func TestFailedExpressionBecomesPlaceholder(t *testing.T) {
+	p := newFixture(t, Settings{})
+	run := p.newRun(`{"type":"down","data":{"msg":"no reply","monitor":null}}`)
+	if _, err := p.try(&run, "notify", `{"title":"Down {{ 1/0 }}","text":"{{ event.data.msg }} ({{ event.data.monitor.name }})"}`); err != nil {
+		t.Fatal(err)
+	}
+	if n := p.notices[0]; n.Title != "Down [unknown]" || n.Text != "no reply ([unknown])" || len(p.warnings) != 1 {
+		t.Errorf("got %+v and warnings %q", n, p.warnings)
+	}
+}
+
+func TestDefaultText(t *testing.T) {
+	p := newFixture(t, Settings{})
+	hook := reflex.Caller{Space: home.Space, Actor: reflex.Actor{Kind: reflex.Source, Name: "nightly job"}}
+	publication, err := reflex.DecodePublication([]byte(`{"event":{"type":"done","data":"private"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.options.Publish.Publish(t.Context(), hook, home.Name, publication); err != nil {
+		t.Fatal(err)
+	}
+	fromHook := store.RuleRun{Ref: home, Rule: "job", ScopeKey: "[]", Matched: []uint64{1}}
+	fromUser := p.newRun(`{"type":"done"}`)
+	never := store.RuleRun{Ref: home, Rule: "job", ScopeKey: "[]", CreatedAt: time.Date(2020, 3, 6, 4, 0, 0, 0, time.Local)}
+
+	const absence, recent = `{"kind":"absence","within":"25h"}`, `[A-Z][a-z]{2} \d\d:\d\d`
+	for _, c := range []struct {
+		run                   store.RuleRun
+		pattern, params, want string
+	}{
+		{fromHook, absence, `{}`, `nightly job has not reported since ` + recent},
+		{fromHook, absence, `{"text":"job"}`, `nightly job has not reported since ` + recent},
+		{fromUser, absence, `{"title":"Late"}`, `No done event \(auth\) since ` + recent},
+		{never, absence, `{}`, `No done event since Thu 5 Mar 03:00`},
+		{fromHook, `{"kind":"each"}`, `{}`, `nightly job reported done on ` + recent},
+		{fromUser, `{"kind":"each"}`, `{}`, `Event done \(auth\) on ` + recent},
+		{fromUser, `{"kind":"count","at_least":3,"within":"1m"}`, `{}`, `3 events \(auth\), the last of type done on ` + recent},
+	} {
+		rule, err := rules.Parse([]byte(`{"name":"job","when":{"filter":{"kind":"on","types":["done"]},"pattern":` + c.pattern +
+			`},"then":{"action":"notify","params":` + c.params + `}}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := p.Do(t.Context(), &Task{Run: c.run, Action: rule.Then, Rule: &rule}); err != nil {
+			t.Fatal(err)
+		}
+		if got := p.notices[len(p.notices)-1].Text; !regexp.MustCompile(`^` + c.want + `\.$`).MatchString(got) {
+			t.Errorf("got %q, want %s", got, c.want)
+		}
 	}
 }
 
@@ -103,9 +157,14 @@ func TestExpressionLimits(t *testing.T) {
 		t.Error(f)
 	}
 	const many = "[1,2,3,4,5,6,7,8,9,0]"
-	_, err = p.try(&run, "notify", `{"text":"{{`+many+`.map(a,`+many+`.map(b,`+many+`.map(c,`+many+`.map(d,`+many+`.map(e,a+b+c+d+e)))))}}"}`)
+	const costly = `"{{` + many + `.map(a,` + many + `.map(b,` + many + `.map(c,` + many + `.map(d,` + many + `.map(e,a+b+c+d+e)))))}}"`
+	_, err = p.try(&run, "publish", `{"event":{"type":"a","all":`+costly+`}}`)
 	if f := wantFailure(t, err, invalidParams, true); !strings.Contains(f.Error(), "cost limit") {
 		t.Error(f)
+	}
+	_, err = p.try(&run, "notify", `{"text":`+costly+`}`)
+	if err != nil || p.notices[0].Text != placeholder || !strings.Contains(p.warnings[0], "cost limit") {
+		t.Errorf("got %+v, %q, %v", p.notices, p.warnings, err)
 	}
 }
 

@@ -1,20 +1,14 @@
 package actions
 
 import (
-	"cmp"
-	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"net/url"
 	"regexp"
 	"strings"
-	"time"
 
 	"hearth/relay/console"
-	"hearth/relay/reflex/rules"
 )
 
 const (
@@ -25,16 +19,6 @@ const (
 	// maxChannelName and maxChannelURL are in bytes.
 	maxChannelName = 64
 	maxChannelURL  = 500
-
-	// maxPushText is in bytes. ntfy accepts 8 KiB of JSON, and escaping can double the
-	// title and the text.
-	maxPushText = 3500
-
-	// pushTimeout limits one delivery. Both services respond without waiting for the phone.
-	pushTimeout = 20 * time.Second
-
-	// gotifyPriority is a normal priority. Gotify's default, 0, shows no notification.
-	gotifyPriority = 5
 
 	// restoreHint explains the most likely reason for a missing secret.
 	restoreHint = "enter it in Settings > Alerts or in settings.json (unencrypted backups omit it)"
@@ -97,52 +81,4 @@ func (c Channel) Ready() error {
 		return fmt.Errorf("the %s is missing: %s", secret, restoreHint)
 	}
 	return nil
-}
-
-// webhook returns the request that delivers a message. It uses the services' JSON form,
-// because headers cannot carry all titles.
-func (c Channel) webhook(title, text string) (webhookAction, error) {
-	u, err := url.Parse(c.URL)
-	if err := cmp.Or(c.Check(), c.Ready(), err); err != nil {
-		return webhookAction{}, err
-	}
-	title = oneLine(title, maxTitle)
-	// Gotify refuses an empty message, and ntfy replaces it with a placeholder.
-	body := map[string]any{"title": title, "message": cmp.Or(strings.TrimSpace(cleanText(text, maxPushText)), title)}
-	path, headers := "/", make(map[string]textTemplate)
-	if c.Type == console.ChannelGotify {
-		path = strings.TrimSuffix(strings.TrimRight(u.EscapedPath(), "/"), "/message") + "/message"
-		body["priority"], headers["X-Gotify-Key"] = gotifyPriority, literalText(c.Token)
-	} else {
-		body["topic"] = c.Topic
-		if c.Token != "" {
-			headers["Authorization"] = literalText("Bearer " + c.Token)
-		}
-	}
-	origin := url.URL{Scheme: u.Scheme, Host: u.Host}
-	return webhookAction{
-		url:    urlTemplate{literalText(path), origin.String(), u.Hostname(), portOf(u)},
-		method: http.MethodPost, headers: headers, body: constant{body},
-	}, nil
-}
-
-func literalText(text string) textTemplate { return textTemplate{parts: []part{{literal: text}}} }
-
-// Push makes one attempt to deliver a message. It does not use the store.
-func (s *Set) Push(ctx context.Context, c Channel, title, text string) error {
-	w, err := c.webhook(title, text)
-	if err != nil {
-		return permanent("invalid_channel", err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
-	defer cancel()
-	// The owner chose the server, so it is allowed, but only for this request.
-	settings := Settings{
-		Webhooks:     []string{net.JoinHostPort(w.url.host, w.url.port)},
-		Certificates: s.options.Settings().Certificates,
-		Secrets:      map[string]string{"topic": c.Topic, "token": c.Token},
-	}
-	a := &attempt{Set: s, Task: &Task{Key: rand.Text()}, settings: settings, redactor: settings.redactor(), vars: rules.Bind()}
-	_, err = a.do(ctx, w)
-	return err
 }

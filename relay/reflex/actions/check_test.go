@@ -25,7 +25,7 @@ func TestCheck(t *testing.T) {
 		{"publish", `{"event":"{{event}}","stream":"copies"}`, "", ""},
 		{"exec", `{"program":"backup","env":{"TOKEN":"{{secret.token}}"}}`, "", ""},
 
-		{"notify", `{}`, "text", "missing"},
+		{"notify", `{}`, "", ""},
 		{"notify", `{"txt":"a"}`, "txt", "title, text"},
 		{"notify", `{"text":"{{event.}}"}`, "text", "invalid CEL expression"},
 		{"notify", `{"text":"{{event.a"}`, "text", "no closing }}"},

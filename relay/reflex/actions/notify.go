@@ -1,36 +1,44 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
+	"time"
 
 	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
 )
 
-// Limits in bytes, somewhat more than a desktop notification shows.
 const (
+	// Limits in bytes, somewhat more than a desktop notification shows.
 	maxTitle = 250
 	maxText  = 4000
+
+	// placeholder replaces an expression that fails.
+	placeholder = "[unknown]"
 )
 
 // notifyAction sends the owner a notification.
 type notifyAction struct {
-	title, text textTemplate
-	channels    []string
+	title, text, priority textTemplate
+	channels              []string
 }
 
 func parseNotify(n node) action {
-	n.allowOnly("title", "text", "channels")
+	n.allowOnly("title", "text", "channels", "priority")
 	a := notifyAction{}
 	if m := n.member("title"); m.present {
 		a.title = m.text(false)
 	}
-	if m := n.member("text"); m.present || !n.member("title").present {
+	if m := n.member("text"); m.present {
 		a.text = m.text(false)
+	}
+	if m := n.member("priority"); m.present {
+		a.priority = m.priority()
 	}
 	for _, m := range n.member("channels").list(maxChannels) {
 		name := m.literal()
@@ -44,78 +52,71 @@ func parseNotify(n node) action {
 	return a
 }
 
-var errUnknownChannel = errors.New("not found; add it in Settings > Alerts or in settings.json")
+var errUnknownChannel = errors.New("not found; add it in Settings > Alerts or with hearth channels add")
+
+// priority parses a priority: a name, a number or an expression.
+func (n node) priority() textTemplate {
+	if number, ok := n.value.(rules.Number); ok {
+		n.value = rules.Text(number)
+	}
+	t := n.text(false)
+	if text, ok := n.value.(string); ok && !t.hasExpressions() {
+		if _, err := parsePriority(text); err != nil {
+			n.fail("unknown_word", "%v", err)
+		}
+	}
+	return t
+}
 
 func (n notifyAction) do(ctx context.Context, a *attempt) ([]byte, error) {
-	title, err := n.title.evalString(a.vars)
-	if err != nil {
-		return nil, err
-	}
-	text, err := n.text.evalString(a.vars)
-	if err != nil {
-		return nil, err
-	}
-	if title = oneLine(title, maxTitle); title == "" {
-		title = a.Run.Rule
-	}
+	m := n.message(ctx, a)
 	caller := a.caller("notify")
 	notice := Notice{
-		ID: a.idempotencyID("ntc_"), Ref: a.Run.Ref, Title: title, Text: cleanText(text, maxText), Actor: caller.Actor, Cause: *caller.Cause,
+		ID: a.idempotencyID("ntc_"), Ref: a.Run.Ref, Title: m.title, Text: clipText(m.text, maxText), Actor: caller.Actor, Cause: *caller.Cause,
 	}
 	if len(n.channels) == 0 {
 		return nil, a.options.Notify(ctx, notice)
 	}
-	if err := n.deliver(ctx, a, notice); err != nil {
+	if err := a.deliver(ctx, notice, m, n.channels); err != nil {
 		return nil, err
 	}
 	return reflex.PlainJSON(map[string][]string{"channels": n.channels})
 }
 
-// deliver stores a notice and sends it to the channels that earlier attempts did not
-// reach. A failing destination does not delay the others.
-func (n notifyAction) deliver(ctx context.Context, a *attempt, notice Notice) error {
-	a.mu.Lock()
-	delivered := a.delivered[notice.ID]
-	delete(a.delivered, notice.ID)
-	a.mu.Unlock()
+// message evaluates the parameters. It cannot fail, because a partial alert is better
+// than none.
+func (n notifyAction) message(ctx context.Context, a *attempt) message {
+	title, titleErr := n.title.evalLenient(a.vars)
+	text, textErr := n.text.evalLenient(a.vars)
+	name, priorityErr := n.priority.evalString(a.vars)
+	level, nameErr := parsePriority(name)
+	if err := cmp.Or(titleErr, textErr, priorityErr, nameErr); err != nil && a.options.Warn != nil {
+		a.options.Warn(ctx, &a.Run, a.redactor.redact(oneLine(err.Error(), maxExcerpt)))
+	}
 
-	errs := make([]error, len(n.channels))
-	var requests sync.WaitGroup
-	for i, name := range n.channels {
-		switch channel, ok := a.settings.Channels[name]; {
-		case slices.Contains(delivered, name):
-		case ok:
-			requests.Go(func() { errs[i] = a.Push(ctx, channel, notice.Title, notice.Text) })
-		default:
-			errs[i] = permanent("invalid_channel", errUnknownChannel)
-		}
+	title = cmp.Or(oneLine(title, maxTitle), a.Run.Rule)
+	// For an absence, a text that repeats the title reads like a success.
+	if a.Rule != nil && (len(n.text.parts) == 0 || text == title && a.Rule.Waits()) {
+		text = a.describeFiring(ctx, time.Now())
 	}
-	storeErr := a.options.Notify(ctx, notice)
-	requests.Wait()
+	return message{title: title, text: text, priority: level}
+}
 
-	var reached, messages []string
-	merged := &Failure{Permanent: storeErr == nil}
-	if storeErr != nil {
-		messages = append(messages, storeErr.Error())
-	}
-	for i, err := range errs {
-		if err == nil {
-			reached = append(reached, n.channels[i])
-			continue
+// evalLenient is like evalString, but replaces each failed expression with a placeholder.
+// It also returns the first error.
+func (t textTemplate) evalLenient(b rules.Bindings) (text string, first error) {
+	var joined strings.Builder
+	for _, p := range t.parts {
+		s, err := textTemplate{path: t.path, parts: []part{p}}.evalString(b)
+		if err != nil && first == nil {
+			first = fmt.Errorf("%w; the alert shows %s", err, placeholder)
 		}
-		messages = append(messages, fmt.Sprintf("channel %q: %v", n.channels[i], err))
-		if f, ok := errors.AsType[*Failure](err); ok {
-			merged.Reason, merged.Permanent, merged.After = f.Reason, merged.Permanent && f.Permanent, max(merged.After, f.After)
+		if err != nil {
+			s = placeholder
 		}
+		joined.WriteString(s)
 	}
-	if len(messages) == 0 {
-		return nil
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	putEvicting(a.delivered, notice.ID, reached)
-	merged.Err = errors.New(strings.Join(messages, "; "))
-	return merged
+	return joined.String(), first
 }
 
 // workerAction is executed by an external program, so it accepts any parameters.

@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -42,12 +43,30 @@ func encodeOutput(captured string, cut bool) []byte {
 // cleanText replaces control characters and truncates text to limit bytes.
 func cleanText(text string, limit int) string { return escape.Abbreviate(replaceControls(text), limit) }
 
+// clipText is like cleanText, but omits the middle of a long text, because a log often
+// ends with the error.
+func clipText(text string, limit int) string {
+	const gap = "\n[…]\n"
+	text = replaceControls(text)
+	if len(text) <= limit {
+		return text
+	}
+	half := (limit - len(gap)) / 2
+	return escape.Truncate(text, half) + gap + strings.ToValidUTF8(text[len(text)-half:], "")
+}
+
 // oneLine is like cleanText, but also collapses white space.
 func oneLine(text string, limit int) string {
 	return escape.Abbreviate(strings.Join(strings.Fields(replaceControls(text)), " "), limit)
 }
 
+// terminalSequence matches colors and other control sequences, titles and links, and the
+// character set selection that tput sgr0 prints.
+var terminalSequence = regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b\n]*(\a|\x1b\\)|\([0-~])`)
+
+// replaceControls removes terminal sequences and replaces other control characters.
 func replaceControls(text string) string {
+	text = terminalSequence.ReplaceAllLiteralString(text, "")
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) && r != '\n' && r != '\t' {
 			return ' '

@@ -86,21 +86,22 @@ func (s *Set) Test(ctx context.Context, rule *rules.Rule, in store.Ref, event []
 	if err != nil {
 		return "", fmt.Errorf("invalid sample event: %w", err)
 	}
-	var title string
+	var title, warning string
 	options := s.options
 	options.Log = log
 	options.Notify = func(_ context.Context, n Notice) error {
 		title = n.Title
 		return nil
 	}
+	options.Warn = func(_ context.Context, _ *store.RuleRun, text string) { warning = " Warning: " + text + "." }
 	ctx, cancel := context.WithTimeout(ctx, testTimeout)
 	defer cancel()
-	output, err := New(options).Do(ctx, &Task{Run: run, Action: rule.Then, Attempt: 1, Key: run.ID})
+	output, err := New(options).Do(ctx, &Task{Run: run, Action: rule.Then, Rule: rule, Attempt: 1, Key: run.ID})
 	if err != nil {
 		return "", err
 	}
 	if output == nil {
-		return fmt.Sprintf("Overview would show “%s”. No channel is selected.", title), nil
+		return fmt.Sprintf("Overview would show “%s”. No channel is selected.", title) + warning, nil
 	}
 	var result struct {
 		Status   int      `json:"status"`
@@ -108,11 +109,11 @@ func (s *Set) Test(ctx context.Context, rule *rules.Rule, in store.Ref, event []
 	}
 	switch {
 	case json.Unmarshal(output, &result) != nil: // redaction turned the output into a string
-		return "Sent.", nil
+		return "Sent." + warning, nil
 	case result.Status != 0:
 		return fmt.Sprintf("The server returned %d %s.", result.Status, http.StatusText(result.Status)), nil
 	}
-	return fmt.Sprintf("Sent “%s” to %s.", title, strings.Join(result.Channels, ", ")), nil
+	return fmt.Sprintf("Sent “%s” to %s.", title, strings.Join(result.Channels, ", ")) + warning, nil
 }
 
 // sampleLog is a Log that holds one envelope.

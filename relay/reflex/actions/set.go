@@ -23,8 +23,8 @@ type Publisher interface {
 	Publish(ctx context.Context, c reflex.Caller, stream string, p reflex.Publication) ([]store.Published, error)
 }
 
-// Options configures a [Set]. Do needs all fields but LookupLocal; Check needs only
-// Settings.
+// Options configures a [Set]. Do needs all fields but Warn and LookupLocal; Check
+// needs only Settings.
 type Options struct {
 	Log     Log
 	Publish Publisher
@@ -32,6 +32,9 @@ type Options struct {
 	// Notify durably records a notification. It ignores an ID that it has already
 	// recorded.
 	Notify func(ctx context.Context, n Notice) error
+
+	// Warn, if set, reports a mistake in a rule that did not stop its run.
+	Warn func(ctx context.Context, run *store.RuleRun, warning string)
 
 	// Settings returns the current settings. It is called concurrently, once per attempt,
 	// and its result must not be modified afterwards.
@@ -51,18 +54,14 @@ type Set struct {
 
 	mu    sync.Mutex
 	cache map[[sha256.Size]byte]*parser // parsed actions, by hash of name and parameters
-
-	// delivered holds, by notice ID, the channels that a failed attempt did reach, so that
-	// retries skip them.
-	delivered map[string][]string
 }
 
 // New returns a Set.
 func New(o Options) *Set {
-	return &Set{options: o, cache: make(map[[sha256.Size]byte]*parser), delivered: make(map[string][]string)}
+	return &Set{options: o, cache: make(map[[sha256.Size]byte]*parser)}
 }
 
-// maxCached bounds each map of a Set. It exceeds the number of rules that
+// maxCached bounds the parsed actions. It exceeds the number of rules that
 // typically fire together.
 const maxCached = 256
 
@@ -108,19 +107,14 @@ func (s *Set) parseCached(a rules.Action) (*parser, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	putEvicting(s.cache, key, p)
-	return p, nil
-}
-
-// putEvicting sets m[key], and evicts arbitrary entries to stay within maxCached.
-func putEvicting[K comparable, V any](m map[K]V, key K, value V) {
-	for other := range m {
-		if len(m) < maxCached {
+	for other := range s.cache {
+		if len(s.cache) < maxCached {
 			break
 		}
-		delete(m, other)
+		delete(s.cache, other)
 	}
-	m[key] = value
+	s.cache[key] = p
+	return p, nil
 }
 
 // invalidParams is the failure reason for parameters that are invalid, or cannot be

@@ -20,6 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"hearth/relay/guard"
+	"hearth/relay/internal/outbox"
 	notifier "hearth/relay/notify"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
@@ -79,8 +80,9 @@ type fixture struct {
 	store    *sqlite.Store
 	settings Settings
 
-	mu      sync.Mutex
-	notices []Notice
+	mu       sync.Mutex
+	notices  []Notice
+	warnings []string
 }
 
 // newFixture returns a fixture whose store is closed when the test ends.
@@ -100,6 +102,7 @@ func newFixture(t *testing.T, settings Settings) *fixture {
 			p.notices = append(p.notices, n)
 			return nil
 		},
+		Warn:     func(_ context.Context, _ *store.RuleRun, warning string) { p.warnings = append(p.warnings, warning) },
 		Settings: func() Settings { return p.settings },
 		Logger:   slog.New(slog.DiscardHandler), Version: "v1.2.3",
 	})
@@ -136,7 +139,7 @@ func newAction(t testing.TB, name, params string) rules.Action {
 	return a
 }
 
-// try executes one attempt of a valid action and saves checkpoints in run.
+// try executes one attempt of a valid action and saves its progress in run.
 func (p *fixture) try(run *store.RuleRun, name, params string) (string, error) {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), time.Minute)
@@ -150,11 +153,14 @@ func (p *fixture) tryUntil(ctx context.Context, run *store.RuleRun, name, params
 	if err := p.Check(a); err != nil {
 		p.t.Fatalf("%s: %v", params, err)
 	}
-	output, err := p.Do(ctx, &Task{Run: *run, Action: a, Attempt: 1, Key: run.ID, Save: func(_ context.Context, step string, state []byte) error {
+	task := &Task{Run: *run, Action: a, Attempt: 1, Key: run.ID, Delivery: outbox.DeliveryOf(run).Resume()}
+	task.Save = func(_ context.Context, step string, state []byte) error {
 		run.Step, run.Checkpoint = step, slices.Clone(state)
 		run.Checkpoints++
 		return nil
-	}})
+	}
+	output, err := p.Do(ctx, task)
+	run.Output = task.Delivery.Output()
 	if len(output) > 0 && !json.Valid(output) || len(output) > store.MaxOutput {
 		p.t.Errorf("output of %d bytes is too large or invalid JSON: %.200q", len(output), output)
 	}

@@ -56,6 +56,7 @@ type webhookAction struct {
 	body    template // nil for the default payload
 	retryOn []int
 	failOn  []int
+	receipt func(body io.Reader) error // if set, checks a successful response
 }
 
 func parseWebhook(n node) action {
@@ -117,8 +118,12 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 		return nil, w.transportFailure(ctx, err)
 	}
 	defer response.Body.Close()
+	succeeded := w.classify(response.StatusCode) == outcomeSuccess
+	if succeeded && w.receipt != nil {
+		return nil, w.receipt(response.Body)
+	}
 	captured, cut := a.readResponse(response.Body)
-	if w.classify(response.StatusCode) != outcomeSuccess {
+	if !succeeded {
 		return nil, w.statusFailure(response, a.redactor.redact(response.Header.Get("Location")), captured)
 	}
 	body := encodeOutput(captured, cut)

@@ -88,7 +88,7 @@ func TestWebhookResponses(t *testing.T) {
 		if after := 90 * time.Second; !permanent && f.After != after || permanent && f.After != 0 {
 			t.Errorf("status %d: unexpected retry delay %v", status, f.After)
 		}
-		if text := f.Error(); strings.Contains(text, "hunter2") || !strings.HasSuffix(text, ": no [2J, •••") {
+		if text := f.Error(); strings.Contains(text, "hunter2") || !strings.HasSuffix(text, ": no, •••") {
 			t.Errorf("status %d: got %q, want a redacted excerpt", status, text)
 		}
 	}

@@ -71,6 +71,18 @@ func firstWarning(warnings []rules.FieldError) string {
 	return warnings[0].String()
 }
 
+// Warn records a warning about the event at seq for [Engine.RuleHealth].
+func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint64, warning string) error {
+	set, err := e.current(ctx, ref.Space)
+	if err != nil {
+		return err
+	}
+	if v := set.rules[rule]; v != nil {
+		v.statusIn(ref.Name).warnings.add(seq, rules.Diagnostics{Warning: warning})
+	}
+	return nil
+}
+
 // RuleHealth implements [reflex.HealthReporter].
 func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (health reflex.RuleHealth, err error) {
 	set, err := e.current(ctx, ref.Space)

@@ -122,6 +122,10 @@ type Retry struct {
 	MaxBackoff  Duration
 }
 
+// SetsRetry reports whether the rule's retry policy differs from the default. Rules are
+// stored with their defaults, so one that spells them out does not count.
+func (r *Rule) SetsRetry() bool { return r.Retry != defaults().Retry }
+
 // defaults returns a rule with the default for every optional field.
 func defaults() Rule {
 	return Rule{

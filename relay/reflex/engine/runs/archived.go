@@ -52,6 +52,7 @@ func (p *Pool) cancelArchived(ctx context.Context, key ruleStream) {
 	q.cancelling, q.due = true, nil
 	p.wg.Go(func() {
 		err := p.inBatches(ctx, q.ruleStream, "cancelling runs of an archived rule", func() (bool, error) { return p.cancelBatch(ctx, q.ruleStream) })
+		p.outbox.Forget(key.Ref, key.rule)
 		p.mu.Lock()
 		q.cancelling = false
 		p.removeIfIdle(q)

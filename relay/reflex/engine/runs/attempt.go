@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
@@ -49,19 +50,21 @@ type attempt struct {
 
 // result holds the return values of an action.
 type result struct {
-	output []byte
-	err    error
+	output   []byte
+	err      error
+	delivery outbox.Delivery // zero unless the action returned and has an alert
 }
 
 // execute starts the attempt, runs the action and records the result.
 func (a *attempt) execute(ctx context.Context) {
 	defer a.cancel(nil)
+	ordered := a.slot.id == "" // an alert can leave the order
 	err := a.start(ctx)
 	if err == nil {
 		a.finish(ctx, a.runAction(ctx))
 	}
 	a.mu.Lock()
-	next, again := a.run.NextAttemptAt, a.run.Status == store.Pending || a.run.Ordered
+	next, again := a.run.NextAttemptAt, a.run.Status == store.Pending || a.run.Ordered || ordered
 	a.mu.Unlock()
 	if err != nil {
 		// After a conflict, other runs can still start. After other errors, such as a
@@ -109,6 +112,7 @@ func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.Fact, error)) err
 	if err == nil {
 		next.Epoch++
 		a.run = next
+		a.pool.outbox.Track(&next, a.pool.now())
 	}
 	a.ended = isPermanent(err) || err == nil && next.Status != store.Running
 	return err
@@ -148,7 +152,9 @@ func (a *attempt) runAction(ctx context.Context) result {
 	a.mu.Lock()
 	task := &actions.Task{
 		Run: a.run, Action: a.rule.Then, Attempt: lastAttempt(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
+		Rule: a.rule, Delivery: outbox.DeliveryOf(&a.run).Resume(), Slow: a.detach,
 	}
+	task.Ahead = func(channel string) int { return a.pool.outbox.Ahead(&task.Run, channel) }
 	a.mu.Unlock()
 	done := make(chan result, 1)
 	go a.callAction(ctx, task, done)
@@ -191,6 +197,7 @@ func (a *attempt) callAction(ctx context.Context, task *actions.Task, done chan<
 		return
 	}
 	r.output, r.err = a.pool.actions.Do(ctx, task)
+	r.delivery = task.Delivery
 }
 
 // save stores a checkpoint.
@@ -208,6 +215,9 @@ func (a *attempt) finish(ctx context.Context, r result) {
 		if r.err == nil {
 			return succeed(run, at, r.output)
 		}
+		if r.delivery.Notice != "" {
+			setDelivery(run, a.rule, r.delivery)
+		}
 		return a.pool.fail(run, a.rule, at, r.err)
 	})
 	if err != nil && !errors.Is(err, errSuperseded) {
@@ -222,14 +232,18 @@ func (a *attempt) logger() *slog.Logger {
 	)
 }
 
-// runUpdate returns the store update for a transition and its event.
+// runUpdate returns the store update for a transition and its event, which may be zero.
 func runUpdate(prev, next *store.RuleRun, event store.Fact) store.Reaction {
 	change := store.RunChange{RuleRun: *next, Was: prev.Epoch}
 	change.Attempts = next.Attempts[max(0, len(next.Attempts)-1):] // earlier attempts never change
 	if next.Checkpoints == prev.Checkpoints {
 		change.Checkpoint = nil // keep the stored one
 	}
-	return store.Reaction{Ref: prev.Ref, Runs: []store.RunChange{change}, Facts: []store.Fact{event}}
+	r := store.Reaction{Ref: prev.Ref, Runs: []store.RunChange{change}}
+	if event.JSON != nil {
+		r.Facts = []store.Fact{event}
+	}
+	return r
 }
 
 var reactor = reflex.Actor{Kind: reflex.System, Name: "reactor"}

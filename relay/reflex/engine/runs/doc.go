@@ -20,6 +20,9 @@
 // read. Only the current attempt can therefore record a result. Retrying or cancelling a
 // running run ends its attempt immediately and cancels the action.
 //
+// A run whose alert waits for a channel follows package outbox instead of the order of its
+// scope. Unless its rule sets a retry policy, the outbox also decides when it is retried.
+//
 // # Crash recovery
 //
 // Runs in this process have no lease. Only one process can use a data folder, so a

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -46,6 +47,9 @@ type Options struct {
 
 	// Random returns a number in [0, 1) for retry jitter. Nil means [rand.Float64].
 	Random func() float64
+
+	// Outbox orders the alerts that wait for a channel. Nil means a private one.
+	Outbox *outbox.Outbox
 }
 
 // Pool executes runs and leases them to external workers. It is safe for concurrent use.
@@ -57,6 +61,9 @@ type Pool struct {
 	logger    *slog.Logger
 	retention func() store.Retention
 	random    func() float64
+	outbox    *outbox.Outbox
+
+	alertsLoaded bool // used only by Run
 
 	wakeup  chan struct{}
 	stopped chan struct{}  // closed when Run stops dispatching
@@ -90,9 +97,12 @@ func New(o Options) *Pool {
 	if o.Retention == nil {
 		o.Retention = func() store.Retention { return store.Retention{} }
 	}
+	if o.Outbox == nil {
+		o.Outbox = outbox.New(o.Logger, func() {})
+	}
 	return &Pool{
 		store: o.Store, rules: o.Rules, actions: o.Actions, now: o.Now, logger: o.Logger, retention: o.Retention, random: o.Random,
-		wakeup: make(chan struct{}, 1), stopped: make(chan struct{}), claims: make(chan struct{}, maxConcurrentClaims),
+		outbox: o.Outbox, wakeup: make(chan struct{}, 1), stopped: make(chan struct{}), claims: make(chan struct{}, maxConcurrentClaims),
 		needScan: true, queues: make(map[ruleStream]*ruleQueue), blocking: make(map[ruleStream]bool), busy: make(map[slotKey]*attempt),
 		writeErrors: make(map[*attempt]error), offers: make(map[ruleStream]uint64), newOffer: make(chan struct{}),
 	}
@@ -181,7 +191,13 @@ func (p *Pool) signal() {
 
 // dispatchAll checks leases and dispatches all due runs.
 func (p *Pool) dispatchAll(ctx context.Context) error {
+	if err := p.loadAlerts(ctx); err != nil {
+		return err
+	}
 	if err := p.checkLeases(ctx); err != nil {
+		return err
+	}
+	if err := p.wakeAlerts(ctx); err != nil {
 		return err
 	}
 	if err := p.scanIfNeeded(ctx); err != nil {

@@ -292,8 +292,12 @@ func (p *Pool) setWriteError(a *attempt, err error) {
 func (p *Pool) attempt(run *store.RuleRun) *attempt {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if a := p.busy[slotOf(run)]; a != nil && a.id == run.ID {
-		return a
+	// An alert changes its slot when it leaves the order of its scope.
+	key := ruleStreamOf(run)
+	for _, slot := range []slotKey{{ruleStream: key, id: run.ID}, {ruleStream: key, scope: run.ScopeKey}} {
+		if a := p.busy[slot]; a != nil && a.id == run.ID {
+			return a
+		}
 	}
 	return nil
 }

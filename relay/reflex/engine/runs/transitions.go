@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/escape"
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/reflex/rules"
@@ -95,6 +96,10 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 		run.Ordered, run.Blocks = rule.Ordering == rules.OrderScope, blocks(rule)
 		retry = retry || run.Tried < rule.Retry.MaxAttempts && !failure.Permanent
 		delay = max(p.retryDelay(rule.Retry, run.Tried), min(failure.After, maxRetryAfter))
+	}
+	if rule != nil && !run.Held && !failure.Permanent && failure != errStopped && outbox.DeliveryOf(run).Waiting() {
+		retry, delay = p.waitForChannel(run, rule, failure, now, retry, delay)
+		run.Ordered = run.Ordered && (run.Blocks || !retry)
 	}
 	switch failure {
 	case errStopped:

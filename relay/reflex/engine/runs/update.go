@@ -65,6 +65,7 @@ func (p *Pool) tryUpdate(
 		return run, done.Earlier, err
 	}
 	next.UpdatedAt = done.At
+	p.outbox.Track(&next, p.now())
 	if a != nil {
 		a.run, a.ended = next, true
 		a.cancel(errSuperseded)

@@ -1,0 +1,288 @@
+// Package outbox orders the alerts that wait for a channel.
+//
+// A waiting alert is an unfinished run. It leaves the order of its scope, so that later
+// alerts still reach the desktop and other channels, and joins the queue of its rule and
+// channel. Only the first alert of a queue is retried, so an outage costs the same for
+// one alert as for thousands, and a storm competes with another rule as one sender.
+//
+// The runs are the durable state. An [Outbox] is an index of them in memory.
+package outbox
+
+import (
+	"cmp"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"hearth/relay/store"
+)
+
+const (
+	// MaxWait is how long an alert waits unless its rule sets a retry policy.
+	MaxWait = 24 * time.Hour
+
+	// minWait applies to an alert that is already older at startup or when it is retried
+	// by hand. After a power cut, the router may need this long.
+	minWait = 10 * time.Minute
+
+	// MaxQueued limits a queue. It holds a day of alerts at one per ten seconds.
+	MaxQueued = 10_000
+
+	// The delay before a retry is minDelay plus the length of the outage divided by
+	// delayDivisor: 35 seconds after ten minutes, and about 230 attempts in a day. ntfy's
+	// default rate limit admits one message per minDelay.
+	minDelay     = 5 * time.Second
+	maxDelay     = 10 * time.Minute
+	delayDivisor = 20
+
+	// yieldDelay is the least delay of a rate-limited queue while a shorter one waits for
+	// the same channel, which then gets most of the allowed messages.
+	yieldDelay = 30 * time.Second
+)
+
+// Outbox holds the queues. It is safe for concurrent use. The times passed to it should
+// have a monotonic reading, so that a clock change does not end the wait.
+type Outbox struct {
+	logger  *slog.Logger
+	changed func()
+
+	mu    sync.Mutex
+	rules map[ruleStream]map[string]*queue // by channel
+}
+
+// ruleStream identifies a rule in a stream.
+type ruleStream struct {
+	store.Ref
+	rule string
+}
+
+func ruleStreamOf(run *store.RuleRun) ruleStream { return ruleStream{run.Ref, run.Rule} }
+
+// queue holds the alerts of one rule that wait for one channel.
+type queue struct {
+	alerts       []alert   // oldest first; never empty
+	cause        string    // the last failure
+	failingSince time.Time // zero if the last attempt succeeded
+	pausedUntil  time.Time // earliest time for a probe
+	probe        bool      // retry early
+}
+
+type alert struct {
+	number  uint64
+	id      string
+	state   State
+	next    time.Time // zero unless the run is retrying
+	expires time.Time
+}
+
+// New returns an empty outbox. It calls changed when the result of Backlogs may differ.
+func New(logger *slog.Logger, changed func()) *Outbox {
+	return &Outbox{logger: logger, changed: changed, rules: make(map[ruleStream]map[string]*queue)}
+}
+
+// Track records the committed state of a run.
+func (o *Outbox) Track(run *store.RuleRun, now time.Time) {
+	d := DeliveryOf(run)
+	if lost := d.Undelivered(); run.Status == store.DeadLettered && len(lost) > 0 {
+		o.logger.Error("alert was not delivered", "rule", run.Rule, "run", run.ID, "channels", lost, "error", run.Error)
+	}
+	active := run.Status.Unfinished() && !run.Held
+	key := ruleStreamOf(run)
+
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	queues := o.rules[key]
+	if queues == nil {
+		if !active || !d.Waiting() {
+			return
+		}
+		queues = make(map[string]*queue)
+		o.rules[key] = queues
+	}
+
+	for name, s := range d.Channels {
+		if active && s.State.waiting() {
+			queues[name] = cmp.Or(queues[name], new(queue))
+			o.put(queues[name], name, run, s, now)
+		}
+	}
+	for name, q := range queues {
+		i, found := q.find(run)
+		state := d.Channels[name].State
+		if !found || active && state.waiting() {
+			continue
+		}
+		q.alerts = slices.Delete(q.alerts, i, i+1)
+		if run.Status == store.Succeeded || state == Delivered {
+			q.failingSince = time.Time{}
+		}
+		if len(q.alerts) == 0 {
+			delete(queues, name)
+			o.logger.Info("alerts are no longer waiting", "rule", run.Rule, "channel", name)
+		}
+	}
+	if len(queues) == 0 {
+		delete(o.rules, key)
+	}
+	o.changed()
+}
+
+// put adds a run to a queue or updates it there.
+func (o *Outbox) put(q *queue, channel string, run *store.RuleRun, s Status, now time.Time) {
+	i, found := q.find(run)
+	if !found {
+		wait := min(max(MaxWait-now.Sub(run.CreatedAt), minWait), MaxWait)
+		q.alerts = slices.Insert(q.alerts, i, alert{number: run.Number, id: run.ID, expires: now.Add(wait)})
+	}
+	q.alerts[i].state = s.State
+	q.alerts[i].next = run.NextAttemptAt
+	if !s.State.failed() || run.Status != store.Retrying {
+		return
+	}
+
+	if q.cause == "" {
+		o.logger.Warn("alerts are waiting", "rule", run.Rule, "channel", channel, "error", s.Error)
+	}
+	q.cause = s.Error
+	if q.failingSince.IsZero() {
+		q.failingSince = now
+	}
+}
+
+func (q *queue) find(run *store.RuleRun) (index int, found bool) {
+	return slices.BinarySearchFunc(q.alerts, run.Number, func(a alert, number uint64) int { return cmp.Compare(a.number, number) })
+}
+
+// Forget drops the queues of a rule whose runs have ended or cannot be read.
+func (o *Outbox) Forget(ref store.Ref, rule string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	delete(o.rules, ruleStream{ref, rule})
+	o.changed()
+}
+
+// Ahead returns the number of earlier alerts of a run's rule that wait for a channel.
+func (o *Outbox) Ahead(run *store.RuleRun, channel string) int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	q := o.rules[ruleStreamOf(run)][channel]
+	if q == nil {
+		return 0
+	}
+	i, _ := q.find(run)
+	return i
+}
+
+// Backoff returns the delay before the next attempt of a run whose delivery failed
+// temporarily, and whether the run has waited too long. retryAfter is the delay that a
+// server requested.
+func (o *Outbox) Backoff(run *store.RuleRun, retryAfter time.Duration, now time.Time) (delay time.Duration, expired bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	delay = maxDelay
+	for name, s := range DeliveryOf(run).Channels {
+		if !s.State.failed() {
+			continue
+		}
+		q := o.rules[ruleStreamOf(run)][name]
+		if q == nil {
+			delay = minDelay
+			continue
+		}
+
+		pause := minDelay
+		if s.State == Limited && o.hasShorter(name, q) {
+			pause = yieldDelay
+		}
+		q.pausedUntil = now.Add(max(pause, retryAfter))
+		if !q.failingSince.IsZero() {
+			pause += now.Sub(q.failingSince) / delayDivisor
+		}
+		delay = min(delay, pause)
+
+		if i, found := q.find(run); found && !now.Before(q.alerts[i].expires) {
+			expired = true
+		}
+	}
+	return max(delay, retryAfter), expired
+}
+
+// hasShorter reports whether another rule has fewer alerts waiting for a channel.
+func (o *Outbox) hasShorter(channel string, q *queue) bool {
+	for _, queues := range o.rules {
+		if other := queues[channel]; other != nil && len(other.alerts) < len(q.alerts) {
+			return true
+		}
+	}
+	return false
+}
+
+// Probe asks for an early retry in the queues of a rule, because a channel may work again.
+func (o *Outbox) Probe(ref store.Ref, rule string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, q := range o.rules[ruleStream{ref, rule}] {
+		q.probe = true
+	}
+}
+
+// ProbeAll is like Probe for all rules.
+func (o *Outbox) ProbeAll() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, queues := range o.rules {
+		for _, q := range queues {
+			q.probe = true
+		}
+	}
+}
+
+// Wakeup names a run that should start earlier than planned.
+type Wakeup struct {
+	store.Ref
+	Rule string
+	ID   string
+	At   time.Time
+}
+
+// Wakeups returns the runs that have reached the front of a queue or should probe it.
+func (o *Outbox) Wakeups(now time.Time) (list []Wakeup) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for key, queues := range o.rules {
+		for _, q := range queues {
+			first := q.alerts[0]
+			at := now.Add(max(0, q.pausedUntil.Sub(now)))
+			if first.state == Queued && q.failingSince.IsZero() {
+				at = now
+			}
+			if (first.state == Queued || q.probe) && first.next.After(at) {
+				list = append(list, Wakeup{Ref: key.Ref, Rule: key.rule, ID: first.id, At: at})
+			}
+			q.probe = false
+		}
+	}
+	return list
+}
+
+// Backlog describes the alerts of one rule that wait for one channel.
+type Backlog struct {
+	store.Ref
+	Rule    string
+	Channel string
+	Alerts  int
+	Cause   string // the last failure; empty while the channel is only slow
+}
+
+// Backlogs returns the queues in no particular order.
+func (o *Outbox) Backlogs() (list []Backlog) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for key, queues := range o.rules {
+		for name, q := range queues {
+			list = append(list, Backlog{Ref: key.Ref, Rule: key.rule, Channel: name, Alerts: len(q.alerts), Cause: q.cause})
+		}
+	}
+	return list
+}

@@ -1,0 +1,142 @@
+package actions
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/internal/outbox"
+)
+
+const (
+	// slowChannel is how long later alerts of the scope wait for a channel's response.
+	slowChannel = time.Second
+
+	// lateAlert is the delay from which a message states when the alert was raised.
+	lateAlert = 10 * time.Second
+)
+
+var (
+	errQueued    = &Failure{Reason: "queued", Err: errors.New("earlier alerts of this rule are waiting")}
+	errQueueFull = permanentf("queue_full", "%d earlier alerts of this rule are waiting; give the rule a throttle", outbox.MaxQueued)
+)
+
+// sendResult is the outcome of sending to one channel.
+type sendResult struct {
+	channel string
+	err     error
+}
+
+// deliver stores a notice and sends its message to the channels that earlier attempts did
+// not reach. A failing destination does not delay the others. It records the progress in
+// a.Delivery.
+func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channels []string) error {
+	var earlier outbox.Delivery
+	if a.Delivery.Notice == notice.ID { // otherwise it belongs to another step
+		earlier = a.Delivery
+	}
+	d := outbox.Delivery{Notice: notice.ID, Stored: earlier.Stored, Channels: make(map[string]outbox.Status)}
+	if raised := a.Run.CreatedAt; !raised.IsZero() && time.Since(raised) >= lateAlert {
+		m.footer = "\n\nDelayed. This happened on " + raised.Local().Format("Mon 2 Jan 15:04:05 MST") + "."
+	}
+
+	results := make(chan sendResult, len(channels))
+	pending := 0
+	for _, name := range channels {
+		if earlier.Channels[name].State == outbox.Delivered {
+			d.Channels[name] = earlier.Channels[name]
+			continue
+		}
+		d.Channels[name] = outbox.Status{State: outbox.Sending}
+		pending++
+		go func() { results <- sendResult{name, a.send(ctx, name, m)} }()
+	}
+
+	var storeErr error
+	if !d.Stored {
+		storeErr = a.options.Notify(ctx, notice)
+		d.Stored = storeErr == nil
+	}
+
+	errs := make(map[string]error)
+	slow := time.After(slowChannel)
+	for pending > 0 {
+		select {
+		case r := <-results:
+			pending--
+			errs[r.channel] = r.err
+			d.Channels[r.channel] = statusOf(r.err)
+		case <-slow:
+			if a.Slow != nil {
+				a.Slow(d)
+			}
+		}
+	}
+	a.Delivery = d
+	return mergeFailures(storeErr, channels, errs)
+}
+
+// send makes one attempt on a channel, unless that would overtake an earlier alert.
+func (a *attempt) send(ctx context.Context, name string, m message) error {
+	channel, ok := a.settings.Channels[name]
+	if !ok {
+		return permanent("invalid_channel", errUnknownChannel)
+	}
+	if a.Ahead != nil {
+		switch ahead := a.Ahead(name); {
+		case ahead >= outbox.MaxQueued:
+			return errQueueFull
+		case ahead > 0:
+			return errQueued
+		}
+	}
+	return a.push(ctx, channel, m)
+}
+
+// statusOf classifies the result of send.
+func statusOf(err error) outbox.Status {
+	if err == nil {
+		return outbox.Status{State: outbox.Delivered}
+	}
+	s := outbox.Status{State: outbox.Retrying, Error: oneLine(err.Error(), maxExcerpt)}
+	switch f, ok := errors.AsType[*Failure](err); {
+	case !ok:
+	case f == errQueued:
+		s = outbox.Status{State: outbox.Queued}
+	case f.Permanent:
+		s.State = outbox.Refused
+	case f.Reason == "http_429":
+		s.State = outbox.Limited
+	}
+	return s
+}
+
+// mergeFailures combines the errors of an attempt. The result is permanent only if all of
+// them are.
+func mergeFailures(storeErr error, channels []string, errs map[string]error) error {
+	var messages []string
+	merged := &Failure{Permanent: storeErr == nil}
+	if storeErr != nil {
+		messages = append(messages, storeErr.Error())
+	}
+	for _, name := range channels {
+		err := errs[name]
+		if err == nil {
+			continue
+		}
+		messages = append(messages, fmt.Sprintf("channel %q: %v", name, err))
+		f, ok := errors.AsType[*Failure](err)
+		merged.Permanent = merged.Permanent && ok && f.Permanent
+		if ok {
+			merged.Reason = f.Reason
+			merged.After = max(merged.After, f.After)
+		}
+	}
+	if len(messages) == 0 {
+		return nil
+	}
+	merged.Err = errors.New(strings.Join(messages, "; "))
+	return merged
+}

@@ -1,0 +1,80 @@
+package actions
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+)
+
+// describeFiring returns the default text of an alert. It quotes no event data but the
+// scope, because the text may go to a public server.
+func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
+	sender, eventType, at := a.lastEvent(ctx)
+	scope := a.describeScope()
+	switch p := a.Rule.When.Pattern.(type) {
+	case rules.Absence:
+		if at.IsZero() { // counted from saving
+			at = a.Run.CreatedAt.Add(-p.Within.Time())
+		}
+		if sender == "" {
+			return fmt.Sprintf("No %s event%s since %s.", eventType, scope, formatRecent(at, now))
+		}
+		return fmt.Sprintf("%s%s has not reported since %s.", sender, scope, formatRecent(at, now))
+	case rules.Count:
+		return fmt.Sprintf("%d events%s, the last of type %s on %s.", p.AtLeast, scope, eventType, formatRecent(at, now))
+	}
+	if sender == "" || sender == eventType {
+		return fmt.Sprintf("Event %s%s on %s.", eventType, scope, formatRecent(at, now))
+	}
+	return fmt.Sprintf("%s reported %s%s on %s.", sender, eventType, scope, formatRecent(at, now))
+}
+
+// lastEvent returns the hook or other source, the type and the time of the newest matched
+// event. Without a readable one, it returns the types that the rule matches.
+func (a *attempt) lastEvent(ctx context.Context) (sender, eventType string, at time.Time) {
+	var e reflex.Envelope
+	list, err := matched(ctx, a.options.Log, a.Run, 1)
+	if err != nil || len(list) == 0 || json.Unmarshal(list[0], &e) != nil {
+		if !a.Rule.Waits() {
+			at = a.Run.CreatedAt
+		}
+		if types, all := a.Rule.EventTypes(); !all {
+			return "", strings.Join(types, " or "), at
+		}
+		return "", "matching", at
+	}
+	if e.Actor.Kind == reflex.Source {
+		sender = e.Actor.Name
+	}
+	return sender, e.Event.Type, e.TS
+}
+
+// describeScope returns the scope's values in parentheses after a space, or "".
+func (a *attempt) describeScope() string {
+	value, _ := rules.Decode([]byte(a.Run.ScopeKey)) // the engine wrote it
+	list, _ := value.(rules.List)
+	var texts []string
+	for _, v := range list {
+		if text, err := formatValue(v); err == nil {
+			texts = append(texts, text)
+		}
+	}
+	if len(texts) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(texts, ", ") + ")"
+}
+
+// formatRecent formats a local time, with the date unless the weekday identifies it.
+func formatRecent(at, now time.Time) string {
+	const week = 6 * 24 * time.Hour
+	if now.Sub(at).Abs() < week {
+		return at.Local().Format("Mon 15:04")
+	}
+	return at.Local().Format("Mon 2 Jan 15:04")
+}

@@ -1,0 +1,139 @@
+package runs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"hearth/relay/internal/outbox"
+	"hearth/relay/reflex/actions"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// waitForChannel decides whether and when to retry a run whose alert waits for a channel.
+// retry and delay are the rule's own decision.
+func (p *Pool) waitForChannel(
+	run *store.RuleRun, rule *rules.Rule, failure *actions.Failure, now time.Time, retry bool, delay time.Duration,
+) (bool, time.Duration) {
+	if !outbox.DeliveryOf(run).Failed() && failure != errKilled {
+		// The alert was not sent. The outbox wakes the run when it is first in its queue.
+		run.Tried--
+		if !rule.SetsRetry() {
+			p.outbox.Probe(run.Ref, run.Rule)
+		}
+		return true, outbox.MaxWait
+	}
+	if rule.SetsRetry() {
+		return retry, delay
+	}
+	delay, expired := p.outbox.Backoff(run, min(failure.After, maxRetryAfter), now)
+	return !expired, delay
+}
+
+// setDelivery stores the progress of the attempt's alert in its run.
+func setDelivery(run *store.RuleRun, rule *rules.Rule, d outbox.Delivery) {
+	if outbox.DeliveryOf(run).Waiting() && len(d.Undelivered()) == 0 && !rule.SetsRetry() {
+		run.Tried = 1 // the wait does not use up the attempts of a later step
+	}
+	run.Output = d.Output()
+}
+
+// detach moves a run with a slow channel from the order of its scope to the outbox, so
+// that the next alert reaches the desktop and the other channels.
+func (a *attempt) detach(d outbox.Delivery) {
+	err := a.tryUpdate(func(run *store.RuleRun) (store.Fact, error) {
+		run.Output = d.Output()
+		run.Ordered = run.Ordered && blocks(a.rule)
+		return store.Fact{}, nil
+	})
+	if err != nil || blocks(a.rule) {
+		return // after an error, the next run waits for the response
+	}
+
+	p := a.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.busy[a.slot] == a {
+		delete(p.busy, a.slot)
+		a.slot.scope = ""
+		a.slot.id = a.id
+		p.busy[a.slot] = a
+	}
+	p.enqueue(a.queue)
+	p.signal()
+}
+
+// loadAlerts fills the outbox with the alerts that were waiting when the relay stopped.
+func (p *Pool) loadAlerts(ctx context.Context) error {
+	if p.alertsLoaded {
+		return nil
+	}
+	list, err := p.store.UnfinishedRuns(ctx)
+	if err != nil {
+		return fmt.Errorf("finding waiting alerts: %w", err)
+	}
+	for _, unfinished := range list {
+		err := p.loadAlertsOf(ctx, ruleStream{unfinished.Ref, unfinished.Rule})
+		if err != nil && !isPermanent(err) {
+			return fmt.Errorf("finding waiting alerts of rule %.100q: %w", unfinished.Rule, err)
+		}
+	}
+	p.alertsLoaded = true
+	return nil
+}
+
+func (p *Pool) loadAlertsOf(ctx context.Context, key ruleStream) error {
+	rule, archived, err := p.rule(ctx, key)
+	if err != nil || rule == nil || archived {
+		return err
+	}
+
+	var alerts []store.RuleRun
+	filter := store.RunFilter{Rule: key.rule, Status: []store.RunStatus{store.Running, store.Retrying}}
+	for {
+		page, err := p.store.RuleRuns(ctx, key.Ref, filter, updateBatchSize)
+		if err != nil {
+			return err
+		}
+		if len(page) == 0 {
+			break
+		}
+		filter.Before = page[len(page)-1].Number
+		alerts = append(alerts, slices.DeleteFunc(page, func(run store.RuleRun) bool { return run.Output == nil })...)
+	}
+
+	for i := range slices.Backward(alerts) {
+		p.outbox.Track(&alerts[i], p.now())
+	}
+	if !rule.SetsRetry() {
+		p.outbox.Probe(key.Ref, key.rule)
+	}
+	return nil
+}
+
+// wakeAlerts moves up the next attempt of each run whose turn has come.
+func (p *Pool) wakeAlerts(ctx context.Context) error {
+	for _, w := range p.outbox.Wakeups(p.now()) {
+		run, _, err := p.update(ctx, w.Ref, w.ID, nil, func(run *store.RuleRun) (store.Fact, error) {
+			if run.Status != store.Retrying || !run.NextAttemptAt.After(w.At) {
+				return store.Fact{}, errUnchanged
+			}
+			run.NextAttemptAt = w.At.Truncate(time.Microsecond)
+			return store.Fact{}, nil
+		})
+		switch {
+		case errors.Is(err, errUnchanged):
+			p.outbox.Track(&run, p.now())
+		case isPermanent(err) && !errors.Is(err, store.ErrClosed):
+			p.logger.Warn("waking an alert failed", slog.String("rule", w.Rule), slog.String("run", w.ID), slog.Any("error", err))
+			p.outbox.Forget(w.Ref, w.Rule)
+		case err != nil:
+			return fmt.Errorf("waking an alert of rule %.100q: %w", w.Rule, err)
+		}
+	}
+	return nil
+}
