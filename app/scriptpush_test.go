@@ -13,7 +13,7 @@ import (
 )
 
 // cmdPushServer starts a server that responds like Gotify at …/message, and otherwise like
-// ntfy. It refuses the topic "refused".
+// ntfy. The topics "refused" and "unavailable" get 403 and 503.
 func cmdPushServer(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: pushserver NAME")
@@ -30,6 +30,8 @@ func cmdPushServer(ts *testscript.TestScript, neg bool, args []string) {
 		switch {
 		case bytes.Contains(body, []byte(`"topic":"refused"`)):
 			w.WriteHeader(http.StatusForbidden)
+		case bytes.Contains(body, []byte(`"topic":"unavailable"`)):
+			w.WriteHeader(http.StatusServiceUnavailable)
 		case strings.HasSuffix(r.URL.Path, "/message"):
 			fmt.Fprint(w, `{"id":1,"appid":1}`)
 		default:
