@@ -21,7 +21,7 @@ const (
 	maxChannelURL  = 500
 
 	// restoreHint explains the most likely reason for a missing secret.
-	restoreHint = "enter it in Settings > Alerts or in settings.json (unencrypted backups omit it)"
+	restoreHint = "enter it in Settings > Alerts, or with hearth channels add or hearth secrets add (unencrypted backups omit it)"
 )
 
 var (

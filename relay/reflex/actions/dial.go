@@ -69,7 +69,7 @@ type blockedError struct {
 }
 
 func (e *blockedError) Error() string {
-	return fmt.Sprintf("%s is on this computer or in a private network; to call it, allow %s in Settings > Alerts, or under automations.webhooks in settings.json", e.addr, net.JoinHostPort(e.host, e.port))
+	return fmt.Sprintf("%s is on this computer or in a private network; to call it, allow %s in Settings > Alerts or with hearth allowlist add", e.addr, net.JoinHostPort(e.host, e.port))
 }
 
 // reservedNets lists the non-public networks that [netip.Addr] does not classify (RFC
