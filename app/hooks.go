@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 	"strings"
 
 	"hearth/app/internal/config"
@@ -24,11 +25,11 @@ type hooksCommand struct {
 
 // Help returns the detailed help text.
 func (hooksCommand) Help() string {
-	return `A hook is a secret URL that publishes each request to one stream, with the payload under "data". The relay may be running or stopped.
+	return `A hook is a secret URL that publishes each request to one stream, with the payload under "data". A job can add /start, /fail or its exit status to the URL. The relay may be running or stopped.
 
 Examples:
 
-  hearth hooks add nightly --stream jobs --type job.done
+  hearth hooks add nightly --stream jobs --local
   hearth hooks add sonarr --stream media --type-field eventType
   hearth hooks add sensor --stream house --allow-http
   hearth hooks delete nightly`
@@ -46,6 +47,7 @@ type hooksAddCommand struct {
 	IDHeader   string  `help:"Header that holds the event ID." placeholder:"HEADER"`
 	Rate       *uint64 `help:"Maximum requests per minute (default: 600)." placeholder:"N"`
 	AllowHTTP  bool    `help:"Accept unencrypted HTTP from the local network, for devices without TLS."`
+	Local      bool    `help:"Print the URL for senders on this computer, also if the relay is shared."`
 	JSON       bool    `help:"Print JSON."`
 }
 
@@ -67,6 +69,11 @@ func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
 		hook, err := o.AddHook(ctx, spec)
 		if err != nil {
 			return err
+		}
+
+		if c.Local {
+			hook.URL = hook.LocalURL
+			hook.Notes = slices.DeleteFunc(hook.Notes, func(note string) bool { return note != console.HookHTTPWarning })
 		}
 		return c.print(out, hook)
 	})

@@ -9,104 +9,204 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/config"
 )
 
-// recipe is a relay on which a section of docs/recipes.md has run.
-type recipe struct {
-	t        *testing.T
-	dir      string       // data folder and working directory
-	output   string       // of the section's commands
-	received atomic.Value // the last request to an outside service, as text
+var (
+	shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
+	hookURL    = regexp.MustCompile(`https?://\S+/hooks/hook_[0-9a-f]{64}`)
+)
+
+// recipes is a computer on which a test pastes sections of docs/recipes.md.
+type recipes struct {
+	t         *testing.T
+	dir       string // data folder and working directory
+	namespace string // network namespace, if any
+	service   string // address of the mock that replaces ntfy and Home Assistant
+
+	mu       sync.Mutex
+	requests []string // to the mock, as text
 }
 
-// runRecipe applies a section's settings and commands. A mock replaces the outside services,
-// and the waiting times are shorter.
-func runRecipe(t *testing.T, title string) *recipe {
+// startRecipes starts a relay and the mock on loopback.
+func startRecipes(t *testing.T) *recipes {
 	if testing.Short() {
 		t.Skip("needs curl and Alertmanager")
 	}
-	r := &recipe{t: t, dir: t.TempDir()}
+	r := &recipes{t: t, dir: t.TempDir()}
 	mock := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		dump, _ := httputil.DumpRequest(req, true)
-		r.received.Store(string(dump))
-		fmt.Fprint(w, `{"id":"1"}`)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.requests = append(r.requests, string(dump))
+		fmt.Fprint(w, `{"id":"1","event":"message","topic":"topic"}`)
 	}))
 	t.Cleanup(mock.Close)
-	page, err := os.ReadFile("../docs/recipes.md")
-	r.check(err)
-	_, section, _ := strings.Cut(string(page), "\n## "+title+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	section = regexp.MustCompile(`https?://[\w.:-]+`).ReplaceAllString(section, mock.URL)
-	section = strings.NewReplacer(
-		"homeassistant.local:8123", mock.Listener.Addr().String(), "25h", "1s", "30s", "0s", "/usr/local/bin/backup", "true",
-	).Replace(section)
-	blocks := map[string]string{"json": "{}"}
-	for _, m := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		blocks[m[1]] = m[2]
-	}
-	r.check(os.WriteFile(filepath.Join(r.dir, config.FileName), []byte(blocks["json"]), 0o600))
+	r.service = mock.Listener.Addr().String()
 	t.Cleanup(startRelay(t, r.dir))
-	r.output = r.shell(blocks["sh"])
 	return r
 }
 
-func (r *recipe) check(err error) {
+func (r *recipes) check(err error) {
 	r.t.Helper()
 	if err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-func (r *recipe) command(name string, args ...string) *exec.Cmd {
-	c := exec.CommandContext(r.t.Context(), name, args...)
-	c.Dir, c.Stderr = r.dir, r.t.Output()
+func (r *recipes) command(args ...string) *exec.Cmd {
+	if r.namespace != "" {
+		args = append([]string{"ip", "netns", "exec", r.namespace}, args...)
+	}
+	c := exec.CommandContext(r.t.Context(), args[0], args[1:]...)
+	c.Dir = r.dir
 	c.Env = []string{"PATH=" + binDir + ":" + os.Getenv("PATH"), "HOME=" + r.dir, "HEARTH_DATA=" + r.dir}
 	return c
 }
 
-func (r *recipe) shell(script string, args ...string) string {
+// shell runs a script, which must succeed, and returns its output.
+func (r *recipes) shell(script string, args ...string) string {
 	r.t.Helper()
-	out, err := r.command("sh", append([]string{"-ec", script, "sh"}, args...)...).Output()
+	c := r.command(append([]string{"bash", "-c", script, "bash"}, args...)...)
+	c.Stderr = r.t.Output()
+	out, err := c.Output()
 	r.check(err)
 	return string(out)
 }
 
-func (r *recipe) wantEvent(stream, text string) {
-	r.t.Helper()
-	apptest.Eventually(r.t, stream+" has "+text, func() bool { return strings.Contains(r.shell("hearth follow --once "+stream), text) })
+// blocks returns the commands of a section, after the old and new strings in edits.
+func (r *recipes) blocks(title string, edits ...string) (blocks []string) {
+	page, err := os.ReadFile("../docs/recipes.md")
+	r.check(err)
+	_, section, _ := strings.Cut(string(page), "\n## "+title+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+
+	replacer := strings.NewReplacer(append(edits, "homeassistant.local:8123", r.service)...)
+	for _, m := range shellBlock.FindAllStringSubmatch(section, -1) {
+		blocks = append(blocks, replacer.Replace(m[1]))
+	}
+	return blocks
 }
 
-func (r *recipe) wantRequest(parts ...string) {
+// wantStop checks that a block fails with a message, and prints no hook's URL.
+func (r *recipes) wantStop(block, message string) {
 	r.t.Helper()
-	apptest.Eventually(r.t, "the service is called", func() bool { return r.received.Load() != nil })
-	for _, part := range parts {
-		if got := r.received.Load().(string); !strings.Contains(got, part) {
-			r.t.Errorf("%q is missing in\n%s", part, got)
-		}
+	out, err := r.command("sh", "-c", block).CombinedOutput()
+	if err == nil || !strings.Contains(string(out), message) || regexp.MustCompile(`/hooks/|curl|url:`).Match(out) {
+		r.t.Fatalf("got %v and %s, want it to stop at %q", err, out, message)
 	}
 }
 
-func TestRecipeCronJob(t *testing.T) {
-	r := runRecipe(t, "Cron job monitor")
-	r.wantEvent("_relay", "The nightly job did not report.")
-	_, job, _ := strings.Cut(r.output, "* * * ")
-	r.shell(job)
-	r.wantEvent("jobs", `{"type":"nightly.done","data":null}`)
+// paste runs a section twice, and returns the first output of its last block. A block before
+// that asks for a secret, and gets the URL of a topic.
+func (r *recipes) paste(title string, edits ...string) string {
+	r.t.Helper()
+	blocks := r.blocks(title, edits...)
+	last := len(blocks) - 1
+	ask := func() {
+		for _, block := range blocks[:last] {
+			r.shell(`echo "$1" | sh -c "$2"`, "http://"+r.service+"/topic", block)
+		}
+	}
+
+	ask()
+	output := r.shell(blocks[last])
+	ask()
+	r.wantStop(blocks[last], "already exists")
+	return output
+}
+
+// runJob runs a crontab line with another command.
+func (r *recipes) runJob(output, command string) {
+	r.t.Helper()
+	_, line, _ := strings.Cut(output, "* * * ")
+	r.shell(regexp.MustCompile(`^\S+`).ReplaceAllLiteralString(line, "("+command+")"))
+}
+
+func (r *recipes) countAlerts(text string) int {
+	r.t.Helper()
+	return strings.Count(r.shell("hearth follow _relay --type noticed --once"), text)
+}
+
+func (r *recipes) wantAlerts(count int, text string) {
+	r.t.Helper()
+	apptest.Eventually(r.t, fmt.Sprint(count, " alerts have ", text), func() bool { return r.countAlerts(text) >= count })
+}
+
+// wantRequest waits for a request to the mock that has all parts.
+func (r *recipes) wantRequest(parts ...string) {
+	r.t.Helper()
+	apptest.Eventually(r.t, fmt.Sprintf("a request has %q", parts), func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return slices.ContainsFunc(r.requests, func(request string) bool {
+			return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(request, part) })
+		})
+	})
+}
+
+func TestRecipePhoneAlert(t *testing.T) {
+	r := startRecipes(t)
+	r.wantStop(r.blocks("Phone alert")[1], "phone")
+	url := hookURL.FindString(r.paste("Phone alert"))
+	r.wantRequest("Laundry", "The dryer has finished.")
+
+	r.shell(`curl -fsS -d 'rc=1 backup failed' "$1"`, url)
+	r.wantRequest(`"rc=1 backup failed"`)
+	r.shell(`curl -fsS -d $'\e[31mfailed\e[0m' "$1"`, url)
+	r.wantRequest(`"failed"`)
+	r.shell(`(echo first; seq 3000; echo disk full) | curl -fsS --data-binary @- "$1"`, url)
+	r.wantRequest(`"first\n1\n`, `3000\ndisk full`)
+}
+
+func TestRecipeJobFailsAndRecovers(t *testing.T) {
+	r := startRecipes(t)
+	line := r.paste("Cron job monitor")
+	r.runJob(line, "true")
+	r.runJob(line, "echo no space; exit 3")
+	r.wantAlerts(1, `"title":"backup job failed with status 3","text":"no space`)
+	r.shell(`curl -fsS "$1/start" "$1/fail"`, hookURL.FindString(line))
+	r.wantAlerts(1, `"title":"backup job failed","text":"It sent no output."`)
+
+	r.runJob(line, "true")
+	r.runJob(line, "true")
+	r.runJob(line, "echo rc=1; false")
+	r.wantAlerts(1, `"text":"rc=1`)
+	r.wantAlerts(1, `"title":"backup job works again"`)
+	if got := strings.Count(r.shell("hearth follow job-backup --type rule_fired --once"), "works again"); got != 1 {
+		t.Errorf("got %d reports of recovery, want 1", got)
+	}
+}
+
+func TestRecipeJobStaysDown(t *testing.T) {
+	const late = `"title":"backup job is late"`
+	r := startRecipes(t)
+	line := r.paste("Cron job monitor", "25h", "1s")
+	r.wantAlerts(1, late)
+	r.wantAlerts(2, `"title":"backup job is still down"`)
+	r.runJob(line, "true")
+	r.wantAlerts(1, `"title":"backup job works again"`)
+
+	apptest.Eventually(t, "a job that keeps failing is late", func() bool {
+		r.shell(`curl -fsS "$1/start" "$1/log" "$1/1"`, hookURL.FindString(line))
+		return r.countAlerts(late) == 2
+	})
 }
 
 func TestRecipeAlertmanager(t *testing.T) {
-	r := runRecipe(t, "Alertmanager")
+	r := startRecipes(t)
+	r.paste("Alertmanager", "30s", "0s, group_interval: 1s", "group_by: [alertname]", "group_by: [site]")
 	log, err := os.Create(filepath.Join(r.dir, "alertmanager.log"))
 	r.check(err)
 	defer log.Close()
+
 	server := r.command("prometheus-alertmanager", "--config.file=alertmanager-hearth.yml", "--storage.path=alertmanager",
 		"--web.listen-address=127.0.0.1:0", "--cluster.listen-address=")
 	server.Stderr = log
@@ -118,25 +218,51 @@ func TestRecipeAlertmanager(t *testing.T) {
 		address = regexp.MustCompile(`address=(127\.0\.0\.1:[1-9]\d*)\s`).FindStringSubmatch(string(text))
 		return address != nil
 	})
-	r.shell(`curl -fsS -H 'Content-Type: application/json' -d '[{"labels":{"alertname":"Disk"}}]' "http://$1/api/v2/alerts"`, address[1])
-	r.wantEvent("_relay", "Disk is firing.")
+
+	const post = `curl -fsS -H 'Content-Type: application/json' -d "[$2]" "http://$1/api/v2/alerts"`
+	const nas, pi = `"labels":{"alertname":"DiskFull","instance":"nas"}`, `"labels":{"alertname":"DiskFull","instance":"pi"}`
+	r.shell(post, address[1], `{`+nas+`},{`+pi+`},{"labels":{"alertname":"Offline"}}`)
+	r.wantAlerts(1, `DiskFull on nas is firing.\nDiskFull on pi is firing.\nOffline is firing.`)
+	r.shell(`set -- "$1" "${2/NOW/$(date -u +%FT%T.%NZ)}"; `+post, address[1], `{`+nas+`,"endsAt":"NOW"}`)
+	r.wantAlerts(1, `DiskFull on nas is resolved.\nDiskFull on pi is firing.`)
 }
 
-// If the cold reading fired, the throttle would drop the warm one.
-func TestRecipeSensor(t *testing.T) {
-	runRecipe(t, "Sensor threshold").wantEvent("_relay", "The freezer is at -4.5 °C.")
-}
+// The recipes share a relay, and their alerts go to the phone.
+func TestRecipesCombined(t *testing.T) {
+	r := startRecipes(t)
+	message := r.paste("Phone alert")
+	_, homeAssistant, _ := strings.Cut(r.paste("Home Assistant"), "rest_command:")
+	backup := r.paste("Cron job monitor", "[]", "[phone]")
+	photos := r.paste("Cron job monitor", "[]", "[phone]", "job=backup", "job=photos")
+	r.paste("Alertmanager", "[]", "[phone]")
+	r.paste("Sensor threshold", "[]", "[phone]")
 
-func TestRecipeHomeAssistant(t *testing.T) {
-	r := runRecipe(t, "Home Assistant")
-	_, block, _ := strings.Cut(r.output, "rest_command:")
+	// If the cold reading fired, the throttle would drop the warm one.
+	r.wantRequest("The freezer is at -4.5 °C.")
+	r.shell(`curl -fsS -d 'Still here.' "$1"`, hookURL.FindString(message))
+	r.wantRequest("Still here.")
+	r.runJob(backup, "exit 1")
+	r.runJob(photos, "exit 2")
+	r.wantRequest("backup job failed with status 1")
+	r.wantRequest("photos job failed with status 2")
+
 	var commands map[string]map[string]string
-	r.check(yaml.Unmarshal([]byte(block), &commands))
+	r.check(yaml.Unmarshal([]byte(homeAssistant), &commands))
 	c := commands["hearth_door"]
 	r.shell(`curl -fsS -X "$1" -H "Content-Type: $2" -d "$3" "$4"`, strings.ToUpper(c["method"]), c["content_type"], c["payload"], c["url"])
-	r.wantRequest("POST /api/services/light/turn_on ", "Authorization: Bearer YOUR-TOKEN", `{"entity_id":"light.hall"}`)
+	r.wantRequest("POST /api/services/light/turn_on ", "Authorization: Bearer http://"+r.service+"/topic", `{"entity_id":"light.hall"}`)
 }
 
-func TestRecipePhoneAlert(t *testing.T) {
-	runRecipe(t, "Phone alert").wantRequest("YOUR-TOPIC", "Laundry", "The dryer has finished.")
+// On a shared relay, a device reaches its URL, and a local job needs no certificate.
+func TestRecipesOnSharedRelay(t *testing.T) {
+	homeNet, guestNet := apptest.NewNamespaces(t)
+	home := apptest.NewComputer(t, headlessBinary(t), homeNet)
+	_, prints := home.Start("serve", "--share")
+	prints("listening on")
+	r := &recipes{t: t, dir: home.Folder, namespace: homeNet}
+	device := &recipes{t: t, dir: t.TempDir(), namespace: guestNet}
+
+	device.shell(`curl -fsS "$1?tC=-20"`, hookURL.FindString(r.paste("Sensor threshold")))
+	r.runJob(r.paste("Cron job monitor"), "false")
+	r.wantAlerts(1, "backup job failed")
 }
