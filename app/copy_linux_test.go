@@ -59,7 +59,7 @@ func TestCopyOfRelay(t *testing.T) {
 
 	// The link waits for its relay to restart.
 	stopGracefully(t, relay)
-	awaitStatus(t, laptop, "a copy of the relay may be running at 10.78.0.3:2451", true)
+	linkPrints("a copy of the relay may be running at 10.78.0.3:2451")
 	awaitStatus(t, attic, console.WarningDuplicateID, false)
 	laptop.Run(0, `"unreachable"`, "status", "--json")
 	relay, _ = startShared(home)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"hearth/app/internal/apptest"
 )
@@ -94,8 +95,17 @@ func TestLinkOnSlowLine(t *testing.T) {
 	apptest.IP(t, "-n", home.Namespace, "route", "add", "10.78.0.2", "dev", apptest.LANInterface, "initrwnd", "100")
 	apptest.IP(t, "netns", "exec", lan.Namespace, "tc", "qdisc", "add", "dev", apptest.HomeAddr, "root", "tbf", "rate", "64kbit", "burst", "4k", "limit", "256k")
 	large := `{"type":"photo","data":"` + strings.Repeat("x", 100_000) + `"}`
-	guest.Run(0, "", "publish", "door", large)
-	guest.Run(0, `"connected"`, "status", "--json")
+	publish := guest.Command("publish", "door", large)
+	var stderr strings.Builder
+	publish.Stderr = &stderr
+	if err := publish.Start(); err != nil {
+		t.Fatal(err)
+	}
+	limit := time.AfterFunc(apptest.Timeout, func() { publish.Process.Kill() }) // it retries forever
+	defer limit.Stop()
+	if err := publish.Wait(); err != nil || stderr.Len() > 0 {
+		t.Fatalf("publish: %v: %s", err, &stderr)
+	}
 
 	_, uploadPrints := guest.Start("publish", "door", large)
 	apptest.IP(t, "-n", lan.Namespace, "link", "set", apptest.HomeAddr, "nomaster")

@@ -79,9 +79,14 @@ func (l *Link) check(ctx context.Context) (err error) {
 		defer u.close()
 		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
 	}
-	switch previous := l.status.Swap(&next); next.Status {
-	case previous.Status:
-	case console.LinkConnected:
+	previous := l.status.Swap(&next)
+
+	// These causes need the user, and usually follow an ordinary outage.
+	_, hasCopy := errors.AsType[*locate.CopyError](err)
+	newCause := (hasCopy || next.WrongRelay) && next.Message != previous.Message
+	switch {
+	case next.Status == previous.Status && !newCause:
+	case next.Status == console.LinkConnected:
 		l.log.Info("connected", "relay", next.Relay, "address", next.Address)
 	default:
 		l.log.Warn("not connected", "reason", next.Message)
