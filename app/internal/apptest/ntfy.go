@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -18,18 +19,33 @@ type Ntfy struct {
 
 // NtfyMessage is a message that an ntfy server has received.
 type NtfyMessage struct {
-	Title   string `json:"title"`
-	Message string `json:"message"`
+	Title    string `json:"title"`
+	Message  string `json:"message"`
+	Priority int    `json:"priority"`
 }
 
 // StartNtfy runs the program in HEARTH_NTFY until the test ends, or skips the test.
 func StartNtfy(t *testing.T) Ntfy {
 	t.Helper()
-	program := os.Getenv("HEARTH_NTFY")
-	if program == "" || testing.Short() {
+	n := NewNtfy(t)
+	n.Start(t)
+	return n
+}
+
+// NewNtfy is like StartNtfy, but only chooses the address.
+func NewNtfy(t *testing.T) Ntfy {
+	t.Helper()
+	if os.Getenv("HEARTH_NTFY") == "" || testing.Short() {
 		t.Skip("needs an ntfy server in HEARTH_NTFY; run make interop")
 	}
-	address := fmt.Sprintf("127.0.0.1:%d", FreePort(t))
+	return Ntfy{URL: fmt.Sprintf("http://127.0.0.1:%d", FreePort(t))}
+}
+
+// Start runs the server until the test ends.
+func (n Ntfy) Start(t *testing.T) {
+	t.Helper()
+	program := os.Getenv("HEARTH_NTFY")
+	address := strings.TrimPrefix(n.URL, "http://")
 	config := filepath.Join(t.TempDir(), "server.yml")
 	// Polling would exhaust the default rate limit.
 	if err := os.WriteFile(config, fmt.Appendf(nil, "listen-http: %q\nvisitor-request-limit-burst: 1000000\n", address), 0o600); err != nil {
@@ -45,7 +61,6 @@ func StartNtfy(t *testing.T) Ntfy {
 		conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", address)
 		return err == nil && conn.Close() == nil
 	})
-	return Ntfy{URL: "http://" + address}
 }
 
 // Messages returns the messages of a topic, oldest first.
