@@ -83,6 +83,13 @@ func TestHookSenders(t *testing.T) {
 	}
 }
 
+func TestHookOmitsCopiesThatSchemaForbids(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	f.want(f.do(f.OwnerToken(), "PUT /reflex/v1/types/probe", `{"properties":{"type":{},"data":{}},"additionalProperties":false}`), 200, "")
+	f.want(f.do("", "POST "+f.addHook(console.HookSpec{Name: "probe"}), "t=4", "Content-Type", "application/x-www-form-urlencoded"), 200, "")
+	f.want(f.do("", "GET "+house+"/events", ""), 200, `{"type":"probe","data":{"t":"4"}}`)
+}
+
 func TestHookSignalByHead(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	path := f.addHook(console.HookSpec{Name: "job"})

@@ -3,6 +3,7 @@ package hooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/netip"
@@ -114,15 +115,13 @@ func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, signa
 	defer body.Release()
 
 	start := time.Now()
-	events, err := mapRequest(&h.spec, &request{signal: signal, header: r.Header, query: r.URL.RawQuery, body: body.Bytes, truncated: truncated})
-	if err != nil {
-		return err
-	}
-	if err := h.grant.Err(); err != nil { // deleted during the upload
-		return err
-	}
 	ctx := r.Context()
-	published, err := s.publishDistinct(ctx, &h.spec, events)
+	req := &request{signal: signal, header: r.Header, query: r.URL.RawQuery, body: body.Bytes, truncated: truncated}
+	events, published, err := s.publishRequest(ctx, h, req)
+	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.ValidationFailed && events != nil {
+		req.noCopies = true // the type's schema may forbid other fields
+		events, published, err = s.publishRequest(ctx, h, req)
+	}
 	if err != nil {
 		return err
 	}
@@ -136,6 +135,20 @@ func (s *Handler) publish(w http.ResponseWriter, r *http.Request, h *hook, signa
 	}
 	send(w, r, http.StatusOK, append(list, ']'))
 	return nil
+}
+
+// publishRequest converts a request to events and publishes them. It returns the events
+// even if they are refused.
+func (s *Handler) publishRequest(ctx context.Context, h *hook, r *request) ([]reflex.NewEvent, []store.Published, error) {
+	events, err := mapRequest(&h.spec, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := h.grant.Err(); err != nil { // deleted during the upload
+		return nil, nil, err
+	}
+	published, err := s.publishDistinct(ctx, &h.spec, events)
+	return events, published, err
 }
 
 // Refuse records and responds to a refused request.

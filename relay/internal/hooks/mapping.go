@@ -33,6 +33,7 @@ type request struct {
 	query     string
 	body      []byte
 	truncated bool // body is the end of a longer one
+	noCopies  bool // omit the other forms of the body
 }
 
 // message holds the parts of a request that become one event.
@@ -99,7 +100,7 @@ func (m *message) event(spec *console.HookSpec, r *request) (reflex.NewEvent, er
 	o.addText("title", unescape(cmp.Or(m.header.Get("Title"), m.header.Get("X-Title")), titleDecoder.DecodeHeader))
 	o.add("cloudevent", m.attributes)
 
-	if event, ok := m.withCopies(o); ok {
+	if event, ok := m.withCopies(o); ok && !r.noCopies {
 		return reflex.NewEvent{Event: event, ID: id}, nil
 	}
 	p, err := reflex.DecodePublication(o.close()) // removes white space and limits nesting
