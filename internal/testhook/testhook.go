@@ -1,6 +1,12 @@
 // Package testhook holds switches that only tests set.
 package testhook
 
+import "sync/atomic"
+
+// ClockOffset is added to the wall clock that clock.Now reads, in nanoseconds. It lets a test
+// set that clock without moving timers. Such a test must not run in parallel with others.
+var ClockOffset atomic.Int64
+
 // NoVerify turns off the background verification of relays that are opened while it is not
 // empty. On a slow machine, its event, log line and reads would otherwise appear in the
 // middle of a test. It is a string so that the linker can set it in a program under test.
