@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/clock"
 	"hearth/relay/archive"
 	"hearth/relay/store"
 )
@@ -137,7 +138,7 @@ func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient
 	j := &job{
 		Maker:      m,
 		throttle:   newThrottle(m.Rest),
-		createdAt:  time.Now().UTC().Truncate(time.Second),
+		createdAt:  clock.Now().UTC().Truncate(time.Second),
 		recipients: recipients,
 		progress:   progress,
 		total:      2 * totals.Bytes,

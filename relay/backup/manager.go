@@ -28,7 +28,9 @@ type Manager struct {
 	total      uint64
 	notifiedAt time.Time // time of the last progress notification
 	failed     error     // error of the last attempt
-	notBefore  time.Time // earliest time for the next scheduled backup
+	notBefore  time.Time // earliest time for the next scheduled backup, on the monotonic clock
+	made       string    // name of the last backup that this manager made in the plan's folder
+	madeAt     time.Time // when it finished, on the monotonic clock
 	next       time.Time
 	kept       []Kept // last known backups in the plan's folder, oldest first
 }
@@ -269,6 +271,8 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kep
 		switch {
 		case err == nil:
 			mgr.kept = list
+			mgr.made = created.Name
+			mgr.madeAt = time.Now()
 			mgr.failed = nil
 			mgr.notBefore = time.Time{}
 		case ctx.Err() == nil:

@@ -3,6 +3,8 @@ package backup
 import (
 	"context"
 	"time"
+
+	"hearth/internal/clock"
 )
 
 const (
@@ -41,16 +43,12 @@ func (mgr *Manager) Run(ctx context.Context) {
 	mgr.changed()
 	for {
 		now := time.Now()
-		next := mgr.schedule(now, earliest)
-		wait := time.Duration(-1)
-		if !next.IsZero() {
-			wait = min(max(0, time.Until(next)), clockCheckInterval)
-		}
+		wait := min(mgr.schedule(earliest), clockCheckInterval)
 		switch {
 		case wait == 0:
 			begin := func() {
 				mgr.Look() // a remounted share may have newer backups
-				if next := mgr.schedule(time.Now(), earliest); !next.IsZero() && !next.After(time.Now()) {
+				if mgr.schedule(earliest) == 0 {
 					_, _ = mgr.BackUp(ctx, "", nil) // BackUp logs and records its error
 				}
 			}
@@ -74,37 +72,42 @@ func (mgr *Manager) Run(ctx context.Context) {
 	}
 }
 
-// schedule updates and returns the time of the next backup. It returns zero if scheduling
-// is disabled or a backup is running.
-func (mgr *Manager) schedule(now, earliest time.Time) time.Time {
+// schedule updates the time of the next backup and returns the wait until then, which ends
+// no sooner than earliest. It is negative if scheduling is disabled or a backup is running.
+// Times of different clocks cannot be compared, so each is converted to a duration first.
+func (mgr *Manager) schedule(earliest time.Time) time.Duration {
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 	mgr.next = time.Time{}
 	if mgr.plan.Every == 0 {
-		return mgr.next
+		return -1
 	}
-	var last time.Time
-	if len(mgr.kept) > 0 {
-		last = mgr.kept[len(mgr.kept)-1].Made
-	}
-	mgr.next = due(last, mgr.plan.Every, now)
-	for _, bound := range []time.Time{earliest, mgr.notBefore} {
-		if mgr.next.Before(bound) {
-			mgr.next = bound
-		}
-	}
+
+	now := clock.Now()
+	wait := max(0, mgr.untilDue(now), time.Until(earliest), time.Until(mgr.notBefore))
+	mgr.next = now.Add(wait)
 	if mgr.running {
-		return time.Time{}
+		return -1
 	}
-	return mgr.next
+	return wait
 }
 
-// due returns when the backup after last is due.
-func due(last time.Time, every time.Duration, now time.Time) time.Time {
-	if last.IsZero() || last.After(now.Add(every)) { // first backup, or the clock was set back
-		return now
+// untilDue returns the time until the last backup is one interval old. Only the wall clock
+// counts sleep and downtime, but it may have been set back. mgr.mu must be held.
+func (mgr *Manager) untilDue(now time.Time) time.Duration {
+	if len(mgr.kept) == 0 {
+		return 0
 	}
-	return last.Add(every)
+
+	last := mgr.kept[len(mgr.kept)-1]
+	wait := last.Made.Add(mgr.plan.Every).Sub(now)
+	switch {
+	case last.Name == mgr.made:
+		return min(wait, mgr.plan.Every-time.Since(mgr.madeAt))
+	case last.Made.Sub(now) > clock.Tolerance: // its age is unknown
+		return 0
+	}
+	return wait
 }
 
 // sleep blocks until wait elapses or reschedule is called. A negative wait has no
