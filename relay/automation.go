@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/datadir"
@@ -78,7 +79,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		}
 	}
 	engineOptions := engine.Options{
-		Store: r.store, Hub: r.hub, Now: time.Now, Logger: r.options.Logger, Actions: a.actions,
+		Store: r.store, Hub: r.hub, Now: clock.Now, Logger: r.options.Logger, Actions: a.actions,
 		Fired: func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)
@@ -88,7 +89,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.engine = engine.New(engineOptions)
 	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
-		Store: r.store, Rules: a.engine, Actions: a.actions, Now: time.Now, Logger: r.options.Logger, Retention: r.retention,
+		Store: r.store, Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
 		Outbox: a.outbox,
 	})
 	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, Workshop: a.runs, Analyst: engine.NewAnalyst(engineOptions)})
@@ -145,7 +146,7 @@ func (r *Relay) retention() store.Retention {
 	policy := r.automation.retention.Load()
 	limits := store.Retention{Most: policy.Most}
 	if policy.For > 0 {
-		limits.Since = time.Now().Add(-policy.For)
+		limits.Since = clock.Now().Add(-policy.For)
 	}
 	return limits
 }

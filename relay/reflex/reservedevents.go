@@ -33,8 +33,9 @@ type RuleReset struct {
 	SilentThrough uint64 `json:"silent_through"`                                 // the position up to which firings are suppressed
 }
 
-// RuleDue records that an absence deadline passed without a new event. It advances the
-// clock of every rule, but never matches one.
+// RuleDue records that an absence deadline passed without a new event, or that the
+// relay's clock is behind the stream. It advances the clock of every rule, but never
+// matches one.
 type RuleDue struct {
 	Rule string    `json:"rule"` // the rule with the earliest deadline
 	At   time.Time `json:"at"`   // the deadline

@@ -221,7 +221,8 @@ type ScheduleChange struct {
 	Drop bool
 
 	// Tick is the time of the schedule's latest tick in the stream, or its start time
-	// there. Was is the expected previous value, zero if there is none.
+	// there. Was is the expected previous value, zero if there is none. A Tick before Was
+	// restarts the schedule there, after the clock was set back.
 	Was, Tick time.Time
 }
 

@@ -155,6 +155,10 @@ func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v
 		return states, err
 	}
 	saved, err := h.savedAt(ctx, stream.Ref, v)
+	if err != nil {
+		return nil, err
+	}
+	saved, err = h.streamTime(ctx, stream, saved)
 	const unscoped = "[]"
 	return latestMatches{unscoped: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
 }

@@ -5,14 +5,18 @@ import (
 	"fmt"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/store"
 )
 
-// appendDue sets v.next to the earliest deadline and appends rule_due if it has passed.
+// appendDue sets v.next to the earliest deadline and appends rule_due if it has passed, or
+// if the stream's lead must be recorded.
 func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
 	v.next = never
 	var first *activeRule
-	now := v.clock()
+	wall := v.engine.now()
+	now := v.clock.Time(wall, time.Now()).UnixMicro()
+	v.lead.Store(now - wall.UnixMicro())
 	for _, m := range v.synced.timed {
 		if m.state.earliest <= now { // due or unknown
 			if err := m.state.refreshEarliest(); err != nil {
@@ -24,9 +28,12 @@ func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
 		}
 	}
 	if v.next > now {
+		first = v.needsLead(wall)
+	}
+	if first == nil {
 		return false, nil
 	}
-	event, err := dueEvent(v.ref.Name, first.Name, v.next)
+	event, err := dueEvent(v.ref.Name, first.Name, min(v.next, now))
 	if err != nil {
 		return false, err
 	}
@@ -36,22 +43,38 @@ func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("appending rule_due for rule %.100q: %w", first.Name, err)
 	}
+	v.clock.Wall = wall
+	v.clock.Mono = time.Now()
 	return true, nil
 }
 
-// observeTime records the timestamp of an event.
+// needsLead returns a rule that measures time if the wall clock was set back since the
+// latest event, or nil. Only a write tells the store the stream's lead. Without it, the
+// silence would not count across a restart, or once the wall clock passes that event.
+func (v *evaluator) needsLead(wall time.Time) *activeRule {
+	if v.clock.Wall.Sub(wall) <= clock.Tolerance {
+		return nil
+	}
+	for _, m := range v.synced.members {
+		if !m.state.stateless {
+			return m
+		}
+	}
+	return nil
+}
+
+// observeTime records the timestamp of an event, in Unix microseconds.
 func (v *evaluator) observeTime(ts int64) {
-	if ts >= v.latest {
-		v.latest, v.latestSeen = ts, time.Now()
+	if at := time.UnixMicro(ts); at.After(v.clock.Last) {
+		v.clock = clock.Stream{Last: at, Wall: v.engine.now(), Mono: time.Now()}
 	}
 }
 
-// clock returns the stream time in Unix microseconds, normally the wall clock. If that
-// was set back, time advances from the newest event at half speed, as in the store.
-func (v *evaluator) clock() int64 {
-	now := v.engine.now().UnixMicro()
-	if now < v.latest {
-		now = v.latest + time.Since(v.latestSeen).Microseconds()/2
+// wallTime converts a deadline from stream time to the wall clock. Both are in Unix
+// microseconds. It does not need v.mu.
+func (v *evaluator) wallTime(deadline int64) int64 {
+	if deadline == never {
+		return never
 	}
-	return now
+	return deadline - v.lead.Load()
 }

@@ -33,8 +33,8 @@
 //
 // The system clock decides only when rule_due is appended. Deadlines are checked at least
 // every 30 seconds, because the host can suspend or its clock can be set. If the clock is
-// set back, stream time advances at half speed until the clock catches up, so absences
-// take up to twice as long.
+// set back, stream time leads it and keeps advancing; see package clock. The evaluator then
+// appends one rule_due, so that the store knows the lead.
 //
 // At most 128 due scopes of a rule fire per envelope, because an envelope's results
 // commit atomically. The rest fire at the next envelopes, or at further rule_due events.
@@ -49,5 +49,6 @@
 //
 // A tick's ID derives from the schedule and the time, so setting the clock back never
 // duplicates a tick. An interval schedule then keeps its phase, or restarts if its last
-// tick is more than one interval in the future.
+// tick is more than one interval in the future. If the clock then returns, the schedule
+// resumes after that tick.
 package engine

@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/clock"
+	"hearth/internal/testhook"
 	"hearth/relay/store"
 
 	"github.com/google/go-cmp/cmp"
@@ -111,28 +113,31 @@ func TestAbsenceAcrossRestart(t *testing.T) {
 	})
 }
 
-// When the clock is set back an hour, an absence takes twice as long rather than an hour
-// longer, even across a restart.
+// When the clock is set back an hour, an absence takes as long as before, even across a
+// restart.
 func TestAbsenceWithClockSetBack(t *testing.T) {
+	t.Cleanup(func() { testhook.ClockOffset.Store(0) })
 	synctest.Test(t, func(t *testing.T) {
 		p := newTestEngine(t, 0)
-		e := New(Options{Store: p.store, Hub: p.hub, Now: func() time.Time { return time.Now().Add(-time.Hour) }, Logger: p.logger})
-		p.Engine = e
+		p.Engine = New(Options{Store: p.store, Hub: p.hub, Now: clock.Now, Logger: p.logger})
 		p.put(quiet)
 		stop := p.start()
 		p.publish(`{"type":"ping"}`)
-		time.Sleep(50 * time.Second)
+		synctest.Wait()
+		testhook.ClockOffset.Store(int64(-time.Hour))
+		time.Sleep(20 * time.Second)
 		stop()
 		equal(t, "before the restart", []string{"ping"}, p.types())
-		p.Engine = New(Options{Store: p.store, Hub: p.hub, Now: e.now, Logger: p.logger})
+
+		p.Engine = New(Options{Store: p.store, Hub: p.hub, Now: clock.Now, Logger: p.logger})
 		stop = p.start()
 		defer stop()
-		time.Sleep(59 * time.Second)
+		time.Sleep(9 * time.Second)
 		synctest.Wait()
-		equal(t, "a minute after a restart", []string{"ping"}, p.types())
-		time.Sleep(maxSleep)
+		equal(t, "before the deadline", []string{"ping", "rule_due"}, p.types())
+		time.Sleep(2 * time.Second)
 		synctest.Wait()
-		equal(t, "after the deadline", []string{"ping", "rule_due", "rule_fired"}, p.types())
+		equal(t, "after the deadline", []string{"ping", "rule_due", "rule_due", "rule_fired"}, p.types())
 	})
 }
 

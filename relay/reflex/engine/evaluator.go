@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/store"
 )
 
@@ -37,13 +38,13 @@ type evaluator struct {
 	ref            store.Ref
 	wakeup         chan struct{}
 	waitingReplays atomic.Int32
+	lead           atomic.Int64 // microseconds by which stream time led the wall clock at the last check
 
-	mu         sync.Mutex      // held from reading a batch until its commit
-	ctx        context.Context // for rules.Memory, whose methods take no context
-	missing    bool            // the stream did not exist at the last load
-	next       int64           // earliest deadline
-	latest     int64           // timestamp of the newest known event
-	latestSeen time.Time       // when latest was read (monotonic clock)
+	mu      sync.Mutex      // held from reading a batch until its commit
+	ctx     context.Context // for rules.Memory, whose methods take no context
+	missing bool            // the stream did not exist at the last load
+	next    int64           // earliest deadline
+	clock   clock.Stream    // follows the store's clock for this stream
 
 	// Set by load.
 	loaded   bool
@@ -72,7 +73,7 @@ func (v *evaluator) run(ctx context.Context) {
 	backoff := minBackoff
 	for {
 		next, err := v.work(ctx)
-		wait := v.engine.until(next)
+		wait := v.engine.until(v.wallTime(next))
 		switch {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return

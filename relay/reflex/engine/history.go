@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -120,7 +121,7 @@ func (h historyReader) firstGeneration(ctx context.Context, stream store.Stream,
 		switch {
 		case !e.active:
 			continue
-		case e.fromBeginning, !stream.CreatedAt.Before(installed.Truncate(time.Millisecond)):
+		case e.fromBeginning, !stream.CreatedAt.Before(installed.Truncate(time.Millisecond)) && !inFuture(stream.CreatedAt):
 			return gen, true, nil
 		}
 		if gen.Cursor, err = h.installPosition(ctx, stream, e); err != nil {
@@ -140,7 +141,7 @@ func (h historyReader) firstGeneration(ctx context.Context, stream store.Stream,
 // last event published by then. The rule thus sees all later events despite restarts and
 // clock changes.
 func (h historyReader) installPosition(ctx context.Context, stream store.Stream, e versionInfo) (after uint64, err error) {
-	before, err := h.position(ctx, stream, e.at.Add(-time.Microsecond))
+	before, err := h.writtenBy(ctx, stream, e.at.Truncate(time.Millisecond).Add(-time.Microsecond)) // write times are truncated too
 	if err != nil {
 		return 0, err
 	}
@@ -162,25 +163,74 @@ func (h historyReader) installPosition(ctx context.Context, stream store.Stream,
 	if err != nil || after > 0 {
 		return after, err
 	}
-	return h.position(ctx, stream, e.at)
+	return h.writtenBy(ctx, stream, e.at)
 }
 
-// position returns the position of the last event that was published by a time.
+// position returns the position of the last event whose timestamp is not after at.
 func (h historyReader) position(ctx context.Context, stream store.Stream, at time.Time) (uint64, error) {
-	low, high := uint64(0), stream.Head
+	return lastBefore(stream.Head, func(seq uint64) (bool, error) {
+		ts, err := h.eventTime(ctx, stream.Ref, seq)
+		return ts.After(at), err
+	})
+}
+
+// writtenBy is like position, but for a reading of the wall clock, which the timestamps may
+// lead.
+func (h historyReader) writtenBy(ctx context.Context, stream store.Stream, at time.Time) (uint64, error) {
+	return lastBefore(stream.Head, func(seq uint64) (bool, error) {
+		c, err := h.eventClock(ctx, stream.Ref, seq)
+		written := c.Last.Add(-c.Lead())
+		return written.After(at) && !inFuture(written), err
+	})
+}
+
+// inFuture reports whether the wall clock was set back since it showed t.
+func inFuture(t time.Time) bool { return t.Sub(clock.Now()) > clock.Tolerance }
+
+// lastBefore returns the position before the first one up to head for which after is true.
+func lastBefore(head uint64, after func(seq uint64) (bool, error)) (uint64, error) {
+	low, high := uint64(0), head
 	for low < high {
 		middle := low + (high-low+1)/2
-		ts, err := h.eventTime(ctx, stream.Ref, middle)
+		isAfter, err := after(middle)
 		if err != nil {
 			return 0, err
 		}
-		if ts.After(at) {
+		if isAfter {
 			high = middle - 1
 		} else {
 			low = middle
 		}
 	}
 	return low, nil
+}
+
+// streamTime converts a past reading of the wall clock to stream time.
+func (h historyReader) streamTime(ctx context.Context, stream store.Stream, at time.Time) (time.Time, error) {
+	seq, err := h.writtenBy(ctx, stream, at)
+	if err != nil || seq == 0 {
+		return at, err
+	}
+
+	c, err := h.eventClock(ctx, stream.Ref, seq)
+	return c.Time(at, c.Mono), err
+}
+
+// recordStore is a [Store] that knows when entries were written.
+type recordStore interface {
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
+}
+
+// eventClock returns the stream's clock as an event left it, without a monotonic reading.
+func (h historyReader) eventClock(ctx context.Context, ref store.Ref, seq uint64) (clock.Stream, error) {
+	ts, err := h.eventTime(ctx, ref, seq)
+	records, ok := h.store.(recordStore)
+	if err != nil || !ok {
+		return clock.Stream{Last: ts, Wall: ts}, err
+	}
+
+	record, err := records.Record(ctx, ref, seq)
+	return clock.Stream{Last: ts, Wall: record.WrittenAt}, err
 }
 
 // eventTime returns the timestamp of an event.

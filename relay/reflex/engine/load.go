@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
@@ -29,12 +31,12 @@ func (v *evaluator) load(ctx context.Context) error {
 	if stream.Kind != store.Events || set == nil {
 		return nil
 	}
-	if v.latest == 0 && stream.Head > 0 {
+	if v.clock.Last.IsZero() && stream.Head > 0 {
 		at, err := historyReader{v.engine.store}.eventTime(ctx, v.ref, stream.Head)
 		if err != nil {
 			return err
 		}
-		v.observeTime(at.UnixMicro())
+		v.clock = clock.Stream{Last: at, Wall: at, Mono: time.Now()} // any lead must be recorded again
 	}
 	status, err := v.engine.store.Standing(ctx, v.ref)
 	if err != nil {

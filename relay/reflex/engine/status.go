@@ -102,7 +102,7 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		return health, fmt.Errorf("reading deadlines: %w", err)
 	}
 	if len(next) > 0 {
-		health.Absence, health.Due = reflex.AbsenceArmed, next[0].Deadline.UTC()
+		health.Absence, health.Due = reflex.AbsenceArmed, e.wallTime(ref, next[0].Deadline)
 		return health, nil
 	}
 	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
@@ -111,4 +111,15 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		health.Absence = reflex.AbsenceWaiting
 	}
 	return health, err
+}
+
+// wallTime converts a deadline in a stream to the wall clock.
+func (e *Engine) wallTime(ref store.Ref, deadline time.Time) time.Time {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	at := deadline.UnixMicro()
+	if v := e.evaluators[ref]; v != nil {
+		at = v.wallTime(at)
+	}
+	return time.UnixMicro(at).UTC()
 }

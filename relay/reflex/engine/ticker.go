@@ -105,8 +105,8 @@ func (t *ticker) load(ctx context.Context) error {
 		}
 		for _, stream := range spec.Streams {
 			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, stored: s.Ticks[stream]}
-			if m.last = m.stored; !m.last.IsZero() {
-				m.next = spec.Next(m.last)
+			if !m.stored.IsZero() {
+				m.next = spec.Next(m.stored)
 			}
 			t.tables = append(t.tables, m)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
@@ -23,8 +24,8 @@ const tickType = "tick"
 type timetable struct {
 	store.Ref
 	spec   *rules.Schedule
-	stored time.Time // last tick or start time in the store; never decreases; zero before the start
-	last   time.Time // ticks after this are due; earlier than stored if the clock was set back
+	stored time.Time // last tick or start time in the store; zero before the start
+	peak   time.Time // highest value of stored before the clock was set back
 	next   time.Time // next tick; zero if there is none
 
 	err      error         // error of the last attempt
@@ -46,7 +47,13 @@ func (m *timetable) ready(now time.Time) bool {
 }
 
 // clockSetBack reports whether the clock was set back far enough to delay the next tick.
-func (m *timetable) clockSetBack(now time.Time) bool { return m.last.Sub(now) > m.spec.Every.Time() }
+func (m *timetable) clockSetBack(now time.Time) bool { return m.stored.Sub(now) > m.spec.Every.Time() }
+
+// clockReturned reports whether a clock that was set back has jumped forward past the
+// peak. The ticks before the peak were not missed.
+func (m *timetable) clockReturned(now time.Time) bool {
+	return m.stored.Before(m.peak) && !now.Before(m.peak) && now.Sub(m.next) > clock.Tolerance
+}
 
 // tick publishes the due ticks. After the clock is set back, the store drops repeated
 // ticks by their ID.
@@ -57,12 +64,22 @@ func (m *timetable) tick(ctx context.Context, s Store, now time.Time) error {
 		}
 	}
 	if m.clockSetBack(now) {
-		m.last = now
+		// Store the earlier time, or each restart would begin the schedule anew.
+		if m.stored.After(m.peak) {
+			m.peak = m.stored
+		}
+		if err := m.write(ctx, s, now, nil); err != nil {
+			return err
+		}
+	} else if m.clockReturned(now) {
+		if err := m.write(ctx, s, m.peak, nil); err != nil {
+			return err
+		}
 	}
 	for {
-		due := m.spec.Due(m.last, now)
+		due := m.spec.Due(m.stored, now)
 		if len(due) == 0 {
-			m.next = m.spec.Next(m.last)
+			m.next = m.spec.Next(m.stored)
 			return nil
 		}
 		due = due[:min(len(due), maxTicks)]
@@ -74,10 +91,7 @@ func (m *timetable) tick(ctx context.Context, s Store, now time.Time) error {
 
 // write commits ticks together with the new last tick time.
 func (m *timetable) write(ctx context.Context, s Store, last time.Time, ticks []time.Time) error {
-	change := store.ScheduleChange{Name: m.spec.Name} // the commit fails if the schedule was deleted
-	if last.After(m.stored) {
-		change.Was, change.Tick = m.stored, last
-	}
+	change := store.ScheduleChange{Name: m.spec.Name, Was: m.stored, Tick: last} // the commit fails if the schedule was deleted
 	r := store.Reaction{Ref: m.Ref, Schedule: &change}
 	for _, at := range ticks {
 		fact, err := reflex.NewReservedEvent(m.Name, scheduler, tickType, reflex.Tick{Schedule: m.spec.Name, At: at.UTC()}, "", nil)
@@ -90,9 +104,6 @@ func (m *timetable) write(ctx context.Context, s Store, last time.Time, ticks []
 	if _, err := s.React(ctx, r); err != nil {
 		return fmt.Errorf("writing ticks of schedule %.100q: %w", m.spec.Name, err)
 	}
-	m.last = last
-	if last.After(m.stored) {
-		m.stored = last
-	}
+	m.stored = last
 	return nil
 }

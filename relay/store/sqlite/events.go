@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/store"
 )
 
@@ -62,26 +63,22 @@ func (t *transaction) event(s *txStream, seq uint64) (store.Envelope, error) {
 }
 
 // timestamp returns the encoded time for new events, which never precedes the stream's
-// latest event. If the wall clock is set back, stream time advances at half speed until
-// the clock catches up. Stopping it would stall rule deadlines for that long.
+// latest event; see [clock.Stream].
 func (t *transaction) timestamp(s *txStream) ([]byte, error) {
-	if s.lastTS.IsZero() && s.head > 0 {
+	if s.clock.Last.IsZero() && s.head > 0 {
 		e, err := t.event(s, s.head)
 		if err != nil {
 			return nil, err
 		}
-		s.lastTS = e.TS
-		s.lastTSAt = t.now
+		s.clock.Last = e.TS
+		s.clock.Mono = t.begin
 	}
-	now := t.now.Truncate(time.Microsecond)
-	if !now.After(s.lastTS) {
-		now = s.lastTS.Add(t.now.Sub(s.lastTSAt) / 2).Truncate(time.Microsecond) // monotonic clock
-	}
+
+	now := s.clock.Time(t.now, t.begin).Truncate(time.Microsecond)
 	if now.Year() <= maxYear {
-		s.lastTS = now
-		s.lastTSAt = t.now
+		s.clock = clock.Stream{Last: now, Wall: t.now, Mono: t.begin}
 	}
-	t.w.ts = store.AppendTime(t.w.ts[:0], s.lastTS)
+	t.w.ts = store.AppendTime(t.w.ts[:0], s.clock.Last)
 	return t.w.ts, nil
 }
 

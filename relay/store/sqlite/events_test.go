@@ -210,13 +210,16 @@ func TestCorruptEvent(t *testing.T) {
 	}
 }
 
-// If the clock is behind the latest event, event time advances at half speed, up to the
-// maximum timestamp. It never decreases, even after a restart.
+// If the clock is behind the latest event, event time advances at 99% of real speed, up to
+// the maximum timestamp. Downtime counts too.
 func TestEventTime(t *testing.T) {
 	t.Parallel()
-	for name, tt := range map[string]struct{ newest, later time.Time }{
-		"years ahead":       {time.Date(2100, 1, 2, 3, 4, 5, 6000, time.UTC), time.Date(2100, 1, 2, 3, 34, 5, 6000, time.UTC)},
-		"maximum timestamp": {time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC), time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC)},
+	for name, tt := range map[string]struct {
+		newest time.Time
+		hour   time.Duration // event time per real hour
+	}{
+		"years ahead":       {time.Date(2100, 1, 2, 3, 4, 5, 6000, time.UTC), time.Hour - 36*time.Second},
+		"maximum timestamp": {time.Date(9999, 12, 31, 23, 59, 59, 999999000, time.UTC), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -233,7 +236,7 @@ func TestEventTime(t *testing.T) {
 				if done := publish(t, s, publishRequest("orders", "d", "a")); !done.Events[1].Duplicate {
 					t.Errorf("loaded ID was not detected as a duplicate: %+v", done)
 				}
-				for id, want := range map[string]time.Time{"b": tt.newest, "c": tt.later, "d": tt.later} {
+				for id, want := range map[string]time.Time{"b": tt.newest, "c": tt.newest.Add(tt.hour), "d": tt.newest.Add(2 * tt.hour)} {
 					record, err := s.Find(t.Context(), named("orders"), id)
 					if err != nil {
 						t.Fatal(err)

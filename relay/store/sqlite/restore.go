@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/store"
 )
 
@@ -207,6 +207,6 @@ func (r *restoreOp) write(t *transaction, s *txStream) error {
 	s.bytes = r.Bytes
 	s.advanced = true
 	s.writtenAt = r.WrittenAt
-	s.lastTS = time.Time{}
+	s.clock = clock.Stream{Wall: r.WrittenAt}
 	return nil
 }

@@ -113,6 +113,11 @@ func (r *automationOp) writeSchedule(t *transaction) error {
 	if c.Tick.IsZero() {
 		return nil
 	}
+	if c.Tick.Before(c.Was) { // a tick never moves back, so the schedule restarts in this stream
+		if err := bind(t.prep("DELETE FROM tick WHERE schedule = ? AND stream = ?")).int(key).text(r.Name).exec(); err != nil {
+			return err
+		}
+	}
 	return putTick(t.w.queries, key, r.Name, c.Tick)
 }
 

@@ -34,7 +34,7 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 		stmt  **sqlite.Stmt
 		query string
 	}{
-		{&s.stream, `SELECT s.key, s.kind, s.id, s.epoch, s.head, s.tail, s.link, s.bytes
+		{&s.stream, `SELECT s.key, s.kind, s.id, s.epoch, s.head, s.tail, s.link, s.bytes, s.written_at
 			FROM space p JOIN stream s ON s.space = p.key WHERE p.name = ? AND s.name = ?`},
 		{&s.addSpace, "INSERT INTO space (name, created_at) SELECT ?1, ?2 WHERE NOT EXISTS (SELECT 1 FROM space WHERE name = ?1)"},
 		{&s.addStream, `INSERT INTO stream (space, name, kind, id, epoch, head, tail, link, bytes, created_at, written_at)

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"os"
 	"sync"
-	"time"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -73,7 +72,6 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 		tails:          &reader.tails,
 		publish:        o.Publish,
 		mark:           randomMark(),
-		now:            time.Now,
 		path:           reader.path,
 		walLimit:       maxWALSize,
 		flushThreshold: cmp.Or(o.flushThreshold, defaultFlushThreshold),

@@ -8,6 +8,7 @@ import (
 
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -18,7 +19,8 @@ var errBeginFailed = errors.New("the database is locked by another program or is
 // transaction is one group commit.
 type transaction struct {
 	w       *writer
-	now     time.Time // shared by all operations
+	now     time.Time // wall clock, shared by all operations
+	begin   time.Time // monotonic clock at the same moment
 	streams map[store.Ref]*txStream
 	budget  int // bytes left for large operations
 
@@ -109,9 +111,7 @@ type streamState struct {
 	link  protocol.Link // at the head
 	bytes uint64
 
-	// The timestamp of the latest event, loaded lazily, and the clock reading when it was
-	// set.
-	lastTS, lastTSAt time.Time
+	clock clock.Stream // of an event stream; Last is loaded lazily
 
 	// The end of a partly written batch. Without one, they equal head and link.
 	tail     uint64
@@ -177,6 +177,7 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 		tail:  uint64(stmt.ColumnInt64(5)),
 		bytes: uint64(stmt.ColumnInt64(7)),
 	}
+	s.clock.Wall = time.UnixMilli(stmt.ColumnInt64(8))
 	stmt.ColumnBytes(2, s.id[:])
 	stmt.ColumnBytes(6, s.link[:])
 	if err := finish(stmt, nil); err != nil {

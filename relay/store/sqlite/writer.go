@@ -10,6 +10,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -68,7 +69,6 @@ type writer struct {
 	usage      spaceUsage
 	tails      *tailCache
 	publish    func([]store.Moved)
-	now        func() time.Time
 	fairness   fairness
 	delay      commitDelay
 	dedup      dedupBuffer
@@ -250,7 +250,7 @@ func (w *writer) write(group []*request) (left []*request) {
 func (w *writer) commit(group []*request) error {
 	begin := time.Now()
 	budget := w.fairness.budget()
-	t := &transaction{w: w, now: w.now(), streams: make(map[store.Ref]*txStream, len(group)), budget: budget}
+	t := &transaction{w: w, now: clock.Now(), begin: begin, streams: make(map[store.Ref]*txStream, len(group)), budget: budget}
 	if err := t.run(group); err != nil {
 		w.dedup.rollback()
 		return err

@@ -122,7 +122,7 @@ func (p *Pool) Run(ctx context.Context) {
 		}
 		p.mu.Lock()
 		p.dispatchErr = err
-		wait := p.nextLeaseCheck.Sub(p.now())
+		wait := min(p.nextLeaseCheck.Sub(p.now()), maxSleep) // the clock may have been set back
 		if !p.next.IsZero() {
 			wait = min(wait, p.next.Sub(p.now()))
 		}
