@@ -175,7 +175,7 @@ func (d *Door) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithCancel(ctx)
 			defer cancel()
-			defer context.AfterFunc(v.Grant.ctx, cancel)()
+			defer context.AfterFunc(v.Grant.life(), cancel)()
 		}
 		next.ServeHTTP(w, r.WithContext(NewContext(ctx, v)))
 	})

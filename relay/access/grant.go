@@ -3,10 +3,13 @@ package access
 import (
 	"context"
 	"math"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"hearth/internal/clock"
 )
 
 // Permissions describes what a [Grant] allows.
@@ -26,6 +29,12 @@ type Grant struct {
 	ctx         context.Context // its cause is the reason why the grant ended
 	cancel      context.CancelCauseFunc
 
+	// Only for a grant that expires.
+	mu     sync.Mutex
+	valid  context.Context // child of ctx that also ends on expiry
+	expire context.CancelCauseFunc
+	timer  *time.Timer // calls life
+
 	lastSeen atomic.Int64 // Unix seconds
 	traffic  atomic.Uint64
 	watchers atomic.Int64
@@ -36,8 +45,9 @@ func NewGrant(p Permissions) *Grant {
 	g := &Grant{permissions: p}
 	g.ctx, g.cancel = context.WithCancelCause(context.Background())
 	if !p.Expires.IsZero() {
-		timer := time.AfterFunc(time.Until(p.Expires), func() { g.End(errExpired) })
-		context.AfterFunc(g.ctx, func() { timer.Stop() })
+		g.valid, g.expire = context.WithCancelCause(g.ctx)
+		g.timer = time.AfterFunc(math.MaxInt64, func() { g.life() }) // life sets it
+		context.AfterFunc(g.ctx, func() { g.timer.Stop() })
 	}
 	if p.Rate > 0 {
 		g.limiter = rate.NewLimiter(rate.Limit(p.Rate)/60, int(p.Rate))
@@ -48,16 +58,35 @@ func NewGrant(p Permissions) *Grant {
 // End refuses open and future requests with reason. Only the first call has an effect.
 func (g *Grant) End(reason error) { g.cancel(reason) }
 
-// Err returns the reason why the grant has ended, or nil.
+// Err returns the reason why the grant has ended or expired, or nil.
 func (g *Grant) Err() error {
 	if g == nil {
 		return nil
 	}
-	// The expiry timer does not run while the computer sleeps.
-	if expires := g.permissions.Expires; !expires.IsZero() && !time.Now().Before(expires) {
-		g.End(errExpired)
+	return context.Cause(g.life())
+}
+
+// life returns a context that ends with the grant. Expiry follows the wall clock, because
+// timers ignore sleep and clock changes. It is not final: a grant that expired under a wrong
+// clock is valid again after the correction.
+func (g *Grant) life() context.Context {
+	if g.permissions.Expires.IsZero() || g.ctx.Err() != nil {
+		return g.ctx
 	}
-	return context.Cause(g.ctx)
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	left := g.permissions.Expires.Sub(clock.Now())
+	if left <= 0 {
+		g.expire(errExpired)
+		return g.valid
+	}
+
+	if g.valid.Err() != nil {
+		g.valid, g.expire = context.WithCancelCause(g.ctx)
+	}
+	g.timer.Reset(left)
+	return g.valid
 }
 
 // Admit counts one request. It returns the error of Err or a [*RateLimitError].
@@ -92,7 +121,7 @@ func (g *Grant) Watch(ended func()) (stop func()) {
 		return func() {}
 	}
 	g.watchers.Add(1)
-	unregister := context.AfterFunc(g.ctx, ended)
+	unregister := context.AfterFunc(g.life(), ended)
 	return func() {
 		unregister()
 		g.lastSeen.Store(time.Now().Unix())

@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"time"
 
 	"hearth/internal/certs"
+	"hearth/internal/clock"
 	"hearth/relay/access"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
@@ -62,7 +62,7 @@ func (c *Certificates) choose(hello *tls.ClientHelloInfo) (*tls.Certificate, err
 	if err != nil {
 		return nil, err
 	}
-	return ca.Certificate(time.Now())
+	return ca.Certificate(clock.Now())
 }
 
 // Names returns the host names that the relay has certificates for, the owner's first. It

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/internal/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
@@ -49,7 +50,8 @@ type Service struct {
 // offer is a pairing code that the owner has created.
 type offer struct {
 	console.Pairing
-	secret string
+	secret  string
+	created time.Time // on the monotonic clock
 }
 
 // New returns a service without pairing codes.
@@ -89,12 +91,12 @@ func (s *Service) StartPairing(_ context.Context, request console.PairingRequest
 	if len(s.waiting()) >= maxWaiting {
 		return console.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
 	}
-	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.Expires) > codeLifetime })
+	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.created) > 2*codeLifetime })
 	p := console.Pairing{
 		ID: rand.Text(), Code: code.String(), Space: space, Access: level,
-		Expires: time.Now().Add(codeLifetime), State: console.PairingWaiting,
+		Expires: clock.Now().Add(codeLifetime), State: console.PairingWaiting,
 	}
-	s.offers[p.ID] = &offer{p, code.Secret()}
+	s.offers[p.ID] = &offer{Pairing: p, secret: code.Secret(), created: time.Now()}
 	return p, nil
 }
 
@@ -141,8 +143,8 @@ func (s *Service) waiting() (offers []*offer) {
 // expire ends an overdue offer. It checks both clocks: the monotonic clock stops during
 // sleep, and the wall clock can be set back.
 func (o *offer) expire() {
-	now := time.Now()
-	if valid := now.Before(o.Expires) && now.Round(0).Before(o.Expires); !valid && o.State == console.PairingWaiting {
+	valid := time.Since(o.created) < codeLifetime && clock.Now().Before(o.Expires)
+	if !valid && o.State == console.PairingWaiting {
 		o.State = console.PairingExpired
 	}
 }

@@ -62,9 +62,9 @@ type socket struct {
 
 	conn      net.Conn
 	reader    *readConn
-	ws        *websocket.Conn // used only for reading
-	outbox    chan []byte     // frames for the write loop
-	lastSeen  atomic.Int64    // last client activity, in Unix nanoseconds
+	ws        *websocket.Conn           // used only for reading
+	outbox    chan []byte               // frames for the write loop
+	lastSeen  atomic.Pointer[time.Time] // last client activity, on the monotonic clock
 	sub       *reflex.Subscription
 	unsent    []byte // remainder of a partly written frame
 	ctx       context.Context
@@ -198,7 +198,7 @@ func closeCodeFor(t reflex.RejectionType) websocket.StatusCode {
 
 // handleHello reads the hello, authenticates the client and starts the subscription.
 func (s *socket) handleHello() {
-	s.lastSeen.Store(time.Now().UnixNano())
+	s.lastSeen.Store(new(time.Now()))
 	if s.refusal != nil && s.final {
 		s.refuse(s.refusal)
 		return

@@ -18,7 +18,7 @@ func (s *socket) readLoop() {
 	for {
 		kind, src, err := s.ws.Reader(context.Background())
 		if err == nil {
-			s.lastSeen.Store(time.Now().UnixNano())
+			s.lastSeen.Store(new(time.Now()))
 			err = s.handleMessage(kind, src)
 		}
 		if err != nil {
@@ -138,7 +138,7 @@ func (s *socket) queue(frame []byte) {
 // onPing queues a pong unless the outbox is full. RFC 6455, section 5.5.3, allows one
 // pong for several pings.
 func (s *socket) onPing(_ context.Context, payload []byte) bool {
-	s.lastSeen.Store(time.Now().UnixNano())
+	s.lastSeen.Store(new(time.Now()))
 	select {
 	case s.outbox <- newFrame(pongFrame, payload):
 	default:
@@ -146,4 +146,4 @@ func (s *socket) onPing(_ context.Context, payload []byte) bool {
 	return false // suppress the library's pong
 }
 
-func (s *socket) onPong(context.Context, []byte) { s.lastSeen.Store(time.Now().UnixNano()) }
+func (s *socket) onPong(context.Context, []byte) { s.lastSeen.Store(new(time.Now())) }

@@ -81,7 +81,7 @@ func (s *socket) sendFrames() error {
 
 // sendPing pings the client, or closes the socket after idleTimeout.
 func (s *socket) sendPing() error {
-	if time.Since(time.Unix(0, s.lastSeen.Load())) > idleTimeout {
+	if time.Since(*s.lastSeen.Load()) > idleTimeout {
 		s.close(closeTooSlow, "ping timeout")
 		return nil
 	}
@@ -107,7 +107,7 @@ func (s *socket) sendEvents() error {
 		return err
 	}
 	err = s.writeAll(rest)
-	s.lastSeen.Store(time.Now().UnixNano()) // reading after a stall counts as activity
+	s.lastSeen.Store(new(time.Now())) // reading after a stall counts as activity
 	return err
 }
 
