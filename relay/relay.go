@@ -96,6 +96,7 @@ type Relay struct {
 	backups        *backup.Manager
 	observer       *telemetry.Observer
 	console        *consoleservice.Service
+	clockMonitor   consoleservice.ClockMonitor
 	systemEvents   *systemevents.Publisher
 	automation     automation
 	streams        *streamhttp.Handler
@@ -181,6 +182,8 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.hooks, err = hooks.Open(ctx, r.store, r.onHookChange); err != nil {
 		return nil, errors.Join(err, r.store.Close())
 	}
+	r.clockMonitor.Store = r.store
+	r.clockMonitor.Logger = o.Logger
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
@@ -196,6 +199,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.background.Go(func() { r.keys.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.backups.Run(r.ctx) })
+	r.background.Go(func() { r.clockMonitor.Run(r.ctx) })
 	r.background.Go(func() { r.systemEvents.Run(r.store) })
 	r.background.Go(func() { r.automation.engine.Run(r.ctx) })
 	r.background.Go(func() { r.automation.runs.Run(r.ctx) })
@@ -219,6 +223,7 @@ func (r *Relay) SetSystemEvents(kinds []reflex.SystemEventKind) { r.systemEvents
 
 // onCommit receives the new heads of each commit.
 func (r *Relay) onCommit(moves []store.Moved) {
+	r.clockMonitor.NoteCommit()
 	r.hub.Publish(moves)
 	r.systemEvents.ReportHeads(moves)
 }

@@ -38,6 +38,7 @@ type Relay struct {
 	Reflex   *reflex.Service
 	Engine   *engine.Engine
 	Outbox   *outbox.Outbox
+	Clock    *ClockMonitor
 	Editor   Editor
 	Sharing  console.Sharing
 	Inbox    admin.Inbox
@@ -101,6 +102,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if len(state.Kept) > 0 {
 		o.BackedUp = state.Kept[0].Made
 	}
+	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
 		o.Warnings = append(o.Warnings, forwarderWarning)

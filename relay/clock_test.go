@@ -1,0 +1,499 @@
+package relay
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"hearth/internal/clock"
+	"hearth/internal/testhook"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/store"
+)
+
+const (
+	day  = 24 * time.Hour
+	year = 365 * day
+
+	// jumpTime is how long clockTest.jump takes. It outlasts the delay of the first backup.
+	jumpTime = 4 * time.Minute
+)
+
+// clockTest is a relay whose wall clock jumps while its timers run on.
+type clockTest struct {
+	*Relay
+	t       *testing.T
+	options Options
+
+	by        time.Duration // size of the jump
+	corrected bool          // the jump is undone after three minutes
+	restart   bool          // the relay restarts after the jump and after its correction
+}
+
+// TestClockJumps checks each use of the wall clock against each kind of jump.
+func TestClockJumps(t *testing.T) {
+	uses := []struct {
+		name  string
+		check func(*clockTest)
+	}{
+		{"backups", (*clockTest).backups},
+		{"schedules", (*clockTest).schedules},
+		{"absences", (*clockTest).absences},
+		{"throttles", (*clockTest).throttles},
+		{"new rules", (*clockTest).newRules},
+		{"warning", (*clockTest).warning},
+		{"retries", (*clockTest).retries},
+		{"run retention", (*clockTest).runRetention},
+		{"keys", (*clockTest).keyLimits},
+		{"pairing codes", (*clockTest).pairingCodes},
+		{"certificates", (*clockTest).leafCertificates},
+	}
+	for _, use := range uses {
+		for _, by := range []time.Duration{2 * time.Hour, -2 * time.Hour, year, -year} {
+			for _, c := range []clockTest{{}, {restart: true}, {corrected: true}, {corrected: true, restart: true}} {
+				t.Run(fmt.Sprintf("%s/%+.0fh,corrected=%t,restart=%t", use.name, by.Hours(), c.corrected, c.restart), func(t *testing.T) {
+					if testing.Short() && (by != year || !c.corrected) {
+						t.Skip("each case opens a relay")
+					}
+					t.Cleanup(func() { testhook.ClockOffset.Store(0) })
+					synctest.Test(t, func(t *testing.T) {
+						time.Sleep(time.Until(time.Date(2026, 5, 1, 12, 10, 0, 0, time.UTC)))
+						c.t = t
+						c.by = by
+						c.open(t.TempDir())
+						defer c.close()
+						c.sleep(time.Second) // offset from the relay's timers
+						use.check(&c)
+					})
+				})
+			}
+		}
+	}
+}
+
+// A jump causes at most one extra backup, also together with its correction. Later backups
+// keep their interval and replace those with a wrong date.
+func (c *clockTest) backups() {
+	c.options.Backups = backup.Plan{Every: time.Hour, Keep: 3}
+	c.reopen()
+	c.sleep(2*time.Hour + 10*time.Minute)
+	before := c.Relay.backups.State().Kept
+	c.jump()
+	c.sleep(10 * time.Minute)
+
+	extra := 1
+	if c.corrected && c.restart {
+		extra = 2 // one for each direction, since a new process cannot tell the last backup's age
+	}
+	kept := c.Relay.backups.State().Kept
+	if len(before) != 3 || len(kept) != 3 || !slices.ContainsFunc(kept[:extra+1], func(k backup.Kept) bool { return k.Name == before[0].Name }) {
+		c.t.Errorf("kept %v after %v, want at most %d new", kept, before, extra)
+	}
+
+	c.sleep(3 * time.Hour)
+	for i, k := range c.Relay.backups.State().Kept {
+		if age := clock.Now().Sub(k.Made); age.Truncate(time.Hour) != time.Duration(i)*time.Hour || age < 0 {
+			c.t.Errorf("backup %d is %v old, want hourly backups", i, age)
+		}
+	}
+}
+
+// A jump adds at most one tick. Afterwards, schedules keep their pace across restarts.
+func (c *clockTest) schedules() {
+	for _, spec := range []string{`{"name":"cron","cron":"0 * * * *"}`, `{"name":"every","every":"PT1H"}`} {
+		_, err := c.console.PutSchedule(c.t.Context(), inSpace("home"), spec)
+		c.must(err)
+	}
+	c.jump()
+	for _, name := range []string{"cron", "every"} {
+		if n := c.count("home", `"schedule":"`+name+`"`); n > 1 || c.by > 0 && n == 0 {
+			c.t.Errorf("%s: %d ticks during the jump", name, n)
+		}
+	}
+
+	c.sleep(2 * time.Hour)
+	before := c.count("home", `"type":"tick"`)
+	for range 4 {
+		c.reopen()
+		c.sleep(30 * time.Minute)
+	}
+	if n := c.count("home", `"type":"tick"`) - before; n != 4 {
+		c.t.Errorf("%d ticks of two hourly schedules in two hours, want 4", n)
+	}
+}
+
+// Absences follow real time, whether they began before or after the jump, and a replay
+// fires at the same positions. A jump forward looks like sleep and ends a running absence.
+func (c *clockTest) absences() {
+	c.rule("short", `"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"absence","within":"PT6S"}`)
+	c.rule("long", `"filter":{"kind":"on","types":["b"]},"pattern":{"kind":"absence","within":"PT3H"}`)
+	c.rule("running", `"filter":{"kind":"on","types":["c"]},"pattern":{"kind":"absence","within":"PT1H"}`)
+	c.publish("c")
+	c.jump()
+	if c.by < 0 {
+		c.firesAfter("running", time.Hour-jumpTime, time.Minute)
+	} else if c.fired("running") != 1 {
+		c.t.Error("the running absence has not fired")
+	}
+
+	c.publish("a")
+	c.firesAfter("short", 6*time.Second, 100*time.Millisecond)
+
+	c.publish("b")
+	rule, err := c.console.Rule(c.t.Context(), console.RuleRef{Space: "default", Name: "long"})
+	c.must(err)
+	if left := rule.Streams[0].Due.Sub(clock.Now()); (left - 3*time.Hour).Abs() > time.Second {
+		c.t.Errorf("the deadline is shown in %v, want 3h", left)
+	}
+	c.sleep(20 * time.Minute)
+	if c.restart {
+		c.close()
+		time.Sleep(10 * time.Minute)
+		c.open(c.dir)
+	} else {
+		c.sleep(10 * time.Minute)
+	}
+	c.firesAfter("long", 150*time.Minute, 2*time.Minute)
+
+	for _, name := range []string{"short", "long", "running"} {
+		c.request("", "/reflex/v1/streams/home/commands",
+			`{"type":"command","command_id":"`+name+`","command":{"type":"replay_rule","rule":"`+name+`","from_seq":0,"mode":"refire"}}`)
+		c.sleep(time.Second)
+		if runs := c.runs(name); len(runs) != 2 || runs[0].FiredAt != runs[1].FiredAt {
+			c.t.Errorf("%s: runs after a replay are %+v, want two from one position", name, runs)
+		}
+	}
+}
+
+func (c *clockTest) throttles() {
+	for _, per := range []time.Duration{3 * time.Second, 3 * time.Hour} {
+		name := per.String()
+		c.rule(name, fmt.Sprintf(`"filter":{"kind":"on","types":["t%s"]},"throttle":{"at_most":1,"per":%.0f}`, name, per.Seconds()))
+	}
+	c.jump()
+	for _, per := range []time.Duration{3 * time.Second, 3 * time.Hour} {
+		name := per.String()
+		for i, step := range []struct {
+			wait time.Duration
+			want int
+		}{{0, 1}, {per * 98 / 100, 1}, {per * 4 / 100, 2}} {
+			c.sleep(step.wait)
+			c.publish("t" + name)
+			if got := c.fired(name); got != step.want {
+				c.t.Errorf("throttle of %s, event %d: %d firings, want %d", name, i, got, step.want)
+			}
+		}
+	}
+}
+
+// A rule that is installed after the jump ignores earlier events, sees later ones, and counts
+// an absence from its saving.
+func (c *clockTest) newRules() {
+	c.jump()
+	c.publish("noise")
+	c.sleep(time.Second)
+	for _, through := range []string{"home", "other"} {
+		streams := map[string]string{"home": `["home"]`, "other": `["other","home"]`}[through]
+		for name, when := range map[string]string{
+			"each":  `"filter":{"kind":"on","types":["noise"]}`,
+			"quiet": `"filter":{"kind":"on","types":["never"]},"pattern":{"kind":"absence","within":"PT10M","from_save":true}`,
+		} {
+			spec := fmt.Sprintf(`{"name":"%s-%s","streams":%s,"when":{%s},"then":%s}`, name, through, streams, when, succeeds)
+			_, err := c.console.PutRule(c.t.Context(), inSpace(through), spec)
+			c.must(err)
+		}
+		c.firesAfter("quiet-"+through, 10*time.Minute, 10*time.Second)
+		c.publish("noise")
+		if n := c.fired("each-" + through); n != 1 {
+			c.t.Errorf("installed through %s: %d firings, want 1", through, n)
+		}
+		c.sleep(time.Second)
+	}
+}
+
+// The overview names exactly the streams whose events are dated in the future.
+func (c *clockTest) warning() {
+	_, err := c.console.PublishEvent(c.t.Context(), inSpace("idle"), `{"type":"a"}`)
+	c.must(err)
+	if title := c.clockWarning(); title != "" {
+		c.t.Errorf("before the jump: %s", title)
+	}
+	c.jump()
+
+	var want string
+	lead := map[time.Duration]string{2 * time.Hour: "2 hours", -2 * time.Hour: "1 hour", year: "1 year", -year: "1 year"}[c.by]
+	switch {
+	case c.by > 0 && c.corrected:
+		want = "Events in home are dated up to " + lead + " in the future."
+	case c.by < 0 && !c.corrected:
+		want = "Events in idle are dated up to " + lead + " in the future."
+	}
+	if got := c.clockWarning(); got != want {
+		c.t.Errorf("got warning %q, want %q", got, want)
+	}
+
+	c.sleep(2 * time.Hour)
+	if got := c.clockWarning(); c.by.Abs() < day && got != "" {
+		c.t.Errorf("after the clock has caught up: %s", got)
+	}
+}
+
+// No jump stalls a run that waits for its retry.
+func (c *clockTest) retries() {
+	spec := `{"name":"fails","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"worker"},
+		"retry":{"max_attempts":10,"backoff":"PT10M","max_backoff":"PT10M"}}`
+	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), spec)
+	c.must(err)
+	c.publish("a")
+	claim := func() bool {
+		return strings.Contains(c.request("", "/reflex/v1/streams/home/claims", `{"worker":"w","lease":1}`).Body.String(), `"epoch"`)
+	}
+	if !claim() {
+		c.t.Fatal("no run to claim")
+	}
+	c.sleep(2 * time.Second) // the lease expires
+	c.jump()
+	c.sleep(15 * time.Minute)
+	if !claim() || c.runs("fails")[0].Tried != 2 {
+		c.t.Errorf("got %+v, want a second attempt", c.runs("fails"))
+	}
+}
+
+// A clock that is briefly wrong deletes no runs, and old runs are still deleted later.
+func (c *clockTest) runRetention() {
+	c.options.Automations.Runs.For = time.Hour
+	c.reopen()
+	c.rule("each", `"filter":{"kind":"on","types":["a"]}`)
+	c.sleep(29 * time.Minute) // a pass falls into the jump
+	for range 3 {
+		c.publish("a")
+	}
+	c.jump()
+	if n := c.fired("each"); n != 3 {
+		c.t.Errorf("%d runs after the jump, want 3", n)
+	}
+
+	c.sleep(2 * time.Hour)
+	if n := c.fired("each"); n != 1 && (c.by > 0 || c.corrected) {
+		c.t.Errorf("%d runs after two hours, want only the newest", n)
+	}
+}
+
+// Expiry follows the current wall clock. Rate limits ignore it.
+func (c *clockTest) keyLimits() {
+	expires := clock.Now().Add(time.Hour)
+	expiring, err := c.keys.AddKey(c.t.Context(), console.KeyRequest{Name: "guest", Expires: expires})
+	c.must(err)
+	limited, err := c.keys.AddKey(c.t.Context(), console.KeyRequest{Name: "sensor", Rate: 1})
+	c.must(err)
+	expect := func(key console.NewKey, want int) {
+		c.t.Helper()
+		if got := c.request(key.Secret, "/reflex/v1/streams/home/events", `{"type":"a"}`).Code; got != want {
+			c.t.Errorf("key %s at %v: status %d, want %d", key.Name, clock.Now(), got, want)
+		}
+	}
+	checkExpiry := func() {
+		c.t.Helper()
+		if clock.Now().Before(expires) {
+			expect(expiring, http.StatusOK)
+		} else {
+			expect(expiring, http.StatusUnauthorized)
+		}
+	}
+
+	expect(limited, http.StatusOK)
+	testhook.ClockOffset.Store(int64(c.by))
+	expect(limited, http.StatusTooManyRequests)
+	c.jump(checkExpiry)
+	expect(limited, http.StatusOK)
+	expect(limited, http.StatusTooManyRequests)
+	checkExpiry()
+	c.sleep(time.Hour)
+	checkExpiry()
+}
+
+// No jump extends a code, and a code from after the jump lasts as long as any other.
+func (c *clockTest) pairingCodes() {
+	start := func() console.Pairing {
+		c.SetShared(true)
+		p, err := c.sharing.StartPairing(c.t.Context(), console.PairingRequest{})
+		c.must(err)
+		return p
+	}
+	waits := func(p console.Pairing) bool {
+		p, err := c.sharing.Pairing(c.t.Context(), p.ID)
+		return err == nil && p.State == console.PairingWaiting
+	}
+
+	early := start()
+	lifetime := early.Expires.Sub(clock.Now())
+	c.jump()
+	late := start()
+	c.sleep(lifetime - time.Second)
+	if waits(early) || !waits(late) {
+		c.t.Errorf("waiting: early code %t, late code %t; want only the late one", waits(early), waits(late))
+	}
+	c.sleep(2 * time.Second)
+	if waits(late) {
+		c.t.Error("the late code has not expired")
+	}
+}
+
+// A CA that was created under the wrong clock stays valid, and the leaf follows the clock.
+func (c *clockTest) leafCertificates() {
+	roots := x509.NewCertPool()
+	verify := func() {
+		c.t.Helper()
+		cert, err := c.certificates.Config().GetCertificate(&tls.ClientHelloInfo{ServerName: c.ServerName()})
+		c.must(err)
+		chain := x509.NewCertPool()
+		for _, der := range cert.Certificate[1:] {
+			issuer, err := x509.ParseCertificate(der)
+			c.must(err)
+			chain.AddCert(issuer)
+		}
+		_, err = cert.Leaf.Verify(x509.VerifyOptions{DNSName: c.ServerName(), Roots: roots, Intermediates: chain, CurrentTime: clock.Now()})
+		c.must(err)
+	}
+
+	c.jump(func() {
+		ca, err := c.certificates.CA()
+		c.must(err)
+		roots.AppendCertsFromPEM([]byte(ca.PEM()))
+		verify()
+	})
+	verify()
+}
+
+// jump sets the clock, writes an event to home, calls during, and corrects the clock if the
+// case says so.
+func (c *clockTest) jump(during ...func()) {
+	set := func(offset time.Duration) {
+		synctest.Wait()
+		testhook.ClockOffset.Store(int64(offset))
+		if c.restart {
+			c.reopen()
+		}
+	}
+
+	set(c.by)
+	c.sleep(jumpTime - time.Minute)
+	c.publish("noise")
+	for _, do := range during {
+		do()
+	}
+	if c.corrected {
+		set(0)
+	}
+	c.sleep(time.Minute)
+}
+
+func (c *clockTest) open(dir string) {
+	var err error
+	c.Relay, err = Open(c.t.Context(), dir, c.options)
+	c.must(err)
+	synctest.Wait()
+}
+
+func (c *clockTest) close() { c.must(c.Shutdown(context.Background())) }
+
+func (c *clockTest) reopen() {
+	c.close()
+	c.open(c.dir)
+}
+
+func (c *clockTest) must(err error) {
+	c.t.Helper()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *clockTest) sleep(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func inSpace(name string) console.StreamRef { return console.StreamRef{Space: "default", Name: name} }
+
+// succeeds is an action that needs no settings.
+const succeeds = `{"action":"publish","params":{"event":{"type":"done"}}}`
+
+func (c *clockTest) rule(name, when string) {
+	c.t.Helper()
+	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"name":%q,"when":{%s},"then":%s}`, name, when, succeeds))
+	c.must(err)
+	synctest.Wait()
+}
+
+func (c *clockTest) publish(eventType string) {
+	c.t.Helper()
+	_, err := c.console.PublishEvent(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"type":%q}`, eventType))
+	c.must(err)
+	synctest.Wait()
+}
+
+// request posts JSON as a local client, with a key if it is not empty.
+func (c *clockTest) request(key, path, body string) *httptest.ResponseRecorder {
+	r := httptest.NewRequestWithContext(c.t.Context(), http.MethodPost, "http://127.0.0.1"+path, strings.NewReader(body))
+	r.RemoteAddr = "127.0.0.1:1234"
+	r.Header.Set("Content-Type", "application/json")
+	if key != "" {
+		r.Header.Set("Authorization", "Bearer "+key)
+	}
+	w := httptest.NewRecorder()
+	c.ServeHTTP(w, r)
+	return w
+}
+
+func (c *clockTest) runs(rule string) []console.Run {
+	list, err := c.console.RuleRuns(c.t.Context(), console.RunQuery{In: inSpace("home"), Rule: rule, Limit: 100})
+	c.must(err)
+	return list.Runs
+}
+
+func (c *clockTest) fired(rule string) int { return len(c.runs(rule)) }
+
+// firesAfter checks that a rule fires for the first time within margin of wait.
+func (c *clockTest) firesAfter(rule string, wait, margin time.Duration) {
+	c.t.Helper()
+	c.sleep(wait - margin)
+	early := c.fired(rule)
+	c.sleep(2 * margin)
+	if late := c.fired(rule); early != 0 || late != 1 {
+		c.t.Errorf("%s fired %d times before %v and %d times after, want 0 and 1", rule, early, wait, late)
+	}
+}
+
+// count returns the number of events in a stream that contain text.
+func (c *clockTest) count(stream, text string) (n int) {
+	list, err := c.store.Back(c.t.Context(), store.Ref(inSpace(stream)), 0, 1000)
+	c.must(err)
+	for _, r := range list {
+		if strings.Contains(string(r.Data), text) {
+			n++
+		}
+	}
+	return n
+}
+
+// clockWarning returns the title of the clock warning, or "".
+func (c *clockTest) clockWarning() string {
+	o, err := c.console.Overview(c.t.Context())
+	c.must(err)
+	for _, w := range o.Warnings {
+		if w.Code == console.WarningClock {
+			return w.Title
+		}
+	}
+	return ""
+}
