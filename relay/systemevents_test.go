@@ -137,3 +137,34 @@ func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 		events = append(events, e.Event)
 	}
 }
+
+// A rule that reacts to the moves that it causes stops at the causation limit, although each
+// report waits for a minute.
+func TestStreamMovedLoopEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Happenings: []reflex.SystemEventKind{reflex.StreamsMoved}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() {
+			if err := r.Shutdown(context.Background()); err != nil {
+				t.Error(err)
+			}
+		}()
+
+		const rule = `{"name":"echo","when":{"filter":{"kind":"on","types":["stream_moved"]}},
+			"then":{"action":"publish","params":{"stream":"home","event":{"type":"echo"}}}}`
+		if _, err := r.Automations().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := r.Publisher().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(30*time.Minute + time.Millisecond)
+
+		s, err := r.Console().Stream(t.Context(), relaytest.Ref("home"))
+		if err != nil || s.Head != 1+reflex.MaxDepth {
+			t.Errorf("home has %d events (%v), want the first and %d echoes", s.Head, err, reflex.MaxDepth)
+		}
+	})
+}
