@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"hearth/internal/testhook"
 	"hearth/relay/backup"
 	"hearth/relay/console"
+	"hearth/relay/reflex/actions"
 	"hearth/relay/store"
 )
 
@@ -52,6 +54,7 @@ func TestClockJumps(t *testing.T) {
 		{"new rules", (*clockTest).newRules},
 		{"warning", (*clockTest).warning},
 		{"retries", (*clockTest).retries},
+		{"alerts", (*clockTest).alerts},
 		{"run retention", (*clockTest).runRetention},
 		{"keys", (*clockTest).keyLimits},
 		{"pairing codes", (*clockTest).pairingCodes},
@@ -265,6 +268,40 @@ func (c *clockTest) retries() {
 	c.sleep(15 * time.Minute)
 	if !claim() || c.runs("fails")[0].Tried != 2 {
 		c.t.Errorf("got %+v, want a second attempt", c.runs("fails"))
+	}
+}
+
+// An alert keeps waiting for its channel at the usual pace, and a new one shows the wall
+// clock.
+func (c *clockTest) alerts() {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	c.must(err)
+	c.must(listener.Close())
+	c.options.Automations.Actions.Channels = map[string]actions.Channel{
+		"phone": {Type: "ntfy", URL: "http://" + listener.Addr().String(), Topic: "home"},
+	}
+	c.reopen()
+	const spec = `{"name":"alert","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"title":"A","channels":["phone"]}}}`
+	_, err = c.console.PutRule(c.t.Context(), inSpace("home"), spec)
+	c.must(err)
+	c.publish("a")
+	c.jump(func() { c.publish("a") })
+
+	before := c.runs("alert")[1]
+	c.sleep(4 * time.Minute)
+	run := c.runs("alert")[1]
+	if tried := run.Tried - before.Tried; run.Status != console.RunRetrying || tried < 5 || tried > 48 {
+		c.t.Errorf("the run is %s after %d attempts in four minutes, want retries every 5 to 48 seconds", run.Status, tried)
+	}
+
+	c.publish("a")
+	list, err := c.Inbox().Alerts(c.t.Context())
+	c.must(err)
+	now := clock.Now()
+	if !slices.ContainsFunc(list, func(a console.Alert) bool {
+		return a.At.Sub(now).Abs() < time.Second && strings.Contains(a.Text, now.Local().Format("15:04"))
+	}) {
+		c.t.Errorf("got %+v, want an alert from %v", list, now)
 	}
 }
 

@@ -32,6 +32,9 @@ func (s Stream) Lead() time.Duration {
 	return lead
 }
 
+// Written returns the timestamp of the latest event without the lead.
+func (s Stream) Written() time.Time { return s.Last.Add(-s.Lead()) }
+
 // Time returns the stream time for the current readings of both clocks.
 func (s Stream) Time(wall, mono time.Time) time.Time {
 	elapsed := mono.Sub(s.Mono)

@@ -41,8 +41,8 @@ const (
 	yieldDelay = 30 * time.Second
 )
 
-// Outbox holds the queues. It is safe for concurrent use. The times passed to it should
-// have a monotonic reading, so that a clock change does not end the wait.
+// Outbox holds the queues. It is safe for concurrent use. The times passed to it are
+// wall times. It measures waits on the monotonic clock, so a clock change does not end them.
 type Outbox struct {
 	logger  *slog.Logger
 	changed func()
@@ -133,7 +133,7 @@ func (o *Outbox) put(q *queue, channel string, run *store.RuleRun, s Status, now
 	i, found := q.find(run)
 	if !found {
 		wait := min(max(MaxWait-now.Sub(run.CreatedAt), minWait), MaxWait)
-		q.alerts = slices.Insert(q.alerts, i, alert{number: run.Number, id: run.ID, expires: now.Add(wait)})
+		q.alerts = slices.Insert(q.alerts, i, alert{number: run.Number, id: run.ID, expires: time.Now().Add(wait)})
 	}
 	q.alerts[i].state = s.State
 	q.alerts[i].next = run.NextAttemptAt
@@ -146,7 +146,7 @@ func (o *Outbox) put(q *queue, channel string, run *store.RuleRun, s Status, now
 	}
 	q.cause = s.Error
 	if q.failingSince.IsZero() {
-		q.failingSince = now
+		q.failingSince = time.Now()
 	}
 }
 
@@ -177,9 +177,10 @@ func (o *Outbox) Ahead(run *store.RuleRun, channel string) int {
 // Backoff returns the delay before the next attempt of a run whose delivery failed
 // temporarily, and whether the run has waited too long. retryAfter is the delay that a
 // server requested.
-func (o *Outbox) Backoff(run *store.RuleRun, retryAfter time.Duration, now time.Time) (delay time.Duration, expired bool) {
+func (o *Outbox) Backoff(run *store.RuleRun, retryAfter time.Duration) (delay time.Duration, expired bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	now := time.Now()
 	delay = maxDelay
 	for name, s := range DeliveryOf(run).Channels {
 		if !s.State.failed() {
@@ -253,7 +254,7 @@ func (o *Outbox) Wakeups(now time.Time) (list []Wakeup) {
 	for key, queues := range o.rules {
 		for _, q := range queues {
 			first := q.alerts[0]
-			at := now.Add(max(0, q.pausedUntil.Sub(now)))
+			at := now.Add(max(0, time.Until(q.pausedUntil)))
 			if first.state == Queued && q.failingSince.IsZero() {
 				at = now
 			}

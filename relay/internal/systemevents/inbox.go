@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"hearth/internal/clock"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
@@ -198,6 +199,7 @@ func (b *Inbox) read(ctx context.Context, space string) error {
 		if err != nil {
 			return err
 		}
+		b.correctDates(ctx, request.Ref, list)
 		list = append(list, b.state.Alerts...)
 		slices.SortStableFunc(list, func(x, y inboxAlert) int { return cmp.Or(y.At.Compare(x.At), cmp.Compare(y.Position, x.Position)) })
 		b.state.Alerts = trimAlerts(list)
@@ -234,6 +236,20 @@ func trimAlerts(list []inboxAlert) []inboxAlert {
 		kept[n] = list[i]
 	}
 	return kept
+}
+
+// correctDates replaces dates in the future, which _relay has after a wrong clock, by the time
+// of writing.
+func (b *Inbox) correctDates(ctx context.Context, ref store.Ref, list []inboxAlert) {
+	limit := clock.Now().Add(clock.Tolerance)
+	for i, a := range list {
+		if !a.At.After(limit) {
+			continue
+		}
+		if record, err := b.store.Record(ctx, ref, a.Position); err == nil {
+			list[i].At = record.WrittenAt
+		}
+	}
 }
 
 // alertsIn converts the noticed events of a page.

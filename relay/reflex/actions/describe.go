@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )
@@ -51,7 +52,12 @@ func (a *attempt) lastEvent(ctx context.Context) (sender, eventType string, at t
 	if e.Actor.Kind == reflex.Source {
 		sender = e.Actor.Name
 	}
-	return sender, e.Event.Type, e.TS
+
+	at = e.TS
+	if record, err := a.options.Log.Record(ctx, a.Run.Ref, e.Seq); err == nil {
+		at = clock.Stream{Last: at, Wall: record.WrittenAt}.Written()
+	}
+	return sender, e.Event.Type, at
 }
 
 // describeScope returns the scope's values in parentheses after a space, or "".

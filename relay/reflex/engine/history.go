@@ -179,7 +179,7 @@ func (h historyReader) position(ctx context.Context, stream store.Stream, at tim
 func (h historyReader) writtenBy(ctx context.Context, stream store.Stream, at time.Time) (uint64, error) {
 	return lastBefore(stream.Head, func(seq uint64) (bool, error) {
 		c, err := h.eventClock(ctx, stream.Ref, seq)
-		written := c.Last.Add(-c.Lead())
+		written := c.Written()
 		return written.After(at) && !inFuture(written), err
 	})
 }

@@ -17,7 +17,7 @@ import (
 // waitForChannel decides whether and when to retry a run whose alert waits for a channel.
 // retry and delay are the rule's own decision.
 func (p *Pool) waitForChannel(
-	run *store.RuleRun, rule *rules.Rule, failure *actions.Failure, now time.Time, retry bool, delay time.Duration,
+	run *store.RuleRun, rule *rules.Rule, failure *actions.Failure, retry bool, delay time.Duration,
 ) (bool, time.Duration) {
 	if !outbox.DeliveryOf(run).Failed() && failure != errKilled {
 		// The alert was not sent. The outbox wakes the run when it is first in its queue.
@@ -30,7 +30,7 @@ func (p *Pool) waitForChannel(
 	if rule.SetsRetry() {
 		return retry, delay
 	}
-	delay, expired := p.outbox.Backoff(run, min(failure.After, maxRetryAfter), now)
+	delay, expired := p.outbox.Backoff(run, min(failure.After, maxRetryAfter))
 	return !expired, delay
 }
 

@@ -98,7 +98,7 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 		delay = max(p.retryDelay(rule.Retry, run.Tried), min(failure.After, maxRetryAfter))
 	}
 	if rule != nil && !run.Held && !failure.Permanent && failure != errStopped && outbox.DeliveryOf(run).Waiting() {
-		retry, delay = p.waitForChannel(run, rule, failure, now, retry, delay)
+		retry, delay = p.waitForChannel(run, rule, failure, retry, delay)
 		run.Ordered = run.Ordered && (run.Blocks || !retry)
 	}
 	switch failure {
