@@ -19,7 +19,7 @@ func (b *Inbox) clearAbsences(ctx context.Context) (cleared bool, err error) {
 	type scope struct{ space, stream, rule, key string }
 	firedAgain := make(map[scope]bool)
 
-	var kept []inboxAlert
+	kept := make([]inboxAlert, 0, len(b.state.Alerts))
 	for _, a := range b.state.Alerts {
 		if err := b.lookUpRun(ctx, &a); err != nil {
 			return false, err

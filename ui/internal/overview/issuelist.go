@@ -5,6 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -57,7 +58,7 @@ func (l *issueList) line(m shell.Issue) fyne.CanvasObject {
 	}
 	button := widgets.NewButton(m.Button, func() { l.navigate(m.Link) })
 	return widgets.Padded(container.NewBorder(nil, nil, nil,
-		container.NewCenter(button),
+		widgets.NewContainer(layout.NewCustomPaddedLayout(0, 0, style.SmallGap, 0), container.NewCenter(button)),
 		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text),
 	), style.Gap, 10)
 }

@@ -227,13 +227,17 @@ func (s Inbox) issues() (list []shell.Issue) {
 	add := func(title, advice, button string, link shell.Link) {
 		list = append(list, shell.Issue{Severity: shell.Warning, Title: title, Advice: advice, Button: button, Link: link})
 	}
+	and := ", and "
+	if len(s.Alerts) >= console.MaxAlerts { // a full inbox may have dropped some
+		and = ", and at least "
+	}
 	groups := s.ByRule()
 	for _, alerts := range groups[:min(len(groups), maxAlertRows)] {
 		a := alerts[0]
 		text := format.Shorten(strings.Join(strings.Fields(a.Text), " "), format.MaxNoticeLen)
 		source := fmt.Sprintf("Rule “%s”, %s", format.WithSpace(a.Space, a.Rule), a.At.Local().Format("2 Jan 15:04"))
 		if len(alerts) > 1 {
-			source += ", and " + format.Plural(len(alerts)-1, "earlier alert", "earlier alerts")
+			source += and + format.Plural(len(alerts)-1, "earlier alert", "earlier alerts")
 		}
 		dismiss := shell.Link{To: shell.DismissAlerts, Rule: console.RuleRef{Space: a.Space, Name: a.Rule}}
 		add(cmp.Or(a.Title, a.Rule), strings.TrimSpace(text+"\n"+source), "Dismiss", dismiss)

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -141,6 +142,15 @@ func TestUndeliveredAlertsAreReportedOnce(t *testing.T) {
 		list := Health{Overview: console.Overview{Warnings: warnings}, DeadLetters: deadLetters}.Issues()
 		if len(list) != 1 || list[0].Advice != want {
 			t.Errorf("with %d dead letters: got %+v, want one issue with the advice %q", deadLetters, list, want)
+		}
+	}
+}
+
+func TestAlertCount(t *testing.T) {
+	for n, want := range map[int]string{2: ", and 1 earlier alert", console.MaxAlerts: ", and at least 99 earlier alerts"} {
+		list := Inbox{Alerts: make([]console.Alert, n)}.issues()
+		if len(list) != 1 || !strings.HasSuffix(list[0].Advice, want) {
+			t.Errorf("%d alerts: got %+v, want one issue that ends in %q", n, list, want)
 		}
 	}
 }

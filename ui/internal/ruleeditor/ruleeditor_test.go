@@ -148,4 +148,5 @@ func TestPriority(t *testing.T) {
 			t.Errorf("with priority %s, the rule is:\n%s", o.Name, v.text)
 		}
 	}
+	s.mustSave()
 }
