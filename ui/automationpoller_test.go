@@ -100,7 +100,7 @@ func TestDeadLetterIssue(t *testing.T) {
 	s := newFixture(t)
 	s.Publish(`{"type":"quiet"}`)
 	s.window.showScreen(s.window.automations)
-	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}}"}}, "retry": {"max_attempts": 1}}`)
+	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "publish", "params": {"event": {"type": "ring", "message": "{{event.door}}"}}}, "retry": {"max_attempts": 1}}`)
 	s.Publish(`{"type":"bell"}`)
 	s.window.showScreen(s.window.overview)
 	s.WaitFor("a dead letter", func() bool { return s.window.automationStatus.deadLetters == 1 })

@@ -18,7 +18,7 @@ import (
 
 // On each bell event, the action of rule a fails and rule b fails to evaluate.
 const (
-	failingRule     = `{"name": "a", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`
+	failingRule     = `{"name": "a", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "publish", "params": {"event": {"type": "ring", "message": "{{event.door}} rings"}}}, "retry": {"max_attempts": 1}}`
 	unevaluableRule = `{"name": "b", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "scope": {"fields": ["door"]}, "then": {"action": "notify", "params": {"text": "a"}}}`
 )
 
@@ -132,7 +132,7 @@ func TestStopRetryAll(t *testing.T) {
 
 func TestRetryAndSkipDeadLetter(t *testing.T) {
 	s, v := openAutomations(t)
-	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "notify", "params": {"text": "{{event.door}} rings"}}, "retry": {"max_attempts": 1}}`)
+	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "publish", "params": {"event": {"type": "ring", "message": "{{event.door}} rings"}}}, "retry": {"max_attempts": 1}}`)
 	s.Publish(`{"type":"bell"}`)
 	v.ShowDeadLetters()
 	s.WaitFor("a dead letter", func() bool { return len(v.deadLetters.all) == 1 })

@@ -47,7 +47,9 @@ func TestChannel(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("X-Gotify-Key") != "hidden" {
 			w.WriteHeader(http.StatusUnauthorized)
+			return
 		}
+		w.Write([]byte(`{"id":1}`))
 	}))
 	defer server.Close()
 	f := newAlertsFixture(t)
