@@ -123,8 +123,10 @@ func TestLinkSearchesEveryInterface(t *testing.T) {
 	vpn.Connect(laptop, "zt0", "10.79.0.2")
 	apptest.IP(t, "-n", laptop, "route", "add", "224.0.0.0/4", "dev", "zt0")
 	for addr, network := range map[string]apptest.Switch{apptest.HomeAddr: lan, "10.79.0.1": vpn} {
+		// The relays cannot see each other, and zeroconf reports only the first answer for a name.
 		home := apptest.NewComputer(t, headlessBinary(t), network.NewHost(addr))
-		startShared(home)
+		_, homePrints := home.Start("serve", "--share", "--name", "Relay at "+addr)
+		homePrints("listening on")
 		_, linkPrints := apptest.NewComputer(t, headlessBinary(t), laptop).Start("link", pairingCode(t, home), "--listen", "127.0.0.1:0")
 		linkPrints("address=" + addr + ":2451")
 	}
