@@ -20,6 +20,9 @@ type Delivery struct {
 type Status struct {
 	State State  `json:"state"`
 	Error string `json:"error,omitempty"` // the last failure
+
+	// RetryAfter is the delay that the server requested, in seconds.
+	RetryAfter int `json:"retry_after,omitempty"`
 }
 
 // State is the outcome of an alert's last attempt on one channel.
@@ -57,15 +60,18 @@ func (d Delivery) Output() []byte {
 	return output
 }
 
-// Resume returns the state in which the next attempt starts. Each undelivered channel
-// counts as failed until the attempt says otherwise.
-func (d Delivery) Resume() Delivery {
+// WithoutWaiting returns d without the channels that the alert waits for.
+func (d Delivery) WithoutWaiting() Delivery { return d.without(State.waiting) }
+
+// WithoutRefusals returns d without the channels that refused the alert, so that the next
+// attempt sends it to them again.
+func (d Delivery) WithoutRefusals() Delivery {
+	return d.without(func(s State) bool { return s == Refused })
+}
+
+func (d Delivery) without(match func(State) bool) Delivery {
 	d.Channels = maps.Clone(d.Channels)
-	for name, s := range d.Channels {
-		if s.State != Delivered {
-			d.Channels[name] = Status{State: Retrying, Error: s.Error}
-		}
-	}
+	maps.DeleteFunc(d.Channels, func(_ string, s Status) bool { return match(s.State) })
 	return d
 }
 

@@ -36,6 +36,10 @@ const (
 	maxDelay     = 10 * time.Minute
 	delayDivisor = 20
 
+	// maxProbeDelay replaces maxDelay after a new alert. It bounds the attempts of a run,
+	// which a backup stores in one record.
+	maxProbeDelay = time.Minute
+
 	// yieldDelay is the least delay of a rate-limited queue while a shorter one waits for
 	// the same channel, which then gets most of the allowed messages.
 	yieldDelay = 30 * time.Second
@@ -64,7 +68,8 @@ type queue struct {
 	alerts       []alert   // oldest first; never empty
 	cause        string    // the last failure
 	failingSince time.Time // zero if the last attempt succeeded
-	pausedUntil  time.Time // earliest time for a probe
+	nextAlert    time.Time // earliest attempt of a queued alert if the first one ends undelivered
+	nextProbe    time.Time // earliest time for a probe
 	probe        bool      // retry early
 }
 
@@ -154,7 +159,7 @@ func (q *queue) find(run *store.RuleRun) (index int, found bool) {
 	return slices.BinarySearchFunc(q.alerts, run.Number, func(a alert, number uint64) int { return cmp.Compare(a.number, number) })
 }
 
-// Forget drops the queues of a rule whose runs have ended or cannot be read.
+// Forget drops the queues of a rule whose runs cannot be read.
 func (o *Outbox) Forget(ref store.Ref, rule string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -175,38 +180,39 @@ func (o *Outbox) Ahead(run *store.RuleRun, channel string) int {
 }
 
 // Backoff returns the delay before the next attempt of a run whose delivery failed
-// temporarily, and whether the run has waited too long. retryAfter is the delay that a
-// server requested.
-func (o *Outbox) Backoff(run *store.RuleRun, retryAfter time.Duration) (delay time.Duration, expired bool) {
+// temporarily, and whether the run has waited too long.
+func (o *Outbox) Backoff(run *store.RuleRun) (delay time.Duration, expired bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	now := time.Now()
-	delay = maxDelay
+	delay = MaxWait
 	for name, s := range DeliveryOf(run).Channels {
 		if !s.State.failed() {
 			continue
 		}
+		pause := max(minDelay, time.Duration(s.RetryAfter)*time.Second)
 		q := o.rules[ruleStreamOf(run)][name]
 		if q == nil {
-			delay = minDelay
+			delay = min(delay, pause)
 			continue
 		}
 
-		pause := minDelay
 		if s.State == Limited && o.hasShorter(name, q) {
-			pause = yieldDelay
+			pause = max(pause, yieldDelay)
 		}
-		q.pausedUntil = now.Add(max(pause, retryAfter))
+		backoff := minDelay
 		if !q.failingSince.IsZero() {
-			pause += now.Sub(q.failingSince) / delayDivisor
+			backoff += now.Sub(q.failingSince) / delayDivisor
 		}
-		delay = min(delay, pause)
+		q.nextAlert = now.Add(pause)
+		q.nextProbe = now.Add(max(pause, min(backoff, maxProbeDelay)))
+		delay = min(delay, max(pause, min(backoff, maxDelay)))
 
 		if i, found := q.find(run); found && !now.Before(q.alerts[i].expires) {
 			expired = true
 		}
 	}
-	return max(delay, retryAfter), expired
+	return delay, expired
 }
 
 // hasShorter reports whether another rule has fewer alerts waiting for a channel.
@@ -228,13 +234,14 @@ func (o *Outbox) Probe(ref store.Ref, rule string) {
 	}
 }
 
-// ProbeAll is like Probe for all rules.
+// ProbeAll asks for an immediate retry in all queues, after a start or a change of settings.
 func (o *Outbox) ProbeAll() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, queues := range o.rules {
 		for _, q := range queues {
 			q.probe = true
+			q.nextProbe = time.Time{}
 		}
 	}
 }
@@ -242,9 +249,10 @@ func (o *Outbox) ProbeAll() {
 // Wakeup names a run that should start earlier than planned.
 type Wakeup struct {
 	store.Ref
-	Rule string
-	ID   string
-	At   time.Time
+	Rule  string
+	ID    string
+	At    time.Time
+	Probe bool // the run waits for a retry, not for its turn
 }
 
 // Wakeups returns the runs that have reached the front of a queue or should probe it.
@@ -254,14 +262,19 @@ func (o *Outbox) Wakeups(now time.Time) (list []Wakeup) {
 	for key, queues := range o.rules {
 		for _, q := range queues {
 			first := q.alerts[0]
-			at := now.Add(max(0, time.Until(q.pausedUntil)))
-			if first.state == Queued && q.failingSince.IsZero() {
-				at = now
-			}
-			if (first.state == Queued || q.probe) && first.next.After(at) {
-				list = append(list, Wakeup{Ref: key.Ref, Rule: key.rule, ID: first.id, At: at})
+			w := Wakeup{Ref: key.Ref, Rule: key.rule, ID: first.id, At: now, Probe: first.state != Queued}
+			switch {
+			case w.Probe && !q.probe:
+				continue
+			case w.Probe:
+				w.At = now.Add(max(0, time.Until(q.nextProbe)))
+			case !q.failingSince.IsZero():
+				w.At = now.Add(max(0, time.Until(q.nextAlert)))
 			}
 			q.probe = false
+			if first.next.After(w.At) {
+				list = append(list, w)
+			}
 		}
 	}
 	return list

@@ -32,14 +32,15 @@ type Task struct {
 
 	Rule *rules.Rule // for the default text
 
-	// Delivery holds the channels that earlier attempts reached. [Set.Do] updates it.
-	Delivery outbox.Delivery
+	// Earlier is the progress of earlier attempts. [Set.Do] sets Delivery if this one tries
+	// to deliver an alert.
+	Earlier, Delivery outbox.Delivery
 
 	// Ahead returns the number of earlier alerts that wait for a channel. It is called
 	// concurrently.
 	Ahead func(channel string) int
 
-	// Slow is called with the progress so far if a channel is slow to respond.
+	// Slow is called with the progress so far while a channel is slow to respond.
 	Slow func(outbox.Delivery)
 }
 

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"hearth/relay/internal/outbox"
 )
 
 // pushServer records requests and answers with a receipt, or echoes them with a settable
@@ -174,6 +176,9 @@ func TestRetrySkipsReachedChannels(t *testing.T) {
 	_, err = p.try(&run, "notify", params)
 	_ = wantFailure(t, err, "http_403", true)
 	down.status.Store(http.StatusOK)
+	_, err = p.try(&run, "notify", params)
+	_ = wantFailure(t, err, "refused", true)
+	run.Output = outbox.DeliveryOf(&run).WithoutRefusals().Output() // as the retry command does
 	if _, err := p.try(&run, "notify", params); err != nil || len(up.requests) != 1 || len(down.requests) != 3 {
 		t.Errorf("got %d and %d requests, %v; want 1 and 3", len(up.requests), len(down.requests), err)
 	}

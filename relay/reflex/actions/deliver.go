@@ -29,13 +29,13 @@ type sendResult struct {
 	err     error
 }
 
-// deliver stores a notice and sends its message to the channels that earlier attempts did
-// not reach. A failing destination does not delay the others. It records the progress in
+// deliver stores a notice and sends its message to the channels that have neither accepted
+// nor refused it. A failing destination does not delay the others. It records the progress in
 // a.Delivery.
 func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channels []string) error {
 	var earlier outbox.Delivery
-	if a.Delivery.Notice == notice.ID { // otherwise it belongs to another step
-		earlier = a.Delivery
+	if a.Earlier.Notice == notice.ID { // otherwise it belongs to another step
+		earlier = a.Earlier
 	}
 	d := outbox.Delivery{Notice: notice.ID, Stored: earlier.Stored, Channels: make(map[string]outbox.Status)}
 	if raised := a.Run.CreatedAt; !raised.IsZero() && time.Since(raised) >= lateAlert {
@@ -43,15 +43,20 @@ func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channel
 	}
 
 	results := make(chan sendResult, len(channels))
+	errs := make(map[string]error)
 	pending := 0
 	for _, name := range channels {
-		if earlier.Channels[name].State == outbox.Delivered {
-			d.Channels[name] = earlier.Channels[name]
-			continue
+		status := earlier.Channels[name]
+		switch status.State {
+		case outbox.Delivered:
+		case outbox.Refused:
+			errs[name] = permanent("refused", errors.New(status.Error))
+		default:
+			status = outbox.Status{State: outbox.Sending}
+			pending++
+			go func() { results <- sendResult{name, a.send(ctx, name, m)} }()
 		}
-		d.Channels[name] = outbox.Status{State: outbox.Sending}
-		pending++
-		go func() { results <- sendResult{name, a.send(ctx, name, m)} }()
+		d.Channels[name] = status
 	}
 
 	var storeErr error
@@ -60,18 +65,18 @@ func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channel
 		d.Stored = storeErr == nil
 	}
 
-	errs := make(map[string]error)
-	slow := time.After(slowChannel)
-	for pending > 0 {
+	timeout := time.After(slowChannel)
+	for slow := false; pending > 0; {
+		if slow && a.Slow != nil {
+			a.Slow(d)
+		}
 		select {
 		case r := <-results:
 			pending--
 			errs[r.channel] = r.err
 			d.Channels[r.channel] = statusOf(r.err)
-		case <-slow:
-			if a.Slow != nil {
-				a.Slow(d)
-			}
+		case <-timeout:
+			slow = true
 		}
 	}
 	a.Delivery = d
@@ -101,8 +106,13 @@ func statusOf(err error) outbox.Status {
 		return outbox.Status{State: outbox.Delivered}
 	}
 	s := outbox.Status{State: outbox.Retrying, Error: oneLine(err.Error(), maxExcerpt)}
-	switch f, ok := errors.AsType[*Failure](err); {
-	case !ok:
+	f, ok := errors.AsType[*Failure](err)
+	if !ok {
+		return s
+	}
+
+	s.RetryAfter = int(f.After / time.Second)
+	switch {
 	case f == errQueued:
 		s = outbox.Status{State: outbox.Queued}
 	case f.Permanent:

@@ -153,7 +153,7 @@ func (p *fixture) tryUntil(ctx context.Context, run *store.RuleRun, name, params
 	if err := p.Check(a); err != nil {
 		p.t.Fatalf("%s: %v", params, err)
 	}
-	task := &Task{Run: *run, Action: a, Attempt: 1, Key: run.ID, Delivery: outbox.DeliveryOf(run).Resume()}
+	task := &Task{Run: *run, Action: a, Attempt: 1, Key: run.ID, Earlier: outbox.DeliveryOf(run)}
 	task.Save = func(_ context.Context, step string, state []byte) error {
 		run.Step, run.Checkpoint = step, slices.Clone(state)
 		run.Checkpoints++

@@ -14,30 +14,34 @@ import (
 	"hearth/relay/store"
 )
 
+// errNextStep ends an attempt between two steps; see [attempt.save].
+var errNextStep = &actions.Failure{Reason: "requeued", Err: errors.New("the alert was delivered, and the next step waits for its turn")}
+
+// usesQueues reports whether a rule's waiting alerts leave the order of their scope. A rule
+// with its own policy for retries or dead letters keeps that order.
+func usesQueues(rule *rules.Rule) bool { return !rule.SetsRetry() && !blocks(rule) }
+
 // waitForChannel decides whether and when to retry a run whose alert waits for a channel.
-// retry and delay are the rule's own decision.
-func (p *Pool) waitForChannel(
-	run *store.RuleRun, rule *rules.Rule, failure *actions.Failure, retry bool, delay time.Duration,
-) (bool, time.Duration) {
+func (p *Pool) waitForChannel(run *store.RuleRun, failure *actions.Failure) (retry bool, delay time.Duration) {
 	if !outbox.DeliveryOf(run).Failed() && failure != errKilled {
 		// The alert was not sent. The outbox wakes the run when it is first in its queue.
 		run.Tried--
-		if !rule.SetsRetry() {
-			p.outbox.Probe(run.Ref, run.Rule)
-		}
+		p.outbox.Probe(run.Ref, run.Rule)
 		return true, outbox.MaxWait
 	}
-	if rule.SetsRetry() {
-		return retry, delay
-	}
-	delay, expired := p.outbox.Backoff(run, min(failure.After, maxRetryAfter))
+	delay, expired := p.outbox.Backoff(run)
 	return !expired, delay
 }
 
-// setDelivery stores the progress of the attempt's alert in its run.
+// setDelivery stores the progress of a failed attempt's alert in its run. d is zero if the
+// attempt failed before or without an alert, so the run no longer waits for a channel.
 func setDelivery(run *store.RuleRun, rule *rules.Rule, d outbox.Delivery) {
-	if outbox.DeliveryOf(run).Waiting() && len(d.Undelivered()) == 0 && !rule.SetsRetry() {
-		run.Tried = 1 // the wait does not use up the attempts of a later step
+	stored := outbox.DeliveryOf(run)
+	if d.Notice == "" {
+		d = stored.WithoutWaiting()
+	}
+	if stored.Waiting() && len(d.Undelivered()) == 0 && rule != nil && !rule.SetsRetry() {
+		run.Tried = 1 // the wait does not use up the attempts for other failures
 	}
 	run.Output = d.Output()
 }
@@ -47,11 +51,11 @@ func setDelivery(run *store.RuleRun, rule *rules.Rule, d outbox.Delivery) {
 func (a *attempt) detach(d outbox.Delivery) {
 	err := a.tryUpdate(func(run *store.RuleRun) (store.Fact, error) {
 		run.Output = d.Output()
-		run.Ordered = run.Ordered && blocks(a.rule)
+		run.Ordered = false
 		return store.Fact{}, nil
 	})
-	if err != nil || blocks(a.rule) {
-		return // after an error, the next run waits for the response
+	if err != nil {
+		return // the next run waits for the response
 	}
 
 	p := a.pool
@@ -82,16 +86,12 @@ func (p *Pool) loadAlerts(ctx context.Context) error {
 			return fmt.Errorf("finding waiting alerts of rule %.100q: %w", unfinished.Rule, err)
 		}
 	}
+	p.outbox.ProbeAll()
 	p.alertsLoaded = true
 	return nil
 }
 
 func (p *Pool) loadAlertsOf(ctx context.Context, key ruleStream) error {
-	rule, archived, err := p.rule(ctx, key)
-	if err != nil || rule == nil || archived {
-		return err
-	}
-
 	var alerts []store.RuleRun
 	filter := store.RunFilter{Rule: key.rule, Status: []store.RunStatus{store.Running, store.Retrying}}
 	for {
@@ -109,15 +109,20 @@ func (p *Pool) loadAlertsOf(ctx context.Context, key ruleStream) error {
 	for i := range slices.Backward(alerts) {
 		p.outbox.Track(&alerts[i], p.now())
 	}
-	if !rule.SetsRetry() {
-		p.outbox.Probe(key.Ref, key.rule)
-	}
 	return nil
 }
 
 // wakeAlerts moves up the next attempt of each run whose turn has come.
 func (p *Pool) wakeAlerts(ctx context.Context) error {
 	for _, w := range p.outbox.Wakeups(p.now()) {
+		rule, _, err := p.rule(ctx, ruleStream{w.Ref, w.Rule})
+		if err != nil {
+			return fmt.Errorf("looking up rule %.100q: %w", w.Rule, err)
+		}
+		if w.Probe && (rule == nil || rule.SetsRetry()) {
+			continue // a probe would use up one of its attempts
+		}
+
 		run, _, err := p.update(ctx, w.Ref, w.ID, nil, func(run *store.RuleRun) (store.Fact, error) {
 			if run.Status != store.Retrying || !run.NextAttemptAt.After(w.At) {
 				return store.Fact{}, errUnchanged

@@ -52,7 +52,6 @@ func (p *Pool) cancelArchived(ctx context.Context, key ruleStream) {
 	q.cancelling, q.due = true, nil
 	p.wg.Go(func() {
 		err := p.inBatches(ctx, q.ruleStream, "cancelling runs of an archived rule", func() (bool, error) { return p.cancelBatch(ctx, q.ruleStream) })
-		p.outbox.Forget(key.Ref, key.rule)
 		p.mu.Lock()
 		q.cancelling = false
 		p.removeIfIdle(q)
@@ -112,10 +111,16 @@ func (p *Pool) cancelBatch(ctx context.Context, key ruleStream) (more bool, err 
 		one := runUpdate(&run, &next, event)
 		r.Runs, r.Facts = append(r.Runs, one.Runs...), append(r.Facts, one.Facts...)
 	}
-	if len(r.Runs) > 0 {
-		_, err = p.store.React(ctx, r)
+	if len(r.Runs) == 0 {
+		return true, nil
 	}
-	return true, err
+	if _, err := p.store.React(ctx, r); err != nil {
+		return true, err
+	}
+	for i := range r.Runs {
+		p.outbox.Track(&r.Runs[i].RuleRun, p.now())
+	}
+	return true, nil
 }
 
 // cancelRunning cancels a run and its current attempt.

@@ -52,7 +52,7 @@ type attempt struct {
 type result struct {
 	output   []byte
 	err      error
-	delivery outbox.Delivery // zero unless the action returned and has an alert
+	delivery outbox.Delivery // zero unless the action tried to deliver an alert
 }
 
 // execute starts the attempt, runs the action and records the result.
@@ -152,9 +152,12 @@ func (a *attempt) runAction(ctx context.Context) result {
 	a.mu.Lock()
 	task := &actions.Task{
 		Run: a.run, Action: a.rule.Then, Attempt: lastAttempt(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
-		Rule: a.rule, Delivery: outbox.DeliveryOf(&a.run).Resume(), Slow: a.detach,
+		Rule: a.rule, Earlier: outbox.DeliveryOf(&a.run),
 	}
-	task.Ahead = func(channel string) int { return a.pool.outbox.Ahead(&task.Run, channel) }
+	if usesQueues(a.rule) {
+		task.Ahead = func(channel string) int { return a.pool.outbox.Ahead(&task.Run, channel) }
+		task.Slow = a.detach
+	}
 	a.mu.Unlock()
 	done := make(chan result, 1)
 	go a.callAction(ctx, task, done)
@@ -200,12 +203,21 @@ func (a *attempt) callAction(ctx context.Context, task *actions.Task, done chan<
 	r.delivery = task.Delivery
 }
 
-// save stores a checkpoint.
+// save stores a checkpoint. If the step's alert was in the outbox, it ends the attempt, so
+// that the run rejoins the order of its scope in the commit that frees the next alert.
 func (a *attempt) save(ctx context.Context, step string, state []byte) error {
 	if err := validateCheckpoint(state); err != nil {
 		return err
 	}
-	return a.update(ctx, func(run *store.RuleRun) (store.Fact, error) { return checkpoint(run, step, state) })
+	waited := false
+	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
+		waited = outbox.DeliveryOf(run).Waiting()
+		return checkpoint(run, step, state)
+	})
+	if err == nil && waited {
+		return errNextStep
+	}
+	return err
 }
 
 // finish commits the result.
@@ -215,7 +227,7 @@ func (a *attempt) finish(ctx context.Context, r result) {
 		if r.err == nil {
 			return succeed(run, at, r.output)
 		}
-		if r.delivery.Notice != "" {
+		if r.delivery.Notice != "" || !errors.Is(r.err, errStopped) {
 			setDelivery(run, a.rule, r.delivery)
 		}
 		return a.pool.fail(run, a.rule, at, r.err)

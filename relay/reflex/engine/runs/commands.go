@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/escape"
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -53,6 +54,7 @@ func (p *Pool) requeue(ctx context.Context, actor reflex.Actor, run *store.RuleR
 		run.Reason = "" // the reason for skipping or cancelling
 	}
 	run.Status, run.Held, run.NextAttemptAt = store.Pending, false, time.Time{}
+	run.Output = outbox.DeliveryOf(run).WithoutRefusals().Output()
 	return runEvent(run, actor, "run_requeued", reflex.RunRequeued{RunID: run.ID, Rule: run.Rule})
 }
 

@@ -20,8 +20,8 @@
 // read. Only the current attempt can therefore record a result. Retrying or cancelling a
 // running run ends its attempt immediately and cancels the action.
 //
-// A run whose alert waits for a channel follows package outbox instead of the order of its
-// scope. Unless its rule sets a retry policy, the outbox also decides when it is retried.
+// Unless its rule sets a retry policy, package outbox orders and retries a run whose alert
+// waits for a channel.
 //
 // # Crash recovery
 //

@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/relay/internal/outbox"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/store"
@@ -102,6 +103,7 @@ func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b reflex.Br
 	if err != nil {
 		return store.Fact{}, err
 	}
+	setDelivery(run, rule, outbox.Delivery{})
 	return p.fail(run, rule, p.now(), &actions.Failure{Reason: b.Reason, Permanent: b.Permanent, Err: errors.New(b.Error)})
 }
 

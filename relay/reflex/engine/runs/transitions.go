@@ -91,18 +91,22 @@ func (p *Pool) fail(run *store.RuleRun, rule *rules.Rule, now time.Time, cause e
 	run.Error, run.Reason = runText(cause.Error()), runText(failure.Reason)
 	number := endAttempt(run, now, run.Error, run.Reason)
 	retry := run.Held || rule == nil // the run then waits for an operator
+	wasOrdered := run.Ordered
 	var delay time.Duration
 	if rule != nil {
 		run.Ordered, run.Blocks = rule.Ordering == rules.OrderScope, blocks(rule)
 		retry = retry || run.Tried < rule.Retry.MaxAttempts && !failure.Permanent
 		delay = max(p.retryDelay(rule.Retry, run.Tried), min(failure.After, maxRetryAfter))
 	}
-	if rule != nil && !run.Held && !failure.Permanent && failure != errStopped && outbox.DeliveryOf(run).Waiting() {
-		retry, delay = p.waitForChannel(run, rule, failure, retry, delay)
-		run.Ordered = run.Ordered && (run.Blocks || !retry)
+	waiting := outbox.DeliveryOf(run).Waiting() && !run.Held && !failure.Permanent && failure != errStopped
+	if waiting && rule != nil && !rule.SetsRetry() {
+		retry, delay = p.waitForChannel(run, failure)
+		if retry {
+			run.Ordered = wasOrdered && run.Blocks
+		}
 	}
 	switch failure {
-	case errStopped:
+	case errStopped, errNextStep:
 		run.Tried-- // an interruption does not count
 		retry, delay = true, 0
 	case errKilled, errLeaseExpired:
