@@ -1,6 +1,7 @@
 package windowtest
 
 import (
+	"strings"
 	"testing"
 
 	"hearth/app/internal/apptest"
@@ -32,7 +33,7 @@ func TestHookToRule(t *testing.T) {
 	}
 	send(`{"door": "garden", "battery": 80}`)
 	d.waitForText("Last event: doorbell")
-	send(`{"door":`)
+	send(strings.Repeat("[", 100) + strings.Repeat("]", 100)) // nested too deeply
 	d.waitForText("Last request refused")
 	d.click("Create a rule from this event")
 	d.waitForText("Only if")
