@@ -161,6 +161,6 @@ func TestNtfyReceivesMessages(t *testing.T) {
 		want = append(want, message)
 	}
 	if got := ntfy.Messages(t, "house"); !slices.Equal(got, want) {
-		t.Errorf("got %.100q, want %.100q", got, want)
+		t.Errorf("got %.100v, want %.100v", got, want)
 	}
 }

@@ -92,7 +92,7 @@ func TestDefaultText(t *testing.T) {
 		{fromHook, absence, `{}`, `nightly job has not reported since ` + recent},
 		{fromHook, absence, `{"text":"job"}`, `nightly job has not reported since ` + recent},
 		{fromUser, absence, `{"title":"Late"}`, `No done event \(auth\) since ` + recent},
-		{never, absence, `{}`, `No done event since Thu 5 Mar 03:00`},
+		{never, absence, `{}`, `done has not reported since Thu 5 Mar 03:00`},
 		{fromHook, `{"kind":"each"}`, `{}`, `nightly job reported done on ` + recent},
 		{fromUser, `{"kind":"each"}`, `{}`, `Event done \(auth\) on ` + recent},
 		{fromUser, `{"kind":"count","at_least":3,"within":"1m"}`, `{}`, `3 events \(auth\), the last of type done on ` + recent},

@@ -21,6 +21,9 @@ func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
 	case rules.Absence:
 		if at.IsZero() { // counted from saving
 			at = a.Run.CreatedAt.Add(-p.Within.Time())
+			if types, _ := a.Rule.EventTypes(); len(types) == 1 {
+				sender = types[0] // by default the name of its hook
+			}
 		}
 		if sender == "" {
 			return fmt.Sprintf("No %s event%s since %s.", eventType, scope, formatRecent(at, now))

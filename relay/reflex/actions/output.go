@@ -62,7 +62,7 @@ func oneLine(text string, limit int) string {
 
 // terminalSequence matches colors and other control sequences, titles and links, and the
 // character set selection that tput sgr0 prints.
-var terminalSequence = regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b\n]*(\a|\x1b\\)|\([0-~])`)
+var terminalSequence = regexp.MustCompile(`\x1b(\[[\x30-\x3f]*[\x20-\x2f]*[\x40-\x7e]|\][^\a\x1b\n]*(\a|\x1b\\)|\([0-~])`)
 
 // replaceControls removes terminal sequences and replaces other control characters.
 func replaceControls(text string) string {

@@ -34,11 +34,12 @@ func (p *Pool) prune(ctx context.Context) {
 			return
 		}
 		wait := pruneInterval
-		if err != nil {
+		switch {
+		case err != nil:
 			p.logger.Warn("pruning runs failed", slog.Any("error", err))
-		} else if pruned > 0 {
+		case pruned > 0:
 			wait = pruneBatchDelay
-		} else {
+		default:
 			previous = since
 		}
 		select {
