@@ -67,15 +67,11 @@ func TestClockJumps(t *testing.T) {
 					if testing.Short() && (by != year || !c.corrected) {
 						t.Skip("each case opens a relay")
 					}
-					t.Cleanup(func() { testhook.ClockOffset.Store(0) })
-					synctest.Test(t, func(t *testing.T) {
-						time.Sleep(time.Until(time.Date(2026, 5, 1, 12, 10, 0, 0, time.UTC)))
-						c.t = t
-						c.by = by
-						c.open(t.TempDir())
-						defer c.close()
-						c.sleep(time.Second) // offset from the relay's timers
-						use.check(&c)
+					withClock(t, func(opened *clockTest) {
+						opened.by = by
+						opened.corrected = c.corrected
+						opened.restart = c.restart
+						use.check(opened)
 					})
 				})
 			}

@@ -48,9 +48,9 @@ func (s Stream) Time(wall, mono time.Time) time.Time {
 		return s.Last.Add(elapsed / 2)
 	}
 
-	// Only the wall clock counts downtime and sleep. Once it has passed the latest event,
+	// Only the wall clock counts downtime and sleep. Once it has covered half the lead,
 	// it may have been set forward instead.
-	if gap := wall.Sub(s.Wall); behind > 0 && gap <= maxGap {
+	if gap := wall.Sub(s.Wall); gap <= min(behind, maxGap) {
 		elapsed = max(elapsed, gap)
 	}
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"hearth/internal/clock"
 	"hearth/relay/console"
@@ -201,7 +202,7 @@ func (b *Inbox) read(ctx context.Context, space string) error {
 		}
 		b.correctDates(ctx, request.Ref, list)
 		list = append(list, b.state.Alerts...)
-		slices.SortStableFunc(list, func(x, y inboxAlert) int { return cmp.Or(y.At.Compare(x.At), cmp.Compare(y.Position, x.Position)) })
+		sortAlerts(list)
 		b.state.Alerts = trimAlerts(list)
 		b.state.Cursors[space] = page.Cursor().String()
 		count += page.Count
@@ -212,6 +213,20 @@ func (b *Inbox) read(ctx context.Context, space string) error {
 	}
 	b.changed() // the window asks again
 	return nil
+}
+
+// sortAlerts sorts list newest first. An alert from a clock that was ahead takes the date of
+// the next one in its space.
+func sortAlerts(list []inboxAlert) {
+	slices.SortStableFunc(list, func(x, y inboxAlert) int { return cmp.Compare(y.Position, x.Position) })
+	next := make(map[string]time.Time)
+	for i, a := range list {
+		if at, ok := next[a.Space]; ok && at.Before(a.At) {
+			list[i].At = at
+		}
+		next[a.Space] = list[i].At
+	}
+	slices.SortStableFunc(list, func(x, y inboxAlert) int { return y.At.Compare(x.At) })
 }
 
 // trimAlerts shortens list, which is newest first, to console.MaxAlerts. It drops the oldest

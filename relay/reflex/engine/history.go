@@ -179,17 +179,29 @@ func (h historyReader) position(ctx context.Context, stream store.Stream, at tim
 func (h historyReader) writtenBy(ctx context.Context, stream store.Stream, at time.Time) (uint64, error) {
 	return lastBefore(stream.Head, func(seq uint64) (bool, error) {
 		c, err := h.eventClock(ctx, stream.Ref, seq)
-		written := c.Written()
-		return written.After(at) && !inFuture(written), err
+		return c.Written().After(at) && !c.Wall.After(clock.Now()), err // a future write preceded a set-back
 	})
 }
 
 // inFuture reports whether the wall clock was set back since it showed t.
 func inFuture(t time.Time) bool { return t.Sub(clock.Now()) > clock.Tolerance }
 
-// lastBefore returns the position before the first one up to head for which after is true.
+// lastBefore returns the last position up to head for which after is false, or 0. It steps
+// back from head, so that it prefers the later of two answers if the clock was set back.
 func lastBefore(head uint64, after func(seq uint64) (bool, error)) (uint64, error) {
-	low, high := uint64(0), head
+	low, high := head, head
+	for step := uint64(1); low > 0; step *= 2 {
+		isAfter, err := after(low)
+		if err != nil {
+			return 0, err
+		}
+		if !isAfter {
+			break
+		}
+		high = low - 1
+		low -= min(low, step)
+	}
+
 	for low < high {
 		middle := low + (high-low+1)/2
 		isAfter, err := after(middle)

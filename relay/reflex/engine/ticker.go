@@ -104,7 +104,7 @@ func (t *ticker) load(ctx context.Context) error {
 			continue
 		}
 		for _, stream := range spec.Streams {
-			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, stored: s.Ticks[stream]}
+			m := &timetable{Ref: store.Ref{Space: s.Space, Name: stream}, spec: &spec, stored: s.Ticks[stream], last: s.Ticks[stream]}
 			if !m.stored.IsZero() {
 				m.next = spec.Next(m.stored)
 			}
