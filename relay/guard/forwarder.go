@@ -3,6 +3,7 @@ package guard
 import (
 	"net/http"
 	"slices"
+	"strings"
 )
 
 // unknownClient is the remote address of a request from a forwarder, which hides the real one.
@@ -25,8 +26,9 @@ func (g *Guard) resolveForwarder(r *http.Request) *http.Request {
 		return r
 	}
 
-	// A container on this computer may send a hook without TLS. It gains no other access.
-	if slices.Contains(containerHosts, name) && g.allowsAnyHost(r) {
+	// A container or script on this computer may send a hook without TLS. It gains no other
+	// access. A Compose service name has no dot or colon, and neither has a missing Host.
+	if (slices.Contains(containerHosts, name) || !strings.ContainsAny(name, ".:")) && g.allowsAnyHost(r) {
 		return r
 	}
 

@@ -111,7 +111,10 @@ func (g *Guard) Handler(next http.Handler, refuse Refuser) http.Handler {
 		if refusal := g.checkHost(r); refusal != nil && !g.allowsAnyHost(r) {
 			// Report a forwarder before the owner lists its name, which makes it pass as local.
 			if forwardingHeader(r.Header) == "" {
-				r = g.resolveForwarder(r)
+				if resolved := g.resolveForwarder(r); resolved != r {
+					r = resolved
+					refusal.Message += "; turn on require_keys first, because a listed name counts as this computer"
+				}
 			}
 			refuse(w, r, refusal)
 			return

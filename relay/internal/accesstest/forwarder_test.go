@@ -164,6 +164,7 @@ func TestForwardedHooks(t *testing.T) {
 	f.want(container.do("", "POST "+strict, "{}"), 200, "")
 	f.wantForwarderWarning(false)
 	f.want(container.do("", "GET /v1/limits", ""), 403, "host_refused")
+	f.want(container.do("", "GET /v1/limits", ""), 403, "turn on require_keys first")
 
 	plain := f.forwarded("http://" + vpnHost)
 	f.want(plain.do("", "POST "+strict, "{}"), 403, "https_required")

@@ -144,7 +144,7 @@ func TestHookNetworkAccess(t *testing.T) {
 // Containers name the relay's computer in their own way, and small devices send no Host.
 func TestHookTokenReplacesHostCheck(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "a", AllowHTTP: true}) // on a shared relay, some count as network senders
+	path := f.addHook(console.HookSpec{Name: "a"})
 	token := strings.TrimPrefix(path, console.HookPrefix)
 
 	for _, shared := range []bool{false, true} {
