@@ -174,6 +174,10 @@ func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	r.wantAlerts(1, `"title":"backup job failed with status 3","text":"no space`)
 	r.shell(`curl -fsS "$1/start" "$1/fail"`, hookURL.FindString(line))
 	r.wantAlerts(1, `"title":"backup job failed","text":"It sent no output."`)
+	r.shell(`curl -fsS "$1?status=fail"`, hookURL.FindString(line))
+	r.wantAlerts(2, `"title":"backup job failed",`)
+	r.runJob(line, `printf "caf\351"; exit 7`)
+	r.wantAlerts(1, `"text":"café"`)
 
 	r.runJob(line, "true")
 	r.runJob(line, "true")
