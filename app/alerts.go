@@ -18,6 +18,9 @@ import (
 	"hearth/relay/console"
 )
 
+// maxAlertLines limits the listed text of one alert, so that a log does not hide the others.
+const maxAlertLines = 20
+
 type alertsCommand struct {
 	List    alertsListCommand    `cmd:"" default:"withargs" help:"List the alerts that are not dismissed (default)."`
 	Dismiss alertsDismissCommand `cmd:"" help:"Dismiss alerts."`
@@ -114,7 +117,12 @@ func (c alertsListCommand) print(out io.Writer, alerts []console.Alert) error {
 			title += " (rule " + a.Rule + ")"
 		}
 		fmt.Fprintf(&text, "%s  %s  %s\n", alertID(a), terminal.FormatTime(a.At), terminal.Printable(title))
-		for line := range strings.Lines(escape.TerminalText(a.Text)) {
+		lines := slices.Collect(strings.Lines(escape.TerminalText(a.Text)))
+		if omitted := len(lines) - maxAlertLines; omitted > 1 {
+			const half = maxAlertLines / 2
+			lines = slices.Replace(lines, half, half+omitted, fmt.Sprintf("[%d more lines with --json]", omitted))
+		}
+		for _, line := range lines {
 			fmt.Fprintf(&text, "    %s\n", strings.TrimSuffix(line, "\n"))
 		}
 	}

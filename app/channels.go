@@ -81,7 +81,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 		if exists {
 			verb = "Updated"
 		}
-		_, err = fmt.Fprintf(out, "%s channel %s. Try it with \"hearth channels test\".\n", verb, describeChannel(after))
+		_, err = fmt.Fprintf(out, "%s channel %s. Try it with \"hearth channels test %s\".\n", verb, describeChannel(after), terminal.Printable(after.Name))
 		return err
 	})
 }

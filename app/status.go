@@ -102,7 +102,7 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 		default:
 			line("network", "closed: this computer only")
 		}
-		line("waiting", "%d", o.Waiting)
+		line("polls", "%d waiting", o.Waiting)
 		line("refused", "%d since start", o.Refused)
 	} else {
 		line("relay", "not running")

@@ -67,8 +67,9 @@ func TestWaitingAndUndeliveredAlertsAreReported(t *testing.T) {
 	if rule, err := srv.Rule(t.Context(), ref); err != nil || !strings.Contains(rule.Streams[0].Warning, `"room", which does not exist`) {
 		t.Errorf("got %+v, %v; want a warning about the missing field", rule.Streams, err)
 	}
+	status.Store(http.StatusTooManyRequests)
 	srv = restart(t, srv)
-	waitWarnings(t, srv, "2 alerts are waiting")
+	waitWarnings(t, srv, "limits the rate of alerts; still trying. 2 alerts are waiting")
 
 	if err := srv.SwitchRule(t.Context(), ref, false); err != nil {
 		t.Fatal(err)

@@ -20,13 +20,13 @@ const maxUndelivered = 200
 // disabled rule are paused and do not count.
 func (svc *Service) waitingWarnings(ctx context.Context) (list []console.Warning) {
 	counts := make(map[string]int)
-	causes := make(map[string]string)
+	causes := make(map[string]outbox.Status)
 	for _, b := range svc.relay.Outbox.Backlogs() {
 		if rule, _, err := svc.relay.Engine.Rule(ctx, b.Space, b.Rule); err == nil && !rule.Enabled {
 			continue
 		}
 		counts[b.Channel] += b.Alerts
-		if b.Cause > causes[b.Channel] { // any, but the same at each call
+		if b.Cause.Error > causes[b.Channel].Error { // any, but the same at each call
 			causes[b.Channel] = b.Cause
 		}
 	}
@@ -36,10 +36,14 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []console.Warning
 		if counts[name] == 1 {
 			count = "1 alert is"
 		}
+		title := fmt.Sprintf("Could not reach “%s”; still trying.", name)
+		if causes[name].State == outbox.Limited {
+			title = fmt.Sprintf("The server of “%s” limits the rate of alerts; still trying.", name)
+		}
 		list = append(list, console.Warning{
 			Code:   console.WarningAlertsWaiting,
-			Title:  fmt.Sprintf("Could not reach “%s”; still trying.", name),
-			Advice: fmt.Sprintf("%s waiting. Last error: %s.", count, causes[name]),
+			Title:  title,
+			Advice: fmt.Sprintf("%s waiting. Last error: %s.", count, causes[name].Error),
 		})
 	}
 	return list

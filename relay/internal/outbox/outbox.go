@@ -66,7 +66,7 @@ func ruleStreamOf(run *store.RuleRun) ruleStream { return ruleStream{run.Ref, ru
 // queue holds the alerts of one rule that wait for one channel.
 type queue struct {
 	alerts       []alert   // oldest first; never empty
-	cause        string    // the last failure
+	cause        Status    // the last failure
 	failingSince time.Time // zero if the last attempt succeeded
 	nextAlert    time.Time // earliest attempt of a queued alert if the first one ends undelivered
 	nextProbe    time.Time // earliest time for a probe
@@ -146,10 +146,10 @@ func (o *Outbox) put(q *queue, channel string, run *store.RuleRun, s Status, now
 		return
 	}
 
-	if q.cause == "" {
+	if q.cause.Error == "" {
 		o.logger.Warn("alerts are waiting", "rule", run.Rule, "channel", channel, "error", s.Error)
 	}
-	q.cause = s.Error
+	q.cause = s
 	if q.failingSince.IsZero() {
 		q.failingSince = time.Now()
 	}
@@ -286,7 +286,7 @@ type Backlog struct {
 	Rule    string
 	Channel string
 	Alerts  int
-	Cause   string // the last failure; empty while the channel is only slow
+	Cause   Status // the last failure; zero while the channel is only slow
 }
 
 // Backlogs returns the queues in no particular order.

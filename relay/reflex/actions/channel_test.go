@@ -150,7 +150,7 @@ func TestDeliveryNeedsReceipt(t *testing.T) {
 		defer server.Close()
 		set := New(Options{Settings: func() Settings { return Settings{} }})
 		for want, channel := range map[string]Channel{
-			"is not an ntfy server":  {Type: "ntfy", URL: server.URL, Topic: "topic"},
+			"is not an ntfy server":  {Type: "ntfy", URL: server.URL, Topic: "t"},
 			"is not a Gotify server": {Type: "gotify", URL: server.URL, Token: "token"},
 		} {
 			f := wantFailure(t, set.Push(t.Context(), channel, "title", "text"), "no_receipt", true)

@@ -78,7 +78,9 @@ func (s *Set) push(ctx context.Context, c Channel, m message) error {
 		Secrets:      map[string]string{"topic": c.Topic, "token": c.Token},
 	}
 	a := &attempt{Set: s, Task: &Task{Key: rand.Text()}, settings: settings, redactor: settings.redactor(), vars: rules.Bind()}
-	_, err = a.do(ctx, w)
+	// Only the server's words can hold a secret, and the request redacts those. A short topic
+	// would garble the rest.
+	_, err = w.do(ctx, a)
 	return err
 }
 
