@@ -114,18 +114,18 @@ func (c *clockTest) schedules() {
 	}
 	c.jump()
 	for _, name := range []string{"cron", "every"} {
-		if n := c.count("home", `"schedule":"`+name+`"`); n > 1 || c.by > 0 && n == 0 {
+		if n := c.count(`"schedule":"`+name+`"`); n > 1 || c.by > 0 && n == 0 {
 			c.t.Errorf("%s: %d ticks during the jump", name, n)
 		}
 	}
 
 	c.sleep(2 * time.Hour)
-	before := c.count("home", `"type":"tick"`)
+	before := c.count(`"type":"tick"`)
 	for range 4 {
 		c.reopen()
 		c.sleep(30 * time.Minute)
 	}
-	if n := c.count("home", `"type":"tick"`) - before; n != 4 {
+	if n := c.count(`"type":"tick"`) - before; n != 4 {
 		c.t.Errorf("%d ticks of two hourly schedules in two hours, want 4", n)
 	}
 }
@@ -507,9 +507,9 @@ func (c *clockTest) firesAfter(rule string, wait, margin time.Duration) {
 	}
 }
 
-// count returns the number of events in a stream that contain text.
-func (c *clockTest) count(stream, text string) (n int) {
-	list, err := c.store.Back(c.t.Context(), store.Ref(inSpace(stream)), 0, 1000)
+// count returns the number of events in the stream home that contain text.
+func (c *clockTest) count(text string) (n int) {
+	list, err := c.store.Back(c.t.Context(), store.Ref(inSpace("home")), 0, 1000)
 	c.must(err)
 	for _, r := range list {
 		if strings.Contains(string(r.Data), text) {

@@ -96,7 +96,7 @@ func TestStaleClockAddsNoTicks(t *testing.T) {
 					c.must(err)
 					c.publish("noise")
 					c.sleep(3*time.Hour + 7*time.Minute)
-					before := c.count("home", `"type":"tick"`)
+					before := c.count(`"type":"tick"`)
 					setClock(-year)
 					c.sleep(time.Minute)
 					switch how {
@@ -108,7 +108,7 @@ func TestStaleClockAddsNoTicks(t *testing.T) {
 					}
 					setClock(0)
 					c.sleep(time.Minute)
-					if n := c.count("home", `"type":"tick"`) - before; n > 0 {
+					if n := c.count(`"type":"tick"`) - before; n > 0 {
 						c.t.Errorf("%d ticks in two minutes", n)
 					}
 				})
