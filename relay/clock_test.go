@@ -114,7 +114,7 @@ func (c *clockTest) schedules() {
 	}
 	c.jump()
 	for _, name := range []string{"cron", "every"} {
-		if n := c.count(`"schedule":"`+name+`"`); n > 1 || c.by > 0 && n == 0 {
+		if n := c.count(`"schedule":"` + name + `"`); n > 1 || c.by > 0 && n == 0 {
 			c.t.Errorf("%s: %d ticks during the jump", name, n)
 		}
 	}
