@@ -187,7 +187,7 @@ linters:
         admin:
           list-mode: lax
           files: ["${config-path}/internal/admin/**", "!$test"]
-          allow: [hearth/relay/console$]
+          allow: [hearth/relay/console$, hearth/relay/protocol$]
           deny: [{pkg: hearth}, {pkg: net}, {pkg: os}]
         pure:
           list-mode: lax
@@ -197,12 +197,12 @@ linters:
         storage:
           list-mode: lax
           files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/notify/**", "!$test", "!**/sqlitetest/**"]
-          allow: [hearth/internal, hearth/relay/archive$, hearth/relay/durable$, hearth/relay/protocol$, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/archive$, hearth/relay/durable$, hearth/relay/internal/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}]
         services:
           list-mode: lax
           files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/consolehttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax

@@ -9,7 +9,7 @@ import (
 func (r *Relay) newConsole() *consoleservice.Service {
 	return consoleservice.New(consoleservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
-		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor,
+		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
 		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
 		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Settings: r.automation.actionSettings},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Logger: r.options.Logger},

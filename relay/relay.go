@@ -24,6 +24,7 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/consolehttp"
 	"hearth/relay/guard"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
@@ -62,7 +63,7 @@ type Options struct {
 	// RequireKeys refuses clients without a key, even on loopback and after SetOpen.
 	RequireKeys bool
 
-	// Quotas limits the entry bytes of the spaces that it names.
+	// Quotas limits the bytes of entries and blobs in the spaces that it names.
 	Quotas map[string]uint64
 
 	// TLSCert and TLSKey are the paths of a PEM certificate chain and its key, which are
@@ -90,6 +91,7 @@ type Relay struct {
 	sharing        *sharing.Service
 	token          string
 	store          *sqlite.Store
+	blobs          *blobstore.Service
 	keys           *keyring.Keyring
 	hooks          *hooks.Registry
 	hub            *notify.Hub
@@ -182,6 +184,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if r.hooks, err = hooks.Open(ctx, r.store, r.onHookChange); err != nil {
 		return nil, errors.Join(err, r.store.Close())
 	}
+	r.blobs = newBlobService(ctx, dir, r.store)
 	r.clockMonitor.Store = r.store
 	r.clockMonitor.Logger = o.Logger
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)

@@ -113,6 +113,9 @@ type Overview struct {
 	DiskUsed uint64 // database size in bytes
 	DiskFree uint64 // free bytes on the database's disk; 0 if unknown
 
+	Blobs     uint64 // intact blobs in all streams
+	BlobBytes uint64 // their total size
+
 	// Refused counts refusals since the relay started.
 	Refused uint64
 
@@ -162,6 +165,9 @@ type Stream struct {
 	Bytes     uint64 // total size of entry data
 	CreatedAt time.Time
 	WrittenAt time.Time
+
+	Blobs     uint64 // intact blobs
+	BlobBytes uint64 // their total size
 
 	Hour Hour // batches per minute; zero if unknown
 

@@ -11,6 +11,8 @@ type Warning struct {
 const (
 	WarningAlertsWaiting     = "alerts_waiting"     // a channel has not accepted alerts yet
 	WarningAlertsUndelivered = "alerts_undelivered" // the relay gave up on alerts
+	WarningBlobsLost         = "blobs_lost"         // blobs are missing or corrupt
+	WarningBlobsOffline      = "blobs_offline"      // the blob store is missing as a whole
 	WarningClock             = "clock"              // streams hold events dated in the future
 	WarningForwarded         = "forwarded"          // a forwarder makes network clients look local
 	WarningDuplicateID       = "duplicate_id"       // another computer announces this relay's ID

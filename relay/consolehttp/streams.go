@@ -26,6 +26,9 @@ type Overview struct {
 	Damaged  []Damage  `json:"damaged,omitempty"`
 	Checked  time.Time `json:"checked,omitzero"`
 
+	Blobs     uint64 `json:"blobs,omitempty"`
+	BlobBytes uint64 `json:"blob_bytes,omitempty"`
+
 	BackedUp     time.Time `json:"backed_up,omitzero"`
 	BackupFailed string    `json:"backup_failed,omitempty"`
 
@@ -39,7 +42,7 @@ func OverviewOf(o console.Overview) Overview {
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: o.URLs, Open: o.Open,
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
-		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings,
+		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
 	}
 }
 
@@ -49,7 +52,7 @@ func (o Overview) Console() console.Overview {
 		Problem: o.Problem, Name: o.Name, ID: o.ID, Version: o.Version, Started: o.Started, URLs: nilIfEmpty(o.URLs), Open: o.Open,
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
-		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings,
+		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
 	}
 }
 
@@ -85,6 +88,8 @@ type Stream struct {
 	WrittenAt time.Time    `json:"written_at,omitzero"`
 	Hour      console.Hour `json:"hour,omitzero"`
 	Damage    string       `json:"damage,omitempty"`
+	Blobs     uint64       `json:"blobs,omitempty"`
+	BlobBytes uint64       `json:"blob_bytes,omitempty"`
 }
 
 // StreamOf converts s to its JSON form.
@@ -92,6 +97,7 @@ func StreamOf(s console.Stream) Stream {
 	return Stream{
 		Space: s.Space, Name: s.Name, Kind: s.Kind, Identity: s.Identity, Head: s.Head, Epoch: s.Epoch,
 		Link: s.Link, Bytes: s.Bytes, CreatedAt: s.CreatedAt, WrittenAt: s.WrittenAt, Hour: s.Hour, Damage: s.Damage,
+		Blobs: s.Blobs, BlobBytes: s.BlobBytes,
 	}
 }
 
@@ -101,6 +107,7 @@ func (s Stream) Console() console.Stream {
 		StreamRef: console.StreamRef{Space: s.Space, Name: s.Name}, Kind: s.Kind, Identity: s.Identity,
 		Head: s.Head, Epoch: s.Epoch, Link: s.Link, Bytes: s.Bytes,
 		CreatedAt: s.CreatedAt, WrittenAt: s.WrittenAt, Hour: s.Hour, Damage: s.Damage,
+		Blobs: s.Blobs, BlobBytes: s.BlobBytes,
 	}
 }
 

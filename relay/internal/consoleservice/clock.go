@@ -83,11 +83,7 @@ func (m *ClockMonitor) Warnings(ctx context.Context) []console.Warning {
 			continue
 		}
 
-		name := ref.Name
-		if ref.Space != access.DefaultSpace {
-			name = ref.Space + "/" + name
-		}
-		names = append(names, name)
+		names = append(names, qualifiedName(ref))
 		if head.Last.After(newest) {
 			newest = head.Last
 		}
@@ -151,6 +147,14 @@ func clockWarning(names []string, newest, now time.Time) console.Warning {
 			"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +
 			"For correct dates at once, use a new stream, or restore a backup from before the change.",
 	}
+}
+
+// qualifiedName returns a stream's name, with its space unless that is the default.
+func qualifiedName(ref store.Ref) string {
+	if ref.Space == access.DefaultSpace {
+		return ref.Name
+	}
+	return ref.Space + "/" + ref.Name
 }
 
 // listNames joins up to maxNamed names.

@@ -12,6 +12,7 @@ import (
 	"hearth/internal/admin"
 	"hearth/relay/backup"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
@@ -32,6 +33,7 @@ type Relay struct {
 
 	Hub      *notify.Hub
 	Backups  *backup.Manager
+	Blobs    *blobstore.Service
 	Importer *transfer.Importer
 	Observer *telemetry.Observer
 	Notices  *systemevents.Notices

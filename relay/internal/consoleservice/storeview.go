@@ -10,6 +10,7 @@ import (
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"
@@ -18,6 +19,7 @@ import (
 
 // Reader is the read-only part of a store that a StoreView needs.
 type Reader interface {
+	blobstore.Inventory
 	Streams(ctx context.Context, after store.Ref, limit int) ([]store.Stream, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
@@ -56,7 +58,7 @@ func (sv StoreView) Streams(ctx context.Context, after console.StreamRef, limit 
 	for i, s := range list {
 		streams[i] = toStream(s)
 	}
-	return streams, nil
+	return streams, sv.addBlobTotals(ctx, streams)
 }
 
 // Stream implements [console.Relay].
@@ -65,7 +67,9 @@ func (sv StoreView) Stream(ctx context.Context, ref console.StreamRef) (console.
 	if err != nil {
 		return console.Stream{}, mapNotFound(err)
 	}
-	return toStream(s), nil
+	streams := []console.Stream{toStream(s)}
+	err = sv.addBlobTotals(ctx, streams)
+	return streams[0], err
 }
 
 // Entries implements [console.Relay].
@@ -147,11 +151,13 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 	if err != nil {
 		return console.Overview{}, err
 	}
-	return console.Overview{
+	o := console.Overview{
 		ID: sv.id, Version: sv.version,
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.DatabaseFreeBytes(sv.dir),
 		Damaged: toDamage(sv.store.Damaged()),
-	}, nil
+	}
+	err = sv.addBlobStatus(ctx, &o)
+	return o, err
 }
 
 func toDamage(list []*store.CorruptError) []console.Damage {

@@ -16,6 +16,7 @@ import (
 // Names of the files in a data folder.
 const (
 	DatabaseFile = "hearth.db"
+	BlobsDir     = "blobs" // may be a link to another disk; absent until first used
 	AlertsFile   = "alerts.json"
 	lockFile     = "hearth.lock"
 	IdentityFile = "identity.pem"
@@ -45,7 +46,7 @@ func CheckLinks(dir string) error {
 
 // FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown.
 func FreeBytes(dir string) uint64 {
-	free, _ := freeBytes(dir)
+	free, _ := DiskSpace(dir)
 	return free
 }
 
@@ -55,8 +56,8 @@ func DiskLow(dir string) bool {
 	if err != nil {
 		return false
 	}
-	free, known := freeBytes(filepath.Dir(path))
-	return known && free < LowSpace
+	free, total := DiskSpace(filepath.Dir(path))
+	return total > 0 && free < LowSpace
 }
 
 // DatabaseFreeBytes is [FreeBytes] for the database in dir, which may link to another disk.

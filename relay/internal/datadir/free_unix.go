@@ -6,10 +6,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func freeBytes(dir string) (n uint64, known bool) {
+// DiskSpace returns the available and total bytes of dir's disk, or zeros if they are unknown.
+func DiskSpace(dir string) (free, total uint64) {
 	var s unix.Statfs_t
 	if unix.Statfs(dir, &s) != nil {
-		return 0, false
+		return 0, 0
 	}
-	return uint64(s.Bavail) * uint64(s.Bsize), s.Blocks > 0
+	return uint64(s.Bavail) * uint64(s.Bsize), uint64(s.Blocks) * uint64(s.Bsize)
 }

@@ -4,14 +4,14 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-func freeBytes(dir string) (n uint64, known bool) {
+// DiskSpace returns the available and total bytes of dir's disk, or zeros if they are unknown.
+func DiskSpace(dir string) (free, total uint64) {
 	path, err := windows.UTF16PtrFromString(dir)
 	if err != nil {
-		return 0, false
+		return 0, 0
 	}
-	var free uint64
-	if windows.GetDiskFreeSpaceEx(path, &free, nil, nil) != nil {
-		return 0, false
+	if windows.GetDiskFreeSpaceEx(path, &free, &total, nil) != nil {
+		return 0, 0
 	}
-	return free, true
+	return free, total
 }

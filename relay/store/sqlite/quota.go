@@ -35,7 +35,7 @@ func (all quotas) of(ref store.Ref) *quota {
 	return all[ref.Space]
 }
 
-// spaceUsage counts the committed entry bytes of every space.
+// spaceUsage counts the committed bytes of entries and blobs in every space.
 type spaceUsage struct {
 	mu    sync.Mutex
 	bytes map[string]uint64

@@ -82,6 +82,9 @@ const (
 
 	// hooksVersion added incoming webhooks.
 	hooksVersion = 6
+
+	// blobsVersion added the inventory of blobs and the names of erased streams.
+	blobsVersion = 7
 )
 
 // schemaVersion returns the number of migrations applied to a database.

@@ -46,6 +46,14 @@ func (s *Store) start(ctx context.Context) error {
 		return err
 	}
 
+	withBlobs, err := s.BlobStreams(ctx)
+	if err != nil {
+		return err
+	}
+	for _, u := range withBlobs {
+		s.writer.usage.add(u.Ref, u.Bytes)
+	}
+
 	s.startCleanup(unfinished)
 	return nil
 }

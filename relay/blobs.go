@@ -1,0 +1,17 @@
+package relay
+
+import (
+	"context"
+	"path/filepath"
+
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store/sqlite"
+)
+
+func newBlobService(ctx context.Context, dir string, db *sqlite.Store) *blobstore.Service {
+	root := filepath.Join(dir, datadir.BlobsDir)
+	files := blobstore.NewDirectory(root)
+	_ = files.RemoveTemp(ctx) // the relay also starts without the store
+	return &blobstore.Service{Store: files, Database: db, Disk: func() (free, total uint64) { return datadir.DiskSpace(root) }}
+}

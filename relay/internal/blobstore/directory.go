@@ -1,0 +1,203 @@
+package blobstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"syscall"
+
+	"github.com/rogpeppe/go-internal/robustio"
+
+	"hearth/relay/durable"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+const (
+	// MarkerFile distinguishes a store from the empty mount point of its disk.
+	MarkerFile = "hearth-blobs"
+
+	// tempDir holds the puts in progress.
+	tempDir = "tmp"
+)
+
+// Directory is a [Store] in the file system. A blob is the file DIR/XX/ID, where XX is the
+// start of the ID, because some file systems limit the size of a directory.
+type Directory struct {
+	root    string
+	cleaned sync.Once
+}
+
+// NewDirectory returns the store at root, which may be a symbolic link. It does no I/O.
+func NewDirectory(root string) *Directory { return &Directory{root: root} }
+
+// Create creates the store unless it exists. Until then, the store is offline.
+func (d *Directory) Create(ctx context.Context) error {
+	if d.Check(ctx) == nil {
+		return nil
+	}
+	if err := durable.MakeFolder(d.root); err != nil {
+		return fmt.Errorf("%w: %w", ErrOffline, err)
+	}
+	return mapFull(durable.WriteFile(filepath.Join(d.root, MarkerFile), nil))
+}
+
+// Check implements [Store].
+func (d *Directory) Check(ctx context.Context) error {
+	if _, err := os.Stat(filepath.Join(d.root, MarkerFile)); err != nil {
+		return fmt.Errorf("%w: %w", ErrOffline, err)
+	}
+	return ctx.Err()
+}
+
+// RemoveTemp removes the temporary files of an earlier process. The first Put calls it.
+func (d *Directory) RemoveTemp(ctx context.Context) error {
+	if err := d.Check(ctx); err != nil {
+		return err
+	}
+	d.cleaned.Do(func() { _ = os.RemoveAll(filepath.Join(d.root, tempDir)) }) // the next process tries again
+	return nil
+}
+
+func (d *Directory) path(dir string, id protocol.BlobID) string {
+	name := id.String()
+	return filepath.Join(d.root, dir, name[:2], name)
+}
+
+// Put implements [Store].
+func (d *Directory) Put(ctx context.Context, dir string, id protocol.BlobID, content io.Reader) (size int64, err error) {
+	defer func() { err = mapFull(err) }()
+	if err := d.RemoveTemp(ctx); err != nil {
+		return 0, err
+	}
+
+	temp := filepath.Join(d.root, tempDir)
+	_ = os.Mkdir(temp, 0o700) // CreateTemp reports a failure
+	f, err := os.CreateTemp(temp, "")
+	if err != nil {
+		return 0, err
+	}
+
+	size, err = Copy(f, content, id)
+	if err == nil {
+		err = f.Sync()
+	}
+	err = errors.Join(err, f.Close())
+
+	path := d.path(dir, id)
+	if err == nil {
+		err = durable.MakeFolder(filepath.Dir(path))
+	}
+	if err == nil {
+		err = robustio.Rename(f.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(f.Name()) // RemoveTemp tries again
+		return 0, err
+	}
+	return size, durable.SyncFolder(filepath.Dir(path))
+}
+
+// mapFull turns the error of a full disk into a *store.FullError.
+func mapFull(err error) error {
+	const windowsDiskFull = syscall.Errno(112)
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || runtime.GOOS == "windows" && errors.Is(err, windowsDiskFull) {
+		return &store.FullError{Err: err}
+	}
+	return err
+}
+
+// Open implements [Store].
+func (d *Directory) Open(ctx context.Context, dir string, id protocol.BlobID) (io.ReadSeekCloser, error) {
+	f, err := os.Open(d.path(dir, id))
+	if err == nil {
+		return f, nil
+	}
+	if err := d.Check(ctx); err != nil {
+		return nil, err
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, ErrNotFound
+	}
+	return nil, err
+}
+
+// Dirs implements [Store].
+func (d *Directory) Dirs(ctx context.Context) ([]string, error) {
+	return d.names(ctx, ".", dirLength)
+}
+
+// List implements [Store].
+func (d *Directory) List(ctx context.Context, dir string) (ids []protocol.BlobID, err error) {
+	prefixes, err := d.names(ctx, dir, 2)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, prefix := range prefixes {
+		var id protocol.BlobID
+		names, err := d.names(ctx, filepath.Join(dir, prefix), 2*len(id))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			if name[:2] == prefix && id.UnmarshalText([]byte(name)) == nil {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids, nil
+}
+
+// names lists the hexadecimal names of a given length in a directory, in order. Other files,
+// such as lost+found, are not the store's.
+func (d *Directory) names(ctx context.Context, dir string, length int) (names []string, err error) {
+	entries, err := os.ReadDir(filepath.Join(d.root, dir))
+	if err := d.Check(ctx); err != nil {
+		return nil, err
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+
+	for _, e := range entries {
+		if len(e.Name()) == length && strings.Trim(e.Name(), "0123456789abcdef") == "" {
+			names = append(names, e.Name())
+		}
+	}
+	return names, nil
+}
+
+// Delete implements [Store]. A power loss can undo it.
+func (d *Directory) Delete(ctx context.Context, dir string, ids ...protocol.BlobID) error {
+	if err := d.Check(ctx); err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if err := robustio.RemoveAll(d.path(dir, id)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// DeleteDir implements [Store].
+func (d *Directory) DeleteDir(ctx context.Context, dir string) error {
+	if len(dir) != dirLength {
+		return fmt.Errorf("%q is not a directory of the blob store", dir)
+	}
+	if err := d.Check(ctx); err != nil {
+		return err
+	}
+	if err := robustio.RemoveAll(filepath.Join(d.root, dir)); err != nil {
+		return err
+	}
+	return durable.SyncFolder(d.root)
+}

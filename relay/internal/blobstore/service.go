@@ -1,0 +1,169 @@
+package blobstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+
+	"hearth/internal/clock"
+	"hearth/relay/protocol"
+)
+
+// Service keeps a running relay's store and inventory consistent. It writes a blob before
+// its record and deletes the record first, so a crash can only leave a blob without a
+// record, which [Service.Verify] adopts.
+//
+// Set the fields before the first call. The methods are safe for concurrent use.
+type Service struct {
+	Store    *Directory
+	Database Database
+
+	// Disk returns the free and total bytes of the store's disk. Total is 0 if unknown.
+	Disk func() (free, total uint64)
+
+	// Protected, if set, returns those blobs of a stream that Delete must keep.
+	Protected func(ctx context.Context, s Stream) (map[protocol.BlobID]bool, error)
+
+	// mu is locked to delete blobs or mark them as lost, and read-locked to record a put.
+	mu       sync.RWMutex
+	holds    int
+	released chan struct{} // closed when holds drops to 0
+
+	uploads uploads
+}
+
+// Check returns [ErrOffline] if the store is missing although the inventory has blobs.
+func (svc *Service) Check(ctx context.Context) error { return Check(ctx, svc.Store, svc.Database) }
+
+// Check returns [ErrOffline] if a store is missing although its inventory has blobs.
+func Check(ctx context.Context, s Store, inventory Inventory) error {
+	offline := s.Check(ctx)
+	if offline == nil {
+		return nil
+	}
+
+	streams, err := inventory.BlobStreams(ctx)
+	if slices.ContainsFunc(streams, func(u Usage) bool { return u.Count > 0 }) {
+		return offline
+	}
+	return err
+}
+
+// Prepare creates the store for its first blob. It returns the error of [Service.Check].
+func (svc *Service) Prepare(ctx context.Context) error {
+	if err := svc.Check(ctx); err != nil {
+		return err
+	}
+	return svc.Store.Create(ctx)
+}
+
+// Upload is a request to store a blob.
+type Upload struct {
+	Stream
+	ID      protocol.BlobID
+	Content io.Reader
+	Size    int64 // upper bound in bytes
+
+	IgnoreQuota bool
+	UseReserve  bool // of the disk
+}
+
+// Put stores and records a blob, and enables blobs for its stream. It returns the errors of
+// [Store.Put] and of the database, or a *store.QuotaError.
+func (svc *Service) Put(ctx context.Context, u Upload) (Blob, error) {
+	known, err := svc.Database.Blob(ctx, u.Stream, u.ID)
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return Blob{}, err
+	}
+	if err == nil && known.State == Intact {
+		u.IgnoreQuota = true // it already counts
+	}
+
+	if err := svc.Prepare(ctx); err != nil {
+		return Blob{}, err
+	}
+	release, err := svc.admit(u)
+	if err != nil {
+		return Blob{}, err
+	}
+	defer release()
+
+	size, err := svc.Store.Put(ctx, u.Dir(), u.ID, u.Content)
+	if err != nil {
+		return Blob{}, err
+	}
+
+	svc.mu.RLock()
+	defer svc.mu.RUnlock()
+
+	// A deletion of the same blob may have overtaken the put.
+	content, err := svc.Store.Open(ctx, u.Dir(), u.ID)
+	if err != nil {
+		return Blob{}, err
+	}
+	_ = content.Close() // nothing was read
+
+	b := Blob{ID: u.ID, Size: size, Stored: clock.Now()}
+	return b, svc.Database.RecordBlobs(context.WithoutCancel(ctx), u.Stream, b)
+}
+
+// Hold makes deletions wait until release is called, once. A backup or export calls it
+// before it reads the streams. A nil Service holds nothing.
+func (svc *Service) Hold() (release func()) {
+	if svc == nil {
+		return func() {}
+	}
+
+	svc.mu.Lock()
+	defer svc.mu.Unlock()
+	if svc.holds == 0 {
+		svc.released = make(chan struct{})
+	}
+	svc.holds++
+
+	return func() {
+		svc.mu.Lock()
+		defer svc.mu.Unlock()
+		svc.holds--
+		if svc.holds == 0 {
+			close(svc.released)
+		}
+	}
+}
+
+// Delete waits until nothing holds the blobs, deletes those that are not protected, and
+// returns their size in bytes. It ignores unknown blobs.
+func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID) (freed int64, err error) {
+	if svc.Protected != nil {
+		protected, err := svc.Protected(ctx, s)
+		if err != nil {
+			return 0, fmt.Errorf("finding the protected blobs: %w", err)
+		}
+		ids = slices.DeleteFunc(slices.Clone(ids), func(id protocol.BlobID) bool { return protected[id] })
+	}
+
+	svc.mu.Lock()
+	for svc.holds > 0 {
+		released := svc.released
+		svc.mu.Unlock()
+		select {
+		case <-released:
+		case <-ctx.Done():
+			return 0, ctx.Err()
+		}
+		svc.mu.Lock()
+	}
+	defer svc.mu.Unlock()
+
+	if err := svc.Prepare(ctx); err != nil {
+		return 0, err
+	}
+	freed, err = svc.Database.ForgetBlobs(ctx, s, ids...)
+	if err != nil {
+		return 0, err
+	}
+	return freed, svc.Store.Delete(context.WithoutCancel(ctx), s.Dir(), ids...)
+}

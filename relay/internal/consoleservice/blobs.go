@@ -1,0 +1,72 @@
+package consoleservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store"
+)
+
+// blobStore returns the relay's blob store, for reading.
+func (sv StoreView) blobStore() *blobstore.Directory {
+	return blobstore.NewDirectory(filepath.Join(sv.dir, datadir.BlobsDir))
+}
+
+// addBlobTotals sets the blob counts and sizes of streams.
+func (sv StoreView) addBlobTotals(ctx context.Context, streams []console.Stream) error {
+	list, err := sv.store.BlobStreams(ctx)
+	usage := make(map[store.Ref]blobstore.Usage, len(list))
+	for _, u := range list {
+		usage[u.Ref] = u
+	}
+
+	for i, s := range streams {
+		u := usage[store.Ref(s.StreamRef)]
+		streams[i].Blobs = u.Count
+		streams[i].BlobBytes = u.Bytes
+	}
+	return err
+}
+
+// addBlobStatus adds the totals of all blobs and the warnings about them to o.
+func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) error {
+	list, err := sv.store.BlobStreams(ctx)
+	if err != nil {
+		return err
+	}
+
+	var lost uint64
+	var names []string
+	for _, u := range list {
+		o.Blobs += u.Count
+		o.BlobBytes += u.Bytes
+		if u.Lost > 0 {
+			lost += u.Lost
+			names = append(names, qualifiedName(u.Ref))
+		}
+	}
+
+	if lost > 0 {
+		o.Warnings = append(o.Warnings, console.Warning{
+			Code:  console.WarningBlobsLost,
+			Title: fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
+			Advice: "Check the relay's disk. Computers that sync the folder upload its current files again within a day. " +
+				"Restore a backup to get earlier versions back, or run hearth cleanup to give them up.",
+		})
+	}
+	if o.Blobs > 0 && errors.Is(sv.blobStore().Check(ctx), blobstore.ErrOffline) {
+		root := filepath.Join(sv.dir, datadir.BlobsDir)
+		o.Warnings = append(o.Warnings, console.Warning{
+			Code:  console.WarningBlobsOffline,
+			Title: "Folders cannot sync, because the relay cannot find their stored files.",
+			Advice: fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, restore a backup, "+
+				"or create the empty file %s there so that computers upload their files again.", root, blobstore.MarkerFile),
+		})
+	}
+	return nil
+}
