@@ -14,7 +14,7 @@ import (
 
 const maxSecretFile = 4096 // bytes
 
-// ErrNoTerminal is returned by [AskSecret] if standard input is not a terminal.
+// ErrNoTerminal is returned by [Ask] and [AskSecret] if standard input is not a terminal.
 var ErrNoTerminal = errors.New("standard input is not a terminal")
 
 // ReadSecret returns the first line of a text file, without surrounding spaces. The file
