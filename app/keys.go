@@ -126,6 +126,7 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Revoked %s.\n", describeKey(key))
+	fmt.Fprintln(os.Stderr, `The device still has the keys of its synced folders. If it was lost or stolen, move each to a new passphrase with "hearth sync DIR --move-to STREAM".`)
 	return err
 }
 

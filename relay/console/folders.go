@@ -44,8 +44,10 @@ type Folders interface {
 type Folder struct {
 	Dir, Stream string
 	State       FolderState
-	Message     string // why the folder is not syncing
+	Message     string // why the folder is not syncing, or why its weekly clean-up failed
 	Done, Total int    // progress in paths; 0 if unknown
+
+	DoneBytes, TotalBytes int64 // progress of the transfers; 0 if unknown
 
 	LastSync  time.Time // since the program started
 	Recovered time.Time // when the relay was last found restored or wiped
@@ -73,6 +75,7 @@ const (
 type FileProblem struct {
 	Path, Message string
 	Skipped       bool // a link, special file or oversized file, rather than a failure
+	Purged        bool // the content was purged, so it is not uploaded automatically
 }
 
 // FileVersion is a version of a file. Path is relative and uses slashes.
@@ -84,6 +87,7 @@ type FileVersion struct {
 	Size     int64
 	Deleted  bool
 	Current  bool
+	Expired  bool // a clean-up has removed the content
 }
 
 // FolderPreview describes the first upload of a folder.

@@ -129,7 +129,7 @@ func (f *folder) report(s foldersync.Status) {
 	case foldersync.Idle:
 		next.LastSync, next.Conflicts, next.Problems = s.LastSync, s.Conflicts, nil
 		for _, p := range s.Problems {
-			next.Problems = append(next.Problems, console.FileProblem(p))
+			next.Problems = append(next.Problems, console.FileProblem{Path: p.Path, Message: p.Message, Skipped: p.Skipped})
 		}
 		f.publish(next, console.FolderUpToDate, "")
 	case foldersync.Retrying:

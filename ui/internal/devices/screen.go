@@ -25,6 +25,9 @@ const (
 
 	// keepInactive is how long a revoked or expired key stays in the list.
 	keepInactive = 7 * format.Day
+
+	folderKeysAdvice = "The device still has the keys of its synced folders. If it was lost or stolen, " +
+		"open Folders and choose More > Move to a new passphrase for each."
 )
 
 // Screen lists the devices that have a key.
@@ -166,7 +169,7 @@ func (v *Screen) confirmRevoke(key console.Key) {
 func (v *Screen) revoke(key console.Key) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
-			v.showMessage("The key of “"+key.Name+"” is revoked and no longer works.", theme.ColorNameForeground)
+			v.showMessage("The key of “"+key.Name+"” is revoked and no longer works. "+folderKeysAdvice, theme.ColorNameForeground)
 			v.env.Reload()
 		}, v.env.Console.RevokeKey(ctx, key.ID)
 	}, func(err error) {

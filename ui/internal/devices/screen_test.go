@@ -36,7 +36,7 @@ func TestRevoke(t *testing.T) {
 		s.TapDialog(answer)
 		s.Reload()
 	}
-	uitest.WantText(t, s.View.content, "The key of “Phone” is revoked", "Laptop default read and write", "Phone default revoked")
+	uitest.WantText(t, s.View.content, "The key of “Phone” is revoked", "still has the keys of its synced folders", "Laptop default read and write", "Phone default revoked")
 	if row := s.View.rows[1]; row.key.Name != "Phone" || row.buttons.Visible() {
 		t.Error("want the revoked device last and without buttons")
 	}

@@ -65,7 +65,7 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	note := widgets.NewParagraph("Enter the stream that Folders shows on the other computer, and its passphrase.", style.ColorMuted)
 	if !d.join {
 		fields.Add(widgets.Field("Repeat", d.repeated))
-		note.SetColored("Write the passphrase down: it cannot be recovered. Other computers need it and the stream's name to join.", theme.ColorNameWarning)
+		note = passphraseNote(d.passphrase, newPassphraseNote+" Other computers need it and the stream's name to join.", func() { d.showError(nil) })
 	}
 	d.start = widgets.PrimaryButton("Start syncing", d.submit)
 	d.form = widgets.Page(
@@ -76,7 +76,7 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 }
 
 func describeUpload(p console.FolderPreview, join bool) string {
-	size := format.ByteSize(uint64(p.Bytes)) + " in " + format.Plural(p.Files, "file", "files")
+	size := size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files")
 	text := "The first sync uploads up to " + size + "."
 	if p.Files == 0 {
 		text = "There is nothing to upload yet."
@@ -86,7 +86,7 @@ func describeUpload(p console.FolderPreview, join bool) string {
 	if p.Skipped > 0 {
 		text += " Hearth skips " + format.Plural(p.Skipped, "item", "items") + " (links, or oversized or unreadable files)."
 	}
-	return text + " The relay keeps every version forever."
+	return text + " The relay keeps earlier versions until you free up space."
 }
 
 func (d *addDialog) submit() {

@@ -51,9 +51,18 @@ func newCard(v *Screen) *card {
 	c.fixes = widgets.VBox(0, widgets.HBoxLeft(c.unlock, c.accept, c.retry))
 	history := widgets.NewButton("History…", func() { openHistoryDialog(v.env, v.window, c.folder) })
 	remove := widgets.NewButton("Remove…", func() { v.confirmRemove(c.folder) })
+	var more *widget.Button
+	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {
+		widgets.ShowMenu(more,
+			widgets.NewMenuItem("Free up space…", func() { v.openCleanupDialog(c.folder) }),
+			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(c.folder) }),
+		)
+	})
+	more.IconPlacement = widget.ButtonIconTrailingText
+	more.Hidden = v.manager == nil
 	c.body = widgets.VBox(10,
 		widgets.VBox(2, c.header, c.path), c.message, c.fixes,
-		widgets.HBoxGrow(style.SmallGap, 0, widgets.HBoxLeft(widgets.NewButton("Open folder", c.open), history, c.pause), remove),
+		widgets.HBoxGrow(style.SmallGap, 0, widgets.HBoxLeft(widgets.NewButton("Open folder", c.open), history, c.pause, more), remove),
 		c.files,
 	)
 	c.content = widgets.Card(widgets.Padded(c.body, style.Gap, 12))
@@ -108,6 +117,9 @@ func (c *card) listFiles() {
 	}
 	for _, p := range problems[:min(len(problems), c.limit)] {
 		rows = append(rows, widgets.VBox(0, pathLabel(p.Path, theme.ColorNameForeground), widgets.SmallPrint(format.Sentence(printable(p.Message)))))
+	}
+	if c.screen.manager != nil && len(purgedPaths(c.folder)) > 0 {
+		rows = append(rows, widgets.HBoxLeft(widgets.NewButton("Upload removed files again…", func() { c.screen.confirmUploadPurged(c.folder) })))
 	}
 	if max(len(conflicts), len(problems)) > c.limit {
 		rows = append(rows, widgets.NewButton("Show more", func() {

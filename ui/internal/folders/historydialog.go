@@ -73,6 +73,9 @@ func versionLabel(v console.FileVersion) string {
 	if v.Current {
 		label += " (current)"
 	}
+	if v.Expired {
+		label += " (expired)"
+	}
 	return label
 }
 
@@ -100,14 +103,14 @@ func (d *historyDialog) loadVersions() {
 		slices.Reverse(versions)
 		return func() {
 			if d.files.current().Path == file {
-				d.versions.set(versions, slices.IndexFunc(versions, func(v console.FileVersion) bool { return !v.Current && !v.Deleted }))
+				d.versions.set(versions, slices.IndexFunc(versions, func(v console.FileVersion) bool { return !v.Current && !v.Deleted && !v.Expired }))
 			}
 		}, err
 	}, d.showError)
 }
 
 func (d *historyDialog) updateButton() {
-	if v := d.versions.current(); v.Path == "" || v.Deleted || d.restoring.Running() {
+	if v := d.versions.current(); v.Path == "" || v.Deleted || v.Expired || d.restoring.Running() {
 		d.restore.Disable()
 	} else {
 		d.restore.Enable()
@@ -130,12 +133,11 @@ func (d *historyDialog) restoreVersion() {
 
 // showResult replaces the lists, which the next sync outdates.
 func (d *historyDialog) showResult(text string) {
-	done := widgets.PrimaryButton("Done", d.dialog.Close)
 	more := widgets.NewButton("Restore another…", func() {
 		d.dialog.Show(d.page, d.filter)
 		d.loadFiles()
 	})
-	d.dialog.Show(widgets.Page(widgets.NewParagraph(printable(text), theme.ColorNameForeground), widgets.ButtonRow(more, done)), done)
+	showResult(d.dialog, text, more)
 }
 
 func (d *historyDialog) showError(err error) { d.showMessage(format.Error(err), theme.ColorNameError) }

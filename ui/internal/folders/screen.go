@@ -7,6 +7,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -15,8 +16,9 @@ import (
 
 // Screen shows a card for each folder.
 type Screen struct {
-	env    *shell.Env
-	window fyne.Window
+	env     *shell.Env
+	window  fyne.Window
+	manager admin.Folders // nil if env.Folders has only the released methods
 
 	cards       []*card
 	list, empty *fyne.Container
@@ -26,8 +28,9 @@ type Screen struct {
 // New returns the screen for env.Folders.
 func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{env: env, window: w, list: widgets.VBox(style.SmallGap)}
+	v.manager, _ = env.Folders.(admin.Folders)
 	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No synced folders yet",
-		widgets.NewParagraph("Keep notes and documents equal on your computers, with every earlier version. "+
+		widgets.NewParagraph("Keep documents, photos and videos equal on your computers, with their earlier versions. "+
 			"Names and contents are encrypted before they leave the computer.", style.ColorMuted),
 		widgets.NewParagraph("Add a folder on one computer, then join it on the others.", style.ColorMuted),
 	)))
@@ -113,6 +116,16 @@ func (v *Screen) confirmRelay(f console.Folder) {
 	widgets.Confirm(v.window, "Sync with this relay?", text, "Upload folder", func(yes bool) {
 		if yes {
 			v.resume(f, console.FolderResume{AcceptRelay: true})
+		}
+	})
+}
+
+func (v *Screen) confirmUploadPurged(f console.Folder) {
+	paths := purgedPaths(f)
+	text := "Removed from the relay for good, but still on this computer: " + listPaths(paths) + "."
+	widgets.Confirm(v.window, "Upload to all computers again?", text, "Upload again", func(yes bool) {
+		if yes {
+			v.run("Cannot upload the files", func(context.Context) error { return v.manager.UploadPurged(f.Dir, paths) })
 		}
 	})
 }

@@ -76,6 +76,9 @@ func describeState(f console.Folder, now time.Time) (string, fyne.ThemeColorName
 	case console.FolderStarting:
 		return "Starting…", style.ColorMuted
 	case console.FolderSyncing:
+		if f.TotalBytes > 0 {
+			return "Syncing " + size(f.DoneBytes) + " of " + size(f.TotalBytes), theme.ColorNamePrimary
+		}
 		if f.Total > 0 {
 			return "Syncing " + format.Number(f.Done) + " of " + format.Number(f.Total), theme.ColorNamePrimary
 		}
@@ -113,6 +116,15 @@ func countFailures(f console.Folder) (n int) {
 		}
 	}
 	return n
+}
+
+func purgedPaths(f console.Folder) (paths []string) {
+	for _, p := range f.Problems {
+		if p.Purged {
+			paths = append(paths, p.Path)
+		}
+	}
+	return paths
 }
 
 func printable(text string) string { return render.Line(text, maxTextLen) }

@@ -1,0 +1,48 @@
+package admin
+
+import (
+	"context"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// Folders extends the released [console.Folders]. The window offers these operations only
+// if its folders implement them. Progress is in bytes.
+type Folders interface {
+	console.Folders
+
+	// PlanCleanup calculates what CleanUp would remove, and changes nothing.
+	PlanCleanup(ctx context.Context, dir string, p CleanupPolicy) (CleanupPlan, error)
+
+	// CleanUp saves p.Keep as the folder's weekly period and applies p. It returns the
+	// number of bytes freed.
+	CleanUp(ctx context.Context, dir string, p CleanupPolicy, progress func(done, total uint64)) (int64, error)
+
+	// WeeklyPeriod returns the saved period, or nil if there is none.
+	WeeklyPeriod(dir string) (*time.Duration, error)
+
+	// Move moves a folder to a new stream and passphrase, or follows such a move.
+	Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) error
+
+	// UploadPurged uploads files again although their content was purged.
+	UploadPurged(dir string, paths []string) error
+}
+
+// CleanupPolicy selects the versions that a clean-up removes.
+type CleanupPolicy struct {
+	Keep  *time.Duration // how long a replaced version is kept; nil for no limit
+	Purge []string       // deleted files that lose all versions
+}
+
+// CleanupPlan is the effect of a [CleanupPolicy]. Sizes are in bytes.
+type CleanupPlan struct {
+	Before          time.Time // versions that were replaced earlier expire
+	Expired, Purged int       // versions
+	Paths           []string  // of the purged versions, including former names
+
+	History         int64 // used by all earlier versions and deleted files
+	Frees, FreesAge int64 // in total, and by Keep alone
+
+	Deleted []console.FileVersion // files that can be purged, largest first
+}

@@ -1,0 +1,19 @@
+package input
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// minPassphrase is the length, in characters, of three short words. Anyone with a copy of
+// the encrypted data can try shorter passphrases without a rate limit.
+const minPassphrase = 12
+
+// PassphraseWarning describes a new passphrase that is easy to guess. It returns "" for
+// longer ones and for empty text. The result has no "warning:" prefix.
+func PassphraseWarning(text string) string {
+	if n := utf8.RuneCountInString(strings.TrimSpace(text)); n == 0 || n >= minPassphrase {
+		return ""
+	}
+	return "a short passphrase can be guessed from a copy of the relay's data; four or more random words are safer"
+}

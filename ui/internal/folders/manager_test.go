@@ -1,0 +1,171 @@
+package folders
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// fakeManager is an [admin.Folders]. A period frees 3 GB, and each purged file 2 GB.
+type fakeManager struct {
+	*screentest.FakeFolders
+	weekly  *time.Duration
+	deleted []console.FileVersion
+	planErr error
+}
+
+func (m *fakeManager) record(format string, args ...any) error {
+	m.Calls = append(m.Calls, fmt.Sprintf(format, args...))
+	return m.Err
+}
+
+func (m *fakeManager) WeeklyPeriod(string) (*time.Duration, error) { return m.weekly, nil }
+
+func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPolicy) (admin.CleanupPlan, error) {
+	plan := admin.CleanupPlan{History: 11e9, Deleted: m.deleted, Purged: len(p.Purge)}
+	if p.Keep != nil {
+		plan.Before = time.Date(2026, 6, 30, 12, 0, 0, 0, time.Local).Add(-*p.Keep)
+		plan.Expired = 412
+		plan.FreesAge = 3e9
+	}
+	if len(p.Purge) > 0 {
+		plan.Paths = append([]string{"old name.mov"}, p.Purge...)
+	}
+	plan.Frees = plan.FreesAge + 2e9*int64(len(p.Purge))
+	return plan, m.planErr
+}
+
+func (m *fakeManager) CleanUp(_ context.Context, _ string, p admin.CleanupPolicy, _ func(done, total uint64)) (int64, error) {
+	return 5e9, m.record("clean up %v %v", p.Keep, p.Purge)
+}
+
+func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) error {
+	return m.record("move %s %s", stream, passphrase)
+}
+
+func (m *fakeManager) UploadPurged(_ string, paths []string) error {
+	return m.record("upload %v", paths)
+}
+
+func openManaged(t *testing.T, f console.Folder) (fixture, *fakeManager) {
+	h := screentest.New(t)
+	m := &fakeManager{FakeFolders: &screentest.FakeFolders{Folders: []console.Folder{f}}}
+	for i := range maxDeletedRows + 1 {
+		m.deleted = append(m.deleted, console.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
+	}
+	h.Env.Folders = m
+	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), m.FakeFolders}
+	s.Reload()
+	return s, m
+}
+
+func (s fixture) chooseMore(label string) {
+	s.T.Helper()
+	s.tap("More")
+	for _, item := range uitest.FindAll[*widgets.Clickable](s.Dialog()) {
+		if strings.Contains(uitest.VisibleText(item), label) {
+			item.Tapped(nil)
+		}
+	}
+	s.Drain()
+}
+
+func TestFreeUpSpace(t *testing.T) {
+	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
+	s.chooseMore("Free up space…")
+	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep")
+	s.TapDialog("Save") // disabled: nothing has changed
+
+	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("90 days")
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "412 versions replaced before 1 Apr 2026")
+
+	uitest.WantNoText(t, s.Dialog(), "Videos/50.mov")
+	uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText("50.MOV")
+	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
+	if !uitest.FindButton(t, s.Dialog(), "Remove 3.0 GB for good").Disabled() {
+		t.Error("the button is enabled while it shows an outdated size")
+	}
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "Frees 3.0 GB", "Frees 2.0 GB", "names and hashes", "former names: “old name.mov”.")
+
+	s.TapDialog("Remove 5.0 GB for good")
+	uitest.WantText(t, s.Dialog(), "Freed 5.0 GB", "more than 90 days ago")
+	s.wantCalls("clean up 2160h0m0s [Videos/50.mov]")
+}
+
+func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
+	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	m.weekly = new(45 * format.Day)
+	s.chooseMore("Free up space…")
+	uitest.WantText(t, s.Dialog(), "45 days")
+	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("Forever")
+	s.Drain()
+	s.TapDialog("Save")
+	s.wantCalls("clean up <nil> []")
+}
+
+func TestCleanupIsRefused(t *testing.T) {
+	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	m.planErr = errors.New("not the relay's computer")
+	s.chooseMore("Free up space…")
+	uitest.WantText(t, s.Dialog(), "Not the relay's computer.")
+	uitest.WantNoText(t, s.Dialog(), "Keep earlier versions")
+}
+
+func TestMove(t *testing.T) {
+	s, m := openManaged(t, console.Folder{Dir: "/photos", Stream: "photos"})
+	s.chooseMore("Move to a new passphrase…")
+	s.Submit("short")
+	uitest.WantText(t, s.Dialog(), "can be guessed", "same passphrase twice")
+
+	entries := uitest.FindAll[*widgets.Entry](s.Dialog())
+	entries[0].SetText("taken")
+	entries[2].SetText("short")
+	m.Err = errors.New("the stream exists")
+	s.TapDialog("Move folder")
+	uitest.WantText(t, s.Dialog(), "The stream exists.")
+
+	entries[0].SetText(" new ")
+	m.Err = nil
+	s.TapDialog("Move folder")
+	uitest.WantText(t, s.Dialog(), "Earlier content stays in “photos”")
+	s.wantCalls("move taken short", "move new short")
+}
+
+func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
+	s, _ := openManaged(t, console.Folder{
+		Dir: "/photos", State: console.FolderSyncing, Total: 1, DoneBytes: 1e9, TotalBytes: 3e9,
+		Problems: []console.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
+	})
+	uitest.WantText(t, s.View.content, "Syncing 1.0 GB of 3.0 GB")
+	s.tap("Upload removed files again…")
+	s.TapDialog("Upload again")
+	s.wantCalls("upload [a.mov]")
+}
+
+func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
+	uitest.WantNoText(t, open(t, console.Folder{Dir: "/notes"}).View.content, "More")
+}
+
+func TestExpiredVersionCannotBeRestored(t *testing.T) {
+	s := open(t, console.Folder{Dir: "/notes"})
+	s.fake.Versions = []console.FileVersion{{Path: "a.md", Number: 1, Expired: true}, {Path: "a.md", Number: 2, Current: true}}
+	s.tap("History…")
+	uitest.WantText(t, s.Dialog(), "(expired)")
+	uitest.FindAll[*widgets.RowList](s.Dialog())[1].Select(1)
+	s.TapDialog("Restore version")
+	s.wantCalls()
+}

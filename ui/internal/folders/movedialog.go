@@ -1,0 +1,62 @@
+package folders
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/input"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+const newPassphraseNote = "Write the passphrase down: it cannot be recovered."
+
+func (v *Screen) openMoveDialog(f console.Folder) {
+	var d *taskDialog
+	var stream, passphrase, repeated *widgets.Entry
+	submit := func() {
+		if passphrase.Text != repeated.Text {
+			d.showError(errors.New("enter the same passphrase twice"))
+			return
+		}
+		name := strings.TrimSpace(stream.Text)
+		secret := passphrase.Text
+		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
+			return "Moved to the stream “" + name + "”. The other computers stop and ask for the new passphrase. Earlier content stays in “" +
+				f.Stream + "”, readable with the old key, until you erase that stream on the relay’s Streams screen.", v.manager.Move(ctx, f.Dir, name, secret, progress)
+		})
+	}
+
+	d = newTaskDialog(v, "Move "+quotedName(f)+" to a new passphrase", "Move folder", submit)
+	if !d.dialog.Open() {
+		return
+	}
+
+	stream = newEntry(false, submit)
+	stream.SetText(f.Stream + "-" + v.env.Now().Format("2006-01"))
+	passphrase = newEntry(true, submit)
+	repeated = newEntry(true, submit)
+	d.task.Button.Importance = widget.HighImportance
+	d.setForm(passphrase,
+		widgets.NewParagraph("Hearth copies the current files to a new stream with a new key, which a lost or stolen computer does not have. "+
+			"Earlier versions stay in the old stream and can no longer be restored here.", style.ColorMuted),
+		widgets.VBox(style.SmallGap, widgets.Field("Stream", stream), widgets.Field("Passphrase", passphrase), widgets.Field("Repeat", repeated)),
+		passphraseNote(passphrase, newPassphraseNote, func() { d.showError(nil) }),
+	)
+}
+
+// passphraseNote returns a note that gains a warning while a new passphrase is short.
+func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *widgets.Paragraph {
+	note := widgets.NewParagraph(text, theme.ColorNameWarning)
+	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
+		note.Set(text + " " + format.Sentence(input.PassphraseWarning(typed)))
+		onResize()
+	})
+	return note
+}
