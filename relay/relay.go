@@ -187,6 +187,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.blobs = newBlobService(ctx, dir, r.store)
 	r.clockMonitor.Store = r.store
 	r.clockMonitor.Logger = o.Logger
+	r.clockMonitor.Now() // the first reading
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)

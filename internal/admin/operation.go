@@ -22,6 +22,9 @@ type Route struct {
 
 	// NotFound is the message for console.ErrNotFound. The default is "not found".
 	NotFound string
+
+	// Slow exempts a POST from the client's timeout, because it can wait for hours.
+	Slow bool
 }
 
 // Endpoint is the server side of an operation.

@@ -41,6 +41,19 @@ var (
 	// ErrUnavailable means that the relay is unreachable or busy. A retry may succeed.
 	ErrUnavailable = errors.New("the relay is unavailable")
 
+	// ErrForbidden means that the access key lacks the permission, or that the relay's owner
+	// has erased the stream.
+	ErrForbidden = errors.New("the relay refused the request")
+
+	// ErrOutOfPlace means that the stream has grown since a conditional append was prepared.
+	ErrOutOfPlace = errors.New("the stream has newer entries")
+
+	// ErrNoBlobs means that the relay is too old for blobs, or is another implementation.
+	ErrNoBlobs = errors.New("the relay does not support blobs")
+
+	// ErrBlobNotFound means that the stream exists, but the blob does not.
+	ErrBlobNotFound = errors.New("blob not found on the relay")
+
 	// ErrInUse means that another Stream, in any process, has the state file open.
 	ErrInUse = state.ErrInUse
 )
@@ -56,6 +69,10 @@ var codeErrors = map[protocol.Code]error{
 	protocol.QuotaExceeded:  ErrQuota,
 	protocol.StorageFull:    ErrQuota,
 	protocol.EpochBehind:    ErrNewerEpoch,
+	protocol.Forbidden:      ErrForbidden,
+	protocol.OutOfPlace:     ErrOutOfPlace,
+	protocol.BlobNotFound:   ErrBlobNotFound,
+	protocol.BadRange:       ErrCorrupt,
 }
 
 // maxRetrySeconds caps the delay that a relay can request.

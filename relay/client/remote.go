@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/fxamacker/cbor/v2"
@@ -28,6 +29,9 @@ const (
 
 	// minPoll paces long polls to a relay that ends them early, as it does while stopping.
 	minPoll = time.Second
+
+	// maxIdle is the number of connections that are kept for concurrent blob transfers.
+	maxIdle = 16
 )
 
 var (
@@ -38,7 +42,7 @@ var (
 	decoder, _ = cbor.DecOptions{MaxArrayElements: protocol.MaxPageEntries}.DecMode()
 )
 
-// remote sends the v1 requests for one stream.
+// remote sends the requests for one stream.
 type remote struct {
 	base      string // URL without a trailing slash
 	stream    protocol.Name
@@ -62,7 +66,9 @@ func newRemote(relay Relay, stream string) (*remote, error) {
 	addr := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), u.Scheme))
 	r := &remote{
 		stream: name, accessKey: strings.TrimSpace(relay.AccessKey),
-		transport: &http.Transport{DialContext: dialTCP, DisableCompression: true, IdleConnTimeout: protocol.DefaultWait},
+		transport: &http.Transport{
+			DialContext: dialTCP, DisableCompression: true, IdleConnTimeout: protocol.DefaultWait, MaxIdleConnsPerHost: maxIdle,
+		},
 	}
 	switch {
 	case !accessKey.MatchString(r.accessKey):
@@ -123,21 +129,16 @@ func (r *remote) sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// call sends a request and decodes the response into result.
+// call sends a request and decodes the response into result, unless that is nil.
 func (r *remote) call(ctx context.Context, method, path string, body []byte, result any) error {
-	status, data, err := r.roundTrip(ctx, method, path, body)
-	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	var data []byte
+	err := r.send(ctx, method, path, make(http.Header), body, func(resp *http.Response) (err error) {
+		data, err = readResponse(resp)
+		return err
+	})
 	switch {
-	case r.ctx.Err() != nil:
-		return errClosed
-	case err != nil && ctx.Err() != nil:
-		return ctx.Err()
-	case untrusted:
-		return fmt.Errorf("%w; pair with the relay or trust its CA", err)
-	case err != nil:
-		return fmt.Errorf("%w: %w", ErrUnavailable, err)
-	case status != http.StatusOK:
-		return newRefusal(status, data)
+	case err != nil || result == nil:
+		return err
 	case len(data) > maxResponse:
 		return fmt.Errorf("invalid response: more than %d bytes", maxResponse)
 	}
@@ -147,29 +148,103 @@ func (r *remote) call(ctx context.Context, method, path string, body []byte, res
 	return nil
 }
 
-func (r *remote) roundTrip(ctx context.Context, method, path string, body []byte) (int, []byte, error) {
+// send sends a request and passes a successful response to read, whose error counts as a
+// network failure.
+func (r *remote) send(ctx context.Context, method, path string, header http.Header, body []byte, read func(*http.Response) error) error {
+	err := r.roundTrip(ctx, method, path, header, body, read)
+	_, refused := errors.AsType[*refusalError](err)
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	switch {
+	case r.ctx.Err() != nil:
+		return errClosed
+	case err == nil || refused:
+		return err
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case untrusted:
+		return fmt.Errorf("%w; pair with the relay or trust its CA", err)
+	default:
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+}
+
+func (r *remote) roundTrip(ctx context.Context, method, path string, header http.Header, body []byte, read func(*http.Response) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(r.ctx, cancel)()
 	req, err := http.NewRequestWithContext(ctx, method, r.base+path, bytes.NewReader(body))
 	if err != nil {
-		return 0, nil, err
+		return err
 	}
-	if body != nil {
-		req.Header.Set("Content-Type", protocol.MediaType)
-		// The relay recognizes a repeated batch. This header is not sent, but lets the
-		// transport retry when an idle connection turns out to be closed.
-		req.Header["Idempotency-Key"] = nil
+
+	req.Header = header
+	if method != http.MethodGet {
+		// The relay recognizes a repeated batch or blob. This header is not sent, but lets
+		// the transport retry when an idle connection turns out to be closed.
+		header["Idempotency-Key"] = nil
+	}
+	if method == http.MethodPost {
+		header.Set("Content-Type", protocol.MediaType)
+	}
+	if method == http.MethodPut && len(body) > 0 {
+		// The transport can still read the body after RoundTrip has returned.
+		var lent loan
+		defer lent.end()
+		header.Set("Content-Type", "application/octet-stream")
+		req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(loanReader{&lent, bytes.NewReader(body)}), nil }
+		req.Body, _ = req.GetBody() // never fails
 	}
 	if r.accessKey != "" {
-		req.Header.Set("Authorization", "Bearer "+r.accessKey)
+		header.Set("Authorization", "Bearer "+r.accessKey)
 	}
+
 	resp, err := r.transport.RoundTrip(req)
 	if err != nil {
-		return 0, nil, err
+		return err
 	}
 	defer resp.Body.Close()
+
+	switch resp.StatusCode {
+	case http.StatusOK, http.StatusNoContent, http.StatusPartialContent:
+		return read(resp)
+	}
+	data, err := readResponse(resp)
+	if err != nil {
+		return err
+	}
+	return newRefusal(resp.StatusCode, data)
+}
+
+// readResponse reads at most one byte more than maxResponse.
+func readResponse(resp *http.Response) ([]byte, error) {
 	buf := bytes.NewBuffer(make([]byte, 0, min(resp.ContentLength, maxResponse)+bytes.MinRead))
-	_, err = buf.ReadFrom(io.LimitReader(resp.Body, maxResponse+1))
-	return resp.StatusCode, buf.Bytes(), err
+	_, err := buf.ReadFrom(io.LimitReader(resp.Body, maxResponse+1))
+	return buf.Bytes(), err
+}
+
+// loan is the time during which the transport may read a caller's buffer.
+type loan struct {
+	mu    sync.Mutex
+	ended bool
+}
+
+func (l *loan) end() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.ended = true
+}
+
+// loanReader reads a buffer until its loan ends.
+type loanReader struct {
+	loan   *loan
+	buffer *bytes.Reader
+}
+
+func (r loanReader) Read(p []byte) (int, error) {
+	r.loan.mu.Lock()
+	defer r.loan.mu.Unlock()
+	if r.loan.ended && r.buffer.Len() > 0 {
+		return 0, errClosed
+	}
+	return r.buffer.Read(p)
 }

@@ -49,6 +49,10 @@ type Options struct {
 	// can mix secrets with text that an attacker chooses.
 	DisableCompression bool
 
+	// UseReserve lets [Stream.PutBlob] use the space that the relay keeps free on its disk. It
+	// is for a clean-up that frees more than it stores, and needs the owner token.
+	UseReserve bool
+
 	// OnRetry, if set, is called by [Stream.Sync] before each backoff, and with nil once it
 	// has caught up again.
 	OnRetry func(error)

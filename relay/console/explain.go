@@ -63,6 +63,18 @@ var explanations = []struct {
 		hint:  "No action needed if a device is about to create it. Otherwise check the stream name in the app.",
 	},
 	{
+		code:  "blob_not_found",
+		title: "An app asked for stored content that {stream} does not have.",
+		cause: "A clean-up has deleted or moved it, or it is missing from the relay's disk.",
+		hint:  "No action needed after a clean-up. Otherwise verify the relay's data.",
+	},
+	{
+		code:  "bad_range",
+		title: "An app asked for an invalid part of the stored content of {stream}.",
+		cause: "The app's request is wrong, or the content was cut short on the relay's disk.{reason}",
+		hint:  "Verify the relay's data. If it is intact, report this to the app's developer.",
+	},
+	{
 		code:  "not_found",
 		when:  func(r Refusal) bool { return r.Stream != "" },
 		title: "An app asked for something that is not in {stream}.",

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"hearth/internal/admin"
@@ -63,6 +64,11 @@ func (c *Client) Call(ctx context.Context, route string, request, response any) 
 	var err error
 	switch method {
 	case http.MethodPost:
+		if !slices.ContainsFunc(admin.Endpoints(), func(e admin.Endpoint) bool { return e.Pattern == route && e.Slow }) {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, postTimeout)
+			defer cancel()
+		}
 		body, err = c.postJSON(ctx, path, request)
 	case http.MethodGet:
 		var q url.Values

@@ -35,6 +35,8 @@ func get[T any](ctx context.Context, c *Client, path string, q url.Values) (T, e
 
 // post sends payload as JSON and decodes the JSON response.
 func post[T any](ctx context.Context, c *Client, path string, payload any) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, postTimeout)
+	defer cancel()
 	body, err := c.postJSON(ctx, path, payload)
 	return decodeJSON[T](body, err)
 }
@@ -59,8 +61,6 @@ func decodeResponse(body []byte, result any) error {
 
 // postJSON sends payload as JSON and returns the response body.
 func (c *Client) postJSON(ctx context.Context, path string, payload any) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, postTimeout)
-	defer cancel()
 	data, err := json.Marshal(payload)
 	if err != nil {
 		return nil, err

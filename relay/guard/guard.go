@@ -94,8 +94,8 @@ const (
 	// settings changes apply soon.
 	preflightMaxAge = "600"
 
-	// corsMethods and corsHeaders cover v1, reflexr.v1 and MCP Streamable HTTP.
-	corsMethods = "GET, HEAD, POST, DELETE"
+	// corsMethods and corsHeaders cover v1, blobs, reflexr.v1 and MCP Streamable HTTP.
+	corsMethods = "GET, HEAD, POST, PUT, DELETE"
 	corsHeaders = "Authorization, Content-Type, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID"
 )
 

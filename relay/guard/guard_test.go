@@ -177,7 +177,7 @@ func TestPreflight(t *testing.T) {
 	}
 	code, arrived, resp := serve(t, g, "127.0.0.1:5000", preflight("https://notes.example"))
 	if code != "" || arrived != nil || resp.StatusCode != http.StatusNoContent ||
-		resp.Header.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST, DELETE" {
+		resp.Header.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST, PUT, DELETE" {
 		t.Errorf("allowed origin: code %q, status %d, headers %v", code, resp.StatusCode, resp.Header)
 	}
 	if code, _, _ := serve(t, g, "127.0.0.1:5000", preflight("https://evil.example")); code != OriginRefused {

@@ -86,13 +86,8 @@ type Room interface {
 // The error is a [*TooLargeError], an [*EncodingError], a [*BodyError], [ErrBusy] or the
 // context's error.
 func ReadBody(w http.ResponseWriter, r *http.Request, budget Room, limit int64) (*Body, error) {
-	if r.ContentLength > limit {
-		return nil, &TooLargeError{limit}
-	}
-	// Other values are ignored, because some clients put their charset in this header.
-	switch encoding := strings.ToLower(r.Header.Get("Content-Encoding")); encoding {
-	case "gzip", "x-gzip", "deflate", "br", "zstd", "compress":
-		return nil, &EncodingError{encoding}
+	if err := checkBody(r, limit); err != nil {
+		return nil, err
 	}
 	size := limit
 	if r.ContentLength >= 0 {
@@ -116,6 +111,59 @@ func ReadBody(w http.ResponseWriter, r *http.Request, budget Room, limit int64) 
 		reservation.Shrink(int64(cap(b)))
 	}
 	return &Body{Reservation: reservation, Bytes: b, buffer: buffer}, nil
+}
+
+// checkBody checks the length and encoding that a request declares.
+func checkBody(r *http.Request, limit int64) error {
+	if r.ContentLength > limit {
+		return &TooLargeError{limit}
+	}
+	// Other values are ignored, because some clients put their charset in this header.
+	switch encoding := strings.ToLower(r.Header.Get("Content-Encoding")); encoding {
+	case "gzip", "x-gzip", "deflate", "br", "zstd", "compress":
+		return &EncodingError{encoding}
+	}
+	return nil
+}
+
+// StreamBody is like [ReadBody] without a buffer. The reader fills each slice unless the body
+// ends, and returns the errors of ReadBody.
+func StreamBody(w http.ResponseWriter, r *http.Request, limit int64) (io.Reader, error) {
+	if err := checkBody(r, limit); err != nil {
+		return nil, err
+	}
+	return &bodyStream{request: r, control: http.NewResponseController(w), limit: limit, due: newDeadline()}, nil
+}
+
+type bodyStream struct {
+	request     *http.Request
+	control     *http.ResponseController
+	limit, read int64
+	due         deadline
+	err         error
+}
+
+func (b *bodyStream) Read(p []byte) (filled int, _ error) {
+	for filled < len(p) && b.err == nil {
+		_ = b.control.SetReadDeadline(b.due.after(int(b.read)))
+		n, err := b.request.Body.Read(p[filled:])
+		filled += n
+		b.read += int64(n)
+
+		switch {
+		case b.read > b.limit:
+			b.err = &TooLargeError{b.limit}
+			_ = b.control.SetReadDeadline(time.Now().Add(drainTimeout))
+		case err != nil && !errors.Is(err, io.EOF):
+			b.err = &BodyError{err}
+		case b.request.Context().Err() != nil:
+			b.err = b.request.Context().Err()
+		case err != nil:
+			b.err = io.EOF
+			_ = b.control.SetReadDeadline(time.Time{})
+		}
+	}
+	return filled, b.err
 }
 
 // ReadMessage is like [ReadBody] for a message of unknown length. It sets read deadlines

@@ -37,6 +37,8 @@ const (
 	Busy          Code = "busy"           // the relay is temporarily overloaded
 	StorageFull   Code = "storage_full"   // the disk is full
 	QuotaExceeded Code = "quota_exceeded" // the space is over its quota
+	BlobNotFound  Code = "blob_not_found" // the stream exists, but the blob does not
+	BadRange      Code = "bad_range"      // the Range header selects no byte of the blob
 )
 
 var statuses = map[Code]int{
@@ -48,6 +50,8 @@ var statuses = map[Code]int{
 	HTTPSRequired:        http.StatusForbidden,
 	StreamNotFound:       http.StatusNotFound,
 	NotFound:             http.StatusNotFound,
+	BlobNotFound:         http.StatusNotFound,
+	BadRange:             http.StatusRequestedRangeNotSatisfiable,
 	MethodNotAllowed:     http.StatusMethodNotAllowed,
 	StreamReplaced:       http.StatusConflict,
 	CursorAhead:          http.StatusConflict,

@@ -16,7 +16,7 @@ func TestCodeStatus(t *testing.T) {
 
 		"unauthorized": 401, "forbidden": 403, "host_refused": 403, "origin_refused": 403, "https_required": 403,
 		"wrong_kind": 409, "out_of_place": 409, "rate_limited": 429, "busy": 503, "storage_full": 507,
-		"quota_exceeded": 507,
+		"quota_exceeded": 507, "blob_not_found": 404, "bad_range": 416,
 	}
 	for code, status := range want {
 		if got := code.Status(); got != status {

@@ -133,6 +133,7 @@ type Append struct {
 	Ref
 	Batch  protocol.Batch // at least one entry
 	Writer string         // ID of the client's key; empty if none
+	Owner  bool           // exempts a stream with blobs from its quota, so that a clean-up can run
 }
 
 // Written is the result of an Append request.

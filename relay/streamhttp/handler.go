@@ -7,7 +7,9 @@ import (
 	"context"
 	"net/http"
 
+	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/notify"
 	"hearth/relay/protocol"
@@ -32,7 +34,7 @@ type Shared interface {
 	Share(r *http.Request) guard.Room
 }
 
-// Options configure a Handler. All fields except Quota, Metrics and Trouble are required.
+// Options configure a Handler. Store, Hub, Observer, Closing and the budgets are required.
 type Options struct {
 	Store    Store
 	Hub      Hub
@@ -49,6 +51,10 @@ type Options struct {
 	// one, limit is math.MaxUint64.
 	Quota func(space string) (limit, used uint64, ok bool)
 
+	// Blobs, if set, serves /blobs/v1. BlobTransferred then receives each put and get.
+	Blobs           *blobstore.Service
+	BlobTransferred func(ctx context.Context, v access.Client, action Action, stream string, bytes int64)
+
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.
 	Metrics http.Handler
 
@@ -60,7 +66,7 @@ type Options struct {
 	Trouble func() error
 }
 
-// Handler serves /v1, /health and /metrics. Requests must be authenticated first; see
+// Handler serves /v1, /blobs/v1, /health and /metrics. Requests must be authenticated first; see
 // [access.FromContext].
 type Handler struct {
 	options Options

@@ -6,6 +6,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -101,6 +102,9 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 			Message: "the relay's disk is full; its owner must free up space",
 		}
 	}),
+	mapValue(blobstore.ErrNotFound, protocol.BlobNotFound, ""),
+	mapValue(blobstore.ErrHash, protocol.BadRequest, "the SHA-256 hash of the body differs from the blob ID in the path"),
+	mapValue(blobstore.ErrOffline, protocol.Busy, "the relay cannot reach its blob store; its owner must connect the disk"),
 	mapValue(guard.ErrBusy, protocol.Busy, ""),
 	mapValue(store.ErrClosed, protocol.Busy, "the relay is stopping"),
 }

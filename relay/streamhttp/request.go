@@ -3,6 +3,7 @@ package streamhttp
 import (
 	"net/http"
 	"strconv"
+	"strings"
 
 	"hearth/relay/access"
 	"hearth/relay/internal/httpkit"
@@ -18,8 +19,8 @@ type request struct {
 	client  access.Client
 
 	endpoint
-	err      error  // why the request cannot be served
-	stream   string // from the path, not validated
+	err      error // why the request cannot be served
+	params   httpkit.Params
 	position uint64 // of the cursor in the query
 
 	headerSent bool
@@ -28,6 +29,9 @@ type request struct {
 func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	client, authErr := httpkit.Client(r)
 	e, params, err := router.Match(r)
+	if h.options.Blobs == nil && strings.HasPrefix(r.URL.Path, "/blobs/") {
+		err = httpkit.ErrNotFound
+	}
 	if err != nil {
 		e.action = Other
 	} else if e.action == Write && client.Grant.ReadOnly() {
@@ -36,12 +40,12 @@ func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	if authErr != nil {
 		err = authErr
 	}
-	return &request{handler: h, w: w, r: r, client: client, endpoint: e, err: err, stream: params.Stream}
+	return &request{handler: h, w: w, r: r, client: client, endpoint: e, err: err, params: params}
 }
 
 // ref returns the stream named in the path, or a *protocol.NameError.
 func (x *request) ref() (store.Ref, error) {
-	name, err := protocol.ParseName(x.stream)
+	name, err := protocol.ParseName(x.params.Stream)
 	return store.Ref{Space: x.client.Space, Name: string(name)}, err
 }
 
@@ -80,7 +84,7 @@ func (x *request) record(err error) protocol.Problem {
 	x.handler.options.Observer.Refused(x.r.Context(), Refusal{
 		Visitor:  x.client,
 		Action:   x.action,
-		Stream:   x.stream,
+		Stream:   x.params.Stream,
 		Position: x.position,
 		Problem:  p,
 		Status:   p.Code.Status(),

@@ -9,7 +9,7 @@ type endpoint struct {
 	action Action
 }
 
-// router serves the routes of docs/protocol.md ("Requests").
+// router serves the routes of docs/protocol.md ("Requests") and docs/blobs.md.
 var router = httpkit.NewRouter("", map[string]endpoint{
 	"GET /v1/streams/{stream_id}/entries":  {(*request).read, Read},
 	"POST /v1/streams/{stream_id}/entries": {(*request).write, Write},
@@ -17,4 +17,10 @@ var router = httpkit.NewRouter("", map[string]endpoint{
 	"GET /v1/limits":                       {(*request).limits, Other},
 	"GET /health":                          {(*request).health, Other},
 	"GET /metrics":                         {(*request).metrics, Other},
+
+	"GET /blobs/v1/streams":                                  {(*request).listBlobStreams, Read},
+	"PUT /blobs/v1/streams/{stream_id}/{identity}":           {(*request).enableBlobs, Write},
+	"GET /blobs/v1/streams/{stream_id}/{identity}":           {(*request).listBlobs, Read},
+	"PUT /blobs/v1/streams/{stream_id}/{identity}/{blob_id}": {(*request).putBlob, Write},
+	"GET /blobs/v1/streams/{stream_id}/{identity}/{blob_id}": {(*request).getBlob, Read},
 })

@@ -40,7 +40,7 @@ func (x *request) write() error {
 	}
 	ctx := x.r.Context()
 	written, err := o.Store.Append(ctx, store.Append{
-		Ref: ref, Batch: batch, Writer: x.client.Key,
+		Ref: ref, Batch: batch, Writer: x.client.Key, Owner: x.client.Owner,
 	})
 	if err != nil {
 		return err

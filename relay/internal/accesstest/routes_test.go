@@ -1,6 +1,8 @@
 package accesstest
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -29,7 +31,10 @@ var (
 	pairingCode = policy{403, 403, 403, 403, 403, 403} // no key replaces the code and TLS
 )
 
-const stream = " /reflex/v1/streams/{stream_id}"
+const (
+	stream = " /reflex/v1/streams/{stream_id}"
+	blobs  = " /blobs/v1/streams/{stream_id}/{identity}"
+)
 
 var routes = map[policy][]string{
 	anyone:      {"GET /", "POST /hooks/{token}"},
@@ -37,6 +42,7 @@ var routes = map[policy][]string{
 	keyOptional: {"GET /health"},
 	readers: {
 		"GET /v1/streams/{stream_id}/entries", "GET /v1/wait", "GET /v1/limits", "GET /metrics",
+		"GET /blobs/v1/streams", "GET" + blobs, "GET" + blobs + "/{blob_id}",
 		"GET" + stream + "/live", "GET" + stream + "/events", "GET" + stream + "/dead-letters",
 		"GET" + stream + "/rules", "POST" + stream + "/rules/test", "GET" + stream + "/rules/{name}/explain",
 		"GET" + stream + "/runs", "GET" + stream + "/runs/{run_id}",
@@ -46,6 +52,7 @@ var routes = map[policy][]string{
 		"GET /mcp", "POST /mcp", "DELETE /mcp",
 	},
 	writers: {
+		"PUT" + blobs, "PUT" + blobs + "/{blob_id}",
 		"POST /v1/streams/{stream_id}/entries", "POST" + stream + "/events", "POST" + stream + "/commands",
 		"POST" + stream + "/claims", "POST" + stream + "/runs/{run_id}/heartbeat", "POST" + stream + "/runs/{run_id}/checkpoint",
 		"POST" + stream + "/runs/{run_id}/complete", "POST" + stream + "/runs/{run_id}/fail",
@@ -117,6 +124,18 @@ func (f fixture) seed() (runID string) {
 	return m[1]
 }
 
+var privateBlob = fmt.Sprintf("%x", sha256.Sum256([]byte(private)))
+
+// seedBlob stores a blob in the default space and returns the name and identity of its stream.
+func (f fixture) seedBlob() string {
+	f.want(f.do(f.OwnerToken(), "POST /v1/streams/"+private+"/entries", batch("x")), 200, "")
+	s, err := f.Console().Stream(f.ctx, console.StreamRef{Space: "default", Name: private})
+	f.check(err)
+	path := private + "/" + s.Identity
+	f.want(f.do(f.OwnerToken(), "PUT /blobs/v1/streams/"+path+"/"+privateBlob, private), 200, "")
+	return path
+}
+
 func TestRouteAccess(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{RequireKeys: true})
 	declared, listed := declaredRoutes(f), slices.Concat(slices.Collect(maps.Values(routes))...)
@@ -135,7 +154,8 @@ func TestRouteAccess(t *testing.T) {
 		{"revoked", revoked.Secret},
 		{"other space", f.addKey(console.KeyRequest{Name: "other", Space: "other"}).Secret},
 	}
-	fill := strings.NewReplacer("{stream_id}/entries", "notes/entries", "{stream_id}", "house", "{name}", private, "{run_id}", f.seed(),
+	fill := strings.NewReplacer("{stream_id}/{identity}", f.seedBlob(), "{blob_id}", privateBlob,
+		"{stream_id}/entries", "notes/entries", "{stream_id}", "house", "{name}", private, "{run_id}", f.seed(),
 		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1", "/hooks/{token}", f.addHook(console.HookSpec{Name: "hook"}))
 	// The other space goes first, while the seeded data is unchanged.
 	for i, c := range slices.Backward(credentials) {
@@ -146,7 +166,7 @@ func TestRouteAccess(t *testing.T) {
 				if p[i] == 0 && !admitted || p[i] != 0 && r.status != p[i] {
 					t.Errorf("%s with %s: got %d %.200q, want %d", route, c.name, r.status, r.body, p[i])
 				}
-				if c.name == "other space" && r.status == 200 && (strings.Contains(r.body, private) || strings.Contains(route, "{run_id}")) {
+				if c.name == "other space" && r.status == 200 && (strings.Contains(r.body, private) || strings.Contains(route, "{run_id}") || strings.Contains(route, "{identity}")) {
 					t.Errorf("%s reveals the default space: %.200q", route, r.body)
 				}
 			}
@@ -168,6 +188,8 @@ func (f fixture) try(key, target string) response {
 		return r
 	case strings.HasPrefix(target, "GET"):
 		body = ""
+	case last == "/"+privateBlob:
+		body = private
 	case last == "/entries":
 		body = batch("x")
 	case last == "/events":

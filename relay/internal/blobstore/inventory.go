@@ -26,6 +26,10 @@ type Blob struct {
 	Verified time.Time // zero if the blob was never read back
 }
 
+func (b Blob) info() protocol.BlobInfo {
+	return protocol.BlobInfo{ID: b.ID, Size: b.Size, Stored: b.Stored.UnixMilli()}
+}
+
 // Usage holds the totals of a stream that has blobs enabled.
 type Usage struct {
 	Stream

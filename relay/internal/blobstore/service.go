@@ -14,7 +14,7 @@ import (
 
 // Service keeps a running relay's store and inventory consistent. It writes a blob before
 // its record and deletes the record first, so a crash can only leave a blob without a
-// record, which [Service.Verify] adopts.
+// record, which a [Verifier] adopts.
 //
 // Set the fields before the first call. The methods are safe for concurrent use.
 type Service struct {
@@ -73,27 +73,27 @@ type Upload struct {
 
 // Put stores and records a blob, and enables blobs for its stream. It returns the errors of
 // [Store.Put] and of the database, or a *store.QuotaError.
-func (svc *Service) Put(ctx context.Context, u Upload) (Blob, error) {
+func (svc *Service) Put(ctx context.Context, u Upload) (info protocol.BlobInfo, err error) {
 	known, err := svc.Database.Blob(ctx, u.Stream, u.ID)
 	if err != nil && !errors.Is(err, ErrNotFound) {
-		return Blob{}, err
+		return info, err
 	}
 	if err == nil && known.State == Intact {
 		u.IgnoreQuota = true // it already counts
 	}
 
 	if err := svc.Prepare(ctx); err != nil {
-		return Blob{}, err
+		return info, err
 	}
 	release, err := svc.admit(u)
 	if err != nil {
-		return Blob{}, err
+		return info, err
 	}
 	defer release()
 
 	size, err := svc.Store.Put(ctx, u.Dir(), u.ID, u.Content)
 	if err != nil {
-		return Blob{}, err
+		return info, err
 	}
 
 	svc.mu.RLock()
@@ -102,12 +102,62 @@ func (svc *Service) Put(ctx context.Context, u Upload) (Blob, error) {
 	// A deletion of the same blob may have overtaken the put.
 	content, err := svc.Store.Open(ctx, u.Dir(), u.ID)
 	if err != nil {
-		return Blob{}, err
+		return info, err
 	}
 	_ = content.Close() // nothing was read
 
 	b := Blob{ID: u.ID, Size: size, Stored: clock.Now()}
-	return b, svc.Database.RecordBlobs(context.WithoutCancel(ctx), u.Stream, b)
+	return b.info(), svc.Database.RecordBlobs(context.WithoutCancel(ctx), u.Stream, b)
+}
+
+// Open returns a blob's content and size, or [ErrNotFound]. It also opens a corrupt blob,
+// because most of it may be usable.
+func (svc *Service) Open(ctx context.Context, s Stream, id protocol.BlobID) (io.ReadSeekCloser, int64, error) {
+	b, err := svc.Database.Blob(ctx, s, id)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	content, err := svc.Store.Open(ctx, s.Dir(), id)
+	if errors.Is(err, ErrNotFound) && b.State != Missing {
+		_, _ = svc.markLost(ctx, s, id) // so that clients repair it; verification tries again
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+
+	size, err := content.Seek(0, io.SeekEnd)
+	if err != nil {
+		return nil, 0, errors.Join(err, content.Close())
+	}
+	return content, size, nil
+}
+
+// List returns at most limit intact blobs that follow after. It returns [ErrOffline] during an
+// outage, so that no client takes a listed blob for a usable copy.
+func (svc *Service) List(ctx context.Context, s Stream, after *protocol.BlobID, limit int) (page protocol.BlobPage, err error) {
+	if err := svc.Check(ctx); err != nil {
+		return page, err
+	}
+
+	for {
+		blobs, err := svc.Database.Blobs(ctx, s, after, limit+1)
+		if err != nil || len(blobs) == 0 {
+			return page, err
+		}
+
+		for _, b := range blobs {
+			if b.State != Intact {
+				continue
+			}
+			if len(page.Blobs) == limit {
+				page.More = true
+				return page, nil
+			}
+			page.Blobs = append(page.Blobs, b.info())
+		}
+		after = &blobs[len(blobs)-1].ID
+	}
 }
 
 // Hold makes deletions wait until release is called, once. A backup or export calls it

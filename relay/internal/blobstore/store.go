@@ -80,20 +80,24 @@ func Verify(ctx context.Context, s Store, dir string, id protocol.BlobID) (int64
 	return Copy(io.Discard, content, id)
 }
 
-// bufferSize makes system calls cheap, and still fits a CPU's cache.
-const bufferSize = 256 << 10
+// BufferSize is the memory that a copy needs. It makes system calls cheap, and fits a CPU's cache.
+const BufferSize = 224 << 10
 
-var buffers = sync.Pool{New: func() any { return new([bufferSize]byte) }}
+var buffers = sync.Pool{New: func() any { return new([BufferSize]byte) }}
 
 // Copy copies src to dst, and then returns [ErrHash] unless it was the blob with this ID.
 func Copy(dst io.Writer, src io.Reader, id protocol.BlobID) (int64, error) {
-	buffer := buffers.Get().(*[bufferSize]byte)
-	defer buffers.Put(buffer)
-
 	hash := sha256.New()
-	size, err := io.CopyBuffer(io.MultiWriter(hash, dst), io.LimitReader(src, protocol.MaxBlob+1), buffer[:])
+	size, err := CopyN(io.MultiWriter(hash, dst), src, protocol.MaxBlob+1)
 	if err == nil && (size > protocol.MaxBlob || protocol.BlobID(hash.Sum(nil)) != id) {
 		err = ErrHash
 	}
 	return size, err
+}
+
+// CopyN copies at most n bytes with a pooled buffer.
+func CopyN(dst io.Writer, src io.Reader, n int64) (int64, error) {
+	buffer := buffers.Get().(*[BufferSize]byte)
+	defer buffers.Put(buffer)
+	return io.CopyBuffer(dst, io.LimitReader(src, n), buffer[:])
 }

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -69,4 +71,39 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) erro
 		})
 	}
 	return nil
+}
+
+// DeleteBlobs implements [admin.Service].
+func (svc *Service) DeleteBlobs(ctx context.Context, d admin.BlobDeletion) (int64, error) {
+	if len(d.IDs) > admin.MaxDeletion {
+		return 0, fmt.Errorf("a deletion names at most %d blobs, got %d", admin.MaxDeletion, len(d.IDs))
+	}
+	retirement, err := protocol.ParseCursor(d.Retirement)
+	if err != nil {
+		return 0, err
+	}
+	if retirement.Seq == 0 {
+		return 0, errors.New("the cursor of a retirement must name an entry")
+	}
+
+	// After a restore, the stream may lack the retirement and still need the blobs.
+	ref := store.Ref{Space: d.Space, Name: d.Stream}
+	if _, err := svc.Store.Page(ctx, store.Read{Ref: ref, After: &retirement, Entries: 1, Bytes: 1}); err != nil {
+		return 0, fmt.Errorf("cannot find the retirement, so nothing was deleted: %w", mapNotFound(err))
+	}
+
+	freed, err := svc.relay.Blobs.Delete(ctx, blobstore.Stream{Ref: ref, Identity: retirement.Stream}, d.IDs)
+	svc.relay.Hub.Nudge()
+	return freed, err
+}
+
+// StreamCutoff implements [admin.Service].
+func (svc *Service) StreamCutoff(ctx context.Context, r admin.CutoffRequest) (admin.Cutoff, error) {
+	if r.Age < 0 {
+		return admin.Cutoff{}, fmt.Errorf("the age must not be negative, got %v", r.Age)
+	}
+
+	now := svc.relay.Clock.Now()
+	position, err := svc.Store.WrittenUntil(ctx, store.Ref{Space: r.Space, Name: r.Stream}, now.Add(-r.Age))
+	return admin.Cutoff{Now: now, Position: position}, mapNotFound(err)
 }

@@ -35,6 +35,7 @@ type ClockMonitor struct {
 	Logger *slog.Logger
 
 	latest atomic.Int64 // latest wall clock at a commit or scan, in Unix seconds; 0 before the first scan
+	steady clock.Steady
 
 	mu       sync.Mutex
 	suspects []store.Ref // streams that led the wall clock at the last scan
@@ -49,9 +50,13 @@ func (m *ClockMonitor) NoteCommit() {
 	}
 }
 
+// Now returns the date without recent forward jumps; see [clock.Steady].
+func (m *ClockMonitor) Now() time.Time { return m.steady.Now() }
+
 // Run checks the streams until ctx is done, so that the log reports them too.
 func (m *ClockMonitor) Run(ctx context.Context) {
 	for {
+		m.Now() // observes jumps
 		select {
 		case <-ctx.Done():
 			return

@@ -41,8 +41,9 @@ type route[H any] struct {
 
 // Params holds the wildcard segments of a path, unescaped but not validated.
 type Params struct {
-	Stream string // {stream_id}
-	Name   string // any other wildcard
+	Stream   string // {stream_id}
+	Identity string // {identity}
+	Name     string // any other wildcard
 }
 
 // NewRouter returns a router for patterns such as "GET /streams/{stream_id}/runs/{run_id}",
@@ -112,6 +113,8 @@ func matchPath(pattern, segments []string) (p Params, ok bool) {
 		switch {
 		case want == "{stream_id}":
 			p.Stream = segments[i]
+		case want == "{identity}":
+			p.Identity = segments[i]
 		case strings.HasPrefix(want, "{"):
 			p.Name = segments[i]
 		case want != segments[i]:

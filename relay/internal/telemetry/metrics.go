@@ -3,11 +3,13 @@ package telemetry
 import (
 	"context"
 	"net/http"
+	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -23,6 +25,8 @@ type metrics struct {
 	bytesWritten, bytesRead       prometheus.Counter
 	eventsPublished, eventsRead   prometheus.Counter
 	eventsSent, eventDuplicates   prometheus.Counter
+	blobsPut, blobsRead           prometheus.Counter
+	blobBytesPut, blobBytesRead   prometheus.Counter
 	commands                      *prometheus.CounterVec
 	refusals                      *prometheus.CounterVec
 	writeTime, readTime           prometheus.Histogram
@@ -45,6 +49,10 @@ func newMetrics() *metrics {
 	m.eventDuplicates = m.counter("event_duplicates_total", "Events skipped because their ID already existed.")
 	m.eventsRead = m.counter("events_read_total", "Events read in pages.")
 	m.eventsSent = m.counter("events_sent_total", "Events sent over WebSockets, counted when the socket closes.")
+	m.blobsPut = m.counter("blob_puts_total", "Blobs stored.")
+	m.blobsRead = m.counter("blob_gets_total", "Blobs and ranges of blobs sent.")
+	m.blobBytesPut = m.counter("blob_bytes_written_total", "Bytes of blobs stored.")
+	m.blobBytesRead = m.counter("blob_bytes_read_total", "Bytes of blobs sent.")
 	m.commands = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "hearth", Name: "commands_total", Help: "Commands by result: ok or the rejection type.",
 	}, []string{"result"})
@@ -103,6 +111,22 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("disk_bytes", "Bytes of the database files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
 	m.gauge("log_bytes", "Bytes of the write-ahead log.", total(func(t store.Totals) float64 { return float64(t.Log) }))
 	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 { return float64(datadir.DatabaseFreeBytes(dir)) })
+
+	blobs := func(of func(blobstore.Usage) uint64) func() float64 {
+		return func() (sum float64) {
+			list, _ := s.BlobStreams(context.Background()) // empty while the store is closing
+			for _, u := range list {
+				sum += float64(of(u))
+			}
+			return sum
+		}
+	}
+	m.gauge("blobs", "Intact blobs in all streams.", blobs(func(u blobstore.Usage) uint64 { return u.Count }))
+	m.gauge("blob_bytes", "Bytes of all intact blobs.", blobs(func(u blobstore.Usage) uint64 { return u.Bytes }))
+	m.gauge("blobs_lost", "Blobs that are missing or corrupt.", blobs(func(u blobstore.Usage) uint64 { return u.Lost }))
+	m.gauge("blob_disk_free_bytes", "Free bytes on the blob store's disk.", func() float64 {
+		return float64(datadir.FreeBytes(filepath.Join(dir, datadir.BlobsDir)))
+	})
 }
 
 // MetricsHandler returns the handler for /metrics.

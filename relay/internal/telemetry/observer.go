@@ -13,6 +13,7 @@ import (
 	"hearth/internal/escape"
 	"hearth/relay/access"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -39,6 +40,7 @@ type Observer struct {
 // Store supplies the totals for the storage metrics.
 type Store interface {
 	Totals(ctx context.Context) (store.Totals, error)
+	BlobStreams(ctx context.Context) ([]blobstore.Usage, error)
 }
 
 // New returns an Observer for the store s in the data folder dir. It reports

@@ -45,6 +45,22 @@ func (o *Observer) Read(ctx context.Context, v access.Client, ref store.Ref, p s
 	o.logger.LogAttrs(ctx, slog.LevelInfo, "read", attrs...)
 }
 
+// BlobTransferred records a put or get of a blob.
+func (o *Observer) BlobTransferred(ctx context.Context, v access.Client, action streamhttp.Action, stream string, bytes int64) {
+	v.Grant.AddTraffic(int(bytes))
+	if action == streamhttp.Write {
+		o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, store.Ref{Space: v.Space, Name: stream}, 0, int(bytes))
+		o.metrics.blobsPut.Inc()
+		o.metrics.blobBytesPut.Add(float64(bytes))
+	} else {
+		o.activity.recordRead(time.Now(), clientAddr(v), v.Key, stream)
+		o.metrics.blobsRead.Inc()
+		o.metrics.blobBytesRead.Add(float64(bytes))
+	}
+	o.logger.LogAttrs(ctx, slog.LevelDebug, "blob", slog.String("client", clientAddr(v)), slog.String("action", string(action)),
+		slog.String("space", v.Space), slog.String("stream", stream), slog.Int64("bytes", bytes))
+}
+
 // Waiting implements [streamhttp.Observer].
 func (o *Observer) Waiting(delta int) {
 	o.waiting.Add(int64(delta))

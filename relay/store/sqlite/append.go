@@ -161,7 +161,13 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 		return nil, dedupNew, &store.FullError{Err: fmt.Errorf("a stream holds at most %d entries", uint64(maxPosition))}
 	}
 
-	return s, dedupNew, t.reserveQuota(a)
+	err = t.reserveQuota(a)
+	if err != nil && a.Owner {
+		if _, enabled, readErr := blobBytes(t.w.queries, s.key); enabled || readErr != nil {
+			err = readErr
+		}
+	}
+	return s, dedupNew, err
 }
 
 // write adds entries at the stream's tail: all of a small batch, or as much of a large

@@ -156,3 +156,22 @@ func readSegments(conn *connection, stream int64, first, last uint64, size int, 
 	}
 	return list, buf, finish(stmt, nil)
 }
+
+// WrittenUntil returns the last position up to which all entries were written at or before t.
+// It returns the same errors as Page.
+func (r *Reader) WrittenUntil(ctx context.Context, ref store.Ref, t time.Time) (position uint64, err error) {
+	err = r.read(ctx, func(conn *connection) error {
+		s, err := r.find(conn, ref)
+		if err != nil {
+			return err
+		}
+
+		position = s.Head
+		stmt := conn.Prep(`SELECT id FROM run WHERE id BETWEEN ? AND ? AND written_at > ? ORDER BY id LIMIT 1`)
+		_, err = bind(stmt).int(segmentID(s.key, 1)).int(segmentID(s.key, s.Head)).int(t.UnixMilli()).one(func(c *columns) {
+			position = c.uint()&maxPosition - 1
+		})
+		return err
+	})
+	return position, err
+}

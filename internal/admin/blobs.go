@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"context"
+	"time"
+
+	"hearth/relay/protocol"
+)
+
+// MaxDeletion is the maximum number of blobs in a BlobDeletion.
+const MaxDeletion = 1000
+
+// BlobDeletion is a request to delete blobs of a stream.
+type BlobDeletion struct {
+	Space      string            `json:"space"`
+	Stream     string            `json:"stream"`
+	Retirement string            `json:"retirement"` // cursor of the entry that retires them
+	IDs        []protocol.BlobID `json:"ids"`
+}
+
+// CutoffRequest asks which entries of a stream have reached an age.
+type CutoffRequest struct {
+	Space  string        `json:"space"`
+	Stream string        `json:"stream"`
+	Age    time.Duration `json:"age_ns"`
+}
+
+// Cutoff is the answer to a CutoffRequest.
+type Cutoff struct {
+	// Now is the relay's date, without a forward jump that it has observed and that has not
+	// yet held for a day.
+	Now time.Time `json:"now"`
+
+	// Position is the last position up to which all entries were written at least Age before Now.
+	Position uint64 `json:"position"`
+}
+
+const streamNotFound = "the stream does not exist"
+
+var deleteBlobs = declare(Route{Pattern: "POST /blobs/delete", MaxBody: maxText, NotFound: streamNotFound, Slow: true}, Owner.DeleteBlobs)
+
+// DeleteBlobs implements [Owner].
+func (c Client) DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, err error) {
+	return deleteBlobs.call(ctx, c, d)
+}
+
+var streamCutoff = declare(Route{Pattern: "POST /streams/cutoff", MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.StreamCutoff)
+
+// StreamCutoff implements [Owner].
+func (c Client) StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error) {
+	return streamCutoff.call(ctx, c, r)
+}

@@ -1,0 +1,163 @@
+package client
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"net/http"
+	"slices"
+	"time"
+
+	"hearth/relay/protocol"
+)
+
+// BlobID names a blob. It is the SHA-256 hash of the content.
+type BlobID = protocol.BlobID
+
+// Blob describes a blob: an immutable byte string of up to 16 MiB that the relay stores
+// beside a stream. The relay's owner can delete it.
+type Blob struct {
+	ID     BlobID
+	Size   int64
+	Stored time.Time // of the latest put, by the relay's clock
+}
+
+const blobStreamsPath = "/blobs/v1/streams"
+
+// errBlobOrder keeps a faulty relay from making a list endless.
+var errBlobOrder = errors.New("invalid response: the list does not advance")
+
+// BlobStreams lists the streams of the client's space that have blobs enabled, by name. It
+// returns [ErrNoBlobs] if the relay does not support them.
+func BlobStreams(ctx context.Context, relay Relay) ([]string, error) {
+	r, err := newRemote(relay, "unused")
+	if err != nil {
+		return nil, err
+	}
+	defer r.close()
+
+	var names []string
+	for after := ""; ; {
+		var page protocol.BlobStreams
+		if err := r.call(ctx, http.MethodGet, blobStreamsPath+"?after="+after, nil, &page); err != nil {
+			return nil, blobError(err)
+		}
+
+		for _, name := range page.Names {
+			if _, err := protocol.ParseName(name); err != nil || name <= after {
+				return nil, errBlobOrder
+			}
+			after = name
+		}
+		names = append(names, page.Names...)
+		if !page.More || len(page.Names) == 0 {
+			return names, nil
+		}
+	}
+}
+
+// blobError turns the refusal of an unknown route into [ErrNoBlobs].
+func blobError(err error) error {
+	e, ok := errors.AsType[*refusalError](err)
+	if ok && (e.kind == nil && (e.status == http.StatusNotFound || e.status == http.StatusMethodNotAllowed) || e.status == http.StatusNotImplemented) {
+		return ErrNoBlobs
+	}
+	return err
+}
+
+func (s *Stream) blobsPath() string {
+	_, record := s.snapshot()
+	return fmt.Sprintf("%s/%s/%s", blobStreamsPath, s.remote.stream, record.Cursor.Stream)
+}
+
+// EnableBlobs adds the stream to [BlobStreams], as its first put does. Repeating it is harmless.
+func (s *Stream) EnableBlobs(ctx context.Context) error {
+	return blobError(s.remote.call(ctx, http.MethodPut, s.blobsPath(), nil, nil))
+}
+
+// PutBlob stores data as it is, without encrypting it. The blob is on the relay's disk when
+// PutBlob returns, and data is no longer in use. It returns [ErrQuota] if the relay is full.
+func (s *Stream) PutBlob(ctx context.Context, data []byte) (BlobID, error) {
+	if len(data) > protocol.MaxBlob {
+		return BlobID{}, fmt.Errorf("a blob holds at most %d bytes, got %d", protocol.MaxBlob, len(data))
+	}
+
+	id := BlobID(sha256.Sum256(data))
+	path := s.blobsPath() + "/" + id.String()
+	if s.options.UseReserve {
+		path += "?reserve=1"
+	}
+
+	var stored protocol.BlobInfo
+	if err := s.remote.call(ctx, http.MethodPut, path, data, &stored); err != nil {
+		return BlobID{}, blobError(err)
+	}
+	if stored.ID != id {
+		return BlobID{}, errors.New("invalid response: the relay confirmed a different blob")
+	}
+	return id, nil
+}
+
+// ReadBlob fills p with the bytes of a blob from offset on, in one request. The caller must
+// authenticate them. It returns [ErrBlobNotFound], or [ErrCorrupt] if the blob is too short.
+func (s *Stream) ReadBlob(ctx context.Context, id BlobID, p []byte, offset int64) error {
+	if offset < 0 || offset > protocol.MaxBlob {
+		return fmt.Errorf("offset %d is outside of every blob", offset)
+	}
+	if len(p) == 0 {
+		return nil
+	}
+
+	var invalid error
+	header := http.Header{"Range": {fmt.Sprintf("bytes=%d-%d", offset, offset+int64(len(p))-1)}}
+	err := s.remote.send(ctx, http.MethodGet, s.blobsPath()+"/"+id.String(), header, nil, func(resp *http.Response) error {
+		// A proxy may ignore the range.
+		if resp.StatusCode != http.StatusPartialContent {
+			if _, err := io.CopyN(io.Discard, resp.Body, offset); err != nil {
+				return err
+			}
+		} else if resp.ContentLength >= 0 && resp.ContentLength != int64(len(p)) {
+			invalid = fmt.Errorf("%w: blob %s is shorter than expected", ErrCorrupt, id)
+			return nil
+		}
+		_, err := io.ReadFull(resp.Body, p)
+		return err
+	})
+	if err != nil {
+		return blobError(err)
+	}
+	return invalid
+}
+
+// Blobs iterates over the stream's blobs in order of ID, without those that the relay has
+// found to be missing or corrupt. It stops after an error.
+func (s *Stream) Blobs(ctx context.Context) iter.Seq2[Blob, error] {
+	return func(yield func(Blob, error) bool) {
+		path := s.blobsPath()
+		var after []byte
+		for {
+			var page protocol.BlobPage
+			if err := s.remote.call(ctx, http.MethodGet, fmt.Sprintf("%s?after=%x", path, after), nil, &page); err != nil {
+				yield(Blob{}, blobError(err))
+				return
+			}
+
+			for _, b := range page.Blobs {
+				if slices.Compare(b.ID[:], after) <= 0 {
+					yield(Blob{}, errBlobOrder)
+					return
+				}
+				if !yield(Blob{ID: b.ID, Size: b.Size, Stored: time.UnixMilli(b.Stored)}, nil) {
+					return
+				}
+				after = b.ID[:]
+			}
+			if !page.More || len(page.Blobs) == 0 {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,117 @@
+package client
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"hearth/relay/protocol"
+)
+
+func listBlobs(t *testing.T, s *Stream) (list []Blob) {
+	t.Helper()
+	for b, err := range s.Blobs(t.Context()) {
+		check(t, err)
+		list = append(list, b)
+	}
+	return list
+}
+
+func TestBlobs(t *testing.T) {
+	t.Parallel()
+	f, ctx := newFixture(t), t.Context()
+	s := open(t, f.options("secret"))
+	wantStreams := func(want ...string) {
+		t.Helper()
+		if got, err := BlobStreams(ctx, Relay{URL: f.url}); err != nil || !slices.Equal(got, want) {
+			t.Errorf("BlobStreams = %q, %v, want %q", got, err, want)
+		}
+	}
+	wantStreams()
+	if list := listBlobs(t, s); len(list) > 0 {
+		t.Errorf("a new stream has blobs: %v", list)
+	}
+	for range 2 {
+		check(t, s.EnableBlobs(ctx))
+		wantStreams("notes")
+	}
+
+	sizes := make(map[BlobID]int64)
+	for _, data := range [][]byte{nil, []byte("0123456789"), []byte("0123456789"), bytes.Repeat([]byte("abcd"), protocol.MaxBlob/4)} {
+		id, err := s.PutBlob(ctx, data)
+		if err != nil || id != sha256.Sum256(data) {
+			t.Fatalf("PutBlob = %v, %v", id, err)
+		}
+		sizes[id] = int64(len(data))
+
+		got := make([]byte, len(data)/2)
+		check(t, s.ReadBlob(ctx, id, got, int64(len(data)/2)))
+		if !bytes.Equal(got, data[len(data)/2:]) {
+			t.Errorf("read %.20q from a blob of %d bytes", got, len(data))
+		}
+	}
+
+	// Short pages, and a proxy that drops the range.
+	f.inject(func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.URL.RawQuery != "" {
+			r.URL.RawQuery += "&limit=1"
+		}
+		r.Header.Del("Range")
+		next.ServeHTTP(w, r)
+	})
+	list := listBlobs(t, s)
+	for _, b := range list {
+		if size, ok := sizes[b.ID]; !ok || size != b.Size || time.Since(b.Stored).Abs() > time.Hour {
+			t.Errorf("unexpected blob %+v", b)
+		}
+	}
+	if len(list) != len(sizes) {
+		t.Errorf("listed %d blobs, want %d", len(list), len(sizes))
+	}
+	digits, part := sha256.Sum256([]byte("0123456789")), make([]byte, 3)
+	if err := s.ReadBlob(ctx, digits, part, 4); err != nil || string(part) != "456" {
+		t.Errorf("read %q, %v, want 456", part, err)
+	}
+
+	f.heal()
+	wantError(t, s.ReadBlob(ctx, digits, part, 8), ErrCorrupt)
+	wantError(t, s.ReadBlob(ctx, digits, part, 10), ErrCorrupt)
+	wantError(t, s.ReadBlob(ctx, BlobID{1}, part, 0), ErrBlobNotFound)
+	_, err := s.PutBlob(ctx, make([]byte, protocol.MaxBlob+1))
+	wantMessage(t, err, fmt.Sprint(protocol.MaxBlob))
+
+	f.wipe()
+	wantError(t, s.ReadBlob(ctx, digits, part, 0), ErrNotFound)
+	open(t, f.options("another"))
+	_, err = s.PutBlob(ctx, part)
+	wantError(t, err, ErrReplaced)
+}
+
+func TestRelayWithoutBlobs(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	s := open(t, f.options("secret"))
+	for _, fault := range []middleware{
+		func(w http.ResponseWriter, r *http.Request, _ http.Handler) { http.NotFound(w, r) },
+		func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			r.URL.Path = "/unknown"
+			next.ServeHTTP(w, r)
+		},
+	} {
+		f.inject(fault)
+		_, err := BlobStreams(t.Context(), Relay{URL: f.url})
+		wantError(t, err, ErrNoBlobs)
+		_, err = s.PutBlob(t.Context(), []byte("x"))
+		wantError(t, err, ErrNoBlobs)
+		wantError(t, s.EnableBlobs(t.Context()), ErrNoBlobs)
+		wantError(t, s.ReadBlob(t.Context(), BlobID{}, make([]byte, 1), 0), ErrNoBlobs)
+	}
+
+	f.inject(offline)
+	_, err := BlobStreams(t.Context(), Relay{URL: f.url})
+	wantError(t, err, ErrUnavailable)
+}
