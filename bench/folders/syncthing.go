@@ -15,8 +15,8 @@ const syncthingConfig = `<configuration version="36">
 <folder id="bench" path=%[1]q type="sendreceive" rescanIntervalS="3600" fsWatcherEnabled="true" fsWatcherDelayS="1">
 	<device id=%[2]q/><device id=%[3]q/>
 </folder>
-<device id=%[2]q><address>tcp://127.0.0.1:22000</address></device>
-<device id=%[3]q><address>tcp://127.0.0.1:22001</address></device>
+<device id=%[2]q><address>tcp://127.0.0.1:22000</address><allowedNetwork>127.0.0.1/32</allowedNetwork></device>
+<device id=%[3]q><address>tcp://127.0.0.1:22001</address><allowedNetwork>127.0.0.1/32</allowedNetwork></device>
 <gui enabled="true"><address>127.0.0.1:838%[4]d</address><apikey>bench</apikey></gui>
 <options>
 	<listenAddress>tcp://127.0.0.1:2200%[4]d</listenAddress>
@@ -36,7 +36,7 @@ const syncthingConfig = `<configuration version="36">
 // syncthing runs two directly connected instances of Syncthing 1.
 type syncthing struct{}
 
-func (syncthing) start(ctx context.Context, t *trial) (pids [2]int, err error) {
+func (syncthing) start(ctx context.Context, t *trial) error {
 	command := func(side string, args ...string) *exec.Cmd {
 		cmd := exec.CommandContext(ctx, "syncthing", append(args, "--home", t.path(side+"-home"), "--no-default-folder", "--skip-port-probing")...)
 		cmd.Env = append(os.Environ(), "STMONITORED=yes") // one process, without the monitor
@@ -44,25 +44,25 @@ func (syncthing) start(ctx context.Context, t *trial) (pids [2]int, err error) {
 	}
 	var ids [2]string
 	for i, side := range sides {
-		if output, err := command(side, "generate").CombinedOutput(); err != nil {
-			return pids, fmt.Errorf("%w: %s", err, output)
+		if _, err := output(command(side, "generate")); err != nil {
+			return err
 		}
-		id, err := command(side, "serve", "--device-id").Output()
+		id, err := output(command(side, "serve", "--device-id"))
 		if err != nil {
-			return pids, err
+			return err
 		}
 		ids[i] = strings.TrimSpace(string(id))
 	}
 	for i, side := range sides {
 		config := fmt.Appendf(nil, syncthingConfig, t.path(side), ids[0], ids[1], i)
 		if err := os.WriteFile(t.path(side+"-home", "config.xml"), config, 0o600); err != nil {
-			return pids, err
+			return err
 		}
-		if pids[i], err = t.spawn(command(side, "serve", "--no-browser", "--no-upgrade")); err != nil {
-			return pids, err
+		if err := t.spawn(ctx, command(side, "serve", "--no-browser", "--no-upgrade"), side+"/.stfolder"); err != nil {
+			return err
 		}
 	}
-	return pids, nil
+	return nil
 }
 
 func (syncthing) scan(ctx context.Context) error {

@@ -3,20 +3,23 @@ package main
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 const (
 	filesPerDir  = 100
-	edits        = 5
+	edits        = 9
 	trialTimeout = 20 * time.Minute
 )
 
@@ -25,165 +28,212 @@ var sides = [2]string{"a", "b"}
 
 // system is a sync program under test.
 type system interface {
-	// start runs both sides and returns their process IDs.
-	start(ctx context.Context, t *trial) ([2]int, error)
+	// start runs both sides.
+	start(ctx context.Context, t *trial) error
 	// scan makes the sender notice new files without its watcher's delay.
 	scan(ctx context.Context) error
 }
 
+// workload is a number of incompressible files of one size in bytes.
+type workload struct{ files, size int }
+
+func (w workload) String() string {
+	return fmt.Sprintf("%d × %s", w.files, humanize.Bytes(uint64(w.size)))
+}
+
+func (w workload) shrunk(by int) workload {
+	if w.files == 1 {
+		return workload{1, max(w.size/by, 100)}
+	}
+	return workload{max(w.files/by, 1), w.size}
+}
+
 // trial is one workload on one system, and its results.
 type trial struct {
-	name        string
-	system      system
-	files, size int
+	workload
+	system system
 
 	dir  string
+	pids []int
 	stop []func()
 	fail context.CancelCauseFunc
 
-	firstSync, edit time.Duration
-	peakKiB         [2]int
+	firstSync time.Duration
+	edits     []float64 // seconds
+	peakMiB   []int     // in the order of pids
 }
 
 func (t *trial) path(parts ...string) string { return filepath.Join(t.dir, filepath.Join(parts...)) }
 
-func fileName(i int) string { return fmt.Sprintf("tree/%04d/%06d.md", i/filesPerDir, i) }
+func fileName(i int) string { return fmt.Sprintf("tree/%04d/%06d.dat", i/filesPerDir, i) }
 
-func (t *trial) run(ctx context.Context, scratch string) (err error) {
+// run generates the workload in a new directory and runs the steps.
+func (t *trial) run(ctx context.Context, scratch string, steps ...func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
 	defer cancel()
 	ctx, t.fail = context.WithCancelCause(ctx)
+
+	t.dir, err = os.MkdirTemp(scratch, "")
+	if err != nil {
+		return err
+	}
 	defer func() {
 		for _, stop := range t.stop {
 			stop()
 		}
+		if t.files <= photos.files { // ext4 creates files slowly after many deletions
+			err = errors.Join(err, os.RemoveAll(t.dir))
+		}
 	}()
-	if t.dir, err = os.MkdirTemp(scratch, ""); err != nil {
-		return err
+
+	err = t.generate(ctx)
+	for i := 0; i < len(steps) && err == nil; i++ {
+		err = steps[i](ctx)
 	}
-	if err := t.generate(ctx); err != nil {
-		return err
-	}
-	pids, err := t.system.start(ctx, t)
-	if err != nil {
-		return err
-	}
-	if err := t.waitForCopy(ctx, "note"); err != nil { // both sides are connected
-		return err
-	}
-	if err := t.measureFirstSync(ctx); err != nil {
-		return err
-	}
-	if err := t.measureEdits(ctx); err != nil {
-		return err
-	}
-	for i, pid := range pids {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-		if err != nil {
-			return err
-		}
-		_, peak, _ := strings.Cut(string(status), "VmHWM:")
-		if _, err := fmt.Sscan(peak, &t.peakKiB[i]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return err
 }
 
 // generate creates both folders, and the workload beside them.
 func (t *trial) generate(ctx context.Context) error {
 	for i := range t.files {
-		if err := writeRandom(t.path(fileName(i)), t.size); err != nil {
+		if err := writeRandom(t.dir, fileName(i), t.size); err != nil {
 			return err
 		}
 	}
 	return errors.Join(
-		writeRandom(t.path(sides[0], "note"), 1), os.Mkdir(t.path(sides[1]), 0o700),
+		writeRandom(t.dir, "a/note", 1), os.Mkdir(t.path("b"), 0o700),
 		exec.CommandContext(ctx, "sync", "--file-system", t.dir).Run(),
 	)
 }
 
+// measureFirstSync starts both sides and times the workload's way from one to the other.
+// Both programs give a file its name only when it is complete.
 func (t *trial) measureFirstSync(ctx context.Context) error {
+	if err := t.system.start(ctx, t); err != nil {
+		return err
+	}
+	if err := t.waitForFile(ctx, "b/note", 1); err != nil { // both sides are connected
+		return err
+	}
+
 	start := time.Now()
-	if err := errors.Join(os.Rename(t.path("tree"), t.path(sides[0], "tree")), t.system.scan(ctx)); err != nil {
+	if err := os.Rename(t.path("tree"), t.path("a/tree")); err != nil {
+		return err
+	}
+	if err := t.system.scan(ctx); err != nil {
 		return err
 	}
 	for i := range t.files {
-		if err := waitForFile(ctx, t.path(sides[1], fileName(i))); err != nil {
+		if err := t.waitForFile(ctx, "b/"+fileName(i), t.size); err != nil {
 			return err
 		}
 	}
 	t.firstSync = time.Since(start)
-	for i := range t.files {
-		if !t.equal(fileName(i)) {
-			return fmt.Errorf("%s differs", fileName(i))
-		}
-	}
-	return nil
+
+	_, err := output(t.diff(ctx, "b"))
+	return err
 }
 
 // measureEdits times changes to one small file in the synced folder.
 func (t *trial) measureEdits(ctx context.Context) error {
-	var times []time.Duration
 	for i := range edits {
-		time.Sleep(time.Second / 2)
+		time.Sleep(time.Second)
 		start := time.Now()
-		if err := writeRandom(t.path(sides[0], "note"), 1000+i); err != nil {
+		if err := writeRandom(t.dir, "a/note", 1000+i); err != nil {
 			return err
 		}
-		if err := t.waitForCopy(ctx, "note"); err != nil {
+		if err := t.waitForFile(ctx, "b/note", 1000+i); err != nil {
 			return err
 		}
-		times = append(times, time.Since(start))
+		t.edits = append(t.edits, time.Since(start).Seconds())
 	}
-	slices.Sort(times)
-	t.edit = times[edits/2]
+
+	_, err := output(t.diff(ctx, "b"))
+	return err
+}
+
+func (t *trial) measureMemory(context.Context) error {
+	for _, pid := range t.pids {
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		if err != nil {
+			return err
+		}
+
+		var kib int
+		_, peak, _ := strings.Cut(string(status), "VmHWM:")
+		if _, err := fmt.Sscan(peak, &kib); err != nil {
+			return err
+		}
+		t.peakMiB = append(t.peakMiB, kib>>10)
+	}
 	return nil
 }
 
-// spawn runs a program until the trial ends. If it exits earlier, the trial fails.
-func (t *trial) spawn(cmd *exec.Cmd) (pid int, err error) {
+// spawn runs a program until the trial ends, and waits until the file ready exists. If the
+// program exits earlier, the trial fails.
+func (t *trial) spawn(ctx context.Context, cmd *exec.Cmd, ready string) error {
 	var output bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {
-		return 0, err
+		return err
 	}
+
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		_ = cmd.Wait() // any exit is a failure
 		t.fail(fmt.Errorf("%s: %s\n%s", cmd, cmd.ProcessState, &output))
 	}()
+	t.pids = append(t.pids, cmd.Process.Pid)
 	t.stop = append(t.stop, func() {
 		_ = cmd.Process.Kill() // it may have exited
 		<-done
 	})
-	return cmd.Process.Pid, nil
+	return t.waitForFile(ctx, ready, 0)
 }
 
-func (t *trial) equal(name string) bool {
-	a, errA := os.ReadFile(t.path(sides[0], name))
-	b, errB := os.ReadFile(t.path(sides[1], name))
-	return errA == nil && errB == nil && bytes.Equal(a, b)
+// diff returns a command that fails unless a side has the files of the first. It ignores
+// the programs' markers.
+func (t *trial) diff(ctx context.Context, side string) *exec.Cmd {
+	return exec.CommandContext(ctx, "diff", "--recursive", "--brief", "--exclude=.*", t.path("a"), t.path(side))
 }
 
-func (t *trial) waitForCopy(ctx context.Context, name string) error {
-	return poll(ctx, func() bool { return t.equal(name) })
-}
-
-func waitForFile(ctx context.Context, name string) error {
-	return poll(ctx, func() bool { _, err := os.Stat(name); return err == nil })
-}
-
-func poll(ctx context.Context, done func() bool) error {
-	for ctx.Err() == nil && !done() {
+// waitForFile waits until a file has at least size bytes.
+func (t *trial) waitForFile(ctx context.Context, name string, size int) error {
+	for ctx.Err() == nil {
+		info, err := os.Stat(t.path(name))
+		if err == nil && info.Size() >= int64(size) {
+			break
+		}
 		time.Sleep(5 * time.Millisecond)
 	}
 	return context.Cause(ctx)
 }
 
-func writeRandom(name string, size int) error {
-	data := make([]byte, size)
-	rand.Read(data)
-	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, data, 0o600))
+// output runs cmd. Its error includes what the command printed.
+func output(cmd *exec.Cmd) ([]byte, error) {
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	stdout, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w\n%s%s", cmd, err, stdout, &stderr)
+	}
+	return stdout, nil
+}
+
+// writeRandom writes a file whose content depends only on name and size, so that all
+// trials get the same files.
+func writeRandom(dir, name string, size int) error {
+	path := filepath.Join(dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+
+	seed := sha256.Sum256(fmt.Append(nil, name, size))
+	_, err = io.CopyN(f, rand.NewChaCha8(seed), int64(size))
+	return errors.Join(err, f.Close())
 }
