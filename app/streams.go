@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"text/tabwriter"
 
 	"hearth/app/internal/config"
@@ -63,13 +64,30 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 		}
 	}
 	if !c.JSON {
-		return printStreams(out, streams)
+		if err := printStreams(out, streams); err != nil {
+			return err
+		}
+		return c.printErased(ctx, r, out)
 	}
 	list := make([]consolehttp.Stream, 0, len(streams))
 	for _, s := range streams {
 		list = append(list, streamOf(s))
 	}
 	return terminal.PrintJSON(out, list)
+}
+
+// printErased prints the blocked names.
+func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.Writer) error {
+	erased, err := r.ErasedStreams(ctx)
+	if errors.Is(err, console.ErrNotFound) { // an older relay lacks the route
+		return nil
+	}
+	for _, s := range erased {
+		if c.Space == "" || s.Space == c.Space {
+			fmt.Fprintf(out, "Blocked name: %s in space %s, erased %s\n", s.Name, s.Space, terminal.FormatTime(s.Erased))
+		}
+	}
+	return err
 }
 
 // allStreams iterates over a relay's streams. It stops after yielding an error.
@@ -174,8 +192,15 @@ func printStreams(out io.Writer, streams []console.Stream) error {
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, terminal.ColumnGap, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(t, "ENTRIES\tEPOCH\tSIZE\tLAST WRITE\t  NAME")
+	var blobs string // the blob columns, if any stream has blobs
+	if slices.ContainsFunc(streams, func(s console.Stream) bool { return s.Blobs > 0 }) {
+		blobs = "BLOBS\tBLOB SIZE\t"
+	}
+	fmt.Fprintln(t, "ENTRIES\tEPOCH\tSIZE\t"+blobs+"LAST WRITE\t  NAME")
 	for _, s := range streams {
+		if blobs != "" {
+			blobs = fmt.Sprintf("%d\t%s\t", s.Blobs, terminal.FormatSize(s.BlobBytes))
+		}
 		name := s.Name
 		if s.Space != defaultSpace {
 			name += " in " + s.Space
@@ -183,7 +208,7 @@ func printStreams(out io.Writer, streams []console.Stream) error {
 		if s.Damage != "" {
 			name += " (corrupt)"
 		}
-		fmt.Fprintf(t, "%d\t%d\t%s\t%s\t  %s\n", s.Head, s.Epoch, terminal.FormatSize(s.Bytes), terminal.FormatTime(s.WrittenAt), name)
+		fmt.Fprintf(t, "%d\t%d\t%s\t%s%s\t  %s\n", s.Head, s.Epoch, terminal.FormatSize(s.Bytes), blobs, terminal.FormatTime(s.WrittenAt), name)
 	}
 	return t.Flush()
 }
@@ -198,6 +223,9 @@ func printStream(out io.Writer, s console.Stream, entries []console.Entry) error
 	fmt.Fprintf(t, "link\t%s\n", s.Link)
 	fmt.Fprintf(t, "cursor\t%s\n", cursorOf(s))
 	fmt.Fprintf(t, "size\t%s\n", terminal.FormatSize(s.Bytes))
+	if s.Blobs > 0 {
+		fmt.Fprintf(t, "blobs\t%d, %s\n", s.Blobs, terminal.FormatSize(s.BlobBytes))
+	}
 	fmt.Fprintf(t, "created\t%s\n", terminal.FormatTime(s.CreatedAt))
 	fmt.Fprintf(t, "last write\t%s\n", terminal.FormatTime(s.WrittenAt))
 	if s.Damage != "" {

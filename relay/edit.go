@@ -13,6 +13,7 @@ import (
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/transfer"
+	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
 
@@ -75,6 +76,10 @@ type stoppedEditor struct {
 	consoleservice.Editor
 	admin.Inbox
 	dir string
+}
+
+func (e stoppedEditor) EraseStream(ctx context.Context, stream console.StreamRef) error {
+	return transfer.Erase(ctx, e.dir, e.Store, store.Ref(stream))
 }
 
 func (e stoppedEditor) ServerName(tlsCert, tlsKey string) (string, error) {

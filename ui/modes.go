@@ -6,10 +6,12 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/streams"
 	"hearth/ui/internal/widgets"
 )
 
@@ -24,8 +26,9 @@ type modeSwitcher struct {
 	state   *shell.State
 	runner  *shell.TaskRunner // outlives each mode
 	desktop *desktopIntegration
-	connect *devices.ConnectDialog // nil without Options.Link
-	restore *backups.RestoreDialog // nil without Options.Restorer
+	connect *devices.ConnectDialog                // nil without Options.Link
+	restore *backups.RestoreDialog                // nil without Options.Restorer
+	erase   func(admin.Reader, console.StreamRef) // nil unless Options.Restorer is an admin.Eraser
 
 	console       console.Console // nil in link mode
 	leave         func()          // ends the current mode
@@ -41,12 +44,16 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	if o.Link != nil {
 		m.connect = devices.NewConnectDialog(env, o.Link, w, m.followLink)
 	}
+	resume := func() {
+		m.followLink()
+		m.desktop.keepFailureVisible() // the relay may have failed to restart
+	}
 	if o.Restorer != nil {
 		env.Restorer = o.Restorer
-		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) {
-			m.followLink()
-			m.desktop.keepFailureVisible() // the relay may have failed to restart
-		})
+		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) { resume() })
+	}
+	if eraser, ok := o.Restorer.(admin.Eraser); ok {
+		m.erase = streams.EraseDialog{Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume}.Open
 	}
 	return m
 }
@@ -88,6 +95,7 @@ func (m *modeSwitcher) enter(c console.Console) {
 	m.console, m.leave = c, cancel
 	env := newEnv(c, runner)
 	env.State, env.Folders = m.state, m.options.Folders
+	env.Erase = m.erase
 	if m.connect != nil {
 		env.ConnectToRelay = m.connect.Open
 	}

@@ -53,6 +53,9 @@ type Editor interface {
 
 	// ChannelRules lists the unarchived rules that send alerts to a channel.
 	ChannelRules(ctx context.Context, channel string) ([]console.RuleRef, error)
+
+	// ReleaseStream unblocks the name of an erased stream.
+	ReleaseStream(ctx context.Context, stream StreamName) error
 }
 
 // Inbox is the operations on the alerts of a running or stopped relay.
@@ -71,6 +74,12 @@ type Reader interface {
 	Keys(ctx context.Context) ([]console.Key, error)
 	ListHooks(ctx context.Context) ([]console.Hook, error)
 	Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error
+
+	// PreviewErasure returns console.ErrNotFound if the name has no stream and no blobs.
+	PreviewErasure(ctx context.Context, stream StreamName) (Erasure, error)
+
+	// ErasedStreams lists the blocked names, ordered by space and name.
+	ErasedStreams(ctx context.Context) ([]ErasedStream, error)
 }
 
 // StoppedEditor is the Editor of a stopped relay. The value that relay.EditKeys passes to
@@ -81,4 +90,7 @@ type StoppedEditor interface {
 
 	// ServerName is relay.ServerName for a caller that holds the data folder's lock.
 	ServerName(tlsCert, tlsKey string) (string, error)
+
+	// EraseStream erases a stream and blocks its name. No other call may follow it.
+	EraseStream(ctx context.Context, stream console.StreamRef) error
 }

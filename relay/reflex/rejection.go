@@ -190,6 +190,7 @@ var errorMappings = []func(error) (Rejection, bool){
 	mapToType[*guard.RefusedError](Forbidden),
 	mapToType[*access.UnauthorizedError](Unauthorized),
 	mapToType[*access.ForbiddenError](Forbidden),
+	mapToType[*store.ErasedError](Forbidden),
 	mapToType[*access.HTTPSRequiredError](HTTPSRequired),
 	mapError(func(e *access.RateLimitError) Rejection { return Rejection{Type: RateLimited, Retry: e.Retry} }),
 	mapError(func(e *store.QuotaError) Rejection { return Rejection{Type: QuotaExceeded, Limit: int64(e.Limit)} }),

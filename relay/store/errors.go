@@ -121,6 +121,15 @@ func (e *FullError) Error() string {
 
 func (e *FullError) Unwrap() error { return e.Err }
 
+// ErasedError reports a write to the name of an erased stream.
+type ErasedError struct {
+	Ref
+}
+
+func (e *ErasedError) Error() string {
+	return fmt.Sprintf(`the stream %q was erased, and its name is blocked until the relay's owner releases it ("hearth erase --release")`, e.Name)
+}
+
 // QuotaError reports that a write would exceed the quota of its space.
 type QuotaError struct {
 	Space string

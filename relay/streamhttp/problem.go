@@ -70,6 +70,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 	mapType(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: protocol.Code(e.Code)} }),
 	mapCode[*access.UnauthorizedError](protocol.Unauthorized),
 	mapCode[*access.ForbiddenError](protocol.Forbidden),
+	mapCode[*store.ErasedError](protocol.Forbidden),
 	mapCode[*access.HTTPSRequiredError](protocol.HTTPSRequired),
 	mapType(func(e *access.RateLimitError) protocol.Problem {
 		return protocol.Problem{Code: protocol.RateLimited, Retry: new(uint64(e.Retry))}

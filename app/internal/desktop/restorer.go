@@ -78,12 +78,21 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 
 // RestoreCommand implements [console.Restorer].
 func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+	service, err := r.service()
+	if service == nil {
+		return "", err
+	}
+	return service.Command(request), nil
+}
+
+// service returns the service that the window is attached to, or nil.
+func (r restorer) service() (*restore.Service, error) {
 	if _, attached := r.console().(*remoteConsole); !attached {
-		return "", nil
+		return nil, nil
 	}
 	program, err := os.Executable()
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if runtime.GOOS == "windows" { // the window's program cannot print
 		program = filepath.Join(filepath.Dir(program), "hearth.exe")
@@ -93,7 +102,7 @@ func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error)
 		cgroup, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", run.PID)) // Linux only
 		service.Cgroup = string(cgroup)
 	}
-	return service.Command(request), nil
+	return &service, nil
 }
 
 // LastRestore implements [console.Restorer].

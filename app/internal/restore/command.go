@@ -33,7 +33,15 @@ func (s Service) Command(r console.RestoreRequest) string {
 	if r.RecoveryFile != "" {
 		command += " --identity " + s.quote(r.RecoveryFile)
 	}
-	command += " " + s.quote(r.File)
+	return s.whileStopped(command + " " + s.quote(r.File))
+}
+
+// EraseCommand is like Command for erasing a stream.
+func (s Service) EraseCommand(stream console.StreamRef) string {
+	return s.whileStopped(s.quote(s.Program) + " erase --data " + s.quote(s.Folder) + " --space " + s.quote(stream.Space) + " " + s.quote(stream.Name))
+}
+
+func (s Service) whileStopped(command string) string {
 	if s.GOOS == "windows" {
 		return "& " + command
 	}

@@ -24,7 +24,7 @@ func TestExportAndImport(t *testing.T) {
 	source.waitForText("Exported")
 	source.press("Escape") // while a button has the focus
 	source.click("Hide")
-	source.waitForText("Streams cannot be deleted")
+	source.waitForText("Hiding deletes nothing")
 	source.press("Tab", "Tab", "Return")
 	source.waitForText("No stream selected")
 	want := source.Run(0, "garden", "follow", "test", "--once")

@@ -31,15 +31,19 @@ func (e Editor) ChannelRules(ctx context.Context, channel string) ([]console.Rul
 
 // notifies reports whether an action, or one of its steps, sends to a channel.
 func notifies(action any, channel string) bool {
-	object, _ := action.(rules.Object)
-	params, _ := object["params"].(rules.Object)
-	switch object["action"] {
-	case "notify":
+	return hasAction(action, "notify", func(params rules.Object) bool {
 		channels, _ := params["channels"].(rules.List)
 		return slices.Contains(channels, any(channel))
-	case "steps":
+	})
+}
+
+// hasAction reports whether an action, or one of its steps, has a name and matching parameters.
+func hasAction(action any, name string, match func(params rules.Object) bool) bool {
+	object, _ := action.(rules.Object)
+	params, _ := object["params"].(rules.Object)
+	if object["action"] == "steps" {
 		steps, _ := params["steps"].(rules.List)
-		return slices.ContainsFunc(steps, func(step any) bool { return notifies(step, channel) })
+		return slices.ContainsFunc(steps, func(step any) bool { return hasAction(step, name, match) })
 	}
-	return false
+	return object["action"] == name && match(params)
 }

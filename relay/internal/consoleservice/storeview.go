@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"time"
 
 	"hearth/relay/archive"
 	"hearth/relay/backup"
@@ -31,6 +32,10 @@ type Reader interface {
 	Damaged() []*store.CorruptError
 	Verify(ctx context.Context, v store.Verify) (store.Verified, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
+	Rules(ctx context.Context, space string) ([]store.Rule, uint64, error)
+	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
+	Hooks(ctx context.Context) ([]store.Hook, error)
+	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
 }
 
 // StoreView implements the console methods that do not need a running relay.

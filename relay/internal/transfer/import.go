@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"time"
 
 	"hearth/relay/archive"
 	"hearth/relay/console"
@@ -40,6 +41,11 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 	defer func() { err = errors.Join(err, spool.Close()) }()
 
 	j := importJob{store: im.Store}
+	j.erased, err = im.Store.ErasedNames(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	if err := j.verify(ctx, io.TeeReader(from, spool)); err != nil {
 		return nil, toImportError(err)
 	}
@@ -62,6 +68,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 // importJob is the state of one import.
 type importJob struct {
 	store   *sqlite.Store
+	erased  map[store.Ref]time.Time // blocked names
 	streams []importedStream
 	done    int // number of streams imported so far
 }
@@ -112,6 +119,12 @@ func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 // compare checks an archived stream against the local stream of the same name.
 func (j *importJob) compare(ctx context.Context, archived store.Stream) (importedStream, error) {
 	s := importedStream{Stream: archived}
+	if _, blocked := j.erased[archived.Ref]; blocked {
+		refusal := &store.ErasedError{Ref: archived.Ref}
+		s.conflict = &console.ImportError{Reason: "forbidden: " + refusal.Error(), Todo: "nothing was changed", Err: refusal}
+		return s, nil
+	}
+
 	local, err := j.store.Stream(ctx, archived.Ref)
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
 		return s, nil

@@ -37,9 +37,10 @@ type RestoreJob struct {
 	file       *os.File
 	identities []byte
 	progress   func(done, total uint64)
-	name       string // suffix of the restore's folders
-	size       uint64 // file size; each of the three passes counts this much progress
-	passes     uint64 // completed passes
+	erased     map[store.Ref]time.Time // blocked names of the current data, which stay blocked
+	name       string                  // suffix of the restore's folders
+	size       uint64                  // file size; each of the three passes counts this much progress
+	passes     uint64                  // completed passes
 }
 
 // PrepareRestore verifies the backup in file and compares it with the data in
@@ -130,6 +131,8 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	if current.reader != nil {
 		keys, err = current.reader.AccessKeys(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
+		r.erased, err = current.reader.ErasedNames(ctx)
+		r.Unreadable = cmp.Or(r.Unreadable, err)
 		hooks, err = current.reader.Hooks(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
 	}
@@ -216,6 +219,10 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 
 	if err := loader.Hooks(r.Hooks.hooks); err != nil {
+		return err
+	}
+
+	if err := loader.ErasedNames(r.erased); err != nil {
 		return err
 	}
 

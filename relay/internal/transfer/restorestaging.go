@@ -108,6 +108,10 @@ func FinishRestore(dir string) (aside string, err error) {
 			}
 		}
 
+		if err := finishErasure(dir, ready, asideDir); err != nil {
+			return "", err
+		}
+
 		removeErr := os.RemoveAll(ready)
 		syncErr = durable.SyncFolder(dir)
 		if err := errors.Join(removeErr, syncErr); err != nil {

@@ -123,6 +123,10 @@ func (a *appendOp) step(t *transaction) (finished bool, err error) {
 // begin checks the batch's preconditions, searches for a duplicate, and creates the
 // stream if needed.
 func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResult, err error) {
+	if err := t.checkErased(a.Ref); err != nil {
+		return nil, dedupNew, err
+	}
+
 	b := a.Batch
 	if s == nil {
 		if b.Stream != nil && (b.First == nil || *b.First != 1) {

@@ -103,7 +103,7 @@ func wrapIfError(action string, err error) error {
 func isRefusal(err error) bool {
 	return isA[*store.NotFoundError](err) || isA[*store.ReplacedError](err) ||
 		isA[*store.EpochBehindError](err) || isA[*store.OutOfPlaceError](err) ||
-		isA[*store.WrongKindError](err) || isA[*store.CorruptError](err) ||
+		isA[*store.WrongKindError](err) || isA[*store.CorruptError](err) || isA[*store.ErasedError](err) ||
 		isA[*store.UnknownChainError](err) || isA[*store.NotFirstError](err) ||
 		isA[*store.UnknownTypeError](err) || isA[*store.TooManyTypesError](err) ||
 		isA[*store.StaleError](err) || isA[*store.UnknownRuleError](err) || isA[*store.UnknownRunError](err) ||

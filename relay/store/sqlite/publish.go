@@ -134,6 +134,10 @@ func (p *publishOp) step(t *transaction) (finished bool, err error) {
 
 // begin checks the request's preconditions.
 func (p *publishOp) begin(t *transaction, s *txStream) error {
+	// Rules go on evaluating an erased stream that a restore has brought back.
+	if err := t.checkErased(p.Ref); err != nil && (s == nil || !p.singleStep) {
+		return err
+	}
 	if s != nil && s.kind != store.Events {
 		return &store.WrongKindError{Ref: p.Ref, Kind: s.kind}
 	}

@@ -121,6 +121,9 @@ func (r *restoreOp) step(t *transaction) (finished bool, err error) {
 	}
 
 	if !r.started {
+		if err := t.checkErased(r.Ref); err != nil {
+			return false, err
+		}
 		if err := r.checkHead(s); err != nil {
 			return false, err
 		}

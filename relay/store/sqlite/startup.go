@@ -42,6 +42,11 @@ func (s *Store) start(ctx context.Context) error {
 		return fmt.Errorf("scanning streams: %w", err)
 	}
 
+	s.writer.erased, err = s.ErasedNames(ctx)
+	if err != nil {
+		return err
+	}
+
 	if err := s.checkHeads(ctx, last); err != nil {
 		return err
 	}

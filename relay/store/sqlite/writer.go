@@ -67,6 +67,7 @@ type writer struct {
 	totals     *totals
 	quotas     quotas
 	usage      spaceUsage
+	erased     map[store.Ref]time.Time // blocked names
 	tails      *tailCache
 	publish    func([]store.Moved)
 	fairness   fairness

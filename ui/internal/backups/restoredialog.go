@@ -149,11 +149,9 @@ func (d *RestoreDialog) showProblem(err error) {
 }
 
 func (d *RestoreDialog) showCommand(command string) {
-	lines := widget.NewLabel(command)
-	lines.TextStyle.Monospace, lines.Selectable, lines.Wrapping = true, true, fyne.TextWrapBreak
 	d.showPage(widgets.Page(
 		text("The relay runs as a service, which must be stopped during a restore. Run this in a terminal (PowerShell on Windows):"),
-		widgets.Card(lines),
+		widgets.CommandCard(command),
 		text("If entries would be lost, the command only lists the affected streams. Add --force to restore anyway. The replaced data is kept."),
 	), widgets.NewCopyButton("Copy command", func() string { return command }).Button)
 }

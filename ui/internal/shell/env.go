@@ -55,6 +55,9 @@ type Env struct {
 	Restore  func(path string)
 	Restorer console.Restorer
 
+	// Erase opens the dialog that erases a stream. It is nil if the program cannot erase.
+	Erase func(admin.Reader, console.StreamRef)
+
 	// Folders is nil if the program syncs no folders.
 	Folders console.Folders
 

@@ -142,7 +142,7 @@ func TestHideAndUnhide(t *testing.T) {
 	s.Env.State = shell.LoadState(dir)
 	s.Write("typo", "one")
 	uitest.TapText(t, openDetail(s).content, "Hide…")
-	uitest.WantText(t, s.Dialog(), "cannot be deleted")
+	uitest.WantText(t, s.Dialog(), "Hiding deletes nothing")
 	s.TapDialog("Hide stream")
 
 	s.Env.State = shell.LoadState(dir)

@@ -25,6 +25,8 @@ type detail struct {
 	shown  bool
 
 	name, kind, head, created, written *widgets.Label
+	blobs                              *widgets.Label
+	blobsRow                           *fyne.Container
 	identity, link, hour               *widgets.Label
 	hourBars                           *widgets.BarChart
 	corruption                         *widgets.Paragraph
@@ -56,6 +58,7 @@ func newDetail(v *Screen) *detail {
 		created:    plain(),
 		written:    plain(),
 		hour:       plain(),
+		blobs:      plain(),
 		identity:   widgets.Mono(""),
 		link:       widgets.Mono(""),
 		hourBars:   widgets.NewBarChart(fyne.NewSize(60, widgets.ChartHeight)),
@@ -63,7 +66,7 @@ func newDetail(v *Screen) *detail {
 		errorText:  widgets.NewParagraph("", theme.ColorNameError),
 		epochs:     newEpochs(env),
 	}
-	for _, w := range []*widgets.Label{d.name, d.identity, d.link, d.created, d.written, d.hour} {
+	for _, w := range []*widgets.Label{d.name, d.identity, d.link, d.created, d.written, d.hour, d.blobs} {
 		w.Truncate = true
 	}
 	d.name.TruncateMiddle = true
@@ -78,10 +81,11 @@ func newDetail(v *Screen) *detail {
 	copyIdentity := widgets.NewCopyButton("", func() string { return d.stream.Identity })
 	copyLink := widgets.NewCopyButton("", func() string { return d.stream.Link })
 	d.verify = shell.NewVerifyTask(env, "Verify", func() { d.detailView.Refresh() })
+	d.blobsRow = widgets.InfoRow("Blobs", 0, d.blobs)
 	d.info = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(widgets.VBox(0,
 		widgets.InfoRow("Identity", 0, d.identity, copyIdentity.Button),
 		widgets.InfoRow("Head", 1, d.head, d.link, copyLink.Button),
-		d.epochs.content,
+		d.epochs.content, d.blobsRow,
 		widgets.InfoRow("Created", 0, d.created),
 		widgets.InfoRow("Last write", 0, d.written),
 		widgets.InfoRow("From apps", 0, d.hour, d.hourBars),
@@ -116,10 +120,14 @@ func (d *detail) newButtons(v *Screen) fyne.CanvasObject {
 	d.hide = widgets.NewButton("", func() { v.toggleHidden(d.stream) })
 	var more *widget.Button
 	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {
-		widgets.ShowMenu(more,
+		items := []*fyne.MenuItem{
 			widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(cursor(d.stream)) }),
 			widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, d.stream, v.nameByIdentity).open(d.content) }),
-		)
+		}
+		if ref := d.stream.StreamRef; v.env.Erase != nil && ref.Name != console.RelayStream {
+			items = append(items, widgets.NewMenuItem("Erase…", func() { v.env.Erase(v.env.Console, ref) }))
+		}
+		widgets.ShowMenu(more, items...)
 	})
 	more.IconPlacement = widget.ButtonIconTrailingText
 	return widgets.HBoxLeft(export, d.hide, d.verify.Button, more)
@@ -191,6 +199,11 @@ func (d *detail) set(s console.Stream) {
 	d.identity.Set(s.Identity)
 	d.head.Set(format.Number(s.Head))
 	d.link.Set("link " + format.Shorten(s.Link, 12))
+	d.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + " of file content, " + format.ByteSize(s.BlobBytes))
+	if d.blobsRow.Hidden != (s.Blobs == 0) {
+		d.blobsRow.Hidden = s.Blobs == 0
+		d.detailView.Refresh()
+	}
 	hide := "Hide…"
 	if d.env.State.HiddenStreams[s.Identity] {
 		hide = "Unhide"

@@ -30,7 +30,7 @@ func (v *Screen) toggleHidden(s console.Stream) {
 		apply()
 		return
 	}
-	const text = "Streams cannot be deleted. Hiding removes this one from the list; its data stays and apps can still use it. “Show hidden” brings it back."
+	const text = "Hiding deletes nothing. It removes the stream from the list; its data stays and apps can still use it. “Show hidden” brings it back."
 	widgets.Confirm(w, "Hide “"+format.ShortenMiddle(s.Name, format.MaxTitleLen)+"”?", text, "Hide stream", func(yes bool) {
 		if !yes {
 			return

@@ -3,6 +3,7 @@ package streams
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -40,6 +42,8 @@ type Screen struct {
 	scrollPending bool              // scroll to the selection once it is listed
 
 	lastTestEvent testEvent
+	erased        []admin.ErasedStream
+	erasedButtons []*widget.Button // in the toolbar and in the instructions
 
 	toolbar, panes *fyne.Container
 	split          widgets.MasterDetail
@@ -101,7 +105,7 @@ func (v *Screen) newButtons() fyne.CanvasObject {
 	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
 	send.Hidden = v.env.Missing.Publisher
 	load.Hidden = v.env.Missing.Archives
-	return widgets.HBox(style.SmallGap, send, load)
+	return widgets.HBox(style.SmallGap, v.newErasedButton(), send, load)
 }
 
 // Title implements shell.Screen.
@@ -122,7 +126,15 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list streams: %w", err)
 	}
-	return func() { v.show(all, more) }, nil
+
+	erased, err := v.env.Console.ErasedStreams(ctx)
+	if err != nil && !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, console.ErrNotFound) { // a partial console or an older service
+		return nil, fmt.Errorf("cannot list erased streams: %w", err)
+	}
+	return func() {
+		v.setErased(erased)
+		v.show(all, more)
+	}, nil
 }
 
 // listStreams reads the list in pages to keep each read short.
@@ -264,7 +276,7 @@ func (r *streamRows) Row(i int) widgets.RowState {
 		name, color = name+" (hidden)", style.ColorMuted
 	}
 	return widgets.RowState{IsError: s.Damage != "", Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
-		name, format.Number(s.Head), format.Number(s.Epoch), format.ByteSize(s.Bytes), format.Ago(s.WrittenAt, r.env.Now()), "",
+		name, format.Number(s.Head), format.Number(s.Epoch), format.ByteSize(s.Bytes + s.BlobBytes), format.Ago(s.WrittenAt, r.env.Now()), "",
 	}}
 }
 

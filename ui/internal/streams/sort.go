@@ -25,7 +25,7 @@ const (
 var sortKeys = map[int]func(*console.Stream) uint64{
 	byEntries: func(s *console.Stream) uint64 { return s.Head },
 	byEpoch:   func(s *console.Stream) uint64 { return uint64(s.Epoch) },
-	bySize:    func(s *console.Stream) uint64 { return s.Bytes },
+	bySize:    func(s *console.Stream) uint64 { return s.Bytes + s.BlobBytes },
 	byWrite:   func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
 	byHour:    func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
 }

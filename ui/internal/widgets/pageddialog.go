@@ -89,6 +89,15 @@ func Field(label string, control fyne.CanvasObject) fyne.CanvasObject {
 	return HBoxGrow(style.SmallGap, 1, FixedWidth(InfoLabelWidth, NewLabel(label, style.ColorMuted)), control)
 }
 
+// CommandCard shows a command for the user to copy.
+func CommandCard(command string) fyne.CanvasObject {
+	lines := widget.NewLabel(command)
+	lines.TextStyle.Monospace = true
+	lines.Selectable = true
+	lines.Wrapping = fyne.TextWrapBreak
+	return Card(lines)
+}
+
 // PrimaryButton returns a button in the accent color.
 func PrimaryButton(label string, onTap func()) *widget.Button {
 	b := NewButton(label, onTap)

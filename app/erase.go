@@ -1,0 +1,127 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/remote"
+	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+type eraseCommand struct {
+	config.FolderFlag
+	Stream  string `arg:"" help:"Stream to erase."`
+	Space   string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
+	Yes     bool   `help:"Do not ask for confirmation."`
+	Release bool   `help:"Erase nothing, and allow writing to the name of an erased stream again."`
+}
+
+// Help returns the detailed help text.
+func (eraseCommand) Help() string {
+	return `Deletes a stream with its blobs, runs and dead letters, and frees their space. It shows what is lost and asks for the stream's name. The relay must be stopped, and its disk needs room for a copy of the database without the stream. Only a backup or an export can bring the stream back.
+
+The name stays blocked, because apps create a missing stream again and upload everything. --release lifts the block, also while the relay runs. "hearth streams" lists the blocked names.
+
+Examples:
+
+  hearth erase old-photos
+  hearth erase old-photos --release`
+}
+
+// Run erases a stream or releases its name.
+func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
+	name := admin.StreamName{Space: c.Space, Name: c.Stream}
+	if c.Release {
+		return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
+			if err := o.ReleaseStream(ctx, name); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(out, "Released the name %q. Apps that still use it will upload their data again.\n", c.Stream)
+			return err
+		})
+	}
+
+	folder, err := c.Path()
+	if err != nil {
+		return err
+	}
+	pending, err := c.preview(ctx, out, folder, name)
+	if err != nil {
+		return err
+	}
+
+	if pending {
+		if err := c.confirm(ctx); err != nil {
+			return err
+		}
+		if err := server.Erase(ctx, folder, console.StreamRef(name)); err != nil {
+			return remote.AlreadyRunning(folder, err)
+		}
+	}
+	_, err = fmt.Fprintf(out, "The stream %q is erased. To use its name again, run this command with --release.\n", c.Stream)
+	return err
+}
+
+// preview prints what would be lost. It returns false if the stream is already erased.
+func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamName) (pending bool, err error) {
+	client, _, err := remote.AttachRunning(ctx, folder)
+	if err != nil {
+		return false, err
+	}
+	if client != nil {
+		client.Close()
+		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
+	}
+
+	show := func(o admin.Owner) error {
+		e, err := o.PreviewErasure(ctx, name)
+		if errors.Is(err, console.ErrNotFound) {
+			erased, err := o.ErasedStreams(ctx)
+			if err != nil || slices.ContainsFunc(erased, func(s admin.ErasedStream) bool { return s.StreamName == name }) {
+				return err
+			}
+			return streamNotFound(console.StreamRef(name))
+		}
+		if err != nil {
+			return err
+		}
+
+		pending = true
+		for _, line := range e.Consequences(terminal.FormatSize) {
+			fmt.Fprintln(out, terminal.Printable(line))
+		}
+		return nil
+	}
+
+	err = server.WithOwner(ctx, c.FolderFlag, server.Read, show)
+	if _, interrupted := errors.AsType[*relay.UnfinishedError](err); interrupted {
+		if err := relay.EditKeys(ctx, folder, func(console.Devices) error { return nil }); err != nil { // completes it
+			return false, err
+		}
+		err = server.WithOwner(ctx, c.FolderFlag, server.Read, show)
+	}
+	return pending, err
+}
+
+func (c eraseCommand) confirm(ctx context.Context) error {
+	if c.Yes {
+		return nil
+	}
+
+	answer, err := terminal.Ask(ctx, "To erase the stream, type its name: ")
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		return terminal.WithHint(fmt.Errorf("nothing was erased: %w", err), "pass --yes to erase without confirmation")
+	}
+	if err == nil && answer != c.Stream {
+		return fmt.Errorf("nothing was erased: %q is not the stream's name", answer)
+	}
+	return err
+}

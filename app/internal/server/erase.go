@@ -1,0 +1,24 @@
+package server
+
+import (
+	"context"
+
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/console"
+)
+
+// Erase erases a stream of the stopped relay in a data folder.
+func Erase(ctx context.Context, folder string, stream console.StreamRef) error {
+	return relay.EditKeys(ctx, folder, func(keys console.Devices) error {
+		return keys.(admin.StoppedEditor).EraseStream(ctx, stream)
+	})
+}
+
+// PreviewErasure implements [admin.Owner].
+func (r *stoppedReader) PreviewErasure(ctx context.Context, stream admin.StreamName) (admin.Erasure, error) {
+	if _, err := r.Backups(ctx); err != nil { // finds the backups
+		return admin.Erasure{}, err
+	}
+	return r.data.PreviewErasure(ctx, stream)
+}

@@ -1,0 +1,94 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// StreamName is the JSON form of [console.StreamRef].
+type StreamName struct {
+	Space string `json:"space"`
+	Name  string `json:"name"`
+}
+
+// ErasedStream is a name that stays blocked until the owner releases it.
+type ErasedStream struct {
+	StreamName
+	Erased time.Time `json:"erased"`
+}
+
+// Erasure describes what erasing a stream would do.
+type Erasure struct {
+	Entries uint64 `json:"entries"` // 0 if only blobs remain
+	Bytes   uint64 `json:"bytes"`   // of the entries and blobs
+
+	// These read or write the stream. They are kept.
+	Rules     []string `json:"rules,omitempty"`
+	Schedules []string `json:"schedules,omitempty"`
+	Hooks     []string `json:"hooks,omitempty"`
+
+	// These may still hold the stream afterwards.
+	BackupFolder  string   `json:"backup_folder"`
+	Backups       []string `json:"backups,omitempty"`
+	BeforeRestore []string `json:"before_restore,omitempty"`
+}
+
+// Consequences describes e in sentences. formatSize formats a number of bytes.
+func (e Erasure) Consequences(formatSize func(uint64) string) []string {
+	const maxNames = 8 // per sentence
+	size := formatSize(e.Bytes)
+	lines := []string{fmt.Sprintf("This deletes %s for good: all entries (%d), stored files and their history, runs and dead letters.", size, e.Entries)}
+	if e.Entries == 0 {
+		lines[0] = fmt.Sprintf("This deletes %s for good: the stored files that remain of a stream that a restore removed.", size)
+	}
+
+	add := func(label string, names []string) {
+		if len(names) > maxNames {
+			names = append(names[:maxNames:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
+		}
+		if len(names) > 0 {
+			lines = append(lines, label+": "+strings.Join(names, ", ")+".")
+		}
+	}
+	add("Rules that lose the stream", e.Rules)
+	add("Schedules that cannot publish to it", e.Schedules)
+	add("Hooks that stop working", e.Hooks)
+	add("Backups in "+e.BackupFolder+" that still hold it", e.Backups)
+	add("Data from before a restore that still holds it", e.BeforeRestore)
+	return append(lines, "Exports, backups elsewhere and the files on your computers are not touched. Nothing can write to this name until you release it.")
+}
+
+// Eraser erases streams for the window.
+type Eraser interface {
+	// EraseStream stops the relay, erases a stream and starts the relay again.
+	EraseStream(ctx context.Context, stream console.StreamRef) error
+
+	// EraseCommand returns the command to run instead if the relay is a service, and
+	// otherwise "".
+	EraseCommand(stream console.StreamRef) (string, error)
+}
+
+var previewErasure = declare(Route{Pattern: "GET /erased/preview", Params: "space name", NotFound: "stream not found"}, Owner.PreviewErasure)
+
+// PreviewErasure implements [Owner].
+func (c Client) PreviewErasure(ctx context.Context, stream StreamName) (Erasure, error) {
+	return previewErasure.call(ctx, c, stream)
+}
+
+var erasedStreams = declareQuery(Route{Pattern: "GET /erased"}, Owner.ErasedStreams)
+
+// ErasedStreams implements [Owner].
+func (c Client) ErasedStreams(ctx context.Context) ([]ErasedStream, error) {
+	return erasedStreams.call(ctx, c, none{})
+}
+
+var releaseStream = declareCommand(Route{Pattern: "POST /erased/release", MaxBody: maxSmallRequest}, Owner.ReleaseStream)
+
+// ReleaseStream implements [Owner].
+func (c Client) ReleaseStream(ctx context.Context, stream StreamName) error {
+	return releaseStream.do(ctx, c, stream)
+}

@@ -1,0 +1,123 @@
+package consoleservice
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"hearth/internal/admin"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/hooks"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// PreviewErasure implements [admin.Reader].
+func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (admin.Erasure, error) {
+	if name.Name == console.RelayStream {
+		return admin.Erasure{}, fmt.Errorf("%s cannot be erased, because the relay writes its system events there", name.Name)
+	}
+
+	ref := store.Ref(name)
+	s, lookupErr := sv.store.Stream(ctx, ref)
+	lookupErr = mapNotFound(lookupErr)
+	traces, err := transfer.FindTraces(ctx, sv.dir, ref, s)
+	if err != nil {
+		return admin.Erasure{}, err
+	}
+	if lookupErr != nil && (len(traces.BlobDirs) == 0 || !errors.Is(lookupErr, console.ErrNotFound)) {
+		return admin.Erasure{}, lookupErr
+	}
+
+	backups := sv.backups.State()
+	e := admin.Erasure{Entries: s.Head, Bytes: s.Bytes, BackupFolder: backups.Folder, BeforeRestore: traces.Asides}
+	for _, dir := range traces.BlobDirs {
+		e.Bytes += treeSize(filepath.Join(sv.dir, datadir.BlobsDir, dir))
+	}
+	for _, b := range backups.Kept {
+		if b.Made.Unix() >= s.CreatedAt.Unix() && !slices.Contains(b.Lacking, backup.Lacking(ref)) {
+			e.Backups = append(e.Backups, b.Name)
+		}
+	}
+
+	err = sv.addUsers(ctx, ref, &e)
+	return e, err
+}
+
+// treeSize returns the total size of the readable files under root.
+func treeSize(root string) (size uint64) {
+	_ = filepath.Walk(root, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil && !info.IsDir() {
+			size += uint64(info.Size())
+		}
+		return nil
+	})
+	return size
+}
+
+// addUsers adds the rules, schedules and hooks that use a stream to e.
+func (sv StoreView) addUsers(ctx context.Context, ref store.Ref, e *admin.Erasure) error {
+	all, _, rulesErr := sv.store.Rules(ctx, ref.Space)
+	for _, r := range all {
+		if !r.Archived && namesStream(r.Spec, ref.Name) {
+			e.Rules = append(e.Rules, r.Name)
+		}
+	}
+
+	schedules, schedulesErr := sv.store.Schedules(ctx, ref.Space)
+	for _, s := range schedules {
+		if namesStream(s.Spec, ref.Name) {
+			e.Schedules = append(e.Schedules, s.Name)
+		}
+	}
+
+	stored, hooksErr := sv.store.Hooks(ctx)
+	described, describeErr := hooks.Describe(stored)
+	for _, h := range described {
+		if store.Ref(h.Ref()) == ref {
+			e.Hooks = append(e.Hooks, h.Name)
+		}
+	}
+	return errors.Join(rulesErr, schedulesErr, hooksErr, describeErr)
+}
+
+// namesStream reports whether a rule or schedule reads a stream or publishes to it.
+func namesStream(spec []byte, stream string) bool {
+	decoded, _ := rules.Decode(spec) // an invalid one does not run
+	object, _ := decoded.(rules.Object)
+	streams, _ := object["streams"].(rules.List)
+	return slices.Contains(streams, any(stream)) || hasAction(object["then"], "publish", func(params rules.Object) bool {
+		return params["stream"] == stream
+	})
+}
+
+// ErasedStreams implements [admin.Reader].
+func (sv StoreView) ErasedStreams(ctx context.Context) (list []admin.ErasedStream, err error) {
+	names, err := sv.store.ErasedNames(ctx)
+	for ref, at := range names {
+		list = append(list, admin.ErasedStream{StreamName: admin.StreamName(ref), Erased: at})
+	}
+	slices.SortFunc(list, func(a, b admin.ErasedStream) int {
+		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
+	})
+	return list, err
+}
+
+// ReleaseStream implements [admin.Editor].
+func (e Editor) ReleaseStream(ctx context.Context, name admin.StreamName) error {
+	names, err := e.Store.ErasedNames(ctx)
+	if err != nil {
+		return err
+	}
+	if _, blocked := names[store.Ref(name)]; !blocked {
+		return fmt.Errorf("the name %q is not blocked in space %q", name.Name, name.Space)
+	}
+	return e.Store.Release(ctx, store.Ref(name))
+}

@@ -1,0 +1,182 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rogpeppe/go-internal/robustio"
+
+	"hearth/relay/durable"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// An erasure is a restore whose name ends with eraseSuffix. Its folder also holds the file
+// erasedBlobs, which lists the directories to delete from the blob store.
+const (
+	eraseSuffix = "-erase"
+	erasedBlobs = "erased-blobs"
+)
+
+// Traces is what a data folder holds under a stream's name, besides its database.
+type Traces struct {
+	BlobDirs []string // directories of the blob store, also of streams that a restore removed
+	Asides   []string // before-restore folders that hold the stream or are unreadable
+}
+
+// FindTraces searches dir for ref. current is the stream of that name, if there is one.
+func FindTraces(ctx context.Context, dir string, ref store.Ref, current store.Stream) (t Traces, err error) {
+	asides, err := dirsWithPrefix(dir, asidePrefix)
+	if err != nil {
+		return t, err
+	}
+
+	names := []string{blobstore.StreamOf(current).Dir()}
+	for _, aside := range asides {
+		old := openCurrent(ctx, filepath.Join(aside, datadir.DatabaseFile))
+		s, found := old.streams[ref]
+		if found || old.unreadable != nil {
+			t.Asides = append(t.Asides, aside)
+			names = append(names, blobstore.StreamOf(s).Dir())
+		}
+		if err := old.close(); err != nil {
+			return t, err
+		}
+	}
+
+	for _, name := range names {
+		_, err := os.Stat(filepath.Join(dir, datadir.BlobsDir, name))
+		if err == nil && !slices.Contains(t.BlobDirs, name) {
+			t.BlobDirs = append(t.BlobDirs, name)
+		}
+	}
+	return t, nil
+}
+
+// Erase replaces the database in dir with a copy that lacks one stream and blocks its name.
+// It then deletes the old database and the stream's blobs. The caller holds the lock on
+// dir, and db is its database, which Erase closes. After a crash, [FinishRestore] completes
+// or discards the erasure.
+func Erase(ctx context.Context, dir string, db *sqlite.Store, ref store.Ref) error {
+	r := &RestoreJob{dir: dir, name: uniqueName(dir, time.Now()) + eraseSuffix}
+	if err := r.stageErasure(ctx, db, ref); err != nil {
+		return errors.Join(fmt.Errorf("nothing was erased: %w", err), removeStaged(dir))
+	}
+
+	// This rename commits the erasure.
+	if err := robustio.Rename(r.stagingDir(), filepath.Join(dir, readyPrefix+r.name)); err != nil {
+		return err
+	}
+	_, err := FinishRestore(dir)
+	return err
+}
+
+// stageErasure builds and verifies the new database in the staging folder.
+func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, ref store.Ref) error {
+	blobs := blobstore.NewDirectory(filepath.Join(r.dir, datadir.BlobsDir))
+	if err := blobstore.Check(ctx, blobs, db); err != nil {
+		return fmt.Errorf("%w; connect or mount its disk", err)
+	}
+	_ = blobs.RemoveTemp(ctx) // the store may not exist yet
+	if err := RemoveSpool(r.dir); err != nil {
+		return err
+	}
+
+	s, err := db.Stream(ctx, ref)
+	if _, missing := errors.AsType[*store.NotFoundError](err); err != nil && !missing {
+		return err
+	}
+	traces, err := FindTraces(ctx, r.dir, ref, s)
+	if err != nil {
+		return err
+	}
+	before, err := db.Totals(ctx)
+	if err := errors.Join(err, db.Close()); err != nil {
+		return err
+	}
+
+	if err := durable.MakeFolder(r.stagingDir()); err != nil {
+		return err
+	}
+	path, err := r.stagingPath(datadir.DatabaseFile)
+	if err != nil {
+		return err
+	}
+	err = sqlite.CopyWithout(ctx, filepath.Join(r.dir, datadir.DatabaseFile), path, ref)
+	if _, full := errors.AsType[*store.FullError](err); full {
+		return fmt.Errorf("%w: the disk needs room for a copy of the database without the stream", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := verifyCopy(ctx, path, before.Entries-s.Head); err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(r.stagingDir(), erasedBlobs), []byte(strings.Join(traces.BlobDirs, "\n")))
+}
+
+// verifyCopy checks that the database at path is sound and has a number of entries.
+func verifyCopy(ctx context.Context, path string, entries uint64) error {
+	staged, err := sqlite.OpenReader(path)
+	if err != nil {
+		return err
+	}
+
+	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0)})
+	closeErr := staged.Close()
+	switch {
+	case err != nil || closeErr != nil:
+		return errors.Join(err, closeErr)
+	case len(v.Damaged) > 0:
+		return fmt.Errorf("%w; restore a backup first", v.Damaged[0])
+	case !v.Sound() || v.Entries != entries:
+		return fmt.Errorf(`the copy at %s is corrupt: run "hearth verify" and check the disk`, path)
+	}
+	return nil
+}
+
+// finishErasure deletes what an erasure has replaced, once its database is in place. It does
+// nothing for a restore, and can be repeated.
+func finishErasure(dir, ready, aside string) error {
+	if !strings.HasSuffix(ready, eraseSuffix) {
+		return nil
+	}
+
+	list, err := os.ReadFile(filepath.Join(ready, erasedBlobs))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	blobs := blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir))
+	for name := range strings.FieldsSeq(string(list)) {
+		if err := blobs.DeleteDir(context.Background(), name); err != nil {
+			return fmt.Errorf("deleting the blobs of an erased stream: %w", err)
+		}
+	}
+
+	if old, err := os.Readlink(filepath.Join(aside, datadir.DatabaseFile)); err == nil { // see swapLinked
+		for _, suffix := range fileSuffixes {
+			if err := robustio.RemoveAll(old + suffix); err != nil {
+				return err
+			}
+		}
+		if err := durable.SyncFolder(filepath.Dir(old)); err != nil {
+			return err
+		}
+	}
+
+	if err := robustio.RemoveAll(aside); err != nil {
+		return err
+	}
+	return durable.SyncFolder(dir)
+}

@@ -1,0 +1,152 @@
+package streams
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// EraseDialog shows what erasing a stream loses, and erases it. For a service, it shows the
+// command.
+type EraseDialog struct {
+	Env    *shell.Env // must outlive the relay's console
+	Window fyne.Window
+	Eraser admin.Eraser
+
+	// OnStart is called before the relay stops, and OnFinish after every attempt.
+	OnStart, OnFinish func()
+}
+
+func text(s string) fyne.CanvasObject { return widgets.NewParagraph(s, theme.ColorNameForeground) }
+
+// Open asks for confirmation to erase a stream of relay.
+func (e EraseDialog) Open(relay admin.Reader, ref console.StreamRef) {
+	e.Env.RunAsync(func(ctx context.Context) (func(), error) {
+		command, commandErr := e.Eraser.EraseCommand(ref)
+		erasure, err := relay.PreviewErasure(ctx, admin.StreamName(ref))
+		return func() { e.confirm(ref, erasure, command) }, errors.Join(commandErr, err)
+	}, func(err error) { widgets.ShowError(e.Window, "Cannot erase the stream", err) })
+}
+
+func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, command string) {
+	title := "Erase “" + format.ShortenMiddle(format.FullName(ref), format.MaxTitleLen) + "”?"
+	d := widgets.NewPagedDialog(e.Window, title, dialogWidth, func() {})
+	if !d.Open() {
+		return
+	}
+	cancel := widgets.NewButton("Cancel", d.Close)
+
+	if command != "" { // it lists the consequences itself
+		d.Show(widgets.Page(
+			text("The relay runs as a service, which must be stopped to erase a stream. Run this in a terminal (PowerShell on Windows). It shows what is lost and asks first."),
+			widgets.CommandCard(command),
+			widgets.ButtonRow(cancel, widgets.NewCopyButton("Copy command", func() string { return command }).Button),
+		), cancel)
+		return
+	}
+
+	erase := widgets.NewButton("Erase and restart", func() { e.erase(d, ref) })
+	erase.Importance = widget.DangerImportance
+	erase.Disable()
+	name := widgets.NewEntry()
+	name.SetPlaceHolder("Type the stream's name to confirm")
+	name.OnChanged = widgets.GuardArg(func(typed string) {
+		erase.Disable()
+		if strings.TrimSpace(typed) == ref.Name {
+			erase.Enable()
+		}
+	})
+
+	page := widgets.Page()
+	for _, line := range erasure.Consequences(format.ByteSize) {
+		page.Add(text(line))
+	}
+	page.Add(name)
+	page.Add(widgets.ButtonRow(cancel, erase))
+	d.Show(page, name)
+}
+
+// erase waits for the outcome after Cancel, because the erasure may already be committed.
+func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
+	finish := func(err error) {
+		d.Close()
+		e.OnFinish()
+		if err != nil && !errors.Is(err, context.Canceled) {
+			widgets.ShowError(e.Window, "Cannot erase the stream", err)
+		}
+	}
+
+	e.OnStart()
+	cancel := e.Env.RunCancellable(func(ctx context.Context) (func(), error) {
+		return func() { finish(nil) }, e.Eraser.EraseStream(ctx, ref)
+	}, finish)
+	d.Locked = true
+	d.Show(widgets.Page(text("Erasing… Devices cannot sync until this is finished."), widgets.ButtonRow(widgets.NewButton("Cancel", cancel))), nil)
+}
+
+// newErasedButton returns a button that is visible while names are blocked.
+func (v *Screen) newErasedButton() *widget.Button {
+	b := widgets.NewButton("", v.listErased)
+	b.Hide()
+	v.erasedButtons = append(v.erasedButtons, b)
+	return b
+}
+
+// setErased updates the blocked names.
+func (v *Screen) setErased(list []admin.ErasedStream) {
+	changed := len(list) != len(v.erased)
+	v.erased = list
+	if !changed {
+		return
+	}
+
+	for _, b := range v.erasedButtons {
+		b.Hidden = len(list) == 0
+		b.SetText("Erased (" + format.Number(len(list)) + ")…")
+	}
+	v.toolbar.Refresh()
+	v.emptyView.Refresh()
+}
+
+// listErased shows the blocked names, each with a button that releases it.
+func (v *Screen) listErased() {
+	w := widgets.WindowOf(v.body)
+	d := widgets.NewPagedDialog(w, "Erased streams", dialogWidth, func() {})
+	if !d.Open() {
+		return
+	}
+
+	rows := widgets.VBox(style.SmallGap)
+	for _, s := range v.erased {
+		name := widgets.Bold(format.FullName(console.StreamRef(s.StreamName)))
+		name.Truncate = true
+		release := widgets.NewButton("Release", func() {
+			d.Close()
+			v.env.RunAsync(func(ctx context.Context) (func(), error) {
+				return v.env.Reload, v.env.Console.ReleaseStream(ctx, s.StreamName)
+			}, func(err error) { widgets.ShowError(w, "Cannot release the name", err) })
+		})
+		rows.Add(widgets.HBoxGrow(style.Gap, 0, name, widgets.NewLabel("erased "+format.Ago(s.Erased, v.env.Now()), style.ColorMuted), release))
+	}
+
+	const maxHeight = 240
+	list := container.NewVScroll(rows)
+	list.SetMinSize(fyne.NewSize(0, min(rows.MinSize().Height, maxHeight)))
+	closeButton := widgets.NewButton("Close", d.Close)
+	d.Show(widgets.Page(
+		text("Nothing can write to these names. After you release one, apps that still use it create the stream again and upload their data."),
+		list, widgets.ButtonRow(closeButton),
+	), closeButton)
+}
