@@ -18,18 +18,21 @@ import (
 
 type backupCommand struct {
 	config.FolderFlag
-	Folder    string         `arg:"" optional:"" name:"folder" type:"path" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
-	Every     *time.Duration `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
-	Keep      *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
-	Recipient *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
-	JSON      bool           `help:"Print JSON."`
+	Folder      string         `arg:"" optional:"" name:"folder" type:"path" help:"Destination (default: the saved backup folder, initially backups in the data folder)."`
+	Every       *time.Duration `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
+	Keep        *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
+	Recipient   *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
+	Incremental *bool          `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
+	JSON        bool           `help:"Print JSON."`
 }
 
 // Help returns the detailed help text.
 func (backupCommand) Help() string {
 	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly.
 
---every, --keep and --recipient are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+--every, --keep, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+
+With --incremental, a backup copies only the content of synced folders that is new. It needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
 
 Without --recipient anyone who has the file can read it, so it omits the relay's key and the secrets in its settings. A relay restored from it elsewhere gets a new key.
 
@@ -37,6 +40,7 @@ Examples:
 
   hearth backup
   hearth backup /media/stick
+  hearth backup --every 24h --incremental /mnt/nas/hearth
   hearth backup --every 24h --keep 14 --recipient age1… /mnt/nas/hearth`
 }
 
@@ -52,8 +56,8 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 			return err
 		}
 	}
-	if c.Every != nil || c.Keep != nil || c.Recipient != nil {
-		change := console.BackupChange{BackupEvery: c.Every, BackupKeep: c.Keep, BackupRecipient: c.Recipient}
+	change := console.BackupChange{BackupEvery: c.Every, BackupKeep: c.Keep, BackupRecipient: c.Recipient, BackupIncremental: c.Incremental}
+	if change != (console.BackupChange{}) {
 		if to != "" {
 			change.BackupFolder = &to
 		}
@@ -113,6 +117,12 @@ func printBackup(t io.Writer, folder string, b console.Backup) {
 	fmt.Fprintf(t, "backed up\t%s\n", terminal.Printable(filepath.Join(folder, b.Name)))
 	fmt.Fprintf(t, "contents\t%s, %s; %s, verified\n", terminal.Plural(uint64(b.Streams), "stream", "streams"),
 		terminal.Plural(b.Entries, "entry", "entries"), terminal.FormatSize(b.Bytes))
+	if b.Incremental {
+		fmt.Fprintf(t, "blobs\t%s in backup-blobs, which a restore needs; %s copied\n", terminal.FormatSize(b.BlobBytes), terminal.FormatSize(b.CopiedBytes))
+	}
+	if b.LostBlobs > 0 {
+		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; see hearth verify\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
+	}
 	for _, stream := range b.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
 	}

@@ -35,7 +35,7 @@ type exportCommand struct {
 
 // Help returns the detailed help text.
 func (exportCommand) Help() string {
-	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps and writers. The file is read back and verified. Use "hearth import" to load it into another relay. Encrypted entries stay encrypted.
+	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps, writers and blobs. The file is read back and verified. Use "hearth import" to load it into another relay. Encrypted entries stay encrypted.
 
 Examples:
 
@@ -65,7 +65,7 @@ func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, 
 		if err != nil {
 			return err
 		}
-		refs, total = append(refs, ref), total+s.Bytes
+		refs, total = append(refs, ref), total+s.Bytes+s.BlobBytes
 	}
 	if file == terminal.Stdio {
 		return r.Export(ctx, out, refs)

@@ -22,7 +22,7 @@ type importCommand struct {
 
 // Help returns the detailed help text.
 func (importCommand) Help() string {
-	return `Imports a file written by "hearth export". Identities, links, timestamps and writers are preserved, so existing cursors stay valid. An existing stream is extended if its history matches the file. If any stream has a different identity or history, nothing is imported.
+	return `Imports a file written by "hearth export". Identities, links, timestamps, writers and blobs are preserved, so existing cursors stay valid. An existing stream is extended if its history matches the file. If any stream has a different identity or history, nothing is imported.
 
 The whole file is verified before anything is changed. Each stream is imported atomically; after an interruption, run the command again to continue. The relay may be running or stopped. A missing data folder is created.
 

@@ -21,12 +21,14 @@ type restoreCommand struct {
 	config.FolderFlag
 	File     string `arg:"" help:"Backup file." type:"path"`
 	Identity string `help:"Recovery file, or secret key file from age-keygen, for an encrypted backup." placeholder:"FILE" type:"path"`
-	Force    bool   `help:"Restore even if the current data has entries that the backup lacks. The current data is moved aside."`
+	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or the backup lacks blobs. The current data is moved aside."`
 }
 
 // Help returns the detailed help text.
 func (restoreCommand) Help() string {
 	return `Verifies a backup and restores it. The relay must be stopped.
+
+An incremental backup needs the folder backup-blobs beside it. A backup that lacks some of its blobs requires --force.
 
 Existing data is never removed: it is moved to before-restore-TIME in the data folder. If it is newer than the backup or differs from it, the restore requires --force. Each stream is listed with one of these results:
 
@@ -100,13 +102,28 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	for _, hook := range result.ActivatedHooks {
 		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", describeHook(hook))
 	}
-	for _, name := range result.Lacking {
-		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
-	}
+	printLacking(t, result)
 	if err := t.Flush(); err != nil {
 		return err
 	}
 	return printStreamChanges(out, result.Streams)
+}
+
+// printLacking lists what a backup lacks.
+func printLacking(t io.Writer, result relay.Restored) {
+	for _, name := range result.Lacking {
+		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
+	}
+	for _, ref := range result.LackingBlobs {
+		fmt.Fprintf(t, "MISSING\t%s lacks blobs; after a restore, computers that have the files upload them again\n", describeStream(ref))
+	}
+}
+
+func describeStream(ref console.StreamRef) string {
+	if ref.Space == defaultSpace {
+		return terminal.Printable(ref.Name)
+	}
+	return terminal.Printable(ref.Name + " in " + ref.Space)
 }
 
 // explainError adds a hint to err. If the data is newer than the backup, it also lists
@@ -117,6 +134,12 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 			return err
 		}
 		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
+	}
+	if incomplete, ok := errors.AsType[*relay.IncompleteError](err); ok {
+		if err := printStreamChanges(out, incomplete.Streams); err != nil {
+			return err
+		}
+		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force to restore without those files")
 	}
 	if errors.Is(err, backup.ErrKeyFile) {
 		return fmt.Errorf("%s: %w", c.Identity, err)
@@ -141,15 +164,11 @@ func printStreamChanges(out io.Writer, streams []relay.RestoredStream) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintln(t, "STREAM\tBEFORE\tAFTER\tRESULT\tREADERS")
 	for _, s := range streams {
-		name := terminal.Printable(s.Name)
-		if s.Space != defaultSpace {
-			name += " in " + terminal.Printable(s.Space)
-		}
 		readers := "unaffected"
 		if s.Fate.Noticed() {
 			readers = "affected"
 		}
-		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", name, s.Before, s.Head, s.Fate, readers)
+		fmt.Fprintf(t, "%s\t%d\t%d\t%s\t%s\n", describeStream(s.StreamRef), s.Before, s.Head, s.Fate, readers)
 	}
 	return t.Flush()
 }

@@ -7,6 +7,7 @@ import (
 
 	"hearth/relay/archive"
 	"hearth/relay/backup"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/store/sqlite"
@@ -18,9 +19,10 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 
 // newBackupManager returns the backup manager for a data folder. A non-nil changed means
 // that the relay is running, so backups are throttled like background verification.
-func newBackupManager(dir string, source *sqlite.Reader, id string, o Options, changed func()) *backup.Manager {
+func newBackupManager(dir string, source *sqlite.Reader, blobs *blobstore.Service, id string, o Options, changed func()) *backup.Manager {
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
+		Blobs: transfer.BlobsToRead(dir), HoldBlobs: blobs.Hold,
 		Files: func(encrypted bool) ([]archive.File, error) {
 			files, err := datadir.BackupFiles(dir, encrypted)
 			if err != nil {

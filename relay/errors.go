@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/relay/backup"
+	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 )
 
@@ -78,3 +80,17 @@ func (e *NewerError) Error() string {
 }
 
 func (e *NewerError) Unwrap() error { return e.Unreadable }
+
+// IncompleteError reports that a backup lacks blobs that the relay does not have either.
+type IncompleteError struct {
+	LackingBlobs []console.StreamRef
+	Streams      []RestoredStream // all streams, as in [NewerError]
+}
+
+func (e *IncompleteError) Error() string {
+	var names []string
+	for _, ref := range e.LackingBlobs {
+		names = append(names, ref.Name)
+	}
+	return fmt.Sprintf("the backup lacks files of the folders %q; an incremental backup needs the folder %s beside it", names, backup.BlobsFolder)
+}

@@ -60,7 +60,7 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 	if err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
-	backups := newBackupManager(dir, r, id, Options{}, nil)
+	backups := newBackupManager(dir, r, nil, id, Options{}, nil)
 	return &ReadOnlyRelay{storeView: consoleservice.NewStoreView(id, dir, r, backups), dir: dir, reader: r, lock: lock, backups: backups}, nil
 }
 

@@ -191,7 +191,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
-	r.backups = newBackupManager(dir, r.store.Reader, r.ID(), o, r.hub.Nudge)
+	r.backups = newBackupManager(dir, r.store.Reader, r.blobs, r.ID(), o, r.hub.Nudge)
 	r.backups.Ended = func(made backup.Kept, err error) {
 		r.systemEvents.ReportBackup(made, err)
 		r.automation.problems.Wake()

@@ -29,7 +29,13 @@ type Restore struct {
 	Identities []byte
 
 	// Force allows replacing data that is not in the backup. The old data is moved aside.
-	Force bool
+	// Unless Complete is set, it also allows a backup that lacks blobs.
+	Force    bool
+	Complete bool
+
+	// AsCaller, if not nil, wraps each read of the blobs beside an incremental backup, for
+	// programs that need other rights for that.
+	AsCaller func(read func() error) error
 
 	// Progress, if not nil, receives progress updates.
 	Progress func(done, total uint64)
@@ -40,6 +46,11 @@ type Restored struct {
 	Made    time.Time // when the backup was made
 	Streams []RestoredStream
 	Lacking []string // streams omitted from the backup because they were corrupt
+
+	// BlobBytes is the size of the backup's blobs. LackingBlobs lists the streams with blobs
+	// that neither the backup nor the relay has.
+	BlobBytes    uint64
+	LackingBlobs []console.StreamRef
 
 	// Aside is the folder that holds the previous data, if any.
 	Aside string
@@ -103,7 +114,7 @@ func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != refle
 // the new data.
 //
 // Errors include [*archive.CorruptError], [*backup.DecryptError], [*NewerError],
-// [*InUseError], [*FolderError], and file system and context errors.
+// [*IncompleteError], [*InUseError], [*FolderError], and file system and context errors.
 func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error) {
 	if o.Source == nil {
 		if o.Source, err = os.Open(o.File); err != nil {
@@ -127,11 +138,14 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 			return Restored{}, err
 		}
 	}
-	job, err := transfer.PrepareRestore(ctx, dir, o.Source, o.Identities, o.Progress)
+	job, err := transfer.PrepareRestore(ctx, dir, o.backup(o.Progress))
 	if err != nil {
 		return Restored{}, err
 	}
 	done = describeRestore(dir, job)
+	if len(done.LackingBlobs) > 0 && (!o.Force || o.Complete) {
+		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams}
+	}
 	if !o.Force && job.Unreadable != nil {
 		return Restored{}, &NewerError{Dir: dir, Unreadable: job.Unreadable}
 	}
@@ -158,7 +172,7 @@ func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
 		return Restored{}, lockError(ctx, dir, err)
 	}
 	defer lock.Close()
-	job, err := transfer.PrepareRestore(ctx, dir, o.Source, o.Identities, o.previewProgress)
+	job, err := transfer.PrepareRestore(ctx, dir, o.backup(o.previewProgress))
 	if err != nil {
 		return Restored{}, err
 	}
@@ -167,11 +181,27 @@ func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
 
 // PreviewRestore is like [Restore.Preview] for a running relay.
 func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error) {
-	job, err := transfer.PreviewRestore(ctx, r.dir, r.store.Reader, o.Source, o.Identities, o.previewProgress)
+	job, err := transfer.PreviewRestore(ctx, r.dir, r.store.Reader, o.backup(o.previewProgress))
 	if err != nil {
 		return Restored{}, err
 	}
 	return describeRestore(r.dir, job), nil
+}
+
+// Verify verifies the backup in o.Source and its blobs, and describes its contents.
+func (o Restore) Verify(ctx context.Context) (Restored, error) {
+	job, err := transfer.VerifyBackup(ctx, o.backup(o.previewProgress))
+	if err != nil {
+		return Restored{}, err
+	}
+	return describeBackup(job), nil
+}
+
+func (o Restore) backup(progress func(done, total uint64)) transfer.Backup {
+	if o.AsCaller == nil {
+		o.AsCaller = func(read func() error) error { return read() }
+	}
+	return transfer.Backup{File: o.Source, Identities: o.Identities, Progress: progress, AsCaller: o.AsCaller}
 }
 
 func (o Restore) previewProgress(done, total uint64) {
@@ -180,15 +210,24 @@ func (o Restore) previewProgress(done, total uint64) {
 	}
 }
 
-// describeRestore predicts the result of a job.
-func describeRestore(dir string, job *transfer.RestoreJob) Restored {
+// describeBackup is the part of describeRestore that needs no data folder.
+func describeBackup(job *transfer.RestoreJob) Restored {
 	r := Restored{
-		Made: job.Contents.Made, Lacking: job.Contents.Lacking, Unreadable: job.Unreadable != nil,
+		Made: job.Contents.Made, Lacking: job.Contents.Lacking, BlobBytes: job.BlobBytes, Unreadable: job.Unreadable != nil,
 		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost, ActivatedHooks: job.Hooks.Activated, LostHooks: job.Hooks.Lost,
 	}
 	for _, s := range job.Streams {
 		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
+	for _, ref := range job.LackingBlobs {
+		r.LackingBlobs = append(r.LackingBlobs, console.StreamRef(ref))
+	}
+	return r
+}
+
+// describeRestore predicts the result of a job.
+func describeRestore(dir string, job *transfer.RestoreJob) Restored {
+	r := describeBackup(job)
 	r.OldID, _ = datadir.RelayID(dir) // a corrupt key must not prevent the restore
 	r.ID = r.OldID
 	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {

@@ -16,6 +16,9 @@ import (
 // magic starts an archive. The byte before the newline is the format version.
 const magic = "HEARTH-ARCHIVE\x02\n"
 
+// magicV3 starts an archive with blob records. Older releases cannot read it.
+const magicV3 = "HEARTH-ARCHIVE\x03\n"
+
 // magicV1 starts a version 1 archive, which has no type, command or automation records.
 const magicV1 = "HEARTH-ARCHIVE\x01\n"
 
@@ -26,13 +29,14 @@ const (
 	kindType       = 'T'
 	kindCommand    = 'C'
 	kindStream     = 'S'
+	kindBlob       = 'B'
 	kindSegment    = 'R'
 	kindAutomation = 'A'
 	kindEnd        = 'E'
 )
 
 // maxRecord is the record size limit in bytes. It fits a segment with the largest
-// possible entry.
+// possible entry, and the largest blob.
 const maxRecord = protocol.MaxBody + 64<<10
 
 // recordHeaderLen is the length of a record's kind and size.
@@ -46,6 +50,14 @@ type Manifest struct {
 
 	// Lacking lists the streams that were omitted because they are corrupt.
 	Lacking []string `json:"lacking,omitempty"`
+
+	// Blobs and BlobBytes count the blobs when the archive was started. If Blobs is 0, the
+	// archive has version 2 and cannot hold any.
+	Blobs     uint64 `json:"blobs,omitzero"`
+	BlobBytes uint64 `json:"blob_bytes,omitzero"`
+
+	// Incremental reports that the content of the blobs is in a folder beside the archive.
+	Incremental bool `json:"incremental,omitzero"`
 }
 
 // File is a small file from the relay's data folder.
@@ -66,6 +78,7 @@ type streamRecord struct {
 	Bytes     uint64    `json:"bytes"`
 	CreatedAt time.Time `json:"created_at"`
 	WrittenAt time.Time `json:"written_at"`
+	Blobs     bool      `json:"blobs,omitzero"` // blobs are enabled
 }
 
 var kindNames = map[store.Kind]string{store.Entries: "entries", store.Events: "events"}
@@ -106,6 +119,9 @@ func (r streamRecord) stream() (store.Stream, error) {
 		s.Kind = store.Events
 	default:
 		return s, fmt.Errorf("stream %q has unknown kind %.20q", r.Name, r.Kind)
+	}
+	if r.Blobs && s.Kind != store.Entries {
+		return s, fmt.Errorf("event stream %q has blobs enabled", r.Name)
 	}
 	if !unhex(s.Identity[:], r.Identity) || !unhex(s.Link[:], r.Link) || r.Head == 0 {
 		return s, fmt.Errorf("stream %q has an invalid identity, link or head", r.Name)

@@ -26,7 +26,8 @@ type contents struct {
 	Types      []store.Type
 	Commands   []store.SavedResult
 	Streams    []store.Stream
-	Segments   [][]store.Segment // per stream
+	Segments   [][]store.Segment         // per stream
+	Blobs      map[string][]archive.Blob // of the streams that have blobs enabled
 	Automation [][]store.AutomationRecord
 	Spaces     []store.AutomationRecord
 	Keyed      []uint64 // positions of sealed batches and of events with client-supplied IDs
@@ -58,6 +59,7 @@ func drawContents(t *rapid.T) contents {
 		m.Automation = append(m.Automation, drawAutomation(t, stream))
 	}
 	m.Spaces = drawSpaces(t)
+	drawBlobs(t, &m)
 	return m
 }
 
@@ -128,7 +130,14 @@ func (m contents) write(t fataler) []byte {
 		err = errors.Join(err, w.Command(c))
 	}
 	for i, s := range m.Streams {
-		err = errors.Join(err, w.Stream(s))
+		if blobs, enabled := m.Blobs[s.Name]; enabled {
+			err = errors.Join(err, w.BlobStream(s))
+			for _, b := range blobs {
+				err = errors.Join(err, w.Blob(b))
+			}
+		} else {
+			err = errors.Join(err, w.Stream(s))
+		}
 		for _, r := range m.Segments[i] {
 			err = errors.Join(err, w.Run(r))
 		}
@@ -154,6 +163,7 @@ func read(in io.Reader) (m contents, err error) {
 		return m, err
 	}
 	m.Manifest = r.Manifest()
+	m.Blobs = make(map[string][]archive.Blob)
 	for {
 		record, err := r.Next()
 		switch {
@@ -169,6 +179,13 @@ func read(in io.Reader) (m contents, err error) {
 			m.Commands = append(m.Commands, *record.Command)
 		case record.Stream != nil:
 			m.Streams, m.Segments, m.Automation = append(m.Streams, *record.Stream), append(m.Segments, nil), append(m.Automation, nil)
+			if record.BlobsEnabled {
+				m.Blobs[record.Stream.Name] = nil
+			}
+		case record.Blob != nil:
+			name := m.Streams[len(m.Streams)-1].Name
+			record.Blob.Data = bytes.Clone(record.Blob.Data)
+			m.Blobs[name] = append(m.Blobs[name], *record.Blob)
 		case record.Carried != nil && (record.Carried.Rule != nil || record.Carried.Schedule != nil):
 			m.Spaces = append(m.Spaces, *record.Carried)
 		case record.Carried != nil:
@@ -202,8 +219,8 @@ func TestRoundTrip(t *testing.T) {
 	})
 }
 
-// Version 1 archives stay readable but must not contain type, command or automation
-// records.
+// Version 1 archives stay readable but must not contain type, command, automation or
+// blob records.
 func TestVersion1(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := drawContents(t)
@@ -212,7 +229,7 @@ func TestVersion1(t *testing.T) {
 		sum := sha256.Sum256(data[:len(data)-sha256.Size])
 		copy(data[len(data)-sha256.Size:], sum[:])
 		got, err := read(bytes.NewReader(data))
-		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Automation...)) > 0 {
+		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Automation...)) > 0 || want.Manifest.Blobs > 0 {
 			if err == nil {
 				t.Fatal("accepted version 2 records in a version 1 archive")
 			}
@@ -262,6 +279,7 @@ func (f errReader) Read([]byte) (int, error) { return 0, f.err }
 
 func FuzzReader(f *testing.F) {
 	f.Add(contents{}.write(f))
+	f.Add(withBlobs().write(f))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := read(bytes.NewReader(data))
 		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {

@@ -43,13 +43,17 @@ type Record struct {
 	File    *File
 	Type    *store.Type
 	Command *store.SavedResult
-	Stream  *store.Stream  // starts a stream; its segments follow
+	Stream  *store.Stream // starts a stream; its blobs and segments follow
+	Blob    *Blob
 	Run     *store.Segment // a segment; valid until the next call to Next
 	Carried *store.AutomationRecord
 
 	// Keyed lists the deduplication keys of the batches and events that end in the
 	// segment.
 	Keyed []store.Keyed
+
+	// BlobsEnabled reports whether Stream has blobs enabled.
+	BlobsEnabled bool
 }
 
 // Reader reads an archive and verifies every link, the final state of each stream and the
@@ -70,6 +74,8 @@ type Reader struct {
 	verifier     *store.ChainVerifier // verifies the current stream; nil before the first
 	segmentsDone bool                 // an automation record has ended the current stream
 	streamsDone  bool                 // a rule or schedule has ended the list of streams
+	blobsAllowed bool                 // the current stream may have blob records
+	lastBlob     []byte               // ID of its last one
 	versions     map[[2]string]uint64
 	ended        bool
 }
@@ -95,7 +101,8 @@ func NewReader(in io.Reader) (*Reader, error) {
 	}
 
 	r.isV1 = string(header[:]) == magicV1
-	if string(header[:]) != magic && !r.isV1 {
+	isV3 := string(header[:]) == magicV3
+	if string(header[:]) != magic && !r.isV1 && !isV3 {
 		reason := "unrecognized header"
 		switch {
 		case bytes.HasPrefix(header[:], []byte(magic[:len(magic)-2])):
@@ -115,7 +122,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind != kindManifest || json.Unmarshal(body, &r.manifest) != nil {
+	if kind != kindManifest || json.Unmarshal(body, &r.manifest) != nil || isV3 != (r.manifest.Blobs > 0) {
 		return nil, r.corrupt(nil, "missing or invalid manifest")
 	}
 	return r, nil
@@ -153,6 +160,8 @@ func (r *Reader) Next() (Record, error) {
 		return r.readCommand(body)
 	case kindStream:
 		return r.readStream(body)
+	case kindBlob:
+		return r.readBlob(body)
 	case kindSegment:
 		return r.readSegment(body)
 	case kindAutomation:
@@ -195,7 +204,9 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	r.segmentsDone = false
 	r.stream = stream
 	r.verifier = store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
-	return Record{Stream: &stream}, nil
+	r.blobsAllowed = s.Blobs && r.manifest.Blobs > 0
+	r.lastBlob = nil
+	return Record{Stream: &stream, BlobsEnabled: s.Blobs}, nil
 }
 
 func (r *Reader) readSegment(body []byte) (Record, error) {

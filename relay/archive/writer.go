@@ -13,19 +13,24 @@ import (
 )
 
 // Writer writes an archive. Write files, types and commands first, then each stream
-// followed by its segments.
+// followed by its blobs and segments.
 type Writer struct {
-	out     *bufio.Writer
-	sum     hash.Hash
-	records uint64
-	buffer  []byte
+	out      *bufio.Writer
+	sum      hash.Hash
+	records  uint64
+	buffer   []byte
+	hasBlobs bool
 }
 
 // NewWriter writes the archive header and manifest to out.
 func NewWriter(out io.Writer, m Manifest) (*Writer, error) {
-	w := &Writer{sum: sha256.New()}
+	w := &Writer{sum: sha256.New(), hasBlobs: m.Blobs > 0}
 	w.out = bufio.NewWriterSize(io.MultiWriter(out, w.sum), 256<<10)
-	if _, err := w.out.WriteString(magic); err != nil {
+	header := magic
+	if w.hasBlobs {
+		header = magicV3
+	}
+	if _, err := w.out.WriteString(header); err != nil {
 		return nil, err
 	}
 	if err := w.writeJSON(kindManifest, m); err != nil {

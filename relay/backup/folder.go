@@ -27,12 +27,13 @@ const (
 	// maxMarkerSize is the read limit in bytes. A thousand backups take about 200 kB.
 	maxMarkerSize = 8 << 20
 
-	// partPattern matches backups that are still being written.
-	partPattern = ".hearth-backup-*.part"
+	// partPrefix and partSuffix enclose the name of a backup that is still being written.
+	partPrefix, partSuffix = ".hearth-backup-", ".part"
 
-	// markerPattern matches the temporary files that durable.WriteFile creates for the
-	// marker.
+	// These match the temporary files that durable.WriteFile creates for the marker and
+	// for blob lists.
 	markerPattern = "." + markerName + ".*"
+	listPattern   = "." + namePrefix + "*" + listSuffix + ".*"
 
 	namePrefix, nameSuffix, encryptedSuffix = "hearth-", ".backup", ".age"
 
@@ -55,6 +56,9 @@ type marker struct {
 	Note    string `json:"note"`
 	Relay   string `json:"relay"`
 	Backups []Kept `json:"backups"`
+
+	// Runs counts the incremental backups. It selects the copies that the next one rechecks.
+	Runs uint64 `json:"incremental_runs,omitzero"`
 }
 
 // wrapAccess wraps permission and read-only errors in an *AccessError.
@@ -165,6 +169,9 @@ func (f folder) unusedName(created time.Time, encrypted bool) (string, error) {
 
 		_, err := os.Lstat(filepath.Join(f.path, name))
 		if errors.Is(err, fs.ErrNotExist) {
+			_, err = os.Lstat(filepath.Join(f.path, name+listSuffix)) // its backup was renamed
+		}
+		if errors.Is(err, fs.ErrNotExist) {
 			return name, nil
 		}
 		if err != nil {
@@ -174,19 +181,19 @@ func (f folder) unusedName(created time.Time, encrypted bool) (string, error) {
 }
 
 // commit installs a verified temporary file as the newest backup.
-func (f folder) commit(part string, k *Kept) error {
+func (f folder) commit(part string, k Kept) error {
 	m, err := f.readMarker()
 	if err != nil {
 		return err
 	}
 
-	if k.Name, err = f.unusedName(k.Made, k.Encrypted); err != nil {
-		return err
+	if k.Incremental {
+		m.Runs++
 	}
 
 	// Update the marker first. After a crash, a listed but missing file is ignored,
 	// whereas an unlisted file would never be pruned.
-	m.Backups = append(m.Backups, *k)
+	m.Backups = append(m.Backups, k)
 	if err := f.writeMarker(m); err != nil {
 		return err
 	}
@@ -198,7 +205,8 @@ func (f folder) commit(part string, k *Kept) error {
 	return durable.SyncFolder(f.path)
 }
 
-// prune removes all but the newest keep backups.
+// prune removes all but the newest keep backups. While those lack blobs, it spares the last
+// backup before each loss.
 func (f folder) prune(keep int) error {
 	m, err := f.readMarker()
 	if err != nil || len(m.Backups) <= max(keep, 1) {
@@ -206,15 +214,27 @@ func (f folder) prune(keep int) error {
 	}
 
 	excess := len(m.Backups) - max(keep, 1)
-	for _, old := range m.Backups[:excess] {
-		removeErr := os.Remove(filepath.Join(f.path, old.Name))
+	lacking := m.Backups[len(m.Backups)-1].LostBlobs > 0
+	var spared []Kept
+	for i, old := range m.Backups[:excess] {
+		if lacking && old.LostBlobs < m.Backups[i+1].LostBlobs {
+			spared = append(spared, old)
+			continue
+		}
+
+		// The list goes first, because one without a backup would keep its blobs for ever.
+		path := filepath.Join(f.path, old.Name)
+		removeErr := os.RemoveAll(path + listSuffix)
+		if removeErr == nil {
+			removeErr = os.Remove(path)
+		}
 		err = cmp.Or(err, removeErr)
 	}
 	if err != nil {
 		return err // remaining files stay listed for the next attempt
 	}
 
-	m.Backups = m.Backups[excess:]
+	m.Backups = append(spared, m.Backups[excess:]...)
 	return f.writeMarker(m)
 }
 
@@ -222,12 +242,31 @@ func (f folder) prune(keep int) error {
 func (f folder) removeTempFiles() error {
 	list, err := os.ReadDir(f.path)
 	for _, entry := range list {
-		part, _ := filepath.Match(partPattern, entry.Name()) // both patterns are valid
-		marker, _ := filepath.Match(markerPattern, entry.Name())
-		if part || marker {
-			removeErr := os.Remove(filepath.Join(f.path, entry.Name()))
-			err = cmp.Or(err, removeErr)
+		marker, _ := filepath.Match(markerPattern, entry.Name()) // both patterns are valid
+		blobList, _ := filepath.Match(listPattern, entry.Name())
+		var removeErr error
+		switch {
+		case isPart(entry.Name()):
+			removeErr = f.removePart(entry.Name())
+		case marker || blobList:
+			removeErr = os.Remove(filepath.Join(f.path, entry.Name()))
 		}
+		err = cmp.Or(err, removeErr)
 	}
 	return err
+}
+
+func isPart(name string) bool {
+	return strings.HasPrefix(name, partPrefix) && strings.HasSuffix(name, partSuffix)
+}
+
+// removePart removes an unfinished backup and its blob list.
+func (f folder) removePart(part string) error {
+	path := filepath.Join(f.path, strings.TrimSuffix(strings.TrimPrefix(part, partPrefix), partSuffix))
+	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
+		if err := os.RemoveAll(path + listSuffix); err != nil {
+			return err
+		}
+	}
+	return os.Remove(filepath.Join(f.path, part))
 }

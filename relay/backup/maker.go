@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"filippo.io/age"
 
 	"hearth/internal/clock"
 	"hearth/relay/archive"
+	"hearth/relay/durable"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
 
@@ -52,6 +56,12 @@ type Maker struct {
 	Relay   string // relay ID
 	Version string // Hearth version
 
+	// Blobs holds the content of the source's blobs, if it has any.
+	Blobs blobstore.Store
+
+	// HoldBlobs, if not nil, postpones the deletion of blobs until release is called.
+	HoldBlobs func() (release func())
+
 	// Files, if not nil, returns the data folder files to include. Unless encrypted is
 	// true, anyone with the backup can read them.
 	Files func(encrypted bool) ([]archive.File, error)
@@ -70,21 +80,24 @@ type Progress func(done, total uint64)
 // job is a backup in progress.
 type job struct {
 	Maker
+	folder     string
 	throttle   throttle
 	createdAt  time.Time
 	recipients []age.Recipient
 	progress   Progress
-	done       uint64 // entry bytes written plus entry bytes verified
+	done       uint64 // bytes of entries and blobs written, plus those verified
 	total      uint64
 
 	streams int
 	entries uint64
 	omitted []Lacking
+	blobs   blobJob
 }
 
 // backUp writes, verifies and commits a backup in f.
 func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) (Kept, error) {
-	if _, err := f.readMarker(); err != nil {
+	marker, err := f.readMarker()
+	if err != nil {
 		return Kept{}, err
 	}
 
@@ -97,12 +110,34 @@ func (m Maker) backUp(ctx context.Context, f folder, p Plan, progress Progress) 
 		return Kept{}, err
 	}
 
-	for {
-		k, err := m.attempt(ctx, f, recipients, progress)
-		if err == nil || ctx.Err() != nil || !m.foundCorruptStream(ctx, err) {
+	if m.HoldBlobs != nil {
+		defer m.HoldBlobs()()
+	}
+
+	for pruned := false; ; {
+		j := &job{
+			Maker:      m,
+			folder:     f.path,
+			createdAt:  clock.Now().UTC().Truncate(time.Second),
+			recipients: recipients,
+			progress:   progress,
+			blobs:      blobJob{share: byte(marker.Runs % recheckRuns)},
+		}
+		k, err := j.attempt(ctx, f, p.Incremental)
+		_, noSpace := errors.AsType[*NoSpaceError](err)
+		switch {
+		case err == nil || ctx.Err() != nil:
+			return k, err
+		case (noSpace || errors.Is(err, syscall.ENOSPC)) && !pruned:
+			// The owner may have deleted backups to make room, which leaves their blobs.
+			pruned = true
+			if deleted, _ := f.pruneBlobs(ctx); deleted == 0 {
+				return k, err
+			}
+		case errors.Is(err, archive.ErrNoBlobs): // the relay has just received its first blob
+		case !m.foundCorruptStream(ctx, err): // a retry would omit it
 			return k, err
 		}
-		// Retry without the stream that turned out to be corrupt.
 	}
 }
 
@@ -121,35 +156,39 @@ func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
 }
 
 // attempt backs up all streams that are not known to be corrupt.
-func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient, progress Progress) (k Kept, err error) {
-	totals, err := m.Source.Totals(ctx)
+func (j *job) attempt(ctx context.Context, f folder, incremental bool) (k Kept, err error) {
+	totals, err := j.Source.Totals(ctx)
 	if err != nil {
 		return Kept{}, err
 	}
 
-	if m.Free != nil {
-		need := totals.Bytes + entryOverhead*totals.Entries
-		free := m.Free(f.path)
+	blobBytes, err := j.planBlobs(ctx, f, incremental)
+	if err != nil {
+		return Kept{}, err
+	}
+
+	j.total = 2 * (totals.Bytes + blobBytes)
+	j.throttle = newThrottle(j.Rest)
+	if j.Free != nil {
+		need := totals.Bytes + entryOverhead*totals.Entries + blobBytes
+		free := j.Free(f.path)
 		if free > 0 && free < need {
 			return Kept{}, &NoSpaceError{Folder: f.path, Need: need, Free: free}
 		}
 	}
 
-	j := &job{
-		Maker:      m,
-		throttle:   newThrottle(m.Rest),
-		createdAt:  clock.Now().UTC().Truncate(time.Second),
-		recipients: recipients,
-		progress:   progress,
-		total:      2 * totals.Bytes,
+	name, err := f.unusedName(j.createdAt, len(j.recipients) > 0)
+	if err != nil {
+		return Kept{}, err
 	}
-	file, err := os.CreateTemp(f.path, partPattern) // with mode 0600
+
+	file, err := os.OpenFile(filepath.Join(f.path, partPrefix+name+partSuffix), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return Kept{}, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, os.Remove(file.Name()))
+			err = errors.Join(err, f.removePart(filepath.Base(file.Name())))
 		}
 	}()
 
@@ -172,15 +211,26 @@ func (m Maker) attempt(ctx context.Context, f folder, recipients []age.Recipient
 	}
 
 	k = Kept{
+		Name:      name,
 		Made:      j.createdAt,
 		Bytes:     info.Size(),
 		Streams:   j.streams,
 		Entries:   j.entries,
-		Encrypted: len(recipients) > 0,
+		Encrypted: len(j.recipients) > 0,
 		Lacking:   j.omitted,
+
+		BlobBytes:   j.blobs.held,
+		CopiedBytes: j.blobs.copied,
+		Incremental: j.blobs.copies != nil,
+		LostBlobs:   j.blobs.lost,
 	}
-	err = f.commit(file.Name(), &k)
-	return k, err
+	if k.Incremental {
+		list := append(j.blobs.list, listChecksum(j.blobs.list)...)
+		if err := durable.WriteFile(filepath.Join(f.path, name+listSuffix), list); err != nil {
+			return Kept{}, err
+		}
+	}
+	return k, f.commit(file.Name(), k)
 }
 
 // write writes the backup file. The relay does not have the owner's secret key, so an
@@ -213,7 +263,10 @@ func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identit
 }
 
 func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
-	manifest := archive.Manifest{Made: j.createdAt, Relay: j.Relay, Version: j.Version}
+	manifest := archive.Manifest{
+		Made: j.createdAt, Relay: j.Relay, Version: j.Version,
+		Blobs: j.blobs.count, BlobBytes: j.blobs.size, Incremental: j.blobs.copies != nil,
+	}
 	omitted := make(map[store.Ref]bool)
 	for _, d := range j.Source.Damaged() {
 		omitted[d.Ref] = true
@@ -357,7 +410,7 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 		return err
 	}
 
-	if err := w.Stream(s); err != nil {
+	if err := j.startStream(ctx, w, s); err != nil {
 		return err
 	}
 
@@ -390,11 +443,16 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 
 // step reports progress for one segment and throttles.
 func (j *job) step(ctx context.Context, r store.Segment) error {
-	j.done += uint64(r.Bytes)
+	j.advance(r.Bytes)
+	return j.throttle.pause(ctx)
+}
+
+// advance reports that size more bytes are written or verified.
+func (j *job) advance(size int) {
+	j.done += uint64(size)
 	if j.progress != nil {
 		j.progress(min(j.done, j.total), j.total)
 	}
-	return j.throttle.pause(ctx)
 }
 
 // verify reads the backup back from disk and checks it.
@@ -407,6 +465,9 @@ func (j *job) verify(ctx context.Context, path string, identity age.Identity) er
 
 	dropPageCache(r.file)
 	c, err := r.Prove(ctx, func(record archive.Record) error {
+		if record.Blob != nil {
+			j.advanceBlob(len(record.Blob.Data))
+		}
 		if record.Run == nil {
 			return nil
 		}

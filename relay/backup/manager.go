@@ -256,6 +256,9 @@ func (mgr *Manager) finish(ctx context.Context, p Plan, chosen bool, created Kep
 			if err := f.prune(p.Keep); err != nil {
 				mgr.log.Warn("pruning backups failed", "folder", p.Folder, "error", err)
 			}
+			if _, err := f.pruneBlobs(ctx); err != nil {
+				mgr.log.Warn("unused blobs stay in the backup folder", "folder", p.Folder, "error", err)
+			}
 		}
 		if m, err := f.readMarker(); err == nil {
 			list = m.Backups

@@ -1,6 +1,6 @@
 // Package backup keeps scheduled backups of a relay in a folder, which may be on an
 // intermittently mounted share. Each backup is one archive file and is listed only after
-// it has been read back and verified.
+// it has been read back and verified. Incremental backups share a folder of blobs.
 package backup
 
 import (
@@ -35,6 +35,10 @@ type Plan struct {
 	Every     time.Duration // interval; 0 disables scheduled backups
 	Keep      int           // number of backups to keep
 	Recipient string        // an age recipient (age1…) to encrypt to; empty for none
+
+	// Incremental copies each blob once into the folder's backup-blobs instead of
+	// embedding it in every backup. Recipient does not apply to these copies.
+	Incremental bool
 }
 
 // Check validates the plan. The error is suitable for display.
@@ -69,6 +73,15 @@ type Kept struct {
 	Streams   int       `json:"streams"`
 	Entries   uint64    `json:"entries"`
 	Encrypted bool      `json:"encrypted"`
+
+	// BlobBytes is the size of the backup's blobs. An incremental backup keeps them in
+	// backup-blobs, and wrote only CopiedBytes of them.
+	BlobBytes   uint64 `json:"blob_bytes,omitzero"`
+	CopiedBytes uint64 `json:"copied_bytes,omitzero"`
+	Incremental bool   `json:"incremental,omitzero"`
+
+	// LostBlobs counts the blobs that it lacks, because they were missing or corrupt.
+	LostBlobs int `json:"lost_blobs,omitzero"`
 
 	// Lacking lists streams that were omitted because they are corrupt.
 	Lacking []Lacking `json:"lacking,omitempty"`

@@ -9,8 +9,8 @@ import (
 // Archives exports and imports streams as self-verifying files. See
 // docs/archive-format.md.
 type Archives interface {
-	// Export writes the streams to an archive and verifies every link. Each stream is
-	// read up to the head it has when its export starts. Export fails if a stream is
+	// Export writes the streams and their blobs to an archive and verifies them. Each stream
+	// is read up to the head it has when the export starts. Export fails if a stream is
 	// missing (ErrNotFound) or corrupt; the output is then not a valid archive.
 	Export(ctx context.Context, to io.Writer, streams []StreamRef) error
 

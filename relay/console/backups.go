@@ -37,6 +37,14 @@ type Backup struct {
 	Entries   uint64
 	Encrypted bool
 
+	// BlobBytes is the size of the backup's blobs. An incremental backup keeps them in
+	// backup-blobs beside its file, and wrote only CopiedBytes of them.
+	BlobBytes, CopiedBytes uint64
+	Incremental            bool
+
+	// LostBlobs counts the blobs that it lacks, because they were missing or corrupt.
+	LostBlobs int
+
 	// Lacking lists the streams that were omitted because they are corrupt.
 	Lacking []StreamRef
 }
@@ -50,6 +58,9 @@ type BackupValues struct {
 	BackupEvery     Value[time.Duration] // 0 disables automatic backups
 	BackupKeep      Value[int]           // number of backups to keep, at least 1
 	BackupRecipient Value[string]        // age public key (age1…); empty disables encryption
+
+	// BackupIncremental copies each blob once instead of embedding it in every backup.
+	BackupIncremental Value[bool]
 }
 
 // BackupChange updates BackupValues. Nil fields are left unchanged. An empty folder
@@ -59,4 +70,6 @@ type BackupChange struct {
 	BackupEvery     *time.Duration
 	BackupKeep      *int
 	BackupRecipient *string
+
+	BackupIncremental *bool
 }

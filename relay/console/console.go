@@ -116,6 +116,11 @@ type Overview struct {
 	Blobs     uint64 // intact blobs in all streams
 	BlobBytes uint64 // their total size
 
+	// AdoptedBytes is the size of the blobs that are kept from before the latest restore.
+	// RemovedStreams names the streams among them that the restore removed.
+	AdoptedBytes   uint64
+	RemovedStreams []string
+
 	// Refused counts refusals since the relay started.
 	Refused uint64
 

@@ -35,6 +35,9 @@ var ErrRecoveryFileNeeded = errors.New("this backup is encrypted: choose its rec
 type RestoreRequest struct {
 	File         string
 	RecoveryFile string // an age identity file; empty for an unencrypted backup
+
+	// Incomplete allows a backup that lacks blobs; see [RestoreSummary.LackingBlobs].
+	Incomplete bool
 }
 
 // RestoreSummary describes the effects of a restore that need the owner's attention.
@@ -50,6 +53,9 @@ type RestoreSummary struct {
 	LostKeys      []string `json:"lost_keys,omitempty"`      // names of keys that stop working
 	ActivatedKeys []string `json:"activated_keys,omitempty"` // names of keys that the replaced data lacks
 	Lacking       []string `json:"lacking,omitempty"`        // corrupt streams that the backup omits
+
+	// LackingBlobs names the folders with files that neither the backup nor the relay has.
+	LackingBlobs []string `json:"lacking_blobs,omitempty"`
 
 	LostHooks      []string `json:"lost_hooks,omitempty"`      // names of hooks that stop working
 	ActivatedHooks []string `json:"activated_hooks,omitempty"` // names of hooks that the replaced data lacks

@@ -48,6 +48,11 @@ type Backup struct {
 	Entries   uint64      `json:"entries"`
 	Encrypted bool        `json:"encrypted"`
 	Lacking   []StreamRef `json:"lacking,omitempty"`
+
+	BlobBytes   uint64 `json:"blob_bytes,omitzero"`
+	CopiedBytes uint64 `json:"copied_bytes,omitzero"`
+	Incremental bool   `json:"incremental,omitzero"`
+	LostBlobs   int    `json:"lost_blobs,omitzero"`
 }
 
 // BackupOf converts b to its JSON form.
@@ -55,6 +60,7 @@ func BackupOf(b console.Backup) Backup {
 	return Backup{
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
 		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
+		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs,
 	}
 }
 
@@ -62,7 +68,8 @@ func BackupOf(b console.Backup) Backup {
 func (b Backup) Console() console.Backup {
 	return console.Backup{
 		Name: b.Name, Made: b.Made, Bytes: b.Bytes, Streams: b.Streams, Entries: b.Entries, Encrypted: b.Encrypted,
-		Lacking: mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
+		Lacking:   mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
+		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs,
 	}
 }
 

@@ -30,6 +30,8 @@ type Values struct {
 	BackupKeep      Value[int]           `json:"backup_keep"`
 	BackupRecipient Value[string]        `json:"backup_recipient"`
 
+	BackupIncremental Value[bool] `json:"backup_incremental,omitzero"`
+
 	RunsKeepDays Value[int] `json:"runs_keep_days"`
 	RunsKeep     Value[int] `json:"runs_keep"`
 }
@@ -51,7 +53,7 @@ func ValuesOf(v console.Values) Values {
 		LogLevel:     Value[slog.Level](v.LogLevel),
 		Untold:       Value[[]console.SystemEventKind](v.Untold),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
-		BackupKeep: Value[int](v.BackupKeep), BackupRecipient: Value[string](v.BackupRecipient),
+		BackupKeep: Value[int](v.BackupKeep), BackupRecipient: Value[string](v.BackupRecipient), BackupIncremental: Value[bool](v.BackupIncremental),
 		RunsKeepDays: Value[int](v.RunsKeepDays), RunsKeep: Value[int](v.RunsKeep),
 	}
 }
@@ -72,6 +74,7 @@ func (v Values) Console() console.Values {
 		BackupValues: console.BackupValues{
 			BackupFolder: console.Value[string](v.BackupFolder), BackupEvery: console.Value[time.Duration](v.BackupEvery),
 			BackupKeep: console.Value[int](v.BackupKeep), BackupRecipient: console.Value[string](v.BackupRecipient),
+			BackupIncremental: console.Value[bool](v.BackupIncremental),
 		},
 	}
 }
@@ -100,13 +103,15 @@ type Change struct {
 	RunsKeep     *int `json:"runs_keep,omitempty"`
 
 	RequireKeys *bool `json:"require_keys,omitempty"`
+
+	BackupIncremental *bool `json:"backup_incremental,omitempty"`
 }
 
 // ChangeOf converts c to its JSON form.
 func ChangeOf(c console.Change) Change {
 	return Change{
 		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
-		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep, c.RequireKeys,
+		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep, c.RequireKeys, c.BackupIncremental,
 	}
 }
 
@@ -119,6 +124,7 @@ func (c Change) Console() console.Change {
 		RunChange:     console.RunChange{RunsKeepDays: c.RunsKeepDays, RunsKeep: c.RunsKeep},
 		BackupChange: console.BackupChange{
 			BackupFolder: c.BackupFolder, BackupEvery: c.BackupEvery, BackupKeep: c.BackupKeep, BackupRecipient: c.BackupRecipient,
+			BackupIncremental: c.BackupIncremental,
 		},
 	}
 }

@@ -20,6 +20,7 @@ func (s Settings) BackupPlan() backup.Plan {
 	v := s.Values()
 	return backup.Plan{
 		Folder: v.BackupFolder.Value, Every: v.BackupEvery.Value, Keep: v.BackupKeep.Value, Recipient: v.BackupRecipient.Value,
+		Incremental: v.BackupIncremental.Value,
 	}
 }
 

@@ -40,10 +40,11 @@ type File struct {
 	Advertise   *[]string
 	MutedEvents *[]console.SystemEventKind
 
-	BackupFolder    *string
-	BackupEvery     *time.Duration
-	BackupKeep      *int
-	BackupRecipient *string
+	BackupFolder      *string
+	BackupEvery       *time.Duration
+	BackupKeep        *int
+	BackupRecipient   *string
+	BackupIncremental *bool
 
 	// Advanced settings that the window does not show.
 	Hosts          []string

@@ -63,6 +63,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("backup_keep", PartBackups, &f.BackupKeep, &v.BackupKeep, c.BackupKeep, setting[int]{fallback: backup.DefaultKeep, check: checkBackupKeep}),
 		bind("backup_recipient", PartBackups, &f.BackupRecipient, &v.BackupRecipient, c.BackupRecipient,
 			setting[string]{clean: strings.TrimSpace, check: checkBackupRecipient}),
+		bind("backup_incremental", PartBackups, &f.BackupIncremental, &v.BackupIncremental, c.BackupIncremental, setting[bool]{}),
 
 		bind("", PartDesktop, new(*bool), new(console.Value[bool]), c.Login, setting[bool]{}), // stored by the operating system
 		bind("tray", PartDesktop, &f.Tray, &v.Tray, c.Tray, setting[bool]{}),

@@ -26,11 +26,15 @@ func Describe(r relay.Restored) console.RestorePreview {
 			others = append(others, c)
 		}
 	}
+	var lacking []string
+	for _, ref := range r.LackingBlobs {
+		lacking = append(lacking, ref.Name)
+	}
 	return console.RestorePreview{
 		RestoreSummary: console.RestoreSummary{
 			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
-			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks),
+			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
 		},
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,

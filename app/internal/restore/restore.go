@@ -26,6 +26,7 @@ const (
 // Open opens the files of a request. The caller must close the result's Source.
 func Open(request console.RestoreRequest, progress func(done, total uint64)) (r relay.Restore, err error) {
 	r.Progress = progress
+	r.AsCaller = runas.Caller
 	if request.RecoveryFile != "" {
 		if r.Identities, err = readIdentity(request.RecoveryFile); err != nil {
 			return r, err

@@ -100,6 +100,20 @@ class Stream:
         self.seq = self.epoch = self.bytes = 0
         self.time = ""
         self.batch_ended = True
+        self.last_blob = b""
+
+    def blob(self, record: bytes) -> None:
+        b = Reader(record)
+        blob_id = b.take(32)
+        size, stored, embedded = struct.unpack(">QQB", b.take(17))
+        content = b.take(b.left())
+        require(self.record.get("blobs") and self.record["kind"] == "entries" and self.seq == 0, "misplaced blob")
+        require(blob_id > self.last_blob and size <= 16 << 20 and stored < 253402300800000, "invalid blob header")
+        if embedded == 1:
+            require(len(content) == size and hashlib.sha256(content).digest() == blob_id, "wrong blob content")
+        else:
+            require(embedded == 0 and not content, "unexpected blob content")
+        self.last_blob = blob_id
 
     def segment(self, record: bytes) -> None:
         b = Reader(record)
@@ -137,8 +151,8 @@ AUTOMATION = PER_SPACE | {"evaluated", "progress", "state", "run", "letter"}
 
 def read(data: bytes) -> list[list[str | int]]:
     b = Reader(data)
-    require(b.take(16) in (b"HEARTH-ARCHIVE\1\n", b"HEARTH-ARCHIVE\2\n"), "invalid archive")
-    known = "MFSR" if data[14] == 1 else "MFTCSRA"
+    require(b.take(16) in (b"HEARTH-ARCHIVE\1\n", b"HEARTH-ARCHIVE\2\n", b"HEARTH-ARCHIVE\3\n"), "invalid archive")
+    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA"}[data[14]]
     streams, kinds, types, spaces = [], "", set(), False
     while True:
         kind, size = b.take(1).decode(), b.number(4)
@@ -149,7 +163,10 @@ def read(data: bytes) -> list[list[str | int]]:
         require((kind == "M") == (kinds == "") and kind in known and (kind not in "FTC" or not streams), "misplaced record")
         kinds += kind
         if kind == "M":
-            json.loads(body)
+            require((json.loads(body).get("blobs", 0) > 0) == (data[14] == 3), "the version does not match the manifest")
+        elif kind == "B":
+            require(streams, "misplaced blob")
+            streams[-1].blob(body)
         elif kind == "F":
             require(len(body) > body[0], "truncated file name")
         elif kind == "T":

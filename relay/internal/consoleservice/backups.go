@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"hearth/relay/backup"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/transfer"
 )
 
 // Backups implements [console.Relay].
@@ -30,6 +34,7 @@ func (sv StoreView) Backups(context.Context) (console.Backups, error) {
 func toBackup(k backup.Kept) console.Backup {
 	b := console.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
+		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, console.StreamRef(l))
@@ -46,6 +51,9 @@ func backupProblem(s backup.State) string {
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0:
 		return fmt.Sprintf("The latest backup omits the corrupt stream %q and possibly others. All older backups are being kept.",
 			s.Kept[0].Lacking[0].Name)
+	case len(s.Kept) > 0 && s.Kept[0].LostBlobs > 0:
+		return fmt.Sprintf("The latest backup lacks stored files that are missing or corrupt on the relay (blobs affected: %d). "+
+			"Any backup from just before the loss is being kept.", s.Kept[0].LostBlobs)
 	default:
 		return ""
 	}
@@ -69,4 +77,27 @@ func (svc *Service) BackUp(ctx context.Context, folder string, progress func(don
 	defer cancel()
 	defer context.AfterFunc(svc.relay.Context, cancel)()
 	return svc.StoreView.BackUp(ctx, folder, progress)
+}
+
+// Export implements [console.Archives]. Deletions of blobs wait for it.
+func (svc *Service) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
+	defer svc.relay.Blobs.Hold()()
+	return svc.StoreView.Export(ctx, to, streams)
+}
+
+// readAdopted returns a function that reads the adopted blobs of a data folder once.
+func readAdopted(dir string) func() []transfer.AdoptedBlobs {
+	return sync.OnceValue(func() []transfer.AdoptedBlobs {
+		list, _ := transfer.ReadAdopted(dir) // a deletion reports the error
+		return list
+	})
+}
+
+// addAdopted adds the blobs that are left from before a restore to o.
+func (sv StoreView) addAdopted(ctx context.Context, o *console.Overview, current []blobstore.Usage) {
+	size, removed := transfer.AdoptedBytes(ctx, sv.dir, sv.adopted(), current)
+	o.AdoptedBytes = size
+	for _, ref := range removed {
+		o.RemovedStreams = append(o.RemovedStreams, qualifiedName(ref))
+	}
 }

@@ -10,13 +10,14 @@ import (
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
+	"hearth/relay/internal/transfer"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
 // blobStore returns the relay's blob store, for reading.
 func (sv StoreView) blobStore() *blobstore.Directory {
-	return blobstore.NewDirectory(filepath.Join(sv.dir, datadir.BlobsDir))
+	return transfer.BlobsToRead(sv.dir)
 }
 
 // addBlobTotals sets the blob counts and sizes of streams.
@@ -41,6 +42,8 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) erro
 	if err != nil {
 		return err
 	}
+
+	sv.addAdopted(ctx, o, list)
 
 	var lost uint64
 	var names []string

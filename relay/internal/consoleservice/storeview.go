@@ -45,12 +45,13 @@ type StoreView struct {
 	store       Reader
 	workers     int // hashing goroutines for Verify, in addition to the reader
 	backups     *backup.Manager
+	adopted     func() []transfer.AdoptedBlobs
 }
 
 // NewStoreView returns a view of the stopped relay with the given ID and data
 // folder.
 func NewStoreView(id, dir string, r Reader, backups *backup.Manager) StoreView {
-	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups}
+	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups, adopted: readAdopted(dir)}
 }
 
 // Streams implements [console.Relay].
@@ -217,5 +218,5 @@ func isError[E error](err error) bool {
 
 // Export implements [console.Archives].
 func (sv StoreView) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
-	return mapNotFound(transfer.Export(ctx, sv.store, to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
+	return mapNotFound(transfer.Export(ctx, sv.store, sv.blobStore(), to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
 }

@@ -16,7 +16,8 @@ import (
 // Names of the files in a data folder.
 const (
 	DatabaseFile = "hearth.db"
-	BlobsDir     = "blobs" // may be a link to another disk; absent until first used
+	BlobsDir     = "blobs"              // may be a link to another disk; absent until first used
+	AdoptedFile  = "adopted-blobs.json" // the blobs that the latest restore kept for the old data
 	AlertsFile   = "alerts.json"
 	lockFile     = "hearth.lock"
 	IdentityFile = "identity.pem"
@@ -32,7 +33,7 @@ const LowSpace = 256 << 20
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, CAFile, SettingsFile, DatabaseFile}
+var Files = []string{IdentityFile, CAFile, SettingsFile, AdoptedFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

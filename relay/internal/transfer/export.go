@@ -3,31 +3,57 @@
 package transfer
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"time"
 
 	"hearth/relay/archive"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
 
 // Source is the part of a store that an export reads.
 type Source interface {
+	blobstore.Inventory
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
-// Export writes streams to an archive with the manifest m, stamped with the
-// current time.
-func Export(ctx context.Context, from Source, to io.Writer, refs []console.StreamRef, m archive.Manifest) error {
+// exportedStream is a snapshot of a stream and its blobs.
+type exportedStream struct {
+	store.Stream
+	blobs        []blobstore.Blob
+	blobsEnabled bool
+}
+
+// Export writes streams and their blobs to an archive with the manifest m, stamped with the
+// current time. The caller keeps blobs from being deleted meanwhile.
+func Export(ctx context.Context, from Source, blobs blobstore.Store, to io.Writer, refs []console.StreamRef, m archive.Manifest) error {
 	// Check all streams first, so that nothing is written if one is missing.
-	for _, ref := range refs {
-		if s, err := from.Stream(ctx, store.Ref(ref)); err != nil {
+	streams := make([]exportedStream, len(refs))
+	for i, ref := range refs {
+		s, err := from.Stream(ctx, store.Ref(ref))
+		if err != nil {
 			return err
-		} else if s.Damage != nil {
+		}
+		if s.Damage != nil {
 			return s.Damage
 		}
+
+		// Read after the head, the inventory has every blob that the entries announce.
+		list, enabled, err := blobstore.Snapshot(ctx, from, s)
+		if err != nil {
+			return err
+		}
+		for _, b := range list {
+			m.Blobs++
+			m.BlobBytes += uint64(b.Size)
+		}
+		streams[i] = exportedStream{s, list, enabled}
 	}
 
 	m.Made = time.Now().UTC().Truncate(time.Second)
@@ -36,8 +62,11 @@ func Export(ctx context.Context, from Source, to io.Writer, refs []console.Strea
 		return err
 	}
 
-	for _, ref := range refs {
-		if err := exportStream(ctx, from, w, store.Ref(ref)); err != nil {
+	for _, s := range streams {
+		if err := s.start(ctx, blobs, w); err != nil {
+			return err
+		}
+		if err := exportEntries(ctx, from, w, s.Stream); err != nil {
 			return err
 		}
 	}
@@ -45,20 +74,37 @@ func Export(ctx context.Context, from Source, to io.Writer, refs []console.Strea
 	return w.Close()
 }
 
-// exportStream verifies and writes a stream up to its current head.
-func exportStream(ctx context.Context, from Source, w *archive.Writer, ref store.Ref) error {
-	s, err := from.Stream(ctx, ref)
-	if err != nil {
+// start writes the stream's record and its blobs.
+func (s exportedStream) start(ctx context.Context, blobs blobstore.Store, w *archive.Writer) error {
+	if !s.blobsEnabled {
+		return w.Stream(s.Stream)
+	}
+	if err := w.BlobStream(s.Stream); err != nil {
 		return err
 	}
 
-	if err := w.Stream(s); err != nil {
-		return err
-	}
+	var buffer bytes.Buffer
+	for _, b := range s.blobs {
+		data, err := blobstore.Read(ctx, blobs, blobstore.StreamOf(s.Stream).Dir(), b.ID, &buffer)
+		if errors.Is(err, blobstore.ErrLost) {
+			return fmt.Errorf(`stream %q has missing or corrupt blobs: see "hearth verify", or use "hearth backup", which saves the rest`, s.Name)
+		}
+		if err := errors.Join(err, ctx.Err()); err != nil {
+			return err
+		}
 
-	verifier := store.NewChainVerifier(ref, s.Kind, s.Identity)
+		if err := w.Blob(archive.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored, Data: data}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// exportEntries verifies and writes the entries up to the head of s.
+func exportEntries(ctx context.Context, from Source, w *archive.Writer, s store.Stream) error {
+	verifier := store.NewChainVerifier(s.Ref, s.Kind, s.Identity)
 	for verifier.Seq() < s.Head {
-		segments, err := from.Runs(ctx, ref, verifier.Seq(), s.Head)
+		segments, err := from.Runs(ctx, s.Ref, verifier.Seq(), s.Head)
 		if err != nil {
 			return err
 		}

@@ -1,16 +1,20 @@
 package transfer
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
+	"path/filepath"
 	"sync"
 	"time"
 
 	"hearth/relay/archive"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -20,6 +24,7 @@ import (
 type Importer struct {
 	Dir    string // data folder, which holds the spool file
 	Store  *sqlite.Store
+	Blobs  *blobstore.Service
 	Logger *slog.Logger
 
 	mu sync.Mutex // held during an import
@@ -34,13 +39,28 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 	}
 	defer im.mu.Unlock()
 
-	spool, err := newSpool(im.Dir)
+	var start bytes.Buffer
+	r, err := archive.NewReader(io.TeeReader(from, &start))
+	if err != nil {
+		return nil, toImportError(err)
+	}
+	from = io.MultiReader(&start, from)
+
+	dir := im.Dir
+	if r.Manifest().Blobs > 0 {
+		dir = filepath.Join(dir, datadir.BlobsDir) // may be a much larger disk
+		if err := im.Blobs.Prepare(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	spool, err := newSpool(dir)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, spool.Close()) }()
 
-	j := importJob{store: im.Store}
+	j := importJob{store: im.Store, blobs: im.Blobs.Store}
 	j.erased, err = im.Store.ErasedNames(ctx)
 	if err != nil {
 		return nil, err
@@ -54,6 +74,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 		return nil, err
 	}
 
+	defer im.Blobs.Hold()()
 	if err := j.apply(ctx, spool); err != nil {
 		return nil, j.partialError(err)
 	}
@@ -68,6 +89,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 // importJob is the state of one import.
 type importJob struct {
 	store   *sqlite.Store
+	blobs   blobstore.Store
 	erased  map[store.Ref]time.Time // blocked names
 	streams []importedStream
 	done    int // number of streams imported so far
@@ -106,6 +128,10 @@ func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 				return err
 			}
 			j.streams = append(j.streams, s)
+		case record.Blob != nil:
+			if err := j.checkBlob(ctx, &j.streams[len(j.streams)-1], *record.Blob); err != nil {
+				return err
+			}
 		case record.Run != nil:
 			j.streams[len(j.streams)-1].checkDivergence(*record.Run)
 		}
@@ -193,8 +219,23 @@ func (j *importJob) apply(ctx context.Context, from io.Reader) error {
 	return nil
 }
 
-// importStream appends the entries that the local stream lacks.
+// importStream adds the blobs and entries that the local stream lacks. The blobs' records
+// come last, because they need the stream. After a crash, verification also adds them.
 func (j *importJob) importStream(ctx context.Context, it *recordIterator, s importedStream) error {
+	blobsEnabled := it.record.BlobsEnabled
+	blobs, err := j.storeBlobs(ctx, it, s)
+	if err != nil {
+		return err
+	}
+
+	if err := j.importEntries(ctx, it, s); err != nil || !blobsEnabled {
+		return err
+	}
+
+	return j.store.RecordBlobs(context.WithoutCancel(ctx), blobstore.StreamOf(s.Stream), blobs...)
+}
+
+func (j *importJob) importEntries(ctx context.Context, it *recordIterator, s importedStream) error {
 	segments := it.segments(s.before)
 	if s.before >= s.Head {
 		for _, err := range segments { // skip the segments
@@ -236,11 +277,11 @@ type recordIterator struct {
 
 func (it *recordIterator) next() { it.record, it.err = it.reader.Next() }
 
-// segments yields the current stream's segments after a position. When they are
+// segments yields the segments from the current record on, after a position. When they are
 // exhausted, it.record is the next record.
 func (it *recordIterator) segments(after uint64) func(yield func(store.VerifiedSegment, error) bool) {
 	return func(yield func(store.VerifiedSegment, error) bool) {
-		for it.next(); it.err == nil && it.record.Run != nil; it.next() {
+		for ; it.err == nil && it.record.Run != nil; it.next() {
 			w := store.VerifiedSegment{Run: *it.record.Run, Keyed: it.record.Keyed}
 			if w.Last() > after && !yield(trimThrough(w, after), nil) {
 				return

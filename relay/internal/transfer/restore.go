@@ -17,6 +17,7 @@ import (
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -24,6 +25,16 @@ import (
 
 // RestorePasses is the number of equal parts of a restore's progress. Preparing is the first.
 const RestorePasses = 3
+
+// Backup is the source of a restore.
+type Backup struct {
+	File       *os.File
+	Identities []byte                   // decrypt the file
+	Progress   func(done, total uint64) // may be nil
+
+	// AsCaller calls read with the rights to read the blobs beside the file.
+	AsCaller func(read func() error) error
+}
 
 // RestoreJob is a verified backup that is ready to replace a relay's data.
 type RestoreJob struct {
@@ -33,39 +44,45 @@ type RestoreJob struct {
 	Hooks      HookDiff
 	Unreadable error // set if the current data could not be read for comparison
 
-	dir        string
-	file       *os.File
-	identities []byte
-	progress   func(done, total uint64)
-	erased     map[store.Ref]time.Time // blocked names of the current data, which stay blocked
-	name       string                  // suffix of the restore's folders
-	size       uint64                  // file size; each of the three passes counts this much progress
-	passes     uint64                  // completed passes
+	BlobBytes    uint64      // size of the backup's blobs
+	LackingBlobs []store.Ref // streams with blobs that neither the backup nor the relay has
+
+	dir    string
+	backup Backup
+	blobs  blobRestore
+	erased map[store.Ref]time.Time // blocked names of the current data, which stay blocked
+	name   string                  // suffix of the restore's folders
+	size   uint64                  // of the file and the blobs beside it; each of the three passes counts this much progress
+	passes uint64                  // completed passes
 }
 
-// PrepareRestore verifies the backup in file and compares it with the data in
-// dir, which need not exist. It changes nothing. identities decrypts the backup,
-// and progress may be nil.
-func PrepareRestore(ctx context.Context, dir string, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
+// PrepareRestore verifies a backup and compares it with the data in dir, which need not
+// exist. It changes nothing.
+func PrepareRestore(ctx context.Context, dir string, b Backup) (*RestoreJob, error) {
 	if err := datadir.CheckLinks(dir); err != nil {
 		return nil, err
 	}
 	current := openCurrent(ctx, filepath.Join(dir, datadir.DatabaseFile))
-	r, err := prepareRestore(ctx, dir, current, file, identities, progress)
+	r, err := prepareRestore(ctx, dir, current, b)
 	return r, errors.Join(err, current.close())
 }
 
 // PreviewRestore is like PrepareRestore for the data of a running relay. It uses the
 // relay's reader, because closing a second descriptor of the database would release the
 // process's file locks. The job must not be applied.
-func PreviewRestore(ctx context.Context, dir string, live *sqlite.Reader, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
+func PreviewRestore(ctx context.Context, dir string, live *sqlite.Reader, b Backup) (*RestoreJob, error) {
 	current := &currentData{reader: live}
 	current.unreadable = current.listStreams(ctx)
-	return prepareRestore(ctx, dir, current, file, identities, progress)
+	return prepareRestore(ctx, dir, current, b)
 }
 
-func prepareRestore(ctx context.Context, dir string, current *currentData, file *os.File, identities []byte, progress func(done, total uint64)) (*RestoreJob, error) {
-	info, err := file.Stat()
+// VerifyBackup is like PrepareRestore without any current data. The job must not be applied.
+func VerifyBackup(ctx context.Context, b Backup) (*RestoreJob, error) {
+	return prepareRestore(ctx, "", new(currentData), b)
+}
+
+func prepareRestore(ctx context.Context, dir string, current *currentData, b Backup) (*RestoreJob, error) {
+	info, err := b.File.Stat()
 	if err != nil {
 		return nil, err
 	}
@@ -73,12 +90,18 @@ func prepareRestore(ctx context.Context, dir string, current *currentData, file 
 	r := &RestoreJob{
 		Unreadable: current.unreadable,
 		dir:        dir,
-		file:       file,
-		identities: identities,
-		progress:   progress,
+		backup:     b,
+		blobs:      blobRestore{actions: make(map[blobKey]blobAction), names: make(map[string]store.Ref), seen: make(map[string]bool)},
 		name:       uniqueName(dir, time.Now()),
 		size:       uint64(info.Size()),
 	}
+	if dir != "" {
+		r.blobs.local = blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir))
+	}
+	for _, s := range current.streams {
+		r.blobs.names[blobstore.StreamOf(s).Dir()] = s.Ref
+	}
+
 	if err := r.verify(ctx, current); err != nil {
 		return nil, err
 	}
@@ -89,7 +112,7 @@ func prepareRestore(ctx context.Context, dir string, current *currentData, file 
 // old data, if any. The caller holds the lock on the data folder.
 func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 	if err := r.stage(ctx); err != nil {
-		return "", errors.Join(err, removeStaged(r.dir))
+		return "", errors.Join(err, removeStaged(r.dir), r.removeAddedBlobs(ctx))
 	}
 	// This rename commits the restore.
 	ready := filepath.Join(r.dir, readyPrefix+r.name)
@@ -101,16 +124,20 @@ func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 
 // reportProgress reports the bytes processed in the current pass.
 func (r *RestoreJob) reportProgress(bytes uint64) {
-	if r.progress != nil {
-		r.progress(r.passes*r.size+min(bytes, r.size), RestorePasses*r.size)
+	if r.backup.Progress != nil {
+		r.backup.Progress(r.passes*r.size+min(bytes, r.size), RestorePasses*r.size)
 	}
 }
 
 // verify reads the whole backup and compares it with the current data.
 func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
-	in, err := backup.NewReader(r.file, r.identities)
+	in, err := backup.NewReader(r.backup.File, r.backup.Identities)
 	if err != nil {
 		return err
+	}
+
+	if m := in.Manifest(); m.Incremental {
+		r.size += m.BlobBytes
 	}
 
 	var c comparison
@@ -119,6 +146,11 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		if record.Run != nil {
 			bytes += uint64(record.Run.Bytes)
 			r.reportProgress(bytes)
+		}
+		if record.Blob != nil {
+			bytes += uint64(record.Blob.Size)
+			r.reportProgress(bytes)
+			return r.planBlob(ctx, c.streams[len(c.streams)-1], *record.Blob)
 		}
 		return current.observe(&c, record)
 	})
@@ -165,7 +197,15 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 		return err
 	}
 
+	if err := r.prepareBlobs(ctx); err != nil {
+		return err
+	}
+
 	if err := r.load(ctx, path); err != nil {
+		return err
+	}
+
+	if err := r.stageAdopted(ctx); err != nil {
 		return err
 	}
 
@@ -203,7 +243,7 @@ func (r *RestoreJob) verifyStaged(ctx context.Context, path string) error {
 
 // load fills the new database.
 func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
-	in, err := backup.NewReader(r.file, r.identities) // this second read verifies the file again
+	in, err := backup.NewReader(r.backup.File, r.backup.Identities) // this second read verifies the file again
 	if err != nil {
 		return err
 	}
@@ -227,11 +267,21 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 
 	var last *store.Stream
+	var blobs []blobstore.Blob // of last
+	var blobsEnabled bool
 	end := func() error {
 		if last == nil {
 			return nil
 		}
-		return loader.End(*last)
+		if err := loader.End(*last); err != nil {
+			return err
+		}
+
+		adopted, err := r.adopt(ctx, blobstore.StreamOf(*last).Dir(), blobs)
+		if err != nil || !blobsEnabled && len(adopted) == 0 {
+			return err
+		}
+		return loader.Blobs(append(blobs, adopted...)...)
 	}
 
 	var bytes uint64
@@ -261,7 +311,16 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 				return err
 			}
 			last = record.Stream
+			blobs = nil
+			blobsEnabled = record.BlobsEnabled
+			r.blobs.names[blobstore.StreamOf(*last).Dir()] = last.Ref
 			err = loader.Stream(*last)
+		case record.Blob != nil:
+			var b blobstore.Blob
+			b, err = r.loadBlob(ctx, *last, *record.Blob)
+			blobs = append(blobs, b)
+			bytes += uint64(b.Size)
+			r.reportProgress(bytes)
 		case record.Run != nil:
 			err = loader.Run(*record.Run, record.Keyed)
 			bytes += uint64(record.Run.Bytes)

@@ -25,7 +25,7 @@ type spool struct {
 	nextCheck uint64 // size at which to check the disk space again
 }
 
-// newSpool creates an empty spool in a data folder.
+// newSpool creates an empty spool in a data folder or its blob store.
 func newSpool(dir string) (*spool, error) {
 	f, err := os.OpenFile(filepath.Join(dir, spoolFile), os.O_CREATE|os.O_TRUNC|os.O_RDWR, 0o600)
 	if err != nil {
@@ -36,6 +36,7 @@ func newSpool(dir string) (*spool, error) {
 
 // RemoveSpool removes the temporary file of an import from dir, if there is one.
 func RemoveSpool(dir string) error {
+	_ = os.Remove(filepath.Join(dir, datadir.BlobsDir, spoolFile)) // the store may be offline
 	if err := os.Remove(filepath.Join(dir, spoolFile)); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}

@@ -33,6 +33,7 @@ type form struct {
 	sameDisk           *widgets.Paragraph
 	every              *presetList[time.Duration]
 	keep               *presetList[int]
+	incremental        *widget.Check
 	turnOff            *widget.Button
 	content            fyne.CanvasObject
 }
@@ -59,6 +60,7 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 	}
 	f.every = newPresetList(intervals, func(d time.Duration) { f.save(console.BackupChange{BackupEvery: &d}) })
 	f.keep = newPresetList(counts, func(n int) { f.save(console.BackupChange{BackupKeep: &n}) })
+	f.incremental = widgets.NewCheck("Copy only new files of synced folders", func(on bool) { f.save(console.BackupChange{BackupIncremental: &on}) })
 	f.turnOff = widgets.NewButton("Turn off…", f.confirmTurnOff)
 	createKey := widgets.NewButton("Create key…", func() { openKeyDialog(env, w, f.values.BackupRecipient.Value != "") })
 	f.content = widgets.VBox(0,
@@ -67,6 +69,8 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 		widget.NewSeparator(),
 		shell.FormRow("Schedule", "Older backups are deleted",
 			widgets.HBoxLeft(widgets.FixedWidth(150, f.every.DropDown), widgets.FixedWidth(150, f.keep.DropDown))),
+		widget.NewSeparator(),
+		shell.FormRow("Incremental", "Keep the backup folder whole", f.incremental),
 		widget.NewSeparator(),
 		shell.FormRow("Encryption", "Also backs up identity and secrets", widgets.HBoxGrow(style.SmallGap, 0, f.encryption, f.turnOff, createKey)),
 	)
@@ -95,9 +99,17 @@ func (f *form) showSchedule() {
 	every, keep := f.values.BackupEvery.Value, f.values.BackupKeep.Value
 	f.every.show(every, "Every "+input.FormatDuration(every))
 	f.keep.show(keep, keepLabel(keep))
+	f.incremental.Checked = f.values.BackupIncremental.Value
+	f.incremental.Refresh()
 }
 
+// save applies a change. The first folder or schedule starts a new plan, which is incremental.
 func (f *form) save(change console.BackupChange) {
+	v := f.values
+	noPlan := v.BackupEvery.Value == 0 && v.BackupFolder.Origin == console.OriginDefault && v.BackupIncremental.Origin == console.OriginDefault
+	if noPlan && (change.BackupFolder != nil || change.BackupEvery != nil) {
+		change.BackupIncremental = new(true)
+	}
 	f.env.ChangeSettings(console.Change{BackupChange: change}, func(v console.Values, _ string) { f.show(v) }, f.showError)
 }
 

@@ -26,6 +26,9 @@ func newPreview(p console.RestorePreview) fyne.CanvasObject {
 	warning := widgets.NewMessage(theme.ColorNameError)
 	warning.SetOrHide(consequences(p.RestoreSummary))
 	intro := "The backup from " + dateTime(p.Made) + " is intact."
+	if len(p.LackingBlobs) > 0 {
+		intro = "The backup from " + dateTime(p.Made) + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
+	}
 	if p.Unreadable {
 		intro += " The current data cannot be read for comparison."
 	}
@@ -83,6 +86,9 @@ func consequences(s console.RestoreSummary) string {
 	}
 	if len(s.Lacking) > 0 {
 		parts = append(parts, "The backup omits streams that were corrupt: "+nameList(s.Lacking)+".")
+	}
+	if len(s.LackingBlobs) > 0 {
+		parts = append(parts, "The backup lacks files of these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again.")
 	}
 	return strings.Join(parts, " ")
 }

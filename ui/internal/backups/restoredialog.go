@@ -89,6 +89,10 @@ func (d *RestoreDialog) preview() {
 			d.showProblem(err)
 		default:
 			confirm := widgets.NewButton("Restore and restart", d.restore)
+			d.request.Incomplete = len(preview.LackingBlobs) > 0
+			if d.request.Incomplete {
+				confirm.Text = "Restore anyway"
+			}
 			confirm.Importance = widget.DangerImportance
 			d.showPage(newPreview(preview), confirm)
 		}
@@ -152,7 +156,7 @@ func (d *RestoreDialog) showCommand(command string) {
 	d.showPage(widgets.Page(
 		text("The relay runs as a service, which must be stopped during a restore. Run this in a terminal (PowerShell on Windows):"),
 		widgets.CommandCard(command),
-		text("If entries would be lost, the command only lists the affected streams. Add --force to restore anyway. The replaced data is kept."),
+		text("If entries or files would be lost, the command only lists the affected streams. Add --force to restore anyway. The replaced data is kept."),
 	), widgets.NewCopyButton("Copy command", func() string { return command }).Button)
 }
 

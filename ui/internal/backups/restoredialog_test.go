@@ -20,13 +20,17 @@ type fakeRestorer struct {
 	service bool
 	preview console.RestorePreview
 	restore func(context.Context) error
+	request *console.RestoreRequest // if not nil, receives the restore's request
 }
 
 func (r fakeRestorer) PreviewRestore(context.Context, console.RestoreRequest, func(done, total uint64)) (console.RestorePreview, error) {
 	return r.preview, nil
 }
 
-func (r fakeRestorer) Restore(ctx context.Context, _ console.RestoreRequest, _ func(done, total uint64)) error {
+func (r fakeRestorer) Restore(ctx context.Context, request console.RestoreRequest, _ func(done, total uint64)) error {
+	if r.request != nil {
+		*r.request = request
+	}
 	return r.restore(ctx)
 }
 
@@ -51,6 +55,21 @@ func TestPreviewText(t *testing.T) {
 	w.SetContent(newPreview(p))
 	w.Resize(fyne.NewSize(dialogWidth, 500))
 	uitest.WantText(t, w.Content(), "All devices must pair again", "cannot be read", "unknown 3 restored")
+}
+
+func TestIncompleteBackupNeedsConsent(t *testing.T) {
+	h := screentest.New(t)
+	restorer := fakeRestorer{request: new(console.RestoreRequest), restore: func(context.Context) error { return nil }}
+	restorer.preview.LackingBlobs = []string{"photos"}
+	h.Env.Restorer = restorer
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(bool) {}).Open("a.backup")
+	h.Drain()
+
+	uitest.WantText(t, h.Dialog(), "is incomplete", "these folders: “photos”")
+	h.TapDialog("Restore anyway")
+	if !restorer.request.Incomplete {
+		t.Error("the request does not allow an incomplete backup")
+	}
 }
 
 // The outcome decides what the dialog says, because Cancel can come too late.

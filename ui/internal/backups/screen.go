@@ -237,6 +237,12 @@ func backupLine(b console.Backup) string {
 		format.Plural(b.Streams, "stream", "streams"),
 		encryptionLabel(b),
 	}
+	if b.Incremental {
+		parts = append(parts, "incremental, with "+format.ByteSize(b.BlobBytes)+" of files")
+	}
+	if b.LostBlobs > 0 {
+		parts = append(parts, "lacks some files")
+	}
 	if n := len(b.Lacking); n > 0 {
 		parts = append(parts, "omits "+format.Plural(n, "corrupt stream", "corrupt streams"))
 	}

@@ -117,6 +117,25 @@ func TestSchedule(t *testing.T) {
 	uitest.WantText(t, v.content, "Every day", "Keep last 7")
 }
 
+// The first schedule makes the plan incremental, and the owner can turn that off.
+func TestNewPlanIsIncremental(t *testing.T) {
+	s, v := openBackups(t)
+	s.Values.BackupFolder.Origin = console.OriginDefault
+	s.Values.BackupIncremental.Origin = console.OriginDefault
+	s.Reload()
+	v.form.every.SetSelected("Every day")
+	s.Values.BackupIncremental = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Drain()
+
+	test.Tap(v.form.incremental)
+	s.Values.BackupIncremental.Value = false
+	s.Drain()
+	v.form.every.SetSelected("Every hour")
+	s.Drain()
+	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)},
+		console.BackupChange{BackupIncremental: new(false)}, console.BackupChange{BackupEvery: new(time.Hour)})
+}
+
 func TestNewFolderNeedsConfirmation(t *testing.T) {
 	s, v := openBackups(t)
 	folder := filepath.Join(t.TempDir(), "new")

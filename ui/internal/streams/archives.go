@@ -43,7 +43,7 @@ func (v *Screen) exportStream(s console.Stream) {
 		Title: title, Path: name, Extensions: []string{archiveExtension},
 	}.Save(widgets.WindowOf(v.body), func(path string) {
 		v.transfer(title, "Export", func(ctx context.Context, m *meter) (string, error) {
-			m.total = s.Bytes
+			m.total = s.Bytes + s.BlobBytes
 			err := durable.Replace(path, func(f *os.File) error {
 				err := writeVerified(f, func(w io.Writer) error {
 					return v.env.Console.Export(ctx, io.MultiWriter(w, m), []console.StreamRef{s.StreamRef})

@@ -1,0 +1,65 @@
+package blobstore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// ErrLost is returned by [Read] for a blob that is missing, corrupt or on a bad sector.
+var ErrLost = errors.New("the blob is missing or corrupt")
+
+// Read returns the verified content of a blob, which is never nil and is stored in buffer.
+func Read(ctx context.Context, s Store, dir string, id protocol.BlobID, buffer *bytes.Buffer) ([]byte, error) {
+	buffer.Reset()
+	buffer.Grow(1)
+
+	content, err := s.Open(ctx, dir, id)
+	if err == nil {
+		defer content.Close()
+		_, err = Copy(buffer, content, id)
+	}
+
+	failed, _ := errors.AsType[*fs.PathError](err)
+	switch {
+	case errors.Is(err, ErrNotFound), errors.Is(err, ErrHash), failed != nil && failed.Op == "read":
+		return nil, fmt.Errorf("%w: %w", ErrLost, err)
+	case err != nil:
+		return nil, err
+	}
+	return buffer.Bytes(), nil
+}
+
+// Size returns the size of a stored blob without reading it.
+func Size(ctx context.Context, s Store, dir string, id protocol.BlobID) (int64, error) {
+	content, err := s.Open(ctx, dir, id)
+	if err != nil {
+		return 0, err
+	}
+	defer content.Close()
+
+	return content.Seek(0, io.SeekEnd)
+}
+
+// Snapshot returns the records of a stream and whether it has blobs enabled. A nil
+// inventory is empty.
+func Snapshot(ctx context.Context, inventory Inventory, s store.Stream) (blobs []Blob, enabled bool, err error) {
+	if inventory == nil || s.Kind != store.Entries {
+		return nil, false, nil
+	}
+
+	blobs, err = All(ctx, inventory, StreamOf(s))
+	if err != nil || len(blobs) > 0 {
+		return blobs, true, err
+	}
+
+	streams, err := inventory.BlobStreams(ctx)
+	return nil, slices.ContainsFunc(streams, func(u Usage) bool { return u.Ref == s.Ref }), err
+}

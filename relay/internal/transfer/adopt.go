@@ -1,0 +1,180 @@
+package transfer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hearth/internal/clock"
+	"hearth/relay/durable"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// AdoptedBlobs are the blobs of one stream that the latest restore found in the store, but
+// not in the backup. The data that it moved aside needs them.
+type AdoptedBlobs struct {
+	store.Ref                   // zero if the old data was unreadable and the backup lacks the stream
+	Dir       string            // in the blob store; gone after the stream was erased
+	Bytes     uint64            // total size
+	IDs       []protocol.BlobID // in ascending order
+}
+
+// ReadAdopted returns the blobs that the latest restore into dir adopted. They include the
+// streams that it or an earlier restore removed. It changes only while the relay is stopped.
+func ReadAdopted(dir string) (list []AdoptedBlobs, err error) {
+	path := filepath.Join(dir, datadir.AdoptedFile)
+	data, err := durable.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if err := json.Unmarshal(data, &list); err != nil {
+		return nil, fmt.Errorf("%s is corrupt: %w; delete it if you no longer need the %s folders", path, err, asidePrefix+"*")
+	}
+	return list, nil
+}
+
+// hasAside reports whether dir may have a folder with the data from before a restore.
+func hasAside(dir string) bool {
+	list, err := dirsWithPrefix(dir, asidePrefix)
+	return err != nil || len(list) > 0
+}
+
+// ProtectedBlobs returns the blobs of a stream that must not be deleted, because a
+// before-restore folder in dir needs them.
+func ProtectedBlobs(dir string, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
+	if !hasAside(dir) {
+		return nil, nil
+	}
+
+	list, err := ReadAdopted(dir)
+	return adoptedIDs(list, s.Dir()), err
+}
+
+func adoptedIDs(list []AdoptedBlobs, dir string) map[protocol.BlobID]bool {
+	ids := make(map[protocol.BlobID]bool)
+	if i := slices.IndexFunc(list, func(a AdoptedBlobs) bool { return a.Dir == dir }); i >= 0 {
+		for _, id := range list[i].IDs {
+			ids[id] = true
+		}
+	}
+	return ids
+}
+
+// AdoptedBytes returns the size of the adopted blobs that a clean-up cannot delete: the
+// protected ones, and those of removed streams. It also names these streams.
+func AdoptedBytes(ctx context.Context, dir string, list []AdoptedBlobs, current []blobstore.Usage) (size uint64, removed []store.Ref) {
+	if len(list) == 0 {
+		return 0, nil
+	}
+
+	protected := hasAside(dir)
+	dirs, _ := blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir)).Dirs(ctx) // an outage is reported elsewhere
+	for _, a := range list {
+		exists := slices.ContainsFunc(current, func(u blobstore.Usage) bool { return u.Dir() == a.Dir })
+		if !slices.Contains(dirs, a.Dir) || exists && !protected {
+			continue
+		}
+
+		size += a.Bytes
+		if !exists && a.Name != "" {
+			removed = append(removed, a.Ref)
+		}
+	}
+	return size, removed
+}
+
+// adopt notes the blobs in a directory that the restored records lack, and returns records
+// for them.
+func (r *RestoreJob) adopt(ctx context.Context, dir string, restored []blobstore.Blob) (records []blobstore.Blob, err error) {
+	r.blobs.seen[dir] = true
+	ids, err := r.blobs.local.List(ctx, dir)
+	if errors.Is(err, blobstore.ErrOffline) {
+		return nil, nil // the relay has never had a blob
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	inBackup := make(map[protocol.BlobID]bool, len(restored))
+	for _, b := range restored {
+		inBackup[b.ID] = true
+	}
+
+	earlier := adoptedIDs(r.blobs.earlier, dir)
+	a := AdoptedBlobs{Ref: r.blobs.names[dir], Dir: dir}
+	for _, id := range ids {
+		if inBackup[id] && !earlier[id] {
+			continue
+		}
+
+		size, err := blobstore.Size(ctx, r.blobs.local, dir, id)
+		if err != nil {
+			return nil, err
+		}
+		a.IDs = append(a.IDs, id)
+		a.Bytes += uint64(size)
+		if !inBackup[id] {
+			records = append(records, blobstore.Blob{ID: id, Size: min(size, protocol.MaxBlob), Stored: clock.Now()})
+		}
+	}
+
+	if len(a.IDs) > 0 {
+		r.blobs.adopted = append(r.blobs.adopted, a)
+	}
+	return records, nil
+}
+
+// stageAdopted adopts the blobs of removed streams and stages the list of adopted blobs.
+func (r *RestoreJob) stageAdopted(ctx context.Context) error {
+	dirs, err := r.blobs.local.Dirs(ctx)
+	if errors.Is(err, blobstore.ErrOffline) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	for _, dir := range dirs {
+		if r.blobs.seen[dir] {
+			continue
+		}
+		if _, err := r.adopt(ctx, dir, nil); err != nil {
+			return err
+		}
+	}
+
+	data, err := json.Marshal(r.blobs.adopted)
+	if err != nil {
+		return err
+	}
+
+	path, err := r.stagingPath(datadir.AdoptedFile)
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(path, data)
+}
+
+// BlobsToRead returns the blob store for reading the data in dir. A before-restore folder
+// shares the store of the data folder around it.
+func BlobsToRead(dir string) *blobstore.Directory {
+	root := filepath.Join(dir, datadir.BlobsDir)
+	abs, _ := filepath.Abs(dir) // empty without a working directory
+	if _, err := os.Lstat(root); err != nil && strings.HasPrefix(filepath.Base(abs), asidePrefix) {
+		root = filepath.Join(filepath.Dir(abs), datadir.BlobsDir)
+	}
+	return blobstore.NewDirectory(root)
+}

@@ -1,0 +1,62 @@
+package transfer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	"hearth/relay/archive"
+	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+)
+
+// wantsBlob reports whether the import must store a blob of s. A stream that is ahead of the
+// archive only gets its lost blobs back, because it may have purged the others.
+func (j *importJob) wantsBlob(ctx context.Context, s importedStream, b archive.Blob) (bool, error) {
+	if s.before == 0 {
+		return true, nil
+	}
+
+	known, err := j.store.Blob(ctx, blobstore.StreamOf(s.Stream), b.ID)
+	if errors.Is(err, blobstore.ErrNotFound) {
+		return s.before <= s.Head, nil
+	}
+	return known.State != blobstore.Intact, err
+}
+
+// checkBlob notes a conflict if s needs a blob that the archive only lists.
+func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.Blob) error {
+	if b.Data != nil || s.conflict != nil {
+		return nil
+	}
+
+	wanted, err := j.wantsBlob(ctx, *s, b)
+	if wanted {
+		s.conflict = &console.ImportError{
+			Reason: fmt.Sprintf("cannot import stream %q: the file is an incremental or incomplete backup, and lacks its blobs", s.Name),
+			Todo:   "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there",
+		}
+	}
+	return err
+}
+
+// storeBlobs stores the blobs that follow the current record, and returns their records.
+func (j *importJob) storeBlobs(ctx context.Context, it *recordIterator, s importedStream) (records []blobstore.Blob, err error) {
+	for it.next(); it.err == nil && it.record.Blob != nil; it.next() {
+		b := *it.record.Blob
+		wanted, err := j.wantsBlob(ctx, s, b)
+		if err != nil {
+			return nil, err
+		}
+		if !wanted || b.Data == nil {
+			continue
+		}
+
+		if _, err := j.blobs.Put(ctx, blobstore.StreamOf(s.Stream).Dir(), b.ID, bytes.NewReader(b.Data)); err != nil {
+			return nil, err
+		}
+		records = append(records, blobstore.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored})
+	}
+	return records, nil
+}

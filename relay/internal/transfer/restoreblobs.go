@@ -1,0 +1,167 @@
+package transfer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/dustin/go-humanize"
+
+	"hearth/relay/archive"
+	"hearth/relay/backup"
+	"hearth/relay/durable"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// blobKey locates a blob in a store.
+type blobKey struct {
+	dir string
+	id  protocol.BlobID
+}
+
+// blobAction is what a restore does with a blob of the backup.
+type blobAction uint8
+
+const (
+	addBlob     blobAction = iota // the relay lacks it
+	replaceBlob                   // the relay's copy is corrupt
+	keepBlob                      // the relay has it
+	skipBlob                      // neither the relay nor the backup has it
+)
+
+// blobRestore is the part of a restore that handles blobs. They go straight into the
+// relay's store, where the old database ignores them.
+type blobRestore struct {
+	local   *blobstore.Directory // nil if the backup is only verified
+	actions map[blobKey]blobAction
+	need    uint64 // bytes to write
+	added   []blobKey
+	buffer  bytes.Buffer
+
+	names   map[string]store.Ref // of the streams, by directory
+	earlier []AdoptedBlobs       // by the previous restore, if they are still protected
+	adopted []AdoptedBlobs
+	seen    map[string]bool // directories that adopt has visited
+}
+
+// content returns a blob from the backup's file or the folder beside it, or ErrLost.
+func (r *RestoreJob) content(ctx context.Context, dir string, b archive.Blob) (data []byte, err error) {
+	if b.Data != nil {
+		return b.Data, nil
+	}
+
+	err = r.backup.AsCaller(func() error {
+		path, err := durable.Resolve(r.backup.File.Name())
+		if err != nil {
+			return err
+		}
+		copies := blobstore.NewDirectory(filepath.Join(filepath.Dir(path), backup.BlobsFolder))
+		data, err = blobstore.Read(ctx, copies, dir, b.ID, &r.blobs.buffer)
+		return err
+	})
+	if errors.Is(err, blobstore.ErrOffline) {
+		err = fmt.Errorf("%w: %w", blobstore.ErrLost, err)
+	}
+	return data, err
+}
+
+// planBlob verifies a blob of the backup and decides what to do with it.
+func (r *RestoreJob) planBlob(ctx context.Context, s store.Stream, b archive.Blob) error {
+	key := blobKey{blobstore.StreamOf(s).Dir(), b.ID}
+	r.BlobBytes += uint64(b.Size)
+	if r.blobs.local != nil {
+		switch _, err := blobstore.Verify(ctx, r.blobs.local, key.dir, b.ID); {
+		case err == nil:
+			r.blobs.actions[key] = keepBlob
+			return nil
+		case !errors.Is(err, blobstore.ErrNotFound) && !errors.Is(err, blobstore.ErrOffline):
+			r.blobs.actions[key] = replaceBlob
+		}
+	}
+
+	_, err := r.content(ctx, key.dir, b)
+	if !errors.Is(err, blobstore.ErrLost) {
+		r.blobs.need += uint64(b.Size)
+		return err
+	}
+
+	r.blobs.actions[key] = skipBlob
+	if !slices.Contains(r.LackingBlobs, s.Ref) {
+		r.LackingBlobs = append(r.LackingBlobs, s.Ref)
+	}
+	return nil
+}
+
+// prepareBlobs checks that the relay's store can take the backup's blobs.
+func (r *RestoreJob) prepareBlobs(ctx context.Context) error {
+	root := filepath.Join(r.dir, datadir.BlobsDir)
+	if _, err := durable.Resolve(root); err != nil {
+		return err
+	}
+
+	// An unreadable record must not prevent a restore.
+	earlier, _ := ReadAdopted(r.dir)
+	for _, a := range earlier {
+		if a.Name != "" {
+			r.blobs.names[a.Dir] = a.Ref
+		}
+	}
+	if hasAside(r.dir) {
+		r.blobs.earlier = earlier
+	}
+
+	if r.Contents.Blobs == 0 {
+		return nil
+	}
+	if err := r.blobs.local.Create(ctx); err != nil {
+		return err
+	}
+	if free, total := datadir.DiskSpace(root); total > 0 && free < r.blobs.need {
+		return fmt.Errorf("the backup's blobs need %s, but %s has only %s free: free some space, or make it a link to a larger disk",
+			humanize.Bytes(r.blobs.need), root, humanize.Bytes(free))
+	}
+	return nil
+}
+
+// loadBlob stores a blob unless the relay has it, and returns its record.
+func (r *RestoreJob) loadBlob(ctx context.Context, s store.Stream, b archive.Blob) (blobstore.Blob, error) {
+	key := blobKey{blobstore.StreamOf(s).Dir(), b.ID}
+	record := blobstore.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored}
+	switch r.blobs.actions[key] {
+	case keepBlob:
+		return record, nil
+	case skipBlob:
+		record.State = blobstore.Missing // later blob lists then keep any copy of it
+		return record, nil
+	case addBlob:
+		r.blobs.added = append(r.blobs.added, key)
+	}
+
+	data, err := r.content(ctx, key.dir, b)
+	if err == nil {
+		_, err = r.blobs.local.Put(ctx, key.dir, b.ID, bytes.NewReader(data))
+	}
+	if err == nil {
+		_, err = blobstore.Verify(ctx, r.blobs.local, key.dir, b.ID)
+	}
+	if err != nil {
+		return record, fmt.Errorf("restoring blob %s of %q: %w", b.ID, s.Name, err)
+	}
+	return record, nil
+}
+
+// removeAddedBlobs undoes loadBlob after a failed restore.
+func (r *RestoreJob) removeAddedBlobs(ctx context.Context) error {
+	for _, key := range r.blobs.added {
+		if err := r.blobs.local.Delete(context.WithoutCancel(ctx), key.dir, key.id); err != nil {
+			return err
+		}
+	}
+	return nil
+}

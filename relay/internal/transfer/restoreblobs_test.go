@@ -1,0 +1,317 @@
+package transfer_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+	"github.com/google/go-cmp/cmp"
+
+	"hearth/relay"
+	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/relaytest"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
+)
+
+// blobRelay is the data folder of a stopped relay.
+type blobRelay struct {
+	*testing.T
+	dir string
+}
+
+func newBlobRelay(t *testing.T) blobRelay { return blobRelay{t, t.TempDir()} }
+
+func (r blobRelay) must(err error) {
+	r.Helper()
+	if err != nil {
+		r.Fatal(err)
+	}
+}
+
+func blobID(content string) protocol.BlobID { return sha256.Sum256([]byte(content)) }
+
+// put appends an entry to a stream, enables blobs for it and stores some.
+func (r blobRelay) put(name string, contents ...string) blobstore.Stream {
+	r.Helper()
+	db, err := sqlite.Open(r.Context(), filepath.Join(r.dir, "hearth.db"), sqlite.Options{})
+	r.must(err)
+	defer db.Close()
+
+	ref := store.Ref(relaytest.Ref(name))
+	_, err = db.Append(r.Context(), store.Append{Ref: ref, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("entry"))}})
+	r.must(err)
+	s, err := db.Stream(r.Context(), ref)
+	r.must(err)
+
+	stream := blobstore.StreamOf(s)
+	files := transfer.BlobsToRead(r.dir)
+	r.must(files.Create(r.Context()))
+	r.must(db.RecordBlobs(r.Context(), stream))
+	for _, c := range contents {
+		size, err := files.Put(r.Context(), stream.Dir(), blobID(c), strings.NewReader(c))
+		r.must(err)
+		r.must(db.RecordBlobs(r.Context(), stream, blobstore.Blob{ID: blobID(c), Size: size, Stored: time.UnixMilli(1 + size)}))
+	}
+	return stream
+}
+
+func (r blobRelay) backUp(p backup.Plan) (file string) {
+	r.Helper()
+	data, err := relay.OpenReadOnly(r.Context(), r.dir)
+	r.must(err)
+	defer data.Close()
+
+	p.Folder = r.TempDir()
+	r.must(data.PlanBackups(p, true))
+	b, err := data.BackUp(r.Context(), "", nil)
+	r.must(err)
+	return filepath.Join(p.Folder, b.Name)
+}
+
+func (r blobRelay) export(names ...string) []byte {
+	r.Helper()
+	srv := relaytest.Start(r.T, r.dir)
+	defer srv.Stop(r.T)
+	return srv.Export(r, names...)
+}
+
+func (r blobRelay) load(file []byte) error {
+	r.Helper()
+	srv := relaytest.Start(r.T, r.dir)
+	defer srv.Stop(r.T)
+	_, err := srv.Archives().Import(r.Context(), bytes.NewReader(file))
+	return err
+}
+
+func (r blobRelay) overview() console.Overview {
+	r.Helper()
+	data, err := relay.OpenReadOnly(r.Context(), r.dir)
+	r.must(err)
+	defer data.Close()
+
+	o, err := data.Overview(r.Context())
+	r.must(err)
+	return o
+}
+
+// want checks the content of the recorded blobs, by stream, and returns their records.
+func (r blobRelay) want(want map[string][]string) (records []blobstore.Blob) {
+	r.Helper()
+	db, err := sqlite.OpenReader(filepath.Join(r.dir, "hearth.db"))
+	r.must(err)
+	defer db.Close()
+	streams, err := db.BlobStreams(r.Context())
+	r.must(err)
+
+	got := make(map[string][]string)
+	for _, u := range streams {
+		blobs, err := blobstore.All(r.Context(), db, u.Stream)
+		r.must(err)
+		records = append(records, blobs...)
+		got[u.Name] = nil
+		for _, b := range blobs {
+			data := []byte("(lost)")
+			if b.State == blobstore.Intact {
+				data, err = blobstore.Read(r.Context(), transfer.BlobsToRead(r.dir), u.Dir(), b.ID, new(bytes.Buffer))
+				r.must(err)
+			}
+			got[u.Name] = append(got[u.Name], string(data))
+		}
+		slices.Sort(got[u.Name])
+	}
+
+	if diff := cmp.Diff(want, got); diff != "" {
+		r.Errorf("blobs (-want +got):\n%s", diff)
+	}
+	return records
+}
+
+func blobPath(root string, s blobstore.Stream, content string) string {
+	id := blobID(content).String()
+	return filepath.Join(root, s.Dir(), id[:2], id)
+}
+
+// Every kind of archive carries the blobs, their times, and which streams have them enabled.
+func TestArchivesCarryBlobs(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	from := newBlobRelay(t)
+	from.must(err)
+	from.put("photos", "", "one", "three")
+	from.put("empty")
+	want := map[string][]string{"photos": {"", "one", "three"}, "empty": nil}
+	records := from.want(want)
+
+	restore := func(p backup.Plan) func(blobRelay) {
+		return func(to blobRelay) {
+			copied := to.TempDir()
+			dir, name := filepath.Split(from.backUp(p))
+			to.must(os.CopyFS(copied, os.DirFS(dir)))
+			relaytest.Restore(to.T, relay.Restore{File: filepath.Join(copied, name), Identities: []byte(key.String())}, to.dir)
+		}
+	}
+	for name, fill := range map[string]func(blobRelay){
+		"full":        restore(backup.Plan{}),
+		"incremental": restore(backup.Plan{Incremental: true, Recipient: key.Recipient().String()}),
+		"export":      func(to blobRelay) { to.must(to.load(from.export("photos", "empty"))) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			to := newBlobRelay(t)
+			fill(to)
+			if diff := cmp.Diff(records, to.want(want)); diff != "" {
+				t.Errorf("records (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestRestoreAdoptsBlobs(t *testing.T) {
+	r := newBlobRelay(t)
+	disk := t.TempDir()
+	_ = os.Symlink(disk, filepath.Join(r.dir, "blobs")) // Windows may refuse
+	photos := r.put("photos", "corrupt", "missing")
+	file := r.backUp(backup.Plan{Incremental: true})
+	r.put("photos", "newer")
+	videos := r.put("videos", "film")
+	r.must(os.WriteFile(blobPath(filepath.Join(r.dir, "blobs"), photos, "corrupt"), []byte("garbage"), 0o600))
+	r.must(os.Remove(blobPath(filepath.Join(r.dir, "blobs"), photos, "missing")))
+
+	wantAdopted := func(size int, protected ...string) {
+		t.Helper()
+		if o := r.overview(); o.AdoptedBytes != uint64(size) || !slices.Equal(o.RemovedStreams, []string{"videos"}) {
+			t.Errorf("adopted %d bytes with the removed streams %v, want %d and videos", o.AdoptedBytes, o.RemovedStreams, size)
+		}
+		got, err := transfer.ProtectedBlobs(r.dir, photos)
+		if err != nil || len(got) != len(protected) || len(got) > 0 && !got[blobID(protected[0])] {
+			t.Errorf("ProtectedBlobs = %v, %v; want %q", got, err, protected)
+		}
+	}
+
+	first := relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
+	r.want(map[string][]string{"photos": {"corrupt", "missing", "newer"}})
+	wantAdopted(len("newer"+"film"), "newer")
+
+	// The old data can still be backed up with its blobs, which undoes the restore.
+	undone := newBlobRelay(t)
+	relaytest.Restore(t, relay.Restore{File: blobRelay{t, first.Aside}.backUp(backup.Plan{})}, undone.dir)
+	undone.want(map[string][]string{"photos": {"corrupt", "missing", "newer"}, "videos": {"film"}})
+
+	// A second restore keeps what the first one's folder needs.
+	second := relaytest.Restore(t, relay.Restore{File: r.backUp(backup.Plan{})}, r.dir)
+	r.must(os.RemoveAll(second.Aside))
+	wantAdopted(len("newer"+"film"), "newer")
+
+	r.must(os.RemoveAll(first.Aside))
+	wantAdopted(len("film"))
+
+	r.must(transfer.BlobsToRead(r.dir).DeleteDir(t.Context(), videos.Dir()))
+	if o := r.overview(); o.AdoptedBytes != 0 || len(o.RemovedStreams) > 0 {
+		t.Errorf("adopted %d bytes with the removed streams %v, want none", o.AdoptedBytes, o.RemovedStreams)
+	}
+}
+
+func TestRestoreAdoptsWithoutDatabase(t *testing.T) {
+	r := newBlobRelay(t)
+	r.put("photos", "old")
+	file := r.backUp(backup.Plan{Incremental: true})
+	r.put("photos", "newer")
+	r.must(os.WriteFile(filepath.Join(r.dir, "hearth.db"), []byte("garbage"), 0o600))
+	r.must(os.RemoveAll(filepath.Join(filepath.Dir(file), backup.BlobsFolder))) // the relay's own blobs suffice
+
+	relaytest.Restore(t, relay.Restore{File: file, Force: true, Complete: true}, r.dir)
+	r.want(map[string][]string{"photos": {"newer", "old"}})
+}
+
+func TestRestoreLackingBlobs(t *testing.T) {
+	from := newBlobRelay(t)
+	photos := from.put("photos", "kept", "corrupt")
+	videos := from.put("videos", "missing")
+	from.put("notes", "note")
+	file := from.backUp(backup.Plan{Incremental: true})
+	copies := filepath.Join(filepath.Dir(file), backup.BlobsFolder)
+	from.must(os.WriteFile(blobPath(copies, photos, "corrupt"), []byte("garbage"), 0o600))
+	from.must(os.Remove(blobPath(copies, videos, "missing")))
+
+	to := newBlobRelay(t)
+	lacking := []console.StreamRef{relaytest.Ref("photos"), relaytest.Ref("videos")}
+	for _, o := range []relay.Restore{{File: file}, {File: file, Force: true, Complete: true}} {
+		_, err := o.Run(t.Context(), to.dir)
+		if incomplete, ok := errors.AsType[*relay.IncompleteError](err); !ok || !slices.Equal(incomplete.LackingBlobs, lacking) {
+			t.Errorf("got %v, want an IncompleteError for photos and videos", err)
+		}
+	}
+
+	relaytest.Restore(t, relay.Restore{File: file, Force: true}, to.dir)
+	to.want(map[string][]string{"notes": {"note"}, "photos": {"(lost)", "kept"}, "videos": {"(lost)"}})
+
+	// An export of the rest would look complete, and an import brings the blobs back.
+	srv := relaytest.Start(t, to.dir)
+	if err := srv.Archives().Export(t.Context(), new(bytes.Buffer), lacking); err == nil || !strings.Contains(err.Error(), "corrupt blobs") {
+		t.Errorf("Export = %v, want an error about the blobs", err)
+	}
+	srv.Stop(t)
+	to.must(to.load(from.export("photos")))
+	to.want(map[string][]string{"notes": {"note"}, "photos": {"corrupt", "kept"}, "videos": {"(lost)"}})
+}
+
+func TestCanceledRestoreRemovesItsBlobs(t *testing.T) {
+	from := newBlobRelay(t)
+	photos := from.put("photos", "one", "two")
+	to := newBlobRelay(t)
+	stored := func() int {
+		ids, _ := transfer.BlobsToRead(to.dir).List(t.Context(), photos.Dir())
+		return len(ids)
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	_, err := relay.Restore{File: from.backUp(backup.Plan{}), Progress: func(_, _ uint64) {
+		if stored() > 0 {
+			cancel()
+		}
+	}}.Run(ctx, to.dir)
+	if !errors.Is(err, context.Canceled) || stored() > 0 {
+		t.Errorf("got %v and %d blobs, want a canceled restore and none", err, stored())
+	}
+}
+
+func TestImportRefusesIncrementalBackup(t *testing.T) {
+	from := newBlobRelay(t)
+	from.put("photos", "one")
+	file, err := os.ReadFile(from.backUp(backup.Plan{Incremental: true}))
+	from.must(err)
+
+	to := newBlobRelay(t)
+	if err := to.load(file); !relaytest.IsError[*console.ImportError](err) {
+		t.Errorf("got %v, want an ImportError", err)
+	}
+	to.want(map[string][]string{})
+}
+
+// An old export does not bring back what a stream has deleted since.
+func TestImportKeepsBlobsDeleted(t *testing.T) {
+	r := newBlobRelay(t)
+	photos := r.put("photos", "kept", "purged")
+	file := r.export("photos")
+	r.put("photos")
+
+	db, err := sqlite.Open(t.Context(), filepath.Join(r.dir, "hearth.db"), sqlite.Options{})
+	r.must(err)
+	_, err = db.ForgetBlobs(t.Context(), photos, blobID("purged"))
+	r.must(errors.Join(err, db.Close()))
+
+	r.must(r.load(file))
+	r.want(map[string][]string{"photos": {"kept"}})
+}
