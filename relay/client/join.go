@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"hearth/relay/client/internal/seal"
+	"hearth/relay/protocol"
 )
 
 // maxLaterKeys is the number of recent key entries on which a passphrase is tried. It limits
@@ -25,7 +26,7 @@ func (s *Stream) join(ctx context.Context, known streamKey, create bool) (stream
 			known.entry = seal.NewKeyEntry(known.key, s.options.Passphrase, seal.KDF(s.options.KDF), 0)
 		}
 		// Another device may create the stream at the same time. The first entry decides.
-		if err = s.writeKeyEntry(ctx, known.entry, nil); err == nil {
+		if err = s.create(ctx, known); err == nil || errors.Is(err, ErrOutOfPlace) {
 			first, cursor, err = s.firstKeyEntry(ctx)
 		}
 	}
@@ -34,6 +35,21 @@ func (s *Stream) join(ctx context.Context, known streamKey, create bool) (stream
 	}
 	k, err := s.unlock(ctx, known, first, cursor)
 	return k, cursor, err
+}
+
+// create writes the key entry and the initial items. The items land only in a new stream,
+// because no reader of another one could open them.
+func (s *Stream) create(ctx context.Context, k streamKey) error {
+	_, record := s.snapshot()
+	sealer := s.sealer(k, record)
+	b := protocol.Batch{Epoch: s.options.Epoch, Entries: protocol.NewEntries(k.entry[:])}
+	for _, item := range s.options.Initial {
+		b.Entries = b.Entries.Add(sealer.Seal(item))
+		b.First = new(uint64(1))
+	}
+
+	_, err := s.remote.append(ctx, b)
+	return err
 }
 
 func (s *Stream) firstKeyEntry(ctx context.Context) (first seal.KeyEntry, cursor Cursor, err error) {
@@ -60,6 +76,9 @@ func (s *Stream) unlock(ctx context.Context, known streamKey, entry seal.KeyEntr
 	}
 	if key := entry.Unlock(s.options.Passphrase); key != nil {
 		return newest(key, entry)
+	}
+	if s.options.FixedPassphrase {
+		return streamKey{}, ErrWrongPassphrase
 	}
 	var later []seal.KeyEntry
 	for e, err := range s.remote.entries(ctx, after, noLimit, nil) {

@@ -81,7 +81,7 @@ func (s *Stream) ChangePassphrase(ctx context.Context, passphrase string) error 
 
 	k, _ := s.snapshot()
 	entry := seal.NewKeyEntry(k.key, passphrase, seal.KDF(s.options.KDF), k.generation+1)
-	if err := s.writeKeyEntry(ctx, entry, &head.Stream); err != nil {
+	if err := s.writeKeyEntry(ctx, entry, head.Stream); err != nil {
 		return err
 	}
 
@@ -97,9 +97,9 @@ func (s *Stream) ChangePassphrase(ctx context.Context, passphrase string) error 
 	return nil
 }
 
-// writeKeyEntry appends e, bypassing the queue. A nil id may create the stream.
-func (s *Stream) writeKeyEntry(ctx context.Context, e seal.KeyEntry, id *protocol.Identity) error {
-	_, err := s.remote.append(ctx, protocol.Batch{Epoch: s.options.Epoch, Entries: protocol.NewEntries(e[:]), Stream: id})
+// writeKeyEntry appends e, bypassing the queue.
+func (s *Stream) writeKeyEntry(ctx context.Context, e seal.KeyEntry, id protocol.Identity) error {
+	_, err := s.remote.append(ctx, protocol.Batch{Epoch: s.options.Epoch, Entries: protocol.NewEntries(e[:]), Stream: &id})
 	return err
 }
 

@@ -48,7 +48,7 @@ func (s *Stream) Push(items ...[]byte) error {
 // batches encrypts items, one batch at a time. The caller must hold s.mu.
 func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
 	return func(yield func(protocol.Batch) bool) {
-		sealer := seal.Sealer{Key: s.key.key, Device: s.record.Device, Epoch: s.options.Epoch, Compress: !s.options.DisableCompression}
+		sealer := s.sealer(s.key, s.record)
 		b := protocol.Batch{Epoch: s.options.Epoch, Stream: &s.record.Cursor.Stream}
 		for _, item := range items {
 			entry := sealer.Seal(item)
@@ -65,6 +65,24 @@ func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
 			yield(b)
 		}
 	}
+}
+
+func (s *Stream) sealer(k streamKey, r state.Record) *seal.Sealer {
+	return &seal.Sealer{Key: k.key, Device: r.Device, Epoch: s.options.Epoch, Compress: !s.options.DisableCompression}
+}
+
+// AppendAfter writes an item directly after a cursor, bypassing the queue. It returns
+// [ErrOutOfPlace] if the stream has moved on. After any other error the item may or may not
+// have been written: pull to find out.
+func (s *Stream) AppendAfter(ctx context.Context, after Cursor, item []byte) error {
+	if len(item) > MaxItem {
+		return fmt.Errorf("the item has %d bytes; the limit is %d", len(item), MaxItem)
+	}
+
+	entry := s.sealer(s.snapshot()).Seal(item)
+	b := protocol.Batch{Epoch: s.options.Epoch, Entries: protocol.NewEntries(entry), Stream: &after.Stream, First: new(after.Seq + 1)}
+	_, err := s.remote.append(ctx, b)
+	return err
 }
 
 // Flush sends the queue. After an error or a crash, the unconfirmed items remain queued, and

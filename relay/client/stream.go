@@ -38,6 +38,14 @@ type Options struct {
 	// and Passphrase. Without Create, Open returns [ErrNotFound].
 	Create bool
 
+	// Initial holds the first items of a stream that Open or [Stream.Reset] creates. They are
+	// written together with the key, so every device finds them.
+	Initial [][]byte
+
+	// FixedPassphrase declares that the app never calls [Stream.ChangePassphrase]. A wrong
+	// passphrase is then refused without searching the stream for a newer one.
+	FixedPassphrase bool
+
 	// Epoch is the version of the app's item format. Writing in a higher epoch makes devices
 	// with a lower one stop with [ErrNewerEpoch].
 	Epoch uint32
@@ -163,7 +171,7 @@ func (s *Stream) Reset(ctx context.Context) error {
 	if k.generation > 0 {
 		// A restore may have undone a passphrase change. Repeating it is harmless, and
 		// a device that may not write can continue without it.
-		if err := s.writeKeyEntry(ctx, k.entry, &cursor.Stream); errors.Is(err, ErrUnavailable) || ctx.Err() != nil {
+		if err := s.writeKeyEntry(ctx, k.entry, cursor.Stream); errors.Is(err, ErrUnavailable) || ctx.Err() != nil {
 			return cmp.Or(err, ctx.Err())
 		}
 	}
