@@ -42,7 +42,7 @@ NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSc
 # a time limit. The others mount a file system, which a namespace that another
 # test creates would keep in use.
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk
-ALONE := $(ALONE)|TestFullFolder|TestNoSpace|TestReadOnlyFolder|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing)$$
+ALONE := $(ALONE)|TestFullFolder|TestNoSpace|TestReadOnlyFolder|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT)$$
 
 # These packages mount, fork or create namespaces throughout, so they run one at a time.
 SERIAL := ./app ./relay/internal/faulttest
@@ -79,7 +79,7 @@ export RAPID_SEED ?= 1
 RELEASES := c61a278 b89316e
 
 # Tests need Python, namespaces, strace, mDNS, a display and a browser.
-TEST_PACKAGES := python3 python3-venv iproute2 strace xvfb openbox \
+TEST_PACKAGES := python3 python3-venv exfat-fuse exfatprogs iproute2 strace xvfb openbox \
 	xdotool wmctrl xclip imagemagick tesseract-ocr \
 	libgl1-mesa-dri fonts-dejavu-core dbus avahi-daemon avahi-utils chromium libnss3-tools curl nginx prometheus-alertmanager
 

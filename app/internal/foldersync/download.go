@@ -18,6 +18,17 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		return failFile(l.Path, err)
 	}
 
+	if l.collides && head.Kind != kindNone {
+		changed, err := r.changeCase(l)
+		if err != nil {
+			return err
+		}
+		if !changed {
+			return failFile(l.Path, errCollision)
+		}
+		return r.merge(ctx, l.Path)
+	}
+
 	if l.Kind != kindNone && l.Kind != head.Kind {
 		err := r.tree.remove(l)
 		if errors.Is(err, fs.ErrExist) { // not empty
@@ -35,7 +46,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		return nil
 	}
 
-	if l, err = r.makeParents(l); err != nil {
+	if l, err = r.makeParents(ctx, l); err != nil {
 		return err
 	}
 
@@ -47,14 +58,67 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 		return nil
 	}
 
-	s, err := r.tree.stage(head, l, r.fetcher.source(ctx, l.Path))
-	if err != nil {
+	source, err := r.takeSource(ctx, head)
+	switch {
+	case err != nil:
+		return err
+	case source != nil:
+		r.staged = append(r.staged, &stagedFile{version: head, target: l, temp: source.disk, source: source})
+		r.advance(head.size())
+		return nil
+	case resumable(head):
+		r.staged = append(r.staged, r.tree.stagePart(head, l))
+	default:
+		r.staged = append(r.staged, stage(head, l))
+	}
+
+	r.batchBytes += head.size()
+	return nil
+}
+
+// installStaged downloads the batch's files and puts them in place.
+func (r *round) installStaged(ctx context.Context) error {
+	lost := len(r.lost)
+	if err := r.fill(ctx, r.tree, r.staged, r.advance); err != nil {
+		return err
+	}
+	r.tree.syncStaged(r.staged...)
+
+	if err := r.marker.check(r.options.Dir); err != nil {
 		return err
 	}
 
-	r.staged = append(r.staged, s)
-	r.stagedBytes += head.size()
+	for _, s := range r.staged {
+		r.crashPoint()
+		state, err := r.tree.install(s)
+		if err == nil {
+			r.received(state)
+			continue
+		}
+
+		r.abandon(s)
+		r.cleaned = false // the temporary file may have moved with its directory
+		if errors.Is(err, errLost) && len(r.lost) > lost {
+			r.dirty[s.target.Path] = true // a clean-up may have moved the content
+		} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
+			err = r.postpone(s.target, e.err)
+		}
+		if err := r.tolerate(err); err != nil {
+			return err
+		}
+	}
+
+	r.staged = nil
 	return nil
+}
+
+// abandon keeps a large download for the next attempt, unless it could not be written.
+func (r *round) abandon(s *stagedFile) {
+	if s.source == nil && resumable(s.version) && (s.err == nil || errors.Is(s.err, errLost)) {
+		r.parts[s.temp] = true
+	} else {
+		r.tree.discard(s)
+	}
 }
 
 // received records that a head has been applied.
@@ -72,8 +136,9 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 		if err != nil {
 			return err
 		}
-		s, err := r.tree.stage(f.head, target, r.fetcher.source(ctx, l.Path))
-		if err != nil {
+		s := stage(f.head, target)
+		defer r.tree.discard(s)
+		if err := r.fill(ctx, r.tree, []*stagedFile{s}, r.advance); err != nil {
 			return err
 		}
 		r.tree.syncStaged(s)
@@ -88,7 +153,7 @@ func (r *round) keepDirectory(ctx context.Context, l local, f fileState) error {
 
 // makeParents creates the missing parents of l and returns l with its path on disk. A file
 // in their place becomes a conflict copy.
-func (r *round) makeParents(l local) (local, error) {
+func (r *round) makeParents(ctx context.Context, l local) (local, error) {
 	if l.disk != "" {
 		return l, nil
 	}
@@ -99,12 +164,12 @@ func (r *round) makeParents(l local) (local, error) {
 		return l, err
 	}
 
-	parent, err := r.readLocal(name, f)
+	parent, err := r.readLocal(ctx, name, f)
 	if err != nil {
 		return l, err
 	}
 
-	if parent, err = r.makeParents(parent); err != nil {
+	if parent, err = r.makeParents(ctx, parent); err != nil {
 		return l, err
 	}
 

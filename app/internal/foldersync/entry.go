@@ -3,105 +3,217 @@ package foldersync
 import (
 	"bytes"
 	"crypto/sha256"
-	"fmt"
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"hearth/relay/client"
+	"hearth/relay/protocol"
 )
 
 // An entry is the magic, the format byte and a CBOR map; see docs/design/sync.md.
+const entryMagic = "hearth-sync"
+
+// format is the storage format of a stream.
+type format byte
+
 const (
-	entryMagic  = "hearth-sync"
-	entryFormat = 1
+	format1 format = 1 // content is in the entries
+	format2 format = 2 // content is in blobs
 )
 
-// entry packs chunks and versions. A version's chunks are in the same or earlier entries.
+const (
+	// entrySize is the size in bytes at which an entry is full. In format 1, fetching one
+	// chunk downloads its whole entry.
+	entrySize = 1 << 20
+
+	// listLength is the number of chunks in a part of a long chunk list.
+	listLength = 8192
+
+	// maxChunks is the number of chunks in the largest file.
+	maxChunks = MaxFileSizeLimit/minChunk2 + 1
+
+	// pieceBytes is the most that a chunk or piece takes in a list.
+	pieceBytes = 40
+)
+
+// entry is the unit of the log. Readers apply its fields in this order. Format 1 has only
+// Chunks and Records, and format 2 has all but Chunks.
 type entry struct {
+	format format
+
+	Start   *start            `cbor:"8,keyasint,omitempty"`
+	MovedTo string            `cbor:"9,keyasint,omitempty"` // ends a stream of either format
 	Chunks  [][]byte          `cbor:"1,keyasint,omitempty"`
+	Blobs   []announcement    `cbor:"3,keyasint,omitempty"`
+	Lists   [][]chunk         `cbor:"4,keyasint,omitempty"`
+	History []cbor.RawMessage `cbor:"5,keyasint,omitempty"` // versions from before a move; never heads
 	Records []cbor.RawMessage `cbor:"2,keyasint,omitempty"`
+	Purges  []purge           `cbor:"7,keyasint,omitempty"`
+	Retire  *retirement       `cbor:"6,keyasint,omitempty"`
 }
 
-type kind uint8
+// start marks the first entry of a stream of format 2.
+type start struct {
+	From []string `cbor:"1,keyasint,omitempty"` // the streams from which the folder has moved
+}
 
-const (
-	kindNone kind = iota // deleted, or never created
-	kindFile
-	kindDir
+// announcement lists the pieces of a stored blob, in order.
+type announcement struct {
+	_      struct{} `cbor:",toarray"`
+	ID     client.BlobID
+	Pieces []piece
+}
+
+// piece is a compressed and sealed chunk.
+type piece struct {
+	_      struct{} `cbor:",toarray"`
+	Hash   hash
+	Length uint32
+}
+
+// retirement names blobs that are about to be deleted.
+type retirement struct {
+	_     struct{} `cbor:",toarray"`
+	After string   // the cursor that the entry must follow
+	Blobs []client.BlobID
+}
+
+// purge names a version whose content must leave the relay and not return.
+type purge struct {
+	_       struct{} `cbor:",toarray"`
+	Version hash     // see record.id
+	Content hash     // see record.contentID
+	Size    int64
+}
+
+// The options are valid. encoding is deterministic, so that the index can compare records as bytes.
+var (
+	encoding, _ = cbor.CoreDetEncOptions().EncMode()
+	decoding, _ = cbor.DecOptions{MaxArrayElements: maxChunks}.DecMode()
 )
 
-type hash = [sha256.Size]byte
-
-// chunk identifies a piece of a file.
-type chunk struct {
-	_    struct{} `cbor:",toarray"`
-	Hash hash
-	Size uint32
-}
-
-// record is one version of a path. The zero record precedes all others.
-type record struct {
-	Path       string  `cbor:"1,keyasint"`
-	Kind       kind    `cbor:"2,keyasint"`
-	Vector     vector  `cbor:"3,keyasint"`
-	Chunks     []chunk `cbor:"4,keyasint,omitempty"`
-	Executable bool    `cbor:"5,keyasint,omitempty"`
-	Modified   int64   `cbor:"6,keyasint,omitempty"` // Unix nanoseconds
-	Synced     int64   `cbor:"7,keyasint"`           // Unix seconds
-	Computer   string  `cbor:"8,keyasint"`
-}
-
-// encoding is deterministic, so that the index can compare records as bytes.
-var encoding, _ = cbor.CoreDetEncOptions().EncMode() // the preset is valid
-
-func encode[T entry | record](value T) []byte {
+func encode[T entry | start | record | announcement | []chunk](value T) []byte {
 	data, err := encoding.Marshal(value)
 	if err != nil {
-		panic(err) // both types always encode
+		panic(err) // these types always encode
 	}
 	return data
 }
 
 func encodeEntry(e entry) []byte {
-	return slices.Concat([]byte(entryMagic), []byte{entryFormat}, encode(e))
+	return slices.Concat([]byte(entryMagic), []byte{byte(e.format)}, encode(e))
 }
 
 func decodeEntry(data []byte) (e entry, err error) {
 	body, ok := bytes.CutPrefix(data, []byte(entryMagic))
-	switch {
-	case !ok || len(body) == 0:
+	if !ok || len(body) == 0 {
 		return e, ErrNotFolder
-	case body[0] != entryFormat:
+	}
+
+	e.format = format(body[0])
+	if e.format != format1 && e.format != format2 {
 		return e, ErrNewerFormat
 	}
-	err = cbor.Unmarshal(body[1:], &e)
+
+	if err := decoding.Unmarshal(body[1:], &e); err != nil {
+		return entry{}, err
+	}
+	if e.format == format1 {
+		return entry{format: format1, Chunks: e.Chunks, Records: e.Records}, nil
+	}
+
+	e.Chunks = nil
+	if slices.ContainsFunc(e.Blobs, func(a announcement) bool { return a.size() > protocol.MaxBlob }) {
+		return entry{}, errInvalidVersion
+	}
+	if e.MovedTo != "" {
+		_, err = protocol.ParseName(e.MovedTo)
+	}
 	return e, err
 }
 
-// decodeRecord decodes and validates a record.
-func decodeRecord(data []byte) (r record, err error) {
-	if err := cbor.Unmarshal(data, &r); err != nil {
-		return r, fmt.Errorf("%w: %w", errInvalidVersion, err)
-	}
-	invalidChunk := func(c chunk) bool { return c.Size == 0 || c.Size > maxChunk }
-	if r.Kind > kindDir || !r.Vector.after(nil) || slices.ContainsFunc(r.Chunks, invalidChunk) ||
-		r.Kind != kindFile && (len(r.Chunks) > 0 || r.Executable) {
-		return r, errInvalidVersion
-	}
-	return r, checkPath(r.Path)
-}
-
-func (r record) size() (n int64) {
-	for _, c := range r.Chunks {
-		n += int64(c.Size)
+func (a announcement) size() (n int64) {
+	for _, p := range a.Pieces {
+		n += int64(p.Length)
 	}
 	return n
 }
 
-func (r record) sameContent(other record) bool {
-	return r.Kind == other.Kind && slices.Equal(r.Chunks, other.Chunks)
+// entryWriter spreads items over entries, in order.
+type entryWriter struct {
+	entry entry // being filled; its format is that of all
+	size  int
+	full  [][]byte
 }
 
-// matches reports whether the content and the executable bit are equal.
-func (r record) matches(other record) bool {
-	return r.sameContent(other) && r.Executable == other.Executable
+func newEntryWriter(f format) *entryWriter { return &entryWriter{entry: entry{format: f}} }
+
+func (w *entryWriter) addChunk(data []byte) {
+	w.entry.Chunks = append(w.entry.Chunks, bytes.Clone(data))
+	w.grow(len(data))
+}
+
+func (w *entryWriter) addBlobs(blobs []announcement) {
+	for _, a := range blobs {
+		w.entry.Blobs = append(w.entry.Blobs, a)
+		w.grow((1 + len(a.Pieces)) * pieceBytes)
+	}
+}
+
+func (w *entryWriter) addPurges(purges []purge) {
+	for _, p := range purges {
+		w.entry.Purges = append(w.entry.Purges, p)
+		w.grow(2 * pieceBytes)
+	}
+}
+
+func (w *entryWriter) addRecord(r record) {
+	data := w.encodeRecord(r)
+	w.entry.Records = append(w.entry.Records, data)
+	w.grow(len(data))
+}
+
+func (w *entryWriter) addHistory(r record) {
+	data := w.encodeRecord(r)
+	w.entry.History = append(w.entry.History, data)
+	w.grow(len(data))
+}
+
+// encodeRecord encodes r. It adds a long chunk list in parts, which can span entries.
+func (w *entryWriter) encodeRecord(r record) []byte {
+	if w.entry.format == format1 || len(r.Chunks) <= listLength {
+		return encode(r)
+	}
+
+	for part := range slices.Chunk(r.Chunks, listLength) {
+		r.Lists = append(r.Lists, sha256.Sum256(encode(part)))
+		w.entry.Lists = append(w.entry.Lists, part)
+		w.grow(len(part) * pieceBytes)
+	}
+	r.Chunks = nil
+	return encode(r)
+}
+
+func (w *entryWriter) grow(n int) {
+	w.size += n
+	if w.size >= entrySize {
+		w.closeEntry()
+	}
+}
+
+func (w *entryWriter) closeEntry() {
+	if w.size > 0 {
+		w.full = append(w.full, encodeEntry(w.entry))
+		w.entry = entry{format: w.entry.format}
+		w.size = 0
+	}
+}
+
+// take returns the entries that were written since the last call.
+func (w *entryWriter) take() [][]byte {
+	w.closeEntry()
+	entries := w.full
+	w.full = nil
+	return entries
 }

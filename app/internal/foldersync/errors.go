@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
@@ -18,8 +19,16 @@ var (
 	ErrOtherStream = errors.New("the folder belongs to another stream")
 	ErrNotFolder   = errors.New("the stream holds another app's data; choose another name")
 	ErrNewerFormat = errors.New("a newer version of Hearth has synced this folder; update Hearth")
+	ErrOldFormat   = errors.New("the folder has format 1, which cannot free space")
 	ErrState       = errors.New("cannot use the sync state")
 )
+
+// MovedError means that another computer has moved the folder. [Folder.Move] follows it.
+type MovedError struct{ Stream string }
+
+func (e *MovedError) Error() string {
+	return fmt.Sprintf("the folder has moved to the stream %q, which has a new passphrase", e.Stream)
+}
 
 // Errors that affect one path.
 var (
@@ -31,6 +40,12 @@ var (
 	errCollision = errors.New("another name here differs only in case; rename one of them")
 	errDuplicate = errors.New("the name exists in two Unicode forms; rename one of them")
 	errWindows   = errors.New("the name is not allowed on Windows; rename it on another computer")
+	errName      = errors.New("this disk does not allow the name; rename it on another computer")
+	errGrowing   = errors.New("the file is still being written")
+	errLost      = errors.New("the relay has lost the content; a computer that has the file uploads it again within a day")
+	errPurged    = errors.New("its content was removed from the relay for good, so it stays on this computer only")
+	errRenaming  = errors.New("the deletion waits until the new name") // the name follows
+	errOccupied  = errors.New("the deletion waits for a file within")  // which is reported instead
 
 	errInvalidVersion = errors.New("the stream holds an invalid version")
 )
@@ -71,7 +86,8 @@ func isDataLoss(err error) bool {
 // isPermanent reports whether retrying is pointless. A refused access key is retried,
 // because a local relay changes its token when it restarts.
 func isPermanent(err error) bool {
-	return isAny(err, ErrMissing, ErrInUse, ErrNotFolder, ErrNewerFormat, client.ErrWrongPassphrase, client.ErrNewerEpoch, client.ErrCorrupt)
+	_, moved := errors.AsType[*MovedError](err)
+	return moved || isAny(err, ErrMissing, ErrInUse, ErrNotFolder, ErrNewerFormat, client.ErrWrongPassphrase, client.ErrNewerEpoch, client.ErrCorrupt)
 }
 
 func isAny(err error, targets ...error) bool {

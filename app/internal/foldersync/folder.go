@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"strings"
+	"time"
 
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
@@ -26,11 +27,11 @@ import (
 )
 
 const (
-	// DefaultMaxFileSize is the default of [Options.MaxFileSize].
-	DefaultMaxFileSize = 256 << 20
+	// MaxFileSizeLimit is the maximum of [Options.MaxFileSize], and its default in format 2.
+	MaxFileSizeLimit = 64 << 30
 
-	// MaxFileSizeLimit is its maximum, at which a chunk list still fits in one entry.
-	MaxFileSizeLimit = 1 << 30
+	defaultFileSize1 = 256 << 20
+	maxFileSize1     = 1 << 30 // at which a chunk list still fits in one entry
 )
 
 // Options configures a synced folder. Dir, Data, Relay and a passphrase or key are required.
@@ -46,9 +47,13 @@ type Options struct {
 	Key        []byte     // from [Folder.Key]
 	Create     bool       // create the stream if it does not exist
 	KDF        client.KDF // for a new stream
+	Format     int        // for a new stream: 1, 2, or 0 for the newest that the relay supports
 
-	MaxFileSize int64  // larger files are skipped and reported
+	MaxFileSize int64  // larger files are skipped and reported; 0 means as last time
 	Computer    string // shown in history and conflict copies; defaults to the host name
+
+	// UploadPurged lists files and directories that are uploaded even if their content was purged.
+	UploadPurged []string
 
 	// OnStatus receives progress and results, on the goroutine that syncs.
 	OnStatus func(Status)
@@ -57,10 +62,31 @@ type Options struct {
 func (o Options) withDefaults() Options {
 	host, _ := os.Hostname() // only a label
 	o.Dir = Resolve(o.Dir)
-	o.Passphrase = norm.NFC.String(strings.TrimSpace(o.Passphrase))
+	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.Computer = escape.Truncate(cmp.Or(o.Computer, host, "unknown"), maxName)
-	o.MaxFileSize = min(cmp.Or(o.MaxFileSize, DefaultMaxFileSize), MaxFileSizeLimit)
+	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)
 	return o
+}
+
+func normalizePassphrase(text string) string { return norm.NFC.String(strings.TrimSpace(text)) }
+
+// clientOptions returns the options for a stream. s is the format entry with which it is
+// created, or nil for format 1.
+func (o Options) clientOptions(relay client.Relay, stream string, s *start) client.Options {
+	c := client.Options{Relay: relay, Stream: stream, Passphrase: o.Passphrase, Key: o.Key, KDF: o.KDF, FixedPassphrase: true}
+	if s != nil {
+		c.Initial = [][]byte{encodeEntry(entry{format: format2, Start: s})}
+	}
+	return c
+}
+
+// openStream opens an existing stream without a state file, so that a sync can run beside it.
+func (o Options) openStream(ctx context.Context, name string) (*client.Stream, error) {
+	relay, err := o.Relay()
+	if err != nil {
+		return nil, err
+	}
+	return client.Open(ctx, o.clientOptions(relay, name, nil))
 }
 
 // Folder is an open synced folder. It is not safe for concurrent use.
@@ -69,14 +95,22 @@ type Folder struct {
 	state   string // see StateDir
 	marker  marker
 	lock    *flock.Flock
-	index   *index
+	db      *index
 	relay   client.Relay
-	stream  *client.Stream // nil until the relay's address is known
+	client  *client.Stream // nil until the relay's address is known
 
 	ignore   ignoreRules
 	problems map[string]error // by path
 	status   Status
-	cleaned  bool // no temporary files are left over
+	reported time.Time // of the last progress report
+	cleaned  bool      // no temporary files are left over
+	running  bool      // in Run, where a large file can wait until it is complete
+
+	parts     map[string]bool // partial downloads, by their path on disk
+	postponed map[string]postponement
+	growing   map[string]time.Time // files that are still being written, and since when
+	lostBlobs map[client.BlobID]bool
+	repaired  time.Time // when the relay's blobs were last compared with the log
 
 	// crashPoint is called between the steps that change files, the index or the stream.
 	// Tests abort there.
@@ -115,6 +149,10 @@ func Check(o Options) (stream string, known bool, err error) {
 		return "", false, err
 	}
 
+	if found.Device == saved.Device {
+		found = saved // Open completes an interrupted move
+	}
+
 	for _, other := range []string{o.Stream, found.Stream} {
 		if other != "" && other != saved.Stream {
 			return "", false, fmt.Errorf("%w: %s was synced with %q, not %q", ErrOtherStream, dir, saved.Stream, other)
@@ -135,12 +173,16 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	}
 
 	o.Stream = stream
-	f := &Folder{options: o, state: StateDir(o.Data, o.Dir), problems: make(map[string]error), crashPoint: func() {}}
+	f := &Folder{
+		options: o, state: StateDir(o.Data, o.Dir), problems: make(map[string]error), parts: make(map[string]bool),
+		postponed: make(map[string]postponement), growing: make(map[string]time.Time), lostBlobs: make(map[client.BlobID]bool),
+		crashPoint: func() {},
+	}
 	if err := durable.MakeFolder(f.state); err != nil {
 		return nil, err
 	}
 
-	if f.lock, err = lockState(f.state); err != nil {
+	if f.lock, err = lockState(f.state, lockFile); err != nil {
 		return nil, err
 	}
 
@@ -148,6 +190,9 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		err = f.resume(ctx)
 	} else {
 		err = f.join(ctx)
+	}
+	if err == nil {
+		err = f.db.setMaxFileSize(o.MaxFileSize)
 	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
@@ -163,93 +208,131 @@ func (f *Folder) resume(ctx context.Context) (err error) {
 	if f.marker, err = readState(f.state); err != nil {
 		return err
 	}
+	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+		return err
+	}
+	if err := f.completeMove(); err != nil {
+		return err
+	}
 	if err := f.connect(ctx); err != nil && !errors.Is(err, client.ErrUnavailable) {
 		return err
 	}
-	f.index, err = openIndex(f.state)
-	return err
+	return nil
 }
 
 // join starts with an empty index, so the first pass deletes nothing on either side.
 func (f *Folder) join(ctx context.Context) (err error) {
-	if err := removeDatabases(f.state); err != nil {
+	if err := removeDatabases(f.state, indexFile, streamFile); err != nil {
 		return err
 	}
 
-	if err := f.connect(ctx); err != nil {
+	relay, err := f.options.Relay()
+	if err != nil {
 		return err
 	}
 
-	for e, err := range f.stream.Read(ctx, client.Cursor{}, 2) { // the key entry and the next
-		if err == nil {
-			_, err = decodeEntry(e.Data)
-		}
-		if err != nil {
-			return err
-		}
+	s, err := f.options.newStart(ctx, relay)
+	if err != nil {
+		return err
 	}
 
-	if f.index, err = openIndex(f.state); err != nil {
+	if err := f.dial(ctx, relay, s); err != nil {
+		return err
+	}
+
+	first, err := firstEntry(ctx, f.client)
+	if err != nil {
+		return err
+	}
+
+	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+		return err
+	}
+	if err := f.db.setStart(first.Start); err != nil {
 		return err
 	}
 
 	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
-	// A link in the marker's place must not be followed.
-	if err := appstate.Remove(filepath.Join(f.options.Dir, markerName)); err != nil {
-		return err
-	}
-
-	if err := appstate.WriteJSON(f.options.Dir, markerName, f.marker); err != nil {
+	if err := f.marker.write(f.options.Dir); err != nil {
 		return err
 	}
 
 	return appstate.WriteJSON(f.state, markerCopy, f.marker)
 }
 
+// newStart returns the format entry for a stream that o creates, or nil for format 1.
+func (o Options) newStart(ctx context.Context, relay client.Relay) (*start, error) {
+	if !o.Create || o.Format == int(format1) {
+		return nil, nil
+	}
+	_, err := client.BlobStreams(ctx, relay)
+	if errors.Is(err, client.ErrNoBlobs) && o.Format == 0 {
+		return nil, nil
+	}
+	return new(start), err
+}
+
+// firstEntry returns the entry after the key entry, if there is one.
+func firstEntry(ctx context.Context, stream *client.Stream) (entry, error) {
+	for e, err := range stream.Read(ctx, client.Cursor{}, 2) {
+		if err != nil {
+			return entry{}, err
+		}
+		return decodeEntry(e.Data)
+	}
+	return entry{}, nil
+}
+
 // connect opens the stream, or reopens it if the relay's address or access key has changed.
 func (f *Folder) connect(ctx context.Context) error {
-	o := &f.options
-	relay, err := o.Relay()
-	if err != nil || f.stream != nil && relay == f.relay {
+	relay, err := f.options.Relay()
+	if err != nil || f.client != nil && relay == f.relay {
 		return err
 	}
 
 	if err := f.disconnect(); err != nil {
 		return err
 	}
+	return f.dial(ctx, relay, f.db.start)
+}
+
+func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err error) {
+	o := f.options.clientOptions(relay, f.options.Stream, s)
+	o.State = filepath.Join(f.state, streamFile)
+	o.Create = f.options.Create
 
 	f.relay = relay
-	f.stream, err = client.Open(ctx, client.Options{
-		Relay: relay, Stream: o.Stream, State: filepath.Join(f.state, streamFile),
-		Passphrase: o.Passphrase, Key: o.Key, Create: o.Create, KDF: o.KDF,
-	})
+	f.client, err = client.Open(ctx, o)
 	return err
 }
 
 func (f *Folder) disconnect() error {
-	stream := f.stream
+	stream := f.client
 	if stream == nil {
 		return nil
 	}
 	f.options.Key = stream.Key()
-	f.stream = nil
+	f.client = nil
 	return stream.Close()
 }
 
 // Key returns the stream's key, or nil if it is not known yet. It can change when
 // [Status.Recovered] does. [Options.OnStatus] may call it.
 func (f *Folder) Key() []byte {
-	if f.stream == nil {
+	if f.client == nil {
 		return f.options.Key
 	}
-	return f.stream.Key()
+	return f.client.Key()
 }
+
+// Stream returns the name of the folder's stream.
+func (f *Folder) Stream() string { return f.options.Stream }
 
 // Close releases the folder.
 func (f *Folder) Close() error {
 	err := f.disconnect()
-	if f.index != nil {
-		err = errors.Join(err, f.index.Close())
+	if f.db != nil {
+		err = errors.Join(err, f.db.Close())
 	}
 	return errors.Join(err, f.lock.Unlock())
 }

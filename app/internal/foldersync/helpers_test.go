@@ -1,7 +1,9 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"io/fs"
 	"math/rand/v2"
@@ -14,11 +16,14 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
-	"github.com/google/go-cmp/cmp"
+	gocmp "github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/relay"
 	"hearth/relay/client"
+	"hearth/relay/console"
 )
 
 func check(t *testing.T, err error) {
@@ -35,9 +40,11 @@ func needLinux(t *testing.T) {
 	}
 }
 
-func randomText(size int) string {
+func randomText(size int) string { return seededText(0, size) }
+
+func seededText(seed byte, size int) string {
 	data := make([]byte, size)
-	rand.NewChaCha8([32]byte{}).Read(data)
+	rand.NewChaCha8([32]byte{seed}).Read(data)
 	return string(data)
 }
 
@@ -48,6 +55,8 @@ type world struct {
 	options  relay.Options
 	relay    atomic.Pointer[relay.Relay]
 	key      []byte
+	stream   string       // if it has moved
+	format   int          // of the stream; 0 is the newest
 	uploaded atomic.Int64 // bytes
 }
 
@@ -55,6 +64,55 @@ func newWorld(t *testing.T) *world {
 	w := &world{t: t}
 	w.start(t.TempDir())
 	return w
+}
+
+// inBothFormats runs a test in a new world for each format.
+func inBothFormats(t *testing.T, test func(*testing.T, *world)) {
+	t.Parallel()
+	for _, format := range []int{1, 2} {
+		t.Run(fmt.Sprint("format=", format), func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.format = format
+			test(t, w)
+		})
+	}
+}
+
+func (w *world) owner() admin.Service { return w.relay.Load().Console().(admin.Service) }
+
+func (w *world) Cutoff(ctx context.Context, stream string, age time.Duration) (time.Time, uint64, error) {
+	c, err := w.owner().StreamCutoff(ctx, admin.CutoffRequest{Space: "default", Stream: stream, Age: age})
+	return c.Now, c.Position, err
+}
+
+func (w *world) DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (int64, error) {
+	return w.owner().DeleteBlobs(ctx, admin.BlobDeletion{Space: "default", Stream: stream, Retirement: retirement.String(), IDs: ids})
+}
+
+// blobFiles returns the files of the relay's blobs and their total size.
+func (w *world) blobFiles() (names []string, size int64) {
+	filepath.WalkDir(filepath.Join(w.dir, "blobs"), func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() && len(d.Name()) >= 60 {
+			info, err := d.Info()
+			check(w.t, err)
+			names = append(names, name)
+			size += info.Size()
+		}
+		return nil
+	})
+	return names, size
+}
+
+func (w *world) blobBytes() int64 {
+	_, size := w.blobFiles()
+	return size
+}
+
+// verify makes the relay notice missing and corrupt blobs, as it does in its daily share.
+func (w *world) verify() {
+	_, err := w.owner().Verify(w.t.Context(), console.StreamRef{}, func(_, _ uint64) {})
+	check(w.t, err)
 }
 
 func (w *world) start(dir string) {
@@ -95,7 +153,21 @@ type computer struct {
 	failAfter atomic.Int64
 
 	readOnly atomic.Bool // writes are refused
+
+	downloaded atomic.Int64 // bytes
 }
+
+type countingWriter struct {
+	http.ResponseWriter
+	bytes *atomic.Int64
+}
+
+func (w countingWriter) Write(p []byte) (int, error) {
+	w.bytes.Add(int64(len(p)))
+	return w.ResponseWriter.Write(p)
+}
+
+func (w countingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 const never = 1 << 62
 
@@ -103,7 +175,7 @@ func (w *world) computer(name string) *computer {
 	c := &computer{t: w.t}
 	c.failAfter.Store(never)
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {
-		if c.readOnly.Load() && req.Method == http.MethodPost {
+		if c.readOnly.Load() && req.Method != http.MethodGet {
 			io.Copy(io.Discard, req.Body)
 			rw.WriteHeader(http.StatusForbidden)
 			return
@@ -111,7 +183,7 @@ func (w *world) computer(name string) *computer {
 		r, left := w.relay.Load(), c.failAfter.Add(-1)
 		if r != nil && left > 0 {
 			w.uploaded.Add(req.ContentLength)
-			r.ServeHTTP(rw, req)
+			r.ServeHTTP(countingWriter{rw, &c.downloaded}, req)
 			return
 		}
 		if r != nil && left == 0 {
@@ -121,7 +193,7 @@ func (w *world) computer(name string) *computer {
 	}))
 	w.t.Cleanup(server.Close)
 	c.o = Options{
-		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: "notes", Computer: name,
+		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: cmp.Or(w.stream, "notes"), Computer: name, Format: w.format,
 		Relay:      func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil },
 		Passphrase: "secret", Key: w.key, Create: true, KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
 	}
@@ -135,10 +207,15 @@ func (w *world) computer(name string) *computer {
 // pair returns two computers that have synced the initial files.
 func pair(t *testing.T, initial files) (w *world, a, b *computer) {
 	w = newWorld(t)
+	a, b = w.pair(initial)
+	return w, a, b
+}
+
+func (w *world) pair(initial files) (a, b *computer) {
 	a, b = w.computer("a"), w.computer("b")
 	a.apply(initial)
 	syncAll(a, b)
-	return w, a, b
+	return a, b
 }
 
 func (c *computer) close() {
@@ -252,7 +329,7 @@ func wantFiles(want files, computers ...*computer) {
 		for name, content := range c.files() {
 			got[conflictSuffix.ReplaceAllString(name, "($1")] += content
 		}
-		if diff := cmp.Diff(want, got); diff != "" {
+		if diff := gocmp.Diff(want, got); diff != "" {
 			c.t.Fatalf("files of %s (-want +got):\n%.2000s", c.o.Computer, diff)
 		}
 	}
@@ -267,31 +344,41 @@ func (c *computer) wantProblems(want map[string]string) {
 			got[p.Path] = want[p.Path]
 		}
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := gocmp.Diff(want, got); diff != "" {
 		c.t.Fatalf("problems (-want +got):\n%s", diff)
 	}
 }
 
-// stored downloads every version of every file, and returns the set of their contents.
+// stored downloads every version that the relay can deliver, and returns the set of their contents.
 func (c *computer) stored() map[string]bool {
 	contents := make(map[string]bool)
-	f := newFetcher(c.index, c.stream)
-	check(c.t, c.index.heads(func(head record) error {
-		return c.index.versions(head.Path, func(r record) {
-			var content strings.Builder
-			for _, part := range r.Chunks {
-				data, err := f.fetch(c.t.Context(), part.Hash)
-				check(c.t, err)
+	r := newReplica(c.db, c.client)
+	check(c.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
+		var content strings.Builder
+		for _, part := range v.Chunks {
+			check(c.t, r.fetch(c.t.Context(), []hash{part.Hash}, func(_ hash, data []byte) error {
 				content.Write(data)
-			}
+				return nil
+			}))
+		}
+		if int64(content.Len()) == v.size() {
 			contents[content.String()] = true
-		})
+		}
+		return nil
 	}))
 	return contents
 }
 
+// wantTraffic checks that a counter is within a limit, and resets it.
+func wantTraffic(t *testing.T, what string, counter *atomic.Int64, limit int) {
+	t.Helper()
+	if n := counter.Swap(0); n > int64(limit) {
+		t.Errorf("%s: %d bytes, want at most %d", what, n, limit)
+	}
+}
+
 // push appends raw entries to the stream.
 func (c *computer) push(entries ...[]byte) {
-	check(c.t, c.stream.Push(entries...))
-	check(c.t, c.stream.Flush(c.t.Context()))
+	check(c.t, c.client.Push(entries...))
+	check(c.t, c.client.Flush(c.t.Context()))
 }

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"time"
 )
 
@@ -15,6 +16,7 @@ type Version struct {
 	Size     int64     `json:"size"`
 	Deleted  bool      `json:"deleted"`
 	Current  bool      `json:"current"`
+	Expired  bool      `json:"expired"` // the relay no longer has its content
 }
 
 // History returns the versions of a file as of the last sync, oldest first. name is
@@ -58,19 +60,26 @@ func openHistory(data, dir string) (*index, marker, error) {
 	if err != nil {
 		return nil, m, fmt.Errorf("%s: %w", dir, err)
 	}
-	x, err := openIndex(state)
+	x, err := openIndex(filepath.Join(state, indexFile))
 	return x, m, err
 }
 
 // listVersions returns the history of head's path, or nil if it has never been a file.
 func listVersions(x *index, head record) (versions []Version, err error) {
 	wasFile := false
-	err = x.versions(head.Path, func(r record) {
+	err = x.versions(head.Path, func(r record, _ uint64) error {
+		current := maps.Equal(r.Vector, head.Vector)
+		exists := true
+		if !current {
+			exists, err = x.hasChunks(r, nil)
+		}
+
 		wasFile = wasFile || r.Kind == kindFile
 		versions = append(versions, Version{
 			Path: r.Path, Number: len(versions) + 1, Time: time.Unix(r.Synced, 0), Computer: r.Computer,
-			Size: r.size(), Deleted: r.Kind != kindFile, Current: maps.Equal(r.Vector, head.Vector),
+			Size: r.size(), Deleted: r.Kind != kindFile, Current: current, Expired: !exists,
 		})
+		return err
 	})
 	if !wasFile {
 		return nil, err

@@ -1,13 +1,13 @@
 package foldersync
 
 import (
+	"cmp"
 	"crypto/sha256"
 	_ "embed" // for the schema
 	"errors"
 	"fmt"
-	"path/filepath"
+	"strings"
 
-	"github.com/fxamacker/cbor/v2"
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
@@ -15,14 +15,23 @@ import (
 	"hearth/relay/protocol"
 )
 
-//go:embed schema.sql
-var schema string
-
-const schemaVersion = 1
+// Each script brings the index to the next version.
+var (
+	//go:embed schema1.sql
+	schema1 string
+	//go:embed schema2.sql
+	schema2 string
+)
 
 // index is a folder's database. It is not safe for concurrent use, but other connections
 // may read while one writes.
-type index struct{ conn *sqlite.Conn }
+type index struct {
+	conn *sqlite.Conn
+
+	// From the folder table.
+	start       *start // nil in format 1
+	maxFileSize int64
+}
 
 // fileState is a row of the files table.
 type fileState struct {
@@ -31,13 +40,12 @@ type fileState struct {
 	executable bool
 }
 
-func openIndex(state string) (*index, error) {
-	name := filepath.Join(state, indexFile)
+func openIndex(name string) (*index, error) {
 	conn, err := sqlite.OpenConn(name, sqlite.OpenReadWrite, sqlite.OpenCreate, sqlite.OpenWAL)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrState, err)
 	}
-	x := &index{conn}
+	x := &index{conn: conn}
 	if err := x.prepare(); err != nil {
 		return nil, errors.Join(err, x.Close())
 	}
@@ -45,19 +53,81 @@ func openIndex(state string) (*index, error) {
 }
 
 func (x *index) prepare() error {
-	version := 0
 	err := errors.Join(
 		x.exec("PRAGMA synchronous = FULL"),
-		x.exec("PRAGMA cache_size = -8192"), // KiB; holds the chunks table of 100,000 files
-		x.query("PRAGMA user_version", func(s *sqlite.Stmt) error { version = s.ColumnInt(0); return nil }),
+		x.exec("PRAGMA cache_size = -8192"), // KiB; holds the chunks of 100,000 files
 	)
-	switch {
-	case err != nil || version == schemaVersion:
+	if err != nil {
 		return err
-	case version == 0:
-		return sqlitex.ExecuteScript(x.conn, schema, nil)
 	}
-	return ErrNewerFormat
+
+	scripts, err := x.migrations()
+	if len(scripts) > 0 {
+		err = x.transaction(func() error {
+			scripts, err := x.migrations() // another process may have been faster
+			if err != nil {
+				return err
+			}
+			if err := sqlitex.ExecuteScript(x.conn, strings.Join(scripts, ""), nil); err != nil {
+				return err
+			}
+			return x.heads(x.addUses)
+		})
+	}
+	if err != nil {
+		return err
+	}
+
+	return x.query("SELECT start, max_file_size FROM folder", func(s *sqlite.Stmt) error {
+		x.maxFileSize = s.ColumnInt64(1)
+		return readColumn(s, 0, &x.start)
+	})
+}
+
+// migrations returns the scripts that the index lacks.
+func (x *index) migrations() ([]string, error) {
+	scripts := []string{schema1, schema2}
+	version := 0
+	if err := x.query("PRAGMA user_version", func(s *sqlite.Stmt) error { version = s.ColumnInt(0); return nil }); err != nil {
+		return nil, err
+	}
+	if version < 0 || version > len(scripts) {
+		return nil, ErrNewerFormat
+	}
+	return scripts[version:], nil
+}
+
+func (x *index) format() format {
+	if x.start == nil {
+		return format1
+	}
+	return format2
+}
+
+// setStart records the stream's format entry, or nil for format 1.
+func (x *index) setStart(s *start) error {
+	x.start = s
+	if s == nil {
+		return x.exec("UPDATE folder SET start = NULL WHERE start IS NOT NULL")
+	}
+	return x.exec("UPDATE folder SET start = ?", encode(*s))
+}
+
+// setMaxFileSize remembers the user's limit. It ignores 0.
+func (x *index) setMaxFileSize(size int64) error {
+	if size == 0 || size == x.maxFileSize {
+		return nil
+	}
+	x.maxFileSize = size
+	return x.exec("UPDATE folder SET max_file_size = ?", size)
+}
+
+// sizeLimit returns the size in bytes of the largest file that is synced.
+func (x *index) sizeLimit() int64 {
+	if x.format() == format1 {
+		return min(cmp.Or(x.maxFileSize, defaultFileSize1), maxFileSize1)
+	}
+	return cmp.Or(x.maxFileSize, MaxFileSizeLimit)
 }
 
 func (x *index) Close() error { return x.conn.Close() }
@@ -85,21 +155,25 @@ func (x *index) transaction(do func() error) error {
 	return err
 }
 
-// readRecord decodes a column into r, unless it is NULL.
-func readRecord(s *sqlite.Stmt, column int, r *record) error {
+func columnBytes(s *sqlite.Stmt, column int) []byte {
+	data := make([]byte, s.ColumnLen(column))
+	s.ColumnBytes(column, data)
+	return data
+}
+
+// readColumn decodes a column into value, unless it is NULL.
+func readColumn[T any](s *sqlite.Stmt, column int, value *T) error {
 	if s.ColumnIsNull(column) {
 		return nil
 	}
-	data := make([]byte, s.ColumnLen(column))
-	s.ColumnBytes(column, data)
-	return cbor.Unmarshal(data, r)
+	return decoding.Unmarshal(columnBytes(s, column), value)
 }
 
 func (x *index) file(name string) (f fileState, err error) {
 	err = x.query("SELECT head, base, stamp, executable FROM files WHERE path = ?", func(s *sqlite.Stmt) error {
 		f.stamp = stamp(s.ColumnInt64(2))
 		f.executable = s.ColumnBool(3)
-		return errors.Join(readRecord(s, 0, &f.head), readRecord(s, 1, &f.base))
+		return errors.Join(readColumn(s, 0, &f.head), readColumn(s, 1, &f.base))
 	}, name)
 	return f, err
 }
@@ -156,7 +230,7 @@ func (x *index) stamps(dir string) (map[string]stamp, error) {
 func (x *index) pending(visit func(name string, f fileState)) error {
 	return x.query("SELECT path, head, base FROM files INDEXED BY pending WHERE head IS NOT base", func(s *sqlite.Stmt) error {
 		var f fileState
-		if err := errors.Join(readRecord(s, 1, &f.head), readRecord(s, 2, &f.base)); err != nil {
+		if err := errors.Join(readColumn(s, 1, &f.head), readColumn(s, 2, &f.base)); err != nil {
 			return err
 		}
 		visit(s.ColumnText(0), f)
@@ -170,58 +244,69 @@ func (x *index) conflicts() (names []string, err error) {
 	return names, err
 }
 
-// versions visits the versions of a path in stream order.
-func (x *index) versions(name string, visit func(record)) error {
-	return x.query("SELECT record FROM versions WHERE path = ? ORDER BY seq, n", func(s *sqlite.Stmt) error {
+// versions visits the versions of a path in stream order, with the positions of their entries.
+func (x *index) versions(name string, visit func(r record, seq uint64) error) error {
+	return x.queryVersions("path = ?", name, visit)
+}
+
+// versionsAfter is like versions, but visits those of all paths after a position.
+func (x *index) versionsAfter(seq uint64, visit func(r record, seq uint64) error) error {
+	return x.queryVersions("seq > ?", seq, visit)
+}
+
+func (x *index) queryVersions(condition string, arg any, visit func(r record, seq uint64) error) error {
+	return x.queryRecords("SELECT record, seq FROM versions WHERE "+condition+" ORDER BY seq, n", func(r record, s *sqlite.Stmt) error {
+		return visit(r, uint64(s.ColumnInt64(1)))
+	}, arg)
+}
+
+// queryRecords visits the record in the first column of each row. It returns visit's error as it is.
+func (x *index) queryRecords(sql string, visit func(record, *sqlite.Stmt) error, args ...any) error {
+	var visitErr error
+	err := x.query(sql, func(s *sqlite.Stmt) error {
 		var r record
-		if err := readRecord(s, 0, &r); err != nil {
+		if err := readColumn(s, 0, &r); err != nil {
 			return err
 		}
-		visit(r)
-		return nil
-	}, name)
+		visitErr = visit(r, s)
+		return visitErr
+	}, args...)
+	return cmp.Or(visitErr, err)
 }
 
 // hasVersion reports whether any version of a path satisfies match.
 func (x *index) hasVersion(name string, match func(record) bool) (found bool, err error) {
-	err = x.versions(name, func(r record) { found = found || match(r) })
+	err = x.versions(name, func(r record, _ uint64) error {
+		found = found || match(r)
+		return nil
+	})
 	return found, err
 }
 
 // heads visits the head of each path, sorted by path.
 func (x *index) heads(visit func(record) error) error {
-	return x.query("SELECT head FROM files WHERE head IS NOT NULL ORDER BY path", func(s *sqlite.Stmt) error {
-		var r record
-		if err := readRecord(s, 0, &r); err != nil {
-			return err
-		}
-		return visit(r)
-	})
+	return x.queryRecords("SELECT head FROM files WHERE head IS NOT NULL ORDER BY path", func(r record, _ *sqlite.Stmt) error { return visit(r) })
 }
 
-// addVersion adds the nth record of an entry to the history. It becomes the head only if
-// it descends from the head, so a replayed or concurrent version changes no file.
+// addVersion adds the nth record of an entry to the history.
 func (x *index) addVersion(r record, seq uint64, n int) error {
 	data := encode(r)
 	id := sha256.Sum256(data)
-	if err := x.exec("INSERT OR IGNORE INTO versions VALUES (?, ?, ?, ?, ?)", r.Path, id[:], seq, n, data); err != nil {
+	err := x.exec("INSERT OR IGNORE INTO versions VALUES (?, ?, ?, ?, ?)", r.Path, id[:], seq, n, data)
+	if err != nil {
 		return err
 	}
+	return x.addUses(r)
+}
+
+// advanceHead makes r the head if it descends from the head, so a replayed or concurrent
+// version changes no file.
+func (x *index) advanceHead(r record) error {
 	f, err := x.file(r.Path)
 	if err != nil || !r.Vector.after(f.head.Vector) {
 		return err
 	}
-	return x.exec("INSERT INTO files (path, head) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET head = ?2", r.Path, data)
-}
-
-func (x *index) addChunk(h hash, seq uint64) error {
-	return x.exec("INSERT OR IGNORE INTO chunks VALUES (?, ?)", h[:], seq)
-}
-
-// locate returns the position of the entry that holds a chunk, or 0.
-func (x *index) locate(h hash) (seq uint64, err error) {
-	err = x.query("SELECT seq FROM chunks WHERE hash = ?", func(s *sqlite.Stmt) error { seq = uint64(s.ColumnInt64(0)); return nil }, h[:])
-	return seq, err
+	return x.exec("INSERT INTO files (path, head) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET head = ?2", r.Path, encode(r))
 }
 
 func (x *index) addEntry(e client.Entry) error {
@@ -245,7 +330,9 @@ func (x *index) queryCursor(sql string, args ...any) (c client.Cursor, err error
 	return c, err
 }
 
-// forgetStream deletes everything that was read from the stream. It keeps the bases.
+// forgetStream deletes everything that was read from the stream. It keeps the bases, the
+// format and the purges.
 func (x *index) forgetStream() error {
-	return sqlitex.ExecuteScript(x.conn, "DELETE FROM versions; DELETE FROM chunks; DELETE FROM entries; UPDATE files SET head = NULL;", nil)
+	return sqlitex.ExecuteScript(x.conn, `DELETE FROM versions; DELETE FROM chunks; DELETE FROM entries; DELETE FROM blobs; DELETE FROM pieces;
+		DELETE FROM uses; DELETE FROM lists; UPDATE purges SET logged = 0; UPDATE files SET head = NULL;`, nil)
 }

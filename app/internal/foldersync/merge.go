@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"time"
 )
@@ -13,13 +14,21 @@ func (r *round) merge(ctx context.Context, name string) error {
 		return err
 	}
 
-	l, err := r.readLocal(name, f)
+	l, err := r.tree.stat(name)
 	if l.info == nil && f.head.Kind == kindNone && f.base.Kind == kindNone && f.head.Vector.after(f.base.Vector) {
 		// The file never existed here, so it does not matter whether its name is valid.
 		r.bases = append(r.bases, fileState{base: f.head})
 		return nil
 	}
 	if err != nil || r.ignore.excludes(l.record) {
+		return err
+	}
+
+	if err := r.checkDue(l, f); err != nil {
+		return err
+	}
+
+	if l, err = r.readForUpload(ctx, l, f); err != nil {
 		return err
 	}
 
@@ -31,6 +40,9 @@ func (r *round) merge(ctx context.Context, name string) error {
 	case l.matches(head):
 		if head.Vector != nil {
 			r.bases = append(r.bases, l.syncedAs(head))
+		}
+		if len(r.lost) > 0 {
+			return r.uploadChunks(ctx, l)
 		}
 		return nil
 	case base.Vector.includes(head.Vector) && head.matches(base): // only a local change
@@ -45,6 +57,16 @@ func (r *round) merge(ctx context.Context, name string) error {
 // mergeExisting handles a new head for a path that exists locally with other content.
 func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 	head, base := f.head, f.base
+	onlyCopy, err := r.holdsPurged(l)
+	switch {
+	case err != nil:
+		return err
+	case onlyCopy && head.Kind == kindNone:
+		return r.uploadChange(ctx, l, f) // which refuses, unless the user has asked for it
+	case onlyCopy:
+		return r.resolveConflict(ctx, l, f)
+	}
+
 	descends := head.Vector.after(base.Vector)
 	if descends && l.sameContent(base) {
 		if err := r.ensureInHistory(ctx, l, base); err != nil {
@@ -68,7 +90,21 @@ func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 		return r.uploadChange(ctx, l, f)
 	}
 
-	if err := r.tree.checkSize(head.size()); err != nil {
+	return r.resolveConflict(ctx, l, f)
+}
+
+// holdsPurged reports whether l has purged content that the relay no longer has.
+func (r *round) holdsPurged(l local) (bool, error) {
+	if purged, err := r.index.isPurged(l.record); !purged {
+		return false, err
+	}
+	exists, err := r.index.hasChunks(l.record, nil)
+	return !exists, err
+}
+
+// resolveConflict keeps l as a conflict copy and applies the head.
+func (r *round) resolveConflict(ctx context.Context, l local, f fileState) error {
+	if err := r.tree.checkSize(f.head.size()); err != nil {
 		return failFile(l.Path, err)
 	}
 
@@ -80,8 +116,40 @@ func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 }
 
 // readLocal reads a path and completes it with what its base knows.
-func (r *round) readLocal(name string, f fileState) (local, error) {
-	l, err := r.tree.read(name)
+func (r *round) readLocal(ctx context.Context, name string, f fileState) (local, error) {
+	l, err := r.tree.stat(name)
+	if err != nil {
+		return l, err
+	}
+	return r.readContent(l, f, func(chunk, []byte) error { return ctx.Err() })
+}
+
+// readForUpload completes l like readLocal. If any new content can only be uploaded, it does
+// that on the way, so that the file is read once.
+func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
+	direct := l.Kind == kindFile && r.index.format() == format2 && f.base.Vector.includes(f.head.Vector)
+	if direct {
+		purges, err := r.index.purges("size = ?", l.info.Size())
+		if err != nil {
+			return l, err
+		}
+		direct = len(purges) == 0
+	}
+
+	return r.readContent(l, f, func(c chunk, data []byte) error {
+		if !direct || ctx.Err() != nil {
+			return ctx.Err()
+		}
+		r.advance(int64(c.Size))
+		if lacks, err := r.lacks(c); !lacks {
+			return err
+		}
+		return r.store(ctx, l, c, data)
+	})
+}
+
+func (r *round) readContent(l local, f fileState, visit func(chunk, []byte) error) (_ local, err error) {
+	l.Chunks, err = r.tree.split(l, visit)
 	// Only a change of the bit counts, because not every file system stores it.
 	if l.Kind == kindFile && f.base.Kind == kindFile && l.Executable == f.executable {
 		l.Executable = f.base.Executable
@@ -102,18 +170,30 @@ func (r *round) uploadChange(ctx context.Context, l local, f fileState) error {
 	return r.upload(ctx, l, version)
 }
 
-// ensureInHistory uploads a file that is about to be replaced if the relay has lost it.
+// ensureInHistory uploads a file that is about to be replaced if the relay has lost it. A
+// version that a clean-up has expired is not lost.
 func (r *round) ensureInHistory(ctx context.Context, l local, base record) error {
-	if found, err := r.index.hasVersion(l.Path, l.sameContent); found || err != nil || l.Kind != kindFile {
+	found, err := r.index.hasVersion(l.Path, l.sameContent)
+	if err != nil || l.Kind != kindFile || found && len(r.lost) == 0 {
 		return err
 	}
+
+	if found {
+		if exists, err := r.index.hasChunks(l.record, nil); !exists {
+			return err
+		}
+		if whole, err := r.canFetch(l.record); whole || err != nil {
+			return err
+		}
+	}
+
 	if err := r.upload(ctx, l, base); err != nil {
 		return err
 	}
 	if err := r.commit(ctx); err != nil {
 		return err
 	}
-	return failFile(l.Path, r.uploadErr)
+	return failFile(l.Path, cmp.Or(r.uploadErr, r.problems[l.Path]))
 }
 
 // moveAside renames a file to a conflict copy, which the next round uploads.

@@ -22,6 +22,10 @@ var mergeCases = []struct {
 	{"delete, edit", files{"d/f": "0", "d/g": "0"}, files{"d": gone}, files{"d/f": "1"}, files{"d/f": "1"}},
 	{"create, delete parent", files{"d/f": "0"}, files{"d/g": "1"}, files{"d": gone}, files{"d/g": "1"}},
 	{"rename directory", files{"d/e/f": "0"}, files{"d": gone, "x/e/f": "0"}, nil, files{"x/e/f": "0"}},
+	{"rename, edit", files{"f": "0"}, files{"f": gone, "g": "0"}, files{"f": "1"}, files{"f": "1", "g": "0"}},
+	{"rename over a file", files{"f": "0", "g": "1"}, files{"f": gone, "g": "0"}, nil, files{"g": "0"}},
+	{"rename to the parent", files{"d/f": "0"}, files{"d": "0"}, nil, files{"d": "0"}},
+	{"rename twins", files{"f": "0", "g": "0"}, files{"f": gone, "g": gone, "x": "0", "y": "0", "z": "0"}, nil, files{"x": "0", "y": "0", "z": "0"}},
 	{"change case", files{"d/f": "0"}, files{"d": gone, "D/F": "0"}, nil, files{"D/F": "0"}},
 	{"swap kinds", files{"f": "0", "d/g": "1"}, files{"f": gone, "f/g": "2", "d": "3"}, nil, files{"f/g": "2", "d": "3"}},
 	{"file, directory", nil, files{"x": "1"}, files{"x/f": "2"}, files{"x(a)": "1", "x/f": "2"}},
@@ -32,8 +36,11 @@ var mergeCases = []struct {
 
 // TestMerge runs each case with a kill of b at each crash point in turn, and then without.
 func TestMerge(t *testing.T) {
-	t.Parallel()
-	_, a, b := pair(t, nil)
+	inBothFormats(t, testMerge)
+}
+
+func testMerge(t *testing.T, w *world) {
+	a, b := w.pair(nil)
 	runs := 0
 	for _, c := range mergeCases {
 		t.Run(c.name, func(t *testing.T) {
@@ -146,14 +153,18 @@ func TestMetadata(t *testing.T) {
 }
 
 func TestEditAndRenameReuseChunks(t *testing.T) {
-	t.Parallel()
+	inBothFormats(t, testEditAndRenameReuseChunks)
+}
+
+func testEditAndRenameReuseChunks(t *testing.T, w *world) {
 	content := randomText(5 << 20)
-	w, a, b := pair(t, files{"f": content})
+	a, b := w.pair(files{"f": content})
+	editLimit := map[int]int64{1: 2 * maxChunk1, 2: 2 * normalChunk2}[w.format]
 	content = content[:1<<20] + "inserted" + content[1<<20:]
 	for _, step := range []struct {
 		change files
 		limit  int64
-	}{{files{"f": content}, 2 * maxChunk}, {files{"f": gone, "g": content}, 8 << 10}} {
+	}{{files{"f": content}, editLimit}, {files{"f": gone, "g": content}, 8 << 10}} {
 		w.uploaded.Store(0)
 		a.apply(step.change)
 		syncAll(a, b)

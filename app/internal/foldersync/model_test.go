@@ -8,7 +8,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,8 +21,15 @@ import (
 
 var seeds = flag.Uint64("seeds", 1, "number of seeds for TestModel")
 
+// faults selects what a model does besides edits, kills, races and lost responses.
+type faults struct {
+	format                        int
+	restores, cleanups, lostBlobs bool
+}
+
 // TestModel applies random operations to three folders. In the end they must be equal, hold
-// all content that no user replaced or deleted, and have every synced version in the history.
+// all content that no user replaced or deleted, and have every kept version in the history.
+// Purged content must not return to the relay.
 func TestModel(t *testing.T) {
 	t.Parallel()
 	operations := 1000
@@ -28,28 +37,23 @@ func TestModel(t *testing.T) {
 		operations = 200
 	}
 	for seed := range *seeds {
-		for _, restores := range []bool{false, true} {
-			t.Run(fmt.Sprintf("seed=%d,restores=%t", seed, restores), func(t *testing.T) {
+		for _, f := range []faults{
+			{format: 1}, {format: 1, restores: true}, {format: 2, cleanups: true}, {format: 2, restores: true, cleanups: true, lostBlobs: true},
+		} {
+			t.Run(fmt.Sprintf("seed=%d,%+v", seed, f), func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(t)
+				w.format = f.format
 				m := &model{
-					world: w, random: rand.New(rand.NewPCG(seed, 0)), live: map[string]bool{}, synced: map[string]bool{},
-					clock:     time.Unix(1e9, 0),
+					world: w, faults: f, random: rand.New(rand.NewPCG(seed, 0)), clock: time.Unix(1e9, 0),
+					live: map[string]bool{}, synced: map[string]bool{}, purged: map[string]bool{}, removed: map[string]bool{},
 					computers: []*computer{w.computer("a"), w.computer("b"), w.computer("c")},
 				}
 				for i := range operations {
-					if restores && m.random.IntN(40) == 0 {
-						m.backUpOrRestore()
-					}
+					m.fault()
 					m.step(fmt.Sprint("content ", i))
 					if i%100 == 99 {
 						m.converge()
-					}
-				}
-				stored := m.computers[0].stored()
-				for content := range m.synced {
-					if !stored[content] && content != emptyDir {
-						t.Errorf("%q is missing from the history", content)
 					}
 				}
 			})
@@ -59,12 +63,117 @@ func TestModel(t *testing.T) {
 
 type model struct {
 	*world
+	faults    faults
 	random    *rand.Rand
 	computers []*computer
 	backup    string
 	clock     time.Time
 	live      map[string]bool // contents that no user has replaced or deleted
 	synced    map[string]bool // contents that were in a folder after a complete sync
+	purged    map[string]bool // contents that a purge has selected
+	removed   map[string]bool // those of them that have left the relay, and must stay away
+	repaired  bool            // no blob of a current file is lost
+	contents  []string        // all that were written
+}
+
+func (m *model) fault() {
+	switch n := m.random.IntN(120); {
+	case n < 3 && m.faults.restores:
+		m.backUpOrRestore()
+	case n < 3:
+	case n < 9 && m.faults.cleanups:
+		m.cleanUp()
+	case n == 9 && m.faults.lostBlobs:
+		m.loseBlob()
+	}
+}
+
+// loseBlob deletes the blob of a current file.
+func (m *model) loseBlob() {
+	c := m.computers[m.random.IntN(3)]
+	f, err := c.db.file(m.existingPath(c))
+	check(m.t, err)
+	names, _ := m.blobFiles()
+	for _, part := range f.head.Chunks {
+		at, _, err := c.newReplica().locate(part.Hash)
+		check(m.t, err)
+		for _, name := range names {
+			if strings.HasSuffix(at.blob.String(), filepath.Base(name)) {
+				check(m.t, os.Remove(name))
+			}
+		}
+	}
+	clear(m.synced)
+	m.repaired = false
+	m.verify()
+}
+
+// cleanUp runs a clean-up that may be killed, or may race with a sync.
+func (m *model) cleanUp() {
+	i := m.random.IntN(3)
+	c, other := m.computers[i], m.computers[(i+1)%3]
+	m.sync(c)
+	cleanup := m.openCleanup(c)
+	defer cleanup.Close()
+
+	var policy Policy
+	switch m.random.IntN(4) {
+	case 0:
+		policy.Keep = new(time.Duration)
+		clear(m.synced)
+	case 1:
+		policy.Keep = new(time.Hour)
+	default:
+		if deleted, _ := cleanup.Deleted(); len(deleted) > 0 {
+			policy.Purge = []string{deleted[m.random.IntN(len(deleted))].Path}
+		}
+	}
+
+	selected, err := cleanup.purgedContents(policy.Purge)
+	check(m.t, err)
+	for _, content := range m.contents {
+		if selected[recordOf(content).contentID()] {
+			m.purged[content] = true
+		}
+	}
+
+	step, disturb := m.random.IntN(5), m.random.IntN(3)
+	cleanup.crashPoint = func() {
+		if step--; step == -1 && disturb == 0 {
+			panic(errKilled)
+		} else if step == -1 && disturb == 1 {
+			m.sync(other)
+		}
+	}
+	runUntilKilled(func() {
+		_, err := cleanup.Run(m.t.Context(), policy, nil)
+		check(m.t, err)
+	})
+
+	// A queued entry, or a restore, can bring back what its author did not know to be purged.
+	queued := slices.ContainsFunc(m.computers, func(c *computer) bool { n, _, _ := c.client.Queued(); return n > 0 })
+	if !queued && !m.faults.restores {
+		m.noteRemoved(cleanup.log)
+	}
+}
+
+func recordOf(content string) record {
+	return record{Kind: kindFile, Chunks: []chunk{chunkOf([]byte(content))}}
+}
+
+// noteRemoved finds the purged contents that the relay lacks, and checks that none has returned.
+func (m *model) noteRemoved(r *replica) {
+	check(m.t, r.pull(m.t.Context()))
+	for content := range m.purged {
+		exists, err := r.index.hasChunks(recordOf(content), nil)
+		check(m.t, err)
+		if exists && m.removed[content] {
+			m.t.Fatalf("%q is back on the relay", content)
+		}
+		purged, err := r.index.isPurged(recordOf(content))
+		check(m.t, err)
+		m.removed[content] = purged && !exists
+	}
 }
 
 func (m *model) step(content string) {
@@ -135,6 +244,7 @@ func (m *model) edit(c *computer, name, content string) {
 	c.apply(changes)
 	if content != gone && content != emptyDir {
 		m.live[content] = true
+		m.contents = append(m.contents, content)
 		// The time is part of a conflict copy's name, and the seed alone must decide the run.
 		m.clock = m.clock.Add(time.Second)
 		check(m.t, os.Chtimes(c.path(name), m.clock, m.clock))
@@ -151,9 +261,13 @@ func (m *model) rename(c *computer, from, to string) {
 }
 
 func (m *model) sync(c *computer) {
-	syncAll(c)
+	for _, p := range c.mustSync().Problems {
+		if !p.Purged && !(m.faults.lostBlobs && isAny(c.problems[p.Path], errLost, errRenaming)) {
+			m.t.Fatalf("%s has the problem %v", c.o.Computer, p)
+		}
+	}
 	for _, content := range userFiles(c) {
-		m.synced[content] = true
+		m.synced[content] = !m.faults.lostBlobs || m.repaired
 	}
 }
 
@@ -172,26 +286,60 @@ func (m *model) backUpOrRestore() {
 
 // converge syncs until nothing is sent, and checks the folders.
 func (m *model) converge() {
-	for round, sent := 0, true; sent; round++ {
-		if round == 5 {
+	for round, busy := 0, true; busy; round++ {
+		if round == 6 {
 			m.t.Fatal("the folders do not converge")
 		}
-		sent = round == 0 // a queue from before may have been flushed
+		busy = round == 0 // a queue from before may have been flushed
 		for _, c := range m.computers {
+			c.repaired = time.Time{} // a day has passed
 			m.sync(c)
-			sent = sent || c.status.Sent > 0
+			busy = busy || c.status.Sent > 0 || slices.ContainsFunc(c.status.Problems, func(p Problem) bool { return !p.Purged })
 		}
 	}
-	want := m.computers[0].files()
-	for _, c := range m.computers[1:] {
-		if diff := cmp.Diff(want, c.files()); diff != "" {
+	m.repaired = true
+
+	a := m.computers[0]
+	var present []string
+	for _, c := range m.computers {
+		m.sync(c)
+		present = slices.AppendSeq(present, maps.Values(c.files()))
+		if diff := cmp.Diff(m.shared(a), m.shared(c)); diff != "" {
 			m.t.Fatalf("a and %s differ:\n%s", c.o.Computer, diff)
 		}
 	}
-	present := slices.Collect(maps.Values(want))
 	for content := range m.live {
 		if !slices.Contains(present, content) {
 			m.t.Fatalf("%q was lost", content)
 		}
 	}
+
+	if m.faults.cleanups {
+		m.runCleanup(a, Policy{}) // completes the purges
+		m.noteRemoved(a.newReplica())
+	}
+
+	stored := a.stored()
+	for content, kept := range m.synced {
+		if kept && !stored[content] && content != emptyDir && !m.purged[content] {
+			m.t.Fatalf("%q is missing from the history", content)
+		}
+	}
+}
+
+// shared returns the paths in a folder, without the purged files and the directories that
+// only they keep.
+func (m *model) shared(c *computer) files {
+	found := c.files()
+	for name := range maps.Clone(found) {
+		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+			found[dir] = emptyDir
+		}
+	}
+	for name, err := range c.problems {
+		if errors.Is(err, errOccupied) || m.purged[found[name]] {
+			delete(found, name)
+		}
+	}
+	return found
 }

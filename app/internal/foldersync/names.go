@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,6 +20,7 @@ import (
 const (
 	markerName = ".hearth-sync"
 	tempPrefix = markerName + "-tmp-"
+	partPrefix = tempPrefix + "part-" // of a download that can be resumed
 
 	// conflictTag identifies conflict copies. The index's schema depends on it.
 	conflictTag = " (conflict from "
@@ -40,6 +42,12 @@ func isReserved(name string) bool {
 
 // tempName returns a new temporary name in the directory of name.
 func tempName(name string) string { return path.Join(path.Dir(name), tempPrefix+rand.Text()) }
+
+// partName returns the name of the temporary file in which the download of r resumes.
+func partName(r record) string {
+	id := r.id()
+	return partPrefix + hex.EncodeToString(id[:12])
+}
 
 // checkPath checks that name may appear in a stream.
 func checkPath(name string) error {

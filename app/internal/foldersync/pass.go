@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -15,16 +16,20 @@ const maxRounds = 12
 // pass is one sync of a folder. It repeats rounds until one finds nothing to do.
 type pass struct {
 	*Folder
-	watch     func(dir string) // receives each scanned directory
-	fetcher   *fetcher
-	dirty     map[string]bool  // paths that the next round scans
-	invalid   map[string]error // problems with entries
-	uploadErr error            // uploads are paused, but downloads continue
+	*replica
+	watch   func(dir string) // receives each scanned directory
+	dirty   map[string]bool  // paths that the next round scans
+	checked bool             // for lost blobs
+
+	uploadErr   error // an entry was refused: uploads are paused, but downloads continue
+	refusal     error // a blob was refused: uploads are limited
+	uploadLimit int64 // the size in bytes of the largest file whose content is uploaded
 }
 
 // Sync scans the folder and exchanges all changes with the relay. Files that cannot be
 // synced are listed in [Status.Problems] and cause no error.
 func (f *Folder) Sync(ctx context.Context) (Status, error) {
+	clear(f.postponed)
 	err := f.sync(ctx, everything(), func(string) {})
 	return f.status, err
 }
@@ -45,7 +50,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return err
 	}
 
-	p := &pass{Folder: f, watch: watch, fetcher: newFetcher(f.index, f.stream), dirty: dirty, invalid: make(map[string]error)}
+	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, dirty: dirty, uploadLimit: MaxFileSizeLimit}
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
 		if isDataLoss(err) && i < maxRounds-1 { // a pass that ends with a reset has not synced
@@ -60,12 +65,23 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		}
 	}
 
-	if p.uploadErr != nil {
-		return p.uploadErr
+	if err := cmp.Or(p.uploadErr, p.refusal); err != nil {
+		return err
+	}
+
+	if p.checked {
+		f.repaired = time.Now()
 	}
 
 	maps.Copy(f.problems, p.invalid)
 	return f.reportIdle()
+}
+
+func (f *Folder) newReplica() *replica {
+	r := newReplica(f.db, f.client)
+	r.lost = f.lostBlobs
+	r.onPull = func() { f.report(Syncing) }
+	return r
 }
 
 // flushQueue sends the client's queue. A refusal, such as of a full relay or for a read-only
@@ -85,6 +101,15 @@ func (p *pass) flushQueue(ctx context.Context) error {
 // resetStream starts over after the relay was restored or wiped. The index is reset last,
 // so that its cursor detects the loss again after a crash.
 func (p *pass) resetStream(ctx context.Context) error {
+	// The new connection recreates a missing stream in its current format.
+	if err := p.disconnect(); err != nil {
+		return err
+	}
+	if err := p.connect(ctx); err != nil {
+		return err
+	}
+	p.replica = p.newReplica()
+
 	err := p.stream.Reset(ctx)
 	p.status.Recovered = time.Now()
 	p.report(Syncing)
@@ -93,5 +118,8 @@ func (p *pass) resetStream(ctx context.Context) error {
 	}
 	p.crashPoint()
 	p.dirty = everything()
+	p.checked = false
+	p.repaired = time.Time{}
+	clear(p.postponed)
 	return p.index.forgetStream()
 }

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"os"
 	"runtime"
+	"sync"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -71,4 +72,32 @@ func TestMountWithinFolderDeletesNothing(t *testing.T) {
 	check(t, unix.Unmount(a.path("disk"), unix.MNT_DETACH))
 	syncAll(b, a, b)
 	wantFiles(files{"disk/hidden": "0", "disk/new": "2", "other": "1"}, a, b)
+}
+
+func TestFileThatCannotBeReplacedIsDownloadedOnce(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(files{"f": "0"})
+		file, err := os.Open(b.path("f"))
+		check(t, err)
+		defer file.Close()
+		const immutable = 0x10
+		flags, err := unix.IoctlGetUint32(int(file.Fd()), unix.FS_IOC_GETFLAGS)
+		if err != nil || unix.IoctlSetPointerInt(int(file.Fd()), unix.FS_IOC_SETFLAGS, int(flags|immutable)) != nil {
+			t.Skip("needs root and immutable files")
+		}
+		release := sync.OnceFunc(func() { check(t, unix.IoctlSetPointerInt(int(file.Fd()), unix.FS_IOC_SETFLAGS, int(flags))) })
+		defer release()
+
+		want := files{"f": randomText(1 << 20)}
+		a.apply(want)
+		syncAll(a)
+		for range 3 {
+			b.wantProblems(map[string]string{"f": "not permitted"})
+		}
+		release()
+		b.reopen()
+		syncAll(b)
+		wantFiles(want, b)
+		wantTraffic(t, "four passes", &b.downloaded, len(want["f"])*105/100)
+	})
 }

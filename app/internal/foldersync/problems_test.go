@@ -12,7 +12,7 @@ func TestPathsCannotLeaveFolder(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
 	outside := filepath.Join(filepath.Dir(b.o.Dir), "escaped")
-	want := map[string]string{"entry 3": "invalid"}
+	want := map[string]string{"entry 4": "invalid"}
 	a.push([]byte("garbage"))
 	for _, name := range []string{"../escaped", "d/../../escaped", outside + "/", ".", "a\x00b", markerName, "d/.HEARTH-SYNC"} {
 		a.push(entryOf(record{Path: name, Kind: kindFile, Vector: vector{1: 1}}))

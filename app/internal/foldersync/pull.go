@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"hearth/internal/escape"
 	"hearth/relay/client"
 )
@@ -14,17 +16,17 @@ import (
 const pullBatchSize = 8 << 20
 
 // acknowledge advances the client's cursor to that of the index, and returns it.
-func (f *Folder) acknowledge() (client.Cursor, error) {
-	cursor, err := f.index.cursor()
+func acknowledge(x *index, stream *client.Stream) (client.Cursor, error) {
+	cursor, err := x.cursor()
 	if err != nil {
 		return cursor, err
 	}
-	return cursor, f.stream.Ack(cursor)
+	return cursor, stream.Ack(cursor)
 }
 
 // pull reads new entries into the index. It changes no files.
-func (p *pass) pull(ctx context.Context) error {
-	cursor, err := p.acknowledge()
+func (r *replica) pull(ctx context.Context) error {
+	cursor, err := acknowledge(r.index, r.stream)
 	if err != nil {
 		return err
 	}
@@ -33,7 +35,7 @@ func (p *pass) pull(ctx context.Context) error {
 	size := 0
 	commit := func() error {
 		for _, e := range batch {
-			if err := p.indexEntry(e, cursor.Seq == 0); err != nil {
+			if err := r.indexEntry(e, cursor.Seq == 0); err != nil {
 				return err
 			}
 			cursor = e.Cursor
@@ -42,74 +44,139 @@ func (p *pass) pull(ctx context.Context) error {
 		return nil
 	}
 
-	for e, err := range p.stream.Pull(ctx) {
+	for e, err := range r.stream.Pull(ctx) {
 		if err != nil {
 			return err
 		}
 		batch = append(batch, e)
 		size += len(e.Data)
 		if size >= pullBatchSize {
-			if err := p.index.transaction(commit); err != nil {
+			if err := r.index.transaction(commit); err != nil {
 				return err
 			}
-			p.report(Syncing)
+			r.onPull()
 		}
 	}
 
-	return p.index.transaction(commit)
+	if err := r.index.transaction(commit); err != nil || cursor.Seq > 0 {
+		return err
+	}
+	return r.index.setStart(nil) // a stream without a format entry has format 1
 }
 
 // indexEntry adds an entry to the index. Entries cannot be deleted, so an invalid one is
 // reported and skipped, unless it shows that the stream is not a folder.
-func (p *pass) indexEntry(e client.Entry, first bool) error {
-	seq := e.Cursor.Seq
-	label := fmt.Sprintf("entry %d", seq)
+func (r *replica) indexEntry(e client.Entry, first bool) error {
 	decoded, err := decodeEntry(e.Data)
-	if err != nil {
-		if first || errors.Is(err, ErrNewerFormat) {
-			return err
-		}
-		p.invalid[label] = errInvalidVersion
-		return p.index.addEntry(e)
+	if err != nil && (first || errors.Is(err, ErrNewerFormat)) {
+		return err
+	}
+	if err == nil && decoded.MovedTo != "" {
+		return &MovedError{Stream: decoded.MovedTo}
 	}
 
-	included := make(map[hash]bool, len(decoded.Chunks))
-	for _, data := range decoded.Chunks {
-		h := p.fetcher.add(data)
-		included[h] = true
-		if err := p.index.addChunk(h, seq); err != nil {
+	if first {
+		if err := r.index.setStart(decoded.Start); err != nil {
 			return err
 		}
 	}
 
-	for n, data := range decoded.Records {
-		r, err := decodeRecord(data)
-		if err != nil {
-			p.invalid[cmp.Or(escape.Truncate(r.Path, maxPath), label)] = err
-			continue
-		}
-		// A version that was sent during a restore may lack chunks. Its author resends it.
-		complete, err := p.hasChunks(r, included)
-		if complete {
-			err = p.index.addVersion(r, seq, n)
-		}
-		if err != nil {
-			return err
-		}
+	if err != nil || decoded.format != r.index.format() {
+		r.invalid[entryLabel(e)] = errInvalidVersion
+	} else if err := r.apply(e, decoded); err != nil {
+		return err
 	}
-
-	return p.index.addEntry(e)
+	return r.index.addEntry(e)
 }
 
-// hasChunks reports whether all chunks of r are in included or in the index.
-func (p *pass) hasChunks(r record, included map[hash]bool) (bool, error) {
-	for _, c := range r.Chunks {
-		if included[c.Hash] {
-			continue
+func entryLabel(e client.Entry) string { return fmt.Sprintf("entry %d", e.Cursor.Seq) }
+
+// apply follows the rules of docs/design/sync.md, so that all readers agree.
+func (r *replica) apply(e client.Entry, decoded entry) error {
+	included, err := r.indexContent(e, decoded)
+	if err != nil {
+		return err
+	}
+
+	err = r.eachRecord(e, decoded.History, func(v record, n int) error { return r.index.addVersion(v, e.Cursor.Seq, n) })
+	if err != nil {
+		return err
+	}
+
+	err = r.eachRecord(e, decoded.Records, func(v record, n int) error {
+		// A version that met a restore or a clean-up may lack chunks. Its author resends it.
+		if complete, err := r.index.hasChunks(v, included); !complete {
+			return err
 		}
-		if seq, err := p.index.locate(c.Hash); seq == 0 {
-			return false, err
+		r.newest = e.Cursor.Seq
+		if err := r.index.addVersion(v, e.Cursor.Seq, len(decoded.History)+n); err != nil {
+			return err
+		}
+		return r.index.advanceHead(v)
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, p := range decoded.Purges {
+		if err := r.index.addPurge(p); err != nil {
+			return err
 		}
 	}
-	return true, nil
+
+	// A seal binds no position, so the cursor is what stops a replay.
+	if decoded.Retire != nil && decoded.Retire.After == e.Previous.String() {
+		return r.index.retire(decoded.Retire.Blobs)
+	}
+	return nil
+}
+
+// indexContent adds the chunks, blobs and chunk lists of an entry, and returns its chunks.
+func (r *replica) indexContent(e client.Entry, decoded entry) (map[hash]bool, error) {
+	included := make(map[hash]bool)
+	for _, data := range decoded.Chunks {
+		h := r.cache.add(data)
+		included[h] = true
+		if err := r.index.addChunk(h, e.Cursor.Seq); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, a := range decoded.Blobs {
+		added, err := r.index.announce(a)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range a.Pieces {
+			included[p.Hash] = included[p.Hash] || added
+		}
+	}
+
+	for _, part := range decoded.Lists {
+		if err := r.index.addList(part); err != nil {
+			return nil, err
+		}
+	}
+	return included, nil
+}
+
+// eachRecord visits the valid records with their numbers, and reports the others.
+func (r *replica) eachRecord(e client.Entry, records []cbor.RawMessage, visit func(record, int) error) (err error) {
+	list := func(id hash) (chunks []chunk) {
+		chunks, err = r.index.list(id)
+		return chunks
+	}
+
+	for n, data := range records {
+		v, invalid := decodeRecord(data, r.index.format(), list)
+		if invalid == nil {
+			err = visit(v, n)
+		} else {
+			r.invalid[cmp.Or(escape.Truncate(v.Path, maxPath), entryLabel(e))] = invalid
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

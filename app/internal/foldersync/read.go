@@ -1,25 +1,13 @@
 package foldersync
 
 import (
-	"bufio"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"slices"
 
 	"github.com/dustin/go-humanize"
-	"github.com/restic/chunker"
-)
-
-// Chunking is part of the format: equal files must have equal chunks on all computers.
-const (
-	polynomial  = chunker.Pol(0x3DA3358B4DC173)
-	minChunk    = 16 << 10
-	maxChunk    = 256 << 10
-	averageBits = 16 // a boundary follows minChunk after 64 KiB on average
 )
 
 // local is the state of a path on disk. Its record has no vector.
@@ -68,6 +56,15 @@ func (t *tree) checkSize(size int64) error {
 // read returns the current state of a path. Only a path that certainly does not exist has
 // kindNone; anything unreadable is an error.
 func (t *tree) read(name string) (local, error) {
+	l, err := t.stat(name)
+	if err == nil {
+		l.Chunks, err = t.split(l, nil)
+	}
+	return l, err
+}
+
+// stat is like read, but leaves out the chunks.
+func (t *tree) stat(name string) (local, error) {
 	at, err := t.lookup(name)
 	l := local{record: record{Path: name}, location: at}
 	if at.info == nil {
@@ -84,49 +81,64 @@ func (t *tree) read(name string) (local, error) {
 	l.Kind = kindFile
 	l.Executable = isExecutable(at.info)
 	l.Modified = at.info.ModTime().UnixNano()
-	l.Chunks, err = t.split(at)
-	return l, failFile(name, err)
+	return l, nil
 }
 
-// split returns the chunks of a file, or errChanged if it no longer matches at.info.
-func (t *tree) split(at location) (chunks []chunk, err error) {
-	file, err := t.root.Open(at.disk)
+// split returns the chunks of a file, or errChanged if it no longer matches l.info. It passes
+// each chunk to visit, if that is not nil.
+func (t *tree) split(l local, visit func(chunk, []byte) error) (chunks []chunk, err error) {
+	if l.Kind != kindFile {
+		return nil, nil
+	}
+
+	f, err := t.chunking(l.info.Size())
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	if t.reader == nil {
-		t.reader = bufio.NewReaderSize(nil, maxChunk)
+
+	file, err := t.root.Open(l.disk)
+	if err != nil {
+		return nil, failFile(l.Path, err)
 	}
-	t.reader.Reset(io.LimitReader(file, at.info.Size()))
-	splitter := chunker.NewBase(polynomial, chunker.WithBaseBoundaries(minChunk, maxChunk), chunker.WithBaseAverageBits(averageBits))
+	defer file.Close()
+
+	next, err := t.splitter.open(io.LimitReader(file, l.info.Size()), f)
+	if err != nil {
+		return nil, err
+	}
+
 	for {
-		data, err := t.reader.Peek(maxChunk)
+		data, err := next()
 		if err != nil && !errors.Is(err, io.EOF) {
-			return nil, err
+			return nil, failFile(l.Path, err)
 		}
 		if len(data) == 0 {
 			break
 		}
-		if n := splitter.NextSplitPoint(data); n > 0 {
-			data = data[:n]
+
+		c := chunkOf(data)
+		chunks = append(chunks, c)
+		if visit == nil {
+			continue
 		}
-		chunks = append(chunks, chunk{Hash: sha256.Sum256(data), Size: uint32(len(data))})
-		_, _ = t.reader.Discard(len(data)) // the data is buffered
+		if err := visit(c, data); err != nil {
+			return nil, err
+		}
 	}
+
 	info, err := file.Stat()
-	if err == nil && stampOf(info) != stampOf(at.info) {
+	if err == nil && stampOf(info) != stampOf(l.info) {
 		err = errChanged
 	}
-	return chunks, err
+	return chunks, failFile(l.Path, err)
 }
 
 // checkUnchanged fails with errChanged unless l still describes its path.
 func (t *tree) checkUnchanged(l local) error {
 	if l.Kind == kindFile && l.stamp == stampUnknown {
-		chunks, err := t.split(l.location)
+		chunks, err := t.split(l, nil)
 		if err != nil {
-			return failFile(l.Path, err)
+			return err
 		}
 		if !slices.Equal(chunks, l.Chunks) {
 			return failFile(l.Path, errChanged)
@@ -140,14 +152,4 @@ func (t *tree) checkUnchanged(l local) error {
 		err = errChanged
 	}
 	return failFile(l.Path, err)
-}
-
-// readChunk reads c from a file, or returns errChanged if the file holds other data there.
-func readChunk(file *os.File, offset int64, c chunk) ([]byte, error) {
-	data := make([]byte, c.Size)
-	_, err := file.ReadAt(data, offset)
-	if errors.Is(err, io.EOF) || err == nil && sha256.Sum256(data) != c.Hash {
-		err = errChanged
-	}
-	return data, err
 }

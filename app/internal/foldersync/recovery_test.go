@@ -22,7 +22,11 @@ func wantError(t *testing.T, got, want error) {
 }
 
 func entryOf(records ...record) []byte {
-	var e entry
+	return entryIn(format2, records...)
+}
+
+func entryIn(f format, records ...record) []byte {
+	e := entry{format: f}
 	for _, r := range records {
 		e.Records = append(e.Records, cbor.RawMessage(encode(r)))
 	}
@@ -34,30 +38,35 @@ func TestRelayLosesData(t *testing.T) {
 	for _, wiped := range []bool{false, true} {
 		for _, olderFirst := range []bool{false, true} {
 			t.Run(fmt.Sprintf("wiped=%t,olderFirst=%t", wiped, olderFirst), func(t *testing.T) {
-				w, a, b := pair(t, files{"kept": "0", "f": "1", "deleted": "x"})
-				backup := w.backUp()
-				a.apply(files{"f": "2", "d/new": "n"})
-				syncAll(a, b)
-				a.apply(files{"f": "3", "deleted": gone})
-				syncAll(a)
-				if wiped {
-					backup = t.TempDir()
-				}
-				w.restore(backup)
-				if olderFirst {
-					a, b = b, a
-				}
-				a.reopen() // with the key only
-				syncAll(a, b, a)
-				if a.status.Recovered.IsZero() || b.status.Recovered.IsZero() {
-					t.Error("the loss was not reported")
-				}
-				c := w.computer("c")
-				syncAll(c)
-				wantFiles(files{"kept": "0", "f": "3", "d/new": "n"}, a, b, c)
-				if stored := c.stored(); !stored["2"] || !stored["x"] {
-					t.Errorf("replaced files are missing from the history %v", stored)
-				}
+				inBothFormats(t, func(t *testing.T, w *world) {
+					a, b := w.pair(files{"kept": "0", "f": "1", "deleted": "x"})
+					backup := w.backUp()
+					a.apply(files{"f": "2", "d/new": "n"})
+					syncAll(a, b)
+					a.apply(files{"f": "3", "deleted": gone})
+					syncAll(a)
+					if wiped {
+						backup = t.TempDir()
+					}
+					w.restore(backup)
+					if olderFirst {
+						a, b = b, a
+					}
+					a.reopen() // with the key only
+					syncAll(a, b, a)
+					if a.status.Recovered.IsZero() || b.status.Recovered.IsZero() {
+						t.Error("the loss was not reported")
+					}
+					c := w.computer("c")
+					syncAll(c)
+					wantFiles(files{"kept": "0", "f": "3", "d/new": "n"}, a, b, c)
+					if stored := c.stored(); !stored["2"] || !stored["x"] {
+						t.Errorf("replaced files are missing from the history %v", stored)
+					}
+					if c.status.Format != w.format {
+						t.Errorf("the stream now has format %d", c.status.Format)
+					}
+				})
 			})
 		}
 	}
@@ -97,7 +106,7 @@ func TestReplayChangesNothing(t *testing.T) {
 		a.apply(files{"f": content})
 		syncAll(a)
 	}
-	for e, err := range a.stream.Read(t.Context(), client.Cursor{}, 3) {
+	for e, err := range a.client.Read(t.Context(), client.Cursor{}, 3) {
 		check(t, err)
 		a.push(e.Data)
 	}
@@ -172,8 +181,11 @@ func TestOpenRefusals(t *testing.T) {
 }
 
 func TestFullRelayStillDelivers(t *testing.T) {
-	t.Parallel()
-	w, a, b := pair(t, nil)
+	inBothFormats(t, testFullRelayStillDelivers)
+}
+
+func testFullRelayStillDelivers(t *testing.T, w *world) {
+	a, b := w.pair(nil)
 	w.options.Quotas = map[string]uint64{"default": 10_000}
 	w.restore(w.dir)
 	want := files{"large": randomText(20_000), "f": "1"}

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"time"
@@ -29,12 +30,7 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 		return "", err
 	}
 
-	relay, err := o.Relay()
-	if err != nil {
-		return "", err
-	}
-
-	stream, err := client.Open(ctx, client.Options{Relay: relay, Stream: m.Stream, Passphrase: o.Passphrase, Key: o.Key})
+	stream, err := o.openStream(ctx, m.Stream)
 	if err != nil {
 		return "", err
 	}
@@ -42,7 +38,7 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 
 	err = checkCursor(ctx, x, stream)
 	if err == nil {
-		kept, err = restore(ctx, o, newFetcher(x, stream), version)
+		kept, err = restore(ctx, o, newReplica(x, stream), version)
 	}
 
 	if isDataLoss(err) {
@@ -53,11 +49,12 @@ func Restore(ctx context.Context, o Options, name string, number int) (kept stri
 
 func findVersion(x *index, name string, number int) (version record, err error) {
 	count := 0
-	err = x.versions(name, func(r record) {
+	err = x.versions(name, func(r record, _ uint64) error {
 		count++
 		if count == number {
 			version = r
 		}
+		return nil
 	})
 	switch {
 	case err != nil:
@@ -67,7 +64,12 @@ func findVersion(x *index, name string, number int) (version record, err error) 
 	case version.Kind != kindFile:
 		return version, fmt.Errorf("version %d of %s is a deletion; choose another one", number, name)
 	}
-	return version, nil
+
+	exists, err := x.hasChunks(version, nil)
+	if err == nil && !exists {
+		err = fmt.Errorf("version %d of %s has expired: the relay no longer has its content", number, name)
+	}
+	return version, err
 }
 
 // checkCursor verifies that the relay still holds everything that the index lists.
@@ -84,8 +86,8 @@ func checkCursor(ctx context.Context, x *index, stream *client.Stream) error {
 	return nil
 }
 
-func restore(ctx context.Context, o Options, f *fetcher, version record) (kept string, err error) {
-	t, err := openTree(o.Dir, MaxFileSizeLimit)
+func restore(ctx context.Context, o Options, r *replica, version record) (kept string, err error) {
+	t, err := openTree(o.Dir, MaxFileSizeLimit, r.index.chunking)
 	if err != nil {
 		return "", err
 	}
@@ -103,22 +105,32 @@ func restore(ctx context.Context, o Options, f *fetcher, version record) (kept s
 		return "", fmt.Errorf("%s is now a folder; rename it first", l.Path)
 	}
 
-	synced, err := f.index.hasVersion(l.Path, l.sameContent)
+	if l.collides {
+		return "", failFile(l.Path, errCollision)
+	}
+
+	synced, err := r.index.hasVersion(l.Path, l.sameContent)
+	if synced {
+		synced, err = r.index.hasChunks(l.record, nil) // an expired version is no copy
+	}
 	if err != nil {
 		return "", err
 	}
 
 	version.Modified = time.Now().UnixNano()
-	s, err := t.stage(version, l, f.source(ctx, l.Path))
-	if err != nil {
+	s := stage(version, l)
+	defer t.discard(s)
+	if err := r.fill(ctx, t, []*stagedFile{s}, func(int64) {}); err != nil {
 		return "", err
+	}
+	if errors.Is(s.err, errLost) {
+		return "", fmt.Errorf("the relay lacks this version of %s; after a clean-up, sync the folder first", l.Path)
 	}
 
 	t.syncStaged(s)
-	if l.Kind == kindFile && !synced {
+	if l.Kind == kindFile && !synced && s.err == nil {
 		l.Computer = o.Computer
 		if kept, err = t.moveAside(l); err != nil {
-			t.discard(s)
 			return "", err
 		}
 		s.target = l.removed()

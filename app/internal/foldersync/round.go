@@ -3,40 +3,43 @@ package foldersync
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
+	"path"
 	"time"
 )
 
 const (
-	// batchFiles and batchBytes limit the changes that share one round of disk syncs.
-	batchFiles = 2000
-	batchBytes = 64 << 20
+	// batchFiles and maxBatchBytes limit the changes that share one round of disk syncs.
+	batchFiles    = 2000
+	maxBatchBytes = 64 << 20
 
-	progressInterval = 100 * time.Millisecond
+	// maxUnindexed is the number of uploaded chunks that a round remembers before it pulls.
+	maxUnindexed = 50_000
 )
 
 // round pulls, finds the paths that differ, and merges each of them once.
 type round struct {
 	*pass
-	tree *tree
-	work map[string]bool // paths to merge; true for probable deletions
+	tree    *tree
+	work    map[string]task
+	renames renames
+	failed  []string // paths whose merge failed, perhaps because of a parent
 
 	// The current batch.
-	bases       []fileState
-	staged      []*stagedFile
-	stagedBytes int64
-	entry       entry // being filled
-	entryBytes  int
-	outgoing    [][]byte // full entries
+	bases      []fileState
+	versions   []fileState // bases that wait for their blobs
+	staged     []*stagedFile
+	batchBytes int64
+	entries    *entryWriter
+	packer     *packer // its chunks are those that the index does not list yet, in either format
 
-	uploaded map[hash]bool // chunks that the index does not list yet
-	again    bool          // another round must follow
+	again bool // another round must follow
 }
 
 // runRound reports whether another round is needed.
 func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.status.Done, p.status.Total = 0, 0
+	p.status.DoneBytes, p.status.TotalBytes = 0, 0
+	p.reported = time.Time{}
 	if err := p.flushQueue(ctx); err != nil {
 		return false, err
 	}
@@ -44,22 +47,36 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	if err := p.pull(ctx); err != nil {
 		return false, err
 	}
+	p.status.Format = int(p.index.format())
 
 	p.crashPoint()
 	// The folder is open only during a round, so that it can be unmounted.
-	t, err := openTree(p.options.Dir, p.options.MaxFileSize)
+	t, err := openTree(p.options.Dir, p.index.sizeLimit(), p.index.chunking)
 	if err != nil {
 		return false, err
 	}
 	defer t.root.Close()
 
-	r := &round{pass: p, tree: t, work: make(map[string]bool), uploaded: make(map[hash]bool)}
-	err = r.run(ctx)
+	r := &round{
+		pass: p, tree: t, work: make(map[string]task), renames: newRenames(),
+		entries: newEntryWriter(p.index.format()), packer: newPacker(p.replica, int(min(blobSize, max(p.uploadLimit, smallUpload)))),
+	}
+	if err := r.run(ctx); err != nil {
+		r.abort()
+		return false, err
+	}
+	return r.again || len(p.dirty) > 0, nil
+}
+
+// abort keeps what lets the next pass resume the batch's transfers.
+func (r *round) abort() {
 	for _, s := range r.staged {
-		t.discard(s)
+		r.abandon(s)
 	}
 
-	return r.again || len(p.dirty) > 0, err
+	w := newEntryWriter(format2)
+	w.addBlobs(append(r.entries.entry.Blobs, r.packer.wait()...))
+	_ = r.stream.Push(w.take()...) // otherwise the blobs are uploaded again
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -67,40 +84,96 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
+	if err := r.repair(ctx); err != nil {
+		return err
+	}
+
 	if err := r.updateIgnoreRules(ctx); err != nil {
 		return err
 	}
 
-	names, err := r.findWork(ctx)
+	early, late, err := r.findWork(ctx)
 	if err != nil {
 		return err
 	}
 
-	var reported time.Time
-	for i, name := range names {
-		if time.Since(reported) >= progressInterval {
-			r.status.Done = i
-			r.status.Total = len(names)
-			reported = time.Now()
-			r.report(Syncing)
-		}
+	if err := r.mergeAll(ctx, early, stuck{}); err != nil {
+		return err
+	}
 
+	if len(late) > 0 {
+		if err := r.mergeLate(ctx, late); err != nil {
+			return err
+		}
+	}
+	return r.commit(ctx)
+}
+
+// mergeLate merges deletions once it is known which new paths have failed. They share a batch
+// with the last new paths, so that a receiver sees both parts of a rename.
+func (r *round) mergeLate(ctx context.Context, names []string) error {
+	if err := r.transfer(ctx); err != nil {
+		return err
+	}
+
+	s, err := r.findStuck()
+	if err != nil {
+		return err
+	}
+	return r.mergeAll(ctx, names, s)
+}
+
+func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
+	for _, name := range names {
+		r.advance(0)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 
-		if err := r.tolerate(r.merge(ctx, name)); err != nil {
+		staged := len(r.staged)
+		done := r.status.DoneBytes + r.work[name].size
+		if err := r.tolerate(r.mergeTask(ctx, name, s)); err != nil {
 			return err
 		}
 
-		if len(r.bases)+len(r.staged) >= batchFiles || r.stagedBytes >= batchBytes {
-			if err := r.commit(ctx); err != nil {
+		r.status.Done++
+		if len(r.staged) <= staged { // else the download counts
+			r.advance(max(done-r.status.DoneBytes, 0))
+		}
+
+		if len(r.bases)+len(r.versions)+len(r.staged) >= batchFiles || r.batchBytes >= maxBatchBytes {
+			if err := r.commitAndPull(ctx); err != nil {
 				return err
 			}
 		}
 	}
+	return nil
+}
 
-	return r.commit(ctx)
+// mergeTask merges a path, unless it is a deletion that has to wait.
+func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error) {
+	deletion := r.work[name].deletion
+	if deletion && errors.Is(r.problems[name], errOccupied) {
+		return nil
+	}
+
+	if deletion {
+		err = r.checkRenamed(name, s)
+	}
+	if err == nil {
+		err = r.merge(ctx, name)
+	}
+	if err != nil {
+		r.failed = append(r.failed, name)
+	}
+
+	// A directory that holds only such files must not return on the other computers.
+	if deletion && isAny(err, errRenaming, errPurged) {
+		for dir := path.Dir(name); r.work[dir].deletion; dir = path.Dir(dir) {
+			r.problems[dir] = errOccupied
+		}
+	}
+	return err
 }
 
 // updateIgnoreRules receives and loads the ignore file before any other file is uploaded.
@@ -126,51 +199,6 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 	return err
 }
 
-// findWork returns the paths to merge: deletions with children first, then the rest with
-// parents first. A name is therefore free before it is reused.
-func (r *round) findWork(ctx context.Context) ([]string, error) {
-	dirty := r.dirty
-	if dirty["."] {
-		dirty = everything()
-	}
-
-	r.dirty = make(map[string]bool)
-	for dir := range dirty {
-		if err := r.scan(ctx, dir); err != nil {
-			return nil, err
-		}
-	}
-
-	for _, err := range r.ignore.matchers[ignoreName].Errors() {
-		r.invalid[ignoreName] = fmt.Errorf("line %d: %s", err.Line, err.Message)
-	}
-
-	err := r.index.pending(func(name string, f fileState) {
-		// A path with a problem is retried when it is scanned.
-		if r.problems[name] == nil && !r.ignore.excludes(f.head, f.base) {
-			newer := f.head
-			if f.base.Vector.includes(f.head.Vector) {
-				newer = f.base
-			}
-			r.work[name] = r.work[name] || newer.Kind == kindNone
-		}
-	})
-	var deletions, others []string
-	for name, deletion := range r.work {
-		if deletion {
-			deletions = append(deletions, name)
-		} else {
-			others = append(others, name)
-		}
-	}
-
-	r.work = nil
-	slices.Sort(deletions)
-	slices.Reverse(deletions)
-	slices.Sort(others)
-	return append(deletions, others...), err
-}
-
 // tolerate records a [*fileError] as a problem and returns any other error.
 func (r *round) tolerate(err error) error {
 	e, ok := errors.AsType[*fileError](err)
@@ -184,30 +212,32 @@ func (r *round) tolerate(err error) error {
 	return nil
 }
 
+// commitAndPull commits, and keeps the memory of a very large upload bounded.
+func (r *round) commitAndPull(ctx context.Context) error {
+	if err := r.commit(ctx); err != nil || len(r.packer.chunks) < maxUnindexed {
+		return err
+	}
+	clear(r.packer.chunks)
+	return r.pull(ctx)
+}
+
+// transfer completes the batch's uploads and downloads.
+func (r *round) transfer(ctx context.Context) error {
+	r.batchBytes = 0
+	if err := r.closeUploads(ctx); err != nil {
+		return err
+	}
+	return r.installStaged(ctx)
+}
+
 // commit completes the batch. Files are durable before the index lists them, or a crash
 // could look like a deletion. Versions are in the index before they are sent, or they could
 // come back as another computer's change.
 func (r *round) commit(ctx context.Context) error {
-	if err := r.marker.check(r.options.Dir); err != nil {
+	if err := r.transfer(ctx); err != nil {
 		return err
 	}
 
-	r.tree.syncStaged(r.staged...)
-	for _, s := range r.staged {
-		r.crashPoint()
-		state, err := r.tree.install(s)
-		if err == nil {
-			r.received(state)
-			continue
-		}
-		r.cleaned = false // the temporary file may have moved with its directory
-		if err := r.tolerate(err); err != nil {
-			return err
-		}
-	}
-
-	r.staged = nil
-	r.stagedBytes = 0
 	if err := r.tree.syncDirs(); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 )
@@ -25,6 +26,9 @@ const (
 func (f *Folder) Run(ctx context.Context) error {
 	w := newWatcher(f.options.Dir)
 	defer w.close()
+	f.running = true
+	defer func() { f.running = false }()
+
 	var nextScan <-chan time.Time
 	dirty := everything()
 	backoff := minBackoff
@@ -70,7 +74,7 @@ func (w *watcher) scanDelay(last time.Duration) time.Duration {
 
 // wait blocks until a pass is due, and returns the paths to scan.
 func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time) (map[string]bool, error) {
-	if _, err := f.acknowledge(); err != nil {
+	if _, err := acknowledge(f.db, f.client); err != nil {
 		return nil, err
 	}
 	var group sync.WaitGroup
@@ -78,13 +82,22 @@ func (f *Folder) wait(ctx context.Context, w *watcher, nextScan <-chan time.Time
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	remote := make(chan error, 1)
-	group.Go(func() { remote <- f.stream.Wait(ctx) })
+	group.Go(func() { remote <- f.client.Wait(ctx) })
+
+	var settled <-chan time.Time
+	if len(f.growing) > 0 {
+		settled = time.After(timestampTick / 6)
+	}
+
 	select {
+	case <-settled:
+		return f.takeGrowing(), nil
 	case dirty := <-w.changes:
+		maps.Copy(dirty, f.takeGrowing())
 		return dirty, nil
 	case <-nextScan:
 		return everything(), nil
 	case err := <-remote:
-		return make(map[string]bool), err
+		return f.takeGrowing(), err
 	}
 }

@@ -15,6 +15,7 @@ type walker struct {
 	tree        *tree
 	ignore      *ignoreRules
 	removeTemps bool
+	parts       map[string]bool                // receives the partial downloads, if not nil
 	visit       func(name string, at location) // a directory is visited before it is read
 	skip        func(name string, err error)
 }
@@ -50,7 +51,9 @@ func (w *walker) walkChildren(ctx context.Context, name, disk string) error {
 	}
 	defer dir.Close()
 	for child, onDisk := range names {
-		if w.removeTemps && strings.HasPrefix(child, tempPrefix) {
+		if w.parts != nil && strings.HasPrefix(child, partPrefix) {
+			w.parts[path.Join(disk, onDisk)] = true
+		} else if w.removeTemps && strings.HasPrefix(child, tempPrefix) {
 			_ = dir.Remove(onDisk) // a leftover only wastes space
 		}
 		if isReserved(child) {
@@ -75,13 +78,16 @@ func (r *round) scan(ctx context.Context, dir string) error {
 		return err
 	}
 	w := walker{
-		tree: r.tree, ignore: &r.ignore, removeTemps: !r.cleaned,
+		tree: r.tree, ignore: &r.ignore, removeTemps: !r.cleaned, parts: r.parts,
 		visit: func(name string, at location) {
 			if at.info.IsDir() {
 				r.watch(at.disk)
 			}
 			if name != "." && known[name] != stampOf(at.info) {
-				r.work[name] = false
+				r.work[name] = task{}
+				if at.isFile() {
+					r.work[name] = task{size: at.info.Size()}
+				}
 			}
 			delete(known, name)
 		},
@@ -103,7 +109,7 @@ func (r *round) scan(ctx context.Context, dir string) error {
 	var dropped []string
 	for name, stamp := range known {
 		if !r.ignore.match(name, stamp == stampDir) {
-			r.work[name] = true
+			r.work[name] = task{deletion: true, late: true}
 		} else if at, err := r.tree.lookup(name); err == nil && at.info == nil {
 			dropped = append(dropped, name)
 		}
@@ -120,7 +126,7 @@ type Size struct {
 
 // Estimate measures a folder without changing it. A maxFileSize of 0 means the default.
 func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, err error) {
-	t, err := openTree(dir, cmp.Or(maxFileSize, DefaultMaxFileSize))
+	t, err := openTree(dir, cmp.Or(maxFileSize, MaxFileSizeLimit), nil)
 	if err != nil {
 		return size, err
 	}

@@ -29,6 +29,11 @@ const (
 	indexFile  = "index.db"
 	streamFile = "stream.db"
 	lockFile   = "lock"
+
+	// Temporary indexes.
+	moveFile    = "move.db"
+	cleanupFile = "cleanup.db"
+	cleanupLock = "cleanup.lock"
 )
 
 const maxMarkerSize = 4096 // bytes
@@ -63,6 +68,17 @@ func readState(state string) (m marker, err error) {
 		return m, fmt.Errorf("%w: %w", ErrState, err)
 	}
 	return m, nil
+}
+
+// write puts m in a folder. It does not follow a link in the marker's place.
+func (m marker) write(dir string) error {
+	name := filepath.Join(dir, markerName)
+	if info, err := os.Lstat(name); err == nil && !info.Mode().IsRegular() {
+		if err := appstate.Remove(name); err != nil {
+			return err
+		}
+	}
+	return appstate.WriteJSON(dir, markerName, m)
 }
 
 // check verifies that dir is still the folder that m describes.
@@ -123,17 +139,17 @@ func Locate(data, file string) (dir, name string, err error) {
 	}
 }
 
-func lockState(state string) (*flock.Flock, error) {
-	lock := flock.New(filepath.Join(state, lockFile))
+func lockState(state, name string) (*flock.Flock, error) {
+	lock := flock.New(filepath.Join(state, name))
 	if locked, err := lock.TryLock(); !locked {
 		return nil, cmp.Or(err, ErrInUse)
 	}
 	return lock, nil
 }
 
-// removeDatabases deletes the index and the client's state.
-func removeDatabases(state string) (err error) {
-	for _, name := range []string{indexFile, streamFile} {
+// removeDatabases deletes SQLite files in a state directory.
+func removeDatabases(state string, names ...string) (err error) {
+	for _, name := range names {
 		for _, suffix := range []string{"-wal", "-shm", ""} {
 			err = errors.Join(err, appstate.Remove(filepath.Join(state, name+suffix)))
 		}
@@ -145,7 +161,7 @@ func removeDatabases(state string) (err error) {
 // files and the stream. It returns [ErrNotSynced] if there is no state.
 func Forget(data, dir string) error {
 	state := StateDir(data, dir)
-	lock, err := lockState(state)
+	lock, err := lockState(state, lockFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", dir, ErrNotSynced)
 	}

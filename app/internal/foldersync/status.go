@@ -1,10 +1,13 @@
 package foldersync
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"time"
 )
+
+const progressInterval = 100 * time.Millisecond
 
 // Phase is a folder's current activity.
 type Phase int
@@ -18,10 +21,12 @@ const (
 
 // Status is a snapshot of a folder's progress. Its slices are never modified.
 type Status struct {
-	Phase          Phase
-	Done, Total    int // paths checked and to check; both are 0 while the stream is read
-	Sent, Received int // changes in the current or last pass
-	Err            error
+	Phase                 Phase
+	Done, Total           int   // paths checked and to check; both are 0 while the stream is read
+	DoneBytes, TotalBytes int64 // of these paths
+	Sent, Received        int   // changes in the current or last pass
+	Err                   error
+	Format                int // of the stream; 0 until it has been read
 
 	LastSync  time.Time // end of the last successful pass
 	Recovered time.Time // when the relay was last found restored or wiped
@@ -33,7 +38,8 @@ type Status struct {
 // Problem explains why a path is not synced. Path and Message are untrusted text.
 type Problem struct {
 	Path, Message string
-	Skipped       bool // a link, mount point, special file or oversized file, rather than a failure
+	Skipped       bool // left out on purpose, such as a link or an oversized file, rather than a failure
+	Purged        bool // skipped because its content was purged; see [Options.UploadPurged]
 }
 
 func (f *Folder) report(phase Phase) {
@@ -43,15 +49,30 @@ func (f *Folder) report(phase Phase) {
 	}
 }
 
+// advance counts bytes as done, and reports the progress now and then.
+func (f *Folder) advance(bytes int64) {
+	f.status.DoneBytes = min(f.status.DoneBytes+bytes, f.status.TotalBytes)
+	if time.Since(f.reported) >= progressInterval {
+		f.reported = time.Now()
+		f.report(Syncing)
+	}
+}
+
 // reportIdle publishes the result of a successful pass.
 func (f *Folder) reportIdle() (err error) {
-	if f.status.Conflicts, err = f.index.conflicts(); err != nil {
+	if f.status.Conflicts, err = f.db.conflicts(); err != nil {
 		return err
 	}
 	f.status.Problems = nil
 	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
 		err := f.problems[name]
-		f.status.Problems = append(f.status.Problems, Problem{name, err.Error(), isAny(err, errSymlink, errMount, errSpecial, errTooLarge)})
+		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.growing[name]) < growingPatience {
+			continue
+		}
+		f.status.Problems = append(f.status.Problems, Problem{
+			Path: name, Message: err.Error(), Purged: errors.Is(err, errPurged),
+			Skipped: isAny(err, errSymlink, errMount, errSpecial, errTooLarge, errGrowing, errPurged, errRenaming),
+		})
 	}
 	f.status.LastSync = time.Now()
 	f.report(Idle)

@@ -1,13 +1,13 @@
 package foldersync
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"io/fs"
 	"os"
 	"path"
 	"runtime"
+	"syscall"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -18,9 +18,10 @@ type tree struct {
 	root        *os.Root
 	fileSystem  uint64 // of root
 	maxFileSize int64
+	chunking    func(size int64) (format, error) // see index.chunking
 	dirs        map[string]*directory
 	changed     map[string]bool // directories on disk whose entries are not yet durable
-	reader      *bufio.Reader   // reused for each file
+	splitter    splitter
 }
 
 type directory struct {
@@ -35,7 +36,9 @@ type location struct {
 	collides bool        // the file system maps the name to another file
 }
 
-func openTree(dir string, maxFileSize int64) (*tree, error) {
+func (at location) isFile() bool { return at.info != nil && at.info.Mode().IsRegular() }
+
+func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, error)) (*tree, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
@@ -45,7 +48,7 @@ func openTree(dir string, maxFileSize int64) (*tree, error) {
 		return nil, errors.Join(err, root.Close())
 	}
 	return &tree{
-		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize,
+		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking,
 		dirs: make(map[string]*directory), changed: make(map[string]bool),
 	}, nil
 }
@@ -140,11 +143,23 @@ func (t *tree) mkdir(l local) error {
 		if l.info == nil && errors.Is(err, fs.ErrExist) {
 			err = errChanged
 		}
-		return failFile(l.Path, err)
+		return failFile(l.Path, t.explainName(err, path.Dir(l.disk)))
 	}
 	t.dirs[l.Path] = &directory{disk: l.disk}
 	t.changed[path.Dir(l.disk)] = true
 	return nil
+}
+
+// explainName returns errName if err, from creating a name, is about that name. Some file
+// systems then report a missing file, although needed exists.
+func (t *tree) explainName(err error, needed string) error {
+	if !isAny(err, fs.ErrNotExist, syscall.EINVAL, syscall.EILSEQ) {
+		return err
+	}
+	if _, gone := t.root.Lstat(needed); gone != nil {
+		return err
+	}
+	return errName
 }
 
 // remove deletes an unchanged file or an empty directory.
@@ -168,6 +183,7 @@ func (t *tree) remove(l local) error {
 }
 
 func (t *tree) rename(from, to string) error {
+	t.changed[path.Dir(from)] = true
 	t.changed[path.Dir(to)] = true
 	return t.root.Rename(from, to)
 }

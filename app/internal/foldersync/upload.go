@@ -1,101 +1,163 @@
 package foldersync
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+
+	"hearth/relay/client"
+)
 
 const (
-	// entrySize is the size in bytes at which an entry is full. Fetching one chunk
-	// downloads its whole entry.
-	entrySize = 1 << 20
-
 	// batchEntries is the number of full entries that are sent together.
 	batchEntries = 4
+
+	// smallUpload is the size in bytes of the files and blobs that are still tried after the
+	// relay has refused a blob. The relay keeps a reserve for them.
+	smallUpload = 256 << 10
 )
 
 // upload adds a version with the content of l to the batch, and makes it the base.
 func (r *round) upload(ctx context.Context, l local, version record) error {
-	if err := r.uploadChunks(ctx, l); err != nil {
+	purged, err := r.isPurged(l)
+	if err != nil {
 		return err
 	}
-	if r.uploadErr == nil {
-		data := encode(version)
-		r.entry.Records = append(r.entry.Records, data)
-		r.bases = append(r.bases, l.syncedAs(version))
-		r.status.Sent++
-		return r.grow(ctx, len(data))
+	if purged {
+		return r.postpone(l, errPurged)
 	}
+
+	if err := r.uploadChunks(ctx, l); err != nil || r.uploadErr != nil {
+		return err
+	}
+
+	r.versions = append(r.versions, l.syncedAs(version))
 	return nil
+}
+
+// isPurged reports whether l holds purged content that the user has not asked to upload.
+func (r *round) isPurged(l local) (bool, error) {
+	if slices.ContainsFunc(r.options.UploadPurged, func(dir string) bool { return within(l.Path, dir) }) {
+		return false, nil
+	}
+	return r.index.isPurged(l.record)
 }
 
 // uploadChunks adds the chunks of l that the stream lacks to the batch.
 func (r *round) uploadChunks(ctx context.Context, l local) error {
-	if len(l.Chunks) == 0 {
-		return nil
-	}
-
-	file, err := r.tree.root.Open(l.disk)
-	if err != nil {
-		return failFile(l.Path, err)
-	}
-	defer file.Close()
-
-	var end int64
-	for _, c := range l.Chunks {
-		offset := end
-		end += int64(c.Size)
-		seq, err := r.index.locate(c.Hash)
-		if err != nil {
-			return err
-		}
-
-		if seq != 0 || r.uploaded[c.Hash] || r.uploadErr != nil {
+	var file *os.File
+	var data []byte
+	for offset, c := range l.extents() {
+		if lacks, err := r.lacks(c); !lacks {
+			if err != nil {
+				return err
+			}
 			continue
 		}
 
-		data, err := readChunk(file, offset, c)
-		if err != nil {
-			return failFile(l.Path, err)
+		var err error
+		if file == nil {
+			if file, err = r.tree.root.Open(l.disk); err != nil {
+				return failFile(l.Path, err)
+			}
+			defer file.Close()
 		}
 
-		r.entry.Chunks = append(r.entry.Chunks, data)
-		r.uploaded[c.Hash] = true
-		if err := r.grow(ctx, len(data)); err != nil {
+		if data, err = readChunk(data, file, offset, c); err != nil {
+			return failFile(l.Path, err)
+		}
+		if err := r.store(ctx, l, c, data); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// grow accounts for n more bytes in the entry, and commits the batch when it is full.
-func (r *round) grow(ctx context.Context, n int) error {
-	r.entryBytes += n
-	if r.entryBytes >= entrySize {
-		r.closeEntry()
+// lacks reports whether a chunk has to be uploaded now.
+func (r *round) lacks(c chunk) (bool, error) {
+	if r.packer.chunks[c.Hash] || r.uploadErr != nil {
+		return false, nil
 	}
-	if len(r.outgoing) < batchEntries {
-		return nil
-	}
-	return r.commit(ctx)
+	_, found, err := r.locate(c.Hash)
+	return !found && err == nil, err
 }
 
-func (r *round) closeEntry() {
-	if r.entryBytes > 0 {
-		r.outgoing = append(r.outgoing, encodeEntry(r.entry))
-		r.entry = entry{}
-		r.entryBytes = 0
+// store adds a chunk of l to the batch.
+func (r *round) store(ctx context.Context, l local, c chunk, data []byte) error {
+	if r.index.format() == format1 {
+		r.entries.addChunk(data)
+		r.packer.chunks[c.Hash] = true
+		if len(r.entries.full) < batchEntries {
+			return nil
+		}
+		return r.commit(ctx)
 	}
+
+	if l.info.Size() > r.uploadLimit {
+		return failFile(l.Path, r.refusal)
+	}
+
+	r.batchBytes += int64(len(data))
+	if r.packer.add(ctx, c.Hash, data) == nil {
+		return nil
+	}
+
+	if err := r.commit(ctx); err != nil { // handles the failure
+		return err
+	}
+	return failFile(l.Path, r.refusal)
+}
+
+// closeUploads stores the batch's blobs, and adds them and the complete versions to its entries.
+func (r *round) closeUploads(ctx context.Context) error {
+	r.entries.addBlobs(r.packer.flush(ctx))
+	err := r.packer.err
+	r.packer.err = nil
+	if ctx.Err() != nil || errors.Is(err, client.ErrUnavailable) || isDataLoss(err) {
+		return cmp.Or(ctx.Err(), err)
+	}
+
+	if err != nil {
+		r.limitUploads(err)
+	}
+
+	for _, f := range r.versions {
+		if err != nil && slices.ContainsFunc(f.base.Chunks, func(c chunk) bool { lacks, _ := r.lacks(c); return lacks }) {
+			r.problems[f.base.Path] = err
+			continue
+		}
+		r.entries.addRecord(f.base)
+		r.bases = append(r.bases, f)
+		r.status.Sent++
+	}
+	r.versions = nil
+	return nil
+}
+
+// limitUploads reacts to a refused blob. For the rest of the pass, only small files are
+// uploaded, and after another refusal only changes without new content.
+func (r *round) limitUploads(refusal error) {
+	r.uploadLimit = 0
+	if r.refusal == nil {
+		r.uploadLimit = smallUpload
+		r.dirty["."] = true // to retry the small files that were in the refused blob
+	}
+	r.refusal = refusal
+	r.packer.size = smallUpload
 }
 
 // push sends the batch's entries. The next round learns whether they won.
 func (r *round) push(ctx context.Context) error {
-	r.closeEntry()
-	if len(r.outgoing) == 0 {
+	entries := r.entries.take()
+	if len(entries) == 0 {
 		return nil
 	}
 	r.crashPoint()
-	if err := r.stream.Push(r.outgoing...); err != nil {
+	if err := r.stream.Push(entries...); err != nil {
 		return err
 	}
-	r.outgoing = nil
 	r.again = true
 	r.crashPoint()
 	return r.flushQueue(ctx)

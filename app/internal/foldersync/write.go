@@ -4,7 +4,9 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -22,42 +24,62 @@ type stagedFile struct {
 	version record
 	target  local
 	temp    string
-	err     error // from syncing temp
+	source  *local // if not nil, temp is this file, which has the content under its old name
+	exists  bool   // temp has been created
+	resumed bool   // by an earlier download
+	err     error  // from writing or syncing temp
 }
 
-// stage writes a version to a temporary file beside target. It calls fetch for the chunks
-// that target lacks.
-func (t *tree) stage(version record, target local, fetch func(chunk) ([]byte, error)) (*stagedFile, error) {
-	if target.collides {
-		return nil, failFile(target.Path, errCollision)
+// resumable reports whether the download of r is worth keeping after an interruption.
+func resumable(r record) bool { return len(r.Chunks) > 1 }
+
+// stage chooses a temporary file beside target. [replica.fill] writes it.
+func stage(version record, target local) *stagedFile {
+	return &stagedFile{version: version, target: target, temp: tempName(target.disk)}
+}
+
+// stagePart is like stage, but continues an earlier download of the version.
+func (t *tree) stagePart(version record, target local) *stagedFile {
+	s := &stagedFile{version: version, target: target, temp: path.Join(path.Dir(target.disk), partName(version))}
+	info, err := t.root.Lstat(s.temp)
+	if err != nil {
+		return s
 	}
 
-	s := &stagedFile{version: version, target: target, temp: tempName(target.disk)}
-	// Syncing reopens the file for writing; install sets the final mode.
-	file, err := t.root.OpenFile(s.temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, s.mode()|0o200)
-	if err != nil {
-		return nil, failFile(target.Path, err)
-	}
-
-	err = t.writeChunks(file, s, fetch)
-	closeErr := file.Close()
-	if err == nil {
-		err = failFile(target.Path, closeErr)
-	}
-	if err != nil {
+	if !info.Mode().IsRegular() || info.Size() > version.size() {
 		t.discard(s)
-		return nil, err
+		return s
 	}
 
-	_ = t.root.Chtimes(s.temp, time.Time{}, time.Unix(0, version.Modified)) // some shares refuse this
-	return s, nil
+	_ = t.root.Chmod(s.temp, info.Mode().Perm()|0o200) // a failed install may have removed the bit
+	s.exists = true
+	s.resumed = true
+	return s
 }
 
-// mode returns the permissions of the target, with the version's executable bit.
+// openTemp opens a temporary file for writing. Syncing reopens it; install sets the final mode.
+func (t *tree) openTemp(s *stagedFile) (*os.File, error) {
+	flags := os.O_WRONLY
+	if !s.exists {
+		flags |= os.O_CREATE | os.O_EXCL
+	}
+	s.exists = true
+	return t.root.OpenFile(s.temp, flags, s.mode()|0o200)
+}
+
+// replaced returns the file whose permissions s takes, or nil.
+func (s *stagedFile) replaced() *local {
+	if s.source == nil && s.target.Kind == kindFile {
+		return &s.target
+	}
+	return s.source
+}
+
+// mode returns the permissions of the replaced file, with the version's executable bit.
 func (s *stagedFile) mode() fs.FileMode {
 	mode := fs.FileMode(0o666)
-	if s.target.Kind == kindFile {
-		mode = s.target.info.Mode().Perm()
+	if old := s.replaced(); old != nil {
+		mode = old.info.Mode().Perm()
 	}
 	switch {
 	case !s.version.Executable:
@@ -68,42 +90,20 @@ func (s *stagedFile) mode() fs.FileMode {
 	return mode
 }
 
-func (t *tree) writeChunks(to *os.File, s *stagedFile, fetch func(chunk) ([]byte, error)) (err error) {
-	var old *os.File
-	offsets := make(map[chunk]int64)
-	if s.target.Kind == kindFile {
-		if old, err = t.root.Open(s.target.disk); err != nil {
-			return failFile(s.target.Path, err)
-		}
-		defer old.Close()
-		var offset int64
-		for _, c := range s.target.Chunks {
-			offsets[c] = offset
-			offset += int64(c.Size)
-		}
+// discard deletes a temporary file. If that fails, a later scan deletes it.
+func (t *tree) discard(s *stagedFile) {
+	if s.source == nil {
+		_ = t.root.Remove(s.temp)
 	}
-
-	for _, c := range s.version.Chunks {
-		var data []byte
-		if offset, ok := offsets[c]; ok {
-			if data, err = readChunk(old, offset, c); err != nil {
-				return failFile(s.target.Path, err)
-			}
-		} else if data, err = fetch(c); err != nil {
-			return err
-		}
-		if _, err := to.Write(data); err != nil {
-			return failFile(s.target.Path, err)
-		}
-	}
-	return nil
 }
 
-// discard deletes a temporary file. If that fails, a later scan deletes it.
-func (t *tree) discard(s *stagedFile) { _ = t.root.Remove(s.temp) }
-
-// syncStaged makes the temporary files durable. install reports any failure.
+// syncStaged dates the temporary files and makes them durable. install reports any failure.
 func (t *tree) syncStaged(files ...*stagedFile) {
+	files = slices.DeleteFunc(slices.Clone(files), func(s *stagedFile) bool { return s.source != nil || s.err != nil })
+	for _, s := range files {
+		_ = t.root.Chtimes(s.temp, time.Time{}, time.Unix(0, s.version.Modified)) // some shares refuse this
+	}
+
 	if len(files) > maxSingleSyncs && syncFileSystem(t.root) {
 		return
 	}
@@ -132,10 +132,10 @@ func (t *tree) syncFile(name string) error {
 }
 
 // install renames a synced temporary file to its target, unless the target has changed.
+// After a failure, the caller must discard it.
 func (t *tree) install(s *stagedFile) (fileState, error) {
 	written, err := t.replaceTarget(s)
 	if err != nil {
-		t.discard(s)
 		return fileState{}, err
 	}
 
@@ -151,14 +151,19 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 // replaceTarget does the rename for install. It returns the temporary file's metadata from
 // before the rename.
 func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
-	if s.target.Kind == kindFile {
+	if s.err != nil {
+		return nil, failFile(s.target.Path, s.err)
+	}
+
+	if s.source != nil && t.checkUnchanged(*s.source) != nil {
+		return nil, failFile(s.target.Path, errChanged)
+	}
+
+	if old := s.replaced(); old != nil && (s.source == nil || s.mode() != old.info.Mode().Perm()) {
 		_ = t.root.Chmod(s.temp, s.mode()) // overrides the umask; FAT has no permissions
 	}
 
 	written, err := t.root.Lstat(s.temp)
-	if s.err != nil {
-		return nil, failFile(s.target.Path, s.err)
-	}
 	if err != nil {
 		return nil, failFile(s.target.Path, err)
 	}
@@ -167,8 +172,17 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 		return nil, err
 	}
 
+	// Windows does not replace a read-only file.
+	readOnly := runtime.GOOS == "windows" && s.target.Kind == kindFile && s.target.info.Mode()&0o200 == 0
+	if readOnly {
+		_ = t.root.Chmod(s.target.disk, 0o666) // the rename reports a failure
+	}
+
 	if err := t.rename(s.temp, s.target.disk); err != nil {
-		return nil, failFile(s.target.Path, err)
+		if readOnly {
+			_ = t.root.Chmod(s.target.disk, 0o444)
+		}
+		return nil, failFile(s.target.Path, t.explainName(err, s.temp))
 	}
 	return written, nil
 }

@@ -1,0 +1,186 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"os"
+)
+
+const (
+	// minReuse is the size in bytes below which fetching a chunk is cheaper than looking for
+	// it in other files.
+	minReuse = 4 << 10
+
+	// maxCandidates limits the files in which a chunk is looked for.
+	maxCandidates = 8
+)
+
+// filler writes the content of staged files. It takes chunks from local files where it can.
+type filler struct {
+	*replica
+	tree    *tree
+	advance func(bytes int64) // reports progress
+
+	needs  map[hash][]extent // where each missing chunk belongs
+	hashes []hash            // the keys of needs, in the order of the files
+	buffer []byte
+
+	current *stagedFile // whose temporary file is open
+	file    *os.File
+}
+
+// extent is the place of a chunk in a staged file.
+type extent struct {
+	file   *stagedFile
+	offset int64
+	size   uint32
+}
+
+// origin is the place of a chunk in a local file, as of the last sync.
+type origin struct {
+	disk   string
+	offset int64
+}
+
+// fill writes the temporary files of staged. It records a failure of one file in its err.
+func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advance func(bytes int64)) error {
+	f := &filler{replica: r, tree: t, advance: advance, needs: make(map[hash][]extent)}
+	defer f.close()
+
+	for _, s := range staged {
+		if s.source != nil {
+			continue
+		}
+		if err := f.copyLocal(ctx, s); err != nil {
+			return err
+		}
+	}
+
+	err := r.fetch(ctx, f.hashes, func(h hash, data []byte) error {
+		for _, e := range f.needs[h] {
+			f.write(e, data)
+		}
+		delete(f.needs, h)
+		return nil
+	})
+
+	for _, extents := range f.needs {
+		for _, e := range extents {
+			e.file.err = cmp.Or(e.file.err, errLost)
+		}
+	}
+	return err
+}
+
+// copyLocal writes the chunks of s that are on this computer, and notes the others.
+func (f *filler) copyLocal(ctx context.Context, s *stagedFile) error {
+	if len(s.version.Chunks) == 0 {
+		f.open(s)
+		return nil
+	}
+
+	origins := make(map[chunk]origin)
+	searched := map[string]bool{s.target.Path: true}
+	addOrigins(origins, s.target.record, s.target.disk)
+	for offset, c := range s.version.extents() {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+
+		if s.resumed && f.read(origin{s.temp, offset}, c) {
+			f.advance(int64(c.Size))
+			continue
+		}
+
+		if _, ok := origins[c]; !ok && c.Size >= minReuse {
+			if err := f.search(c, origins, searched); err != nil {
+				return err
+			}
+		}
+
+		e := extent{file: s, offset: offset, size: c.Size}
+		if from, ok := origins[c]; ok && f.read(from, c) {
+			f.write(e, f.buffer)
+			continue
+		}
+
+		if f.needs[c.Hash] == nil {
+			f.hashes = append(f.hashes, c.Hash)
+		}
+		f.needs[c.Hash] = append(f.needs[c.Hash], e)
+	}
+	return nil
+}
+
+// search adds the chunks of the synced files that may hold c to origins.
+func (f *filler) search(c chunk, origins map[chunk]origin, searched map[string]bool) error {
+	paths, err := f.index.pathsUsing(c.Hash, maxCandidates)
+	for _, name := range paths {
+		if searched[name] {
+			continue
+		}
+		searched[name] = true
+
+		state, err := f.index.file(name)
+		if err != nil {
+			return err
+		}
+		if at, _ := f.tree.lookup(name); at.isFile() {
+			addOrigins(origins, state.base, at.disk)
+		}
+	}
+	return err
+}
+
+func addOrigins(origins map[chunk]origin, r record, disk string) {
+	for offset, c := range r.extents() {
+		origins[c] = origin{disk, offset}
+	}
+}
+
+// read reads c into f.buffer, and reports whether the file still holds it.
+func (f *filler) read(from origin, c chunk) bool {
+	file, err := f.tree.root.Open(from.disk)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	f.buffer, err = readChunk(f.buffer, file, from.offset, c)
+	return err == nil
+}
+
+func (f *filler) write(e extent, data []byte) {
+	f.open(e.file)
+	switch s := e.file; {
+	case s.err != nil:
+	case len(data) != int(e.size):
+		s.err = errInvalidVersion
+	default:
+		_, s.err = f.file.WriteAt(data, e.offset)
+	}
+
+	if e.file.err != nil && f.current == e.file { // on a full disk, a smaller file may still fit
+		f.close()
+		f.tree.discard(e.file)
+	}
+	f.advance(int64(e.size))
+}
+
+// open makes s the current file, unless it has failed.
+func (f *filler) open(s *stagedFile) {
+	if f.current == s || s.err != nil {
+		return
+	}
+	f.close()
+	if f.file, s.err = f.tree.openTemp(s); s.err == nil {
+		f.current = s
+	}
+}
+
+func (f *filler) close() {
+	if s := f.current; s != nil {
+		err := f.file.Close()
+		s.err = cmp.Or(s.err, err)
+		f.current = nil
+	}
+}

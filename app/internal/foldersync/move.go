@@ -1,0 +1,297 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"hearth/app/internal/appstate"
+	"hearth/relay/client"
+	"hearth/relay/protocol"
+)
+
+// maxAttempts limits how often a move or a clean-up loses the race for the stream's head.
+const maxAttempts = 50
+
+var errBusy = errors.New("other computers keep changing the folder; try again later")
+
+// Move moves the folder to a new stream with a new key, in format 2. It copies the current
+// content and all version records, and then ends the old stream. It also resumes such a move,
+// or follows that of another computer. The caller must then save [Folder.Key].
+func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
+	if _, err := protocol.ParseName(name); err != nil {
+		return err
+	}
+	if name == f.options.Stream {
+		return fmt.Errorf("the folder already uses the stream %q; choose a new name", name)
+	}
+
+	// The old stream refuses everything once it has been erased.
+	_, syncErr := f.Sync(ctx)
+	_, moved := errors.AsType[*MovedError](syncErr)
+	follow := moved || errors.Is(syncErr, client.ErrForbidden)
+	if syncErr != nil && !follow {
+		return syncErr
+	}
+
+	target, err := f.openTarget(ctx, name, normalizePassphrase(passphrase), !follow)
+	if follow && errors.Is(err, client.ErrNotFound) {
+		return syncErr
+	}
+	if err != nil {
+		return err
+	}
+	defer target.Close()
+
+	if !follow {
+		if err := f.copyTo(ctx, name, target); err != nil {
+			return err
+		}
+	}
+
+	f.crashPoint()
+	if err := f.disconnect(); err != nil {
+		return err
+	}
+
+	// This is the commit point on this computer.
+	next := marker{Stream: name, Device: f.marker.Device}
+	if err := appstate.WriteJSON(f.state, markerCopy, next); err != nil {
+		return err
+	}
+
+	f.marker = next
+	f.options.Stream = name
+	f.options.Key = target.Key()
+	f.options.Passphrase = ""
+	f.repaired = time.Time{}
+	f.crashPoint()
+	return f.completeMove()
+}
+
+// completeMove forgets the old stream if the folder's marker still names it. As after a wipe
+// of the relay, the bases stay, and with them the unsynced edits.
+func (f *Folder) completeMove() error {
+	if found, err := readMarker(f.options.Dir); err != nil || found == f.marker {
+		return err
+	}
+	if err := removeDatabases(f.state, streamFile); err != nil {
+		return err
+	}
+	if err := f.db.forgetStream(); err != nil {
+		return err
+	}
+	return f.marker.write(f.options.Dir)
+}
+
+// openTarget opens or creates the stream that continues the folder's.
+func (f *Folder) openTarget(ctx context.Context, name, passphrase string, create bool) (*client.Stream, error) {
+	if passphrase == "" {
+		return nil, errors.New("the new passphrase is empty")
+	}
+
+	if _, err := client.BlobStreams(ctx, f.relay); err != nil {
+		return nil, err
+	}
+
+	s := &start{From: []string{f.options.Stream}}
+	if f.db.start != nil {
+		s.From = append(s.From, f.db.start.From...)
+	}
+
+	o := Options{Passphrase: passphrase, KDF: f.options.KDF}.clientOptions(f.relay, name, s)
+	o.Create = create
+	target, err := client.Open(ctx, o)
+	if create && errors.Is(err, client.ErrWrongPassphrase) {
+		return nil, fmt.Errorf("the stream %q exists and has another passphrase; choose a new name", name)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	first, err := firstEntry(ctx, target)
+	if err == nil && (first.Start == nil || !slices.Contains(first.Start.From, f.options.Stream)) {
+		err = fmt.Errorf("the stream %q holds another folder; choose a new name", name)
+	}
+	if err != nil {
+		return nil, errors.Join(err, target.Close())
+	}
+	return target, nil
+}
+
+// mover copies a folder from one stream to another.
+type mover struct {
+	*Folder
+	from, to *replica
+	tree     *tree
+	packer   *packer
+	entries  *entryWriter
+	heads    []record // the current batch
+	bytes    int64
+}
+
+// copyTo copies the folder until the entry that ends the old stream follows all copied ones.
+func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream) error {
+	if err := target.EnableBlobs(ctx); err != nil {
+		return err
+	}
+
+	if err := removeDatabases(f.state, moveFile); err != nil {
+		return err
+	}
+	defer removeDatabases(f.state, moveFile) //nolint:errcheck // the next move removes it
+
+	x, err := openIndex(filepath.Join(f.state, moveFile))
+	if err != nil {
+		return err
+	}
+	defer x.Close()
+
+	t, err := openTree(f.options.Dir, MaxFileSizeLimit, nil)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
+
+	m := &mover{Folder: f, from: f.newReplica(), to: newReplica(x, target), tree: t, entries: newEntryWriter(format2)}
+	m.packer = newPacker(m.to, blobSize)
+	defer m.packer.wait()
+
+	var copied client.Cursor
+	for range maxAttempts {
+		if err := m.copyAfter(ctx, copied.Seq); err != nil {
+			return err
+		}
+		if copied, err = f.db.cursor(); err != nil {
+			return err
+		}
+
+		f.crashPoint()
+		ended, err := m.from.appendAtHead(ctx, func(client.Cursor) entry { return entry{format: format2, MovedTo: name} })
+		if ended || err != nil {
+			return err
+		}
+	}
+	return errBusy
+}
+
+// copyAfter copies the versions after a position, and the heads that the new stream lacks.
+func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
+	if err := m.from.pull(ctx); err != nil {
+		return err
+	}
+	if err := m.to.pull(ctx); err != nil {
+		return err
+	}
+
+	purges, err := m.db.purges("true")
+	if err != nil {
+		return err
+	}
+	m.entries.addPurges(purges)
+
+	err = m.db.versionsAfter(seq, func(v record, _ uint64) error {
+		m.entries.addHistory(v)
+		if len(m.entries.full) < batchEntries {
+			return nil
+		}
+		return m.to.send(ctx, m.entries)
+	})
+	if err != nil {
+		return err
+	}
+
+	m.status.DoneBytes, m.status.TotalBytes = 0, 0
+	if err := m.db.heads(func(head record) error { m.status.TotalBytes += head.size(); return nil }); err != nil {
+		return err
+	}
+
+	err = m.db.heads(func(head record) error {
+		if f, err := m.to.index.file(head.Path); err != nil || f.head.Vector.includes(head.Vector) {
+			return err
+		}
+		m.heads = append(m.heads, head)
+		m.bytes += head.size()
+		if len(m.heads) < batchFiles && m.bytes < maxBatchBytes {
+			return nil
+		}
+		return m.copyHeads(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	return m.copyHeads(ctx)
+}
+
+// copyHeads copies the batch. It takes the content from the folder where it can.
+func (m *mover) copyHeads(ctx context.Context) error {
+	var missing []hash
+	for _, head := range m.heads {
+		hashes, err := m.copyLocal(ctx, head)
+		if err != nil {
+			return err
+		}
+		missing = append(missing, hashes...)
+	}
+
+	if err := m.from.fetch(ctx, missing, func(h hash, data []byte) error { return m.store(ctx, h, data) }); err != nil {
+		return err
+	}
+	if err := m.packer.finish(ctx); err != nil {
+		return err
+	}
+
+	for _, head := range m.heads {
+		complete, err := m.to.index.hasChunks(head, m.packer.chunks)
+		if err != nil {
+			return err
+		}
+		if !complete {
+			return failFile(head.Path, errLost)
+		}
+		m.entries.addRecord(head)
+	}
+
+	m.crashPoint()
+	if err := m.to.send(ctx, m.entries); err != nil {
+		return err
+	}
+
+	m.heads = nil
+	m.bytes = 0
+	clear(m.packer.chunks)
+	return m.to.pull(ctx)
+}
+
+// copyLocal copies the chunks of head that its file still holds, and returns the others.
+func (m *mover) copyLocal(ctx context.Context, head record) (missing []hash, err error) {
+	var file *os.File // reading fails while it is nil
+	if at, _ := m.tree.lookup(head.Path); at.isFile() {
+		file, _ = m.tree.root.Open(at.disk)
+		defer file.Close()
+	}
+
+	var data []byte
+	for offset, c := range head.extents() {
+		if _, found, err := m.to.locate(c.Hash); found || err != nil {
+			m.status.DoneBytes += int64(c.Size)
+			continue
+		}
+
+		if data, err = readChunk(data, file, offset, c); err != nil {
+			missing = append(missing, c.Hash)
+		} else if err := m.store(ctx, c.Hash, data); err != nil {
+			return nil, err
+		}
+	}
+	return missing, nil
+}
+
+func (m *mover) store(ctx context.Context, h hash, data []byte) error {
+	m.advance(int64(len(data)))
+	return m.packer.add(ctx, h, data)
+}

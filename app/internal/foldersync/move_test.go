@@ -1,0 +1,128 @@
+package foldersync
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/relay/client"
+)
+
+// move moves or follows, and remembers the result as the commands do.
+func (c *computer) move(w *world, stream string) {
+	c.t.Helper()
+	check(c.t, c.Move(c.t.Context(), stream, "new secret"))
+	w.stream, w.key = c.Stream(), c.Key()
+	c.o.Stream, c.o.Key = w.stream, w.key
+}
+
+func TestMove(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		video := randomText(2 << 20)
+		a, b := w.pair(files{"video": video, "edited": "0", "deleted": "x", "stale": seededText(1, 300_000), "ignored": "i"})
+		a.apply(files{"deleted": gone, "stale": "1", ".hearthignore": "ignored"})
+		syncAll(a)
+		a.apply(files{"ignored": gone}) // so that the move has to fetch it
+		b.apply(files{"edited": "unsynced"})
+		old := w.computer("c")
+		oldKey := a.Key()
+		a.move(w, "moved")
+
+		_, err := b.Sync(t.Context())
+		if moved, ok := errors.AsType[*MovedError](err); !ok || moved.Stream != "moved" || !isPermanent(err) {
+			t.Fatalf("got error %v", err)
+		}
+		wantError(t, b.Move(t.Context(), "moved", "secret"), client.ErrWrongPassphrase)
+		b.move(w, "moved")
+		b.downloaded.Store(0)
+		syncAll(b, a)
+		wantTraffic(t, "following", &b.downloaded, len(video)/50)
+
+		c := w.computer("d")
+		syncAll(c)
+		want := files{"video": video, "edited": "unsynced", "stale": "1", ".hearthignore": "ignored"}
+		wantFiles(want, a, c)
+		want["ignored"] = "i"
+		wantFiles(want, b)
+		if c.status.Format != 2 || !c.stored()["i"] {
+			t.Errorf("the new stream has format %d", c.status.Format)
+		}
+		if versions, err := History(c.o.Data, c.o.Dir, "deleted"); err != nil || len(versions) != 2 || !versions[0].Expired {
+			t.Errorf("History = %+v, %v", versions, err)
+		}
+
+		w.uploaded.Store(0) // the copied chunks still match the files
+		check(t, os.Rename(c.path("video"), c.path("renamed")))
+		syncAll(c, a, b)
+		wantTraffic(t, "a rename after the move", &w.uploaded, len(video)/100)
+
+		_, err = client.Open(t.Context(), client.Options{Relay: old.relay, Stream: "moved", Key: oldKey})
+		wantError(t, err, client.ErrWrongPassphrase)
+	})
+}
+
+func TestMoveSurvivesKillsAndRaces(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, nil)
+	for step, killed := 1, true; killed; step++ {
+		stream := strings.Repeat("s", step)
+		left := step
+		a.crashPoint = func() {
+			if left--; left == 0 {
+				panic(errKilled)
+			}
+			b.apply(files{"f": stream + strings.Repeat("!", max(left, step-3))})
+			_, _ = b.Sync(t.Context()) // fails once the folder has moved
+		}
+		killed = runUntilKilled(func() { a.move(w, stream) })
+
+		a.o.Stream, a.o.Passphrase = "", "new secret" // the key may not have been saved
+		a.reopen()
+		if a.Stream() != stream {
+			a.move(w, stream)
+		}
+		a.o.Key = a.Key()
+		b.move(w, stream)
+		want := b.files()
+		syncAll(b, a)
+		wantFiles(want, a, b)
+	}
+}
+
+func TestMoveRefusals(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, files{"f": "0"})
+	w.stream, w.key = "other", nil
+	w.computer("other")
+	for _, test := range []struct{ stream, passphrase, want string }{
+		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"other", "secret", "another folder"}, {"other", "x", "another passphrase"},
+	} {
+		if err := a.Move(t.Context(), test.stream, test.passphrase); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%+v: got error %v", test, err)
+		}
+	}
+	syncAll(a)
+}
+
+func TestIndexOfVersion1Opens(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.format = 1
+	a, b := w.pair(files{"f": "0", "g": "0"})
+	a.close()
+	x, err := openIndex(filepath.Join(StateDir(a.o.Data, a.o.Dir), indexFile))
+	check(t, err)
+	for _, table := range strings.Fields("folder purges old_sizes blobs pieces uses lists") {
+		check(t, x.exec("DROP TABLE "+table))
+	}
+	check(t, errors.Join(sqlitex.ExecuteScript(x.conn, "PRAGMA user_version = 1;", nil), x.Close()))
+
+	a.apply(files{"f": "1", "g": gone})
+	a.reopen()
+	syncAll(a, b)
+	wantFiles(files{"f": "1"}, a, b)
+}

@@ -1,0 +1,78 @@
+package foldersync
+
+import (
+	"errors"
+	"maps"
+	"time"
+)
+
+const (
+	// growingSize is the size in bytes above which a running sync waits until a file has
+	// stopped changing. Smaller files are sent at once.
+	growingSize = 1 << 20
+
+	// growingPatience is the time after which a file that is still waiting is reported.
+	growingPatience = time.Minute
+
+	// A retry reads the file again, so it waits minRetry, and a second per retryRate bytes.
+	minRetry  = 10 * time.Second
+	retryRate = 5 << 20
+)
+
+// postponement is a failure that is not retried for a while, unless the file or its head changes.
+type postponement struct {
+	err   error
+	until time.Time
+	stamp stamp
+	head  vector
+}
+
+// postpone returns err as the failure of l, and delays the retry.
+func (r *round) postpone(l local, cause error) error {
+	f, err := r.index.file(l.Path)
+	if err != nil {
+		return err
+	}
+
+	delay := minRetry + time.Duration(f.head.size()/retryRate)*time.Second
+	if errors.Is(cause, errPurged) {
+		delay = repairInterval
+	}
+
+	err = failFile(l.Path, cause)
+	if l.Kind != kindFile || l.stamp != stampUnknown {
+		r.postponed[l.Path] = postponement{err: err, until: time.Now().Add(delay), stamp: l.stamp, head: f.head.Vector}
+	}
+	return err
+}
+
+// checkDue fails if it is too early to read l.
+func (r *round) checkDue(l local, f fileState) error {
+	if p, ok := r.postponed[l.Path]; ok && time.Now().Before(p.until) && p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector) {
+		return p.err
+	}
+	delete(r.postponed, l.Path)
+
+	if !r.running || l.Kind != kindFile || l.stamp != stampUnknown || l.info.Size() <= growingSize {
+		delete(r.growing, l.Path)
+		return nil
+	}
+
+	if _, ok := r.growing[l.Path]; !ok {
+		r.growing[l.Path] = time.Now()
+	}
+	return failFile(l.Path, errGrowing)
+}
+
+// takeGrowing returns the files that were still being written, as a dirty set.
+func (f *Folder) takeGrowing() map[string]bool {
+	dirty := make(map[string]bool)
+	for name := range f.growing {
+		if errors.Is(f.problems[name], errGrowing) {
+			dirty[name] = true
+		} else {
+			delete(f.growing, name)
+		}
+	}
+	return dirty
+}

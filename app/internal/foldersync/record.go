@@ -1,0 +1,92 @@
+package foldersync
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"iter"
+	"slices"
+)
+
+type kind uint8
+
+const (
+	kindNone kind = iota // deleted, or never created
+	kindFile
+	kindDir
+)
+
+// record is one version of a path. The zero record precedes all others.
+type record struct {
+	Path       string  `cbor:"1,keyasint"`
+	Kind       kind    `cbor:"2,keyasint"`
+	Vector     vector  `cbor:"3,keyasint"`
+	Chunks     []chunk `cbor:"4,keyasint,omitempty"`
+	Executable bool    `cbor:"5,keyasint,omitempty"`
+	Modified   int64   `cbor:"6,keyasint,omitempty"` // Unix nanoseconds
+	Synced     int64   `cbor:"7,keyasint"`           // Unix seconds
+	Computer   string  `cbor:"8,keyasint"`
+
+	// Lists replaces a long Chunks, in an entry only. It names parts of the list by their hash.
+	Lists []hash `cbor:"9,keyasint,omitempty"`
+}
+
+// decodeRecord decodes and validates a record. list returns a part of a chunk list, or nil.
+func decodeRecord(data []byte, f format, list func(hash) []chunk) (r record, err error) {
+	if err := decoding.Unmarshal(data, &r); err != nil {
+		return r, fmt.Errorf("%w: %w", errInvalidVersion, err)
+	}
+
+	for _, id := range r.Lists {
+		part := list(id)
+		if part == nil || len(r.Chunks)+len(part) > maxChunks {
+			return r, errInvalidVersion
+		}
+		r.Chunks = append(r.Chunks, part...)
+	}
+	r.Lists = nil
+
+	invalidChunk := func(c chunk) bool { return c.Size == 0 || c.Size > maxChunk2 || f == format1 && c.Size > maxChunk1 }
+	if r.Kind > kindDir || !r.Vector.after(nil) || slices.ContainsFunc(r.Chunks, invalidChunk) ||
+		r.Kind != kindFile && (len(r.Chunks) > 0 || r.Executable) {
+		return r, errInvalidVersion
+	}
+	return r, checkPath(r.Path)
+}
+
+// id identifies the version in every stream that holds it.
+func (r record) id() hash { return sha256.Sum256(encode(r)) }
+
+// contentID identifies the content of a file.
+func (r record) contentID() hash { return sha256.Sum256(encode(r.Chunks)) }
+
+func (r record) size() (n int64) {
+	for _, c := range r.Chunks {
+		n += int64(c.Size)
+	}
+	return n
+}
+
+// extents iterates over the chunks with their offsets in the file.
+func (r record) extents() iter.Seq2[int64, chunk] {
+	return func(yield func(int64, chunk) bool) {
+		var offset int64
+		for _, c := range r.Chunks {
+			if !yield(offset, c) {
+				return
+			}
+			offset += int64(c.Size)
+		}
+	}
+}
+
+// hasOldChunks reports whether the chunker of format 2 would split the content differently.
+func (r record) hasOldChunks() bool { return len(r.Chunks) > 1 && r.Chunks[0].Size <= maxChunk1 }
+
+func (r record) sameContent(other record) bool {
+	return r.Kind == other.Kind && slices.Equal(r.Chunks, other.Chunks)
+}
+
+// matches reports whether the content and the executable bit are equal.
+func (r record) matches(other record) bool {
+	return r.sameContent(other) && r.Executable == other.Executable
+}

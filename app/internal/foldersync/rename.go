@@ -1,0 +1,201 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The log has no renames: a rename is a new path and a deletion. This file makes the deletion
+// wait for the new path, on the computer that sends them and on those that receive them.
+
+// nameCacheTime limits the wait for a name to become free.
+const nameCacheTime = 5 * time.Second
+
+// renames finds the received deletions whose files are about to appear under other names.
+type renames struct {
+	deletions []record          // the bases of the received deletions
+	ends      map[int64]bool    // see ends; of the files to receive
+	dirs      map[string]bool   // the directories to receive, in lowercase
+	sources   map[hash][]string // the deleted files that can be moved, by their content
+	oldNames  map[string]string // the deleted paths that wait, by their lowercase form
+}
+
+func newRenames() renames {
+	return renames{ends: make(map[int64]bool), dirs: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string)}
+}
+
+// ends identifies the first and the last chunk of a file. An edit rarely changes both.
+func ends(r record) []int64 {
+	if len(r.Chunks) == 0 {
+		return nil
+	}
+	return []int64{prefix(r.Chunks[0].Hash), prefix(r.Chunks[len(r.Chunks)-1].Hash)}
+}
+
+// add notes a head that this computer has to apply.
+func (n *renames) add(f fileState) {
+	switch f.head.Kind {
+	case kindNone:
+		if f.base.Kind != kindNone {
+			n.deletions = append(n.deletions, f.base)
+		}
+	case kindDir:
+		n.dirs[strings.ToLower(f.head.Path)] = true
+	case kindFile:
+		for _, end := range ends(f.head) {
+			n.ends[end] = true
+		}
+	}
+}
+
+// delay marks the received deletions that may be part of a rename as late. It marks the
+// parents of every late path too, because they cannot be deleted or replaced earlier.
+func (n *renames) delay(work map[string]task) {
+	for _, base := range n.deletions {
+		lower := strings.ToLower(base.Path)
+		t, ok := work[base.Path]
+		if !ok || !n.dirs[lower] && !slices.ContainsFunc(ends(base), func(end int64) bool { return n.ends[end] }) {
+			continue
+		}
+		t.late = true
+		work[base.Path] = t
+		n.oldNames[lower] = base.Path
+		n.sources[base.contentID()] = append(n.sources[base.contentID()], base.Path)
+	}
+	n.deletions = nil
+
+	for name, t := range work {
+		for dir := path.Dir(name); t.late && dir != "."; dir = path.Dir(dir) {
+			if parent, ok := work[dir]; ok {
+				parent.late = true
+				work[dir] = parent
+			}
+		}
+	}
+}
+
+// takeSource returns a deleted file with the content of head, if this computer still has one.
+func (r *round) takeSource(ctx context.Context, head record) (*local, error) {
+	if len(r.renames.sources) == 0 || len(head.Chunks) == 0 {
+		return nil, nil
+	}
+
+	content := head.contentID()
+	names := r.renames.sources[content]
+	if len(names) == 0 {
+		return nil, nil
+	}
+	r.renames.sources[content] = names[1:]
+
+	f, err := r.index.file(names[0])
+	if err != nil || f.head.Kind != kindNone || !f.head.Vector.after(f.base.Vector) {
+		return nil, err
+	}
+
+	// Moving destroys nothing, so an unchanged stamp is proof enough.
+	l, err := r.tree.stat(names[0])
+	if err == nil && l.stamp != stampUnknown && l.stamp == f.stamp {
+		l.Chunks = f.base.Chunks
+	} else {
+		l, err = r.readLocal(ctx, names[0], f)
+	}
+
+	if err != nil || !l.sameContent(head) {
+		return nil, nil //nolint:nilerr // its own merge reports the error
+	}
+	return &l, nil
+}
+
+// changeCase gives l's name to the deleted path that the file system takes for it, and
+// reports whether there is one. A directory keeps what it holds, such as ignored files.
+func (r *round) changeCase(l local) (bool, error) {
+	lower := strings.ToLower(l.Path)
+	old, ok := r.renames.oldNames[lower]
+	if !ok || path.Dir(old) != path.Dir(l.Path) {
+		return false, nil
+	}
+	delete(r.renames.oldNames, lower)
+
+	from, err := r.tree.stat(old)
+	if from.info == nil || err != nil {
+		return false, err
+	}
+
+	// Some systems ignore a rename that changes only the case. A crash between the two
+	// steps leaves a conflict copy.
+	via, err := r.tree.conflictCopy(record{Path: old, Computer: r.options.Computer, Modified: from.info.ModTime().UnixNano()})
+	if err != nil {
+		return false, err
+	}
+	if err := r.tree.rename(from.disk, via.disk); err != nil {
+		return false, failFile(l.Path, err)
+	}
+
+	clear(r.tree.dirs)
+	r.dirty[l.Path] = true
+	r.dirty[via.Path] = true
+
+	// FUSE and network shares remember for a moment that the name exists.
+	for start := time.Now(); time.Since(start) < nameCacheTime; time.Sleep(nameCacheTime / 50) {
+		if _, err := r.tree.root.Lstat(l.disk); isGone(err) {
+			return true, failFile(l.Path, r.tree.rename(via.disk, l.disk))
+		}
+	}
+	return false, failFile(l.Path, r.tree.rename(via.disk, from.disk))
+}
+
+// stuck describes the new paths that could not be sent or received.
+type stuck struct {
+	received map[int64]string // by the ends of their content
+	local    map[int64]string // by their size; their content may be unknown
+}
+
+func (r *round) findStuck() (stuck, error) {
+	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(r.problems)), r.failed) {
+		f, err := r.index.file(name)
+		if err != nil {
+			return s, err
+		}
+
+		if !f.base.Vector.includes(f.head.Vector) {
+			for _, end := range ends(f.head) {
+				s.received[end] = name
+			}
+		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !errors.Is(r.problems[name], errPurged) {
+			s.local[at.info.Size()] = name
+		}
+	}
+	return s, nil
+}
+
+// checkRenamed fails if a deletion has to wait for a stuck path.
+func (r *round) checkRenamed(name string, s stuck) error {
+	if len(s.received)+len(s.local) == 0 {
+		return nil
+	}
+
+	f, err := r.index.file(name)
+	if err != nil {
+		return err
+	}
+
+	target := s.local[f.base.size()]
+	if !f.base.Vector.includes(f.head.Vector) {
+		target = ""
+		for _, end := range ends(f.base) {
+			target = max(target, s.received[end])
+		}
+	}
+
+	if target == "" || target == name {
+		return nil
+	}
+	return failFile(name, fmt.Errorf("%w %q is synced", errRenaming, target))
+}

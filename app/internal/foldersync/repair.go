@@ -1,0 +1,64 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"hearth/relay/client"
+)
+
+// repairInterval is the time between two comparisons of the log with the relay's blobs.
+const repairInterval = 24 * time.Hour
+
+// repair finds what the relay has lost. It sends lost purges again, and adds the files with
+// lost content to the round's work.
+func (r *round) repair(ctx context.Context) error {
+	if r.index.format() == format1 || r.checked || time.Since(r.repaired) < repairInterval {
+		return nil
+	}
+	r.checked = true
+
+	// Any other refusal, such as for a read-only access key, is reported by the first upload.
+	if err := r.stream.EnableBlobs(ctx); errors.Is(err, client.ErrUnavailable) {
+		return err
+	}
+
+	purges, err := r.index.purges("NOT logged")
+	if err != nil {
+		return err
+	}
+	if r.uploadErr == nil {
+		r.entries.addPurges(purges)
+	}
+
+	if _, err := r.listBlobs(ctx); err != nil || len(r.lost) == 0 {
+		return err
+	}
+
+	if err := r.pull(ctx); err != nil { // a clean-up may have retired them
+		return err
+	}
+
+	paths := make(map[string]bool)
+	for id := range r.lost {
+		if err := r.index.addPathsOf(id, paths); err != nil {
+			return err
+		}
+	}
+
+	for name := range paths {
+		f, err := r.index.file(name)
+		if err != nil {
+			return err
+		}
+		whole, err := r.canFetch(f.head)
+		if err != nil {
+			return err
+		}
+		if !whole && f.base.Kind == kindFile {
+			r.work[name] = task{size: f.head.size()}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,165 @@
+package foldersync
+
+import (
+	"context"
+	"maps"
+	"os"
+	"testing"
+	"time"
+
+	"hearth/relay/client"
+)
+
+func TestOnlyNeededContentIsDownloaded(t *testing.T) {
+	t.Parallel()
+	const size = 2 << 20
+	w, a, b := pair(t, nil)
+	var content string
+	for i := range 3 {
+		content = seededText(byte(i), size)
+		a.apply(files{"video": content})
+		syncAll(a)
+	}
+	wantTraffic(t, "the uploader", &a.downloaded, size/100)
+
+	syncAll(b)
+	wantTraffic(t, "the receiver", &b.downloaded, size*101/100)
+
+	c := w.computer("c")
+	c.apply(files{"video": content})
+	syncAll(c)
+	wantTraffic(t, "joining with a copy", &c.downloaded, size/100)
+
+	a.apply(files{"copy": content})
+	syncAll(a, b)
+	wantTraffic(t, "the receiver of a copy", &b.downloaded, size/100)
+
+	a.apply(files{"video": gone, "copy": gone, "edited": content + "more"})
+	syncAll(a, b)
+	wantFiles(files{"edited": content + "more"}, b)
+	wantTraffic(t, "the receiver of a rename with an edit", &b.downloaded, size/2)
+}
+
+func TestWrongPassphraseReadsNoContent(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, _ := w.pair(files{"f": randomText(100_000)})
+		o := a.o
+		o.Dir, o.Key, o.Passphrase = t.TempDir(), nil, "wrong"
+		a.downloaded.Store(0)
+		_, err := Open(t.Context(), o)
+		wantError(t, err, client.ErrWrongPassphrase)
+		wantTraffic(t, "the refusal", &a.downloaded, 1000)
+	})
+}
+
+func TestTransfersResume(t *testing.T) {
+	t.Parallel()
+	const size = 5 * spanSize
+	w, a, b := pair(t, nil)
+	want := files{"video": randomText(size)}
+	a.apply(want)
+
+	a.failAfter.Store(4) // a pull and two of three blobs
+	_, err := a.Sync(t.Context())
+	wantError(t, err, client.ErrUnavailable)
+	a.failAfter.Store(never)
+	a.reopen()
+	w.uploaded.Store(0)
+	syncAll(a)
+	wantTraffic(t, "the rest of the upload", &w.uploaded, size-blobSize)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	b.options.OnStatus = func(s Status) {
+		b.reported = b.reported.Add(-progressInterval) // report every step
+		if s.DoneBytes > size/2 && s.TotalBytes == size {
+			cancel()
+			b.failAfter.Store(0)
+		}
+	}
+	_, err = b.Sync(ctx)
+	wantError(t, err, context.Canceled)
+	if _, early := b.files()["video"]; early {
+		t.Fatal("an incomplete file has its final name")
+	}
+
+	b.failAfter.Store(never)
+	b.reopen()
+	b.downloaded.Store(0)
+	syncAll(b)
+	wantTraffic(t, "the rest of the download", &b.downloaded, size/2)
+	wantFiles(want, b)
+}
+
+func TestPartialDownloadOfADeletedFileIsRemoved(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"d": emptyDir})
+	a.apply(files{"d/video": randomText(1 << 20)})
+	syncAll(a)
+	b.killAt(2)
+	if len(b.files()) != 1 || b.files()["d"] != "" {
+		t.Fatal("there is no partial download")
+	}
+
+	a.apply(files{"d": gone})
+	syncAll(a, b, a)
+	wantFiles(files{}, a, b)
+}
+
+func TestRefusedUploadBlocksNoSmallerChange(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"deleted": "0", "renamed": seededText(1, 1<<20)})
+	w.options.Quotas = map[string]uint64{"default": 3 << 20}
+	w.restore(w.dir)
+
+	want := files{"a note": "1", "z note": "2", "new name": seededText(1, 1<<20)}
+	a.apply(want)
+	a.apply(files{"video": randomText(3 << 20), "deleted": gone, "renamed": gone})
+	_, err := a.Sync(t.Context())
+	wantError(t, err, client.ErrQuota)
+	syncAll(b)
+	wantFiles(want, b)
+
+	a.apply(files{"video": gone})
+	syncAll(a, b)
+	wantFiles(want, a, b)
+}
+
+func TestGrowingFileWaits(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	want := files{"note": "1"}
+	a.apply(want)
+	a.apply(files{"video": randomText(2 * growingSize)})
+	write := func() { check(t, os.Chtimes(a.path("video"), time.Now(), time.Now())) }
+	a.crashPoint = write // however slow the test is
+	a.running = true
+	syncAll(a, b)
+	wantFiles(want, b)
+	if !maps.Equal(a.takeGrowing(), map[string]bool{"video": true}) {
+		t.Error("the file is not retried")
+	}
+
+	a.growing["video"] = time.Now().Add(-growingPatience)
+	a.wantProblems(map[string]string{"video": "still being written"})
+
+	a.running = false // as with --once
+	a.crashPoint = func() {}
+	write()
+	syncAll(a, b)
+	wantFiles(a.files(), b)
+}
+
+func TestSizeLimitIsRemembered(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, _ := w.pair(nil)
+		for _, step := range []struct{ option, format1, format2 int64 }{
+			{0, 256 << 20, 64 << 30}, {4, 4, 4}, {0, 4, 4}, {2 << 30, 1 << 30, 2 << 30},
+		} {
+			a.o.MaxFileSize = step.option
+			a.reopen()
+			if got, want := a.db.sizeLimit(), []int64{step.format1, step.format2}[w.format-1]; got != want {
+				t.Errorf("with %d, the limit is %d, want %d", step.option, got, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,109 @@
+package foldersync
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+)
+
+// task describes a path that a round merges.
+type task struct {
+	deletion bool  // probably
+	late     bool  // it waits for the new paths, which may be its new name
+	size     int64 // bytes to send or receive, at most
+}
+
+// findWork returns the paths to merge. Early are received deletions with children first, and
+// then the rest with parents first, so a name is free before it is reused. Late are the other
+// deletions, with children first.
+func (r *round) findWork(ctx context.Context) (early, late []string, err error) {
+	dirty := r.dirty
+	if dirty["."] {
+		dirty = everything()
+	}
+
+	r.dirty = make(map[string]bool)
+	for dir := range dirty {
+		if err := r.scan(ctx, dir); err != nil {
+			return nil, nil, err
+		}
+	}
+
+	for _, err := range r.ignore.matchers[ignoreName].Errors() {
+		r.invalid[ignoreName] = fmt.Errorf("line %d: %s", err.Line, err.Message)
+	}
+
+	if err := r.addPending(); err != nil {
+		return nil, nil, err
+	}
+	r.renames.delay(r.work)
+
+	var others []string
+	for _, name := range slices.Sorted(maps.Keys(r.work)) {
+		t := r.work[name]
+		r.status.TotalBytes += t.size
+		switch {
+		case t.late:
+			late = append(late, name)
+		case t.deletion:
+			early = append(early, name)
+		default:
+			others = append(others, name)
+		}
+	}
+
+	r.status.Total = len(r.work)
+	slices.Reverse(early)
+	slices.Reverse(late)
+	return append(early, others...), late, nil
+}
+
+// addPending adds the paths whose head differs from their base to the work. It deletes the
+// partial downloads that no head needs any more.
+func (r *round) addPending() error {
+	for name, err := range r.problems {
+		if isAny(err, errRenaming, errOccupied, errPurged) { // cheap to retry, and their parents depend on them
+			delete(r.problems, name)
+			r.work[name] = task{deletion: true, late: true}
+		}
+	}
+
+	needed := make(map[string]bool)
+	err := r.index.pending(func(name string, f fileState) {
+		if r.ignore.excludes(f.head, f.base) {
+			return
+		}
+
+		sending := f.base.Vector.includes(f.head.Vector)
+		newer := f.base
+		if !sending {
+			newer = f.head
+			r.renames.add(f)
+		}
+		if len(r.parts) > 0 && resumable(f.head) {
+			needed[partName(f.head)] = true
+		}
+
+		// A path with a problem is retried when it is scanned.
+		if r.problems[name] == nil {
+			t := r.work[name]
+			t.deletion = t.deletion || newer.Kind == kindNone
+			t.late = t.deletion && sending
+			t.size = max(t.size, newer.size())
+			r.work[name] = t
+		}
+	})
+	if err != nil {
+		return err
+	}
+
+	for disk := range r.parts {
+		if !needed[path.Base(disk)] {
+			_ = r.tree.root.Remove(disk) // a leftover only wastes space
+			delete(r.parts, disk)
+		}
+	}
+	return nil
+}
