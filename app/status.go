@@ -115,7 +115,10 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 	}
 	line("contents", "%s, %s, %s", terminal.Plural(uint64(o.Streams), "stream", "streams"),
 		terminal.Plural(o.Entries, "entry", "entries"), terminal.FormatSize(o.Bytes))
-	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed), terminal.FormatSize(o.DiskFree))
+	if o.Blobs > 0 {
+		line("blobs", "%s, %s", terminal.Plural(o.Blobs, "blob", "blobs"), terminal.FormatSize(o.BlobBytes))
+	}
+	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed+o.BlobBytes), terminal.FormatSize(o.DiskFree))
 	if o.AdoptedBytes > 0 {
 		line("adopted", "%s of blobs from before a restore; a clean-up frees them once the before-restore folders are deleted", terminal.FormatSize(o.AdoptedBytes))
 	}

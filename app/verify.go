@@ -27,7 +27,7 @@ type verifyCommand struct {
 
 // Help returns the detailed help text.
 func (verifyCommand) Help() string {
-	return `Recomputes the hash chain of each stream from its first entry and checks the database for consistency. Nothing is repaired or changed.
+	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Nothing is repaired or changed.
 
 The exit code is 0 if all data is intact and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
 
@@ -106,10 +106,15 @@ func printVerification(out io.Writer, v console.Verification, only console.Strea
 
 // verifyStats formats the amount of data verified and the throughput.
 func verifyStats(v console.Verification) string {
-	text := fmt.Sprintf("%s, %s, %s in %v", terminal.Plural(uint64(v.Streams), "stream", "streams"),
-		terminal.Plural(v.Entries, "entry", "entries"), terminal.FormatSize(v.Bytes), v.Took.Round(time.Millisecond))
+	text := terminal.Plural(uint64(v.Streams), "stream", "streams") + ", " + terminal.Plural(v.Entries, "entry", "entries")
+	if v.Blobs > 0 {
+		text += ", " + terminal.Plural(v.Blobs, "blob", "blobs")
+	}
+
+	size := v.Bytes + v.BlobBytes
+	text += fmt.Sprintf(", %s in %v", terminal.FormatSize(size), v.Took.Round(time.Millisecond))
 	if v.Took >= time.Second { // shorter runs give no meaningful rate
-		text += fmt.Sprintf(" (%s/s)", terminal.FormatSize(uint64(float64(v.Bytes)/v.Took.Seconds())))
+		text += fmt.Sprintf(" (%s/s)", terminal.FormatSize(uint64(float64(size)/v.Took.Seconds())))
 	}
 	return text
 }

@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/testhook"
 	"hearth/relay/console"
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/consoleservice"
 	"hearth/relay/store"
 )
@@ -31,7 +32,7 @@ func (r *Relay) startVerification() {
 	}
 }
 
-// verifyLoop verifies all streams after startup and then daily.
+// verifyLoop verifies all streams and a share of the blobs after startup and then daily.
 func (r *Relay) verifyLoop() {
 	for pause := verifyDelay; ; pause = verifyInterval {
 		select {
@@ -46,7 +47,26 @@ func (r *Relay) verifyLoop() {
 			r.options.Logger.Error("verification failed", "error", err)
 			r.verifyError.Store(new(fmt.Errorf("verification failed: %w", err)))
 		}
+
+		blobs := blobstore.Verifier{Store: r.blobs.Store, Inventory: r.store, Service: r.blobs, Daily: true, Rest: backgroundRest}
+		r.recordBlobVerification(blobs.Run(r.ctx))
 	}
+}
+
+// recordBlobVerification logs the result of verifying blobs. The inventory holds the losses.
+func (r *Relay) recordBlobVerification(result blobstore.Result, err error) {
+	log := r.options.Logger
+	for ref, lost := range result.Lost {
+		log.Error("blobs are missing or corrupt", "space", ref.Space, "stream", ref.Name, "blobs", lost)
+	}
+	if err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, store.ErrClosed) {
+		log.Error("verification of blobs failed", "error", err)
+	} else if result.Blobs > 0 {
+		log.Info("blobs verified", "blobs", result.Blobs, "bytes", result.Bytes)
+	}
+
+	r.automation.problems.Wake()
+	r.hub.Nudge()
 }
 
 // recordVerification logs and publishes the result of verifying one stream, or all

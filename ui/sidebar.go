@@ -68,7 +68,7 @@ func (s *sidebar) selectItem(i int) {
 func (s *sidebar) show(o console.Overview) {
 	s.streams.Set(format.Plural(o.Streams, "stream", "streams"))
 	s.entries.Set(format.Plural(o.Entries, "entry", "entries"))
-	disk := format.ByteSize(o.DiskUsed) + " used"
+	disk := format.ByteSize(o.DiskUsed+o.BlobBytes) + " used"
 	if o.DiskFree > 0 {
 		disk += " · " + format.ByteSize(o.DiskFree) + " free"
 	}

@@ -38,6 +38,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Inbox:          part[console.Inbox](c, client, &m.Inbox),
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
+		Blobs:          part[Blobs](c, client, new(bool)),
 		fallback:       fallback{client},
 	}
 	return a, m
@@ -66,6 +67,7 @@ type adapter struct {
 	console.Inbox
 	console.Publisher
 	console.Sharing
+	Blobs
 	fallback
 }
 

@@ -7,6 +7,17 @@ import (
 	"hearth/relay/protocol"
 )
 
+// Blobs is the operations of a clean-up.
+type Blobs interface {
+	// DeleteBlobs deletes retired blobs and returns the bytes freed. It waits for a running
+	// backup or export, and skips unknown and protected blobs. It fails unless the stream
+	// contains the cursor of the retirement.
+	DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, err error)
+
+	// StreamCutoff finds the entries of a stream that have reached an age.
+	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
+}
+
 // MaxDeletion is the maximum number of blobs in a BlobDeletion.
 const MaxDeletion = 1000
 

@@ -30,20 +30,13 @@ type Service interface {
 	Reader
 	Editor
 	Inbox
+	Blobs
 
 	console.ActionTester
 	console.Archives
 	console.Automations
 	console.Publisher
 	console.Sharing
-
-	// DeleteBlobs deletes retired blobs and returns the bytes freed. It waits for a running
-	// backup or export, and skips unknown and protected blobs. It fails unless the stream
-	// contains the cursor of the retirement.
-	DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, err error)
-
-	// StreamCutoff finds the entries of a stream that have reached an age.
-	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
 }
 
 // Editor is the operations that change the database of a running or stopped relay.

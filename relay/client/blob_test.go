@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -114,4 +116,30 @@ func TestRelayWithoutBlobs(t *testing.T) {
 	f.inject(offline)
 	_, err := BlobStreams(t.Context(), Relay{URL: f.url})
 	wantError(t, err, ErrUnavailable)
+}
+
+// FuzzBlobPage checks that a list ends and stays ordered, whatever the relay repeats.
+func FuzzBlobPage(f *testing.F) {
+	f.Add(protocol.Encode(protocol.BlobPage{Blobs: []protocol.BlobInfo{{ID: BlobID{1}}, {ID: BlobID{2}}}, More: true}))
+	f.Add(protocol.Encode(protocol.BlobPage{More: true}))
+	f.Add(protocol.Encode(protocol.BlobStreams{Names: []string{"a", "b&c"}, More: true}))
+	var response atomic.Pointer[[]byte]
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write(*response.Load()) }))
+	f.Cleanup(server.Close)
+	r, err := newRemote(Relay{URL: server.URL}, "notes")
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Cleanup(r.close)
+
+	f.Fuzz(func(t *testing.T, body []byte) {
+		response.Store(&body)
+		last := ""
+		for b, err := range (&Stream{remote: r}).Blobs(t.Context()) {
+			if err == nil && b.ID.String() <= last {
+				t.Fatalf("%s follows %s", b.ID, last)
+			}
+			last = b.ID.String()
+		}
+	})
 }

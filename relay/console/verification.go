@@ -9,6 +9,9 @@ type Verification struct {
 	Bytes   uint64 // total size of the entries
 	Took    time.Duration
 
+	Blobs     uint64 // found intact
+	BlobBytes uint64 // their total size
+
 	// Whole reports whether the database pages were checked too. They always are for a
 	// stopped relay or a backup. A running relay checks them only in a small database,
 	// because the check delays writers.
@@ -17,7 +20,7 @@ type Verification struct {
 	// Damaged lists the corrupt streams.
 	Damaged []Damage
 
-	// Faults describes problems outside the streams, in complete sentences.
+	// Faults describes problems outside the streams' entries, in complete sentences.
 	Faults []string
 }
 

@@ -13,6 +13,7 @@ import (
 	"maps"
 	"net/http"
 	"strconv"
+	"time"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -63,6 +64,8 @@ type handler struct {
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	result, err := h.dispatch(w, r)
+	// A slow operation outlasts the default deadline.
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(2 * time.Minute))
 	if err != nil {
 		refuse(w, err)
 		return

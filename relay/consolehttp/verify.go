@@ -17,12 +17,15 @@ type Verification struct {
 	Whole   bool          `json:"whole"`
 	Damaged []Damage      `json:"damaged"`
 	Faults  []string      `json:"faults"`
+
+	Blobs     uint64 `json:"blobs,omitempty"`
+	BlobBytes uint64 `json:"blob_bytes,omitempty"`
 }
 
 // VerificationOf converts v to its JSON form.
 func VerificationOf(v console.Verification) Verification {
 	return Verification{
-		v.Sound(), v.Streams, v.Entries, v.Bytes, v.Took, v.Whole, mapSlice(v.Damaged, DamageOf), nonNil(v.Faults),
+		v.Sound(), v.Streams, v.Entries, v.Bytes, v.Took, v.Whole, mapSlice(v.Damaged, DamageOf), nonNil(v.Faults), v.Blobs, v.BlobBytes,
 	}
 }
 
@@ -30,7 +33,7 @@ func VerificationOf(v console.Verification) Verification {
 func (v Verification) Console() console.Verification {
 	return console.Verification{
 		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,
-		Damaged: mapSliceOrNil(v.Damaged, Damage.Console), Faults: nilIfEmpty(v.Faults),
+		Damaged: mapSliceOrNil(v.Damaged, Damage.Console), Faults: nilIfEmpty(v.Faults), Blobs: v.Blobs, BlobBytes: v.BlobBytes,
 	}
 }
 

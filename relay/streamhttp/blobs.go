@@ -136,7 +136,7 @@ func (x *request) putBlob() error {
 }
 
 func (x *request) storeBlob(body io.Reader) (b protocol.BlobInfo, err error) {
-	u := blobstore.Upload{Content: body, Size: x.r.ContentLength, IgnoreQuota: x.client.Owner}
+	u := blobstore.Upload{Content: grantedReader{body, x.client.Grant}, Size: x.r.ContentLength, IgnoreQuota: x.client.Owner}
 	if u.Stream, u.ID, err = x.blob(); err != nil {
 		return b, err
 	}
@@ -161,6 +161,20 @@ func (x *request) storeBlob(body io.Reader) (b protocol.BlobInfo, err error) {
 	defer memory.Release()
 
 	return o.Blobs.Put(x.r.Context(), u)
+}
+
+// grantedReader fails once a key is revoked. The request's context may end only later.
+type grantedReader struct {
+	body  io.Reader
+	grant *access.Grant
+}
+
+func (r grantedReader) Read(p []byte) (int, error) {
+	n, err := r.body.Read(p)
+	if ended := r.grant.Err(); ended != nil {
+		err = ended
+	}
+	return n, err
 }
 
 // getBlob responds with a blob or a range of it. It does not check the hash.

@@ -27,7 +27,7 @@ type Service struct {
 	// Protected, if set, returns those blobs of a stream that Delete must keep.
 	Protected func(ctx context.Context, s Stream) (map[protocol.BlobID]bool, error)
 
-	// mu is locked to delete blobs or mark them as lost, and read-locked to record a put.
+	// mu is locked to delete blobs, and read-locked to record one.
 	mu       sync.RWMutex
 	holds    int
 	released chan struct{} // closed when holds drops to 0
@@ -120,7 +120,8 @@ func (svc *Service) Open(ctx context.Context, s Stream, id protocol.BlobID) (io.
 
 	content, err := svc.Store.Open(ctx, s.Dir(), id)
 	if errors.Is(err, ErrNotFound) && b.State != Missing {
-		_, _ = svc.markLost(ctx, s, id) // so that clients repair it; verification tries again
+		b.State = Missing
+		_ = svc.Database.MarkBlobs(ctx, s, b) // so that clients repair it; verification tries again
 	}
 	if err != nil {
 		return nil, 0, err

@@ -20,6 +20,9 @@ const (
 	// minShare is the smallest daily share in bytes, so that a small store is read in full.
 	minShare = 256 << 20
 
+	// sameDay is the time after which a blob no longer counts toward the daily share.
+	sameDay = 20 * time.Hour
+
 	// markBatch is the number of results per commit.
 	markBatch = 256
 )
@@ -30,82 +33,67 @@ type Verifier struct {
 	Inventory Inventory
 	Service   *Service // if set, the results are recorded, and blobs without a record are adopted
 
-	Only     store.Ref   // if set, the one stream to verify
-	Daily    bool        // read only a share of the blobs, but look for all
-	Rest     int         // ratio of sleep to work
-	Progress func(int64) // if set, receives the size of each blob that was read
+	Only     store.Ref          // if set, the one stream to verify
+	Daily    bool               // read only a share of the blobs, but look for all
+	Rest     int                // ratio of sleep to work
+	Progress func(bytes uint64) // if set, receives the bytes verified so far
 }
 
-// Result is the result of verifying a stream's blobs.
+// Result is the result of a verification.
 type Result struct {
-	Stream
-	Blobs, Bytes     uint64 // found intact
-	Missing, Corrupt uint64
+	Blobs, Bytes uint64               // found intact
+	Lost         map[store.Ref]uint64 // missing or corrupt blobs
 }
 
 // Run verifies the streams that have blobs enabled. During an outage it returns [ErrOffline].
-func (v Verifier) Run(ctx context.Context) (results []Result, err error) {
+func (v Verifier) Run(ctx context.Context) (Result, error) {
+	result := Result{Lost: make(map[store.Ref]uint64)}
 	streams, err := v.Inventory.BlobStreams(ctx)
 	if err != nil {
-		return nil, err
+		return result, err
 	}
 
 	for _, u := range streams {
-		if v.Only != (store.Ref{}) && v.Only != u.Ref || u.Count+u.Lost == 0 && v.Store.Check(ctx) != nil {
+		unused := u.Count+u.Lost == 0 && v.Store.Check(ctx) != nil // the first put creates the store
+		if unused || v.Only != (store.Ref{}) && v.Only != u.Ref {
 			continue
 		}
-		result, err := v.verifyStream(ctx, u)
-		if err != nil {
-			return results, err
+		if err := v.verifyStream(ctx, u, &result); err != nil {
+			return result, err
 		}
-		results = append(results, result)
 	}
-	return results, nil
+	return result, nil
 }
 
-func (v Verifier) verifyStream(ctx context.Context, u Usage) (Result, error) {
-	result := Result{Stream: u.Stream}
+func (v Verifier) verifyStream(ctx context.Context, u Usage, result *Result) error {
 	blobs, err := All(ctx, v.Inventory, u.Stream)
 	if err != nil {
-		return result, err
+		return err
 	}
 	present, err := v.Store.List(ctx, u.Dir())
 	if err != nil {
-		return result, err
+		return err
 	}
 	if err := v.adopt(ctx, u.Stream, present, blobs); err != nil {
-		return result, err
+		return err
 	}
 	if v.Daily {
 		blobs = dailyShare(blobs, present, int64(u.Bytes))
 	}
 
 	for batch := range slices.Chunk(blobs, markBatch) {
-		var intact []Blob
-		for _, b := range batch {
-			b, err := v.verifyBlob(ctx, u.Stream, b)
-			switch {
-			case errors.Is(err, ErrNotFound): // deleted meanwhile
-			case err != nil:
-				return result, err
-			case b.State == Missing:
-				result.Missing++
-			case b.State == Corrupt:
-				result.Corrupt++
-			default:
-				result.Blobs++
-				result.Bytes += uint64(b.Size)
-				intact = append(intact, b)
+		for i := range batch {
+			if err := v.verifyBlob(ctx, u.Stream, &batch[i], result); err != nil {
+				return err
 			}
 		}
-
-		if v.Service != nil && len(intact) > 0 {
-			if err := v.Service.Database.MarkBlobs(ctx, u.Stream, intact...); err != nil {
-				return result, err
+		if v.Service != nil {
+			if err := v.Service.Database.MarkBlobs(ctx, u.Stream, batch...); err != nil {
+				return err
 			}
 		}
 	}
-	return result, nil
+	return nil
 }
 
 // dailyShare selects the blobs that are or were lost, and a share of those that were verified
@@ -116,7 +104,7 @@ func dailyShare(blobs []Blob, present []protocol.BlobID, total int64) []Blob {
 	for i, b := range blobs {
 		if b.Verified.After(now) {
 			blobs[i].Verified = time.Time{} // the clock was wrong
-		} else if now.Sub(b.Verified) < 20*time.Hour && total > minShare {
+		} else if now.Sub(b.Verified) < sameDay && total > minShare {
 			budget -= b.Size
 		}
 	}
@@ -134,60 +122,38 @@ func dailyShare(blobs []Blob, present []protocol.BlobID, total int64) []Blob {
 
 func compareIDs(a, b protocol.BlobID) int { return bytes.Compare(a[:], b[:]) }
 
-// verifyBlob reads a blob and returns its new record. It records a loss at once.
-func (v Verifier) verifyBlob(ctx context.Context, s Stream, old Blob) (Blob, error) {
+// verifyBlob reads a blob, updates b and counts it in result.
+func (v Verifier) verifyBlob(ctx context.Context, s Stream, b *Blob, result *Result) error {
 	start := time.Now()
-	b, err := inspect(ctx, v.Store, s, old)
-	if err == nil && b.State != Intact && v.Service != nil {
-		b, err = v.Service.markLost(ctx, s, b.ID)
-	}
-	if err != nil {
-		return b, err
-	}
-
-	if v.Progress != nil {
-		v.Progress(b.Size)
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(time.Since(start) * time.Duration(v.Rest)):
-	}
-	return b, ctx.Err()
-}
-
-// inspect reads a blob and returns its record with the state that it found.
-func inspect(ctx context.Context, files Store, s Stream, b Blob) (Blob, error) {
-	_, err := Verify(ctx, files, s.Dir(), b.ID)
-	b.Verified = clock.Now()
+	_, err := Verify(ctx, v.Store, s.Dir(), b.ID)
 	failed, _ := errors.AsType[*fs.PathError](err)
+	b.Verified = clock.Now()
 	switch {
 	case err == nil:
 		b.State = Intact
-		return b, nil
 	case errors.Is(err, ErrNotFound):
 		b.State = Missing
 	case errors.Is(err, ErrHash), failed != nil && failed.Op == "read":
 		b.State = Corrupt
 	default:
-		return b, err // such as a wrong permission, which says nothing about the content
+		return err // such as a wrong permission, which says nothing about the content
 	}
-	return b, files.Check(ctx)
-}
 
-// markLost records that a blob is missing or corrupt, unless a put or a deletion has just
-// changed it. It returns the new record, or [ErrNotFound].
-func (svc *Service) markLost(ctx context.Context, s Stream, id protocol.BlobID) (Blob, error) {
-	svc.mu.Lock()
-	defer svc.mu.Unlock()
+	if b.State == Intact {
+		result.Blobs++
+		result.Bytes += uint64(b.Size)
+	} else if _, err := v.Inventory.Blob(ctx, s, b.ID); !errors.Is(err, ErrNotFound) { // or else it was just deleted
+		result.Lost[s.Ref]++
+	}
+	if v.Progress != nil {
+		v.Progress(result.Bytes)
+	}
 
-	b, err := svc.Database.Blob(ctx, s, id)
-	if err != nil {
-		return b, err
+	select {
+	case <-ctx.Done():
+	case <-time.After(time.Since(start) * time.Duration(v.Rest)):
 	}
-	if b, err = inspect(ctx, svc.Store, s, b); err != nil {
-		return b, err
-	}
-	return b, svc.Database.MarkBlobs(ctx, s, b)
+	return v.Store.Check(ctx) // a disk that has gone fails every read
 }
 
 // adopt records the blobs that a crash has left without a record, so that a clean-up sees them.

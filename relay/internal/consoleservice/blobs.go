@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -74,6 +75,19 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) erro
 		})
 	}
 	return nil
+}
+
+// blobFaults describes the result of verifying blobs.
+func blobFaults(result blobstore.Result, err error) (faults []string) {
+	for ref, lost := range result.Lost {
+		faults = append(faults, fmt.Sprintf("Stream %q has missing or corrupt blobs: %d.", qualifiedName(ref), lost))
+	}
+	slices.Sort(faults)
+
+	if err != nil {
+		faults = append(faults, fmt.Sprintf("Cannot verify the blobs: %v.", err))
+	}
+	return faults
 }
 
 // DeleteBlobs implements [admin.Service].

@@ -20,7 +20,7 @@ const failureAge = time.Hour
 // problemQueryTimeout keeps a failing database from delaying the report about it.
 const problemQueryTimeout = 2 * time.Second
 
-// Problems returns the relay's current problems. Only undelivered alerts need the
+// Problems returns the relay's current problems. Only blobs and undelivered alerts need the
 // database. failure is the error of background work on the database, or nil.
 func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	add := func(title, text string) {
@@ -46,6 +46,11 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 
 	ctx, cancel := context.WithTimeout(svc.relay.Context, problemQueryTimeout)
 	defer cancel()
+	var blobs console.Overview
+	_ = svc.addBlobStatus(ctx, &blobs) // a failing database is reported above
+	for _, w := range blobs.Warnings {
+		add("stored files missing", w.Title+" "+w.Advice)
+	}
 	for _, w := range svc.undeliveredWarnings(ctx) {
 		add("alerts not delivered", w.Title+" "+w.Advice)
 	}

@@ -54,6 +54,8 @@ type Relay struct {
 	LastVerified func() *time.Time
 	// OnVerified receives the result of each completed call to Verify.
 	OnVerified func(only console.StreamRef, v console.Verification)
+	// OnBlobsVerified follows it with the result for the blobs.
+	OnBlobsVerified func(blobstore.Result, error)
 }
 
 // Service implements [admin.Service].
@@ -130,11 +132,7 @@ func diskProblem(o console.Overview) string {
 
 // Verify implements [console.Relay].
 func (svc *Service) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
-	checked, err := svc.StoreView.Verify(ctx, only, progress)
-	if err == nil {
-		svc.relay.OnVerified(only, checked)
-	}
-	return checked, err
+	return svc.verify(ctx, only, progress, &svc.relay)
 }
 
 // Streams implements [console.Relay].

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"hearth/relay/archive"
@@ -199,8 +200,49 @@ func mapNotFound(err error) error {
 
 // Verify implements [console.Relay].
 func (sv StoreView) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
-	v, err := sv.store.Verify(ctx, store.Verify{Only: store.Ref(only), Workers: sv.workers, Progress: progress})
-	return ToVerification(v), mapNotFound(err)
+	return sv.verify(ctx, only, progress, nil)
+}
+
+// verify verifies the database and then the blobs. If running is set, it records the results.
+func (sv StoreView) verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64), running *Relay) (console.Verification, error) {
+	if progress == nil {
+		progress = func(_, _ uint64) {}
+	}
+	var blobBytes uint64
+	list, _ := sv.store.BlobStreams(ctx) // Verify reports a corrupt database
+	for _, u := range list {
+		if only == (console.StreamRef{}) || u.Ref == store.Ref(only) {
+			blobBytes += u.Bytes
+		}
+	}
+
+	start := time.Now()
+	verified, err := sv.store.Verify(ctx, store.Verify{
+		Only: store.Ref(only), Workers: sv.workers, Progress: func(done, total uint64) { progress(done, total+blobBytes) },
+	})
+	if err != nil {
+		return console.Verification{}, mapNotFound(err)
+	}
+
+	v := ToVerification(verified)
+	blobs := blobstore.Verifier{
+		Store: sv.blobStore(), Inventory: sv.store, Only: store.Ref(only),
+		Progress: func(done uint64) { progress(v.Bytes+min(done, blobBytes), v.Bytes+blobBytes) },
+	}
+	if running != nil {
+		running.OnVerified(only, v)
+		blobs.Service = running.Blobs
+	}
+
+	result, err := blobs.Run(ctx)
+	if running != nil {
+		running.OnBlobsVerified(result, err)
+	}
+	v.Blobs = result.Blobs
+	v.BlobBytes = result.Bytes
+	v.Faults = slices.Concat(v.Faults, blobFaults(result, err))
+	v.Took = time.Since(start)
+	return v, ctx.Err()
 }
 
 // ToVerification converts a verification result to its console form.

@@ -18,6 +18,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/relay/internal/relaytest"
+	"hearth/relay/protocol"
 )
 
 const (
@@ -160,20 +161,31 @@ func killCount(t *testing.T) int {
 }
 
 // TestKill repeatedly kills a relay under write load. Acknowledged batches must survive
-// at their positions, no batch may be partial, and cursors must stay valid. Finally it
-// rereads all streams.
+// at their positions, no batch may be partial, and cursors must stay valid. The same
+// holds for blobs. Finally it rereads all streams and blobs.
 func TestKill(t *testing.T) {
 	kills := killCount(t)
 	dir := t.TempDir()
 	o := newOracle()
+	blobs := &blobOracle{dir: dir, sent: make(map[protocol.BlobID]bool)}
 	for range kills {
 		p := startProcess(t, dir)
 		transport := &http.Transport{MaxIdleConnsPerHost: killWriters}
 		c := &http.Client{Transport: transport}
 		base := "http://" + p.address
 		o.check(t, c, base)
+		blobs.check(t, c, base, false)
 		first := make(chan struct{}, killWriters)
 		var writers sync.WaitGroup
+		for range killBlobWriters {
+			writers.Go(func() {
+				for range killBlobsPerRound {
+					if blobs.put(c, base) != nil {
+						return
+					}
+				}
+			})
+		}
 		for range killWriters {
 			writers.Go(func() {
 				for o.write(c, base) == nil { // until the relay is killed
@@ -201,6 +213,7 @@ func TestKill(t *testing.T) {
 	defer transport.CloseIdleConnections()
 	o.rewind()
 	o.check(t, &http.Client{Transport: transport}, "http://"+p.address)
+	blobs.check(t, &http.Client{Transport: transport}, "http://"+p.address, true)
 	acknowledged := o.acknowledged()
 	if acknowledged < kills {
 		t.Fatalf("only %d batches were acknowledged in %d rounds", acknowledged, kills)

@@ -119,12 +119,13 @@ func recordBlobs(conn *connection, key int64, blobs []blobstore.Blob) error {
 	return nil
 }
 
-// MarkBlobs updates the state and verification time of those blobs that have a record.
+// MarkBlobs updates the state and verification time of blobs. It skips those that were
+// deleted or stored again since their record was read.
 func (s *Store) MarkBlobs(ctx context.Context, stream blobstore.Stream, blobs ...blobstore.Blob) error {
 	return s.writer.do(ctx, &blobsOp{stream: stream, apply: func(conn *connection, key int64) error {
-		stmt := conn.Prep(`UPDATE blob SET state = ?, verified_at = ? WHERE stream = ? AND id = ?`)
+		stmt := conn.Prep(`UPDATE blob SET state = ?, verified_at = ? WHERE stream = ? AND id = ? AND stored_at = ?`)
 		for _, b := range blobs {
-			if err := bind(stmt).int(int64(b.State)).time(b.Verified).int(key).blob(b.ID[:]).exec(); err != nil {
+			if err := bind(stmt).int(int64(b.State)).time(b.Verified).int(key).blob(b.ID[:]).time(b.Stored).exec(); err != nil {
 				return err
 			}
 		}

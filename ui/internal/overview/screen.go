@@ -205,7 +205,7 @@ func (v *Screen) render() {
 		format.Plural(o.Streams, "stream", "streams"),
 		format.ByteSize(o.Bytes),
 	))
-	v.used.Set(format.ByteSize(o.DiskUsed))
+	v.used.Set(format.ByteSize(o.DiskUsed + o.BlobBytes))
 	free := "unknown"
 	if o.DiskFree > 0 {
 		free = format.ByteSize(o.DiskFree)

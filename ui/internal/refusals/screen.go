@@ -117,9 +117,11 @@ func (v *Screen) Unseen() int {
 	return n
 }
 
-// isUnseen exempts reading a missing stream, which a client does before it creates one.
+// isUnseen exempts reading a missing stream, which a client does before it creates one, and a
+// missing blob, which a clean-up has moved. A lost blob has its own warning.
 func (v *Screen) isUnseen(r console.Refusal) bool {
-	return r.Last.After(v.env.State.RefusalsSeen) && (r.Code != "stream_not_found" || r.Action != console.ActionRead)
+	harmless := r.Code == "stream_not_found" && r.Action == console.ActionRead || r.Code == "blob_not_found"
+	return r.Last.After(v.env.State.RefusalsSeen) && !harmless
 }
 
 func (v *Screen) markSeen() {
