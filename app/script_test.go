@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"net"
@@ -25,6 +26,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/relay/console"
+	"hearth/relay/protocol"
 )
 
 // TestScripts runs the scripts in testdata/script against the built binary. $EXAMPLES is
@@ -37,6 +39,7 @@ import (
 //	forcestop NAME           send SIGTERM repeatedly; expect death by that signal
 //	crash NAME               kill a relay
 //	write URL STREAM TEXT... append a batch
+//	blob URL STREAM TEXT     append an entry and store a blob
 //	stall URL STREAM         start a write and never send its body
 //	poke FILE OFFSET HEX     overwrite bytes
 //	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
@@ -78,7 +81,7 @@ func TestScripts(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
-			"mute": cmdMute, "write": cmdWrite, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
+			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer,
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
@@ -225,6 +228,27 @@ func cmdWrite(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 3 {
 		ts.Fatalf("usage: write URL STREAM TEXT...")
 	}
+	appendEntries(ts, args)
+}
+
+func cmdBlob(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: blob URL STREAM TEXT")
+	}
+	url := fmt.Sprintf("%s/blobs/v1/streams/%s/%s/%x", args[0], args[1], appendEntries(ts, args).Stream, sha256.Sum256([]byte(args[2])))
+	request, err := http.NewRequest(http.MethodPut, url, strings.NewReader(args[2]))
+	ts.Check(err)
+	request.Close = true
+	request.Header.Set("Content-Type", "application/octet-stream")
+	response, err := http.DefaultClient.Do(request)
+	ts.Check(err)
+	ts.Check(response.Body.Close())
+	if response.StatusCode != http.StatusOK {
+		ts.Fatalf("status %s, want 200", response.Status)
+	}
+}
+
+func appendEntries(ts *testscript.TestScript, args []string) (written protocol.Written) {
 	entries := make([][]byte, 0, len(args)-2)
 	for _, text := range args[2:] {
 		entries = append(entries, []byte(text))
@@ -234,10 +258,12 @@ func cmdWrite(ts *testscript.TestScript, neg bool, args []string) {
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Post(args[0]+"/v1/streams/"+args[1]+"/entries", "application/cbor", bytes.NewReader(body))
 	ts.Check(err)
-	ts.Check(response.Body.Close())
+	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		ts.Fatalf("status %s, want 200", response.Status)
 	}
+	ts.Check(cbor.NewDecoder(response.Body).Decode(&written))
+	return written
 }
 
 func cmdStall(ts *testscript.TestScript, neg bool, args []string) {
@@ -320,6 +346,7 @@ func cmdNewest(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	list, err := filepath.Glob(filepath.Join(ts.MkAbs(args[0]), "hearth-*.backup*"))
 	ts.Check(err)
+	list = slices.DeleteFunc(list, func(name string) bool { return filepath.Ext(name) == ".blobs" })
 	if len(list) == 0 {
 		ts.Fatalf("no backup in %s", args[0])
 	}

@@ -48,9 +48,7 @@ func readList(path string, listed map[string]bool) error {
 	}
 
 	for line := range bytes.Lines(data[:end]) {
-		if !listed[string(line)] {
-			listed[string(line)] = true
-		}
+		listed[string(line)] = true
 	}
 	return nil
 }

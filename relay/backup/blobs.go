@@ -160,19 +160,19 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 
 // checkCopy checks the size of a copy. If reread is set, it checks the content on the disk.
 func checkCopy(ctx context.Context, copies blobstore.Store, dir string, b blobstore.Blob, reread bool) error {
-	content, err := copies.Open(ctx, dir, b.ID)
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-
 	if !reread {
-		size, err := content.Seek(0, io.SeekEnd)
+		size, err := blobstore.Size(ctx, copies, dir, b.ID)
 		if err == nil && size != b.Size {
 			err = blobstore.ErrHash
 		}
 		return err
 	}
+
+	content, err := copies.Open(ctx, dir, b.ID)
+	if err != nil {
+		return err
+	}
+	defer content.Close()
 
 	if file, ok := content.(*os.File); ok {
 		dropPageCache(file)

@@ -329,7 +329,7 @@ func TestInterruptedBackupResumes(t *testing.T) {
 	}
 
 	const killed = "hearth-20200101T000000Z.backup"
-	for _, name := range []string{".hearth-backup-" + killed + ".part", killed + ".blobs", "." + killed + ".blobs.123"} {
+	for _, name := range []string{".hearth-backup-" + killed + ".123.part", killed + ".blobs", "." + killed + ".blobs.123"} {
 		l.must(os.WriteFile(filepath.Join(l.folder, name), nil, 0o600))
 	}
 
@@ -367,5 +367,20 @@ func TestIncrementalWithoutBlobs(t *testing.T) {
 	l.must(err)
 	if got := names(t, l.folder); data[14] != 2 || len(got) != 2 {
 		t.Errorf("got version %d and the files %v, want version 2 and the marker", data[14], got)
+	}
+}
+
+// A stopped relay is not migrated, so its database may have no inventory.
+func TestIncrementalOfOlderSchema(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "hearth.db")
+	copyFile(t, "../store/sqlite/testdata/first.db", path)
+	db, err := sqlite.OpenReader(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	if k := backUp(t, newManager(t, db, backup.Plan{Keep: 1, Incremental: true}), t.TempDir()); k.Entries == 0 || k.Incremental {
+		t.Errorf("got %+v, want a self-contained backup with entries", k)
 	}
 }

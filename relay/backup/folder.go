@@ -27,7 +27,8 @@ const (
 	// maxMarkerSize is the read limit in bytes. A thousand backups take about 200 kB.
 	maxMarkerSize = 8 << 20
 
-	// partPrefix and partSuffix enclose the name of a backup that is still being written.
+	// partPrefix and partSuffix enclose the name of a backup that is still being written, a
+	// dot and a random number.
 	partPrefix, partSuffix = ".hearth-backup-", ".part"
 
 	// These match the temporary files that durable.WriteFile creates for the marker and
@@ -262,7 +263,8 @@ func isPart(name string) bool {
 
 // removePart removes an unfinished backup and its blob list.
 func (f folder) removePart(part string) error {
-	path := filepath.Join(f.path, strings.TrimSuffix(strings.TrimPrefix(part, partPrefix), partSuffix))
+	name := strings.TrimSuffix(strings.TrimPrefix(part, partPrefix), partSuffix)
+	path := filepath.Join(f.path, strings.TrimSuffix(name, filepath.Ext(name)))
 	if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 		if err := os.RemoveAll(path + listSuffix); err != nil {
 			return err

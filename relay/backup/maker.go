@@ -182,7 +182,7 @@ func (j *job) attempt(ctx context.Context, f folder, incremental bool) (k Kept, 
 		return Kept{}, err
 	}
 
-	file, err := os.OpenFile(filepath.Join(f.path, partPrefix+name+partSuffix), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	file, err := os.CreateTemp(f.path, partPrefix+name+".*"+partSuffix) // with mode 0600
 	if err != nil {
 		return Kept{}, err
 	}
