@@ -81,6 +81,12 @@ func (m marker) write(dir string) error {
 	return appstate.WriteJSON(dir, markerName, m)
 }
 
+// SavedStream returns the stream that a state directory names, or "" if it has none.
+func SavedStream(state string) string {
+	m, _ := readState(state) // Open reports the error
+	return m.Stream
+}
+
 // check verifies that dir is still the folder that m describes.
 func (m marker) check(dir string) error {
 	found, err := readMarker(dir)

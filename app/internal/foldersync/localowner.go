@@ -1,0 +1,93 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"hearth/app/internal/remote"
+	"hearth/internal/admin"
+	"hearth/relay/client"
+	"hearth/relay/console"
+)
+
+// ErrNotOwner means that the folder's relay does not run on the given data folder.
+var ErrNotOwner = errors.New("only the relay's computer can free up space")
+
+// WithCleanup calls do with a clean-up that has the owner's rights of the relay that runs
+// on the data folder relayData.
+func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Cleanup) error) error {
+	relay, _, err := remote.AttachRunning(ctx, relayData)
+	if linked, ok := errors.AsType[*remote.LinkedError](err); ok {
+		return fmt.Errorf("%w, and this one is linked to %q", ErrNotOwner, linked.State.Relay)
+	}
+	if err != nil {
+		return err
+	}
+	if relay == nil {
+		return fmt.Errorf("%w, and no relay is running on %s", ErrNotOwner, relayData)
+	}
+	defer relay.Close()
+
+	owner, _ := admin.Adapt(relay)
+	space, err := findSpace(ctx, owner, o)
+	if err != nil {
+		return err
+	}
+
+	c, err := OpenCleanup(ctx, o, localOwner{owner: owner, space: space})
+	if err != nil {
+		return err
+	}
+	err = do(c)
+	return errors.Join(err, c.Close())
+}
+
+// findSpace returns the space that holds the folder's stream. It compares identities,
+// because the folder may use another space's key, or another relay with a stream of its name.
+func findSpace(ctx context.Context, owner admin.Owner, o Options) (string, error) {
+	const pageSize = 1000
+	x, m, err := openHistory(o.Data, o.Dir)
+	if err != nil {
+		return "", err
+	}
+	defer x.Close()
+
+	cursor, err := x.cursor()
+	if err != nil {
+		return "", err
+	}
+
+	var after console.StreamRef
+	for {
+		streams, err := owner.Streams(ctx, after, pageSize)
+		if err != nil {
+			return "", err
+		}
+		if len(streams) == 0 {
+			return "", fmt.Errorf("%w, and the relay here does not hold the stream %q as it was last synced", ErrNotOwner, m.Stream)
+		}
+		for _, s := range streams {
+			if s.Name == m.Stream && s.Identity == cursor.Stream.String() {
+				return s.Space, nil
+			}
+			after = s.StreamRef
+		}
+	}
+}
+
+// localOwner implements [Owner] for one space.
+type localOwner struct {
+	owner admin.Owner
+	space string
+}
+
+func (l localOwner) Cutoff(ctx context.Context, stream string, age time.Duration) (time.Time, uint64, error) {
+	cutoff, err := l.owner.StreamCutoff(ctx, admin.CutoffRequest{Space: l.space, Stream: stream, Age: age})
+	return cutoff.Now, cutoff.Position, err
+}
+
+func (l localOwner) DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (int64, error) {
+	return l.owner.DeleteBlobs(ctx, admin.BlobDeletion{Space: l.space, Stream: stream, Retirement: retirement.String(), IDs: ids})
+}

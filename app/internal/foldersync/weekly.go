@@ -1,0 +1,130 @@
+package foldersync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/app/internal/appstate"
+	"hearth/internal/clock"
+)
+
+const (
+	weeklyFile = "weekly.json" // in the state directory
+	week       = 7 * 24 * time.Hour
+
+	// weeklyRetry is the time between checks for a due clean-up, and so between attempts.
+	weeklyRetry = time.Hour
+)
+
+type weeklyState struct {
+	Keep time.Duration `json:"keep_ns"`
+	Last time.Time     `json:"last"` // when the period was last applied
+}
+
+// readWeekly returns nil if no period is saved.
+func readWeekly(state string) (*weeklyState, error) {
+	var saved weeklyState
+	err := appstate.ReadJSON(state, weeklyFile, &saved)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &saved, nil
+}
+
+// WeeklyPeriod returns the period that is saved in a state directory, or nil.
+func WeeklyPeriod(state string) (*time.Duration, error) {
+	saved, err := readWeekly(state)
+	if saved == nil {
+		return nil, err
+	}
+	return &saved.Keep, nil
+}
+
+// SetWeeklyPeriod saves the period for [Weekly], which first applies it in a week. A nil
+// period turns the weekly clean-up off.
+func SetWeeklyPeriod(state string, keep *time.Duration) error {
+	if keep == nil {
+		return appstate.Remove(filepath.Join(state, weeklyFile))
+	}
+	return appstate.WriteJSON(state, weeklyFile, weeklyState{Keep: *keep, Last: clock.Now()})
+}
+
+// Weekly applies a folder's saved period in the background, beside its sync.
+type Weekly struct {
+	RelayData string                       // see [WithCleanup]
+	OnResult  func(freed int64, err error) // called in the background after each attempt
+
+	next    time.Time // of the next check, by the monotonic clock
+	running atomic.Bool
+	group   sync.WaitGroup
+}
+
+// Start begins a clean-up if one is due. Call it after each successful pass, with the
+// folder's current stream and key.
+func (w *Weekly) Start(ctx context.Context, o Options) {
+	if time.Now().Before(w.next) || w.running.Load() {
+		return
+	}
+	w.next = time.Now().Add(weeklyRetry)
+	w.running.Store(true)
+	o.OnStatus = nil
+
+	w.group.Go(func() {
+		defer w.running.Store(false)
+		var freed int64
+		due, err := applyWeekly(StateDir(o.Data, o.Dir), clock.Now(), func(keep time.Duration) error {
+			return WithCleanup(ctx, o, w.RelayData, func(c *Cleanup) (err error) {
+				freed, err = c.Run(ctx, Policy{Keep: &keep}, nil)
+				return err
+			})
+		})
+		switch {
+		case ctx.Err() != nil:
+		case err != nil:
+			w.OnResult(freed, fmt.Errorf("the weekly clean-up failed and will be retried: %w", err))
+		case due:
+			w.OnResult(freed, nil)
+		}
+	})
+}
+
+// Wait waits for a running clean-up.
+func (w *Weekly) Wait() { w.group.Wait() }
+
+// applyWeekly calls clean if a clean-up is due. It measures the period back from the previous
+// clean-up, not from now, so that a clock that has jumped ahead since then expires nothing.
+func applyWeekly(state string, now time.Time, clean func(keep time.Duration) error) (due bool, err error) {
+	saved, err := readWeekly(state)
+	if saved == nil {
+		return false, err
+	}
+
+	elapsed := now.Sub(saved.Last)
+	if elapsed >= 0 && elapsed < week {
+		return false, nil
+	}
+
+	due = elapsed > 0 // a date in the future is only reset
+	if due {
+		if err := clean(saved.Keep + min(elapsed, math.MaxInt64-saved.Keep)); err != nil {
+			return true, err
+		}
+	}
+
+	saved, err = readWeekly(state) // the user may have changed it meanwhile
+	if saved == nil {
+		return due, err
+	}
+	saved.Last = now
+	return due, appstate.WriteJSON(state, weeklyFile, saved)
+}
