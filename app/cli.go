@@ -48,6 +48,7 @@ type commandLine struct {
 	Serve     serveCommand       `cmd:"" help:"Run the relay without a window."`
 	Sync      synccmd.Sync       `cmd:"" help:"Keep a folder equal on several computers."`
 	History   synccmd.History    `cmd:"" help:"List or restore the versions of a synced file."`
+	Cleanup   synccmd.Cleanup    `cmd:"" help:"Free up the space of a synced folder's earlier versions."`
 	Streams   streamsCommand     `cmd:"" help:"List the streams, or the entries of one."`
 	Publish   eventscmd.Publish  `cmd:"" help:"Publish events to a stream."`
 	Follow    eventscmd.Follow   `cmd:"" help:"Print the events of a stream as they arrive."`

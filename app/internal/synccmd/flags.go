@@ -1,4 +1,4 @@
-// Package synccmd implements the sync and history commands.
+// Package synccmd implements the sync, history and cleanup commands.
 package synccmd
 
 import (
@@ -37,6 +37,10 @@ type session struct {
 	foldersync.Options
 	state  string
 	chosen client.Relay // an empty URL means the local relay
+
+	filePassphrase string // from --passphrase-file
+	printer        *printer
+	moving         bool // no weekly clean-up starts during a move
 }
 
 func (f Flags) load(data, dir string) (s *session, err error) {
@@ -59,23 +63,36 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 	s.Relay = findRelay(s.chosen, data, s.state)
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
+		s.filePassphrase = s.Passphrase
 	}
 	return s, err
 }
 
-// findRelay uses the chosen URL, else the first data folder on which a relay or link has
-// ever run, else the default port. It never falls back from a stopped relay to another one.
+// findRelay uses the chosen URL, else the relay or link of [relayFolder], else the default
+// port. It never falls back from a stopped relay to another one.
 func findRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
-	for _, folder := range []string{data, config.DefaultFolder()} {
-		if _, err := os.Stat(filepath.Join(folder, "hearth.lock")); err == nil && chosen.URL == "" {
-			return func() (client.Relay, error) {
-				relay, err := foldersync.LocalRelay(folder, state)()
-				relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
-				return relay, err
-			}
-		}
+	folder := relayFolder(data)
+	if chosen.URL != "" || !hasRunRelay(folder) {
+		return func() (client.Relay, error) { return chosen, nil }
 	}
-	return func() (client.Relay, error) { return chosen, nil }
+	return func() (client.Relay, error) {
+		relay, err := foldersync.LocalRelay(folder, state)()
+		relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
+		return relay, err
+	}
+}
+
+// relayFolder returns data, unless a relay or link has run only on the default data folder.
+func relayFolder(data string) string {
+	if !hasRunRelay(data) && hasRunRelay(config.DefaultFolder()) {
+		return config.DefaultFolder()
+	}
+	return data
+}
+
+func hasRunRelay(folder string) bool {
+	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
+	return err == nil
 }
 
 // save remembers the relay and the stream's key, so that later runs need no flags.
@@ -86,25 +103,32 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 	return errors.Join(err, appstate.WriteJSON(s.state, relayFile, s.chosen))
 }
 
-const startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
+const (
+	startOver = `run "hearth sync --forget DIR", then sync again; this deletes no files`
+	sameData  = `use the same --data as for "hearth sync"`
+)
 
 var hints = []struct {
 	err  error
 	hint string
 }{
 	{foldersync.ErrMissing, "nothing was deleted; mount or create the folder. To start over, " + startOver},
-	{foldersync.ErrOtherStream, "to change the stream, " + startOver},
+	{foldersync.ErrOtherStream, "after a move, leave out --stream. To change the stream, " + startOver},
 	{foldersync.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
 	{foldersync.ErrState, "if the disk is not full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer. If the stream was created again, " + startOver},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
 	{client.ErrUnavailable, `start the relay or "hearth link", or choose a relay with --relay`},
-	{client.ErrQuota, "free up disk space on the relay, or raise the quota"},
+	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota`},
+	{client.ErrForbidden, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"; if not, check the access key`},
+	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},
+	{foldersync.ErrNotOwner, "start the relay and sync the folder on its computer, then run this command there with the relay's --data"},
+	{foldersync.ErrOldFormat, `upgrade it with "hearth sync DIR --move-to STREAM", then erase the old stream`},
 }
 
 func withHint(err error) error {
 	for _, h := range hints {
-		if errors.Is(err, h.err) {
+		if errors.Is(err, h.err) && terminal.Hint(err) == "" {
 			return terminal.WithHint(err, h.hint)
 		}
 	}

@@ -20,7 +20,7 @@ type History struct {
 
 // Help returns the command's detailed help.
 func (*History) Help() string {
-	return `The list shows the state of the last sync. A restored version is synced like an edit, so no version is lost.
+	return `The list shows the state of the last sync. A restored version is synced like an edit, so no version is lost. An expired version was removed by "hearth cleanup" and cannot be restored.
 
 Examples:
 
@@ -37,7 +37,7 @@ func (c *History) Run(ctx context.Context, out io.Writer) error {
 	}
 	dir, name, err := foldersync.Locate(data, c.File)
 	if err != nil {
-		return terminal.WithHint(err, `use the same --data as for "hearth sync"`)
+		return terminal.WithHint(err, sameData)
 	}
 	if c.Restore != nil {
 		return withHint(c.restore(ctx, data, dir, name, out))
@@ -54,6 +54,9 @@ func (c *History) Run(ctx context.Context, out io.Writer) error {
 		if v.Current {
 			row += " (current)"
 		}
+		if v.Expired {
+			row += " (expired)"
+		}
 		fmt.Fprintln(t, row)
 	})
 }
@@ -61,7 +64,7 @@ func (c *History) Run(ctx context.Context, out io.Writer) error {
 const versionHeader = "VERSION\tSYNCED\tCOMPUTER\tSIZE"
 
 func versionRow(v foldersync.Version) string {
-	size := terminal.FormatSize(uint64(v.Size))
+	size := formatSize(v.Size)
 	if v.Deleted {
 		size = "deleted"
 	}

@@ -22,6 +22,7 @@ type printer struct {
 	out, errs  io.Writer
 	isTerminal bool
 	drawn      bool // the progress line is visible
+	format     int  // from --format, or 0
 
 	upToDate  bool
 	failure   string
@@ -41,7 +42,7 @@ func (p *printer) print(s foldersync.Status) {
 	}
 	switch s.Phase {
 	case foldersync.Syncing:
-		p.showProgress(s)
+		p.draw(describeProgress(s))
 	case foldersync.Retrying:
 		cause := s.Err
 		if errors.Is(cause, client.ErrUnavailable) { // one outage has many messages
@@ -63,8 +64,15 @@ func (p *printer) printResult(s foldersync.Status) {
 			p.warn(text)
 		}
 	}
+	if p.format != 0 && p.format != s.Format {
+		warnOnce(fmt.Sprintf("the stream keeps format %d: --format applies only to a new stream, and --move-to upgrades one", s.Format))
+	}
 	for _, problem := range s.Problems {
-		warnOnce("skipped " + problem.Path + ": " + problem.Message)
+		text := "skipped " + problem.Path + ": " + problem.Message
+		if problem.Purged {
+			text += " (to upload it again, use --upload-purged PATH)"
+		}
+		warnOnce(text)
 	}
 	for _, name := range s.Conflicts {
 		warnOnce("conflict: the other version is kept as " + name)
@@ -79,17 +87,33 @@ func (p *printer) printResult(s foldersync.Status) {
 	p.warnings, p.upToDate, p.failure = current, true, ""
 }
 
-func (p *printer) warn(text string) { fmt.Fprintln(p.errs, "hearth:", terminal.Printable(text)) }
-
-func (p *printer) showProgress(s foldersync.Status) {
-	if !p.isTerminal {
+// printWeekly may be called from any goroutine.
+func (p *printer) printWeekly(freed int64, err error) {
+	if err != nil {
+		terminal.PrintError(p.errs, withHint(err))
 		return
 	}
-	p.drawn = true
-	if s.Total == 0 {
-		fmt.Fprint(p.errs, "Reading the stream")
-	} else {
-		fmt.Fprintf(p.errs, "Syncing %d of %d", s.Done+1, s.Total)
+	fmt.Fprintf(p.out, "The weekly clean-up freed %s.\n", formatSize(freed))
+}
+
+func (p *printer) warn(text string) { fmt.Fprintln(p.errs, "hearth:", terminal.Printable(text)) }
+
+func describeProgress(s foldersync.Status) string {
+	switch {
+	case s.TotalBytes > 0:
+		return fmt.Sprintf("Syncing %s of %s", formatSize(s.DoneBytes), formatSize(s.TotalBytes))
+	case s.Total > 0:
+		return fmt.Sprintf("Syncing %d of %d", min(s.Done+1, s.Total), s.Total)
+	}
+	return "Reading the stream"
+}
+
+// draw replaces the progress line.
+func (p *printer) draw(text string) {
+	if p.isTerminal {
+		p.clear()
+		p.drawn = true
+		fmt.Fprint(p.errs, text)
 	}
 }
 

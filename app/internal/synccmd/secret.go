@@ -3,11 +3,15 @@ package synccmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 
 	"hearth/app/internal/folderkey"
+	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/input"
+	"hearth/relay/client"
 )
 
 // askIfNeeded prompts for the passphrase unless the session has one, or the folder is known
@@ -24,6 +28,57 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 	}
 	s.Passphrase, err = askPassphrase(ctx, "Passphrase: ")
 	return err
+}
+
+// openFolder opens the folder. A move changes the passphrase and the stored key of a known
+// folder at different times, so if one is refused, openFolder tries the other.
+func (s *session) openFolder(ctx context.Context, known bool) (*foldersync.Folder, error) {
+	if err := s.askIfNeeded(ctx, known); err != nil {
+		return nil, err
+	}
+	folder, refusal := foldersync.Open(ctx, s.Options)
+	if !known || !errors.Is(refusal, client.ErrWrongPassphrase) {
+		return folder, refusal
+	}
+
+	var err error
+	if s.Key == nil {
+		s.printer.warn(fmt.Sprintf("the passphrase does not open the stream %q; trying the stored key", s.Stream))
+		s.Key, err = folderkey.Load(ctx, s.state)
+	} else {
+		s.printer.warn(fmt.Sprintf("the stored key does not open the stream %q", s.Stream))
+		s.Key = nil
+		s.Passphrase = s.filePassphrase
+		err = s.askIfNeeded(ctx, false)
+	}
+	if err != nil {
+		return nil, errors.Join(refusal, err)
+	}
+	return foldersync.Open(ctx, s.Options)
+}
+
+// confirmPassphrase warns if a new passphrase is short, and asks to repeat a typed one.
+func (s *session) confirmPassphrase(ctx context.Context, passphrase string) error {
+	if warning := input.PassphraseWarning(passphrase); warning != "" {
+		s.printer.warn("warning: " + warning)
+	}
+	if s.filePassphrase != "" {
+		return nil
+	}
+
+	repeated, err := askPassphrase(ctx, "Repeat the passphrase: ")
+	if err == nil && repeated != passphrase {
+		return errors.New("the passphrases differ")
+	}
+	return err
+}
+
+// newPassphrase returns the passphrase of the stream that the folder moves to.
+func (s *session) newPassphrase(ctx context.Context) (string, error) {
+	if s.filePassphrase != "" {
+		return s.filePassphrase, nil
+	}
+	return askPassphrase(ctx, "New passphrase: ")
 }
 
 // askPassphrase reads a line from the terminal without echo.

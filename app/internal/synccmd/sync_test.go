@@ -4,14 +4,20 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"hearth/app/internal/config"
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/server"
 	"hearth/relay"
 	"hearth/relay/client"
+	"hearth/relay/console"
 )
 
 func TestFailedFirstPassRemembersRelay(t *testing.T) {
@@ -43,5 +49,38 @@ func TestFailedFirstPassRemembersRelay(t *testing.T) {
 	}
 	if s.chosen.URL != server.URL {
 		t.Errorf("the next run uses the relay %q, want %q", s.chosen.URL, server.URL)
+	}
+}
+
+func TestOnceAppliesWeeklyPeriod(t *testing.T) {
+	t.Setenv("HEARTH_KEYRING", "off")
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir, data := t.TempDir(), t.TempDir()
+	o := config.ForFolder(data)
+	o.Listen.Value, o.Listen.Origin = &config.ListenAddr{Addr: config.Loopback}, console.OriginFlag
+	settings, err := config.Load(o)
+	check(err)
+	srv, err := server.Start(t.Context(), settings, server.Options{Logger: slog.New(slog.DiscardHandler)})
+	check(err)
+	defer srv.Close()
+
+	c := Sync{Dir: dir, Once: true, Flags: Flags{PassphraseFile: filepath.Join(data, "passphrase")}}
+	check(os.WriteFile(c.PassphraseFile, []byte("correct horse"), 0o600))
+	check(c.sync(t.Context(), data, io.Discard))
+
+	c.PassphraseFile = ""
+	overdue := []byte(`{"keep_ns": 0, "last": "2020-01-01T00:00:00Z"}`)
+	check(os.WriteFile(filepath.Join(foldersync.StateDir(data, dir), "weekly.json"), overdue, 0o600))
+	for _, want := range []bool{true, false} {
+		var out strings.Builder
+		check(c.sync(t.Context(), data, &out))
+		if strings.Contains(out.String(), "weekly clean-up freed") != want {
+			t.Errorf("got %q, want a clean-up: %v", &out, want)
+		}
 	}
 }

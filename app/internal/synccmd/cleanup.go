@@ -1,0 +1,210 @@
+package synccmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+	"hearth/internal/input"
+)
+
+// maxListed limits the files that a clean-up lists.
+const maxListed = 10
+
+// Cleanup is the cleanup command.
+type Cleanup struct {
+	Dir      string         `arg:"" type:"path" help:"A synced folder."`
+	Keep     *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
+	Weekly   bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
+	NoWeekly bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry"`
+	Purge    []string       `help:"Remove all versions of a deleted file or directory (repeatable)." placeholder:"PATH" sep:"none" xor:"purge"`
+	DryRun   bool           `help:"Only show what would be removed." xor:"dry"`
+	Yes      bool           `help:"Do not ask for confirmation."`
+	Flags
+}
+
+// Help returns the command's detailed help.
+func (*Cleanup) Help() string {
+	return `Run it on the relay's computer while the relay runs. It shows what it frees and asks first. Current files are not affected, and all computers can keep syncing.
+
+Examples:
+
+  hearth cleanup ~/Photos --dry-run
+  hearth cleanup ~/Photos --keep 90d --weekly
+  hearth cleanup ~/Photos --purge Videos/Concert.mov`
+}
+
+// Validate checks the combination of flags.
+func (c *Cleanup) Validate() error {
+	switch {
+	case c.Weekly && c.Keep == nil:
+		return errors.New("--weekly needs a period, such as --keep 90d")
+	case c.Keep != nil && *c.Keep < 0:
+		return errors.New("--keep must not be negative")
+	}
+	return nil
+}
+
+// Run executes the command.
+func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
+	if c.Dir == "" {
+		return errEmptyDir
+	}
+	data, err := c.Path()
+	if err != nil {
+		return err
+	}
+
+	dir, name, err := foldersync.Locate(data, c.Dir)
+	if err != nil {
+		return terminal.WithHint(err, sameData)
+	}
+	if name != "." { // the period would apply to more than the user expects
+		return terminal.WithHint(fmt.Errorf("%s is only a part of a synced folder", c.Dir), "pass the whole folder, "+dir)
+	}
+
+	s, err := c.load(data, dir)
+	if err != nil {
+		return err
+	}
+	if c.NoWeekly {
+		return setWeekly(out, s.state, nil)
+	}
+
+	purge, err := folderPaths(dir, c.Purge)
+	if err != nil {
+		return err
+	}
+	if err := s.askIfNeeded(ctx, true); err != nil {
+		return err
+	}
+
+	policy := foldersync.Policy{Keep: c.Keep, Purge: purge}
+	return withHint(foldersync.WithCleanup(ctx, s.Options, relayFolder(data), func(cleanup *foldersync.Cleanup) error {
+		return c.clean(ctx, cleanup, policy, s.state, out)
+	}))
+}
+
+func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy foldersync.Policy, state string, out io.Writer) error {
+	plan, err := cleanup.Plan(ctx, policy)
+	if err != nil {
+		return err
+	}
+	saved, err := foldersync.WeeklyPeriod(state)
+	if err != nil {
+		return terminal.WithHint(err, "reset it with --no-weekly")
+	}
+
+	fmt.Fprintf(out, "Earlier versions and deleted files use %s on the relay.\n", formatSize(plan.History))
+	printWeekly(out, saved)
+	if c.Keep == nil && len(c.Purge) == 0 {
+		if err := printDeleted(out, cleanup); err != nil {
+			return err
+		}
+	}
+	removes := c.printPlan(out, plan)
+
+	if c.DryRun || !removes && !c.Weekly && !c.Yes {
+		return nil
+	}
+	if err := c.confirm(ctx); err != nil {
+		return err
+	}
+	if c.Weekly {
+		if err := setWeekly(out, state, c.Keep); err != nil {
+			return err
+		}
+	}
+
+	p := newPrinter(out, os.Stderr)
+	freed, err := cleanup.Run(ctx, policy, func(done, total int64) { p.draw(fmt.Sprintf("Cleaning up: %d %%", 100*done/total)) })
+	p.clear()
+	if err == nil {
+		fmt.Fprintf(out, "Freed %s.\n", formatSize(freed))
+	}
+	return err
+}
+
+// printPlan reports whether the plan removes anything.
+func (c *Cleanup) printPlan(out io.Writer, plan foldersync.Plan) bool {
+	if c.Keep != nil {
+		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
+	}
+	if c.Keep != nil && *c.Keep >= time.Minute && *c.Keep < time.Hour {
+		fmt.Fprintln(os.Stderr, "hearth: warning: this period is only minutes long; for months, give days, such as 180d")
+	}
+	if plan.Purged > 0 {
+		fmt.Fprintf(out, "To purge: %s of these files, including former names:\n", countVersions(plan.Purged))
+		for _, path := range plan.Paths {
+			fmt.Fprintln(out, " ", terminal.Printable(path))
+		}
+		fmt.Fprintln(out, "Their names and hashes stay in the encrypted log, and current files may hold the same content.")
+	}
+	if plan.Spared > 0 {
+		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days.\n", formatSize(plan.Spared))
+	}
+
+	if plan.Frees == 0 && plan.Expired+plan.Purged == 0 {
+		fmt.Fprintln(out, "Nothing to remove. To choose more, use --keep PERIOD or --purge PATH.")
+		return false
+	}
+	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone. Backups keep the data until they expire.\n", formatSize(plan.Frees))
+	return true
+}
+
+func printDeleted(out io.Writer, cleanup *foldersync.Cleanup) error {
+	files, err := cleanup.Deleted()
+	if err != nil {
+		return err
+	}
+
+	files = files[:min(len(files), maxListed)]
+	return terminal.PrintList(out, false, files, "No deleted files use space.", "SIZE\tDELETED\tLARGEST DELETED FILES", func(t io.Writer, v foldersync.Version) {
+		fmt.Fprintf(t, "%s\t%s\t%s\n", formatSize(v.Size), terminal.FormatTime(v.Time), terminal.Printable(v.Path))
+	})
+}
+
+func (c *Cleanup) confirm(ctx context.Context) error {
+	if c.Yes {
+		return nil
+	}
+	answer, err := terminal.Ask(ctx, "Continue? [y/N] ")
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		return terminal.WithHint(errors.New("cannot ask for confirmation without a terminal"), "use --yes")
+	}
+	if err == nil && !strings.EqualFold(answer, "y") && !strings.EqualFold(answer, "yes") {
+		return errors.New("canceled; nothing was changed")
+	}
+	return err
+}
+
+func setWeekly(out io.Writer, state string, keep *time.Duration) error {
+	if err := foldersync.SetWeeklyPeriod(state, keep); err != nil {
+		return err
+	}
+	printWeekly(out, keep)
+	return nil
+}
+
+func printWeekly(out io.Writer, keep *time.Duration) {
+	const day = 24 * time.Hour
+	if keep == nil {
+		fmt.Fprintln(out, "Weekly clean-up: off.")
+		return
+	}
+	period := input.FormatDuration(*keep)
+	if *keep%day == 0 {
+		period = terminal.Plural(uint64(*keep/day), "day", "days")
+	}
+	fmt.Fprintf(out, "Weekly clean-up: keeps earlier versions for %s. Turn it off with --no-weekly.\n", period)
+}
+
+func countVersions(n int) string { return terminal.Plural(uint64(n), "version", "versions") }
+
+func formatSize(bytes int64) string { return terminal.FormatSize(uint64(bytes)) }

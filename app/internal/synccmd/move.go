@@ -1,0 +1,59 @@
+package synccmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"hearth/app/internal/foldersync"
+	"hearth/app/internal/terminal"
+	"hearth/relay/client"
+)
+
+// move moves the folder to a new stream and passphrase.
+func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
+	passphrase, err := s.newPassphrase(ctx)
+	if err != nil {
+		return err
+	}
+	if err := s.confirmPassphrase(ctx, passphrase); err != nil {
+		return err
+	}
+
+	old := s.Stream
+	if err := s.moveTo(ctx, folder, stream, passphrase); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. The other computers stop and ask for it.\n", s.Stream)
+	fmt.Fprintf(out, "Earlier content stays in %q, readable with the old key, until you run \"hearth erase %s\" on the relay's computer.\n", old, old)
+	return nil
+}
+
+// follow follows a move that another computer has made.
+func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
+	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
+	passphrase, err := s.newPassphrase(ctx)
+	if err != nil {
+		return err
+	}
+
+	err = s.moveTo(ctx, folder, stream, passphrase)
+	if errors.Is(err, client.ErrWrongPassphrase) {
+		return terminal.WithHint(err, "use the new passphrase that was chosen for the move")
+	}
+	return err
+}
+
+func (s *session) moveTo(ctx context.Context, folder *foldersync.Folder, stream, passphrase string) error {
+	s.moving = true
+	err := folder.Move(ctx, stream, passphrase)
+	s.moving = false
+	s.printer.clear()
+	if err != nil {
+		return err
+	}
+
+	s.Stream = folder.Stream()
+	return s.save(context.WithoutCancel(ctx), folder.Key())
+}
