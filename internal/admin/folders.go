@@ -8,7 +8,7 @@ import (
 )
 
 // Folders extends the released [console.Folders]. The window offers these operations only
-// if its folders implement them. Progress is in bytes.
+// if its folders implement them.
 type Folders interface {
 	console.Folders
 

@@ -50,7 +50,7 @@ func (m *Manager) Add(ctx context.Context, r console.FolderRequest) (err error) 
 		err = m.save(append(m.folders, f))
 	}
 	if err == nil {
-		f.restart(m.ctx, "")
+		m.restart(f, request{})
 		return nil
 	}
 	// Remove only what this call created. Leftovers are harmless.
@@ -66,6 +66,7 @@ func (m *Manager) Add(ctx context.Context, r console.FolderRequest) (err error) 
 // setUp creates or joins the stream, or continues from "hearth sync", and saves the key.
 func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
 	o := f.options
+	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join
 	_, known, err := foldersync.Check(o)
 	if err != nil {

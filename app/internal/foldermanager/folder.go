@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -21,7 +22,7 @@ const reopenInterval = 3 * time.Second
 
 // folder is a listed folder and its worker.
 type folder struct {
-	options foldersync.Options // without secrets
+	options foldersync.Options // without the stream and secrets, which a move changes
 	state   string             // see foldersync.StateDir
 	changed chan struct{}
 
@@ -31,26 +32,38 @@ type folder struct {
 
 	key    atomic.Pointer[[]byte]         // nil until loaded
 	status atomic.Pointer[console.Folder] // written only by the worker while there is one
+
+	movedTo       atomic.Pointer[string] // the stream whose passphrase the folder waits for, or nil
+	weeklyFailure atomic.Pointer[string] // nil unless the last weekly clean-up failed
+	cleaning      sync.Mutex             // makes a clean-up wait until a canceled one has ended
+}
+
+// request is what the user has supplied for a new worker.
+type request struct {
+	passphrase   string
+	uploadPurged []string
 }
 
 func (m *Manager) newFolder(s savedFolder) *folder {
 	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, paused: s.Paused, stop: func() {}}
-	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, Stream: s.Stream, KDF: m.kdf, Relay: foldersync.LocalRelay(m.data, f.state)}
+	f.options = foldersync.Options{Dir: s.Dir, Data: m.data, KDF: m.kdf, Relay: foldersync.LocalRelay(m.data, f.state)}
 	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
 	return f
 }
 
-// restart ends the worker, and starts a new one unless the folder is paused.
-func (f *folder) restart(ctx context.Context, passphrase string) {
+// restart ends the folder's worker, and starts a new one unless the folder is paused.
+func (m *Manager) restart(f *folder, r request) {
 	f.stop()
+	f.movedTo.Store(nil)
+	m.adoptStream(f)
 	if f.paused {
 		f.publish(*f.status.Load(), console.FolderPaused, "")
 		return
 	}
 	f.publish(*f.status.Load(), console.FolderStarting, "")
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(m.ctx)
 	var worker sync.WaitGroup
-	worker.Go(func() { f.run(ctx, passphrase) })
+	worker.Go(func() { f.run(ctx, r) })
 	f.stop = func() {
 		cancel()
 		worker.Wait()
@@ -58,9 +71,9 @@ func (f *folder) restart(ctx context.Context, passphrase string) {
 }
 
 // run syncs until ctx is canceled or an error needs the user.
-func (f *folder) run(ctx context.Context, passphrase string) {
+func (f *folder) run(ctx context.Context, r request) {
 	for ctx.Err() == nil {
-		err := f.sync(ctx, passphrase)
+		err := f.sync(ctx, r)
 		if ctx.Err() != nil {
 			return
 		}
@@ -76,17 +89,28 @@ func (f *folder) run(ctx context.Context, passphrase string) {
 	}
 }
 
-func (f *folder) sync(ctx context.Context, passphrase string) error {
-	o, err := f.withSecrets(ctx, passphrase)
+func (f *folder) sync(ctx context.Context, r request) error {
+	o, err := f.withSecrets(ctx, r.passphrase)
 	if err != nil {
 		return err
 	}
+	o.UploadPurged = r.uploadPurged
+
+	weekly := foldersync.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
+	defer weekly.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
 	var open *foldersync.Folder
 	o.OnStatus = func(s foldersync.Status) {
 		if err := f.saveKey(ctx, open.Key()); err != nil {
 			slog.Warn("cannot save a folder's key; the next start needs the passphrase", "folder", o.Dir, "error", err)
 		}
 		f.report(s)
+		if s.Phase == foldersync.Idle {
+			o.Key = open.Key()
+			weekly.Start(ctx, o)
+		}
 	}
 	if open, err = foldersync.Open(ctx, o); err != nil {
 		if errors.Is(err, client.ErrWrongPassphrase) {
@@ -100,6 +124,7 @@ func (f *folder) sync(ctx context.Context, passphrase string) error {
 // withSecrets completes the options. It reads the keyring only if it has to.
 func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersync.Options, err error) {
 	o = f.options
+	o.Stream = f.stream()
 	o.Passphrase = passphrase
 	if key := f.key.Load(); key != nil {
 		o.Key = *key
@@ -110,6 +135,8 @@ func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersy
 	}
 	return o, err
 }
+
+func (f *folder) stream() string { return f.status.Load().Stream }
 
 // saveKey stores key if it is known and has changed.
 func (f *folder) saveKey(ctx context.Context, key []byte) error {
@@ -123,13 +150,15 @@ func (f *folder) saveKey(ctx context.Context, key []byte) error {
 func (f *folder) report(s foldersync.Status) {
 	next := *f.status.Load()
 	next.Done, next.Total, next.Recovered = s.Done, s.Total, s.Recovered
+	next.DoneBytes = s.DoneBytes
+	next.TotalBytes = s.TotalBytes
 	switch s.Phase {
 	case foldersync.Syncing:
 		f.publish(next, console.FolderSyncing, "")
 	case foldersync.Idle:
 		next.LastSync, next.Conflicts, next.Problems = s.LastSync, s.Conflicts, nil
 		for _, p := range s.Problems {
-			next.Problems = append(next.Problems, console.FileProblem{Path: p.Path, Message: p.Message, Skipped: p.Skipped})
+			next.Problems = append(next.Problems, console.FileProblem(p))
 		}
 		f.publish(next, console.FolderUpToDate, "")
 	case foldersync.Retrying:
@@ -137,9 +166,24 @@ func (f *folder) report(s foldersync.Status) {
 	}
 }
 
+func (f *folder) reportWeekly(_ int64, err error) {
+	f.weeklyFailure.Store(nil)
+	if err != nil {
+		slog.Warn("cannot free up space", "folder", f.options.Dir, "error", err)
+		f.weeklyFailure.Store(new(err.Error()))
+	}
+	appstate.Signal(f.changed)
+}
+
 func (f *folder) fail(err error) {
 	state, message := console.FolderFailed, err.Error()
-	switch {
+	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
+	case isMoved:
+		state = console.FolderLocked
+		message = fmt.Sprintf("the folder has moved to the stream %q. Enter its new passphrase; your unsynced changes are kept", moved.Stream)
+		f.movedTo.Store(&moved.Stream)
+	case errors.Is(err, client.ErrForbidden):
+		message += ". If the stream was erased after a move, choose More > Move to a new passphrase, and enter the new stream and passphrase"
 	case isOffline(err):
 		state = console.FolderOffline
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):

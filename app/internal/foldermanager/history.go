@@ -33,7 +33,7 @@ func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion
 func convertVersions(versions []foldersync.Version, err error) ([]console.FileVersion, error) {
 	list := make([]console.FileVersion, len(versions))
 	for i, v := range versions {
-		list[i] = console.FileVersion{Path: v.Path, Number: v.Number, Time: v.Time, Computer: v.Computer, Size: v.Size, Deleted: v.Deleted, Current: v.Current}
+		list[i] = console.FileVersion(v)
 	}
 	return list, err
 }

@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -27,7 +28,9 @@ type savedFolder struct {
 	Paused bool   `json:"paused,omitempty"`
 }
 
-// Manager implements [console.Folders].
+var _ admin.Folders = (*Manager)(nil)
+
+// Manager implements [admin.Folders].
 type Manager struct {
 	data    string
 	kdf     client.KDF
@@ -60,7 +63,7 @@ func (m *Manager) Start() {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	for _, f := range m.folders {
-		f.restart(m.ctx, "")
+		m.restart(f, request{})
 	}
 }
 
@@ -77,7 +80,11 @@ func (m *Manager) Close() {
 // List implements [console.Folders].
 func (m *Manager) List() (list []console.Folder) {
 	for _, f := range m.all() {
-		list = append(list, *f.status.Load())
+		status := *f.status.Load()
+		if failure := f.weeklyFailure.Load(); failure != nil && status.Message == "" {
+			status.Message = *failure
+		}
+		list = append(list, status)
 	}
 	return list
 }
@@ -87,29 +94,37 @@ func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
 // Pause implements [console.Folders].
 func (m *Manager) Pause(dir string) error {
-	return m.edit(dir, func(f *folder) error { return m.setPaused(f, true, "") })
+	return m.edit(dir, func(f *folder) error { return m.setPaused(f, true, request{}) })
 }
 
 // Resume implements [console.Folders].
 func (m *Manager) Resume(dir string, o console.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
+		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
+			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {})
+		}
 		if o.AcceptRelay {
 			if err := foldersync.UnpinRelay(f.state); err != nil {
 				return err
 			}
 		}
-		return m.setPaused(f, false, o.Passphrase)
+		return m.setPaused(f, false, request{passphrase: o.Passphrase})
 	})
 }
 
-func (m *Manager) setPaused(f *folder, paused bool, passphrase string) error {
+// UploadPurged implements [admin.Folders].
+func (m *Manager) UploadPurged(dir string, paths []string) error {
+	return m.edit(dir, func(f *folder) error { return m.setPaused(f, false, request{uploadPurged: paths}) })
+}
+
+func (m *Manager) setPaused(f *folder, paused bool, r request) error {
 	before := f.paused
 	f.paused = paused
 	if err := m.save(m.folders); err != nil {
 		f.paused = before
 		return err
 	}
-	f.restart(m.ctx, passphrase)
+	m.restart(f, r)
 	return nil
 }
 
@@ -158,7 +173,7 @@ func (m *Manager) find(dir string) (*folder, error) {
 func (m *Manager) save(folders []*folder) error {
 	saved := make([]savedFolder, len(folders))
 	for i, f := range folders {
-		saved[i] = savedFolder{f.options.Dir, f.options.Stream, f.paused}
+		saved[i] = savedFolder{f.options.Dir, f.stream(), f.paused}
 	}
 	if err := appstate.WriteJSON(m.data, listFile, saved); err != nil {
 		return fmt.Errorf("cannot save the list of folders: %w", err)

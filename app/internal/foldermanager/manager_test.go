@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
@@ -13,6 +14,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
+	"hearth/internal/admin"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -201,4 +203,101 @@ func TestAddKeepsPinnedRelay(t *testing.T) {
 	check(t, run.Write(f.data))
 	check(t, f.Add(t.Context(), request))
 	f.waitFor(console.FolderUpToDate)
+}
+
+func noProgress(uint64, uint64) {}
+
+// sync restarts the folder and waits for its first pass.
+func (f *fixture) sync() {
+	f.t.Helper()
+	check(f.t, f.Resume(f.dir, console.FolderResume{}))
+	f.waitFor(console.FolderUpToDate)
+}
+
+func TestCleanUpAndUploadPurged(t *testing.T) {
+	f := newFixture(t)
+	check(t, os.Remove(f.file))
+	f.sync()
+	policy := admin.CleanupPolicy{Keep: new(time.Hour), Purge: []string{"todo.md"}}
+	plan, err := f.PlanCleanup(t.Context(), f.dir, policy)
+	if err != nil || plan.Purged != 1 || plan.Frees == 0 || plan.FreesAge != 0 || len(plan.Deleted) != 1 {
+		t.Fatalf("plan = %+v, %v", plan, err)
+	}
+	if freed, err := f.CleanUp(t.Context(), f.dir, policy, noProgress); err != nil || freed == 0 {
+		t.Fatalf("freed %d bytes: %v", freed, err)
+	}
+	if keep, err := f.WeeklyPeriod(f.dir); keep == nil || *keep != time.Hour {
+		t.Errorf("weekly period = %v, %v", keep, err)
+	}
+
+	check(t, os.WriteFile(f.file, []byte("one"), 0o600))
+	f.sync()
+	if p := f.List()[0].Problems; len(p) != 1 || !p[0].Purged {
+		t.Fatalf("problems = %+v, want a purged file", p)
+	}
+	check(t, f.UploadPurged(f.dir, []string{"todo.md"}))
+	f.waitFor(console.FolderUpToDate)
+	if files, err := f.Files(f.dir); len(files) != 1 || files[0].Deleted {
+		t.Errorf("files = %+v, %v", files, err)
+	}
+}
+
+func TestWeeklyFailureDoesNotStopSyncing(t *testing.T) {
+	f := newFixture(t)
+	for _, step := range []struct {
+		saved string
+		fails bool
+	}{{"{", true}, {`{"keep_ns": 0, "last": "2020-01-01T00:00:00Z"}`, false}} {
+		check(t, os.WriteFile(filepath.Join(foldersync.StateDir(f.data, f.dir), "weekly.json"), []byte(step.saved), 0o600))
+		f.sync()
+		for strings.Contains(f.List()[0].Message, "weekly clean-up failed") != step.fails && !t.Failed() {
+			apptest.WantSignal(t, f.Changed())
+		}
+		f.waitFor(console.FolderUpToDate)
+	}
+}
+
+func TestMoveIsFollowed(t *testing.T) {
+	const newPassphrase = "battery staple"
+	f := newFixture(t)
+	other := &fixture{t: t, dir: foldersync.Resolve(t.TempDir())}
+	data := t.TempDir()
+	run, err := remote.ReadRunFile(f.data)
+	check(t, err)
+	check(t, run.Write(data))
+	other.start(data)
+	check(t, other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
+	other.waitFor(console.FolderUpToDate)
+
+	state := foldersync.StateDir(f.data, f.dir)
+	oldKey, err := folderkey.Load(t.Context(), state)
+	check(t, err)
+	oldList, err := os.ReadFile(filepath.Join(f.data, listFile))
+	check(t, err)
+	check(t, f.Move(t.Context(), f.dir, "moved", newPassphrase, noProgress))
+	f.waitFor(console.FolderUpToDate)
+
+	other.waitFor(console.FolderLocked)
+	if err := other.Resume(other.dir, console.FolderResume{Passphrase: passphrase}); !errors.Is(err, client.ErrWrongPassphrase) {
+		t.Fatalf("the old passphrase: got %v", err)
+	}
+	other.waitFor(console.FolderLocked)
+	check(t, other.Resume(other.dir, console.FolderResume{Passphrase: newPassphrase}))
+	other.restart()
+	other.waitFor(console.FolderUpToDate)
+
+	// The program was killed before it saved the key and the list.
+	f.Close()
+	check(t, folderkey.Save(t.Context(), state, oldKey))
+	check(t, os.WriteFile(filepath.Join(f.data, listFile), oldList, 0o600))
+	f.restart()
+	f.waitFor(console.FolderLocked)
+	check(t, f.Resume(f.dir, console.FolderResume{Passphrase: newPassphrase}))
+	f.waitFor(console.FolderUpToDate)
+
+	for _, data := range []string{f.data, other.data} {
+		if list, err := os.ReadFile(filepath.Join(data, listFile)); !strings.Contains(string(list), `"moved"`) {
+			t.Errorf("saved list = %s, %v", list, err)
+		}
+	}
 }

@@ -36,8 +36,8 @@ func newDeletedList(files []console.FileVersion, onChange func()) *deletedList {
 	l.filter.OnChanged = widgets.GuardArg(func(string) { l.showRows() })
 
 	header := deletedRow(l.filter, "Deleted", "Size")
-	list := widgets.NewContainer(widgets.FixedHeight(height), widgets.NewScroll(l.rows))
-	l.content = widgets.Card(widgets.Padded(widgets.VBox(2, header, list), 4, 4))
+	list := widgets.NewContainer(widgets.FixedHeight(height), widgets.Scrolled(l.rows))
+	l.content = widgets.Card(widgets.Padded(widgets.VBox(2, header, list), 12, 4))
 	l.showRows()
 	return l
 }

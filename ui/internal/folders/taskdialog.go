@@ -33,7 +33,7 @@ func newTaskDialog(v *Screen, title, action string, submit func()) *taskDialog {
 	d.task = shell.NewProgressTask(v.env, action, submit)
 	d.task.OnResize = func() {}
 	d.task.OnFailure = d.showError
-	d.task.OnProgress = func(done, total uint64) { d.message.Set(format.ByteSize(done) + " of " + format.ByteSize(total)) }
+	d.task.OnProgress = func(done, total uint64) { d.message.Set("Working… " + format.Number(100*done/max(total, 1)) + " %") }
 	return d
 }
 

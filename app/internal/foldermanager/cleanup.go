@@ -1,0 +1,75 @@
+package foldermanager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"hearth/app/internal/foldersync"
+	"hearth/internal/admin"
+)
+
+// WeeklyPeriod implements [admin.Folders].
+func (m *Manager) WeeklyPeriod(dir string) (*time.Duration, error) {
+	return foldersync.WeeklyPeriod(foldersync.StateDir(m.data, dir))
+}
+
+// PlanCleanup implements [admin.Folders].
+func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPolicy) (result admin.CleanupPlan, err error) {
+	err = m.withCleanup(ctx, dir, func(_ *folder, c *foldersync.Cleanup) error {
+		plan, err := c.Plan(ctx, foldersync.Policy(p))
+		if err != nil {
+			return err
+		}
+
+		byAge := plan
+		if len(p.Purge) > 0 {
+			byAge, err = c.Plan(ctx, foldersync.Policy{Keep: p.Keep})
+			if err != nil {
+				return err
+			}
+		}
+
+		result = admin.CleanupPlan{
+			Before: plan.Before, Expired: plan.Expired, Purged: plan.Purged, Paths: plan.Paths,
+			History: plan.History, Frees: plan.Frees, FreesAge: byAge.Frees,
+		}
+		result.Deleted, err = convertVersions(c.Deleted())
+		return err
+	})
+	return result, err
+}
+
+// CleanUp implements [admin.Folders].
+func (m *Manager) CleanUp(ctx context.Context, dir string, p admin.CleanupPolicy, progress func(done, total uint64)) (freed int64, err error) {
+	err = m.withCleanup(ctx, dir, func(f *folder, c *foldersync.Cleanup) (err error) {
+		if err := foldersync.SetWeeklyPeriod(f.state, p.Keep); err != nil {
+			return err
+		}
+		f.reportWeekly(0, nil)
+
+		freed, err = c.Run(ctx, foldersync.Policy(p), func(done, total int64) { progress(uint64(done), uint64(total)) })
+		return err
+	})
+	return freed, err
+}
+
+func (m *Manager) withCleanup(ctx context.Context, dir string, do func(*folder, *foldersync.Cleanup) error) error {
+	f, err := m.find(dir)
+	if err != nil {
+		return err
+	}
+	o, err := f.withSecrets(ctx, "")
+	if err != nil {
+		return err
+	}
+
+	f.cleaning.Lock()
+	defer f.cleaning.Unlock()
+	err = foldersync.WithCleanup(ctx, o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
+	if errors.Is(err, foldersync.ErrOldFormat) {
+		return fmt.Errorf("%w. Choose More > Move to a new passphrase, then erase the old stream", err)
+	}
+	return err
+}

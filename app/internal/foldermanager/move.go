@@ -1,0 +1,60 @@
+package foldermanager
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+
+	"hearth/app/internal/foldersync"
+)
+
+// Move implements [admin.Folders].
+func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) error {
+	return m.edit(dir, func(f *folder) error { return m.move(ctx, f, stream, passphrase, progress) })
+}
+
+// move replaces the folder's worker for the duration of the move.
+func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string, progress func(done, total uint64)) error {
+	if strings.TrimSpace(passphrase) == "" {
+		return errors.New("enter a passphrase")
+	}
+	f.stop()
+	defer m.restart(f, request{})
+
+	o, err := f.withSecrets(ctx, "")
+	if err != nil {
+		return err
+	}
+	o.OnStatus = func(s foldersync.Status) {
+		f.report(s)
+		progress(uint64(s.DoneBytes), uint64(s.TotalBytes))
+	}
+
+	open, err := foldersync.Open(ctx, o)
+	if err != nil {
+		return err
+	}
+	err = open.Move(ctx, stream, passphrase)
+	if err == nil {
+		err = f.saveKey(context.WithoutCancel(ctx), open.Key())
+	}
+	return errors.Join(err, open.Close())
+}
+
+// adoptStream updates the list if the folder's state names another stream: after a move here,
+// by "hearth sync", or just before a crash. The folder must have no worker.
+func (m *Manager) adoptStream(f *folder) {
+	stream := foldersync.SavedStream(f.state)
+	if stream == "" || stream == f.stream() {
+		return
+	}
+
+	status := *f.status.Load()
+	status.Stream = stream
+	f.status.Store(&status)
+	f.key.Store(nil) // the stored key is at least as new
+	if err := m.save(m.folders); err != nil {
+		slog.Warn("cannot save a folder's new stream", "folder", f.options.Dir, "error", err)
+	}
+}
