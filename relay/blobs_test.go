@@ -303,8 +303,8 @@ func TestBlobStoreOutage(t *testing.T) {
 		if _, err := r.delete(r.Cursor(t, "photos"), "old"); err == nil {
 			t.Error("deleted a blob during the outage")
 		}
-		if v := r.verify(); v.Sound() {
-			t.Error("Verify did not report the outage")
+		if _, err := r.owner.Verify(t.Context(), console.StreamRef{}, nil); err == nil || !strings.Contains(err.Error(), "unavailable") {
+			t.Errorf("Verify: got %v, want the outage", err)
 		}
 		r.wantWarnings(console.WarningBlobsOffline)
 

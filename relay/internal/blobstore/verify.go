@@ -2,6 +2,7 @@ package blobstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -45,7 +46,8 @@ type Result struct {
 	Lost         map[store.Ref]uint64 // missing or corrupt blobs
 }
 
-// Run verifies the streams that have blobs enabled. During an outage it returns [ErrOffline].
+// Run verifies the streams that have blobs enabled. It continues with the next stream after
+// an error, and returns the first one, such as [ErrOffline].
 func (v Verifier) Run(ctx context.Context) (Result, error) {
 	result := Result{Lost: make(map[store.Ref]uint64)}
 	streams, err := v.Inventory.BlobStreams(ctx)
@@ -58,11 +60,10 @@ func (v Verifier) Run(ctx context.Context) (Result, error) {
 		if unused || v.Only != (store.Ref{}) && v.Only != u.Ref {
 			continue
 		}
-		if err := v.verifyStream(ctx, u, &result); err != nil {
-			return result, err
-		}
+		failure := v.verifyStream(ctx, u, &result)
+		err = cmp.Or(err, failure)
 	}
-	return result, nil
+	return result, err
 }
 
 func (v Verifier) verifyStream(ctx context.Context, u Usage, result *Result) error {

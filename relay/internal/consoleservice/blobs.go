@@ -77,16 +77,12 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) erro
 	return nil
 }
 
-// blobFaults describes the result of verifying blobs.
-func blobFaults(result blobstore.Result, err error) (faults []string) {
+// blobFaults describes the lost blobs of each stream.
+func blobFaults(result blobstore.Result) (faults []string) {
 	for ref, lost := range result.Lost {
 		faults = append(faults, fmt.Sprintf("Stream %q has missing or corrupt blobs: %d.", qualifiedName(ref), lost))
 	}
 	slices.Sort(faults)
-
-	if err != nil {
-		faults = append(faults, fmt.Sprintf("Cannot verify the blobs: %v.", err))
-	}
 	return faults
 }
 

@@ -240,8 +240,11 @@ func (sv StoreView) verify(ctx context.Context, only console.StreamRef, progress
 	}
 	v.Blobs = result.Blobs
 	v.BlobBytes = result.Bytes
-	v.Faults = slices.Concat(v.Faults, blobFaults(result, err))
+	v.Faults = slices.Concat(v.Faults, blobFaults(result))
 	v.Took = time.Since(start)
+	if err != nil && v.Sound() { // corruption matters more than an outage
+		return v, fmt.Errorf("the entries are intact, but the blobs cannot be checked: %w", err)
+	}
 	return v, ctx.Err()
 }
 
