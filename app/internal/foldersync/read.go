@@ -10,6 +10,10 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
+// recheckChunks is the number of chunks after which reading stops if the file has been changed
+// or deleted.
+const recheckChunks = 32
+
 // local is the state of a path on disk. Its record has no vector.
 type local struct {
 	record
@@ -118,6 +122,12 @@ func (t *tree) split(l local, visit func(chunk, []byte) error) (chunks []chunk, 
 
 		c := chunkOf(data)
 		chunks = append(chunks, c)
+		if len(chunks)%recheckChunks == 0 {
+			if err := t.checkStamp(l); err != nil {
+				return nil, err
+			}
+		}
+
 		if visit == nil {
 			continue
 		}
@@ -144,6 +154,11 @@ func (t *tree) checkUnchanged(l local) error {
 			return failFile(l.Path, errChanged)
 		}
 	}
+	return t.checkStamp(l)
+}
+
+// checkStamp is like checkUnchanged, but compares only the metadata.
+func (t *tree) checkStamp(l local) error {
 	info, err := t.root.Lstat(l.disk)
 	switch {
 	case l.info == nil && errors.Is(err, fs.ErrNotExist):

@@ -163,3 +163,22 @@ func TestSizeLimitIsRemembered(t *testing.T) {
 		}
 	})
 }
+
+func TestDeletingAFileStopsItsUpload(t *testing.T) {
+	t.Parallel()
+	needLinux(t)
+	_, a, _ := pair(t, nil)
+	a.apply(files{"video": ""})
+	check(t, os.Truncate(a.path("video"), 10*recheckChunks*maxChunk2))
+	var read int64
+	a.options.OnStatus = func(s Status) {
+		a.reported = time.Time{} // report every step
+		if s.DoneBytes > 0 && s.DoneBytes < s.TotalBytes {
+			read = s.DoneBytes
+			a.apply(files{"video": gone})
+		}
+	}
+	if s := a.mustSync(); s.Sent != 0 || read == 0 || read > recheckChunks*maxChunk2 {
+		t.Errorf("sent %d versions after reading %d bytes", s.Sent, read)
+	}
+}
