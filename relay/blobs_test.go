@@ -152,7 +152,7 @@ func TestBlobRequests(t *testing.T) {
 	r.want(r.do("PUT", r.url("a"), strings.NewReader("b")), "400 bad_request")
 	r.want(r.do("PUT", r.url(digits), strings.NewReader("b")), "400 bad_request")
 	r.want(r.do("PUT", r.url(string(tooLarge)), io.MultiReader(bytes.NewReader(tooLarge))), "413 too_large")
-	r.want(r.do("PUT", r.url("a")+"?reserve=1", strings.NewReader("a")), "403 forbidden")
+	r.want(r.do("PUT", r.url("a")+"?reserve=2", strings.NewReader("a")), "400 bad_request")
 	r.put("a", "400 bad_request", "Content-Encoding", "gzip")
 	r.put("a", "404 stream_not_found", "Hearth-Space", "other")
 	r.want(r.do("PUT", other, nil), "409 stream_replaced")

@@ -58,7 +58,7 @@ type Options struct {
 	DisableCompression bool
 
 	// UseReserve lets [Stream.PutBlob] use the space that the relay keeps free on its disk. It
-	// is for a clean-up that frees more than it stores, and needs the owner token.
+	// is for a clean-up that frees more than it stores, and has no effect without the owner token.
 	UseReserve bool
 
 	// OnRetry, if set, is called by [Stream.Sync] before each backoff, and with nil once it

@@ -145,12 +145,9 @@ func (x *request) storeBlob(body io.Reader) (b protocol.BlobInfo, err error) {
 	}
 
 	q := httpkit.ParseQuery(x.r.URL.RawQuery, "reserve")
-	u.UseReserve = q.Uint("reserve", 0, 0, 1) == 1
+	u.UseReserve = q.Uint("reserve", 0, 0, 1) == 1 && x.client.Owner
 	if err := q.Err(); err != nil {
 		return b, err
-	}
-	if u.UseReserve && !x.client.Owner {
-		return b, &access.ForbiddenError{Reason: "only the relay's owner may use the reserve of the disk"}
 	}
 
 	o := &x.handler.options

@@ -54,7 +54,11 @@ type Database interface {
 }
 
 // All returns every record of a stream, ordered by ID. It reads them in short snapshots.
-func All(ctx context.Context, inventory Inventory, s Stream) (all []Blob, err error) {
+func All(ctx context.Context, inventory Inventory, s Stream) ([]Blob, error) {
+	return appendAll(ctx, nil, inventory, s)
+}
+
+func appendAll(ctx context.Context, all []Blob, inventory Inventory, s Stream) ([]Blob, error) {
 	var after *protocol.BlobID
 	for {
 		page, err := inventory.Blobs(ctx, s, after, protocol.MaxPageBlobs)

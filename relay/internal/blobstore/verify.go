@@ -67,7 +67,8 @@ func (v Verifier) Run(ctx context.Context) (Result, error) {
 }
 
 func (v Verifier) verifyStream(ctx context.Context, u Usage, result *Result) error {
-	blobs, err := All(ctx, v.Inventory, u.Stream)
+	blobs := make([]Blob, 0, u.Count+u.Lost) // growing it would double the peak memory
+	blobs, err := appendAll(ctx, blobs, v.Inventory, u.Stream)
 	if err != nil {
 		return err
 	}
