@@ -86,7 +86,10 @@ func (o Options) openStream(ctx context.Context, name string) (*client.Stream, e
 	if err != nil {
 		return nil, err
 	}
-	return client.Open(ctx, o.clientOptions(relay, name, nil))
+
+	c := o.clientOptions(relay, name, nil)
+	c.UseReserve = true // only a clean-up puts blobs this way
+	return client.Open(ctx, c)
 }
 
 // Folder is an open synced folder. It is not safe for concurrent use.

@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
+	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/reflex"
 )
@@ -65,6 +66,27 @@ func TestSyncUntilRevoked(t *testing.T) {
 	}
 	waitFor(t, l, console.LinkRevoked)
 	do(t, l, "/v1/limits", "").want(t, http.StatusUnauthorized, `access to "Shelf" was revoked`)
+}
+
+func TestBlobs(t *testing.T) {
+	t.Parallel()
+	ctx, srv := t.Context(), startRelay(t, t.TempDir(), 0)
+	l := startLink(t, pairWith(t, srv), config.File{})
+	s, err := client.Open(ctx, client.Options{
+		Relay: client.Relay{URL: l.State().URL}, Stream: "photos", Passphrase: "secret", Create: true,
+		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
+	})
+	check(t, err)
+	defer s.Close()
+
+	data := []byte(strings.Repeat("01234567", 2<<20))
+	id, err := s.PutBlob(ctx, data)
+	check(t, err)
+	stream, err := srv.Stream(ctx, console.StreamRef{Space: "family", Name: "photos"})
+	check(t, err)
+	path := "/blobs/v1/streams/photos/" + stream.Identity + "/" + id.String()
+	do(t, l, path, "", "Range", "bytes=-3").want(t, http.StatusPartialContent, "567")
+	do(t, l, path, "").want(t, http.StatusOK, string(data))
 }
 
 func TestRelayRestart(t *testing.T) {
