@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,8 +30,8 @@ const (
 	envServeOrigins = "HEARTH_TEST_SERVE_ORIGINS"
 )
 
-// envJob makes the test binary run a backup, restore or import. Its three lines are the
-// operation, the source and the destination.
+// envJob makes the test binary run a backup, restore, erasure or import. Its three lines
+// are the operation, the source and the destination.
 const envJob = "HEARTH_TEST_VICTIM"
 
 // runJob runs the job in envJob. ok is false if it is unset.
@@ -45,6 +46,9 @@ func runJob() (code int, ok bool) {
 	switch line[0] {
 	case "restore":
 		_, err = (relay.Restore{File: line[1], Force: true}).Run(ctx, line[2])
+	case "erase":
+		runtime.LockOSThread() // strace counts system calls per thread
+		err = erase(ctx, line[2], line[1])
 	case "import":
 		err = importFile(ctx, line[1], line[2])
 	case "back up":

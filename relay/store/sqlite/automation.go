@@ -70,7 +70,7 @@ func (r *automationOp) step(t *transaction) (finished bool, err error) {
 	if err := r.checkPreconditions(t); err != nil {
 		return false, err
 	}
-	if r.events != nil {
+	if r.events != nil && !r.changesOrphanedRule(t) {
 		if _, err := r.events.step(t); err != nil {
 			return false, err
 		}
@@ -100,9 +100,12 @@ func (r *automationOp) checkPreconditions(t *transaction) (err error) {
 	if r.stream, err = t.stream(r.Ref); err != nil {
 		return err
 	}
+	erased := t.checkErased(r.Ref)
 	switch s := r.stream; {
 	case s == nil && r.needsStream():
 		return &store.NotFoundError{Ref: r.Ref}
+	case s == nil && erased != nil && r.events != nil && !r.changesOrphanedRule(t):
+		return erased
 	case s != nil && s.kind != store.Events:
 		return &store.WrongKindError{Ref: r.Ref, Kind: s.kind}
 	case s != nil:
@@ -116,6 +119,12 @@ func (r *automationOp) checkPreconditions(t *transaction) (err error) {
 		}
 	}
 	return nil
+}
+
+// changesOrphanedRule reports whether r changes a rule through an erased stream. Its event
+// is then omitted, so that the owner can still edit, disable and archive the rule.
+func (r *automationOp) changesOrphanedRule(t *transaction) bool {
+	return r.stream == nil && r.Rule != nil && r.Rule.Version > 1 && t.checkErased(r.Ref) != nil
 }
 
 // needsStream reports whether the update requires an existing stream.

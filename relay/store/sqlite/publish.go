@@ -134,8 +134,7 @@ func (p *publishOp) step(t *transaction) (finished bool, err error) {
 
 // begin checks the request's preconditions.
 func (p *publishOp) begin(t *transaction, s *txStream) error {
-	// Rules go on evaluating an erased stream that a restore has brought back.
-	if err := t.checkErased(p.Ref); err != nil && (s == nil || !p.singleStep) {
+	if err := t.checkErased(p.Ref); err != nil && !p.singleStep { // automations check their own
 		return err
 	}
 	if s != nil && s.kind != store.Events {
