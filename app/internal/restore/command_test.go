@@ -41,3 +41,13 @@ func TestShellReadsQuotedPaths(t *testing.T) {
 		}
 	}
 }
+
+func TestEraseCommand(t *testing.T) {
+	s := Service{GOOS: "linux", Program: "/usr/bin/hearth", Folder: "/srv/my data", Cgroup: "0::/system.slice/hearth.service\n"}
+	const want = "sudo systemctl stop hearth.service\n" +
+		"sudo /usr/bin/hearth erase --data '/srv/my data' --space default photos\n" +
+		"sudo systemctl start hearth.service"
+	if got := s.EraseCommand(console.StreamRef{Space: "default", Name: "photos"}); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -4,7 +4,6 @@ package faulttest_test
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -32,12 +31,6 @@ const (
 	erasedText = "text that must be gone"
 	keptText   = "text that must stay"
 )
-
-func erase(ctx context.Context, dir, stream string) error {
-	return relay.EditKeys(ctx, dir, func(keys console.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(ctx, relaytest.Ref(stream))
-	})
-}
 
 func noError(t *testing.T, err error) {
 	t.Helper()
@@ -146,7 +139,7 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 					}
 
 					inject := fmt.Sprintf("inject=%s:signal=KILL:when=%d", call, n)
-					cmd := exec.CommandContext(t.Context(), "strace", "-f", "-qq", "-o", os.DevNull, "-e", "trace="+call, "-e", inject, self)
+					cmd := exec.CommandContext(t.Context(), "strace", "-f", "--seccomp-bpf", "-qq", "-o", os.DevNull, "-e", "trace="+call, "-e", inject, self)
 					cmd.Env = append(os.Environ(), envJob+"=erase\ndiary\n"+dir)
 					output, err := cmd.CombinedOutput()
 					killed = err != nil

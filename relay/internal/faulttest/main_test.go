@@ -15,8 +15,11 @@ import (
 
 	"go.uber.org/goleak"
 
+	"hearth/internal/admin"
 	"hearth/relay"
 	"hearth/relay/backup"
+	"hearth/relay/console"
+	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex/actions"
 )
 
@@ -65,6 +68,12 @@ func runJob() (code int, ok bool) {
 		return 1, true
 	}
 	return 0, true
+}
+
+func erase(ctx context.Context, dir, stream string) error {
+	return relay.EditKeys(ctx, dir, func(keys console.Devices) error {
+		return keys.(admin.StoppedEditor).EraseStream(ctx, relaytest.Ref(stream))
+	})
 }
 
 // envServeChannel holds the URL of a channel for the problems of a served relay.

@@ -1,0 +1,94 @@
+package streams
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
+)
+
+// recordingEraser records the steps of an erasure. Package desktop tests the real one.
+type recordingEraser struct {
+	command string
+	err     error
+	steps   []string
+}
+
+func (e *recordingEraser) EraseStream(_ context.Context, stream console.StreamRef) error {
+	e.steps = append(e.steps, "erase "+stream.Name)
+	return e.err
+}
+
+func (e *recordingEraser) EraseCommand(console.StreamRef) (string, error) { return e.command, nil }
+
+func (e *recordingEraser) open(s *fixture, stream string) {
+	EraseDialog{
+		Env: s.Env, Window: widgets.WindowOf(s.View.body), Eraser: e,
+		OnStart:  func() { e.steps = append(e.steps, "start") },
+		OnFinish: func() { e.steps = append(e.steps, "finish") },
+	}.Open(s.Env.Console, console.StreamRef{Space: "default", Name: stream})
+	s.Drain()
+}
+
+func TestEraseDialog(t *testing.T) {
+	for _, failure := range []error{nil, errors.New("the disk is full")} {
+		s := newFixture(t)
+		s.Write("diary", "one", "two")
+		e := &recordingEraser{err: failure}
+		e.open(s, "diary")
+		uitest.WantText(t, s.Dialog(), "This deletes 6 B for good")
+
+		name := uitest.FindAll[*widgets.Entry](s.Dialog())[0]
+		for _, typed := range []string{"", "diary", "diar", "diary"} {
+			name.SetText(typed)
+			if disabled := uitest.FindButton(t, s.Dialog(), "Erase and restart").Disabled(); disabled == (typed == "diary") {
+				t.Errorf("after typing %q, disabled = %v", typed, disabled)
+			}
+		}
+		s.TapDialog("Erase and restart")
+
+		if want := []string{"start", "erase diary", "finish"}; !slices.Equal(e.steps, want) {
+			t.Errorf("steps = %q, want %q", e.steps, want)
+		}
+		if failure != nil {
+			uitest.WantText(t, s.Dialog(), "disk is full")
+		} else if s.Dialog() != nil {
+			t.Error("the dialog is still open")
+		}
+	}
+}
+
+func TestEraseDialogOfService(t *testing.T) {
+	s := newFixture(t)
+	s.Write("diary", "one")
+	(&recordingEraser{command: "hearth erase diary"}).open(s, "diary")
+	uitest.WantText(t, s.Dialog(), "hearth erase diary", "Copy command")
+	uitest.WantNoText(t, s.Dialog(), "Erase and restart")
+}
+
+func TestReleaseErasedName(t *testing.T) {
+	dir := t.TempDir()
+	err := relay.EditKeys(t.Context(), dir, func(keys console.Devices) error {
+		return keys.(admin.StoppedEditor).EraseStream(t.Context(), console.StreamRef{Space: "default", Name: "diary"})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	h := screentest.NewIn(t, dir)
+	s := screentest.Open(h, New(h.Env))
+	s.Reload()
+	uitest.TapText(t, s.View.body, "Erased (1)…")
+	uitest.WantText(t, s.Dialog(), "diary")
+	s.TapDialog("Release")
+	s.Reload()
+	uitest.WantNoText(t, s.View.body, "Erased")
+	s.Write("diary", "one")
+}
