@@ -173,6 +173,13 @@ var explanations = []struct {
 	},
 	{
 		code:  "forbidden",
+		when:  func(r Refusal) bool { return strings.Contains(r.Message, `" was erased`) }, // see store.ErasedError
+		title: "A client tried to write to {stream}, which was erased.",
+		cause: "The name is blocked, so that apps do not upload their data again.",
+		hint:  "Remove the folder or stream from that app, or release the name in Streams.",
+	},
+	{
+		code:  "forbidden",
 		when:  func(r Refusal) bool { return r.Key == "" },
 		title: "A client was denied access.",
 		cause: "It tried to {action}.{reason}",

@@ -28,17 +28,22 @@ func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (
 	ref := store.Ref(name)
 	s, lookupErr := sv.store.Stream(ctx, ref)
 	lookupErr = mapNotFound(lookupErr)
-	traces, err := transfer.FindTraces(ctx, sv.dir, ref, s)
+	blobDirs, err := transfer.BlobDirs(sv.dir, ref, s)
 	if err != nil {
 		return admin.Erasure{}, err
 	}
-	if lookupErr != nil && (len(traces.BlobDirs) == 0 || !errors.Is(lookupErr, console.ErrNotFound)) {
+	if lookupErr != nil && (len(blobDirs) == 0 || !errors.Is(lookupErr, console.ErrNotFound)) {
 		return admin.Erasure{}, lookupErr
 	}
 
+	asides, err := transfer.AsidesWith(ctx, sv.dir, ref)
+	if err != nil {
+		return admin.Erasure{}, err
+	}
+
 	backups := sv.backups.State()
-	e := admin.Erasure{Entries: s.Head, Bytes: s.Bytes, BackupFolder: backups.Folder, BeforeRestore: traces.Asides}
-	for _, dir := range traces.BlobDirs {
+	e := admin.Erasure{Entries: s.Head, Bytes: s.Bytes, BackupFolder: backups.Folder, BeforeRestore: asides}
+	for _, dir := range blobDirs {
 		e.Bytes += treeSize(filepath.Join(sv.dir, datadir.BlobsDir, dir))
 	}
 	for _, b := range backups.Kept {

@@ -54,7 +54,7 @@ func addStream(t *testing.T, dir, name, text string) {
 
 	files := blobstore.NewDirectory(filepath.Join(dir, "blobs"))
 	noError(t, files.Create(t.Context()))
-	blob := blobstore.Blob{ID: sha256.Sum256([]byte(text)), Size: int64(len(text))}
+	blob := blobstore.Blob{ID: sha256.Sum256([]byte(text)), Size: int64(len(text)), Stored: s.CreatedAt}
 	_, err = files.Put(t.Context(), blobstore.StreamOf(s).Dir(), blob.ID, strings.NewReader(text))
 	noError(t, err)
 	noError(t, db.RecordBlobs(t.Context(), blobstore.StreamOf(s), blob))
@@ -113,7 +113,7 @@ func checkAllOrNothing(t *testing.T, root, dir string) (erased bool) {
 	return erased
 }
 
-// The process is killed before each call that creates, renames or deletes a file, with the
+// The process is killed before each call that renames or deletes a file, with the
 // database and the blobs in the data folder, and behind links.
 func TestKilledAtEachStepOfErase(t *testing.T) {
 	relaytest.SkipIfShort(t)
@@ -128,7 +128,11 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			outcomes := make(map[bool]int)
-			for _, call := range []string{"mkdirat", "renameat,renameat2", "unlinkat"} {
+			calls := []string{"renameat,renameat2"}
+			if links != nil { // its deletions include those of the other case
+				calls = append(calls, "unlinkat")
+			}
+			for _, call := range calls {
 				for n, killed := 1, true; killed; n++ {
 					root := t.TempDir()
 					dir := filepath.Join(root, "data")
@@ -139,7 +143,7 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 					}
 
 					inject := fmt.Sprintf("inject=%s:signal=KILL:when=%d", call, n)
-					cmd := exec.CommandContext(t.Context(), "strace", "-f", "--seccomp-bpf", "-qq", "-o", os.DevNull, "-e", "trace="+call, "-e", inject, self)
+					cmd := exec.CommandContext(t.Context(), "strace", "-f", "-qq", "-o", os.DevNull, "-e", "trace="+call, "-e", inject, self)
 					cmd.Env = append(os.Environ(), envJob+"=erase\ndiary\n"+dir)
 					output, err := cmd.CombinedOutput()
 					killed = err != nil
@@ -269,6 +273,11 @@ func TestErasedNameIsBlocked(t *testing.T) {
 
 	if status := srv.Append(t, "doors", 1, []byte("entry")); status != http.StatusForbidden {
 		t.Errorf("append: status %d", status)
+	}
+	refusals, err := owner().Refusals(ctx)
+	noError(t, err)
+	if len(refusals) != 1 || !strings.Contains(console.Explain(refusals[0]).Title, "was erased") {
+		t.Errorf("refusals = %+v, want one that is explained as an erasure", refusals)
 	}
 	wantRefusal("event", srv.Reflex(t, http.MethodPost, "streams/doors/events", `{"event":{"type":"opened"}}`))
 

@@ -23,7 +23,7 @@ import (
 // not in the backup. The data that it moved aside needs them.
 type AdoptedBlobs struct {
 	store.Ref                   // zero if the old data was unreadable and the backup lacks the stream
-	Dir       string            // in the blob store; gone after the stream was erased
+	Dir       string            // in the blob store
 	Bytes     uint64            // total size
 	IDs       []protocol.BlobID // in ascending order
 }
@@ -156,7 +156,11 @@ func (r *RestoreJob) stageAdopted(ctx context.Context) error {
 		}
 	}
 
-	data, err := json.Marshal(r.blobs.adopted)
+	return r.writeAdopted(r.blobs.adopted)
+}
+
+func (r *RestoreJob) writeAdopted(list []AdoptedBlobs) error {
+	data, err := json.Marshal(list)
 	if err != nil {
 		return err
 	}

@@ -28,39 +28,32 @@ const (
 	erasedBlobs = "erased-blobs"
 )
 
-// Traces is what a data folder holds under a stream's name, besides its database.
-type Traces struct {
-	BlobDirs []string // directories of the blob store, also of streams that a restore removed
-	Asides   []string // before-restore folders that hold the stream or are unreadable
+// BlobDirs returns the existing directories of the blob store in dir that belong to a name:
+// that of its current stream, if any, and those of streams that a restore removed.
+func BlobDirs(dir string, ref store.Ref, current store.Stream) ([]string, error) {
+	adopted, err := ReadAdopted(dir)
+	names := []string{blobstore.StreamOf(current).Dir()}
+	for _, a := range adopted {
+		if a.Ref == ref && !slices.Contains(names, a.Dir) {
+			names = append(names, a.Dir)
+		}
+	}
+
+	return slices.DeleteFunc(names, func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, datadir.BlobsDir, name))
+		return errors.Is(err, fs.ErrNotExist)
+	}), err
 }
 
-// FindTraces searches dir for ref. current is the stream of that name, if there is one.
-func FindTraces(ctx context.Context, dir string, ref store.Ref, current store.Stream) (t Traces, err error) {
+// AsidesWith returns the before-restore folders in dir that hold a stream or are unreadable.
+func AsidesWith(ctx context.Context, dir string, ref store.Ref) ([]string, error) {
 	asides, err := dirsWithPrefix(dir, asidePrefix)
-	if err != nil {
-		return t, err
-	}
-
-	names := []string{blobstore.StreamOf(current).Dir()}
-	for _, aside := range asides {
+	return slices.DeleteFunc(asides, func(aside string) bool {
 		old := openCurrent(ctx, filepath.Join(aside, datadir.DatabaseFile))
-		s, found := old.streams[ref]
-		if found || old.unreadable != nil {
-			t.Asides = append(t.Asides, aside)
-			names = append(names, blobstore.StreamOf(s).Dir())
-		}
-		if err := old.close(); err != nil {
-			return t, err
-		}
-	}
-
-	for _, name := range names {
-		_, err := os.Stat(filepath.Join(dir, datadir.BlobsDir, name))
-		if err == nil && !slices.Contains(t.BlobDirs, name) {
-			t.BlobDirs = append(t.BlobDirs, name)
-		}
-	}
-	return t, nil
+		_ = old.close() // nothing was written
+		_, found := old.streams[ref]
+		return !found && old.unreadable == nil
+	}), err
 }
 
 // Erase replaces the database in dir with a copy that lacks one stream and blocks its name.
@@ -96,7 +89,7 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, ref sto
 	if _, missing := errors.AsType[*store.NotFoundError](err); err != nil && !missing {
 		return err
 	}
-	traces, err := FindTraces(ctx, r.dir, ref, s)
+	blobDirs, err := BlobDirs(r.dir, ref, s)
 	if err != nil {
 		return err
 	}
@@ -123,7 +116,19 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, ref sto
 	if err := verifyCopy(ctx, path, before.Entries-s.Head); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(r.stagingDir(), erasedBlobs), []byte(strings.Join(traces.BlobDirs, "\n")))
+	if err := r.forgetAdopted(ref); err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(r.stagingDir(), erasedBlobs), []byte(strings.Join(blobDirs, "\n")))
+}
+
+// forgetAdopted stages the list of adopted blobs without those of a name.
+func (r *RestoreJob) forgetAdopted(ref store.Ref) error {
+	adopted, err := ReadAdopted(r.dir)
+	if err != nil || len(adopted) == 0 {
+		return err
+	}
+	return r.writeAdopted(slices.DeleteFunc(adopted, func(a AdoptedBlobs) bool { return a.Ref == ref }))
 }
 
 // verifyCopy checks that the database at path is sound and has a number of entries.
@@ -164,7 +169,11 @@ func finishErasure(dir, ready, aside string) error {
 		}
 	}
 
-	if old, err := os.Readlink(filepath.Join(aside, datadir.DatabaseFile)); err == nil { // see swapLinked
+	for _, name := range datadir.Files {
+		old, err := os.Readlink(filepath.Join(aside, name)) // see swapLinked
+		if err != nil {
+			continue
+		}
 		for _, suffix := range fileSuffixes {
 			if err := robustio.RemoveAll(old + suffix); err != nil {
 				return err

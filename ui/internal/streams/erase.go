@@ -41,7 +41,7 @@ func (e EraseDialog) Open(relay admin.Reader, ref console.StreamRef) {
 }
 
 func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, command string) {
-	title := "Erase “" + format.ShortenMiddle(format.FullName(ref), format.MaxTitleLen) + "”?"
+	title := "Erase “" + format.ShortenMiddle(format.FullName(ref), format.MaxTitleLen) + "”"
 	d := widgets.NewPagedDialog(e.Window, title, dialogWidth, func() {})
 	if !d.Open() {
 		return
@@ -81,11 +81,17 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 // erase waits for the outcome after Cancel, because the erasure may already be committed.
 func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 	finish := func(err error) {
-		d.Close()
-		e.OnFinish()
-		if err != nil && !errors.Is(err, context.Canceled) {
-			widgets.ShowError(e.Window, "Cannot erase the stream", err)
+		result := "The stream is erased. To use its name again, release it with “Erased…” in Streams."
+		if errors.Is(err, context.Canceled) {
+			result = "Cancelled. Nothing was erased."
+		} else if err != nil {
+			result = format.Error(err)
 		}
+
+		e.OnFinish()
+		closeButton := widgets.PrimaryButton("Close", d.Close)
+		d.Locked = false
+		d.Show(widgets.Page(text(result), widgets.ButtonRow(closeButton)), closeButton)
 	}
 
 	e.OnStart()
@@ -98,7 +104,7 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 
 // newErasedButton returns a button that is visible while names are blocked.
 func (v *Screen) newErasedButton() *widget.Button {
-	b := widgets.NewButton("", v.listErased)
+	b := widgets.NewButton("Erased…", v.listErased)
 	b.Hide()
 	v.erasedButtons = append(v.erasedButtons, b)
 	return b
@@ -114,7 +120,6 @@ func (v *Screen) setErased(list []admin.ErasedStream) {
 
 	for _, b := range v.erasedButtons {
 		b.Hidden = len(list) == 0
-		b.SetText("Erased (" + format.Number(len(list)) + ")…")
 	}
 	v.toolbar.Refresh()
 	v.emptyView.Refresh()

@@ -59,8 +59,8 @@ func TestEraseDialog(t *testing.T) {
 		}
 		if failure != nil {
 			uitest.WantText(t, s.Dialog(), "disk is full")
-		} else if s.Dialog() != nil {
-			t.Error("the dialog is still open")
+		} else {
+			uitest.WantText(t, s.Dialog(), "is erased")
 		}
 	}
 }
@@ -85,7 +85,7 @@ func TestReleaseErasedName(t *testing.T) {
 	h := screentest.NewIn(t, dir)
 	s := screentest.Open(h, New(h.Env))
 	s.Reload()
-	uitest.TapText(t, s.View.body, "Erased (1)…")
+	uitest.TapText(t, s.View.body, "Erased…")
 	uitest.WantText(t, s.Dialog(), "diary")
 	s.TapDialog("Release")
 	s.Reload()

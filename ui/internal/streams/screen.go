@@ -81,7 +81,7 @@ func New(env *shell.Env) *Screen {
 	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
 	v.showHidden = widgets.NewCheck("", func(bool) { v.applyFilter() })
 	v.summary.Truncate = true
-	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(160, v.filter), v.summary, v.showHidden, v.newButtons())
+	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(140, v.filter), v.summary, v.showHidden, v.newButtons())
 	v.panes = widgets.NewContainer(&v.split, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))
 	v.listView = container.NewBorder(v.toolbar, nil, nil, nil, widgets.NewContainer(widgets.TopMargin(12), v.panes))
 	v.urlLabel = widgets.Mono("")
