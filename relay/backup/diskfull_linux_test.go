@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/backup"
+	"hearth/relay/protocol"
 )
 
 // Running out of space keeps existing backups and leaves no partial file. Backups resume
@@ -73,4 +74,27 @@ func TestNoSpace(t *testing.T) {
 	if n := len(names(t, folder)); n != 1 {
 		t.Errorf("got %d files besides the marker, want 0", n-1)
 	}
+}
+
+// A disk that fills up during the copying keeps the older backup. Backups resume once they fit.
+func TestFullFolderWithBlobs(t *testing.T) {
+	if testing.Short() || os.Geteuid() != 0 {
+		t.Skip("mounts a tmpfs: needs root and no -short")
+	}
+	l := newLibrary(t, backup.Plan{Keep: 1, Incremental: true})
+	l.must(syscall.Mount("tmpfs", l.folder, "tmpfs", 0, "size=1m"))
+	t.Cleanup(func() { l.must(syscall.Unmount(l.folder, 0)) })
+	prepareFolder(t, l.mgr)
+	old := l.put(400_000)
+	first := l.backUp()
+
+	added := []protocol.BlobID{l.put(400_000), l.put(400_000)}
+	if _, err := l.mgr.BackUp(t.Context(), "", nil); !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("got %v, want ENOSPC", err)
+	}
+	contents(t, filepath.Join(l.folder, first.Name), nil)
+
+	l.delete(added[0])
+	l.backUp()
+	l.wantCopies(old, added[1])
 }

@@ -15,6 +15,7 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/admin"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -219,6 +220,28 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 	r.must(transfer.BlobsToRead(r.dir).DeleteDir(t.Context(), videos.Dir()))
 	if o := r.overview(); o.AdoptedBytes != 0 || len(o.RemovedStreams) > 0 {
 		t.Errorf("adopted %d bytes with the removed streams %v, want none", o.AdoptedBytes, o.RemovedStreams)
+	}
+}
+
+func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
+	r := newBlobRelay(t)
+	r.put("photos", "old")
+	file := r.backUp(backup.Plan{})
+	r.put("photos", "newer")
+	aside := relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir).Aside
+
+	srv := relaytest.Start(t, r.dir)
+	owner := srv.Console().(interface {
+		DeleteBlobs(context.Context, admin.BlobDeletion) (int64, error)
+	})
+	deletion := admin.BlobDeletion{
+		Space: "default", Stream: "photos", Retirement: srv.Cursor(t, "photos"), IDs: []protocol.BlobID{blobID("old"), blobID("newer")},
+	}
+	for _, want := range []string{"old", "newer"} {
+		if freed, err := owner.DeleteBlobs(t.Context(), deletion); err != nil || freed != int64(len(want)) {
+			t.Errorf("DeleteBlobs = %d, %v; want only %q deleted", freed, err, want)
+		}
+		r.must(os.RemoveAll(aside))
 	}
 }
 
