@@ -111,6 +111,9 @@ func (p *pass) resetStream(ctx context.Context) error {
 	p.replica = p.newReplica()
 
 	err := p.stream.Reset(ctx)
+	if errors.Is(err, client.ErrForbidden) { // an erased stream is not recovered
+		return err
+	}
 	p.status.Recovered = time.Now()
 	p.report(Syncing)
 	if err != nil {
