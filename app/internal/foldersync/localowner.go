@@ -37,6 +37,9 @@ func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Clea
 	}
 
 	c, err := OpenCleanup(ctx, o, localOwner{owner: owner, space: space})
+	if errors.Is(err, ErrInUse) {
+		return errors.New("another clean-up of this folder is running")
+	}
 	if err != nil {
 		return err
 	}

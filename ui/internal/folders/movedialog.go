@@ -54,9 +54,13 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 // passphraseNote returns a note that gains a warning while a new passphrase is short.
 func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *widgets.Paragraph {
 	note := widgets.NewParagraph(text, theme.ColorNameWarning)
+	var shown string
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
-		note.Set(text + " " + format.Sentence(input.PassphraseWarning(typed)))
-		onResize()
+		if warning := input.PassphraseWarning(typed); warning != shown {
+			shown = warning
+			note.Set(text + " " + format.Sentence(warning))
+			onResize()
+		}
 	})
 	return note
 }
