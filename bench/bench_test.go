@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 // tiny is the smallest usable configuration.
 var tiny = config{
 	rounds: 1, warmup: time.Millisecond, duration: 20 * time.Millisecond,
-	entries: 1000, catchUp: 500, streams: 10, waiters: 10,
+	entries: 1000, catchUp: 500, waiters: 10,
 }
 
 // Every scenario that supports the ceiling server produces a result.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"strconv"
@@ -21,7 +20,6 @@ const fixedEntry = smallEntry
 type ceilingServer struct {
 	written []byte
 	heads   []byte
-	events  []byte // one page of events
 
 	mu       sync.Mutex
 	pages    map[string][]byte // by limit parameter
@@ -34,7 +32,6 @@ func serveCeiling(ctx context.Context, address string) error {
 	s := &ceilingServer{
 		written:  protocol.Encode(protocol.Written{Epoch: 1, First: 1, Last: 1}),
 		heads:    protocol.Encode(protocol.Heads{Heads: []protocol.Head{{Stream: "bench", ID: new(protocol.Identity), Head: 1}}}),
-		events:   fixedEvents(),
 		pages:    make(map[string][]byte),
 		appended: make(chan struct{}),
 	}
@@ -58,8 +55,6 @@ func (s *ceilingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/v1/wait":
 		s.wait(r.Context().Done())
 		resp = s.heads
-	case strings.HasPrefix(r.URL.Path, "/reflex/"):
-		resp = s.events
 	default:
 		_, limit, _ := strings.Cut(r.URL.RawQuery, "limit=")
 		resp = s.page(limit)
@@ -115,18 +110,4 @@ func (s *ceilingServer) page(limit string) []byte {
 	}
 	s.pages[limit] = page
 	return page
-}
-
-// fixedEvents returns a canned page of event envelopes.
-func fixedEvents() []byte {
-	page := []byte("[")
-	for seq := range eventPage {
-		if seq > 0 {
-			page = append(page, ',')
-		}
-		page = fmt.Appendf(page, `%s%d,"id":"evt_0123456789ab_%d","ts":"2026-11-30T12:00:00.000001Z","stream_id":%q,`+
-			`"actor":{"kind":"user","id":"local"},"causation":null,"correlation_id":"evt_0123456789ab_%d","event":%s}`,
-			eventStart, seq+1, seq+1, stream, seq+1, sampleEvent)
-	}
-	return append(page, ']')
 }

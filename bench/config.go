@@ -9,7 +9,6 @@ type config struct {
 	duration time.Duration // measurement time per trial
 	entries  int           // entries in the history fixture
 	catchUp  int           // entries read by the catch-up scenarios
-	streams  int           // streams in the many-streams fixture
 	waiters  int           // idle long polls
 }
 
@@ -17,12 +16,12 @@ var (
 	// full is the default.
 	full = config{
 		rounds: 5, warmup: 300 * time.Millisecond, duration: 1500 * time.Millisecond,
-		entries: 1_000_000, catchUp: 200_000, streams: 100_000, waiters: 10_000,
+		entries: 1_000_000, catchUp: 200_000, waiters: 10_000,
 	}
 
 	// short is for -quick.
 	short = config{
 		rounds: 1, warmup: 100 * time.Millisecond, duration: 400 * time.Millisecond,
-		entries: 100_000, catchUp: 50_000, streams: 5_000, waiters: 2_000,
+		entries: 100_000, catchUp: 50_000, waiters: 2_000,
 	}
 )

@@ -17,12 +17,8 @@ const publishers = 16
 // sampleEvent is a typical event.
 const sampleEvent = `{"type":"service.error","service":"auth","severity":8,"message":"token check failed"}`
 
-// eventPage is the number of events per read.
-const eventPage = 1000
-
-// eventScenarios publish, subscribe and read over reflexr.v1, which the reference relay
-// does not support.
-func eventScenarios(cfg config) []scenario {
+// eventScenarios publish over reflexr.v1, which the reference relay does not support.
+func eventScenarios() []scenario {
 	others := []kind{reference}
 	return []scenario{{
 		name: "events-publish", title: "publish an event, 16 publishers on one stream",
@@ -30,27 +26,7 @@ func eventScenarios(cfg config) []scenario {
 	}, {
 		name: "events-publish-100", title: "publish 100 events at once, 16 publishers on one stream",
 		unit: eventRate, skips: others, run: publishLoad{events: batchEntries}.run(),
-	}, {
-		name: "events-live", title: "publish → delivery to 16 subscribers, p99 at 1,000 events/s",
-		unit: milliseconds, skips: []kind{reference, ceiling}, run: withServer(measureLive),
-	}, {
-		name: "events-read", title: fmt.Sprintf("read %s events in pages of 1,000", formatInt(cfg.catchUp)),
-		unit: eventRate, skips: others, data: eventsFixture(cfg),
-		run: withServer(func(ctx context.Context, s *server, cfg config) (outcome, error) {
-			return load(ctx, s, cfg, []job{readEvents(s, cfg.catchUp)})
-		}),
 	}}
-}
-
-// eventsFixture is one stream of events, written in arrays of 100.
-func eventsFixture(cfg config) *fixture {
-	return &fixture{
-		name: fmt.Sprintf("a stream of %s events", formatInt(cfg.catchUp)),
-		fill: func(ctx context.Context, s *server) error {
-			request := publishLoad{events: batchEntries}.request(s)
-			return writeAll(ctx, s, publishers, cfg.catchUp/batchEntries, func(_, _ int) []byte { return request })
-		},
-	}
 }
 
 // publishLoad describes a publish workload by its events per request.
@@ -114,31 +90,6 @@ func checkEvents(s *server, acked int64) error {
 		return fmt.Errorf("acknowledged %d events but stored %d: %w", acked, stored, err)
 	}
 	return nil
-}
-
-// readEvents returns a job that reads the next page, and starts over at the end.
-func readEvents(s *server, total int) job {
-	at := 0
-	return func(c *conn) (int, error) {
-		if at >= total {
-			at = 0
-		}
-		// The ceiling server expects limit to be the last parameter.
-		page, err := c.do(s.get(fmt.Sprintf("%s?after_seq=%d&limit=%d", eventsPath, at, eventPage)))
-		if err != nil {
-			return 0, err
-		}
-		n := bytes.Count(page, []byte(eventStart))
-		last, err := lastEvent(page)
-		if err != nil {
-			return 0, err
-		}
-		at += n
-		if last != at && s.target.kind != ceiling {
-			return 0, fmt.Errorf("page of %d events ends at %d, want %d", n, last, at)
-		}
-		return n, nil
-	}
 }
 
 // eventStart begins each envelope and occurs nowhere else in the benchmark's events.

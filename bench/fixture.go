@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"sync"
-	"sync/atomic"
 )
 
 // folder is the data folder of one target.
@@ -75,77 +73,23 @@ func historyFixture(cfg config) *fixture {
 	return &fixture{
 		name: fmt.Sprintf("a stream of %s entries", formatInt(cfg.entries)),
 		fill: func(ctx context.Context, s *server) error {
-			return writeAll(ctx, s, 1, cfg.entries/batchEntries, func(_, _ int) []byte {
-				return s.append(stream, batchEntries, smallEntry).next()
-			})
+			c, err := s.dial()
+			if err != nil {
+				return err
+			}
+			defer c.close()
+
+			for range cfg.entries / batchEntries {
+				if ctx.Err() != nil {
+					return ctx.Err()
+				}
+				if _, err := c.do(s.append(stream, batchEntries, smallEntry).next()); err != nil {
+					return err
+				}
+			}
+			return nil
 		},
 	}
-}
-
-// streamsFixture is many streams of one entry.
-func streamsFixture(cfg config) *fixture {
-	return &fixture{
-		name: fmt.Sprintf("%s streams", formatInt(cfg.streams)),
-		fill: func(ctx context.Context, s *server) error {
-			return writeAll(ctx, s, 64, streamsOf(s.target, cfg), func(_, i int) []byte {
-				return s.append(streamName(i), 1, smallEntry).next()
-			})
-		},
-	}
-}
-
-// referenceStreamDivisor reduces the stream count for the reference relay. It scans all
-// streams on each write and would need 15 minutes to create 100,000.
-const referenceStreamDivisor = 10
-
-// streamsOf returns how many streams the fixture has on a target.
-func streamsOf(t *target, cfg config) int {
-	if t.kind == reference {
-		return cfg.streams / referenceStreamDivisor
-	}
-	return cfg.streams
 }
 
 func streamName(i int) string { return fmt.Sprintf("bench-%d", i) }
-
-// writeAll sends total requests from concurrent writers. Both arguments of request count
-// from 0.
-func writeAll(ctx context.Context, s *server, writers, total int, request func(writer, i int) []byte) error {
-	var next atomic.Int64
-	errs := make([]error, writers)
-	var clients sync.WaitGroup
-	for w := range writers {
-		clients.Go(func() {
-			errs[w] = func() error {
-				c, err := s.dial()
-				if err != nil {
-					return err
-				}
-				defer c.close()
-				for ctx.Err() == nil {
-					i := int(next.Add(1)) - 1
-					if i >= total {
-						return nil
-					}
-					if _, err := c.do(request(w, i)); err != nil {
-						return err
-					}
-				}
-				return ctx.Err()
-			}()
-		})
-	}
-	clients.Wait()
-	return firstError(errs)
-}
-
-// firstError returns the first non-nil error. A server failure gives every client the
-// same one.
-func firstError(errs []error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}

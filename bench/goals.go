@@ -33,10 +33,7 @@ var goals = []goal{
 	{scenario: "start-entries", bound: 50},
 	{scenario: "events-publish", bound: 10_000},
 	{scenario: "events-publish-100", bound: 150_000},
-	{scenario: "events-live", bound: 5},
-	{scenario: "events-read", bound: 1_000_000},
 	{scenario: "rule-fired", bound: 20},
-	{scenario: "tls-append", bound: 80},
 	{scenario: "tls-idle", bound: 50},
 }
 

@@ -26,8 +26,7 @@ func (r report) print(out io.Writer) error {
 	fmt.Fprintf(&text, "%s. Medians of %s of %s, alternating between %s.\n\n",
 		r.machine, plural(r.cfg.rounds, "round"), r.cfg.duration, strings.Join(names, ", "))
 	r.writeResults(&text)
-	fmt.Fprintf(&text, "\nThe ratio divides Hearth's figure by that of %s, or the reverse for times and sizes: above 1, Hearth is ahead. "+
-		"In the scenario with many streams, %[1]s has a tenth as many.\n", reference)
+	fmt.Fprintf(&text, "\nThe ratio divides Hearth's figure by that of %s, or the reverse for times and sizes: above 1, Hearth is ahead.\n", reference)
 	text.WriteString("\nLatency and resource usage: p99, final memory, and cores used by the server and the load generator.\n\n")
 	r.writeUsage(&text)
 	text.WriteString("\nTargets:\n\n")

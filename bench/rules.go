@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/coder/websocket"
@@ -27,7 +28,7 @@ const severityRule = `{"name":"worse","when":{"filter":{"kind":"all","of":[{"kin
 	`{"kind":"where","field":"severity","op":"gt","value":9}]}},"start":"beginning","then":{"action":"worker"}}`
 
 // ruleScenarios measure rule evaluation.
-func ruleScenarios(cfg config) []scenario {
+func ruleScenarios() []scenario {
 	others := []kind{reference, ceiling}
 	return []scenario{{
 		name: "rules-1", title: "publish an event, 16 publishers on one stream, 1 rule",
@@ -38,9 +39,6 @@ func ruleScenarios(cfg config) []scenario {
 	}, {
 		name: "rule-fired", title: fmt.Sprintf("publish → rule_fired delivered, p99 at %d events/s", firingRate),
 		unit: milliseconds, skips: others, run: fireRules,
-	}, {
-		name: "rule-backlog", title: fmt.Sprintf("evaluate a new rule on %s stored events", formatInt(cfg.entries)),
-		unit: eventRate, skips: others, run: evaluateBacklog,
 	}}
 }
 
@@ -57,16 +55,8 @@ func (w ruleLoad) run(ctx context.Context, tr *trial) (outcome, error) {
 		if err := install(s, tr.dir, rules); err != nil {
 			return outcome{}, err
 		}
-		cfg := tr.bench.cfg
-		request := publishLoad{events: 1}.request(s)
-		jobs := make([]job, publishers)
-		for i := range jobs {
-			jobs[i] = func(c *conn) (int, error) {
-				_, err := c.do(request)
-				return 1, err
-			}
-		}
-		return load(ctx, s, cfg, jobs)
+		p := publishLoad{events: 1}
+		return load(ctx, s, tr.bench.cfg, p.jobs(p.request(s), new(atomic.Int64)))
 	})
 }
 
@@ -174,33 +164,4 @@ func watchFirings(ctx context.Context, s *server, feed *websocket.Conn, cfg conf
 	}
 	slow := p99(elapsed)
 	return outcome{value: slow.Seconds() * 1e3, p99: slow}, nil
-}
-
-// evaluateBacklog installs a rule that matches only the last of many stored events. It
-// returns the events evaluated per second.
-func evaluateBacklog(ctx context.Context, tr *trial) (outcome, error) {
-	return tr.serve(ctx, func(s *server) (outcome, error) {
-		events := tr.bench.cfg.entries
-		batch := publishLoad{events: batchEntries}.request(s)
-		if err := writeAll(ctx, s, publishers, events/batchEntries, func(_, _ int) []byte { return batch }); err != nil {
-			return outcome{}, err
-		}
-		last := s.publish(`{"event":{"type":"service.error","severity":10}}`)
-		if err := writeAll(ctx, s, 1, 1, func(_, _ int) []byte { return last }); err != nil {
-			return outcome{}, err
-		}
-		feed, err := subscribeFirings(ctx, s)
-		if err != nil {
-			return outcome{}, err
-		}
-		defer func() { _ = feed.CloseNow() }()
-		startedAt := time.Now()
-		if err := install(s, tr.dir, []string{severityRule}); err != nil {
-			return outcome{}, err
-		}
-		if _, _, err := feed.Read(ctx); err != nil {
-			return outcome{}, err
-		}
-		return outcome{value: float64(events) / time.Since(startedAt).Seconds()}, nil
-	})
 }

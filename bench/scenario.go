@@ -34,7 +34,6 @@ var (
 	eventRate    = unit{name: "events/s"}
 	milliseconds = unit{name: "ms", decimals: 2, lowerIsBetter: true}
 	kibibytes    = unit{name: "KiB", decimals: 1, lowerIsBetter: true}
-	percent      = unit{name: "%", decimals: 1}
 )
 
 // scenario is a workload that runs against each target.
@@ -61,10 +60,10 @@ func scenarios(cfg config) []scenario {
 		catchUpScenarios(cfg, history),
 		wakeScenarios(),
 		[]scenario{idleScenario(cfg)},
-		startScenarios(cfg, history, streamsFixture(cfg)),
-		eventScenarios(cfg),
-		ruleScenarios(cfg),
-		tlsScenarios(cfg),
+		[]scenario{startScenario(cfg, history)},
+		eventScenarios(),
+		ruleScenarios(),
+		[]scenario{tlsIdleScenario(cfg)},
 	)
 }
 

@@ -29,7 +29,6 @@ const (
 // server is a running target.
 type server struct {
 	target  *target
-	dir     *folder
 	address string
 	tls     *tls.Config   // nil for plain HTTP
 	key     string        // the access key, "" if none is needed
@@ -46,7 +45,7 @@ func start(ctx context.Context, t *target, dir *folder) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{target: t, dir: dir, address: address, key: dir.key, exited: make(chan struct{}), stderr: new(strings.Builder)}
+	s := &server{target: t, address: address, key: dir.key, exited: make(chan struct{}), stderr: new(strings.Builder)}
 	line := t.command(dir.path, address)
 	s.cmd = exec.CommandContext(ctx, line[0], line[1:]...)
 	s.cmd.Stderr = s.stderr

@@ -5,8 +5,8 @@ import "context"
 // starts is the number of starts per trial.
 const starts = 3
 
-// startScenarios measure the time from process start to the first response.
-func startScenarios(cfg config, history, many *fixture) []scenario {
+// startScenario measures the time from process start to the first response.
+func startScenario(cfg config, history *fixture) scenario {
 	run := func(ctx context.Context, tr *trial) (outcome, error) {
 		var elapsed []float64
 		for range starts {
@@ -20,11 +20,8 @@ func startScenarios(cfg config, history, many *fixture) []scenario {
 		}
 		return outcome{value: median(elapsed)}, nil
 	}
-	return []scenario{{
+	return scenario{
 		name: "start-entries", title: "start with " + formatInt(cfg.entries) + " entries", unit: milliseconds,
 		data: history, run: run,
-	}, {
-		name: "start-streams", title: "start with " + formatInt(cfg.streams) + " streams", unit: milliseconds,
-		data: many, run: run,
-	}}
+	}
 }

@@ -3,13 +3,10 @@ package main
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"sync"
-	"time"
 
 	"hearth/relay/protocol"
 )
@@ -57,45 +54,6 @@ func (w *writer) write() error {
 	}
 	_, err = io.Copy(io.Discard, resp.Body)
 	return err
-}
-
-// flood appends as fast as possible, with one stream per writer, and returns the appends
-// per second.
-func flood(ctx context.Context, address string, writers int, duration time.Duration) (float64, error) {
-	counts, errs := make([]int, writers), make([]error, writers)
-	start := time.Now()
-	var group sync.WaitGroup
-	for i := range writers {
-		group.Go(func() {
-			counts[i], errs[i] = appendLoop(ctx, address, fmt.Sprintf("stream-%d", i), 0, duration)
-		})
-	}
-	group.Wait()
-	total := 0
-	for _, n := range counts {
-		total += n
-	}
-	return float64(total) / time.Since(start).Seconds(), errors.Join(errs...)
-}
-
-// appendLoop appends at most one entry per interval for the given duration and returns
-// the count.
-func appendLoop(ctx context.Context, address, stream string, interval, duration time.Duration) (count int, err error) {
-	w, err := newWriter(address, appendRequest(stream, 1))
-	if err != nil {
-		return 0, err
-	}
-	defer w.conn.Close()
-	for start := time.Now(); time.Since(start) < duration; count++ {
-		if ctx.Err() != nil {
-			return count, ctx.Err()
-		}
-		time.Sleep(time.Until(start.Add(time.Duration(count) * interval)))
-		if err := w.write(); err != nil {
-			return count, err
-		}
-	}
-	return count, nil
 }
 
 // fill writes the given number of entries to a stream.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -18,16 +17,8 @@ const (
 	// entries.
 	verifyTime = 30 * time.Second
 
-	// Durations of the idle, saturated and fixed-rate measurements.
-	idleTime   = time.Minute
-	floodTime  = 10 * time.Second
-	steadyTime = 20 * time.Second
-
-	// floodWriters saturate the relay. steadyWriters together append steadyRate entries
-	// per second.
-	floodWriters  = 8
-	steadyWriters = 4
-	steadyRate    = 1000
+	// idleTime is the duration of an idle measurement.
+	idleTime = time.Minute
 
 	// million is the length of the long stream.
 	million = 1_000_000
@@ -55,7 +46,7 @@ func (b *bench) measure(ctx context.Context) (rows []row, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context, string) ([]row, error){b.measureStartup, b.measureIdle, b.measureScrolling, b.measureWrites} {
+	for _, step := range []func(context.Context, string) ([]row, error){b.measureStartup, b.measureIdle, b.measureScrolling} {
 		more, err := step(ctx, fixture)
 		if err != nil {
 			return nil, err
@@ -198,96 +189,6 @@ func (b *bench) measureIdle(ctx context.Context, fixture string) ([]row, error) 
 		return nil
 	})
 	return rows, err
-}
-
-// loadResult holds the measurements of a relay under load.
-type loadResult struct {
-	flood float64 // maximum appends per second
-	rate  float64 // appends per second achieved when offered steadyRate
-	share float64 // fraction of a core used at that rate
-}
-
-// measureWrites compares append performance with and without the window.
-func (b *bench) measureWrites(ctx context.Context, _ string) ([]row, error) {
-	var with, without []loadResult
-	for range b.rounds { // alternate to cancel out changes in machine load
-		err := b.runWindowed(ctx, b.newFolder(), func(p *program) error {
-			if err := b.display.input(ctx, "key ctrl+2"); err != nil {
-				return err
-			}
-			s, err := underLoad(ctx, p)
-			with = append(with, s)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		err = b.runHeadless(ctx, b.newFolder(), func(p *program) error {
-			time.Sleep(settleTime)
-			s, err := underLoad(ctx, p)
-			without = append(without, s)
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	medianOf := func(all []loadResult, metric func(loadResult) float64) float64 {
-		var values []float64
-		for _, s := range all {
-			values = append(values, metric(s))
-		}
-		return median(values)
-	}
-	flood := func(s loadResult) float64 { return s.flood }
-	rate := func(s loadResult) float64 { return s.rate }
-	share := func(s loadResult) float64 { return s.share }
-	return []row{
-		{
-			fmt.Sprintf("%d appends/s offered, window on Streams", steadyRate),
-			fmt.Sprintf("%.0f/s, %s", medianOf(with, rate), formatCPU(medianOf(with, share))), "> 95 % of headless",
-		},
-		{
-			fmt.Sprintf("%d appends/s offered, without a window", steadyRate),
-			fmt.Sprintf("%.0f/s, %s", medianOf(without, rate), formatCPU(medianOf(without, share))), "",
-		},
-		{
-			fmt.Sprintf("maximum rate of %d writers, window on Streams", floodWriters),
-			fmt.Sprintf("%.0f/s, %.1f %% less", medianOf(with, flood), 100*(1-medianOf(with, flood)/medianOf(without, flood))), "",
-		},
-		{
-			fmt.Sprintf("maximum rate of %d writers, without a window", floodWriters),
-			fmt.Sprintf("%.0f/s", medianOf(without, flood)), "",
-		},
-	}, nil
-}
-
-func underLoad(ctx context.Context, p *program) (loadResult, error) {
-	rate, err := flood(ctx, p.address, floodWriters, floodTime)
-	if err != nil {
-		return loadResult{}, err
-	}
-	s, err := steady(ctx, p)
-	s.flood = rate
-	return s, err
-}
-
-// steady offers steadyRate appends per second and returns the achieved rate and CPU use.
-func steady(ctx context.Context, p *program) (s loadResult, err error) {
-	const interval = time.Second * steadyWriters / steadyRate
-	counts, errs := make([]int, steadyWriters), make([]error, steadyWriters)
-	var group sync.WaitGroup
-	for i := range steadyWriters {
-		group.Go(func() {
-			counts[i], errs[i] = appendLoop(ctx, p.address, fmt.Sprintf("steady-%d", i), interval, steadyTime)
-		})
-	}
-	s.share, err = p.cpuShare(ctx, steadyTime)
-	group.Wait()
-	for _, n := range counts {
-		s.rate += float64(n) / steadyTime.Seconds()
-	}
-	return s, errors.Join(err, errors.Join(errs...))
 }
 
 func formatMillis(d time.Duration) string { return fmt.Sprintf("%.0f ms", d.Seconds()*1e3) }
