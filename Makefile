@@ -246,7 +246,7 @@ bench-client: ## Benchmark the Go client against the Rust client
 	@scripts/client-interop.sh .cache/bench/bin/hearth $(PEER_VERSION) -run '^$$' -bench . -benchtime 3x
 
 .PHONY: bench-folders
-bench-folders: ## Benchmark hearth sync against Syncthing; needs root
+bench-folders: ## Benchmark hearth sync against Syncthing; needs root; BENCH="-only photos" selects scenarios
 	@scripts/apt-install.sh syncthing iproute2
 	@CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/bench/bin/hearth ./app
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/folders ./bench/folders

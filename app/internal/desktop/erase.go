@@ -4,7 +4,6 @@ package desktop
 
 import (
 	"context"
-	"fmt"
 
 	"hearth/app/internal/server"
 	"hearth/internal/admin"
@@ -15,15 +14,7 @@ var _ admin.Eraser = restorer{} // the window finds it in ui.Options.Restorer
 
 // EraseStream implements [admin.Eraser].
 func (r restorer) EraseStream(ctx context.Context, stream console.StreamRef) error {
-	return r.backend.replace(ctx, func(startCtx context.Context) error {
-		if err := server.Erase(ctx, r.folder, stream); err != nil {
-			return err
-		}
-		if err := r.backend.startRelay(startCtx); err != nil {
-			r.backend.fail(fmt.Errorf("the stream is erased, but the relay cannot start: %w", err))
-		}
-		return nil
-	})
+	return r.whileStopped(ctx, "the stream is erased", func() error { return server.Erase(ctx, r.folder, stream) })
 }
 
 // EraseCommand implements [admin.Eraser].

@@ -66,12 +66,21 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 		_, err := restore.Run(ctx, job, r.folder)
 		return err
 	}
+	return r.whileStopped(ctx, "the backup is restored", func() error {
+		_, err := restore.Run(ctx, job, r.folder)
+		return err
+	})
+}
+
+// whileStopped stops the relay, calls change and starts the relay again. done describes
+// the change.
+func (r restorer) whileStopped(ctx context.Context, done string, change func() error) error {
 	return r.backend.replace(ctx, func(startCtx context.Context) error {
-		if _, err := restore.Run(ctx, job, r.folder); err != nil {
+		if err := change(); err != nil {
 			return err
 		}
 		if err := r.backend.startRelay(startCtx); err != nil {
-			r.backend.fail(fmt.Errorf("the backup is restored, but the relay cannot start: %w", err))
+			r.backend.fail(fmt.Errorf("%s, but the relay cannot start: %w", done, err))
 		}
 		return nil
 	})

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -66,11 +65,7 @@ func Erase(ctx context.Context, dir string, db *sqlite.Store, ref store.Ref) err
 		return errors.Join(fmt.Errorf("nothing was erased: %w", err), removeStaged(dir))
 	}
 
-	// This rename commits the erasure.
-	if err := robustio.Rename(r.stagingDir(), filepath.Join(dir, readyPrefix+r.name)); err != nil {
-		return err
-	}
-	_, err := FinishRestore(dir)
+	_, err := r.commit()
 	return err
 }
 
@@ -94,7 +89,8 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, ref sto
 		return err
 	}
 	before, err := db.Totals(ctx)
-	if err := errors.Join(err, db.Close()); err != nil {
+	closeErr := db.Close()
+	if err := errors.Join(err, closeErr); err != nil {
 		return err
 	}
 
@@ -107,7 +103,7 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, ref sto
 	}
 	err = sqlite.CopyWithout(ctx, filepath.Join(r.dir, datadir.DatabaseFile), path, ref)
 	if _, full := errors.AsType[*store.FullError](err); full {
-		return fmt.Errorf("%w: the disk needs room for a copy of the database without the stream", err)
+		return fmt.Errorf("the disk needs room for a copy of the database without the stream: %w", err)
 	}
 	if err != nil {
 		return err
@@ -133,16 +129,10 @@ func (r *RestoreJob) forgetAdopted(ref store.Ref) error {
 
 // verifyCopy checks that the database at path is sound and has a number of entries.
 func verifyCopy(ctx context.Context, path string, entries uint64) error {
-	staged, err := sqlite.OpenReader(path)
-	if err != nil {
-		return err
-	}
-
-	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0)})
-	closeErr := staged.Close()
+	v, err := verifyDatabase(ctx, path, nil)
 	switch {
-	case err != nil || closeErr != nil:
-		return errors.Join(err, closeErr)
+	case err != nil:
+		return err
 	case len(v.Damaged) > 0:
 		return fmt.Errorf("%w; restore a backup first", v.Damaged[0])
 	case !v.Sound() || v.Entries != entries:

@@ -114,7 +114,11 @@ func (r *RestoreJob) Apply(ctx context.Context) (aside string, err error) {
 	if err := r.stage(ctx); err != nil {
 		return "", errors.Join(err, removeStaged(r.dir), r.removeAddedBlobs(ctx))
 	}
-	// This rename commits the restore.
+	return r.commit()
+}
+
+// commit renames the staging folder, which is the commit point, and swaps its files in.
+func (r *RestoreJob) commit() (aside string, err error) {
 	ready := filepath.Join(r.dir, readyPrefix+r.name)
 	if err := robustio.Rename(r.stagingDir(), ready); err != nil {
 		return "", err
@@ -220,18 +224,10 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 
 // verifyStaged reads the new database back and compares it with the backup.
 func (r *RestoreJob) verifyStaged(ctx context.Context, path string) error {
-	staged, err := sqlite.OpenReader(path)
-	if err != nil {
-		return err
-	}
-
-	progress := func(done, total uint64) {
+	v, err := verifyDatabase(ctx, path, func(done, total uint64) {
 		r.reportProgress(uint64(float64(r.size) * float64(done) / float64(max(total, 1))))
-	}
-
-	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: progress})
-	closeErr := staged.Close()
-	if err := errors.Join(err, closeErr); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 
@@ -239,6 +235,18 @@ func (r *RestoreJob) verifyStaged(ctx context.Context, path string) error {
 		return fmt.Errorf("the data restored to %s does not match the backup: check the disk", path)
 	}
 	return nil
+}
+
+// verifyDatabase reads a staged database back. progress may be nil.
+func verifyDatabase(ctx context.Context, path string, progress func(done, total uint64)) (store.Verified, error) {
+	staged, err := sqlite.OpenReader(path)
+	if err != nil {
+		return store.Verified{}, err
+	}
+
+	v, err := staged.Verify(ctx, store.Verify{Workers: runtime.GOMAXPROCS(0), Progress: progress})
+	closeErr := staged.Close()
+	return v, errors.Join(err, closeErr)
 }
 
 // load fills the new database.

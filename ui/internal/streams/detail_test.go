@@ -203,3 +203,19 @@ func TestShortWindowHidesInfo(t *testing.T) {
 		t.Error("info is hidden after closing the entry")
 	}
 }
+
+func TestBlobsAreShown(t *testing.T) {
+	s := newFixture(t)
+	s.Write("photos", "log")
+	d := openDetail(s)
+	uitest.WantNoText(t, d.content, "Blobs")
+
+	stream := s.View.All[0]
+	stream.Blobs = 3
+	stream.BlobBytes = 15e6
+	s.View.show([]console.Stream{stream}, false)
+	uitest.WantText(t, d.content, "3 blobs of file content, 15 MB")
+	if size := (*streamRows)(s.View).Row(0).Cells[bySize]; size != "15 MB" {
+		t.Errorf("size = %q, want 15 MB", size)
+	}
+}
