@@ -93,43 +93,46 @@ func (x *index) retire(ids []client.BlobID) error {
 		return err
 	}
 
-	paths := make(map[string]bool)
+	var pieces []piece
 	for _, id := range ids {
-		if err := x.addPathsOf(id, paths); err != nil {
+		a, _, err := x.blob(id)
+		if err == nil {
+			err = x.dropBlob(a)
+		}
+		if err != nil {
 			return err
 		}
-		if err := x.dropBlob(id); err != nil {
+		pieces = append(pieces, a.Pieces...)
+	}
+
+	gone := make(map[hash]bool)
+	for _, p := range pieces {
+		places, err := x.places(p.Hash)
+		if err != nil {
 			return err
+		}
+		if len(places) == 0 {
+			gone[p.Hash] = true
 		}
 	}
 
-	for name := range paths {
-		f, err := x.file(name)
-		if err != nil {
-			return err
-		}
-		complete, err := x.hasChunks(f.head, nil)
-		if err != nil {
-			return err
-		}
-		if !complete {
-			return x.exec("ROLLBACK TO retire")
-		}
+	paths, err := x.filesNeeding(gone)
+	if err != nil {
+		return err
+	}
+	if len(paths) > 0 {
+		return x.exec("ROLLBACK TO retire")
 	}
 	return x.exec("RELEASE retire")
 }
 
-func (x *index) dropBlob(id client.BlobID) error {
-	a, _, err := x.blob(id)
-	if err != nil {
-		return err
-	}
+func (x *index) dropBlob(a announcement) error {
 	for _, p := range a.Pieces {
-		if err := x.exec("DELETE FROM pieces WHERE hash = ? AND blob = (SELECT number FROM blobs WHERE id = ?)", p.Hash[:], id[:]); err != nil {
+		if err := x.exec("DELETE FROM pieces WHERE hash = ? AND blob = (SELECT number FROM blobs WHERE id = ?)", p.Hash[:], a.ID[:]); err != nil {
 			return err
 		}
 	}
-	return x.exec("INSERT INTO blobs (id, retired) VALUES (?, 1) ON CONFLICT DO UPDATE SET retired = 1", id[:])
+	return x.exec("INSERT INTO blobs (id, retired) VALUES (?, 1) ON CONFLICT DO UPDATE SET retired = 1", a.ID[:])
 }
 
 // addUses records that a path has a version with the chunks of r.
@@ -154,22 +157,31 @@ func (x *index) pathsUsing(h hash, limit int) (paths []string, err error) {
 	return paths, err
 }
 
-// addPathsOf adds the paths that may have a version with a chunk in a blob.
-func (x *index) addPathsOf(id client.BlobID, paths map[string]bool) error {
-	a, _, err := x.blob(id)
-	if err != nil {
-		return err
-	}
-	for _, p := range a.Pieces {
-		names, err := x.pathsUsing(p.Hash, -1)
+// filesNeeding returns the paths whose heads have any of the chunks.
+func (x *index) filesNeeding(chunks map[hash]bool) (paths []string, err error) {
+	seen := make(map[string]bool)
+	for h := range chunks {
+		names, err := x.pathsUsing(h, -1)
 		if err != nil {
-			return err
+			return nil, err
 		}
+
 		for _, name := range names {
-			paths[name] = true
+			if seen[name] {
+				continue
+			}
+			seen[name] = true
+
+			f, err := x.file(name)
+			if err != nil {
+				return nil, err
+			}
+			if slices.ContainsFunc(f.head.Chunks, func(c chunk) bool { return chunks[c.Hash] }) {
+				paths = append(paths, name)
+			}
 		}
 	}
-	return nil
+	return paths, nil
 }
 
 // chunking returns the format whose chunker splits files of a size. The versions that a move
@@ -205,6 +217,22 @@ func (x *index) purges(condition string, args ...any) (purges []purge, err error
 		return nil
 	}, args...)
 	return purges, err
+}
+
+// liftPurges forgets the purges of the content of a new head, which someone has put back on
+// purpose. A purged version that a restore has brought back lifts nothing.
+func (x *index) liftPurges(head record) error {
+	purges, err := x.purges("size = ?", head.size())
+	if len(purges) == 0 {
+		return err
+	}
+
+	id := head.id()
+	if slices.ContainsFunc(purges, func(p purge) bool { return p.Version == id }) {
+		return nil
+	}
+	content := head.contentID()
+	return x.exec("DELETE FROM purges WHERE size = ? AND content = ?", head.size(), content[:])
 }
 
 // isPurged reports whether the content of r was purged, and no current file holds it.

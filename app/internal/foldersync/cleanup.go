@@ -23,6 +23,8 @@ const (
 	repackBytes = 16 << 20
 )
 
+var errPurgeIncomplete = errors.New(`some purged content shares a blob with content that could not be copied; run "hearth verify", sync, and clean up again`)
+
 // Owner is the operations of the relay's owner that a clean-up needs.
 type Owner interface {
 	// Cutoff returns the relay's date, and the last position that was written at least age before.
@@ -196,7 +198,21 @@ func (c *Cleanup) Run(ctx context.Context, p Policy, progress func(done, total i
 		}
 		rest = rest[len(ids):]
 	}
-	return max(deleted, 0), nil
+	return max(deleted, 0), c.checkPurged(d)
+}
+
+// checkPurged fails if a blob with purged content had to stay.
+func (c *Cleanup) checkPurged(d *decision) error {
+	for _, id := range d.purging {
+		_, retired, err := c.log.index.blob(id)
+		if err != nil {
+			return err
+		}
+		if !retired {
+			return errPurgeIncomplete
+		}
+	}
+	return nil
 }
 
 // repack copies the pieces of the first blobs into new ones. It returns the IDs of the copied

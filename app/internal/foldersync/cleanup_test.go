@@ -169,6 +169,12 @@ func TestUnfinishedUploadIsSparedForAWeek(t *testing.T) {
 			t.Errorf("after %v: %+v left %d bytes", step.age, plan, w.blobBytes())
 		}
 	}
+
+	_, err = a.client.PutBlob(t.Context(), []byte("new"))
+	check(t, err)
+	if w.runCleanup(a, Policy{Unfinished: true}); w.blobBytes() != 0 {
+		t.Error("an unfinished upload cannot be removed at once")
+	}
 }
 
 func TestPurge(t *testing.T) {
@@ -228,6 +234,11 @@ func TestPurge(t *testing.T) {
 	c.reopen()
 	syncAll(c, a)
 	wantFiles(files{"note": "second", "copy": secret}, a)
+
+	w.restore(t.TempDir()) // it is a file like any other again
+	d := w.computer("d")
+	syncAll(a, d)
+	wantFiles(files{"note": "second", "copy": secret}, d)
 }
 
 func TestPurgeSparesCurrentCopies(t *testing.T) {
@@ -244,8 +255,44 @@ func TestPurgeSparesCurrentCopies(t *testing.T) {
 	syncAll(a, b)
 	w.runCleanup(a, Policy{})
 	wantFiles(files{}, b)
-	if syncAll(a); !a.stored()["same"] {
-		t.Error("the later deletion cannot be undone")
+	_, err := Restore(t.Context(), a.o, "h", 1)
+	check(t, err)
+	syncAll(a, b)
+	wantFiles(files{"h": "same"}, b)
+}
+
+func TestPurgeLeavesNothingOrSaysSo(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, nil)
+	_, err := a.client.PutBlob(t.Context(), []byte("from an upload that was killed"))
+	check(t, err)
+	orphans, _ := w.blobFiles()
+
+	a.apply(photos(3))
+	syncAll(a)
+	a.apply(files{"photos/0": gone})
+	syncAll(a)
+
+	names, _ := w.blobFiles()
+	name := slices.DeleteFunc(names, func(name string) bool { return name == orphans[0] })[0]
+	data, err := os.ReadFile(name)
+	check(t, err)
+	data[len(data)-1]++ // in another photo
+	check(t, os.WriteFile(name, data, 0o600))
+
+	policy := Policy{Purge: []string{"photos/0"}}
+	cleanup := w.openCleanup(a)
+	if _, err := cleanup.Run(t.Context(), policy, nil); err == nil || !strings.Contains(err.Error(), "hearth verify") {
+		t.Errorf("got error %v", err)
+	}
+	check(t, cleanup.Close())
+
+	w.verify()
+	a.reopen()
+	syncAll(a)
+	w.runCleanup(a, policy)
+	if _, err := os.Stat(orphans[0]); err == nil || w.blobBytes()/1000 != 200 {
+		t.Errorf("the blobs have %d bytes", w.blobBytes())
 	}
 }
 

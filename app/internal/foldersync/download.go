@@ -30,7 +30,7 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 	}
 
 	if l.Kind != kindNone && l.Kind != head.Kind {
-		err := r.tree.remove(l)
+		err := r.remove(l, head)
 		if errors.Is(err, fs.ErrExist) { // not empty
 			return r.keepDirectory(ctx, l, f)
 		}
@@ -78,7 +78,6 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 
 // installStaged downloads the batch's files and puts them in place.
 func (r *round) installStaged(ctx context.Context) error {
-	lost := len(r.lost)
 	if err := r.fill(ctx, r.tree, r.staged, r.advance); err != nil {
 		return err
 	}
@@ -98,7 +97,7 @@ func (r *round) installStaged(ctx context.Context) error {
 
 		r.abandon(s)
 		r.cleaned = false // the temporary file may have moved with its directory
-		if errors.Is(err, errLost) && len(r.lost) > lost {
+		if errors.Is(err, errLost) && len(r.lost) > r.lostBefore {
 			r.dirty[s.target.Path] = true // a clean-up may have moved the content
 		} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
 			err = r.postpone(s.target, e.err)

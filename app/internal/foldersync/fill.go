@@ -3,7 +3,9 @@ package foldersync
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
+	"slices"
 )
 
 const (
@@ -56,13 +58,10 @@ func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advan
 		}
 	}
 
-	err := r.fetch(ctx, f.hashes, func(h hash, data []byte) error {
-		for _, e := range f.needs[h] {
-			f.write(e, data)
-		}
-		delete(f.needs, h)
-		return nil
-	})
+	err := f.download(ctx)
+	for errors.Is(err, errWriteFailed) {
+		err = f.download(ctx)
+	}
 
 	for _, extents := range f.needs {
 		for _, e := range extents {
@@ -70,6 +69,26 @@ func (r *replica) fill(ctx context.Context, t *tree, staged []*stagedFile, advan
 		}
 	}
 	return err
+}
+
+var errWriteFailed = errors.New("a file has failed, so its other chunks are not needed")
+
+// download fetches the chunks that a file still needs.
+func (f *filler) download(ctx context.Context) error {
+	f.hashes = slices.DeleteFunc(f.hashes, func(h hash) bool {
+		return !slices.ContainsFunc(f.needs[h], func(e extent) bool { return e.file.err == nil })
+	})
+
+	return f.fetch(ctx, f.hashes, func(h hash, data []byte) (err error) {
+		for _, e := range f.needs[h] {
+			f.write(e, data)
+			if e.file.err != nil && resumable(e.file.version) {
+				err = errWriteFailed
+			}
+		}
+		delete(f.needs, h)
+		return err
+	})
 }
 
 // copyLocal writes the chunks of s that are on this computer, and notes the others.
@@ -83,7 +102,7 @@ func (f *filler) copyLocal(ctx context.Context, s *stagedFile) error {
 	searched := map[string]bool{s.target.Path: true}
 	addOrigins(origins, s.target.record, s.target.disk)
 	for offset, c := range s.version.extents() {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || s.err != nil {
 			return ctx.Err()
 		}
 

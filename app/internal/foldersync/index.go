@@ -306,6 +306,9 @@ func (x *index) advanceHead(r record) error {
 	if err != nil || !r.Vector.after(f.head.Vector) {
 		return err
 	}
+	if err := x.liftPurges(r); err != nil {
+		return err
+	}
 	return x.exec("INSERT INTO files (path, head) VALUES (?1, ?2) ON CONFLICT DO UPDATE SET head = ?2", r.Path, encode(r))
 }
 

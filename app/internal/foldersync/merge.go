@@ -128,6 +128,10 @@ func (r *round) readLocal(ctx context.Context, name string, f fileState) (local,
 // that on the way, so that the file is read once.
 func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
 	direct := l.Kind == kindFile && r.index.format() == format2 && f.base.Vector.includes(f.head.Vector)
+	if direct && l.info.Size() > r.uploadLimit && !r.renames.deletes { // saves reading what cannot be sent
+		return l, r.postpone(l, r.refusal)
+	}
+
 	if direct {
 		purges, err := r.index.purges("size = ?", l.info.Size())
 		if err != nil {

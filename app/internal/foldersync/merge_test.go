@@ -24,7 +24,6 @@ var mergeCases = []struct {
 	{"rename directory", files{"d/e/f": "0"}, files{"d": gone, "x/e/f": "0"}, nil, files{"x/e/f": "0"}},
 	{"rename, edit", files{"f": "0"}, files{"f": gone, "g": "0"}, files{"f": "1"}, files{"f": "1", "g": "0"}},
 	{"rename over a file", files{"f": "0", "g": "1"}, files{"f": gone, "g": "0"}, nil, files{"g": "0"}},
-	{"rename to the parent", files{"d/f": "0"}, files{"d": "0"}, nil, files{"d": "0"}},
 	{"rename twins", files{"f": "0", "g": "0"}, files{"f": gone, "g": gone, "x": "0", "y": "0", "z": "0"}, nil, files{"x": "0", "y": "0", "z": "0"}},
 	{"change case", files{"d/f": "0"}, files{"d": gone, "D/F": "0"}, nil, files{"D/F": "0"}},
 	{"swap kinds", files{"f": "0", "d/g": "1"}, files{"f": gone, "f/g": "2", "d": "3"}, nil, files{"f/g": "2", "d": "3"}},

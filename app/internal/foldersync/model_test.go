@@ -129,7 +129,7 @@ func (m *model) cleanUp() {
 		}
 	}
 
-	selected, err := cleanup.purgedContents(policy.Purge)
+	selected, err := cleanup.purgedContents(policy.Purge, new(decision))
 	check(m.t, err)
 	for _, content := range m.contents {
 		if selected[recordOf(content).contentID()] {
@@ -146,8 +146,10 @@ func (m *model) cleanUp() {
 		}
 	}
 	runUntilKilled(func() {
-		_, err := cleanup.Run(m.t.Context(), policy, nil)
-		check(m.t, err)
+		// The other computer's new version can need a chunk that was to be dropped.
+		if _, err := cleanup.Run(m.t.Context(), policy, nil); disturb != 1 || !errors.Is(err, errPurgeIncomplete) {
+			check(m.t, err)
+		}
 	})
 
 	// A queued entry, or a restore, can bring back what its author did not know to be purged.

@@ -17,7 +17,10 @@ import (
 // maxAttempts limits how often a move or a clean-up loses the race for the stream's head.
 const maxAttempts = 50
 
-var errBusy = errors.New("other computers keep changing the folder; try again later")
+var (
+	errBusy        = errors.New("other computers keep changing the folder; try again later")
+	errOtherFolder = errors.New("holds another folder; choose a new name")
+)
 
 // Move moves the folder to a new stream with a new key, in format 2. It copies the current
 // content and all version records, and then ends the old stream. It also resumes such a move,
@@ -32,14 +35,19 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 
 	// The old stream refuses everything once it has been erased.
 	_, syncErr := f.Sync(ctx)
-	_, moved := errors.AsType[*MovedError](syncErr)
-	follow := moved || errors.Is(syncErr, client.ErrForbidden)
+	moved, isMoved := errors.AsType[*MovedError](syncErr)
+	follow := isMoved || errors.Is(syncErr, client.ErrForbidden)
 	if syncErr != nil && !follow {
 		return syncErr
 	}
 
-	target, err := f.openTarget(ctx, name, normalizePassphrase(passphrase), !follow)
-	if follow && errors.Is(err, client.ErrNotFound) {
+	from := f.options.Stream
+	if isMoved && moved.Stream != name {
+		from = moved.Stream // it may have moved again, but an abandoned move must not split the folder
+	}
+
+	target, err := f.openTarget(ctx, from, name, normalizePassphrase(passphrase), !follow)
+	if follow && isAny(err, client.ErrNotFound, errOtherFolder) {
 		return syncErr
 	}
 	if err != nil {
@@ -88,8 +96,8 @@ func (f *Folder) completeMove() error {
 	return f.marker.write(f.options.Dir)
 }
 
-// openTarget opens or creates the stream that continues the folder's.
-func (f *Folder) openTarget(ctx context.Context, name, passphrase string, create bool) (*client.Stream, error) {
+// openTarget opens or creates a stream that continues the stream from.
+func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, create bool) (*client.Stream, error) {
 	if passphrase == "" {
 		return nil, errors.New("the new passphrase is empty")
 	}
@@ -114,8 +122,8 @@ func (f *Folder) openTarget(ctx context.Context, name, passphrase string, create
 	}
 
 	first, err := firstEntry(ctx, target)
-	if err == nil && (first.Start == nil || !slices.Contains(first.Start.From, f.options.Stream)) {
-		err = fmt.Errorf("the stream %q holds another folder; choose a new name", name)
+	if err == nil && (first.Start == nil || !slices.Contains(first.Start.From, from)) {
+		err = fmt.Errorf("the stream %q %w", name, errOtherFolder)
 	}
 	if err != nil {
 		return nil, errors.Join(err, target.Close())
@@ -277,8 +285,12 @@ func (m *mover) copyLocal(ctx context.Context, head record) (missing []hash, err
 
 	var data []byte
 	for offset, c := range head.extents() {
-		if _, found, err := m.to.locate(c.Hash); found || err != nil {
-			m.status.DoneBytes += int64(c.Size)
+		_, found, err := m.to.locate(c.Hash)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			m.advance(int64(c.Size))
 			continue
 		}
 

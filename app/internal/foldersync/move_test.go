@@ -93,6 +93,23 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 	}
 }
 
+func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"f": "0"})
+	abandoned, err := b.openTarget(t.Context(), "notes", "abandoned", "new secret", true)
+	check(t, errors.Join(err, abandoned.Close()))
+	a.move(w, "first")
+	a.move(w, "second")
+
+	if _, moved := errors.AsType[*MovedError](b.Move(t.Context(), "abandoned", "new secret")); !moved {
+		t.Error("the folder has split")
+	}
+	b.apply(files{"f": "1"})
+	b.move(w, "second")
+	syncAll(b, a)
+	wantFiles(files{"f": "1"}, a, b)
+}
+
 func TestMoveRefusals(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})

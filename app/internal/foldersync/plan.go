@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -26,6 +27,9 @@ const (
 type Policy struct {
 	Keep  *time.Duration // versions that were replaced longer ago expire; nil keeps all
 	Purge []string       // deleted files or directories, relative to the folder and with slashes
+
+	// Unfinished removes the content of unfinished uploads at once. One that is still running repeats it.
+	Unfinished bool
 }
 
 // Plan describes the effect of a clean-up. Sizes are in bytes on the relay.
@@ -54,10 +58,13 @@ const (
 // decision is a plan with its steps.
 type decision struct {
 	Plan
-	now      time.Time // by the relay's clock
-	examined uint64    // the position up to which versions are in chunks
+	now      time.Time     // by the relay's clock
+	spare    time.Duration // see sparePeriod
+	purgedAt int64         // when the last of the purged paths was deleted, in Unix seconds
+	examined uint64        // the position up to which versions are in chunks
 	chunks   map[int64]chunkState
 	purges   []purge
+	purging  []client.BlobID // the blobs with purged content
 	drop     []client.BlobID
 	repack   []announcement // with the pieces that stay
 }
@@ -77,7 +84,11 @@ func (c *Cleanup) Plan(ctx context.Context, p Policy) (Plan, error) {
 }
 
 func (c *Cleanup) decide(ctx context.Context, p Policy) (d *decision, err error) {
-	d = &decision{chunks: make(map[int64]chunkState)}
+	d = &decision{spare: sparePeriod, chunks: make(map[int64]chunkState)}
+	if p.Unfinished {
+		d.spare = math.MinInt64
+	}
+
 	if err := c.update(ctx); err != nil {
 		return d, err
 	}
@@ -134,7 +145,7 @@ func (c *Cleanup) chooseVersions(ctx context.Context, p Policy, d *decision) (ex
 		return nil, err
 	}
 
-	contents, err := c.purgedContents(p.Purge)
+	contents, err := c.purgedContents(p.Purge, d)
 	if err != nil {
 		return nil, err
 	}
@@ -200,8 +211,13 @@ func (c *Cleanup) ageTest(ctx context.Context, p Policy, d *decision) (func(logg
 	return func(v loggedVersion) bool { return keep == 0 || v.seq <= position && v.Synced < d.Before.Unix() }, err
 }
 
-// purgedContents returns the contents of all versions of the deleted paths.
-func (c *Cleanup) purgedContents(names []string) (map[hash]bool, error) {
+// purgedContents returns the contents of all versions of the deleted paths, except those of
+// current files.
+func (c *Cleanup) purgedContents(names []string, d *decision) (map[hash]bool, error) {
+	if len(names) == 0 {
+		return nil, nil
+	}
+
 	for _, name := range names {
 		switch f, err := c.log.index.file(name); {
 		case err != nil:
@@ -214,15 +230,26 @@ func (c *Cleanup) purgedContents(names []string) (map[hash]bool, error) {
 	}
 
 	contents := make(map[hash]bool)
+	var current []hash
 	err := c.log.index.heads(func(head record) error {
-		if head.Kind != kindNone || !slices.ContainsFunc(names, func(name string) bool { return within(head.Path, name) }) {
+		if head.Kind != kindNone {
+			current = append(current, head.contentID())
 			return nil
 		}
+		if !slices.ContainsFunc(names, func(name string) bool { return within(head.Path, name) }) {
+			return nil
+		}
+
+		d.purgedAt = max(d.purgedAt, head.Synced)
 		return c.log.index.versions(head.Path, func(v record, _ uint64) error {
 			contents[v.contentID()] = true
 			return nil
 		})
 	})
+
+	for _, content := range current {
+		delete(contents, content)
+	}
 	return contents, err
 }
 
@@ -253,7 +280,11 @@ func (c *Cleanup) chooseBlobs(ctx context.Context, d *decision) error {
 			return err
 		}
 
-		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < sparePeriod)
+		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.spare)
+		if purged {
+			d.purging = append(d.purging, id)
+		}
+
 		unused := a.size() - rest.size()
 		switch {
 		case len(rest.Pieces) == 0:
@@ -282,7 +313,7 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 		switch {
 		case err != nil:
 			return err
-		case !retired && d.now.Sub(blob.Stored) < sparePeriod:
+		case !retired && d.now.Sub(blob.Stored) < d.spare && blob.Stored.Unix() > d.purgedAt: // else it may hold purged content
 			d.Spared += blob.Size
 		case !slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) && !d.has(p.Hash, chunkPlaced) }):
 			d.drop = append(d.drop, id)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"maps"
 	"time"
+
+	"hearth/relay/client"
 )
 
 const (
@@ -34,7 +36,12 @@ func (r *round) postpone(l local, cause error) error {
 		return err
 	}
 
-	delay := minRetry + time.Duration(f.head.size()/retryRate)*time.Second
+	size := f.head.size()
+	if l.isFile() {
+		size = max(size, l.info.Size())
+	}
+
+	delay := minRetry + time.Duration(size/retryRate)*time.Second
 	if errors.Is(cause, errPurged) {
 		delay = repairInterval
 	}
@@ -49,6 +56,9 @@ func (r *round) postpone(l local, cause error) error {
 // checkDue fails if it is too early to read l.
 func (r *round) checkDue(l local, f fileState) error {
 	if p, ok := r.postponed[l.Path]; ok && time.Now().Before(p.until) && p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector) {
+		if errors.Is(p.err, client.ErrQuota) && r.refusal == nil {
+			r.refusal = errors.Unwrap(p.err) // the folder keeps showing it
+		}
 		return p.err
 	}
 	delete(r.postponed, l.Path)

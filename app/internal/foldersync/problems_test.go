@@ -23,7 +23,7 @@ func TestPathsCannotLeaveFolder(t *testing.T) {
 	if _, err := os.Lstat(outside); err == nil {
 		t.Error("a file was written outside the folder")
 	}
-	a.push([]byte(entryMagic + "\x02"))
+	a.push([]byte(entryMagic + "\x03"))
 	wantError(t, b.Run(t.Context()), ErrNewerFormat)
 }
 

@@ -2,13 +2,14 @@ package foldersync
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 	"time"
+
+	"hearth/relay/client"
 )
 
 // The log has no renames: a rename is a new path and a deletion. This file makes the deletion
@@ -19,6 +20,7 @@ const nameCacheTime = 5 * time.Second
 
 // renames finds the received deletions whose files are about to appear under other names.
 type renames struct {
+	deletes   bool              // the round has deletions that wait
 	deletions []record          // the bases of the received deletions
 	ends      map[int64]bool    // see ends; of the files to receive
 	dirs      map[string]bool   // the directories to receive, in lowercase
@@ -71,6 +73,7 @@ func (n *renames) delay(work map[string]task) {
 	n.deletions = nil
 
 	for name, t := range work {
+		n.deletes = n.deletes || t.late
 		for dir := path.Dir(name); t.late && dir != "."; dir = path.Dir(dir) {
 			if parent, ok := work[dir]; ok {
 				parent.late = true
@@ -87,29 +90,62 @@ func (r *round) takeSource(ctx context.Context, head record) (*local, error) {
 	}
 
 	content := head.contentID()
-	names := r.renames.sources[content]
-	if len(names) == 0 {
-		return nil, nil
-	}
-	r.renames.sources[content] = names[1:]
+	for i, name := range r.renames.sources[content] {
+		f, err := r.index.file(name)
+		if err != nil {
+			return nil, err
+		}
+		if f.head.Kind != kindNone || f.base.Kind != kindNone && !f.head.Vector.after(f.base.Vector) {
+			continue
+		}
 
-	f, err := r.index.file(names[0])
-	if err != nil || f.head.Kind != kindNone || !f.head.Vector.after(f.base.Vector) {
-		return nil, err
+		// Moving destroys nothing, so an unchanged stamp is proof enough.
+		l, err := r.tree.stat(name)
+		if err == nil && l.stamp != stampUnknown && l.stamp == f.stamp {
+			l.Chunks = f.base.Chunks
+		} else {
+			l, err = r.readLocal(ctx, name, f)
+		}
+
+		if err == nil && l.sameContent(head) {
+			r.renames.sources[content] = r.renames.sources[content][i+1:]
+			return &l, nil
+		}
 	}
 
-	// Moving destroys nothing, so an unchanged stamp is proof enough.
-	l, err := r.tree.stat(names[0])
-	if err == nil && l.stamp != stampUnknown && l.stamp == f.stamp {
-		l.Chunks = f.base.Chunks
-	} else {
-		l, err = r.readLocal(ctx, names[0], f)
+	delete(r.renames.sources, content)
+	return nil, nil
+}
+
+// remove removes l to apply head. A file whose new name is below or above its own cannot wait
+// under that name, so it waits as a conflict copy.
+func (r *round) remove(l local, head record) error {
+	if e := ends(l.record); len(e) == 0 || !r.renames.ends[e[0]] || !r.renames.ends[e[1]] {
+		return r.tree.remove(l)
 	}
 
-	if err != nil || !l.sameContent(head) {
-		return nil, nil //nolint:nilerr // its own merge reports the error
+	for dir := path.Dir(l.Path); head.Kind == kindNone && dir != "."; dir = path.Dir(dir) {
+		parent, err := r.index.file(dir)
+		if err != nil {
+			return err
+		}
+		if parent.head.sameContent(l.record) {
+			head = parent.head
+		}
 	}
-	return &l, nil
+
+	if head.Kind == kindNone {
+		return r.tree.remove(l)
+	}
+
+	l.Path = head.Path
+	name, err := r.tree.moveAside(l)
+	if err != nil {
+		return err
+	}
+	r.dirty[name] = true
+	r.renames.sources[l.contentID()] = append(r.renames.sources[l.contentID()], name)
+	return nil
 }
 
 // changeCase gives l's name to the deleted path that the file system takes for it, and
@@ -137,6 +173,14 @@ func (r *round) changeCase(l local) (bool, error) {
 		return false, failFile(l.Path, err)
 	}
 
+	for _, names := range r.renames.sources {
+		for i, name := range names {
+			if within(name, old) {
+				names[i] = l.Path + name[len(old):]
+			}
+		}
+	}
+
 	clear(r.tree.dirs)
 	r.dirty[l.Path] = true
 	r.dirty[via.Path] = true
@@ -150,7 +194,8 @@ func (r *round) changeCase(l local) (bool, error) {
 	return false, failFile(l.Path, r.tree.rename(via.disk, from.disk))
 }
 
-// stuck describes the new paths that could not be sent or received.
+// stuck describes the new paths that could not be sent or received. A file for which the relay
+// has no room is not among them: a renamed one needs none.
 type stuck struct {
 	received map[int64]string // by the ends of their content
 	local    map[int64]string // by their size; their content may be unknown
@@ -168,7 +213,7 @@ func (r *round) findStuck() (stuck, error) {
 			for _, end := range ends(f.head) {
 				s.received[end] = name
 			}
-		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !errors.Is(r.problems[name], errPurged) {
+		} else if at, _ := r.tree.lookup(name); at.isFile() && at.info.Size() > 0 && f.base.Kind != kindFile && !isAny(r.problems[name], errPurged, client.ErrQuota) {
 			s.local[at.info.Size()] = name
 		}
 	}

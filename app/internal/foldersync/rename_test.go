@@ -66,3 +66,18 @@ func TestOldNameStaysWhileTheNewOneFails(t *testing.T) {
 		wantFiles(files{}, b)
 	})
 }
+
+func TestRenameBelowAndAboveTheOldName(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		content := randomText(100_000)
+		a, b := w.pair(files{"trip": content})
+		b.downloaded.Store(0)
+		for _, name := range []string{"trip/d/video", "trip"} {
+			a.apply(files{"trip": gone})
+			a.apply(files{name: content})
+			syncAll(a, b, a)
+			wantFiles(files{name: content}, a, b)
+		}
+		wantTraffic(t, "the receiver", &b.downloaded, len(content)/10)
+	})
+}

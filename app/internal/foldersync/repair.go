@@ -40,25 +40,22 @@ func (r *round) repair(ctx context.Context) error {
 		return err
 	}
 
-	paths := make(map[string]bool)
+	missing := make(map[hash]bool)
 	for id := range r.lost {
-		if err := r.index.addPathsOf(id, paths); err != nil {
+		a, _, err := r.index.blob(id)
+		if err != nil {
 			return err
+		}
+		for _, p := range a.Pieces {
+			if missing[p.Hash], err = r.lacks(chunk{Hash: p.Hash}); err != nil {
+				return err
+			}
 		}
 	}
 
-	for name := range paths {
-		f, err := r.index.file(name)
-		if err != nil {
-			return err
-		}
-		whole, err := r.canFetch(f.head)
-		if err != nil {
-			return err
-		}
-		if !whole && f.base.Kind == kindFile {
-			r.work[name] = task{size: f.head.size()}
-		}
+	paths, err := r.index.filesNeeding(missing)
+	for _, name := range paths {
+		r.work[name] = task{}
 	}
-	return nil
+	return err
 }

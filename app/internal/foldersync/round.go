@@ -32,7 +32,8 @@ type round struct {
 	entries    *entryWriter
 	packer     *packer // its chunks are those that the index does not list yet, in either format
 
-	again bool // another round must follow
+	lostBefore int  // the number of blobs that were known to be lost at the pull
+	again      bool // another round must follow
 }
 
 // runRound reports whether another round is needed.
@@ -58,7 +59,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	defer t.root.Close()
 
 	r := &round{
-		pass: p, tree: t, work: make(map[string]task), renames: newRenames(),
+		pass: p, tree: t, work: make(map[string]task), renames: newRenames(), lostBefore: len(p.lost),
 		entries: newEntryWriter(p.index.format()), packer: newPacker(p.replica, int(min(blobSize, max(p.uploadLimit, smallUpload)))),
 	}
 	if err := r.run(ctx); err != nil {

@@ -114,14 +114,28 @@ func TestRefusedUploadBlocksNoSmallerChange(t *testing.T) {
 	want := files{"a note": "1", "z note": "2", "new name": seededText(1, 1<<20)}
 	a.apply(want)
 	a.apply(files{"video": randomText(3 << 20), "deleted": gone, "renamed": gone})
+	check(t, os.Chtimes(a.path("video"), time.Time{}, time.Unix(1e9, 0)))
 	_, err := a.Sync(t.Context())
 	wantError(t, err, client.ErrQuota)
 	syncAll(b)
 	wantFiles(want, b)
 
-	a.apply(files{"video": gone})
-	syncAll(a, b)
-	wantFiles(want, a, b)
+	// A running sync does not try again at once, but keeps reporting the refusal.
+	w.uploaded.Store(0)
+	for name, p := range a.postponed {
+		p.until = p.until.Add(time.Hour)
+		a.postponed[name] = p
+	}
+	wantError(t, a.sync(t.Context(), everything(), func(string) {}), client.ErrQuota)
+	wantTraffic(t, "the retry", &w.uploaded, 0)
+
+	// A file of the same size is not its new name.
+	a.apply(files{"new name": gone, "video": seededText(2, 1<<20), "second": seededText(3, 2<<20)})
+	delete(want, "new name")
+	_, err = a.Sync(t.Context())
+	wantError(t, err, client.ErrQuota)
+	syncAll(b)
+	wantFiles(want, b)
 }
 
 func TestGrowingFileWaits(t *testing.T) {

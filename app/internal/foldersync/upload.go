@@ -96,7 +96,7 @@ func (r *round) store(ctx context.Context, l local, c chunk, data []byte) error 
 	}
 
 	if l.info.Size() > r.uploadLimit {
-		return failFile(l.Path, r.refusal)
+		return r.postpone(l, r.refusal)
 	}
 
 	r.batchBytes += int64(len(data))
@@ -107,7 +107,7 @@ func (r *round) store(ctx context.Context, l local, c chunk, data []byte) error 
 	if err := r.commit(ctx); err != nil { // handles the failure
 		return err
 	}
-	return failFile(l.Path, r.refusal)
+	return r.postpone(l, r.refusal)
 }
 
 // closeUploads stores the batch's blobs, and adds them and the complete versions to its entries.
@@ -139,8 +139,9 @@ func (r *round) closeUploads(ctx context.Context) error {
 // limitUploads reacts to a refused blob. For the rest of the pass, only small files are
 // uploaded, and after another refusal only changes without new content.
 func (r *round) limitUploads(refusal error) {
+	first := r.uploadLimit > smallUpload
 	r.uploadLimit = 0
-	if r.refusal == nil {
+	if first {
 		r.uploadLimit = smallUpload
 		r.dirty["."] = true // to retry the small files that were in the refused blob
 	}

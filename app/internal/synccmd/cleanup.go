@@ -19,13 +19,14 @@ const maxListed = 10
 
 // Cleanup is the cleanup command.
 type Cleanup struct {
-	Dir      string         `arg:"" type:"path" help:"A synced folder."`
-	Keep     *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
-	Weekly   bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
-	NoWeekly bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry"`
-	Purge    []string       `help:"Remove all versions of a deleted file or directory (repeatable)." placeholder:"PATH" sep:"none" xor:"purge"`
-	DryRun   bool           `help:"Only show what would be removed." xor:"dry"`
-	Yes      bool           `help:"Do not ask for confirmation."`
+	Dir        string         `arg:"" type:"path" help:"A synced folder."`
+	Keep       *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
+	Weekly     bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
+	NoWeekly   bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry"`
+	Purge      []string       `help:"Remove all versions of a deleted file or directory (repeatable)." placeholder:"PATH" sep:"none" xor:"purge"`
+	Unfinished bool           `help:"Also remove what unfinished uploads of the last 7 days have stored."`
+	DryRun     bool           `help:"Only show what would be removed." xor:"dry"`
+	Yes        bool           `help:"Do not ask for confirmation."`
 	Flags
 }
 
@@ -85,7 +86,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	policy := foldersync.Policy{Keep: c.Keep, Purge: purge}
+	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished}
 	return withHint(foldersync.WithCleanup(ctx, s.Options, relayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
@@ -147,7 +148,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan foldersync.Plan) bool {
 		fmt.Fprintln(out, "Their names and hashes stay in the encrypted log, and current files may hold the same content.")
 	}
 	if plan.Spared > 0 {
-		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days.\n", formatSize(plan.Spared))
+		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days; --unfinished removes them now.\n", formatSize(plan.Spared))
 	}
 
 	if plan.Frees == 0 && plan.Expired+plan.Purged == 0 {
