@@ -99,6 +99,10 @@ func (t *trial) generate(ctx context.Context) error {
 		if err := writeRandom(t.dir, fileName(i), t.size); err != nil {
 			return err
 		}
+		// As from a camera. Hearth would wait for a large file that was just written.
+		if err := os.Chtimes(t.path(fileName(i)), time.Time{}, time.Now().Add(-time.Hour)); err != nil {
+			return err
+		}
 	}
 	return errors.Join(
 		writeRandom(t.dir, "a/note", 1), os.Mkdir(t.path("b"), 0o700),
