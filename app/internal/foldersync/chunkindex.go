@@ -20,7 +20,8 @@ type place struct {
 
 // places returns the places of a chunk, oldest first.
 func (x *index) places(h hash) (places []place, err error) {
-	sql := "SELECT 0, id, offset, length FROM pieces JOIN blobs ON number = blob WHERE hash = ? ORDER BY blob"
+	// The plus keeps SQLite from planning the query again for each value.
+	sql := "SELECT 0, id, offset, length FROM pieces JOIN blobs ON number = blob WHERE hash = +? ORDER BY blob"
 	if x.format() == format1 {
 		sql = "SELECT seq, NULL, 0, 0 FROM chunks WHERE hash = ?"
 	}
@@ -150,7 +151,7 @@ func (x *index) addUses(r record) error {
 
 // pathsUsing returns the paths that may have a version with a chunk. A negative limit returns all.
 func (x *index) pathsUsing(h hash, limit int) (paths []string, err error) {
-	err = x.query("SELECT path FROM uses WHERE prefix = ? LIMIT ?", func(s *sqlite.Stmt) error {
+	err = x.query("SELECT path FROM uses WHERE prefix = +? LIMIT +?", func(s *sqlite.Stmt) error {
 		paths = append(paths, s.ColumnText(0))
 		return nil
 	}, prefix(h), limit)
@@ -207,11 +208,15 @@ func (x *index) list(id hash) (chunks []chunk, err error) {
 }
 
 func (x *index) addPurge(p purge) error {
+	x.hasPurges = true
 	return x.exec("REPLACE INTO purges VALUES (?, ?, ?, 1)", p.Size, p.Version[:], p.Content[:])
 }
 
 // purges returns the purges that satisfy an SQL condition.
 func (x *index) purges(condition string, args ...any) (purges []purge, err error) {
+	if !x.hasPurges {
+		return nil, nil
+	}
 	err = x.query("SELECT version, content, size FROM purges WHERE "+condition, func(s *sqlite.Stmt) error {
 		purges = append(purges, purge{Version: hash(columnBytes(s, 0)), Content: hash(columnBytes(s, 1)), Size: s.ColumnInt64(2)})
 		return nil

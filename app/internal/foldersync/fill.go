@@ -176,6 +176,9 @@ func (f *filler) write(e extent, data []byte) {
 		s.err = errInvalidVersion
 	default:
 		_, s.err = f.file.WriteAt(data, e.offset)
+		if len(data) >= minChunk2 {
+			startWriteback(f.file, e.offset, int64(len(data)))
+		}
 	}
 
 	if e.file.err != nil && f.current == e.file { // on a full disk, a smaller file may still fit

@@ -31,6 +31,8 @@ type index struct {
 	// From the folder table.
 	start       *start // nil in format 1
 	maxFileSize int64
+
+	hasPurges bool // if not, each file saves three queries
 }
 
 // fileState is a row of the files table.
@@ -78,8 +80,9 @@ func (x *index) prepare() error {
 		return err
 	}
 
-	return x.query("SELECT start, max_file_size FROM folder", func(s *sqlite.Stmt) error {
+	return x.query("SELECT start, max_file_size, EXISTS (SELECT 1 FROM purges) FROM folder", func(s *sqlite.Stmt) error {
 		x.maxFileSize = s.ColumnInt64(1)
+		x.hasPurges = s.ColumnBool(2)
 		return readColumn(s, 0, &x.start)
 	})
 }

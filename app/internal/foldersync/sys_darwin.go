@@ -11,3 +11,5 @@ func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ct
 func fileSystemID(info fs.FileInfo) uint64 { return uint64(info.Sys().(*syscall.Stat_t).Dev) }
 
 func syncFileSystem(*os.Root) bool { return false }
+
+func startWriteback(*os.File, int64, int64) {}

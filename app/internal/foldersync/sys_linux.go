@@ -31,3 +31,8 @@ func syncFileSystem(root *os.Root) bool {
 	}
 	return false
 }
+
+// startWriteback lets the disk work while the download continues. The later sync reports failures.
+func startWriteback(file *os.File, offset, length int64) {
+	_ = unix.SyncFileRange(int(file.Fd()), offset, length, unix.SYNC_FILE_RANGE_WRITE)
+}

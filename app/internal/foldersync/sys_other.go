@@ -13,3 +13,5 @@ func changeTime(fs.FileInfo) int64 { return 0 }
 func fileSystemID(fs.FileInfo) uint64 { return 0 }
 
 func syncFileSystem(*os.Root) bool { return false }
+
+func startWriteback(*os.File, int64, int64) {}
