@@ -52,3 +52,30 @@ func TestQuota(t *testing.T) {
 	wantError(t, s.Flush(t.Context()), ErrQuota)
 	wantQueued(t, s, 1)
 }
+
+func TestAppendAfter(t *testing.T) {
+	s := open(t, newFixture(t).options("p"))
+	send(t, s, "first")
+	cursor := receive(t, s, "first")[0].Cursor
+	check(t, s.AppendAfter(t.Context(), cursor, []byte("second")))
+	wantError(t, s.AppendAfter(t.Context(), cursor, []byte("late")), ErrOutOfPlace)
+	wantMessage(t, s.AppendAfter(t.Context(), cursor, make([]byte, MaxItem+1)), "limit")
+	receive(t, s, "second")
+}
+
+func TestOnlyTheCreatorWritesInitialItems(t *testing.T) {
+	f := newFixture(t)
+	options := func(item string) Options {
+		o := f.options("p")
+		o.Initial = [][]byte{[]byte(item)}
+		return o
+	}
+
+	f.beforeNextAppend(func() { open(t, options("winner")) })
+	s := open(t, options("loser"))
+	receive(t, s, "winner")
+
+	f.wipe()
+	check(t, s.Reset(t.Context()))
+	receive(t, s, "loser")
+}
