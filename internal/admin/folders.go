@@ -33,6 +33,8 @@ type Folders interface {
 type CleanupPolicy struct {
 	Keep  *time.Duration // how long a replaced version is kept; nil for no limit
 	Purge []string       // deleted files that lose all versions
+
+	Unfinished bool // also remove recent unfinished uploads
 }
 
 // CleanupPlan is the effect of a [CleanupPolicy]. Sizes are in bytes.
@@ -43,6 +45,7 @@ type CleanupPlan struct {
 
 	History         int64 // used by all earlier versions and deleted files
 	Frees, FreesAge int64 // in total, and by Keep alone
+	Spared int64 // used by the unfinished uploads that stay
 
 	Deleted []console.FileVersion // files that can be purged, largest first
 }

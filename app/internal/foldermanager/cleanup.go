@@ -24,7 +24,7 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 		}
 
 		byAge := plan
-		if len(p.Purge) > 0 {
+		if len(p.Purge) > 0 || p.Unfinished {
 			byAge, err = c.Plan(ctx, foldersync.Policy{Keep: p.Keep})
 			if err != nil {
 				return err
@@ -33,7 +33,7 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 
 		result = admin.CleanupPlan{
 			Before: plan.Before, Expired: plan.Expired, Purged: plan.Purged, Paths: plan.Paths,
-			History: plan.History, Frees: plan.Frees, FreesAge: byAge.Frees,
+			History: plan.History, Frees: plan.Frees, FreesAge: byAge.Frees, Spared: plan.Spared,
 		}
 		result.Deleted, err = convertVersions(c.Deleted())
 		return err
