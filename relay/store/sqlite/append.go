@@ -256,21 +256,11 @@ func (t *transaction) findBatch(s *txStream, key int64) (candidates []uint64, er
 	}
 
 	candidates = slices.Clone(buffered.positions[dedupKey{s.key, key}])
-	stmt := t.w.stmts.findBatch
-	stmt.BindInt64(1, s.key)
-	stmt.BindInt64(2, key)
-	for {
-		more, err := stmt.Step()
-		if err != nil {
-			return nil, finish(stmt, err)
-		}
-		if !more {
-			break
-		}
-		candidates = append(candidates, uint64(stmt.ColumnInt64(0)))
-	}
-
-	if err := finish(stmt, nil); err != nil || len(candidates) == 0 {
+	err = bind(t.w.stmts.findBatch).int(s.key).int(key).each(func(c *columns) bool {
+		candidates = append(candidates, c.uint())
+		return true
+	})
+	if err != nil || len(candidates) == 0 {
 		return nil, err
 	}
 

@@ -88,11 +88,8 @@ func (t *transaction) pruneCommands() error {
 	if t.savedResults == 0 {
 		return nil
 	}
-	stmt := t.w.stmts.pruneCommands
-	stmt.BindInt64(1, int64(prunePerCommand*t.savedResults))
-	stmt.BindInt64(2, t.now.Add(-commandRetention).UnixMilli())
-	stmt.BindInt64(3, maxCommands)
-	return exec(stmt)
+	expired := t.now.Add(-commandRetention).UnixMilli()
+	return bind(t.w.stmts.pruneCommands).int(int64(prunePerCommand * t.savedResults)).int(expired).int(maxCommands).exec()
 }
 
 // Recall implements [store.Store].
@@ -103,12 +100,8 @@ func (r *Reader) Recall(ctx context.Context, c store.Command) (result []byte, fo
 			return nil
 		}
 		stmt := conn.Prep("SELECT result FROM command WHERE key = ?")
-		stmt.BindBytes(1, key[:])
-		if found, err = stmt.Step(); found {
-			result = make([]byte, stmt.ColumnLen(0))
-			stmt.ColumnBytes(0, result)
-		}
-		return wrapIfError("reading a command result", finish(stmt, err))
+		found, err = bind(stmt).blob(key[:]).one(func(c *columns) { result = c.blob() })
+		return wrapIfError("reading a command result", err)
 	})
 	return result, found, err
 }
@@ -119,21 +112,14 @@ func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []
 		if !conn.hasVersion(eventsVersion) {
 			return nil
 		}
-		stmt := conn.Prep("SELECT seq, key, at, result FROM command WHERE seq > ? ORDER BY seq LIMIT ?")
-		stmt.BindInt64(1, int64(after))
-		stmt.BindInt64(2, int64(limit))
-		for {
-			more, err := stmt.Step()
-			if err != nil || !more {
-				return wrapIfError("listing commands", finish(stmt, err))
-			}
-			c := store.SavedResult{
-				Seq: uint64(stmt.ColumnInt64(0)), At: time.UnixMilli(stmt.ColumnInt64(2)).UTC(), Result: make([]byte, stmt.ColumnLen(3)),
-			}
-			stmt.ColumnBytes(1, c.Key[:])
-			stmt.ColumnBytes(3, c.Result)
-			list = append(list, c)
-		}
+		stmt := conn.Prep("SELECT seq, at, result, key FROM command WHERE seq > ? ORDER BY seq LIMIT ?")
+		err := bind(stmt).uint(after).int(int64(limit)).each(func(c *columns) bool {
+			saved := store.SavedResult{Seq: c.uint(), At: time.UnixMilli(c.int()).UTC(), Result: c.blob()}
+			copy(saved.Key[:], c.blob())
+			list = append(list, saved)
+			return true
+		})
+		return wrapIfError("listing commands", err)
 	})
 	return list, err
 }

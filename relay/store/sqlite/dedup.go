@@ -176,12 +176,7 @@ func (s *writerStatements) insertBuffered(list []dedupEntry) error {
 	for _, p := range list[:len(list)-1] {
 		others = p.append(others)
 	}
-	stmt := s.addBuffered
-	stmt.BindInt64(1, greatest.stream)
-	stmt.BindInt64(2, greatest.key)
-	stmt.BindInt64(3, int64(greatest.first))
-	stmt.BindBytes(4, others)
-	return exec(stmt)
+	return bind(s.addBuffered).int(greatest.stream).int(greatest.key).uint(greatest.first).blob(others).exec()
 }
 
 const (
@@ -279,27 +274,18 @@ func (w *writer) flushDedupUntil(deadline time.Time) (m dedupFlush, err error) {
 // indexBuffered inserts an entry into the index. It ignores existing ones, because a
 // flush restarts after a crash.
 func (s *writerStatements) indexBuffered(p dedupEntry) error {
-	stmt := s.addBatchIfAbsent
-	stmt.BindInt64(1, p.stream)
-	stmt.BindInt64(2, p.key)
-	stmt.BindInt64(3, int64(p.first))
-	return exec(stmt)
+	return bind(s.addBatchIfAbsent).int(p.stream).int(p.key).uint(p.first).exec()
 }
 
 // deleteBuffered deletes up to flushBatch buffer rows with an ID of at most last. It
 // reports true if there were none.
 func (s *writerStatements) deleteBuffered(last int64) (ended bool, err error) {
-	stmt := s.firstBuffered
-	stmt.BindInt64(1, last)
-	more, err := stmt.Step()
-	first := stmt.ColumnInt64(0)
-	if err = finish(stmt, err); err != nil || !more {
+	var first int64
+	found, err := bind(s.firstBuffered).int(last).one(func(c *columns) { first = c.int() })
+	if err != nil || !found {
 		return err == nil, err
 	}
-	stmt = s.dropBuffered
-	stmt.BindInt64(1, first)
-	stmt.BindInt64(2, min(last, first+flushBatch-1))
-	return false, exec(stmt)
+	return false, bind(s.dropBuffered).int(first).int(min(last, first+flushBatch-1)).exec()
 }
 
 // bufferedKeys holds the entries of the dedup buffer by stream key.

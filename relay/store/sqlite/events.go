@@ -125,20 +125,11 @@ func (r *Reader) eventCandidates(conn *connection, s streamRow, id string) (list
 	}
 	key := store.IDKey(id)
 	stmt := conn.Prep("SELECT first FROM batch WHERE stream = ? AND key = ? AND first <= ? ORDER BY first")
-	stmt.BindInt64(1, s.key)
-	stmt.BindInt64(2, truncateKey(key))
-	stmt.BindInt64(3, int64(s.Head))
-	for {
-		more, err := stmt.Step()
-		if err != nil {
-			return nil, finish(stmt, err)
-		}
-		if !more {
-			break
-		}
-		list = append(list, uint64(stmt.ColumnInt64(0)))
-	}
-	if err := finish(stmt, nil); err != nil || !conn.hasVersion(dedupBufferVersion) {
+	err = bind(stmt).int(s.key).int(truncateKey(key)).uint(s.Head).each(func(c *columns) bool {
+		list = append(list, c.uint())
+		return true
+	})
+	if err != nil || !conn.hasVersion(dedupBufferVersion) {
 		return list, err
 	}
 	err = eachBuffered(conn.Prep(bufferRows), func(p dedupEntry) {

@@ -31,10 +31,7 @@ func (*typeOp) large() bool { return false }
 
 func (c *typeOp) step(t *transaction) (finished bool, err error) {
 	if c.drop {
-		stmt := t.w.stmts.dropType
-		stmt.BindText(1, c.Space)
-		stmt.BindText(2, c.Name)
-		if err := exec(stmt); err != nil {
+		if err := bind(t.w.stmts.dropType).text(c.Space).text(c.Name).exec(); err != nil {
 			return false, err
 		}
 		if t.w.conn.Changes() == 0 {
@@ -42,12 +39,9 @@ func (c *typeOp) step(t *transaction) (finished bool, err error) {
 		}
 		return true, nil
 	}
-	stmt := t.w.stmts.otherTypes
-	stmt.BindText(1, c.Space)
-	stmt.BindText(2, c.Name)
-	_, err = stmt.Step()
-	others := stmt.ColumnInt(0)
-	if err := finish(stmt, err); err != nil {
+	var others int64
+	_, err = bind(t.w.stmts.otherTypes).text(c.Space).text(c.Name).one(func(row *columns) { others = row.int() })
+	if err != nil {
 		return false, err
 	}
 	if others >= store.MaxTypes {
@@ -67,19 +61,11 @@ func (r *Reader) Types(ctx context.Context, space string) (list []store.Type, er
 		}
 		stmt := conn.Prep(`SELECT p.name, t.name, t.schema, t.changed_at FROM space p JOIN event_type t ON t.space = p.key
 			WHERE ?1 IN (p.name, '') ORDER BY p.name, t.name`)
-		stmt.BindText(1, space)
-		for {
-			more, err := stmt.Step()
-			if err != nil || !more {
-				return wrapIfError("listing types", finish(stmt, err))
-			}
-			t := store.Type{
-				Space: stmt.ColumnText(0), Name: stmt.ColumnText(1), Schema: make([]byte, stmt.ColumnLen(2)),
-				ChangedAt: time.UnixMilli(stmt.ColumnInt64(3)).UTC(),
-			}
-			stmt.ColumnBytes(2, t.Schema)
-			list = append(list, t)
-		}
+		err := bind(stmt).text(space).each(func(c *columns) bool {
+			list = append(list, store.Type{Space: c.text(), Name: c.text(), Schema: c.blob(), ChangedAt: time.UnixMilli(c.int()).UTC()})
+			return true
+		})
+		return wrapIfError("listing types", err)
 	})
 	return list, err
 }

@@ -17,7 +17,6 @@ const maxLoad = 8 << 20
 // Loader bulk-loads streams into a new database with their original identities, times and
 // writers. A stream becomes visible at End. Open removes streams that were not completed.
 type Loader struct {
-	path  string
 	conn  *sqlite.Conn
 	stmts writerStatements
 	left  int   // bytes left in the open transaction; 0 if there is none
@@ -37,7 +36,7 @@ func Load(path string) (_ *Loader, err error) {
 		return nil, err
 	}
 
-	l := &Loader{path: path}
+	l := new(Loader)
 	if l.conn, err = connect(path, sqlite.OpenReadWrite, writerPragmas); err != nil {
 		return nil, openError(path, err)
 	}
@@ -92,14 +91,8 @@ func (l *Loader) End(s store.Stream) error {
 		return err
 	}
 
-	stmt := l.stmts.updateHead
-	stmt.BindInt64(1, int64(s.Head))
-	stmt.BindInt64(2, int64(s.Epoch))
-	stmt.BindBytes(3, s.Link[:])
-	stmt.BindInt64(4, int64(s.Bytes))
-	stmt.BindInt64(5, s.WrittenAt.UnixMilli())
-	stmt.BindInt64(6, l.key)
-	if err := exec(stmt); err != nil {
+	head := streamState{key: l.key, epoch: s.Epoch, head: s.Head, link: s.Link, bytes: s.Bytes}
+	if err := l.stmts.putHead(head, s.WrittenAt); err != nil {
 		return wrapError("loading "+s.Name, err)
 	}
 

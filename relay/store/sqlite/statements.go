@@ -1,7 +1,6 @@
 package sqlite
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"time"
@@ -71,22 +70,19 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 
 // insertStream creates an empty stream, and its space if needed.
 func (s *writerStatements) insertStream(m store.Stream) error {
-	space := s.addSpace
-	stmt := s.addStream
-	space.BindText(1, m.Space)
-	space.BindInt64(2, m.CreatedAt.UnixMilli())
-	genesis := protocol.Genesis(m.Identity)
-	stmt.BindText(1, m.Name)
-	stmt.BindInt64(2, int64(m.Kind))
-	stmt.BindBytes(3, m.Identity[:])
-	stmt.BindInt64(4, int64(m.Epoch))
-	stmt.BindBytes(5, genesis[:])
-	stmt.BindInt64(6, m.CreatedAt.UnixMilli())
-	stmt.BindText(7, m.Space)
+	created := m.CreatedAt.UnixMilli()
+	if err := bind(s.addSpace).text(m.Space).int(created).exec(); err != nil {
+		return err
+	}
 
-	spaceErr := exec(space)
-	err := exec(stmt)
-	return cmp.Or(spaceErr, err)
+	genesis := protocol.Genesis(m.Identity)
+	return bind(s.addStream).text(m.Name).int(int64(m.Kind)).blob(m.Identity[:]).int(int64(m.Epoch)).
+		blob(genesis[:]).int(created).text(m.Space).exec()
+}
+
+// putHead stores a stream's head and the time of its last write.
+func (s *writerStatements) putHead(to streamState, at time.Time) error {
+	return bind(s.updateHead).uint(to.head).int(int64(to.epoch)).blob(to.link[:]).uint(to.bytes).int(at.UnixMilli()).int(to.key).exec()
 }
 
 // insertSegment writes a segment at a stream's tail.
@@ -107,35 +103,20 @@ func (s *writerStatements) insertSegment(stream int64, r store.Segment) error {
 
 // insertBatch adds an entry to the dedup index.
 func (s *writerStatements) insertBatch(stream, key int64, first uint64) error {
-	stmt := s.addBatch
-	stmt.BindInt64(1, stream)
-	stmt.BindInt64(2, key)
-	stmt.BindInt64(3, int64(first))
-	return exec(stmt)
+	return bind(s.addBatch).int(stream).int(key).uint(first).exec()
 }
 
 func (s *writerStatements) insertCommand(c store.SavedResult) error {
-	stmt := s.addCommand
-	stmt.BindBytes(1, c.Key[:])
-	stmt.BindInt64(2, c.At.UnixMilli())
-	stmt.BindBytes(3, c.Result)
-	return exec(stmt)
+	return bind(s.addCommand).blob(c.Key[:]).int(c.At.UnixMilli()).blob(c.Result).exec()
 }
 
 // insertType creates or replaces a type, and creates its space if needed.
 func (s *writerStatements) insertType(t store.Type) error {
-	space := s.addSpace
-	stmt := s.putType
-	space.BindText(1, t.Space)
-	space.BindInt64(2, t.ChangedAt.UnixMilli())
-	stmt.BindText(1, t.Name)
-	stmt.BindBytes(2, t.Schema)
-	stmt.BindInt64(3, t.ChangedAt.UnixMilli())
-	stmt.BindText(4, t.Space)
-
-	spaceErr := exec(space)
-	err := exec(stmt)
-	return cmp.Or(spaceErr, err)
+	changed := t.ChangedAt.UnixMilli()
+	if err := bind(s.addSpace).text(t.Space).int(changed).exec(); err != nil {
+		return err
+	}
+	return bind(s.putType).text(t.Name).blob(t.Schema).int(changed).text(t.Space).exec()
 }
 
 // truncateKey returns the 64-bit prefix of a key that the dedup index stores.
@@ -170,12 +151,8 @@ func readSegmentAt(stmt *sqlite.Stmt, stream int64, seq uint64) (segmentRow, boo
 
 // scanSegment reads the columns id, count, bytes and body.
 func scanSegment(stmt *sqlite.Stmt) segmentRow {
-	r := segmentRow{
-		first: uint64(stmt.ColumnInt64(0)) & maxPosition,
-		count: stmt.ColumnInt(1),
-		bytes: stmt.ColumnInt(2),
-		body:  make([]byte, stmt.ColumnLen(3)),
-	}
+	r := scanSegmentHeader(stmt)
+	r.body = make([]byte, stmt.ColumnLen(3))
 	stmt.ColumnBytes(3, r.body)
 	return r
 }

@@ -133,14 +133,11 @@ func (r *Reader) Streams(ctx context.Context, after store.Ref, limit int) (list 
 // spacesFrom lists the space names at or after from.
 func spacesFrom(conn *connection, from string) (names []string, err error) {
 	stmt := conn.Prep("SELECT name FROM space WHERE name >= ? ORDER BY name")
-	stmt.BindText(1, from)
-	for {
-		more, err := stmt.Step()
-		if err != nil || !more {
-			return names, finish(stmt, err)
-		}
-		names = append(names, stmt.ColumnText(0))
-	}
+	err = bind(stmt).text(from).each(func(c *columns) bool {
+		names = append(names, c.text())
+		return true
+	})
+	return names, err
 }
 
 // appendStreams appends the streams that follow after in its space, until list has limit
@@ -149,16 +146,11 @@ func (r *Reader) appendStreams(list []store.Stream, conn *connection, after stor
 	stmt := conn.Prep(`SELECT ` + streamColumns + `
 		FROM space p JOIN stream s ON s.space = p.key
 		WHERE p.name = ? AND s.name > ? AND s.head > 0 ORDER BY s.name LIMIT ?`)
-	stmt.BindText(1, after.Space)
-	stmt.BindText(2, after.Name)
-	stmt.BindInt64(3, int64(limit-len(list)))
-	for {
-		more, err := stmt.Step()
-		if err != nil || !more {
-			return list, finish(stmt, err)
-		}
+	err := bind(stmt).text(after.Space).text(after.Name).int(int64(limit - len(list))).each(func(*columns) bool {
 		list = append(list, r.scanStream(stmt).Stream)
-	}
+		return true
+	})
+	return list, err
 }
 
 // Totals implements [store.Store].

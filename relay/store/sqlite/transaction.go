@@ -206,18 +206,15 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 // dropIncomplete deletes the segments past the head. It also deletes a stream whose first
 // batch never completed.
 func (t *transaction) dropIncomplete(s streamState) error {
-	segments := t.w.stmts.deleteSegments
-	segments.BindInt64(1, segmentID(s.key, s.head+1))
-	segments.BindInt64(2, segmentID(s.key, maxPosition))
-	if err := exec(segments); err != nil {
+	err := bind(t.w.stmts.deleteSegments).int(segmentID(s.key, s.head+1)).int(segmentID(s.key, maxPosition)).exec()
+	if err != nil {
 		return err
 	}
 	stmt := t.w.stmts.dropTail
 	if s.head == 0 {
 		stmt = t.w.stmts.deleteStream
 	}
-	stmt.BindInt64(1, s.key)
-	return exec(stmt)
+	return bind(stmt).int(s.key).exec()
 }
 
 // create creates a stream at the current time. A nil id is generated.
@@ -262,18 +259,11 @@ func (t *transaction) flush(s *txStream) error {
 
 // updateHead writes the stream's new head and metadata.
 func (t *transaction) updateHead(s *txStream) error {
-	stmt := t.w.stmts.updateHead
-	stmt.BindInt64(1, int64(s.head))
-	stmt.BindInt64(2, int64(s.epoch))
-	stmt.BindBytes(3, s.link[:])
-	stmt.BindInt64(4, int64(s.bytes))
 	at := t.now
 	if !s.writtenAt.IsZero() {
 		at = s.writtenAt
 	}
-	stmt.BindInt64(5, at.UnixMilli())
-	stmt.BindInt64(6, s.key)
-	return exec(stmt)
+	return t.w.stmts.putHead(s.streamState, at)
 }
 
 // put adds an entry to the pending segment. It flushes first if the segment is full or

@@ -307,13 +307,8 @@ func (v *verification) checkGap(conn *connection, before streamEnd, next int64) 
 
 // queryInt returns the first integer that a query with two parameters selects.
 func queryInt(conn *connection, query string, from, to int64) (n int64, found bool, err error) {
-	stmt := conn.Prep(query)
-	stmt.BindInt64(1, from)
-	stmt.BindInt64(2, to)
-	if found, err = stmt.Step(); found {
-		n = stmt.ColumnInt64(0)
-	}
-	return n, found, finish(stmt, err)
+	found, err = bind(conn.Prep(query)).int(from).int(to).one(func(c *columns) { n = c.int() })
+	return n, found, err
 }
 
 // automationInvariants span several rows, so triggers cannot enforce them. Each query
