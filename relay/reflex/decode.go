@@ -242,8 +242,7 @@ func (d *decoder) checkTypeName(name string, loc ...string) {
 
 // optionalString reads a string of at most limit bytes. It returns "" for null.
 func (d *decoder) optionalString(name string, limit int) string {
-	if d.Peek() == 'n' {
-		d.Value()
+	if d.null() {
 		return ""
 	}
 	text, _ := d.str(limit, name)

@@ -36,30 +36,15 @@ func DecodeFrame(body []byte) (Frame, error) {
 	if !d.expectObject() {
 		return f, d.rejection()
 	}
-	var hasID, hasCommand bool
-	d.Open()
-	for d.More() {
-		switch name := d.Name(); string(name) {
-		case "type":
-			d.literal("type", commandType)
-		case "command_id":
-			hasID = true
-			f.CommandID = d.commandID()
-		case "command":
-			hasCommand = true
-			d.enter("command", 0)
+	d.fields(
+		optionalField("type", func(d *decoder, name string) { d.literal(name, commandType) }),
+		requiredField("command_id", func(d *decoder, _ string) { f.CommandID = d.commandID() }),
+		requiredField("command", func(d *decoder, name string) {
+			d.enter(name, 0)
 			f.Command = d.command()
 			d.leave()
-		default:
-			d.unknown(name)
-		}
-	}
-	if !hasID {
-		d.missing("command_id")
-	}
-	if !hasCommand {
-		d.missing("command")
-	}
+		}),
+	)
 	if err := d.rejection(); err != nil {
 		return Frame{CommandID: f.CommandID}, err
 	}

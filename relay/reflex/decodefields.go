@@ -49,6 +49,36 @@ func (d *decoder) fields(list ...field) {
 	}
 }
 
+// null skips the next value and returns true if it is null.
+func (d *decoder) null() bool {
+	if d.Peek() != 'n' {
+		return false
+	}
+	d.Value()
+	return true
+}
+
+// list calls read for each of the first limit elements of the next value, and reports
+// whether that is a list. In errors, want names the allowed values and items the elements.
+func (d *decoder) list(want string, limit int, items string, read func(i int)) bool {
+	if d.Peek() != '[' {
+		d.Value()
+		d.fail(badList, "must be "+want)
+		return false
+	}
+
+	d.Open()
+	for i := 0; d.More(); i++ {
+		if i == limit {
+			d.fail(tooManyItems, fmt.Sprintf("must list at most %d %s", limit, items))
+			d.SkipRest()
+			break
+		}
+		read(i)
+	}
+	return true
+}
+
 // nameValue decodes a non-empty string of at most limit characters.
 func nameValue(to *string, limit int) func(*decoder, string) {
 	return func(d *decoder, name string) {

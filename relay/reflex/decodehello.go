@@ -26,34 +26,19 @@ func DecodeHello(body []byte) (Hello, error) {
 		return Hello{}, d.rejection()
 	}
 	h := Hello{Type: helloType}
-	hasProtocol := false
-	d.Open()
-	for d.More() {
-		switch name := d.Name(); string(name) {
-		case "type":
-			d.literal("type", helloType)
-		case "protocol":
-			hasProtocol = true
-			h.Protocol, _ = d.str(maxKey, "protocol")
-		case "resume_after_seq":
-			h.ResumeAfterSeq = new(d.unsigned("resume_after_seq"))
-		case "types":
-			d.enter("types", 0)
+	d.fields(
+		optionalField("type", func(d *decoder, name string) { d.literal(name, helloType) }),
+		requiredField("protocol", func(d *decoder, name string) { h.Protocol, _ = d.str(maxKey, name) }),
+		optionalField("resume_after_seq", func(d *decoder, name string) { h.ResumeAfterSeq = new(d.unsigned(name)) }),
+		optionalField("types", func(d *decoder, name string) {
+			d.enter(name, 0)
 			h.Types = d.filter()
 			d.leave()
-		case "from_head":
-			h.FromHead = d.boolean("from_head")
-		case "key":
-			h.Key = d.optionalString("key", maxKey)
-		case "resume_cursor":
-			h.ResumeCursor = d.cursor("resume_cursor")
-		default:
-			d.unknown(name)
-		}
-	}
-	if !hasProtocol {
-		d.missing("protocol")
-	}
+		}),
+		optionalField("from_head", func(d *decoder, name string) { h.FromHead = d.boolean(name) }),
+		optionalField("key", func(d *decoder, name string) { h.Key = d.optionalString(name, maxKey) }),
+		optionalField("resume_cursor", func(d *decoder, name string) { h.ResumeCursor = d.cursor(name) }),
+	)
 	if h.FromHead && h.ResumeAfterSeq != nil && *h.ResumeAfterSeq > 0 {
 		d.fail(badValue, "cannot be combined with resume_after_seq", "from_head")
 	}
@@ -71,32 +56,19 @@ func DecodeHello(body []byte) (Hello, error) {
 
 // filter reads a list of event types. It returns nil for null, which means all types.
 func (d *decoder) filter() *[]string {
-	switch d.Peek() {
-	case 'n':
-		d.Value()
-		return nil
-	case '[':
-	default:
-		d.Value()
-		d.fail(badList, "must be a list or null")
+	if d.null() {
 		return nil
 	}
 	list := []string{}
-	d.Open()
-	for d.More() {
-		if len(list) == maxFilterTypes {
-			d.fail(tooManyItems, fmt.Sprintf("must list at most %d types", maxFilterTypes))
-			d.SkipRest()
-			break
-		}
-		d.enter("", len(list))
+	d.list("a list or null", maxFilterTypes, "types", func(i int) {
+		d.enter("", i)
 		name, ok := d.str(len(d.Text))
 		if ok {
 			d.checkTypeName(name)
 		}
 		list = append(list, name)
 		d.leave()
-	}
+	})
 	return &list
 }
 

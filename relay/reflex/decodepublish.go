@@ -1,10 +1,6 @@
 package reflex
 
-import (
-	"fmt"
-
-	"hearth/relay/reflex/internal/jsonscan"
-)
+import "hearth/relay/reflex/internal/jsonscan"
 
 // MaxEvents is the maximum number of events in a publication: about one full body of
 // small events.
@@ -83,27 +79,16 @@ func (d *decoder) events() (p Publication) {
 }
 
 func (d *decoder) eventList() []NewEvent {
-	if d.Peek() != '[' {
-		d.Value()
-		d.fail(badList, "must be a list")
-		return nil
-	}
 	list := []NewEvent{}
-	d.Open()
-	for d.More() {
-		if len(list) == MaxEvents {
-			d.fail(tooManyItems, fmt.Sprintf("must list at most %d events", MaxEvents))
-			d.SkipRest()
-			break
-		}
-		d.enter("", len(list))
+	d.list("a list", MaxEvents, "events", func(i int) {
+		d.enter("", i)
 		var e NewEvent
 		if d.expectObject() {
 			e = d.newEvent()
 		}
 		list = append(list, e)
 		d.leave()
-	}
+	})
 	return list
 }
 

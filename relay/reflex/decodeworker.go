@@ -1,7 +1,6 @@
 package reflex
 
 import (
-	"fmt"
 	"strconv"
 
 	"hearth/relay/reflex/rules"
@@ -86,28 +85,15 @@ func ruleNamesValue(to *[]string) func(*decoder, string) {
 	return func(d *decoder, member string) {
 		d.enter(member, 0)
 		defer d.leave()
-		switch d.Peek() {
-		case 'n':
-			d.Value()
-			return
-		case '[':
-		default:
-			d.Value()
-			d.fail(badList, "must be a list or null")
+		if d.null() {
 			return
 		}
-		d.Open()
-		for d.More() {
-			if len(*to) == maxClaimRules {
-				d.fail(tooManyItems, fmt.Sprintf("must list at most %d rules", maxClaimRules))
-				d.SkipRest()
-				return
-			}
+		isList := d.list("a list or null", maxClaimRules, "rules", func(i int) {
 			var rule string
-			nameValue(&rule, rules.MaxName)(d, strconv.Itoa(len(*to)))
+			nameValue(&rule, rules.MaxName)(d, strconv.Itoa(i))
 			*to = append(*to, rule)
-		}
-		if len(*to) == 0 {
+		})
+		if isList && len(*to) == 0 {
 			d.fail(tooFewItems, "must not be empty; omit it to match all rules")
 		}
 	}

@@ -3,7 +3,6 @@ package reflex
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"strconv"
 
 	"hearth/relay/store"
@@ -54,21 +53,10 @@ func objectsValue(to *[]json.RawMessage, limit int) func(*decoder, string) {
 	return func(d *decoder, member string) {
 		d.enter(member, 0)
 		defer d.leave()
-		if d.Peek() != '[' {
-			d.Value()
-			d.fail(badList, "must be a list")
-			return
-		}
-		d.Open()
-		for d.More() {
-			if len(*to) == limit {
-				d.fail(tooManyItems, fmt.Sprintf("must list at most %d %s", limit, member))
-				d.SkipRest()
-				return
-			}
+		d.list("a list", limit, member, func(i int) {
 			var object json.RawMessage
-			objectValue(&object)(d, strconv.Itoa(len(*to)))
+			objectValue(&object)(d, strconv.Itoa(i))
 			*to = append(*to, object)
-		}
+		})
 	}
 }

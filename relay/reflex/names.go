@@ -2,6 +2,8 @@ package reflex
 
 import (
 	"slices"
+	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"hearth/relay/protocol"
@@ -46,10 +48,5 @@ func validType(name string) bool {
 	if name == "" || len(name) > MaxTypeName || !utf8.ValidString(name) {
 		return false
 	}
-	for _, r := range name {
-		if r < ' ' || 0x7f <= r && r <= 0x9f {
-			return false
-		}
-	}
-	return true
+	return !strings.ContainsFunc(name, unicode.IsControl)
 }

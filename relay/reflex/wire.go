@@ -12,12 +12,9 @@ import (
 const (
 	helloType          = "hello"
 	welcomeType        = "welcome"
-	eventType          = "event"
 	replayCompleteType = "replay_complete"
 	commandType        = "command"
 	resultType         = "command_result"
-	errorType          = "error"
-	publishedType      = "published"
 )
 
 // Hello is a subscriber's first frame (docs/events.md, "Following").

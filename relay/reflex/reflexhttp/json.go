@@ -1,9 +1,7 @@
 package reflexhttp
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -47,15 +45,6 @@ func invalid(message string, errors ...reflex.FieldError) *reflex.Rejection {
 	return &reflex.Rejection{Type: reflex.ValidationFailed, Message: message, Errors: errors}
 }
 
-// encode marshals a message without escaping <, > and &.
-func encode(message any) ([]byte, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	err := e.Encode(message)
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), err
-}
-
 // respondPage encodes and sends the result of read within the page budgets. If next is
 // not 0, it adds a Link to the next page.
 func (x *request) respondPage(read func(context.Context, reflex.Caller) (message any, next uint64, err error)) error {
@@ -64,7 +53,7 @@ func (x *request) respondPage(read func(context.Context, reflex.Caller) (message
 		if err != nil {
 			return reflex.Page{}, err
 		}
-		text, err := encode(message)
+		text, err := reflex.PlainJSON(message)
 		return reflex.Page{Pieces: [][]byte{text}, Next: next}, err
 	})
 	if err != nil {
@@ -80,7 +69,7 @@ func (x *request) respondPage(read func(context.Context, reflex.Caller) (message
 
 // respondLarge sends a message within the client's share of the sending budget.
 func (x *request) respondLarge(message any) error {
-	body, err := encode(message)
+	body, err := reflex.PlainJSON(message)
 	if err != nil {
 		return err
 	}

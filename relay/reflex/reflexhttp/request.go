@@ -56,7 +56,7 @@ const exposedHeaders = "Link, Hearth-Cursor, Hearth-Reset, Retry-After"
 
 // respond encodes and sends a message. It returns only encoding errors.
 func (x *request) respond(status int, message any) error {
-	body, err := encode(message)
+	body, err := reflex.PlainJSON(message)
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func (s *socket) queueMessage(message any) { s.queue(s.encodeFrame(message)) }
 
 // encodeFrame encodes a text frame. On failure it closes the socket and returns nil.
 func (s *socket) encodeFrame(message any) []byte {
-	text, err := encode(message)
+	text, err := reflex.PlainJSON(message)
 	if err != nil {
 		s.refuse(err)
 		return nil

@@ -42,7 +42,7 @@ func (x *request) claim() error {
 // deliver sends a run to its worker. On failure it returns the run, so that the retry
 // need not wait for the lease to expire.
 func (x *request) deliver(work *reflex.Work) error {
-	text, err := encode(work)
+	text, err := reflex.PlainJSON(work)
 	var reservation *guard.Reservation
 	if err == nil {
 		reservation, err = x.handler.options.Sending.Share(x.r).Reserve(x.r.Context(), int64(len(text)))

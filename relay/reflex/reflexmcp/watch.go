@@ -98,9 +98,8 @@ type runWatcher struct {
 }
 
 type watchedStream struct {
-	stop  func()
-	runs  map[string]int // how many sessions watch each run
-	total int
+	stop func()
+	runs map[string]int // how many sessions watch each run
 }
 
 func newRunWatcher(h *Handler) *runWatcher {
@@ -138,7 +137,6 @@ func (w *runWatcher) join(ctx context.Context, c reflex.Caller, run runURI, budg
 		})
 	}
 	stream.runs[run.run]++
-	stream.total++
 	return nil
 }
 
@@ -152,8 +150,7 @@ func (w *runWatcher) leave(run runURI) {
 	if stream.runs[run.run] == 0 {
 		delete(stream.runs, run.run)
 	}
-	stream.total--
-	if stream.total == 0 {
+	if len(stream.runs) == 0 {
 		stream.stop()
 		delete(w.streams, key)
 	}
