@@ -9,7 +9,7 @@ type Missing struct {
 	Network, Settings, ActionSettings bool
 	Devices, Sharing, Hooks           bool
 	Archives, Publisher               bool
-	Automations, ActionTester, Inbox  bool
+	Automations, ActionTester         bool
 }
 
 // Adapt returns c as an Owner. Operations that c lacks go to its [Caller] if it has one, and
@@ -35,7 +35,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		ActionTester:   part[console.ActionTester](c, client, &m.ActionTester),
 		Devices:        part[console.Devices](c, client, &m.Devices),
 		Hooks:          part[console.Hooks](c, client, &m.Hooks),
-		Inbox:          part[console.Inbox](c, client, &m.Inbox),
+		Inbox:          part[console.Inbox](c, client, new(bool)),
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Blobs:          part[Blobs](c, client, new(bool)),

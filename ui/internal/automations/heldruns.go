@@ -18,7 +18,6 @@ import (
 
 // heldBanner offers to resume or skip the runs that are held after a restore.
 type heldBanner struct {
-	env   *shell.Env
 	count int // at most format.MaxCount+1
 	bulk  *bulkOperation
 
@@ -27,7 +26,7 @@ type heldBanner struct {
 }
 
 func newHeldBanner(env *shell.Env, openList func()) *heldBanner {
-	h := &heldBanner{env: env, message: widgets.NewParagraph("", theme.ColorNameForeground)}
+	h := &heldBanner{message: widgets.NewParagraph("", theme.ColorNameForeground)}
 	resume := widgets.NewButton("Resume all", func() { h.applyToAll(console.RetryRun) })
 	skip := widgets.NewButton("Skip all", func() { h.applyToAll(console.SkipRun) })
 	h.bulk = newBulkOperation(env, h.render, resume, skip)

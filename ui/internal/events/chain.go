@@ -33,7 +33,6 @@ type chainView struct {
 	setTitle func(string) // sets the tab's title
 	ref      console.StreamRef
 	position uint64 // 0 for none
-	chain    console.Chain
 
 	lines      []*chainLine
 	rows       *fyne.Container
@@ -94,7 +93,6 @@ func (v *chainView) showMessage(text string) {
 }
 
 func (v *chainView) show(c console.Chain) {
-	v.chain = c
 	title := "Chain"
 	if n := len(c.Causes) + len(c.Effects); n > 0 {
 		title += " · " + format.Number(n)

@@ -30,7 +30,6 @@ const (
 // search incrementally finds the events that match a query, newest first. Use it on the UI
 // thread.
 type search struct {
-	ref       console.StreamRef
 	query     console.EventQuery
 	list      func(context.Context, console.EventQuery) (console.EventList, error)
 	runAsync  shell.AsyncFunc

@@ -115,7 +115,7 @@ func (e *View) restart() {
 	}
 	e.pager, e.search, e.pending = nil, nil, nil
 	if e.filter.active() {
-		s := &search{ref: e.ref, query: e.filter.query(), list: e.fetcher(), runAsync: e.env.RunAsync}
+		s := &search{query: e.filter.query(), list: e.fetcher(), runAsync: e.env.RunAsync}
 		s.onChange = func() {
 			if s == e.search {
 				e.showError(s.err)

@@ -18,7 +18,6 @@ import (
 
 // logPane lists the log, newest line first, and shows the selected line in full.
 type logPane struct {
-	env      *shell.Env
 	lines    []console.LogLine // newest first
 	selected uint64            // line number; 0 for none
 	list     *widgets.RowList
@@ -39,7 +38,7 @@ var logColumns = &widgets.Columns{MinFlexWidth: 200, List: []widgets.Column{
 }}
 
 func newLogPane(env *shell.Env) *logPane {
-	v := &logPane{env: env, summary: widgets.NewLabel("", style.ColorMuted), fullText: widget.NewLabel("")}
+	v := &logPane{summary: widgets.NewLabel("", style.ColorMuted), fullText: widget.NewLabel("")}
 	v.fullText.Wrapping = fyne.TextWrapWord
 	v.fullText.Selectable = true
 	v.fullText.TextStyle.Monospace = true

@@ -36,17 +36,7 @@ func (h *Harness) Write(stream string, entries ...string) {
 // Post sends a raw append request and returns the HTTP status.
 func (h *Harness) Post(stream string, body []byte) (status int) {
 	h.T.Helper()
-	q := httptest.NewRequestWithContext(
-		h.T.Context(), http.MethodPost,
-		"http://127.0.0.1/v1/streams/"+stream+"/entries",
-		bytes.NewReader(body),
-	)
-	q.RemoteAddr = "127.0.0.1:40000"
-	q.Header.Set("Content-Type", "application/cbor")
-	h.authorize(q)
-	response := httptest.NewRecorder()
-	h.Relay.ServeHTTP(response, q)
-	return response.Code
+	return h.post("/v1/streams/"+stream+"/entries", "application/cbor", body).Code
 }
 
 // Publish appends one batch of events to the stream "house".
@@ -58,25 +48,24 @@ func (h *Harness) Publish(events ...string) {
 // PostEvents sends a publish request for the stream "house".
 func (h *Harness) PostEvents(body string) {
 	h.T.Helper()
-	q := httptest.NewRequestWithContext(
-		h.T.Context(), http.MethodPost,
-		"http://127.0.0.1/reflex/v1/streams/house/events",
-		strings.NewReader(body),
-	)
-	q.RemoteAddr = "127.0.0.1:40000"
-	q.Header.Set("Content-Type", "application/json")
-	h.authorize(q)
-	status := httptest.NewRecorder()
-	h.Relay.ServeHTTP(status, q)
-	if status.Code != http.StatusOK {
-		h.T.Fatalf("publish: status %d: %s", status.Code, status.Body)
+	response := h.post("/reflex/v1/streams/house/events", "application/json", []byte(body))
+	if response.Code != http.StatusOK {
+		h.T.Fatalf("publish: status %d: %s", response.Code, response.Body)
 	}
 }
 
-func (h *Harness) authorize(q *http.Request) {
+// post sends a request from this computer, with h.Key if it is set.
+func (h *Harness) post(path, mediaType string, body []byte) *httptest.ResponseRecorder {
+	q := httptest.NewRequestWithContext(h.T.Context(), http.MethodPost, "http://127.0.0.1"+path, bytes.NewReader(body))
+	q.RemoteAddr = "127.0.0.1:40000"
+	q.Header.Set("Content-Type", mediaType)
 	if h.Key != "" {
 		q.Header.Set("Authorization", "Bearer "+h.Key)
 	}
+
+	response := httptest.NewRecorder()
+	h.Relay.ServeHTTP(response, q)
+	return response
 }
 
 // NumberedEvents returns count events of one type.
