@@ -89,7 +89,7 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 		overview, err := o.Overview(ctx)
 		for _, w := range overview.Warnings {
 			if w.Code == console.WarningAlertsWaiting || w.Code == console.WarningAlertsUndelivered {
-				fmt.Fprintln(os.Stderr, "warning:", terminal.Printable(w.Title+" "+w.Advice))
+				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
 			}
 		}
 		return err

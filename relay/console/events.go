@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -112,10 +113,5 @@ const (
 
 // Has reports whether any of the links has relation r.
 func Has(links []Related, r Relation) bool {
-	for _, l := range links {
-		if l.Relation == r {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(links, func(l Related) bool { return l.Relation == r })
 }

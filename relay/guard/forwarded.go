@@ -94,10 +94,5 @@ func (g *Guard) client(forwardedFor []string) (client netip.Addr, ok bool) {
 }
 
 func (g *Guard) trusts(addr netip.Addr) bool {
-	for _, prefix := range g.trusted {
-		if prefix.Contains(addr) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.trusted, func(p netip.Prefix) bool { return p.Contains(addr) })
 }

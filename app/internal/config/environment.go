@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"hearth/app/internal/terminal"
 )
 
 const (
@@ -32,7 +34,7 @@ func filterEnvironment(command *kong.Context) error {
 		}
 	}
 	if value := os.Getenv(portVariable); strings.HasPrefix(value, "tcp://") && slices.ContainsFunc(command.Flags(), setsPort) {
-		printWarning(command.Stderr, fmt.Sprintf("ignoring %s=%.100q: it is a container service address, not a port", portVariable, value))
+		terminal.PrintWarning(command.Stderr, fmt.Sprintf("ignoring %s=%.100q: it is a container service address, not a port", portVariable, value))
 		unsetenv(portVariable)
 	}
 	return nil

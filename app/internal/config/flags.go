@@ -59,7 +59,7 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 		Folder:     data,
 	})
 	for _, warning := range s.Warnings() {
-		printWarning(command.Stderr, warning)
+		terminal.PrintWarning(command.Stderr, warning)
 	}
 	return s, err
 }

@@ -20,7 +20,7 @@ import (
 func ParserOptions(warnings io.Writer) []kong.Option {
 	parseDuration := func(text string) (time.Duration, error) {
 		if warning := input.DurationWarning(text); warning != "" {
-			printWarning(warnings, warning)
+			terminal.PrintWarning(warnings, warning)
 		}
 		return input.Duration(text)
 	}
@@ -35,10 +35,6 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		typeMapper(parseUint[uint16]),
 		typeMapper(parseUint[uint64]),
 	}
-}
-
-func printWarning(w io.Writer, warning string) {
-	fmt.Fprintln(w, "warning:", terminal.Printable(warning))
 }
 
 // typeMapper registers parse for all values of type T.

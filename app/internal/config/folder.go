@@ -8,6 +8,7 @@ import (
 
 	"github.com/adrg/xdg"
 
+	"hearth/app/internal/terminal"
 	"hearth/internal/input"
 )
 
@@ -39,7 +40,7 @@ func (f FolderFlag) warnLiteralTilde(w io.Writer, folder string) {
 		return
 	}
 	if _, err := os.Stat(literal); err == nil {
-		printWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, literal))
+		terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", folder, literal))
 	}
 }
 

@@ -85,7 +85,7 @@ func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	for _, warning := range result.Warnings {
-		fmt.Fprintln(os.Stderr, "warning:", terminal.Printable(warning))
+		terminal.PrintWarning(os.Stderr, warning)
 	}
 	_, err = fmt.Fprintf(out, "events of type %s are now validated\n", terminal.Printable(c.Name))
 	return err

@@ -57,13 +57,9 @@ func (s definitions) rules() (list []*definition) {
 func (s definitions) printWarnings(out io.Writer) {
 	for _, def := range s {
 		for _, w := range slices.Concat(def.rule.Warnings, def.schedule.Warnings) {
-			printWarning(out, def.errorAt(w.Loc, errors.New(w.Msg)).Error())
+			terminal.PrintWarning(out, def.errorAt(w.Loc, errors.New(w.Msg)).Error())
 		}
 	}
-}
-
-func printWarning(out io.Writer, text string) {
-	fmt.Fprintln(out, "warning:", terminal.Printable(text))
 }
 
 // newChecker returns a validator for rule actions under the given settings, which may be

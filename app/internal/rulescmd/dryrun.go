@@ -95,7 +95,7 @@ func printDryRun(out io.Writer, result dryRunResult) error {
 		fmt.Fprintf(out, "evaluation failed for %s: %s\n", terminal.Plural(uint64(result.Errors), "event", "events"), terminal.Printable(result.Error))
 	}
 	for _, warning := range result.Warnings {
-		printWarning(out, warning)
+		terminal.PrintWarning(out, warning)
 	}
 	if result.Due != nil {
 		fmt.Fprintf(out, "next firing at %s, unless new events change it\n", terminal.FormatTime(*result.Due))
@@ -193,7 +193,7 @@ func (c rulesExplainCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		fmt.Fprintf(out, "event %d of %s: %s\n", result.Seq, stream, terminal.Printable(result.Detail))
 		if result.Warning != "" {
-			printWarning(out, result.Warning)
+			terminal.PrintWarning(out, result.Warning)
 		}
 		if result.Partial {
 			fmt.Fprintf(out, "events before %d were not evaluated and may have affected the result\n", result.FromSeq+1)

@@ -86,7 +86,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 		})
 		for _, status := range all {
 			if status.Warning != "" && !c.JSON {
-				printWarning(out, fmt.Sprintf("%s in %s: %s", status.Rule, status.Stream, status.Warning))
+				terminal.PrintWarning(out, fmt.Sprintf("%s in %s: %s", status.Rule, status.Stream, status.Warning))
 			}
 		}
 		return err

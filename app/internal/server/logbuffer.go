@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/appstate"
+	"hearth/internal/escape"
 	"hearth/relay/console"
 )
 
@@ -99,10 +100,7 @@ func (h *teeHandler) format(ctx context.Context, r slog.Record) string {
 	h.text.Reset()
 	_ = h.formatter.Handle(ctx, r) // writing to a bytes.Buffer cannot fail
 	line := strings.TrimSpace(r.Message + " " + strings.TrimSpace(h.text.String()))
-	if len(line) > maxLogLineBytes {
-		line = strings.ToValidUTF8(line[:maxLogLineBytes], "") + "…"
-	}
-	return strings.ToValidUTF8(line, "\uFFFD")
+	return strings.ToValidUTF8(escape.Abbreviate(line, maxLogLineBytes), "\uFFFD")
 }
 
 // WithAttrs implements [slog.Handler].

@@ -75,12 +75,7 @@ func (srv *Server) rebind(ctx context.Context, to config.ListenAddr) error {
 
 // usesPort reports whether one of the current addresses has the port of target.
 func usesPort(current []config.ListenAddr, target config.ListenAddr) bool {
-	for _, p := range current {
-		if p.Port == target.Port {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(current, func(p config.ListenAddr) bool { return p.Port == target.Port })
 }
 
 // reopen listens on as many of addrs as possible.

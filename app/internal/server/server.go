@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -201,12 +202,7 @@ func (srv *Server) publishState() error {
 
 // reachable reports whether remote clients can reach any of addrs.
 func reachable(addrs []config.ListenAddr) bool {
-	for _, p := range addrs {
-		if !p.IsLoopback() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(addrs, func(p config.ListenAddr) bool { return !p.IsLoopback() })
 }
 
 func listenerAddrs(listeners []net.Listener) []config.ListenAddr {

@@ -42,6 +42,9 @@ func PrintList[T any](out io.Writer, asJSON bool, list []T, empty, header string
 // Printable returns untrusted text as one line that cannot control the terminal.
 func Printable(text string) string { return escape.TerminalLine(text) }
 
+// PrintWarning prints untrusted text as a warning.
+func PrintWarning(w io.Writer, text string) { fmt.Fprintln(w, "warning:", Printable(text)) }
+
 // FormatSize formats a byte count in SI units.
 func FormatSize(bytes uint64) string { return humanize.Bytes(bytes) }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"hearth/relay/console"
@@ -76,13 +77,7 @@ func (svc *Service) evaluatedStreams(ctx context.Context, in console.StreamRef) 
 	if in.Space == "" {
 		return all, err
 	}
-	var streams []store.Ref
-	for _, ref := range all {
-		if ref.Space == in.Space {
-			streams = append(streams, ref)
-		}
-	}
-	return streams, err
+	return slices.DeleteFunc(all, func(ref store.Ref) bool { return ref.Space != in.Space }), err
 }
 
 // maxAttempts returns a rule's attempt limit, or 0 if the rule is archived, unknown or
