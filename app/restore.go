@@ -102,21 +102,16 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	for _, hook := range result.ActivatedHooks {
 		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", describeHook(hook))
 	}
-	printLacking(t, result)
-	if err := t.Flush(); err != nil {
-		return err
-	}
-	return printStreamChanges(out, result.Streams)
-}
-
-// printLacking lists what a backup lacks.
-func printLacking(t io.Writer, result relay.Restored) {
 	for _, name := range result.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}
 	for _, ref := range result.LackingBlobs {
-		fmt.Fprintf(t, "MISSING\t%s lacks blobs; after a restore, computers that have the files upload them again\n", describeStream(ref))
+		fmt.Fprintf(t, "MISSING\t%s lacks blobs; computers that have the files upload them again\n", describeStream(ref))
 	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	return printStreamChanges(out, result.Streams)
 }
 
 func describeStream(ref console.StreamRef) string {

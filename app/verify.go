@@ -18,11 +18,9 @@ import (
 
 type verifyCommand struct {
 	config.FolderFlag
-	Stream   string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
-	Space    string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
-	Backup   string `help:"Verify this backup and its blobs instead of the relay's data." placeholder:"FILE" type:"path"`
-	Identity string `help:"Recovery file for an encrypted backup." placeholder:"FILE" type:"path"`
-	JSON     bool   `help:"Print JSON."`
+	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
+	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
+	JSON   bool   `help:"Print JSON."`
 }
 
 // Help returns the detailed help text.
@@ -37,7 +35,6 @@ Examples:
 
   hearth verify
   hearth verify notes
-  hearth verify --backup /mnt/nas/hearth/hearth-20261130T081500Z.backup
   hearth verify --json --data /srv/hearth`
 }
 
@@ -46,9 +43,6 @@ var errCorrupt = errors.New("the data is corrupt")
 
 // Run verifies the stored data.
 func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
-	if c.Backup != "" || c.Identity != "" {
-		return c.verifyBackup(ctx, out)
-	}
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.verify(ctx, o, out) })
 }
 

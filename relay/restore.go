@@ -29,9 +29,8 @@ type Restore struct {
 	Identities []byte
 
 	// Force allows replacing data that is not in the backup. The old data is moved aside.
-	// Unless Complete is set, it also allows a backup that lacks blobs.
-	Force    bool
-	Complete bool
+	// It also allows a backup that lacks blobs.
+	Force bool
 
 	// AsCaller, if not nil, wraps each read of the blobs beside an incremental backup, for
 	// programs that need other rights for that.
@@ -47,9 +46,7 @@ type Restored struct {
 	Streams []RestoredStream
 	Lacking []string // streams omitted from the backup because they were corrupt
 
-	// BlobBytes is the size of the backup's blobs. LackingBlobs lists the streams with blobs
-	// that neither the backup nor the relay has.
-	BlobBytes    uint64
+	// LackingBlobs lists the streams with blobs that neither the backup nor the relay has.
 	LackingBlobs []console.StreamRef
 
 	// Aside is the folder that holds the previous data, if any.
@@ -143,7 +140,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, err
 	}
 	done = describeRestore(dir, job)
-	if len(done.LackingBlobs) > 0 && (!o.Force || o.Complete) {
+	if !o.Force && len(done.LackingBlobs) > 0 {
 		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams}
 	}
 	if !o.Force && job.Unreadable != nil {
@@ -188,15 +185,6 @@ func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error)
 	return describeRestore(r.dir, job), nil
 }
 
-// Verify verifies the backup in o.Source and its blobs, and describes its contents.
-func (o Restore) Verify(ctx context.Context) (Restored, error) {
-	job, err := transfer.VerifyBackup(ctx, o.backup(o.previewProgress))
-	if err != nil {
-		return Restored{}, err
-	}
-	return describeBackup(job), nil
-}
-
 func (o Restore) backup(progress func(done, total uint64)) transfer.Backup {
 	if o.AsCaller == nil {
 		o.AsCaller = func(read func() error) error { return read() }
@@ -210,10 +198,10 @@ func (o Restore) previewProgress(done, total uint64) {
 	}
 }
 
-// describeBackup is the part of describeRestore that needs no data folder.
-func describeBackup(job *transfer.RestoreJob) Restored {
+// describeRestore predicts the result of a job.
+func describeRestore(dir string, job *transfer.RestoreJob) Restored {
 	r := Restored{
-		Made: job.Contents.Made, Lacking: job.Contents.Lacking, BlobBytes: job.BlobBytes, Unreadable: job.Unreadable != nil,
+		Made: job.Contents.Made, Lacking: job.Contents.Lacking, Unreadable: job.Unreadable != nil,
 		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost, ActivatedHooks: job.Hooks.Activated, LostHooks: job.Hooks.Lost,
 	}
 	for _, s := range job.Streams {
@@ -222,12 +210,6 @@ func describeBackup(job *transfer.RestoreJob) Restored {
 	for _, ref := range job.LackingBlobs {
 		r.LackingBlobs = append(r.LackingBlobs, console.StreamRef(ref))
 	}
-	return r
-}
-
-// describeRestore predicts the result of a job.
-func describeRestore(dir string, job *transfer.RestoreJob) Restored {
-	r := describeBackup(job)
 	r.OldID, _ = datadir.RelayID(dir) // a corrupt key must not prevent the restore
 	r.ID = r.OldID
 	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {

@@ -35,9 +35,6 @@ var ErrRecoveryFileNeeded = errors.New("this backup is encrypted: choose its rec
 type RestoreRequest struct {
 	File         string
 	RecoveryFile string // an age identity file; empty for an unencrypted backup
-
-	// Incomplete allows a backup that lacks blobs; see [RestoreSummary.LackingBlobs].
-	Incomplete bool
 }
 
 // RestoreSummary describes the effects of a restore that need the owner's attention.

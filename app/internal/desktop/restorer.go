@@ -61,7 +61,6 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 	}
 	defer job.Source.Close()
 	job.Force = true // the user has confirmed the preview
-	job.Complete = !request.Incomplete
 	if _, running := r.console().(*server.Server); !running {
 		_, err := restore.Run(ctx, job, r.folder)
 		return err

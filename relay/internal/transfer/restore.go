@@ -44,7 +44,6 @@ type RestoreJob struct {
 	Hooks      HookDiff
 	Unreadable error // set if the current data could not be read for comparison
 
-	BlobBytes    uint64      // size of the backup's blobs
 	LackingBlobs []store.Ref // streams with blobs that neither the backup nor the relay has
 
 	dir    string
@@ -76,11 +75,6 @@ func PreviewRestore(ctx context.Context, dir string, live *sqlite.Reader, b Back
 	return prepareRestore(ctx, dir, current, b)
 }
 
-// VerifyBackup is like PrepareRestore without any current data. The job must not be applied.
-func VerifyBackup(ctx context.Context, b Backup) (*RestoreJob, error) {
-	return prepareRestore(ctx, "", new(currentData), b)
-}
-
 func prepareRestore(ctx context.Context, dir string, current *currentData, b Backup) (*RestoreJob, error) {
 	info, err := b.File.Stat()
 	if err != nil {
@@ -95,9 +89,7 @@ func prepareRestore(ctx context.Context, dir string, current *currentData, b Bac
 		name:       uniqueName(dir, time.Now()),
 		size:       uint64(info.Size()),
 	}
-	if dir != "" {
-		r.blobs.local = blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir))
-	}
+	r.blobs.local = blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir))
 	for _, s := range current.streams {
 		r.blobs.names[blobstore.StreamOf(s).Dir()] = s.Ref
 	}

@@ -38,7 +38,7 @@ const (
 // blobRestore is the part of a restore that handles blobs. They go straight into the
 // relay's store, where the old database ignores them.
 type blobRestore struct {
-	local   *blobstore.Directory // nil if the backup is only verified
+	local   *blobstore.Directory
 	actions map[blobKey]blobAction
 	need    uint64 // bytes to write
 	added   []blobKey
@@ -74,15 +74,12 @@ func (r *RestoreJob) content(ctx context.Context, dir string, b archive.Blob) (d
 // planBlob verifies a blob of the backup and decides what to do with it.
 func (r *RestoreJob) planBlob(ctx context.Context, s store.Stream, b archive.Blob) error {
 	key := blobKey{blobstore.StreamOf(s).Dir(), b.ID}
-	r.BlobBytes += uint64(b.Size)
-	if r.blobs.local != nil {
-		switch _, err := blobstore.Verify(ctx, r.blobs.local, key.dir, b.ID); {
-		case err == nil:
-			r.blobs.actions[key] = keepBlob
-			return nil
-		case !errors.Is(err, blobstore.ErrNotFound) && !errors.Is(err, blobstore.ErrOffline):
-			r.blobs.actions[key] = replaceBlob
-		}
+	switch _, err := blobstore.Verify(ctx, r.blobs.local, key.dir, b.ID); {
+	case err == nil:
+		r.blobs.actions[key] = keepBlob
+		return nil
+	case !errors.Is(err, blobstore.ErrNotFound) && !errors.Is(err, blobstore.ErrOffline):
+		r.blobs.actions[key] = replaceBlob
 	}
 
 	_, err := r.content(ctx, key.dir, b)

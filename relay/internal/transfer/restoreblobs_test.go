@@ -253,7 +253,7 @@ func TestRestoreAdoptsWithoutDatabase(t *testing.T) {
 	r.must(os.WriteFile(filepath.Join(r.dir, "hearth.db"), []byte("garbage"), 0o600))
 	r.must(os.RemoveAll(filepath.Join(filepath.Dir(file), backup.BlobsFolder))) // the relay's own blobs suffice
 
-	relaytest.Restore(t, relay.Restore{File: file, Force: true, Complete: true}, r.dir)
+	relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
 	r.want(map[string][]string{"photos": {"newer", "old"}})
 }
 
@@ -269,11 +269,9 @@ func TestRestoreLackingBlobs(t *testing.T) {
 
 	to := newBlobRelay(t)
 	lacking := []console.StreamRef{relaytest.Ref("photos"), relaytest.Ref("videos")}
-	for _, o := range []relay.Restore{{File: file}, {File: file, Force: true, Complete: true}} {
-		_, err := o.Run(t.Context(), to.dir)
-		if incomplete, ok := errors.AsType[*relay.IncompleteError](err); !ok || !slices.Equal(incomplete.LackingBlobs, lacking) {
-			t.Errorf("got %v, want an IncompleteError for photos and videos", err)
-		}
+	_, err := relay.Restore{File: file}.Run(t.Context(), to.dir)
+	if incomplete, ok := errors.AsType[*relay.IncompleteError](err); !ok || !slices.Equal(incomplete.LackingBlobs, lacking) {
+		t.Errorf("got %v, want an IncompleteError for photos and videos", err)
 	}
 
 	relaytest.Restore(t, relay.Restore{File: file, Force: true}, to.dir)

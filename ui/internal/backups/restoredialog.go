@@ -89,8 +89,7 @@ func (d *RestoreDialog) preview() {
 			d.showProblem(err)
 		default:
 			confirm := widgets.NewButton("Restore and restart", d.restore)
-			d.request.Incomplete = len(preview.LackingBlobs) > 0
-			if d.request.Incomplete {
+			if len(preview.LackingBlobs) > 0 {
 				confirm.Text = "Restore anyway"
 			}
 			confirm.Importance = widget.DangerImportance
