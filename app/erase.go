@@ -12,7 +12,6 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
-	"hearth/relay"
 	"hearth/relay/console"
 )
 
@@ -81,7 +80,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
 	}
 
-	show := func(o admin.Owner) error {
+	err = server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
 		e, err := o.PreviewErasure(ctx, name)
 		if errors.Is(err, console.ErrNotFound) {
 			erased, err := o.ErasedStreams(ctx)
@@ -99,15 +98,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 			fmt.Fprintln(out, terminal.Printable(line))
 		}
 		return nil
-	}
-
-	err = server.WithOwner(ctx, c.FolderFlag, server.Read, show)
-	if _, interrupted := errors.AsType[*relay.UnfinishedError](err); interrupted {
-		if err := relay.EditKeys(ctx, folder, func(console.Devices) error { return nil }); err != nil { // completes it
-			return false, err
-		}
-		err = server.WithOwner(ctx, c.FolderFlag, server.Read, show)
-	}
+	})
 	return pending, err
 }
 

@@ -39,24 +39,9 @@ func BlobStreams(ctx context.Context, relay Relay) ([]string, error) {
 	}
 	defer r.close()
 
-	var names []string
-	for after := ""; ; {
-		var page protocol.BlobStreams
-		if err := r.call(ctx, http.MethodGet, blobStreamsPath+"?after="+after, nil, &page); err != nil {
-			return nil, blobError(err)
-		}
-
-		for _, name := range page.Names {
-			if _, err := protocol.ParseName(name); err != nil || name <= after {
-				return nil, errBlobOrder
-			}
-			after = name
-		}
-		names = append(names, page.Names...)
-		if !page.More || len(page.Names) == 0 {
-			return names, nil
-		}
-	}
+	var list protocol.BlobStreams
+	err = r.call(ctx, http.MethodGet, blobStreamsPath, nil, &list)
+	return list.Names, blobError(err)
 }
 
 // blobError turns the refusal of an unknown route into [ErrNoBlobs].

@@ -122,7 +122,7 @@ func TestRelayWithoutBlobs(t *testing.T) {
 func FuzzBlobPage(f *testing.F) {
 	f.Add(protocol.Encode(protocol.BlobPage{Blobs: []protocol.BlobInfo{{ID: BlobID{1}}, {ID: BlobID{2}}}, More: true}))
 	f.Add(protocol.Encode(protocol.BlobPage{More: true}))
-	f.Add(protocol.Encode(protocol.BlobStreams{Names: []string{"a", "b&c"}, More: true}))
+	f.Add(protocol.Encode(protocol.BlobStreams{Names: []string{"a", "b&c"}}))
 	var response atomic.Pointer[[]byte]
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write(*response.Load()) }))
 	f.Cleanup(server.Close)

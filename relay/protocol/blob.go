@@ -10,7 +10,7 @@ const (
 	// MaxBlob is the size of the largest blob, in bytes.
 	MaxBlob = 16 << 20
 
-	// MaxPageBlobs is the maximum and default number of blobs or streams per page.
+	// MaxPageBlobs is the maximum and default number of blobs per page.
 	MaxPageBlobs = 10_000
 )
 
@@ -31,10 +31,9 @@ func (id *BlobID) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// BlobStreams is a page of the streams that have blobs enabled, ordered by name.
+// BlobStreams lists the streams that have blobs enabled, ordered by name.
 type BlobStreams struct {
 	Names []string `cbor:"0,keyasint"`
-	More  bool     `cbor:"1,keyasint,omitempty"`
 }
 
 // BlobPage is a page of a stream's blobs, ordered by ID.

@@ -37,34 +37,20 @@ func (x *request) blob() (s blobstore.Stream, id protocol.BlobID, err error) {
 	return s, id, err
 }
 
-// parsePaging parses the query of a list.
-func (x *request) parsePaging() (after string, limit int, err error) {
-	q := httpkit.ParseQuery(x.r.URL.RawQuery, "after", "limit")
-	after, _ = q.One("after")
-	limit = int(q.Uint("limit", protocol.MaxPageBlobs, 1, protocol.MaxPageBlobs))
-	return after, limit, q.Err()
-}
-
 // listBlobStreams responds with the streams of the client's space that have blobs enabled.
 func (x *request) listBlobStreams() error {
-	after, limit, err := x.parsePaging()
-	if err != nil {
-		return err
-	}
 	all, err := x.handler.options.Blobs.Database.BlobStreams(x.r.Context())
 	if err != nil {
 		return err
 	}
 
-	var page protocol.BlobStreams
+	var list protocol.BlobStreams
 	for _, s := range all {
-		if s.Space == x.client.Space && s.Name > after {
-			page.Names = append(page.Names, s.Name)
+		if s.Space == x.client.Space {
+			list.Names = append(list.Names, s.Name)
 		}
 	}
-	page.More = len(page.Names) > limit
-	page.Names = page.Names[:min(len(page.Names), limit)]
-	_ = x.send(http.StatusOK, protocol.Encode(page))
+	_ = x.send(http.StatusOK, protocol.Encode(list))
 	return nil
 }
 
@@ -90,8 +76,11 @@ func (x *request) listBlobs() error {
 	if err != nil {
 		return err
 	}
-	text, limit, err := x.parsePaging()
-	if err != nil {
+
+	q := httpkit.ParseQuery(x.r.URL.RawQuery, "after", "limit")
+	text, _ := q.One("after")
+	limit := int(q.Uint("limit", protocol.MaxPageBlobs, 1, protocol.MaxPageBlobs))
+	if err := q.Err(); err != nil {
 		return err
 	}
 	var after *protocol.BlobID
