@@ -318,6 +318,29 @@ func TestBlobStoreOutage(t *testing.T) {
 	}
 }
 
+// A restore brings an erased stream back for reading only.
+func TestBlockedNameRefusesBlobs(t *testing.T) {
+	t.Parallel()
+	r := startBlobRelay(t, t.TempDir(), relay.Options{})
+	r.put("old", "200")
+	file := r.BackUp(t)
+	r.Stop(t)
+	r.check(relay.EditKeys(t.Context(), r.dir, func(keys console.Devices) error {
+		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("photos"))
+	}))
+	relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
+
+	r = startBlobRelay(t, r.dir, relay.Options{})
+	r.want(r.do("GET", r.url("old"), nil), "200 old")
+	r.put("new", "403 forbidden")
+	if file := r.file("new"); file != "" {
+		t.Errorf("%s was stored", file)
+	}
+
+	r.check(r.Console().(admin.Service).ReleaseStream(t.Context(), admin.StreamName(relaytest.Ref("photos"))))
+	r.put("new", "200")
+}
+
 func TestStreamCutoff(t *testing.T) {
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
 	t.Cleanup(func() { testhook.ClockOffset.Store(0) })

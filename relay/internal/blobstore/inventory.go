@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // State is the result of a blob's last verification.
@@ -50,6 +51,7 @@ type Database interface {
 	RecordBlobs(ctx context.Context, s Stream, blobs ...Blob) error
 	MarkBlobs(ctx context.Context, s Stream, blobs ...Blob) error
 	ForgetBlobs(ctx context.Context, s Stream, ids ...protocol.BlobID) (bytes int64, err error)
+	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
 	Quota(space string) (limit, used uint64, ok bool)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/clock"
 	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // Service keeps a running relay's store and inventory consistent. It writes a blob before
@@ -72,7 +73,7 @@ type Upload struct {
 }
 
 // Put stores and records a blob, and enables blobs for its stream. It returns the errors of
-// [Store.Put] and of the database, or a *store.QuotaError.
+// [Store.Put] and of the database, a *store.QuotaError or a *store.ErasedError.
 func (svc *Service) Put(ctx context.Context, u Upload) (info protocol.BlobInfo, err error) {
 	known, err := svc.Database.Blob(ctx, u.Stream, u.ID)
 	if err != nil && !errors.Is(err, ErrNotFound) {
@@ -80,6 +81,15 @@ func (svc *Service) Put(ctx context.Context, u Upload) (info protocol.BlobInfo, 
 	}
 	if err == nil && known.State == Intact {
 		u.IgnoreQuota = true // it already counts
+	}
+
+	// A restore brings an erased stream back under its blocked name.
+	erased, err := svc.Database.ErasedNames(ctx)
+	if err != nil {
+		return info, err
+	}
+	if _, blocked := erased[u.Ref]; blocked {
+		return info, &store.ErasedError{Ref: u.Ref}
 	}
 
 	if err := svc.Prepare(ctx); err != nil {
