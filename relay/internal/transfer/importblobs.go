@@ -9,6 +9,7 @@ import (
 	"hearth/relay/archive"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/store"
 )
 
 // wantsBlob reports whether the import must store a blob of s. A stream that is ahead of the
@@ -59,4 +60,12 @@ func (j *importJob) storeBlobs(ctx context.Context, it *recordIterator, s import
 		records = append(records, blobstore.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored})
 	}
 	return records, nil
+}
+
+// discardBlobs deletes the blobs of s unless the import has created it. Nothing else would.
+func (j *importJob) discardBlobs(ctx context.Context, s store.Stream) {
+	_, err := j.store.Stream(ctx, s.Ref)
+	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+		_ = j.blobs.DeleteDir(ctx, blobstore.StreamOf(s).Dir()) // the import's own error matters more
+	}
 }

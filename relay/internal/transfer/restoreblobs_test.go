@@ -321,6 +321,37 @@ func TestImportRefusesIncrementalBackup(t *testing.T) {
 	to.want(map[string][]string{})
 }
 
+// A failed import, such as on a full disk, leaves no blobs without a stream. It keeps those that
+// were there before.
+func TestFailedImportRemovesItsBlobs(t *testing.T) {
+	from := newBlobRelay(t)
+	photos := from.put("photos", "two", "one") // in order of ID
+	file := from.export("photos")
+
+	for _, before := range [][]protocol.BlobID{nil, {blobID("two")}} {
+		to := newBlobRelay(t)
+		files := transfer.BlobsToRead(to.dir)
+		to.must(files.Create(t.Context()))
+		for _, id := range before {
+			_, err := files.Put(t.Context(), photos.Dir(), id, strings.NewReader("two"))
+			to.must(err)
+		}
+
+		obstacle := filepath.Dir(blobPath(filepath.Join(to.dir, "blobs"), photos, "one"))
+		to.must(os.MkdirAll(filepath.Dir(obstacle), 0o700))
+		if err := os.Symlink("missing", obstacle); err != nil {
+			t.Skip(err)
+		}
+
+		if to.load(file) == nil {
+			t.Fatal("the import succeeded")
+		}
+		if left, err := files.List(t.Context(), photos.Dir()); err != nil || !slices.Equal(left, before) {
+			t.Errorf("blobs = %v, %v, want %v", left, err, before)
+		}
+	}
+}
+
 // An old export does not bring back what a stream has deleted since.
 func TestImportKeepsBlobsDeleted(t *testing.T) {
 	r := newBlobRelay(t)
