@@ -120,10 +120,7 @@ func printStatus(out io.Writer, state statusJSON, o console.Overview) error {
 	}
 	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed+o.BlobBytes), terminal.FormatSize(o.DiskFree))
 	if o.AdoptedBytes > 0 {
-		line("adopted", "%s of blobs from before a restore; a clean-up frees them once the before-restore folders are deleted", terminal.FormatSize(o.AdoptedBytes))
-	}
-	for _, name := range o.RemovedStreams {
-		line("adopted", "a restore removed %s, but kept its blobs; hearth erase deletes them", terminal.Printable(name))
+		line("adopted", "%s of blobs from before a restore, which a clean-up keeps while the before-restore folders exist", terminal.FormatSize(o.AdoptedBytes))
 	}
 	if state.Held > 0 {
 		line("held", "%s since a restore: use hearth runs retry --held or hearth runs skip --held", terminal.Plural(uint64(state.Held), "run", "runs"))

@@ -117,9 +117,7 @@ type Overview struct {
 	BlobBytes uint64 // their total size
 
 	// AdoptedBytes is the size of the blobs that are kept from before the latest restore.
-	// RemovedStreams names the streams among them that the restore removed.
-	AdoptedBytes   uint64
-	RemovedStreams []string
+	AdoptedBytes uint64
 
 	// Refused counts refusals since the relay started.
 	Refused uint64

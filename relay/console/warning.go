@@ -11,6 +11,7 @@ type Warning struct {
 const (
 	WarningAlertsWaiting     = "alerts_waiting"     // a channel has not accepted alerts yet
 	WarningAlertsUndelivered = "alerts_undelivered" // the relay gave up on alerts
+	WarningBlobsLeft         = "blobs_left"         // a restore removed a stream and kept its blobs
 	WarningBlobsLost         = "blobs_lost"         // blobs are missing or corrupt
 	WarningBlobsOffline      = "blobs_offline"      // the blob store is missing as a whole
 	WarningClock             = "clock"              // streams hold events dated in the future

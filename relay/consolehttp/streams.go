@@ -29,8 +29,7 @@ type Overview struct {
 	Blobs     uint64 `json:"blobs,omitempty"`
 	BlobBytes uint64 `json:"blob_bytes,omitempty"`
 
-	AdoptedBytes   uint64   `json:"adopted_bytes,omitempty"`
-	RemovedStreams []string `json:"removed_streams,omitempty"`
+	AdoptedBytes uint64 `json:"adopted_bytes,omitempty"`
 
 	BackedUp     time.Time `json:"backed_up,omitzero"`
 	BackupFailed string    `json:"backup_failed,omitempty"`
@@ -46,7 +45,7 @@ func OverviewOf(o console.Overview) Overview {
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSlice(o.Damaged, DamageOf), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
-		AdoptedBytes: o.AdoptedBytes, RemovedStreams: o.RemovedStreams,
+		AdoptedBytes: o.AdoptedBytes,
 	}
 }
 
@@ -57,7 +56,7 @@ func (o Overview) Console() console.Overview {
 		Shared: o.Shared, Waiting: o.Waiting, Streams: o.Streams, Entries: o.Entries, Bytes: o.Bytes,
 		DiskUsed: o.DiskUsed, DiskFree: o.DiskFree, Refused: o.Refused, Damaged: mapSliceOrNil(o.Damaged, Damage.Console), Checked: o.Checked,
 		BackedUp: o.BackedUp, BackupFailed: o.BackupFailed, Warnings: o.Warnings, Blobs: o.Blobs, BlobBytes: o.BlobBytes,
-		AdoptedBytes: o.AdoptedBytes, RemovedStreams: o.RemovedStreams,
+		AdoptedBytes: o.AdoptedBytes,
 	}
 }
 

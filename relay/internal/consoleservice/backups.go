@@ -1,6 +1,7 @@
 package consoleservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,9 +10,12 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 )
 
@@ -97,7 +101,13 @@ func readAdopted(dir string) func() []transfer.AdoptedBlobs {
 func (sv StoreView) addAdopted(ctx context.Context, o *console.Overview, current []blobstore.Usage) {
 	size, removed := transfer.AdoptedBytes(ctx, sv.dir, sv.adopted(), current)
 	o.AdoptedBytes = size
-	for _, ref := range removed {
-		o.RemovedStreams = append(o.RemovedStreams, qualifiedName(ref))
+
+	// Computers recreate a removed stream at once, and "hearth erase" would erase the new one too.
+	for _, a := range removed {
+		o.Warnings = append(o.Warnings, console.Warning{
+			Code:   console.WarningBlobsLeft,
+			Title:  fmt.Sprintf("A restore removed %s, but kept its stored files (%s).", cmp.Or(a.Name, "a stream"), humanize.Bytes(a.Bytes)),
+			Advice: fmt.Sprintf("Once you no longer need the data from before the restore, delete the folder %s.", filepath.Join(sv.dir, datadir.BlobsDir, a.Dir)),
+		})
 	}
 }

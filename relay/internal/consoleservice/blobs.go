@@ -38,14 +38,7 @@ func (sv StoreView) addBlobTotals(ctx context.Context, streams []console.Stream)
 }
 
 // addBlobStatus adds the totals of all blobs and the warnings about them to o.
-func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) error {
-	list, err := sv.store.BlobStreams(ctx)
-	if err != nil {
-		return err
-	}
-
-	sv.addAdopted(ctx, o, list)
-
+func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list []blobstore.Usage) {
 	var lost uint64
 	var names []string
 	for _, u := range list {
@@ -74,7 +67,6 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview) erro
 				"or create the empty file %s there so that computers upload their files again.", root, blobstore.MarkerFile),
 		})
 	}
-	return nil
 }
 
 // blobFaults describes the lost blobs of each stream.

@@ -47,7 +47,8 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	ctx, cancel := context.WithTimeout(svc.relay.Context, problemQueryTimeout)
 	defer cancel()
 	var blobs console.Overview
-	_ = svc.addBlobStatus(ctx, &blobs) // a failing database is reported above
+	streams, _ := svc.Store.BlobStreams(ctx) // a failing database is reported above
+	svc.addBlobStatus(ctx, &blobs, streams)
 	for _, w := range blobs.Warnings {
 		add("stored files missing", w.Title+" "+w.Advice)
 	}

@@ -163,8 +163,13 @@ func (sv StoreView) Overview(ctx context.Context) (console.Overview, error) {
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.DatabaseFreeBytes(sv.dir),
 		Damaged: toDamage(sv.store.Damaged()),
 	}
-	err = sv.addBlobStatus(ctx, &o)
-	return o, err
+	list, err := sv.store.BlobStreams(ctx)
+	if err != nil {
+		return console.Overview{}, err
+	}
+	sv.addBlobStatus(ctx, &o, list)
+	sv.addAdopted(ctx, &o, list)
+	return o, nil
 }
 
 func toDamage(list []*store.CorruptError) []console.Damage {

@@ -74,8 +74,8 @@ func adoptedIDs(list []AdoptedBlobs, dir string) map[protocol.BlobID]bool {
 }
 
 // AdoptedBytes returns the size of the adopted blobs that a clean-up cannot delete: the
-// protected ones, and those of removed streams. It also names these streams.
-func AdoptedBytes(ctx context.Context, dir string, list []AdoptedBlobs, current []blobstore.Usage) (size uint64, removed []store.Ref) {
+// protected ones, and those of removed streams. It also returns the latter.
+func AdoptedBytes(ctx context.Context, dir string, list []AdoptedBlobs, current []blobstore.Usage) (size uint64, removed []AdoptedBlobs) {
 	if len(list) == 0 {
 		return 0, nil
 	}
@@ -89,8 +89,8 @@ func AdoptedBytes(ctx context.Context, dir string, list []AdoptedBlobs, current 
 		}
 
 		size += a.Bytes
-		if !exists && a.Name != "" {
-			removed = append(removed, a.Ref)
+		if !exists {
+			removed = append(removed, a)
 		}
 	}
 	return size, removed

@@ -191,8 +191,10 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 
 	wantAdopted := func(size int, protected ...string) {
 		t.Helper()
-		if o := r.overview(); o.AdoptedBytes != uint64(size) || !slices.Equal(o.RemovedStreams, []string{"videos"}) {
-			t.Errorf("adopted %d bytes with the removed streams %v, want %d and videos", o.AdoptedBytes, o.RemovedStreams, size)
+		o := r.overview()
+		if o.AdoptedBytes != uint64(size) || len(o.Warnings) != 1 || !strings.Contains(o.Warnings[0].Title, "videos") ||
+			!strings.Contains(o.Warnings[0].Advice, videos.Dir()) || strings.Contains(o.Warnings[0].Advice, "erase") {
+			t.Errorf("adopted %d bytes with the warnings %v, want %d and the directory of videos", o.AdoptedBytes, o.Warnings, size)
 		}
 		got, err := transfer.ProtectedBlobs(r.dir, photos)
 		if err != nil || len(got) != len(protected) || len(got) > 0 && !got[blobID(protected[0])] {
@@ -217,10 +219,15 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 	r.must(os.RemoveAll(first.Aside))
 	wantAdopted(len("film"))
 
+	// The advice must not cost the stream that a computer has created under the same name.
+	r.put("videos", "again")
+	wantAdopted(len("film"))
+
 	r.must(transfer.BlobsToRead(r.dir).DeleteDir(t.Context(), videos.Dir()))
-	if o := r.overview(); o.AdoptedBytes != 0 || len(o.RemovedStreams) > 0 {
-		t.Errorf("adopted %d bytes with the removed streams %v, want none", o.AdoptedBytes, o.RemovedStreams)
+	if o := r.overview(); o.AdoptedBytes != 0 || len(o.Warnings) > 0 {
+		t.Errorf("adopted %d bytes with the warnings %v, want none", o.AdoptedBytes, o.Warnings)
 	}
+	r.want(map[string][]string{"photos": {"corrupt", "missing", "newer"}, "videos": {"again"}})
 }
 
 func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
