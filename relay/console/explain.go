@@ -176,7 +176,7 @@ var explanations = []struct {
 		when:  func(r Refusal) bool { return strings.Contains(r.Message, `" was erased`) }, // see store.ErasedError
 		title: "A client tried to write to {stream}, which was erased.",
 		cause: "The name is blocked, so that apps do not upload their data again.",
-		hint:  "Remove the folder or stream from that app, or release the name in Streams.",
+		hint:  "Remove the folder or stream from that app, or release the name with “hearth erase --release”.",
 	},
 	{
 		code:  "forbidden",

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -14,7 +13,6 @@ import (
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -81,7 +79,7 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 // erase waits for the outcome after Cancel, because the erasure may already be committed.
 func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 	finish := func(err error) {
-		result := "The stream is erased. To use its name again, release it with “Erased…” in Streams."
+		result := "The stream is erased. Its name stays blocked until you run “hearth erase --release”."
 		if errors.Is(err, context.Canceled) {
 			result = "Cancelled. Nothing was erased."
 		} else if err != nil {
@@ -100,58 +98,4 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef) {
 	}, finish)
 	d.Locked = true
 	d.Show(widgets.Page(text("Erasing… Devices cannot sync until this is finished."), widgets.ButtonRow(widgets.NewButton("Cancel", cancel))), nil)
-}
-
-// newErasedButton returns a button that is visible while names are blocked.
-func (v *Screen) newErasedButton() *widget.Button {
-	b := widgets.NewButton("Erased…", v.listErased)
-	b.Hide()
-	v.erasedButtons = append(v.erasedButtons, b)
-	return b
-}
-
-// setErased updates the blocked names.
-func (v *Screen) setErased(list []admin.ErasedStream) {
-	changed := len(list) != len(v.erased)
-	v.erased = list
-	if !changed {
-		return
-	}
-
-	for _, b := range v.erasedButtons {
-		b.Hidden = len(list) == 0
-	}
-	v.toolbar.Refresh()
-	v.emptyView.Refresh()
-}
-
-// listErased shows the blocked names, each with a button that releases it.
-func (v *Screen) listErased() {
-	w := widgets.WindowOf(v.body)
-	d := widgets.NewPagedDialog(w, "Erased streams", dialogWidth, func() {})
-	if !d.Open() {
-		return
-	}
-
-	rows := widgets.VBox(style.SmallGap)
-	for _, s := range v.erased {
-		name := widgets.Bold(format.FullName(console.StreamRef(s.StreamName)))
-		name.Truncate = true
-		release := widgets.NewButton("Release", func() {
-			d.Close()
-			v.env.RunAsync(func(ctx context.Context) (func(), error) {
-				return v.env.Reload, v.env.Console.ReleaseStream(ctx, s.StreamName)
-			}, func(err error) { widgets.ShowError(w, "Cannot release the name", err) })
-		})
-		rows.Add(widgets.HBoxGrow(style.Gap, 0, name, widgets.NewLabel("erased "+format.Ago(s.Erased, v.env.Now()), style.ColorMuted), release))
-	}
-
-	const maxHeight = 240
-	list := container.NewVScroll(rows)
-	list.SetMinSize(fyne.NewSize(0, min(rows.MinSize().Height, maxHeight)))
-	closeButton := widgets.NewButton("Close", d.Close)
-	d.Show(widgets.Page(
-		text("Nothing can write to these names. After you release one, apps that still use it create the stream again and upload their data."),
-		list, widgets.ButtonRow(closeButton),
-	), closeButton)
 }

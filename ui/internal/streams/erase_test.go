@@ -6,11 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
-	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
@@ -71,24 +68,4 @@ func TestEraseDialogOfService(t *testing.T) {
 	(&recordingEraser{command: "hearth erase diary"}).open(s, "diary")
 	uitest.WantText(t, s.Dialog(), "hearth erase diary", "Copy command")
 	uitest.WantNoText(t, s.Dialog(), "Erase and restart")
-}
-
-func TestReleaseErasedName(t *testing.T) {
-	dir := t.TempDir()
-	err := relay.EditKeys(t.Context(), dir, func(keys console.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(t.Context(), console.StreamRef{Space: "default", Name: "diary"})
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	h := screentest.NewIn(t, dir)
-	s := screentest.Open(h, New(h.Env))
-	s.Reload()
-	uitest.TapText(t, s.View.body, "Erased…")
-	uitest.WantText(t, s.Dialog(), "diary")
-	s.TapDialog("Release")
-	s.Reload()
-	uitest.WantNoText(t, s.View.body, "Erased")
-	s.Write("diary", "one")
 }

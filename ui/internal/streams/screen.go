@@ -3,7 +3,6 @@ package streams
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -42,8 +40,6 @@ type Screen struct {
 	scrollPending bool              // scroll to the selection once it is listed
 
 	lastTestEvent testEvent
-	erased        []admin.ErasedStream
-	erasedButtons []*widget.Button // in the toolbar and in the instructions
 
 	toolbar, panes *fyne.Container
 	split          widgets.MasterDetail
@@ -81,7 +77,7 @@ func New(env *shell.Env) *Screen {
 	v.header = widgets.NewSortHeader(&streamColumns, func(widgets.SortOrder) { v.applyFilter() })
 	v.showHidden = widgets.NewCheck("", func(bool) { v.applyFilter() })
 	v.summary.Truncate = true
-	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(140, v.filter), v.summary, v.showHidden, v.newButtons())
+	v.toolbar = widgets.HBoxGrow(style.SmallGap, 1, widgets.FixedWidth(160, v.filter), v.summary, v.showHidden, v.newButtons())
 	v.panes = widgets.NewContainer(&v.split, widgets.Card(v.list.WithHeader(v.header)), widgets.Card(v.detail.content))
 	v.listView = container.NewBorder(v.toolbar, nil, nil, nil, widgets.NewContainer(widgets.TopMargin(12), v.panes))
 	v.urlLabel = widgets.Mono("")
@@ -105,7 +101,7 @@ func (v *Screen) newButtons() fyne.CanvasObject {
 	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
 	send.Hidden = v.env.Missing.Publisher
 	load.Hidden = v.env.Missing.Archives
-	return widgets.HBox(style.SmallGap, v.newErasedButton(), send, load)
+	return widgets.HBox(style.SmallGap, send, load)
 }
 
 // Title implements shell.Screen.
@@ -126,15 +122,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list streams: %w", err)
 	}
-
-	erased, err := v.env.Console.ErasedStreams(ctx)
-	if err != nil && !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, console.ErrNotFound) { // a partial console or an older service
-		return nil, fmt.Errorf("cannot list erased streams: %w", err)
-	}
-	return func() {
-		v.setErased(erased)
-		v.show(all, more)
-	}, nil
+	return func() { v.show(all, more) }, nil
 }
 
 // listStreams reads the list in pages to keep each read short.
