@@ -17,7 +17,7 @@ func newBlobService(ctx context.Context, dir string, db *sqlite.Store) *blobstor
 	_ = files.RemoveTemp(ctx) // the relay also starts without the store
 	return &blobstore.Service{
 		Store: files, Database: db, Disk: func() (free, total uint64) { return datadir.DiskSpace(root) },
-		Protected: func(_ context.Context, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
+		Protected: func(s blobstore.Stream) (map[protocol.BlobID]bool, error) {
 			return transfer.ProtectedBlobs(dir, s)
 		},
 	}

@@ -26,7 +26,7 @@ type Service struct {
 	Disk func() (free, total uint64)
 
 	// Protected, if set, returns those blobs of a stream that Delete must keep.
-	Protected func(ctx context.Context, s Stream) (map[protocol.BlobID]bool, error)
+	Protected func(s Stream) (map[protocol.BlobID]bool, error)
 
 	// mu is locked to delete blobs, and read-locked to record one.
 	mu       sync.RWMutex
@@ -35,9 +35,6 @@ type Service struct {
 
 	uploads uploads
 }
-
-// Check returns [ErrOffline] if the store is missing although the inventory has blobs.
-func (svc *Service) Check(ctx context.Context) error { return Check(ctx, svc.Store, svc.Database) }
 
 // Check returns [ErrOffline] if a store is missing although its inventory has blobs.
 func Check(ctx context.Context, s Store, inventory Inventory) error {
@@ -53,9 +50,9 @@ func Check(ctx context.Context, s Store, inventory Inventory) error {
 	return err
 }
 
-// Prepare creates the store for its first blob. It returns the error of [Service.Check].
+// Prepare creates the store for its first blob. It returns the error of [Check].
 func (svc *Service) Prepare(ctx context.Context) error {
-	if err := svc.Check(ctx); err != nil {
+	if err := Check(ctx, svc.Store, svc.Database); err != nil {
 		return err
 	}
 	return svc.Store.Create(ctx)
@@ -147,7 +144,7 @@ func (svc *Service) Open(ctx context.Context, s Stream, id protocol.BlobID) (io.
 // List returns at most limit intact blobs that follow after. It returns [ErrOffline] during an
 // outage, so that no client takes a listed blob for a usable copy.
 func (svc *Service) List(ctx context.Context, s Stream, after *protocol.BlobID, limit int) (page protocol.BlobPage, err error) {
-	if err := svc.Check(ctx); err != nil {
+	if err := Check(ctx, svc.Store, svc.Database); err != nil {
 		return page, err
 	}
 
@@ -199,7 +196,7 @@ func (svc *Service) Hold() (release func()) {
 // returns their size in bytes. It ignores unknown blobs.
 func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID) (freed int64, err error) {
 	if svc.Protected != nil {
-		protected, err := svc.Protected(ctx, s)
+		protected, err := svc.Protected(s)
 		if err != nil {
 			return 0, fmt.Errorf("finding the protected blobs: %w", err)
 		}

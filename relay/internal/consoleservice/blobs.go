@@ -16,11 +16,6 @@ import (
 	"hearth/relay/store"
 )
 
-// blobStore returns the relay's blob store, for reading.
-func (sv StoreView) blobStore() *blobstore.Directory {
-	return transfer.BlobsToRead(sv.dir)
-}
-
 // addBlobTotals sets the blob counts and sizes of streams.
 func (sv StoreView) addBlobTotals(ctx context.Context, streams []console.Stream) error {
 	list, err := sv.store.BlobStreams(ctx)
@@ -58,7 +53,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 				"Restore a backup to get earlier versions back, or run hearth cleanup to give them up.",
 		})
 	}
-	if o.Blobs > 0 && errors.Is(sv.blobStore().Check(ctx), blobstore.ErrOffline) {
+	if o.Blobs > 0 && errors.Is(transfer.BlobsToRead(sv.dir).Check(ctx), blobstore.ErrOffline) {
 		root := filepath.Join(sv.dir, datadir.BlobsDir)
 		o.Warnings = append(o.Warnings, console.Warning{
 			Code:  console.WarningBlobsOffline,

@@ -231,7 +231,7 @@ func (sv StoreView) verify(ctx context.Context, only console.StreamRef, progress
 
 	v := ToVerification(verified)
 	blobs := blobstore.Verifier{
-		Store: sv.blobStore(), Inventory: sv.store, Only: store.Ref(only),
+		Store: transfer.BlobsToRead(sv.dir), Inventory: sv.store, Only: store.Ref(only),
 		Progress: func(done uint64) { progress(v.Bytes+min(done, blobBytes), v.Bytes+blobBytes) },
 	}
 	if running != nil {
@@ -268,5 +268,5 @@ func isError[E error](err error) bool {
 
 // Export implements [console.Archives].
 func (sv StoreView) Export(ctx context.Context, to io.Writer, streams []console.StreamRef) error {
-	return mapNotFound(transfer.Export(ctx, sv.store, sv.blobStore(), to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
+	return mapNotFound(transfer.Export(ctx, sv.store, transfer.BlobsToRead(sv.dir), to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
 }
