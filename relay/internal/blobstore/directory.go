@@ -1,6 +1,7 @@
 package blobstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -176,16 +177,15 @@ func (d *Directory) names(ctx context.Context, dir string, length int) (names []
 }
 
 // Delete implements [Store]. A power loss can undo it.
-func (d *Directory) Delete(ctx context.Context, dir string, ids ...protocol.BlobID) error {
+func (d *Directory) Delete(ctx context.Context, dir string, ids ...protocol.BlobID) (err error) {
 	if err := d.Check(ctx); err != nil {
 		return err
 	}
 	for _, id := range ids {
-		if err := robustio.RemoveAll(d.path(dir, id)); err != nil {
-			return err
-		}
+		removeErr := robustio.RemoveAll(d.path(dir, id)) // on Windows, a reader prevents it
+		err = cmp.Or(err, removeErr)
 	}
-	return nil
+	return err
 }
 
 // DeleteDir implements [Store].

@@ -184,6 +184,24 @@ func TestDeleteWaitsAndProtects(t *testing.T) {
 	})
 }
 
+// The records are gone by then, so a blob that cannot be deleted must not keep the others.
+func TestDeleteContinues(t *testing.T) {
+	f := newFixture(t)
+	stuck, purged := f.put("stuck"), f.put("purged")
+	loop := filepath.Join(f.root, f.stream.Dir(), stuck.String()[:2])
+	check(t, os.RemoveAll(loop))
+	if err := os.Symlink(loop, loop); err != nil {
+		t.Skip(err)
+	}
+
+	if _, err := f.Delete(t.Context(), f.stream, []protocol.BlobID{stuck, purged}); err == nil {
+		t.Error("Delete reported no error")
+	}
+	if _, err := blobstore.Size(t.Context(), f.Store, f.stream.Dir(), purged); !errors.Is(err, blobstore.ErrNotFound) {
+		t.Errorf("the second blob: got %v, want ErrNotFound", err)
+	}
+}
+
 // A crash between the rename and the record leaves a blob that only verification finds.
 func TestAdopt(t *testing.T) {
 	f := newFixture(t)

@@ -42,7 +42,7 @@ type Store interface {
 	// List lists a directory's blobs in ascending order. A missing directory is empty.
 	List(ctx context.Context, dir string) ([]protocol.BlobID, error)
 
-	// Delete deletes blobs, and ignores those that do not exist.
+	// Delete deletes blobs, and ignores those that do not exist. It continues after an error.
 	Delete(ctx context.Context, dir string, ids ...protocol.BlobID) error
 
 	// DeleteDir deletes a directory with all its blobs, if it exists.

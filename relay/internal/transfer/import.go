@@ -220,7 +220,7 @@ func (j *importJob) apply(ctx context.Context, from io.Reader) error {
 }
 
 // importStream adds the blobs and entries that the local stream lacks. The blobs' records
-// come last, because they need the stream. After a crash, verification also adds them.
+// come last, because they need the stream. After a crash, the next import adds them.
 func (j *importJob) importStream(ctx context.Context, it *recordIterator, s importedStream) error {
 	// The directory may already hold the blobs of a stream that a restore removed.
 	if kept, err := j.blobs.List(ctx, blobstore.StreamOf(s.Stream).Dir()); err == nil && len(kept) == 0 {
