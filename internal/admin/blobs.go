@@ -16,6 +16,9 @@ type Blobs interface {
 
 	// StreamCutoff finds the entries of a stream that have reached an age.
 	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
+
+	// LostBlobs lists the missing and corrupt blobs of a stream, which clients do not see.
+	LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
 }
 
 // MaxDeletion is the maximum number of blobs in a BlobDeletion.
@@ -60,4 +63,11 @@ var streamCutoff = declare(Route{Pattern: "POST /streams/cutoff", MaxBody: maxSm
 // StreamCutoff implements [Owner].
 func (c Client) StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error) {
 	return streamCutoff.call(ctx, c, r)
+}
+
+var lostBlobs = declare(Route{Pattern: "POST /blobs/lost", MaxBody: maxSmallRequest}, Owner.LostBlobs)
+
+// LostBlobs implements [Owner].
+func (c Client) LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
+	return lostBlobs.call(ctx, c, stream)
 }

@@ -45,7 +45,7 @@ type CleanupPlan struct {
 
 	History         int64 // used by all earlier versions and deleted files
 	Frees, FreesAge int64 // in total, and by Keep alone
-	Spared int64 // used by the unfinished uploads that stay
+	Spared          int64 // used by the unfinished uploads that stay
 
 	Deleted []console.FileVersion // files that can be purged, largest first
 }

@@ -30,6 +30,9 @@ type Owner interface {
 	// Cutoff returns the relay's date, and the last position that was written at least age before.
 	Cutoff(ctx context.Context, stream string, age time.Duration) (now time.Time, position uint64, err error)
 
+	// LostBlobs returns the missing and corrupt blobs.
+	LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error)
+
 	// DeleteBlobs deletes blobs if the stream contains the cursor of their retirement.
 	DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (freed int64, err error)
 }

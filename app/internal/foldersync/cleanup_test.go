@@ -389,8 +389,10 @@ func TestLostBlobsAreUploadedAgain(t *testing.T) {
 	t.Parallel()
 	for _, damage := range []func(string) error{os.Remove, func(name string) error { return os.WriteFile(name, make([]byte, 200_082), 0o600) }} {
 		w, a, _ := pair(t, photos(2))
+		_, err := a.client.PutBlob(t.Context(), []byte("not announced"))
+		check(t, err)
 		names, _ := w.blobFiles()
-		check(t, damage(names[0]))
+		check(t, errors.Join(damage(names[0]), damage(names[1])))
 
 		c := w.computer("c")
 		c.wantProblems(map[string]string{"photos/0": "lost", "photos/1": "lost"})
@@ -405,6 +407,9 @@ func TestLostBlobsAreUploadedAgain(t *testing.T) {
 		w.runCleanup(a, Policy{})
 		if names, _ := w.blobFiles(); len(names) != 1 {
 			t.Errorf("%d blobs are left", len(names))
+		}
+		if lost, err := w.LostBlobs(t.Context(), "notes"); len(lost) > 0 || err != nil {
+			t.Errorf("the relay still reports %d lost blobs: %v", len(lost), err)
 		}
 	}
 }

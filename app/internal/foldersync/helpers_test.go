@@ -90,6 +90,10 @@ func (w *world) DeleteBlobs(ctx context.Context, stream string, retirement clien
 	return w.owner().DeleteBlobs(ctx, admin.BlobDeletion{Space: "default", Stream: stream, Retirement: retirement.String(), IDs: ids})
 }
 
+func (w *world) LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
+	return w.owner().LostBlobs(ctx, admin.StreamName{Space: "default", Name: stream})
+}
+
 // blobFiles returns the files of the relay's blobs and their total size.
 func (w *world) blobFiles() (names []string, size int64) {
 	filepath.WalkDir(filepath.Join(w.dir, "blobs"), func(name string, d fs.DirEntry, err error) error {

@@ -94,3 +94,7 @@ func (l localOwner) Cutoff(ctx context.Context, stream string, age time.Duration
 func (l localOwner) DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (int64, error) {
 	return l.owner.DeleteBlobs(ctx, admin.BlobDeletion{Space: l.space, Stream: stream, Retirement: retirement.String(), IDs: ids})
 }
+
+func (l localOwner) LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
+	return l.owner.LostBlobs(ctx, admin.StreamName{Space: l.space, Name: stream})
+}

@@ -48,7 +48,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 
 	target, err := f.openTarget(ctx, from, name, normalizePassphrase(passphrase), !follow)
 	if follow && isAny(err, client.ErrNotFound, errOtherFolder) {
-		return syncErr
+		return fmt.Errorf("the folder has not moved to %q: %w", name, syncErr)
 	}
 	if err != nil {
 		return err
@@ -104,6 +104,12 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 
 	if _, err := client.BlobStreams(ctx, f.relay); err != nil {
 		return nil, err
+	}
+
+	if create {
+		if old, err := (Options{Relay: f.options.Relay, Passphrase: passphrase}).openStream(ctx, from); err == nil {
+			return nil, errors.Join(errors.New("this is the folder's current passphrase; choose a new one"), old.Close())
+		}
 	}
 
 	s := &start{From: []string{f.options.Stream}}

@@ -15,7 +15,7 @@ import (
 // move moves or follows, and remembers the result as the commands do.
 func (c *computer) move(w *world, stream string) {
 	c.t.Helper()
-	check(c.t, c.Move(c.t.Context(), stream, "new secret"))
+	check(c.t, c.Move(c.t.Context(), stream, "secret of "+stream))
 	w.stream, w.key = c.Stream(), c.Key()
 	c.o.Stream, c.o.Key = w.stream, w.key
 }
@@ -80,7 +80,7 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 		}
 		killed = runUntilKilled(func() { a.move(w, stream) })
 
-		a.o.Stream, a.o.Passphrase = "", "new secret" // the key may not have been saved
+		a.o.Stream, a.o.Passphrase = "", "secret of "+stream // the key may not have been saved
 		a.reopen()
 		if a.Stream() != stream {
 			a.move(w, stream)
@@ -113,10 +113,10 @@ func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
 func TestMoveRefusals(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
-	w.stream, w.key = "other", nil
-	w.computer("other")
+	w.stream, w.key = "unrelated", nil
+	check(t, w.computer("b").Move(t.Context(), "other", "its own"))
 	for _, test := range []struct{ stream, passphrase, want string }{
-		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"other", "secret", "another folder"}, {"other", "x", "another passphrase"},
+		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"new", "secret", "current passphrase"}, {"other", "its own", "another folder"}, {"other", "x", "another passphrase"},
 	} {
 		if err := a.Move(t.Context(), test.stream, test.passphrase); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%+v: got error %v", test, err)

@@ -38,6 +38,7 @@ type Plan struct {
 	Expired, Purged int       // versions
 	Paths           []string  // whose versions are purged, including former names; sorted
 
+	Lost    int // missing or corrupt blobs, which are given up once nothing needs them
 	Frees   int64
 	History int64 // of all earlier versions and deleted files
 	Spared  int64 // of unfinished uploads, which are kept for seven days
@@ -223,9 +224,9 @@ func (c *Cleanup) purgedContents(names []string, d *decision) (map[hash]bool, er
 		case err != nil:
 			return nil, err
 		case f.head.Vector == nil:
-			return nil, fmt.Errorf("cannot purge %q: the folder's history has no such path", name)
+			return nil, fmt.Errorf("cannot purge %q: the history has no such path; a file that never arrived counts as an unfinished upload", name)
 		case f.head.Kind != kindNone:
-			return nil, fmt.Errorf("cannot purge %q: delete it and let the folder sync first", name)
+			return nil, fmt.Errorf("cannot purge %q: it is still a current file on the relay; delete it, and sync the deletion first", name)
 		}
 	}
 
@@ -302,6 +303,17 @@ func (c *Cleanup) chooseBlobs(ctx context.Context, d *decision) error {
 		d.repack = append(d.repack, small...)
 	}
 	slices.Reverse(d.repack) // keeps the chunks of a file in order
+
+	lost, err := c.owner.LostBlobs(ctx, c.name)
+	if err != nil {
+		return err
+	}
+	d.Lost = len(lost)
+	for _, id := range lost {
+		if !c.log.lost[id] { // not in the log, so only this ends the relay's warning
+			listed[id] = client.Blob{}
+		}
+	}
 
 	return c.chooseUnused(d, listed)
 }

@@ -124,7 +124,7 @@ func restore(ctx context.Context, o Options, r *replica, version record) (kept s
 		return "", err
 	}
 	if errors.Is(s.err, errLost) {
-		return "", fmt.Errorf("the relay lacks this version of %s; after a clean-up, sync the folder first", l.Path)
+		return "", fmt.Errorf("the relay no longer has this version of %s, or a clean-up has moved it; sync the folder to find out", l.Path)
 	}
 
 	t.syncStaged(s)

@@ -129,6 +129,9 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	if err == nil {
 		fmt.Fprintf(out, "Freed %s.\n", formatSize(freed))
 	}
+	if err == nil && freed < plan.Frees*9/10 {
+		fmt.Fprintln(out, `The rest is in use again, or protected after a restore; see "hearth status".`)
+	}
 	return err
 }
 
@@ -151,7 +154,14 @@ func (c *Cleanup) printPlan(out io.Writer, plan foldersync.Plan) bool {
 		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days; --unfinished removes them now.\n", formatSize(plan.Spared))
 	}
 
-	if plan.Frees == 0 && plan.Expired+plan.Purged == 0 {
+	if plan.Lost > 0 {
+		fmt.Fprintf(out, "Lost blobs: %d. Those that no kept version needs are given up.\n", plan.Lost)
+	}
+	if c.Weekly {
+		fmt.Fprintln(out, "From now on, this period is applied once a week.")
+	}
+
+	if plan.Frees == 0 && plan.Expired+plan.Purged+plan.Lost == 0 {
 		fmt.Fprintln(out, "Nothing to remove. To choose more, use --keep PERIOD or --purge PATH.")
 		return false
 	}

@@ -113,12 +113,12 @@ var hints = []struct {
 	hint string
 }{
 	{foldersync.ErrMissing, "nothing was deleted; mount or create the folder. To start over, " + startOver},
-	{foldersync.ErrOtherStream, "after a move, leave out --stream. To change the stream, " + startOver},
+	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
 	{foldersync.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local"`},
-	{foldersync.ErrState, "if the disk is not full, " + startOver},
+	{foldersync.ErrState, "make room on the data folder's disk, which also a clean-up needs. If it is not full, " + startOver},
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer. If the stream was created again, " + startOver},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
-	{client.ErrUnavailable, `start the relay or "hearth link", or choose a relay with --relay`},
+	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
 	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota`},
 	{client.ErrForbidden, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"; if not, check the access key`},
 	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},

@@ -25,8 +25,8 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 	if err := s.moveTo(ctx, folder, stream, passphrase); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. The other computers stop and ask for it.\n", s.Stream)
-	fmt.Fprintf(out, "Earlier content stays in %q, readable with the old key, until you run \"hearth erase %s\" on the relay's computer.\n", old, old)
+	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. Each computer asks for it once.\n", s.Stream)
+	fmt.Fprintf(out, "Until %q is erased, it holds the earlier content for the old key. Run \"hearth erase %s\" on the relay's computer.\n", old, old)
 	return nil
 }
 

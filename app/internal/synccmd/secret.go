@@ -43,7 +43,7 @@ func (s *session) openFolder(ctx context.Context, known bool) (*foldersync.Folde
 
 	var err error
 	if s.Key == nil {
-		s.printer.warn(fmt.Sprintf("the passphrase does not open the stream %q; trying the stored key", s.Stream))
+		s.printer.warn(fmt.Sprintf("using the stored key, because the passphrase is not that of the stream %q", s.Stream))
 		s.Key, err = folderkey.Load(ctx, s.state)
 	} else {
 		s.printer.warn(fmt.Sprintf("the stored key does not open the stream %q", s.Stream))

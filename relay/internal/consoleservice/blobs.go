@@ -107,3 +107,20 @@ func (svc *Service) StreamCutoff(ctx context.Context, r admin.CutoffRequest) (ad
 	position, err := svc.Store.WrittenUntil(ctx, store.Ref{Space: r.Space, Name: r.Stream}, now.Add(-r.Age))
 	return admin.Cutoff{Now: now, Position: position}, mapNotFound(err)
 }
+
+// LostBlobs implements [admin.Service].
+func (svc *Service) LostBlobs(ctx context.Context, stream admin.StreamName) (ids []protocol.BlobID, err error) {
+	list, err := svc.Store.BlobStreams(ctx)
+	i := slices.IndexFunc(list, func(u blobstore.Usage) bool { return u.Ref == store.Ref(stream) && u.Lost > 0 })
+	if i < 0 {
+		return nil, err
+	}
+
+	blobs, err := blobstore.All(ctx, svc.Store, list[i].Stream)
+	for _, b := range blobs {
+		if b.State != blobstore.Intact {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids, err
+}

@@ -34,6 +34,7 @@ type cleanupDialog struct {
 	freesAge, freesPurge   *widgets.Label
 	period                 *widgets.DropDown
 	deleted                *deletedList
+	unfinished             *widget.Check
 }
 
 func (v *Screen) openCleanupDialog(f console.Folder) {
@@ -78,11 +79,14 @@ func (d *cleanupDialog) showForm(keep *time.Duration, plan admin.CleanupPlan) {
 	d.freesPurge = widgets.NewLabel("", theme.ColorNameForeground)
 	d.deleted = newDeletedList(plan.Deleted, d.replan)
 
+	d.unfinished = widgets.NewCheck("Also remove "+size(plan.Spared)+" of unfinished uploads, which are kept for 7 days", func(bool) { d.replan() })
+	d.unfinished.Hidden = plan.Spared == 0
+
 	purge := widgets.VBox(4, widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Remove deleted files for good"), d.freesPurge), d.deleted.content)
 	purge.Hidden = len(plan.Deleted) == 0
 	d.setForm(d.period, d.intro,
 		widgets.VBox(2, widgets.HBoxGrow(style.SmallGap, 1, widgets.Bold("Keep earlier versions for"), widgets.HBoxLeft(d.period), d.freesAge), d.effect),
-		purge,
+		purge, d.unfinished,
 		widgets.VBox(2, widgets.NewParagraph("The data is removed from History on all devices. This cannot be undone.", theme.ColorNameForeground), d.caveats),
 	)
 	d.showPlan(plan)
@@ -101,7 +105,7 @@ func periodName(period time.Duration) string {
 func (d *cleanupDialog) keep() time.Duration { return d.periods[d.period.SelectedIndex()] }
 
 func (d *cleanupDialog) policy() admin.CleanupPolicy {
-	p := admin.CleanupPolicy{Purge: d.deleted.selection()}
+	p := admin.CleanupPolicy{Purge: d.deleted.selection(), Unfinished: d.unfinished.Checked}
 	if d.keep() != forever {
 		p.Keep = new(d.keep())
 	}

@@ -23,6 +23,7 @@ type fakeManager struct {
 	*screentest.FakeFolders
 	weekly  *time.Duration
 	deleted []console.FileVersion
+	spared  int64
 	planErr error
 }
 
@@ -44,6 +45,11 @@ func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPo
 		plan.Paths = append([]string{"old name.mov"}, p.Purge...)
 	}
 	plan.Frees = plan.FreesAge + 2e9*int64(len(p.Purge))
+	if p.Unfinished {
+		plan.Frees += m.spared
+	} else {
+		plan.Spared = m.spared
+	}
 	return plan, m.planErr
 }
 
@@ -104,6 +110,17 @@ func TestFreeUpSpace(t *testing.T) {
 	s.TapDialog("Remove 5.0 GB for good")
 	uitest.WantText(t, s.Dialog(), "Freed 5.0 GB", "more than 90 days ago")
 	s.wantCalls("clean up 2160h0m0s [Videos/50.mov]")
+}
+
+func TestRemoveUnfinishedUploads(t *testing.T) {
+	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	m.deleted = nil
+	m.spared = 7e9
+	s.chooseMore("Free up space…")
+	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
+	s.Drain()
+	s.TapDialog("Remove 7.0 GB for good")
+	s.wantCalls("clean up <nil> []")
 }
 
 func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
