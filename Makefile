@@ -253,7 +253,7 @@ bench-folders: ## Benchmark hearth sync against Syncthing; needs root; BENCH="-o
 	@scripts/confine.sh .cache/bench/bin/folders $(BENCH) .cache/bench/bin/hearth $(CURDIR)/.cache/bench
 
 .PHONY: bench-window
-bench-window: build ## Benchmark the window on a virtual display (15 minutes)
+bench-window: build ## Benchmark the window on a virtual display
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
 	@mkdir -p .cache/bench/bin
 	@go build -trimpath -buildvcs=false -o .cache/bench/bin/window ./bench/window

@@ -140,7 +140,7 @@ func TestDatabaseRefuses(t *testing.T) {
 
 	// Every trigger that rejects writes must have a case.
 	triggers := map[string]bool{"": true}
-	err = sqlitex.ExecuteTransient(conn, "SELECT name FROM sqlite_schema WHERE type = 'trigger' AND name <> 'run_moves_the_tail'",
+	err = sqlitex.ExecuteTransient(conn, "SELECT name FROM sqlite_schema WHERE type = 'trigger' AND sql LIKE '%RAISE%'",
 		&sqlitex.ExecOptions{ResultFunc: func(stmt *driver.Stmt) error {
 			triggers[stmt.ColumnText(0)] = true
 			return nil
