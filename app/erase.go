@@ -76,7 +76,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 		return false, err
 	}
 	if client != nil {
-		client.Close()
+		defer client.Close()
 		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
 	}
 

@@ -225,7 +225,7 @@ func (j *job) attempt(ctx context.Context, f folder, incremental bool) (k Kept, 
 		LostBlobs:   j.blobs.lost,
 	}
 	if k.Incremental {
-		list := append(j.blobs.list, listChecksum(j.blobs.list)...)
+		list := slices.Concat(j.blobs.list, listChecksum(j.blobs.list))
 		if err := durable.WriteFile(filepath.Join(f.path, name+listSuffix), list); err != nil {
 			return Kept{}, err
 		}

@@ -17,12 +17,12 @@ const day = 24 * time.Hour
 
 var keepNothing = Policy{Keep: new(time.Duration)}
 
-var errKilled = errors.New("killed")
+const killSignal = "killed"
 
-// runUntilKilled calls run, and reports whether it panicked with errKilled.
+// runUntilKilled calls run, and reports whether it panicked with killSignal.
 func runUntilKilled(run func()) (killed bool) {
 	defer func() {
-		if cause := recover(); cause == errKilled {
+		if cause := recover(); cause == killSignal {
 			killed = true
 		} else if cause != nil {
 			panic(cause)
@@ -78,8 +78,9 @@ func TestCleanupReturnsSpaceAfterAKillAtAnyStep(t *testing.T) {
 		cleanup := w.openCleanup(a)
 		left := step
 		cleanup.crashPoint = func() {
-			if left--; left < 0 {
-				panic(errKilled)
+			left--
+			if left < 0 {
+				panic(killSignal)
 			}
 		}
 		killed = runUntilKilled(func() {
@@ -172,7 +173,8 @@ func TestUnfinishedUploadIsSparedForAWeek(t *testing.T) {
 
 	_, err = a.client.PutBlob(t.Context(), []byte("new"))
 	check(t, err)
-	if w.runCleanup(a, Policy{Unfinished: true}); w.blobBytes() != 0 {
+	w.runCleanup(a, Policy{Unfinished: true})
+	if w.blobBytes() != 0 {
 		t.Error("an unfinished upload cannot be removed at once")
 	}
 }

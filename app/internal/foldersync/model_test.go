@@ -139,8 +139,9 @@ func (m *model) cleanUp() {
 
 	step, disturb := m.random.IntN(5), m.random.IntN(3)
 	cleanup.crashPoint = func() {
-		if step--; step == -1 && disturb == 0 {
-			panic(errKilled)
+		step--
+		if step == -1 && disturb == 0 {
+			panic(killSignal)
 		} else if step == -1 && disturb == 1 {
 			m.sync(other)
 		}
@@ -264,7 +265,8 @@ func (m *model) rename(c *computer, from, to string) {
 
 func (m *model) sync(c *computer) {
 	for _, p := range c.mustSync().Problems {
-		if !p.Purged && !(m.faults.lostBlobs && isAny(c.problems[p.Path], errLost, errRenaming)) {
+		lost := m.faults.lostBlobs && isAny(c.problems[p.Path], errLost, errRenaming)
+		if !p.Purged && !lost {
 			m.t.Fatalf("%s has the problem %v", c.o.Computer, p)
 		}
 	}

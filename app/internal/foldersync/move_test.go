@@ -72,8 +72,9 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 		stream := strings.Repeat("s", step)
 		left := step
 		a.crashPoint = func() {
-			if left--; left == 0 {
-				panic(errKilled)
+			left--
+			if left == 0 {
+				panic(killSignal)
 			}
 			b.apply(files{"f": stream + strings.Repeat("!", max(left, step-3))})
 			_, _ = b.Sync(t.Context()) // fails once the folder has moved
@@ -133,7 +134,7 @@ func TestIndexOfVersion1Opens(t *testing.T) {
 	a.close()
 	x, err := openIndex(filepath.Join(StateDir(a.o.Data, a.o.Dir), indexFile))
 	check(t, err)
-	for _, table := range strings.Fields("folder purges old_sizes blobs pieces uses lists") {
+	for table := range strings.FieldsSeq("folder purges old_sizes blobs pieces uses lists") {
 		check(t, x.exec("DROP TABLE "+table))
 	}
 	check(t, errors.Join(sqlitex.ExecuteScript(x.conn, "PRAGMA user_version = 1;", nil), x.Close()))

@@ -48,21 +48,22 @@ func (r *round) isPurged(l local) (bool, error) {
 // uploadChunks adds the chunks of l that the stream lacks to the batch.
 func (r *round) uploadChunks(ctx context.Context, l local) error {
 	var file *os.File
+	defer func() { _ = file.Close() }() // it was only read, and may be nil
+
 	var data []byte
 	for offset, c := range l.extents() {
-		if lacks, err := r.lacks(c); !lacks {
-			if err != nil {
-				return err
-			}
+		lacks, err := r.lacks(c)
+		if err != nil {
+			return err
+		}
+		if !lacks {
 			continue
 		}
 
-		var err error
 		if file == nil {
 			if file, err = r.tree.root.Open(l.disk); err != nil {
 				return failFile(l.Path, err)
 			}
-			defer file.Close()
 		}
 
 		if data, err = readChunk(data, file, offset, c); err != nil {
@@ -78,7 +79,7 @@ func (r *round) uploadChunks(ctx context.Context, l local) error {
 // lacks reports whether a chunk has to be uploaded now.
 func (r *round) lacks(c chunk) (bool, error) {
 	if r.packer.chunks[c.Hash] || r.uploadErr != nil {
-		return false, nil
+		return false, nil //nolint:nilerr // the pass returns it after the downloads
 	}
 	_, found, err := r.locate(c.Hash)
 	return !found && err == nil, err

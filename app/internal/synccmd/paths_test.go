@@ -19,7 +19,7 @@ func TestFolderPaths(t *testing.T) {
 		{".", "./gone/dir/", "gone/dir"},
 		{".", "Photos/gone/a", "gone/a"},
 		{".", "~/Photos/a", "a"},
-		{".", filepath.Join(dir, "cafe\u0301"), "caf\u00e9"},
+		{".", dir + "/cafe\u0301", "caf\u00e9"},
 		{"Photos/sub", "a", "sub/a"},
 		{"Photos/sub", "../a", "a"},
 		{"Photos", "", ""},

@@ -34,7 +34,7 @@ func newPrinter(out io.Writer, errs *os.File) *printer {
 	return &printer{out: out, errs: errs, isTerminal: term.IsTerminal(int(errs.Fd()))}
 }
 
-func (p *printer) print(s foldersync.Status) {
+func (p *printer) printStatus(s foldersync.Status) {
 	p.clear()
 	if !s.Recovered.Equal(p.recovered) {
 		p.recovered, p.upToDate = s.Recovered, false

@@ -11,7 +11,7 @@ func TestPrinterEscapesNamesAndDoesNotRepeat(t *testing.T) {
 	var out strings.Builder
 	p := &printer{out: &out, errs: &out}
 	for range 2 {
-		p.print(foldersync.Status{
+		p.printStatus(foldersync.Status{
 			Phase: foldersync.Idle, Problems: []foldersync.Problem{{Path: "\x1b[2J", Message: "denied"}}, Conflicts: []string{"a\nb"},
 		})
 	}

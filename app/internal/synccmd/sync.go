@@ -104,7 +104,7 @@ func (c *Sync) sync(ctx context.Context, data string, out io.Writer) (err error)
 		if status.Phase != foldersync.Retrying {
 			save()
 		}
-		s.printer.print(status)
+		s.printer.printStatus(status)
 		if status.Phase == foldersync.Idle && !s.moving {
 			weekly.Start(ctx, s.Options)
 		}

@@ -29,7 +29,7 @@ func (j *importJob) wantsBlob(ctx context.Context, s importedStream, b archive.B
 // checkBlob notes a conflict if s needs a blob that the archive only lists.
 func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.Blob) error {
 	if b.Data != nil || s.conflict != nil {
-		return nil
+		return nil //nolint:nilerr // the first conflict is reported later
 	}
 
 	wanted, err := j.wantsBlob(ctx, *s, b)

@@ -11,7 +11,6 @@ import (
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -37,7 +36,7 @@ var logColumns = &widgets.Columns{MinFlexWidth: 200, List: []widgets.Column{
 	{Title: "Message", Color: theme.ColorNameForeground},
 }}
 
-func newLogPane(env *shell.Env) *logPane {
+func newLogPane() *logPane {
 	v := &logPane{summary: widgets.NewLabel("", style.ColorMuted), fullText: widget.NewLabel("")}
 	v.fullText.Wrapping = fyne.TextWrapWord
 	v.fullText.Selectable = true

@@ -52,7 +52,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool) *Scr
 	v := &Screen{
 		env: env, HasTray: func() bool { return false },
 		share: shell.NewShareSwitch(env), open: shell.NewOpenSwitch(env, window), requireKeys: shell.NewRequireKeysSwitch(env, window),
-		folder: widget.NewLabel(folder), log: newLogPane(env),
+		folder: widget.NewLabel(folder), log: newLogPane(),
 		tabBar: widgets.HBox(4), pages: container.NewStack(),
 		status: widgets.NewParagraph(savingHint, style.ColorMuted),
 	}
