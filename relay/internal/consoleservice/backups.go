@@ -99,7 +99,7 @@ func readAdopted(dir string) func() []transfer.AdoptedBlobs {
 
 // addAdopted adds the blobs that are left from before a restore to o.
 func (sv StoreView) addAdopted(ctx context.Context, o *console.Overview, current []blobstore.Usage) {
-	size, removed := transfer.AdoptedBytes(ctx, sv.dir, sv.adopted(), current)
+	size, removed := transfer.AdoptedBytes(ctx, sv.dir, (*sv.adopted)(), current)
 	o.AdoptedBytes = size
 
 	// Computers recreate a removed stream at once, and "hearth erase" would erase the new one too.

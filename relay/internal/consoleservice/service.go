@@ -76,7 +76,7 @@ func New(r Relay) *Service {
 	// Verify uses half of the CPUs and leaves the rest for clients.
 	workers := runtime.GOMAXPROCS(0)/2 - 1
 	return &Service{
-		StoreView:    StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Editor.Store, workers: workers, backups: r.Backups, adopted: readAdopted(r.Dir)},
+		StoreView:    StoreView{id: r.ID, version: r.Version, dir: r.Dir, store: r.Editor.Store, workers: workers, backups: r.Backups, adopted: new(readAdopted(r.Dir))},
 		Editor:       r.Editor,
 		ActionTester: r.Tester,
 		Inbox:        r.Inbox,

@@ -46,13 +46,13 @@ type StoreView struct {
 	store       Reader
 	workers     int // hashing goroutines for Verify, in addition to the reader
 	backups     *backup.Manager
-	adopted     func() []transfer.AdoptedBlobs
+	adopted     *func() []transfer.AdoptedBlobs // a pointer keeps the released relay.Stopped comparable
 }
 
 // NewStoreView returns a view of the stopped relay with the given ID and data
 // folder.
 func NewStoreView(id, dir string, r Reader, backups *backup.Manager) StoreView {
-	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups, adopted: readAdopted(dir)}
+	return StoreView{id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0), backups: backups, adopted: new(readAdopted(dir))}
 }
 
 // Streams implements [console.Relay].
