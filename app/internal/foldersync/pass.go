@@ -65,12 +65,12 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		}
 	}
 
-	if err := cmp.Or(p.uploadErr, p.refusal); err != nil {
-		return err
-	}
-
-	if p.checked {
+	refusal := cmp.Or(p.uploadErr, p.refusal)
+	if p.checked && (refusal == nil || len(p.lost) == 0) {
 		f.repaired = time.Now()
+	}
+	if refusal != nil {
+		return refusal
 	}
 
 	maps.Copy(f.problems, p.invalid)
