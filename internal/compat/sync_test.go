@@ -120,7 +120,12 @@ func TestSharedFolder(t *testing.T) {
 		writeFile(t, dirA, "todo.md", "from a")
 		writeFile(t, dirA, "old.md", "deleted")
 		writeFile(t, dirA, "photo.jpg", image)
-		a.join(t, dirA)
+		isCurrent := a.build == os.Getenv("HEARTH_CURRENT")
+		if isCurrent {
+			a.join(t, dirA, "--format", "1")
+		} else {
+			a.join(t, dirA)
+		}
 		b.join(t, dirB, "--relay", a.url)
 		wantTree(t, dirB, map[string]string{"todo.md": "from a", "old.md": "deleted", "photo.jpg": image})
 
@@ -145,6 +150,29 @@ func TestSharedFolder(t *testing.T) {
 		wantTree(t, dirA, want)
 		wantTree(t, dirB, want)
 
-		compareJSON(t, "history", a.run(t, "history", dirA, "--json"), b.run(t, "history", dirB, "--json"))
+		released, current := a.run(t, "history", dirA, "--json"), b.run(t, "history", dirB, "--json")
+		if isCurrent {
+			released, current = current, released
+		}
+		compareJSON(t, "history", released, current)
 	})
+}
+
+func TestReleaseStopsAtFormat2(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterFirstRelease(t)
+	dir, other, secrets := t.TempDir(), t.TempDir(), t.TempDir()
+	current.serve(t)
+	current.join(t, dir)
+
+	writeFile(t, other, "todo.md", "not uploaded")
+	writeFile(t, secrets, "passphrase", "four or more random words")
+	cmd := released.command(t, "sync", other, "--once", "--stream", "notes", "--relay", current.url, "--passphrase-file", filepath.Join(secrets, "passphrase"))
+	cmd.Stderr = nil
+	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "update Hearth") {
+		t.Errorf("got %v: %s", err, out)
+	}
+
+	current.run(t, "sync", dir, "--once")
+	wantTree(t, dir, map[string]string{})
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // Two paired windows keep Go's src/net equal through offline edits, a conflict and a restore
-// of the relay, whose database reveals neither names nor contents.
+// of the relay, whose database and blobs reveal neither names nor contents.
 func TestSyncFolderBetweenWindows(t *testing.T) {
 	t.Parallel()
 	const passphrase = "correct horse"
@@ -180,8 +180,10 @@ func readFolder(dir string) (map[string]string, error) {
 func (f *folderPair) wantNoPlaintext(data string) {
 	f.t.Helper()
 	var stored []byte
-	for _, name := range []string{"hearth.db-wal", "hearth.db"} {
-		content, err := os.ReadFile(filepath.Join(data, name))
+	blobs, err := filepath.Glob(filepath.Join(data, "blobs", "*", "*", "*"))
+	f.check(err)
+	for _, name := range append(blobs, filepath.Join(data, "hearth.db-wal"), filepath.Join(data, "hearth.db")) {
+		content, err := os.ReadFile(name)
 		f.check(err)
 		stored = append(stored, content...)
 	}
@@ -193,7 +195,7 @@ func (f *folderPair) wantNoPlaintext(data string) {
 		for _, secret := range []string{name, path.Base(name), line} {
 			// Shorter texts and plain words can occur by chance.
 			if len(secret) >= 7 && strings.ContainsAny(secret, "./ ") && bytes.Contains(stored, []byte(secret)) {
-				f.t.Errorf("the database contains %.80q", secret)
+				f.t.Errorf("the relay stores %.80q", secret)
 			}
 		}
 	}
