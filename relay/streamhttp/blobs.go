@@ -144,8 +144,8 @@ func (x *request) storeBlob(body io.Reader) (b protocol.BlobInfo, err error) {
 
 	o := &x.handler.options
 	need := int64(blobstore.BufferSize)
-	if x.r.ContentLength < 0 && blobstore.Remote(o.Blobs.Store) {
-		need = protocol.MaxBlob // a bucket must know the size first
+	if x.r.ContentLength < 0 && blobstore.PropertiesOf(o.Blobs.Store).NeedsSize {
+		need = protocol.MaxBlob
 	}
 	memory, err := o.Bodies.Share(x.r).Reserve(x.r.Context(), need)
 	if err != nil {

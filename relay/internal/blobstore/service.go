@@ -36,11 +36,11 @@ type Service struct {
 	uploads uploads
 }
 
-// Check returns [ErrOffline] if a store is unavailable. A directory may be missing until its
+// Check returns [ErrOffline] if a store is unavailable. A lazy one may be missing until its
 // inventory has blobs.
 func Check(ctx context.Context, s Store, inventory Inventory) error {
 	offline := s.Check(ctx)
-	if offline == nil || Remote(s) {
+	if offline == nil || !PropertiesOf(s).Lazy {
 		return offline
 	}
 

@@ -59,7 +59,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 	case !errors.Is(err, blobstore.ErrOffline):
 	case errors.Is(err, bucket.ErrOtherCopy):
 		o.Warnings = append(o.Warnings, takeoverWarning("Folders cannot sync", sv.blobs.URL()))
-	case blobstore.Remote(sv.blobs.Store):
+	case !blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		offline.Title = "Folders cannot sync, because the relay cannot use its bucket."
 		offline.Advice = "Cause: " + strings.TrimPrefix(err.Error(), blobstore.ErrOffline.Error()+": ") + "."
 		o.Warnings = append(o.Warnings, offline)

@@ -135,12 +135,12 @@ func (r *RestoreJob) adopt(ctx context.Context, dir string, restored []blobstore
 
 // neverHadBlobs reports whether err only means that the folder blobs does not exist yet.
 func (r *RestoreJob) neverHadBlobs(err error) bool {
-	return errors.Is(err, blobstore.ErrOffline) && !blobstore.Remote(r.blobs.local)
+	return errors.Is(err, blobstore.ErrOffline) && blobstore.PropertiesOf(r.blobs.local).Lazy
 }
 
 // unusedBucket returns the bucket for the live blobs if the restore only reads it, or nil.
 func (r *RestoreJob) unusedBucket() blobstore.Store {
-	if r.blobs.inBucket == nil || blobstore.Remote(r.blobs.local) {
+	if r.blobs.inBucket == nil || !blobstore.PropertiesOf(r.blobs.local).OnDisk {
 		return nil
 	}
 	return r.blobs.inBucket.store
