@@ -21,7 +21,8 @@ import (
 )
 
 const (
-	// MarkerFile distinguishes a store from the empty mount point of its disk.
+	// MarkerFile distinguishes a store from the empty mount point of its disk. It is empty,
+	// or holds the stamp that [CheckOwner] reads.
 	MarkerFile = "hearth-blobs"
 
 	// tempDir holds the puts in progress.
@@ -31,8 +32,9 @@ const (
 // Directory is a [Store] in the file system. A blob is the file DIR/XX/ID, where XX is the
 // start of the ID, because some file systems limit the size of a directory.
 type Directory struct {
-	root    string
-	cleaned sync.Once
+	root     string
+	folderID func() (string, error) // nil unless the store holds a relay's live blobs
+	started  sync.Once
 }
 
 // NewDirectory returns the store at root, which may be a symbolic link. It does no I/O.
@@ -57,12 +59,24 @@ func (d *Directory) Check(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// RemoveTemp removes the temporary files of an earlier process. The first Put calls it.
+// RemoveTemp stamps a live store and removes the temporary files of an earlier process, unless
+// another data folder owns the store. The first Put calls it.
 func (d *Directory) RemoveTemp(ctx context.Context) error {
 	if err := d.Check(ctx); err != nil {
 		return err
 	}
-	d.cleaned.Do(func() { _ = os.RemoveAll(filepath.Join(d.root, tempDir)) }) // the next process tries again
+
+	d.started.Do(func() {
+		if CheckOwner(d) != nil {
+			return
+		}
+
+		// After an error, the next process tries again.
+		_ = os.RemoveAll(filepath.Join(d.root, tempDir))
+		if d.folderID != nil {
+			_ = d.Claim(ctx)
+		}
+	})
 	return nil
 }
 
@@ -205,9 +219,17 @@ func (d *Directory) names(ctx context.Context, dir string, length int) (names []
 	return names, nil
 }
 
+// checkDeletion returns nil if the store is available and belongs to no other data folder.
+func (d *Directory) checkDeletion(ctx context.Context) error {
+	if err := d.Check(ctx); err != nil {
+		return err
+	}
+	return CheckOwner(d)
+}
+
 // Delete implements [Store]. A power loss can undo it.
 func (d *Directory) Delete(ctx context.Context, dir string, ids ...protocol.BlobID) (err error) {
-	if err := d.Check(ctx); err != nil {
+	if err := d.checkDeletion(ctx); err != nil {
 		return err
 	}
 	for _, id := range ids {
@@ -222,7 +244,7 @@ func (d *Directory) DeleteDir(ctx context.Context, dir string) error {
 	if len(dir) != dirLength {
 		return fmt.Errorf("%q is not a directory of the blob store", dir)
 	}
-	if err := d.Check(ctx); err != nil {
+	if err := d.checkDeletion(ctx); err != nil {
 		return err
 	}
 	if err := robustio.RemoveAll(filepath.Join(d.root, dir)); err != nil {

@@ -209,6 +209,10 @@ func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID)
 	if err := svc.Prepare(ctx); err != nil {
 		return 0, err
 	}
+	if err := CheckOwner(svc.Store); err != nil { // before the records go
+		return 0, err
+	}
+
 	freed, err = svc.Database.ForgetBlobs(ctx, s, ids...)
 	if err != nil {
 		return 0, err

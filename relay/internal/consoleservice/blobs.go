@@ -53,6 +53,10 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 		})
 	}
 
+	if link := sv.blobs.ForeignLink(); link != "" {
+		o.Warnings = append(o.Warnings, takeoverWarning("Clean-ups cannot free space", link))
+	}
+
 	err := blobstore.Status(ctx, sv.blobs.Store)
 	offline := console.Warning{Code: console.WarningBlobsOffline, Title: "Folders cannot sync, because the relay cannot find their stored files."}
 	switch {

@@ -119,9 +119,7 @@ func (l *LiveBlobs) Path(dir string) string {
 	return filepath.Join(l.dir, datadir.BlobsDir, dir)
 }
 
-func (l *LiveBlobs) directory() *blobstore.Directory {
-	return blobstore.NewDirectory(filepath.Join(l.dir, datadir.BlobsDir))
-}
+func (l *LiveBlobs) directory() *blobstore.Directory { return blobDirectory(l.dir) }
 
 // location includes an endpoint from the environment, because another server may have an old copy.
 func (l *LiveBlobs) location() string { return l.config.OrEnvironment().Location() }

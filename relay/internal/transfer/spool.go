@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 )
@@ -36,7 +37,9 @@ func newSpool(dir string) (*spool, error) {
 
 // RemoveSpool removes the temporary file of an import from dir, if there is one.
 func RemoveSpool(dir string) error {
-	_ = os.Remove(filepath.Join(dir, datadir.BlobsDir, spoolFile)) // the store may be offline
+	if blobstore.CheckOwner(blobDirectory(dir)) == nil {
+		_ = os.Remove(filepath.Join(dir, datadir.BlobsDir, spoolFile)) // the store may be offline
+	}
 	if err := os.Remove(filepath.Join(dir, spoolFile)); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
