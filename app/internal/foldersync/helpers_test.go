@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -60,9 +61,42 @@ type world struct {
 	uploaded atomic.Int64 // bytes
 }
 
-func newWorld(t *testing.T) *world {
+// template holds what is slow to create, and so is copied into each world.
+var template struct {
+	once     sync.Once
+	database []byte // of a relay without streams
+	key      []byte // locked with the passphrase "secret"
+}
+
+const databaseFile = "hearth.db"
+
+func createTemplate(t *testing.T) {
 	w := &world{t: t}
 	w.start(t.TempDir())
+	w.stop()
+
+	var err error
+	template.database, err = os.ReadFile(filepath.Join(w.dir, databaseFile))
+	check(t, err)
+
+	w.start(w.dir)
+	defer w.stop()
+
+	c := w.computer("a")
+	defer c.close()
+	template.key = c.Key()
+}
+
+// newWorld returns a world whose first computer creates the stream with the template's key.
+// For a new key, set w.key to nil.
+func newWorld(t *testing.T) *world {
+	template.once.Do(func() { createTemplate(t) })
+
+	dir := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(dir, databaseFile), template.database, 0o600))
+
+	w := &world{t: t, key: template.key}
+	w.start(dir)
 	return w
 }
 
