@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"errors"
 	"io/fs"
 	"slices"
 	"time"
@@ -78,7 +79,7 @@ func (b *burst) endsBefore(s *step) bool {
 }
 
 // massChange describes b, and reports whether it is a mass change of the folder that x indexes.
-func (b *burst) massChange(x *index) (m admin.MassChange, mass bool) {
+func (b *burst) massChange(x *index) (m admin.MassChange, mass bool, err error) {
 	m = admin.MassChange{Number: b.first.change.number, Time: time.Unix(b.first.Synced, 0), Computer: b.first.Computer}
 	for _, l := range b.lost {
 		if l.deleted {
@@ -88,11 +89,11 @@ func (b *burst) massChange(x *index) (m admin.MassChange, mass bool) {
 		}
 	}
 	if len(b.lost) < minMassFiles || len(b.lost) >= massFiles {
-		return m, len(b.lost) >= massFiles
+		return m, len(b.lost) >= massFiles, nil
 	}
 
 	spared := 0 // of the files from before the burst
-	err := x.heads(func(head record) error {
+	err = x.heads(func(head record) error {
 		if head.Kind != kindFile || b.lost[head.Path] != nil {
 			return nil
 		}
@@ -102,25 +103,36 @@ func (b *burst) massChange(x *index) (m admin.MassChange, mass bool) {
 			older = older || seq < b.first.change.steps[0].seq
 			return nil
 		})
+		if err != nil {
+			return err
+		}
+
 		if older {
 			spared++
 		}
 		if spared > len(b.lost) {
 			return fs.SkipAll
 		}
-		return err
+		return nil
 	})
-	return m, err == nil
+	if errors.Is(err, fs.SkipAll) {
+		return m, false, nil
+	}
+	return m, err == nil, err
 }
 
 // massChanges returns the mass changes after a position.
-func (t *timeline) massChanges(x *index, after uint64) (found []admin.MassChange) {
+func (t *timeline) massChanges(x *index, after uint64) (found []admin.MassChange, err error) {
 	for _, b := range t.bursts(after) {
-		if m, mass := b.massChange(x); mass {
+		m, mass, err := b.massChange(x)
+		if err != nil {
+			return nil, err
+		}
+		if mass {
 			found = append(found, m)
 		}
 	}
-	return found
+	return found, nil
 }
 
 // massWatch remembers the last search for mass changes.
@@ -142,7 +154,11 @@ func (f *Folder) findMassChanges() error {
 		return err
 	}
 
-	suspects := recent.massChanges(f.db, announced)
+	suspects, err := recent.massChanges(f.db, announced)
+	if err != nil {
+		return err
+	}
+
 	if len(suspects) == 0 {
 		f.status.MassChanges = nil
 	} else if !slices.Equal(suspects, f.mass.suspects) {
@@ -150,7 +166,11 @@ func (f *Folder) findMassChanges() error {
 		if err != nil {
 			return err
 		}
-		f.status.MassChanges = all.massChanges(f.db, announced)
+		found, err := all.massChanges(f.db, announced)
+		if err != nil {
+			return err
+		}
+		f.status.MassChanges = found
 	}
 
 	next := end

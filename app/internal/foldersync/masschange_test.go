@@ -188,3 +188,19 @@ func TestMassChangeInSmallFolder(t *testing.T) {
 	ransom["d"] = gone
 	step(ransom, admin.MassChange{Number: 5, Deleted: 12})
 }
+
+func TestMassChangeIsNotLostToAnError(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, numbered("d", 8, "good"))
+	a.apply(numbered("d", 6, gone))
+	syncAll(a)
+	check(t, b.newReplica().pull(t.Context()))
+
+	check(t, b.db.exec("ALTER TABLE files RENAME TO unreadable"))
+	wantError(t, b.findMassChanges(), ErrState)
+	check(t, b.db.exec("ALTER TABLE unreadable RENAME TO files"))
+
+	if got := b.mustSync().MassChanges; len(got) != 1 || got[0].Deleted != 6 {
+		t.Errorf("b announces %+v", got)
+	}
+}

@@ -98,17 +98,25 @@ func (r *rewind) expire(name string) {
 
 // keepsRules reports whether a rewind leaves a path alone because it holds ignore rules. Earlier
 // rules could upload private files, so they return only on request or after a mass change.
-func (r *rewind) keepsRules(name string) bool {
-	if !isIgnoreLike(name) || name == r.top || r.timeline.heads[name].Kind != kindFile {
-		return false
+func (r *rewind) keepsRules(name string) (bool, error) {
+	head := r.timeline.heads[name]
+	if !isIgnoreLike(name) || name == r.top || head.Kind != kindFile {
+		return false, nil
 	}
-	return r.wanted[name].Kind != kindFile || !slices.ContainsFunc(r.timeline.bursts(0), func(b *burst) bool {
-		if b.lost[name] == nil || b.last.index < r.timeline.heads[name].index {
-			return false
+	if r.wanted[name].Kind != kindFile {
+		return true, nil
+	}
+
+	for _, b := range r.timeline.bursts(0) {
+		if b.lost[name] == nil || b.last.index < head.index {
+			continue
 		}
-		_, mass := b.massChange(r.index)
-		return mass
-	})
+		_, mass, err := b.massChange(r.index)
+		if mass || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // stateAt returns the versions that w selects, for all paths that were ever within w.Path.
@@ -188,7 +196,11 @@ func (r *rewind) steps() ([]*step, error) {
 
 	var steps, deletions []*step
 	for _, name := range slices.Sorted(maps.Keys(r.wanted)) {
-		if r.keepsRules(name) {
+		keeps, err := r.keepsRules(name)
+		if err != nil {
+			return nil, err
+		}
+		if keeps {
 			continue
 		}
 
