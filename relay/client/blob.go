@@ -113,7 +113,8 @@ func (s *Stream) PutBlob(ctx context.Context, data []byte) (BlobID, error) {
 }
 
 // ReadBlob fills p with the bytes of a blob from offset on, in one request. The caller must
-// authenticate them. It returns [ErrBlobNotFound], or [ErrCorrupt] if the blob is too short.
+// authenticate them. It returns [ErrBlobNotFound], or [ErrCorrupt] if the blob is too short;
+// p then starts with the bytes that the blob has.
 func (s *Stream) ReadBlob(ctx context.Context, id BlobID, p []byte, offset int64) error {
 	if offset < 0 || offset > protocol.MaxBlob {
 		return fmt.Errorf("offset %d is outside of every blob", offset)
@@ -132,7 +133,7 @@ func (s *Stream) ReadBlob(ctx context.Context, id BlobID, p []byte, offset int64
 			}
 		} else if resp.ContentLength >= 0 && resp.ContentLength != int64(len(p)) {
 			invalid = fmt.Errorf("%w: blob %s is shorter than expected", ErrCorrupt, id)
-			return nil
+			p = p[:min(resp.ContentLength, int64(len(p)))]
 		}
 		_, err := io.ReadFull(resp.Body, p)
 		return err

@@ -112,7 +112,7 @@ func (r *round) installStaged(ctx context.Context) error {
 
 		r.abandon(s)
 		r.cleaned = false // the temporary file may have moved with its directory
-		if errors.Is(err, errLost) && len(r.lost) > r.lostBefore {
+		if errors.Is(err, errLost) && r.losses() > r.lostBefore {
 			r.dirty[s.target.Path] = true // a clean-up may have moved the content
 		} else if e, ok := errors.AsType[*fileError](err); ok && !errors.Is(err, errChanged) {
 			err = r.postpone(s.target, e.err)

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -21,12 +22,12 @@ type span struct {
 	pieces []piece
 
 	done chan struct{} // closed when data and err are set
-	data [][]byte      // of the first pieces, up to an error
+	data [][]byte      // by piece; nil for a corrupt one
 	err  error
 }
 
-// fetch downloads and verifies chunks, each once and in any order. It leaves out those that
-// the relay lacks. The data is valid until deliver returns.
+// fetch downloads and verifies chunks, each once and in any order. It also tries the pieces
+// of damaged blobs, and leaves out the chunks without a readable copy. The data is valid until deliver returns.
 func (r *replica) fetch(ctx context.Context, hashes []hash, deliver func(hash, []byte) error) error {
 	for len(hashes) > 0 {
 		spans, err := r.planSpans(hashes)
@@ -37,7 +38,7 @@ func (r *replica) fetch(ctx context.Context, hashes []hash, deliver func(hash, [
 			return r.readEntries(ctx, spans, deliver)
 		}
 
-		// A chunk in a lost blob may have another copy.
+		// A chunk that has failed may have another copy.
 		if hashes, err = r.readSpans(ctx, spans, deliver); err != nil {
 			return err
 		}
@@ -51,7 +52,7 @@ func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 	rank := make(map[place]int)
 	container := func(s *span) place { return place{seq: s.seq, blob: s.blob} }
 	for _, h := range hashes {
-		at, found, err := r.locate(h)
+		at, found, err := r.source(h)
 		if err != nil {
 			return nil, err
 		}
@@ -80,8 +81,8 @@ func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 	return spans, nil
 }
 
-// readSpans delivers spans in order, while it reads the next ones. It marks the blobs that
-// are gone or corrupt as lost, and returns their undelivered chunks.
+// readSpans delivers spans in order, while it reads the next ones. It notes the missing blobs
+// and the corrupt pieces, and returns their chunks.
 func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(hash, []byte) error) (failed []hash, err error) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -106,42 +107,48 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 			return nil, ctx.Err()
 		}
 
-		for n, p := range s.pieces {
-			if n >= len(s.data) {
-				failed = append(failed, p.Hash)
-			} else if err := deliver(p.Hash, s.data[n]); err != nil {
-				return nil, err
-			}
-		}
-		s.data = nil
-
-		if isAny(s.err, client.ErrBlobNotFound, client.ErrCorrupt) {
+		if errors.Is(s.err, client.ErrBlobNotFound) {
 			r.lost[s.blob] = true
 		} else if s.err != nil {
 			return nil, s.err
 		}
+
+		at := s.place
+		for n, p := range s.pieces {
+			at.length = int64(p.Length)
+			if s.data[n] == nil {
+				r.damaged[s.blob] = true
+				r.corrupt[at] = true
+				failed = append(failed, p.Hash)
+			} else if err := deliver(p.Hash, s.data[n]); err != nil {
+				return nil, err
+			}
+			at.offset += at.length
+		}
+		s.data = nil
 	}
 	return failed, nil
 }
 
+// readSpan sets s.data. Each piece has its own seal, so damage to the others does not matter.
 func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
+	s.data = make([][]byte, len(s.pieces))
 	*buffer = slices.Grow((*buffer)[:0], int(s.length))[:s.length]
 	rest := *buffer
-	if err := r.stream.ReadBlob(ctx, s.blob, rest, s.offset); err != nil {
+
+	err := r.stream.ReadBlob(ctx, s.blob, rest, s.offset)
+	if err != nil && !errors.Is(err, client.ErrCorrupt) { // a truncated blob still has its first pieces
 		return err
 	}
 
-	for _, p := range s.pieces {
+	for n, p := range s.pieces {
 		data, err := r.stream.OpenPiece(rest[:p.Length], p.Hash[:])
-		if err != nil {
-			return err
-		}
-		// The seal alone would trust every computer that ever had the key.
-		if chunkOf(data).Hash != p.Hash {
-			return client.ErrCorrupt
-		}
-		s.data = append(s.data, data)
 		rest = rest[p.Length:]
+
+		// The seal alone would trust every computer that ever had the key.
+		if err == nil && chunkOf(data).Hash == p.Hash {
+			s.data[n] = data
+		}
 	}
 	return nil
 }

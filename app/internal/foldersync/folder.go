@@ -132,9 +132,10 @@ type Folder struct {
 	parts     map[string]bool // partial downloads, by their path on disk
 	postponed map[string]postponement
 	growing   map[string]time.Time // files that are still being written, and since when
-	lostBlobs map[client.BlobID]bool
-	repaired  time.Time // when the relay's blobs were last compared with the log
-	foreign   time.Time // when a foreign entry was last skipped
+	repaired  time.Time            // when the relay's blobs were last compared with the log
+	foreign   time.Time            // when a foreign entry was last skipped
+
+	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
 
 	// crashPoint is called between the steps that change files, the index or the stream.
 	// Tests abort there.
@@ -203,7 +204,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 	o.Stream = stream
 	f := &Folder{
 		options: o, state: StateDir(o.Data, o.Dir), problems: make(map[string]error), parts: make(map[string]bool),
-		postponed: make(map[string]postponement), growing: make(map[string]time.Time), lostBlobs: make(map[client.BlobID]bool),
+		postponed: make(map[string]postponement), growing: make(map[string]time.Time), damagedBlobs: make(map[client.BlobID]bool),
 		runID: newRun(), crashPoint: func() {},
 	}
 	if err := durable.MakeFolder(f.state); err != nil {

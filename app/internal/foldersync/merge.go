@@ -55,7 +55,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 		if head.Vector != nil {
 			r.adopt(l, f)
 		}
-		if len(r.lost) > 0 {
+		if len(r.damaged) > 0 {
 			return r.uploadChunks(ctx, l)
 		}
 		return nil
@@ -234,7 +234,7 @@ func (r *round) markOutgrown(l local, f fileState) {
 // version that a clean-up has expired is not lost.
 func (r *round) ensureInHistory(ctx context.Context, l local, base record) error {
 	found, err := r.index.hasVersion(l.Path, l.sameContent)
-	if err != nil || l.Kind != kindFile || found && len(r.lost) == 0 {
+	if err != nil || l.Kind != kindFile || found && len(r.damaged) == 0 {
 		return err
 	}
 

@@ -79,7 +79,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 	f.status.Downloaded = true
 
 	refusal := cmp.Or(p.uploadErr, p.refusal)
-	if p.checked && (refusal == nil || len(p.lost) == 0) {
+	if p.checked && (refusal == nil || len(p.damaged) == 0) {
 		f.repaired = time.Now()
 	}
 	if refusal != nil {
@@ -96,7 +96,7 @@ func (f *Folder) newReplica() *replica {
 		r = f.previewed
 	}
 	f.previewed = nil
-	r.lost = f.lostBlobs
+	r.damaged = f.damagedBlobs
 	r.onPull = func() { f.report(Syncing) }
 	r.onForeign = func() { f.foreign = time.Now() }
 	return r

@@ -19,6 +19,9 @@ const (
 	// A retry reads the file again, so it waits minRetry, and a second per retryRate bytes.
 	minRetry  = 10 * time.Second
 	retryRate = 5 << 20
+
+	// lostRetry is the time until lost content is requested again, unless the log has a new copy.
+	lostRetry = 5 * time.Minute
 )
 
 // postponement is a failure that is not retried for a while, unless the file or its head changes.
@@ -45,6 +48,9 @@ func (r *round) postpone(l local, cause error) error {
 	if isAny(cause, errPurged, errDeleted) {
 		delay = repairInterval
 	}
+	if errors.Is(cause, errLost) {
+		delay = max(delay, lostRetry)
+	}
 
 	err = failFile(l.Path, cause)
 	if l.Kind != kindFile || l.stamp != stampUnknown {
@@ -55,7 +61,17 @@ func (r *round) postpone(l local, cause error) error {
 
 // checkDue fails if it is too early to read l.
 func (r *round) checkDue(l local, f fileState) error {
-	if p, ok := r.postponed[l.Path]; ok && time.Now().Before(p.until) && p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector) {
+	p := r.postponed[l.Path]
+	waits := time.Now().Before(p.until) && p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector)
+	if waits && errors.Is(p.err, errLost) {
+		uploaded, err := r.canFetch(f.head)
+		if err != nil {
+			return err
+		}
+		waits = !uploaded
+	}
+
+	if waits {
 		if errors.Is(p.err, client.ErrQuota) && r.refusal == nil {
 			r.refusal = errors.Unwrap(p.err) // the folder keeps showing it
 		}

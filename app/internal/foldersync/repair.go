@@ -32,7 +32,7 @@ func (r *round) repair(ctx context.Context) error {
 		r.entries.addPurges(purges)
 	}
 
-	if _, err := r.listBlobs(ctx); err != nil || len(r.lost) == 0 {
+	if _, err := r.listBlobs(ctx); err != nil || len(r.damaged) == 0 {
 		return err
 	}
 
@@ -41,7 +41,7 @@ func (r *round) repair(ctx context.Context) error {
 	}
 
 	missing := make(map[hash]bool)
-	for id := range r.lost {
+	for id := range r.damaged {
 		a, _, err := r.index.blob(id)
 		if err != nil {
 			return err

@@ -3,6 +3,8 @@ package foldersync
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 
 	"hearth/relay/client"
 )
@@ -11,34 +13,50 @@ import (
 type replica struct {
 	index   *index
 	stream  *client.Stream
-	lost    map[client.BlobID]bool // announced blobs that the relay cannot deliver
-	invalid map[string]error       // problems with entries
+	retired map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
+	invalid map[string]error // problems with entries
 	cache   chunkCache
 	newest  uint64 // the position of the last pulled entry with versions
 	onPull  func() // is called now and then during a long pull
+
+	damaged map[client.BlobID]bool // missing or corrupt: no safe copy, but some pieces may be intact
+	lost    map[client.BlobID]bool // not read at all
+	corrupt map[place]bool         // pieces that are not read again
 
 	onForeign func() // is called when a pull skips entries that a writer without the key has added
 }
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, lost: make(map[client.BlobID]bool), invalid: make(map[string]error),
+		index: x, stream: stream, invalid: make(map[string]error),
+		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		onPull: func() {}, onForeign: func() {},
 	}
 }
 
-// locate returns a place from which a chunk can be fetched.
+// locate returns a place of a chunk in a blob without known damage.
 func (r *replica) locate(h hash) (at place, found bool, err error) {
-	places, err := r.index.places(h)
-	for _, p := range places {
-		if !r.lost[p.blob] {
-			return p, true, err
-		}
-	}
-	return at, false, err
+	at, found, err = r.source(h)
+	return at, found && !r.damaged[at.blob], err
 }
 
-// canFetch reports whether all chunks of v can be fetched.
+// source returns the place from which to read a chunk. It is in a damaged blob only if no
+// other blob holds the chunk.
+func (r *replica) source(h hash) (at place, found bool, err error) {
+	places, err := r.index.places(h)
+	for _, p := range append(places, r.retired[h]...) {
+		switch {
+		case r.lost[p.blob] || r.corrupt[p]:
+		case !r.damaged[p.blob]:
+			return p, true, err
+		case !found:
+			at, found = p, true
+		}
+	}
+	return at, found, err
+}
+
+// canFetch reports whether all chunks of v are in blobs without known damage. It sends no request.
 func (r *replica) canFetch(v record) (bool, error) {
 	for _, c := range v.Chunks {
 		if _, found, err := r.locate(c.Hash); !found {
@@ -48,7 +66,30 @@ func (r *replica) canFetch(v record) (bool, error) {
 	return true, nil
 }
 
-// listBlobs returns the relay's blobs, and notes the announced ones that it lacks.
+// canRead is like canFetch, but also accepts the pieces of a damaged blob after it has read them.
+func (r *replica) canRead(ctx context.Context, v record) (bool, error) {
+	doubtful := make(map[hash]bool)
+	for _, c := range v.Chunks {
+		at, found, err := r.source(c.Hash)
+		if !found {
+			return false, err
+		}
+		if r.damaged[at.blob] {
+			doubtful[c.Hash] = true
+		}
+	}
+
+	err := r.fetch(ctx, slices.Collect(maps.Keys(doubtful)), func(h hash, _ []byte) error {
+		delete(doubtful, h)
+		return nil
+	})
+	return len(doubtful) == 0, err
+}
+
+// losses returns the number of blobs and pieces that have turned out to be unreadable.
+func (r *replica) losses() int { return len(r.lost) + len(r.corrupt) }
+
+// listBlobs returns the relay's blobs, and marks the other announced ones as damaged.
 func (r *replica) listBlobs(ctx context.Context) (map[client.BlobID]client.Blob, error) {
 	listed := make(map[client.BlobID]client.Blob)
 	for b, err := range r.stream.Blobs(ctx) {
@@ -59,10 +100,11 @@ func (r *replica) listBlobs(ctx context.Context) (map[client.BlobID]client.Blob,
 	}
 
 	live, err := r.index.liveBlobs()
+	clear(r.damaged)
 	clear(r.lost)
 	for _, id := range live {
 		if _, ok := listed[id]; !ok {
-			r.lost[id] = true
+			r.damaged[id] = true
 		}
 	}
 	return listed, err

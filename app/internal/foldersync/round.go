@@ -37,7 +37,7 @@ type round struct {
 
 	started      time.Time // of the scan; the sync time of all versions
 	pulledBefore uint64    // the position that the index had reached before the round
-	lostBefore   int       // the number of blobs that were known to be lost at the pull
+	lostBefore   int       // see [replica.losses]; at the pull
 	again        bool      // another round must follow
 }
 
@@ -74,7 +74,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	defer t.root.Close()
 
 	r := &round{
-		pass: p, tree: t, work: make(map[string]task), renames: newRenames(), lostBefore: len(p.lost),
+		pass: p, tree: t, work: make(map[string]task), renames: newRenames(), lostBefore: p.losses(),
 		dates: newDirDates(), current: make(map[hash]bool), started: time.Now(), pulledBefore: before.Seq,
 		entries: newEntryWriter(p.index.format()), packer: newPacker(p.replica, int(min(blobSize, max(p.uploadLimit, smallUpload)))),
 	}
