@@ -36,7 +36,7 @@ func (l *LiveBlobs) BlobDirs(ctx context.Context, ref store.Ref, current store.S
 	}
 
 	dirs, err := l.Store.Dirs(ctx)
-	if err != nil && (blobstore.Remote(l.Store) || !errors.Is(err, blobstore.ErrOffline)) { // a directory may not exist yet
+	if err != nil && (!blobstore.PropertiesOf(l.Store).Lazy || !errors.Is(err, blobstore.ErrOffline)) {
 		return nil, err
 	}
 
@@ -100,7 +100,7 @@ func Erase(ctx context.Context, dir string, db *sqlite.Store, ref store.Ref) err
 // refuses their deletion must not keep the relay from starting.
 func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, blobs *LiveBlobs, ref store.Ref) (inBucket []AdoptedBlobs, err error) {
 	if err := blobstore.Check(ctx, blobs.Store, db); err != nil {
-		if !blobstore.Remote(blobs.Store) {
+		if blobstore.PropertiesOf(blobs.Store).OnDisk {
 			err = fmt.Errorf("%w; connect or mount its disk", err)
 		}
 		return nil, err
@@ -118,6 +118,12 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, blobs *
 	if err != nil {
 		return nil, err
 	}
+	if len(blobDirs) > 0 && blobs.directory().Check(ctx) == nil {
+		if err := blobstore.CheckOwner(blobs.directory()); err != nil {
+			return nil, err
+		}
+	}
+
 	before, err := db.Totals(ctx)
 	closeErr := db.Close()
 	if err := errors.Join(err, closeErr); err != nil {
@@ -143,7 +149,7 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, blobs *
 		return nil, err
 	}
 
-	if blobstore.Remote(blobs.Store) {
+	if !blobstore.PropertiesOf(blobs.Store).OnDisk {
 		inBucket = blobDirs
 		if blobs.directory().Check(ctx) != nil { // otherwise it has copies from before the move
 			blobDirs = nil
@@ -195,9 +201,10 @@ func finishErasure(dir, ready, aside string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	blobs := blobstore.NewDirectory(filepath.Join(dir, datadir.BlobsDir))
+	blobs := blobDirectory(dir)
 	for name := range strings.FieldsSeq(string(list)) {
-		if err := blobs.DeleteDir(context.Background(), name); err != nil {
+		// A copy of the data folder that was made during an erasure must still start.
+		if err := blobs.DeleteDir(context.Background(), name); err != nil && !errors.Is(err, blobstore.ErrOtherOwner) {
 			return fmt.Errorf("deleting the blobs of an erased stream: %w", err)
 		}
 	}
