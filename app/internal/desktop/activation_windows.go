@@ -4,13 +4,13 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sys/windows"
 
 	"hearth/app/internal/appstate"
+	"hearth/internal/input"
 )
 
 var allowSetForegroundWindow = windows.NewLazySystemDLL("user32.dll").NewProc("AllowSetForegroundWindow")
@@ -73,7 +73,7 @@ func activate(folder string) error {
 
 // eventName names the event of a data folder within the user's login session.
 func eventName(folder string) (*uint16, error) {
-	folder, err := filepath.EvalSymlinks(folder) // also normalizes case and short names
+	folder, err := input.EvalSymlinks(folder) // also normalizes case and short names
 	if err != nil {
 		return nil, err
 	}

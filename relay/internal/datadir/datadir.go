@@ -15,15 +15,16 @@ import (
 
 // Names of the files in a data folder.
 const (
-	DatabaseFile  = "hearth.db"
-	BlobsDir      = "blobs"              // may be a link to another disk; absent until first used
-	AdoptedFile   = "adopted-blobs.json" // the blobs that the latest restore kept for the old data
-	BlobStoreFile = "blob-store"         // the location of the bucket that holds the blobs, once it is checked
-	folderIDFile  = "folder-id"          // see FolderID
-	AlertsFile    = "alerts.json"
-	lockFile      = "hearth.lock"
-	IdentityFile  = "identity.pem"
-	CAFile        = "ca-key.pem" // the local CA with its private key; absent until first used
+	DatabaseFile   = "hearth.db"
+	BlobsDir       = "blobs"              // may be a link to another disk; absent until first used
+	AdoptedFile    = "adopted-blobs.json" // the blobs that the latest restore kept for the old data
+	BlobStoreFile  = "blob-store"         // the location of the bucket that holds the blobs, once it is checked
+	folderIDFile   = "folder-id"          // see FolderID
+	folderStatFile = "folder-id.json"     // what the file system last reported about folder-id
+	AlertsFile     = "alerts.json"
+	lockFile       = "hearth.lock"
+	IdentityFile   = "identity.pem"
+	CAFile         = "ca-key.pem" // the local CA with its private key; absent until first used
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
 	SettingsFile = "settings.json"

@@ -4,8 +4,15 @@ package datadir
 
 import (
 	"io/fs"
-	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
-// fileNumber returns the inode number, which a copy does not keep.
-func fileNumber(info fs.FileInfo) uint64 { return uint64(info.Sys().(*syscall.Stat_t).Ino) }
+// statFile numbers a file by its inode.
+func statFile(path string) (fileStat, error) {
+	var s unix.Stat_t
+	if err := unix.Stat(path, &s); err != nil {
+		return fileStat{}, &fs.PathError{Op: "stat", Path: path, Err: err}
+	}
+	return fileStat{Number: s.Ino, Changed: s.Ctim.Nano(), Modified: s.Mtim.Nano()}, nil
+}

@@ -1,11 +1,18 @@
 package datadir
 
 import (
-	"io/fs"
+	"os"
 	"syscall"
 )
 
-// fileNumber returns the creation time, which an ordinary copy does not keep.
-func fileNumber(info fs.FileInfo) uint64 {
-	return uint64(info.Sys().(*syscall.Win32FileAttributeData).CreationTime.Nanoseconds())
+// statFile knows a file only by its creation time, which a new mount keeps and an ordinary
+// copy does not.
+func statFile(path string) (fileStat, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return fileStat{}, err
+	}
+
+	created := info.Sys().(*syscall.Win32FileAttributeData).CreationTime.Nanoseconds()
+	return fileStat{Number: uint64(created), Changed: created, Modified: created}, nil
 }

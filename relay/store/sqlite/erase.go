@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/clock"
+	"hearth/internal/input"
 	"hearth/relay/store"
 )
 
@@ -47,7 +47,7 @@ var keptRows = map[string][]string{
 // one stream, and blocks that stream's name. The stream need not exist. from must have the
 // current schema and no writer. After an error, the caller deletes to.
 func CopyWithout(ctx context.Context, from, to string, ref store.Ref) (err error) {
-	from, err = filepath.EvalSymlinks(from) // SQLite keeps the WAL beside a link's target
+	from, err = input.EvalSymlinks(from) // SQLite keeps the WAL beside a link's target
 	if err != nil {
 		return err
 	}
