@@ -81,16 +81,26 @@ func (e *NewerError) Error() string {
 
 func (e *NewerError) Unwrap() error { return e.Unreadable }
 
-// IncompleteError reports that a backup lacks blobs that the relay does not have either.
+// IncompleteError reports that a backup lacks blobs that the relay does not have either, or
+// that its file is damaged.
 type IncompleteError struct {
 	LackingBlobs []console.StreamRef
 	Streams      []RestoredStream // all streams, as in [NewerError]
+	DamagedFile  bool             // as in [Restored]
 }
 
 func (e *IncompleteError) Error() string {
+	const damaged = "stored files in the backup are damaged, so its checksum cannot confirm its settings, keys and rules; its entries are intact"
+	if len(e.LackingBlobs) == 0 {
+		return damaged + ", and the relay has sound copies of those files"
+	}
+
 	var names []string
 	for _, ref := range e.LackingBlobs {
 		names = append(names, ref.Name)
 	}
-	return fmt.Sprintf("the backup lacks files of the folders %q; an incremental backup needs the folder %s beside it", names, backup.BlobsFolder)
+	if e.DamagedFile {
+		return fmt.Sprintf("%s, but the folders %q may lose some files", damaged, names)
+	}
+	return fmt.Sprintf("the backup lacks sound copies of files of the folders %q; an incremental backup needs the folder %s beside it", names, backup.BlobsFolder)
 }

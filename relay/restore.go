@@ -35,7 +35,8 @@ type Restore struct {
 	Identities []byte
 
 	// Force allows replacing data that is not in the backup. The old data is moved aside.
-	// It also allows a backup that lacks blobs.
+	// It also allows a backup whose blobs are missing or damaged. What is left of a damaged blob
+	// is restored and marked as corrupt.
 	Force bool
 
 	// AsCaller, if not nil, wraps each read of the blobs beside an incremental backup, for
@@ -55,6 +56,10 @@ type Restored struct {
 
 	// LackingBlobs lists the streams with blobs that neither the backup nor the relay has.
 	LackingBlobs []console.StreamRef
+
+	// DamagedFile reports that blobs in the backup's file have changed since it was written. The
+	// entries are verified, but the file's checksum cannot confirm settings, keys and rules.
+	DamagedFile bool
 
 	// Aside is the folder that holds the previous data, if any.
 	Aside string
@@ -149,8 +154,8 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	}
 	defer job.close()
 	done = describeRestore(dir, job)
-	if !o.Force && len(done.LackingBlobs) > 0 {
-		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams}
+	if !o.Force && (len(done.LackingBlobs) > 0 || done.DamagedFile) {
+		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams, DamagedFile: done.DamagedFile}
 	}
 	if !o.Force && job.Unreadable != nil {
 		return Restored{}, &NewerError{Dir: dir, Unreadable: job.Unreadable}
@@ -263,6 +268,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
 	r.LackingBlobs = lackingBlobs(job)
+	r.DamagedFile = job.DamagedFile()
 	if job.download != nil {
 		r.URL = job.download.URL
 	}

@@ -185,6 +185,7 @@ func read(in io.Reader) (m contents, err error) {
 		case record.Blob != nil:
 			name := m.Streams[len(m.Streams)-1].Name
 			record.Blob.Data = bytes.Clone(record.Blob.Data)
+			record.Blob.Damaged = bytes.Clone(record.Blob.Damaged)
 			m.Blobs[name] = append(m.Blobs[name], *record.Blob)
 		case record.Carried != nil && (record.Carried.Rule != nil || record.Carried.Schedule != nil):
 			m.Spaces = append(m.Spaces, *record.Carried)

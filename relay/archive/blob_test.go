@@ -35,6 +35,9 @@ func drawBlobs(t *rapid.T, m *contents) {
 		for i := range blobs {
 			if rapid.Bool().Draw(t, "listed") {
 				blobs[i].Data = nil
+				if damaged := rapid.String().Draw(t, "damaged"); damaged != "" {
+					blobs[i].Damaged = []byte(damaged)
+				}
 			}
 		}
 		m.Blobs[s.Name] = blobs

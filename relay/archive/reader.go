@@ -77,6 +77,8 @@ type Reader struct {
 	blobsAllowed bool                 // the current stream may have blob records
 	lastBlob     []byte               // ID of its last one
 	versions     map[[2]string]uint64
+	salvage      bool // altered content of blobs is no error
+	salvaged     bool // there was some
 	ended        bool
 }
 
@@ -268,7 +270,7 @@ func (r *Reader) readTrailer(size int) error {
 		return err
 	}
 
-	if binary.BigEndian.Uint64(records[:]) != r.records || !bytes.Equal(sum[:], want) {
+	if binary.BigEndian.Uint64(records[:]) != r.records || !bytes.Equal(sum[:], want) && !r.salvaged {
 		return r.corrupt(nil, "checksum mismatch")
 	}
 

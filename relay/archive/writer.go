@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bufio"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
@@ -68,6 +69,33 @@ func (w *Writer) Stream(s store.Stream) error { return w.writeJSON(kindStream, r
 func (w *Writer) Run(r store.Segment) error {
 	w.buffer = appendSegment(w.buffer[:0], r)
 	return w.writeRecord(kindSegment, w.buffer)
+}
+
+// Source is the part of a store that [Writer.Entries] reads.
+type Source interface {
+	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
+}
+
+// Entries writes the segments of the current stream s up to its head, and calls visit before
+// each. Concurrent appends are not included.
+func (w *Writer) Entries(ctx context.Context, from Source, s store.Stream, visit func(store.Segment) error) error {
+	for after := uint64(0); after < s.Head; {
+		segments, err := from.Runs(ctx, s.Ref, after, s.Head)
+		if err != nil {
+			return err
+		}
+
+		for _, segment := range segments {
+			if err := visit(segment); err != nil {
+				return err
+			}
+			if err := w.Run(segment); err != nil {
+				return err
+			}
+			after = segment.Last()
+		}
+	}
+	return nil
 }
 
 // Carried writes an automation record. Per-stream records follow the stream's segments,

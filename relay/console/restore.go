@@ -68,6 +68,9 @@ type RestorePreview struct {
 	URL        string         // of a backup in a bucket, with its name
 	Streams    []StreamChange // affected streams first
 	Unreadable bool           // the current data could not be compared
+
+	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
+	DamagedFile bool
 }
 
 // StreamChange is the effect of a restore on one stream.

@@ -39,6 +39,8 @@ func Describe(r relay.Restored) console.RestorePreview {
 		URL:        r.URL,
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,
+
+		DamagedFile: r.DamagedFile,
 	}
 }
 

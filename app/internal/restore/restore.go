@@ -31,7 +31,7 @@ func Open(folder string, request console.RestoreRequest, progress func(done, tot
 	r.Progress = progress
 	r.AsCaller = runas.Caller
 	if request.RecoveryFile != "" {
-		if r.Identities, err = readIdentity(request.RecoveryFile); err != nil {
+		if r.Identities, err = ReadIdentity(request.RecoveryFile); err != nil {
 			return r, err
 		}
 	}
@@ -49,7 +49,8 @@ func SavedBucket(folder string) console.Bucket {
 	return console.Bucket(config.Settings{Saved: saved}.OffsitePlan().Bucket)
 }
 
-func readIdentity(path string) ([]byte, error) {
+// ReadIdentity reads a recovery file with the rights of the user who ran the command.
+func ReadIdentity(path string) ([]byte, error) {
 	f, err := runas.Open(path)
 	if err != nil {
 		return nil, err

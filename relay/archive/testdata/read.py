@@ -111,6 +111,8 @@ class Stream:
         require(blob_id > self.last_blob and size <= 16 << 20 and stored < 253402300800000, "invalid blob header")
         if embedded == 1:
             require(len(content) == size and hashlib.sha256(content).digest() == blob_id, "wrong blob content")
+        elif embedded == 2:
+            require(32 < len(content) <= 32 + (16 << 20) and hashlib.sha256(content[32:]).digest() == content[:32], "wrong damaged content")
         else:
             require(embedded == 0 and not content, "unexpected blob content")
         self.last_blob = blob_id

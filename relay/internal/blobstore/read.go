@@ -3,6 +3,7 @@ package blobstore
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -27,14 +28,19 @@ func Read(ctx context.Context, s Store, dir string, id protocol.BlobID, buffer *
 		_, err = Copy(buffer, content, id)
 	}
 
-	failed, _ := errors.AsType[*fs.PathError](err)
 	switch {
-	case errors.Is(err, ErrNotFound), errors.Is(err, ErrHash), failed != nil && failed.Op == "read":
+	case errors.Is(err, ErrNotFound), errors.Is(err, ErrHash), badSector(err):
 		return nil, fmt.Errorf("%w: %w", ErrLost, err)
 	case err != nil:
 		return nil, err
 	}
 	return buffer.Bytes(), nil
+}
+
+// badSector reports whether err is the failure to read an open file.
+func badSector(err error) bool {
+	failed, ok := errors.AsType[*fs.PathError](err)
+	return ok && failed.Op == "read"
 }
 
 // Snapshot returns the records of a stream and whether it has blobs enabled. A nil
@@ -54,6 +60,7 @@ func Snapshot(ctx context.Context, inventory Inventory, s store.Stream) (blobs [
 }
 
 // Archive writes the record of s and its [Snapshot]. A blob whose content is nil is only listed.
+// With [ErrLost], content returns the result of [ReadDamaged], which the archive keeps.
 func Archive(ctx context.Context, w *archive.Writer, s store.Stream, blobs []Blob, enabled bool, content func(dir string, b Blob) ([]byte, error)) error {
 	if !enabled {
 		return w.Stream(s)
@@ -65,10 +72,19 @@ func Archive(ctx context.Context, w *archive.Writer, s store.Stream, blobs []Blo
 	dir := StreamOf(s).Dir()
 	for _, b := range blobs {
 		data, err := content(dir, b)
+		record := archive.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored, Data: data}
+		if errors.Is(err, ErrLost) {
+			err = nil
+			if sha256.Sum256(data) != b.ID {
+				record.Data = nil
+				record.Damaged = data
+			}
+		}
+
 		if err := errors.Join(err, ctx.Err()); err != nil {
 			return err
 		}
-		if err := w.Blob(archive.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored, Data: data}); err != nil {
+		if err := w.Blob(record); err != nil {
 			return err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io/fs"
 	"slices"
 	"time"
 
@@ -84,10 +83,11 @@ func (v Verifier) verifyStream(ctx context.Context, u Usage, result *Result) err
 	}
 	if v.Daily {
 		share := max(int64(u.Bytes)/verifyDays, minShare)
-		if Remote(v.Store) {
+		metered := PropertiesOf(v.Store).MeteredReads
+		if metered {
 			share = remoteShare
 		}
-		blobs = dailyShare(blobs, present, share, share < int64(u.Bytes) || Remote(v.Store))
+		blobs = dailyShare(blobs, present, share, share < int64(u.Bytes) || metered)
 	}
 
 	for batch := range slices.Chunk(blobs, markBatch) {
@@ -136,14 +136,13 @@ func CompareIDs(a, b protocol.BlobID) int { return bytes.Compare(a[:], b[:]) }
 func (v Verifier) verifyBlob(ctx context.Context, s Stream, b *Blob, result *Result) error {
 	start := time.Now()
 	_, err := Verify(ctx, v.Store, s.Dir(), b.ID)
-	failed, _ := errors.AsType[*fs.PathError](err)
 	b.Verified = clock.Now()
 	switch {
 	case err == nil:
 		b.State = Intact
 	case errors.Is(err, ErrNotFound):
 		b.State = Missing
-	case errors.Is(err, ErrHash), failed != nil && failed.Op == "read":
+	case errors.Is(err, ErrHash), badSector(err):
 		b.State = Corrupt
 	default:
 		return err // such as a wrong permission, which says nothing about the content

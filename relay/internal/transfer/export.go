@@ -18,9 +18,9 @@ import (
 
 // Source is the part of a store that an export reads.
 type Source interface {
+	archive.Source
 	blobstore.Inventory
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
-	Runs(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
 // exportedStream is a snapshot of a stream and its blobs.
@@ -63,7 +63,7 @@ func Export(ctx context.Context, from Source, blobs blobstore.Store, to io.Write
 	}
 
 	for _, s := range streams {
-		if err := s.start(ctx, blobs, w); err != nil {
+		if err := s.start(ctx, from, blobs, w); err != nil {
 			return err
 		}
 		if err := exportEntries(ctx, from, w, s.Stream); err != nil {
@@ -74,41 +74,44 @@ func Export(ctx context.Context, from Source, blobs blobstore.Store, to io.Write
 	return w.Close()
 }
 
-// start writes the stream's record and its blobs.
-func (s exportedStream) start(ctx context.Context, blobs blobstore.Store, w *archive.Writer) error {
+// start writes the stream's record and its blobs. It keeps what is left of a corrupt blob, and
+// fails for a missing one.
+func (s exportedStream) start(ctx context.Context, from Source, blobs blobstore.Store, w *archive.Writer) error {
 	var buffer bytes.Buffer
 	return blobstore.Archive(ctx, w, s.Stream, s.blobs, s.blobsEnabled, func(dir string, b blobstore.Blob) ([]byte, error) {
 		data, err := blobstore.Read(ctx, blobs, dir, b.ID, &buffer)
-		if errors.Is(err, blobstore.ErrLost) {
-			err = fmt.Errorf(`stream %q has missing or corrupt blobs: see "hearth verify", or use "hearth backup", which saves the rest`, s.Name)
+		if !errors.Is(err, blobstore.ErrLost) {
+			return data, err
 		}
-		return data, err
+
+		data, err = blobstore.ReadDamaged(ctx, blobs, blobstore.Key{Dir: dir, ID: b.ID})
+		if err != nil {
+			return nil, err
+		}
+		if len(data) == 0 {
+			return nil, fmt.Errorf(`stream %q has missing blobs: run "hearth verify --repair", or use "hearth backup", which saves the rest`, s.Name)
+		}
+
+		if running, ok := from.(blobstore.Database); ok {
+			b.State = blobstore.Corrupt
+			_ = running.MarkBlobs(ctx, blobstore.StreamOf(s.Stream), b) // so that the relay reports it; verification tries again
+		}
+		return data, blobstore.ErrLost
 	})
 }
 
 // exportEntries verifies and writes the entries up to the head of s.
 func exportEntries(ctx context.Context, from Source, w *archive.Writer, s store.Stream) error {
 	verifier := store.NewChainVerifier(s.Ref, s.Kind, s.Identity)
-	for verifier.Seq() < s.Head {
-		segments, err := from.Runs(ctx, s.Ref, verifier.Seq(), s.Head)
+	err := w.Entries(ctx, from, s, func(segment store.Segment) error {
+		hashJob, err := verifier.Take([]store.Segment{segment})
 		if err != nil {
 			return err
 		}
-
-		hashJob, err := verifier.Take(segments)
-		if err == nil {
-			err = hashJob.Check()
-		}
-		if err != nil {
-			return err
-		}
-
-		for _, r := range segments {
-			if err := w.Run(r); err != nil {
-				return err
-			}
-		}
+		return hashJob.Check()
+	})
+	if err != nil {
+		return err
 	}
-
 	return verifier.End(s)
 }

@@ -48,7 +48,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 
 	dir := im.Dir
 	if r.Manifest().Blobs > 0 {
-		if !blobstore.Remote(im.Blobs.Store) {
+		if blobstore.PropertiesOf(im.Blobs.Store).OnDisk {
 			dir = filepath.Join(dir, datadir.BlobsDir) // may be a much larger disk
 		}
 		if err := im.Blobs.Prepare(ctx); err != nil {

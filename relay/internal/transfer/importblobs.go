@@ -28,7 +28,7 @@ func (j *importJob) wantsBlob(ctx context.Context, s importedStream, b archive.B
 
 // checkBlob notes a conflict if s needs a blob that the archive only lists.
 func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.Blob) error {
-	if b.Data != nil || s.conflict != nil {
+	if b.Data != nil || b.Damaged != nil || s.conflict != nil {
 		return nil //nolint:nilerr // the first conflict is reported later
 	}
 
@@ -50,16 +50,28 @@ func (j *importJob) storeBlobs(ctx context.Context, it *recordIterator, s import
 		if err != nil {
 			return nil, err
 		}
-		if !wanted || b.Data == nil {
+		if !wanted || b.Data == nil && b.Damaged == nil {
 			continue
 		}
 
-		if _, err := j.blobs.Put(ctx, blobstore.StreamOf(s.Stream).Dir(), b.ID, bytes.NewReader(b.Data)); err != nil {
+		state, err := j.storeBlob(ctx, blobstore.StreamOf(s.Stream).Dir(), b)
+		if err != nil {
 			return nil, err
 		}
-		records = append(records, blobstore.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored})
+		records = append(records, blobstore.Blob{ID: b.ID, Size: b.Size, Stored: b.Stored, State: state})
 	}
 	return records, nil
+}
+
+// storeBlob stores the sound or damaged content of b, and returns the blob's state.
+func (j *importJob) storeBlob(ctx context.Context, dir string, b archive.Blob) (blobstore.State, error) {
+	if b.Data != nil {
+		_, err := j.blobs.Put(ctx, dir, b.ID, bytes.NewReader(b.Data))
+		return blobstore.Intact, err
+	}
+
+	state, _, err := blobstore.KeepDamaged(ctx, j.blobs, blobstore.Key{Dir: dir, ID: b.ID}, b.Damaged)
+	return state, err
 }
 
 // discardBlobs deletes the blobs of s unless the import has created it. Nothing else would.

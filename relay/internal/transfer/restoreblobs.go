@@ -27,7 +27,7 @@ const (
 	replaceBlob                   // the relay's copy is corrupt
 	fetchBlob                     // the relay has no sound copy, and the backup's is in a bucket
 	keepBlob                      // the relay has it
-	skipBlob                      // neither the relay nor the backup has it
+	skipBlob                      // neither the relay nor the backup has a sound copy
 )
 
 // blobRestore is the part of a restore that handles blobs. They go straight into the
@@ -38,6 +38,8 @@ type blobRestore struct {
 	need    uint64 // bytes to write
 	added   []blobstore.Key
 	buffer  bytes.Buffer
+
+	firstPass *backup.Reader
 
 	inBucket *listing // of the bucket for the live blobs, if any
 	inBackup listing  // of a backup in a bucket
@@ -54,19 +56,54 @@ func (r *RestoreJob) content(ctx context.Context, dir string, b archive.Blob) (d
 		return b.Data, nil
 	}
 
-	err = r.backup.AsCaller(func() error {
+	err = r.withCopies(func(copies blobstore.Store) (err error) {
+		data, err = blobstore.Read(ctx, copies, dir, b.ID, &r.blobs.buffer)
+		return err
+	})
+	return data, err
+}
+
+// withCopies calls read with the blobs beside the backup's file. It returns ErrLost if there
+// are none.
+func (r *RestoreJob) withCopies(read func(copies blobstore.Store) error) error {
+	if r.backup.Blobs != nil {
+		return read(r.backup.Blobs)
+	}
+
+	err := r.backup.AsCaller(func() error {
 		path, err := durable.Resolve(r.backup.File.Name())
 		if err != nil {
 			return err
 		}
-		copies := blobstore.NewDirectory(filepath.Join(filepath.Dir(path), backup.BlobsFolder))
-		data, err = blobstore.Read(ctx, copies, dir, b.ID, &r.blobs.buffer)
-		return err
+		return read(blobstore.NewDirectory(filepath.Join(filepath.Dir(path), backup.BlobsFolder)))
 	})
 	if errors.Is(err, blobstore.ErrOffline) {
-		err = fmt.Errorf("%w: %w", blobstore.ErrLost, err)
+		return fmt.Errorf("%w: %w", blobstore.ErrLost, err)
 	}
-	return data, err
+	return err
+}
+
+// newReader reads the backup from its start. It salvages damaged blobs, unless an earlier pass
+// has found none.
+func (r *RestoreJob) newReader() (*backup.Reader, error) {
+	in, err := backup.NewReader(r.backup.File, r.backup.Identities)
+	if err != nil {
+		return nil, err
+	}
+
+	if r.blobs.firstPass == nil {
+		r.blobs.firstPass = in
+		in.Salvage()
+	} else if r.DamagedFile() {
+		in.Salvage()
+	}
+	return in, nil
+}
+
+// DamagedFile reports whether blobs in the backup's file have changed since it was written. Its
+// checksum then cannot confirm the settings, keys and rules.
+func (r *RestoreJob) DamagedFile() bool {
+	return r.blobs.firstPass != nil && r.blobs.firstPass.Salvaged()
 }
 
 // checkStore refuses a store that may be the empty mount point of the disk with the current
@@ -109,6 +146,7 @@ func (r *RestoreJob) planBlob(ctx context.Context, current *currentData, s store
 		r.blobs.need += uint64(b.Size)
 	case err == nil || errors.Is(err, blobstore.ErrLost):
 		r.skipBlob(key)
+		r.blobs.need += uint64(len(b.Damaged))
 	default:
 		return err
 	}
@@ -120,6 +158,9 @@ func (r *RestoreJob) compareBlob(ctx context.Context, current *currentData, s bl
 	dir := s.Dir()
 	if r.blobs.inBucket != nil {
 		found, err := r.blobs.inBucket.has(ctx, dir, b)
+		if found && b.Damaged != nil { // the backup may have its damaged bytes from there
+			return compareContent(ctx, r.blobs.inBucket.store, dir, b), nil
+		}
 		if found && current.reader != nil {
 			// A listing does not show corruption. An unreadable record must not prevent a restore.
 			if known, _ := current.reader.Blob(ctx, s, b.ID); known.State == blobstore.Corrupt {
@@ -130,20 +171,25 @@ func (r *RestoreJob) compareBlob(ctx context.Context, current *currentData, s bl
 			return keepBlob, err
 		}
 	}
-	if blobstore.Remote(r.blobs.local) {
+	if blobstore.PropertiesOf(r.blobs.local).MeteredReads {
 		return addBlob, nil
 	}
 
-	switch _, err := blobstore.Verify(ctx, r.blobs.local, dir, b.ID); {
-	case err == nil:
-		return keepBlob, nil
-	case errors.Is(err, blobstore.ErrNotFound), errors.Is(err, blobstore.ErrOffline):
-		return addBlob, nil
-	}
-	return replaceBlob, nil
+	return compareContent(ctx, r.blobs.local, dir, b), nil
 }
 
-// skipBlob notes that neither the relay nor the backup has a blob.
+// compareContent is like compareBlob, and reads the copy in s.
+func compareContent(ctx context.Context, s blobstore.Store, dir string, b archive.Blob) blobAction {
+	switch _, err := blobstore.Verify(ctx, s, dir, b.ID); {
+	case err == nil:
+		return keepBlob
+	case errors.Is(err, blobstore.ErrNotFound), errors.Is(err, blobstore.ErrOffline):
+		return addBlob
+	}
+	return replaceBlob
+}
+
+// skipBlob notes that neither the relay nor the backup has a sound copy of a blob.
 func (r *RestoreJob) skipBlob(key blobstore.Key) {
 	r.blobs.actions[key] = skipBlob
 	if ref := r.blobs.names[key.Dir]; !slices.Contains(r.LackingBlobs, ref) {
@@ -169,7 +215,7 @@ func (r *RestoreJob) prepareBlobs(ctx context.Context) error {
 		r.blobs.earlier = earlier
 	}
 
-	if blobstore.Remote(r.blobs.local) {
+	if !blobstore.PropertiesOf(r.blobs.local).OnDisk {
 		return nil
 	}
 	if err := ForgetBucket(r.dir); err != nil {
@@ -197,8 +243,7 @@ func (r *RestoreJob) loadBlob(ctx context.Context, s store.Stream, b archive.Blo
 	case keepBlob:
 		return record, nil
 	case skipBlob:
-		record.State = blobstore.Missing // later blob lists then keep any copy of it
-		return record, nil
+		return r.loadDamaged(ctx, key, record, b.Damaged)
 	case addBlob:
 		r.blobs.added = append(r.blobs.added, key)
 	}
@@ -207,13 +252,39 @@ func (r *RestoreJob) loadBlob(ctx context.Context, s store.Stream, b archive.Blo
 	if err == nil {
 		err = blobstore.Write(ctx, r.blobs.local, key, data)
 	}
-	if err == nil && !blobstore.Remote(r.blobs.local) {
+	if err == nil && !blobstore.PropertiesOf(r.blobs.local).VerifiesWrites {
 		_, err = blobstore.Verify(ctx, r.blobs.local, key.Dir, b.ID)
 	}
 	if err != nil {
 		return record, fmt.Errorf("restoring blob %s of %q: %w", b.ID, s.Name, err)
 	}
 	return record, nil
+}
+
+// loadDamaged stores what the backup has left of a blob, unless the relay has its own remains.
+// It returns a record even without any, so that later blob lists keep the copies.
+func (r *RestoreJob) loadDamaged(ctx context.Context, key blobstore.Key, record blobstore.Blob, damaged []byte) (_ blobstore.Blob, err error) {
+	record.State = blobstore.Missing
+	if r.neverHadBlobs(r.blobs.local.Check(ctx)) { // the bucket that awaits a takeover has all others
+		return record, nil
+	}
+
+	if damaged == nil {
+		err = r.withCopies(func(copies blobstore.Store) (err error) {
+			damaged, err = blobstore.ReadDamaged(ctx, copies, key)
+			return err
+		})
+	}
+	if err != nil && !errors.Is(err, blobstore.ErrLost) {
+		return record, err
+	}
+
+	var added bool
+	record.State, added, err = blobstore.KeepDamaged(ctx, r.blobs.local, key, damaged)
+	if added {
+		r.blobs.added = append(r.blobs.added, key)
+	}
+	return record, err
 }
 
 // removeAddedBlobs undoes loadBlob after a failed restore.

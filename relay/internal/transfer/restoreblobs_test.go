@@ -287,7 +287,7 @@ func TestRestoreLackingBlobs(t *testing.T) {
 
 	// An export of the rest would look complete, and an import brings the blobs back.
 	srv := relaytest.Start(t, to.dir)
-	if err := srv.Archives().Export(t.Context(), new(bytes.Buffer), lacking); err == nil || !strings.Contains(err.Error(), "corrupt blobs") {
+	if err := srv.Archives().Export(t.Context(), new(bytes.Buffer), lacking); err == nil || !strings.Contains(err.Error(), "missing blobs") {
 		t.Errorf("Export = %v, want an error about the blobs", err)
 	}
 	srv.Stop(t)
