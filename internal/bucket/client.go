@@ -29,6 +29,7 @@ type Client struct {
 	core         *minio.Core
 	transport    transports
 	limiter      *rate.Limiter
+	risks        risks
 	answered     atomic.Bool // a request has succeeded
 	noChecksum   atomic.Bool // the server refuses x-amz-checksum-sha256
 }
@@ -50,10 +51,11 @@ func Open(c Config, owner Owner) (*Client, error) {
 	client.transport = transports{prompt: newTransport(!plain, stallTimeout), patient: newTransport(!plain, patientStallTimeout)}
 	client.name, client.prefix = c.split()
 	client.limiter = rate.NewLimiter(rate.Inf, limitStep)
+	client.risks.cold = make(map[string]bool)
 
 	client.core, err = minio.NewCore(host, &minio.Options{
 		Creds: credentials.NewStaticV4(c.KeyID, c.Secret, c.Token), Region: c.Region,
-		Secure: !plain, Transport: client.transport, MaxRetries: 1,
+		Secure: !plain, Transport: expiryTransport{RoundTripper: client.transport, risks: &client.risks}, MaxRetries: 1,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("invalid endpoint: %w", err)
@@ -88,6 +90,7 @@ func (c *Client) String() string { return c.config.URL }
 func (c *Client) List(ctx context.Context, dir string, recursive bool) (map[string]int64, error) {
 	sizes := make(map[string]int64)
 	options := minio.ListObjectsOptions{Prefix: c.prefix + dir, Recursive: recursive, FetchOwner: new(false)}
+	var cold bool
 	for complete := false; !complete; {
 		start := options.StartAfter
 		err := c.retry(ctx, func() error {
@@ -101,6 +104,7 @@ func (c *Client) List(ctx context.Context, dir string, recursive bool) (map[stri
 					options.StartAfter = object.Key
 				}
 				sizes[strings.TrimPrefix(object.Key, options.Prefix)] = object.Size
+				cold = cold || isCold(object.StorageClass)
 			}
 			complete = true
 			return nil
@@ -109,6 +113,8 @@ func (c *Client) List(ctx context.Context, dir string, recursive bool) (map[stri
 			return nil, err
 		}
 	}
+
+	c.risks.noteCold(dir, cold)
 	return sizes, nil
 }
 
@@ -151,7 +157,11 @@ func (c *Client) Get(ctx context.Context, name string, offset, length int64) (io
 	}
 
 	d := &download{ctx: ctx, client: c, name: name, offset: offset, end: offset + length}
-	if err := c.retry(ctx, d.open); err != nil {
+	err := c.retry(ctx, d.open)
+	if err == nil || errors.Is(err, errArchived) { // no listing shows the archive tiers of Intelligent-Tiering
+		c.risks.noteCold(name, err != nil)
+	}
+	if err != nil {
 		return nil, err
 	}
 	return d, nil

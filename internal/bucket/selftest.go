@@ -33,6 +33,9 @@ func (c *Client) SelfTest(ctx context.Context) (notes []string, err error) {
 		return nil, deleteErr
 	}
 
+	if risk := c.Risk(); risk != "" {
+		notes = append(notes, risk.Advice())
+	}
 	if c.KeepsVersions(ctx) {
 		notes = append(notes, VersionsNote)
 	}

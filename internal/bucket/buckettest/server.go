@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -30,6 +31,7 @@ type Server struct {
 
 	t       testing.TB
 	objects *s3mem.Backend
+	handler http.Handler
 	hook    atomic.Pointer[Hook]
 }
 
@@ -42,14 +44,14 @@ func Start(t testing.TB) *Server {
 	s.check(s.objects.CreateBucket(Name))
 	s.Intercept(nil)
 
-	handler := gofakes3.New(s.objects).Server()
+	s.handler = gofakes3.New(s.objects).Server()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch hook := *s.hook.Load(); {
 		case hook != nil && hook(w, r):
 		case !strings.Contains(r.Header.Get("Authorization"), "="+KeyID+"/"):
 			Refuse(w, http.StatusForbidden, "InvalidAccessKeyId", "unknown key")
 		default:
-			handler.ServeHTTP(w, r)
+			s.handler.ServeHTTP(w, r)
 		}
 	}))
 	t.Cleanup(server.Close)
@@ -74,6 +76,31 @@ func (s *Server) Intercept(h Hook) { s.hook.Store(&h) }
 
 // Down is a hook that closes each connection.
 func Down(http.ResponseWriter, *http.Request) bool { panic(http.ErrAbortHandler) }
+
+// Expire is a hook that gives each object an expiry date, as a lifecycle rule does.
+func Expire(w http.ResponseWriter, r *http.Request) bool {
+	if r.URL.RawQuery == "" {
+		w.Header().Set("X-Amz-Expiration", `expiry-date="Fri, 01 Jan 2100 00:00:00 GMT", rule-id="tidy"`)
+	}
+	return false
+}
+
+// blobClass matches a blob in a listing.
+var blobClass = regexp.MustCompile(`(/[0-9a-f]{64}</Key>)((?s:.*?))(<StorageClass>\w+</StorageClass>\s*)?(</Contents>)`)
+
+// Archive returns a hook that lists all blobs in a storage class, and leaves the other objects alone.
+func (s *Server) Archive(class string) Hook {
+	return func(w http.ResponseWriter, r *http.Request) bool {
+		if !r.URL.Query().Has("list-type") {
+			return false
+		}
+
+		listing := httptest.NewRecorder()
+		s.handler.ServeHTTP(listing, r)
+		fmt.Fprint(w, blobClass.ReplaceAllString(listing.Body.String(), "$1$2<StorageClass>"+class+"</StorageClass>$4"))
+		return true
+	}
+}
 
 // Refuse answers with an S3 error.
 func Refuse(w http.ResponseWriter, status int, code, message string) {

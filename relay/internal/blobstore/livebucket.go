@@ -103,6 +103,14 @@ func Status(ctx context.Context, s Store) error {
 	return nil
 }
 
+// Risk returns why a store in a bucket may not return its blobs later. It sends no request.
+func Risk(s Store) bucket.Risk {
+	if b, ok := s.(*Bucket); ok && b.client != nil {
+		return b.client.Risk()
+	}
+	return ""
+}
+
 // KnownDirs returns the directories of a store, or those that a live bucket had at its last probe.
 func KnownDirs(ctx context.Context, s Store) (dirs []string) {
 	if b, ok := s.(*Bucket); !ok {
