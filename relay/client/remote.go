@@ -49,6 +49,7 @@ type remote struct {
 	stream    protocol.Name
 	accessKey string
 	userAgent string
+	space     string
 	transport *http.Transport // used directly, so that no redirect is followed
 
 	ctx    context.Context // ends the requests in flight
@@ -195,6 +196,9 @@ func (r *remote) roundTrip(ctx context.Context, method, path string, header http
 		header.Set("Content-Type", "application/octet-stream")
 		req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(loanReader{&lent, bytes.NewReader(body)}), nil }
 		req.Body, _ = req.GetBody() // never fails
+	}
+	if r.space != "" {
+		header.Set("Hearth-Space", r.space)
 	}
 	if r.userAgent != "" {
 		header.Set("User-Agent", r.userAgent)

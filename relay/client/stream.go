@@ -72,6 +72,9 @@ type Options struct {
 	// is for a clean-up that frees more than it stores, and has no effect without the owner token.
 	UseReserve bool
 
+	// Space, if set, selects the relay's space. It is for the owner token, which belongs to none.
+	Space string
+
 	// UserAgent, if set, is the User-Agent header of the requests.
 	UserAgent string
 
@@ -133,6 +136,7 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 		return nil, err
 	}
 	s.remote.userAgent = o.UserAgent
+	s.remote.space = o.Space
 
 	if s.state, err = state.Open(o.State); err != nil {
 		s.remote.close()
