@@ -47,7 +47,9 @@ func (r *round) dropFormerRules(scanned bool) error {
 
 	needed := !scanned
 	for name, err := range r.problems {
-		needed = needed || errors.Is(err, errDoubtful) && strings.Contains(err.Error(), formerIgnoreName) && r.hasUnsynced(name)
+		if doubt, ok := errors.AsType[*doubtError](err); ok && doubt.file == formerIgnoreName {
+			needed = needed || r.hasUnsynced(name)
+		}
 	}
 
 	current := strings.Split(texts[ignoreName], "\n")

@@ -92,13 +92,22 @@ func probablePattern(line, folder string) string {
 	return line
 }
 
+// doubtError is [errDoubtful] with its cause.
+type doubtError struct {
+	file   string // the ignore file
+	source string // the line, with advice
+}
+
+func (e *doubtError) Error() string { return errDoubtful.Error() + " by " + e.source }
+func (e *doubtError) Unwrap() error { return errDoubtful }
+
 // doubt returns an error if the author of f probably meant to exclude name.
 func (f ignoreFile) doubt(name string, isDir bool) error {
 	if isDir {
 		name += "/"
 	}
 	if m := f.probable.MatchDetail(strings.ToLower(name)); m.Ignored {
-		return fmt.Errorf("%w by %s", errDoubtful, m.Source)
+		return &doubtError{file: f.name, source: m.Source}
 	}
 	return nil
 }
