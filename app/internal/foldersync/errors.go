@@ -40,7 +40,7 @@ var (
 	errTooLarge  = errors.New("larger than the limit")
 	errSpecial   = errors.New("not a regular file")
 	errCollision = errors.New("another name here differs only in case; rename one of them")
-	errDuplicate = errors.New("the name exists in two Unicode forms; rename one of them")
+	errDuplicate = errors.New("the name exists in two Unicode forms, so neither is synced; rename one of them")
 	errWindows   = errors.New("the name is not allowed on Windows; rename it on another computer")
 	errName      = errors.New("this disk does not allow the name; rename it on another computer")
 	errOpen      = errors.New("another program may have the file open")

@@ -78,11 +78,11 @@ func TestScratchNames(t *testing.T) {
 	for want, names := range map[error][]string{
 		errIgnored: {
 			"Unconfirmed 1.crdownload", "film.Xy12abCD.mp4.part", "a.tar.gz.part", "a.zip.download/a.zip", ".Trash-1000/files/f", "$RECYCLE.BIN/f",
-			"d/desktop.ini", "._photo.jpg", "~WRL0001.tmp", "~$a.docx", ".#a.txt", "#a.txt#", "a.txt~", ".a.swo", ".~lock.a.odt#", "lost+found/f",
+			"d/desktop.ini", "d/Icon\r", "._photo.jpg", "~WRL0001.tmp", "~$a.docx", ".#a.txt", "#a.txt#", "a.txt~", ".a.swo", ".~lock.a.odt#", "lost+found/f",
 			"desktop (conflict from b 2026-03-14 09.26).ini", localIgnoreName, "d/.hearthignore.local.txt", ".a.jpg.icloud",
 		},
 		nil: {
-			"gear.part", "gear.v2.part", "data.tmp", "2020~/f", "2020.4~/f", "#holiday#/f", "~notes.txt", "to.download/f", "Trash/f", ".trash/f",
+			"Icon", "Icons", "gear.part", "gear.v2.part", "data.tmp", "2020~/f", "2020.4~/f", "#holiday#/f", "~notes.txt", "to.download/f", "Trash/f", ".trash/f",
 			"d/lost+found/f", "a.icloud", ".icloud", "notes.git", ".gitignore", ".github/f", "keep.crdownload", "d/.Trash/f",
 		},
 	} {

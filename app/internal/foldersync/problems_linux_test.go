@@ -32,6 +32,20 @@ func TestUnreadableIsNotDeleted(t *testing.T) {
 	wantFiles(want, b)
 }
 
+func TestReplacedByUnsyncableIsNotDeleted(t *testing.T) {
+	t.Parallel()
+	want := files{"pipe/d/f": "0", "dangling/f": "0", "loop/f": "0", "file": "0"}
+	_, a, b := pair(t, want)
+	a.apply(files{"pipe": gone, "dangling": gone, "loop": gone, "file": gone})
+	check(t, unix.Mkfifo(a.path("pipe"), 0o600))
+	check(t, unix.Mkfifo(a.path("file"), 0o600))
+	check(t, os.Symlink("nowhere", a.path("dangling")))
+	check(t, os.Symlink("loop", a.path("loop")))
+	a.wantNotices(map[string]string{"pipe": "regular", "file": "regular", "dangling": "links", "loop": "links"})
+	syncAll(b)
+	wantFiles(want, b)
+}
+
 func TestFullDiskAndUnmount(t *testing.T) {
 	dir := t.TempDir()
 	if testing.Short() || unix.Mount("tmpfs", dir, "tmpfs", 0, "size=64k") != nil {

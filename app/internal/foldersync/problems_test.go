@@ -73,9 +73,51 @@ func TestUnicodeNames(t *testing.T) {
 	syncAll(b, a)
 	wantFiles(files{nfd + "/" + nfd: "1"}, a)
 	a.apply(files{"x" + nfc: "2", "x" + nfd: "3", "latin\xe9": "4"})
-	a.wantProblems(map[string]string{"x" + nfd: "Unicode forms", "latin\xe9": "UTF-8"})
+	a.wantProblems(map[string]string{"x" + nfc: "Unicode forms", "latin\xe9": "UTF-8"})
 	syncAll(b)
-	wantFiles(files{nfc + "/" + nfc: "1", "x" + nfc: "2"}, b)
+	wantFiles(files{nfc + "/" + nfc: "1"}, b)
+}
+
+func TestSecondUnicodeFormChangesNothing(t *testing.T) {
+	t.Parallel()
+	needLinux(t)
+	const nfc, nfd = "\u00e4", "a\u0308"
+	for first, second := range map[string]string{nfd: nfc, nfc: nfd} {
+		_, a, b := pair(t, files{first + "/one": "0", first + "/two": "0", first + ".txt": "0"})
+		a.apply(files{second + "/two": "1", second + ".txt": "1"})
+		before := a.files()
+		problems := map[string]string{nfc: "Unicode forms", nfc + ".txt": "Unicode forms"}
+		a.wantProblems(problems)
+		syncAll(b)
+		wantFiles(files{nfc + "/one": "0", nfc + "/two": "0", nfc + ".txt": "0"}, b)
+
+		b.apply(files{nfc + "/two": gone, nfc + ".txt": "2"})
+		syncAll(b)
+		a.wantProblems(problems)
+		wantFiles(before, a)
+
+		check(t, os.Rename(a.path(second), a.path("new")))
+		check(t, os.Rename(a.path(second+".txt"), a.path("new.txt")))
+		syncAll(a, b)
+		wantFiles(files{nfc + "/one": "0", nfc + ".txt": "2", "new/two": "1", "new.txt": "1"}, b)
+	}
+}
+
+func TestNameThatChangesItsFormIsNotMissing(t *testing.T) {
+	needLinux(t)
+	const nfc, nfd = "\u00e4", "a\u0308"
+	c := &computer{t: t, o: Options{Dir: t.TempDir()}}
+	c.apply(files{nfd: "0"})
+	tree, err := openTree(c.o.Dir, MaxFileSizeLimit, nil)
+	check(t, err)
+	defer tree.root.Close()
+
+	_, err = tree.lookup(nfc)
+	check(t, err)
+	check(t, os.Rename(c.path(nfd), c.path(nfc)))
+	if at, err := tree.lookup(nfc); !at.isFile() {
+		t.Errorf("lookup = %+v, %v", at, err)
+	}
 }
 
 func TestCaseCollision(t *testing.T) {

@@ -39,15 +39,12 @@ func (w *walker) walk(ctx context.Context, name string, at location) {
 }
 
 func (w *walker) walkChildren(ctx context.Context, name, disk string) error {
-	names, hidden, err := w.tree.list(disk)
+	names, duplicates, err := w.tree.list(disk)
 	if err != nil {
 		return err
 	}
 	if s := w.ignore.enter(name, disk, names); s.err != nil {
 		return s.err
-	}
-	for _, child := range hidden {
-		w.skip(path.Join(name, child), errDuplicate)
 	}
 	dir, err := w.tree.root.OpenRoot(disk) // saves resolving the parents for each child
 	if err != nil {
@@ -67,6 +64,10 @@ func (w *walker) walkChildren(ctx context.Context, name, disk string) error {
 			w.skip(path.Join(name, target), errPlaceholder)
 		}
 		switch info, err := dir.Lstat(onDisk); {
+		case err == nil && duplicates[child]:
+			if !w.ignore.match(path.Join(name, child), info.IsDir()) {
+				w.skip(path.Join(name, child), errDuplicate)
+			}
 		case err == nil:
 			w.walk(ctx, path.Join(name, child), location{disk: path.Join(disk, onDisk), info: info})
 		case !errors.Is(err, fs.ErrNotExist):

@@ -7,7 +7,7 @@ import (
 )
 
 // cachePatterns match the files in which file managers describe a directory or its files.
-const cachePatterns = ".DS_Store\n._*\nThumbs.db\nehthumbs.db\n[Dd]esktop.ini\n.directory\n"
+const cachePatterns = ".DS_Store\n._*\nIcon[\r]\nThumbs.db\nehthumbs.db\n[Dd]esktop.ini\n.directory\n"
 
 var (
 	caches = newMatcher(cachePatterns)
@@ -35,10 +35,10 @@ func isScratch(name string, isDir bool) bool {
 // removeCaches empties a directory that holds nothing but excluded caches of file managers.
 // Removing the directory reports any failure.
 func (r *round) removeCaches(l local) {
-	names, hidden, _ := r.tree.list(l.disk)
+	names, duplicates, _ := r.tree.list(l.disk)
 	for name, onDisk := range names {
 		info, err := r.tree.root.Lstat(path.Join(l.disk, onDisk))
-		if err != nil || len(hidden) > 0 || !isRegular(info) || !caches.MatchPath(name, false) || !r.ignore.match(path.Join(l.Path, name), false) {
+		if err != nil || len(duplicates) > 0 || !isRegular(info) || !caches.MatchPath(name, false) || !r.ignore.match(path.Join(l.Path, name), false) {
 			return
 		}
 	}

@@ -26,8 +26,9 @@ type tree struct {
 }
 
 type directory struct {
-	disk  string
-	names map[string]string // names on disk by their NFC form; nil until needed
+	disk       string
+	names      map[string]string // names on disk by their NFC form; nil until needed
+	duplicates map[string]bool   // the names that exist in several forms
 }
 
 // location is the result of looking up a path.
@@ -54,6 +55,8 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 	}, nil
 }
 
+// lookup finds a path on disk. It alone decides that a path is missing, which a merge takes for
+// a deletion. It fails if it cannot tell, or if the name of the path or of a parent is ambiguous.
 func (t *tree) lookup(name string) (location, error) {
 	if name == "." {
 		info, err := t.root.Lstat(name)
@@ -72,16 +75,21 @@ func (t *tree) lookup(name string) (location, error) {
 	base := path.Base(name)
 	for fresh := parent.names == nil; ; fresh = true {
 		if fresh {
-			if parent.names, _, err = t.list(parent.disk); err != nil {
+			if parent.names, parent.duplicates, err = t.list(parent.disk); err != nil {
 				return location{}, failFile(path.Dir(name), err)
 			}
+		}
+
+		if parent.duplicates[base] {
+			return location{}, failFile(name, errDuplicate)
 		}
 
 		listed := parent.names[base]
 		disk := path.Join(parent.disk, cmp.Or(listed, base))
 		switch info, err := t.root.Lstat(disk); {
-		case errors.Is(err, fs.ErrNotExist):
+		case errors.Is(err, fs.ErrNotExist) && listed == "":
 			return location{disk: disk}, t.checkStub(parent, name)
+		case errors.Is(err, fs.ErrNotExist) && !fresh: // it may have another Unicode form now
 		case err != nil:
 			return location{}, failFile(name, err)
 		case listed != "":
@@ -108,9 +116,8 @@ func (t *tree) directory(name string) (*directory, error) {
 	return t.dirs[name], nil
 }
 
-// list returns the names in a directory by their NFC form, and the names that another
-// form of the same name hides.
-func (t *tree) list(disk string) (names map[string]string, hidden []string, err error) {
+// list returns the names in a directory by their NFC form, and those that exist in several forms.
+func (t *tree) list(disk string) (names map[string]string, duplicates map[string]bool, err error) {
 	dir, err := t.root.Open(disk)
 	if err != nil {
 		return nil, nil, err
@@ -123,17 +130,15 @@ func (t *tree) list(disk string) (names map[string]string, hidden []string, err 
 	}
 
 	names = make(map[string]string, len(all))
+	duplicates = make(map[string]bool)
 	for _, name := range all {
 		key := norm.NFC.String(name)
-		if other, ok := names[key]; ok {
-			if other == key || name != key && other < name {
-				name, other = other, name
-			}
-			hidden = append(hidden, other)
+		if other, ok := names[key]; ok && other != name { // a name that is replaced meanwhile can be listed twice
+			duplicates[key] = true
 		}
 		names[key] = name
 	}
-	return names, hidden, nil
+	return names, duplicates, nil
 }
 
 func (t *tree) mkdir(l local) error {
