@@ -77,6 +77,7 @@ type FileProblem struct {
 	Skipped       bool // a link, special file or oversized file, rather than a failure
 	Purged        bool // the content was purged, so it is not uploaded automatically
 	TooLarge      bool // skipped for its size
+	OnlyHere      bool // skipped although the user may believe that the relay has its content
 }
 
 // FileVersion is a version of a file. Path is relative and uses slashes.

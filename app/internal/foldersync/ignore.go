@@ -17,7 +17,8 @@ const (
 	localIgnoreName = ignoreName + ".local" // never synced
 )
 
-// Reasons why the rules exclude a path. All but errIgnored are reported.
+// Reasons why the rules exclude a path. The scan reports all but errIgnored. See also
+// errLibrary and errJournal.
 var (
 	errIgnored    = errors.New("ignored")
 	errDoubtful   = errors.New("it is probably meant to be ignored")
@@ -85,7 +86,7 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 	}
 
 	s := r.scope(path.Dir(dir))
-	if names["HEAD"] != "" && names["objects"] != "" && names["refs"] != "" { // git's own test
+	if isRepository(names) {
 		if dir != "." && !s.repository && !s.includes(dir, true) {
 			s.err = errBare
 		}
@@ -109,12 +110,39 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 	return s
 }
 
+// isRepository applies git's own test to the names in a directory.
+func isRepository(names map[string]string) bool {
+	return names["HEAD"] != "" && names["objects"] != "" && names["refs"] != ""
+}
+
 // includes reports whether a "!" pattern matches name, which lifts the default rules.
 func (s scope) includes(name string, isDir bool) bool {
 	if isDir {
 		name += "/"
 	}
 	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchDetail(name).Negate })
+}
+
+// checkDefaults returns the reason why a default rule excludes name, or nil.
+func (s scope) checkDefaults(name string, isDir bool) (err error) {
+	switch base := path.Base(name); {
+	case isScratch(name, isDir):
+		err = errIgnored
+	case (base == ".git" || isDir && path.Ext(base) == ".git") && !s.repository:
+		err = errRepository
+	case isDir && isLibrary(base):
+		err = errLibrary
+	}
+
+	if err != nil && s.includes(name, isDir) {
+		return nil
+	}
+	return err
+}
+
+// ignoresEverywhere reports whether the shared rules exclude a directory.
+func (s scope) ignoresEverywhere(dir string) bool {
+	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return isIgnoreFile(f.name) && f.exact.MatchPath(dir, true) })
 }
 
 // check returns the reason why name is excluded, or nil. A conflict copy follows its original.
@@ -124,6 +152,7 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 	}
 
 	s := r.scope(path.Dir(name))
+	actual := name
 	name = firstOriginal(name)
 	base := path.Base(name)
 	switch {
@@ -133,10 +162,12 @@ func (r *ignoreRules) check(name string, isDir bool) error {
 		return errIgnored
 	case slices.ContainsFunc(s.files, func(f ignoreFile) bool { return f.exact.MatchPath(name, isDir) }):
 		return errIgnored
-	case isScratch(name, isDir) && !s.includes(name, isDir):
-		return errIgnored
-	case (base == ".git" || isDir && path.Ext(base) == ".git") && !s.repository && !s.includes(name, isDir):
-		return errRepository
+	case !isDir && (r.tree.isJournal(actual) || name != actual && r.tree.isJournal(name)):
+		return errJournal
+	}
+
+	if err := s.checkDefaults(name, isDir); err != nil {
+		return err
 	}
 
 	for _, f := range s.files {

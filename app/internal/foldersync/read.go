@@ -73,7 +73,10 @@ func (t *tree) read(name string) (local, error) {
 func (t *tree) stat(name string) (local, error) {
 	at, err := t.lookup(name)
 	l := local{record: record{Path: name}, location: at}
-	if at.info == nil {
+	if err == nil {
+		err = t.checkDatabase(l)
+	}
+	if err != nil || at.info == nil {
 		return l, err
 	}
 	if err := t.checkFile(at.info); err != nil {
@@ -145,7 +148,8 @@ func (t *tree) split(l local, visit func(chunk, []byte) error) (chunks []chunk, 
 	return chunks, failFile(l.Path, err)
 }
 
-// checkUnchanged fails with errChanged unless l still describes its path.
+// checkUnchanged fails with errChanged unless l still describes its path. It also fails for a
+// database that a program has opened since.
 func (t *tree) checkUnchanged(l local) error {
 	if l.Kind == kindFile && l.stamp == stampUnknown {
 		chunks, err := t.split(l, nil)
@@ -155,6 +159,10 @@ func (t *tree) checkUnchanged(l local) error {
 		if !slices.Equal(chunks, l.Chunks) {
 			return failFile(l.Path, errChanged)
 		}
+	}
+
+	if err := t.checkDatabase(l); err != nil {
+		return err
 	}
 	return t.checkStamp(l)
 }

@@ -18,12 +18,17 @@ type walker struct {
 	parts       map[string]bool                // receives the partial downloads, if not nil
 	visit       func(name string, at location) // a directory is visited before it is read
 	skip        func(name string, err error)
+	ignored     func(name string, at location) // receives what is left out without a notice
 }
 
 // walk visits name and everything below it, until ctx is canceled.
 func (w *walker) walk(ctx context.Context, name string, at location) {
 	err := w.ignore.check(name, at.info.IsDir())
-	if ctx.Err() != nil || errors.Is(err, errIgnored) || w.ignore.scope(path.Dir(name)).err != nil { // a parent has the notice
+	if ctx.Err() != nil || w.ignore.scope(path.Dir(name)).err != nil { // a parent has the notice
+		return
+	}
+	if isAny(err, errIgnored, errJournal) {
+		w.ignored(name, at)
 		return
 	}
 	if err := cmp.Or(err, checkPath(name), w.tree.checkFile(at.info)); err != nil && name != "." {
@@ -84,11 +89,19 @@ func (r *round) scan(ctx context.Context, dir string) error {
 		dir = path.Dir(dir) // its rules may have changed
 	}
 
+	if database, ok := databaseOf(dir); ok { // it may have been closed
+		if err := r.scan(ctx, database); err != nil {
+			return err
+		}
+	}
+
 	maps.DeleteFunc(r.problems, func(name string, _ error) bool { return within(name, dir) })
 	known, err := r.index.stamps(dir)
 	if err != nil {
 		return err
 	}
+
+	ignoredDirs := make(map[string]string) // the paths on disk
 	w := walker{
 		tree: r.tree, ignore: &r.ignore, removeTemps: !r.cleaned, parts: r.parts,
 		visit: func(name string, at location) {
@@ -104,6 +117,13 @@ func (r *round) scan(ctx context.Context, dir string) error {
 			delete(known, name)
 		},
 		skip: func(name string, err error) { _ = r.tolerate(failFile(name, err)) }, // file errors are always tolerated
+		ignored: func(name string, at location) {
+			if at.info.IsDir() {
+				ignoredDirs[name] = at.disk
+			} else if database, ok := databaseOf(name); ok {
+				r.reportInUse(database)
+			}
+		},
 	}
 	at, err := r.tree.lookup(dir)
 	if err != nil {
@@ -112,23 +132,42 @@ func (r *round) scan(ctx context.Context, dir string) error {
 	if at.info != nil {
 		w.walk(ctx, dir, at)
 	}
+	if at.isFile() {
+		r.reportInUse(dir)
+	}
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	r.cleaned = r.cleaned || dir == "."
-	return r.addMissing(known)
+
+	if err := r.addMissing(ctx, known); err != nil {
+		return err
+	}
+
+	for name, disk := range ignoredDirs {
+		if err := r.reportUnsent(ctx, name, disk); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // addMissing adds the synced paths that a scan has not visited to the work, unless they are
 // excluded or stubs. If such a path vanishes, now or later, it is not deleted but forgotten,
 // so that it is downloaded again.
-func (r *round) addMissing(known map[string]stamp) error {
+func (r *round) addMissing(ctx context.Context, known map[string]stamp) error {
 	var hidden []fileState
 	var dropped []string
 	for name, stamp := range known {
 		excluded := r.ignore.check(name, stamp.isDir())
 		if errors.Is(excluded, errBare) {
 			continue // once it is deleted, no rule would stop the download
+		}
+		if errors.Is(excluded, errJournal) {
+			if err := r.forgetJournal(name); err != nil {
+				return err
+			}
+			continue
 		}
 
 		switch at, err := r.tree.lookup(name); {
@@ -141,11 +180,10 @@ func (r *round) addMissing(known map[string]stamp) error {
 		case err == nil && at.info == nil:
 			dropped = append(dropped, name)
 		case stamp != stampHidden:
-			f, err := r.index.file(name)
+			f, err := r.hide(ctx, name, at)
 			if err != nil {
 				return err
 			}
-			f.stamp = stampHidden
 			hidden = append(hidden, f)
 		}
 	}
@@ -186,7 +224,7 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 	}
 
 	w := walker{
-		tree: t, ignore: new(ignoreRules),
+		tree: t, ignore: new(ignoreRules), ignored: func(string, location) {},
 		visit: func(_ string, at location) {
 			if !at.info.IsDir() {
 				size.Files++
@@ -194,7 +232,7 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 			}
 		},
 		skip: func(name string, err error) {
-			if isAny(err, errDoubtful, errRepository, errPlaceholder) {
+			if isAny(err, errDoubtful, errRepository, errLibrary, errPlaceholder) {
 				warn(name, err)
 			} else {
 				size.Skipped++
@@ -207,6 +245,10 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 
 	if w.ignore.scope(".").repository {
 		size.Warnings = append(size.Warnings, "The folder is a git repository's own data. Using it on two computers at once corrupts it.")
+	}
+
+	if isLibrary(Resolve(dir)) {
+		size.Warnings = append(size.Warnings, "The folder is a media library. Using it on two computers corrupts it.")
 	}
 
 	w.ignore.syntaxErrors(warn)

@@ -52,6 +52,25 @@ type Problem struct {
 	Skipped       bool // left out on purpose, such as a link or an oversized file, rather than a failure
 	Purged        bool // skipped because its content was purged, or deleted before the join; see [Options.UploadPurged]
 	TooLarge      bool // skipped for its size
+	OnlyHere      bool // skipped although the user may believe that the relay has its content
+}
+
+// skipReasons are the errors of paths that are left out on purpose.
+var skipReasons = []error{
+	errSymlink, errMount, errSpecial, errTooLarge, errGrowing, errPurged, errDeleted, errRenaming, errDoubtful,
+	errRepository, errPlaceholder, errLibrary, errRemoteLibrary, errJournal, errDatabaseUse, errUnsent,
+}
+
+func newProblem(name string, err error) Problem {
+	unsent, ok := errors.AsType[*unsentError](err)
+	return Problem{
+		Path:     name,
+		Message:  err.Error(),
+		Skipped:  isAny(err, skipReasons...),
+		Purged:   isAny(err, errPurged, errDeleted),
+		TooLarge: errors.Is(err, errTooLarge),
+		OnlyHere: ok && unsent.leftOff || isAny(err, errLibrary, errDatabaseUse),
+	}
 }
 
 func (f *Folder) report(phase Phase) {
@@ -88,11 +107,10 @@ func (f *Folder) reportIdle() error {
 		if errors.Is(err, errOccupied) || errors.Is(err, errGrowing) && time.Since(f.growing[name]) < growingPatience {
 			continue
 		}
-		f.status.Problems = append(f.status.Problems, Problem{
-			Path: name, Message: err.Error(), Purged: isAny(err, errPurged, errDeleted), TooLarge: errors.Is(err, errTooLarge),
-			Skipped: isAny(err, errSymlink, errMount, errSpecial, errTooLarge, errGrowing, errPurged, errDeleted, errRenaming, errDoubtful, errRepository, errPlaceholder),
-		})
+		f.status.Problems = append(f.status.Problems, newProblem(name, err))
 	}
+	f.status.Problems = limitUnsent(f.status.Problems, problems)
+
 	f.status.LastSync = time.Now()
 	f.report(Idle)
 	return nil

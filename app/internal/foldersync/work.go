@@ -2,9 +2,11 @@ package foldersync
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"path"
 	"slices"
+	"strings"
 )
 
 // task describes a path that a round merges.
@@ -75,11 +77,15 @@ func (r *round) addPending() error {
 			delete(r.problems, name)
 			r.work[name] = task{deletion: true, late: true}
 		}
+		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
+			delete(r.problems, name)
+		}
 	}
 
 	needed := make(map[string]bool)
 	err := r.index.pending(func(name string, f fileState) {
 		if r.ignore.excludes(f.head, f.base) {
+			r.reportNotReceived(f.head)
 			return
 		}
 
@@ -116,4 +122,19 @@ func (r *round) addPending() error {
 		}
 	}
 	return nil
+}
+
+// reportNotReceived reports an excluded head that the user has written no rule for, and may miss.
+func (r *round) reportNotReceived(head record) {
+	name := head.Path
+	if r.problems[name] != nil || r.ignore.scope(path.Dir(name)).err != nil {
+		return
+	}
+
+	switch {
+	case head.Kind == kindDir && errors.Is(r.ignore.check(name, true), errLibrary):
+		r.problems[name] = errRemoteLibrary
+	case strings.HasSuffix(name, "-wal") && head.size() > 0 && errors.Is(r.ignore.check(name, false), errJournal):
+		r.problems[name] = errJournal
+	}
 }

@@ -35,6 +35,7 @@ type printer struct {
 	format     int  // from --format, or 0
 
 	upToDate  bool
+	result    string // how the last summary began
 	failure   string
 	recovered time.Time
 	warnings  map[string]bool
@@ -118,7 +119,13 @@ func (p *printer) printResult(s foldersync.Status) {
 	if p.format != 0 && p.format != s.Format {
 		warnOnce(fmt.Sprintf("the stream keeps format %d: --format applies only to a new stream, and --move-to upgrades one", s.Format))
 	}
+
+	result := "Synced"
 	for _, problem := range s.Problems {
+		if problem.OnlyHere {
+			result = "Synced, except for files that are only on this computer"
+		}
+
 		text := "skipped " + problem.Path + ": " + problem.Message
 		if problem.Purged {
 			text += " (to upload it again, use --upload-purged PATH)"
@@ -128,14 +135,15 @@ func (p *printer) printResult(s foldersync.Status) {
 	for _, name := range s.Conflicts {
 		warnOnce("conflict: the other version is kept as " + name)
 	}
-	if !p.upToDate || s.Sent+s.Received > 0 {
-		summary := fmt.Sprintf("Synced: %s sent, %d received", terminal.Plural(uint64(s.Sent), "change", "changes"), s.Received)
+	if !p.upToDate || result != p.result || s.Sent+s.Received > 0 {
+		summary := fmt.Sprintf("%s: %s sent, %d received", result, terminal.Plural(uint64(s.Sent), "change", "changes"), s.Received)
 		if len(s.Problems) > 0 {
 			summary += fmt.Sprintf(", %d skipped", len(s.Problems))
 		}
 		fmt.Fprintln(p.out, summary+".")
 	}
 	p.warnings, p.upToDate, p.failure = current, true, ""
+	p.result = result
 }
 
 // printWeekly may be called from any goroutine.

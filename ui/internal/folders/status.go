@@ -47,6 +47,9 @@ func Issues(source console.Folders) []shell.Issue {
 			if n := countFailures(f); n > 0 {
 				add(format.Plural(n, "file", "files")+" in "+quotedName(f)+" cannot be synced.", "The other files are not affected.")
 			}
+			if hasOnlyHere(f) {
+				add(quotedName(f)+" has files that are only on this computer.", "Hearth does not protect them. The folder lists where they are.")
+			}
 			if n := len(f.Conflicts); n > 0 {
 				add(quotedName(f)+" has "+format.Plural(n, "conflict.", "conflicts."), conflictAdvice)
 			}
@@ -149,7 +152,7 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 		}
 		return "Syncing…", theme.ColorNamePrimary
 	case console.FolderUpToDate:
-		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 {
+		if countFailures(f)+len(f.Conflicts)+len(d.MassChanges) > 0 || hasOnlyHere(f) {
 			return "Needs attention", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess
@@ -214,6 +217,10 @@ func countFailures(f console.Folder) (n int) {
 		}
 	}
 	return n
+}
+
+func hasOnlyHere(f console.Folder) bool {
+	return slices.ContainsFunc(f.Problems, func(p console.FileProblem) bool { return p.OnlyHere })
 }
 
 func purgedPaths(f console.Folder) (paths []string) {

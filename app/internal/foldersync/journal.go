@@ -1,0 +1,147 @@
+package foldersync
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+)
+
+// SQLite keeps recent changes in journals beside a database, and applies them to whatever file has
+// the database's name. So journals stay local, and a database waits while it depends on one.
+
+// journalHeaderSize is the number of bytes that SQLite clears in a rollback journal that it keeps.
+const journalHeaderSize = 28
+
+var (
+	errJournal     = errors.New("an earlier Hearth has sent this journal, which is not downloaded; until its database is closed on that computer, the copy here may lack recent changes")
+	errDatabaseUse = errors.New("the database is in use, so changes to it are neither sent nor received; close its program, or if that is not running, open and close the database once")
+
+	journalSuffixes = []string{"-wal", "-journal", "-shm"}
+
+	// journalMagic holds the first bytes of journals, which encryption usually leaves readable.
+	journalMagic = []string{
+		"\x37\x7f\x06\x82", "\x37\x7f\x06\x83", // -wal
+		"\xd9\xd5\x05\xf9\x20\xa1\x63\xd7", // -journal
+		"\x18\xe2\x2d\x00",                 // -shm
+	}
+)
+
+// databaseOf returns the path of the database whose journal would have the given path.
+func databaseOf(name string) (database string, ok bool) {
+	for _, suffix := range journalSuffixes {
+		if database, ok := strings.CutSuffix(name, suffix); ok && path.Base(name) != suffix {
+			return database, true
+		}
+	}
+	return "", false
+}
+
+// isJournal reports whether a path, which need not exist, is that of a journal. The name alone
+// does not tell: the file must lie beside a database, or begin like a journal.
+func (t *tree) isJournal(name string) bool {
+	database, ok := databaseOf(name)
+	if !ok {
+		return false
+	}
+
+	if at, _ := t.lookup(database); at.isFile() && t.isDatabase(at.disk) {
+		return true
+	}
+	at, _ := t.lookup(name)
+	return at.isFile() && t.hasJournalMagic(at.disk)
+}
+
+func (t *tree) isDatabase(disk string) bool {
+	header, _ := t.header(disk) // an unreadable file is not sent or replaced anyway
+	return bytes.HasPrefix(header, []byte("SQLite format 3\x00"))
+}
+
+func (t *tree) hasJournalMagic(disk string) bool {
+	header, _ := t.header(disk)
+	return slices.ContainsFunc(journalMagic, func(magic string) bool { return bytes.HasPrefix(header, []byte(magic)) })
+}
+
+// header returns the first bytes of a regular file. It fails with [fs.ErrNotExist] if there is none.
+func (t *tree) header(disk string) ([]byte, error) {
+	info, err := t.root.Lstat(disk)
+	if err != nil || !isRegular(info) {
+		return nil, fs.ErrNotExist
+	}
+	if isPlaceholder(info) {
+		return nil, errPlaceholder
+	}
+
+	file, err := t.root.Open(disk)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, journalHeaderSize))
+}
+
+// checkDatabase fails if l, which need not exist, has a journal with content. It also fails if a
+// program has the database open beside an empty journal, because its next write would go to the
+// replaced file.
+func (t *tree) checkDatabase(l local) error {
+	if l.disk == "" || l.info != nil && !l.isFile() {
+		return nil
+	}
+
+	for _, journal := range []string{l.disk + "-wal", l.disk + "-journal"} {
+		header, err := t.header(journal)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+
+		hasContent := err != nil || len(bytes.Trim(header, "\x00")) > 0
+		if t.hasJournalMagic(journal) || t.isDatabase(l.disk) && (hasContent || t.isLocked(l.disk)) {
+			return failFile(l.Path, errDatabaseUse)
+		}
+	}
+	return nil
+}
+
+// reportInUse reports a database that is in use. Its file may be unchanged, so no merge would.
+func (r *round) reportInUse(name string) {
+	if _, err := r.tree.stat(name); errors.Is(err, errDatabaseUse) && !r.ignore.match(name, false) {
+		r.problems[name] = errDatabaseUse
+	}
+}
+
+// forgetJournal handles a journal that was synced before journals stayed local. Once it is gone
+// here, its deletion is sent: computers with an earlier release would apply it to a newer database.
+func (r *round) forgetJournal(name string) error {
+	if at, err := r.tree.lookup(name); err != nil || at.info != nil {
+		return nil //nolint:nilerr // the scan has reported it
+	}
+
+	f, err := r.index.file(name)
+	if err != nil {
+		return err
+	}
+	if !f.base.Vector.includes(f.head.Vector) {
+		return r.index.dropBases([]string{name})
+	}
+
+	r.work[name] = task{deletion: true, late: true}
+	return nil
+}
+
+// install is like [tree.install], but refuses a journal from an earlier release. Before the
+// download, its database may have been missing or unrecognizable.
+func (r *round) install(s *stagedFile) (fileState, error) {
+	name := s.target.Path
+	if _, ok := databaseOf(name); !ok {
+		return r.tree.install(s)
+	}
+
+	if r.tree.isJournal(name) || r.tree.hasJournalMagic(s.temp) {
+		r.dirty[name] = true // the next round decides whether to report it
+		return fileState{}, failFile(name, errJournal)
+	}
+	return r.tree.install(s)
+}
