@@ -73,7 +73,7 @@ func (r *round) findWork(ctx context.Context) (early, late []string, err error) 
 // partial downloads that no head needs any more.
 func (r *round) addPending() error {
 	for name, err := range r.problems {
-		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted) { // cheap to retry, and their parents depend on them
+		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy) { // cheap to retry, and their parents depend on them
 			delete(r.problems, name)
 			r.work[name] = task{deletion: true, late: true}
 		}
