@@ -349,8 +349,8 @@ func TestStreamCutoff(t *testing.T) {
 		return r.owner.StreamCutoff(context.Background(), admin.CutoffRequest{Space: "default", Stream: stream, Age: age})
 	}
 
-	// The clock was wrong for the last entry.
-	for _, age := range []time.Duration{10 * day, 5 * day, 20 * day} {
+	// The clock was wrong for the third and the last entry.
+	for _, age := range []time.Duration{10 * day, 5 * day, 20 * day, 2 * day, 20 * day} {
 		testhook.ClockOffset.Store(int64(-age))
 		r.Append(t, "log", 0, []byte("x"))
 	}
@@ -360,7 +360,7 @@ func TestStreamCutoff(t *testing.T) {
 
 	for _, jump := range []time.Duration{0, 365 * day} {
 		testhook.ClockOffset.Store(int64(jump))
-		for age, want := range map[time.Duration]uint64{0: 3, 4 * day: 3, 6 * day: 1, 11 * day: 0} {
+		for age, want := range map[time.Duration]uint64{0: 4, day: 4, 4 * day: 2, 6 * day: 1, 11 * day: 0} {
 			if c, err := cutoff("log", age); err != nil || c.Position != want || time.Since(c.Now).Abs() > time.Hour {
 				t.Errorf("jump %v, age %v: got %+v, %v, want position %d", jump, age, c, err, want)
 			}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/clock"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -157,8 +158,12 @@ func readSegments(conn *connection, stream int64, first, last uint64, size int, 
 	return list, buf, finish(stmt, nil)
 }
 
+// earliestDate precedes the first release. A clock that shows less was not set.
+var earliestDate = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
+
 // WrittenUntil returns the last position up to which all entries were written at or before t.
-// It returns the same errors as Page.
+// An entry that is dated before an earlier one, as by a computer that starts in the past, takes
+// the time of the next plausible entry. It returns the same errors as Page.
 func (r *Reader) WrittenUntil(ctx context.Context, ref store.Ref, t time.Time) (position uint64, err error) {
 	err = r.read(ctx, func(conn *connection) error {
 		s, err := r.find(conn, ref)
@@ -166,12 +171,21 @@ func (r *Reader) WrittenUntil(ctx context.Context, ref store.Ref, t time.Time) (
 			return err
 		}
 
-		position = s.Head
-		stmt := conn.Prep(`SELECT id FROM run WHERE id BETWEEN ? AND ? AND written_at > ? ORDER BY id LIMIT 1`)
-		_, err = bind(stmt).int(segmentID(s.key, 1)).int(segmentID(s.key, s.Head)).int(t.UnixMilli()).one(func(c *columns) {
-			position = c.uint()&maxPosition - 1
+		latest := earliestDate.UnixMilli()
+		stmt := conn.Prep(`SELECT id + count - 1, written_at FROM run WHERE id BETWEEN ? AND ? ORDER BY id`)
+		return bind(stmt).int(segmentID(s.key, 1)).int(segmentID(s.key, s.Head)).each(func(c *columns) bool {
+			last := c.uint() & maxPosition
+			written := c.int()
+			if written > t.UnixMilli() {
+				return false
+			}
+
+			if written >= latest-clock.Tolerance.Milliseconds() {
+				position = last
+			}
+			latest = max(latest, written)
+			return true
 		})
-		return err
 	})
 	return position, err
 }
