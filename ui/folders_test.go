@@ -66,6 +66,8 @@ func massChanged() *screentest.FakeHistory {
 	fake := screentest.NewFakeHistory(console.Folder{Dir: "/photos", State: console.FolderUpToDate})
 	fake.Detail.MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
 	fake.Plan.Edits = admin.Edits{Added: 500, Changed: 1000, Files: make([]admin.Edit, 1500)}
+	fake.Plan.Kept = []string{"fixed.jpg"}
+	fake.Plan.Later = []string{"todo.md"}
 	return fake
 }
 
@@ -86,12 +88,12 @@ func TestMassChangeIsUndoneFromEachScreen(t *testing.T) {
 		uitest.WantText(t, content, "Laptop overwrote 1,000 files and deleted 500 in “photos”.")
 		uitest.TapText(t, content, "Undo…")
 		h.Drain()
-		uitest.WantText(t, h.Dialog(), "500 added, 1,000 changed")
+		uitest.WantText(t, h.Dialog(), "500 added, 1,000 changed", "leaves 1 file of this change", "“fixed.jpg”", "keeps the later changes to 1 file: “todo.md”")
 		h.TapDialog("Restore files")
 		h.TapDialog("Done")
 		uitest.TapText(t, content, "Dismiss")
 		h.Drain()
-		if want := []any{admin.Rewind{Path: ".", Before: 7}, "dismiss /photos"}; !slices.Equal(fake.Calls, want) {
+		if want := []any{admin.Rewind{Path: ".", Undo: 7}, "dismiss /photos"}; !slices.Equal(fake.Calls, want) {
 			t.Errorf("%s: got calls %v, want %v", screen, fake.Calls, want)
 		}
 

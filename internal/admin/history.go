@@ -47,7 +47,7 @@ const (
 
 // MassChange is a series of changes by one computer that deleted or overwrote many files.
 type MassChange struct {
-	Number           int // of the first change; restoring to before it is the undo
+	Number           int // of the first change, for [Rewind.Undo]
 	Time             time.Time
 	Computer         string
 	Changed, Deleted int // files whose content is no longer in the folder
@@ -60,6 +60,7 @@ type Rewind struct {
 	// One of these is set.
 	AsOf    time.Time
 	Before  int // the number of a change
+	Undo    int // likewise, but only for the files of that change, or of the mass change that it starts
 	Version int // of the file at Path
 }
 
@@ -67,4 +68,18 @@ type Rewind struct {
 type RewindPlan struct {
 	Edits
 	Expired []string `json:"expired"` // files that stay as they are, because the earlier content is gone
+
+	// Unread says why a stream that may still hold the expired content could not be read.
+	Unread string `json:"unread,omitempty"`
+
+	// Kept lists the files that are not restored, because that would lose what they hold now: they
+	// were moved in from outside the path, or have changed again since the change to undo.
+	Kept []string `json:"kept,omitempty"`
+
+	// Later lists the other files with later changes. Undo leaves those changes, and Before drops them.
+	Later []string `json:"later,omitempty"`
+
+	// MovedTo names the stream of a move that this computer has not followed. The restore then
+	// applies to this computer only.
+	MovedTo string `json:"moved_to,omitempty"`
 }

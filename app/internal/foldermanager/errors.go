@@ -34,7 +34,8 @@ func (e plainError) Unwrap() error { return e.err }
 // reword returns err, which may be nil, with a message that speaks of folders.
 func reword(err error) error {
 	if _, moved := errors.AsType[*foldersync.MovedError](err); moved {
-		return plainError{err, "the folder has moved to a new passphrase. Enter it; your unsynced changes are kept"}
+		return plainError{err, "the folder has moved to a new passphrase. Enter it; your unsynced changes are kept. " +
+			"If nobody in your household moved it, History still restores your files on this computer"}
 	}
 	for _, plain := range plainErrors {
 		if errors.Is(err, plain.err) {

@@ -18,6 +18,9 @@ import (
 // copiesDir, in the data folder, holds the files of [Manager.CopyVersion].
 const copiesDir = "opened-copies"
 
+// recheckTimeout limits how long a list of versions waits for the relay.
+const recheckTimeout = 5 * time.Second
+
 // Files implements [console.Folders].
 func (m *Manager) Files(dir string) ([]console.FileVersion, error) {
 	return convertVersions(foldersync.Files(m.data, dir))
@@ -25,7 +28,26 @@ func (m *Manager) Files(dir string) ([]console.FileVersion, error) {
 
 // History implements [console.Folders].
 func (m *Manager) History(dir, path string) ([]console.FileVersion, error) {
-	return convertVersions(foldersync.History(m.data, dir, path))
+	versions, err := foldersync.History(m.data, dir, path)
+	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
+	if hasExpired && m.recheck(dir, path, versions) != nil {
+		for i := range versions {
+			versions[i].Expired = false // unknown, so the window offers a restore, which says what is wrong
+		}
+	}
+	return convertVersions(versions, err)
+}
+
+// recheck asks the relay about the expired versions.
+func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error {
+	ctx, cancel := context.WithTimeout(m.ctx, recheckTimeout)
+	defer cancel()
+
+	_, o, err := m.unlock(ctx, dir)
+	if err != nil {
+		return err
+	}
+	return foldersync.Recheck(ctx, o, path, versions)
 }
 
 // Restore implements [console.Folders].
@@ -73,10 +95,12 @@ func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progre
 	}
 
 	plan, err := foldersync.Rewind(ctx, o, w, unsigned(progress))
+	complete := err == nil && w.Path == "." && len(plan.Expired) == 0
+	undone := func(c admin.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
 	f.update(func(d *admin.FolderDetails) { // a paused folder has no worker that would
 		d.Revision++
-		if err == nil && w.Path == "." && w.Before > 0 {
-			d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), func(c admin.MassChange) bool { return c.Number >= w.Before })
+		if complete {
+			d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), undone)
 		}
 	})
 	return plan, reword(err)

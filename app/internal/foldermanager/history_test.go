@@ -35,7 +35,7 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 	}
 
 	before := deleteAll()
-	plan, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Before: before.MassChanges[0].Number}, noProgress)
+	plan, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Undo: before.MassChanges[0].Number}, noProgress)
 	if d := f.Details(f.dir); err != nil || plan.Added != 6 || len(d.MassChanges) > 0 || d.Revision == before.Revision {
 		t.Fatalf("plan = %+v, %v; details = %+v", plan, err, d)
 	}

@@ -22,7 +22,7 @@ func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, prog
 	defer r.Close()
 
 	steps := r.copySteps()
-	plan = admin.RewindPlan{Edits: summarize(steps, nil), Expired: r.expired}
+	plan = r.describe(steps)
 	if err := os.MkdirAll(to, 0o700); err != nil {
 		return plan, err
 	}

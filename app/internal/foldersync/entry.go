@@ -43,6 +43,7 @@ type entry struct {
 	format format
 
 	Start   *start            `cbor:"8,keyasint,omitempty"`
+	Keys    streamKeys        `cbor:"11,keyasint,omitempty"` // beside Start, which the index stores unencrypted
 	MovedTo string            `cbor:"9,keyasint,omitempty"`  // ends a stream of either format
 	After   string            `cbor:"10,keyasint,omitempty"` // the cursor that MovedTo must follow
 	Chunks  [][]byte          `cbor:"1,keyasint,omitempty"`
@@ -53,6 +54,10 @@ type entry struct {
 	Purges  []purge           `cbor:"7,keyasint,omitempty"`
 	Retire  *retirement       `cbor:"6,keyasint,omitempty"`
 }
+
+// ends reports whether the entry, which was read as at, ends its stream. A seal binds no
+// position, so a move that does not follow its cursor is a replay.
+func (e entry) ends(at client.Entry) bool { return e.MovedTo != "" && e.After == at.Previous.String() }
 
 // start marks the first entry of a stream of format 2.
 type start struct {

@@ -1,6 +1,8 @@
 package foldersync
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -23,7 +25,7 @@ type Version struct {
 
 // History returns the versions of a file as of the last sync, oldest first, including those under
 // former names. name is relative to dir and uses slashes. History needs no relay, and works
-// during a sync.
+// during a sync. It takes the versions from before a move for expired; see [Recheck].
 func History(data, dir, name string) ([]Version, error) {
 	return withTimeline(data, dir, func(x *index, t *timeline) (versions []Version, err error) {
 		for i, s := range t.fileHistory(name) {
@@ -37,6 +39,58 @@ func History(data, dir, name string) ([]Version, error) {
 		}
 		return versions, nil
 	})
+}
+
+// Recheck clears Expired in the result of [History] where the relay still has the content: in a
+// stream from before a move, or in a retired blob. After an error, it may have more.
+func Recheck(ctx context.Context, o Options, name string, versions []Version) error {
+	o = o.withDefaults()
+	log, err := o.openReadOnly(ctx)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+
+	listed, err := log.listBlobs(ctx)
+	if err != nil {
+		return err
+	}
+
+	a, err := o.openArchive(ctx, log, listed)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+
+	if len(a.sources) == 0 {
+		return a.unread
+	}
+
+	t, err := log.index.timeline()
+	if err != nil {
+		return err
+	}
+	history := t.fileHistory(name)
+	if len(history) != len(versions) {
+		return errors.New("the file has just changed")
+	}
+
+	var unread error
+	for i, s := range history {
+		if !versions[i].Expired {
+			continue
+		}
+
+		source, err := a.find(ctx, s.record)
+		if err != nil {
+			return err
+		}
+		if source == nil {
+			unread = a.unread
+		}
+		versions[i].Expired = source == nil
+	}
+	return unread
 }
 
 // Files is like [History], but returns the current version of every file that has ever

@@ -37,7 +37,7 @@ type loss struct {
 
 // bursts returns the bursts after a position.
 func (t *timeline) bursts(after uint64) (bursts []*burst) {
-	open := make(map[string]*burst)     // by computer
+	open := make(map[uint64]*burst)     // by device, because computers can share a name
 	losers := make(map[string][]*burst) // by path
 	for _, s := range t.steps {
 		returns := false
@@ -51,10 +51,10 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 			continue
 		}
 
-		b := open[s.Computer]
+		b := open[s.device()]
 		if b == nil || b.endsBefore(s) {
 			b = &burst{first: s, lost: make(map[string]*loss)}
-			open[s.Computer] = b
+			open[s.device()] = b
 			bursts = append(bursts, b)
 		}
 
@@ -73,9 +73,66 @@ func (t *timeline) bursts(after uint64) (bursts []*burst) {
 // endsBefore reports whether s starts another burst. A few edits shortly before a large change
 // are ordinary work, which its undo must keep.
 func (b *burst) endsBefore(s *step) bool {
-	pause := s.Synced - b.last.Synced
-	separate := pause > changePause || s.Run != b.last.Run
-	return pause > burstPause || separate && len(b.lost) < minMassFiles && s.change.replaced >= minMassFiles
+	startsLarge := len(b.lost) < minMassFiles && s.change.replaced >= minMassFiles
+	return s.Synced-b.last.Synced > burstPause || startsLarge && s.isApartFrom(b.last)
+}
+
+// isApartFrom reports whether a pause or a new start of the sync lies between an earlier step and s.
+func (s *step) isApartFrom(earlier *step) bool {
+	return s.Synced-earlier.Synced > changePause || s.Run != earlier.Run
+}
+
+// series returns the changes that an undo of first covers: all of the mass change that it starts,
+// or else only itself.
+func (t *timeline) series(x *index, first *change) (map[*change]bool, error) {
+	series := map[*change]bool{first: true}
+	rest := &timeline{steps: t.steps[first.steps[0].index:]}
+	bursts := rest.bursts(0)
+	i := slices.IndexFunc(bursts, func(b *burst) bool { return b.first.change == first })
+	if i < 0 {
+		return series, nil
+	}
+
+	b := bursts[i]
+	_, mass, err := b.massChange(x)
+	if !mass {
+		return series, err
+	}
+
+	changes := []*change{first}
+	for _, s := range t.steps[b.first.index : b.last.index+1] {
+		if !series[s.change] && s.device() == b.first.device() {
+			series[s.change] = true
+			changes = append(changes, s.change)
+		}
+	}
+
+	for _, c := range laterWork(changes) {
+		delete(series, c)
+	}
+	return series, nil
+}
+
+// laterWork returns the last changes of a burst if they are a few edits that follow a large change
+// after a pause. They are ordinary work, like those before one.
+func laterWork(changes []*change) (work []*change) {
+	if !slices.ContainsFunc(changes, func(c *change) bool { return c.replaced >= minMassFiles }) {
+		return nil
+	}
+
+	replaced := 0
+	for i := len(changes) - 1; i > 0; i-- {
+		replaced += changes[i].replaced
+		if replaced >= minMassFiles {
+			break
+		}
+
+		previous := changes[i-1].steps
+		if changes[i].steps[0].isApartFrom(previous[len(previous)-1]) {
+			work = changes[i:]
+		}
+	}
+	return work
 }
 
 // massChange describes b, and reports whether it is a mass change of the folder that x indexes.

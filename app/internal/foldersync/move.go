@@ -26,8 +26,8 @@ var (
 )
 
 // Move moves the folder to a new stream with a new key, in format 2. It copies the current
-// content and all version records, and then ends the old stream. It also resumes such a move,
-// or follows that of another computer. The caller must then save [Folder.Key].
+// content, all version records and the earlier keys, and then ends the old stream. It also resumes
+// such a move, or follows that of another computer. The caller must then save [Folder.Key].
 func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	if _, err := protocol.ParseName(name); err != nil {
 		return err
@@ -66,6 +66,11 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 
 	f.crashPoint()
 	if err := f.disconnect(); err != nil {
+		return err
+	}
+
+	// A move by an earlier release leaves the key out of the new stream.
+	if err := saveKey(f.state, name, target, f.options.Stream, f.Key()); err != nil {
 		return err
 	}
 
@@ -115,13 +120,16 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 		}
 	}
 
-	s := &start{From: []string{f.options.Stream}}
-	if f.db.start != nil {
-		s.From = append(s.From, f.db.start.From...)
+	o := Options{Passphrase: passphrase, KDF: f.options.KDF}.clientOptions(f.relay, name, nil)
+	if create {
+		e, err := f.nextStart(ctx)
+		if err != nil {
+			return nil, err
+		}
+		o.Create = true
+		o.Initial = [][]byte{encodeEntry(e)}
 	}
 
-	o := Options{Passphrase: passphrase, KDF: f.options.KDF}.clientOptions(f.relay, name, s)
-	o.Create = create
 	target, err := client.Open(ctx, o)
 	if create && errors.Is(err, client.ErrWrongPassphrase) {
 		return nil, fmt.Errorf("the stream %q %w", name, ErrNameTaken)
@@ -138,6 +146,51 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 		return nil, errors.Join(err, target.Close())
 	}
 	return target, nil
+}
+
+// nextStart returns the start entry of a stream that continues the folder's.
+func (f *Folder) nextStart(ctx context.Context) (entry, error) {
+	keys, err := earlierKeys(ctx, f.state, f.options.Stream, f.client)
+	if err != nil {
+		return entry{}, err
+	}
+	keys[f.options.Stream] = f.Key()
+
+	s := &start{From: []string{f.options.Stream}}
+	if f.db.start != nil {
+		s.From = append(s.From, f.db.start.From...)
+	}
+	return entry{format: format2, Start: s, Keys: keys}, nil
+}
+
+// LeftBehind returns what a move would leave in the folder's stream, as of the last sync: the
+// number of earlier versions, and of the deleted files among their files.
+func (f *Folder) LeftBehind() (versions, deleted int, err error) {
+	err = f.db.heads(func(head record) error {
+		before := versions
+		err := f.db.versions(head.Path, func(v record, _ uint64) error {
+			if len(v.Chunks) == 0 || v.sameContent(head) {
+				return nil
+			}
+
+			current, err := f.db.isCurrent(v)
+			if current || err != nil {
+				return err
+			}
+
+			exists, err := f.db.hasChunks(v, nil)
+			if exists {
+				versions++
+			}
+			return err
+		})
+
+		if versions > before && head.Kind != kindFile {
+			deleted++
+		}
+		return err
+	})
+	return versions, deleted, err
 }
 
 // mover copies a folder from one stream to another.

@@ -28,7 +28,7 @@ func acknowledge(x *index, stream *client.Stream) (client.Cursor, error) {
 	return cursor, stream.Ack(cursor)
 }
 
-// pull reads new entries into the index. It changes no files.
+// pull reads new entries into the index, also those before a move. It changes no files.
 func (r *replica) pull(ctx context.Context) error {
 	cursor, err := acknowledge(r.index, r.stream)
 	if err != nil {
@@ -37,21 +37,17 @@ func (r *replica) pull(ctx context.Context) error {
 
 	var batch []client.Entry
 	size := 0
-	commit := func() error {
-		for _, e := range batch {
-			if err := r.indexEntry(e, cursor.Seq == 0); err != nil {
-				return err
-			}
-			cursor = e.Cursor
-		}
-		batch, size = nil, 0
-		return nil
+	commit := func() (err error) {
+		cursor, err = r.indexBatch(batch, cursor)
+		batch = nil
+		size = 0
+		return err
 	}
 
 	for e, err := range r.stream.Pull(ctx) {
 		if errors.Is(err, client.ErrUnavailable) {
 			// What was read stays, so that a bad line gets past a flood of foreign entries.
-			commitErr := r.index.transaction(commit)
+			commitErr := commit()
 			return cmp.Or(commitErr, err)
 		}
 		if err != nil {
@@ -65,17 +61,37 @@ func (r *replica) pull(ctx context.Context) error {
 		batch = append(batch, e)
 		size += len(e.Data)
 		if size >= pullBatchSize {
-			if err := r.index.transaction(commit); err != nil {
+			if err := commit(); err != nil {
 				return err
 			}
 			r.onPull()
 		}
 	}
 
-	if err := r.index.transaction(commit); err != nil || cursor.Seq > 0 {
+	if err := commit(); err != nil || cursor.Seq > 0 {
 		return err
 	}
 	return r.index.setStart(nil) // a stream without a format entry has format 1
+}
+
+// indexBatch adds the entries after a cursor in one transaction, and returns the new cursor.
+func (r *replica) indexBatch(batch []client.Entry, cursor client.Cursor) (client.Cursor, error) {
+	var moved error
+	err := r.index.transaction(func() error {
+		for _, e := range batch {
+			err := r.indexEntry(e, cursor.Seq == 0)
+			if _, ok := errors.AsType[*MovedError](err); ok {
+				moved = err
+				return nil
+			}
+			if err != nil {
+				return err
+			}
+			cursor = e.Cursor
+		}
+		return nil
+	})
+	return cursor, cmp.Or(err, moved)
 }
 
 // indexEntry adds an entry to the index. Entries cannot be deleted, so an invalid one is
@@ -86,9 +102,8 @@ func (r *replica) indexEntry(e client.Entry, first bool) error {
 		return err
 	}
 
-	// A seal binds no position, so a move that does not follow its cursor is a replay.
 	moved := err == nil && decoded.MovedTo != ""
-	if moved && decoded.After == e.Previous.String() {
+	if moved && decoded.ends(e) {
 		return &MovedError{Stream: decoded.MovedTo}
 	}
 

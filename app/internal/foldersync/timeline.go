@@ -47,6 +47,19 @@ type author struct {
 
 func (s *step) author() author { return author{s.Computer, s.Run} }
 
+// device returns the device that made s: the one whose counter it has raised, and of several the
+// last. A counter follows the clock.
+func (s *step) device() (device uint64) {
+	var newest uint64
+	for d, counter := range s.Vector {
+		if counter > s.previous.Vector[d] && cmp.Or(cmp.Compare(counter, newest), cmp.Compare(d, device)) > 0 {
+			device = d
+			newest = counter
+		}
+	}
+	return device
+}
+
 func (s *step) editsFile() bool { return s.Kind == kindFile || s.previous.Kind == kindFile }
 
 // noStep precedes the first version of each path.

@@ -30,7 +30,8 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	folder, err := s.openFolder(ctx, false)
 	s.Confirm = nil
 	if moved, ok := errors.AsType[*foldersync.MovedError](err); ok {
-		return nil, terminal.WithHint(err, "join it with --stream "+moved.Stream)
+		return nil, terminal.WithHint(err, "join it with --stream "+moved.Stream+
+			`. Without the new passphrase, "hearth history DIR --stream `+s.Stream+`" reads the files up to the move`)
 	}
 	if !errors.Is(err, client.ErrNotFound) {
 		return folder, err

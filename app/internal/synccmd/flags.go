@@ -128,7 +128,7 @@ var hints = []struct {
 	{client.ErrForbidden, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"; if not, check the access key`},
 	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},
 	{foldersync.ErrNotOwner, "sync the folder on such a computer, then run this command there with the --data of its running relay or link"},
-	{foldersync.ErrOldFormat, `upgrade it with "hearth sync DIR --move-to STREAM", then erase the old stream`},
+	{foldersync.ErrOldFormat, `upgrade it with "hearth sync DIR --move-to STREAM". Erasing the old stream then frees its space, and destroys the earlier versions`},
 }
 
 func withHint(err error) error {

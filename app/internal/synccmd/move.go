@@ -21,18 +21,29 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
+	_, _ = folder.Sync(ctx) // so that the count is current; the move reports a failure
+	versions, deleted, err := folder.LeftBehind()
+	if err != nil {
+		return err
+	}
+
 	old := s.Stream
 	if err := s.moveTo(ctx, folder, stream, passphrase); err != nil {
 		return err
 	}
+
 	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. Each computer asks for it once.\n", s.Stream)
-	fmt.Fprintf(out, "Until %q is erased, it holds the earlier content for the old key. Run \"hearth erase %s\" on the relay's computer.\n", old, old)
+	fmt.Fprintf(out, "Only the current files were copied. The stream %q holds the history: %s, including those of %s.\n",
+		old, terminal.Plural(uint64(versions), "earlier version", "earlier versions"), terminal.Plural(uint64(deleted), "deleted file", "deleted files"))
+	fmt.Fprintf(out, "Until %q is erased, \"hearth history\" restores them, and the old key can read them.\n", old)
+	fmt.Fprintf(out, "\"hearth erase %s\" on the relay's computer destroys the earlier versions for good. Restore what you need first.\n", old)
 	return nil
 }
 
 // follow follows a move that another computer has made.
 func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
+	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
 	passphrase, err := s.newPassphrase(ctx)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package synccmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -105,6 +106,9 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 	case c.Before != nil:
 		w.Before = *c.Before
 		when = fmt.Sprint("before change ", w.Before)
+	case c.Undo != nil:
+		w.Undo = *c.Undo
+		when = fmt.Sprint("before change ", w.Undo)
 	default:
 		w.Version = *c.Restore
 		when = fmt.Sprint("version ", w.Version)
@@ -139,7 +143,8 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 	for _, name := range plan.Expired[:min(len(plan.Expired), maxPlanned)] {
 		p.warn("expired: " + name)
 	}
-	expired := fmt.Errorf("%s cannot be restored, because the relay no longer has the content", countFiles(len(plan.Expired)))
+	reason := cmp.Or(plan.Unread, "the relay no longer has the content")
+	expired := fmt.Errorf("%s cannot be restored, because %s", countFiles(len(plan.Expired)), reason)
 	if c.Yes || c.To != nil {
 		return expired
 	}
@@ -148,17 +153,55 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 }
 
 func (c *History) printPlan(out io.Writer, plan admin.RewindPlan, when string) {
-	switch {
-	case c.To != nil:
+	if c.To != nil {
 		fmt.Fprintf(out, "Copied %s (%s) to %s.\n", countFiles(len(plan.Files)), when, terminal.Printable(*c.To))
+		return
+	}
+
+	listEdits(out, plan.Files)
+	if c.Undo != nil {
+		listNames(out, "Not restored, because they have changed again or were moved here (--to writes their earlier versions):", plan.Kept)
+		listNames(out, "The later changes to these files stay:", plan.Later)
+	} else {
+		listNames(out, "These files stay, because they were moved here from elsewhere in the folder:", plan.Kept)
+		listNames(out, "This also drops the later changes to these files; --undo keeps them:", plan.Later)
+	}
+
+	where := "on all computers"
+	if plan.MovedTo != "" {
+		where = "on this computer only"
+		fmt.Fprintf(out, "The folder has moved to the stream %q, so a restore only writes files here. If you follow the move, repeat it.\n", plan.MovedTo)
+	}
+
+	counts := countEdits(plan.Edits)
+	switch {
 	case len(plan.Files) == 0:
 		fmt.Fprintf(out, "No file to restore (%s).\n", when)
+	case c.Yes && plan.MovedTo != "":
+		fmt.Fprintf(out, "Restored the files (%s): %s, %s.\n", when, counts, where)
+	case c.Yes && c.Undo != nil:
+		fmt.Fprintf(out, "Undid change %d: %s. To take this back, pass its number from --changes to --undo.\n", *c.Undo, counts)
 	case c.Yes:
-		listEdits(out, plan.Files)
-		fmt.Fprintf(out, "Restored the state %s: %s. To undo this, pass its number from --changes to --before.\n", when, countEdits(plan.Edits))
+		fmt.Fprintf(out, "Restored the state %s: %s. To take this back, pass its number from --changes to --undo.\n", when, counts)
+	case c.Undo != nil:
+		fmt.Fprintf(out, "Undoing change %d would have %s, %s. Nothing was changed; add --yes to undo it.\n", *c.Undo, counts, where)
 	default:
-		listEdits(out, plan.Files)
-		fmt.Fprintf(out, "The state %s would have %s, on all computers. Nothing was changed; add --yes to restore it.\n", when, countEdits(plan.Edits))
+		fmt.Fprintf(out, "The state %s would have %s, %s. Nothing was changed; add --yes to restore it.\n", when, counts, where)
+	}
+}
+
+// listNames prints a heading and paths, unless there are none.
+func listNames(out io.Writer, heading string, names []string) {
+	if len(names) == 0 {
+		return
+	}
+
+	fmt.Fprintln(out, heading)
+	for _, name := range names[:min(len(names), maxPlanned)] {
+		fmt.Fprintln(out, " ", terminal.Printable(name))
+	}
+	if more := len(names) - maxPlanned; more > 0 {
+		fmt.Fprintf(out, "  and %d more; --json lists all\n", more)
 	}
 }
 

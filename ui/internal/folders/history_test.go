@@ -65,10 +65,11 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	s.tapLink("Restore", 0)
 	s.TapDialog("Done")
 
-	m.Plan = admin.RewindPlan{Edits: admin.Edits{Added: 1200, Files: trip.Files}, Expired: []string{"gone.mov"}}
+	m.Plan = admin.RewindPlan{Edits: admin.Edits{Added: 1200, Files: trip.Files}, Expired: []string{"gone.mov"}, Later: []string{"todo.md"}}
 	for _, answer := range []string{"Cancel", "Restore files"} {
 		s.tap("Restore folder to before this change")
-		uitest.WantText(t, s.Dialog(), "1,200 added", "This deletes “Trip/a.jpg”.", "1 file cannot be restored", "“gone.mov”")
+		uitest.WantText(t, s.Dialog(), "1,200 added", "This deletes “Trip/a.jpg”.", "1 file cannot be restored", "“gone.mov”",
+			"drops the later changes to 1 file: “todo.md”")
 		s.TapDialog(answer)
 	}
 	s.TapDialog("Done")

@@ -26,8 +26,9 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 		}
 		secret := passphrase.Text
 		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
-			return "Moved. The other computers stop and ask for the new passphrase. Earlier content stays on the relay, readable with the old one, " +
-				"until you erase “" + f.Stream + "” under Streams.", v.manager.Move(ctx, f.Dir, "", secret, progress)
+			return "Moved. The other computers stop and ask for the new passphrase. Earlier versions and deleted files stay on the relay, " +
+				"where History restores them and the old passphrase can read them, until you erase “" + f.Stream + "” under Streams. " +
+				"Erasing destroys them for good, so restore what you need first.", v.manager.Move(ctx, f.Dir, "", secret, progress)
 		})
 	}
 
@@ -36,12 +37,17 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 		return
 	}
 
+	history := "Earlier versions and deleted files"
+	if bytes := details(v.env.Folders, f).Earlier; bytes > 0 {
+		history += " (" + size(bytes) + ")"
+	}
+
 	passphrase = newEntry(true, submit)
 	repeated = newEntry(true, submit)
 	d.task.Button.Importance = widget.HighImportance
 	d.setForm(passphrase,
 		widgets.NewParagraph("Hearth copies the current files on the relay and encrypts them with a new key, which a lost or stolen computer does not have. "+
-			"Earlier versions stay in the old copy and can no longer be restored here.", style.ColorMuted),
+			history+" stay in the old copy. History restores them until you erase it.", style.ColorMuted),
 		widgets.VBox(style.SmallGap, widgets.Field("Passphrase", passphrase), widgets.Field("Repeat", repeated)),
 		passphraseNote(passphrase, newPassphraseNote, func() { d.showError(nil) }),
 	)

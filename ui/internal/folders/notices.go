@@ -57,7 +57,7 @@ func MassChanges(source console.Folders, folders ...console.Folder) (list []shel
 // Follow undoes or dismisses a mass change.
 func (v *Screen) Follow(l shell.Link) {
 	if l.To == shell.UndoMassChange {
-		v.confirmRewind(console.Folder{Dir: l.Folder}, l.Change)
+		v.confirmRewind(console.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
 		return
 	}
 	v.run("Cannot dismiss the notice", func(context.Context) error { return v.manager.DismissMassChanges(l.Folder) })

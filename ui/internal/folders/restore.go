@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"strings"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -15,14 +17,24 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// confirmRewind shows what restoring a folder to before a change does, and then does it.
-func (v *Screen) confirmRewind(f console.Folder, change int) {
-	w := admin.Rewind{Path: ".", Before: change}
+// confirmRewind shows what undoing a change, or restoring a folder to before one, does, and then does it.
+func (v *Screen) confirmRewind(f console.Folder, w admin.Rewind) {
+	title := "Restore " + quotedName(f)
+	result := "The folder is restored. "
+	if w.Undo > 0 {
+		title = "Undo the change in " + quotedName(f)
+		result = "The change is undone. "
+	}
+
 	var d *taskDialog
-	d = newTaskDialog(v, "Restore "+quotedName(f), "Restore files", func() {
+	d = newTaskDialog(v, title, "Restore files", func() {
 		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 			plan, err := v.manager.Rewind(ctx, f.Dir, w, progress)
-			return "The folder is restored. " + describePlan(plan), err
+			heading := result
+			if len(plan.Expired)+len(plan.Kept) > 0 {
+				heading = "Not all files were restored. "
+			}
+			return heading + strings.Join(describePlan(w, plan), " "), err
 		})
 	})
 	if !d.dialog.Open() {
@@ -36,16 +48,29 @@ func (v *Screen) confirmRewind(f console.Folder, change int) {
 			d.task.Button.Importance = widget.HighImportance
 			d.task.Button.Hidden = len(plan.Files) == 0
 			d.message.Hide()
-			d.setForm(nil,
-				widgets.NewParagraph("The folder returns to its state before this change, on all computers. Later changes are undone too. "+
-					"You can undo the restore from History.", theme.ColorNameForeground),
-				widgets.NewParagraph(describePlan(plan), theme.ColorNameForeground),
-			)
+
+			parts := []fyne.CanvasObject{widgets.NewParagraph(describeRewind(w, plan), theme.ColorNameForeground)}
+			for _, text := range describePlan(w, plan) {
+				parts = append(parts, widgets.NewParagraph(text, theme.ColorNameForeground))
+			}
+			d.setForm(nil, parts...)
 		}, err
 	}, d.showError, func() {})
 }
 
-func describePlan(plan admin.RewindPlan) string {
+func describeRewind(w admin.Rewind, plan admin.RewindPlan) string {
+	switch {
+	case plan.MovedTo != "":
+		return "The folder has moved to a new passphrase, so the files are restored on this computer only, and none is deleted. " +
+			"If you enter that passphrase later, repeat the restore."
+	case w.Undo > 0:
+		return "The files of this change return to their earlier state, on all computers. Later edits stay. You can undo the restore from History."
+	}
+	return "The folder returns to its state before this change, on all computers. Later changes are undone too. You can undo the restore from History."
+}
+
+// describePlan returns paragraphs.
+func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
 	text := "No file needs to change."
 	if len(plan.Files) > 0 {
 		text = "Files: " + describeEdits(plan.Edits) + "."
@@ -61,10 +86,26 @@ func describePlan(plan admin.RewindPlan) string {
 		text += " This deletes " + listPaths(deleted) + "."
 	}
 
-	if n := len(plan.Expired); n > 0 {
-		text += " " + format.Plural(n, "file", "files") + " cannot be restored, because the relay no longer has the content: " + listPaths(plan.Expired) + "."
+	paragraphs := []string{text}
+	add := func(text string, paths []string) {
+		if len(paths) > 0 {
+			paragraphs = append(paragraphs, fmt.Sprintf(text, format.Plural(len(paths), "file", "files"))+": "+listPaths(paths)+".")
+		}
 	}
-	return text
+
+	add("It leaves %s of this change, edited since; History has the earlier versions", plan.Kept)
+	if w.Undo > 0 {
+		add("It keeps the later changes to %s", plan.Later)
+	} else {
+		add("It drops the later changes to %s", plan.Later)
+	}
+
+	if plan.Unread == "" {
+		add("%s cannot be restored, because the relay no longer has the content", plan.Expired)
+		return paragraphs
+	}
+	add("%s cannot be restored yet", plan.Expired)
+	return append(paragraphs, format.Sentence(printable(plan.Unread)))
 }
 
 func (v *Screen) restoreFile(f console.Folder, version console.FileVersion) {

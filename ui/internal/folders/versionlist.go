@@ -33,7 +33,9 @@ func newVersionList(p *historyPage) *versionList {
 	const rowHeight = 43 // the list adds padding
 	l := &versionList{page: p, title: widgets.Bold("Loading…"), note: widgets.SmallPrint("")}
 	l.title.Truncate = true
-	l.rewind = widgets.PrimaryButton("Restore folder to before this change", func() { p.screen.confirmRewind(p.folder, p.changes[p.selected].Number) })
+	l.rewind = widgets.PrimaryButton("Restore folder to before this change", func() {
+		p.screen.confirmRewind(p.folder, admin.Rewind{Path: ".", Before: p.changes[p.selected].Number})
+	})
 	l.rewind.Hide()
 
 	l.list = widget.NewList(func() int { return l.count }, func() fyne.CanvasObject {
