@@ -145,6 +145,15 @@ func (s scope) ignoresEverywhere(dir string) bool {
 	return slices.ContainsFunc(s.files, func(f ignoreFile) bool { return isIgnoreFile(f.name) && f.exact.MatchPath(dir, true) })
 }
 
+// leavesOffContents reports whether a local rule such as /Videos/* excludes whatever a directory
+// holds. A rule such as *, which "!" lines follow, does not count.
+func (s scope) leavesOffContents(dir string) bool {
+	const anyName = "\x01"
+	return slices.ContainsFunc(s.files, func(f ignoreFile) bool {
+		return f.name == localIgnoreName && f.exact.MatchPath(path.Join(dir, anyName), false) && !f.exact.MatchPath(anyName, false)
+	})
+}
+
 // check returns the reason why name is excluded, or nil. A conflict copy follows its original.
 func (r *ignoreRules) check(name string, isDir bool) error {
 	if name == "." || isIgnoreFile(name) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"path"
 	"slices"
 	"strings"
 )
@@ -19,6 +18,7 @@ const journalHeaderSize = 28
 var (
 	errJournal     = errors.New("an earlier Hearth has sent this journal, which is not downloaded; until its database is closed on that computer, the copy here may lack recent changes")
 	errDatabaseUse = errors.New("the database is in use, so changes to it are neither sent nor received; close its program, or if that is not running, open and close the database once")
+	errStrayJournal = errors.New("this database is missing here, but its -wal or -journal file is left; put the database back, or delete that file")
 
 	journalSuffixes = []string{"-wal", "-journal", "-shm"}
 
@@ -33,7 +33,7 @@ var (
 // databaseOf returns the path of the database whose journal would have the given path.
 func databaseOf(name string) (database string, ok bool) {
 	for _, suffix := range journalSuffixes {
-		if database, ok := strings.CutSuffix(name, suffix); ok && path.Base(name) != suffix {
+		if database, ok := strings.CutSuffix(name, suffix); ok && database != "." && fs.ValidPath(database) {
 			return database, true
 		}
 	}
@@ -98,7 +98,11 @@ func (t *tree) checkDatabase(l local) error {
 		}
 
 		hasContent := err != nil || len(bytes.Trim(header, "\x00")) > 0
-		if t.hasJournalMagic(journal) || t.isDatabase(l.disk) && (hasContent || t.isLocked(l.disk)) {
+		isJournal := t.hasJournalMagic(journal)
+		switch {
+		case isJournal && l.info == nil:
+			return failFile(l.Path, errStrayJournal)
+		case isJournal, t.isDatabase(l.disk) && (hasContent || t.isLocked(l.disk)):
 			return failFile(l.Path, errDatabaseUse)
 		}
 	}
@@ -123,7 +127,7 @@ func (r *round) forgetJournal(name string) error {
 	if err != nil {
 		return err
 	}
-	if !f.base.Vector.includes(f.head.Vector) {
+	if !f.base.Vector.includes(f.head.Vector) { // its author still changes it
 		return r.index.dropBases([]string{name})
 	}
 

@@ -118,9 +118,14 @@ func (r *round) scan(ctx context.Context, dir string) error {
 		},
 		skip: func(name string, err error) { _ = r.tolerate(failFile(name, err)) }, // file errors are always tolerated
 		ignored: func(name string, at location) {
-			if at.info.IsDir() {
+			parent := path.Dir(name)
+			database, isJournal := databaseOf(name)
+			switch {
+			case r.ignore.scope(parent).leavesOffContents(parent):
+				ignoredDirs[parent] = path.Dir(at.disk)
+			case at.info.IsDir():
 				ignoredDirs[name] = at.disk
-			} else if database, ok := databaseOf(name); ok {
+			case isJournal:
 				r.reportInUse(database)
 			}
 		},

@@ -83,6 +83,7 @@ func (r *round) findUnsent(ctx context.Context, dir, disk string) (files []strin
 		case isScratch(name, info.IsDir()) && info.IsDir():
 			return fs.SkipDir
 		case isScratch(name, false), isReserved(entry.Name()), !isRegular(info):
+		case !r.ignore.match(name, false): // a "!" line includes it
 		default:
 			sent, err := r.isSent(name, info)
 			if err != nil {

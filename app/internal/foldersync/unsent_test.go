@@ -45,6 +45,19 @@ func TestUnsentFilesInDirectoryLeftOff(t *testing.T) {
 	})
 }
 
+func TestRulesForAllContentsLeaveOff(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, files{"Videos/d/old": "0"})
+	a.apply(files{"Videos/new": "1", "Videos/e/new": "1", "Videos/list": "1"})
+	for _, rule := range []string{"/Videos/*", "Videos/**"} {
+		a.apply(files{localIgnoreName: rule + "\n!/Videos/list"})
+		a.wantOnlyHere("Videos", ": e/new, new.")
+	}
+
+	a.apply(files{localIgnoreName: "*\n!*/\n!list"})
+	syncAll(a)
+}
+
 func TestMoveIntoDirectoryLeftOff(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"Photos/p": "p", "Trips/1": "1", "Trips/2": "2", "Trips/3": "3", "Trips/4": "4"})
