@@ -9,6 +9,7 @@ import (
 	"iter"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"hearth/relay/protocol"
@@ -142,6 +143,32 @@ func (s *Stream) ReadBlob(ctx context.Context, id BlobID, p []byte, offset int64
 		return blobError(err)
 	}
 	return invalid
+}
+
+// CheckBlobs makes the relay verify blobs, in one request. It returns the conditions of the
+// first ones, at least one; call it again for the rest. It needs only read access, and returns
+// [ErrNoBlobs] if the relay is too old.
+func (s *Stream) CheckBlobs(ctx context.Context, ids []BlobID) ([]protocol.BlobCondition, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+
+	names := make([]string, min(len(ids), protocol.MaxCheckBlobs))
+	for i := range names {
+		names[i] = ids[i].String()
+	}
+
+	_, record := s.snapshot()
+	path := fmt.Sprintf("/blobs/v1/checks/%s/%s?ids=%s", s.remote.stream, record.Cursor.Stream, strings.Join(names, ","))
+	var check protocol.BlobCheck
+	if err := s.remote.call(ctx, http.MethodGet, path, nil, &check); err != nil {
+		return nil, blobError(err)
+	}
+
+	if n := len(check.Conditions); n == 0 || n > len(names) {
+		return nil, fmt.Errorf("invalid response: %d results for %d blobs", n, len(names))
+	}
+	return check.Conditions, nil
 }
 
 // Blobs iterates over the stream's blobs in order of ID, without those that the relay has

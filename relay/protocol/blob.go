@@ -12,6 +12,9 @@ const (
 
 	// MaxPageBlobs is the maximum and default number of blobs per page.
 	MaxPageBlobs = 10_000
+
+	// MaxCheckBlobs is the maximum number of blobs per check.
+	MaxCheckBlobs = 64
 )
 
 // BlobID names a blob. It is the SHA-256 hash of the content.
@@ -48,4 +51,20 @@ type BlobInfo struct {
 	ID     BlobID `cbor:"0,keyasint"`
 	Size   int64  `cbor:"1,keyasint"` // bytes
 	Stored int64  `cbor:"2,keyasint"` // time of the latest put, in Unix milliseconds
+}
+
+// BlobCondition is the result of checking a blob.
+type BlobCondition uint
+
+// The conditions.
+const (
+	BlobIntact  BlobCondition = 1
+	BlobCorrupt BlobCondition = 2
+	BlobMissing BlobCondition = 3
+	BlobUnknown BlobCondition = 4 // never stored, or deleted by the owner
+)
+
+// BlobCheck holds the conditions of the requested blobs, or of the first ones.
+type BlobCheck struct {
+	Conditions []BlobCondition `cbor:"0,keyasint"`
 }

@@ -66,7 +66,7 @@ var encoding = func() cbor.EncMode {
 }()
 
 // Encode returns the encoding of a message other than a batch or a page.
-func Encode[M Written | Heads | Limits | Problem | BlobStreams | BlobPage | BlobInfo](message M) []byte {
+func Encode[M Written | Heads | Limits | Problem | BlobStreams | BlobPage | BlobInfo | BlobCheck](message M) []byte {
 	b, err := encoding.Marshal(message)
 	if err != nil {
 		panic(fmt.Sprintf("protocol: encoding %T: %v", message, err)) // these types always encode

@@ -23,4 +23,5 @@ var router = httpkit.NewRouter("", map[string]endpoint{
 	"GET /blobs/v1/streams/{stream_id}/{identity}":           {(*request).listBlobs, Read},
 	"PUT /blobs/v1/streams/{stream_id}/{identity}/{blob_id}": {(*request).putBlob, Write},
 	"GET /blobs/v1/streams/{stream_id}/{identity}/{blob_id}": {(*request).getBlob, Read},
+	"GET /blobs/v1/checks/{stream_id}/{identity}":            {(*request).checkBlobs, Read},
 })

@@ -44,7 +44,7 @@ var routes = map[policy][]string{
 	deviceKeys:  {"GET /device", "DELETE /device"},
 	readers: {
 		"GET /v1/streams/{stream_id}/entries", "GET /v1/wait", "GET /v1/limits", "GET /metrics",
-		"GET /blobs/v1/streams", "GET" + blobs, "GET" + blobs + "/{blob_id}",
+		"GET /blobs/v1/streams", "GET" + blobs, "GET" + blobs + "/{blob_id}", "GET /blobs/v1/checks/{stream_id}/{identity}",
 		"GET" + stream + "/live", "GET" + stream + "/events", "GET" + stream + "/dead-letters",
 		"GET" + stream + "/rules", "POST" + stream + "/rules/test", "GET" + stream + "/rules/{name}/explain",
 		"GET" + stream + "/runs", "GET" + stream + "/runs/{run_id}",
