@@ -203,7 +203,10 @@ func (f *folder) loadConflicts(copies []string) {
 	conflicts, err := foldersync.Conflicts(f.options.Data, f.options.Dir, copies)
 	if err != nil {
 		slog.Warn("cannot read a folder's conflicts", "folder", f.options.Dir, "error", err)
-		return
+		conflicts = nil
+		for _, name := range copies {
+			conflicts = append(conflicts, admin.Conflict{Copy: console.FileVersion{Path: name}})
+		}
 	}
 	f.update(func(d *admin.FolderDetails) { d.Conflicts = conflicts })
 }

@@ -147,11 +147,14 @@ func (m *Manager) DismissMassChanges(dir string) error {
 
 // ResolveConflict implements [admin.Folders].
 func (m *Manager) ResolveConflict(dir, path string, keepCopy bool) error {
-	return m.edit(dir, func(f *folder) error {
-		err := foldersync.ResolveConflict(m.data, dir, path, keepCopy)
-		f.loadConflicts(f.status.Load().Conflicts)
+	f, o, err := m.unlock(m.ctx, dir)
+	if err != nil {
 		return err
-	})
+	}
+
+	err = foldersync.ResolveConflict(m.ctx, o, path, keepCopy)
+	f.loadConflicts(f.status.Load().Conflicts)
+	return reword(err)
 }
 
 // unlock returns a folder and its options with the key.

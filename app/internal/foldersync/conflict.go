@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"fmt"
 	"path"
 	"strings"
@@ -63,61 +64,74 @@ func describeFile(x *index, t *tree, name string) (v console.FileVersion, isDir 
 }
 
 // ResolveConflict deletes the conflict copy at name, or renames it over its original if keepCopy
-// is set. It refuses to discard content that is not in the history. It works during a sync.
-func ResolveConflict(data, dir, name string, keepCopy bool) error {
-	return withTree(data, dir, func(x *index, t *tree) error {
-		discardedName, err := t.findOriginal(name)
-		if err != nil {
-			return err
-		}
-		if !keepCopy {
-			discardedName = name
-		}
+// is set. It refuses to discard content that the relay cannot return. It works during a sync.
+func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool) error {
+	o = o.withDefaults()
+	r, err := o.openSnapshot(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
 
-		source, err := t.read(name)
-		if err != nil {
-			return err
-		}
-		if source.Kind != kindFile {
-			return fmt.Errorf("%s is no longer there", name)
-		}
+	t, err := openSynced(o.Data, o.Dir, r.index)
+	if err != nil {
+		return err
+	}
+	defer t.root.Close()
 
-		discarded, err := t.read(discardedName)
-		if err != nil {
-			return err
-		}
-		synced, err := isSynced(x, discarded)
-		if err != nil {
-			return err
-		}
-		if !synced {
-			return fmt.Errorf("%s has content that is not in the history; try again when it is synced", discarded.Path)
-		}
+	original, err := t.findOriginal(name)
+	if err != nil {
+		return err
+	}
 
-		if keepCopy {
-			_, err = t.install(&stagedFile{version: source.record, target: discarded, temp: source.disk, source: &source})
-		} else {
-			err = t.remove(discarded)
-		}
-		if err != nil {
+	source, err := t.read(name)
+	if err != nil {
+		return err
+	}
+	if source.Kind != kindFile {
+		return fmt.Errorf("%s is no longer there", name)
+	}
+
+	discarded := source
+	var next record
+	if keepCopy {
+		next = source.record
+		if discarded, err = t.read(original); err != nil {
 			return err
 		}
-		return t.syncDirs()
-	})
+	}
+
+	restorable, err := r.isRestorable(ctx, discarded, next)
+	if err != nil {
+		return err
+	}
+	if !restorable {
+		return fmt.Errorf("%s has content that is not in the history, or that the relay has lost; try again when it is synced, or delete it yourself", discarded.Path)
+	}
+
+	if keepCopy {
+		_, err = t.install(&stagedFile{version: source.record, target: discarded, temp: source.disk, source: &source})
+	} else {
+		err = t.remove(discarded)
+	}
+	if err != nil {
+		return err
+	}
+	return t.syncDirs()
 }
 
-// isSynced reports whether l is missing or the history holds its content. It fails if a file
-// cannot replace l.
-func isSynced(x *index, l local) (bool, error) {
+// isRestorable reports whether the history can bring l back after next has replaced it. It fails
+// if a file cannot replace l.
+func (r *replica) isRestorable(ctx context.Context, l local, next record) (bool, error) {
 	switch {
 	case l.collides:
 		return false, failFile(l.Path, errCollision)
 	case l.Kind == kindDir:
 		return false, fmt.Errorf("%s is now a folder; rename it first", l.Path)
-	case l.Kind == kindNone:
-		return true, nil
 	}
-	return x.holds(l.record)
+
+	c, err := r.custodyOf(ctx, l.record, next)
+	return c == stored, err
 }
 
 // findOriginal is like conflictOriginal, but completes a truncated name from the directory.

@@ -46,7 +46,7 @@ func TestResolveConflict(t *testing.T) {
 				t.Errorf("conflict = %+v", c)
 			}
 
-			check(t, ResolveConflict(b.o.Data, b.o.Dir, other.Path, test.keepCopy))
+			check(t, ResolveConflict(t.Context(), b.o, other.Path, test.keepCopy))
 			if list, err := Conflicts(b.o.Data, b.o.Dir, []string{other.Path}); len(list) > 0 || err != nil {
 				t.Errorf("conflicts before the next sync = %+v, %v", list, err)
 			}
@@ -64,7 +64,7 @@ func TestResolveConflictLosesNothing(t *testing.T) {
 	refuses := func(name string, keepCopy bool, cause string) {
 		t.Helper()
 		before := b.files()
-		err := ResolveConflict(b.o.Data, b.o.Dir, name, keepCopy)
+		err := ResolveConflict(t.Context(), b.o, name, keepCopy)
 		if err == nil || !strings.Contains(err.Error(), cause) || !maps.Equal(before, b.files()) {
 			t.Fatalf("got %v and %v, want %q and %v", err, b.files(), cause, before)
 		}
@@ -86,7 +86,7 @@ func TestResolveConflictLosesNothing(t *testing.T) {
 		t.Errorf("conflict = %+v, want a deleted original", c)
 	}
 	b.apply(files{name: "edited again"})
-	check(t, ResolveConflict(b.o.Data, b.o.Dir, name, true))
+	check(t, ResolveConflict(t.Context(), b.o, name, true))
 	refuses(name, true, "no longer there")
 	syncAll(b, a)
 	wantFiles(files{"f": "edited again"}, a, b)

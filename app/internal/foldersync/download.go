@@ -7,7 +7,7 @@ import (
 	"path"
 )
 
-// download replaces l with the head. The caller has checked that l holds no unsynced content.
+// download replaces l with the head. The caller has checked that l is no local change.
 func (r *round) download(ctx context.Context, l local, f fileState) (err error) {
 	head := f.head
 	if r.ignore.excludes(head) {
@@ -27,6 +27,10 @@ func (r *round) download(ctx context.Context, l local, f fileState) (err error) 
 			return failFile(l.Path, errCollision)
 		}
 		return r.merge(ctx, l.Path)
+	}
+
+	if err := r.secure(ctx, l, f); err != nil {
+		return err
 	}
 
 	if l.Kind != kindNone && l.Kind != head.Kind {
@@ -104,7 +108,7 @@ func (r *round) installStaged(ctx context.Context) error {
 
 	for _, s := range r.staged {
 		r.crashPoint()
-		state, err := r.tree.install(s)
+		state, err := r.install(s)
 		if err == nil {
 			r.received(state)
 			continue

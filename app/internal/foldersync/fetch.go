@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"hearth/relay/client"
+	"hearth/relay/protocol"
 )
 
 const (
@@ -19,7 +20,8 @@ const (
 // span is adjacent pieces of a blob, or the chunks of an entry, which one request reads.
 type span struct {
 	place
-	pieces []piece
+	pieces  []piece
+	damaged bool // the blob is known to be
 
 	done chan struct{} // closed when data and err are set
 	data [][]byte      // by piece; nil for a corrupt one
@@ -57,7 +59,7 @@ func (r *replica) planSpans(hashes []hash) ([]*span, error) {
 			return nil, err
 		}
 		if found {
-			s := &span{place: at, pieces: []piece{{Hash: h, Length: uint32(at.length)}}}
+			s := &span{place: at, pieces: []piece{{Hash: h, Length: uint32(at.length)}}, damaged: r.damaged[at.blob]}
 			singles = append(singles, s)
 			rank[container(s)] = cmp.Or(rank[container(s)], len(singles))
 		}
@@ -137,7 +139,11 @@ func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
 	rest := *buffer
 
 	err := r.stream.ReadBlob(ctx, s.blob, rest, s.offset)
-	if err != nil && !errors.Is(err, client.ErrCorrupt) { // a truncated blob still has its first pieces
+	switch {
+	case err == nil, errors.Is(err, client.ErrCorrupt): // a truncated blob still has its first pieces
+	case errors.Is(err, client.ErrUnavailable) && r.isCorrupt(ctx, s):
+		r.readAroundBadSectors(ctx, s, rest)
+	default:
 		return err
 	}
 
@@ -150,7 +156,30 @@ func (r *replica) readSpan(ctx context.Context, s *span, buffer *[]byte) error {
 			s.data[n] = data
 		}
 	}
+
+	if !s.damaged && slices.ContainsFunc(s.data, func(data []byte) bool { return data == nil }) {
+		r.isCorrupt(ctx, s) // so that the relay tells its owner and the other computers
+	}
 	return nil
+}
+
+// isCorrupt makes the relay check the blob of s. It reports false if the relay does not answer.
+func (r *replica) isCorrupt(ctx context.Context, s *span) bool {
+	conditions, err := r.stream.CheckBlobs(ctx, []client.BlobID{s.blob})
+	if errors.Is(err, client.ErrNoBlobs) {
+		return s.damaged
+	}
+	return err == nil && conditions[0] == protocol.BlobCorrupt
+}
+
+// readAroundBadSectors reads each piece alone, because a read error ends the relay's response.
+func (r *replica) readAroundBadSectors(ctx context.Context, s *span, buffer []byte) {
+	var start int64
+	for _, p := range s.pieces {
+		end := start + int64(p.Length)
+		_ = r.stream.ReadBlob(ctx, s.blob, buffer[start:end], s.offset+start) // the seal shows a failure
+		start = end
+	}
 }
 
 // readEntries is readSpans for format 1.

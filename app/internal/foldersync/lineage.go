@@ -18,6 +18,7 @@ type lineage struct {
 	nothingNew bool // the head has the content of the last version that it shares with the base
 	ancestor   bool // the file equals an ancestor of the head
 	applied    bool // an interrupted sync has written that ancestor
+	unseen     bool // the file's content was lost when a version replaced it, and has not returned
 
 	joining  bool // the head is older than the join, and has never been applied
 	resuming bool // the directory held the head when it was forgotten
@@ -35,6 +36,8 @@ func (r *round) lineage(l local, f fileState) (n lineage, err error) {
 	if n.descends {
 		common = f.base
 	}
+
+	var replacement vector // of the version that makes the file unseen
 
 	err = r.index.versions(l.Path, func(v record, seq uint64) error {
 		if !head.includes(v.Vector) {
@@ -58,6 +61,12 @@ func (r *round) lineage(l local, f fileState) (n lineage, err error) {
 			n.applied = seq <= r.pulledBefore || n.applied
 		}
 
+		if v.replacesLost(l.record) && !base.includes(v.Vector) {
+			replacement = v.Vector
+		} else if l.sameContent(v) && v.Vector.after(replacement) {
+			replacement = nil
+		}
+
 		if base == nil && maps.Equal(v.Vector, head) {
 			n.joining = seq <= r.index.joined
 			n.resuming = seq <= r.index.forgotten
@@ -65,6 +74,7 @@ func (r *round) lineage(l local, f fileState) (n lineage, err error) {
 		return nil
 	})
 
+	n.unseen = replacement != nil
 	n.nothingNew = common.Kind != kindNone && f.head.sameContent(common) && !f.head.Restored
 	return n, err
 }
@@ -88,7 +98,7 @@ func noteForgotten(data, dir string) {
 	defer x.Close()
 
 	behind := false
-	pendingErr := x.pending(func(_ string, f fileState) { behind = behind || !f.base.Vector.includes(f.head.Vector) })
+	pendingErr := x.pending(func(_ string, f fileState) { behind = behind || !f.hasApplied() })
 	cursor, err := x.cursor()
 	if cmp.Or(pendingErr, err) != nil || behind || cursor.Seq == 0 {
 		return

@@ -8,6 +8,22 @@ import (
 	"path"
 )
 
+// hasApplied reports whether the base is the head, or descends from it.
+func (f fileState) hasApplied() bool { return f.base.Vector.includes(f.head.Vector) }
+
+// isUnsent reports whether the base was never sent, or the relay has lost it.
+func (f fileState) isUnsent() bool { return f.base.Vector.after(f.head.Vector) }
+
+// isNeedlessDeletion reports whether the head deletes a path that does not exist here.
+func (f fileState) isNeedlessDeletion() bool {
+	return f.head.Kind == kindNone && f.base.Kind == kindNone && f.head.Vector.after(f.base.Vector)
+}
+
+// hasLostPrivacy reports whether a private base has lost a race against a head that is not.
+func (f fileState) hasLostPrivacy() bool {
+	return f.base.Privacy == private && f.head.Privacy != private && !f.head.Vector.includes(f.base.Vector)
+}
+
 // merge reconciles three states of a path: the local file, the base from which it derives,
 // and the stream's head. docs/design/sync.md lists the rules.
 func (r *round) merge(ctx context.Context, name string) error {
@@ -17,7 +33,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 	}
 
 	l, err := r.tree.stat(name)
-	if l.info == nil && f.head.Kind == kindNone && f.base.Kind == kindNone && f.head.Vector.after(f.base.Vector) {
+	if l.info == nil && f.isNeedlessDeletion() {
 		// The file never existed here, so it does not matter whether its name is valid.
 		r.bases = append(r.bases, fileState{base: f.head})
 		return nil
@@ -42,13 +58,13 @@ func (r *round) merge(ctx context.Context, name string) error {
 	}
 
 	switch head, base := f.head, f.base; {
-	case base.Vector.after(head.Vector) && l.matches(base) && !l.touched(f): // never sent, or lost by the relay
+	case f.isUnsent() && l.matches(base) && !l.touched(f):
 		return r.upload(ctx, l, base)
-	case base.Vector.after(head.Vector):
+	case f.isUnsent():
 		return r.uploadChange(ctx, l, f)
-	case l.matches(head) && base.Vector.includes(head.Vector) && l.touched(f):
+	case l.matches(head) && f.hasApplied() && l.touched(f):
 		return r.uploadChange(ctx, l, f)
-	case l.matches(head) && base.Privacy == private && head.Privacy != private && !head.Vector.includes(base.Vector): // it has lost a race
+	case l.matches(head) && f.hasLostPrivacy():
 		l.Privacy = private
 		return r.uploadChange(ctx, l, f)
 	case l.matches(head):
@@ -59,7 +75,7 @@ func (r *round) merge(ctx context.Context, name string) error {
 			return r.uploadChunks(ctx, l)
 		}
 		return nil
-	case base.Vector.includes(head.Vector) && head.matches(base): // only a local change
+	case f.hasApplied() && head.matches(base): // only a local change
 		return r.uploadChange(ctx, l, f)
 	case l.Kind == kindNone && base.Vector == nil: // new
 		return r.download(ctx, l, f)
@@ -71,42 +87,78 @@ func (r *round) merge(ctx context.Context, name string) error {
 // mergeExisting handles a new head for a path whose local state differs from it.
 func (r *round) mergeExisting(ctx context.Context, l local, f fileState) error {
 	head, base := f.head, f.base
-	onlyCopy, err := r.holdsPurged(l)
-	switch {
-	case err != nil:
+	n, err := r.lineage(l, f)
+	if err != nil {
 		return err
-	case onlyCopy && head.Kind == kindNone:
-		return r.uploadChange(ctx, l, f) // which refuses, unless the user has asked for it
-	case onlyCopy:
-		return r.resolveConflict(ctx, l, f)
 	}
 
-	n, err := r.lineage(l, f)
-	switch {
-	case err != nil:
+	keep, err := r.mustKeep(ctx, l, n)
+	if err != nil {
 		return err
+	}
+
+	unchanged := n.descends && l.sameContent(base)
+	deletedBeforeJoin := head.Kind == kindNone && n.joining && n.ancestor
+	switch {
+	case keep && head.Kind == kindNone:
+		return r.uploadChange(ctx, l, f) // which refuses purged content
+	case keep:
+		return r.resolveConflict(ctx, l, f)
 	case l.Kind == kindNone && n.nothingNew:
 		return r.uploadChange(ctx, l, f)
 	case l.Kind == kindNone: // an edit wins over the local deletion
 		return r.download(ctx, l, f)
-	case n.descends && l.sameContent(base):
-		if err := r.ensureInHistory(ctx, l, base); err != nil {
-			return err
-		}
+	case unchanged, n.applied: // after a crash, the base lags behind the file
 		return r.download(ctx, l, f)
-	case n.applied: // the base lags behind the file after a crash
-		return r.download(ctx, l, f)
-	case head.Kind == kindNone && n.joining && n.ancestor && !r.uploadsAgain(l.Path):
+	case deletedBeforeJoin && !r.uploadsAgain(l.Path):
 		return r.keepDeleted(ctx, l, f)
 	case head.Kind == kindNone: // an edit wins over a deletion
 		return r.uploadChange(ctx, l, f)
-	case l.Kind == kindDir, l.sameContent(head):
+	case l.sameContent(head):
 		return r.download(ctx, l, f)
-	case n.resuming && head.Kind == kindFile, n.nothingNew:
+	case l.Kind == kindFile && (n.resuming && head.Kind == kindFile || n.nothingNew):
 		return r.uploadChange(ctx, l, f)
 	}
 
-	return r.resolveConflict(ctx, l, f)
+	return r.mergeConcurrent(ctx, l, f)
+}
+
+// mustKeep reports whether l must stay in the folder, whatever the head says: its content was
+// replaced while it was lost, or it is purged and the relay no longer has it.
+func (r *round) mustKeep(ctx context.Context, l local, n lineage) (bool, error) {
+	purged, err := r.index.isPurged(l.record)
+	if err != nil || !purged && !n.unseen {
+		return false, err
+	}
+
+	c, err := r.custody(ctx, l, record{}) // an upload then knows the damaged blobs
+	return n.unseen || c != stored, err
+}
+
+// mergeConcurrent handles a local change that the head's author has not seen. The head keeps
+// the name, unless the relay has lost its content.
+func (r *round) mergeConcurrent(ctx context.Context, l local, f fileState) error {
+	if err := r.tree.checkSize(f.head.size()); err != nil {
+		return failFile(l.Path, err)
+	}
+
+	c, err := r.custodyOf(ctx, f.head, record{})
+	switch {
+	case err != nil:
+		return err
+	case c == stored && l.Kind == kindDir:
+		return r.download(ctx, l, f)
+	case c == stored:
+		return r.resolveConflict(ctx, l, f)
+	case r.losses() > r.lostBefore:
+		r.dirty[l.Path] = true // a clean-up may have moved the content
+		return nil
+	}
+
+	version := r.newVersion(l.record, f)
+	version.Lost = new(f.head.contentID())
+	r.dates.changed[path.Dir(l.Path)] = true
+	return r.upload(ctx, l, version)
 }
 
 // keepDeleted handles a joining computer's copy of a deleted path. It must not return to the
@@ -129,15 +181,6 @@ func (r *round) isCurrent(v record) (current bool, err error) {
 		r.current[content] = current
 	}
 	return current, err
-}
-
-// holdsPurged reports whether l has purged content that the relay no longer has.
-func (r *round) holdsPurged(l local) (bool, error) {
-	if purged, err := r.index.isPurged(l.record); !purged {
-		return false, err
-	}
-	exists, err := r.canFetch(l.record)
-	return !exists, err
 }
 
 // resolveConflict keeps l as a conflict copy and applies the head.
@@ -165,7 +208,7 @@ func (r *round) readLocal(ctx context.Context, name string, f fileState) (local,
 // readForUpload completes l like readLocal. If any new content can only be uploaded, it does
 // that on the way, so that the file is read once.
 func (r *round) readForUpload(ctx context.Context, l local, f fileState) (local, error) {
-	direct := l.Kind == kindFile && r.index.format() == format2 && f.base.Vector.includes(f.head.Vector)
+	direct := l.Kind == kindFile && r.index.format() == format2 && f.hasApplied()
 	if direct && l.info.Size() > r.uploadLimit && !r.renames.deletes { // saves reading what cannot be sent
 		return l, r.postpone(l, r.refusal)
 	}
@@ -215,12 +258,15 @@ func (r *round) newVersion(content record, f fileState) record {
 	version.Synced = r.started.Unix()
 	version.Run = r.runID
 	version.Restored = false
+	version.Lost = nil
 	return version
 }
 
 // markOutgrown tells the other computers that a synced file has grown past the size limit.
 func (r *round) markOutgrown(l local, f fileState) {
-	if f.head.Kind != kindFile || f.head.Outgrown || f.head.size() == l.info.Size() || !maps.Equal(f.base.Vector, f.head.Vector) || r.uploadErr != nil {
+	synced := f.head.Kind == kindFile && maps.Equal(f.base.Vector, f.head.Vector)
+	isNews := !f.head.Outgrown && f.head.size() != l.info.Size()
+	if !synced || !isNews || r.uploadErr != nil {
 		return
 	}
 
@@ -228,32 +274,6 @@ func (r *round) markOutgrown(l local, f fileState) {
 	f.base.Outgrown = true
 	f.stamp = stampUnknown
 	r.versions = append(r.versions, f)
-}
-
-// ensureInHistory uploads a file that is about to be replaced if the relay has lost it. A
-// version that a clean-up has expired is not lost.
-func (r *round) ensureInHistory(ctx context.Context, l local, base record) error {
-	found, err := r.index.hasVersion(l.Path, l.sameContent)
-	if err != nil || l.Kind != kindFile || found && len(r.damaged) == 0 {
-		return err
-	}
-
-	if found {
-		if exists, err := r.index.hasChunks(l.record, nil); !exists {
-			return err
-		}
-		if whole, err := r.canFetch(l.record); whole || err != nil {
-			return err
-		}
-	}
-
-	if err := r.upload(ctx, l, base); err != nil {
-		return err
-	}
-	if err := r.commit(ctx); err != nil {
-		return err
-	}
-	return failFile(l.Path, cmp.Or(r.uploadErr, r.problems[l.Path]))
 }
 
 // moveAside renames a file to a conflict copy, which the next round uploads.

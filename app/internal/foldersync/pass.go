@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"hearth/relay/client"
@@ -83,11 +85,21 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		f.repaired = time.Now()
 	}
 	if refusal != nil {
-		return refusal
+		return f.explainRefusal(refusal)
 	}
 
 	maps.Copy(f.problems, p.invalid)
 	return f.reportIdle()
+}
+
+// explainRefusal names a last copy that a refusal has left here. A failed pass lists no problems.
+func (f *Folder) explainRefusal(refusal error) error {
+	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
+		if errors.Is(f.problems[name], errLastCopy) {
+			return fmt.Errorf("%q: %w: %w", name, errLastCopy, refusal)
+		}
+	}
+	return refusal
 }
 
 func (f *Folder) newReplica() *replica {

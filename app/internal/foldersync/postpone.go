@@ -45,7 +45,7 @@ func (r *round) postpone(l local, cause error) error {
 	}
 
 	delay := minRetry + time.Duration(size/retryRate)*time.Second
-	if isAny(cause, errPurged, errDeleted) {
+	if isAny(cause, errPurged, errDeleted, errJournal) {
 		delay = repairInterval
 	}
 	if errors.Is(cause, errLost) {

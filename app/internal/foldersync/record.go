@@ -35,6 +35,9 @@ type record struct {
 	Restored bool   `cbor:"13,keyasint,omitempty"` // by a [Rewind]
 	Outgrown bool   `cbor:"14,keyasint,omitempty"` // the author has newer content, which is too large to send
 
+	// Lost is the content ID of the version that this one replaces, if the relay had lost that content.
+	Lost *hash `cbor:"15,keyasint,omitempty"`
+
 	// Lists replaces a long Chunks, in an entry only. It names parts of the list by their hash.
 	Lists []hash `cbor:"9,keyasint,omitempty"`
 }
@@ -93,6 +96,11 @@ func (r record) extents() iter.Seq2[int64, chunk] {
 
 // hasAncestors reports whether r replaces an earlier version.
 func (r record) hasAncestors() bool { return r.Previous != 0 || len(r.Vector) > 1 }
+
+// replacesLost reports whether r has replaced the content of file while the relay could not return it.
+func (r record) replacesLost(file record) bool {
+	return r.Lost != nil && !r.Restored && file.Kind == kindFile && *r.Lost == file.contentID()
+}
 
 // hasOldChunks reports whether the chunker of format 2 would split the content differently.
 func (r record) hasOldChunks() bool { return len(r.Chunks) > 1 && r.Chunks[0].Size <= maxChunk1 }

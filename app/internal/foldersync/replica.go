@@ -17,18 +17,20 @@ type replica struct {
 	invalid map[string]error // problems with entries
 	cache   chunkCache
 	newest  uint64 // the position of the last pulled entry with versions
-	onPull  func() // is called now and then during a long pull
+	onPull  func() // is called now and then during a long pull or check
 
 	damaged map[client.BlobID]bool // missing or corrupt: no safe copy, but some pieces may be intact
 	lost    map[client.BlobID]bool // not read at all
 	corrupt map[place]bool         // pieces that are not read again
+
+	evidence evidence // see custodyOf
 
 	onForeign func() // is called when a pull skips entries that a writer without the key has added
 }
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, invalid: make(map[string]error),
+		index: x, stream: stream, invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		onPull: func() {}, onForeign: func() {},
 	}

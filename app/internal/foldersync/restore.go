@@ -10,7 +10,7 @@ import (
 )
 
 // Restore writes a version from [History] to its path, where the next sync finds it like
-// any edit. If the file holds content that is not in the history, Restore keeps that as a
+// any edit. If the file holds content that the relay cannot return, Restore keeps that as a
 // conflict copy and returns the copy's path. It works during a sync.
 func Restore(ctx context.Context, o Options, name string, number int) (kept string, err error) {
 	r, err := openRewind(ctx, o, admin.Rewind{Path: name, Version: number})
@@ -40,7 +40,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	if err != nil {
 		return "", err
 	}
-	synced, err := isSynced(r.index, l)
+	restorable, err := r.isRestorable(ctx, l, version)
 	if err != nil {
 		return "", err
 	}
@@ -55,7 +55,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	}
 
 	t.syncStaged(s)
-	if l.Kind == kindFile && !synced && s.err == nil {
+	if !restorable && s.err == nil {
 		l.Computer = r.computer
 		if kept, err = t.moveAside(l); err != nil {
 			return "", err

@@ -26,6 +26,7 @@ type round struct {
 	current         map[hash]bool // see isCurrent
 	losesPrivateDir bool          // on a disk without modes, where a new directory may be its new name
 	failed          []string      // paths whose merge failed, perhaps because of a parent
+	upcoming        []string      // paths that are being merged, until examineUpcoming has seen them
 
 	// The current batch.
 	bases      []fileState
@@ -49,6 +50,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	p.status.Done, p.status.Total = 0, 0
 	p.status.DoneBytes, p.status.TotalBytes = 0, 0
 	p.reported = time.Time{}
+	p.evidence = newEvidence()
 	if err := p.flushQueue(ctx); err != nil {
 		return false, err
 	}
@@ -157,6 +159,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
+	r.upcoming = names
 	for _, name := range names {
 		r.advance(0)
 		if err := ctx.Err(); err != nil {
@@ -208,7 +211,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	}
 
 	// A directory that holds only such files must not return on the other computers.
-	if deletion && isAny(err, errRenaming, errPurged, errDeleted) {
+	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy) {
 		for dir := path.Dir(name); r.work[dir].deletion; dir = path.Dir(dir) {
 			r.problems[dir] = errOccupied
 		}
@@ -223,7 +226,7 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 		return err
 	}
 
-	if !f.base.Vector.includes(f.head.Vector) {
+	if !f.hasApplied() {
 		if err := r.keepFormerRules(f); err != nil {
 			return err
 		}

@@ -37,12 +37,16 @@ func (r *round) upload(ctx context.Context, l local, version record) error {
 	return nil
 }
 
-// isPurged reports whether l holds purged content that the user has not asked to upload.
+// isPurged reports whether l holds purged content that must not be uploaded. The user can ask
+// for it, and content that was given up as lost is welcome.
 func (r *round) isPurged(l local) (bool, error) {
-	if r.uploadsAgain(l.Path) {
-		return false, nil
+	purged, err := r.index.isPurged(l.record)
+	if !purged || r.uploadsAgain(l.Path) {
+		return false, err
 	}
-	return r.index.isPurged(l.record)
+
+	f, err := r.index.file(l.Path)
+	return !f.head.replacesLost(l.record), err
 }
 
 // uploadsAgain reports whether the user has asked to upload a purged or deleted path.

@@ -1,0 +1,314 @@
+package foldersync
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"zombiezen.com/go/sqlite"
+
+	"hearth/relay/client"
+	"hearth/relay/protocol"
+)
+
+// This file holds the rule that protects a local file: it is replaced or deleted only if the
+// relay can return its content now, the owner has expired it, or a conflict copy holds it.
+
+// custody says what the relay has of some content. That of a file is the highest of its chunks.
+type custody uint8
+
+const (
+	stored   custody = iota // the relay can return it now
+	retired                 // the log has given it up, but the owner has not deleted its blob
+	lastCopy                // the relay has lost it, or never had it
+	expired                 // the owner has deleted it
+)
+
+// evidence is what the relay has answered. It is valid for one round.
+type evidence struct {
+	blobs  map[client.BlobID]protocol.BlobCondition // 0 if the relay is too old to tell
+	chunks map[hash]custody
+}
+
+func newEvidence() evidence {
+	return evidence{blobs: make(map[client.BlobID]protocol.BlobCondition), chunks: make(map[hash]custody)}
+}
+
+// custodyOf asks the relay about the content that is gone once next replaces old. Everything
+// that replaces or deletes a file calls it first.
+func (r *replica) custodyOf(ctx context.Context, old, next record) (custody, error) {
+	if old.Kind != kindFile || old.sameContent(next) {
+		return stored, nil
+	}
+
+	logged, err := r.index.hasVersion(old.Path, old.sameContent)
+	if err != nil || !logged {
+		return lastCopy, err
+	}
+
+	hashes := dropped(old, next)
+	if err := r.examine(ctx, hashes); err != nil {
+		return lastCopy, err
+	}
+
+	result := stored
+	for _, h := range hashes {
+		result = max(result, r.evidence.chunks[h])
+	}
+	return result, nil
+}
+
+// dropped returns the chunks of old that next lacks.
+func dropped(old, next record) (hashes []hash) {
+	kept := make(map[hash]bool)
+	for _, c := range next.Chunks {
+		kept[c.Hash] = true
+	}
+
+	for _, c := range old.Chunks {
+		if !kept[c.Hash] {
+			hashes = append(hashes, c.Hash)
+		}
+	}
+	return hashes
+}
+
+// examine adds the custody of chunks to the evidence. The relay hashes their blobs, which spares
+// the line. A piece is read back only if its blob is corrupt, or the relay is too old.
+func (r *replica) examine(ctx context.Context, hashes []hash) error {
+	places := make(map[hash][]place)
+	unplaced := make(map[hash][]client.BlobID)
+	var blobs []client.BlobID
+	for _, h := range hashes {
+		if _, known := r.evidence.chunks[h]; known {
+			continue
+		}
+
+		live, err := r.index.places(h)
+		switch {
+		case err != nil:
+			return err
+		case len(live) == 0:
+			unplaced[h] = nil
+		case r.index.format() == format1: // the log holds it
+			r.evidence.chunks[h] = stored
+		default:
+			places[h] = live
+			for _, p := range live {
+				blobs = append(blobs, p.blob)
+			}
+		}
+	}
+
+	if err := r.examineRetired(ctx, unplaced); err != nil {
+		return err
+	}
+	if err := r.checkBlobs(ctx, blobs); err != nil {
+		return err
+	}
+
+	var doubtful []hash
+	isIntact := func(p place) bool { return r.evidence.blobs[p.blob] == protocol.BlobIntact && !r.corrupt[p] }
+	for h, live := range places {
+		r.evidence.chunks[h] = stored
+		if !slices.ContainsFunc(live, isIntact) {
+			r.evidence.chunks[h] = lastCopy
+			doubtful = append(doubtful, h)
+		}
+	}
+
+	return r.fetch(ctx, doubtful, func(h hash, _ []byte) error {
+		r.evidence.chunks[h] = stored
+		return nil
+	})
+}
+
+// examineRetired is examine for the keys of holders, which the log has no place for. Any writer
+// can retire a blob, but only the owner can make the relay forget it.
+func (r *replica) examineRetired(ctx context.Context, holders map[hash][]client.BlobID) error {
+	if len(holders) == 0 {
+		return nil
+	}
+
+	var blobs []client.BlobID
+	err := r.index.query("SELECT announcement FROM blobs WHERE retired", func(s *sqlite.Stmt) error {
+		var a announcement
+		err := readColumn(s, 0, &a)
+		for _, p := range a.Pieces {
+			if ids, wanted := holders[p.Hash]; wanted {
+				holders[p.Hash] = append(ids, a.ID)
+				blobs = append(blobs, a.ID)
+			}
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	if err := r.checkBlobs(ctx, blobs); err != nil {
+		return err
+	}
+
+	for h, ids := range holders {
+		result := expired
+		if len(ids) == 0 { // as after a move
+			result = lastCopy
+		}
+
+		for _, id := range ids {
+			switch r.evidence.blobs[id] {
+			case protocol.BlobUnknown:
+			case protocol.BlobMissing, protocol.BlobCorrupt:
+				result = min(result, lastCopy)
+			default:
+				result = retired
+			}
+		}
+		r.evidence.chunks[h] = result
+	}
+	return nil
+}
+
+// checkBlobs adds the condition of blobs to the evidence, and notes their damage.
+func (r *replica) checkBlobs(ctx context.Context, ids []client.BlobID) error {
+	unchecked := make(map[client.BlobID]bool)
+	for _, id := range ids {
+		if _, known := r.evidence.blobs[id]; !known {
+			unchecked[id] = true
+		}
+	}
+	ids = slices.Collect(maps.Keys(unchecked))
+
+	for len(ids) > 0 {
+		conditions, err := r.stream.CheckBlobs(ctx, ids)
+		if errors.Is(err, client.ErrNoBlobs) {
+			conditions = make([]protocol.BlobCondition, len(ids))
+		} else if err != nil {
+			return err
+		}
+
+		for i, condition := range conditions {
+			r.noteCondition(ids[i], condition)
+		}
+		ids = ids[len(conditions):]
+		r.onPull()
+	}
+	return nil
+}
+
+func (r *replica) noteCondition(id client.BlobID, condition protocol.BlobCondition) {
+	r.evidence.blobs[id] = condition
+	switch condition {
+	case protocol.BlobIntact:
+		delete(r.damaged, id)
+	case protocol.BlobCorrupt:
+		r.damaged[id] = true
+	case protocol.BlobMissing, protocol.BlobUnknown:
+		r.damaged[id] = true
+		r.lost[id] = true
+	}
+}
+
+// secure fails unless the head may replace l. It uploads a last copy first.
+func (r *round) secure(ctx context.Context, l local, f fileState) error {
+	c, err := r.custody(ctx, l, f.head)
+	if err != nil || c != lastCopy {
+		return err
+	}
+
+	if err := r.uploadLastCopy(ctx, l, f.base); err != nil {
+		return err
+	}
+	if err := r.commit(ctx); err != nil {
+		return err
+	}
+
+	refusal := r.uploadErr
+	for _, c := range l.Chunks {
+		lacks, err := r.lacks(c)
+		if err != nil {
+			return err
+		}
+		if lacks {
+			refusal = cmp.Or(r.refusal, errChanged)
+		}
+	}
+
+	if refusal != nil {
+		return r.postpone(l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
+	}
+	return nil
+}
+
+// uploadLastCopy adds what the history lacks of l to the batch. The caller finds out about a refusal.
+func (r *round) uploadLastCopy(ctx context.Context, l local, base record) error {
+	purged, err := r.isPurged(l)
+	if err != nil {
+		return err
+	}
+	if purged {
+		return r.postpone(l, errPurged)
+	}
+
+	logged, err := r.index.hasVersion(l.Path, l.sameContent)
+	switch {
+	case err != nil:
+		return err
+	case logged:
+		err = r.uploadChunks(ctx, l)
+	default:
+		err = r.upload(ctx, l, base)
+	}
+
+	if r.refusal != nil && errors.Is(err, r.refusal) {
+		return nil
+	}
+	return err
+}
+
+// custody is [replica.custodyOf]. Its first call also covers the files that are merged next, so
+// that they share their requests.
+func (r *round) custody(ctx context.Context, l local, next record) (custody, error) {
+	if l.Kind == kindFile && len(r.upcoming) > 0 {
+		if err := r.examineUpcoming(ctx); err != nil {
+			return lastCopy, err
+		}
+	}
+	return r.custodyOf(ctx, l.record, next)
+}
+
+func (r *round) examineUpcoming(ctx context.Context) error {
+	var hashes []hash
+	for _, name := range r.upcoming {
+		f, err := r.index.file(name)
+		if err != nil {
+			return err
+		}
+
+		_, waits := r.postponed[name]
+		if waits || f.hasApplied() || f.base.Kind != kindFile {
+			continue
+		}
+		if at, _ := r.tree.lookup(name); at.isFile() { // a renamed file has moved
+			hashes = append(hashes, dropped(f.base, f.head)...)
+		}
+	}
+	r.upcoming = nil
+
+	losses := r.losses()
+	if err := r.examine(ctx, hashes); err != nil || r.losses() == losses {
+		return err
+	}
+
+	// A clean-up may have deleted the blobs since the pull.
+	maps.DeleteFunc(r.evidence.chunks, func(_ hash, c custody) bool { return c == lastCopy })
+	r.again = true
+	if err := r.pull(ctx); err != nil {
+		return err
+	}
+	return r.examine(ctx, hashes)
+}
