@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"sync"
 	"syscall"
 
@@ -41,8 +42,8 @@ type Directory struct {
 func NewDirectory(root string) *Directory { return &Directory{root: root} }
 
 // Create implements [Store]. Until then, the store is offline.
-func (d *Directory) Create(ctx context.Context) error {
-	if d.Check(ctx) == nil {
+func (d *Directory) Create(context.Context) error {
+	if _, err := os.Stat(filepath.Join(d.root, MarkerFile)); err == nil {
 		return nil
 	}
 	if err := durable.MakeFolder(d.root); err != nil {
@@ -71,13 +72,23 @@ func (d *Directory) RemoveTemp(ctx context.Context) error {
 			return
 		}
 
-		// After an error, the next process tries again.
-		_ = os.RemoveAll(filepath.Join(d.root, tempDir))
+		removeTempFiles(filepath.Join(d.root, tempDir))
 		if d.folderID != nil {
-			_ = d.Claim(ctx)
+			_ = d.Claim(context.WithoutCancel(ctx)) // the next process tries again
 		}
 	})
 	return nil
+}
+
+// removeTempFiles removes the files that [os.CreateTemp] has named. If the store is the top of
+// a disk, dir may also hold the user's files.
+func removeTempFiles(dir string) {
+	entries, _ := os.ReadDir(dir) // it may not exist
+	for _, e := range entries {
+		if _, err := strconv.ParseUint(e.Name(), 10, 32); err == nil && e.Type().IsRegular() {
+			_ = os.Remove(filepath.Join(dir, e.Name())) // the next process tries again
+		}
+	}
 }
 
 func (d *Directory) path(dir string, id protocol.BlobID) string {

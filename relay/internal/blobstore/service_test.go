@@ -76,9 +76,13 @@ func TestDirName(t *testing.T) {
 func TestDirectory(t *testing.T) {
 	f, ctx := newFixture(t), t.Context()
 	id, dir := f.put("a"), f.stream.Dir()
-	for _, name := range []string{"lost+found", "tmp/left", dir + "/.DS_Store", dir + "/" + id.String()[:2] + "/Thumbs.db"} {
+	for _, name := range []string{"lost+found", dir + "/.DS_Store", dir + "/" + id.String()[:2] + "/Thumbs.db"} {
 		check(t, os.WriteFile(filepath.Join(f.root, name), nil, 0o600))
 	}
+
+	abandoned, err := os.CreateTemp(filepath.Join(f.root, "tmp"), "")
+	check(t, err)
+	check(t, abandoned.Close())
 
 	d := blobstore.NewDirectory(f.root)
 	if _, err := d.Put(ctx, dir, id, strings.NewReader("b")); !errors.Is(err, blobstore.ErrHash) {
