@@ -36,6 +36,9 @@ type Erasure struct {
 	Backups        []string `json:"backups,omitempty"`
 	OffsiteBackups []string `json:"offsite_backups,omitempty"`
 	BeforeRestore  []string `json:"before_restore,omitempty"`
+
+	// LinkedDatabase is the file that the database links to, if any. A copy of the data folder shares it.
+	LinkedDatabase string `json:"linked_database,omitempty"`
 }
 
 // Consequences describes e in sentences. formatSize formats a number of bytes.
@@ -45,6 +48,10 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	lines := []string{fmt.Sprintf("This deletes %s for good: all entries (%d), stored files and their history, runs and dead letters.", size, e.Entries)}
 	if e.Entries == 0 {
 		lines[0] = fmt.Sprintf("This deletes %s for good: the stored files that remain of a stream that a restore removed.", size)
+	}
+
+	if e.LinkedDatabase != "" {
+		lines = append(lines, "The database is a link to "+e.LinkedDatabase+", so every data folder that links there loses the stream.")
 	}
 
 	add := func(label string, names []string) {
@@ -61,6 +68,9 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	add("Backups in "+e.BackupFolder+" that still hold it", e.Backups)
 	add("Off-site backups that still hold it", e.OffsiteBackups)
 	add("Data from before a restore that still holds it", e.BeforeRestore)
+	if len(e.BeforeRestore) > 0 {
+		lines = append(lines, "That data keeps the entries, but loses the stored files.")
+	}
 	return append(lines, "Exports, backups elsewhere and the files on your computers are not touched. Nothing can write to this name until you release it.")
 }
 
