@@ -75,6 +75,10 @@ func adoptedIDs(list []AdoptedBlobs, dir string) map[protocol.BlobID]bool {
 // AdoptedBytes returns the size of the adopted blobs that a clean-up cannot delete: the
 // protected ones, and those of removed streams. It also returns the latter. dirs lists the store.
 func AdoptedBytes(dir string, dirs []string, list []AdoptedBlobs, current []blobstore.Usage) (size uint64, removed []AdoptedBlobs) {
+	if blobstore.CheckOwner(blobDirectory(dir)) != nil {
+		return 0, nil // the store's owner may be using them
+	}
+
 	protected := hasAside(dir)
 	for _, a := range list {
 		exists := slices.ContainsFunc(current, func(u blobstore.Usage) bool { return u.Dir() == a.Dir })
