@@ -14,12 +14,11 @@ import (
 type Folders interface {
 	console.Folders
 
-	// PlanCleanup calculates what CleanUp would remove, and changes nothing.
+	// PlanCleanup decides what a clean-up removes, and changes nothing. The plan runs it.
 	PlanCleanup(ctx context.Context, dir string, p CleanupPolicy) (CleanupPlan, error)
 
-	// CleanUp saves p.Keep as the folder's weekly period and applies p. It returns the
-	// number of bytes freed.
-	CleanUp(ctx context.Context, dir string, p CleanupPolicy, progress func(done, total uint64)) (int64, error)
+	// SetWeeklyPeriod saves the period of the weekly clean-up. Nil turns it off.
+	SetWeeklyPeriod(dir string, keep *time.Duration) error
 
 	// WeeklyPeriod returns the saved period, or nil if there is none.
 	WeeklyPeriod(dir string) (*time.Duration, error)
@@ -99,26 +98,4 @@ type Conflict struct {
 	Original console.FileVersion // zero if it cannot be determined
 	Copy     console.FileVersion
 	IsDir    bool // the original is now a directory
-}
-
-// CleanupPolicy selects the versions that a clean-up removes.
-type CleanupPolicy struct {
-	Keep  *time.Duration // how long a replaced version is kept; nil for no limit
-	Purge []string       // deleted files that lose all versions
-
-	Unfinished bool // also remove recent unfinished uploads
-}
-
-// CleanupPlan is the effect of a [CleanupPolicy]. Sizes are in bytes.
-type CleanupPlan struct {
-	Before          time.Time // versions that were replaced earlier expire
-	Expired, Purged int       // versions
-	Paths           []string  // of the purged versions, including former names
-	Lost            int       // missing or corrupt blobs, which are given up once nothing needs them
-
-	History         int64 // used by all earlier versions and deleted files
-	Frees, FreesAge int64 // in total, and by Keep alone
-	Spared          int64 // used by the unfinished uploads that stay
-
-	Deleted []console.FileVersion // files that can be purged, largest first
 }

@@ -2,6 +2,7 @@ package foldermanager
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"hearth/app/internal/foldersync"
@@ -13,6 +14,20 @@ func (m *Manager) WeeklyPeriod(dir string) (*time.Duration, error) {
 	return foldersync.WeeklyPeriod(foldersync.StateDir(m.data, dir))
 }
 
+// SetWeeklyPeriod implements [admin.Folders].
+func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
+	f, err := m.find(dir)
+	if err != nil {
+		return err
+	}
+	if err := foldersync.SetWeeklyPeriod(f.state, keep); err != nil {
+		return err
+	}
+
+	f.reportWeekly(0, nil)
+	return nil
+}
+
 // PlanCleanup implements [admin.Folders].
 func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPolicy) (result admin.CleanupPlan, err error) {
 	err = m.withCleanup(ctx, dir, func(_ *folder, c *foldersync.Cleanup) error {
@@ -22,33 +37,38 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 		}
 
 		byAge := plan
-		if len(p.Purge) > 0 || p.Unfinished {
+		if len(p.Purge) > 0 || p.Unfinished || p.Marked {
 			byAge, err = c.Plan(ctx, foldersync.Policy{Keep: p.Keep})
 			if err != nil {
 				return err
 			}
 		}
 
-		result = admin.CleanupPlan{
-			Before: plan.Before, Expired: plan.Expired, Purged: plan.Purged, Paths: plan.Paths, Lost: plan.Lost,
-			History: plan.History, Frees: plan.Frees, FreesAge: byAge.Frees, Spared: plan.Spared,
+		result = admin.CleanupPlan{CleanupEffect: plan.CleanupEffect, FreesAge: byAge.Frees}
+		result.Run = func(ctx context.Context, progress func(done, total uint64)) (int64, error) {
+			return m.runCleanup(ctx, dir, plan, progress)
 		}
+
 		result.Deleted, err = convertVersions(c.Deleted())
 		return err
 	})
 	return result, err
 }
 
-// CleanUp implements [admin.Folders].
-func (m *Manager) CleanUp(ctx context.Context, dir string, p admin.CleanupPolicy, progress func(done, total uint64)) (freed int64, err error) {
+func (m *Manager) runCleanup(ctx context.Context, dir string, plan foldersync.Plan, progress func(done, total uint64)) (freed int64, err error) {
 	err = m.withCleanup(ctx, dir, func(f *folder, c *foldersync.Cleanup) (err error) {
-		if err := foldersync.SetWeeklyPeriod(f.state, p.Keep); err != nil {
+		if freed, err = c.Run(ctx, plan, unsigned(progress)); err != nil {
 			return err
 		}
-		f.reportWeekly(0, nil)
 
-		freed, err = c.Run(ctx, foldersync.Policy(p), unsigned(progress))
-		return err
+		f.reportWeekly(0, nil)
+		if plan.EndsMassChanges { // the sync may not make another pass for a long time
+			last := plan.MassChanges[len(plan.MassChanges)-1].Number
+			f.update(func(d *admin.FolderDetails) {
+				d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), func(c admin.MassChange) bool { return c.Number <= last })
+			})
+		}
+		return nil
 	})
 	return freed, err
 }

@@ -279,9 +279,13 @@ func TestCleanUpAndUploadPurged(t *testing.T) {
 	if err != nil || plan.Purged != 1 || plan.Frees == 0 || plan.FreesAge != 0 || len(plan.Deleted) != 1 {
 		t.Fatalf("plan = %+v, %v", plan, err)
 	}
-	if freed, err := f.CleanUp(t.Context(), f.dir, policy, noProgress); err != nil || freed == 0 {
+	if freed, err := plan.Run(t.Context(), noProgress); err != nil || freed == 0 {
 		t.Fatalf("freed %d bytes: %v", freed, err)
 	}
+	if keep, err := f.WeeklyPeriod(f.dir); keep != nil || err != nil {
+		t.Errorf("the clean-up has saved the weekly period %v: %v", keep, err)
+	}
+	check(t, f.SetWeeklyPeriod(f.dir, policy.Keep))
 	if keep, err := f.WeeklyPeriod(f.dir); keep == nil || *keep != time.Hour {
 		t.Errorf("weekly period = %v, %v", keep, err)
 	}

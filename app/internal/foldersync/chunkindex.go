@@ -47,14 +47,6 @@ func (x *index) hasChunks(r record, known map[hash]bool) (bool, error) {
 	return true, nil
 }
 
-// holds reports whether the history of r's path has its content, which has not expired.
-func (x *index) holds(r record) (bool, error) {
-	if found, err := x.hasVersion(r.Path, r.sameContent); !found {
-		return false, err
-	}
-	return x.hasChunks(r, nil)
-}
-
 func (x *index) addChunk(h hash, seq uint64) error {
 	return x.exec("INSERT OR IGNORE INTO chunks VALUES (?, ?)", h[:], seq)
 }
@@ -94,6 +86,28 @@ func (x *index) liveBlobs() (ids []client.BlobID, err error) {
 		return nil
 	})
 	return ids, err
+}
+
+// retiredPlaces returns the pieces of the retired blobs that are still stored. Any writer can retire a
+// blob, but only the owner deletes it.
+func (x *index) retiredPlaces(stored func(client.BlobID) bool) (map[hash][]place, error) {
+	places := make(map[hash][]place)
+	err := x.query("SELECT id, announcement FROM blobs WHERE retired ORDER BY number", func(s *sqlite.Stmt) error {
+		if !stored(client.BlobID(columnBytes(s, 0))) {
+			return nil
+		}
+
+		var a announcement
+		err := readColumn(s, 1, &a)
+
+		var offset int64
+		for _, p := range a.Pieces {
+			places[p.Hash] = append(places[p.Hash], place{blob: a.ID, offset: offset, length: int64(p.Length)})
+			offset += int64(p.Length)
+		}
+		return err
+	})
+	return places, err
 }
 
 // retire applies a retirement, unless a head would lose a chunk.
@@ -213,55 +227,6 @@ func (x *index) addList(chunks []chunk) error {
 func (x *index) list(id hash) (chunks []chunk, err error) {
 	err = x.query("SELECT chunks FROM lists WHERE id = ?", func(s *sqlite.Stmt) error { return readColumn(s, 0, &chunks) }, id[:])
 	return chunks, err
-}
-
-func (x *index) addPurge(p purge) error {
-	x.hasPurges = true
-	return x.exec("REPLACE INTO purges VALUES (?, ?, ?, 1)", p.Size, p.Version[:], p.Content[:])
-}
-
-// purges returns the purges that satisfy an SQL condition.
-func (x *index) purges(condition string, args ...any) (purges []purge, err error) {
-	if !x.hasPurges {
-		return nil, nil
-	}
-	err = x.query("SELECT version, content, size FROM purges WHERE "+condition, func(s *sqlite.Stmt) error {
-		purges = append(purges, purge{Version: hash(columnBytes(s, 0)), Content: hash(columnBytes(s, 1)), Size: s.ColumnInt64(2)})
-		return nil
-	}, args...)
-	return purges, err
-}
-
-// liftPurges forgets the purges of the content of a new head, which someone has put back on
-// purpose. A purged version that a restore has brought back lifts nothing.
-func (x *index) liftPurges(head record) error {
-	purges, err := x.purges("size = ?", head.size())
-	if len(purges) == 0 {
-		return err
-	}
-
-	id := head.id()
-	if slices.ContainsFunc(purges, func(p purge) bool { return p.Version == id }) {
-		return nil
-	}
-	content := head.contentID()
-	return x.exec("DELETE FROM purges WHERE size = ? AND content = ?", head.size(), content[:])
-}
-
-// isPurged reports whether the content of r was purged, and no current file holds it.
-func (x *index) isPurged(r record) (bool, error) {
-	purges, err := x.purges("size = ?", r.size())
-	if len(purges) == 0 || len(r.Chunks) == 0 {
-		return false, err
-	}
-
-	content := r.contentID()
-	if !slices.ContainsFunc(purges, func(p purge) bool { return p.Content == content }) {
-		return false, nil
-	}
-
-	current, err := x.isCurrent(r)
-	return !current && err == nil, err
 }
 
 // isCurrent reports whether a head has the content of r, which is not empty.

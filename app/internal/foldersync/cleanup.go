@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // that a clean-up works on a full relay.
 const repackBytes = 16 << 20
 
-var errPurgeIncomplete = errors.New(`some purged content shares a blob with content that could not be copied; run "hearth verify", sync, and clean up again`)
+var errStalePlan = errors.New("the relay was restored or the folder has moved since this clean-up was planned, so nothing was removed; start it again")
 
 // Owner is the operations of the relay's owner that a clean-up needs.
 type Owner interface {
@@ -34,11 +35,14 @@ type Owner interface {
 // Cleanup frees space on the relay. It works on a copy of the folder's index, so the folder
 // can keep syncing. It is not safe for concurrent use.
 type Cleanup struct {
-	name  string // of the stream
-	state string
-	owner Owner
-	lock  *flock.Flock
-	log   *replica
+	name    string // of the stream
+	options Options
+	owner   Owner
+	lock    *flock.Flock
+	log     *replica
+
+	// checkRelay fails if log is not on the relay with which the folder syncs.
+	checkRelay func(ctx context.Context, log *replica) error
 
 	crashPoint func() // as in Folder
 }
@@ -56,8 +60,9 @@ func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) 
 		return nil, ErrOldFormat
 	}
 
-	c := &Cleanup{name: m.Stream, state: StateDir(o.Data, o.Dir), owner: owner, crashPoint: func() {}}
-	if c.lock, err = lockState(c.state, cleanupLock); err != nil {
+	c := &Cleanup{name: m.Stream, options: o, owner: owner, crashPoint: func() {}}
+	c.checkRelay = func(context.Context, *replica) error { return nil }
+	if c.lock, err = lockState(StateDir(o.Data, o.Dir), cleanupLock); err != nil {
 		return nil, err
 	}
 
@@ -116,118 +121,206 @@ func (c *Cleanup) Deleted() (files []Version, err error) {
 	return files, err
 }
 
-// Run removes what p selects, and returns the bytes that it has freed, also after an error.
-// progress counts blobs, and may be nil. Running it again completes an interrupted run.
-func (c *Cleanup) Run(ctx context.Context, p Policy, progress func(done, total int64)) (freed int64, err error) {
-	d, err := c.decide(ctx, p)
+// refresh pulls, and returns the relay's intact blobs. It forgets the damage that earlier reads
+// have met, which may have been repaired.
+func (c *Cleanup) refresh(ctx context.Context) (map[client.BlobID]client.Blob, error) {
+	c.log = newReplica(c.log.index, c.log.stream)
+	if err := c.log.update(ctx); err != nil {
+		return nil, err
+	}
+
+	listed, err := c.log.listBlobs(ctx)
 	if err != nil {
+		return nil, err
+	}
+
+	lost, err := c.owner.LostBlobs(ctx, c.name)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, id := range lost {
+		c.log.damaged[id] = true
+		delete(listed, id)
+	}
+
+	c.log.retired, err = c.log.index.retiredPlaces(func(id client.BlobID) bool {
+		_, ok := listed[id]
+		return ok || c.log.damaged[id]
+	})
+	return listed, err
+}
+
+// Run carries out a plan of this folder, except for the content that a version has come to need
+// since. It returns the bytes that it has freed, also after an error. progress counts blobs, and
+// may be nil. A new plan completes an interrupted run.
+func (c *Cleanup) Run(ctx context.Context, plan Plan, progress func(done, total int64)) (freed int64, err error) {
+	d := plan.decision
+	if err := c.begin(ctx, d); err != nil {
 		return 0, err
 	}
 
-	w := newEntryWriter(format2)
-	w.addPurges(d.purges)
-	if err := c.log.send(ctx, w); err != nil {
+	if err := c.logPurges(ctx, d); err != nil {
 		return 0, err
 	}
 
-	var done, deleted int64
+	var done int64
+	removed := make(map[client.BlobID]bool)
 	remove := func(ids []client.BlobID) error {
-		n, err := c.remove(ctx, d, ids)
-		deleted += n
+		gone, n, err := c.remove(ctx, d, ids)
+		for _, id := range gone {
+			removed[id] = true
+		}
+
+		freed += n
 		done += int64(len(ids))
 		if progress != nil {
-			progress(done, int64(len(d.drop)+len(d.repack)))
+			progress(done, int64(len(d.drop)+len(d.repack)+len(d.salvage)))
 		}
 		return err
 	}
 
 	for ids := range slices.Chunk(d.drop, admin.MaxDeletion) {
 		if err := remove(ids); err != nil {
-			return deleted, err
+			return freed, err
 		}
 	}
 
-	for rest := d.repack; len(rest) > 0; {
-		ids, added, err := c.repack(ctx, rest)
+	for _, blobs := range d.repackSteps() {
+		ids, added, err := c.repack(ctx, d, blobs)
 		if err == nil {
-			deleted -= added
+			freed -= added
 			err = remove(ids)
 		}
 		if err != nil {
-			return max(deleted, 0), err
-		}
-		rest = rest[len(ids):]
-	}
-	return max(deleted, 0), c.checkPurged(d)
-}
-
-// checkPurged fails if a blob with purged content had to stay.
-func (c *Cleanup) checkPurged(d *decision) error {
-	for _, id := range d.purging {
-		_, retired, err := c.log.index.blob(id)
-		if err != nil {
-			return err
-		}
-		if !retired {
-			return errPurgeIncomplete
+			return max(freed, 0), err
 		}
 	}
-	return nil
+
+	noticeErr := c.endMassChanges(d)
+	purgeErr := c.checkPurged(ctx, d, removed)
+	giveUpErr := c.checkGivenUp(ctx, d, removed)
+	return max(freed, 0), errors.Join(purgeErr, giveUpErr, noticeErr)
 }
 
-// repack copies the pieces of the first blobs into new ones. It returns the IDs of the copied
-// blobs and the size of the copies.
-func (c *Cleanup) repack(ctx context.Context, blobs []announcement) (ids []client.BlobID, size int64, err error) {
-	var hashes []hash
-	for _, a := range blobs[:min(len(blobs), admin.MaxDeletion)] {
-		if size > 0 && size+a.size() > repackBytes {
-			break
+// begin checks that the plan still describes the relay's log, and keeps what is newer.
+func (c *Cleanup) begin(ctx context.Context, d *decision) error {
+	found, err := hasCursor(ctx, c.log.stream, d.cursor)
+	if err != nil {
+		return err
+	}
+	if !found {
+		return errStalePlan
+	}
+
+	if err := c.checkRelay(ctx, c.log); err != nil {
+		return err
+	}
+	if _, err := c.refresh(ctx); err != nil {
+		return err
+	}
+	return c.keepNewVersions(d)
+}
+
+// hasCursor reports whether a stream's log leads through a cursor.
+func hasCursor(ctx context.Context, stream *client.Stream, cursor client.Cursor) (bool, error) {
+	for _, err := range stream.Read(ctx, cursor, 1) {
+		if isDataLoss(err) {
+			return false, nil
 		}
-		ids = append(ids, a.ID)
+		return true, err
+	}
+	return true, nil
+}
+
+// repackSteps groups the blobs that are copied before they are deleted. Each damaged blob has
+// its own step, because the deletions of its lost files must fit in one entry.
+func (d *decision) repackSteps() (steps [][]announcement) {
+	var size int64
+	for _, a := range d.repack {
 		size += a.size()
-		for _, p := range a.Pieces {
-			hashes = append(hashes, p.Hash)
+		if len(steps) == 0 || size > repackBytes || len(steps[len(steps)-1]) == admin.MaxDeletion {
+			steps = append(steps, nil)
+			size = a.size()
 		}
+		steps[len(steps)-1] = append(steps[len(steps)-1], a)
+	}
+	return slices.AppendSeq(steps, slices.Chunk(d.salvage, 1))
+}
+
+// repack copies the readable pieces that stay into new blobs. It returns the IDs of the old blobs
+// and the size of the copies.
+func (c *Cleanup) repack(ctx context.Context, d *decision, blobs []announcement) (ids []client.BlobID, size int64, err error) {
+	var hashes []hash
+	lengths := make(map[hash]uint32)
+	for _, rest := range blobs {
+		whole, _, err := c.log.index.blob(rest.ID)
+		if err != nil {
+			return nil, 0, err
+		}
+
+		neededSince := slices.DeleteFunc(whole.Pieces, func(p piece) bool { return !d.has(p.Hash, chunkKept) || d.has(p.Hash, chunkPlaced) })
+		for _, p := range slices.Concat(rest.Pieces, neededSince) {
+			d.chunks[prefix(p.Hash)] |= chunkPlaced
+			hashes = append(hashes, p.Hash)
+			lengths[p.Hash] = p.Length
+		}
+		ids = append(ids, rest.ID)
 	}
 
 	c.crashPoint()
 	p := newPacker(c.log, blobSize)
 	defer p.wait()
-	if err := c.log.fetch(ctx, hashes, func(h hash, data []byte) error { return p.add(ctx, h, data) }); err != nil {
+	err = c.log.fetch(ctx, hashes, func(h hash, data []byte) error {
+		size += int64(lengths[h])
+		d.chunks[prefix(h)] &^= chunkGivenUp // it has been repaired
+		return p.add(ctx, h, data)
+	})
+	if err != nil {
 		return nil, 0, err
 	}
 	return ids, size, p.finish(ctx)
 }
 
-// remove retires and deletes blobs, except those with the only good copy of a kept chunk.
-func (c *Cleanup) remove(ctx context.Context, d *decision, ids []client.BlobID) (freed int64, err error) {
+// remove retires and deletes blobs, except those with the only good copy of a kept chunk. It
+// returns the deleted ones.
+func (c *Cleanup) remove(ctx context.Context, d *decision, ids []client.BlobID) (removed []client.BlobID, freed int64, err error) {
+	// The remaining copy must be in another blob, which is neither damaged nor retired.
+	others := newReplica(c.log.index, c.log.stream)
+	maps.Copy(others.lost, c.log.damaged)
 	for _, id := range ids {
-		c.log.lost[id] = true // so that it does not count as the remaining copy
+		others.lost[id] = true
 	}
 
 	verified := make(map[hash]place)
 	for range maxAttempts {
-		if ids, err = c.removable(ctx, d, ids, verified); err != nil || len(ids) == 0 {
-			return 0, err
+		if ids, err = c.removable(ctx, d, others, ids, verified); err != nil || len(ids) == 0 {
+			return nil, 0, err
+		}
+
+		deletions, err := c.giveUp(ctx, d, ids)
+		if err != nil {
+			return nil, 0, err
 		}
 
 		c.crashPoint()
 		retired, err := c.log.appendAtHead(ctx, func(after client.Cursor) entry {
-			return entry{format: format2, Retire: &retirement{After: after.String(), Blobs: ids}}
+			return entry{format: format2, Records: deletions, Retire: &retirement{After: after.String(), Blobs: ids}}
 		})
 		if err != nil {
-			return 0, err
+			return nil, 0, err
 		}
 		if retired {
-			return c.delete(ctx, ids)
+			freed, err := c.delete(ctx, ids)
+			return ids, freed, err
 		}
 	}
-	return 0, errBusy
+	return nil, 0, errBusy
 }
 
-// removable pulls, and returns the blobs whose kept chunks all have a verified copy elsewhere.
-// It keeps every version that is newer than the decision.
-func (c *Cleanup) removable(ctx context.Context, d *decision, ids []client.BlobID, verified map[hash]place) ([]client.BlobID, error) {
+// removable pulls, and returns the blobs whose kept chunks all have a verified copy in others,
+// or are given up. It keeps every version that is newer than the decision.
+func (c *Cleanup) removable(ctx context.Context, d *decision, others *replica, ids []client.BlobID, verified map[hash]place) ([]client.BlobID, error) {
 	if err := c.log.update(ctx); err != nil {
 		return nil, err
 	}
@@ -244,10 +337,10 @@ func (c *Cleanup) removable(ctx context.Context, d *decision, ids []client.BlobI
 			return nil, err
 		}
 		for _, p := range a.Pieces {
-			if !d.has(p.Hash, chunkKept) {
+			if !d.has(p.Hash, chunkKept) || d.has(p.Hash, chunkGivenUp) && c.log.damaged[id] {
 				continue
 			}
-			at, found, err := c.log.locate(p.Hash)
+			at, found, err := others.source(p.Hash)
 			if err != nil {
 				return nil, err
 			}
@@ -258,9 +351,9 @@ func (c *Cleanup) removable(ctx context.Context, d *decision, ids []client.BlobI
 		}
 	}
 
-	err := c.log.fetch(ctx, unverified, func(h hash, _ []byte) (err error) {
+	err := others.fetch(ctx, unverified, func(h hash, _ []byte) (err error) {
 		delete(holders, h)
-		verified[h], _, err = c.log.locate(h)
+		verified[h], _, err = others.source(h)
 		return err
 	})
 
@@ -273,12 +366,13 @@ func (c *Cleanup) removable(ctx context.Context, d *decision, ids []client.BlobI
 	return slices.DeleteFunc(slices.Clone(ids), func(id client.BlobID) bool { return needed[id] }), err
 }
 
+// keepNewVersions takes the content of the versions that the plan has not seen out of it.
 func (c *Cleanup) keepNewVersions(d *decision) error {
-	if c.log.newest <= d.examined {
-		return nil
-	}
 	return c.log.index.versionsAfter(d.examined, func(v record, seq uint64) error {
 		d.mark(v, chunkKept)
+		for _, part := range v.Chunks {
+			d.chunks[prefix(part.Hash)] &^= chunkGivenUp
+		}
 		d.examined = seq
 		return nil
 	})

@@ -44,11 +44,17 @@ func (w *world) runCleanup(c *computer, p Policy) (Plan, int64) {
 	c.t.Helper()
 	cleanup := w.openCleanup(c)
 	defer func() { check(c.t, cleanup.Close()) }()
-	plan, err := cleanup.Plan(c.t.Context(), p)
-	check(c.t, err)
-	freed, err := cleanup.Run(c.t.Context(), p, nil)
+	plan := cleanup.mustPlan(c.t, p)
+	freed, err := cleanup.Run(c.t.Context(), plan, nil)
 	check(c.t, err)
 	return plan, freed
+}
+
+func (c *Cleanup) mustPlan(t *testing.T, p Policy) Plan {
+	t.Helper()
+	plan, err := c.Plan(t.Context(), p)
+	check(t, err)
+	return plan
 }
 
 // photos returns n files of 100 kB, which share one blob.
@@ -86,7 +92,7 @@ func TestCleanupReturnsSpaceAfterAKillAtAnyStep(t *testing.T) {
 		killed = runUntilKilled(func() {
 			plan, err := cleanup.Plan(t.Context(), keepNothing)
 			check(t, err)
-			freed, err := cleanup.Run(t.Context(), keepNothing, nil)
+			freed, err := cleanup.Run(t.Context(), plan, nil)
 			if err != nil || freed != plan.Frees || plan.Expired != 3 {
 				t.Errorf("%+v freed %d: %v", plan, freed, err)
 			}
@@ -284,7 +290,7 @@ func TestPurgeLeavesNothingOrSaysSo(t *testing.T) {
 
 	policy := Policy{Purge: []string{"photos/0"}}
 	cleanup := w.openCleanup(a)
-	if _, err := cleanup.Run(t.Context(), policy, nil); err == nil || !strings.Contains(err.Error(), "hearth verify") {
+	if _, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, policy), nil); err == nil || !strings.Contains(err.Error(), "hearth verify") {
 		t.Errorf("got error %v", err)
 	}
 	check(t, cleanup.Close())
@@ -311,7 +317,7 @@ func TestCleanupRacesWithAnUpload(t *testing.T) {
 		} else {
 			cleanup := w.openCleanup(a)
 			cleanup.crashPoint = func() { syncAll(b) }
-			_, err := cleanup.Run(t.Context(), keepNothing, nil)
+			_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, keepNothing), nil)
 			check(t, errors.Join(err, cleanup.Close()))
 		}
 		syncAll(a)

@@ -238,7 +238,7 @@ func TestCleanupPassesForeignEntries(t *testing.T) {
 			epochs = epochs[1:]
 		}
 	}
-	_, err := cleanup.Run(t.Context(), keepNothing, nil)
+	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, keepNothing), nil)
 	check(t, errors.Join(err, cleanup.Close()))
 
 	c := w.computer("c")

@@ -23,6 +23,8 @@ var (
 	schema2 string
 	//go:embed schema3.sql
 	schema3 string
+	//go:embed schema4.sql
+	schema4 string
 )
 
 // index is a folder's database. It is not safe for concurrent use, but other connections
@@ -103,7 +105,7 @@ func (x *index) readFolder() error {
 
 // migrations returns the scripts that the index lacks.
 func (x *index) migrations() ([]string, error) {
-	scripts := []string{schema1, schema2, schema3}
+	scripts := []string{schema1, schema2, schema3, schema4}
 	version := 0
 	if err := x.query("PRAGMA user_version", func(s *sqlite.Stmt) error { version = s.ColumnInt(0); return nil }); err != nil {
 		return nil, err

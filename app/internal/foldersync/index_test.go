@@ -30,6 +30,35 @@ func (c *computer) downgrade(scripts []string, tables map[string]string) {
 	check(c.t, x.Close())
 }
 
+// A purge in an index of version 3 names no author, so it is kept but not confirmed.
+func TestIndexWithoutConfirmationsOpens(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, files{"secret": "0", "f": "1"})
+	backup := w.backUp()
+	a.apply(files{"secret": gone})
+	syncAll(a)
+	w.runCleanup(a, Policy{Purge: []string{"secret"}})
+	syncAll(a)
+	a.close()
+
+	tables := map[string]string{"purges": "size, version, content, logged"}
+	for table := range strings.FieldsSeq("files versions chunks entries folder old_sizes blobs pieces uses lists") {
+		tables[table] = "*"
+	}
+	a.downgrade([]string{schema1, schema2, schema3}, tables)
+
+	a.apply(files{"copy": "0"})
+	a.reopen()
+	a.wantProblems(map[string]string{"copy": "for good"})
+
+	a.apply(files{"copy": gone})
+	w.restore(backup)
+	syncAll(a)
+	if plan, _ := w.runCleanup(a, Policy{}); len(plan.Marked) != 1 || !a.stored()["0"] || !a.stored()["1"] {
+		t.Errorf("%+v left %v", plan, a.stored())
+	}
+}
+
 // Format 1 has version 1 of the index here, and format 2 has version 2.
 func TestEarlierIndexOpens(t *testing.T) {
 	inBothFormats(t, func(t *testing.T, w *world) {

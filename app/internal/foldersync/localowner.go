@@ -37,25 +37,62 @@ func WithCleanup(ctx context.Context, o Options, relayData string, do func(*Clea
 		return err
 	}
 
-	// Only the owner may write to a full relay, which a clean-up must do.
-	find := o.Relay
-	o.Relay = func() (client.Relay, error) {
-		r, err := find()
-		if r.AccessKey == run.Token {
-			r.AccessKey = run.OwnerToken()
-		}
-		return r, err
+	chosen, err := o.Relay()
+	if err != nil {
+		return err
 	}
 
-	c, err := OpenCleanup(ctx, o, localOwner{owner: owner, space: space})
+	// Only the owner may write to a full relay, which a clean-up must do. Its token goes only to
+	// the address in the run file.
+	asOwner := o
+	asOwner.Relay = func() (client.Relay, error) { return client.Relay{URL: run.URL, AccessKey: run.OwnerToken()}, nil }
+	asOwner.space = space
+
+	c, err := OpenCleanup(ctx, asOwner, localOwner{owner: owner, space: space})
 	if errors.Is(err, ErrInUse) {
 		return errors.New("another clean-up of this folder is running")
 	}
 	if err != nil {
 		return err
 	}
+
+	if chosen.AccessKey != run.Token {
+		c.checkRelay = func(ctx context.Context, log *replica) error { return checkSameRelay(ctx, o, c.name, log) }
+	}
+
 	err = do(c)
 	return errors.Join(err, c.Close())
+}
+
+// checkSameRelay appends an empty entry to log, and looks for it at the folder's own address. A
+// restored copy of the relay has the same identities, so nothing else tells the two apart.
+func checkSameRelay(ctx context.Context, o Options, name string, log *replica) error {
+	stream, err := o.withDefaults().openStream(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+
+	if err := log.stream.Push(encodeEntry(entry{format: format2})); err != nil {
+		return err
+	}
+	if err := log.stream.Flush(ctx); err != nil {
+		return err
+	}
+	if err := log.update(ctx); err != nil {
+		return err
+	}
+
+	cursor, err := log.index.cursor()
+	if err != nil {
+		return err
+	}
+
+	found, err := hasCursor(ctx, stream, cursor)
+	if err == nil && !found {
+		return fmt.Errorf("%w, and the relay here is only a copy of the one with which the folder syncs", ErrNotOwner)
+	}
+	return err
 }
 
 // findSpace returns the space that holds the folder's stream. It compares identities,

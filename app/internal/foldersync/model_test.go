@@ -167,7 +167,7 @@ func (m *model) cleanUp() {
 	}
 	runUntilKilled(func() {
 		// The other computer's new version can need a chunk that was to be dropped.
-		if _, err := cleanup.Run(m.t.Context(), policy, nil); disturb != 1 || !errors.Is(err, errPurgeIncomplete) {
+		if _, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, policy), nil); disturb != 1 || !errors.Is(err, errPurgeIncomplete) {
 			check(m.t, err)
 		}
 	})
@@ -345,7 +345,7 @@ func (m *model) converge() {
 	}
 
 	if m.faults.cleanups {
-		m.runCleanup(a, Policy{}) // completes the purges
+		m.runCleanup(a, Policy{Marked: true}) // completes the purges
 		m.noteRemoved(a.newReplica())
 	}
 

@@ -2,46 +2,36 @@ package foldersync
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"time"
 
+	"hearth/internal/admin"
 	"hearth/relay/client"
 )
 
-const (
-	// sparePeriod is how long content that no version uses is kept: a video may be on its way.
-	sparePeriod = 7 * 24 * time.Hour
-
-	// A blob is repacked once 1/repackShare of it is unused.
-	repackShare = 32
-
-	// Blobs under smallBlob bytes are merged once there are minSmallBlobs of them.
-	smallBlob     = 256 << 10
-	minSmallBlobs = 16
-)
-
-// Policy selects the versions that a clean-up removes. It never removes a current one.
+// Policy selects the versions that a clean-up removes. Only GiveUp affects a current one.
 type Policy struct {
 	Keep  *time.Duration // versions that were replaced longer ago expire; nil keeps all
 	Purge []string       // deleted files or directories, relative to the folder and with slashes
 
 	// Unfinished removes the content of unfinished uploads at once. One that is still running repeats it.
 	Unfinished bool
+
+	// Marked also removes the versions that were purged or retired without a confirmation on
+	// this computer. Any writer with the folder's key can log that.
+	Marked bool
+
+	// GiveUp gives up the versions whose content the relay has lost, and deletes such current files.
+	GiveUp bool
 }
 
-// Plan describes the effect of a clean-up. Sizes are in bytes on the relay.
+// Plan is a clean-up that is ready to be shown and confirmed. Only [Cleanup.Plan] makes one, and
+// [Cleanup.Run] removes nothing that it does not describe.
 type Plan struct {
-	Before          time.Time // versions that were replaced earlier expire; zero without Keep
-	Expired, Purged int       // versions
-	Paths           []string  // whose versions are purged, including former names; sorted
-
-	Lost    int // missing or corrupt blobs, which are given up once nothing needs them
-	Frees   int64
-	History int64 // of all earlier versions and deleted files
-	Spared  int64 // of unfinished uploads, which are kept for seven days
+	admin.CleanupEffect
+	decision *decision
 }
 
 // chunkState is what a clean-up knows about a chunk.
@@ -52,22 +42,29 @@ const (
 	chunkCurrent                        // by a head
 	chunkKept                           // by a version that stays
 	chunkPurged                         // by a purged version
-	chunkStored                         // in a blob that is not retired
+	chunkStored                         // in a blob that the relay has or has lost
 	chunkPlaced                         // one of its copies has been chosen to stay
+	chunkGivenUp                        // it is kept only if a copy can be read
 )
 
-// decision is a plan with its steps.
+// decision is the steps of a plan. A run can only take steps away.
 type decision struct {
-	Plan
+	admin.CleanupEffect
+	policy   Policy
+	cursor   client.Cursor // the end of the log that the plan describes
 	now      time.Time     // by the relay's clock
 	spare    time.Duration // see sparePeriod
 	purgedAt int64         // when the last of the purged paths was deleted, in Unix seconds
 	examined uint64        // the position up to which versions are in chunks
 	chunks   map[int64]chunkState
-	purges   []purge
-	purging  []client.BlobID // the blobs with purged content
-	drop     []client.BlobID
-	repack   []announcement // with the pieces that stay
+
+	purges  []record          // whose purge is still to be logged and confirmed
+	lost    map[hash][]record // the versions that are given up, by their unreadable chunks
+	purging []client.BlobID   // the blobs with purged content
+
+	drop    []client.BlobID
+	repack  []announcement // with the pieces that stay
+	salvage []announcement // like repack, for missing and corrupt blobs
 }
 
 func (d *decision) mark(r record, state chunkState) {
@@ -78,44 +75,51 @@ func (d *decision) mark(r record, state chunkState) {
 
 func (d *decision) has(h hash, state chunkState) bool { return d.chunks[prefix(h)]&state != 0 }
 
-// Plan returns what [Cleanup.Run] would do. It changes nothing.
-func (c *Cleanup) Plan(ctx context.Context, p Policy) (Plan, error) {
-	d, err := c.decide(ctx, p)
-	return d.Plan, err
+// all reports whether every chunk of r has a state.
+func (d *decision) all(r record, state chunkState) bool {
+	return !slices.ContainsFunc(r.Chunks, func(c chunk) bool { return !d.has(c.Hash, state) })
 }
 
-func (c *Cleanup) decide(ctx context.Context, p Policy) (d *decision, err error) {
-	d = &decision{spare: sparePeriod, chunks: make(map[int64]chunkState)}
+// removes reports whether r can be restored now, but not after the clean-up.
+func (d *decision) removes(r record) bool { return d.all(r, chunkStored) && !d.all(r, chunkKept) }
+
+// Plan decides what p removes from the folder as it is now. It changes nothing.
+func (c *Cleanup) Plan(ctx context.Context, p Policy) (Plan, error) {
+	d := &decision{policy: p, spare: sparePeriod, chunks: make(map[int64]chunkState)}
 	if p.Unfinished {
 		d.spare = math.MinInt64
 	}
 
-	if err := c.log.update(ctx); err != nil {
-		return d, err
+	if err := c.decide(ctx, d); err != nil {
+		return Plan{}, err
 	}
+	return Plan{CleanupEffect: d.CleanupEffect, decision: d}, nil
+}
 
-	cursor, err := c.log.index.cursor()
+func (c *Cleanup) decide(ctx context.Context, d *decision) error {
+	listed, err := c.refresh(ctx)
 	if err != nil {
-		return d, err
+		return err
 	}
-	d.examined = cursor.Seq
 
-	expired, err := c.chooseVersions(ctx, p, d)
+	if d.cursor, err = c.log.index.cursor(); err != nil {
+		return err
+	}
+	d.examined = d.cursor.Seq
+
+	s, err := c.chooseVersions(ctx, d)
 	if err != nil {
-		return d, err
+		return err
+	}
+	if err := c.chooseBlobs(d, listed); err != nil {
+		return err
+	}
+	if err := c.chooseLost(ctx, d); err != nil {
+		return err
 	}
 
-	if err := c.chooseBlobs(ctx, d); err != nil {
-		return d, err
-	}
-
-	for _, v := range expired {
-		exists := !slices.ContainsFunc(v, func(c chunk) bool { return !d.has(c.Hash, chunkStored) })
-		if exists && slices.ContainsFunc(v, func(c chunk) bool { return !d.has(c.Hash, chunkKept) }) {
-			d.Expired++
-		}
-	}
-	return d, nil
+	s.describe(d)
+	return c.findMassChanges(d)
 }
 
 // loggedVersion is a version and the position of its entry.
@@ -139,52 +143,155 @@ func (x *index) eachHistory(visit func(head record, all []loggedVersion) error) 
 	})
 }
 
-// chooseVersions marks the chunks of all versions, and returns the content of those that expire.
-func (c *Cleanup) chooseVersions(ctx context.Context, p Policy, d *decision) (expired [][]chunk, err error) {
-	isOld, err := c.ageTest(ctx, p, d)
+// choice is the earlier versions that a clean-up does not simply keep.
+type choice struct {
+	expired  []record
+	purged   []record
+	repeated []record          // purged by an earlier clean-up on this computer
+	marked   []record          // see Policy.Marked
+	deleted  [][]loggedVersion // the histories of the deleted paths
+}
+
+// chooseVersions marks the chunks of all versions.
+func (c *Cleanup) chooseVersions(ctx context.Context, d *decision) (*choice, error) {
+	isOld, err := c.ageTest(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 
-	contents, err := c.purgedContents(p.Purge, d)
+	contents, err := c.purgedContents(d.policy.Purge, d)
 	if err != nil {
 		return nil, err
 	}
 
-	earlier, err := c.log.index.purges("true")
+	confirmed, err := c.log.index.purgedVersions("confirmed")
 	if err != nil {
 		return nil, err
 	}
-	purged := make(map[hash]bool)
-	for _, p := range earlier {
-		purged[p.Version] = true
+	logged, err := c.log.index.purgedVersions("true")
+	if err != nil {
+		return nil, err
 	}
 
-	paths := make(map[string]bool)
+	s := new(choice)
 	err = c.log.index.eachHistory(func(head record, all []loggedVersion) error {
 		d.mark(head, chunkCurrent|chunkKept)
+		if head.Kind != kindFile {
+			s.deleted = append(s.deleted, all)
+		}
+
 		for i, v := range all {
+			var id hash
+			if len(logged) > 0 { // hashing is the main cost
+				id = v.id()
+			}
+
 			switch {
-			case len(v.Chunks) == 0 || maps.Equal(v.Vector, head.Vector) && v.sameContent(head):
-			case len(purged) > 0 && purged[v.id()]: // hashing is the main cost
+			case len(v.Chunks) == 0 || v.isHead(head):
+			case confirmed[id]:
 				d.mark(v.record, chunkPurged)
+				s.repeated = append(s.repeated, v.record)
 			case len(contents) > 0 && contents[v.contentID()]:
 				d.mark(v.record, chunkPurged)
-				d.purges = append(d.purges, purge{Version: v.id(), Content: v.contentID(), Size: v.size()})
-				paths[v.Path] = true
+				s.purged = append(s.purged, v.record)
+				d.purges = append(d.purges, v.record)
 			case isOld(replacement(all[i:])):
 				d.mark(v.record, chunkUsed)
-				expired = append(expired, v.Chunks)
+				s.expired = append(s.expired, v.record)
 			default:
-				d.mark(v.record, chunkKept)
+				if err := c.keepUnlessMarked(ctx, d, s, v.record, logged[id]); err != nil {
+					return err
+				}
 			}
 		}
 		return ctx.Err()
 	})
 
-	d.Purged = len(d.purges)
-	d.Paths = slices.Sorted(maps.Keys(paths))
-	return expired, err
+	s.settleMarked(d, logged)
+	return s, err
+}
+
+func (r record) isHead(head record) bool {
+	return maps.Equal(r.Vector, head.Vector) && r.sameContent(head)
+}
+
+// keepUnlessMarked keeps v. If the log has purged or retired it while the relay can still
+// deliver it, it leaves that to settleMarked.
+func (c *Cleanup) keepUnlessMarked(ctx context.Context, d *decision, s *choice, v record, purged bool) (err error) {
+	marked := purged
+	if !marked && slices.ContainsFunc(v.Chunks, func(part chunk) bool { return len(c.log.retired[part.Hash]) > 0 }) {
+		exists, err := c.log.index.hasChunks(v, nil)
+		if err != nil {
+			return err
+		}
+		marked = !exists
+	}
+
+	if marked {
+		if marked, err = c.log.canRead(ctx, v); err != nil {
+			return err
+		}
+	}
+
+	if marked {
+		s.marked = append(s.marked, v)
+	} else {
+		d.mark(v, chunkKept)
+	}
+	return nil
+}
+
+// settleMarked keeps the marked versions, unless the policy removes them.
+func (s *choice) settleMarked(d *decision, purged map[hash]bool) {
+	s.marked = slices.DeleteFunc(s.marked, func(v record) bool { return d.all(v, chunkKept) }) // others hold the content
+
+	for _, v := range s.marked {
+		switch {
+		case !d.policy.Marked:
+			d.mark(v, chunkKept)
+		case purged[v.id()]:
+			d.mark(v, chunkPurged)
+			d.purges = append(d.purges, v)
+		default:
+			d.mark(v, chunkUsed)
+		}
+	}
+}
+
+// describe counts and names the versions, once it is known which chunks are stored.
+func (s *choice) describe(d *decision) {
+	for _, v := range s.expired {
+		if d.removes(v) {
+			d.Expired++
+		}
+	}
+
+	for _, all := range s.deleted {
+		stays := func(v loggedVersion) bool {
+			return d.all(v.record, chunkStored) && d.all(v.record, chunkKept) && !d.all(v.record, chunkCurrent)
+		}
+		if slices.ContainsFunc(all, func(v loggedVersion) bool { return d.removes(v.record) }) && !slices.ContainsFunc(all, stays) {
+			d.Emptied = append(d.Emptied, all[0].Path)
+		}
+	}
+
+	// A purge is repeated if a restore or an interruption has left some of its content.
+	repeated := slices.DeleteFunc(s.repeated, func(v record) bool {
+		return !slices.ContainsFunc(v.Chunks, func(c chunk) bool { return d.has(c.Hash, chunkStored) && !d.has(c.Hash, chunkKept) })
+	})
+	purged := slices.Concat(s.purged, repeated)
+	d.Purged = len(purged)
+	d.Paths = pathsOf(purged)
+	d.Marked = pathsOf(s.marked)
+}
+
+// pathsOf returns the paths of versions, sorted and each once.
+func pathsOf(versions []record) (paths []string) {
+	for _, v := range versions {
+		paths = append(paths, v.Path)
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
 }
 
 // replacement returns the version that replaced the first of versions. One that lost a race
@@ -196,7 +303,8 @@ func replacement(versions []loggedVersion) loggedVersion {
 
 // ageTest returns a function that reports whether a version was written before the keep
 // period. Either clock can be wrong, so the relay and the author must agree.
-func (c *Cleanup) ageTest(ctx context.Context, p Policy, d *decision) (func(loggedVersion) bool, error) {
+func (c *Cleanup) ageTest(ctx context.Context, d *decision) (func(loggedVersion) bool, error) {
+	p := d.policy
 	var keep time.Duration
 	if p.Keep != nil {
 		keep = *p.Keep
@@ -210,151 +318,4 @@ func (c *Cleanup) ageTest(ctx context.Context, p Policy, d *decision) (func(logg
 
 	d.Before = now.Add(-keep)
 	return func(v loggedVersion) bool { return keep == 0 || v.seq <= position && v.Synced < d.Before.Unix() }, err
-}
-
-// purgedContents returns the contents of all versions of the deleted paths, except those of
-// current files.
-func (c *Cleanup) purgedContents(names []string, d *decision) (map[hash]bool, error) {
-	if len(names) == 0 {
-		return nil, nil
-	}
-
-	for _, name := range names {
-		switch f, err := c.log.index.file(name); {
-		case err != nil:
-			return nil, err
-		case f.head.Vector == nil:
-			return nil, fmt.Errorf("cannot purge %q: the history has no such path; a file that never arrived counts as an unfinished upload", name)
-		case f.head.Kind != kindNone:
-			return nil, fmt.Errorf("cannot purge %q: it is still a current file on the relay; delete it, and sync the deletion before any ignore rule for it", name)
-		}
-	}
-
-	contents := make(map[hash]bool)
-	var current []hash
-	err := c.log.index.heads(func(head record) error {
-		if head.Kind != kindNone {
-			current = append(current, head.contentID())
-			return nil
-		}
-		if !slices.ContainsFunc(names, func(name string) bool { return within(head.Path, name) }) {
-			return nil
-		}
-
-		d.purgedAt = max(d.purgedAt, head.Synced)
-		return c.log.index.versions(head.Path, func(v record, _ uint64) error {
-			contents[v.contentID()] = true
-			return nil
-		})
-	})
-
-	for _, content := range current {
-		delete(contents, content)
-	}
-	return contents, err
-}
-
-// chooseBlobs finds the blobs to drop and to repack.
-func (c *Cleanup) chooseBlobs(ctx context.Context, d *decision) error {
-	listed, err := c.log.listBlobs(ctx)
-	if err != nil {
-		return err
-	}
-
-	live, err := c.log.index.liveBlobs()
-	if err != nil {
-		return err
-	}
-
-	// The newest copy of a chunk stays, which completes an interrupted repack.
-	var small []announcement
-	for _, id := range slices.Backward(live) {
-		blob, ok := listed[id]
-		if !ok {
-			d.drop = append(d.drop, id)
-			continue
-		}
-		delete(listed, id)
-
-		a, _, err := c.log.index.blob(id)
-		if err != nil {
-			return err
-		}
-
-		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.spare)
-		if purged {
-			d.purging = append(d.purging, id)
-		}
-
-		unused := a.size() - rest.size()
-		switch {
-		case len(rest.Pieces) == 0:
-			d.drop = append(d.drop, id)
-			d.Frees += blob.Size
-		case purged || unused*repackShare >= blob.Size:
-			d.repack = append(d.repack, rest)
-			d.Frees += unused
-		case blob.Size < smallBlob:
-			small = append(small, rest)
-		}
-	}
-
-	if len(small) >= minSmallBlobs {
-		d.repack = append(d.repack, small...)
-	}
-	slices.Reverse(d.repack) // keeps the chunks of a file in order
-
-	lost, err := c.owner.LostBlobs(ctx, c.name)
-	if err != nil {
-		return err
-	}
-	d.Lost = len(lost)
-	for _, id := range lost {
-		if !c.log.lost[id] { // not in the log, so only this ends the relay's warning
-			listed[id] = client.Blob{}
-		}
-	}
-
-	return c.chooseUnused(d, listed)
-}
-
-// chooseUnused decides about the relay's blobs that are retired or were never announced.
-func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob) error {
-	for id, blob := range blobs {
-		a, retired, err := c.log.index.blob(id)
-		switch {
-		case err != nil:
-			return err
-		case !retired && d.now.Sub(blob.Stored) < d.spare && blob.Stored.Unix() > d.purgedAt: // else it may hold purged content
-			d.Spared += blob.Size
-		case !slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) && !d.has(p.Hash, chunkPlaced) }):
-			d.drop = append(d.drop, id)
-			d.Frees += blob.Size
-		}
-	}
-	return nil
-}
-
-// placePieces returns a with only the pieces that stay, and whether another one was purged.
-func (d *decision) placePieces(a announcement, recent bool) (rest announcement, purged bool) {
-	rest.ID = a.ID
-	for _, p := range a.Pieces {
-		state := d.chunks[prefix(p.Hash)] | chunkStored
-		if state&(chunkUsed|chunkCurrent) == chunkUsed {
-			d.History += int64(p.Length)
-		}
-
-		spared := recent && state&chunkUsed == 0
-		if (spared || state&chunkKept != 0) && state&chunkPlaced == 0 {
-			state |= chunkPlaced
-			rest.Pieces = append(rest.Pieces, p)
-			if spared {
-				d.Spared += int64(p.Length)
-			}
-		}
-
-		purged = purged || state&(chunkPurged|chunkKept) == chunkPurged
-		d.chunks[prefix(p.Hash)] = state
-	}
-	return rest, purged
 }

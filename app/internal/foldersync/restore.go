@@ -67,7 +67,10 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 		return kept, err
 	}
 
-	return kept, t.syncDirs()
+	if err := t.syncDirs(); err != nil {
+		return kept, err
+	}
+	return kept, liftPurge(r.options, version)
 }
 
 // mkdirAll creates a directory and its parents. It fails if a file is in the way.

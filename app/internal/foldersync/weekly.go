@@ -84,9 +84,10 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 	w.group.Go(func() {
 		defer w.running.Store(false)
 		var freed int64
+		var marked []string
 		due, err := applyWeekly(StateDir(o.Data, o.Dir), clock.Now(), func(keep time.Duration) error {
 			return WithCleanup(ctx, o, w.RelayData, func(c *Cleanup) (err error) {
-				freed, err = c.Run(ctx, Policy{Keep: &keep}, nil)
+				freed, marked, err = c.runUnattended(ctx, keep)
 				return err
 			})
 		})
@@ -94,10 +95,26 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 		case ctx.Err() != nil:
 		case err != nil:
 			w.OnResult(freed, fmt.Errorf("the weekly clean-up failed and will be retried: %w", err))
+		case len(marked) > 0:
+			w.OnResult(freed, nil)
+			w.OnResult(0, fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %q; `+
+				`review them with "hearth cleanup" or Free up space`, marked[0]))
 		case due:
 			w.OnResult(freed, nil)
 		}
 	})
+}
+
+// runUnattended applies a saved period, which counts as confirmed. It returns [Plan.Marked].
+func (c *Cleanup) runUnattended(ctx context.Context, keep time.Duration) (freed int64, marked []string, err error) {
+	plan, err := c.Plan(ctx, Policy{Keep: &keep})
+	if err != nil {
+		return 0, nil, err
+	}
+
+	plan.decision.EndsMassChanges = false // nobody has seen them
+	freed, err = c.Run(ctx, plan, nil)
+	return freed, plan.Marked, err
 }
 
 // Wait waits for a running clean-up.

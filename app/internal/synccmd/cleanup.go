@@ -17,14 +17,17 @@ import (
 // maxListed limits the files that a clean-up lists.
 const maxListed = 10
 
+var errDeclined = errors.New("canceled; nothing was changed")
+
 // Cleanup is the cleanup command.
 type Cleanup struct {
 	Dir        string         `arg:"" type:"path" help:"A synced folder."`
 	Keep       *time.Duration `help:"Remove versions that were replaced or deleted longer ago, such as 90d; 0 keeps only current files (default: none expire)." placeholder:"PERIOD" xor:"keep"`
 	Weekly     bool           `help:"Save the period of --keep, and apply it once a week while this computer syncs the folder." xor:"weekly"`
-	NoWeekly   bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry"`
+	NoWeekly   bool           `help:"Turn the weekly clean-up off." xor:"keep,weekly,purge,dry,giveup"`
 	Purge      []string       `help:"Remove all versions of a deleted file or directory (repeatable)." placeholder:"PATH" sep:"none" xor:"purge"`
 	Unfinished bool           `help:"Also remove what unfinished uploads of the last 7 days have stored."`
+	GiveUp     bool           `help:"Give up the files and versions whose content the relay has lost." xor:"giveup"`
 	DryRun     bool           `help:"Only show what would be removed." xor:"dry"`
 	Yes        bool           `help:"Do not ask for confirmation."`
 	Flags
@@ -32,13 +35,14 @@ type Cleanup struct {
 
 // Help returns the command's detailed help.
 func (*Cleanup) Help() string {
-	return `Run it on the relay's computer or an administrator's, while the relay runs. It shows what it frees and asks first. Current files are not affected, and all computers can keep syncing.
+	return `Run it on the relay's computer or an administrator's, while the relay runs. It shows what it removes, asks first, and removes nothing else. All computers can keep syncing. Only --give-up affects current files.
 
 Examples:
 
   hearth cleanup ~/Photos --dry-run
   hearth cleanup ~/Photos --keep 90d --weekly
-  hearth cleanup ~/Photos --purge Videos/Concert.mov`
+  hearth cleanup ~/Photos --purge Videos/Concert.mov
+  hearth cleanup ~/Photos --give-up`
 }
 
 // Validate checks the combination of flags.
@@ -86,7 +90,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished}
+	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
 	return withHint(foldersync.WithCleanup(ctx, s.Options, relayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
@@ -109,9 +113,18 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 			return err
 		}
 	}
-	removes := c.printPlan(out, plan)
 
-	if c.DryRun || !removes && !c.Weekly && !c.Yes {
+	if policy.Marked, err = c.askMarked(ctx, out, plan.Marked); err != nil {
+		return err
+	}
+	if policy.Marked {
+		if plan, err = cleanup.Plan(ctx, policy); err != nil {
+			return err
+		}
+	}
+	c.printPlan(out, plan.CleanupEffect, policy.Marked)
+
+	if c.DryRun || !plan.Removes() && !c.Weekly && !c.Yes {
 		return nil
 	}
 	if err := c.confirm(ctx); err != nil {
@@ -124,7 +137,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	}
 
 	p := newPrinter(out, os.Stderr)
-	freed, err := cleanup.Run(ctx, policy, func(done, total int64) { p.draw(fmt.Sprintf("Cleaning up: %d %%", 100*done/total)) })
+	freed, err := cleanup.Run(ctx, plan, func(done, total int64) { p.draw(fmt.Sprintf("Cleaning up: %d %%", 100*done/total)) })
 	p.clear()
 	if err == nil {
 		fmt.Fprintf(out, "Freed %s.\n", formatSize(freed))
@@ -135,38 +148,27 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	return err
 }
 
-// printPlan reports whether the plan removes anything.
-func (c *Cleanup) printPlan(out io.Writer, plan foldersync.Plan) bool {
-	if c.Keep != nil {
-		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
+// askMarked lists the paths whose removal was not confirmed on this computer, and reports
+// whether the user confirms it now. Only an answer does, never --yes.
+func (c *Cleanup) askMarked(ctx context.Context, out io.Writer, paths []string) (bool, error) {
+	if len(paths) == 0 {
+		return false, nil
 	}
-	if c.Keep != nil && *c.Keep >= time.Minute && *c.Keep < time.Hour {
-		fmt.Fprintln(os.Stderr, "hearth: warning: this period is only minutes long; for months, give days, such as 180d")
-	}
-	if plan.Purged > 0 {
-		fmt.Fprintf(out, "To purge: %s of these files, including former names:\n", countVersions(plan.Purged))
-		for _, path := range plan.Paths {
-			fmt.Fprintln(out, " ", terminal.Printable(path))
+
+	fmt.Fprintln(out, "Another computer, or an interrupted clean-up, has marked earlier versions of these files for removal:")
+	printPaths(out, paths)
+
+	if !c.Yes && !c.DryRun {
+		switch err := askYes(ctx, "Remove them too?"); {
+		case err == nil:
+			return true, nil
+		case !errors.Is(err, errDeclined) && !errors.Is(err, terminal.ErrNoTerminal):
+			return false, err
 		}
-		fmt.Fprintln(out, "Their names and hashes stay in the encrypted log, and current files may hold the same content.")
-	}
-	if plan.Spared > 0 {
-		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days; --unfinished removes them now.\n", formatSize(plan.Spared))
 	}
 
-	if plan.Lost > 0 {
-		fmt.Fprintf(out, "Lost blobs: %d. Those that no kept version needs are given up.\n", plan.Lost)
-	}
-	if c.Weekly {
-		fmt.Fprintln(out, "From now on, this period is applied once a week.")
-	}
-
-	if plan.Frees == 0 && plan.Expired+plan.Purged+plan.Lost == 0 {
-		fmt.Fprintln(out, "Nothing to remove. To choose more, use --keep PERIOD or --purge PATH.")
-		return false
-	}
-	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone. Backups keep the data until they expire.\n", formatSize(plan.Frees))
-	return true
+	fmt.Fprintln(out, "They are skipped, and can still be restored. To remove them, use --purge PATH, or answer the question in a terminal, without --yes.")
+	return false, nil
 }
 
 func printDeleted(out io.Writer, cleanup *foldersync.Cleanup) error {
@@ -196,7 +198,7 @@ func (c *Cleanup) confirm(ctx context.Context) error {
 func askYes(ctx context.Context, question string) error {
 	answer, err := terminal.Ask(ctx, question+" [y/N] ")
 	if err == nil && !strings.EqualFold(answer, "y") && !strings.EqualFold(answer, "yes") {
-		return errors.New("canceled; nothing was changed")
+		return errDeclined
 	}
 	return err
 }

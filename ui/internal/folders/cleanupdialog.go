@@ -3,9 +3,9 @@ package folders
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
@@ -21,6 +21,23 @@ import (
 // forever is the period with which nothing expires.
 const forever time.Duration = -1
 
+// frameHeight is the most that the dialog needs besides its choices, which scroll if they are taller.
+const frameHeight = 210
+
+// fitHeight is a layout that makes a scroller as tall as its content, up to a limit.
+type fitHeight struct {
+	content fyne.CanvasObject
+	limit   float32
+}
+
+// MinSize implements fyne.Layout.
+func (l fitHeight) MinSize(objects []fyne.CanvasObject) fyne.Size {
+	return fyne.NewSize(objects[0].MinSize().Width, min(l.content.MinSize().Height, l.limit))
+}
+
+// Layout implements fyne.Layout.
+func (fitHeight) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
+
 // cleanupDialog shows what a clean-up frees, and runs it.
 type cleanupDialog struct {
 	*taskDialog
@@ -29,12 +46,17 @@ type cleanupDialog struct {
 
 	saved   time.Duration // the weekly period
 	periods []time.Duration
+	plan    admin.CleanupPlan // as it is shown
 
 	intro, effect, caveats *widgets.Paragraph
+	warning                *widgets.Paragraph
+	markedText, lostText   *widgets.Paragraph
 	freesAge, freesPurge   *widgets.Label
 	period                 *widgets.DropDown
 	deleted                *deletedList
-	unfinished             *widget.Check
+	purge                  *fyne.Container
+
+	weekly, unfinished, marked, giveUp *widget.Check
 }
 
 func (v *Screen) openCleanupDialog(f console.Folder) {
@@ -75,24 +97,42 @@ func (d *cleanupDialog) showForm(keep *time.Duration, plan admin.CleanupPlan) {
 		d.period.Options = append(d.period.Options, periodName(period))
 	}
 	d.period.Selected = periodName(d.saved)
-	d.period.OnChanged = widgets.GuardArg(func(string) { d.replan() })
+	d.period.OnChanged = widgets.GuardArg(func(string) {
+		d.weekly.Checked = d.keep() == d.saved && d.saved != forever // another period is weekly only on request
+		d.replan()
+	})
 
-	d.intro = widgets.NewParagraph("Earlier versions and deleted files use "+size(plan.History)+" on the relay. Current files are not affected.", style.ColorMuted)
+	d.weekly = widgets.NewCheck("Repeat every week", func(bool) { d.showPlan(d.plan) })
+	d.weekly.Checked = d.saved != forever
+
+	d.intro = widgets.NewParagraph("Earlier versions and deleted files use "+size(plan.History)+" on the relay.", style.ColorMuted)
+	d.warning = widgets.NewMessage(theme.ColorNameWarning)
 	d.effect = widgets.NewParagraph("", style.ColorMuted)
+	d.markedText = widgets.SmallPrint("")
+	d.lostText = widgets.SmallPrint("")
 	d.caveats = widgets.SmallPrint("")
 	d.freesAge = widgets.NewLabel("", theme.ColorNameForeground)
 	d.freesPurge = widgets.NewLabel("", theme.ColorNameForeground)
-	d.deleted = newDeletedList(plan.Deleted, d.replan)
+	d.deleted = newDeletedList(d.replan)
 
-	d.unfinished = widgets.NewCheck("Also remove "+size(plan.Spared)+" of unfinished uploads, which are kept for 7 days", func(bool) { d.replan() })
+	replan := func(bool) { d.replan() }
+	d.unfinished = widgets.NewCheck("Also remove "+size(plan.Spared)+" of unfinished uploads, which are kept for 7 days", replan)
 	d.unfinished.Hidden = plan.Spared == 0
+	d.marked = widgets.NewCheck("Also remove the versions that were marked for removal elsewhere", replan)
+	d.giveUp = widgets.NewCheck("Give up the content that the relay has lost", replan)
 
-	purge := widgets.VBox(4, widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Remove deleted files for good"), d.freesPurge), d.deleted.content)
-	purge.Hidden = len(plan.Deleted) == 0
-	d.setForm(d.period, d.intro,
-		widgets.VBox(2, widgets.HBoxGrow(style.SmallGap, 1, widgets.Bold("Keep earlier versions for"), widgets.HBoxLeft(d.period), d.freesAge), d.effect),
-		purge, d.unfinished,
-		widgets.VBox(2, widgets.NewParagraph("The data is removed from History on all devices. This cannot be undone.", theme.ColorNameForeground), d.caveats),
+	d.task.OnFailure = d.replanAfter
+	d.purge = widgets.VBox(4, widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Remove deleted files for good"), d.freesPurge), d.deleted.content)
+	choices := widgets.Page(widgets.VBox(2, d.intro, d.giveUp, d.lostText),
+		widgets.VBox(2, widgets.HBoxGrow(style.SmallGap, 1, widgets.Bold("Keep earlier versions for"), widgets.HBoxLeft(d.period, d.weekly), d.freesAge), d.effect),
+		d.purge,
+		widgets.VBox(0, d.unfinished, d.marked, d.markedText, d.caveats),
+	)
+
+	limit := d.screen.window.Canvas().Size().Height - frameHeight
+	d.setForm(d.period,
+		widgets.NewContainer(fitHeight{content: choices, limit: limit}, widgets.Scrolled(choices)),
+		widgets.VBox(2, d.warning, widgets.NewParagraph("The data is removed from History on all devices. This cannot be undone.", theme.ColorNameForeground)),
 	)
 	d.showPlan(plan)
 }
@@ -110,85 +150,122 @@ func periodName(period time.Duration) string {
 func (d *cleanupDialog) keep() time.Duration { return d.periods[d.period.SelectedIndex()] }
 
 func (d *cleanupDialog) policy() admin.CleanupPolicy {
-	p := admin.CleanupPolicy{Purge: d.deleted.selection(), Unfinished: d.unfinished.Checked}
+	p := admin.CleanupPolicy{Purge: d.deleted.selection(), Unfinished: d.unfinished.Checked, Marked: d.marked.Checked, GiveUp: d.giveUp.Checked}
 	if d.keep() != forever {
 		p.Keep = new(d.keep())
 	}
 	return p
 }
 
+// weeklyPeriod returns the weekly period that the choices lead to. A clean-up with another
+// period leaves the saved one alone, and "Forever" ends it.
+func (d *cleanupDialog) weeklyPeriod() time.Duration {
+	switch {
+	case d.weekly.Checked:
+		return d.keep()
+	case d.keep() == d.saved || d.keep() == forever:
+		return forever
+	}
+	return d.saved
+}
+
 // replan disables the button until the dialog shows the effect of the current choices.
-func (d *cleanupDialog) replan() {
+func (d *cleanupDialog) replan() { d.replanAfter(nil) }
+
+// replanAfter is like replan, and shows the failure of a run, which may have done a part of its plan.
+func (d *cleanupDialog) replanAfter(failure error) {
+	if !d.dialog.IsOpen() {
+		return
+	}
+
 	d.preparing.Cancel()
+	d.plan.Run = nil
 	d.task.Button.Disable()
+	if failure != nil {
+		d.showError(failure)
+	}
 
 	policy := d.policy()
 	d.preparing = new(shell.Job)
 	d.preparing.Start(d.screen.env, func(ctx context.Context) (func(), error) {
 		plan, err := d.screen.manager.PlanCleanup(ctx, d.dir, policy)
-		return func() { d.showPlan(plan) }, err
+		return func() {
+			d.showPlan(plan)
+			d.showError(failure)
+		}, err
 	}, d.showError, func() {})
 }
 
 func (d *cleanupDialog) showPlan(plan admin.CleanupPlan) {
+	d.plan = plan
+	if plan.Run == nil { // the next plan is on its way
+		return
+	}
+
 	d.freesAge.Set("Frees " + size(plan.FreesAge))
 	d.freesPurge.Set("Frees " + size(max(0, plan.Frees-plan.FreesAge)))
+	d.weekly.Hidden = d.keep() == forever
+	d.weekly.Refresh()
 
-	d.effect.Set("No version expires.")
+	effect := "No version expires."
 	if d.keep() != forever {
-		d.effect.Set("Removes " + format.Plural(plan.Expired, "version", "versions") + " replaced before " +
-			format.Date(plan.Before) + " now, and others once a week.")
+		effect = "Removes " + format.Plural(plan.Expired, "version", "versions") + " replaced before " + format.Date(plan.Before) + "."
 	}
+	d.effect.Set(effect + " " + describeWeekly(d.weeklyPeriod()))
 
-	caveats := "Backups keep the data until they expire."
-	if plan.Purged > 0 {
-		caveats += " File names and hashes stay on the relay, encrypted, and current files may hold the same content."
-	}
-	if former := slices.DeleteFunc(plan.Paths, func(path string) bool { return d.deleted.selected[path] }); len(former) > 0 {
-		caveats += " Also removes the same content under former names: " + listPaths(former) + "."
-	}
-	if plan.Lost > 0 {
-		caveats += " The relay has lost " + format.Plural(plan.Lost, "blob", "blobs") + ". Those that no kept version needs are given up."
-	}
-	d.caveats.Set(caveats)
+	d.deleted.update(plan.Deleted, d.deleted.unselected(plan.Emptied))
+	d.purge.Hidden = len(plan.Deleted) == 0
 
-	button := d.task.Button
-	removes := plan.Frees > 0 || plan.Expired+plan.Purged+plan.Lost > 0
-	button.Text = "Save"
-	button.Importance = widget.HighImportance
-	if removes {
-		button.Text = "Remove " + size(plan.Frees) + " for good"
-		button.Importance = widget.DangerImportance
-	}
-	button.Disable()
-	if removes || d.keep() != d.saved {
-		button.Enable()
-	}
+	d.marked.Hidden = len(plan.Marked) == 0
+	d.markedText.SetOrHide(describeMarked(plan.Marked))
+	d.giveUp.Hidden = plan.Lost == 0
+	d.lostText.SetOrHide(describeLost(plan.CleanupEffect, d.giveUp.Checked))
+	d.warning.SetOrHide(describeMassChanges(plan.MassChanges))
+	d.caveats.Set(describeCaveats(plan.CleanupEffect, d.deleted.unselected(plan.Paths)))
+
+	d.showButton()
 	d.showError(nil)
 }
 
-func (d *cleanupDialog) run() {
-	policy := d.policy()
-	weekly := "No weekly clean-up is set."
-	if policy.Keep != nil {
-		weekly = "Once a week, this computer removes the versions that were replaced more than " + periodName(*policy.Keep) + " ago."
+func (d *cleanupDialog) showButton() {
+	button := d.task.Button
+	button.Text = "Save"
+	button.Importance = widget.HighImportance
+	if d.plan.Removes() {
+		button.Text = "Remove " + size(d.plan.Frees) + " for good"
+		button.Importance = widget.DangerImportance
 	}
-	d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
-		freed, err := d.screen.manager.CleanUp(ctx, d.dir, policy, progress)
-		return "Freed " + size(freed) + ". " + weekly, err
-	})
+	if len(d.plan.GivenUp) > 0 {
+		button.Text = "Give up and remove for good"
+	}
+
+	button.Disable()
+	if d.plan.Removes() || d.weeklyPeriod() != d.saved {
+		button.Enable()
+	}
 }
 
-// listPaths names the first few paths and counts the others.
-func listPaths(paths []string) string {
-	var names []string
-	for _, path := range paths[:min(len(paths), firstRows)] {
-		names = append(names, "“"+format.ShortenMiddle(printable(path), format.MaxTitleLen)+"”")
+// run saves the weekly period, and runs the plan that the dialog shows.
+func (d *cleanupDialog) run() {
+	plan := d.plan
+	if plan.Run == nil {
+		return
 	}
-	if len(paths) > firstRows {
-		names = append(names, "and "+format.Number(len(paths)-firstRows)+" more")
+
+	weekly := d.weeklyPeriod()
+	changed := weekly != d.saved
+	var keep *time.Duration
+	if weekly != forever {
+		keep = &weekly
 	}
-	return strings.Join(names, ", ")
+
+	d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
+		freed, err := plan.Run(ctx, progress)
+		if err == nil && changed {
+			err = d.screen.manager.SetWeeklyPeriod(d.dir, keep)
+		}
+		return "Freed " + size(freed) + ". " + describeWeekly(weekly), err
+	})
 }
 
 func size(bytes int64) string { return format.ByteSize(uint64(bytes)) }

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
@@ -22,47 +23,105 @@ const maxDeletedRows = 50
 type deletedList struct {
 	files    []console.FileVersion // largest first
 	selected map[string]bool       // holds only true values
+	locked   map[string]bool       // removed whether or not they are selected
 	onChange func()
 
+	all     *widget.Check
 	filter  *widgets.Entry
 	rows    *fyne.Container
 	content fyne.CanvasObject
 }
 
-func newDeletedList(files []console.FileVersion, onChange func()) *deletedList {
+func newDeletedList(onChange func()) *deletedList {
 	const height = 130 // the dialog fits a window of 800×600
-	l := &deletedList{files: files, selected: make(map[string]bool), onChange: onChange, rows: widgets.VBox(0)}
+	l := &deletedList{selected: make(map[string]bool), onChange: onChange, rows: widgets.VBox(0)}
 	l.filter = widgets.NewEntry()
-	l.filter.SetPlaceHolder("Filter the largest deleted files by name")
+	l.filter.SetPlaceHolder("Filter by name")
 	l.filter.OnChanged = widgets.GuardArg(func(string) { l.showRows() })
 
-	header := deletedRow(l.filter, "Deleted", "Size")
+	l.all = widgets.NewCheck("Select all", l.selectAll)
+
+	header := deletedRow(widgets.HBoxGrow(style.SmallGap, 1, l.all, l.filter), "Deleted", "Size")
 	list := widgets.NewContainer(widgets.FixedHeight(height), widgets.Scrolled(l.rows))
 	l.content = widgets.Card(widgets.Padded(widgets.VBox(2, header, list), 12, 4))
-	l.showRows()
 	return l
 }
 
-func (l *deletedList) showRows() {
+// matches returns the files that pass the filter.
+func (l *deletedList) matches() []console.FileVersion {
 	query := strings.ToLower(strings.TrimSpace(l.filter.Text))
+	return slices.DeleteFunc(slices.Clone(l.files), func(v console.FileVersion) bool { return !strings.Contains(strings.ToLower(v.Path), query) })
+}
+
+func (l *deletedList) showRows() {
+	files := l.matches()
 	l.rows.Objects = nil
-	for _, v := range l.files {
-		if len(l.rows.Objects) == maxDeletedRows || !strings.Contains(strings.ToLower(v.Path), query) {
-			continue
-		}
-		check := widgets.NewCheck("", func(on bool) {
-			delete(l.selected, v.Path)
-			if on {
-				l.selected[v.Path] = true
-			}
-			l.onChange()
-		})
-		check.Checked = l.selected[v.Path]
-		label := widgets.NewClickable(pathLabel(v.Path, theme.ColorNameForeground), func() { check.SetChecked(!check.Checked) })
-		name := widgets.HBoxGrow(0, 1, check, label)
-		l.rows.Objects = append(l.rows.Objects, deletedRow(name, format.Date(v.Time), size(v.Size)))
+	for _, v := range files[:min(len(files), maxDeletedRows)] {
+		l.rows.Objects = append(l.rows.Objects, l.row(v))
 	}
+	if len(files) > maxDeletedRows {
+		more := "and " + format.Plural(len(files)-maxDeletedRows, "smaller file", "smaller files")
+		l.rows.Objects = append(l.rows.Objects, widgets.NewLabel(more, style.ColorMuted))
+	}
+
 	l.rows.Refresh()
+	l.showAll()
+}
+
+func (l *deletedList) row(v console.FileVersion) fyne.CanvasObject {
+	check := widgets.NewCheck("", func(on bool) {
+		l.set(v.Path, on)
+		l.showAll()
+		l.onChange()
+	})
+	check.Checked = l.removes(v.Path)
+
+	label := pathLabel(v.Path, theme.ColorNameForeground)
+	name := fyne.CanvasObject(widgets.NewClickable(label, func() { check.SetChecked(!check.Checked) }))
+	if l.locked[v.Path] {
+		check.Disable()
+		name = label
+	}
+	return deletedRow(widgets.HBoxGrow(0, 1, check, name), format.Date(v.Time), size(v.Size))
+}
+
+// showAll checks "Select all" if every file that passes the filter is removed.
+func (l *deletedList) showAll() {
+	files := l.matches()
+	l.all.Checked = len(files) > 0 && !slices.ContainsFunc(files, func(v console.FileVersion) bool { return !l.removes(v.Path) })
+	l.all.Refresh()
+}
+
+// selectAll selects or clears all files that pass the filter, including those without a row.
+func (l *deletedList) selectAll(on bool) {
+	for _, v := range l.matches() {
+		l.set(v.Path, on)
+	}
+	l.showRows()
+	l.onChange()
+}
+
+func (l *deletedList) set(path string, selected bool) {
+	delete(l.selected, path)
+	if selected {
+		l.selected[path] = true
+	}
+}
+
+func (l *deletedList) removes(path string) bool { return l.selected[path] || l.locked[path] }
+
+// update shows the current files, and checks and locks those that other choices remove.
+func (l *deletedList) update(files []console.FileVersion, removed []string) {
+	locked := make(map[string]bool)
+	for _, path := range removed {
+		locked[path] = true
+	}
+
+	if !maps.Equal(locked, l.locked) || !slices.Equal(files, l.files) { // new rows would lose the focus
+		l.files = files
+		l.locked = locked
+		l.showRows()
+	}
 }
 
 func deletedRow(name fyne.CanvasObject, date, size string) fyne.CanvasObject {
@@ -70,6 +129,11 @@ func deletedRow(name fyne.CanvasObject, date, size string) fyne.CanvasObject {
 		widgets.FixedWidth(84, widgets.NewLabel(date, style.ColorMuted)),
 		widgets.FixedWidth(64, widgets.HBoxGrow(0, 0, layout.NewSpacer(), widgets.NewLabel(size, style.ColorMuted))),
 	)
+}
+
+// unselected returns those of paths that the user has not checked.
+func (l *deletedList) unselected(paths []string) []string {
+	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return l.selected[path] })
 }
 
 // selection returns the checked paths, including those that the filter hides.

@@ -11,11 +11,9 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -29,6 +27,8 @@ type fakeManager struct {
 	deleted []console.FileVersion
 	spared  int64
 	lost    int
+	marked  []string
+	mass    bool // the deleted files are a mass change
 	planErr error
 }
 
@@ -39,31 +39,6 @@ func (m *fakeManager) record(format string, args ...any) error {
 
 func (m *fakeManager) Preview(context.Context, string) (console.FolderPreview, error) {
 	return console.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
-}
-
-func (m *fakeManager) WeeklyPeriod(string) (*time.Duration, error) { return m.weekly, nil }
-
-func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPolicy) (admin.CleanupPlan, error) {
-	plan := admin.CleanupPlan{History: 11e9, Deleted: m.deleted, Purged: len(p.Purge), Lost: m.lost}
-	if p.Keep != nil {
-		plan.Before = time.Date(2026, 6, 30, 12, 0, 0, 0, time.Local).Add(-*p.Keep)
-		plan.Expired = 412
-		plan.FreesAge = 3e9
-	}
-	if len(p.Purge) > 0 {
-		plan.Paths = append([]string{"old name.mov"}, p.Purge...)
-	}
-	plan.Frees = plan.FreesAge + 2e9*int64(len(p.Purge))
-	if p.Unfinished {
-		plan.Frees += m.spared
-	} else {
-		plan.Spared = m.spared
-	}
-	return plan, m.planErr
-}
-
-func (m *fakeManager) CleanUp(_ context.Context, _ string, p admin.CleanupPolicy, _ func(done, total uint64)) (int64, error) {
-	return 5e9, m.record("clean up %v %v", p.Keep, p.Purge)
 }
 
 func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) error {
@@ -95,69 +70,6 @@ func (s fixture) chooseMore(label string) {
 		}
 	}
 	s.Drain()
-}
-
-func TestFreeUpSpace(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
-	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep")
-	s.TapDialog("Save") // disabled: nothing has changed
-
-	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("90 days")
-	s.Drain()
-	uitest.WantText(t, s.Dialog(), "412 versions replaced before 2026-04-01")
-
-	uitest.WantNoText(t, s.Dialog(), "Videos/50.mov")
-	uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText("50.MOV")
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
-	if !uitest.FindButton(t, s.Dialog(), "Remove 3.0 GB for good").Disabled() {
-		t.Error("the button is enabled while it shows an outdated size")
-	}
-	s.Drain()
-	uitest.WantText(t, s.Dialog(), "Frees 3.0 GB", "Frees 2.0 GB", "names and hashes", "former names: “old name.mov”.")
-
-	s.TapDialog("Remove 5.0 GB for good")
-	uitest.WantText(t, s.Dialog(), "Freed 5.0 GB", "more than 90 days ago")
-	s.wantCalls("clean up 2160h0m0s [Videos/50.mov]")
-}
-
-func TestRemoveUnfinishedUploads(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
-	m.deleted = nil
-	m.spared = 7e9
-	s.chooseMore("Free up space…")
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
-	s.Drain()
-	s.TapDialog("Remove 7.0 GB for good")
-	s.wantCalls("clean up <nil> []")
-}
-
-func TestGiveUpLostBlobs(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
-	m.lost = 2
-	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "has lost 2 blobs")
-	s.TapDialog("Remove 0 B for good")
-	s.wantCalls("clean up <nil> []")
-}
-
-func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
-	m.weekly = new(45 * format.Day)
-	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "45 days")
-	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("Forever")
-	s.Drain()
-	s.TapDialog("Save")
-	s.wantCalls("clean up <nil> []")
-}
-
-func TestCleanupIsRefused(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
-	m.planErr = errors.New("not the relay's computer")
-	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "Not the relay's computer.")
-	uitest.WantNoText(t, s.Dialog(), "Keep earlier versions")
 }
 
 func TestMove(t *testing.T) {

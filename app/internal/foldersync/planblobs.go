@@ -1,0 +1,154 @@
+package foldersync
+
+import (
+	"slices"
+	"time"
+
+	"hearth/relay/client"
+)
+
+const (
+	// sparePeriod is how long content that no version uses is kept: a video may be on its way.
+	sparePeriod = 7 * 24 * time.Hour
+
+	// A blob is repacked once 1/repackShare of it is unused.
+	repackShare = 32
+
+	// Blobs under smallBlob bytes are merged once there are minSmallBlobs of them.
+	smallBlob     = 256 << 10
+	minSmallBlobs = 16
+)
+
+// chooseBlobs finds the blobs to drop, to repack and to salvage. listed has the relay's intact ones.
+func (c *Cleanup) chooseBlobs(d *decision, listed map[client.BlobID]client.Blob) error {
+	live, err := c.log.index.liveBlobs()
+	if err != nil {
+		return err
+	}
+
+	// The newest copy of a chunk stays, which completes an interrupted repack.
+	slices.Reverse(live)
+	if err := c.chooseIntact(d, live, listed); err != nil {
+		return err
+	}
+	if err := c.chooseDamaged(d, listed); err != nil {
+		return err
+	}
+
+	for _, id := range live {
+		delete(listed, id)
+	}
+	return c.chooseUnused(d, listed)
+}
+
+// chooseIntact decides about the live blobs that the relay lists.
+func (c *Cleanup) chooseIntact(d *decision, live []client.BlobID, listed map[client.BlobID]client.Blob) error {
+	var small []announcement
+	for _, id := range live {
+		blob, ok := listed[id]
+		if !ok {
+			continue
+		}
+
+		a, _, err := c.log.index.blob(id)
+		if err != nil {
+			return err
+		}
+
+		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.spare)
+		unused := a.size() - rest.size()
+		switch {
+		case len(rest.Pieces) == 0:
+			d.drop = append(d.drop, id)
+			d.Frees += blob.Size
+		case purged || unused*repackShare >= blob.Size:
+			d.repack = append(d.repack, rest)
+			d.Frees += unused
+		case blob.Size < smallBlob:
+			small = append(small, rest)
+		}
+	}
+
+	if len(small) >= minSmallBlobs {
+		d.repack = append(d.repack, small...)
+	}
+	slices.Reverse(d.repack) // keeps the chunks of a file in order
+	return nil
+}
+
+// chooseDamaged decides about the missing and corrupt blobs. A run copies their readable pieces,
+// and deletes each blob unless a version that stays needs another piece of it.
+func (c *Cleanup) chooseDamaged(d *decision, listed map[client.BlobID]client.Blob) error {
+	for id := range c.log.damaged {
+		if _, ok := listed[id]; ok { // the relay has not noticed it
+			continue
+		}
+		d.Lost++
+
+		a, _, err := c.log.index.blob(id)
+		if err != nil {
+			return err
+		}
+
+		rest, _ := d.placePieces(a, false)
+		if slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) }) {
+			d.salvage = append(d.salvage, rest)
+		} else {
+			d.drop = append(d.drop, id)
+		}
+	}
+	return nil
+}
+
+// chooseUnused decides about the relay's blobs that are retired or were never announced. A
+// retired blob stays while it has the only copy of a kept chunk, whoever has retired it.
+func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob) error {
+	for id, blob := range blobs {
+		a, retired, err := c.log.index.blob(id)
+		if err != nil {
+			return err
+		}
+
+		rest, purged := d.placePieces(a, false)
+		recent := d.now.Sub(blob.Stored) < d.spare && blob.Stored.Unix() > d.purgedAt // else it may hold purged content
+		switch {
+		case !retired && recent:
+			d.Spared += blob.Size
+		case len(rest.Pieces) == 0:
+			d.drop = append(d.drop, id)
+			d.Frees += blob.Size
+		case purged:
+			d.repack = append(d.repack, rest)
+			d.Frees += blob.Size - rest.size()
+		}
+	}
+	return nil
+}
+
+// placePieces returns a with only the pieces that stay, and whether another one was purged.
+func (d *decision) placePieces(a announcement, recent bool) (rest announcement, purged bool) {
+	rest.ID = a.ID
+	for _, p := range a.Pieces {
+		state := d.chunks[prefix(p.Hash)] | chunkStored
+		if state&(chunkUsed|chunkCurrent) == chunkUsed {
+			d.History += int64(p.Length)
+		}
+
+		spared := recent && state&chunkUsed == 0
+		if (spared || state&chunkKept != 0) && state&chunkPlaced == 0 {
+			state |= chunkPlaced
+			rest.Pieces = append(rest.Pieces, p)
+			if spared {
+				d.Spared += int64(p.Length)
+			}
+		}
+
+		purged = purged || state&(chunkPurged|chunkKept) == chunkPurged
+		d.chunks[prefix(p.Hash)] = state
+	}
+
+	if purged {
+		d.purging = append(d.purging, a.ID)
+	}
+	return rest, purged
+}

@@ -1,0 +1,101 @@
+package synccmd
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+)
+
+// printPlan shows everything that a clean-up removes, so no list in it is shortened.
+func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMarked bool) {
+	if c.Keep != nil {
+		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
+	}
+	if c.Keep != nil && *c.Keep >= time.Minute && *c.Keep < time.Hour {
+		fmt.Fprintln(os.Stderr, "hearth: warning: this period is only minutes long; for months, give days, such as 180d")
+	}
+
+	printPurge(out, plan)
+	if removesMarked && len(plan.Marked) > 0 {
+		fmt.Fprintln(out, "To remove: the marked versions of these files:")
+		printPaths(out, plan.Marked)
+	}
+	if plan.Spared > 0 {
+		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days; --unfinished removes them now.\n", formatSize(plan.Spared))
+	}
+
+	c.printLost(out, plan)
+	if c.Weekly {
+		fmt.Fprintln(out, "From now on, this period is applied once a week.")
+	}
+
+	if !plan.Removes() {
+		fmt.Fprintln(out, "Nothing to remove. To choose more, use --keep PERIOD or --purge PATH.")
+		return
+	}
+
+	if len(plan.Emptied) > 0 {
+		fmt.Fprintf(out, "This removes %s for good.\n", terminal.Plural(uint64(len(plan.Emptied)), "deleted file", "deleted files"))
+	}
+	for _, m := range plan.MassChanges {
+		if m.Removed > 0 {
+			fmt.Fprintf(out, "Warning: on %s, %s deleted or overwrote %d files (change %d). Afterwards, %d of them can no longer be restored.\n",
+				terminal.FormatTime(m.Time), terminal.Printable(m.Computer), m.Deleted+m.Changed, m.Number, m.Removed)
+		}
+	}
+	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone. Backups keep the data until they expire.\n", formatSize(plan.Frees))
+}
+
+func printPurge(out io.Writer, plan admin.CleanupEffect) {
+	if plan.Purged > 0 {
+		fmt.Fprintf(out, "To purge: %s of these files, including former names:\n", countVersions(plan.Purged))
+		printPaths(out, plan.Paths)
+		fmt.Fprintln(out, "Their names and hashes stay in the encrypted log, and current files may hold the same content.")
+	}
+
+	if len(plan.Shared) > 0 {
+		fmt.Fprintln(out, "Not purged: the content that is also a version of these files, which still exist:")
+		printPaths(out, plan.Shared)
+	}
+}
+
+func (c *Cleanup) printLost(out io.Writer, plan admin.CleanupEffect) {
+	if plan.Lost > 0 {
+		fmt.Fprintf(out, "Lost blobs: %d. Their intact pieces are copied, and the blobs that no version needs then are deleted.\n", plan.Lost)
+	}
+
+	switch {
+	case !c.GiveUp && plan.Lost > 0:
+		fmt.Fprintln(out, `For the others, run "hearth verify --repair" and sync all computers. --give-up lists what is still lost.`)
+	case c.GiveUp && len(plan.GivenUp) == 0:
+		fmt.Fprintln(out, `No file or version is known to be lost. "hearth verify" checks all blobs.`)
+	case c.GiveUp:
+		fmt.Fprintln(out, "To give up: the lost content of these files:")
+		for _, f := range plan.GivenUp {
+			fmt.Fprintf(out, "  %s (%s)\n", terminal.Printable(f.Path), describeLoss(f))
+		}
+		fmt.Fprintln(out, `First run "hearth verify --repair" on the relay's computer, and sync every computer that may have these files.`)
+		fmt.Fprintln(out, "A computer that still has such a file keeps it.")
+	}
+}
+
+func describeLoss(f admin.LostFile) string {
+	earlier := terminal.Plural(uint64(f.Earlier), "earlier version", "earlier versions")
+	switch {
+	case !f.Current:
+		return earlier
+	case f.Earlier == 0:
+		return "the current version; the file is deleted"
+	}
+	return "the current and " + earlier + "; the file is deleted"
+}
+
+func printPaths(out io.Writer, paths []string) {
+	for _, path := range paths {
+		fmt.Fprintln(out, " ", terminal.Printable(path))
+	}
+}

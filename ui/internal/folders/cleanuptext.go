@@ -1,0 +1,106 @@
+package folders
+
+import (
+	"strings"
+	"time"
+
+	"hearth/internal/admin"
+	"hearth/ui/internal/format"
+)
+
+// maxNamed limits a list of paths that a clean-up removes. The command lists all.
+const maxNamed = 200
+
+func describeWeekly(period time.Duration) string {
+	if period == forever {
+		return "No weekly clean-up is set."
+	}
+	return "Once a week, this computer removes the versions that were replaced more than " + periodName(period) + " ago."
+}
+
+// describeMarked names the paths that were marked for removal.
+func describeMarked(paths []string) string {
+	if len(paths) == 0 {
+		return ""
+	}
+	return "Another device or an interrupted clean-up has marked versions of " + listSome(paths, maxNamed) + "."
+}
+
+func describeLost(plan admin.CleanupEffect, giveUp bool) string {
+	const advice = "First run “hearth verify --repair” on the relay’s computer, and sync all devices."
+	switch {
+	case plan.Lost == 0:
+		return ""
+	case !giveUp:
+		return "The relay has lost " + format.Plural(plan.Lost, "blob", "blobs") + ". " + advice
+	case len(plan.GivenUp) == 0:
+		return "No file or version is lost. The intact parts are copied."
+	}
+
+	var current, earlier []string
+	for _, f := range plan.GivenUp {
+		if f.Current {
+			current = append(current, f.Path)
+		}
+		if f.Earlier > 0 {
+			earlier = append(earlier, f.Path)
+		}
+	}
+
+	text := advice
+	if len(current) > 0 {
+		text += "\nDeletes " + format.Plural(len(current), "file", "files") + ", except on a device that still has them: " + listSome(current, maxNamed) + "."
+	}
+	if len(earlier) > 0 {
+		text += "\nGives up earlier versions of " + listSome(earlier, maxNamed) + "."
+	}
+	return text
+}
+
+// describeMassChanges warns of the mass changes whose notice is still open.
+func describeMassChanges(changes []admin.MassChangeLoss) string {
+	if len(changes) == 0 {
+		return ""
+	}
+
+	var files, removed int
+	for _, m := range changes {
+		files += m.Deleted + m.Changed
+		removed += m.Removed
+	}
+
+	text := format.Plural(files, "file was", "files were") + " deleted or overwritten in bulk since " + format.DateTime(changes[0].Time) + ". "
+	if removed == 0 {
+		return text + "If that was a mistake, undo it first."
+	}
+	return text + "After this clean-up, Undo cannot bring back " + format.Number(removed) + " of them."
+}
+
+// describeCaveats says what a purge leaves, and what it removes besides the selected files.
+func describeCaveats(plan admin.CleanupEffect, unselected []string) string {
+	text := "Backups keep the data until they expire."
+	if plan.Purged > 0 {
+		text += " File names and hashes stay on the relay, encrypted, and current files may hold the same content."
+	}
+	if len(unselected) > 0 {
+		text += " Also removes content under former names, or that a restore has brought back: " + listSome(unselected, maxNamed) + "."
+	}
+	if len(plan.Shared) > 0 {
+		text += " Content that is also a version of " + listPaths(plan.Shared) + " stays."
+	}
+	return text
+}
+
+// listPaths names the first few paths and counts the others.
+func listPaths(paths []string) string { return listSome(paths, firstRows) }
+
+func listSome(paths []string, limit int) string {
+	var names []string
+	for _, path := range paths[:min(len(paths), limit)] {
+		names = append(names, "“"+format.ShortenMiddle(printable(path), format.MaxTitleLen)+"”")
+	}
+	if len(paths) > limit {
+		names = append(names, "and "+format.Number(len(paths)-limit)+" more")
+	}
+	return strings.Join(names, ", ")
+}
