@@ -119,6 +119,11 @@ func (c *Cleanup) decide(ctx context.Context, d *decision) error {
 	}
 
 	s.describe(d)
+	if d.Purged > 0 {
+		if d.Streams, err = EarlierStreams(ctx, c.options); err != nil {
+			return err
+		}
+	}
 	return c.findMassChanges(d)
 }
 

@@ -141,6 +141,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	p.clear()
 	if err == nil {
 		fmt.Fprintf(out, "Freed %s.\n", formatSize(freed))
+		printStreams(out, plan.Streams)
 	}
 	if err == nil && freed < plan.Frees*9/10 {
 		fmt.Fprintln(out, `The rest is in use again, or protected after a restore; see "hearth status".`)

@@ -56,10 +56,20 @@ func printPurge(out io.Writer, plan admin.CleanupEffect) {
 		printPaths(out, plan.Paths)
 		fmt.Fprintln(out, "Their names and hashes stay in the encrypted log, and current files may hold the same content.")
 	}
+	printStreams(out, plan.Streams)
 
 	if len(plan.Shared) > 0 {
 		fmt.Fprintln(out, "Not purged: the content that is also a version of these files, which still exist:")
 		printPaths(out, plan.Shared)
+	}
+}
+
+// printStreams names the streams that a purge does not reach.
+func printStreams(out io.Writer, streams []string) {
+	for _, name := range streams {
+		name = terminal.Printable(name)
+		fmt.Fprintf(out, `The stream "%s" from before a move may still hold this content. `+
+			`Only "hearth erase %[1]s" removes it, together with all earlier versions from before that move.`+"\n", name)
 	}
 }
 

@@ -264,7 +264,7 @@ func (d *cleanupDialog) run() {
 		if err == nil && changed {
 			err = d.screen.manager.SetWeeklyPeriod(d.dir, keep)
 		}
-		return "Freed " + size(freed) + ". " + describeWeekly(weekly), err
+		return "Freed " + size(freed) + ". " + describeWeekly(weekly) + describeStreams(plan.Streams), err
 	})
 }
 

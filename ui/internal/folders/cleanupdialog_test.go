@@ -39,6 +39,7 @@ func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPo
 	}
 	if len(p.Purge) > 0 {
 		plan.Paths = append([]string{"old name.mov"}, p.Purge...)
+		plan.Streams = []string{"photos-old"}
 	}
 	if p.GiveUp {
 		plan.GivenUp = []admin.LostFile{{Path: "a.jpg", Current: true}, {Path: "b.jpg", Current: true}, {Path: "c.jpg", Current: true}, {Path: "todo.md", Earlier: 2}}
@@ -95,10 +96,10 @@ func TestFreeUpSpace(t *testing.T) {
 		t.Error("the button is enabled while it shows an outdated size")
 	}
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "Frees 3.0 GB", "Frees 2.0 GB", "names and hashes", "former names", "“old name.mov”.")
+	uitest.WantText(t, s.Dialog(), "Frees 3.0 GB", "Frees 2.0 GB", "names and hashes", "former names", "photos-old", "“old name.mov”.")
 
 	s.TapDialog("Remove 5.0 GB for good")
-	uitest.WantText(t, s.Dialog(), "Freed 5.0 GB", "more than 90 days ago")
+	uitest.WantText(t, s.Dialog(), "Freed 5.0 GB", "photos-old", "more than 90 days ago")
 	s.wantCalls("clean up 2160h0m0s [Videos/50.mov], give up 0", "weekly 2160h0m0s")
 }
 

@@ -88,7 +88,16 @@ func describeCaveats(plan admin.CleanupEffect, unselected []string) string {
 	if len(plan.Shared) > 0 {
 		text += " Content that is also a version of " + listPaths(plan.Shared) + " stays."
 	}
-	return text
+	return text + describeStreams(plan.Streams)
+}
+
+// describeStreams names the streams that a purge does not reach. A text starts with a space.
+func describeStreams(streams []string) string {
+	if len(streams) == 0 {
+		return ""
+	}
+	return " From before a move, the relay may still hold this content in " + listPaths(streams) +
+		". Only “hearth erase” removes it there, together with all earlier versions from before the move."
 }
 
 // listPaths names the first few paths and counts the others.
