@@ -38,22 +38,32 @@ RACE := -race -gcflags=modernc.org/...=-race=false -gcflags=zombiezen.com/...=-d
 # These tests do heavy work in one goroutine, so they run without the race detector.
 NO_RACE := ^(TestDecodeBatchAllocationLimit|TestPowerCutAtEverySector|TestRuleSchemasAgreeWithParser)$$
 
+# So do these, but they drive a relay. With -short they also run with the race detector.
+RACE_SHORT := ^(TestModel|TestMerge)$$
+
 # These tests run while no other package does. TestStopWithStalledClients checks
 # a time limit. The others mount a file system, which a namespace that another
-# test creates would keep in use.
-ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk
+# test creates would keep in use, or which only the host's root may mount.
+ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
 ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
 
-# These packages mount, fork or create namespaces throughout, so they run one at a time.
-SERIAL := ./app ./relay/internal/faulttest
+# These packages mount, fork or create namespaces throughout, so each has its own
+# namespaces. Without root they run one at a time instead.
+CONFINED := ./app ./relay/internal/faulttest
 
 # So do these. They depend on multicast, a window manager or OCR, which cannot be
 # made exact, so a failed test runs once more.
 MULTICAST := ./discovery
 WINDOW := ./app/internal/windowtest
 
+# So does the test of mishaps, which drives the built program.
+MISHAPS := $(wildcard ./internal/mishaptest)
+
+# In the order in which they start. The first two mostly wait, and suffer most from a busy CPU.
+WHOLE_PROGRAM := $(WINDOW) $(MULTICAST) $(CONFINED) $(MISHAPS)
+
 # With -short, every test in these packages skips.
-NEVER_SHORT := $(WINDOW) ./internal/compat ./relay/client/internal/interop
+NEVER_SHORT := $(WINDOW) $(MISHAPS) ./internal/compat ./relay/client/internal/interop
 
 # The packages that make check tests, such as PKG=./ui/...
 PKG = $(call packages-except,$(NEVER_SHORT))
@@ -115,6 +125,10 @@ BENCH ?=
 
 # Number of kills in the soak test; 1,000 take five minutes on two cores.
 SOAK_KILLS ?= 1000
+
+# Number of seeds, and of steps for each, in the long test of mishaps.
+SOAK_SEEDS ?= 20
+SOAK_STEPS ?= 300
 
 .PHONY: help
 help: ## List the targets
@@ -208,12 +222,28 @@ test: export HEARTH_PYTHON := $(PYTHON)/bin/python
 test: build ## Install test dependencies and run all tests
 	@scripts/apt-install.sh $(TEST_PACKAGES)
 	@scripts/python-venv.sh $(PYTHON) $(PYTHON_REQUIREMENTS)
-	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(ALONE)' $(call packages-except,$(SERIAL) $(MULTICAST) $(WINDOW))
-	go test $(TEST_FLAGS) -run '$(NO_RACE)' $(call packages-with,$(NO_RACE))
+	go test $(RACE) $(TEST_FLAGS) -p $(TEST_JOBS) -skip '$(NO_RACE)|$(RACE_SHORT)|$(ALONE)' $(call packages-except,$(WHOLE_PROGRAM))
 	go test $(RACE) $(TEST_FLAGS) -p 1 -run '$(ALONE)' $(call packages-with,$(ALONE))
-	go test $(RACE) $(TEST_FLAGS) -p 1 $(SERIAL)
-	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(MULTICAST)
-	scripts/rerun.sh go test $(TEST_FLAGS) -count 1 $(WINDOW)
+	$(MAKE) --no-print-directory $(if $(can-confine),-j 2 --output-sync=target CONFINE=1,-j 1) $(WHOLE_PROGRAM:./%=test/%) test/no-race test/race-short
+
+# Is not empty for root, except in most containers.
+can-confine = $(shell ((EUID == 0)) && scripts/confine.sh echo yes 2>/dev/null)
+EXEC = $(if $(CONFINE),-exec "'$(CURDIR)/scripts/confine.sh'")
+
+# The last steps of make test, which sets their environment.
+.PHONY: $(WHOLE_PROGRAM:./%=test/%) test/no-race test/race-short
+$(CONFINED:./%=test/%): test/%:
+	go test $(RACE) $(TEST_FLAGS) $(EXEC) -skip '$(ALONE)' ./$*
+$(MULTICAST:./%=test/%): test/%:
+	scripts/rerun.sh go test $(RACE) $(TEST_FLAGS) $(EXEC) ./$*
+$(WINDOW:./%=test/%): test/%:
+	scripts/rerun.sh go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
+$(MISHAPS:./%=test/%): test/%:
+	go test $(TEST_FLAGS) $(EXEC) -count 1 ./$*
+test/no-race:
+	go test $(TEST_FLAGS) -run '$(NO_RACE)|$(RACE_SHORT)' $(call packages-with,$(NO_RACE)) $(call packages-with,$(RACE_SHORT))
+test/race-short:
+	go test $(RACE) $(TEST_FLAGS) -short -run '$(RACE_SHORT)' $(call packages-with,$(RACE_SHORT))
 
 .PHONY: check
 check: ## Run the quick tests, or those of PKG=./ui/...; needs no display and no root
@@ -276,8 +306,13 @@ bench-window: build ## Benchmark the window on a virtual display
 	@.cache/bench/bin/window bin/hearth
 
 .PHONY: soak
-soak: ## Kill a busy relay SOAK_KILLS times and check for data loss
+soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
+ifneq ($(MISHAPS),)
+	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
+	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
+		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)
+endif
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target for FUZZTIME

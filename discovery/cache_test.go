@@ -202,7 +202,7 @@ func TestCacheStale(t *testing.T) {
 
 // Results from several interfaces merge if they describe the same service, not just the
 // same name.
-func TestMerge(t *testing.T) {
+func TestMergeInterfaces(t *testing.T) {
 	found := func(host, address string, stale bool) Found {
 		return Found{Instance: "Home", Host: host, Port: 1, Addresses: []netip.Addr{netip.MustParseAddr(address)}, Stale: stale}
 	}

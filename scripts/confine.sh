@@ -33,8 +33,10 @@ read -r _ <&3
 echo '0 0 65536' >"/proc/$holder/uid_map"
 echo '0 0 65536' >"/proc/$holder/gid_map"
 
+# Named network namespaces get a private directory, because their names contain process IDs,
+# which repeat between PID namespaces. The last shell stays as process 1 and reaps orphans.
 # shellcheck disable=SC2016 # the inner shell expands it
 nsenter --user --target "$holder" --setuid 0 --setgid 0 \
 	sh -c 'echo $$ >"$0/cgroup.procs" && exec "$@"' "$group" \
 	unshare --mount --pid --fork --kill-child --cgroup --ipc --uts --net --mount-proc \
-	sh -c 'ip link set lo up && exec "$@"' sh "$@" 3<&-
+	sh -ec 'ip link set lo up; mkdir -p /run/netns; mount -t tmpfs netns /run/netns; "$@"; exit' sh "$@" 3<&-
