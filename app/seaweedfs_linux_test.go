@@ -129,10 +129,14 @@ func newVideos(t *testing.T, size int) string {
 
 // restartDuring starts a command, kills the server once size bytes are transferred, calls
 // whileDown and starts the server again. It returns what [apptest.Computer.Start] does.
-func (s *seaweedFS) restartDuring(c apptest.Computer, args []string, size int64, whileDown func()) (cmd *exec.Cmd, prints func(string)) {
+//
+// The server stays down until the command has printed notice, if that is not empty. A command
+// may get through a shorter outage without a word.
+func (s *seaweedFS) restartDuring(c apptest.Computer, args []string, size int64, notice string, whileDown func()) (cmd *exec.Cmd, prints func(string)) {
 	s.t.Helper()
 	s.interrupt(size, func() { cmd, prints = c.Start(args...) }, s.kill)
 	whileDown()
+	prints(notice)
 	s.start()
 	return cmd, prints
 }
@@ -151,7 +155,7 @@ func TestSeaweedFSRestartDuringBackupAndRestore(t *testing.T) {
 		videos := newVideos(t, videoSize)
 		home.Run(0, "", s.sync(videos, "videos")...)
 
-		backup, _ := s.restartDuring(withKey(home), s.backup(), size, func() {
+		backup, _ := s.restartDuring(withKey(home), s.backup(), size, "", func() {
 			home.Run(0, "", "publish", "door", `{"type":"bell"}`)
 		})
 		wantSuccess(t, backup)
@@ -163,7 +167,7 @@ func TestSeaweedFSRestartDuringBackupAndRestore(t *testing.T) {
 			s.rclone("delete", rclonePath(blobStore))
 		}
 		restored := s.newComputer("10.78.0.2")
-		restore, _ := s.restartDuring(withKey(restored), s.restore(), midway, func() {})
+		restore, _ := s.restartDuring(withKey(restored), s.restore(), midway, "", func() {})
 		wantSuccess(t, restore)
 		if blobStore != "" {
 			withKey(restored).Run(0, blobStore+" now belongs", "takeover")
@@ -198,8 +202,7 @@ func TestSeaweedFSRestartDuringSync(t *testing.T) {
 	sync := func(c apptest.Computer, dir, result string) {
 		t.Helper()
 		args := slices.DeleteFunc(s.sync(dir, "videos"), func(arg string) bool { return arg == "--once" }) // which does not retry
-		_, prints := s.restartDuring(c, args, midway, whileDown)
-		prints("retrying")
+		_, prints := s.restartDuring(c, args, midway, "retrying", whileDown)
 		prints(result)
 	}
 	sync(home, videos, "1 change sent")
