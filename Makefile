@@ -86,7 +86,7 @@ TEST_FLAGS := -trimpath -vet=off -timeout $(TEST_TIMEOUT) -tags $(TEST_TAGS)
 export RAPID_SEED ?= 1
 
 # The released commits that every later version stays compatible with.
-RELEASES := c61a278 b89316e
+RELEASES := c61a278 b89316e 213324a
 
 # Tests need Python, namespaces, strace, mDNS, a display and a browser.
 TEST_PACKAGES := python3 python3-venv exfat-fuse exfatprogs iproute2 strace xvfb openbox \

@@ -7,8 +7,11 @@ set -euo pipefail
 tool=$(realpath "$1")
 tags=$2
 commits=("${@:3}")
-cache=$PWD/.cache/compat
+current=$PWD/.cache/compat/current
 export GOFLAGS="-trimpath -buildvcs=false"
+
+# All clones share the builds of the releases. The tool's path names its version and that of Go.
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/releases-$(cksum <<<"$tool $tags" | cut -d ' ' -f 1)
 
 source=$(mktemp -d)
 trap 'rm -rf "$source"' EXIT
@@ -46,18 +49,18 @@ build_release() {
 	touch "$cache/$1/complete"
 }
 
-build "$cache/current"
+build "$current"
 
 for commit in "${commits[@]}"; do
 	build_release "$commit"
 
 	# apidiff exits with 0 even when it finds changes.
-	changes=$(apidiff -m -incompatible "$cache/$commit/api" "$cache/current/api")
+	changes=$(apidiff -m -incompatible "$cache/$commit/api" "$current/api")
 	if [[ -n $changes ]]; then
 		printf 'Incompatible API changes since %s:\n%s\n' "$commit" "$changes"
 		exit 1
 	fi
 	echo "The Go API is compatible with $commit."
 
-	HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$cache/current CGO_ENABLED=0 go test -vet=off -count 1 ./internal/compat
+	HEARTH_RELEASED=$cache/$commit HEARTH_CURRENT=$current CGO_ENABLED=0 go test -vet=off -count 1 ./internal/compat
 done

@@ -74,6 +74,18 @@ func compareValue(t *testing.T, path string, want, got any, varying []string) {
 	}
 }
 
+// wantMembers checks that a JSON value has every member that the release printed, with any value
+// of the same type.
+func wantMembers(t *testing.T, name, released, current string) {
+	t.Helper()
+	got := memberTypes(t, current)
+	for member := range memberTypes(t, released) {
+		if !got[member] {
+			t.Errorf("%s lost %s", name, member)
+		}
+	}
+}
+
 // memberTypes returns the set of paths in a JSON value, each with its type. It ignores
 // the order and length of lists.
 func memberTypes(t *testing.T, text string) map[string]bool {

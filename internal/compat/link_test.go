@@ -1,14 +1,16 @@
 package compat
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
 
 // link pairs p with a shared relay and runs the link until stop is called or the test ends.
-func (p *program) link(t *testing.T, relay *program) (stop func()) {
+func (p *program) link(t *testing.T, relay *program, pairFlags ...string) (stop func()) {
 	t.Helper()
-	code := field(t, relay.run(t, "pair", "--json"), "code")
+	code := field(t, relay.run(t, append([]string{"pair", "--json"}, pairFlags...)...), "code")
 	return p.start(t, "link", code, "--relay", relay.address(), "--listen", "127.0.0.1:0")
 }
 
@@ -37,7 +39,7 @@ func TestReleasedLink(t *testing.T) {
 	laptop = current.on(laptop.data)
 	laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
 	laptop.await(t, `"connected"`, 1, "status", "--json")
-	compareJSON(t, "status", status, laptop.run(t, "status", "--json"), "address", "url")
+	compareJSON(t, "status", status, laptop.run(t, "status", "--json"), "address", "url", "time")
 
 	laptop.run(t, "publish", "house", `{"type":"upgraded"}`)
 	relay.await(t, `"upgraded"`, 1, "follow", "house", "--once")
@@ -52,4 +54,51 @@ func TestLinkAcrossVersions(t *testing.T) {
 		laptop.run(t, "publish", "house", `{"type":"paired"}`)
 		relay.await(t, `"paired"`, 1, "follow", "house", "--once")
 	})
+}
+
+// An administrator that the release paired keeps its rights, whichever computer is upgraded first.
+func TestReleasedAdministrator(t *testing.T) {
+	t.Parallel()
+	for _, upgraded := range []string{"relay", "laptop", "both"} {
+		t.Run(upgraded, func(t *testing.T) {
+			t.Parallel()
+			relay, current := programsWithBlobs(t)
+			laptop := relay.on(t.TempDir())
+			dir := t.TempDir()
+
+			stopRelay := relay.serve(t, "--share")
+			stopLink := laptop.link(t, relay, "--admin")
+			writeFile(t, dir, "todo.md", "kept")
+			writeFile(t, dir, "old.jpg", photo())
+			laptop.join(t, dir)
+			stopLink()
+			stopRelay()
+
+			if upgraded != "laptop" {
+				relay = current.on(relay.data)
+			}
+			if upgraded != "relay" {
+				laptop = current.on(laptop.data)
+			}
+			relay.serve(t, "--share")
+			laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
+			laptop.await(t, `"connected"`, 1, "status", "--json")
+
+			laptop.run(t, "keys", "add", "tablet")
+			relay.await(t, `"name": "tablet"`, 1, "keys", "list", "--json")
+
+			check(t, os.Remove(filepath.Join(dir, "old.jpg")))
+			laptop.run(t, "sync", dir, "--once")
+			laptop.run(t, "cleanup", dir, "--purge", "old.jpg", "--yes")
+			wantPhotos(t, folderSizes(t, filepath.Join(relay.data, "blobs")), 0)
+
+			backups := t.TempDir()
+			laptop.run(t, "backup", "--incremental", backups)
+			if names := backupNames(folderSizes(t, backups)); len(names) != 1 {
+				t.Errorf("got backups %q, want one", names)
+			}
+			laptop.run(t, "verify")
+			relay.wantJoin(t, map[string]string{"todo.md": "kept"})
+		})
+	}
 }

@@ -23,6 +23,11 @@ func TestCommandsAndFlags(t *testing.T) {
 		commands += ",sync,history,pair,ca,link,keys list,keys add,keys revoke,hooks list,hooks add,hooks delete," +
 			"types delete,rules enable,rules disable,rules dead-letters,schedules delete"
 	}
+	if released.hasBlobs() {
+		commands += ",cleanup,erase,takeover,keys admin,alerts list,alerts dismiss," +
+			"channels list,channels add,channels test,channels delete," +
+			"secrets list,secrets add,secrets delete,allowlist list,allowlist add,allowlist delete"
+	}
 
 	options := regexp.MustCompile(`(?m)^ {6}--[a-z\[\]-]+|\$HEARTH_\w+`)
 	for command := range strings.SplitSeq(commands, ",") {
@@ -130,6 +135,12 @@ func TestAccessOutput(t *testing.T) {
 	compareRoute("resources")
 	compareRoute("settings")
 	compareRoute("sharing", "url", "page_url")
+	if released.hasBlobs() {
+		compareCommand("alerts list")
+		compareCommand("channels list")
+		compareCommand("secrets list")
+		compareCommand("allowlist list")
+	}
 
 	compareCommand("keys add tablet --space family --expires 1d --rate 60", "id", "key", "created", "expires")
 	compareCommand("hooks add job --stream home --id-header Job-Id", "url", "local_url", "created", "notes")
@@ -155,13 +166,7 @@ func TestProcessOutput(t *testing.T) {
 	}
 
 	for _, route := range []string{"/admin/activity", "/admin/log", "/admin/refusals", "/admin/notices"} {
-		want := memberTypes(t, released.get(t, route))
-		got := memberTypes(t, current.get(t, route))
-		for member := range want {
-			if !got[member] {
-				t.Errorf("%s lost %s", route, member)
-			}
-		}
+		wantMembers(t, route, released.get(t, route), current.get(t, route))
 	}
 }
 

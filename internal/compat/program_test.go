@@ -16,13 +16,20 @@ import (
 	"time"
 )
 
-// firstRelease has no keys, hooks, alerts, sharing, links, synced folders or client library.
-const firstRelease = "c61a278"
+const (
+	// firstRelease has no keys, hooks, alerts, sharing, links, synced folders or client library.
+	firstRelease = "c61a278"
+
+	// secondRelease has no blobs, and so no format 2, clean-ups, moves, incremental backups or
+	// buckets. It has no administrators either.
+	secondRelease = "b89316e"
+)
 
 // program is one build of Hearth with its own data folder.
 type program struct {
 	build      string   // folder with the executables, named after the commit
 	wrapper    []string // optional command that runs the program
+	env        []string // added to the test's
 	data       string
 	pid        int    // set by start
 	url, token string // set by start and serve
@@ -49,6 +56,33 @@ func programsAfterFirstRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsWithBlobs is like programs, but skips the test for the first two releases.
+func programsWithBlobs(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	skipWithoutBlobs(t, released)
+	return released, current
+}
+
+func skipWithoutBlobs(t *testing.T, list ...*program) {
+	t.Helper()
+	for _, p := range list {
+		if !p.hasBlobs() {
+			t.Skip("the first two releases lack this feature")
+		}
+	}
+}
+
+// programsOfSecondRelease is like programs, but skips the test for every other release.
+func programsOfSecondRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isSecondRelease() {
+		t.Skip("only the second release has this limit")
+	}
+	return released, current
+}
+
 // bothWays runs test twice, with the released and the current program in either role.
 func bothWays(t *testing.T, test func(t *testing.T, a, b *program)) {
 	t.Run("released first", func(t *testing.T) {
@@ -64,6 +98,10 @@ func bothWays(t *testing.T, test func(t *testing.T, a, b *program)) {
 }
 
 func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == firstRelease }
+
+func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
+
+func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
 
 // on returns the same build with another data folder.
 func (p *program) on(data string) *program { return &program{build: p.build, data: data} }
@@ -104,7 +142,7 @@ func field(t *testing.T, object, name string) string {
 func (p *program) command(t *testing.T, args ...string) *exec.Cmd {
 	args = slices.Concat(p.wrapper, []string{filepath.Join(p.build, "app")}, args)
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env = append(os.Environ(), "HEARTH_DATA="+p.data, "HEARTH_KEYRING=off")
+	cmd.Env = slices.Concat(os.Environ(), p.env, []string{"HEARTH_DATA=" + p.data, "HEARTH_KEYRING=off"})
 	cmd.Stderr = t.Output()
 	return cmd
 }

@@ -2,6 +2,7 @@ package compat
 
 import (
 	"crypto/rand"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,11 +15,26 @@ import (
 // join starts syncing dir with the stream "notes". Later runs need no flags.
 func (p *program) join(t *testing.T, dir string, flags ...string) {
 	t.Helper()
-	secrets := t.TempDir()
-	writeFile(t, secrets, "passphrase", "four or more random words")
-
-	args := []string{"sync", dir, "--once", "--stream", "notes", "--passphrase-file", filepath.Join(secrets, "passphrase")}
+	args := []string{"sync", dir, "--once", "--stream", "notes", "--passphrase-file", secretFile(t, passphrase)}
 	p.run(t, append(args, flags...)...)
+}
+
+const passphrase = "four or more random words"
+
+// secretFile returns the path of a new file with a secret.
+func secretFile(t *testing.T, secret string) string {
+	t.Helper()
+	dir := t.TempDir()
+	writeFile(t, dir, "secret", secret)
+	return filepath.Join(dir, "secret")
+}
+
+// wantJoin checks the files that a new computer gets from the running relay p.
+func (p *program) wantJoin(t *testing.T, want map[string]string) {
+	t.Helper()
+	dir := t.TempDir()
+	p.on(t.TempDir()).join(t, dir, "--relay", p.url)
+	wantTree(t, dir, want)
 }
 
 // readTree returns the content of each synced file in dir by its relative path.
@@ -41,42 +57,47 @@ func wantTree(t *testing.T, dir string, want map[string]string) {
 	}
 }
 
+const photoSize = 600 << 10
+
 // photo returns random content that spans several chunks.
 func photo() string {
-	data := make([]byte, 600<<10)
+	data := make([]byte, photoSize)
 	rand.Read(data)
 	return string(data)
 }
 
 // The current program continues a folder with the release's key, index, history and queue.
+// The folder has the release's newest format. The relay has its own data folder, because in
+// format 2 its owner may exceed the quota.
 func TestReleasedFolder(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFirstRelease(t)
 	current.data = released.data
+	relay := released.on(t.TempDir())
 	dir := t.TempDir()
 	todo := filepath.Join(dir, "todo.md")
 	image := photo()
 
-	stop := released.serve(t)
+	stop := relay.serve(t)
 	writeFile(t, dir, "todo.md", "first")
 	writeFile(t, dir, "old.md", "deleted")
 	writeFile(t, dir, "photos/Küche.jpg", image)
-	released.join(t, dir)
+	released.join(t, dir, "--relay", relay.url)
 	writeFile(t, dir, "todo.md", "second")
 	check(t, os.Remove(filepath.Join(dir, "old.md")))
 	released.run(t, "sync", dir, "--once")
 	stop()
 
 	// A full quota leaves one change in the queue. The release never sees the next one.
-	writeFile(t, released.data, "settings.json", `{"quotas": {"default": "1 kB"}}`)
-	stop = released.serve(t)
+	writeFile(t, relay.data, "settings.json", `{"quotas": {"default": "1 kB"}}`)
+	stop = relay.serve(t)
 	writeFile(t, dir, "todo.md", "queued")
-	if err := released.command(t, "sync", dir, "--once").Run(); err == nil {
+	if err := released.command(t, "sync", dir, "--once", "--relay", relay.url).Run(); err == nil {
 		t.Fatal("the release synced despite the quota")
 	}
 	stop()
 	writeFile(t, dir, "new.md", "not scanned")
-	writeFile(t, released.data, "settings.json", "{}")
+	writeFile(t, relay.data, "settings.json", "{}")
 
 	histories := map[string]string{}
 	for _, path := range []string{dir, todo} {
@@ -86,15 +107,13 @@ func TestReleasedFolder(t *testing.T) {
 		compareJSON(t, "history "+path, want, current.run(t, "history", path, "--json"))
 	}
 
-	current.serve(t)
-	current.run(t, "sync", dir, "--once")
+	relay = current.on(relay.data)
+	relay.serve(t)
+	current.run(t, "sync", dir, "--once", "--relay", relay.url)
 	want := map[string]string{"todo.md": "queued", "new.md": "not scanned", "photos/Küche.jpg": image}
 	wantTree(t, dir, want)
 	current.await(t, `"version"`, 3, "history", todo, "--json")
-
-	joined := t.TempDir()
-	current.on(t.TempDir()).join(t, joined, "--relay", current.url)
-	wantTree(t, joined, want)
+	relay.wantJoin(t, want)
 
 	current.run(t, "history", todo, "--restore", "1")
 	current.run(t, "history", filepath.Join(dir, "old.md"), "--restore", "1")
@@ -106,7 +125,7 @@ func TestReleasedFolder(t *testing.T) {
 // A foreign entry ends a folder of the release, which keeps a change in its queue.
 func TestFolderEndedByForeignEntry(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFirstRelease(t)
+	released, current := programsOfSecondRelease(t)
 	current.data = released.data
 	dir := t.TempDir()
 
@@ -133,15 +152,14 @@ func TestFolderEndedByForeignEntry(t *testing.T) {
 
 	current.serve(t)
 	current.run(t, "sync", dir, "--once")
-	joined := t.TempDir()
-	current.on(t.TempDir()).join(t, joined, "--relay", current.url)
-	wantTree(t, joined, map[string]string{"todo.md": "queued"})
+	current.wantJoin(t, map[string]string{"todo.md": "queued"})
 
 	current.run(t, "history", filepath.Join(dir, "todo.md"), "--restore", "1")
 	wantTree(t, dir, map[string]string{"todo.md": "first"})
 }
 
-// The two programs share a folder. The first one runs the relay and creates the stream.
+// The two programs share a folder in the newest format that both know. The first one runs the
+// relay and creates the stream.
 func TestSharedFolder(t *testing.T) {
 	t.Parallel()
 	bothWays(t, func(t *testing.T, a, b *program) {
@@ -158,11 +176,10 @@ func TestSharedFolder(t *testing.T) {
 		writeFile(t, dirA, "todo.md", "from a")
 		writeFile(t, dirA, "old.md", "deleted")
 		writeFile(t, dirA, "photo.jpg", image)
-		isCurrent := a.build == os.Getenv("HEARTH_CURRENT")
-		if isCurrent {
-			a.join(t, dirA, "--format", "1")
-		} else {
+		if b.hasBlobs() {
 			a.join(t, dirA)
+		} else {
+			a.join(t, dirA, "--format", "1")
 		}
 		b.join(t, dirB, "--relay", a.url)
 		wantTree(t, dirB, map[string]string{"todo.md": "from a", "old.md": "deleted", "photo.jpg": image})
@@ -189,7 +206,7 @@ func TestSharedFolder(t *testing.T) {
 		wantTree(t, dirB, want)
 
 		released, current := a.run(t, "history", dirA, "--json"), b.run(t, "history", dirB, "--json")
-		if isCurrent {
+		if a.build == os.Getenv("HEARTH_CURRENT") {
 			released, current = current, released
 		}
 		compareJSON(t, "history", released, current)
@@ -198,14 +215,13 @@ func TestSharedFolder(t *testing.T) {
 
 func TestReleaseStopsAtFormat2(t *testing.T) {
 	t.Parallel()
-	released, current := programsAfterFirstRelease(t)
-	dir, other, secrets := t.TempDir(), t.TempDir(), t.TempDir()
+	released, current := programsOfSecondRelease(t)
+	dir, other := t.TempDir(), t.TempDir()
 	current.serve(t)
 	current.join(t, dir)
 
 	writeFile(t, other, "todo.md", "not uploaded")
-	writeFile(t, secrets, "passphrase", "four or more random words")
-	cmd := released.command(t, "sync", other, "--once", "--stream", "notes", "--relay", current.url, "--passphrase-file", filepath.Join(secrets, "passphrase"))
+	cmd := released.command(t, "sync", other, "--once", "--stream", "notes", "--relay", current.url, "--passphrase-file", secretFile(t, passphrase))
 	cmd.Stderr = nil
 	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "update Hearth") {
 		t.Errorf("got %v: %s", err, out)
@@ -213,4 +229,57 @@ func TestReleaseStopsAtFormat2(t *testing.T) {
 
 	current.run(t, "sync", dir, "--once")
 	wantTree(t, dir, map[string]string{})
+}
+
+// One program moves a shared folder to a new stream, and the other follows with its edit.
+func TestMoveAcrossVersions(t *testing.T) {
+	t.Parallel()
+	bothWays(t, func(t *testing.T, a, b *program) {
+		skipWithoutBlobs(t, a, b)
+		dirA, dirB := t.TempDir(), t.TempDir()
+		image := photo()
+
+		a.serve(t)
+		writeFile(t, dirA, "photo.jpg", image)
+		a.join(t, dirA, "--format", "1")
+		b.join(t, dirB, "--relay", a.url)
+
+		next := secretFile(t, "a new passphrase of several words")
+		a.run(t, "sync", dirA, "--once", "--move-to", "moved", "--passphrase-file", next)
+		writeFile(t, dirB, "todo.md", "from b")
+		b.run(t, "sync", dirB, "--once", "--passphrase-file", next)
+		a.run(t, "sync", dirA, "--once")
+
+		want := map[string]string{"photo.jpg": image, "todo.md": "from b"}
+		wantTree(t, dirA, want)
+		wantTree(t, dirB, want)
+	})
+}
+
+// The window's list of folders keeps its meaning. Only the window writes the list, so the test
+// shows first that the release reads it that way.
+func TestReleasedFolderList(t *testing.T) {
+	t.Parallel()
+	released, current := programsWithBlobs(t)
+	current.data = released.data
+	active, paused := t.TempDir(), t.TempDir()
+
+	stop := released.serve(t)
+	released.join(t, active)
+	released.join(t, paused, "--stream", "paused")
+	stop()
+	const list = `[{"dir": %q, "stream": "notes"}, {"dir": %q, "stream": "paused", "paused": true}]`
+	writeFile(t, released.data, "folders.json", fmt.Sprintf(list, active, paused))
+
+	for i, p := range []*program{released, current} {
+		name := fmt.Sprintf("new-%d.md", i)
+		writeFile(t, active, name, "sent")
+		writeFile(t, paused, name, "not sent")
+
+		stop := p.serve(t)
+		p.run(t, "sync", "--all", "--once")
+		p.await(t, name, 1, "history", active, "--json")
+		p.await(t, name, 0, "history", paused, "--json")
+		stop()
+	}
 }

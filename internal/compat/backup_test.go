@@ -1,0 +1,117 @@
+package compat
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"hearth/internal/bucket/buckettest"
+)
+
+// destination is a backup folder or a bucket.
+type destination struct {
+	address string
+	flags   []string // that complete the address
+	list    func() sizes
+}
+
+// backupNames returns the sorted names of the backups among files.
+func backupNames(files sizes) (names []string) {
+	for name := range files {
+		if strings.HasSuffix(name, ".backup") || strings.HasSuffix(name, ".backup.age") {
+			names = append(names, path.Base(name))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func TestReleasedIncrementalBackups(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	testReleasedBackups(t, destination{address: dir, list: func() sizes { return folderSizes(t, dir) }})
+}
+
+func TestReleasedOffsiteBackups(t *testing.T) {
+	t.Parallel()
+	s := buckettest.Start(t)
+	testReleasedBackups(t, destination{
+		address: s.Config("backups").URL,
+		flags:   []string{"--endpoint", s.URL},
+		list:    func() sizes { return bucketSizes(s, "backups/") },
+	})
+}
+
+// testReleasedBackups upgrades a relay that has two backups. They can still be restored, and
+// new backups replace them and their blobs, with the saved settings and without a takeover.
+func testReleasedBackups(t *testing.T, d destination) {
+	released, current := programsWithBlobs(t)
+	released.env = bucketKey
+	current.data = released.data
+	key, err := age.GenerateX25519Identity()
+	check(t, err)
+	recoveryFile := secretFile(t, key.String())
+
+	// Each backup has another photo, and the relay has only the last one.
+	dir := t.TempDir()
+	var names, photos []string
+	backUp := func(p *program, flags ...string) (output string) {
+		t.Helper()
+		image := photo()
+		writeFile(t, dir, "photo.jpg", image)
+		p.run(t, "sync", dir, "--once")
+		p.run(t, "cleanup", dir, "--keep", "0", "--yes")
+
+		before := backupNames(d.list())
+		output = p.run(t, slices.Concat([]string{"backup", d.address, "--json"}, flags)...)
+		added := slices.DeleteFunc(backupNames(d.list()), func(name string) bool { return slices.Contains(before, name) })
+		if len(added) != 1 {
+			t.Fatalf("got new backups %q, want one", added)
+		}
+
+		names = append(names, added[0])
+		photos = append(photos, image)
+		return output
+	}
+
+	wantLastTwo := func() {
+		t.Helper()
+		want := slices.Sorted(slices.Values(names[len(names)-2:]))
+		if got := backupNames(d.list()); !slices.Equal(got, want) {
+			t.Fatalf("got backups %q, want %q", got, want)
+		}
+		wantPhotos(t, d.list(), 2)
+	}
+
+	wantRestore := func(i int) {
+		t.Helper()
+		restored := current.on(t.TempDir())
+		restored.env = bucketKey
+		restored.run(t, slices.Concat([]string{"restore", d.address + "/" + names[i], "--identity", recoveryFile}, d.flags)...)
+
+		stop := restored.serve(t)
+		defer stop()
+		restored.wantJoin(t, map[string]string{"photo.jpg": photos[i]})
+	}
+
+	stop := released.serve(t)
+	released.join(t, dir)
+	backUp(released, append(d.flags, "--every", "24h", "--keep", "2", "--incremental", "--recipient", key.Recipient().String())...)
+	releasedOutput := backUp(released)
+	stop()
+	wantLastTwo()
+	wantRestore(0)
+
+	current.serve(t)
+	currentOutput := backUp(current)
+	wantMembers(t, "backup --json", releasedOutput, currentOutput)
+	wantLastTwo()
+	wantRestore(1)
+
+	backUp(current)
+	wantLastTwo()
+	wantRestore(3)
+}
