@@ -107,6 +107,9 @@ WINE_TEST := scripts/confine.sh bash -c 'timeout --foreground --kill-after=1m 30
 
 HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
 
+# The packages whose files depend on the headless tag.
+HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.*headless' ./app)))
+
 PYTHON := $(CURDIR)/.cache/python
 PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1
 
@@ -346,7 +349,7 @@ lint: ## Check format, code, known vulnerabilities and scripts
 	@unformatted=$$(.cache/bin/gofumpt -l .) && [[ -z $$unformatted ]] || \
 		{ echo "Not formatted with gofumpt:" $$unformatted; exit 1; }
 	.cache/bin/golangci-lint run
-	.cache/bin/golangci-lint run --build-tags headless ./app/...
+	.cache/bin/golangci-lint run --build-tags headless $(HEADLESS_PACKAGES)
 	scripts/vulncheck.sh .cache/bin/govulncheck -tags $(TEST_TAGS) ./...
 
 .PHONY: clean
