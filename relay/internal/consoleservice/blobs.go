@@ -49,7 +49,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 			Code:  console.WarningBlobsLost,
 			Title: fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
 			Advice: "Check the relay's disk or bucket. Computers that sync the folder upload its current files again within a day. " +
-				"Restore a backup to get earlier versions back, or run hearth cleanup to give them up.",
+				"Run hearth verify --repair to take sound copies from the backups. Then hearth cleanup DIR --give-up lists what is still lost, and gives it up.",
 		})
 	}
 
