@@ -1,6 +1,10 @@
 package access
 
-import "fmt"
+import (
+	"fmt"
+
+	"hearth/relay/internal/cause"
+)
 
 // Challenge is the WWW-Authenticate value of a 401 response (RFC 6750, section 3).
 const Challenge = `Bearer realm="hearth"`
@@ -14,7 +18,7 @@ func (e *UnauthorizedError) Error() string { return e.Reason }
 
 var (
 	// ErrRevoked is the refusal of a revoked key.
-	ErrRevoked error = &UnauthorizedError{"this key was revoked: pair the device again, or ask the relay's owner for a new key"}
+	ErrRevoked error = &UnauthorizedError{cause.Revoked + ": pair the device again, or ask the relay's owner for a new key"}
 
 	// ErrReadOnly is the refusal of a write with a read-only key.
 	ErrReadOnly error = &ForbiddenError{"this key is read-only: ask the relay's owner for a key with write access"}

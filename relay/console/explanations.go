@@ -1,6 +1,10 @@
 package console
 
-import "strings"
+import (
+	"strings"
+
+	"hearth/relay/internal/cause"
+)
 
 // Hints shared by several explanations.
 const (
@@ -35,7 +39,7 @@ var folderCauses = map[string]string{
 	"stream_replaced":  causeRestored,
 }
 
-// saying matches the refusals whose message contains text.
+// saying matches the refusals whose message contains a constant of package cause.
 func saying(text string) func(Refusal) bool {
 	return func(r Refusal) bool { return strings.Contains(r.Message, text) }
 }
@@ -50,7 +54,7 @@ var explanations = []struct {
 }{
 	{
 		code:    "bad_request",
-		when:    func(r Refusal) bool { return r.Folder && strings.Contains(r.Message, "body is incomplete") },
+		when:    func(r Refusal) bool { return r.Folder && strings.Contains(r.Message, cause.IncompleteBody) },
 		title:   "An upload was interrupted.",
 		cause:   "The computer lost its connection, as when it leaves the network. It resumes the upload by itself.",
 		hint:    hintNone,
@@ -98,7 +102,7 @@ var explanations = []struct {
 	},
 	{
 		code:  "not_found",
-		when:  saying("no hook has this URL"),
+		when:  saying(cause.UnknownHook),
 		title: "A sender used a wrong hook URL.",
 		cause: "The URL is mistyped, or its hook was deleted. Nothing was published.",
 		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations.",
@@ -203,14 +207,14 @@ var explanations = []struct {
 	},
 	{
 		code:  "forbidden",
-		when:  saying(`" was erased`), // see store.ErasedError
+		when:  saying(cause.Erased),
 		title: "A client tried to write to {stream}, which was erased.",
 		cause: "The name is blocked, so that apps do not upload their data again.",
 		hint:  "Remove the folder or stream from that app, or release the name with “hearth erase --release”.",
 	},
 	{
 		code:    "forbidden",
-		when:    saying("is not an administrator"),
+		when:    saying(cause.NotAdmin),
 		title:   "A computer that is no administrator tried to manage the relay.",
 		cause:   "Its window does this until it learns that the permission has ended.",
 		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen.",
@@ -237,7 +241,7 @@ var explanations = []struct {
 	},
 	{
 		code:    "unauthorized",
-		when:    saying("the pairing code is wrong"),
+		when:    saying(cause.WrongCode),
 		title:   "A computer entered a wrong pairing code.",
 		cause:   "The code was mistyped, expired or already used. The computer got no access.",
 		hint:    hintNone,
@@ -245,7 +249,7 @@ var explanations = []struct {
 	},
 	{
 		code:    "unauthorized",
-		when:    saying("this key was revoked"),
+		when:    saying(cause.Revoked),
 		title:   "A revoked device tried to connect.",
 		cause:   "It tried to {action}, and was told that its access has ended.",
 		hint:    "No action needed. If the device should have access, add it again.",

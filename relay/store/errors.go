@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/relay/internal/cause"
 	"hearth/relay/protocol"
 )
 
@@ -127,7 +128,7 @@ type ErasedError struct {
 }
 
 func (e *ErasedError) Error() string {
-	return fmt.Sprintf(`the stream %q was erased, and its name is blocked until the relay's owner releases it ("hearth erase --release")`, e.Name)
+	return fmt.Sprintf(`the stream %q %s until the relay's owner releases it ("hearth erase --release")`, e.Name, cause.Erased)
 }
 
 // QuotaError reports that a write would exceed the quota of its space.

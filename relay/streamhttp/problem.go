@@ -7,6 +7,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/cause"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -62,7 +63,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 		return protocol.Problem{Code: protocol.BadRequest, Message: "invalid batch: " + e.Error()}
 	}),
 	mapType(func(*guard.BodyError) protocol.Problem {
-		return protocol.Problem{Code: protocol.BadRequest, Message: "the request body is incomplete or timed out"}
+		return protocol.Problem{Code: protocol.BadRequest, Message: "the request " + cause.IncompleteBody + " or timed out"}
 	}),
 	mapType(func(e *guard.TooLargeError) protocol.Problem {
 		return protocol.Problem{Code: protocol.TooLarge, Limit: new(uint64(e.Limit))}

@@ -14,6 +14,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"
+	"hearth/relay/internal/cause"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
@@ -24,7 +25,7 @@ const allowedMethods = "GET, HEAD, POST, PUT"
 
 var errUnknown = &reflex.Rejection{
 	Type: reflex.NotFound, Entity: "hook",
-	Message: "no hook has this URL: it is mistyped, or the hook was deleted",
+	Message: cause.UnknownHook + ": it is mistyped, or the hook was deleted",
 }
 
 // Options configure a Handler. All fields are required.

@@ -6,6 +6,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/console"
+	"hearth/relay/internal/cause"
 )
 
 // Device describes a device that redeems a pairing code.
@@ -43,7 +44,7 @@ func (k *Keyring) grantAdmin(e *entry) {
 
 func (e *entry) endAdmin() {
 	e.adminGrant.End(&access.ForbiddenError{
-		Reason: `this computer is not an administrator: on the relay, turn that on in Devices or run "hearth keys admin ` + e.id + `"`,
+		Reason: "this computer " + cause.NotAdmin + `: on the relay, turn that on in Devices or run "hearth keys admin ` + e.id + `"`,
 	})
 }
 

@@ -16,12 +16,13 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"
+	"hearth/relay/internal/cause"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 )
 
 var (
-	errWrongCode = refusal(protocol.Unauthorized, "the pairing code is wrong, expired or already used: check it, or create a new one on the relay")
+	errWrongCode = refusal(protocol.Unauthorized, cause.WrongCode+", expired or already used: check it, or create a new one on the relay")
 	errNeedsLink = refusal(protocol.Forbidden, "this code is for an administrator, which only a current version of Hearth can be: update Hearth, or use an ordinary code")
 	errTooMany   = refusal(protocol.RateLimited, fmt.Sprintf("too many wrong pairing codes: try again in %.0f seconds", failureWindow.Seconds()))
 )
