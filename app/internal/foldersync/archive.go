@@ -65,25 +65,34 @@ func (a *archive) add(ctx context.Context, state string, s earlierStream) error 
 		return s.err
 	}
 
-	x, err := openIndex(filepath.Join(state, archiveFile(s.name)))
+	source, err := openSource(ctx, state, s)
+	if isDataLoss(err) || errors.Is(err, ErrState) {
+		_ = removeDatabases(state, archiveFile(s.name)) // the second attempt fails if this does
+		source, err = openSource(ctx, state, s)
+	}
 	if err != nil {
 		return errors.Join(err, s.stream.Close())
 	}
 
+	a.sources = append(a.sources, source)
+	return nil
+}
+
+func openSource(ctx context.Context, state string, s earlierStream) (*replica, error) {
+	x, err := openIndex(filepath.Join(state, archiveFile(s.name)))
+	if err != nil {
+		return nil, err
+	}
+
 	source := newReplica(x, s.stream)
 	err = source.pullContent(ctx)
-	if isDataLoss(err) && x.forgetStream() == nil {
-		err = source.pullContent(ctx)
-	}
 	if err == nil && x.format() == format2 {
 		_, err = source.listBlobs(ctx)
 	}
 	if err != nil {
-		return errors.Join(err, source.Close())
+		return nil, errors.Join(err, x.Close())
 	}
-
-	a.sources = append(a.sources, source)
-	return nil
+	return source, nil
 }
 
 // pullContent is like pull, but indexes only chunks and blobs. It ignores retirements, and ends

@@ -83,6 +83,8 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 		}
 		joined.wantCopy(admin.Rewind{Path: ".", Before: 2}, original)
 
+		index := filepath.Join(joined.state, archiveFile("notes"))
+		check(t, os.WriteFile(index, []byte(randomText(8192)), 0o600)) // it is built again
 		_, err := Restore(t.Context(), joined.o, "d/note", 1)
 		check(t, err)
 		syncAll(joined, a)

@@ -2,10 +2,14 @@ package foldersync
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"hearth/app/internal/appstate"
 	"hearth/internal/admin"
 )
 
@@ -201,6 +205,10 @@ type massWatch struct {
 // findMassChanges updates [Status.MassChanges]. It looks at the files with recent versions
 // first. Only the whole log tells renames and the numbers of changes.
 func (f *Folder) findMassChanges() error {
+	if err := f.restoreUnannounced(); err != nil {
+		return err
+	}
+
 	announced, end, err := f.db.announced()
 	if err != nil || announced == f.mass.announced && end == f.mass.end {
 		return err
@@ -239,6 +247,54 @@ func (f *Folder) findMassChanges() error {
 
 	f.mass = massWatch{announced: next, end: end, suspects: suspects}
 	return f.db.setAnnounced(next)
+}
+
+// unannouncedFile, in the state directory, carries the notices across a move, which changes all
+// positions. It names the first version that may belong to one.
+const unannouncedFile = "unannounced.json"
+
+type versionRef struct {
+	Path   string `json:"path"`
+	Vector vector `json:"vector"`
+}
+
+func (f *Folder) saveUnannounced() error {
+	announced, _, err := f.db.announced()
+	if err != nil {
+		return err
+	}
+
+	var first versionRef
+	err = f.db.versionsAfter(announced, func(v record, _ uint64) error {
+		first = versionRef{Path: v.Path, Vector: v.Vector}
+		return fs.SkipAll
+	})
+	if !errors.Is(err, fs.SkipAll) {
+		return err
+	}
+	return appstate.WriteJSON(f.state, unannouncedFile, first)
+}
+
+func (f *Folder) restoreUnannounced() error {
+	var first versionRef
+	err := appstate.ReadJSON(f.state, unannouncedFile, &first)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrState, err)
+	}
+
+	err = f.db.versions(first.Path, func(v record, seq uint64) error {
+		if !maps.Equal(v.Vector, first.Vector) {
+			return nil
+		}
+		return f.db.exec("UPDATE folder SET announced = min(announced, ?)", seq-1)
+	})
+	if err != nil {
+		return err
+	}
+	return appstate.Remove(filepath.Join(f.state, unannouncedFile))
 }
 
 // DismissMassChanges ends the announcement of the mass changes so far. It works during a sync,

@@ -204,3 +204,28 @@ func TestMassChangeIsNotLostToAnError(t *testing.T) {
 		t.Errorf("b announces %+v", got)
 	}
 }
+
+func TestMoveKeepsOpenNotices(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, numbered("d", 8, "0"))
+	a.apply(numbered("d", 8, "dismissed"))
+	syncAll(a, b)
+	dismiss(a, b)
+
+	a.reopen()
+	a.apply(files{"d": gone})
+	syncAll(a, b)
+	for _, c := range []*computer{a, b} {
+		c.move(w, "moved")
+		c.reopen()
+		if got := c.mustSync().MassChanges; len(got) != 1 || got[0].Number != 3 || got[0].Deleted != 8 {
+			t.Errorf("%s announces %+v", c.o.Computer(), got)
+		}
+	}
+
+	a.rewind(admin.Rewind{Path: ".", Undo: 3})
+	if got := b.mustSync().MassChanges; len(got) > 0 {
+		t.Errorf("after the undo, b announces %+v", got)
+	}
+	wantFiles(numbered("d", 8, "dismissed"), a, b)
+}

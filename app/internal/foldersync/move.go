@@ -74,6 +74,10 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 		return err
 	}
 
+	if err := f.saveUnannounced(); err != nil {
+		return err
+	}
+
 	// This is the commit point on this computer.
 	next := marker{Stream: name, Device: f.marker.Device}
 	if err := appstate.WriteJSON(f.state, markerCopy, next); err != nil {
@@ -85,6 +89,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	f.options.Key = target.Key()
 	f.options.Passphrase = ""
 	f.repaired = time.Time{}
+	f.mass = massWatch{}
 	f.crashPoint()
 	return f.completeMove()
 }
@@ -266,14 +271,7 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 	}
 	m.entries.addPurges(purges)
 
-	err = m.db.versionsAfter(seq, func(v record, _ uint64) error {
-		m.entries.addHistory(v)
-		if len(m.entries.full) < batchEntries {
-			return nil
-		}
-		return m.to.send(ctx, m.entries)
-	})
-	if err != nil {
+	if err := m.copyHistory(ctx, seq); err != nil {
 		return err
 	}
 
@@ -297,6 +295,27 @@ func (m *mover) copyAfter(ctx context.Context, seq uint64) error {
 		return err
 	}
 	return m.copyHeads(ctx)
+}
+
+// copyHistory copies the versions after a position. It keeps those of different entries apart,
+// because changes and mass changes are derived from positions.
+func (m *mover) copyHistory(ctx context.Context, after uint64) error {
+	size := 0
+	return m.db.versionsAfter(after, func(v record, seq uint64) error {
+		if seq != after {
+			m.entries.closeEntry()
+			after = seq
+		}
+
+		m.entries.addHistory(v)
+		size += len(v.Path) + (1+len(v.Chunks))*pieceBytes
+		if size < batchEntries*entrySize {
+			return nil
+		}
+
+		size = 0
+		return m.to.send(ctx, m.entries)
+	})
 }
 
 // copyHeads copies the batch. It takes the content from the folder where it can.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/admin"
 	"hearth/relay/client"
 )
 
@@ -48,9 +49,10 @@ func TestMove(t *testing.T) {
 		if c.status.Format != 2 || !c.stored()["i"] {
 			t.Errorf("the new stream has format %d", c.status.Format)
 		}
-		if versions, err := History(c.o.Data, c.o.Dir, "deleted"); err != nil || len(versions) != 2 || !versions[0].Expired {
+		if versions, err := History(c.o.Data, c.o.Dir, "deleted"); err != nil || len(versions) != 2 {
 			t.Errorf("History = %+v, %v", versions, err)
 		}
+		c.wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 
 		w.uploaded.Store(0) // the copied chunks still match the files
 		check(t, os.Rename(c.path("video"), c.path("renamed")))

@@ -21,8 +21,8 @@ type rewind struct {
 	isUndo   bool
 	movedTo  string // set if a move has ended the stream
 
-	expired  []string            // files that are not in wanted, because their content is gone
-	archive  *archive            // empty unless the log lacks a wanted version
+	expired  []string          // files that are not in wanted, because their content is gone
+	archive  *archive          // empty unless the log lacks a wanted version
 	archived map[hash]*replica // the source of each such version, by content
 }
 
