@@ -182,21 +182,25 @@ func (c *card) listFiles() {
 		rows = append(rows, c.screen.conflictRow(c.folder, conflict))
 	}
 
-	var failures, skipped []console.FileProblem
+	var failures, onlyHere, skipped []console.FileProblem
 	for _, p := range c.folder.Problems {
-		if needsUser(p) {
+		switch {
+		case needsUser(p):
 			failures = append(failures, p)
-		} else {
+		case p.OnlyHere:
+			onlyHere = append(onlyHere, p)
+		default:
 			skipped = append(skipped, p)
 		}
 	}
 	rows = append(rows, c.problemRows(widgets.Bold(format.Plural(len(failures), "file is", "files are")+" not synced"), failures)...)
+	rows = append(rows, c.problemRows(widgets.Bold("Not protected"), onlyHere)...)
 	rows = append(rows, c.problemRows(mutedLine(format.Plural(len(skipped), "item is", "items are")+" left out"), skipped)...)
 
 	if c.screen.manager != nil && len(purgedPaths(c.folder)) > 0 {
 		rows = append(rows, widgets.HBoxLeft(widgets.NewButton("Upload removed files again…", func() { c.screen.confirmUploadPurged(c.folder) })))
 	}
-	if max(len(conflicts), len(failures), len(skipped)) > c.limit {
+	if max(len(conflicts), len(failures), len(onlyHere), len(skipped)) > c.limit {
 		rows = append(rows, widgets.NewButton("Show more", func() {
 			c.limit += moreRows
 			c.listFiles()

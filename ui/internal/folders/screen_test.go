@@ -153,7 +153,7 @@ func TestOnlyLargeSkippedFilesNeedAttention(t *testing.T) {
 func TestFilesOnlyHereNeedAttention(t *testing.T) {
 	problem := console.FileProblem{Path: "Videos", Message: "only on this computer: new.mp4", Skipped: true, OnlyHere: true}
 	s := open(t, console.Folder{Dir: "/notes", State: console.FolderUpToDate, Problems: []console.FileProblem{problem}})
-	uitest.WantText(t, s.View.content, "Needs attention", "Videos", "Only on this computer: new.mp4.")
+	uitest.WantText(t, s.View.content, "Needs attention", "Not protected", "Videos", "Only on this computer: new.mp4.")
 	if list := Issues(s.fake); len(list) != 1 || !strings.Contains(list[0].Title, "only on this computer") {
 		t.Errorf("issues = %+v", list)
 	}
