@@ -87,11 +87,11 @@ func (p *printer) announce(changes []admin.MassChange) {
 		}
 		p.announced[m.Number] = files
 
-		command := fmt.Sprintf("hearth history %s --before %d --yes", escape.ShellWord(runtime.GOOS, p.dir), m.Number)
+		command := fmt.Sprintf("hearth history %s --undo %d --yes", escape.ShellWord(runtime.GOOS, p.dir), m.Number)
 		if p.data != config.DefaultFolder() {
 			command += " --data " + escape.ShellWord(runtime.GOOS, p.data)
 		}
-		p.warn(fmt.Sprintf("%s %s at %s. To undo that and all later changes: %s", m.Computer, describeMassChange(m), terminal.FormatTime(m.Time), command))
+		p.warn(fmt.Sprintf("%s %s at %s. To undo that and keep later edits: %s", m.Computer, describeMassChange(m), terminal.FormatTime(m.Time), command))
 	}
 
 	if len(changes) > 0 && time.Since(changes[len(changes)-1].Time) > announceTime {
