@@ -16,8 +16,8 @@ import (
 const journalHeaderSize = 28
 
 var (
-	errJournal     = errors.New("an earlier Hearth has sent this journal, which is not downloaded; until its database is closed on that computer, the copy here may lack recent changes")
-	errDatabaseUse = errors.New("the database is in use, so changes to it are neither sent nor received; close its program, or if that is not running, open and close the database once")
+	errJournal      = errors.New("an earlier Hearth has sent this journal, which is not downloaded; until its database is closed on that computer, the copy here may lack recent changes")
+	errDatabaseUse  = errors.New("the database is in use, so changes to it are neither sent nor received; close its program, or if that is not running, open and close the database once")
 	errStrayJournal = errors.New("this database is missing here, but its -wal or -journal file is left; put the database back, or delete that file")
 
 	journalSuffixes = []string{"-wal", "-journal", "-shm"}
@@ -127,7 +127,7 @@ func (r *round) forgetJournal(name string) error {
 	if err != nil {
 		return err
 	}
-	if !f.base.Vector.includes(f.head.Vector) { // its author still changes it
+	if !f.hasApplied() { // its author still changes it
 		return r.index.dropBases([]string{name})
 	}
 
