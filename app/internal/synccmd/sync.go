@@ -93,7 +93,7 @@ func (c *Sync) Run(ctx context.Context, out io.Writer) error {
 	if err := foldersync.Forget(data, c.Dir); err != nil {
 		return withHint(err)
 	}
-	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept.\n", terminal.Printable(c.Dir))
+	fmt.Fprintf(out, "%s is no longer synced. Its files and the history on the relay are kept. To join again, you need the passphrase.\n", terminal.Printable(c.Dir))
 	return folderkey.Delete(ctx, state)
 }
 
