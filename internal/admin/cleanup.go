@@ -25,7 +25,7 @@ type CleanupEffect struct {
 	Emptied         []string  // deleted files of which nothing can be restored afterwards
 	Paths           []string  // of the purged versions, including former names
 	Shared          []string  // files that still exist, and keep content that was to be purged
-	Streams []string // from before a move, which may still hold the purged content
+	Streams         []string  // from before a move, which may still hold the purged content
 
 	// Marked lists the paths with versions that the log has purged or retired without a
 	// confirmation on this computer. They stay unless the policy removes them.

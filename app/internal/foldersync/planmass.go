@@ -24,7 +24,7 @@ func (c *Cleanup) findMassChanges(d *decision) error {
 		return err
 	}
 
-	ends := true
+	ends := true // a change that the plan does not touch may be restorable from before a move
 	for _, b := range t.bursts(announced) {
 		m, mass, err := b.massChange(x)
 		if err != nil {
@@ -45,7 +45,7 @@ func (c *Cleanup) findMassChanges(d *decision) error {
 		}
 
 		d.MassChanges = append(d.MassChanges, loss)
-		ends = ends && left < minMassFiles
+		ends = ends && loss.Removed > 0 && left < minMassFiles
 	}
 
 	d.EndsMassChanges = ends && len(d.MassChanges) > 0
