@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,8 @@ type exportCommand struct {
 func (exportCommand) Help() string {
 	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps, writers and blobs. The file is read back and verified. Use "hearth import" to load it into another relay. Encrypted entries stay encrypted.
 
+If a blob is corrupt, the file keeps what is left of it, and the exit code is 1. A missing blob fails the export.
+
 Examples:
 
   hearth export notes
@@ -68,18 +71,48 @@ func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, 
 		refs, total = append(refs, ref), total+s.Bytes+s.BlobBytes
 	}
 	if file == terminal.Stdio {
-		return r.Export(ctx, out, refs)
+		return exportToStream(ctx, r, out, refs)
 	}
 	bar := terminal.NewProgressBar(os.Stderr)
 	defer bar.Clear()
-	size, err := writeArchive(file, func(to io.Writer) error {
+	size, damaged, err := writeArchive(file, func(to io.Writer) error {
 		return r.Export(ctx, &terminal.ProgressWriter{To: to, Show: func(n uint64) { bar.Show(min(n, total), total) }}, refs)
 	})
 	if err != nil {
 		return err
 	}
 	bar.Clear()
-	return printExported(out, file, size, refs)
+	if err := printExported(out, file, size, refs); err != nil {
+		return err
+	}
+	return damageError(damaged)
+}
+
+// exportToStream verifies the archive while it passes.
+func exportToStream(ctx context.Context, r admin.Reader, out io.Writer, refs []console.StreamRef) error {
+	from, to := io.Pipe()
+	exported := make(chan error, 1)
+	go func() {
+		err := r.Export(ctx, to, refs)
+		to.CloseWithError(err)
+		exported <- err
+	}()
+
+	damaged, err := verifyArchive(io.TeeReader(from, out))
+	from.CloseWithError(err)
+	exportErr := <-exported
+	return cmp.Or(exportErr, err, damageError(damaged))
+}
+
+// damageError returns an error unless an export has no corrupt blobs.
+func damageError(damaged uint64) error {
+	if damaged == 0 {
+		return nil
+	}
+	return terminal.WithHint(
+		fmt.Errorf("the export has only what is left of %s", terminal.Plural(damaged, "corrupt blob", "corrupt blobs")),
+		`run "hearth verify --repair", and export again`,
+	)
 }
 
 // outputPath returns the file to write. It must not exist yet.
@@ -103,15 +136,15 @@ func (c exportCommand) outputPath() (string, error) {
 }
 
 // writeArchive writes a temporary file, verifies it, renames it to file and returns its
-// size.
-func writeArchive(file string, export func(io.Writer) error) (size uint64, err error) {
+// size and the number of its corrupt blobs.
+func writeArchive(file string, export func(io.Writer) error) (size, damaged uint64, err error) {
 	var f *os.File
 	err = runas.Caller(func() error {
 		f, err = os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*") // mode 0600
 		return err
 	})
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	defer func() {
 		if err != nil {
@@ -121,14 +154,18 @@ func writeArchive(file string, export func(io.Writer) error) (size uint64, err e
 	if err = export(f); err == nil {
 		err = f.Sync()
 	}
+	var end int64
 	if err == nil {
-		size, err = verifyArchive(f)
+		end, err = f.Seek(0, io.SeekEnd)
+	}
+	if err == nil {
+		damaged, err = verifyArchive(io.NewSectionReader(f, 0, end))
 	}
 	err = errors.Join(err, f.Close())
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	return size, runas.Caller(func() error { return commitArchive(f.Name(), file) })
+	return uint64(end), damaged, runas.Caller(func() error { return commitArchive(f.Name(), file) })
 }
 
 // commitArchive renames temporary to file, unless file appeared during the export.
@@ -142,26 +179,20 @@ func commitArchive(temporary, file string) error {
 	return durable.SyncFolder(filepath.Dir(file))
 }
 
-// verifyArchive reads the whole archive and returns its size.
-func verifyArchive(f *os.File) (size uint64, err error) {
-	if _, err := f.Seek(0, io.SeekStart); err != nil {
-		return 0, err
-	}
-	r, err := archive.NewReader(f)
-	if err != nil {
-		return 0, err
-	}
+// verifyArchive reads a whole archive and returns the number of its corrupt blobs.
+func verifyArchive(in io.Reader) (damaged uint64, err error) {
+	r, err := archive.NewReader(in)
 	for err == nil {
-		_, err = r.Next()
+		var record archive.Record
+		record, err = r.Next()
+		if record.Blob != nil && record.Blob.Damaged != nil {
+			damaged++
+		}
 	}
 	if !errors.Is(err, io.EOF) {
 		return 0, fmt.Errorf("the exported file failed verification: %w", err)
 	}
-	info, err := f.Stat()
-	if err != nil {
-		return 0, err
-	}
-	return uint64(info.Size()), nil
+	return damaged, nil
 }
 
 func printExported(out io.Writer, file string, bytes uint64, refs []console.StreamRef) error {

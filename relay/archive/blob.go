@@ -39,6 +39,9 @@ const blobHeaderLen = sha256.Size + 8 + 8 + 1
 // ErrNoBlobs is returned by [Writer.Blob] if the manifest counts no blobs.
 var ErrNoBlobs = errors.New("an archive of version 2 cannot hold blobs")
 
+// ErrBlobContent is the cause of a [*CorruptError] that [Reader.Salvage] would avoid.
+var ErrBlobContent = errors.New("its content does not match its hash")
+
 // BlobStream is like [Writer.Stream] for a stream that has blobs enabled.
 func (w *Writer) BlobStream(s store.Stream) error {
 	record := recordOf(s)
@@ -111,7 +114,7 @@ func (r *Reader) readBlob(body []byte) (Record, error) {
 
 	if sha256.Sum256(content) != want {
 		if !r.salvage {
-			return Record{}, r.corrupt(nil, "the content of blob %s does not match its hash", b.ID)
+			return Record{}, r.corrupt(ErrBlobContent, "blob %s", b.ID)
 		}
 		r.salvaged = true
 		b.Data = nil

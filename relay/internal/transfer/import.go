@@ -338,8 +338,10 @@ func toImportError(err error) error {
 	if !ok {
 		return err
 	}
-	return &console.ImportError{
-		Reason: corruption.Error(), Err: corruption,
-		Todo: "nothing was changed; export the stream again, or copy the file again",
+
+	todo := "nothing was changed; export the stream again, or copy the file again"
+	if errors.Is(err, archive.ErrBlobContent) {
+		todo += `; if it is the last copy, read the rest with "hearth restore --force --data EMPTY_FOLDER FILE", and export from there`
 	}
+	return &console.ImportError{Reason: corruption.Error(), Err: corruption, Todo: todo}
 }

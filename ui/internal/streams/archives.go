@@ -16,6 +16,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
@@ -50,7 +51,13 @@ func (v *Screen) exportStream(s console.Stream) {
 				})
 				return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 			})
-			return fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path), err
+			result := fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path)
+
+			lost, _ := v.env.Console.LostBlobs(ctx, admin.StreamName(s.StreamRef)) // Overview reports them too
+			if len(lost) > 0 {
+				result += "\nSome stored files are corrupt, so the file has only what is left of them. Choose Repair on Overview, and export again."
+			}
+			return result, err
 		})
 	})
 }
