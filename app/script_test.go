@@ -44,6 +44,7 @@ import (
 //	stall URL STREAM         start a write and never send its body
 //	poke FILE OFFSET HEX     overwrite bytes
 //	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
+//	findblob STORE TEXT NAME set $NAME to the path of a blob
 //	newest FOLDER NAME       set $NAME to the newest backup in a folder
 //	pushserver NAME          serve as ntfy and Gotify; set $NAME and $NAME_port; write NAME.log
 //	bucket NAME ARG...       serve or change a bucket; see bucketCommand
@@ -85,7 +86,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"serve": cmdServe, "shutdown": cmdShutdown, "forcestop": cmdForceStop, "crash": cmdCrash,
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
-			"newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
+			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt,
 		},
 	})
@@ -314,6 +315,19 @@ func cmdReplace(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("%s does not contain %q", args[0], args[1])
 	}
 	ts.Check(os.WriteFile(path, bytes.ReplaceAll(data, []byte(args[1]), []byte(args[2])), 0o600))
+}
+
+// cmdFindBlob sets a variable to the path of a blob in a store.
+func cmdFindBlob(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: findblob STORE TEXT NAME")
+	}
+	list, err := filepath.Glob(filepath.Join(ts.MkAbs(args[0]), "*", "*", fmt.Sprintf("%x", sha256.Sum256([]byte(args[1])))))
+	ts.Check(err)
+	if len(list) != 1 {
+		ts.Fatalf("%s has %d such blobs", args[0], len(list))
+	}
+	ts.Setenv(args[2], list[0])
 }
 
 func cmdOccupy(ts *testscript.TestScript, neg bool, args []string) {

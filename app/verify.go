@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"hearth/app/internal/config"
@@ -21,13 +22,20 @@ type verifyCommand struct {
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to verify (default: all data)."`
 	Space  string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
 	JSON   bool   `help:"Print JSON."`
+
+	Repair   bool   `help:"Replace missing and corrupt blobs by sound copies from the backups."`
+	From     string `help:"Also search this backup folder or file on the relay's computer, or s3://BUCKET/PREFIX instead of the off-site bucket." placeholder:"BACKUP" type:"path"`
+	Identity string `help:"Recovery file for encrypted backups that are not incremental. The relay must be stopped." placeholder:"FILE" type:"path"`
+	bucketFlags
 }
 
 // Help returns the detailed help text.
 func (verifyCommand) Help() string {
-	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Nothing is repaired or changed.
+	return `Recomputes the hash chain of each stream from its first entry and the hash of each blob, and checks the database for consistency. Without --repair, nothing is changed.
 
-The exit code is 0 if all data is intact and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
+With --repair, it then searches the backup folder and the off-site bucket for the missing and corrupt blobs. It replaces a blob only by a copy that has the right hash, and changes no backup. Corrupt entries need a restore.
+
+The exit code is 0 if all data is intact, or has been repaired, and 1 if any is corrupt. Each corrupt stream is listed with its first bad position.
 
 A running relay verifies while it serves. It stops serving corrupt streams; the others keep working. The data of a stopped relay is read directly.
 
@@ -35,48 +43,79 @@ Examples:
 
   hearth verify
   hearth verify notes
+  hearth verify --repair
+  hearth verify --repair --from /media/stick/hearth
   hearth verify --json --data /srv/hearth`
 }
 
 // errCorrupt reports that verification found corrupt data.
 var errCorrupt = errors.New("the data is corrupt")
 
+// Validate refuses flags that only a repair uses.
+func (c verifyCommand) Validate() error {
+	if !c.Repair && (c.From != "" || c.Identity != "" || c.bucketFlags != bucketFlags{}) {
+		return errors.New("--from, --identity, --endpoint and --region need --repair")
+	}
+	return nil
+}
+
 // Run verifies the stored data.
 func (c verifyCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.verify(ctx, o, out) })
+	if c.Repair {
+		return c.runRepair(ctx, out)
+	}
+
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		v, err := c.verify(ctx, o)
+		if err != nil {
+			return err
+		}
+
+		if c.JSON {
+			err = terminal.PrintJSON(out, consolehttp.VerificationOf(v))
+		} else {
+			err = c.printVerification(out, v, admin.Repair{})
+		}
+		return verdict(v.Sound(), err)
+	})
 }
 
-func (c verifyCommand) verify(ctx context.Context, r admin.Reader, out io.Writer) error {
-	var only console.StreamRef
-	if c.Stream != "" {
-		only = console.StreamRef{Space: c.Space, Name: c.Stream}
+// only returns the selected stream, or zero for all.
+func (c verifyCommand) only() console.StreamRef {
+	if c.Stream == "" {
+		return console.StreamRef{}
 	}
+	return console.StreamRef{Space: c.Space, Name: c.Stream}
+}
+
+func (c verifyCommand) verify(ctx context.Context, r admin.Reader) (console.Verification, error) {
 	bar := terminal.NewProgressBar(os.Stderr)
-	v, err := r.Verify(ctx, only, bar.Show)
-	bar.Clear()
-	switch {
-	case errors.Is(err, console.ErrNotFound):
-		return streamNotFound(only)
-	case err != nil:
-		return err
-	case c.JSON:
-		err = terminal.PrintJSON(out, consolehttp.VerificationOf(v))
-	default:
-		err = printVerification(out, v, only)
+	defer bar.Clear()
+
+	v, err := r.Verify(ctx, c.only(), bar.Show)
+	if errors.Is(err, console.ErrNotFound) {
+		err = streamNotFound(c.only())
 	}
-	if err == nil && !v.Sound() {
-		err = &terminal.PrintedError{Err: errCorrupt}
-	}
-	return err
+	return v, err
 }
 
-func printVerification(out io.Writer, v console.Verification, only console.StreamRef) error {
+// verdict returns the command's error once it has printed its result.
+func verdict(sound bool, printErr error) error {
+	if printErr == nil && !sound {
+		return &terminal.PrintedError{Err: errCorrupt}
+	}
+	return printErr
+}
+
+func (c verifyCommand) printVerification(out io.Writer, v console.Verification, repair admin.Repair) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {
-	case only != (console.StreamRef{}):
+	case c.Stream != "":
 	case v.Whole:
 		fmt.Fprintln(t, "file\tall database pages checked")
+	case c.Repair:
+		fmt.Fprintln(t, "file\tdatabase pages not checked during a repair")
 	default:
 		fmt.Fprintln(t, "file\tdatabase pages not checked while the relay runs; backups are verified in full")
 	}
@@ -86,10 +125,22 @@ func printVerification(out io.Writer, v console.Verification, only console.Strea
 	for _, f := range v.Faults {
 		fmt.Fprintf(t, "CORRUPT\t%s\n", terminal.Printable(f))
 	}
-	if v.Sound() {
-		fmt.Fprintln(t, "result\tintact: all hash chains are valid and complete")
-	} else {
+	printRepair(t, repair)
+
+	lostBlobs := slices.ContainsFunc(v.Faults, admin.IsBlobFault)
+	v.Faults = slices.DeleteFunc(slices.Clone(v.Faults), admin.IsBlobFault)
+	switch {
+	case !v.Sound() && len(repair.Streams) > 0:
+		fmt.Fprintln(t, "result\tcorrupt: a repair only replaces blobs; restore an earlier backup, or export the intact streams")
+	case !v.Sound():
 		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; restore an earlier backup, or export the intact streams")
+	case lostBlobs:
+		fmt.Fprintln(t, "result\tcorrupt: nothing was changed; run hearth verify --repair to take sound copies from the backups")
+	case !repair.Complete():
+		fmt.Fprintln(t, "result\tcorrupt: sync a computer that has the files, or search another backup with --from;")
+		fmt.Fprintln(t, "\tto give up what has no copy, run hearth cleanup DIR --give-up")
+	default:
+		fmt.Fprintln(t, "result\tintact: all hash chains are valid and complete")
 	}
 	return t.Flush()
 }

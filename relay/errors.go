@@ -102,5 +102,5 @@ func (e *IncompleteError) Error() string {
 	if e.DamagedFile {
 		return fmt.Sprintf("%s, but the folders %q may lose some files", damaged, names)
 	}
-	return fmt.Sprintf("the backup lacks sound copies of files of the folders %q; an incremental backup needs the folder %s beside it", names, backup.BlobsFolder)
+	return fmt.Sprintf("the backup lacks files of the folders %q, or they are damaged; an incremental backup needs the folder %s beside it", names, backup.BlobsFolder)
 }

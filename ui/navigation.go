@@ -41,6 +41,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showTitle(foldersTitle)
 	case shell.UndoMassChange, shell.DismissMassChanges:
 		v.folders.Follow(l)
+	case shell.RepairBlobs:
+		shell.ShowRepair(v.env, v.window)
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(settings.LogTab)

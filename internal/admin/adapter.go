@@ -39,6 +39,7 @@ func Adapt(c console.Relay) (Owner, Missing) {
 		Publisher:      part[console.Publisher](c, client, &m.Publisher),
 		Sharing:        part[console.Sharing](c, client, &m.Sharing),
 		Blobs:          part[Blobs](c, client, new(bool)),
+		Repairer:       part[Repairer](c, client, new(bool)),
 		Administrators: part[Administrators](c, client, new(bool)),
 		fallback:       fallback{client},
 	}
@@ -69,6 +70,7 @@ type adapter struct {
 	console.Publisher
 	console.Sharing
 	Blobs
+	Repairer
 	Administrators
 	fallback
 }

@@ -35,6 +35,7 @@ type Service interface {
 	Editor
 	Inbox
 	Blobs
+	Repairer
 
 	console.ActionTester
 	console.Archives
@@ -94,6 +95,10 @@ type Reader interface {
 type StoppedEditor interface {
 	Editor
 	Inbox
+	Repairer
+
+	// Verify is like that of a running relay: it records which blobs are lost.
+	Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error)
 
 	// ServerName is relay.ServerName for a caller that holds the data folder's lock.
 	ServerName(tlsCert, tlsKey string) (string, error)

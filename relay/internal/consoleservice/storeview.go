@@ -255,6 +255,9 @@ func (sv StoreView) verify(ctx context.Context, only console.StreamRef, progress
 	if err != nil && v.Sound() { // corruption matters more than an outage
 		return v, fmt.Errorf("the entries are intact, but the blobs cannot be checked: %w", err)
 	}
+	if err != nil && len(result.Lost) > 0 { // repairing those must not make the result look sound
+		v.Faults = append(v.Faults, fmt.Sprintf("Some blobs cannot be checked: %v.", err))
+	}
 	return v, ctx.Err()
 }
 

@@ -74,4 +74,5 @@ const (
 	ToSyncedFolders
 	UndoMassChange // opens a dialog
 	DismissMassChanges
+	RepairBlobs // opens a dialog
 )

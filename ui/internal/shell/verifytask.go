@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -95,7 +97,12 @@ func verifySummary(v console.Verification, stream console.StreamRef) (text strin
 	for _, f := range v.Faults {
 		parts = append(parts, format.Sentence(f))
 	}
-	return strings.Join(append(parts, "Nothing was changed. Copy the data folder, then restore a backup."), " "), theme.ColorNameError
+
+	advice := "Nothing was changed. Copy the data folder, then restore a backup."
+	if len(v.Damaged) == 0 && !slices.ContainsFunc(v.Faults, func(f string) bool { return !admin.IsBlobFault(f) }) {
+		advice = "Nothing was changed. Choose Repair on Overview to take sound copies from the backups."
+	}
+	return strings.Join(append(parts, advice), " "), theme.ColorNameError
 }
 
 // elapsedSuffix formats a duration for the summary. It is empty below one second.

@@ -19,6 +19,9 @@ func TestVerifySummary(t *testing.T) {
 		"1 stream is corrupt and marked in the stream list. Nothing was changed. Copy the data folder, then restore a backup.": {
 			v: console.Verification{Damaged: corrupt},
 		},
+		`Stream "a" has missing or corrupt blobs: 1. Nothing was changed. Choose Repair on Overview to take sound copies from the backups.`: {
+			v: console.Verification{Faults: []string{`Stream "a" has missing or corrupt blobs: 1.`}},
+		},
 		"The index is wrong. Nothing was changed. Copy the data folder, then restore a backup.": {
 			v: console.Verification{Faults: []string{"The index is wrong."}},
 		},

@@ -1,0 +1,70 @@
+package admin
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"hearth/relay/console"
+)
+
+// Repairer replaces the lost blobs of a running or stopped relay.
+type Repairer interface {
+	// RepairBlobs searches the backups for the blobs that verification has found missing or
+	// corrupt. It changes no backup, and replaces a copy on the relay only by a sound one.
+	RepairBlobs(ctx context.Context, r RepairRequest) (Repair, error)
+}
+
+// RepairRequest selects what to repair, and where to search besides the backups in the settings.
+type RepairRequest struct {
+	Stream StreamName `json:"stream,omitzero"` // zero for all streams
+
+	// Paths are absolute paths of backup folders or files, on the relay's computer.
+	Paths []string `json:"paths,omitempty"`
+
+	// Bucket replaces the off-site bucket if it has a URL. Otherwise it can supply its key.
+	Bucket console.Bucket `json:"bucket,omitzero"`
+
+	// Identities is the content of a recovery file. It is never sent to a running relay.
+	Identities []byte `json:"-"`
+}
+
+// Repair is the result of a repair.
+type Repair struct {
+	Streams []RepairedStream `json:"streams,omitempty"` // those that had lost blobs
+	Sources []RepairSource   `json:"sources,omitempty"` // in the order of the search
+}
+
+// Complete reports whether no blob is lost any more.
+func (r Repair) Complete() bool {
+	return !slices.ContainsFunc(r.Streams, func(s RepairedStream) bool { return s.Remaining() > 0 })
+}
+
+// RepairedStream counts the lost blobs of a stream by their state after a repair.
+type RepairedStream struct {
+	StreamName
+	Repaired int `json:"repaired"`
+	Corrupt  int `json:"corrupt"` // the relay serves their intact pieces
+	Missing  int `json:"missing"`
+}
+
+// Remaining returns the number of blobs that are still lost.
+func (s RepairedStream) Remaining() int { return s.Corrupt + s.Missing }
+
+// RepairSource is a backup folder, file or bucket that a repair has searched.
+type RepairSource struct {
+	Location string `json:"location"`
+	Repaired int    `json:"repaired"`
+	Problem  string `json:"problem,omitempty"` // why it was not searched in full
+}
+
+// IsBlobFault reports whether a fault of a [console.Verification] is about lost blobs, which a
+// repair may replace. The released type has no field for that.
+func IsBlobFault(fault string) bool { return strings.Contains(fault, `" has missing or corrupt blobs: `) }
+
+var repairBlobs = declare(Route{Pattern: "POST /blobs/repair", Slow: true}, Owner.RepairBlobs)
+
+// RepairBlobs implements [Owner].
+func (c Client) RepairBlobs(ctx context.Context, r RepairRequest) (Repair, error) {
+	return repairBlobs.call(ctx, c, r)
+}
