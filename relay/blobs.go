@@ -20,8 +20,8 @@ func newBlobService(ctx context.Context, dir string, live *transfer.LiveBlobs, d
 
 	return &blobstore.Service{
 		Store: live.Store, Database: db, Disk: disk,
-		Protected: func(s blobstore.Stream) (map[protocol.BlobID]bool, error) {
-			return transfer.ProtectedBlobs(dir, s)
+		Protected: func(ctx context.Context, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
+			return transfer.ProtectedBlobs(ctx, dir, s)
 		},
 	}
 }

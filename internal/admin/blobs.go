@@ -19,6 +19,9 @@ type Blobs interface {
 
 	// LostBlobs lists the missing and corrupt blobs of a stream, which clients do not see.
 	LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
+
+	// ProtectedBlobs lists the blobs of a stream that the data from before a restore needs.
+	ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
 }
 
 // MaxDeletion is the maximum number of blobs in a BlobDeletion.
@@ -70,4 +73,11 @@ var lostBlobs = declare(Route{Pattern: "POST /blobs/lost", MaxBody: maxSmallRequ
 // LostBlobs implements [Owner].
 func (c Client) LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
 	return lostBlobs.call(ctx, c, stream)
+}
+
+var protectedBlobs = declare(Route{Pattern: "POST /blobs/protected", MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.ProtectedBlobs)
+
+// ProtectedBlobs implements [Owner].
+func (c Client) ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
+	return protectedBlobs.call(ctx, c, stream)
 }

@@ -26,7 +26,7 @@ type Service struct {
 	Disk func() (free, total uint64)
 
 	// Protected, if set, returns those blobs of a stream that Delete must keep.
-	Protected func(s Stream) (map[protocol.BlobID]bool, error)
+	Protected func(ctx context.Context, s Stream) (map[protocol.BlobID]bool, error)
 
 	// mu is locked to delete blobs, and read-locked to record one.
 	mu       sync.RWMutex
@@ -186,7 +186,7 @@ func (svc *Service) Hold() (release func()) {
 // returns their size in bytes. It ignores unknown blobs.
 func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID) (freed int64, err error) {
 	if svc.Protected != nil {
-		protected, err := svc.Protected(s)
+		protected, err := svc.Protected(ctx, s)
 		if err != nil {
 			return 0, fmt.Errorf("finding the protected blobs: %w", err)
 		}

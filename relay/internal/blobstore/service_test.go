@@ -154,7 +154,7 @@ func TestDeleteWaitsAndProtects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		ids := []protocol.BlobID{f.put("protected"), f.put("old")}
-		f.Protected = func(blobstore.Stream) (map[protocol.BlobID]bool, error) {
+		f.Protected = func(context.Context, blobstore.Stream) (map[protocol.BlobID]bool, error) {
 			return map[protocol.BlobID]bool{ids[0]: true}, nil
 		}
 

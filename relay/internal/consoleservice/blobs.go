@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -133,4 +134,15 @@ func (svc *Service) LostBlobs(ctx context.Context, stream admin.StreamName) (ids
 		}
 	}
 	return ids, err
+}
+
+// ProtectedBlobs implements [admin.Service].
+func (svc *Service) ProtectedBlobs(ctx context.Context, stream admin.StreamName) ([]protocol.BlobID, error) {
+	s, err := svc.Store.Stream(ctx, store.Ref(stream))
+	if err != nil {
+		return nil, mapNotFound(err)
+	}
+
+	ids, err := svc.relay.Blobs.Protected(ctx, blobstore.StreamOf(s))
+	return slices.SortedFunc(maps.Keys(ids), blobstore.CompareIDs), err
 }

@@ -19,7 +19,8 @@ import (
 )
 
 // AdoptedBlobs are the blobs of one stream that the latest restore found in the store, but
-// not in the backup. The data that it moved aside needs them.
+// not in the backup. The data that it moved aside needs them. If that data is unreadable, they
+// are all blobs of the stream.
 type AdoptedBlobs struct {
 	store.Ref                   // zero if the old data was unreadable and the backup lacks the stream
 	Dir       string            // in the blob store
@@ -49,17 +50,6 @@ func ReadAdopted(dir string) (list []AdoptedBlobs, err error) {
 func hasAside(dir string) bool {
 	list, err := dirsWithPrefix(dir, asidePrefix)
 	return err != nil || len(list) > 0
-}
-
-// ProtectedBlobs returns the blobs of a stream that must not be deleted, because a
-// before-restore folder in dir needs them.
-func ProtectedBlobs(dir string, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
-	if !hasAside(dir) {
-		return nil, nil
-	}
-
-	list, err := ReadAdopted(dir)
-	return adoptedIDs(list, s.Dir()), err
 }
 
 func adoptedIDs(list []AdoptedBlobs, dir string) map[protocol.BlobID]bool {
@@ -120,7 +110,7 @@ func (r *RestoreJob) adopt(ctx context.Context, dir string, restored []blobstore
 	earlier := adoptedIDs(r.blobs.earlier, dir)
 	a := AdoptedBlobs{Ref: r.blobs.names[dir], Dir: dir}
 	for _, id := range slices.SortedFunc(maps.Keys(sizes), blobstore.CompareIDs) {
-		if inBackup[id] && !earlier[id] {
+		if inBackup[id] && !earlier[id] && r.Unreadable == nil {
 			continue
 		}
 

@@ -197,15 +197,15 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 			!strings.Contains(o.Warnings[0].Advice, videos.Dir()) || strings.Contains(o.Warnings[0].Advice, "erase") {
 			t.Errorf("adopted %d bytes with the warnings %v, want %d and the directory of videos", o.AdoptedBytes, o.Warnings, size)
 		}
-		got, err := transfer.ProtectedBlobs(r.dir, photos)
-		if err != nil || len(got) != len(protected) || len(got) > 0 && !got[blobID(protected[0])] {
+		got, err := transfer.ProtectedBlobs(t.Context(), r.dir, photos)
+		if err != nil || len(got) != len(protected) || slices.ContainsFunc(protected, func(c string) bool { return !got[blobID(c)] }) {
 			t.Errorf("ProtectedBlobs = %v, %v; want %q", got, err, protected)
 		}
 	}
 
 	first := relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
 	r.want(map[string][]string{"photos": {"corrupt", "missing", "newer"}})
-	wantAdopted(len("newer"+"film"), "newer")
+	wantAdopted(len("newer"+"film"), "newer", "corrupt", "missing")
 
 	// The old data can still be backed up with its blobs, which undoes the restore.
 	undone := newBlobRelay(t)
@@ -215,7 +215,7 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 	// A second restore keeps what the first one's folder needs.
 	second := relaytest.Restore(t, relay.Restore{File: r.backUp(backup.Plan{})}, r.dir)
 	r.must(os.RemoveAll(second.Aside))
-	wantAdopted(len("newer"+"film"), "newer")
+	wantAdopted(len("newer"+"film"), "newer", "corrupt", "missing")
 
 	r.must(os.RemoveAll(first.Aside))
 	wantAdopted(len("film"))
@@ -245,9 +245,9 @@ func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
 	deletion := admin.BlobDeletion{
 		Space: "default", Stream: "photos", Retirement: srv.Cursor(t, "photos"), IDs: []protocol.BlobID{blobID("old"), blobID("newer")},
 	}
-	for _, want := range []string{"old", "newer"} {
+	for _, want := range []string{"", "old" + "newer"} {
 		if freed, err := owner.DeleteBlobs(t.Context(), deletion); err != nil || freed != int64(len(want)) {
-			t.Errorf("DeleteBlobs = %d, %v; want only %q deleted", freed, err, want)
+			t.Errorf("DeleteBlobs = %d, %v; want %d", freed, err, len(want))
 		}
 		r.must(os.RemoveAll(aside))
 	}
@@ -255,7 +255,7 @@ func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
 
 func TestRestoreAdoptsWithoutDatabase(t *testing.T) {
 	r := newBlobRelay(t)
-	r.put("photos", "old")
+	photos := r.put("photos", "old")
 	file := r.backUp(backup.Plan{Incremental: true})
 	r.put("photos", "newer")
 	r.must(os.WriteFile(filepath.Join(r.dir, "hearth.db"), []byte("garbage"), 0o600))
@@ -263,6 +263,11 @@ func TestRestoreAdoptsWithoutDatabase(t *testing.T) {
 
 	relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
 	r.want(map[string][]string{"photos": {"newer", "old"}})
+
+	// The old database may yet be repaired.
+	if got, err := transfer.ProtectedBlobs(t.Context(), r.dir, photos); err != nil || len(got) != 2 {
+		t.Errorf("ProtectedBlobs = %v, %v; want both", got, err)
+	}
 }
 
 func TestRestoreLackingBlobs(t *testing.T) {
