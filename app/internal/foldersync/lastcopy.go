@@ -8,8 +8,6 @@ import (
 	"maps"
 	"slices"
 
-	"zombiezen.com/go/sqlite"
-
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -134,16 +132,13 @@ func (r *replica) examineRetired(ctx context.Context, holders map[hash][]client.
 	}
 
 	var blobs []client.BlobID
-	err := r.index.query("SELECT announcement FROM blobs WHERE retired", func(s *sqlite.Stmt) error {
-		var a announcement
-		err := readColumn(s, 0, &a)
+	err := r.index.retiredBlobs(func(a announcement) {
 		for _, p := range a.Pieces {
 			if ids, wanted := holders[p.Hash]; wanted {
 				holders[p.Hash] = append(ids, a.ID)
 				blobs = append(blobs, a.ID)
 			}
 		}
-		return err
 	})
 	if err != nil {
 		return err

@@ -275,7 +275,7 @@ func TestDeletionsShareOneCheck(t *testing.T) {
 }
 
 func TestLocalFileReplacesALostHead(t *testing.T) {
-	forEachLoss(t, func(t *testing.T, w *world, a, b *computer, lose func(string)) {
+	forEachLoss(t, func(_ *testing.T, w *world, a, b *computer, lose func(string)) {
 		a.apply(files{"doc": "lost edit"})
 		lose("lost edit")
 		a.apply(files{"new": "lost file", "dir": "another"})
