@@ -1,6 +1,7 @@
 package relay_test
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,23 @@ import (
 	"hearth/relay/protocol"
 )
 
+func (r blobRelay) askAbout(blobs ...string) string {
+	var ids []string
+	for _, data := range blobs {
+		ids = append(ids, blobID(data).String())
+	}
+	return r.do("GET", strings.Replace(r.path, "/streams/", "/checks/", 1)+"?ids="+strings.Join(ids, ","), nil)
+}
+
+func (r blobRelay) wantCondition(data string, want protocol.BlobCondition) {
+	r.t.Helper()
+	var got protocol.BlobCheck
+	r.check(cbor.Unmarshal([]byte(r.askAbout(data)[4:]), &got))
+	if !slices.Equal(got.Conditions, []protocol.BlobCondition{want}) {
+		r.t.Errorf("%s: got %v, want %d", data, got.Conditions, want)
+	}
+}
+
 func TestBlobCheck(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
@@ -22,30 +40,33 @@ func TestBlobCheck(t *testing.T) {
 	r.check(os.WriteFile(r.file("corrupt"), []byte("Corrupt"), 0o600))
 	r.check(os.Remove(r.file("missing")))
 
-	ask := func(blobs ...string) string {
-		var ids []string
-		for _, data := range blobs {
-			ids = append(ids, blobID(data).String())
-		}
-		return r.do("GET", strings.Replace(r.path, "/streams/", "/checks/", 1)+"?ids="+strings.Join(ids, ","), nil)
-	}
-
-	for data, want := range map[string]protocol.BlobCondition{
-		"intact": protocol.BlobIntact, "corrupt": protocol.BlobCorrupt, "missing": protocol.BlobMissing, "never stored": protocol.BlobUnknown,
-	} {
-		var got protocol.BlobCheck
-		r.check(cbor.Unmarshal([]byte(ask(data)[4:]), &got))
-		if !slices.Equal(got.Conditions, []protocol.BlobCondition{want}) {
-			t.Errorf("%s: got %v, want %d", data, got.Conditions, want)
-		}
-	}
+	r.wantCondition("intact", protocol.BlobIntact)
+	r.wantCondition("corrupt", protocol.BlobCorrupt)
+	r.wantCondition("missing", protocol.BlobMissing)
+	r.wantCondition("never stored", protocol.BlobUnknown)
 	r.wantListed("intact")
 
-	r.want(ask(), "400 bad_request")
-	r.want(ask(make([]string, protocol.MaxCheckBlobs)...), "200")
-	r.want(ask(make([]string, protocol.MaxCheckBlobs+1)...), "400 bad_request")
+	r.want(r.askAbout(), "400 bad_request")
+	r.want(r.askAbout(make([]string, protocol.MaxCheckBlobs)...), "200")
+	r.want(r.askAbout(make([]string, protocol.MaxCheckBlobs+1)...), "400 bad_request")
 
 	r.check(os.Rename(filepath.Join(r.dir, "blobs"), filepath.Join(r.dir, "unmounted")))
-	r.want(ask("intact"), "503 busy")
-	r.want(ask("never stored"), "503 busy")
+	r.want(r.askAbout("intact"), "503 busy")
+	r.want(r.askAbout("never stored"), "503 busy")
+}
+
+func TestBlobCheckInABucket(t *testing.T) {
+	t.Parallel()
+	r := startBucketRelay(t, "intact", "missing")
+	r.s3.Delete(r.key("missing"))
+	r.s3.Intercept(func(_ http.ResponseWriter, req *http.Request) bool {
+		if req.Method == http.MethodGet && strings.HasSuffix(req.URL.Path, blobID("intact").String()) {
+			t.Error("the check has downloaded a blob")
+		}
+		return false
+	})
+
+	r.wantCondition("intact", protocol.BlobIntact)
+	r.wantCondition("missing", protocol.BlobMissing)
+	r.wantListed("intact")
 }

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -41,7 +42,7 @@ func flipBit(name string, at place) error {
 	if err != nil {
 		return err
 	}
-	data[at.offset+at.length/2] ^= 1
+	data[at.offset+at.length/2]++ // unlike a toggle, a second time does not undo it
 	return os.WriteFile(name, data, 0o600)
 }
 
@@ -86,6 +87,25 @@ func TestDamageCostsOnlyItsPieces(t *testing.T) {
 		syncAll(a, c)
 		wantFiles(all, c)
 	}
+}
+
+func TestBadSectorCostsOnlyItsPiece(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, files{"1": "before", "2": "on the sector", "3": "after"})
+	name, at := w.piece(a, "on the sector")
+	check(t, flipBit(name, at))
+
+	c := w.computer("c")
+	c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
+		var first, last int64
+		fmt.Sscanf(req.Header.Get("Range"), "bytes=%d-%d", &first, &last)
+		if strings.HasSuffix(req.URL.Path, at.blob.String()) && first <= at.offset && at.offset <= last {
+			panic(http.ErrAbortHandler)
+		}
+		return false
+	})
+	c.wantProblems(map[string]string{"2": "lost"})
+	wantFiles(files{"1": "before", "3": "after"}, c)
 }
 
 func TestHistoryReadsADamagedBlob(t *testing.T) {

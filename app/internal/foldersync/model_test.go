@@ -8,9 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -74,17 +72,21 @@ type model struct {
 	purged    map[string]bool // contents that a purge has selected
 	removed   map[string]bool // those of them that have left the relay, and must stay away
 	repaired  bool            // no blob of a current file is lost
+	unnoticed bool            // a blob may be damaged, although the relay lists it
 	contents  []string        // all that were written
 }
 
 func (m *model) fault() {
 	switch n := m.random.IntN(120); {
 	case n < 3 && m.faults.restores:
+		m.notice()
 		m.backUpOrRestore()
 	case n < 3:
 	case n < 9 && m.faults.cleanups:
+		m.notice()
 		m.cleanUp()
 	case n == 10:
+		m.notice()
 		m.rewind()
 	case n == 9 && m.faults.lostBlobs:
 		m.loseBlob()
@@ -107,24 +109,35 @@ func (m *model) rewind() {
 	c.rewind(admin.Rewind{Path: ".", Before: len(changes) - m.random.IntN(3)})
 }
 
-// loseBlob deletes the blob of a current file.
+// loseBlob deletes or damages the blob of a current file. The relay may not notice it at once.
 func (m *model) loseBlob() {
 	c := m.computers[m.random.IntN(3)]
 	f, err := c.db.file(m.existingPath(c))
 	check(m.t, err)
-	names, _ := m.blobFiles()
+
+	damage := []damage{removeBlob, flipBit, flipBit}[m.random.IntN(3)]
 	for _, part := range f.head.Chunks {
 		at, _, err := c.newReplica().locate(part.Hash)
 		check(m.t, err)
-		for _, name := range names {
-			if strings.HasSuffix(at.blob.String(), filepath.Base(name)) {
-				check(m.t, os.Remove(name))
-			}
+		if name := m.blobFile(at); name != "" {
+			check(m.t, damage(name, at))
 		}
 	}
+
 	clear(m.synced)
 	m.repaired = false
-	m.verify()
+	m.unnoticed = true
+	if m.random.IntN(2) == 0 {
+		m.notice()
+	}
+}
+
+// notice makes the relay find the damage, as its daily verification does.
+func (m *model) notice() {
+	if m.unnoticed {
+		m.verify()
+	}
+	m.unnoticed = false
 }
 
 // cleanUp runs a clean-up that may be killed, or may race with a sync.
@@ -168,7 +181,7 @@ func (m *model) cleanUp() {
 	runUntilKilled(func() {
 		// The other computer's new version can need a chunk that was to be dropped.
 		if _, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, policy), nil); disturb != 1 || !errors.Is(err, errPurgeIncomplete) {
-			check(m.t, err)
+			m.checkCleanup(err)
 		}
 	})
 
@@ -176,6 +189,17 @@ func (m *model) cleanUp() {
 	queued := slices.ContainsFunc(m.computers, func(c *computer) bool { n, _, _ := c.client.Queued(); return n > 0 })
 	if !queued && !m.faults.restores {
 		m.noteRemoved(cleanup.log)
+	}
+}
+
+// checkCleanup accepts an incomplete purge while a blob is damaged. That blob stays as long as a
+// kept version needs a piece of it that cannot be copied.
+func (m *model) checkCleanup(err error) {
+	m.t.Helper()
+	lost, lostErr := m.LostBlobs(m.t.Context(), "notes")
+	check(m.t, lostErr)
+	if len(lost) == 0 || !errors.Is(err, errPurgeIncomplete) {
+		check(m.t, err)
 	}
 }
 
@@ -316,6 +340,7 @@ func (m *model) backUpOrRestore() {
 
 // converge syncs until nothing is sent, and checks the folders.
 func (m *model) converge() {
+	m.notice()
 	for round, busy := 0, true; busy; round++ {
 		if round == 6 {
 			m.t.Fatal("the folders do not converge")
@@ -345,7 +370,10 @@ func (m *model) converge() {
 	}
 
 	if m.faults.cleanups {
-		m.runCleanup(a, Policy{Marked: true}) // completes the purges
+		cleanup := m.openCleanup(a)
+		_, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, Policy{Marked: true}), nil) // completes the purges
+		m.checkCleanup(err)
+		check(m.t, cleanup.Close())
 		m.noteRemoved(a.newReplica())
 	}
 
@@ -357,8 +385,8 @@ func (m *model) converge() {
 	}
 }
 
-// shared returns the paths in a folder, without the purged files and the directories that
-// only they keep.
+// shared returns the paths in a folder, without the files that are reported as purged or deleted,
+// and the directories that only they keep.
 func (m *model) shared(c *computer) files {
 	found := c.files()
 	for name := range maps.Clone(found) {
@@ -367,7 +395,7 @@ func (m *model) shared(c *computer) files {
 		}
 	}
 	for name, err := range c.problems {
-		if errors.Is(err, errOccupied) || m.purged[found[name]] {
+		if isAny(err, errOccupied, errDeleted) || m.purged[found[name]] {
 			delete(found, name)
 		}
 	}
