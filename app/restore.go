@@ -24,7 +24,7 @@ type restoreCommand struct {
 	File string `arg:"" help:"Backup file, or s3://BUCKET/PREFIX[/NAME]." type:"path"`
 	bucketFlags
 	Identity string `help:"Recovery file, or secret key file from age-keygen, for an encrypted backup." placeholder:"FILE" type:"path"`
-	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or the backup lacks blobs. The current data is moved aside."`
+	Force    bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
 }
 
 // Help returns the detailed help text.
@@ -33,7 +33,7 @@ func (restoreCommand) Help() string {
 
 From a bucket, it restores the newest backup unless the address ends with the name of one. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
 
-An incremental backup needs the folder backup-blobs beside it. A backup that lacks some of its blobs requires --force.
+An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
 
 Existing data is never removed: it is moved to before-restore-TIME in the data folder. If it is newer than the backup or differs from it, the restore requires --force. Each stream is listed with one of these results:
 
@@ -125,7 +125,10 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}
 	for _, ref := range result.LackingBlobs {
-		fmt.Fprintf(t, "MISSING\t%s lacks blobs; computers that have the files upload them again\n", describeStream(ref))
+		fmt.Fprintf(t, "MISSING\t%s has missing or corrupt blobs; run hearth verify --repair, or sync a computer that has the files\n", describeStream(ref))
+	}
+	if result.DamagedFile {
+		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -165,7 +168,8 @@ func (c restoreCommand) explainError(out io.Writer, folder string, err error) er
 		if err := printStreamChanges(out, incomplete.Streams); err != nil {
 			return err
 		}
-		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force to restore without those files")
+		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
+			"which restores everything else and keeps the damaged blobs, marked as corrupt")
 	}
 	if errors.Is(err, backup.ErrKeyFile) {
 		return fmt.Errorf("%s: %w", c.Identity, err)

@@ -195,7 +195,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, errors.Join(err, r.store.Close())
 	}
 	r.liveBlobs = transfer.OpenBlobs(dir, r.store)
-	if !blobstore.Remote(r.liveBlobs.Store) {
+	if blobstore.PropertiesOf(r.liveBlobs.Store).OnDisk {
 		if err := transfer.ForgetBucket(dir); err != nil {
 			return nil, errors.Join(err, r.store.Close())
 		}

@@ -46,7 +46,7 @@ func TestBackupContents(t *testing.T) {
 	if c.Relay != relayID || c.Version != "1.2.3" || !c.Made.Equal(created.Made) {
 		t.Errorf("unexpected manifest %+v", c.Manifest)
 	}
-	if diff := cmp.Diff([]archive.File{{Name: "encrypted", Data: []byte("false")}}, c.Files); diff != "" {
+	if diff := cmp.Diff([]archive.File{{Name: "encrypted", Data: []byte("false")}}, c.Files[:1]); diff != "" {
 		t.Error(diff)
 	}
 	info, err := os.Stat(filepath.Join(folder, created.Name))

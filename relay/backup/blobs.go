@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"hearth/internal/bucket"
 	"hearth/relay/archive"
@@ -98,14 +99,18 @@ type blobJob struct {
 	count, size  uint64 // of all blobs when the backup starts
 	held, copied uint64 // bytes
 	lost         int
-	unrepaired   bool // a lock protects a damaged copy, so the next backup rechecks the same share
+	loss         uint64 // see entry.Loss
+	unrepaired   bool   // a lock protects a damaged copy, so the next backup rechecks the same share
+
+	salvaged         int64             // bytes of damaged blobs in the file
+	recheck, damaged []protocol.BlobID // copies that the last backup and this one found damaged
 }
 
 // planBlobs counts the source's blobs and returns the bytes that the backup will write to
 // its work folder. copies is nil unless the backup is incremental.
 func (j *job) planBlobs(ctx context.Context, copies *copyIndex) (need uint64, err error) {
 	b := &j.blobs
-	b.inventory, _ = j.Source.(blobstore.Inventory)
+	b.inventory = j.inventory()
 	if b.inventory == nil {
 		return 0, nil
 	}
@@ -126,7 +131,7 @@ func (j *job) planBlobs(ctx context.Context, copies *copyIndex) (need uint64, er
 	}
 
 	b.copies = copies
-	if err := copies.Create(ctx); err != nil || blobstore.Remote(copies.Store) {
+	if err := copies.Create(ctx); err != nil || !blobstore.PropertiesOf(copies.Store).OnDisk {
 		return 0, err
 	}
 
@@ -137,10 +142,10 @@ func (j *job) planBlobs(ctx context.Context, copies *copyIndex) (need uint64, er
 // due reports whether this run rereads the older copy of a blob.
 func (b *blobJob) due(id protocol.BlobID) bool {
 	period := uint64(recheckRuns)
-	if blobstore.Remote(b.copies.Store) {
+	if blobstore.PropertiesOf(b.copies.Store).MeteredReads {
 		period = max(remoteRecheckRuns, b.size/remoteRecheck)
 	}
-	return binary.BigEndian.Uint64(id[:])%period == b.runs%period
+	return binary.BigEndian.Uint64(id[:])%period == b.runs%period || slices.Contains(b.recheck, id)
 }
 
 // startStream writes the record of a stream and its blobs. Read s first: a client stores a
@@ -164,8 +169,10 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 		}
 
 		if errors.Is(err, blobstore.ErrLost) {
+			data, err = j.salvage(ctx, dir, b)
 			j.blobs.lost++
-			return nil, nil
+			j.blobs.loss += binary.BigEndian.Uint64(b.ID[:]) + uint64(len(data))
+			return data, err
 		}
 		j.blobs.held += uint64(b.Size)
 		return data, err
@@ -180,17 +187,15 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 	}
 
 	copies := j.blobs.copies.Store
-	if found && (!j.blobs.due(b.ID) || checkCopy(ctx, copies, dir, b.ID) == nil) {
+	lastCopy := b.State != blobstore.Intact && !blobstore.PropertiesOf(copies).MeteredReads // check it before older backups go
+	if found && (!lastCopy && !j.blobs.due(b.ID) || checkCopy(ctx, copies, dir, b.ID) == nil) {
 		j.advanceBlob(0) // or the next pause would be a multiple of the reread
 		return nil
 	}
 
 	data, err := blobstore.Read(ctx, j.Blobs, dir, b.ID, &j.blobs.buffer)
-	if errors.Is(err, blobstore.ErrLost) {
-		// Without its damaged copy, the next backups also report the blob as lost.
-		if err := checkCopy(ctx, copies, dir, b.ID); errors.Is(err, blobstore.ErrHash) {
-			_ = copies.Delete(ctx, dir, b.ID) // a later recheck tries again
-		}
+	if found && errors.Is(err, blobstore.ErrLost) {
+		j.blobs.keepDamagedCopy(b.ID)
 	}
 	if err != nil {
 		return err
@@ -207,7 +212,7 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 		return err
 	}
 
-	if !blobstore.Remote(copies) {
+	if !blobstore.PropertiesOf(copies).VerifiesWrites {
 		if err := checkCopy(ctx, copies, dir, b.ID); err != nil {
 			deleteErr := copies.Delete(ctx, dir, b.ID)
 			return &UnreadableError{Folder: j.folder, Err: errors.Join(fmt.Errorf("blob %s: %w", b.ID, err), deleteErr)}

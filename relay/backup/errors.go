@@ -21,7 +21,7 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("backup folder %s is not available: mount its share, or choose the folder again", e.Folder)
+	return fmt.Sprintf("backup folder %s is not available: mount its share; for a new disk, choose the folder again, or pass it to hearth backup with --keep", e.Folder)
 }
 
 // NoFolderError reports that a newly selected folder does not exist.
@@ -71,6 +71,13 @@ func (e *NoSpaceError) Error() string {
 	return fmt.Sprintf("a backup needs about %s, but %s has only %s free: free some space, or keep fewer backups",
 		humanize.Bytes(e.Need), e.Folder, humanize.Bytes(e.Free))
 }
+
+// fullError is the error of a write to a full disk. It matches ENOSPC on every system.
+type fullError struct{ err error }
+
+func (e fullError) Error() string { return e.err.Error() + ": free some space, or keep fewer backups" }
+
+func (e fullError) Unwrap() []error { return []error{e.err, syscall.ENOSPC} }
 
 // UnreadableError reports that a new backup failed verification and was deleted.
 type UnreadableError struct {

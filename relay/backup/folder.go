@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/rogpeppe/go-internal/robustio"
 
@@ -37,7 +38,8 @@ const markerNote = "This file marks a Hearth backup folder. Do not delete it: wi
 // folder is one relay's backup folder.
 type folder struct {
 	path  string
-	relay string // relay ID
+	own   bool // see Plan.Own
+	maker *Maker
 }
 
 // wrapAccess wraps permission and read-only errors in an *AccessError.
@@ -48,17 +50,17 @@ func (f folder) wrapAccess(err error) error {
 	return err
 }
 
-// prepare writes the marker if it is missing, and creates the folder if own is set. The
-// error is a *NoFolderError, *ForeignFolderError, *AccessError or an I/O error.
-func (f folder) prepare(ctx context.Context, own bool) error { return f.wrapAccess(f.claim(ctx, own)) }
+// prepare writes the marker if it is missing, and creates the default folder. The error is a
+// *NoFolderError, *MissingError, *ForeignFolderError, *AccessError, otherCopyError or an I/O error.
+func (f folder) prepare(ctx context.Context) error { return f.wrapAccess(f.mark(ctx)) }
 
-func (f folder) claim(ctx context.Context, own bool) error {
+func (f folder) mark(ctx context.Context) error {
 	info, err := os.Stat(f.path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && own:
+	case errors.Is(err, fs.ErrNotExist) && f.own:
 		err = durable.MakeFolder(f.path)
 	case errors.Is(err, fs.ErrNotExist):
-		err = &NoFolderError{f.path}
+		err = cmp.Or[error](f.checkMounted(), &NoFolderError{f.path})
 	case err == nil && !info.IsDir():
 		err = fmt.Errorf("%s is not a folder", f.path)
 	}
@@ -67,27 +69,51 @@ func (f folder) claim(ctx context.Context, own bool) error {
 	}
 
 	m, err := f.readMarker(ctx)
-	if _, missing := errors.AsType[*MissingError](err); missing {
-		return f.writeMarker(ctx, m)
+	if _, unmounted := errors.AsType[unmountedError](err); unmounted {
+		return err
 	}
-	return err
+	if _, missing := errors.AsType[*MissingError](err); missing {
+		err = f.writeMarker(ctx, m)
+	}
+	if err != nil {
+		return err
+	}
+
+	f.recordMount()
+	return f.claim()
 }
 
-// readMarker loads the marker. The error is a *MissingError, *ForeignFolderError, or an
-// I/O or parse error.
-func (f folder) readMarker(context.Context) (marker, error) {
-	m := marker{Relay: f.relay}
-	path := filepath.Join(f.path, markerName)
-	file, err := os.Open(path)
+// readMarker loads the marker. The error is a *MissingError, *ForeignFolderError, otherCopyError,
+// or an I/O or parse error.
+func (f folder) readMarker(ctx context.Context) (marker, error) {
+	m, err := readFolderMarker(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return m, &MissingError{f.path}
+		return marker{Relay: f.maker.Relay}, cmp.Or[error](f.checkMounted(), &MissingError{f.path})
 	}
 	if err != nil {
 		return m, err
 	}
-	defer file.Close()
 
-	data, err := io.ReadAll(io.LimitReader(file, maxMarkerSize+1))
+	related, err := f.maker.classify(ctx, &m)
+	if err != nil {
+		return m, err
+	}
+	if !related {
+		return m, &ForeignFolderError{Folder: f.path, Relay: m.Relay}
+	}
+
+	claimed, err := f.checkOwner()
+	if err == nil && m.Relay != f.maker.Relay && !claimed && !f.insideData() {
+		err = otherCopyError{f.path}
+	}
+	m.Relay = f.maker.Relay
+	return m, err
+}
+
+// readFolderMarker returns the marker of any relay.
+func readFolderMarker(dir string) (m marker, err error) {
+	path := filepath.Join(dir, markerName)
+	data, err := readLimited(path, maxMarkerSize+1)
 	if err != nil {
 		return m, err
 	}
@@ -97,20 +123,38 @@ func (f folder) readMarker(context.Context) (marker, error) {
 	} else {
 		err = json.Unmarshal(data, &m)
 	}
-
-	switch {
-	case err != nil:
-		return m, fmt.Errorf("%s is corrupt: %w; move it away and choose the folder again", path, err)
-	case m.Relay != f.relay:
-		return m, &ForeignFolderError{Folder: f.path, Relay: m.Relay}
+	if err != nil {
+		return marker{}, fmt.Errorf("%s is corrupt: %w; move it away and choose the folder again", path, err)
 	}
 
 	// Drop backups whose files were deleted or replaced.
-	m.Backups = slices.DeleteFunc(m.Backups, func(k Kept) bool {
-		info, err := os.Lstat(filepath.Join(f.path, k.Name))
-		return !isBackupName(k.Name) || err != nil || !info.Mode().IsRegular() || info.Size() != k.Bytes
+	m.Backups = slices.DeleteFunc(m.Backups, func(e entry) bool {
+		info, err := os.Lstat(filepath.Join(dir, e.Name))
+		return !isBackupName(e.Name) || err != nil || !info.Mode().IsRegular() || info.Size() != e.Bytes
 	})
 	return m, nil
+}
+
+// Newest returns the path of the newest backup that the owner of a folder has made there. It is
+// empty if there is none, or if the backups are of several databases.
+func Newest(dir string) string {
+	m, _ := readFolderMarker(dir) // it lists none then
+	name, _ := m.newest()
+	if name == "" {
+		return ""
+	}
+	return filepath.Join(dir, name)
+}
+
+// readLimited returns at most limit bytes of a file.
+func readLimited(path string, limit int64) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+
+	return io.ReadAll(io.LimitReader(file, limit))
 }
 
 func (f folder) writeMarker(_ context.Context, m marker) error {
@@ -138,23 +182,55 @@ func (f folder) remove(_ context.Context, name string) error {
 }
 
 func (f folder) copies() blobstore.Store {
-	return blobstore.NewDirectory(filepath.Join(f.path, BlobsFolder))
+	return blobstore.NewSharedDirectory(filepath.Join(f.path, BlobsFolder))
+}
+
+func (f folder) lockCopies(ctx context.Context) (release func(), err error) {
+	release, err = f.excludeGuests()
+	if err != nil {
+		return nil, err
+	}
+
+	names, err := f.names(ctx)
+	if err == nil && slices.ContainsFunc(names, isPart) {
+		err = errors.New("another program is writing a backup to the folder")
+	}
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
 }
 
 func (f folder) workFolder() folder { return f }
 
+func (folder) upload(_ context.Context, _ *copyIndex, progress Progress) (uint64, Progress, error) {
+	return 0, progress, nil
+}
+
+func (folder) setLimit(int64) {}
+
+func (folder) isFull(err error) bool {
+	_, noSpace := errors.AsType[*NoSpaceError](err)
+	return noSpace || diskFull(err)
+}
+
+func (folder) note(context.Context) string { return "" }
+
 func (folder) close() {}
 
-func (f folder) commit(ctx context.Context, part string, k Kept, list []byte, runs uint64) error {
-	path := filepath.Join(f.path, k.Name)
-	if k.Incremental {
+func (f folder) commit(ctx context.Context, part string, e entry, list []byte, runs uint64) error {
+	path := filepath.Join(f.path, e.Name)
+	if e.Incremental {
 		if err := durable.WriteFile(path+listSuffix, list); err != nil {
 			return err
 		}
 	}
 
-	if err := addToMarker(ctx, f, k, runs); err != nil {
-		return err
+	if !e.Guest {
+		if err := addToMarker(ctx, f, e, runs); err != nil {
+			return err
+		}
 	}
 
 	if err := robustio.Rename(part, path); err != nil {
@@ -164,21 +240,34 @@ func (f folder) commit(ctx context.Context, part string, k Kept, list []byte, ru
 	return durable.SyncFolder(f.path)
 }
 
-func (f folder) removeTempFiles(context.Context) error {
+// removeTempFiles spares the files of a guest that is at work.
+func (f folder) removeTempFiles(ctx context.Context) error {
 	list, err := os.ReadDir(f.path)
-	for _, entry := range list {
-		marker, _ := filepath.Match(markerPattern, entry.Name()) // both patterns are valid
-		blobList, _ := filepath.Match(listPattern, entry.Name())
+	var guestAtWork bool
+	for _, file := range list {
+		marker, _ := filepath.Match(markerPattern, file.Name()) // both patterns are valid
+		blobList, _ := filepath.Match(listPattern, file.Name())
 		var removeErr error
 		switch {
-		case isPart(entry.Name()):
-			removeErr = f.removePart(entry.Name())
+		case isGuestPart(file.Name()) && !abandoned(file):
+			guestAtWork = true
+		case isPart(file.Name()):
+			removeErr = f.removePart(file.Name())
 		case marker || blobList:
-			removeErr = os.Remove(filepath.Join(f.path, entry.Name()))
+			removeErr = os.Remove(filepath.Join(f.path, file.Name()))
 		}
 		err = cmp.Or(err, removeErr)
 	}
+
+	if !guestAtWork {
+		_ = blobstore.NewDirectory(filepath.Join(f.path, BlobsFolder)).RemoveTemp(ctx) // it may not exist
+	}
 	return err
+}
+
+func abandoned(part fs.DirEntry) bool {
+	info, err := part.Info()
+	return err == nil && time.Since(info.ModTime()) > abandonedAfter
 }
 
 func isPart(name string) bool {

@@ -4,36 +4,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"filippo.io/age"
 
+	"hearth/internal/bucket"
 	"hearth/internal/clock"
 	"hearth/relay/archive"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
 
-const (
-	// streamPageSize is the number of streams listed per snapshot.
-	streamPageSize = 256
-
-	// commandPageSize is the number of commands, about 150 bytes each, read per snapshot.
-	commandPageSize = 1000
-
-	// entryOverhead is the approximate encoding overhead per entry, in bytes.
-	entryOverhead = 48
-
-	// maxOmitted limits the corrupt streams listed in the marker. The relay has the full
-	// list.
-	maxOmitted = 100
-)
+// entryOverhead is the approximate encoding overhead per entry, in bytes.
+const entryOverhead = 48
 
 // Source is the read-only part of a store that a backup needs.
 type Source interface {
@@ -56,8 +43,9 @@ type Maker struct {
 	Relay   string // relay ID
 	Version string // Hearth version
 
-	// Backups to a bucket need these. Dir is the data folder, in which they are written before
-	// their upload. FolderID identifies it.
+	// Dir is the data folder, and FolderID identifies it. Backups to a bucket need both, and are
+	// written to Dir before their upload. Without them, a backup folder has no owner, and an
+	// unplugged disk looks like a new one.
 	Dir      string
 	FolderID func() (string, error)
 
@@ -85,7 +73,11 @@ type Progress func(done, total uint64)
 // job is a backup in progress.
 type job struct {
 	Maker
+	dest       destination
+	guest      bool   // another data folder owns dest
+	release    func() // ends the hold on deletions of blobs
 	folder     string
+	lineage    store.Lineage
 	throttle   throttle
 	createdAt  time.Time
 	recipients []age.Recipient
@@ -99,15 +91,25 @@ type job struct {
 	blobs   blobJob
 }
 
-// backUp writes, verifies and commits a backup in d.
-func (m Maker) backUp(ctx context.Context, d destination, p Plan, progress Progress) (Kept, error) {
+// inventory returns the source's records of blobs, or nil if it has none.
+func (m Maker) inventory() blobstore.Inventory {
+	inventory, _ := m.Source.(blobstore.Inventory)
+	return inventory
+}
+
+// backUp writes, verifies and commits a backup in d. If mayVisit is set, it accepts a
+// destination that another data folder owns, as a guest.
+func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool, progress Progress) (Kept, error) {
 	marker, err := d.readMarker(ctx)
-	if err != nil {
+	guest := mayVisit && errors.Is(err, bucket.ErrOtherCopy)
+	if err != nil && !guest {
 		return Kept{}, err
 	}
 
-	if err := d.removeTempFiles(ctx); err != nil {
-		return Kept{}, err
+	if !guest {
+		if err := d.removeTempFiles(ctx); err != nil {
+			return Kept{}, err
+		}
 	}
 
 	recipients, err := p.recipients()
@@ -120,14 +122,9 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, progress Progr
 		copies = newCopyIndex(d)
 	}
 
-	var uploaded uint64
-	o, remote := d.(*offsite)
-	if remote {
-		o.progress = progress
-		progress = nil // only uploads count
-		if uploaded, err = o.uploadBlobs(ctx, m, copies); err != nil {
-			return Kept{}, err
-		}
+	uploaded, progress, err := d.upload(ctx, copies, progress)
+	if err != nil {
+		return Kept{}, err
 	}
 
 	release := func() {}
@@ -135,33 +132,23 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, progress Progr
 		release = sync.OnceFunc(m.HoldBlobs())
 	}
 	defer release()
-	if remote {
-		o.release = release // the upload of the archive can take hours
-	}
 
-	for pruned := false; ; {
+	for {
 		j := &job{
 			Maker:      m,
+			dest:       d,
+			guest:      guest,
+			release:    release,
 			folder:     d.workFolder().path,
 			createdAt:  clock.Now().UTC().Truncate(time.Second),
 			recipients: recipients,
 			progress:   progress,
-			blobs:      blobJob{runs: marker.Runs, copied: uploaded},
+			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.damagedCopies()},
 		}
-		k, err := j.attempt(ctx, d, copies)
-		_, noSpace := errors.AsType[*NoSpaceError](err)
+		k, err := j.attempt(ctx, copies)
 		switch {
 		case err == nil || ctx.Err() != nil:
 			return k, err
-		case (noSpace || errors.Is(err, syscall.ENOSPC)) && !pruned && !remote:
-			// The owner may have deleted backups to make room, which leaves their blobs.
-			pruned = true
-			if deleted, _ := pruneBlobs(ctx, d, "", nil); deleted == 0 {
-				return k, err
-			}
-			if copies != nil {
-				clear(copies.sizes)
-			}
 		case errors.Is(err, archive.ErrNoBlobs): // the relay has just received its first blob
 		case !m.foundCorruptStream(ctx, err): // a retry would omit it
 			return k, err
@@ -184,29 +171,13 @@ func (m Maker) foundCorruptStream(ctx context.Context, err error) bool {
 }
 
 // attempt backs up all streams that are not known to be corrupt.
-func (j *job) attempt(ctx context.Context, d destination, copies *copyIndex) (k Kept, err error) {
-	f := d.workFolder()
-	totals, err := j.Source.Totals(ctx)
-	if err != nil {
-		return Kept{}, err
+func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error) {
+	f := j.dest.workFolder()
+	var prefix string
+	if j.guest {
+		prefix = j.guestName()
 	}
-
-	blobBytes, err := j.planBlobs(ctx, copies)
-	if err != nil {
-		return Kept{}, err
-	}
-
-	j.total = 2 * (totals.Bytes + blobBytes)
-	j.throttle = newThrottle(j.Rest)
-	if j.Free != nil {
-		need := totals.Bytes + entryOverhead*totals.Entries + blobBytes
-		free := j.Free(f.path)
-		if free > 0 && free < need {
-			return Kept{}, &NoSpaceError{Folder: f.path, Need: need, Free: free}
-		}
-	}
-
-	name, err := unusedName(ctx, d, j.createdAt, len(j.recipients) > 0)
+	name, err := unusedName(ctx, j.dest, prefix, j.createdAt, len(j.recipients) > 0)
 	if err != nil {
 		return Kept{}, err
 	}
@@ -220,6 +191,18 @@ func (j *job) attempt(ctx context.Context, d destination, copies *copyIndex) (k 
 			err = errors.Join(err, f.removePart(filepath.Base(file.Name())))
 		}
 	}()
+
+	if j.guest && copies != nil {
+		copies = newCopyIndex(j.dest) // only the partial file keeps a listing true
+		if f.beingPruned() {
+			copies = nil
+		}
+	}
+
+	totals, err := j.plan(ctx, copies)
+	if err != nil {
+		return Kept{}, errors.Join(err, file.Close())
+	}
 
 	identity, err := j.write(ctx, &syncingFile{File: file})
 	closeErr := file.Close()
@@ -247,6 +230,7 @@ func (j *job) attempt(ctx context.Context, d destination, copies *copyIndex) (k 
 		Entries:   j.entries,
 		Encrypted: len(j.recipients) > 0,
 		Lacking:   j.omitted,
+		Guest:     j.guest,
 
 		BlobBytes:   j.blobs.held,
 		CopiedBytes: j.blobs.copied,
@@ -256,7 +240,43 @@ func (j *job) attempt(ctx context.Context, d destination, copies *copyIndex) (k 
 	if k.Incremental && !j.blobs.unrepaired {
 		j.blobs.runs++
 	}
-	return k, d.commit(ctx, file.Name(), k, append(j.blobs.list, listChecksum(j.blobs.list)...), j.blobs.runs)
+
+	j.release() // an upload can take hours
+	e := entry{
+		Kept:          k,
+		Timeline:      j.lineage[len(j.lineage)-1].ID,
+		Position:      max(totals.Entries, j.entries),
+		Loss:          j.blobs.loss,
+		DamagedCopies: j.blobs.damaged,
+	}
+	return k, j.dest.commit(ctx, file.Name(), e, append(j.blobs.list, listChecksum(j.blobs.list)...), j.blobs.runs)
+}
+
+// plan measures the source, and checks that the work folder has room for it.
+func (j *job) plan(ctx context.Context, copies *copyIndex) (totals store.Totals, err error) {
+	if j.lineage, err = j.Maker.lineage(ctx); err != nil {
+		return totals, err
+	}
+
+	if totals, err = j.Source.Totals(ctx); err != nil {
+		return totals, err
+	}
+
+	blobBytes, err := j.planBlobs(ctx, copies)
+	if err != nil {
+		return totals, err
+	}
+
+	j.total = 2 * (totals.Bytes + blobBytes)
+	j.throttle = newThrottle(j.Rest)
+	if j.Free != nil {
+		need := totals.Bytes + entryOverhead*totals.Entries + blobBytes
+		free := j.Free(j.folder)
+		if free > 0 && free < need {
+			return totals, &NoSpaceError{Folder: j.folder, Need: need, Free: free}
+		}
+	}
+	return totals, nil
 }
 
 // write writes the backup file. The relay does not have the owner's secret key, so an
@@ -286,185 +306,6 @@ func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identit
 	closeErr := encrypted.Close() // writes the last chunk
 	flushErr := out.flush()
 	return ephemeral, errors.Join(closeErr, flushErr)
-}
-
-func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
-	manifest := archive.Manifest{
-		Made: j.createdAt, Relay: j.Relay, Version: j.Version,
-		Blobs: j.blobs.count, BlobBytes: j.blobs.size, Incremental: j.blobs.copies != nil,
-	}
-	omitted := make(map[store.Ref]bool)
-	for _, d := range j.Source.Damaged() {
-		omitted[d.Ref] = true
-		manifest.Lacking = append(manifest.Lacking, d.Name)
-		if len(j.omitted) < maxOmitted {
-			j.omitted = append(j.omitted, Lacking{Space: d.Space, Name: d.Name})
-		}
-	}
-
-	w, err := archive.NewWriter(out, manifest)
-	if err != nil {
-		return err
-	}
-
-	if j.Files != nil {
-		files, err := j.Files(len(j.recipients) > 0)
-		if err != nil {
-			return err
-		}
-		for _, f := range files {
-			if err := w.File(f); err != nil {
-				return err
-			}
-		}
-	}
-
-	if err := j.writeTypesAndCommands(ctx, w); err != nil {
-		return err
-	}
-
-	for after := (store.Ref{}); ; {
-		streams, err := j.Source.Streams(ctx, after, streamPageSize)
-		if err != nil {
-			return err
-		}
-
-		for _, s := range streams {
-			after = s.Ref
-			if omitted[s.Ref] {
-				continue
-			}
-			if s.Damage != nil {
-				return s.Damage // detected during this attempt
-			}
-			if err := j.writeStream(ctx, w, s.Ref); err != nil {
-				return err
-			}
-		}
-
-		if len(streams) == streamPageSize {
-			continue
-		}
-
-		if err := j.writeRulesAndSchedules(ctx, w); err != nil {
-			return err
-		}
-
-		return w.Close()
-	}
-}
-
-// writeTypesAndCommands writes event types and stored command results. They are read
-// before the streams: after a restore, a command may then run twice, but no result refers
-// to a missing event.
-func (j *job) writeTypesAndCommands(ctx context.Context, w *archive.Writer) error {
-	types, err := j.Source.Types(ctx, "")
-	if err != nil {
-		return err
-	}
-
-	for _, t := range types {
-		if err := w.Type(t); err != nil {
-			return err
-		}
-	}
-
-	for after := uint64(0); ; {
-		commands, err := j.Source.Commands(ctx, after, commandPageSize)
-		if err != nil {
-			return err
-		}
-
-		for _, c := range commands {
-			after = c.Seq
-			if err := w.Command(c); err != nil {
-				return err
-			}
-		}
-
-		if len(commands) < commandPageSize {
-			return nil
-		}
-
-		if err := j.throttle.pause(ctx); err != nil {
-			return err
-		}
-	}
-}
-
-// writeRulesAndSchedules runs last, so that the backup has every rule that a stream's
-// automation state refers to.
-func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) error {
-	rules, _, err := j.Source.Rules(ctx, "")
-	if err != nil {
-		return err
-	}
-
-	for _, rule := range rules {
-		versions, err := j.Source.RuleHistory(ctx, rule.Space, rule.Name, rule.Version+1, int(rule.Version))
-		if err != nil {
-			return err
-		}
-		for _, v := range slices.Backward(versions) {
-			if err := w.Carried(store.AutomationRecord{Rule: &v}); err != nil {
-				return err
-			}
-		}
-		if err := j.throttle.pause(ctx); err != nil {
-			return err
-		}
-	}
-
-	schedules, err := j.Source.Schedules(ctx, "")
-	if err != nil {
-		return err
-	}
-
-	for _, s := range schedules {
-		if err := w.Carried(store.AutomationRecord{Schedule: &s}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// writeStream writes a snapshot of a stream and its automation state. Concurrent appends
-// are not included.
-func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref) error {
-	s, automation, err := j.Source.Carry(ctx, ref)
-	if err != nil {
-		return err
-	}
-
-	if err := j.startStream(ctx, w, s); err != nil {
-		return err
-	}
-
-	for after := uint64(0); after < s.Head; {
-		segments, err := j.Source.Runs(ctx, s.Ref, after, s.Head)
-		if err != nil {
-			return err
-		}
-		for _, r := range segments {
-			if err := w.Run(r); err != nil {
-				return err
-			}
-			after = r.Last()
-			if err := j.step(ctx, r); err != nil {
-				return err
-			}
-		}
-	}
-
-	for _, c := range automation {
-		if err := w.Carried(c); err != nil {
-			return err
-		}
-	}
-
-	j.streams++
-	j.entries += s.Head
-	return j.throttle.pause(ctx)
 }
 
 // step reports progress for one segment and throttles.

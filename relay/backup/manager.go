@@ -36,6 +36,7 @@ type Manager struct {
 	madeAt     time.Time // when it finished, on the monotonic clock
 	next       time.Time
 	kept       []Kept // last known backups in the plan's folder, oldest first
+	others     []Kept // those that the database does not continue
 }
 
 // State is a snapshot of the backup status.
@@ -47,6 +48,10 @@ type State struct {
 	Done, Total uint64 // progress of the running backup, in bytes
 	Kept        []Kept // newest first
 	Note        string // why the destination does not give space back, in sentences
+
+	// Others lists the backups that hold data which the relay lacks, newest first: those of a lost
+	// database, and those made after a backup that was restored. They are never pruned.
+	Others []Kept
 }
 
 // NewManager returns a manager for a valid plan, which may lack a destination. It does not read
@@ -64,9 +69,10 @@ func (mgr *Manager) State() State {
 	defer mgr.mu.Unlock()
 	s := State{
 		Plan: mgr.plan, Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
-		Kept: slices.Clone(mgr.kept), Note: mgr.note,
+		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
 	}
 	slices.Reverse(s.Kept)
+	slices.Reverse(s.Others)
 	return s
 }
 
@@ -93,6 +99,7 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 	mgr.plan = p
 	if folderChanged {
 		mgr.kept = nil
+		mgr.others = nil
 		mgr.failed = nil
 		mgr.note = ""
 	}
@@ -112,15 +119,18 @@ func (mgr *Manager) prepareFolder(p Plan) error {
 	}
 	defer d.close()
 
-	if p.remote() {
-		if err := d.prepare(context.Background(), false); !errors.Is(err, bucket.ErrOtherCopy) {
+	prepare := func() error {
+		if err := d.prepare(context.Background()); !errors.Is(err, bucket.ErrOtherCopy) {
 			return err
 		}
 		return nil // a takeover needs the saved plan
 	}
+	if p.remote() {
+		return prepare()
+	}
 
 	errc := make(chan error, 1)
-	go func() { errc <- d.prepare(context.Background(), p.Own) }()
+	go func() { errc <- prepare() }()
 	select {
 	case err := <-errc:
 		return err
@@ -143,7 +153,7 @@ func (mgr *Manager) Assume(p Plan) error {
 // open returns the plan's destination without accessing it.
 func (mgr *Manager) open(p Plan) (destination, error) {
 	if !p.remote() {
-		return folder{path: p.Folder, relay: mgr.maker.Relay}, nil
+		return folder{path: p.Folder, own: p.Own, maker: &mgr.maker}, nil
 	}
 
 	return mgr.maker.openBucket(p.Bucket)
@@ -190,11 +200,12 @@ func (mgr *Manager) refresh(ctx context.Context, report bool) (missing bool) {
 		return missing
 	}
 	if err == nil || otherCopy {
-		mgr.kept = m.Backups // on error, keep the last known list
+		mgr.kept, mgr.others = m.split() // on error, keep the last known list
 	}
 
 	_, wasMissing := errors.AsType[*MissingError](mgr.failed)
 	switch {
+	case otherCopy && errors.Is(mgr.failed, bucket.ErrOtherCopy): // already reported
 	case err != nil && (mgr.failed == nil && report || otherCopy):
 		mgr.failed = err
 		mgr.log.Warn("backup folder unavailable", "folder", p.Folder, "error", err)

@@ -31,14 +31,13 @@ var markerPatternInBucket = regexp.MustCompile(`^hearth-backups(?:\.(\d{1,18}))?
 // offsite is one relay's prefix in a bucket. It has the layout of a backup folder.
 type offsite struct {
 	client *bucket.Client
-	work   folder // the data folder
+	maker  *Maker
 
-	release     func() // ends the hold on deletions of blobs
 	progress    Progress
 	done, total uint64 // bytes to upload
 }
 
-func (m Maker) openBucket(c bucket.Config) (*offsite, error) {
+func (m *Maker) openBucket(c bucket.Config) (*offsite, error) {
 	id, err := m.FolderID()
 	if err != nil {
 		return nil, err
@@ -48,21 +47,39 @@ func (m Maker) openBucket(c bucket.Config) (*offsite, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &offsite{client: client, work: folder{path: m.Dir, relay: m.Relay}}, nil
+	return &offsite{client: client, maker: m}, nil
 }
 
 func (o *offsite) close() { o.client.Close() }
 
-func (o *offsite) workFolder() folder { return o.work }
+func (o *offsite) workFolder() folder { return folder{path: o.maker.Dir, maker: o.maker} }
+
+func (o *offsite) setLimit(limit int64) { o.client.SetLimit(limit) }
+
+func (*offsite) isFull(err error) bool { return errors.Is(err, bucket.ErrFull) }
+
+// lockCopies has nothing to do, because a bucket has no guests.
+func (*offsite) lockCopies(context.Context) (release func(), err error) { return func() {}, nil }
+
+func (o *offsite) note(ctx context.Context) string {
+	if o.client.KeepsVersions(ctx) {
+		return bucket.VersionsNote
+	}
+	return ""
+}
 
 func (o *offsite) copies() blobstore.Store { return blobstore.NewBucket(o.client, BlobsFolder) }
 
 // prepare claims the prefix unless it has an owner.
-func (o *offsite) prepare(ctx context.Context, _ bool) error {
-	if err := o.client.CheckOwner(ctx); !errors.Is(err, bucket.ErrUnclaimed) {
-		return err
+func (o *offsite) prepare(ctx context.Context) error {
+	err := o.client.CheckOwner(ctx)
+	switch {
+	case errors.Is(err, bucket.ErrUnclaimed):
+		return o.takeOver(ctx)
+	case errors.Is(err, bucket.ErrOtherRelay): // or this one before it got a new ID
+		_, err = o.readMarker(ctx)
 	}
-	return o.takeOver(ctx)
+	return err
 }
 
 // takeOver claims the prefix unless it holds something other than the relay's backups.
@@ -73,22 +90,36 @@ func (o *offsite) takeOver(ctx context.Context) error {
 	return o.client.Claim(ctx)
 }
 
-// readMarker also returns the marker together with [bucket.ErrOtherCopy].
 func (o *offsite) readMarker(ctx context.Context) (marker, error) {
 	ownerErr := o.client.CheckOwner(ctx)
 	if errors.Is(ownerErr, bucket.ErrUnclaimed) {
 		ownerErr = nil
 	}
-	if ownerErr != nil && !errors.Is(ownerErr, bucket.ErrOtherCopy) {
+	otherRelay := errors.Is(ownerErr, bucket.ErrOtherRelay)
+	if ownerErr != nil && !otherRelay && !errors.Is(ownerErr, bucket.ErrOtherCopy) {
 		return marker{}, ownerErr
 	}
 
 	m, err := readBucketMarker(ctx, o.client)
-	m.Relay = cmp.Or(m.Relay, o.work.relay)
-	if err == nil && m.Relay != o.work.relay {
-		err = fmt.Errorf("%s: %w", o.client, bucket.ErrOtherRelay)
+	if err != nil {
+		return m, err
 	}
-	return m, cmp.Or(err, ownerErr)
+	if !otherRelay {
+		m.Relay = cmp.Or(m.Relay, o.maker.Relay)
+	}
+
+	related, err := o.maker.classify(ctx, &m)
+	switch {
+	case err != nil:
+		return m, err
+	case !related:
+		return m, fmt.Errorf("%s: %w", o.client, bucket.ErrOtherRelay)
+	case otherRelay: // a restore has given this relay a new ID
+		ownerErr = fmt.Errorf("%s: %w", o.client, bucket.ErrOtherCopy)
+	}
+
+	m.Relay = o.maker.Relay
+	return m, ownerErr
 }
 
 // readBucketMarker returns the newest marker of any relay, or an empty one.
@@ -115,7 +146,7 @@ func readBucketMarker(ctx context.Context, client *bucket.Client) (m marker, err
 		return m, fmt.Errorf("%s/%s is corrupt: %w; delete it", client, name, err)
 	}
 
-	m.Backups = slices.DeleteFunc(m.Backups, func(k Kept) bool { return !isBackupName(k.Name) || sizes[k.Name] != k.Bytes })
+	m.Backups = slices.DeleteFunc(m.Backups, func(e entry) bool { return !isBackupName(e.Name) || sizes[e.Name] != e.Bytes })
 	return m, nil
 }
 
@@ -168,36 +199,36 @@ func (o *offsite) remove(ctx context.Context, name string) error { return o.clie
 // removeTempFiles also removes unfinished uploads, if the key may.
 func (o *offsite) removeTempFiles(ctx context.Context) error {
 	_ = o.client.AbortUploads(ctx, isBackupName)
-	return o.work.removeTempFiles(ctx)
+	return o.workFolder().removeTempFiles(ctx)
 }
 
-// uploadBlobs copies the blobs that the bucket lacks, and returns their size. It can take
-// weeks, so it precedes the backup's snapshot and does not hold off deletions.
-func (o *offsite) uploadBlobs(ctx context.Context, m Maker, copies *copyIndex) (uint64, error) {
-	totals, err := m.Source.Totals(ctx)
+// upload copies the blobs that the bucket lacks. It can take weeks, so it does not hold off
+// deletions. Only uploads count as progress.
+func (o *offsite) upload(ctx context.Context, copies *copyIndex, progress Progress) (uint64, Progress, error) {
+	totals, err := o.maker.Source.Totals(ctx)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
+	o.progress = progress
 	o.done = 0
 	o.total = totals.Bytes
 
-	inventory, _ := m.Source.(blobstore.Inventory)
-	if m.Blobs == nil {
-		return 0, nil
+	if o.maker.Blobs == nil {
+		return 0, nil, nil
 	}
-	keys, size, err := copies.missing(ctx, inventory)
+	keys, size, err := copies.missing(ctx, o.maker.inventory())
 	if err != nil || len(keys) == 0 {
-		return 0, err
+		return 0, nil, err
 	}
 
 	o.total += size
-	err = blobstore.CopyAll(ctx, copies.Store, m.Blobs, keys, func(k blobstore.Key, size int, lost bool) {
+	err = blobstore.CopyAll(ctx, copies.Store, o.maker.Blobs, keys, func(k blobstore.Key, size int, lost bool) {
 		if !lost { // or deleted meanwhile; the backup finds out
 			copies.sizes[k.Dir][k.ID] = int64(size)
 			o.advance(size)
 		}
 	})
-	return o.done, err
+	return o.done, nil, err
 }
 
 func (o *offsite) advance(size int) {
@@ -207,8 +238,7 @@ func (o *offsite) advance(size int) {
 
 // commit uploads the blob list last. A backup without its list can be restored, and keeps all
 // blobs until it is pruned. A list without its backup could not be told from that of a renamed one.
-func (o *offsite) commit(ctx context.Context, part string, k Kept, list []byte, runs uint64) (err error) {
-	o.release()
+func (o *offsite) commit(ctx context.Context, part string, e entry, list []byte, runs uint64) (err error) {
 	file, err := os.Open(part)
 	if err != nil {
 		return err
@@ -220,18 +250,18 @@ func (o *offsite) commit(ctx context.Context, part string, k Kept, list []byte, 
 		}
 	}()
 
-	k.Lacking = make([]Lacking, min(len(k.Lacking), 1)) // the marker is not encrypted
-	if err := addToMarker(ctx, o, k, runs); err != nil {
+	e.Lacking = make([]Lacking, min(len(e.Lacking), 1)) // the marker is not encrypted
+	if err := addToMarker(ctx, o, e, runs); err != nil {
 		return err
 	}
 
-	err = o.client.Upload(ctx, k.Name, io.NewSectionReader(file, 0, k.Bytes), o.advance)
-	if err != nil || !k.Incremental {
+	err = o.client.Upload(ctx, e.Name, io.NewSectionReader(file, 0, e.Bytes), o.advance)
+	if err != nil || !e.Incremental {
 		return err
 	}
 
-	if err = o.client.Put(ctx, k.Name+listSuffix, list); err != nil {
-		_ = o.client.Delete(ctx, k.Name, k.Name+listSuffix) // or repeated attempts would displace the older backups
+	if err = o.client.Put(ctx, e.Name+listSuffix, list); err != nil {
+		_ = o.client.Delete(ctx, e.Name, e.Name+listSuffix) // or repeated attempts would displace the older backups
 	}
 	return err
 }
@@ -253,20 +283,4 @@ func (mgr *Manager) TestBucket(ctx context.Context, c bucket.Config) (notes []st
 		return nil, err
 	}
 	return o.client.SelfTest(ctx)
-}
-
-// TakeOver makes this data folder the owner of a bucket with the relay's backups.
-func (mgr *Manager) TakeOver(ctx context.Context, c bucket.Config) error {
-	o, err := mgr.maker.openBucket(c)
-	if err != nil {
-		return err
-	}
-	defer o.close()
-
-	if err := o.takeOver(ctx); err != nil {
-		return err
-	}
-	mgr.refresh(ctx, false)
-	mgr.reschedule()
-	return nil
 }

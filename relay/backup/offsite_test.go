@@ -18,6 +18,7 @@ import (
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
 )
 
 // A backup that stops at any request leaves a restorable bucket, and the next one resumes.
@@ -68,7 +69,7 @@ func TestOffsiteListRefused(t *testing.T) {
 }
 
 // damagedSource reports a stream as corrupt.
-type damagedSource struct{ backup.Source }
+type damagedSource struct{ *sqlite.Store }
 
 func (damagedSource) Damaged() []*store.CorruptError {
 	return []*store.CorruptError{{Ref: store.Ref{Space: "default", Name: "notes"}}}

@@ -104,6 +104,10 @@ type Kept struct {
 
 	// Lacking lists streams that were omitted because they are corrupt.
 	Lacking []Lacking `json:"lacking,omitempty"`
+
+	// Guest means that another data folder owns the backup folder. Such a backup is not
+	// listed, replaces no other, and is never pruned.
+	Guest bool `json:"-"`
 }
 
 // Lacking identifies a stream that is missing from a backup.

@@ -21,17 +21,25 @@ type run struct {
 	plan   Plan
 	chosen bool // the destination is not that of the manager's plan
 	dest   destination
-	cancel context.CancelCauseFunc
+
+	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
+	cancel    context.CancelCauseFunc
 }
 
 // BackUp runs a backup now. If path is empty or the plan's folder, it writes there and
-// prunes old backups. Any other path is marked as a backup folder and not pruned.
+// prunes old backups. Any other path is marked as a backup folder and not pruned. In a folder
+// that another data folder owns, it deletes nothing; see [Kept.Guest].
 //
 // The error is [ErrRunning], a [*MissingError], [*NoFolderError], [*AccessError],
 // [*ForeignFolderError], [*NoSpaceError] or [*UnreadableError], an I/O error, or the
 // context's error.
 func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) (Kept, error) {
-	return mgr.backUp(ctx, progress, func(p *Plan) error {
+	return mgr.backUp(ctx, new(run), progress, chooseFolder(path))
+}
+
+// chooseFolder selects path as the destination, unless it is empty.
+func chooseFolder(path string) func(*Plan) error {
+	return func(p *Plan) error {
 		if path != "" && path != p.Folder {
 			p.Folder = path
 			p.Own = false
@@ -40,13 +48,13 @@ func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) 
 			return errPlanChanged // the bucket was removed when its backup was due
 		}
 		return nil
-	})
+	}
 }
 
 // BackUpToBucket is like BackUp for a bucket, whose address must be clean. [Manager.State]
 // reports the progress.
 func (mgr *Manager) BackUpToBucket(ctx context.Context, c bucket.Config) (Kept, error) {
-	return mgr.backUp(ctx, nil, func(p *Plan) error {
+	return mgr.backUp(ctx, new(run), nil, func(p *Plan) error {
 		p.Folder = c.URL
 		p.Bucket = c
 		return p.Check()
@@ -54,11 +62,11 @@ func (mgr *Manager) BackUpToBucket(ctx context.Context, c bucket.Config) (Kept, 
 }
 
 // backUp runs a backup with the current plan, whose destination choose may replace.
-func (mgr *Manager) backUp(parent context.Context, progress Progress, choose func(*Plan) error) (Kept, error) {
+func (mgr *Manager) backUp(parent context.Context, r *run, progress Progress, choose func(*Plan) error) (Kept, error) {
 	ctx, cancel := context.WithCancelCause(bucket.Patient(parent))
 	defer cancel(nil)
 
-	r := &run{cancel: cancel}
+	r.cancel = cancel
 	if err := mgr.begin(r, choose); err != nil {
 		return Kept{}, err
 	}
@@ -105,8 +113,8 @@ func (mgr *Manager) adjustUpload(p Plan) {
 		return
 	}
 
-	if o, ok := r.dest.(*offsite); ok {
-		o.client.SetLimit(p.Limit)
+	if r.dest != nil {
+		r.dest.setLimit(p.Limit)
 	}
 	dropped := !p.sameDestination(r.plan) || p.Every == 0 && mgr.plan.Every != 0
 	if dropped && !r.chosen || p.Recipient != r.plan.Recipient {
@@ -128,13 +136,17 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	mgr.mu.Unlock()
 
 	created, err := mgr.create(ctx, r, progress)
-	if errors.Is(err, bucket.ErrFull) && !r.chosen {
-		// The owner may keep fewer backups now, or have deleted some. Blobs that await this backup stay.
-		inventory, _ := mgr.maker.Source.(blobstore.Inventory)
-		mgr.prune(ctx, r, "", inventory)
+	if d.isFull(err) && mgr.makeRoom(ctx, r) {
 		created, err = mgr.create(ctx, r, progress)
 	}
-	if err == nil && !r.chosen {
+
+	switch {
+	case diskFull(err) && d.isFull(err):
+		err = fullError{err}
+	case err != nil || r.chosen:
+	case created.Guest:
+		mgr.refresh(ctx, false)
+	default:
 		mgr.finish(ctx, r, created)
 	}
 	return created, err
@@ -143,14 +155,22 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 // create prepares the destination if needed and writes one backup.
 func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept, error) {
 	p := r.plan
-	if r.chosen || p.Own || p.remote() {
-		if err := r.dest.prepare(ctx, p.Own); err != nil {
-			return Kept{}, err
-		}
+	var err error
+	if !r.chosen && !p.Own && !p.remote() {
+		_, err = r.dest.readMarker(ctx) // only the user's choice marks a folder
+		err = r.dest.workFolder().wrapAccess(err)
+	}
+	if err == nil {
+		err = r.dest.prepare(ctx)
+	}
+
+	mayVisit := !r.scheduled && !p.remote()
+	if err != nil && (!mayVisit || !errors.Is(err, bucket.ErrOtherCopy)) {
+		return Kept{}, err
 	}
 
 	startedAt := time.Now()
-	created, err := mgr.maker.backUp(ctx, r.dest, p, progress)
+	created, err := mgr.maker.backUp(ctx, r.dest, p, mayVisit, progress)
 	if errors.Is(err, blobstore.ErrOffline) && errors.Is(err, bucket.ErrOtherCopy) {
 		return Kept{}, errors.New(err.Error()) // the content needs a takeover, not the destination
 	}
@@ -176,37 +196,53 @@ func (mgr *Manager) setProgress(done, total uint64) {
 	}
 }
 
-// prune deletes old backups and unused copies, except those of the blobs in spare, which may be
-// nil. made names the new backup, if any. It returns why some stay, as a sentence.
-func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobstore.Inventory) (note string) {
-	keep := max(r.plan.Keep, mgr.State().Keep) // it may have been raised meanwhile
-	backupsErr := prune(ctx, r.dest, keep)
+// makeRoom prunes a full destination, and reports whether that deleted anything. The owner may
+// keep fewer backups now, or have deleted some. Blobs that await this backup stay.
+func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
+	deleted, _ := mgr.prune(ctx, r, "", mgr.maker.inventory())
+	return deleted > 0
+}
+
+// prune deletes unused copies, except those of the blobs in spare, which may be nil. In the plan's
+// destination, it first deletes old backups. made names the new backup, if any. The note says why
+// some data stays, as a sentence.
+func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobstore.Inventory) (deleted int, note string) {
+	p := pruner{dest: r.dest}
+	var backupsErr error
+	if !r.chosen {
+		keep := max(r.plan.Keep, mgr.State().Keep) // it may have been raised meanwhile
+		backupsErr = p.pruneBackups(ctx, keep)
+	}
 	if backupsErr != nil {
 		mgr.log.Warn("pruning backups failed", "folder", r.plan.Folder, "error", backupsErr)
 	}
-	_, blobsErr := pruneBlobs(ctx, r.dest, made, spare)
+
+	blobsErr := p.pruneBlobs(ctx, made, spare)
 	if blobsErr != nil {
 		mgr.log.Warn("unused blobs stay in the backup folder", "folder", r.plan.Folder, "error", blobsErr)
 	}
 
 	switch err := cmp.Or(backupsErr, blobsErr); {
 	case bucket.Retained(err):
-		return bucket.RetainedNote
+		note = bucket.RetainedNote
 	case err != nil:
-		return "Unused data stays: " + err.Error() + "."
+		note = "Unused data stays: " + err.Error() + "."
 	}
-	return ""
+	return p.deleted, note
 }
 
 // finish prunes after a backup and reloads the list. A failure does not fail the backup.
 func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
+	var spare blobstore.Inventory
+	if created.LostBlobs > 0 { // a copy may be the last one, even if no list names it
+		spare = mgr.maker.inventory()
+	}
+
 	var note string
 	if len(created.Lacking) == 0 { // or older backups contain streams that this one lacks
-		note = mgr.prune(ctx, r, created.Name, nil)
+		_, note = mgr.prune(ctx, r, created.Name, spare)
 	}
-	if o, ok := r.dest.(*offsite); ok && o.client.KeepsVersions(ctx) {
-		note = strings.TrimSpace(note + " " + bucket.VersionsNote)
-	}
+	note = strings.TrimSpace(note + " " + r.dest.note(ctx))
 
 	m, err := r.dest.readMarker(ctx)
 
@@ -218,7 +254,7 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
 	mgr.note = note
 	mgr.kept = append(mgr.kept, created)
 	if err == nil {
-		mgr.kept = m.Backups
+		mgr.kept, mgr.others = m.split()
 	}
 }
 
@@ -233,6 +269,7 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 	mgr.running = nil
 	if !r.chosen && mgr.plan.sameDestination(r.plan) {
 		switch {
+		case err == nil && created.Guest: // the schedule still waits
 		case err == nil:
 			mgr.made = created.Name
 			mgr.madeAt = time.Now()

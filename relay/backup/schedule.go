@@ -49,7 +49,7 @@ func (mgr *Manager) Run(ctx context.Context) {
 			begin := func() {
 				mgr.refresh(ctx, false) // a remounted share may have newer backups
 				if mgr.schedule(earliest) == 0 {
-					_, _ = mgr.BackUp(ctx, "", nil) // BackUp logs and records its error
+					_, _ = mgr.backUp(ctx, &run{scheduled: true}, nil, chooseFolder("")) // it logs and records its error
 				}
 			}
 			if !runDetached(ctx, begin) {

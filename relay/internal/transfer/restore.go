@@ -138,7 +138,7 @@ func (r *RestoreJob) reportProgress(bytes uint64) {
 
 // verify reads the whole backup and compares it with the current data.
 func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
-	in, err := backup.NewReader(r.backup.File, r.backup.Identities)
+	in, err := r.newReader()
 	if err != nil {
 		return err
 	}
@@ -263,7 +263,7 @@ func verifyDatabase(ctx context.Context, path string, progress func(done, total 
 
 // load fills the new database.
 func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
-	in, err := backup.NewReader(r.backup.File, r.backup.Identities) // this second read verifies the file again
+	in, err := r.newReader() // this second read verifies the file again
 	if err != nil {
 		return err
 	}
@@ -283,6 +283,10 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 
 	if err := loader.ErasedNames(r.erased); err != nil {
+		return err
+	}
+
+	if err := loader.Lineage(r.Contents.Lineage()); err != nil {
 		return err
 	}
 

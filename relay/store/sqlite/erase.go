@@ -28,6 +28,7 @@ var keptRows = map[string][]string{
 
 	"batch":       {"stream <> " + erasedKey},
 	"recent":      {"false"}, // see copyBuffered
+	"timeline":    {"false"}, // see forkAfterErasure
 	"evaluation":  {"stream <> " + erasedKey},
 	"progress":    {"stream <> " + erasedKey},
 	"scope":       {"stream <> " + erasedKey},
@@ -102,7 +103,7 @@ func copyTables(conn *sqlite.Conn, ref store.Ref) (err error) {
 	err = sqlitex.ExecuteScript(conn, `
 		CREATE TEMP TABLE erased AS SELECT ifnull(s.key, 0) AS key, p.key AS space, :name AS name
 			FROM (SELECT 1) LEFT JOIN old.space p ON p.name = :space LEFT JOIN old.stream s ON s.space = p.key AND s.name = :name;
-		`+drop+fill+triggers+`
+		`+drop+fill+triggers+forkAfterErasure+`
 		DELETE FROM main.sqlite_sequence;
 		INSERT INTO main.sqlite_sequence SELECT * FROM old.sqlite_sequence;
 		REPLACE INTO main.erased_stream VALUES (:space, :name, :now);`,

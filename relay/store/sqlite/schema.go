@@ -88,6 +88,9 @@ const (
 
 	// adminsVersion added the second keys of linked computers.
 	adminsVersion = 8
+
+	// lineageVersion added the timelines.
+	lineageVersion = 9
 )
 
 // schemaVersion returns the number of migrations applied to a database.

@@ -31,6 +31,10 @@ func newPreview(p console.RestorePreview) fyne.CanvasObject {
 	if len(p.LackingBlobs) > 0 {
 		intro = "The backup from " + format.DateTime(p.Made) + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
 	}
+	if p.DamagedFile {
+		intro = "Stored files in the backup from " + format.DateTime(p.Made) + " are damaged. A restore keeps what is left of them, " +
+			"and everything else. Check the settings, devices and rules afterwards."
+	}
 	if p.Unreadable {
 		intro += " The current data cannot be read for comparison."
 	}

@@ -120,7 +120,7 @@ func (d *RestoreDialog) preview() {
 		default:
 			d.request.Bucket.URL = cmp.Or(preview.URL, d.request.Bucket.URL) // a newer backup may appear meanwhile
 			confirm := widgets.NewButton("Restore and restart", d.restore)
-			if len(preview.LackingBlobs) > 0 {
+			if len(preview.LackingBlobs) > 0 || preview.DamagedFile {
 				confirm.Text = "Restore anyway"
 			}
 			confirm.Importance = widget.DangerImportance

@@ -1,0 +1,90 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"math"
+	"slices"
+
+	"hearth/relay/archive"
+	"hearth/relay/store"
+)
+
+// lineageFile is the file record that holds a backup's lineage. Older versions skip it.
+const lineageFile = "lineage.json"
+
+// lineageSource is a [Source] that knows its lineage.
+type lineageSource interface {
+	Lineage(ctx context.Context) (store.Lineage, error)
+}
+
+// lineage returns the source's lineage. The time before it had one is named after the relay's
+// ID, because a restore can change that ID.
+func (m Maker) lineage(ctx context.Context) (store.Lineage, error) {
+	source, ok := m.Source.(lineageSource)
+	if !ok {
+		return store.Lineage{{ID: m.Relay, End: math.MaxInt64}}, nil
+	}
+
+	lineage, err := source.Lineage(ctx)
+	for i, t := range lineage {
+		lineage[i].ID = cmp.Or(t.ID, m.Relay)
+	}
+	return lineage, err
+}
+
+// classify marks the backups that the source does not continue. It reports whether the marker
+// is this relay's, perhaps from before a restore gave it a new ID.
+func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err error) {
+	lineage, err := m.lineage(ctx) // after the marker, so that no backup is newer
+	if err != nil {
+		return false, err
+	}
+
+	related = mark.Relay == m.Relay
+	for i := range mark.Backups {
+		e := &mark.Backups[i]
+		e.Timeline = cmp.Or(e.Timeline, mark.Relay)
+		e.Position = max(e.Position, e.Entries)
+
+		at := slices.IndexFunc(lineage, func(t store.Timeline) bool { return t.ID == e.Timeline })
+		switch {
+		case at < 0:
+			e.Other = true
+			continue
+		case at == len(lineage)-1:
+			e.Ahead = e.Ahead || e.Position > lineage[at].End
+		case e.Position == lineage[at].End: // it was restored
+			e.Ahead = false
+		}
+		e.Other = e.Ahead || e.Position > lineage[at].End
+		related = true
+	}
+	return related, nil
+}
+
+func writeLineage(w *archive.Writer, lineage store.Lineage) error {
+	data, err := json.Marshal(lineage)
+	if err != nil {
+		return err
+	}
+	return w.File(archive.File{Name: lineageFile, Data: data})
+}
+
+// Lineage returns the timelines that a database continues after it is restored from c. It has
+// none if c omits streams, because earlier backups may hold them.
+func (c Contents) Lineage() store.Lineage {
+	lineage := store.Lineage{{ID: c.Relay}}
+	for _, f := range c.Files {
+		if f.Name == lineageFile && json.Unmarshal(f.Data, &lineage) != nil {
+			return nil
+		}
+	}
+	if len(lineage) == 0 || len(c.Lacking) > 0 {
+		return nil
+	}
+
+	lineage[len(lineage)-1].End = c.Entries()
+	return lineage
+}

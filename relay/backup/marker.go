@@ -1,0 +1,119 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"hearth/relay/protocol"
+)
+
+const (
+	// markerName is the file that marks a backup folder and lists its backups. It
+	// distinguishes a mounted share from an empty mount point.
+	markerName = "hearth-backups.json"
+
+	// maxMarkerSize is the read limit in bytes. A thousand backups take about 300 kB.
+	maxMarkerSize = 8 << 20
+
+	// maxNamed limits the backups that an error lists.
+	maxNamed = 10
+)
+
+// marker is the content of the marker file: the relay ID and its verified backups, oldest
+// first. Only the destination's owner writes it.
+type marker struct {
+	Note    string  `json:"note"`
+	Relay   string  `json:"relay"`
+	Backups []entry `json:"backups"`
+
+	// Runs counts the incremental backups. It selects the copies that the next one rechecks.
+	Runs uint64 `json:"incremental_runs,omitzero"`
+}
+
+// entry is a backup in a marker. Earlier versions write only Kept, and drop the rest when they
+// rewrite the marker.
+type entry struct {
+	Kept
+
+	// Timeline and Position are the state of the database: its current timeline, and the
+	// entries in all its streams, also the corrupt ones.
+	Timeline string `json:"timeline,omitempty"`
+	Position uint64 `json:"position,omitzero"`
+
+	// Other means that the relay's database does not continue the backup. Ahead means that the
+	// database has fallen behind it without a restore, as an earlier copy of it does.
+	Other bool `json:"other,omitzero"`
+	Ahead bool `json:"ahead,omitzero"`
+
+	// Loss is a digest of the blobs that the backup lacks: their IDs, and the sizes of their remains.
+	Loss uint64 `json:"loss,omitzero,string"`
+
+	// DamagedCopies lists lost blobs whose copy in backup-blobs is damaged too.
+	DamagedCopies []protocol.BlobID `json:"damaged_copies,omitempty"`
+}
+
+func (m marker) encode(note string) ([]byte, error) {
+	m.Note = note
+	data, err := json.MarshalIndent(m, "", "  ")
+	return append(data, '\n'), err
+}
+
+// split returns the backups that the relay's database continues, and the others.
+func (m marker) split() (own, others []Kept) {
+	for _, e := range m.Backups {
+		if e.Other {
+			others = append(others, e.Kept)
+		} else {
+			own = append(own, e.Kept)
+		}
+	}
+	return own, others
+}
+
+func (m marker) lists(name string) bool {
+	return slices.ContainsFunc(m.Backups, func(e entry) bool { return e.Name == name })
+}
+
+// errSeveralLineages is returned for a place whose newest backup may not be the right one.
+var errSeveralLineages = errors.New("the backups are of several databases, as after a loss or a restore")
+
+// newest returns the name of the backup to restore by default, or "" if there is none. With
+// several lineages, the error describes the newest backups of each.
+func (m marker) newest() (string, error) {
+	own, others := m.split()
+	switch {
+	case len(others) == 0 && len(own) == 0:
+		return "", nil
+	case len(others) == 0:
+		return own[len(own)-1].Name, nil
+	}
+
+	var choices []string
+	seen := make(map[string]bool)
+	for _, e := range slices.Backward(m.Backups) {
+		lineage := fmt.Sprint(e.Timeline, e.Other)
+		if !seen[lineage] && len(choices) < maxNamed {
+			choices = append(choices, fmt.Sprintf("%s (%s, %d streams, %d entries)", e.Name, e.Made.Local().Format(time.DateTime), e.Streams, e.Entries))
+		}
+		seen[lineage] = true
+	}
+	return "", fmt.Errorf("%w; add one of these names to the address: %s", errSeveralLineages, strings.Join(choices, ", "))
+}
+
+// addToMarker lists a backup before its file appears. After a crash, a listed but missing
+// file is ignored, whereas an unlisted file would never be pruned.
+func addToMarker(ctx context.Context, d destination, e entry, runs uint64) error {
+	m, err := d.readMarker(ctx)
+	if err != nil {
+		return err
+	}
+
+	m.Runs = runs
+	m.Backups = append(m.Backups, e)
+	return d.writeMarker(ctx, m)
+}

@@ -1,0 +1,246 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hearth/internal/bucket"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/protocol"
+)
+
+// pruner deletes backups and copies of blobs. Nothing else does, except that a failed backup
+// removes what it has just written.
+//
+// Each method starts from the marker, which cannot be read without an error unless this data
+// folder owns the destination. A backup goes only for a newer one that continues it and has
+// every blob that the relay still lists, or because the owner has named it. A copy of a blob goes
+// only when no blob list names it.
+type pruner struct {
+	dest    destination
+	deleted int // backups and copies so far
+}
+
+// pruneBackups deletes all but the newest keep backups of the relay's lineage.
+func (p *pruner) pruneBackups(ctx context.Context, keep int) error {
+	m, err := p.dest.readMarker(ctx)
+	if err != nil {
+		return err
+	}
+	return p.deleteBackups(ctx, superseded(m, keep))
+}
+
+// superseded returns the names of the backups that may go, oldest first. While the newest lacks
+// streams, there are none. While it lacks blobs, the last backup before each loss stays.
+func superseded(m marker, keep int) (names []string) {
+	own := slices.DeleteFunc(slices.Clone(m.Backups), func(e entry) bool { return e.Other })
+	excess := len(own) - max(keep, 1)
+	if excess <= 0 || len(own[len(own)-1].Lacking) > 0 {
+		return nil
+	}
+
+	incomplete := own[len(own)-1].LostBlobs > 0
+	for i, e := range own[:excess] {
+		next := own[i+1]
+		sameLoss := next.Loss != 0 && next.Loss == e.Loss // earlier versions record no digest
+		if !incomplete || next.LostBlobs == 0 || sameLoss {
+			names = append(names, e.Name)
+		}
+	}
+	return names
+}
+
+// deleteOthers deletes the named backups of other lineages, or none if a name is of no such backup.
+func (p *pruner) deleteOthers(ctx context.Context, names []string) error {
+	m, err := p.dest.readMarker(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, name := range names {
+		if !slices.ContainsFunc(m.Backups, func(e entry) bool { return e.Name == name && e.Other }) {
+			return fmt.Errorf("nothing was deleted: %q is not a backup of another database", name)
+		}
+	}
+	return p.deleteBackups(ctx, names)
+}
+
+func (p *pruner) deleteBackups(ctx context.Context, names []string) (err error) {
+	if len(names) == 0 {
+		return nil
+	}
+
+	for _, name := range names {
+		// The list goes first, because one without a backup would keep its blobs for ever.
+		removeErr := p.dest.remove(ctx, name+listSuffix)
+		if removeErr == nil {
+			removeErr = p.dest.remove(ctx, name)
+		}
+		if bucket.Retained(removeErr) {
+			return removeErr // the later backups are locked for longer
+		}
+		if removeErr == nil {
+			p.deleted++
+		}
+		err = cmp.Or(err, removeErr)
+	}
+	if err != nil {
+		return err // remaining files stay listed for the next attempt
+	}
+
+	m, err := p.dest.readMarker(ctx) // it may have a new owner
+	if err != nil {
+		return err
+	}
+	m.Backups = slices.DeleteFunc(m.Backups, func(e entry) bool { return slices.Contains(names, e.Name) })
+	return p.dest.writeMarker(ctx, m)
+}
+
+// pruneBlobs deletes the copies that neither a blob list nor spare names. made names the new backup,
+// if any. It deletes nothing if a list is unreadable. Usually the newest list names all copies, and
+// it reads no other.
+func (p *pruner) pruneBlobs(ctx context.Context, made string, spare blobstore.Inventory) error {
+	copies := p.dest.copies()
+	dirs, err := copies.Dirs(ctx)
+	if errors.Is(err, blobstore.ErrOffline) {
+		return nil // the folder has had no incremental backup
+	}
+	if err != nil {
+		return err
+	}
+
+	unlisted := make(map[string]blobstore.Key)
+	counts := make(map[string]int)
+	for _, dir := range dirs {
+		ids, err := copies.List(ctx, dir)
+		if err != nil {
+			return err
+		}
+		for _, id := range ids {
+			unlisted[listLine(dir, id)] = blobstore.Key{Dir: dir, ID: id}
+		}
+		counts[dir] = len(ids)
+	}
+
+	err = visitBlobs(ctx, spare, func(dir string, b blobstore.Blob) error {
+		delete(unlisted, listLine(dir, b.ID))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	m, err := p.dest.readMarker(ctx)
+	if err != nil {
+		return err
+	}
+	if made != "" && !m.lists(made) { // some servers list new objects late
+		return fmt.Errorf("the new backup %s is not listed yet", made)
+	}
+
+	release, err := p.dest.lockCopies(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	if err := p.dropListed(ctx, m, unlisted); err != nil {
+		return err
+	}
+
+	unused := make(map[string][]protocol.BlobID)
+	for _, key := range unlisted {
+		unused[key.Dir] = append(unused[key.Dir], key.ID)
+	}
+	for _, dir := range dirs {
+		var deleteErr error
+		if ids := unused[dir]; len(ids) == counts[dir] {
+			deleteErr = copies.DeleteDir(ctx, dir)
+		} else {
+			deleteErr = copies.Delete(ctx, dir, ids...)
+		}
+		if deleteErr == nil {
+			p.deleted += len(unused[dir])
+		}
+		err = cmp.Or(err, deleteErr)
+	}
+	return err
+}
+
+// dropListed removes the lines of all blob lists from unlisted, newest list first. That includes
+// the lists of backups that the marker does not know, and fails for a missing list of one that it does.
+func (p *pruner) dropListed(ctx context.Context, m marker, unlisted map[string]blobstore.Key) error {
+	names, err := p.dest.names(ctx)
+	if err != nil {
+		return err
+	}
+
+	lists := slices.DeleteFunc(names, func(name string) bool {
+		return !strings.HasSuffix(name, listSuffix) || strings.HasPrefix(name, "._") // macOS adds those
+	})
+	for _, e := range m.Backups {
+		if e.Incremental {
+			lists = append(lists, e.Name+listSuffix)
+		}
+	}
+	slices.Sort(lists)
+
+	for _, name := range slices.Backward(slices.Compact(lists)) {
+		if len(unlisted) == 0 {
+			break
+		}
+
+		data, err := p.dest.readFile(ctx, name)
+		if err == nil {
+			err = readList(data, func(line []byte) { delete(unlisted, string(line)) })
+		}
+		if err != nil {
+			return fmt.Errorf("reading the blob list %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// DeleteOthers deletes some of [State.Others], and the copies of blobs that only they need. It
+// returns [ErrRunning] during a backup.
+func (mgr *Manager) DeleteOthers(ctx context.Context, names []string) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	r := &run{cancel: cancel}
+	if err := mgr.begin(r, func(*Plan) error { return nil }); err != nil {
+		return err
+	}
+	defer func() {
+		mgr.mu.Lock()
+		mgr.running = nil
+		mgr.mu.Unlock()
+
+		mgr.refresh(ctx, false)
+		mgr.reschedule()
+	}()
+
+	if r.plan.Folder == "" {
+		return errors.New("no destination is set up")
+	}
+	d, err := mgr.open(r.plan)
+	if err != nil {
+		return err
+	}
+	defer d.close()
+
+	p := pruner{dest: d}
+	if err := p.deleteOthers(ctx, names); err != nil {
+		return err
+	}
+	mgr.log.Info("deleted the backups of another database", "folder", r.plan.Folder, "files", names)
+
+	if err := p.pruneBlobs(ctx, "", mgr.maker.inventory()); err != nil {
+		return fmt.Errorf("the backups are deleted, but their blobs stay until the next backup: %w", err)
+	}
+	return nil
+}
