@@ -26,9 +26,11 @@ type backupCommand struct {
 	Recipient   *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
 	Incremental *bool          `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
 	bucketFlags
-	Limit  *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE"`
-	Forget bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
-	JSON   bool         `help:"Print JSON."`
+	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE"`
+	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
+	DeleteOthers bool         `help:"Make no backup. List the backups that hold data which this relay lacks, and delete them after confirmation."`
+	Yes          bool         `help:"With --delete-others, do not ask for confirmation."`
+	JSON         bool         `help:"Print JSON."`
 }
 
 // Help returns the detailed help text.
@@ -36,6 +38,10 @@ func (backupCommand) Help() string {
 	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly. On an administrator's computer, the folder is an absolute path on the relay.
 
 --every, --keep, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+
+A backup only replaces backups that the relay's data continues. Those of a lost database, and those that are newer than a restored backup, stay until you restore one or pass --delete-others. In a folder that another copy of the relay owns, a backup replaces none; see "hearth takeover".
+
+The exit code is 1 if the backup lacks content or its bucket puts it at risk. Its file is kept.
 
 With --incremental, a backup copies only the content of synced folders that is new. It needs the folder backup-blobs beside it, so copy or move the backup folder as a whole.
 
@@ -62,27 +68,51 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 	if err := c.check(c.Folder); err != nil {
 		return err
 	}
-	if bucket.IsURL(c.Folder) {
-		return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.backUpOffsite(ctx, o, out) })
-	}
-	if c.Limit != nil || c.Forget {
-		return errors.New("--limit and --forget need a bucket, such as s3://BUCKET/PREFIX")
+	if err := c.checkDeleteOthers(); err != nil {
+		return err
 	}
 
-	linked := findLink(ctx, data)
-	if linked != nil {
-		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %q, not on this computer.\n", linked.State.Relay)
-	} else if c.Folder != "" {
-		if c.Folder, err = filepath.Abs(c.Folder); err != nil {
+	if !bucket.IsURL(c.Folder) {
+		if c.Limit != nil || c.Forget {
+			return errors.New("--limit and --forget need a bucket, such as s3://BUCKET/PREFIX")
+		}
+		if c.Folder, err = folderOnRelay(ctx, data, c.Folder); err != nil {
 			return err
 		}
 	}
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.backUp(ctx, o, out) })
+
+	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+		switch {
+		case c.DeleteOthers:
+			return c.deleteOthers(ctx, o, out)
+		case bucket.IsURL(c.Folder):
+			return c.backUpOffsite(ctx, o, out)
+		}
+		return c.backUp(ctx, o, out)
+	})
+}
+
+// folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data
+// folder is linked to another computer.
+func folderOnRelay(ctx context.Context, data, folder string) (string, error) {
+	if linked := findLink(ctx, data); linked != nil {
+		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %q, not on this computer.\n", linked.State.Relay)
+		return folder, nil
+	}
+	if folder == "" {
+		return "", nil
+	}
+	return filepath.Abs(folder)
+}
+
+// change returns the settings that the flags give.
+func (c backupCommand) change() console.BackupChange {
+	return console.BackupChange{BackupEvery: c.Every, BackupKeep: c.Keep, BackupRecipient: c.Recipient, BackupIncremental: c.Incremental}
 }
 
 func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
 	to := c.Folder
-	change := console.BackupChange{BackupEvery: c.Every, BackupKeep: c.Keep, BackupRecipient: c.Recipient, BackupIncremental: c.Incremental}
+	change := c.change()
 	if change != (console.BackupChange{}) {
 		if to != "" {
 			change.BackupFolder = &to
@@ -101,7 +131,23 @@ func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer)
 	if err != nil {
 		return err
 	}
-	return c.printResult(ctx, out, o, to, &b)
+	if err := c.printResult(ctx, out, o, to, &b); err != nil {
+		return err
+	}
+	return checkComplete(b)
+}
+
+// checkComplete fails for a backup that cannot bring everything back.
+func checkComplete(b console.Backup) error {
+	switch {
+	case len(b.Lacking) > 0:
+		return terminal.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), `run "hearth verify", and restore an earlier backup`)
+	case b.LostBlobs > 0:
+		return terminal.WithHint(errors.New("the backup is incomplete: it lacks missing or corrupt blobs"), `run "hearth verify --repair", and back up again`)
+	case b.Risk != "":
+		return errors.New("the backup is at risk: its bucket may not return it")
+	}
+	return nil
 }
 
 // backupJSON is the --json output: the new backup and the schedule.
@@ -128,6 +174,9 @@ func (c backupCommand) printResult(ctx context.Context, out io.Writer, o admin.O
 		printBackup(t, filepath.Join(folder, created.Name), *created)
 	}
 	printSchedule(t, all)
+	if created != nil && !created.Guest && folder == all.Folder {
+		printOthers(t, all, "")
+	}
 	return t.Flush()
 }
 
@@ -147,18 +196,40 @@ func printSchedule(t io.Writer, all console.Backups) {
 	}
 }
 
+// printOthers mentions the backups that are not pruned. argument selects their place in a command.
+func printOthers(t io.Writer, all console.Backups, argument string) {
+	if len(all.Others) > 0 {
+		fmt.Fprintf(t, "KEPT\t%s data that this relay lacks, up to %s; restore one, or run hearth backup --delete-others%s\n",
+			terminal.Plural(uint64(len(all.Others)), "backup holds", "backups hold"), terminal.Printable(all.Others[0].Name), terminal.Printable(argument))
+	}
+}
+
 func printBackup(t io.Writer, path string, b console.Backup) {
+	verdict := "verified"
+	switch {
+	case b.LostBlobs > 0 || len(b.Lacking) > 0:
+		verdict = "incomplete"
+	case b.Risk != "":
+		verdict = "at risk"
+	}
+
 	fmt.Fprintf(t, "backed up\t%s\n", terminal.Printable(path))
-	fmt.Fprintf(t, "contents\t%s, %s; %s, verified\n", terminal.Plural(uint64(b.Streams), "stream", "streams"),
-		terminal.Plural(b.Entries, "entry", "entries"), terminal.FormatSize(b.Bytes))
+	fmt.Fprintf(t, "contents\t%s, %s; %s, %s\n", terminal.Plural(uint64(b.Streams), "stream", "streams"),
+		terminal.Plural(b.Entries, "entry", "entries"), terminal.FormatSize(b.Bytes), verdict)
 	if b.Incremental {
 		fmt.Fprintf(t, "blobs\t%s in backup-blobs, which a restore needs; %s copied\n", terminal.FormatSize(b.BlobBytes), terminal.FormatSize(b.CopiedBytes))
 	}
+	if b.Risk != "" {
+		fmt.Fprintf(t, "AT RISK\t%s\n", terminal.Printable(b.Risk))
+	}
 	if b.LostBlobs > 0 {
-		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; see hearth verify\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
+		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; run hearth verify --repair\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
 	}
 	for _, stream := range b.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept\n", terminal.Printable(stream.Name))
+	}
+	if b.Guest {
+		fmt.Fprintln(t, "NOT COUNTED\tanother copy of this relay owns the folder: this backup replaces none, and the schedule waits for hearth takeover")
 	}
 	if b.Encrypted {
 		fmt.Fprintln(t, "encrypted\tyes; includes the relay's key; restoring needs your secret key")

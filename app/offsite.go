@@ -99,7 +99,10 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 	if err != nil {
 		return err
 	}
-	return c.printOffsite(ctx, out, o, b, &created)
+	if err := c.printOffsite(ctx, out, o, b, &created); err != nil {
+		return err
+	}
+	return checkComplete(created)
 }
 
 func backUpWithProgress(ctx context.Context, o admin.Owner, b console.Bucket) (created console.Backup, err error) {
@@ -141,6 +144,9 @@ func (c backupCommand) printOffsite(ctx context.Context, out io.Writer, o admin.
 		fmt.Fprintf(t, "running\t%s of %s uploaded\n", terminal.FormatSize(s.Backups.Done), terminal.FormatSize(s.Backups.Total))
 	}
 	printSchedule(t, s.Backups)
+	if b.URL == s.Bucket.URL {
+		printOthers(t, s.Backups, " "+b.URL)
+	}
 	if s.Limit > 0 {
 		fmt.Fprintf(t, "limit\t%s per second\n", terminal.FormatSize(uint64(s.Limit)))
 	}

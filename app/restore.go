@@ -31,7 +31,7 @@ type restoreCommand struct {
 func (restoreCommand) Help() string {
 	return `Verifies a backup and restores it. The relay must be stopped.
 
-From a bucket, it restores the newest backup unless the address ends with the name of one. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
+From a bucket, it restores the newest backup unless the address ends with the name of one. If the backups there are of several databases, it lists them and needs a name. The key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from the stored secrets. An interrupted restore resumes.
 
 An incremental backup needs the folder backup-blobs beside it. A backup with missing or damaged blobs requires --force, which restores everything else and keeps what is left of them.
 
@@ -97,6 +97,9 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 	saved, err := config.ReadFile(folder)
 	if result.ID != result.OldID && (saved.OffsiteBucket != nil || saved.BlobStore != nil) {
 		fmt.Fprintln(t, "buckets\tnot used until you run hearth takeover; skip that if this is only a test")
+	}
+	if (result.ID != result.OldID || result.ID == "") && saved.BackupFolder != nil {
+		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for hearth takeover; skip that if this is only a test")
 	}
 	if err == nil && saved.Automations != nil {
 		resources := saved.Automations.Resources()

@@ -15,27 +15,39 @@ import (
 
 type takeoverCommand struct {
 	config.FolderFlag
-	Bucket string `arg:"" optional:"" help:"One bucket, as s3://BUCKET/PREFIX (default: those in the settings)."`
+	Place string `arg:"" optional:"" type:"path" help:"One backup folder, or one bucket as s3://BUCKET/PREFIX (default: all in the settings)."`
 	bucketFlags
 	Force bool `help:"Use the bucket of blob_store even if it lacks blobs."`
 }
 
 // Help returns the detailed help text.
 func (takeoverCommand) Help() string {
-	return `A bucket belongs to one data folder. A restored, copied or moved relay uses it only after a takeover. The previous owner then stops writing and deleting there, until it takes the bucket back. The relay may be running.
+	return `A backup folder, a bucket and a linked blobs folder each belong to one data folder. A restored, copied or moved relay backs up there on schedule, and deletes there, only after a takeover. The previous owner then stops, until it takes the place back. Do not take over from a test restore. The relay may be running.
 
 For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it changes nothing unless you add --force.
 
 Examples:
 
   hearth takeover
+  hearth takeover /mnt/nas/hearth
   hearth takeover s3://my-bucket/hearth`
 }
 
-// Run takes over the buckets.
+// Run takes over one place, or all in the settings.
 func (c takeoverCommand) Run(ctx context.Context, out io.Writer) error {
-	if err := c.check(c.Bucket); err != nil {
+	if err := c.check(c.Place); err != nil {
 		return err
+	}
+
+	t := admin.Takeover{Force: c.Force}
+	if c.Place != "" && !bucket.IsURL(c.Place) {
+		data, err := c.Path()
+		if err != nil {
+			return err
+		}
+		if t.Folder, err = folderOnRelay(ctx, data, c.Place); err != nil {
+			return err
+		}
 	}
 
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
@@ -44,9 +56,8 @@ func (c takeoverCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 
-		t := admin.Takeover{Force: c.Force}
-		if c.Bucket != "" {
-			t.Bucket, err = c.resolve(c.Bucket, saved.Bucket)
+		if bucket.IsURL(c.Place) {
+			t.Bucket, err = c.resolve(c.Place, saved.Bucket)
 		} else if !saved.HasKey {
 			t.Bucket = console.Bucket(bucket.Config{}.OrEnvironment())
 		}

@@ -81,9 +81,9 @@ func offsiteDefaults(p backup.Plan) backup.Plan {
 	return p
 }
 
-// planOffsite implements PlanOffsite for a running or stopped relay.
-func planOffsite(mgr *backup.Manager, p backup.Plan, chosen bool) error {
-	if err := mgr.Change(offsiteDefaults(p), chosen); err != nil || !chosen {
+// applyPlan changes a plan, and lists the backups of a destination that the user has chosen.
+func applyPlan(mgr *backup.Manager, p backup.Plan, chosen bool) error {
+	if err := mgr.Change(p, chosen); err != nil || !chosen {
 		return err
 	}
 	mgr.Look()
@@ -94,12 +94,12 @@ func planOffsite(mgr *backup.Manager, p backup.Plan, chosen bool) error {
 // turns them off.
 func (r *Relay) PlanOffsite(p backup.Plan, chosen bool) error {
 	defer r.automation.problems.Wake()
-	return planOffsite(r.offsite, p, chosen)
+	return applyPlan(r.offsite, offsiteDefaults(p), chosen)
 }
 
 // PlanBackups applies a new backup plan. If chosen is set or the folder has changed, the
 // folder is marked as a backup folder; it must exist unless it is the default. On error
 // the previous plan stays in effect.
 func (r *Relay) PlanBackups(p backup.Plan, chosen bool) error {
-	return r.backups.Change(withDefaults(r.dir, p), chosen)
+	return applyPlan(r.backups, withDefaults(r.dir, p), chosen)
 }

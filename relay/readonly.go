@@ -76,7 +76,9 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 // Overview implements [console.Relay]. It waits for the bucket with the blobs, if any.
 func (r *ReadOnlyRelay) Overview(ctx context.Context) (console.Overview, error) {
 	_ = r.blobs.Store.Check(ctx) // the overview reports it
-	return r.storeView.Overview(ctx)
+	o, err := r.storeView.Overview(ctx)
+	o.Warnings = append(consoleservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
+	return o, err
 }
 
 // Activity implements [console.Relay]. All counts are zero.
@@ -124,7 +126,7 @@ func (r *ReadOnlyRelay) AssumeOffsite(p backup.Plan) error {
 
 // PlanOffsite applies a new plan, like [Relay.PlanOffsite].
 func (r *ReadOnlyRelay) PlanOffsite(p backup.Plan, chosen bool) error {
-	return planOffsite(r.offsite, p, chosen)
+	return applyPlan(r.offsite, offsiteDefaults(p), chosen)
 }
 
 // Offsite returns the plan and status of the backups in a bucket. It lists them the first time.

@@ -170,6 +170,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	if err := transfer.RemoveSpool(dir); err != nil {
 		return nil, &FolderError{Dir: dir, Err: err}
 	}
+	databaseMissing := DatabaseMissing(dir) // a new relay has no identity yet
 	if r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile)); err != nil {
 		return nil, err
 	}
@@ -184,9 +185,12 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, err
 	}
 	r.systemEvents = systemevents.New(o.Happenings, func() uint64 { return datadir.DatabaseFreeBytes(dir) }, o.Logger)
-	r.store, err = sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
+	r.store, err = openDatabase(ctx, dir, databaseMissing, sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas})
 	if err != nil {
 		return nil, err
+	}
+	for _, w := range consoleservice.LossWarnings(ctx, dir, r.store.Reader) {
+		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
 	}
 	if r.keys, err = keyring.Open(ctx, r.store, r.onKeyChange); err != nil {
 		return nil, errors.Join(err, r.store.Close())

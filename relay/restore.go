@@ -289,7 +289,7 @@ func lackingBlobs(job restoreJob) (list []console.StreamRef) {
 }
 
 // DatabaseMissing reports whether dir has a relay's identity but not its database, in which
-// case [Open] creates an empty one.
+// case [Open] creates an empty one and warns of the loss.
 func DatabaseMissing(dir string) bool {
 	if _, err := os.Lstat(filepath.Join(dir, datadir.DatabaseFile)); !errors.Is(err, fs.ErrNotExist) {
 		return false

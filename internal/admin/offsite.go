@@ -7,8 +7,10 @@ import (
 	"hearth/relay/console"
 )
 
-// Buckets is the operations on the buckets of a running or stopped relay.
+// Buckets is the operations on the buckets and backup folders of a running or stopped relay.
 type Buckets interface {
+	OtherBackups
+
 	// Offsite returns the plan and status of the off-site backups. It never has the key.
 	Offsite(ctx context.Context) (Offsite, error)
 
@@ -20,8 +22,8 @@ type Buckets interface {
 	// sentence for each finding that does not prevent that.
 	TestBucket(ctx context.Context, b console.Bucket) (notes []string, err error)
 
-	// TakeOver makes this data folder the owner of buckets, and returns their URLs. The
-	// previous owner stops writing and deleting.
+	// TakeOver makes this data folder the owner of buckets and folders, and returns their URLs
+	// and paths. The previous owner stops writing and deleting.
 	TakeOver(ctx context.Context, t Takeover) (urls []string, err error)
 }
 
@@ -37,7 +39,7 @@ type Offsite struct {
 	// Note is a finding of the last backup that did not make it fail, in sentences.
 	Note string `json:"note,omitempty"`
 
-	// Foreign lists the buckets, for backups or content, that need a takeover.
+	// Foreign lists the buckets and folders, for backups or content, that need a takeover.
 	Foreign []string `json:"foreign,omitempty"`
 }
 
@@ -56,10 +58,10 @@ type OffsiteChange struct {
 	Recipient *string `json:"recipient,omitempty"`
 }
 
-// Takeover selects the buckets to take over.
+// Takeover selects what to take over. Without a bucket's URL or a folder, that is everything in the settings.
 type Takeover struct {
-	// Bucket without a URL selects those in the settings.
 	Bucket console.Bucket `json:"bucket"`
+	Folder string         `json:"folder,omitempty"` // the absolute path of a backup folder
 
 	// Force accepts a bucket that lacks some of the relay's content.
 	Force bool `json:"force,omitempty"`

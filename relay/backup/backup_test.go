@@ -247,7 +247,7 @@ func TestReselectFolder(t *testing.T) {
 func TestForeignFolder(t *testing.T) {
 	s, folder := newStore(t), t.TempDir()
 	backUp(t, newManager(t, s, backup.Plan{Folder: folder, Keep: 1}), folder)
-	m := backup.Maker{Source: s, Relay: "another"}
+	m := backup.Maker{Source: newStore(t), Relay: "another"}
 	_, err := backup.NewManager(m, backup.Plan{Keep: 1}, discard(), nil).BackUp(t.Context(), folder, nil)
 	wantError[*backup.ForeignFolderError](t, err)
 	if n := len(names(t, folder)); n != 2 {

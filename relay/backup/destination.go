@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/bucket"
 	"hearth/relay/internal/blobstore"
 )
 
@@ -63,6 +64,9 @@ type destination interface {
 
 	// isFull reports whether deleting backups can end an error.
 	isFull(err error) bool
+
+	// risk returns why the destination may not return the files that this run has seen.
+	risk() bucket.Risk
 
 	// note returns findings about the destination's settings, in sentences.
 	note(ctx context.Context) string

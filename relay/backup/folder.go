@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/bucket"
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"
 )
@@ -214,6 +215,8 @@ func (folder) isFull(err error) bool {
 	_, noSpace := errors.AsType[*NoSpaceError](err)
 	return noSpace || diskFull(err)
 }
+
+func (folder) risk() bucket.Risk { return "" }
 
 func (folder) note(context.Context) string { return "" }
 

@@ -230,6 +230,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Entries:   j.entries,
 		Encrypted: len(j.recipients) > 0,
 		Lacking:   j.omitted,
+		Risk:      string(j.dest.risk()),
 		Guest:     j.guest,
 
 		BlobBytes:   j.blobs.held,

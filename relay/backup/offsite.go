@@ -61,6 +61,8 @@ func (*offsite) isFull(err error) bool { return errors.Is(err, bucket.ErrFull) }
 // lockCopies has nothing to do, because a bucket has no guests.
 func (*offsite) lockCopies(context.Context) (release func(), err error) { return func() {}, nil }
 
+func (o *offsite) risk() bucket.Risk { return o.client.Risk() }
+
 func (o *offsite) note(ctx context.Context) string {
 	if o.client.KeepsVersions(ctx) {
 		return bucket.VersionsNote

@@ -355,7 +355,9 @@ func TestOffsiteOwners(t *testing.T) {
 	s.backUp()
 	before := s.Objects(prefix)
 
-	stranger, twin := s.manager("another", "elsewhere"), s.manager(relayID, "copy")
+	other := s.maker("another", "elsewhere")
+	other.Source = newStore(t)
+	stranger, twin := backup.NewManager(other, s.plan, discard(), nil), s.manager(relayID, "copy")
 	s.wantFailure(stranger, "another relay")
 	s.wantFailure(twin, "another copy")
 	if err := stranger.TakeOver(t.Context(), s.plan.Bucket); !errors.Is(err, bucket.ErrOtherRelay) {

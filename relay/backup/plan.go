@@ -105,6 +105,9 @@ type Kept struct {
 	// Lacking lists streams that were omitted because they are corrupt.
 	Lacking []Lacking `json:"lacking,omitempty"`
 
+	// Risk is "cold" or "expiring" if its bucket archives or expires the files that it needs.
+	Risk string `json:"risk,omitzero"`
+
 	// Guest means that another data folder owns the backup folder. Such a backup is not
 	// listed, replaces no other, and is never pruned.
 	Guest bool `json:"-"`

@@ -244,18 +244,14 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept) {
 	}
 	note = strings.TrimSpace(note + " " + r.dest.note(ctx))
 
-	m, err := r.dest.readMarker(ctx)
-
 	mgr.mu.Lock()
-	defer mgr.mu.Unlock()
-	if !mgr.plan.sameDestination(r.plan) {
-		return
+	if mgr.plan.sameDestination(r.plan) {
+		mgr.note = note
+		mgr.kept = append(mgr.kept, created)
 	}
-	mgr.note = note
-	mgr.kept = append(mgr.kept, created)
-	if err == nil {
-		mgr.kept, mgr.others = m.split()
-	}
+	mgr.mu.Unlock()
+
+	mgr.reload(ctx, r.plan, r.dest)
 }
 
 // record ends a backup and reports its result.

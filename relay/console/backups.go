@@ -26,6 +26,10 @@ type Backups struct {
 
 	// Kept lists the backups in the folder, newest first.
 	Kept []Backup
+
+	// Others lists the backups there that hold data which the relay lacks, newest first: those of
+	// a lost database, and those that are newer than the data that was restored. They are never pruned.
+	Others []Backup
 }
 
 // Backup is a backup that was read back and verified after it was written.
@@ -47,6 +51,13 @@ type Backup struct {
 
 	// Lacking lists the streams that were omitted because they are corrupt.
 	Lacking []StreamRef
+
+	// Risk says in sentences why its bucket may not return it, or is empty.
+	Risk string
+
+	// Guest means that another copy of the relay owns the folder. Such a backup is not listed,
+	// replaces no other, and is never pruned.
+	Guest bool
 }
 
 // BackupValues holds the backup settings.

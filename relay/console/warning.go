@@ -11,12 +11,15 @@ type Warning struct {
 const (
 	WarningAlertsWaiting     = "alerts_waiting"     // a channel has not accepted alerts yet
 	WarningAlertsUndelivered = "alerts_undelivered" // the relay gave up on alerts
+	WarningBlobsAtRisk       = "blobs_at_risk"      // the bucket with the blobs archives or expires them
 	WarningBlobsLeft         = "blobs_left"         // a restore removed a stream and kept its blobs
 	WarningBlobsLost         = "blobs_lost"         // blobs are missing or corrupt
 	WarningBlobsOffline      = "blobs_offline"      // the blob store is missing as a whole
 	WarningClock             = "clock"              // streams hold events dated in the future
+	WarningDatabaseLost      = "database_lost"      // an empty database has replaced a missing one
 	WarningForwarded         = "forwarded"          // a forwarder makes network clients look local
 	WarningOffsiteFailed     = "offsite_failed"     // the last off-site backup failed or is incomplete
-	WarningTakeover          = "takeover"           // another copy of the relay owns a bucket
+	WarningOtherBackups      = "other_backups"      // some backups hold data that the relay lacks
+	WarningTakeover          = "takeover"           // another copy of the relay owns a bucket, the backup folder or the linked blobs
 	WarningDuplicateID       = "duplicate_id"       // another computer announces this relay's ID
 )

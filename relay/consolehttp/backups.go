@@ -22,12 +22,14 @@ type Backups struct {
 	Done      uint64        `json:"done"`
 	Total     uint64        `json:"total"`
 	Kept      []Backup      `json:"kept"`
+	Others    []Backup      `json:"others,omitempty"`
 }
 
 // BackupsOf converts b to its JSON form.
 func BackupsOf(b console.Backups) Backups {
 	return Backups{
 		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapSlice(b.Kept, BackupOf),
+		mapSliceOrNil(b.Others, BackupOf),
 	}
 }
 
@@ -36,6 +38,7 @@ func (b Backups) Console() console.Backups {
 	return console.Backups{
 		Folder: b.Folder, Every: b.Every, Keep: b.Keep, Recipient: b.Recipient, Next: b.Next, Last: b.Last, Failed: b.Failed,
 		Running: b.Running, Done: b.Done, Total: b.Total, Kept: mapSliceOrNil(b.Kept, Backup.Console),
+		Others: mapSliceOrNil(b.Others, Backup.Console),
 	}
 }
 
@@ -53,6 +56,8 @@ type Backup struct {
 	CopiedBytes uint64 `json:"copied_bytes,omitzero"`
 	Incremental bool   `json:"incremental,omitzero"`
 	LostBlobs   int    `json:"lost_blobs,omitzero"`
+	Risk        string `json:"risk,omitzero"`
+	Guest       bool   `json:"guest,omitzero"`
 }
 
 // BackupOf converts b to its JSON form.
@@ -60,7 +65,7 @@ func BackupOf(b console.Backup) Backup {
 	return Backup{
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
 		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
-		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs,
+		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest,
 	}
 }
 
@@ -69,7 +74,8 @@ func (b Backup) Console() console.Backup {
 	return console.Backup{
 		Name: b.Name, Made: b.Made, Bytes: b.Bytes, Streams: b.Streams, Entries: b.Entries, Encrypted: b.Encrypted,
 		Lacking:   mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
-		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs,
+		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs, Risk: b.Risk,
+		Guest: b.Guest,
 	}
 }
 

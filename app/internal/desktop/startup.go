@@ -19,6 +19,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/store/sqlite"
 )
@@ -125,7 +126,7 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 		}
 		return p
 	}
-	p.LatestBackup = latestBackup(settings.BackupPlan().Folder)
+	p.LatestBackup = backup.Newest(settings.BackupPlan().Folder)
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
 		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
@@ -160,15 +161,4 @@ func tryListen(ctx context.Context, addr config.ListenAddr) error {
 		return err
 	}
 	return l.Close()
-}
-
-// latestBackup returns the path of the newest backup in folder, or "". Names sort by time.
-func latestBackup(folder string) (path string) {
-	files, _ := os.ReadDir(folder) // the user can still choose a file
-	for _, f := range files {
-		if name := f.Name(); strings.HasPrefix(name, "hearth-") && strings.HasSuffix(strings.TrimSuffix(name, ".age"), ".backup") {
-			path = filepath.Join(folder, name)
-		}
-	}
-	return path
 }

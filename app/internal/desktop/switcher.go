@@ -66,6 +66,9 @@ func (sw *switcher) startRelay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if sw.startEmpty {
+		_ = relay.AcceptDatabaseLoss(s.Folder.Value) // or its warning stays
+	}
 	sw.use(backend{console: srv, close: srv.Close}, srv.Failed())
 	return nil
 }

@@ -107,3 +107,19 @@ func (r *stoppedReader) TakeOver(ctx context.Context, t admin.Takeover) ([]strin
 	}
 	return r.data.TakeOver(ctx, t)
 }
+
+// ListOtherBackups implements [admin.Owner].
+func (r *stoppedReader) ListOtherBackups(ctx context.Context, p admin.BackupPlace) ([]console.Backup, error) {
+	if err := r.loadBackupPlan(); err != nil {
+		return nil, err
+	}
+	return r.data.ListOtherBackups(ctx, p)
+}
+
+// DeleteOtherBackups implements [admin.Owner].
+func (r *stoppedReader) DeleteOtherBackups(ctx context.Context, d admin.BackupDeletion) error {
+	if err := r.loadBackupPlan(); err != nil {
+		return err
+	}
+	return r.data.DeleteOtherBackups(ctx, d)
+}

@@ -116,7 +116,7 @@ func TestOffsiteBackupAndRestore(t *testing.T) {
 	d.Run(0, "precious", "follow", "diary", "--once")
 
 	d.click("Open Backups")
-	d.waitForText("Another copy of this relay owns the bucket")
+	d.waitForText("Another copy of this relay owns the storage")
 	d.click("Take over")
 	d.waitForText("only a test")
 	d.press("Tab", "Tab", "space")

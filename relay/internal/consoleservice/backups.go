@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/internal/bucket"
 	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
@@ -27,10 +29,7 @@ func (sv StoreView) Backups(context.Context) (console.Backups, error) {
 func toBackups(s backup.State) console.Backups {
 	b := console.Backups{
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
-		Running: s.Running, Done: s.Done, Total: s.Total,
-	}
-	for _, k := range s.Kept {
-		b.Kept = append(b.Kept, toBackup(k))
+		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 	}
 	if len(b.Kept) > 0 {
 		b.Last = b.Kept[0].Made
@@ -48,10 +47,18 @@ func (svc *Service) LastBackup() (last time.Time) {
 	return last
 }
 
+func toBackupList(kept []backup.Kept) (list []console.Backup) {
+	for _, k := range kept {
+		list = append(list, toBackup(k))
+	}
+	return list
+}
+
 func toBackup(k backup.Kept) console.Backup {
 	b := console.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
+		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, console.StreamRef(l))
@@ -62,6 +69,9 @@ func toBackup(k backup.Kept) console.Backup {
 // backupProblem describes the current backup problem, or returns "".
 func backupProblem(s backup.State) string {
 	switch {
+	case errors.Is(s.Failed, bucket.ErrOtherCopy) && s.Bucket.URL == "":
+		w := folderTakeoverWarning(s.Folder)
+		return w.Title + " " + w.Advice
 	case s.Failed != nil:
 		text := s.Failed.Error()
 		return "Backup failed: " + strings.TrimSuffix(text, ".") + "."
@@ -72,16 +82,43 @@ func backupProblem(s backup.State) string {
 			s.Kept[0].Lacking[0].Name)
 	case len(s.Kept) > 0 && s.Kept[0].LostBlobs > 0:
 		return fmt.Sprintf("The latest backup lacks stored files that are missing or corrupt on the relay (blobs affected: %d). "+
-			"Any backup from just before the loss is being kept.", s.Kept[0].LostBlobs)
+			"Any backup from just before the loss is being kept. Run hearth verify --repair.", s.Kept[0].LostBlobs)
+	case len(s.Kept) > 0:
+		return bucket.Risk(s.Kept[0].Risk).Advice()
 	default:
 		return ""
 	}
 }
 
+func folderTakeoverWarning(folder string) console.Warning {
+	return takeoverWarning("Automatic backups are paused", folder)
+}
+
+// addBackupStatus adds the time and the problems of the backups to o.
+func (svc *Service) addBackupStatus(o *console.Overview) {
+	local := svc.backups.State()
+	offsite := svc.offsite.State()
+	o.BackedUp = svc.LastBackup()
+	if errors.Is(local.Failed, bucket.ErrOtherCopy) {
+		o.Warnings = append(o.Warnings, folderTakeoverWarning(local.Folder))
+	} else {
+		o.BackupFailed = backupProblem(local)
+	}
+	o.Warnings = slices.Concat(o.Warnings, offsiteWarnings(offsite), otherBackupWarnings(local), otherBackupWarnings(offsite))
+}
+
+// checkBackupFolder accepts an absolute path, or "" for the saved folder.
+func checkBackupFolder(folder string) error {
+	if folder != "" && !filepath.IsAbs(folder) {
+		return fmt.Errorf("backup folder %q is not an absolute path", folder)
+	}
+	return nil
+}
+
 // BackUp implements [console.Relay].
 func (sv StoreView) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
-	if folder != "" && !filepath.IsAbs(folder) {
-		return console.Backup{}, fmt.Errorf("backup folder %q is not an absolute path", folder)
+	if err := checkBackupFolder(folder); err != nil {
+		return console.Backup{}, err
 	}
 	k, err := sv.backups.BackUp(ctx, folder, progress)
 	if errors.Is(err, backup.ErrRunning) {

@@ -54,6 +54,13 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 		})
 	}
 
+	if risk := blobstore.Risk(sv.blobs.Store); risk != "" {
+		o.Warnings = append(o.Warnings, console.Warning{
+			Code:   console.WarningBlobsAtRisk,
+			Title:  "The stored files in " + sv.blobs.URL() + " are at risk.",
+			Advice: risk.Advice(),
+		})
+	}
 	if link := sv.blobs.ForeignLink(); link != "" {
 		o.Warnings = append(o.Warnings, takeoverWarning("Clean-ups cannot free space", link))
 	}

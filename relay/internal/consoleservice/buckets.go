@@ -3,7 +3,6 @@ package consoleservice
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"hearth/internal/admin"
@@ -20,6 +19,13 @@ func (sv StoreView) Offsite(ctx context.Context) (admin.Offsite, error) {
 	var o admin.Offsite
 	if err := blobstore.Status(ctx, sv.blobs.Store); errors.Is(err, bucket.ErrOtherCopy) {
 		o.Foreign = append(o.Foreign, sv.blobs.URL())
+	}
+
+	if link := sv.blobs.ForeignLink(); link != "" {
+		o.Foreign = append(o.Foreign, link)
+	}
+	if local := sv.backups.State(); errors.Is(local.Failed, bucket.ErrOtherCopy) {
+		o.Foreign = append(o.Foreign, local.Folder)
 	}
 
 	s := sv.offsite.State()
@@ -80,31 +86,74 @@ func (sv StoreView) TestBucket(ctx context.Context, b console.Bucket) ([]string,
 }
 
 // TakeOver implements [admin.Reader]. The content goes first, because it can be refused.
-func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (urls []string, err error) {
+func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []string, err error) {
+	take := func(place string, takeOver func() error) error {
+		err := takeOver()
+		if err == nil {
+			places = append(places, place)
+		}
+		return err
+	}
+	takeContent := func() error { return sv.blobs.TakeOver(ctx, t.Force) }
+	takeFolder := func(path string) error {
+		return take(path, func() error { return sv.backups.TakeOverFolder(ctx, path) })
+	}
+	takeOffsite := func() error {
+		c, err := sv.resolve(t.Bucket)
+		if err != nil {
+			return err
+		}
+		return take(c.URL, func() error { return sv.offsite.TakeOver(ctx, c) })
+	}
+
+	if err := checkBackupFolder(t.Folder); err != nil {
+		return nil, err
+	}
+
 	content := sv.blobs.URL()
-	named := t.Bucket.URL != ""
-	if content != "" && (!named || strings.TrimRight(t.Bucket.URL, "/") == content) {
-		if err := sv.blobs.TakeOver(ctx, t.Force); err != nil {
+	switch {
+	case t.Folder != "":
+		err = takeFolder(t.Folder)
+		return places, err
+	case content != "" && strings.TrimRight(t.Bucket.URL, "/") == content:
+		err = take(content, takeContent)
+		return places, err
+	case t.Bucket.URL != "":
+		err = takeOffsite()
+		return places, err
+	case content != "":
+		if err := take(content, takeContent); err != nil {
 			return nil, err
 		}
-
-		urls = append(urls, content)
-		if named || sv.offsite.State().Bucket.URL == "" {
-			return urls, nil
-		}
 	}
 
-	c, err := sv.resolve(t.Bucket)
-	if errors.Is(err, errNoBucket) {
-		err = fmt.Errorf("%w: after setting blob_store, restart the relay", err)
+	// The other places do not depend on each other.
+	var linkErr, folderErr, offsiteErr error
+	if link := sv.blobs.ForeignLink(); link != "" {
+		linkErr = take(link, func() error { return sv.blobs.TakeOverLink(ctx) })
 	}
-	if err == nil {
-		err = sv.offsite.TakeOver(ctx, c)
+	if local := sv.backups.State(); !local.Own || sv.foreignFolder() {
+		folderErr = takeFolder(local.Folder)
 	}
-	if err != nil {
-		return urls, err
+	if sv.offsite.State().Bucket.URL != "" {
+		offsiteErr = takeOffsite()
 	}
-	return append(urls, c.URL), nil
+
+	// After a fire, the backup folder is gone too. Its own problem says so.
+	if isError[*backup.MissingError](folderErr) && len(places) > 0 {
+		folderErr = nil
+	}
+	err = errors.Join(linkErr, folderErr, offsiteErr)
+	if err == nil && len(places) == 0 {
+		err = errors.New("no backup folder or bucket is set up: name one, or after setting blob_store, restart the relay")
+	}
+	return places, err
+}
+
+// foreignFolder reports whether another copy of the relay owns the backup folder.
+func (sv StoreView) foreignFolder() bool {
+	sv.backups.Look()
+	return errors.Is(sv.backups.State().Failed, bucket.ErrOtherCopy)
 }
 
 // TakeOver implements [admin.Reader]. Shutdown cancels its uploads.

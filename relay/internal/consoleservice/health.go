@@ -33,13 +33,16 @@ const storageFailing = "The relay's storage is failing."
 var warningSummaries = map[string]string{
 	console.WarningAlertsWaiting:     "Some alerts cannot be delivered yet.",
 	console.WarningAlertsUndelivered: "Some alerts were not delivered.",
+	console.WarningBlobsAtRisk:       "The relay's bucket archives or deletes stored files.",
 	console.WarningBlobsLeft:         "A restore left unused files on the relay.",
 	console.WarningBlobsLost:         "Some stored files are missing or corrupt.",
 	console.WarningBlobsOffline:      "The relay cannot find its stored files.",
 	console.WarningClock:             "The relay's clock is or was wrong.",
+	console.WarningDatabaseLost:      "The relay has lost its database and started empty.",
 	console.WarningForwarded:         "Other computers may be able to use the relay without a key.",
 	console.WarningOffsiteFailed:     "The last off-site backup failed.",
-	console.WarningTakeover:          "Another copy of the relay owns its bucket.",
+	console.WarningOtherBackups:      "Some backups hold data that the relay lacks.",
+	console.WarningTakeover:          "Another copy of the relay owns its backups or stored files.",
 	console.WarningDuplicateID:       "Another computer runs a copy of the relay.",
 }
 

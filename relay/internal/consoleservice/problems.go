@@ -32,6 +32,9 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	for _, w := range offsiteWarnings(svc.offsite.State()) {
 		add("off-site backup failed", w.Title+" "+w.Advice)
 	}
+	for _, w := range slices.Concat(otherBackupWarnings(svc.backups.State()), otherBackupWarnings(svc.offsite.State())) {
+		add("backups hold missing data", w.Title+" "+w.Advice)
+	}
 	if svc.refusedRecently(protocol.StorageFull) {
 		add("disk full", "Writes are being refused. Free some space; stored data is safe.")
 	} else if datadir.DiskLow(svc.dir) {
@@ -49,11 +52,22 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 
 	ctx, cancel := context.WithTimeout(svc.relay.Context, problemQueryTimeout)
 	defer cancel()
+	for _, w := range LossWarnings(ctx, svc.dir, svc.Store.Reader) {
+		add("database lost", w.Title+" "+w.Advice)
+	}
+
 	var blobs console.Overview
 	streams, _ := svc.Store.BlobStreams(ctx) // a failing database is reported above
 	svc.addBlobStatus(ctx, &blobs, streams)
 	for _, w := range blobs.Warnings {
-		add("stored files missing", w.Title+" "+w.Advice)
+		switch w.Code {
+		case console.WarningBlobsAtRisk:
+			add("stored files at risk", w.Title+" "+w.Advice)
+		case console.WarningTakeover:
+			add("stored files owned by another copy", w.Title+" "+w.Advice)
+		default:
+			add("stored files missing", w.Title+" "+w.Advice)
+		}
 	}
 	for _, w := range svc.undeliveredWarnings(ctx) {
 		add("alerts not delivered", w.Title+" "+w.Advice)

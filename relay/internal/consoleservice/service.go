@@ -94,6 +94,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if err != nil {
 		return console.Overview{}, err
 	}
+	o.Warnings = append(LossWarnings(ctx, svc.dir, svc.Store.Reader), o.Warnings...)
 	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
 	o.Name = svc.relay.Name
@@ -104,9 +105,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 	if checked := svc.relay.LastVerified(); checked != nil {
 		o.Checked = *checked
 	}
-	o.BackupFailed = backupProblem(svc.backups.State())
-	o.BackedUp = svc.LastBackup()
-	o.Warnings = append(o.Warnings, offsiteWarnings(svc.offsite.State())...)
+	svc.addBackupStatus(&o)
 	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {

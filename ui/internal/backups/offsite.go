@@ -74,7 +74,7 @@ func newOffsiteCards(env *shell.Env, w fyne.Window, setUp, onResize func()) *off
 		return widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(3, widgets.Bold(title), text), widgets.HBox(style.SmallGap, buttons...))
 	}
 	offer := widgets.NewParagraph("Keep encrypted backups in S3-compatible storage, safe from fire and theft.", style.ColorMuted)
-	c.takeover = widgets.Card(widgets.Padded(heading("Another copy of this relay owns the bucket", c.foreign, c.takeOver), style.Gap, 12))
+	c.takeover = widgets.Card(widgets.Padded(heading("Another copy of this relay owns the storage", c.foreign, c.takeOver), style.Gap, 12))
 	c.offer = widgets.Card(widgets.Padded(heading("Off-site", offer, widgets.NewButton("Set up…", setUp)), style.Gap, 12))
 	c.plan = widgets.Card(widgets.VBox(0,
 		widgets.Padded(widgets.VBox(5, heading("Off-site", c.times, c.cancel, c.start), c.failed, c.notes), style.Gap, 12),
@@ -132,7 +132,7 @@ func (c *offsiteCards) refresh() {
 
 	c.refreshTimes()
 	c.notes.SetOrHide(o.Note)
-	c.foreign.Set("After a restore or a move, this relay writes to " + strings.Join(o.Foreign, " and ") + " only once you take over.")
+	c.foreign.Set("After a restore or a move, this relay uses " + strings.Join(o.Foreign, " and ") + " fully only once you take over.")
 	c.failed.SetOrHide(cmp.Or(b.Failed, c.result))
 	if slices.Contains(o.Foreign, o.Bucket.URL) {
 		c.failed.SetOrHide("Backups are paused until you take over the bucket.")
@@ -187,8 +187,8 @@ func (c *offsiteCards) confirmRemove() {
 
 // confirmTakeover disables the button during a takeover, which may have to upload content.
 func (c *offsiteCards) confirmTakeover() {
-	const text = "The other copy of this relay stops writing to the bucket and deleting from it. If that copy is still in use and this one is only a test, cancel."
-	shell.Confirm(c.window, "Take over the bucket?", text, "Take over", func() {
+	const text = "The other copy of this relay stops its backups there and can delete nothing there. If that copy is still in use and this one is only a test, cancel."
+	shell.Confirm(c.window, "Take over the storage?", text, "Take over", func() {
 		c.takeOver.Disable()
 		c.foreign.Set("Taking over…")
 		new(shell.Job).Start(c.env, func(ctx context.Context) (func(), error) {

@@ -16,6 +16,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -33,14 +34,15 @@ type Screen struct {
 	loaded bool
 	result string // text of message
 
-	form    *form
-	offsite *offsiteCards
-	task    *shell.ProgressTask
-	times   *widgets.Paragraph // last and next backup
-	message *widgets.Paragraph // progress or result of a manual backup
-	failed  *widgets.Paragraph
-	kept    *fyne.Container
-	content fyne.CanvasObject
+	form                  *form
+	offsite               *offsiteCards
+	others, offsiteOthers *othersCard
+	task                  *shell.ProgressTask
+	times                 *widgets.Paragraph // last and next backup
+	message               *widgets.Paragraph // progress or result of a manual backup
+	failed                *widgets.Paragraph
+	kept                  *fyne.Container
+	content               fyne.CanvasObject
 }
 
 // New returns the Backups screen.
@@ -52,6 +54,9 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 		message: widgets.NewMessage(theme.ColorNameForeground),
 		failed:  widgets.NewMessage(theme.ColorNameError),
 		kept:    widgets.VBox(0),
+
+		others:        newOthersCard(env, w),
+		offsiteOthers: newOthersCard(env, w),
 	}
 	v.offsite = newOffsiteCards(env, w, func() { v.setUpOffsite(w) }, v.refresh)
 	v.task = shell.NewProgressTask(env, "Back up now", v.start)
@@ -63,7 +68,7 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	header := widgets.HBoxGrow(style.SmallGap, 0, widgets.Bold("Saved backups"),
 		v.restoreButton("Restore from file…", ""), restoreBucketButton(env, restoreBucketLabel, console.Bucket{}))
 	v.content = widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
-		v.offsite.takeover,
+		v.offsite.takeover, v.others.content, v.offsiteOthers.content,
 		widgets.Card(widgets.VBox(0, widgets.Padded(status, style.Gap, 12), widget.NewSeparator(), v.form.content)),
 		v.offsite.offer, v.offsite.plan,
 		widgets.Card(widgets.VBox(0, widgets.Padded(header, style.Gap, style.SmallGap), v.kept)),
@@ -101,15 +106,22 @@ func (v *Screen) start() {
 	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		b, err := v.env.Console.BackUp(ctx, "", progress)
 		return func() {
-			v.setMessage(backupResult(b, folder), theme.ColorNameSuccess)
+			v.setMessage(backupResult(b, folder))
 			v.env.Reload()
 		}, err
 	})
 }
 
-// backupResult describes the path and encryption of a new backup.
-func backupResult(b console.Backup, folder string) string {
-	return fmt.Sprintf("Backed up and verified. Saved to %s (%s).", relayPath(folder, b.Name), encryptionLabel(b))
+// backupResult describes the path and encryption of a new backup, and what it lacks.
+func backupResult(b console.Backup, folder string) (string, fyne.ThemeColorName) {
+	saved := fmt.Sprintf("Saved to %s (%s).", relayPath(folder, b.Name), encryptionLabel(b))
+	switch {
+	case b.LostBlobs > 0 || len(b.Lacking) > 0:
+		return "The backup is incomplete. " + saved, theme.ColorNameError
+	case b.Guest:
+		saved += " It is not listed or counted, because another copy of this relay owns the folder."
+	}
+	return "Backed up and verified. " + saved, theme.ColorNameSuccess
 }
 
 // relayPath joins a folder of the relay and a name. The relay may run on another operating system.
@@ -211,8 +223,20 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		v.show(state)
 		if offsite != nil {
 			v.offsite.show(*offsite)
+			v.showOthers(state, *offsite)
 		}
 	}, nil
+}
+
+// showOthers lists the backups that hold data which the relay lacks.
+func (v *Screen) showOthers(local console.Backups, offsite admin.Offsite) {
+	folderChanged := v.others.show(admin.BackupPlace{Folder: local.Folder}, local, func(name string) *widgets.Button {
+		return v.restoreButton("Restore…", relayPath(local.Folder, name))
+	})
+	bucketChanged := v.offsiteOthers.show(admin.BackupPlace{Bucket: offsite.Bucket}, offsite.Backups, v.offsite.restoreButton)
+	if folderChanged || bucketChanged {
+		v.refresh()
+	}
 }
 
 // RefreshTimes implements shell.Screen.

@@ -90,7 +90,11 @@ func (h Health) Issues() []shell.Issue {
 			w.Advice += "\nIn total, " + format.CappedCount(h.DeadLetters) + " actions failed."
 		}
 		button, link := warningFix(w)
-		list.add(shell.Warning, w.Title, w.Advice, button, link)
+		severity := shell.Warning
+		if w.Code == console.WarningDatabaseLost {
+			severity = shell.Critical
+		}
+		list.add(severity, w.Title, w.Advice, button, link)
 	}
 	list = append(list, folders.Issues(h.Folders)...)
 
@@ -149,7 +153,7 @@ func warningFix(w console.Warning) (button string, link shell.Link) {
 		return "Channels", toTab(settings.AlertsTab)
 	case console.WarningAlertsUndelivered:
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
-	case console.WarningOffsiteFailed, console.WarningTakeover:
+	case console.WarningOffsiteFailed, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
 	case console.WarningClock:
 		return "Details", shell.Link{To: shell.ToStreams}

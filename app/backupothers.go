@@ -1,0 +1,87 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/bucket"
+	"hearth/relay/console"
+)
+
+// checkDeleteOthers refuses flags that contradict --delete-others, or need it.
+func (c backupCommand) checkDeleteOthers() error {
+	settings := c.change() != (console.BackupChange{}) || c.Limit != nil
+	switch {
+	case c.Yes && !c.DeleteOthers:
+		return errors.New("--yes needs --delete-others")
+	case c.DeleteOthers && (settings || c.Forget || c.JSON):
+		return errors.New("--delete-others takes only a destination and --yes")
+	}
+	return nil
+}
+
+// deleteOthers shows the backups of other lineages, and deletes exactly those after confirmation.
+func (c backupCommand) deleteOthers(ctx context.Context, o admin.Owner, out io.Writer) error {
+	place := admin.BackupPlace{Folder: c.Folder}
+	if bucket.IsURL(c.Folder) {
+		saved, err := o.Offsite(ctx)
+		if err != nil {
+			return err
+		}
+		b, err := c.resolve(c.Folder, saved.Bucket)
+		if err != nil {
+			return err
+		}
+		place = admin.BackupPlace{Bucket: b}
+	}
+
+	others, err := o.ListOtherBackups(ctx, place)
+	if err != nil {
+		return err
+	}
+	if len(others) == 0 {
+		_, err := fmt.Fprintln(out, "No backup there holds data that this relay lacks. Nothing was deleted.")
+		return err
+	}
+
+	var names []string
+	fmt.Fprintln(out, "These backups hold data that this relay lacks, and may be its last copy:")
+	t := terminal.NewTable(out)
+	fmt.Fprintln(t, "BACKUP\tCREATED\tSTREAMS\tENTRIES\tBLOBS")
+	for _, b := range others {
+		names = append(names, b.Name)
+		fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\n", terminal.Printable(b.Name), terminal.FormatTime(b.Made), b.Streams, b.Entries, terminal.FormatSize(b.BlobBytes))
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+
+	if err := c.confirmDeletion(ctx); err != nil {
+		return err
+	}
+	if err := o.DeleteOtherBackups(ctx, admin.BackupDeletion{Place: place, Names: names}); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(out, "Deleted %s.\n", terminal.Plural(uint64(len(names)), "backup", "backups"))
+	return err
+}
+
+func (c backupCommand) confirmDeletion(ctx context.Context) error {
+	if c.Yes {
+		return nil
+	}
+
+	answer, err := terminal.Ask(ctx, "Delete them for good? [y/N] ")
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		return terminal.WithHint(fmt.Errorf("nothing was deleted: %w", err), "pass --yes to delete without confirmation")
+	}
+	if err == nil && !strings.EqualFold(answer, "y") && !strings.EqualFold(answer, "yes") {
+		return errors.New("canceled; nothing was deleted")
+	}
+	return err
+}

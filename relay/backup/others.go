@@ -1,0 +1,87 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// choosePlace selects the folder or bucket of place as the destination, unless it has none.
+func choosePlace(place Plan) func(*Plan) error {
+	return func(p *Plan) error {
+		p.Bucket = place.Bucket
+		return chooseFolder(place.Folder)(p)
+	}
+}
+
+// ListOthers returns [State.Others] for the folder or bucket of place, or for the plan's folder
+// if place has none. It fails unless this data folder is the owner.
+func (mgr *Manager) ListOthers(ctx context.Context, place Plan) ([]Kept, error) {
+	p := mgr.State().Plan
+	if err := choosePlace(place)(&p); err != nil {
+		return nil, err
+	}
+
+	d, err := mgr.open(p)
+	if err != nil {
+		return nil, err
+	}
+	defer d.close()
+
+	m, err := d.readMarker(ctx)
+	if _, missing := errors.AsType[*MissingError](err); err != nil && (!missing || !p.Own) {
+		return nil, err
+	}
+
+	_, others := m.split()
+	slices.Reverse(others)
+	return others, nil
+}
+
+// DeleteOthers deletes some of the backups that [Manager.ListOthers] returns, and the copies of
+// blobs that only they need. It returns [ErrRunning] during a backup.
+func (mgr *Manager) DeleteOthers(ctx context.Context, place Plan, names []string) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	r := &run{cancel: cancel}
+	if err := mgr.begin(r, choosePlace(place)); err != nil {
+		return err
+	}
+	defer func() {
+		mgr.mu.Lock()
+		mgr.running = nil
+		mgr.mu.Unlock()
+		mgr.reschedule()
+	}()
+
+	d, err := mgr.open(r.plan)
+	if err != nil {
+		return err
+	}
+	defer d.close()
+	defer mgr.reload(ctx, r.plan, d)
+
+	p := pruner{dest: d}
+	if err := p.deleteOthers(ctx, names); err != nil {
+		return err
+	}
+	mgr.log.Info("deleted backups that the database does not continue", "folder", r.plan.Folder, "files", names)
+
+	if err := p.pruneBlobs(ctx, "", mgr.maker.inventory()); err != nil {
+		return fmt.Errorf("the backups are deleted, but their blobs stay until the next backup: %w", err)
+	}
+	return nil
+}
+
+// reload is like refresh for the open destination of p, which may have a key that the plan lacks.
+func (mgr *Manager) reload(ctx context.Context, p Plan, d destination) {
+	m, err := d.readMarker(ctx)
+
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	if err == nil && mgr.plan.sameDestination(p) {
+		mgr.kept, mgr.others = m.split()
+	}
+}

@@ -1,0 +1,30 @@
+package consoleservice
+
+import (
+	"context"
+	"time"
+
+	"hearth/relay/console"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/store/sqlite"
+)
+
+// LossWarnings reports that the database in dir has replaced a missing one. A restore ends that,
+// and so does putting the former database back.
+func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []console.Warning {
+	loss, found := datadir.ReadLoss(dir)
+	if !found {
+		return nil
+	}
+
+	lineage, err := db.Lineage(ctx)
+	if err == nil && lineage[0].ID != loss.Timeline {
+		return nil
+	}
+	return []console.Warning{{
+		Code:  console.WarningDatabaseLost,
+		Title: "The database was missing on " + loss.Time.Local().Format(time.DateOnly) + ", so the relay started empty.",
+		Advice: "Stop the relay, and put " + datadir.DatabaseFile + " back or restore a backup. The earlier backups are being kept. " +
+			"If you meant to start empty, delete " + datadir.LossFile + " in the data folder.",
+	}}
+}
