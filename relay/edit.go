@@ -50,7 +50,7 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	if _, err := transfer.FinishRestore(dir); err != nil {
 		return err
 	}
-	s, err := sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), sqlite.Options{})
+	s, err := openDatabase(ctx, dir, DatabaseMissing(dir), sqlite.Options{})
 	if err != nil {
 		return err
 	}

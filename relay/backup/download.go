@@ -87,17 +87,16 @@ func chooseBackup(ctx context.Context, client *bucket.Client, name string) (stri
 	if name == "" {
 		m, err := readBucketMarker(ctx, client)
 		if err == nil && len(m.Backups) > 0 {
-			return m.Backups[len(m.Backups)-1].Name, nil
+			return m.newest()
 		}
 		cause = cmp.Or(err, errors.New("the list of backups is missing"))
 	}
 
-	const maxNames = 10
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(sizes)), func(name string) bool { return !isBackupName(name) })
 	if len(names) == 0 {
 		return "", fmt.Errorf("%s has no backups: check the prefix", client)
 	}
-	return "", fmt.Errorf("%w; add one of these names to %s/: %s", cause, client, strings.Join(names[max(0, len(names)-maxNames):], ", "))
+	return "", fmt.Errorf("%w; add one of these names to %s/: %s", cause, client, strings.Join(names[max(0, len(names)-maxNamed):], ", "))
 }
 
 // Close removes the local copy.

@@ -3,7 +3,6 @@ package backup
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,9 +78,6 @@ func (m marker) lists(name string) bool {
 	return slices.ContainsFunc(m.Backups, func(e entry) bool { return e.Name == name })
 }
 
-// errSeveralLineages is returned for a place whose newest backup may not be the right one.
-var errSeveralLineages = errors.New("the backups are of several databases, as after a loss or a restore")
-
 // newest returns the name of the backup to restore by default, or "" if there is none. With
 // several lineages, the error describes the newest backups of each.
 func (m marker) newest() (string, error) {
@@ -102,7 +98,8 @@ func (m marker) newest() (string, error) {
 		}
 		seen[lineage] = true
 	}
-	return "", fmt.Errorf("%w; add one of these names to the address: %s", errSeveralLineages, strings.Join(choices, ", "))
+	return "", fmt.Errorf("the backups are of several databases, as after a loss or a restore; add one of these names to the address: %s",
+strings.Join(choices, ", "))
 }
 
 // addToMarker lists a backup before its file appears. After a crash, a listed but missing

@@ -200,6 +200,9 @@ func (mgr *Manager) setProgress(done, total uint64) {
 // keep fewer backups now, or have deleted some. Blobs that await this backup stay.
 func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
 	deleted, _ := mgr.prune(ctx, r, "", mgr.maker.inventory())
+	if deleted > 0 {
+		mgr.reload(ctx, r.plan, r.dest)
+	}
 	return deleted > 0
 }
 
