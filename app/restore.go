@@ -128,7 +128,7 @@ func (c restoreCommand) Run(ctx context.Context, out io.Writer) error {
 		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
 	}
 	for _, ref := range result.LackingBlobs {
-		fmt.Fprintf(t, "MISSING\t%s has missing or corrupt blobs; run hearth verify --repair, or sync a computer that has the files\n", describeStream(ref))
+		fmt.Fprintf(t, "MISSING\t%s lacks blobs; run hearth verify --repair, or sync a computer that has the files\n", describeStream(ref))
 	}
 	if result.DamagedFile {
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	zombiezen "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
@@ -95,6 +96,32 @@ func newDatabase(t *testing.T, statements ...[]string) string {
 	return path
 }
 
+// ignoreTimelines leaves the table with random IDs to wantFork.
+var ignoreTimelines = cmpopts.IgnoreMapEntries(func(table string, _ []string) bool { return table == "timeline" })
+
+// wantFork checks that the database to continues all of from, on a new timeline.
+func wantFork(t *testing.T, from, to string) {
+	t.Helper()
+	lineage := func(path string) store.Lineage {
+		r, err := sqlite.OpenReader(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+
+		lineage, err := r.Lineage(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return lineage
+	}
+
+	before, after := lineage(from), lineage(to)
+	if len(before) != 1 || len(after) != 2 || after[0] != before[0] || after[1].ID == before[0].ID {
+		t.Errorf("got the lineage %v from %v", after, before)
+	}
+}
+
 // The copy equals a database that never had the stream, in every table.
 func TestCopyWithoutKeepsEverythingElse(t *testing.T) {
 	const secret = "the erased content"
@@ -120,7 +147,8 @@ func TestCopyWithoutKeepsEverythingElse(t *testing.T) {
 		`UPDATE sqlite_sequence SET seq = 50`,
 		fmt.Sprintf(`INSERT INTO erased_stream VALUES ('default', 'diary', %d)`, erasedAt),
 	})
-	if diff := cmp.Diff(dumpTables(t, want), dumpTables(t, to)); diff != "" {
+	wantFork(t, from, to)
+	if diff := cmp.Diff(dumpTables(t, want), dumpTables(t, to), ignoreTimelines); diff != "" {
 		t.Errorf("tables differ (-want +got):\n%s", diff)
 	}
 	if data, err := os.ReadFile(to); err != nil || strings.Contains(string(data), secret) {
@@ -136,7 +164,8 @@ func TestCopyWithoutMissingStream(t *testing.T) {
 	}
 
 	execSQL(t, to, `DELETE FROM erased_stream WHERE space = 'nowhere'`)
-	if diff := cmp.Diff(dumpTables(t, from), dumpTables(t, to)); diff != "" {
+	wantFork(t, from, to)
+	if diff := cmp.Diff(dumpTables(t, from), dumpTables(t, to), ignoreTimelines); diff != "" {
 		t.Errorf("tables differ (-want +got):\n%s", diff)
 	}
 }
