@@ -37,9 +37,10 @@ type CleanupEffect struct {
 	MassChanges     []MassChangeLoss // those that are still announced, oldest first
 	EndsMassChanges bool             // too little of them is left to undo, so their notices end
 
-	Frees   int64
-	History int64 // used by all earlier versions and deleted files
-	Spared  int64 // used by the unfinished uploads that stay
+	Frees     int64
+	History   int64 // used by all earlier versions and deleted files
+	Spared    int64 // used by the unfinished uploads that stay
+	Protected int64 // unused, but needed by the data from before a restore
 }
 
 // Removes reports whether the clean-up removes or gives up anything.

@@ -28,6 +28,9 @@ type Owner interface {
 	// LostBlobs returns the missing and corrupt blobs.
 	LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error)
 
+	// ProtectedBlobs returns the blobs that DeleteBlobs skips, because the data from before a restore needs them.
+	ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error)
+
 	// DeleteBlobs deletes blobs if the stream contains the cursor of their retirement.
 	DeleteBlobs(ctx context.Context, stream string, retirement client.Cursor, ids []client.BlobID) (freed int64, err error)
 }

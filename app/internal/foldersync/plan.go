@@ -38,13 +38,14 @@ type Plan struct {
 type chunkState uint8
 
 const (
-	chunkUsed    chunkState = 1 << iota // by any version
-	chunkCurrent                        // by a head
-	chunkKept                           // by a version that stays
-	chunkPurged                         // by a purged version
-	chunkStored                         // in a blob that the relay has or has lost
-	chunkPlaced                         // one of its copies has been chosen to stay
-	chunkGivenUp                        // it is kept only if a copy can be read
+	chunkUsed      chunkState = 1 << iota // by any version
+	chunkCurrent                          // by a head
+	chunkKept                             // by a version that stays
+	chunkPurged                           // by a purged version
+	chunkStored                           // in a blob that the relay has or has lost
+	chunkPlaced                           // one of its copies has been chosen to stay
+	chunkGivenUp                          // it is kept only if a copy can be read
+	chunkProtected                        // in a protected blob
 )
 
 // decision is the steps of a plan. A run can only take steps away.
@@ -58,9 +59,10 @@ type decision struct {
 	examined uint64        // the position up to which versions are in chunks
 	chunks   map[int64]chunkState
 
-	purges  []record          // whose purge is still to be logged and confirmed
-	lost    map[hash][]record // the versions that are given up, by their unreadable chunks
-	purging []client.BlobID   // the blobs with purged content
+	purges    []record               // whose purge is still to be logged and confirmed
+	lost      map[hash][]record      // the versions that are given up, by their unreadable chunks
+	protected map[client.BlobID]bool // see Owner.ProtectedBlobs
+	purging   []client.BlobID        // the blobs with purged content
 
 	drop    []client.BlobID
 	repack  []announcement // with the pieces that stay
@@ -81,7 +83,9 @@ func (d *decision) all(r record, state chunkState) bool {
 }
 
 // removes reports whether r can be restored now, but not after the clean-up.
-func (d *decision) removes(r record) bool { return d.all(r, chunkStored) && !d.all(r, chunkKept) }
+func (d *decision) removes(r record) bool {
+	return d.all(r, chunkStored) && !d.all(r, chunkKept|chunkProtected)
+}
 
 // Plan decides what p removes from the folder as it is now. It changes nothing.
 func (c *Cleanup) Plan(ctx context.Context, p Policy) (Plan, error) {
@@ -111,7 +115,7 @@ func (c *Cleanup) decide(ctx context.Context, d *decision) error {
 	if err != nil {
 		return err
 	}
-	if err := c.chooseBlobs(d, listed); err != nil {
+	if err := c.chooseBlobs(ctx, d, listed); err != nil {
 		return err
 	}
 	if err := c.chooseLost(ctx, d); err != nil {
@@ -273,7 +277,7 @@ func (s *choice) describe(d *decision) {
 
 	for _, all := range s.deleted {
 		stays := func(v loggedVersion) bool {
-			return d.all(v.record, chunkStored) && d.all(v.record, chunkKept) && !d.all(v.record, chunkCurrent)
+			return d.all(v.record, chunkStored) && d.all(v.record, chunkKept|chunkProtected) && !d.all(v.record, chunkCurrent)
 		}
 		if slices.ContainsFunc(all, func(v loggedVersion) bool { return d.removes(v.record) }) && !slices.ContainsFunc(all, stays) {
 			d.Emptied = append(d.Emptied, all[0].Path)

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"hearth/relay/client"
@@ -144,10 +145,10 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 			syncAll(a)
 
 			cleanup := w.openCleanup(a)
-			freed, marked, err := cleanup.runUnattended(t.Context(), 365*day)
+			freed, notice, err := cleanup.runUnattended(t.Context(), 365*day)
 			check(t, errors.Join(err, cleanup.Close()))
-			if freed != 0 || !slices.Equal(marked, []string{"photo"}) || w.blobBytes() == 0 {
-				t.Fatalf("freed %d bytes, and skipped %q", freed, marked)
+			if freed != 0 || notice == nil || !strings.Contains(notice.Error(), "photo") || w.blobBytes() == 0 {
+				t.Fatalf("freed %d bytes, with the notice %v", freed, notice)
 			}
 
 			if plan, freed := w.runCleanup(a, test.confirm); !plan.Removes() || freed != plan.Frees || w.blobBytes() != 0 {

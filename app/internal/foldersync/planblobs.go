@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -20,7 +21,17 @@ const (
 )
 
 // chooseBlobs finds the blobs to drop, to repack and to salvage. listed has the relay's intact ones.
-func (c *Cleanup) chooseBlobs(d *decision, listed map[client.BlobID]client.Blob) error {
+func (c *Cleanup) chooseBlobs(ctx context.Context, d *decision, listed map[client.BlobID]client.Blob) error {
+	protected, err := c.owner.ProtectedBlobs(ctx, c.name)
+	if err != nil {
+		return err
+	}
+
+	d.protected = make(map[client.BlobID]bool)
+	for _, id := range protected {
+		d.protected[id] = true
+	}
+
 	live, err := c.log.index.liveBlobs()
 	if err != nil {
 		return err
@@ -58,6 +69,8 @@ func (c *Cleanup) chooseIntact(d *decision, live []client.BlobID, listed map[cli
 		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.spare)
 		unused := a.size() - rest.size()
 		switch {
+		case d.protected[id]:
+			d.protect(a, unused)
 		case len(rest.Pieces) == 0:
 			d.drop = append(d.drop, id)
 			d.Frees += blob.Size
@@ -112,6 +125,8 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 		rest, purged := d.placePieces(a, false)
 		recent := d.now.Sub(blob.Stored) < d.spare && blob.Stored.Unix() > d.purgedAt // else it may hold purged content
 		switch {
+		case d.protected[id]:
+			d.protect(a, blob.Size-rest.size())
 		case !retired && recent:
 			d.Spared += blob.Size
 		case len(rest.Pieces) == 0:
@@ -123,6 +138,14 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 		}
 	}
 	return nil
+}
+
+// protect leaves a blob alone that the relay would not delete. A repack would only add data.
+func (d *decision) protect(a announcement, unused int64) {
+	d.Protected += unused
+	for _, p := range a.Pieces {
+		d.chunks[prefix(p.Hash)] |= chunkProtected
+	}
 }
 
 // placePieces returns a with only the pieces that stay, and whether another one was purged.

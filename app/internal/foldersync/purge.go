@@ -13,6 +13,8 @@ import (
 var errPurgeIncomplete = errors.New(`some purged content is still on the relay, because it shares a blob with content that could not be copied; ` +
 	`run "hearth verify --repair", sync, and clean up again, if necessary with --give-up`)
 
+var errPurgeProtected = errors.New("the purged content stays on the relay until you delete the before-restore folders in its data folder; then clean up again")
+
 // purgedContents returns the contents of all versions of the named, deleted paths. It leaves out
 // those in the history of a file that still exists, and lists such files in d.Shared.
 func (c *Cleanup) purgedContents(names []string, d *decision) (map[hash]bool, error) {
@@ -121,7 +123,14 @@ func (c *Cleanup) checkPurged(ctx context.Context, d *decision, removed map[clie
 		if err != nil {
 			return err
 		}
-		if removed[id] || !slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) }) {
+		if !slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkPurged) && !d.has(p.Hash, chunkKept) }) {
+			continue
+		}
+
+		if d.protected[id] && len(d.policy.Purge) > 0 {
+			return errPurgeProtected
+		}
+		if removed[id] || d.protected[id] { // the plan has said that a repeated purge must wait
 			continue
 		}
 

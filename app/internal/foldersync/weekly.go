@@ -84,10 +84,10 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 	w.group.Go(func() {
 		defer w.running.Store(false)
 		var freed int64
-		var marked []string
+		var notice error
 		due, err := applyWeekly(StateDir(o.Data, o.Dir), clock.Now(), func(keep time.Duration) error {
 			return WithCleanup(ctx, o, w.RelayData, func(c *Cleanup) (err error) {
-				freed, marked, err = c.runUnattended(ctx, keep)
+				freed, notice, err = c.runUnattended(ctx, keep)
 				return err
 			})
 		})
@@ -95,26 +95,34 @@ func (w *Weekly) Start(ctx context.Context, o Options, s Status) {
 		case ctx.Err() != nil:
 		case err != nil:
 			w.OnResult(freed, fmt.Errorf("the weekly clean-up failed and will be retried: %w", err))
-		case len(marked) > 0:
+		case notice != nil:
 			w.OnResult(freed, nil)
-			w.OnResult(0, fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %q; `+
-				`review them with "hearth cleanup" or Free up space`, marked[0]))
+			w.OnResult(0, notice)
 		case due:
 			w.OnResult(freed, nil)
 		}
 	})
 }
 
-// runUnattended applies a saved period, which counts as confirmed. It returns [Plan.Marked].
-func (c *Cleanup) runUnattended(ctx context.Context, keep time.Duration) (freed int64, marked []string, err error) {
+// runUnattended applies a saved period, which counts as confirmed. notice says what it has left
+// for the user, which another attempt would not change.
+func (c *Cleanup) runUnattended(ctx context.Context, keep time.Duration) (freed int64, notice, err error) {
 	plan, err := c.Plan(ctx, Policy{Keep: &keep})
 	if err != nil {
 		return 0, nil, err
 	}
 
+	if len(plan.Marked) > 0 {
+		notice = fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %q; `+
+			`review them with "hearth cleanup" or Free up space`, plan.Marked[0])
+	}
+
 	plan.decision.EndsMassChanges = false // nobody has seen them
 	freed, err = c.Run(ctx, plan, nil)
-	return freed, plan.Marked, err
+	if errors.Is(err, errPurgeIncomplete) {
+		return freed, errors.Join(notice, err), nil
+	}
+	return freed, notice, err
 }
 
 // Wait waits for a running clean-up.

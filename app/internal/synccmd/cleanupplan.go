@@ -27,6 +27,9 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 	if plan.Spared > 0 {
 		fmt.Fprintf(out, "Unfinished uploads of %s are kept for 7 days; --unfinished removes them now.\n", formatSize(plan.Spared))
 	}
+	if plan.Protected > 0 {
+		fmt.Fprintf(out, "Protected after a restore: %s, which stay until you delete the before-restore folders in the relay's data folder.\n", formatSize(plan.Protected))
+	}
 
 	c.printLost(out, plan)
 	if c.Weekly {

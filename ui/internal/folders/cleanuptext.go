@@ -79,6 +79,9 @@ func describeMassChanges(changes []admin.MassChangeLoss) string {
 // describeCaveats says what a purge leaves, and what it removes besides the selected files.
 func describeCaveats(plan admin.CleanupEffect, unselected []string) string {
 	text := "Backups keep the data until they expire."
+	if plan.Protected > 0 {
+		text += " " + size(plan.Protected) + " stay until you delete the before-restore folders in the relay’s data folder."
+	}
 	if plan.Purged > 0 {
 		text += " File names and hashes stay on the relay, encrypted, and current files may hold the same content."
 	}

@@ -1,0 +1,43 @@
+package foldersync
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/relay"
+	"hearth/relay/client"
+)
+
+func (w *world) ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
+	return w.owner().ProtectedBlobs(ctx, admin.StreamName{Space: "default", Name: stream})
+}
+
+func TestPurgeWaitsForProtectedBlobs(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, photos(2))
+	a.apply(files{"photos/1": gone})
+	syncAll(a)
+
+	folder := t.TempDir()
+	b, err := w.owner().BackUp(t.Context(), folder, nil)
+	check(t, err)
+	w.stop()
+	restored, err := relay.Restore{File: filepath.Join(folder, b.Name), Force: true}.Run(t.Context(), w.dir)
+	check(t, err)
+	w.start(w.dir)
+
+	plan := w.plan(a, Policy{Purge: []string{"photos/1"}})
+	wantError(t, w.runPlan(a, plan), errPurgeProtected)
+	if plan.Frees != 0 || plan.Protected/1000 != 100 || len(plan.Emptied) > 0 || w.blobBytes()/1000 != 200 {
+		t.Errorf("%+v left %d bytes", plan, w.blobBytes())
+	}
+
+	check(t, os.RemoveAll(restored.Aside))
+	w.runCleanup(a, Policy{})
+	if size := w.blobBytes(); size/1000 != 100 {
+		t.Errorf("the blobs have %d bytes", size)
+	}
+}
