@@ -21,7 +21,7 @@ apidiff() {
 	"$tool" "$@" 2> >(sed '/^Ignoring internal package /d' >&2)
 }
 
-# build DIR writes the programs and the API of the module in the working directory to DIR.
+# build DIR CGO_ENABLED writes the programs and the API of the module in the working directory to DIR.
 build() {
 	local programs=(./app)
 	if [[ -d relay/client/example ]]; then
@@ -29,7 +29,7 @@ build() {
 	fi
 
 	mkdir -p "$1"
-	CGO_ENABLED=0 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
+	CGO_ENABLED=$2 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
 	GOFLAGS="$GOFLAGS -tags=$tags" apidiff -m -w "$1/api" hearth
 }
 
@@ -45,11 +45,12 @@ build_release() {
 
 	mkdir "$source/$1"
 	git archive "$1" | tar -x -C "$source/$1"
-	(cd "$source/$1" && build "$cache/$1")
+	# With the default for cgo, the programs and apidiff share their compiled packages.
+	(cd "$source/$1" && build "$cache/$1" "$(go env CGO_ENABLED)")
 	touch "$cache/$1/complete"
 }
 
-build "$current"
+build "$current" 0
 
 for commit in "${commits[@]}"; do
 	build_release "$commit"
