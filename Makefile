@@ -45,7 +45,8 @@ RACE_SHORT := ^(TestModel|TestMerge)$$
 # a time limit. The others mount a file system, which a namespace that another
 # test creates would keep in use, or which only the host's root may mount.
 ALONE := ^(TestStopWithStalledClients|TestDiskFull|TestPublishOnFullDisk|TestStopOnFullDisk|TestReadOnlyDisk|TestDiskTurnsReadOnly
-ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
+ALONE := $(ALONE)|TestFullFolder|TestFullFolderWithBlobs|TestNoSpace|TestReadOnlyFolder|TestUnpluggedDisk|TestKeepFewerOnFullDisk
+ALONE := $(ALONE)|TestFullDiskAndUnmount|TestMountWithinFolderDeletesNothing|TestRenamesOnExFAT|TestMetadataOnExFAT)$$
 
 # These packages mount, fork or create namespaces throughout, so each has its own
 # namespaces. Without root they run one at a time instead.
