@@ -3,7 +3,7 @@ package console
 import (
 	"strings"
 
-	"hearth/relay/internal/cause"
+	"hearth/internal/cause"
 )
 
 // Hints shared by several explanations.

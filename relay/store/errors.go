@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/relay/internal/cause"
+	"hearth/internal/cause"
 	"hearth/relay/protocol"
 )
 

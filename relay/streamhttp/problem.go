@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/cause"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"
-	"hearth/relay/internal/cause"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"

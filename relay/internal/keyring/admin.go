@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"hearth/internal/cause"
 	"hearth/relay/access"
 	"hearth/relay/console"
-	"hearth/relay/internal/cause"
 )
 
 // Device describes a device that redeems a pairing code.

@@ -11,12 +11,12 @@ import (
 	"net/netip"
 	"strconv"
 
+	"hearth/internal/cause"
 	"hearth/internal/certs"
 	"hearth/internal/pairing"
 	"hearth/relay/access"
 	"hearth/relay/console"
 	"hearth/relay/guard"
-	"hearth/relay/internal/cause"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 )
