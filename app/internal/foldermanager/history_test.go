@@ -77,3 +77,27 @@ func TestConflictIsListedAndResolved(t *testing.T) {
 		t.Errorf("the file holds %q; details = %+v", text, f.Details(f.dir))
 	}
 }
+
+func TestHistoryAfterMove(t *testing.T) {
+	f := newFixture(t)
+	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
+	f.editFiles(os.Remove)
+	check(t, f.Move(t.Context(), f.dir, "", "battery staple", noProgress))
+	f.waitFor(console.FolderUpToDate)
+
+	if versions, err := f.History(f.dir, "0"); err != nil || len(versions) != 2 || versions[0].Expired {
+		t.Errorf("History = %+v, %v", versions, err)
+	}
+
+	notices := f.Details(f.dir).MassChanges
+	if len(notices) != 1 {
+		t.Fatalf("notices = %+v", notices)
+	}
+	_, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Undo: notices[0].Number}, noProgress)
+	check(t, err)
+
+	name := filepath.Join(f.dir, "0")
+	if text, err := os.ReadFile(name); string(text) != name {
+		t.Errorf("the file holds %q, %v", text, err)
+	}
+}

@@ -169,7 +169,7 @@ func (f *Folder) nextStart(ctx context.Context) (entry, error) {
 }
 
 // LeftBehind returns what a move would leave in the folder's stream, as of the last sync: the
-// number of earlier versions, and of the deleted files among their files.
+// number of earlier versions, and of the deleted files that have one.
 func (f *Folder) LeftBehind() (versions, deleted int, err error) {
 	err = f.db.heads(func(head record) error {
 		before := versions

@@ -27,14 +27,18 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
+	left := terminal.Plural(uint64(versions), "earlier version", "earlier versions")
+	if deleted > 0 {
+		left += ", including " + terminal.Plural(uint64(deleted), "deleted file", "deleted files")
+	}
+
 	old := s.Stream
 	if err := s.moveTo(ctx, folder, stream, passphrase); err != nil {
 		return err
 	}
 
 	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. Each computer asks for it once.\n", s.Stream)
-	fmt.Fprintf(out, "Only the current files were copied. The stream %q holds the history: %s, including those of %s.\n",
-		old, terminal.Plural(uint64(versions), "earlier version", "earlier versions"), terminal.Plural(uint64(deleted), "deleted file", "deleted files"))
+	fmt.Fprintf(out, "Only the current files were copied. Left in the stream %q: %s.\n", old, left)
 	fmt.Fprintf(out, "Until %q is erased, \"hearth history\" restores them, and the old key can read them.\n", old)
 	fmt.Fprintf(out, "\"hearth erase %s\" on the relay's computer destroys the earlier versions for good. Restore what you need first.\n", old)
 	return nil
