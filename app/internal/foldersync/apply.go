@@ -178,7 +178,10 @@ func (r *rewind) await(ctx context.Context, steps []*step, patience time.Duratio
 	var ignore ignoreRules
 	_, _ = ignore.load(t) // damaged rules exclude everything, and the restore may be about to replace them
 
-	left := slices.DeleteFunc(slices.Clone(steps), func(s *step) bool { return ignore.excludes(s.record, s.previous.record) })
+	left := slices.DeleteFunc(slices.Clone(steps), func(s *step) bool {
+		removesDir := s.Kind == kindNone && s.previous.Kind == kindDir // which stays while it holds a file that is not synced
+		return removesDir || ignore.excludes(s.record, s.previous.record)
+	})
 	for deadline := time.Now().Add(patience); ; {
 		cursor, err := x.cursor()
 		if err != nil {

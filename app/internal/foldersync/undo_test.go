@@ -114,3 +114,18 @@ func TestRestoreOfDirectoryKeepsFilesMovedIntoIt(t *testing.T) {
 		"Trips/copied first.jpg": "slow", "Trips/cover.jpg": "over", "Trips/edited.jpg": "cropped", "Trips/renamed.jpg": "recent",
 	}, a, b)
 }
+
+func TestRewindPassesDirectoryThatCannotBeDeleted(t *testing.T) {
+	t.Parallel()
+	secret := randomText(100_000)
+	w, a, b := pair(t, files{"f": "0"})
+	a.apply(files{"f": "1", "d/secret": secret})
+	syncAll(a, b)
+	a.apply(files{"d/secret": gone})
+	syncAll(a)
+	w.runCleanup(a, Policy{Purge: []string{"d/secret"}})
+	b.mustSync() // it keeps its copy
+
+	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	wantFiles(files{"f": "0", "d/secret": secret}, b)
+}
