@@ -149,7 +149,7 @@ func (c *Cleanup) checkGivenUp(ctx context.Context, d *decision, removed map[cli
 	}
 
 	lost, err := c.owner.LostBlobs(ctx, c.name)
-	if len(lost) > 0 || slices.ContainsFunc(d.salvage, func(a announcement) bool { return !removed[a.ID] }) {
+	if len(lost) > 0 || slices.ContainsFunc(d.salvage, func(a announcement) bool { return c.log.damaged[a.ID] && !removed[a.ID] }) {
 		return errGiveUpIncomplete
 	}
 	return err

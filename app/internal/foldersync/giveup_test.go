@@ -188,3 +188,32 @@ func TestGivenUpContentReturnsWithARestore(t *testing.T) {
 	w.runCleanup(a, Policy{})
 	a.wantStored("first", "second")
 }
+
+// An interrupted purge leaves a retired blob, which has the only copy once the new blob is damaged.
+func TestRetiredBlobRepairsItsCopy(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, files{"secret": randomText(1000), "f": "kept"})
+	a.apply(files{"secret": gone})
+	syncAll(a)
+
+	cleanup := w.openCleanup(a)
+	plan := cleanup.mustPlan(t, Policy{Purge: []string{"secret"}})
+	left := 2 // the repack and the retirement
+	cleanup.crashPoint = func() {
+		left--
+		if left < 0 {
+			panic(killSignal)
+		}
+	}
+	runUntilKilled(func() { cleanup.Run(t.Context(), plan, nil) })
+	check(t, cleanup.Close())
+
+	syncAll(a)
+	w.corruptPiece(a, "kept")
+	w.runCleanup(a, Policy{})
+	w.wantLostBlobs(0)
+	a.wantStored("kept")
+	if size := w.blobBytes(); size >= 1000 {
+		t.Errorf("the blobs have %d bytes", size)
+	}
+}

@@ -66,7 +66,7 @@ type decision struct {
 
 	drop    []client.BlobID
 	repack  []announcement // with the pieces that stay
-	salvage []announcement // like repack, for missing and corrupt blobs
+	salvage []announcement // like repack, for damaged and then for retired blobs
 }
 
 func (d *decision) mark(r record, state chunkState) {

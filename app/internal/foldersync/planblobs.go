@@ -104,7 +104,7 @@ func (c *Cleanup) chooseDamaged(d *decision, listed map[client.BlobID]client.Blo
 		}
 
 		rest, _ := d.placePieces(a, false)
-		if slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) }) {
+		if d.keepsAny(a) {
 			d.salvage = append(d.salvage, rest)
 		} else {
 			d.drop = append(d.drop, id)
@@ -129,15 +129,20 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 			d.protect(a, blob.Size-rest.size())
 		case !retired && recent:
 			d.Spared += blob.Size
-		case len(rest.Pieces) == 0:
+		case len(rest.Pieces) > 0 && !purged:
+		case d.keepsAny(a): // last, because the copy that stays may still have to be salvaged
+			d.salvage = append(d.salvage, rest)
+			d.Frees += blob.Size - rest.size()
+		default:
 			d.drop = append(d.drop, id)
 			d.Frees += blob.Size
-		case purged:
-			d.repack = append(d.repack, rest)
-			d.Frees += blob.Size - rest.size()
 		}
 	}
 	return nil
+}
+
+func (d *decision) keepsAny(a announcement) bool {
+	return slices.ContainsFunc(a.Pieces, func(p piece) bool { return d.has(p.Hash, chunkKept) })
 }
 
 // protect leaves a blob alone that the relay would not delete. A repack would only add data.
