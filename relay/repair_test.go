@@ -143,3 +143,34 @@ func TestRepairBetweenBuckets(t *testing.T) {
 	restored.wantListed("flipped", "removed")
 	restored.want(restored.do("GET", restored.url("only damaged"), nil), "200 only Damaged")
 }
+
+// A copy that is damaged on both sides counts as lost until a sound one replaces it.
+func TestBackupRechecksDamagedCopy(t *testing.T) {
+	t.Parallel()
+	r := startBlobRelay(t, t.TempDir(), relay.Options{})
+	r.put("picture", "200")
+	path := copyOf(r.backUpTo(backup.Plan{Incremental: true}), "picture")
+	damaged := r.alter(path, "p", "P")
+	r.alter(r.file("picture"), "e", "E")
+
+	lost := func() int {
+		b, err := r.owner.BackUp(t.Context(), "", nil)
+		r.check(err)
+		return b.LostBlobs
+	}
+	for runs := 0; lost() == 0; runs++ {
+		if runs > 32 {
+			t.Fatal("no backup has noticed the damage")
+		}
+	}
+	if lost() != 1 {
+		t.Error("the next backup takes the damaged copy for sound")
+	}
+	r.wantFile(path, damaged)
+
+	r.put("picture", "200")
+	if lost() != 0 {
+		t.Error("the blob still counts as lost")
+	}
+	r.wantFile(path, []byte("picture"))
+}
