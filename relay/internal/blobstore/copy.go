@@ -66,10 +66,3 @@ func Write(ctx context.Context, s Store, k Key, data []byte) error {
 	_, err := s.Put(ctx, k.Dir, k.ID, bytes.NewReader(data))
 	return err
 }
-
-// Remote reports whether s is in a bucket, where reading costs money and the server has
-// verified each write.
-func Remote(s Store) bool {
-	_, ok := s.(*Bucket)
-	return ok
-}
