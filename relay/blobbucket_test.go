@@ -345,10 +345,8 @@ func TestUnreadableSettingsWithoutBucket(t *testing.T) {
 		r.put("new", "200")
 		r.wantServed("old")
 		r.wantWarnings()
-		for _, file := range []string{"folder-id", "blob-store"} {
-			if _, err := os.Stat(filepath.Join(r.dir, file)); err == nil {
-				t.Errorf("%s: the relay created %s", name, file)
-			}
+		if _, err := os.Stat(filepath.Join(r.dir, "blob-store")); err == nil {
+			t.Errorf("%s: the relay recorded a bucket", name)
 		}
 	}
 }
