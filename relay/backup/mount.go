@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"hearth/internal/input"
 	"hearth/relay/durable"
 )
 
@@ -56,7 +57,7 @@ func (f folder) checkMounted() error {
 
 // recordMount remembers the folder's mount point. A failure must not prevent a backup.
 func (f folder) recordMount() {
-	point, err := filepath.EvalSymlinks(f.path)
+	point, err := input.EvalSymlinks(f.path)
 	if err != nil || f.maker.Dir == "" || f.insideData() {
 		return
 	}

@@ -132,7 +132,7 @@ func (c *offsiteCards) refresh() {
 
 	c.refreshTimes()
 	c.notes.SetOrHide(o.Note)
-	c.foreign.Set("After a restore or a move, this relay uses " + strings.Join(o.Foreign, " and ") + " fully only once you take over.")
+	c.foreign.Set("After a restore or a move, this relay needs a takeover of " + strings.Join(o.Foreign, " and ") + ".")
 	c.failed.SetOrHide(cmp.Or(b.Failed, c.result))
 	if slices.Contains(o.Foreign, o.Bucket.URL) {
 		c.failed.SetOrHide("Backups are paused until you take over the bucket.")

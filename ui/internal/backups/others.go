@@ -59,6 +59,14 @@ func (c *othersCard) show(place admin.BackupPlace, b console.Backups, restoreBut
 	return true
 }
 
+// setOwned offers the deletion only to the owner of the place.
+func (c *othersCard) setOwned(owned bool) {
+	if c.delete.Hidden == owned {
+		c.delete.Hidden = !owned
+		c.content.Refresh()
+	}
+}
+
 // confirmDeletion deletes the backups that the card lists now, even if others appear meanwhile.
 func (c *othersCard) confirmDeletion() {
 	deletion := admin.BackupDeletion{Place: c.place}

@@ -44,6 +44,7 @@ func TestOtherBackups(t *testing.T) {
 	s := screentest.Open(h, New(h.Env, h.Frame))
 	backUp(s)
 	uitest.WantText(t, s.View.content, "Another copy of this relay owns", "Automatic backups are paused", "It is not listed or counted")
+	uitest.WantNoText(t, s.View.content, "Delete…")
 
 	uitest.TapText(t, s.View.content, "Take over…")
 	s.TapDialog("Take over")

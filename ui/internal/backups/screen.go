@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -234,6 +235,8 @@ func (v *Screen) showOthers(local console.Backups, offsite admin.Offsite) {
 		return v.restoreButton("Restore…", relayPath(local.Folder, name))
 	})
 	bucketChanged := v.offsiteOthers.show(admin.BackupPlace{Bucket: offsite.Bucket}, offsite.Backups, v.offsite.restoreButton)
+	v.others.setOwned(!slices.Contains(offsite.Foreign, local.Folder))
+	v.offsiteOthers.setOwned(!slices.Contains(offsite.Foreign, offsite.Bucket.URL))
 	if folderChanged || bucketChanged {
 		v.refresh()
 	}

@@ -155,6 +155,8 @@ func warningFix(w console.Warning) (button string, link shell.Link) {
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
 	case console.WarningOffsiteFailed, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
+	case console.WarningBlobsLost:
+		return "Repair…", shell.Link{To: shell.RepairBlobs}
 	case console.WarningClock:
 		return "Details", shell.Link{To: shell.ToStreams}
 	case console.WarningForwarded:
