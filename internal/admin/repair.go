@@ -60,7 +60,9 @@ type RepairSource struct {
 
 // IsBlobFault reports whether a fault of a [console.Verification] is about lost blobs, which a
 // repair may replace. The released type has no field for that.
-func IsBlobFault(fault string) bool { return strings.Contains(fault, `" has missing or corrupt blobs: `) }
+func IsBlobFault(fault string) bool {
+	return strings.Contains(fault, `" has missing or corrupt blobs: `)
+}
 
 var repairBlobs = declare(Route{Pattern: "POST /blobs/repair", Slow: true}, Owner.RepairBlobs)
 

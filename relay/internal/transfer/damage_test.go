@@ -29,8 +29,8 @@ func (r blobRelay) alter(path, old, replacement string) {
 	r.must(os.WriteFile(path, bytes.Replace(data, []byte(old), []byte(replacement), 1), 0o600))
 }
 
-func (r blobRelay) path(s blobstore.Stream, content string) string {
-	return blobPath(filepath.Join(r.dir, "blobs"), s, content)
+func (r blobRelay) photoPath(s blobstore.Stream) string {
+	return blobPath(filepath.Join(r.dir, "blobs"), s, "photo")
 }
 
 // wantDamaged checks that "photo" is corrupt with these bytes, and that "other" is intact.
@@ -41,7 +41,7 @@ func (r blobRelay) wantDamaged(s blobstore.Stream, want string) {
 			r.Errorf("record = %+v, want a corrupt blob of 5 bytes", b)
 		}
 	}
-	if got, err := os.ReadFile(r.path(s, "photo")); err != nil || string(got) != want {
+	if got, err := os.ReadFile(r.photoPath(s)); err != nil || string(got) != want {
 		r.Errorf("the relay has %q, %v, want %q", got, err, want)
 	}
 }
@@ -73,7 +73,7 @@ func TestRestoreKeepsDamagedBlob(t *testing.T) {
 		to.wantDamaged(album, "phOto")
 
 		// The relay's own copy stays, whether it is damaged elsewhere or sound.
-		to.alter(to.path(album, "photo"), "phOto", "Photo")
+		to.alter(to.photoPath(album), "phOto", "Photo")
 		to.forceRestore(file)
 		to.wantDamaged(album, "Photo")
 
@@ -126,7 +126,7 @@ func TestForceRefusesOtherDamage(t *testing.T) {
 func TestArchivesCarryDamagedBlob(t *testing.T) {
 	from := newBlobRelay(t)
 	album := from.put("album", "photo", "other")
-	from.alter(from.path(album, "photo"), "photo", "phO")
+	from.alter(from.photoPath(album), "photo", "phO")
 
 	for _, incremental := range []bool{false, true} {
 		to := newBlobRelay(t)
@@ -144,11 +144,11 @@ func TestArchivesCarryDamagedBlob(t *testing.T) {
 	to.wantDamaged(album, "phO")
 
 	// An import replaces no copy by a damaged one, and notices a sound one.
-	to.alter(to.path(album, "photo"), "phO", "Photo")
+	to.alter(to.photoPath(album), "phO", "Photo")
 	to.must(to.load(file))
 	to.wantDamaged(album, "Photo")
 
-	to.alter(to.path(album, "photo"), "Photo", "photo")
+	to.alter(to.photoPath(album), "Photo", "photo")
 	to.must(to.load(file))
 	to.want(map[string][]string{"album": {"other", "photo"}})
 }
