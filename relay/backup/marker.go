@@ -99,7 +99,7 @@ func (m marker) newest() (string, error) {
 		seen[lineage] = true
 	}
 	return "", fmt.Errorf("the backups are of several databases, as after a loss or a restore; add one of these names to the address: %s",
-strings.Join(choices, ", "))
+		strings.Join(choices, ", "))
 }
 
 // addToMarker lists a backup before its file appears. After a crash, a listed but missing
