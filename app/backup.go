@@ -95,14 +95,13 @@ func (c backupCommand) Run(ctx context.Context, out io.Writer) error {
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data
 // folder is linked to another computer.
 func folderOnRelay(ctx context.Context, data, folder string) (string, error) {
-	if linked := findLink(ctx, data); linked != nil {
+	linked := findLink(ctx, data)
+	if linked != nil {
 		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %q, not on this computer.\n", linked.State.Relay)
-		return folder, nil
+	} else if folder != "" {
+		return filepath.Abs(folder)
 	}
-	if folder == "" {
-		return "", nil
-	}
-	return filepath.Abs(folder)
+	return folder, nil
 }
 
 // change returns the settings that the flags give.

@@ -25,7 +25,8 @@ func newOwnedLibrary(t *testing.T) (l *library, guest *backup.Manager) {
 	l = newLibrary(t, backup.Plan{Keep: 1, Incremental: true})
 	l.mgr = l.as("owner")
 	prepareFolder(t, l.mgr)
-	return l, l.as("guest")
+	guest = l.as("guest")
+	return l, guest
 }
 
 // backUpDuring makes a backup, and calls do once it has its partial file.
