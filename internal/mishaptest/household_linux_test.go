@@ -1,0 +1,253 @@
+package mishaptest
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// Paths within a household's root.
+const (
+	relayData  = "relay"
+	backupDisk = "disk" // is always mounted, for the oracle
+	mountPoint = "usb"  // where Hearth sees that disk while it is plugged in
+)
+
+// keep is the number of backups that the household keeps.
+const keep = 2
+
+// household is a relay, two computers with one folder, and a disk for backups.
+type household struct {
+	t       *testing.T
+	root    string
+	rand    *rand.Rand
+	journal []string // what has happened, for a failure
+
+	relay       *relay
+	desktop     *computer // runs the relay, and cleans up
+	laptop      *computer
+	streams     []string // that the folder has used or tried to use
+	stream      string
+	incremental bool
+	plugged     bool
+	names       int // makes names unique
+
+	oracle
+}
+
+// computer is a synced folder and its data folder.
+type computer struct {
+	dir, data string
+	off       string // the directory that it leaves off, if any
+}
+
+// newHousehold sets up a household. The seed also selects its kind of backups, and whether its
+// blobs are on another disk.
+func newHousehold(t *testing.T, seed uint64) *household {
+	h := &household{
+		t: t, root: t.TempDir(), rand: rand.New(rand.NewPCG(seed, 0)), incremental: seed%2 == 1,
+		desktop: &computer{dir: "desktop", data: relayData},
+		laptop:  &computer{dir: "laptop", data: "laptop-data"},
+		oracle:  newOracle(),
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log("\n" + strings.Join(h.journal, "\n"))
+		}
+	})
+
+	for _, dir := range []string{relayData, backupDisk, mountPoint, h.desktop.dir, h.laptop.dir} {
+		h.check(os.Mkdir(h.path(dir), 0o700))
+	}
+	h.writeFile(relayData+"/settings.json", []byte(`{"interfaces": ["lo"]}`))
+	if seed%3 == 1 {
+		h.check(os.Mkdir(h.path("large-disk"), 0o700))
+		h.check(os.Symlink(h.path("large-disk"), h.path(relayData, "blobs")))
+	}
+
+	h.check(syscall.Mount("disk", h.path(backupDisk), "tmpfs", 0, ""))
+	t.Cleanup(func() {
+		syscall.Unmount(h.path(mountPoint), syscall.MNT_DETACH)
+		syscall.Unmount(h.path(backupDisk), syscall.MNT_DETACH)
+	})
+	h.plugIn()
+
+	h.relay = h.serve(relayData)
+	h.stream = h.newStream()
+	for _, c := range h.computers() {
+		h.importPhotos(c)
+		h.sync(c, "--stream", h.stream, "--passphrase-file", h.stream)
+	}
+	h.backUp()
+	return h
+}
+
+func (h *household) note(format string, args ...any) {
+	line := strings.TrimSpace(fmt.Sprintf(format, args...))
+	h.journal = append(h.journal, strings.ReplaceAll(line, "\n", "\n    "))
+}
+
+func (h *household) path(names ...string) string {
+	return filepath.Join(h.root, filepath.Join(names...))
+}
+
+func (h *household) newName(prefix string) string {
+	h.names++
+	return fmt.Sprintf("%s%03d", prefix, h.names)
+}
+
+// newStream returns a name for a stream. The file of that name holds its passphrase.
+func (h *household) newStream() string {
+	name := h.newName("family")
+	h.writeFile(name, []byte("the passphrase of "+name+"\n"))
+	h.streams = append(h.streams, name)
+	return name
+}
+
+func (h *household) computers() []*computer { return []*computer{h.desktop, h.laptop} }
+
+func pick[T any](h *household, from []T) T { return from[h.rand.IntN(len(from))] }
+
+func (h *household) writeFile(name string, data []byte) {
+	h.check(os.MkdirAll(filepath.Dir(h.path(name)), 0o700))
+	h.check(os.WriteFile(h.path(name), data, 0o600))
+}
+
+// walk returns the regular files below a directory, relative to it and sorted.
+func (h *household) walk(dir string) (names []string) {
+	h.check(fs.WalkDir(os.DirFS(h.path(dir)), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() && !strings.HasPrefix(d.Name(), ".") {
+			names = append(names, name)
+		}
+		return err
+	}))
+	return names
+}
+
+// read returns the content of each file below a directory. No file may hold anything that
+// the household has not written.
+func (h *household) read(dir string) map[string]content {
+	files := make(map[string]content)
+	for _, name := range h.walk(dir) {
+		data, err := os.ReadFile(h.path(dir, name))
+		h.check(err)
+
+		c := content(len(data))
+		if h.sums[c] != sha256.Sum256(data) {
+			h.t.Fatalf("%s/%s has content that nobody wrote", dir, name)
+		}
+		files[name] = c
+	}
+	return files
+}
+
+// write saves new content in a file. Some files are large enough to have several chunks.
+func (h *household) write(c *computer, name string) {
+	size := 1000 + len(h.sums)
+	if h.rand.IntN(50) == 0 {
+		size += 1 << 20
+	}
+
+	var seed [32]byte
+	copy(seed[:], fmt.Sprint(size))
+	data := make([]byte, size)
+	rand.NewChaCha8(seed).Read(data)
+
+	h.note("write %d to %s/%s", size, c.dir, name)
+	h.sums[content(size)] = sha256.Sum256(data)
+	h.writeFile(filepath.Join(c.dir, name), data)
+}
+
+// anyDir returns a directory that a computer syncs.
+func (h *household) anyDir(c *computer) string {
+	return pick(h, slices.DeleteFunc([]string{"Inbox", "Trips", "Videos"}, func(dir string) bool { return dir == c.off }))
+}
+
+// someFiles returns at most n of a computer's files.
+func (h *household) someFiles(c *computer, n int) []string {
+	names := h.walk(c.dir)
+	h.rand.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	return names[:min(n, len(names))]
+}
+
+// flags returns the flags that select a computer's state and relay.
+func (c *computer) flags(r *relay) []string {
+	if c.data == r.data {
+		return []string{"--data", c.data}
+	}
+	return []string{"--data", c.data, "--relay", r.url}
+}
+
+// sync syncs a computer once. If that succeeds, the relay owes each new file that the output
+// does not name. Only damage may make it fail.
+func (h *household) sync(c *computer, flags ...string) (r result) {
+	h.watchFiles(func() {
+		r = h.try(slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(h.relay), flags)...)
+	})
+	if !r.ok && h.flips == 0 {
+		h.t.Fatalf("%s failed to sync:\n%s", c.dir, r.output)
+	}
+
+	for name, content := range h.read(c.dir) {
+		dir, _, _ := strings.Cut(name, "/")
+		if r.ok && !h.offered[content] && !strings.Contains(r.output, dir) {
+			h.onRelay[content] = true
+		}
+		h.offered[content] = true
+	}
+	return r
+}
+
+func (h *household) plugIn() {
+	h.note("plug the backup disk in")
+	h.check(syscall.Mount(h.path(backupDisk), h.path(mountPoint), "", syscall.MS_BIND, ""))
+	h.plugged = true
+}
+
+// backupCommand returns the line that the household has in its crontab.
+func (h *household) backupCommand(data string) []string {
+	return []string{"backup", "--data", data, "--keep", fmt.Sprint(keep), fmt.Sprint("--incremental=", h.incremental), h.path(mountPoint)}
+}
+
+// backupFiles returns the names of the backups on the disk.
+func (h *household) backupFiles() []string {
+	names, err := fs.Glob(os.DirFS(h.path(backupDisk)), "*.backup")
+	h.check(err)
+	return names
+}
+
+// backUp backs the relay up. That may fail only without the disk, or after damage.
+func (h *household) backUp() {
+	before := h.backupFiles()
+	r := h.try(h.backupCommand(relayData)...)
+	made := slices.DeleteFunc(h.backupFiles(), func(name string) bool { return slices.Contains(before, name) })
+
+	switch {
+	case r.ok && len(made) == 0:
+		h.t.Fatalf("the backup succeeded, but is not on the backup disk:\n%s", r.output)
+	case h.plugged && len(made) == 0, h.plugged && !r.ok && h.flips == 0:
+		h.t.Fatalf("the backup failed:\n%s", r.output)
+	case len(made) > 0:
+		h.addBackup(made[0])
+	}
+	h.auditBackupFiles()
+}
+
+// onDisks returns the contents of both computers' files.
+func (h *household) onDisks() contents {
+	all := make(contents)
+	for _, c := range h.computers() {
+		for content := range maps.Values(h.read(c.dir)) {
+			all[content] = true
+		}
+	}
+	return all
+}

@@ -1,0 +1,416 @@
+package mishaptest
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// step is something that a household does, or that happens to it.
+type step struct {
+	name  string
+	times int // in each round
+	do    func(*household)
+}
+
+// steps are shuffled into rounds of 50, so that a short test meets every mishap too.
+var steps = []step{
+	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
+	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
+	{"sync", 14, func(h *household) { h.sync(pick(h, h.computers())) }},
+	{"back up", 6, (*household).backUp},
+	{"go back in history", 2, (*household).goBack},
+	{"repair", 1, (*household).repair},
+	{"clean up", 2, (*household).cleanUp},
+	{"purge", 1, (*household).purge},
+	{"lose the database", 1, (*household).loseDatabase},
+	{"run a copy of the data folder", 1, (*household).runCopy},
+	{"unplug the backup disk", 1, (*household).unplug},
+	{"flip a bit on the relay", 2, (*household).flipOnRelay},
+	{"flip a bit on the backup disk", 1, (*household).flipOnBackupDisk},
+	{"restore a backup", 2, (*household).restore},
+	{"move to a new passphrase", 1, (*household).moveStream},
+	{"move the folder", 1, (*household).moveFolder},
+	{"leave a directory off", 1, (*household).leaveOff},
+}
+
+// TestMishaps checks that content can be fetched with Hearth's commands, unless a confirmed
+// plan has named it, or the test has destroyed every copy.
+func TestMishaps(t *testing.T) {
+	if os.Getenv("HEARTH_BIN") == "" || testing.Short() {
+		t.Skip("needs the program; run make test")
+	}
+
+	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
+	count := number(t, "HEARTH_MISHAP_STEPS", 50)
+	for seed := 1; seed <= seeds; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			newHousehold(t, uint64(seed)).live(count)
+		})
+	}
+}
+
+func number(t *testing.T, variable string, fallback int) int {
+	text := os.Getenv(variable)
+	if text == "" {
+		return fallback
+	}
+
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 {
+		t.Fatalf("%s is %q, want a positive number", variable, text)
+	}
+	return n
+}
+
+// live takes a number of steps. The household must then be able to get everything in order.
+func (h *household) live(count int) {
+	var round []step
+	for n := range count {
+		if len(round) == 0 {
+			for _, s := range steps {
+				round = append(round, slices.Repeat([]step{s}, s.times)...)
+			}
+			h.rand.Shuffle(len(round), func(i, j int) { round[i], round[j] = round[j], round[i] })
+		}
+
+		h.note("== step %d: %s", n+1, round[0].name)
+		round[0].do(h)
+		round = round[1:]
+	}
+
+	h.note("== the end")
+	h.auditRelay()
+	h.auditCopies()
+	h.repair()
+	h.run("verify", "--data", relayData)
+	h.run(h.backupCommand(relayData)...)
+	h.t.Logf("%d contents: %d named by plans, %d on the relay; %d flipped bits, %d lost databases",
+		len(h.sums), len(h.named), len(h.onRelay), h.flips, h.database)
+}
+
+// importPhotos adds several files, which will share a blob.
+func (h *household) importPhotos(c *computer) {
+	dir := h.anyDir(c)
+	for range 3 + h.rand.IntN(3) {
+		h.write(c, dir+"/"+h.newName("photo"))
+	}
+}
+
+// changeFiles edits, deletes or renames some files.
+func (h *household) changeFiles(c *computer, n int) {
+	for _, name := range h.someFiles(c, n) {
+		switch h.rand.IntN(5) {
+		case 0, 1:
+			h.write(c, name)
+		case 2, 3:
+			h.delete(c, name)
+		case 4:
+			to := h.anyDir(c) + "/" + h.newName("renamed")
+			h.note("rename %s/%s to %s", c.dir, name, to)
+			h.check(os.MkdirAll(filepath.Dir(h.path(c.dir, to)), 0o700))
+			h.check(os.Rename(h.path(c.dir, name), h.path(c.dir, to)))
+		}
+	}
+}
+
+func (h *household) delete(c *computer, name string) {
+	h.note("delete %s/%s", c.dir, name)
+	h.check(os.RemoveAll(h.path(c.dir, name)))
+}
+
+// goBack restores a file, a directory or the folder, or undoes a change. Hearth may refuse.
+func (h *household) goBack() {
+	c := pick(h, h.computers())
+	h.sync(c)
+	changes := history[change](h, c, "--changes")
+	if len(changes) == 0 {
+		return
+	}
+
+	number := fmt.Sprint(pick(h, changes).Number)
+	choices := [][]string{
+		{c.dir, "--undo", number, "--yes"},
+		{c.dir, "--before", number, "--yes"},
+		{c.dir + "/" + h.anyDir(c), "--before", number, "--yes"},
+	}
+	for _, name := range h.someFiles(c, 1) {
+		choices = append(choices, []string{c.dir + "/" + name, "--restore", "1"})
+	}
+	h.watchFiles(func() { h.try(slices.Concat([]string{"history"}, pick(h, choices), c.flags(h.relay))...) })
+}
+
+// earlier returns the contents of the earlier versions whose paths match, as of the desktop's last sync.
+func (h *household) earlier(match func(path string) bool) contents {
+	all := make(contents)
+	for _, change := range history[change](h, h.desktop, "--changes") {
+		for _, f := range change.Files {
+			if match(f.Path) {
+				all[f.Size] = true
+			}
+		}
+	}
+
+	for _, f := range history[file](h, h.desktop) {
+		if !f.Deleted {
+			delete(all, f.Size)
+		}
+	}
+	return all
+}
+
+// cleanUp removes all earlier versions. While it waits for its answer, the laptop makes more.
+func (h *household) cleanUp() {
+	h.sync(h.laptop)
+	h.sync(h.desktop)
+	h.confirm(func(string) {
+		h.release(h.earlier(func(string) bool { return true }))
+		h.changeFiles(h.laptop, 4)
+		h.sync(h.laptop)
+	}, "cleanup", h.desktop.dir, "--data", relayData, "--keep", "0")
+	h.auditRelay()
+}
+
+// purge deletes a file for good, while the laptop changes others.
+func (h *household) purge() {
+	for _, name := range h.someFiles(h.desktop, 1) {
+		h.sync(h.desktop)
+		h.delete(h.desktop, name)
+		h.sync(h.desktop)
+
+		isDeleted := func(f file) bool { return f.Path == name && f.Deleted }
+		if !slices.ContainsFunc(history[file](h, h.desktop), isDeleted) {
+			return // an edit has won
+		}
+
+		h.confirm(func(shown string) {
+			h.release(h.earlier(func(path string) bool { return strings.Contains(shown, path+"\n") }))
+			h.changeFiles(h.laptop, 2)
+			h.sync(h.laptop)
+		}, "cleanup", h.desktop.dir, "--data", relayData, "--purge", name)
+		h.auditRelay()
+	}
+}
+
+// repair follows Hearth's advice on lost content. Afterwards, both computers must sync.
+func (h *household) repair() {
+	h.try("verify", "--repair", "--data", relayData)
+	h.sync(h.laptop)
+	h.sync(h.desktop)
+	h.auditRelay()
+
+	h.confirm(func(shown string) {
+		named := make(contents)
+		for _, change := range history[change](h, h.desktop, "--changes") {
+			for _, f := range change.Files {
+				if strings.Contains(shown, f.Path) && !h.onRelay[f.Size] {
+					named[f.Size] = true
+				}
+			}
+		}
+		h.release(named.without(h.onDisks()))
+	}, "cleanup", h.desktop.dir, "--data", relayData, "--give-up")
+	h.auditRelay()
+
+	for _, c := range h.computers() {
+		if r := h.sync(c); !r.ok {
+			h.t.Fatalf("%s does not sync after the repair:\n%s", c.dir, r.output)
+		}
+	}
+}
+
+// loseDatabase deletes the database. Nobody notices, and the backups go on.
+func (h *household) loseDatabase() {
+	h.relay.stop()
+	files, _ := filepath.Glob(h.path(relayData, "hearth.db*"))
+	for _, name := range files {
+		h.check(os.Remove(name))
+	}
+
+	h.database++
+	h.lineage = h.database
+	h.onRelay = contents{}
+	h.damaged = contents{}
+	h.relay = h.serve(relayData)
+
+	for range h.rand.IntN(keep + 2) {
+		h.backUp()
+	}
+}
+
+// runCopy runs a copy of the data folder beside the original. Somebody tries things out in it.
+func (h *household) runCopy() {
+	data := h.newName("trial")
+	h.relay.stop()
+	h.check(exec.Command("cp", "-a", h.path(relayData), h.path(data)).Run())
+	h.relay = h.serve(relayData)
+	trial := h.serve(data)
+	defer os.RemoveAll(h.path(data))
+	defer trial.stop()
+
+	h.importPhotos(h.laptop)
+	h.sync(h.laptop)
+	h.backUp()
+
+	before := h.backupFiles()
+	for range keep + 1 {
+		h.try(h.backupCommand(data)...)
+	}
+	h.try("cleanup", h.desktop.dir, "--data", data, "--keep", "0", "--yes")
+	trial.stop()
+	h.try("erase", h.stream, "--data", data, "--yes")
+
+	// The copy's backups would hide a loss among the real ones.
+	for _, name := range h.backupFiles() {
+		if !slices.Contains(before, name) {
+			h.delete(&computer{dir: backupDisk}, name)
+			h.delete(&computer{dir: backupDisk}, name+".blobs")
+		}
+	}
+	h.auditBackupFiles()
+	h.auditRelay()
+}
+
+// unplug unplugs the backup disk for some backups.
+func (h *household) unplug() {
+	h.check(syscall.Unmount(h.path(mountPoint), 0))
+	h.plugged = false
+
+	h.backUp()
+	h.changeFiles(h.desktop, 2)
+	h.sync(h.desktop)
+	h.backUp()
+	h.plugIn()
+}
+
+// flip flips a bit in one of the newer blobs below a directory, if it has any.
+func (h *household) flip(dir string) {
+	const hexDigits = 64 // of a blob's name
+	blobs := slices.DeleteFunc(h.walk(dir), func(name string) bool { return len(filepath.Base(name)) != hexDigits })
+	if len(blobs) == 0 {
+		return
+	}
+
+	// The names are random, so only this order is the same in every run.
+	slices.SortFunc(blobs, func(a, b string) int {
+		infoA, _ := os.Stat(h.path(dir, a))
+		infoB, _ := os.Stat(h.path(dir, b))
+		return infoB.ModTime().Compare(infoA.ModTime())
+	})
+	name := pick(h, blobs[:min(len(blobs), 8)])
+
+	data, err := os.ReadFile(h.path(dir, name))
+	h.check(err)
+	offset := h.rand.IntN(len(data))
+	data[offset] ^= 1
+	h.check(os.WriteFile(h.path(dir, name), data, 0o600))
+
+	h.note("flip a bit at %d of %d in %s/%s", offset, len(data), dir, name)
+	h.flips++
+}
+
+// flipOnRelay damages a blob, which may cost one content. Then one computer deletes its copy.
+func (h *household) flipOnRelay() {
+	h.sync(h.laptop)
+	h.sync(h.desktop)
+	h.sync(h.laptop)
+	h.flip(relayData + "/blobs")
+	if h.rand.IntN(2) == 0 {
+		h.try("verify", "--data", relayData)
+	}
+
+	victims := h.survey()
+	h.note("it hit %v", victims)
+	if len(victims) > 1 {
+		h.t.Fatalf("LOST: one flipped bit cost %v", victims)
+	}
+	maps.Copy(h.damaged, victims)
+
+	for name, c := range h.read(h.desktop.dir) {
+		if victims[c] && h.rand.IntN(3) > 0 {
+			h.delete(h.desktop, name)
+			h.sync(h.desktop)
+			h.sync(h.laptop)
+		}
+	}
+}
+
+func (h *household) flipOnBackupDisk() { h.flip(backupDisk) }
+
+// restore restores any backup that the household keeps, also one of a lost database.
+func (h *household) restore() {
+	b := pick(h, h.backups)
+	h.relay.stop()
+
+	pattern := h.path(relayData, "before-restore-*")
+	before, _ := filepath.Glob(pattern)
+	h.run("restore", "--data", relayData, "--force", h.path(mountPoint, b.name))
+	after, _ := filepath.Glob(pattern)
+	for _, dir := range after {
+		if !slices.Contains(before, dir) {
+			h.asides = append(h.asides, &copyOfRelay{name: dir, holds: h.onRelay})
+		}
+	}
+
+	h.lineage = b.lineage
+	h.onRelay = maps.Clone(b.holds)
+	h.damaged = contents{}
+	h.relay = h.serve(relayData)
+	h.forgive(h.survey(), b.name)
+}
+
+// moveStream moves the folder to a new passphrase. Lost content may prevent that.
+func (h *household) moveStream() {
+	h.changeFiles(h.desktop, 3)
+	name := h.newStream()
+	r := h.sync(h.desktop, "--move-to", name, "--passphrase-file", name)
+	if !strings.Contains(r.stdout, "Moved to") {
+		return
+	}
+
+	h.stream = name
+	h.sync(h.laptop, "--passphrase-file", name)
+	h.auditRelay()
+}
+
+// moveFolder gives the laptop's folder another path.
+func (h *household) moveFolder() {
+	dir := h.newName("laptop")
+	h.check(os.Rename(h.path(h.laptop.dir), h.path(dir)))
+	h.laptop.dir = dir
+	h.sync(h.laptop)
+}
+
+// leaveOff follows the manual to leave a directory off the laptop: add a rule, sync, and delete
+// the directory unless the sync objects. The directory may hold a file that was not sent yet.
+func (h *household) leaveOff() {
+	c := h.laptop
+	rules := c.dir + "/.hearthignore.local"
+	c.off = ""
+	h.writeFile(rules, nil)
+	dir := h.anyDir(c)
+	h.write(c, dir+"/"+h.newName("sent"))
+	h.sync(c)
+
+	if h.rand.IntN(2) == 0 {
+		h.write(c, dir+"/"+h.newName("unsent"))
+	}
+	h.writeFile(rules, []byte("/"+dir+"/\n"))
+	if r := h.sync(c); !r.ok || strings.Contains(r.output, dir) {
+		h.writeFile(rules, nil)
+		return
+	}
+
+	c.off = dir
+	h.delete(c, dir)
+	h.sync(c)
+	h.auditRelay()
+}

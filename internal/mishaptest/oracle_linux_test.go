@@ -1,0 +1,286 @@
+package mishaptest
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// content is what the household once wrote into a file. No two have the same size, so the size
+// is its name.
+type content int
+
+type contents map[content]bool
+
+// without returns the members of c that are in none of the others.
+func (c contents) without(others ...contents) contents {
+	rest := maps.Clone(c)
+	for _, other := range others {
+		maps.DeleteFunc(rest, func(member content, _ bool) bool { return other[member] })
+	}
+	return rest
+}
+
+func (c contents) String() string { return fmt.Sprint(slices.Sorted(maps.Keys(c))) }
+
+// oracle knows where Hearth owes a copy of each content. It follows from the manual and from
+// what the household did, and is checked by fetching the content with Hearth's commands.
+type oracle struct {
+	sums    map[content][sha256.Size]byte
+	offered contents // to a sync
+	named   contents // by a confirmed plan, so no longer owed anywhere
+
+	onRelay  contents
+	damaged  contents // on the relay, by a flipped bit
+	database int      // counts the databases that were lost
+	lineage  int      // the database from which the relay's descends
+
+	backups []*copyOfRelay // those that the household keeps, oldest first
+	asides  []*copyOfRelay // the previous data of each restore
+
+	// A flipped bit may cost one content in backups and previous data, where it is found late.
+	flips    int
+	forgiven contents
+}
+
+// copyOfRelay is a backup, or the data that a restore has set aside.
+type copyOfRelay struct {
+	name    string
+	lineage int
+	holds   contents
+	spares  contents // damaged on the relay, so the last backup with them must not go
+}
+
+func newOracle() oracle {
+	return oracle{
+		sums: make(map[content][sha256.Size]byte), offered: contents{}, named: contents{},
+		onRelay: contents{}, damaged: contents{}, forgiven: contents{},
+	}
+}
+
+// addBackup records a backup, which replaces the oldest of the same database.
+func (o *oracle) addBackup(name string) {
+	made := &copyOfRelay{name: name, lineage: o.lineage, holds: maps.Clone(o.onRelay), spares: contents{}}
+	var same []*copyOfRelay
+	for _, b := range o.backups {
+		if b.lineage != o.lineage {
+			continue
+		}
+
+		same = append(same, b)
+		for c := range o.damaged {
+			if b.holds[c] || b.spares[c] {
+				made.spares[c] = true
+			}
+		}
+	}
+
+	if len(same) == keep {
+		o.backups = slices.DeleteFunc(o.backups, func(b *copyOfRelay) bool { return b == same[0] })
+	}
+	o.backups = append(o.backups, made)
+}
+
+// release records that a confirmed plan has named some contents.
+func (h *household) release(named contents) {
+	h.note("the plan names %v", named)
+	maps.Copy(h.named, named)
+}
+
+// watchFiles checks that the relay has whatever a command removes from the computers.
+func (h *household) watchFiles(command func()) {
+	before := h.onDisks()
+	command()
+
+	removed := before.without(h.onDisks(), h.onRelay, h.named)
+	if len(removed) > 0 {
+		h.note("the computers no longer have %v", removed)
+		maps.Copy(h.onRelay, removed)
+		h.auditRelay()
+	}
+}
+
+// survey fetches all that it can from the relay, and returns the owed contents that it cannot.
+func (h *household) survey() (missing contents) {
+	wanted := make(contents)
+	for c := range h.sums {
+		wanted[c] = true
+	}
+
+	found := h.fetch(h.relay, wanted.without(h.named))
+	missing = h.onRelay.without(found, h.named)
+	h.onRelay = found
+	h.damaged = h.damaged.without(found)
+	return missing
+}
+
+func (h *household) auditRelay() {
+	h.t.Helper()
+	if missing := h.survey(); len(missing) > 0 {
+		h.t.Fatalf("LOST: the relay does not return %v", missing)
+	}
+}
+
+// forgive blames flipped bits for missing contents, and fails if there were too few of those.
+func (h *household) forgive(missing contents, where string) {
+	h.t.Helper()
+	maps.Copy(h.forgiven, missing)
+	if len(h.forgiven) > h.flips {
+		h.t.Fatalf("LOST: %v not in %s; %d flipped bits do not explain the loss of %v", missing, where, h.flips, h.forgiven)
+	}
+}
+
+func (h *household) auditBackupFiles() {
+	h.t.Helper()
+	files := h.backupFiles()
+	for _, b := range h.backups {
+		if !slices.Contains(files, b.name) {
+			h.t.Fatalf("LOST: the backup %s is gone, and no newer one of its database replaces it", b.name)
+		}
+	}
+}
+
+// auditCopies fetches what the backups and the previous data owe, without the relay's help.
+func (h *household) auditCopies() {
+	h.t.Helper()
+	owed := make(contents)
+	for _, b := range h.backups {
+		maps.Copy(owed, b.holds)
+		maps.Copy(owed, b.spares)
+	}
+
+	owed = owed.without(h.named)
+	for _, name := range slices.Backward(h.backupFiles()) {
+		owed = owed.without(h.fetchBackup(h.path(backupDisk, name), owed))
+	}
+	h.forgive(owed, "any backup")
+
+	for _, aside := range h.asides {
+		owed := aside.holds.without(h.named, h.onRelay)
+		if len(owed) == 0 {
+			continue
+		}
+
+		dir := h.newName("undo")
+		h.check(os.Mkdir(h.path(dir), 0o700))
+		h.try("backup", "--data", aside.name, dir) // damage makes it fail, but not stop
+		files, _ := filepath.Glob(h.path(dir, "*.backup"))
+		if len(files) != 1 {
+			h.t.Fatalf("LOST: %s cannot be backed up", aside.name)
+		}
+		h.forgive(owed.without(h.fetchBackup(files[0], owed)), aside.name)
+	}
+}
+
+// fetchBackup restores a backup on another computer, and fetches contents from it.
+func (h *household) fetchBackup(file string, wanted contents) contents {
+	if len(wanted) == 0 {
+		return nil
+	}
+
+	data := h.newName("restored")
+	h.writeFile(data+"/settings.json", []byte(`{"interfaces": ["lo"]}`))
+	h.run("restore", "--data", data, "--force", file)
+
+	r := h.serve(data)
+	defer r.stop()
+	return h.fetch(r, wanted)
+}
+
+// change is a line of "hearth history --changes --json".
+type change struct {
+	Number int `json:"change"`
+	Files  []file
+}
+
+// file is a file in a change, or in "hearth history --json".
+type file struct {
+	Path    string
+	Size    content
+	Action  string
+	Deleted bool
+}
+
+func history[T any](h *household, c *computer, flags ...string) (list []T) {
+	h.t.Helper()
+	r := h.quietly(append([]string{"history", c.dir, "--data", c.data, "--json"}, flags...)...)
+	if err := json.Unmarshal([]byte(r.stdout), &list); err != nil {
+		h.t.Fatalf("the history of %s: %v\n%s", c.dir, err, r.output)
+	}
+	return list
+}
+
+// fetch returns those of the wanted contents that a new computer gets from a relay.
+func (h *household) fetch(r *relay, wanted contents) contents {
+	found := make(contents)
+	listed := h.quietly("streams", "--data", r.data).stdout
+	for _, stream := range slices.Backward(h.streams) {
+		if !strings.Contains(listed, stream) || len(found) == len(wanted) {
+			continue
+		}
+
+		reader := h.reader(r, stream)
+		if reader == nil {
+			continue
+		}
+
+		state := []string{"--as-of", "0s"} // after the change
+		for _, change := range slices.Backward(history[change](h, reader, "--changes")) {
+			isNews := func(f file) bool { return wanted[f.Size] && !found[f.Size] && f.Action != "deleted" }
+			if slices.ContainsFunc(change.Files, isNews) {
+				maps.Copy(found, h.copyState(r, reader, state, wanted))
+			}
+			state = []string{"--before", fmt.Sprint(change.Number)}
+		}
+	}
+	return found
+}
+
+// copyState returns the wanted contents that a state of the folder yields.
+func (h *household) copyState(r *relay, reader *computer, state []string, wanted contents) contents {
+	to := h.newName("copy")
+	h.check(os.Mkdir(h.path(to), 0o700))
+	defer os.RemoveAll(h.path(to))
+
+	// It fails if any file has expired, but writes the others.
+	h.quietly(slices.Concat([]string{"history", reader.dir, "--to", to}, state, reader.flags(r))...)
+
+	found := make(contents)
+	for c := range maps.Values(h.read(to)) {
+		if wanted[c] {
+			found[c] = true
+		}
+	}
+	return found
+}
+
+// reader syncs and returns a computer that ignores every file, so that it repairs nothing. It
+// returns nil for a stream from which the folder has moved away.
+func (h *household) reader(r *relay, stream string) *computer {
+	c, known := r.readers[stream]
+	if known && c == nil {
+		return nil
+	}
+
+	var flags []string
+	if !known {
+		c = &computer{dir: h.newName("reader"), data: h.newName("reader-data")}
+		h.writeFile(c.dir+"/.hearthignore.local", []byte("*\n"))
+		flags = []string{"--stream", stream, "--passphrase-file", stream}
+	}
+
+	result := h.quietly(slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(r), flags)...)
+	switch {
+	case strings.Contains(result.output, "has moved"):
+		c = nil
+	case !result.ok:
+		h.t.Fatalf("a new computer cannot read %s:\n%s", stream, result.output)
+	}
+	r.readers[stream] = c
+	return c
+}
