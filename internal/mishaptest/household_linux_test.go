@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -241,12 +240,15 @@ func (h *household) backUp() {
 	h.auditBackupFiles()
 }
 
-// onDisks returns the contents of both computers' files.
+// onDisks returns the contents of both computers' files, and notes their paths.
 func (h *household) onDisks() contents {
 	all := make(contents)
 	for _, c := range h.computers() {
-		for content := range maps.Values(h.read(c.dir)) {
+		for name, content := range h.read(c.dir) {
 			all[content] = true
+			if !slices.Contains(h.paths[content], name) {
+				h.paths[content] = append(h.paths[content], name)
+			}
 		}
 	}
 	return all

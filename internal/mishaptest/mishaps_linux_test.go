@@ -131,7 +131,7 @@ func (h *household) delete(c *computer, name string) {
 func (h *household) goBack() {
 	c := pick(h, h.computers())
 	h.sync(c)
-	changes := history[change](h, c, "--changes")
+	changes := history[change](h, c, ".", "--changes")
 	if len(changes) == 0 {
 		return
 	}
@@ -151,7 +151,13 @@ func (h *household) goBack() {
 // earlier returns the contents of the earlier versions whose paths match, as of the desktop's last sync.
 func (h *household) earlier(match func(path string) bool) contents {
 	all := make(contents)
-	for _, change := range history[change](h, h.desktop, "--changes") {
+	for c, paths := range h.paths {
+		if (h.onRelay[c] || h.damaged[c]) && slices.ContainsFunc(paths, match) {
+			all[c] = true
+		}
+	}
+
+	for _, change := range history[change](h, h.desktop, ".", "--changes") {
 		for _, f := range change.Files {
 			if match(f.Path) {
 				all[f.Size] = true
@@ -159,7 +165,7 @@ func (h *household) earlier(match func(path string) bool) contents {
 		}
 	}
 
-	for _, f := range history[file](h, h.desktop) {
+	for _, f := range history[file](h, h.desktop, ".") {
 		if !f.Deleted {
 			delete(all, f.Size)
 		}
@@ -187,7 +193,7 @@ func (h *household) purge() {
 		h.sync(h.desktop)
 
 		isDeleted := func(f file) bool { return f.Path == name && f.Deleted }
-		if !slices.ContainsFunc(history[file](h, h.desktop), isDeleted) {
+		if !slices.ContainsFunc(history[file](h, h.desktop, "."), isDeleted) {
 			return // an edit has won
 		}
 
@@ -209,11 +215,9 @@ func (h *household) repair() {
 
 	h.confirm(func(shown string) {
 		named := make(contents)
-		for _, change := range history[change](h, h.desktop, "--changes") {
-			for _, f := range change.Files {
-				if strings.Contains(shown, f.Path) && !h.onRelay[f.Size] {
-					named[f.Size] = true
-				}
+		for c := range h.damaged {
+			if slices.ContainsFunc(h.paths[c], func(path string) bool { return strings.Contains(shown, path+" (") }) {
+				named[c] = true
 			}
 		}
 		h.release(named.without(h.onDisks()))
@@ -251,7 +255,9 @@ func (h *household) runCopy() {
 	data := h.newName("trial")
 	h.relay.stop()
 	h.check(exec.Command("cp", "-a", h.path(relayData), h.path(data)).Run())
+	readers := h.relay.readers
 	h.relay = h.serve(relayData)
+	h.relay.readers = readers
 	trial := h.serve(data)
 	defer os.RemoveAll(h.path(data))
 	defer trial.stop()
@@ -271,8 +277,8 @@ func (h *household) runCopy() {
 	// The copy's backups would hide a loss among the real ones.
 	for _, name := range h.backupFiles() {
 		if !slices.Contains(before, name) {
-			h.delete(&computer{dir: backupDisk}, name)
-			h.delete(&computer{dir: backupDisk}, name+".blobs")
+			h.check(os.Remove(h.path(backupDisk, name)))
+			h.check(os.RemoveAll(h.path(backupDisk, name+".blobs")))
 		}
 	}
 	h.auditBackupFiles()

@@ -32,8 +32,9 @@ func (c contents) String() string { return fmt.Sprint(slices.Sorted(maps.Keys(c)
 // what the household did, and is checked by fetching the content with Hearth's commands.
 type oracle struct {
 	sums    map[content][sha256.Size]byte
-	offered contents // to a sync
-	named   contents // by a confirmed plan, so no longer owed anywhere
+	paths   map[content][]string // under which a computer has had it
+	offered contents             // to a sync
+	named   contents             // by a confirmed plan, so no longer owed anywhere
 
 	onRelay  contents
 	damaged  contents // on the relay, by a flipped bit
@@ -58,8 +59,8 @@ type copyOfRelay struct {
 
 func newOracle() oracle {
 	return oracle{
-		sums: make(map[content][sha256.Size]byte), offered: contents{}, named: contents{},
-		onRelay: contents{}, damaged: contents{}, forgiven: contents{},
+		sums: make(map[content][sha256.Size]byte), paths: make(map[content][]string),
+		offered: contents{}, named: contents{}, onRelay: contents{}, damaged: contents{}, forgiven: contents{},
 	}
 }
 
@@ -112,7 +113,7 @@ func (h *household) survey() (missing contents) {
 		wanted[c] = true
 	}
 
-	found := h.fetch(h.relay, wanted.without(h.named))
+	found := h.fetch(h.relay, wanted.without(h.named), h.onRelay.without(h.named))
 	missing = h.onRelay.without(found, h.named)
 	h.onRelay = found
 	h.damaged = h.damaged.without(found)
@@ -189,7 +190,7 @@ func (h *household) fetchBackup(file string, wanted contents) contents {
 
 	r := h.serve(data)
 	defer r.stop()
-	return h.fetch(r, wanted)
+	return h.fetch(r, wanted, wanted)
 }
 
 // change is a line of "hearth history --changes --json".
@@ -203,20 +204,22 @@ type file struct {
 	Path    string
 	Size    content
 	Action  string
+	Version int
 	Deleted bool
 }
 
-func history[T any](h *household, c *computer, flags ...string) (list []T) {
+func history[T any](h *household, c *computer, path string, flags ...string) (list []T) {
 	h.t.Helper()
-	r := h.quietly(append([]string{"history", c.dir, "--data", c.data, "--json"}, flags...)...)
+	r := h.quietly(append([]string{"history", c.dir + "/" + path, "--data", c.data, "--json"}, flags...)...)
 	if err := json.Unmarshal([]byte(r.stdout), &list); err != nil {
 		h.t.Fatalf("the history of %s: %v\n%s", c.dir, err, r.output)
 	}
 	return list
 }
 
-// fetch returns those of the wanted contents that a new computer gets from a relay.
-func (h *household) fetch(r *relay, wanted contents) contents {
+// fetch returns those of the wanted contents that a new computer gets from a relay. It looks
+// harder for the owed ones among them.
+func (h *household) fetch(r *relay, wanted, owed contents) contents {
 	found := make(contents)
 	listed := h.quietly("streams", "--data", r.data).stdout
 	for _, stream := range slices.Backward(h.streams) {
@@ -229,26 +232,51 @@ func (h *household) fetch(r *relay, wanted contents) contents {
 			continue
 		}
 
-		state := []string{"--as-of", "0s"} // after the change
-		for _, change := range slices.Backward(history[change](h, reader, "--changes")) {
+		state := []string{".", "--as-of", "0s"} // after the change
+		for _, change := range slices.Backward(history[change](h, reader, ".", "--changes")) {
 			isNews := func(f file) bool { return wanted[f.Size] && !found[f.Size] && f.Action != "deleted" }
 			if slices.ContainsFunc(change.Files, isNews) {
 				maps.Copy(found, h.copyState(r, reader, state, wanted))
 			}
-			state = []string{"--before", fmt.Sprint(change.Number)}
+			state = []string{".", "--before", fmt.Sprint(change.Number)}
+		}
+
+		maps.Copy(found, h.fetchVersions(r, reader, owed.without(found)))
+	}
+	return found
+}
+
+// fetchVersions looks in the histories of single files. Only those list a version that a computer
+// has uploaded after its successor, as after a restore.
+func (h *household) fetchVersions(r *relay, reader *computer, wanted contents) contents {
+	found := make(contents)
+	if len(wanted) == 0 {
+		return found
+	}
+
+	for _, f := range history[file](h, reader, ".") {
+		hadPath := func(c content) bool { return slices.Contains(h.paths[c], f.Path) }
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(wanted.without(found))), hadPath) {
+			continue
+		}
+
+		for _, v := range history[file](h, reader, f.Path) {
+			if wanted[v.Size] && !found[v.Size] && !v.Deleted {
+				maps.Copy(found, h.copyState(r, reader, []string{f.Path, "--restore", fmt.Sprint(v.Version)}, wanted))
+			}
 		}
 	}
 	return found
 }
 
-// copyState returns the wanted contents that a state of the folder yields.
+// copyState returns the wanted contents that an earlier state yields. state is a path and flags.
 func (h *household) copyState(r *relay, reader *computer, state []string, wanted contents) contents {
 	to := h.newName("copy")
 	h.check(os.Mkdir(h.path(to), 0o700))
 	defer os.RemoveAll(h.path(to))
 
 	// It fails if any file has expired, but writes the others.
-	h.quietly(slices.Concat([]string{"history", reader.dir, "--to", to}, state, reader.flags(r))...)
+	h.quietly(slices.Concat([]string{"history", reader.dir + "/" + state[0], "--to", to}, state[1:], reader.flags(r))...)
 
 	found := make(contents)
 	for c := range maps.Values(h.read(to)) {
