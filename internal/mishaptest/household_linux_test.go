@@ -33,7 +33,8 @@ type household struct {
 	relay       *relay
 	desktop     *computer // runs the relay, and cleans up
 	laptop      *computer
-	streams     []string // that the folder has used or tried to use
+	readers     map[string]*computer // by stream
+	streams     []string             // that the folder has used or tried to use
 	stream      string
 	incremental bool
 	plugged     bool
@@ -55,6 +56,7 @@ func newHousehold(t *testing.T, seed uint64) *household {
 		t: t, root: t.TempDir(), rand: rand.New(rand.NewPCG(seed, 0)), incremental: seed%2 == 1,
 		desktop: &computer{dir: "desktop", data: relayData},
 		laptop:  &computer{dir: "laptop", data: "laptop-data"},
+		readers: make(map[string]*computer),
 		oracle:  newOracle(),
 	}
 	t.Cleanup(func() {

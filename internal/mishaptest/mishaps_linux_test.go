@@ -24,10 +24,11 @@ type step struct {
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
-	{"sync", 14, func(h *household) { h.sync(pick(h, h.computers())) }},
+	{"sync", 13, func(h *household) { h.sync(pick(h, h.computers())) }},
 	{"back up", 6, (*household).backUp},
 	{"go back in history", 2, (*household).goBack},
 	{"repair", 1, (*household).repair},
+	{"tidy up after restores", 1, (*household).tidy},
 	{"clean up", 2, (*household).cleanUp},
 	{"purge", 1, (*household).purge},
 	{"lose the database", 1, (*household).loseDatabase},
@@ -89,7 +90,9 @@ func (h *household) live(count int) {
 
 	h.note("== the end")
 	h.auditRelay()
-	h.auditCopies()
+	h.auditBackups()
+	h.tidy()
+	h.eraseOldStreams()
 	h.repair()
 	h.run("verify", "--data", relayData)
 	h.run(h.backupCommand(relayData)...)
@@ -231,6 +234,37 @@ func (h *household) repair() {
 	}
 }
 
+// tidy deletes what Hearth keeps after restores and lost databases, as its warnings advise.
+func (h *household) tidy() {
+	h.auditAsides()
+	for _, aside := range h.asides {
+		h.check(os.RemoveAll(aside.name))
+	}
+	h.asides = nil
+
+	h.backUp()
+	shown := h.run("backup", "--data", relayData, "--delete-others", "--yes").stdout
+	h.backups = slices.DeleteFunc(h.backups, func(b *copyOfRelay) bool { return strings.Contains(shown, b.name) })
+	h.auditBackupFiles()
+}
+
+// eraseOldStreams erases the streams from before the moves, which must leave the current files.
+func (h *household) eraseOldStreams() {
+	h.sync(h.laptop)
+	h.sync(h.desktop)
+	h.auditRelay()
+	h.release(h.earlier(func(string) bool { return true }))
+
+	streams := h.streamsOf(h.relay)
+	h.relay.stop()
+	for _, name := range streams {
+		if name != h.stream {
+			h.run("erase", name, "--data", relayData, "--yes")
+		}
+	}
+	h.relay = h.serve(relayData)
+}
+
 // loseDatabase deletes the database. Nobody notices, and the backups go on.
 func (h *household) loseDatabase() {
 	h.relay.stop()
@@ -255,9 +289,7 @@ func (h *household) runCopy() {
 	data := h.newName("trial")
 	h.relay.stop()
 	h.check(exec.Command("cp", "-a", h.path(relayData), h.path(data)).Run())
-	readers := h.relay.readers
 	h.relay = h.serve(relayData)
-	h.relay.readers = readers
 	trial := h.serve(data)
 	defer os.RemoveAll(h.path(data))
 	defer trial.stop()

@@ -2,13 +2,11 @@ package mishaptest
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // content is what the household once wrote into a file. No two have the same size, so the size
@@ -146,8 +144,8 @@ func (h *household) auditBackupFiles() {
 	}
 }
 
-// auditCopies fetches what the backups and the previous data owe, without the relay's help.
-func (h *household) auditCopies() {
+// auditBackups fetches what the backups owe, without the relay's help.
+func (h *household) auditBackups() {
 	h.t.Helper()
 	owed := make(contents)
 	for _, b := range h.backups {
@@ -160,7 +158,11 @@ func (h *household) auditCopies() {
 		owed = owed.without(h.fetchBackup(h.path(backupDisk, name), owed))
 	}
 	h.forgive(owed, "any backup")
+}
 
+// auditAsides fetches what only the data from before a restore owes, as the manual describes.
+func (h *household) auditAsides() {
+	h.t.Helper()
 	for _, aside := range h.asides {
 		owed := aside.holds.without(h.named, h.onRelay)
 		if len(owed) == 0 {
@@ -191,124 +193,4 @@ func (h *household) fetchBackup(file string, wanted contents) contents {
 	r := h.serve(data)
 	defer r.stop()
 	return h.fetch(r, wanted, wanted)
-}
-
-// change is a line of "hearth history --changes --json".
-type change struct {
-	Number int `json:"change"`
-	Files  []file
-}
-
-// file is a file in a change, or in "hearth history --json".
-type file struct {
-	Path    string
-	Size    content
-	Action  string
-	Version int
-	Deleted bool
-}
-
-func history[T any](h *household, c *computer, path string, flags ...string) (list []T) {
-	h.t.Helper()
-	r := h.quietly(append([]string{"history", c.dir + "/" + path, "--data", c.data, "--json"}, flags...)...)
-	if err := json.Unmarshal([]byte(r.stdout), &list); err != nil {
-		h.t.Fatalf("the history of %s: %v\n%s", c.dir, err, r.output)
-	}
-	return list
-}
-
-// fetch returns those of the wanted contents that a new computer gets from a relay. It looks
-// harder for the owed ones among them.
-func (h *household) fetch(r *relay, wanted, owed contents) contents {
-	found := make(contents)
-	listed := h.quietly("streams", "--data", r.data).stdout
-	for _, stream := range slices.Backward(h.streams) {
-		if !strings.Contains(listed, stream) || len(found) == len(wanted) {
-			continue
-		}
-
-		reader := h.reader(r, stream)
-		if reader == nil {
-			continue
-		}
-
-		state := []string{".", "--as-of", "0s"} // after the change
-		for _, change := range slices.Backward(history[change](h, reader, ".", "--changes")) {
-			isNews := func(f file) bool { return wanted[f.Size] && !found[f.Size] && f.Action != "deleted" }
-			if slices.ContainsFunc(change.Files, isNews) {
-				maps.Copy(found, h.copyState(r, reader, state, wanted))
-			}
-			state = []string{".", "--before", fmt.Sprint(change.Number)}
-		}
-
-		maps.Copy(found, h.fetchVersions(r, reader, owed.without(found)))
-	}
-	return found
-}
-
-// fetchVersions looks in the histories of single files. Only those list a version that a computer
-// has uploaded after its successor, as after a restore.
-func (h *household) fetchVersions(r *relay, reader *computer, wanted contents) contents {
-	found := make(contents)
-	if len(wanted) == 0 {
-		return found
-	}
-
-	for _, f := range history[file](h, reader, ".") {
-		hadPath := func(c content) bool { return slices.Contains(h.paths[c], f.Path) }
-		if !slices.ContainsFunc(slices.Collect(maps.Keys(wanted.without(found))), hadPath) {
-			continue
-		}
-
-		for _, v := range history[file](h, reader, f.Path) {
-			if wanted[v.Size] && !found[v.Size] && !v.Deleted {
-				maps.Copy(found, h.copyState(r, reader, []string{f.Path, "--restore", fmt.Sprint(v.Version)}, wanted))
-			}
-		}
-	}
-	return found
-}
-
-// copyState returns the wanted contents that an earlier state yields. state is a path and flags.
-func (h *household) copyState(r *relay, reader *computer, state []string, wanted contents) contents {
-	to := h.newName("copy")
-	h.check(os.Mkdir(h.path(to), 0o700))
-	defer os.RemoveAll(h.path(to))
-
-	// It fails if any file has expired, but writes the others.
-	h.quietly(slices.Concat([]string{"history", reader.dir + "/" + state[0], "--to", to}, state[1:], reader.flags(r))...)
-
-	found := make(contents)
-	for c := range maps.Values(h.read(to)) {
-		if wanted[c] {
-			found[c] = true
-		}
-	}
-	return found
-}
-
-// reader syncs and returns a computer that ignores every file, so that it repairs nothing. It
-// returns nil for a stream from which the folder has moved away.
-func (h *household) reader(r *relay, stream string) *computer {
-	c, known := r.readers[stream]
-	if known && c == nil {
-		return nil
-	}
-
-	var flags []string
-	if !known {
-		c = &computer{dir: h.newName("reader"), data: h.newName("reader-data")}
-		h.writeFile(c.dir+"/.hearthignore.local", []byte("*\n"))
-		flags = []string{"--stream", stream, "--passphrase-file", stream}
-	}
-
-	result := h.quietly(slices.Concat([]string{"sync", c.dir, "--once"}, c.flags(r), flags)...)
-	switch {
-	case strings.Contains(result.output, "has moved"):
-		c = nil
-	case !result.ok:
-		h.t.Fatalf("a new computer cannot read %s:\n%s", stream, result.output)
-	}
-	r.readers[stream] = c
-	return c
 }

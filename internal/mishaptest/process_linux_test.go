@@ -55,6 +55,7 @@ func (h *household) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, os.Getenv("HEARTH_BIN"), args...)
 	cmd.Dir = h.root
 	cmd.Env = append(os.Environ(), "HEARTH_KEYRING=off", "HEARTH_DATA="+h.path("unused"))
+	cmd.Env = append(cmd.Env, "GOGC=800") // most commands then end before their first collection
 	return cmd
 }
 
@@ -158,7 +159,7 @@ func (h *household) openTerminal() (keyboard, terminal *os.File) {
 type relay struct {
 	data, url string
 	cmd       *exec.Cmd
-	readers   map[string]*computer // by stream; see [household.reader]
+	ended     map[string]bool // the streams that a move is known to have ended
 }
 
 // serve runs a relay on loopback until it is stopped or the test ends.
@@ -171,7 +172,7 @@ func (h *household) serve(data string) *relay {
 	h.check(err)
 	h.check(cmd.Start())
 
-	r := &relay{data: data, cmd: cmd, readers: make(map[string]*computer)}
+	r := &relay{data: data, cmd: cmd, ended: make(map[string]bool)}
 	h.t.Cleanup(r.stop)
 
 	line, err := bufio.NewReader(stdout).ReadString('\n')
