@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"hearth/relay/console"
 )
@@ -22,9 +23,13 @@ var (
 	// secretName matches the names that an expression can write as secret.NAME.
 	secretName = regexp.MustCompile(`^[A-Za-z_]\w{0,63}$`)
 
-	// hostPattern matches a name or an IP address, but no wildcard or network.
-	hostPattern = regexp.MustCompile(`^[\pL\w.:%-]{1,253}$`)
+	// hostPattern matches a name or an IP address, but no wildcard or network. It leaves the length
+	// to maxHost, because compiling a counted class of all letters takes 8 MB at every start.
+	hostPattern = regexp.MustCompile(`^[\pL\w.:%-]+$`)
 )
+
+// maxHost is the longest name that DNS allows, in characters.
+const maxHost = 253
 
 // Resources describes the settings without revealing any secret.
 func (s Settings) Resources() console.Resources {
@@ -87,7 +92,9 @@ func parseAddress(text string) (host, port string, err error) {
 		text = net.JoinHostPort(u.Hostname(), portOf(u))
 	}
 	host, port, err = net.SplitHostPort(text)
-	if host = canonicalHost(host); err != nil || !validTarget(text) || !hostPattern.MatchString(host) {
+	host = canonicalHost(host)
+	validHost := hostPattern.MatchString(host) && utf8.RuneCountInString(host) <= maxHost
+	if err != nil || !validTarget(text) || !validHost {
 		return "", "", errors.New("the address must be one host with its port, such as 192.168.1.5:8123, or a URL")
 	}
 	return host, port, nil
