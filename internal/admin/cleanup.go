@@ -34,6 +34,9 @@ type CleanupEffect struct {
 	Lost    int        // missing or corrupt blobs, which are deleted once nothing needs them
 	GivenUp []LostFile // empty unless the policy gives up lost content
 
+	// DamagedStreams lists the streams from before a move that have lost blobs. No clean-up reaches them.
+	DamagedStreams []string
+
 	MassChanges     []MassChangeLoss // those that are still announced, oldest first
 	EndsMassChanges bool             // too little of them is left to undo, so their notices end
 

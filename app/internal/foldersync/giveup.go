@@ -11,6 +11,7 @@ import (
 
 	"hearth/internal/admin"
 	"hearth/relay/client"
+	"hearth/relay/console"
 )
 
 var errGiveUpIncomplete = errors.New(`some lost blobs remain, because a file has come to need them or they are protected after a restore; ` +
@@ -65,6 +66,20 @@ func (c *Cleanup) chooseLost(ctx context.Context, d *decision) error {
 		}
 		return ctx.Err()
 	})
+}
+
+// damagedStreams returns the streams from before a move that have lost blobs.
+func (c *Cleanup) damagedStreams(ctx context.Context) (names []string, err error) {
+	for _, name := range c.log.index.start.From {
+		lost, err := c.owner.LostBlobs(ctx, name)
+		if err != nil && !errors.Is(err, console.ErrNotFound) {
+			return nil, err
+		}
+		if len(lost) > 0 {
+			names = append(names, name)
+		}
+	}
+	return names, nil
 }
 
 // giveUp logs a purge of each version that the retirement of ids gives up, so that a computer

@@ -122,6 +122,10 @@ func (c *Cleanup) decide(ctx context.Context, d *decision) error {
 		return err
 	}
 
+	if d.DamagedStreams, err = c.damagedStreams(ctx); err != nil {
+		return err
+	}
+
 	s.describe(d)
 	if d.Purged > 0 {
 		if d.Streams, err = EarlierStreams(ctx, c.options); err != nil {

@@ -29,6 +29,9 @@ func describeMarked(paths []string) string {
 func describeLost(plan admin.CleanupEffect, giveUp bool) string {
 	const advice = "First run “hearth verify --repair” on the relay’s computer, and sync all devices."
 	switch {
+	case plan.Lost == 0 && len(plan.DamagedStreams) > 0:
+		return "From before a move, the relay has lost content in " + listPaths(plan.DamagedStreams) + ". If “hearth verify --repair” finds no copy, " +
+			"only “hearth erase” gives it up, together with all earlier versions from before the move."
 	case plan.Lost == 0:
 		return ""
 	case !giveUp:
