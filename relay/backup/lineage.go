@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"math"
 	"slices"
 
 	"hearth/relay/archive"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -17,6 +19,7 @@ const lineageFile = "lineage.json"
 // lineageSource is a [Source] that knows its lineage.
 type lineageSource interface {
 	Lineage(ctx context.Context) (store.Lineage, error)
+	Page(ctx context.Context, req store.Read) (store.Page, error)
 }
 
 // lineage returns the source's lineage. The time before it had one is named after the relay's
@@ -54,7 +57,11 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 			e.Other = true
 			continue
 		case at == len(lineage)-1:
-			e.Ahead = e.Ahead || e.Position > lineage[at].End
+			lacks, err := m.lacksEntry(ctx, e.Latest)
+			if err != nil {
+				return false, err
+			}
+			e.Ahead = e.Ahead || lacks || e.Position > lineage[at].End
 		case e.Position == lineage[at].End: // it was restored
 			e.Ahead = false
 		}
@@ -62,6 +69,36 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 		related = true
 	}
 	return related, nil
+}
+
+// lacksEntry reports whether the source is known to lack the entry that a cursor names. It finds
+// the stream by its identity, because a bucket's marker must not show names.
+func (m Maker) lacksEntry(ctx context.Context, text string) (bool, error) {
+	source, ok := m.Source.(lineageSource)
+	cursor, err := protocol.ParseCursor(text)
+	if !ok || err != nil {
+		return false, nil //nolint:nilerr // earlier versions record no cursor
+	}
+
+	for after := (store.Ref{}); ; {
+		streams, err := m.Source.Streams(ctx, after, streamPageSize)
+		if err != nil || len(streams) == 0 {
+			return true, err
+		}
+
+		for _, s := range streams {
+			after = s.Ref
+			if s.Identity != cursor.Stream || s.Head < cursor.Seq {
+				continue
+			}
+
+			// A corrupt stream must not prevent a backup, which then omits it and replaces none.
+			_, err := source.Page(ctx, store.Read{Ref: s.Ref, After: &cursor, Entries: 1, Bytes: 1})
+			if _, diverged := errors.AsType[*store.DivergedError](err); !diverged {
+				return false, ctx.Err()
+			}
+		}
+	}
 }
 
 func writeLineage(w *archive.Writer, lineage store.Lineage) error {

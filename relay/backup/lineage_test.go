@@ -124,6 +124,32 @@ func TestDatabaseSetBack(t *testing.T) {
 	wantBackups(t, mgr.State().Others, later)
 }
 
+// Devices fill the earlier copy of a database before its next backup.
+func TestDatabaseSetBackAndRefilled(t *testing.T) {
+	for _, refilled := range []string{"notes", "photos"} {
+		path, earlier := filepath.Join(t.TempDir(), "hearth.db"), filepath.Join(t.TempDir(), "hearth.db")
+		plan := backup.Plan{Folder: t.TempDir(), Keep: 1}
+		db := sqlitetest.Open(t, path, sqlite.Options{})
+		write(t, db, "notes", 1, 10)
+		if err := db.Close(); err != nil {
+			t.Fatal(err)
+		}
+		copyFile(t, path, earlier)
+
+		db = sqlitetest.Open(t, path, sqlite.Options{})
+		write(t, db, "notes", 2, 10)
+		later := backUp(t, newManager(t, db, plan), plan.Folder)
+
+		db = sqlitetest.Open(t, earlier, sqlite.Options{})
+		write(t, db, refilled, 5, 10)
+		mgr := newManager(t, db, plan)
+		backUp(t, mgr, "")
+		last := backUp(t, mgr, "")
+		wantBackups(t, mgr.State().Kept, last)
+		wantBackups(t, mgr.State().Others, later)
+	}
+}
+
 // One loss is given up and another occurs between two backups, so both lack one blob.
 func TestLossReplacesLoss(t *testing.T) {
 	l := newLibrary(t, backup.Plan{Keep: 1})

@@ -16,6 +16,7 @@ import (
 	"hearth/internal/clock"
 	"hearth/relay/archive"
 	"hearth/relay/internal/blobstore"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -87,6 +88,7 @@ type job struct {
 
 	streams int
 	entries uint64
+	latest  store.Stream // the one that was written last
 	omitted []Lacking
 	blobs   blobJob
 }
@@ -249,6 +251,9 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Position:      max(totals.Entries, j.entries),
 		Loss:          j.blobs.loss,
 		DamagedCopies: j.blobs.damaged,
+	}
+	if j.latest.Head > 0 {
+		e.Latest = protocol.Cursor{Stream: j.latest.Identity, Seq: j.latest.Head, Link: j.latest.Link}.String()
 	}
 	return k, j.dest.commit(ctx, file.Name(), e, append(j.blobs.list, listChecksum(j.blobs.list)...), j.blobs.runs)
 }

@@ -44,6 +44,10 @@ type entry struct {
 	Timeline string `json:"timeline,omitempty"`
 	Position uint64 `json:"position,omitzero"`
 
+	// Latest is the cursor of the entry that was written last. An earlier copy of the database has
+	// the same timeline and may grow past Position, but never has that entry.
+	Latest string `json:"latest,omitempty"`
+
 	// Other means that the relay's database does not continue the backup. Ahead means that the
 	// database has fallen behind it without a restore, as an earlier copy of it does.
 	Other bool `json:"other,omitzero"`

@@ -189,6 +189,9 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 		}
 	}
 
+	if s.Head > 0 && !s.WrittenAt.Before(j.latest.WrittenAt) {
+		j.latest = s
+	}
 	j.streams++
 	j.entries += s.Head
 	return j.throttle.pause(ctx)
