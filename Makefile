@@ -58,7 +58,7 @@ MULTICAST := ./discovery
 WINDOW := ./app/internal/windowtest
 
 # So does the test of mishaps, which drives the built program.
-MISHAPS := $(wildcard ./internal/mishaptest)
+MISHAPS := ./internal/mishaptest
 
 # In the order in which they start. The first two mostly wait, and suffer most from a busy CPU.
 WHOLE_PROGRAM := $(WINDOW) $(MULTICAST) $(CONFINED) $(MISHAPS)
@@ -312,11 +312,9 @@ bench-window: build ## Benchmark the window on a virtual display
 .PHONY: soak
 soak: ## Check for data loss after SOAK_KILLS kills, and in SOAK_SEEDS series of SOAK_STEPS mishaps
 	HEARTH_KILLS=$(SOAK_KILLS) go test -race -tags $(TEST_TAGS) -run '^TestKill$$' -count 1 -timeout 3h -v ./relay/internal/faulttest
-ifneq ($(MISHAPS),)
 	CGO_ENABLED=0 go build $(BUILD_FLAGS) -tags headless -o .cache/soak/hearth ./app
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
 		go test $(TEST_FLAGS) -run '^TestMishaps$$' -count 1 -timeout 3h -v $(MISHAPS)
-endif
 
 .PHONY: fuzz
 fuzz: ## Fuzz each target for FUZZTIME

@@ -88,28 +88,6 @@ func (x *index) liveBlobs() (ids []client.BlobID, err error) {
 	return ids, err
 }
 
-// retiredPlaces returns the pieces of the retired blobs that are still stored. Any writer can retire a
-// blob, but only the owner deletes it.
-func (x *index) retiredPlaces(stored func(client.BlobID) bool) (map[hash][]place, error) {
-	places := make(map[hash][]place)
-	err := x.query("SELECT id, announcement FROM blobs WHERE retired ORDER BY number", func(s *sqlite.Stmt) error {
-		if !stored(client.BlobID(columnBytes(s, 0))) {
-			return nil
-		}
-
-		var a announcement
-		err := readColumn(s, 1, &a)
-
-		var offset int64
-		for _, p := range a.Pieces {
-			places[p.Hash] = append(places[p.Hash], place{blob: a.ID, offset: offset, length: int64(p.Length)})
-			offset += int64(p.Length)
-		}
-		return err
-	})
-	return places, err
-}
-
 // retire applies a retirement, unless a head would lose a chunk.
 func (x *index) retire(ids []client.BlobID) error {
 	if err := x.exec("SAVEPOINT retire"); err != nil {
