@@ -103,6 +103,7 @@ func (f folder) readMarker(ctx context.Context) (marker, error) {
 		return m, &ForeignFolderError{Folder: f.path, Relay: m.Relay}
 	}
 
+	f.recordMount()
 	claimed, err := f.checkOwner()
 	if err == nil && m.Relay != f.maker.Relay && !claimed && !f.insideData() {
 		err = otherCopyError{f.path}

@@ -68,6 +68,19 @@ func TestUnpluggedDisk(t *testing.T) {
 	}
 }
 
+// An earlier release has recorded no mount point, so a start must.
+func TestUnpluggedAfterUpgrade(t *testing.T) {
+	plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
+	unplug := mountDisk(t, plan.Folder, "4m")
+	s := newStore(t)
+	backUp(t, newManager(t, s, plan), plan.Folder)
+
+	mgr := backup.NewManager(backup.Maker{Source: s, Relay: relayID, Dir: t.TempDir()}, plan, discard(), nil)
+	mgr.Look()
+	unplug()
+	wantError[*backup.MissingError](t, mgr.Change(plan, true))
+}
+
 // Keeping fewer backups makes room on a full disk, but never costs the last one.
 func TestKeepFewerOnFullDisk(t *testing.T) {
 	plan := backup.Plan{Folder: t.TempDir(), Keep: 3}
