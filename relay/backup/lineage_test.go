@@ -70,6 +70,20 @@ func TestNewDatabaseKeepsBackups(t *testing.T) {
 	l.wantCopies()
 }
 
+// After the recovery from a lost database, the backups of the empty one raise no warning.
+func TestEmptyBackupsAreNoOthers(t *testing.T) {
+	plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
+	mgr := newManager(t, newStore(t), plan)
+	good := backUp(t, mgr, plan.Folder)
+
+	empty := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{})
+	backUp(t, newManager(t, empty, plan), "")
+
+	last := backUp(t, mgr, "")
+	wantBackups(t, mgr.State().Kept, last, good)
+	wantBackups(t, mgr.State().Others)
+}
+
 // Released backups belong to an upgraded database, never to a new one.
 func TestReleasedBackups(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "hearth.db")

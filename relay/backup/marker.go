@@ -53,6 +53,9 @@ type entry struct {
 	Other bool `json:"other,omitzero"`
 	Ahead bool `json:"ahead,omitzero"`
 
+	// Empty means that the database had no rules or schedules, and no stream but the relay's own events.
+	Empty bool `json:"empty,omitzero"`
+
 	// Loss is a digest of the blobs that the backup lacks: their IDs, and the sizes of their remains.
 	Loss uint64 `json:"loss,omitzero,string"`
 
@@ -66,13 +69,15 @@ func (m marker) encode(note string) ([]byte, error) {
 	return append(data, '\n'), err
 }
 
-// split returns the backups that the relay's database continues, and the others.
+// split returns the backups that the relay's database continues, and the others. It leaves out
+// the empty ones of another database, which are not worth a warning or a restore.
 func (m marker) split() (own, others []Kept) {
 	for _, e := range m.Backups {
-		if e.Other {
-			others = append(others, e.Kept)
-		} else {
+		switch {
+		case !e.Other:
 			own = append(own, e.Kept)
+		case !e.Empty:
+			others = append(others, e.Kept)
 		}
 	}
 	return own, others

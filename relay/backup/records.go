@@ -19,6 +19,9 @@ const (
 	// maxOmitted limits the corrupt streams listed in the marker. The relay has the full
 	// list.
 	maxOmitted = 100
+
+	// systemStream holds the relay's own events.
+	systemStream = "_relay"
 )
 
 // writeArchive writes all records of a backup.
@@ -139,6 +142,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 	}
 
 	for _, rule := range rules {
+		j.hasData = true
 		versions, err := j.Source.RuleHistory(ctx, rule.Space, rule.Name, rule.Version+1, int(rule.Version))
 		if err != nil {
 			return err
@@ -159,6 +163,7 @@ func (j *job) writeRulesAndSchedules(ctx context.Context, w *archive.Writer) err
 	}
 
 	for _, s := range schedules {
+		j.hasData = true
 		if err := w.Carried(store.AutomationRecord{Schedule: &s}); err != nil {
 			return err
 		}
@@ -192,6 +197,7 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 	if s.Head > 0 && !s.WrittenAt.Before(j.latest.WrittenAt) {
 		j.latest = s
 	}
+	j.hasData = j.hasData || s.Name != systemStream
 	j.streams++
 	j.entries += s.Head
 	return j.throttle.pause(ctx)
