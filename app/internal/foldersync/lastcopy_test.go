@@ -300,6 +300,26 @@ func TestLocalFileReplacesALostHead(t *testing.T) {
 	})
 }
 
+// A running sync does not scan for each entry that arrives.
+func TestLostHeadIsRetriedWithoutAScan(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, nil)
+	a.apply(files{"doc": "lost"})
+	syncAll(a)
+	check(t, removeBlob(w.piece(a, "lost")))
+	b.wantProblems(map[string]string{"doc": "--give-up"})
+
+	check(t, b.sync(t.Context(), map[string]bool{}, func(string) {}))
+	if len(b.status.Problems) != 1 {
+		t.Errorf("problems = %v, want the lost file", b.status.Problems)
+	}
+
+	a.apply(files{"doc": "new"})
+	syncAll(a)
+	check(t, b.sync(t.Context(), map[string]bool{}, func(string) {}))
+	wantFiles(files{"doc": "new"}, b)
+}
+
 func TestConflictDuringARepackIsNoLoss(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, nil)

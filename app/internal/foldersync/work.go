@@ -80,6 +80,9 @@ func (r *round) addPending() error {
 		if isAny(err, errJournal, errRemoteLibrary) { // they last only while their heads do
 			delete(r.problems, name)
 		}
+		if errors.Is(err, errLost) { // it is postponed until the log has another head or copy
+			delete(r.problems, name)
+		}
 	}
 
 	needed := make(map[string]bool)
