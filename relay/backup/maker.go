@@ -89,7 +89,7 @@ type job struct {
 	streams int
 	entries uint64
 	latest  store.Stream // the one that was written last
-	hasData bool // see entry.Empty
+	hasData bool         // see entry.Empty
 	omitted []Lacking
 	blobs   blobJob
 }
@@ -250,7 +250,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Kept:          k,
 		Timeline:      j.lineage[len(j.lineage)-1].ID,
 		Position:      max(totals.Entries, j.entries),
-		Empty: !j.hasData && len(j.omitted) == 0,
+		Empty:         !j.hasData && len(j.omitted) == 0,
 		Loss:          j.blobs.loss,
 		DamagedCopies: j.blobs.damaged,
 	}

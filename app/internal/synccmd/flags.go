@@ -124,7 +124,8 @@ var hints = []struct {
 	{client.ErrWrongPassphrase, "use the same passphrase on every computer, and another --stream for an unrelated folder. If the stream was created again, " + startOver},
 	{client.ErrRevoked, `pass a key from "hearth keys" with --access-key-file, or pair this computer with "hearth link"`},
 	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
-	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota`},
+	{client.ErrQuota, `on the relay's computer, run "hearth cleanup DIR", free up disk space, or raise the quota. ` +
+		"A clean-up needs about 30 MB of free disk space, because it copies what stays"},
 	{client.ErrForbidden, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"; if not, check the access key`},
 	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},
 	{foldersync.ErrNotOwner, "sync the folder on such a computer, then run this command there with the --data of its running relay or link"},

@@ -21,7 +21,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
-	_, _ = folder.Sync(ctx) // so that the count is current; the move reports a failure
+	_, syncErr := folder.Sync(ctx) // so that the count is current; the move reports a failure
 	versions, deleted, err := folder.LeftBehind()
 	if err != nil {
 		return err
@@ -38,6 +38,10 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 	}
 
 	fmt.Fprintf(out, "Moved to the stream %q. Keep its passphrase: it cannot be recovered. Each computer asks for it once.\n", s.Stream)
+	if errors.Is(syncErr, client.ErrForbidden) {
+		return nil // the old stream is already erased
+	}
+
 	fmt.Fprintf(out, "Only the current files were copied. Left in the stream %q: %s.\n", old, left)
 	fmt.Fprintf(out, "Until %q is erased, \"hearth history\" restores them, and the old key can read them.\n", old)
 	fmt.Fprintf(out, "\"hearth erase %s\" on the relay's computer destroys the earlier versions for good. Restore what you need first.\n", old)

@@ -31,6 +31,9 @@ func toBackups(s backup.State) console.Backups {
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 	}
+	if errors.Is(s.Failed, bucket.ErrOtherCopy) {
+		b.Next = time.Time{} // the schedule waits for a takeover
+	}
 	if len(b.Kept) > 0 {
 		b.Last = b.Kept[0].Made
 	}
@@ -175,6 +178,9 @@ func (sv StoreView) addAdopted(ctx context.Context, o *console.Overview, current
 			Code:   console.WarningBlobsLeft,
 			Title:  fmt.Sprintf("A restore removed %s, but kept its stored files (%s).", cmp.Or(a.Name, "a folder"), humanize.Bytes(a.Bytes)),
 			Advice: fmt.Sprintf("Once you no longer need the data from before the restore, delete the folder %s.", sv.blobs.Path(a.Dir)),
+		}
+		if slices.ContainsFunc(current, func(u blobstore.Usage) bool { return u.Ref == a.Ref }) {
+			w.Title = fmt.Sprintf("A restore kept the stored files of another stream named %s (%s).", a.Name, humanize.Bytes(a.Bytes))
 		}
 		if len(a.IDs) == 0 {
 			w.Title = fmt.Sprintf("%s is erased, but its stored files (%s) are still in the bucket.", a.Name, humanize.Bytes(a.Bytes))

@@ -76,8 +76,8 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *console.Overview, list
 		offline.Advice = "Cause: " + strings.TrimPrefix(err.Error(), blobstore.ErrOffline.Error()+": ") + "."
 		o.Warnings = append(o.Warnings, offline)
 	case o.Blobs > 0:
-		offline.Advice = fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, restore a backup, "+
-			"or create the empty file %s there so that computers upload their files again.", sv.blobs.Path(""), blobstore.MarkerFile)
+		offline.Advice = fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, create the empty file %s there, "+
+			"and run hearth verify --repair. Computers then upload what no backup has.", sv.blobs.Path(""), blobstore.MarkerFile)
 		o.Warnings = append(o.Warnings, offline)
 	}
 }

@@ -264,12 +264,17 @@ func backupTimes(b console.Backups, now time.Time) string {
 	switch {
 	case b.Running:
 		return last + ". A backup is running."
+	case Paused(b):
+		return last + ". Automatic backups are paused."
 	case b.Next.IsZero():
 		return last + ". Automatic backups are off."
 	default:
 		return last + ". " + NextBackup(b.Next, now) + "."
 	}
 }
+
+// Paused reports whether a schedule waits for a takeover.
+func Paused(b console.Backups) bool { return b.Every > 0 && b.Next.IsZero() && b.Failed != "" }
 
 // NextBackup describes the time of the next backup, with the date unless it is today.
 func NextBackup(t, now time.Time) string {

@@ -209,7 +209,7 @@ func (d *cleanupDialog) showPlan(plan admin.CleanupPlan) {
 
 	effect := "No version expires."
 	if d.keep() != forever {
-		effect = "Removes " + format.Plural(plan.Expired, "version", "versions") + " replaced before " + format.Date(plan.Before) + "."
+		effect = "Removes " + format.Plural(plan.Expired, "version", "versions") + " replaced before " + format.DateTime(plan.Before) + "."
 	}
 	d.effect.Set(effect + " " + describeWeekly(d.weeklyPeriod()))
 

@@ -263,6 +263,8 @@ func (v *Screen) showBackup() {
 		return
 	case home.Running || offsite.Running:
 		note = "Running now"
+	case next.IsZero() && (backups.Paused(home) || backups.Paused(offsite)):
+		message = "Automatic backups are paused."
 	case next.IsZero():
 		message = "Automatic backups are off. Choose a schedule in Backups."
 	default:
