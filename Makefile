@@ -101,7 +101,7 @@ PACKAGE_PACKAGES := librsvg2-bin desktop-file-utils appstream xz-utils zip
 PACKAGE_TEST_PACKAGES := debootstrap iproute2 xvfb openbox xdotool imagemagick curl
 
 # A cross-compiler for Windows, and Wine to run its output. A test ends after 30 minutes.
-# The shell is the namespace's first process, which must reap Wine's orphans.
+# The shell detaches the test from the terminal's input.
 MINGW_PACKAGE := gcc-mingw-w64-x86-64-win32
 WINE_PACKAGES := $(MINGW_PACKAGE) wine wine64 iproute2 curl
 WINE_TEST := scripts/confine.sh bash -c 'timeout --foreground --kill-after=1m 30m "$$@" </dev/null; exit' bash
