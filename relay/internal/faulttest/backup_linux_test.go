@@ -60,8 +60,8 @@ func TestFailingShare(t *testing.T) {
 		if o, err := c.Overview(t.Context()); err != nil || o.BackupFailed != b.Failed {
 			t.Errorf("%s: Overview = %+v, %v", name, o, err)
 		}
-		if list, err := os.ReadDir(share.dir); err != nil || len(list) != 2 {
-			t.Errorf("%s: share has %v, %v; want one backup and the marker", name, list, err)
+		if list, err := os.ReadDir(share.dir); err != nil || len(list) != 3 {
+			t.Errorf("%s: share has %v, %v; want one backup, the marker and the owner", name, list, err)
 		}
 		if status := srv.Append(t, "notes", 1, []byte("one")); status != http.StatusOK {
 			t.Errorf("%s: append status %d, want 200", name, status)
@@ -109,8 +109,8 @@ func TestHangingShare(t *testing.T) {
 	if err := <-ended; err == nil {
 		t.Error("backup succeeded after shutdown")
 	}
-	if list, err := os.ReadDir(share.dir); err != nil || len(list) != 1 {
-		t.Errorf("share has %v, %v; want only the marker", list, err)
+	if list, err := os.ReadDir(share.dir); err != nil || len(list) != 2 {
+		t.Errorf("share has %v, %v; want only the marker and the owner", list, err)
 	}
 }
 

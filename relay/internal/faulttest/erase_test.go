@@ -137,6 +137,9 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 					root := t.TempDir()
 					dir := filepath.Join(root, "data")
 					noError(t, os.CopyFS(dir, os.DirFS(template)))
+					if links != nil {
+						relaytest.Start(t, dir).Stop(t) // makes the copy the owner of its blobs
+					}
 					for _, name := range links {
 						noError(t, os.Rename(filepath.Join(dir, name), filepath.Join(root, name)))
 						noError(t, os.Symlink(filepath.Join(root, name), filepath.Join(dir, name)))

@@ -101,8 +101,8 @@ func TestKilledDuringBackup(t *testing.T) {
 	if _, err := data.BackUp(t.Context(), "", nil); err != nil {
 		t.Fatal(err)
 	}
-	if list, err := os.ReadDir(folder); err != nil || len(list) != 3 {
-		t.Errorf("folder has %v, %v; want two backups and the marker", list, err)
+	if list, err := os.ReadDir(folder); err != nil || len(list) != 4 {
+		t.Errorf("folder has %v, %v; want two backups, the marker and the owner", list, err)
 	}
 }
 
