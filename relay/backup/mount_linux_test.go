@@ -11,13 +11,13 @@ import (
 	"hearth/relay/backup"
 )
 
-// mountDisk mounts a small file system until unmount is called or the test ends.
-func mountDisk(t *testing.T, point, size string) (unmount func()) {
+// mountDisk mounts a file system of 4 MiB until unmount is called or the test ends.
+func mountDisk(t *testing.T, point string) (unmount func()) {
 	t.Helper()
 	if testing.Short() || os.Geteuid() != 0 {
 		t.Skip("mounts a tmpfs: needs root and no -short")
 	}
-	if err := syscall.Mount("tmpfs", point, "tmpfs", 0, "size="+size); err != nil {
+	if err := syscall.Mount("tmpfs", point, "tmpfs", 0, "size=4m"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -34,7 +34,7 @@ func mountDisk(t *testing.T, point, size string) (unmount func()) {
 func TestUnpluggedDisk(t *testing.T) {
 	for _, saved := range []bool{true, false} {
 		point := t.TempDir()
-		unplug := mountDisk(t, point, "4m")
+		unplug := mountDisk(t, point)
 		m := backup.Maker{Source: newStore(t), Relay: relayID, Dir: t.TempDir()}
 		plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
 		if saved {
@@ -61,7 +61,7 @@ func TestUnpluggedDisk(t *testing.T) {
 			t.Errorf("got %v and the files %q", err, left)
 		}
 
-		mountDisk(t, point, "4m")
+		mountDisk(t, point)
 		if err := cron(); err != nil {
 			t.Errorf("second disk: %v", err)
 		}
@@ -71,7 +71,7 @@ func TestUnpluggedDisk(t *testing.T) {
 // An earlier release has recorded no mount point, so a start must.
 func TestUnpluggedAfterUpgrade(t *testing.T) {
 	plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
-	unplug := mountDisk(t, plan.Folder, "4m")
+	unplug := mountDisk(t, plan.Folder)
 	s := newStore(t)
 	backUp(t, newManager(t, s, plan), plan.Folder)
 
@@ -84,7 +84,7 @@ func TestUnpluggedAfterUpgrade(t *testing.T) {
 // Keeping fewer backups makes room on a full disk, but never costs the last one.
 func TestKeepFewerOnFullDisk(t *testing.T) {
 	plan := backup.Plan{Folder: t.TempDir(), Keep: 3}
-	mountDisk(t, plan.Folder, "4m") // for three backups
+	mountDisk(t, plan.Folder) // for three backups
 	s := newStore(t)
 	mgr := newManager(t, s, plan)
 	for range 3 {
