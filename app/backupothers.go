@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/admin"
@@ -76,11 +75,11 @@ func (c backupCommand) confirmDeletion(ctx context.Context) error {
 		return nil
 	}
 
-	answer, err := terminal.Ask(ctx, "Delete them for good? [y/N] ")
+	yes, err := terminal.Confirm(ctx, "Delete them for good?")
 	if errors.Is(err, terminal.ErrNoTerminal) {
 		return terminal.WithHint(fmt.Errorf("nothing was deleted: %w", err), "pass --yes to delete without confirmation")
 	}
-	if err == nil && !strings.EqualFold(answer, "y") && !strings.EqualFold(answer, "yes") {
+	if err == nil && !yes {
 		return errors.New("canceled; nothing was deleted")
 	}
 	return err

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"hearth/app/internal/foldersync"
@@ -197,8 +196,8 @@ func (c *Cleanup) confirm(ctx context.Context) error {
 
 // askYes returns an error unless the user agrees.
 func askYes(ctx context.Context, question string) error {
-	answer, err := terminal.Ask(ctx, question+" [y/N] ")
-	if err == nil && !strings.EqualFold(answer, "y") && !strings.EqualFold(answer, "yes") {
+	yes, err := terminal.Confirm(ctx, question)
+	if err == nil && !yes {
 		return errDeclined
 	}
 	return err

@@ -31,3 +31,9 @@ func Ask(ctx context.Context, prompt string) (string, error) {
 		return line, nil
 	}
 }
+
+// Confirm is like [Ask] for a question whose default answer is no. It accepts "y" and "yes" in any case.
+func Confirm(ctx context.Context, question string) (bool, error) {
+	answer, err := Ask(ctx, question+" [y/N] ")
+	return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes"), err
+}
