@@ -1,0 +1,124 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"hearth/relay/console"
+)
+
+// BackupReader reads backups without restoring them, on this computer. The window offers that if
+// its [console.Restorer] implements it.
+//
+// A request's File may be a backup folder, or be empty if the recovery file names the places. The
+// reader keeps the last backup open, so calls with the same request download it once. Calls take
+// turns. Errors are user-facing, and include [console.ErrRecoveryFileNeeded].
+type BackupReader interface {
+	// ListBackup verifies a backup's file and lists its folders. It reads no blob beside the file.
+	ListBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
+
+	// CheckBackup is like ListBackup, but also reads and verifies every blob. Damage to those is
+	// part of the result, and no error.
+	CheckBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
+
+	// ListBackupFiles returns the files that s selects in its stream, sorted by path.
+	ListBackupFiles(ctx context.Context, r console.RestoreRequest, s BackupSelection) ([]BackupFile, error)
+
+	// GetFiles writes the files that s selects into dir, which it creates if necessary. Without a
+	// stream in s, each folder gets a directory of its name. It replaces no file, and skips those
+	// that dir already holds. A file that fails is part of the result, and no error.
+	GetFiles(ctx context.Context, r console.RestoreRequest, s BackupSelection, dir string, progress func(done, total uint64)) (Extraction, error)
+
+	// CloseBackup frees the temporary data of the open backup, once a running call has ended. Call
+	// it when the dialog closes. It does not block.
+	CloseBackup()
+}
+
+// ErrFolderLocked reports that neither the recovery file nor the passphrase opens a folder.
+var ErrFolderLocked = errors.New("the folder needs its passphrase")
+
+// BackupContents describes a backup.
+type BackupContents struct {
+	Source      string   // path or URL of the backup
+	Unreachable []string // sentences about the other places in the recovery file that were not readable
+	Made        time.Time
+	Encrypted   bool
+
+	Streams int
+	Entries uint64
+	Folders []BackupFolder // sorted by name; a folder that has moved appears once
+
+	Omitted     []string // streams that were corrupt when the backup was made
+	DamagedFile bool     // see [console.RestorePreview]
+}
+
+// Sound reports whether nothing was found to be damaged or missing.
+func (c BackupContents) Sound() bool {
+	damaged := func(f BackupFolder) bool { return f.LostBlobs > 0 || len(f.LostFiles) > 0 || f.Problem != "" }
+	return len(c.Omitted) == 0 && !c.DamagedFile && !slices.ContainsFunc(c.Folders, damaged)
+}
+
+// BackupFolder is a synced folder in a backup. Names are untrusted text.
+type BackupFolder struct {
+	Stream  console.StreamRef
+	Name    string // the stream's, unless the recovery file opens the folder
+	Created time.Time
+	Stored  int64 // bytes in the backup, with earlier versions
+
+	// Covered reports that the recovery file opens the folder, and Open that it or a passphrase does.
+	Covered, Open bool
+
+	// These are known only for an open folder.
+	Files   int
+	Bytes   int64  // of the current files
+	Creator string // the computer that wrote the first version
+
+	// Problem says why a folder whose key is known cannot be read.
+	Problem string
+
+	// A check counts the missing and damaged blobs, and lists the current files that need them.
+	LostBlobs int
+	LostFiles []string
+}
+
+// BackupSelection selects files in a backup.
+type BackupSelection struct {
+	Stream     console.StreamRef // zero for all folders
+	Paths      []string          // files and directories within a folder, with slashes; empty for all
+	Passphrase string            // for the folders that the recovery file does not open
+}
+
+// BackupFile is a current file of a folder in a backup. Path is untrusted text.
+type BackupFile struct {
+	Path     string
+	Size     int64
+	Modified time.Time
+}
+
+// Extraction is the result of writing files from a backup.
+type Extraction struct {
+	Folders []ExtractedFolder
+	Locked  []BackupFolder // were left out, because they need a passphrase
+	Omitted []string       // see [BackupContents]; empty if a stream was selected
+}
+
+// Complete reports whether every selected file is in place.
+func (e Extraction) Complete() bool {
+	failed := func(f ExtractedFolder) bool { return len(f.Failed) > 0 }
+	return len(e.Locked) == 0 && len(e.Omitted) == 0 && !slices.ContainsFunc(e.Folders, failed)
+}
+
+// ExtractedFolder is the part of an [Extraction] for one folder.
+type ExtractedFolder struct {
+	Name    string
+	Dir     string
+	Written int   // files
+	Bytes   int64 // of these
+	Present int   // files that Dir already held, with the same content
+	Failed  []FileFailure
+}
+
+// FileFailure says why a path was not written. Both are untrusted text.
+type FileFailure struct{ Path, Reason string }
