@@ -98,6 +98,8 @@ func (c *Client) List(ctx context.Context, dir string, recursive bool) (map[stri
 				switch {
 				case object.Err != nil && options.StartAfter != start:
 					return nil // the rest of the listing gets its own retries
+				case isNoSuchKey(object.Err):
+					return errVirtualHost
 				case object.Err != nil:
 					return object.Err
 				case recursive: // otherwise subdirectories follow the objects, out of order
@@ -257,7 +259,7 @@ func (c *Client) delete(ctx context.Context, names ...string) error {
 			return err
 		}
 		for r := range results {
-			if r.Err != nil && minio.ToErrorResponse(r.Err).Code != minio.NoSuchKey {
+			if r.Err != nil && !isNoSuchKey(r.Err) {
 				return r.Err
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"hearth/internal/escape"
 )
@@ -30,6 +31,8 @@ var (
 	errWrongKey    = errors.New("the key is wrong or has expired: check the key ID and the secret")
 	errNoBucket    = errors.New("the bucket does not exist: check its name and the endpoint, or create it")
 	errWrongRegion = errors.New("the region is wrong")
+	errRedirected  = errors.New("the bucket is at another endpoint: use the provider's endpoint for its region")
+	errVirtualHost = errors.New("the endpoint must not begin with the bucket's name: remove that part, as in https://s3.example.com")
 	errClockSkew   = errors.New("this computer's clock differs too much from the server's: correct the date and time")
 	errChecksum    = errors.New("an upload was damaged on its way: check the network and this computer's memory")
 	errArchived    = errors.New("the object is in cold storage: restore it there, and remove the lifecycle rule that moved it")
@@ -63,12 +66,16 @@ var causes = []struct {
 	{regexp.MustCompile(`^(RequestTimeout|IncompleteBody|ClientDisconnect|SlowDown|InternalError|ServiceUnavailable):`), ErrUnreachable},
 }
 
+// isNoSuchKey reports whether err says that an object is missing. After a request that names
+// only the bucket, the server has taken the bucket from the host name, and the path for an object.
+func isNoSuchKey(err error) bool { return minio.ToErrorResponse(err).Code == minio.NoSuchKey }
+
 // maxDetail limits the server's words in an error, in bytes.
 const maxDetail = 200
 
 // explain converts an error of the library to one that names its cause.
 func (c *Client) explain(err error) error {
-	detail, cause := classify(err)
+	detail, cause := c.classify(err)
 	for _, secret := range []string{c.config.Secret, c.config.Token, c.config.KeyID} {
 		if secret != "" {
 			detail = strings.ReplaceAll(detail, secret, "…")
@@ -81,22 +88,34 @@ func (c *Client) explain(err error) error {
 	return fmt.Errorf("%s: %w (%s)", c.config.URL, cause, escape.Abbreviate(escape.StripControls(detail), maxDetail))
 }
 
-func classify(err error) (detail string, cause error) {
+func (c *Client) classify(err error) (detail string, cause error) {
+	if errors.Is(err, errVirtualHost) {
+		return "", err
+	}
+
 	r, answered := errors.AsType[minio.ErrorResponse](err)
 	if !answered {
 		return classifyTransport(err)
 	}
 
 	detail = r.Code + ": " + r.Message
-	for _, c := range causes {
-		if c.pattern.MatchString(detail) {
-			cause = c.cause
+	for _, known := range causes {
+		if known.pattern.MatchString(detail) {
+			cause = known.cause
 			break
 		}
 	}
 
+	// Only for Amazon does the library derive the endpoint from the region.
+	redirected := r.StatusCode >= http.StatusMultipleChoices && r.StatusCode < http.StatusBadRequest &&
+		!s3utils.IsAmazonEndpoint(*c.core.EndpointURL())
+	hasRegion := r.Region != "" && regionPattern.MatchString(r.Region)
 	switch {
-	case errors.Is(cause, errWrongRegion) && r.Region != "" && regionPattern.MatchString(r.Region):
+	case redirected && hasRegion:
+		return r.Code, fmt.Errorf("%w, %s", errRedirected, r.Region)
+	case redirected:
+		return r.Code, errRedirected
+	case errors.Is(cause, errWrongRegion) && hasRegion:
 		return r.Code, fmt.Errorf("%w: use %s", cause, r.Region)
 	case errors.Is(cause, errWrongKey): // the message may quote a part of the key
 		return r.Code, cause

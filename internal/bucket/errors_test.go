@@ -52,7 +52,6 @@ func TestCauses(t *testing.T) {
 		{"Garage", 403, "AccessDenied", "Forbidden: Operation is not allowed for this key.", ErrDenied},
 		{"Amazon", 403, "InvalidAccessKeyId", "The AWS Access Key Id you provided does not exist in our records.", errWrongKey},
 		{"Amazon", 400, "InvalidRequest", "Content-MD5 HTTP header is required for Put Object requests with Object Lock parameters", errRefused},
-		{"Amazon", 301, "PermanentRedirect", "", errWrongRegion},
 		{"Amazon", 403, "InvalidObjectState", "", errArchived},
 		{"Amazon", 503, "SlowDown", "", ErrUnreachable},
 		{"B2", 403, "InvalidAccessKeyId", "The key '" + testKeyID + "' is not valid", errWrongKey},
@@ -65,6 +64,8 @@ func TestCauses(t *testing.T) {
 		{"R2", 403, "ObjectLockedByBucketPolicy", "", ErrLocked},
 		{"R2", 400, "ClientDisconnect", "", ErrUnreachable},
 		{"R2", 429, "TooManyRequests", "", ErrUnreachable},
+		{"Wasabi", 307, "TemporaryRedirect", "", errRedirected},
+		{"proxy", 301, "", "", errRedirected},
 		{"any", 501, "NotImplemented", "", errRefused},
 		{"any", 403, "AccessDenied", "no access to home/retention/worm", ErrDenied},
 		{"any", 400, "InvalidRequest", "echo " + testKeyID + testSecret + testToken, errRefused},
@@ -94,6 +95,45 @@ func TestWrongRegion(t *testing.T) {
 	err := openAt(t, "http://127.0.0.1:1", "a").explain(refusal)
 	if !strings.Contains(err.Error(), "the region is wrong: use garage") {
 		t.Errorf("got %v, want the right region", err)
+	}
+}
+
+// A redirect is the region's fault only on Amazon S3. These clients send no request.
+func TestRedirect(t *testing.T) {
+	refusal := minio.ErrorResponse{StatusCode: http.StatusMovedPermanently, Code: "PermanentRedirect", Region: "eu-central-1"}
+	for endpoint, want := range map[string]string{
+		"":                   "the region is wrong: use eu-central-1",
+		"http://127.0.0.1:1": "use the provider's endpoint for its region, eu-central-1",
+	} {
+		if err := openAt(t, endpoint, "us-east-1").explain(refusal); !strings.Contains(err.Error(), want) {
+			t.Errorf("endpoint %q: got %v, want %q", endpoint, err, want)
+		}
+	}
+}
+
+// A server that takes the bucket from the host name reads every path as an object's name.
+func TestEndpointWithBucketName(t *testing.T) {
+	endpoint := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			t.Errorf("%s %s would write to the wrong place", r.Method, r.URL)
+		}
+		w.WriteHeader(http.StatusNotFound)
+		io.WriteString(w, "<Error><Code>NoSuchKey</Code></Error>")
+	})
+
+	for _, region := range []string{"", "a"} {
+		c := openAt(t, endpoint, region)
+		_, listErr := c.List(t.Context(), "", false)
+		_, testErr := c.SelfTest(t.Context())
+		for _, err := range []error{listErr, testErr} {
+			if !errors.Is(err, errVirtualHost) {
+				t.Errorf("region %q: got %v, want %v", region, err, errVirtualHost)
+			}
+		}
+	}
+
+	if err := firstError(t, openAt(t, endpoint, "")); !errors.Is(err, errVirtualHost) {
+		t.Errorf("download: got %v, want %v", err, errVirtualHost)
 	}
 }
 

@@ -62,6 +62,12 @@ func (c *Client) once(ctx context.Context, request func() error) error {
 	if ctx.Err() != nil {
 		return ctx.Err() // the library ends a listing without an error
 	}
+	if isNoSuchKey(err) {
+		// The answer may be that to the library's lookup of the region, which it caches after a success.
+		if _, lookupErr := c.core.GetBucketLocation(ctx, c.name); isNoSuchKey(lookupErr) {
+			err = errVirtualHost
+		}
+	}
 	if err != nil {
 		return c.explain(err)
 	}

@@ -12,10 +12,14 @@ import (
 	"github.com/minio/minio-go/v7/pkg/lifecycle"
 )
 
-// SelfTest writes, reads and deletes a small object, whoever owns the prefix. It returns a
+// SelfTest lists, writes, reads and deletes a small object, whoever owns the prefix. It returns a
 // sentence for each finding that does not prevent the bucket's use.
 func (c *Client) SelfTest(ctx context.Context) (notes []string, err error) {
 	name := "hearth-test-" + rand.Text()
+	if _, err := c.List(ctx, name+"/", false); err != nil {
+		return nil, err
+	}
+
 	if err := c.put(ctx, name, []byte(name)); err != nil {
 		return nil, err
 	}
