@@ -61,6 +61,11 @@ type Restored struct {
 	// entries are verified, but the file's checksum cannot confirm settings, keys and rules.
 	DamagedFile bool
 
+	// OmittedSettings lists the backup's settings that do not apply, as keys of settings.json
+	// such as "share" or "automations.channels.phone". Existing settings keep their values, and
+	// gain the others only if the relay has never held data.
+	OmittedSettings []string
+
 	// Aside is the folder that holds the previous data, if any.
 	Aside string
 
@@ -268,6 +273,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
 	r.LackingBlobs = lackingBlobs(job)
+	r.OmittedSettings = job.OmittedSettings
 	r.DamagedFile = job.DamagedFile()
 	if job.download != nil {
 		r.URL = job.download.URL

@@ -60,6 +60,9 @@ type RestoreSummary struct {
 
 	LostHooks      []string `json:"lost_hooks,omitempty"`      // names of hooks that stop working
 	ActivatedHooks []string `json:"activated_hooks,omitempty"` // names of hooks that the replaced data lacks
+
+	// OmittedSettings lists the backup's settings that do not apply, as keys of settings.json.
+	OmittedSettings []string `json:"omitted_settings,omitempty"`
 }
 
 // RestorePreview describes what a restore would do.

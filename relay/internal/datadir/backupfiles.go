@@ -17,9 +17,9 @@ import (
 	"hearth/relay/reflex/actions"
 )
 
-// maxBackupFileSize limits each file that is backed up with the database, in bytes. The
+// MaxFileSize limits each file that is backed up with the database, in bytes. The
 // files are typically a few hundred bytes.
-const maxBackupFileSize = 64 << 10
+const MaxFileSize = 64 << 10
 
 // BackupFiles returns the files to back up with the database. The identity key, the CA
 // and the secrets in the settings are included only in encrypted backups.
@@ -120,9 +120,9 @@ func readLimited(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxBackupFileSize+1))
-	if err == nil && len(data) > maxBackupFileSize {
-		err = fmt.Errorf("%s is larger than %d bytes", path, maxBackupFileSize)
+	data, err := io.ReadAll(io.LimitReader(f, MaxFileSize+1))
+	if err == nil && len(data) > MaxFileSize {
+		err = fmt.Errorf("%s is larger than %d bytes", path, MaxFileSize)
 	}
 	return data, err
 }

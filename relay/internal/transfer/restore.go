@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -49,6 +48,10 @@ type RestoreJob struct {
 	Unreadable error // set if the current data could not be read for comparison
 
 	LackingBlobs []store.Ref // streams with blobs that neither the backup nor the relay has
+
+	OmittedSettings []string // paths of the backup's settings that do not apply
+
+	settings []byte // the new settings file; nil keeps the existing one
 
 	dir    string
 	backup Backup
@@ -188,6 +191,8 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	if r.Hooks, err = diffHooks(r.Contents.Files, hooks); err != nil {
 		return err
 	}
+
+	r.planSettings(current)
 
 	r.Streams, err = current.diff(ctx, c)
 	r.passes++
@@ -356,13 +361,7 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 }
 
-func (r *RestoreJob) hasSettings() bool {
-	_, err := os.Lstat(filepath.Join(r.dir, datadir.SettingsFile))
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// stageFiles stages the identity key, the CA and the settings. Existing settings are
-// kept, because they are specific to the computer.
+// stageFiles stages the identity key, the CA and the settings.
 func (r *RestoreJob) stageFiles() error {
 	for _, f := range r.Contents.Files {
 		switch f.Name {
@@ -372,9 +371,10 @@ func (r *RestoreJob) stageFiles() error {
 			}
 		case datadir.CAFile:
 		case datadir.SettingsFile:
-			if r.hasSettings() {
+			if r.settings == nil {
 				continue
 			}
+			f.Data = r.settings
 		default:
 			continue // from a newer version; never write unknown files
 		}
