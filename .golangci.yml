@@ -180,13 +180,18 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/locate/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!${config-path}/internal/admin/**", "!${config-path}/internal/locate/**", "!${config-path}/internal/recovery/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         locate:
           list-mode: lax
           files: ["${config-path}/internal/locate/**", "!$test"]
           allow: [hearth/internal, hearth/discovery$]
+          deny: [{pkg: hearth}]
+        recovery:
+          list-mode: lax
+          files: ["${config-path}/internal/recovery/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/console$, hearth/relay/durable$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
         admin:
           list-mode: lax
