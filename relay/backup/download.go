@@ -21,6 +21,8 @@ type Download struct {
 	File  *os.File
 	URL   string // of the backup
 	Blobs blobstore.Store
+
+	client *bucket.Client
 }
 
 // NewDownload copies the newest backup under c's prefix, or the one that c's URL names, into
@@ -42,7 +44,7 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 	if err != nil {
 		return nil, err
 	}
-	d := &Download{Blobs: blobstore.NewBucket(client, BlobsFolder)}
+	d := &Download{Blobs: blobstore.NewBucket(client, BlobsFolder), client: client}
 	defer func() {
 		if err != nil {
 			d.Close()

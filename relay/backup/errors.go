@@ -6,6 +6,8 @@ import (
 	"syscall"
 
 	"github.com/dustin/go-humanize"
+
+	"hearth/internal/recovery"
 )
 
 // ErrRunning is returned when another backup is in progress.
@@ -95,13 +97,21 @@ func (e *UnreadableError) Unwrap() error { return e.Err }
 type DecryptError struct {
 	Path string
 	Err  error // underlying error; nil if no key was supplied
+
+	// Recipient is the public key that the backup's folder or bucket records for it, if any.
+	Recipient string
 }
 
 func (e *DecryptError) Error() string {
-	if e.Err == nil {
-		return fmt.Sprintf("%s is encrypted: the recipient's secret key is required", e.Path)
+	needed := "the recovery file that was in use when it was made"
+	if e.Recipient != "" {
+		needed = fmt.Sprintf("the recovery file of key %s, whose public key is %s", recovery.KeyID(e.Recipient), recovery.Abbreviate(e.Recipient))
 	}
-	return fmt.Sprintf("%s is encrypted to another key: %v", e.Path, e.Err)
+
+	if e.Err == nil {
+		return fmt.Sprintf("%s is encrypted: it needs %s", e.Path, needed)
+	}
+	return fmt.Sprintf("%s is encrypted to another key: it needs %s", e.Path, needed)
 }
 
 func (e *DecryptError) Unwrap() error { return e.Err }

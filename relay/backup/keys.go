@@ -1,71 +1,44 @@
 package backup
 
 import (
+	"context"
 	"errors"
-	"fmt"
-	"strings"
+	"path"
+	"path/filepath"
 
 	"filippo.io/age"
 
-	"hearth/internal/input"
+	"hearth/internal/recovery"
 )
 
-const (
-	publicKeyPrefix = "age1"
-	secretKeyPrefix = "AGE-SECRET-KEY-" //nolint:gosec // a prefix, not a key
-)
-
-// parseRecipient parses an X25519 or post-quantum public key. Errors never quote text,
-// which may be a secret key or a password.
-func parseRecipient(text string) (age.Recipient, error) {
-	text = trimKey(text)
-	if key, err := age.ParseX25519Recipient(text); err == nil {
-		return key, nil
-	}
-	if key, err := age.ParseHybridRecipient(text); err == nil {
-		return key, nil
-	}
-	cause := "create one with age-keygen; passwords and SSH keys are not supported"
-	switch {
-	case strings.Contains(text, secretKeyPrefix):
-		cause = `this is the secret key; "age-keygen -y FILE" prints its public key`
-	case strings.Contains(text, publicKeyPrefix):
-		cause = "copy one whole key and nothing else; plugin keys are not supported"
-	}
-	return nil, errors.New("backup recipient must be an age public key (age1… or age1pq1…): " + cause)
-}
-
-// parseIdentities parses a secret key file. Errors never quote it.
-func parseIdentities(data []byte) ([]age.Identity, error) {
-	text, err := input.Text(data)
-	if err != nil {
-		text = data // keys are ASCII, so the encoding of comments does not matter
-	}
-	var keys []age.Identity
-	missing := "it has no key"
-	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
-		switch line = trimKey(line); {
-		case line == "" || line[0] == '#':
-		case strings.HasPrefix(strings.TrimPrefix(line, "Public key: "), publicKeyPrefix):
-			missing = "it has only the public key"
-		case strings.HasPrefix(line, secretKeyPrefix):
-			key, err := age.ParseIdentities(strings.NewReader(line))
-			if err != nil {
-				return nil, fmt.Errorf("line %d: the key is incomplete or mistyped: copy it again, on one line", i+1)
-			}
-			keys = append(keys, key...)
-		default:
-			return nil, fmt.Errorf("line %d: expected a key that begins with %s, saved as plain UTF-8 text", i+1, secretKeyPrefix)
+// recipientOf returns the public key that the marker records for a backup, or "".
+func (m marker) recipientOf(name string) string {
+	for _, e := range m.Backups {
+		if e.Name == name {
+			key, _ := recovery.CleanPublicKey(e.Recipient) // earlier versions record none
+			return key
 		}
 	}
-	if len(keys) == 0 {
-		return nil, fmt.Errorf("%s: the secret key begins with %s", missing, secretKeyPrefix)
-	}
-	return keys, nil
+	return ""
 }
 
-// trimKey removes the white space, invisible characters and quotes that pasting can add.
-func trimKey(text string) string { return strings.Trim(text, " \t\r\n\u00a0\u200b\ufeff\"'") }
+// newDecryptError describes a backup file that no key opens, with the help of its folder's marker.
+func newDecryptError(file string, err error) *DecryptError {
+	m, _ := readFolderMarker(filepath.Dir(file)) // a copied file has none
+	return &DecryptError{Path: file, Recipient: m.recipientOf(filepath.Base(file)), Err: err}
+}
+
+// Explain makes a [*DecryptError] in err describe the backup in the bucket instead of its local copy.
+func (d *Download) Explain(ctx context.Context, err error) {
+	locked, ok := errors.AsType[*DecryptError](err)
+	if !ok {
+		return
+	}
+
+	m, _ := readBucketMarker(ctx, d.client) // the error is of use without the key
+	locked.Path = d.URL
+	locked.Recipient = m.recipientOf(path.Base(d.URL))
+}
 
 // ephemeralKey generates a key pair of the same kind as owner, because age refuses to mix
 // post-quantum and classic recipients.

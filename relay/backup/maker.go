@@ -241,6 +241,9 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		Incremental: j.blobs.copies != nil,
 		LostBlobs:   j.blobs.lost,
 	}
+	if k.Encrypted {
+		k.Recipient = fmt.Sprint(j.recipients[0])
+	}
 	if k.Incremental && !j.blobs.unrepaired {
 		j.blobs.runs++
 	}

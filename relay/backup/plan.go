@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/internal/recovery"
 
 	"filippo.io/age"
 )
@@ -66,7 +67,7 @@ func (p Plan) Check() error {
 		return fmt.Errorf("the upload limit must be at least %d kB per second, or 0 for none", bucket.MinLimit/1000)
 	}
 	if p.remote() && (p.Recipient == "" || !p.Incremental) {
-		return errors.New("off-site backups must be encrypted: create a key on the Backups screen, or pass --recipient with the public key from age-keygen")
+		return errors.New(`off-site backups must be encrypted: create a recovery file on the Backups screen or with "hearth recovery create FILE", or pass --recipient`)
 	}
 	_, err := p.recipients()
 	return err
@@ -77,9 +78,9 @@ func (p Plan) recipients() ([]age.Recipient, error) {
 	if p.Recipient == "" {
 		return nil, nil
 	}
-	to, err := parseRecipient(p.Recipient)
+	to, err := recovery.ParseRecipient(p.Recipient)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("backup recipient %w", err)
 	}
 	return []age.Recipient{to}, nil
 }
@@ -92,6 +93,9 @@ type Kept struct {
 	Streams   int       `json:"streams"`
 	Entries   uint64    `json:"entries"`
 	Encrypted bool      `json:"encrypted"`
+
+	// Recipient is the public key of an encrypted backup. Earlier versions record none.
+	Recipient string `json:"recipient,omitempty"`
 
 	// BlobBytes is the size of the backup's blobs. An incremental backup keeps them in
 	// backup-blobs, and wrote only CopiedBytes of them.

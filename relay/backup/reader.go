@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/recovery"
 	"hearth/relay/archive"
 	"hearth/relay/store"
 )
@@ -76,11 +77,11 @@ func optionalIdentities(text []byte) ([]age.Identity, error) {
 	if len(text) == 0 {
 		return nil, nil
 	}
-	keys, err := parseIdentities(text)
+	file, err := recovery.Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrKeyFile, err)
 	}
-	return keys, nil
+	return file.Identities, nil
 }
 
 func open(path string, identities ...age.Identity) (*Reader, error) {
@@ -108,7 +109,7 @@ func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
 	r.Encrypted = string(header) == ageMagic
 	if r.Encrypted {
 		if len(identities) == 0 || identities[0] == nil {
-			return nil, &DecryptError{Path: path}
+			return nil, newDecryptError(path, nil)
 		}
 		if in, err = decrypt(path, buffered, identities); err != nil {
 			return nil, err
@@ -152,7 +153,7 @@ func (r *Reader) Prove(ctx context.Context, visit func(archive.Record) error) (C
 func decrypt(path string, in io.Reader, identities []age.Identity) (io.Reader, error) {
 	text, err := age.Decrypt(in, identities...)
 	if none, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
-		return nil, &DecryptError{Path: path, Err: none}
+		return nil, newDecryptError(path, none)
 	}
 	if err != nil {
 		return nil, wrapAgeError(0, err)

@@ -58,6 +58,9 @@ type Backup struct {
 	// Guest means that another copy of the relay owns the folder. Such a backup is not listed,
 	// replaces no other, and is never pruned.
 	Guest bool
+
+	// Recipient is the public key of an encrypted backup. Earlier versions record none.
+	Recipient string
 }
 
 // BackupValues holds the backup settings.

@@ -58,6 +58,7 @@ type Backup struct {
 	LostBlobs   int    `json:"lost_blobs,omitzero"`
 	Risk        string `json:"risk,omitzero"`
 	Guest       bool   `json:"guest,omitzero"`
+	Recipient   string `json:"recipient,omitzero"`
 }
 
 // BackupOf converts b to its JSON form.
@@ -65,7 +66,7 @@ func BackupOf(b console.Backup) Backup {
 	return Backup{
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
 		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
-		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest,
+		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest, b.Recipient,
 	}
 }
 
@@ -75,7 +76,7 @@ func (b Backup) Console() console.Backup {
 		Name: b.Name, Made: b.Made, Bytes: b.Bytes, Streams: b.Streams, Entries: b.Entries, Encrypted: b.Encrypted,
 		Lacking:   mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
 		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs, Risk: b.Risk,
-		Guest: b.Guest,
+		Guest: b.Guest, Recipient: b.Recipient,
 	}
 }
 

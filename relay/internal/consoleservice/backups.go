@@ -61,7 +61,7 @@ func toBackup(k backup.Kept) console.Backup {
 	b := console.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
-		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest,
+		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Recipient: k.Recipient,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, console.StreamRef(l))
