@@ -248,8 +248,8 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 	}
 
 	job.RestoreJob, err = verify(ctx, dir, b)
-	if locked, ok := errors.AsType[*backup.DecryptError](err); ok && job.download != nil {
-		locked.Path = job.download.URL
+	if job.download != nil {
+		job.download.Explain(ctx, err)
 	}
 	if err != nil {
 		job.close()
