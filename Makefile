@@ -112,7 +112,7 @@ HEADLESS := linux/amd64 linux/arm64 windows/amd64 darwin/arm64
 HEADLESS_PACKAGES = $(sort $(dir $(shell grep -rl --include='*.go' '^//go:build.*headless' ./app)))
 
 PYTHON := $(CURDIR)/.cache/python
-PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1
+PYTHON_REQUIREMENTS := zeroconf==0.154.0 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 zstandard==0.26.0
 
 INTEROP ?= ../shared/interop/rust-client
 INTEROP_CLIENTS := c03 c04 c09

@@ -19,6 +19,9 @@ const magic = "HEARTH-ARCHIVE\x02\n"
 // magicV3 starts an archive with blob records. Older releases cannot read it.
 const magicV3 = "HEARTH-ARCHIVE\x03\n"
 
+// magicV4 starts a compressed archive, with or without blob records.
+const magicV4 = "HEARTH-ARCHIVE\x04\n"
+
 // magicV1 starts a version 1 archive, which has no type, command or automation records.
 const magicV1 = "HEARTH-ARCHIVE\x01\n"
 
@@ -32,6 +35,7 @@ const (
 	kindBlob       = 'B'
 	kindSegment    = 'R'
 	kindAutomation = 'A'
+	kindBlock      = 'Z'
 	kindEnd        = 'E'
 )
 
@@ -52,12 +56,33 @@ type Manifest struct {
 	Lacking []string `json:"lacking,omitempty"`
 
 	// Blobs and BlobBytes count the blobs when the archive was started. If Blobs is 0, the
-	// archive has version 2 and cannot hold any.
+	// archive cannot hold any.
 	Blobs     uint64 `json:"blobs,omitzero"`
 	BlobBytes uint64 `json:"blob_bytes,omitzero"`
 
 	// Incremental reports that the content of the blobs is in a folder beside the archive.
 	Incremental bool `json:"incremental,omitzero"`
+
+	// Compressed selects version 4. The file's size then says little about its entries, so
+	// EntryBytes is the size of their data when the archive was started.
+	Compressed bool   `json:"compressed,omitzero"`
+	EntryBytes uint64 `json:"entry_bytes,omitzero"`
+}
+
+// magic returns the start of an archive with this manifest: the oldest version that can hold it.
+func (m Manifest) magic() string {
+	switch {
+	case m.Compressed:
+		return magicV4
+	case m.Blobs > 0:
+		return magicV3
+	default:
+		return magic
+	}
+}
+
+func appendHeader(dst []byte, kind byte, size int) []byte {
+	return binary.BigEndian.AppendUint32(append(dst, kind), uint32(size))
 }
 
 // File is a small file from the relay's data folder.

@@ -38,6 +38,7 @@ func drawContents(t *rapid.T) contents {
 	m := contents{Manifest: archive.Manifest{
 		Made: time.UnixMilli(rapid.Int64Range(0, 1<<40).Draw(t, "made")).UTC(), Relay: rapid.String().Draw(t, "relay"),
 	}}
+	m.Manifest.Compressed = rapid.Bool().Draw(t, "compressed")
 	for range rapid.IntRange(0, 2).Draw(t, "files") {
 		m.Files = append(m.Files, archive.File{
 			Name: rapid.StringMatching(`[a-z.]{1,20}`).Draw(t, "file"), Data: rapid.SliceOf(rapid.Byte()).Draw(t, "data"),
@@ -225,6 +226,7 @@ func TestRoundTrip(t *testing.T) {
 func TestVersion1(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := drawContents(t)
+		want.Manifest.Compressed = false
 		data := want.write(t)
 		data[14] = 1 // the version
 		sum := sha256.Sum256(data[:len(data)-sha256.Size])
@@ -281,6 +283,11 @@ func (f errReader) Read([]byte) (int, error) { return 0, f.err }
 func FuzzReader(f *testing.F) {
 	f.Add(contents{}.write(f))
 	f.Add(withBlobs().write(f))
+	f.Add(compressed(withBlobs()).write(f))
+	f.Add(withFile(make([]byte, 10_000)).write(f))
+	for _, data := range invalidBlocks(f) {
+		f.Add(data)
+	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, err := read(bytes.NewReader(data))
 		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {

@@ -37,7 +37,7 @@ const (
 const blobHeaderLen = sha256.Size + 8 + 8 + 1
 
 // ErrNoBlobs is returned by [Writer.Blob] if the manifest counts no blobs.
-var ErrNoBlobs = errors.New("an archive of version 2 cannot hold blobs")
+var ErrNoBlobs = errors.New("an archive whose manifest counts no blobs cannot hold any")
 
 // ErrBlobContent is the cause of a [*CorruptError] that [Reader.Salvage] would avoid.
 var ErrBlobContent = errors.New("its content does not match its hash")

@@ -58,6 +58,10 @@ func TestFormatAsDocumented(t *testing.T) {
 			add(bad, readResult{Bad: "corrupt"})
 		}
 	}
+	add(withFile(make([]byte, 1<<20)).write(t), readResult{Streams: [][3]any{}}) // with padding
+	for _, bad := range invalidBlocks(t) {
+		add(bad, readResult{Bad: "corrupt"})
+	}
 	out, err := exec.CommandContext(t.Context(), python, append([]string{"testdata/read.py"}, files...)...).Output()
 	if err != nil {
 		t.Fatal(err)

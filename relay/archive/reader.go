@@ -19,7 +19,7 @@ type CorruptError = DamagedError
 
 // DamagedError reports a file that is corrupt or not an archive.
 type DamagedError struct {
-	Offset int64 // start of the invalid record
+	Offset int64 // start of the invalid record, or of its block
 	Reason string
 	Err    error // underlying error; may be nil
 }
@@ -62,8 +62,10 @@ type Reader struct {
 	in           *bufio.Reader
 	sum          hash.Hash
 	offset       int64 // bytes read
-	recordStart  int64 // offset of the current record
+	recordStart  int64 // offset of the current record, or of its block
 	records      uint64
+	size         uint64        // of those records
+	decompressor *decompressor // nil unless the archive is compressed
 	manifest     Manifest
 	buffer       []byte
 	isV1         bool
@@ -102,9 +104,13 @@ func NewReader(in io.Reader) (*Reader, error) {
 		return nil, err
 	}
 
-	r.isV1 = string(header[:]) == magicV1
-	isV3 := string(header[:]) == magicV3
-	if string(header[:]) != magic && !r.isV1 && !isV3 {
+	start := string(header[:])
+	switch start {
+	case magicV1:
+		r.isV1 = true
+		start = magic
+	case magic, magicV3, magicV4:
+	default:
 		reason := "unrecognized header"
 		switch {
 		case bytes.HasPrefix(header[:], []byte(magic[:len(magic)-2])):
@@ -124,14 +130,22 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind != kindManifest || json.Unmarshal(body, &r.manifest) != nil || isV3 != (r.manifest.Blobs > 0) {
+	if kind != kindManifest || json.Unmarshal(body, &r.manifest) != nil || start != r.manifest.magic() {
 		return nil, r.corrupt(nil, "missing or invalid manifest")
 	}
-	return r, nil
+	r.count(body)
+
+	if r.manifest.Compressed {
+		r.decompressor, err = newDecompressor()
+	}
+	return r, err
 }
 
 // Manifest returns the archive's manifest.
 func (r *Reader) Manifest() Manifest { return r.manifest }
+
+// Size returns the bytes of the records that r has read, without compression.
+func (r *Reader) Size() uint64 { return r.size }
 
 // Next returns the next record, or [io.EOF] once the whole archive is verified. Any other
 // error is a [*CorruptError] or an I/O error.
@@ -140,18 +154,11 @@ func (r *Reader) Next() (Record, error) {
 		return Record{}, io.EOF
 	}
 
-	kind, size, err := r.readHeader()
+	kind, body, err := r.readRecord()
 	if err != nil {
 		return Record{}, err
 	}
-	if kind == kindEnd {
-		return Record{}, r.readTrailer(size)
-	}
-
-	body, err := r.readBody(size)
-	if err != nil {
-		return Record{}, err
-	}
+	r.count(body)
 
 	switch kind {
 	case kindFile:
@@ -171,6 +178,37 @@ func (r *Reader) Next() (Record, error) {
 	default:
 		return Record{}, r.corrupt(nil, "unknown record kind %q", kind)
 	}
+}
+
+// readRecord returns the next record of the current block or the file. At the end record, it
+// returns the result of readTrailer.
+func (r *Reader) readRecord() (kind byte, body []byte, err error) {
+	if r.inBlock() {
+		return r.nextInBlock()
+	}
+
+	kind, size, err := r.readHeader()
+	if err != nil {
+		return 0, nil, err
+	}
+	if kind == kindEnd {
+		return 0, nil, r.readTrailer(size)
+	}
+
+	body, err = r.readBody(size)
+	if err != nil || kind != kindBlock || r.decompressor == nil {
+		return kind, body, err
+	}
+
+	if err := r.readBlock(body); err != nil {
+		return 0, nil, err
+	}
+	return r.nextInBlock()
+}
+
+func (r *Reader) count(body []byte) {
+	r.records++
+	r.size += uint64(recordHeaderLen + len(body))
 }
 
 func (r *Reader) readFile(body []byte) (Record, error) {
@@ -304,7 +342,6 @@ func (r *Reader) readBody(size int) ([]byte, error) {
 	if cap(r.buffer) < size {
 		r.buffer = make([]byte, size)
 	}
-	r.records++
 	body := r.buffer[:size]
 	return body, r.readFull(body)
 }

@@ -21,23 +21,27 @@ type Writer struct {
 	records  uint64
 	buffer   []byte
 	hasBlobs bool
+
+	compressor *compressor // nil unless the archive is compressed
 }
 
 // NewWriter writes the archive header and manifest to out.
 func NewWriter(out io.Writer, m Manifest) (*Writer, error) {
 	w := &Writer{sum: sha256.New(), hasBlobs: m.Blobs > 0}
 	w.out = bufio.NewWriterSize(io.MultiWriter(out, w.sum), 256<<10)
-	header := magic
-	if w.hasBlobs {
-		header = magicV3
-	}
-	if _, err := w.out.WriteString(header); err != nil {
+	if _, err := w.out.WriteString(m.magic()); err != nil {
 		return nil, err
 	}
 	if err := w.writeJSON(kindManifest, m); err != nil {
 		return nil, err
 	}
-	return w, nil
+	if !m.Compressed {
+		return w, nil
+	}
+
+	var err error
+	w.compressor, err = newCompressor()
+	return w, err
 }
 
 // File writes a file record.
@@ -104,6 +108,10 @@ func (w *Writer) Carried(c store.AutomationRecord) error { return w.writeJSON(ki
 
 // Close writes the end record and flushes. The archive is invalid without it.
 func (w *Writer) Close() error {
+	if err := w.flushBlock(); err != nil {
+		return err
+	}
+
 	end := binary.BigEndian.AppendUint64(nil, w.records)
 	if err := w.writeHeader(kindEnd, len(end)+sha256.Size); err != nil {
 		return err
@@ -136,15 +144,30 @@ func (w *Writer) writeRecord(kind byte, body []byte) error {
 	if len(body) > maxRecord {
 		return fmt.Errorf("archive record of %d bytes is too large", len(body))
 	}
+	w.records++
+
+	// The content of a blob is encrypted, and would not shrink. Outside a block, damage to it
+	// also leaves the other records readable.
+	hasContent := kind == kindBlob && len(body) > blobHeaderLen
+	if w.compressor != nil && !hasContent {
+		return w.addToBlock(kind, body)
+	}
+
+	if err := w.flushBlock(); err != nil {
+		return err
+	}
+	return w.writeToFile(kind, body)
+}
+
+func (w *Writer) writeToFile(kind byte, body []byte) error {
 	if err := w.writeHeader(kind, len(body)); err != nil {
 		return err
 	}
-	w.records++
 	_, err := w.out.Write(body)
 	return err
 }
 
 func (w *Writer) writeHeader(kind byte, size int) error {
-	_, err := w.out.Write(binary.BigEndian.AppendUint32([]byte{kind}, uint32(size)))
+	_, err := w.out.Write(appendHeader(w.out.AvailableBuffer(), kind, size))
 	return err
 }

@@ -4,11 +4,15 @@ Prints one JSON line per file with its streams or the reason it is invalid.
 """
 
 import hashlib
+import io
 import json
 import re
 import struct
 import sys
+from collections.abc import Iterator
 from typing import Any
+
+import zstandard
 
 
 class FormatError(Exception):
@@ -151,23 +155,55 @@ PER_SPACE = {"rule", "schedule"}
 AUTOMATION = PER_SPACE | {"evaluated", "progress", "state", "run", "letter"}
 
 
+MAX_BODY = 16842752
+
+
+def record(b: Reader) -> tuple[str, bytes]:
+    kind, size = b.take(1).decode(), b.number(4)
+    require(size <= MAX_BODY, "record too large")
+    return kind, b.take(size)
+
+
+def expand(block: bytes) -> Reader:
+    size = Reader(block).number(4)
+    require(0 < size <= min(5 + MAX_BODY, 100 * len(block)), "block expands too much")
+    frames = zstandard.ZstdDecompressor().stream_reader(block[4:], read_across_frames=True)
+    content = io.BufferedReader(frames).read(size + 1)
+    require(len(content) == size, "wrong block size")
+    return Reader(content)
+
+
+def records(b: Reader, version: int) -> Iterator[tuple[str, bytes]]:
+    """Yield the records of a file, and those of a block in its place."""
+    while True:
+        kind, body = record(b)
+        if kind != "Z" or version != 4:
+            yield kind, body
+            continue
+        block = expand(body)
+        while block.left():
+            kind, body = record(block)
+            require(kind not in "MZE", "misplaced record")
+            yield kind, body
+
+
 def read(data: bytes) -> list[list[str | int]]:
     b = Reader(data)
-    require(b.take(16) in (b"HEARTH-ARCHIVE\1\n", b"HEARTH-ARCHIVE\2\n", b"HEARTH-ARCHIVE\3\n"), "invalid archive")
-    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA"}[data[14]]
+    require(re.fullmatch(b"HEARTH-ARCHIVE[\1-\4]\n", b.take(16)), "invalid archive")
+    version = data[14]
+    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA", 4: "MFTCSBRA"}[version]
     streams, kinds, types, spaces = [], "", set(), False
-    while True:
-        kind, size = b.take(1).decode(), b.number(4)
-        require(size <= 16842752, "record too large")
+    for kind, body in records(b, version):
         if kind == "E":
             break
-        body = b.take(size)
         require((kind == "M") == (kinds == "") and kind in known and (kind not in "FTC" or not streams), "misplaced record")
         kinds += kind
         if kind == "M":
-            require((json.loads(body).get("blobs", 0) > 0) == (data[14] == 3), "the version does not match the manifest")
+            manifest = json.loads(body)
+            needed = 4 if manifest.get("compressed") else 3 if manifest.get("blobs") else 2
+            require(max(version, 2) == needed, "the version does not match the manifest")
         elif kind == "B":
-            require(streams, "misplaced blob")
+            require(streams and manifest.get("blobs"), "misplaced blob")
             streams[-1].blob(body)
         elif kind == "F":
             require(len(body) > body[0], "truncated file name")
@@ -195,8 +231,8 @@ def read(data: bytes) -> list[list[str | int]]:
             streams[-1].segment(body)
     if streams:
         streams[-1].end()
-    require(size == 40 and b.number(8) == len(kinds), "records are missing")
-    require(hashlib.sha256(data[:b.at]).digest() == b.take(32) and not b.left(), "checksum mismatch or trailing data")
+    require(len(body) == 40 and Reader(body).number(8) == len(kinds), "records are missing")
+    require(hashlib.sha256(data[:b.at - 32]).digest() == body[8:] and not b.left(), "checksum mismatch or trailing data")
     names = [(s.record["space"], s.record["name"]) for s in streams]
     require(len(set(names)) == len(names), "duplicate stream")
     return [[s.record["name"], s.seq, s.link.hex()] for s in streams]
@@ -206,5 +242,5 @@ for path in sys.argv[1:]:
     try:
         with open(path, "rb") as f:
             print(json.dumps({"streams": read(f.read())}))
-    except (FormatError, ValueError, KeyError, IndexError) as reason:
+    except (FormatError, ValueError, KeyError, IndexError, zstandard.ZstdError) as reason:
         print(json.dumps({"bad": str(reason)}))

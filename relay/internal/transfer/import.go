@@ -68,7 +68,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imp
 		return nil, err
 	}
 
-	if err := j.verify(ctx, io.TeeReader(from, spool)); err != nil {
+	if err := j.verify(ctx, from, spool); err != nil {
 		return nil, toImportError(err)
 	}
 
@@ -105,9 +105,9 @@ type importedStream struct {
 	conflict     error // set if the stream cannot be imported
 }
 
-// verify reads the whole archive and checks its streams for conflicts.
-func (j *importJob) verify(ctx context.Context, from io.Reader) error {
-	r, err := archive.NewReader(from)
+// verify copies the whole archive to the spool and checks its streams for conflicts.
+func (j *importJob) verify(ctx context.Context, from io.Reader, spool *spool) error {
+	r, err := archive.NewReader(io.TeeReader(from, spool))
 	if err != nil {
 		return err
 	}
@@ -136,6 +136,10 @@ func (j *importJob) verify(ctx context.Context, from io.Reader) error {
 			}
 		case record.Run != nil:
 			j.streams[len(j.streams)-1].checkDivergence(*record.Run)
+		}
+
+		if err := spool.checkRoom(r.Size()); err != nil { // a compressed archive needs more than its file
+			return err
 		}
 
 		if err := ctx.Err(); err != nil {

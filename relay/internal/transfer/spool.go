@@ -49,15 +49,26 @@ func RemoveSpool(dir string) error {
 // Write implements [io.Writer]. It returns a *store.FullError if the disk cannot also
 // hold the spooled data in the database.
 func (s *spool) Write(p []byte) (int, error) {
-	if s.size >= s.nextCheck {
-		if free := min(datadir.FreeBytes(s.dir), datadir.DatabaseFreeBytes(s.dir)); free > 0 && free < s.size+datadir.LowSpace {
-			return 0, &store.FullError{Err: errors.New("not enough disk space for the archive")}
-		}
-		s.nextCheck = s.size + diskCheckStep
+	if err := s.checkRoom(s.size); err != nil {
+		return 0, err
 	}
 	n, err := s.File.Write(p)
 	s.size += uint64(n)
 	return n, err
+}
+
+// checkRoom returns a *store.FullError if the database has no room for size bytes.
+func (s *spool) checkRoom(size uint64) error {
+	if size < s.nextCheck {
+		return nil
+	}
+
+	free := min(datadir.FreeBytes(s.dir), datadir.DatabaseFreeBytes(s.dir))
+	if free > 0 && free < size+datadir.LowSpace {
+		return &store.FullError{Err: errors.New("not enough disk space for the archive")}
+	}
+	s.nextCheck = size + diskCheckStep
+	return nil
 }
 
 func (s *spool) rewind() error {
