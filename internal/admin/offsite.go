@@ -54,6 +54,11 @@ type OffsiteChange struct {
 	Keep  *int           `json:"keep,omitempty"`
 	Limit *int64         `json:"limit,omitempty"`
 
+	// These are like the fields of [console.BackupChange].
+	At          *string `json:"at,omitempty"`
+	KeepWeekly  *int    `json:"keep_weekly,omitempty"`
+	KeepMonthly *int    `json:"keep_monthly,omitempty"`
+
 	// Recipient also applies to the backup folder. Off-site backups require one.
 	Recipient *string `json:"recipient,omitempty"`
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/retention"
 	"hearth/relay/protocol"
 )
 
@@ -119,6 +120,7 @@ func addToMarker(ctx context.Context, d destination, e entry, runs uint64) error
 		return err
 	}
 
+	e.Skew = retention.NextSkew(m.history(), e.Made)
 	m.Runs = runs
 	m.Backups = append(m.Backups, e)
 	return d.writeMarker(ctx, m)

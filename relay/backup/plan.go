@@ -22,9 +22,6 @@ const (
 	// would be backing up constantly; a longer one is of no practical use.
 	minInterval = time.Minute
 	maxInterval = 366 * 24 * time.Hour
-
-	// maxKeep bounds Plan.Keep so that the marker stays small.
-	maxKeep = 1000
 )
 
 // Plan configures the destination, schedule, retention and encryption of backups.
@@ -38,6 +35,14 @@ type Plan struct {
 	Every     time.Duration // interval; 0 disables scheduled backups
 	Keep      int           // number of backups to keep
 	Recipient string        // an age recipient (age1…) to encrypt to; empty for none
+
+	// At is the local time of day of scheduled backups, such as "03:00". It needs an interval of
+	// whole days. If it is empty, the interval counts from the last backup.
+	At string
+
+	// KeepWeekly and KeepMonthly also keep the first backup of that many weeks and months. With
+	// either, the first backup of each of Keep days stays too.
+	KeepWeekly, KeepMonthly int
 
 	// Incremental copies each blob once into the folder's backup-blobs instead of
 	// embedding it in every backup. Recipient does not apply to these copies.
@@ -60,8 +65,11 @@ func (p Plan) Check() error {
 	if p.Every != 0 && (p.Every < minInterval || p.Every > maxInterval) {
 		return errors.New("backup interval must be between one minute and one year, or 0 to disable scheduled backups")
 	}
-	if p.Keep < 1 || p.Keep > maxKeep {
-		return fmt.Errorf("number of backups to keep must be between 1 and %d", maxKeep)
+	if err := p.checkAt(); err != nil {
+		return err
+	}
+	if err := p.retention().Check(); err != nil {
+		return err
 	}
 	if p.Limit != 0 && p.Limit < bucket.MinLimit {
 		return fmt.Errorf("the upload limit must be at least %d kB per second, or 0 for none", bucket.MinLimit/1000)
@@ -111,6 +119,10 @@ type Kept struct {
 
 	// Risk is "cold" or "expiring" if its bucket archives or expires the files that it needs.
 	Risk string `json:"risk,omitzero"`
+
+	// Skew is the sum of the gaps between backups, up to this one, that may be jumps of the clock,
+	// in seconds. They do not count toward the age of a daily, weekly or monthly backup.
+	Skew int64 `json:"skew,omitzero"`
 
 	// Guest means that another data folder owns the backup folder. Such a backup is not
 	// listed, replaces no other, and is never pruned.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
+	"hearth/internal/retention"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 )
@@ -27,24 +28,35 @@ type pruner struct {
 
 // pruneBackups deletes all but the newest keep backups of the relay's lineage.
 func (p *pruner) pruneBackups(ctx context.Context, keep int) error {
+	return p.applyPolicy(ctx, retention.Policy{Keep: keep})
+}
+
+// applyPolicy deletes the backups of the relay's lineage that a policy does not keep.
+func (p *pruner) applyPolicy(ctx context.Context, policy retention.Policy) error {
 	m, err := p.dest.readMarker(ctx)
 	if err != nil {
 		return err
 	}
-	return p.deleteBackups(ctx, superseded(m, keep))
+	return p.deleteBackups(ctx, superseded(m, policy))
 }
 
 // superseded returns the names of the backups that may go, oldest first. While the newest lacks
 // streams, there are none. While it lacks blobs, the last backup before each loss stays.
-func superseded(m marker, keep int) (names []string) {
+func superseded(m marker, policy retention.Policy) (names []string) {
 	own := slices.DeleteFunc(slices.Clone(m.Backups), func(e entry) bool { return e.Other })
-	excess := len(own) - max(keep, 1)
-	if excess <= 0 || len(own[len(own)-1].Lacking) > 0 {
+	if len(own) == 0 || len(own[len(own)-1].Lacking) > 0 {
 		return nil
 	}
 
+	reasons := policy.Select(m.history())
+	slices.Reverse(reasons)
+
 	incomplete := own[len(own)-1].LostBlobs > 0
-	for i, e := range own[:excess] {
+	for i, e := range own {
+		if reasons[i] != "" {
+			continue
+		}
+
 		next := own[i+1]
 		sameLoss := next.Loss != 0 && next.Loss == e.Loss // earlier versions record no digest
 		if !incomplete || next.LostBlobs == 0 || sameLoss {

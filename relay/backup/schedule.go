@@ -101,6 +101,10 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
+	if mgr.plan.At != "" {
+		return mgr.untilAt(now, last)
+	}
+
 	wait := last.Made.Add(mgr.plan.Every).Sub(now)
 	switch {
 	case last.Name == mgr.made:

@@ -9,6 +9,10 @@ type Backups struct {
 	Keep      int           // number of backups to keep
 	Recipient string        // age public key; empty disables encryption
 
+	// At, KeepWeekly and KeepMonthly are like the fields of [BackupValues].
+	At                      string
+	KeepWeekly, KeepMonthly int
+
 	// Next is the time of the next automatic backup or retry; zero if none is scheduled.
 	Next time.Time
 
@@ -55,6 +59,14 @@ type Backup struct {
 	// Risk says in sentences why its bucket may not return it, or is empty.
 	Risk string
 
+	// Reason says why the plan keeps a backup in [Backups.Kept]: "monthly", "weekly", "daily" or
+	// "recent". It is empty for one that is beyond the plan.
+	Reason string
+
+	// Skew is the sum of the gaps between backups, up to this one, that may be jumps of the clock,
+	// in seconds. They do not count toward the age of a backup.
+	Skew int64
+
 	// Guest means that another copy of the relay owns the folder. Such a backup is not listed,
 	// replaces no other, and is never pruned.
 	Guest bool
@@ -75,6 +87,14 @@ type BackupValues struct {
 
 	// BackupIncremental copies each blob once instead of embedding it in every backup.
 	BackupIncremental Value[bool]
+
+	// BackupAt is the relay's local time of day for automatic backups, such as "03:00". If it is
+	// empty, the interval counts from the last backup.
+	BackupAt Value[string]
+
+	// BackupKeepWeekly and BackupKeepMonthly also keep the first backup of that many weeks and
+	// months. With either, the first backup of each of BackupKeep days stays too.
+	BackupKeepWeekly, BackupKeepMonthly Value[int]
 }
 
 // BackupChange updates BackupValues. Nil fields are left unchanged. An empty folder
@@ -86,4 +106,10 @@ type BackupChange struct {
 	BackupRecipient *string
 
 	BackupIncremental *bool
+
+	// BackupAt needs an interval of whole days, and alone makes any other interval daily. "" or "off"
+	// turns it off, and so does a change to another interval.
+	BackupAt *string
+
+	BackupKeepWeekly, BackupKeepMonthly *int
 }

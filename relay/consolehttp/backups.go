@@ -23,13 +23,17 @@ type Backups struct {
 	Total     uint64        `json:"total"`
 	Kept      []Backup      `json:"kept"`
 	Others    []Backup      `json:"others,omitempty"`
+
+	At          string `json:"at,omitzero"`
+	KeepWeekly  int    `json:"keep_weekly,omitzero"`
+	KeepMonthly int    `json:"keep_monthly,omitzero"`
 }
 
 // BackupsOf converts b to its JSON form.
 func BackupsOf(b console.Backups) Backups {
 	return Backups{
 		b.Folder, b.Every, b.Keep, b.Recipient, b.Next, b.Last, b.Failed, b.Running, b.Done, b.Total, mapSlice(b.Kept, BackupOf),
-		mapSliceOrNil(b.Others, BackupOf),
+		mapSliceOrNil(b.Others, BackupOf), b.At, b.KeepWeekly, b.KeepMonthly,
 	}
 }
 
@@ -38,7 +42,7 @@ func (b Backups) Console() console.Backups {
 	return console.Backups{
 		Folder: b.Folder, Every: b.Every, Keep: b.Keep, Recipient: b.Recipient, Next: b.Next, Last: b.Last, Failed: b.Failed,
 		Running: b.Running, Done: b.Done, Total: b.Total, Kept: mapSliceOrNil(b.Kept, Backup.Console),
-		Others: mapSliceOrNil(b.Others, Backup.Console),
+		Others: mapSliceOrNil(b.Others, Backup.Console), At: b.At, KeepWeekly: b.KeepWeekly, KeepMonthly: b.KeepMonthly,
 	}
 }
 
@@ -58,6 +62,8 @@ type Backup struct {
 	LostBlobs   int    `json:"lost_blobs,omitzero"`
 	Risk        string `json:"risk,omitzero"`
 	Guest       bool   `json:"guest,omitzero"`
+	Reason      string `json:"reason,omitzero"`
+	Skew        int64  `json:"skew,omitzero"`
 	Recipient   string `json:"recipient,omitzero"`
 }
 
@@ -66,7 +72,7 @@ func BackupOf(b console.Backup) Backup {
 	return Backup{
 		b.Name, b.Made, b.Bytes, b.Streams, b.Entries, b.Encrypted,
 		mapSliceOrNil(b.Lacking, func(ref console.StreamRef) StreamRef { return StreamRef(ref) }),
-		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest, b.Recipient,
+		b.BlobBytes, b.CopiedBytes, b.Incremental, b.LostBlobs, b.Risk, b.Guest, b.Reason, b.Skew, b.Recipient,
 	}
 }
 
@@ -76,7 +82,7 @@ func (b Backup) Console() console.Backup {
 		Name: b.Name, Made: b.Made, Bytes: b.Bytes, Streams: b.Streams, Entries: b.Entries, Encrypted: b.Encrypted,
 		Lacking:   mapSliceOrNil(b.Lacking, func(ref StreamRef) console.StreamRef { return console.StreamRef(ref) }),
 		BlobBytes: b.BlobBytes, CopiedBytes: b.CopiedBytes, Incremental: b.Incremental, LostBlobs: b.LostBlobs, Risk: b.Risk,
-		Guest: b.Guest, Recipient: b.Recipient,
+		Guest: b.Guest, Reason: b.Reason, Skew: b.Skew, Recipient: b.Recipient,
 	}
 }
 

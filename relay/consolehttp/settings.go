@@ -34,6 +34,10 @@ type Values struct {
 
 	BackupIncremental Value[bool] `json:"backup_incremental,omitzero"`
 
+	BackupAt          Value[string] `json:"backup_at,omitzero"`
+	BackupKeepWeekly  Value[int]    `json:"backup_keep_weekly,omitzero"`
+	BackupKeepMonthly Value[int]    `json:"backup_keep_monthly,omitzero"`
+
 	RunsKeepDays Value[int] `json:"runs_keep_days"`
 	RunsKeep     Value[int] `json:"runs_keep"`
 }
@@ -56,6 +60,7 @@ func ValuesOf(v console.Values) Values {
 		Untold:       Value[[]console.SystemEventKind](v.Untold),
 		BackupFolder: Value[string](v.BackupFolder), BackupEvery: Value[time.Duration](v.BackupEvery),
 		BackupKeep: Value[int](v.BackupKeep), BackupRecipient: Value[string](v.BackupRecipient), BackupIncremental: Value[bool](v.BackupIncremental),
+		BackupAt: Value[string](v.BackupAt), BackupKeepWeekly: Value[int](v.BackupKeepWeekly), BackupKeepMonthly: Value[int](v.BackupKeepMonthly),
 		RunsKeepDays: Value[int](v.RunsKeepDays), RunsKeep: Value[int](v.RunsKeep),
 	}
 }
@@ -76,7 +81,8 @@ func (v Values) Console() console.Values {
 		BackupValues: console.BackupValues{
 			BackupFolder: console.Value[string](v.BackupFolder), BackupEvery: console.Value[time.Duration](v.BackupEvery),
 			BackupKeep: console.Value[int](v.BackupKeep), BackupRecipient: console.Value[string](v.BackupRecipient),
-			BackupIncremental: console.Value[bool](v.BackupIncremental),
+			BackupIncremental: console.Value[bool](v.BackupIncremental), BackupAt: console.Value[string](v.BackupAt),
+			BackupKeepWeekly: console.Value[int](v.BackupKeepWeekly), BackupKeepMonthly: console.Value[int](v.BackupKeepMonthly),
 		},
 	}
 }
@@ -109,6 +115,10 @@ type Change struct {
 	BackupIncremental *bool `json:"backup_incremental,omitempty"`
 
 	ExtraAddresses *string `json:"extra_addresses,omitempty"`
+
+	BackupAt          *string `json:"backup_at,omitempty"`
+	BackupKeepWeekly  *int    `json:"backup_keep_weekly,omitempty"`
+	BackupKeepMonthly *int    `json:"backup_keep_monthly,omitempty"`
 }
 
 // ChangeOf converts c to its JSON form.
@@ -116,7 +126,7 @@ func ChangeOf(c console.Change) Change {
 	return Change{
 		c.Name, c.Port, c.Open, c.Share, c.Interfaces, c.Advertise, c.Login, c.Tray, c.Theme, c.LogLevel, c.Untold,
 		c.BackupFolder, c.BackupEvery, c.BackupKeep, c.BackupRecipient, c.RunsKeepDays, c.RunsKeep, c.RequireKeys, c.BackupIncremental,
-		c.ExtraAddresses,
+		c.ExtraAddresses, c.BackupAt, c.BackupKeepWeekly, c.BackupKeepMonthly,
 	}
 }
 
@@ -129,7 +139,7 @@ func (c Change) Console() console.Change {
 		RunChange:     console.RunChange{RunsKeepDays: c.RunsKeepDays, RunsKeep: c.RunsKeep},
 		BackupChange: console.BackupChange{
 			BackupFolder: c.BackupFolder, BackupEvery: c.BackupEvery, BackupKeep: c.BackupKeep, BackupRecipient: c.BackupRecipient,
-			BackupIncremental: c.BackupIncremental,
+			BackupIncremental: c.BackupIncremental, BackupAt: c.BackupAt, BackupKeepWeekly: c.BackupKeepWeekly, BackupKeepMonthly: c.BackupKeepMonthly,
 		},
 	}
 }

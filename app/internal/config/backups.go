@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/input"
+	"hearth/internal/retention"
 	"hearth/relay/backup"
 )
 
@@ -20,13 +21,17 @@ func (s Settings) BackupPlan() backup.Plan {
 	v := s.Values()
 	return backup.Plan{
 		Folder: v.BackupFolder.Value, Every: v.BackupEvery.Value, Keep: v.BackupKeep.Value, Recipient: v.BackupRecipient.Value,
-		Incremental: v.BackupIncremental.Value,
+		Incremental: v.BackupIncremental.Value, At: v.BackupAt.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
 	}
 }
 
 func checkBackupEvery(every time.Duration) error { return backup.Plan{Keep: 1, Every: every}.Check() }
 
 func checkBackupKeep(keep int) error { return backup.Plan{Keep: keep}.Check() }
+
+func checkKeepWeekly(weeks int) error { return backup.Plan{Keep: 1, KeepWeekly: weeks}.Check() }
+
+func checkKeepMonthly(months int) error { return backup.Plan{Keep: 1, KeepMonthly: months}.Check() }
 
 func checkBackupRecipient(key string) error { return backup.Plan{Keep: 1, Recipient: key}.Check() }
 
@@ -51,7 +56,9 @@ func BackupSummary(p backup.Plan) string {
 	if p.Every == 0 {
 		return "Scheduled backups are off. Manual backups are saved in " + p.Folder + "."
 	}
-	summary := fmt.Sprintf("Backing up every %v to %s, keeping the last %d", Interval(p.Every), p.Folder, p.Keep)
+
+	policy := retention.Policy{Keep: p.Keep, Weekly: p.KeepWeekly, Monthly: p.KeepMonthly}
+	summary := fmt.Sprintf("Backing up %s to %s, keeping %v", FormatSchedule(p.Every, p.At), p.Folder, policy)
 	if p.Recipient == "" {
 		return summary + ", unencrypted."
 	}

@@ -62,8 +62,9 @@ func (r Rate) MarshalText() ([]byte, error) {
 func (s Settings) OffsitePlan() backup.Plan {
 	f := s.Saved
 	p := backup.Plan{
-		Every: valueOf(f.OffsiteEvery), Keep: cmp.Or(valueOf(f.OffsiteKeep), backup.DefaultKeep), Limit: int64(valueOf(f.OffsiteLimit)),
-		Recipient: valueOf(f.BackupRecipient), Incremental: true,
+		Every: *cmp.Or(f.OffsiteEvery, new(defaultEvery(f.OffsiteAt))), At: valueOf(f.OffsiteAt),
+		Keep: cmp.Or(valueOf(f.OffsiteKeep), backup.DefaultKeep), KeepWeekly: valueOf(f.OffsiteKeepWeekly), KeepMonthly: valueOf(f.OffsiteKeepMonthly),
+		Limit: int64(valueOf(f.OffsiteLimit)), Recipient: valueOf(f.BackupRecipient), Incremental: true,
 	}
 	p.Bucket, _ = cleanBucket(f.OffsiteBucket, f.OffsiteEndpoint, f.OffsiteRegion) // checkBuckets reports the error
 	p.Bucket = p.Bucket.WithKey(bucket.BackupsKey.From(f.Automations.Options().Actions.Secrets))
@@ -104,9 +105,18 @@ func (s Settings) WithOffsite(change admin.OffsiteChange) (Settings, error) {
 		}
 	}
 
+	before := s.OffsitePlan()
+	every, at, err := completeSchedule(before.Every, before.At, change.Every, change.At)
+	if err != nil {
+		return s, err
+	}
+
 	f := &s.Saved
-	f.OffsiteEvery = cmp.Or(change.Every, f.OffsiteEvery)
+	f.OffsiteEvery = cmp.Or(every, f.OffsiteEvery)
+	f.OffsiteAt = cmp.Or(at, f.OffsiteAt)
 	f.OffsiteKeep = cmp.Or(change.Keep, f.OffsiteKeep)
+	f.OffsiteKeepWeekly = cmp.Or(change.KeepWeekly, f.OffsiteKeepWeekly)
+	f.OffsiteKeepMonthly = cmp.Or(change.KeepMonthly, f.OffsiteKeepMonthly)
 	f.OffsiteLimit = cmp.Or((*Rate)(change.Limit), f.OffsiteLimit)
 	if change.Keep != nil {
 		if err := checkBackupKeep(*change.Keep); err != nil {
@@ -114,7 +124,7 @@ func (s Settings) WithOffsite(change admin.OffsiteChange) (Settings, error) {
 		}
 	}
 
-	s, err := s.With(console.Change{BackupChange: console.BackupChange{BackupRecipient: change.Recipient}})
+	s, err = s.With(console.Change{BackupChange: console.BackupChange{BackupRecipient: change.Recipient}})
 	if err != nil {
 		return s, err
 	}
@@ -145,6 +155,7 @@ func (f *File) setOffsiteBucket(c bucket.Config, keyOnce bool) (err error) {
 	if c.URL == "" {
 		c = bucket.Config{}
 		f.OffsiteEvery = nil
+		f.OffsiteAt = nil
 		secrets = []console.ResourceChange{{DeleteSecret: names.KeyID}, {DeleteSecret: names.Secret}}
 	} else if c, err = c.Clean(); err != nil {
 		return err

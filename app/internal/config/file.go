@@ -44,14 +44,18 @@ type File struct {
 
 	BackupFolder      *string
 	BackupEvery       *time.Duration
+	BackupAt          *string
 	BackupKeep        *int
+	BackupKeepWeekly  *int
+	BackupKeepMonthly *int
 	BackupRecipient   *string
 	BackupIncremental *bool
 
-	OffsiteBucket, OffsiteEndpoint, OffsiteRegion *string
-	OffsiteEvery                                  *time.Duration
-	OffsiteKeep                                   *int
-	OffsiteLimit                                  *Rate
+	OffsiteBucket, OffsiteEndpoint, OffsiteRegion      *string
+	OffsiteEvery                                       *time.Duration
+	OffsiteAt                                          *string
+	OffsiteKeep, OffsiteKeepWeekly, OffsiteKeepMonthly *int
+	OffsiteLimit                                       *Rate
 
 	// Advanced settings that the window does not show.
 	Hosts          []string
@@ -121,6 +125,7 @@ func (f *File) fields() map[string]any {
 		"tls_cert": &f.TLSCert, "tls_key": &f.TLSKey, "quotas": &f.Quotas, "automations": &f.Automations,
 		"offsite_bucket": &f.OffsiteBucket, "offsite_endpoint": &f.OffsiteEndpoint, "offsite_region": &f.OffsiteRegion,
 		"offsite_every": &f.OffsiteEvery, "offsite_keep": &f.OffsiteKeep, "offsite_limit": &f.OffsiteLimit,
+		"offsite_at": &f.OffsiteAt, "offsite_keep_weekly": &f.OffsiteKeepWeekly, "offsite_keep_monthly": &f.OffsiteKeepMonthly,
 		"blob_store": &f.BlobStore, "blob_store_endpoint": &f.BlobStoreEndpoint, "blob_store_region": &f.BlobStoreRegion,
 	}
 	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {

@@ -24,9 +24,17 @@ func ParserOptions(warnings io.Writer) []kong.Option {
 		}
 		return input.Duration(text)
 	}
+	parseInterval := func(text string) (*time.Duration, error) {
+		if warning := intervalWarning(text, "--at"); warning != "" {
+			terminal.PrintWarning(warnings, warning)
+		}
+		every, err := input.Duration(text)
+		return &every, err
+	}
 	return []kong.Option{
 		kong.WithBeforeReset(filterEnvironment),
 		kong.NamedMapper("path", kong.MapperFunc(decodePath)),
+		kong.NamedMapper("interval", mapper(parseInterval)),
 		kong.TypeMapper(reflect.TypeFor[bool](), boolMapper{}),
 		typeMapper(parseDuration),
 		typeMapper(parseLogLevel),

@@ -52,6 +52,9 @@ func ParseFile(data []byte) (File, error) {
 			f.warnings = append(f.warnings, location+": "+warning)
 		}
 	}
+
+	f.dropUnusableAt("backup_at", &f.BackupAt, f.BackupEvery)
+	f.dropUnusableAt("offsite_at", &f.OffsiteAt, f.OffsiteEvery)
 	return f, nil
 }
 
@@ -96,7 +99,7 @@ func (f *File) decode(key string) (warnings []string, err error) {
 			return nil, err
 		}
 		*f.fields()[key].(**time.Duration) = &every
-		if warning := input.DurationWarning(text); warning != "" {
+		if warning := intervalWarning(text, strings.Replace(key, "every", "at", 1)); warning != "" {
 			warnings = append(warnings, warning)
 		}
 		return warnings, checkBackupEvery(every)
@@ -129,6 +132,13 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return nil, f.Automations.Validate()
 	case "offsite_keep":
 		return nil, checkBackupKeep(*f.OffsiteKeep)
+	case "offsite_keep_weekly":
+		return nil, checkKeepWeekly(*f.OffsiteKeepWeekly)
+	case "offsite_keep_monthly":
+		return nil, checkKeepMonthly(*f.OffsiteKeepMonthly)
+	case "offsite_at":
+		*f.OffsiteAt = cleanAt(*f.OffsiteAt)
+		return nil, checkBackupAt(*f.OffsiteAt)
 	case "backup_folder":
 		return expandPath(f.BackupFolder), nil
 	case "tls_cert":

@@ -141,7 +141,13 @@ func resolve[T any](o Override[T], saved *T, fallback T) console.Value[T] {
 
 // With validates a change and returns a copy with it applied. It does not write the file.
 func (s Settings) With(change console.Change) (Settings, error) {
+	var err error
 	values := s.Values()
+	change.BackupEvery, change.BackupAt, err = completeSchedule(values.BackupEvery.Value, values.BackupAt.Value, change.BackupEvery, change.BackupAt)
+	if err != nil {
+		return s, err
+	}
+
 	entries := table(&s.Saved, s.Overrides, &values, change)
 	entries = slices.DeleteFunc(entries, func(e entry) bool { return !e.changed })
 

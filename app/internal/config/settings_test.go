@@ -100,7 +100,8 @@ func TestValues(t *testing.T) {
 				BackupFolder: console.Value[string]{Value: "backups", Origin: byDefault},
 				BackupEvery:  console.Value[time.Duration]{Origin: byDefault},
 				BackupKeep:   console.Value[int]{Value: 7, Origin: byDefault}, BackupRecipient: console.Value[string]{Origin: byDefault},
-				BackupIncremental: console.Value[bool]{Origin: byDefault},
+				BackupIncremental: console.Value[bool]{Origin: byDefault}, BackupAt: console.Value[string]{Origin: byDefault},
+				BackupKeepWeekly: console.Value[int]{Origin: byDefault}, BackupKeepMonthly: console.Value[int]{Origin: byDefault},
 			}
 			test.want.RunValues = console.RunValues{
 				RunsKeepDays: console.Value[int]{Value: 30, Origin: byDefault}, RunsKeep: console.Value[int]{Value: 100_000, Origin: byDefault},

@@ -61,8 +61,12 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 
 		bind("backup_folder", PartBackups, &f.BackupFolder, &v.BackupFolder, c.BackupFolder,
 			setting[string]{fallback: relay.BackupFolder(o.Folder.Value), set: f.setBackupFolder}),
-		bind("backup_every", PartBackups, &f.BackupEvery, &v.BackupEvery, c.BackupEvery, setting[time.Duration]{check: checkBackupEvery}),
+		bind("backup_every", PartBackups, &f.BackupEvery, &v.BackupEvery, c.BackupEvery,
+			setting[time.Duration]{fallback: defaultEvery(f.BackupAt), check: checkBackupEvery}),
+		bind("backup_at", PartBackups, &f.BackupAt, &v.BackupAt, c.BackupAt, setting[string]{clean: cleanAt, check: checkBackupAt}),
 		bind("backup_keep", PartBackups, &f.BackupKeep, &v.BackupKeep, c.BackupKeep, setting[int]{fallback: backup.DefaultKeep, check: checkBackupKeep}),
+		bind("backup_keep_weekly", PartBackups, &f.BackupKeepWeekly, &v.BackupKeepWeekly, c.BackupKeepWeekly, setting[int]{check: checkKeepWeekly}),
+		bind("backup_keep_monthly", PartBackups, &f.BackupKeepMonthly, &v.BackupKeepMonthly, c.BackupKeepMonthly, setting[int]{check: checkKeepMonthly}),
 		bind("backup_recipient", PartBackups, &f.BackupRecipient, &v.BackupRecipient, c.BackupRecipient,
 			setting[string]{clean: strings.TrimSpace, check: checkBackupRecipient}),
 		bind("backup_incremental", PartBackups, &f.BackupIncremental, &v.BackupIncremental, c.BackupIncremental, setting[bool]{}),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -30,6 +31,10 @@ func toBackups(s backup.State) console.Backups {
 	b := console.Backups{
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
+		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly,
+	}
+	for i, reason := range admin.SelectBackups(admin.RetentionOf(b), b.Kept) {
+		b.Kept[i].Reason = string(reason)
 	}
 	if errors.Is(s.Failed, bucket.ErrOtherCopy) {
 		b.Next = time.Time{} // the schedule waits for a takeover
@@ -61,7 +66,7 @@ func toBackup(k backup.Kept) console.Backup {
 	b := console.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
-		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Recipient: k.Recipient,
+		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Skew: k.Skew, Recipient: k.Recipient,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, console.StreamRef(l))
