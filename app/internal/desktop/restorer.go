@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -13,6 +14,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
+	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -38,12 +40,7 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 		return console.RestorePreview{}, err
 	}
 	defer job.Source.Close()
-	var result relay.Restored
-	if srv, ok := r.console().(*server.Server); ok {
-		result, err = srv.PreviewRestore(ctx, job)
-	} else {
-		result, err = job.Preview(ctx, r.folder)
-	}
+	result, err := r.preview(ctx, job)
 	if _, locked := errors.AsType[*backup.DecryptError](err); locked {
 		err = console.ErrRecoveryFileNeeded
 		if request.RecoveryFile != "" {
@@ -51,6 +48,22 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 		}
 	}
 	return restore.Describe(result), err
+}
+
+// preview compares a backup with the data of a running or stopped relay, or of a linked computer.
+func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.Restored, err error) {
+	if srv, ok := r.console().(*server.Server); ok {
+		return srv.PreviewRestore(ctx, job)
+	}
+	if !r.linked() {
+		return job.Preview(ctx, r.folder)
+	}
+
+	err = r.whileLinkStopped(ctx, func() (err error) {
+		result, err = job.Preview(ctx, r.folder)
+		return err
+	})
+	return result, err
 }
 
 // Restore implements [console.Restorer].
@@ -61,14 +74,29 @@ func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, p
 	}
 	defer job.Source.Close()
 	job.Force = true // the user has confirmed the preview
-	if _, running := r.console().(*server.Server); !running {
-		_, err := restore.Run(ctx, job, r.folder)
-		return err
+
+	run := func() error {
+		result, err := restore.Run(ctx, job, r.folder)
+		if err != nil {
+			return err
+		}
+
+		// The restore is committed, so Cancel no longer applies.
+		err = adoptBucketKey(context.WithoutCancel(ctx), r.folder, bucket.Config(request.Bucket))
+		if err != nil {
+			slog.Warn("the bucket's key is not saved for off-site backups", "error", err)
+		}
+		return r.becomeRelay(result.ID)
 	}
-	return r.whileStopped(ctx, "the backup is restored", func() error {
-		_, err := restore.Run(ctx, job, r.folder)
-		return err
-	})
+
+	_, running := r.console().(*server.Server)
+	switch {
+	case running, r.relayLost():
+		return r.whileStopped(ctx, "the backup is restored", run)
+	case r.linked():
+		return errRelayIsBack
+	}
+	return run()
 }
 
 // whileStopped stops the relay, calls change and starts the relay again. done describes
@@ -87,6 +115,10 @@ func (r restorer) whileStopped(ctx context.Context, done string, change func() e
 
 // RestoreCommand implements [console.Restorer].
 func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+	if r.relayLost() {
+		return "", nil
+	}
+
 	service, err := r.service()
 	if service == nil {
 		return "", err
@@ -97,7 +129,7 @@ func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error)
 // service returns the service that the window is attached or linked to, or nil. For a link, it
 // waits for the network.
 func (r restorer) service() (*restore.Service, error) {
-	if r.backend != nil && r.backend.Console() == nil {
+	if r.linked() {
 		settings, err := r.backend.current.Load().remote.Settings(context.Background())
 		if err != nil {
 			return nil, err

@@ -1,0 +1,45 @@
+//go:build !headless
+
+package desktop
+
+import (
+	"testing"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/restore"
+	"hearth/internal/admin"
+	"hearth/internal/bucket"
+	"hearth/internal/bucket/buckettest"
+	"hearth/relay/console"
+)
+
+func TestAdoptBucketKey(t *testing.T) {
+	server := buckettest.Start(t)
+	_, recipient := newRecoveryFile(t)
+	key := func(id string) bucket.Config {
+		if id == "" {
+			return bucket.Config{}
+		}
+		return bucket.Config{KeyID: id, Secret: buckettest.Secret}
+	}
+
+	for _, c := range []struct{ stored, typed, want string }{
+		{"", buckettest.KeyID, buckettest.KeyID},
+		{"revoked", buckettest.KeyID, buckettest.KeyID},
+		{buckettest.KeyID, "other", buckettest.KeyID},
+		{"", "revoked", ""},
+		{"revoked", "", "revoked"},
+	} {
+		folder := t.TempDir()
+		settings, err := config.Load(config.ForFolder(folder))
+		check(t, err)
+		plan := console.Bucket(server.Config("relay").WithKey(key(c.stored)))
+		_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: &plan, Recipient: &recipient})
+		check(t, err)
+
+		err = adoptBucketKey(t.Context(), folder, key(c.typed))
+		if got := restore.SavedBucket(folder); got.KeyID != c.want || got.URL != plan.URL || (err != nil) != (c.typed == "revoked") {
+			t.Errorf("%+v: the plan has the key %q for %s; error %v", c, got.KeyID, got.URL, err)
+		}
+	}
+}
