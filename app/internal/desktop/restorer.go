@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/internal/bucket"
+	"hearth/internal/recovery"
 	"hearth/relay"
 	"hearth/relay/backup"
 	"hearth/relay/console"
@@ -41,10 +42,15 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 	}
 	defer job.Source.Close()
 	result, err := r.preview(ctx, job)
-	if _, locked := errors.AsType[*backup.DecryptError](err); locked {
-		err = console.ErrRecoveryFileNeeded
-		if request.RecoveryFile != "" {
-			err = errors.New("this recovery file does not have the backup's key: choose the one that was in use when the backup was made")
+	if locked, ok := errors.AsType[*backup.DecryptError](err); ok {
+		const wrongFile = "this recovery file does not have the backup's key: choose the one "
+		switch {
+		case request.RecoveryFile == "":
+			err = console.ErrRecoveryFileNeeded
+		case locked.Recipient == "":
+			err = errors.New(wrongFile + "that was in use when the backup was made")
+		default:
+			err = fmt.Errorf(wrongFile+"of key %[1]s, which Hearth named hearth-recovery-%[1]s.txt", recovery.KeyID(locked.Recipient))
 		}
 	}
 	return restore.Describe(result), err
