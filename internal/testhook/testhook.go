@@ -11,3 +11,7 @@ var ClockOffset atomic.Int64
 // empty. On a slow machine, its event, log line and reads would otherwise appear in the
 // middle of a test. It is a string so that the linker can set it in a program under test.
 var NoVerify string
+
+// HangTimeout, unless it is 0, replaces the time that a backup folder may go without answering, in
+// nanoseconds. Such a test must not run in parallel with others.
+var HangTimeout atomic.Int64

@@ -159,7 +159,11 @@ func readLimited(path string, limit int64) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, limit))
 }
 
-func (f folder) writeMarker(_ context.Context, m marker) error {
+func (f folder) writeMarker(ctx context.Context, m marker) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
 	data, err := m.encode(markerNote)
 	if err != nil {
 		return err
@@ -179,7 +183,10 @@ func (f folder) readFile(_ context.Context, name string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(f.path, name))
 }
 
-func (f folder) remove(_ context.Context, name string) error {
+func (f folder) remove(ctx context.Context, name string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	return os.RemoveAll(filepath.Join(f.path, name))
 }
 

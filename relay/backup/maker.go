@@ -135,6 +135,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		release = sync.OnceFunc(m.HoldBlobs())
 	}
 	defer release()
+	context.AfterFunc(ctx, release) // the work may hang on a share
 
 	for {
 		j := &job{

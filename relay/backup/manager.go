@@ -3,7 +3,6 @@ package backup
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -37,17 +36,22 @@ type Manager struct {
 	next       time.Time
 	kept       []Kept // last known backups in the plan's folder, oldest first
 	others     []Kept // those that the database does not continue
+	listing    Listing
+	rechecked  chan struct{}  // closed when the running Recheck ends; nil if there is none
+	abandoned  map[string]int // accesses that hang, by folder
 }
 
 // State is a snapshot of the backup status.
 type State struct {
 	Plan
+	Listing
 	Next        time.Time // next scheduled backup; zero if none
 	Failed      error     // error of the last attempt
 	Running     bool
-	Done, Total uint64 // progress of the running backup, in bytes
-	Kept        []Kept // newest first
-	Note        string // why the destination does not give space back, in sentences
+	Done, Total uint64    // progress of the running backup, in bytes
+	ProgressAt  time.Time // when it last made progress, on the monotonic clock
+	Kept        []Kept    // newest first
+	Note        string    // why the destination does not give space back, in sentences
 
 	// Others lists the backups that hold data which the relay lacks, newest first: those of a lost
 	// database, and those made after a backup that was restored. They are never pruned.
@@ -60,7 +64,7 @@ func NewManager(m Maker, p Plan, log *slog.Logger, changed func()) *Manager {
 	if changed == nil {
 		changed = func() {}
 	}
-	return &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1)}
+	return &Manager{maker: m, plan: p, log: log, changed: changed, replan: make(chan struct{}, 1), abandoned: make(map[string]int)}
 }
 
 // State returns the current status. It does no I/O, so a hung share cannot block it.
@@ -70,6 +74,7 @@ func (mgr *Manager) State() State {
 	s := State{
 		Plan: mgr.plan, Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
 		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
+		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
 	}
 	slices.Reverse(s.Kept)
 	slices.Reverse(s.Others)
@@ -100,6 +105,7 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 	if folderChanged {
 		mgr.kept = nil
 		mgr.others = nil
+		mgr.listing = Listing{}
 		mgr.failed = nil
 		mgr.note = ""
 	}
@@ -119,24 +125,11 @@ func (mgr *Manager) prepareFolder(p Plan) error {
 	}
 	defer d.close()
 
-	prepare := func() error {
-		if err := d.prepare(context.Background()); !errors.Is(err, bucket.ErrOtherCopy) {
-			return err
-		}
-		return nil // a takeover needs the saved plan
-	}
-	if p.remote() {
-		return prepare()
-	}
-
-	errc := make(chan error, 1)
-	go func() { errc <- prepare() }()
-	select {
-	case err := <-errc:
+	w := &watchdog{mgr: mgr, plan: p, timeout: prepareTimeout}
+	if err := w.run(context.Background(), d.prepare); !errors.Is(err, bucket.ErrOtherCopy) {
 		return err
-	case <-time.After(prepareTimeout):
-		return fmt.Errorf("folder %s is not responding: check that its share is available", p.Folder)
 	}
+	return nil // a takeover needs the saved plan
 }
 
 // Assume validates and applies a saved plan without accessing its folder.
@@ -171,7 +164,7 @@ func (mgr *Manager) reschedule() {
 // Look reloads the list of backups from the plan's folder.
 func (mgr *Manager) Look() { mgr.refresh(context.Background(), false) }
 
-// refresh reloads the list of backups and reports whether the folder is missing. If
+// refresh reloads the list of backups and reports whether the folder is missing or hangs. If
 // report is set, it records and logs a failure.
 func (mgr *Manager) refresh(ctx context.Context, report bool) (missing bool) {
 	p := mgr.State().Plan
@@ -179,18 +172,11 @@ func (mgr *Manager) refresh(ctx context.Context, report bool) (missing bool) {
 		return false
 	}
 
-	var m marker
-	d, err := mgr.open(p)
-	if err == nil {
-		m, err = d.readMarker(ctx)
-		d.close()
-	}
-
-	_, missing = errors.AsType[*MissingError](err)
-	if missing && p.Own { // the first backup creates it
-		missing = false
+	found, err := mgr.list(ctx, p)
+	if _, unmarked := errors.AsType[*MissingError](err); unmarked && p.Own { // the first backup creates it
 		err = nil
 	}
+	missing = unavailable(err)
 	otherCopy := errors.Is(err, bucket.ErrOtherCopy)
 
 	mgr.mu.Lock()
@@ -200,18 +186,26 @@ func (mgr *Manager) refresh(ctx context.Context, report bool) (missing bool) {
 		return missing
 	}
 	if err == nil || otherCopy {
-		mgr.kept, mgr.others = m.split() // on error, keep the last known list
+		mgr.setSnapshot(found)
+	} else {
+		mgr.listing.Unlisted = err // the last known list stays
 	}
 
-	_, wasMissing := errors.AsType[*MissingError](mgr.failed)
 	switch {
 	case otherCopy && errors.Is(mgr.failed, bucket.ErrOtherCopy): // already reported
 	case err != nil && (mgr.failed == nil && report || otherCopy):
 		mgr.failed = err
 		mgr.log.Warn("backup folder unavailable", "folder", p.Folder, "error", err)
-	case err == nil && (wasMissing || errors.Is(mgr.failed, bucket.ErrOtherCopy)): // it is available again
+	case err == nil && (unavailable(mgr.failed) || errors.Is(mgr.failed, bucket.ErrOtherCopy)): // it is available again
 		mgr.failed = nil
 		mgr.notBefore = time.Time{}
 	}
 	return missing
+}
+
+// unavailable reports whether err means that a folder is missing or hangs.
+func unavailable(err error) bool {
+	_, missing := errors.AsType[*MissingError](err)
+	_, hangs := errors.AsType[*HangError](err)
+	return missing || hangs
 }

@@ -20,6 +20,13 @@ func isMountPoint(path string) bool {
 	return err == nil && info.Sys().(*syscall.Stat_t).Dev != parent.Sys().(*syscall.Stat_t).Dev
 }
 
+// sameDisk reports whether two paths are on one file system.
+func sameDisk(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && infoA.Sys().(*syscall.Stat_t).Dev == infoB.Sys().(*syscall.Stat_t).Dev
+}
+
 // diskFull reports whether err comes from a full disk or an exhausted quota.
 func diskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)

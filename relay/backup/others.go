@@ -23,20 +23,13 @@ func (mgr *Manager) ListOthers(ctx context.Context, place Plan) ([]Kept, error) 
 		return nil, err
 	}
 
-	d, err := mgr.open(p)
-	if err != nil {
-		return nil, err
-	}
-	defer d.close()
-
-	m, err := d.readMarker(ctx)
+	found, err := mgr.list(ctx, p)
 	if _, missing := errors.AsType[*MissingError](err); err != nil && (!missing || !p.Own) {
 		return nil, err
 	}
 
-	_, others := m.split()
-	slices.Reverse(others)
-	return others, nil
+	slices.Reverse(found.others)
+	return found.others, nil
 }
 
 // DeleteOthers deletes some of the backups that [Manager.ListOthers] returns, and the copies of
@@ -56,6 +49,11 @@ func (mgr *Manager) DeleteOthers(ctx context.Context, place Plan, names []string
 		mgr.reschedule()
 	}()
 
+	w := &watchdog{mgr: mgr, plan: r.plan, writes: true}
+	return w.run(ctx, func(ctx context.Context) error { return mgr.deleteOthers(ctx, r, names) })
+}
+
+func (mgr *Manager) deleteOthers(ctx context.Context, r *run, names []string) error {
 	d, err := mgr.open(r.plan)
 	if err != nil {
 		return err
@@ -77,11 +75,11 @@ func (mgr *Manager) DeleteOthers(ctx context.Context, place Plan, names []string
 
 // reload is like refresh for the open destination of p, which may have a key that the plan lacks.
 func (mgr *Manager) reload(ctx context.Context, p Plan, d destination) {
-	m, err := d.readMarker(ctx)
+	found, err := readSnapshot(ctx, d)
 
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
 	if err == nil && mgr.plan.sameDestination(p) {
-		mgr.kept, mgr.others = m.split()
+		mgr.setSnapshot(found)
 	}
 }

@@ -176,7 +176,8 @@ func (mgr *Manager) takeOver(ctx context.Context, p Plan) error {
 	}
 	defer d.close()
 
-	if err := d.takeOver(ctx); err != nil {
+	w := &watchdog{mgr: mgr, plan: p}
+	if err := w.run(ctx, d.takeOver); err != nil {
 		return err
 	}
 	mgr.refresh(ctx, false)

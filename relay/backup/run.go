@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 	"time"
 
 	"hearth/internal/bucket"
@@ -32,7 +33,7 @@ type run struct {
 //
 // The error is [ErrRunning], a [*MissingError], [*NoFolderError], [*AccessError],
 // [*ForeignFolderError], [*NoSpaceError] or [*UnreadableError], an I/O error, or the
-// context's error.
+// context's error. A folder that does not answer for a minute has failed.
 func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) (Kept, error) {
 	return mgr.backUp(ctx, new(run), progress, chooseFolder(path))
 }
@@ -72,17 +73,39 @@ func (mgr *Manager) backUp(parent context.Context, r *run, progress Progress, ch
 	}
 	mgr.changed()
 
-	created, err := mgr.perform(ctx, r, func(done, total uint64) {
-		mgr.setProgress(done, total)
-		if progress != nil {
-			progress(done, total)
-		}
-	})
+	created, err := mgr.supervise(ctx, r, progress)
 	mgr.record(ctx, r, created, err)
 	if err != nil && ctx.Err() != nil && parent.Err() == nil {
 		err = context.Cause(ctx)
 	}
 	return created, err
+}
+
+// supervise performs r under a watchdog. It does not call progress after it has returned.
+func (mgr *Manager) supervise(ctx context.Context, r *run, progress Progress) (Kept, error) {
+	var mu sync.Mutex
+	var returned bool
+	defer func() {
+		mu.Lock()
+		defer mu.Unlock()
+		returned = true
+	}()
+
+	w := &watchdog{mgr: mgr, plan: r.plan, writes: true}
+	report := func(done, total uint64) {
+		mu.Lock()
+		defer mu.Unlock()
+		if returned {
+			return
+		}
+
+		w.answered.Store(true)
+		mgr.setProgress(done, total)
+		if progress != nil {
+			progress(done, total)
+		}
+	}
+	return watch(ctx, w, func(ctx context.Context) (Kept, error) { return mgr.perform(ctx, r, report) })
 }
 
 // begin makes r the running backup. It reads the plan in the same step, so that r misses no change.
@@ -102,6 +125,7 @@ func (mgr *Manager) begin(r *run, choose func(*Plan) error) error {
 	mgr.running = r
 	mgr.done = 0
 	mgr.total = 0
+	mgr.notifiedAt = time.Now()
 	return nil
 }
 
@@ -276,6 +300,9 @@ func (mgr *Manager) record(ctx context.Context, r *run, created Kept, err error)
 			mgr.notBefore = time.Time{}
 		case failed:
 			mgr.failed = err
+			if unavailable(err) {
+				mgr.listing.Unlisted = err
+			}
 			mgr.notBefore = time.Now().Add(retryDelay)
 		}
 	}

@@ -86,7 +86,7 @@ func (p *Publisher) ReportBackup(made backup.Kept, offsite bool, err error) {
 // backupFailureReason maps a backup error to its reason code.
 func backupFailureReason(err error) reflex.BackupFailure {
 	switch {
-	case isError[*backup.MissingError](err), isError[*backup.NoFolderError](err):
+	case isError[*backup.MissingError](err), isError[*backup.NoFolderError](err), isError[*backup.HangError](err):
 		return reflex.FolderMissing
 	case isError[*backup.AccessError](err), errors.Is(err, bucket.ErrDenied):
 		return reflex.FolderForbidden

@@ -1,0 +1,113 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"hearth/internal/input"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+)
+
+// Listing is the result of the last attempt to list the backups of the plan's destination.
+type Listing struct {
+	Listed   bool  // an attempt has succeeded
+	Unlisted error // why the last attempt failed
+
+	// These describe a folder, after resolving links.
+	InsideData bool // it is a part of the data folder
+	SameDisk   bool // it is on the file system of the database
+	BlobsGone  bool // its incremental backups have lost backup-blobs
+}
+
+// snapshot is what a destination holds.
+type snapshot struct {
+	Listing
+	kept, others []Kept // oldest first
+}
+
+// list reads the destination of p. As with a marker, an error may come with a result.
+func (mgr *Manager) list(ctx context.Context, p Plan) (snapshot, error) {
+	return watch(ctx, &watchdog{mgr: mgr, plan: p}, func(ctx context.Context) (snapshot, error) {
+		d, err := mgr.open(p)
+		if err != nil {
+			return snapshot{}, err
+		}
+		defer d.close()
+
+		return readSnapshot(ctx, d)
+	})
+}
+
+// setSnapshot records what the plan's destination holds. mgr.mu must be held.
+func (mgr *Manager) setSnapshot(found snapshot) {
+	mgr.kept = found.kept
+	mgr.others = found.others
+	mgr.listing = found.Listing
+}
+
+func readSnapshot(ctx context.Context, d destination) (found snapshot, err error) {
+	m, err := d.readMarker(ctx)
+	found.kept, found.others = m.split()
+	found.Listed = true
+
+	f, isFolder := d.(folder)
+	if !isFolder || f.maker.Dir == "" {
+		return found, err
+	}
+
+	path, resolveErr := input.EvalSymlinks(f.path)
+	if resolveErr != nil { // the default folder does not exist before its first backup
+		found.InsideData = f.own
+		return found, err
+	}
+
+	found.InsideData = contains(f.maker.Dir, path)
+	found.SameDisk = sameDisk(filepath.Join(f.maker.Dir, datadir.DatabaseFile), path)
+	if n := len(found.kept); n > 0 && found.kept[n-1].Incremental {
+		found.BlobsGone = errors.Is(f.copies().Check(ctx), blobstore.ErrOffline)
+	}
+	return found, err
+}
+
+// contains reports whether a path without links is the folder dir or below it.
+func contains(dir, path string) bool {
+	outer, err := os.Stat(dir)
+	if err != nil {
+		return false
+	}
+
+	for path, _ = filepath.Abs(path); ; path = filepath.Dir(path) {
+		if info, err := os.Stat(path); err == nil && os.SameFile(info, outer) {
+			return true
+		}
+		if path == filepath.Dir(path) {
+			return false
+		}
+	}
+}
+
+// Recheck lists the backups again, unless that is in progress. The channel is closed at the end.
+// A failure shows only in [Listing], because no backup has failed.
+func (mgr *Manager) Recheck(ctx context.Context) <-chan struct{} {
+	mgr.mu.Lock()
+	defer mgr.mu.Unlock()
+	if mgr.rechecked != nil {
+		return mgr.rechecked
+	}
+
+	done := make(chan struct{})
+	mgr.rechecked = done
+	go func() {
+		defer close(done)
+		mgr.refresh(ctx, false)
+
+		mgr.mu.Lock()
+		mgr.rechecked = nil
+		mgr.mu.Unlock()
+		mgr.reschedule()
+	}()
+	return done
+}
