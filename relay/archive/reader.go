@@ -244,6 +244,7 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	r.segmentsDone = false
 	r.stream = stream
 	r.verifier = store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
+	r.verifier.CheckEnvelopes()
 	r.blobsAllowed = s.Blobs && r.manifest.Blobs > 0
 	r.lastBlob = nil
 	return Record{Stream: &stream, BlobsEnabled: s.Blobs}, nil
@@ -260,18 +261,7 @@ func (r *Reader) readSegment(body []byte) (Record, error) {
 		err = hashJob.Check()
 	}
 	if err != nil {
-		return Record{}, r.corrupt(err, "broken hash chain")
-	}
-
-	if r.stream.Kind == store.Events {
-		for e, err := range (store.Page{Wire: [][]byte{segment.Wire}}).All() {
-			if err == nil {
-				_, err = store.CheckEnvelope(e.Data)
-			}
-			if err != nil {
-				return Record{}, r.corrupt(err, "invalid event at position %d", e.Seq)
-			}
-		}
+		return Record{}, r.corrupt(err, "broken hash chain or invalid event")
 	}
 	return Record{Run: &segment, Keyed: hashJob.Keyed}, nil
 }

@@ -26,6 +26,8 @@ type ChainVerifier struct {
 	bytes uint64
 	ts    time.Time // time of the latest event
 
+	envelopes *envelopeChecker // nil if they are trusted
+
 	// The batch in progress.
 	inBatch bool
 	sealed  bool // all its entries so far are sealed
@@ -93,6 +95,9 @@ type HashJob struct {
 func NewChainVerifier(ref Ref, kind Kind, id protocol.Identity) *ChainVerifier {
 	return &ChainVerifier{ref: ref, kind: kind, link: protocol.Genesis(id)}
 }
+
+// CheckEnvelopes makes v validate each event as [CheckEnvelope] does, for an untrusted stream.
+func (v *ChainVerifier) CheckEnvelopes() { v.envelopes = new(envelopeChecker) }
 
 // Seq returns the position of the last entry consumed.
 func (v *ChainVerifier) Seq() uint64 { return v.seq }
@@ -191,6 +196,9 @@ func (v *ChainVerifier) take(seg Segment) (keyed []Keyed, err error) {
 // nil if the ID encodes the position.
 func (v *ChainVerifier) checkEvent(e protocol.Entry) (id []byte, err error) {
 	env, err := ReadEnvelope(e.Data)
+	if err == nil && v.envelopes != nil {
+		err = v.envelopes.check(&env, e.Data)
+	}
 	if err != nil {
 		return nil, v.corruptf("%w", err)
 	}

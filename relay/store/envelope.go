@@ -117,15 +117,60 @@ func CheckEnvelope(data []byte) (Envelope, error) {
 	if err != nil {
 		return e, err
 	}
+	return e, e.check(data)
+}
+
+// check validates the values of an envelope that was read from data.
+func (e *Envelope) check(data []byte) error {
 	chain, err := Text(e.CorrelationID)
 	switch {
 	case err != nil || !ValidID(chain) || !ValidID(e.ID):
-		return e, fmt.Errorf("envelope has an invalid ID %.80q or correlation ID %.80s", e.ID, e.CorrelationID)
-	case !jsontext.Value(data).IsValid() || !jsontext.Value(e.Event).IsValid() || hasWhitespace(data):
-		return e, fmt.Errorf("envelope %.80q is not valid compact JSON", e.ID)
+		return fmt.Errorf("envelope has an invalid ID %.80q or correlation ID %.80s", e.ID, e.CorrelationID)
+	case !isCompactJSON(data) || !jsontext.Value(e.Event).IsValid():
+		return fmt.Errorf("envelope %.80q is not valid compact JSON", e.ID)
 	}
-	return e, nil
+	return nil
 }
+
+// maxDepth is the nesting limit of jsontext.
+const maxDepth = 10_000
+
+// envelopeChecker makes the checks of CheckEnvelope for a series of envelopes. Most repeat the
+// stream, actor and causation of their predecessor, which it does not parse again.
+type envelopeChecker struct {
+	stream, actor, causation string // of the last valid envelope
+}
+
+func (c *envelopeChecker) check(e *Envelope, data []byte) error {
+	sameOrigin := c.stream == string(e.StreamID) && c.actor == string(e.Actor) && c.causation == string(e.Causation)
+	plainIDs := isPlainID(e.rawID) && isPlainID(e.CorrelationID)
+	shallow := len(e.Event) < 2*maxDepth // also within the envelope, as a level takes two bytes
+	if sameOrigin && plainIDs && shallow && isCompactJSON(e.Event) {
+		return nil
+	}
+
+	if err := e.check(data); err != nil {
+		return err
+	}
+
+	c.stream = string(e.StreamID)
+	c.actor = string(e.Actor)
+	c.causation = string(e.Causation)
+	return nil
+}
+
+// isPlainID reports whether a quoted string is a valid ID of ASCII characters without escapes.
+func isPlainID(quoted []byte) bool {
+	id := quoted[1 : len(quoted)-1]
+	for _, c := range id {
+		if c < ' ' || c > '~' || c == '\\' {
+			return false
+		}
+	}
+	return len(id) > 0 && len(id) <= MaxID
+}
+
+func isCompactJSON(data []byte) bool { return jsontext.Value(data).IsValid() && !hasWhitespace(data) }
 
 // hasWhitespace reports whether valid JSON contains whitespace outside strings.
 func hasWhitespace(data []byte) bool {
@@ -186,7 +231,7 @@ func (s *envelopeScanner) take(size int) []byte {
 // number consumes a position.
 func (s *envelopeScanner) number() uint64 {
 	size := 0
-	for size < len(s.rest) && '0' <= s.rest[size] && s.rest[size] <= '9' {
+	for size < len(s.rest) && isDigit(s.rest[size]) {
 		size++
 	}
 	digits := s.take(size)
@@ -200,22 +245,47 @@ func (s *envelopeScanner) number() uint64 {
 // time consumes a timestamp in either layout.
 func (s *envelopeScanner) time() time.Time {
 	text := s.take(bytes.IndexByte(s.rest, '"'))
-	if len(text) != len(wholeSeconds) && len(text) != len(microseconds) {
-		s.failed = true
-		return time.Time{}
-	}
-	micro := 0
-	if len(text) == len(microseconds) {
-		micro = parseDigits(text[20:26])
-	}
-	ts := time.Date(parseDigits(text[0:4]), time.Month(parseDigits(text[5:7])), parseDigits(text[8:10]),
-		parseDigits(text[11:13]), parseDigits(text[14:16]), parseDigits(text[17:19]), micro*1000, time.UTC)
-	// An invalid timestamp does not survive the round trip.
-	if !bytes.Equal(text, AppendTime(make([]byte, 0, len(microseconds)), ts)) {
+	ts, ok := parseTime(text)
+	if !ok {
 		s.failed = true
 	}
 	return ts
 }
+
+// parseTime accepts exactly the timestamps that AppendTime writes.
+func parseTime(text []byte) (ts time.Time, ok bool) {
+	micro := 0
+	if hasLayout(text, microseconds) {
+		micro = parseDigits(text[20:26])
+	}
+	if micro == 0 && !hasLayout(text, wholeSeconds) {
+		return time.Time{}, false
+	}
+
+	month := time.Month(parseDigits(text[5:7]))
+	hour := parseDigits(text[11:13])
+	minute := parseDigits(text[14:16])
+	second := parseDigits(text[17:19])
+	ts = time.Date(parseDigits(text[0:4]), month, parseDigits(text[8:10]), hour, minute, second, micro*1000, time.UTC)
+
+	// Date moves a day that does not exist into another month.
+	return ts, hour < 24 && minute < 60 && second < 60 && ts.Month() == month
+}
+
+// hasLayout reports whether text differs from layout only in the values of its digits.
+func hasLayout(text []byte, layout string) bool {
+	if len(text) != len(layout) {
+		return false
+	}
+	for i, c := range text {
+		if c != layout[i] && (!isDigit(c) || !isDigit(layout[i])) {
+			return false
+		}
+	}
+	return true
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
 // parseDigits parses a short decimal number. The result is undefined for other input.
 func parseDigits(text []byte) (n int) {

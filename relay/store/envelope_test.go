@@ -112,6 +112,56 @@ func TestEnvelopeMalformed(t *testing.T) {
 	}
 }
 
+// A timestamp is accepted if and only if AppendTime writes it.
+func TestParseTime(t *testing.T) {
+	for _, valid := range []string{"2024-02-29T23:59:59.000001Z", "2023-12-31T20:00:00Z", "0000-01-01T00:00:00Z"} {
+		for at := range len(valid) - 1 {
+			for pair := range 12 * 12 {
+				text := []byte(valid)
+				text[at] = "0123456789:/"[pair/12]
+				text[at+1] = "0123456789:/"[pair%12]
+
+				want, err := time.Parse(time.RFC3339Nano, string(text))
+				canonical := err == nil && string(AppendTime(nil, want)) == string(text)
+				if got, ok := parseTime(text); ok != canonical || ok && !got.Equal(want) {
+					t.Errorf("parseTime(%s) = %v, %v", text, got, ok)
+				}
+			}
+		}
+	}
+}
+
+// After a valid envelope, an envelopeChecker still agrees with CheckEnvelope.
+func FuzzEnvelopeChecker(f *testing.F) {
+	good := string(envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"a"}`))
+	nested := func(depth int) string { return `"a","n":` + strings.Repeat("[", depth) + strings.Repeat("]", depth) }
+	for old, replacements := range map[string][]string{
+		"evt_1":   {"evt_2", "", `\u0000`, "\t", "\xff", "é", strings.Repeat("x", MaxID), strings.Repeat("x", MaxID+1)},
+		"evt_0":   {"", `\x`, "\n", "\xc3"},
+		"orders":  {"\x01"},
+		`"local"`: {"local", `"a","id":"b"`, ` "b"`},
+		"null":    {"{}", "{,}"},
+		`"a"`:     {`"a" `, `"a","type":"b"`, `"a"},"more":{`, `"a","n":01`, "\"\xff\"", nested(maxDepth - 2), nested(maxDepth - 1)},
+	} {
+		for _, text := range replacements {
+			f.Add([]byte(strings.Replace(good, old, text, 1)))
+		}
+	}
+
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var c envelopeChecker
+		for _, data := range [][]byte{[]byte(good), data, data} {
+			e, err := ReadEnvelope(data)
+			if err == nil {
+				err = c.check(&e, data)
+			}
+			if _, want := CheckEnvelope(data); (err == nil) != (want == nil) {
+				t.Fatalf("%.200q: got %v, want %v", data, err, want)
+			}
+		}
+	})
+}
+
 func BenchmarkReadEnvelope(b *testing.B) {
 	data := envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"service.error","service":"auth"}`)
 	b.ReportAllocs()
