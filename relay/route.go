@@ -87,7 +87,12 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 			if err := r.serveDevice(w, req); err != nil {
 				refuse(w, req, err)
 			}
+		case req.URL.Path == protocol.RecoveryPath:
+			if err := r.serveRecovery(w, req); err != nil {
+				refuse(w, req, err)
+			}
 		case req.URL.Path == "/v1/limits":
+			w.Header().Set(protocol.RecoveryHeader, protocol.RecoveryPath)
 			w.Header().Set(admin.DeviceHeader, admin.DevicePath)
 			r.streams.ServeHTTP(w, req)
 		default:

@@ -54,6 +54,25 @@ type Folders interface {
 
 	// ResolveConflict deletes the conflict copy at path, or replaces the original with it.
 	ResolveConflict(dir, path string, keepCopy bool) error
+
+	// Coverage asks the relay which of this computer's folders the recovery file covers.
+	Coverage(ctx context.Context) (Coverage, error)
+
+	// UseRecoveryKey chooses a public key on this computer, and seals the keys of all its folders to
+	// it. That cannot be undone. The key must come from the user, never from the relay.
+	UseRecoveryKey(ctx context.Context, publicKey string) (Coverage, error)
+
+	// ReportRecoveryFileLost stops all sealing to the current recovery file for good. Call it before
+	// Move, which tells the folder's other computers.
+	ReportRecoveryFileLost(ctx context.Context) error
+
+	// SealedFolders lists the relay's folders that the recovery file at a path opens. With an error,
+	// it also returns those that it has found.
+	SealedFolders(ctx context.Context, recoveryFile string) ([]SealedFolder, error)
+
+	// JoinSealed joins a folder from SealedFolders without its passphrase. The user must have seen
+	// its creator and date. It creates dir, whose parent must exist.
+	JoinSealed(ctx context.Context, recoveryFile string, shown SealedFolder, dir string) error
 }
 
 // FolderDetails extends the released [console.Folder]. Its slices must not be modified.

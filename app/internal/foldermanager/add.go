@@ -12,6 +12,8 @@ import (
 
 	"hearth/app/internal/folderkey"
 	"hearth/app/internal/foldersync"
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -40,7 +42,10 @@ func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPrevie
 }
 
 // Add implements [console.Folders].
-func (m *Manager) Add(ctx context.Context, r console.FolderRequest) (err error) {
+func (m *Manager) Add(ctx context.Context, r console.FolderRequest) error { return m.add(ctx, r, nil) }
+
+// add takes the key from sealed, unless that is nil.
+func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder) (err error) {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	dir, err := m.checkLocation(r.Dir)
@@ -72,7 +77,7 @@ func (m *Manager) Add(ctx context.Context, r console.FolderRequest) (err error) 
 	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
 		return dirErr
 	}
-	if err = f.setUp(ctx, r); err == nil {
+	if err = f.setUp(ctx, r, sealed); err == nil {
 		err = m.save(folders)
 	}
 	if err == nil {
@@ -110,7 +115,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 	}
 
 	m.mu.Lock()
-	taken := slices.Clone(m.taken)
+	taken := append(slices.Clone(m.taken), recovery.Stream)
 	m.mu.Unlock()
 	for _, s := range streams {
 		taken = append(taken, baseName(s.Name))
@@ -128,7 +133,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 }
 
 // setUp creates or joins the stream, or continues after "hearth sync" or a move, and saves the key.
-func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
+func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder) error {
 	o := f.options
 	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join
@@ -136,7 +141,10 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
 	if err != nil {
 		return err
 	}
-	if strings.TrimSpace(r.Passphrase) == "" {
+	if sealed != nil {
+		o.Sealed = sealed
+		o.Confirm = func(foldersync.Preview) error { return nil } // JoinSealed has compared what the user saw
+	} else if strings.TrimSpace(r.Passphrase) == "" {
 		if known {
 			o.Key, _ = folderkey.Load(ctx, f.state) // the passphrase recovers it
 		}
@@ -167,7 +175,7 @@ func (f *folder) setUp(ctx context.Context, r console.FolderRequest) error {
 	case errors.Is(err, client.ErrNotFound):
 		return fmt.Errorf("this relay has no folder %q: use the name that Folders shows on the other computer, and connect both to the same relay", o.Stream)
 	case errors.Is(err, client.ErrWrongPassphrase) && generation(o.Stream) > 1:
-		return errors.New("wrong passphrase: this folder has moved to a new one. If that move was stopped, finish it first")
+		return fmt.Errorf("%w: this folder has moved to a new one. If that move was stopped, finish it first. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
 	case err != nil:
 		return err
 	}

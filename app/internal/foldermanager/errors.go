@@ -4,12 +4,16 @@ import (
 	"errors"
 
 	"hearth/app/internal/foldersync"
+	"hearth/internal/admin"
 	"hearth/relay/client"
 )
 
+const forgottenPassphrase = "If you have forgotten it, use the recovery file. If that does not open the folder, " +
+	"first choose the file on a computer that has the folder"
+
 // plainErrors replaces the messages that use the protocol's terms.
 var plainErrors = []plainError{
-	{client.ErrWrongPassphrase, "wrong passphrase"},
+	{client.ErrWrongPassphrase, "wrong passphrase. " + forgottenPassphrase},
 	{client.ErrQuota, "no storage left on the relay. Free up space, or raise the relay's quota"},
 	{client.ErrForbidden, "the relay refuses the folder: this device is revoked or may only read, or the folder was erased there"},
 	{client.ErrNotFound, "the relay no longer has the folder"},
@@ -30,6 +34,11 @@ type plainError struct {
 
 func (e plainError) Error() string { return e.message }
 func (e plainError) Unwrap() error { return e.err }
+
+// Is lets the window, which does not know package client, recognize a wrong passphrase.
+func (e plainError) Is(target error) bool {
+	return target == admin.ErrWrongPassphrase && errors.Is(e.err, client.ErrWrongPassphrase)
+}
 
 // reword returns err, which may be nil, with a message that speaks of folders.
 func reword(err error) error {

@@ -63,7 +63,8 @@ func (m *Manager) moveToNext(ctx context.Context, open *foldersync.Folder, passp
 	const attempts = 5
 	for range attempts {
 		err = open.Move(ctx, next, passphrase)
-		if !errors.Is(err, foldersync.ErrNameTaken) && !errors.Is(err, client.ErrForbidden) {
+		taken := errors.Is(err, foldersync.ErrNameTaken) || errors.Is(err, foldersync.ErrStaleMove)
+		if !taken && !errors.Is(err, client.ErrForbidden) {
 			break
 		}
 		next = nextGeneration(next)

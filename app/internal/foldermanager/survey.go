@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
 )
@@ -107,6 +108,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	if relay := m.relay(); relay.URL != "" {
 		streams, err = client.BlobStreams(ctx, relay)
 	}
+	streams = slices.DeleteFunc(streams, func(s client.BlobStream) bool { return s.Name == recovery.Stream })
 
 	old := m.listed.Swap(&streams)
 	if !slices.Equal(*old, streams) {

@@ -21,6 +21,7 @@ import (
 
 	"hearth/app/internal/appstate"
 	"hearth/internal/escape"
+	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/console"
 	"hearth/relay/durable"
@@ -51,6 +52,10 @@ type Options struct {
 	KDF        client.KDF // for a new stream
 	Format     int        // for a new stream: 1, 2, or 0 for the newest that the relay supports
 
+	// Sealed, if set, replaces Stream and the secrets. Unless Dir is empty, a join then needs a
+	// Confirm that shows the folder's creator and date.
+	Sealed *SealedFolder
+
 	MaxFileSize int64 // larger files are skipped and reported; 0 means as last time
 
 	// Computer returns the name for history and conflict copies. It is called before each pass.
@@ -73,6 +78,12 @@ func (o Options) withDefaults() Options {
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)
+	if o.Sealed != nil {
+		o.Stream = o.Sealed.Stream
+		o.Key = o.Sealed.key.Key
+		o.Passphrase = ""
+		o.Create = false
+	}
 	return o
 }
 
@@ -126,6 +137,7 @@ type Folder struct {
 	problems map[string]error // by path
 	status   Status
 	mass     massWatch
+	sealing  sealSchedule
 	disk     disk
 	reported time.Time // of the last progress report
 	cleaned  bool      // no temporary files are left over
@@ -170,6 +182,9 @@ func Check(o Options) (stream string, known bool, err error) {
 	saved, err := readState(state)
 	if errors.Is(err, ErrNotSynced) {
 		name, err := protocol.ParseName(cmp.Or(o.Stream, StreamName(dir)))
+		if name == recovery.Stream {
+			return "", false, errReserved
+		}
 		return string(name), false, err
 	}
 	if err != nil {
@@ -287,6 +302,10 @@ func (f *Folder) join(ctx context.Context) (err error) {
 		return err
 	}
 
+	if err := f.adoptSealed(ctx); err != nil {
+		return err
+	}
+
 	if err := f.confirmJoin(ctx); err != nil {
 		return err
 	}
@@ -342,6 +361,7 @@ func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err er
 	o.Exclusive = f.options.Exclusive
 
 	f.relay = relay
+	f.sealing = sealSchedule{} // the relay may have been restored, or the folder has moved
 	f.client, err = client.Open(ctx, o)
 	return err
 }

@@ -1,12 +1,15 @@
 package foldersync
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 
 	"hearth/app/internal/appstate"
+	"hearth/app/internal/config"
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
 	"hearth/relay/client"
@@ -15,6 +18,9 @@ import (
 
 // pinFile, in the state directory, holds the [remote.RunFile.Upstream] of the folder's relay.
 const pinFile = "upstream"
+
+// RelayFile, in the state directory, holds the [client.Relay] that the flags of "hearth sync" have chosen.
+const RelayFile = "relay.json"
 
 // ErrOtherRelay means that a link has started, ended or changed since the last sync.
 var ErrOtherRelay = errors.New("this computer now uses a different relay than the folder, or other data on it")
@@ -25,22 +31,71 @@ var ErrOtherRelay = errors.New("this computer now uses a different relay than th
 // either, because the token changes with the relay.
 func LocalRelay(data, state string) func() (client.Relay, error) {
 	return func() (client.Relay, error) {
-		run, err := remote.ReadRunFile(data)
+		relay, upstream, err := runningRelay(data)
 		if err != nil {
 			return client.Relay{}, err
-		}
-		if run == nil {
-			return client.Relay{}, fmt.Errorf("%w: no relay or link is running on %s", client.ErrUnavailable, data)
 		}
 		file := filepath.Join(state, pinFile)
 		pinned, err := durable.ReadFile(file)
 		if errors.Is(err, fs.ErrNotExist) {
-			err = durable.WriteFile(file, []byte(run.Upstream))
-		} else if err == nil && string(pinned) != run.Upstream {
+			err = durable.WriteFile(file, []byte(upstream))
+		} else if err == nil && string(pinned) != upstream {
 			err = ErrOtherRelay
 		}
-		return client.Relay{URL: run.URL, AccessKey: run.Token}, err
+		return relay, err
 	}
+}
+
+// runningRelay returns the relay or link that runs on a data folder, and its [remote.RunFile.Upstream].
+func runningRelay(data string) (relay client.Relay, upstream string, err error) {
+	run, err := remote.ReadRunFile(data)
+	if err != nil {
+		return client.Relay{}, "", err
+	}
+	if run == nil {
+		return client.Relay{}, "", fmt.Errorf("%w: no relay or link is running on %s", client.ErrUnavailable, data)
+	}
+	return client.Relay{URL: run.URL, AccessKey: run.Token}, run.Upstream, nil
+}
+
+// FindRelay returns an [Options.Relay] for the chosen URL, else for the relay or link of
+// [RelayFolder], else for the default port. It never falls back from a stopped relay to another one.
+func FindRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
+	folder := RelayFolder(data)
+	if chosen.URL != "" || !hasRunRelay(folder) {
+		return func() (client.Relay, error) { return chosen, nil }
+	}
+	return func() (client.Relay, error) {
+		relay, err := LocalRelay(folder, state)()
+		relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
+		return relay, err
+	}
+}
+
+// RelayFolder returns data, unless a relay or link has run only on the default data folder.
+func RelayFolder(data string) string {
+	if !hasRunRelay(data) && hasRunRelay(config.DefaultFolder()) {
+		return config.DefaultFolder()
+	}
+	return data
+}
+
+func hasRunRelay(folder string) bool {
+	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
+	return err == nil
+}
+
+// relay returns the relay with which the folder syncs.
+func (r Remembered) relay(data string) (client.Relay, error) {
+	var chosen client.Relay
+	err := appstate.ReadJSON(r.state, RelayFile, &chosen)
+	if errors.Is(err, fs.ErrNotExist) { // only the window has synced it
+		return LocalRelay(data, r.state)()
+	}
+	if err != nil {
+		return client.Relay{}, err
+	}
+	return FindRelay(chosen, data, r.state)()
 }
 
 // DeviceName returns an [Options.Computer] for the name that the relay on a data folder has in

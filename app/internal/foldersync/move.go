@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/app/internal/appstate"
+	"hearth/internal/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -19,6 +20,9 @@ const maxAttempts = 50
 
 // ErrNameTaken means that the target of a move exists and has another passphrase.
 var ErrNameTaken = errors.New("exists and has another passphrase; choose a new name")
+
+// ErrStaleMove means that the target of a move is left from before a recovery file was reported lost.
+var ErrStaleMove = errors.New("is left from a move that began before the recovery file was reported lost; choose a new name")
 
 var (
 	errBusy        = errors.New("other computers keep changing the folder; try again later")
@@ -31,6 +35,9 @@ var (
 func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	if _, err := protocol.ParseName(name); err != nil {
 		return err
+	}
+	if name == recovery.Stream {
+		return errReserved
 	}
 	if name == f.options.Stream {
 		return fmt.Errorf("the folder already uses the stream %q; choose a new name", name)
@@ -147,10 +154,27 @@ func (f *Folder) openTarget(ctx context.Context, from, name, passphrase string, 
 	if err == nil && (first.Start == nil || !slices.Contains(first.Start.From, from)) {
 		err = fmt.Errorf("%q on the relay %w", name, errOtherFolder)
 	}
+	if err == nil {
+		err = f.adoptLost(name, first.Start, create)
+	}
 	if err != nil {
 		return nil, errors.Join(err, target.Close())
 	}
 	return target, nil
+}
+
+// adoptLost remembers the lost recovery files that the target of a move names. If this computer
+// makes the move, the target must name all that it knows, or other computers would seal to them.
+func (f *Folder) adoptLost(name string, s *start, moving bool) error {
+	lost, err := addLost(f.options.Data, s.Lost)
+	if err != nil {
+		return err
+	}
+
+	if moving && slices.ContainsFunc(lost, func(h hash) bool { return !slices.Contains(s.Lost, h) }) {
+		return fmt.Errorf("the stream %q %w", name, ErrStaleMove)
+	}
+	return nil
 }
 
 // nextStart returns the start entry of a stream that continues the folder's.
@@ -164,6 +188,11 @@ func (f *Folder) nextStart(ctx context.Context) (entry, error) {
 	s := &start{From: []string{f.options.Stream}}
 	if f.db.start != nil {
 		s.From = append(s.From, f.db.start.From...)
+		s.Lost = f.db.start.Lost
+	}
+
+	if s.Lost, err = addLost(f.options.Data, s.Lost); err != nil {
+		return entry{}, err
 	}
 	return entry{format: format2, Start: s, Keys: keys}, nil
 }

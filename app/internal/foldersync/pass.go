@@ -53,6 +53,8 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return err
 	}
 
+	f.sealIfDue(ctx) // before a first upload, which can take days
+
 	p := &pass{Folder: f, replica: f.newReplica(), watch: watch, dirty: dirty, computer: f.options.computer(), uploadLimit: MaxFileSizeLimit}
 	for i := range maxRounds {
 		again, err := p.runRound(ctx)
@@ -67,6 +69,8 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 			break
 		}
 	}
+
+	f.sealIfDue(ctx) // after a reset
 
 	if err := f.findMassChanges(); err != nil {
 		return err

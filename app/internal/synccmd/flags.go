@@ -3,12 +3,9 @@ package synccmd
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io/fs"
-	"os"
-	"path/filepath"
 
 	"hearth/app/internal/appstate"
 	"hearth/app/internal/config"
@@ -17,9 +14,6 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
 )
-
-// relayFile remembers the relay flags in a folder's state directory.
-const relayFile = "relay.json"
 
 // localRelay is the value of --relay that selects the default again.
 const localRelay = "local"
@@ -46,7 +40,7 @@ type session struct {
 
 func (f Flags) load(data, dir string) (s *session, err error) {
 	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
-	if err := appstate.ReadJSON(s.state, relayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := appstate.ReadJSON(s.state, foldersync.RelayFile, &s.chosen); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	switch f.Relay {
@@ -61,8 +55,8 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 			return nil, err
 		}
 	}
-	s.Computer = foldersync.DeviceName(relayFolder(data))
-	s.Relay = findRelay(s.chosen, data, s.state)
+	s.Computer = foldersync.DeviceName(foldersync.RelayFolder(data))
+	s.Relay = foldersync.FindRelay(s.chosen, data, s.state)
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
 		s.filePassphrase = s.Passphrase
@@ -70,39 +64,14 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 	return s, err
 }
 
-// findRelay uses the chosen URL, else the relay or link of [relayFolder], else the default
-// port. It never falls back from a stopped relay to another one.
-func findRelay(chosen client.Relay, data, state string) func() (client.Relay, error) {
-	folder := relayFolder(data)
-	if chosen.URL != "" || !hasRunRelay(folder) {
-		return func() (client.Relay, error) { return chosen, nil }
-	}
-	return func() (client.Relay, error) {
-		relay, err := foldersync.LocalRelay(folder, state)()
-		relay.AccessKey = cmp.Or(chosen.AccessKey, relay.AccessKey)
-		return relay, err
-	}
-}
-
-// relayFolder returns data, unless a relay or link has run only on the default data folder.
-func relayFolder(data string) string {
-	if !hasRunRelay(data) && hasRunRelay(config.DefaultFolder()) {
-		return config.DefaultFolder()
-	}
-	return data
-}
-
-func hasRunRelay(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, "hearth.lock"))
-	return err == nil
-}
+func relayFolder(data string) string { return foldersync.RelayFolder(data) }
 
 // save remembers the relay and the stream's key, so that later runs need no flags.
 func (s *session) save(ctx context.Context, key []byte) (err error) {
 	if !bytes.Equal(key, s.Key) {
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
-	return errors.Join(err, appstate.WriteJSON(s.state, relayFile, s.chosen))
+	return errors.Join(err, appstate.WriteJSON(s.state, foldersync.RelayFile, s.chosen))
 }
 
 const (
