@@ -12,6 +12,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 const (
@@ -55,23 +57,18 @@ func (p Policy) Periodic() bool { return p.Weekly > 0 || p.Monthly > 0 }
 
 // String returns text such as "the last 7" or "7 days, 4 weeks and 12 months".
 func (p Policy) String() string {
-	days, weeks, months := count(p.Keep, "day"), count(p.Weekly, "week"), count(p.Monthly, "month")
-	switch {
-	case !p.Periodic():
+	if !p.Periodic() {
 		return fmt.Sprintf("the last %d", p.Keep)
-	case p.Monthly == 0:
-		return days + " and " + weeks
-	case p.Weekly == 0:
-		return days + " and " + months
 	}
-	return days + ", " + weeks + " and " + months
-}
 
-func count(n int, unit string) string {
-	if n == 1 {
-		return "1 " + unit
+	parts := []string{english.Plural(p.Keep, "day", "")}
+	if p.Weekly > 0 {
+		parts = append(parts, english.Plural(p.Weekly, "week", ""))
 	}
-	return fmt.Sprintf("%d %ss", n, unit)
+	if p.Monthly > 0 {
+		parts = append(parts, english.Plural(p.Monthly, "month", ""))
+	}
+	return english.WordSeries(parts, "and")
 }
 
 // Backup is the part of a backup that a policy reads.
@@ -157,20 +154,22 @@ func (t tier) keeps(backups []Backup, i int, later []int) bool {
 
 	b, newest := backups[i], backups[0]
 	own := t.period(b.Made.Unix())
-	current := t.period(newest.Made.Unix())
 	age := t.period(newest.Made.Unix()-(newest.Skew-b.Skew)) - own
 	if len(later) >= t.count && age >= int64(t.count) {
 		return false
 	}
 
-	passed := make(map[int64]bool)
-	for _, j := range later {
+	// Count the periods since its own, except those from which the clock has gone back.
+	var passed int
+	next := t.period(newest.Made.Unix()) + 1
+	for _, j := range slices.Backward(later) {
 		period := t.period(backups[j].Made.Unix())
-		if own < period && period <= current {
-			passed[period] = true
+		if own < period && period < next {
+			passed++
+			next = period
 		}
 	}
-	return len(passed) < t.count+spare
+	return passed < t.count+spare
 }
 
 // NextSkew returns the skew of a backup that follows the given ones, newest first: the sum, in
