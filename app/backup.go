@@ -20,11 +20,14 @@ import (
 
 type backupCommand struct {
 	config.FolderFlag
-	Folder      string         `arg:"" optional:"" name:"folder" type:"path" help:"Destination: a folder, or s3://BUCKET/PREFIX (default: the saved backup folder, initially backups in the data folder)."`
-	Every       *time.Duration `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME"`
-	Keep        *int           `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
-	Recipient   *string        `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
-	Incremental *bool          `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
+	Folder      string            `arg:"" optional:"" name:"folder" type:"path" help:"Destination: a folder, or s3://BUCKET/PREFIX (default: the saved backup folder, initially backups in the data folder)."`
+	Every       *time.Duration    `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME" type:"interval"`
+	At          *config.TimeOfDay `help:"Schedule backups at this time of day on the relay: daily, or at an interval of whole days. With off, the interval counts from the last backup." placeholder:"HH:MM"`
+	Keep        *int              `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
+	KeepWeekly  *int              `help:"Also keep the first backup of this many weeks, such as 4." placeholder:"NUMBER"`
+	KeepMonthly *int              `help:"Also keep the first backup of this many months, such as 12." placeholder:"NUMBER"`
+	Recipient   *string           `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
+	Incremental *bool             `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
 	bucketFlags
 	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE"`
 	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
@@ -37,7 +40,9 @@ type backupCommand struct {
 func (backupCommand) Help() string {
 	return `Writes a backup to one timestamped file. The file is read back and verified before older backups are deleted. A running relay keeps serving meanwhile; the data of a stopped relay is read directly. On an administrator's computer, the folder is an absolute path on the relay.
 
---every, --keep, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+--every, --at, the --keep flags, --recipient and --incremental are saved as settings, together with the folder. The folder must exist. Hearth puts a marker file in it to detect an unmounted share. To set up a folder again, such as after replacing its disk, pass it with one of these flags.
+
+With --keep-weekly or --keep-monthly, the first backup of each of --keep days stays too, so many backups in one day replace no earlier day. The current day, week and month count. A backup that is missed at the time of --at runs as soon as possible, and moves no later one.
 
 A backup only replaces backups that the relay's data continues. Those of a lost database, and those that are newer than a restored backup, stay until you restore one or pass --delete-others. In a folder that another copy of the relay owns, a backup replaces none; see "hearth takeover".
 
@@ -54,6 +59,7 @@ Examples:
   hearth backup
   hearth backup /media/stick
   hearth backup --every 24h --incremental /mnt/nas/hearth
+  hearth backup --at 03:00 --keep-weekly 4 --keep-monthly 12 /mnt/nas/hearth
   hearth backup --every 24h --keep 14 --recipient age1… /mnt/nas/hearth
   hearth backup --every 24h --recipient age1… --endpoint https://s3.example.com s3://my-bucket/hearth`
 }
@@ -106,7 +112,10 @@ func folderOnRelay(ctx context.Context, data, folder string) (string, error) {
 
 // change returns the settings that the flags give.
 func (c backupCommand) change() console.BackupChange {
-	return console.BackupChange{BackupEvery: c.Every, BackupKeep: c.Keep, BackupRecipient: c.Recipient, BackupIncremental: c.Incremental}
+	return console.BackupChange{
+		BackupEvery: c.Every, BackupAt: (*string)(c.At), BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly,
+		BackupRecipient: c.Recipient, BackupIncremental: c.Incremental,
+	}
 }
 
 func (c backupCommand) backUp(ctx context.Context, o admin.Owner, out io.Writer) error {
@@ -185,14 +194,6 @@ func printBackupJSON(out io.Writer, all console.Backups, created *console.Backup
 		result.Made = new(consolehttp.BackupOf(*created))
 	}
 	return terminal.PrintJSON(out, result)
-}
-
-func printSchedule(t io.Writer, all console.Backups) {
-	if all.Every > 0 {
-		fmt.Fprintf(t, "schedule\tevery %v to %s, keeping the last %d\n", config.Interval(all.Every), terminal.Printable(all.Folder), all.Keep)
-	} else {
-		fmt.Fprintln(t, "schedule\tnone; use --every 24h for daily backups")
-	}
 }
 
 // printOthers mentions the backups that are not pruned. argument selects their place in a command.

@@ -79,13 +79,17 @@ func (c backupCommand) backUpOffsite(ctx context.Context, o admin.Owner, out io.
 		return c.printOffsite(ctx, out, o, b, nil)
 	}
 
-	change := admin.OffsiteChange{Every: c.Every, Keep: c.Keep, Limit: (*int64)(c.Limit), Recipient: c.Recipient}
+	change := admin.OffsiteChange{
+		Every: c.Every, At: (*string)(c.At), Keep: c.Keep, KeepWeekly: c.KeepWeekly, KeepMonthly: c.KeepMonthly,
+		Limit: (*int64)(c.Limit), Recipient: c.Recipient,
+	}
 	turnOff := c.Every != nil && *c.Every == 0
 	if change != (admin.OffsiteChange{}) {
 		if !turnOff || b.URL != before.Bucket.URL { // an unreachable bucket can be turned off
 			change.Bucket = &b
 		}
-		change.KeyOnce = *cmp.Or(c.Every, &before.Backups.Every) == 0
+		scheduled := *cmp.Or(c.Every, &before.Backups.Every) != 0 || c.At != nil && *c.At != ""
+		change.KeyOnce = !scheduled
 		if err := o.ChangeOffsite(ctx, change); err != nil {
 			return err
 		}

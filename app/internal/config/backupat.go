@@ -10,6 +10,15 @@ import (
 	"hearth/relay/backup"
 )
 
+// TimeOfDay is the value of a flag such as --at. It is empty for "off".
+type TimeOfDay string
+
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (t *TimeOfDay) UnmarshalText(text []byte) error {
+	*t = TimeOfDay(cleanAt(string(text)))
+	return checkBackupAt(string(*t))
+}
+
 // cleanAt writes a time of day as "03:00", and "off" as "". It leaves other text for checkBackupAt.
 func cleanAt(text string) string {
 	const layout = "15:04"

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"hearth/app/internal/config"
+	"hearth/app/internal/terminal"
+	"hearth/internal/admin"
+	"hearth/internal/retention"
+	"hearth/relay/console"
+)
+
+// printSchedule prints a plan, and why its backups are kept.
+func printSchedule(t io.Writer, all console.Backups) {
+	policy := admin.RetentionOf(all)
+	if all.Every > 0 {
+		fmt.Fprintf(t, "schedule\t%s to %s, keeping %v\n", config.FormatSchedule(all.Every, all.At), terminal.Printable(all.Folder), policy)
+	} else {
+		fmt.Fprintln(t, "schedule\tnone; use --every 24h or --at 03:00 for daily backups")
+	}
+
+	if !policy.Periodic() || len(all.Kept) == 0 {
+		return
+	}
+	if all.Every == 0 {
+		fmt.Fprintf(t, "keeping\t%v\n", policy)
+	}
+	fmt.Fprintf(t, "backups\t%s; the oldest is from %s\n", countReasons(all.Kept), terminal.FormatTime(all.Kept[len(all.Kept)-1].Made))
+}
+
+// countReasons returns text such as "6 daily, 3 weekly, 12 monthly".
+func countReasons(kept []console.Backup) string {
+	counts := make(map[retention.Reason]int)
+	for _, b := range kept {
+		counts[retention.Reason(b.Reason)]++
+	}
+
+	var parts []string
+	for _, reason := range []retention.Reason{retention.Recent, retention.Daily, retention.Weekly, retention.Monthly} {
+		if n := counts[reason]; n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, reason))
+		}
+	}
+	if n := counts[""]; n > 0 {
+		parts = append(parts, fmt.Sprintf("%d beyond the plan", n))
+	}
+	return strings.Join(parts, ", ")
+}
