@@ -68,6 +68,9 @@ type CleanupPlan struct {
 	FreesAge int64                 // the part of Frees that the period alone frees
 	Deleted  []console.FileVersion // files that can be purged, largest first
 
+	// BackupExpiry says in sentences how long backups keep the removed data.
+	BackupExpiry string
+
 	// Run removes what the plan describes, except for what has become needed since. It returns
 	// the number of bytes freed.
 	Run func(ctx context.Context, progress func(done, total uint64)) (int64, error)

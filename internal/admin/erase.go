@@ -37,6 +37,9 @@ type Erasure struct {
 	OffsiteBackups []string `json:"offsite_backups,omitempty"`
 	BeforeRestore  []string `json:"before_restore,omitempty"`
 
+	// BackupExpiry says in sentences how long backups keep the stream. Earlier versions leave it empty.
+	BackupExpiry string `json:"backup_expiry,omitempty"`
+
 	// LinkedDatabase is the file that the database links to, if any. A copy of the data folder shares it.
 	LinkedDatabase string `json:"linked_database,omitempty"`
 }
@@ -67,6 +70,9 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	add("Hooks that stop working", e.Hooks)
 	add("Backups in "+e.BackupFolder+" that still hold it", e.Backups)
 	add("Off-site backups that still hold it", e.OffsiteBackups)
+	if e.BackupExpiry != "" {
+		lines = append(lines, e.BackupExpiry)
+	}
 	add("Data from before a restore that still holds it", e.BeforeRestore)
 	if len(e.BeforeRestore) > 0 {
 		lines = append(lines, "That data keeps the entries, but loses the stored files.")

@@ -1,9 +1,20 @@
 package admin
 
 import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize/english"
+
+	"hearth/internal/input"
 	"hearth/internal/retention"
 	"hearth/relay/console"
 )
+
+// UnknownExpiry replaces the result of [DescribeExpiry] on a computer that cannot read the plans.
+const UnknownExpiry = "Backups keep the data until they expire, which can take years. This computer cannot read the relay's backup plans."
 
 // RetentionOf returns the policy of a backup plan.
 func RetentionOf(b console.Backups) retention.Policy {
@@ -18,4 +29,61 @@ func SelectBackups(p retention.Policy, kept []console.Backup) []retention.Reason
 		backups[i] = retention.Backup{Made: b.Made, Skew: b.Skew, Incomplete: b.LostBlobs > 0 || len(b.Lacking) > 0}
 	}
 	return p.Select(backups)
+}
+
+// DescribeExpiry says in sentences how long the backups in the folder and in the bucket keep data
+// that the relay deletes now.
+func DescribeExpiry(folder, offsite console.Backups) string {
+	var sentences []string
+	var ages bool
+	add := func(subject string, b console.Backups) {
+		if len(b.Kept) == 0 && b.Failed == "" && !b.Running { // after a failure, the list may be missing
+			return
+		}
+
+		policy := RetentionOf(b)
+		if b.Every == 0 && !policy.Periodic() {
+			sentences = append(sentences, fmt.Sprintf("%s keep the data until you have made %d more.", subject, b.Keep))
+			return
+		}
+		sentences = append(sentences, fmt.Sprintf("%s keep the data for up to %s.", subject, longestAge(policy, b.Every)))
+		ages = true
+	}
+	add("Backups", folder)
+	add("Off-site backups", offsite)
+
+	if ages {
+		sentences = append(sentences, "Pauses between backups extend that.")
+	}
+	if len(folder.Others)+len(offsite.Others) > 0 {
+		sentences = append(sentences, "Backups from before a restore or a lost database stay until you delete them.")
+	}
+	if len(sentences) == 0 {
+		return "The relay lists no backup that keeps the data."
+	}
+	return strings.Join(sentences, " ")
+}
+
+// longestAge returns the age at which a backup is deleted at the latest, such as "12 months".
+func longestAge(p retention.Policy, every time.Duration) string {
+	const day = 24 * time.Hour
+
+	if p.Periodic() {
+		every = max(every, day)
+	}
+
+	// These are floats, because a thousand years overflow a Duration.
+	days := float64(p.Keep) * every.Hours() / 24
+	weeks := float64(p.Weekly) * max(7, every.Hours()/24)
+	months := float64(p.Monthly) * max(365.25/12, every.Hours()/24)
+	switch longest := max(days, weeks, months); {
+	case longest < 2:
+		return input.FormatDuration(time.Duration(p.Keep) * every)
+	case longest == months && every <= 31*day:
+		return english.Plural(p.Monthly, "month", "")
+	case longest == weeks && every <= 7*day:
+		return english.Plural(p.Weekly, "week", "")
+	default:
+		return fmt.Sprintf("%.0f days", math.Ceil(longest))
+	}
 }

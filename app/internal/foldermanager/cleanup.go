@@ -44,7 +44,7 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 			}
 		}
 
-		result = admin.CleanupPlan{CleanupEffect: plan.CleanupEffect, FreesAge: byAge.Frees}
+		result = admin.CleanupPlan{CleanupEffect: plan.CleanupEffect, FreesAge: byAge.Frees, BackupExpiry: c.BackupExpiry(ctx)}
 		result.Run = func(ctx context.Context, progress func(done, total uint64)) (int64, error) {
 			return m.runCleanup(ctx, dir, plan, progress)
 		}

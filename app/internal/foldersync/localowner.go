@@ -117,6 +117,21 @@ func findSpace(ctx context.Context, owner admin.Owner, o Options) (string, error
 	return "", fmt.Errorf("%w, and the relay here does not hold the folder %q as it was last synced", ErrNotOwner, m.Stream)
 }
 
+// BackupExpiry says in sentences how long the relay's backups keep what the clean-up removes.
+func (c *Cleanup) BackupExpiry(ctx context.Context) string {
+	l, ok := c.owner.(localOwner)
+	if !ok {
+		return admin.UnknownExpiry
+	}
+
+	folder, folderErr := l.owner.Backups(ctx)
+	offsite, offsiteErr := l.owner.Offsite(ctx)
+	if folderErr != nil || offsiteErr != nil {
+		return admin.UnknownExpiry
+	}
+	return admin.DescribeExpiry(folder, offsite.Backups)
+}
+
 // localOwner implements [Owner] for one space.
 type localOwner struct {
 	owner admin.Owner

@@ -122,6 +122,9 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 		}
 	}
 	c.printPlan(out, plan.CleanupEffect, policy.Marked)
+	if plan.Removes() {
+		fmt.Fprintln(out, cleanup.BackupExpiry(ctx))
+	}
 
 	if c.DryRun || !plan.Removes() && !c.Weekly && !c.Yes {
 		return nil

@@ -50,7 +50,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 				terminal.FormatTime(m.Time), terminal.Printable(m.Computer), m.Deleted+m.Changed, m.Number, m.Removed)
 		}
 	}
-	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone. Backups keep the data until they expire.\n", formatSize(plan.Frees))
+	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone.\n", formatSize(plan.Frees))
 }
 
 func printPurge(out io.Writer, plan admin.CleanupEffect) {

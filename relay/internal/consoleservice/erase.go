@@ -61,6 +61,7 @@ func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (
 	}
 	e.Backups = holding(backups)
 	e.OffsiteBackups = holding(sv.offsite.State())
+	e.BackupExpiry = admin.DescribeExpiry(toBackups(backups), toBackups(sv.offsite.State()))
 
 	err = sv.addUsers(ctx, ref, &e)
 	return e, err

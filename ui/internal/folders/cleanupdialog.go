@@ -221,7 +221,7 @@ func (d *cleanupDialog) showPlan(plan admin.CleanupPlan) {
 	d.giveUp.Hidden = plan.Lost == 0
 	d.lostText.SetOrHide(describeLost(plan.CleanupEffect, d.giveUp.Checked))
 	d.warning.SetOrHide(describeMassChanges(plan.MassChanges))
-	d.caveats.Set(describeCaveats(plan.CleanupEffect, d.deleted.unselected(plan.Paths)))
+	d.caveats.Set(describeCaveats(plan, d.deleted.unselected(plan.Paths)))
 
 	d.showButton()
 	d.showError(nil)

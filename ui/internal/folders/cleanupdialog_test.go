@@ -24,7 +24,7 @@ func (m *fakeManager) SetWeeklyPeriod(_ string, keep *time.Duration) error {
 
 func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPolicy) (admin.CleanupPlan, error) {
 	now := time.Date(2026, 6, 30, 12, 0, 0, 0, time.Local)
-	plan := admin.CleanupPlan{Deleted: m.deleted}
+	plan := admin.CleanupPlan{Deleted: m.deleted, BackupExpiry: "Backups keep the data for up to 12 months."}
 	plan.CleanupEffect = admin.CleanupEffect{History: 11e9, Purged: len(p.Purge), Emptied: slices.Clone(p.Purge), Lost: m.lost, Marked: m.marked}
 	if p.Keep != nil {
 		plan.Before = now.Add(-*p.Keep)
@@ -82,7 +82,7 @@ func (s fixture) tick(label string) {
 func TestFreeUpSpace(t *testing.T) {
 	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
 	s.chooseMore("Free up space…")
-	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep")
+	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep the data for up to 12 months.")
 	s.TapDialog("Save") // disabled: nothing has changed
 
 	s.choosePeriod("90 days")

@@ -80,8 +80,8 @@ func describeMassChanges(changes []admin.MassChangeLoss) string {
 }
 
 // describeCaveats says what a purge leaves, and what it removes besides the selected files.
-func describeCaveats(plan admin.CleanupEffect, unselected []string) string {
-	text := "Backups keep the data until they expire."
+func describeCaveats(plan admin.CleanupPlan, unselected []string) string {
+	text := plan.BackupExpiry
 	if plan.Protected > 0 {
 		text += " " + size(plan.Protected) + " stay until you delete the before-restore folders in the relay’s data folder."
 	}
