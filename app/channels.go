@@ -25,11 +25,11 @@ type channelsCommand struct {
 
 // Help returns the detailed help text.
 func (channelsCommand) Help() string {
-	return `A channel sends the alerts of rules to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown. The relay may be running or stopped.
+	return `A channel sends the alerts of rules and Hearth's own problems to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown. The relay may be running or stopped.
 
 Examples:
 
-  hearth channels add phone https://ntfy.sh/TOPIC --problems
+  hearth channels add phone https://ntfy.sh/TOPIC
   hearth channels add tablet 'http://nas.local:8080/message?token=TOKEN'
   hearth channels add phone      # asks for the URL, so the shell's history omits it
   hearth channels test phone
@@ -42,7 +42,7 @@ type channelsAddCommand struct {
 	URL       string `arg:"" optional:"" default:"-" help:"The server with the ntfy topic or the Gotify token (default: ask, or read standard input)."`
 	Type      string `help:"ntfy or gotify (default: gotify for a URL with ?token= or /message, otherwise ntfy)." enum:"ntfy,gotify," default:"" placeholder:"TYPE"`
 	TokenFile string `help:"File with the token; - asks, or reads standard input." type:"path" placeholder:"FILE"`
-	Problems  *bool  `help:"Also send Hearth's own problems, such as a failed backup." negatable:""`
+	Problems  *bool  `help:"Also send Hearth's own problems, such as a failed backup (default for a new channel)." negatable:""`
 	JSON      bool   `help:"Print JSON."`
 }
 
@@ -59,7 +59,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 
-		request.Problems = before.Problems
+		request.Problems = before.Problems || !exists
 		if c.Problems != nil {
 			request.Problems = *c.Problems
 		}

@@ -81,9 +81,9 @@ func subscriptionLink(server, topic string) string {
 	return link.String()
 }
 
-// Request returns the form's channel, without a name.
+// Request returns the form's channel, without a name. It also gets Hearth's own problems.
 func (f *Form) Request() console.ChannelRequest {
-	return console.ChannelRequest{Type: console.ChannelNtfy, URL: f.server.Text, Topic: f.topic}
+	return console.ChannelRequest{Type: console.ChannelNtfy, URL: f.server.Text, Topic: f.topic, Problems: true}
 }
 
 // Save adds a channel under the first free name of "phone", "phone 2" and so on.

@@ -25,7 +25,7 @@ func (t *alertsPage) editChannel(c console.Channel) {
 	token, _ := f.addEntry("Token", "")
 	token.Password = true
 	problems := widgets.NewCheck("Also send Hearth's own problems, such as a failed backup", func(bool) {})
-	problems.Checked = c.Problems
+	problems.Checked = c.Problems || c.Name == ""
 	f.page.Add(problems)
 
 	service.OnChanged = widgets.GuardArg(func(string) {
