@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -22,7 +23,7 @@ type statusCommand struct {
 
 // Help returns the detailed help text.
 func (statusCommand) Help() string {
-	return `Shows whether a relay is running on the data folder, its addresses and how much it stores. The data of a stopped relay is not modified.
+	return `Shows whether a relay is running on the data folder, its addresses, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
 
 Examples:
 
@@ -37,6 +38,9 @@ type statusJSON struct {
 	PID     int    `json:"pid,omitempty"`
 	Held    int    `json:"held_runs,omitempty"` // up to maxHeldRuns
 	consolehttp.Overview
+
+	// Protection is nil for a relay of an earlier version.
+	Protection *admin.Protection `json:"protection,omitempty"`
 }
 
 // maxHeldRuns caps the count of held runs; the advice is the same for any number.
@@ -75,8 +79,13 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 		o, err := owner.Overview(ctx)
 		state.Overview = consolehttp.OverviewOf(o)
 		state.Running = !o.Started.IsZero()
-		if err != nil || !state.Running {
+		if err != nil {
 			return err
+		}
+
+		state.Protection = readProtection(ctx, owner)
+		if !state.Running {
+			return nil
 		}
 
 		held, err := owner.RuleRuns(ctx, console.RunQuery{Held: true, Limit: maxHeldRuns})
@@ -101,6 +110,28 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 		return nil, err
 	}
 	return state, nil
+}
+
+// readProtection returns nil if the relay does not report its protection. A failure, as from
+// invalid settings, must not hide the rest of the status.
+func readProtection(ctx context.Context, owner admin.Owner) *admin.Protection {
+	p, err := owner.Protection(ctx, admin.ProtectionQuery{Recheck: true})
+	switch {
+	case errors.Is(err, admin.ErrUnsupported) || errors.Is(err, console.ErrNotFound):
+		return nil
+	case err != nil:
+		return &admin.Protection{State: admin.ProtectionUnavailable, Summary: fmt.Sprintf("Not known: %v.", err)}
+	}
+	return &p
+}
+
+// uncoveredAdvice returns the ways to cover the folders of p.
+func uncoveredAdvice(p admin.Protection) string {
+	cover := "Run hearth recovery add FILE on a computer that has the folder."
+	if !p.HasRecoveryKey {
+		cover = "Run hearth recovery create FILE, then hearth recovery add FILE on each other computer that has folders."
+	}
+	return "A backup brings such a folder back only with its passphrase. " + cover + " To rely on the passphrase, run hearth recovery decline."
 }
 
 func printStatus(out io.Writer, state *statusJSON) error {
@@ -128,6 +159,12 @@ func printStatus(out io.Writer, state *statusJSON) error {
 		line("refused", "%d since start", o.Refused)
 	} else {
 		line("relay", "not running")
+	}
+	if p := state.Protection; p != nil {
+		line("protection", "%s", terminal.Printable(strings.TrimSpace(p.Summary+" "+p.Advice)))
+		if len(p.Uncovered) > 0 {
+			line("not covered", "%s", terminal.Printable(p.UncoveredSummary()+" "+uncoveredAdvice(*p)))
+		}
 	}
 	if o.Problem != "" {
 		line("problem", "%s", terminal.Printable(o.Problem))

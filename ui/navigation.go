@@ -43,6 +43,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.folders.Follow(l)
 	case shell.RepairBlobs:
 		shell.ShowRepair(v.env, v.window)
+	case shell.DeclineRecovery:
+		v.declineRecovery()
 	case shell.ToLog:
 		v.showScreen(v.settings)
 		v.settings.ShowTab(settings.LogTab)

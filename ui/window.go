@@ -63,6 +63,9 @@ type mainWindow struct {
 	automationStatus automationStatus // the poller's latest result
 	inbox            overview.Inbox
 
+	protection *admin.Protection // nil for an older relay
+	rechecked  time.Time         // see loadProtection
+
 	desktop     *desktopIntegration // nil until attachDesktop
 	staleThemes staleThemes
 	slot        *fyne.Container
@@ -260,6 +263,7 @@ func (v *mainWindow) loadRelay(ctx context.Context, withRefusals bool) func() {
 	}
 	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, o) })
 	add(v.loadInbox)
+	add(v.loadProtection)
 	add(v.network.Load)
 
 	return func() {
@@ -356,6 +360,7 @@ func (v *mainWindow) updateIssues() {
 	switch {
 	case v.reachable:
 		health.Overview = v.status
+		health.Protection = v.protection
 		health.HasData = v.hasData
 		health.UnseenRefusals = v.refusals.Unseen()
 		health.NewestRefusal = v.refusals.NewestUnseen()

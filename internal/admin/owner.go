@@ -78,6 +78,7 @@ type Inbox interface {
 type Reader interface {
 	console.Relay
 	Buckets
+	Protector
 
 	Keys(ctx context.Context) ([]console.Key, error)
 	ListHooks(ctx context.Context) ([]console.Hook, error)

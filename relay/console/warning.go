@@ -11,6 +11,7 @@ type Warning struct {
 const (
 	WarningAlertsWaiting     = "alerts_waiting"     // a channel has not accepted alerts yet
 	WarningAlertsUndelivered = "alerts_undelivered" // the relay gave up on alerts
+	WarningBackupOverdue     = "backup_overdue"     // the newest backup of a destination is too old
 	WarningBlobsAtRisk       = "blobs_at_risk"      // the bucket with the blobs archives or expires them
 	WarningBlobsLeft         = "blobs_left"         // a restore removed a stream and kept its blobs
 	WarningBlobsLost         = "blobs_lost"         // blobs are missing or corrupt

@@ -123,6 +123,14 @@ func (r *stoppedReader) Backups(ctx context.Context) (console.Backups, error) {
 	return r.data.Backups(ctx)
 }
 
+// Protection implements [admin.Owner].
+func (r *stoppedReader) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
+	if err := r.loadBackupPlan(); err != nil {
+		return admin.Protection{}, err
+	}
+	return r.data.Protection(ctx, q)
+}
+
 // BackUp implements [admin.Owner].
 func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {

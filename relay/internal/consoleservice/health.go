@@ -22,9 +22,6 @@ const (
 
 	// stalledAfter is when a running check becomes a problem. A disk spins up sooner.
 	stalledAfter = time.Minute
-
-	// maxSystemStreams is the number of streams above which some must hold user data.
-	maxSystemStreams = 16
 )
 
 const storageFailing = "The relay's storage is failing."
@@ -33,6 +30,7 @@ const storageFailing = "The relay's storage is failing."
 var warningSummaries = map[string]string{
 	console.WarningAlertsWaiting:     "Some alerts cannot be delivered yet.",
 	console.WarningAlertsUndelivered: "Some alerts were not delivered.",
+	console.WarningBackupOverdue:     "A backup is overdue.",
 	console.WarningBlobsAtRisk:       "The relay's bucket archives or deletes stored files.",
 	console.WarningBlobsLeft:         "A restore left unused files on the relay.",
 	console.WarningBlobsLost:         "Some stored files are missing or corrupt.",
@@ -59,10 +57,9 @@ func (svc *Service) Health(ctx context.Context, owner console.Relay, failure err
 	}
 
 	// A failing database is reported above.
-	streams, _ := svc.Streams(ctx, console.StreamRef{}, maxSystemStreams+1)
+	hasData, _ := svc.hasData(ctx)
 	deadLetters, _ := svc.DeadLetters(ctx, 0, 1)
 	held, _ := svc.RuleRuns(ctx, console.RunQuery{Held: true, Limit: 1})
-	hasData := o.Streams > maxSystemStreams || slices.ContainsFunc(streams, func(s console.Stream) bool { return s.Name != console.RelayStream })
 
 	var list []string
 	add := func(applies bool, sentence string) {

@@ -20,7 +20,7 @@ const failureAge = time.Hour
 // problemQueryTimeout keeps a failing database from delaying the report about it.
 const problemQueryTimeout = 2 * time.Second
 
-// Problems returns the relay's current problems. Only blobs and undelivered alerts need the
+// Problems returns the relay's current problems. Only blobs and undelivered alerts depend on the
 // database. failure is the error of background work on the database, or nil.
 func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 	add := func(title, text string) {
@@ -52,6 +52,17 @@ func (svc *Service) Problems(failure error) (list []systemevents.Problem) {
 
 	ctx, cancel := context.WithTimeout(svc.relay.Context, problemQueryTimeout)
 	defer cancel()
+	for _, s := range svc.overdueBackups(ctx) {
+		w := overdueWarning(s, svc.uptime.get())
+		switch {
+		case s.Failed != nil: // reported above
+		case s.Bucket.URL != "":
+			add("off-site backup overdue", w.Title+" "+w.Advice)
+		default:
+			add("backup overdue", w.Title+" "+w.Advice)
+		}
+	}
+
 	for _, w := range LossWarnings(ctx, svc.dir, svc.Store.Reader) {
 		add("database lost", w.Title+" "+w.Advice)
 	}

@@ -69,6 +69,7 @@ type Service struct {
 	console.Sharing
 	relay     Relay
 	summaries summaryCache
+	uptime    uptime
 }
 
 var _ admin.Service = (*Service)(nil)
@@ -106,6 +107,7 @@ func (svc *Service) Overview(ctx context.Context) (console.Overview, error) {
 		o.Checked = *checked
 	}
 	svc.addBackupStatus(&o)
+	o.Warnings = append(o.Warnings, svc.overdueWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {

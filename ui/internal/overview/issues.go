@@ -26,8 +26,9 @@ const (
 // Health is the data from which issues are derived.
 type Health struct {
 	Overview       console.Overview
-	HasData        bool // the relay holds more than system events
-	RecentRefusals int  // in the last 24 hours
+	Protection     *admin.Protection // nil for an older relay
+	HasData        bool              // the relay holds more than system events
+	RecentRefusals int               // in the last 24 hours
 	UnseenRefusals int
 	NewestRefusal  console.Refusal
 	DeadLetters    int // at most format.MaxCount+1
@@ -98,13 +99,7 @@ func (h Health) Issues() []shell.Issue {
 	}
 	list = append(list, folders.Issues(h.Folders)...)
 
-	switch {
-	case o.BackupFailed != "":
-		list.add(shell.Warning, "The last backup failed.", format.Sentence(o.BackupFailed), "Backups", shell.Link{To: shell.ToBackups})
-	case h.HasData && o.BackedUp.IsZero() && !slices.ContainsFunc(o.Warnings, isOffsiteFailure):
-		list.add(shell.Warning, "Your data has no backup.", "Make one now and choose a schedule, preferably with a folder on another disk.",
-			"Set up backups", shell.Link{To: shell.ToBackups})
-	}
+	list = append(list, h.backupIssues()...)
 	list = append(list, h.Inbox.issues()...)
 	if h.UnseenRefusals > 0 {
 		list.add(shell.Warning, format.Plural(h.UnseenRefusals, "new refusal.", "new refusals."), console.Explain(h.NewestRefusal).Title,
@@ -143,9 +138,6 @@ func (l *issues) add(severity shell.Severity, title, advice, button string, link
 
 func toTab(title string) shell.Link { return shell.Link{To: shell.ToSettings, Tab: title} }
 
-// isOffsiteFailure matches the warning for a bucket that may hold backups that the relay cannot list.
-func isOffsiteFailure(w console.Warning) bool { return w.Code == console.WarningOffsiteFailed }
-
 // warningFix returns the place where the owner can act on a warning.
 func warningFix(w console.Warning) (button string, link shell.Link) {
 	switch w.Code {
@@ -153,7 +145,7 @@ func warningFix(w console.Warning) (button string, link shell.Link) {
 		return "Channels", toTab(settings.AlertsTab)
 	case console.WarningAlertsUndelivered:
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
-	case console.WarningOffsiteFailed, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost:
+	case console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
 	case console.WarningBlobsLost:
 		return "Repair…", shell.Link{To: shell.RepairBlobs}

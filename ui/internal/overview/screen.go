@@ -12,6 +12,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/admin"
 	"hearth/relay/console"
@@ -50,6 +51,8 @@ type Screen struct {
 	restored                                  *backups.RestoreNote
 	folders, devices, storage, backup, active *card
 	bar                                       *storageBar
+	protection                                *widgets.Paragraph
+	protectionRow                             *fyne.Container
 	activeHeader                              *widgets.Row
 	cards                                     *fyne.Container
 	lastSize                                  fyne.Size // minimum size of the cards at the last layout
@@ -70,7 +73,9 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 	v.folders = newCard(env.Navigate, "Folders", toFolders, &statusColumns)
 	v.devices = newCard(env.Navigate, "Devices", shell.Link{To: shell.ToDevices}, &statusColumns)
 	v.storage = newCard(env.Navigate, "Storage", toFolders, nil, v.bar.content)
-	v.backup = newCard(env.Navigate, "Last backup", shell.Link{To: shell.ToBackups}, &statusColumns)
+	v.protection = widgets.NewParagraph("", style.ColorMuted)
+	v.protectionRow = widgets.VBox(0, widget.NewSeparator(), widgets.Padded(v.protection, style.Gap, 10))
+	v.backup = newCard(env.Navigate, "Last backup", shell.Link{To: shell.ToBackups}, &statusColumns, v.protectionRow)
 	v.active = newCard(env.Navigate, "Most active streams", shell.Link{To: shell.ToStreams}, &activeColumns, v.activeHeader)
 	v.active.noteLink = shell.Link{To: shell.ToRefusals}
 
@@ -179,6 +184,7 @@ func (v *Screen) RefreshTimes() {
 func (v *Screen) render() {
 	v.showFolders()
 	v.showDevices()
+	v.showProtection()
 	v.showBackup()
 	if v.loaded {
 		v.showStorage()
@@ -228,6 +234,14 @@ func (v *Screen) showStorage() {
 		forecast = "Time until full: " + forecast + "."
 	}
 	v.bar.forecast.SetOrHide(forecast)
+}
+
+func (v *Screen) showProtection() {
+	p := v.health.Protection
+	v.protectionRow.Hidden = p == nil
+	if p != nil {
+		v.protection.SetColored(p.Summary, protectionColor(*p))
+	}
 }
 
 func (v *Screen) showBackup() {
@@ -289,6 +303,8 @@ func (v *Screen) backupLine(name string, b console.Backups) line {
 		color = theme.ColorNameWarning
 	case b.Last.IsZero():
 		color = style.ColorMuted
+	case v.health.Protection != nil && !slices.Contains(v.health.Protection.ProtectedBy, b.Folder):
+		color = theme.ColorNameForeground
 	}
 	return statusLine(name, "", status, color, shell.Link{To: shell.ToBackups})
 }

@@ -74,5 +74,6 @@ const (
 	ToSyncedFolders
 	UndoMassChange // opens a dialog
 	DismissMassChanges
-	RepairBlobs // opens a dialog
+	RepairBlobs     // opens a dialog
+	DeclineRecovery // opens a dialog
 )

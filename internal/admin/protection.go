@@ -1,0 +1,104 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"strings"
+)
+
+// Protector is the operations on the protection of a running or stopped relay's data.
+type Protector interface {
+	// Protection reports whether a backup can bring the data back.
+	Protection(ctx context.Context, q ProtectionQuery) (Protection, error)
+
+	// DeclineRecovery removes folders from [Protection.Uncovered] for good. It changes nothing if
+	// one of them does not exist.
+	DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error
+}
+
+// ProtectionQuery selects how current a [Protection] is.
+type ProtectionQuery struct {
+	// Recheck lists the backups again, which wakes their disk and can take some seconds. A
+	// stopped relay always does.
+	Recheck bool `json:"recheck,string,omitempty"`
+}
+
+// Protection says whether a recent, scheduled and complete backup is outside the data folder.
+type Protection struct {
+	Protected bool   `json:"protected"`
+	State     string `json:"state"`            // one of the Protection constants; later versions add states
+	Summary   string `json:"summary"`          // one sentence
+	Advice    string `json:"advice,omitempty"` // the next step, in sentences
+
+	// ProtectedBy lists the folder and the bucket that protect the data.
+	ProtectedBy []string `json:"protected_by,omitempty"`
+
+	// Uncovered lists the folders whose backups are useless without their passphrases, except
+	// those that the owner has declined.
+	Uncovered []UncoveredFolder `json:"uncovered,omitempty"`
+
+	// HasRecoveryKey reports whether backups are encrypted to a recovery file.
+	HasRecoveryKey bool `json:"has_recovery_key"`
+}
+
+// States of a [Protection].
+const (
+	ProtectionOK          = "ok"
+	ProtectionSameDisk    = "same_disk"   // protected, but not against the failure of the data's disk
+	ProtectionEmpty       = "empty"       // the relay has no data
+	ProtectionPending     = "pending"     // the relay has just started or woken, and is catching up
+	ProtectionFirstBackup = "first"       // the first backup is due or running
+	ProtectionFailed      = "failed"      // no backup exists, because the last attempt failed
+	ProtectionUnavailable = "unavailable" // the backups cannot be listed
+	ProtectionOverdue     = "overdue"
+	ProtectionIncomplete  = "incomplete"
+	ProtectionTakeover    = "takeover" // the schedule waits for a takeover
+	ProtectionInsideData  = "inside_data"
+	ProtectionUnscheduled = "unscheduled"
+	ProtectionNoBackup    = "no_backup"
+)
+
+// UncoveredFolder is a synced folder that the recovery file does not open.
+type UncoveredFolder struct {
+	StreamName
+	Folder string `json:"folder,omitempty"` // the name that the window shows
+}
+
+// UncoveredSummary names the first uncovered folders in a sentence, or returns "" if there are none.
+func (p Protection) UncoveredSummary() string {
+	const maxNames = 5
+	var names []string
+	for _, f := range p.Uncovered[:min(len(p.Uncovered), maxNames)] {
+		names = append(names, "“"+f.Folder+"”")
+	}
+
+	list := strings.Join(names, ", ")
+	if more := len(p.Uncovered) - maxNames; more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+
+	switch {
+	case list == "":
+		return ""
+	case p.HasRecoveryKey:
+		return "The recovery file does not cover " + list + "."
+	}
+	return "No recovery file covers " + list + "."
+}
+
+var getProtection = declare(Route{Pattern: "GET /protection", Params: "recheck"}, Owner.Protection)
+
+// Protection implements [Owner].
+func (c Client) Protection(ctx context.Context, q ProtectionQuery) (Protection, error) {
+	return getProtection.call(ctx, c, q)
+}
+
+// maxDeclineRequest fits the names of some thousand folders, in bytes.
+const maxDeclineRequest = 1 << 20
+
+var declineRecovery = declareCommand(Route{Pattern: "POST /protection/decline", MaxBody: maxDeclineRequest}, Owner.DeclineRecovery)
+
+// DeclineRecovery implements [Owner].
+func (c Client) DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error {
+	return declineRecovery.do(ctx, c, folders)
+}

@@ -1,0 +1,146 @@
+package consoleservice
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"hearth/internal/admin"
+	"hearth/internal/foldername"
+	"hearth/internal/recovery"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/datadir"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// recoveryPageBytes is how much of a recovery stream is read at once.
+const recoveryPageBytes = 1 << 20
+
+// declineMu serializes the updates of the declined folders.
+var declineMu sync.Mutex
+
+// uncovered lists the folders that have no entry for recipient, except the declined ones and the
+// streams that a move has replaced.
+func (sv StoreView) uncovered(ctx context.Context, recipient string) (list []admin.UncoveredFolder, err error) {
+	all, err := sv.store.BlobStreams(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	spaces := make(map[string][]blobstore.Stream)
+	for _, u := range all {
+		spaces[u.Space] = append(spaces[u.Space], u.Stream)
+	}
+
+	declined := datadir.ReadDeclined(sv.dir)
+	for _, space := range slices.Sorted(maps.Keys(spaces)) {
+		folders := spaces[space]
+		entries, err := sv.recoveryEntries(ctx, space)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, f := range folders {
+			covers := func(e recovery.Entry) bool { return e.Recipient == recipient && describes(e, f) }
+			if slices.ContainsFunc(entries, covers) || slices.Contains(declined, f.Dir()) || sv.hasMoved(ctx, f, folders, entries) {
+				continue
+			}
+			list = append(list, admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: foldername.Display(f.Name)})
+		}
+	}
+	return list, nil
+}
+
+func describes(e recovery.Entry, f blobstore.Stream) bool {
+	return e.Stream == f.Name && protocol.Identity(e.Identity) == f.Identity
+}
+
+// hasMoved reports whether another folder of the space continues f.
+func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, folders []blobstore.Stream, entries []recovery.Entry) bool {
+	for _, next := range folders {
+		if foldername.Replaces(next.Name, f.Name) {
+			return true
+		}
+
+		continues := func(e recovery.Entry) bool { return describes(e, next) && slices.Contains(e.From, f.Name) }
+		if next == f || !slices.ContainsFunc(entries, continues) {
+			continue
+		}
+
+		// After an erasure, a new folder may have the former name.
+		from, fromErr := sv.store.Stream(ctx, f.Ref)
+		to, toErr := sv.store.Stream(ctx, next.Ref)
+		if fromErr == nil && toErr == nil && !from.CreatedAt.After(to.CreatedAt) {
+			return true
+		}
+	}
+	return false
+}
+
+// recoveryEntries returns the plain parts of a space's entries. It stops at damage.
+func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries []recovery.Entry, err error) {
+	read := store.Read{Ref: store.Ref{Space: space, Name: recovery.Stream}, Bytes: recoveryPageBytes}
+	for size := 0; read.Behind < recovery.MaxStreamEntries && size < recovery.MaxStreamBytes; {
+		read.Entries = recovery.MaxStreamEntries - int(read.Behind)
+		page, err := sv.store.Page(ctx, read)
+		if isError[*store.NotFoundError](err) || isError[*store.CorruptError](err) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		for stored := range page.All() {
+			size += len(stored.Data)
+			if e, err := recovery.Decode(stored.Data); err == nil {
+				e.Sealed = nil
+				entries = append(entries, e)
+			}
+		}
+
+		if page.Count == 0 || page.Last == page.Head {
+			break
+		}
+		read.Behind = page.Last
+	}
+	return entries, nil
+}
+
+// DeclineRecovery implements [admin.Reader].
+func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.UncoveredFolder) error {
+	all, err := sv.store.BlobStreams(ctx)
+	if err != nil {
+		return err
+	}
+
+	declineMu.Lock()
+	defer declineMu.Unlock()
+
+	wanted := make(map[store.Ref]bool)
+	for _, f := range folders {
+		wanted[store.Ref(f.StreamName)] = true
+	}
+
+	before := datadir.ReadDeclined(sv.dir)
+	var after []string // without the folders that no longer exist
+	for _, u := range all {
+		if wanted[u.Ref] || slices.Contains(before, u.Dir()) {
+			after = append(after, u.Dir())
+		}
+		delete(wanted, u.Ref)
+	}
+
+	for ref := range wanted {
+		return fmt.Errorf("space %q has no folder with the stream %q", ref.Space, ref.Name)
+	}
+	return datadir.WriteDeclined(sv.dir, after)
+}
+
+// DeclineRecovery implements [admin.Reader]. It notifies other windows.
+func (svc *Service) DeclineRecovery(ctx context.Context, folders []admin.UncoveredFolder) error {
+	defer svc.relay.Hub.Nudge()
+	return svc.StoreView.DeclineRecovery(ctx, folders)
+}
