@@ -3,7 +3,6 @@
 package backup
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -25,9 +24,4 @@ func sameDisk(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && infoA.Sys().(*syscall.Stat_t).Dev == infoB.Sys().(*syscall.Stat_t).Dev
-}
-
-// diskFull reports whether err comes from a full disk or an exhausted quota.
-func diskFull(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }

@@ -165,7 +165,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	}
 
 	switch {
-	case diskFull(err) && d.isFull(err):
+	case blobstore.DiskFull(err) && d.isFull(err):
 		err = fullError{err}
 	case err != nil || r.chosen:
 	case created.Guest:

@@ -9,16 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"sync"
-	"syscall"
 
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
-	"hearth/relay/store"
 )
 
 const (
@@ -128,15 +125,6 @@ func (d *Directory) Put(ctx context.Context, dir string, id protocol.BlobID, con
 		return 0, err
 	}
 	return size, durable.SyncFolder(filepath.Dir(path))
-}
-
-// mapFull turns the error of a full disk into a *store.FullError.
-func mapFull(err error) error {
-	const windowsDiskFull = syscall.Errno(112)
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || runtime.GOOS == "windows" && errors.Is(err, windowsDiskFull) {
-		return &store.FullError{Err: err}
-	}
-	return err
 }
 
 // Open implements [Store].
