@@ -19,9 +19,9 @@ import (
 func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 
 // newBackupManagers returns the managers of a data folder's backups in a folder and in a bucket.
-// A non-nil changed means that the relay is running, so backups are throttled like background
-// verification.
-func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Service, id string, o Options, changed func()) (local, offsite *backup.Manager) {
+// Only a running relay has changed and idle. Unless it is idle, its backups are throttled like
+// background verification.
+func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Service, id string, o Options, changed func(), idle func() bool) (local, offsite *backup.Manager) {
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Dir: dir, FolderID: func() (string, error) { return datadir.FolderID(dir) },
@@ -41,6 +41,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, blobs *blobstore.Servi
 	}
 	if changed != nil {
 		m.Rest = backgroundRest
+		m.Idle = idle
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)

@@ -105,6 +105,7 @@ type Relay struct {
 	offsite        *backup.Manager
 	observer       *telemetry.Observer
 	console        *consoleservice.Service
+	activity       activity
 	clockMonitor   consoleservice.ClockMonitor
 	systemEvents   *systemevents.Publisher
 	automation     automation
@@ -151,6 +152,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		dir: dir, options: o, hub: new(notify.Hub), token: access.NewOwnerToken(), started: time.Now(),
 		servers: make(map[net.Listener]*http.Server),
 	}
+	r.activity.started = r.started
 	if r.lock, err = datadir.Lock(ctx, dir); err != nil {
 		return nil, lockError(ctx, dir, err)
 	}
@@ -211,7 +213,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.observer = telemetry.New(dir, r.store, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
-	r.backups, r.offsite = newBackupManagers(dir, r.store.Reader, r.blobs, r.ID(), o, r.hub.Nudge)
+	r.backups, r.offsite = newBackupManagers(dir, r.store.Reader, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
 	for _, mgr := range []*backup.Manager{r.backups, r.offsite} {
 		mgr.Ended = func(made backup.Kept, err error) {
 			r.systemEvents.ReportBackup(made, mgr == r.offsite, err)
@@ -236,7 +238,12 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 }
 
 // ServeHTTP implements [http.Handler].
-func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) { r.handler.ServeHTTP(w, req) }
+func (r *Relay) ServeHTTP(w http.ResponseWriter, req *http.Request) {
+	if !isAdmin(req) { // or showing a backup's progress would slow it
+		r.activity.note()
+	}
+	r.handler.ServeHTTP(w, req)
+}
 
 // ID returns the relay ID in lowercase hexadecimal.
 func (r *Relay) ID() string { return r.identity.RelayID() }
@@ -251,6 +258,7 @@ func (r *Relay) SetSystemEvents(kinds []reflex.SystemEventKind) { r.systemEvents
 
 // onCommit receives the new heads of each commit.
 func (r *Relay) onCommit(moves []store.Moved) {
+	r.activity.note()
 	r.clockMonitor.NoteCommit()
 	r.hub.Publish(moves)
 	r.systemEvents.ReportHeads(moves)

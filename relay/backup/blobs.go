@@ -245,5 +245,5 @@ func checkCopy(ctx context.Context, copies blobstore.Store, dir string, id proto
 // and leaves the database alone, and a library of videos would take days.
 func (j *job) advanceBlob(size int) {
 	j.advance(size)
-	j.throttle = newThrottle(j.Rest)
+	j.throttle = j.newThrottle()
 }

@@ -365,8 +365,8 @@ func TestIncrementalWithoutBlobs(t *testing.T) {
 	l.must(l.db.RecordBlobs(t.Context(), l.stream))
 	data, err := os.ReadFile(filepath.Join(l.folder, l.backUp().Name))
 	l.must(err)
-	if got := names(t, l.folder); data[14] != 2 || len(got) != 2 {
-		t.Errorf("got version %d and the files %v, want version 2 and the marker", data[14], got)
+	if got := names(t, l.folder); data[14] != 4 || len(got) != 2 {
+		t.Errorf("got version %d and the files %v, want version 4 and the marker", data[14], got)
 	}
 }
 

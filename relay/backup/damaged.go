@@ -42,10 +42,10 @@ func (b *blobJob) keepDamagedCopy(id protocol.BlobID) {
 	b.damaged = append(b.damaged, id)
 }
 
-// damagedCopies returns the copies that the newest backup found damaged.
-func (m marker) damagedCopies() []protocol.BlobID {
+// last returns the backup that was made last, or a zero entry.
+func (m marker) last() entry {
 	if len(m.Backups) == 0 {
-		return nil
+		return entry{}
 	}
-	return m.Backups[len(m.Backups)-1].DamagedCopies
+	return m.Backups[len(m.Backups)-1]
 }

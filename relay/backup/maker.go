@@ -66,6 +66,9 @@ type Maker struct {
 	// Rest is the ratio of sleep time to work time. A backup pauses every few
 	// milliseconds to limit its effect on clients.
 	Rest int
+
+	// Idle, if not nil, reports that no client needs the relay now. A backup then does not pause.
+	Idle func() bool
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -85,6 +88,9 @@ type job struct {
 	progress   Progress
 	done       uint64 // bytes of entries and blobs written, plus those verified
 	total      uint64
+
+	compressed bool
+	entryBytes uint64 // of the entries' data when the backup starts
 
 	streams int
 	entries uint64
@@ -147,7 +153,8 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			createdAt:  clock.Now().UTC().Truncate(time.Second),
 			recipients: recipients,
 			progress:   progress,
-			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.damagedCopies()},
+			compressed: p.Incremental,
+			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: marker.last().DamagedCopies},
 		}
 		k, err := j.attempt(ctx, copies)
 		switch {
@@ -208,7 +215,7 @@ func (j *job) attempt(ctx context.Context, copies *copyIndex) (k Kept, err error
 		return Kept{}, errors.Join(err, file.Close())
 	}
 
-	identity, err := j.write(ctx, &syncingFile{File: file})
+	identity, err := j.write(ctx, &partFile{File: file, incremental: copies != nil})
 	closeErr := file.Close()
 	if err := errors.Join(err, closeErr); err != nil {
 		return Kept{}, err
@@ -280,7 +287,8 @@ func (j *job) plan(ctx context.Context, copies *copyIndex) (totals store.Totals,
 	}
 
 	j.total = 2 * (totals.Bytes + blobBytes)
-	j.throttle = newThrottle(j.Rest)
+	j.entryBytes = totals.Bytes
+	j.throttle = j.newThrottle()
 	if j.Free != nil {
 		need := totals.Bytes + entryOverhead*totals.Entries + blobBytes
 		free := j.Free(j.folder)
@@ -294,7 +302,7 @@ func (j *job) plan(ctx context.Context, copies *copyIndex) (totals store.Totals,
 // write writes the backup file. The relay does not have the owner's secret key, so an
 // encrypted backup also gets an ephemeral recipient, whose identity is returned for
 // verification.
-func (j *job) write(ctx context.Context, out *syncingFile) (identity age.Identity, err error) {
+func (j *job) write(ctx context.Context, out *partFile) (identity age.Identity, err error) {
 	if len(j.recipients) == 0 {
 		writeErr := j.writeArchive(ctx, out)
 		flushErr := out.flush()

@@ -257,6 +257,7 @@ func (o *offsite) commit(ctx context.Context, part string, e entry, list []byte,
 		return err
 	}
 
+	o.total = o.done + uint64(e.Bytes) // upload could not know how well the entries compress
 	err = o.client.Upload(ctx, e.Name, io.NewSectionReader(file, 0, e.Bytes), o.advance)
 	if err != nil || !e.Incremental {
 		return err

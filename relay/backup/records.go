@@ -30,6 +30,11 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 		Made: j.createdAt, Relay: j.Relay, Version: j.Version,
 		Blobs: j.blobs.count, BlobBytes: j.blobs.size, Incremental: j.blobs.copies != nil,
 	}
+	if j.compressed {
+		manifest.Compressed = true
+		manifest.EntryBytes = j.entryBytes
+	}
+
 	omitted := make(map[store.Ref]bool)
 	for _, d := range j.Source.Damaged() {
 		omitted[d.Ref] = true

@@ -22,10 +22,27 @@ func (slowCopies) Open(context.Context, string, protocol.BlobID, int64, int64) (
 	return io.NopCloser(strings.NewReader("")), nil
 }
 
+func TestThrottlePausesOnlyForClients(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var idle bool
+		th := Maker{Rest: 4, Idle: func() bool { return idle }}.newThrottle()
+		for _, want := range []time.Duration{0, 0, 4 * time.Second, 0} {
+			idle = want == 0
+			time.Sleep(time.Second) // work
+
+			start := time.Now()
+			if err := th.pause(t.Context()); err != nil || time.Since(start) != want {
+				t.Errorf("paused for %v, want %v: %v", time.Since(start), want, err)
+			}
+		}
+	})
+}
+
 func TestRereadingCopyCausesNoPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		id := protocol.BlobID(sha256.Sum256(nil))
-		j := &job{Maker: Maker{Rest: 4}, throttle: newThrottle(4)}
+		j := &job{Maker: Maker{Rest: 4}}
+		j.throttle = j.newThrottle()
 		j.blobs.runs = binary.BigEndian.Uint64(id[:]) // so that the copy is due
 		j.blobs.copies = &copyIndex{Store: slowCopies{}, sizes: map[string]map[protocol.BlobID]int64{"dir": {id: 0}}}
 

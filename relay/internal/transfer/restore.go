@@ -58,7 +58,7 @@ type RestoreJob struct {
 	blobs  blobRestore
 	erased map[store.Ref]time.Time // blocked names of the current data, which stay blocked
 	name   string                  // suffix of the restore's folders
-	size   uint64                  // of the file and the blobs beside it; each of the three passes counts this much progress
+	size   uint64                  // of the expanded file and the blobs beside it; each of the three passes counts this much progress
 	passes uint64                  // completed passes
 	done   uint64                  // progress so far
 }
@@ -146,7 +146,11 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		return err
 	}
 
-	if m := in.Manifest(); m.Incremental {
+	m := in.Manifest()
+	if m.Compressed {
+		r.size = max(r.size, m.EntryBytes)
+	}
+	if m.Incremental {
 		r.size += m.BlobBytes
 	}
 
