@@ -228,6 +228,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	r.background.Go(func() { r.hooks.Run(r.ctx, o.Logger) })
 	r.background.Go(func() { r.backups.Run(r.ctx) })
 	r.background.Go(func() { r.offsite.Run(r.ctx) })
+	r.background.Go(func() { r.console.WatchBackups(r.ctx, o.Logger, r.hub.Nudge) })
 	r.background.Go(r.watchBucket)
 	r.background.Go(func() { r.clockMonitor.Run(r.ctx) })
 	r.background.Go(func() { r.systemEvents.Run(r.store) })
