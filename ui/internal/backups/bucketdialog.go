@@ -8,6 +8,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/admin"
+	"hearth/internal/retention"
+	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -17,9 +19,10 @@ import (
 // bucketDialog sets up or changes the bucket of the off-site backups.
 type bucketDialog struct {
 	*widgets.PagedDialog
-	env   *shell.Env
-	first bool // no bucket is set up
-	test  *shell.Job
+	env     *shell.Env
+	current console.Bucket
+	test    *shell.Job
+	key     *keyDialog // shows its pages in this dialog
 
 	form    *bucketForm
 	outcome *widgets.Paragraph
@@ -27,15 +30,16 @@ type bucketDialog struct {
 }
 
 func openBucketDialog(env *shell.Env, w fyne.Window, current admin.Offsite) {
-	d := &bucketDialog{env: env, first: current.Bucket.URL == "", outcome: widgets.NewMessage(style.ColorMuted)}
+	d := &bucketDialog{env: env, current: current.Bucket, outcome: widgets.NewMessage(style.ColorMuted)}
 	d.PagedDialog = widgets.NewPagedDialog(w, "Off-site backups", dialogWidth, func() { d.test.Cancel() })
+	d.key = &keyDialog{PagedDialog: d.PagedDialog, env: env, window: w, newPlace: true}
 	keyHint := ""
 	if current.HasKey {
 		keyHint = "Empty for the stored key"
 	}
 	d.form = newBucketForm(current.Bucket, keyHint, d.save)
 	d.page = widgets.Page(
-		text("Create a bucket and a key at your storage provider. A restore needs these details and the recovery file, so keep a copy away from home."),
+		text("Create a bucket and a key at your storage provider. A restore needs that key, and the recovery file, which comes next."),
 		d.form.content, d.outcome,
 		widgets.HBoxGrow(style.SmallGap, 1,
 			widgets.NewButton("Test connection", d.startTest),
@@ -72,25 +76,83 @@ func (d *bucketDialog) save() {
 		return
 	}
 
-	change := admin.OffsiteChange{Bucket: &b}
-	if d.first {
-		change.Every = new(format.Day)
-	}
 	d.Locked = true
 	d.Show(text("Checking the bucket…"), nil)
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return func() {
-			d.Close()
-			d.env.Reload()
-		}, d.env.Console.ChangeOffsite(ctx, change)
+		change, err := d.change(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+
+		state, err := loadKeyState(ctx, d.env)
+		if err != nil {
+			return nil, err
+		}
+		if state.recipient == "" {
+			_, err := d.env.Console.TestBucket(ctx, b)
+			return func() { d.askKey(state, change) }, err
+		}
+
+		if err := d.env.Console.ChangeOffsite(ctx, change); err != nil {
+			return nil, err
+		}
+		return func() { d.finish(state, b) }, nil
 	}, d.showError)
+}
+
+// change returns the change that saves b. A new plan is daily, and has the recommended retention.
+func (d *bucketDialog) change(ctx context.Context, b console.Bucket) (admin.OffsiteChange, error) {
+	change := admin.OffsiteChange{Bucket: &b}
+	if d.current.URL != "" {
+		return change, nil
+	}
+
+	values, err := d.env.Console.Settings(ctx)
+	if err != nil {
+		return change, err
+	}
+
+	policy := retention.Recommended
+	change.Every = new(format.Day)
+	change.Keep = &policy.Keep
+	if values.BackupKeepWeekly.Origin != "" { // an earlier relay refuses these fields
+		change.KeepWeekly = &policy.Weekly
+		change.KeepMonthly = &policy.Monthly
+	}
+	return change, nil
+}
+
+// askKey continues with the recovery file. The plan is saved together with its key.
+func (d *bucketDialog) askKey(state keyState, change admin.OffsiteChange) {
+	d.key.state = state
+	d.key.bucket = &change
+	d.key.back = d.showError
+	if d.key.saved.path != "" { // the relay then refused the plan
+		d.key.apply(d.key.saved, d.showError)
+		return
+	}
+	d.key.showStart(nil)
+}
+
+// finish offers to update the recovery file, unless only the bucket's key has changed.
+func (d *bucketDialog) finish(state keyState, b console.Bucket) {
+	d.env.Reload()
+	if b.URL == d.current.URL && b.Endpoint == d.current.Endpoint && b.Region == d.current.Region {
+		d.Close()
+		return
+	}
+
+	d.key.state = state
+	d.key.bucket = nil
+	d.key.back = nil
+	d.key.showStart(nil)
 }
 
 func (d *bucketDialog) showError(err error) { d.showOutcome(format.Error(err), theme.ColorNameError) }
 
 func (d *bucketDialog) showOutcome(text string, color fyne.ThemeColorName) {
 	d.outcome.SetColored(format.ShortenMiddle(text, maxMessageLen), color)
-	d.outcome.Hidden = false
+	d.outcome.Hidden = text == ""
 	d.Locked = false
 	d.Show(d.page, d.form.url)
 }

@@ -2,12 +2,14 @@ package backups
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
-	"filippo.io/age"
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -15,90 +17,266 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// keyDialog turns encryption on, with a new key or an existing public key.
+// keyDialog creates a recovery file or uses an existing one. The relay gets a key only after
+// its file is on disk.
 type keyDialog struct {
 	*widgets.PagedDialog
-	env       *shell.Env
-	window    fyne.Window
-	replacing bool   // encryption is already on
-	next      func() // continues the set-up of off-site backups; nil otherwise
+	env    *shell.Env
+	window fyne.Window
+
+	state    keyState
+	declined bool // the file must not cover this computer's folders
+	newPlace bool // the dialog ends the set-up of a backup folder or bucket
+
+	// bucket is a plan that waits for its key, and back returns to its form. Otherwise both are nil.
+	bucket *admin.OffsiteChange
+	back   func(error)
+
+	saved keyChoice // the file that this dialog has created, if any
 }
 
-func openKeyDialog(env *shell.Env, w fyne.Window, replacing bool, next func()) {
-	d := &keyDialog{env: env, window: w, replacing: replacing, next: next}
-	d.PagedDialog = widgets.NewPagedDialog(w, "Encrypt backups", dialogWidth, func() {})
-	if d.Open() {
-		d.showIntro(nil)
-	}
-}
+// OpenRecoveryDialog lets the user create, choose or update the recovery file.
+func OpenRecoveryDialog(env *shell.Env, w fyne.Window) { startKeyDialog(env, w, false) }
 
-func (d *keyDialog) showIntro(err error) {
-	existing := "Existing backups stay as they are."
-	if d.replacing {
-		existing = "Keep your current recovery file too: existing backups still need it."
-	}
-	if d.next != nil {
-		existing = "Off-site backups need this key. It also encrypts new backups in the backup folder."
-	}
-	save := widgets.PrimaryButton("Save recovery file…", d.createKey)
-	d.Locked = false
-	d.Show(widgets.Page(
-		text("Hearth creates a key and saves it in a recovery file. Hearth keeps no copy, and encrypted backups cannot be restored without it."),
-		text("Store the file away from this computer and its backups, such as on a USB stick or in a password manager. "+existing),
-		errorText(err),
-		widgets.HBoxGrow(style.SmallGap, 1,
-			widgets.NewButton("Use an existing key…", func() { d.showExisting("", nil) }),
-			widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), save),
-		),
-	), save)
-}
+// finishSetUp ends the set-up of a backup folder or bucket with the recovery file.
+func finishSetUp(env *shell.Env, w fyne.Window) { startKeyDialog(env, w, true) }
 
-// createKey turns encryption on only after the recovery file is on disk. It never replaces
-// a file, which may hold the key of older backups.
-func (d *keyDialog) createKey() {
-	key, err := age.GenerateX25519Identity()
-	if err != nil {
-		d.showIntro(err)
+func startKeyDialog(env *shell.Env, w fyne.Window, newPlace bool) {
+	d := &keyDialog{env: env, window: w, newPlace: newPlace}
+	d.PagedDialog = widgets.NewPagedDialog(w, "Recovery file", dialogWidth, func() {})
+	if !d.Open() {
 		return
 	}
-	recipient := key.Recipient().String()
-	widgets.FileDialog{Title: "Save the recovery file", Path: "~/hearth-recovery-" + keyID(recipient) + ".txt", KeepExisting: true}.Save(d.window, func(path string) {
-		d.Locked = true
-		d.Show(text("Saving…"), nil)
-		d.env.RunAsync(func(context.Context) (func(), error) {
-			return func() { d.enable(recipient, "The recovery file is "+path+".", d.showIntro) }, saveRecoveryFile(path, key)
-		}, d.showIntro)
-	})
+
+	d.Show(text("Loading…"), nil)
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		state, err := loadKeyState(ctx, env)
+		return func() {
+			d.state = state
+			d.showStart(nil)
+		}, err
+	}, d.showFailure)
 }
 
-func (d *keyDialog) showExisting(typed string, err error) {
+func (d *keyDialog) show(primary *widgets.Button, parts ...fyne.CanvasObject) {
+	d.Locked = false
+	d.Show(widgets.Page(parts...), primary)
+}
+
+// wait hides the buttons, because a change cannot be cancelled.
+func (d *keyDialog) wait() {
+	d.Locked = true
+	d.Show(text("Saving…"), nil)
+}
+
+func (d *keyDialog) showFailure(err error) {
+	done := widgets.PrimaryButton("Close", d.Close)
+	d.show(done, errorText(err), widgets.ButtonRow(done))
+}
+
+func (d *keyDialog) showStart(err error) {
+	if d.state.recipient == "" && d.env.Console != nil {
+		d.showCreate(err)
+	} else {
+		d.showChoose(err)
+	}
+}
+
+// leaveButton returns the button that leaves the first page.
+func (d *keyDialog) leaveButton() *widgets.Button {
+	switch {
+	case d.back != nil:
+		return widgets.NewButton("Back", func() { d.back(nil) })
+	case d.newPlace:
+		return widgets.NewButton("Later", d.Close)
+	}
+	return widgets.NewButton("Cancel", d.Close)
+}
+
+func (d *keyDialog) backButton() *widgets.Button {
+	return widgets.NewButton("Back", func() { d.showStart(nil) })
+}
+
+// consent asks whether the file may cover this computer's folders. It is hidden if the program
+// syncs none, or if the user has already chosen publicKey here.
+func (d *keyDialog) consent(publicKey string) fyne.CanvasObject {
+	check := widgets.NewCheck("Let the file open this computer's folders without their passphrases", func(on bool) { d.declined = !on })
+	check.Checked = !d.declined
+
+	folders := "the folders that you add"
+	if names := folderNames(d.state.coverage, func(admin.FolderCoverage) bool { return true }); len(names) > 0 {
+		folders = listNames(names) + " and later folders"
+	}
+	box := widgets.VBox(2, check, widgets.NewParagraph("Anyone who gets the file and a backup or an access key can then read "+
+		folders+", with all history. This cannot be undone.", style.ColorMuted))
+
+	_, syncs := d.env.Folders.(admin.Folders)
+	box.Hidden = !syncs || publicKey != "" && publicKey == d.state.coverage.Chosen
+	return box
+}
+
+func (d *keyDialog) showCreate(err error) {
+	effect := "New backups are then encrypted. Existing ones stay as they are."
+	leave := d.leaveButton()
+	existing := widgets.NewButton("Use an existing file…", func() { d.showChoose(nil) })
+	switch {
+	case d.state.recipient != "":
+		effect = d.state.changeNote("")
+		leave = d.backButton()
+		existing.Hide()
+	case d.bucket != nil:
+		effect = "Off-site backups start once the file is saved. It also encrypts new backups in the backup folder."
+	}
+
+	save := widgets.PrimaryButton("Save recovery file…", d.create)
+	d.show(save,
+		text("The recovery file holds the key of your backups and says where they are. Hearth keeps no copy, and cannot restore them without it."),
+		text("Keep it away from home, such as in a password manager or on a USB stick. "+effect),
+		d.consent(""), errorText(err),
+		widgets.HBoxGrow(style.SmallGap, 1, existing, widgets.ButtonRow(leave, save)),
+	)
+}
+
+func (d *keyDialog) showChoose(err error) {
+	current := d.state.recipient
+	intro := "Choose your recovery file, or a key file of the age tool."
+	switch {
+	case current != "" && d.newPlace:
+		intro = "Your recovery file does not name this place yet. Choose the file of key " + keyID(current) + ", and Hearth adds it."
+	case current != "":
+		intro = "Backups are encrypted to key " + keyID(current) + ". Choose its recovery file to use it on this computer, and to update where it says the backups are."
+	}
+
+	create := widgets.NewButton("New file…", func() { d.showCreate(nil) })
+	create.Hidden = current == "" || d.env.Console == nil
+	paste := widgets.NewButton("Paste key…", func() { d.showPaste("", nil) })
+	leave := d.leaveButton()
+	if current == "" && d.env.Console != nil {
+		leave = d.backButton()
+	}
+
+	choose := widgets.PrimaryButton("Choose recovery file…", d.choose)
+	d.show(choose, text(intro), d.consent(current), errorText(err),
+		widgets.HBoxGrow(style.SmallGap, 2, create, paste, widgets.ButtonRow(leave, choose)))
+}
+
+func (d *keyDialog) showPaste(typed string, err error) {
 	entry := widgets.NewEntry()
 	entry.SetPlaceHolder("age1…")
 	entry.SetText(typed)
 	submit := func() {
-		if key := strings.TrimSpace(entry.Text); key != "" {
-			d.enable(key, "Restoring needs the file with the matching secret key.", func(err error) { d.showExisting(key, err) })
+		retry := func(err error) { d.showPaste(entry.Text, err) }
+		key, err := recovery.CleanPublicKey(entry.Text)
+		switch {
+		case strings.TrimSpace(entry.Text) == "":
+		case err != nil:
+			retry(fmt.Errorf("the key %w", err))
+		default:
+			d.review(keyChoice{publicKey: key}, retry)
 		}
 	}
 	entry.OnSubmitted = widgets.GuardArg(func(string) { submit() })
+
+	d.Locked = false
 	d.Show(widgets.Page(
-		text("Paste the public key from a recovery file or from age-keygen."), entry, errorText(err),
-		widgets.ButtonRow(widgets.NewButton("Back", func() { d.showIntro(nil) }), widgets.PrimaryButton("Use this key", submit)),
+		text("Copy the public key from your recovery file, and not from the relay. A restore needs the file itself."),
+		entry, d.consent(d.state.recipient), errorText(err),
+		widgets.ButtonRow(d.backButton(), widgets.PrimaryButton("Use this key", submit)),
 	), entry)
 }
 
-func (d *keyDialog) enable(recipient, note string, onError func(error)) {
-	d.env.ChangeSettings(console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}}, func(console.Values, string) {
-		done := widgets.PrimaryButton("Done", d.Close)
-		if d.next != nil {
-			done = widgets.PrimaryButton("Continue", func() {
-				d.Close()
-				d.next()
-			})
+func (d *keyDialog) create() {
+	file, err := recovery.Generate()
+	if err != nil {
+		d.showCreate(err)
+		return
+	}
+
+	file.Places = d.state.places
+	key := file.PublicKey("")
+	d.askNewPath(key, func(path string) {
+		d.wait()
+		d.env.RunAsync(func(context.Context) (func(), error) {
+			return func() {
+				d.saved = keyChoice{publicKey: key, path: path}
+				d.apply(d.saved, d.showCreate)
+			}, file.Create(path)
+		}, d.showCreate)
+	})
+}
+
+// askNewPath asks where to save a recovery file. It warns of a bad place before the file is
+// there, because a synced folder uploads it at once.
+func (d *keyDialog) askNewPath(publicKey string, onPath func(string)) {
+	name := "~/hearth-recovery-" + keyID(publicKey) + ".txt"
+	widgets.FileDialog{Title: "Save the recovery file", Path: name, KeepExisting: true}.Save(d.window, func(path string) {
+		if warning := recovery.Exposure(path); warning != "" {
+			shell.Confirm(d.window, "Save it there?", warning, "Save anyway", func() { onPath(path) })
+			return
 		}
-		d.Locked = false
-		d.Show(widgets.Page(widgets.Bold("New backups are encrypted."), text(note), widgets.ButtonRow(done)), done)
-	}, onError)
+		onPath(path)
+	})
+}
+
+func (d *keyDialog) choose() {
+	widgets.FileDialog{Title: "Open the recovery file"}.Open(d.window, func(path string) {
+		d.env.RunAsync(func(context.Context) (func(), error) {
+			file, err := recovery.Read(path)
+			return func() { d.review(keyChoice{publicKey: file.PublicKey(d.state.recipient), path: path}, d.showChoose) }, err
+		}, d.showChoose)
+	})
+}
+
+// review applies an existing key, but asks first if it would replace the relay's.
+func (d *keyDialog) review(c keyChoice, onError func(error)) {
+	current := d.state.recipient
+	if current == "" || current == c.publicKey {
+		d.apply(c, onError)
+		return
+	}
+
+	mismatch := fmt.Errorf("this is key %s, but the relay's backups are encrypted to key %s", keyID(c.publicKey), keyID(current))
+	if d.env.Console == nil {
+		onError(fmt.Errorf("%w: choose that file, or change the key on the relay", mismatch))
+		return
+	}
+
+	back := d.backButton()
+	change := widgets.NewButton("Change the key", func() { d.apply(c, onError) })
+	d.show(back, text(format.Error(mismatch)), text(d.state.changeNote(c.publicKey)), d.consent(c.publicKey), widgets.ButtonRow(back, change))
+}
+
+// apply makes a key the recipient, unless it is.
+func (d *keyDialog) apply(c keyChoice, onError func(error)) {
+	if !d.IsOpen() {
+		return
+	}
+
+	d.wait()
+	switch {
+	case d.bucket != nil:
+		change := *d.bucket
+		change.Recipient = &c.publicKey
+		d.env.RunAsync(func(ctx context.Context) (func(), error) {
+			return func() { d.adopt(c) }, d.env.Console.ChangeOffsite(ctx, change)
+		}, d.back)
+	case d.env.Console != nil && c.publicKey != d.state.recipient:
+		change := console.Change{BackupChange: console.BackupChange{BackupRecipient: &c.publicKey}}
+		d.env.ChangeSettings(change, func(console.Values, string) { d.adopt(c) }, onError)
+	default:
+		d.adopt(c)
+	}
+}
+
+func (d *keyDialog) adopt(c keyChoice) {
+	cover := !d.declined || c.publicKey == d.state.coverage.Chosen
+	d.env.RunAsync(func(ctx context.Context) (func(), error) {
+		result, err := adoptKey(ctx, d.env, c, cover)
+		return func() {
+			d.env.Reload()
+			d.showResult(result)
+		}, err
+	}, d.showFailure)
 }
 
 // dialogWidth fits the preview table, and an 800-pixel window.

@@ -1,50 +1,135 @@
 package backups
 
 import (
-	"bytes"
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
+	"strings"
 	"testing"
 
-	"filippo.io/age"
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
+	"hearth/internal/bucket/buckettest"
+	"hearth/internal/recovery"
+	"hearth/relay/backup"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
-func TestCreateKey(t *testing.T) {
-	s, v := openBackups(t)
-	path := filepath.Join(t.TempDir(), "recovery.txt")
-	save := func() {
-		uitest.TapText(t, v.content, "Create key…")
-		s.TapDialog("Save recovery file…")
-		s.Submit(path)
-	}
-	save()
-	s.TapDialog("Done")
-	save() // a second key must not destroy the first
-	uitest.WantText(t, s.Dialog(), "choose another name")
+// sealingFolders has the folders Notes and Photos, and cannot read the key of Photos.
+type sealingFolders struct {
+	*screentest.FakeHistory
+	recipient, chosen string
+}
 
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
+func (f *sealingFolders) Coverage(context.Context) (admin.Coverage, error) {
+	notes := admin.FolderCoverage{Dir: "/home/Notes", Stream: "notes", State: admin.CoverageUnchosen}
+	if f.chosen != "" {
+		notes.State = admin.Covered
 	}
-	keys, err := age.ParseIdentities(bytes.NewReader(data))
+	photos := admin.FolderCoverage{Dir: "/home/Photos", Stream: "photos", State: admin.CoverageLocked, Reason: "its key is missing"}
+	return admin.Coverage{Recipient: f.recipient, Chosen: f.chosen, Folders: []admin.FolderCoverage{notes, photos}}, nil
+}
+
+func (f *sealingFolders) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
+	f.chosen = publicKey
+	return f.Coverage(ctx)
+}
+
+type keyFixture struct {
+	*screentest.Harness
+	folders *sealingFolders
+	path    string // of a file that does not exist yet
+}
+
+func newKeyFixture(t *testing.T) keyFixture {
+	t.Helper()
+	h := screentest.New(t)
+	h.Values = screentest.DefaultSettings
+	h.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
+	h.Values.BackupKeepWeekly.Origin = console.OriginDefault
+	h.Show(widgets.VBox(0), func() {})
+
+	folders := &sealingFolders{FakeHistory: screentest.NewFakeHistory(console.Folder{})}
+	h.Env.Folders = folders
+	return keyFixture{Harness: h, folders: folders, path: filepath.Join(t.TempDir(), "recovery.txt")}
+}
+
+func (s keyFixture) open() {
+	OpenRecoveryDialog(s.Env, s.Frame)
+	s.Drain()
+}
+
+func (s keyFixture) read(path string) *recovery.File {
+	s.T.Helper()
+	file, err := recovery.Read(path)
 	if err != nil {
-		t.Fatal(err)
+		s.T.Fatal(err)
 	}
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new(keys[0].(*age.X25519Identity).Recipient().String())})
-	if info, err := os.Stat(path); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
-		t.Errorf("got %v, %v; want mode 0600", info, err)
+	return file
+}
+
+// existingFile saves a file that names no place, and returns its path and public key.
+func (s keyFixture) existingFile() (path, publicKey string) {
+	s.T.Helper()
+	path = filepath.Join(s.T.TempDir(), "existing.txt")
+	file, err := recovery.Generate()
+	if err == nil {
+		err = file.Create(path)
+	}
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	return path, file.PublicKey("")
+}
+
+func (s keyFixture) wantChosen(publicKey string) {
+	s.T.Helper()
+	if s.folders.chosen != publicKey {
+		s.T.Errorf("the folders are sealed to %q, want %q", s.folders.chosen, publicKey)
 	}
 }
 
+func TestCreateRecoveryFile(t *testing.T) {
+	s := newKeyFixture(t)
+	finishSetUp(s.Env, s.Frame)
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "can then read “Notes”, “Photos” and later folders", "cannot be undone")
+	s.TapDialog("Save recovery file…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "It names /srv/backups.", "It opens “Notes”", "still needs the passphrase of “Photos”. Its key is missing.", "is on this computer")
+
+	file := s.read(s.path)
+	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new(file.PublicKey(""))})
+	s.wantChosen(file.PublicKey(""))
+
+	s.TapDialog("Save a copy…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "choose another name")
+	s.Submit(s.path + ".copy")
+	if copied := s.read(s.path + ".copy"); !copied.Has(file.PublicKey("")) || copied.Places != (recovery.Places{Relay: "shelf", Folder: "/srv/backups"}) {
+		t.Errorf("the copy has %v and %v", copied.PublicKeys, copied.Places)
+	}
+}
+
+func TestDeclineCoverage(t *testing.T) {
+	s := newKeyFixture(t)
+	s.open()
+	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+	s.TapDialog("Save recovery file…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "New backups are encrypted.", "still needs the passphrase of “Notes”, “Photos”.")
+	s.wantChosen("")
+}
+
 func TestUnsavedKeyIsNotUsed(t *testing.T) {
-	s, v := openBackups(t)
-	uitest.TapText(t, v.content, "Create key…")
+	s := newKeyFixture(t)
+	s.open()
 	s.TapDialog("Save recovery file…")
 	s.TapDialog("Cancel")
 
@@ -58,25 +143,154 @@ func TestUnsavedKeyIsNotUsed(t *testing.T) {
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "Cannot save the recovery file")
 	wantChanges(t, s.Harness)
+	s.wantChosen("")
 }
 
-func TestExistingKeyAndTurnOff(t *testing.T) {
-	s, v := openBackups(t)
-	uitest.TapText(t, v.content, "Create key…")
-	s.TapDialog("Use an existing key…")
-	s.Submit(" age1sample ")
+func TestSyncedFolderIsNoPlaceForTheFile(t *testing.T) {
+	s := newKeyFixture(t)
+	if err := os.WriteFile(filepath.Join(filepath.Dir(s.path), ".hearth-sync"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.open()
+	s.TapDialog("Save recovery file…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "inside a synced folder")
+	s.TapDialog("Cancel")
+	if _, err := os.Stat(s.path); err == nil {
+		t.Error("the file was saved before the answer")
+	}
+}
+
+func TestReadOnlyFileStillSeals(t *testing.T) {
+	s := newKeyFixture(t)
+	path, key := s.existingFile()
+	if err := os.Chmod(path, 0o400); err != nil {
+		t.Fatal(err)
+	}
+	s.Values.BackupRecipient.Value = key
+	s.open()
+	s.TapDialog("Choose recovery file…")
+	s.Submit(path)
+	uitest.WantText(t, s.Dialog(), "Cannot update the file", "where the backups are: /srv/backups")
+	s.wantChosen(key)
+	wantChanges(t, s.Harness)
+
+	s.TapDialog("Save a copy…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "It names /srv/backups.")
+}
+
+func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
+	s := newKeyFixture(t)
+	_, earlier := s.existingFile()
+	s.Values.BackupRecipient.Value = earlier
+	if err := s.Relay.PlanBackups(backup.Plan{Folder: t.TempDir(), Keep: 7, Recipient: earlier}, true); err != nil {
+		t.Fatal(err)
+	}
+	made, err := s.Env.Console.BackUp(t.Context(), "", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	note := []string{"both the backup folder and the bucket", "key " + keyID(earlier) + ", for the backups made until now: 1 backup in the folder."}
+
+	s.open()
+	s.TapDialog("New file…")
+	uitest.WantText(t, s.Dialog(), note...)
+	s.TapDialog("Back")
+
+	path, key := s.existingFile()
+	s.TapDialog("Choose recovery file…")
+	s.Submit(path)
+	uitest.WantText(t, s.Dialog(), note...)
+	wantChanges(t, s.Harness)
+	s.wantChosen("")
+
+	s.TapDialog("Change the key")
+	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: &key})
+	if keyNote(made, earlier) != "" || !strings.HasSuffix(keyNote(made, key), keyID(earlier)) {
+		t.Errorf("notes = %q and %q, want only the second to name the key", keyNote(made, earlier), keyNote(made, key))
+	}
+}
+
+func TestPasteKeyOnLinkedComputer(t *testing.T) {
+	s := newKeyFixture(t)
+	s.Env.Console = nil
+	_, s.folders.recipient = s.existingFile()
+	_, other := s.existingFile()
+	s.open()
+	uitest.WantNoText(t, s.Dialog(), "New file…")
+	uitest.WantNoText(t, s.Dialog(), s.folders.recipient)
+
+	s.TapDialog("Paste key…")
+	for typed, want := range map[string]string{"hunter2": "must be an age public key", other: "choose that file"} {
+		s.Submit(typed)
+		uitest.WantText(t, s.Dialog(), want)
+		s.wantChosen("")
+	}
+	s.Submit(" " + s.folders.recipient + " ")
+	s.wantChosen(s.folders.recipient)
+}
+
+func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
+	s := newKeyFixture(t)
+	server := buckettest.Start(t)
+	var changes []admin.OffsiteChange
+	refusal := errors.New("the relay is stopping")
+	planOffsite(s.Harness)
+	plan := s.OnChangeOffsite
+	s.OnChangeOffsite = func(c admin.OffsiteChange) error {
+		changes = append(changes, c)
+		if len(changes) == 1 {
+			return refusal
+		}
+		if c.Recipient != nil {
+			s.Values.BackupRecipient.Value = *c.Recipient
+		}
+		return plan(c)
+	}
+
+	first := console.Bucket(server.Config("first"))
+	openBucketDialog(s.Env, s.Frame, admin.Offsite{})
+	fillBucket(s.Dialog(), first)
+	s.TapDialog("Save")
+	s.TapDialog("Back")
+	s.TapDialog("Save")
+	if len(changes) > 0 || len(server.Objects("")) > 0 {
+		t.Fatal("the bucket is in use before the file is saved")
+	}
+
+	s.TapDialog("Save recovery file…")
+	s.Submit(s.path)
+	uitest.WantText(t, s.Dialog(), "relay is stopping")
+	s.TapDialog("Save") // with the same file
+	uitest.WantText(t, s.Dialog(), first.URL+" at "+first.Endpoint, "bucket's key is not in the file")
 	s.TapDialog("Done")
-	s.Values.BackupRecipient.Value = "age1sample"
-	s.Reload()
-	uitest.WantText(t, v.content, "On, key sample")
-	uitest.TapText(t, v.content, "Turn off…")
-	s.TapDialog("Turn off")
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("age1sample")}, console.BackupChange{BackupRecipient: new("")})
+
+	file := s.read(s.path)
+	if c := changes[1]; !file.Has(*c.Recipient) || *c.Keep != 7 || *c.KeepWeekly != 4 || *c.KeepMonthly != 12 {
+		t.Errorf("change = %+v", c)
+	}
+
+	second := console.Bucket(server.Config("second"))
+	openBucketDialog(s.Env, s.Frame, admin.Offsite{Bucket: first})
+	fillBucket(s.Dialog(), second)
+	s.TapDialog("Save")
+	uitest.WantText(t, s.Dialog(), "does not name this place yet")
+	s.TapDialog("Choose recovery file…")
+	s.Submit(s.path)
+
+	if file := s.read(s.path); file.Bucket != second.URL || file.Endpoint != second.Endpoint {
+		t.Errorf("the file names %v", file.Places)
+	}
+	data, err := os.ReadFile(s.path)
+	if text := string(data); err != nil || strings.Contains(text, second.Secret) || strings.Contains(text, second.KeyID) {
+		t.Errorf("the file has the bucket's key, or %v", err)
+	}
 }
 
 func TestSuggestedNameSurvivesSpaceKey(t *testing.T) {
-	s, v := openBackups(t)
-	uitest.TapText(t, v.content, "Create key…")
+	s := newKeyFixture(t)
+	s.open()
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Canvas.Focused().TypedRune(' ')
 	uitest.WantText(t, s.Dialog(), "hearth-recovery-")

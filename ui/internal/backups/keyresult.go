@@ -1,0 +1,181 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// keyResult describes a recovery file that is in use.
+type keyResult struct {
+	keyChoice
+	keyState
+
+	cover            bool     // the user has agreed to cover this computer's folders
+	elsewhere        []string // uncovered folders that this computer does not sync
+	warning          string   // about the file's place
+	fileErr, sealErr error
+}
+
+// adoptKey updates the comments of a file whose key the relay uses, and covers this computer's
+// folders if cover is set. A failure of one step does not prevent the other.
+func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r keyResult, err error) {
+	r = keyResult{keyChoice: c, cover: cover}
+	if r.keyState, err = loadKeyState(ctx, env); err != nil {
+		return r, err
+	}
+
+	if c.path != "" {
+		r.updateFile()
+	}
+
+	if folders, ok := env.Folders.(admin.Folders); ok && cover {
+		coverage, err := folders.UseRecoveryKey(ctx, c.publicKey)
+		if err == nil {
+			r.coverage = coverage
+		}
+		r.sealErr = err
+	}
+
+	if env.Console != nil {
+		r.checkRelay(ctx, env.Console)
+	}
+	return r, nil
+}
+
+// checkRelay finds the uncovered folders of other computers, and ends the relay's reminders of
+// those that the user has just declined to cover.
+func (r *keyResult) checkRelay(ctx context.Context, relay admin.Protector) {
+	protection, _ := relay.Protection(ctx, admin.ProtectionQuery{}) // an earlier relay lists none
+
+	var local []admin.UncoveredFolder
+	for _, u := range protection.Uncovered {
+		if slices.ContainsFunc(r.coverage.Folders, func(f admin.FolderCoverage) bool { return f.Stream == u.Name }) {
+			local = append(local, u)
+		} else {
+			r.elsewhere = append(r.elsewhere, u.Folder)
+		}
+	}
+
+	if !r.cover && len(local) > 0 {
+		_ = relay.DeclineRecovery(ctx, local) // or Overview asks again
+	}
+}
+
+func (r *keyResult) updateFile() {
+	r.fileErr = nil
+	if _, err := recovery.Update(r.path, r.places); err != nil {
+		r.fileErr = fmt.Errorf("cannot update the file, so save a copy: %w", err)
+	}
+
+	r.warning = recovery.Exposure(r.path)
+	if r.warning == "" && recovery.OnThisComputer(r.path) {
+		r.warning = "The file is on this computer. Without a copy elsewhere, a fire or a theft takes it too."
+	}
+}
+
+// copyTo saves the file once more, and returns the result for the copy.
+func (r keyResult) copyTo(path string) (keyResult, error) {
+	file, err := recovery.Read(r.path)
+	if err != nil {
+		return r, err
+	}
+	if err := file.Create(path); err != nil {
+		return r, err
+	}
+
+	r.path = path
+	r.updateFile()
+	return r, nil
+}
+
+// fileNote says where the file is, and which places it names.
+func (r keyResult) fileNote() string {
+	note := "Restoring needs the recovery file of key " + keyID(r.publicKey) + "."
+	if r.path != "" {
+		note = "The recovery file is " + format.ShortenMiddle(r.path, format.MaxNoticeLen) + "."
+	}
+
+	places := format.ShortenMiddle(r.places.Describe(), format.MaxNoticeLen)
+	switch {
+	case places == "":
+		return note
+	case r.path == "" || r.fileErr != nil:
+		return note + " Note with it where the backups are: " + places + "."
+	}
+	return note + " It names " + places + "."
+}
+
+// coverageNote names the folders that the file opens, and those whose passphrase is still needed.
+func (r keyResult) coverageNote() string {
+	covered := func(f admin.FolderCoverage) bool { return f.State == admin.Covered }
+	uncovered := func(f admin.FolderCoverage) bool { return !covered(f) }
+
+	var sentences []string
+	if names := folderNames(r.coverage, covered); len(names) > 0 {
+		sentences = append(sentences, "It opens "+listNames(names)+" without a passphrase.")
+	}
+
+	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
+		sentences = append(sentences, "A restore still needs the passphrase of "+listNames(folderNames(r.coverage, uncovered))+".")
+		if r.cover && r.sealErr == nil {
+			sentences = append(sentences, format.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
+		}
+	}
+
+	if len(r.elsewhere) > 0 {
+		sentences = append(sentences, "It does not open "+listNames(r.elsewhere)+": keep the passphrase, or choose this file on the computer that has the folder.")
+	}
+	return strings.Join(sentences, " ")
+}
+
+// showResult shows the last page.
+func (d *keyDialog) showResult(r keyResult) {
+	title := "The recovery file is in use."
+	if d.env.Console != nil && r.publicKey != d.state.recipient {
+		title = "New backups are encrypted."
+	}
+
+	advice := "Keep a copy away from home. Copies that you made earlier do not change."
+	if r.publicKey == d.saved.publicKey {
+		advice = "Keep a copy away from home."
+	}
+	if r.places.Bucket != "" {
+		advice += " The bucket's key is not in the file, so keep that too, or your login at the provider."
+	}
+
+	coverage := widgets.NewMessage(theme.ColorNameForeground)
+	coverage.SetOrHide(r.coverageNote())
+	warning := widgets.NewMessage(theme.ColorNameWarning)
+	warning.SetOrHide(r.warning)
+
+	saveCopy := widgets.NewButton("Save a copy…", func() { d.saveCopy(r) })
+	saveCopy.Hidden = r.path == ""
+	done := widgets.PrimaryButton("Done", d.Close)
+	d.show(done, widgets.Bold(title), text(r.fileNote()), coverage, errorText(errors.Join(r.fileErr, r.sealErr)), warning, text(advice),
+		widgets.HBoxGrow(style.SmallGap, 1, saveCopy, widgets.ButtonRow(done)))
+}
+
+func (d *keyDialog) saveCopy(r keyResult) {
+	d.askNewPath(r.publicKey, func(path string) {
+		d.wait()
+		d.env.RunAsync(func(context.Context) (func(), error) {
+			copied, err := r.copyTo(path)
+			return func() { d.showResult(copied) }, err
+		}, func(err error) {
+			d.showResult(r)
+			widgets.ShowError(d.window, "Cannot save the copy", err)
+		})
+	})
+}
