@@ -26,13 +26,8 @@ type pruner struct {
 	deleted int // backups and copies so far
 }
 
-// pruneBackups deletes all but the newest keep backups of the relay's lineage.
-func (p *pruner) pruneBackups(ctx context.Context, keep int) error {
-	return p.applyPolicy(ctx, retention.Policy{Keep: keep})
-}
-
-// applyPolicy deletes the backups of the relay's lineage that a policy does not keep.
-func (p *pruner) applyPolicy(ctx context.Context, policy retention.Policy) error {
+// pruneBackups deletes the backups of the relay's lineage that a policy does not keep.
+func (p *pruner) pruneBackups(ctx context.Context, policy retention.Policy) error {
 	m, err := p.dest.readMarker(ctx)
 	if err != nil {
 		return err

@@ -173,7 +173,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	default:
 		mgr.finish(ctx, r, created)
 	}
-	return created, err
+	return created, r.explainFull(err)
 }
 
 // create prepares the destination if needed and writes one backup.
@@ -237,8 +237,7 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 	p := pruner{dest: r.dest}
 	var backupsErr error
 	if !r.chosen {
-		keep := max(r.plan.Keep, mgr.State().Keep) // it may have been raised meanwhile
-		backupsErr = p.pruneBackups(ctx, keep)
+		backupsErr = p.pruneBackups(ctx, mgr.retentionFor(r))
 	}
 	if backupsErr != nil {
 		mgr.log.Warn("pruning backups failed", "folder", r.plan.Folder, "error", backupsErr)
