@@ -56,7 +56,10 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 	}
 	if o.Restorer != nil {
 		env.Restorer = o.Restorer
-		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(bool) { resume() })
+		m.restore = backups.NewRestoreDialog(env, w, m.suspend, func(restored *backups.Restored) {
+			resume()
+			m.continueRestore(restored)
+		})
 	}
 	if eraser, ok := o.Restorer.(admin.Eraser); ok {
 		m.erase = streams.EraseDialog{Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume}.Open
@@ -120,7 +123,7 @@ func (m *modeSwitcher) enter(local console.Console) {
 		v.showTitle(foldersTitle)
 	case !m.state.Welcomed && m.connect != nil && m.options.Service == "":
 		v.unused = true // until the first reload
-		v.showWelcome()
+		v.showWelcome(m.restore)
 	}
 	m.mode, m.main = next, v
 	m.leave = func() {
@@ -151,6 +154,7 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	if m.restore != nil && mode.linked {
 		env.Restore = m.restore.OpenRemote
 		env.RestoreBucket = m.restore.OpenRemoteBucket
+		env.RelayLost = func() { m.restore.OpenLost(m.link.State().Relay) }
 	}
 	if mode.linked {
 		env.Link, env.Disconnect = m.link, m.confirmDisconnect

@@ -108,7 +108,7 @@ func runWindow(ctx context.Context, version string, theme console.Theme, fill fu
 }
 
 // attach shows the relay c, or the linked one if c is nil.
-func (p *program) attach(c console.Console, values console.Values, o Options) {
+func (p *program) attach(c console.Console, values console.Values, o Options) *modeSwitcher {
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
 	p.state = modes.state
 	modes.enter(c)
@@ -120,6 +120,7 @@ func (p *program) attach(c console.Console, values console.Values, o Options) {
 	}
 	p.runner.Go(func(ctx context.Context) { modes.desktop.watchTray(ctx, p.runner.Do) })
 	p.runner.Go(func(ctx context.Context) { p.failure = handleEvents(ctx, o, modes.desktop, p.runner.Do) })
+	return modes
 }
 
 // handleEvents serves o.Raise and o.Failed until ctx is done. It returns the relay's

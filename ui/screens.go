@@ -88,12 +88,13 @@ type lockedScreen struct {
 	env     *shell.Env
 	title   string
 	advice  *widgets.Paragraph
+	lost    shell.RelayLostButton
 	content fyne.CanvasObject
 }
 
 func newLockedScreen(env *shell.Env, title string) *lockedScreen {
-	s := &lockedScreen{env: env, title: title, advice: widgets.NewParagraph("", style.ColorMuted)}
-	s.content = widgets.EmptyState("This screen needs an administrator", s.advice)
+	s := &lockedScreen{env: env, title: title, advice: widgets.NewParagraph("", style.ColorMuted), lost: shell.NewRelayLostButton(env)}
+	s.content = widgets.EmptyState("This screen needs an administrator", s.advice, s.lost.Content)
 	return s
 }
 
@@ -103,6 +104,7 @@ func (s *lockedScreen) NeedsPolling() bool                   { return false }
 func (s *lockedScreen) Load(context.Context) (func(), error) { return s.RefreshTimes, nil }
 
 func (s *lockedScreen) RefreshTimes() {
+	s.lost.Update()
 	link := s.env.Link.State()
 	s.advice.Set("Open " + s.title + " on “" + format.ShortenMiddle(link.Relay, format.MaxTitleLen) + "” or on an administrator's computer. " +
 		"To use it here, turn on Administrator for “" + format.ShortenMiddle(link.Device, format.MaxTitleLen) + "” under Devices there. " +

@@ -19,14 +19,15 @@ func RunAfterError(ctx context.Context, s console.Startup, version string, start
 		quit := p.app.Driver().Quit
 		platform.ReserveTray(p.app, p.window, quit)
 		p.window.SetCloseIntercept(widgets.Guard(quit))
-		backups.ShowStartupProblem(newEnv(nil, p.runner), p.window, s, func() {
+		backups.ShowStartupProblem(newEnv(nil, p.runner), p.window, s, func(restored *backups.Restored) {
 			c, o := started()
 			values, err := loadSettings(ctx, c, o.Link)
 			p.app.Settings().SetTheme(style.Theme{Variant: values.Theme.Value})
-			p.attach(c, values, o)
+			modes := p.attach(c, values, o)
 			if err != nil {
 				widgets.ShowError(p.window, "Cannot load the settings", err)
 			}
+			modes.continueRestore(restored)
 		}, quit)
 	})
 }

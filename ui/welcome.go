@@ -10,12 +10,14 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/console"
+	"hearth/ui/internal/backups"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // showWelcome replaces the screens with the choices of a first start. The relay runs meanwhile.
-func (v *mainWindow) showWelcome() {
+// restore may be nil.
+func (v *mainWindow) showWelcome(restore *backups.RestoreDialog) {
 	title := widgets.Bold("Welcome to Hearth")
 	title.SizeName = theme.SizeNameHeadingText
 	purpose := widgets.NewLabel("Hearth keeps your folders and apps in sync through a computer in your own home.", style.ColorMuted)
@@ -25,11 +27,9 @@ func (v *mainWindow) showWelcome() {
 			func() { v.showTitle(foldersTitle) }),
 		newChoice(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", v.env.ConnectToRelay),
 	)
-	if v.env.Restore != nil {
-		page.Add(container.NewCenter(widgets.HBox(style.Gap,
-			newTextLink("Restore a backup", func() { v.env.Restore("") }),
-			newTextLink("Restore from a bucket", func() { v.env.RestoreBucket(console.Bucket{}) }),
-		)))
+	if restore != nil {
+		page.Add(newChoice(theme.HistoryIcon(), backups.RecoverLabel, "The relay is lost or replaced. Start from the recovery file.", restore.OpenRecoveryFile))
+		page.Add(container.NewCenter(newTextLink("Restore without a recovery file", func() { restore.Open("") })))
 	}
 
 	v.welcoming = true
@@ -46,7 +46,7 @@ func newChoice(icon fyne.Resource, title, text string, onTap func()) fyne.Canvas
 	name.SizeName = theme.SizeNameSubHeadingText
 	lines := widgets.VBox(4, name, widgets.NewLabel(text, style.ColorMuted))
 	row := widgets.HBoxGrow(style.Gap, 1, tile, lines, widget.NewIcon(theme.NavigateNextIcon()))
-	return widgets.Card(widgets.NewClickable(widgets.Padded(row, 20, 20), onTap))
+	return widgets.Card(widgets.NewClickable(widgets.Padded(row, 20, 16), onTap))
 }
 
 // endWelcome shows the screens, now and at later starts.

@@ -92,7 +92,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	retry := widgets.NewIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
-	v.offline = widgets.EmptyState("This screen needs the relay", widgets.NewParagraph("It returns as soon as the relay can be reached.", style.ColorMuted))
+	v.offline = newOfflinePage(env)
 	v.slot = container.NewStack(v.offline)
 	right := container.NewBorder(
 		v.statusBar.content, nil, nil, nil,

@@ -1,11 +1,14 @@
 package backups
 
 import (
+	"context"
+	"slices"
 	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/admin"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -13,60 +16,119 @@ import (
 
 const foldersNote = "Files in synced folders do not change. To get earlier files back, use History under Folders."
 
-var changeColumns = &widgets.Columns{List: []widgets.Column{
-	{Title: "Folder or app", Color: theme.ColorNameForeground, TruncateMiddle: true},
-	{Title: "Entries now", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "After", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
-	{Title: "Result", Width: 110, Color: theme.ColorNameForeground},
-}}
+// preview is what a restore would do.
+type preview struct {
+	console.RestorePreview
+	folders     []admin.BackupFolder // empty if unknown
+	unreachable []string             // see [admin.BackupContents]
+	replaces    string               // see [RestoreDialog]
 
-// newPreview shows what a restore would do.
-func newPreview(p console.RestorePreview) fyne.CanvasObject {
-	const rowHeight, maxRows = 31, 4.5 // half a row shows that the list scrolls
-	list := widgets.NewRowList(changeColumns, rowHeight, &changeRows{preview: p, selected: -1})
-	height := (rowHeight + 1) * (1 + min(float32(len(p.Streams)), maxRows))
-	warning := widgets.NewMessage(theme.ColorNameError)
-	warning.SetOrHide(consequences(p.RestoreSummary))
-	intro := "The backup from " + format.DateTime(p.Made) + " is intact."
-	if len(p.LackingBlobs) > 0 {
-		intro = "The backup from " + format.DateTime(p.Made) + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
-	}
-	if p.DamagedFile {
-		intro = "Stored files in the backup from " + format.DateTime(p.Made) + " are damaged. A restore keeps what is left of them, " +
-			"and everything else. Check the settings, devices and rules afterwards."
-	}
-	if p.Unreadable {
-		intro += " The current data cannot be read for comparison."
-	}
-	return widgets.Page(
-		text(intro),
-		widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(changeColumns)))),
-		warning,
-		text("The relay's data, rules and devices return to that time. Settings and secrets are restored only if this computer has no saved settings. Any current data is kept in a before-restore folder inside the data folder."),
-		text(foldersNote),
-	)
+	hasRecoveryFile bool
 }
 
-// changeRows implements widgets.RowModel.
-type changeRows struct {
-	preview  console.RestorePreview
-	selected int
+// load verifies a backup and lists its folders. A restore does not depend on that list.
+func (p *preview) load(ctx context.Context, r console.Restorer, request console.RestoreRequest, progress func(done, total uint64)) (err error) {
+	p.RestorePreview, err = r.PreviewRestore(ctx, request, progress)
+	reader, ok := r.(admin.BackupReader)
+	if err != nil || !ok {
+		return err
+	}
+
+	defer reader.CloseBackup()
+	contents, err := reader.ListBackup(ctx, request, progress)
+	if err == nil && contents.Made.Equal(p.Made) {
+		p.folders = contents.Folders
+		p.unreachable = contents.Unreachable
+	}
+	return ctx.Err()
 }
 
-func (r *changeRows) Count() int       { return len(r.preview.Streams) }
-func (r *changeRows) SelectedRow() int { return r.selected }
-func (r *changeRows) SelectRow(i int)  { r.selected = i }
+// unused reports whether the relay has no data that the restore would replace.
+func (p preview) unused() bool {
+	hasData := slices.ContainsFunc(p.Streams, func(s console.StreamChange) bool {
+		return s.Name != console.RelayStream && (s.Before > 0 || s.Affected)
+	})
+	return !hasData && !p.Unreadable && len(p.LostKeys)+len(p.LostHooks) == 0
+}
 
-func (r *changeRows) Row(i int) widgets.RowState {
-	s := r.preview.Streams[i]
-	row := widgets.RowState{Cells: []string{format.FullName(s.StreamRef), format.Number(s.Before), format.Number(s.After), s.Result}}
+func (p preview) incomplete() bool { return len(p.LackingBlobs) > 0 || p.DamagedFile }
+
+func (p preview) content() fyne.CanvasObject {
+	color := theme.ColorNameWarning
+	if p.incomplete() || !p.unused() {
+		color = theme.ColorNameError
+	}
+	warning := widgets.NewMessage(color)
+	warning.SetOrHide(strings.TrimSpace(p.linkNote() + " " + consequences(p.RestoreSummary)))
+
+	other := widgets.NewMessage(theme.ColorNameWarning)
+	if len(p.unreachable) > 0 {
+		other.SetOrHide("A newer backup may be in a place that Hearth could not read. " + oneLine(strings.Join(p.unreachable, " ")))
+	}
+
+	page := widgets.Page(text(p.verdict()), other)
+	if !p.unused() {
+		page.Add(newChangeTable(p))
+		page.Add(warning)
+		page.Add(text("The relay's data, rules and devices return to that time. Its current data is kept in a before-restore folder inside the data folder."))
+		page.Add(text(foldersNote))
+		return page
+	}
+
+	if len(p.folders) > 0 {
+		page.Add(newFolderTable(p.folders))
+	} else {
+		page.Add(newChangeTable(p))
+	}
+	page.Add(text("This computer has no relay data to replace. It becomes the relay, with the backup's data, history, rules and devices. " + p.joinNote()))
+	page.Add(warning)
+	if p.hasRecoveryFile {
+		page.Add(widgets.SmallPrint("While backups use this recovery file, it also opens the folders that you add on this computer."))
+	}
+	return page
+}
+
+// verdict says whether the backup is intact.
+func (p preview) verdict() string {
+	made := format.DateTime(p.Made)
+	verdict := "The backup from " + made + " is intact."
 	switch {
-	case r.preview.Unreadable:
-		row.Cells[1], row.Cells[3] = "unknown", "restored"
-	case s.Affected:
-		row.Colors = []fyne.ThemeColorName{3: theme.ColorNameError}
+	case p.DamagedFile:
+		verdict = "Stored files in the backup from " + made + " are damaged. A restore keeps what is left of them, " +
+			"and everything else. Check the settings, devices and rules afterwards."
+	case len(p.LackingBlobs) > 0:
+		verdict = "The backup from " + made + " is incomplete. If you copied it, also copy the folder backup-blobs beside it."
 	}
-	return row
+
+	if p.Unreadable {
+		verdict += " The current data cannot be read for comparison."
+	}
+	return verdict
+}
+
+// joinNote says how the files get from the restored relay into folders.
+func (p preview) joinNote() string {
+	var locked []string
+	for _, f := range p.folders {
+		if !f.Covered {
+			locked = append(locked, f.Name)
+		}
+	}
+
+	switch {
+	case len(p.folders) == 0:
+		return ""
+	case len(locked) == 0:
+		return "You then choose where to put the folders that this computer lacks."
+	}
+	return "You then join the folders that this computer lacks. These need their passphrase, or a recovery file that covers them: " + nameList(locked) + "."
+}
+
+func (p preview) linkNote() string {
+	if p.replaces == "" {
+		return ""
+	}
+	return "This computer disconnects from " + p.replaces + ". Do not start that relay again: devices cannot tell two copies apart."
 }
 
 // consequences describes what a restore means for devices, in words that hold before and
@@ -97,6 +159,10 @@ func consequences(s console.RestoreSummary) string {
 	if len(s.LackingBlobs) > 0 {
 		parts = append(parts, "The backup lacks files of these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again.")
 	}
+	if len(s.OmittedSettings) > 0 {
+		parts = append(parts, "This computer keeps its own settings, and omits these of the backup: "+oneLine(strings.Join(s.OmittedSettings, ", "))+
+			". To take them, move settings.json out of the data folder and restore again.")
+	}
 	return strings.Join(parts, " ")
 }
 
@@ -104,7 +170,7 @@ func consequences(s console.RestoreSummary) string {
 func nameList(names []string) string {
 	var quoted []string
 	for _, name := range names[:min(len(names), 4)] {
-		quoted = append(quoted, "“"+format.ShortenMiddle(name, format.MaxTitleLen)+"”")
+		quoted = append(quoted, quote(name))
 	}
 	list := strings.Join(quoted, ", ")
 	if more := len(names) - len(quoted); more > 0 {

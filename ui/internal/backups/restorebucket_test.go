@@ -3,10 +3,9 @@ package backups
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"testing"
 
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -26,10 +25,7 @@ func (bucketRestorer) PreviewRestore(_ context.Context, r console.RestoreRequest
 }
 
 func chooseRecoveryFile(h *screentest.Harness) string {
-	path := filepath.Join(h.T.TempDir(), "key.txt")
-	if err := os.WriteFile(path, nil, 0o600); err != nil {
-		h.T.Fatal(err)
-	}
+	path := newRecoveryFile(h.T, recovery.Places{})
 	h.TapDialog("Choose recovery file…")
 	h.Submit(path)
 	return path
@@ -40,7 +36,8 @@ func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	var got console.RestoreRequest
 	restorer := bucketRestorer{fakeRestorer{request: &got, restore: func(context.Context) error { return nil }}}
 	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{Restorer: restorer, cause: console.CauseMissingDatabase}, nil, nil)
-	uitest.TapText(t, h.Frame.Content(), "Restore from a bucket…")
+	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
+	h.TapDialog("Bucket…")
 
 	mistyped := sampleBucket
 	mistyped.Secret = "typo"
@@ -54,8 +51,9 @@ func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	fillBucket(h.Dialog(), sampleBucket)
 	h.TapDialog("Continue")
 	h.TapDialog("Other backup…")
+	h.TapDialog("Bucket…")
 	h.TapDialog("Continue")
-	h.TapDialog("Restore and restart")
+	h.TapDialog("Restore")
 	previewed := sampleBucket
 	previewed.URL += "/newest.backup.age"
 	if want := (console.RestoreRequest{Bucket: previewed, RecoveryFile: key}); got != want {

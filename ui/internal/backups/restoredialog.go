@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -18,36 +19,58 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// RestoreDialog previews a backup and restores it. For a service, it shows the command.
+// maxBodyHeight keeps a page's buttons inside a window of 800×600.
+const maxBodyHeight = 420
+
+// RestoreDialog finds a backup, previews it and restores it. For a service, it shows the command.
 type RestoreDialog struct {
 	env      *shell.Env
 	window   fyne.Window
 	dialog   *widgets.PagedDialog
 	onStart  func()
-	onFinish func(restored bool)
+	onFinish func(*Restored)
 
-	request   console.RestoreRequest
+	request   console.RestoreRequest // as the user chose it
+	places    recovery.Places        // of its recovery file
 	encrypted bool
+	replaces  string // the quoted name of the linked relay, if any
 }
 
-// NewRestoreDialog returns a closed dialog for env.Restorer. It calls onStart before the
-// relay stops, and onFinish after every attempt. env must outlive the relay's console.
-func NewRestoreDialog(env *shell.Env, w fyne.Window, onStart func(), onFinish func(restored bool)) *RestoreDialog {
-	return &RestoreDialog{
-		env: env, window: w, onStart: onStart, onFinish: onFinish,
-		dialog: widgets.NewPagedDialog(w, "Restore a backup", dialogWidth, func() {}),
+// Restored is what the steps after a restore need.
+type Restored struct {
+	RecoveryFile string               // empty if none was used
+	Folders      []admin.BackupFolder // empty if unknown
+	NewRelay     bool                 // the relay had no data
+}
+
+// NewRestoreDialog returns a closed dialog for env.Restorer. It calls onStart before the relay
+// stops, and onFinish after every attempt, with nil if it failed. env must outlive the relay's console.
+func NewRestoreDialog(env *shell.Env, w fyne.Window, onStart func(), onFinish func(*Restored)) *RestoreDialog {
+	d := &RestoreDialog{env: env, window: w, onStart: onStart, onFinish: onFinish}
+	d.dialog = widgets.NewPagedDialog(w, "Restore a backup", dialogWidth, func() {})
+	return d
+}
+
+// open opens the dialog without the choices of its last use, unless another one is open.
+func (d *RestoreDialog) open() bool {
+	if !d.dialog.Open() {
+		return false
 	}
+	d.request = console.RestoreRequest{}
+	d.places = recovery.Places{}
+	d.encrypted = false
+	d.replaces = ""
+	return true
 }
 
-// Open starts with the backup at path, or asks for one if path is empty.
+// Open starts with the backup at path, or asks for a source if path is empty.
 func (d *RestoreDialog) Open(path string) {
-	if path == "" {
-		d.chooseBackup("")
-		return
-	}
-	if d.dialog.IsOpen() || d.dialog.Open() {
-		d.request, d.encrypted = console.RestoreRequest{File: path}, false
-		d.check()
+	switch {
+	case !d.open():
+	case path == "":
+		d.askSource(nil)
+	default:
+		d.useBackup(path)
 	}
 }
 
@@ -65,30 +88,11 @@ func (d *RestoreDialog) showRemoteCommand(request console.RestoreRequest) {
 		command, err := d.env.Restorer.RestoreCommand(request)
 		return func() {
 			if d.dialog.Open() {
-				body, copyButton := explainCommand("Stop the relay, and run this in a terminal on its computer. Replace any words in capitals with the values there.", command, request)
+				body, copyButton := explainCommand("Stop the relay, and run this in a terminal on its computer. Replace any words in capitals with the values there.", command, request.Bucket.URL != "")
 				d.dialog.Show(widgets.Page(body, widgets.ButtonRow(widgets.NewButton("Close", d.dialog.Close), copyButton)), copyButton)
 			}
 		}, err
 	}, func(err error) { widgets.ShowError(d.window, "Cannot prepare the restore", err) })
-}
-
-func (d *RestoreDialog) chooseBackup(start string) {
-	widgets.FileDialog{Title: "Choose a backup file", Path: start, Extensions: []string{".backup", ".age"}}.Open(d.window, d.Open)
-}
-
-func (d *RestoreDialog) chooseOther() {
-	if d.request.Bucket.URL != "" {
-		d.askBucket(nil)
-		return
-	}
-	d.chooseBackup(d.request.File)
-}
-
-func (d *RestoreDialog) chooseRecoveryFile() {
-	widgets.FileDialog{Title: "Open the recovery file"}.Open(d.window, func(path string) {
-		d.request.RecoveryFile = path
-		d.check()
-	})
 }
 
 // check shows the preview or the command for the chosen files.
@@ -102,15 +106,17 @@ func (d *RestoreDialog) check() {
 	case strings.HasSuffix(d.request.File, ".age") && d.request.RecoveryFile == "":
 		d.showProblem(console.ErrRecoveryFileNeeded)
 	default:
-		d.showPage(explainCommand("The relay runs as a service, which must be stopped during a restore. Run this in a terminal (PowerShell on Windows):", command, d.request))
+		const intro = "The relay runs as a service, which must be stopped during a restore. Run this in a terminal (PowerShell on Windows):"
+		body, copyButton := explainCommand(intro, command, d.request.Bucket.URL != "" || d.usesPlaces() && d.places.Bucket != "")
+		d.showPage(d.request, body, copyButton)
 	}
 }
 
 func (d *RestoreDialog) preview() {
-	var preview console.RestorePreview
-	d.run("Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) (err error) {
-		preview, err = d.env.Restorer.PreviewRestore(ctx, d.request, progress)
-		return err
+	request := d.request
+	p := preview{replaces: d.replaces, hasRecoveryFile: request.RecoveryFile != ""}
+	d.run("Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) error {
+		return p.load(ctx, d.env.Restorer, request, progress)
 	}, func(err error) {
 		switch {
 		case errors.Is(err, context.Canceled):
@@ -118,32 +124,48 @@ func (d *RestoreDialog) preview() {
 		case err != nil:
 			d.showProblem(err)
 		default:
-			d.request.Bucket.URL = cmp.Or(preview.URL, d.request.Bucket.URL) // a newer backup may appear meanwhile
-			confirm := widgets.NewButton("Restore and restart", d.restore)
-			if len(preview.LackingBlobs) > 0 || preview.DamagedFile {
-				confirm.Text = "Restore anyway"
-			}
-			confirm.Importance = widget.DangerImportance
-			d.showPage(newPreview(preview), confirm)
+			d.confirm(p)
 		}
 	})
 }
 
-func (d *RestoreDialog) restore() {
+// confirm shows a preview. Its button is red if the restore can cost data.
+func (d *RestoreDialog) confirm(p preview) {
+	request := d.pin(p.URL)
+	button := widgets.PrimaryButton("Restore", func() { d.restore(request, p) })
+	switch {
+	case p.incomplete():
+		button.Text = "Restore anyway"
+		button.Importance = widget.DangerImportance
+	case !p.unused():
+		button.Text = "Restore and restart"
+		button.Importance = widget.DangerImportance
+	}
+	d.showPage(request, p.content(), button)
+}
+
+func (d *RestoreDialog) restore(request console.RestoreRequest, p preview) {
+	status := "Restoring… Devices cannot sync until this is finished."
+	if p.unused() {
+		status = "Restoring… A large backup can take hours. If it is interrupted, restore it again."
+	}
+
 	d.onStart()
-	d.run("Restoring… Devices cannot sync until this is finished.", func(ctx context.Context, progress func(done, total uint64)) error {
-		return d.env.Restorer.Restore(ctx, d.request, progress)
+	d.run(status, func(ctx context.Context, progress func(done, total uint64)) error {
+		return d.env.Restorer.Restore(ctx, request, progress)
 	}, func(err error) {
-		retry := widgets.PrimaryButton("Try again", d.check)
-		switch {
-		case errors.Is(err, context.Canceled):
-			d.showPage(text("Restore cancelled. Your data is unchanged."), retry)
-		case err != nil:
-			d.showPage(widgets.Page(text("The restore failed. No data was deleted."), errorText(err)), retry)
-		default:
+		if err == nil {
 			d.dialog.Close()
+			d.onFinish(&Restored{RecoveryFile: request.RecoveryFile, Folders: p.folders, NewRelay: p.unused()})
+			return
 		}
-		d.onFinish(err == nil)
+
+		var body fyne.CanvasObject = widgets.Page(text("The restore failed. No data was deleted."), errorText(err))
+		if errors.Is(err, context.Canceled) {
+			body = text("Restore cancelled. Your data is unchanged.")
+		}
+		d.showPage(request, body, widgets.PrimaryButton("Try again", d.check))
+		d.onFinish(nil)
 	})
 }
 
@@ -172,24 +194,31 @@ func (d *RestoreDialog) run(status string, work func(context.Context, func(done,
 
 // showProblem explains why the chosen files cannot be used.
 func (d *RestoreDialog) showProblem(err error) {
-	if d.request.Bucket.URL != "" {
+	switch {
+	case d.request.Bucket.URL != "":
 		d.askBucket(err)
+		return
+	case d.usesPlaces() && d.places.Bucket != "":
+		d.askKey(err)
 		return
 	}
 
-	message, action := errorText(err), widgets.PrimaryButton("Try again", d.check)
+	message := errorText(err)
 	if errors.Is(err, console.ErrRecoveryFileNeeded) {
-		d.encrypted, message = true, text("This backup is encrypted. It needs the recovery file that you saved when you created the key.")
+		d.encrypted = true
+		message = text("This backup is encrypted. It needs the recovery file that you saved when you created the key.")
 	}
+
+	action := widgets.PrimaryButton("Try again", d.check)
 	if d.encrypted {
 		action = widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
 	}
-	d.showPage(message, action)
+	d.showPage(d.request, message, action)
 }
 
-func explainCommand(intro, command string, r console.RestoreRequest) (body fyne.CanvasObject, copyButton *widgets.Button) {
+func explainCommand(intro, command string, needsKey bool) (body fyne.CanvasObject, copyButton *widgets.Button) {
 	key := text("The command needs the bucket's key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, unless the relay has stored it.")
-	key.Hidden = r.Bucket.URL == ""
+	key.Hidden = !needsKey
 	return widgets.Page(
 		text(intro),
 		widgets.CommandCard(command),
@@ -199,22 +228,28 @@ func explainCommand(intro, command string, r console.RestoreRequest) (body fyne.
 	), widgets.NewCopyButton("Copy command", func() string { return command }).Button
 }
 
-// showPage shows body between the backup's name and the buttons.
-func (d *RestoreDialog) showPage(body fyne.CanvasObject, action *widgets.Button) {
+// showPage shows body between the name of r's backup and the buttons.
+func (d *RestoreDialog) showPage(r console.RestoreRequest, body fyne.CanvasObject, action *widgets.Button) {
+	source := cmp.Or(r.Bucket.URL, r.File, d.places.Bucket, d.places.Folder)
+	name := widgets.Mono(format.ShortenMiddle(oneLine(source), format.MaxLineLen))
+	name.Truncate, name.TruncateMiddle = true, true
+
 	cancel := widgets.NewButton("Cancel", d.dialog.Close)
 	focus := action
 	if action.Importance == widget.DangerImportance {
 		focus = cancel
 	}
 
-	name := widgets.Mono(format.ShortenMiddle(cmp.Or(d.request.Bucket.URL, filepath.Base(d.request.File)), format.MaxLineLen))
-	name.Truncate, name.TruncateMiddle = true, true
 	d.dialog.Locked = false
-	d.dialog.Show(widgets.Page(
-		name, body,
-		widgets.HBoxGrow(style.SmallGap, 1,
-			widgets.NewButton("Other backup…", d.chooseOther),
-			widgets.ButtonRow(cancel, action),
-		),
-	), focus)
+	d.dialog.Show(widgets.Page(name, widgets.ScrolledUpTo(maxBodyHeight, body), d.buttonRow(cancel, action)), focus)
+}
+
+// buttons returns the last row of a form.
+func (d *RestoreDialog) buttons(action *widgets.Button) fyne.CanvasObject {
+	return d.buttonRow(widgets.NewButton("Cancel", d.dialog.Close), action)
+}
+
+func (d *RestoreDialog) buttonRow(cancel, action *widgets.Button) fyne.CanvasObject {
+	other := widgets.NewButton("Other backup…", func() { d.askSource(nil) })
+	return widgets.HBoxGrow(style.SmallGap, 1, other, widgets.ButtonRow(cancel, action))
 }

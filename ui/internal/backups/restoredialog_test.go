@@ -3,13 +3,12 @@ package backups
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/recovery"
 	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -44,16 +43,17 @@ func (r fakeRestorer) RestoreCommand(request console.RestoreRequest) (string, er
 func TestPreviewText(t *testing.T) {
 	uitest.UseApp()
 	p := console.RestorePreview{
-		RestoreSummary: console.RestoreSummary{Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"}},
+		RestoreSummary: console.RestoreSummary{Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
+			OmittedSettings: []string{"offsite_bucket", "share"}},
 		Streams:        []console.StreamChange{{StreamRef: console.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
 	}
 	w := uitest.NewWindow(t)
-	w.SetContent(newPreview(p))
+	w.SetContent(preview{RestorePreview: p}.content())
 	w.Resize(fyne.NewSize(dialogWidth, 500))
 	uitest.WantText(t, w.Content(), "work / notes 1,200 3 ends earlier", "changes of 1 folder or app", "pair again: “a”, “b”, “c”, “d” and 2 more", "access to “Phone”", "corrupt: “log”")
-	uitest.WantText(t, w.Content(), "synced folders do not change", "use History")
+	uitest.WantText(t, w.Content(), "synced folders do not change", "use History", "omits these of the backup: offsite_bucket, share")
 	p.PairAgain, p.Unreadable = true, true
-	w.SetContent(newPreview(p))
+	w.SetContent(preview{RestorePreview: p}.content())
 	w.Resize(fyne.NewSize(dialogWidth, 500))
 	uitest.WantText(t, w.Content(), "All devices must pair again", "cannot be read", "unknown 3 restored")
 }
@@ -63,7 +63,7 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	restorer := fakeRestorer{request: new(console.RestoreRequest), restore: func(context.Context) error { return nil }}
 	restorer.preview.LackingBlobs = []string{"photos"}
 	h.Env.Restorer = restorer
-	NewRestoreDialog(h.Env, h.Frame, func() {}, func(bool) {}).Open("a.backup")
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
 	h.Drain()
 
 	uitest.WantText(t, h.Dialog(), "is incomplete", "these folders: “photos”")
@@ -83,16 +83,16 @@ func TestRestoreOutcomeAfterCancel(t *testing.T) {
 		<-ctx.Done()
 		return outcome
 	}}
-	NewRestoreDialog(h.Env, h.Frame, func() {}, func(ok bool) { finished = append(finished, ok) }).Open("a.backup")
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(r *Restored) { finished = append(finished, r != nil) }).Open("a.backup")
 	h.Drain()
 	for want, err := range map[string]error{"Your data is unchanged.": context.Canceled, "Disk full.": errors.New("disk full")} {
 		outcome = err
-		h.TapDialog("Restore and restart")
+		h.TapDialog("Restore")
 		uitest.WantText(t, h.Dialog(), want)
 		h.TapDialog("Try again")
 	}
 	outcome = nil
-	h.TapDialog("Restore and restart")
+	h.TapDialog("Restore")
 	if h.Dialog() != nil || !slices.Equal(finished, []bool{false, false, true}) {
 		t.Errorf("outcomes = %v, want two failures, a success and no dialog", finished)
 	}
@@ -101,10 +101,7 @@ func TestRestoreOutcomeAfterCancel(t *testing.T) {
 func TestServiceShowsCommand(t *testing.T) {
 	h := screentest.New(t)
 	h.Env.Restorer = fakeRestorer{service: true}
-	key := filepath.Join(t.TempDir(), "key")
-	if err := os.WriteFile(key, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	key := newRecoveryFile(t, recovery.Places{})
 	NewRestoreDialog(h.Env, h.Frame, nil, nil).Open("a.backup.age")
 	h.TapDialog("Choose recovery file…")
 	h.Submit(key)

@@ -33,16 +33,19 @@ type startupPage struct {
 	window          fyne.Window
 	startup         console.Startup
 	restore         *RestoreDialog
-	onStarted, quit func()
+	restored *Restored // nil until a restore succeeds
+	onStarted func(*Restored)
+	quit func()
 }
 
 // ShowStartupProblem fills the window with the problem of s. It calls onStarted when a
-// retry succeeds.
-func ShowStartupProblem(env *shell.Env, w fyne.Window, s console.Startup, onStarted, quit func()) {
+// retry succeeds, with nil unless a backup was restored.
+func ShowStartupProblem(env *shell.Env, w fyne.Window, s console.Startup, onStarted func(*Restored), quit func()) {
 	p := &startupPage{env: env, window: w, startup: s, onStarted: onStarted, quit: quit}
 	env.Restorer = s
-	p.restore = NewRestoreDialog(env, w, func() {}, func(restored bool) {
-		if restored {
+	p.restore = NewRestoreDialog(env, w, func() {}, func(restored *Restored) {
+		if restored != nil {
+			p.restored = restored
 			p.retry(console.Remedy{}, "The backup is restored, but Hearth still cannot start.")
 		}
 	})
@@ -99,7 +102,6 @@ func (p *startupPage) setContent(o fyne.CanvasObject) {
 func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
 	openRestore := func() { p.restore.Open(problem.LatestBackup) }
 	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
-	fromBucket := widgets.NewButton(restoreBucketLabel, func() { p.restore.OpenBucket(console.Bucket{}) })
 	switch problem.Cause {
 	case console.CausePort:
 		port := widgets.NewEntry()
@@ -112,15 +114,15 @@ func (p *startupPage) remedies(problem console.StartupProblem) (fyne.CanvasObjec
 			"The file is kept under a new name. Sharing, automatic backups, encryption and key requirements are off until you set them again."))
 		return widgets.HBoxLeft(reset), reset
 	case console.CauseMissingDatabase:
-		return widgets.HBoxLeft(restore, fromBucket, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
+		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(console.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
 			"Hearth starts without data, rules or devices. New backups will gradually replace the old ones, so copy any that you may need."))), restore
 	case console.CauseCorruptDatabase:
-		return widgets.HBoxLeft(restore, fromBucket), restore
+		return widgets.HBoxLeft(restore), restore
 	default:
 		if problem.Folder == "" {
 			return layout.NewSpacer(), nil
 		}
-		return widgets.HBoxLeft(widgets.NewButton(restore.Text, openRestore), fromBucket), nil
+		return widgets.HBoxLeft(widgets.NewButton(restore.Text, openRestore)), nil
 	}
 }
 
@@ -150,7 +152,7 @@ func (p *startupPage) retry(r console.Remedy, ifFailed string) {
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
 		started, err := p.startup.Retry(ctx, r)
 		if started {
-			return p.onStarted, nil
+			return func() { p.onStarted(p.restored) }, nil
 		}
 		return func() { p.show(ifFailed) }, err
 	}, func(err error) { p.show(format.Error(err)) })

@@ -38,7 +38,7 @@ func TestRemedies(t *testing.T) {
 		{console.CauseMissingDatabase, "Start empty…", "Start empty", console.Remedy{StartEmpty: true}},
 	} {
 		s, started := &fakeStartup{cause: c.cause}, false
-		ShowStartupProblem(h.Env, h.Frame, s, func() { started = true }, func() {})
+		ShowStartupProblem(h.Env, h.Frame, s, func(*Restored) { started = true }, func() {})
 		uitest.TapText(t, h.Frame.Content(), "Try again")
 		uitest.WantNoText(t, h.Frame.Content(), "Try again")
 		h.Drain()
@@ -67,5 +67,5 @@ func TestOtherCauseOffersRestore(t *testing.T) {
 	h := screentest.New(t)
 	ShowStartupProblem(h.Env, h.Frame, new(fakeStartup), nil, nil)
 	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
-	uitest.WantText(t, h.Dialog(), "Choose a backup file")
+	uitest.WantText(t, h.Dialog(), "Choose recovery file…", "Backup folder…", "Backup file…", "Bucket…")
 }

@@ -114,6 +114,9 @@ func (v *Screen) listJoinable(list []admin.RelayFolder) {
 	v.joinable = list
 	v.onRelay.Hidden = len(list) == 0
 	v.onRelay.Objects = []fyne.CanvasObject{widgets.Bold("On the relay")}
+	if len(v.cards) == 0 {
+		v.onRelay.Add(widgets.NewParagraph("Join to get your files back, or to share them. You need the folder's passphrase or the recovery file.", style.ColorMuted))
+	}
 	for _, f := range list {
 		name := widgets.Bold(printable(f.Name))
 		name.Truncate = true

@@ -102,6 +102,15 @@ func Usage(source console.Folders) (current, earlier int64) {
 	return current, earlier
 }
 
+// Unjoined returns the bytes on the relay of the folders that this computer lacks. It does not
+// block. source may be nil.
+func Unjoined(source console.Folders) (bytes int64) {
+	for _, f := range joinable(source) {
+		bytes += f.Size
+	}
+	return bytes
+}
+
 func joinable(source console.Folders) []admin.RelayFolder {
 	if manager, ok := source.(admin.Folders); ok {
 		return manager.Joinable()

@@ -24,6 +24,7 @@ type connectionPage struct {
 	message                       *widgets.Paragraph
 	address, device, access, told *widgets.Paragraph
 	own                           *textField
+	lost                          shell.RelayLostButton
 	content                       fyne.CanvasObject
 }
 
@@ -32,6 +33,7 @@ func (v *Screen) newConnectionPage() *connectionPage {
 	p := &connectionPage{
 		link: v.env.Link, dot: widgets.NewDot(), title: widgets.Bold(""), url: widgets.Mono(""),
 		message: value(), address: value(), device: value(), access: value(), told: value(),
+		lost: shell.NewRelayLostButton(v.env),
 	}
 	p.title.Truncate = true
 	p.own = v.newField(func(done func(error)) {
@@ -43,7 +45,7 @@ func (v *Screen) newConnectionPage() *connectionPage {
 	heading := widgets.HBoxGrow(style.SmallGap, 1, p.dot, p.title,
 		widgets.NewButton("Pair again…", v.env.ConnectToRelay), widgets.NewButton("Disconnect…", v.env.Disconnect))
 	p.content = formPage(
-		widgets.Padded(widgets.VBox(5, heading, p.message), style.Gap, 12),
+		widgets.Padded(widgets.VBox(5, heading, p.message, p.lost.Content), style.Gap, 12),
 		shell.FormRow("Address for apps", "On this computer only", widgets.Copyable(p.url)),
 		shell.FormRow("This computer", "Its name and access on the relay", p.device, p.access),
 		shell.FormRow("Address in use", "The relay's last known address", p.address),
@@ -81,6 +83,7 @@ func (p *connectionPage) show() {
 		p.message.SetColored(format.Sentence(s.Message), color)
 	}
 
+	p.lost.Update()
 	p.url.Set(s.URL)
 	p.device.Set(cmp.Or(status.Device, s.Device))
 	p.access.SetColored(access, style.ColorMuted)

@@ -65,7 +65,10 @@ type Env struct {
 	// program cannot link.
 	ConnectToRelay func()
 
-	// Restore opens the "Restore a backup" dialog for a file, or asks for one if path is
+	// RelayLost opens the steps that replace a linked relay. It is nil if Link or Restore is.
+	RelayLost func()
+
+	// Restore opens the "Restore a backup" dialog for a file, or asks for a source if path is
 	// empty. It and Restorer are nil if the program cannot restore.
 	Restore  func(path string)
 	Restorer console.Restorer

@@ -1,0 +1,90 @@
+package backups
+
+import (
+	"slices"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
+	"hearth/internal/admin"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/widgets"
+)
+
+var changeColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Folder or app", Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Title: "In backup", Width: 75, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Entries now", Width: 85, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "After", Width: 70, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Result", Width: 110, Color: theme.ColorNameForeground},
+}}
+
+var restoredFolderColumns = &widgets.Columns{List: []widgets.Column{
+	{Title: "Folder", Color: theme.ColorNameForeground, TruncateMiddle: true},
+	{Title: "Files", Width: 65, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Size", Width: 70, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Created by", Width: 130, Color: theme.ColorNameForeground},
+	{Title: "Created", Width: 90, Color: theme.ColorNameForeground},
+}}
+
+// newChangeTable compares each stream with the current data.
+func newChangeTable(p preview) fyne.CanvasObject {
+	var rows []widgets.RowState
+	for _, s := range p.Streams {
+		size := ""
+		if i := slices.IndexFunc(p.folders, func(f admin.BackupFolder) bool { return f.Stream == s.StreamRef }); i >= 0 {
+			size = folderSize(p.folders[i])
+		}
+
+		row := widgets.RowState{Cells: []string{format.FullName(s.StreamRef), size, format.Number(s.Before), format.Number(s.After), s.Result}}
+		switch {
+		case p.Unreadable:
+			row.Cells[2] = "unknown"
+			row.Cells[4] = "restored"
+		case s.Affected:
+			row.Colors = []fyne.ThemeColorName{4: theme.ColorNameError}
+		}
+		rows = append(rows, row)
+	}
+	return newPreviewTable(changeColumns, rows)
+}
+
+// newFolderTable lists the folders of a backup.
+func newFolderTable(folders []admin.BackupFolder) fyne.CanvasObject {
+	var rows []widgets.RowState
+	for _, f := range folders {
+		cells := []string{oneLine(f.Name), "locked", folderSize(f), "unknown", format.Date(f.Created)}
+		if f.Open {
+			cells[1] = format.Number(f.Files)
+			cells[3] = oneLine(f.Creator)
+		}
+		rows = append(rows, widgets.RowState{Cells: cells})
+	}
+	return newPreviewTable(restoredFolderColumns, rows)
+}
+
+// folderSize returns the size of the current files. For a locked folder, only that of all versions is known.
+func folderSize(f admin.BackupFolder) string {
+	if f.Open {
+		return format.ByteSize(uint64(f.Bytes))
+	}
+	return format.ByteSize(uint64(f.Stored))
+}
+
+func newPreviewTable(columns *widgets.Columns, rows []widgets.RowState) fyne.CanvasObject {
+	const rowHeight, maxRows = 31, 4.5 // half a row shows that the list scrolls
+	list := widgets.NewRowList(columns, rowHeight, &previewRows{rows: rows, selected: -1})
+	height := (rowHeight + 1) * (1 + min(float32(len(rows)), maxRows))
+	return widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
+}
+
+// previewRows implements widgets.RowModel.
+type previewRows struct {
+	rows     []widgets.RowState
+	selected int
+}
+
+func (r *previewRows) Count() int                 { return len(r.rows) }
+func (r *previewRows) SelectedRow() int           { return r.selected }
+func (r *previewRows) SelectRow(i int)            { r.selected = i }
+func (r *previewRows) Row(i int) widgets.RowState { return r.rows[i] }

@@ -1,0 +1,116 @@
+package backups
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"fyne.io/fyne/v2"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/widgets"
+)
+
+// A relay reads the owners of its storage in the background after it starts. If that takes longer
+// than ownerTimeout, Overview offers the takeover later.
+const (
+	ownerTimeout      = 15 * time.Second
+	ownerPollInterval = 50 * time.Millisecond
+)
+
+// takeoverStep is the dialog after a restore that offers to take over the backup storage.
+type takeoverStep struct {
+	env    *shell.Env
+	dialog *widgets.PagedDialog
+	job    *shell.Job
+}
+
+// OfferTakeover asks whether a restored relay takes over its storage, if another copy owns it. It
+// calls next afterwards, whatever the answer.
+func OfferTakeover(env *shell.Env, w fyne.Window, next func()) {
+	s := &takeoverStep{env: env}
+	s.dialog = widgets.NewPagedDialog(w, "Continue the backups", dialogWidth, func() {
+		s.job.Cancel()
+		next()
+	})
+	if !s.dialog.Open() {
+		return
+	}
+
+	s.start("Checking the backup storage…", func(ctx context.Context) (func(), error) {
+		places, err := foreignPlaces(ctx, env.Console)
+		if len(places) == 0 {
+			return s.dialog.Close, err
+		}
+		return func() { s.ask(places, nil) }, err
+	}, func(error) { s.dialog.Close() }) // Overview reports it
+}
+
+// start shows status while it does work.
+func (s *takeoverStep) start(status string, work func(context.Context) (func(), error), onError func(error)) {
+	s.dialog.Show(widgets.Page(text(status), widgets.ButtonRow(widgets.NewButton("Skip", s.dialog.Close))), nil)
+	s.job = new(shell.Job)
+	s.job.Start(s.env, work, onError, s.env.Reload)
+}
+
+func (s *takeoverStep) ask(places []string, problem error) {
+	takeOver := func() {
+		s.start("Taking over…", func(ctx context.Context) (func(), error) {
+			_, err := s.env.Console.TakeOver(ctx, admin.Takeover{})
+			return s.dialog.Close, err
+		}, func(err error) { s.ask(places, err) })
+	}
+
+	later := widgets.NewButton("Not now", s.dialog.Close)
+	s.dialog.Show(widgets.Page(
+		text("The backup is restored, but the earlier relay still owns "+oneLine(strings.Join(places, " and "))+
+			". Automatic backups there are paused until this computer takes over."),
+		text("If the earlier relay still runs, a takeover stops its backups there, and it can delete nothing there. "+
+			"Turn it off, because devices cannot tell the two apart."),
+		text("If this restore is only a test, choose Not now. The Backups screen offers the takeover again."),
+		errorText(problem),
+		widgets.ButtonRow(later, widgets.PrimaryButton("Take over", takeOver)),
+	), later)
+}
+
+// foreignPlaces returns the places that a takeover affects, or none if the relay needs no takeover.
+func foreignPlaces(ctx context.Context, c admin.Owner) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
+	defer cancel()
+
+	isRead := func(b console.Backups) bool {
+		return b.Failed != "" || len(b.Kept)+len(b.Others) > 0
+	}
+	for {
+		settings, err := c.Settings(ctx)
+		if err != nil {
+			return nil, err
+		}
+		local, err := c.Backups(ctx)
+		if err != nil {
+			return nil, err
+		}
+		offsite, err := c.Offsite(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		places, bucket := offsite.Foreign, offsite.Bucket.URL
+		localRead := settings.BackupFolder.Origin == console.OriginDefault || isRead(local)
+		switch {
+		case len(places) > 0 && bucket != "" && !slices.Contains(places, bucket):
+			return append(places, bucket), nil
+		case len(places) > 0 || localRead && (bucket == "" || isRead(offsite.Backups)):
+			return places, nil
+		}
+
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(ownerPollInterval):
+		}
+	}
+}

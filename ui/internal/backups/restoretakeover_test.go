@@ -1,0 +1,69 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"hearth/internal/admin"
+	"hearth/relay/console"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// restoredOwner has read the owner of its bucket by the third call of Offsite.
+type restoredOwner struct {
+	admin.Owner
+	foreign          bool
+	calls, takeovers int
+	err              error
+}
+
+func (o *restoredOwner) Offsite(context.Context) (admin.Offsite, error) {
+	state := admin.Offsite{Bucket: sampleBucket}
+	o.calls++
+	if o.calls >= 3 {
+		state.Backups.Kept = []console.Backup{{Name: "a"}}
+	}
+	if o.calls >= 3 && o.foreign {
+		state.Foreign = []string{sampleBucket.URL}
+	}
+	return state, nil
+}
+
+func (o *restoredOwner) TakeOver(context.Context, admin.Takeover) ([]string, error) {
+	o.takeovers++
+	return nil, o.err
+}
+
+func TestOfferTakeover(t *testing.T) {
+	h := screentest.New(t)
+	h.Values.BackupFolder.Origin = console.OriginDefault
+	relay := h.Env.Console
+	for _, c := range []struct {
+		foreign   bool
+		err       error
+		buttons   []string
+		takeovers int
+	}{
+		{foreign: false},
+		{foreign: true, buttons: []string{"Not now"}},
+		{foreign: true, buttons: []string{"Take over"}, takeovers: 1},
+		{foreign: true, err: errors.New("denied"), buttons: []string{"Take over", "Take over", "Not now"}, takeovers: 2},
+	} {
+		owner, continued := &restoredOwner{Owner: relay, foreign: c.foreign, err: c.err}, 0
+		h.Env.Console = owner
+		OfferTakeover(h.Env, h.Frame, func() { continued++ })
+		h.Drain()
+		for i, button := range c.buttons {
+			uitest.WantText(t, h.Dialog(), "still owns "+sampleBucket.URL, "If the earlier relay still runs")
+			if i > 0 {
+				uitest.WantText(t, h.Dialog(), "Denied.")
+			}
+			h.TapDialog(button)
+		}
+		if continued != 1 || owner.takeovers != c.takeovers || h.Dialog() != nil {
+			t.Errorf("%+v: continued %d times after %d takeovers", c, continued, owner.takeovers)
+		}
+	}
+}

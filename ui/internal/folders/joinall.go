@@ -1,0 +1,264 @@
+package folders
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strconv"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
+	"hearth/relay/console"
+	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
+	"hearth/ui/internal/widgets"
+)
+
+// maxJoinListHeight keeps the dialog's buttons inside a window of 800×600.
+const maxJoinListHeight = 330
+
+var errUnseenFiles = errors.New("files have appeared in this folder: join again to merge them, or choose another one")
+
+// joinAllDialog joins the folders that a recovery file opens and this computer lacks.
+type joinAllDialog struct {
+	screen       *Screen
+	dialog       *widgets.PagedDialog
+	job          *shell.Job
+	recoveryFile string
+	expected     []admin.BackupFolder
+
+	choices []*joinChoice // not yet joined
+	locked  int           // folders that the file does not open
+	listErr error         // why choices may be incomplete
+}
+
+// joinChoice is a folder and its place on this computer.
+type joinChoice struct {
+	admin.SealedFolder
+	selected bool
+	dir      string
+	renamed  bool                  // the proposed directory has a number, because the name is taken
+	present  console.FolderPreview // what dir holds, as shown
+	err      error
+}
+
+// JoinRestored continues after the restore of a backup with the given folders. If this computer
+// lacks some, it shows the screen, and offers to join those that the recovery file opens.
+// recoveryFile may be empty.
+func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder) {
+	d := &joinAllDialog{screen: v, recoveryFile: recoveryFile}
+	for _, f := range restored {
+		if !v.syncs(f.Stream.Name) {
+			d.expected = append(d.expected, f)
+		}
+	}
+	if len(d.expected) > 0 {
+		v.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
+	}
+	if v.manager == nil || recoveryFile == "" {
+		return
+	}
+
+	d.dialog = widgets.NewPagedDialog(v.window, "Join to get your files back", 620, func() { d.job.Cancel() })
+	if d.dialog.Open() {
+		d.list()
+	}
+}
+
+// UseRecoveryFile chooses the file's key for this computer's later folders, if the relay's backups
+// use it. It does nothing if that would seal a folder that the file does not already open.
+func (v *Screen) UseRecoveryFile(path string) {
+	if v.manager == nil {
+		return
+	}
+
+	v.env.RunAsync(func(ctx context.Context) (func(), error) {
+		file, err := recovery.Read(path)
+		if err != nil {
+			return nil, err
+		}
+
+		coverage, err := v.manager.Coverage(ctx)
+		uncovered := slices.ContainsFunc(coverage.Folders, func(f admin.FolderCoverage) bool { return f.State != admin.Covered })
+		if err == nil && !uncovered && file.Has(coverage.Recipient) {
+			_, err = v.manager.UseRecoveryKey(ctx, file.PublicKey(coverage.Recipient))
+		}
+		return v.env.Reload, err
+	}, func(err error) { slog.Warn("later folders are not covered by the recovery file", "error", err) }) // Overview names each
+}
+
+// syncs reports whether a folder on this computer has a stream, or has moved from it.
+func (v *Screen) syncs(stream string) bool {
+	return slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool {
+		return f.Stream == stream || slices.Contains(details(v.env.Folders, f).Former, stream)
+	})
+}
+
+// start shows status while it does work.
+func (d *joinAllDialog) start(status string, work func(context.Context) func()) {
+	d.dialog.Show(widgets.Page(widgets.NewLabel(status, style.ColorMuted), widgets.ButtonRow(widgets.NewButton("Cancel", d.dialog.Close))), nil)
+	d.job = new(shell.Job)
+	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) { return work(ctx), nil }, func(err error) {
+		d.listErr = err
+		d.show()
+	}, d.screen.Update)
+}
+
+// list proposes a new directory in the home folder for each folder.
+func (d *joinAllDialog) list() {
+	d.start("Opening the folders…", func(ctx context.Context) func() {
+		sealed, err := d.screen.manager.SealedFolders(ctx, d.recoveryFile)
+		var choices []*joinChoice
+		for _, f := range sealed {
+			if f.MovedTo == "" && !d.screen.syncs(f.Stream) {
+				dir := proposeDir(f.Name, choices)
+				choices = append(choices, &joinChoice{SealedFolder: f, selected: true, dir: dir, renamed: filepath.Base(dir) != f.Name})
+			}
+		}
+
+		return func() {
+			d.choices = choices
+			d.locked = max(0, len(d.expected)-len(choices))
+			d.listErr = err
+			if len(choices) > 0 {
+				d.screen.env.Navigate(shell.Link{To: shell.ToSyncedFolders})
+			}
+			d.show()
+		}
+	})
+}
+
+// proposeDir returns a directory that is missing or empty, and that no other choice has.
+func proposeDir(name string, others []*joinChoice) string {
+	dir := unusedDir(name)
+	for n := 2; slices.ContainsFunc(others, func(c *joinChoice) bool { return c.dir == dir }); n++ {
+		dir = unusedDir(name + " " + strconv.Itoa(n))
+	}
+	return dir
+}
+
+// show lists the folders that remain, or closes the dialog if there are none.
+func (d *joinAllDialog) show() {
+	if len(d.choices) == 0 && d.listErr == nil {
+		d.dialog.Close()
+		return
+	}
+
+	rows := widgets.VBox(style.SmallGap)
+	for i, c := range d.choices {
+		if i > 0 {
+			rows.Add(widget.NewSeparator())
+		}
+		rows.Add(d.newRow(c))
+	}
+
+	intro := widgets.NewMessage(theme.ColorNameForeground)
+	note := widgets.NewMessage(theme.ColorNameWarning)
+	action := widgets.PrimaryButton("Try again", d.list)
+	if len(d.choices) > 0 {
+		intro.SetOrHide("The files are downloaded into these folders, and stay in sync. Leave out any folder that you do not recognize.")
+		action = widgets.PrimaryButton("Join", d.join)
+	}
+	switch {
+	case d.listErr != nil:
+		note.SetOrHide("The backup is restored, but Hearth cannot open all its folders. " + shortError(d.listErr) + " You can also join them on the Folders screen.")
+	case d.locked > 0:
+		note.SetOrHide("The recovery file does not cover " + format.Plural(d.locked, "more folder", "more folders") + ". Use the passphrase to join on the Folders screen.")
+	}
+
+	d.dialog.Show(widgets.Page(
+		intro, widgets.ScrolledUpTo(maxJoinListHeight, rows), note,
+		widgets.ButtonRow(widgets.NewButton("Not now", d.dialog.Close), action),
+	), action)
+}
+
+func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
+	check := widgets.NewCheck(format.ShortenMiddle(printable(c.Name), format.MaxTitleLen), func(on bool) { c.selected = on })
+	check.Checked = c.selected
+	creator := format.ShortenMiddle(printable(cmp.Or(c.Creator, "an unknown computer")), format.MaxTitleLen)
+	origin := mutedLine("Created " + format.Date(c.Created) + " by " + creator + " · " + size(c.Size) + " with history")
+
+	change := widgets.NewButton("Change…", func() {
+		widgets.FileDialog{Title: "Choose a folder, or type a new one", Path: c.dir}.ChooseFolder(d.screen.window, func(dir string) { d.change(c, dir) })
+	})
+	place := widgets.HBoxGrow(style.SmallGap, 1, check, pathLabel("into "+shortPath(c.dir), theme.ColorNameForeground), change)
+
+	row := widgets.VBox(2, place, origin)
+	switch {
+	case c.present.Files > 0:
+		row.Add(widgets.NewParagraph(describeMerge(c.present), theme.ColorNameWarning))
+	case c.renamed:
+		row.Add(widgets.NewParagraph("The name is taken in your home folder. To merge with the files there, choose Change.", style.ColorMuted))
+	}
+	if c.err != nil {
+		row.Add(widgets.NewParagraph(shortError(c.err), theme.ColorNameError))
+	}
+	return row
+}
+
+// change measures another directory for c.
+func (d *joinAllDialog) change(c *joinChoice, dir string) {
+	d.start("Measuring the folder…", func(ctx context.Context) func() {
+		present, err := d.screen.manager.Preview(ctx, dir)
+		return func() {
+			*c = joinChoice{SealedFolder: c.SealedFolder, selected: true, dir: dir, present: present, err: err}
+			d.show()
+		}
+	})
+}
+
+// join joins the selected folders. The dialog stays for those that fail.
+func (d *joinAllDialog) join() {
+	var pending []joinChoice
+	for _, c := range d.choices {
+		if c.selected {
+			pending = append(pending, *c)
+		}
+	}
+
+	d.start("Joining…", func(ctx context.Context) func() {
+		var failed []*joinChoice
+		for _, c := range pending {
+			c.err = d.joinOne(ctx, &c)
+			if c.err != nil {
+				failed = append(failed, &c)
+			}
+		}
+
+		return func() {
+			d.choices = failed
+			d.listErr = nil
+			d.show()
+		}
+	})
+}
+
+// joinOne refuses to merge files that the dialog has not shown, and records them in c.
+func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice) error {
+	present, err := d.screen.manager.Preview(ctx, c.dir)
+	if err != nil {
+		return err
+	}
+	if present.Files > 0 && c.present.Files == 0 {
+		c.present = present
+		return errUnseenFiles
+	}
+	return d.screen.manager.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir)
+}
+
+func describeMerge(p console.FolderPreview) string {
+	return "This folder already holds " + size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files") +
+		". Its contents are merged and appear on the other computers."
+}
+
+func shortError(err error) string {
+	return format.ShortenMiddle(printable(format.Error(err)), format.MaxNoticeLen)
+}

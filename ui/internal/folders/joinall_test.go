@@ -1,0 +1,158 @@
+package folders
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"fyne.io/fyne/v2/widget"
+
+	"hearth/internal/admin"
+	"hearth/internal/recovery"
+	"hearth/relay/console"
+	"hearth/ui/internal/shell"
+	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/uitest/screentest"
+)
+
+// restoredFolders is the folders of a restored relay. It measures real directories.
+type restoredFolders struct {
+	*screentest.FakeHistory
+	sealed           []admin.SealedFolder
+	coverage         admin.Coverage
+	listErr, joinErr error
+	joined           []string // directories
+	chosen           string
+}
+
+func (r *restoredFolders) Preview(_ context.Context, dir string) (console.FolderPreview, error) {
+	entries, _ := os.ReadDir(dir) // it may be missing
+	return console.FolderPreview{Files: len(entries)}, nil
+}
+
+func (r *restoredFolders) SealedFolders(context.Context, string) ([]admin.SealedFolder, error) {
+	return r.sealed, r.listErr
+}
+
+func (r *restoredFolders) JoinSealed(_ context.Context, _ string, _ admin.SealedFolder, dir string) error {
+	if r.joinErr == nil {
+		r.joined = append(r.joined, filepath.Base(dir))
+	}
+	return r.joinErr
+}
+
+func (r *restoredFolders) Coverage(context.Context) (admin.Coverage, error) { return r.coverage, nil }
+
+func (r *restoredFolders) UseRecoveryKey(_ context.Context, key string) (admin.Coverage, error) {
+	r.chosen = key
+	return r.coverage, nil
+}
+
+// openRestored returns the screen of a computer that syncs the stream "here", and its home folder.
+func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen], r *restoredFolders, home string) {
+	home = t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+
+	r = &restoredFolders{FakeHistory: screentest.NewFakeHistory(console.Folder{Dir: "/here", Stream: "here"})}
+	for _, name := range sealed {
+		r.sealed = append(r.sealed, admin.SealedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
+	}
+	h := screentest.New(t)
+	h.Env.Folders = r
+	return screentest.Open(h, New(h.Env, h.Frame)), r, home
+}
+
+func backupFolders(streams ...string) (list []admin.BackupFolder) {
+	for _, name := range streams {
+		list = append(list, admin.BackupFolder{Stream: console.StreamRef{Name: name}})
+	}
+	return list
+}
+
+func fillDir(t *testing.T, dir string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Join(dir, "file"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestJoinRestored(t *testing.T) {
+	s, r, home := openRestored(t, "here", "notes", "notes 2", "photos", "unknown")
+	fillDir(t, filepath.Join(home, "notes"))
+	s.View.JoinRestored("key.txt", backupFolders("here", "notes", "notes 2", "photos", "unknown", "uncovered"))
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "by desktop · 3.0 MB", "The name is taken", "does not cover 1 more folder")
+	checks := uitest.FindAll[*widget.Check](s.Dialog())
+	checks[len(checks)-1].SetChecked(false)
+
+	fillDir(t, filepath.Join(home, "photos"))
+	s.TapDialog("Join")
+	if want := []string{"notes 2", "notes 2 2"}; !slices.Equal(r.joined, want) {
+		t.Fatalf("joined %q, want %q", r.joined, want)
+	}
+	uitest.WantText(t, s.Dialog(), "Files have appeared", "contents are merged")
+
+	r.joinErr = errors.New("disk full")
+	s.TapDialog("Join")
+	uitest.WantText(t, s.Dialog(), "Disk full.", "contents are merged")
+
+	r.joinErr = nil
+	s.TapDialog("Change…")
+	s.Submit(filepath.Join(home, "notes"))
+	uitest.WantText(t, s.Dialog(), "contents are merged")
+	s.TapDialog("Join")
+	if r.joined[2] != "notes" || s.Dialog() != nil || !slices.Contains(s.Links, shell.Link{To: shell.ToSyncedFolders}) {
+		t.Errorf("joined %q; want the chosen directory last, and the Folders screen", r.joined)
+	}
+}
+
+func TestJoinRestoredWithoutSealedFolders(t *testing.T) {
+	s, r, _ := openRestored(t, "here")
+	s.View.JoinRestored("key.txt", backupFolders("here"))
+	s.Drain()
+	if s.Dialog() != nil || len(s.Links) > 0 {
+		t.Error("a computer that has every folder is asked to join")
+	}
+
+	s.View.JoinRestored("", backupFolders("uncovered"))
+	if s.Dialog() != nil || len(s.Links) != 1 {
+		t.Errorf("links = %v, want the Folders screen without a dialog", s.Links)
+	}
+
+	r.listErr = errors.New("the file is gone")
+	s.View.JoinRestored("key.txt", nil)
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "The file is gone.", "Folders screen", "Try again")
+}
+
+// An old recovery file may have leaked, and the user may have declined to seal a folder.
+func TestUseRecoveryFile(t *testing.T) {
+	s, r, home := openRestored(t)
+	file, err := recovery.Generate()
+	path := filepath.Join(home, "key.txt")
+	if err := errors.Join(err, file.Create(path)); err != nil {
+		t.Fatal(err)
+	}
+
+	key := file.PublicKeys[0]
+	for _, c := range []struct {
+		recipient string
+		state     admin.CoverageState
+		want      string
+	}{
+		{"age1other", admin.Covered, ""},
+		{key, admin.CoverageUnchosen, ""},
+		{key, admin.Covered, key},
+	} {
+		r.coverage = admin.Coverage{Recipient: c.recipient, Folders: []admin.FolderCoverage{{State: c.state}}}
+		s.View.UseRecoveryFile(path)
+		s.Drain()
+		if r.chosen != c.want {
+			t.Errorf("%+v: chose %q", c, r.chosen)
+		}
+	}
+}
