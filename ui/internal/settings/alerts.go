@@ -3,6 +3,7 @@ package settings
 import (
 	"context"
 	"reflect"
+	"slices"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -66,12 +67,11 @@ func (t *alertsPage) show(r console.Resources) {
 	setRows(t.addresses, r.Addresses, func(address string) fyne.CanvasObject {
 		return resourceRow(truncated(widgets.Mono(address)), t.removeButton(address, console.ResourceChange{Disallow: address}))
 	})
-	setRows(t.secrets, r.Secrets, func(name string) fyne.CanvasObject {
-		label := widgets.Mono("{{secret." + name + "}}")
-		if bucket.IsKeyName(name) {
-			label = widgets.Mono(name + " (not for rules)")
-		}
-		return resourceRow(truncated(label),
+
+	// Rules cannot use the keys of buckets.
+	secrets := slices.DeleteFunc(slices.Clone(r.Secrets), bucket.IsKeyName)
+	setRows(t.secrets, secrets, func(name string) fyne.CanvasObject {
+		return resourceRow(truncated(widgets.Mono("{{secret."+name+"}}")),
 			widgets.NewButton("Replace…", func() { t.editSecret(name) }), t.removeButton(name, console.ResourceChange{DeleteSecret: name}))
 	})
 	t.content.Refresh()

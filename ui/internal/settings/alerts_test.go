@@ -103,5 +103,6 @@ func TestBucketKeyIsNotOfferedToRules(t *testing.T) {
 	f := newAlertsFixture(t)
 	f.Saved.Secrets = map[string]string{"offsite_secret": "a", "token": "b"}
 	f.Reload()
-	uitest.WantText(t, f.tab.content, "offsite_secret (not for rules)", "{{secret.token}}")
+	uitest.WantText(t, f.tab.content, "{{secret.token}}")
+	uitest.WantNoText(t, f.tab.content, "offsite")
 }
