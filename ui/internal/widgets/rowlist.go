@@ -1,6 +1,8 @@
 package widgets
 
 import (
+	"time"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
@@ -27,6 +29,10 @@ type RowList struct {
 	focused bool
 
 	Resized func(fyne.Size) // called on resize; may be nil
+
+	// OnActivate is called for Enter, and for a double click on a row. It may be nil.
+	OnActivate func(i int)
+	lastClick  time.Time
 }
 
 // RowModel supplies the rows and selection of a RowList. Its methods run on the UI thread.
@@ -62,8 +68,18 @@ func (l *RowList) configure(c *Columns, height float32, rows RowModel) {
 	}
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {
 		l.UnselectAll() // Fyne selects by index, which would not follow the data
-		l.selectRow(i)
+		l.click(i)
 	})
+}
+
+func (l *RowList) click(i int) {
+	double := i == l.rows.SelectedRow() && time.Since(l.lastClick) < fyne.CurrentApp().Driver().DoubleTapDelay()
+	l.lastClick = time.Now()
+	l.selectRow(i)
+
+	if double && l.OnActivate != nil {
+		l.OnActivate(i)
+	}
 }
 
 // Resize resizes the list and calls Resized.
@@ -117,6 +133,11 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 	last := l.Length() - 1
 	page := max(1, int(l.Size().Height/(l.Height+1))-1)
 	i := l.rows.SelectedRow()
+	if enter := e.Name == fyne.KeyReturn || e.Name == fyne.KeyEnter; enter && i >= 0 && l.OnActivate != nil {
+		GuardArg(l.OnActivate)(i)
+		return
+	}
+
 	switch e.Name {
 	case fyne.KeyDown:
 		i++

@@ -3,6 +3,7 @@ package widgets
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
@@ -139,5 +140,21 @@ func TestListSharesFonts(t *testing.T) {
 	}
 	if grown := heapInUse() - before; grown > 16<<20 {
 		t.Errorf("a list that was shown 10 times took %d MB", grown>>20)
+	}
+}
+
+func TestListActivation(t *testing.T) {
+	l, _, _ := openList(t, 3)
+	var activated []int
+	l.OnActivate = func(i int) { activated = append(activated, i) }
+
+	l.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn}) // nothing is selected
+	l.Select(2)
+	l.Select(1)
+	l.TypedKey(&fyne.KeyEvent{Name: fyne.KeyReturn})
+	l.lastClick = time.Now().Add(time.Hour) // however slow the test is
+	l.Select(1)
+	if fmt.Sprint(activated) != "[1 1]" {
+		t.Errorf("activated rows = %v, want [1 1]", activated)
 	}
 }
